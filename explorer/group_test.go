@@ -184,8 +184,8 @@ func TestGroupOfRandomSystems(t *testing.T) {
 	}
 }
 
-// Several processes that remove dead messages find the same as one that does not, and all have the same
-// report.
+// Several processes that remove dead messages find the same as one that does not, and all have the
+// report of one that does.
 func TestGroupReduces(t *testing.T) {
 	reduced := 0
 	for seed := range longtest.Scale[uint64](30, 200) {
@@ -211,8 +211,14 @@ func TestGroupReduces(t *testing.T) {
 		if diff := cmp.Diff(findings(whole, whole), findings(reports[0], whole)); diff != "" {
 			t.Errorf("seed %d (-whole +reduced):\n%s", seed, diff)
 		}
-		if diff := cmp.Diff(render(t, reports[0]), render(t, reports[1])); diff != "" {
-			t.Errorf("seed %d (-first process +second):\n%s", seed, diff)
+		one, err := explorer.ExploreReduced(t.Context(), sys, o, int64(1+seed%20))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, r := range reports {
+			if diff := cmp.Diff(render(t, one), render(t, r)); diff != "" {
+				t.Errorf("seed %d (-one process +group):\n%s", seed, diff)
+			}
 		}
 	}
 	if reduced == 0 {
@@ -233,8 +239,7 @@ func TestGroupWithLimit(t *testing.T) {
 	}
 }
 
-// Several processes give the same report as one for the algorithms that come with caulk. In a reduced
-// search, the number of states depends on the order in which the dead messages are found.
+// Several processes give the same report as one for the algorithms that come with caulk.
 func TestGroupOfAlgorithms(t *testing.T) {
 	if raceDetector {
 		t.Skip("it takes too long, and TestGroupOfRandomSystems runs the same code")
@@ -254,26 +259,11 @@ func TestGroupOfAlgorithms(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if diff := cmp.Diff(render(t, withoutCounts(one)), render(t, withoutCounts(r))); diff != "" {
+			if diff := cmp.Diff(render(t, one), render(t, r)); diff != "" {
 				t.Errorf("(-one process +group):\n%s", diff)
 			}
 		})
 	}
-}
-
-// withoutCounts returns a reduced report without the counts.
-func withoutCounts(r *explorer.Report) *explorer.Report {
-	if !r.Reduced {
-		return r
-	}
-	short := *r
-	short.States, short.Transitions, short.HandlerCalls, short.Terminal = 0, 0, 0, 0
-	short.LabelNodes, short.LabelEdges = nil, nil
-	short.Properties = slices.Clone(r.Properties)
-	for i := range short.Properties {
-		short.Properties[i].Tested = 0
-	}
-	return &short
 }
 
 // A group that loses a member returns the error, and continues from the last checkpoint, also with another

@@ -45,12 +45,33 @@ func TestReducedRandomSystems(t *testing.T) {
 			if diff := cmp.Diff(findings(whole, whole), findings(r, whole)); diff != "" {
 				t.Errorf("seed %d from %d states, to the end: %t (-whole +reduced):\n%s", seed, from, o.KeepGoing, diff)
 			}
+			if r.Reduced && seed%3 == 0 {
+				o.MaxStates = 1 + int64(seed)%r.States
+				if diff := cmp.Diff(render(t, r), render(t, resumeReduced(t, sys, o, from))); diff != "" {
+					t.Errorf("seed %d from %d states (-at once +resumed at %d states):\n%s", seed, from, o.MaxStates, diff)
+				}
+			}
 		}
 	}
 	t.Logf("%d searches were reduced", reduced)
 	if reduced < int(n)/10 {
 		t.Errorf("only %d searches of %d systems were reduced", reduced, n)
 	}
+}
+
+// resumeReduced searches up to o.MaxStates, and then continues from the checkpoint.
+func resumeReduced(t *testing.T, sys model.System, o explorer.Options, from int64) *explorer.Report {
+	t.Helper()
+	o.Checkpoint = filepath.Join(t.TempDir(), "search")
+	r, err := explorer.ExploreReduced(t.Context(), sys, o, from)
+	if _, missing := os.Stat(o.Checkpoint); err == nil && missing == nil {
+		o.Resume, o.MaxStates = o.Checkpoint, 0
+		r, err = explorer.ExploreReduced(t.Context(), sys, o, from)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
 }
 
 // findings is what a reduced search must say like a whole one. Of a property that the whole

@@ -132,7 +132,7 @@ func (x *Expander[K]) makeListed(k *K, a, message, at int, tr *local.Transition,
 	if x.list.sleeps {
 		made.sleep = stateset.AndNot(&x.list.asleep, &x.list.wakes[a])
 	}
-	if !x.deliver(made, at) {
+	if !x.deliver(k, made, at) {
 		return false
 	}
 	if tr.Fault && x.Assumed != nil {
@@ -172,7 +172,7 @@ func (r *Relation[K]) deliverable(k *K, net []uint32) []uint32 {
 // expandByList expands a state move by move.
 func (x *Expander[K]) expandByList(k, sleep *K) (moves int, ok bool) {
 	l := &x.list
-	l.sleeps, l.sleep, l.asleep, l.slept = true, *sleep, *sleep, 0
+	l.sleeps, l.sleep, l.asleep, l.slept = x.r.dead == nil, *sleep, *sleep, 0
 	ok = x.listMoves(k, func(m *Made[K]) {
 		moves++
 		if !m.Observable && x.r.isSilent(m.Transition, stateset.Get(k, x.r.agents[m.Agent].Field)) {

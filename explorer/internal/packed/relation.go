@@ -84,10 +84,10 @@ func (r *Relation[K]) ByList() bool { return r.byList }
 
 // MovesSleep reports whether moves of different agents commute, so that sleep sets are sound. On a
 // set that loses messages, they do not: after a message is sent again and then lost, it is not in
-// flight; if it is lost first, it is.
+// flight; if it is lost first, it is. Package reduce explains why they are not used with dead messages.
 func (r *Relation[K]) MovesSleep() bool {
 	m := r.sys.Model
-	return !(m.Network == model.Set && m.Lossy) && len(m.Assumptions) == 0
+	return !(m.Network == model.Set && m.Lossy) && len(m.Assumptions) == 0 && r.dead == nil
 }
 
 // learnMessages adds the messages from index from on.
@@ -129,7 +129,8 @@ func (r *Relation[K]) Learned(f *global.State) {
 	}
 }
 
-// Update adds new messages, local states and transitions. They must fit into the layout.
+// Update adds new messages, local states and transitions, which must fit into the layout, and
+// applies changes of the dead messages.
 func (r *Relation[K]) Update() {
 	if known := len(r.sys.Messages); !r.fifo && r.Messages < known {
 		from := r.Messages
@@ -141,6 +142,13 @@ func (r *Relation[K]) Update() {
 		r.agents[s.agent].rows[s.state] = r.newRow(s.agent, s.state)
 	}
 	clear(r.stale)
+	if r.dead != nil {
+		r.dead.Changed(func(a int, state uint32) {
+			if !r.byList {
+				r.agents[a].rows[state].dead = r.deadMask(a, state)
+			}
+		})
+	}
 }
 
 // packRows computes the rows of new states.

@@ -79,16 +79,20 @@ func (r *Relation[K]) newRow(a int, state uint32) row[K] {
 		r.addReceived(&row, a, m, state, moves)
 	})
 	if r.dead != nil {
-		r.dead.Dead(a, state).Each(func(rank int) {
-			if m := r.sys.Agents[a].Messages[rank]; int(m) < r.Messages {
-				mask := r.MessageMask(m)
-				row.dead = stateset.Or(&row.dead, &mask)
-			}
-		})
+		row.dead = r.deadMask(a, state)
 	}
 	slices.SortStableFunc(row.effects, func(d, e effect[K]) int { return int(d.bit - e.bit) })
 	row.simple = row.ownKnown && row.unasked == 0 && len(row.nameless) == 0
 	return row
+}
+
+// deadMask returns the bits of the messages that are dead for an agent in a state.
+func (r *Relation[K]) deadMask(a int, state uint32) (dead K) {
+	r.dead.Dead(a, state).Each(func(rank int) {
+		mask := r.MessageMask(r.sys.Agents[a].Messages[rank])
+		dead = stateset.Or(&dead, &mask)
+	})
+	return dead
 }
 
 // count counts a move with the message of a bit, or an own move if bit is -1.

@@ -8,14 +8,6 @@ type Set []uint64
 // Has reports whether a message is in the set.
 func (s Set) Has(rank int) bool { return rank>>6 < len(s) && s[rank>>6]>>(rank&63)&1 != 0 }
 
-// Len returns the number of messages.
-func (s Set) Len() (n int) {
-	for _, word := range s {
-		n += bits.OnesCount64(word)
-	}
-	return n
-}
-
 // add adds a message. It returns false if it was already in the set.
 func (s *Set) add(rank int) bool {
 	if s.Has(rank) {

@@ -26,13 +26,16 @@
 // The sets of dead messages grow during the search, so two states that could be merged can both be
 // present. This costs time, but is correct, because each covers what the merged state would cover.
 //
-// Sleep sets (see package packed) remain sound. Consider classes of states that cover the same
-// states, and in each level all members of a class that were found. The proof in package packed
-// also applies to such classes: if the next move of the least path to a class sleeps in all states
-// of the previous class, it sleeps in the state emitted by the path's own predecessor. So it was
-// made, or slept, in that predecessor, which the induction chose so that the path's move is made
-// there. The rest is unchanged, because moves of different agents commute on classes, too: if one
-// of them reacts to a message, the message is not dead, and the other move does not remove it.
+// # Why it always finds the same states
+//
+// The order of the states within a level depends on the number of processes, and on checkpoints. So do
+// the numbers of local states and messages. But the set of known local transitions at the end of a
+// level does not. Therefore the dead messages change only between levels, and this package processes
+// states and messages in the order of their values.
+//
+// A reduced search uses no sleep sets (see package packed). While the sets of dead messages grow, two
+// orders of the same moves can lead to different states that cover each other. Which of them a search
+// with sleep sets finds would depend on the layout.
 package reduce
 
 import (
@@ -41,23 +44,41 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 )
 
-// Dead contains the known dead messages. Invariant: for every known local transition, the messages
-// that are dead before it are dead after it. Update and Find call user code. Between these calls,
-// Dead can be called concurrently.
+// Dead contains the known dead messages. After each operation, the messages that are dead before a
+// known local transition are also dead after it. Between operations, several goroutines can read it.
 type Dead struct {
-	Wrong bool // a removed message is not dead
+	Wrong  bool // a removed message is not dead
+	Active bool // the search removes dead messages
+
+	// History contains all operations so far. Repeating them restores the Dead.
+	History []Event
 
 	table    *local.Table
 	agents   [][]state // by agent and state
 	explored []int     // the number of known states of each agent at the last Find
 	pending  []edge
-	changed  []place // places with additional dead messages
-	active   bool
+	changed  map[place]bool // places whose dead messages have changed; see Changed
 
 	calls, observerCalls int64 // number of calls made to find dead messages
 
 	observed   int       // the number of observer states that were checked for all of unobserved
 	unobserved []message // ignored messages to agents that the observer observes
+}
+
+// Operation changes the dead messages.
+type Operation string
+
+// The operations.
+const (
+	Find     Operation = "find"     // look for more dead messages
+	Update   Operation = "update"   // process the new local transitions
+	Activate Operation = "activate" // the search removes dead messages from now on, or has started again
+)
+
+// Event is an operation that was done when the table had a number of results.
+type Event struct {
+	Answers   int       `json:"answers"`
+	Operation Operation `json:"operation"`
 }
 
 // state contains what is known about a local state.
@@ -86,9 +107,41 @@ type edge struct {
 	to   uint32
 }
 
-// New returns a Dead for the local transitions in a table. It also receives all new ones.
+// New returns a Dead for the local transitions in a table. It costs nothing before the first operation.
 func New(t *local.Table) *Dead {
-	d := &Dead{table: t, agents: make([][]state, len(t.Agents)), explored: make([]int, len(t.Agents))}
+	return &Dead{table: t, agents: make([][]state, len(t.Agents)), explored: make([]int, len(t.Agents)), changed: map[place]bool{}}
+}
+
+// Do performs an operation. It calls user code, and returns an error if that takes too long.
+func (d *Dead) Do(op Operation) error {
+	if len(d.History) == 0 {
+		d.subscribe()
+	}
+	d.History = append(d.History, Event{d.table.Answers, op})
+	return d.table.Caller.Watched(func() error {
+		d.update()
+		switch op {
+		case Find:
+			d.find()
+		case Activate:
+			d.activate()
+		}
+		for p := range d.changed { //tidy:unordered each state is handled by itself
+			d.at(p).dead.Each(func(rank int) { d.at(p).removed.add(rank) })
+		}
+		return nil
+	})
+}
+
+// IsStale reports whether the search removes messages, and has called user code since the last
+// operation.
+func (d *Dead) IsStale() bool {
+	return d.Active && d.History[len(d.History)-1].Answers < d.table.Answers
+}
+
+// subscribe adds all known and future local transitions to the pending ones.
+func (d *Dead) subscribe() {
+	t := d.table
 	t.Learned = func(agent int, from uint32, moves []local.Transition) {
 		for i := range moves {
 			if moves[i].Next != from {
@@ -103,7 +156,6 @@ func New(t *local.Table) *Dead {
 			known.Received(func(_ uint32, moves []local.Transition) { t.Learned(a, uint32(s), moves) })
 		}
 	}
-	return d
 }
 
 // Dead returns the messages that are dead for an agent in a state.
@@ -114,159 +166,28 @@ func (d *Dead) Dead(agent int, s uint32) Set {
 	return d.agents[agent][s].dead
 }
 
-// Assume marks a message as dead, because an earlier search of the same system has found this. It
-// must not be called after the first Update.
-func (d *Dead) Assume(agent int, s uint32, rank int) {
-	d.grow()
-	d.agents[agent][s].dead.add(rank)
-	if d.table.Observer.Sees(agent) {
-		d.unobserved = append(d.unobserved, message{place{agent, s}, rank})
+// Changed calls f for the local states whose dead messages have changed since the last call, while
+// the search removed them.
+func (d *Dead) Changed(f func(agent int, s uint32)) {
+	for p := range d.changed { //tidy:unordered each state is handled by itself
+		f(p.agent, p.state)
 	}
+	clear(d.changed)
 }
 
-// Activate records that the search removes dead messages from now on.
-func (d *Dead) Activate() {
-	d.active, d.Wrong = true, false
+// Remove removes the dead messages from a network, given the states of the agents.
+func (d *Dead) Remove(agents, net []uint32) []uint32 {
+	return slices.DeleteFunc(net, func(m uint32) bool {
+		a := int(d.table.Receivers[m])
+		return d.Dead(a, agents[a]).Has(d.table.Messages[m].Rank)
+	})
+}
+
+func (d *Dead) activate() {
+	d.Active, d.Wrong = true, false
 	for a := range d.agents {
 		for s := range d.agents[a] {
 			d.agents[a][s].removed = append(Set(nil), d.agents[a][s].dead...)
 		}
 	}
-}
-
-// Update processes the local transitions found since the last call.
-func (d *Dead) Update() {
-	d.grow()
-	for _, e := range d.pending {
-		from, to := d.at(e.from), d.at(place{e.from.agent, e.to})
-		if slices.Contains(from.next, e.to) {
-			continue
-		}
-		from.next, to.before = append(from.next, e.to), append(to.before, e.from.state)
-		to.wanted.Each(func(rank int) { d.markWanted(e.from, rank) })
-		from.dead.Each(func(rank int) { d.markDead(place{e.from.agent, e.to}, rank) })
-	}
-	d.pending = d.pending[:0]
-	d.recheckObserver()
-	if d.active {
-		for _, p := range d.changed {
-			d.at(p).dead.Each(func(rank int) { d.at(p).removed.add(rank) })
-		}
-	}
-	d.changed = d.changed[:0]
-}
-
-// recheckObserver checks whether the new states of the observer react to messages that the others
-// ignored.
-func (d *Dead) recheckObserver() {
-	if o := d.table.Observer; o != nil && len(o.States) > d.observed {
-		known := len(o.States)
-		d.unobserved = slices.DeleteFunc(d.unobserved, func(m message) bool {
-			if d.at(m.place).wanted.Has(m.rank) {
-				return true
-			}
-			noticed := d.observerReacts(m.place, m.rank, d.observed)
-			if noticed {
-				d.markWanted(m.place, m.rank)
-			}
-			return noticed
-		})
-		d.observed = known
-	}
-}
-
-// leastCalls is the number of handler calls that are always allowed. In addition, there can be as
-// many as the search has made, because handlers can be slow. The limit for the observer is a
-// hundred times as high, because it is called for each of its states.
-const leastCalls = 10_000
-
-// reacts reports whether an agent in a state, or the observer, reacts to a message.
-func (d *Dead) reacts(p place, rank int) bool {
-	m := d.table.Agents[p.agent].Messages[rank]
-	if _, known := d.table.Known(p.agent, p.state, m); !known {
-		if d.calls >= leastCalls+d.table.HandlerCalls {
-			return true // possibly not, but finding out would take too long
-		}
-		d.calls++
-	}
-	if !d.table.Ignores(p.agent, p.state, m) || d.observerReacts(p, rank, 0) {
-		return true
-	}
-	if d.table.Observer.Sees(p.agent) {
-		d.unobserved = append(d.unobserved, message{p, rank})
-	}
-	return false
-}
-
-// observerReacts reports whether the observer, in one of its states from index from on, reacts to
-// an ignored message.
-func (d *Dead) observerReacts(p place, rank, from int) bool {
-	if !d.table.Observer.Sees(p.agent) {
-		return false
-	}
-	d.observerCalls += int64(len(d.table.Observer.States) - from)
-	return d.observerCalls > 100*(leastCalls+int64(d.table.Answers)) ||
-		d.table.ObserverReacts(p.agent, p.state, d.table.Agents[p.agent].Messages[rank], from)
-}
-
-// grow adds entries for new states.
-func (d *Dead) grow() {
-	for a := range d.agents {
-		d.agents[a] = append(d.agents[a], make([]state, len(d.table.Agents[a].States)-len(d.agents[a]))...)
-	}
-}
-
-func (d *Dead) at(p place) *state { return &d.agents[p.agent][p.state] }
-
-// markWanted marks a message as not dead in a state, and in all states that lead to it.
-func (d *Dead) markWanted(p place, rank int) {
-	for todo := []uint32{p.state}; len(todo) > 0; {
-		at := d.at(place{p.agent, todo[len(todo)-1]})
-		todo = todo[:len(todo)-1]
-		if at.wanted.add(rank) {
-			at.dead.remove(rank)
-			d.Wrong = d.Wrong || at.removed.Has(rank)
-			todo = append(todo, at.before...)
-		}
-	}
-}
-
-// markDead marks a message as dead in a state and all states reachable from it, up to a state that
-// reacts to it.
-func (d *Dead) markDead(p place, rank int) {
-	for todo := []uint32{p.state}; len(todo) > 0; {
-		p.state = todo[len(todo)-1]
-		todo = todo[:len(todo)-1]
-		at := d.at(p)
-		if at.dead.Has(rank) || at.wanted.Has(rank) {
-			continue
-		}
-		if d.reacts(p, rank) {
-			d.markWanted(p, rank)
-			continue
-		}
-		at.dead.add(rank)
-		d.changed = append(d.changed, p)
-		todo = append(todo, at.next...)
-	}
-}
-
-// Find looks for dead messages among those that were received and ignored. It skips states added
-// since the last call, because most of their transitions are still unknown. Only the first call
-// considers all states.
-func (d *Dead) Find() {
-	d.Update()
-	for a := range d.agents {
-		known := len(d.agents[a])
-		if d.explored[a] == 0 {
-			d.explored[a] = known
-		}
-		for s := range d.explored[a] {
-			d.table.Agents[a].States[s].Received(func(m uint32, _ []local.Transition) {
-				d.markDead(place{a, uint32(s)}, d.table.Messages[m].Rank)
-			})
-		}
-		d.explored[a] = known
-	}
-	d.Update()
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
 )
@@ -58,8 +59,8 @@ type space interface {
 	insert()
 	wake()
 
-	// refill adds the states in some ranges of another space.
-	refill(from space, ranges []stateset.Range)
+	// refill adds the states in some ranges of another space, after a change to each.
+	refill(from space, ranges []stateset.Range, change func(*global.State))
 
 	// survey computes how large the next layout must be for all states.
 	survey()
@@ -89,10 +90,10 @@ func (b *base) search() error {
 			space, err = b.grow(space)
 		case err == errReduce:
 			space, err = b.reduce(space)
-		case (err == nil || err == errCut) && b.mustRepeat():
-			space, err = b.startOver(space)
-		default:
-			more = false
+		case err == nil || err == errCut:
+			if more, err = b.mustRepeat(); more {
+				space, err = b.startOver(space)
+			}
 		}
 	}
 	if err != nil && err != errCut {
@@ -122,11 +123,11 @@ func (b *base) search() error {
 // grow returns a larger space with all states.
 func (b *base) grow(old space) (space, error) {
 	old.survey()
-	next, err := b.newSpace()
+	next, err := b.newSpace(b.reduction.removes())
 	if err != nil {
 		return old, err
 	}
-	copySpace(next, old)
+	copySpace(next, old, func(*global.State) {})
 	return next, nil
 }
 
@@ -142,7 +143,7 @@ func (b *base) first() (space, error) {
 	for _, f := range starts {
 		b.demandNetwork(&f)
 	}
-	space, err := b.newSpace()
+	space, err := b.newSpace(b.reduction.removes())
 	if err != nil {
 		return nil, err
 	}
@@ -238,8 +239,9 @@ func (b *base) demandNetwork(f *global.State) {
 	}
 }
 
-// newSpace returns an empty space with a layout for everything known.
-func (b *base) newSpace() (space, error) {
+// newSpace returns an empty space with a layout for everything known. Its successors do not
+// contain the dead messages, which can be nil.
+func (b *base) newSpace(dead *reduce.Dead) (space, error) {
 	// Packing all states again must not take longer than finding them. So in large searches, a
 	// layout without room for growth is used only if the number of states has doubled since the
 	// last layout.
@@ -255,23 +257,23 @@ func (b *base) newSpace() (space, error) {
 	b.packed = b.States
 	switch l.Words {
 	case 1:
-		return newSpaceOf[[1]uint64](b, l), nil
+		return newSpaceOf[[1]uint64](b, l, dead), nil
 	case 2:
-		return newSpaceOf[[2]uint64](b, l), nil
+		return newSpaceOf[[2]uint64](b, l, dead), nil
 	case 3:
-		return newSpaceOf[[3]uint64](b, l), nil
+		return newSpaceOf[[3]uint64](b, l, dead), nil
 	case 4:
-		return newSpaceOf[[4]uint64](b, l), nil
+		return newSpaceOf[[4]uint64](b, l, dead), nil
 	case 6:
-		return newSpaceOf[[6]uint64](b, l), nil
+		return newSpaceOf[[6]uint64](b, l, dead), nil
 	case 8:
-		return newSpaceOf[[8]uint64](b, l), nil
+		return newSpaceOf[[8]uint64](b, l, dead), nil
 	case 16:
-		return newSpaceOf[[16]uint64](b, l), nil
+		return newSpaceOf[[16]uint64](b, l, dead), nil
 	case 32:
-		return newSpaceOf[[32]uint64](b, l), nil
+		return newSpaceOf[[32]uint64](b, l, dead), nil
 	}
-	return newSpaceOf[[64]uint64](b, l), nil
+	return newSpaceOf[[64]uint64](b, l, dead), nil
 }
 
 // needSpace estimates the memory of a second space, in bytes, while the first still exists.

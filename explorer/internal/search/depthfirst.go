@@ -10,6 +10,7 @@ import (
 // repeats the search breadth first, to get the same result as BreadthFirst. With KeepGoing, it only
 // searches breadth first, because it would not stop at a violation.
 func (s *Search) DepthFirst() error {
+	s.reduction = newReduction(s)
 	if !s.KeepGoing {
 		b := &base{Search: s, copies: map[uint32]int{}}
 		if err := b.searchPaths(space.depthFirst); err != nil {

@@ -34,7 +34,7 @@ func (b *base) searchPaths(search func(s space) error) error {
 	}
 	b.paths = make([]global.Path, len(b.Checker.Properties))
 	for {
-		s, err := b.newSpace()
+		s, err := b.newSpace(nil)
 		if err != nil {
 			return err
 		}

@@ -23,6 +23,7 @@ const (
 // shortened.
 func (s *Search) Random() error {
 	b := &base{Search: s, copies: map[uint32]int{}}
+	s.reduction = newReduction(s)
 	err := b.searchPaths(space.randomWalks)
 	for i := range s.Checker.Properties {
 		if s.Checker.Properties[i].Nearest != nil {

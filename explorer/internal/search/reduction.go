@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"hash/fnv"
@@ -13,13 +14,11 @@ import (
 )
 
 // reduction removes dead messages from states, if there are enough states to make this worthwhile;
-// see package reduce. The methods of a nil reduction do nothing.
+// see package reduce.
 type reduction struct {
-	sys  global.System
-	dead *reduce.Dead // nil before the first look for dead messages
-	on   bool         // dead messages are removed
-	due  int64        // the number of states at which to look for dead messages again
-	kept []found      // by property: the results of earlier searches, after a restart
+	*reduce.Dead
+	due  int64   // the number of states at which to look for dead messages again; 0: never
+	kept []found // by property: the results of earlier searches, after a restart
 }
 
 // found is a state or move that violates or reaches a property, with its path.
@@ -32,45 +31,33 @@ type found struct {
 // errReduce interrupts the search to look for dead messages.
 var errReduce = errors.New("it is time to look for dead messages")
 
-// newReduction returns nil if removing dead messages could change the result, or is not wanted.
+// newReduction returns a reduction that is never due if removing dead messages could change the result.
 func newReduction(s *Search) *reduction {
-	if s.ReduceFrom == 0 || len(s.Sys.Agents) == 1 || len(s.Sys.Model.Assumptions) > 0 || s.Sys.Model.Network.Ordered() ||
+	r := &reduction{Dead: reduce.New(s.Sys.Table), due: s.ReduceFrom}
+	if len(s.Sys.Agents) == 1 || len(s.Sys.Model.Assumptions) > 0 || s.Sys.Model.Network.Ordered() ||
 		s.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() || p.ByEnd() }) {
-		return nil
+		r.due = 0
 	}
-	return &reduction{sys: s.Sys, due: s.ReduceFrom}
+	return r
 }
 
-func (r *reduction) isDue(states int64) bool { return r != nil && states >= r.due }
-
-func (r *reduction) isOn() bool { return r != nil && r.on }
+func (r *reduction) isDue(states int64) bool { return r.due > 0 && states >= r.due }
 
 // removes returns the dead messages to remove, or nil.
 func (r *reduction) removes() *reduce.Dead {
-	if !r.isOn() {
+	if !r.Active {
 		return nil
 	}
-	return r.dead
+	return r.Dead
 }
 
 // strip removes the dead messages from a state.
-func (r *reduction) strip(f *global.State) {
-	if r.isOn() {
-		r.remove(f)
-	}
-}
-
-func (r *reduction) remove(f *global.State) {
-	f.Net = slices.DeleteFunc(f.Net, func(m uint32) bool {
-		to := &r.sys.Messages[m]
-		return r.dead.Dead(int(to.To)-1, f.Agents[to.To-1]).Has(to.Rank)
-	})
-}
+func (r *reduction) strip(f *global.State) { f.Net = r.Remove(f.Agents, f.Net) }
 
 // leads reports whether f equals to, except for dead messages that may have been removed from to.
 // All moves that are possible in to are then possible in f.
 func (r *reduction) leads(f, to global.State) bool {
-	if !r.isOn() {
+	if !r.Active {
 		return f.Equal(to)
 	}
 	left := f.Net
@@ -85,15 +72,13 @@ func (r *reduction) leads(f, to global.State) bool {
 	return f.Equal(to)
 }
 
-// update processes new local transitions.
-func (r *reduction) update(b *base) error {
-	if r == nil || r.dead == nil {
+// update processes new local transitions. It must not be called in the middle of a level, unless the
+// search ends there.
+func (r *reduction) update() error {
+	if !r.IsStale() {
 		return nil
 	}
-	return b.Sys.Caller.Watched(func() error {
-		r.dead.Update()
-		return nil
-	})
+	return r.Do(reduce.Update)
 }
 
 // reduce looks for dead messages between two levels, and returns the space in which the search
@@ -102,22 +87,15 @@ func (b *base) reduce(s space) (space, error) {
 	r := b.reduction
 	r.due = 2 * b.States
 	if b.seesNetwork() {
-		if r.on {
+		if r.Active {
 			return b.startOver(s)
 		}
 		return s, nil
 	}
-	if r.dead == nil {
-		r.dead = reduce.New(b.Sys.Table)
-	}
-	err := b.Sys.Caller.Watched(func() error {
-		r.dead.Find()
-		return nil
-	})
-	if err != nil {
+	if err := r.Do(reduce.Find); err != nil {
 		return s, err
 	}
-	if r.dead.Wrong {
+	if r.Wrong {
 		return b.startOver(s)
 	}
 	if !b.ReduceAlways && !r.pays(b, s) {
@@ -126,17 +104,15 @@ func (b *base) reduce(s space) (space, error) {
 	for i := range b.Checker.Properties { // paths can only be computed from complete states
 		b.keepPath(i)
 	}
-	was := r.on
-	r.on = true
-	next, err := b.newSpace()
+	next, err := b.newSpace(r.Dead)
 	if err == errCut { // there is not enough memory for two spaces: continue without the change
-		b.Cut, r.on = nil, was
+		b.Cut = nil
 		return s, nil
-	} else if err != nil {
+	}
+	if err := cmp.Or(err, r.Do(reduce.Activate)); err != nil {
 		return s, err
 	}
-	r.dead.Activate()
-	copySpace(next, s)
+	copySpace(next, s, r.strip)
 	b.States, b.Halted, b.Inconsistent = next.count()
 	b.Reduced = true
 	r.due = 2 * max(b.States, b.ReduceFrom)
@@ -151,7 +127,7 @@ func (r *reduction) pays(b *base, s space) bool {
 	var text []byte
 	s.sample(16, func(f *global.State) {
 		states++
-		r.remove(f)
+		r.strip(f)
 		text = f.Append(text[:0])
 		d := digest(text)
 		to[d%uint64(b.members)] = binary.LittleEndian.AppendUint64(to[d%uint64(b.members)], d)
@@ -189,8 +165,12 @@ func (b *base) keepPath(i int) {
 
 // mustRepeat reports whether a complete search must start again, because a removed message was not
 // dead, or because a property has read the network.
-func (b *base) mustRepeat() bool {
-	return b.reduction.isOn() && (b.reduction.dead.Wrong || b.seesNetwork()) && (b.Cut == nil || b.Cut.Name == "depth")
+func (b *base) mustRepeat() (bool, error) {
+	if !b.reduction.Active || b.Cut != nil && b.Cut.Name != "depth" {
+		return false, nil
+	}
+	err := b.reduction.update()
+	return err == nil && (b.reduction.Wrong || b.seesNetwork()), err
 }
 
 // startOver restarts the search, with all known local transitions. Results remain valid, and are
@@ -198,7 +178,7 @@ func (b *base) mustRepeat() bool {
 func (b *base) startOver(old space) (space, error) {
 	r := b.reduction
 	if b.seesNetwork() {
-		b.reduction, b.Reduced, r = nil, false, nil
+		*r, b.Reduced, b.Sys.Learned = reduction{Dead: reduce.New(b.Sys.Table)}, false, nil
 	} else {
 		for i := range b.Checker.Properties {
 			if p := &b.Checker.Properties[i]; p.Nearest != nil {
@@ -206,23 +186,26 @@ func (b *base) startOver(old space) (space, error) {
 				r.keep(i, len(b.Checker.Properties), found{p.Nearest, p.Depth, b.paths[i]})
 			}
 		}
-		r.dead.Activate()
+		if err := r.Do(reduce.Activate); err != nil {
+			return old, err
+		}
 	}
 	before := slices.Clone(b.Checker.Properties)
 	b.restart()
 	for i, p := range before { // a property that has read the complete network must not read a reduced one
-		if r != nil && p.ReadsNetwork {
+		if r.Active && p.ReadsNetwork {
 			b.Checker.Properties[i], b.paths[i] = p, r.kept[i].Path
 		}
 	}
 	b.Cut, b.Panic = nil, nil
-	s, err := b.newSpace()
+	s, err := b.newSpace(r.removes())
 	if err != nil {
 		return old, err
 	}
 	starts, _ := b.begin()
 	for i := range starts {
 		f := starts[i].Clone()
+		r.strip(&f)
 		s.put(&f, false)
 	}
 	return s, nil
@@ -240,9 +223,6 @@ func (r *reduction) keep(i, properties int, f found) {
 // restore adds results of earlier searches that this search has not found, because a limit ended
 // it.
 func (b *base) restore() {
-	if b.reduction == nil {
-		return
-	}
 	for i, f := range b.reduction.kept {
 		if p := &b.Checker.Properties[i]; f.At != nil && p.Nearest == nil {
 			b.keepPath(i)

@@ -5,30 +5,30 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
-// copySpace copies all states to an empty space with another layout, without the messages that are
-// now removed. The levels stay the same, and so do the states that have been expanded. The order
+// copySpace copies all states to an empty space with another layout, after a change to
+// each. The levels stay the same, and so do the states that have been expanded. The order
 // within a level changes, because it depends on the hash.
-func copySpace(to, from space) {
+func copySpace(to, from space, change func(*global.State)) {
 	old, order := from.order(), to.order()
 	for d := range old.Depth() {
-		to.refill(from, old.Level(d))
+		to.refill(from, old.Level(d), change)
 		order.Open()
 	}
 	if old.Depth() >= 0 {
 		taken, left := old.Split()
-		to.refill(from, taken)
+		to.refill(from, taken, change)
 		order.MarkTaken()
-		to.refill(from, left)
+		to.refill(from, left, change)
 		order.Open()
 	}
-	to.refill(from, old.Growing())
+	to.refill(from, old.Growing(), change)
 	to.deferAll(from.waiting())
 }
 
 // refilled is the number of states that are copied at a time.
 const refilled = 1 << 18
 
-func (s *spaceOf[K]) refill(from space, ranges []stateset.Range) {
+func (s *spaceOf[K]) refill(from space, ranges []stateset.Range, change func(*global.State)) {
 	s.wake()
 	for n := stateset.Total(ranges); s.Sum(int64(n)) > 0; n = stateset.Total(ranges) {
 		size := min(n, refilled)
@@ -36,7 +36,10 @@ func (s *spaceOf[K]) refill(from space, ranges []stateset.Range) {
 		ranges = stateset.Cut(ranges, size, n)
 		workers := len(s.workers)
 		stateset.Parallel(workers, func(i int) {
-			from.visit(stateset.Cut(batch, size*i/workers, size*(i+1)/workers), s.workers[i].put)
+			from.visit(stateset.Cut(batch, size*i/workers, size*(i+1)/workers), func(f *global.State, inconsistent bool) {
+				change(f)
+				s.workers[i].put(f, inconsistent)
+			})
 			s.workers[i].Out.Flush()
 		})
 		s.insert()
@@ -45,11 +48,7 @@ func (s *spaceOf[K]) refill(from space, ranges []stateset.Range) {
 
 // put adds a state to the worker's outbox.
 func (w *worker[K]) put(f *global.State, inconsistent bool) {
-	w.s.reduction.strip(f)
-	k, ok := w.s.rel.Pack(*f)
-	if !ok {
-		panic("search: a layout does not hold a state that it was made for")
-	}
+	k := w.s.pack(*f)
 	var awake K
 	if w.Out.Emit(&k, &awake); inconsistent {
 		w.inconsistent = append(w.inconsistent, k)
@@ -81,7 +80,6 @@ func (s *spaceOf[K]) wake() { s.set.Wake() }
 
 func (s *spaceOf[K]) deferAll(states []global.State) {
 	for i := range states {
-		s.reduction.strip(&states[i])
 		k, _ := s.rel.Pack(states[i])
 		s.deferred = append(s.deferred, stateset.Successor[K]{Key: k})
 	}

@@ -71,7 +71,7 @@ func (e *interruptedError) Error() string { return "interrupted while " + e.file
 func (e *interruptedError) Unwrap() error { return e.err }
 
 func (b *base) load(h *Header, r *checkpoint.Reader) (space, error) {
-	if err := b.repeat(r); err != nil {
+	if err := b.repeat(r, h.Reduction); err != nil {
 		return nil, err
 	}
 	const century = 100 * 366 * 24 * 60 * 60
@@ -85,10 +85,12 @@ func (b *base) load(h *Header, r *checkpoint.Reader) (space, error) {
 		return nil, fmt.Errorf("its %d states need about %d MB, which is more than the memory limit allows: raise the limit", h.States, need/1e6+1)
 	}
 	b.copies, b.inFlight, b.paths = h.Copies, h.InFlight, h.Paths
-	if err := b.loadReduction(h, r); err != nil {
-		return nil, err
+	if b.Reduced = b.reduction.Active; b.reduction.due > 0 {
+		b.reduction.due, b.reduction.kept = h.ReduceAt, h.Kept
+	} else if b.Reduced {
+		return nil, errors.New("it was written by a search that removes dead messages: omit --reduce none, and all outputs that need every state")
 	}
-	s, err := b.newSpace()
+	s, err := b.newSpace(b.reduction.removes())
 	if err != nil {
 		return nil, err
 	}
@@ -96,48 +98,29 @@ func (b *base) load(h *Header, r *checkpoint.Reader) (space, error) {
 	return s, r.Err
 }
 
-// loadReduction reads the dead messages, which are missing in all following states, and removes
-// them from the results.
-func (b *base) loadReduction(h *Header, r *checkpoint.Reader) error {
-	if r.Number(2) == 0 {
-		return r.Err
-	}
-	if b.reduction == nil {
-		return errors.New("it was written by a search that removes dead messages: omit --reduce none, and all outputs that need every state")
-	}
-	red := b.reduction
-	red.on, red.due, red.kept, b.Reduced = true, 2*b.States, h.Kept, true
-	red.dead = reduce.New(b.Sys.Table)
-	for a := range b.Sys.Agents {
-		for s := range r.Number(len(b.Sys.Agents[a].States) + 1) {
-			for range r.Number(len(b.Sys.Agents[a].Messages) + 1) {
-				red.dead.Assume(a, uint32(s), r.Number(len(b.Sys.Agents[a].Messages)))
-			}
-		}
-	}
-	if err := red.update(b); err != nil || r.Err != nil {
-		return cmp.Or(err, r.Err)
-	}
-	red.dead.Activate()
-	for i := range b.Checker.Properties {
-		if hit := b.Checker.Properties[i].Nearest; hit != nil {
-			if red.strip(&hit.At); hit.To != nil {
-				red.strip(hit.To)
-			}
-		}
-	}
-	return nil
-}
-
-// repeat repeats the calls in the log, and checks that the results are the same.
-func (b *base) repeat(r *checkpoint.Reader) error {
+// repeat repeats the calls in the log, with the operations of the reduction between them.
+func (b *base) repeat(r *checkpoint.Reader, events []reduce.Event) error {
 	var begun local.Digest
 	r.Bytes(begun[:])
 	if _, err := b.begin(); err != nil || begun != b.Sys.Log.Start {
 		return b.changed(cmp.Or(err, errors.New("an agent's Fresh or Start returns a different result")))
 	}
+	calls := r.Number(math.MaxInt)
+	for _, e := range events {
+		if err := b.repeatCalls(r, min(e.Answers, calls)); err != nil {
+			return err
+		}
+		if err := b.reduction.Do(e.Operation); err != nil {
+			return err
+		}
+	}
+	return b.repeatCalls(r, calls)
+}
+
+// repeatCalls repeats the calls in the log up to a number, and checks that the results are the same.
+func (b *base) repeatCalls(r *checkpoint.Reader, until int) error {
 	return b.Sys.Caller.Watched(func() error {
-		for range r.Number(math.MaxInt) {
+		for b.Sys.Answers < until {
 			q := local.Question{Agent: r.Number(math.MaxInt), State: uint32(r.Number(1 << 32)), About: r.Number(math.MaxInt) - 1}
 			r.Bytes(q.Answer[:])
 			q.Unasked = uint8(r.Number(1 << len(b.Sys.Budgets)))

@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -17,7 +18,6 @@ import (
 //
 //	the header                    as JSON
 //	the log                       see local.Log
-//	the dead messages             by agent and state, if they are removed; see reduction
 //	the levels                    each with its states; the level being expanded consists
 //	                              of two parts: the states taken, and the others
 //	the deferred states
@@ -32,18 +32,17 @@ type Header struct {
 	InFlight   int              `json:"in_flight"` // see stateset.Demand
 	Paths      []global.Path    `json:"paths"`     // see Result
 	Kept       []found          `json:"kept"`      // see reduction
+	ReduceAt   int64            `json:"reduce_at"` // see reduction.due
+	Reduction  []reduce.Event   `json:"reduction"` // see reduce.Dead.History
 	Counts
 }
 
 func (b *base) header() Header {
-	h := Header{
+	return Header{
 		Setting: trace.SettingOf(b.Sys.Model), KeepGoing: b.KeepGoing, Properties: b.Checker.Save(), Seconds: b.Elapsed().Seconds(),
 		Copies: b.copies, InFlight: b.inFlight, Paths: b.paths, Counts: b.Counts,
+		Kept: b.reduction.kept, ReduceAt: b.reduction.due, Reduction: b.reduction.History,
 	}
-	if b.reduction != nil {
-		h.Kept = b.reduction.kept
-	}
-	return h
 }
 
 // save writes a checkpoint, if the search has a file for it. The first process writes the states of all.
@@ -67,7 +66,6 @@ func (b *base) write(file io.Writer, s space) error {
 		return err
 	}
 	saveLog(w, b.Sys.Log)
-	b.reduction.save(w)
 	levels := s.order()
 	w.Number(levels.Depth() + 1)
 	for d := range levels.Depth() {
@@ -85,23 +83,6 @@ func (b *base) write(file io.Writer, s space) error {
 		w.Write(deferred[i].Append(w.AvailableBuffer()))
 	}
 	return w.Close()
-}
-
-func (r *reduction) save(w *checkpoint.Writer) {
-	if !r.isOn() {
-		w.Number(0)
-		return
-	}
-	w.Number(1)
-	for a := range r.sys.Agents {
-		states := len(r.sys.Agents[a].States)
-		w.Number(states)
-		for s := range states {
-			dead := r.dead.Dead(a, uint32(s))
-			w.Number(dead.Len())
-			dead.Each(w.Number)
-		}
-	}
 }
 
 func saveLog(w *checkpoint.Writer, log *local.Log) {

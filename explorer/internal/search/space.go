@@ -5,6 +5,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/judge"
 	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
@@ -33,8 +34,8 @@ type states[K stateset.Words] struct {
 	deferred []stateset.Successor[K]
 }
 
-func newSpaceOf[K stateset.Words](b *base, l *stateset.Layout) *spaceOf[K] {
-	s := &spaceOf[K]{states: states[K]{base: b, rel: packed.NewRelation[K](b.Sys, l, b.reduction.removes())}}
+func newSpaceOf[K stateset.Words](b *base, l *stateset.Layout, dead *reduce.Dead) *spaceOf[K] {
+	s := &spaceOf[K]{states: states[K]{base: b, rel: packed.NewRelation[K](b.Sys, l, dead)}}
 	s.judge = judge.New(b.Checker, s.rel)
 	// Package packed explains when sleep sets are sound.
 	s.set = stateset.New[K](s.rel.MovesSleep() && !b.Checker.HasBoundary() && !b.Checker.Any((*property.Property).ByMove))
@@ -159,6 +160,12 @@ func (s *spaceOf[K]) nextLevel() (more bool, err error) {
 	}
 	if s.reduction.isDue(s.States) {
 		return false, errReduce
+	}
+	if err := s.reduction.update(); err != nil {
+		return false, err
+	}
+	if s.reduction.Active {
+		s.rel.Update()
 	}
 	s.set.NextLevel(s.Inconsistent > 0)
 	s.left, s.growing = s.growing, 0

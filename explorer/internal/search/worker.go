@@ -176,9 +176,6 @@ func (s *spaceOf[K]) expandDeferred() error {
 	if err := s.resolve(); err != nil {
 		return err
 	}
-	if err := s.reduction.update(s.base); err != nil {
-		return err
-	}
 	if !s.rel.Fits(s.demand()) {
 		return errOutgrown
 	}
