@@ -18,7 +18,7 @@ const searchCategory = "The search"
 // orderFlags are the flags for the order of the search.
 func orderFlags() []urfave.Flag {
 	return []urfave.Flag{
-		&urfave.StringFlag{Name: "search", Category: searchCategory, Usage: "`ORDER` bfs, breadth first: finds shortest paths; dfs, depth first, one worker: finds deep violations early, with longer paths; random, walks from the start, one worker: for systems too large to finish, proves nothing (default: bfs)"},
+		&urfave.StringFlag{Name: "search", Category: searchCategory, Usage: "`ORDER` bfs, breadth first: finds shortest paths; dfs, depth first, one worker: finds deep violations early, with longer paths; random, walks from the start: for systems too large to finish, proves nothing (default: bfs)"},
 		&urfave.StringFlag{Name: "seed", Category: searchCategory, Usage: "`N` seed of a random search: the same seed gives the same walks (default: 0)"},
 		&urfave.StringFlag{Name: "reduce", Category: searchCategory, Usage: "`HOW` none: count every state (default: a search of more than 65,536 states removes messages that will be ignored for ever, if that helps; the result is the same)"},
 		&urfave.BoolFlag{Name: "keep-going", Category: searchCategory, Usage: "continue past a violation"},
@@ -82,7 +82,7 @@ func orderOptions(c *urfave.Context, o *explorer.Options) (err error) {
 	if o.Search, err = searchOrder(c.String("search")); err != nil {
 		return err
 	}
-	if o.Search != explorer.BFS && o.Workers > 1 {
+	if o.Search == explorer.DFS && o.Workers > 1 {
 		return usagef("--workers %d: --search %s uses one worker", o.Workers, o.Search)
 	}
 	if o.Seed, err = seedFlag(c); err != nil {

@@ -1,8 +1,8 @@
 package explorer
 
 import (
+	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
-	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -18,9 +18,9 @@ type Checkpoint struct {
 // ReadCheckpoint reads the description at the start of a checkpoint. It does not check the rest of the
 // file.
 func ReadCheckpoint(name string) (Checkpoint, error) {
-	var h search.Header
+	var h bfs.Header
 	if err := checkpoint.ReadHeader(name, &h); err != nil {
-		return Checkpoint{}, search.CannotResume(name, err)
+		return Checkpoint{}, bfs.CannotResume(name, err)
 	}
 	c := Checkpoint{Setting: h.Setting, Properties: []string{}, KeepGoing: h.KeepGoing, States: h.States, Seconds: h.Seconds}
 	for _, p := range h.Properties {

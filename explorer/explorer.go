@@ -14,9 +14,11 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/explorer/internal/pathsearch"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
@@ -30,7 +32,7 @@ type Search int
 const (
 	BFS    Search = iota // breadth first: finds shortest paths
 	DFS                  // depth first, one worker: finds deep violations early, with longer paths
-	Random               // random walks from the start, one worker: for systems that are too large for a complete search
+	Random               // random walks from the start: for systems that are too large for a complete search
 )
 
 func (s Search) String() string { return [...]string{"bfs", "dfs", "random"}[s] }
@@ -190,13 +192,13 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 		KeepGoing: o.KeepGoing, Seed: o.Seed, ReduceFrom: reduceFrom,
 		Checkpoint: search.Checkpoint{Write: o.Checkpoint, Resume: o.Resume, Every: o.CheckpointEvery},
 		Group:      o.Group,
-	})
+	}), nil
 }
 
 // search runs the search in the requested order.
 func (r *reporter) search() error {
-	run := map[Search]func() error{BFS: r.BreadthFirst, DFS: r.DepthFirst, Random: r.Random}[r.opts.Search]
-	if err := run(); err != nil {
+	run := map[Search]func(*search.Search) error{BFS: bfs.Explore, DFS: pathsearch.DepthFirst, Random: pathsearch.Random}[r.opts.Search]
+	if err := run(r.Search); err != nil {
 		return r.handlerError(err)
 	}
 	return r.checkValues()
@@ -215,7 +217,7 @@ func explore(s *search.Search, o Options) (r *Report, err error) {
 				panic(p)
 			}
 			// A forged checkpoint can cause a panic.
-			r, err = nil, search.CannotResume(o.Resume, fmt.Errorf("%w: %v", checkpoint.ErrSenseless, p))
+			r, err = nil, bfs.CannotResume(o.Resume, fmt.Errorf("%w: %v", checkpoint.ErrSenseless, p))
 		}
 	}()
 	rep := &reporter{retracer: retracer{Search: s, opts: o}}
@@ -229,5 +231,5 @@ func explore(s *search.Search, o Options) (r *Report, err error) {
 	if s.Cut == nil {
 		return r, nil
 	}
-	return r, checkpointError(o.Checkpoint, s.Unsaved())
+	return r, checkpointError(o.Checkpoint, s.Unsaved)
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -54,5 +55,16 @@ func compareWalks(t *testing.T, sys model.System) {
 	}
 	if r.Verdict != want || r.Complete {
 		t.Errorf("%s, complete: %t; it should be %s", r.Verdict, r.Complete, want)
+	}
+}
+
+// Workers go ahead on their own walks, but the report does not depend on their number.
+func TestRandomWalksOfSeveralWorkers(t *testing.T) {
+	sys := made(t, "twophase", model.Config{Params: map[string]int{"managers": 8}})
+	same(t, sys, explorer.Options{Search: explorer.Random, MaxStates: 5000}, 1, 3)
+	for seed := range longtest.Scale[uint64](10, 100) {
+		sys := draw(seed)
+		addFeatures(seed, &sys)
+		same(t, sys, explorer.Options{Search: explorer.Random, Seed: seed, KeepGoing: seed%2 == 0, MaxStates: 200, Depth: new(12)}, 1, 3)
 	}
 }

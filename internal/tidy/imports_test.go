@@ -42,6 +42,8 @@ var inward = []string{
 	"explorer/internal/judge",
 	"explorer/internal/memory",
 	"explorer/internal/search",
+	"explorer/internal/bfs",
+	"explorer/internal/pathsearch",
 	"explorer",
 	"group",
 	"graphviz",

@@ -78,11 +78,20 @@ func (j *Judge[K]) WithinRemembered(k *K) property.Answer { return property.Answ
 // Within returns the result of the boundary for a state.
 func (j *Judge[K]) Within(k *K) property.Answer { return j.test(&j.boundary, j.checker.Within, k) }
 
-// AssumedRemembered returns the stored result of the assumptions for a state, or Unknown.
-func (j *Judge[K]) AssumedRemembered(k *K) property.Answer { return property.Answer(j.assumed.Get(k)) }
-
-// Assumed returns the result of the assumptions for a state.
-func (j *Judge[K]) Assumed(k *K) property.Answer { return j.test(&j.assumed, j.checker.Assumed, k) }
+// Assumptions returns a function for packed.Expander.Assumed. Unless evaluate is set, it only reads
+// stored results.
+func (j *Judge[K]) Assumptions(evaluate bool) func(k *K) (holds, known bool) {
+	if !j.checker.HasAssumptions() {
+		return nil
+	}
+	return func(k *K) (holds, known bool) {
+		a := property.Answer(j.assumed.Get(k))
+		if a == property.Unknown && evaluate {
+			a = j.test(&j.assumed, j.checker.Assumed, k)
+		}
+		return a == property.Holds, a != property.Unknown
+	}
+}
 
 func (j *Judge[K]) test(memo *stateset.Memo[K], evaluate func(f *global.State) (property.Answer, global.Reads), k *K) property.Answer {
 	if a := property.Answer(memo.Get(k)); a != property.Unknown {

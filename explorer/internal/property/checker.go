@@ -115,6 +115,9 @@ func (c *Checker) call(p *Property, f func(w *call.Watch) Answer) Answer {
 	return a
 }
 
+// HasAssumptions reports whether the system has assumptions.
+func (c *Checker) HasAssumptions() bool { return len(c.sys.Model.Assumptions) > 0 }
+
 // HasBoundary reports whether the system has a boundary.
 func (c *Checker) HasBoundary() bool { return c.sys.Model.Boundary != nil }
 

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"context"
 	"slices"
 	"time"
 
@@ -10,20 +9,15 @@ import (
 
 // limits contains the limits of a search.
 type limits struct {
-	ctx      context.Context
-	opts     *Options
 	started  time.Time
-	earlier  time.Duration // the duration of the searches that were resumed
-	reported time.Time     // the time of the last call of Progress
+	reported time.Time // the time of the last call of Progress
 	memory   memory.Limit
 }
 
-func newLimits(ctx context.Context, o *Options) limits {
+func newLimits(o *Options) limits {
 	now := time.Now()
-	return limits{ctx: ctx, opts: o, started: now, reported: now, memory: memory.New(&o.MaxMemory)}
+	return limits{started: now, reported: now, memory: memory.New(&o.MaxMemory)}
 }
-
-func (l *limits) elapsed() time.Duration { return l.earlier + time.Since(l.started) }
 
 // cut records why the search ends early.
 func (s *Search) cut(name string) {
@@ -31,11 +25,11 @@ func (s *Search) cut(name string) {
 	s.Cut = &Cut{name, limits[name]}
 }
 
-// interrupted reports whether the search was cancelled, or has reached its time limit.
-func (s *Search) interrupted() bool {
+// Interrupted reports whether the search was cancelled, or has reached its time limit.
+func (s *Search) Interrupted() bool {
 	l := &s.limits
 	switch {
-	case l.ctx.Err() != nil:
+	case s.Ctx.Err() != nil:
 		s.cut("interrupted")
 	case s.MaxTime > 0 && time.Since(l.started) >= s.MaxTime:
 		s.cut("time")
@@ -43,34 +37,34 @@ func (s *Search) interrupted() bool {
 	return s.Cut != nil
 }
 
-// pause checks the limits, and reports the progress. It returns errCut if the search must end.
-func (s *Search) pause(depth int, frontier int64) error {
-	if !s.interrupted() && s.MaxStates > 0 && s.States >= s.MaxStates {
+// Pause checks the limits, and reports the progress. It returns ErrCut if the search must end.
+func (s *Search) Pause(depth int, frontier int64) error {
+	if !s.Interrupted() && s.MaxStates > 0 && s.States >= s.MaxStates {
 		s.cut("states")
 	}
-	if err := s.agree(); err != nil {
+	if err := s.Agree(); err != nil {
 		return err
 	}
 	l := &s.limits
 	if now := time.Now(); s.Progress != nil && now.Sub(l.reported) >= time.Second {
 		l.reported = now
-		s.Progress(Progress{s.States, depth, frontier, memory.InUse(), s.Elapsed(), s.Unsaved()})
+		s.Progress(Progress{s.States, depth, frontier, memory.InUse(), s.Elapsed(), s.Unsaved})
 	}
 	return nil
 }
 
-// enough returns errCut if the search may not use this number of additional bytes.
-func (s *Search) enough(need func() int64) error {
+// Enough returns ErrCut if the search may not use this number of additional bytes.
+func (s *Search) Enough(need func() int64) error {
 	if s.MaxMemory == 0 || s.Allows(need()) {
 		return nil
 	}
 	s.cut("memory")
-	return errCut
+	return ErrCut
 }
 
 // Allows reports whether the search may use this number of additional bytes, in every process.
 func (s *Search) Allows(need int64) bool {
-	return s.MaxMemory == 0 || !slices.Contains(gather(s, s.limits.memory.Allows(need)), false)
+	return s.MaxMemory == 0 || !slices.Contains(Gather(s.Peers, s.limits.memory.Allows(need)), false)
 }
 
 // HasMemoryLimit reports whether the search has a memory limit.

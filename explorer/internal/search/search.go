@@ -1,5 +1,5 @@
-// Package search explores the states of a system: breadth first, depth first or at random. The
-// three searches have the same limits, and the same Result.
+// Package search contains what all searches have in common: options, limits, the result, and the
+// Exchange with other processes. Packages bfs and pathsearch explore the states.
 package search
 
 import (
@@ -8,9 +8,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/internal/call"
 )
@@ -50,15 +48,15 @@ type Progress struct {
 
 // Search is one search of a system. It can be used only once.
 type Search struct {
+	Ctx     context.Context
 	Sys     global.System
 	Checker *property.Checker
 	Options
 	Result
+	Peers
 
-	members, self int // the number of processes, and the index of this one
-	compared      int // number of calls of handlers that had the same results in all processes
-	limits        limits
-	keeper        *checkpoint.Keeper // nil if this process writes no checkpoints
+	Earlier time.Duration // the duration of the searches that were resumed
+	limits  limits
 }
 
 // Result is the result of a search. The results for properties are in its Checker.
@@ -76,9 +74,9 @@ type Result struct {
 	// not start.
 	Found Found
 
-	reduction *reduction    // nil if there is no reduction
-	paths     []global.Path // by property: the path to Nearest, if the search has stored it
-	way       global.Path   // the current path at the end of a search without Found
+	Paths   []global.Path // by property: the path to Nearest, if the search has stored it
+	Current global.Path   // the current path at the end of a search without Found
+	Unsaved error         // of the last checkpoint, or nil
 }
 
 // Counts contains the counts of a search.
@@ -120,10 +118,13 @@ type Found interface {
 
 	// PathTo returns a shortest path to a state at a depth.
 	PathTo(to global.State, depth int) global.Path
+
+	// MoveBetween returns the greatest move from one state to another.
+	MoveBetween(from, to global.State) global.Move
 }
 
-// errCut ends a search early, because of a limit or a violation. The Result contains the reason.
-var errCut = errors.New("the search is cut short")
+// ErrCut ends a search early, because of a limit or a violation. The Result contains the reason.
+var ErrCut = errors.New("the search is cut short")
 
 // Misbehaved is an error of user code that ends the search, with the move that caused it.
 type Misbehaved struct {
@@ -131,37 +132,23 @@ type Misbehaved struct {
 	Path global.Path // to the state before the move
 	Move global.Move
 
-	at    global.State
-	depth int
+	At    global.State // the state before the move
+	Depth int          // of this state
 }
 
 func (m *Misbehaved) Error() string { return m.Err.Error() }
 func (m *Misbehaved) Unwrap() error { return m.Err }
 
 // New returns a new search.
-func New(ctx context.Context, sys global.System, checker *property.Checker, o Options) (*Search, error) {
-	s := &Search{Sys: sys, Checker: checker, Options: o, Result: Result{Counts: Counts{ShortestHalt: -1}}}
-	s.limits = newLimits(ctx, &s.Options)
-	if o.Group == nil {
-		s.Group = alone{}
-	}
-	s.members, s.self = s.Group.Members()
-	if o.Checkpoint.Write != "" || o.Checkpoint.Resume != "" || s.members > 1 {
-		sys.Log = &local.Log{}
-	}
-	if o.Checkpoint.Write == "" || s.self > 0 {
-		return s, nil
-	}
-	var err error
-	s.keeper, err = checkpoint.NewKeeper(o.Checkpoint.Write, o.Checkpoint.Every)
-	return s, err
+func New(ctx context.Context, sys global.System, checker *property.Checker, o Options) *Search {
+	s := &Search{Sys: sys, Checker: checker, Options: o, Peers: newPeers(o.Group), Ctx: ctx}
+	s.ShortestHalt, s.Paths = -1, make([]global.Path, len(checker.Properties))
+	s.limits = newLimits(&s.Options)
+	return s
 }
 
 // Elapsed returns the duration of the search, including the searches that it has resumed.
-func (s *Search) Elapsed() time.Duration { return s.limits.elapsed() }
-
-// Unsaved returns the error of the last checkpoint, or nil.
-func (s *Search) Unsaved() error { return s.keeper.Failure() }
+func (s *Search) Elapsed() time.Duration { return s.Earlier + time.Since(s.limits.started) }
 
 // PathOf returns the path to the nearest state in which a property is violated or reached.
 func (s *Search) PathOf(i int) global.Path {
@@ -169,12 +156,12 @@ func (s *Search) PathOf(i int) global.Path {
 	if p.Lasso != nil {
 		return p.Lasso.Path
 	}
-	if s.paths != nil && s.paths[i].Start.Agents != nil {
-		return s.paths[i]
+	if s.Paths[i].Start.Agents != nil {
+		return s.Paths[i]
 	}
 	path := s.Found.PathTo(p.Nearest.At, p.Depth)
 	if p.Nearest.To != nil {
-		path.Moves = append(path.Moves, s.moveBetween(p.Nearest.At, *p.Nearest.To))
+		path.Moves = append(path.Moves, s.Found.MoveBetween(p.Nearest.At, *p.Nearest.To))
 	}
 	return path
 }
@@ -186,35 +173,20 @@ func (s *Search) PathToPanic() global.Path {
 
 func (s *Search) pathTo(at global.State, depth int) global.Path {
 	if s.Found == nil {
-		return s.way
+		return s.Current
 	}
 	return s.Found.PathTo(at, depth)
 }
 
-// moveBetween returns the greatest move from one state to another.
-func (s *Search) moveBetween(from, to global.State) global.Move {
-	moves, _ := s.Sys.Moves(from) // was called before, without an error
-	best := -1
-	for i, m := range moves {
-		if s.reduction.leads(s.Sys.After(from, m), to) && (best < 0 || s.Sys.CompareMoves(m, moves[best]) > 0) {
-			best = i
-		}
-	}
-	if best < 0 {
-		panic("search: a move was made, but not found again")
-	}
-	return moves[best]
-}
-
-// begin starts the agents if necessary, and returns the start states without duplicates.
-func (s *Search) begin() ([]global.State, error) {
+// Begin starts the agents if necessary, and returns the start states without duplicates.
+func (s *Search) Begin() ([]global.State, error) {
 	if s.Starts != nil {
 		return global.Distinct(s.Starts), nil
 	}
 	starts, err := s.Sys.Starts()
 	if p := new(call.PanicError); errors.As(err, &p) {
 		s.Panic = &Panic{Err: p}
-		return nil, errCut
+		return nil, ErrCut
 	}
 	if err != nil {
 		return nil, err
@@ -223,40 +195,39 @@ func (s *Search) begin() ([]global.State, error) {
 	return global.Distinct(starts), nil
 }
 
-// isOver reports whether a violation ends the search.
-func (s *Search) isOver() bool {
+// IsOver reports whether a violation ends the search.
+func (s *Search) IsOver() bool {
 	return !s.KeepGoing && s.Checker.Any((*property.Property).Violated)
 }
 
-// blame adds the state and the move to an error of user code.
-func (s *Search) blame(err error, f global.State, depth int) error {
-	if err == nil || err == errCut {
+// Blame adds the state and the move to an error of user code.
+func (s *Search) Blame(err error, f global.State, depth int) error {
+	if err == nil || err == ErrCut {
 		return err
 	}
 	move := s.Sys.Last
 	move.Action = cmp.Or(call.ActionOf(err), move.Action)
 	if p := new(call.PanicError); errors.As(err, &p) {
 		s.Panic = &Panic{p, f.Clone(), depth, move}
-		return errCut
+		return ErrCut
 	}
-	return &Misbehaved{Err: err, Move: move, at: f.Clone(), depth: depth}
+	return &Misbehaved{Err: err, Move: move, At: f.Clone(), Depth: depth}
 }
 
-// finish converts the error that ended the search to the error for the caller.
-func (s *Search) finish(err error) error {
-	if err == nil || err == errCut {
+// Finish converts the error that ended the search to the error for the caller.
+func (s *Search) Finish(err error) error {
+	if err == nil || err == ErrCut {
 		err = s.Checker.Err
 	}
 	if m := new(Misbehaved); errors.As(err, &m) {
-		m.Path = s.pathTo(m.at, m.depth)
+		m.Path = s.pathTo(m.At, m.Depth)
 	}
 	return err
 }
 
-// countHalted counts a halted state.
-func (s *Search) countHalted(depth int) {
-	s.Halted++
-	if s.ShortestHalt < 0 || depth < s.ShortestHalt {
-		s.ShortestHalt = depth
-	}
+// Restart resets the counts and results.
+func (s *Search) Restart() {
+	s.Counts, s.Left = Counts{ShortestHalt: -1}, 0
+	s.Checker.Forget()
+	clear(s.Paths)
 }

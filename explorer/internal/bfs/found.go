@@ -1,11 +1,12 @@
-package search
+package bfs
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
-// Expanded implements Found.
+// Expanded implements search.Found.
 func (s *states[K]) Expanded(f func(state *global.State, depth int, inconsistent bool)) {
 	for d := range s.depth() {
 		s.each(s.set.Level(d), d, nil, f)
@@ -16,7 +17,7 @@ func (s *states[K]) Expanded(f func(state *global.State, depth int, inconsistent
 	}
 }
 
-// Unexpanded implements Found.
+// Unexpanded implements search.Found.
 func (s *states[K]) Unexpanded(f func(state *global.State, depth int, inconsistent bool)) {
 	if s.depth() >= 0 {
 		var state global.State
@@ -30,10 +31,10 @@ func (s *states[K]) Unexpanded(f func(state *global.State, depth int, inconsiste
 	s.each(s.set.Growing(), s.depth()+1, nil, f)
 }
 
-// Level implements Found.
+// Level implements search.Found.
 func (s *states[K]) Level(d, most int, all bool, f func(state *global.State)) {
 	if all {
-		s.each(stateset.Cut(s.set.Level(d), 0, most/s.members), d, nil, func(state *global.State, _ int, _ bool) { f(state) })
+		s.each(stateset.Cut(s.set.Level(d), 0, most/s.Members), d, nil, func(state *global.State, _ int, _ bool) { f(state) })
 		return
 	}
 	s.visit(stateset.Cut(s.set.Level(d), 0, most), func(state *global.State, _ bool) { f(state) })
@@ -72,22 +73,22 @@ func (s *states[K]) deferredKeys() map[K]bool {
 
 // survey computes how large the next layout must be for the networks of all states.
 func (s *states[K]) survey() {
-	s.inFlight = max(1, s.inFlight)
+	s.InFlight = max(1, s.InFlight)
 	var state global.State
 	for d := range s.depth() + 2 {
 		s.set.Each(s.set.Level(d), func(k *K) {
 			s.rel.Unpack(k, &state)
-			s.demandNetwork(&state)
+			s.DemandNetwork(&state)
 		})
 	}
 	type demand struct {
 		Copies   map[uint32]int
 		InFlight int
 	}
-	for _, d := range gather(s.Search, demand{s.copies, s.inFlight}) {
-		s.inFlight = max(s.inFlight, d.InFlight)
+	for _, d := range search.Gather(s.Peers, demand{s.Copies, s.InFlight}) {
+		s.InFlight = max(s.InFlight, d.InFlight)
 		for m, bits := range d.Copies { //tidy:unordered a maximum
-			s.copies[m] = max(s.copies[m], bits)
+			s.Copies[m] = max(s.Copies[m], bits)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package search
+package bfs
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/internal/wholefile"
 )
@@ -25,11 +26,14 @@ func CannotResume(name string, err error) error {
 	return fmt.Errorf("cannot resume %s: %w", name, err)
 }
 
+// resumer reads a checkpoint.
+type resumer struct{ *base }
+
 // resume returns a space with the states of a checkpoint.
-func (b *base) resume() (s space, err error) {
+func (b resumer) resume() (s space, err error) {
 	name := b.Options.Checkpoint.Resume
 	defer func() {
-		if canceled := b.limits.ctx.Err(); err != nil && canceled != nil {
+		if canceled := b.Ctx.Err(); err != nil && canceled != nil {
 			err = &interruptedError{name, canceled}
 		} else if err != nil {
 			err = CannotResume(name, err)
@@ -39,7 +43,7 @@ func (b *base) resume() (s space, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := b.refuse(h); err != nil {
+	if err := refuse(b.Search, h); err != nil {
 		r.Close()
 		return nil, err
 	}
@@ -48,17 +52,17 @@ func (b *base) resume() (s space, err error) {
 }
 
 // open opens a checkpoint of the first process. The others receive it from there.
-func (b *base) open(name string) (*Header, *checkpoint.Reader, error) {
+func (b resumer) open(name string) (*Header, *checkpoint.Reader, error) {
 	var h Header
 	var r *checkpoint.Reader
 	var err error
-	if b.self == 0 {
+	if b.Self == 0 {
 		r, err = checkpoint.Open(name, &h)
 	}
-	if b.members == 1 || err != nil && b.self == 0 {
+	if b.Members == 1 || err != nil && b.Self == 0 {
 		return &h, r, err
 	}
-	return &gather(b.Search, h)[0], checkpoint.Through(r, func(part []byte) []byte { return b.broadcast(part)[0] }), nil
+	return &search.Gather(b.Peers, h)[0], checkpoint.Through(r, func(part []byte) []byte { return b.Broadcast(part)[0] }), nil
 }
 
 // interruptedError means that the search was cancelled while it read the checkpoint.
@@ -70,21 +74,21 @@ type interruptedError struct {
 func (e *interruptedError) Error() string { return "interrupted while " + e.file + " was read" }
 func (e *interruptedError) Unwrap() error { return e.err }
 
-func (b *base) load(h *Header, r *checkpoint.Reader) (space, error) {
+func (b resumer) load(h *Header, r *checkpoint.Reader) (space, error) {
 	if err := b.repeat(r, h.Reduction); err != nil {
 		return nil, err
 	}
 	const century = 100 * 366 * 24 * 60 * 60
-	if !(h.Seconds >= 0 && h.Seconds < century) || h.States < 1 || !b.Checker.Load(h.Properties, isKnown(b.demand())) {
+	if !(h.Seconds >= 0 && h.Seconds < century) || h.States < 1 || len(h.Paths) != len(b.Paths) || !b.Checker.Load(h.Properties, isKnown(b.Demand())) {
 		return nil, checkpoint.ErrSenseless
 	}
-	b.limits.earlier = time.Duration(h.Seconds * float64(time.Second))
+	b.Earlier = time.Duration(h.Seconds * float64(time.Second))
 	b.Counts = h.Counts
 	size := b.Sum(r.Size()) // only the first process has the file
-	if need := (2*size + 16*h.States) / int64(b.members); !b.Allows(need) {
+	if need := (2*size + 16*h.States) / int64(b.Members); !b.Allows(need) {
 		return nil, fmt.Errorf("its %d states need about %d MB, which is more than the memory limit allows: raise the limit", h.States, need/1e6+1)
 	}
-	b.copies, b.inFlight, b.paths = h.Copies, h.InFlight, h.Paths
+	b.Copies, b.InFlight, b.Paths = h.Copies, h.InFlight, h.Paths
 	if b.Reduced = b.reduction.Active; b.reduction.due > 0 {
 		b.reduction.due, b.reduction.kept = h.ReduceAt, h.Kept
 	} else if b.Reduced {
@@ -99,10 +103,10 @@ func (b *base) load(h *Header, r *checkpoint.Reader) (space, error) {
 }
 
 // repeat repeats the calls in the log, with the operations of the reduction between them.
-func (b *base) repeat(r *checkpoint.Reader, events []reduce.Event) error {
+func (b resumer) repeat(r *checkpoint.Reader, events []reduce.Event) error {
 	var begun local.Digest
 	r.Bytes(begun[:])
-	if _, err := b.begin(); err != nil || begun != b.Sys.Log.Start {
+	if _, err := b.Begin(); err != nil || begun != b.Sys.Log.Start {
 		return b.changed(cmp.Or(err, errors.New("an agent's Fresh or Start returns a different result")))
 	}
 	calls := r.Number(math.MaxInt)
@@ -118,13 +122,13 @@ func (b *base) repeat(r *checkpoint.Reader, events []reduce.Event) error {
 }
 
 // repeatCalls repeats the calls in the log up to a number, and checks that the results are the same.
-func (b *base) repeatCalls(r *checkpoint.Reader, until int) error {
+func (b resumer) repeatCalls(r *checkpoint.Reader, until int) error {
 	return b.Sys.Caller.Watched(func() error {
 		for b.Sys.Answers < until {
 			q := local.Question{Agent: r.Number(math.MaxInt), State: uint32(r.Number(1 << 32)), About: r.Number(math.MaxInt) - 1}
 			r.Bytes(q.Answer[:])
 			q.Unasked = uint8(r.Number(1 << len(b.Sys.Budgets)))
-			if err := cmp.Or(r.Err, b.limits.ctx.Err()); err != nil {
+			if err := cmp.Or(r.Err, b.Ctx.Err()); err != nil {
 				return err
 			}
 			if err := b.Sys.Repeat(q); err == local.ErrNoQuestion {
@@ -138,7 +142,7 @@ func (b *base) repeatCalls(r *checkpoint.Reader, until int) error {
 }
 
 // changed returns the error for user code that returns other results than before.
-func (b *base) changed(err error) error {
+func (b resumer) changed(err error) error {
 	if b.Panic != nil {
 		err, b.Panic = b.Panic.Err, nil // it belongs to the earlier search
 	}
@@ -148,8 +152,8 @@ func (b *base) changed(err error) error {
 
 // loadStates adds the states to an empty space. The file can come from an untrusted source, so all
 // numbers are checked before they are used as indexes.
-func (b *base) loadStates(r *checkpoint.Reader, s space) {
-	l := &loader{Search: b.Search, r: r, s: s, known: isKnown(b.demand())}
+func (b resumer) loadStates(r *checkpoint.Reader, s space) {
+	l := &loader{Search: b.Search, r: r, s: s, known: isKnown(b.Demand())}
 	levels := r.Number(math.MaxInt32)
 	for range levels - 1 {
 		l.level()
@@ -174,7 +178,7 @@ func (b *base) loadStates(r *checkpoint.Reader, s space) {
 
 // loader reads states into a space.
 type loader struct {
-	*Search
+	*search.Search
 	r     *checkpoint.Reader
 	s     space
 	known func(f *global.State) bool
@@ -190,7 +194,7 @@ func (l *loader) level() {
 			return
 		}
 		// Each process has read all states. put sends them to their owners.
-		if n%l.members == l.self {
+		if n%l.Members == l.Self {
 			l.s.put(&l.state, inconsistent)
 		}
 		if n%refilled == 0 {

@@ -1,12 +1,14 @@
-package search
+package pathsearch
 
 import (
 	"testing"
 	"time"
 
+	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -31,16 +33,13 @@ func TestManyStarts(t *testing.T) {
 	if n := len(global.Distinct(starts)); n != many {
 		t.Errorf("of %d starts, each twice, %d are distinct", many, n)
 	}
-	for name, run := range map[string]func(*Search) error{"breadth first": (*Search).BreadthFirst, "depth first": (*Search).DepthFirst} {
+	for name, run := range map[string]func(*search.Search) error{"breadth first": bfs.Explore, "depth first": DepthFirst} {
 		system := global.System{Table: table}
 		checker, err := property.NewChecker(system, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, err := New(t.Context(), system, checker, Options{Workers: 1})
-		if err != nil {
-			t.Fatal(err)
-		}
+		s := search.New(t.Context(), system, checker, search.Options{Workers: 1})
 		s.Starts = starts
 		begun := time.Now()
 		if err := run(s); err != nil {

@@ -1,4 +1,4 @@
-package search
+package bfs
 
 import (
 	"errors"
@@ -7,11 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/trace"
 )
 
 // refuse returns an error if a checkpoint belongs to a different search.
-func (s *Search) refuse(h *Header) error {
+func refuse(s *search.Search, h *Header) error {
 	if err := compareFlags(flagsOf(h.Setting, h.KeepGoing), flagsOf(trace.SettingOf(s.Sys.Model), s.KeepGoing)); err != nil {
 		return err
 	}

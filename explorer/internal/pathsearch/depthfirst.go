@@ -1,29 +1,28 @@
-package search
+package pathsearch
 
 import (
+	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/packed"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
 // DepthFirst follows each path as far as possible before it tries another move, so it finds deep
 // violations early. The path to a violation is not the shortest. If there is no violation, it
-// repeats the search breadth first, to get the same result as BreadthFirst. With KeepGoing, it only
+// repeats the search breadth first, to get the same result as package bfs. With KeepGoing, it only
 // searches breadth first, because it would not stop at a violation.
-func (s *Search) DepthFirst() error {
-	s.reduction = newReduction(s)
+func DepthFirst(s *search.Search) error {
 	if !s.KeepGoing {
-		b := &base{Search: s, copies: map[uint32]int{}}
-		if err := b.searchPaths(space.depthFirst); err != nil {
-			return s.finish(err)
+		if err := run(s, orders.depthFirst); err != nil {
+			return s.Finish(err)
 		}
-		b.restart()
-		b.paths = nil
+		s.Restart()
 	}
-	return s.BreadthFirst()
+	return bfs.Explore(s)
 }
 
-func (s *spaceOf[K]) depthFirst() error {
-	d := &depthFirstSearch[K]{pathSearch: pathSearch[K]{spaceOf: s}}
+func (s *pathSearch[K]) depthFirst() error {
+	d := &depthFirstSearch[K]{pathSearch: s}
 	if s.Depth != nil {
 		d.reached = map[K]int{}
 	}
@@ -58,9 +57,9 @@ func (d *depthFirstSearch[K]) unfinished() (states int64) {
 	return states
 }
 
-// depthFirstSearch is a depth-first search in one space.
+// depthFirstSearch is a depth-first search with one layout.
 type depthFirstSearch[K stateset.Words] struct {
-	pathSearch[K]
+	*pathSearch[K]
 	left    [][]packed.Made[K] // the remaining moves of each state on the path
 	reached map[K]int          // with a depth limit: the least depth of each state
 }
@@ -79,8 +78,8 @@ func (d *depthFirstSearch[K]) search() error {
 		}
 		d.path = append(d.path, step[K]{(*top)[0], from})
 		d.Transitions++
-		if d.evaluateStep(); d.isOver() {
-			return errCut
+		if d.evaluateStep(); d.IsOver() {
+			return search.ErrCut
 		}
 		*top = (*top)[1:]
 		k := d.path[len(d.path)-1].Next
@@ -104,11 +103,11 @@ func (d *depthFirstSearch[K]) enter(k *K) error {
 		if over = d.meet(k); over {
 			d.set.Exclude(k)
 		}
-		if d.isOver() {
-			return errCut
+		if d.IsOver() {
+			return search.ErrCut
 		}
-		if err := d.pause(depth, int64(len(d.left))); err != nil {
-			d.way = d.unpackPath()
+		if err := d.Pause(depth, int64(len(d.left))); err != nil {
+			d.Current = d.unpackPath()
 			return err
 		}
 		if err := d.enoughForMore(); err != nil {
@@ -136,8 +135,8 @@ func (d *depthFirstSearch[K]) enter(k *K) error {
 		}
 		d.evaluateEnd(k, moves)
 	}
-	if d.left = append(d.left, moves); d.isOver() {
-		return errCut
+	if d.left = append(d.left, moves); d.IsOver() {
+		return search.ErrCut
 	}
 	return nil
 }

@@ -1,16 +1,37 @@
-package search
+// Package pathsearch contains the searches that follow one path at a time: depth first, and at random.
+package pathsearch
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/judge"
 	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
-// pathSearch is the common part of depth-first and random searches, which follow one path at a
-// time.
+// base is the part of a search that does not depend on the layout.
+type base struct {
+	*search.Search
+	search.Sizes
+	asked *global.State // the state for which the search calls user code
+}
+
+// orders contains the searches, for a layout of any size. They end at the first violation, unless
+// KeepGoing is set.
+type orders interface {
+	depthFirst() error
+	randomWalks() error
+}
+
+// pathSearch is the common part of the searches, for keys of one size.
 type pathSearch[K stateset.Words] struct {
-	*spaceOf[K]
+	*base
+	set      *stateset.Set[K]
+	rel      *packed.Relation[K]
+	judge    *judge.Judge[K]
+	expander *packed.Expander[K]
+
 	start K
 	path  []step[K] // the moves of the current path
 }
@@ -21,39 +42,43 @@ type step[K stateset.Words] struct {
 	from K
 }
 
-// searchPaths runs a search that follows one path at a time. If the layout becomes too small, it
-// starts again in a new space, which is fast, because the local transitions are already known.
-func (b *base) searchPaths(search func(s space) error) error {
-	starts, err := b.begin()
+func newPathSearch[K stateset.Words](b *base, l *stateset.Layout) orders {
+	rel := packed.NewRelation[K](b.Sys, l, nil)
+	s := &pathSearch[K]{base: b, set: stateset.New[K](false), rel: rel, judge: judge.New(b.Checker, rel), expander: rel.NewExpander(nil)}
+	s.expander.Assumed = s.judge.Assumptions(true)
+	return s
+}
+
+// run runs a search. If the layout becomes too small, it starts again with a larger one, which is
+// fast, because the local transitions are already known.
+func run(s *search.Search, order func(orders) error) error {
+	starts, err := s.Begin()
 	if err != nil {
 		return err
 	}
-	b.inFlight = 0
+	b := &base{Search: s, Sizes: search.NewSizes(s.Sys)}
 	for _, f := range starts {
-		b.demandNetwork(&f)
+		b.DemandNetwork(&f)
 	}
-	b.paths = make([]global.Path, len(b.Checker.Properties))
+	byWords := map[int]func(*base, *stateset.Layout) orders{
+		1: newPathSearch[[1]uint64], 2: newPathSearch[[2]uint64], 3: newPathSearch[[3]uint64],
+		4: newPathSearch[[4]uint64], 6: newPathSearch[[6]uint64], 8: newPathSearch[[8]uint64],
+		16: newPathSearch[[16]uint64], 32: newPathSearch[[32]uint64], 64: newPathSearch[[64]uint64],
+	}
 	for {
-		s, err := b.newSpace(nil)
+		l, err := stateset.NewLayout(b.Demand(), true)
 		if err != nil {
 			return err
 		}
-		err = b.Sys.Caller.Watched(func() error { return search(s) })
-		if b.asked != nil && err != errOutgrown && err != errCut {
-			err = b.blame(err, *b.asked, len(b.way.Moves))
+		err = b.Sys.Caller.Watched(func() error { return order(byWords[l.Words](b, l)) })
+		if b.asked != nil && err != search.ErrOutgrown && err != search.ErrCut {
+			err = b.Blame(err, *b.asked, len(b.Current.Moves))
 		}
-		if err != errOutgrown {
+		if err != search.ErrOutgrown {
 			return err
 		}
-		b.restart()
+		b.Restart()
 	}
-}
-
-// restart resets the counts and results.
-func (b *base) restart() {
-	b.Counts, b.Left = Counts{ShortestHalt: -1}, 0
-	b.Checker.Forget()
-	clear(b.paths)
 }
 
 // meet checks a new state at the end of the path. It reports whether the search must not continue
@@ -103,7 +128,7 @@ func (s *pathSearch[K]) record(i int, a property.Answer, k, next *K) {
 		to := s.unpack(next)
 		p.Nearest.To = &to
 	}
-	s.paths[i] = s.unpackPath()
+	s.Paths[i] = s.unpackPath()
 }
 
 func (s *pathSearch[K]) unpack(k *K) (f global.State) {
@@ -120,20 +145,9 @@ func (s *pathSearch[K]) unpackPath() global.Path {
 	return path
 }
 
-// evaluateAssumed returns a function for Expander.Assumed that evaluates the assumptions if necessary. It
-// must not be used in parallel.
-func (s *spaceOf[K]) evaluateAssumed() func(next *K) (holds, known bool) {
-	if len(s.Sys.Model.Assumptions) == 0 {
-		return nil
-	}
-	return func(next *K) (holds, known bool) { return s.judge.Assumed(next) == property.Holds, true }
-}
-
 // moves returns the moves of a state at the end of the path, which must not be halted.
 func (s *pathSearch[K]) moves(k *K) (moves []packed.Made[K], err error) {
-	x := s.workers[0].Expander
-	x.Assumed = s.evaluateAssumed()
-	for !x.Moves(k, func(m *packed.Made[K]) { moves = append(moves, *m) }) {
+	for !s.expander.Moves(k, func(m *packed.Made[K]) { moves = append(moves, *m) }) {
 		moves = moves[:0]
 		f := s.unpack(k)
 		if err := s.learn(&f); err != nil {
@@ -145,18 +159,13 @@ func (s *pathSearch[K]) moves(k *K) (moves []packed.Made[K], err error) {
 
 // learn computes everything that is needed to make the moves of a state.
 func (s *pathSearch[K]) learn(f *global.State) error {
-	s.asked, s.way = f, s.unpackPath()
-	moves, err := s.Sys.AllMoves(*f) // does not return if user code times out
-	if err != nil {
+	s.asked, s.Current = f, s.unpackPath()
+	if err := s.DemandMoves(*f); err != nil { // does not return if user code times out
 		return err
 	}
 	s.asked = nil
-	for _, m := range moves {
-		next := s.Sys.After(*f, m)
-		s.demandNetwork(&next)
-	}
-	if !s.rel.Fits(s.demand()) {
-		return errOutgrown
+	if !s.rel.Fits(s.Demand()) {
+		return search.ErrOutgrown
 	}
 	s.rel.Learned(f)
 	s.rel.Update()
@@ -190,4 +199,21 @@ func (s *pathSearch[K]) evaluateStep() {
 			s.record(i, s.judge.Step(i, &m.from, &m.Next), &m.from, &m.Next)
 		}
 	}
+}
+
+// countHalted counts a halted state.
+func (s *pathSearch[K]) countHalted(depth int) {
+	s.Halted++
+	if s.ShortestHalt < 0 || depth < s.ShortestHalt {
+		s.ShortestHalt = depth
+	}
+}
+
+// enoughForMore checks from time to time whether there is enough memory for more states.
+func (s *pathSearch[K]) enoughForMore() error {
+	const portion = 1 << 10 // number of states between two checks
+	if s.States%portion != 0 {
+		return nil
+	}
+	return s.Enough(func() int64 { return s.set.Need(portion) + s.judge.Need(portion, s.States) + portion<<10 })
 }

@@ -1,4 +1,4 @@
-package search
+package bfs
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/internal/call"
 )
@@ -41,18 +42,8 @@ func newWorker[K stateset.Words](s *spaceOf[K]) *worker[K] {
 	if s.Checker.Any((*property.Property).ByMove) {
 		w.Step = w.evaluateStep
 	}
-	if len(s.Sys.Model.Assumptions) > 0 {
-		w.Assumed = w.assumed
-	}
+	w.Assumed = s.judge.Assumptions(false)
 	return w
-}
-
-func (w *worker[K]) assumed(next *K) (holds, known bool) {
-	a := w.s.judge.AssumedRemembered(next)
-	if a == property.Unknown && w.evaluates {
-		a = w.s.judge.Assumed(next)
-	}
-	return a == property.Holds, a != property.Unknown
 }
 
 // expandAll expands the states in the ranges.
@@ -176,10 +167,10 @@ func (s *spaceOf[K]) expandDeferred() error {
 	if err := s.resolve(); err != nil {
 		return err
 	}
-	if !s.rel.Fits(s.demand()) {
-		return errOutgrown
+	if !s.rel.Fits(s.Demand()) {
+		return search.ErrOutgrown
 	}
-	if err := s.enough(s.rel.NeedUpdate); err != nil {
+	if err := s.Enough(s.rel.NeedUpdate); err != nil {
 		return err
 	}
 	s.rel.Update()
@@ -187,7 +178,7 @@ func (s *spaceOf[K]) expandDeferred() error {
 	again := s.deferred
 	s.deferred = nil
 	w := s.workers[0]
-	w.selective, w.evaluates = s.isSelective(), true
+	w.selective, w.evaluates, w.Assumed = s.isSelective(), true, s.judge.Assumptions(true)
 	err := s.Sys.Caller.Watched(func() error {
 		for i := range again {
 			if !s.owns(&again[i].Key) {
@@ -199,7 +190,7 @@ func (s *spaceOf[K]) expandDeferred() error {
 		}
 		return nil
 	})
-	w.evaluates = false
+	w.evaluates, w.Assumed = false, s.judge.Assumptions(false)
 	if err != nil {
 		return err
 	}
@@ -220,17 +211,12 @@ func (s *spaceOf[K]) demandSuccessors(deferred []stateset.Successor[K]) error {
 	var f global.State
 	for i := range deferred {
 		s.rel.Unpack(&deferred[i].Key, &f)
-		moves, err := s.Sys.AllMoves(f)
-		if err != nil {
+		if err := s.DemandMoves(f); err != nil {
 			return err
 		}
-		for _, m := range moves {
-			next := s.Sys.After(f, m)
-			s.demandNetwork(&next)
-		}
 	}
-	if s.rel.Fits(s.demand()) {
-		panic("search: a state is deferred, and nothing is missing")
+	if s.rel.Fits(s.Demand()) {
+		panic("bfs: a state is deferred, and nothing is missing")
 	}
 	return nil
 }
@@ -242,8 +228,8 @@ func (s *spaceOf[K]) resolve() error {
 		var f global.State
 		err := s.Sys.Caller.Watched(func() error {
 			for next := s.Sys.Answers + portion; i < len(s.deferred) && s.Sys.Answers < next; i++ {
-				if s.members == 1 && s.interrupted() {
-					return errCut
+				if s.Members == 1 && s.Interrupted() {
+					return search.ErrCut
 				}
 				s.rel.Unpack(&s.deferred[i].Key, &f)
 				if err := s.resolveState(&s.deferred[i].Key, f); err != nil {
@@ -254,13 +240,13 @@ func (s *spaceOf[K]) resolve() error {
 		})
 		switch err.(type) {
 		case *call.TimeoutError, *call.PanicError: // they do not contain the state
-			err = s.blame(err, f, s.depth())
+			err = s.Blame(err, f, s.depth())
 		}
 		if err := s.compareOutcomes(err, s.depth()); err != nil {
 			return err
 		}
-		s.interrupted()
-		if err := cmp.Or(s.agree(), s.enough(func() int64 { return 0 })); err != nil {
+		s.Interrupted()
+		if err := cmp.Or(s.Agree(), s.Enough(func() int64 { return 0 })); err != nil {
 			return err
 		}
 	}
@@ -273,7 +259,7 @@ func (s *spaceOf[K]) resolveState(k *K, f global.State) error {
 	}
 	moves, err := s.Sys.AppendMoves(s.moves[:0], f)
 	if err != nil {
-		return s.blame(err, f, s.depth())
+		return s.Blame(err, f, s.depth())
 	}
 	s.moves = moves
 	if len(s.Sys.Queues) > 0 {

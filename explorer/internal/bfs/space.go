@@ -1,4 +1,4 @@
-package search
+package bfs
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -6,6 +6,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
@@ -34,7 +35,7 @@ type states[K stateset.Words] struct {
 	deferred []stateset.Successor[K]
 }
 
-func newSpaceOf[K stateset.Words](b *base, l *stateset.Layout, dead *reduce.Dead) *spaceOf[K] {
+func newSpaceOf[K stateset.Words](b *base, l *stateset.Layout, dead *reduce.Dead) space {
 	s := &spaceOf[K]{states: states[K]{base: b, rel: packed.NewRelation[K](b.Sys, l, dead)}}
 	s.judge = judge.New(b.Checker, s.rel)
 	// Package packed explains when sleep sets are sound.
@@ -43,9 +44,9 @@ func newSpaceOf[K stateset.Words](b *base, l *stateset.Layout, dead *reduce.Dead
 		w := newWorker(s)
 		s.workers, s.outboxes = append(s.workers, w), append(s.outboxes, w.Out)
 	}
-	if s.members > 1 {
+	if s.Members > 1 {
 		for _, w := range s.workers {
-			w.Out.Divide(s.members, s.self)
+			w.Out.Divide(s.Members, s.Self)
 			s.outboxes = append(s.outboxes, &stateset.Outbox[K]{})
 		}
 	}
@@ -58,7 +59,7 @@ func (s *states[K]) depth() int { return s.set.Depth() }
 func (s *states[K]) pack(f global.State) K {
 	k, ok := s.rel.Pack(f)
 	if !ok {
-		panic("search: a layout does not hold a state that it was made for")
+		panic("bfs: a layout does not hold a state that it was made for")
 	}
 	return k
 }
@@ -69,8 +70,8 @@ func (s *spaceOf[K]) run() error {
 		if err := s.collect(0); err != nil {
 			return err
 		}
-		if s.Checker.CloseLevel(0); s.isOver() {
-			return errCut
+		if s.Checker.CloseLevel(0); s.IsOver() {
+			return search.ErrCut
 		}
 	}
 	s.left, s.growing = s.Sum(int64(s.set.Left())), s.Sum(int64(stateset.Total(s.set.Growing())))
@@ -102,17 +103,17 @@ func (s *spaceOf[K]) run() error {
 // the search can end here, and be resumed.
 func (s *spaceOf[K]) betweenBatches() error {
 	depth := s.depth()
-	if err := s.pause(depth, s.left+s.growing); err != nil {
+	if err := s.Pause(depth, s.left+s.growing); err != nil {
 		return err
 	}
 	if d := s.Depth; d != nil && depth >= *d { // possible in a resumed search
-		s.Cut = &Cut{"depth", *d}
-		return errCut
+		s.Cut = &search.Cut{"depth", *d}
+		return search.ErrCut
 	}
-	if err := s.enough(s.needBatch); err != nil {
+	if err := s.Enough(s.needBatch); err != nil {
 		return err
 	}
-	if gather(s.Search, s.keeper.IsDue())[0] {
+	if search.Gather(s.Peers, s.keeper.IsDue())[0] {
 		s.save(s)
 	}
 	return nil
@@ -139,7 +140,7 @@ func (s *spaceOf[K]) batchSize() int {
 		each := max(4, 2*s.effort.emitted/max(1, s.effort.expanded)) // estimated number of new states for each expanded state
 		size = min(size, int(max(1, (s.MaxStates-s.States)/each)))
 	}
-	return max(1, size/s.members)
+	return max(1, size/s.Members)
 }
 
 // nextLevel starts the next level. It returns false if the level is empty, or if a limit or a
@@ -147,12 +148,12 @@ func (s *spaceOf[K]) batchSize() int {
 func (s *spaceOf[K]) nextLevel() (more bool, err error) {
 	found := s.depth() + 1
 	if s.depth() >= 0 {
-		if s.Checker.CloseLevel(found); s.isOver() {
-			return false, errCut
+		if s.Checker.CloseLevel(found); s.IsOver() {
+			return false, search.ErrCut
 		}
 	}
 	if d := s.Depth; d != nil && found >= *d {
-		s.Cut = &Cut{"depth", *d}
+		s.Cut = &search.Cut{"depth", *d}
 		return false, nil
 	}
 	if s.growing == 0 {
@@ -223,7 +224,7 @@ func (s *spaceOf[K]) collect(expanded int) error {
 	}
 	own.Left, own.Growing = int64(s.set.Left()), int64(stateset.Total(s.set.Growing()))
 	own.NetworkRead = s.Checker.NetworkRead()
-	s.add(gather(s.Search, own))
+	s.add(search.Gather(s.Peers, own))
 	return nil
 }
 

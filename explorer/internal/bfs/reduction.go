@@ -1,4 +1,4 @@
-package search
+package bfs
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
@@ -32,7 +33,7 @@ type found struct {
 var errReduce = errors.New("it is time to look for dead messages")
 
 // newReduction returns a reduction that is never due if removing dead messages could change the result.
-func newReduction(s *Search) *reduction {
+func newReduction(s *search.Search) *reduction {
 	r := &reduction{Dead: reduce.New(s.Sys.Table), due: s.ReduceFrom}
 	if len(s.Sys.Agents) == 1 || len(s.Sys.Model.Assumptions) > 0 || s.Sys.Model.Network.Ordered() ||
 		s.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() || p.ByEnd() }) {
@@ -105,7 +106,7 @@ func (b *base) reduce(s space) (space, error) {
 		b.keepPath(i)
 	}
 	next, err := b.newSpace(r.Dead)
-	if err == errCut { // there is not enough memory for two spaces: continue without the change
+	if err == search.ErrCut { // there is not enough memory for two spaces: continue without the change
 		b.Cut = nil
 		return s, nil
 	}
@@ -123,17 +124,17 @@ func (b *base) reduce(s space) (space, error) {
 // 16, selected by the states of the agents, which the reduction does not change.
 func (r *reduction) pays(b *base, s space) bool {
 	states := int64(0)
-	to := make([][]byte, b.members) // digests of the remaining states; each process counts some of them
+	to := make([][]byte, b.Members) // digests of the remaining states; each process counts some of them
 	var text []byte
 	s.sample(16, func(f *global.State) {
 		states++
 		r.strip(f)
 		text = f.Append(text[:0])
 		d := digest(text)
-		to[d%uint64(b.members)] = binary.LittleEndian.AppendUint64(to[d%uint64(b.members)], d)
+		to[d%uint64(b.Members)] = binary.LittleEndian.AppendUint64(to[d%uint64(b.Members)], d)
 	})
 	seen := map[uint64]struct{}{}
-	for _, part := range b.exchange(to) {
+	for _, part := range b.Exchange(to) {
 		for ; len(part) > 0; part = part[8:] {
 			seen[binary.LittleEndian.Uint64(part)] = struct{}{}
 		}
@@ -155,11 +156,8 @@ func (b *base) seesNetwork() bool {
 
 // keepPath stores the path to the nearest hit of a property, before it can no longer be computed.
 func (b *base) keepPath(i int) {
-	if b.paths == nil {
-		b.paths = make([]global.Path, len(b.Checker.Properties))
-	}
 	if b.Checker.Properties[i].Nearest != nil {
-		b.paths[i] = b.PathOf(i)
+		b.Paths[i] = b.PathOf(i)
 	}
 }
 
@@ -183,7 +181,7 @@ func (b *base) startOver(old space) (space, error) {
 		for i := range b.Checker.Properties {
 			if p := &b.Checker.Properties[i]; p.Nearest != nil {
 				b.keepPath(i)
-				r.keep(i, len(b.Checker.Properties), found{p.Nearest, p.Depth, b.paths[i]})
+				r.keep(i, len(b.Checker.Properties), found{p.Nearest, p.Depth, b.Paths[i]})
 			}
 		}
 		if err := r.Do(reduce.Activate); err != nil {
@@ -191,10 +189,10 @@ func (b *base) startOver(old space) (space, error) {
 		}
 	}
 	before := slices.Clone(b.Checker.Properties)
-	b.restart()
+	b.Restart()
 	for i, p := range before { // a property that has read the complete network must not read a reduced one
 		if r.Active && p.ReadsNetwork {
-			b.Checker.Properties[i], b.paths[i] = p, r.kept[i].Path
+			b.Checker.Properties[i], b.Paths[i] = p, r.kept[i].Path
 		}
 	}
 	b.Cut, b.Panic = nil, nil
@@ -202,7 +200,7 @@ func (b *base) startOver(old space) (space, error) {
 	if err != nil {
 		return old, err
 	}
-	starts, _ := b.begin()
+	starts, _ := b.Begin()
 	for i := range starts {
 		f := starts[i].Clone()
 		r.strip(&f)
@@ -226,7 +224,7 @@ func (b *base) restore() {
 	for i, f := range b.reduction.kept {
 		if p := &b.Checker.Properties[i]; f.At != nil && p.Nearest == nil {
 			b.keepPath(i)
-			p.Nearest, p.Depth, b.paths[i] = f.At, f.Depth, f.Path
+			p.Nearest, p.Depth, b.Paths[i] = f.At, f.Depth, f.Path
 		}
 	}
 }

@@ -1,6 +1,9 @@
-package search
+package bfs
 
-import "github.com/caulk-go/caulk/explorer/internal/global"
+import (
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+)
 
 // Paths are not stored. The states are stored in levels, and a move changes only one agent. So the
 // predecessor on a shortest path is searched in the previous level. There, almost all states differ
@@ -10,7 +13,7 @@ import "github.com/caulk-go/caulk/explorer/internal/global"
 // late as possible, and among those the least state. So the path does not depend on the order of
 // the search.
 
-// PathTo implements Found.
+// PathTo implements search.Found.
 func (s *states[K]) PathTo(to global.State, depth int) global.Path {
 	moves := make([]global.Move, depth)
 	for d := depth - 1; d >= 0; d-- {
@@ -56,7 +59,7 @@ func (s *states[K]) before(to global.State, level int) (best global.State, move 
 		}
 	})
 	found := false
-	for _, p := range gather(s.Search, own) {
+	for _, p := range search.Gather(s.Peers, own) {
 		if !p.Found {
 			continue
 		}
@@ -66,7 +69,7 @@ func (s *states[K]) before(to global.State, level int) (best global.State, move 
 		}
 	}
 	if !found {
-		panic("search: a state was found, but not from where")
+		panic("bfs: a state was found, but not from where")
 	}
 	return best, move
 }
@@ -75,4 +78,19 @@ func (s *states[K]) before(to global.State, level int) (best global.State, move 
 func (s *states[K]) prefers(f global.State, m global.Move, other global.State, than global.Move) bool {
 	order := s.Sys.CompareMoves(than, m)
 	return order < 0 || order == 0 && s.Sys.Compare(f, other) < 0
+}
+
+// MoveBetween implements search.Found.
+func (s *states[K]) MoveBetween(from, to global.State) global.Move {
+	moves, _ := s.Sys.Moves(from) // was called before, without an error
+	best := -1
+	for i, m := range moves {
+		if s.reduction.leads(s.Sys.After(from, m), to) && (best < 0 || s.Sys.CompareMoves(m, moves[best]) > 0) {
+			best = i
+		}
+	}
+	if best < 0 {
+		panic("bfs: a move was made, but not found again")
+	}
+	return moves[best]
 }

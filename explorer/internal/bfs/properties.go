@@ -1,4 +1,4 @@
-package search
+package bfs
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/property"

@@ -1,4 +1,4 @@
-package search
+package bfs
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -21,7 +21,7 @@ type graph[K stateset.Words] struct {
 
 func (s *spaceOf[K]) graph(f *global.Fairness) property.Graph {
 	g := &graph[K]{s: s, fairness: f, numbers: s.set.Number(), moves: s.rel.NewExpander(nil)}
-	g.moves.Assumed = s.evaluateAssumed()
+	g.moves.Assumed = s.judge.Assumptions(true)
 	g.expanded = make([]uint64, g.numbers.Len()/64+1)
 	// In an incomplete level, the successors of sleeping moves can be missing.
 	known := g.knowsSuccessors
@@ -60,7 +60,7 @@ func (g *graph[K]) take(ranges []stateset.Range, only func(k *K) bool) {
 func (g *graph[K]) number(k *K) uint32 {
 	n, found := g.numbers.Find(k)
 	if !found {
-		panic("search: an expanded state has a successor that was not found")
+		panic("bfs: an expanded state has a successor that was not found")
 	}
 	return n
 }
@@ -108,7 +108,7 @@ func (g *graph[K]) Moves(i uint32, moves []fair.Move) []fair.Move {
 			moves = append(moves, fair.Move{To: g.number(&m.Next), Classes: g.fairness.Of(m.Message, m.Agent, m.Transition)})
 		}
 	}); !known && g.Expanded(i) && !g.isTerminal(k) { // the layout can lack room for moves that are not possible
-		panic("search: a move of an expanded state is unknown")
+		panic("bfs: a move of an expanded state is unknown")
 	}
 	return moves
 }

@@ -1,4 +1,4 @@
-package search
+package bfs
 
 import (
 	"io"
@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -34,20 +35,20 @@ type Header struct {
 	Kept       []found          `json:"kept"`      // see reduction
 	ReduceAt   int64            `json:"reduce_at"` // see reduction.due
 	Reduction  []reduce.Event   `json:"reduction"` // see reduce.Dead.History
-	Counts
+	search.Counts
 }
 
 func (b *base) header() Header {
 	return Header{
 		Setting: trace.SettingOf(b.Sys.Model), KeepGoing: b.KeepGoing, Properties: b.Checker.Save(), Seconds: b.Elapsed().Seconds(),
-		Copies: b.copies, InFlight: b.inFlight, Paths: b.paths, Counts: b.Counts,
+		Copies: b.Copies, InFlight: b.InFlight, Paths: b.Paths, Counts: b.Counts,
 		Kept: b.reduction.kept, ReduceAt: b.reduction.due, Reduction: b.reduction.History,
 	}
 }
 
 // save writes a checkpoint, if the search has a file for it. The first process writes the states of all.
 func (b *base) save(s space) {
-	if !gather(b.Search, b.keeper != nil)[0] {
+	if !search.Gather(b.Peers, b.keeper != nil)[0] {
 		return
 	}
 	sent := false
@@ -55,7 +56,8 @@ func (b *base) save(s space) {
 		sent = true
 		return b.write(file, s)
 	})
-	if b.members > 1 && !sent { // this is another process, or the file cannot be created
+	b.Unsaved = b.keeper.Failure()
+	if b.Members > 1 && !sent { // this is another process, or the file cannot be created
 		b.write(io.Discard, s)
 	}
 }
@@ -111,9 +113,9 @@ func (b *base) writeStates(w *checkpoint.Writer, s space, ranges []stateset.Rang
 			}
 		})
 		ranges = stateset.Cut(ranges, portion, n)
-		to := make([][]byte, b.members)
+		to := make([][]byte, b.Members)
 		to[0] = own
-		for _, states := range b.exchange(to) {
+		for _, states := range b.Exchange(to) {
 			w.Write(states)
 		}
 	}

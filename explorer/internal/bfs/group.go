@@ -1,0 +1,117 @@
+package bfs
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/internal/call"
+)
+
+// outcome describes the last calls of handlers in one process.
+type outcome struct {
+	Results local.Digest // of all results so far
+	Failure string       // the error of the last call, or ""
+	Move    global.Move  // the move that failed
+	At      global.State // the state before it
+}
+
+// compareOutcomes must be called after the same calls of handlers in all processes, for states at a depth. err
+// is the error of this process, or nil. If the handlers do the same everywhere, it returns err. Otherwise it
+// returns an error in all processes: one of them was too slow, or the handlers are not pure functions.
+func (s *states[K]) compareOutcomes(err error, depth int) error {
+	if s.Members == 1 {
+		return err
+	}
+	own := outcome{Results: s.Sys.Log.Results()}
+	misbehaved := new(search.Misbehaved)
+	switch {
+	case errors.As(err, &misbehaved):
+		own.Failure, own.Move, own.At = err.Error(), misbehaved.Move, misbehaved.At
+	case err == search.ErrCut && s.Panic != nil:
+		own.Failure, own.Move, own.At = s.Panic.Err.Error(), s.Panic.Move, s.Panic.At
+	case err != nil:
+		return err
+	}
+	all := search.Gather(s.Peers, own)
+	same, failed := true, -1
+	for i, x := range all {
+		same = same && x.Results == own.Results && (x.Failure == "") == (own.Failure == "")
+		if failed < 0 && x.Failure != "" {
+			failed = i
+		}
+	}
+	switch {
+	case same:
+		s.compared = len(s.Sys.Log.Questions)
+		return err
+	case failed < 0:
+		return s.firstDifference()
+	}
+	s.Panic = nil
+	x := all[failed]
+	return &search.Misbehaved{Err: errors.New(x.Failure), Move: x.Move, At: x.At, Depth: depth}
+}
+
+// firstDifference returns an error for the first handler whose result differs between the processes.
+func (s *states[K]) firstDifference() error {
+	const why = "it returns different results in different processes"
+	recent := s.Sys.Log.Questions[s.compared:]
+	var own []local.Digest
+	for _, q := range recent {
+		own = append(own, q.Answer)
+	}
+	all := search.Gather(s.Peers, own)
+	for i, q := range recent {
+		if slices.ContainsFunc(all, func(other []local.Digest) bool { return i >= len(other) || other[i] != own[i] }) {
+			return &call.ImpureError{Site: s.Sys.Site(q), Why: why}
+		}
+	}
+	return &call.ImpureError{Site: call.Site{What: "a handler"}, Why: why}
+}
+
+// owns reports whether this process stores a state.
+func (s *spaceOf[K]) owns(k *K) bool {
+	return s.Members == 1 || stateset.Owner(k, s.Members) == s.Self
+}
+
+// pool returns the successors of all processes, in order.
+func (s *states[K]) pool(own []stateset.Successor[K]) (all []stateset.Successor[K]) {
+	if s.Members == 1 {
+		return own
+	}
+	for _, data := range s.Broadcast(stateset.Encode(nil, own)) {
+		all = stateset.Decode(all, data)
+	}
+	return all
+}
+
+// distribute sends the successors in the outboxes to their owners, and receives those for this
+// process.
+func (s *spaceOf[K]) distribute() {
+	if s.Members == 1 {
+		return
+	}
+	to := make([][]byte, s.Members)
+	for _, o := range s.outboxes[:len(s.workers)] {
+		for i, data := range o.TakeForeign() {
+			to[i] = append(to[i], data...)
+		}
+	}
+	from := s.Exchange(to)
+	successors := 0
+	for _, data := range from {
+		successors += len(data)
+	}
+	successors /= stateset.EncodedSize[K]()
+	// Each outbox receives a contiguous part, so that the order does not depend on their number.
+	workers := len(s.workers)
+	stateset.Parallel(workers, func(i int) {
+		o := s.outboxes[workers+i]
+		o.Receive(from, successors*i/workers, successors*(i+1)/workers)
+		o.Flush()
+	})
+}

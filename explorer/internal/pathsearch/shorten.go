@@ -1,0 +1,84 @@
+package pathsearch
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+)
+
+// shortener shortens the paths that random walks have found.
+type shortener struct{ *search.Search }
+
+// shorten removes moves from the path to a violation, as long as the rest still violates the
+// property. It first removes single moves, and then pairs, such as a move and another one that
+// reverses it.
+func (s shortener) shorten(i int) {
+	const paired = 64 // the maximum length for removing pairs, because there are many of them
+	for s.leaveOut(i, 1) || len(s.Paths[i].Moves) <= paired && s.leaveOut(i, 2) {
+	}
+}
+
+// leaveOut removes one move or a pair of moves from the path of a property, starting at the end. It
+// returns false if this is not possible.
+func (s shortener) leaveOut(i, moves int) (shorter bool) {
+	for n := len(s.Paths[i].Moves) - 1; n >= 0; n-- {
+		rest := slices.Delete(slices.Clone(s.Paths[i].Moves), n, n+1)
+		if moves == 1 {
+			if s.take(i, rest) {
+				shorter = true
+				n = min(n, len(s.Paths[i].Moves))
+			}
+			continue
+		}
+		for m := n - 1; m >= 0; m-- {
+			if s.take(i, slices.Delete(slices.Clone(rest), m, m+1)) {
+				return true
+			}
+		}
+	}
+	return shorter
+}
+
+// take replaces the path of a property, if the new moves also lead to a hit.
+func (s shortener) take(i int, moves []global.Move) bool {
+	path, at, ok := s.again(i, global.Path{Start: s.Paths[i].Start, Moves: moves})
+	if ok {
+		p := &s.Checker.Properties[i]
+		s.Paths[i], p.Nearest, p.Depth = path, at, len(path.Moves)
+	}
+	return ok
+}
+
+// again repeats the moves of a path, up to the first hit of the property. ok is false if there is
+// none, or if a move is not possible.
+func (s shortener) again(i int, p global.Path) (path global.Path, at *property.Hit, ok bool) {
+	panics := s.Checker.Properties[i].Nearest.Panics
+	f := p.Start
+	path.Start = f
+	for n := 0; ; n++ {
+		moves, err := s.Sys.Moves(f)
+		if err != nil {
+			return path, nil, false
+		}
+		if s.Checker.HitAt(i, f, moves) {
+			return path, &property.Hit{At: f, Panics: panics}, true
+		}
+		if n == len(p.Moves) || s.Checker.Beyond(&f) {
+			return path, nil, false
+		}
+		next := slices.IndexFunc(moves, func(m global.Move) bool {
+			return m.Kind == p.Moves[n].Kind && m.Agent == p.Moves[n].Agent && m.Message == p.Moves[n].Message && m.Action == p.Moves[n].Action
+		})
+		if next < 0 {
+			return path, nil, false
+		}
+		path.Moves = append(path.Moves, moves[next])
+		g := s.Sys.After(f, moves[next])
+		if s.Checker.HitBetween(i, f, g) {
+			return path, &property.Hit{At: f, To: &g, Panics: panics}, true
+		}
+		f = g
+	}
+}
