@@ -97,3 +97,35 @@ func TestManyMessagesOfWhichFewAreInFlight(t *testing.T) {
 		t.Errorf("packed in %d words, sparse is %t", words, sparse)
 	}
 }
+
+// A layout can hold more messages in flight, and more copies, than it was made for. The next layout
+// must hold them, too, also if it is made to remove dead messages or to resume a search.
+func TestLayoutIsMadeForAllStates(t *testing.T) {
+	for known := 60; known < longtest.Scale(130, 250); known += 30 {
+		// After many different messages, one at a time, more and more copies are in flight.
+		counter := scripted[int, ticket]{
+			actions: action("begin", func(s int) (int, []model.Message[ticket], bool) { return 1, send(1, ticket{0}), s == 0 }),
+			receive: func(s int, m model.Message[ticket]) (int, []model.Message[ticket]) {
+				sent := send(1, ticket{m.Body.N + 1})
+				if m.Body.N >= known {
+					sent = append(sent, send(2, ticket{0})...)
+				}
+				return s, sent
+			},
+		}
+		toggle := scripted[int, ticket]{receive: func(s int, _ model.Message[ticket]) (int, []model.Message[ticket]) { return 1 - s, nil }}
+		sys := systemOf(model.Of(counter), model.Of(toggle))
+		o := explorer.Options{Depth: new(known + 14)}
+		want := explore(t, sys, o)
+		for at := int64(known); at < want.States; at += 5 {
+			if r, err := explorer.ExploreReduced(t.Context(), sys, o, at); err != nil || r.States != want.States {
+				t.Errorf("%d messages, reduced from %d states: %v", known, at, err)
+			}
+			cut := o
+			cut.MaxStates = at
+			if r := resumeReduced(t, sys, cut, 0); r.States != want.States {
+				t.Errorf("%d messages, resumed at %d states: %d states; want %d", known, at, r.States, want.States)
+			}
+		}
+	}
+}

@@ -105,6 +105,7 @@ func (b *base) reduce(s space) (space, error) {
 	for i := range b.Checker.Properties { // paths can only be computed from complete states
 		b.keepPath(i)
 	}
+	s.survey()
 	next, err := b.newSpace(r.Dead)
 	if err == search.ErrCut { // there is not enough memory for two spaces: continue without the change
 		b.Cut = nil

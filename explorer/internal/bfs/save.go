@@ -51,6 +51,7 @@ func (b *base) save(s space) {
 	if !search.Gather(b.Peers, b.keeper != nil)[0] {
 		return
 	}
+	s.survey() // for the layout of the resumed search
 	sent := false
 	b.keeper.Save(func(file io.Writer) error {
 		sent = true
