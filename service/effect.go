@@ -2,6 +2,7 @@ package service
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -64,7 +65,7 @@ func (r *replay) describe() string {
 	byJob := func(a, b attempt) int { return cmp.Or(a.Job-b.Job, a.Try-b.Try) }
 	for _, a := range slices.SortedFunc(maps.Keys(r.ended), byJob) {
 		if a.Job > 0 {
-			texts = append(texts, r.w.title(a)+" ends: "+r.ended[a])
+			texts = append(texts, fmt.Sprintf("has ended attempt %d of %s (%s)", a.Try+1, r.w.title(a), r.ended[a]))
 		}
 	}
 	if len(texts) == 0 {

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -63,7 +64,8 @@ func (w *world) isDone(v model.View) bool {
 	return true
 }
 
-func (w *world) failures() string {
+// failures lists the errors with which jobs have ended, sorted.
+func (w *world) failures() []string {
 	lines := map[string]bool{}
 	for _, e := range w.effects.Range { //tidy:unordered into another map
 		for a, how := range e.(*effect).ended { //tidy:unordered into another map
@@ -72,5 +74,24 @@ func (w *world) failures() string {
 			}
 		}
 	}
-	return strings.Join(slices.Sorted(maps.Keys(lines)), "\n") + "\nIf this error is a correct result, return nil from Do."
+	return slices.Sorted(maps.Keys(lines))
+}
+
+// caveats describes what a search without a violation has not checked.
+func (w *world) caveats() string {
+	const most = 5
+	var lines []string
+	failures := slices.DeleteFunc(w.failures(), func(line string) bool {
+		return strings.Contains(line, context.DeadlineExceeded.Error()) || strings.Contains(line, ErrConflict.Error()) || strings.Contains(line, ErrEmpty.Error())
+	})
+	if len(failures) > most {
+		failures = append(failures[:most], "…")
+	}
+	if len(failures) > 0 {
+		lines = append([]string{"these errors count as correct results; to forbid one, panic in Do:"}, failures...)
+	}
+	if w.memory.note != "" {
+		lines = append(lines, w.memory.note, "so the search is larger; and other jobs run only while a job calls a fake, not between two uses of this memory")
+	}
+	return strings.Join(lines, "\n")
 }

@@ -41,6 +41,7 @@ type replay struct {
 	failure    string          // why the replay ended early: a panic, or a difference from the previous replay
 	serving    string          // the call whose function runs
 	goroutines map[int]attempt // the goroutines of jobs
+	locked     int             // number of goroutines that wait for a mutex; a bubble's clock cannot advance while there are any
 	stopped    bool
 	lateCalls  int // number of calls after stopped was set
 }
@@ -204,7 +205,7 @@ func (r *replay) handle(in input) {
 		return
 	}
 	delete(r.calls, c.id)
-	if deadline, ok := c.ctx.Deadline(); ok && in.Answer.TimedOut {
+	if deadline, ok := c.ctx.Deadline(); ok && in.Answer.TimedOut && r.locked == 0 { // see locked
 		r.yield(func() { time.Sleep(time.Until(deadline)) })
 		r.waitUntilBlocked() // so that the caller notices its deadline first
 	}

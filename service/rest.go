@@ -19,6 +19,8 @@ import (
 // watchInterval is the time between two checks of a running replay.
 const watchInterval = 5 * time.Millisecond
 
+const sleepsWithMutex = "a job sleeps while it holds a mutex that another job waits for: time cannot advance then"
+
 // watch runs the bubble of a replay, and ends the search if a mutex blocks it.
 func (w *world) watch(r *replay, bubble func()) {
 	done := make(chan any, 1)
@@ -43,6 +45,11 @@ func (w *world) watch(r *replay, bubble func()) {
 				w.leak()
 				if w.holdsLocks.CompareAndSwap(false, true) {
 					panic("the service holds a mutex while it calls") // ends the search
+				}
+				r.mu.Lock()
+				defer r.mu.Unlock()
+				if !r.stopped { // the replay is not complete, so its result must not be used
+					r.failure = w.refuse(sleepsWithMutex)
 				}
 				return
 			}
@@ -120,10 +127,10 @@ func (r *replay) waitUntilBlocked() {
 			active, locked, sleeping = r.survey()
 		}
 	})
-	if locked > 0 && r.failure == "" && len(r.newCalls) == 0 && !r.isWaiting() {
+	if r.locked = locked; locked > 0 && r.failure == "" && len(r.newCalls) == 0 && !r.isWaiting() {
 		r.failure = "deadlock: every job waits for a mutex that another one holds"
 		if sleeping > 0 {
-			r.failure = r.w.refuse("a job sleeps while it holds a mutex that another job waits for: time cannot advance then")
+			r.failure = r.w.refuse(sleepsWithMutex)
 		}
 	}
 }

@@ -15,7 +15,7 @@
 // The service must be deterministic. If it depends on the order of a map, on math/rand or on a
 // package-level variable, the test fails and shows the difference. caulk does not detect
 // package-level variables that stop changing before they make a difference, data races between
-// jobs, and the effects of real IO.
+// jobs, and the effects of real IO. The code of a job between two calls of fakes is one atomic step.
 //
 // The command line works on such a test: caulk explore --algo ./payment.TestPay.
 package service
@@ -70,7 +70,8 @@ type Job[S any] struct {
 // Faults limits the faults in all processes together.
 //
 // A call that times out returns context.DeadlineExceeded. If its context has a deadline, the clock
-// first advances to it. The call may have taken effect, and it may also take effect later.
+// first advances to it, unless a goroutine waits for a mutex.
+// The call may have taken effect, and it may also take effect later.
 type Faults struct {
 	Crashes  int // a process can crash at any point
 	Timeouts int // of calls, and of the acknowledgements of jobs
@@ -113,7 +114,7 @@ func summary(r *explorer.Report, story string) (text string, holds bool) {
 
 // Explore explores all executions of a test, but does not fail it, so it can test that a service is
 // broken. The story is the path to the violation. Without a violation, it lists the errors of the
-// jobs if one never succeeds; otherwise, it names a field that jobs in one process share and
+// jobs, and names a field that jobs in one process share and
 // change, because this makes the search large.
 func Explore[S any](t *testing.T, test Test[S]) (r *explorer.Report, story string) {
 	t.Helper()
@@ -177,9 +178,9 @@ func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error
 		story, err := w.describeViolation(&sys, r.Violation)
 		return r, story, err
 	case r.Verdict == explorer.Violated:
-		return r, w.failures(), nil
+		return r, strings.Join(w.failures(), "\n") + "\nIf this error is a correct result, return nil from Do.", nil
 	}
-	return r, w.memory.note, nil
+	return r, w.caveats(), nil
 }
 
 // check returns an error if the test is not complete.

@@ -131,6 +131,9 @@ func (st *story) addMove(before stepper.State, c stepper.Choice) {
 func (st *story) addProcessMove(before stepper.State, c stepper.Choice) {
 	was := st.s.Local(before, c.Move.To).State.(state)
 	if m, ok := c.Move.Body.(message); ok {
+		if who := st.w.title(m.attempt); st.w.memory.note != "" && was.waitsFor(m.callID) && st.lines[len(st.lines)-1].Who != who {
+			st.addLine(who, "receives the answer of %s only now", m) // others can have changed the memory
+		}
 		st.addLog(was, m.input())
 	}
 	for _, e := range st.w.processes[was.Process].events() {
@@ -146,7 +149,8 @@ func (st *story) addProcessMove(before stepper.State, c stepper.Choice) {
 		}
 	}
 	if c.Panic != nil {
-		return // the reason of the violation describes it
+		st.addLine(st.s.System().NameOf(c.Move.To), "panics")
+		return
 	}
 	is, fails := st.s.Local(c.Next, c.Move.To).State.(state), "fails"
 	if c.Move.Kind == model.Restart {

@@ -140,6 +140,25 @@ func TestTraps(t *testing.T) {
 		},
 		faults: Faults{Timeouts: 1}, wants: "refused: a process has more than 12 open calls",
 	}, {
+		name: "a call with a deadline times out while another job waits for its caller's mutex",
+		do: func(ctx context.Context, d *desk) error {
+			d.cache["jobs"]++
+			d.mu.Lock()
+			defer d.mu.Unlock()
+			short, cancel := context.WithTimeout(ctx, time.Second)
+			defer cancel()
+			if _, err := d.rows.Get(short, "a"); err != nil && d.cache["jobs"] == 2 && d.cache["done"] == 0 {
+				panic("timed out first")
+			}
+			d.cache["done"]++
+			return nil
+		},
+		shared: true, faults: Faults{Timeouts: 1}, wants: "timed out first", wantsStory: "panics",
+	}, {
+		name:   "an error that only some executions return is mentioned",
+		do:     func(ctx context.Context, d *desk) error { return d.rows.Insert(ctx, "c", 1) },
+		shared: true, wantsStory: "panic in Do:\njob ends: error: ",
+	}, {
 		name: "time",
 		do: func(ctx context.Context, d *desk) error {
 			began := time.Now()

@@ -70,8 +70,9 @@ func (w *world) refuse(format string, args ...any) string {
 
 // refuseNondeterminism records that the service is not deterministic.
 func (w *world) refuseNondeterminism(who, first, then string) string {
-	return w.refuse("%s is not deterministic: with the same answers it first %s, and then %s. "+
+	return w.refuse("%s is not deterministic: with the same answers it first %s\nand then %s.\n"+
 		"The cause is usually a package-level variable (keep it in the service), the order of a map (sort the keys), "+
+		"a select with two ready cases (let the timers expire at different times), "+
 		"or math/rand (use crypto/rand; for jitter, give the service a rand.New(rand.NewPCG(1, 2)) of its own, in New)", who, first, then)
 }
 
