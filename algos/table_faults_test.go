@@ -11,6 +11,9 @@ func faultRows() []row {
 	restarts := func(n int) func(*model.System) {
 		return func(s *model.System) { s.Budgets[model.Restarts] = n }
 	}
+	powerFailures := func(n int) func(*model.System) {
+		return func(s *model.System) { s.Budgets[model.PowerFailures] = n }
+	}
 	return []row{
 		{algo: "stream", setting: disconnects(1), want: holds(43)},
 		{algo: "stream", setting: disconnects(3), want: holds(59)},
@@ -20,5 +23,8 @@ func faultRows() []row {
 		{algo: "zab", setting: restarts(2), want: holds(168_584), long: true},
 		{algo: "zab-epochfirst", want: violated("committed transactions stay", 11)},
 		{algo: "zab-epochfirst", setting: restarts(0), want: holds(24_192)},
+		{algo: "zab", setting: powerFailures(1), want: holds(230_895), long: true},
+		{algo: "zab-nosync", want: violated("committed transactions stay", 11)},
+		{algo: "zab-nosync", setting: powerFailures(0), want: holds(97_843), long: true},
 	}
 }

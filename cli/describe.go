@@ -57,6 +57,7 @@ func faultTexts(sys *model.System) []string {
 	add(sys.Budgets[model.Disconnects] > 0, "a connection may break", model.Disconnects)
 	add(len(sys.Wipe) > 0, namesText(sys, sys.Wipe)+" may be wiped", model.Wipes)
 	add(len(sys.Restart) > 0, namesText(sys, sys.Restart)+" may restart", model.Restarts)
+	add(sys.Budgets[model.PowerFailures] > 0, "an agent may lose power", model.PowerFailures)
 	add(len(sys.Crash) > 0, namesText(sys, sys.Crash)+" may crash for good", model.Crashes)
 	switch n, limited := sys.Budgets[model.Timeouts]; {
 	case limited && n == 0:

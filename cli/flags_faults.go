@@ -16,13 +16,14 @@ const (
 // faultFlags are the flags for faults and their budgets.
 func faultFlags() []urfave.Flag {
 	return []urfave.Flag{
-		&urfave.BoolFlag{Name: faultsFlag, Category: faultCategory, Usage: "one of each applicable fault: a restart of an agent with persistent state, a crash, a lost message, a message delivered twice; flags for single faults take precedence"},
+		&urfave.BoolFlag{Name: faultsFlag, Category: faultCategory, Usage: "one of each applicable fault: a restart of an agent with persistent state, a power failure, a crash, a lost message, a message delivered twice; flags for single faults take precedence"},
 		&urfave.BoolFlag{Name: "lossy", Category: faultCategory, Usage: "the network may lose messages: on fifo the first of a queue, otherwise any"},
 		&urfave.StringFlag{Name: "wipe", Category: faultCategory, Usage: "`IDS` agents that may lose their whole state and restart, at any point: 1,3 or all"},
 		&urfave.StringFlag{Name: "restart", Category: faultCategory, Usage: "`IDS` agents that may restart with their persistent state, at any point"},
 		&urfave.StringFlag{Name: "crash", Category: faultCategory, Usage: "`IDS` agents that may crash for good, at any point"},
 		&urfave.StringFlag{Name: "max-wipes", Category: faultCategory, Usage: "`K` at most K wipes, over all agents (default: any number)"},
 		&urfave.StringFlag{Name: "max-restarts", Category: faultCategory, Usage: "`K` at most K restarts"},
+		&urfave.StringFlag{Name: "max-power-failures", Category: faultCategory, Usage: "`K` at most K restarts that can lose writes which were not synced (default: 0)"},
 		&urfave.StringFlag{Name: "max-crashes", Category: faultCategory, Usage: "`K` at most K crashes"},
 		&urfave.StringFlag{Name: "max-drops", Category: faultCategory, Usage: "`K` at most K lost messages, with --lossy"},
 		&urfave.StringFlag{Name: "max-duplicates", Category: faultCategory, Usage: "`K` at most K duplicated messages, on a bag (default: 0)"},

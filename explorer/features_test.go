@@ -59,6 +59,7 @@ func addFeatures(seed uint64, sys *model.System) {
 	addRuns(rand.New(rand.NewPCG(seed, 4)), sys)
 	addRefusals(rand.New(rand.NewPCG(seed, 3)), sys)
 	addWrites(rand.New(rand.NewPCG(seed, 4)), sys)
+	addPowerFailures(rand.New(rand.NewPCG(seed, 7)), sys)
 	if r := rand.New(rand.NewPCG(seed, 5)); r.IntN(4) == 0 {
 		broken := drawFact(r, sys)
 		sys.Assumptions = []model.Assumption{{Name: "no fault does this", Holds: func(v model.View) bool { return !broken(v) }}}
@@ -154,6 +155,27 @@ func (w writing) Writes(before, after any) (disks []any) {
 		}
 	}
 	return disks
+}
+
+// addPowerFailures lets the first agent that restarts lose power, in a third of the systems.
+func addPowerFailures(r *rand.Rand, sys *model.System) {
+	if len(sys.Restart) > 0 && sys.Budgets != nil && r.IntN(3) == 0 {
+		i := sys.Restart[0] - 1
+		sys.Agents[i], sys.Budgets[model.PowerFailures] = buffering{sys.Agents[i]}, 1
+	}
+}
+
+// buffering can return to any lower state.
+type buffering struct{ model.Node }
+
+func (buffering) Buffers() bool { return true }
+
+func (buffering) PowerFailure(disk any) (others []any) {
+	for m := disk.(mood); m.at > 0; {
+		m.at--
+		others = append(others, m)
+	}
+	return others
 }
 
 // addRefusals has some agents refuse messages.

@@ -125,7 +125,7 @@ func (w world) messageMoves(s *model.System, kind model.MoveKind, to model.ID) [
 // distinct is a message as it is told apart from others: without a sender that nobody
 // reads, unless it is lost with the process that sent it to itself.
 func distinct(s *model.System, m model.Message[any]) model.Message[any] {
-	ends := slices.Contains(slices.Concat(s.Wipe, s.Restart, s.Crash), m.To)
+	ends := slices.Contains(slices.Concat(s.Wipe, s.Restart, s.Crash), m.To) || s.Budgets[model.PowerFailures] > 0 && s.Node(m.To).Buffers()
 	if _, hidden := m.Body.(model.Anonymous); hidden && s.Network < model.Fifo && (m.From != m.To || !ends) {
 		m.From = 0
 	}
@@ -167,7 +167,7 @@ func (w world) outcomes(s *model.System, kind model.MoveKind, id model.ID, about
 func lost(n model.Network, by model.Move, m model.Message[any]) bool {
 	ends := []model.ID{m.From, m.To}
 	switch by.Kind {
-	case model.Wipe, model.Restart, model.Crash, model.Interrupt, model.InterruptAct:
+	case model.Wipe, model.Restart, model.Crash, model.Interrupt, model.InterruptAct, model.PowerFailure:
 		return m.From == by.To && m.To == by.To || n == model.TCP && slices.Contains(ends, by.To)
 	case model.Disconnect:
 		return slices.Contains(ends, by.From) && slices.Contains(ends, by.To) && m.From != m.To

@@ -17,6 +17,9 @@ func (a node[N, M]) Persists() bool { return a.nodes.adapter.Restart != nil }
 // CanInterrupt implements model.Node.
 func (a node[N, M]) CanInterrupt() bool { return a.nodes.adapter.Writes != nil }
 
+// Buffers implements model.Node.
+func (a node[N, M]) Buffers() bool { return a.Persists() && a.nodes.adapter.PowerFailure != nil }
+
 // CanLabel implements model.Node.
 func (a node[N, M]) CanLabel() bool { return a.nodes.adapter.Label != nil }
 
@@ -76,4 +79,9 @@ func (a agent[N, M]) Persist(s State[N]) State[N] { return s }
 
 func (a agent[N, M]) Restart(self model.ID, population []model.ID, _ int, kept State[N]) (State[N], []model.Message[M]) {
 	return a.nodes.step(kept, input{cause: restarts, self: self, count: len(population)})
+}
+
+func (a agent[N, M]) PowerFailure(s State[N]) []State[N] {
+	synced, _ := a.nodes.step(s, input{cause: losesPower})
+	return []State[N]{synced}
 }

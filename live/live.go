@@ -70,6 +70,10 @@ type Adapter[N, M any] struct {
 	// then includes crashes between two writes of a step. It can be nil.
 	Writes func(n *N) *Writes
 
+	// PowerFailure removes from the object's disk what was written but not synced; Restart follows.
+	// It is used if the system has a budget of model.PowerFailures, and can be nil.
+	PowerFailure func(n *N)
+
 	// Label returns the short name of a state for diagrams and paths, such as "leader 2". It must
 	// not change the object.
 	Label func(n *N) string

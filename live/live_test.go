@@ -86,6 +86,23 @@ func TestWrites(t *testing.T) {
 	})
 }
 
+// Only a power failure loses what was not synced.
+func TestPowerFailure(t *testing.T) {
+	sys := func(failures int) model.System {
+		nodes := live.New(live.Adapter[ledger, letter]{
+			New:          func(model.ID, []model.ID) *ledger { return &ledger{files: [2]int{1, 1}} },
+			Restart:      func(_ model.ID, _ []model.ID, old *ledger) *ledger { return &ledger{files: old.files} },
+			PowerFailure: func(l *ledger) { l.files[1] = 0 },
+		})
+		lost := model.Sometimes("lost", func(v model.View) bool { return nodes.Object(v, 1).files == [2]int{1, 0} })
+		return model.System{Agents: nodes.Agents(1), Restart: []model.ID{1}, Budgets: map[model.Budget]int{model.PowerFailures: failures}, Properties: []model.Property{lost}}
+	}
+	scenario.Run(t, []scenario.Case{
+		{Name: "restart", System: sys(0), Want: scenario.Want{States: 1, Properties: map[string]explorer.Verdict{"lost": explorer.NotReached}}},
+		{Name: "power failure", System: sys(1), Want: scenario.Want{States: 3, Properties: map[string]explorer.Verdict{"lost": explorer.Holds}}},
+	})
+}
+
 var count int // a package-level variable, as in many libraries
 
 // Errors in adapters are detected and described.

@@ -19,7 +19,7 @@ const maxSettlingMoves = 10_000
 // Settled returns the system after some moves. After each of them, it delivers all messages in the
 // order of sending, and makes the agents' actions of kind Step, until none is left. So a search can
 // start with an elected leader, instead of with all possible elections. The observer does not
-// observe these moves.
+// observe these moves, and they use no budget.
 //
 // Settled panics if an action is not possible, or if there are too many moves.
 func Settled(sys model.System, moves ...Move) model.System {
@@ -30,7 +30,7 @@ func Settled(sys model.System, moves ...Move) model.System {
 	s.settle()
 	for _, m := range moves {
 		if !s.act(m.Agent, func(a model.NodeAction) bool { return a.Name == m.Action }) {
-			panic(fmt.Sprintf("live: agent %d: the action %q is not possible after the moves before it", m.Agent, m.Action))
+			panic(fmt.Sprintf("live: agent %d: the action %q does not exist, or its When returns false at this point of Settled", m.Agent, m.Action))
 		}
 		s.settle()
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 const determinismAdvice = "An object must not depend on random numbers, clocks or package variables. Give each object its own generator and clock, " +
-	"or, if the library uses crypto/rand, set rand.Reader = live.Zeros{} before the search. If the field makes no difference, name it in Ignore."
+	"or, if the library uses crypto/rand, set rand.Reader = live.Zeros{} before the search. If the field makes no difference, name it in Ignore, as Type.field."
 
 // envelope is a message that an object sent.
 type envelope struct {
@@ -76,6 +76,9 @@ func (n *Nodes[N, M]) dispatch(object *N, in input, send Send[M]) *N {
 	switch in.cause {
 	case begins:
 		object = a.New(in.self, population(in.count))
+	case losesPower:
+		a.PowerFailure(object)
+		return object
 	case restarts:
 		object = a.Restart(in.self, population(in.count), object)
 	case receives:

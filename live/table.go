@@ -24,6 +24,7 @@ type cause uint8
 
 const (
 	begins cause = iota
+	losesPower
 	restarts
 	receives
 	acts
@@ -97,7 +98,7 @@ func (n *Nodes[N, M]) read(e *entry[N]) *N {
 			n.fail(&call.ImpureError{
 				Why:     "a property, an observer, When, Label or Show has modified an object that it must only read",
 				Changes: n.walker.Diff(n.replay(e), e.object),
-				Advice:  "Use only methods that do not modify the object. If the field makes no difference, name it in Ignore.",
+				Advice:  "Use only methods that do not modify the object. If the field makes no difference, name it in Ignore, as Type.field.",
 			})
 		}
 	}

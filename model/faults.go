@@ -13,6 +13,7 @@ import (
 // once, to any agent, at any point:
 //
 //   - an agent with persistent state restarts
+//   - a Buffered agent loses power
 //   - an agent crashes for good
 //   - a message is lost (not on a Set, which can deliver it again); on TCP, a connection breaks,
 //     and all messages on it are lost
@@ -24,6 +25,9 @@ func (s System) WithFaults() System {
 	budgets := map[Budget]int{}
 	if persistent := s.Persistent(); len(s.Restart) == 0 && len(persistent) > 0 {
 		s.Restart, budgets[Restarts] = persistent, 1
+	}
+	if s.anyBuffers() {
+		budgets[PowerFailures] = 1
 	}
 	if len(s.Crash) == 0 {
 		s.Crash, budgets[Crashes] = s.Population(), 1
@@ -47,29 +51,34 @@ func (s *System) Persistent() []ID {
 	return slices.DeleteFunc(s.Population(), func(id ID) bool { return s.Node(id) == nil || !s.Node(id).Persists() })
 }
 
+func (s *System) anyBuffers() bool {
+	return slices.ContainsFunc(s.Agents, func(n Node) bool { return n != nil && n.Buffers() })
+}
+
 // Budget limits how often something can happen in a run, over all agents. The remaining number
 // is part of the system state.
 type Budget int
 
 // The budgets.
 const (
-	NoBudget    Budget = iota
-	Wipes              // agents wiped
-	Restarts           // agents restarted
-	Crashes            // agents crashed for good
-	Drops              // messages lost
-	Duplicates         // messages duplicated
-	Disconnects        // connections broken, other than by a restart or crash
-	Timeouts           // own actions of kind Timer
+	NoBudget      Budget = iota
+	Wipes                // agents wiped
+	Restarts             // agents restarted
+	Crashes              // agents crashed for good
+	Drops                // messages lost
+	Duplicates           // messages duplicated
+	Disconnects          // connections broken, other than by a restart or crash
+	Timeouts             // own actions of kind Timer
+	PowerFailures        // of Buffered agents; without this budget, there are none
 )
 
-var budgetNames = []string{"", "wipes", "restarts", "crashes", "drops", "duplicates", "disconnects", "timeouts"}
+var budgetNames = []string{"", "wipes", "restarts", "crashes", "drops", "duplicates", "disconnects", "timeouts", "power-failures"}
 
 func (b Budget) String() string { return budgetNames[b] }
 
 // AllBudgets returns all budgets in order.
 func AllBudgets() []Budget {
-	return []Budget{Wipes, Restarts, Crashes, Drops, Duplicates, Disconnects, Timeouts}
+	return []Budget{Wipes, Restarts, Crashes, Drops, Duplicates, Disconnects, Timeouts, PowerFailures}
 }
 
 // ParseBudget is the inverse of String.
@@ -117,6 +126,8 @@ func (s *System) checkBudget(b Budget, limit int) error {
 		return fmt.Errorf("only a bag has duplicates, and the network is a %s", s.Network)
 	case b == Disconnects && s.Network != TCP:
 		return fmt.Errorf("only tcp has connections, and the network is a %s", s.Network)
+	case b == PowerFailures && !s.anyBuffers():
+		return errors.New("no agent has a method PowerFailure that says which writes it can lose")
 	case b == Timeouts && !slices.ContainsFunc(s.Agents, hasTimer):
 		return errors.New("no agent has an own action that is a timer")
 	}

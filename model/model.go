@@ -100,6 +100,14 @@ type Writer[S any] interface {
 	Writes(before, after S) []S
 }
 
+// Buffered is a Persister that does not sync every write. Such writes survive a restart, because the
+// operating system has them, but a power failure can lose them. See the budget PowerFailures.
+type Buffered[S any] interface {
+	// PowerFailure returns the contents that the disk can have after a power failure, in a fixed
+	// order. disk is the result of Persist. A power failure that loses nothing is always tried, too.
+	PowerFailure(disk S) []S
+}
+
 // Actor is an agent that does not only react to messages.
 type Actor[S, M any] interface {
 	// Actions returns all actions that the agent can ever take, always in the same order.

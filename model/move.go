@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +10,7 @@ import (
 // Move is one atomic step of a system.
 type Move struct {
 	Kind     MoveKind
-	Action   string // the name of the action, for Act; for an interrupted step, where it was interrupted
+	Action   string // the name of the action, for Act; for an interrupted step or a power failure, which of several it is
 	From, To ID     // equal if the move concerns only one agent
 	Body     any    // of the message, if the move concerns one
 }
@@ -49,6 +50,7 @@ const (
 	Disconnect                   // a connection breaks, and the messages on it are lost
 	Interrupt                    // an agent crashes while it handles a message, between two writes to disk, and restarts
 	InterruptAct                 // the same, while it takes an action
+	PowerFailure                 // an agent restarts, and can lose writes that it has not synced
 	Beginning                    // the start of an agent; only observers receive it
 )
 
@@ -188,6 +190,17 @@ var moveKinds = [...]moveKind{
 		outcomes: interrupted(InterruptAct, act),
 		action:   true,
 		label:    func(m Move) string { return fmt.Sprintf("%d: %s", m.To, m.Action) },
+	},
+	PowerFailure: {
+		name:     "power-failure",
+		does:     "loses power",
+		handler:  "Persist, PowerFailure or Restart",
+		method:   "PowerFailure",
+		fault:    true,
+		fate:     endingFate,
+		subject:  func(s *System, id ID) bool { return s.Budgets[PowerFailures] > 0 && s.Node(id).Buffers() },
+		outcomes: powerFailure,
+		label:    func(m Move) string { return fmt.Sprintf("%d: %s", m.To, cmp.Or(m.Action, "loses power")) },
 	},
 	Beginning: {
 		name:     "begin",

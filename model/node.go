@@ -35,6 +35,9 @@ type Node interface {
 	// CanInterrupt.
 	Writes(before, after any) []any
 	CanInterrupt() bool
+	// PowerFailure returns the other contents that a disk can have after a power failure, if Buffers.
+	PowerFailure(disk any) []any
+	Buffers() bool
 	Actions() []NodeAction
 	Halted(state any) bool
 	// CanHalt reports whether the agent has a method Halted.
@@ -85,6 +88,7 @@ func Of[S, M any](agent Agent[S, M]) Node {
 	n.presenter, _ = agent.(Presenter[S])
 	n.persister, _ = agent.(Persister[S, M])
 	n.writer, _ = agent.(Writer[S])
+	n.buffered, _ = agent.(Buffered[S])
 	n.server, _ = agent.(Server[M])
 	_, n.incarnated = agent.(Incarnated)
 	if actor, ok := agent.(Actor[S, M]); ok {
@@ -114,6 +118,7 @@ type node[S, M any] struct {
 	presenter  Presenter[S]
 	persister  Persister[S, M]
 	writer     Writer[S]
+	buffered   Buffered[S]
 	server     Server[M]
 	incarnated bool
 	actions    []NodeAction
@@ -169,6 +174,17 @@ func (n *node[S, M]) Writes(before, after any) (disks []any) {
 		}
 	}
 	return disks
+}
+
+func (n *node[S, M]) Buffers() bool { return n.buffered != nil }
+
+func (n *node[S, M]) PowerFailure(disk any) (others []any) {
+	for _, s := range n.buffered.PowerFailure(as[S](disk)) {
+		if !reflect.DeepEqual(s, disk) {
+			others = append(others, s)
+		}
+	}
+	return others
 }
 
 func (n *node[S, M]) Halted(state any) bool {

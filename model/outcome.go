@@ -135,6 +135,24 @@ func restart(at Site, l Local, _ Message[any]) []Outcome {
 	return at.begunAnew(Restart, Restarts, l, at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, at.Node.Persist(l.State)))
 }
 
+func powerFailure(at Site, l Local, _ Message[any]) (all []Outcome) {
+	if slices.Contains(at.Spent, PowerFailures) {
+		return nil
+	}
+	l.Incarnation = at.nextIncarnation(l)
+	written := at.Node.Persist(l.State)
+	for i, disk := range append([]any{written}, at.Node.PowerFailure(written)...) {
+		all = append(all, at.begunAnew(PowerFailure, PowerFailures, l, at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, disk))...)
+		if i > 0 {
+			all[i].Move.Action = "loses power and data"
+		}
+		if i > 1 {
+			all[i].Move.Action += fmt.Sprintf(" (case %d)", i)
+		}
+	}
+	return all
+}
+
 // begunAnew returns the outcome of a fault after which the agent restarts.
 func (at Site) begunAnew(k MoveKind, spends Budget, l Local, r Result) []Outcome {
 	o := at.outcome(Move{Kind: k, From: at.Self, To: at.Self}, l, r)

@@ -47,7 +47,8 @@ func keepers(value string) model.System {
 	for _, b := range model.AllBudgets() {
 		sys.Budgets[b] = 1
 	}
-	delete(sys.Budgets, model.Disconnects) // there are no connections
+	delete(sys.Budgets, model.Disconnects)   // there are no connections
+	delete(sys.Budgets, model.PowerFailures) // every write is synced
 	return sys
 }
 
@@ -92,8 +93,8 @@ func TestEveryKindOfMove(t *testing.T) {
 		{model.Drop, nil, "Drop {Note;1->2}", false, "D0D0", nil, "drops"},
 		{model.Duplicate, nil, "Duplicate {Note;1->2}", false, "D0D0", []string{"1->2 a", "1->2 a"}, "duplicates"},
 	}
-	met := map[model.MoveKind]bool{ // the next two tests cover the others
-		model.Disconnect: true, model.Interrupt: true, model.InterruptAct: true,
+	met := map[model.MoveKind]bool{ // the tests below cover the others
+		model.Disconnect: true, model.Interrupt: true, model.InterruptAct: true, model.PowerFailure: true,
 	}
 	for _, c := range cases {
 		met[c.kind] = true
@@ -360,6 +361,29 @@ func TestInFlight(t *testing.T) {
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("on a %s (-want +got):\n%s", network, diff)
+		}
+	}
+}
+
+// lazy does not sync its notes.
+type lazy struct{ keeper }
+
+func (lazy) PowerFailure(disk desk) []desk {
+	return []desk{disk, {Self: disk.Self}, {Self: disk.Self, Kept: []string{"torn"}}}
+}
+
+func TestPowerFailure(t *testing.T) {
+	sys := keepers("2:a")
+	sys.Agents[1], sys.Budgets = model.Of(lazy{}), nil
+	s, st := start(t, sys.WithFaults())
+	st = walk(t, s, st, "{Note;1->2}")
+	for label, want := range map[string]string{"Restart 2": "a", "2: loses power": "a", "2: loses power and data": "", "2: loses power and data (case 2)": "torn"} {
+		last := walk(t, s, st, label)
+		if got := strings.Join(s.Present(last, 2).(desk).Kept, " "); got != want {
+			t.Errorf("after %s, the agent has %q; want %q", label, got, want)
+		}
+		if _, err := stepper.Find(moves(t, s, last), "2: loses power", ""); (err == nil) != (label == "Restart 2") {
+			t.Errorf("another power failure after %s: %v", label, err)
 		}
 	}
 }

@@ -155,6 +155,7 @@ func (s Setting) Allowed() string {
 	}{
 		{len(s.Wipe) > 0, model.Wipe, model.Wipes},
 		{len(s.Restart) > 0, model.Restart, model.Restarts},
+		{s.Budgets[model.PowerFailures.String()] > 0, model.PowerFailure, model.PowerFailures},
 		{len(s.Crash) > 0, model.Crash, model.Crashes},
 		{s.Lossy, model.Drop, model.Drops},
 		{s.Budgets[model.Duplicates.String()] > 0, model.Duplicate, model.Duplicates},
@@ -173,7 +174,7 @@ func (s Setting) Allowed() string {
 	if len(faults) == 0 {
 		return "no faults were allowed: try --faults"
 	}
-	return "faults allowed: " + strings.Join(faults, ", ")
+	return "faults allowed: " + strings.ReplaceAll(strings.Join(faults, ", "), "-", " ")
 }
 
 // CommandLine returns a command as one line that a shell splits into these arguments

@@ -10,7 +10,7 @@ import (
 )
 
 // handlers are the methods of an agent that caulk calls.
-var handlers = [...]string{"Fresh", "Receive", "Accepts", "Start", "Halted", "Label", "Persist", "Restart", "Writes", "Actions"}
+var handlers = [...]string{"Fresh", "Receive", "Accepts", "Start", "Halted", "Label", "Persist", "Restart", "Writes", "PowerFailure", "Actions"}
 
 // callbackRoles contains the functions and methods of package model whose arguments are functions
 // that caulk calls, with the names of these arguments.

@@ -23,31 +23,41 @@ zab-epochfirst writes the epoch first, as ZooKeeper did. A server that crashes
 before it writes the log can win the next election because of its epoch. Then
 the others truncate a committed transaction, which it lacks.
 
+zab-nosync acknowledges a transaction before it syncs the log, as ZooKeeper does
+with forceSync=no. That survives every crash of a process. But after one power
+failure, only a minority has the transaction (compare nats-server issue 7567).
+
 Labels, for each server: its epoch, L if it leads, the length of its log.`
 
 const source = "Junqueira, Reed and Serafini, \"Zab\" (DSN 2011); ZOOKEEPER-4643 (2022)"
 
-// Algorithms lists the correct order of writes, then the one with the bug.
+// Algorithms lists the correct algorithm, then those with a bug.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		entry("zab", "ZooKeeper's log after an election, written before the epoch", "", server{}),
 		entry("zab-epochfirst", "ZooKeeper's log after an election, written after the epoch",
 			"a follower crashes after it writes the new epoch and before it writes the log: it wins the next election, and a committed transaction is truncated", server{epochFirst: true}),
+		entry("zab-nosync", "ZooKeeper's log, acknowledged before it is synced",
+			"a follower acknowledges a transaction and loses it in a power failure: the next leader lacks it, and a committed transaction is truncated", server{noSync: true}),
 	}
 }
 
 func entry(name, summary, bug string, a server) model.Algorithm {
-	twin := "zab-epochfirst"
+	twins := []string{"zab-epochfirst", "zab-nosync"}
 	if bug != "" {
-		twin = "zab"
+		twins = []string{"zab"}
 	}
 	return model.Algorithm{
-		Name: name, Summary: summary, Doc: doc, Source: source, Bug: bug, Twins: []string{twin},
+		Name: name, Summary: summary, Doc: doc, Source: source, Bug: bug, Twins: twins,
 		Make: func(model.Config) model.System {
 			n := model.Named("server", model.Of(a))
+			budgets := map[model.Budget]int{model.Restarts: 1, model.Timeouts: 2}
+			if a.noSync {
+				budgets[model.PowerFailures] = 1
+			}
 			return model.System{
 				Agents: []model.Node{n, n, n}, Network: model.TCP, Restart: []model.ID{1, 2, 3},
-				Budgets:    map[model.Budget]int{model.Restarts: 1, model.Timeouts: 2},
+				Budgets:    budgets,
 				Properties: []model.Property{committedStays(), model.Sometimes("a later leader commits", laterCommit)},
 				Bodies:     []any{Elect{}, Vote{}, NewLeader{}, Propose{}, Ack{}},
 			}
@@ -113,12 +123,14 @@ type State struct {
 	Accepted int   // on disk: the last epoch in which it voted
 	Epoch    int   // on disk: the last epoch in which it had the leader's log
 	Log      []int // on disk: the epoch in which each transaction was proposed
+	Unsynced int   // the number of transactions at the end of the log that are written, but not synced
 
 	Committed []int // the part of the log that it knows to be committed
 }
 
 type server struct {
-	epochFirst bool // the bug
+	epochFirst bool // the bug of zab-epochfirst
+	noSync     bool // the bug of zab-nosync
 }
 
 func (server) Fresh(self model.ID, _ []model.ID, _ int) (State, []Message) {
@@ -130,7 +142,7 @@ func (server) Fresh(self model.ID, _ []model.ID, _ int) (State, []Message) {
 }
 
 func (server) Persist(s State) State {
-	return State{Self: s.Self, Accepted: s.Accepted, Epoch: s.Epoch, Log: s.Log}
+	return State{Self: s.Self, Accepted: s.Accepted, Epoch: s.Epoch, Log: s.Log, Unsynced: s.Unsynced}
 }
 
 func (server) Restart(_ model.ID, _ []model.ID, _ int, disk State) (State, []Message) {
@@ -142,9 +154,15 @@ func (a server) Writes(before, after State) []State {
 	if a.epochFirst {
 		before.Epoch = after.Epoch
 	} else {
-		before.Log = after.Log
+		before.Log, before.Unsynced = after.Log, after.Unsynced
 	}
 	return []State{before}
+}
+
+// PowerFailure loses the end of the log, if it is not synced.
+func (server) PowerFailure(disk State) []State {
+	disk.Log, disk.Unsynced = disk.Log[:len(disk.Log)-disk.Unsynced], 0
+	return []State{disk}
 }
 
 func (s State) others(body any) (sent []Message) {
@@ -173,7 +191,7 @@ func (server) Actions() []model.Action[State, any] {
 	return []model.Action[State, any]{{Name: "elect", Kind: model.Timer, Do: elect}, {Name: "write", Kind: model.Input, Do: write}}
 }
 
-func (server) Receive(s State, m Message) (State, []Message) {
+func (a server) Receive(s State, m Message) (State, []Message) {
 	reply := func(body any) []Message { return []Message{{To: m.From, Body: body}} }
 	switch b := m.Body.(type) {
 	case Elect:
@@ -194,13 +212,16 @@ func (server) Receive(s State, m Message) (State, []Message) {
 		if b.Epoch != s.Accepted || s.Role != Following {
 			return s, nil
 		}
-		s.Epoch, s.Log = b.Epoch, b.Log
+		s.Epoch, s.Log, s.Unsynced = b.Epoch, b.Log, 0
 		return s, reply(Ack{s.Epoch, len(s.Log)})
 	case Propose:
 		if b.Epoch != s.Epoch || s.Epoch != s.Accepted || s.Role != Following || b.After != len(s.Log) {
 			return s, nil
 		}
 		s.Log = append(s.Log, b.Epoch)
+		if a.noSync {
+			s.Unsynced++
+		}
 		return s, reply(Ack{s.Epoch, len(s.Log)})
 	case Ack:
 		if b.Epoch != s.Accepted || s.Role != Leading && s.Role != Active {

@@ -109,7 +109,8 @@ function controls(a) {
       row("loses messages", element("input", { type: "checkbox", name: "--lossy" })),
       most("drops", "losses at most"), most("duplicates", "duplicates at most", "none"), most("disconnects", "broken connections at most", "none")]],
     ["Faults", [text("--wipe", "may lose everything", "1,3 or all"), most("wipes"), text("--restart", "may restart", "1,3 or all"), most("restarts"),
-      text("--crash", "may crash for good", "1,3 or all"), most("crashes"), most("timeouts", "timeouts at most")]],
+      text("--crash", "may crash for good", "1,3 or all"), most("crashes"), most("power-failures", "power failures at most", "none"),
+      most("timeouts", "timeouts at most")]],
     ["More", [text("", "further flags of explore", "--from TRACE@STEP")]],
   ];
 }
