@@ -129,6 +129,7 @@ func (p *program) commands() []*urfave.Command {
 		p.algosCommand(),
 		p.exploreCommand(),
 		p.joinCommand(),
+		p.mergeCommand(),
 		p.listCommand(),
 		p.diffCommand(),
 		p.replayCommand(),

@@ -20,6 +20,7 @@ func orderFlags() []urfave.Flag {
 	return []urfave.Flag{
 		&urfave.StringFlag{Name: "search", Category: searchCategory, Usage: "`ORDER` bfs, breadth first: finds shortest paths; dfs, depth first, one worker: finds deep violations early, with longer paths; random, walks from the start: for systems too large to finish, proves nothing (default: bfs)"},
 		&urfave.StringFlag{Name: "seed", Category: searchCategory, Usage: "`N` seed of a random search: the same seed gives the same walks (default: 0)"},
+		&urfave.StringFlag{Name: "shard", Category: searchCategory, Usage: "`I/N` make only part I of N of the random walks; merge combines the reports"},
 		&urfave.StringFlag{Name: "reduce", Category: searchCategory, Usage: "`HOW` none: count every state (default: a search of more than 65,536 states removes messages that will be ignored for ever, if that helps; the result is the same)"},
 		&urfave.BoolFlag{Name: "keep-going", Category: searchCategory, Usage: "continue past a violation"},
 	}
@@ -90,6 +91,9 @@ func orderOptions(c *urfave.Context, o *explorer.Options) (err error) {
 	}
 	if c.IsSet("seed") && o.Search != explorer.Random {
 		return &usageError{fmt.Sprintf("--seed %d: only a random search has a seed", o.Seed), "add --search random"}
+	}
+	if o.Shard, err = shardFlag(c, o.Search); err != nil {
+		return err
 	}
 	if o.Search == explorer.Random && o.MaxTime == 0 && o.MaxStates == 0 {
 		return &usageError{"--search random: a random search needs a limit", "add --max-time D or --max-states N"}

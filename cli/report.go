@@ -138,6 +138,9 @@ func exploredText(r *explorer.Report) string {
 	if r.Seed != nil {
 		text += fmt.Sprintf(", seed %d", *r.Seed)
 	}
+	if r.Shard.Of > 0 {
+		text += ", shard " + r.Shard.String()
+	}
 	if r.Reduced {
 		text += ", without messages that can no longer change anything"
 	}

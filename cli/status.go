@@ -21,7 +21,7 @@ func statusOf(r *explorer.Report) int {
 	switch {
 	case r.Verdict == explorer.Violated:
 		return statusViolated
-	case endedEarly(r):
+	case endedEarly(r), r.Walks != nil:
 		return statusEnded
 	}
 	return statusOK

@@ -32,7 +32,7 @@ func (r *reporter) report() (*Report, error) {
 		HandlerCalls: r.Sys.HandlerCalls,
 	}
 	if r.opts.Search == Random {
-		report.Seed, report.Walks = &r.opts.Seed, &r.Walks
+		report.Seed, report.Shard, report.Walks = &r.opts.Seed, r.opts.Shard, &r.Walks
 	}
 	for _, a := range r.Sys.Model.Assumptions {
 		report.Assumptions = append(report.Assumptions, a.Name)

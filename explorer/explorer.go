@@ -52,6 +52,7 @@ const (
 type Options struct {
 	Search    Search
 	Seed      uint64        // seed of a random search: the same seed gives the same walks
+	Shard     Shard         // of a random search; zero: all walks
 	Workers   int           // number of goroutines; 0: one for each core
 	Depth     *int          // explore paths of at most so many moves; nil: no limit
 	MaxStates int64         // end the search at this number of states; 0: no limit
@@ -183,13 +184,16 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 	if o.Search != BFS && (o.Checkpoint != "" || o.Resume != "") {
 		return nil, errors.New("only a breadth-first search can use checkpoints")
 	}
-	reduceFrom := int64(1 << 16)
+	if s := o.Shard; s != (Shard{}) && (o.Search != Random || s.Number < 1 || s.Number > s.Of) {
+		return nil, fmt.Errorf("shard %s: only a random search has shards, which are numbered from 1 to their total", s)
+	}
+	reduceFrom := int64(1<<16 + 1)
 	if o.NoReduction || o.Cover || o.Graph == StateGraph { // they need all states
 		reduceFrom = 0
 	}
 	return search.New(ctx, system, checker, search.Options{
 		Workers: o.Workers, Depth: o.Depth, MaxStates: o.MaxStates, MaxTime: o.MaxTime, MaxMemory: o.MaxMemory,
-		KeepGoing: o.KeepGoing, Seed: o.Seed, ReduceFrom: reduceFrom,
+		KeepGoing: o.KeepGoing, Seed: o.Seed, FirstWalk: max(0, o.Shard.Number-1), WalkStride: max(1, o.Shard.Of), ReduceFrom: reduceFrom,
 		Checkpoint: search.Checkpoint{Write: o.Checkpoint, Resume: o.Resume, Every: o.CheckpointEvery},
 		Group:      o.Group,
 	}), nil

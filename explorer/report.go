@@ -32,6 +32,7 @@ type Report struct {
 	trace.Setting
 	Search string  `json:"search"`
 	Seed   *uint64 `json:"seed,omitempty"` // of a random search
+	Shard  Shard   `json:"shard,omitzero"` // see Options.Shard
 
 	// Notes contains sentences about the search: what grew without end, or what was left out.
 	Notes []string `json:"notes"`

@@ -34,7 +34,7 @@ func TestEndless(t *testing.T) {
 		"it has its own limit":   {options: explorer.Options{MaxTime: limit / 2}, want: Want{Verdict: explorer.Incomplete}},
 		"it is bounded in depth": {options: explorer.Options{Depth: new(3)}, want: Want{Verdict: explorer.Incomplete, States: 4}},
 	} {
-		failure := check(t.Context(), Case{System: sys, Options: c.options, Want: c.want}, limit)
+		failure := check(t, Case{System: sys, Options: c.options, Want: c.want}, limit)
 		if c.says == nil && failure != "" {
 			t.Errorf("%s: it fails:\n%s", name, failure)
 		}

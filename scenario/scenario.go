@@ -17,7 +17,6 @@
 package scenario
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -105,7 +104,7 @@ func Run(t *testing.T, cases []Case) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if failure := check(t.Context(), c, searchTime(t.Deadline())); failure != "" {
+			if failure := check(t, c, searchTime(t.Deadline())); failure != "" {
 				t.Error(failure)
 			}
 		})
@@ -114,19 +113,22 @@ func Run(t *testing.T, cases []Case) {
 
 // check returns a description of the failure, or "". The limit applies if the case has no MaxTime;
 // 0: no limit.
-func check(ctx context.Context, c Case, limit time.Duration) string {
+func check(t *testing.T, c Case, limit time.Duration) string {
 	options := c.Options
 	if options.MaxTime > 0 {
 		limit = 0
 	} else {
 		options.MaxTime = limit
 	}
-	report, err := explorer.Explore(ctx, c.System, options)
+	report, err := explorer.Explore(t.Context(), c.System, options)
 	failure := mismatch(c.Want, report, err)
 	if limit > 0 && cutByTime(report) {
 		failure = strings.TrimSuffix(timeoutMessage(limit)+"\n"+failure, "\n")
 	}
 	if failure == "" {
+		if report != nil {
+			t.Logf("%s, in %s", report.Verdict, printable.Plural(report.States, "state"))
+		}
 		return ""
 	}
 	return describe(report, &c.System) + failure + "\n" + advice(&c.System, c.Options)
@@ -223,8 +225,9 @@ func cutByTime(r *explorer.Report) bool {
 // timeoutMessage is the message for a search that reached its time limit, if the case has none.
 func timeoutMessage(limit time.Duration) string {
 	return fmt.Sprintf(`The search was stopped after %s, before the deadline of go test (-timeout).
+Use fewer agents, requests or faults; for a library, also see live.Settled.
 Is there a counter that grows for ever, or a message that is sent again and again? Make
-the system finite, or bound the search with Depth, MaxStates, MaxTime or MaxMemory in Options.`, limit.Round(time.Millisecond))
+the system finite, or bound the search with Depth, MaxStates, MaxTime or MaxMemory in Case.Options.`, limit.Round(time.Millisecond))
 }
 
 // Command returns a shell command that runs the same search. It contains the complete setting, not
@@ -247,6 +250,7 @@ func searchFlags(o explorer.Options) (flags []string) {
 	}
 	add(o.Search != explorer.BFS, "--search", o.Search)
 	add(o.Search == explorer.Random, "--seed", o.Seed)
+	add(o.Shard.Of > 0, "--shard", o.Shard)
 	add(o.NoReduction, "--reduce", "none")
 	add(len(o.Properties) > 0, "--property", strings.Join(o.Properties, ","))
 	add(o.KeepGoing, "--keep-going")

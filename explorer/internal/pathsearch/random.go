@@ -86,7 +86,7 @@ func (s *pathSearch[K]) randomWalks() error {
 }
 
 func (r *randomSearch[K]) begin(w *walk[K], number int64) {
-	w.rng = rand.New(rand.NewPCG(r.Seed, uint64(number)))
+	w.rng = rand.New(rand.NewPCG(r.Seed, uint64(int64(r.FirstWalk)+number*int64(r.WalkStride))))
 	w.start, _ = r.rel.Pack(r.starts[w.rng.IntN(len(r.starts))])
 	w.path = w.path[:0]
 }

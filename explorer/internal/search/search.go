@@ -23,6 +23,8 @@ type Options struct {
 	KeepGoing bool
 	Seed      uint64
 
+	FirstWalk, WalkStride int // the numbers of the random walks: the first, and the difference of two
+
 	ReduceFrom   int64 // look for dead messages from this number of states on; 0: never
 	ReduceAlways bool  // remove dead messages even if this saves few states; for tests
 	Checkpoint   Checkpoint
