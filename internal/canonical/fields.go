@@ -109,6 +109,8 @@ func appendBrief(list []Field, v reflect.Value, name string) []Field {
 		case field.Name == "_" || IsBookkeeping(v.Type(), field):
 		case field.Anonymous && field.Type.Kind() == reflect.Struct:
 			list = appendBrief(list, value, name)
+		case field.Anonymous && value.Kind() == reflect.Pointer && value.Elem().Kind() == reflect.Struct:
+			list = appendBrief(list, value.Elem(), name)
 		case name != "":
 			list = appendBrief(list, value, name+"."+field.Name)
 		default:
@@ -142,8 +144,27 @@ func (f *formatter) writeString(v reflect.Value) (ok bool) {
 			ok = false
 		}
 	}()
-	f.text(v.Interface().(fmt.Stringer).String())
+	text := v.Interface().(fmt.Stringer).String()
+	if isPromoted(v, text) {
+		return false
+	}
+	f.text(text)
 	return true
+}
+
+// isPromoted reports whether the text of a struct comes from an embedded field, and so omits the others.
+func isPromoted(v reflect.Value, text string) bool {
+	if v.Kind() != reflect.Struct || v.NumField() < 2 {
+		return false
+	}
+	for field, value := range v.Fields() {
+		if field.Anonymous && value.CanInterface() {
+			if s, ok := value.Interface().(fmt.Stringer); ok && s.String() == text {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // With returns a copy of the struct v, with one field set to its value in from, which must have the

@@ -120,3 +120,14 @@ func TestCompareText(t *testing.T) {
 		}
 	}
 }
+
+// The String method of an embedded field does not hide the other fields.
+func TestBriefOfEmbeddedStringer(t *testing.T) {
+	type status struct {
+		time.Month
+		Leads bool
+	}
+	if got := BriefText(status{time.May, true}); got != "status{Month: May, Leads: true}" {
+		t.Error(got)
+	}
+}

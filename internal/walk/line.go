@@ -61,19 +61,30 @@ func LineOf(sys *model.System, m model.Move) Line {
 	return l
 }
 
-// describeUnchanged describes the effect of a move that does not change the agent's state.
-func describeUnchanged(m model.Move, sends []Sent) []string {
+// describeUnchanged describes the effect of a move that changes no field that is shown. hidden
+// reports whether it changes others.
+func describeUnchanged(m model.Move, sends []Sent, hidden bool) []string {
+	var texts []string
+	for _, s := range sends {
+		if !slices.Contains(texts, s.Text) {
+			texts = append(texts, s.Text)
+		}
+	}
 	switch {
 	case m.Kind.Fault():
 		return nil
 	case len(sends) > 0 && m.Kind.OfMessage():
-		return []string{"answers " + sends[0].Text}
+		texts[0] = "answers " + texts[0]
 	case len(sends) > 0:
-		return []string{"sends " + sends[0].Text}
+		texts[0] = "sends " + texts[0]
+	case hidden:
+		return []string{"changes fields that are not shown"}
 	case m.Kind.OfMessage():
 		return []string{"is ignored"}
+	default:
+		return []string{"changes nothing"}
 	}
-	return []string{"changes nothing"}
+	return texts
 }
 
 // messageText returns the kind and detail of a message. If it has no Detail method, its fields are

@@ -1,7 +1,10 @@
 package walk_test
 
 import (
+	"slices"
 	"testing"
+
+	"github.com/caulk-go/caulk/trace"
 
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -49,5 +52,14 @@ func TestPresentStandsForTheState(t *testing.T) {
 		if len(changes) != 1 || changes[0].String() != c.want {
 			t.Errorf("the move is shown as %v, want %s", changes, c.want)
 		}
+	}
+}
+
+// A message is not called ignored if it changes what Present leaves out.
+func TestChangeThatIsNotShown(t *testing.T) {
+	sys := model.System{Agents: []model.Node{model.Of(keyed{[]page{{"same"}, {"same"}}})}}
+	path := []trace.Step{{Label: model.Move{From: 1, To: 1, Body: "turn"}.Label()}}
+	if got := walk.Along(&sys, nil, path).Lines(&sys, path)[0].Changes; !slices.Equal(got, []string{"changes fields that are not shown"}) {
+		t.Errorf("the move is described as %q", got)
 	}
 }

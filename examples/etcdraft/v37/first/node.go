@@ -2,10 +2,11 @@
 package first
 
 import (
-	"github.com/caulk-go/caulk/live"
-	"github.com/caulk-go/caulk/model"
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+
+	"github.com/caulk-go/caulk/live"
+	"github.com/caulk-go/caulk/model"
 )
 
 type node struct {
@@ -49,6 +50,6 @@ var adapter = live.Adapter[node, *pb.Message]{
 		{Name: "campaign", Kind: model.Timer, Do: func(n *node, _ live.Send[*pb.Message]) { n.Campaign() }},
 	},
 	Loop:   live.Loop[node, *pb.Message]{When: func(n *node) bool { return n.HasReady() }, Steps: []live.Step[node, *pb.Message]{{Name: "ready", Do: (*node).handleReady}}},
-	Ignore: []string{"inMemStorageCallStats"},
+	Ignore: []string{"inMemStorageCallStats"}, // MemoryStorage counts its calls, which would multiply the states
 	Show:   func(n *node) any { return n.BasicStatus() },
 }
