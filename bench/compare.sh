@@ -2,7 +2,7 @@
 # Runs caulk, SPIN and rumur side by side on the same system and prints a table
 # in Markdown; README.md says what it means, -h what can be set.
 #
-#   bench/compare.sh [-managers 9] [-rumur-managers 8] [-rounds 3] [-tools caulk,spin,rumur]
+#   bench/compare.sh [-managers 9] [-rumur-managers 8] [-rounds 3] [-tools caulk,spin,rumur] [-algorithms]
 #
 # INSTALL=1 first installs the Debian packages it needs; that takes root.
 set -euo pipefail

@@ -60,7 +60,7 @@ func caulk(command string, workers int) checker {
 	c := checker{name: caulkName(workers), tool: "caulk", most: 16, read: readCaulk}
 	c.build = func(_ context.Context, _ string, m model) ([]string, error) {
 		return []string{command, "explore", "--algo", "twophase", "--param", fmt.Sprintf("managers=%d", m.value),
-			"--workers", strconv.Itoa(workers), "--json", "report.json", "--quiet"}, nil
+			"--reduce", "none", "--workers", strconv.Itoa(workers), "--json", "report.json", "--quiet"}, nil
 	}
 	return c
 }

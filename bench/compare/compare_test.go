@@ -30,6 +30,11 @@ func TestCheckers(t *testing.T) {
 	if err := commands(t.Context(), ".", []string{"go", "build", "-o", command, "../cmd/caulk"}); err != nil {
 		t.Fatal(err)
 	}
+	var table strings.Builder
+	err := compareReduction(t.Context(), &table, filepath.Dir(command), []string{"mark2 --wipe 3"}, 1)
+	if err != nil || !strings.Contains(table.String(), "| mark2 --wipe 3 | violated after 4 moves | 34 |") {
+		t.Errorf("%v\n%s", err, &table)
+	}
 	for _, c := range checkers(command) {
 		for _, m := range []struct {
 			model
@@ -37,11 +42,15 @@ func TestCheckers(t *testing.T) {
 		}{
 			{model{"TwoPhase", "N", 3}, 288},
 			{model{"TwoPhase", "N", 5}, 8_832},
+			{model{"TwoPhase", "N", 7}, 296_448}, // enough for caulk to remove dead messages, unless it is told not to
 			{model{"Paxos1", "MaxB", 1}, 3_921},
 			{model{"Paxos1", "MaxB", 2}, 185_369},
 		} {
 			if c.tool == "caulk" && m.name != "TwoPhase" {
 				continue // its Paxos is another
+			}
+			if c.tool != "caulk" && m.value == 7 {
+				continue
 			}
 			t.Run(fmt.Sprintf("%s/%s/%s=%d", c.name, m.name, m.constant, m.value), func(t *testing.T) {
 				if missing := absent(c.needs); missing != nil {

@@ -33,6 +33,7 @@ type settings struct {
 	rumurManagers int // where rumur takes part
 	rounds        int
 	tools         []string
+	algorithms    bool // also compare all algorithms with and without the reduction
 }
 
 func main() {
@@ -55,7 +56,11 @@ func main() {
 	if err != nil {
 		fail(2, err)
 	}
-	if err := compare(ctx, s, entries); err != nil {
+	err = compare(ctx, s, entries)
+	if err == nil && s.algorithms {
+		err = compareReduction(ctx, os.Stdout, work, allSettings(), s.rounds)
+	}
+	if err != nil {
 		if ctx.Err() != nil {
 			err = errors.New("interrupted")
 		}
@@ -76,6 +81,7 @@ func parse(args []string) (settings, error) {
 	flags.IntVar(&s.rumurManagers, "rumur-managers", 8, "`number` of them where rumur takes part, which is slow; never more than -managers")
 	flags.IntVar(&s.rounds, "rounds", 3, "`number` of times that each program runs")
 	flags.StringVar(&tools, "tools", "caulk,spin,rumur", "who takes part: a `list`")
+	flags.BoolVar(&s.algorithms, "algorithms", false, "also run all algorithms, by default and with --reduce none")
 	if err := flags.Parse(args); err != nil {
 		return s, err
 	}

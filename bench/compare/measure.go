@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -21,11 +22,11 @@ type usage struct {
 	peak int64         // maximum resident set, in bytes
 }
 
-// measure runs a command in a folder. It fails if the command does.
+// measure runs a command in a folder. It fails if the exit status is neither 0 nor among the accepted ones.
 //
 // On Linux the peak is at least the resident set of this program, which the
 // child shares until it executes another: some ten megabytes.
-func measure(ctx context.Context, dir string, command []string) (output string, u usage, err error) {
+func measure(ctx context.Context, dir string, command []string, accepted ...int) (output string, u usage, err error) {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Dir = dir
 	var text bytes.Buffer
@@ -33,7 +34,7 @@ func measure(ctx context.Context, dir string, command []string) (output string, 
 	start := time.Now()
 	err = cmd.Run()
 	u.wall = time.Since(start)
-	if err != nil {
+	if err != nil && !slices.Contains(accepted, cmd.ProcessState.ExitCode()) {
 		return "", u, fmt.Errorf("%s: %w\n%s", strings.Join(command, " "), err, text.String())
 	}
 	u.cpu = cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
