@@ -45,8 +45,9 @@ type Node interface {
 	// Label returns the short name of a state. ok is CanLabel: whether the agent has a method Label.
 	Label(state any) (label string, ok bool)
 	CanLabel() bool
-	// Present returns the value to show for a state: the state itself, unless the agent is a Presenter.
+	// Present returns the value to show for a state: the state itself, unless CanPresent.
 	Present(state any) any
+	CanPresent() bool
 	// Serves reports whether the agent is a Server. Otherwise, Ask and Answer must not be called.
 	Serves() bool
 	Ask(r Request) any
@@ -191,8 +192,9 @@ func (n *node[S, M]) Halted(state any) bool {
 	return n.halter != nil && n.halter.Halted(as[S](state))
 }
 
-func (n *node[S, M]) CanHalt() bool  { return n.halter != nil }
-func (n *node[S, M]) CanLabel() bool { return n.labeler != nil }
+func (n *node[S, M]) CanHalt() bool    { return n.halter != nil }
+func (n *node[S, M]) CanPresent() bool { return n.presenter != nil }
+func (n *node[S, M]) CanLabel() bool   { return n.labeler != nil }
 
 func (n *node[S, M]) Label(state any) (string, bool) {
 	if n.labeler == nil {

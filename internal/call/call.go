@@ -35,6 +35,7 @@ type Caller struct {
 	flat   []bool           // by agent: its states are Flat, so they need not be decoded for each call
 	last   decoded          // of a flat type
 	buffer []model.Outcome  // for flat types, whose outcomes are encoded before the next call
+	spare  []Outcome        // see Recycle
 	bytes  []byte           // of the last local state that was encoded
 }
 
@@ -123,8 +124,9 @@ func (c *Caller) Begin(start int, id model.ID) (Outcome, error) {
 	if _, starts := sys.Starts[id]; !starts {
 		return o, nil
 	}
-	site := Site{Agent: id, State: c.formatState(id, o.Next), What: "Start"}
-	started, err := c.callTwice(site, site.itself, func() ([]model.Outcome, func() error) {
+	site := Site{Agent: id, What: "Start"}
+	where := func() Site { return Site{Agent: id, State: c.formatState(id, o.Next), What: "Start"} }
+	started, err := c.callTwice(site, where, func() ([]model.Outcome, func() error) {
 		l := c.Local(id, o.Next)
 		unchanged := func() error { return c.unchanged(site, o.Next, l, nil, model.Message[any]{}) }
 		started, _ := model.Start(&sys, id, l)
@@ -183,8 +185,25 @@ func (c *Caller) appendLocal(dst []byte, id model.ID, l model.Local) ([]byte, er
 
 // Local decodes a local state of this Caller.
 func (c *Caller) Local(id model.ID, local string) model.Local {
-	lives, n := binary.Uvarint([]byte(local))
-	return model.Local{State: c.states[id-1].MustDecode(local[n:]), Incarnation: int(lives >> 1), Crashed: lives&1 != 0}
+	l, state := splitLocal(local)
+	l.State = c.states[id-1].MustDecode(state)
+	return l
+}
+
+// splitLocal decodes a local state except for its State, and returns the encoding of that.
+func splitLocal(local string) (l model.Local, state string) {
+	lives, n := binary.Uvarint([]byte(local[:min(len(local), binary.MaxVarintLen64)]))
+	return model.Local{Incarnation: int(lives >> 1), Crashed: lives&1 != 0}, local[n:]
+}
+
+// Reuse passes the decoded State of a local state, or nil, so that the next call need not decode it
+// again. It is used only if handlers cannot modify it.
+func (c *Caller) Reuse(id model.ID, local string, state any) {
+	if state != nil && c.flat[id-1] {
+		l, _ := splitLocal(local)
+		l.State = state
+		c.last = decoded{id, local, l}
+	}
 }
 
 // flatLocal is Local for a flat type. Calls of several handlers can share the result.
@@ -197,8 +216,8 @@ func (c *Caller) flatLocal(id model.ID, local string) model.Local {
 
 // Same reports whether a decoded state is unchanged.
 func (c *Caller) Same(id model.ID, local string, state any) bool {
-	_, n := binary.Uvarint([]byte(local))
-	return c.states[id-1].IsEncoding(local[n:], state)
+	_, encoding := splitLocal(local)
+	return c.flat[id-1] || c.states[id-1].IsEncoding(encoding, state)
 }
 
 // Body decodes the body of an envelope of this Caller.

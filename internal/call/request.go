@@ -1,6 +1,7 @@
 package call
 
 import (
+	"slices"
 	"sync/atomic"
 
 	"github.com/caulk-go/caulk/internal/diff"
@@ -47,6 +48,9 @@ func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelo
 	}
 	return all, impure
 }
+
+// Recycle lets a later call use the memory of a result of Outcomes. The caller must not read it again.
+func (c *Caller) Recycle(outcomes []Outcome) { c.spare = outcomes }
 
 // request is a call of the handlers for moves of one kind.
 type request struct {
@@ -157,7 +161,8 @@ func (c *Caller) callOnce(w *Watch, site Site, where func() Site, f func() ([]mo
 	if panicked := w.Call(where, func() { values, check = f() }); panicked != nil {
 		return answer{panic: panicked}, nil
 	}
-	a := answer{outcomes: make([]Outcome, len(values)), values: values}
+	a := answer{outcomes: slices.Grow(c.spare[:0], len(values))[:len(values)], values: values}
+	c.spare = nil
 	for i, v := range values {
 		o, err := c.encode(site, v)
 		if err != nil {

@@ -15,8 +15,11 @@ type Traits struct {
 
 // Traits calls Label and Halted for a local state.
 func (c *Caller) Traits(id model.ID, local string) (Traits, error) {
-	l := c.Local(id, local)
 	node := c.sys.Node(id)
+	if l, _ := splitLocal(local); !l.Crashed && !node.CanHalt() && !node.CanLabel() {
+		return Traits{}, nil // without decoding the state
+	}
+	l := c.Local(id, local)
 	where := func() Site {
 		return Site{Agent: id, State: c.formatState(id, local), What: "Label or Halted"}
 	}
@@ -40,6 +43,9 @@ func (c *Caller) Traits(id model.ID, local string) (Traits, error) {
 // if that panics, the state itself.
 func (c *Caller) Present(id model.ID, local string) any {
 	state := c.Local(id, local).State
+	if !c.sys.Node(id).CanPresent() {
+		return state
+	}
 	shown, err := Guard(Site{}, c.limit, func() (any, error) { return c.sys.Node(id).Present(state), nil })
 	if err != nil {
 		return c.Local(id, local).State

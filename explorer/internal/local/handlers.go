@@ -110,6 +110,7 @@ func (t *Table) callActions(agent int, state uint32, unasked uint8) ([]Transitio
 		}
 	}
 	var own []Transition
+	t.Caller.Reuse(model.ID(agent+1), t.Agents[agent].States[state].Bytes, t.Agents[agent].States[state].value)
 	for _, k := range t.Agents[agent].ownKinds {
 		t.Last = Move{agent, -1, Transition{Kind: k}}
 		outcomes, err := t.Caller.Outcomes(k, model.ID(agent+1), t.Agents[agent].States[state].Bytes, nil, spent...)
@@ -126,7 +127,7 @@ func (t *Table) callActions(agent int, state uint32, unasked uint8) ([]Transitio
 	return own, nil
 }
 
-// appendTransitions converts outcomes to transitions. message is -1 for own moves.
+// appendTransitions converts outcomes to transitions, and recycles them. message is -1 for own moves.
 func (t *Table) appendTransitions(list []Transition, agent int, before uint32, message int, outcomes []call.Outcome) ([]Transition, error) {
 	list = slices.Grow(list, len(outcomes))
 	for _, o := range outcomes {
@@ -150,6 +151,7 @@ func (t *Table) appendTransitions(list []Transition, agent int, before uint32, m
 		tr.Number = t.Observer.number(&tr, agent, before, message)
 		list = append(list, tr)
 	}
+	t.Caller.Recycle(outcomes)
 	return list, nil
 }
 
