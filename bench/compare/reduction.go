@@ -29,7 +29,7 @@ func allSettings() (settings []string) {
 		"mark4 --start 1=x --start 2=y --start 3=z",
 		"paxosregister --param clients=4",
 		"raft --param terms=4 --param entries=2",
-		"mark6 --param proposers=2 --wipe 1,2,3 --max-wipes 1",
+		"mark6 --param proposers=2 --wipe 1 --max-wipes 1",
 	)
 }
 

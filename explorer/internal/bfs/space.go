@@ -121,7 +121,7 @@ func (s *spaceOf[K]) betweenBatches() error {
 
 // The number of states in a batch depends only on the numbers of states, so it is the same on every
 // machine. Large batches use the cache well: many states are inserted into a partition while it is
-// in the cache. If moves are made one by one, this does not matter, and smaller batches use less
+// in the cache. If states are wide, or moves are made one by one, this gains little, and smaller batches use less
 // memory for successors.
 const (
 	fullBatch  = 1 << 20
@@ -133,7 +133,7 @@ const (
 // stops close to this limit.
 func (s *spaceOf[K]) batchSize() int {
 	size := fullBatch
-	if s.rel.ByList() || s.Checker.Any((*property.Property).ByMove) {
+	if s.rel.Words > 1 || s.rel.ByList() || s.Checker.Any((*property.Property).ByMove) {
 		size = int(min(fullBatch, max(leastBatch, s.States/batchShare)))
 	}
 	if s.MaxStates > 0 {
