@@ -4,6 +4,7 @@ import (
 	"math/bits"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
 )
@@ -14,13 +15,14 @@ import (
 
 // lister contains buffers for listing moves.
 type lister[K stateset.Words] struct {
-	net, after, sent []uint32 // messages in a state, in its successor, and sent
+	net, after, sent []uint32     // messages in a state, in its successor, and sent
+	dead             []reduce.Set // by agent, the dead messages in the state
 
-	sleeps bool // some moves can sleep
-	sleep  K    // those that sleep in the state
-	asleep K    // those, and the moves made so far
-	wakes  []K  // by agent, the moves that do not commute with its own
-	slept  int  // the number of moves that were skipped
+	sleeps  bool // some moves can sleep
+	sleep   K    // those that sleep in the state
+	asleep  K    // those, and the moves made so far
+	wakes   []K  // by agent, the moves that do not commute with its own
+	skipped int  // the number of moves that were skipped
 }
 
 // Made is a move of a packed state.
@@ -54,13 +56,18 @@ func (x *Expander[K]) listMoves(k *K, f func(*Made[K])) (ok bool) {
 	if l.sleeps {
 		x.prepareSleep()
 	}
+	if l.dead = l.dead[:0]; r.dead != nil {
+		for a := range r.agents {
+			l.dead = append(l.dead, r.dead.Dead(a, stateset.Get(k, r.agents[a].Field)))
+		}
+	}
 	for i, m := range l.net {
 		if i > 0 && l.net[i-1] == m {
 			continue // identical copies are one move
 		}
 		name := r.nameOf(i, m)
 		if r.plain && l.sleeps && name >= 0 && stateset.HasBit(&l.sleep, name) {
-			l.slept++ // most often, and its one move need not be looked up
+			l.skipped++ // most often, and its one move need not be looked up
 			continue
 		}
 		a := int(r.sys.Receivers[m])
@@ -92,7 +99,7 @@ func (x *Expander[K]) makeNamed(k *K, a, message, at, name int, moves []local.Tr
 	if sleeps && stateset.HasBit(&l.sleep, name) {
 		for i := range moves {
 			if r.affords(k, moves[i].Spends) {
-				l.slept++
+				l.skipped++
 			}
 		}
 		return true
@@ -125,6 +132,10 @@ func (x *Expander[K]) makeListed(k *K, a, message, at int, tr *local.Transition,
 		return false
 	}
 	made.Observable = observed || tr.Next != stateset.Get(k, r.agents[a].Field)
+	if !made.Observable && r.isSilent(tr, tr.Next) {
+		x.list.skipped++
+		return true
+	}
 	if uint64(tr.Next) > r.agents[a].Max {
 		return false
 	}
@@ -132,7 +143,7 @@ func (x *Expander[K]) makeListed(k *K, a, message, at int, tr *local.Transition,
 	if x.list.sleeps {
 		made.sleep = stateset.AndNot(&x.list.asleep, &x.list.wakes[a])
 	}
-	if !x.deliver(k, made, at) {
+	if !x.deliver(made, at) {
 		return false
 	}
 	if tr.Fault && x.Assumed != nil {
@@ -172,12 +183,9 @@ func (r *Relation[K]) deliverable(k *K, net []uint32) []uint32 {
 // expandByList expands a state move by move.
 func (x *Expander[K]) expandByList(k, sleep *K) (moves int, ok bool) {
 	l := &x.list
-	l.sleeps, l.sleep, l.asleep, l.slept = x.r.dead == nil, *sleep, *sleep, 0
+	l.sleeps, l.sleep, l.asleep, l.skipped = x.r.dead == nil, *sleep, *sleep, 0
 	ok = x.listMoves(k, func(m *Made[K]) {
 		moves++
-		if !m.Observable && x.r.isSilent(m.Transition, stateset.Get(k, x.r.agents[m.Agent].Field)) {
-			return
-		}
 		if m.Next != *k {
 			x.Out.Emit(&m.Next, &m.sleep)
 			x.IsEnd = x.IsEnd && m.Fault
@@ -186,5 +194,5 @@ func (x *Expander[K]) expandByList(k, sleep *K) (moves int, ok bool) {
 			x.Step(k, &m.Next)
 		}
 	})
-	return moves + l.slept, ok
+	return moves + l.skipped, ok
 }

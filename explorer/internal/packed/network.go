@@ -7,14 +7,14 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// deliver applies a move of the state k to the network of the next state. at is the index of its message in
+// deliver applies a move to the network of the next state. at is the index of its message in
 // x.list.net.
-func (x *Expander[K]) deliver(k *K, made *Made[K], at int) (ok bool) {
+func (x *Expander[K]) deliver(made *Made[K], at int) (ok bool) {
 	r, next, tr := x.r, &made.Next, made.Transition
 	changes := tr.Fate != model.Stays || len(tr.Sent) > 0
 	switch {
 	case r.Sparse():
-		return !changes && (r.dead == nil || !made.Observable) || x.deliverListed(k, made, at)
+		return !changes && r.dead == nil || x.deliverListed(made, at)
 	case !changes:
 		return true
 	case r.fifo:
@@ -41,7 +41,7 @@ func (x *Expander[K]) deliver(k *K, made *Made[K], at int) (ok bool) {
 
 // deliverListed is deliver for sparse layouts. In the reduced system, it also removes the dead
 // messages.
-func (x *Expander[K]) deliverListed(k *K, made *Made[K], at int) (ok bool) {
+func (x *Expander[K]) deliverListed(made *Made[K], at int) (ok bool) {
 	r, l, next, tr := x.r, &x.list, &made.Next, made.Transition
 	l.sent = append(l.sent[:0], tr.Sent...)
 	if !tr.Fate.Takes() {
@@ -69,7 +69,7 @@ func (x *Expander[K]) deliverListed(k *K, made *Made[K], at int) (ok bool) {
 	}
 	asleep := l.merge(net, at, made.sleep[0], r.bag)
 	if r.dead != nil {
-		x.removeDead(k, made)
+		x.removeDead(made)
 	}
 	for i := 0; i < len(*next); i++ {
 		(*next)[i] &^= r.MessageBits[i]
@@ -105,13 +105,17 @@ func (l *lister[K]) merge(net []uint32, at int, asleep uint64, copies bool) (mov
 }
 
 // removeDead removes from l.after the messages that are dead before or after a move, as the masks do.
-func (x *Expander[K]) removeDead(k *K, made *Made[K]) {
+func (x *Expander[K]) removeDead(made *Made[K]) {
 	r, l := x.r, &x.list
-	l.after = slices.DeleteFunc(l.after, func(m uint32) bool {
+	next := r.dead.Dead(made.Agent, made.Transition.Next)
+	kept := l.after[:0]
+	for _, m := range l.after {
 		a, rank := int(r.sys.Receivers[m]), r.sys.Messages[m].Rank
-		return r.dead.Dead(a, stateset.Get(k, r.agents[a].Field)).Has(rank) ||
-			a == made.Agent && r.dead.Dead(a, made.Transition.Next).Has(rank)
-	})
+		if !l.dead[a].Has(rank) && (a != made.Agent || !next.Has(rank)) {
+			kept = append(kept, m)
+		}
+	}
+	l.after = kept
 }
 
 // deliverQueued is deliver for ordered networks. It returns false if the new content of a queue is
