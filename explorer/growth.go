@@ -50,7 +50,9 @@ func (r *reporter) growth(all bool) []string {
 	var notes []string
 	for q, n := range growing { //tidy:unordered the notes are sorted
 		name := q.name + " of " + r.Sys.Model.NameOf(model.ID(q.agent+1))
+		remedy := ""
 		if q.agent < 0 {
+			remedy = "; limit how often it is sent, or use --network set, which does not count copies"
 			m := &r.Sys.Messages[q.message]
 			name = "the number of copies of " + m.Label
 			if m.From != 0 { // its sender is known
@@ -58,7 +60,7 @@ func (r *reporter) growth(all bool) []string {
 			}
 			name += " to " + r.Sys.Model.NameOf(m.To)
 		}
-		notes = append(notes, fmt.Sprintf("%s keeps growing (%d so far): if nothing limits it, the search never ends", name, n))
+		notes = append(notes, fmt.Sprintf("%s keeps growing (%d so far): if nothing limits it, the search never ends%s", name, n, remedy))
 	}
 	slices.Sort(notes)
 	return notes

@@ -99,7 +99,7 @@ func TestPowerFailure(t *testing.T) {
 	}
 	scenario.Run(t, []scenario.Case{
 		{Name: "restart", System: sys(0), Want: scenario.Want{States: 1, Properties: map[string]explorer.Verdict{"lost": explorer.NotReached}}},
-		{Name: "power failure", System: sys(1), Want: scenario.Want{States: 3, Properties: map[string]explorer.Verdict{"lost": explorer.Holds}}},
+		{Name: "power failure", System: sys(1), Want: scenario.Want{Verdict: explorer.Untested, States: 3, Properties: map[string]explorer.Verdict{"lost": explorer.Holds}}},
 	})
 }
 

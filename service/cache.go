@@ -65,7 +65,7 @@ func (c Cache[K, V]) Fill(ctx context.Context, key K, value V, lease int) error 
 		if e.Deleted[key] == lease {
 			e.Values[key] = value
 		}
-	}, key, value, lease)
+	}, key, value, "lease", lease)
 }
 
 // Delete removes a key, and invalidates all leases for it.

@@ -96,7 +96,7 @@ func summary(r *explorer.Report, story string) (text string, holds bool) {
 	case r.Violation != nil:
 		text = r.Violation.Property + ": " + r.Violation.Reason
 	case r.Verdict == explorer.Holds:
-		text, holds = "holds in all "+states, true
+		text, holds = fmt.Sprintf("holds in all %s, with Faults{Crashes: %d, Timeouts: %d}", states, r.Budgets[model.Restarts.String()], r.Budgets[model.Timeouts.String()]), true
 	case !r.Complete:
 		text = fmt.Sprintf("stopped after %.0f s: no violation in %s so far; allow fewer faults", r.Seconds, states)
 		if r.Bounds[0].Name == "time" {

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -20,6 +21,7 @@ type story struct {
 	w     *world
 	s     *stepper.Stepper
 	lines []walk.Line
+	left  map[callID]int // for calls whose callers no longer wait: the line that says why
 }
 
 // describeViolation replays a violation, and describes each move.
@@ -37,7 +39,7 @@ func (w *world) describeViolation(sys *model.System, v *explorer.Violation) (str
 	if o.Panic != nil && v.Property == "no panic" {
 		v.Reason = fmt.Sprint(o.Panic.Value) // without caulk's stack trace
 	}
-	st := &story{w: w, s: o.Stepper}
+	st := &story{w: w, s: o.Stepper, left: map[callID]int{}}
 	if o.Start.IsZero() {
 		return "", nil // a process panics before the first move; the reason says so
 	}
@@ -116,7 +118,7 @@ func (st *story) addMove(before stepper.State, c stepper.Choice) {
 			how = answers[i].Answer.Text
 		}
 		if p := st.s.Local(before, m.Process).State.(state); !p.waitsFor(m.callID) {
-			how += " (sent before, arrives now)"
+			how += fmt.Sprintf(" (sent before line %d, arrives only now)", cmp.Or(st.left[m.callID], len(st.lines)+1))
 		}
 		st.addLine(st.w.title(m.attempt), "%s: %s", m, how)
 	}
@@ -130,6 +132,11 @@ func (st *story) addMove(before stepper.State, c stepper.Choice) {
 // addProcessMove describes a move of a process.
 func (st *story) addProcessMove(before stepper.State, c stepper.Choice) {
 	was := st.s.Local(before, c.Move.To).State.(state)
+	for _, o := range was.Open {
+		if !o.Left { // until it is, the number is overwritten
+			st.left[o.callID] = len(st.lines) + 1
+		}
+	}
 	if m, ok := c.Move.Body.(message); ok {
 		if who := st.w.title(m.attempt); st.w.memory.note != "" && was.waitsFor(m.callID) && st.lines[len(st.lines)-1].Who != who {
 			st.addLine(who, "receives the answer of %s only now", m) // others can have changed the memory

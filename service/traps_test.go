@@ -159,6 +159,12 @@ func TestTraps(t *testing.T) {
 		do:     func(ctx context.Context, d *desk) error { return d.rows.Insert(ctx, "c", 1) },
 		shared: true, wantsStory: "panic in Do:\njob ends: error: ",
 	}, {
+		name: "a call of a crashed process arrives after that of the next one",
+		do: func(ctx context.Context, d *desk) error {
+			return errors.Join(d.rows.Put(ctx, "a", 4), d.rows.Put(ctx, "a", 5))
+		},
+		faults: Faults{Crashes: 1}, saved: true, wants: "not saved", wantsStory: "rows.Put a 4: ok (sent before line 1, arrives only now)",
+	}, {
 		name: "time",
 		do: func(ctx context.Context, d *desk) error {
 			began := time.Now()

@@ -65,7 +65,7 @@ func pairwise(name, doc string, check func(a, b Server) error) model.Property {
 
 func electionSafety(a, b Server) error {
 	if a.State == Leader && b.State == Leader && a.CurrentTerm == b.CurrentTerm {
-		return fmt.Errorf("agents %d and %d both lead in term %d", a.Self, b.Self, a.CurrentTerm)
+		return fmt.Errorf("servers %d and %d both lead in term %d", a.Self, b.Self, a.CurrentTerm)
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func electionSafety(a, b Server) error {
 func logMatching(a, b Server) error {
 	for n := min(len(a.Log), len(b.Log)); n > 0; n-- {
 		if a.Log[n-1].Term == b.Log[n-1].Term && !hasPrefix(a.Log, b.Log[:n]) {
-			return fmt.Errorf("entry %d has the same term on agents %d and %d, but the logs differ: %s and %s",
+			return fmt.Errorf("entry %d has the same term on servers %d and %d, but the logs differ: %s and %s",
 				n, a.Self, b.Self, logText(a.Log, a.CommitIndex), logText(b.Log, b.CommitIndex))
 		}
 	}
@@ -82,7 +82,7 @@ func logMatching(a, b Server) error {
 
 func leaderCompleteness(a, leader Server) error {
 	if leader.State == Leader && leader.CurrentTerm >= a.CurrentTerm && !hasPrefix(leader.Log, a.Log[:a.CommitIndex]) {
-		return fmt.Errorf("agent %d leads in term %d with log %s, but lacks entries that agent %d has committed: %s",
+		return fmt.Errorf("server %d leads in term %d with log %s, but lacks entries that server %d has committed: %s",
 			leader.Self, leader.CurrentTerm, logText(leader.Log, leader.CommitIndex), a.Self, logText(a.Log, a.CommitIndex))
 	}
 	return nil
@@ -90,7 +90,7 @@ func leaderCompleteness(a, leader Server) error {
 
 func stateMachineSafety(a, b Server) error {
 	if n := min(a.CommitIndex, b.CommitIndex); !hasPrefix(a.Log, b.Log[:n]) {
-		return fmt.Errorf("agents %d and %d have committed different entries: %s and %s",
+		return fmt.Errorf("servers %d and %d have committed different entries: %s and %s",
 			a.Self, b.Self, logText(a.Log, a.CommitIndex), logText(b.Log, b.CommitIndex))
 	}
 	return nil
@@ -100,7 +100,7 @@ func committedStays() model.Property {
 	p := model.EveryStep("committed entries stay", func(before, after model.View) error {
 		for id, s := range model.StatesOf[Server](before) {
 			if t := model.StateOf[Server](after, id); !hasPrefix(t.Log, s.Log[:s.CommitIndex]) {
-				return fmt.Errorf("agent %d overwrites a committed entry: its log was %s and is %s",
+				return fmt.Errorf("server %d overwrites a committed entry: its log was %s and is %s",
 					id, logText(s.Log, s.CommitIndex), logText(t.Log, t.CommitIndex))
 			}
 		}

@@ -63,7 +63,7 @@ func LineOf(sys *model.System, m model.Move) Line {
 
 // describeUnchanged describes the effect of a move that changes no field that is shown. hidden
 // reports whether it changes others.
-func describeUnchanged(m model.Move, sends []Sent, hidden bool) []string {
+func describeUnchanged(sys *model.System, m model.Move, sends []Sent, hidden bool) []string {
 	var texts []string
 	for _, s := range sends {
 		if !slices.Contains(texts, s.Text) {
@@ -73,8 +73,10 @@ func describeUnchanged(m model.Move, sends []Sent, hidden bool) []string {
 	switch {
 	case m.Kind.Fault():
 		return nil
-	case len(sends) > 0 && m.Kind.OfMessage():
+	case len(sends) > 0 && m.Kind.OfMessage() && sends[0].To == m.From:
 		texts[0] = "answers " + texts[0]
+	case len(sends) == 1:
+		texts[0] = "sends " + texts[0] + " to " + printable.Line(sys.NameOf(sends[0].To))
 	case len(sends) > 0:
 		texts[0] = "sends " + texts[0]
 	case hidden:

@@ -62,6 +62,10 @@ func (l Line) Note(i, width int, cuts bool) string {
 		if two := text + ", " + l.Changes[1] + rest(2); columns(two) <= width {
 			return two + sent
 		}
+		if strings.Contains(l.Changes[1], stays) && cuts { // this is often the bug
+			room := width - columns(l.Changes[1]+", ")
+			return cut(l.Changes[1]+", "+cut(l.Changes[0], room), width) + sent
+		}
 	}
 	if strings.HasSuffix(text, "…") {
 		return text + sent

@@ -83,3 +83,11 @@ func TestWhatStays(t *testing.T) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
+
+// On a narrow terminal, a field that should have changed is not left out.
+func TestFieldThatStaysIsShown(t *testing.T) {
+	l := walk.Line{Changes: []string{`Store [] → [{N: 1, Value: "x"}]`, "N stays 0"}}
+	if got := l.Note(0, 26, true); got != "N stays 0, Store → [{N: 1…" {
+		t.Error(got)
+	}
+}

@@ -78,7 +78,7 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 		}
 		sends := sent(s, at, choice)
 		if told.Changes = copies.changedFields(s, at, choice); len(told.Changes) == 0 {
-			told.Changes = describeUnchanged(choice.Move, sends, at.Local(id) != choice.Next.Local(id))
+			told.Changes = describeUnchanged(sys, choice.Move, sends, at.Local(id) != choice.Next.Local(id))
 		}
 		w.Effects = append(w.Effects, Effect{
 			line:     told,
