@@ -5,13 +5,17 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"math"
 	"math/rand/v2"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -119,13 +123,13 @@ func compare(t *testing.T, want, got *explorer.Report) {
 // Several processes give the same report as one, also if one of them ends at any time.
 func TestProcessEnds(t *testing.T) {
 	sys := example(t)
-	o := explorer.Options{NoReduction: true, CheckpointEvery: time.Millisecond}
-	want, err := explorer.Explore(t.Context(), sys, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for range longtest.Scale(1, 8) {
-		fate := fmt.Sprintf("exit %dms", rand.IntN(longtest.Scale(400, 2500)))
+	for i := range longtest.Scale(1, 8) {
+		o := explorer.Options{NoReduction: i%2 == 0, CheckpointEvery: time.Millisecond}
+		want, err := explorer.Explore(t.Context(), sys, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		fate := fmt.Sprintf("exit %dms", rand.IntN(min(longtest.Scale(400, 2500), 2500)))
 		got, err := explore(t, 3, fate, sys, o)
 		if err != nil {
 			t.Fatalf("%s: %s", fate, err)
@@ -172,6 +176,51 @@ func exploreOver(t *testing.T, sys model.System, want *explorer.Report, o group.
 			t.Error(err)
 		}
 	}
+}
+
+// If a connection breaks in the middle of an exchange, the search continues.
+func TestLostConnection(t *testing.T) {
+	longtest.Require(t)
+	server := strings.TrimPrefix(group.StartServer(t), "nats://")
+	proxy, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer proxy.Close()
+	go func() {
+		for limit := int64(100_000); ; limit = math.MaxInt64 { // only the first connection breaks
+			client, err := proxy.Accept()
+			if err != nil {
+				return
+			}
+			go forward(client, server, limit)
+		}
+	}()
+	sys := example(t)
+	want, err := explorer.Explore(t.Context(), sys, explorer.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var continued atomic.Bool
+	exploreOver(t, sys, want, group.Options{Server: proxy.Addr().String(), Secret: secret, Log: func(text string) {
+		t.Log(text)
+		continued.CompareAndSwap(false, strings.Contains(text, "the search continues"))
+	}})
+	if !continued.Load() {
+		t.Error("the search has not noticed the loss")
+	}
+}
+
+// forward connects a client to a server, until it has sent a number of bytes.
+func forward(client net.Conn, address string, limit int64) {
+	defer client.Close()
+	server, err := net.Dial("tcp", address)
+	if err != nil {
+		return
+	}
+	defer server.Close()
+	go io.Copy(client, server)
+	io.CopyN(server, client, limit)
 }
 
 // An error of user code in one process ends the search, and is not retried.

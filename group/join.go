@@ -52,15 +52,9 @@ func obey(ctx context.Context, l *link, orders <-chan order, log func(string), s
 	}
 	began := time.Now()
 	var heard time.Time // from the host
-	tick := time.NewTicker(helloEvery)
+	tick := time.NewTimer(0)
 	defer tick.Stop()
 	for {
-		if ctx.Err() != nil { // before the host counts on this process again
-			return ctx.Err()
-		}
-		if err := l.sendJSON("host", hello{ID: l.id, Process: os.Getpid(), Program: digest}); err != nil {
-			return err
-		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -76,6 +70,13 @@ func obey(ctx context.Context, l *link, orders <-chan order, log func(string), s
 			heard = time.Now()
 			continue
 		case <-tick.C:
+			tick.Reset(helloEvery)
+		}
+		if ctx.Err() != nil { // before the host counts on this process again
+			return ctx.Err()
+		}
+		if err := l.sendJSON("host", hello{ID: l.id, Process: os.Getpid(), Program: digest}); err != nil {
+			return err
 		}
 		switch {
 		case !heard.IsZero() && time.Since(heard) > patience:
