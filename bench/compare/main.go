@@ -58,7 +58,10 @@ func main() {
 	}
 	err = compare(ctx, s, entries)
 	if err == nil && s.algorithms {
-		err = compareReduction(ctx, os.Stdout, work, allSettings(), s.rounds)
+		var all []string
+		if all, err = allSettings(ctx, work); err == nil {
+			err = compareReduction(ctx, os.Stdout, work, all, s.rounds)
+		}
 	}
 	if err != nil {
 		if ctx.Err() != nil {

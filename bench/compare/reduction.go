@@ -13,15 +13,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 )
 
 // allSettings returns the arguments of explore for every algorithm, and for some larger systems.
-func allSettings() (settings []string) {
-	for _, a := range algos.All() {
-		settings = append(settings, a.Name)
+func allSettings(ctx context.Context, work string) (settings []string, err error) {
+	list, _, err := measure(ctx, work, []string{filepath.Join(work, "caulk"), "algos"})
+	for line := range strings.Lines(list) {
+		name, _, _ := strings.Cut(line, " ")
+		settings = append(settings, name)
 	}
 	return append(settings,
 		"twophase --param managers=9",
@@ -30,7 +31,7 @@ func allSettings() (settings []string) {
 		"paxosregister --param clients=4",
 		"raft --param terms=4 --param entries=2",
 		"mark6 --param proposers=2 --wipe 1 --max-wipes 1",
-	)
+	), err
 }
 
 // search is one search, with the times of its runs in seconds.
