@@ -124,7 +124,7 @@ func (r *reporter) measure(a int, state uint32, f func(name string, n int)) {
 		measure(reflect.ValueOf(value), "the state", f)
 		return
 	}
-	for _, part := range canonical.Fields(r.Sys.Caller.Present(model.ID(a+1), r.Sys.Agents[a].States[state].Bytes)) {
+	for _, part := range canonical.Brief(r.Sys.Caller.Present(model.ID(a+1), r.Sys.Agents[a].States[state].Bytes)) {
 		if n, err := strconv.Atoi(part.Text); err == nil {
 			f(part.Name, n)
 		}

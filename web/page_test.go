@@ -143,7 +143,7 @@ func TestSettingOnThePage(t *testing.T) {
 	// One click sets the flags that a bug needs, and goes there.
 	b.script(fmt.Sprintf(pick, "raft-forgetsvote"))
 	b.script("document.querySelector('#described .bug').click()")
-	b.says("agents 1 and 2 both lead in term 1")
+	b.says("servers 1 and 2 both lead in term 1")
 	b.until("document.getElementById('flags').textContent === '--restart 3 --max-restarts 1'")
 	b.script("document.getElementById('choose').click()")
 	b.until("document.querySelector('[name=\"--restart\"]').value === '3' && document.querySelector('[name=\"--max-restarts\"]').value === '1'")

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/canonical"
-	"github.com/caulk-go/caulk/internal/diff"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
@@ -111,7 +110,7 @@ func (p *position) describe(a *stateAnswer, w walk.Walk) error {
 	for _, f := range failures {
 		a.Wrong = append(a.Wrong, f.String())
 	}
-	var effect walk.Effect
+	effect := walk.Effect{Before: p.at}
 	if n := len(w.Effects); n > 0 {
 		effect = w.Effects[n-1]
 	}
@@ -119,7 +118,7 @@ func (p *position) describe(a *stateAnswer, w walk.Walk) error {
 	a.Agents = p.agents(effect, failures)
 	a.Network = p.network(effect)
 	if p.sys.Observer != nil {
-		a.Observer = fields(p.step.Memory(p.at), effect.Observes)
+		a.Observer = fields(p.step.Memory(effect.Before), p.step.Memory(p.at))
 	}
 	a.Properties = p.properties(failures)
 	return nil
@@ -176,11 +175,7 @@ func (p *position) agents(effect walk.Effect, failures []stepper.Failure) []agen
 		if p.sys.Node(id).CanLabel() {
 			a.Label = p.step.AgentLabel(p.at, id)
 		}
-		var changes []diff.Change
-		if a.Moved {
-			changes = effect.Changes
-		}
-		a.Fields = fields(p.step.Present(p.at, id), changes)
+		a.Fields = fields(p.step.Present(effect.Before, id), p.step.Present(p.at, id))
 		list = append(list, a)
 	}
 	return list
@@ -203,27 +198,23 @@ func (p *position) network(effect walk.Effect) []messageAnswer {
 type fieldAnswer struct {
 	Name, Value string // the name is empty if the state is not a struct
 	Changed     bool
-	Was         string   // the old value, if all of it changed
-	Within      []string // otherwise the changes inside
+	Was         string // the old value, if it has changed
 }
 
-// fields returns the fields of a value with their changes.
-func fields(v any, changes []diff.Change) []fieldAnswer {
+// fields returns the fields of a value before and after a move, in the words of paths.
+func fields(before, after any) []fieldAnswer {
+	old := map[string]string{}
+	for _, f := range canonical.Brief(before) {
+		old[f.Name] = f.Text
+	}
 	var list []fieldAnswer
-	for _, f := range canonical.Fields(v) {
-		a := fieldAnswer{Name: f.Name, Value: f.Text}
-		for _, c := range changes {
-			within, of := strings.CutPrefix(c.Field, f.Name)
-			switch {
-			case !of || within != "" && !strings.ContainsAny(within[:1], ".["):
-			case within == "" || f.Name == "":
-				a.Changed, a.Was = true, c.Old
-			default:
-				c.Field = strings.TrimPrefix(within, ".")
-				a.Changed, a.Within = true, append(a.Within, c.String())
-			}
+	for _, f := range canonical.Brief(after) {
+		switch was := old[f.Name]; {
+		case was != f.Text:
+			list = append(list, fieldAnswer{f.Name, f.Text, true, was})
+		case !f.Zero:
+			list = append(list, fieldAnswer{Name: f.Name, Value: f.Text})
 		}
-		list = append(list, a)
 	}
 	return list
 }

@@ -178,7 +178,9 @@ func (f *formatter) pointer(v reflect.Value, named bool) {
 	case !f.enterValue(v):
 		f.text("&…")
 	default:
-		f.text("&")
+		if e := v.Elem(); !f.brief || !e.CanInt() && !e.CanUint() { // protobuf has pointers to most numbers
+			f.text("&")
+		}
 		f.value(v.Elem(), named)
 		f.leave()
 	}

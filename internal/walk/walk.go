@@ -22,6 +22,7 @@ type Effect struct {
 	Sends    []Sent        // the messages that it sends; on a set, only new ones
 	Observes []diff.Change // in the observer's state
 	Panics   bool
+	Before   stepper.State // the state before the move
 
 	line Line
 }
@@ -73,7 +74,7 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 		told.Sent = messages.apply(choice.Move, i)
 		if choice.Next.IsZero() {
 			told.Changes = []string{"panics"}
-			w.Effects = append(w.Effects, Effect{Agent: id, Panics: true, line: told})
+			w.Effects = append(w.Effects, Effect{Agent: id, Panics: true, Before: at, line: told})
 			break
 		}
 		sends := sent(s, at, choice)
@@ -82,6 +83,7 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 		}
 		w.Effects = append(w.Effects, Effect{
 			line:     told,
+			Before:   at,
 			Agent:    id,
 			Idle:     choice.Move.Kind.Handler() == "",
 			Changes:  diff.Fields(s.Present(at, id), s.Present(choice.Next, id)),

@@ -79,10 +79,8 @@ function showAgents(state) {
 
 // field returns a name and a value, after the crossed-out old value.
 function field(f) {
-  const value = element("dd", {}, f.Was ? element("del", {}, f.Was) : "", f.Was ? " " : "", element(f.Changed && !f.Within ? "ins" : "span", {}, f.Value));
-  for (const change of f.Within || []) value.append(element("ins", { class: "within" }, change));
-  const name = f.Name.split(".").pop();
-  return element("div", { class: f.Changed && "changed" }, name ? element("dt", {}, name) : "", value);
+  const value = element("dd", {}, f.Was ? element("del", {}, f.Was) : "", f.Was ? " " : "", element(f.Changed ? "ins" : "span", {}, f.Value));
+  return element("div", { class: f.Changed && "changed" }, f.Name ? element("dt", {}, f.Name) : "", value);
 }
 
 function showNetwork(messages) {
