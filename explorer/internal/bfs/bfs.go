@@ -102,11 +102,11 @@ func (b *base) search() error {
 	if err != nil && err != search.ErrCut {
 		return err
 	}
-	b.restore()
 	if b.Cut != nil {
 		b.save(space)
 		b.Checker.CloseLevel(space.order().Depth() + 1) // an incomplete level can also contain results
 	}
+	b.restore()
 	if b.reachesRuns() {
 		note, failed := b.Checker.CheckRuns(b.Ctx, space.graph)
 		switch {
@@ -119,6 +119,9 @@ func (b *base) search() error {
 		}
 	}
 	b.countLeft()
+	if b.isUnconfirmed() {
+		b.Left = max(b.Left, 1)
+	}
 	space.release()
 	return err
 }

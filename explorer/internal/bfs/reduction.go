@@ -165,11 +165,17 @@ func (b *base) keepPath(i int) {
 // mustRepeat reports whether a complete search must start again, because a removed message was not
 // dead, or because a property has read the network.
 func (b *base) mustRepeat() (bool, error) {
-	if !b.reduction.Active || b.Cut != nil && b.Cut.Name != "depth" {
+	if !b.reduction.Active || b.isUnconfirmed() {
 		return false, nil
 	}
 	err := b.reduction.update()
 	return err == nil && (b.reduction.Wrong || b.seesNetwork()), err
+}
+
+// isUnconfirmed reports whether a limit has ended a reduced search, so that it cannot start again if
+// it has to. Then it is not complete, even if all its states are expanded.
+func (b *base) isUnconfirmed() bool {
+	return b.reduction.Active && b.Cut != nil && b.Cut.Name != "depth"
 }
 
 // startOver restarts the search, with all known local transitions. Results remain valid, and are
@@ -220,11 +226,15 @@ func (r *reduction) keep(i, properties int, f found) {
 }
 
 // restore adds results of earlier searches that this search has not found, because a limit ended
-// it.
+// it. It discards results that depend on a network without dead messages.
 func (b *base) restore() {
+	for i := range b.Checker.Properties {
+		if p := &b.Checker.Properties[i]; b.isUnconfirmed() && p.ReadsNetwork && b.Paths[i].Start.Agents == nil {
+			p.Nearest = nil
+		}
+	}
 	for i, f := range b.reduction.kept {
 		if p := &b.Checker.Properties[i]; f.At != nil && p.Nearest == nil {
-			b.keepPath(i)
 			p.Nearest, p.Depth, b.Paths[i] = f.At, f.Depth, f.Path
 		}
 	}

@@ -1,5 +1,8 @@
 // Package search contains what all searches have in common: options, limits, the result, and the
-// Exchange with other processes. Packages bfs and pathsearch explore the states.
+// exchange with other processes. Packages bfs and pathsearch explore the states.
+//
+// A search calls Begin, fills in the Result, and returns what Finish makes of its error. If it leaves
+// anything unexplored, it must set Left: with Left == 0, the report says that the search is complete.
 package search
 
 import (
