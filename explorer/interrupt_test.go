@@ -1,9 +1,11 @@
 package explorer_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -71,5 +73,29 @@ func TestRestartFailsBetweenTwoWrites(t *testing.T) {
 		if r := explore(t, writes(writer{strict: true}, 0), o); r.Violation != nil {
 			t.Errorf("%s: no crash is possible, and the violation is %+v", o.Search, r.Violation)
 		}
+	}
+}
+
+// journal can lose the end of its log, and appends to the rest when it restarts.
+type journal struct{}
+
+func (journal) Fresh(model.ID, []model.ID, int) ([]int, []model.Message[int]) {
+	return []int{1, 2}, nil
+}
+func (journal) Receive(s []int, _ model.Message[int]) ([]int, []model.Message[int]) { return s, nil }
+func (journal) Persist(s []int) []int                                               { return slices.Clone(s) }
+func (journal) PowerFailure(s []int) [][]int                                        { return [][]int{s[:1], s[:0]} }
+
+func (journal) Restart(_ model.ID, _ []model.ID, _ int, s []int) ([]int, []model.Message[int]) {
+	return append(s, 9), nil
+}
+
+// The disks after a power failure can be parts of one slice.
+func TestDisksShareNoMemory(t *testing.T) {
+	sys := systemOf(model.Of(journal{}))
+	sys.Budgets = map[model.Budget]int{model.PowerFailures: 1}
+	sys.Properties = []model.Property{model.Sometimes("torn", func(v model.View) bool { return slices.Equal(model.StateOf[[]int](v, 1), []int{1, 9}) })}
+	if r := explore(t, sys, explorer.Options{}); r.Properties[0].Verdict != explorer.Holds {
+		t.Errorf("the log [1 9] is %s", r.Properties[0].Verdict)
 	}
 }

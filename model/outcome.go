@@ -17,6 +17,9 @@ type Site struct {
 	Actions []NodeAction // the actions to consider; nil: all
 	Called  func(i int)  // if it is not nil, it is called before each action, with its index
 	Buffer  []Outcome    // memory for the outcomes of actions
+
+	// Copy returns a state that shares no memory with its argument; nil: states need no copies.
+	Copy func(state any) any
 }
 
 // Local is the complete state of one agent.
@@ -142,7 +145,7 @@ func powerFailure(at Site, l Local, _ Message[any]) (all []Outcome) {
 	l.Incarnation = at.nextIncarnation(l)
 	written := at.Node.Persist(l.State)
 	for i, disk := range append([]any{written}, at.Node.PowerFailure(written)...) {
-		all = append(all, at.begunAnew(PowerFailure, PowerFailures, l, at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, disk))...)
+		all = append(all, at.begunAnew(PowerFailure, PowerFailures, l, at.resume(l, disk))...)
 		if i > 0 {
 			all[i].Move.Action = "loses power and data"
 		}
@@ -151,6 +154,14 @@ func powerFailure(at Site, l Local, _ Message[any]) (all []Outcome) {
 		}
 	}
 	return all
+}
+
+// resume restarts the agent with one of several disks. They can share a slice, to which Restart may append.
+func (at Site) resume(l Local, disk any) Result {
+	if at.Copy != nil {
+		disk = at.Copy(disk)
+	}
+	return at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, disk)
 }
 
 // begunAnew returns the outcome of a fault after which the agent restarts.
@@ -177,7 +188,7 @@ func interrupted(k MoveKind, step func(Site, Local, Message[any]) []Outcome) fun
 			for i, disk := range at.Node.Writes(l.State, s.Next.State) {
 				move := s.Move
 				move.Kind, move.Action = k, strings.TrimSpace(fmt.Sprintf("%s is interrupted after write %d", move.Action, i+1))
-				o := at.outcome(move, again, at.Node.Resume(at.Self, population(at.Agents), again.Incarnation, disk))
+				o := at.outcome(move, again, at.resume(again, disk))
 				o.Spends = append([]Budget{Restarts}, s.Spends...)
 				all = append(all, o)
 			}

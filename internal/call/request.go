@@ -16,6 +16,8 @@ func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelo
 	r.at = model.Site{Node: c.sys.Node(id), Self: id, Agents: len(c.sys.Agents), Spent: spent}
 	if r.flat = c.flat[id-1]; r.flat {
 		r.state = c.flatLocal(id, local)
+	} else if k.Fault() {
+		r.at.Copy = r.copy
 	}
 	if !k.IsAction() {
 		return r.send()
@@ -67,6 +69,16 @@ type request struct {
 }
 
 func (r *request) send() ([]Outcome, error) { return r.c.callTwice(r.site, r.where, r.call) }
+
+// copy returns a deep copy of a state. If it is not plain, encoding the outcome reports that.
+func (r *request) copy(state any) any {
+	codec := r.c.states[r.at.Self-1]
+	encoding, err := codec.Append(nil, state)
+	if err != nil {
+		return state
+	}
+	return codec.MustDecode(string(encoding))
+}
 
 // where formats the values only when an error needs them.
 func (r *request) where() Site {
