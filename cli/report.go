@@ -69,7 +69,10 @@ func (p *page) violation(r *explorer.Report, sys *model.System) {
 	}
 	p.moves(sys, v.Path, v.LoopFrom, walk.Along(sys, v.Start, v.Path))
 	if _, stack, more := strings.Cut(strings.TrimSpace(v.Reason), "\n"); more {
-		p.line("\n%s", stack)
+		p.line("")
+		for line := range strings.SplitSeq(stack, "\n") {
+			p.line("%s", printable.Line(line))
+		}
 	}
 	p.line("")
 }

@@ -21,8 +21,8 @@ func (s Shard) String() string { return fmt.Sprintf("%d/%d", s.Number, s.Of) }
 // the same states, so counts of states are the largest of any shard. Notes say this, and whether shards
 // are missing. Merge returns an error if the reports are not different shards of the same search.
 func Merge(reports []*Report) (*Report, error) {
-	if len(reports) == 0 || slices.ContainsFunc(reports, func(r *Report) bool { return r.Shard.Of == 0 || r.Seed == nil || r.Walks == nil }) {
-		return nil, errors.New("only reports of shards of a random search can be merged")
+	if len(reports) == 0 || slices.ContainsFunc(reports, func(r *Report) bool { return !r.isShard() }) {
+		return nil, errors.New("only unmodified reports of shards of a random search can be merged")
 	}
 	reports = slices.SortedStableFunc(slices.Values(reports), func(a, b *Report) int { return cmp.Compare(a.Shard.Number, b.Shard.Number) })
 	first := reports[0]
@@ -45,6 +45,17 @@ func Merge(reports []*Report) (*Report, error) {
 		all.Notes = append(all.Notes, fmt.Sprintf("there are reports of only %d of %d shards", len(reports), first.Shard.Of))
 	}
 	return all, nil
+}
+
+// isShard reports whether a report can be that of a shard.
+func (r *Report) isShard() bool {
+	if r == nil || r.Shard.Number < 1 || r.Shard.Number > r.Shard.Of || r.Seed == nil || r.Walks == nil || *r.Walks < 0 {
+		return false
+	}
+	if v := r.Violation; v != nil {
+		return r.Verdict == Violated && v.Moves == len(v.Path) && v.LoopFrom == nil
+	}
+	return r.Verdict == Incomplete
 }
 
 // add adds the results of a shard.

@@ -90,6 +90,9 @@ func (w *world) caveats() string {
 	if len(failures) > 0 {
 		lines = append([]string{"these errors count as correct results; to forbid one, panic in Do:"}, failures...)
 	}
+	if w.skipsDeadlines.Load() {
+		lines = append(lines, "not checked: a context that expires while a goroutine waits for a mutex; there, only the call times out")
+	}
 	if w.memory.note != "" {
 		lines = append(lines, w.memory.note, "so the search is larger; and other jobs run only while a job calls a fake, not between two uses of this memory")
 	}

@@ -205,7 +205,9 @@ func (r *replay) handle(in input) {
 		return
 	}
 	delete(r.calls, c.id)
-	if deadline, ok := c.ctx.Deadline(); ok && in.Answer.TimedOut && r.locked == 0 { // see locked
+	if deadline, ok := c.ctx.Deadline(); ok && in.Answer.TimedOut && r.locked > 0 {
+		r.w.skipsDeadlines.Store(true)
+	} else if ok && in.Answer.TimedOut {
 		r.yield(func() { time.Sleep(time.Until(deadline)) })
 		r.waitUntilBlocked() // so that the caller notices its deadline first
 	}

@@ -34,8 +34,9 @@ type world struct {
 	refused string // why the service cannot be checked
 	leaks   int    // number of replays that left goroutines behind
 
-	holdsLocks atomic.Bool // the service holds mutexes during calls
-	equalCalls atomic.Bool // goroutines of an attempt make equal calls at the same time
+	holdsLocks     atomic.Bool // the service holds mutexes during calls
+	skipsDeadlines atomic.Bool // a call has timed out while the clock could not advance to its deadline
+	equalCalls     atomic.Bool // goroutines of an attempt make equal calls at the same time
 }
 
 // digest returns a short name of values. It is the same if and only if the values are equal.
