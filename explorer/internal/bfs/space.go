@@ -107,7 +107,7 @@ func (s *spaceOf[K]) betweenBatches() error {
 		return err
 	}
 	if d := s.Depth; d != nil && depth >= *d { // possible in a resumed search
-		s.Cut = &search.Cut{"depth", *d}
+		s.Cut = &search.Cut{Name: "depth", Limit: *d}
 		return search.ErrCut
 	}
 	if err := s.Enough(s.needBatch); err != nil {
@@ -153,7 +153,7 @@ func (s *spaceOf[K]) nextLevel() (more bool, err error) {
 		}
 	}
 	if d := s.Depth; d != nil && found >= *d {
-		s.Cut = &search.Cut{"depth", *d}
+		s.Cut = &search.Cut{Name: "depth", Limit: *d}
 		return false, nil
 	}
 	if s.growing == 0 {

@@ -69,7 +69,7 @@ func (s *pathSearch[K]) randomWalks() error {
 		})
 		for i := range walks {
 			if idle == idleWalks {
-				s.Cut = &search.Cut{"walks", idleWalks}
+				s.Cut = &search.Cut{Name: "walks", Limit: idleWalks}
 				return search.ErrCut
 			}
 			known := s.States
