@@ -9,6 +9,7 @@ import (
 	mathrand "math/rand/v2"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -22,6 +23,7 @@ type desk struct {
 	mail External[string]
 
 	mu    sync.Mutex
+	begun atomic.Int32
 	cache map[string]int
 	other Table[string, int]
 	ready chan struct{}
@@ -142,12 +144,12 @@ func TestTraps(t *testing.T) {
 	}, {
 		name: "a call with a deadline times out while another job waits for its caller's mutex",
 		do: func(ctx context.Context, d *desk) error {
-			d.cache["jobs"]++
+			d.begun.Add(1)
 			d.mu.Lock()
 			defer d.mu.Unlock()
 			short, cancel := context.WithTimeout(ctx, time.Second)
 			defer cancel()
-			if _, err := d.rows.Get(short, "a"); err != nil && d.cache["jobs"] == 2 && d.cache["done"] == 0 {
+			if _, err := d.rows.Get(short, "a"); err != nil && d.begun.Load() == 2 && d.cache["done"] == 0 {
 				panic("timed out first")
 			}
 			d.cache["done"]++
