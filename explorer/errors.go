@@ -60,7 +60,7 @@ func (r *reporter) checkValues() error {
 	site := call.Site{What: "a property that reads the observer"}
 	var was, is any
 	if a == len(t.Agents) {
-		was, is = t.Caller.Memory(t.Observer.States[state]), t.ObserverValue(state)
+		was, is = t.Caller.Memory(t.Observer.States[state]), t.Observer.Value(state)
 	} else {
 		site.What, site.Agent = "a property that reads the state", model.ID(a+1)
 		was, is = t.Caller.Local(site.Agent, t.Agents[a].States[state].Bytes).State, t.Value(a, state)

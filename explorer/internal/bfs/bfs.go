@@ -60,10 +60,9 @@ type space interface {
 	waiting() []global.State
 	deferAll(states []global.State)
 
-	// put and insert add states to the growing level. Call wake before each new level.
+	// put and insert add states to the growing level.
 	put(state *global.State, inconsistent bool)
 	insert()
-	wake()
 
 	// refill adds the states in some ranges of another space, after a change to each.
 	refill(from space, ranges []stateset.Range, change func(*global.State))

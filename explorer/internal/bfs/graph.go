@@ -20,8 +20,7 @@ type graph[K stateset.Words] struct {
 }
 
 func (s *spaceOf[K]) graph(f *global.Fairness) property.Graph {
-	g := &graph[K]{s: s, fairness: f, numbers: s.set.Number(), moves: s.rel.NewExpander(nil)}
-	g.moves.Assumed = s.judge.Assumptions(true)
+	g := &graph[K]{s: s, fairness: f, numbers: s.set.Number(), moves: s.judge.NewExpander(nil)}
 	g.expanded = make([]uint64, g.numbers.Len()/64+1)
 	// In an incomplete level, the successors of sleeping moves can be missing.
 	known := g.knowsSuccessors
@@ -49,7 +48,7 @@ func (s *spaceOf[K]) graph(f *global.Fairness) property.Graph {
 // boundary, and states for which only returns false, if it is not nil.
 func (g *graph[K]) take(ranges []stateset.Range, only func(k *K) bool) {
 	g.s.set.Each(ranges, func(k *K) {
-		if g.s.set.Excluded(k) || !g.s.rel.Halted(k) && (g.isBeyond(k) || only != nil && !only(k)) {
+		if g.s.set.Excluded(k) || !g.s.rel.Halted(k) && (g.s.judge.Within(k) != property.Holds || only != nil && !only(k)) {
 			return
 		}
 		n := g.number(k)
@@ -87,10 +86,6 @@ func (g *graph[K]) isTerminal(k *K) bool {
 	var f global.State
 	g.s.rel.Unpack(k, &f)
 	return g.s.isTerminal(&f)
-}
-
-func (g *graph[K]) isBeyond(k *K) bool {
-	return g.s.Checker.HasBoundary() && g.s.judge.Within(k) != property.Holds
 }
 
 func (g *graph[K]) States() int            { return g.numbers.Len() }

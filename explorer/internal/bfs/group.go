@@ -67,7 +67,7 @@ func (s *states[K]) firstDifference() error {
 	all := search.Gather(s.Peers, own)
 	for i, q := range recent {
 		if slices.ContainsFunc(all, func(other []local.Digest) bool { return i >= len(other) || other[i] != own[i] }) {
-			return &call.ImpureError{Site: s.Sys.Site(q), Why: why}
+			return &call.ImpureError{Site: q.Site(s.Sys.Table), Why: why}
 		}
 	}
 	return &call.ImpureError{Site: call.Site{What: "a handler"}, Why: why}

@@ -1,6 +1,9 @@
 package bfs
 
 import (
+	"math/bits"
+	"slices"
+
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
@@ -8,33 +11,58 @@ import (
 // fresh contains a worker's results for new states.
 type fresh[K stateset.Words] struct {
 	answers      []property.Answer // a buffer; by property
-	quiet        []property.Answers
-	tally        property.Tally
+	tested       []uint64          // a buffer; by property, a bit for each state to which it applies
 	inconsistent []K
-	unevaluated  [stateset.Partitions][]K // states in which a property must still be evaluated
+	unevaluated  []K // states in which a property must still be evaluated
 }
 
 // checkFresh checks new states, using only stored results.
 func (s *spaceOf[K]) checkFresh(worker int, states stateset.Range) {
-	w := &s.workers[worker].fresh
-	for i := range w.quiet {
-		w.quiet[i] = s.Checker.Properties[i].Quiet()
-	}
-	s.set.EachRun([]stateset.Range{states}, func(keys, _ []K) {
-		for i := range keys {
-			k := &keys[i]
-			if !s.judge.Recall(k, w.answers) {
-				w.unevaluated[states.Part] = append(w.unevaluated[states.Part], *k)
-				continue
-			}
-			if !s.Sys.AnyHalted && w.tally.CountQuiet(w.answers, w.quiet) {
-				continue // the usual case
-			}
-			if s.countState(&w.tally, k, w.answers) {
-				w.inconsistent = append(w.inconsistent, *k)
+	const group = 64
+	w := s.workers[worker]
+	s.set.EachRun([]stateset.Range{states}, func(run, _ []K) {
+		for keys := range slices.Chunk(run, group) {
+			for b := w.countUsual(keys); b != 0; b &= b - 1 {
+				k := &keys[bits.TrailingZeros64(b)]
+				if !s.judge.EvaluateAll(k, w.answers) {
+					w.unevaluated = append(w.unevaluated, *k)
+				} else if s.countState(&w.tally, k, w.answers) {
+					w.inconsistent = append(w.inconsistent, *k)
+				}
 			}
 		}
 	})
+}
+
+// countUsual counts those of at most 64 states that are not halted, and whose stored results need nothing
+// but counting. It returns a bit for each of the others.
+func (w *worker[K]) countUsual(keys []K) (others uint64) {
+	var answers [64]uint8
+	w.tested = w.tested[:0]
+	for i := range w.s.Checker.Properties {
+		p, tested := &w.s.Checker.Properties[i], uint64(0)
+		switch p.Given() {
+		case property.Holds:
+			tested = 1<<len(keys) - 1
+		case property.Unknown:
+			w.s.judge.Recall(i, keys, answers[:])
+			notable := p.Notable()
+			for j, a := range answers[:len(keys)] {
+				others |= uint64(notable>>(a&7)&1) << (j & 63)
+				tested |= uint64(property.Applied>>(a&7)&1) << (j & 63)
+			}
+		}
+		w.tested = append(w.tested, tested)
+	}
+	for j := 0; w.s.Sys.AnyHalted && j < len(keys); j++ {
+		if w.s.rel.Halted(&keys[j]) {
+			others |= 1 << j
+		}
+	}
+	for i, tested := range w.tested {
+		w.tally.Tested[i] += int64(bits.OnesCount64(tested &^ others))
+	}
+	return others
 }
 
 // countState counts a new state, and reports whether it is inconsistent.
@@ -44,11 +72,7 @@ func (s *spaceOf[K]) countState(t *property.Tally, k *K, answers []property.Answ
 	}
 	for i, a := range answers {
 		inconsistent = inconsistent || s.Checker.Properties[i].Forbids(a)
-		s.Checker.Count(t, i, a, func() *property.Hit {
-			h := &property.Hit{}
-			s.rel.Unpack(k, &h.At)
-			return h
-		})
+		s.Checker.Count(t, i, a, func() *property.Hit { return s.judge.Hit(k, nil) })
 	}
 	if inconsistent {
 		t.Inconsistent++
@@ -60,39 +84,28 @@ func (s *spaceOf[K]) countState(t *property.Tally, k *K, answers []property.Answ
 // was no stored result.
 func (s *spaceOf[K]) settle() (total property.Tally, err error) {
 	total = s.Checker.NewTally()
-	unevaluated := 0
+	var unevaluated []K
 	for _, w := range s.workers {
 		s.Checker.Merge(&total, &w.tally)
-		s.Checker.Merge(&total, &w.fresh.tally)
 		for i := range w.inconsistent {
 			s.set.Exclude(&w.inconsistent[i])
 		}
-		w.inconsistent = w.inconsistent[:0]
-		for part := range w.unevaluated {
-			unevaluated += len(w.unevaluated[part])
-		}
+		unevaluated = append(unevaluated, w.unevaluated...)
+		w.inconsistent, w.unevaluated = w.inconsistent[:0], w.unevaluated[:0]
 	}
-	if unevaluated > 0 {
-		err = s.Sys.Caller.Watched(func() error {
-			s.evaluateMissing(&total)
-			return nil
-		})
+	if len(unevaluated) == 0 {
+		return total, nil
 	}
-	return total, err
-}
-
-func (s *spaceOf[K]) evaluateMissing(t *property.Tally) {
-	answers := make([]property.Answer, len(s.Checker.Properties))
-	for part := range stateset.Partitions {
-		for _, w := range s.workers { // one of them has all states of the partition
-			for i := range w.unevaluated[part] {
-				k := &w.unevaluated[part][i]
-				s.judge.EvaluateAll(k, answers)
-				if s.countState(t, k, answers) {
-					s.set.Exclude(k)
-				}
+	slices.SortFunc(unevaluated, stateset.Compare) // so that the order does not depend on the workers
+	answers := s.workers[0].answers
+	err = s.Sys.Caller.Watched(func() error {
+		for i := range unevaluated {
+			k := &unevaluated[i]
+			if s.judge.EvaluateAll(k, answers); s.countState(&total, k, answers) {
+				s.set.Exclude(k)
 			}
-			w.unevaluated[part] = w.unevaluated[part][:0]
 		}
-	}
+		return nil
+	})
+	return total, err
 }

@@ -29,7 +29,6 @@ func copySpace(to, from space, change func(*global.State)) {
 const refilled = 1 << 18
 
 func (s *spaceOf[K]) refill(from space, ranges []stateset.Range, change func(*global.State)) {
-	s.wake()
 	for n := stateset.Total(ranges); s.Sum(int64(n)) > 0; n = stateset.Total(ranges) {
 		size := min(n, refilled)
 		batch := stateset.Cut(ranges, 0, size)
@@ -53,6 +52,7 @@ func (w *worker[K]) put(f *global.State, inconsistent bool) {
 	if w.Out.Emit(&k, &awake); inconsistent {
 		w.inconsistent = append(w.inconsistent, k)
 	}
+	w.Out.Relieve()
 }
 
 func (s *spaceOf[K]) put(f *global.State, inconsistent bool) { s.workers[0].put(f, inconsistent) }
@@ -74,9 +74,6 @@ func (s *spaceOf[K]) insert() {
 	s.distribute()
 	s.set.Insert(s.outboxes, len(s.workers), nil)
 }
-
-// wake discards the sleep sets, and starts a new level.
-func (s *spaceOf[K]) wake() { s.set.Wake() }
 
 func (s *spaceOf[K]) deferAll(states []global.State) {
 	for i := range states {

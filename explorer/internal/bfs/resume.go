@@ -131,7 +131,7 @@ func (b resumer) repeatCalls(r *checkpoint.Reader, until int) error {
 			if err := cmp.Or(r.Err, b.Ctx.Err()); err != nil {
 				return err
 			}
-			if err := b.Sys.Repeat(q); err == local.ErrNoQuestion {
+			if err := q.Repeat(b.Sys.Table); err == local.ErrNoQuestion {
 				return checkpoint.ErrSenseless
 			} else if err != nil {
 				return b.changed(err)
@@ -186,7 +186,6 @@ type loader struct {
 }
 
 func (l *loader) level() {
-	l.s.wake()
 	for n := l.r.Number(math.MaxInt); n > 0; n-- {
 		ok := l.next()
 		inconsistent := l.r.Number(2) == 1

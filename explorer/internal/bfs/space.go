@@ -1,8 +1,11 @@
 package bfs
 
 import (
+	"slices"
+
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/judge"
+	"github.com/caulk-go/caulk/explorer/internal/memory"
 	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
@@ -38,8 +41,7 @@ type states[K stateset.Words] struct {
 func newSpaceOf[K stateset.Words](b *base, l *stateset.Layout, dead *reduce.Dead) space {
 	s := &spaceOf[K]{states: states[K]{base: b, rel: packed.NewRelation[K](b.Sys, l, dead)}}
 	s.judge = judge.New(b.Checker, s.rel)
-	// Package packed explains when sleep sets are sound.
-	s.set = stateset.New[K](s.rel.MovesSleep() && !b.Checker.HasBoundary() && !b.Checker.Any((*property.Property).ByMove))
+	s.set = stateset.New[K]()
 	for range b.Options.Workers {
 		w := newWorker(s)
 		s.workers, s.outboxes = append(s.workers, w), append(s.outboxes, w.Out)
@@ -74,6 +76,7 @@ func (s *spaceOf[K]) run() error {
 			return search.ErrCut
 		}
 	}
+	s.set.Sleep(s.usesSleepSets())
 	s.left, s.growing = s.Sum(int64(s.set.Left())), s.Sum(int64(stateset.Total(s.set.Growing())))
 	for {
 		if err := s.betweenBatches(); err != nil {
@@ -110,6 +113,9 @@ func (s *spaceOf[K]) betweenBatches() error {
 		s.Cut = &search.Cut{Name: "depth", Limit: *d}
 		return search.ErrCut
 	}
+	if s.States > leastBatch {
+		memory.Trim()
+	}
 	if err := s.Enough(s.needBatch); err != nil {
 		return err
 	}
@@ -126,7 +132,7 @@ func (s *spaceOf[K]) betweenBatches() error {
 const (
 	fullBatch  = 1 << 20
 	leastBatch = 1 << 15
-	batchShare = 32
+	batchShare = 64
 )
 
 // batchSize returns the size of the next batch in this process. Near MaxStates, it is smaller, so that the search
@@ -168,9 +174,18 @@ func (s *spaceOf[K]) nextLevel() (more bool, err error) {
 	if s.reduction.Active {
 		s.rel.Update()
 	}
-	s.set.NextLevel(s.Inconsistent > 0)
+	s.set.Open()
+	s.set.Sleep(s.usesSleepSets())
+	for _, o := range s.outboxes {
+		o.Shrink()
+	}
 	s.left, s.growing = s.growing, 0
 	return true, nil
+}
+
+// usesSleepSets reports whether sleep sets are sound; see package packed.
+func (s *spaceOf[K]) usesSleepSets() bool {
+	return s.rel.MovesSleep() && s.Inconsistent == 0 && !s.Checker.HasBoundary() && !s.Checker.Any((*property.Property).ByMove)
 }
 
 // expand expands the states of a batch, in parallel.
@@ -180,15 +195,22 @@ func (s *spaceOf[K]) expand(batch []stateset.Range) {
 	if states < stateset.Small {
 		workers = 1
 	}
+	s.judge.Frozen = true
 	stateset.Parallel(workers, func(i int) {
 		s.workers[i].expandAll(stateset.Cut(batch, states*i/workers, states*(i+1)/workers))
 	})
+	s.judge.Frozen = false
+	s.set.Expanded(batch)
 	var deferred []stateset.Successor[K]
 	for _, w := range s.workers[:workers] {
 		deferred = append(deferred, w.deferred...)
 		w.deferred = w.deferred[:0]
 	}
-	s.deferred = s.pool(deferred)
+	if s.deferred = s.pool(deferred); len(s.Sys.Agents) == 1 {
+		// Each state is new to the agent. In this order, its table is read from start to end, and
+		// neighbours often have the same successors, which are then in the cache.
+		slices.SortFunc(s.deferred, func(x, y stateset.Successor[K]) int { return stateset.Compare(x.Key, y.Key) })
+	}
 }
 
 // progress is what a batch adds to the results of a search, in one process.
@@ -216,7 +238,9 @@ func (s *spaceOf[K]) collect(expanded int) error {
 	for _, o := range s.outboxes {
 		s.effort.emitted += int64(o.Len())
 	}
+	s.judge.Frozen = true
 	own.States = s.set.Insert(s.outboxes, len(s.workers), s.checkFresh)
+	s.judge.Frozen = false
 	s.effort.fresh += own.States
 	var err error
 	if own.Tally, err = s.settle(); err != nil {

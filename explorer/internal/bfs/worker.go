@@ -27,7 +27,6 @@ type worker[K stateset.Words] struct {
 	deferred                      []stateset.Successor[K]
 
 	selective bool           // some states must not be expanded; see isExpanded
-	evaluates bool           // evaluate properties if there is no stored result
 	missing   bool           // a result for the current state is missing
 	current   property.Tally // for the current state, which can still be deferred
 
@@ -36,13 +35,12 @@ type worker[K stateset.Words] struct {
 }
 
 func newWorker[K stateset.Words](s *spaceOf[K]) *worker[K] {
-	w := &worker[K]{s: s, Expander: s.rel.NewExpander(&stateset.Outbox[K]{}), tally: s.Checker.NewTally(), current: s.Checker.NewTally()}
-	w.fresh = fresh[K]{answers: make([]property.Answer, len(s.Checker.Properties)), quiet: make([]property.Answers, len(s.Checker.Properties)), tally: s.Checker.NewTally()}
+	w := &worker[K]{s: s, Expander: s.judge.NewExpander(&stateset.Outbox[K]{}), tally: s.Checker.NewTally(), current: s.Checker.NewTally()}
+	w.fresh = fresh[K]{answers: make([]property.Answer, len(s.Checker.Properties))}
 	w.Ends = s.Checker.Any((*property.Property).ByEnd)
 	if s.Checker.Any((*property.Property).ByMove) {
 		w.Step = w.evaluateStep
 	}
-	w.Assumed = s.judge.Assumptions(false)
 	return w
 }
 
@@ -100,10 +98,7 @@ func (w *worker[K]) isExpanded(k *K) bool {
 	if w.s.set.Excluded(k) || w.s.rel.Halted(k) {
 		return false
 	}
-	if !w.s.Checker.HasBoundary() {
-		return true
-	}
-	within := w.within(k)
+	within := w.s.judge.Within(k)
 	switch within {
 	case property.Unknown:
 		w.deferred = append(w.deferred, stateset.Successor[K]{Key: *k})
@@ -113,53 +108,27 @@ func (w *worker[K]) isExpanded(k *K) bool {
 	return within == property.Holds
 }
 
-// within returns the result of the boundary for a state.
-func (w *worker[K]) within(k *K) property.Answer {
-	if w.evaluates {
-		return w.s.judge.Within(k)
-	}
-	return w.s.judge.WithinRemembered(k)
-}
-
 // evaluateStep checks the properties of moves for a move.
 func (w *worker[K]) evaluateStep(k, next *K) {
 	for i := range w.s.Checker.Properties {
-		if !w.s.Checker.Properties[i].ByMove() {
-			continue
+		if w.s.Checker.Properties[i].ByMove() {
+			w.count(i, w.s.judge.Step(i, k, next), k, next)
 		}
-		a := w.s.judge.StepRemembered(i, k, next)
-		if a == property.Unknown && w.evaluates {
-			a = w.s.judge.Step(i, k, next)
-		}
-		w.count(i, a, k, next)
 	}
 }
 
 // evaluateEnd checks the properties that must hold at the end.
 func (w *worker[K]) evaluateEnd(k *K) {
 	for i := range w.s.Checker.Properties {
-		if !w.s.Checker.Properties[i].ByEnd() {
-			continue
+		if w.s.Checker.Properties[i].ByEnd() {
+			w.count(i, w.s.judge.Evaluate(i, k), k, nil)
 		}
-		a := w.s.judge.Remembered(i, k)
-		if a == property.Unknown && w.evaluates {
-			a = w.s.judge.Evaluate(i, k)
-		}
-		w.count(i, a, k, nil)
 	}
 }
 
 func (w *worker[K]) count(i int, a property.Answer, k, next *K) {
 	w.missing = w.missing || a == property.Unknown
-	w.s.Checker.Count(&w.current, i, a, func() *property.Hit {
-		h := &property.Hit{}
-		w.s.rel.Unpack(k, &h.At)
-		if next != nil {
-			h.To = &global.State{}
-			w.s.rel.Unpack(next, h.To)
-		}
-		return h
-	})
+	w.s.Checker.Count(&w.current, i, a, func() *property.Hit { return w.s.judge.Hit(k, next) })
 }
 
 // expandDeferred computes everything that the deferred states need, and expands them.
@@ -178,7 +147,7 @@ func (s *spaceOf[K]) expandDeferred() error {
 	again := s.deferred
 	s.deferred = nil
 	w := s.workers[0]
-	w.selective, w.evaluates, w.Assumed = s.isSelective(), true, s.judge.Assumptions(true)
+	w.selective = s.isSelective()
 	err := s.Sys.Caller.Watched(func() error {
 		for i := range again {
 			if !s.owns(&again[i].Key) {
@@ -187,10 +156,10 @@ func (s *spaceOf[K]) expandDeferred() error {
 			if w.expand(&again[i].Key, &again[i].Sleep); s.Checker.Err != nil {
 				return s.Checker.Err
 			}
+			w.Out.Relieve()
 		}
 		return nil
 	})
-	w.evaluates, w.Assumed = false, s.judge.Assumptions(false)
 	if err != nil {
 		return err
 	}
@@ -254,7 +223,7 @@ func (s *spaceOf[K]) resolve() error {
 }
 
 func (s *spaceOf[K]) resolveState(k *K, f global.State) error {
-	if s.Checker.HasBoundary() && s.judge.Within(k) != property.Holds {
+	if s.judge.Within(k) != property.Holds {
 		return nil // outside the boundary, no handlers are called
 	}
 	moves, err := s.Sys.AppendMoves(s.moves[:0], f)

@@ -139,7 +139,7 @@ func (s System) possible(f State, list []Move) ([]Move, error) {
 			return nil, err
 		}
 		if s.Observer != nil {
-			if _, err := s.Observe(f.Component(s.ObserverAt()), &m.Transition); err != nil {
+			if _, err := s.Observer.Observe(f.Component(s.ObserverAt()), &m.Transition); err != nil {
 				return nil, err
 			}
 		}

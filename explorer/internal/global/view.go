@@ -3,9 +3,10 @@ package global
 import (
 	"cmp"
 	"fmt"
-	"github.com/caulk-go/caulk/internal/call"
 	"reflect"
 	"slices"
+
+	"github.com/caulk-go/caulk/internal/call"
 
 	"github.com/caulk-go/caulk/model"
 )
@@ -83,7 +84,7 @@ func (v *View) read(id model.ID) int {
 // Observer implements model.View.
 func (v *View) Observer() any {
 	v.Reads.Observer = true
-	return v.sys.ObserverValue(v.state.Component(v.sys.ObserverAt()))
+	return v.sys.Observer.Value(v.state.Component(v.sys.ObserverAt()))
 }
 
 // InFlight implements model.View. It returns private copies, sorted by sender and receiver. On

@@ -2,6 +2,8 @@
 package judge
 
 import (
+	"slices"
+
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
@@ -11,15 +13,18 @@ import (
 // Judge evaluates properties, and stores the results. A property is a pure function, so its result
 // is stored for the parts of the state that it has read. These have usually far fewer combinations
 // than there are states.
-//
-// Stored results can be read concurrently. Only one goroutine may evaluate.
 type Judge[K stateset.Words] struct {
+	// If Frozen is set, the judge evaluates nothing, and returns Unknown instead. Several goroutines can
+	// use it then.
+	Frozen bool
+
 	checker  *property.Checker
 	rel      *packed.Relation[K]
 	memos    []stateset.Memo[K] // by property
 	steps    []stepMemo[K]      // by property, for properties of moves
 	boundary stateset.Memo[K]
 	assumed  stateset.Memo[K]
+	at, next global.State // buffers
 }
 
 // New returns a judge without results.
@@ -31,91 +36,75 @@ func New[K stateset.Words](c *property.Checker, rel *packed.Relation[K]) *Judge[
 	return j
 }
 
-// Remembered returns the stored result of a property for a state, or Unknown.
-func (j *Judge[K]) Remembered(i int, k *K) property.Answer {
-	return property.Answer(j.memos[i].Get(k))
-}
-
-// Recall sets the stored answers of all properties for a state. It returns false if one is missing.
-func (j *Judge[K]) Recall(k *K, answers []property.Answer) bool {
-	for i := range j.memos {
-		a := j.checker.Properties[i].Given()
-		if a == property.Unknown {
-			a = j.Remembered(i, k)
-		}
-		if answers[i] = a; a == property.Unknown {
-			return false
+// NewExpander returns an expander that leaves out the faults that the assumptions exclude.
+func (j *Judge[K]) NewExpander(out *stateset.Outbox[K]) *packed.Expander[K] {
+	x := j.rel.NewExpander(out)
+	if j.checker.HasAssumptions() {
+		x.Assumed = func(k *K) (holds, known bool) {
+			a := j.test(&j.assumed, k, j.checker.Assumed)
+			return a == property.Holds, a != property.Unknown
 		}
 	}
-	return true
+	return x
 }
 
-// EvaluateAll sets the answers of all properties for a state.
-func (j *Judge[K]) EvaluateAll(k *K, answers []property.Answer) {
+// Recall sets the stored results of a property for several states: each is a property.Answer.
+func (j *Judge[K]) Recall(i int, keys []K, answers []uint8) { j.memos[i].GetAll(keys, answers) }
+
+// EvaluateAll sets the answers of all properties for a state. It returns false if one is Unknown.
+func (j *Judge[K]) EvaluateAll(k *K, answers []property.Answer) bool {
 	for i := range answers {
 		if answers[i] = j.checker.Properties[i].Given(); answers[i] == property.Unknown {
 			answers[i] = j.Evaluate(i, k)
 		}
 	}
+	return !slices.Contains(answers, property.Unknown)
 }
 
 // Evaluate returns the result of a property for a state.
 func (j *Judge[K]) Evaluate(i int, k *K) property.Answer {
-	if a := j.Remembered(i, k); a != property.Unknown {
-		return a
-	}
-	var f global.State
-	j.rel.Unpack(k, &f)
-	a, reads := j.checker.Evaluate(i, &f)
-	mask := j.rel.MaskOf(&reads)
-	j.memos[i].Put(k, &mask, uint8(a))
-	return a
+	return j.test(&j.memos[i], k, func(f *global.State) (property.Answer, global.Reads) { return j.checker.Evaluate(i, f) })
 }
 
-// WithinRemembered returns the stored result of the boundary for a state, or Unknown.
-func (j *Judge[K]) WithinRemembered(k *K) property.Answer { return property.Answer(j.boundary.Get(k)) }
-
-// Within returns the result of the boundary for a state.
-func (j *Judge[K]) Within(k *K) property.Answer { return j.test(&j.boundary, j.checker.Within, k) }
-
-// Assumptions returns a function for packed.Expander.Assumed. Unless evaluate is set, it only reads
-// stored results.
-func (j *Judge[K]) Assumptions(evaluate bool) func(k *K) (holds, known bool) {
-	if !j.checker.HasAssumptions() {
-		return nil
+// Within returns the result of the boundary for a state; Holds if there is none.
+func (j *Judge[K]) Within(k *K) property.Answer {
+	if !j.checker.HasBoundary() {
+		return property.Holds
 	}
-	return func(k *K) (holds, known bool) {
-		a := property.Answer(j.assumed.Get(k))
-		if a == property.Unknown && evaluate {
-			a = j.test(&j.assumed, j.checker.Assumed, k)
-		}
-		return a == property.Holds, a != property.Unknown
-	}
+	return j.test(&j.boundary, k, j.checker.Within)
 }
 
-func (j *Judge[K]) test(memo *stateset.Memo[K], evaluate func(f *global.State) (property.Answer, global.Reads), k *K) property.Answer {
-	if a := property.Answer(memo.Get(k)); a != property.Unknown {
+func (j *Judge[K]) test(memo *stateset.Memo[K], k *K, evaluate func(f *global.State) (property.Answer, global.Reads)) property.Answer {
+	if a := property.Answer(memo.Get(k)); a != property.Unknown || j.Frozen {
 		return a
 	}
-	var f global.State
-	j.rel.Unpack(k, &f)
-	a, reads := evaluate(&f)
+	j.rel.Unpack(k, &j.at)
+	a, reads := evaluate(&j.at)
 	mask := j.rel.MaskOf(&reads)
 	memo.Put(k, &mask, uint8(a))
 	return a
 }
 
-// StepRemembered returns the stored result of a property for a move, or Unknown.
-func (j *Judge[K]) StepRemembered(i int, k, next *K) property.Answer { return j.steps[i].get(k, next) }
-
-// Step evaluates a property for a move.
+// Step returns the result of a property for a move.
 func (j *Judge[K]) Step(i int, k, next *K) property.Answer {
-	var f, g global.State
-	j.rel.Unpack(k, &f)
-	j.rel.Unpack(next, &g)
-	a, before, after := j.checker.EvaluateStep(i, &f, &g)
+	if a := j.steps[i].get(k, next); a != property.Unknown || j.Frozen {
+		return a
+	}
+	j.rel.Unpack(k, &j.at)
+	j.rel.Unpack(next, &j.next)
+	a, before, after := j.checker.EvaluateStep(i, &j.at, &j.next)
 	j.steps[i].put(k, next, j.rel.MaskOf(&before), j.rel.MaskOf(&after), a)
 	return a
+}
+
+// Hit returns a state, or the move from it to next if that is not nil.
+func (j *Judge[K]) Hit(k, next *K) *property.Hit {
+	h := &property.Hit{}
+	if j.rel.Unpack(k, &h.At); next != nil {
+		h.To = &global.State{}
+		j.rel.Unpack(next, h.To)
+	}
+	return h
 }
 
 // Learned must be called after new messages were added to the layout.

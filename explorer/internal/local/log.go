@@ -114,28 +114,28 @@ func (l *Log) digestText(text string) {
 // ErrNoQuestion means that a search could not have made a call.
 var ErrNoQuestion = errors.New("no search makes this call here")
 
-// Repeat repeats a call from the log of another process. All earlier calls must have been repeated,
+// Repeat repeats in a table a call from the log of another process. All earlier calls must have been repeated,
 // and the table must have a Log. It returns ErrNoQuestion, or an error that describes the first
 // changed result.
-func (t *Table) Repeat(q Question) error {
+func (q Question) Repeat(t *Table) error {
 	n := t.Answers
-	if !t.asks(q) {
+	if !q.isValid(t) {
 		return ErrNoQuestion
 	}
-	err := t.put(q)
+	err := q.perform(t)
 	switch {
 	case err == nil && t.Answers != n+1:
 		return ErrNoQuestion // the result was already known
 	case err != nil:
 		return err
 	case t.Log.Questions[n].Answer != q.Answer:
-		return fmt.Errorf("%s returns a different result", t.Site(q))
+		return fmt.Errorf("%s returns a different result", q.Site(t))
 	}
 	return nil
 }
 
-// asks reports whether a question contains only known numbers.
-func (t *Table) asks(q Question) bool {
+// isValid reports whether a question contains only known numbers.
+func (q Question) isValid(t *Table) bool {
 	agents, queue := len(t.Agents), q.Agent-len(t.Agents)-1
 	switch {
 	case q.Agent < 0 || queue >= len(t.Queues):
@@ -150,13 +150,13 @@ func (t *Table) asks(q Question) bool {
 	return q.About < 0 || q.About < len(t.Messages) && int(t.Messages[q.About].To) == q.Agent+1
 }
 
-func (t *Table) put(q Question) (err error) {
+func (q Question) perform(t *Table) (err error) {
 	queue := q.Agent - len(t.Agents) - 1
 	switch {
 	case queue >= 0:
 		t.Push(queue, q.State, uint32(q.About))
 	case q.Agent == len(t.Agents):
-		_, err = t.Observe(q.State, &t.Observer.seen[q.About].Transition)
+		_, err = t.Observer.Observe(q.State, &t.Observer.seen[q.About].Transition)
 	case q.About < 0:
 		_, err = t.callActions(q.Agent, q.State, q.Unasked)
 	default:
@@ -166,7 +166,7 @@ func (t *Table) put(q Question) (err error) {
 }
 
 // Site describes the handler that a question calls.
-func (t *Table) Site(q Question) call.Site {
+func (q Question) Site(t *Table) call.Site {
 	if q.Agent >= len(t.Agents) {
 		return call.Site{What: "the observer"}
 	}

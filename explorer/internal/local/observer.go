@@ -10,15 +10,15 @@ import (
 type Observer struct {
 	States []string // encoded
 
+	table   *Table
 	numbers map[string]uint32
 	values  []any  // decoded, for properties; nil until it is read
 	seen    []seen // the observed transitions, by Number
-	next    map[observation]uint32
+	next    pairs  // by state and transition
 	sees    []bool // by agent: whether it is observed
-}
 
-// observation is a transition that the observer observes in one of its states.
-type observation struct{ state, transition uint32 }
+	noticesDelivery bool
+}
 
 // seen is a transition with the data that the observer needs.
 type seen struct {
@@ -26,10 +26,10 @@ type seen struct {
 	before uint32
 }
 
-func newObserver(sys *model.System) *Observer {
-	o := &Observer{numbers: map[string]uint32{}, next: map[observation]uint32{}}
-	for _, id := range sys.Population() {
-		o.sees = append(o.sees, sys.Observer.Sees(id))
+func newObserver(t *Table) *Observer {
+	o := &Observer{table: t, numbers: map[string]uint32{}}
+	for _, id := range t.Model.Population() {
+		o.sees = append(o.sees, t.Model.Observer.Sees(id))
 	}
 	return o
 }
@@ -50,25 +50,14 @@ func (o *Observer) After(state, transition uint32) (next uint32, known bool) {
 	if transition == Unseen {
 		return state, true
 	}
-	next, known = o.next[observation{state, transition}]
-	return next, known
+	return o.next.get(state, transition)
 }
 
 // Sees reports whether the observer observes an agent.
 func (o *Observer) Sees(agent int) bool { return o != nil && o.sees[agent] }
 
 // NoticesDelivery reports whether any known delivery changes the observer's state.
-func (o *Observer) NoticesDelivery() bool {
-	if o == nil {
-		return false
-	}
-	for at, next := range o.next {
-		if s := &o.seen[at.transition]; s.Message >= 0 && !s.Fault && next != at.state {
-			return true
-		}
-	}
-	return false
-}
+func (o *Observer) NoticesDelivery() bool { return o != nil && o.noticesDelivery }
 
 func (o *Observer) numberOf(bytes string) uint32 {
 	n, known := o.numbers[bytes]
@@ -82,8 +71,8 @@ func (o *Observer) numberOf(bytes string) uint32 {
 }
 
 // Observe returns the observer's state after a transition.
-func (t *Table) Observe(state uint32, tr *Transition) (uint32, error) {
-	o := t.Observer
+func (o *Observer) Observe(state uint32, tr *Transition) (uint32, error) {
+	t := o.table
 	if next, known := o.After(state, tr.Number); known {
 		return next, nil
 	}
@@ -105,26 +94,25 @@ func (t *Table) Observe(state uint32, tr *Transition) (uint32, error) {
 		return 0, err
 	}
 	next := o.numberOf(bytes)
-	o.next[observation{state, tr.Number}] = next
+	o.next.add(state, tr.Number, next)
+	o.noticesDelivery = o.noticesDelivery || s.Message >= 0 && !s.Fault && next != state
 	t.Answers++
 	t.Log.addObserved(t, state, tr.Number, next)
 	return next, nil
 }
 
-// ObserverReacts reports whether the observer changes its state when an agent ignores a message, or
+// Reacts reports whether the observer changes its state when an agent ignores a message, or
 // the network loses or duplicates it. It checks the observer's states from index from on, and
 // assigns no numbers.
-func (t *Table) ObserverReacts(agent int, state, message uint32, from int) bool {
-	if !t.Observer.Sees(agent) {
-		return false
-	}
+func (o *Observer) Reacts(agent int, state, message uint32, from int) bool {
+	t := o.table
 	bytes := t.Agents[agent].States[state].Bytes
 	e := call.Event{Agent: model.ID(agent + 1), Message: &t.Messages[message].Envelope, Before: bytes, After: bytes}
 	for _, e.Kind = range t.messageKinds {
 		if !e.Kind.Concerns(t.Model, e.Agent) {
 			continue
 		}
-		for _, before := range t.Observer.States[from:] {
+		for _, before := range o.States[from:] {
 			if after, err := t.Caller.Observe(before, e); err != nil || after != before {
 				return true
 			}
@@ -133,16 +121,28 @@ func (t *Table) ObserverReacts(agent int, state, message uint32, from int) bool 
 	return false
 }
 
-// observeStart returns the observer's state after all agents have started.
-func (t *Table) observeStart(begun []call.Outcome) (uint32, error) {
-	memory, err := t.Caller.ObserverStart()
+// start returns the observer's state after all agents have started.
+func (o *Observer) start(begun []call.Outcome) (uint32, error) {
+	memory, err := o.table.Caller.ObserverStart()
 	for a := 0; a < len(begun) && err == nil; a++ {
-		memory, err = t.Caller.Observe(memory, call.Event{
+		memory, err = o.table.Caller.Observe(memory, call.Event{
 			Kind: model.Beginning, Agent: model.ID(a + 1), After: begun[a].Next, Sent: begun[a].Sent,
 		})
 	}
 	if err != nil {
 		return 0, err
 	}
-	return t.Observer.numberOf(memory), nil
+	return o.numberOf(memory), nil
+}
+
+// Value returns a decoded state of the observer, which all readers share. If the system has
+// no observer, it panics; a property that calls it then fails.
+func (o *Observer) Value(state uint32) any {
+	if o == nil {
+		panic("it reads the observer, but the system has none")
+	}
+	if o.values[state] == nil {
+		o.values[state] = o.table.Caller.Memory(o.States[state])
+	}
+	return o.values[state]
 }

@@ -19,8 +19,7 @@ type Queue struct {
 // Content contains the messages in a queue, the next one first.
 type Content struct {
 	Messages []uint32
-	Rest     uint32            // the content without the first message
-	pushed   map[uint32]uint32 // the contents after appending each message
+	Rest     uint32 // the content without the first message
 }
 
 // ends contains the sender and receiver of a queue.
@@ -36,28 +35,22 @@ func (t *Table) queueBetween(e ends) int {
 	return q
 }
 
-// Pushed returns the content after appending a message, if it is known.
-func (q *Queue) Pushed(content, message uint32) (uint32, bool) {
-	n, known := q.Contents[content].pushed[message]
-	return n, known
-}
+// Pushed returns the content of a message's queue after appending it, if it is known.
+func (t *Table) Pushed(content, message uint32) (uint32, bool) { return t.pushed.get(content, message) }
 
 // Push returns the content after appending a message. It also learns what appending the message to
 // the rest of the content gives: the search can skip the order of moves in which the receiver takes
 // a message first, but needs all moves to judge infinite runs.
 func (t *Table) Push(queue int, content, message uint32) uint32 {
 	q := &t.Queues[queue]
-	if n, known := q.Pushed(content, message); known {
+	if n, known := t.Pushed(content, message); known {
 		return n
 	}
 	if content != 0 {
 		t.Push(queue, q.Contents[content].Rest, message)
 	}
 	n := q.numberOf(append(slices.Clone(q.Contents[content].Messages), message))
-	if q.Contents[content].pushed == nil {
-		q.Contents[content].pushed = map[uint32]uint32{}
-	}
-	q.Contents[content].pushed[message] = n
+	t.pushed.add(content, message, n)
 	t.Answers++
 	t.Log.addPushed(t, queue, content, message)
 	return n

@@ -48,7 +48,7 @@ func (t *Table) start(i int) (s Start, err error) {
 		begun, s.States, s.Sent = append(begun, o), append(s.States, next), append(s.Sent, sent...)
 	}
 	if t.Observer != nil {
-		if s.Observer, err = t.observeStart(begun); err != nil {
+		if s.Observer, err = t.Observer.start(begun); err != nil {
 			return s, err
 		}
 		t.Log.digestText(t.Observer.States[s.Observer])

@@ -33,6 +33,7 @@ type Table struct {
 	messageKinds []model.MoveKind // the kinds of moves with a message, in order
 	messages     map[call.Envelope]uint32
 	queues       map[ends]int
+	pushed       pairs // by content of a queue and message
 }
 
 // Agent contains what is known about an agent.
@@ -108,7 +109,7 @@ func NewTable(sys *model.System, caller *call.Caller) *Table {
 		}
 	}
 	if sys.Observer != nil {
-		t.Observer = newObserver(sys)
+		t.Observer = newObserver(t)
 	}
 	for _, k := range model.MoveKinds() {
 		if k.OfMessage() {
@@ -137,9 +138,7 @@ func (t *Table) Known(agent int, state, message uint32) ([]Transition, bool) {
 	}
 	for n > 1 {
 		half := n / 2
-		if s.asked[i+half] <= message {
-			i += half
-		}
+		i += half &^ int((int64(message)-int64(s.asked[i+half]))>>63)
 		n -= half
 	}
 	if s.asked[i] != message {

@@ -16,19 +16,6 @@ func (t *Table) Value(agent int, state uint32) any {
 	return s.value
 }
 
-// ObserverValue returns a decoded state of the observer, which all readers share. If the system has
-// no observer, it panics; a property that calls it then fails.
-func (t *Table) ObserverValue(state uint32) any {
-	o := t.Observer
-	if o == nil {
-		panic("it reads the observer, but the system has none")
-	}
-	if o.values[state] == nil {
-		o.values[state] = t.Caller.Memory(o.States[state])
-	}
-	return o.values[state]
-}
-
 // Modified finds a shared value that a reader has changed. If it belongs to the observer, agent is
 // the number of agents.
 func (t *Table) Modified() (agent int, state uint32, found bool) {

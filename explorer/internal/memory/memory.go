@@ -4,6 +4,7 @@ package memory
 import (
 	"bufio"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"strconv"
@@ -93,6 +94,17 @@ func InUse() int64 {
 	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	metrics.Read(samples)
 	return int64(samples[0].Value.Uint64() - samples[1].Value.Uint64())
+}
+
+// Trim collects garbage if the heap has grown by a tenth, and collecting is cheap, because most of the
+// heap is packed states, which contain no pointers. The runtime would wait until the heap has doubled.
+func Trim() {
+	samples := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
+	metrics.Read(samples)
+	heap, live, pointers := samples[0].Value.Uint64(), samples[1].Value.Uint64(), samples[2].Value.Uint64()
+	if heap > live+max(live/10, 2*pointers, 2<<20) {
+		runtime.GC()
+	}
 }
 
 // procStatus returns a size in bytes from Linux's status file of this process, or 0.

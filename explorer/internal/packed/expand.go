@@ -23,11 +23,12 @@ type Expander[K stateset.Words] struct {
 	// assumptions, it is nil.
 	Assumed func(next *K) (holds, known bool)
 
-	r     *Relation[K]
-	sleep K // the sleep set for the next successors
-	dead  K // the dead messages in the current state
-	list  lister[K]
-	made  Made[K] // the current move of Moves
+	r    *Relation[K]
+	all  masks[K] // of the current state
+	list lister[K]
+	made Made[K] // the current move of Moves
+
+	_ [128]byte // prevents false sharing with the next expander
 }
 
 // NewExpander returns an expander that adds successors to an outbox.
@@ -53,74 +54,90 @@ func (x *Expander[K]) expand(k, sleep *K) (moves int, ok bool) {
 	if x.r.byList {
 		return x.expandByList(k, sleep)
 	}
-	if x.r.dead != nil {
-		x.dead = x.r.deadIn(k)
-	}
 	return x.expandByMask(k, sleep)
 }
 
-// expandByMask is the hot loop: it reads tables that nobody writes, and touches no
-// value of the user's.
+// expandByMask is the hot loop. Each bit of a key identifies moves of only one agent. So the masks of
+// all agents can be combined without a branch, and a single loop makes the moves.
 func (x *Expander[K]) expandByMask(k, sleep *K) (moves int, ok bool) {
-	r := x.r
-	ok = true        // everything is known
-	asleep := *sleep // grows by the moves of each agent
-	for a := range r.agents {
-		agent := &r.agents[a]
-		row := &agent.rows[(*k)[agent.Word]>>agent.Shift&agent.Max]
-		moves += int(row.ownMoves)
-		ok = ok && (row.simple || row.ownKnown && (row.unasked == 0 || !r.anyLeft(k, row.unasked)))
-		var unknown, awake uint64
-		var todo K
-		for i := 0; i < len(*k); i++ {
-			unknown |= (*k)[i] & row.unknown[i]
-			enabled := (*k)[i]&row.live[i] | row.own[i]
-			todo[i] = enabled &^ (*sleep)[i]
-			awake |= todo[i]
-		}
-		ok = ok && unknown == 0
-		if awake != 0 || !row.simple {
-			x.sleep = stateset.AndNot(&asleep, &agent.wakes)
-			ok = x.makeAll(k, &todo, row, agent) && ok
-		}
-		for i := 0; i < len(*k); i++ {
-			asleep[i] |= (*k)[i]&row.sleepy[i] | row.own[i]
-		}
+	r, all := x.r, &x.all
+	r.combine(k, all)
+	if stateset.Intersects(k, &all.unknown) || all.unusual > 0 && !r.knowsOwnMoves(k) {
+		return 0, false
 	}
-	if r.plain {
-		return moves + stateset.CountBits(k, &r.MessageBits), ok
-	}
-	return r.countMoves(k), ok
-}
-
-// makeAll makes the moves of an agent that are given by their bits, and the nameless ones. It
-// returns false if something is unknown.
-func (x *Expander[K]) makeAll(k, todo *K, row *row[K], agent *agent[K]) (ok bool) {
-	ok = true
-	n := 0 // number of effects for earlier words
 	for i := 0; i < len(*k); i++ {
-		named := row.live[i] | row.own[i]
-		for b := (*todo)[i]; b != 0; b &= b - 1 {
-			below := b&-b - 1
-			for e := &row.effects[n+bits.OnesCount64(named&below)]; e != nil; e = e.also {
-				ok = x.make(k, e, agent) && ok
+		possible := (*k)[i] | ^r.MessageBits[i] // an own move needs no message
+		all.live[i] &= possible &^ (*sleep)[i]
+		all.sleepy[i] &= possible
+	}
+	for i := 0; i < len(*k); i++ {
+		for b := all.live[i]; b != 0; b &= b - 1 {
+			agent := r.owners[i<<6|bits.TrailingZeros64(b)]
+			row := &agent.rows[stateset.Get(k, agent.Field)]
+			n := bits.OnesCount64(row.live[i] & (b&-b - 1))
+			for j := range i {
+				n += bits.OnesCount64(row.live[j])
+			}
+			for e := &row.effects[n]; e != nil; e = e.also {
+				if !x.make(k, sleep, e, agent) {
+					return 0, false
+				}
 			}
 		}
-		n += bits.OnesCount64(named)
 	}
-	for i := range row.nameless {
-		ok = x.make(k, &row.nameless[i], agent) && ok
+	if all.unusual > 0 && !x.makeNameless(k, sleep) {
+		return 0, false
 	}
-	return ok
+	if r.plain {
+		return int(all.ownMoves) + stateset.CountBits(k, &r.MessageBits), true
+	}
+	return r.countMoves(k), true
+}
+
+// combine computes the union of the masks of all agents in a state. The first word is separate, so that
+// it stays in registers: the compiler does not unroll loops.
+func (r *Relation[K]) combine(k *K, all *masks[K]) {
+	var unknown, live, sleepy, dead uint64
+	var ownMoves, unusual int32
+	*all = masks[K]{}
+	agents := r.agents
+	for a := range agents {
+		agent := &agents[a]
+		m := &agent.rows[stateset.Get(k, agent.Field)]
+		unknown, live, sleepy, dead = unknown|m.unknown[0], live|m.live[0], sleepy|m.sleepy[0], dead|m.dead[0]
+		ownMoves, unusual = ownMoves+m.ownMoves, unusual+m.unusual
+		for i := 1; len(*k) > 1 && i < len(*k); i++ {
+			all.unknown[i] |= m.unknown[i]
+			all.live[i] |= m.live[i]
+			all.sleepy[i] |= m.sleepy[i]
+			all.dead[i] |= m.dead[i]
+		}
+	}
+	all.unknown[0], all.live[0], all.sleepy[0], all.dead[0] = unknown, live, sleepy, dead
+	all.ownMoves, all.unusual = ownMoves, unusual
+}
+
+// makeNameless makes the own moves that have no bit. It returns false if something is unknown.
+func (x *Expander[K]) makeNameless(k, sleep *K) (ok bool) {
+	for a := range x.r.agents {
+		agent := &x.r.agents[a]
+		nameless := agent.rows[stateset.Get(k, agent.Field)].nameless
+		for i := range nameless {
+			if !x.make(k, sleep, &nameless[i], agent) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // make makes one move, and emits the successor if it differs. It returns false if something is
 // unknown.
-func (x *Expander[K]) make(k *K, e *effect[K], agent *agent[K]) (ok bool) {
+func (x *Expander[K]) make(k, sleep *K, e *effect[K], agent *agent[K]) (ok bool) {
 	next := *k
 	observed := false
 	if e.special {
-		if !x.r.spend(&next, e.tr) {
+		if e.tr.Spends != 0 && !x.r.spend(&next, e.tr) {
 			return true // the move is not possible
 		}
 		if e.tr.Fails {
@@ -140,59 +157,31 @@ func (x *Expander[K]) make(k *K, e *effect[K], agent *agent[K]) (ok bool) {
 		next[i] &= e.keep[i]
 	}
 	if x.r.bag && (e.copies || stateset.Intersects(&next, &e.sent)) {
-		if !x.r.countCopies(k, &next, e, agent) {
+		for i := 0; i < len(next); i++ { // masks cannot count copies: start again with the old network
+			next[i] |= (*k)[i] & x.r.NetworkBits[i]
+		}
+		if !x.r.deliverDense(&next, agent, uint32(e.message), e.tr) {
 			return false
 		}
 	}
+	var asleep K // the moves of earlier agents count as made before this one
 	for i := 0; i < len(next); i++ {
 		next[i] |= e.put[i]
+		asleep[i] = ((*sleep)[i] | x.all.sleepy[i]&agent.earlier[i]) &^ agent.wakes[i]
 	}
 	if x.r.dead != nil {
 		dead := &agent.rows[e.tr.Next].dead
 		for i := 0; i < len(next); i++ {
-			next[i] &^= x.dead[i] | (*dead)[i]
+			next[i] &^= x.all.dead[i] | (*dead)[i]
 		}
 	}
 	if next != *k {
-		x.Out.Emit(&next, &x.sleep)
+		x.Out.Emit(&next, &asleep)
 		x.IsEnd = x.IsEnd && e.fault
 	}
 	if x.Step != nil && (observed || (next[agent.Word]^(*k)[agent.Word])&agent.Mask() != 0) {
-		after := next // copied, so that next is not allocated on the heap
-		x.Step(k, &after)
-	}
-	return true
-}
-
-// deadIn returns the dead messages in a state.
-func (r *Relation[K]) deadIn(k *K) (dead K) {
-	for a := range r.agents {
-		dead = stateset.Or(&dead, &r.agents[a].rows[stateset.Get(k, r.agents[a].Field)].dead)
-	}
-	return dead
-}
-
-// countCopies computes the network of a successor if copies must be counted. It returns false if a
-// counter is too small.
-func (r *Relation[K]) countCopies(k, next *K, e *effect[K], agent *agent[K]) (ok bool) {
-	for i := 0; i < len(*next); i++ {
-		(*next)[i] = (*next)[i]&^r.NetworkBits[i] | (*k)[i]&r.NetworkBits[i]
-	}
-	switch e.tr.Fate {
-	case model.Leaves, model.LeavesEnds:
-		r.Take(next, uint32(e.message))
-	case model.Doubles:
-		if !r.Add(next, uint32(e.message)) {
-			return false
-		}
-	}
-	if e.tr.Fate >= model.Breaks {
-		*next = stateset.AndNot(next, &agent.own)
-	}
-	for _, m := range e.tr.Sent {
-		if !r.Add(next, m) {
-			return false
-		}
+		x.made.Next = next // copied, so that next is not allocated on the heap
+		x.Step(k, &x.made.Next)
 	}
 	return true
 }

@@ -1,10 +1,7 @@
 package packed
 
 import (
-	"math/bits"
-
 	"github.com/caulk-go/caulk/explorer/internal/local"
-	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
 )
@@ -15,8 +12,11 @@ import (
 
 // lister contains buffers for listing moves.
 type lister[K stateset.Words] struct {
-	net, after, sent []uint32     // messages in a state, in its successor, and sent
-	dead             []reduce.Set // by agent, the dead messages in the state
+	net, sent []uint32 // the messages in a state, and those that a move adds
+
+	// In a reduced search, bit i of these masks belongs to net[i].
+	dead uint64   // the dead messages
+	to   []uint64 // by agent, the messages to it
 
 	sleeps  bool // some moves can sleep
 	sleep   K    // those that sleep in the state
@@ -46,20 +46,15 @@ func (x *Expander[K]) Moves(k *K, f func(*Made[K])) (ok bool) {
 // listMoves is Moves without the moves in x.list.sleep.
 func (x *Expander[K]) listMoves(k *K, f func(*Made[K])) (ok bool) {
 	r, l := x.r, &x.list
-	for a := range r.agents {
-		s := &r.sys.Agents[a].States[stateset.Get(k, r.agents[a].Field)]
-		if !s.OwnKnown || s.Unasked != 0 && r.anyLeft(k, s.Unasked) {
-			return false
-		}
+	if !r.knowsOwnMoves(k) {
+		return false
 	}
 	l.net = r.deliverable(k, l.net[:0])
 	if l.sleeps {
 		x.prepareSleep()
 	}
-	if l.dead = l.dead[:0]; r.dead != nil {
-		for a := range r.agents {
-			l.dead = append(l.dead, r.dead.Dead(a, stateset.Get(k, r.agents[a].Field)))
-		}
+	if r.dead != nil {
+		x.findDead(k)
 	}
 	for i, m := range l.net {
 		if i > 0 && l.net[i-1] == m {
@@ -121,7 +116,7 @@ func (x *Expander[K]) makeListed(k *K, a, message, at int, tr *local.Transition,
 	r := x.r
 	made := &x.made // allocated once
 	made.Transition, made.Agent, made.Message, made.Next = tr, a, message, *k
-	if !r.spend(&made.Next, tr) {
+	if tr.Spends != 0 && !r.spend(&made.Next, tr) {
 		return true // the move is not possible
 	}
 	if tr.Fails {
@@ -143,7 +138,7 @@ func (x *Expander[K]) makeListed(k *K, a, message, at int, tr *local.Transition,
 	if x.list.sleeps {
 		made.sleep = stateset.AndNot(&x.list.asleep, &x.list.wakes[a])
 	}
-	if !x.deliver(made, at) {
+	if !x.deliver(k, made, at) {
 		return false
 	}
 	if tr.Fault && x.Assumed != nil {
@@ -158,23 +153,12 @@ func (x *Expander[K]) makeListed(k *K, a, message, at int, tr *local.Transition,
 // deliverable appends the messages that can have moves: on ordered networks, the first of each
 // queue. In a sparse layout, copies are repeated.
 func (r *Relation[K]) deliverable(k *K, net []uint32) []uint32 {
-	switch {
-	case r.fifo:
-		first := r.sys.QueuesAt()
-		for q := range r.sys.Queues {
-			if i := first + q; i < len(r.Extra) {
-				if c := stateset.Get(k, r.Extra[i]); c != 0 {
-					net = append(net, r.sys.Queues[q].Contents[c].Messages[0])
-				}
-			}
-		}
-		return net
-	case r.Sparse():
-		return stateset.Listed(r.Layout, k, net)
+	if !r.fifo {
+		return r.InFlight(k, net)
 	}
-	for i := 0; i < len(*k); i++ {
-		for b := (*k)[i] & r.MessageBits[i]; b != 0; b &= b - 1 {
-			net = append(net, r.MessageAt[i<<6|bits.TrailingZeros64(b)])
+	for q, f := range r.Extra[r.sys.QueuesAt():] {
+		if c := stateset.Get(k, f); c != 0 {
+			net = append(net, r.sys.Queues[q].Contents[c].Messages[0])
 		}
 	}
 	return net

@@ -1,35 +1,39 @@
 package packed
 
 import (
+	"math/bits"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
 )
 
 // deliver applies a move to the network of the next state. at is the index of its message in
 // x.list.net.
-func (x *Expander[K]) deliver(made *Made[K], at int) (ok bool) {
-	r, next, tr := x.r, &made.Next, made.Transition
-	changes := tr.Fate != model.Stays || len(tr.Sent) > 0
-	switch {
-	case r.Sparse():
-		return !changes && r.dead == nil || x.deliverListed(made, at)
-	case !changes:
+func (x *Expander[K]) deliver(k *K, made *Made[K], at int) (ok bool) {
+	switch r := x.r; {
+	case made.Fate == model.Stays && len(made.Sent) == 0 && r.dead == nil:
 		return true
+	case r.Sparse():
+		return x.deliverSparse(k, made, at)
 	case r.fifo:
-		return r.deliverQueued(made)
+		return x.deliverQueued(made)
+	default:
+		return r.deliverDense(&made.Next, &r.agents[made.Agent], uint32(made.Message), made.Transition)
 	}
-	switch tr.Fate {
-	case model.Leaves, model.LeavesEnds:
-		r.Take(next, uint32(made.Message))
-	case model.Doubles:
-		if !r.Add(next, uint32(made.Message)) {
-			return false
-		}
+}
+
+// deliverDense is deliver for dense layouts. It returns false if a counter is too small.
+func (r *Relation[K]) deliverDense(next *K, agent *agent[K], message uint32, tr *local.Transition) (ok bool) {
+	if tr.Fate.Takes() {
+		r.Take(next, message)
+	}
+	if tr.Fate == model.Doubles && !r.Add(next, message) {
+		return false
 	}
 	if tr.Fate >= model.Breaks {
-		*next = stateset.AndNot(next, &r.agents[made.Agent].own)
+		*next = stateset.AndNot(next, &agent.own)
 	}
 	for _, m := range tr.Sent {
 		if int(m) >= r.Messages || !r.Add(next, m) {
@@ -39,89 +43,69 @@ func (x *Expander[K]) deliver(made *Made[K], at int) (ok bool) {
 	return true
 }
 
-// deliverListed is deliver for sparse layouts. In the reduced system, it also removes the dead
-// messages.
-func (x *Expander[K]) deliverListed(made *Made[K], at int) (ok bool) {
+// deliverSparse is deliver for sparse layouts. In a reduced search, it also removes the messages that
+// are dead before or after the move, as the masks do.
+func (x *Expander[K]) deliverSparse(k *K, made *Made[K], at int) (ok bool) {
 	r, l, next, tr := x.r, &x.list, &made.Next, made.Transition
-	l.sent = append(l.sent[:0], tr.Sent...)
-	if !tr.Fate.Takes() {
-		at = -1
+	gone := l.dead // bit i belongs to l.net[i]
+	if tr.Fate.Takes() {
+		gone |= 1 << at
 	}
-	if tr.Fate == model.Doubles {
-		l.sent = append(l.sent, uint32(made.Message))
-	}
-	if len(l.sent) > 1 {
-		if slices.Sort(l.sent); !r.bag {
-			l.sent = slices.Compact(l.sent)
-		}
-	}
-	net := l.net
 	if tr.Fate >= model.Breaks {
-		net = nil
 		for i, m := range l.net {
-			if e := &r.sys.Messages[m]; i != at && !r.sys.Loses(made.Agent, made.Message, tr, e.From, e.To) {
-				net = append(net, m)
+			if e := &r.sys.Messages[m]; r.sys.Loses(made.Agent, made.Message, tr, e.From, e.To) {
+				gone |= 1 << i
 			}
 		}
-		at = -1
 		var awake K
-		made.sleep = awake // its moves are identified by indexes in l.net
+		made.sleep = awake
 	}
-	asleep := l.merge(net, at, made.sleep[0], r.bag)
+	sent := tr.Sent
+	if tr.Fate == model.Doubles {
+		sent = append(slices.Clip(sent), uint32(made.Message))
+	}
 	if r.dead != nil {
-		x.removeDead(made)
+		dead := r.dead.Dead(made.Agent, tr.Next)
+		for b := l.to[made.Agent] &^ gone; b != 0; b &= b - 1 {
+			if dead.Has(r.sys.Messages[l.net[bits.TrailingZeros64(b)]].Rank) {
+				gone |= b & -b
+			}
+		}
 	}
-	for i := 0; i < len(*next); i++ {
-		(*next)[i] &^= r.MessageBits[i]
+	l.sent = l.sent[:0]
+	for _, m := range sent {
+		if r.dead == nil || !x.isDead(k, m) && !x.isDead(next, m) {
+			l.sent = append(l.sent, m)
+		}
 	}
 	listed := uint64(1)<<r.named - 1
-	made.sleep[0] = made.sleep[0]&^listed | asleep&listed
-	if n := len(l.after); n > 0 && int(l.after[n-1]) >= r.Messages {
-		return false
-	}
-	return stateset.List(r.Layout, next, l.after)
+	asleep, ok := r.Relist(next, l.net, gone, l.sent, made.sleep[0]&listed)
+	made.sleep[0] = made.sleep[0]&^listed | asleep
+	return ok
 }
 
-// merge sets l.after to the messages of net and l.sent, which are both sorted, except the message at
-// index at (-1: none). If copies is false, no message is repeated. Bit i of asleep belongs to
-// net[i]; merge returns the bits in the order of l.after.
-func (l *lister[K]) merge(net []uint32, at int, asleep uint64, copies bool) (moved uint64) {
-	after, sent := l.after[:0], l.sent
-	for i, m := range net {
-		if i == at {
-			continue
+// findDead sets l.dead and l.to for the messages in l.net.
+func (x *Expander[K]) findDead(k *K) {
+	l := &x.list
+	l.dead, l.to = 0, append(l.to[:0], make([]uint64, len(x.r.agents))...)
+	for i, m := range l.net {
+		if l.to[x.r.sys.Receivers[m]] |= 1 << i; x.isDead(k, m) {
+			l.dead |= 1 << i
 		}
-		for len(sent) > 0 && sent[0] < m {
-			after, sent = append(after, sent[0]), sent[1:]
-		}
-		if !copies && len(sent) > 0 && sent[0] == m {
-			sent = sent[1:]
-		}
-		moved |= asleep >> i & 1 << len(after)
-		after = append(after, m)
 	}
-	l.after = append(after, sent...)
-	return moved
 }
 
-// removeDead removes from l.after the messages that are dead before or after a move, as the masks do.
-func (x *Expander[K]) removeDead(made *Made[K]) {
-	r, l := x.r, &x.list
-	next := r.dead.Dead(made.Agent, made.Transition.Next)
-	kept := l.after[:0]
-	for _, m := range l.after {
-		a, rank := int(r.sys.Receivers[m]), r.sys.Messages[m].Rank
-		if !l.dead[a].Has(rank) && (a != made.Agent || !next.Has(rank)) {
-			kept = append(kept, m)
-		}
-	}
-	l.after = kept
+// isDead reports whether a message is dead in a state.
+func (x *Expander[K]) isDead(k *K, m uint32) bool {
+	e := &x.r.sys.Messages[m]
+	a := int(e.To - 1)
+	return x.r.dead.Dead(a, stateset.Get(k, x.r.agents[a].Field)).Has(e.Rank)
 }
 
 // deliverQueued is deliver for ordered networks. It returns false if the new content of a queue is
 // unknown.
-func (r *Relation[K]) deliverQueued(made *Made[K]) (ok bool) {
-	next, a, message, tr := &made.Next, made.Agent, made.Message, made.Transition
+func (x *Expander[K]) deliverQueued(made *Made[K]) (ok bool) {
+	r, next, a, message, tr := x.r, &made.Next, made.Agent, made.Message, made.Transition
 	if tr.Fate.Takes() {
 		q := r.sys.Messages[message].Queue
 		f := r.Extra[r.sys.QueuesAt()+q]
@@ -137,25 +121,15 @@ func (r *Relation[K]) deliverQueued(made *Made[K]) (ok bool) {
 		}
 	}
 	for _, m := range tr.Sent {
-		if !r.push(next, m) {
+		i := r.sys.QueuesAt() + r.sys.Messages[m].Queue
+		if i >= len(r.Extra) {
 			return false
 		}
+		content, known := r.sys.Pushed(stateset.Get(next, r.Extra[i]), m)
+		if !known || uint64(content) > r.Extra[i].Max {
+			return false
+		}
+		stateset.Put(next, r.Extra[i], content)
 	}
-	return true
-}
-
-// push appends a message to its queue.
-func (r *Relation[K]) push(next *K, m uint32) (ok bool) {
-	q := r.sys.Messages[m].Queue
-	i := r.sys.QueuesAt() + q
-	if i >= len(r.Extra) {
-		return false
-	}
-	f := r.Extra[i]
-	n, known := r.sys.Queues[q].Pushed(stateset.Get(next, f), m)
-	if !known || uint64(n) > f.Max {
-		return false
-	}
-	stateset.Put(next, f, n)
 	return true
 }

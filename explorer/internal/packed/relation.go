@@ -23,6 +23,7 @@ type Relation[K stateset.Words] struct {
 	*stateset.Codec[K]
 	sys    global.System
 	agents []agent[K]
+	owners []*agent[K] // by bit: the agent of a field, or the receiver of a message
 	bag    bool
 	fifo   bool
 	plain  bool         // each message in flight has exactly one move, and no move needs a budget
@@ -44,12 +45,13 @@ type localState struct {
 // agent contains the position of an agent's state in a key, and its moves.
 type agent[K stateset.Words] struct {
 	stateset.Field
-	clear K        // the bits of the field
-	mine  K        // the bits of the messages to this agent
-	own   K        // the messages of the agent to itself, with their counters
-	names K        // the identifiers of its moves in sleep sets: the bits of mine, and of the field for own moves
-	wakes K        // the identifiers of the moves that do not commute with its own
-	rows  []row[K] // by state; empty if byList is set
+	rows    []row[K] // by state; empty if byList is set
+	clear   K        // the bits of the field
+	mine    K        // the bits of the messages to this agent
+	own     K        // the messages of the agent to itself, with their counters
+	names   K        // the identifiers of its moves in sleep sets: the bits of mine, and of the field for own moves
+	wakes   K        // the identifiers of the moves that do not commute with its own
+	earlier K        // the identifiers of the moves of the agents before it
 }
 
 // NewRelation returns the relation for a layout. If dead is not nil, successors do not contain dead
@@ -60,6 +62,7 @@ func NewRelation[K stateset.Words](sys global.System, l *stateset.Layout, dead *
 		Codec:  stateset.NewCodec[K](l, sys.QueuesAt()),
 		sys:    sys,
 		agents: make([]agent[K], len(sys.Agents)),
+		owners: make([]*agent[K], 64*l.Words),
 		bag:    m.Network == model.Bag,
 		fifo:   m.Network.Ordered(),
 		plain:  !m.Lossy && len(m.Crash) == 0 && len(sys.Budgets) == 0 && !slices.ContainsFunc(m.Agents, func(n model.Node) bool { return n.CanRefuse() || n.CanInterrupt() }),
@@ -72,6 +75,9 @@ func NewRelation[K stateset.Words](sys global.System, l *stateset.Layout, dead *
 		agent.Field = l.Agents[a]
 		agent.clear[agent.Word] = agent.Mask()
 		agent.names = agent.clear
+		for i := range agent.Width() {
+			r.owners[agent.Bit(i)] = agent
+		}
 	}
 	r.nameMoves()
 	r.learnMessages(0)
@@ -96,6 +102,7 @@ func (r *Relation[K]) learnMessages(from int) {
 		for m := from; m < r.Messages; m++ {
 			b := r.Bit(uint32(m))
 			agent := &r.agents[r.sys.Messages[m].To-1]
+			r.owners[b] = agent
 			stateset.SetBit(&agent.mine, b)
 			stateset.SetBit(&agent.names, b)
 			if e := &r.sys.Messages[m]; e.From == e.To {
@@ -107,8 +114,10 @@ func (r *Relation[K]) learnMessages(from int) {
 			}
 		}
 	}
-	var seen K // the identifiers of all observed moves
+	var all, seen K // the identifiers of all moves, and of the observed ones
 	for a := range r.agents {
+		r.agents[a].earlier = all
+		all = stateset.Or(&all, &r.agents[a].names)
 		if r.sys.Observer.Sees(a) {
 			seen = stateset.Or(&seen, &r.agents[a].names)
 		}
@@ -179,7 +188,7 @@ func (r *Relation[K]) Halted(k *K) bool {
 
 // halts reports whether an agent is halted in one of its states.
 func (r *Relation[K]) halts(a int, state uint32) bool {
-	return r.sys.Agents[a].States[state].Traits.Halted
+	return r.sys.AnyHalted && r.sys.Agents[a].States[state].Traits.Halted
 }
 
 // observe sets the observer's state in a successor. ok is false if it is unknown.
@@ -209,24 +218,30 @@ func (r *Relation[K]) affords(k *K, spends uint8) bool {
 
 // spend reduces the budgets that a move needs. ok is false if one is exhausted.
 func (r *Relation[K]) spend(next *K, tr *local.Transition) (ok bool) {
-	if !r.affords(next, tr.Spends) {
-		return false
-	}
 	for b := tr.Spends; b != 0; b &= b - 1 {
 		f := r.Extra[bits.TrailingZeros8(b)]
-		stateset.Put(next, f, stateset.Get(next, f)-1)
+		if (*next)[f.Word]&f.Mask() == 0 {
+			return false
+		}
+		(*next)[f.Word] -= 1 << f.Shift
 	}
 	return true
 }
 
-// anyLeft reports whether one of the budgets is not exhausted.
-func (r *Relation[K]) anyLeft(k *K, budgets uint8) bool {
-	for b := budgets; b != 0; b &= b - 1 {
-		if stateset.Get(k, r.Extra[bits.TrailingZeros8(b)]) > 0 {
-			return true
+// knowsOwnMoves reports whether all own moves that the budgets permit in a state are known.
+func (r *Relation[K]) knowsOwnMoves(k *K) bool {
+	for a := range r.agents {
+		s := &r.sys.Agents[a].States[stateset.Get(k, r.agents[a].Field)]
+		if !s.OwnKnown {
+			return false
+		}
+		for b := s.Unasked; b != 0; b &= b - 1 {
+			if r.affords(k, b&-b) {
+				return false
+			}
 		}
 	}
-	return false
+	return true
 }
 
 // MaskOf returns the bits of a key that contain the given parts of a state.
@@ -274,26 +289,20 @@ func rowBytes(words, rows, effects int) int64 {
 // agent.
 func (r *Relation[K]) Near(to K) func(k *K) bool {
 	var all K
-	owner := make([]int, len(to)*64) // the agent of each bit
 	for a := range r.agents {
-		agent := &r.agents[a]
-		all = stateset.Or(&all, &agent.clear)
-		for b := range agent.Width() {
-			owner[agent.Word<<6+int(agent.Shift)+b] = a
-		}
+		all = stateset.Or(&all, &r.agents[a].clear)
 	}
 	return func(k *K) bool {
-		differs := -1
+		differs := false
 		for i := 0; i < len(*k); i++ {
 			x := ((*k)[i] ^ to[i]) & all[i]
 			if x == 0 {
 				continue
 			}
-			a := owner[i<<6+bits.TrailingZeros64(x)]
-			if differs >= 0 || x&^r.agents[a].clear[i] != 0 {
+			if differs || x&^r.owners[i<<6|bits.TrailingZeros64(x)].clear[i] != 0 {
 				return false
 			}
-			differs = a
+			differs = true
 		}
 		return true
 	}

@@ -11,26 +11,21 @@ import (
 // row contains the moves of one agent in one state, as masks for keys. A move with a message is
 // identified by the bit of the message, and an own move by a bit of the agent's field.
 type row[K stateset.Words] struct {
-	unknown K // messages whose moves are unknown in this state
-	live    K // messages with a move that can lead to another state
-	sleepy  K // those of the live messages whose moves can sleep
-	own     K // own moves that can lead to another state, and can sleep
-	dead    K // dead messages, with their counters
-
-	*moves[K]
-	ownMoves int32 // number of all own moves
-	simple   bool  // the own moves are known, none is nameless, and no budget can add one
+	masks[K]
+	effects  []effect[K] // for the live moves, in order of their bits
+	nameless []effect[K] // for the other own moves that can lead to another state
+	counts   []count[K]  // all moves, by budget; nil if each message has one move and no move needs a budget
 }
 
-// moves is the part of a row that is read only to make a move. The rest is read for every state, and
-// should fit into one cache line.
-type moves[K stateset.Words] struct {
-	effects  []effect[K] // for live and own, in order of their bits
-	nameless []effect[K] // for the other own moves that can lead to another state
-	ownKnown bool
-	unasked  uint8 // see local.State
+// masks is the part of a row that is read for every state.
+type masks[K stateset.Words] struct {
+	unknown K // messages whose moves are unknown
+	live    K // moves that can lead to another state
+	sleepy  K // the live moves that can sleep
+	dead    K // dead messages, with their counters
 
-	counts []count[K] // all moves, by budget; nil if each message has one move and no move needs a budget
+	ownMoves int32 // number of all own moves
+	unusual  int32 // positive if an own move is nameless, or may be unknown
 }
 
 // count contains the number of moves that need the same budgets.
@@ -56,34 +51,34 @@ type effect[K stateset.Words] struct {
 	also *effect[K] // the next move with the same message, or nil
 }
 
+// rowBuilder computes the row of an agent in a state.
+type rowBuilder[K stateset.Words] struct {
+	*Relation[K]
+	localState
+	row row[K]
+}
+
 // newRow computes a row from the local transitions.
 func (r *Relation[K]) newRow(a int, state uint32) row[K] {
 	known := &r.sys.Agents[a].States[state]
-	row := row[K]{unknown: r.agents[a].mine, ownMoves: int32(len(known.Own)), moves: &moves[K]{ownKnown: known.OwnKnown, unasked: known.Unasked}}
+	b := rowBuilder[K]{Relation: r, localState: localState{a, state}}
+	row := &b.row
+	row.unknown, row.ownMoves = r.agents[a].mine, int32(len(known.Own))
 	if !r.plain {
 		row.counts = []count[K]{}
 	}
 	for i := range known.Own {
-		tr := &known.Own[i]
-		row.count(tr, -1)
-		if !r.changesNothing(tr, state) {
-			r.addOwn(&row, a, state, tr)
-		}
+		b.addOwn(&known.Own[i], known.Unasked == 0)
 	}
-	known.Received(func(m uint32, moves []local.Transition) {
-		b := r.Bit(m)
-		stateset.ClearBit(&row.unknown, b)
-		for i := range moves {
-			row.count(&moves[i], b)
-		}
-		r.addReceived(&row, a, m, state, moves)
-	})
+	known.Received(b.addReceived)
 	if r.dead != nil {
 		row.dead = r.deadMask(a, state)
 	}
 	slices.SortStableFunc(row.effects, func(d, e effect[K]) int { return int(d.bit - e.bit) })
-	row.simple = row.ownKnown && row.unasked == 0 && len(row.nameless) == 0
-	return row
+	if !known.OwnKnown || known.Unasked != 0 || len(row.nameless) > 0 {
+		row.unusual = 1
+	}
+	return *row
 }
 
 // deadMask returns the bits of the messages that are dead for an agent in a state.
@@ -120,52 +115,52 @@ func (r *row[K]) count(tr *local.Transition, bit int) {
 }
 
 // addOwn adds an own move. It is identified by a bit of the agent's field. If there are no more
-// bits, if it halts the agent, or if the list of own moves can still change, it is nameless, and
-// never sleeps.
-func (r *Relation[K]) addOwn(row *row[K], a int, state uint32, tr *local.Transition) {
-	e := r.effect(a, -1, tr)
-	e.silent = r.isSilent(tr, state)
-	f := r.agents[a].Field
-	if i := len(row.effects); i < f.Width() && !r.halts(a, tr.Next) && row.unasked == 0 {
-		b := f.Word<<6 + int(f.Shift) + i
-		e.bit = int32(b)
-		stateset.SetBit(&row.own, b)
-		row.effects = append(row.effects, e)
+// bits, if it halts the agent, or if the list of own moves is not final, it is nameless, and never
+// sleeps.
+func (r *rowBuilder[K]) addOwn(tr *local.Transition, final bool) {
+	if r.row.count(tr, -1); r.changesNothing(tr) {
 		return
 	}
-	row.nameless = append(row.nameless, e)
+	e, f := r.effect(-1, tr), r.agents[r.agent].Field
+	if i := len(r.row.effects); i < f.Width() && !r.halts(r.agent, tr.Next) && final {
+		r.addLive(f.Bit(i), e, true)
+		return
+	}
+	r.row.nameless = append(r.row.nameless, e)
 }
 
-// addReceived adds the moves with a message that can lead to another state.
-func (r *Relation[K]) addReceived(row *row[K], a int, m, state uint32, moves []local.Transition) {
+// addReceived adds the moves with a message.
+func (r *rowBuilder[K]) addReceived(m uint32, moves []local.Transition) {
 	b := r.Bit(m)
+	stateset.ClearBit(&r.row.unknown, b)
 	sleeps := true
 	var first *effect[K]
-	for i := len(moves) - 1; i >= 0; i-- {
+	for i := range slices.Backward(moves) {
 		tr := &moves[i]
-		if r.changesNothing(tr, state) {
+		if r.row.count(tr, b); r.changesNothing(tr) {
 			continue
 		}
-		e := r.effect(a, int(m), tr)
-		e.silent = r.isSilent(tr, state)
-		e.bit, e.also = int32(b), first
-		first = &e
-		sleeps = sleeps && !r.halts(a, tr.Next)
+		e := r.effect(int(m), tr)
+		e.also, first = first, &e
+		sleeps = sleeps && !r.halts(r.agent, tr.Next)
 	}
-	if first == nil {
-		return
+	if first != nil {
+		r.addLive(b, *first, sleeps)
 	}
-	stateset.SetBit(&row.live, b)
-	if sleeps {
-		stateset.SetBit(&row.sleepy, b)
-	}
-	row.effects = append(row.effects, *first)
 }
 
-// changesNothing reports whether a move can be skipped in a state.
-func (r *Relation[K]) changesNothing(tr *local.Transition, state uint32) bool {
-	return tr.Number == local.Unseen && (r.isSilent(tr, state) ||
-		tr.Next == state && len(tr.Sent) == 0 && tr.Fate == model.Stays && !tr.Fails && tr.Spends == 0)
+func (r *rowBuilder[K]) addLive(bit int, e effect[K], sleeps bool) {
+	if stateset.SetBit(&r.row.live, bit); sleeps {
+		stateset.SetBit(&r.row.sleepy, bit)
+	}
+	e.bit = int32(bit)
+	r.row.effects = append(r.row.effects, e)
+}
+
+// changesNothing reports whether a move can be skipped.
+func (r *rowBuilder[K]) changesNothing(tr *local.Transition) bool {
+	return tr.Number == local.Unseen && (r.isSilent(tr, r.state) ||
+		tr.Next == r.state && len(tr.Sent) == 0 && tr.Fate == model.Stays && !tr.Fails && tr.Spends == 0)
 }
 
 // isSilent reports whether a reduced search can skip a move unless it changes the observer, because
@@ -175,12 +170,13 @@ func (r *Relation[K]) isSilent(tr *local.Transition, state uint32) bool {
 }
 
 // effect computes the effect of a move with a message, or of an own move if message is -1.
-func (r *Relation[K]) effect(a, message int, tr *local.Transition) effect[K] {
-	e := effect[K]{message: int32(message), tr: tr, fault: tr.Fault, special: tr.Spends != 0 || tr.Number != local.Unseen || tr.Fate >= model.Breaks || tr.Fails}
+func (r *rowBuilder[K]) effect(message int, tr *local.Transition) effect[K] {
+	e := effect[K]{message: int32(message), tr: tr, fault: tr.Fault, silent: r.isSilent(tr, r.state)}
+	e.special = tr.Spends != 0 || tr.Number != local.Unseen || tr.Fate >= model.Breaks || tr.Fails
 	for i := range len(e.keep) {
-		e.keep[i] = ^r.agents[a].clear[i]
+		e.keep[i] = ^r.agents[r.agent].clear[i]
 	}
-	stateset.Put(&e.put, r.agents[a].Field, tr.Next)
+	stateset.Put(&e.put, r.agents[r.agent].Field, tr.Next)
 	for _, m := range tr.Sent {
 		b := r.Bit(m)
 		e.copies = e.copies || stateset.HasBit(&e.sent, b) // it is sent twice

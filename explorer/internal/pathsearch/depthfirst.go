@@ -61,6 +61,7 @@ func (d *depthFirstSearch[K]) unfinished() (states int64) {
 type depthFirstSearch[K stateset.Words] struct {
 	*pathSearch[K]
 	left    [][]packed.Made[K] // the remaining moves of each state on the path
+	buffers [][]packed.Made[K] // the memory of left, which is used again
 	reached map[K]int          // with a depth limit: the least depth of each state
 }
 
@@ -125,10 +126,14 @@ func (d *depthFirstSearch[K]) enter(k *K) error {
 		}
 		d.reached[*k] = depth
 	}
-	moves, err := d.moves(k)
+	if len(d.buffers) == len(d.left) {
+		d.buffers = append(d.buffers, nil)
+	}
+	moves, err := d.moves(k, d.buffers[len(d.left)])
 	if err != nil {
 		return err
 	}
+	d.buffers[len(d.left)] = moves
 	if fresh {
 		if len(moves) == 0 {
 			d.Terminal++

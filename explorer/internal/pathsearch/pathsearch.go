@@ -44,9 +44,8 @@ type step[K stateset.Words] struct {
 
 func newPathSearch[K stateset.Words](b *base, l *stateset.Layout) orders {
 	rel := packed.NewRelation[K](b.Sys, l, nil)
-	s := &pathSearch[K]{base: b, set: stateset.New[K](false), rel: rel, judge: judge.New(b.Checker, rel), expander: rel.NewExpander(nil)}
-	s.expander.Assumed = s.judge.Assumptions(true)
-	return s
+	j := judge.New(b.Checker, rel)
+	return &pathSearch[K]{base: b, set: stateset.New[K](), rel: rel, judge: j, expander: j.NewExpander(nil)}
 }
 
 // run runs a search. If the layout becomes too small, it starts again with a larger one, which is
@@ -106,7 +105,7 @@ func (s *pathSearch[K]) meet(k *K) (over bool) {
 	if inconsistent || halted {
 		return true
 	}
-	if s.Checker.HasBoundary() && s.judge.Within(k) != property.Holds {
+	if s.judge.Within(k) != property.Holds {
 		s.Beyond++
 		return true
 	}
@@ -123,11 +122,8 @@ func (s *pathSearch[K]) record(i int, a property.Answer, k, next *K) {
 	if !p.IsHit(a) {
 		return
 	}
-	p.Nearest, p.Depth = &property.Hit{At: s.unpack(k), Panics: a == property.Panics}, len(s.path)
-	if next != nil {
-		to := s.unpack(next)
-		p.Nearest.To = &to
-	}
+	p.Nearest, p.Depth = s.judge.Hit(k, next), len(s.path)
+	p.Nearest.Panics = a == property.Panics
 	s.Paths[i] = s.unpackPath()
 }
 
@@ -146,7 +142,8 @@ func (s *pathSearch[K]) unpackPath() global.Path {
 }
 
 // moves returns the moves of a state at the end of the path, which must not be halted.
-func (s *pathSearch[K]) moves(k *K) (moves []packed.Made[K], err error) {
+func (s *pathSearch[K]) moves(k *K, buffer []packed.Made[K]) (moves []packed.Made[K], err error) {
+	moves = buffer[:0]
 	for !s.expander.Moves(k, func(m *packed.Made[K]) { moves = append(moves, *m) }) {
 		moves = moves[:0]
 		f := s.unpack(k)

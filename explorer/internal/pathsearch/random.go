@@ -59,14 +59,15 @@ func (s *pathSearch[K]) randomWalks() error {
 	walks := make([]walk[K], each*workers)
 	s.Walks = 0
 	for idle := 0; ; {
+		s.judge.Frozen = true
 		stateset.Parallel(workers, func(i int) {
-			x := s.rel.NewExpander(nil)
-			x.Assumed = s.judge.Assumptions(false)
+			x := s.judge.NewExpander(nil)
 			for n := i; n < len(walks); n += workers {
 				r.begin(&walks[n], s.Walks+int64(n))
 				r.goAhead(&walks[n], x)
 			}
 		})
+		s.judge.Frozen = false
 		for i := range walks {
 			if idle == idleWalks {
 				s.Cut = &search.Cut{Name: "walks", Limit: idleWalks}
@@ -156,7 +157,7 @@ func (r *randomSearch[K]) complete(w *walk[K]) error {
 			return nil
 		}
 		if last := n == len(w.path); last || fresh && ends {
-			moves, err := r.moves(&at)
+			moves, err := r.moves(&at, w.moves)
 			if err != nil {
 				return err
 			}

@@ -3,7 +3,6 @@ package property
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/internal/call"
@@ -33,7 +32,12 @@ func NewChecker(sys global.System, names []string) (*Checker, error) {
 
 // Any reports whether f returns true for any property.
 func (c *Checker) Any(f func(*Property) bool) bool {
-	return slices.ContainsFunc(c.Properties, func(p Property) bool { return f(&p) })
+	for i := range c.Properties {
+		if f(&c.Properties[i]) {
+			return true
+		}
+	}
+	return false
 }
 
 // Evaluate evaluates a property in a state. It returns the result, and what the property has read.

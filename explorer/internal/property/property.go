@@ -48,18 +48,21 @@ const (
 // Answers is a set of answers.
 type Answers uint8
 
-// Quiet returns the answers for a state that only need to be counted.
-func (p *Property) Quiet() (quiet Answers) {
-	for a := NotApplicable; a <= MetElsewhere; a++ {
-		if !p.Forbids(a) && !p.IsHit(a) {
-			quiet |= 1 << a
-		}
-	}
-	return quiet
-}
+// Applied contains the answers of a property that applied.
+const Applied Answers = 1<<Holds | 1<<Fails | 1<<Panics
 
 // Tests reports whether the property applied.
-func (a Answer) Tests() bool { return a == Holds || a == Fails || a == Panics }
+func (a Answer) Tests() bool { return Applied>>a&1 != 0 }
+
+// Notable returns the answers for a state that need more than counting.
+func (p *Property) Notable() (notable Answers) {
+	for a := range MetElsewhere + 1 {
+		if a == Unknown || p.Forbids(a) || p.IsHit(a) {
+			notable |= 1 << a
+		}
+	}
+	return notable
+}
 
 // ByState reports whether the property is evaluated in every new state. Other properties are
 // evaluated when a state is expanded.

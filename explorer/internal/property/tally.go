@@ -29,21 +29,6 @@ func (c *Checker) Count(t *Tally, i int, a Answer, hit func() *Hit) {
 	}
 }
 
-// CountQuiet records the answers of all properties for a state, if all are quiet.
-func (t *Tally) CountQuiet(answers []Answer, quiet []Answers) bool {
-	for i, a := range answers {
-		if quiet[i]>>a&1 == 0 {
-			return false
-		}
-	}
-	for i, a := range answers {
-		if a.Tests() {
-			t.Tested[i]++
-		}
-	}
-	return true
-}
-
 // keep keeps the greater of two hits, so that the choice is deterministic.
 func (c *Checker) keep(best **Hit, h *Hit) {
 	if *best == nil || c.compare(h, *best) > 0 {

@@ -90,7 +90,7 @@ func (d *Dead) observerReacts(p place, rank, from int) bool {
 	}
 	d.observerCalls += int64(len(d.table.Observer.States) - from)
 	return d.observerCalls > 100*(leastCalls+int64(d.table.Answers)) ||
-		d.table.ObserverReacts(p.agent, p.state, d.table.Agents[p.agent].Messages[rank], from)
+		d.table.Observer.Reacts(p.agent, p.state, d.table.Agents[p.agent].Messages[rank], from)
 }
 
 // grow adds entries for new states.

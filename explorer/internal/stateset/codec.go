@@ -1,19 +1,20 @@
 package stateset
 
+import "slices"
+
 // Codec packs states into keys of one size.
 type Codec[K Words] struct {
 	*Layout
-	MessageBits K        // the bits that represent the messages in flight
-	NetworkBits K        // MessageBits, the counters of copies, and the queues
-	MessageAt   []uint32 // dense: the message of each bit
-	Counted     K        // dense: the bits of messages with a counter
+	MessageBits K // the bits that represent the messages in flight
+	NetworkBits K // MessageBits, the counters of copies, and the queues
+	Counted     K // dense: the bits of messages with a counter
 
-	queues int // the first extra component that contains a queue
+	messageAt []uint32 // dense: the message of each bit
 }
 
 // NewCodec returns the codec of a layout. The extra components from index queues on are queues.
 func NewCodec[K Words](l *Layout, queues int) *Codec[K] {
-	c := &Codec[K]{Layout: l, queues: queues}
+	c := &Codec[K]{Layout: l}
 	if l.Sparse() {
 		c.MessageBits[l.list.high.Word] |= l.list.high.Mask()
 		for _, f := range l.list.lows {
@@ -21,10 +22,16 @@ func NewCodec[K Words](l *Layout, queues int) *Codec[K] {
 		}
 	} else {
 		var k K
-		c.MessageAt = make([]uint32, len(k)*64)
-		for m := range l.copies { //tidy:unordered bits are set
-			SetBit(&c.Counted, l.bits[m])
+		c.messageAt = make([]uint32, len(k)*64)
+		for m, f := range l.copies {
+			if f.Max > 0 {
+				SetBit(&c.Counted, l.bits[m])
+				c.NetworkBits[f.Word] |= f.Mask()
+			}
 		}
+	}
+	for _, f := range c.Extra[min(queues, len(c.Extra)):] {
+		c.NetworkBits[f.Word] |= f.Mask()
 	}
 	c.learned(0)
 	return c
@@ -38,19 +45,11 @@ func (c *Codec[K]) Learn(messages int) {
 }
 
 func (c *Codec[K]) learned(from int) {
-	if !c.Sparse() {
-		for m := from; m < c.Messages; m++ {
-			c.MessageAt[c.bits[m]] = uint32(m)
-			SetBit(&c.MessageBits, c.bits[m])
-		}
+	for m := from; m < len(c.bits); m++ {
+		c.messageAt[c.bits[m]] = uint32(m)
+		SetBit(&c.MessageBits, c.bits[m])
 	}
-	c.NetworkBits = c.MessageBits
-	for _, f := range c.copies { //tidy:unordered bits are set
-		c.NetworkBits[f.Word] |= f.Mask()
-	}
-	for _, f := range c.Extra[min(c.queues, len(c.Extra)):] {
-		c.NetworkBits[f.Word] |= f.Mask()
-	}
+	c.NetworkBits = Or(&c.NetworkBits, &c.MessageBits)
 }
 
 // Bit returns the bit of a message in a dense layout.
@@ -59,9 +58,7 @@ func (c *Codec[K]) Bit(m uint32) int { return c.bits[m] }
 // MessageMask returns all bits of a message in a dense layout, including its counter.
 func (c *Codec[K]) MessageMask(m uint32) (mask K) {
 	SetBit(&mask, c.bits[m])
-	if f, counted := c.copies[m]; counted {
-		mask[f.Word] |= f.Mask()
-	}
+	mask[c.copies[m].Word] |= c.copies[m].Mask()
 	return mask
 }
 
@@ -74,21 +71,14 @@ func (c *Codec[K]) Unpack(k *K, scratch *State) {
 	for _, f := range c.Extra {
 		scratch.Extra = append(scratch.Extra, Get(k, f))
 	}
-	if c.Sparse() {
-		scratch.Net = Listed(c.Layout, k, scratch.Net)
-		return
-	}
-	for m, b := range c.bits {
-		if !HasBit(k, b) {
-			continue
+	scratch.Net = c.InFlight(k, scratch.Net)
+	if Intersects(k, &c.Counted) {
+		for _, m := range scratch.Net {
+			for range Get(k, c.copies[m]) {
+				scratch.Net = append(scratch.Net, m)
+			}
 		}
-		copies := uint32(1)
-		if f, ok := c.copies[uint32(m)]; ok {
-			copies += Get(k, f)
-		}
-		for range copies {
-			scratch.Net = append(scratch.Net, uint32(m))
-		}
+		slices.Sort(scratch.Net)
 	}
 }
 
@@ -107,7 +97,9 @@ func (c *Codec[K]) Pack(s State) (k K, ok bool) {
 		Put(&k, c.Extra[i], v)
 	}
 	if c.Sparse() {
-		ok = List(c.Layout, &k, s.Net)
+		if ok = len(s.Net) <= c.MostInFlight(); ok {
+			c.putList(&k, s.Net)
+		}
 		return k, ok
 	}
 	for _, m := range s.Net {
@@ -129,9 +121,9 @@ func (c *Codec[K]) Add(k *K, m uint32) (ok bool) {
 	if !c.bag {
 		return true
 	}
-	f, ok := c.copies[m]
+	f := c.copies[m]
 	n := Get(k, f)
-	if !ok || uint64(n) == f.Max {
+	if uint64(n) == f.Max {
 		return false
 	}
 	Put(k, f, n+1)
@@ -140,11 +132,9 @@ func (c *Codec[K]) Add(k *K, m uint32) (ok bool) {
 
 // Take removes one copy of a message from a dense key.
 func (c *Codec[K]) Take(k *K, m uint32) {
-	if f, ok := c.copies[m]; ok {
-		if n := Get(k, f); n > 0 {
-			Put(k, f, n-1)
-			return
-		}
+	if f := &c.copies[m]; (*k)[f.Word]&f.Mask() != 0 {
+		(*k)[f.Word] -= 1 << f.Shift
+	} else {
+		ClearBit(k, c.bits[m])
 	}
-	ClearBit(k, c.bits[m])
 }

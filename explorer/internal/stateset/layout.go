@@ -18,10 +18,10 @@ type Layout struct {
 	Extra    []Field // see State.Extra
 	Messages int     // number of known messages; 0 if they are in queues
 
-	bag    bool             // copies of a message are counted
-	bits   []int            // dense: the bit of each message
-	spare  []int            // dense: the bits for new messages, in order
-	copies map[uint32]Field // dense: the counters of additional copies, by message
+	bag    bool    // copies of a message are counted
+	bits   []int   // dense: the bit of each message
+	spare  []int   // dense: the bits for new messages, in order
+	copies []Field // dense: by message, the counter of additional copies, which can have no bits
 
 	list list // sparse: the messages in flight
 }
@@ -43,14 +43,17 @@ type Field struct {
 func (f Field) Width() int { return bits.Len64(f.Max) }
 
 // Mask returns the bits of the field within its word.
-func (f Field) Mask() uint64 { return f.Max << f.Shift }
+func (f Field) Mask() uint64 { return f.Max << (f.Shift & 63) }
+
+// Bit returns the position in a key of the i-th bit of the field.
+func (f Field) Bit(i int) int { return f.Word<<6 + int(f.Shift) + i }
 
 // Get returns the number in a field.
-func Get[K Words](k *K, f Field) uint32 { return uint32((*k)[f.Word] >> f.Shift & f.Max) }
+func Get[K Words](k *K, f Field) uint32 { return uint32((*k)[f.Word] >> (f.Shift & 63) & f.Max) }
 
 // Put sets the number in a field.
 func Put[K Words](k *K, f Field, v uint32) {
-	(*k)[f.Word] = (*k)[f.Word]&^f.Mask() | uint64(v)<<f.Shift
+	(*k)[f.Word] = (*k)[f.Word]&^f.Mask() | uint64(v)<<(f.Shift&63)
 }
 
 // Demand describes what a layout must be able to represent.
@@ -160,11 +163,11 @@ func (p *placer) putAll(widths []int) (fields []Field, ok bool) {
 func newDense(w int, d Demand, r room) *Layout {
 	p := placer{make([]int, w)}
 	fields, ok := p.putAll(d.widths(r))
-	if !ok {
+	if !ok || d.Messages > 64*w {
 		return nil
 	}
 	n := len(d.Agents)
-	l := &Layout{Words: w, Agents: fields[:n], Extra: fields[n:], Messages: d.Messages, bag: d.Bag, copies: map[uint32]Field{}}
+	l := &Layout{Words: w, Agents: fields[:n], Extra: fields[n:], Messages: d.Messages, bag: d.Bag, copies: make([]Field, 64*w)}
 	for m := range uint32(d.Messages) {
 		if width := d.Copies[m]; width > 0 {
 			if l.copies[m], ok = p.put(width); !ok {
@@ -200,7 +203,7 @@ func (l *Layout) Fits(d Demand) bool {
 		return d.Messages <= l.list.messages() && d.InFlight <= len(l.list.lows)
 	}
 	for m, width := range d.Copies {
-		if l.copies[m].Width() < width {
+		if int(m) >= len(l.copies) || l.copies[m].Width() < width {
 			return false
 		}
 	}

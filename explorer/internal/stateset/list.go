@@ -60,26 +60,70 @@ func newListing(w int, d Demand, widths []int, messages, inFlight int) *Layout {
 	return nil
 }
 
-// Listed appends the messages in flight of a sparse key.
-func Listed[K Words](l *Layout, k *K, net []uint32) []uint32 {
-	i := 0
-	for high := (*k)[l.list.high.Word] >> l.list.high.Shift & l.list.high.Max; high != 0; high &= high - 1 {
-		net = append(net, uint32(bits.TrailingZeros64(high)-i)<<l.list.low|Get(k, l.list.lows[i]))
-		i++
+// InFlight appends the messages in flight of a key, in ascending order. It repeats copies only if the
+// layout is sparse.
+func (c *Codec[K]) InFlight(k *K, net []uint32) []uint32 {
+	if !c.Sparse() {
+		for i := 0; i < len(*k); i++ {
+			for b := (*k)[i] & c.MessageBits[i]; b != 0; b &= b - 1 {
+				net = append(net, c.messageAt[i<<6|bits.TrailingZeros64(b)])
+			}
+		}
+		return net
+	}
+	l := &c.list
+	for i, high := 0, (*k)[l.high.Word]>>l.high.Shift&l.high.Max; high != 0; i, high = i+1, high&(high-1) {
+		net = append(net, uint32(bits.TrailingZeros64(high)-i)<<(l.low&31)|Get(k, l.lows[i]))
 	}
 	return net
 }
 
-// List adds the messages in flight, in ascending order, to a sparse key without messages. It
-// returns false if there are too many.
-func List[K Words](l *Layout, k *K, net []uint32) (ok bool) {
-	if len(net) > len(l.list.lows) {
-		return false
+// Relist replaces the messages of a sparse key by those of net, which is sorted, and those of sent,
+// which it sorts. It leaves out net[i] if bit i of gone is set. Bit i of marks also belongs to net[i];
+// Relist returns these bits at the new indexes. ok is false if the layout is too small.
+func (c *Codec[K]) Relist(k *K, net []uint32, gone uint64, sent []uint32, marks uint64) (moved uint64, ok bool) {
+	if len(sent) > 1 {
+		if slices.Sort(sent); !c.bag {
+			sent = slices.Compact(sent)
+		}
 	}
+	if len(sent) > 0 && int(sent[len(sent)-1]) >= c.Messages {
+		return 0, false
+	}
+	var merged [64]uint32 // a field has no more bits
+	n := 0
+	for b := (1<<len(net) - 1) &^ gone; b != 0; b &= b - 1 {
+		i := bits.TrailingZeros64(b)
+		m := net[i]
+		for ; len(sent) > 0 && sent[0] <= m; sent = sent[1:] {
+			if sent[0] == m && c.bag {
+				break // the first copy keeps its mark
+			}
+			if merged[n&63] = sent[0]; sent[0] < m {
+				n++
+			}
+		}
+		moved |= marks >> (i & 63) & 1 << (n & 63)
+		merged[n&63] = m
+		n++
+	}
+	if n+len(sent) > len(c.list.lows) {
+		return 0, false
+	}
+	c.putList(k, append(merged[:n], sent...))
+	return moved, true
+}
+
+// putList replaces the messages of a sparse key. They must be sorted, and fit.
+func (c *Codec[K]) putList(k *K, net []uint32) {
+	for i := 0; i < len(*k); i++ {
+		(*k)[i] &^= c.MessageBits[i]
+	}
+	high, width, lows := uint64(0), c.list.low&63, c.list.lows[:len(net)]
 	for i, m := range net {
-		(*k)[l.list.high.Word] |= 1 << (l.list.high.Shift + uint(m>>l.list.low) + uint(i))
-		low := l.list.lows[i]
-		(*k)[low.Word] |= uint64(m) & low.Max << low.Shift
+		high |= 1 << ((uint64(m)>>width + uint64(i)) & 63)
+		low := &lows[i]
+		(*k)[low.Word] |= uint64(m) & low.Max << (low.Shift & 63)
 	}
-	return true
+	(*k)[c.list.high.Word] |= high << c.list.high.Shift
 }

@@ -25,6 +25,26 @@ func (m *Memo[K]) Get(k *K) uint8 {
 	return m.entries[m.slot(&key)].answer
 }
 
+// GetAll is Get for several keys. Its first loop has no branches, so the processor waits for several
+// cache misses at once.
+func (m *Memo[K]) GetAll(keys []K, answers []uint8) {
+	last := uint64(len(m.entries) - 1)
+	for i := range keys {
+		key := m.masked(&keys[i])
+		e := &m.entries[Hash(&key)&last]
+		answer := e.answer
+		if differences(&e.key, &key) != 0 {
+			answer = 0
+		}
+		answers[i] = answer
+	}
+	for i := range keys {
+		if answers[i] == 0 {
+			answers[i] = m.Get(&keys[i])
+		}
+	}
+}
+
 // Put stores the result for a key. read contains the bits that were read.
 func (m *Memo[K]) Put(k, read *K, answer uint8) {
 	m.Read(read)

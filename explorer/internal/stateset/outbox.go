@@ -1,5 +1,7 @@
 package stateset
 
+import "slices"
+
 // Successor is a successor state with its sleep set, a mask of moves that can be skipped (see
 // package packed).
 type Successor[K Words] struct{ Key, Sleep K }
@@ -10,6 +12,7 @@ type Outbox[K Words] struct {
 	found   []Successor[K] // not yet in a bucket
 	buckets [Partitions]bucket[K]
 	free    [][]Successor[K] // blocks for the buckets
+	unused  int              // number of free blocks that were not needed since the last Shrink
 	lines   [Partitions]line[K]
 	filled  [Partitions]uint8
 
@@ -42,7 +45,11 @@ func blockLength[K Words]() int {
 
 // Emit adds a successor. Call Relieve after the successors of each state.
 func (o *Outbox[K]) Emit(k, sleep *K) {
-	o.found = append(o.found, Successor[K]{*k, *sleep}) // no more than this, so that it is inlined
+	o.found = append(o.found, Successor[K]{})
+	x := &o.found[len(o.found)-1]
+	for i := 0; i < len(*k); i++ { // word by word, as they were just written: a wider load would have to wait
+		x.Key[i], x.Sleep[i] = (*k)[i], (*sleep)[i]
+	}
 }
 
 // Relieve distributes the successors if there are enough of them.
@@ -145,13 +152,22 @@ func (o *Outbox[K]) Len() int {
 
 // empty empties all buckets, and keeps their blocks for reuse.
 func (o *Outbox[K]) empty() {
+	o.unused = min(o.unused, len(o.free))
 	for i := range o.buckets {
 		b := &o.buckets[i]
 		for _, block := range b.full {
 			o.free = append(o.free, block[:0])
 		}
+		clear(b.full)
 		b.full, b.last = b.full[:0], b.last[:0]
 	}
+}
+
+// Shrink releases the memory that was not needed since the last call. The last levels of a search are
+// small, and that is when the states need the most.
+func (o *Outbox[K]) Shrink() {
+	o.free = slices.Clone(o.free[o.unused:])
+	o.unused = len(o.free)
 }
 
 // Need returns the number of additional bytes needed for this number of successors.

@@ -3,6 +3,7 @@ package stateset
 import (
 	"math"
 	"math/bits"
+	"slices"
 )
 
 // The top bits of a state's hash determine its partition. Only one goroutine at a time uses a
@@ -23,9 +24,11 @@ type partition[K Words] struct {
 	states uint32
 	table  []uint32 // open addressing, linear probing; 0 is free; see numberMask
 
-	awake   bool         // the set keeps no sleep sets
-	asleep  sleepSets[K] // of the level being expanded
-	growing sleepSets[K] // of the next level
+	// sleep contains the sleep sets, in chunks like the states. A chunk is nil if all its sets are
+	// empty, or no longer needed.
+	sleep   [][]K
+	sleeps  bool   // new states can have sleep sets
+	growing uint32 // the first state of the growing level
 
 	_ [128]byte // prevents false sharing with the next partition
 }
@@ -51,12 +54,27 @@ func (p *partition[K]) at(i uint32) *K {
 	return &p.chunks[i>>shift][i&(1<<shift-1)]
 }
 
-// run returns the states from number i on, up to end or the end of the chunk.
-func (p *partition[K]) run(i, end uint32) []K {
+// run returns the states from number i on, up to end or the end of the chunk, and their sleep sets, or nil.
+func (p *partition[K]) run(i, end uint32) (keys, sleep []K) {
 	var k K
 	shift := chunkShift(len(k))
 	first := i & (1<<shift - 1)
-	return p.chunks[i>>shift][first:min(first+end-i, 1<<shift)]
+	last := min(first+end-i, 1<<shift)
+	if sleep = p.sleep[i>>shift]; sleep != nil {
+		sleep = sleep[first:last]
+	}
+	return p.chunks[i>>shift][first:last], sleep
+}
+
+// intersect removes from a state's sleep set what is not in another.
+func (p *partition[K]) intersect(state uint32, sleep *K) {
+	shift := chunkShift(len(*sleep))
+	if sets := p.sleep[state>>shift]; state >= p.growing && sets != nil { // earlier levels are expanded, or about to be
+		set := &sets[state&(1<<shift-1)]
+		for i := 0; i < len(*set); i++ {
+			(*set)[i] &= (*sleep)[i]
+		}
+	}
 }
 
 // insertAll inserts new states in order.
@@ -78,14 +96,14 @@ func (p *partition[K]) insertAll(found []Successor[K]) {
 		var fresh [group]bool
 		for i, n := range numbers {
 			// If the entry is free, compare with any state: the key is not in the set, so it
-			// differs from all.
-			fresh[i] = *p.at(max(n, 1) - 1) != found[i].Key
+			// differs from all. The index is max(n, 1)-1, for which the compiler would branch.
+			fresh[i] = differences(p.at(n-uint32(-uint64(n)>>63)), &found[i].Key) != 0
 		}
 		for i := range fresh {
 			if fresh[i] {
 				p.insert(&found[i], hashes[i])
-			} else if !p.awake {
-				p.growing.intersect(numbers[i]-1, &found[i].Sleep)
+			} else if p.sleeps {
+				p.intersect(numbers[i]-1, &found[i].Sleep)
 			}
 		}
 		found = found[group:]
@@ -105,17 +123,12 @@ func (p *partition[K]) insert(x *Successor[K], h uint64) {
 	for slot := h & mask; ; slot = (slot + 1) & mask {
 		e := p.table[slot]
 		if e == 0 {
-			p.append(&x.Key)
-			if !p.awake {
-				p.growing.add(&x.Sleep)
-			}
+			p.append(x)
 			p.table[slot] = tag | p.states
 			return
 		}
 		if n := e&number - 1; e&^number == tag && *p.at(n) == x.Key {
-			if !p.awake {
-				p.growing.intersect(n, &x.Sleep)
-			}
+			p.intersect(n, &x.Sleep)
 			return
 		}
 	}
@@ -137,13 +150,20 @@ func (p *partition[K]) find(k *K, h uint64) (n uint32, found bool) {
 
 func tagOf(h uint64) uint32 { return uint32(h >> 24) }
 
-func (p *partition[K]) append(k *K) {
-	shift := chunkShift(len(*k))
+func (p *partition[K]) append(x *Successor[K]) {
+	shift := chunkShift(len(x.Key))
 	if p.states == p.room {
 		p.addRoom(1 << shift)
 	}
-	p.chunks[p.states>>shift][p.states&(1<<shift-1)] = *k
-	p.states++
+	chunk, i := p.states>>shift, p.states&(1<<shift-1)
+	p.chunks[chunk][i] = x.Key
+	if p.states++; !p.sleeps {
+		return
+	}
+	if p.sleep[chunk] == nil {
+		p.sleep[chunk] = make([]K, len(p.chunks[chunk]))
+	}
+	p.sleep[chunk][i] = x.Sleep
 }
 
 // addRoom adds a chunk for this number of states. The first chunk starts small, and is doubled up
@@ -152,17 +172,18 @@ func (p *partition[K]) addRoom(length uint32) {
 	if p.room > maxStates-length {
 		panic("stateset: a partition is full")
 	}
-	if p.room >= length {
-		p.chunks = append(p.chunks, make([]K, length))
-		p.room += length
+	if p.room == 0 {
+		length = 4
+	} else if p.room < length {
+		p.chunks[0] = slices.Concat(p.chunks[0], make([]K, p.room))
+		if p.sleep[0] != nil {
+			p.sleep[0] = slices.Concat(p.sleep[0], make([]K, p.room))
+		}
+		p.room *= 2
 		return
 	}
-	p.room = max(4, 2*p.room)
-	first := make([]K, p.room)
-	if len(p.chunks) > 0 {
-		copy(first, p.chunks[0])
-	}
-	p.chunks = [][]K{first}
+	p.chunks, p.sleep = append(p.chunks, make([]K, length)), append(p.sleep, nil)
+	p.room += length
 }
 
 // grow doubles the table.

@@ -79,7 +79,7 @@ func TestPartitionOfMillions(t *testing.T) {
 		t.Skip("with a weak hash it would take hours")
 	}
 	const most = 1<<22 + 1000
-	p := partition[[1]uint64]{awake: true}
+	p := partition[[1]uint64]{}
 	batch := make([]Successor[[1]uint64], 1<<12)
 	for n := uint64(0); n < most; p.insertAll(batch) {
 		for i := range batch {

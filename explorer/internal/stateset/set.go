@@ -13,13 +13,9 @@ type Set[K Words] struct {
 	excluded map[K]struct{}
 }
 
-// New returns an empty set. It keeps sleep sets only if sleep is true.
-func New[K Words](sleep bool) *Set[K] {
-	s := &Set[K]{Levels: Levels{starts: []int{0}}, parts: make([]partition[K], Partitions), excluded: map[K]struct{}{}}
-	for i := range s.parts {
-		s.parts[i].awake = !sleep
-	}
-	return s
+// New returns an empty set. It keeps no sleep sets until Sleep is called.
+func New[K Words]() *Set[K] {
+	return &Set[K]{Levels: Levels{starts: []int{0}}, parts: make([]partition[K], Partitions), excluded: map[K]struct{}{}}
 }
 
 // Insert moves the successors from the outboxes to the growing level, and returns the number of new
@@ -91,11 +87,7 @@ func (s *Set[K]) EachRun(ranges []Range, f func(keys, sleep []K)) {
 	for _, r := range ranges {
 		p := &s.parts[r.Part]
 		for i := r.start; i < r.end; {
-			keys := p.run(i, r.end)
-			sleep := p.asleep.run(i, len(keys))
-			if sleep != nil {
-				keys = keys[:len(sleep)]
-			}
+			keys, sleep := p.run(i, r.end)
 			f(keys, sleep)
 			i += uint32(len(keys))
 		}
@@ -117,24 +109,23 @@ func (s *Set[K]) Excluded(k *K) bool {
 	return excluded
 }
 
-// NextLevel completes the growing level, which is then expanded. The sleep sets of the level are
-// removed if wake is set; see package packed.
-func (s *Set[K]) NextLevel(wake bool) {
+// Sleep determines whether the states that are added from now on keep their sleep sets. If not, it
+// also removes those of all other states. Call it when a level begins: it makes the earlier sets final.
+func (s *Set[K]) Sleep(keep bool) {
 	for i := range s.parts {
 		p := &s.parts[i]
-		p.asleep, p.growing = p.growing, p.asleep.restart(p.states)
-		if wake {
-			p.asleep = p.asleep.restart(p.asleep.from)
+		if p.sleeps, p.growing = keep, p.states; !keep {
+			clear(p.sleep)
 		}
 	}
-	s.Open()
 }
 
-// Wake removes all sleep sets. States added later belong to the growing level.
-func (s *Set[K]) Wake() {
-	for i := range s.parts {
-		p := &s.parts[i]
-		p.asleep, p.growing = sleepSets[K]{}, p.growing.restart(p.states)
+// Expanded releases the sleep sets of the states in the ranges.
+func (s *Set[K]) Expanded(ranges []Range) {
+	var k K
+	shift := chunkShift(len(k))
+	for _, r := range ranges {
+		clear(s.parts[r.Part].sleep[r.start>>shift : r.end>>shift])
 	}
 }
 
@@ -149,7 +140,7 @@ func (s *Set[K]) Len() (n int64) {
 // Need returns the number of additional bytes needed for this number of new states.
 func (s *Set[K]) Need(fresh int64) int64 {
 	var k K
-	need := fresh*3*int64(8*len(k)) + min(fresh, Partitions)*chunkBytes // including a sleep set for each, in a slice that grows
+	need := 2 * (fresh*int64(8*len(k)) + min(fresh, Partitions)*chunkBytes) // states and sleep sets
 	for i := range s.parts {
 		p := &s.parts[i]
 		need += 4 * tableNeed(len(p.table), int64(p.states)+fresh/Partitions*9/8+32)
@@ -202,15 +193,11 @@ func (n *Numbers[K]) At(i uint32) *K {
 	return n.s.parts[p].at(i - n.first[p])
 }
 
-// Add adds a state to the growing level. It returns false if the state is already in the set.
+// Add adds a state to a set whose levels are not used. It returns false if the state is already in the set.
 func (s *Set[K]) Add(k *K) (added bool) {
 	h := Hash(k)
 	p := &s.parts[partitionOf(h)]
 	before := p.states
 	p.insert(&Successor[K]{Key: *k}, h)
-	if p.states > before {
-		s.ranges = append(s.ranges, Range{uint32(partitionOf(h)), before, p.states})
-		return true
-	}
-	return false
+	return p.states > before
 }

@@ -15,8 +15,9 @@ func TestSet(t *testing.T) {
 	var first []key // the order with one outbox
 	for _, outboxes := range []int{1, 3} {
 		r := rand.New(rand.NewPCG(11, 12))
-		s, known, order := New[key](true), map[key]bool{}, []key{}
+		s, known, order := New[key](), map[key]bool{}, []key{}
 		for range 4 {
+			s.Sleep(true)
 			want := map[key]key{} // the sleep sets of the level
 			for range 2 {
 				batch := make([]Successor[key], 3*Small+100)
@@ -35,7 +36,7 @@ func TestSet(t *testing.T) {
 					t.Fatalf("%d states were added, not %d", n, added)
 				}
 			}
-			s.NextLevel(false)
+			s.Open()
 			got := map[key]key{}
 			s.EachRun(s.Level(s.Depth()), func(keys, sleep []key) {
 				for i, k := range keys {

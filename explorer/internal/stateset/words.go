@@ -1,6 +1,9 @@
 package stateset
 
-import "math/bits"
+import (
+	"cmp"
+	"math/bits"
+)
 
 // Words is a packed system state, or a mask for one. Loops over its words are compiled for each
 // size, so a system that needs one word pays for one.
@@ -56,6 +59,24 @@ func Intersects[K Words](k, l *K) bool {
 		common |= (*k)[i] & (*l)[i]
 	}
 	return common != 0
+}
+
+// Compare compares two keys, word by word.
+func Compare[K Words](k, l K) int {
+	i := 0
+	for i < len(k)-1 && k[i] == l[i] {
+		i++
+	}
+	return cmp.Compare(k[i], l[i])
+}
+
+// differences returns 0 if and only if two keys are equal. Unlike a comparison, it does not branch on them.
+func differences[K Words](k, l *K) uint64 {
+	d := (*k)[0] ^ (*l)[0]
+	for i := 1; i < len(*k); i++ {
+		d |= (*k)[i] ^ (*l)[i]
+	}
+	return d
 }
 
 // Or returns the bits of either key.
