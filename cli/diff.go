@@ -104,7 +104,7 @@ func (p *program) prepare(c *urfave.Context, name string, v *variant) (err error
 		return err
 	}
 	v.options, err = searchOptions(c, &v.sys)
-	v.options.KeepGoing, v.options.Cover = true, true
+	v.options.KeepGoing, v.options.Cover, v.options.NoReduction = true, true, true
 	v.options.Graph = explorer.LabelGraph // the report then has all unhandled messages, however large the system is
 	return err
 }

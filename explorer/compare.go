@@ -79,14 +79,16 @@ type PropertyChange struct {
 	Change Change  `json:"change"`
 }
 
-// Compare compares the reports of two variants. Both searches must have the options KeepGoing, Cover
-// and LabelGraph. Compare returns an error if a report lacks data, which can also be a result of
+// Compare compares the reports of two variants. Both searches must have the options KeepGoing, Cover,
+// NoReduction and LabelGraph. Compare returns an error if a report lacks data, which can also be a result of
 // MaxMemory.
 func Compare(older, newer *Report) (*Comparison, error) {
 	for _, r := range []*Report{older, newer} {
 		switch {
 		case r.Coverage == nil:
 			return nil, fmt.Errorf("the report of %s lacks its coverage: search with Options.Cover", r.Algo)
+		case r.Reduced:
+			return nil, fmt.Errorf("the report of %s lacks ignored messages: search with Options.NoReduction", r.Algo)
 		case r.Unhandled == nil && r.States > 0:
 			return nil, errors.New("--max-memory leaves too little to compare unhandled messages")
 		}

@@ -20,7 +20,8 @@ import (
 // some agents have states of the first kind and, perhaps in other states, receive messages of the
 // second.
 type Coverage struct {
-	// Met contains the pairs for which a handler was called, sorted.
+	// Met contains the pairs for which a handler was called, sorted. It is nil if the report is Reduced;
+	// the other fields are the same with and without the reduction.
 	Met []Pair `json:"-"`
 
 	Pairs    int        `json:"pairs"`     // number of possible pairs of kinds
@@ -57,16 +58,19 @@ type KindPair struct {
 
 // coverage computes the coverage from the tables of local transitions, except for NeverTested.
 func (r *reporter) coverage() *Coverage {
-	c := &Coverage{NeverMet: []KindPair{}, NeverTaken: []string{}}
-	met := map[Pair]bool{}
+	c := &Coverage{NeverMet: []KindPair{}, NeverTaken: neverTaken(r.Sys)}
 	k := newKinds(r.Sys)
-	for a := range r.Sys.Agents {
-		k.gather(a, r.names, met)
+	for _, p := range k.possible() {
+		if c.Pairs++; !k.met[p] {
+			c.NeverMet = append(c.NeverMet, p)
+		}
 	}
-	c.Met = slices.SortedFunc(maps.Keys(met), Pair.compare)
-	c.Pairs, c.NeverMet = k.missing()
 	c.NeverSent = k.neverSent(r.Sys.Model.Bodies)
-	c.NeverTaken = append(c.NeverTaken, slices.Sorted(maps.Keys(k.idle))...)
+	if !r.Reduced {
+		met := map[Pair]bool{}
+		k.eachMet(func(a int, state, m uint32) { met[Pair{r.names.Agent(a, state), r.Sys.Messages[m].Label}] = true })
+		c.Met = slices.SortedFunc(maps.Keys(met), Pair.compare)
+	}
 	return c
 }
 
@@ -80,94 +84,115 @@ func neverTested(r *Report) []string {
 	return never
 }
 
-// kinds collects the kinds of states and messages, by the state type of the agents.
+func neverTaken(sys global.System) []string {
+	never := map[string]bool{}
+	for _, node := range sys.Model.Agents {
+		for _, action := range node.Actions() {
+			never[action.Name] = true
+		}
+	}
+	for _, agent := range sys.Agents {
+		for i := range agent.States {
+			for _, t := range agent.States[i].Own {
+				delete(never, t.Action)
+			}
+		}
+	}
+	return append([]string{}, slices.Sorted(maps.Keys(never))...)
+}
+
+// kinds contains the pairs of kinds that have occurred so far.
 type kinds struct {
 	sys      global.System
-	states   map[string]map[string]bool
-	messages map[string]map[string]bool // that such agents receive
+	agents   []string // by agent, the name of its state type
+	messages []string // by message, its kind
 	met      map[KindPair]bool
-	idle     map[string]bool // actions that were never possible
-	taken    map[string]bool
 }
 
 func newKinds(sys global.System) *kinds {
-	return &kinds{sys, map[string]map[string]bool{}, map[string]map[string]bool{}, map[KindPair]bool{}, map[string]bool{}, map[string]bool{}}
+	k := &kinds{sys: sys, met: map[KindPair]bool{}}
+	for _, node := range sys.Model.Agents {
+		k.agents = append(k.agents, model.StateName(node))
+	}
+	for _, m := range sys.Messages {
+		k.messages = append(k.messages, model.MessageKind(sys.Caller.Body(m.Body)))
+	}
+	k.eachMet(func(a int, state, m uint32) {
+		kind, _ := k.ofState(a, state)
+		k.met[KindPair{k.agents[a], kind, k.messages[m]}] = true
+	})
+	return k
 }
 
-// gather adds the states and messages of one agent.
-func (k *kinds) gather(a int, names *global.Labels, met map[Pair]bool) {
-	table := &k.sys.Agents[a]
-	node := k.sys.Model.Agents[a]
-	agent := model.StateName(node)
-	if k.states[agent] == nil {
-		k.states[agent], k.messages[agent] = map[string]bool{}, map[string]bool{}
+// ofState returns the kind of a state, unless the agent is halted or has crashed.
+func (k *kinds) ofState(a int, state uint32) (kind string, ok bool) {
+	t := &k.sys.Agents[a].States[state].Traits
+	if kind = k.agents[a]; t.Named { // a generated label has no kind
+		kind = stateKind(t.Label)
 	}
-	for _, m := range table.Messages {
-		k.messages[agent][k.messageKind(m)] = true
-	}
-	for id := range table.States {
-		state := &table.States[id]
-		if state.Traits.Halted || state.Traits.Crashed {
-			continue
-		}
-		label := names.Agent(a, uint32(id))
-		kind := agent // a generated label has no kind
-		if state.Traits.Named {
-			kind = stateKind(label)
-		}
-		k.states[agent][kind] = true
-		state.Received(func(m uint32, moves []local.Transition) {
-			if slices.ContainsFunc(moves, func(t local.Transition) bool { return t.Kind.Handler() != "" }) {
-				met[Pair{label, k.sys.Messages[m].Label}] = true
-				k.met[KindPair{agent, kind, k.messageKind(m)}] = true
+	return kind, !t.Halted && !t.Crashed
+}
+
+// eachMet calls f for each pair of a state and a message for which a handler was called.
+func (k *kinds) eachMet(f func(a int, state, m uint32)) {
+	for a, agent := range k.sys.Agents {
+		for state := range uint32(len(agent.States)) {
+			if _, ok := k.ofState(a, state); !ok {
+				continue
 			}
-		})
-		for _, t := range state.Own {
-			k.taken[t.Action] = true
+			agent.States[state].Received(func(m uint32, moves []local.Transition) {
+				if slices.ContainsFunc(moves, func(t local.Transition) bool { return t.Kind.Handler() != "" }) {
+					f(a, state, m)
+				}
+			})
 		}
 	}
-	for _, action := range node.Actions() {
-		k.idle[action.Name] = true
-	}
 }
 
-func (k *kinds) messageKind(m uint32) string {
-	return model.MessageKind(k.sys.Caller.Body(k.sys.Messages[m].Body))
+// isNew reports whether the delivery of a message in a state would add to the coverage. The reduction
+// keeps such messages, even if they are ignored. So a reduced search meets the same pairs of kinds.
+func (k *kinds) isNew(a int, state, m uint32) bool {
+	kind, ok := k.ofState(a, state)
+	return ok && !k.met[KindPair{k.agents[a], kind, k.messages[m]}]
 }
 
-// missing returns the number of possible pairs, and those that never occurred.
-func (k *kinds) missing() (all int, missing []KindPair) {
-	missing = []KindPair{}
-	for _, agent := range slices.Sorted(maps.Keys(k.states)) {
-		for _, state := range slices.Sorted(maps.Keys(k.states[agent])) {
-			for _, message := range slices.Sorted(maps.Keys(k.messages[agent])) {
-				all++
-				if p := (KindPair{agent, state, message}); !k.met[p] {
-					missing = append(missing, p)
+// possible returns the possible pairs, sorted.
+func (k *kinds) possible() (pairs []KindPair) {
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(k.agents))) {
+		states, messages := map[string]bool{}, map[string]bool{}
+		for a, agent := range k.sys.Agents {
+			if k.agents[a] != name {
+				continue
+			}
+			for _, m := range agent.Messages {
+				messages[k.messages[m]] = true
+			}
+			for state := range uint32(len(agent.States)) {
+				if kind, ok := k.ofState(a, state); ok {
+					states[kind] = true
 				}
 			}
 		}
+		for _, state := range slices.Sorted(maps.Keys(states)) {
+			for _, message := range slices.Sorted(maps.Keys(messages)) {
+				pairs = append(pairs, KindPair{name, state, message})
+			}
+		}
 	}
-	maps.DeleteFunc(k.idle, func(action string, _ bool) bool { return k.taken[action] })
-	return all, missing
+	return pairs
 }
 
 func (k *kinds) neverSent(bodies []any) *[]string {
 	if bodies == nil {
 		return nil
 	}
-	sent := map[string]bool{}
-	for m := range k.sys.Messages {
-		sent[k.messageKind(uint32(m))] = true
-	}
 	never := []string{}
 	for _, body := range bodies {
-		if kind := model.MessageKind(body); !sent[kind] {
+		if kind := model.MessageKind(body); !slices.Contains(k.messages, kind) && !slices.Contains(never, kind) {
 			never = append(never, kind)
 		}
 	}
 	slices.Sort(never)
-	never = slices.Compact(never)
 	return &never
 }
 

@@ -100,7 +100,7 @@ func (r *reporter) whyPartial(o *observation) string {
 		return "a random search does not keep its states"
 	case r.Found == nil:
 		return "a depth-first search does not keep its states"
-	case states && r.States > MaxDrawnStates:
+	case states && (r.States > MaxDrawnStates || r.Reduced):
 		return fmt.Sprintf("there are more than %d states", MaxDrawnStates)
 	case o == nil || states && !r.Allows(each*(r.States+r.Transitions)):
 		return "the memory limit does not allow more"

@@ -20,6 +20,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/pathsearch"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
@@ -188,7 +189,7 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 		return nil, fmt.Errorf("shard %s: only a random search has shards, which are numbered from 1 to their total", s)
 	}
 	reduceFrom := int64(1<<16 + 1)
-	if o.NoReduction || o.Cover || o.Graph == StateGraph { // they need all states
+	if o.NoReduction {
 		reduceFrom = 0
 	}
 	return search.New(ctx, system, checker, search.Options{
@@ -196,6 +197,7 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 		KeepGoing: o.KeepGoing, Seed: o.Seed, FirstWalk: max(0, o.Shard.Number-1), WalkStride: max(1, o.Shard.Of), ReduceFrom: reduceFrom,
 		Checkpoint: search.Checkpoint{Write: o.Checkpoint, Resume: o.Resume, Every: o.CheckpointEvery},
 		Group:      o.Group,
+		Cover:      o.Cover, Uncovered: func() reduce.Filter { return newKinds(system).isNew },
 	}), nil
 }
 

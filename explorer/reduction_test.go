@@ -19,29 +19,22 @@ import (
 // A reduced search finds in random systems what a whole one finds, wherever it begins to
 // remove messages.
 func TestReducedRandomSystems(t *testing.T) {
-	n := longtest.Scale[uint64](50, 3000)
-	reduced := 0
-	for seed := range n {
+	forReducedSeeds(t, longtest.Scale[uint64](50, 3000), func(seed uint64) (reduced bool) {
 		sys := draw(seed)
 		if seed%16 == 0 {
 			sys = drawLong(seed)
 		}
 		addFeatures(seed, &sys)
 		for _, o := range []explorer.Options{{}, {KeepGoing: true, Graph: explorer.LabelGraph}} {
-			o.MaxStates, o.NoReduction = 3000, true
+			o.MaxStates, o.NoReduction, o.Cover = 3000, true, seed%4 == 1
 			whole := explore(t, sys, o)
-			if slices.ContainsFunc(whole.Bounds, func(b explorer.Bound) bool { return b.Name == "states" }) {
-				continue
+			if isCutByStates(whole) {
+				break // also if it keeps going
 			}
 			o.MaxStates, o.NoReduction, o.Workers = 0, false, 1+int(seed%3)
 			from := 1 + int64(seed%7)*int64(seed%5)
-			r, err := explorer.ExploreReduced(t.Context(), sys, o, from)
-			if err != nil {
-				t.Fatalf("seed %d from %d: %v", seed, from, err)
-			}
-			if r.Reduced {
-				reduced++
-			}
+			r := exploreReduced(t, sys, o, from)
+			reduced = reduced || r.Reduced
 			if diff := cmp.Diff(findings(whole, whole), findings(r, whole)); diff != "" {
 				t.Errorf("seed %d from %d states, to the end: %t (-whole +reduced):\n%s", seed, from, o.KeepGoing, diff)
 			}
@@ -52,11 +45,85 @@ func TestReducedRandomSystems(t *testing.T) {
 				}
 			}
 		}
+		return reduced
+	})
+}
+
+// A reduced search finds the violations, witnesses and labels that the reference explorer finds: at
+// once, up to a depth, and resumed. If a limit ends it, it claims nothing else.
+func TestReducedAgreesWithTheReference(t *testing.T) {
+	forReducedSeeds(t, longtest.Scale[uint64](50, 2000), func(seed uint64) (reduced bool) {
+		sys := drawReducible(seed)
+		o, depth := explorer.Options{KeepGoing: true, Graph: explorer.LabelGraph, Workers: 1 + int(seed%2), Cover: seed%4 == 1}, never
+		if r := explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: 80, Workers: 1}); isCutByStates(r) {
+			depth = max(2, r.Depth-1)
+			o.Depth = &depth
+		}
+		want, from := referenceTo(sys, depth), 1+int64(seed%5)
+		r := exploreReduced(t, sys, o, from)
+		if o.MaxStates = 1 + int64(seed/3)%r.States; seed%3 == 0 {
+			r = resumeReduced(t, sys, o, from)
+		}
+		if comparePaths(t, sys, r); want.Cut == 0 {
+			compareVerdicts(t, r, want)
+			for i, p := range exploreReduced(t, sys, o, from).Properties {
+				if p.Verdict != explorer.Incomplete && p.Verdict != r.Properties[i].Verdict {
+					t.Errorf("up to %d states, %q is %q, not %q", o.MaxStates, p.Name, p.Verdict, r.Properties[i].Verdict)
+				}
+			}
+		}
+		got := countsOf(r, want)
+		found := func(c counts) []any {
+			return []any{c.ShortestViolation, c.Violations, c.Sometimes, c.ShortestHalt, c.LabelNodes, c.Edges, c.Unhandled}
+		}
+		if diff := cmp.Diff(found(want), found(got)); diff != "" {
+			t.Errorf("(-reference +reduced):\n%s", diff)
+		}
+		return r.Reduced
+	})
+}
+
+// drawReducible returns a random system without the features that turn the reduction off from the start.
+func drawReducible(seed uint64) model.System {
+	for ; ; seed += 1<<32 + 1 {
+		sys := draw(seed)
+		addFeatures(seed, &sys)
+		sys.Assumptions = nil
+		sys.Properties = slices.DeleteFunc(sys.Properties, func(p model.Property) bool { return p.Kind.Liveness() || p.Kind == model.KindAtEnd })
+		if len(sys.Agents) > 1 && !sys.Network.Ordered() {
+			return sys
+		}
 	}
-	t.Logf("%d searches were reduced", reduced)
-	if reduced < int(n)/10 {
-		t.Errorf("only %d searches of %d systems were reduced", reduced, n)
+}
+
+// forReducedSeeds calls f for n seeds. It reports whether a search was reduced, which must not be rare.
+func forReducedSeeds(t *testing.T, n uint64, f func(seed uint64) (reduced bool)) {
+	t.Parallel()
+	reduced := uint64(0)
+	for seed := range n {
+		if f(seed) {
+			reduced++
+		}
+		if t.Failed() {
+			t.Fatalf("with seed %d", seed)
+		}
 	}
+	if t.Logf("%d of %d systems were reduced", reduced, n); reduced < n/10 {
+		t.Error("that is too few to show much")
+	}
+}
+
+func isCutByStates(r *explorer.Report) bool {
+	return slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == "states" })
+}
+
+func exploreReduced(t *testing.T, sys model.System, o explorer.Options, from int64) *explorer.Report {
+	t.Helper()
+	r, err := explorer.ExploreReduced(t.Context(), sys, o, from)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
 }
 
 // resumeReduced searches up to o.MaxStates, and then continues from the checkpoint.
@@ -86,6 +153,9 @@ func findings(r, whole *explorer.Report) string {
 		if whole.Properties[i].Verdict != explorer.Incomplete {
 			fmt.Fprintln(&b, p.Name, p.Verdict, len(p.Witness))
 		}
+	}
+	if c := r.Coverage; c != nil {
+		fmt.Fprintln(&b, c.Pairs, c.NeverMet, c.NeverSent, c.NeverTaken, c.NeverTested)
 	}
 	if r.ShortestHalt != nil {
 		fmt.Fprintln(&b, "halts after", *r.ShortestHalt)
@@ -260,5 +330,29 @@ func TestReducedSearchIsResumed(t *testing.T) {
 	}
 	if reduced < 3 {
 		t.Errorf("only %d searches were reduced when they were cut", reduced)
+	}
+}
+
+// stages ignores all tickets, while its label changes from a to f.
+type stages struct{ scripted[int, ticket] }
+
+func (stages) Label(s int) string { return string(rune('a' + s)) }
+
+// A ticket that is ignored for ever still meets each later state of its receiver.
+func TestReducedCoverage(t *testing.T) {
+	once := scripted[int, ticket]{fresh: func(model.ID, int) (int, []model.Message[ticket]) { return 0, send(2, ticket{}) }}
+	sys := systemOf(model.Of(once), model.Of(stages{scripted[int, ticket]{actions: countTo[ticket](5)}}))
+	o := explorer.Options{Cover: true}
+	whole, r := explore(t, sys, o), exploreReduced(t, sys, o, 1)
+	if diff := cmp.Diff(findings(whole, whole), findings(r, whole)); diff != "" || !r.Reduced {
+		t.Errorf("reduced: %t (-whole +reduced):\n%s", r.Reduced, diff)
+	}
+	if _, err := explorer.Compare(whole, r); err == nil {
+		t.Error("a reduced report was compared")
+	}
+	file := filepath.Join(t.TempDir(), "search")
+	exploreReduced(t, sys, explorer.Options{Checkpoint: file, Depth: new(4)}, 1)
+	if _, err := explorer.ExploreReduced(t.Context(), sys, explorer.Options{Resume: file, Cover: true}, 1); err == nil {
+		t.Error("a search that has removed the ticket was resumed with coverage")
 	}
 }

@@ -39,6 +39,9 @@ func newReduction(s *search.Search) *reduction {
 		s.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() || p.ByEnd() }) {
 		r.due = 0
 	}
+	if s.Cover {
+		r.Keep = s.Uncovered
+	}
 	return r
 }
 

@@ -75,6 +75,11 @@ func (e *interruptedError) Error() string { return "interrupted while " + e.file
 func (e *interruptedError) Unwrap() error { return e.err }
 
 func (b resumer) load(h *Header, r *checkpoint.Reader) (space, error) {
+	if h.Cover {
+		b.reduction.Keep = b.Uncovered
+	} else if b.Cover && len(h.Reduction) > 0 { // the coverage can need the messages that were found dead
+		b.reduction.Keep, b.reduction.due = nil, 0
+	}
 	if err := b.repeat(r, h.Reduction); err != nil {
 		return nil, err
 	}
@@ -92,7 +97,7 @@ func (b resumer) load(h *Header, r *checkpoint.Reader) (space, error) {
 	if b.Reduced = b.reduction.Active; b.reduction.due > 0 {
 		b.reduction.due, b.reduction.kept = h.ReduceAt, h.Kept
 	} else if b.Reduced {
-		return nil, errors.New("it was written by a search that removes dead messages: omit --reduce none, and all outputs that need every state")
+		return nil, errors.New("it was written by a search that removes dead messages: do not add --reduce none or --cover")
 	}
 	s, err := b.newSpace(b.reduction.removes())
 	if err != nil {

@@ -35,6 +35,7 @@ type Header struct {
 	Kept       []found          `json:"kept"`      // see reduction
 	ReduceAt   int64            `json:"reduce_at"` // see reduction.due
 	Reduction  []reduce.Event   `json:"reduction"` // see reduce.Dead.History
+	Cover      bool             `json:"cover"`     // the reduction has kept the messages that the coverage needs
 	search.Counts
 }
 
@@ -42,7 +43,7 @@ func (b *base) header() Header {
 	return Header{
 		Setting: trace.SettingOf(b.Sys.Model), KeepGoing: b.KeepGoing, Properties: b.Checker.Save(), Seconds: b.Elapsed().Seconds(),
 		Copies: b.Copies, InFlight: b.InFlight, Paths: b.Paths, Counts: b.Counts,
-		Kept: b.reduction.kept, ReduceAt: b.reduction.due, Reduction: b.reduction.History,
+		Kept: b.reduction.kept, ReduceAt: b.reduction.due, Reduction: b.reduction.History, Cover: b.reduction.Keep != nil,
 	}
 }
 

@@ -67,6 +67,9 @@ const leastCalls = 10_000
 // reacts reports whether an agent in a state, or the observer, reacts to a message.
 func (d *Dead) reacts(p place, rank int) bool {
 	m := d.table.Agents[p.agent].Messages[rank]
+	if d.Keep != nil && d.keep()(p.agent, p.state, m) {
+		return true
+	}
 	if _, known := d.table.Known(p.agent, p.state, m); !known {
 		if d.calls >= leastCalls+d.table.HandlerCalls {
 			return true // possibly not, but finding out would take too long

@@ -40,6 +40,7 @@ package reduce
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
 )
@@ -53,6 +54,10 @@ type Dead struct {
 	// History contains all operations so far. Repeating them restores the Dead.
 	History []Event
 
+	// Keep, if set, is called at most once for each operation. Messages that its result selects do not count as ignored.
+	Keep func() Filter
+	keep func() Filter // for the current operation
+
 	table    *local.Table
 	agents   [][]state // by agent and state
 	explored []int     // the number of known states of each agent at the last Find
@@ -64,6 +69,9 @@ type Dead struct {
 	observed   int       // the number of observer states that were checked for all of unobserved
 	unobserved []message // ignored messages to agents that the observer observes
 }
+
+// Filter selects messages to an agent in a state.
+type Filter func(agent int, state, message uint32) bool
 
 // Operation changes the dead messages.
 type Operation string
@@ -118,6 +126,7 @@ func (d *Dead) Do(op Operation) error {
 		d.subscribe()
 	}
 	d.History = append(d.History, Event{d.table.Answers, op})
+	d.keep = sync.OnceValue(d.Keep)
 	return d.table.Caller.Watched(func() error {
 		d.update()
 		switch op {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/internal/call"
 )
 
@@ -33,6 +34,10 @@ type Options struct {
 	Checkpoint   Checkpoint
 	Progress     func(Progress)
 	Group        Group // nil: one process
+
+	// If Cover is set, the reduction keeps the messages that the result of Uncovered selects.
+	Cover     bool
+	Uncovered func() reduce.Filter
 }
 
 // Checkpoint contains the names of checkpoint files. See explorer.Options.
