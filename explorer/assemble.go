@@ -17,7 +17,7 @@ type reporter struct {
 }
 
 func (r *reporter) report() (*Report, error) {
-	r.names = r.Sys.Labels()
+	r.names = global.NewLabels(r.Sys)
 	report := &Report{
 		Schema:  Schema,
 		Setting: trace.SettingOf(r.Sys.Model),
@@ -60,7 +60,7 @@ func (r *reporter) report() (*Report, error) {
 		report.Coverage.NeverTested = neverTested(report)
 	}
 	report.Verdict = r.verdict(report)
-	if err := r.addLabels(report); err != nil {
+	if err := (&drawer{&r.retracer, r.shown}).addLabels(report); err != nil {
 		return nil, err
 	}
 	r.addCosts(report)
@@ -205,7 +205,7 @@ func (r *reporter) addPanic(report *Report) error {
 func (r *reporter) addCosts(report *Report) {
 	report.Seconds = r.Elapsed().Seconds()
 	report.StatesPerSecond = float64(report.States) / report.Seconds
-	if report.Workers = r.opts.Workers; r.opts.Search == DFS {
+	if report.Workers = r.opts.Workers; !searches[r.opts.Search].parallel {
 		report.Workers = 1
 	}
 	report.Workers = int(r.Sum(int64(report.Workers)))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -13,8 +14,14 @@ import (
 // request for a diagram.
 const observedTransitions = 1_000_000
 
+// drawer adds labels and diagrams to a report.
+type drawer struct {
+	*retracer
+	shown *global.Path // the path to the reported violation, or nil
+}
+
 // addLabels adds the data about labels, if they are requested or cheap, and the diagram.
-func (r *reporter) addLabels(report *Report) error {
+func (r *drawer) addLabels(report *Report) error {
 	var seen *observation
 	if r.Found != nil && (r.Transitions <= observedTransitions || r.opts.Graph != NoGraph) {
 		if o := r.observe(r.Found); !o.short {
@@ -31,7 +38,7 @@ func (r *reporter) addLabels(report *Report) error {
 }
 
 // addObservation adds the data about labels.
-func (r *reporter) addObservation(report *Report, o *observation) error {
+func (r *drawer) addObservation(report *Report, o *observation) error {
 	wipes := 0
 	for e := range o.edges {
 		if e.kind == model.Wipe {
@@ -57,7 +64,7 @@ func (r *reporter) addObservation(report *Report, o *observation) error {
 
 // diagram returns the diagram for Options.Graph. If it cannot contain all states, it contains a
 // vicinity. The observation is nil if labels were not collected.
-func (r *reporter) diagram(report *Report, o *observation) *Diagram {
+func (r *drawer) diagram(report *Report, o *observation) *Diagram {
 	if r.Starts == nil {
 		return &Diagram{Note: "The diagram is empty: there is no start state."}
 	}
@@ -92,7 +99,7 @@ func (r *reporter) diagram(report *Report, o *observation) *Diagram {
 }
 
 // whyPartial returns why a diagram cannot show all states, or "" if it can.
-func (r *reporter) whyPartial(o *observation) string {
+func (r *drawer) whyPartial(o *observation) string {
 	const each = 500 // approximate number of bytes of a state or a move in a diagram of states
 	states := r.opts.Graph == StateGraph
 	switch {
@@ -120,7 +127,7 @@ func (o *observation) diagram() *Diagram {
 		index[n.Name] = i
 	}
 	for e := range o.edges { //tidy:unordered sorted below
-		d.Edges = append(d.Edges, Edge{From: index[e.from], To: index[e.to], Label: e.label, Kind: e.kind})
+		d.Edges = append(d.Edges, Edge{From: index[e.from.Name], To: index[e.to.Name], Label: e.label, Kind: e.kind})
 	}
 	for _, f := range o.r.Starts {
 		if i, found := index[o.r.names.State(f.Agents)]; found && !slices.Contains(d.Starts, i) {

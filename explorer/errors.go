@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/canonical"
@@ -35,11 +36,11 @@ func (e *HandlerError) Unwrap() error { return e.Err }
 
 // handlerError adds the path to an error of user code.
 func (r *reporter) handlerError(err error) error {
-	m := new(search.Misbehaved)
+	m := new(search.UserError)
 	if !errors.As(err, &m) {
 		return err
 	}
-	r.names = r.Sys.Labels()
+	r.names = global.NewLabels(r.Sys)
 	if steps, walked, err := r.retrace(m.Path); err == nil {
 		return &HandlerError{m.Err, append(steps, r.step(walked, m.Move))}
 	}

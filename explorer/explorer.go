@@ -36,7 +36,18 @@ const (
 	Random               // random walks from the start: for systems that are too large for a complete search
 )
 
-func (s Search) String() string { return [...]string{"bfs", "dfs", "random"}[s] }
+// searches contains the name and the function of each search.
+var searches = [...]struct {
+	name     string
+	run      func(*search.Search) error
+	parallel bool // it uses all workers
+}{
+	BFS:    {"bfs", bfs.Explore, true},
+	DFS:    {"dfs", pathsearch.DepthFirst, false},
+	Random: {"random", pathsearch.Random, true},
+}
+
+func (s Search) String() string { return searches[s].name }
 
 // Graph selects a diagram by the meaning of its nodes.
 type Graph int
@@ -193,7 +204,7 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 		reduceFrom = 0
 	}
 	return search.New(ctx, system, checker, search.Options{
-		Workers: o.Workers, Depth: o.Depth, MaxStates: o.MaxStates, MaxTime: o.MaxTime, MaxMemory: o.MaxMemory,
+		Workers: o.Workers, MaxDepth: o.Depth, MaxStates: o.MaxStates, MaxTime: o.MaxTime, MaxMemory: o.MaxMemory,
 		KeepGoing: o.KeepGoing, Seed: o.Seed, FirstWalk: max(0, o.Shard.Number-1), WalkStride: max(1, o.Shard.Of), ReduceFrom: reduceFrom,
 		Checkpoint: search.Checkpoint{Write: o.Checkpoint, Resume: o.Resume, Every: o.CheckpointEvery},
 		Group:      o.Group,
@@ -203,8 +214,7 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 
 // search runs the search in the requested order.
 func (r *reporter) search() error {
-	run := map[Search]func(*search.Search) error{BFS: bfs.Explore, DFS: pathsearch.DepthFirst, Random: pathsearch.Random}[r.opts.Search]
-	if err := run(r.Search); err != nil {
+	if err := searches[r.opts.Search].run(r.Search); err != nil {
 		return r.handlerError(err)
 	}
 	return r.checkValues()
@@ -223,7 +233,7 @@ func explore(s *search.Search, o Options) (r *Report, err error) {
 				panic(p)
 			}
 			// A forged checkpoint can cause a panic.
-			r, err = nil, bfs.CannotResume(o.Resume, fmt.Errorf("%w: %v", checkpoint.ErrSenseless, p))
+			r, err = nil, bfs.CannotResume(o.Resume, fmt.Errorf("%w: %v", checkpoint.ErrInvalid, p))
 		}
 	}()
 	rep := &reporter{retracer: retracer{Search: s, opts: o}}

@@ -19,11 +19,13 @@ type visited interface {
 
 // observation collects the labels of states and moves after a search. Their order does not matter.
 type observation struct {
-	r *reporter
+	r *drawer
 
 	nodes map[string]*Node
 	edges map[edge]bool
 	halts map[Pair]*halt
+	moves []global.Move // a buffer
+	label []byte        // a buffer
 
 	small  bool // memory does not matter
 	looked int  // number of nodes and edges at the last check of memory
@@ -31,7 +33,7 @@ type observation struct {
 }
 
 type edge struct {
-	from, to string
+	from, to *Node
 	label    string
 	kind     model.MoveKind
 }
@@ -43,7 +45,7 @@ type halt struct {
 	depth  int // of before
 }
 
-func (r *reporter) observe(all visited) *observation {
+func (r *drawer) observe(all visited) *observation {
 	o := &observation{r: r, nodes: map[string]*Node{}, edges: map[edge]bool{}, halts: map[Pair]*halt{}}
 	_, o.small = all.(*vicinity)
 	all.Expanded(o.state)
@@ -61,7 +63,7 @@ func (o *observation) giveUp() bool {
 	const portion = 1 << 10 // number of nodes and edges between two checks
 	const each = 400        // approximate number of bytes of a node or edge
 	n := len(o.nodes) + len(o.edges)
-	if o.short || o.small || !o.r.HasMemoryLimit() || n < o.looked+portion {
+	if o.short || o.small || o.r.MaxMemory == 0 || n < o.looked+portion {
 		return o.short
 	}
 	o.looked = n
@@ -92,16 +94,21 @@ func (o *observation) state(f *global.State, depth int, bad bool) {
 	if bad || sys.Halted(*f) || o.r.Checker.Beyond(f) {
 		return
 	}
-	moves, err := sys.Moves(*f)
+	moves, err := sys.MovesInto(o.moves, *f)
 	if err != nil {
 		return // the search ended before it
 	}
 	node.Terminal = node.Terminal || len(moves) == 0
+	o.moves = moves
 	for _, m := range moves {
-		next := sys.After(*f, m)
-		to := o.node(next)
-		if to.Label != node.Label {
-			o.edges[edge{node.Name, to.Name, o.r.names.Move(m), m.Kind}] = true
+		before := f.Agents[m.Agent]
+		if m.Next == before {
+			continue
+		}
+		f.Agents[m.Agent] = m.Next // a label depends on nothing else
+		to := o.node(*f)
+		if f.Agents[m.Agent] = before; to != node {
+			o.edges[edge{node, to, o.r.names.Move(m), m.Kind}] = true
 		}
 		if m.Message >= 0 && !m.Fault && sys.Agents[m.Agent].States[m.Next].Traits.Halted {
 			o.halt(*f, m, depth)
@@ -110,9 +117,10 @@ func (o *observation) state(f *global.State, depth int, bad bool) {
 }
 
 func (o *observation) node(f global.State) *Node {
-	name := o.r.names.State(f.Agents)
-	n := o.nodes[name]
+	o.label = o.r.names.AppendState(o.label[:0], f.Agents)
+	n := o.nodes[string(o.label)]
 	if n == nil {
+		name := string(o.label)
 		n = &Node{Name: name, Label: name}
 		o.nodes[name] = n
 	}

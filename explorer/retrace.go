@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/arrange"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
@@ -186,14 +187,14 @@ func (r *retracer) arrange(path global.Path, p *property.Property, reason string
 	var barriers []int
 	shown := trace.Path{Property: p.Name}
 	if p.Lasso != nil {
-		barriers = append(barriers, p.Lasso.Due())
+		barriers = append(barriers, p.Lasso.Due)
 		if p.Lasso.From != nil {
 			shown.LoopFrom, barriers = p.Lasso.From, append(barriers, *p.Lasso.From)
 		}
 	} else if p.ByMove() {
 		barriers = append(barriers, len(path.Moves)-1)
 	}
-	order := r.Sys.Arrange(path, barriers...)
+	order := arrange.Order(r.Sys, path, barriers...)
 	if slices.IsSorted(order) {
 		return path
 	}

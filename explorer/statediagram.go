@@ -19,7 +19,7 @@ type drawnState struct {
 }
 
 // stateDiagram returns a diagram with a node for each system state, sorted by distance.
-func (r *reporter) stateDiagram(all visited) *Diagram {
+func (r *drawer) stateDiagram(all visited) *Diagram {
 	var states []drawnState
 	all.Expanded(func(f *global.State, depth int, bad bool) {
 		states = append(states, drawnState{f.Clone(), depth, !bad && !r.Sys.Halted(*f) && !r.Checker.Beyond(f), bad})
@@ -63,7 +63,7 @@ func (r *reporter) stateDiagram(all visited) *Diagram {
 	return d
 }
 
-func (r *reporter) stateNode(i int, st drawnState) Node {
+func (r *drawer) stateNode(i int, st drawnState) Node {
 	n := Node{
 		Name:         fmt.Sprintf("s%d", i),
 		Label:        r.names.State(st.Agents),
@@ -82,7 +82,7 @@ func (r *reporter) stateNode(i int, st drawnState) Node {
 
 // markStates marks the path to the violation. Some of its states can be missing, because the report can
 // show it in another order than the search.
-func (r *reporter) markStates(d *Diagram, index map[string]int) {
+func (r *drawer) markStates(d *Diagram, index map[string]int) {
 	pass := func(f global.State) int {
 		i, found := index[f.Key()]
 		if !found {

@@ -20,7 +20,7 @@ const vicinitySize = 500
 
 // vicinity computes the vicinity with a new search, without reduction. It uses little memory. Errors of
 // user code in states that the first search did not reach do not affect the report.
-func (r *reporter) vicinity(path *global.Path) *vicinity {
+func (r *drawer) vicinity(path *global.Path) *vicinity {
 	defer func(err error) { r.Checker.Err = err }(r.Checker.Err)
 	v := &vicinity{}
 	known := map[string]bool{}

@@ -7,7 +7,6 @@ package call
 
 import (
 	"cmp"
-	"encoding/binary"
 	"fmt"
 	"slices"
 	"time"
@@ -25,18 +24,15 @@ const DefaultLimit = 10 * time.Second
 // Its errors are *PanicError, *ImpureError, *TimeoutError and *ValueError. After a TimeoutError,
 // the handler can still be running.
 type Caller struct {
+	values
 	sys    *model.System
 	limit  time.Duration
-	states []*canonical.Codec // by agent
-	body   *canonical.Codec
-	memory *canonical.Codec // for the observer, or nil
-	watch  *Watch           // set during Watched
-	calls  int              // number of calls of twice
-	flat   []bool           // by agent: its states are Flat, so they need not be decoded for each call
-	last   decoded          // of a flat type
-	buffer []model.Outcome  // for flat types, whose outcomes are encoded before the next call
-	spare  []Outcome        // see Recycle
-	bytes  []byte           // of the last local state that was encoded
+	watch  *Watch          // set during Watched
+	calls  int             // number of calls of twice
+	last   decoded         // of a flat type
+	buffer []model.Outcome // for flat types, whose outcomes are encoded before the next call
+	spare  []Outcome       // see Recycle
+	bytes  []byte          // of the last local state that was encoded
 }
 
 // decoded is a local state and its value.
@@ -73,7 +69,7 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 	if err != nil {
 		return nil, err
 	}
-	caller := &Caller{sys: sys, limit: cmp.Or(max(limit, 0), DefaultLimit), states: c.States, body: c.Body, memory: c.Memory}
+	caller := &Caller{sys: sys, limit: cmp.Or(max(limit, 0), DefaultLimit), values: values{states: c.States, body: c.Body, memory: c.Memory}}
 	for _, codec := range c.States {
 		caller.flat = append(caller.flat, codec.Flat())
 	}
@@ -173,29 +169,6 @@ func (c *Caller) unchanged(site Site, local string, l model.Local, m *Envelope, 
 	return nil
 }
 
-// appendLocal encodes the incarnation, whether the agent has crashed, and the state.
-func (c *Caller) appendLocal(dst []byte, id model.ID, l model.Local) ([]byte, error) {
-	lives := uint64(l.Incarnation) << 1
-	if l.Crashed {
-		lives |= 1
-	}
-	dst = binary.AppendUvarint(dst, lives)
-	return c.states[id-1].Append(dst, l.State)
-}
-
-// Local decodes a local state of this Caller.
-func (c *Caller) Local(id model.ID, local string) model.Local {
-	l, state := splitLocal(local)
-	l.State = c.states[id-1].MustDecode(state)
-	return l
-}
-
-// splitLocal decodes a local state except for its State, and returns the encoding of that.
-func splitLocal(local string) (l model.Local, state string) {
-	lives, n := binary.Uvarint([]byte(local[:min(len(local), binary.MaxVarintLen64)]))
-	return model.Local{Incarnation: int(lives >> 1), Crashed: lives&1 != 0}, local[n:]
-}
-
 // Reuse passes the decoded State of a local state, or nil, so that the next call need not decode it
 // again. It is used only if handlers cannot modify it.
 func (c *Caller) Reuse(id model.ID, local string, state any) {
@@ -212,24 +185,6 @@ func (c *Caller) flatLocal(id model.ID, local string) model.Local {
 		c.last = decoded{id, local, c.Local(id, local)}
 	}
 	return c.last.value
-}
-
-// Same reports whether a decoded state is unchanged.
-func (c *Caller) Same(id model.ID, local string, state any) bool {
-	_, encoding := splitLocal(local)
-	return c.flat[id-1] || c.states[id-1].IsEncoding(encoding, state)
-}
-
-// Body decodes the body of an envelope of this Caller.
-func (c *Caller) Body(body string) any { return c.body.MustDecode(body) }
-
-// FormatMessage formats a message with its sender, as errors show it.
-func (c *Caller) FormatMessage(e Envelope) string {
-	text := canonical.Format(c.Body(e.Body))
-	if e.From != 0 {
-		text += fmt.Sprintf(" from %d", e.From)
-	}
-	return text
 }
 
 func (o Outcome) equal(p Outcome) bool {

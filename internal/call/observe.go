@@ -77,12 +77,6 @@ func (c *Caller) observe(w *Watch, memory string, e Event, where func() Site) (s
 	return answers[0], nil
 }
 
-// Memory decodes a state of the observer.
-func (c *Caller) Memory(memory string) any { return c.memory.MustDecode(memory) }
-
-// SameMemory reports whether a decoded state of the observer is unchanged.
-func (c *Caller) SameMemory(memory string, state any) bool { return c.memory.IsEncoding(memory, state) }
-
 // event decodes an event. All its values are private copies.
 func (c *Caller) event(e Event) model.Event {
 	m := model.Event{

@@ -37,6 +37,7 @@ var inward = []string{
 	"explorer/internal/local",
 	"explorer/internal/reduce",
 	"explorer/internal/global",
+	"explorer/internal/arrange",
 	"explorer/internal/property",
 	"explorer/internal/packed",
 	"explorer/internal/judge",

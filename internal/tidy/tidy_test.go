@@ -39,7 +39,24 @@ func TestPackages(t *testing.T) {
 		}
 		checkDeterministic(t, p)
 		checkReturns(t, p)
+		checkSizes(t, p)
 		checkDocs(t, p) // last, because go/doc removes unexported declarations from the syntax
+	}
+}
+
+// checkSizes limits packages to 2,500 lines, and types to 25 methods of their own.
+func checkSizes(t *testing.T, p *packages.Package) {
+	lines := 0
+	for _, f := range p.Syntax {
+		lines += p.Fset.File(f.Package).LineCount()
+	}
+	if lines > 2500 {
+		t.Errorf("%s has %d lines, more than 2,500: split it by its purposes", p.PkgPath, lines)
+	}
+	for _, name := range p.Types.Scope().Names() {
+		if typ, ok := p.Types.Scope().Lookup(name).Type().(*types.Named); ok && typ.Obj().Name() == name && typ.NumMethods() > 25 {
+			t.Errorf("%s has %d methods, more than 25: split it by its purposes", typ, typ.NumMethods())
+		}
 	}
 }
 

@@ -56,8 +56,8 @@ type space interface {
 	// visit calls f for the states in the ranges, in order. The state is valid until f returns.
 	visit(ranges []stateset.Range, f func(state *global.State, inconsistent bool))
 
-	// waiting returns the deferred states, and deferAll adds states to them.
-	waiting() []global.State
+	// deferredStates returns the deferred states, and deferAll adds states to them.
+	deferredStates() []global.State
 	deferAll(states []global.State)
 
 	// put and insert add states to the growing level.
@@ -167,21 +167,21 @@ func (b *base) reachesRuns() bool {
 // countLeft counts the states that were not expanded, but can have moves. At the depth limit, it
 // computes whether a state has moves: if not, it is terminal, and the search is still complete.
 func (b *base) countLeft() {
-	ask := b.Cut != nil && b.Cut.Name == "depth"
+	atDepthLimit := b.Cut != nil && b.Cut.Name == "depth"
 	ends := b.Checker.NewTally()
 	b.Found.Unexpanded(func(f *global.State, _ int, inconsistent bool) {
 		switch {
 		case inconsistent || b.Sys.Halted(*f):
 		case b.Checker.Beyond(f):
 			b.Beyond++
-		case ask && b.isTerminal(f):
+		case atDepthLimit && b.isTerminal(f):
 			b.Terminal++
 			b.checkEnd(&ends, f)
 		default:
 			b.Left++
 		}
 	})
-	if ask {
+	if atDepthLimit {
 		b.Checker.Add(&ends)
 		b.Checker.CloseLevel(b.Deepest + 1)
 	}

@@ -75,12 +75,10 @@ func (s *states[K]) deferredKeys() map[K]bool {
 func (s *states[K]) survey() {
 	s.InFlight = max(1, s.InFlight)
 	var state global.State
-	for d := range s.depth() + 2 {
-		s.set.Each(s.set.Level(d), func(k *K) {
-			s.rel.Unpack(k, &state)
-			s.DemandNetwork(&state)
-		})
-	}
+	s.set.Each(s.set.All(), func(k *K) {
+		s.rel.Unpack(k, &state)
+		s.DemandNetwork(&state)
+	})
 	type demand struct {
 		Copies   map[uint32]int
 		InFlight int
@@ -103,7 +101,7 @@ func (s *states[K]) visit(ranges []stateset.Range, f func(state *global.State, i
 	})
 }
 
-func (s *states[K]) waiting() []global.State {
+func (s *states[K]) deferredStates() []global.State {
 	states := make([]global.State, len(s.deferred))
 	for i := range s.deferred {
 		s.rel.Unpack(&s.deferred[i].Key, &states[i])

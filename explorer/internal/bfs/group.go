@@ -27,10 +27,10 @@ func (s *states[K]) compareOutcomes(err error, depth int) error {
 		return err
 	}
 	own := outcome{Results: s.Sys.Log.Results()}
-	misbehaved := new(search.Misbehaved)
+	failure := new(search.UserError)
 	switch {
-	case errors.As(err, &misbehaved):
-		own.Failure, own.Move, own.At = err.Error(), misbehaved.Move, misbehaved.At
+	case errors.As(err, &failure):
+		own.Failure, own.Move, own.At = err.Error(), failure.Move, failure.At
 	case err == search.ErrCut && s.Panic != nil:
 		own.Failure, own.Move, own.At = s.Panic.Err.Error(), s.Panic.Move, s.Panic.At
 	case err != nil:
@@ -46,23 +46,23 @@ func (s *states[K]) compareOutcomes(err error, depth int) error {
 	}
 	switch {
 	case same:
-		s.compared = len(s.Sys.Log.Questions)
+		s.compared = len(s.Sys.Log.Calls)
 		return err
 	case failed < 0:
 		return s.firstDifference()
 	}
 	s.Panic = nil
 	x := all[failed]
-	return &search.Misbehaved{Err: errors.New(x.Failure), Move: x.Move, At: x.At, Depth: depth}
+	return &search.UserError{Err: errors.New(x.Failure), Move: x.Move, At: x.At, Depth: depth}
 }
 
 // firstDifference returns an error for the first handler whose result differs between the processes.
 func (s *states[K]) firstDifference() error {
 	const why = "it returns different results in different processes"
-	recent := s.Sys.Log.Questions[s.compared:]
+	recent := s.Sys.Log.Calls[s.compared:]
 	var own []local.Digest
 	for _, q := range recent {
-		own = append(own, q.Answer)
+		own = append(own, q.Result)
 	}
 	all := search.Gather(s.Peers, own)
 	for i, q := range recent {

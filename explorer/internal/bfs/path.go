@@ -82,15 +82,5 @@ func (s *states[K]) prefers(f global.State, m global.Move, other global.State, t
 
 // MoveBetween implements search.Found.
 func (s *states[K]) MoveBetween(from, to global.State) global.Move {
-	moves, _ := s.Sys.Moves(from) // was called before, without an error
-	best := -1
-	for i, m := range moves {
-		if s.reduction.leads(s.Sys.After(from, m), to) && (best < 0 || s.Sys.CompareMoves(m, moves[best]) > 0) {
-			best = i
-		}
-	}
-	if best < 0 {
-		panic("bfs: a move was made, but not found again")
-	}
-	return moves[best]
+	return s.Sys.MoveWhere(from, func(m global.Move) bool { return s.reduction.leads(s.Sys.After(from, m), to) })
 }

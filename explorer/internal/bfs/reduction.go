@@ -255,31 +255,24 @@ func (s *states[K]) sample(one uint64, f func(state *global.State)) {
 		}
 	}
 	var state global.State
-	for d := range s.depth() + 2 {
-		s.set.Each(s.set.Level(d), func(k *K) {
-			sum := uint64(0)
-			for a, field := range s.rel.Agents {
-				sum += digests[a][stateset.Get(k, field)]
-			}
-			if sum>>32%one == 0 {
-				s.rel.Unpack(k, &state)
-				f(&state)
-			}
-		})
-	}
+	s.set.Each(s.set.All(), func(k *K) {
+		sum := uint64(0)
+		for a, field := range s.rel.Agents {
+			sum += digests[a][stateset.Get(k, field)]
+		}
+		if sum>>32%one == 0 {
+			s.rel.Unpack(k, &state)
+			f(&state)
+		}
+	})
 }
 
 // count implements space.
 func (s *states[K]) count() (states, halted, inconsistent int64) {
-	for d := range s.depth() + 2 {
-		s.set.Each(s.set.Level(d), func(k *K) {
-			if states++; s.rel.Halted(k) {
-				halted++
-			}
-			if s.set.Excluded(k) {
-				inconsistent++
-			}
-		})
-	}
-	return s.Sum(states), s.Sum(halted), s.Sum(inconsistent)
+	s.set.Each(s.set.All(), func(k *K) {
+		if s.rel.Halted(k) {
+			halted++
+		}
+	})
+	return s.Sum(s.set.Len()), s.Sum(halted), s.Sum(int64(s.set.Exclusions()))
 }

@@ -9,20 +9,9 @@ import (
 // each. The levels stay the same, and so do the states that have been expanded. The order
 // within a level changes, because it depends on the hash.
 func copySpace(to, from space, change func(*global.State)) {
-	old, order := from.order(), to.order()
-	for d := range old.Depth() {
-		to.refill(from, old.Level(d), change)
-		order.Open()
-	}
-	if old.Depth() >= 0 {
-		taken, left := old.Split()
-		to.refill(from, taken, change)
-		order.MarkTaken()
-		to.refill(from, left, change)
-		order.Open()
-	}
-	to.refill(from, old.Growing(), change)
-	to.deferAll(from.waiting())
+	sections := from.order().Sections()
+	to.order().Rebuild(from.order().Depth(), func(i int) { to.refill(from, sections[i], change) })
+	to.deferAll(from.deferredStates())
 }
 
 // refilled is the number of states that are copied at a time.

@@ -85,7 +85,7 @@ func (b resumer) load(h *Header, r *checkpoint.Reader) (space, error) {
 	}
 	const century = 100 * 366 * 24 * 60 * 60
 	if !(h.Seconds >= 0 && h.Seconds < century) || h.States < 1 || len(h.Paths) != len(b.Paths) || !b.Checker.Load(h.Properties, isKnown(b.Demand())) {
-		return nil, checkpoint.ErrSenseless
+		return nil, checkpoint.ErrInvalid
 	}
 	b.Earlier = time.Duration(h.Seconds * float64(time.Second))
 	b.Counts = h.Counts
@@ -116,7 +116,7 @@ func (b resumer) repeat(r *checkpoint.Reader, events []reduce.Event) error {
 	}
 	calls := r.Number(math.MaxInt)
 	for _, e := range events {
-		if err := b.repeatCalls(r, min(e.Answers, calls)); err != nil {
+		if err := b.repeatCalls(r, min(e.Results, calls)); err != nil {
 			return err
 		}
 		if err := b.reduction.Do(e.Operation); err != nil {
@@ -129,15 +129,15 @@ func (b resumer) repeat(r *checkpoint.Reader, events []reduce.Event) error {
 // repeatCalls repeats the calls in the log up to a number, and checks that the results are the same.
 func (b resumer) repeatCalls(r *checkpoint.Reader, until int) error {
 	return b.Sys.Caller.Watched(func() error {
-		for b.Sys.Answers < until {
-			q := local.Question{Agent: r.Number(math.MaxInt), State: uint32(r.Number(1 << 32)), About: r.Number(math.MaxInt) - 1}
-			r.Bytes(q.Answer[:])
-			q.Unasked = uint8(r.Number(1 << len(b.Sys.Budgets)))
+		for b.Sys.Results < until {
+			q := local.Call{Agent: r.Number(math.MaxInt), State: uint32(r.Number(1 << 32)), About: r.Number(math.MaxInt) - 1}
+			r.Bytes(q.Result[:])
+			q.Omitted = uint8(r.Number(1 << len(b.Sys.Budgets)))
 			if err := cmp.Or(r.Err, b.Ctx.Err()); err != nil {
 				return err
 			}
-			if err := q.Repeat(b.Sys.Table); err == local.ErrNoQuestion {
-				return checkpoint.ErrSenseless
+			if err := q.Repeat(b.Sys.Table); err == local.ErrInvalidCall {
+				return checkpoint.ErrInvalid
 			} else if err != nil {
 				return b.changed(err)
 			}
@@ -159,18 +159,7 @@ func (b resumer) changed(err error) error {
 // numbers are checked before they are used as indexes.
 func (b resumer) loadStates(r *checkpoint.Reader, s space) {
 	l := &loader{Search: b.Search, r: r, s: s, known: isKnown(b.Demand())}
-	levels := r.Number(math.MaxInt32)
-	for range levels - 1 {
-		l.level()
-		s.order().Open()
-	}
-	if levels > 0 {
-		l.level()
-		s.order().MarkTaken()
-		l.level()
-		s.order().Open()
-	}
-	l.level()
+	s.order().Rebuild(r.Number(math.MaxInt32)-1, func(int) { l.level() })
 	var deferred []global.State
 	for range r.Number(math.MaxInt) {
 		if !l.next() {
@@ -219,7 +208,7 @@ func (l *loader) next() (ok bool) {
 		}
 	}
 	if l.r.Err == nil && !l.known(&l.state) {
-		l.r.Fail(checkpoint.ErrSenseless)
+		l.r.Fail(checkpoint.ErrInvalid)
 	}
 	return l.r.Err == nil
 }

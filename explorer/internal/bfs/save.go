@@ -72,16 +72,10 @@ func (b *base) write(file io.Writer, s space) error {
 	saveLog(w, b.Sys.Log)
 	levels := s.order()
 	w.Number(levels.Depth() + 1)
-	for d := range levels.Depth() {
-		b.writeStates(w, s, levels.Level(d))
+	for _, section := range levels.Sections() {
+		b.writeStates(w, s, section)
 	}
-	if levels.Depth() >= 0 {
-		taken, left := levels.Split()
-		b.writeStates(w, s, taken)
-		b.writeStates(w, s, left)
-	}
-	b.writeStates(w, s, levels.Growing())
-	deferred := s.waiting()
+	deferred := s.deferredStates()
 	w.Number(len(deferred))
 	for i := range deferred {
 		w.Write(deferred[i].Append(w.AvailableBuffer()))
@@ -91,13 +85,13 @@ func (b *base) write(file io.Writer, s space) error {
 
 func saveLog(w *checkpoint.Writer, log *local.Log) {
 	w.Write(log.Start[:])
-	w.Number(len(log.Questions))
-	for _, q := range log.Questions {
+	w.Number(len(log.Calls))
+	for _, q := range log.Calls {
 		w.Number(q.Agent)
 		w.Number(int(q.State))
 		w.Number(q.About + 1)
-		w.Write(q.Answer[:])
-		w.Number(int(q.Unasked))
+		w.Write(q.Result[:])
+		w.Number(int(q.Omitted))
 	}
 }
 

@@ -109,7 +109,7 @@ func (s *spaceOf[K]) betweenBatches() error {
 	if err := s.Pause(depth, s.left+s.growing); err != nil {
 		return err
 	}
-	if d := s.Depth; d != nil && depth >= *d { // possible in a resumed search
+	if d := s.MaxDepth; d != nil && depth >= *d { // possible in a resumed search
 		s.Cut = &search.Cut{Name: "depth", Limit: *d}
 		return search.ErrCut
 	}
@@ -158,7 +158,7 @@ func (s *spaceOf[K]) nextLevel() (more bool, err error) {
 			return false, search.ErrCut
 		}
 	}
-	if d := s.Depth; d != nil && found >= *d {
+	if d := s.MaxDepth; d != nil && found >= *d {
 		s.Cut = &search.Cut{Name: "depth", Limit: *d}
 		return false, nil
 	}
@@ -218,7 +218,7 @@ type progress struct {
 	States, Transitions, Terminal, Beyond int64
 	Left, Growing                         int64 // see spaceOf
 	Tally                                 property.Tally
-	NetworkRead                           []bool
+	NetworkRead                           []*bool
 }
 
 // collect inserts the successors into the set, and checks the new states. expanded is the number of
@@ -247,7 +247,7 @@ func (s *spaceOf[K]) collect(expanded int) error {
 		return err
 	}
 	own.Left, own.Growing = int64(s.set.Left()), int64(stateset.Total(s.set.Growing()))
-	own.NetworkRead = s.Checker.NetworkRead()
+	own.NetworkRead = s.Checker.NetworkReaders()
 	s.add(search.Gather(s.Peers, own))
 	return nil
 }
@@ -267,7 +267,9 @@ func (s *spaceOf[K]) add(all []progress) {
 		s.left += p.Left
 		s.growing += p.Growing
 		s.Checker.Merge(&total, &p.Tally)
-		s.Checker.AddNetworkRead(p.NetworkRead)
+		for j, read := range s.Checker.NetworkReaders() {
+			*read = *read || *p.NetworkRead[j]
+		}
 	}
 	s.Checker.Add(&total)
 	if s.Inconsistent += total.Inconsistent; total.Halted > 0 {

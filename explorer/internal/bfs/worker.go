@@ -196,7 +196,7 @@ func (s *spaceOf[K]) resolve() error {
 	for i := 0; i < len(s.deferred); {
 		var f global.State
 		err := s.Sys.Caller.Watched(func() error {
-			for next := s.Sys.Answers + portion; i < len(s.deferred) && s.Sys.Answers < next; i++ {
+			for next := s.Sys.Results + portion; i < len(s.deferred) && s.Sys.Results < next; i++ {
 				if s.Members == 1 && s.Interrupted() {
 					return search.ErrCut
 				}
@@ -226,7 +226,7 @@ func (s *spaceOf[K]) resolveState(k *K, f global.State) error {
 	if s.judge.Within(k) != property.Holds {
 		return nil // outside the boundary, no handlers are called
 	}
-	moves, err := s.Sys.AppendMoves(s.moves[:0], f)
+	moves, err := s.Sys.AllMoves(s.moves, f)
 	if err != nil {
 		return s.Blame(err, f, s.depth())
 	}

@@ -1,5 +1,5 @@
 // Package checkpoint reads and writes checkpoint files: a line with the name of the format, a
-// readable line of JSON, numbers, and a checksum. Package search defines the meaning of the
+// readable line of JSON, numbers, and a checksum. Package bfs defines the meaning of the
 // numbers.
 package checkpoint
 
@@ -29,9 +29,9 @@ const end = "\nend\n"
 // The errors for invalid files.
 var (
 	ErrNone      = errors.New("it is not a checkpoint")
-	ErrCutOff    = errors.New("it is truncated")
+	ErrTruncated = errors.New("it is truncated")
 	ErrDamaged   = errors.New("it is damaged: its checksum is wrong")
-	ErrSenseless = errors.New("it contains invalid data")
+	ErrInvalid   = errors.New("it contains invalid data")
 )
 
 // Writer writes a checkpoint. Close returns the first error.
@@ -166,13 +166,13 @@ func checkWhole(f *os.File) error {
 	}
 	tail := make([]byte, len(end)+sha256.Size)
 	if info.Size() < int64(len(tail)) {
-		return ErrCutOff
+		return ErrTruncated
 	}
 	if _, err := f.ReadAt(tail, info.Size()-int64(len(tail))); err != nil {
 		return err
 	}
 	if !bytes.HasPrefix(tail, []byte(end)) {
-		return ErrCutOff
+		return ErrTruncated
 	}
 	sum := sha256.New()
 	if _, err := io.Copy(sum, io.NewSectionReader(f, 0, info.Size()-sha256.Size)); err != nil {
@@ -212,20 +212,20 @@ func (r *Reader) header(into any) error {
 	}
 	text, err := r.r.ReadBytes('\n')
 	if err != nil {
-		return errorOr(err, ErrCutOff)
+		return errorOr(err, ErrTruncated)
 	}
 	if json.Unmarshal(text, into) != nil {
-		return ErrSenseless
+		return ErrInvalid
 	}
 	return nil
 }
 
-// Close closes the file. It returns the first error, or ErrSenseless if there is more data.
+// Close closes the file. It returns the first error, or ErrInvalid if there is more data.
 func (r *Reader) Close() error {
 	defer r.file.Close()
 	last := make([]byte, len(end))
 	if r.Bytes(last); r.Err == nil && string(last) != end {
-		r.Err = ErrSenseless
+		r.Err = ErrInvalid
 	}
 	return r.Err
 }
@@ -242,7 +242,7 @@ func (r *Reader) Size() int64 {
 // Fail records an error, if it is the first.
 func (r *Reader) Fail(err error) {
 	if r.Err == nil {
-		r.Err = errorOr(err, ErrSenseless)
+		r.Err = errorOr(err, ErrInvalid)
 	}
 }
 
@@ -253,7 +253,7 @@ func (r *Reader) Number(limit int) int {
 	}
 	n, err := binary.ReadUvarint(r.r)
 	if err == nil && n >= uint64(limit) {
-		err = ErrSenseless
+		err = ErrInvalid
 	}
 	if err != nil {
 		r.Fail(err)

@@ -15,10 +15,10 @@ type Fairness struct {
 	numbers  map[model.FairnessClass]int32
 }
 
-// Fairness returns the fairness classes of all moves found so far. A move without a class in
+// NewFairness returns the fairness classes of all moves found so far. A move without a class in
 // model.System.Fairness has a default class: each message has its own, or each queue on ordered
 // networks, and each action that is Fair.
-func (s System) Fairness() (*Fairness, error) {
+func NewFairness(s System) (*Fairness, error) {
 	return call.Within(s.Caller, func(w *call.Watch) (*Fairness, error) {
 		f := &Fairness{numbers: map[model.FairnessClass]int32{}}
 		for m := range s.Messages {
@@ -26,7 +26,7 @@ func (s System) Fairness() (*Fairness, error) {
 			if s.Model.Network.Ordered() {
 				byDefault = s.Messages[m].Queue
 			}
-			classes, err := s.classes(w, f, Move{Message: m}, byDefault)
+			classes, err := f.classes(s, w, Move{Message: m}, byDefault)
 			if err != nil {
 				return nil, err
 			}
@@ -40,7 +40,7 @@ func (s System) Fairness() (*Fairness, error) {
 				if action.Fair {
 					byDefault = [2]any{a, action.Name}
 				}
-				classes, err := s.classes(w, f, m, byDefault)
+				classes, err := f.classes(s, w, m, byDefault)
 				if err != nil {
 					return nil, err
 				}
@@ -52,7 +52,7 @@ func (s System) Fairness() (*Fairness, error) {
 }
 
 // classes returns the numbers of the classes of a move.
-func (s System) classes(w *call.Watch, f *Fairness, m Move, byDefault any) (numbers []int32, err error) {
+func (f *Fairness) classes(s System, w *call.Watch, m Move, byDefault any) (numbers []int32, err error) {
 	var classes []model.FairnessClass
 	var move model.Move
 	if len(s.Model.Fairness) > 0 {

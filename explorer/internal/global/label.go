@@ -1,8 +1,6 @@
 package global
 
 import (
-	"strings"
-
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -23,8 +21,8 @@ type arrow struct {
 	action         string
 }
 
-// Labels returns the labels of all known states and moves.
-func (s System) Labels() *Labels {
+// NewLabels returns the labels of all known states and moves.
+func NewLabels(s System) *Labels {
 	l := &Labels{sys: s, agents: make([]map[uint32]string, len(s.Agents)), moves: map[arrow]string{}}
 	for a := range s.Agents {
 		l.agents[a] = map[uint32]string{}
@@ -53,15 +51,17 @@ func (l *Labels) Agent(a int, state uint32) string {
 }
 
 // State returns the label of a system state.
-func (l *Labels) State(agents []uint32) string {
-	var b strings.Builder
+func (l *Labels) State(agents []uint32) string { return string(l.AppendState(nil, agents)) }
+
+// AppendState appends the label of a system state.
+func (l *Labels) AppendState(b []byte, agents []uint32) []byte {
 	for a, state := range agents {
 		if a > 0 {
-			b.WriteString(l.between)
+			b = append(b, l.between...)
 		}
-		b.WriteString(l.Agent(a, state))
+		b = append(b, l.Agent(a, state)...)
 	}
-	return b.String()
+	return b
 }
 
 // Move returns the label of a move.

@@ -1,5 +1,7 @@
 package global
 
+import "slices"
+
 // Path is a start state with a sequence of moves.
 type Path struct {
 	Start State
@@ -13,4 +15,10 @@ func (s System) End(p Path) State {
 		at = s.After(at, m)
 	}
 	return at
+}
+
+// MoveWhere returns the greatest move of an expanded state for which f returns true. There must be one.
+func (s System) MoveWhere(from State, f func(m Move) bool) Move {
+	moves, _ := s.Moves(from) // was called before, without an error
+	return slices.MaxFunc(slices.DeleteFunc(moves, func(m Move) bool { return !f(m) }), s.CompareMoves)
 }

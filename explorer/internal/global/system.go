@@ -75,8 +75,11 @@ func Distinct(states []State) []State {
 // Moves returns the moves of a state: first those with a message, in order of the messages, and
 // then the agents' own moves. Identical copies of a message are one move. A state with a halted
 // agent has no moves.
-func (s System) Moves(f State) ([]Move, error) {
-	list, err := s.AllMoves(f)
+func (s System) Moves(f State) ([]Move, error) { return s.MovesInto(nil, f) }
+
+// MovesInto is Moves, and overwrites a buffer.
+func (s System) MovesInto(buffer []Move, f State) ([]Move, error) {
+	list, err := s.AllMoves(buffer, f)
 	if len(s.Model.Assumptions) == 0 || err != nil {
 		return list, err
 	}
@@ -84,7 +87,7 @@ func (s System) Moves(f State) ([]Move, error) {
 	for _, m := range list {
 		assumed := true
 		if next := s.After(f, m); m.Fault {
-			if assumed, _, err = s.Assumed(&next); err != nil {
+			if assumed, _, err = s.Test("an assumption", s.Model.Assumed, &next); err != nil {
 				return nil, err
 			}
 		}
@@ -95,11 +98,9 @@ func (s System) Moves(f State) ([]Move, error) {
 	return moves, nil
 }
 
-// AllMoves is Moves with the faults that the assumptions exclude.
-func (s System) AllMoves(f State) ([]Move, error) { return s.AppendMoves(nil, f) }
-
-// AppendMoves is AllMoves, appended to an empty list whose memory can be used again.
-func (s System) AppendMoves(list []Move, f State) ([]Move, error) {
+// AllMoves is MovesInto with the faults that the assumptions exclude.
+func (s System) AllMoves(buffer []Move, f State) ([]Move, error) {
+	list := buffer[:0]
 	if s.Halted(f) {
 		return nil, nil
 	}
@@ -231,18 +232,6 @@ func (s System) Halted(f State) bool {
 		}
 	}
 	return false
-}
-
-// IsEnd reports whether a state with these moves is an end: no move other than a fault leads to
-// another state.
-func (s System) IsEnd(f State, moves []Move) bool {
-	return !slices.ContainsFunc(moves, func(m Move) bool { return !m.Fault && !s.After(f, m).Equal(f) })
-}
-
-// Observable reports whether two states differ in the state of an agent or of the observer.
-func (s System) Observable(f, g State) bool {
-	at := s.ObserverAt()
-	return !slices.Equal(f.Agents, g.Agents) || s.Observer != nil && f.Component(at) != g.Component(at)
 }
 
 // deliverable returns the distinct messages that can have moves: on ordered networks, the first of

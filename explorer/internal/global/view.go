@@ -32,11 +32,6 @@ func (s System) View(f *State) *View {
 	return &View{Reads{Agents: make([]bool, len(s.Agents))}, s, f}
 }
 
-// Assumed reports whether the system's assumptions hold in a state, and what they have read.
-func (s System) Assumed(f *State) (bool, Reads, error) {
-	return s.Test("an assumption", s.Model.Assumed, f)
-}
-
 // Test evaluates a condition of the user in a state, and returns what it has read. what names the
 // condition in errors.
 func (s System) Test(what string, condition func(model.View) bool, f *State) (holds bool, reads Reads, err error) {

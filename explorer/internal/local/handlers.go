@@ -35,15 +35,15 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 		}
 	}
 	s := &t.Agents[agent].States[state] // computed again, because the slice can have moved
-	i, _ := slices.BinarySearch(s.asked, message)
-	s.asked, s.received = slices.Insert(s.asked, i, message), slices.Insert(s.received, i, moves)
+	i, _ := slices.BinarySearch(s.known, message)
+	s.known, s.received = slices.Insert(s.known, i, message), slices.Insert(s.received, i, moves)
 	t.record(agent, state, int(message), moves)
 	return moves, nil
 }
 
 // record stores the moves with a message, or own moves if message is -1.
 func (t *Table) record(agent int, state uint32, message int, moves []Transition) {
-	t.Answers++
+	t.Results++
 	t.Log.add(t, agent, state, message, moves)
 	if t.Learned != nil {
 		t.Learned(agent, state, moves)
@@ -84,7 +84,7 @@ func (t *Table) OwnMoves(agent int, state uint32, left func(budget int) uint32) 
 			exhausted |= 1 << budget
 		}
 	}
-	if s.OwnKnown && s.Unasked&^exhausted == 0 {
+	if s.OwnKnown && s.Omitted&^exhausted == 0 {
 		return s.Own, nil
 	}
 	own, err := t.callActions(agent, state, 0)
@@ -93,7 +93,7 @@ func (t *Table) OwnMoves(agent int, state uint32, left func(budget int) uint32) 
 	}
 	spent := exhausted
 	if s.OwnKnown {
-		spent &= s.Unasked // budgets that sufficed before are not needed again
+		spent &= s.Omitted // budgets that sufficed before are not needed again
 	}
 	if spent == 0 {
 		return nil, err
@@ -102,10 +102,10 @@ func (t *Table) OwnMoves(agent int, state uint32, left func(budget int) uint32) 
 }
 
 // callActions computes the own moves of an agent, except those that need one of the given budgets.
-func (t *Table) callActions(agent int, state uint32, unasked uint8) ([]Transition, error) {
+func (t *Table) callActions(agent int, state uint32, omitted uint8) ([]Transition, error) {
 	var spent []model.Budget
 	for i, budget := range t.Budgets {
-		if unasked>>i&1 != 0 {
+		if omitted>>i&1 != 0 {
 			spent = append(spent, budget)
 		}
 	}
@@ -122,7 +122,7 @@ func (t *Table) callActions(agent int, state uint32, unasked uint8) ([]Transitio
 		}
 	}
 	s := &t.Agents[agent].States[state] // computed again, because the slice can have moved
-	s.Own, s.OwnKnown, s.Unasked = own, true, unasked
+	s.Own, s.OwnKnown, s.Omitted = own, true, omitted
 	t.record(agent, state, -1, own)
 	return own, nil
 }

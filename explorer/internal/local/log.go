@@ -16,8 +16,8 @@ import (
 // contains no user data, and changes of the user code are detected. The methods of a nil Log do
 // nothing.
 type Log struct {
-	Start     Digest // of the start states
-	Questions []Question
+	Start Digest // of the start states
+	Calls []Call
 
 	digest  [sha256.Size]byte // of all results so far
 	scratch []byte
@@ -30,60 +30,60 @@ func (l *Log) Results() Digest { return Digest(l.digest[:]) }
 // first result that has changed.
 type Digest [8]byte
 
-// Question is a call in a Log.
-type Question struct {
+// Call is an entry of a Log.
+type Call struct {
 	// Agent is the index of an agent. The number of agents means the observer, and higher numbers
 	// mean queues.
 	Agent   int
 	State   uint32 // the state of the agent or observer, or the content of the queue
 	About   int    // a message, or a transition for the observer; -1: own moves
-	Unasked uint8  // see State
-	Answer  Digest
+	Omitted uint8  // see State
+	Result  Digest
 }
 
 // begin is called after the start states have been computed. These calls are not recorded, because
 // every search repeats them.
 func (l *Log) begin() {
 	if l != nil {
-		l.Questions = l.Questions[:0]
+		l.Calls = l.Calls[:0]
 		l.Start = Digest(l.digest[:])
 	}
 }
 
-func (l *Log) add(t *Table, agent int, state uint32, message int, answer []Transition) {
+func (l *Log) add(t *Table, agent int, state uint32, message int, moves []Transition) {
 	if l == nil {
 		return
 	}
-	l.digestMoves(t, agent, answer)
-	q := Question{agent, state, message, 0, Digest(l.digest[:])}
+	l.digestMoves(t, agent, moves)
+	q := Call{agent, state, message, 0, Digest(l.digest[:])}
 	if message < 0 {
-		q.Unasked = t.Agents[agent].States[state].Unasked
+		q.Omitted = t.Agents[agent].States[state].Omitted
 	}
-	l.Questions = append(l.Questions, q)
+	l.Calls = append(l.Calls, q)
 }
 
 func (l *Log) addObserved(t *Table, state, transition, next uint32) {
 	if l != nil {
 		l.digestText(t.Observer.States[next])
-		l.Questions = append(l.Questions, Question{len(t.Agents), state, int(transition), 0, Digest(l.digest[:])})
+		l.Calls = append(l.Calls, Call{len(t.Agents), state, int(transition), 0, Digest(l.digest[:])})
 	}
 }
 
 func (l *Log) addPushed(t *Table, queue int, content, message uint32) {
 	if l != nil {
-		l.Questions = append(l.Questions, Question{len(t.Agents) + 1 + queue, content, int(message), 0, Digest(l.digest[:])})
+		l.Calls = append(l.Calls, Call{len(t.Agents) + 1 + queue, content, int(message), 0, Digest(l.digest[:])})
 	}
 }
 
 // digestMoves adds a result to the digest, using values, not numbers.
-func (l *Log) digestMoves(t *Table, agent int, answer []Transition) {
+func (l *Log) digestMoves(t *Table, agent int, moves []Transition) {
 	if l == nil {
 		return
 	}
 	text := func(b []byte, s string) []byte { return append(binary.AppendUvarint(b, uint64(len(s))), s...) }
 	b := append(l.scratch[:0], l.digest[:]...)
-	b = binary.AppendUvarint(b, uint64(len(answer)))
-	for _, tr := range answer {
+	b = binary.AppendUvarint(b, uint64(len(moves)))
+	for _, tr := range moves {
 		b = text(text(b, tr.Kind.String()), tr.Action)
 		b = append(b, tr.Spends)
 		next := &t.Agents[agent].States[tr.Next]
@@ -111,31 +111,31 @@ func (l *Log) digestText(text string) {
 	}
 }
 
-// ErrNoQuestion means that a search could not have made a call.
-var ErrNoQuestion = errors.New("no search makes this call here")
+// ErrInvalidCall means that a search could not have made a call.
+var ErrInvalidCall = errors.New("no search makes this call here")
 
 // Repeat repeats in a table a call from the log of another process. All earlier calls must have been repeated,
-// and the table must have a Log. It returns ErrNoQuestion, or an error that describes the first
+// and the table must have a Log. It returns ErrInvalidCall, or an error that describes the first
 // changed result.
-func (q Question) Repeat(t *Table) error {
-	n := t.Answers
+func (q Call) Repeat(t *Table) error {
+	n := t.Results
 	if !q.isValid(t) {
-		return ErrNoQuestion
+		return ErrInvalidCall
 	}
 	err := q.perform(t)
 	switch {
-	case err == nil && t.Answers != n+1:
-		return ErrNoQuestion // the result was already known
+	case err == nil && t.Results != n+1:
+		return ErrInvalidCall // the result was already known
 	case err != nil:
 		return err
-	case t.Log.Questions[n].Answer != q.Answer:
+	case t.Log.Calls[n].Result != q.Result:
 		return fmt.Errorf("%s returns a different result", q.Site(t))
 	}
 	return nil
 }
 
-// isValid reports whether a question contains only known numbers.
-func (q Question) isValid(t *Table) bool {
+// isValid reports whether a call contains only known numbers.
+func (q Call) isValid(t *Table) bool {
 	agents, queue := len(t.Agents), q.Agent-len(t.Agents)-1
 	switch {
 	case q.Agent < 0 || queue >= len(t.Queues):
@@ -150,7 +150,7 @@ func (q Question) isValid(t *Table) bool {
 	return q.About < 0 || q.About < len(t.Messages) && int(t.Messages[q.About].To) == q.Agent+1
 }
 
-func (q Question) perform(t *Table) (err error) {
+func (q Call) perform(t *Table) (err error) {
 	queue := q.Agent - len(t.Agents) - 1
 	switch {
 	case queue >= 0:
@@ -158,15 +158,15 @@ func (q Question) perform(t *Table) (err error) {
 	case q.Agent == len(t.Agents):
 		_, err = t.Observer.Observe(q.State, &t.Observer.seen[q.About].Transition)
 	case q.About < 0:
-		_, err = t.callActions(q.Agent, q.State, q.Unasked)
+		_, err = t.callActions(q.Agent, q.State, q.Omitted)
 	default:
 		_, err = t.Receive(q.Agent, q.State, uint32(q.About))
 	}
 	return err
 }
 
-// Site describes the handler that a question calls.
-func (q Question) Site(t *Table) call.Site {
+// Site describes the handler that a call calls.
+func (q Call) Site(t *Table) call.Site {
 	if q.Agent >= len(t.Agents) {
 		return call.Site{What: "the observer"}
 	}

@@ -51,7 +51,7 @@ func (t *Table) Push(queue int, content, message uint32) uint32 {
 	}
 	n := q.numberOf(append(slices.Clone(q.Contents[content].Messages), message))
 	t.pushed.add(content, message, n)
-	t.Answers++
+	t.Results++
 	t.Log.addPushed(t, queue, content, message)
 	return n
 }

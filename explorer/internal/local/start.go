@@ -59,5 +59,5 @@ func (t *Table) start(i int) (s Start, err error) {
 // Begun is called after the start states have been created; see Log.begin.
 func (t *Table) Begun() {
 	t.Log.begin()
-	t.Answers = 0
+	t.Results = 0
 }

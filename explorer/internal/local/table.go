@@ -27,7 +27,7 @@ type Table struct {
 
 	Last         Move  // the move of the last call of user code
 	HandlerCalls int64 // number of pairs of state and message for which a handler was called
-	Answers      int   // number of results: for messages, own moves, the observer and queues
+	Results      int   // number of results: for messages, own moves, the observer and queues
 	AnyHalted    bool  // a known state is halted
 
 	messageKinds []model.MoveKind // the kinds of moves with a message, in order
@@ -52,9 +52,9 @@ type State struct {
 
 	Own      []Transition // the moves without a message; valid if OwnKnown
 	OwnKnown bool
-	Unasked  uint8 // a bit mask of budgets; Own lacks the moves that need one of them, because user code fails on some of these
+	Omitted  uint8 // a bit mask of budgets; Own lacks the moves that need one of them, because user code fails on some of these
 
-	asked    []uint32       // messages whose moves are known, ascending
+	known    []uint32       // messages whose moves are known, ascending
 	received [][]Transition // the moves with each of these messages
 	value    any            // decoded, for properties; nil until it is read
 }
@@ -132,16 +132,16 @@ func (t *Table) Known(agent int, state, message uint32) ([]Transition, bool) {
 	s := &t.Agents[agent].States[state]
 	// A binary search without branches, because it is called for each message when moves are
 	// listed.
-	i, n := 0, len(s.asked)
+	i, n := 0, len(s.known)
 	if n == 0 {
 		return nil, false
 	}
 	for n > 1 {
 		half := n / 2
-		i += half &^ int((int64(message)-int64(s.asked[i+half]))>>63)
+		i += half &^ int((int64(message)-int64(s.known[i+half]))>>63)
 		n -= half
 	}
-	if s.asked[i] != message {
+	if s.known[i] != message {
 		return nil, false
 	}
 	return s.received[i], true
@@ -149,7 +149,7 @@ func (t *Table) Known(agent int, state, message uint32) ([]Transition, bool) {
 
 // Received calls f for each message whose moves are known, in ascending order.
 func (s *State) Received(f func(message uint32, moves []Transition)) {
-	for i, m := range s.asked {
+	for i, m := range s.known {
 		f(m, s.received[i])
 	}
 }

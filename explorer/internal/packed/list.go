@@ -75,7 +75,7 @@ func (x *Expander[K]) listMoves(k *K, f func(*Made[K])) (ok bool) {
 		s := &r.sys.Agents[a].States[stateset.Get(k, r.agents[a].Field)]
 		for j := range s.Own {
 			name := -1
-			if s.Unasked == 0 { // else the list can change
+			if s.Omitted == 0 { // else the list can change
 				name = r.nameOfOwn(a, j)
 			}
 			if !x.makeNamed(k, a, -1, -1, name, s.Own[j:j+1], f) {

@@ -33,7 +33,7 @@ type Relation[K stateset.Words] struct {
 	dead   *reduce.Dead // the messages to remove from successors, or nil
 
 	stale   map[localState]struct{} // states with new transitions since their rows were computed
-	answers int                     // number of results included in the rows
+	results int                     // number of results included in the rows
 }
 
 // localState identifies a state of an agent.
@@ -81,7 +81,7 @@ func NewRelation[K stateset.Words](sys global.System, l *stateset.Layout, dead *
 	}
 	r.nameMoves()
 	r.learnMessages(0)
-	r.packRows()
+	r.Update()
 	return r
 }
 
@@ -146,7 +146,12 @@ func (r *Relation[K]) Update() {
 		r.Learn(known)
 		r.learnMessages(from)
 	}
-	r.packRows()
+	r.results = r.sys.Results
+	for a := range r.agents {
+		for state := len(r.agents[a].rows); !r.byList && state < len(r.sys.Agents[a].States); state++ {
+			r.agents[a].rows = append(r.agents[a].rows, r.newRow(a, uint32(state)))
+		}
+	}
 	for s := range r.stale { //tidy:unordered each row is packed by itself
 		r.agents[s.agent].rows[s.state] = r.newRow(s.agent, s.state)
 	}
@@ -157,19 +162,6 @@ func (r *Relation[K]) Update() {
 				r.agents[a].rows[state].dead = r.deadMask(a, state)
 			}
 		})
-	}
-}
-
-// packRows computes the rows of new states.
-func (r *Relation[K]) packRows() {
-	r.answers = r.sys.Answers
-	if r.byList {
-		return
-	}
-	for a := range r.agents {
-		for state := len(r.agents[a].rows); state < len(r.sys.Agents[a].States); state++ {
-			r.agents[a].rows = append(r.agents[a].rows, r.newRow(a, uint32(state)))
-		}
 	}
 }
 
@@ -235,7 +227,7 @@ func (r *Relation[K]) knowsOwnMoves(k *K) bool {
 		if !s.OwnKnown {
 			return false
 		}
-		for b := s.Unasked; b != 0; b &= b - 1 {
+		for b := s.Omitted; b != 0; b &= b - 1 {
 			if r.affords(k, b&-b) {
 				return false
 			}
@@ -259,30 +251,6 @@ func (r *Relation[K]) MaskOf(reads *global.Reads) (mask K) {
 		mask = stateset.Or(&mask, &r.NetworkBits)
 	}
 	return mask
-}
-
-// NeedUpdate estimates the memory that Update needs, in bytes.
-func (r *Relation[K]) NeedUpdate() (need int64) {
-	var k K
-	for s := range r.stale {
-		known := &r.sys.Agents[s.agent].States[s.state]
-		need += rowBytes(len(k), 1, known.Receptions()+len(known.Own))
-	}
-	return need + rowBytes(len(k), r.sys.Answers-r.answers, 0) // each result can have led to a new local state
-}
-
-// NeedNew estimates the memory of a new relation, in bytes, for keys with this number of words.
-func NeedNew(sys global.System, words int) int64 {
-	states := 0
-	for a := range sys.Agents {
-		states += len(sys.Agents[a].States)
-	}
-	return rowBytes(words, states, sys.Answers)
-}
-
-// rowBytes estimates the memory of rows, in bytes.
-func rowBytes(words, rows, effects int) int64 {
-	return int64(rows)*int64(16*words+160) + int64(effects)*int64(24*words+64)
 }
 
 // Near returns a function that reports whether a state differs from another one in at most one

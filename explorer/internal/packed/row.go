@@ -68,14 +68,14 @@ func (r *Relation[K]) newRow(a int, state uint32) row[K] {
 		row.counts = []count[K]{}
 	}
 	for i := range known.Own {
-		b.addOwn(&known.Own[i], known.Unasked == 0)
+		b.addOwn(&known.Own[i], known.Omitted == 0)
 	}
 	known.Received(b.addReceived)
 	if r.dead != nil {
 		row.dead = r.deadMask(a, state)
 	}
 	slices.SortStableFunc(row.effects, func(d, e effect[K]) int { return int(d.bit - e.bit) })
-	if !known.OwnKnown || known.Unasked != 0 || len(row.nameless) > 0 {
+	if !known.OwnKnown || known.Omitted != 0 || len(row.nameless) > 0 {
 		row.unusual = 1
 	}
 	return *row

@@ -23,7 +23,7 @@ func DepthFirst(s *search.Search) error {
 
 func (s *pathSearch[K]) depthFirst() error {
 	d := &depthFirstSearch[K]{pathSearch: s}
-	if s.Depth != nil {
+	if s.MaxDepth != nil {
 		d.reached = map[K]int{}
 	}
 	for i, f := range s.Starts {
@@ -44,7 +44,7 @@ func (s *pathSearch[K]) depthFirst() error {
 // unfinished returns the number of states with moves that were not made when the search ended.
 func (d *depthFirstSearch[K]) unfinished() (states int64) {
 	switch {
-	case d.Depth != nil: // all states that were not expanded, because of the limit or of the end
+	case d.MaxDepth != nil: // all states that were not expanded, because of the limit or of the end
 		states = d.set.Len() - int64(d.set.Exclusions()+len(d.reached))
 	case d.Cut != nil:
 		states = 1 // the state that was being entered
@@ -101,7 +101,7 @@ func (d *depthFirstSearch[K]) enter(k *K) error {
 	fresh := d.set.Add(k)
 	over := d.set.Excluded(k)
 	if fresh {
-		if over = d.meet(k); over {
+		if over = d.visit(k); over {
 			d.set.Exclude(k)
 		}
 		if d.IsOver() {
@@ -115,13 +115,13 @@ func (d *depthFirstSearch[K]) enter(k *K) error {
 			return err
 		}
 	}
-	if d.Depth == nil && !fresh || over {
+	if d.MaxDepth == nil && !fresh || over {
 		return nil
 	}
-	if d.Depth != nil {
+	if d.MaxDepth != nil {
 		// A state can be reached again at a lower depth, and then have more successors within the
 		// limit.
-		if least, met := d.reached[*k]; met && least <= depth || depth >= *d.Depth {
+		if least, met := d.reached[*k]; met && least <= depth || depth >= *d.MaxDepth {
 			return nil
 		}
 		d.reached[*k] = depth

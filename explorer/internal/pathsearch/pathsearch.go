@@ -14,7 +14,7 @@ import (
 type base struct {
 	*search.Search
 	search.Sizes
-	asked *global.State // the state for which the search calls user code
+	learning *global.State // the state for which the search calls user code
 }
 
 // orders contains the searches, for a layout of any size. They end at the first violation, unless
@@ -70,8 +70,8 @@ func run(s *search.Search, order func(orders) error) error {
 			return err
 		}
 		err = b.Sys.Caller.Watched(func() error { return order(byWords[l.Words](b, l)) })
-		if b.asked != nil && err != search.ErrOutgrown && err != search.ErrCut {
-			err = b.Blame(err, *b.asked, len(b.Current.Moves))
+		if b.learning != nil && err != search.ErrOutgrown && err != search.ErrCut {
+			err = b.Blame(err, *b.learning, len(b.Current.Moves))
 		}
 		if err != search.ErrOutgrown {
 			return err
@@ -80,9 +80,9 @@ func run(s *search.Search, order func(orders) error) error {
 	}
 }
 
-// meet checks a new state at the end of the path. It reports whether the search must not continue
+// visit checks a new state at the end of the path. It reports whether the search must not continue
 // from there: the state is inconsistent, halted or outside the boundary.
-func (s *pathSearch[K]) meet(k *K) (over bool) {
+func (s *pathSearch[K]) visit(k *K) (over bool) {
 	s.States++
 	s.Deepest = max(s.Deepest, len(s.path))
 	halted := s.rel.Halted(k)
@@ -156,11 +156,11 @@ func (s *pathSearch[K]) moves(k *K, buffer []packed.Made[K]) (moves []packed.Mad
 
 // learn computes everything that is needed to make the moves of a state.
 func (s *pathSearch[K]) learn(f *global.State) error {
-	s.asked, s.Current = f, s.unpackPath()
+	s.learning, s.Current = f, s.unpackPath()
 	if err := s.DemandMoves(*f); err != nil { // does not return if user code times out
 		return err
 	}
-	s.asked = nil
+	s.learning = nil
 	if !s.rel.Fits(s.Demand()) {
 		return search.ErrOutgrown
 	}

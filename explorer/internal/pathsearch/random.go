@@ -116,8 +116,8 @@ func (w *walk[K]) at(moves int) K {
 // the walk is too long.
 func (r *randomSearch[K]) move(w *walk[K], moves []packed.Made[K]) bool {
 	limit := walkLength
-	if r.Depth != nil {
-		limit = *r.Depth
+	if r.MaxDepth != nil {
+		limit = *r.MaxDepth
 	}
 	at := w.at(len(w.path))
 	moves = slices.DeleteFunc(moves, func(m packed.Made[K]) bool { return m.Next == at })
@@ -138,7 +138,7 @@ func (r *randomSearch[K]) complete(w *walk[K]) error {
 		fresh := r.set.Add(&at)
 		if fresh {
 			r.farthest = max(r.farthest, n)
-			if r.meet(&at) {
+			if r.visit(&at) {
 				r.set.Exclude(&at)
 			}
 			if r.IsOver() {

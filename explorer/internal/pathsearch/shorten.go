@@ -62,7 +62,7 @@ func (s shortener) again(i int, p global.Path) (path global.Path, at *property.H
 		if err != nil {
 			return path, nil, false
 		}
-		if s.Checker.HitAt(i, f, moves) {
+		if s.isHit(i, f, moves) {
 			return path, &property.Hit{At: f, Panics: panics}, true
 		}
 		if n == len(p.Moves) || s.Checker.Beyond(&f) {
@@ -76,9 +76,30 @@ func (s shortener) again(i int, p global.Path) (path global.Path, at *property.H
 		}
 		path.Moves = append(path.Moves, moves[next])
 		g := s.Sys.After(f, moves[next])
-		if s.Checker.HitBetween(i, f, g) {
+		if s.isHitBetween(i, f, g) {
 			return path, &property.Hit{At: f, To: &g, Panics: panics}, true
 		}
 		f = g
 	}
+}
+
+// isHit reports whether a state with these moves has the same result as the hit of a property.
+func (s shortener) isHit(i int, f global.State, moves []global.Move) bool {
+	p := &s.Checker.Properties[i]
+	leaves := func(m global.Move) bool { return !m.Fault && !s.Sys.After(f, m).Equal(f) }
+	if p.ByMove() || p.ByEnd() && (s.Sys.Halted(f) || slices.ContainsFunc(moves, leaves)) {
+		return false
+	}
+	a, _ := s.Checker.Evaluate(i, &f)
+	return a == p.Found()
+}
+
+// isHitBetween is isHit for a move from f to g.
+func (s shortener) isHitBetween(i int, f, g global.State) bool {
+	p, at := &s.Checker.Properties[i], s.Sys.ObserverAt()
+	if !p.ByMove() || slices.Equal(f.Agents, g.Agents) && (s.Sys.Observer == nil || f.Extra[at] == g.Extra[at]) {
+		return false
+	}
+	a, _, _ := s.Checker.EvaluateStep(i, &f, &g)
+	return a == p.Found()
 }

@@ -80,29 +80,13 @@ func (c *Checker) EvaluateStep(i int, f, g *global.State) (a Answer, before, aft
 	return a, u.Reads, v.Reads
 }
 
-// networkReaders returns the flags that record who has read the messages in flight.
-func (c *Checker) networkReaders() []*bool {
+// NetworkReaders returns the flags that record who has read the messages in flight, in a fixed order.
+func (c *Checker) NetworkReaders() []*bool {
 	readers := []*bool{&c.BoundaryReadsNetwork, &c.AssumptionReadsNetwork}
 	for i := range c.Properties {
 		readers = append(readers, &c.Properties[i].ReadsNetwork)
 	}
 	return readers
-}
-
-// NetworkRead returns whether the boundary, the assumptions and each property have read the messages
-// in flight.
-func (c *Checker) NetworkRead() (read []bool) {
-	for _, r := range c.networkReaders() {
-		read = append(read, *r)
-	}
-	return read
-}
-
-// AddNetworkRead adds the result of NetworkRead in another process.
-func (c *Checker) AddNetworkRead(read []bool) {
-	for i, r := range c.networkReaders() {
-		*r = *r || read[i]
-	}
 }
 
 // call calls the functions of a property. It discards the panic value, which the report computes
@@ -127,24 +111,20 @@ func (c *Checker) HasBoundary() bool { return c.sys.Model.Boundary != nil }
 
 // Within evaluates the boundary. It returns Holds or Fails, and what the boundary has read.
 func (c *Checker) Within(f *global.State) (Answer, global.Reads) {
-	within, reads, err := c.sys.Test("the boundary", c.sys.Model.Boundary, f)
-	c.BoundaryReadsNetwork = c.BoundaryReadsNetwork || reads.Network
-	return c.answer(within, err), reads
+	return c.test("the boundary", c.sys.Model.Boundary, f, &c.BoundaryReadsNetwork)
 }
 
 // Assumed evaluates the assumptions. It returns Holds or Fails, and what they have read.
 func (c *Checker) Assumed(f *global.State) (Answer, global.Reads) {
-	assumed, reads, err := c.sys.Assumed(f)
-	c.AssumptionReadsNetwork = c.AssumptionReadsNetwork || reads.Network
-	return c.answer(assumed, err), reads
+	return c.test("an assumption", c.sys.Model.Assumed, f, &c.AssumptionReadsNetwork)
 }
 
-func (c *Checker) answer(holds bool, err error) Answer {
-	c.Err = cmp.Or(c.Err, err)
-	if holds {
-		return Holds
+func (c *Checker) test(what string, condition func(model.View) bool, f *global.State, readsNetwork *bool) (Answer, global.Reads) {
+	holds, reads, err := c.sys.Test(what, condition, f)
+	if c.Err, *readsNetwork = cmp.Or(c.Err, err), *readsNetwork || reads.Network; holds {
+		return Holds, reads
 	}
-	return Fails
+	return Fails, reads
 }
 
 // Beyond reports whether a state is beyond the boundary.
@@ -166,26 +146,6 @@ func (c *Checker) IsInconsistent(f *global.State) bool {
 		}
 	}
 	return false
-}
-
-// HitAt reports whether a state has the same result as Nearest. It returns false for properties of
-// moves.
-func (c *Checker) HitAt(i int, f global.State, moves []global.Move) bool {
-	p := &c.Properties[i]
-	if p.ByMove() || p.ByEnd() && (c.sys.Halted(f) || !c.sys.IsEnd(f, moves)) {
-		return false
-	}
-	a, _ := c.Evaluate(i, &f)
-	return a == p.Found()
-}
-
-// HitBetween is HitAt for a move from f to g, and properties of moves.
-func (c *Checker) HitBetween(i int, f, g global.State) bool {
-	if !c.Properties[i].ByMove() || !c.sys.Observable(f, g) {
-		return false
-	}
-	a, _, _ := c.EvaluateStep(i, &f, &g)
-	return a == c.Properties[i].Found()
 }
 
 // Forget discards all results.

@@ -4,6 +4,8 @@ package property
 
 import (
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -134,19 +136,14 @@ func (p *Property) Found() Answer {
 // choose returns the properties with the given names, or all if names is nil.
 func choose(all []model.Property, names []string) ([]Property, error) {
 	var chosen []Property
-	wanted := map[string]bool{}
-	for _, n := range names {
-		wanted[n] = true
-	}
 	var known []string
 	for _, p := range all {
-		if known = append(known, fmt.Sprintf("%q", p.Name)); names == nil || wanted[p.Name] {
+		if known = append(known, strconv.Quote(p.Name)); names == nil || slices.Contains(names, p.Name) {
 			chosen = append(chosen, Property{Property: p, Undecided: p.Kind.Liveness()}) // until they are evaluated
-			delete(wanted, p.Name)
 		}
 	}
 	for _, n := range names {
-		if wanted[n] {
+		if !slices.Contains(known, strconv.Quote(n)) {
 			return nil, fmt.Errorf("there is no property %q: there are %s", n, strings.Join(known, ", "))
 		}
 	}

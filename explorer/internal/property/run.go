@@ -15,21 +15,17 @@ import (
 type Lasso struct {
 	global.Path
 	From *int // the index from which the moves repeat; nil: the run stays in the last state
+	Due  int  // the number of moves after which a leads-to property is due; 0 for other properties
 
 	kind   model.PropertyKind
-	due    int  // leads-to: the number of moves after which the property is due
 	custom bool // the system defines its own fairness
 }
-
-// Due returns the number of moves after which a leads-to property is due, and 0 for other
-// properties.
-func (l *Lasso) Due() int { return l.due }
 
 // Reason describes the violation in a sentence.
 func (l *Lasso) Reason() string {
 	what := trace.Unmet(l.kind, l.From != nil)
 	if l.kind == model.KindLeadsTo {
-		what = fmt.Sprintf("it is due after move %d, but never happens", l.due)
+		what = fmt.Sprintf("it is due after move %d, but never happens", l.Due)
 	}
 	if l.From == nil {
 		return what + ": the system can stay in this state for ever, because no message in flight changes it"
@@ -59,7 +55,7 @@ func (c *Checker) CheckRuns(ctx context.Context, graph func(*global.Fairness) Gr
 			continue
 		}
 		if g == nil {
-			if fairness, err = c.sys.Fairness(); err != nil {
+			if fairness, err = global.NewFairness(c.sys); err != nil {
 				return "", err
 			}
 			g = graph(fairness)
@@ -97,40 +93,26 @@ func (c *Checker) checkRun(ctx context.Context, i int, g Graph, f *global.Fairne
 	}
 	p.Undecided = r.Verdict == fair.Undecided
 	if r.Verdict == fair.Violated {
-		p.Lasso = c.lasso(p, g, f, r.Lasso)
+		p.Lasso = newLasso(c.sys, p, g, f, r.Lasso)
 	}
 	return nil
 }
 
-// lasso converts a lasso of package fair.
-func (c *Checker) lasso(p *Property, g Graph, f *global.Fairness, found fair.Lasso) *Lasso {
+// newLasso converts a lasso of package fair.
+func newLasso(sys global.System, p *Property, g Graph, f *global.Fairness, found fair.Lasso) *Lasso {
 	at := found.Start
-	l := &Lasso{Path: global.Path{Start: g.State(at)}, kind: p.Kind, due: found.Due, custom: len(c.sys.Model.Fairness) > 0}
+	l := &Lasso{Path: global.Path{Start: g.State(at)}, kind: p.Kind, Due: found.Due, custom: len(sys.Model.Fairness) > 0}
 	var moves []fair.Move
 	for n, step := range append(found.Prefix, found.Loop...) {
 		if n == len(found.Prefix) {
 			l.From = &n
 		}
 		moves = g.Moves(at, moves[:0])
-		l.Moves = append(l.Moves, c.moveOf(f, g.State(at), g.State(step.To), moves[step.Move].Classes))
+		from, to := g.State(at), g.State(step.To)
+		l.Moves = append(l.Moves, sys.MoveWhere(from, func(m global.Move) bool {
+			return slices.Equal(f.Of(m.Message, m.Agent, &m.Transition), moves[step.Move].Classes) && sys.After(from, m).Equal(to)
+		}))
 		at = step.To
 	}
 	return l
-}
-
-// moveOf returns the greatest move between two states that serves these fairness classes.
-func (c *Checker) moveOf(f *global.Fairness, from, to global.State, classes []int32) global.Move {
-	moves, _ := c.sys.Moves(from) // was called before, without an error
-	best := -1
-	for i := range moves {
-		m := &moves[i]
-		if slices.Equal(f.Of(m.Message, m.Agent, &m.Transition), classes) && c.sys.After(from, *m).Equal(to) &&
-			(best < 0 || c.sys.CompareMoves(*m, moves[best]) > 0) {
-			best = i
-		}
-	}
-	if best < 0 {
-		panic("property: a move of a run is not found again")
-	}
-	return moves[best]
 }

@@ -81,8 +81,8 @@ func (c *Checker) Add(t *Tally) {
 	}
 }
 
-// CloseLevel completes a level, and reports whether a property is violated.
-func (c *Checker) CloseLevel(level int) (violated bool) {
+// CloseLevel completes a level.
+func (c *Checker) CloseLevel(level int) {
 	for i := range c.Properties {
 		p := &c.Properties[i]
 		if p.growing != nil && p.Nearest == nil {
@@ -91,7 +91,5 @@ func (c *Checker) CloseLevel(level int) (violated bool) {
 			}
 			p.settled = p.Kind == model.KindSometimes && p.Applies == nil
 		}
-		violated = violated || p.Violated()
 	}
-	return violated
 }

@@ -92,7 +92,7 @@ func (d *Dead) observerReacts(p place, rank, from int) bool {
 		return false
 	}
 	d.observerCalls += int64(len(d.table.Observer.States) - from)
-	return d.observerCalls > 100*(leastCalls+int64(d.table.Answers)) ||
+	return d.observerCalls > 100*(leastCalls+int64(d.table.Results)) ||
 		d.table.Observer.Reacts(p.agent, p.state, d.table.Agents[p.agent].Messages[rank], from)
 }
 

@@ -85,7 +85,7 @@ const (
 
 // Event is an operation that was done when the table had a number of results.
 type Event struct {
-	Answers   int       `json:"answers"`
+	Results   int       `json:"answers"`
 	Operation Operation `json:"operation"`
 }
 
@@ -125,7 +125,7 @@ func (d *Dead) Do(op Operation) error {
 	if len(d.History) == 0 {
 		d.subscribe()
 	}
-	d.History = append(d.History, Event{d.table.Answers, op})
+	d.History = append(d.History, Event{d.table.Results, op})
 	d.keep = sync.OnceValue(d.Keep)
 	return d.table.Caller.Watched(func() error {
 		d.update()
@@ -145,7 +145,7 @@ func (d *Dead) Do(op Operation) error {
 // IsStale reports whether the search removes messages, and has called user code since the last
 // operation.
 func (d *Dead) IsStale() bool {
-	return d.Active && d.History[len(d.History)-1].Answers < d.table.Answers
+	return d.Active && d.History[len(d.History)-1].Results < d.table.Results
 }
 
 // subscribe adds all known and future local transitions to the pending ones.

@@ -67,8 +67,5 @@ func (s *Search) Allows(need int64) bool {
 	return s.MaxMemory == 0 || !slices.Contains(Gather(s.Peers, s.limits.memory.Allows(need)), false)
 }
 
-// HasMemoryLimit reports whether the search has a memory limit.
-func (s *Search) HasMemoryLimit() bool { return s.MaxMemory > 0 }
-
 // Enforce sets the memory limit of the Go runtime, until restore is called.
 func (s *Search) Enforce() (restore func()) { return s.limits.memory.Enforce() }

@@ -20,7 +20,7 @@ import (
 // Options are the options of a search. See explorer.Options.
 type Options struct {
 	Workers   int // at least 1
-	Depth     *int
+	MaxDepth  *int
 	MaxStates int64
 	MaxTime   time.Duration
 	MaxMemory int64
@@ -136,8 +136,8 @@ type Found interface {
 // ErrCut ends a search early, because of a limit or a violation. The Result contains the reason.
 var ErrCut = errors.New("the search is cut short")
 
-// Misbehaved is an error of user code that ends the search, with the move that caused it.
-type Misbehaved struct {
+// UserError is an error of user code that ends the search, with the move that caused it.
+type UserError struct {
 	Err  error
 	Path global.Path // to the state before the move
 	Move global.Move
@@ -146,8 +146,8 @@ type Misbehaved struct {
 	Depth int          // of this state
 }
 
-func (m *Misbehaved) Error() string { return m.Err.Error() }
-func (m *Misbehaved) Unwrap() error { return m.Err }
+func (m *UserError) Error() string { return m.Err.Error() }
+func (m *UserError) Unwrap() error { return m.Err }
 
 // New returns a new search.
 func New(ctx context.Context, sys global.System, checker *property.Checker, o Options) *Search {
@@ -221,7 +221,7 @@ func (s *Search) Blame(err error, f global.State, depth int) error {
 		s.Panic = &Panic{p, f.Clone(), depth, move}
 		return ErrCut
 	}
-	return &Misbehaved{Err: err, Move: move, At: f.Clone(), Depth: depth}
+	return &UserError{Err: err, Move: move, At: f.Clone(), Depth: depth}
 }
 
 // Finish converts the error that ended the search to the error for the caller.
@@ -229,7 +229,7 @@ func (s *Search) Finish(err error) error {
 	if err == nil || err == ErrCut {
 		err = s.Checker.Err
 	}
-	if m := new(Misbehaved); errors.As(err, &m) {
+	if m := new(UserError); errors.As(err, &m) {
 		m.Path = s.pathTo(m.At, m.Depth)
 	}
 	return err

@@ -60,7 +60,7 @@ func (z *Sizes) DemandNetwork(f *global.State) {
 
 // DemandMoves increases the demand for the successors of a state. It calls user code.
 func (z *Sizes) DemandMoves(f global.State) error {
-	moves, err := z.sys.AllMoves(f)
+	moves, err := z.sys.AllMoves(nil, f)
 	if err != nil {
 		return err
 	}

@@ -61,6 +61,36 @@ func (l *Levels) Split() (taken, left []Range) {
 	return Cut(level, 0, n), Cut(level, n, Total(level))
 }
 
+// Sections returns all states: each expanded level, the taken and the remaining states of the level being
+// expanded, if there is one, and the growing level.
+func (l *Levels) Sections() (sections [][]Range) {
+	for d := range l.Depth() {
+		sections = append(sections, l.Level(d))
+	}
+	if l.Depth() >= 0 {
+		taken, left := l.Split()
+		sections = append(sections, taken, left)
+	}
+	return append(sections, l.Growing())
+}
+
+// Rebuild restores empty levels from the Sections of levels with a Depth. It calls add for each
+// section in order, which must add its states.
+func (l *Levels) Rebuild(depth int, add func(section int)) {
+	i := 0
+	for ; depth >= 0 && i <= depth+1; i++ {
+		if add(i); i == depth {
+			l.MarkTaken()
+		} else {
+			l.Open()
+		}
+	}
+	add(i)
+}
+
+// All returns all states.
+func (l *Levels) All() []Range { return l.ranges }
+
 // Left returns the number of remaining states of the level being expanded.
 func (l *Levels) Left() int {
 	if l.Depth() < 0 {

@@ -1,13 +1,5 @@
-package global
-
-import (
-	"maps"
-	"math/bits"
-	"slices"
-
-	"github.com/caulk-go/caulk/model"
-)
-
+// Package arrange puts the moves of a path in the order that is easiest to follow.
+//
 // Independent moves of different agents can be made in any order. The search finds one order, but a
 // report shows the most readable one. The criteria are, in this order:
 //
@@ -20,6 +12,15 @@ import (
 //
 // The moves of each agent keep their order, and so do the moves that change the observer. So the
 // path leads to the same state, with the same number of moves.
+package arrange
+
+import (
+	"maps"
+	"math/bits"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/model"
+)
 
 // arrangement contains the moves of a path, and their dependencies.
 type arrangement struct {
@@ -48,9 +49,9 @@ const (
 	mostProgress = 1 << 17 // number of partial orders
 )
 
-// Arrange returns the most readable order of a path's moves, as indexes, or nil if the path is too
+// Order returns the most readable order of a path's moves, as indexes, or nil if the path is too
 // long. A barrier is an index that no move crosses.
-func (s System) Arrange(p Path, barriers ...int) []int {
+func Order(s global.System, p global.Path, barriers ...int) []int {
 	n := len(p.Moves)
 	if n > mostArranged {
 		return nil
@@ -60,6 +61,7 @@ func (s System) Arrange(p Path, barriers ...int) []int {
 	for _, m := range s.InFlight(p.Start) {
 		sent[int(m)] = append(sent[int(m)], beforeAll)
 	}
+	last := make([]uint64, len(s.Agents)) // by agent, its last move
 	at, noticed, broken := p.Start, uint64(0), uint64(0)
 	for i, m := range p.Moves {
 		sender, needs := none, uint64(0)
@@ -72,9 +74,7 @@ func (s System) Arrange(p Path, barriers ...int) []int {
 		if sender >= 0 {
 			needs |= 1 << sender
 		}
-		if k := slices.Index(reversed(a.agents), m.Agent); k >= 0 {
-			needs |= 1 << (i - 1 - k)
-		}
+		needs, last[m.Agent] = needs|last[m.Agent], 1<<i
 		after := s.After(at, m)
 		if s.Observer != nil && at.Component(s.ObserverAt()) != after.Component(s.ObserverAt()) {
 			needs |= noticed
@@ -104,12 +104,6 @@ func (s System) Arrange(p Path, barriers ...int) []int {
 		at = after
 	}
 	return a.order()
-}
-
-func reversed(list []int) []int {
-	list = slices.Clone(list)
-	slices.Reverse(list)
-	return list
 }
 
 // order returns the order with the lowest cost. If there are several, it prefers the original
