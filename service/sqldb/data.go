@@ -32,10 +32,10 @@ type Transaction struct {
 
 var errBroken = errors.New("the connection is broken")
 
-// execute executes a statement, in a transaction unless id is empty.
-func (d *Data) execute(e *engine, id string, level sql.IsolationLevel, s statement) (Result, error) {
-	tx, open := d.Open[id]
-	process, _, _ := strings.Cut(id, "/")
+// execute executes a statement, in a transaction unless s.tx is empty.
+func (d *Data) execute(e *engine, s statement) (Result, error) {
+	tx, open := d.Open[s.tx]
+	process, _, _ := strings.Cut(s.tx, "/")
 	if tx.Broken || d.Open[process+"/"].Broken {
 		return Result{}, errBroken
 	}
@@ -43,7 +43,8 @@ func (d *Data) execute(e *engine, id string, level sql.IsolationLevel, s stateme
 		tx.Tables = d.Tables
 	}
 	after, r, err := e.execute(tx.Tables, s)
-	if !tx.Writes && (s.locks || !after.equal(tx.Tables)) {
+	locks := s.tx != "" && forUpdate.MatchString(s.query)
+	if !tx.Writes && (locks || !after.equal(tx.Tables)) {
 		if tx.Stale {
 			return Result{}, fmt.Errorf("%w: %s", service.ErrConflict, "others have committed since the transaction began")
 		}
@@ -56,10 +57,10 @@ func (d *Data) execute(e *engine, id string, level sql.IsolationLevel, s stateme
 	}
 	tx.Tables = after
 	switch {
-	case id == "" && tx.Writes:
+	case s.tx == "" && tx.Writes:
 		d.commit(after)
-	case id != "" && (tx.Writes || level == sql.LevelSerializable):
-		d.Open[id] = tx
+	case s.tx != "" && (tx.Writes || s.level == sql.LevelSerializable):
+		d.Open[s.tx] = tx
 	}
 	return r, err
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"sync"
 	"time"
 
@@ -75,7 +74,7 @@ func (t *transaction) end(commit bool) error {
 	_, err := service.CallExact(t.ctx, t.c.db.Fake, t.callName(name), func(d *Data) (struct{}, error) {
 		d.end(t.id, name == "COMMIT", t.broken)
 		return struct{}{}, nil
-	}, text{tx: t.id, broken: t.broken})
+	}, statement{tx: t.id, broken: t.broken})
 	if commit && t.broken {
 		err = errors.Join(driver.ErrBadConn, err)
 	}
@@ -84,33 +83,27 @@ func (t *transaction) end(commit bool) error {
 
 func (t *transaction) callName(what string) string { return fmt.Sprintf("tx%d.%s", t.number, what) }
 
-var forUpdate = regexp.MustCompile(`(?i)\s+FOR\s+UPDATE\s*;?\s*$`)
-
-func (c *conn) call(ctx context.Context, query string, named []driver.NamedValue, reads bool) (Result, error) {
-	args := make([]any, len(named))
-	for i, a := range named {
+func (c *conn) call(ctx context.Context, query string, args []driver.NamedValue, reads bool) (Result, error) {
+	for i, a := range args {
 		if t, ok := a.Value.(time.Time); ok {
-			named[i].Value = t.Round(0).UTC() // without the monotonic clock
+			args[i].Value = t.Round(0).UTC() // without the monotonic clock
 		}
-		args[i] = named[i].Value
 	}
-	s := statement{query: translate(query), args: named, reads: reads, locks: c.tx != nil && forUpdate.MatchString(query)}
-	s.query = forUpdate.ReplaceAllString(s.query, "")
+	s := statement{query: query, args: args, reads: reads, level: c.db.level}
 	if c.content != nil {
 		_, r, err := c.db.engine.execute(c.content, s)
 		return r, err
 	}
-	told := text{query: query, args: args, reads: reads, level: c.db.level}
-	name := told.name()
+	name := s.name()
 	if t := c.tx; t != nil {
 		if t.broken {
 			return Result{}, driver.ErrBadConn
 		}
-		if told.tx, name, told.level = t.id, t.callName(name), t.level; c.db.Caller(ctx) == "" || ctx.Done() == nil {
+		if s.tx, name, s.level = t.id, t.callName(name), t.level; c.db.Caller(ctx) == "" || ctx.Done() == nil {
 			ctx = t.ctx // the statement has no context of its own
 		}
 	}
-	r, err := service.CallExact(ctx, c.db.Fake, name, func(d *Data) (Result, error) { return d.execute(c.db.engine, told.tx, told.level, s) }, told)
+	r, err := service.CallExact(ctx, c.db.Fake, name, func(d *Data) (Result, error) { return d.execute(c.db.engine, s) }, s)
 	if c.tx != nil && (errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil) {
 		c.tx.broken = true
 	}

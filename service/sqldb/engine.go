@@ -16,14 +16,6 @@ import (
 	"modernc.org/sqlite"
 )
 
-// statement is an SQL statement for SQLite.
-type statement struct {
-	query string
-	args  []driver.NamedValue
-	reads bool // it returns rows
-	locks bool // it ends with FOR UPDATE
-}
-
 // Result is the result of a statement.
 type Result struct {
 	Columns        []string
@@ -109,11 +101,12 @@ func (e *engine) execute(content Tables, s statement) (after Tables, r Result, e
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.load(content)
+	query := forUpdate.ReplaceAllString(translate(s.query), "")
 	if s.reads {
-		r, err = e.query(s.query, s.args...)
+		r, err = e.query(query, s.args...)
 	} else {
 		var result driver.Result
-		if result, err = e.conn.ExecContext(context.Background(), s.query, s.args); err == nil {
+		if result, err = e.conn.ExecContext(context.Background(), query, s.args); err == nil {
 			r.LastID, _ = result.LastInsertId()
 			r.Number, _ = result.RowsAffected()
 		}

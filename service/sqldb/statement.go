@@ -2,51 +2,53 @@ package sqldb
 
 import (
 	"database/sql"
+	"database/sql/driver"
 	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
 )
 
-// text determines completely what a call does. It is shown as the name that sqlc gave the query,
+// statement determines completely what a call does. It is shown as the name that sqlc gave the query,
 // with the arguments, or as the SQL with the arguments inserted.
-type text struct {
+type statement struct {
 	tx     string // the transaction ID; empty outside of transactions
 	query  string
-	args   []any
-	reads  bool
+	args   []driver.NamedValue
+	reads  bool // it returns rows
 	level  sql.IsolationLevel
 	broken bool // the transaction that ends is broken
 }
 
 var (
+	forUpdate   = regexp.MustCompile(`(?i)\s+FOR\s+UPDATE\s*;?\s*$`)
 	sqlcName    = regexp.MustCompile(`^-- name: (\w+) `)
 	placeholder = regexp.MustCompile(`\?\d*|\$\d+`)
 )
 
 // name returns the sqlc name or the first word of the SQL.
-func (t text) name() string {
-	if m := sqlcName.FindStringSubmatch(t.query); m != nil {
+func (s statement) name() string {
+	if m := sqlcName.FindStringSubmatch(s.query); m != nil {
 		return m[1]
 	}
-	return strings.Fields(t.query + " ;")[0]
+	return strings.Fields(s.query + " ;")[0]
 }
 
 // String returns the text after the name.
-func (t text) String() string {
-	args := make([]string, len(t.args))
-	for i, a := range t.args {
-		switch a.(type) {
+func (s statement) String() string {
+	args := make([]string, len(s.args))
+	for i, a := range s.args {
+		switch a.Value.(type) {
 		case string, []byte:
-			args[i] = fmt.Sprintf("'%s'", a)
+			args[i] = fmt.Sprintf("'%s'", a.Value)
 		default:
-			args[i] = fmt.Sprint(a)
+			args[i] = fmt.Sprint(a.Value)
 		}
 	}
-	if sqlcName.MatchString(t.query) {
+	if sqlcName.MatchString(s.query) {
 		return strings.Join(args, " ")
 	}
-	_, rest, _ := strings.Cut(strings.Join(strings.Fields(t.query), " "), " ")
+	_, rest, _ := strings.Cut(strings.Join(strings.Fields(s.query), " "), " ")
 	next := 0
 	return placeholder.ReplaceAllStringFunc(rest, func(p string) string {
 		n, err := strconv.Atoi(p[1:])
