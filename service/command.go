@@ -40,17 +40,17 @@ func (w *world) runCommand(t *testing.T, sys model.System) {
 	}
 	// A short search finds out whether the service holds mutexes during calls.
 	if _, err := explorer.Explore(context.Background(), sys, explorer.Options{MaxStates: 10_000, MaxTime: 5 * time.Second}); err == nil {
-		w.resetEffects()
+		w.replayer.Reset()
 	}
-	if w.tryWithoutFaults(sys); w.refused != "" {
-		fmt.Fprintln(w.output.stderr, w.refused)
+	if w.tryWithoutFaults(sys); w.replayer.Err() != nil {
+		fmt.Fprintln(w.output.Stderr, w.replayer.Err())
 		os.Exit(2)
 	}
 	algorithm := model.Algorithm{
 		Name: name, Summary: "the service that this Go test checks",
 		Make: func(model.Config) model.System { return sys },
 	}
-	status := cli.Run(t.Context(), []model.Algorithm{algorithm}, args, cli.Streams{In: os.Stdin, Out: w.output.stdout, Err: w.output.stderr})
-	w.output.release()
+	status := cli.Run(t.Context(), []model.Algorithm{algorithm}, args, cli.Streams{In: os.Stdin, Out: w.output.Stdout, Err: w.output.Stderr})
+	w.output.Release()
 	os.Exit(status)
 }

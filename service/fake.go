@@ -1,15 +1,16 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 	"sync"
 
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/replay"
 )
 
 // Fake simulates something that a service calls, such as a database, a queue or a bank. Its data is
@@ -75,13 +76,10 @@ func (f *Fake[D]) In(v model.View) D {
 	if f.base.world == nil {
 		panic("it reads " + f.base.name + notListed)
 	}
-	return *f.base.open(model.StateOf[held](v, f.base.id).Data).(*D)
+	return *f.base.open(model.StateOf[fakeState](v, f.base.id).Data).(*D)
 }
 
 const notListed = ", which is not among the Fakes of the test"
-
-// misuse is the panic value of a job that uses a fake wrongly. The job's name is put before it.
-type misuse string
 
 // Data returns the fake's data outside of a search, for unit tests. The caller must not modify it.
 func (f *Fake[D]) Data() D {
@@ -135,54 +133,58 @@ func write[D any](ctx context.Context, f *Fake[D], name string, do func(*D), arg
 
 func perform[D, A any](ctx context.Context, fake *Fake[D], name string, do func(*D) (A, error), args []any, exact bool) (A, error) {
 	if fake == nil {
-		panic(misuse("calls " + name + " on a fake that is nil"))
+		panic(replay.Misuse("calls " + name + " on a fake that is nil"))
 	}
 	f := fake.base
 	w := f.world
 	if w == nil {
-		if ctx != nil && ctx.Value(jobKey{}) != nil {
-			panic(misuse("calls " + f.name + notListed))
+		if replay.InJob(ctx) {
+			panic(replay.Misuse("calls " + f.name + notListed))
 		}
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		return do(f.data.(*D))
 	}
-	got, err := w.call(ctx, &call{callText: textOf(f.name, name, args), fake: f.id, args: args, exact: exact, returnsAtEnd: f.crash != nil, do: func(data any) answer {
+	got, err := w.replayer.Call(ctx, replay.Request{To: f.id, Fake: f.name, Name: name, Args: args, Exact: exact, ReturnsAtEnd: f.crash != nil, Do: func(data any) replay.Answer {
 		a, err := do(data.(*D))
 		return answerOf(w, a, err)
 	}})
-	if err != nil {
+	if err != nil || got.TimedOut {
 		var none A
-		return none, err
+		return none, cmp.Or(err, context.DeadlineExceeded)
 	}
 	failed, _ := w.errors.Load(got.Err)
 	err, _ = failed.(error)
 	return decode[A](w.types, got.Value), err
 }
 
-// held is the state of a fake in a search.
-type held struct {
-	Data    string    // encoded
-	Waiting []message // calls that must wait, in order of arrival
+// fakeState is the state of a fake in a search.
+type fakeState struct {
+	Data    string           // encoded
+	Waiting []replay.Message // calls that must wait, in order of arrival
 }
 
-func (f *fake) Fresh(model.ID, []model.ID, int) (held, []envelope) { return held{Data: f.start}, nil }
+func (f *fake) Fresh(model.ID, []model.ID, int) (fakeState, []envelope) {
+	return fakeState{Data: f.start}, nil
+}
 
-func (f *fake) Receive(h held, m envelope) (held, []envelope) {
+func (f *fake) Receive(h fakeState, m envelope) (fakeState, []envelope) {
 	h.Waiting = append(h.Waiting, m.Body)
 	return f.serve(h)
 }
 
 // serve answers all calls that do not have to wait, the oldest first.
-func (f *fake) serve(h held) (held, []envelope) {
+func (f *fake) serve(h fakeState) (fakeState, []envelope) {
 	var sent []envelope
 	for i := 0; i < len(h.Waiting); i++ {
 		m, data := h.Waiting[i], f.open(h.Data)
-		got := f.world.serve(m, data)
-		if got.Err == mustWait {
-			continue
-		}
-		if !m.isCrash() {
+		if isCrash(m) {
+			f.crash(data, m.Does)
+		} else {
+			got := f.world.replayer.Serve(m, data)
+			if got.Err == mustWait {
+				continue
+			}
 			m.Does, m.Answer = "", &got
 			sent = append(sent, envelope{To: m.Process, Body: m})
 		}
@@ -192,13 +194,13 @@ func (f *fake) serve(h held) (held, []envelope) {
 	return h, sent
 }
 
-func (f *fake) Actions() []model.Action[held, message] {
-	var actions []model.Action[held, message]
+func (f *fake) Actions() []model.Action[fakeState, replay.Message] {
+	var actions []model.Action[fakeState, replay.Message]
 	if f.world.Faults.Timeouts == 0 {
 		return nil
 	}
 	for _, t := range f.ticks {
-		actions = append(actions, model.Action[held, message]{Name: t.name, Kind: model.Timer, Do: func(h held) (held, []envelope, bool) {
+		actions = append(actions, model.Action[fakeState, replay.Message]{Name: t.name, Kind: model.Timer, Do: func(h fakeState) (fakeState, []envelope, bool) {
 			data := f.open(h.Data)
 			if !t.do(data) {
 				return h, nil, false
@@ -212,9 +214,9 @@ func (f *fake) Actions() []model.Action[held, message] {
 }
 
 // Label is empty, because the labels of the processes suffice.
-func (f *fake) Label(held) string { return "" }
+func (f *fake) Label(fakeState) string { return "" }
 
-func (f *fake) Present(h held) any {
+func (f *fake) Present(h fakeState) any {
 	data := reflect.ValueOf(f.open(h.Data)).Elem().Interface()
 	if len(h.Waiting) > 0 {
 		return map[string]any{"Data": data, "Waiting": h.Waiting}
@@ -242,23 +244,18 @@ func (f *Fake[D]) Caller(ctx context.Context) string {
 	if w == nil {
 		return ""
 	}
-	r := w.current.Load()
-	a := r.caller(ctx, goroutine())
-	return fmt.Sprint(r.process, a.Job, ".", a.Try)
+	return w.replayer.Caller(ctx)
 }
 
-// processName identifies a process between two crashes.
-func processName(h history) string { return fmt.Sprintf("%d.%d/", h.Process, h.Crashes) }
+// isCrash reports whether a message is not a call, but the crash of the process named in Does.
+func isCrash(m replay.Message) bool { return m.N == 0 }
 
 // closeConnections tells the fakes with an OnCrash function that a process has crashed.
-func (w *world) closeConnections(h history) (sent []envelope) {
-	for i, f := range w.Fakes {
-		if crash := f.any().crash; crash != nil {
-			process := processName(h)
-			sent = append(sent, w.message(h, &call{fake: model.ID(i + 1), callText: callText{Name: "connection closed"}, args: []any{process}, exact: true, do: func(data any) answer {
-				crash(data, process)
-				return answer{}
-			}}))
+func (w *world) closeConnections(h replay.History) (sent []envelope) {
+	crash := replay.Message{CallText: replay.CallText{Name: "connection closed"}, Process: h.Process, Does: h.ProcessName()}
+	for _, f := range w.Fakes {
+		if f.any().crash != nil {
+			sent = append(sent, envelope{To: f.any().id, Body: crash})
 		}
 	}
 	return sent

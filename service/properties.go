@@ -2,12 +2,13 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/replay"
 )
 
 // properties returns the properties of the test, and two kinds of its own: every job ends, and each
@@ -20,7 +21,7 @@ func (w *world) properties() []model.Property {
 	all := []model.Property{model.AtEnd("every job ends", func(v model.View) error {
 		for _, s := range model.StatesOf[state](v) {
 			for _, o := range s.Open {
-				return fmt.Errorf("%s waits for ever: %s", w.title(o.attempt), o.Call)
+				return fmt.Errorf("%s waits for ever: %s", w.title(o.Attempt), o.Call)
 			}
 		}
 		return nil
@@ -28,7 +29,7 @@ func (w *world) properties() []model.Property {
 	for i, j := range w.Jobs {
 		all = append(all, model.Sometimes(j.Name+" succeeds", func(v model.View) bool {
 			for _, s := range model.StatesOf[state](v) {
-				if slices.ContainsFunc(s.Jobs, func(j progress) bool { return j.Job == i+1 && j.Ended == succeeded }) {
+				if slices.ContainsFunc(s.Jobs, func(j progress) bool { return j.Job == i+1 && j.Ended == replay.Succeeded }) {
 					return true
 				}
 			}
@@ -64,37 +65,43 @@ func (w *world) isDone(v model.View) bool {
 	return true
 }
 
-// failures lists the errors with which jobs have ended, sorted.
-func (w *world) failures() []string {
-	lines := map[string]bool{}
-	for _, e := range w.effects.Range { //tidy:unordered into another map
-		for a, how := range e.(*effect).ended { //tidy:unordered into another map
-			if a.Job > 0 && how != succeeded {
-				lines[w.title(a)+" ends: "+how] = true
-			}
+// failure is an error with which a job has ended.
+type failure struct {
+	line     string
+	expected bool // a timeout, a conflict or an empty queue has caused it
+}
+
+// recordFailures records the errors of the jobs that have ended in a replay.
+func (w *world) recordFailures(jobs []progress, e *replay.Effect) {
+	for _, j := range jobs {
+		if err := e.Ended[j.Attempt].Err; err != nil {
+			expected := w.retries(j) || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, ErrConflict) || errors.Is(err, ErrEmpty)
+			w.failures.Store(failure{w.title(j.Attempt) + " ends: " + j.Ended, expected}, nil)
 		}
 	}
-	return slices.Sorted(maps.Keys(lines))
+}
+
+// listFailures lists the errors with which jobs have ended, sorted.
+func (w *world) listFailures(withExpected bool) (lines []string) {
+	for key := range w.failures.Range { //tidy:unordered they are sorted below
+		if f := key.(failure); withExpected || !f.expected {
+			lines = append(lines, f.line)
+		}
+	}
+	slices.Sort(lines)
+	return slices.Compact(lines)
 }
 
 // caveats describes what a search without a violation has not checked.
 func (w *world) caveats() string {
 	const most = 5
 	var lines []string
-	failures := slices.DeleteFunc(w.failures(), func(line string) bool {
-		return strings.Contains(line, context.DeadlineExceeded.Error()) || strings.Contains(line, ErrConflict.Error()) || strings.Contains(line, ErrEmpty.Error())
-	})
+	failures := w.listFailures(false)
 	if len(failures) > most {
 		failures = append(failures[:most], "…")
 	}
 	if len(failures) > 0 {
 		lines = append([]string{"these errors count as correct results; to forbid one, panic in Do:"}, failures...)
 	}
-	if w.skipsDeadlines.Load() {
-		lines = append(lines, "not checked: a context that expires while a goroutine waits for a mutex; there, only the call times out")
-	}
-	if w.memory.note != "" {
-		lines = append(lines, w.memory.note, "so the search is larger; and other jobs run only while a job calls a fake, not between two uses of this memory")
-	}
-	return strings.Join(lines, "\n")
+	return strings.Join(append(lines, w.replayer.Caveats()...), "\n")
 }

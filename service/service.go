@@ -25,7 +25,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -33,9 +32,10 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	calls "github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/replay"
 )
 
 // Test describes a service, its jobs, and the properties to check.
@@ -135,7 +135,12 @@ func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error
 	if slices.Contains(command(t), faultsFlag) {
 		test.Faults = nil
 	}
-	w, sys := newWorld(t, untyped(test))
+	output, err := replay.Capture()
+	if err != nil {
+		return nil, "", err
+	}
+	defer output.Release()
+	w, sys := newWorld(t, untyped(test), output)
 	defer func() {
 		for _, f := range test.Fakes {
 			f.any().world = nil
@@ -145,40 +150,34 @@ func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error
 	if deadline, ok := t.Deadline(); ok && o.MaxTime == 0 {
 		o.MaxTime = max(time.Until(deadline)*9/10, time.Second)
 	}
-	var err error
-	if w.output, err = capture(os.DevNull, nil); err != nil {
-		return nil, "", err
-	}
-	defer func() { w.output.release() }()
 	w.runCommand(t, sys)
 	search := func() (*explorer.Report, error) {
-		if w.tryWithoutFaults(sys); w.refused != "" {
+		if w.tryWithoutFaults(sys); w.replayer.Err() != nil {
 			return nil, nil
 		}
 		return explorer.Explore(t.Context(), sys, o)
 	}
 	r, err := search()
-	if w.holdsLocks.Load() { // known only after a search
-		w.resetEffects()
+	if w.replayer.HoldsLocks() { // known only after a search
+		w.replayer.Reset()
+		w.failures.Clear()
 		r, err = search()
 	}
-	if err := w.checkLeftovers(); err != nil {
+	if err := w.replayer.CheckLeftovers(); err != nil {
 		return nil, "", err
 	}
-	if impure := (*calls.ImpureError)(nil); errors.As(err, &impure) && impure.Agent > 0 && len(impure.Changes) > 0 {
+	if impure := (*call.ImpureError)(nil); errors.As(err, &impure) && impure.Agent > 0 && len(impure.Changes) > 0 {
 		c := impure.Changes[0]
-		w.refuseNondeterminism("the service", fmt.Sprintf("makes %s%s %s", sys.NameOf(impure.Agent), c.Field, c.Old), c.New)
+		w.replayer.RefuseNondeterminism("the service", fmt.Sprintf("makes %s%s %s", sys.NameOf(impure.Agent), c.Field, c.Old), c.New)
 	}
-	switch {
-	case w.refused != "":
-		return nil, "", errors.New(w.refused)
+	switch err := cmp.Or(w.replayer.Err(), err); {
 	case err != nil:
 		return nil, "", err
 	case r.Violation != nil:
 		story, err := w.describeViolation(&sys, r.Violation)
 		return r, story, err
 	case r.Verdict == explorer.Violated:
-		return r, strings.Join(w.failures(), "\n") + "\nIf this error is a correct result, return nil from Do.", nil
+		return r, strings.Join(w.listFailures(true), "\n") + "\nIf this error is a correct result, return nil from Do.", nil
 	}
 	return r, w.caveats(), nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/replay"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -21,14 +22,12 @@ type story struct {
 	w     *world
 	s     *stepper.Stepper
 	lines []walk.Line
-	left  map[callID]int // for calls whose callers no longer wait: the line that says why
+	left  map[replay.CallID]int // for calls whose callers no longer wait: the line that says why
 }
 
 // describeViolation replays a violation, and describes each move.
 func (w *world) describeViolation(sys *model.System, v *explorer.Violation) (string, error) {
-	w.output.release()
-	var err error
-	if w.output, err = capture(filepath.Join(w.t.TempDir(), "log"), map[step][]string{}); err != nil {
+	if err := w.output.Record(filepath.Join(w.t.TempDir(), "log")); err != nil {
 		return "", err
 	}
 	o, err := trace.Replay(sys, trace.Path{Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom})
@@ -39,7 +38,7 @@ func (w *world) describeViolation(sys *model.System, v *explorer.Violation) (str
 	if o.Panic != nil && v.Property == "no panic" {
 		v.Reason = fmt.Sprint(o.Panic.Value) // without caulk's stack trace
 	}
-	st := &story{w: w, s: o.Stepper, left: map[callID]int{}}
+	st := &story{w: w, s: o.Stepper, left: map[replay.CallID]int{}}
 	if o.Start.IsZero() {
 		return "", nil // a process panics before the first move; the reason says so
 	}
@@ -47,7 +46,7 @@ func (w *world) describeViolation(sys *model.System, v *explorer.Violation) (str
 	for id := len(w.Fakes) + 1; id <= len(sys.Agents); id++ {
 		s := o.Stepper.Local(o.Start, model.ID(id)).State.(state)
 		for _, j := range s.Jobs {
-			st.addLog(s, delivery(j.attempt))
+			st.addLog(s, j.Attempt.Delivery())
 		}
 	}
 	var loopFrom *int
@@ -71,7 +70,7 @@ func (w *world) describeViolation(sys *model.System, v *explorer.Violation) (str
 // still leads to the violation. This path is the easiest to read.
 func (w *world) reorder(sys *model.System, v *explorer.Violation, o trace.Outcome) trace.Outcome {
 	for i := 1; i < len(o.Made) && v.LoopFrom == nil; i++ {
-		m, _ := o.Made[i].Move.Body.(message)
+		m, _ := o.Made[i].Move.Body.(replay.Message)
 		if m.Process == 0 || m.Answer != nil {
 			continue
 		}
@@ -96,35 +95,35 @@ func (st *story) addLine(who, format string, args ...any) {
 }
 
 func (st *story) addMove(before stepper.State, c stepper.Choice) {
-	m, isMessage := c.Move.Body.(message)
-	var answers []message // that the fake sends
+	m, isMessage := c.Move.Body.(replay.Message)
+	var answers []replay.Message // that the fake sends
 	for _, e := range st.s.Messages(c.Sent) {
-		answers = append(answers, e.Body.(message))
+		answers = append(answers, e.Body.(replay.Message))
 	}
 	switch {
 	case int(c.Move.To) > len(st.w.Fakes):
 		st.addProcessMove(before, c)
 		return
 	case c.Panic != nil: // the reason of the violation describes it
-		st.addLine(st.w.title(m.attempt), "%s", m)
+		st.addLine(st.w.title(m.Attempt), "%s", m)
 		return
 	case !isMessage:
 		st.addLine(st.w.Fakes[c.Move.To-1].any().name, "%s", c.Move.Action)
-	case m.isCrash():
+	case isCrash(m):
 		st.addLine(st.w.Fakes[c.Move.To-1].any().name, "notices that the process has crashed")
 	default:
 		how := "has to wait"
-		if i := slices.IndexFunc(answers, m.isSame); i >= 0 {
+		if i := slices.IndexFunc(answers, m.IsSame); i >= 0 {
 			how = answers[i].Answer.Text
 		}
-		if p := st.s.Local(before, m.Process).State.(state); !p.waitsFor(m.callID) {
-			how += fmt.Sprintf(" (sent before line %d, arrives only now)", cmp.Or(st.left[m.callID], len(st.lines)+1))
+		if p := st.s.Local(before, m.Process).State.(state); !p.waitsFor(m.CallID) {
+			how += fmt.Sprintf(" (sent before line %d, arrives only now)", cmp.Or(st.left[m.CallID], len(st.lines)+1))
 		}
-		st.addLine(st.w.title(m.attempt), "%s: %s", m, how)
+		st.addLine(st.w.title(m.Attempt), "%s: %s", m, how)
 	}
 	for _, a := range answers {
-		if !a.isSame(m) {
-			st.addLine(st.w.title(a.attempt), "%s: %s, after a wait", a, a.Answer.Text)
+		if !a.IsSame(m) {
+			st.addLine(st.w.title(a.Attempt), "%s: %s, after a wait", a, a.Answer.Text)
 		}
 	}
 }
@@ -133,24 +132,26 @@ func (st *story) addMove(before stepper.State, c stepper.Choice) {
 func (st *story) addProcessMove(before stepper.State, c stepper.Choice) {
 	was := st.s.Local(before, c.Move.To).State.(state)
 	for _, o := range was.Open {
-		if !o.Left { // until it is, the number is overwritten
-			st.left[o.callID] = len(st.lines) + 1
+		if !o.Abandoned { // later moves overwrite the number while the caller waits
+			st.left[o.CallID] = len(st.lines) + 1
 		}
 	}
-	if m, ok := c.Move.Body.(message); ok {
-		if who := st.w.title(m.attempt); st.w.memory.note != "" && was.waitsFor(m.callID) && st.lines[len(st.lines)-1].Who != who {
+	if m, ok := c.Move.Body.(replay.Message); ok {
+		if who := st.w.title(m.Attempt); st.w.replayer.ModifiesMemory() && was.waitsFor(m.CallID) && st.lines[len(st.lines)-1].Who != who {
 			st.addLine(who, "receives the answer of %s only now", m) // others can have changed the memory
 		}
-		st.addLog(was, m.input())
+		st.addLog(was, m.Input())
 	}
 	for _, e := range st.w.processes[was.Process].events() {
 		if e.name == c.Move.Action {
-			in, what, _ := e.input(was)
-			answers := func(e model.Message[any]) bool { return e.To == was.Process && e.Body.(message).callID == in.callID }
+			in, what, _ := e.prepare(was)
+			answers := func(e model.Message[any]) bool {
+				return e.To == was.Process && e.Body.(replay.Message).CallID == in.CallID
+			}
 			if slices.ContainsFunc(st.s.Network(before), answers) {
-				st.loseAnswer(st.w.title(in.attempt), in.Call)
+				st.loseAnswer(st.w.title(in.Attempt), in.Call)
 			} else {
-				st.addLine(st.w.title(in.attempt), "%s", what)
+				st.addLine(st.w.title(in.Attempt), "%s", what)
 			}
 			st.addLog(was, in)
 		}
@@ -167,12 +168,12 @@ func (st *story) addProcessMove(before stepper.State, c stepper.Choice) {
 		switch before := was.Jobs[i]; {
 		case !before.Runs:
 		case j.Try > before.Try:
-			st.addLine(st.w.title(j.attempt), "%s, and starts again", fails)
-			st.addLog(is, delivery(j.attempt))
+			st.addLine(st.w.title(j.Attempt), "%s, and starts again", fails)
+			st.addLog(is, j.Attempt.Delivery())
 		case c.Move.Kind == model.Restart:
-			st.addLine(st.w.title(j.attempt), "crashes, and is not repeated")
+			st.addLine(st.w.title(j.Attempt), "crashes, and is not repeated")
 		case j.Ended != "":
-			st.addLine(st.w.title(j.attempt), "ends: %s", j.Ended)
+			st.addLine(st.w.title(j.Attempt), "ends: %s", j.Ended)
 		}
 	}
 }
@@ -188,8 +189,8 @@ func (st *story) loseAnswer(who, call string) {
 }
 
 // addLog adds what a process logged after an input.
-func (st *story) addLog(s state, in input) {
-	for _, line := range st.w.output.logs[step{s.Process, in}] {
-		st.addLine(st.w.title(in.attempt), "  | %s", strings.ReplaceAll(line, "\t", " "))
+func (st *story) addLog(s state, in replay.Input) {
+	for _, line := range st.w.output.Logs(s.Process, in) {
+		st.addLine(st.w.title(in.Attempt), "  | %s", strings.ReplaceAll(line, "\t", " "))
 	}
 }

@@ -48,6 +48,7 @@ type trap struct {
 	saved      bool   // row a must be 5 at the end
 	wants      string // a part of the violation or error; empty: all properties hold
 	wantsStory string
+	noStory    bool // the story must be empty
 }
 
 func (c trap) run(t *testing.T) {
@@ -88,7 +89,7 @@ func (c trap) run(t *testing.T) {
 	case r.Verdict != explorer.Holds:
 		got = "not complete"
 	}
-	if c.wants == "" && got != "" || !strings.Contains(got, c.wants) || !strings.Contains(story, c.wantsStory) {
+	if c.wants == "" && got != "" || !strings.Contains(got, c.wants) || !strings.Contains(story, c.wantsStory) || c.noStory && story != "" {
 		t.Errorf("got %q, want %q\n%s", got, c.wants, story)
 	}
 }

@@ -2,16 +2,17 @@ package service
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/replay"
 )
+
+type envelope = model.Message[replay.Message]
 
 // world is the common state of the agents of one search.
 type world struct {
@@ -19,66 +20,16 @@ type world struct {
 	t         *testing.T
 	processes map[model.ID]process
 	types     *canonical.Types
-	memory    *memory
-	current   atomic.Pointer[replay]
-	output    *output
+	replayer  *replay.Replayer
+	output    *replay.Output
 	workers   []worker
 
-	replaying sync.Mutex // held by the running replay
-
-	effects   sync.Map // by digest of the history
-	functions sync.Map // the functions of calls, by message.Does
-	errors    sync.Map // by failure
-
-	mu      sync.Mutex
-	refused string // why the service cannot be checked
-	leaks   int    // number of replays that left goroutines behind
-
-	holdsLocks     atomic.Bool // the service holds mutexes during calls
-	skipsDeadlines atomic.Bool // a call has timed out while the clock could not advance to its deadline
-	equalCalls     atomic.Bool // goroutines of an attempt make equal calls at the same time
-}
-
-// digest returns a short name of values. It is the same if and only if the values are equal.
-func (w *world) digest(values ...any) string {
-	sum := sha256.Sum256([]byte(encode(w.types, "an argument", values)))
-	return fmt.Sprintf("%x", sum[:12])
-}
-
-// message returns the message for a call, and stores its function for serve.
-func (w *world) message(h history, c *call) envelope {
-	do, name := c.do, ""
-	if c.exact {
-		name = w.digest(append([]any{int(c.fake), c.Name}, c.args...)...)
-	} else {
-		name = w.digest(h, c.id)
-		id, text := c.id, c.String() // without c, which refers to the service's memory
-		do = func(data any) answer { return w.replayCall(h, id, text, data) }
-	}
-	w.functions.LoadOrStore(name, do)
-	return envelope{To: c.fake, Body: message{callID: c.id, callText: c.callText, Process: h.Process, Does: name}}
-}
-
-// refuse records why the service cannot be checked. Only the first reason counts.
-func (w *world) refuse(format string, args ...any) string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.refused == "" {
-		w.refused = fmt.Sprintf(format, args...)
-	}
-	return w.refused
-}
-
-// refuseNondeterminism records that the service is not deterministic.
-func (w *world) refuseNondeterminism(who, first, then string) string {
-	return w.refuse("%s is not deterministic: with the same answers it first %s\nand then %s.\n"+
-		"The cause is usually a package-level variable (keep it in the service), the order of a map (sort the keys), "+
-		"a select with two ready cases (let the timers expire at different times), "+
-		"or math/rand (use crypto/rand; for jitter, give the service a rand.New(rand.NewPCG(1, 2)) of its own, in New)", who, first, then)
+	errors   sync.Map // the errors of calls, by Answer.Err
+	failures sync.Map // the set of all values of type failure
 }
 
 // title returns the name of a job.
-func (w *world) title(a attempt) string {
+func (w *world) title(a replay.Attempt) string {
 	if a.Job == 0 {
 		return "New"
 	}
@@ -104,9 +55,15 @@ func untyped[S any](test Test[S]) Test[any] {
 }
 
 // newWorld creates the system of a test.
-func newWorld(t *testing.T, test Test[any]) (*world, model.System) {
-	w := &world{Test: test, t: t, types: canonical.NewTypes(), memory: newMemory(test.OneProcess), processes: map[model.ID]process{}}
-	w.errors.Store(deadlineExceeded, context.DeadlineExceeded)
+func newWorld(t *testing.T, test Test[any], output *replay.Output) (*world, model.System) {
+	w := &world{Test: test, t: t, types: canonical.NewTypes(), output: output, processes: map[model.ID]process{}}
+	w.replayer = replay.New(t, replay.Service{
+		New:    w.New,
+		Do:     func(ctx context.Context, job int, service any) error { return w.Jobs[job-1].Do(ctx, service) },
+		Title:  w.title,
+		Shared: w.OneProcess,
+		Ignore: []string{"service.world", "sqldb.engine", "fake.open", "fake.encode", "fake.crash", "tick.do"},
+	}, output)
 	if w.Faults == nil {
 		w.Faults = &Faults{1, 1}
 	}
@@ -136,11 +93,4 @@ func newWorld(t *testing.T, test Test[any]) (*world, model.System) {
 		run("service", all...)
 	}
 	return w, sys
-}
-
-// resetEffects discards all results of replays, but not what is known about the locks.
-func (w *world) resetEffects() {
-	w.effects.Clear()
-	w.functions.Clear()
-	w.refused = ""
 }

@@ -51,6 +51,7 @@ var inward = []string{
 	"vet",
 	"web",
 	"cli",
+	"service/internal/replay",
 	"service",
 	"github.com/caulk-go/caulk", // the root package, which imports only what users need
 	"algos",                     // imports only what importsOnly permits; only programs import it
@@ -82,6 +83,8 @@ var importsOnly = map[string][]string{
 	"explorer/internal/local":      {"model", "internal/canonical", "internal/call"},
 	"explorer/internal/reduce":     {"explorer/internal/local"},
 	"explorer/internal/packed":     {"model", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
+
+	"service/internal/replay": {"model", "internal/canonical", "internal/diff", "internal/heap"},
 
 	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/wholefile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "explorer"},

@@ -1,4 +1,4 @@
-package service
+package replay
 
 import (
 	"cmp"
@@ -27,30 +27,25 @@ type memory struct {
 	note string // what jobs change, or why memory cannot be compared
 }
 
-func newMemory(shared bool) *memory {
-	nothing := []string{"service.world", "service.recorder", "sqldb.engine", "fake.open", "fake.encode", "fake.crash", "tick.do"}
-	return &memory{walker: heap.New(nothing...), shared: shared}
-}
-
 // recordFirst records what New returned in the first replay.
-func (m *memory) recordFirst(r *replay, h history) {
+func (m *memory) recordFirst(r *replay, h History) {
 	if m.first.process == 0 {
 		m.first.process, m.first.made = h.Process, m.walker.Parts(&r.service)
 	}
 }
 
-// checkLeftovers returns an error if the service keeps something from earlier replays: a field has
+// CheckLeftovers returns an error if the service keeps something from earlier replays: a field has
 // changed since the first replay, but is equal in two new services, so it is not random.
-func (w *world) checkLeftovers() (err error) {
-	m := w.memory
-	h := history{Process: m.first.process}
-	w.run(h, func(r *replay) {
-		if r.ended[r.processAttempt] == "" {
+func (rp *Replayer) CheckLeftovers() (err error) {
+	m := rp.memory
+	h := History{Process: m.first.process}
+	rp.run(h, func(r *replay) {
+		if r.ended[r.processAttempt].Text == "" {
 			return // New waits for an answer
 		}
 		var other any
-		r.seed(h, callID{r.processAttempt, 0})
-		r.yield(func() { other = w.New(&recorder{r.t, r}) })
+		r.seed(h, CallID{r.processAttempt, 0})
+		r.yield(func() { other = rp.service.New(&recorder{r.t, r}) })
 		made := m.walker.Parts(&r.service)
 		random := diff.Fields(made, m.walker.Parts(&other))
 		for _, c := range diff.Fields(m.first.made, made) {
@@ -67,7 +62,7 @@ func (w *world) checkLeftovers() (err error) {
 // digest returns a digest of the shared memory. known is false while New runs, or if something
 // cannot be compared.
 func (m *memory) digest(r *replay) (sum [sha256.Size]byte, known bool) {
-	if !m.shared || r.ended[r.processAttempt] == "" {
+	if !m.shared || r.ended[r.processAttempt].Text == "" {
 		return sum, !m.shared
 	}
 	sum, err := m.walker.Digest(&r.service)

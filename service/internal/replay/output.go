@@ -1,4 +1,4 @@
-package service
+package replay
 
 import (
 	"fmt"
@@ -12,49 +12,58 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// output captures the output of services. It is discarded, except during the replays for a story:
-// these write to a file, from which the lines of each input are read.
-type output struct {
+// Output captures os.Stdout, os.Stderr and the standard logger.
+type Output struct {
+	Stdout, Stderr *os.File // the original streams
+	logger         io.Writer
+
 	file *os.File
 	read int64
 	logs map[step][]string // nil: discard
-
-	stdout, stderr *os.File
-	logger         io.Writer
 }
 
 // step is an input of a process.
 type step struct {
 	process model.ID
-	input
+	Input
 }
 
-// capture redirects os.Stdout, os.Stderr and the standard logger to a file, until release.
-func capture(name string, logs map[step][]string) (*output, error) {
-	file, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	o := &output{file: file, logs: logs, stdout: swap(&os.Stdout, file), stderr: swap(&os.Stderr, file), logger: log.Writer()}
-	log.SetOutput(file)
-	return o, nil
+// Capture discards all output until Record or Release.
+func Capture() (*Output, error) {
+	o := &Output{Stdout: os.Stdout, Stderr: os.Stderr, logger: log.Writer()}
+	return o, o.redirect(os.DevNull)
 }
 
-// swap sets a variable, and returns its old value.
-func swap[T any](variable *T, value T) (before T) {
-	before, *variable = *variable, value
-	return before
+// Record writes the output of later replays to a new file, for Logs.
+func (o *Output) Record(name string) error {
+	o.Release()
+	o.logs = map[step][]string{}
+	return o.redirect(name)
 }
 
-func (o *output) release() {
-	swap(&os.Stdout, o.stdout)
-	swap(&os.Stderr, o.stderr)
-	log.SetOutput(o.logger)
+// Logs returns the recorded lines that a process has written after an input.
+func (o *Output) Logs(process model.ID, in Input) []string { return o.logs[step{process, in}] }
+
+// Release restores the original streams.
+func (o *Output) Release() {
+	setStreams(o.Stdout, o.Stderr, o.logger)
 	o.file.Close()
 }
 
+func (o *Output) redirect(name string) (err error) {
+	if o.file, err = os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600); err == nil {
+		setStreams(o.file, o.file, o.file)
+	}
+	return err
+}
+
+func setStreams(stdout, stderr *os.File, logger io.Writer) {
+	os.Stdout, os.Stderr = stdout, stderr //tidy:unordered services write to these variables, and Release restores them
+	log.SetOutput(logger)
+}
+
 // lines returns the lines written since the last call.
-func (o *output) lines() []string {
+func (o *Output) lines() []string {
 	if o.logs == nil {
 		return nil
 	}

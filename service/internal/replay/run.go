@@ -1,4 +1,4 @@
-package service
+package replay
 
 import (
 	"cmp"
@@ -19,13 +19,13 @@ import (
 // It runs in a testing/synctest bubble, where time passes only if all goroutines wait. Random
 // numbers depend only on the input.
 type replay struct {
-	w              *world
+	rp             *Replayer
 	t              *testing.T    // t, wake and built belong to the bubble
 	wake           chan struct{} // something has happened
 	built          chan struct{} // closed when New has returned
 	started        time.Time     // when New was called
 	process        string
-	processAttempt attempt      // runs New
+	processAttempt Attempt      // runs New
 	bubble         atomic.Value // the number of the bubble, a string
 	service        any
 	unchanged      bool // at the end, the service's memory is as New left it
@@ -34,13 +34,13 @@ type replay struct {
 	// for other goroutines, so the race detector knows their order.
 	mu         sync.Mutex
 	newCalls   []*call          // calls since the last input
-	calls      map[callID]*call // calls without an answer
-	callCounts map[attempt]int  // number of calls of each attempt
-	ended      map[attempt]string
+	calls      map[CallID]*call // calls without an answer
+	callCounts map[Attempt]int  // number of calls of each attempt
+	ended      map[Attempt]Result
 	running    int             // number of attempts that have not ended, including New
 	failure    string          // why the replay ended early: a panic, or a difference from the previous replay
 	serving    string          // the call whose function runs
-	goroutines map[int]attempt // the goroutines of jobs
+	goroutines map[int]Attempt // the goroutines of jobs
 	locked     int             // number of goroutines that wait for a mutex; a bubble's clock cannot advance while there are any
 	stopped    bool
 	lateCalls  int // number of calls after stopped was set
@@ -48,62 +48,62 @@ type replay struct {
 
 type jobKey struct{}
 
-// succeeded is the result of a job without an error.
-const succeeded = "ok"
+// Misuse is the panic value of a job that uses a fake wrongly. The job's name is put before it.
+type Misuse string
 
 // run replays a process, and calls last in the bubble when all goroutines have blocked. An error is
 // in the field failure.
-func (w *world) run(h history, last func(r *replay)) *replay {
+func (rp *Replayer) run(h History, last func(r *replay)) *replay {
 	// Only on a single processor, a younger goroutine always has a higher number. This slows replays down, so it is
 	// only done for services that need it.
-	if w.equalCalls.Load() {
+	if rp.equalCalls.Load() {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-		return w.runOnce(h, last)
+		return rp.runOnce(h, last)
 	}
-	r := w.runOnce(h, last)
-	if w.equalCalls.Load() {
-		return w.run(h, last)
+	r := rp.runOnce(h, last)
+	if rp.equalCalls.Load() {
+		return rp.run(h, last)
 	}
 	return r
 }
 
-func (w *world) runOnce(h history, last func(r *replay)) *replay {
-	r := &replay{w: w, process: processName(h), goroutines: map[int]attempt{}, calls: map[callID]*call{}, callCounts: map[attempt]int{}, ended: map[attempt]string{}}
-	w.replaying.Lock()
-	defer w.replaying.Unlock()
-	w.current.Store(r)
-	defer w.current.Store(nil)
+func (rp *Replayer) runOnce(h History, last func(r *replay)) *replay {
+	r := &replay{rp: rp, process: h.ProcessName(), goroutines: map[int]Attempt{}, calls: map[CallID]*call{}, callCounts: map[Attempt]int{}, ended: map[Attempt]Result{}}
+	rp.replaying.Lock()
+	defer rp.replaying.Unlock()
+	rp.current.Store(r)
+	defer rp.current.Store(nil)
 	defer func() { // wait until the bubble's main goroutine has ended or blocked
 		r.mu.Lock()
 		defer r.mu.Unlock()
 	}()
-	w.watch(r, func() { synctest.Test(w.t, func(t *testing.T) { r.runInBubble(t, h, last) }) })
+	rp.watch(r, func() { synctest.Test(rp.t, func(t *testing.T) { r.runInBubble(t, h, last) }) })
 	return r
 }
 
 // runInBubble is the part of run that is in the bubble.
-func (r *replay) runInBubble(t *testing.T, h history, last func(r *replay)) {
+func (r *replay) runInBubble(t *testing.T, h History, last func(r *replay)) {
 	r.t, r.wake, r.built = t, make(chan struct{}, 1), make(chan struct{})
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	defer r.stop()
 	_, number := inBubble(header())
 	r.bubble.Store(number)
-	r.w.output.lines() // discard the output after the end of the previous replay
+	r.rp.output.lines() // discard the output after the end of the previous replay
 	r.yield(func() {
 		time.Sleep(time.Duration(h.Process)*time.Microsecond + time.Duration(h.Crashes)*time.Millisecond)
 	})
 	r.started = time.Now()
-	r.processAttempt = attempt{0, h.Crashes}
-	r.seed(h, callID{r.processAttempt, 0})
+	r.processAttempt = Attempt{0, h.Crashes}
+	r.seed(h, CallID{r.processAttempt, 0})
 	r.startAttempt(r.processAttempt, func(context.Context) error {
-		r.service = r.w.New(&recorder{t, r})
+		r.service = r.rp.service.New(&recorder{t, r})
 		close(r.built)
 		return nil
 	})
 	r.waitForCalls()
-	r.w.memory.recordFirst(r, h)
-	fresh, known := r.w.memory.digest(r)
+	r.rp.memory.recordFirst(r, h)
+	fresh, known := r.rp.memory.digest(r)
 	clock := r.started
 	for i, in := range h.Inputs {
 		if r.failure != "" {
@@ -112,15 +112,15 @@ func (r *replay) runInBubble(t *testing.T, h history, last func(r *replay)) {
 		if i > 0 {
 			r.newCalls = nil // the effect of the first input includes the calls of New
 		}
-		r.seed(h, in.callID)
-		clock = r.clock(in.attempt)
+		r.seed(h, in.CallID)
+		clock = r.clock(in.Attempt)
 		r.handle(in)
 		r.waitForCalls()
-		if lines := r.w.output.lines(); len(lines) > 0 {
-			r.w.output.logs[step{h.Process, in}] = lines
+		if lines := r.rp.output.lines(); len(lines) > 0 {
+			r.rp.output.logs[step{h.Process, in}] = lines
 		}
 	}
-	r.unchanged = known && (r.running == 0 || !r.w.holdsLocks.Load()) && time.Now().Equal(clock) && r.w.memory.isUnchanged(r, fresh)
+	r.unchanged = known && (r.running == 0 || !r.rp.holdsLocks.Load()) && time.Now().Equal(clock) && r.rp.memory.isUnchanged(r, fresh)
 	if r.failure == "" && last != nil {
 		last(r)
 	}
@@ -135,36 +135,36 @@ func (r *replay) yield(f func()) {
 
 // seed makes random numbers depend on the process and the input. So two attempts never get the same
 // numbers, and the order of different jobs does not matter.
-func (r *replay) seed(h history, in callID) {
+func (r *replay) seed(h History, in CallID) {
 	cryptotest.SetGlobalRandom(r.t, uint64(h.Process)<<48|uint64(in.Job)<<32|uint64(in.Try)<<16|uint64(in.N))
 }
 
 // startAttempt starts an attempt in a new goroutine.
-func (r *replay) startAttempt(a attempt, do func(ctx context.Context) error) {
+func (r *replay) startAttempt(a Attempt, do func(ctx context.Context) error) {
 	r.running++
 	ctx := context.WithValue(r.t.Context(), jobKey{}, a)
 	go func() {
 		r.update(func() { r.goroutines[goroutine()] = a })
-		ended := "" // remains empty if the goroutine is stopped
+		var ended Result // remains empty if the goroutine is stopped
 		defer func() {
 			p := recover()
-			if m, ok := p.(misuse); ok {
-				r.fail(r.w.refuse("%s %s%s", r.w.title(a), m, line(true)))
+			if m, ok := p.(Misuse); ok {
+				r.fail(r.rp.Refuse("%s %s%s", r.rp.service.Title(a), m, line(true)))
 			} else if p != nil {
-				r.fail(fmt.Sprintf("%s panics: %v%s", r.w.title(a), p, line(true)))
-			} else if ended != "" {
+				r.fail(fmt.Sprintf("%s panics: %v%s", r.rp.service.Title(a), p, line(true)))
+			} else if ended.Text != "" {
 				r.update(func() { r.ended[a] = ended; r.running-- })
 			}
 		}()
 		if err := do(ctx); err != nil {
-			ended = "error: " + err.Error()
+			ended = Result{"error: " + err.Error(), err}
 		} else {
-			ended = succeeded
+			ended.Text = Succeeded
 		}
 	}()
 }
 
-func (r *replay) fail(trouble string) { r.update(func() { r.failure = cmp.Or(r.failure, trouble) }) }
+func (r *replay) fail(reason string) { r.update(func() { r.failure = cmp.Or(r.failure, reason) }) }
 
 // update calls f and wakes the replay, unless the replay is over.
 func (r *replay) update(f func()) {
@@ -183,49 +183,49 @@ func (r *replay) update(f func()) {
 // clock returns the start time of an attempt. It differs between attempts, because services derive
 // keys from it. Jobs that share a process can start in any order, so they all start at the same
 // time.
-func (r *replay) clock(a attempt) time.Time {
-	if r.w.memory.shared {
+func (r *replay) clock(a Attempt) time.Time {
+	if r.rp.memory.shared {
 		return r.started
 	}
 	return r.started.Add(time.Duration(a.Try) * time.Millisecond)
 }
 
 // handle passes an input to the process.
-func (r *replay) handle(in input) {
+func (r *replay) handle(in Input) {
 	if in.N == 0 {
-		r.yield(func() { time.Sleep(time.Until(r.clock(in.attempt))) })
-		r.startAttempt(in.attempt, func(ctx context.Context) error {
+		r.yield(func() { time.Sleep(time.Until(r.clock(in.Attempt))) })
+		r.startAttempt(in.Attempt, func(ctx context.Context) error {
 			<-r.built
-			return r.w.Jobs[in.Job-1].Do(ctx, r.service)
+			return r.rp.service.Do(ctx, in.Job, r.service)
 		})
 		return
 	}
-	c := r.open(in.callID, in.Call)
+	c := r.open(in.CallID, in.Call)
 	if c == nil {
 		return
 	}
 	delete(r.calls, c.id)
 	if deadline, ok := c.ctx.Deadline(); ok && in.Answer.TimedOut && r.locked > 0 {
-		r.w.skipsDeadlines.Store(true)
+		r.rp.skipsDeadlines.Store(true)
 	} else if ok && in.Answer.TimedOut {
 		r.yield(func() { time.Sleep(time.Until(deadline)) })
 		r.waitUntilBlocked() // so that the caller notices its deadline first
 	}
 	if !c.abandoned {
-		c.answer <- &in.Answer
+		c.reply <- &in.Answer
 	}
 }
 
 // open returns an open call. If the process has made a different call, it returns nil, and the
 // replay ends.
-func (r *replay) open(id callID, name string) *call {
+func (r *replay) open(id CallID, name string) *call {
 	c, instead := r.calls[id], "does not"
 	if c != nil && c.String() == name {
 		return c
 	} else if c != nil {
 		instead = "calls " + c.String() + c.line
 	}
-	r.failure = r.w.refuseNondeterminism(r.w.title(id.attempt), "calls "+name, instead)
+	r.failure = r.rp.RefuseNondeterminism(r.rp.service.Title(id.Attempt), "calls "+name, instead)
 	return nil
 }
 
@@ -267,7 +267,7 @@ func (r *replay) stop() {
 	r.stopped = true
 	for _, c := range r.calls { //tidy:unordered what they do then makes no difference
 		if !c.abandoned {
-			c.answer <- nil
+			c.reply <- nil
 		}
 	}
 }

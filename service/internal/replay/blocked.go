@@ -1,4 +1,4 @@
-package service
+package replay
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 // A replay must know when all its goroutines have blocked. Usually, synctest.Wait is enough. But it
 // does not return while a goroutine waits for a mutex, even if the holder of the mutex waits for an
 // answer. So another goroutine watches each replay. If a replay hangs in this way, the search
-// starts again, and now reads the states of all goroutines (world.holdsLocks).
+// starts again, and now reads the states of all goroutines (Replayer.holdsLocks).
 
 // watchInterval is the time between two checks of a running replay.
 const watchInterval = 5 * time.Millisecond
@@ -22,7 +22,7 @@ const watchInterval = 5 * time.Millisecond
 const sleepsWithMutex = "a job sleeps while it holds a mutex that another job waits for: time cannot advance then"
 
 // watch runs the bubble of a replay, and ends the search if a mutex blocks it.
-func (w *world) watch(r *replay, bubble func()) {
+func (rp *Replayer) watch(r *replay, bubble func()) {
 	done := make(chan any, 1)
 	go func() {
 		defer func() { done <- recover() }()
@@ -34,22 +34,22 @@ func (w *world) watch(r *replay, bubble func()) {
 			if p != nil && !strings.Contains(fmt.Sprint(p), "deadlock") {
 				panic(p)
 			} else if p != nil { // some goroutines never end
-				w.leak()
+				rp.leak()
 			}
 			return
 		case <-time.After(watchInterval):
-			active, locked, _ := r.survey()
+			active, locked, _ := r.countGoroutines()
 			before := stuck
 			stuck = active == 0 && locked > 0
 			if stuck && before { // the first time, a goroutine could have been about to continue
-				w.leak()
-				if w.holdsLocks.CompareAndSwap(false, true) {
+				rp.leak()
+				if rp.holdsLocks.CompareAndSwap(false, true) {
 					panic("the service holds a mutex while it calls") // ends the search
 				}
 				r.mu.Lock()
 				defer r.mu.Unlock()
 				if !r.stopped { // the replay is not complete, so its result must not be used
-					r.failure = w.refuse(sleepsWithMutex)
+					r.failure = rp.Refuse(sleepsWithMutex)
 				}
 				return
 			}
@@ -60,9 +60,9 @@ func (w *world) watch(r *replay, bubble func()) {
 // maxLeaks limits the replays that leave goroutines behind, because each costs memory.
 const maxLeaks = 20_000
 
-func (w *world) leak() {
-	if w.leaks++; w.leaks > maxLeaks {
-		panic(w.refuse("%d replays left goroutines that never end: end them with the t.Context of New, or in t.Cleanup", w.leaks))
+func (rp *Replayer) leak() {
+	if rp.leaks++; rp.leaks > maxLeaks {
+		panic(rp.Refuse("%d replays left goroutines that never end: end them with the t.Context of New, or in t.Cleanup", rp.leaks))
 	}
 }
 
@@ -78,10 +78,10 @@ func inBubble(header string) (state, bubble string) {
 	return parts[0], bubble
 }
 
-// survey counts the goroutines of the bubble that can continue, wait for a mutex, or sleep, without
+// countGoroutines counts the goroutines of the bubble that can continue, wait for a mutex, or sleep, without
 // the caller. While a goroutine starts or helps the garbage collector, it belongs to no bubble, so
 // running goroutines outside of bubbles count as active.
-func (r *replay) survey() (active, locked, sleeping int) {
+func (r *replay) countGoroutines() (active, locked, sleeping int) {
 	ours, _ := r.bubble.Load().(string)
 	b := make([]byte, 1<<16)
 	n := runtime.Stack(b, true)
@@ -116,7 +116,7 @@ func header() string {
 
 // waitUntilBlocked waits until all other goroutines of the bubble have blocked.
 func (r *replay) waitUntilBlocked() {
-	if !r.w.holdsLocks.Load() {
+	if !r.rp.holdsLocks.Load() {
 		r.yield(synctest.Wait)
 		return
 	}
@@ -124,13 +124,13 @@ func (r *replay) waitUntilBlocked() {
 	r.yield(func() {
 		for active > 0 {
 			runtime.Gosched()
-			active, locked, sleeping = r.survey()
+			active, locked, sleeping = r.countGoroutines()
 		}
 	})
 	if r.locked = locked; locked > 0 && r.failure == "" && len(r.newCalls) == 0 && !r.isWaiting() {
 		r.failure = "deadlock: every job waits for a mutex that another one holds"
 		if sleeping > 0 {
-			r.failure = r.w.refuse(sleepsWithMutex)
+			r.failure = r.rp.Refuse(sleepsWithMutex)
 		}
 	}
 }
@@ -140,13 +140,13 @@ func (r *replay) waitUntilBlocked() {
 var errStopped = errors.New("service: the replay is over")
 
 // endCaller ends a caller when the replay is over.
-func (r *replay) endCaller(returns bool) (*answer, error) {
-	if returns || r.w.holdsLocks.Load() {
+func (r *replay) endCaller(returns bool) (*Answer, error) {
+	if returns || r.rp.holdsLocks.Load() {
 		r.mu.Lock()
 		r.lateCalls++
-		patient := r.lateCalls < 1000
+		canReturn := r.lateCalls < 1000 // a caller can retry for ever
 		r.mu.Unlock()
-		if patient {
+		if canReturn {
 			return nil, errStopped
 		}
 	}
