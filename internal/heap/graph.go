@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"unsafe"
 )
 
@@ -33,20 +32,24 @@ type segment struct {
 	at    unsafe.Pointer
 }
 
-func (g *graph) reset(l *listing) {
-	g.out, g.visited, g.spare = g.out[:0], g.visited[:0], g.spare[:0]
-	g.visits = 0
-	g.bound, g.path, g.unseen, g.list = g.bound[:0], g.path[:0], nil, l
-}
-
 func (g *graph) byte(b byte)     { g.out = append(g.out, b) }
 func (g *graph) number(n int)    { g.out = binary.AppendVarint(g.out, int64(n)) }
 func (g *graph) string(s string) { g.number(len(s)); g.out = append(g.out, s...) }
 
+// isNil writes and reports whether a pointer is nil.
+func (g *graph) isNil(p unsafe.Pointer) bool {
+	if p == nil {
+		g.byte(0)
+	} else {
+		g.byte(1)
+	}
+	return p == nil
+}
+
 // value writes the value at p.
 func (g *graph) value(s *shape, p unsafe.Pointer) {
-	if s.form != byKind {
-		g.special(s, p)
+	if s.write != nil {
+		s.write(g, s, p)
 		return
 	}
 	switch s.kind {
@@ -80,10 +83,9 @@ func (g *graph) value(s *shape, p unsafe.Pointer) {
 	case reflect.Chan:
 		g.channel(s, p)
 	case reflect.UnsafePointer:
-		if *(*unsafe.Pointer)(p) != nil {
+		if !g.isNil(*(*unsafe.Pointer)(p)) {
 			g.refuse("is an unsafe.Pointer to memory of unknown size")
 		}
-		g.byte(0)
 	default: // a number or a bool
 		g.out = append(g.out, unsafe.Slice((*byte)(p), s.size)...)
 		g.leaf(s, p)
@@ -91,7 +93,7 @@ func (g *graph) value(s *shape, p unsafe.Pointer) {
 }
 
 func (g *graph) elements(elem *shape, p unsafe.Pointer, n int) {
-	if elem.size == 0 || elem.form == ignored {
+	if elem.size == 0 || elem.ignored {
 		return
 	}
 	for i := range n {
@@ -102,11 +104,9 @@ func (g *graph) elements(elem *shape, p unsafe.Pointer, n int) {
 }
 
 func (g *graph) pointer(elem *shape, to unsafe.Pointer) {
-	if to == nil {
-		g.byte(0)
+	if g.isNil(to) {
 		return
 	}
-	g.byte(1)
 	if g.enter(to, elem.size) {
 		g.value(elem, to)
 	} else {
@@ -119,18 +119,16 @@ func (g *graph) slice(s *shape, p unsafe.Pointer) {
 		data             unsafe.Pointer
 		length, capacity int
 	})(p)
-	if h.data == nil {
-		g.byte(0)
+	if g.isNil(h.data) {
 		return
 	}
-	g.byte(1)
 	g.number(h.length)
 	size := uintptr(h.length) * s.elem.size
-	apart := g.unshared && len(g.path) < maxSafeDepth
+	unshared := g.unshared && len(g.path) < maxSafeDepth
 	switch {
 	case size == 0:
 		g.leaf(s, p)
-	case !apart && !g.enter(h.data, size):
+	case !unshared && !g.enter(h.data, size):
 		g.again(s, p)
 	case s.elem.isByte():
 		g.out = append(g.out, unsafe.Slice((*byte)(h.data), h.length)...)
@@ -138,7 +136,7 @@ func (g *graph) slice(s *shape, p unsafe.Pointer) {
 	default:
 		g.elements(s.elem, h.data, h.length)
 	}
-	if !apart {
+	if !unshared {
 		start := uintptr(h.data)
 		g.add(&g.spare, start+size, start+uintptr(h.capacity)*s.elem.size)
 	}
@@ -155,7 +153,7 @@ func (g *graph) interfaceValue(v reflect.Value) {
 	}
 	v = v.Elem()
 	s := g.walker.shape(v.Type())
-	if s.form == ignored {
+	if s.ignored {
 		g.byte(1)
 		return
 	}
@@ -186,21 +184,18 @@ func (g *graph) refuse(reason string) {
 
 // at returns the path of the current part, in Go syntax.
 func (g *graph) at() string {
-	var b []byte
+	var b strings.Builder
 	for _, s := range g.path {
 		switch {
 		case s.field != nil:
-			if len(b) > 0 {
-				b = append(b, '.')
-			}
-			b = append(b, s.field.name...)
+			b.WriteString("." + s.field.name)
 		case s.key != nil:
-			b = append(append(append(b, '['), display(reflect.NewAt(s.key.typ, s.at).Elem())...), ']')
+			b.WriteString("[" + display(reflect.NewAt(s.key.typ, s.at).Elem()) + "]")
 		default:
-			b = append(strconv.AppendInt(append(b, '['), int64(s.index), 10), ']')
+			b.WriteString("[" + strconv.Itoa(s.index) + "]")
 		}
 	}
-	return string(b)
+	return strings.TrimPrefix(b.String(), ".")
 }
 
 // entry is a copy of a map entry.
@@ -211,11 +206,9 @@ type entry struct {
 
 func (g *graph) mapping(s *shape, p unsafe.Pointer) {
 	at := *(*unsafe.Pointer)(p)
-	if at == nil {
-		g.byte(0)
+	if g.isNil(at) {
 		return
 	}
-	g.byte(1)
 	if !g.enter(at, 1) { // if the same map was visited before, only its identity counts
 		g.again(s, p)
 		return
@@ -229,23 +222,14 @@ func (g *graph) mapping(s *shape, p unsafe.Pointer) {
 		v.Elem().SetIterValue(it)
 		entries = append(entries, entry{key: k.UnsafePointer(), value: v.UnsafePointer()})
 	}
-	g.entries(s, entries)
-}
-
-func (g *graph) syncMap(s *shape, p unsafe.Pointer) {
-	var entries []entry
-	(*sync.Map)(p).Range(func(k, v any) bool {
-		entries = append(entries, entry{key: unsafe.Pointer(&k), value: unsafe.Pointer(&v)})
-		return true
-	})
-	g.entries(s, entries)
+	g.entries(s.key, s.elem, entries)
 }
 
 // entries writes map entries, sorted by the content of their keys.
-func (g *graph) entries(s *shape, entries []entry) {
+func (g *graph) entries(key, elem *shape, entries []entry) {
 	g.number(len(entries))
 	for i := range entries {
-		entries[i].bytes = g.key(s.key, entries[i].key)
+		entries[i].bytes = g.key(key, entries[i].key)
 	}
 	slices.SortFunc(entries, func(a, b entry) int { return strings.Compare(a.bytes, b.bytes) })
 	for i, e := range entries {
@@ -253,12 +237,12 @@ func (g *graph) entries(s *shape, entries []entry) {
 			g.refuse("is a map with two keys of equal content, which have no defined order: pointers to equal values, or NaN")
 			return
 		}
-		g.path = append(g.path, segment{key: s.key, at: e.key})
+		g.path = append(g.path, segment{key: key, at: e.key})
 		list := g.list
 		g.list = nil // the key is already shown in the path
-		g.value(s.key, e.key)
+		g.value(key, e.key)
 		g.list = list
-		g.value(s.elem, e.value)
+		g.value(elem, e.value)
 		g.path = g.path[:len(g.path)-1]
 	}
 }

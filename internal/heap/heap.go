@@ -24,7 +24,6 @@
 package heap
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"reflect"
@@ -40,30 +39,30 @@ import (
 // Walker compares objects. It is safe for concurrent use, if nobody modifies the objects meanwhile.
 type Walker struct {
 	ignore []string
-	shapes sync.Map // reflect.Type → *shape
-	adding sync.Mutex
-	used   map[string]bool         // the names in ignore that have matched
-	names  map[string]reflect.Type // by name, to detect types that share one
-	code   sync.Map                // uintptr → *function
-	graphs sync.Pool               // of *graph
+
+	mu     sync.Mutex // held during a walk
+	shapes map[reflect.Type]*shape
+	used   map[string]bool // the names in ignore that have matched
+	names  map[string]bool // of all types, to detect types that share one
+	code   map[uintptr]*function
+	last   graph // the next walk reuses its memory
 }
 
 // New returns a Walker. It ignores types and fields with some names, which are not content:
 // "Logger", or "raft.logger" for the field logger of a struct type raft. The name of a type can
 // include its package: "zap.Logger".
 func New(ignore ...string) *Walker {
-	return &Walker{ignore: slices.Clone(ignore), used: map[string]bool{}, names: map[string]reflect.Type{}}
+	return &Walker{ignore: slices.Clone(ignore), shapes: map[reflect.Type]*shape{}, code: map[uintptr]*function{}, used: map[string]bool{}, names: map[string]bool{}}
 }
 
 // Digest returns the SHA-256 of the content of the object that v points to. It is the same in every
 // process of the same program. The error is an *[UnseenError].
 func (w *Walker) Digest(v any) ([sha256.Size]byte, error) {
-	g := w.walk(v, nil, false)
-	defer w.graphs.Put(g)
-	if len(g.unseen) > 0 {
-		return [sha256.Size]byte{}, &UnseenError{slices.Clone(g.unseen)}
+	sum, unseen := w.walk(v, nil, false)
+	if len(unseen) > 0 {
+		return [sha256.Size]byte{}, &UnseenError{unseen}
 	}
-	return sha256.Sum256(g.out), nil
+	return sum, nil
 }
 
 // Parts returns the content of an object for users, with paths as names, in the order of
@@ -72,7 +71,7 @@ func (w *Walker) Parts(v any) canonical.Parts { return w.list(v, false) }
 
 func (w *Walker) list(v any, sharing bool) canonical.Parts {
 	l := &listing{sharing: sharing, known: map[string]int{}, paths: map[int]string{}}
-	w.graphs.Put(w.walk(v, l, false))
+	w.walk(v, l, false)
 	return l.fields
 }
 
@@ -88,17 +87,16 @@ func (w *Walker) Diff(old, new any) []diff.Change {
 // SameValues reports whether two objects of the same type are equal, except for which slices share
 // an array.
 func (w *Walker) SameValues(a, b any) bool {
-	x, y := w.walk(a, nil, true), w.walk(b, nil, true)
-	defer w.graphs.Put(x)
-	defer w.graphs.Put(y)
-	return bytes.Equal(x.out, y.out)
+	x, _ := w.walk(a, nil, true)
+	y, _ := w.walk(b, nil, true)
+	return x == y
 }
 
 // Unused returns the ignored names that have matched nothing so far, for example because
 // they are misspelled.
 func (w *Walker) Unused() (names []string) {
-	w.adding.Lock()
-	defer w.adding.Unlock()
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	for _, name := range w.ignore {
 		if !w.used[name] {
 			names = append(names, name)
@@ -107,21 +105,19 @@ func (w *Walker) Unused() (names []string) {
 	return names
 }
 
-func (w *Walker) walk(v any, l *listing, apart bool) *graph {
+func (w *Walker) walk(v any, l *listing, unshared bool) ([sha256.Size]byte, []Unseen) {
 	p := reflect.ValueOf(v)
 	if p.Kind() != reflect.Pointer || p.IsNil() {
 		panic(fmt.Sprintf("heap: a pointer to an object is needed, not %T", v))
 	}
-	g, ok := w.graphs.Get().(*graph)
-	if !ok {
-		g = &graph{walker: w}
-	}
-	g.reset(l)
-	g.unshared = apart
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	g := &w.last
+	*g = graph{walker: w, list: l, unshared: unshared, out: g.out[:0], visited: g.visited[:0], spare: g.spare[:0], path: g.path[:0]}
 	box := p.UnsafePointer()
 	g.value(w.shape(p.Type()), unsafe.Pointer(&box))
 	g.receivers()
-	return g
+	return sha256.Sum256(g.out), g.unseen
 }
 
 // UnseenError lists the parts of an object that cannot be compared.

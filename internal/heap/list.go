@@ -54,7 +54,7 @@ func (g *graph) leaf(s *shape, p unsafe.Pointer) {
 
 // again adds a value that was visited before, if it is short.
 func (g *graph) again(s *shape, p unsafe.Pointer) {
-	if s.form == byKind && (s.kind < reflect.Array || s.kind == reflect.String || s.kind == reflect.Slice && s.elem.isByte()) {
+	if s.write == nil && (s.kind < reflect.Array || s.kind == reflect.String || s.kind == reflect.Slice && s.elem.isByte()) {
 		g.leaf(s, p)
 	}
 }

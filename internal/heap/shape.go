@@ -1,28 +1,28 @@
 package heap
 
 import (
-	"os"
 	"reflect"
 	"slices"
 	"strings"
-	"time"
+	"sync"
+	"unsafe"
 
 	"github.com/caulk-go/caulk/internal/canonical"
 )
 
 // A shape contains everything that is known about a type.
 type shape struct {
-	typ    reflect.Type
-	kind   reflect.Kind
-	form   form
-	size   uintptr
-	key    *shape
-	elem   *shape // of an array, slice, map or pointer
-	fields []field
-	offset uintptr // of the pointer inside an atomic.Pointer
-	refers bool    // its values can contain pointers
-	name   string  // with the package path; identifies the type
-	shared bool    // another type has the same name
+	typ     reflect.Type
+	kind    reflect.Kind
+	write   writer // nil: values are written according to their kind
+	ignored bool   // its values are not content
+	size    uintptr
+	key     *shape
+	elem    *shape // of an array, slice, map or pointer
+	fields  []field
+	refers  bool   // its values can contain pointers
+	name    string // with the package path; identifies the type
+	shared  bool   // another type has the same name
 }
 
 type field struct {
@@ -32,118 +32,56 @@ type field struct {
 	ignore string // the name that ignores it
 }
 
-// A form determines how the values of some types are read. All others are read by their kind.
-type form uint8
-
-const (
-	byKind        form = iota
-	ignored            // not content
-	syncMap            // a sync.Map
-	atomicPointer      // an atomic.Pointer
-	typeName           // a reflect.Type
-	timeValue          // a time.Time
-	location           // a time.Location
-	file               // an os.File
-	timer
-)
-
-// special contains types whose fields do not represent their content.
-var special = map[reflect.Type]form{
-	reflect.TypeFor[time.Time]():           timeValue,
-	reflect.TypeFor[time.Location]():       location,
-	reflect.TypeFor[time.Timer]():          timer,
-	reflect.TypeFor[time.Ticker]():         timer,
-	reflect.TypeFor[os.File]():             file,
-	reflect.TypeOf(reflect.TypeFor[int]()): typeName,
-}
-
 // locks contains types of package sync that have no content.
 var locks = []string{"Mutex", "RWMutex", "Cond", "Pool"}
 
+// shape returns the shape of a type, and creates those of all types in its declaration.
 func (w *Walker) shape(t reflect.Type) *shape {
-	if s, ok := w.shapes.Load(t); ok {
-		return s.(*shape)
+	if s := w.shapes[t]; s != nil {
+		return s
 	}
-	w.adding.Lock()
-	defer w.adding.Unlock()
-	c := compiler{w, map[reflect.Type]*shape{}}
-	s := c.shape(t)
-	for t, s := range c.built { //tidy:unordered each has a place of its own
-		w.shapes.LoadOrStore(t, s)
+	s := &shape{typ: t, kind: t.Kind(), size: t.Size(), name: canonical.TypeName(t), write: writers[t]}
+	s.shared = w.names[s.name]
+	w.shapes[t], w.names[s.name] = s, true
+	switch {
+	case w.ignores(typeNames(t)...), t.PkgPath() == "sync" && slices.Contains(locks, t.Name()), canonical.IsMessageState(t):
+		s.ignored = true
+	case t == reflect.TypeFor[sync.Map]():
+		s.write, s.refers = writeSyncMap, true
+	case t.PkgPath() == "sync/atomic" && strings.HasPrefix(t.Name(), "Pointer["):
+		s.write, s.refers = writeAtomicPointer, true
+		s.elem = w.shape(t.Field(0).Type.Elem().Elem()) // its first field is a [0]*T
+	case s.write == nil:
+		w.addParts(s)
+	}
+	if s.ignored {
+		s.write = func(*graph, *shape, unsafe.Pointer) {}
 	}
 	return s
 }
 
-// compiler creates the shapes of a type and of all types in its declaration. They are published
-// together, because the shapes of recursive types are incomplete before.
-type compiler struct {
-	*Walker
-	built map[reflect.Type]*shape
-}
-
-func (c compiler) shape(t reflect.Type) *shape {
-	if s, ok := c.shapes.Load(t); ok {
-		return s.(*shape)
-	}
-	if s := c.built[t]; s != nil {
-		return s
-	}
-	s := &shape{typ: t, kind: t.Kind(), size: t.Size(), name: canonical.TypeName(t)}
-	if other, known := c.names[s.name]; known && other != t {
-		s.shared = true
-	}
-	c.names[s.name] = t
-	c.built[t] = s
-	if c.ignores(typeNames(t)...) {
-		s.form = ignored
-		return s
-	}
-	if f, ok := special[t]; ok {
-		s.form = f
-		return s
-	}
-	c.complete(s)
-	return s
-}
-
-func (c compiler) complete(s *shape) {
+func (w *Walker) addParts(s *shape) {
 	t := s.typ
 	switch s.kind {
 	case reflect.Struct:
-		c.structure(s)
+		w.addFields(s)
 	case reflect.Array:
-		s.elem = c.shape(t.Elem())
+		s.elem = w.shape(t.Elem())
 		s.refers = s.elem.refers
 	case reflect.Slice, reflect.Map, reflect.Pointer:
-		s.refers = true // before c.shape, because the elements can contain this type
+		s.refers = true // before w.shape, because the elements can contain this type
 		if s.kind == reflect.Map {
-			s.key = c.shape(t.Key())
+			s.key = w.shape(t.Key())
 		}
-		s.elem = c.shape(t.Elem())
-		if s.kind == reflect.Pointer && s.elem.form == ignored {
-			s.form = ignored
-		}
+		s.elem = w.shape(t.Elem())
+		s.ignored = s.kind == reflect.Pointer && s.elem.ignored
 	case reflect.Interface, reflect.Func, reflect.Chan, reflect.UnsafePointer:
 		s.refers = true
 	}
 }
 
-func (c compiler) structure(s *shape) {
+func (w *Walker) addFields(s *shape) {
 	t := s.typ
-	switch {
-	case t.PkgPath() == "sync" && slices.Contains(locks, t.Name()), canonical.IsMessageState(t):
-		s.form = ignored
-		return
-	case t.PkgPath() == "sync" && t.Name() == "Map":
-		s.form, s.refers, s.elem = syncMap, true, c.shape(reflect.TypeFor[any]())
-		s.key = s.elem
-		return
-	case t.PkgPath() == "sync/atomic" && strings.HasPrefix(t.Name(), "Pointer["):
-		v, _ := t.FieldByName("v")
-		s.form, s.refers, s.offset = atomicPointer, true, v.Offset
-		s.elem = c.shape(t.Field(0).Type.Elem().Elem()) // its first field is a [0]*T
-		return
-	}
 	for f := range t.Fields() {
 		if f.Name == "_" || canonical.IsBookkeeping(t, f) {
 			continue
@@ -152,11 +90,11 @@ func (c compiler) structure(s *shape) {
 		for _, owner := range typeNames(t) {
 			names = append(names, owner+"."+f.Name)
 		}
-		if c.ignores(names...) {
+		if w.ignores(names...) {
 			continue
 		}
-		fs := c.shape(f.Type)
-		if fs.form == ignored {
+		fs := w.shape(f.Type)
+		if fs.ignored {
 			continue
 		}
 		s.refers = s.refers || fs.refers
@@ -169,10 +107,10 @@ func (c compiler) structure(s *shape) {
 }
 
 // ignores reports whether one of the names is ignored.
-func (c compiler) ignores(names ...string) bool {
+func (w *Walker) ignores(names ...string) bool {
 	for _, name := range names {
-		if slices.Contains(c.ignore, name) {
-			c.used[name] = true
+		if slices.Contains(w.ignore, name) {
+			w.used[name] = true
 			return true
 		}
 	}

@@ -4,51 +4,71 @@ import (
 	"os"
 	"reflect"
 	"runtime"
+	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 	"unsafe"
 )
 
-// special writes the value at p, for types whose fields do not represent their content.
-func (g *graph) special(s *shape, p unsafe.Pointer) {
-	switch s.form {
-	case syncMap:
-		g.syncMap(s, p)
-	case atomicPointer:
-		g.pointer(s.elem, *(*unsafe.Pointer)(unsafe.Add(p, s.offset)))
-	case typeName:
-		name := reflect.NewAt(s.typ, p).Elem().Interface().(reflect.Type).String()
-		g.string(name)
-		g.note(name)
-	case timeValue:
-		t := (*time.Time)(p)
-		g.out = append(g.out, unsafe.Slice((*byte)(p), unsafe.Sizeof(struct {
-			wall uint64
-			ext  int64
-		}{}))...)
-		g.location(t.Location())
-		g.leaf(s, p)
-	case location:
-		g.location((*time.Location)(p))
-	case file:
-		g.file((*os.File)(p))
-	case timer:
-		g.refuse("is a timer, whose expiry time is unknown: create none in the constructor, and model its expiry as an action")
-	}
+// A writer writes the value at p, for a type whose fields do not represent its content.
+type writer func(g *graph, s *shape, p unsafe.Pointer)
+
+// writers contains such types that have no parts.
+var writers = map[reflect.Type]writer{
+	reflect.TypeFor[time.Time]():           writeTime,
+	reflect.TypeFor[time.Location]():       writeLocation,
+	reflect.TypeFor[time.Timer]():          refuseTimer,
+	reflect.TypeFor[time.Ticker]():         refuseTimer,
+	reflect.TypeFor[os.File]():             writeFile,
+	reflect.TypeOf(reflect.TypeFor[int]()): writeType,
 }
 
-// location writes the name of a time zone and its offset from UTC, because programs can create
+func writeSyncMap(g *graph, _ *shape, p unsafe.Pointer) {
+	var entries []entry
+	for k, v := range (*sync.Map)(p).Range { //tidy:unordered entries sorts them
+		entries = append(entries, entry{key: unsafe.Pointer(&k), value: unsafe.Pointer(&v)})
+	}
+	both := g.walker.shape(reflect.TypeFor[any]())
+	g.entries(both, both, entries)
+}
+
+// writeAtomicPointer relies on the layout of an atomic.Pointer[T] being the same for all T.
+func writeAtomicPointer(g *graph, s *shape, p unsafe.Pointer) {
+	g.pointer(s.elem, unsafe.Pointer((*atomic.Pointer[struct{}])(p).Load()))
+}
+
+func writeType(g *graph, s *shape, p unsafe.Pointer) {
+	name := reflect.NewAt(s.typ, p).Elem().Interface().(reflect.Type).String()
+	g.string(name)
+	g.note(name)
+}
+
+func refuseTimer(g *graph, _ *shape, _ unsafe.Pointer) {
+	g.refuse("is a timer, whose expiry time is unknown: create none in the constructor, and model its expiry as an action")
+}
+
+func writeTime(g *graph, s *shape, p unsafe.Pointer) {
+	g.out = append(g.out, unsafe.Slice((*byte)(p), 16)...) // the fields wall and ext, of 64 bits each
+	writeLocation(g, nil, unsafe.Pointer((*time.Time)(p).Location()))
+	g.leaf(s, p)
+}
+
+// writeLocation writes the name of a time zone and its offset from UTC, because programs can create
 // zones with any name.
-func (g *graph) location(l *time.Location) {
+func writeLocation(g *graph, _ *shape, p unsafe.Pointer) {
+	l := (*time.Location)(p)
 	name, offset := time.Unix(0, 0).In(l).Zone()
 	g.string(l.String())
 	g.string(name)
 	g.number(offset)
 }
 
-// file writes the name of a standard stream. Other files are rejected, because their content is
+// writeFile writes the name of a standard stream. Other files are rejected, because their content is
 // outside of the process.
-func (g *graph) file(f *os.File) {
+func writeFile(g *graph, _ *shape, p unsafe.Pointer) {
+	f := (*os.File)(p)
 	if f != os.Stdout && f != os.Stderr && f != os.Stdin {
 		g.refuse("is an open file, whose content is not part of the object: give the object a file in memory")
 		return
@@ -60,12 +80,7 @@ func (g *graph) file(f *os.File) {
 // channel writes whether a channel is closed. If it was visited before, only its identity counts.
 func (g *graph) channel(s *shape, p unsafe.Pointer) {
 	at := *(*unsafe.Pointer)(p)
-	if at == nil {
-		g.byte(0)
-		return
-	}
-	g.byte(1)
-	if !g.enter(at, 1) {
+	if g.isNil(at) || !g.enter(at, 1) {
 		return
 	}
 	both := reflect.NewAt(reflect.ChanOf(reflect.BothDir, s.typ.Elem()), p).Elem()
@@ -100,18 +115,16 @@ type bound struct {
 // function writes the name of a function. A function value points to the address of its code,
 // followed by the captured variables.
 func (g *graph) function(value unsafe.Pointer) {
-	if value == nil {
-		g.byte(0)
+	if g.isNil(value) {
 		return
 	}
-	g.byte(1)
 	f := g.walker.function(value)
 	g.string(f.name)
 	g.note(f.name[strings.LastIndexByte(f.name, '/')+1:])
 	switch {
 	case f.receiver:
 		receiver := *(*unsafe.Pointer)(unsafe.Add(value, unsafe.Sizeof(uintptr(0))))
-		g.bound = append(g.bound, bound{receiver, append([]segment(nil), g.path...)})
+		g.bound = append(g.bound, bound{receiver, slices.Clone(g.path)})
 	case f.captures:
 		g.refuse("is the function " + f.name + " with captured variables, which cannot be read: keep them in a field")
 	}
@@ -119,14 +132,14 @@ func (g *graph) function(value unsafe.Pointer) {
 
 func (w *Walker) function(value unsafe.Pointer) *function {
 	pc := *(*uintptr)(value)
-	if f, ok := w.code.Load(pc); ok {
-		return f.(*function)
+	if f, ok := w.code[pc]; ok {
+		return f
 	}
 	f := &function{name: runtime.FuncForPC(pc).Name()}
 	method, isMethod := strings.CutSuffix(f.name, "-fm")
 	f.receiver = isMethod && strings.Contains(method, ".(*")
 	f.captures = !f.receiver && onHeap(value)
-	w.code.Store(pc, f)
+	w.code[pc] = f
 	return f
 }
 
@@ -155,5 +168,4 @@ func (g *graph) receivers() {
 		}
 		g.refuse("is a method of an object that nothing else points to: keep the object in a field")
 	}
-	g.path = g.path[:0]
 }
