@@ -1,114 +1,91 @@
 package fair
 
-import (
-	"math"
-	"slices"
-)
+import "slices"
 
 // lasso returns the run to the nearest violating component, and its loop there.
 func (c *check) lasso() (l Lasso, ok bool) {
-	states, due, ok := c.prefix()
-	if !ok {
+	nodes := c.prefix()
+	if nodes == nil {
 		return Lasso{}, false
 	}
-	l = Lasso{Start: states[0], Due: due}
+	at := nodes[0] / 2
+	l = Lasso{Start: at, Due: slices.IndexFunc(nodes, isDue)}
 	c.owed.begin() // the prefix need not be fair
-	for n, to := range states[1:] {
+	for _, node := range nodes[1:] {
 		if c.err != nil {
 			return Lasso{}, false
 		}
-		l.Prefix = append(l.Prefix, Step{c.moveTo(states[n], to), to})
+		l.Prefix = append(l.Prefix, Step{c.moveTo(at, node/2), node / 2})
+		at = node / 2
 	}
-	l.Loop = c.loop(states[len(states)-1])
+	l.Loop = c.loop(at)
 	return l, true
 }
 
-const none uint32 = math.MaxUint32
-
 // tree contains the nodes that a breadth-first search has found, in order.
 type tree struct {
+	seen    bits
 	nodes   []uint32
-	parents []uint32 // the index of each node's predecessor, or none
+	parents []uint32 // the position of each node's predecessor, from 1; 0 for a root
+	current uint32   // the position of the node that is being expanded
 }
 
-func (t *tree) add(node, parent uint32) {
-	t.nodes, t.parents = append(t.nodes, node), append(t.parents, parent)
+// add adds a root or a successor of the current node, and reports whether it is new.
+func (t *tree) add(node uint32) bool {
+	if !t.seen.add(node) {
+		return false
+	}
+	t.nodes, t.parents = append(t.nodes, node), append(t.parents, t.current)
+	return true
 }
 
-// pathTo returns the nodes from the root to the one with index k.
-func (t *tree) pathTo(k uint32) (path []uint32) {
-	for ; k != none; k = t.parents[k] {
-		path = append(path, t.nodes[k])
+// queue makes each node the current one, including those that are added meanwhile.
+func (t *tree) queue(yield func(node uint32) bool) {
+	for t.current = 1; int(t.current) <= len(t.nodes) && yield(t.nodes[t.current-1]); {
+		t.current++
+	}
+}
+
+// path returns the nodes from a root to the current node.
+func (t *tree) path() (path []uint32) {
+	for k := t.current; k > 0; k = t.parents[k-1] {
+		path = append(path, t.nodes[k-1])
 	}
 	slices.Reverse(path)
 	return path
 }
 
-// frontier is a breadth-first search for a violating component. A node is a state before or after
-// the property has become due: 2 × state, + 1 if it is due. In a from state, a run can continue in
-// both ways.
-type frontier struct {
-	*check
-	tree
-	seen bits // nodes
-}
-
-// prefix returns the states of the shortest path to a violating component, and the index at which
-// the property becomes due.
-func (c *check) prefix() (states []uint32, due int, ok bool) {
-	f := &frontier{check: c, seen: newBits(2 * len(c.mark))}
+// prefix returns the shortest path to a violating component, or nil. A node is a state before or
+// after the property has become due: 2 × state, + 1 if it is due. In a from state, a run can
+// continue in both ways.
+func (c *check) prefix() (nodes []uint32) {
+	t := tree{seen: newBits(2 * len(c.mark))}
+	reach := func(state uint32, due bool) (violates bool) {
+		due = due || t.add(2*state) && c.inside(state) && c.from(state)
+		return due && c.inside(state) && t.add(2*state+1) && c.bad.has(state)
+	}
 	for _, i := range c.graph.Starts() {
-		if f.reach(i, c.from == nil, none) {
-			states, due = f.pathToLast()
-			return states, due, true
+		if reach(i, c.from == nil) {
+			return []uint32{2*i + 1}
 		}
 	}
-	for k := 0; k < len(f.nodes) && c.err == nil; k++ {
-		state, isDue := f.nodes[k]/2, f.nodes[k]%2 != 0
-		if !c.graph.Expanded(state) {
+	for node := range t.queue {
+		if c.err != nil {
+			break
+		}
+		if !c.graph.Expanded(node / 2) {
 			continue
 		}
-		for _, m := range c.movesOf(state) {
-			if f.reach(m.To, isDue, uint32(k)) {
-				states, due = f.pathToLast()
-				return states, due, true
+		for _, m := range c.movesOf(node / 2) {
+			if reach(m.To, isDue(node)) {
+				return append(t.path(), 2*m.To+1)
 			}
 		}
 	}
-	return nil, 0, false
+	return nil
 }
 
-// reach adds a start state or a successor of parent, and reports whether it is in a violating
-// component.
-func (f *frontier) reach(state uint32, due bool, parent uint32) bool {
-	if !due {
-		if !f.discover(2*state, parent) {
-			return false
-		}
-		due = f.inside(state) && f.from(state)
-	}
-	return due && f.inside(state) && f.discover(2*state+1, parent) && f.bad.has(state)
-}
-
-// discover adds a node, and reports whether it is new.
-func (f *frontier) discover(node, parent uint32) bool {
-	if !f.seen.add(node) {
-		return false
-	}
-	f.add(node, parent)
-	return true
-}
-
-// pathToLast returns the path to the last node.
-func (f *frontier) pathToLast() (states []uint32, due int) {
-	for _, node := range f.pathTo(uint32(len(f.nodes) - 1)) {
-		states = append(states, node/2)
-		if node%2 == 0 {
-			due++
-		}
-	}
-	return states, due
-}
+func isDue(node uint32) bool { return node%2 != 0 }
 
 // moveTo returns the index of a move between two states: the first that serves an owed class, or
 // else the first.
@@ -130,7 +107,7 @@ func (c *check) moveTo(from, to uint32) int {
 // move that reduces the owed classes most. If there is none, it goes to the nearest place where an
 // owed class is served or disabled, and finally back to the start.
 func (c *check) loop(entry uint32) (steps []Step) {
-	r := &routes{check: c, seen: newBits(len(c.mark))}
+	seen := newBits(len(c.mark))
 	at := entry
 	follow := func(way []uint32) {
 		for _, to := range way {
@@ -146,14 +123,9 @@ func (c *check) loop(entry uint32) (steps []Step) {
 	for (c.owed.left > 0 || at != entry) && c.err == nil {
 		if to, ok := c.bestMove(at); ok {
 			follow([]uint32{to})
-			continue
+		} else {
+			follow(c.nearest(at, entry, seen))
 		}
-		back := c.owed.left == 0
-		follow(r.nearest(at,
-			func(i uint32, moves []Move) bool {
-				return back && i == entry || !back && c.owed.settles(Move{}, moves) > 0
-			},
-			c.owed.due))
 	}
 	return steps
 }
@@ -173,44 +145,34 @@ func (c *check) bestMove(at uint32) (to uint32, ok bool) {
 	return to, best > 0
 }
 
-// routes finds paths inside a component.
-type routes struct {
-	*check
-	tree
-	seen bits
-}
-
-// nearest returns the shortest path to a state or across a move that satisfies one of the
-// conditions, without its first state. Such a path must exist, unless the context has ended.
-func (r *routes) nearest(at uint32, state func(i uint32, moves []Move) bool, move func(m Move) bool) []uint32 {
-	r.tree = tree{r.nodes[:0], r.parents[:0]}
-	r.add(at, none)
-	r.seen.add(at)
+// nearest returns the shortest path inside a component that reduces the owed classes or, if there
+// are none, that leads to entry. The path does not include its first state. It must exist, unless
+// the context has ended. seen is empty before and after the call.
+func (c *check) nearest(at, entry uint32, seen bits) []uint32 {
+	t := tree{seen: seen}
+	t.add(at)
 	defer func() {
-		for _, i := range r.nodes {
-			r.seen.remove(i)
+		for _, i := range t.nodes {
+			seen.remove(i)
 		}
 	}()
-	for k := 0; k < len(r.nodes); k++ {
-		i := r.nodes[k]
-		moves := r.movesOf(i)
+	for i := range t.queue {
+		moves := c.movesOf(i)
 		switch {
-		case r.err != nil:
+		case c.err != nil:
 			return nil
-		case state(i, moves):
-			return r.pathTo(uint32(k))[1:]
+		case c.owed.left == 0 && i == entry, c.owed.left > 0 && c.owed.settles(Move{}, moves) > 0:
+			return t.path()[1:]
 		}
 		for _, m := range moves {
-			if r.mark[m.To] != r.mark[at] {
+			if c.mark[m.To] != c.mark[at] {
 				continue
 			}
-			if move(m) {
-				return append(r.pathTo(uint32(k)), m.To)[1:]
+			if c.owed.due(m) {
+				return append(t.path(), m.To)[1:]
 			}
-			if r.seen.add(m.To) {
-				r.add(m.To, uint32(k))
-			}
+			t.add(m.To)
 		}
 	}
-	panic("fair: a component that is not connected, or owes what it cannot serve: the graph's answers changed")
+	panic("fair: a component is not connected, or not fair: the graph is not deterministic")
 }

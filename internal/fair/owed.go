@@ -10,11 +10,11 @@ type owed struct {
 	strong  []bool  // by class
 	owes    []bool  // by class
 	served  []int64 // by class: the last loop that served it
-	enabled []int64 // by class: the value of looks when it was last enabled
+	enabled []int64 // by class: the value of round when it was last enabled
 
 	anyStrong   bool
 	begun       bool // the loop has at least one state
-	loop, looks int64
+	loop, round int64
 }
 
 func newOwed(strong []bool) owed {
@@ -36,7 +36,7 @@ func (o *owed) visit(moves []Move) {
 	if o.begun && o.left == 0 && !o.anyStrong {
 		return
 	}
-	o.look(moves)
+	o.markEnabled(moves)
 	o.classes = slices.DeleteFunc(o.classes, func(class int32) bool {
 		o.owes[class] = o.owes[class] && !o.isDisabledWeak(class)
 		return !o.owes[class]
@@ -52,9 +52,9 @@ func (o *owed) visit(moves []Move) {
 	o.left, o.begun = len(o.classes), true
 }
 
-// isDisabledWeak reports whether a class is weak, and disabled in the state of the last look.
+// isDisabledWeak reports whether a class is weak, and disabled in the state last passed to markEnabled.
 func (o *owed) isDisabledWeak(class int32) bool {
-	return !o.strong[class] && o.enabled[class] != o.looks
+	return !o.strong[class] && o.enabled[class] != o.round
 }
 
 // serve adds a move to the loop.
@@ -80,7 +80,7 @@ func (o *owed) due(m Move) bool {
 
 // settles returns by how many classes a move to a state with these moves would reduce the debt.
 func (o *owed) settles(m Move, moves []Move) (n int) {
-	o.look(moves)
+	o.markEnabled(moves)
 	for _, class := range o.classes {
 		if o.owes[class] && (slices.Contains(m.Classes, class) || o.isDisabledWeak(class)) {
 			n++
@@ -89,11 +89,11 @@ func (o *owed) settles(m Move, moves []Move) (n int) {
 	return n
 }
 
-func (o *owed) look(moves []Move) {
-	o.looks++
+func (o *owed) markEnabled(moves []Move) {
+	o.round++
 	for _, m := range moves {
 		for _, class := range m.Classes {
-			o.enabled[class] = o.looks
+			o.enabled[class] = o.round
 		}
 	}
 }
