@@ -38,11 +38,7 @@ func (a agent[N, M]) Fresh(self model.ID, population []model.ID, _ int) (State[N
 }
 
 func (a agent[N, M]) Receive(s State[N], m model.Message[M]) (State[N], []model.Message[M]) {
-	body, err := a.nodes.bodies.Append(nil, m.Body)
-	if err != nil {
-		panic("live: cannot decode a message: " + err.Error())
-	}
-	return a.nodes.step(s, input{cause: receives, self: m.To, from: m.From, body: string(body)})
+	return a.nodes.step(s, input{cause: receives, self: m.To, from: m.From, body: a.nodes.encode(m.Body)})
 }
 
 func (a agent[N, M]) Actions() (actions []model.Action[State[N], M]) {

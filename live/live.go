@@ -149,9 +149,8 @@ type Nodes[N, M any] struct {
 	outcomes map[transition[N]]State[N]
 	steps    map[[2]State[N]]written // the last step between two states, if Adapter.Writes is set
 	writes   int                     // of the last step
-	recent   []*entry[N]             // a ring of the entries whose objects are in memory
-	oldest   int
-	failure  error // the error that ended the search
+	recent   []*entry[N]             // the entries whose objects are in memory, the oldest first
+	failure  error                   // the error that ended the search
 }
 
 // New returns agents for an adapter. Do not share them between systems.

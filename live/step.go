@@ -10,9 +10,6 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const determinismAdvice = "An object must not depend on random numbers, clocks or package variables. Give each object its own generator and clock, " +
-	"or, if the library uses crypto/rand, set rand.Reader = live.Zeros{} before the search. If the field makes no difference, name it in Ignore, as Type.field."
-
 // envelope is a message that an object sent.
 type envelope struct {
 	to   model.ID
@@ -40,11 +37,7 @@ func (n *Nodes[N, M]) step(s State[N], in input) (State[N], []model.Message[M]) 
 		n.outcomes[t] = next
 		n.remember(next, object, e, in)
 	case before != next:
-		n.fail(&call.ImpureError{
-			Why:     "the same inputs lead to a different object",
-			Changes: n.walker.Diff(n.read(n.table[before]), object),
-			Advice:  determinismAdvice,
-		})
+		n.failNondeterministic(n.read(n.table[before]), object)
 	}
 	return next, n.messages(sent)
 }
@@ -54,7 +47,9 @@ func (n *Nodes[N, M]) tryStep(e *entry[N], in input) (next State[N], object *N, 
 	if e != nil {
 		object = n.replay(e)
 	}
-	n.checks.goroutines(func() { object = n.apply(object, in, n.collect(&sent)) })
+	// A body is encoded immediately, because it can be a part of the object, which changes later.
+	send := func(to model.ID, body M) { sent = append(sent, envelope{to, n.encode(body)}) }
+	n.checks.goroutines(func() { object = n.apply(object, in, send) })
 	next = State[N]{ID: n.identify(object)}
 	switch in.cause {
 	case loops:
@@ -82,7 +77,7 @@ func (n *Nodes[N, M]) dispatch(object *N, in input, send Send[M]) *N {
 	case restarts:
 		object = a.Restart(in.self, population(in.count), object)
 	case receives:
-		a.Receive(object, model.Message[M]{From: in.from, To: in.self, Body: n.body(in.body)}, send)
+		a.Receive(object, model.Message[M]{From: in.from, To: in.self, Body: n.decode(in.body)}, send)
 	case acts:
 		a.Actions[in.index].Do(object, send)
 	case loops:
@@ -104,26 +99,22 @@ func population(count int) (ids []model.ID) {
 	return ids
 }
 
-// collect returns a function that records sent messages. It encodes each body immediately, because
-// it can be a part of the object, which changes later.
-func (n *Nodes[N, M]) collect(sent *[]envelope) Send[M] {
-	return func(to model.ID, body M) {
-		b, err := n.bodies.Append(nil, body)
-		if err != nil {
-			panic("live: cannot encode a message: " + err.Error())
-		}
-		*sent = append(*sent, envelope{to, string(b)})
+func (n *Nodes[N, M]) encode(body M) string {
+	b, err := n.bodies.Append(nil, body)
+	if err != nil {
+		panic("live: cannot encode a message: " + err.Error())
 	}
+	return string(b)
 }
 
 func (n *Nodes[N, M]) messages(sent []envelope) (messages []model.Message[M]) {
 	for _, e := range sent {
-		messages = append(messages, model.Message[M]{To: e.to, Body: n.body(e.body)})
+		messages = append(messages, model.Message[M]{To: e.to, Body: n.decode(e.body)})
 	}
 	return messages
 }
 
-func (n *Nodes[N, M]) body(b string) M {
+func (n *Nodes[N, M]) decode(b string) M {
 	body, _ := n.bodies.MustDecode(b).(M) // nil if M is an interface
 	return body
 }

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/caulk-go/caulk/internal/call"
@@ -55,13 +56,10 @@ const maxKept = 1 << 14
 // keep stores an object in an entry. It must not change afterwards.
 func (n *Nodes[N, M]) keep(e *entry[N], object *N) {
 	e.object, e.reads = object, 0
-	if len(n.recent) < maxKept {
-		n.recent = append(n.recent, e)
-		return
+	if n.recent = append(n.recent, e); len(n.recent) > maxKept {
+		n.recent[0].object = nil
+		n.recent = n.recent[1:]
 	}
-	n.recent[n.oldest].object = nil
-	n.recent[n.oldest] = e
-	n.oldest = (n.oldest + 1) % maxKept
 }
 
 // find returns the entry of a state.
@@ -131,6 +129,15 @@ func (n *Nodes[N, M]) fail(err *call.ImpureError) {
 	panic(err)
 }
 
+func (n *Nodes[N, M]) failNondeterministic(first, second *N) {
+	n.fail(&call.ImpureError{
+		Why:     "the same inputs lead to a different object",
+		Changes: n.walker.Diff(first, second),
+		Advice: "An object must not depend on random numbers, clocks or package variables. Give each object its own generator and clock, " +
+			"or, if the library uses crypto/rand, set rand.Reader = live.Zeros{} before the search. If the field makes no difference, name it in Ignore, as Type.field.",
+	})
+}
+
 func (n *Nodes[N, M]) panicIfFailed() {
 	if n.failure != nil {
 		panic(n.failure)
@@ -142,15 +149,7 @@ func (n *Nodes[N, M]) panicIfFailed() {
 func (n *Nodes[N, M]) replay(e *entry[N]) *N {
 	object := n.build(e)
 	if id, err := n.identity(object); err != nil || id != e.state.ID {
-		old := e.object
-		if old == nil {
-			old = n.build(e)
-		}
-		n.fail(&call.ImpureError{
-			Why:     "the same inputs lead to a different object",
-			Changes: n.walker.Diff(old, object),
-			Advice:  determinismAdvice,
-		})
+		n.failNondeterministic(cmp.Or(e.object, n.build(e)), object)
 	}
 	return object
 }
