@@ -56,8 +56,8 @@ type Config struct {
 	Params map[string]int // missing parameters have their defaults
 }
 
-// mostAgents is far more than can be explored, and few enough to fit into memory.
-const mostAgents = 1000
+// maxAgents is far more than can be explored, and few enough to fit into memory.
+const maxAgents = 1000
 
 // System creates a system with the default Starts. Errors have one line.
 func (a *Algorithm) System(c Config) (System, error) {
@@ -70,7 +70,7 @@ func (a *Algorithm) System(c Config) (System, error) {
 	}
 	s := a.Make(c)
 	if c.Agents != 0 && c.Agents != len(s.Agents) {
-		return System{}, fmt.Errorf("%s has %s%s, not %d", a.Name, agents(len(s.Agents)), a.with(c.Params), c.Agents)
+		return System{}, fmt.Errorf("%s has %s%s, not %d", a.Name, agents(len(s.Agents)), a.formatParams(c.Params), c.Agents)
 	}
 	s.Name, s.Params = a.Name, c.Params
 	if s.Starts == nil {
@@ -88,8 +88,8 @@ func (a *Algorithm) complete(c Config) (Config, error) {
 		c.Agents = a.Agents
 	}
 	least := max(a.MinAgents, 1)
-	if a.Agents != 0 && (c.Agents < least || c.Agents > mostAgents) {
-		return Config{}, fmt.Errorf("%s takes %d to %d agents, not %d", a.Name, least, mostAgents, c.Agents)
+	if a.Agents != 0 && (c.Agents < least || c.Agents > maxAgents) {
+		return Config{}, fmt.Errorf("%s takes %d to %d agents, not %d", a.Name, least, maxAgents, c.Agents)
 	}
 	params := map[string]int{}
 	for _, p := range a.Params {
@@ -118,8 +118,8 @@ func agents(n int) string {
 	return fmt.Sprintf("%d agents", n)
 }
 
-// with formats the parameters, in their order: " with managers=3".
-func (a *Algorithm) with(params map[string]int) string {
+// formatParams formats the parameters, in their order: " with managers=3".
+func (a *Algorithm) formatParams(params map[string]int) string {
 	lead, shown := " with ", ""
 	for _, p := range a.Params {
 		shown += fmt.Sprintf("%s%s=%d", lead, p.Name, params[p.Name])

@@ -101,8 +101,8 @@ func enumName(v reflect.Value) string {
 	return fmt.Sprint(v.Interface())
 }
 
-// mostText is the maximum number of bytes that are shown as text.
-const mostText = 24
+// maxText is the maximum number of bytes that are shown as text.
+const maxText = 24
 
 // protoText returns "index=3" for a value, "entries=2" for a list of two, "reject" for a flag
 // or another message, and "" for a field that is not set.
@@ -118,7 +118,7 @@ func protoText(name string, v reflect.Value) string {
 		if v.Len() == 0 {
 			return ""
 		}
-		if b, ok := v.Interface().([]byte); ok && len(b) <= mostText {
+		if b, ok := v.Interface().([]byte); ok && len(b) <= maxText {
 			return fmt.Sprintf("%s=%q", name, b)
 		}
 		return fmt.Sprintf("%s=%d", name, v.Len())

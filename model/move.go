@@ -143,7 +143,7 @@ var moveKinds = [...]moveKind{
 		network:  true,
 		fate:     func(Network) Fate { return Leaves },
 		subject:  func(s *System, _ ID) bool { return s.Lossy },
-		outcomes: unnoticed(Drop, Drops),
+		outcomes: networkOnly(Drop, Drops),
 		label:    func(m Move) string { return "Drop " + deliveryLabel(m) },
 	},
 	Duplicate: {
@@ -154,7 +154,7 @@ var moveKinds = [...]moveKind{
 		network:  true,
 		fate:     func(Network) Fate { return Doubles },
 		subject:  func(s *System, _ ID) bool { _, limited := s.Budgets[Duplicates]; return limited },
-		outcomes: unnoticed(Duplicate, Duplicates),
+		outcomes: networkOnly(Duplicate, Duplicates),
 		label:    func(m Move) string { return "Duplicate " + deliveryLabel(m) },
 	},
 	Disconnect: {

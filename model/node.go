@@ -94,7 +94,7 @@ func Of[S, M any](agent Agent[S, M]) Node {
 	_, n.incarnated = agent.(Incarnated)
 	if actor, ok := agent.(Actor[S, M]); ok {
 		for _, a := range actor.Actions() {
-			n.actions = append(n.actions, hideAction(a))
+			n.actions = append(n.actions, untypedAction(a))
 		}
 	}
 	return n
@@ -136,11 +136,11 @@ func (n *node[S, M]) Serves() bool            { return n.server != nil }
 func (n *node[S, M]) Actions() []NodeAction   { return n.actions }
 
 func (n *node[S, M]) Fresh(self ID, population []ID, incarnation int) Result {
-	return hide(n.agent.Fresh(self, population, incarnation))
+	return untyped(n.agent.Fresh(self, population, incarnation))
 }
 
 func (n *node[S, M]) Receive(state any, m Message[any]) Result {
-	return hide(n.agent.Receive(as[S](state), received[M](m)))
+	return untyped(n.agent.Receive(as[S](state), received[M](m)))
 }
 
 func (n *node[S, M]) Accepts(state any, m Message[any]) bool {
@@ -153,13 +153,13 @@ func received[M any](m Message[any]) Message[M] {
 }
 
 func (n *node[S, M]) Start(state any, value string) Result {
-	return hide(n.starter.Start(as[S](state), value))
+	return untyped(n.starter.Start(as[S](state), value))
 }
 
 func (n *node[S, M]) Persist(state any) any { return n.persister.Persist(as[S](state)) }
 
 func (n *node[S, M]) Resume(self ID, population []ID, incarnation int, kept any) Result {
-	return hide(n.persister.Restart(self, population, incarnation, as[S](kept)))
+	return untyped(n.persister.Restart(self, population, incarnation, as[S](kept)))
 }
 
 func (n *node[S, M]) CanInterrupt() bool { return n.writer != nil }
@@ -257,7 +257,7 @@ func (n *node[S, M]) startSignature() string {
 	return signature("Start", reflect.TypeFor[func(S, string) (S, []Message[M])]())
 }
 
-func hide[S, M any](s S, sent []Message[M]) Result {
+func untyped[S, M any](s S, sent []Message[M]) Result {
 	r := Result{State: s}
 	for _, m := range sent {
 		r.Sent = append(r.Sent, Message[any]{m.From, m.To, m.Body})
@@ -265,7 +265,7 @@ func hide[S, M any](s S, sent []Message[M]) Result {
 	return r
 }
 
-func hideAction[S, M any](a Action[S, M]) NodeAction {
+func untypedAction[S, M any](a Action[S, M]) NodeAction {
 	if a.Do == nil {
 		return NodeAction{Name: a.Name, Kind: a.Kind, Fair: a.Fair} // System.Check refuses it
 	}
@@ -274,7 +274,7 @@ func hideAction[S, M any](a Action[S, M]) NodeAction {
 		if !enabled {
 			return Result{}, false
 		}
-		return hide(s, sent), true
+		return untyped(s, sent), true
 	}
 	return NodeAction{a.Name, a.Kind, a.Fair, do, reflect.ValueOf(a.Do).Pointer()}
 }

@@ -127,7 +127,7 @@ func wipe(at Site, l Local, _ Message[any]) []Outcome {
 		return nil
 	}
 	l.Incarnation = at.nextIncarnation(l)
-	return at.begunAnew(Wipe, Wipes, l, at.Node.Fresh(at.Self, population(at.Agents), l.Incarnation))
+	return at.restarted(Wipe, Wipes, l, at.Node.Fresh(at.Self, population(at.Agents), l.Incarnation))
 }
 
 func restart(at Site, l Local, _ Message[any]) []Outcome {
@@ -135,7 +135,7 @@ func restart(at Site, l Local, _ Message[any]) []Outcome {
 		return nil
 	}
 	l.Incarnation = at.nextIncarnation(l)
-	return at.begunAnew(Restart, Restarts, l, at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, at.Node.Persist(l.State)))
+	return at.restarted(Restart, Restarts, l, at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, at.Node.Persist(l.State)))
 }
 
 func powerFailure(at Site, l Local, _ Message[any]) (all []Outcome) {
@@ -145,7 +145,7 @@ func powerFailure(at Site, l Local, _ Message[any]) (all []Outcome) {
 	l.Incarnation = at.nextIncarnation(l)
 	written := at.Node.Persist(l.State)
 	for i, disk := range append([]any{written}, at.Node.PowerFailure(written)...) {
-		all = append(all, at.begunAnew(PowerFailure, PowerFailures, l, at.resume(l, disk))...)
+		all = append(all, at.restarted(PowerFailure, PowerFailures, l, at.resume(l, disk))...)
 		if i > 0 {
 			all[i].Move.Action = "loses power and data"
 		}
@@ -164,8 +164,8 @@ func (at Site) resume(l Local, disk any) Result {
 	return at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, disk)
 }
 
-// begunAnew returns the outcome of a fault after which the agent restarts.
-func (at Site) begunAnew(k MoveKind, spends Budget, l Local, r Result) []Outcome {
+// restarted returns the outcome of a fault after which the agent restarts.
+func (at Site) restarted(k MoveKind, spends Budget, l Local, r Result) []Outcome {
 	o := at.outcome(Move{Kind: k, From: at.Self, To: at.Self}, l, r)
 	o.Spends = []Budget{spends}
 	return []Outcome{o}
@@ -207,11 +207,11 @@ func disconnect(at Site, l Local, m Message[any]) []Outcome {
 	if m.From == m.To {
 		return nil
 	}
-	return unnoticed(Disconnect, Disconnects)(at, l, m)
+	return networkOnly(Disconnect, Disconnects)(at, l, m)
 }
 
-// unnoticed returns the outcome of a move that changes only the network.
-func unnoticed(k MoveKind, spends Budget) func(Site, Local, Message[any]) []Outcome {
+// networkOnly returns the outcome of a move that changes only the network.
+func networkOnly(k MoveKind, spends Budget) func(Site, Local, Message[any]) []Outcome {
 	return func(_ Site, l Local, m Message[any]) []Outcome {
 		return []Outcome{{Move: Move{Kind: k, From: m.From, To: m.To, Body: m.Body}, Next: l, Spends: []Budget{spends}}}
 	}

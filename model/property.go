@@ -60,7 +60,7 @@ func Always(name string, check func(v View) error) Property {
 // Sometimes returns a property that must hold in at least one reachable state. It shows that
 // the system does something at all.
 func Sometimes(name string, reached func(v View) bool) Property {
-	return Property{Name: name, Kind: KindSometimes, Check: notYet(reached)}
+	return Property{Name: name, Kind: KindSometimes, Check: asCheck(reached)}
 }
 
 // EveryStep returns a property of the states before and after a move: a decision never
@@ -81,19 +81,19 @@ func AtEnd(name string, check func(v View) error) Property {
 // Faults are not required to happen. System.Fairness can change these assumptions. A run that
 // ends remains in its last state for ever.
 func Eventually(name string, reached func(v View) bool) Property {
-	return Property{Name: name, Kind: KindEventually, Check: notYet(reached)}
+	return Property{Name: name, Kind: KindEventually, Check: asCheck(reached)}
 }
 
 // LeadsTo returns a property of every fair run: if from holds in a state, to holds in that state
 // or at some point after it.
 func LeadsTo(name string, from, to func(v View) bool) Property {
-	return Property{Name: name, Kind: KindLeadsTo, Check: notYet(to), Applies: from}
+	return Property{Name: name, Kind: KindLeadsTo, Check: asCheck(to), Applies: from}
 }
 
 // EventuallyAlways returns a property that must hold from some point on in every fair run: the
 // replicas become equal, and remain so.
 func EventuallyAlways(name string, holds func(v View) bool) Property {
-	return Property{Name: name, Kind: KindEventuallyAlways, Check: notYet(holds)}
+	return Property{Name: name, Kind: KindEventuallyAlways, Check: asCheck(holds)}
 }
 
 // AlwaysEventually returns a property that must hold infinitely often in every fair run. It is a
@@ -102,7 +102,7 @@ func AlwaysEventually(name string, reached func(v View) bool) Property {
 	return LeadsTo(name, func(View) bool { return true }, reached)
 }
 
-func notYet(reached func(v View) bool) func(v View) error {
+func asCheck(reached func(v View) bool) func(v View) error {
 	if reached == nil {
 		return nil
 	}

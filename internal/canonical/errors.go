@@ -75,12 +75,7 @@ func isSelector(segment string) bool {
 }
 
 // rootName returns the start of the path for values of type t.
-func rootName(t reflect.Type) string {
-	if name := strings.TrimLeft(baseName(t), "*"); t.Kind() == reflect.Pointer && t.Name() == "" {
-		return name
-	}
-	return baseName(t)
-}
+func rootName(t reflect.Type) string { return strings.TrimLeft(baseName(t), "*") }
 
 // refuseType returns the reason why no value of type t is plain, or nil. It does not check the
 // types of parts.
