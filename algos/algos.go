@@ -29,8 +29,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// All lists every algorithm, in the order in which they are shown: a fresh
-// slice of entries whose names differ.
+// All returns a new slice of all algorithms, in the order in which they are shown. Their
+// names are unique.
 func All() []model.Algorithm {
 	return slices.Concat([]model.Algorithm{
 		paxos.Mark0.Algorithm(),

@@ -12,8 +12,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Coverage can tell of every algorithm which kinds of messages are never sent:
-// its system says which there are, and leaves none out that a search meets.
+// The Bodies of every algorithm include all kinds of messages that a search finds, so
+// coverage can list those that are never sent.
 func TestBodies(t *testing.T) {
 	for _, a := range algos.All() {
 		t.Run(a.Name, func(t *testing.T) {

@@ -12,11 +12,10 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Handlers, observers and properties work when a Go test calls them directly. caulk
-// gives them private copies, in which every map is made and no slice has room to grow.
-// Without it they get what they returned before, and must do the same with that: a
-// handler that writes to a nil map panics, and one that appends to a slice in place
-// changes the state that another call returned.
+// Handlers, observers and properties work when a Go test calls them directly. caulk gives
+// them private copies, without nil maps or spare capacity. In a direct call, they receive
+// their own earlier results, and must behave the same: a handler that writes to a nil map
+// panics, and one that appends in place changes the state that another call has returned.
 func TestHandlersWorkWithoutCaulk(t *testing.T) {
 	for _, a := range algos.All() {
 		t.Run(a.Name, func(t *testing.T) {
@@ -47,7 +46,7 @@ type directWalk struct {
 	rng   *rand.Rand
 
 	states []directState
-	texts  []string // of states, when they were new
+	texts  []string // the texts of the states when they were created
 }
 
 type directState struct {
@@ -128,7 +127,7 @@ func (w *directWalk) move(s directState) {
 	w.add(w.after(s, id, got[i]))
 }
 
-// after is a state after an agent's move. Messages stay: they may come again.
+// after returns the state after a move. Messages remain, and can be delivered again.
 func (w *directWalk) after(s directState, id model.ID, o model.Outcome) directState {
 	next := directState{slices.Clone(s.locals), slices.Clone(s.network), s.memory}
 	next.locals[id-1] = o.Next
@@ -162,7 +161,7 @@ func (w *directWalk) text(s directState) string {
 	return canonical.Format(s.locals) + canonical.Format(s.network) + canonical.Format(s.memory)
 }
 
-// check evaluates the properties of states: whether they hold is for searches to say.
+// check evaluates the properties of states, and ignores their results.
 func (w *directWalk) check(s directState) {
 	v := directView{w, s}
 	for _, p := range w.sys.Properties {

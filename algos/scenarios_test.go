@@ -33,7 +33,7 @@ func system(t *testing.T, algo string, wipe ...model.ID) model.System {
 	return s
 }
 
-// TestStory is the story that the Mark series tells, a line for each step.
+// TestStory follows the Mark series, with a line for each step.
 func TestStory(t *testing.T) {
 	scenario.Run(t, []scenario.Case{
 		{
@@ -110,7 +110,7 @@ type facts struct {
 	Cases []mark `json:"cases"`
 }
 
-// read reads the facts, and every field of them.
+// read reads all fields of testdata/marks.json.
 func read(t *testing.T) facts {
 	t.Helper()
 	file, err := os.Open("../testdata/marks.json")
@@ -136,7 +136,7 @@ func (m mark) system(t *testing.T) model.System {
 	return s
 }
 
-// TestMarks is every published count of the Mark series.
+// TestMarks checks every published count of the Mark series.
 func TestMarks(t *testing.T) {
 	var cases []scenario.Case
 	edges := 0
@@ -196,9 +196,8 @@ func (m mark) checkEdges(r *explorer.Report) error {
 	return nil
 }
 
-// TestMarkPaths replays the shortest path that the facts give for each
-// violation, whichever of the shortest the search reports: it fails at its
-// last move.
+// TestMarkPaths replays the path in testdata/marks.json for each violation. It must fail
+// at its last move. The search can report another path of the same length.
 func TestMarkPaths(t *testing.T) {
 	paths := 0
 	for _, m := range read(t).Cases {
@@ -219,8 +218,7 @@ func TestMarkPaths(t *testing.T) {
 	}
 }
 
-// TestPublishedPath replays the path that the article prints for mark2: the
-// marks after it have that bug mended.
+// TestPublishedPath replays the article's path for mark2. The later marks have fixed this bug.
 func TestPublishedPath(t *testing.T) {
 	path := read(t).Published
 	for algo, want := range map[string]trace.Verdict{"mark2": trace.StillFails, "mark2b": trace.Fixed, "mark3": trace.Fixed} {

@@ -5,8 +5,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// classicRows has the textbook's algorithms, each bug on both sides: the setting
-// that shows it, and the one that hides it.
+// classicRows has the textbook algorithms. Each bug has a setting that shows it, and one
+// that hides it.
 func classicRows() []row {
 	param := func(name string, value int) map[string]int { return map[string]int{name: value} }
 	budget := func(b model.Budget, most int) func(*model.System) {

@@ -5,8 +5,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// laterMarkRows has mark4 to mark7, each with what it holds against and what
-// still breaks it, and their broken twins on both sides of the bug.
+// laterMarkRows has mark4 to mark7, each with faults that it tolerates and faults that
+// break it. Each broken twin has a setting that shows its bug, and one that hides it.
 func laterMarkRows() []row {
 	one := starts(map[model.ID]string{1: "x"})
 	two := starts(map[model.ID]string{1: "x", 2: "y"})
@@ -62,8 +62,7 @@ func laterMarkRows() []row {
 	}
 }
 
-// competing adds that both values are seen to win: neither is decided
-// beforehand.
+// competing adds the properties that each of the two values is sometimes decided.
 func competing(s *model.System) {
 	for _, value := range []string{"x", "y"} {
 		s.Properties = append(s.Properties, model.Sometimes(value+" decided", func(v model.View) bool {
@@ -77,12 +76,12 @@ func competing(s *model.System) {
 	}
 }
 
-// starts has other agents begin.
+// starts sets the agents that start.
 func starts(who map[model.ID]string) func(*model.System) {
 	return func(s *model.System) { s.Starts = who }
 }
 
-// both is one change of a setting after another.
+// both combines two changes of a setting.
 func both(first, second func(*model.System)) func(*model.System) {
 	return func(s *model.System) {
 		first(s)

@@ -18,6 +18,6 @@ func orswotRows() []row {
 		{algo: "orswot-vector", want: violated("replicas converge", 4)},
 		{algo: "orswot-vector", setting: on(model.Set, false), want: violated("replicas converge", 4)},
 		{algo: "orswot-vector", setting: on(model.Fifo, true), want: holds(11_375)}, // nothing overtakes
-		{algo: "orswot-vector", params: param("elements", 1), want: holds(1_053)},   // the later add stands for the earlier
+		{algo: "orswot-vector", params: param("elements", 1), want: holds(1_053)},   // the later add replaces the earlier one
 	}
 }

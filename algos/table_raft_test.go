@@ -5,8 +5,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// raftRows has each bug of Raft on both sides: the bound at which it shows, the
-// one below, and the correct algorithm at the bound at which it shows.
+// raftRows has each bug of Raft at the bound that shows it and at the next lower one, and
+// the correct algorithm at the first of these.
 func raftRows() []row {
 	onBag := func(s *model.System) { s.Network = model.Bag }
 	return []row{
@@ -39,7 +39,7 @@ func raftRows() []row {
 	}
 }
 
-// restarts lets agents restart, at most so many times together.
+// restarts lets agents restart, with a limit on the total.
 func restarts(most int, ids ...model.ID) func(*model.System) {
 	return func(s *model.System) {
 		s.Restart = ids

@@ -23,15 +23,15 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the table in docs/algorithms.md")
 
-// row is a setting of an algorithm and what must come of it. The first row of
-// each algorithm is the one that docs/algorithms.md shows.
+// row is a setting of an algorithm, with the expected result. docs/algorithms.md shows the
+// first row of each algorithm.
 type row struct {
 	algo    string
 	agents  int                   // 0: the algorithm's default
-	params  map[string]int        // what is missing has its default
+	params  map[string]int        // missing parameters have their defaults
 	setting func(s *model.System) // changes the default system; nil leaves it
 	options explorer.Options
-	reduced bool // states are not counted whole: it would take too long
+	reduced bool // the search is reduced, because counting all states takes too long
 	want    scenario.Want
 	long    bool // takes more than half a second: only in a long run
 }
@@ -59,9 +59,8 @@ func rows() []row {
 	)
 }
 
-// TestTable explores every row: a broken twin fails as it must, by a shortest
-// path of the length that the row says, and what is correct holds when it is
-// explored completely.
+// TestTable explores every row. A broken twin must fail with a shortest path of the given
+// length, and a correct algorithm must hold in a complete search.
 func TestTable(t *testing.T) {
 	var cases []scenario.Case
 	for _, r := range rows() {
@@ -80,9 +79,9 @@ func TestTable(t *testing.T) {
 	scenario.Run(t, cases)
 }
 
-// TestTableIsWhole sees to it that no algorithm goes unexplored: each has a row,
-// also in a quick run; one that holds has one that holds with its states; a broken
-// one has one that is violated, with its moves, or halts.
+// TestTableIsWhole checks that every algorithm has a row, also in a quick run. A correct
+// algorithm needs a row with its number of states. A broken one needs a row with a
+// violation and its path length, or with a halted agent.
 func TestTableIsWhole(t *testing.T) {
 	all := rows()
 	for _, a := range algos.All() {
@@ -109,8 +108,7 @@ func TestTableIsWhole(t *testing.T) {
 	}
 }
 
-// TestBugFlags compares what shows a bug, as the list of algorithms says it, with
-// the first row, whose bug is explored.
+// TestBugFlags compares the BugFlags of each algorithm with its first row.
 func TestBugFlags(t *testing.T) {
 	seen := map[string]bool{}
 	for _, r := range rows() {
@@ -144,13 +142,13 @@ func (r row) system(t *testing.T) model.System {
 	return s
 }
 
-// flags are those that the row's setting needs beyond the algorithm's name.
+// flags returns the flags for the row's setting, without the algorithm's name.
 func (r row) flags(t *testing.T) []string {
 	t.Helper()
 	standard := row{algo: r.algo}.system(t)
 	s := r.system(t)
 	if !maps.Equal(s.Starts, standard.Starts) {
-		standard.Starts = nil // a flag that starts an agent starts it alone
+		standard.Starts = nil // --start replaces the default starts
 	}
 	usual := trace.SettingOf(&standard).Flags()
 	var flags []string
@@ -167,7 +165,7 @@ func (r row) flags(t *testing.T) []string {
 	return flags
 }
 
-// contains says whether the words stand in the list, one behind the other.
+// contains reports whether the words appear consecutively in the list.
 func contains(list, words []string) bool {
 	for i := range list {
 		if i+len(words) <= len(list) && slices.Equal(list[i:i+len(words)], words) {
@@ -250,7 +248,7 @@ func thousands(n int) string {
 	return digits
 }
 
-// wipe lets agents be wiped, at most so many times together.
+// wipe lets agents be wiped, with a limit on the total.
 func wipe(most int, ids ...model.ID) func(*model.System) {
 	return func(s *model.System) {
 		s.Wipe = ids
@@ -258,12 +256,12 @@ func wipe(most int, ids ...model.ID) func(*model.System) {
 	}
 }
 
-// holds is what is wanted of a correct algorithm, explored completely.
+// holds is the expected result of a complete search of a correct algorithm.
 func holds(states int) scenario.Want {
 	return scenario.Want{Verdict: explorer.Holds, States: states, Halted: new(0), Inconsistent: new(0)}
 }
 
-// violated is what is wanted of a broken one: the property, and the length of
+// violated is the expected result for a broken algorithm: the property, and the length of
 // the shortest path.
 func violated(property string, moves int) scenario.Want {
 	return scenario.Want{Verdict: explorer.Violated, Property: property, Moves: &moves}

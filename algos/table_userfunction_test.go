@@ -18,13 +18,13 @@ func userFunctionRows() []row {
 	}
 }
 
-// restartAll lets one agent, whichever, restart once.
+// restartAll allows one restart of any agent.
 func restartAll(s *model.System) {
 	s.Restart = s.Population()
 	s.Budgets = map[model.Budget]int{model.Restarts: 1}
 }
 
-// stamps is what a user function must not do: it looks at the real clock.
+// stamps reads the real clock, which a user function must not do.
 type stamps struct{}
 
 func (stamps) Fresh(self model.ID, _ []model.ID, _ int) (int64, []model.Message[string]) {

@@ -1,5 +1,5 @@
-// Package bench_test measures whole searches of the algorithms that come with
-// caulk. What measures a part of caulk stands beside that part.
+// Package bench_test measures complete searches of caulk's algorithms. The benchmarks of a
+// single package are in that package.
 package bench_test
 
 import (
@@ -61,7 +61,7 @@ func explore(b *testing.B, sys model.System, options explorer.Options, states in
 		if r.States != states {
 			b.Fatalf("%d states were found where there are %d", r.States, states)
 		}
-		if measured && peak == 0 { // a later search has the garbage of earlier ones beside it
+		if measured && peak == 0 { // later searches would include the garbage of earlier ones
 			peak = peakMemory(b)
 		}
 	}
@@ -83,14 +83,14 @@ func made(b *testing.B, name string, c model.Config) model.System {
 	return sys
 }
 
-// forgetPeak has the kernel forget how large this process ever was, and says
-// whether it did. Only Linux can.
+// forgetPeak resets the peak memory of this process, and reports whether it succeeded.
+// This works only on Linux.
 func forgetPeak() bool {
 	return os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) == nil
 }
 
-// peakMemory is the greatest resident set since then, in bytes. A report's
-// own figure is that since the process began, or even its parent.
+// peakMemory returns the largest resident set since forgetPeak, in bytes. The figure in a
+// report is the peak since the start of the process, or even of its parent.
 func peakMemory(b *testing.B) int64 {
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {

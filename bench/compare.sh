@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Runs caulk, SPIN and rumur side by side on the same system and prints a table
-# in Markdown; README.md says what it means, -h what can be set.
+# in Markdown. README.md explains the table, and -h lists the flags.
 #
 #   bench/compare.sh [-managers 9] [-rumur-managers 8] [-rounds 3] [-tools caulk,spin,rumur] [-algorithms]
 #
-# INSTALL=1 first installs the Debian packages it needs; that takes root.
+# INSTALL=1 first installs the Debian packages it needs; this requires root.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 

@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// filled is a set of so many elements that two replicas added in turn.
+// filled returns a set of the given size, whose elements two replicas have added alternately.
 func filled(n int) orswot.Set {
 	s := orswot.Set{Holds: map[orswot.Dot]string{}, Seen: orswot.Context{UpTo: map[model.ID]int{1: (n + 1) / 2, 2: n / 2}}}
 	for i := range n {
@@ -42,7 +42,7 @@ func BenchmarkOrswot(b *testing.B) {
 	}
 }
 
-// sizeOf is how many bytes a set takes on a wire.
+// sizeOf returns the encoded size of a set, in bytes.
 func sizeOf(b *testing.B, s orswot.Set) int {
 	codec, err := canonical.NewTypes().Codec(reflect.TypeFor[orswot.Set]())
 	if err != nil {

@@ -19,9 +19,9 @@ import (
 	"github.com/caulk-go/caulk/runner"
 )
 
-// BenchmarkStore measures mark7 on three nodes of this machine, with their disks: so
-// many clients put one value after another, and each asks the same node. An operation
-// is a put; steps and commits are those of all nodes.
+// BenchmarkStore measures mark7 on three nodes of this machine, with their disks. Each
+// client puts one value after another, and all use the same node. An operation is a put.
+// Steps and commits are totals of all nodes.
 func BenchmarkStore(b *testing.B) {
 	for _, each := range []bool{false, true} {
 		commit := "group"
@@ -36,7 +36,7 @@ func BenchmarkStore(b *testing.B) {
 
 func puts(b *testing.B, each bool, clients int) {
 	s := newStore(b, each)
-	s.put(0, 1) // there is a master
+	s.put(0, 1) // elects a master
 	before := s.status()
 	calls := make(chan struct{}, b.N)
 	for range b.N {
@@ -128,7 +128,7 @@ func newStore(b *testing.B, each bool) *store {
 	return s
 }
 
-// put asks the node until it answers; under its number it is done once.
+// put repeats a request until the node answers. Its number ensures that it is executed only once.
 func (s *store) put(client, number int) {
 	text, err := json.Marshal(map[string]any{"client": client + 1, "number": number, "key": fmt.Sprint("k", client), "value": fmt.Sprint(number)})
 	if err != nil {

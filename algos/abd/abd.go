@@ -11,7 +11,7 @@ import (
 
 const source = `Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems" (1995)`
 
-// Algorithms lists the register, and its broken twin after it.
+// Algorithms lists the register, followed by its broken twin.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		{
@@ -90,7 +90,7 @@ func params(readers int) []model.Param {
 // Message is a message between a client and a replica.
 type Message = model.Message[Body]
 
-// Body is what a message says.
+// Body is the content of a message.
 type Body interface{ model.Detailer }
 
 // The messages.
@@ -108,7 +108,7 @@ type (
 	Stored struct{ Value int }
 )
 
-// Detail is empty: there is no more to say.
+// Detail is empty.
 func (Ask) Detail() string { return "" }
 
 // Detail is the value: v=1.
@@ -120,8 +120,8 @@ func (m Store) Detail() string { return fmt.Sprintf("v=%d", m.Value) }
 // Detail is the value: v=1.
 func (m Stored) Detail() string { return fmt.Sprintf("v=%d", m.Value) }
 
-// Replica is the state of a replica: the latest value. The writer's values are
-// 1, 2 and so on, and stand for their own number; 0 is what there is at first.
+// Replica is the state of a replica: the latest value. The writer writes 1, 2 and so on,
+// so a value is also its timestamp. The initial value is 0.
 type Replica int
 
 type replica struct{}
@@ -143,19 +143,19 @@ func (replica) Label(r Replica) string { return fmt.Sprint(int(r)) }
 
 // Writer is the state of the writer.
 type Writer struct {
-	Value   int // its latest
+	Value   int // the latest value
 	Writing bool
-	Answers model.IDSet // who has stored it
+	Answers model.IDSet // the replicas that have stored it
 }
 
 type writer struct {
 	replicas, writes int
-	needed           int // so many replicas must have stored a value
+	needed           int // the number of replicas that must store a value
 }
 
 func (writer) Fresh(model.ID, []model.ID, int) (Writer, []Message) { return Writer{}, nil }
 
-// Actions: it writes when it likes, one value after the other.
+// Actions lets the writer write its next value, at any time.
 func (r writer) Actions() []model.Action[Writer, Body] {
 	return []model.Action[Writer, Body]{{Name: "write", Kind: model.Input, Do: func(w Writer) (Writer, []Message, bool) {
 		enabled := !w.Writing && w.Value < r.writes
@@ -164,7 +164,7 @@ func (r writer) Actions() []model.Action[Writer, Body] {
 	}}}
 }
 
-// Receive counts who has stored the value, until enough have.
+// Receive counts the replicas that have stored the value, until there are enough.
 func (r writer) Receive(w Writer, m Message) (Writer, []Message) {
 	if b, ok := m.Body.(Stored); ok && w.Writing && b.Value == w.Value {
 		if w.Answers = w.Answers.With(m.From); len(w.Answers) >= r.needed {
@@ -185,11 +185,11 @@ func (writer) Label(w Writer) string {
 // Reader is the state of a reader.
 type Reader struct {
 	Phase   Phase
-	Value   int         // the latest that it was told of
-	Answers model.IDSet // who has answered in this phase
+	Value   int         // the latest value that it has received
+	Answers model.IDSet // the replicas that have answered in this phase
 }
 
-// Phase is what a reader does.
+// Phase is the phase of a read.
 type Phase int
 
 // The phases of a read.
@@ -208,7 +208,7 @@ type reader struct {
 
 func (reader) Fresh(model.ID, []model.ID, int) (Reader, []Message) { return Reader{}, nil }
 
-// Actions: it reads when it likes, once.
+// Actions lets the reader read once, at any time.
 func (r reader) Actions() []model.Action[Reader, Body] {
 	return []model.Action[Reader, Body]{{Name: "read by", Kind: model.Input, Do: func(s Reader) (Reader, []Message, bool) {
 		enabled := s.Phase == Idle
@@ -244,7 +244,7 @@ func (r reader) Receive(s Reader, m Message) (Reader, []Message) {
 
 func (r reader) majority(s Reader) bool { return len(s.Answers) > r.replicas/2 }
 
-// Label is r reading, b writing back, the value that was read, or a dot.
+// Label is r while it reads, b while it writes back, the value that it has read, or a dot.
 func (reader) Label(s Reader) string {
 	switch s.Phase {
 	case Asking:

@@ -7,10 +7,10 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// History is what the clients called, and what they got.
+// History is the history of the clients' calls and returns.
 type History = linear.History[linear.RegisterCall[int], int]
 
-// observe records where a client begins, and where it is done.
+// observe records the calls and returns of clients.
 func observe(h History, e model.Event) History {
 	if e.Before == nil {
 		return h
@@ -69,7 +69,7 @@ func (r reader) crashing(c model.Config) model.System {
 	return s
 }
 
-// writes reports whether the writer is writing, or is not.
+// writes returns the condition that the writer's field Writing has this value.
 func writes(writing bool) func(v model.View) bool {
 	return func(v model.View) bool {
 		for _, w := range model.StatesOf[Writer](v) {
@@ -85,7 +85,7 @@ func linearizable() model.Property {
 	return p
 }
 
-// readEarly says whether a reader has returned what is still being written.
+// readEarly reports whether a read has returned a value whose write is not complete.
 func readEarly(v model.View) bool {
 	writing := 0
 	for _, w := range model.StatesOf[Writer](v) {

@@ -13,7 +13,7 @@ import (
 
 const source = `Bartlett, Scantlebury and Wilkinson, "A Note on Reliable Full-Duplex Transmission over Half-Duplex Links" (1969)`
 
-// Algorithms lists the protocol, and its broken twins after it.
+// Algorithms lists the protocol, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		entry("alternatingbit", "what is sent again is told from what is new by one bit", doc, "",
@@ -71,7 +71,7 @@ the confirmation is lost, no other is sent: even a fair line delivers none.`
 func stenning(name, summary, doc, bug string, p protocol, twin string) model.Algorithm {
 	a := entry(name, summary, doc, bug, p, model.Set, twin)
 	a.Source = `Stenning, "A Data Transfer Protocol" (1976)`
-	a.Params = a.Params[:1] // a datum is sent again without end
+	a.Params = a.Params[:1] // retransmissions are unlimited
 	return a
 }
 
@@ -92,15 +92,15 @@ func entry(name, summary, doc, bug string, p protocol, n model.Network, twins ..
 // Message is a message on the line.
 type Message = model.Message[Body]
 
-// Body is what a message says.
+// Body is the content of a message.
 type Body interface{ model.Detailer }
 
 // The messages.
 type (
-	// Datum is sent, with the bit.
+	// Datum carries a value and its bit.
 	Datum struct{ Value, Bit int }
 
-	// Ack confirms what was sent with the bit.
+	// Ack acknowledges the datum with this bit.
 	Ack struct{ Bit int }
 )
 
@@ -110,15 +110,15 @@ func (d Datum) Detail() string { return fmt.Sprintf("%d b=%d", d.Value, d.Bit) }
 // Detail is the bit: b=0.
 func (a Ack) Detail() string { return fmt.Sprintf("b=%d", a.Bit) }
 
-// protocol is what both ends know.
+// protocol contains the settings of both ends.
 type protocol struct {
 	data, resends int
 	noBit         bool // a bug
-	numbered      bool // the bit is a number
-	silent        bool // a bug: only what is new is confirmed
+	numbered      bool // a sequence number replaces the bit
+	silent        bool // a bug: duplicates are not acknowledged
 }
 
-// bit goes with the n-th datum, counted from 1.
+// bit returns the bit of the n-th datum, counted from 1.
 func (p protocol) bit(n int) int {
 	switch {
 	case p.noBit:
@@ -131,8 +131,8 @@ func (p protocol) bit(n int) int {
 
 // Sender is the state of the sending end.
 type Sender struct {
-	Sending int // which datum, from 1; one more than there are: all are confirmed
-	Resends int // that are left for it
+	Sending int // the current datum, from 1; after the last one, all are acknowledged
+	Resends int // the remaining retransmissions of this datum
 }
 
 type sender struct{ protocol }
@@ -146,7 +146,7 @@ func (r sender) send(n int) (Sender, []Message) {
 	return Sender{n, r.resends}, []Message{{To: 2, Body: Datum{n, r.bit(n)}}}
 }
 
-// Actions: when no confirmation comes, the datum is sent again.
+// Actions retransmits the current datum after a timeout.
 func (r sender) Actions() []model.Action[Sender, Body] {
 	return []model.Action[Sender, Body]{{Name: "resend", Kind: model.Timer, Fair: true, Do: func(s Sender) (Sender, []Message, bool) {
 		again, sent := r.send(s.Sending)
@@ -155,7 +155,7 @@ func (r sender) Actions() []model.Action[Sender, Body] {
 	}}}
 }
 
-// Receive goes on to the next datum when the one that is sent is confirmed.
+// Receive continues with the next datum when the current one is acknowledged.
 func (r sender) Receive(s Sender, m Message) (Sender, []Message) {
 	if ack, ok := m.Body.(Ack); ok && s.Sending <= r.data && ack.Bit == r.bit(s.Sending) {
 		return r.send(s.Sending + 1)
@@ -178,8 +178,7 @@ type receiver struct{ protocol }
 
 func (receiver) Fresh(model.ID, []model.ID, int) (Receiver, []Message) { return Receiver{}, nil }
 
-// Receive confirms what arrives, and delivers it if its bit is the one that is
-// due.
+// Receive acknowledges a datum, and delivers it if it has the expected bit.
 func (r receiver) Receive(s Receiver, m Message) (Receiver, []Message) {
 	d, ok := m.Body.(Datum)
 	if !ok {
@@ -236,7 +235,7 @@ func (p protocol) inOrder() model.Property {
 	return q
 }
 
-// confirmed says whether all data were delivered and confirmed.
+// confirmed reports whether all data were delivered and confirmed.
 func (p protocol) confirmed(v model.View) bool {
 	return model.StateOf[Sender](v, 1).Sending > p.data && slices.Contains(model.StateOf[Receiver](v, 2).Delivered, p.data)
 }

@@ -51,8 +51,7 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 	return a
 }
 
-// Algorithms are the entries in the list of algorithms: the one that holds,
-// then its twins.
+// Algorithms lists the correct algorithm, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		entry("cache", "a cache beside a database: no read returns what was overwritten before it began", "",
@@ -85,15 +84,15 @@ func system(c model.Config, v Variant) model.System {
 	return s
 }
 
-// Past is what the observer remembers.
+// Past is the state of the observer.
 type Past struct {
-	Over  int              // the last version whose write is over
-	Floor map[model.ID]int // for each reader that reads: Over when it began
-	Stale Stale            // the first read that was
+	Over  int              // the version of the last complete write
+	Floor map[model.ID]int // for each read in progress: the value of Over at its start
+	Stale Stale            // the first stale read
 	Hits  bool             // a hit returned a version that was written
 }
 
-// Stale is a read that returned less than it had to. The zero value is none.
+// Stale is a read that returned an outdated version. The zero value means none.
 type Stale struct {
 	Reader    model.ID
 	Got, Over int

@@ -2,9 +2,9 @@
 // Memcache at Facebook", NSDI 2013, section 3.2.1 (leases), and memcached's own
 // option -M, which refuses a set when memory is full instead of evicting.
 //
-// The database is the truth. A writer updates it, then the cache; a reader asks
-// the cache and, if that has nothing, the database, and puts what it got into
-// the cache for others. There is one key, and its values are versions.
+// The database is the source of truth. A writer updates it, and then the cache. A reader
+// reads the cache. After a miss, it reads the database and fills the cache. There is one
+// key, and its values are version numbers.
 package cache
 
 import (
@@ -23,7 +23,7 @@ const (
 // Message is a request, or its answer.
 type Message = model.Message[Body]
 
-// Body is what a message says.
+// Body is the content of a message.
 type Body interface{ body() }
 
 type (
@@ -33,8 +33,8 @@ type (
 	Fetched struct{ Version int } // and its answer
 
 	Get  struct{}              // to the cache
-	Hit  struct{ Version int } // what it has
-	Miss struct{ Lease int }   // nothing, but a lease to fill it
+	Hit  struct{ Version int } // the cached version
+	Miss struct{ Lease int }   // no version, but a lease to fill the cache
 
 	Fill   struct{ Version, Lease int } // to the cache, by a reader
 	Set    struct{ Version int }        // to the cache, by the writer
@@ -73,11 +73,11 @@ func bodies() []any {
 
 func version(n int) string { return fmt.Sprintf("v%d", n) }
 
-// Variant is what a cache and its clients get right. All of it together holds.
+// Variant selects the precautions of the cache and its clients. The correct algorithm has all of them.
 type Variant struct {
-	RefusalDeletes bool // a set that is refused deletes what was there
+	RefusalDeletes bool // a refused set deletes the old value
 	Leases         bool // a fill counts only if nothing was set since its miss
-	SetsWait       bool // a write is over when the cache has answered
+	SetsWait       bool // a write is complete only when the cache has answered
 }
 
 // Truth is the state of the database: the version.
@@ -104,8 +104,8 @@ func (db) Label(t Truth) string { return version(int(t)) }
 type Entry struct {
 	Holds   bool
 	Version int
-	Lease   int  // the one that a fill must bear; each set makes it another
-	Full    bool // memory is: a new value is refused
+	Lease   int  // the lease that a fill needs; each set changes it
+	Full    bool // memory is full: new values are refused
 }
 
 type server struct{ Variant }
@@ -131,7 +131,7 @@ func (v server) Receive(e Entry, m Message) (Entry, []Message) {
 	return e, nil
 }
 
-// store puts a value there, or refuses it. Who asked is told neither way.
+// store stores a value, or refuses it. The client does not learn which.
 func (v server) store(e Entry, version int) Entry {
 	switch {
 	case !e.Full:
@@ -150,7 +150,7 @@ func (server) Actions() []model.Action[Entry, Body] {
 	}}}
 }
 
-// Label is what it holds, with ! once memory is full.
+// Label is the cached version, with ! once memory is full.
 func (server) Label(e Entry) string {
 	label := "-"
 	if e.Holds {
@@ -164,7 +164,7 @@ func (server) Label(e Entry) string {
 
 // Writing is the state of the writer.
 type Writing struct {
-	Version int // that it wrote last, or writes
+	Version int // of the current or last write
 	Step    string
 }
 
@@ -209,9 +209,9 @@ func (setter) Label(w Writing) string {
 
 // Reading is the state of a reader.
 type Reading struct {
-	Reads int // that it has begun
+	Reads int // the number of reads that it has started
 	Waits bool
-	Lease int // while it fetches: to fill the cache
+	Lease int // the lease for the fill, while it reads the database
 	Got   int // the version that it read last
 }
 

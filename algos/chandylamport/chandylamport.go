@@ -13,7 +13,7 @@ import (
 
 const source = `Chandy and Lamport, "Distributed Snapshots" (1985)`
 
-// Algorithms lists the snapshot, and its broken twin after it.
+// Algorithms lists the snapshot, followed by its broken twin.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		{
@@ -65,12 +65,12 @@ func params() []model.Param {
 // Message is a message from one branch to another.
 type Message = model.Message[Body]
 
-// Body is what a message says.
+// Body is the content of a message.
 type Body interface{ body() }
 
 // The messages.
 type (
-	// Payment is money.
+	// Payment transfers money.
 	Payment struct{ Amount int }
 
 	// Marker says that the sender has recorded its balance.
@@ -84,15 +84,15 @@ func (Marker) body()  {}
 type Branch struct {
 	Self     model.ID
 	Balance  int
-	Payments int // that it may still make
+	Payments int // the number of payments that it can still make
 
 	Recorded bool
 	Saved    int              // the balance that was recorded
-	Open     map[model.ID]int // by sender whose marker is awaited: what arrived since
-	Transit  int              // what was on its way, from senders whose markers have come
+	Open     map[model.ID]int // for each sender whose marker has not arrived: the money received since the recording
+	Transit  int              // the money that was in flight from senders whose markers have arrived
 }
 
-// opening is every branch's balance at first.
+// opening is the initial balance of every branch.
 const opening = 10
 
 type branch struct{ branches, payments int }
@@ -101,7 +101,7 @@ func (r branch) Fresh(self model.ID, _ []model.ID, _ int) (Branch, []Message) {
 	return Branch{Self: self, Balance: opening, Payments: r.payments}, nil
 }
 
-// Actions: a branch pays another, and the first begins the snapshot.
+// Actions lets a branch pay another one, and lets the first branch start the snapshot.
 func (r branch) Actions() []model.Action[Branch, Body] {
 	actions := []model.Action[Branch, Body]{{Name: "snapshot", Kind: model.Input, Fair: true, Do: func(b Branch) (Branch, []Message, bool) {
 		enabled := b.Self == 1 && !b.Recorded

@@ -45,8 +45,7 @@ func entry(name, summary, bug string, v Variant, workers int) model.Algorithm {
 	return a
 }
 
-// Algorithms are the entries in the list of algorithms: the one that holds,
-// then its twins.
+// Algorithms lists the correct algorithm, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		entry("gearman", "replication by a job queue, with numbered transactions", "", Variant{Order: true, Once: true}, 2),
@@ -71,7 +70,7 @@ func system(c model.Config, v Variant) model.System {
 	transactions := c.Params["transactions"]
 	whole := func(v model.View) bool { return len(model.StateOf[Copy](v, p.Database).Log) == transactions }
 	some := model.Sometimes("every transaction is applied", whole)
-	all := model.Eventually("every transaction is eventually applied", whole) // once the last worker has died
+	all := model.Eventually("every transaction is eventually applied", whole) // after the last crash of a worker
 	s := model.System{
 		Agents:     []model.Node{model.Named("plugin", model.Of(plugin{p, transactions}))},
 		Network:    model.Fifo,
@@ -90,7 +89,7 @@ func system(c model.Config, v Variant) model.System {
 	return s
 }
 
-// prefix is that the copy is what the first database was at some time.
+// prefix requires that the copy equals the current or an earlier state of the first database.
 func prefix(database model.ID) model.Property {
 	p := model.Always("a prefix", func(v model.View) error {
 		log := model.StateOf[Copy](v, database).Log

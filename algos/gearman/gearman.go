@@ -1,10 +1,9 @@
-// Package gearman is the Gearman replicator for Drizzle: a plugin in a database
-// wraps each transaction into a job; a job server hands it to a worker, who
-// applies it to another database. A job whose worker vanished is given to
-// another.
+// Package gearman is the Gearman replicator for Drizzle. A plugin in a database wraps each
+// transaction in a job. A job server assigns the job to a worker, which applies it to
+// another database. If the worker crashes, the job is assigned again.
 //
-// A job queue promises that each job is done, at least once and in no order. A
-// database needs each transaction once, and in order.
+// A job queue runs each job at least once, in any order. A database needs each transaction
+// exactly once, and in order.
 package gearman
 
 import (
@@ -19,13 +18,13 @@ import (
 // Message is sent between plugin, job servers, workers, and the other database.
 type Message = model.Message[Body]
 
-// Body is what a message says. Transactions are numbered 1, 2, 3 in the order
+// Body is the content of a message. Transactions are numbered 1, 2, 3 in the order
 // in which they were committed.
 type Body interface{ body() }
 
 type (
 	Submit  struct{ Tx int } // plugin to job server
-	Hello   struct{}         // worker to job servers: it is there, and knows of nothing
+	Hello   struct{}         // worker to job servers: it has started, and has no jobs
 	Job     struct{ Tx int } // job server to worker
 	Apply   struct{ Tx int } // worker to database
 	Applied struct{ Tx int } // and the answer
@@ -54,15 +53,15 @@ func (b Applied) Detail() string { return fmt.Sprint(b.Tx) }
 // Detail is the transaction.
 func (b Result) Detail() string { return fmt.Sprint(b.Tx) }
 
-// Population is who is who: the plugin is agent 1, then come the job servers,
-// the workers, and last the database.
+// Population assigns the IDs: the plugin is agent 1, followed by the job servers, the
+// workers and the database.
 type Population struct {
 	Servers, Workers []model.ID
 	Database         model.ID
 }
 
-// Plugin is the state of the replicator in the first database: how many
-// transactions were committed and handed out, by turns to each job server.
+// Plugin is the state of the replicator in the first database: the number of transactions
+// that it has committed and submitted. It uses the job servers in turn.
 type Plugin int
 
 type plugin struct {
@@ -82,9 +81,9 @@ func (g plugin) Actions() []model.Action[Plugin, Body] {
 
 // Jobs is the state of a job server.
 type Jobs struct {
-	Queue []int            // that nobody does
-	Free  []model.ID       // workers, in the order in which they became so
-	Doing map[model.ID]int // by worker
+	Queue []int            // jobs that are not assigned
+	Free  []model.ID       // idle workers, the longest idle first
+	Doing map[model.ID]int // the job of each busy worker
 }
 
 type jobServer struct{}
@@ -99,7 +98,7 @@ func (jobServer) Receive(j Jobs, m Message) (Jobs, []Message) {
 	switch b := m.Body.(type) {
 	case Submit:
 		j.Queue = append(slices.Clone(j.Queue), b.Tx)
-	case Hello: // whatever it did, it does no more
+	case Hello: // the worker has lost its job, if it had one
 		if tx, vanished := doing[m.From]; vanished {
 			j.Queue = slices.Insert(slices.Clone(j.Queue), 0, tx)
 		}
@@ -126,14 +125,13 @@ func (j *Jobs) free(worker model.ID) {
 	}
 }
 
-// Label is the jobs that wait, and the number of those that are being done.
+// Label is the waiting jobs, and the number of running ones.
 func (jobServer) Label(j Jobs) string { return fmt.Sprintf("%v%d ", j.Queue, len(j.Doing)) }
 
-// Work is the state of a worker: what it was given and has not answered, first
-// what it does.
+// Work is the state of a worker: its unfinished jobs, starting with the current one.
 type Work struct{ Given []Given }
 
-// Given is a job, and who gave it.
+// Given is a job, and the server that has assigned it.
 type Given struct {
 	Tx   int
 	From model.ID
@@ -158,7 +156,7 @@ func (w worker) Receive(s Work, m Message) (Work, []Message) {
 		}
 	case Applied:
 		if len(s.Given) == 0 || s.Given[0].Tx != b.Tx {
-			return s, nil // it was another life's
+			return s, nil // the job is from before a restart
 		}
 		sent := []Message{{To: s.Given[0].From, Body: Result(b)}}
 		if s.Given = s.Given[1:]; len(s.Given) > 0 {
@@ -169,7 +167,7 @@ func (w worker) Receive(s Work, m Message) (Work, []Message) {
 	return s, nil
 }
 
-// Label is a dot for a worker that does nothing, and else what it does.
+// Label is the current job, or a dot if the worker is idle.
 func (worker) Label(s Work) string {
 	if len(s.Given) == 0 {
 		return "."
@@ -177,11 +175,10 @@ func (worker) Label(s Work) string {
 	return fmt.Sprint(s.Given[0].Tx)
 }
 
-// Variant is what the second database makes of transactions. Both together
-// hold.
+// Variant selects the precautions of the second database. The correct algorithm has both.
 type Variant struct {
-	Order bool // one that comes early waits for its turn
-	Once  bool // one that was applied is not applied again
+	Order bool // a transaction that arrives early waits for its turn
+	Once  bool // no transaction is applied twice
 }
 
 // Copy is the state of the second database: the transactions that were applied,

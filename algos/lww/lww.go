@@ -1,7 +1,7 @@
-// Package lww is a replicated register in which the last writer wins: Robert
-// Thomas, "A Majority Consensus Approach to Concurrency Control for Multiple Copy
-// Databases", ACM TODS 4 (1979), has the rule; Kyle Kingsbury, "The trouble with
-// timestamps" (aphyr.com, 2013), what clocks that disagree make of it.
+// Package lww is a replicated register in which the last writer wins. The rule is from
+// Robert Thomas, "A Majority Consensus Approach to Concurrency Control for Multiple Copy
+// Databases", ACM TODS 4 (1979). Kyle Kingsbury, "The trouble with timestamps" (aphyr.com,
+// 2013), shows how clock skew breaks it.
 package lww
 
 import (
@@ -12,7 +12,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Algorithms lists the register, and its broken twin after it.
+// Algorithms lists the register, followed by its broken twin.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		{
@@ -67,12 +67,12 @@ equal then, and the second replica wins by its number.`
 // Message is a message between the client and a replica, or two replicas.
 type Message = model.Message[Body]
 
-// Body is what a message says.
+// Body is the content of a message.
 type Body interface{ model.Detailer }
 
 // The messages. Writes are numbered, and the number is the value, too.
 type (
-	// Write asks to write; the client's last write was stamped Seen.
+	// Write requests a write. Seen is the timestamp of the client's last write.
 	Write struct {
 		N    int
 		Seen Stamp
@@ -84,7 +84,7 @@ type (
 		Stamp Stamp
 	}
 
-	// Replicate tells another replica.
+	// Replicate forwards a write to another replica.
 	Replicate struct {
 		N     int
 		Stamp Stamp
@@ -100,7 +100,7 @@ func (m Written) Detail() string { return fmt.Sprintf("w=%d", m.N) }
 // Detail is the write: w=1.
 func (m Replicate) Detail() string { return fmt.Sprintf("w=%d", m.N) }
 
-// Stamp orders writes: by time, then by replica. The zero stamp is before all.
+// Stamp orders writes by time, then by replica. The zero Stamp is the earliest.
 type Stamp struct {
 	Time int
 	By   model.ID
@@ -118,7 +118,7 @@ type Replica struct {
 	Acknowledged int // the latest write that it has acknowledged
 }
 
-// register is what is known to all.
+// register contains the settings of all agents.
 type register struct {
 	replicas, writes, skew int
 	physical               bool // the bug
@@ -134,7 +134,7 @@ func (r replica) Receive(s Replica, m Message) (Replica, []Message) {
 	switch b := m.Body.(type) {
 	case Write:
 		if b.N <= s.Acknowledged {
-			return s, nil // it came before
+			return s, nil // a duplicate
 		}
 		stamp := Stamp{r.now(s, b), s.Self}
 		s = s.keep(b.N, stamp)
@@ -152,7 +152,7 @@ func (r replica) Receive(s Replica, m Message) (Replica, []Message) {
 	return s, nil
 }
 
-// now is what the replica's clock says at a write.
+// now returns the time on the replica's clock at a write.
 func (r replica) now(s Replica, w Write) int {
 	switch {
 	case !r.physical:
@@ -163,7 +163,7 @@ func (r replica) now(s Replica, w Write) int {
 	return w.N
 }
 
-// keep keeps what has the later stamp.
+// keep keeps the write with the later timestamp.
 func (s Replica) keep(n int, stamp Stamp) Replica {
 	if stamp.compare(s.Stamp) > 0 {
 		s.Value, s.Stamp = n, stamp
@@ -187,7 +187,7 @@ type client struct{ register }
 
 func (client) Fresh(model.ID, []model.ID, int) (Client, []Message) { return Client{}, nil }
 
-// Actions: the client writes at any replica.
+// Actions lets the client write to any replica.
 func (c client) Actions() []model.Action[Client, Body] {
 	var actions []model.Action[Client, Body]
 	for id := model.ID(1); int(id) <= c.replicas; id++ {
@@ -201,7 +201,7 @@ func (c client) Actions() []model.Action[Client, Body] {
 	return actions
 }
 
-// Receive takes note that a write is acknowledged.
+// Receive records that a write is acknowledged.
 func (client) Receive(s Client, m Message) (Client, []Message) {
 	if b, ok := m.Body.(Written); ok && s.Waits && b.N == s.Written {
 		s.Waits, s.Seen = false, b.Stamp
@@ -237,8 +237,7 @@ func (r register) system(c model.Config) model.System {
 	return s
 }
 
-// kept says that what a replica acknowledged is not overruled by what was
-// written before.
+// kept requires that no earlier write wins over an acknowledged one.
 func kept() model.Property {
 	p := model.Always("no acknowledged write is lost", func(v model.View) error {
 		for id, s := range model.StatesOf[Replica](v) {
@@ -252,7 +251,7 @@ func kept() model.Property {
 	return p
 }
 
-// lastWins says what all replicas come to hold.
+// lastWins requires that all replicas end with the last write.
 func (r register) lastWins() model.Property {
 	p := model.AtEnd("the last write wins", func(v model.View) error {
 		last := model.StateOf[Client](v, model.ID(r.replicas+1)).Written

@@ -64,8 +64,7 @@ func campaigns(name, summary, bug string, named bool) model.Algorithm {
 	}
 }
 
-// Algorithms are the entries in the list of algorithms: leases and campaigns,
-// each with its twin.
+// Algorithms lists leases and campaigns, each followed by its broken twin.
 func Algorithms() []model.Algorithm {
 	all := []model.Algorithm{
 		leases("master", "a master with a lease, shorter than its voters' promise by what clocks may drift", "", true),

@@ -29,22 +29,21 @@ type Voter struct {
 	Self    model.ID
 	Others  []model.ID
 	Leader  Trust
-	Voted   bool // and is waiting to hear
+	Voted   bool // it has voted, and waits for the result
 	Asks    bool
-	Votes   []model.ID // that it got from others
+	Votes   []model.ID // the other nodes that have voted for it
 	Answers int
 	Master  bool
 }
 
-// Trust is what the oracle says: its N-th word is who should lead. Where there is no
-// oracle, it is nobody.
+// Trust is the N-th leader that the oracle has named. Without an oracle, it is zero.
 type Trust struct {
 	N      int
 	Leader model.ID
 }
 
-// Ballot is what a message of a campaign says: Ask, Grant, Refuse, Release, or
-// the oracle's Trust.
+// Ballot is the content of a message of a campaign: Ask, Grant, Refuse, Release, or the
+// oracle's Trust.
 type Ballot struct {
 	Type string
 	Trust
@@ -53,7 +52,7 @@ type Ballot struct {
 // Kind is its type.
 func (b Ballot) Kind() string { return b.Type }
 
-// Detail is who is trusted.
+// Detail is the leader that the oracle names.
 func (b Ballot) Detail() string {
 	if b.Type != "Trust" {
 		return ""
@@ -61,10 +60,10 @@ func (b Ballot) Detail() string {
 	return fmt.Sprint(b.Leader)
 }
 
-// Paper is such a message.
+// Paper is a message of a campaign.
 type Paper = model.Message[Ballot]
 
-// campaigner is a node; with an oracle it is no candidate unless it is named.
+// campaigner is a node. With an oracle, it becomes a candidate only if the oracle names it.
 type campaigner struct {
 	nodes  int
 	oracle bool
@@ -80,7 +79,7 @@ func (c campaigner) Fresh(self model.ID, _ []model.ID, _ int) (Voter, []Paper) {
 	return v, nil
 }
 
-// Actions: a timer runs out, and the node is a candidate.
+// Actions makes the node a candidate when its timer expires.
 func (c campaigner) Actions() []model.Action[Voter, Ballot] {
 	return []model.Action[Voter, Ballot]{{Name: "campaign", Kind: model.Timer, Fair: true, Do: func(v Voter) (Voter, []Paper, bool) {
 		if v.Voted || v.Master || c.oracle && v.Leader.Leader != v.Self {
@@ -116,7 +115,7 @@ func (c campaigner) Receive(v Voter, m Paper) (Voter, []Paper) {
 	return v, nil
 }
 
-// count ends a campaign: by a majority, or when all have answered.
+// count ends a campaign when a majority has voted for the node, or all have answered.
 func (v Voter) count() (Voter, []Paper) {
 	if v.Asks && len(v.Votes)+1 > (len(v.Others)+1)/2 {
 		v.Asks, v.Master = false, true
@@ -142,7 +141,7 @@ func (v Voter) tell(to []model.ID, what string) []Paper {
 	return sent
 }
 
-// Label is what the node is.
+// Label is the node's role.
 func (campaigner) Label(v Voter) string {
 	switch {
 	case v.Master:
@@ -155,7 +154,7 @@ func (campaigner) Label(v Voter) string {
 	return "-"
 }
 
-// oracle names a leader, and may change its mind.
+// oracle names a leader, and can name another one later.
 type oracle struct{ nodes, changes int }
 
 func (o oracle) Fresh(model.ID, []model.ID, int) (Trust, []Paper) {
@@ -183,7 +182,7 @@ func (o oracle) tell(t Trust) []Paper {
 // Label is the leader.
 func (oracle) Label(t Trust) string { return fmt.Sprintf(" %d", t.Leader) }
 
-// oneElected is that no two were elected.
+// oneElected requires that at most one node is elected.
 func oneElected() model.Property {
 	p := model.Always("one master", func(v model.View) error {
 		var first model.ID

@@ -1,6 +1,6 @@
-// Package master is the election of a master, as Arakoon has one: leases, so
-// that there is never a second one (Cary Gray and David Cheriton, "Leases", SOSP
-// 1989), and campaigns, so that there is one at all.
+// Package master is the election of a master, as in Arakoon. Leases ensure that there is
+// at most one master (Cary Gray and David Cheriton, "Leases", SOSP 1989), and campaigns
+// ensure that one is elected.
 package master
 
 import (
@@ -29,8 +29,8 @@ time by its clock.`
 // Message is sent between nodes.
 type Message = model.Message[Body]
 
-// Body is what a message says: Ask for a vote, or Grant it; with the number of
-// the candidate's campaign.
+// Body is the content of a message: Ask requests a vote, and Grant grants it. Both have
+// the number of the candidate's campaign.
 type Body struct {
 	Type     string
 	Campaign int
@@ -42,27 +42,27 @@ func (b Body) Kind() string { return b.Type }
 // Detail is the campaign.
 func (b Body) Detail() string { return fmt.Sprintf("n=%d", b.Campaign) }
 
-// Node is the state of a node. Times are by its own clock.
+// Node is the state of a node. All times refer to its own clock.
 type Node struct {
 	Self   model.ID
 	Others []model.ID
 	Clock  int
 
 	Voted    bool
-	Promised int // as a voter: until when it elects nobody else
+	Promised int // until this time, it votes for no other node
 
 	Campaign int  // how often it was a candidate
-	Asks     bool // it is one
-	Asked    int  // when it asked
+	Asks     bool // it is a candidate
+	Asked    int  // the start of its campaign
 	Votes    int
-	Master   int // until when it is the master; 0 if it is not
+	Master   int // the end of its lease; 0 if it is not the master
 }
 
 // lease is a node that takes part in elections with leases.
 type lease struct {
 	length    int // of a voter's promise
-	shorter   int // by how much the master's lease is
-	time      int // at which clocks stop
+	shorter   int // the master's lease is this much shorter
+	time      int // clocks stop at this time
 	campaigns int
 }
 
@@ -128,7 +128,7 @@ func (l lease) Receive(n Node, m Message) (Node, []Message) {
 	return n, nil
 }
 
-// Label is what the node is, and its time.
+// Label is the node's role and its time.
 func (lease) Label(n Node) string {
 	switch {
 	case n.Master > 0:
@@ -141,10 +141,10 @@ func (lease) Label(n Node) string {
 	return fmt.Sprint(n.Clock)
 }
 
-// Clocks is what an observer knows of the time.
+// Clocks is the state of the observer: the times of the nodes.
 type Clocks struct {
 	At      map[model.ID]int
-	Drifted bool // two differed by more than the drift
+	Drifted bool // two clocks have differed by more than the allowed drift
 }
 
 func watch(drift int) model.Observer {
@@ -155,13 +155,13 @@ func watch(drift int) model.Observer {
 			c.Drifted = c.Drifted || at-c.At[e.Agent] > drift || c.At[e.Agent]-at > drift
 		}
 		if c.Drifted {
-			clear(c.At) // nothing more is asked of this run
+			clear(c.At) // the properties no longer apply to this run
 		}
 		return c
 	})
 }
 
-// oneMaster is that no two believe to be the master at the same time.
+// oneMaster requires that no two nodes consider themselves the master at the same time.
 func oneMaster() model.Property {
 	p := model.Always("one master", func(v model.View) error {
 		var first model.ID
@@ -180,7 +180,7 @@ func oneMaster() model.Property {
 	return p
 }
 
-// twoCampaigns says whether somebody is the master after a campaign of another.
+// twoCampaigns reports whether there is a master after at least two campaigns.
 func twoCampaigns(v model.View) bool {
 	campaigns := 0
 	master := false

@@ -47,10 +47,10 @@ type Queue struct {
 	Self     model.ID
 	Others   []model.ID
 	Clock    int
-	Requests map[model.ID]int // the queue: who waits, since when; its own, too
-	Heard    map[model.ID]int // the latest time heard from each
+	Requests map[model.ID]int // the queue: the timestamp of each request, including its own
+	Heard    map[model.ID]int // the latest timestamp received from each process
 	Inside   bool
-	Entries  int // that are left
+	Entries  int // how often it can still enter
 }
 
 type lamport struct{ entries int }
@@ -61,7 +61,7 @@ func (r lamport) Fresh(self model.ID, population []model.ID, _ int) (Queue, []Me
 	return q, nil
 }
 
-// Actions: a process requests the critical section when it likes, and leaves it.
+// Actions lets a process request the critical section at any time, and leave it.
 func (r lamport) Actions() []model.Action[Queue, Body] {
 	return []model.Action[Queue, Body]{
 		{Name: "request", Kind: model.Input, Do: r.request},
@@ -69,7 +69,7 @@ func (r lamport) Actions() []model.Action[Queue, Body] {
 	}
 }
 
-// request is rule 1: the request goes to everybody, and into the own queue.
+// request is rule 1: the process adds the request to its queue, and sends it to all others.
 func (lamport) request(q Queue) (Queue, []Message, bool) {
 	enabled := q.Entries > 0 && !q.waiting() && !q.Inside
 	q.Clock++
@@ -78,7 +78,7 @@ func (lamport) request(q Queue) (Queue, []Message, bool) {
 	return q, tell(q.Others, Request{q.Clock}), enabled
 }
 
-// leave is rule 3: the request goes out of the own queue, and everybody is told.
+// leave is rule 3: the process removes the request from its queue, and sends a release to all others.
 func (lamport) leave(q Queue) (Queue, []Message, bool) {
 	enabled := q.Inside
 	q.Clock++
@@ -106,8 +106,8 @@ func (r lamport) Receive(q Queue, m Message) (Queue, []Message) {
 	return q.enter(), sent
 }
 
-// enter is rule 5: the process enters once its request is the first, and it has
-// heard something later from everybody.
+// enter is rule 5: the process enters once its request is the first, and it has received a
+// later message from every other process.
 func (q Queue) enter() Queue {
 	mine, waits := q.Requests[q.Self]
 	if !waits {

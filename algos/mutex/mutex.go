@@ -1,6 +1,6 @@
-// Package mutex is mutual exclusion by messages alone: Lamport's algorithm, with
-// which he introduced logical clocks, and that of Ricart and Agrawala, which needs
-// fewer messages and no order among them.
+// Package mutex is mutual exclusion by message passing: Lamport's algorithm, with which he
+// introduced logical clocks, and that of Ricart and Agrawala, which needs fewer messages
+// and lets them arrive in any order.
 package mutex
 
 import (
@@ -11,7 +11,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Algorithms lists the two, each with its broken twin after it.
+// Algorithms lists both algorithms, each followed by its broken twin.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{Lamport(), LamportBag(), RicartAgrawala(), RicartAgrawalaTie()}
 }
@@ -19,12 +19,12 @@ func Algorithms() []model.Algorithm {
 // Message is a message between two processes.
 type Message = model.Message[Body]
 
-// Body is what a message says.
+// Body is the content of a message.
 type Body interface{ body() }
 
 // The messages.
 type (
-	// Request asks for the critical section, at a time of the sender's clock.
+	// Request requests the critical section, with the sender's timestamp.
 	Request struct{ Time int }
 
 	// Ack says that the request has arrived.
@@ -33,7 +33,7 @@ type (
 	// Release says that the sender has left the critical section.
 	Release struct{ Time int }
 
-	// Reply says that the sender lets the receiver in.
+	// Reply permits the receiver to enter.
 	Reply struct{}
 )
 
@@ -42,7 +42,7 @@ func (Ack) body()     {}
 func (Release) body() {}
 func (Reply) body()   {}
 
-// earlier orders requests by time, then by who made them.
+// earlier orders requests by timestamp, then by process.
 func earlier(time int, by model.ID, time2 int, by2 model.ID) bool {
 	return cmp.Or(cmp.Compare(time, time2), cmp.Compare(by, by2)) < 0
 }
@@ -50,7 +50,7 @@ func earlier(time int, by model.ID, time2 int, by2 model.ID) bool {
 // process is a process of either algorithm, as properties see it.
 type process interface {
 	waiting() bool // it has requested the critical section
-	inside() bool  // it is in it
+	inside() bool  // it is in the critical section
 }
 
 func entry(name, summary, doc, source string) model.Algorithm {
@@ -61,7 +61,7 @@ func entry(name, summary, doc, source string) model.Algorithm {
 	}
 }
 
-// system makes a system of processes that behave alike.
+// system returns a system of identical processes.
 func system[S process](c model.Config, node model.Node, n model.Network) model.System {
 	exclusion := model.Always("mutual exclusion", func(v model.View) error {
 		var first model.ID
@@ -98,7 +98,7 @@ func system[S process](c model.Config, node model.Node, n model.Network) model.S
 	return s
 }
 
-// label is W waiting, C in the critical section, or a dot, and what time it is.
+// label is W while waiting, C in the critical section, or a dot, followed by the clock.
 func label(p process, clock int) string {
 	letter := "."
 	switch {

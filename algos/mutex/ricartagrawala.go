@@ -46,9 +46,9 @@ type Asker struct {
 	Clock    int        // the latest time that it has seen
 	Since    int        // the time of its own request; 0: none
 	Awaited  int        // replies that it waits for
-	Deferred []model.ID // whom it replies to when it leaves, in order of arrival
+	Deferred []model.ID // the processes that get a reply when it leaves, in order of arrival
 	Inside   bool
-	Entries  int // that are left
+	Entries  int // how often it can still enter
 }
 
 type ricart struct {
@@ -60,7 +60,7 @@ func (r ricart) Fresh(self model.ID, population []model.ID, _ int) (Asker, []Mes
 	return Asker{Self: self, Others: without(population, self), Entries: r.entries}, nil
 }
 
-// Actions: a process requests the critical section when it likes, and leaves it.
+// Actions lets a process request the critical section at any time, and leave it.
 func (r ricart) Actions() []model.Action[Asker, Body] {
 	return []model.Action[Asker, Body]{
 		{Name: "request", Kind: model.Input, Do: r.request},
@@ -102,7 +102,7 @@ func (r ricart) Receive(a Asker, m Message) (Asker, []Message) {
 	return a, nil
 }
 
-// first says whether the process's own request goes before another's.
+// first reports whether the process's own request has priority over another one.
 func (r ricart) first(a Asker, other model.ID, time int) bool {
 	if r.tie {
 		return a.Since < time

@@ -1,7 +1,7 @@
-// Package orset is the observed-remove set by operations: Marc Shapiro, Nuno
-// Preguiça, Carlos Baquero and Marek Zawirski, "A comprehensive study of
-// Convergent and Commutative Replicated Data Types", INRIA RR-7506 (2011),
-// specification 15. Package orswot has the set by states, without tombstones.
+// Package orset is the operation-based observed-remove set: Marc Shapiro, Nuno Preguiça,
+// Carlos Baquero and Marek Zawirski, "A comprehensive study of Convergent and Commutative
+// Replicated Data Types", INRIA RR-7506 (2011), specification 15. Package orswot has the
+// state-based set, without tombstones.
 package orset
 
 import (
@@ -15,7 +15,7 @@ import (
 
 const source = `Shapiro et al., "A comprehensive study of Convergent and Commutative Replicated Data Types" (2011), specification 15`
 
-// Algorithms lists the set, and its broken twin after it.
+// Algorithms lists the set, followed by its broken twin.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		{
@@ -66,14 +66,14 @@ func params() []model.Param {
 	return []model.Param{{Name: "operations", Doc: "a replica makes operations until it knows of so many", Default: 2, Min: 1, Max: 9}}
 }
 
-// Message tells an operation to another replica.
+// Message carries an operation to another replica.
 type Message = model.Message[Operation]
 
 // Operation is the N-th operation of a replica.
 type Operation struct {
 	Tag
-	After  map[model.ID]int // how many of each replica's had been applied
-	Remove []Tag            // the tags to take out; nil: the operation adds its own
+	After  map[model.ID]int // its dependencies: the number of applied operations of each replica
+	Remove []Tag            // the tags to remove; nil: the operation adds its own tag
 }
 
 // Kind is Add or Remove.
@@ -99,13 +99,13 @@ func (t Tag) compare(u Tag) int {
 
 func (t Tag) String() string { return fmt.Sprintf("%d.%d", t.Replica, t.N) }
 
-// Set is the state of a replica: a set that may hold one element, by some tags.
+// Set is the state of a replica. There is only one possible element, so its tags suffice.
 type Set struct {
 	Self    model.ID
-	Made    int         // its own operations
-	Tags    []Tag       // ascending; any: the element is in the set
+	Made    int         // the number of its own operations
+	Tags    []Tag       // ascending; the element is in the set if it has a tag
 	Applied []Tag       // operations, ascending
-	Waiting []Operation // that have come too early, by tag
+	Waiting []Operation // operations that have arrived too early, sorted by tag
 }
 
 type replica struct {
@@ -117,7 +117,7 @@ func (replica) Fresh(self model.ID, _ []model.ID, _ int) (Set, []Message) {
 	return Set{Self: self}, nil
 }
 
-// Actions: users add the element, and remove it where it is.
+// Actions lets users add the element, or remove it if it is in the set.
 func (r replica) Actions() []model.Action[Set, Operation] {
 	return []model.Action[Set, Operation]{
 		{Name: "add at", Kind: model.Input, Do: func(s Set) (Set, []Message, bool) {
@@ -130,8 +130,8 @@ func (r replica) Actions() []model.Action[Set, Operation] {
 	}
 }
 
-// make applies an operation of the replica's own, and tells the others, as long as
-// the replica knows of few enough.
+// make applies a local operation and sends it to the others, unless the limit on
+// operations is reached.
 func (r replica) make(s Set, remove []Tag) (Set, []Message, bool) {
 	enabled := len(s.Applied)+len(s.Waiting) < r.operations
 	s.Made++
@@ -168,7 +168,7 @@ func (r replica) Receive(s Set, m Message) (Set, []Message) {
 	}
 }
 
-// due says whether all was applied that an operation comes after.
+// due reports whether all dependencies of an operation are applied.
 func (s Set) due(o Operation) bool {
 	applied := s.applied()
 	for _, id := range slices.Sorted(maps.Keys(o.After)) {

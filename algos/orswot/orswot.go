@@ -28,13 +28,13 @@ Labels: the elements of each replica, and how many updates it took in.`
 // Message carries an update to another replica.
 type Message = model.Message[Update]
 
-// Update is an update of a replica, its N-th, and the delta that came of it.
+// Update is the N-th update of a replica, with its delta.
 type Update struct {
 	Dot
 	Delta Set
 }
 
-// Detail is which update it is.
+// Detail identifies the update.
 func (u Update) Detail() string { return fmt.Sprintf("%d.%d", u.Replica, u.N) }
 
 // Replica is the state of a replica.
@@ -42,11 +42,11 @@ type Replica struct {
 	Self    model.ID
 	Others  []model.ID
 	Set     Set
-	Updates int   // that it has made
-	Joined  []Dot // the updates that it has taken in, ascending: for the property alone
+	Updates int   // the number of its own updates
+	Joined  []Dot // the updates that it has merged, ascending; only properties read them
 }
 
-// took is the replica once it has taken in an update.
+// took returns the replica after it has merged an update.
 func (v replica) took(r Replica, u Update) Replica {
 	r.Set = v.join(r.Set, u.Delta)
 	if at, found := slices.BinarySearchFunc(r.Joined, u.Dot, Dot.compare); !found {
@@ -58,7 +58,7 @@ func (v replica) took(r Replica, u Update) Replica {
 type replica struct {
 	updates int
 	values  int
-	vector  bool // the bug: what was seen is remembered without gaps
+	vector  bool // the bug: the context is a version vector, which cannot have gaps
 	keys    bool // elements are key=value, and a whole key is removed
 }
 
@@ -76,7 +76,7 @@ func (v replica) Receive(r Replica, m Message) (Replica, []Message) {
 	return v.took(r, m.Body), nil
 }
 
-// join is Join, but for the bug.
+// join is Join, with the bug if the variant has it.
 func (v replica) join(s, delta Set) Set {
 	s = Join(s, delta)
 	if v.vector {
@@ -89,7 +89,7 @@ func (v replica) join(s, delta Set) Set {
 	return s
 }
 
-// elements are what is added and removed.
+// elements returns the elements that users add and remove.
 func (v replica) elements() []string {
 	all := []string{"x", "y", "z"}[:v.values]
 	if v.keys {
@@ -100,7 +100,7 @@ func (v replica) elements() []string {
 	return all
 }
 
-// Actions: users add and remove.
+// Actions lets users add and remove elements.
 func (v replica) Actions() []model.Action[Replica, Update] {
 	var actions []model.Action[Replica, Update]
 	of := func(name string, delta func(Replica) Set) {
@@ -130,7 +130,7 @@ func (v replica) Actions() []model.Action[Replica, Update] {
 	return actions
 }
 
-// Label is the elements, and how many updates were taken in.
+// Label is the elements, and the number of merged updates.
 func (replica) Label(r Replica) string {
 	return fmt.Sprintf("{%s}%d ", strings.Join(r.Set.Elements(), " "), len(r.Joined))
 }
@@ -151,8 +151,7 @@ func converge() model.Property {
 	return p
 }
 
-// allSeen says whether all updates were made and taken in everywhere, and
-// something is left.
+// allSeen reports whether all replicas have made and merged all updates, and the set is not empty.
 func allSeen(updates int) func(v model.View) bool {
 	return func(v model.View) bool {
 		for _, r := range model.StatesOf[Replica](v) {
@@ -189,8 +188,7 @@ func entry(name, summary, bug string, vector, keys bool) model.Algorithm {
 	}
 }
 
-// Algorithms are the entries in the list of algorithms: set and map, then the
-// twin.
+// Algorithms lists the set, the map, and the broken twin.
 func Algorithms() []model.Algorithm {
 	twin := entry("orswot-vector", "orswot that remembers what it has seen as a version vector",
 		"an update that overtakes an earlier one marks it as seen: its element counts as removed", true, false)

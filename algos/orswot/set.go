@@ -23,23 +23,22 @@ func (d Dot) compare(e Dot) int {
 	return cmp.Or(cmp.Compare(d.Replica, e.Replica), cmp.Compare(d.N, e.N))
 }
 
-// Set is what a replica holds: the elements, each by the dots of the adds that
-// put it there, and all adds that the replica has seen. Whatever it has seen and
-// does not hold was removed: so no tombstones are needed. The zero Set is empty;
-// a Set is never modified.
+// Set is the data of a replica: the elements, each with the dots of its adds, and all adds
+// that the replica has seen. An add that it has seen but does not hold was removed, so no
+// tombstones are needed. The zero Set is empty. A Set is never modified.
 type Set struct {
 	Holds map[Dot]string
 	Seen  Context
 }
 
-// Context is a set of adds: all of each replica up to a number and, beyond
-// that, those in Cloud, ascending.
+// Context is a set of adds: those of each replica up to a number, and the later ones in
+// Cloud, ascending.
 type Context struct {
 	UpTo  map[model.ID]int
 	Cloud []Dot
 }
 
-// Has says whether an add is in the context.
+// Has reports whether an add is in the context.
 func (c Context) Has(d Dot) bool {
 	if d.N <= c.UpTo[d.Replica] {
 		return true
@@ -48,7 +47,7 @@ func (c Context) Has(d Dot) bool {
 	return found
 }
 
-// union is what is in either context.
+// union returns the union of two contexts.
 func (c Context) union(d Context) Context {
 	u := Context{UpTo: map[model.ID]int{}, Cloud: slices.Concat(c.Cloud, d.Cloud)}
 	maps.Copy(u.UpTo, c.UpTo)
@@ -60,7 +59,7 @@ func (c Context) union(d Context) Context {
 	for _, dot := range slices.Compact(u.Cloud) {
 		switch at := u.UpTo[dot.Replica]; {
 		case dot.N == at+1:
-			u.UpTo[dot.Replica] = dot.N // no gap any more
+			u.UpTo[dot.Replica] = dot.N // the gap is closed
 		case dot.N > at:
 			beyond = append(beyond, dot)
 		}
@@ -69,14 +68,13 @@ func (c Context) union(d Context) Context {
 	return u
 }
 
-// Elements are those that the set has, in order.
+// Elements returns the elements in order.
 func (s Set) Elements() []string {
 	return slices.Compact(slices.Sorted(maps.Values(s.Holds)))
 }
 
-// Add is what a replica sends when it adds an element: the delta that, joined
-// to a set, makes it so. The new dot takes the place of those that the replica
-// knows of the element.
+// Add returns the delta that adds an element. The new dot replaces the dots that the
+// replica has for the element.
 func (s Set) Add(self model.ID, element string) Set {
 	dot := Dot{self, s.Seen.UpTo[self] + 1}
 	delta := s.Remove(element)
@@ -86,13 +84,13 @@ func (s Set) Add(self model.ID, element string) Set {
 	return delta
 }
 
-// Remove is the delta of a remove: what the replica has seen of the element,
-// which it holds no more. An add that it has not seen is not touched: it wins.
+// Remove returns the delta that removes an element. It removes only the adds that the
+// replica has seen, so a concurrent add wins.
 func (s Set) Remove(element string) Set {
 	return s.remove(func(e string) bool { return e == element })
 }
 
-// RemoveKey is the delta that removes, of elements key=value, all of a key.
+// RemoveKey returns the delta that removes all elements key=value with this key.
 func (s Set) RemoveKey(key string) Set {
 	return s.remove(func(e string) bool { return strings.HasPrefix(e, key+"=") })
 }
@@ -108,9 +106,8 @@ func (s Set) remove(which func(element string) bool) Set {
 	return Set{Seen: Context{Cloud: seen}}
 }
 
-// Join is the least set that has seen what both have: an element stays by a dot
-// that both hold, or that one holds and the other has not seen. It takes time in
-// proportion to what the two hold.
+// Join merges two sets. A dot remains if both hold it, or if one holds it and the other
+// has not seen it. The time is linear in the size of the sets.
 func Join(a, b Set) Set {
 	j := Set{Holds: make(map[Dot]string, len(a.Holds)), Seen: a.Seen.union(b.Seen)}
 	for dot, element := range a.Holds { //tidy:unordered each dot is judged by itself

@@ -10,8 +10,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// draw makes deltas of random updates of three replicas, which at times hear
-// of each other.
+// draw returns the deltas of random updates of three replicas, which sometimes merge each
+// other's updates.
 func draw(r *rand.Rand) []Set {
 	var sets [3]Set
 	var deltas []Set
@@ -35,7 +35,7 @@ func draw(r *rand.Rand) []Set {
 	return deltas
 }
 
-// In whatever order deltas come, and however often, the set is the same.
+// The set does not depend on the order of the deltas, or on duplicates.
 func TestJoinIsALeastUpperBound(t *testing.T) {
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 1))

@@ -7,8 +7,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Agent is what one agent knows: who it is, its round, what was accepted, and
-// what it is doing.
+// Agent is the state of an agent: its ID, its round, the accepted values, and its phase.
 type Agent struct {
 	Self       model.ID
 	Population []model.ID
@@ -30,7 +29,7 @@ type State interface {
 
 // The states of an agent.
 type (
-	// Halted: it met something that nobody thought of.
+	// Halted: it has received a message for which it has no rule.
 	Halted struct{}
 
 	// Idle: it takes part in no round.
@@ -62,7 +61,7 @@ func (Lead) letter() string     { return "L" }
 
 func (a Agent) label() string { return fmt.Sprintf("%s%d", a.State.letter(), a.N) }
 
-// halt gives up: the round and the store stay, nothing is sent.
+// halt halts the agent. It keeps its round and its store, and sends nothing.
 func (a Agent) halt() (Agent, []Message) {
 	a.State = Halted{}
 	return a, nil

@@ -6,20 +6,20 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Ballot is how a vote about a proposal stands.
+// Ballot contains the votes on a proposal so far.
 type Ballot struct {
-	Voters []model.ID // who may vote: everybody but the proposer
-	Blank  []model.ID // who voted without a value, in order of ID
+	Voters []model.ID // all agents except the proposer
+	Blank  []model.ID // the agents that voted without a value, in order of ID
 	Tally  []Votes    // the votes for a value, the proposer's own first
 }
 
-// Votes are those that a value has.
+// Votes are the votes for one value.
 type Votes struct {
 	Value string
 	By    []model.ID // in order of ID
 }
 
-// newBallot has the proposer's own vote only.
+// newBallot returns a ballot with only the proposer's vote.
 func newBallot(proposer model.ID, voters []model.ID, value string) Ballot {
 	return Ballot{
 		Voters: voters,
@@ -27,8 +27,8 @@ func newBallot(proposer model.ID, voters []model.ID, value string) Ballot {
 	}
 }
 
-// vote counts a vote, without a value if that is nil. It ignores who may not
-// vote, or has voted.
+// vote counts a vote; the value can be nil. It ignores agents that are not voters, or have
+// already voted.
 func (b Ballot) vote(from model.ID, value *string) Ballot {
 	if !slices.Contains(b.Voters, from) || b.voted(from) {
 		return b
@@ -52,18 +52,18 @@ func (b Ballot) voted(id model.ID) bool {
 		slices.ContainsFunc(b.Tally, func(v Votes) bool { return slices.Contains(v.By, id) })
 }
 
-// quorum is how many votes decide: half of the voters and one more, as
-// published. Of three agents that is two and of five three, but of four it is
-// two, which is no majority.
+// quorum returns the number of votes that decide: half of the voters plus one, as in the
+// article. This is two of three agents and three of five, but also two of four, which is
+// not a majority.
 func (b Ballot) quorum() int { return len(b.Voters)/2 + 1 }
 
-// majority says whether the most popular value would have a quorum if every
+// majority reports whether the most popular value would have a quorum if every
 // vote without a value went to it.
 func (b Ballot) majority() bool {
 	return len(b.mostPopular().By)+len(b.Blank) >= b.quorum()
 }
 
-// pick is the most popular value: on a tie the first.
+// pick returns the value with the most votes, or the first of several.
 func (b Ballot) pick() string { return b.mostPopular().Value }
 
 func (b Ballot) mostPopular() Votes {
@@ -76,8 +76,8 @@ func (b Ballot) mostPopular() Votes {
 	return best
 }
 
-// include is a sorted slice with one more ID. The order of arrival must not
-// tell two states apart.
+// include returns a sorted slice with one more ID, so that states do not depend on the
+// order of arrival.
 func include(ids []model.ID, id model.ID) []model.ID {
 	ids = append(slices.Clone(ids), id)
 	slices.Sort(ids)

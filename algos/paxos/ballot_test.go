@@ -7,7 +7,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// ballotOf is the ballot of agent 1's proposal "x" among so many agents.
+// ballotOf returns the ballot for agent 1's proposal "x", with this number of agents.
 func ballotOf(agents int) Ballot {
 	var voters []model.ID
 	for id := 2; id <= agents; id++ {

@@ -9,7 +9,7 @@ import (
 // Message is a message of a round between two agents.
 type Message = model.Message[Body]
 
-// Body is what a message says: Prepare, Promise, Accept or Accepted.
+// Body is the content of a message: Prepare, Promise, Accept or Accepted.
 type Body interface {
 	model.Detailer // the round, as in n=1
 }
@@ -25,13 +25,13 @@ type (
 		Value *string // what the sender had accepted before; nil for nothing
 	}
 
-	// Accept asks to accept the value that won.
+	// Accept asks the receiver to accept the value that won.
 	Accept struct {
 		N     int
 		Value string
 	}
 
-	// Accepted says that the sender has.
+	// Accepted says that the sender has accepted it.
 	Accepted struct{ N int }
 )
 

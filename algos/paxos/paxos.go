@@ -42,8 +42,8 @@ type Variant struct {
 // Handler handles one kind of message.
 type Handler[B Body] func(a Agent, from model.ID, m B) (Agent, []Message)
 
-// with is v with the texts of another variant, and with those handlers that
-// the other has.
+// with returns v with the descriptions of another variant, and the handlers that the other
+// one defines.
 func (v Variant) with(other Variant) Variant {
 	if other.Prepare == nil {
 		other.Prepare = v.Prepare
@@ -60,12 +60,12 @@ func (v Variant) with(other Variant) Variant {
 	return other
 }
 
-// Fresh is an agent that has heard and stored nothing.
+// Fresh returns an idle agent with an empty store.
 func (v Variant) Fresh(self model.ID, population []model.ID, _ int) (Agent, []Message) {
 	return Agent{Self: self, Population: population, State: Idle{}}, nil
 }
 
-// Start makes an idle agent propose a value; any other stays as it is.
+// Start makes an idle agent propose a value. Other agents do not change.
 func (v Variant) Start(a Agent, value string) (Agent, []Message) {
 	if _, idle := a.State.(Idle); !idle {
 		return a, nil
@@ -97,10 +97,10 @@ func (h Handler[B]) or(other Handler[B]) Handler[B] {
 	return h
 }
 
-// halt is what a mark makes of a message that it did not foresee.
+// halt is the handler for messages without a rule.
 func halt[B Body](a Agent, _ model.ID, _ B) (Agent, []Message) { return a.halt() }
 
-// Halted says whether the agent gave up.
+// Halted reports whether the agent has halted.
 func (v Variant) Halted(a Agent) bool {
 	_, halted := a.State.(Halted)
 	return halted

@@ -23,7 +23,7 @@ func Example() {
 	one, sent = Mark1.Receive(one, Message{From: 3, To: 1, Body: sent[0].Body})
 	fmt.Println(Mark1.Label(one), "sends", len(sent), "with", one.Store)
 
-	// What agent 2 makes of an Accept that overtakes its Prepare.
+	// Agent 2 receives an Accept before its Prepare.
 	two, _ := Mark1.Fresh(2, everybody, 0)
 	two, _ = Mark1.Receive(two, Message{From: 1, To: 2, Body: sent[0].Body})
 	fmt.Println(Mark1.Label(two))
@@ -34,7 +34,7 @@ func Example() {
 	// H0
 }
 
-// in is agent 1 of so many, in a state and a round.
+// in returns agent 1 of a number of agents, in a state and a round.
 func in(agents, n int, s State, store ...Entry) Agent {
 	a := Agent{Self: 1, N: n, Store: store, State: s}
 	for id := 1; id <= agents; id++ {
@@ -125,7 +125,7 @@ func TestStart(t *testing.T) {
 	}
 }
 
-// A store with spare room shows an append into it.
+// Spare capacity in the store reveals an append in place.
 func TestAcceptChangesNoOtherStore(t *testing.T) {
 	shared := append(make([]Entry, 0, 8), Entry{1, "x"})
 	x, _ := Mark3.Receive(in(3, 1, Idle{}, shared...), Message{From: 2, To: 1, Body: Accept{2, "x"}})

@@ -27,8 +27,8 @@ func Example() {
 	// {0 4 {1 }}
 }
 
-// A call that was done is not done again: not when it is asked again, not when it is
-// in a second slot, and not over a restart.
+// No call is executed twice: not if it is repeated, not if it is in a second slot, and not
+// after a restart.
 func TestNothingIsDoneTwice(t *testing.T) {
 	r := server{servers: 3, ballots: 9}
 	s := r.chosen(r.chosen(Server{Self: 1}, Batch{{4, 1, appendA}, {5, 1, appendB}}), Batch{{4, 1, appendA}})
@@ -48,7 +48,7 @@ func TestNothingIsDoneTwice(t *testing.T) {
 	}
 }
 
-// A new master proposes what may have been decided, and learns what was.
+// A new master proposes what may have been chosen, and learns what is chosen.
 func TestPromisesBringTheLog(t *testing.T) {
 	r := server{servers: 3, ballots: 9}
 	old := r.chosen(Server{Self: 2}, Batch{{4, 1, appendA}})

@@ -43,7 +43,7 @@ func (c Call) apply(value string) (after, read string) {
 	return value, value
 }
 
-// nextSlot is the first slot of which the server does not know the chosen batch.
+// nextSlot returns the first slot whose chosen batch the server does not know.
 func (s Server) nextSlot() int { return s.First + len(s.Log) }
 
 // chosen appends the batch of the next slot to the log, and applies it.
@@ -57,7 +57,7 @@ func (r server) chosen(s Server, b Batch) Server {
 	return s
 }
 
-// chosenSince returns what a server needs that knows the slots before this one.
+// chosenSince returns the message for a server that knows only the slots before this one.
 func (s Server) chosenSince(slot int) Chosen {
 	switch {
 	case slot >= s.nextSlot():

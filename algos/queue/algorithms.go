@@ -42,8 +42,7 @@ Then an ID comes back for another value. An acknowledgement that was sent again
 deletes it; and the consumer, who knows that ID, takes it for done.
 ` + labels
 
-// Algorithms are the entries in the list of algorithms: the queue, then as it
-// is caulked, then with a bug in the caulk.
+// Algorithms lists the original queue, its fix, and the fix with another bug.
 func Algorithms() []model.Algorithm {
 	pop := model.Algorithm{
 		Name:    "queue",
@@ -76,8 +75,7 @@ func Algorithms() []model.Algorithm {
 	return all
 }
 
-// system makes a system with such a client, which calls and is answered by such
-// bodies.
+// system returns a system with this client and these kinds of messages.
 func system(s server, client model.Node, bodies ...any) func(model.Config) model.System {
 	return func(c model.Config) model.System {
 		var items []string
@@ -103,7 +101,7 @@ func system(s server, client model.Node, bodies ...any) func(model.Config) model
 	}
 }
 
-// onceEach is that no value is processed twice.
+// onceEach requires that no value is processed twice.
 func onceEach(items []string) model.Property {
 	p := model.Always("no value is processed twice", func(v model.View) error {
 		done := model.StateOf[Client](v, consumer).Done

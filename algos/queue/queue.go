@@ -2,9 +2,8 @@
 // replicated store: Arakoon 1.x, "user functions" and the queue that its
 // documentation builds with them.
 //
-// The store is one agent here: what the cluster agrees on is one order of
-// calls, and that is not what goes wrong (family paxos has it). The bug lies
-// between the store and the client.
+// Here the store is one agent, because the cluster agrees on one order of calls (see
+// package paxoslog). The bug is between the store and the client.
 package queue
 
 import (
@@ -16,7 +15,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Agents: the store, who pushes values, and who wants them done.
+// The agents: the store, the producer and the consumer.
 const (
 	store model.ID = iota + 1
 	producer
@@ -26,7 +25,7 @@ const (
 // Message is a call of a user function, or its answer.
 type Message = model.Message[Body]
 
-// Body is what a message says. Values are a, b and so on.
+// Body is the content of a message. Values are a, b and so on.
 type Body interface{ body() }
 
 // The calls, and their answers. An Item of "" says that the queue is empty.
@@ -43,7 +42,7 @@ type (
 		ID   int
 		Item string
 	}
-	// Acked is the answer to Ack, whatever was deleted.
+	// Acked is the answer to Ack, even if nothing was deleted.
 	Acked struct{ ID int }
 )
 
@@ -84,8 +83,8 @@ type Queue struct {
 	Items      map[int]string
 }
 
-// server executes user functions, each as a transaction. Resets says that the
-// counters begin anew when the queue is empty, as Arakoon's do.
+// server executes user functions, each as a transaction. With resets, the counters start
+// again when the queue is empty, as in Arakoon.
 type server struct{ resets bool }
 
 func (server) Fresh(model.ID, []model.ID, int) (Queue, []Message) {
@@ -136,7 +135,7 @@ func (server) Label(q Queue) string {
 	return "[" + b.String() + "]"
 }
 
-// Work is what a producer has still to push.
+// Work is the state of the producer: the values that it has not pushed yet.
 type Work struct {
 	Left  []string
 	Waits bool // for the answer to its last push
@@ -162,15 +161,15 @@ func (pusher) Receive(w Work, _ Message) (Work, []Message) {
 	return w, nil
 }
 
-// Label is what is left.
+// Label is the remaining values.
 func (pusher) Label(w Work) string { return strings.Join(w.Left, "") + ";" }
 
-// Client is what a consumer knows. What it has done lasts, whatever becomes of
-// its process: its work is in the world.
+// Client is the state of the consumer. Its completed work has external effects, so it
+// survives a crash.
 type Client struct {
 	Done  []string // values, in order
 	Seen  []int    // their IDs
-	Waits Waiting  // lost when the process dies
+	Waits Waiting  // lost in a crash
 	Acks  int      // the ID that it acknowledges
 }
 
@@ -180,14 +179,14 @@ type Waiting string
 const (
 	idle      Waiting = ""
 	forValue  Waiting = "?"
-	forAnswer Waiting = "!" // that the value is deleted
+	forAnswer Waiting = "!" // the answer to Ack
 )
 
 func (w Waiting) String() string {
 	return map[Waiting]string{idle: "for nothing", forValue: "for a value", forAnswer: "for an answer"}[w]
 }
 
-// popper has the store delete what it answers.
+// popper is a consumer that reads and deletes a value in one call.
 type popper struct{}
 
 func (popper) Fresh(model.ID, []model.ID, int) (Client, []Message) { return Client{}, nil }
@@ -201,7 +200,7 @@ func (popper) Actions() []model.Action[Client, Body] {
 	return []model.Action[Client, Body]{ask(Pop{})}
 }
 
-// ask is the action of a consumer that waits for nothing.
+// ask is the action with which an idle consumer requests a value.
 func ask(call Body) model.Action[Client, Body] {
 	return model.Action[Client, Body]{Name: "ask", Kind: model.Step, Fair: true, Do: func(c Client) (Client, []Message, bool) {
 		if c.Waits != idle {
@@ -215,7 +214,7 @@ func ask(call Body) model.Action[Client, Body] {
 func (popper) Receive(c Client, m Message) (Client, []Message) {
 	popped, ok := m.Body.(Popped)
 	if !ok || c.Waits != forValue {
-		return c, nil // who asked has died
+		return c, nil // the request is from before a crash
 	}
 	c.Waits = idle
 	if popped.Item != "" {
@@ -224,7 +223,7 @@ func (popper) Receive(c Client, m Message) (Client, []Message) {
 	return c, nil
 }
 
-// peeker reads a value, does what is to be done, and only then has it deleted.
+// peeker is a consumer that reads a value, processes it, and only then deletes it.
 type peeker struct{ popper }
 
 func (peeker) Actions() []model.Action[Client, Body] {
@@ -244,7 +243,7 @@ func (peeker) Receive(c Client, m Message) (Client, []Message) {
 			c.Waits = idle
 			return c, nil
 		}
-		if !slices.Contains(c.Seen, b.ID) { // else it was done before the process died
+		if !slices.Contains(c.Seen, b.ID) { // otherwise it was processed before a crash
 			c.Done, c.Seen = append(slices.Clone(c.Done), b.Item), append(slices.Clone(c.Seen), b.ID)
 		}
 		c.Waits, c.Acks = forAnswer, b.ID
@@ -257,7 +256,7 @@ func (peeker) Receive(c Client, m Message) (Client, []Message) {
 	return c, nil
 }
 
-// notLost is what whoever pushes counts on.
+// notLost requires that no pushed value is lost.
 func notLost(items []string) model.Property {
 	p := model.Always("no value is lost", func(v model.View) error {
 		left := model.StateOf[Work](v, producer).Left

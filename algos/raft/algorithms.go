@@ -67,7 +67,8 @@ func Algorithms() []model.Algorithm {
 	}
 }
 
-// deployed are the bounds of servers that run: they send the log as a whole.
+// deployed contains the bounds on a real network. They are needed because servers send
+// their whole log.
 var deployed = map[string]int{"candidates": 9, "rivals": 9, "terms": 1_000_000, "entries": 1000}
 
 // params lists the parameters, with these defaults.

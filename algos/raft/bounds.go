@@ -40,8 +40,7 @@ func (b bounded) Actions() []model.Action[Server, Body] {
 	return actions
 }
 
-// timeout is as many timeouts of the server as it takes to enter a term in which it can
-// be a candidate.
+// timeout repeats the server's timeout until it enters a term in which it can be a candidate.
 func (b bounded) timeout(s Server) (Server, []Message, bool) {
 	next, sent, enabled := b.server.timeout(s)
 	for enabled && !b.canStand(next.Self, next.CurrentTerm) {

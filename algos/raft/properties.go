@@ -32,7 +32,7 @@ func (b bounds) properties() []model.Property {
 	return list
 }
 
-// sometimes is that a server reaches such a state.
+// sometimes requires that some server reaches a state that satisfies a condition.
 func sometimes(name string, reached func(Server) bool) model.Property {
 	return model.Sometimes(name, func(v model.View) bool {
 		for _, s := range model.StatesOf[Server](v) {

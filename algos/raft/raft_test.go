@@ -8,7 +8,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// three is a cluster of three servers: twin says what they get wrong.
+// three returns a cluster of three servers, with the bugs of twin.
 func three(twin server) server {
 	twin.servers = 3
 	return twin
@@ -43,7 +43,7 @@ func Example() {
 	// L1[1*] F1[1]
 }
 
-// A server votes once in a term, and for whose log is not behind its own.
+// A server votes once in a term, and only for a candidate whose log is not behind its own.
 func TestRequestVote(t *testing.T) {
 	for _, tt := range []struct {
 		given   Server
@@ -74,8 +74,7 @@ func TestRequestVote(t *testing.T) {
 	}
 }
 
-// A log ends where it conflicts with the leader's; an old message takes nothing
-// away.
+// A log is truncated where it conflicts with the leader's. An old message removes nothing.
 func TestAppendEntries(t *testing.T) {
 	for _, tt := range []struct {
 		own, leaders, want []Entry
@@ -200,7 +199,7 @@ func TestChange(t *testing.T) {
 	}
 }
 
-// A log that is full takes no request, and no no-op of a new leader.
+// A full log accepts neither a request nor the no-op of a new leader.
 func TestFullLog(t *testing.T) {
 	r := bounded{three(server{changesMembers: true}), bounds{entries: 1, removable: 3}}
 	candidate := Server{Self: 1, CurrentTerm: 1, State: Candidate, VotesGranted: model.IDSet{1: true}}

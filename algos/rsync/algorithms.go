@@ -36,8 +36,7 @@ func entry(name, summary, bug string, v Variant, edits bool) model.Algorithm {
 	return a
 }
 
-// Algorithms are the entries in the list of algorithms: the one that holds,
-// then its twins.
+// Algorithms lists the correct algorithm, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		entry("rsync", "a file is copied by what is new in it", "", Variant{StrongSums: true, WholeSum: true}, true),
@@ -70,11 +69,11 @@ func system(c model.Config, v Variant, edits bool) model.System {
 			s.OtherStarts = append(s.OtherStarts, map[model.ID]string{receiver: old, sender: new})
 		}
 	}
-	s.OtherStarts = s.OtherStarts[1:] // two empty files are the algorithm's own start
+	s.OtherStarts = s.OtherStarts[1:] // the algorithm's Starts already has two empty files
 	return s
 }
 
-// files are all of up to a length, the short ones first.
+// files returns all files up to a length, the shortest first.
 func files(length int) []string {
 	all := []string{""}
 	for begin := 0; length > 0; length-- {

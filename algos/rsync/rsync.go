@@ -1,10 +1,10 @@
 // Package rsync is the rsync algorithm: Andrew Tridgell and Paul Mackerras, "The
 // rsync algorithm", TR-CS-96-05, Australian National University, 1996.
 //
-// The receiver has an old file, the sender a new one. The receiver cuts its file
-// into blocks and sends two checksums of each, a weak one that can be rolled
-// along and a strong one. The sender looks for these blocks at every place of
-// its file, and answers with instructions: copy your block i, or here is a letter.
+// The receiver has an old file, and the sender a new one. The receiver splits its file
+// into blocks, and sends two checksums of each: a weak rolling checksum and a strong one.
+// The sender looks for these blocks at every offset of its file, and answers with
+// instructions: copy block i, or insert this letter.
 package rsync
 
 import (
@@ -19,17 +19,17 @@ const (
 	sender
 )
 
-// Message is sent between the two.
+// Message is a message between the sender and the receiver.
 type Message = model.Message[Body]
 
-// Body is what a message says.
+// Body is the content of a message.
 type Body interface{ body() }
 
 // Signature is the checksums of the receiver's blocks, in order. A last block
 // that is shorter than the others has none.
 type Signature struct{ Sums []Sums }
 
-// Delta is how to make the new file, and the checksum of all of it.
+// Delta contains the instructions that build the new file, and its checksum.
 type Delta struct {
 	Ops   []Op
 	Whole string
@@ -44,14 +44,13 @@ type Sums struct {
 	Strong string
 }
 
-// Op is an instruction: a letter or, if that is "", to copy a block.
+// Op is an instruction: insert a letter or, if the letter is "", copy a block.
 type Op struct {
 	Letter string
 	Block  int
 }
 
-// weak is the sum of the letters modulo 2, a counting 0 and b counting 1: so
-// weak that ab and ba have the same.
+// weak returns the sum of the letters modulo 2, where a is 0 and b is 1. So ab and ba collide.
 func weak(block string) int {
 	sum := 0
 	for i := range block {
@@ -60,22 +59,22 @@ func weak(block string) int {
 	return sum % 2
 }
 
-// roll is the weak sum of the block one place further on.
+// roll returns the weak checksum of the block at the next offset.
 func roll(sum int, out, in byte) int { return (sum + 2 - int(out-'a') + int(in-'a')) % 2 }
 
-// strong stands for a checksum that never is the same for two files.
+// strong models a checksum without collisions.
 func strong(s string) string { return s }
 
-// Variant is which of rsync's checks are made.
+// Variant selects rsync's checks.
 type Variant struct {
 	StrongSums bool // a block matches only if its strong sum does
-	WholeSum   bool // the receiver checks what it made, and begins again if it is not the new file
+	WholeSum   bool // the receiver verifies the result, and starts again if it is wrong
 }
 
 // File is the state of the receiver.
 type File struct {
 	Content string
-	Changed bool // by somebody else, since the exchange began
+	Changed bool // another process has edited the file during the transfer
 	Tries   int
 	Done    bool
 	Copied  bool // a block of the old file was used
@@ -84,12 +83,12 @@ type File struct {
 type getter struct {
 	Variant
 	block   int
-	changes bool // the file may be changed once while the exchange is under way
+	changes bool // the file can be edited once during the transfer
 }
 
 func (getter) Fresh(model.ID, []model.ID, int) (File, []Message) { return File{}, nil }
 
-// Start has the old file, and begins the exchange.
+// Start sets the old file, and starts the transfer.
 func (g getter) Start(f File, content string) (File, []Message) {
 	f.Content = content
 	return g.begin(f)
@@ -118,8 +117,7 @@ func (g getter) Receive(f File, m Message) (File, []Message) {
 	return f, nil
 }
 
-// apply makes the new file of the old one. A block that is no longer there
-// gives nothing.
+// apply builds the new file from the old one. It skips blocks that no longer exist.
 func (g getter) apply(old string, ops []Op) (made string, copied bool) {
 	for _, op := range ops {
 		if op.Letter != "" {
@@ -132,7 +130,7 @@ func (g getter) apply(old string, ops []Op) (made string, copied bool) {
 	return made, copied
 }
 
-// Actions: somebody else edits the file, once.
+// Actions lets another process edit the file once.
 func (g getter) Actions() []model.Action[File, Body] {
 	return []model.Action[File, Body]{{Name: "edit", Kind: model.Input, Do: func(f File) (File, []Message, bool) {
 		if !g.changes || f.Changed || f.Done || f.Content == "" {
@@ -144,7 +142,7 @@ func (g getter) Actions() []model.Action[File, Body] {
 	}}}
 }
 
-// Label is the file, with . once it is what it should be.
+// Label is the file, with a dot once the transfer is complete.
 func (getter) Label(f File) string {
 	if f.Done {
 		return fmt.Sprintf("%q. ", f.Content)
@@ -175,7 +173,7 @@ func (g giver) Receive(s Source, m Message) (Source, []Message) {
 // copied and skipped; elsewhere a letter is sent.
 func (g giver) delta(file string, sums []Sums) []Op {
 	var ops []Op
-	sum, rolling := 0, false // of the block at the place
+	sum, rolling := 0, false // of the block at the current offset
 	for at := 0; at < len(file); {
 		if at+g.block > len(file) {
 			ops, at = append(ops, Op{Letter: file[at : at+1]}), at+1
@@ -196,7 +194,7 @@ func (g giver) delta(file string, sums []Sums) []Op {
 	return ops
 }
 
-// find is the first block with these sums, or -1.
+// find returns the first block with these checksums, or -1.
 func (g giver) find(sums []Sums, sum int, block string) int {
 	for i, s := range sums {
 		if s.Weak == sum && (!g.StrongSums || s.Strong == strong(block)) {
@@ -206,7 +204,7 @@ func (g giver) find(sums []Sums, sum int, block string) int {
 	return -1
 }
 
-// equal is that a file that is said to be copied is.
+// equal requires that both files are equal after the transfer.
 func equal() model.Property {
 	p := model.Always("the copy is the file", func(v model.View) error {
 		f, s := model.StateOf[File](v, receiver), model.StateOf[Source](v, sender)

@@ -2,7 +2,7 @@ package rsync
 
 import "testing"
 
-// The rolling sum is the weak sum of the block that it rolled to.
+// The rolling checksum equals the weak checksum of the block at its offset.
 func TestRoll(t *testing.T) {
 	for _, file := range files(5) {
 		for at := 0; at+3 <= len(file); at++ {
@@ -13,7 +13,7 @@ func TestRoll(t *testing.T) {
 	}
 }
 
-// What the strong sums find, put together, is the file.
+// With strong checksums, the delta rebuilds the file.
 func TestDeltaMakesTheFile(t *testing.T) {
 	v := Variant{StrongSums: true}
 	for block := 1; block <= 3; block++ {

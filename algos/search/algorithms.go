@@ -43,8 +43,7 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 	return a
 }
 
-// Algorithms are the entries in the list of algorithms: the one that holds,
-// then its twins.
+// Algorithms lists the correct algorithm, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		entry("search", "results of many servers in one order, whatever comes first", "",
@@ -100,11 +99,11 @@ func system(c model.Config, v Variant) model.System {
 	return s
 }
 
-// samePages is that the order of the pages does not depend on who was first.
+// samePages requires that the order of the results does not depend on their arrival.
 func samePages(everything []Result) model.Property {
 	p := model.Always("pages do not depend on timing", func(v model.View) error {
 		got := model.StateOf[Pages](v, front).Results
-		var want []Result // what there is of everything, in its order
+		var want []Result // the results that have arrived, in the correct order
 		for _, r := range everything {
 			if slices.Contains(got, r) {
 				want = append(want, r)
@@ -124,7 +123,7 @@ func samePages(everything []Result) model.Property {
 	return p
 }
 
-// wholeOrPartial is that pages which lack something say so.
+// wholeOrPartial requires that incomplete results are marked as partial.
 func wholeOrPartial(all int) model.Property {
 	p := model.Always("complete, or marked as partial", func(v model.View) error {
 		p := model.StateOf[Pages](v, front)
@@ -137,7 +136,7 @@ func wholeOrPartial(all int) model.Property {
 	return p
 }
 
-// bounded is that a slow reader stops the servers.
+// bounded requires that the servers wait for a slow reader.
 func bounded(window int) model.Property {
 	p := model.Always("bounded", func(v model.View) error {
 		for id, s := range model.StatesOf[Index](v) {

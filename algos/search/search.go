@@ -1,9 +1,9 @@
 // Package search is the front end of Debian Code Search: Michael Stapelberg,
 // "Debian Code Search", diploma thesis 2012, and its later streaming front end.
 //
-// A query goes to several index servers, which stream what they find. The front
-// end puts it in order, so that the same query gives the same pages: by rank,
-// and by a hash of the path where ranks are equal.
+// A query goes to several index servers, which stream their results. The front end sorts
+// them, so that the same query gives the same pages: by rank, and then by a hash of the
+// path.
 package search
 
 import (
@@ -22,10 +22,10 @@ const front model.ID = 1 // the index servers come after it
 // Message is sent between the front end and the index servers.
 type Message = model.Message[Body]
 
-// Body is what a message says.
+// Body is the content of a message.
 type Body interface{ body() }
 
-// Result is a place where the query was found.
+// Result is a match of the query.
 type Result struct {
 	Rank int
 	Path string
@@ -34,7 +34,7 @@ type Result struct {
 type (
 	Query struct{}            // to an index server
 	Found struct{ Result }    // to the front end
-	Ack   struct{}            // to the index server: one result less is on its way
+	Ack   struct{}            // to the index server: a result has arrived
 	End   struct{ Count int } // to the front end: that many results were sent
 )
 
@@ -46,11 +46,11 @@ func (End) body()   {}
 // Detail is the path.
 func (f Found) Detail() string { return f.Path }
 
-// Variant is what a system gets right. All of it together holds.
+// Variant selects the precautions of the system. The correct algorithm has all of them.
 type Variant struct {
-	TiesByHash  bool // results of one rank stand in an order of their own, not that of arrival
-	SaysPartial bool // who gives up on a server says so
-	Window      bool // a server waits while too much is on its way
+	TiesByHash  bool // results of equal rank are sorted by hash, not by arrival
+	SaysPartial bool // after a timeout, the results are marked as partial
+	Window      bool // a server waits while too many results are in flight
 }
 
 // Index is the state of an index server.
@@ -58,7 +58,7 @@ type Index struct {
 	Asked   bool
 	Left    []Result // to be sent
 	Sent    int
-	Unacked int // on their way, or not acknowledged yet
+	Unacked int // the number of results that are sent but not acknowledged
 	Ended   bool
 }
 
@@ -82,7 +82,7 @@ func (server) Receive(s Index, m Message) (Index, []Message) {
 	return s, nil
 }
 
-// Actions: search goes on while its reader keeps up.
+// Actions lets the server send results while the front end keeps up.
 func (v server) Actions() []model.Action[Index, Body] {
 	return []model.Action[Index, Body]{{Name: "search", Kind: model.Step, Fair: true, Do: func(s Index) (Index, []Message, bool) {
 		switch {
@@ -98,7 +98,7 @@ func (v server) Actions() []model.Action[Index, Body] {
 	}}}
 }
 
-// Label is how many were sent, with . at the end.
+// Label is the number of results sent, with a dot after the last.
 func (server) Label(s Index) string {
 	if s.Ended {
 		return fmt.Sprintf("%d.", s.Sent)
@@ -109,8 +109,8 @@ func (server) Label(s Index) string {
 // Pages is the state of the front end.
 type Pages struct {
 	Results []Result         // in the order of the pages
-	Got     map[model.ID]int // from each server
-	Open    map[model.ID]int // servers that are not done: how many results they announced, -1 while they did not
+	Got     map[model.ID]int // the number of results from each server
+	Open    map[model.ID]int // for each unfinished server: the number of results that it has announced, or -1
 	Partial bool
 	Done    bool
 }
@@ -132,7 +132,7 @@ func (f frontEnd) Fresh(model.ID, []model.ID, int) (Pages, []Message) {
 
 func (f frontEnd) Receive(p Pages, m Message) (Pages, []Message) {
 	if _, open := p.Open[m.From]; !open {
-		return p, nil // of a server that was given up
+		return p, nil // the server has timed out
 	}
 	var sent []Message
 	p = p.clone()
@@ -150,7 +150,7 @@ func (f frontEnd) Receive(p Pages, m Message) (Pages, []Message) {
 	return p, sent
 }
 
-// Actions: a server that does not answer is given up on.
+// Actions lets a server that does not answer time out.
 func (f frontEnd) Actions() []model.Action[Pages, Body] {
 	var actions []model.Action[Pages, Body]
 	for _, id := range f.servers {
@@ -170,13 +170,13 @@ func (f frontEnd) Actions() []model.Action[Pages, Body] {
 	return actions
 }
 
-// insert puts a result where it belongs.
+// insert inserts a result in order.
 func (f frontEnd) insert(all []Result, r Result) []Result {
 	at, _ := slices.BinarySearchFunc(all, r, func(a, b Result) int {
 		if c := cmp.Compare(b.Rank, a.Rank); c != 0 || f.TiesByHash {
 			return cmp.Or(c, cmp.Compare(hash(a.Path), hash(b.Path)), strings.Compare(a.Path, b.Path))
 		}
-		return -1 // behind those that came before it
+		return -1 // after those that arrived earlier
 	})
 	return slices.Insert(slices.Clone(all), at, r)
 }
@@ -192,14 +192,14 @@ func (p Pages) clone() Pages {
 	return p
 }
 
-// close is that no more is awaited of a server.
+// close stops waiting for a server.
 func (p *Pages) close(id model.ID) {
 	delete(p.Open, id)
 	p.Done = len(p.Open) == 0
 }
 
-// Label is the results in order, each by the first letter of its path and its
-// server, with ... for a partial result that is done, and . for a whole one.
+// Label lists the results, each as the first letter of its path and its server. It ends
+// with a dot if they are complete, and with ... if they remain partial.
 func (frontEnd) Label(p Pages) string {
 	var b strings.Builder
 	for _, r := range p.Results {

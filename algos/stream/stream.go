@@ -22,7 +22,7 @@ connection lasts, that is right.
 
 Labels: how many events were written; which the worker has seen.`
 
-// Algorithms lists the stream, and its broken twin after it.
+// Algorithms lists the stream, followed by its broken twin.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		entry("stream", "events over a connection that may break: the worker fetches the events that it missed", "", worker{}),
@@ -54,7 +54,7 @@ func entry(name, summary, bug string, w worker) model.Algorithm {
 	return a
 }
 
-// Message is a message between the two.
+// Message is a message between the writer and the worker.
 type Message = model.Message[any]
 
 // The messages.
@@ -62,7 +62,7 @@ type (
 	// Event is the event with that number, from 1 on.
 	Event struct{ Number int }
 
-	// Fetch asks for all events after one.
+	// Fetch requests all events after the given one.
 	Fetch struct{ After int }
 )
 
@@ -73,7 +73,7 @@ type writer struct{ events int }
 
 func (writer) Fresh(model.ID, []model.ID, int) (Written, []Message) { return Written{}, nil }
 
-// Actions: an event is written, and streamed.
+// Actions lets the writer write an event and stream it.
 func (w writer) Actions() []model.Action[Written, any] {
 	return []model.Action[Written, any]{{Name: "write", Kind: model.Input, Do: func(s Written) (Written, []Message, bool) {
 		s.Events++
@@ -99,12 +99,12 @@ func (writer) Label(s Written) string { return fmt.Sprint(s.Events) }
 type Seen struct{ Events []int }
 
 type worker struct {
-	gaps bool // the bug: it does not look for them
+	gaps bool // the bug: it does not detect gaps
 }
 
 func (worker) Fresh(model.ID, []model.ID, int) (Seen, []Message) { return Seen{}, nil }
 
-// Receive takes the next event. One that is too early shows that others were missed.
+// Receive handles the next event. A gap in the numbers shows that events were missed.
 func (w worker) Receive(s Seen, m Message) (Seen, []Message) {
 	last, n := 0, m.Body.(Event).Number
 	if len(s.Events) > 0 {

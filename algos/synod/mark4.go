@@ -70,8 +70,8 @@ type mark4 struct {
 	belowPromise bool // mark4-belowpromise
 }
 
-// roles says how many agents accept, the first ones, and how many others only propose
-// and learn.
+// roles contains the number of acceptors, which are the first agents, and the number of
+// agents that only propose and learn.
 type roles struct{ acceptors, proposers int }
 
 func (r roles) accepts(id model.ID) bool { return int(id) <= r.acceptors }

@@ -95,8 +95,7 @@ type Replica struct {
 	Recoveries map[model.ID]RecoveryResponse // while it is recovering
 }
 
-// CrashVector says how often each agent is known to have been wiped. An agent that is
-// missing was not.
+// CrashVector contains the known number of wipes of each agent. A missing entry means 0.
 type CrashVector map[model.ID]int
 
 // Stamped is a message with the crash vector of its sender.

@@ -47,8 +47,8 @@ func (a Agent) label() string {
 	return fmt.Sprintf("P%d", a.Promised)
 }
 
-// mark is the entry of a mark, with what they have in common: three agents on a bag
-// network, the first started with "x".
+// mark returns the algorithm of a mark, with the common settings: three agents on a bag,
+// of which the first starts with "x".
 func mark(name, summary, doc string) model.Algorithm {
 	return model.Algorithm{
 		Name: name, Summary: summary, Doc: doc,

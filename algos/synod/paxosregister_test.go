@@ -27,7 +27,7 @@ func TestCounts(t *testing.T) {
 	})
 }
 
-// A register whose servers forget is none: the history shows it.
+// If the servers lose their state, the history is not linearizable.
 func TestAWipedServerBreaksTheRegister(t *testing.T) {
 	sys := withClients(t, 2)
 	sys.Wipe = []model.ID{1, 2, 3}

@@ -29,7 +29,7 @@ func Example_paxossynod() {
 	// A1(1a) A1(1a) P1a*
 }
 
-// What an acceptor answers, and its label then; each twin differs in one line.
+// The answers of an acceptor, and its next label. Each twin differs in one row.
 func TestAcceptor(t *testing.T) {
 	fresh := Acceptor{}
 	promised3 := Acceptor{Promised: 3}
@@ -41,7 +41,7 @@ func TestAcceptor(t *testing.T) {
 		body   Body
 		label  string
 		answer Body
-		twin   acceptor // differs, in this way
+		twin   acceptor // the twin that behaves differently
 		tLabel string
 		tSays  Body
 	}{
@@ -76,7 +76,7 @@ func TestAcceptor(t *testing.T) {
 	}
 }
 
-// A majority's latest proposal is proposed, and only without one the own value.
+// A proposer proposes the latest proposal of a majority, or its own value if there is none.
 func TestPromised(t *testing.T) {
 	p := proposer{roles: roles{3, 2}, ballots: 9}
 	for _, tt := range []struct {
@@ -103,7 +103,7 @@ func TestPromised(t *testing.T) {
 	}
 }
 
-// Ballots are dealt out in turn, up to the last.
+// The proposers own the ballots in turn, up to the last one.
 func TestPrepare(t *testing.T) {
 	p := proposer{roles: roles{3, 2}, ballots: 4}
 	for self, want := range map[model.ID][]int{4: {1, 3}, 5: {2, 4}} {
@@ -137,7 +137,7 @@ func TestRestart(t *testing.T) {
 	if kept, sent := (proposer{}).Restart(4, nil, 0, proposer{}.Persist(p)); !reflect.DeepEqual(kept, Proposer{Self: 4, Last: 3}) || sent != nil {
 		t.Errorf("a proposer restarts as %+v, sending %v", kept, sent)
 	}
-	// It must not count who promised the ballot before: it may have proposed in it.
+	// It must not count earlier promises for the ballot, because it may already have proposed in it.
 	s, sent := (proposer{roles: roles{1, 1}, ballots: 9}).Receive(Proposer{Self: 4, Last: 3}, Message{From: 1, To: 4, Body: Promise{Ballot: 3}})
 	if s.Value != "" || sent != nil {
 		t.Errorf("a restarted proposer proposes %q, sending %v", s.Value, sent)

@@ -59,7 +59,7 @@ func TestMark4AsAcceptor(t *testing.T) {
 	}
 }
 
-// Ballots take turns, and each agent begins its first after another.
+// The agents own the ballots in turn. Each starts its first ballot after a given one.
 func TestNextBallot(t *testing.T) {
 	for _, tt := range []struct {
 		self, after, want int
@@ -70,8 +70,8 @@ func TestNextBallot(t *testing.T) {
 	}
 }
 
-// A proposer that hears that an acceptor was wiped forgets its answer; what the former
-// incarnation has sent counts no more.
+// A proposer that learns that an acceptor was wiped discards its answer. Messages of the
+// earlier incarnation no longer count.
 func TestWipedAnswersDoNotCount(t *testing.T) {
 	r := mark6{mark4: mark4{roles: roles{3, 1}}}
 	s, _ := r.Fresh(4, nil, 0)

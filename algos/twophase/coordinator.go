@@ -22,15 +22,14 @@ const (
 	ToAbort
 )
 
-// coordinator is the transaction manager of so many managers: it counts who is
-// prepared, and decides once.
+// coordinator is the transaction manager. It counts the prepared resource managers, and decides once.
 type coordinator struct{ managers int }
 
 func (coordinator) Fresh(model.ID, []model.ID, int) (Coordinator, []Message) {
 	return Coordinator{}, nil
 }
 
-// Receive counts a manager, until the decision.
+// Receive counts a prepared manager, unless the decision is made.
 func (c coordinator) Receive(s Coordinator, m Message) (Coordinator, []Message) {
 	if _, ok := m.Body.(Prepared); ok && s.Decision == Undecided && 1 <= m.From && int(m.From) <= c.managers {
 		s.Prepared = s.Prepared.With(m.From)
@@ -45,14 +44,14 @@ func (c coordinator) Actions() []model.Action[Coordinator, Body] {
 	}
 }
 
-// commit decides when every manager is counted.
+// commit decides to commit when all managers are prepared.
 func (c coordinator) commit(s Coordinator) (Coordinator, []Message, bool) {
 	enabled := s.Decision == Undecided && len(s.Prepared) == c.managers
 	s.Decision = ToCommit
 	return s, c.tellAll(Commit{}), enabled
 }
 
-// abort decides when patience ends, whoever is counted.
+// abort decides to abort, however many managers are prepared.
 func (c coordinator) abort(s Coordinator) (Coordinator, []Message, bool) {
 	enabled := s.Decision == Undecided
 	s.Decision = ToAbort

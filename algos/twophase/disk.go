@@ -62,7 +62,7 @@ type disk struct {
 	crashes bool // the bug of twophase-blocking
 }
 
-// Actions are those of the transaction manager, which it takes in the end.
+// Actions returns the actions of the transaction manager, and makes them fair.
 func (d disk) Actions() []model.Action[Coordinator, Body] {
 	actions := d.coordinator.Actions()
 	for i := range actions {
@@ -71,7 +71,7 @@ func (d disk) Actions() []model.Action[Coordinator, Body] {
 	return actions
 }
 
-// Persist gives the decision.
+// Persist returns the decision.
 func (d disk) Persist(s Coordinator) Coordinator {
 	if !d.logs {
 		return Coordinator{}
@@ -79,7 +79,7 @@ func (d disk) Persist(s Coordinator) Coordinator {
 	return Coordinator{Decision: s.Decision}
 }
 
-// Restart tells the decision again, and aborts if there was none.
+// Restart sends the decision again, or aborts if there was none.
 func (d disk) Restart(_ model.ID, _ []model.ID, _ int, kept Coordinator) (Coordinator, []Message) {
 	if kept.Decision == ToCommit {
 		return kept, d.tellAll(Commit{})

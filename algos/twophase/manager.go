@@ -26,18 +26,18 @@ func (r manager) Actions() []model.Action[Manager, Body] {
 	}
 }
 
-// prepare ends the work: from here on the manager only obeys.
+// prepare prepares to commit. From now on, the transaction manager decides.
 func (r manager) prepare(s Manager) (Manager, []Message, bool) {
 	return ReadyToCommit, []Message{{To: r.tm, Body: Prepared{}}}, s == Working
 }
 
-// abort gives up the work, and tells nobody.
+// abort aborts without sending a message.
 func (r manager) abort(s Manager) (Manager, []Message, bool) {
 	return Aborted, nil, s == Working
 }
 
-// Receive obeys, whatever the manager's state. That no Commit comes to a
-// manager that aborted is the algorithm's promise, not its check.
+// Receive applies the decision in any state. It need not check for a Commit after an
+// abort, because the algorithm excludes this.
 func (r manager) Receive(s Manager, m Message) (Manager, []Message) {
 	switch m.Body.(type) {
 	case Commit:

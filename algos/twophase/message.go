@@ -5,15 +5,14 @@ import "github.com/caulk-go/caulk/model"
 // Message is a message between a manager and the transaction manager.
 type Message = model.Message[Body]
 
-// Body is what a message says: Prepared, Commit or Abort. Who sent it stands
-// on the envelope.
+// Body is the content of a message: Prepared, Commit or Abort.
 type Body interface{ body() }
 
 // The messages.
 type (
 	Prepared struct{} // from a manager: it is prepared to commit
 	Commit   struct{} // from the transaction manager: all are prepared
-	Abort    struct{} // from the transaction manager: it gave up
+	Abort    struct{} // from the transaction manager: it has aborted
 )
 
 func (Prepared) body() {}

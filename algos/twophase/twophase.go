@@ -2,9 +2,9 @@
 // Jim Gray and Leslie Lamport, "Consensus on Transaction Commit", ACM
 // Transactions on Database Systems 31 (2006), section 3 and appendix.
 //
-// Resource managers, agents 1 to N, each prepare or abort on their own. The
-// transaction manager, agent N+1, counts who is prepared. Once all are it may
-// commit; until it has decided it may abort. What it decides they obey.
+// The resource managers, agents 1 to N, prepare or abort independently. The transaction
+// manager, agent N+1, can commit once all are prepared, and can abort until it has
+// decided. The resource managers follow its decision.
 //
 // A message that was sent can be delivered again and again, as in the
 // specification: the network is a set.
@@ -82,7 +82,7 @@ func consistent() model.Property {
 	return p
 }
 
-// all says whether every manager is in one state.
+// all reports whether every manager is in the given state.
 func all(want Manager) func(model.View) bool {
 	return func(v model.View) bool {
 		for _, s := range model.StatesOf[Manager](v) {

@@ -122,7 +122,7 @@ func TestProperties(t *testing.T) {
 	for _, tt := range []struct {
 		managers  managers
 		violation string // of consistent
-		reached   string // a sometimes, or ""
+		reached   string // the name of a sometimes property, or ""
 	}{
 		{managers{Working, ReadyToCommit, Working}, "", ""},
 		{managers{Aborted, ReadyToCommit, Aborted}, "", ""},

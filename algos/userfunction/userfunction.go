@@ -2,8 +2,8 @@
 // of calls, not of their effects, and each node executes every call. A node that
 // replays its log executes them again.
 //
-// So a function must give the same on every node and at every time. One that
-// looks at a clock does not.
+// So a function must have the same result on every node and at any time. A function that
+// reads a clock does not.
 package userfunction
 
 import (
@@ -31,7 +31,7 @@ Labels: what each call wrote on the node, then the time by its clock: 00@1.`
 
 const master model.ID = 1
 
-// Message is a call on its way to another node.
+// Message carries a call to another node.
 type Message = model.Message[Entry]
 
 // Entry is an entry of the log: the call at an index, with its argument.
@@ -46,19 +46,19 @@ func (Entry) Kind() string { return "Log" }
 // Detail is the index and the argument.
 func (e Entry) Detail() string { return fmt.Sprintf("%d t=%d", e.Index, e.Time) }
 
-// Node is the state of a node. Its log is on disk; its store is in memory, and
-// is what executing the log gives.
+// Node is the state of a node. Its log is on disk. Its store is in memory, and is the
+// result of executing the log.
 type Node struct {
 	Self    model.ID
 	Others  []model.ID
 	Clock   int
 	Log     []Entry // in order of index, without a gap
-	Early   []Entry // those that came before one that belongs before them
-	Written []int   // by the calls of the log, each in its turn
+	Early   []Entry // entries that have arrived out of order
+	Written []int   // the values that the calls in the log have written
 }
 
-// node executes what it has in its log. OwnClock says that the function reads
-// the clock of whoever executes it.
+// node executes the calls in its log. With ownClock, the function reads the clock of the
+// executing node.
 type node struct {
 	ownClock    bool
 	calls, time int
@@ -118,14 +118,14 @@ func (v node) execute(n Node, e Entry) Node {
 // stamp is the user function.
 func (v node) stamp(n Node, e Entry) int {
 	if v.ownClock {
-		return n.Clock // the bug: it is another clock, or another time
+		return n.Clock // the bug: the result depends on the node and the time
 	}
 	return e.Time
 }
 
 func (node) Persist(n Node) Node {
 	n.Written, n.Early = nil, nil
-	return n // the clock goes on while the process is dead
+	return n // the clock keeps running while the process is down
 }
 
 func (v node) Restart(_ model.ID, _ []model.ID, _ int, kept Node) (Node, []Message) {
@@ -146,7 +146,7 @@ func (node) Label(n Node) string {
 	return fmt.Sprintf("%s@%d ", label, n.Clock)
 }
 
-// equal is that nodes which executed the same calls hold the same.
+// equal requires that nodes have the same store if they have executed the same calls.
 func equal() model.Property {
 	p := model.Always("replicas are equal", func(v model.View) error {
 		for a, n := range model.StatesOf[Node](v) {
@@ -201,8 +201,7 @@ func entry(ownClock bool) model.Algorithm {
 	}
 }
 
-// Algorithms are the entries in the list of algorithms: the one that holds, and
-// its twin.
+// Algorithms lists the correct algorithm, followed by its broken twin.
 func Algorithms() []model.Algorithm {
 	twin := entry(true)
 	twin.Name, twin.Twins = "userfunction-clock", []string{"userfunction"}

@@ -50,14 +50,13 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 	return a
 }
 
-// qPrints says whether two texts told of the same write.
+// qPrints reports whether two outputs depend on the same write.
 func qPrints(v model.View) bool {
 	texts := model.StateOf[Seen](v, screen).Texts
 	return len(texts) == 2 && slices.ContainsFunc(texts[0].Knows, func(w int) bool { return slices.Contains(texts[1].Knows, w) })
 }
 
-// Algorithms are the entries in the list of algorithms: the one that holds,
-// then its twins.
+// Algorithms lists the correct algorithm, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	return append([]model.Algorithm{
 		entry("xsync", "output that waits for all writes that it depends on", "",

@@ -7,23 +7,23 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Speculator: a client of a file server does not wait for the server's answer
-// either. It predicts it, from its cache, and goes on from a checkpoint; if the
-// answer is another, all that depends on it is rolled back. Section numbers are
-// those of the SOSP 2005 paper.
+// In Speculator, a client does not wait for the answer of the file server. It predicts the
+// answer from its cache, takes a checkpoint, and continues. If the prediction was wrong,
+// everything that depends on it is rolled back. Section numbers refer to the SOSP 2005
+// paper.
 
-// Guess is the variant of a speculating client. All of it together holds.
+// Guess selects the precautions of a speculating client. The correct algorithm has both.
 type Guess struct {
-	Holds  bool // what a speculative process prints is held back (section 4.1)
-	Follow bool // who reads from a speculative process becomes speculative (section 4.3)
+	Holds  bool // the output of a speculative process is buffered (section 4.1)
+	Follow bool // a process that reads from a speculative one becomes speculative (section 4.3)
 }
 
 // Letter is a message of the client, the server and the screen.
 type Letter = model.Message[Note]
 
-// Note is what a message says.
+// Note is the content of a message.
 type Note struct {
-	Type    string // Check: is it still that version? Answer: it is this. Print.
+	Type    string // Check (is this version current?), Answer (the current version) or Print
 	Version int
 }
 
@@ -46,7 +46,7 @@ func (fileServer) Receive(s Share, m Letter) (Share, []Letter) {
 	return s, []Letter{{To: m.From, Body: Note{"Answer", int(s)}}}
 }
 
-// Actions: another client writes the file.
+// Actions lets another client write the file.
 func (f fileServer) Actions() []model.Action[Share, Note] {
 	return []model.Action[Share, Note]{{Name: "change", Kind: model.Input, Do: func(s Share) (Share, []Letter, bool) {
 		return s + 1, nil, int(s) <= f.changes
@@ -56,22 +56,22 @@ func (f fileServer) Actions() []model.Action[Share, Note] {
 // Label is the version.
 func (fileServer) Label(s Share) string { return fmt.Sprintf("v%d", int(s)) }
 
-// Desk is the state of the client: its cache, and two processes. Process p
-// reads the file; q reads what p tells it.
+// Desk is the state of the client: its cache, and two processes. Process p reads the file,
+// and q reads from p.
 type Desk struct {
 	Cached int
 	Asking bool // the guess of p is being checked
-	Opens  int  // of the file, so far
+	Opens  int  // how often the file was opened
 	P, Q   Reader
-	Held   []int // versions that were printed, while they were guessed
+	Held   []int // buffered output: versions that were printed speculatively
 
-	Confirmed []int // versions that the server said the file has
+	Confirmed []int // versions that the server has confirmed
 }
 
-// Reader is what a process has read. Version 0 is nothing.
+// Reader is the state of a process: the version that it has read, or 0.
 type Reader struct {
 	Version int
-	Guessed bool // it is to be rolled back if the guess of p was wrong
+	Guessed bool // it is rolled back if p's guess was wrong
 	Printed bool
 }
 
@@ -111,7 +111,7 @@ func (d desk) Actions() []model.Action[Desk, Note] {
 	}
 }
 
-// print has a process print what it read. What depends on a guess is held back.
+// print prints what a process has read. Speculative output is buffered.
 func (d desk) print(s *Desk, r Reader) (Reader, []Letter, bool) {
 	enabled := r.Version != 0 && !r.Printed
 	r.Printed = true
@@ -122,8 +122,8 @@ func (d desk) print(s *Desk, r Reader) (Reader, []Letter, bool) {
 	return r, []Letter{{To: screen, Body: Note{"Print", r.Version}}}, enabled
 }
 
-// Receive is the server's answer: the guess was right, or all that depends on
-// it is rolled back, and p reads the file anew.
+// Receive handles the server's answer. If the guess was wrong, everything that depends on
+// it is rolled back, and p reads the file again.
 func (d desk) Receive(s Desk, m Letter) (Desk, []Letter) {
 	if m.Body.Type != "Answer" {
 		return s, nil
@@ -173,7 +173,7 @@ func (wall) Receive(s Shown, m Letter) (Shown, []Letter) {
 // Label is the versions.
 func (wall) Label(s Shown) string { return fmt.Sprint([]int(s)) }
 
-// notGuessed is that nothing is shown that was but a guess.
+// notGuessed requires that the screen shows only confirmed versions.
 func notGuessed() model.Property {
 	p := model.Always("only confirmed versions are shown", func(v model.View) error {
 		confirmed := model.StateOf[Desk](v, machine).Confirmed

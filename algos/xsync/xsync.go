@@ -3,9 +3,9 @@
 // (xsyncfs); and what came before it, "Speculative Execution in a Distributed File
 // System", SOSP 2005 (Speculator).
 //
-// A process does not wait until its writes are on disk. But what a user sees
-// must not depend on a write that a crash can still take back: output is held
-// back until all writes that it depends on are on disk.
+// A process does not wait until its writes are on disk. But what a user sees must not
+// depend on a write that a crash can still undo. So output is buffered until all writes
+// that it depends on are on disk.
 package xsync
 
 import (
@@ -22,33 +22,33 @@ const (
 	screen
 )
 
-// Message is output on its way to the screen.
+// Message carries output to the screen.
 type Message = model.Message[Output]
 
-// Output is a text, by the writes that it depends on.
+// Output is a printed text, represented by the writes that it depends on.
 type Output struct {
-	Knows []int // the writes that the process knew of: the text could tell
+	Knows []int // the writes that the process knew, and that the text could reveal
 	Waits []int // those that the machine waits for
 }
 
 // Kind is "Output".
 func (Output) Kind() string { return "Output" }
 
-// Detail is what a user could read out of it.
+// Detail is the writes that the text could reveal.
 func (o Output) Detail() string { return fmt.Sprintf("depends on writes %v", o.Knows) }
 
-// Variant is what a machine tracks. All of it together holds.
+// Variant selects the dependencies that a machine tracks. The correct algorithm tracks all of them.
 type Variant struct {
 	Holds bool // output waits for the writes of its process
-	Files bool // and for those of whoever wrote what it read
-	Locks bool // and for those of whoever had the lock before
+	Files bool // and for the writes that the process has read
+	Locks bool // and for those of the previous holder of the lock
 }
 
-// Machine is the state of the machine. The disk outlives a crash.
+// Machine is the state of the machine. The disk survives a crash.
 type Machine struct {
 	Disk    []int // the writes on disk, in order
-	Journal []int // those that are not yet, in order
-	Last    int   // the number of the last write, also of one that was lost
+	Journal []int // the writes that are not on disk yet, in order
+	Last    int   // the number of the last write, even if it was lost
 	P, Q    Process
 	Lock    Lock
 	Held    []Output // in order
@@ -57,14 +57,14 @@ type Machine struct {
 // Process is the state of a process.
 type Process struct {
 	Knows   []int  // writes that it made, or learned of
-	Waits   []int  // those of them that its output waits for, as far as the machine tracks it
-	Lock    string // "" before it has it, then "has", then "had"
+	Waits   []int  // the subset that the machine tracks: output waits for these
+	Lock    string // "" before it acquires the lock, then "has", then "had"
 	Wrote   bool
 	Read    bool
 	Printed bool
 }
 
-// Lock is a lock, and what the one who had it knows.
+// Lock is a lock, with the writes that its last holder knew.
 type Lock struct {
 	Taken bool
 	Knows []int
@@ -77,10 +77,10 @@ func (kernel) Fresh(model.ID, []model.ID, int) (Machine, []Message) { return Mac
 
 func (kernel) Receive(m Machine, _ Message) (Machine, []Message) { return m, nil }
 
-// Persist: a crash takes the memory of the machine, and all processes.
+// Persist returns what survives a crash. The memory and all processes are lost.
 func (kernel) Persist(m Machine) Machine { return Machine{Disk: m.Disk, Last: m.Last} }
 
-// Restart begins with what is on the disk.
+// Restart resumes with the content of the disk.
 func (kernel) Restart(_ model.ID, _ []model.ID, _ int, m Machine) (Machine, []Message) { return m, nil }
 
 // Label is the writes on disk, those in the journal, and the output held back.
@@ -88,7 +88,7 @@ func (kernel) Label(m Machine) string {
 	return fmt.Sprintf("%v%v%d ", m.Disk, m.Journal, len(m.Held))
 }
 
-// Actions: what the processes do, and the machine itself.
+// Actions lists the steps of the processes and of the machine.
 func (k kernel) Actions() []model.Action[Machine, Output] {
 	actions := []model.Action[Machine, Output]{
 		{Name: "commit", Kind: model.Timer, Do: commit},
@@ -138,7 +138,7 @@ func commit(m Machine) (Machine, []Message, bool) {
 	return m, nil, true
 }
 
-// show lets the oldest output out, once all that it waits for is on disk.
+// show releases the oldest output, once all writes that it waits for are on disk.
 func (k kernel) show(m Machine) (Machine, []Message, bool) {
 	if len(m.Held) == 0 {
 		return m, nil, false
@@ -153,8 +153,7 @@ func (k kernel) show(m Machine) (Machine, []Message, bool) {
 	return m, []Message{{To: screen, Body: first}}, true
 }
 
-// lock takes the lock. Its holder learns what the last one knew: that is what
-// locks are for.
+// lock acquires the lock. The new holder depends on everything that the previous one knew.
 func (k kernel) lock(m Machine, p Process) (Machine, Process, bool) {
 	enabled := !m.Lock.Taken && p.Lock == ""
 	m.Lock.Taken, p.Lock = true, "has"
@@ -181,7 +180,7 @@ func (kernel) write(m Machine, p Process) (Machine, Process, bool) {
 	return m, p, enabled
 }
 
-// read reads the file, with what is not on disk yet.
+// read reads the file, including writes that are not on disk yet.
 func (k kernel) read(m Machine, p Process) (Machine, Process, bool) {
 	enabled := !p.Read
 	content := slices.Concat(m.Disk, m.Journal)
@@ -192,7 +191,7 @@ func (k kernel) read(m Machine, p Process) (Machine, Process, bool) {
 	return m, p, enabled
 }
 
-// print hands a text to the machine, which holds it back.
+// print passes a text to the machine, which buffers it.
 func (kernel) print(m Machine, p Process) (Machine, Process, bool) {
 	enabled := !p.Printed
 	p.Printed = true
@@ -200,14 +199,14 @@ func (kernel) print(m Machine, p Process) (Machine, Process, bool) {
 	return m, p, enabled
 }
 
-// union is what is in either list, ascending.
+// union returns the sorted union of two lists.
 func union(a, b []int) []int {
 	all := slices.Concat(a, b)
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// Seen is the state of the screen, and of who looks at it.
+// Seen is the state of the screen: what the user has seen.
 type Seen struct{ Texts []Output }
 
 type user struct{}
@@ -219,7 +218,7 @@ func (user) Receive(s Seen, m Message) (Seen, []Message) {
 	return s, nil
 }
 
-// Label is the writes that each text told of.
+// Label is the writes that each text depends on.
 func (user) Label(s Seen) string {
 	var b strings.Builder
 	for _, o := range s.Texts {
@@ -228,7 +227,7 @@ func (user) Label(s Seen) string {
 	return b.String()
 }
 
-// notTakenBack is what the user counts on.
+// notTakenBack requires that no visible output depends on a lost write.
 func notTakenBack() model.Property {
 	p := model.Always("no output depends on a lost write", func(v model.View) error {
 		m := model.StateOf[Machine](v, machine)

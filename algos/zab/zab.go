@@ -68,24 +68,24 @@ func entry(name, summary, bug string, a server) model.Algorithm {
 // Message is a message between servers.
 type Message = model.Message[any]
 
-// The messages. Each has the epoch of the leader, or of who wants to lead.
+// The messages. Each has the epoch of the leader or candidate.
 type (
 	// Elect asks for a vote. Current is the epoch that the sender was in, and Length that of its log.
 	Elect struct{ Epoch, Current, Length int }
 
-	// Vote is for the sender of an Elect.
+	// Vote is a vote for the sender of an Elect.
 	Vote struct{ Epoch int }
 
-	// NewLeader has the leader's log, in place of the follower's.
+	// NewLeader carries the leader's log, which replaces the follower's.
 	NewLeader struct {
 		Epoch int
 		Log   []int
 	}
 
-	// Propose is the next transaction, after so many.
+	// Propose proposes the next transaction, with the number of those before it.
 	Propose struct{ Epoch, After int }
 
-	// Ack says that so many transactions are in the follower's log.
+	// Ack reports the number of transactions in the follower's log.
 	Ack struct{ Epoch, Length int }
 )
 
@@ -107,7 +107,7 @@ func (m Ack) Detail() string { return fmt.Sprintf("e=%d", m.Epoch) }
 // Role is what a server does.
 type Role string
 
-// The roles. A leader is active when a follower has its log: then it takes writes.
+// The roles. A leader becomes active, and accepts writes, when a follower has its log.
 const (
 	Looking   Role = ""
 	Following Role = "following"
@@ -174,7 +174,7 @@ func (s State) others(body any) (sent []Message) {
 	return sent
 }
 
-// Actions: a server hears nothing of a leader; a client writes.
+// Actions lists the election timeout and a client's write.
 func (server) Actions() []model.Action[State, any] {
 	elect := func(s State) (State, []Message, bool) {
 		s.Accepted++
@@ -200,7 +200,7 @@ func (a server) Receive(s State, m Message) (State, []Message) {
 		}
 		s.Accepted, s.Role = b.Epoch, Following
 		return s, reply(Vote{b.Epoch})
-	case Vote: // with its own, these are two of three
+	case Vote: // with its own vote, it has two of three
 		if b.Epoch != s.Accepted || s.Role == Following {
 			return s, nil
 		}

@@ -19,16 +19,16 @@ type checker struct {
 	name  string   // in the table
 	tool  string   // in -tools
 	needs []string // the commands that must be installed
-	most  int      // managers, at most
+	most  int      // the maximum number of managers
 
-	// build makes what runs, in dir, and gives the command.
+	// build builds the checker in dir, and returns the command that runs it.
 	build func(ctx context.Context, dir string, m model) ([]string, error)
 
-	// read finds what it counted, in what it printed or wrote into dir.
+	// read parses the counts from its output, or from its files in dir.
 	read func(dir, output string) (counts, error)
 }
 
-// model names a model of the folder models, and the constant that sizes it.
+// model names a model in the folder models, and the constant that sets its size.
 type model struct {
 	name     string
 	constant string
@@ -40,13 +40,13 @@ func (m model) file(extension string) (string, error) {
 	return filepath.Abs(filepath.Join("models", m.name+extension))
 }
 
-// counts is what a checker says of its search.
+// counts contains the results that a checker reports.
 type counts struct {
 	states, transitions int64
-	own                 string // what else its own report says, for a line below the table
+	own                 string // other figures from its report, for a line below the table
 }
 
-// checkers lists them in the order in which they run and are shown.
+// checkers lists the checkers in the order in which they run and are shown.
 func checkers(caulkCommand string) []checker {
 	return []checker{
 		caulk(caulkCommand, 1),
@@ -90,8 +90,7 @@ func readCaulk(dir, _ string) (counts, error) {
 	if err := json.Unmarshal(data, &r); err != nil {
 		return counts{}, err
 	}
-	// Three properties that hold: among them both that something was reached,
-	// each with its path.
+	// All three properties must hold. Two are sometimes properties, for which caulk also finds paths.
 	if r.Verdict != "holds" || len(r.Properties) != 3 {
 		return counts{}, fmt.Errorf("caulk's verdict on %d properties is %q, not that three hold", len(r.Properties), r.Verdict)
 	}
@@ -112,8 +111,8 @@ func buildSpin(ctx context.Context, dir string, m model) ([]string, error) {
 	return []string{"./pan", "-m10000", fmt.Sprintf("-w%d", spinHashBits(m.value))}, err
 }
 
-// spinHashBits sizes SPIN's hash table, as a power of two, to two to seven
-// slots for each state: longer chains make it slow, a greater table large.
+// spinHashBits returns the size of SPIN's hash table, as a power of two, with two to seven
+// slots for each state. A smaller table costs time, and a larger one memory.
 func spinHashBits(managers int) int {
 	switch {
 	case managers <= 8:
@@ -141,7 +140,7 @@ func buildRumur(ctx context.Context, dir string, m model) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	// rumur cannot be given a constant: it stands in the model's first lines.
+	// rumur has no flag for constants: they are in the first lines of the model.
 	constant := regexp.MustCompile(`\b` + m.constant + `( *): \d+;`)
 	if len(constant.FindAll(text, -1)) != 1 {
 		return nil, fmt.Errorf("%s does not set %s exactly once", source, m.constant)
@@ -160,7 +159,7 @@ func readRumur(_, output string) (counts, error) {
 	if !strings.Contains(output, "No error found.") {
 		return counts{}, errors.New("rumur does not say that no error was found")
 	}
-	// The lines about its progress, above, have a time between the two.
+	// Progress lines do not match, because they have a time between the two numbers.
 	return found(output, `(\d+) states, \d+ rules fired`, `\d+ states, (\d+) rules fired`)
 }
 
@@ -173,8 +172,8 @@ func found(output, states, transitions string) (c counts, err error) {
 	return c, err
 }
 
-// number reads SPIN's numbers too, which have eight digits: 1.2345678e+09 is
-// one, exact enough for transitions; up to 10 managers, states have no more.
+// number parses a number. SPIN prints eight digits, as in 1.2345678e+09. This is precise
+// enough for transitions, and exact for states with up to 10 managers.
 func number(output, pattern string) (int64, error) {
 	m := regexp.MustCompile(pattern).FindStringSubmatch(output)
 	if m == nil {

@@ -21,8 +21,7 @@ func TestTwoPhaseStates(t *testing.T) {
 	}
 }
 
-// Every checker that is installed finds what the others find, in the models
-// that the table shows and in those that it does not.
+// All installed checkers find the same number of states, also in the models that are not in the table.
 func TestCheckers(t *testing.T) {
 	longtest.Require(t)
 	t.Chdir("..") // to where compare.sh is
@@ -47,7 +46,7 @@ func TestCheckers(t *testing.T) {
 			{model{"Paxos1", "MaxB", 2}, 185_369},
 		} {
 			if c.tool == "caulk" && m.name != "TwoPhase" {
-				continue // its Paxos is another
+				continue // its model of Paxos is different
 			}
 			if c.tool != "caulk" && m.value == 7 {
 				continue
@@ -77,7 +76,7 @@ func TestCheckers(t *testing.T) {
 	}
 }
 
-// What large searches print looks different from what small ones do.
+// Large searches print their counts in another format than small ones.
 func TestReadLarge(t *testing.T) {
 	spin, err := readSpin("", `
 State-vector 28 byte, depth reached 28, errors: 0
@@ -112,7 +111,7 @@ func TestReadRefuses(t *testing.T) {
 	}
 }
 
-// One that finds other states than there are is caught.
+// A wrong number of states is an error.
 func TestWrongCount(t *testing.T) {
 	e := &entry{checker: checker{name: "wrong", read: func(string, string) (counts, error) {
 		return counts{states: 287, transitions: 1000}, nil
@@ -175,8 +174,8 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// The script and the program agree: options reach the program, and a wrong one
-// is one line and exit code 2.
+// The script passes options to the program. A wrong option gives an error of one line, and
+// exit code 2.
 func TestScript(t *testing.T) {
 	longtest.Require(t)
 	out, err := exec.CommandContext(t.Context(), "../compare.sh", "-tools", "tlc").CombinedOutput()

@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// printMachine says where the figures come from, as one more point of the list.
+// printMachine describes the machine, as one more item of the list.
 func printMachine(ctx context.Context, w io.Writer, tools []string) {
 	parts := []string{
 		fmt.Sprintf("%s, %d cores", processor(), runtime.NumCPU()),
@@ -35,7 +35,7 @@ func printMachine(ctx context.Context, w io.Writer, tools []string) {
 	fmt.Fprintf(w, "- %s, on %s.\n", time.Now().UTC().Format(time.DateOnly), strings.Join(parts, "; "))
 }
 
-// processor is the name that the processor gives itself, as lscpu shows it.
+// processor returns the name of the processor, as lscpu shows it.
 func processor() string {
 	text, err := os.ReadFile("/proc/cpuinfo")
 	if m := regexp.MustCompile(`model name\s*: (.*)`).FindSubmatch(text); err == nil && m != nil {

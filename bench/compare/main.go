@@ -1,14 +1,13 @@
 //go:build unix
 
-// Command compare runs caulk, SPIN and rumur in turns on two-phase commit, and
-// prints what each took as a table in Markdown.
+// Command compare runs caulk, SPIN and rumur alternately on two-phase commit, and prints
+// their time and memory as a table in Markdown.
 //
-// ../compare.sh starts it, in the folder where models is. Its first argument is
-// a temporary folder with caulk in it, in which the models are built; the others
-// are compare.sh's own.
+// ../compare.sh starts it in the folder bench. The first argument is a temporary folder
+// that contains caulk; the models are built there. The other arguments are those of
+// compare.sh.
 //
-// Every run's count of states is checked against the known one; the first that
-// differs ends the comparison.
+// The comparison ends with an error if a run does not find the known number of states.
 package main
 
 import (
@@ -27,10 +26,10 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 )
 
-// settings is what a user may choose.
+// settings contains the values of the flags.
 type settings struct {
 	managers      int
-	rumurManagers int // where rumur takes part
+	rumurManagers int // the number of managers for rumur
 	rounds        int
 	tools         []string
 	algorithms    bool // also compare all algorithms with and without the reduction
@@ -99,7 +98,7 @@ func parse(args []string) (settings, error) {
 	return s, nil
 }
 
-// entry is a row of the table: a checker at a size, and what its runs took.
+// entry is a row of the table: a checker, a size, and the results of its runs.
 type entry struct {
 	checker
 	managers int
@@ -114,8 +113,8 @@ type result struct {
 	usage
 }
 
-// choose lists who runs, the greatest size first. Where rumur takes part the
-// others do too: only equal sizes compare.
+// choose lists the entries, the largest size first. All checkers also run at rumur's size,
+// because only equal sizes can be compared.
 func choose(s settings, work string) ([]*entry, error) {
 	all := checkers(filepath.Join(work, "caulk"))
 	for _, t := range s.tools {
@@ -146,7 +145,7 @@ func choose(s settings, work string) ([]*entry, error) {
 	return entries, nil
 }
 
-// absent are those commands that are not installed.
+// absent returns the commands that are not installed.
 func absent(commands []string) []string {
 	var missing []string
 	for _, c := range commands {

@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// usage is what a process took, from its start to its end.
+// usage is the time and memory that a process has used.
 type usage struct {
 	wall time.Duration
 	cpu  time.Duration // user and system, all threads
@@ -24,8 +24,8 @@ type usage struct {
 
 // measure runs a command in a folder. It fails if the exit status is neither 0 nor among the accepted ones.
 //
-// On Linux the peak is at least the resident set of this program, which the
-// child shares until it executes another: some ten megabytes.
+// On Linux, the peak is at least the resident set of this program, about ten megabytes,
+// because the child shares it until exec.
 func measure(ctx context.Context, dir string, command []string, accepted ...int) (output string, u usage, err error) {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Dir = dir
@@ -45,7 +45,7 @@ func measure(ctx context.Context, dir string, command []string, accepted ...int)
 	return text.String(), u, nil
 }
 
-// commands runs each in turn, up to the first that fails.
+// commands runs commands in order, until one fails.
 func commands(ctx context.Context, dir string, list ...[]string) error {
 	for _, c := range list {
 		if _, _, err := measure(ctx, dir, c); err != nil {
@@ -55,15 +55,15 @@ func commands(ctx context.Context, dir string, list ...[]string) error {
 	return nil
 }
 
-// busyLoops is how much longer two busy loops side by side take than one
-// alone: 1 if two cores are really there, 2 if there is one.
+// busyLoops returns the time of two parallel busy loops, divided by the time of one: 1 if
+// two cores are available, and 2 if there is only one.
 func busyLoops() float64 {
 	alone := busy(1)
 	return busy(2).Seconds() / alone.Seconds()
 }
 
-// busy is how long so many loops take, each of about a second, that compute
-// and touch no memory.
+// busy returns the time of a number of parallel loops. Each computes for about a second,
+// and uses no memory.
 func busy(loops int) time.Duration {
 	results := make([]uint64, loops)
 	var wait sync.WaitGroup
@@ -76,7 +76,7 @@ func busy(loops int) time.Duration {
 				x ^= x >> 7
 				x ^= x << 17
 			}
-			results[i] = x // or the compiler might leave the loop out
+			results[i] = x // otherwise the compiler could remove the loop
 		})
 	}
 	wait.Wait()

@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 )
 
-// What is measured of a run.
+// The measurements of a run.
 func wall(r result) float64 { return r.wall.Seconds() }
 func cpu(r result) float64  { return r.cpu.Seconds() }
 func peak(r result) float64 { return float64(r.peak) }
@@ -75,7 +75,7 @@ func (e *entry) median(of func(result) float64) float64 {
 	return median(values)
 }
 
-// ratios divides what a took by what b took, round by round.
+// ratios divides the measurements of a by those of b, round by round.
 func ratios(a, b *entry, of func(result) float64) []float64 {
 	values := make([]float64, len(a.results))
 	for i := range values {
@@ -84,14 +84,15 @@ func ratios(a, b *entry, of func(result) float64) []float64 {
 	return values
 }
 
-// median of at least one value; of an even number the mean of the middle two.
+// median returns the median of at least one value. For an even number, it is the mean of
+// the middle two.
 func median(values []float64) float64 {
 	sorted := slices.Sorted(slices.Values(values))
 	n := len(sorted)
 	return (sorted[(n-1)/2] + sorted[n/2]) / 2
 }
 
-// spread shows the median and, of several values, the least and the greatest.
+// spread formats the median and, if there are several values, the minimum and the maximum.
 func spread(values []float64) string {
 	if len(values) == 1 {
 		return fmt.Sprintf("%.3f", values[0])
