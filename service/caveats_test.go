@@ -68,6 +68,24 @@ func TestMutexStopsClock(t *testing.T) {
 			return nil
 		},
 		wants: "refused: a job sleeps while it holds a mutex",
+	}, {
+		name: "waiting for a timer is not a deadlock",
+		do: func(ctx context.Context, d *desk) error {
+			d.mu.Lock()
+			defer d.mu.Unlock()
+			err := d.rows.Put(ctx, "a", 5)
+			<-time.After(time.Second)
+			return err
+		},
+		shared: true, wants: "refused: a job sleeps while it holds a mutex",
+	}, {
+		name: "a deadlock",
+		do: func(ctx context.Context, d *desk) error {
+			d.mu.Lock()
+			defer d.mu.Unlock()
+			return lockedCall(ctx, d)
+		},
+		wants: "deadlock: every job waits for a mutex",
 	}} {
 		t.Run(c.name, c.run)
 	}

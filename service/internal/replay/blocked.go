@@ -129,7 +129,7 @@ func (r *replay) waitUntilBlocked() {
 	})
 	if r.locked = locked; locked > 0 && r.failure == "" && len(r.newCalls) == 0 && !r.isWaiting() {
 		r.failure = "deadlock: every job waits for a mutex that another one holds"
-		if sleeping > 0 {
+		if sleeping > 0 || locked < r.running { // a job that waits for a channel can be waiting for a timer
 			r.failure = r.rp.Refuse(sleepsWithMutex)
 		}
 	}
