@@ -1,6 +1,9 @@
 package bfs
 
-import "github.com/caulk-go/caulk/explorer/internal/stateset"
+import (
+	"github.com/caulk-go/caulk/explorer/internal/memory"
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
+)
 
 // These functions estimate how much additional memory the next step needs, in bytes. The estimates
 // are rather too high: a search that ends early can be resumed with more memory, but a process that
@@ -41,4 +44,11 @@ func (s *spaceOf[K]) needBatch() int64 {
 		need += w.Out.Need(emitted)
 	}
 	return need + 4*(size+8)*fresh*s.Inconsistent/max(1, s.States)
+}
+
+// trim collects garbage early, unless the search is small.
+func (b *base) trim() {
+	if b.States > leastBatch {
+		memory.Trim()
+	}
 }

@@ -7,15 +7,16 @@ import (
 
 // copySpace copies all states to an empty space with another layout, after a change to
 // each. The levels stay the same, and so do the states that have been expanded. The order
-// within a level changes, because it depends on the hash.
+// within a level changes, because it depends on the hash. The old space cannot be searched afterwards.
 func copySpace(to, from space, change func(*global.State)) {
+	from.release()
 	sections := from.order().Sections()
 	to.order().Rebuild(from.order().Depth(), func(i int) { to.refill(from, sections[i], change) })
 	to.deferAll(from.deferredStates())
 }
 
 // refilled is the number of states that are copied at a time.
-const refilled = 1 << 18
+const refilled = 1 << 16
 
 func (s *spaceOf[K]) refill(from space, ranges []stateset.Range, change func(*global.State)) {
 	for n := stateset.Total(ranges); s.Sum(int64(n)) > 0; n = stateset.Total(ranges) {
@@ -31,6 +32,7 @@ func (s *spaceOf[K]) refill(from space, ranges []stateset.Range, change func(*gl
 			s.workers[i].Out.Flush()
 		})
 		s.insert()
+		s.trim()
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/judge"
-	"github.com/caulk-go/caulk/explorer/internal/memory"
 	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
@@ -113,9 +112,7 @@ func (s *spaceOf[K]) betweenBatches() error {
 		s.Cut = &search.Cut{Name: "depth", Limit: *d}
 		return search.ErrCut
 	}
-	if s.States > leastBatch {
-		memory.Trim()
-	}
+	s.trim()
 	if err := s.Enough(s.needBatch); err != nil {
 		return err
 	}
@@ -131,7 +128,7 @@ func (s *spaceOf[K]) betweenBatches() error {
 // memory for successors.
 const (
 	fullBatch  = 1 << 20
-	leastBatch = 1 << 15
+	leastBatch = 1 << 14
 	batchShare = 64
 )
 

@@ -96,13 +96,13 @@ func InUse() int64 {
 	return int64(samples[0].Value.Uint64() - samples[1].Value.Uint64())
 }
 
-// Trim collects garbage if the heap has grown by a tenth, and collecting is cheap, because most of the
+// Trim collects garbage if the heap has grown by 5%, and collecting is cheap, because most of the
 // heap is packed states, which contain no pointers. The runtime would wait until the heap has doubled.
 func Trim() {
 	samples := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
 	metrics.Read(samples)
 	heap, live, pointers := samples[0].Value.Uint64(), samples[1].Value.Uint64(), samples[2].Value.Uint64()
-	if heap > live+max(live/10, 2*pointers, 2<<20) {
+	if heap > live+max(live/20, pointers, 2<<20) {
 		runtime.GC()
 	}
 }
