@@ -16,7 +16,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -26,8 +25,7 @@ import (
 	"strings"
 	"syscall"
 
-	urfave "github.com/urfave/cli/v2"
-
+	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -59,34 +57,31 @@ func Run(ctx context.Context, algorithms []model.Algorithm, args []string, std S
 		}
 		return status
 	}
-	p := &program{name: strings.TrimSuffix(filepath.Base(args[0]), ".exe"), call: callOf(args[0]), algorithms: algorithms, std: std}
-	if err := p.runCommands(ctx, p.commands(), args[1:]); err != nil {
-		fmt.Fprintf(std.Err, "%s: %s\n", p.name, strings.ReplaceAll(p.explain(err), "\n", "\n"+p.name+": "))
-		switch {
-		case p.status != statusOK:
-		case errors.Is(err, context.Canceled):
-			p.status = statusEnded
-		default:
-			p.status = statusBad
-		}
+	p := command.Program{
+		Name: strings.TrimSuffix(filepath.Base(args[0]), ".exe"), Invocation: invocation(args[0]), Algorithms: algorithms,
+		Stdin: std.In, Stdout: std.Out, Stderr: std.Err,
 	}
-	return p.status
+	p.Commands = []*command.Command{
+		algosCommand(),
+		exploreCommand(),
+		joinCommand(),
+		mergeCommand(),
+		listCommand(),
+		diffCommand(),
+		replayCommand(),
+		serveCommand(),
+		runCommand(),
+		nodeCommand(),
+		validateCommand(),
+		testCommand(p.Name),
+		vetCommand(),
+	}
+	return p.Run(ctx, args[1:])
 }
 
-// program is one run of the command line.
-type program struct {
-	name       string // begins messages
-	call       string // runs the program again, in a shell
-	algorithms []model.Algorithm
-	std        Streams
-
-	command string // the running command, for hints; empty until it is known
-	status  int    // the exit status
-}
-
-// callOf returns the shell command that runs a program with this path again. A program run
+// invocation returns the shell command that runs a program with this path again. A program run
 // by "go run" has no lasting path.
-func callOf(path string) string {
+func invocation(path string) string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok || !strings.Contains(filepath.ToSlash(path), "/go-build") {
 		return trace.CommandLine(strings.TrimSuffix(path, ".exe"))
@@ -95,58 +90,4 @@ func callOf(path string) string {
 		return "go run ." + strings.TrimPrefix(info.Path, info.Main.Path)
 	}
 	return "go run " + info.Path
-}
-
-// shell returns the command line that runs a command.
-func (p *program) shell(command string, flags ...string) string {
-	return strings.TrimSpace(p.call + " " + command + " " + trace.CommandLine(flags...))
-}
-
-func (p *program) runCommands(ctx context.Context, commands []*urfave.Command, args []string) error {
-	for _, c := range commands {
-		c.HideHelp = true // caulk has its own help command
-	}
-	app := &urfave.App{
-		Name:                      p.name,
-		Commands:                  commands,
-		HideHelp:                  true,
-		Reader:                    p.std.In,
-		Writer:                    p.std.Out,
-		ErrWriter:                 p.std.Err,
-		DisableSliceFlagSeparator: true,                            // a start value may contain a comma
-		ExitErrHandler:            func(*urfave.Context, error) {}, // Run reports errors
-	}
-	args, err := p.normalize(app, args)
-	if err != nil {
-		return err
-	}
-	return app.RunContext(ctx, append([]string{p.name}, args...))
-}
-
-// commands lists the commands in the order of the help text.
-func (p *program) commands() []*urfave.Command {
-	commands := []*urfave.Command{
-		p.algosCommand(),
-		p.exploreCommand(),
-		p.joinCommand(),
-		p.mergeCommand(),
-		p.listCommand(),
-		p.diffCommand(),
-		p.replayCommand(),
-		p.serveCommand(),
-		p.runCommand(),
-		p.nodeCommand(),
-		p.validateCommand(),
-		p.testCommand(),
-		p.vetCommand(),
-	}
-	return append(commands, p.helpCommand(), p.versionCommand())
-}
-
-// print writes a result to standard output.
-func (p *program) print(text string) error {
-	if _, err := io.WriteString(p.std.Out, text); err != nil {
-		return fmt.Errorf("cannot write to standard output: %w", err)
-	}
-	return nil
 }

@@ -1,25 +1,23 @@
 package cli
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"slices"
 
-	urfave "github.com/urfave/cli/v2"
-
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/flags"
+	"github.com/caulk-go/caulk/cli/internal/output"
+	"github.com/caulk-go/caulk/cli/internal/report"
+	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
-	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/walk"
-	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
 
 // diffCommand compares two algorithms.
-func (p *program) diffCommand() *urfave.Command {
-	return &urfave.Command{
+func diffCommand() *command.Command {
+	return &command.Command{
 		Name:      "diff",
 		Usage:     "compare two algorithms: what does the newer one fix or break?",
 		ArgsUsage: "OLDER NEWER",
@@ -37,194 +35,43 @@ Exit status:
   2  bad usage
   3  a limit or an interrupt ended the search of the older algorithm, or
      that of the newer one before it broke anything`,
-		Flags: slices.Concat(withoutFlags(systemFlags(), "algo"), faultFlags(), boundFlags(),
-			withoutFlags(diagramFlags(), "graph"), []urfave.Flag{
-				&urfave.StringFlag{Name: "json", Category: outputCategory, Usage: "`FILE` the comparison as JSON"},
-				quietFlag(),
-			}),
-		Action: p.diff,
+		Flags: slices.Concat(command.Without(flags.System(), "algo"), flags.Faults(), flags.Bounds(),
+			command.Without(diagramFlags(), "graph", "sequence"), []command.Flag{
+				{Name: "json", Category: outputCategory, Value: "FILE", Doc: "the comparison as JSON"},
+			}, command.Without(reportFlags(), "json", "verbose")),
+		Action: diff,
 	}
 }
 
-func withoutFlags(flags []urfave.Flag, name string) []urfave.Flag {
-	return slices.DeleteFunc(flags, func(f urfave.Flag) bool { return f.Names()[0] == name })
-}
-
-// variant is one of the two compared algorithms.
-type variant struct {
-	sys     model.System
-	options explorer.Options
-	report  *explorer.Report
-}
-
-func (p *program) diff(c *urfave.Context) error {
-	older, newer := &variant{}, &variant{}
-	for i, v := range []*variant{older, newer} {
-		if err := p.prepare(c, c.Args().Get(i), v); err != nil {
+func diff(c *command.Call) (err error) {
+	var variants [2]report.Variant
+	var options explorer.Options // the same for both, but checked against each
+	for i, name := range c.Args {
+		variants[i].System = flags.ReadSystemOf(c, name, trace.Setting{})
+		options = flags.ReadSearch(c, variants[i].System)
+	}
+	options.KeepGoing, options.Cover = true, true
+	options.Graph = explorer.LabelGraph // the report then has all unhandled messages, however large the system is
+	out := output.Open(c, "dot", "svg", "png", "json")
+	for i, v := range variants {
+		if variants[i].Report, err = search(c, v.System, options); err != nil {
 			return err
 		}
 	}
-	var compared *explorer.Comparison
-	diagrams := func(draw func(context.Context, io.Writer, *explorer.Diagram, *explorer.Diagram) error) func(io.Writer, *explorer.Report) error {
-		return func(w io.Writer, _ *explorer.Report) error {
-			return draw(context.Background(), w, older.report.Diagram, newer.report.Diagram)
-		}
-	}
-	outs, err := p.outputs(c, []output{
-		{flag: "dot", render: func(w io.Writer, _ *explorer.Report) error {
-			return graphviz.DiffDOT(w, older.report.Diagram, newer.report.Diagram)
-		}},
-		{flag: "svg", render: diagrams(graphviz.DiffSVG)},
-		{flag: "png", render: diagrams(graphviz.DiffPNG)},
-		{flag: "json", render: func(w io.Writer, _ *explorer.Report) error { return writeJSON(w, compared) }},
-	})
-	if err != nil {
-		return err
-	}
-	for _, v := range []*variant{older, newer} {
-		if v.report, err = p.search(c, &v.sys, v.options, outs); err != nil {
-			return err
-		}
-	}
-	if compared, err = explorer.Compare(older.report, newer.report); err != nil {
-		return err
-	}
+	older, newer := variants[0].Report, variants[1].Report
+	compared, err := explorer.Compare(older, newer)
 	switch {
-	case compared.Broke && !endedEarly(older.report):
-		p.status = statusViolated
-	case endedEarly(older.report) || endedEarly(newer.report):
-		p.status = statusEnded
-	}
-	return outs.deliver(nil, func(page *page) { page.comparison(compared, older, newer) })
-}
-
-// prepare sets the system and the search options of a variant.
-func (p *program) prepare(c *urfave.Context, name string, v *variant) (err error) {
-	if v.sys, err = p.systemOf(c, name, &trace.Setting{}); err != nil {
+	case err != nil:
 		return err
+	case compared.Broke && !command.EndedEarly(older):
+		c.Status = command.StatusViolated
+	case command.EndedEarly(older) || command.EndedEarly(newer):
+		c.Status = command.StatusEnded
 	}
-	v.options, err = searchOptions(c, &v.sys)
-	v.options.KeepGoing, v.options.Cover = true, true
-	v.options.Graph = explorer.LabelGraph // the report then has all unhandled messages, however large the system is
-	return err
-}
-
-// comparison writes the differences between two variants. The errors that only the newer
-// one has come last, with their paths, and then the verdict.
-func (p *page) comparison(c *explorer.Comparison, older, newer *variant) {
-	p.line("%s", p.paint(bold, "older  "+describe(&older.sys)))
-	p.line("%s", p.paint(bold, "newer  "+describe(&newer.sys)))
-	p.line("")
-	a, b := c.Older, c.Newer
-	p.table("lrr", [][]string{
-		{pad("", 12), printable.Line(a.Algo), printable.Line(b.Algo)},
-		{"states", grouped(a.States), grouped(b.States)},
-		{"transitions", grouped(a.Transitions), grouped(b.Transitions)},
-		{"unhandled", fmt.Sprint(a.UnhandledPairs), fmt.Sprint(b.UnhandledPairs)},
-		{"verdict", string(a.Verdict), string(b.Verdict)},
-	})
-	p.changes(c)
-	p.pairsByState("fixed", pairsOf(c.Fixed))
-	p.pairsByState("still unhandled", pairsOf(c.StillUnhandled))
-	p.pairsByState("newly reachable", c.NewlyReachable)
-	p.pairsByState("no longer reachable", c.NoLongerReachable)
-	for _, q := range c.NewlyUnhandled {
-		p.line("\n%s %s", p.paint(red, "newly unhandled:"), p.paint(bold, pairTitle(explorer.Unhandled{
-			AgentState: q.AgentState, Message: q.Message, Moves: *q.NewerMoves, Path: q.Path})))
-		p.moves(&newer.sys, q.Path, nil, walk.Along(&newer.sys, nil, q.Path))
-	}
-	if v := newer.report.Violation; v != nil && breaks(c, v.Property) {
-		p.line("\n%s %s", p.paint(red, "newly violated:"), p.paint(bold, fmt.Sprintf("%s, %s:", printable.Line(v.Property), length(v))))
-		p.moves(&newer.sys, v.Path, v.LoopFrom, walk.Along(&newer.sys, v.Start, v.Path))
-	}
-	p.line("")
-	for _, v := range []*variant{older, newer} {
-		if len(v.report.Bounds) > 0 {
-			p.line("Of %s:", v.sys.Name)
-			p.bounds(v.report)
-		}
-	}
-	p.outcome(c)
-}
-
-// changes writes the verdicts of both variants on each property.
-func (p *page) changes(c *explorer.Comparison) {
-	if len(c.Properties) == 0 {
-		return
-	}
-	p.line("")
-	var rows [][]string
-	for _, q := range c.Properties {
-		text := fmt.Sprintf("%s → %s", cmp.Or(q.Older, "missing"), cmp.Or(q.Newer, "missing"))
-		if q.Change == explorer.Same {
-			text = string(q.Newer)
-		}
-		colour := map[explorer.Change]string{explorer.Broken: red, explorer.Mended: green}[q.Change]
-		rows = append(rows, []string{printable.Line(q.Name), p.paint(colour, text)})
-	}
-	p.table("ll", rows)
-}
-
-func pairsOf(changes []explorer.PairChange) (pairs []explorer.Pair) {
-	for _, c := range changes {
-		pairs = append(pairs, c.Pair)
-	}
-	return pairs
-}
-
-// pairsByState writes the messages that agents can receive in each state.
-func (p *page) pairsByState(title string, pairs []explorer.Pair) {
-	if len(pairs) == 0 {
-		return
-	}
-	p.line("\n%s", p.paint(bold, title+": "+plural(int64(len(pairs)), "pair")))
-	var states []string
-	messages := map[string][]string{}
-	for _, q := range pairs {
-		state := printable.Line(q.AgentState)
-		if len(messages[state]) == 0 {
-			states = append(states, state)
-		}
-		messages[state] = append(messages[state], q.Message)
-	}
-	var rows [][]string
-	for _, state := range states {
-		for _, line := range p.list(messages[state], widest(states...)+4) {
-			rows = append(rows, []string{state, line})
-			state = ""
-		}
-	}
-	p.table("ll", rows)
-}
-
-// breaks reports whether only the newer variant violates a property.
-func breaks(c *explorer.Comparison, property string) bool {
-	if property == noPanic {
-		return c.Older.Violation == nil || c.Older.Violation.Property != noPanic
-	}
-	return slices.ContainsFunc(c.Properties, func(q explorer.PropertyChange) bool { return q.Name == property && q.Change == explorer.Broken })
-}
-
-// outcome writes the last line: whether anything broke, and what changed.
-func (p *page) outcome(c *explorer.Comparison) {
-	var changes []string
-	if n := len(c.NewlyUnhandled); n > 0 {
-		changes = append(changes, plural(int64(n), "pair")+" newly unhandled")
-	}
-	if n := len(c.Fixed); n > 0 {
-		changes = append(changes, plural(int64(n), "pair")+" fixed")
-	}
-	for _, q := range c.Properties {
-		switch q.Change {
-		case explorer.Broken:
-			changes = append(changes, printable.Line(q.Name)+" "+string(q.Newer))
-		case explorer.Mended:
-			changes = append(changes, printable.Line(q.Name)+" no longer "+string(q.Older))
-		}
-	}
-	verdict, otherwise := p.paint(green, "nothing broken"), "no change"
-	if c.Broke {
-		verdict, otherwise = p.paint(red, "broken"), "a handler panics"
-	}
-	p.line("%s: %s", verdict, cmp.Or(enumerate(changes, "and"), otherwise))
+	ctx := context.Background()
+	return out.Deliver(compared, output.Contents{
+		"dot": func(w io.Writer) error { return graphviz.DiffDOT(w, older.Diagram, newer.Diagram) },
+		"svg": func(w io.Writer) error { return graphviz.DiffSVG(ctx, w, older.Diagram, newer.Diagram) },
+		"png": func(w io.Writer) error { return graphviz.DiffPNG(ctx, w, older.Diagram, newer.Diagram) },
+	}, func(page *terminal.Page) { report.WriteComparison(page, compared, variants[0], variants[1]) })
 }

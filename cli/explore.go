@@ -4,8 +4,11 @@ import (
 	"errors"
 	"slices"
 
-	urfave "github.com/urfave/cli/v2"
-
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/flags"
+	"github.com/caulk-go/caulk/cli/internal/output"
+	"github.com/caulk-go/caulk/cli/internal/report"
+	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
@@ -13,8 +16,8 @@ import (
 )
 
 // exploreCommand explores every state of a system.
-func (p *program) exploreCommand() *urfave.Command {
-	return &urfave.Command{
+func exploreCommand() *command.Command {
+	return &command.Command{
 		Name:  "explore",
 		Usage: "search every state of a system for a violated property",
 		Description: `Delivers messages in every order, with the faults that the flags allow at every point, and stops at the first state that violates a property. The report shows the path to that state; its last line is the verdict. If FILE is -, the output goes to standard output and the readable report to standard error.
@@ -32,103 +35,69 @@ Exit status:
 A random search is never complete: it needs a limit, and exits with 3 if it finds no violation.
 
 The first interrupt ends the search with a report; the second kills the process. With --checkpoint, a search can be resumed later, with other limits, workers and outputs, and gives the same report as an uninterrupted one. --max-memory does not limit the drawing of diagrams after the search.`,
-		Flags:  slices.Concat(systemFlags(), []urfave.Flag{fromFlag()}, faultFlags(), orderFlags(), boundFlags(), checkpointFlags(), processFlags(), diagramFlags(), []urfave.Flag{sequenceFlag()}, ciFlags(), reportFlags()),
-		Action: p.explore,
+		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), flags.Order(), flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), reportFlags()),
+		Action: explore,
 	}
 }
 
-func (p *program) explore(c *urfave.Context) error {
-	saved, err := p.saved(c)
-	if err != nil {
+func explore(c *command.Call) error {
+	sys, options := flags.ReadResumable(c)
+	if options.Cover = c.Bool("cover"); options.Cover && c.Bool("quiet") && !c.IsSet("json", "markdown") {
+		c.Failf("--cover: no output shows the coverage; omit --quiet, or add --json or --markdown FILE")
+	}
+	out := output.Open(c, "dot", "svg", "png", "json", "sequence", "junit", "sarif", "markdown", "html")
+	options.Graph = graph(c)
+	out.Protect("checkpoint")
+	out.Protect("resume")
+	r, err := search(c, sys, options)
+	unsaved, _ := errors.AsType[*explorer.CheckpointError](err) // there is a report, but no checkpoint
+	if err != nil && unsaved == nil {
 		return err
 	}
-	var setting *trace.Setting
-	if saved != nil && !c.IsSet("algo") {
-		setting = &saved.Setting
+	listing := commandLine(c, listCommand())
+	if c.IsSet("from") || c.IsSet("resume") && !c.IsSet("algo") { // the flags are not the whole setting
+		listing = c.Shell("list", trace.SettingOf(sys).Flags()...)
 	}
-	base, err := p.base(c, setting)
-	if err != nil {
-		return err
-	}
-	sys, err := p.system(c, base)
-	if err != nil {
-		return err
-	}
-	options, err := searchOptions(c, &sys)
-	if err != nil {
-		return err
-	}
-	if options.Cover, err = coverOption(c); err != nil {
-		return err
-	}
-	listing := p.commandLine(c, p.listCommand())
-	if base != nil { // the flags are not the whole setting
-		listing = p.shell("list", trace.SettingOf(&sys).Flags()...)
-	}
-	write := func(r *explorer.Report, to *page) { to.report(r, &sys, listing) }
-	ci, err := p.ciOutputs(c, &sys, write)
-	if err != nil {
-		return err
-	}
-	outs, err := p.outputs(c, slices.Concat(reportOutputs(), []output{sequenceOutput(c, &sys)}, ci))
-	if err != nil {
-		return err
-	}
-	if err := outs.checkpointOptions(c, &options, saved); err != nil {
-		return err
-	}
-	options.Graph = outs.graph
-	report, err := p.search(c, &sys, options, outs)
-	var unsaved *explorer.CheckpointError // there is a report, but no checkpoint
-	if err != nil && !errors.As(err, &unsaved) {
-		return err
-	}
-	p.status = statusOf(report)
-	err = outs.deliver(report, func(page *page) { write(report, page) })
-	if !outs.quiet || unsaved != nil {
-		p.printSaved(options.Checkpoint, report, unsaved)
+	err = deliverSearch(c, out, r, sys, listing)
+	unfinished := slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" })
+	switch file := options.Checkpoint; {
+	case unsaved != nil: // this does not change the exit status
+		c.Logf("%s", unsaved)
+	case file != "" && unfinished && !c.Bool("quiet"):
+		c.Logf("the search is saved in %s, with %s; to resume it:\n  %s",
+			file, printable.Plural(r.States, "state"), c.Shell("explore", "--resume", file, "--checkpoint", file))
 	}
 	return err
 }
 
-// search explores a system, and shows the progress on standard error.
-func (p *program) search(c *urfave.Context, sys *model.System, o explorer.Options, outs *outputs) (*explorer.Report, error) {
-	if !outs.quiet {
-		meter := newMeter(p.std.Err)
-		defer meter.clear()
+// search explores a system, and shows the progress on standard error. If the flags have an
+// error, it returns that instead.
+func search(c *command.Call, sys *model.System, o explorer.Options) (*explorer.Report, error) {
+	const most = 1000
+	processes, machines := flags.Number(c, "processes", 1, most, 0), flags.Number(c, "machines", 1, most, 0)
+	if c.Err() != nil {
+		return nil, c.Err()
+	}
+	if !c.Bool("quiet") {
+		meter := terminal.NewMeter(c.Stderr)
+		defer meter.Clear()
 		o.Progress = func(progress explorer.Progress) {
-			meter.show(progress.Elapsed, progressText(progress))
+			meter.Show(progress.Elapsed, report.Progress(progress))
 			for _, text := range progress.Growing {
-				meter.note("Note: " + printable.Line(text))
+				meter.Note("Note: " + printable.Line(text))
 			}
-			meter.warn(p.name, progress.Unsaved)
+			meter.Warn(c.Name, progress.Unsaved)
 		}
 	}
-	return p.exploreTogether(c, sys, o)
-}
-
-// commandLine returns the command line that runs another command with the flags of this one.
-func (p *program) commandLine(c *urfave.Context, other *urfave.Command) string {
-	return p.shell(other.Name, flagsFor(c, other)...)
-}
-
-// flagsFor returns those flags of this command that another also has, except for output.
-func flagsFor(c *urfave.Context, other *urfave.Command) (words []string) {
-	for _, f := range other.Flags {
-		name := f.Names()[0]
-		if !c.IsSet(name) || f.(urfave.CategorizableFlag).GetCategory() == outputCategory {
-			continue
-		}
-		switch {
-		case !takesValue(f):
-			words = append(words, "--"+name)
-		case repeatable(f):
-			for _, value := range c.StringSlice(name) {
-				words = append(words, "--"+name, value)
-			}
-		default:
-			words = append(words, "--"+name, c.String(name))
-		}
+	if processes > 0 || machines > 0 {
+		return exploreTogether(c, sys, o, processes, machines)
 	}
-	return words
+	return explorer.Explore(c.Context, *sys, o)
+}
+
+// commandLine returns the command line that runs another command with the flags of this one, except
+// for output.
+func commandLine(c *command.Call, other *command.Command) string {
+	shared := slices.DeleteFunc(other.Flags, func(f command.Flag) bool { return f.Category == outputCategory })
+	return c.Shell(other.Name, c.Words(shared)...)
 }

@@ -11,8 +11,10 @@ import (
 	"slices"
 	"strings"
 
-	urfave "github.com/urfave/cli/v2"
-
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/flags"
+	"github.com/caulk-go/caulk/cli/internal/output"
+	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/gotest"
 	"github.com/caulk-go/caulk/model"
@@ -21,19 +23,19 @@ import (
 
 const testCategory = "The test"
 
-// testFlags are the flags for the package and the file of the test.
-func testFlags() []urfave.Flag {
-	return []urfave.Flag{
-		&urfave.StringFlag{Name: "expr", Category: testCategory, Usage: "`EXPR` the argument of cli.Main in your main function: a Go expression of type []model.Algorithm (default: algos.All(), for the algorithms that come with caulk)"},
-		&urfave.StringFlag{Name: "import", Category: testCategory, Usage: "`PATH` import path of the package that the expression uses, or NAME=PATH (default: none, the expression uses the package of the test)"},
-		&urfave.StringFlag{Name: "package", Category: testCategory, Usage: "`NAME` package clause of the test (default: by the Go files in the folder of --out)"},
-		&urfave.StringFlag{Name: "out", Category: testCategory, Usage: "`FILE` where to write the test, such as raft/found_test.go (default: standard output)"},
+// testFlags returns the flags for the package and the file of the test.
+func testFlags() []command.Flag {
+	return []command.Flag{
+		{Name: "expr", Category: testCategory, Value: "EXPR", Doc: "the argument of cli.Main in your main function: a Go expression of type []model.Algorithm (default: algos.All(), for the algorithms that come with caulk)"},
+		{Name: "import", Category: testCategory, Value: "PATH", Doc: "import path of the package that the expression uses, or NAME=PATH (default: none, the expression uses the package of the test)"},
+		{Name: "package", Category: testCategory, Value: "NAME", Doc: "package clause of the test (default: by the Go files in the folder of --out)"},
+		{Name: "out", Category: testCategory, Value: "FILE", Doc: "where to write the test, such as raft/found_test.go (default: standard output)"},
 	}
 }
 
 // testCommand writes a Go test from a counterexample.
-func (p *program) testCommand() *urfave.Command {
-	return &urfave.Command{
+func testCommand(program string) *command.Command {
+	return &command.Command{
 		Name:      "test",
 		Usage:     "write a Go test that replays the path to a violation",
 		ArgsUsage: "[PATH.json]",
@@ -41,11 +43,11 @@ func (p *program) testCommand() *urfave.Command {
 
 The test needs the expression that your main function passes to cli.Main. If that is raft.All(), from another package:
 
-  ` + p.name + ` test --algo NAME --expr 'raft.All()' --import example.org/raft --out raft_test.go
+  ` + program + ` test --algo NAME --expr 'raft.All()' --import example.org/raft --out raft_test.go
 
 If it is []model.Algorithm{algorithm()}, a function of package main, write the test into the folder of that package:
 
-  ` + p.name + ` test --algo NAME --expr '[]model.Algorithm{algorithm()}' --out found_test.go
+  ` + program + ` test --algo NAME --expr '[]model.Algorithm{algorithm()}' --out found_test.go
 
 Exit status:
 
@@ -55,98 +57,86 @@ Exit status:
   3  a limit or an interrupt ended the search before anything was found
 
 With a path file that no longer leads to a violation: 0 if every move is possible, and 125 if one is not.`,
-		Flags:  slices.Concat(systemFlags(), faultFlags(), withoutFlags(orderFlags(), "keep-going"), boundFlags(), testFlags()),
-		Action: p.test,
+		Flags:  slices.Concat(flags.System(), flags.Faults(), command.Without(flags.Order(), "keep-going"), flags.Bounds(), testFlags()),
+		Action: writeTest,
 	}
 }
 
-func (p *program) test(c *urfave.Context) error {
-	var path *trace.Path
-	var sys model.System
-	var err error
-	if name := c.Args().First(); name != "" {
-		path, sys, err = p.pathToTest(c, name)
-	} else {
-		sys, err = p.system(c, nil)
+func writeTest(c *command.Call) error {
+	path := pathToTest(c)
+	sys := flags.ReadSystem(c, path.Setting)
+	c.Default("out", "-")
+	out := output.Open(c, "out")
+	if c.Err() != nil {
+		return c.Err()
 	}
-	if err != nil {
-		return err
-	}
-	out, err := newTarget(cmp.Or(c.String("out"), "-"))
-	if err != nil {
-		return err
-	}
-	file, err := p.testFile(c, &sys)
+	file, err := testFile(c, sys)
 	if err != nil {
 		return err
 	}
 	var reason string // for an empty list of tests
-	if path != nil {
+	if c.Arg() != "" {
 		var o trace.Outcome
-		if o, err = p.testOfPath(&sys, *path, file); o.Verdict == trace.Diverged {
-			p.status = statusDiverged
+		if o, err = testOfPath(c, sys, path, file); o.Verdict == trace.Diverged {
+			c.Status = command.StatusDiverged
 		}
 		reason = o.String()
 	} else {
-		reason, err = p.testOfSearch(c, &sys, file)
+		reason, err = testOfSearch(c, sys, file)
 	}
 	if err != nil {
 		return err
 	}
 	if len(file.Tests) == 0 {
-		fmt.Fprintf(p.std.Err, "%s: no test is written: %s\n", p.name, reason)
+		c.Logf("no test is written: %s", reason)
 		return nil
 	}
 	source, err := file.Source()
 	if err != nil {
 		return err
 	}
-	return out.write(source, p.std.Out)
+	return out.Write("out", source)
 }
 
-// pathToTest reads a path, and makes its system.
-func (p *program) pathToTest(c *urfave.Context, name string) (*trace.Path, model.System, error) {
-	for _, f := range slices.Concat(withoutFlags(orderFlags(), "keep-going"), boundFlags()) {
-		if flag := f.Names()[0]; c.IsSet(flag) {
-			return nil, model.System{}, usagef("--%s: the path is in %s, so there is no search", flag, name)
-		}
+// pathToTest reads the path in the argument, if there is one.
+func pathToTest(c *command.Call) trace.Path {
+	name := c.Arg()
+	if name == "" {
+		return trace.Path{}
 	}
-	path, err := p.readPath(name)
-	if err != nil {
-		return nil, model.System{}, err
+	if words := c.Words(flags.Order(), flags.Bounds()); words != nil {
+		c.Failf("%s: the path is in %s, so there is no search", words[0], name)
+		return trace.Path{}
 	}
-	if path.Setting != nil && path.Setting.From != "" {
-		return nil, model.System{}, fmt.Errorf("%s begins in %s, a state of a trace, which a Go test does not have: use %s replay", name, path.Setting.From, p.call)
+	path, err := readPath(c, name)
+	if c.Check(err) && path.Setting != nil && path.Setting.From != "" {
+		c.Check(fmt.Errorf("%s begins in %s, a state of a trace, which a Go test does not have: use %s", name, path.Setting.From, c.Shell("replay")))
 	}
-	sys, err := p.system(c, path.Setting)
-	return &path, sys, err
+	return path
 }
 
 // testFile returns the test file without its tests. It checks the flags for names, so that
 // errors come before the search.
-func (p *program) testFile(c *urfave.Context, sys *model.System) (*gotest.File, error) {
+func testFile(c *command.Call, sys *model.System) (*gotest.File, error) {
 	f := &gotest.File{Algorithms: c.String("expr"), Import: c.String("import")}
 	if f.Algorithms == "" {
-		algorithm, err := p.algorithm(sys.Name)
+		algorithm, err := c.Algorithm(sys.Name)
 		if err != nil {
 			return nil, err
 		}
 		made := packageOf(algorithm)
 		switch {
 		case f.Import != "":
-			return nil, usagef("--import needs --expr, the list of algorithms in that package")
+			return nil, command.Usagef("--import needs --expr, the list of algorithms in that package")
 		case made == "main":
-			return nil, usagef("add --expr with the argument of cli.Main in your main function, and write the test into its folder: %s", p.shell("test", "--algo", sys.Name, "--expr", "[]model.Algorithm{algorithm()}", "--out", "found_test.go"))
+			return nil, command.Usagef("add --expr with the argument of cli.Main in your main function, and write the test into its folder: %s", c.Shell("test", "--algo", sys.Name, "--expr", "[]model.Algorithm{algorithm()}", "--out", "found_test.go"))
 		case !isWithin(made, ownAlgorithms):
-			return nil, usagef("add --expr with the argument of cli.Main in your main function, and --import with its package: %s is made in %s", sys.Name, made)
+			return nil, command.Usagef("add --expr with the argument of cli.Main in your main function, and --import with its package: %s is made in %s", sys.Name, made)
 		}
 		f.Algorithms, f.Import = "algos.All()", ownAlgorithms
 	}
 	if f.Package = c.String("package"); f.Package == "" {
-		folder := "."
-		if name := c.String("out"); name != "" && name != "-" {
-			folder = filepath.Dir(name)
-		}
+		folder := filepath.Dir(c.String("out"))                             // the current one for -
 		if found, _ := build.ImportDir(folder, 0); len(found.GoFiles) > 0 { // after an error, there are none
 			f.Package = found.Name
 		}
@@ -154,14 +144,14 @@ func (p *program) testFile(c *urfave.Context, sys *model.System) (*gotest.File, 
 		case f.Import != "":
 			f.Package = cmp.Or(f.Package, "caulk") + "_test"
 		case f.Package == "":
-			return nil, usagef("add --package: there is no Go file in %s that names it", folder)
+			return nil, command.Usagef("add --package: there is no Go file in %s that names it", folder)
 		}
 	}
 	if _, err := parser.ParseExpr(f.Algorithms); err != nil {
-		return nil, usagef("--expr: %s is not a Go expression: %s", f.Algorithms, err)
+		return nil, command.Usagef("--expr: %s is not a Go expression: %s", f.Algorithms, err)
 	}
 	if _, err := f.Source(); err != nil {
-		return nil, usagef("--package or --import is not valid in Go: %s", err)
+		return nil, command.Usagef("--package or --import is not valid in Go: %s", err)
 	}
 	return f, nil
 }
@@ -175,43 +165,40 @@ func packageOf(a *model.Algorithm) string {
 }
 
 // ownAlgorithms is the package with the algorithms that come with caulk.
-const ownAlgorithms = modulePath + "/algos"
+const ownAlgorithms = command.Module + "/algos"
 
 // isWithin reports whether a package is another one, or in a folder of it.
 func isWithin(path, other string) bool { return strings.HasPrefix(path+"/", other+"/") }
 
 // testOfPath replays a path, and adds its test if it still fails.
-func (p *program) testOfPath(sys *model.System, path trace.Path, file *gotest.File) (trace.Outcome, error) {
+func testOfPath(c *command.Call, sys *model.System, path trace.Path, file *gotest.File) (trace.Outcome, error) {
 	o, err := trace.Replay(sys, path)
 	if err != nil || o.Verdict != trace.StillFails {
 		return o, err
 	}
 	subject, reason := path.Property, ""
 	if o.Panic != nil {
-		subject, reason = noPanic, fmt.Sprintf("%s panics: %s", o.Panic.Site, o.Panic.Value)
+		subject, reason = report.NoPanic, fmt.Sprintf("%s panics: %s", o.Panic.Site, o.Panic.Value)
 	}
 	for _, f := range o.Failures {
 		subject, reason = cmp.Or(subject, f.Property, f.Reason), cmp.Or(reason, f.String())
 	}
 	setting := trace.SettingOf(sys)
 	file.Tests = []gotest.Test{{
-		Subject: subject, Reason: reason, Command: p.shell("explore", setting.Flags()...),
+		Subject: subject, Reason: reason, Command: c.Shell("explore", setting.Flags()...),
 		Path: trace.Path{Setting: &setting, Property: path.Property, LoopFrom: path.LoopFrom, Steps: o.Steps()},
 	}}
 	return o, nil
 }
 
 // testOfSearch adds the tests of a search, or returns the reason why there is none.
-func (p *program) testOfSearch(c *urfave.Context, sys *model.System, file *gotest.File) (reason string, err error) {
-	options, err := searchOptions(c, sys)
-	if err != nil {
-		return "", err
-	}
+func testOfSearch(c *command.Call, sys *model.System, file *gotest.File) (reason string, err error) {
+	options := flags.ReadSearch(c, sys)
 	options.Graph = explorer.LabelGraph // the report then has all unhandled messages, however large the system is
 	if options.Search == explorer.Random {
 		options.Graph = explorer.NoGraph
 	}
-	r, err := p.search(c, sys, options, &outputs{})
+	r, err := search(c, sys, options)
 	if err != nil {
 		return "", err
 	}
@@ -222,7 +209,7 @@ func (p *program) testOfSearch(c *urfave.Context, sys *model.System, file *gotes
 			setting.Starts = v.Start
 		}
 		file.Tests = []gotest.Test{{
-			Subject: v.Property, Reason: v.Property + ": " + v.Reason, Command: p.commandLine(c, p.exploreCommand()),
+			Subject: v.Property, Reason: v.Property + ": " + v.Reason, Command: commandLine(c, exploreCommand()),
 			Path: trace.Path{Setting: &setting, Property: v.Property, LoopFrom: v.LoopFrom, Steps: v.Path},
 		}}
 		return "", nil
@@ -231,13 +218,13 @@ func (p *program) testOfSearch(c *urfave.Context, sys *model.System, file *gotes
 		for _, a := range *r.Unhandled {
 			file.Tests = append(file.Tests, gotest.Test{
 				Subject: a.AgentState + " " + a.Message, Reason: fmt.Sprintf("an agent in %s receives %s and halts", a.AgentState, a.Message),
-				Command: p.commandLine(c, p.listCommand()), Path: trace.Path{Setting: &setting, Steps: a.Path},
+				Command: commandLine(c, listCommand()), Path: trace.Path{Setting: &setting, Steps: a.Path},
 			})
 		}
 	}
 	if len(file.Tests) > 0 {
 		return "", nil
 	}
-	p.status = statusOf(r)
-	return fmt.Sprintf("%s: %s", r.Verdict, verdictText(r)), nil
+	c.Status = command.StatusOf(r)
+	return report.Verdict(r), nil
 }

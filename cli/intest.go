@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -45,39 +46,39 @@ func testNamed(algorithms []model.Algorithm, args []string) (pkg, test string) {
 // runInTest builds the test binary of a package, and runs the command in one of its tests.
 func runInTest(ctx context.Context, pkg, test string, args []string, std Streams) (status int, err error) {
 	if args[1] == "test" {
-		return statusBad, fmt.Errorf("%s.%s is a Go test, which fails until the service is correct: run it with go test", pkg, test)
+		return command.StatusBad, fmt.Errorf("%s.%s is a Go test, which fails until the service is correct: run it with go test", pkg, test)
 	}
 	dir, err := os.MkdirTemp("", "caulk")
 	if err != nil {
-		return statusBad, err
+		return command.StatusBad, err
 	}
 	defer os.RemoveAll(dir)
 	binary, reached := filepath.Join(dir, "test"), filepath.Join(dir, "reached")
 	build := exec.CommandContext(ctx, "go", "test", "-c", "-tags", "caulk", "-o", binary, pkg)
 	if output, err := build.CombinedOutput(); err != nil {
-		return statusBad, fmt.Errorf("cannot build the tests of %s: %w\n%s", pkg, err, strings.TrimSpace(string(output)))
+		return command.StatusBad, fmt.Errorf("cannot build the tests of %s: %w\n%s", pkg, err, strings.TrimSpace(string(output)))
 	}
-	command, err := json.Marshal(append([]string{pkg + "." + test}, args...))
+	line, err := json.Marshal(append([]string{pkg + "." + test}, args...))
 	if err != nil {
-		return statusBad, err
+		return command.StatusBad, err
 	}
 	parts := strings.Split(test, "/")
 	for i, part := range parts {
 		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
 	}
 	if list, err := exec.CommandContext(ctx, binary, "-test.list", parts[0]).Output(); err == nil && len(list) == 0 {
-		return statusBad, fmt.Errorf("there is no test %s in %s", test, pkg)
+		return command.StatusBad, fmt.Errorf("there is no test %s in %s", test, pkg)
 	}
 	run := exec.CommandContext(ctx, binary, "-test.run", strings.Join(parts, "/"), "-test.timeout", "0")
-	run.Env = append(os.Environ(), TestCommand+"="+string(command), TestReached+"="+reached)
+	run.Env = append(os.Environ(), TestCommand+"="+string(line), TestReached+"="+reached)
 	run.Stdin, run.Stdout, run.Stderr = std.In, std.Out, std.Err
 	run.Cancel = func() error { return run.Process.Signal(os.Interrupt) }
 	err = run.Run()
 	if _, missing := os.Stat(reached); missing != nil {
-		return statusBad, fmt.Errorf("%s of %s does not call service.Check", test, pkg)
+		return command.StatusBad, fmt.Errorf("%s of %s does not call service.Check", test, pkg)
 	}
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return exit.ExitCode(), nil
 	}
-	return statusOK, err
+	return command.StatusOK, err
 }

@@ -9,13 +9,11 @@ import (
 	"os/exec"
 	"slices"
 
-	urfave "github.com/urfave/cli/v2"
-
+	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/group"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 const processesCategory = "Several processes"
@@ -26,27 +24,27 @@ const (
 	childVariable  = "CAULK_CHILD"
 )
 
-// processFlags are the flags of a search in several processes.
-func processFlags() []urfave.Flag {
-	return append([]urfave.Flag{
-		&urfave.StringFlag{Name: "processes", Category: processesCategory, Usage: "`N` search with this number of processes on this machine"},
-		&urfave.StringFlag{Name: "machines", Category: processesCategory, Usage: "`N` search with this number of machines; run join on the others"},
-		&urfave.StringFlag{Name: "listen", Category: processesCategory, Usage: "`HOST:PORT` where the other machines join (default: port 4222 of every address)"},
+// processFlags returns the flags of a search in several processes.
+func processFlags() []command.Flag {
+	return append([]command.Flag{
+		{Name: "processes", Category: processesCategory, Value: "N", Doc: "search with this number of processes on this machine"},
+		{Name: "machines", Category: processesCategory, Value: "N", Doc: "search with this number of machines; run join on the others"},
+		{Name: "listen", Category: processesCategory, Value: "HOST:PORT", Doc: "where the other machines join (default: port 4222 of every address)"},
 	}, connectionFlags()...)
 }
 
-// connectionFlags are the flags that the host and the processes that join must agree on.
-func connectionFlags() []urfave.Flag {
-	return []urfave.Flag{
-		&urfave.StringFlag{Name: "secret", Category: processesCategory, EnvVars: []string{secretVariable}, Usage: "`TEXT` that all machines must know; also from $" + secretVariable + ". By default, explore makes a random one and shows it"},
-		&urfave.StringFlag{Name: "nats", Category: processesCategory, Usage: "`URL` of an existing NATS cluster (default: each process has a NATS server of its own)"},
-		&urfave.StringFlag{Name: "nats-creds", Category: processesCategory, Usage: "`FILE` with NATS credentials"},
+// connectionFlags returns the flags that the host and the processes that join must agree on.
+func connectionFlags() []command.Flag {
+	return []command.Flag{
+		{Name: "secret", Category: processesCategory, EnvVars: []string{secretVariable}, Value: "TEXT", Doc: "that all machines must know; also from $" + secretVariable + ". By default, explore makes a random one and shows it"},
+		{Name: "nats", Category: processesCategory, Value: "URL", Doc: "of an existing NATS cluster (default: each process has a NATS server of its own)"},
+		{Name: "nats-creds", Category: processesCategory, Value: "FILE", Doc: "with NATS credentials"},
 	}
 }
 
 // joinCommand takes part in a search of several machines.
-func (p *program) joinCommand() *urfave.Command {
-	return &urfave.Command{
+func joinCommand() *command.Command {
+	return &command.Command{
 		Name:      "join",
 		Usage:     "take part in a search of several machines",
 		ArgsUsage: "[HOST:PORT]",
@@ -60,69 +58,51 @@ Exit status:
   2  bad usage, or the first machine cannot be reached any more
   3  interrupted; the search waits until another machine joins`,
 		Flags:  connectionFlags(),
-		Action: p.join,
+		Action: join,
 	}
 }
 
-func (p *program) join(c *urfave.Context) error {
-	address := c.Args().First()
+func join(c *command.Call) error {
+	address := c.Arg()
 	switch {
 	case address == "" && !c.IsSet("nats"):
-		return usagef("join: the address of the first machine is missing")
+		return command.Usagef("join: the address of the first machine is missing")
 	case address != "" && c.IsSet("nats"):
-		return usagef("join %s: with --nats, there is no address", address)
+		return command.Usagef("join %s: with --nats, there is no address", address)
 	case c.String("secret") == "":
-		return usagef("--secret is missing: the first machine shows it")
+		return command.Usagef("--secret is missing: the first machine shows it")
 	}
 	if _, _, err := net.SplitHostPort(address); address != "" && err != nil {
-		return usagef("join %s: the port is missing: use HOST:PORT", address)
+		return command.Usagef("join %s: the port is missing: use HOST:PORT", address)
 	}
 	ctx := c.Context
 	if os.Getenv(childVariable) != "" {
 		ctx = context.WithoutCancel(ctx) // the host handles the interrupt
 	}
-	err := group.Join(ctx, address, p.groupOptions(c), func(s trace.Setting) (model.System, error) {
-		algorithm, err := p.algorithm(s.Algo)
-		if err != nil {
-			return model.System{}, err
-		}
-		return s.System(algorithm)
-	})
+	err := group.Join(ctx, address, groupOptions(c), c.System)
 	if ctx.Err() != nil {
-		p.status = statusEnded
+		c.Status = command.StatusEnded
 		return nil
 	}
 	return err
 }
 
-func (p *program) groupOptions(c *urfave.Context) group.Options {
+func groupOptions(c *command.Call) group.Options {
 	return group.Options{
 		Server: c.String("nats"), Credentials: c.String("nats-creds"), Secret: c.String("secret"),
-		Log: func(text string) { fmt.Fprintf(p.std.Err, "%s: %s\n", p.name, printable.Line(text)) },
+		Log: func(text string) { c.Logf("%s", printable.Line(text)) },
 	}
 }
 
-// exploreTogether explores a system with the processes that the flags describe.
-func (p *program) exploreTogether(c *urfave.Context, sys *model.System, o explorer.Options) (*explorer.Report, error) {
-	const most = 1000
-	processes, err := numberFlag(c, "processes", 1, most, 0)
-	if err != nil {
-		return nil, err
-	}
-	machines, err := numberFlag(c, "machines", 1, most, 0)
-	if err != nil {
-		return nil, err
-	}
-	if processes == 0 && machines == 0 {
-		return explorer.Explore(c.Context, *sys, o)
-	}
-	options := p.groupOptions(c)
+// exploreTogether explores a system with several processes or machines.
+func exploreTogether(c *command.Call, sys *model.System, o explorer.Options, processes, machines int) (*explorer.Report, error) {
+	options := groupOptions(c)
 	listen := c.String("listen")
 	switch {
 	case processes > 0 && machines > 0:
-		return nil, usagef("--processes and --machines: each machine runs one process, so use one of them")
+		return nil, command.Usagef("--processes and --machines: each machine runs one process, so use one of them")
 	case processes > 0 && (listen != "" || options.Server != ""):
-		return nil, usagef("--processes runs on this machine only: use --machines with --listen and --nats")
+		return nil, command.Usagef("--processes runs on this machine only: use --machines with --listen and --nats")
 	case os.Getenv(TestCommand) != "":
 		return nil, errors.New("a system made by a Go test can only be explored by one process")
 	case processes > 0:
@@ -133,7 +113,7 @@ func (p *program) exploreTogether(c *urfave.Context, sys *model.System, o explor
 	if options.Secret == "" {
 		options.Secret = group.NewSecret()
 	}
-	host, err := group.Listen(listen, int(max(processes, machines)), options)
+	host, err := group.Listen(listen, max(processes, machines), options)
 	if err != nil && options.Server == "" {
 		err = fmt.Errorf("cannot listen at %s: %w", listen, err)
 	}
@@ -147,21 +127,21 @@ func (p *program) exploreTogether(c *urfave.Context, sys *model.System, o explor
 			return nil, err
 		}
 		host.Start(func(address string) *exec.Cmd {
-			command := exec.Command(self, "join", address)
-			command.Env = append(slices.Clip(os.Environ()), secretVariable+"="+options.Secret, childVariable+"=1")
-			if f, ok := p.std.Err.(*os.File); ok {
-				command.Stderr = f
+			child := exec.Command(self, "join", address)
+			child.Env = append(slices.Clip(os.Environ()), secretVariable+"="+options.Secret, childVariable+"=1")
+			if f, ok := c.Stderr.(*os.File); ok {
+				child.Stderr = f
 			}
-			return command
+			return child
 		})
 	} else if machines > 1 {
-		fmt.Fprintf(p.std.Err, "%s: waiting for %s; run this on each:\n\n  %s\n\n", p.name, plural(machines-1, "other machine"), p.joinLine(listen, host, options))
+		c.Logf("waiting for %s; run this on each:\n\n  %s\n", printable.Plural(int64(machines-1), "other machine"), joinLine(c, listen, host, options))
 	}
 	return host.Explore(c.Context, *sys, o)
 }
 
 // joinLine returns the command line for the other machines.
-func (p *program) joinLine(listen string, host *group.Host, o group.Options) string {
+func joinLine(c *command.Call, listen string, host *group.Host, o group.Options) string {
 	flags := []string{"--secret", o.Secret}
 	if o.Secret == os.Getenv(secretVariable) { // logs must not contain it
 		flags = nil
@@ -170,7 +150,7 @@ func (p *program) joinLine(listen string, host *group.Host, o group.Options) str
 		if flags = append(flags, "--nats", o.Server); o.Credentials != "" {
 			flags = append(flags, "--nats-creds", o.Credentials)
 		}
-		return p.shell("join", flags...)
+		return c.Shell("join", flags...)
 	}
 	name, _, _ := net.SplitHostPort(listen)
 	if ip := net.ParseIP(name); name == "" || ip != nil && ip.IsUnspecified() {
@@ -179,5 +159,5 @@ func (p *program) joinLine(listen string, host *group.Host, o group.Options) str
 			name = "HOST"
 		}
 	}
-	return p.shell("join", append(flags, net.JoinHostPort(name, host.Port()))...)
+	return c.Shell("join", append(flags, net.JoinHostPort(name, host.Port()))...)
 }

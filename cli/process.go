@@ -4,13 +4,15 @@ package cli
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"syscall"
 
-	urfave "github.com/urfave/cli/v2"
-
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cluster"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/runner"
@@ -27,12 +29,12 @@ type process struct {
 
 // nodeProcesses returns a function that starts a node by running this program with the
 // node command. The flags for timers and links are those of the run command.
-func (p *program) nodeProcesses(c *urfave.Context) func(runner.Config) cluster.Process {
-	same := flagsFor(c, &urfave.Command{Flags: append(linkFlags(), timerFlag())})
-	return func(config runner.Config) cluster.Process { return p.nodeProcess(config, same) }
+func nodeProcesses(c *command.Call) func(runner.Config) cluster.Process {
+	same := c.Words(append(flags.Links(), flags.Timer()))
+	return func(config runner.Config) cluster.Process { return nodeProcess(c.Name, config, same) }
 }
 
-func (p *program) nodeProcess(c runner.Config, more []string) cluster.Process {
+func nodeProcess(program string, c runner.Config, more []string) cluster.Process {
 	q := &process{}
 	self, err := os.Executable()
 	if err != nil {
@@ -42,12 +44,12 @@ func (p *program) nodeProcess(c runner.Config, more []string) cluster.Process {
 	args := append([]string{"node"}, setting.Flags()...)
 	args = append(args, "--id", fmt.Sprint(c.Self), "--listen", "fd:3", "--clients", "fd:4", "--lifeline", "--data", c.Data, "--trace", c.Trace,
 		"--incarnation", fmt.Sprint(c.Incarnation), "--epoch", fmt.Sprint(c.Faults.Epoch.UnixMicro()))
-	for _, id := range sortedKeys(c.Peers) {
+	for _, id := range slices.Sorted(maps.Keys(c.Peers)) {
 		args = append(args, "--peer", fmt.Sprintf("%d=%s", id, c.Peers[id]))
 	}
 	q.command = exec.Command(self, append(args, more...)...)
-	q.command.Args[0] = p.name
-	q.output = &logWriter{log: c.Log, prefix: p.name + ": "}
+	q.command.Args[0] = program
+	q.output = &logWriter{log: c.Log, prefix: program + ": "}
 	q.command.Stderr = q.output
 	q.command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // an interrupt reaches this process only, which stops the nodes
 	for _, l := range []any{c.Listener, c.Clients} {
@@ -110,10 +112,10 @@ func (q *process) Wait() error {
 // node command, or nil.
 func (q *process) agentError() error {
 	code := q.command.ProcessState.ExitCode()
-	if code != statusViolated && code != statusEnded {
+	if code != command.StatusViolated && code != command.StatusEnded {
 		return nil
 	}
-	e := &runner.AgentError{Halted: code == statusEnded, Reason: q.output.last}
+	e := &runner.AgentError{Halted: code == command.StatusEnded, Reason: q.output.last}
 	n, err := fmt.Sscanf(e.Reason, "agent %d, incarnation %d, step %d: ", &e.Agent, &e.Incarnation, &e.Seq)
 	if err != nil || n < 3 {
 		return nil

@@ -7,22 +7,18 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 
-	urfave "github.com/urfave/cli/v2"
-
-	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/flags"
+	"github.com/caulk-go/caulk/cli/internal/report"
+	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/internal/wholefile"
-	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
 
-const replayCategory = "The path"
-
 // replayCommand replays a path.
-func (p *program) replayCommand() *urfave.Command {
-	return &urfave.Command{
+func replayCommand() *command.Command {
+	return &command.Command{
 		Name:      "replay",
 		Usage:     "replay a path: does it still lead to a violation?",
 		ArgsUsage: "PATH.json",
@@ -36,54 +32,50 @@ Exit status:
   2    bad usage, or not a path
 
 For git bisect run, add --leave-out: a fix often makes a move impossible, and without that flag the path then diverges on every correct commit.`,
-		Flags: slices.Concat(systemFlags(), faultFlags(), []urfave.Flag{
-			&urfave.BoolFlag{Name: "leave-out", Category: replayCategory, Usage: "skip moves that are no longer possible; the path diverges only if none is possible"},
-			verboseFlag(),
-			quietFlag(),
-		}),
-		Action: p.replay,
+		Flags: slices.Concat(flags.System(), flags.Faults(), []command.Flag{
+			{Name: "leave-out", Category: "The path", Doc: "skip moves that are no longer possible; the path diverges only if none is possible"},
+		}, command.Without(reportFlags(), "json")),
+		Action: replay,
 	}
 }
 
-func (p *program) replay(c *urfave.Context) error {
-	name := c.Args().First()
-	path, err := p.readPath(name)
+func replay(c *command.Call) error {
+	name := c.Arg()
+	path, err := readPath(c, name)
 	if err != nil {
 		return err
 	}
-	sys, err := p.system(c, path.Setting)
-	if err != nil {
-		var usage *usageError
-		if path.Setting == nil || errors.As(err, &usage) && c.NumFlags() > 0 {
+	sys := flags.ReadSystem(c, path.Setting)
+	if err := c.Err(); err != nil {
+		if _, usage := errors.AsType[*command.UsageError](err); path.Setting == nil || usage && c.Words(replayCommand().Flags) != nil {
 			return err
 		}
-		return fmt.Errorf("%s: %s", name, p.explain(err))
+		return fmt.Errorf("%s: %s", name, c.Explain(err))
 	}
 	var outcome trace.Outcome
 	var skipped []string
 	if c.Bool("leave-out") {
-		outcome, skipped, err = trace.ReplayPossible(&sys, path)
+		outcome, skipped, err = trace.ReplayPossible(sys, path)
 	} else {
-		outcome, err = trace.Replay(&sys, path)
+		outcome, err = trace.Replay(sys, path)
 	}
 	if err != nil {
 		return err
 	}
-	p.status = map[trace.Verdict]int{trace.Fixed: statusOK, trace.StillFails: statusViolated, trace.Diverged: statusDiverged}[outcome.Verdict]
+	c.Status = map[trace.Verdict]int{trace.Fixed: command.StatusOK, trace.StillFails: command.StatusViolated, trace.Diverged: command.StatusDiverged}[outcome.Verdict]
 	if c.Bool("quiet") {
 		return nil
 	}
-	page := newPage(terminalOf(p.std.Out))
-	page.verbose = c.Bool("verbose")
-	page.replay(&sys, outcome, skipped)
-	return p.print(page.String())
+	page := terminal.NewPage(c.Stdout, c.Bool("verbose"))
+	report.WriteReplay(page, sys, outcome, skipped)
+	return c.Print(page.String())
 }
 
 // readPath reads a path from a file, or from standard input for "-".
-func (p *program) readPath(name string) (trace.Path, error) {
+func readPath(c *command.Call, name string) (trace.Path, error) {
 	read := func() ([]byte, error) { return os.ReadFile(name) }
 	if name == "-" {
-		name, read = "standard input", func() ([]byte, error) { return io.ReadAll(p.std.In) }
+		name, read = "standard input", func() ([]byte, error) { return io.ReadAll(c.Stdin) }
 	}
 	text, err := read()
 	if err != nil {
@@ -94,23 +86,4 @@ func (p *program) readPath(name string) (trace.Path, error) {
 		return trace.Path{}, fmt.Errorf("cannot replay %s: %w", name, err)
 	}
 	return path, nil
-}
-
-// replay writes the outcome of a replay, with the verdict last. skipped are the labels of
-// the moves that were no longer possible.
-func (p *page) replay(sys *model.System, o trace.Outcome, skipped []string) {
-	p.line("%s\n", p.paint(bold, describe(sys)))
-	if len(o.Made) > 0 {
-		p.moves(sys, o.Steps(), nil, walk.Of(sys, o.Stepper, o.Start, o.Made))
-		p.line("")
-	}
-	if o.Panic != nil && o.Panic.Stack != "" {
-		p.line("The panic came from\n%s\n", strings.TrimRight(o.Panic.Stack, "\n"))
-	}
-	for _, label := range skipped {
-		p.line("skipped, because no longer possible: %s", printable.Line(label))
-	}
-	verdict := o.Verdict.String()
-	colour := map[trace.Verdict]string{trace.Fixed: green, trace.StillFails: red, trace.Diverged: yellow}[o.Verdict]
-	p.line("%s%s", p.paint(colour, verdict), strings.TrimPrefix(o.String(), verdict))
 }

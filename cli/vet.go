@@ -11,13 +11,13 @@ import (
 	"slices"
 	"strings"
 
-	urfave "github.com/urfave/cli/v2"
+	"github.com/caulk-go/caulk/cli/internal/command"
 )
 
 // vetCommand finds impure handlers in the source code. The analyzer is a separate program,
 // so that caulk itself does not depend on golang.org/x/tools.
-func (p *program) vetCommand() *urfave.Command {
-	return &urfave.Command{
+func vetCommand() *command.Command {
+	return &command.Command{
 		Name:      "vet",
 		Usage:     "find handlers that are not pure functions, by static analysis",
 		ArgsUsage: "[PACKAGE...]",
@@ -26,14 +26,14 @@ func (p *program) vetCommand() *urfave.Command {
 The command needs Go: it builds ` + vetProgram + ` in the version of caulk that the current module requires, and runs it through go vet. For an editor or a script: go vet -vettool=$(which caulk-vet).
 
 The exit status is 0 if there is nothing to report, 1 if there is, or if a package does not build, and 2 if the analyzer cannot be built.`,
-		Action: p.vet,
+		Action: vet,
 	}
 }
 
-const vetProgram = modulePath + "/cmd/caulk-vet"
+const vetProgram = command.Module + "/cmd/caulk-vet"
 
-func (p *program) vet(c *urfave.Context) (err error) {
-	packages := c.Args().Slice()
+func vet(c *command.Call) (err error) {
+	packages := c.Args
 	if len(packages) == 0 {
 		packages = []string{"./..."}
 	}
@@ -56,19 +56,19 @@ func (p *program) vet(c *urfave.Context) (err error) {
 		}
 		build = slices.Insert(build, 1, "-mod=mod", "-modfile="+copied+".mod")
 	}
-	if err := p.goCommand(c.Context, p.std.Err, build...); err != nil {
+	if err := goCommand(c.Context, c.Stderr, build...); err != nil {
 		return fmt.Errorf("cannot build the analyzer (%w): in a module that requires caulk, run go get %s", err, vetProgram)
 	}
-	err = p.goCommand(c.Context, p.std.Out, append([]string{"vet", "-vettool=" + tool}, packages...)...)
+	err = goCommand(c.Context, c.Stdout, append([]string{"vet", "-vettool=" + tool}, packages...)...)
 	if _, reported := errors.AsType[*exec.ExitError](err); reported && c.Context.Err() == nil {
-		p.status = statusViolated
+		c.Status = command.StatusViolated
 		return nil
 	}
 	return err
 }
 
 // goCommand runs the go command, and writes all its output to reports.
-func (p *program) goCommand(ctx context.Context, reports io.Writer, args ...string) error {
+func goCommand(ctx context.Context, reports io.Writer, args ...string) error {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Stdout, cmd.Stderr = reports, reports
 	return cmd.Run()

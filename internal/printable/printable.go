@@ -34,3 +34,18 @@ func Plural(n int64, noun string) string {
 	}
 	return Grouped(n) + " " + noun
 }
+
+// Enumerate joins words as in a sentence: "a, b and c".
+func Enumerate(words []string, conjunction string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
+}
+
+// FirstLine returns the first line of a text that is not empty.
+func FirstLine(text string) string {
+	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	return line
+}

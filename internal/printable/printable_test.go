@@ -1,6 +1,7 @@
 package printable_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/printable"
@@ -15,6 +16,14 @@ func TestLine(t *testing.T) {
 	} {
 		if got := printable.Line(text); got != want {
 			t.Errorf("%q became %q, not %q", text, got, want)
+		}
+	}
+}
+
+func TestEnumerate(t *testing.T) {
+	for _, test := range []struct{ words, want string }{{"", ""}, {"a", "a"}, {"a b", "a or b"}, {"a b c", "a, b or c"}} {
+		if got := printable.Enumerate(strings.Fields(test.words), "or"); got != test.want {
+			t.Errorf("%q: %q", test.words, got)
 		}
 	}
 }

@@ -50,6 +50,11 @@ var inward = []string{
 	"scenario",
 	"vet",
 	"web",
+	"cli/internal/terminal",
+	"cli/internal/command",
+	"cli/internal/flags",
+	"cli/internal/output",
+	"cli/internal/report",
 	"cli",
 	"service",
 	"github.com/caulk-go/caulk", // the root package, which imports only what users need

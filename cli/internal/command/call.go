@@ -1,0 +1,136 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strconv"
+
+	urfave "github.com/urfave/cli/v2"
+
+	"github.com/caulk-go/caulk/internal/wholefile"
+)
+
+// Call is one call of a command, with its flags and arguments. A flag that the command does not
+// have is never set.
+//
+// Code that reads flags records mistakes in the Call, and continues. A command first reads its
+// flags, and must check Err before it acts on them.
+type Call struct {
+	Program
+	Context context.Context
+	Args    []string
+	Status  int // the exit status
+
+	command *Command // nil until it is known
+	values  *urfave.Context
+	err     error
+}
+
+// Err returns the first error that was recorded.
+func (c *Call) Err() error { return c.err }
+
+// Check records an error, which can be nil. It reports whether there has been none so far.
+func (c *Call) Check(err error) bool {
+	c.err = cmp.Or(c.err, err)
+	return c.err == nil
+}
+
+// Failf records a usage error.
+func (c *Call) Failf(format string, args ...any) { c.Check(Usagef(format, args...)) }
+
+// Arg returns the first argument, or "".
+func (c *Call) Arg() string {
+	if len(c.Args) == 0 {
+		return ""
+	}
+	return c.Args[0]
+}
+
+// IsSet reports whether one of the flags is set.
+func (c *Call) IsSet(names ...string) bool { return slices.ContainsFunc(names, c.values.IsSet) }
+
+// Bool reports whether a flag without a value is on.
+func (c *Call) Bool(name string) bool { return c.values.Bool(name) }
+
+// String returns the value of a flag, or "" if it is repeatable or not set.
+func (c *Call) String(name string) string {
+	text, _ := c.values.Value(name).(string)
+	return text
+}
+
+// Strings returns all values of a flag, which need not be repeatable.
+func (c *Call) Strings(name string) []string {
+	if text := c.String(name); text != "" {
+		return []string{text}
+	}
+	return c.values.StringSlice(name)
+}
+
+// Default sets a flag, unless it is set.
+func (c *Call) Default(name, value string) {
+	if !c.IsSet(name) {
+		c.Check(c.values.Set(name, value))
+	}
+}
+
+// Words returns those flags of the groups that are set, as words of a command line.
+func (c *Call) Words(groups ...[]Flag) (words []string) {
+	for _, f := range slices.Concat(groups...) {
+		if f.Value == "" && c.IsSet(f.Name) {
+			words = append(words, "--"+f.Name)
+		}
+		for _, value := range c.Strings(f.Name) {
+			words = append(words, "--"+f.Name, value)
+		}
+	}
+	return words
+}
+
+// ReadConfig sets the flags that a JSON file contains, unless the command line sets them.
+func (c *Call) ReadConfig(name string) error {
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return fmt.Errorf("cannot read %s: %w", name, wholefile.Bare(err))
+	}
+	var settings map[string]any
+	if err := json.Unmarshal(text, &settings); err != nil {
+		return fmt.Errorf("%s is not a JSON object: %w", name, err)
+	}
+	for _, key := range slices.Sorted(maps.Keys(settings)) {
+		flag := c.command.flag(key)
+		if flag == nil || key == "config" {
+			return fmt.Errorf("%s: there is no flag %q%s", name, key, didYouMean("", key, c.command.flagNames()))
+		}
+		if c.IsSet(key) {
+			continue
+		}
+		values, isList := settings[key].([]any)
+		if !isList {
+			values = []any{settings[key]}
+		} else if !flag.Repeatable {
+			return fmt.Errorf("%s: %q is a list, but --%s takes one value", name, key, key)
+		}
+		for _, v := range values {
+			text := fmt.Sprint(v)
+			switch v := v.(type) {
+			case float64:
+				text = strconv.FormatFloat(v, 'f', -1, 64)
+			case string, bool:
+			default:
+				text = ""
+			}
+			if text == "" {
+				return fmt.Errorf("%s: %q must be a string that is not empty, a number, true or false", name, key)
+			}
+			if err := c.values.Set(key, text); err != nil {
+				return fmt.Errorf("%s: %q: %w", name, key, err)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,115 @@
+// Package command parses a command line, and calls the command that it names. It also provides the
+// help, and defines usage errors and exit statuses.
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// Command is a command of the program.
+type Command struct {
+	Name        string
+	Usage       string // one line, for the list of commands; empty: it is not listed
+	ArgsUsage   string // the arguments: [NAME] is optional, and NAME... can be repeated
+	Description string
+	Flags       []Flag
+	Action      func(*Call) error
+}
+
+// Flag is a flag of a command.
+type Flag struct {
+	Name       string
+	Category   string // the heading in the help
+	Value      string // the placeholder in the help; empty: the flag takes no value
+	Repeatable bool
+	EnvVars    []string // provide the default
+	Doc        string
+}
+
+// Without removes flags from a list.
+func Without(flags []Flag, names ...string) []Flag {
+	return slices.DeleteFunc(flags, func(f Flag) bool { return slices.Contains(names, f.Name) })
+}
+
+// Program is what all commands share.
+type Program struct {
+	Name           string // begins messages
+	Invocation     string // runs the program again, in a shell
+	Algorithms     []model.Algorithm
+	Commands       []*Command // in the order of the help
+	Stdin          io.Reader
+	Stdout, Stderr io.Writer
+}
+
+// Run calls the command that the arguments name, prints its error, and returns the exit status.
+func (p Program) Run(ctx context.Context, args []string) int {
+	p.Commands = append(slices.Clip(p.Commands), helpCommand(), versionCommand())
+	c := &Call{Program: p, Context: ctx}
+	if len(args) == 0 {
+		c.Stdout, c.Status, args = c.Stderr, StatusBad, []string{helpName}
+	}
+	err := c.run(args[0], args[1:])
+	if err = cmp.Or(err, c.err); err == nil {
+		return c.Status
+	}
+	p.Logf("%s", strings.ReplaceAll(c.Explain(err), "\n", "\n"+p.Name+": "))
+	if errors.Is(err, context.Canceled) {
+		return cmp.Or(c.Status, StatusEnded)
+	}
+	return cmp.Or(c.Status, StatusBad)
+}
+
+// Shell returns the command line that runs a command.
+func (p Program) Shell(command string, flags ...string) string {
+	return strings.TrimSpace(p.Invocation + " " + command + " " + trace.CommandLine(flags...))
+}
+
+// Print writes a result to standard output.
+func (p Program) Print(text string) error {
+	if _, err := io.WriteString(p.Stdout, text); err != nil {
+		return fmt.Errorf("cannot write to standard output: %w", err)
+	}
+	return nil
+}
+
+// Logf writes a line to standard error, after the name of the program.
+func (p Program) Logf(format string, args ...any) {
+	fmt.Fprintf(p.Stderr, "%s: %s\n", p.Name, fmt.Sprintf(format, args...))
+}
+
+// Algorithm returns the algorithm with a name. The name can be empty if there is only one.
+func (p Program) Algorithm(name string) (*model.Algorithm, error) {
+	hint := p.Invocation + " algos lists them"
+	if name == "" && len(p.Algorithms) == 1 {
+		return &p.Algorithms[0], nil
+	}
+	if name == "" {
+		return nil, Hintf(hint, "--algo NAME is missing")
+	}
+	var names []string
+	for i, a := range p.Algorithms {
+		if a.Name == name {
+			return &p.Algorithms[i], nil
+		}
+		names = append(names, a.Name)
+	}
+	return nil, Hintf(hint, "there is no algorithm %q%s", name, didYouMean("", name, names))
+}
+
+// System makes the system of a setting.
+func (p Program) System(s trace.Setting) (model.System, error) {
+	algorithm, err := p.Algorithm(s.Algo)
+	if err != nil {
+		return model.System{}, err
+	}
+	return s.System(algorithm)
+}

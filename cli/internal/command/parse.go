@@ -1,0 +1,191 @@
+package command
+
+import (
+	"slices"
+	"strings"
+
+	urfave "github.com/urfave/cli/v2"
+	"github.com/xrash/smetrics"
+
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+// run calls a command. --help, anywhere, shows its help instead.
+func (c *Call) run(name string, args []string) error {
+	switch {
+	case isHelp(name):
+		name = helpName
+	case name == "--version" || name == "-version":
+		name = versionName
+	case strings.HasPrefix(name, "-"):
+		return Usagef("the command must come before %s: %s COMMAND %s", name, c.Invocation, name)
+	}
+	if WantsHelp(args) {
+		name, args = helpName, []string{name}
+	}
+	command, err := find(c.Commands, name)
+	if err != nil {
+		return err
+	}
+	if err := c.Parse(command, args); err != nil {
+		return err
+	}
+	return command.Action(c)
+}
+
+// Parse reads the flags and arguments of a command. If it takes no arguments, a single argument is
+// the value of --algo.
+func (c *Call) Parse(command *Command, args []string) error {
+	c.command = command
+	flags, arguments, err := separateFlags(command, args)
+	if err != nil {
+		return err
+	}
+	app := &urfave.App{
+		HideHelp:                  true,
+		DisableSliceFlagSeparator: true, // a start value may contain a comma
+		Action: func(values *urfave.Context) error {
+			c.values, c.Args = values, arguments
+			if len(arguments) == 1 && command.ArgsUsage == "" && command.flag("algo") != nil && !c.IsSet("algo") {
+				c.Default("algo", arguments[0])
+				c.Args = nil
+			}
+			return checkArguments(command, c.Args)
+		},
+	}
+	for _, f := range command.Flags {
+		switch {
+		case f.Value == "":
+			app.Flags = append(app.Flags, &urfave.BoolFlag{Name: f.Name})
+		case f.Repeatable:
+			app.Flags = append(app.Flags, &urfave.StringSliceFlag{Name: f.Name})
+		default: // also numbers, because urfave/cli reads 010 as 8
+			app.Flags = append(app.Flags, &urfave.StringFlag{Name: f.Name, EnvVars: f.EnvVars})
+		}
+	}
+	return app.Run(append([]string{c.Name}, flags...))
+}
+
+// checkArguments compares the number of arguments with the command's ArgsUsage.
+func checkArguments(command *Command, arguments []string) error {
+	names := strings.Fields(command.ArgsUsage)
+	required := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name[0] == '[' })
+	switch {
+	case len(arguments) < len(required):
+		return Usagef("%s needs %s", command.Name, printable.Enumerate(required, "and"))
+	case len(arguments) > len(names) && !strings.Contains(command.ArgsUsage, "..."):
+		return Usagef("%s: unexpected argument %q", command.Name, arguments[len(names)])
+	}
+	return nil
+}
+
+func isHelp(arg string) bool { return arg == "--help" || arg == "-help" || arg == "-h" }
+
+// WantsHelp reports whether a help flag comes before any "--".
+func WantsHelp(args []string) bool {
+	i := slices.IndexFunc(args, func(arg string) bool { return arg == "--" || isHelp(arg) })
+	return i >= 0 && args[i] != "--"
+}
+
+// separateFlags separates flags from arguments, and writes them as --name=value, the only form that
+// urfave/cli parses without surprises. So flags can be anywhere, and a value can start with a dash.
+// Unlike urfave/cli, it rejects repeated flags, empty values and missing values. After "--" there are
+// only arguments; "-" alone is an argument.
+func separateFlags(command *Command, args []string) (flags, arguments []string, err error) {
+	seen := map[string]bool{}
+	for len(args) > 0 {
+		arg := args[0]
+		args = args[1:]
+		if arg == "--" {
+			return flags, append(arguments, args...), nil
+		}
+		if arg == "-" || !strings.HasPrefix(arg, "-") {
+			arguments = append(arguments, arg)
+			continue
+		}
+		name, value, hasValue := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(arg, "-"), "-"), "=")
+		flag := command.flag(name)
+		if flag == nil {
+			return nil, nil, Usagef("%s has no flag --%s%s", command.Name, name, didYouMean("--", name, command.flagNames()))
+		}
+		if seen[name] && !flag.Repeatable {
+			return nil, nil, Usagef("--%s is given twice", name)
+		}
+		seen[name] = true
+		if flag.Value == "" {
+			if hasValue {
+				return nil, nil, Usagef("--%s takes no value, but %q is given", name, value)
+			}
+			flags = append(flags, "--"+name)
+			continue
+		}
+		if !hasValue && len(args) > 0 && !isFlag(command, args[0]) {
+			value, args = args[0], args[1:]
+		}
+		if value == "" {
+			return nil, nil, Usagef("--%s needs a value", name)
+		}
+		flags = append(flags, "--"+name+"="+value)
+	}
+	return flags, arguments, nil
+}
+
+// isFlag reports whether an argument after a flag is another flag of the command,
+// and not the value of the first.
+func isFlag(command *Command, arg string) bool {
+	name, _, _ := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
+	return arg == "--" || strings.HasPrefix(arg, "--") && command.flag(name) != nil
+}
+
+func find(commands []*Command, name string) (*Command, error) {
+	var listed []string
+	for _, c := range commands {
+		if c.Name == name {
+			return c, nil
+		}
+		if c.Usage != "" {
+			listed = append(listed, c.Name)
+		}
+	}
+	return nil, Usagef("there is no command %q%s", name, didYouMean("", name, listed))
+}
+
+func (c *Command) flag(name string) *Flag {
+	if i := slices.Index(c.flagNames(), name); i >= 0 {
+		return &c.Flags[i]
+	}
+	return nil
+}
+
+func (c *Command) flagNames() (names []string) {
+	for _, f := range c.Flags {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
+// didYouMean returns ": did you mean mark1 or mark2?" with the names that are similar to an
+// unknown one, each after the prefix, or "" if none is.
+func didYouMean(prefix, name string, names []string) string {
+	similar := nearest(name, names)
+	if len(similar) == 0 {
+		return ""
+	}
+	for i := range similar {
+		similar[i] = prefix + similar[i]
+	}
+	return ": did you mean " + printable.Enumerate(similar, "or") + "?"
+}
+
+// nearest returns up to three names that are similar to the given one, by edit distance,
+// or that begin with it. Equally similar names stay in the given order.
+func nearest(name string, names []string) []string {
+	distance := func(n string) int {
+		return smetrics.WagnerFischer(strings.ToLower(name), strings.ToLower(n), 1, 1, 1)
+	}
+	similar := slices.DeleteFunc(slices.Clone(names), func(n string) bool {
+		return len(name) < 2 || distance(n) > max(1, (len(name)+1)/3) && !strings.HasPrefix(n, name)
+	})
+	slices.SortStableFunc(similar, func(a, b string) int { return distance(a) - distance(b) })
+	return similar[:min(len(similar), 3)]
+}

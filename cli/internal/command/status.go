@@ -1,0 +1,69 @@
+package command
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/caulk-go/caulk/explorer"
+)
+
+// The exit statuses. Scripts and git bisect depend on them.
+const (
+	StatusOK       = 0
+	StatusViolated = 1
+	StatusBad      = 2
+	StatusEnded    = 3   // early: interrupted, or a limit
+	StatusDiverged = 125 // what git bisect skips
+)
+
+// StatusOf returns the exit status for a report.
+func StatusOf(r *explorer.Report) int {
+	switch {
+	case r.Verdict == explorer.Violated:
+		return StatusViolated
+	case EndedEarly(r), r.Walks != nil:
+		return StatusEnded
+	}
+	return StatusOK
+}
+
+// EndedEarly reports whether a limit or an interrupt ended the search. A maximum
+// depth and a boundary do not: they define what is to be explored.
+func EndedEarly(r *explorer.Report) bool {
+	for _, b := range r.Bounds {
+		if b.Name != "depth" && b.Name != "boundary" {
+			return !r.Complete
+		}
+	}
+	return false
+}
+
+// UsageError is a mistake on the command line.
+type UsageError struct {
+	text string // one line
+	hint string // what to do about it; default: see the help of the command
+}
+
+func (e *UsageError) Error() string { return e.text }
+
+// Usagef returns a UsageError that refers to the help.
+func Usagef(format string, args ...any) error { return Hintf("", format, args...) }
+
+// Hintf returns a UsageError with a hint.
+func Hintf(hint, format string, args ...any) error {
+	return &UsageError{fmt.Sprintf(format, args...), hint}
+}
+
+// Explain returns the message that the user sees for an error.
+func (c *Call) Explain(err error) string {
+	usage, ok := errors.AsType[*UsageError](err)
+	if !ok {
+		return err.Error()
+	}
+	help := c.Shell(helpName)
+	if c.command != nil && c.command.Name != helpName && c.command.Name != versionName {
+		help = c.Shell(c.command.Name, "--help")
+	}
+	return fmt.Sprintf("%s (%s)", usage.text, cmp.Or(usage.hint, "see "+help))
+}

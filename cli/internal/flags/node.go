@@ -1,0 +1,206 @@
+package flags
+
+import (
+	"fmt"
+	"maps"
+	"net"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner"
+	"github.com/caulk-go/caulk/trace"
+)
+
+const (
+	nodeCategory = "The node"
+	linkCategory = "The links"
+)
+
+// Node returns the flags of a single node.
+func Node() []command.Flag {
+	return []command.Flag{
+		{Name: "config", Category: nodeCategory, Value: "FILE", Doc: "with any of these flags, as JSON"},
+		{Name: "id", Category: nodeCategory, Value: "ID", Doc: "of this agent"},
+		{Name: "listen", Category: nodeCategory, Value: "HOST:PORT", Doc: "to listen on for peers, or fd:N for an inherited socket (default: 127.0.0.1:0)"},
+		{Name: "clients", Category: nodeCategory, Value: "HOST:PORT", Doc: "to listen on for clients, or fd:N (default: none)"},
+		{Name: "peer", Category: nodeCategory, Value: "ID=HOST:PORT", Repeatable: true, Doc: "where an agent listens; repeatable"},
+		{Name: "data", Category: nodeCategory, Value: "FOLDER", Doc: "for persistent state"},
+		{Name: "trace", Category: nodeCategory, Value: "FOLDER", Doc: "for the trace, which validate reads"},
+		{Name: "incarnation", Category: nodeCategory, Value: "N", Doc: "how often the agent has started before, if its disk was lost (default: 0)"},
+		Timer(),
+		{Name: "lifeline", Category: nodeCategory, Doc: "stop when standard input is closed, for instance because the parent process has died"},
+		{Name: "epoch", Category: nodeCategory, Value: "MICROSECONDS", Doc: "since 1970: the time 0 of --partition (default: now)"},
+	}
+}
+
+// Timer returns the flag for the timers of nodes.
+func Timer() command.Flag {
+	return command.Flag{Name: "timer", Category: nodeCategory, Value: "DURATION", Repeatable: true, Doc: "how long a timer runs, if no other agent's message restarts it; up to as much again is added at random (default: 500ms); NAME=DURATION sets one timer; repeatable"}
+}
+
+// Links returns the flags for the faults of the network between nodes.
+func Links() []command.Flag {
+	return []command.Flag{
+		{Name: "drop", Category: linkCategory, Value: "P", Doc: "the probability, 0 to 1, that a message is lost; after a round trip it is sent again, up to four times in all"},
+		{Name: "duplicate", Category: linkCategory, Value: "P", Doc: "the probability that a message is duplicated"},
+		{Name: "delay", Category: linkCategory, Value: "MIN..MAX", Doc: "how long a message takes, such as 1ms..50ms; those to one agent stay in order"},
+		{Name: "reorder", Category: linkCategory, Doc: "let messages that are delayed or sent again overtake each other"},
+		{Name: "partition", Category: linkCategory, Value: "1,2|3@FROM..TO", Repeatable: true, Doc: "agents that cannot hear each other from one time to another, such as 1,2|3@2s..4s; repeatable"},
+		{Name: "seed", Category: linkCategory, Value: "N", Doc: "seed of all random choices (default: 0)"},
+	}
+}
+
+// ReadNode reads System, Faults, Node and Links. If they are valid, it opens the listeners.
+func ReadNode(c *command.Call) runner.Config {
+	if c.IsSet("config") {
+		c.Check(c.ReadConfig(c.String("config")))
+	}
+	sys := deployedSystem(c)
+	config := runner.Config{System: *sys, Peers: map[model.ID]string{}, Data: c.String("data"), Trace: c.String("trace")}
+	if !c.IsSet("id") {
+		c.Failf("--id is missing")
+	}
+	config.Self = value(c, "id", 0, func(text string) (model.ID, error) { return agentID(text, sys) })
+	eachPair(c, "peer", "ID=HOST:PORT", nil, func(key, address string) error {
+		id, err := agentID(key, sys)
+		if _, _, invalid := net.SplitHostPort(address); err == nil && invalid != nil {
+			return command.Usagef("--peer %s=%s is not ID=HOST:PORT", key, address)
+		}
+		config.Peers[id] = address
+		return err
+	})
+	if config.Data == "" {
+		c.Failf("--data is missing: the folder for persistent state")
+	}
+	config.Incarnation = Number(c, "incarnation", 0, 1<<30, 0)
+	config.Timer, config.Timers = timers(c)
+	config.Faults = links(c, sys)
+	config.Faults.Epoch = time.UnixMicro(Number(c, "epoch", 0, 1<<60, time.Now().UnixMicro()))
+	c.Default("listen", "127.0.0.1:0")
+	config.Listener, config.Clients = listener(c, "listen"), listener(c, "clients")
+	return config
+}
+
+// deployedSystem makes the system for real nodes, with the algorithm's parameters for a
+// deployment. All agents with persistent state may restart. There are no budgets unless
+// flags set them, because those of the algorithm only limit a search.
+func deployedSystem(c *command.Call) *model.System {
+	algorithm, err := c.Algorithm(c.String("algo"))
+	if !c.Check(err) {
+		return &model.System{}
+	}
+	sys := ReadSystem(c, &trace.Setting{Params: algorithm.Deployed})
+	if c.Err() != nil {
+		return sys
+	}
+	if err := sys.Portable(); err != nil {
+		c.Failf("%s", err)
+	}
+	maps.DeleteFunc(sys.Budgets, func(b model.Budget, _ int) bool { return !c.IsSet("max-" + b.String()) })
+	if c.String("restart") == "" {
+		sys.Restart = sys.Persistent()
+	}
+	return sys
+}
+
+// timers reads --timer: the duration for all timers, and those of single ones.
+func timers(c *command.Call) (all time.Duration, named map[string]time.Duration) {
+	named = map[string]time.Duration{}
+	for _, text := range c.Strings("timer") {
+		at := strings.LastIndex(text, "=")
+		d, err := positiveDuration(text[at+1:])
+		if err != nil {
+			c.Failf("--timer: %s", err)
+		}
+		if at < 0 {
+			all = d
+		} else {
+			named[text[:at]] = d
+		}
+	}
+	return all, named
+}
+
+// links reads Links. The caller sets the epoch.
+func links(c *command.Call, sys *model.System) runner.Faults {
+	f := runner.Faults{Drop: probability(c, "drop"), Duplicate: probability(c, "duplicate"), Reorder: c.Bool("reorder"), Seed: seed(c)}
+	each(c, "delay", func(text string) (err error) {
+		f.DelayMin, f.DelayMax, err = times(text)
+		return err
+	})
+	switch {
+	case f.Duplicate > 0 && sys.Network.Ordered():
+		c.Failf("--duplicate: no message is duplicated on %s, the network of %s", sys.Network, sys.Name)
+	case f.Reorder && sys.Network.Ordered():
+		c.Failf("--reorder: messages stay in order on %s, the network of %s", sys.Network, sys.Name)
+	case f.Reorder && f.DelayMax == 0 && f.Drop == 0:
+		c.Failf("--reorder: no message is delayed: add --delay 1ms..50ms")
+	}
+	each(c, "partition", func(text string) error {
+		p, err := partition(text, sys)
+		f.Partitions = append(f.Partitions, p)
+		return err
+	})
+	return f
+}
+
+// partition reads 1,2|3@2s..4s.
+func partition(text string, sys *model.System) (p runner.Partition, err error) {
+	groups, when, at := strings.Cut(text, "@")
+	if !at {
+		return p, fmt.Errorf("it needs two times, such as 1,2|3@2s..4s")
+	}
+	if p.From, p.To, err = times(when); err != nil {
+		return p, err
+	}
+	if p.From == p.To {
+		return p, fmt.Errorf("it must end after its start")
+	}
+	for group := range strings.SplitSeq(groups, "|") {
+		ids, err := agentList(group, sys)
+		if err != nil {
+			return p, err
+		}
+		p.Groups = append(p.Groups, ids)
+	}
+	if len(p.Groups) < 2 {
+		return p, fmt.Errorf("it needs at least two groups without common agents, such as 1,2|3@2s..4s")
+	}
+	_, err = agentList(strings.ReplaceAll(groups, "|", ","), sys) // an agent in two groups is named twice
+	return p, err
+}
+
+// listener listens on the address in a flag. It returns nil without the flag, or after an error.
+func listener(c *command.Call, flag string) net.Listener {
+	if !c.IsSet(flag) || c.Err() != nil {
+		return nil
+	}
+	l, err := listen(c.String(flag))
+	if err != nil {
+		c.Check(fmt.Errorf("--%s: %w", flag, err))
+	}
+	return l
+}
+
+// listen listens on an address, or uses the inherited socket fd:N.
+func listen(address string) (net.Listener, error) {
+	number, inherited := strings.CutPrefix(address, "fd:")
+	if !inherited {
+		l, err := net.Listen("tcp", address)
+		if err != nil {
+			return nil, fmt.Errorf("cannot listen on %s: %w", address, wholefile.Bare(err))
+		}
+		return l, nil
+	}
+	fd, err := wholeNumber(number, 3, 1<<20)
+	if err != nil {
+		return nil, err
+	}
+	f := os.NewFile(uintptr(fd), address)
+	defer f.Close()
+	return net.FileListener(f)
+}

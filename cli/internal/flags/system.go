@@ -1,0 +1,222 @@
+package flags
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"path/filepath"
+	"unicode/utf8"
+
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+	"github.com/caulk-go/caulk/validate"
+)
+
+const (
+	systemCategory = "The system"
+	faultCategory  = "The faults"
+)
+
+// System returns the flags that select the system.
+func System() []command.Flag {
+	return []command.Flag{
+		{Name: "algo", Category: systemCategory, Value: "NAME", Doc: "the algorithm; --algo can be omitted before the name, and the name too if there is only one algorithm"},
+		{Name: "agents", Category: systemCategory, Value: "N", Doc: "number of agents (default: set by the algorithm)"},
+		{Name: "param", Category: systemCategory, Value: "KEY=VALUE", Repeatable: true, Doc: "a parameter of the algorithm; repeatable"},
+		{Name: "start", Category: systemCategory, Value: "ID=VALUE", Repeatable: true, Doc: "start an agent with a value; repeatable (default: set by the algorithm)"},
+		{Name: "network", Category: systemCategory, Value: "NETWORK", Doc: "bag: each message sent can be delivered once; set: again and again; fifo: in the order of sending, from each sender to each receiver; tcp: as fifo, but lost when either of the two restarts (default: set by the algorithm)"},
+	}
+}
+
+// From returns the flag that starts a system in a state of real nodes.
+func From() command.Flag {
+	return command.Flag{Name: "from", Category: systemCategory, Value: "TRACE@STEP", Doc: "start in the state of real nodes after a step of a trace; the traces of the other nodes must be in the same folder; flags override the setting of the trace"}
+}
+
+// Faults returns the flags for faults and their budgets.
+func Faults() []command.Flag {
+	return []command.Flag{
+		{Name: "faults", Category: faultCategory, Doc: "one of each applicable fault: a restart of an agent with persistent state, a power failure, a crash, a lost message, a message delivered twice; flags for single faults take precedence"},
+		{Name: "lossy", Category: faultCategory, Doc: "the network may lose messages: on fifo the first of a queue, otherwise any"},
+		{Name: "wipe", Category: faultCategory, Value: "IDS", Doc: "agents that may lose their whole state and restart, at any point: 1,3 or all"},
+		{Name: "restart", Category: faultCategory, Value: "IDS", Doc: "agents that may restart with their persistent state, at any point"},
+		{Name: "crash", Category: faultCategory, Value: "IDS", Doc: "agents that may crash for good, at any point"},
+		{Name: "max-wipes", Category: faultCategory, Value: "K", Doc: "at most K wipes, over all agents (default: any number)"},
+		{Name: "max-restarts", Category: faultCategory, Value: "K", Doc: "at most K restarts"},
+		{Name: "max-power-failures", Category: faultCategory, Value: "K", Doc: "at most K restarts that can lose writes which were not synced (default: 0)"},
+		{Name: "max-crashes", Category: faultCategory, Value: "K", Doc: "at most K crashes"},
+		{Name: "max-drops", Category: faultCategory, Value: "K", Doc: "at most K lost messages, with --lossy"},
+		{Name: "max-duplicates", Category: faultCategory, Value: "K", Doc: "at most K duplicated messages, on a bag (default: 0)"},
+		{Name: "max-disconnects", Category: faultCategory, Value: "K", Doc: "at most K connections that break, on tcp, with all messages on them (default: 0)"},
+		{Name: "max-timeouts", Category: faultCategory, Value: "K", Doc: "at most K timeouts, over all agents (default: any number)"},
+	}
+}
+
+// ReadSystem makes the system that System, From and Faults describe. Defaults come from the trace in
+// --from, or from base or, if that is nil, from the algorithm.
+func ReadSystem(c *command.Call, base *trace.Setting) *model.System {
+	if from := c.String("from"); from != "" {
+		if c.IsSet("start") {
+			c.Failf("--start: with --from, the state of the agents comes from the trace")
+		}
+		file, _, err := validate.ParseStep(from)
+		if err != nil {
+			c.Failf("--from: %s", err)
+		}
+		traced, _, err := validate.Setting([]string{filepath.Dir(file)})
+		c.Check(err)
+		base, traced.From = &traced, from
+	}
+	base = cmp.Or(base, &trace.Setting{})
+	return ReadSystemOf(c, cmp.Or(c.String("algo"), base.Algo), *base)
+}
+
+// ReadSystemOf is ReadSystem for a named algorithm.
+func ReadSystemOf(c *command.Call, name string, base trace.Setting) *model.System {
+	sys, err := baseSystem(c, name, base)
+	if !c.Check(err) {
+		return &sys
+	}
+	setStarts(c, &sys)
+	sys.Network = value(c, "network", sys.Network, model.ParseNetwork)
+	setFaults(c, &sys)
+	if base.From != "" && c.Err() == nil {
+		c.Check(setSnapshot(c, base.From, &sys))
+	}
+	if err := sys.Check(); err != nil {
+		c.Check(fmt.Errorf("%s: %w", sys.Name, err))
+	}
+	return &sys
+}
+
+// baseSystem makes the system of a setting, with --agents and --param.
+func baseSystem(c *command.Call, name string, base trace.Setting) (sys model.System, err error) {
+	algorithm, err := c.Algorithm(name)
+	if err != nil {
+		return sys, err
+	}
+	config := config(c, base, algorithm)
+	if c.Err() != nil {
+		return sys, c.Err()
+	}
+	if sys, err = algorithm.System(config); err != nil {
+		return sys, command.Hintf("see "+c.Shell("algos", algorithm.Name), "%s", err)
+	}
+	budgets := map[model.Budget]int{}
+	maps.Copy(budgets, sys.Budgets)
+	if base.Algo != "" {
+		if err := base.Apply(&sys); err != nil {
+			return sys, fmt.Errorf("%s: %w", algorithm.Name, err)
+		}
+	}
+	// The budgets of a trace are for a real run, which can take any time, so a search that starts
+	// from a trace has the budgets of the algorithm.
+	if base.Algo == "" || c.IsSet("from") {
+		sys.Budgets = budgets
+	}
+	return sys, nil
+}
+
+func config(c *command.Call, base trace.Setting, algorithm *model.Algorithm) model.Config {
+	if c.IsSet("param") && algorithm.Agents == 0 {
+		base.Agents = 0 // the new parameters determine the number
+	}
+	config := model.Config{Agents: Number(c, "agents", 1, math.MaxInt32, base.Agents), Params: map[string]int{}}
+	maps.Copy(config.Params, base.Params)
+	given := map[string]bool{}
+	eachPair(c, "param", "KEY=VALUE", nil, func(key, value string) error {
+		n, err := wholeNumber(value, math.MinInt32, math.MaxInt32)
+		if err == nil && given[key] {
+			return fmt.Errorf("%s is given twice", key)
+		}
+		config.Params[key], given[key] = int(n), true
+		return err
+	})
+	return config
+}
+
+func setStarts(c *command.Call, sys *model.System) {
+	if !c.IsSet("start") {
+		return
+	}
+	// An empty value is probably a mistake, unless the algorithm itself starts the agent with one.
+	var startEmpty []string
+	for _, starts := range sys.AllStarts() {
+		for id, value := range starts { //tidy:unordered it is a set
+			if value == "" {
+				startEmpty = append(startEmpty, fmt.Sprint(id))
+			}
+		}
+	}
+	sys.Starts, sys.OtherStarts = map[model.ID]string{}, nil
+	eachPair(c, "start", "ID=VALUE", startEmpty, func(key, value string) error {
+		id, err := agentID(key, sys)
+		switch _, twice := sys.Starts[id]; {
+		case err != nil:
+			return err
+		case twice:
+			return fmt.Errorf("agent %d is started twice", id)
+		case !utf8.ValidString(value):
+			return command.Usagef("--start %q: the value must be UTF-8", key+"="+value)
+		case !sys.Node(id).CanStart():
+			return fmt.Errorf("agent %d of %s takes no start value", id, sys.Name)
+		}
+		sys.Starts[id] = value
+		return nil
+	})
+}
+
+// setFaults sets the faults that can happen to agents and to the network, and how often.
+func setFaults(c *command.Call, sys *model.System) {
+	agents := func(flag string, otherwise []model.ID) []model.ID {
+		text := c.String(flag)
+		if text == "" { // also in the run command, where the flag is repeatable and has times
+			return otherwise
+		}
+		ids, err := agentList(text, sys)
+		if err != nil {
+			c.Failf("--%s %s: %s", flag, text, err)
+		}
+		return ids
+	}
+	sys.Wipe, sys.Restart, sys.Crash = agents("wipe", sys.Wipe), agents("restart", sys.Restart), agents("crash", sys.Crash)
+	sys.Lossy = c.Bool("lossy") || sys.Lossy
+	if c.Bool("faults") {
+		*sys = sys.WithFaults()
+	}
+	for _, b := range model.AllBudgets() {
+		flag := "max-" + b.String()
+		alone := *sys
+		alone.Budgets = map[model.Budget]int{b: Number(c, flag, 0, math.MaxInt32, sys.Budgets[b])}
+		switch {
+		case c.IsSet(flag) && alone.Check() != nil:
+			c.Failf("--%s: %s", flag, alone.Check())
+		case c.IsSet(flag):
+			sys.Budgets[b] = alone.Budgets[b]
+		case c.IsSet("from") && alone.Check() != nil:
+			delete(sys.Budgets, b) // the fault cannot happen in the setting of the trace
+		}
+	}
+}
+
+// setSnapshot reads the start state from a step of a trace.
+func setSnapshot(c *command.Call, from string, sys *model.System) error {
+	file, seq, err := validate.ParseStep(from)
+	if err != nil {
+		return err
+	}
+	traced, files, err := validate.Setting([]string{filepath.Dir(file)})
+	if err != nil {
+		return err
+	}
+	traced.Algo = sys.Name
+	ran, err := c.System(traced)
+	if err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	sys.Snapshot, err = validate.Snapshot(&ran, files, filepath.Clean(file), seq)
+	sys.Starts, sys.OtherStarts = ran.Starts, nil
+	return err
+}

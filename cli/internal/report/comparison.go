@@ -1,0 +1,139 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Variant is one of two compared algorithms.
+type Variant struct {
+	System *model.System
+	Report *explorer.Report
+}
+
+// WriteComparison writes the differences between two variants. The errors that only the newer
+// one has come last, with their paths, and then the verdict.
+func WriteComparison(p *terminal.Page, c *explorer.Comparison, older, newer Variant) {
+	p.Line("%s", p.Paint(terminal.Bold, "older  "+describe(older.System)))
+	p.Line("%s", p.Paint(terminal.Bold, "newer  "+describe(newer.System)))
+	p.Line("")
+	a, b := c.Older, c.Newer
+	p.Table("lrr", [][]string{
+		{terminal.Pad("", 12), printable.Line(a.Algo), printable.Line(b.Algo)},
+		{"states", grouped(a.States), grouped(b.States)},
+		{"transitions", grouped(a.Transitions), grouped(b.Transitions)},
+		{"unhandled", fmt.Sprint(a.UnhandledPairs), fmt.Sprint(b.UnhandledPairs)},
+		{"verdict", string(a.Verdict), string(b.Verdict)},
+	})
+	writeChanges(p, c)
+	writePairsByState(p, "fixed", pairsOf(c.Fixed))
+	writePairsByState(p, "still unhandled", pairsOf(c.StillUnhandled))
+	writePairsByState(p, "newly reachable", c.NewlyReachable)
+	writePairsByState(p, "no longer reachable", c.NoLongerReachable)
+	for _, q := range c.NewlyUnhandled {
+		p.Line("\n%s %s", p.Paint(terminal.Red, "newly unhandled:"), p.Paint(terminal.Bold, pairTitle(explorer.Unhandled{
+			AgentState: q.AgentState, Message: q.Message, Moves: *q.NewerMoves, Path: q.Path})))
+		writeMoves(p, newer.System, q.Path, nil, walk.Along(newer.System, nil, q.Path))
+	}
+	if v := newer.Report.Violation; v != nil && breaks(c, v.Property) {
+		p.Line("\n%s %s", p.Paint(terminal.Red, "newly violated:"), p.Paint(terminal.Bold, fmt.Sprintf("%s, %s:", printable.Line(v.Property), length(v))))
+		writeMoves(p, newer.System, v.Path, v.LoopFrom, walk.Along(newer.System, v.Start, v.Path))
+	}
+	p.Line("")
+	for _, v := range []Variant{older, newer} {
+		if len(v.Report.Bounds) > 0 {
+			p.Line("Of %s:", v.System.Name)
+			writeBounds(p, v.Report)
+		}
+	}
+	writeOutcome(p, c)
+}
+
+// writeChanges writes the verdicts of both variants on each property.
+func writeChanges(p *terminal.Page, c *explorer.Comparison) {
+	if len(c.Properties) == 0 {
+		return
+	}
+	p.Line("")
+	var rows [][]string
+	for _, q := range c.Properties {
+		text := fmt.Sprintf("%s → %s", cmp.Or(q.Older, "missing"), cmp.Or(q.Newer, "missing"))
+		if q.Change == explorer.Same {
+			text = string(q.Newer)
+		}
+		colour := map[explorer.Change]string{explorer.Broken: terminal.Red, explorer.Mended: terminal.Green}[q.Change]
+		rows = append(rows, []string{printable.Line(q.Name), p.Paint(colour, text)})
+	}
+	p.Table("ll", rows)
+}
+
+func pairsOf(changes []explorer.PairChange) (pairs []explorer.Pair) {
+	for _, c := range changes {
+		pairs = append(pairs, c.Pair)
+	}
+	return pairs
+}
+
+// writePairsByState writes the messages that agents can receive in each state.
+func writePairsByState(p *terminal.Page, title string, pairs []explorer.Pair) {
+	if len(pairs) == 0 {
+		return
+	}
+	p.Line("\n%s", p.Paint(terminal.Bold, title+": "+plural(len(pairs), "pair")))
+	var states []string
+	messages := map[string][]string{}
+	for _, q := range pairs {
+		state := printable.Line(q.AgentState)
+		if len(messages[state]) == 0 {
+			states = append(states, state)
+		}
+		messages[state] = append(messages[state], q.Message)
+	}
+	var rows [][]string
+	for _, state := range states {
+		for _, line := range p.List(messages[state], terminal.Widest(states...)+4) {
+			rows = append(rows, []string{state, line})
+			state = ""
+		}
+	}
+	p.Table("ll", rows)
+}
+
+// breaks reports whether only the newer variant violates a property.
+func breaks(c *explorer.Comparison, property string) bool {
+	if property == NoPanic {
+		return c.Older.Violation == nil || c.Older.Violation.Property != NoPanic
+	}
+	return slices.ContainsFunc(c.Properties, func(q explorer.PropertyChange) bool { return q.Name == property && q.Change == explorer.Broken })
+}
+
+// writeOutcome writes the last line: whether anything broke, and what changed.
+func writeOutcome(p *terminal.Page, c *explorer.Comparison) {
+	var changes []string
+	if n := len(c.NewlyUnhandled); n > 0 {
+		changes = append(changes, plural(n, "pair")+" newly unhandled")
+	}
+	if n := len(c.Fixed); n > 0 {
+		changes = append(changes, plural(n, "pair")+" fixed")
+	}
+	for _, q := range c.Properties {
+		switch q.Change {
+		case explorer.Broken:
+			changes = append(changes, printable.Line(q.Name)+" "+string(q.Newer))
+		case explorer.Mended:
+			changes = append(changes, printable.Line(q.Name)+" no longer "+string(q.Older))
+		}
+	}
+	verdict, otherwise := p.Paint(terminal.Green, "nothing broken"), "no change"
+	if c.Broke {
+		verdict, otherwise = p.Paint(terminal.Red, "broken"), "a handler panics"
+	}
+	p.Line("%s: %s", verdict, cmp.Or(printable.Enumerate(changes, "and"), otherwise))
+}

@@ -1,0 +1,141 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/sequence"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// writeMoves writes the moves of a path, one per line, or with --verbose all their effects. If
+// loopFrom is not nil, the moves from that index repeat for ever. w is the walk along the
+// path, and may end early.
+func writeMoves(p *terminal.Page, sys *model.System, steps []trace.Step, loopFrom *int, w walk.Walk) {
+	if p.Verbose {
+		writeEveryChange(p, steps, loopFrom, w)
+		return
+	}
+	for _, line := range walk.Text(w.Lines(sys, steps), loopFrom, p.Width) {
+		p.Line("%s", line)
+	}
+}
+
+// writeEveryChange writes the label of each move, the label of the next state and, below, the effects:
+//
+//	1  {Prepare;1->3;n=1}  R1I0P1
+//	     N: 0 → 1
+//	     State: Idle{} → Promised{}
+//	     sends {Promise;3->1;n=1}
+func writeEveryChange(p *terminal.Page, steps []trace.Step, loopFrom *int, w walk.Walk) {
+	if w.Begun {
+		p.Line("  0  %s", printable.Line(w.Start))
+	}
+	for i, s := range steps {
+		if loopFrom != nil && *loopFrom == i {
+			p.Line("     %s", walk.Loop)
+		}
+		p.Line("%3d  %s", i+1, strings.TrimSpace(p.Paint(terminal.Bold, printable.Line(s.Text()))+"  "+printable.Line(s.State)))
+		if i < len(w.Effects) {
+			for _, text := range effects(w.Effects[i]) {
+				p.Line("       %s", printable.Line(text))
+			}
+		}
+	}
+}
+
+// effects describes each effect of a move.
+func effects(e walk.Effect) (texts []string) {
+	for _, c := range e.Changes {
+		texts = append(texts, c.String())
+	}
+	for _, m := range e.Sends {
+		texts = append(texts, "sends "+m.Label)
+	}
+	for _, c := range e.Observes {
+		texts = append(texts, "observer: "+c.String())
+	}
+	switch {
+	case e.Panics:
+		texts = []string{"panics"}
+	case len(texts) == 0 && !e.Idle:
+		texts = []string{"does nothing"}
+	}
+	return texts
+}
+
+// WriteReplay writes the outcome of a replay, with the verdict last. skipped are the labels of
+// the moves that were no longer possible.
+func WriteReplay(p *terminal.Page, sys *model.System, o trace.Outcome, skipped []string) {
+	p.Line("%s\n", p.Paint(terminal.Bold, describe(sys)))
+	if len(o.Made) > 0 {
+		writeMoves(p, sys, o.Steps(), nil, walk.Of(sys, o.Stepper, o.Start, o.Made))
+		p.Line("")
+	}
+	if o.Panic != nil && o.Panic.Stack != "" {
+		p.Line("The panic came from\n%s\n", strings.TrimRight(o.Panic.Stack, "\n"))
+	}
+	for _, label := range skipped {
+		p.Line("skipped, because no longer possible: %s", printable.Line(label))
+	}
+	verdict := o.Verdict.String()
+	colour := map[trace.Verdict]string{trace.Fixed: terminal.Green, trace.StillFails: terminal.Red, trace.Diverged: terminal.Yellow}[o.Verdict]
+	p.Line("%s%s", p.Paint(colour, verdict), strings.TrimPrefix(o.String(), verdict))
+}
+
+// pairTitle describes an unhandled message. The last move of its path delivers it.
+func pairTitle(pair explorer.Unhandled) string {
+	who := "an agent"
+	if n := len(pair.Path); n > 0 {
+		who = fmt.Sprintf("agent %d", pair.Path[n-1].To)
+	}
+	return fmt.Sprintf("%s in %s receives %s and halts, after %s:", who, printable.Line(pair.AgentState), printable.Line(pair.Message), plural(pair.Moves, "move"))
+}
+
+// WriteUnhandled writes the unhandled messages, and their number in the last line. explore is the
+// command that shows the path to a violation.
+func WriteUnhandled(p *terminal.Page, r *explorer.Report, sys *model.System, explore string) {
+	p.Line("%s", p.Paint(terminal.Bold, describe(sys)))
+	var pairs []explorer.Unhandled
+	if r.Unhandled != nil {
+		pairs = slices.Clone(*r.Unhandled)
+	}
+	slices.SortStableFunc(pairs, func(a, b explorer.Unhandled) int { return cmp.Compare(a.Moves, b.Moves) })
+	for _, pair := range pairs {
+		p.Line("\n%s", p.Paint(terminal.Bold, pairTitle(pair)))
+		writeMoves(p, sys, pair.Path, nil, walk.Along(sys, nil, pair.Path))
+	}
+	p.Line("")
+	writeBounds(p, r)
+	if r.Violation != nil {
+		p.Line("%s is also violated: %s", printable.Line(r.Violation.Property), explore)
+	}
+	text := unhandledText(r)
+	if r.Halted == 0 {
+		text = "no agent halts"
+		if !slices.ContainsFunc(sys.Agents, model.Node.CanHalt) {
+			text = "no agent halts, because none has a method Halted"
+		}
+	}
+	if r.Complete {
+		p.Line("%s, %s", text, inAll(r.States))
+	} else {
+		p.Line("%s, in %s; the search is incomplete", text, plural(r.States, "state"))
+	}
+}
+
+// Chart returns the sequence diagram of the path to the violation.
+func Chart(r *explorer.Report, sys *model.System) *sequence.Chart {
+	v := r.Violation
+	chart := sequence.New(sys, v.Path, walk.Along(sys, v.Start, v.Path))
+	chart.End = Verdict(r)
+	chart.LoopFrom = v.LoopFrom
+	return chart
+}

@@ -1,0 +1,175 @@
+package report
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/cluster"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+	"github.com/caulk-go/caulk/validate"
+)
+
+// WriteRun writes the result of a run.
+func WriteRun(p *terminal.Page, r *cluster.Report, sys *model.System) {
+	WriteValidation(p, r.Validation, sys)
+	p.Line("")
+	if r.Operations > 0 {
+		p.Line("  requests   %8s  %s", grouped(r.Operations), p.Paint(terminal.Faint, fmt.Sprintf("from clients in %.1f s; %s answered, %s not", r.Seconds, grouped(r.Acknowledged), grouped(r.Lost))))
+		p.Line("  latency    %8s  %s", fmt.Sprintf("%.1f", r.Latency.P50), p.Paint(terminal.Faint, fmt.Sprintf("milliseconds for half of the answers; %.1f for 99 in 100", r.Latency.P99)))
+	}
+	p.Line("  commits    %8s  %s", grouped(r.Commits), p.Paint(terminal.Faint, "to disk, by the nodes that reported them"))
+	for _, kind := range slices.Sorted(maps.Keys(r.Injected)) {
+		p.Line("  %-9s  %8s  %s", printable.Line(kind), grouped(r.Injected[kind]), p.Paint(terminal.Faint, "injected"))
+	}
+	for _, f := range r.Failures {
+		p.Line("")
+		what, colour := "failed", terminal.Red
+		if f.Halted {
+			what, colour = "halted", terminal.Yellow
+		}
+		p.Line("%s: agent %d, incarnation %d, at step %d", p.Paint(colour, what), f.Agent, f.Incarnation, f.Step)
+		p.Wrap(printable.Line(f.Reason), 2)
+	}
+	if r.History == nil {
+		return
+	}
+	p.Line("")
+	switch fine := r.History.Linearizable; {
+	case fine == nil:
+		p.Line("The history of %s took too long to check.", plural(r.History.Operations, "operation"))
+	case *fine:
+		p.Line("%s: the history of %s", p.Paint(terminal.Green, "linearizable"), plural(r.History.Operations, "operation"))
+	default:
+		p.Line("%s: the history of %s", p.Paint(terminal.Red, "not linearizable"), plural(r.History.Operations, "operation"))
+		writeUnexplained(p, r.History.Unexplained)
+	}
+}
+
+// writeUnexplained shows why a history is not linearizable.
+func writeUnexplained(p *terminal.Page, all []cluster.Operation) {
+	if len(all) == 0 {
+		return
+	}
+	p.Line("No order of the requests explains the last of these, of key %s:", printable.Line(all[len(all)-1].Key))
+	p.Line("")
+	for _, o := range all {
+		what := "get  " + printable.Line(strconv.Quote(o.Value))
+		if o.Put {
+			what = "put  " + printable.Line(strconv.Quote(o.Value))
+		}
+		until := "not answered"
+		if o.Answered {
+			until = fmt.Sprintf("to %.4f s", o.To)
+		}
+		p.Line("  client %-3d  %-16s  from %.4f %s", o.Client, what, o.From, until)
+	}
+}
+
+// WriteValidation writes the result of a validation, with the verdict last.
+func WriteValidation(p *terminal.Page, r *validate.Report, sys *model.System) {
+	p.Line("%s\n", p.Paint(terminal.Bold, describe(sys)))
+	for _, t := range r.Traces {
+		p.Line("  agent %-3d  %8s  %s", t.Agent, grouped(t.Steps), p.Paint(terminal.Faint, traceText(t)))
+	}
+	for _, id := range r.Missing {
+		p.Line("  agent %-3d  %8s  %s", id, "0", p.Paint(terminal.Faint, "steps: the trace is missing"))
+	}
+	p.Line("  steps      %8s  %s", grouped(r.Steps), p.Paint(terminal.Faint, fmt.Sprintf("executed again, %s of them durable", grouped(r.Done))))
+	p.Line("  received   %8s  %s", grouped(r.Received), p.Paint(terminal.Faint, receivedText(r)))
+	if len(r.Properties) > 0 {
+		p.Line("")
+	}
+	var rows [][]string
+	for _, q := range r.Properties {
+		rows = append(rows, []string{printable.Line(q.Name), q.Kind, q.Verdict, p.Paint(terminal.Faint, "tested after "+plural(q.Tested, "step"))})
+	}
+	p.Table("llll", rows)
+	if r.NotJudged != "" {
+		p.Line("")
+		p.Wrap("The properties were evaluated after "+plural(r.Judged, "step")+" only: "+printable.Line(r.NotJudged)+".", 0)
+	}
+	p.Line("")
+	writeValidity(p, r, sys)
+}
+
+func traceText(t validate.Trace) string {
+	text := fmt.Sprintf("steps in %s; ", plural(t.Incarnations, "incarnation"))
+	switch t.Ends {
+	case "stopped":
+		text += "the node stopped normally"
+	case "cut":
+		text += "the trace ends in the middle of a line"
+	default:
+		text += "the node did not stop normally"
+	}
+	if !t.Begins {
+		text += "; the beginning of the trace is missing"
+	}
+	if t.Gaps > 0 {
+		text += fmt.Sprintf("; steps are missing in %s", plural(t.Gaps, "place"))
+	}
+	return text
+}
+
+func receivedText(r *validate.Report) string {
+	if r.Assumed == 0 {
+		return "messages, by durable steps; all of them were sent"
+	}
+	return fmt.Sprintf("messages, by durable steps; no trace shows whether %s of them were sent", grouped(r.Assumed))
+}
+
+// writeLastMoves writes the last moves before a violation, or with --verbose all.
+func writeLastMoves(p *terminal.Page, sys *model.System, path []trace.Step) {
+	const most = 20
+	w := walk.Along(sys, nil, path)
+	if p.Verbose || len(path) <= most {
+		writeMoves(p, sys, path, nil, w)
+		return
+	}
+	p.Line("The last %d of %s; --verbose shows all:\n", most, plural(len(path), "move"))
+	for _, row := range walk.Text(w.Lines(sys, path), nil, p.Width)[len(path)-most:] {
+		p.Line("%s", row)
+	}
+}
+
+// writeValidity writes the verdict, and the step or the path that explains it.
+func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
+	switch {
+	case r.FirstInvalid != nil:
+		f := r.FirstInvalid
+		move := ": " + printable.Line(f.Move)
+		if f.Move == "" {
+			move = ", is due"
+		}
+		p.Line("%s: %s: step %d of agent %d, incarnation %d%s", p.Paint(terminal.Red, string(r.Verdict)), f.Place, f.Seq, f.Agent, f.Incarnation, move)
+		p.Wrap(printable.Line(f.Reason), 2)
+		if f.Expected != "" {
+			p.Wrap("expected: "+printable.Line(f.Expected), 2)
+		}
+	case r.Violation != nil:
+		v := r.Violation
+		if v.NoPath != "" {
+			p.Line("The last %s, in the order of the check:", plural(len(v.Moves), "move"))
+			p.Line("")
+			writeMoves(p, sys, v.Moves, nil, walk.Walk{})
+			p.Line("")
+			p.Wrap("There is no path to replay: "+printable.Line(v.NoPath)+".", 0)
+			p.Line("")
+		} else {
+			writeLastMoves(p, sys, v.Path)
+			p.Line("")
+		}
+		p.Line("%s: %s: %s", p.Paint(terminal.Red, string(r.Verdict)), printable.Line(v.Property), printable.Line(v.Reason))
+		p.Wrap(fmt.Sprintf("after step %d of agent %d, incarnation %d: %s", v.Seq, v.Agent, v.Incarnation, v.Place), 2)
+	case r.NotJudged != "":
+		p.Line("%s: a behaviour of the model, in all %s; not all properties were evaluated to the end", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"))
+	default:
+		p.Line("%s: a behaviour of the model, in all %s", p.Paint(terminal.Green, string(r.Verdict)), plural(r.Steps, "step"))
+	}
+}

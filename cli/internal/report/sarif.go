@@ -1,0 +1,177 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path"
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/cli/internal/output"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// object is a JSON object.
+type object = map[string]any
+
+// sarifRun collects the results of a run, and the rules that they refer to.
+type sarifRun struct {
+	source         *sourceMap
+	rules, results []object
+}
+
+// SARIF writes a log in SARIF 2.1.0 (OASIS, 2020). Each property that fails is an error, at the handler of the
+// last move of its path; each unhandled message is a warning, at the handler that halts.
+func SARIF(w io.Writer, r *explorer.Report, sys *model.System, algorithm *model.Algorithm) error {
+	run := &sarifRun{newSourceMap(sys, algorithm), []object{}, []object{}}
+	v := r.Violation
+	if v != nil && v.Property == NoPanic {
+		run.add(NoPanic, "a handler does not panic", "error", printable.FirstLine(v.Reason), v.Path)
+	}
+	for _, q := range r.Properties {
+		if text, path := failure(r, q); text != "" {
+			run.add(q.Name, cmp.Or(docOf(q, sys.Properties), q.Name), "error", q.Name+": "+text, path)
+		}
+	}
+	if r.Unhandled != nil {
+		for _, a := range *r.Unhandled {
+			text := strings.TrimSuffix(pairTitle(a), ":")
+			run.add("unhandled", "an agent has a rule for every message that it may receive", "warning", text, a.Path)
+		}
+	}
+	driver := object{"name": "caulk", "rules": run.rules}
+	return output.JSON(w, object{
+		"$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0",
+		"runs": []object{{"tool": object{"driver": driver}, "results": run.results}},
+	})
+}
+
+// add adds a result at the last handler of the path to it.
+func (run *sarifRun) add(rule, description, level, text string, path []trace.Step) {
+	index := slices.IndexFunc(run.rules, func(r object) bool { return r["id"] == rule })
+	if index < 0 {
+		index = len(run.rules)
+		run.rules = append(run.rules, object{"id": rule, "shortDescription": sarifText(description)})
+	}
+	result := object{
+		"ruleId": rule, "ruleIndex": index, "level": level, "message": sarifText(text),
+		"locations": []object{run.source.lastHandler(path).sarif()},
+	}
+	var steps []object
+	for i, step := range path {
+		at := run.source.handler(step).sarif()
+		at["message"] = sarifText(strings.TrimSpace(fmt.Sprintf("%d  %s  %s", i+1, step.Text(), step.State)))
+		steps = append(steps, object{"location": at})
+	}
+	if len(steps) > 0 {
+		result["codeFlows"] = []object{{"threadFlows": []object{{"locations": steps}}}}
+	}
+	run.results = append(run.results, result)
+}
+
+func sarifText(text string) object { return object{"text": printable.Line(text)} }
+
+// position is a position in the source code. The zero value is unknown.
+type position struct {
+	file string // with slashes; relative to the root if the file is below it
+	line int
+}
+
+// sarif returns a location, which is empty for an unknown position.
+func (at position) sarif() object {
+	if at.line == 0 {
+		return object{}
+	}
+	u := url.URL{Path: at.file}
+	if path.IsAbs(at.file) {
+		u.Scheme = "file"
+	}
+	return object{"physicalLocation": object{
+		"artifactLocation": object{"uri": u.String()}, "region": object{"startLine": at.line},
+	}}
+}
+
+// sourceMap finds the source code of handlers.
+type sourceMap struct {
+	sys       *model.System
+	algorithm *model.Algorithm
+	root      string // of the repository; without one, the current folder
+	module    string // path of the main module, which begins the file names in builds with -trimpath
+}
+
+func newSourceMap(sys *model.System, algorithm *model.Algorithm) *sourceMap {
+	s := &sourceMap{sys: sys, algorithm: algorithm}
+	s.root, _ = os.Getwd()
+	for folder := s.root; folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
+		if _, err := os.Stat(filepath.Join(folder, ".git")); err == nil {
+			s.root = folder
+			break
+		}
+	}
+	if info, ok := debug.ReadBuildInfo(); ok {
+		s.module = info.Main.Path
+	}
+	return s
+}
+
+// handler returns the position of the agent's function that makes a step: Receive, an own
+// action, Fresh or Restart.
+func (s *sourceMap) handler(step trace.Step) position {
+	kind, action := model.Act, step.Move
+	if k, ok := model.ParseMoveKind(step.Move); ok {
+		kind, action = k, ""
+	}
+	if s.sys.Has(step.To) != nil {
+		return position{}
+	}
+	return s.position(kind.Entries(s.sys.Node(step.To), action))
+}
+
+// lastHandler returns the handler of the last move that is not a fault, because a later
+// fault only reveals its error. Without such a move, it returns the function that makes
+// the system.
+func (s *sourceMap) lastHandler(path []trace.Step) position {
+	for _, step := range slices.Backward(path) {
+		if kind, ok := model.ParseMoveKind(step.Move); ok && kind.Fault() {
+			continue
+		}
+		if at := s.handler(step); at.line > 0 {
+			return at
+		}
+	}
+	return s.position([]uintptr{reflect.ValueOf(s.algorithm.Make).Pointer()})
+}
+
+// position returns the position of the first function that is not generated.
+func (s *sourceMap) position(entries []uintptr) position {
+	for _, pc := range entries {
+		f := runtime.FuncForPC(pc)
+		if f == nil {
+			continue
+		}
+		if file, line := f.FileLine(pc); !strings.HasPrefix(file, "<") && line > 0 {
+			return position{s.relative(file), line}
+		}
+	}
+	return position{}
+}
+
+func (s *sourceMap) relative(file string) string {
+	if !filepath.IsAbs(file) { // built with -trimpath
+		return strings.TrimPrefix(filepath.ToSlash(file), s.module+"/")
+	}
+	if rel, err := filepath.Rel(s.root, file); err == nil && filepath.IsLocal(rel) {
+		file = rel
+	}
+	return filepath.ToSlash(file)
+}

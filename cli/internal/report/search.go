@@ -1,0 +1,283 @@
+// Package report describes the results of commands: in text for people, and as JUnit, SARIF and
+// Markdown for continuous integration.
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/cli/internal/flags"
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Names in reports.
+const (
+	boundDepth    = "depth"
+	boundBoundary = "boundary"
+	boundWalks    = "walks"
+	NoPanic       = "no panic" // a property of every handler
+)
+
+// WriteSearch writes the readable report of a search. The verdict is the last line, where a
+// terminal or tail shows it; if there is a violation, it is the first. listing
+// is the command that lists the unhandled messages.
+func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, listing string) {
+	violated := r.Violation != nil
+	if violated {
+		writeViolation(p, r, sys)
+	}
+	p.Line("%s", p.Paint(terminal.Bold, describe(sys)))
+	if violated && !p.Verbose {
+		p.Line("%s, %s; more with --verbose", plural(r.States, "state"), exploredText(r))
+		for _, q := range r.Properties {
+			if q.Name != r.Violation.Property && (q.Verdict == explorer.Violated || q.Verdict == explorer.NotReached) {
+				p.Line("%s: %s", printable.Line(q.Name), p.Paint(terminal.Red, string(q.Verdict)))
+			}
+		}
+	} else {
+		p.Line("")
+		writeCounts(p, r)
+		writeProperties(p, r, sys.Properties)
+	}
+	if r.Coverage != nil {
+		writeCoverage(p, r.Coverage)
+	}
+	writeNotes(p, r, listing)
+	if violated {
+		writeBounds(p, r)
+		return
+	}
+	p.Line("")
+	writeBounds(p, r)
+	writeVerdict(p, r)
+}
+
+// writeViolation writes a violation with its path.
+func writeViolation(p *terminal.Page, r *explorer.Report, sys *model.System) {
+	v := r.Violation
+	writeVerdict(p, r)
+	for _, q := range sys.Properties {
+		if q.Name == v.Property && q.Doc != "" {
+			p.Wrap("Expected: "+printable.Line(q.Doc), 0)
+		}
+	}
+	p.Line("")
+	if v.Start != nil {
+		p.Line("Where %s:", cmp.Or(printable.Line(startText(sys, v.Start)), "no agent is started"))
+	}
+	writeMoves(p, sys, v.Path, v.LoopFrom, walk.Along(sys, v.Start, v.Path))
+	if _, stack, more := strings.Cut(strings.TrimSpace(v.Reason), "\n"); more {
+		p.Line("")
+		for line := range strings.SplitSeq(stack, "\n") {
+			p.Line("%s", printable.Line(line))
+		}
+	}
+	p.Line("")
+}
+
+// writeNotes writes the notes of a report, and the number of unhandled messages.
+func writeNotes(p *terminal.Page, r *explorer.Report, listing string) {
+	for _, note := range r.Notes {
+		p.Line("")
+		p.Wrap("Note: "+printable.Line(note), 0)
+	}
+	if r.Halted > 0 && (r.Unhandled == nil || len(*r.Unhandled) > 0) {
+		p.Line("\n%s: %s", unhandledText(r), listing)
+	}
+}
+
+// length returns the length of a path, and separately that of its loop.
+func length(v *explorer.Violation) string {
+	if v.LoopFrom == nil {
+		return "after " + plural(v.Moves, "move")
+	}
+	loop := len(v.Path) - *v.LoopFrom
+	if *v.LoopFrom == 0 {
+		return "in a loop of " + plural(loop, "move")
+	}
+	return fmt.Sprintf("after %s and a loop of %d", plural(*v.LoopFrom, "move"), loop)
+}
+
+// writeCounts writes the size and the speed of the search.
+func writeCounts(p *terminal.Page, r *explorer.Report) {
+	speed := []string{"on " + plural(r.Workers, "worker"), bytesText(r.PeakMemoryBytes)}
+	if r.Seconds >= 0.1 { // otherwise it would measure the start of the program
+		speed[0] = grouped(int64(r.StatesPerSecond)) + " states/s " + speed[0]
+	}
+	if r.States >= 100_000 { // otherwise the program itself needs more than the states
+		speed = append(speed, fmt.Sprintf("%.1f bytes/state", r.BytesPerState))
+	}
+	halted := ""
+	if r.ShortestHalt != nil {
+		halted = "with a halted agent, the nearest after " + plural(*r.ShortestHalt, "move")
+	}
+	deliveries := grouped(r.HandlerCalls) + " distinct deliveries"
+	if r.HandlerCalls == 1 {
+		deliveries = "1 distinct delivery"
+	}
+	var rows [][]string
+	add := func(name, count, note string) {
+		if count != "0" || name == "transitions" {
+			rows = append(rows, []string{terminal.Pad(name, len("inconsistent")), count, p.Paint(terminal.Faint, note)})
+		}
+	}
+	add("states", grouped(r.States), exploredText(r))
+	add("transitions", grouped(r.Transitions), "from "+deliveries)
+	add("halted", grouped(r.Halted), halted)
+	add("inconsistent", grouped(r.Inconsistent), "in which a property fails")
+	add("ends", grouped(r.Terminal), "in which nothing more can happen")
+	add("time", secondsText(r.Seconds), strings.Join(speed, ", "))
+	p.Table("lrl", rows)
+}
+
+// exploredText describes the order and the extent of the search.
+func exploredText(r *explorer.Report) string {
+	text := "explored " + flags.OrderText(r.Search)
+	if r.Walks != nil {
+		text = "seen on " + plural(*r.Walks, "random walk")
+	}
+	if r.Seed != nil {
+		text += fmt.Sprintf(", seed %d", *r.Seed)
+	}
+	if r.Shard.Of > 0 {
+		text += ", shard " + r.Shard.String()
+	}
+	if r.Reduced {
+		text += ", without messages that can no longer change anything"
+	}
+	return text + ", to a depth of " + plural(r.Depth, "move")
+}
+
+// writeProperties writes the verdict on each property, and how often it was tested. Below a
+// property that fails, it writes the property's doc.
+func writeProperties(p *terminal.Page, r *explorer.Report, properties []model.Property) {
+	if len(r.Properties) == 0 {
+		return
+	}
+	p.Line("")
+	var names []string
+	var rows [][]string
+	for _, q := range r.Properties {
+		note := testedText(q)
+		switch {
+		case q.Tested == 0:
+			note = p.Paint(terminal.Yellow, "never tested")
+		case q.Witness != nil:
+			note = "reached after " + plural(len(q.Witness), "move")
+		}
+		names = append(names, printable.Line(q.Name))
+		rows = append(rows, []string{printable.Line(q.Name), q.Kind, p.Paint(verdictColour(q.Verdict), string(q.Verdict)), note})
+	}
+	for i, row := range terminal.Table("llll", rows) {
+		p.Line("  %s", row)
+		if doc := docOf(r.Properties[i], properties); doc != "" {
+			p.Wrap(printable.Line(doc), 4+terminal.Widest(names...))
+		}
+	}
+}
+
+// testedText returns how often a property was tested.
+func testedText(q explorer.PropertyReport) string {
+	switch q.Kind {
+	case model.KindStep.String():
+		return "tested on " + plural(q.Tested, "move")
+	case model.KindAtEnd.String():
+		return "tested at " + plural(q.Tested, "end")
+	case model.KindLeadsTo.String():
+		return "tested from " + plural(q.Tested, "state")
+	}
+	return "tested in " + plural(q.Tested, "state")
+}
+
+// docOf returns the doc of a property that fails, or "".
+func docOf(q explorer.PropertyReport, properties []model.Property) string {
+	if q.Verdict != explorer.Violated && q.Verdict != explorer.NotReached {
+		return ""
+	}
+	for _, p := range properties {
+		if p.Name == q.Name {
+			return p.Doc
+		}
+	}
+	return ""
+}
+
+func verdictColour(v explorer.Verdict) string {
+	switch v {
+	case explorer.Holds:
+		return terminal.Green
+	case explorer.Incomplete, explorer.Untested:
+		return terminal.Yellow
+	}
+	return terminal.Red
+}
+
+// bytesText returns a rounded size in the units of --max-memory: MB are 10^6 bytes.
+func bytesText(n int64) string {
+	switch {
+	case n >= 10_000_000_000:
+		return fmt.Sprintf("%.1f GB", float64(n)/1e9)
+	case n >= 1_000_000:
+		return fmt.Sprintf("%d MB", n/1_000_000)
+	}
+	return fmt.Sprintf("%d kB", n/1000)
+}
+
+func secondsText(s float64) string {
+	if s < 10 {
+		return fmt.Sprintf("%.2f s", s)
+	}
+	return fmt.Sprintf("%.0f s", s)
+}
+
+// writeCoverage writes the --cover report. It names the types of agents if there are several.
+func writeCoverage(p *terminal.Page, c *explorer.Coverage) {
+	agents := map[string]bool{}
+	for _, pair := range c.NeverMet {
+		agents[pair.Agent] = true
+	}
+	var never []string
+	for _, pair := range c.NeverMet {
+		text := pair.State + " " + pair.Message
+		if len(agents) > 1 {
+			text = pair.Agent + " " + text
+		}
+		never = append(never, text)
+	}
+	p.Line("\n%s", p.Paint(terminal.Bold, "Coverage:"))
+	p.Line("  %s of %s of state and message occurred", grouped(c.Pairs-len(c.NeverMet)), plural(c.Pairs, "pair"))
+	writeMissing(p, "pairs that never occurred", never)
+	switch {
+	case c.NeverSent == nil:
+		p.Wrap("messages never sent: unknown, because System.Bodies does not list the kinds of messages", 2)
+	case len(*c.NeverSent) == 0:
+		p.Line("  every kind of message is sent")
+	default:
+		writeMissing(p, "messages never sent", *c.NeverSent)
+	}
+	writeMissing(p, "actions never possible", c.NeverTaken)
+	writeMissing(p, "properties never tested", c.NeverTested)
+}
+
+func writeMissing(p *terminal.Page, title string, items []string) {
+	if len(items) == 0 {
+		return
+	}
+	p.Line("  %s", p.Paint(terminal.Yellow, title))
+	for _, text := range p.List(items, 4) {
+		p.Line("    %s", text)
+	}
+}
+
+// Progress describes a running search in one line.
+func Progress(p explorer.Progress) string {
+	speed := int64(float64(p.States) / p.Elapsed.Seconds())
+	return fmt.Sprintf("%s: %s states, %s/s, depth %d, frontier %s, %s",
+		p.Elapsed.Round(time.Second), grouped(p.States), grouped(speed), p.Depth, grouped(p.Frontier), bytesText(p.Memory))
+}

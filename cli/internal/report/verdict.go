@@ -1,0 +1,128 @@
+package report
+
+import (
+	"fmt"
+
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+// writeBounds writes what ended the search or kept states unexpanded.
+func writeBounds(p *terminal.Page, r *explorer.Report) {
+	for _, b := range r.Bounds {
+		why := ""
+		if b.Name == "memory" && r.States == 1 {
+			why = ": the program itself needs " + bytesText(r.PeakMemoryBytes)
+		}
+		if b.Name == boundWalks {
+			p.Line("%s walks in a row found no new state.", grouped(b.Limit.(int)))
+			continue
+		}
+		if r.Walks != nil && b.Cut == 0 {
+			p.Line("%s ended the walks.", boundText(b))
+			continue
+		}
+		p.Line("%s left %s unexpanded%s.", boundText(b), plural(b.Cut, "state"), why)
+	}
+}
+
+// boundText names a bound by its flag.
+func boundText(b explorer.Bound) string {
+	switch b.Name {
+	case boundDepth:
+		return fmt.Sprintf("--depth %v", b.Limit)
+	case "states":
+		return fmt.Sprintf("--max-states %v", b.Limit)
+	case "time":
+		return fmt.Sprintf("--max-time %vs", b.Limit)
+	case "memory":
+		return "--max-memory " + bytesText(b.Limit.(int64))
+	case boundBoundary:
+		return "The boundary"
+	case "interrupted":
+		return "The interrupt"
+	}
+	return "The bound on " + b.Name
+}
+
+// unhandledText returns the number of unhandled messages or, if the report does not have
+// them, of states with halted agents.
+func unhandledText(r *explorer.Report) string {
+	switch {
+	case r.Unhandled == nil:
+		return plural(r.Halted, "state") + " with a halted agent"
+	case len(*r.Unhandled) == 0 && r.Halted > 0:
+		return plural(r.Halted, "state") + " with an agent that halted by itself"
+	}
+	return plural(len(*r.Unhandled), "unhandled message")
+}
+
+// writeVerdict writes the verdict and its reason in one line.
+func writeVerdict(p *terminal.Page, r *explorer.Report) {
+	assuming := ""
+	if len(r.Assumptions) > 0 && r.Verdict == explorer.Holds {
+		assuming = ", assuming that " + printable.Line(printable.Enumerate(r.Assumptions, "and"))
+	}
+	p.Line("%s%s: %s", p.Paint(verdictColour(r.Verdict), string(r.Verdict)), assuming, verdictText(r))
+}
+
+// Verdict returns the verdict and its reason.
+func Verdict(r *explorer.Report) string { return string(r.Verdict) + ": " + verdictText(r) }
+
+// verdictText returns the reason for the verdict. If the exit status is 0, it also lists the
+// properties that were never tested, and the allowed faults.
+func verdictText(r *explorer.Report) string {
+	text := reasonText(r)
+	if command.StatusOf(r) != command.StatusOK || r.Verdict == explorer.Untested {
+		return text
+	}
+	if why := r.WhyUntested(); why != "" {
+		text += "; " + printable.Line(why)
+	}
+	return text + "; " + r.Allowed()
+}
+
+func reasonText(r *explorer.Report) string {
+	switch {
+	case r.Violation != nil:
+		return fmt.Sprintf("%s, %s: %s", printable.Line(r.Violation.Property), length(r.Violation), printable.Line(printable.FirstLine(r.Violation.Reason)))
+	case r.Verdict == explorer.Violated:
+		return unreached(r) + ": not reached in any of " + plural(r.States, "state")
+	case r.Verdict == explorer.Incomplete && r.Walks != nil:
+		return fmt.Sprintf("no violation on %s through %s, which proves nothing", plural(*r.Walks, "walk"), plural(r.States, "state"))
+	case r.Verdict == explorer.Incomplete && len(r.Bounds) == 1 && r.Bounds[0].Name == boundBoundary:
+		return "no violation in " + plural(r.States, "state") + ", but nothing beyond the boundary was explored"
+	case r.Verdict == explorer.Incomplete:
+		return "no violation in " + plural(r.States, "state") + ", but not all was explored"
+	case r.Verdict == explorer.Untested:
+		return printable.Line(r.WhyUntested()) + ", in " + plural(r.States, "state")
+	}
+	text := "every property, " + inAll(r.States)
+	if r.Halted > 0 {
+		text += ", but with " + unhandledText(r)
+	}
+	return text
+}
+
+func inAll(states int64) string {
+	if states == 1 {
+		return "in the only state"
+	}
+	return "in all " + plural(states, "state")
+}
+
+// unreached names the "sometimes" properties that no state satisfies.
+func unreached(r *explorer.Report) string {
+	var names []string
+	for _, q := range r.Properties {
+		if q.Verdict == explorer.NotReached {
+			names = append(names, printable.Line(q.Name))
+		}
+	}
+	return printable.Enumerate(names, "and")
+}
+
+func grouped[N int | int64](n N) string             { return printable.Grouped(int64(n)) }
+func plural[N int | int64](n N, noun string) string { return printable.Plural(int64(n), noun) }

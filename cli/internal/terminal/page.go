@@ -1,0 +1,98 @@
+// Package terminal lays out text for a terminal or a pipe: colours, tables, prose, and a line of
+// progress.
+package terminal
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"golang.org/x/term"
+
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+// Width is the number of columns of help and prose.
+const Width = 80
+
+// display describes what a stream can show. The zero value is a pipe or a file.
+type display struct {
+	colour bool
+	Width  int // columns; 0 for a pipe or a file
+}
+
+// displayOf inspects a stream and the environment variables NO_COLOR and TERM.
+func displayOf(w io.Writer) display {
+	f, ok := w.(*os.File)
+	if !ok || !term.IsTerminal(int(f.Fd())) || os.Getenv("TERM") == "dumb" || !supportsEscapes(f) {
+		return display{}
+	}
+	width, _, err := term.GetSize(int(f.Fd()))
+	if err != nil {
+		width = Width
+	}
+	return display{colour: os.Getenv("NO_COLOR") == "", Width: width}
+}
+
+// Page builds a readable text. The zero Page is for a pipe or a file.
+type Page struct {
+	strings.Builder
+	display
+	Verbose bool // as --verbose
+}
+
+// NewPage returns an empty page with the width and the colours that a stream can show.
+func NewPage(w io.Writer, verbose bool) *Page { return &Page{display: displayOf(w), Verbose: verbose} }
+
+// Line writes formatted text and a newline.
+func (p *Page) Line(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }
+
+const maxProseWidth = 100 // longer lines of prose are hard to read
+
+// Wrap writes prose as wide as the terminal, up to maxProseWidth. Without a terminal, it is one line.
+func (p *Page) Wrap(text string, indent int) {
+	if p.Width == 0 {
+		p.Line("%*s%s", indent, "", text)
+		return
+	}
+	p.WriteString(wrapAt(min(p.Width, maxProseWidth), text, min(indent, p.Width/2)))
+}
+
+// The styles of Paint, as SGR codes.
+const (
+	Bold   = "1"
+	Faint  = "2"
+	Red    = "1;31"
+	Green  = "1;32"
+	Yellow = "1;33"
+)
+
+// Paint returns a text in a style, if the page has colours.
+func (p *Page) Paint(colour, text string) string {
+	if !p.colour || colour == "" || text == "" {
+		return text
+	}
+	return "\x1b[" + colour + "m" + text + "\x1b[0m"
+}
+
+// Table writes rows with aligned cells.
+func (p *Page) Table(align string, rows [][]string) {
+	for _, line := range Table(align, rows) {
+		p.Line("  %s", line)
+	}
+}
+
+// List returns items, separated by commas, in lines for the width after an indent.
+func (p *Page) List(items []string, indent int) []string {
+	items = slices.Clone(items)
+	for i := range items {
+		items[i] = printable.Line(items[i])
+		if i < len(items)-1 {
+			items[i] += ","
+		}
+	}
+	return printable.Fill(items, " ", cmp.Or(p.Width, Width)-indent)
+}

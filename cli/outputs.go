@@ -1,0 +1,115 @@
+package cli
+
+import (
+	"context"
+	"io"
+	"path/filepath"
+	"strings"
+
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/output"
+	"github.com/caulk-go/caulk/cli/internal/report"
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/graphviz"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/sequence"
+	"github.com/caulk-go/caulk/web"
+)
+
+const outputCategory = "The output"
+
+// diagramFlags returns the flags for diagrams.
+func diagramFlags() []command.Flag {
+	return []command.Flag{
+		{Name: "dot", Category: outputCategory, Value: "FILE", Doc: "the whole state diagram, as Graphviz DOT"},
+		{Name: "svg", Category: outputCategory, Value: "FILE", Doc: "the diagram as SVG; if it is too large to read, only the part around the path to the violation, or around the start"},
+		{Name: "png", Category: outputCategory, Value: "FILE", Doc: "the same as --svg, as PNG"},
+		{Name: "graph", Category: outputCategory, Value: "labels|states", Doc: "what a node of the diagram stands for (default: labels)"},
+		{Name: "sequence", Category: outputCategory, Value: "FILE", Doc: "the path to the violation as a sequence diagram: Mermaid for .mmd, otherwise SVG"},
+	}
+}
+
+// reportFlags returns the flags for the report.
+func reportFlags() []command.Flag {
+	return []command.Flag{
+		{Name: "json", Category: outputCategory, Value: "FILE", Doc: "the report as JSON; its violation can be replayed"},
+		{Name: "verbose", Category: outputCategory, Doc: "show all counts, and for each move the changed fields and the messages sent"},
+		{Name: "quiet", Category: outputCategory, Doc: "no readable report, and no progress"},
+	}
+}
+
+// ciFlags returns the flags for continuous integration and coverage.
+func ciFlags() []command.Flag {
+	return []command.Flag{
+		{Name: "junit", Category: outputCategory, Value: "FILE", Doc: "the properties as the test cases of a JUnit report"},
+		{Name: "sarif", Category: outputCategory, Value: "FILE", Doc: "the errors as SARIF, at the file and line of the handler in which the path ends"},
+		{Name: "markdown", Category: outputCategory, Value: "FILE", Doc: "the report for a pull request, with the path to the violation as a Mermaid sequence diagram"},
+		{Name: "html", Category: outputCategory, Value: "FILE", Doc: "the report and the path to the violation as an HTML page; step through it in any browser, without a server"},
+		{Name: "cover", Category: outputCategory, Doc: "list the pairs of state and message that never occurred, and the messages never sent, actions never possible and properties never tested; states count as equal if their labels differ only in digits"},
+	}
+}
+
+// graph returns the diagram that the outputs need.
+func graph(c *command.Call) explorer.Graph {
+	drawn := c.IsSet("dot", "svg", "png")
+	switch name := c.String("graph"); {
+	case name != "" && name != "labels" && name != "states":
+		c.Failf("--graph %s: it must be labels or states", name)
+	case name != "" && !drawn:
+		c.Failf("--graph %s: there is no diagram; add --dot, --svg or --png FILE", name)
+	case name == "states":
+		return explorer.StateGraph
+	case drawn || c.IsSet("html"):
+		return explorer.LabelGraph
+	}
+	return explorer.NoGraph
+}
+
+// deliverSearch writes the outputs of a search. listing is the command that lists the unhandled messages.
+func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *model.System, listing string) error {
+	algorithm, err := c.Algorithm(sys.Name)
+	if err != nil {
+		return err
+	}
+	text := func() string {
+		var page terminal.Page
+		report.WriteSearch(&page, r, sys, listing)
+		return page.String()
+	}
+	// Drawing takes a second or two. An interrupt does not end it; the next one kills the process.
+	ctx := context.Background()
+	contents := output.Contents{
+		"dot":      func(w io.Writer) error { return graphviz.DOT(w, r.Diagram) },
+		"svg":      func(w io.Writer) error { return graphviz.SVG(ctx, w, r.Diagram) },
+		"png":      func(w io.Writer) error { return graphviz.PNG(ctx, w, r.Diagram) },
+		"junit":    func(w io.Writer) error { return report.JUnit(w, r, sys, text()) },
+		"sarif":    func(w io.Writer) error { return report.SARIF(w, r, sys, algorithm) },
+		"markdown": func(w io.Writer) error { return report.Markdown(w, r, sys, text()) },
+		"html": func(w io.Writer) error {
+			c.Default("algo", sys.Name)
+			html, err := web.HTML(ctx, pageConfig(c), sys, r, report.Verdict(r), text())
+			if err == nil {
+				_, err = w.Write(html)
+			}
+			return err
+		},
+	}
+	if r.Violation != nil {
+		contents["sequence"] = func(w io.Writer) error {
+			render := (*sequence.Chart).SVG
+			if strings.EqualFold(filepath.Ext(c.String("sequence")), ".mmd") {
+				render = (*sequence.Chart).Mermaid
+			}
+			_, err := io.WriteString(w, render(report.Chart(r, sys)))
+			return err
+		}
+	}
+	c.Status = command.StatusOf(r)
+	return out.Deliver(r, contents, func(page *terminal.Page) {
+		if c.IsSet("sequence") && r.Violation == nil {
+			page.Line("There is no violation to draw: %s is not written.", c.String("sequence"))
+		}
+		report.WriteSearch(page, r, sys, listing)
+	})
+}

@@ -1,8 +1,0 @@
-//go:build !windows
-
-package cli
-
-import "os"
-
-// supportsEscapes reports whether a terminal understands escape sequences.
-func supportsEscapes(*os.File) bool { return true }
