@@ -189,7 +189,7 @@ func (r *reporter) addPanic(report *Report) error {
 		}
 		v.Path = append(steps, r.step(walked, p.Move))
 		if err := r.retracePanic(walked); err != nil {
-			return &HandlerError{err, v.Path}
+			return &HandlerError{err, v.Path, r.Sys.Model}
 		}
 		if v.Start = r.startShown(path); report.Violation == nil {
 			r.shown = &path

@@ -1,6 +1,7 @@
 package explorer
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/internal/diff"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/internal/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -19,16 +21,14 @@ import (
 type HandlerError struct {
 	Err  error
 	Path []trace.Step // the moves up to the call that failed
+
+	sys *model.System // names the agents
 }
 
 func (e *HandlerError) Error() string {
-	var b strings.Builder
-	b.WriteString(strings.TrimRight(e.Err.Error(), "\n"))
-	b.WriteString("\nIt happens on this path:")
-	for i, step := range e.Path {
-		fmt.Fprintf(&b, "\n%4d  %s", i+1, step.Text())
-	}
-	return b.String()
+	// The moves are not repeated to show their changes, because a handler may not return.
+	rows := walk.Text(walk.Walk{}.Lines(cmp.Or(e.sys, &model.System{}), e.Path), nil, 0)
+	return strings.Join(append([]string{strings.TrimRight(e.Err.Error(), "\n"), "It happens on this path:"}, rows...), "\n")
 }
 
 func (e *HandlerError) Unwrap() error { return e.Err }
@@ -41,13 +41,13 @@ func (r *reporter) handlerError(err error) error {
 	}
 	r.names = r.Sys.Labels()
 	if steps, walked, err := r.retrace(m.Path); err == nil {
-		return &HandlerError{m.Err, append(steps, r.step(walked, m.Move))}
+		return &HandlerError{m.Err, append(steps, r.step(walked, m.Move)), r.Sys.Model}
 	}
 	var path []trace.Step
 	for _, move := range append(m.Path.Moves, m.Move) {
 		path = append(path, r.names.Step(move))
 	}
-	return &HandlerError{m.Err, path}
+	return &HandlerError{m.Err, path, r.Sys.Model}
 }
 
 // checkValues returns an error if a property has modified a state.

@@ -42,7 +42,7 @@ func misdeed(deed func(s shelf) (shelf, []model.Message[ticket])) model.System {
 	return systemOf(model.Of(culprit), model.Of(sender))
 }
 
-const toTheMisdeed = "\nIt happens on this path:\n   1  send 2\n   2  send 2\n   3  send 2\n   4  {ticket;2->1;N=3}"
+const toTheMisdeed = "\nIt happens on this path:\n 1  agent 2            send\n 2  agent 2            send\n 3  agent 2            send\n 4  agent 2 → agent 1  ticket N=3"
 
 const keepPure = "\nWork on copies (slices.Clone, maps.Clone), and keep clocks, random numbers and package variables out of handlers."
 
@@ -264,7 +264,7 @@ func TestValuesThatAreNotPlain(t *testing.T) {
 		if !isError[*explorer.HandlerError](err) || !isError[*call.ValueError](err) || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s: the error is a %T:\n%s\nwant\n%s", o.Search, err, err, want)
 		}
-		if !strings.HasSuffix(err.Error(), "\nIt happens on this path:\n   1  hide 1") {
+		if !strings.HasSuffix(err.Error(), "\nIt happens on this path:\n 1  agent 1  hide") {
 			t.Errorf("%s: the error ends in another path:\n%s", o.Search, err)
 		}
 	}

@@ -46,7 +46,7 @@ func (r *retracer) retrace(path global.Path) ([]trace.Step, *walked, error) {
 		step := r.step(w, m)
 		next, err := r.retraceMove(w, m)
 		if err != nil {
-			return nil, nil, &HandlerError{err, append(steps, step)}
+			return nil, nil, &HandlerError{err, append(steps, step), r.Sys.Model}
 		}
 		w.states = append(w.states, next)
 		step.State = r.stateLabel(next)

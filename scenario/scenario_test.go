@@ -162,7 +162,7 @@ func TestFailure(t *testing.T) {
         To reproduce it, with caulk or your own program that passes this algorithm to cli.Main:
             caulk explore --algo election --agents 2 --network bag
 `,
-		"   2  {Claim;1->2}\n",
+		" 2  agent 1 → agent 2  Claim\n",
 		"the search returned an error: ",
 		"is not pure",
 		"    caulk explore --algo election --agents 2 --network bag --keep-going\n",
