@@ -102,7 +102,7 @@ func (o *Outcome) replay(p Path, skipped *[]string) (err error) {
 		if p.LoopFrom != nil && *p.LoopFrom == i {
 			loop = len(o.Made)
 		}
-		choices, err := o.Stepper.Moves(o.state(len(o.Made)))
+		choices, err := o.Stepper.Moves(o.State(len(o.Made)))
 		if err != nil {
 			return err
 		}
@@ -136,11 +136,11 @@ func (o *Outcome) replay(p Path, skipped *[]string) (err error) {
 // Check sets Failures to those of the last state, and of the move that led there.
 func (o *Outcome) Check() error {
 	n := len(o.Made)
-	at := o.state(n)
+	at := o.State(n)
 	o.Failures = o.Stepper.Failures(at)
 	consistent := len(o.Failures) == 0
 	if n > 0 {
-		o.Failures = append(o.Failures, o.Stepper.StepFailures(o.state(n-1), at)...)
+		o.Failures = append(o.Failures, o.Stepper.StepFailures(o.State(n-1), at)...)
 	}
 	if !consistent {
 		return nil // a search does not continue there, so it is not an end either
@@ -150,8 +150,8 @@ func (o *Outcome) Check() error {
 	return err
 }
 
-// state returns the state after the first n moves.
-func (o *Outcome) state(n int) stepper.State {
+// State returns the state after the first n moves.
+func (o *Outcome) State(n int) stepper.State {
 	if n == 0 {
 		return o.Start
 	}
@@ -183,7 +183,7 @@ func (o Outcome) Steps() []Step {
 func (o Outcome) Labels() []string {
 	var labels []string
 	for n := range len(o.Made) + 1 {
-		if at := o.state(n); !at.IsZero() {
+		if at := o.State(n); !at.IsZero() {
 			labels = append(labels, o.Stepper.Label(at))
 		}
 	}

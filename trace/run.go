@@ -43,7 +43,7 @@ func Unmet(kind model.PropertyKind, repeats bool) string {
 func (o *Outcome) isDue(p model.Property, from int) (bool, error) {
 	due := p.Kind == model.KindEventually // from the start on
 	for n := 0; n <= len(o.Made); n++ {
-		applies, holds, err := o.Stepper.Satisfies(o.state(n), p.Name)
+		applies, holds, err := o.Stepper.Satisfies(o.State(n), p.Name)
 		if err != nil {
 			return false, err
 		}
@@ -64,13 +64,13 @@ func (o *Outcome) isDue(p model.Property, from int) (bool, error) {
 // canRepeat reports whether a fair run can repeat the moves from the given state on for
 // ever: they lead back to it, or it is the last state and no move is required there.
 func (o *Outcome) canRepeat(from int) (bool, error) {
-	if !o.state(from).Equal(o.state(len(o.Made))) {
+	if !o.State(from).Equal(o.State(len(o.Made))) {
 		return false, nil
 	}
 	possible, served := map[model.FairnessClass]int{}, map[model.FairnessClass]bool{}
 	states := max(1, len(o.Made)-from)
 	for n := from; n < from+states; n++ {
-		choices, err := o.Stepper.Moves(o.state(n))
+		choices, err := o.Stepper.Moves(o.State(n))
 		if err != nil {
 			return false, err
 		}
@@ -100,7 +100,7 @@ func (o *Outcome) canRepeat(from int) (bool, error) {
 // addClasses adds the fairness classes of a move that is possible in the n-th state. A move
 // that changes nothing has none.
 func (o *Outcome) addClasses(to map[model.FairnessClass]bool, n int, c stepper.Choice) error {
-	if c.Move.Kind.Fault() || c.Next.Equal(o.state(n)) {
+	if c.Move.Kind.Fault() || c.Next.Equal(o.State(n)) {
 		return nil
 	}
 	sys := o.Stepper.System()

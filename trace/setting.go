@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -122,11 +123,11 @@ func (s Setting) Flags() []string {
 			flags = append(flags, words...)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(s.Params)) {
-		add(true, "--param", fmt.Sprintf("%s=%d", name, s.Params[name]))
+	for _, param := range printable.Assignments(s.Params) {
+		add(true, "--param", param)
 	}
-	for _, id := range slices.Sorted(maps.Keys(s.Starts)) {
-		add(true, "--start", fmt.Sprintf("%d=%s", id, s.Starts[id]))
+	for _, start := range printable.Assignments(s.Starts) {
+		add(true, "--start", start)
 	}
 	list := func(ids []model.ID) string {
 		return strings.ReplaceAll(strings.Trim(fmt.Sprint(ids), "[]"), " ", ",")

@@ -37,7 +37,11 @@ const (
 )
 
 func (s *server) diagram(ctx context.Context, q diagramRequest) (*diagramAnswer, error) {
-	d, ways, part, err := s.labels(ctx, q)
+	p, err := s.locate(ctx, q.pathRequest)
+	if err != nil {
+		return nil, err
+	}
+	d, ways, err := p.diagram(ctx, q.Part)
 	if err != nil {
 		return nil, err
 	}
@@ -45,33 +49,21 @@ func (s *server) diagram(ctx context.Context, q diagramRequest) (*diagramAnswer,
 	if err := graphviz.WholeSVG(ctx, &b, d); err != nil {
 		return nil, err
 	}
-	return &diagramAnswer{SVG: b.String(), Part: part, Ways: ways}, nil
+	return &diagramAnswer{SVG: b.String(), Part: ways != nil, Ways: ways}, nil
 }
 
-// labels returns the diagram, and the ways to its labels if it is only a part.
-func (s *server) labels(ctx context.Context, q diagramRequest) (d *explorer.Diagram, ways map[string]way, part bool, err error) {
-	p, err := s.locate(ctx, q.pathRequest)
-	if err != nil {
-		return nil, nil, false, err
+// diagram returns the whole diagram or, if that is too large, a part and the ways to its labels.
+func (p *position) diagram(ctx context.Context, tooLarge bool) (*explorer.Diagram, map[string]way, error) {
+	if tooLarge {
+		return p.surroundings()
 	}
-	if !q.Part {
-		if d, err = wholeDiagram(ctx, p); d != nil || err != nil {
-			return d, nil, false, err
-		}
-	}
-	d, ways, err = p.surroundings()
-	return d, ways, true, err
-}
-
-// wholeDiagram returns nil if the diagram is too large.
-func wholeDiagram(ctx context.Context, p *position) (*explorer.Diagram, error) {
 	r, err := search(ctx, p.all, explorer.Options{MaxStates: 20_000, MaxTime: 3 * time.Second, Graph: explorer.LabelGraph, KeepGoing: true})
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	d := r.Diagram
 	if d == nil || !exhaustive(r) || len(d.Nodes) > maxNodes || len(d.Edges) > maxEdges {
-		return nil, nil
+		return p.surroundings()
 	}
 	for i := range d.Nodes { // the page marks its own path
 		d.Nodes[i].OnPath = false
@@ -79,7 +71,7 @@ func wholeDiagram(ctx context.Context, p *position) (*explorer.Diagram, error) {
 	for i := range d.Edges {
 		d.Edges[i].OnPath = false
 	}
-	return d, nil
+	return d, nil, nil
 }
 
 // surroundings returns the part of the diagram with the last moves of the path and the moves that are
@@ -89,7 +81,7 @@ func (p *position) surroundings() (*explorer.Diagram, map[string]way, error) {
 	const lastMoves, maxLabels = 6, 24
 	d, ways := &explorer.Diagram{Starts: []int{0}}, map[string]way{}
 	visit := func(st stepper.State, w way) int {
-		label := p.step.Label(st)
+		label := p.Stepper.Label(st)
 		i := slices.IndexFunc(d.Nodes, func(n explorer.Node) bool { return n.Name == label })
 		if i < 0 {
 			i = len(d.Nodes)
@@ -98,7 +90,7 @@ func (p *position) surroundings() (*explorer.Diagram, map[string]way, error) {
 		if i == len(ways) || w.More == nil { // of the path, the last visit counts
 			ways[label] = w
 		}
-		for _, f := range p.step.Failures(st) {
+		for _, f := range p.Stepper.Failures(st) {
 			d.Nodes[i].Halted = d.Nodes[i].Halted || f.Property == ""
 			d.Nodes[i].Inconsistent = d.Nodes[i].Inconsistent || f.Property != ""
 		}
@@ -114,15 +106,15 @@ func (p *position) surroundings() (*explorer.Diagram, map[string]way, error) {
 		}
 		return e.To
 	}
-	first := max(0, len(p.made)-lastMoves)
-	at := visit(p.after(first), way{Keep: first})
-	for i, c := range p.made[first:] {
+	first := max(0, len(p.Made)-lastMoves)
+	at := visit(p.State(first), way{Keep: first})
+	for i, c := range p.Made[first:] {
 		at = follow(at, c, way{Keep: first + i + 1})
 	}
 	choices, err := p.choices()
 	for _, c := range choices {
 		if len(d.Nodes) < maxLabels {
-			follow(at, c, way{len(p.made), []move{{c.Label, c.Body}}})
+			follow(at, c, way{len(p.Made), []move{{c.Label, c.Body}}})
 		}
 	}
 	return d, ways, err

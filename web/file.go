@@ -32,14 +32,14 @@ func (s *server) file(ctx context.Context, q fileRequest) (*fileAnswer, error) {
 		source, err := s.Test(&p.sys, p.path(), q.Expr)
 		return &fileAnswer{"found_test.go", "text/plain", string(source)}, err
 	case "dot", "svg":
-		d, _, part, err := s.labels(ctx, q.diagramRequest)
+		d, ways, err := p.diagram(ctx, q.Part)
 		if err != nil {
 			return nil, err
 		}
-		if part {
+		if ways != nil {
 			d.Note = "This is the part around the state that the page showed. caulk explore --dot FILE writes the whole diagram."
 		}
-		d.MarkPath(p.step.Label(p.start), p.path().Steps)
+		d.MarkPath(p.Stepper.Label(p.Start), p.Steps())
 		if q.As == "dot" {
 			err = graphviz.DOT(&b, d)
 			return &fileAnswer{p.sys.Name + ".dot", "text/vnd.graphviz", b.String()}, err

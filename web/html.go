@@ -95,14 +95,14 @@ func record(ctx context.Context, c Config, sys *model.System, r *explorer.Report
 		}
 		a.Starts = nil
 		answers[key], ways[a.Label] = a, way{More: steps}
-		if n == len(p.made) {
+		if n == len(p.Made) {
 			a.Moves = []moveAnswer{}
 			break
 		}
-		a.Moves = slices.DeleteFunc(a.Moves, func(m moveAnswer) bool { return m.Label != p.made[n].Label || m.Body != p.made[n].Body })
-		next := move{Label: p.made[n].Label}
+		a.Moves = slices.DeleteFunc(a.Moves, func(m moveAnswer) bool { return m.Label != p.Made[n].Label || m.Body != p.Made[n].Body })
+		next := move{Label: p.Made[n].Label}
 		if p.needsBody[n] {
-			next.Body = p.made[n].Body
+			next.Body = p.Made[n].Body
 		}
 		steps = append(steps[:n:n], next)
 		key += "\n" + next.Label + " " + next.Body

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -81,4 +83,38 @@ func TestGoTestOfOnesOwn(t *testing.T) {
 	if source := fmt.Sprint(answer["Content"]); !strings.Contains(source, "mine.All()") || !strings.Contains(source, "func TestOwnSmall(") {
 		t.Errorf("%v", answer)
 	}
+}
+
+func named() []model.Algorithm {
+	return []model.Algorithm{{Name: "named", Make: func(model.Config) model.System {
+		return model.System{Agents: []model.Node{model.Named("client", model.Of(greeter{})), model.Named("server", model.Of(counter{}))}}
+	}}}
+}
+
+// greeter starts with a message to agent 2.
+type greeter struct{ counter }
+
+func (greeter) Fresh(id model.ID, _ []model.ID, _ int) (count, []model.Message[int]) {
+	return count{}, []model.Message[int]{{From: id, To: 2, Body: 7}}
+}
+
+// Agents that have names are called by them, not by their numbers.
+func TestNamesOfAgents(t *testing.T) {
+	address := serveList(t, named())
+	_, state := ask(t, address+"api/state", `{"Flags":"--algo named","Path":[{"Label":"one 2"}]}`, nil)
+	for part, want := range map[string]string{
+		"Agents": "Name:server", "Network": "client → server", "Moves": "client → server", "Path": "server: one", "Sequence": ">client<",
+	} {
+		if got := fmt.Sprint(state[part]); !strings.Contains(got, want) || strings.Contains(got, "agent ") {
+			t.Errorf("%s must contain %q, and no numbered agent: %s", part, want, got)
+		}
+	}
+	t.Run("in a browser", func(t *testing.T) {
+		b := newBrowser(t)
+		b.do(chromedp.Navigate(address))
+		b.until(`document.body.textContent.includes("client → server")`)
+		b.script(`[...document.querySelectorAll("button")].find(b => b.textContent.includes("server: one")).click()`)
+		b.until(`document.body.textContent.includes("server: one changes N of server")`)
+		b.until(`!/agent \d/.test(document.body.innerHTML)`)
+	})
 }

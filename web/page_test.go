@@ -107,7 +107,7 @@ func TestKeyboard(t *testing.T) {
 	b.do(chromedp.KeyEvent("\r"))
 	b.moves(2)
 	b.until("document.activeElement.closest('#moves') !== null")
-	b.says("changes Prepared of agent 10")
+	b.says("changes Prepared of coordinator")
 
 	// What a key types comes to whoever has the focus then, in this browser alone: so
 	// these two are made by a script.

@@ -30,14 +30,12 @@ type run struct {
 
 // position is the state that a path leads to.
 type position struct {
-	sys       model.System // with the selected start state
-	all       model.System // with all start states
-	step      *stepper.Stepper
-	start     stepper.State
-	made      []stepper.Choice // the moves of the path
-	needsBody []bool           // for each of them: another possible move had the same label
-	at        stepper.State    // zero if the last handler panicked
-	run       *run
+	trace.Outcome               // the start and the moves made
+	sys           model.System  // with the selected start state
+	all           model.System  // with all start states
+	needsBody     []bool        // for each move of the path: another possible move had the same label
+	at            stepper.State // zero if the last handler panicked
+	run           *run
 }
 
 // system returns the system with all its start states.
@@ -66,13 +64,13 @@ func (s *server) locate(ctx context.Context, q pathRequest) (*position, error) {
 		return nil, err
 	}
 	p := &position{sys: sys.At(q.Start), all: sys, run: q.Run}
-	if p.step, err = stepper.New(&p.sys, handlerTime); err != nil {
+	if p.Stepper, err = stepper.New(&p.sys, handlerTime); err != nil {
 		return nil, err
 	}
-	if p.start, err = p.step.Start(); err != nil {
+	if p.Start, err = p.Stepper.Start(); err != nil {
 		return nil, err
 	}
-	p.at = p.start
+	p.at = p.Start
 	for i, m := range q.Path {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -85,7 +83,7 @@ func (s *server) locate(ctx context.Context, q pathRequest) (*position, error) {
 		if err != nil {
 			return nil, fmt.Errorf("move %d of the link, %s, is not possible: the algorithm or the setting has changed", i+1, m.Label)
 		}
-		p.made = append(p.made, choice)
+		p.Made = append(p.Made, choice)
 		p.needsBody = append(p.needsBody, ambiguous(choices, choice))
 		p.at = choice.Next
 	}
@@ -108,30 +106,14 @@ func (p *position) choices() ([]stepper.Choice, error) {
 	if p.at.IsZero() {
 		return nil, nil
 	}
-	return p.step.Moves(p.at)
-}
-
-// label returns the label of the state after a move, or "" if the handler panics.
-func (p *position) label(c stepper.Choice) string {
-	if c.Next.IsZero() {
-		return ""
-	}
-	return p.step.Label(c.Next)
-}
-
-// after returns the state after the first moves of the path.
-func (p *position) after(moves int) stepper.State {
-	if moves <= 0 {
-		return p.start
-	}
-	return p.made[moves-1].Next
+	return p.Stepper.Moves(p.at)
 }
 
 // prefix returns the position after the first moves of the path.
 func (p *position) prefix(moves int) *position {
 	q := *p
-	q.made, q.needsBody, q.at = p.made[:moves], p.needsBody[:moves], p.after(moves)
-	if moves < len(p.made) {
+	q.Made, q.needsBody, q.at = p.Made[:moves], p.needsBody[:moves], p.State(moves)
+	if moves < len(p.Made) {
 		q.run = nil
 	}
 	return &q
@@ -140,10 +122,7 @@ func (p *position) prefix(moves int) *position {
 // path returns the path for a path file.
 func (p *position) path() trace.Path {
 	setting := trace.SettingOf(&p.sys)
-	path := trace.Path{Setting: &setting}
-	for _, c := range p.made {
-		path.Steps = append(path.Steps, trace.StepOf(p.step, c))
-	}
+	path := trace.Path{Setting: &setting, Steps: p.Steps()}
 	if p.run != nil {
 		path.Property, path.LoopFrom = p.run.Property, p.run.LoopFrom
 	}
@@ -152,7 +131,7 @@ func (p *position) path() trace.Path {
 
 // failures returns the failures in the state, in the last move, and of the run.
 func (p *position) failures() ([]stepper.Failure, error) {
-	o := trace.Outcome{Stepper: p.step, Start: p.start, Made: p.made}
+	o := p.Outcome
 	err := o.Check()
 	if err == nil && len(o.Failures) == 0 && p.run != nil {
 		o, err = trace.Replay(&p.sys, p.path())

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
@@ -35,6 +35,7 @@ type (
 	}
 	agentAnswer struct {
 		ID             int
+		Name           string // as in paths
 		Kind           string
 		Label          string // empty for an agent without labels of its own
 		Crashed, Moved bool
@@ -43,7 +44,7 @@ type (
 	}
 	messageAnswer struct {
 		Label, Body string
-		Told        string // from whom to whom, and what
+		Text        string // from whom to whom, and what
 		Copies      int
 		New         bool // the last move sent it
 	}
@@ -55,7 +56,7 @@ type (
 		Wrong       bool   // the next state has failures
 		Leads       string // the label of the next state
 
-		Told    string // who does what
+		Text    string // who does what
 		Changes string // what a move of the path changes
 	}
 )
@@ -73,26 +74,26 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := walk.Of(&p.sys, p.step, p.start, p.made)
+	w := walk.Of(&p.sys, p.Stepper, p.Start, p.Made)
 	a := &stateAnswer{
 		Title:   strings.TrimSpace(fmt.Sprintf("%s, %d agents, on a %s", p.sys.Name, len(p.sys.Agents), p.sys.Network)),
 		Command: s.Name + " explore " + trace.CommandLine(trace.SettingOf(&p.sys).Flags()...),
-		Begins:  p.step.Label(p.start),
+		Begins:  p.Stepper.Label(p.Start),
 		Moves:   p.moves(choices),
 		Path:    []moveAnswer{},
 	}
 	lines := w.Lines(&p.sys, nil)
-	for i, c := range p.made {
+	for i, c := range p.Made {
 		m := p.move(c)
 		m.Changes = lines[i].Note(i, 80, false)
 		m.Ambiguous = p.needsBody[i]
 		a.Path = append(a.Path, m)
 	}
 	for _, start := range p.all.AllStarts() {
-		a.Starts = append(a.Starts, startText(start))
+		a.Starts = append(a.Starts, strings.Join(printable.Assignments(start), " "))
 	}
 	if p.at.IsZero() {
-		last := p.made[len(p.made)-1]
+		last := p.Made[len(p.Made)-1]
 		a.Wrong = []string{fmt.Sprintf("%s panics: %v", last.Panic.Site, last.Panic.Value)}
 	} else if err := p.describe(a, w); err != nil {
 		return nil, err
@@ -114,11 +115,11 @@ func (p *position) describe(a *stateAnswer, w walk.Walk) error {
 	if n := len(w.Effects); n > 0 {
 		effect = w.Effects[n-1]
 	}
-	a.Label = p.step.Label(p.at)
+	a.Label = p.Stepper.Label(p.at)
 	a.Agents = p.agents(effect, failures)
 	a.Network = p.network(effect)
 	if p.sys.Observer != nil {
-		a.Observer = fields(p.step.Memory(effect.Before), p.step.Memory(p.at))
+		a.Observer = fields(p.Stepper.Memory(effect.Before), p.Stepper.Memory(p.at))
 	}
 	a.Properties = p.properties(failures)
 	return nil
@@ -126,24 +127,15 @@ func (p *position) describe(a *stateAnswer, w walk.Walk) error {
 
 // sequence returns the path as a sequence diagram, or "" if it is too long.
 func (p *position) sequence(w walk.Walk, wrong []string) string {
-	if len(p.made) > maxDrawnMoves {
+	if len(p.Made) > maxDrawnMoves {
 		return ""
 	}
-	chart := sequence.New(&p.sys, p.path().Steps, w)
+	chart := sequence.New(&p.sys, p.Steps(), w)
 	chart.End = strings.Join(wrong, "; ")
-	if p.run != nil && p.run.LoopFrom != nil && *p.run.LoopFrom < len(p.made) {
+	if p.run != nil && p.run.LoopFrom != nil && *p.run.LoopFrom < len(p.Made) {
 		chart.LoopFrom = p.run.LoopFrom
 	}
 	return chart.SVG()
-}
-
-// startText returns the start values: 1=x 2=y.
-func startText(start map[model.ID]string) string {
-	var words []string
-	for _, id := range slices.Sorted(maps.Keys(start)) {
-		words = append(words, fmt.Sprintf("%d=%s", id, start[id]))
-	}
-	return strings.Join(words, " ")
 }
 
 // moves describes the possible moves and the states after them.
@@ -153,7 +145,7 @@ func (p *position) moves(choices []stepper.Choice) []moveAnswer {
 		m := p.move(c)
 		m.Ambiguous = ambiguous(choices, c)
 		m.Idle = c.Next.Equal(p.at)
-		m.Wrong = c.Next.IsZero() || !m.Idle && len(p.step.Failures(c.Next)) > 0
+		m.Wrong = c.Next.IsZero() || !m.Idle && len(p.Stepper.Failures(c.Next)) > 0
 		list = append(list, m)
 	}
 	return list
@@ -161,21 +153,21 @@ func (p *position) moves(choices []stepper.Choice) []moveAnswer {
 
 func (p *position) move(c stepper.Choice) moveAnswer {
 	line := walk.LineOf(&p.sys, c.Move)
-	return moveAnswer{Label: c.Label, Body: c.Body, Fault: c.Move.Kind.Fault(), Leads: p.label(c), Told: line.Who + ": " + line.What}
+	return moveAnswer{Label: c.Label, Body: c.Body, Fault: c.Move.Kind.Fault(), Leads: trace.StepOf(p.Stepper, c).State, Text: line.Who + ": " + line.What}
 }
 
 func (p *position) agents(effect walk.Effect, failures []stepper.Failure) []agentAnswer {
 	var list []agentAnswer
 	for _, id := range p.sys.Population() {
 		a := agentAnswer{
-			ID: int(id), Kind: cmp.Or(p.sys.Node(id).Role(), model.StateName(p.sys.Node(id))),
-			Crashed: p.step.Local(p.at, id).Crashed, Moved: effect.Agent == id,
+			ID: int(id), Name: p.sys.NameOf(id), Kind: cmp.Or(p.sys.Node(id).Role(), model.StateName(p.sys.Node(id))),
+			Crashed: p.Stepper.Local(p.at, id).Crashed, Moved: effect.Agent == id,
 			Wrong: slices.ContainsFunc(failures, func(f stepper.Failure) bool { return f.Agent == id }),
 		}
 		if p.sys.Node(id).CanLabel() {
-			a.Label = p.step.AgentLabel(p.at, id)
+			a.Label = p.Stepper.AgentLabel(p.at, id)
 		}
-		a.Fields = fields(p.step.Present(effect.Before, id), p.step.Present(p.at, id))
+		a.Fields = fields(p.Stepper.Present(effect.Before, id), p.Stepper.Present(p.at, id))
 		list = append(list, a)
 	}
 	return list
@@ -183,7 +175,7 @@ func (p *position) agents(effect walk.Effect, failures []stepper.Failure) []agen
 
 func (p *position) network(effect walk.Effect) []messageAnswer {
 	list := []messageAnswer{}
-	for _, m := range p.step.Network(p.at) {
+	for _, m := range p.Stepper.Network(p.at) {
 		sent := walk.SentOf(m)
 		if n := len(list); n > 0 && list[n-1].Label == sent.Label && list[n-1].Body == sent.Body {
 			list[n-1].Copies++
@@ -226,7 +218,7 @@ type propertyAnswer struct {
 	Is              string // good, bad, or empty for neither
 }
 
-// properties evaluates all properties in a state with the given failures.
+// properties describes all properties in a state with the given failures.
 func (p *position) properties(failures []stepper.Failure) []propertyAnswer {
 	list := []propertyAnswer{}
 	for _, q := range p.sys.Properties {
@@ -241,12 +233,12 @@ func (p *position) properties(failures []stepper.Failure) []propertyAnswer {
 	return list
 }
 
-// here evaluates a property that does not fail.
+// here describes the stepper's result for a property that does not fail.
 func (p *position) here(q model.Property) (text, is string) {
 	if q.Kind == model.KindStep {
 		return "holds here", "good" // over the last move
 	}
-	applies, holds, err := p.step.Satisfies(p.at, q.Name)
+	applies, holds, err := p.Stepper.Satisfies(p.at, q.Name)
 	switch {
 	case err != nil:
 		return err.Error(), "bad"

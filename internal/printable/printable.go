@@ -2,6 +2,10 @@
 package printable
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -48,4 +52,12 @@ func Enumerate(words []string, conjunction string) string {
 func FirstLine(text string) string {
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
 	return line
+}
+
+// Assignments returns the entries of a map as KEY=VALUE, sorted by key.
+func Assignments[K cmp.Ordered, V any](m map[K]V) (list []string) {
+	for _, key := range slices.Sorted(maps.Keys(m)) {
+		list = append(list, fmt.Sprintf("%v=%v", key, m[key]))
+	}
+	return list
 }

@@ -51,7 +51,7 @@ function moveItem(m, i, make) {
   const kind = [m.Fault && "fault", m.Idle && "idle", m.Wrong && "wrong"].filter(Boolean).join(" ");
   const button = element("button", { class: kind, title: m.Body || m.Label, "aria-keyshortcuts": keys[i] },
     element("kbd", { "aria-hidden": "true" }, keys[i] || ""),
-    element("span", {}, m.Told + (m.Ambiguous ? " " + m.Body : "")),
+    element("span", {}, m.Text + (m.Ambiguous ? " " + m.Body : "")),
     element("small", {}, m.Idle ? "no change" : (m.Wrong ? "✗ " : "") + (m.Leads || "panics")));
   button.onclick = () => make(m);
   return element("li", {}, button);
@@ -59,10 +59,10 @@ function moveItem(m, i, make) {
 
 function pathItems(state, labelled, position, fullPath, jump) {
   const loop = position.run && position.run.LoopFrom;
-  return [{ Told: "the start" }, ...fullPath].map((m, i) => {
+  return [{ Text: "the start" }, ...fullPath].map((m, i) => {
     const again = Number.isInteger(loop) && i > loop;
     const button = element("button", { "aria-current": i === position.path.length && "step", class: (m.Fault ? "fault " : "") + (again ? "again" : ""), title: again ? "repeats for ever" : m.Label },
-      element("i", {}, String(i)), element("span", {}, m.Told), element("small", {}, i ? m.Changes : labelled ? state.Begins : ""));
+      element("i", {}, String(i)), element("span", {}, m.Text), element("small", {}, i ? m.Changes : labelled ? state.Begins : ""));
     button.onclick = () => jump(i);
     return element("li", { class: i > position.path.length && "ahead" }, button);
   });
@@ -70,7 +70,7 @@ function pathItems(state, labelled, position, fullPath, jump) {
 
 function showAgents(state) {
   const cards = (state.Agents || []).map((a) =>
-    element("article", { class: (a.Moved ? "moved " : "") + (a.Wrong ? "wrong" : ""), "aria-label": "agent " + a.ID },
+    element("article", { class: (a.Moved ? "moved " : "") + (a.Wrong ? "wrong" : ""), "aria-label": a.Name },
       element("h3", {}, String(a.ID), " ", element("span", {}, a.Kind), " ", element("code", {}, a.Label), a.Crashed ? " crashed" : ""),
       element("dl", {}, ...a.Fields.map(field))));
   if (state.Observer) cards.push(element("article", { class: "observer", "aria-label": "observer" }, element("h3", {}, element("span", {}, "Observer")), element("dl", {}, ...state.Observer.map(field))));
@@ -86,7 +86,7 @@ function field(f) {
 function showNetwork(messages) {
   $("flying").textContent = messages.reduce((n, m) => n + m.Copies, 0) || "";
   list("network", messages.map((m) =>
-    element("li", { title: m.Body, class: m.New && "new" }, m.Told, m.Copies > 1 ? " × " + m.Copies : "", m.New ? element("span", { class: "unseen" }, " new") : "")), "no message");
+    element("li", { title: m.Body, class: m.New && "new" }, m.Text, m.Copies > 1 ? " × " + m.Copies : "", m.New ? element("span", { class: "unseen" }, " new") : "")), "no message");
 }
 
 // story describes the last move in a sentence, for screen readers.
@@ -96,6 +96,6 @@ export function story(state) {
   const moved = (state.Agents || []).find((a) => a.Moved);
   const changed = moved ? moved.Fields.filter((f) => f.Changed).map((f) => f.Name.split(".").pop()) : [];
   const names = changed.filter(Boolean).join(", ");
-  return last.Told + (changed.length ? ` changes ${names && names + " of "}agent ${moved.ID}` : " changes no agent") +
+  return last.Text + (changed.length ? ` changes ${names && names + " of "}${moved.Name}` : " changes no agent") +
     (state.Moves.length ? "" : "; nothing more can happen");
 }
