@@ -4,10 +4,8 @@ package cli
 
 import (
 	"fmt"
-	"maps"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"syscall"
 
@@ -44,8 +42,8 @@ func nodeProcess(program string, c runner.Config, more []string) cluster.Process
 	args := append([]string{"node"}, setting.Flags()...)
 	args = append(args, "--id", fmt.Sprint(c.Self), "--listen", "fd:3", "--clients", "fd:4", "--lifeline", "--data", c.Data, "--trace", c.Trace,
 		"--incarnation", fmt.Sprint(c.Incarnation), "--epoch", fmt.Sprint(c.Faults.Epoch.UnixMicro()))
-	for _, id := range slices.Sorted(maps.Keys(c.Peers)) {
-		args = append(args, "--peer", fmt.Sprintf("%d=%s", id, c.Peers[id]))
+	for _, peer := range printable.Assignments(c.Peers) {
+		args = append(args, "--peer", peer)
 	}
 	q.command = exec.Command(self, append(args, more...)...)
 	q.command.Args[0] = program

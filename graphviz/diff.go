@@ -24,7 +24,7 @@ func DiffDOT(w io.Writer, older, newer *explorer.Diagram) error {
 }
 
 // DiffSVG draws the output of DiffDOT as SVG does. If it is too large, DiffSVG draws the nearest
-// box or arrow that is new error or, if there is none, the nearest difference, with the path to
+// box or arrow that is a new error or, if there is none, the nearest difference, with the path to
 // it and its surroundings.
 func DiffSVG(ctx context.Context, w io.Writer, older, newer *explorer.Diagram) error {
 	return overlay(older, newer).draw(ctx, w, false)

@@ -1,6 +1,7 @@
 package graphviz
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,33 +18,15 @@ import (
 // In labels, but not in names, Graphviz interprets backslash escapes (\n, \N) and entities such as
 // &lt;. quote escapes for labels. As a name, the result is still unambiguous, because a backslash
 // before the closing quote is always one of a pair.
-func quote(s string) string {
-	var b strings.Builder
-	b.WriteByte('"')
-	s = visible(s)
-	for i := range len(s) { // bytes suffice, because only ASCII characters are escaped
-		switch c := s[i]; {
-		case c == '\n':
-			b.WriteString(`\n`)
-		case c == '\\' || c == '"':
-			b.WriteByte('\\')
-			b.WriteByte(c)
-		case c == '&' && startsEntity(s[i+1:]):
-			b.WriteString("&amp;")
-		default:
-			b.WriteByte(c)
-		}
-	}
-	b.WriteByte('"')
-	return b.String()
-}
+func quote(s string) string { return `"` + escape(s) + `"` }
 
-// startsEntity reports whether the text after an ampersand could be an entity, as in &amp; or
-// &#38;.
-func startsEntity(s string) bool {
-	name := strings.TrimLeft(s, "#0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
-	return len(name) < len(s) && name[0:min(1, len(name))] == ";"
-}
+var (
+	special = strings.NewReplacer("\n", `\n`, `\`, `\\`, `"`, `\"`)
+	entity  = regexp.MustCompile(`&([#0-9a-zA-Z]+;)`) // such as &amp; or &#38;
+)
+
+// escape is quote without the quotation marks.
+func escape(s string) string { return entity.ReplaceAllString(special.Replace(visible(s)), "&amp;$1") }
 
 // visible returns s, or a quoted Go string if s contains invisible characters or invalid UTF-8. It
 // also quotes strings that look like such a result, so different strings never look the same.
@@ -64,28 +47,22 @@ func hasInvisible(s string) bool {
 // nodeLabel returns the label of a node as a DOT string. The messages in flight are below it, one
 // in each line, left-aligned.
 func nodeLabel(n *explorer.Node) string {
-	label := quote(n.Label)
+	label := escape(n.Label)
 	if n.More {
-		label = strings.TrimSuffix(label, `"`) + ` →"`
+		label += " →"
 	}
-	if len(n.InFlight) == 0 {
-		return label
+	if len(n.InFlight) > 0 {
+		label += `\n`
 	}
-	var b strings.Builder
-	b.WriteString(strings.TrimSuffix(label, `"`))
-	b.WriteString(`\n`)
 	for _, m := range n.InFlight {
-		line := quote(m)
-		b.WriteString(line[1 : len(line)-1])
-		b.WriteString(`\l`)
+		label += escape(m) + `\l`
 	}
-	b.WriteByte('"')
-	return b.String()
+	return `"` + label + `"`
 }
 
 // noteLabel returns a text as a DOT string with left-aligned lines.
 func noteLabel(text string) string {
-	return strings.ReplaceAll(strings.TrimSuffix(quote(wrapText(text, 90)), `"`), `\n`, `\l`) + `\l"`
+	return `"` + strings.ReplaceAll(escape(wrapText(text, 90)), `\n`, `\l`) + `\l"`
 }
 
 // wrapText splits a text into lines with a maximum number of characters.

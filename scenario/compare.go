@@ -48,8 +48,8 @@ func difference(w Want, r *explorer.Report) error {
 		{"violation.loop_from", w.LoopFrom, loopFrom},
 		{"violation.state", w.EndsIn, state},
 	} {
-		if !reflect.ValueOf(f.wanted).IsZero() {
-			lines = append(lines, diffValues(f.name, value(f.wanted), value(f.found))...)
+		if wanted := reflect.ValueOf(f.wanted); !wanted.IsZero() {
+			lines = append(lines, diffValues(f.name, value(wanted), value(reflect.ValueOf(f.found)))...)
 		}
 	}
 	if len(lines) == 0 {
@@ -63,32 +63,19 @@ func diffValues(name string, wanted, found any) []string {
 	if reflect.DeepEqual(wanted, found) {
 		return nil
 	}
-	w, g := entries(wanted), entries(found)
-	if w == nil || g == nil {
+	w, f := reflect.ValueOf(wanted), reflect.ValueOf(found)
+	if f.Kind() != reflect.Map {
 		return []string{fmt.Sprintf("  %s: %s, want %s", name, text(found), text(wanted))}
 	}
+	entries := map[string][]string{}
+	for _, key := range append(w.MapKeys(), f.MapKeys()...) {
+		entries[key.String()] = diffValues(name+", "+key.String(), value(w.MapIndex(key)), value(f.MapIndex(key)))
+	}
 	var lines []string
-	all := maps.Clone(w)
-	maps.Copy(all, g)
-	for _, key := range slices.Sorted(maps.Keys(all)) {
-		if w[key] != g[key] {
-			lines = append(lines, fmt.Sprintf("  %s, %s: %s, want %s", name, key, text(g[key]), text(w[key])))
-		}
+	for _, key := range slices.Sorted(maps.Keys(entries)) {
+		lines = append(lines, entries[key]...)
 	}
 	return lines
-}
-
-// entries returns the entries of a map, and nil for any other value.
-func entries(v any) map[string]any {
-	m := reflect.ValueOf(v)
-	if m.Kind() != reflect.Map {
-		return nil
-	}
-	all := map[string]any{}
-	for key, value := range m.Seq2() {
-		all[key.String()] = value.Interface()
-	}
-	return all
 }
 
 func text(v any) string {
@@ -104,16 +91,12 @@ func text(v any) string {
 	return fmt.Sprint(v)
 }
 
-// value dereferences a pointer; other values are returned unchanged.
-func value(v any) any {
-	p := reflect.ValueOf(v)
-	if p.Kind() != reflect.Pointer {
-		return v
-	}
-	if p.IsNil() {
+// value returns a value, or what it points to, or nil if there is none.
+func value(v reflect.Value) any {
+	if v = reflect.Indirect(v); !v.IsValid() {
 		return nil
 	}
-	return p.Elem().Interface()
+	return v.Interface()
 }
 
 // unhandled converts the report's list to the form of Want.Unhandled.

@@ -97,7 +97,4 @@ func camel(text string) string {
 }
 
 // comment returns the first line of a text, in a printable form.
-func comment(text string) string {
-	text, _, _ = strings.Cut(strings.TrimSpace(text), "\n")
-	return printable.Line(text)
-}
+func comment(text string) string { return printable.Line(printable.FirstLine(text)) }

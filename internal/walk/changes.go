@@ -77,7 +77,7 @@ func textOf(fields []canonical.Field, name string) (text string, ok bool) {
 
 // changesLabel reports whether a changed field influences the agent's label, by changing only this
 // field, and by changing all others.
-func changesLabel(n model.Node, before, after any, field string) (told bool) {
+func changesLabel(n model.Node, before, after any, field string) (changes bool) {
 	defer func() { _ = recover() }() // Label can panic, because such a state may not exist
 	label := func(state any) string {
 		l, _ := n.Label(state)

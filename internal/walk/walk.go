@@ -50,9 +50,6 @@ func Along(sys *model.System, from map[model.ID]string, path []trace.Step) Walk 
 		one.Starts, one.OtherStarts = from, nil
 	}
 	o, _ := trace.Replay(&one, trace.Path{Steps: path}) // after an error, the walk ends early
-	if o.Stepper == nil {
-		return Walk{}
-	}
 	return Of(sys, o.Stepper, o.Start, o.Made)
 }
 
@@ -70,39 +67,31 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 	copies := copiesOf(s, start, made)
 	for i, choice := range made {
 		id := choice.Move.To
-		told := LineOf(sys, choice.Move)
-		told.Sent = messages.apply(choice.Move, i)
+		line := LineOf(sys, choice.Move)
+		line.Sent = messages.apply(choice.Move, i)
 		if choice.Next.IsZero() {
-			told.Changes = []string{"panics"}
-			w.Effects = append(w.Effects, Effect{Agent: id, Panics: true, Before: at, line: told})
+			line.Changes = []string{"panics"}
+			w.Effects = append(w.Effects, Effect{Agent: id, Panics: true, Before: at, line: line})
 			break
 		}
 		sends := sent(s, at, choice)
-		if told.Changes = copies.changedFields(s, at, choice); len(told.Changes) == 0 {
-			told.Changes = describeUnchanged(sys, choice.Move, sends, at.Local(id) != choice.Next.Local(id))
+		if line.Changes = copies.changedFields(s, at, choice); len(line.Changes) == 0 {
+			line.Changes = describeUnchanged(sys, choice.Move, sends, at.Local(id) != choice.Next.Local(id))
 		}
 		w.Effects = append(w.Effects, Effect{
-			line:     told,
+			line:     line,
 			Before:   at,
 			Agent:    id,
 			Idle:     choice.Move.Kind.Handler() == "",
 			Changes:  diff.Fields(s.Present(at, id), s.Present(choice.Next, id)),
 			Sends:    sends,
-			Observes: observed(sys, s, at, choice.Next),
+			Observes: diff.Fields(s.Memory(at), s.Memory(choice.Next)),
 		})
 		messages.send(sends, i)
 		at = choice.Next
 	}
 	w.Arrows = messages.all
 	return w
-}
-
-// observed returns the changes of the observer's state.
-func observed(sys *model.System, s *stepper.Stepper, before, after stepper.State) []diff.Change {
-	if sys.Observer == nil {
-		return nil
-	}
-	return diff.Fields(s.View(before).Observer(), s.View(after).Observer())
 }
 
 // sent returns the messages that an agent sends in a move; on a set, only new ones.

@@ -40,7 +40,7 @@ func SARIF(w io.Writer, r *explorer.Report, sys *model.System, algorithm *model.
 	}
 	for _, q := range r.Properties {
 		if text, path := failure(r, q); text != "" {
-			run.add(q.Name, cmp.Or(docOf(q, sys.Properties), q.Name), "error", q.Name+": "+text, path)
+			run.add(q.Name, cmp.Or(docOf(q.Name, sys.Properties), q.Name), "error", q.Name+": "+text, path)
 		}
 	}
 	if r.Unhandled != nil {

@@ -36,7 +36,7 @@ func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, listin
 	if violated && !p.Verbose {
 		p.Line("%s, %s; more with --verbose", plural(r.States, "state"), exploredText(r))
 		for _, q := range r.Properties {
-			if q.Name != r.Violation.Property && (q.Verdict == explorer.Violated || q.Verdict == explorer.NotReached) {
+			if q.Name != r.Violation.Property && fails(q) {
 				p.Line("%s: %s", printable.Line(q.Name), p.Paint(terminal.Red, string(q.Verdict)))
 			}
 		}
@@ -62,10 +62,8 @@ func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, listin
 func writeViolation(p *terminal.Page, r *explorer.Report, sys *model.System) {
 	v := r.Violation
 	writeVerdict(p, r)
-	for _, q := range sys.Properties {
-		if q.Name == v.Property && q.Doc != "" {
-			p.Wrap("Expected: "+printable.Line(q.Doc), 0)
-		}
+	if doc := docOf(v.Property, sys.Properties); doc != "" {
+		p.Wrap("Expected: "+printable.Line(doc), 0)
 	}
 	p.Line("")
 	if v.Start != nil {
@@ -176,7 +174,7 @@ func writeProperties(p *terminal.Page, r *explorer.Report, properties []model.Pr
 	}
 	for i, row := range terminal.Table("llll", rows) {
 		p.Line("  %s", row)
-		if doc := docOf(r.Properties[i], properties); doc != "" {
+		if doc := docOf(r.Properties[i].Name, properties); doc != "" && fails(r.Properties[i]) {
 			p.Wrap(printable.Line(doc), 4+terminal.Widest(names...))
 		}
 	}
@@ -195,13 +193,13 @@ func testedText(q explorer.PropertyReport) string {
 	return "tested in " + plural(q.Tested, "state")
 }
 
-// docOf returns the doc of a property that fails, or "".
-func docOf(q explorer.PropertyReport, properties []model.Property) string {
-	if q.Verdict != explorer.Violated && q.Verdict != explorer.NotReached {
-		return ""
-	}
+func fails(q explorer.PropertyReport) bool {
+	return q.Verdict == explorer.Violated || q.Verdict == explorer.NotReached
+}
+
+func docOf(name string, properties []model.Property) string {
 	for _, p := range properties {
-		if p.Name == q.Name {
+		if p.Name == name {
 			return p.Doc
 		}
 	}

@@ -16,9 +16,7 @@ import (
 // describe returns the setting of a system in one line.
 func describe(sys *model.System) string {
 	parts := []string{plural(len(sys.Agents), "agent")}
-	for _, key := range slices.Sorted(maps.Keys(sys.Params)) {
-		parts = append(parts, fmt.Sprintf("%s=%d", key, sys.Params[key]))
-	}
+	parts = append(parts, printable.Assignments(sys.Params)...)
 	if sys.Snapshot != nil && sys.Snapshot.From != "" {
 		parts = append(parts, "from "+printable.Line(sys.Snapshot.From)+" on")
 	} else if n := len(sys.AllStarts()); n > 1 {
@@ -154,11 +152,7 @@ func startsText(sys *model.System) string {
 	}
 	var alternatives []string
 	for _, starts := range sys.AllStarts() {
-		var values []string
-		for _, id := range slices.Sorted(maps.Keys(starts)) {
-			values = append(values, fmt.Sprintf("%d=%s", id, starts[id]))
-		}
-		alternatives = append(alternatives, cmp.Or(printable.Enumerate(values, "and"), "none"))
+		alternatives = append(alternatives, cmp.Or(printable.Enumerate(printable.Assignments(starts), "and"), "none"))
 	}
 	return strings.Join(alternatives, ", or ") + " by default (--start)"
 }

@@ -9,6 +9,7 @@ import (
 	"bytes"
 	"context"
 	_ "embed"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -87,8 +88,8 @@ func Render(ctx context.Context, dot []byte, format string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var said bytes.Buffer
-	m, err := e.runtime.InstantiateModule(ctx, e.compiled, wazero.NewModuleConfig().WithName("").WithStderr(&said))
+	var stderr bytes.Buffer
+	m, err := e.runtime.InstantiateModule(ctx, e.compiled, wazero.NewModuleConfig().WithName("").WithStderr(&stderr))
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +99,7 @@ func Render(ctx context.Context, dot []byte, format string) ([]byte, error) {
 	if r.err == nil || ctx.Err() != nil {
 		return drawn, ctx.Err()
 	}
-	lines := strings.Split(strings.TrimSpace(said.String()), "\n")
+	lines := strings.Split(strings.TrimSpace(stderr.String()), "\n")
 	if last := lines[len(lines)-1]; last != "" {
 		return nil, fmt.Errorf("graphviz: %w: %s", r.err, last)
 	}
@@ -122,16 +123,10 @@ const sizeOfPointer = 4
 func (r *run) render(dot []byte, format string) []byte {
 	gvc := r.call("gvContextPlugins", r.plugins(), 0)
 	graph := r.call("agmemread", r.bytes(dot))
-	if r.err == nil && graph == 0 {
-		r.err = fmt.Errorf("cannot read the graph")
-	}
-	if failed := r.call("gvLayout", gvc, graph, r.bytes([]byte("dot"))); r.err == nil && failed != 0 {
-		r.err = fmt.Errorf("cannot lay out the graph")
-	}
+	r.require(graph != 0, "cannot read the graph")
+	r.require(r.call("gvLayout", gvc, graph, r.bytes([]byte("dot"))) == 0, "cannot lay out the graph")
 	result := r.call("malloc", 2*sizeOfPointer) // for a pointer, followed by a size
-	if failed := r.call("gvRenderData", gvc, graph, r.bytes([]byte(format)), result, result+sizeOfPointer); r.err == nil && failed != 0 {
-		r.err = fmt.Errorf("cannot write the graph as %s", format)
-	}
+	r.require(r.call("gvRenderData", gvc, graph, r.bytes([]byte(format)), result, result+sizeOfPointer) == 0, "cannot write the graph as "+format)
 	return r.read(r.word(result), r.word(result+sizeOfPointer))
 }
 
@@ -161,11 +156,7 @@ func (r *run) call(name string, args ...uint32) uint32 {
 		wide[i] = uint64(a)
 	}
 	results, err := r.module.ExportedFunction(name).Call(r.ctx, wide...)
-	if err != nil {
-		r.err = err
-		return 0
-	}
-	if len(results) == 0 {
+	if r.err = err; err != nil || len(results) == 0 {
 		return 0
 	}
 	return uint32(results[0])
@@ -203,8 +194,11 @@ func (r *run) write(p pointer, b []byte) {
 	}
 }
 
-func (r *run) inMemory(ok bool) {
-	if !ok {
-		r.err = fmt.Errorf("an address outside its memory")
+func (r *run) inMemory(ok bool) { r.require(ok, "an address outside its memory") }
+
+// require records an error unless a condition is true.
+func (r *run) require(ok bool, otherwise string) {
+	if !ok && r.err == nil {
+		r.err = errors.New(otherwise)
 	}
 }

@@ -2,11 +2,13 @@
 package raster
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"image/color"
 	"io"
 	"math"
+	"slices"
 
 	"git.sr.ht/~sbinet/gg"
 	"golang.org/x/image/font/gofont/goregular"
@@ -62,17 +64,10 @@ func PNG(w io.Writer, laidOut []byte) error {
 	if err != nil {
 		return err
 	}
-	for _, shapes := range [][]shape{d.Edges, d.Nodes} { // nodes on top
-		for _, s := range shapes {
-			for _, ops := range [][]op{s.Outline, s.Head, s.Label} {
-				if err := c.draw(ops); err != nil {
-					return err
-				}
-			}
+	for _, s := range slices.Concat(d.Edges, d.Nodes, []shape{{Label: d.Label}}) { // nodes on top
+		if err := cmp.Or(c.draw(s.Outline), c.draw(s.Head), c.draw(s.Label)); err != nil {
+			return err
 		}
-	}
-	if err := c.draw(d.Label); err != nil {
-		return err
 	}
 	return c.EncodePNG(w)
 }
