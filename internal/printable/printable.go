@@ -2,6 +2,10 @@
 package printable
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -33,4 +37,27 @@ func Plural(n int64, noun string) string {
 		noun += "s"
 	}
 	return Grouped(n) + " " + noun
+}
+
+// Enumerate joins words as in a sentence: "a, b and c".
+func Enumerate(words []string, conjunction string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
+}
+
+// FirstLine returns the first line of a text that is not empty.
+func FirstLine(text string) string {
+	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	return line
+}
+
+// Assignments returns the entries of a map as KEY=VALUE, sorted by key.
+func Assignments[K cmp.Ordered, V any](m map[K]V) (list []string) {
+	for _, key := range slices.Sorted(maps.Keys(m)) {
+		list = append(list, fmt.Sprintf("%v=%v", key, m[key]))
+	}
+	return list
 }
