@@ -42,11 +42,10 @@ func (s *states[K]) Level(d, most int, all bool, f func(state *global.State)) {
 
 // each calls f for the states in the ranges of all processes, except those in a set.
 func (s *states[K]) each(ranges []stateset.Range, depth int, except map[K]bool, f func(state *global.State, depth int, inconsistent bool)) {
-	const portion = 1 << 14 // number of states that each process sends at a time
 	var state global.State
-	for n := stateset.Total(ranges); s.Sum(int64(n)) > 0; n = stateset.Total(ranges) {
+	for portion := range s.portions(ranges, sentAtOnce) {
 		var own []stateset.Successor[K]
-		s.set.Each(stateset.Cut(ranges, 0, portion), func(k *K) {
+		s.set.Each(portion, func(k *K) {
 			if !except[*k] {
 				x := stateset.Successor[K]{Key: *k}
 				if s.set.Excluded(k) {
@@ -55,7 +54,6 @@ func (s *states[K]) each(ranges []stateset.Range, depth int, except map[K]bool, 
 				own = append(own, x)
 			}
 		})
-		ranges = stateset.Cut(ranges, portion, n)
 		for _, x := range s.pool(own) {
 			s.rel.Unpack(&x.Key, &state)
 			f(&state, depth, x.Sleep[0] == 1)

@@ -2,6 +2,7 @@ package bfs
 
 import (
 	"errors"
+	"iter"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -71,6 +72,19 @@ func (s *states[K]) firstDifference() error {
 		}
 	}
 	return &call.ImpureError{Site: call.Site{What: "a handler"}, Why: why}
+}
+
+// sentAtOnce is the number of states that each process sends at a time, for the report or a checkpoint.
+const sentAtOnce = 1 << 14
+
+// portions divides the states of this process into portions of at most a size. All processes get equally
+// many; the last ones can be empty.
+func (b *base) portions(ranges []stateset.Range, size int) iter.Seq[[]stateset.Range] {
+	return func(yield func([]stateset.Range) bool) {
+		for n := stateset.Total(ranges); b.Sum(int64(n)) > 0 && yield(stateset.Cut(ranges, 0, size)); n = max(0, n-size) {
+			ranges = stateset.Cut(ranges, size, n)
+		}
+	}
 }
 
 // owns reports whether this process stores a state.

@@ -1,8 +1,11 @@
 package bfs
 
 import (
+	"slices"
+
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
 // Paths are not stored. The states are stored in levels, and a move changes only one agent. So the
@@ -39,25 +42,21 @@ type predecessor struct {
 func (s *states[K]) before(to global.State, level int) (best global.State, move global.Move) {
 	var own predecessor
 	var f global.State
-	near := s.rel.Near(s.pack(to))
-	s.set.Each(s.set.Level(level), func(k *K) {
-		if !near(k) || s.set.Excluded(k) {
-			return
-		}
-		s.rel.Unpack(k, &f)
+	for _, k := range s.near(s.pack(to), s.set.Level(level)) {
+		s.rel.Unpack(&k, &f)
 		if s.Checker.Beyond(&f) {
-			return
+			continue
 		}
 		moves, err := s.Sys.Moves(f)
 		if err != nil {
-			return // it was never expanded, because the search ended there
+			continue // it was never expanded, because the search ended there
 		}
 		for i, m := range moves {
 			if s.reduction.leads(s.Sys.After(f, m), to) && (!own.Found || s.prefers(f, m, own.State, move)) {
 				own, move = predecessor{f.Clone(), i, true}, m
 			}
 		}
-	})
+	}
 	found := false
 	for _, p := range search.Gather(s.Peers, own) {
 		if !p.Found {
@@ -72,6 +71,19 @@ func (s *states[K]) before(to global.State, level int) (best global.State, move 
 		panic("bfs: a state was found, but not from where")
 	}
 	return best, move
+}
+
+// near returns the consistent states in the ranges that differ from a state in at most one agent.
+func (s *states[K]) near(to K, ranges []stateset.Range) []K {
+	isNear, found := s.rel.Near(to), make([][]K, s.Workers)
+	stateset.Share(ranges, s.Workers, func(i int, part []stateset.Range) {
+		s.set.Each(part, func(k *K) {
+			if isNear(k) && !s.set.Excluded(k) {
+				found[i] = append(found[i], *k)
+			}
+		})
+	})
+	return slices.Concat(found...)
 }
 
 // prefers reports whether a path through a state and a move is preferred to another.

@@ -13,7 +13,6 @@ type fresh[K stateset.Words] struct {
 	answers      []property.Answer // a buffer; by property
 	tested       []uint64          // a buffer; by property, a bit for each state to which it applies
 	inconsistent []K
-	unevaluated  []K // states in which a property must still be evaluated
 }
 
 // checkFresh checks new states, using only stored results.
@@ -25,7 +24,7 @@ func (s *spaceOf[K]) checkFresh(worker int, states stateset.Range) {
 			for b := w.countUsual(keys); b != 0; b &= b - 1 {
 				k := &keys[bits.TrailingZeros64(b)]
 				if !s.judge.EvaluateAll(k, w.answers) {
-					w.unevaluated = append(w.unevaluated, *k)
+					s.unevaluated[states.Part] = append(s.unevaluated[states.Part], *k)
 				} else if s.countState(&w.tally, k, w.answers) {
 					w.inconsistent = append(w.inconsistent, *k)
 				}
@@ -84,19 +83,21 @@ func (s *spaceOf[K]) countState(t *property.Tally, k *K, answers []property.Answ
 // was no stored result.
 func (s *spaceOf[K]) settle() (total property.Tally, err error) {
 	total = s.Checker.NewTally()
-	var unevaluated []K
 	for _, w := range s.workers {
 		s.Checker.Merge(&total, &w.tally)
 		for i := range w.inconsistent {
 			s.set.Exclude(&w.inconsistent[i])
 		}
-		unevaluated = append(unevaluated, w.unevaluated...)
-		w.inconsistent, w.unevaluated = w.inconsistent[:0], w.unevaluated[:0]
+		w.inconsistent = w.inconsistent[:0]
 	}
+	unevaluated := slices.Concat(s.unevaluated[:]...)
 	if len(unevaluated) == 0 {
 		return total, nil
 	}
-	slices.SortFunc(unevaluated, stateset.Compare) // so that the order does not depend on the workers
+	clear(s.unevaluated[:])
+	if len(s.Sys.Agents) == 1 {
+		slices.SortFunc(unevaluated, stateset.Compare) // see expand
+	}
 	answers := s.workers[0].answers
 	err = s.Sys.Caller.Watched(func() error {
 		for i := range unevaluated {

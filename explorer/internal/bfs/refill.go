@@ -19,13 +19,9 @@ func copySpace(to, from space, change func(*global.State)) {
 const refilled = 1 << 16
 
 func (s *spaceOf[K]) refill(from space, ranges []stateset.Range, change func(*global.State)) {
-	for n := stateset.Total(ranges); s.Sum(int64(n)) > 0; n = stateset.Total(ranges) {
-		size := min(n, refilled)
-		batch := stateset.Cut(ranges, 0, size)
-		ranges = stateset.Cut(ranges, size, n)
-		workers := len(s.workers)
-		stateset.Parallel(workers, func(i int) {
-			from.visit(stateset.Cut(batch, size*i/workers, size*(i+1)/workers), func(f *global.State, inconsistent bool) {
+	for batch := range s.portions(ranges, refilled) {
+		stateset.Share(batch, len(s.workers), func(i int, part []stateset.Range) {
+			from.visit(part, func(f *global.State, inconsistent bool) {
 				change(f)
 				s.workers[i].put(f, inconsistent)
 			})

@@ -97,18 +97,16 @@ func saveLog(w *checkpoint.Writer, log *local.Log) {
 
 // writeStates writes the states in the ranges of all processes.
 func (b *base) writeStates(w *checkpoint.Writer, s space, ranges []stateset.Range) {
-	const portion = 1 << 14 // number of states that each process sends at a time
 	w.Number(int(b.Sum(int64(stateset.Total(ranges)))))
-	for n := stateset.Total(ranges); b.Sum(int64(n)) > 0; n = stateset.Total(ranges) {
+	for portion := range b.portions(ranges, sentAtOnce) {
 		var own []byte
-		s.visit(stateset.Cut(ranges, 0, portion), func(f *global.State, inconsistent bool) {
+		s.visit(portion, func(f *global.State, inconsistent bool) {
 			if own = f.Append(own); inconsistent {
 				own = append(own, 1)
 			} else {
 				own = append(own, 0)
 			}
 		})
-		ranges = stateset.Cut(ranges, portion, n)
 		to := make([][]byte, b.Members)
 		to[0] = own
 		for _, states := range b.Exchange(to) {

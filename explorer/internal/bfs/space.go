@@ -23,7 +23,8 @@ type spaceOf[K stateset.Words] struct {
 	// growing level.
 	left, growing int64
 
-	moves []global.Move // of the last deferred state
+	unevaluated [stateset.Partitions][]K // new states in which a property must still be evaluated
+	moves       []global.Move            // of the last deferred state
 }
 
 // states contains the states that were found.
@@ -187,19 +188,12 @@ func (s *spaceOf[K]) usesSleepSets() bool {
 
 // expand expands the states of a batch, in parallel.
 func (s *spaceOf[K]) expand(batch []stateset.Range) {
-	states := stateset.Total(batch)
-	workers := len(s.workers)
-	if states < stateset.Small {
-		workers = 1
-	}
 	s.judge.Frozen = true
-	stateset.Parallel(workers, func(i int) {
-		s.workers[i].expandAll(stateset.Cut(batch, states*i/workers, states*(i+1)/workers))
-	})
+	stateset.Share(batch, len(s.workers), func(i int, part []stateset.Range) { s.workers[i].expandAll(part) })
 	s.judge.Frozen = false
 	s.set.Expanded(batch)
 	var deferred []stateset.Successor[K]
-	for _, w := range s.workers[:workers] {
+	for _, w := range s.workers {
 		deferred = append(deferred, w.deferred...)
 		w.deferred = w.deferred[:0]
 	}

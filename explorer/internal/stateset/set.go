@@ -73,6 +73,16 @@ func Parallel(goroutines int, f func(i int)) {
 	wg.Wait()
 }
 
+// Share divides states into contiguous parts, one for each goroutine, and calls f for them in parallel.
+// If there are few states, there is only one part.
+func Share(ranges []Range, goroutines int, f func(i int, part []Range)) {
+	n := Total(ranges)
+	if n < Small {
+		goroutines = 1
+	}
+	Parallel(goroutines, func(i int) { f(i, Cut(ranges, n*i/goroutines, n*(i+1)/goroutines)) })
+}
+
 // Each calls f for the states in the ranges, in order.
 func (s *Set[K]) Each(ranges []Range, f func(k *K)) {
 	s.EachRun(ranges, func(keys, _ []K) {
