@@ -41,7 +41,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	if err != nil {
 		return err
 	}
-	r.Host = "localhost" // see rejectOtherSites
+	r.Host = "localhost" // see port.ServeHTTP
 	answer, err := p.client.Do(r)
 	if err != nil {
 		return err

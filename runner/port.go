@@ -24,33 +24,32 @@ type port struct {
 	log     *logger
 	server  *http.Server
 	serving sync.WaitGroup
+	handler http.Handler
 	maxBody int64
+	private bool // it listens at a loopback address
 
 	mu       sync.Mutex
 	maxConns int
-	conns    []portConn // in the order of their last change
-}
-
-type portConn struct {
-	net.Conn
-	active bool // it has a complete request that is not yet answered
+	conns    map[net.Conn]bool // the open connections
+	idle     []net.Conn        // those that do not wait for an answer, in the order in which they became idle
 }
 
 // maxConns is less than a third of the files that a process can usually open.
 const maxConns = 300
 
 // newPort starts a server, which runs until close.
-func (n *Node) newPort(l net.Listener, name string, maxBody int64, handler http.Handler) *port {
-	p := &port{name: name, log: n.log, maxBody: maxBody, maxConns: maxConns}
+func newPort(l net.Listener, name string, maxBody int64, handler http.Handler, logger *logger) *port {
+	tcp, _ := l.Addr().(*net.TCPAddr)
+	p := &port{name: name, log: logger, handler: handler, maxBody: maxBody, private: tcp != nil && tcp.IP.IsLoopback(), maxConns: maxConns, conns: map[net.Conn]bool{}}
 	p.server = &http.Server{
-		Handler: rejectOtherSites(p.readWholeBody(handler), l.Addr()), ConnState: p.connStateChanged,
+		Handler: p, ConnState: p.connStateChanged,
 		ConnContext:       func(ctx context.Context, conn net.Conn) context.Context { return context.WithValue(ctx, p, conn) },
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: answerTimeout + 10*time.Second,
 		IdleTimeout: time.Hour, MaxHeaderBytes: 1 << 14, ErrorLog: log.New(p, "", 0),
 	}
 	p.serving.Go(func() {
 		if err := p.server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-			n.log.printf("%s is closed: %v", name, err)
+			p.log.printf("%s is closed: %v", name, err)
 		}
 	})
 	return p
@@ -77,61 +76,45 @@ func (p *port) connStateChanged(conn net.Conn, state http.ConnState) {
 	defer p.mu.Unlock()
 	switch state {
 	case http.StateNew:
-		if len(p.conns) >= p.maxConns {
-			i := slices.IndexFunc(p.conns, func(c portConn) bool { return !c.active })
-			if i < 0 {
-				conn.Close() // all others wait for answers
-				return
-			}
-			p.conns[i].Close()
-			p.conns = slices.Delete(p.conns, i, i+1)
+		p.conns[conn], p.idle = true, append(p.idle, conn)
+		if len(p.conns) > p.maxConns {
+			p.idle[0].Close() // the new one, if all others wait for answers
+			delete(p.conns, p.idle[0])
+			p.idle = p.idle[1:]
 		}
-		p.conns = append(p.conns, portConn{conn, false})
-	case http.StateClosed, http.StateHijacked:
-		p.conns = slices.DeleteFunc(p.conns, func(c portConn) bool { return c.Conn == conn })
+	case http.StateClosed:
+		delete(p.conns, conn)
+		p.idle = slices.DeleteFunc(p.idle, func(c net.Conn) bool { return c == conn })
 	}
 }
 
-// setActive records that a request is complete, or has been answered.
-func (p *port) setActive(r *http.Request, active bool) {
+// setIdle records that a request has been answered, or is complete and waits for its answer.
+func (p *port) setIdle(conn net.Conn, idle bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	i := slices.IndexFunc(p.conns, func(c portConn) bool { return c.Conn == r.Context().Value(p) })
-	if i >= 0 {
-		p.conns = append(slices.Delete(p.conns, i, i+1), portConn{p.conns[i].Conn, active})
+	p.idle = slices.DeleteFunc(p.idle, func(c net.Conn) bool { return c == conn })
+	if idle && p.conns[conn] {
+		p.idle = append(p.idle, conn)
 	}
 }
 
-// readWholeBody reads the complete request before it is served.
-func (p *port) readWholeBody(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, p.maxBody))
-		var large *http.MaxBytesError
-		switch {
-		case errors.As(err, &large):
-			fail(w, http.StatusRequestEntityTooLarge, fmt.Errorf("the body is larger than %d bytes", large.Limit))
-			return
-		case err != nil:
-			fail(w, http.StatusBadRequest, errors.New("the body is incomplete"))
-			return
-		}
+// ServeHTTP reads the complete request, and passes it to the handler. It rejects requests from web
+// pages of other sites, including sites whose name resolves to this machine (DNS rebinding).
+func (p *port) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.Header.Get("Origin") != "" || p.private && !hostname.Own(r.Host) {
+		fail(w, http.StatusForbidden, errors.New("requests from web pages are rejected: use another client, and 127.0.0.1 as the host"))
+		return
+	}
+	switch text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, p.maxBody)); {
+	case errors.As(err, new(*http.MaxBytesError)):
+		fail(w, http.StatusRequestEntityTooLarge, fmt.Errorf("the body is larger than %d bytes", p.maxBody))
+	case err != nil:
+		fail(w, http.StatusBadRequest, errors.New("the body is incomplete"))
+	default:
 		r.Body = io.NopCloser(bytes.NewReader(text))
-		p.setActive(r, true)
-		defer p.setActive(r, false)
-		next.ServeHTTP(w, r)
-	})
-}
-
-// rejectOtherSites rejects requests from web pages of other sites, including sites whose name
-// resolves to this machine (DNS rebinding).
-func rejectOtherSites(next http.Handler, at net.Addr) http.Handler {
-	tcp, _ := at.(*net.TCPAddr)
-	private := tcp != nil && tcp.IP.IsLoopback()
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get("Origin") != "" || private && !hostname.Own(r.Host) {
-			fail(w, http.StatusForbidden, errors.New("requests from web pages are rejected: use another client, and 127.0.0.1 as the host"))
-			return
-		}
-		next.ServeHTTP(w, r)
-	})
+		conn := r.Context().Value(p).(net.Conn)
+		p.setIdle(conn, false)
+		defer p.setIdle(conn, true)
+		p.handler.ServeHTTP(w, r)
+	}
 }

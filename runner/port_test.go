@@ -103,3 +103,17 @@ func TestBodies(t *testing.T) {
 	}
 	s.shows("Total: 1,")
 }
+
+// Connections that were closed after their request do not count towards the limit.
+func TestManyShortConnections(t *testing.T) {
+	s := newShop(t, nil)
+	s.ports[1].limit(8)
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	for i := range 40 {
+		answer, err := client.Get(s.clients + "/status")
+		if err != nil {
+			t.Fatalf("connection %d: %v", i+1, err)
+		}
+		answer.Body.Close()
+	}
+}

@@ -185,10 +185,10 @@ func (n *Node) serve() {
 		}
 	}
 	if n.c.Listener != nil {
-		n.ports = append(n.ports, n.newPort(n.c.Listener, "the port for agents", maxPacket, http.HandlerFunc(n.servePacket)))
+		n.ports = append(n.ports, newPort(n.c.Listener, "the port for agents", maxPacket, http.HandlerFunc(n.servePacket), n.log))
 	}
 	if n.c.Clients != nil {
-		n.ports = append(n.ports, n.newPort(n.c.Clients, "the client port", maxBody, n.clientHandler()))
+		n.ports = append(n.ports, newPort(n.c.Clients, "the client port", maxBody, n.clientHandler(), n.log))
 	}
 	go func() {
 		defer close(n.ended)
