@@ -11,16 +11,21 @@ import (
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/machine"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-// agent is the current state of the agent. Only the loop uses it.
+// agent makes and commits the steps of a node. Only the loop uses it.
 type agent struct {
+	n        *Node
+	schedule *schedule
+
 	tracelog.Point        // the last step
-	state          []byte // the encoded state after this step
-	digest         string // of state
+	state          []byte // encoded: the state after this step, or the persistent state before a restart
+	digest         string // of state; empty before the first step
 	halted         bool
 
+	commits   int       // number of writes to the storage
 	committed int       // the last step whose messages can be sent
 	kept      []byte    // the persistent state in the storage
 	out       []message // waits for the next commit
@@ -32,81 +37,77 @@ type agent struct {
 //
 // The incarnation is stored before any message contains it, so it is never used twice. A new agent
 // is stored in the state after its first step.
-func (n *Node) begin(stored record, found bool) error {
-	a := &agent{Point: tracelog.Point{Agent: n.c.Self}}
-	head := n.tracer.head(a)
-	step := tracelog.Step{Move: tracelog.Begin}
+func (a *agent) begin(stored record, found bool) (err error) {
+	n := a.n
+	a.Incarnation = n.c.Incarnation
+	step := tracelog.Step{Move: tracelog.Wipe}
 	switch {
-	case found:
-		a.Incarnation, step.Move = max(stored.incarnation+1, n.c.Incarnation), tracelog.Wipe
-		if n.node.Persists() {
-			step.Move, head.Kept, a.kept = tracelog.Restart, stored.kept, stored.kept
-			step.Kept, step.Durable = n.machine.Digest(a.Agent, stored.kept), &stored.durable
-		}
-		if err := n.save(record{a.Incarnation, stored.durable, stored.kept}); err != nil {
-			return err
-		}
-	case n.c.Incarnation > 0:
-		a.Incarnation, step.Move = n.c.Incarnation, tracelog.Wipe
-	default:
-		if value, starts := n.c.System.Starts[n.c.Self]; starts {
-			step.Value = &value
-		}
+	case found && n.node.Persists():
+		step = tracelog.Step{Move: tracelog.Restart, Kept: n.machine.Digest(a.Agent, stored.kept), Durable: &stored.durable}
+		a.state = stored.kept
+	case !found && a.Incarnation == 0:
+		step = machine.Begin(n.c.System.Starts, a.Agent)
 	}
-	head.Point, n.incarnation = a.Point, a.Incarnation
-	if !found {
-		if err := n.saveNew(a, step); err != nil {
-			return err
-		}
-	}
-	n.agent = a
-	if err := n.tracer.begin(head); err != nil {
+	if found {
+		a.Incarnation = max(a.Incarnation, stored.incarnation+1)
+	} else if stored, err = a.firstRecord(step); err != nil {
 		return err
 	}
-	return n.step(step, head.Kept) // the first commit of the loop sends its messages
+	n.incarnation, a.kept = a.Incarnation, stored.kept
+	if err := n.save(record{a.Incarnation, stored.durable, stored.kept}); err != nil {
+		return err
+	}
+	if err := n.tracer.begin(a.head()); err != nil {
+		return err
+	}
+	return a.step(step) // the first commit of the loop sends its messages
 }
 
-// saveNew stores a new agent in the state after its first step.
-func (n *Node) saveNew(a *agent, step tracelog.Step) error {
+// firstRecord returns the record of a new agent after its first step.
+func (a *agent) firstRecord(step tracelog.Step) (r record, err error) {
 	step.Point = a.Point
-	o, err := n.machine.Execute(&step, nil)
+	o, err := a.n.machine.Execute(&step, nil)
 	if err != nil {
-		return n.stepError(step, nil, err)
+		return r, a.stepError(step, err)
 	}
-	durable := a.Point
-	durable.Seq = 1
-	r := record{incarnation: a.Incarnation, durable: durable}
-	if n.node.Persists() {
-		if r.kept, err = n.machine.Kept(a.Agent, o.After); err != nil {
-			return err
-		}
-		a.kept = r.kept
+	r.durable = tracelog.Point{Incarnation: a.Incarnation, Seq: 1}
+	if a.n.node.Persists() {
+		r.kept, err = a.n.machine.Kept(a.Agent, o.After)
 	}
-	return n.save(r)
+	return r, err
 }
 
-// step makes one step, from a state or from the persistent state. Its effects are visible outside
-// only after the next commit. It returns machine.ErrDisabled if an own action is not possible, and
-// then changes nothing. All other errors end the node.
-func (n *Node) step(s tracelog.Step, before []byte) error {
-	a := n.agent
+// head returns the first line of a trace file that starts in the current state.
+func (a *agent) head() tracelog.Head {
+	m := a.n.machine
+	h := tracelog.Head{
+		Schema: tracelog.Schema, Setting: trace.SettingOf(m.Sys), Point: a.Point, State: a.state,
+		States: m.StateTypes[a.Agent-1], Messages: m.Messages, At: time.Now().UnixMicro(),
+	}
+	if a.Seq == 0 {
+		h.State, h.Kept = nil, a.state
+	}
+	return h
+}
+
+// step makes one step. Its effects are visible outside only after the next commit. It returns
+// machine.ErrDisabled if an own action is not possible, and then changes nothing. All other errors
+// end the node.
+func (a *agent) step(s tracelog.Step) error {
 	s.Point, s.At = a.Point, time.Now().UnixMicro()
 	s.Seq++
-	o, err := n.machine.Execute(&s, before)
+	o, err := a.n.machine.Execute(&s, a.state)
 	switch {
 	case errors.Is(err, machine.ErrDisabled):
 		return err
 	case err != nil:
-		return n.stepError(s, before, err)
+		return a.stepError(s, err)
 	}
-	if s.Seq > 1 {
-		s.Before = a.digest
-	}
-	s.After, s.Sent = n.machine.Digest(a.Agent, o.After), o.Sent
-	n.tracer.write(tracelog.Line{Step: &s})
+	s.Before, s.After, s.Sent = a.digest, a.n.machine.Digest(a.Agent, o.After), o.Sent
+	a.n.tracer.write(tracelog.Line{Step: &s})
 	a.Point, a.state, a.digest, a.halted = s.Point, o.After, s.After, o.Halted
 	for i, m := range o.Sent {
-		a.out = append(a.out, message{s.Seq, i, m.To, m.Body})
+		a.out = append(a.out, message{seq: s.Seq, index: i, to: m.To, body: m.Body})
 	}
 	return nil
 }
@@ -125,13 +126,13 @@ func (e *AgentError) Error() string {
 
 // stepError returns the error for a step that failed, with the state and message, and records it in
 // the trace.
-func (n *Node) stepError(s tracelog.Step, before []byte, err error) error {
+func (a *agent) stepError(s tracelog.Step, err error) error {
 	text := cmp.Or(s.Action, s.Move)
 	if s.Message != nil {
-		text += fmt.Sprintf(" of %s from %d", n.machine.FormatBody(s.Message.Body), s.Message.From)
+		text += fmt.Sprintf(" of %s from %d", a.n.machine.FormatBody(s.Message.Body), s.Message.From)
 	}
-	if before != nil {
-		text += " in state " + n.machine.FormatState(s.Agent, before)
+	if a.state != nil {
+		text += " in state " + a.n.machine.FormatState(s.Agent, a.state)
 	}
 	failed := tracelog.Panic{Point: s.Point, Move: s.Move, Action: s.Action, Value: s.Value, Message: s.Message, Reason: err.Error(), At: s.At}
 	failed.Seq-- // the last complete step
@@ -139,13 +140,13 @@ func (n *Node) stepError(s tracelog.Step, before []byte, err error) error {
 	if panicked, ok := errors.AsType[*call.PanicError](err); ok {
 		failed.Reason, failed.Stack, how = panicked.Value, panicked.Stack, " panics: "
 	}
-	return &AgentError{Point: s.Point, Reason: text + how + failed.Reason + n.tracer.panicked(failed), Stack: failed.Stack}
+	return &AgentError{Point: s.Point, Reason: text + how + failed.Reason + a.n.tracer.panicked(failed), Stack: failed.Stack}
 }
 
 // commit makes all steps durable, and then sends their messages. It writes to the storage only if
 // the persistent state has changed.
-func (n *Node) commit() error {
-	a := n.agent
+func (a *agent) commit() error {
+	n := a.n
 	if a.Seq == a.committed {
 		return nil
 	}
@@ -160,10 +161,11 @@ func (n *Node) commit() error {
 				return err
 			}
 			a.kept = kept
-			n.commits++
+			a.commits++
 		}
 	}
-	n.tracer.commit(a)
+	n.tracer.write(tracelog.Line{Commit: &tracelog.Commit{Point: a.Point, At: time.Now().UnixMicro()}})
+	n.tracer.flush()
 	if n.killed.Err() != nil {
 		return nil
 	}

@@ -44,15 +44,12 @@ func (b *boltFile) Load() (record []byte, err error) {
 			b.db.Close() // releases the lock
 		}
 	}()
-	switch err := checkMetas(b.name); {
-	case errors.Is(err, os.ErrNotExist):
+	if err = checkMetas(b.name); errors.Is(err, os.ErrNotExist) {
 		return nil, nil
-	case errors.Is(err, os.ErrPermission):
-		return nil, fmt.Errorf("cannot open %s: %w", b.name, wholefile.Bare(err))
-	case err != nil:
-		return nil, damaged(b.name, err)
 	}
-	b.db, err = bbolt.Open(b.name, 0o666, &bbolt.Options{Timeout: time.Second, OpenFile: b.open})
+	if err == nil {
+		b.db, err = bbolt.Open(b.name, 0o666, &bbolt.Options{Timeout: time.Second, OpenFile: b.open})
+	}
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout):
 		return nil, fmt.Errorf("%s is in use by another process: a node's folder is for one process at a time", b.name)

@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/machine"
@@ -39,11 +40,11 @@ func (n *Node) Call(ctx context.Context, request any) (reply any, err error) {
 
 // Send is Call without a reply. It returns when the effect of the message is durable.
 func (n *Node) Send(ctx context.Context, message any) error {
-	text, err := n.machine.Codecs.Body.Append(nil, message)
-	if err == nil {
-		_, err = n.request(ctx, n.delivery(n.callers.newID(), nil, text).step)
+	text, err := n.machine.Body.Append(nil, message)
+	if err != nil {
+		return err
 	}
-	return err
+	return n.request(ctx, n.delivery(n.callers.newID(), nil, text).step)
 }
 
 // Propose calls the agent's method Start with a value.
@@ -51,22 +52,23 @@ func (n *Node) Propose(ctx context.Context, value string) error {
 	if !n.node.CanStart() {
 		return fmt.Errorf("agent %d of %s takes no values: %w", n.c.Self, n.c.System.Name, errors.ErrUnsupported)
 	}
-	_, err := n.request(ctx, tracelog.Step{Move: tracelog.Start, Value: &value})
-	return err
+	return n.request(ctx, tracelog.Step{Move: tracelog.Start, Value: &value})
 }
 
 // Input makes an own action of kind model.Input. It returns ErrDisabled if the action is not
 // possible now.
 func (n *Node) Input(ctx context.Context, action string) error {
-	if !slices.ContainsFunc(n.node.Actions(), func(a model.NodeAction) bool { return a.Name == action && a.Kind == model.Input }) {
+	if !slices.Contains(machine.Actions(model.Input, n.node), action) {
 		return fmt.Errorf("agent %d of %s has no input %.100q: %w", n.c.Self, n.c.System.Name, action, errors.ErrUnsupported)
 	}
-	_, err := n.request(ctx, tracelog.Step{Move: tracelog.Act, Action: action})
-	return err
+	return n.request(ctx, tracelog.Step{Move: tracelog.Act, Action: action})
 }
 
 // Status returns the node's status.
-func (n *Node) Status(ctx context.Context) (*Status, error) { return n.request(ctx, tracelog.Step{}) }
+func (n *Node) Status(ctx context.Context) (*Status, error) {
+	status := make(chan *Status, 1)
+	return submit(ctx, n, event{done: func(error) { status <- n.agent.status() }}, status)
+}
 
 // Ask sends a request to an agent that is a model.Server, such as a key-value store, and returns
 // the answer.
@@ -101,32 +103,30 @@ func (n *Node) Ask(ctx context.Context, client int, r model.Request) (model.Answ
 		}
 		return nil
 	})
-	if err != nil {
-		return model.Answer{}, err
-	}
-	return answer.(model.Answer), nil
+	a, _ := answer.(model.Answer) // zero after an error
+	return a, err
 }
 
 // request passes a step to the loop, and waits until it is durable.
-func (n *Node) request(ctx context.Context, step tracelog.Step) (*Status, error) {
-	done := make(chan result, 1)
-	if !n.inbox.request(event{step, done}) {
-		return nil, ErrBusy
-	}
-	r, _, err := await(ctx, n, done)
-	return r.status, cmp.Or(err, r.err)
+func (n *Node) request(ctx context.Context, step tracelog.Step) error {
+	done := make(chan error, 1)
+	return cmp.Or(submit(ctx, n, event{step, func(err error) { done <- err }}, done))
 }
 
-// await receives from a channel. It returns an error if the node or the context ends first.
-func await[T any](ctx context.Context, n *Node, from <-chan T) (v T, ok bool, err error) {
+// submit passes a client's event to the loop, and waits for its result. It returns an error if the
+// node or the context ends first.
+func submit[T any](ctx context.Context, n *Node, e event, result <-chan T) (v T, err error) {
+	if !n.inbox.request(e) {
+		return v, ErrBusy
+	}
 	select {
-	case v, ok = <-from:
+	case v = <-result:
 	case <-n.stopping.Done():
 		err = ErrStopped
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
-	return v, ok, err
+	return v, err
 }
 
 // call sends a client's message, and waits for the first reply that it accepts.
@@ -138,25 +138,22 @@ func (n *Node) call(ctx context.Context, client model.ID, request any, accept fu
 	c := &caller{accept, make(chan any, 1)}
 	n.callers.enter(client, c)
 	defer n.callers.leave(client, c)
-	if !n.inbox.request(event{n.delivery(client, nil, text).step, make(chan result, 1)}) {
-		return nil, ErrBusy
-	}
-	reply, ok, err := await(ctx, n, c.reply)
-	if !ok {
+	reply, err := submit(ctx, n, event{n.delivery(client, nil, text).step, func(error) {}}, c.reply)
+	if reply == nil {
 		err = cmp.Or(err, ErrReplaced)
 	}
 	return reply, err
 }
 
 // callers contains the clients that wait for a reply. The IDs of clients are outside the
-// population: first those of clients with an ID in Ask, then those in free, and then those of Call.
+// population: first those of clients with an ID in Ask, then those in freeIDs, and then those of Call.
 type callers struct {
 	n       *Node
 	freeIDs chan model.ID // IDs for requests of client 0
+	numbers atomic.Int64  // counts the calls of nextNumber
 
 	mu      sync.Mutex
 	waiting map[model.ID]*caller
-	last    int // the last result of count
 }
 
 type caller struct {
@@ -178,12 +175,7 @@ func newCallers(n *Node) *callers {
 }
 
 // nextNumber returns a number greater than all earlier ones, also those of earlier incarnations.
-func (c *callers) nextNumber() int {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.last++
-	return c.n.incarnation<<32 + c.last
-}
+func (c *callers) nextNumber() int { return c.n.incarnation<<32 + int(c.numbers.Add(1)) }
 
 func (c *callers) newID() model.ID { return model.ID(1<<40+c.nextNumber()<<10) + c.n.c.Self }
 
@@ -213,11 +205,7 @@ func (c *callers) answer(id model.ID, text []byte) {
 		return
 	}
 	reply, err := call.Guard(call.Site{Agent: c.n.c.Self, What: "Answer"}, machine.Limit, func() (any, error) {
-		body, err := c.n.machine.Codecs.Body.Decode(text)
-		if err != nil {
-			return nil, err
-		}
-		return w.accept(body), nil
+		return w.accept(c.n.machine.Body.MustDecode(string(text))), nil
 	})
 	switch {
 	case err != nil:

@@ -37,29 +37,22 @@ type Partition struct {
 
 // check returns an error if the faults are invalid, or the system does not permit them.
 func (f *Faults) check(sys *model.System) error {
-	for _, p := range []struct {
-		name  string
-		value float64
-	}{{"drop", f.Drop}, {"duplicate", f.Duplicate}} {
-		if !(p.value >= 0 && p.value <= 1) {
-			return fmt.Errorf("%s: %v is not a probability between 0 and 1", p.name, p.value)
-		}
-	}
-	if f.DelayMin < 0 || f.DelayMax < f.DelayMin {
+	switch {
+	case !(f.Drop >= 0 && f.Drop <= 1):
+		return fmt.Errorf("drop: %v is not a probability between 0 and 1", f.Drop)
+	case !(f.Duplicate >= 0 && f.Duplicate <= 1):
+		return fmt.Errorf("duplicate: %v is not a probability between 0 and 1", f.Duplicate)
+	case f.DelayMin < 0 || f.DelayMax < f.DelayMin:
 		return fmt.Errorf("invalid delay: %s to %s", f.DelayMin, f.DelayMax)
-	}
-	if f.Duplicate > 0 && sys.Network.Ordered() {
+	case f.Duplicate > 0 && sys.Network.Ordered():
 		return fmt.Errorf("messages are not duplicated on a %s network", sys.Network)
-	}
-	if f.Reorder && sys.Network.Ordered() {
+	case f.Reorder && sys.Network.Ordered():
 		return fmt.Errorf("messages stay in order on a %s network", sys.Network)
 	}
 	for _, p := range f.Partitions {
-		for _, group := range p.Groups {
-			for _, id := range group {
-				if err := sys.Has(id); err != nil {
-					return fmt.Errorf("a partition of agent %d: %w", id, err)
-				}
+		for _, id := range slices.Concat(p.Groups...) {
+			if err := sys.Has(id); err != nil {
+				return fmt.Errorf("a partition of agent %d: %w", id, err)
 			}
 		}
 		if p.To <= p.From || p.From < 0 {

@@ -132,8 +132,8 @@ func TestAFlood(t *testing.T) {
 	}
 	s.inbox.mu.Lock()
 	for i, q := range s.inbox.senders {
-		if len(q.events) > maxWaiting || q.bytes > maxWaitingBytes {
-			t.Errorf("%d messages of agent %d wait, of %d bytes", len(q.events), i+1, q.bytes)
+		if len(q.waiting) > maxWaiting || q.bytes > maxWaitingBytes {
+			t.Errorf("%d messages of agent %d wait, of %d bytes", len(q.waiting), i+1, q.bytes)
 		}
 	}
 	s.inbox.mu.Unlock()

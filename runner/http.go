@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -35,30 +36,20 @@ func (n *Node) clientHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /status", serve(func(r *http.Request) (any, error) { return n.Status(r.Context()) }))
 	mux.HandleFunc("GET /get", serve(n.serveGet))
-	for path, do := range map[string]func(ctx context.Context, in requestBody) error{
-		"/propose": func(ctx context.Context, in requestBody) error {
-			if in.Value == nil {
-				return badRequest{errors.New(`"value" is missing`)}
-			}
-			return n.Propose(ctx, *in.Value)
-		},
-		"/input": func(ctx context.Context, in requestBody) error { return n.Input(ctx, in.Action) },
-		"/put": func(ctx context.Context, in requestBody) error {
-			if in.Key == nil || in.Value == nil {
-				return badRequest{errors.New(`"key" or "value" is missing`)}
-			}
-			_, err := n.Ask(ctx, in.Client, model.Request{Number: in.Number, Put: true, Key: *in.Key, Value: *in.Value})
-			return err
-		},
-	} {
-		mux.HandleFunc("POST "+path, serve(func(r *http.Request) (any, error) {
-			in, err := readBody(r)
-			if err == nil {
-				err = do(r.Context(), in)
-			}
-			return struct{}{}, err
-		}))
-	}
+	mux.HandleFunc("POST /propose", servePost(func(ctx context.Context, in requestBody) error {
+		if in.Value == nil {
+			return badRequest{errors.New(`"value" is missing`)}
+		}
+		return n.Propose(ctx, *in.Value)
+	}))
+	mux.HandleFunc("POST /input", servePost(func(ctx context.Context, in requestBody) error { return n.Input(ctx, in.Action) }))
+	mux.HandleFunc("POST /put", servePost(func(ctx context.Context, in requestBody) error {
+		if in.Key == nil || in.Value == nil {
+			return badRequest{errors.New(`"key" or "value" is missing`)}
+		}
+		_, err := n.Ask(ctx, in.Client, model.Request{Number: in.Number, Put: true, Key: *in.Key, Value: *in.Value})
+		return err
+	}))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		fail(w, http.StatusNotFound, fmt.Errorf("unknown request %s %.100q: use GET /status, POST /propose, POST /input, POST /put or GET /get", r.Method, r.URL.Path))
 	})
@@ -120,29 +111,29 @@ func fail(w http.ResponseWriter, status int, err error) {
 	reply(w, status, map[string]string{"error": err.Error()})
 }
 
-func readBody(r *http.Request) (in requestBody, err error) {
-	d := json.NewDecoder(r.Body)
-	d.DisallowUnknownFields()
-	if err = d.Decode(&in); err == nil {
-		if _, more := d.Token(); !errors.Is(more, io.EOF) {
-			err = errors.New("there is data after the JSON value")
+// servePost returns a handler that decodes the body, and answers {} if do succeeds.
+func servePost(do func(ctx context.Context, in requestBody) error) http.HandlerFunc {
+	return serve(func(r *http.Request) (any, error) {
+		var in requestBody
+		d := json.NewDecoder(r.Body)
+		d.DisallowUnknownFields()
+		if err := d.Decode(&in); err != nil {
+			return nil, badRequest{fmt.Errorf("invalid body: %w", err)}
 		}
-	}
-	if err != nil {
-		err = badRequest{fmt.Errorf("invalid body: %w", err)}
-	}
-	return in, err
+		if _, err := d.Token(); !errors.Is(err, io.EOF) {
+			return nil, badRequest{errors.New("invalid body: there is data after the JSON value")}
+		}
+		return struct{}{}, do(r.Context(), in)
+	})
 }
 
 func (n *Node) serveGet(r *http.Request) (any, error) {
 	query := r.URL.Query()
 	var numbers [2]int
 	for i, name := range []string{"client", "number"} {
-		if text := query.Get(name); text != "" {
-			var err error
-			if numbers[i], err = strconv.Atoi(text); err != nil {
-				return nil, badRequest{fmt.Errorf("%s=%.100q is not a number", name, text)}
-			}
+		var err error
+		if numbers[i], err = strconv.Atoi(cmp.Or(query.Get(name), "0")); err != nil {
+			return nil, badRequest{fmt.Errorf("%s=%.100q is not a number", name, query.Get(name))}
 		}
 	}
 	if !query.Has("key") {

@@ -11,29 +11,21 @@ import (
 // request.
 type event struct {
 	step tracelog.Step // has no move if it is a request for the status
-	done chan<- result // buffered; nil for messages of agents
+
+	// done is called by the loop when the step is durable, or with ErrDisabled. It is nil for
+	// messages of agents.
+	done func(err error)
 }
 
-// result is sent when the step of a request is durable.
-type result struct {
-	status *Status
-	err    error // ErrDisabled, or nil
-}
-
-func (e *event) size() int {
+func (e event) size() int {
 	if e.step.Message == nil {
 		return 0
 	}
 	return len(e.step.Message.Body)
 }
 
-// The maximum length of a queue from or to one agent, in messages and bytes, and of the queue of
-// requests.
-const (
-	maxWaiting      = 4096
-	maxWaitingBytes = 16 << 20
-	maxRequests     = 1024
-)
+// maxRequests is the maximum length of the queue of requests.
+const maxRequests = 1024
 
 // inbox contains the events that wait for the loop. Each sender has its own queue, so that many
 // messages from one do not delay the others. It is safe for concurrent use.
@@ -47,8 +39,7 @@ type inbox struct {
 }
 
 type sender struct {
-	events              []event
-	bytes               int
+	queue[event]
 	incarnation, number int // of the last packet
 }
 
@@ -59,9 +50,6 @@ func newInbox(sys *model.System) *inbox {
 // receive adds the messages of a packet, unless a newer packet has arrived. Messages of the agent
 // to itself have number 0, and are always accepted. A node that has lost its disk can use an
 // incarnation again, but the numbers of its packets always grow.
-//
-// If the queue of the sender is full, the oldest events are dropped. The newest remains, whatever
-// its size.
 func (b *inbox) receive(from model.ID, incarnation, number int, events ...event) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -71,13 +59,10 @@ func (b *inbox) receive(from model.ID, incarnation, number int, events ...event)
 	}
 	s.incarnation, s.number = incarnation, number
 	for _, e := range events {
-		s.push(e)
-		for len(s.events) > maxWaiting || len(s.events) > 1 && s.bytes > maxWaitingBytes {
-			s.take(0)
-			b.dropped++
-		}
+		s.insert(len(s.waiting), e)
+		b.dropped += s.trim()
 	}
-	b.notify()
+	wake(b.wake)
 }
 
 // request adds a client's request. It returns false if the queue is full.
@@ -85,32 +70,12 @@ func (b *inbox) request(e event) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	clients := &b.senders[len(b.senders)-1]
-	if len(clients.events) >= maxRequests {
+	if len(clients.waiting) >= maxRequests {
 		return false
 	}
-	clients.push(e)
-	b.notify()
+	clients.insert(len(clients.waiting), e)
+	wake(b.wake)
 	return true
-}
-
-func (s *sender) push(e event) {
-	s.events = append(s.events, e)
-	s.bytes += e.size()
-}
-
-func (s *sender) take(i int) event {
-	e := s.events[i]
-	copy(s.events[1:], s.events[:i])
-	s.events[0] = event{}
-	s.events, s.bytes = s.events[1:], s.bytes-e.size()
-	return e
-}
-
-func (b *inbox) notify() {
-	select {
-	case b.wake <- struct{}{}:
-	default:
-	}
 }
 
 // pop removes the next event that the agent accepts, taking the senders in turn. On an ordered
@@ -121,8 +86,8 @@ func (b *inbox) pop(ordered bool, accepts func(*tracelog.Step) bool) (e event, o
 	for range b.senders {
 		s := &b.senders[b.turn]
 		b.turn = (b.turn + 1) % len(b.senders)
-		for i := range s.events {
-			if accepts(&s.events[i].step) {
+		for i := range s.waiting {
+			if accepts(&s.waiting[i].step) {
 				return s.take(i), true
 			}
 			if ordered && s != &b.senders[len(b.senders)-1] {

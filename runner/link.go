@@ -22,15 +22,13 @@ type link struct {
 	n    *Node
 	to   model.ID
 	wake chan struct{}
-	done chan struct{}
 
-	mu      sync.Mutex
-	faults  injector
-	waiting []delayedMessage // sorted by due
-	bytes   int
-	dropped int
-	busy    bool // the transport is sending a packet
-	failing bool // the last call of Send returned an error
+	mu             sync.Mutex
+	faults         injector
+	queue[message] // sorted by due
+	dropped        int
+	busy           bool // the transport is sending a packet
+	failing        bool // the last call of Send returned an error
 }
 
 // message is a message to an agent or a client.
@@ -38,34 +36,27 @@ type message struct {
 	seq, index int // the step that sent it, and its index in that step
 	to         model.ID
 	body       []byte
+	due        time.Time // the link does not send it earlier
 }
 
-// delayedMessage is a message that must not be sent before due.
-type delayedMessage struct {
-	message
-	due time.Time
-}
+func (m message) size() int { return len(m.body) }
 
 func newLink(n *Node, to model.ID) *link {
-	return &link{n: n, to: to, faults: newInjector(&n.c, to), wake: make(chan struct{}, 1), done: make(chan struct{})}
+	return &link{n: n, to: to, faults: newInjector(&n.c, to), wake: make(chan struct{}, 1)}
 }
 
 // deliver queues a message. Call notify afterwards.
 func (l *link) deliver(m message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, due := range l.faults.copies(time.Now()) {
+	for _, m.due = range l.faults.copies(time.Now()) {
 		at := len(l.waiting)
-		for at > 0 && due.Before(l.waiting[at-1].due) { // only if messages can overtake each other
+		for at > 0 && m.due.Before(l.waiting[at-1].due) { // only if messages can overtake each other
 			at--
 		}
-		l.waiting = slices.Insert(l.waiting, at, delayedMessage{m, due})
-		l.bytes += len(m.body)
+		l.insert(at, m)
 	}
-	for len(l.waiting) > maxWaiting || len(l.waiting) > 1 && l.bytes > maxWaitingBytes {
-		l.pop()
-		l.dropped++
-	}
+	l.dropped += l.trim()
 }
 
 // notify starts the transmission of queued messages. It never blocks.
@@ -73,23 +64,12 @@ func (l *link) notify() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.waiting) > 0 {
-		select {
-		case l.wake <- struct{}{}:
-		default:
-		}
+		wake(l.wake)
 	}
-}
-
-func (l *link) pop() message {
-	m := l.waiting[0].message
-	l.waiting[0] = delayedMessage{}
-	l.waiting, l.bytes = l.waiting[1:], l.bytes-len(m.body)
-	return m
 }
 
 // run sends one packet after another, and repeats each until the transport accepts it.
 func (l *link) run(ctx context.Context) {
-	defer close(l.done)
 	prefix := appendNumbers(l.n.identity(packetFormat, l.to).prefix(), int(l.n.c.Self), l.n.incarnation)
 	// Numbers start with the time, because an agent without a disk restarts with incarnation 0.
 	for number := int(time.Now().UnixNano()); ctx.Err() == nil; number++ {
@@ -116,7 +96,7 @@ func (l *link) next(packet []byte) ([]byte, time.Duration) {
 		if wait = l.waiting[0].due.Sub(now); wait > 0 {
 			break
 		}
-		packet, l.busy = appendMessage(packet, l.pop()), true
+		packet, l.busy = appendMessage(packet, l.take(0)), true
 	}
 	if !l.busy {
 		return nil, wait
@@ -148,12 +128,10 @@ func sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) {
 
 // drain waits for a short time until all queued messages are sent.
 func (n *Node) drain() {
-	deadline := time.Now().Add(drainTime)
-	for time.Now().Before(deadline) && n.killed.Err() == nil {
-		if !slices.ContainsFunc(n.links, (*link).isSending) {
-			return
-		}
-		sleep(n.killed, time.Millisecond, nil)
+	ctx, cancel := context.WithTimeout(n.killed, drainTime)
+	defer cancel()
+	for ctx.Err() == nil && slices.ContainsFunc(n.links, (*link).isSending) {
+		sleep(ctx, time.Millisecond, nil)
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/caulk-go/caulk/internal/printable"
 )
 
@@ -24,7 +26,7 @@ type logger struct {
 type source struct {
 	counts     map[string]int // number of occurrences of each line
 	suppressed int            // number of suppressed lines
-	fullAt     time.Time      // when the source can again write maxBurst lines
+	limit      *rate.Limiter
 }
 
 // A source can write maxBurst lines at once, and then one line in each linePause.
@@ -39,6 +41,10 @@ const (
 // thisNode is the source of lines about this node.
 const thisNode = "this node"
 
+func newLogger(out func(line string)) *logger {
+	return &logger{out: out, sources: map[string]*source{}}
+}
+
 func (l *logger) printf(format string, args ...any) {
 	if l.out != nil {
 		l.out(printable.Line(fmt.Sprintf(format, args...)))
@@ -48,43 +54,31 @@ func (l *logger) printf(format string, args ...any) {
 // printOnce writes a line, unless it repeats an earlier one about the same source.
 func (l *logger) printOnce(about, format string, args ...any) {
 	line := shorten(fmt.Sprintf(format, args...), maxLine)
-	l.mu.Lock()
-	fresh := l.source(about).allow(line, time.Now())
-	l.mu.Unlock()
-	if fresh {
+	if l.allow(about, line) {
 		l.printf("%s", line)
 	}
 }
 
-func (l *logger) source(name string) *source {
-	if name != thisNode && l.sources[name] == nil && len(l.sources) >= maxSources {
-		name = "others"
+// allow counts a line, and reports whether to write it now.
+func (l *logger) allow(about, line string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if about != thisNode && l.sources[about] == nil && len(l.sources) >= maxSources {
+		about = "others"
 	}
-	s := l.sources[name]
+	s := l.sources[about]
 	if s == nil {
-		if l.sources == nil {
-			l.sources = map[string]*source{}
-		}
-		s = &source{counts: map[string]int{}}
-		l.sources[name] = s
+		s = &source{counts: map[string]int{}, limit: rate.NewLimiter(rate.Every(linePause), maxBurst)}
+		l.sources[about] = s
 	}
-	return s
-}
-
-// allow reports whether to write a line now.
-func (s *source) allow(line string, now time.Time) bool {
 	if s.counts[line] > 0 {
 		s.counts[line]++
 		return false
 	}
-	if s.fullAt.Before(now) {
-		s.fullAt = now
-	}
-	if s.fullAt.Sub(now) > (maxBurst-1)*linePause {
+	if !s.limit.Allow() {
 		s.suppressed++
 		return false
 	}
-	s.fullAt = s.fullAt.Add(linePause)
 	if len(s.counts) == maxCounted {
 		clear(s.counts)
 	}

@@ -14,69 +14,51 @@ import (
 const maxSteps = 256
 
 // run makes steps until the node ends. It is the only goroutine that uses the agent.
-func (n *Node) run() (err error) {
+func (a *agent) run() error {
+	n := a.n
 	defer func() {
 		if p := recover(); p != nil { // a bug in this package
-			where := n.tracer.panicked(tracelog.Panic{Point: n.agent.Point, Reason: fmt.Sprint(p), Stack: string(debug.Stack()), At: time.Now().UnixMicro()})
+			where := n.tracer.panicked(tracelog.Panic{Point: a.Point, Reason: fmt.Sprint(p), Stack: string(debug.Stack()), At: time.Now().UnixMicro()})
 			n.log.printf("the node panics: %v%s", p, where)
 			panic(p)
 		}
 	}()
-	clock := newTimers(n)
+	a.schedule = newSchedule(&n.c)
+	a.schedule.review(a.canAct)
 	for {
-		worked, err := n.batch(clock)
-		switch {
-		case err != nil && n.killed.Err() == nil:
-			return err
+		switch worked, err := a.batch(); {
 		case n.killed.Err() != nil:
 			return nil
+		case err != nil:
+			return err
 		case n.stopping.Err() != nil:
-			n.tracer.stop(n.agent)
+			n.tracer.write(tracelog.Line{Stop: &tracelog.Stop{Point: a.Point, At: time.Now().UnixMicro()}})
 			return nil
 		case worked:
-			continue
+			a.schedule.review(a.canAct)
+		case !a.schedule.mayStep:
+			sleep(n.stopping, a.schedule.idleTime(), n.inbox.wake)
 		}
-		n.wait(clock)
-	}
-}
-
-// wait blocks until there can be something to do.
-func (n *Node) wait(clock *timers) {
-	var due <-chan time.Time
-	if at, armed := clock.next(); armed {
-		due = time.After(time.Until(at))
-	}
-	select {
-	case <-n.inbox.wake:
-	case <-due:
-	case <-n.stopping.Done():
 	}
 }
 
 // batch makes the steps that wait, up to the maximum for one commit, commits them, and answers
 // their requests. It returns false if there was nothing to do.
-func (n *Node) batch(clock *timers) (worked bool, err error) {
-	most := maxSteps
-	if n.c.EachCommits {
-		most = 1
-	}
-	for i := 0; i < most && n.stopping.Err() == nil && !n.agent.halted; i++ {
-		did, err := n.next(clock)
+func (a *agent) batch() (worked bool, err error) {
+	n := a.n
+	for i := 0; i < maxSteps && n.stopping.Err() == nil && !a.halted; i++ {
+		did, err := a.next()
 		if err != nil {
 			return true, err
 		}
-		if !did {
+		worked = worked || did
+		if !did || n.c.EachCommits {
 			break
 		}
-		worked = true
 	}
-	if err := n.commit(); err != nil {
+	if err := a.commit(); err != nil || n.killed.Err() != nil {
 		return true, err
 	}
-	if n.killed.Err() != nil {
-		return true, nil
-	}
-	a := n.agent
 	for _, answer := range a.answers {
 		answer()
 	}
@@ -84,60 +66,55 @@ func (n *Node) batch(clock *timers) (worked bool, err error) {
 	if a.halted {
 		return true, &AgentError{Point: a.Point, Halted: true, Reason: "the agent has halted in state " + n.machine.FormatState(a.Agent, a.state)}
 	}
-	if worked {
-		clock.review(time.Now())
+	if w := n.tracer.writer; w != nil && w.Full() {
+		n.tracer.do(func(w *tracelog.Writer) error { return w.Begin(a.head()) })
 	}
-	n.tracer.rotate(n.agent)
-	return worked || clock.mayStep, nil
+	return worked, nil
 }
 
 // next makes one step. It prefers expired timers to own actions, and these to events in the inbox.
-func (n *Node) next(clock *timers) (did bool, err error) {
-	if action, ripe := clock.expired(time.Now()); ripe {
-		return n.act(action)
+func (a *agent) next() (did bool, err error) {
+	if action, ok := a.schedule.expired(); ok {
+		return a.act(action)
 	}
-	if did, err := n.makeOwnStep(clock); did || err != nil {
-		return did, err
+	if did, err := a.schedule.step(a.digest, a.act); did {
+		return true, err
 	}
-	e, ok := n.inbox.pop(n.c.System.Network.Ordered(), n.accepts)
+	e, ok := a.n.inbox.pop(a.n.c.System.Network.Ordered(), a.accepts)
 	if !ok {
 		return false, nil
 	}
-	clock.stateChanged()
+	a.schedule.stateChanged()
 	if e.done == nil {
-		clock.messageReceived()
-		return true, n.step(e.step, n.agent.state)
+		a.schedule.received = true
+		return true, a.step(e.step)
 	}
-	clock.polls = pollLimiter{}
-	var r result
+	clear(a.schedule.made)
+	var disabled error
 	if e.step.Move != "" {
-		err = n.step(e.step, n.agent.state)
+		err = a.step(e.step)
 	}
 	if errors.Is(err, machine.ErrDisabled) {
-		r.err, err = fmt.Errorf("%q %w", e.step.Action, ErrDisabled), nil
+		disabled, err = fmt.Errorf("%q %w", e.step.Action, ErrDisabled), nil
 	}
-	n.agent.answers = append(n.agent.answers, func() {
-		if e.step.Move == "" {
-			r.status = n.status()
-		}
-		e.done <- r
-	})
+	a.answers = append(a.answers, func() { e.done(disabled) })
 	return true, err
 }
 
 // accepts reports whether the agent accepts the message of an event now. It does not check own
 // actions, because step does.
-func (n *Node) accepts(s *tracelog.Step) bool {
-	if s.Message == nil || !n.node.CanRefuse() {
-		return true
-	}
-	s.Agent = n.c.Self
-	return n.machine.Possible(s, n.agent.state)
+func (a *agent) accepts(s *tracelog.Step) bool {
+	s.Agent = a.Agent
+	return s.Message == nil || !a.n.node.CanRefuse() || a.n.machine.Possible(s, a.state)
+}
+
+func (a *agent) canAct(action string) bool {
+	return a.n.machine.Possible(&tracelog.Step{Point: a.Point, Move: tracelog.Act, Action: action}, a.state)
 }
 
 // act makes an own action if it is possible.
-func (n *Node) act(action string) (did bool, err error) {
-	err = n.step(tracelog.Step{Move: tracelog.Act, Action: action}, n.agent.state)
+func (a *agent) act(action string) (did bool, err error) {
+	err = a.step(tracelog.Step{Move: tracelog.Act, Action: action})
 	if errors.Is(err, machine.ErrDisabled) {
 		return false, nil
 	}

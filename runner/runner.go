@@ -22,10 +22,13 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
+	"sync"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/machine"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // Config describes the agent to run, and its environment.
@@ -94,13 +97,13 @@ type Node struct {
 	transport Transport
 
 	inbox   *inbox
-	links   []*link // to the other agents, in order of ID
+	links   []*link        // to the other agents, in order of ID
+	sending sync.WaitGroup // the goroutines of the links
 	callers *callers
 	ports   []*port
 
 	agent       *agent // used only by the loop
 	incarnation int
-	commits     int // number of writes to the storage; used only by the loop
 
 	stop, kill context.CancelFunc
 	stopping   context.Context // done when the node must stop
@@ -129,21 +132,23 @@ func open(c Config) (*Node, error) {
 	if err := c.Check(); err != nil {
 		return nil, err
 	}
-	c.Timer = cmp.Or(c.Timer, DefaultTimer)
 	m, err := machine.New(&c.System)
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{c: c, machine: m, node: c.System.Node(c.Self), log: &logger{out: c.Log}, inbox: newInbox(&c.System), ended: make(chan struct{})}
+	n := &Node{c: c, machine: m, node: c.System.Node(c.Self), log: newLogger(c.Log), inbox: newInbox(&c.System), ended: make(chan struct{})}
 	n.prefix, n.owner, n.callers = n.identity(packetFormat, c.Self).prefix(), n.identity(recordFormat, c.Self).prefix(), newCallers(n)
 	n.killed, n.kill = context.WithCancel(context.Background())
 	n.stopping, n.stop = context.WithCancel(n.killed)
-	if n.tracer, err = newTracer(n); err != nil {
-		return nil, err
+	n.agent, n.tracer = &agent{n: n, Point: tracelog.Point{Agent: c.Self}}, &tracer{dir: c.Trace, log: n.log}
+	if c.Trace != "" { // before the storage records this start
+		if err := os.MkdirAll(c.Trace, 0o777); err != nil {
+			return nil, traceError(c.Trace, err)
+		}
 	}
 	stored, found, err := n.openStorage()
 	if err == nil {
-		err = n.begin(stored, found)
+		err = n.agent.begin(stored, found)
 	}
 	if err != nil {
 		n.tracer.close()
@@ -166,10 +171,7 @@ func (c *Config) Check() error {
 	if c.Incarnation < 0 {
 		return fmt.Errorf("the incarnation must be at least 0, not %d", c.Incarnation)
 	}
-	if err := checkTimers(c); err != nil {
-		return err
-	}
-	return c.Faults.check(&c.System)
+	return cmp.Or(checkTimers(c), c.Faults.check(&c.System))
 }
 
 // serve starts the node's goroutines.
@@ -181,7 +183,7 @@ func (n *Node) serve() {
 		if id != n.c.Self {
 			l := newLink(n, id)
 			n.links = append(n.links, l)
-			go l.run(n.killed)
+			n.sending.Go(func() { l.run(n.killed) })
 		}
 	}
 	if n.c.Listener != nil {
@@ -192,7 +194,7 @@ func (n *Node) serve() {
 	}
 	go func() {
 		defer close(n.ended)
-		n.err = n.run()
+		n.err = n.agent.run()
 		n.close()
 	}()
 }
@@ -200,13 +202,11 @@ func (n *Node) serve() {
 // close ends the goroutines of the node, and waits for them. If the node was stopped, it sends the
 // queued messages first.
 func (n *Node) close() {
-	if n.killed.Err() == nil && n.err == nil {
+	if n.err == nil {
 		n.drain()
 	}
 	n.kill()
-	for _, l := range n.links {
-		<-l.done
-	}
+	n.sending.Wait()
 	if p, ok := n.transport.(*peers); ok {
 		p.client.CloseIdleConnections()
 	}
@@ -214,9 +214,7 @@ func (n *Node) close() {
 		p.close()
 	}
 	n.tracer.close()
-	if err := n.bolt.close(); err != nil && n.err == nil {
-		n.err = err
-	}
+	n.err = cmp.Or(n.err, n.bolt.close())
 	n.log.flush()
 }
 

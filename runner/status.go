@@ -29,14 +29,14 @@ type PeerStatus struct {
 	Dropped   int      `json:"dropped"`   // messages that were dropped because the queue was full
 }
 
-// status must be called by the loop.
-func (n *Node) status() *Status {
+func (a *agent) status() *Status {
+	n := a.n
 	s := &Status{
-		Algo: n.c.System.Name, Agent: n.c.Self, Incarnation: n.incarnation, Steps: n.agent.Seq,
-		State: n.machine.FormatState(n.c.Self, n.agent.state), Commits: n.commits,
+		Algo: n.c.System.Name, Agent: n.c.Self, Incarnation: n.incarnation, Steps: a.Seq,
+		State: n.machine.FormatState(n.c.Self, a.state), Commits: a.commits,
 		Dropped: n.inbox.lost(), Peers: []PeerStatus{},
 	}
-	if state, err := n.machine.State(n.c.Self, n.agent.state); err == nil {
+	if state, err := n.machine.State(n.c.Self, a.state); err == nil {
 		s.Label, _ = call.Guard(call.Site{Agent: n.c.Self, What: "Label"}, machine.Limit, func() (string, error) {
 			label, _ := n.node.Label(state)
 			return label, nil

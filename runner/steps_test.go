@@ -50,9 +50,9 @@ func TestGroupCommit(t *testing.T) {
 	for _, each := range []bool{false, true} {
 		s := openShop(t, func(c *Config) { c.EachCommits = each })
 		const coins = 40
-		done := make(chan result, coins)
+		done := make(chan error, coins)
 		for range coins { // all wait before the first step
-			if !s.inbox.request(event{tracelog.Step{Move: tracelog.Act, Action: "drop in"}, done}) {
+			if !s.inbox.request(event{tracelog.Step{Move: tracelog.Act, Action: "drop in"}, func(err error) { done <- err }}) {
 				t.Fatal("the inbox is full")
 			}
 		}
@@ -64,8 +64,8 @@ func TestGroupCommit(t *testing.T) {
 		if err := s.Wait(); err != nil {
 			t.Error(err)
 		}
-		if s.commits > 2 != each || each && s.commits != coins {
-			t.Errorf("%d coins took %d commits; each its own: %t", coins, s.commits, each)
+		if s.agent.commits > 2 != each || each && s.agent.commits != coins {
+			t.Errorf("%d coins took %d commits; each its own: %t", coins, s.agent.commits, each)
 		}
 		s.judged()
 	}

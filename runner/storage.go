@@ -71,7 +71,7 @@ func (n *Node) openStorage() (r record, found bool, err error) {
 		return r, false, damaged(name, errors.New("its checksum is wrong"))
 	}
 	d := decoder{rest: rest}
-	if err := d.identity(n.identity(recordFormat, n.c.Self)); err != nil {
+	if err := n.identity(recordFormat, n.c.Self).check(d.bytes()); err != nil {
 		return r, false, fmt.Errorf("%s does not belong to this node: %w", name, err)
 	}
 	r = record{d.int(), tracelog.Point{Agent: n.c.Self, Incarnation: d.int(), Seq: d.int()}, bytes.Clone(d.rest)}

@@ -73,9 +73,12 @@ func (i identity) prefix() []byte {
 // maxQuoted is the maximum number of characters of untrusted text in an error.
 const maxQuoted = 60
 
-// check returns an error if other does not match i.
-func (i identity) check(other identity) error {
-	switch {
+// check returns an error unless text is an identity that matches i.
+func (i identity) check(text []byte) error {
+	var other identity
+	switch err := json.Unmarshal(text, &other); {
+	case err != nil:
+		return errors.New("it was not written by caulk")
 	case other.Format != i.Format:
 		return fmt.Errorf("its format is %q, not %s", shorten(other.Format, maxQuoted), i.Format)
 	case other.Algo != i.Algo || other.Agent != i.Agent || other.Agents != i.Agents:
@@ -115,15 +118,6 @@ func (d *decoder) bytes() []byte {
 	return b
 }
 
-// identity reads an identity, and returns an error unless it matches want.
-func (d *decoder) identity(want identity) error {
-	var got identity
-	if text := d.bytes(); d.failed || json.Unmarshal(text, &got) != nil {
-		return errors.New("it was not written by caulk")
-	}
-	return want.check(got)
-}
-
 // After the identity of the receiver, a packet contains the ID and incarnation of the sender, the
 // number of the packet, which always grows, and the messages. Each message consists of the number
 // of the step that sent it, its index in this step, and its body.
@@ -153,7 +147,7 @@ func (n *Node) Receive(packet []byte) error {
 	rest, same := bytes.CutPrefix(packet, n.prefix)
 	d := decoder{rest: rest}
 	if !same { // or with another encoding, which is rare
-		if err := d.identity(n.identity(packetFormat, n.c.Self)); err != nil {
+		if err := n.identity(packetFormat, n.c.Self).check(d.bytes()); err != nil {
 			return err
 		}
 	}

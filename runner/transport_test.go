@@ -115,8 +115,8 @@ func TestTheInboxTakesTurns(t *testing.T) {
 	}
 	huge := event{step: tracelog.Step{Message: &tracelog.Received{Body: make([]byte, maxWaitingBytes+1)}}}
 	b.receive(2, 0, 1, huge, huge)
-	if b.lost() != 1 || len(b.senders[1].events) != 1 {
-		t.Errorf("of two huge messages %d are dropped, and %d are left", b.lost(), len(b.senders[1].events))
+	if b.lost() != 1 || len(b.senders[1].waiting) != 1 {
+		t.Errorf("of two huge messages %d are dropped, and %d are left", b.lost(), len(b.senders[1].waiting))
 	}
 }
 

@@ -71,6 +71,27 @@ func label(body any) (text string) {
 	return model.MessageLabel(body)
 }
 
+// Actions returns the names of the agents' own actions of one kind, in order and each once.
+func Actions(kind model.ActionKind, agents ...model.Node) (names []string) {
+	for _, node := range agents {
+		for _, a := range node.Actions() {
+			if a.Kind == kind && !slices.Contains(names, a.Name) {
+				names = append(names, a.Name)
+			}
+		}
+	}
+	return names
+}
+
+// Begin returns the first step of a new agent, with its value in starts if it has one.
+func Begin(starts map[model.ID]string, id model.ID) tracelog.Step {
+	s := tracelog.Step{Move: tracelog.Begin}
+	if value, ok := starts[id]; ok {
+		s.Value = &value
+	}
+	return s
+}
+
 // Outcome is the result of a step.
 type Outcome struct {
 	After  []byte          // the next state
@@ -124,11 +145,8 @@ func (m *Machine) call(s *tracelog.Step, state any) (r model.Result, err error) 
 	switch s.Move {
 	case tracelog.Begin, tracelog.Wipe:
 		r = node.Fresh(s.Agent, population, incarnation)
-		switch {
-		case s.Value == nil || s.Move == tracelog.Wipe:
+		if s.Value == nil || s.Move == tracelog.Wipe {
 			return r, nil
-		case !node.CanStart():
-			return r, errors.New("it starts the agent with a value, but the agent has no Start method")
 		}
 		return m.started(s.Agent, r, *s.Value)
 	case tracelog.Restart:
@@ -170,23 +188,20 @@ func (m *Machine) call(s *tracelog.Step, state any) (r model.Result, err error) 
 }
 
 // started calls Start on a new agent. It passes a copy of the state, as always.
-func (m *Machine) started(id model.ID, fresh model.Result, value string) (model.Result, error) {
-	encoded, err := m.encode(id, fresh)
-	if err != nil {
-		return model.Result{}, err
+func (m *Machine) started(id model.ID, fresh model.Result, value string) (r model.Result, err error) {
+	if !m.Sys.Node(id).CanStart() {
+		return r, errors.New("it starts the agent with a value, but the agent has no Start method")
 	}
-	state, err := m.State(id, encoded.After)
+	o, err := m.encode(id, fresh)
 	if err != nil {
-		return model.Result{}, err
+		return r, err
 	}
-	r := m.Sys.Node(id).Start(state, value)
+	r = m.Sys.Node(id).Start(m.States[id-1].MustDecode(string(o.After)), value)
 	r.Sent = slices.Concat(fresh.Sent, r.Sent)
 	return r, nil
 }
 
-func (m *Machine) encode(id model.ID, r model.Result) (Outcome, error) {
-	var o Outcome
-	var err error
+func (m *Machine) encode(id model.ID, r model.Result) (o Outcome, err error) {
 	if o.After, err = m.Codecs.States[id-1].Append(nil, r.State); err != nil {
 		return Outcome{}, err
 	}

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -32,10 +33,8 @@ func New(sys *model.System) (*Machine, error) {
 	}
 	m := &Machine{Sys: sys, Codecs: codecs}
 	for i, v := range sys.Values {
-		for _, ts := range []*canonical.Types{bodies, states} {
-			if err := ts.Register(reflect.TypeOf(v)); err != nil {
-				return nil, fmt.Errorf("value %d of the system's Values: %w", i+1, err)
-			}
+		if err := cmp.Or(bodies.Register(reflect.TypeOf(v)), states.Register(reflect.TypeOf(v))); err != nil {
+			return nil, fmt.Errorf("value %d of the system's Values: %w", i+1, err)
 		}
 	}
 	if m.Body.Type().Kind() == reflect.Interface {
@@ -103,11 +102,7 @@ func (w *walk) run(starts map[model.ID]string) {
 		_ = recover() // see discoverTypes
 	}()
 	for _, id := range w.Sys.Population() {
-		begin := tracelog.Step{Move: tracelog.Begin}
-		if value, starts := starts[id]; starts {
-			begin.Value = &value
-		}
-		if !w.make(id, begin, nil) {
+		if !w.make(id, Begin(starts, id), nil) {
 			return
 		}
 	}
@@ -155,9 +150,8 @@ func (w *walk) make(id model.ID, s tracelog.Step, before []byte) bool {
 	s.Agent, s.Incarnation = id, w.ends
 	var state any
 	if before != nil {
-		var err error
-		if state, err = w.State(id, before); err != nil || w.Sys.Node(id).Halted(state) {
-			return err == nil
+		if state = w.States[id-1].MustDecode(string(before)); w.Sys.Node(id).Halted(state) {
+			return true
 		}
 	}
 	r, err := w.call(&s, state)

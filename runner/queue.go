@@ -1,0 +1,44 @@
+package runner
+
+import "slices"
+
+// The maximum length of a queue from or to one agent, in messages and bytes.
+const (
+	maxWaiting      = 4096
+	maxWaitingBytes = 16 << 20
+)
+
+// queue contains the messages that wait for the agent, or for the transport.
+type queue[T interface{ size() int }] struct {
+	waiting []T
+	bytes   int
+}
+
+func (q *queue[T]) insert(i int, m T) {
+	q.waiting = slices.Insert(q.waiting, i, m)
+	q.bytes += m.size()
+}
+
+func (q *queue[T]) take(i int) T {
+	m := q.waiting[i]
+	copy(q.waiting[1:], q.waiting[:i])
+	clear(q.waiting[:1])
+	q.waiting, q.bytes = q.waiting[1:], q.bytes-m.size()
+	return m
+}
+
+// trim drops the oldest messages while the queue is too long. The newest remains, whatever its size.
+func (q *queue[T]) trim() (dropped int) {
+	for ; len(q.waiting) > maxWaiting || len(q.waiting) > 1 && q.bytes > maxWaitingBytes; dropped++ {
+		q.take(0)
+	}
+	return dropped
+}
+
+// wake puts a token into a buffered channel, unless it has one.
+func wake(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}

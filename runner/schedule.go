@@ -1,0 +1,157 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/model"
+)
+
+// schedule decides when the agent makes the own actions that no client requests: timers and steps.
+//
+// The model does not say when a timer expires. Here, it expires when its action has been possible
+// for its duration, and no message from another agent has arrived meanwhile.
+//
+// The agent makes steps immediately, unless it polls. If it returns to a state in which it has already
+// made a step, it has learned nothing since. The same step then waits, each time twice as long,
+// until the agent makes a new step, or a client sends a request.
+type schedule struct {
+	c   *Config
+	rng *rand.Rand
+
+	timers   []string             // the actions of kind Timer
+	due      map[string]time.Time // of the running timers
+	received bool                 // a message from another agent has arrived since the last review
+
+	steps     []string // the actions of kind Step
+	mayStep   bool     // a step can be possible
+	turn      int      // the index of the step to try first
+	inboxNext bool     // the last move was a step: the inbox is next
+
+	made    map[ownStep]bool // the steps since the last request, at most maxMade
+	pause   time.Duration    // after the last step
+	until   time.Time        // the end of the pause
+	waiting bool             // a step waits for the end of the pause
+}
+
+// ownStep is an own action in a state, identified by its digest.
+type ownStep struct{ action, state string }
+
+const (
+	minPollPause = time.Millisecond
+	maxPollPause = 20 * time.Millisecond
+	maxMade      = 1 << 10
+)
+
+func newSchedule(c *Config) *schedule {
+	node := c.System.Node(c.Self)
+	return &schedule{
+		c: c, rng: rand.New(rand.NewPCG(c.Faults.Seed, uint64(c.Self))),
+		timers: machine.Actions(model.Timer, node), due: map[string]time.Time{},
+		steps: machine.Actions(model.Step, node), mayStep: true, made: map[ownStep]bool{},
+	}
+}
+
+// checkTimers returns an error if the durations are invalid.
+func checkTimers(c *Config) error {
+	names := machine.Actions(model.Timer, c.System.Agents...)
+	for _, name := range slices.Sorted(maps.Keys(c.Timers)) {
+		switch {
+		case c.Timers[name] <= 0:
+			return fmt.Errorf("timer %q: the duration must be positive, not %s", name, c.Timers[name])
+		case len(names) == 0:
+			return fmt.Errorf("there is no timer %q: no agent of %s has one", name, c.System.Name)
+		case !slices.Contains(names, name):
+			return fmt.Errorf("there is no timer %q: the timers of %s are %s", name, c.System.Name, strings.Join(names, ", "))
+		}
+	}
+	if c.Timer < 0 {
+		return fmt.Errorf("the duration of timers must be positive, not %s", c.Timer)
+	}
+	return nil
+}
+
+func (s *schedule) stateChanged() { s.mayStep, s.inboxNext = true, false }
+
+// review starts the timers whose actions are possible, with random durations, and stops the others.
+func (s *schedule) review(possible func(action string) bool) {
+	for _, name := range s.timers {
+		switch _, running := s.due[name]; {
+		case !possible(name):
+			delete(s.due, name)
+		case !running || s.received:
+			d := cmp.Or(s.c.Timers[name], s.c.Timer, DefaultTimer)
+			s.due[name] = time.Now().Add(d + time.Duration(s.rng.Int64N(int64(d))))
+		}
+	}
+	s.received = false
+}
+
+// expired returns an expired timer, and stops it.
+func (s *schedule) expired() (name string, ok bool) {
+	for _, name := range s.timers {
+		if at, running := s.due[name]; running && time.Until(at) <= 0 {
+			delete(s.due, name)
+			s.stateChanged()
+			return name, true
+		}
+	}
+	return "", false
+}
+
+// idleTime returns the time until the next timer or pause ends, or an hour if that is less.
+func (s *schedule) idleTime() time.Duration {
+	d := time.Hour
+	if s.waiting {
+		d = time.Until(s.until)
+	}
+	for _, at := range s.due {
+		d = min(d, time.Until(at))
+	}
+	return d
+}
+
+// step calls act until it has made a step in a state. It takes the steps in turn, and alternates
+// with the inbox.
+func (s *schedule) step(state string, act func(action string) (did bool, err error)) (did bool, err error) {
+	now := time.Now()
+	if s.waiting && !now.Before(s.until) {
+		s.mayStep, s.waiting = true, false
+	}
+	if !s.mayStep || s.inboxNext {
+		s.inboxNext = false
+		return false, nil
+	}
+	for i := range s.steps {
+		at := (s.turn + i) % len(s.steps)
+		step := ownStep{s.steps[at], state}
+		if s.made[step] && now.Before(s.until) {
+			s.waiting = true
+		} else if did, err = act(step.action); did {
+			s.record(step, now)
+			s.turn, s.inboxNext = at+1, true
+			return true, err
+		}
+	}
+	s.mayStep = false
+	return false, nil
+}
+
+// record records a step, and starts the pause after it.
+func (s *schedule) record(step ownStep, now time.Time) {
+	s.pause = min(2*s.pause, maxPollPause)
+	if !s.made[step] {
+		s.pause = minPollPause
+	}
+	if len(s.made) == maxMade {
+		clear(s.made)
+	}
+	s.made[step] = true
+	s.until = now.Add(s.pause)
+}
