@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -88,9 +89,9 @@ type Pauser interface {
 // Run runs the cluster until the duration is over, or the context is done, and returns the report.
 // It returns a one-line error if something could not be started.
 func Run(ctx context.Context, o Options) (*Report, error) {
-	c := &cluster{o: o, nodes: map[model.ID]*node{}, injected: map[string]int{}}
-	load := newLoad(c)
-	c.setPhase("starting nodes")
+	c := &cluster{o: o, injected: map[string]int{}, http: http.Client{Timeout: requestTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 256}}}
+	load := &load{c: c, kind: kindOf(&o.System)}
+	c.phase.Store("starting nodes")
 	defer c.reportProgress(load)()
 	defer c.kill()
 	if err := c.start(); err != nil {
@@ -99,20 +100,16 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	if err := c.ready(ctx); err != nil {
 		return nil, err
 	}
-	c.setPhase("running")
-	began := time.Now()
+	c.phase.Store("running")
 	work, cancel := context.WithTimeout(ctx, o.Duration)
 	defer cancel()
 	load.start(work)
-	err := c.events(work, began)
-	if err == nil {
-		<-work.Done()
-	}
+	err := c.events(work, load.began)
 	cancel()
 	load.all.Wait()
-	load.http.CloseIdleConnections()
-	took := time.Since(began)
-	c.setPhase("stopping nodes")
+	c.http.CloseIdleConnections()
+	took := time.Since(load.began)
+	c.phase.Store("stopping nodes")
 	if err := errors.Join(err, c.stop()); err != nil {
 		return nil, err
 	}
@@ -121,14 +118,13 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 
 type cluster struct {
 	o        Options
-	nodes    map[model.ID]*node
+	nodes    []*node // index i-1 is agent i
+	http     http.Client
 	injected map[string]int
 	commits  int
 	failures []Failure
 	phase    atomic.Value // the current phase, a string
 }
-
-func (c *cluster) setPhase(what string) { c.phase.Store(what) }
 
 // reportProgress reports the progress until end is called.
 func (c *cluster) reportProgress(l *load) (end func()) {
@@ -140,9 +136,8 @@ func (c *cluster) reportProgress(l *load) (end func()) {
 	var all sync.WaitGroup
 	all.Go(func() {
 		for sleep(ctx, progressInterval); ctx.Err() == nil; sleep(ctx, progressInterval) {
-			p := Progress{Elapsed: time.Since(began), Doing: c.phase.Load().(string)}
-			l.note(func() { p.Asked, p.Answered = l.requests, l.answered })
-			c.o.Progress(p)
+			answered := l.answered.Load() // first, so that it is at most the number of requests
+			c.o.Progress(Progress{time.Since(began), c.phase.Load().(string), int(l.requests.Load()), int(answered)})
 		}
 	})
 	return func() {
@@ -154,7 +149,7 @@ func (c *cluster) reportProgress(l *load) (end func()) {
 // progressInterval is the time between two reports of the progress.
 const progressInterval = 250 * time.Millisecond
 
-// events injects the faults, in order of time.
+// events injects the faults, in order of time, and waits until the context is done.
 func (c *cluster) events(ctx context.Context, began time.Time) error {
 	events := slices.Clone(c.o.Events)
 	slices.SortStableFunc(events, func(a, b Event) int { return int(a.At - b.At) })
@@ -166,30 +161,29 @@ func (c *cluster) events(ctx context.Context, began time.Time) error {
 			return err
 		}
 	}
+	<-ctx.Done()
 	return nil
 }
 
 func (c *cluster) inject(e Event) error {
-	n := c.nodes[e.Agent]
-	if !n.isRunning() && (e.Kind == Kill || e.Kind == Pause || e.Kind == Resume) {
+	n := c.nodes[e.Agent-1]
+	p, canPause := n.process.(Pauser)
+	switch running := n.running.Load(); {
+	case !running && e.Kind != Restart && e.Kind != Wipe:
 		return nil // the node has already ended
-	}
-	if p, ok := n.process.(Pauser); ok && e.Kind == Pause {
+	case canPause && e.Kind == Pause:
 		c.injected[string(e.Kind)]++
 		p.Pause()
 		return nil
-	} else if ok && e.Kind == Resume {
+	case canPause && e.Kind == Resume:
 		p.Resume()
 		return nil
-	}
-	if n.process != nil {
-		if n.isRunning() {
-			c.addCounters(n)
-		}
+	case running:
+		c.addCounters(n)
 		n.process.Kill()
-		if err := c.await(n); err != nil {
-			return err
-		}
+	}
+	if err := c.await(n); err != nil {
+		return err
 	}
 	c.injected[string(e.Kind)]++
 	switch e.Kind {
@@ -211,6 +205,6 @@ func (c *cluster) checkTraces() (*validate.Report, error) {
 		return nil, err
 	}
 	return validate.Check(&c.o.System, files, func(done, of int) {
-		c.setPhase(fmt.Sprintf("checking traces: %d of %d steps", done, of))
+		c.phase.Store(fmt.Sprintf("checking traces: %d of %d steps", done, of))
 	})
 }

@@ -87,8 +87,7 @@ func checkHistory(history []porcupine.Operation) *History {
 	if result == porcupine.Unknown {
 		return h
 	}
-	fine := result == porcupine.Ok
-	if h.Linearizable = &fine; fine {
+	if h.Linearizable = new(result == porcupine.Ok); *h.Linearizable {
 		return h
 	}
 	for _, part := range byKey(history) {
@@ -109,7 +108,7 @@ func unexplained(part []porcupine.Operation) []Operation {
 		return porcupine.CheckOperationsTimeout(register, prefix(part, n+1), checkTimeout) == porcupine.Illegal
 	})
 	n = min(n+1, len(part))
-	var told []Operation
+	var list []Operation
 	for _, o := range part[max(0, n-maxUnexplained):n] {
 		c := o.Input.(call)
 		t := Operation{Client: o.ClientId + 1, Put: c.put, Key: c.key, Value: c.value, From: time.Duration(o.Call).Seconds()}
@@ -119,9 +118,9 @@ func unexplained(part []porcupine.Operation) []Operation {
 		if t.Answered = o.Return != unanswered; t.Answered {
 			t.To = time.Duration(o.Return).Seconds()
 		}
-		told = append(told, t)
+		list = append(list, t)
 	}
-	return told
+	return list
 }
 
 // prefix returns the history up to the nth answer. Later answers are removed: puts that had been

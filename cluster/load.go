@@ -11,29 +11,28 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/caulk-go/caulk/internal/machine"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
 )
 
 // load sends the requests of the clients, and records the answers.
 type load struct {
-	c      *cluster
-	kind   kind
-	ids    []model.ID          // the agents that accept requests
-	inputs map[model.ID]string // the names of the actions to request, for the kind acts
-	http   http.Client
-	began  time.Time
-	all    sync.WaitGroup
+	c     *cluster
+	kind  kind
+	nodes []*node // those that accept requests
+	began time.Time
+	all   sync.WaitGroup
+
+	requests, answered atomic.Int64
 
 	mu         sync.Mutex
-	operations []porcupine.Operation
-	latencies  []time.Duration
-	requests   int
-	answered   int
+	operations []porcupine.Operation // the requests with an answer, and the puts without one
 }
 
 // keyCount is the number of keys, which all clients share.
@@ -50,18 +49,6 @@ const retryPause = 20 * time.Millisecond
 // requestTimeout is the time limit for an answer. It is a little longer than that of a node.
 const requestTimeout = 2500 * time.Millisecond
 
-func newLoad(c *cluster) *load {
-	l := &load{c: c, inputs: map[model.ID]string{}, http: http.Client{Timeout: requestTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 256}}}
-	l.kind = kindOf(&c.o.System)
-	for _, id := range c.o.System.Population() {
-		if n := c.o.System.Node(id); supports[l.kind](n) {
-			l.ids = append(l.ids, id)
-			l.inputs[id] = inputOf(n)
-		}
-	}
-	return l
-}
-
 // kind is the kind of requests: the first that an agent of the system supports.
 type kind int
 
@@ -76,7 +63,7 @@ const (
 var supports = [...]func(model.Node) bool{
 	serves:   model.Node.Serves,
 	proposes: model.Node.CanStart,
-	acts:     func(n model.Node) bool { return inputOf(n) != "" },
+	acts:     func(n model.Node) bool { return len(machine.Actions(model.Input, n)) > 0 },
 	nothing:  func(model.Node) bool { return false },
 }
 
@@ -89,16 +76,6 @@ func kindOf(sys *model.System) kind {
 	return nothing
 }
 
-// inputOf returns the agent's first own action of kind Input, or "".
-func inputOf(n model.Node) string {
-	for _, a := range n.Actions() {
-		if a.Kind == model.Input {
-			return a.Name
-		}
-	}
-	return ""
-}
-
 // Works reports whether the system accepts requests from clients.
 func Works(sys *model.System) bool { return kindOf(sys) != nothing }
 
@@ -107,10 +84,8 @@ func Serves(sys *model.System) bool { return kindOf(sys) == serves }
 
 func (l *load) start(ctx context.Context) {
 	l.began = time.Now()
-	if len(l.ids) == 0 {
-		return
-	}
-	for client := 1; client <= l.c.o.Clients; client++ {
+	l.nodes = slices.DeleteFunc(slices.Clone(l.c.nodes), func(n *node) bool { return !supports[l.kind](l.c.o.System.Node(n.config.Self)) })
+	for client := 1; client <= l.c.o.Clients && len(l.nodes) > 0; client++ {
 		l.all.Go(func() { l.client(ctx, client) })
 	}
 }
@@ -119,35 +94,31 @@ func (l *load) start(ctx context.Context) {
 // request fails, it is repeated with the same number, at the next node. Proposals and inputs go to
 // all nodes in turn, so that the agents compete.
 func (l *load) client(ctx context.Context, client int) {
-	draw := rand.New(rand.NewPCG(l.c.o.Faults.Seed, uint64(client)))
-	at := (client - 1) % len(l.ids)
-	rarely := 2 // one of so many requests is a put
+	rng := rand.New(rand.NewPCG(l.c.o.Faults.Seed, uint64(client)))
+	at := (client - 1) % len(l.nodes)
+	putEvery := 2 // one of so many requests is a put
 	if client%2 == 0 {
-		rarely = readsPerPut
+		putEvery = readsPerPut
 	}
 	for number := 1; ctx.Err() == nil; number++ {
-		what := call{draw.IntN(rarely) == 0, fmt.Sprintf("k%d", draw.IntN(keyCount)), fmt.Sprintf("%d.%d", client, number)}
+		what := call{rng.IntN(putEvery) == 0, fmt.Sprintf("k%d", rng.IntN(keyCount)), fmt.Sprintf("%d.%d", client, number)}
 		called := time.Since(l.began)
-		l.note(func() { l.requests++ })
-		for {
-			value, ok := l.request(ctx, l.ids[at], client, number, what)
-			if ok {
-				answered := time.Since(l.began)
-				l.note(func() { l.answered++; l.latencies = append(l.latencies, answered-called) })
-				l.record(client, what, value, called, answered)
-				break
-			}
+		l.requests.Add(1)
+		var answer struct{ Value string }
+		for !l.request(ctx, l.nodes[at], client, number, what, &answer) {
 			if ctx.Err() != nil {
 				if what.put { // it may have been served; gets do not matter
 					l.record(client, what, "", called, unanswered)
 				}
 				return
 			}
-			at = (at + 1) % len(l.ids)
+			at = (at + 1) % len(l.nodes)
 			sleep(ctx, retryPause)
 		}
+		l.record(client, what, answer.Value, called, time.Since(l.began))
+		l.answered.Add(1)
 		if l.kind != serves {
-			at = (at + 1) % len(l.ids)
+			at = (at + 1) % len(l.nodes)
 			sleep(ctx, 5*retryPause) // because only few proposals are accepted
 		}
 	}
@@ -160,60 +131,39 @@ func sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
-func (l *load) note(f func()) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	f()
-}
-
 // record adds a request to the history.
 func (l *load) record(client int, what call, value string, from, to time.Duration) {
-	if l.kind == serves {
-		l.note(func() {
-			l.operations = append(l.operations, porcupine.Operation{ClientId: client - 1, Input: what, Output: value, Call: int64(from), Return: int64(to)})
-		})
-	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.operations = append(l.operations, porcupine.Operation{ClientId: client - 1, Input: what, Output: value, Call: int64(from), Return: int64(to)})
 }
 
-// request sends a request once. It fails immediately if the node has ended.
-func (l *load) request(ctx context.Context, id model.ID, client, number int, what call) (value string, ok bool) {
-	if !l.c.nodes[id].up.Load() {
-		return "", false
-	}
-	base := "http://" + l.c.nodes[id].clients
-	var r *http.Request
-	var err error
+// request sends a client's request once, and reports whether it succeeded.
+func (l *load) request(ctx context.Context, n *node, client, number int, what call, answer any) (ok bool) {
 	switch {
 	case l.kind == proposes:
-		r, err = post(ctx, base+"/propose", map[string]any{"value": what.value})
+		return l.c.send(ctx, n, "/propose", map[string]any{"value": what.value}, answer)
 	case l.kind == acts:
-		r, err = post(ctx, base+"/input", map[string]any{"action": l.inputs[id]})
+		return l.c.send(ctx, n, "/input", map[string]any{"action": machine.Actions(model.Input, l.c.o.System.Node(n.config.Self))[0]}, answer)
 	case what.put:
-		r, err = post(ctx, base+"/put", map[string]any{"client": client, "number": number, "key": what.key, "value": what.value})
-	default:
-		r, err = http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprintf("%s/get?client=%d&number=%d&key=%s", base, client, number, url.QueryEscape(what.key)), nil)
+		return l.c.send(ctx, n, "/put", map[string]any{"client": client, "number": number, "key": what.key, "value": what.value}, answer)
 	}
-	if err != nil {
-		return "", false
-	}
-	var answer struct {
-		Value string `json:"value"`
-	}
-	ok = do(&l.http, r, &answer)
-	return answer.Value, ok
+	return l.c.send(ctx, n, fmt.Sprintf("/get?client=%d&number=%d&key=%s", client, number, url.QueryEscape(what.key)), nil, answer)
 }
 
-func post(ctx context.Context, url string, v any) (*http.Request, error) {
-	text, err := json.Marshal(v)
-	if err != nil {
-		return nil, err
+// send sends a node a POST request, or a GET request if there are no fields, and decodes the answer.
+// It fails immediately if the node has ended.
+func (c *cluster) send(ctx context.Context, n *node, path string, fields map[string]any, answer any) (ok bool) {
+	method, body := http.MethodGet, []byte(nil)
+	if fields != nil {
+		method = http.MethodPost
+		body, _ = json.Marshal(fields) // only strings and numbers
 	}
-	return http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(text))
-}
-
-// do sends a request, and reports whether it succeeded.
-func do(client *http.Client, r *http.Request, answer any) (ok bool) {
-	response, err := client.Do(r)
+	r, err := http.NewRequestWithContext(ctx, method, "http://"+n.clients.Addr().String()+path, bytes.NewReader(body))
+	if err != nil || !n.running.Load() {
+		return false
+	}
+	response, err := c.http.Do(r)
 	if err != nil {
 		return false
 	}
@@ -222,19 +172,18 @@ func do(client *http.Client, r *http.Request, answer any) (ok bool) {
 	return err == nil && response.StatusCode == http.StatusOK && json.Unmarshal(text, answer) == nil
 }
 
-// status returns the status of a node. ok is false if the node does not answer within a second.
-func (n *node) status() (s runner.Status, ok bool) {
-	client := http.Client{Timeout: time.Second}
-	defer client.CloseIdleConnections()
-	r, err := http.NewRequestWithContext(context.Background(), http.MethodGet, "http://"+n.clients+"/status", nil)
-	ok = err == nil && do(&client, r, &s)
-	return s, ok
+// status returns the status of a node, or nil if it does not answer within a second.
+func (c *cluster) status(n *node) (s *runner.Status) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	c.send(ctx, n, "/status", nil, &s)
+	return s
 }
 
 // addCounters adds the counters of a node to the totals.
 func (c *cluster) addCounters(n *node) {
-	s, ok := n.status()
-	if !ok {
+	s := c.status(n)
+	if s == nil {
 		return
 	}
 	c.commits += s.Commits

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,14 +17,12 @@ import (
 // node is a node of the cluster, with its config.
 type node struct {
 	config         runner.Config
-	peers, clients string // addresses
-	ports          [2]*net.TCPListener
-	starts         int         // number of starts
-	up             atomic.Bool // clients can send requests; the port stays open when the node has ended
+	peers, clients *net.TCPListener // stay open between two starts, so that no other process can take the ports
+	starts         int              // number of starts
 
-	process Process       // nil if it has ended
-	ended   chan struct{} // closed when the process has ended
-	err     error         // valid after ended is closed
+	process Process // nil after await
+	running atomic.Bool
+	ended   chan error // receives the result of the process
 }
 
 // Failure describes an agent that has ended its node.
@@ -39,20 +38,7 @@ func (c *cluster) start() error {
 	c.o.Faults.Epoch = time.Now()
 	addresses := map[model.ID]string{}
 	for _, id := range c.o.System.Population() {
-		n := &node{}
-		c.nodes[id] = n
-		for i, address := range []*string{&n.peers, &n.clients} {
-			l, err := net.Listen("tcp", "127.0.0.1:0")
-			if err != nil {
-				return err
-			}
-			*address, n.ports[i] = l.Addr().String(), l.(*net.TCPListener)
-		}
-		addresses[id] = n.peers
-	}
-	for _, id := range c.o.System.Population() {
-		n := c.nodes[id]
-		n.config = runner.Config{
+		n := &node{ended: make(chan error, 1), config: runner.Config{
 			System: c.o.System, Self: id, Peers: addresses, Data: filepath.Join(c.o.Dir, fmt.Sprintf("data-%d", id)),
 			Trace: filepath.Join(c.o.Dir, "trace"), Timer: c.o.Timer, Timers: c.o.Timers, Faults: c.o.Faults,
 			Log: func(line string) {
@@ -60,10 +46,14 @@ func (c *cluster) start() error {
 					c.o.Log(fmt.Sprintf("agent %d: %s", id, line))
 				}
 			},
-		}
-		if err := n.config.Check(); err != nil {
+		}}
+		c.nodes = append(c.nodes, n)
+		if err := cmp.Or(n.config.Check(), listen(&n.peers), listen(&n.clients)); err != nil {
 			return err
 		}
+		addresses[id] = n.peers.Addr().String()
+	}
+	for _, n := range c.nodes {
 		if err := c.begin(n); err != nil {
 			return err
 		}
@@ -71,32 +61,31 @@ func (c *cluster) start() error {
 	return nil
 }
 
-// begin starts a node. Its ports stay open between two starts, so that no other process can take
-// them.
+func listen(l **net.TCPListener) (err error) {
+	*l, err = net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	return err
+}
+
+// begin starts a node.
 func (c *cluster) begin(n *node) (err error) {
-	config := n.config
-	for i, l := range []*net.Listener{&config.Listener, &config.Clients} {
-		if *l, err = share(n.ports[i]); err != nil {
-			return err
-		}
+	if err := cmp.Or(n.peers.SetDeadline(time.Time{}), n.clients.SetDeadline(time.Time{})); err != nil {
+		return err
 	}
+	n.config.Listener, n.config.Clients = &sharedListener{TCPListener: n.peers}, &sharedListener{TCPListener: n.clients}
+	var p Process
 	if c.o.Command != nil {
-		n.process = c.o.Command(config)
-	} else {
-		started, err := runner.Start(config)
-		if err != nil {
-			return c.failed(err)
-		}
-		n.process = started
+		p = c.o.Command(n.config)
+	} else if p, err = runner.Start(n.config); err != nil {
+		return c.failed(err)
 	}
+	n.process = p
 	n.starts++
-	n.ended = make(chan struct{})
-	n.up.Store(true)
-	go func(p Process, ended chan struct{}) {
-		n.err = p.Wait()
-		n.up.Store(false)
-		close(ended)
-	}(n.process, n.ended)
+	n.running.Store(true)
+	go func() {
+		err := p.Wait()
+		n.running.Store(false)
+		n.ended <- err
+	}()
 	return nil
 }
 
@@ -111,14 +100,11 @@ const (
 func (c *cluster) ready(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
-	for _, id := range c.o.System.Population() {
-		for n := c.nodes[id]; n.isRunning(); {
-			if _, answers := n.status(); answers {
-				break
-			}
+	for _, n := range c.nodes {
+		for n.running.Load() && c.status(n) == nil {
 			sleep(ctx, readyPause)
 			if err := ctx.Err(); errors.Is(err, context.DeadlineExceeded) {
-				return fmt.Errorf("agent %d does not answer %s after its node was started", id, readyTimeout)
+				return fmt.Errorf("agent %d does not answer %s after its node was started", n.config.Self, readyTimeout)
 			} else if err != nil {
 				return err
 			}
@@ -127,24 +113,14 @@ func (c *cluster) ready(ctx context.Context) error {
 	return nil
 }
 
-func (n *node) isRunning() bool {
-	if n.process == nil {
-		return false
-	}
-	select {
-	case <-n.ended:
-		return false
-	default:
-		return true
-	}
-}
-
 // await waits until a node has ended. It returns an error unless the node was stopped or killed, or
 // its agent has ended it.
 func (c *cluster) await(n *node) error {
-	<-n.ended
+	if n.process == nil {
+		return nil
+	}
 	n.process = nil
-	return c.failed(n.err)
+	return c.failed(<-n.ended)
 }
 
 // failed records an error caused by an agent, and returns all others.
@@ -158,54 +134,39 @@ func (c *cluster) failed(err error) error {
 }
 
 // stop adds the counters of all running nodes, stops them, and waits for them.
-func (c *cluster) stop() error {
-	for _, id := range c.o.System.Population() {
-		if n := c.nodes[id]; n.isRunning() {
+func (c *cluster) stop() (failures error) {
+	for _, n := range c.nodes {
+		if n.running.Load() {
 			c.addCounters(n)
 			n.process.Stop()
 		}
 	}
-	var failures []error
-	for _, id := range c.o.System.Population() {
-		n := c.nodes[id]
-		if n.process == nil {
-			continue
-		}
+	for _, n := range c.nodes {
 		if err := c.await(n); err != nil {
-			failures = append(failures, fmt.Errorf("agent %d: %w", id, err))
+			failures = errors.Join(failures, fmt.Errorf("agent %d: %w", n.config.Self, err))
 		}
 	}
-	return errors.Join(failures...)
+	return failures
 }
 
 // kill ends all remaining nodes, and closes all ports.
 func (c *cluster) kill() {
-	for _, id := range c.o.System.Population() {
-		n := c.nodes[id]
-		if n == nil {
-			continue
-		}
+	c.http.CloseIdleConnections()
+	for _, n := range c.nodes {
 		if n.process != nil {
 			n.process.Kill()
 			<-n.ended // ignore its error: Run returns an earlier one
 		}
-		for _, l := range n.ports {
-			if l != nil {
-				l.Close()
-			}
-		}
+		n.peers.Close() // can be nil
+		n.clients.Close()
 	}
 }
 
-// sharedListener is a listener for one run of a node. Close ends Accept, but the port stays open
-// for the next run. Only one lent listener of a port can be in use.
+// sharedListener is a listener for one run of a node. Close sets a deadline, but the port stays open
+// for the next run. Only one shared listener of a port can be in use.
 type sharedListener struct {
 	*net.TCPListener
 	closed atomic.Bool
-}
-
-func share(l *net.TCPListener) (net.Listener, error) {
-	return &sharedListener{TCPListener: l}, l.SetDeadline(time.Time{})
 }
 
 func (l *sharedListener) Accept() (net.Conn, error) {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/anishathalye/porcupine"
+
 	"github.com/caulk-go/caulk/validate"
 )
 
@@ -59,43 +61,47 @@ func (c *cluster) report(l *load, took time.Duration) (*Report, error) {
 	}
 	r := &Report{
 		Schema: Schema, Algo: c.o.System.Name, Agents: len(c.o.System.Agents), Seconds: took.Seconds(),
-		Operations: l.requests, Acknowledged: l.answered, Lost: l.requests - l.answered, Commits: c.commits, Injected: c.injected,
+		Operations: int(l.requests.Load()), Acknowledged: int(l.answered.Load()), Commits: c.commits, Injected: c.injected,
 		Trace:   Trace{validation.Steps, validation.FirstInvalid == nil, validation.FirstInvalid},
-		Latency: latency(l.latencies), Failures: append([]Failure{}, c.failures...), Validation: validation,
+		Latency: latency(l.operations), Failures: append([]Failure{}, c.failures...), Validation: validation,
 	}
-	defer func() { r.Verdict = r.verdict() }()
-	if l.kind != serves {
-		return r, nil
-	}
-	c.setPhase("checking the history")
-	r.History = checkHistory(l.operations)
-	if c.o.History != nil {
-		if err := drawHistory(c.o.History, l.operations); err != nil {
-			return nil, err
+	if l.kind == serves {
+		c.phase.Store("checking the history")
+		if r.History = checkHistory(l.operations); c.o.History != nil {
+			if err := drawHistory(c.o.History, l.operations); err != nil {
+				return nil, err
+			}
 		}
 	}
+	r.Lost, r.Verdict = r.Operations-r.Acknowledged, r.verdict()
 	return r, nil
 }
 
 // verdict returns the most serious verdict.
 func (r *Report) verdict() string {
-	told := r.History == nil || r.History.Linearizable != nil
+	decided := r.History == nil || r.History.Linearizable != nil
 	switch {
 	case r.Validation.Verdict != validate.Valid:
 		return string(r.Validation.Verdict)
-	case told && r.History != nil && !*r.History.Linearizable:
+	case decided && r.History != nil && !*r.History.Linearizable:
 		return NotLinearizable
 	case slices.ContainsFunc(r.Failures, func(f Failure) bool { return !f.Halted }):
 		return Failed
 	case len(r.Failures) > 0:
 		return Halted
-	case !told || r.Validation.NotJudged != "":
+	case !decided || r.Validation.NotJudged != "":
 		return Unknown
 	}
 	return string(validate.Valid)
 }
 
-func latency(all []time.Duration) Latency {
+func latency(history []porcupine.Operation) Latency {
+	var all []time.Duration
+	for _, o := range history {
+		if o.Return != unanswered {
+			all = append(all, time.Duration(o.Return-o.Call))
+		}
+	}
 	if len(all) == 0 {
 		return Latency{}
 	}
