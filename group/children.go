@@ -1,6 +1,7 @@
 package group
 
 import (
+	"context"
 	"os/exec"
 	"slices"
 	"time"
@@ -10,12 +11,12 @@ import (
 type child struct {
 	command *exec.Cmd
 	started time.Time
-	done    chan struct{} // closed when it has ended
+	ended   context.Context // done when it has ended
 }
 
 func (c *child) stop() {
 	_ = c.command.Process.Kill() // it can have ended
-	<-c.done
+	<-c.ended.Done()
 }
 
 // startChildren replaces the processes on this machine that have ended, and those that do not answer.
@@ -23,31 +24,25 @@ func (h *Host) startChildren(began time.Time) error {
 	if h.start == nil {
 		return nil
 	}
+	ready := h.ready(began)
 	h.children = slices.DeleteFunc(h.children, func(c *child) bool {
-		select {
-		case <-c.done:
-			return true
-		default:
-		}
-		h.mu.Lock()
-		there := slices.ContainsFunc(h.ready, func(v visitor) bool { return v.Process == c.command.Process.Pid })
-		h.mu.Unlock()
-		if !there && time.Since(began) > patience/5 && time.Since(c.started) > patience {
+		answers := slices.ContainsFunc(ready, func(v visitor) bool { return v.Process == c.command.Process.Pid })
+		if !answers && time.Since(began) > patience/5 && time.Since(c.started) > patience {
 			c.stop()
-			return true
 		}
-		return false
+		return c.ended.Err() != nil
 	})
 	for len(h.children) < h.members-1 {
-		c := &child{command: h.start("127.0.0.1:" + h.Port()), started: time.Now(), done: make(chan struct{})}
-		if err := c.command.Start(); err != nil {
+		command := h.start("127.0.0.1:" + h.Port())
+		if err := command.Start(); err != nil {
 			return err
 		}
+		ended, end := context.WithCancel(context.Background())
 		go func() {
-			_ = c.command.Wait() // ProcessState has the result
-			close(c.done)
+			_ = command.Wait() // ProcessState has the result
+			end()
 		}()
-		h.children = append(h.children, c)
+		h.children = append(h.children, &child{command, time.Now(), ended})
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func NewSecret() string { return rand.Text() }
 type hello struct {
 	ID      string `json:"id"`
 	Process int    `json:"process"` // its process ID
-	Program string `json:"program"` // see program
+	Program string `json:"program"` // see programDigest
 	Leaves  bool   `json:"leaves"`
 }
 

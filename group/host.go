@@ -23,7 +23,6 @@ type Host struct {
 	link    *link
 	options Options
 	members int    // in all
-	digest  string // of the program
 	epoch   uint32 // the number of the last search; higher than that of any earlier host
 
 	spent time.Duration // of all attempts, without waiting for processes
@@ -31,12 +30,11 @@ type Host struct {
 	start    func(address string) *exec.Cmd // starts another process on this machine; or nil
 	children []*child
 
-	mu    sync.Mutex
-	ready []visitor       // the processes that wait for a search, in order of arrival
-	known map[string]bool // the IDs of all processes that have been ready, and have not left
+	mu       sync.Mutex
+	visitors []visitor // in order of arrival
 }
 
-// visitor is a process that waits for a search.
+// visitor is a process that has announced itself, and has not left. It repeats that while it waits for a search.
 type visitor struct {
 	hello
 	heard time.Time
@@ -45,17 +43,13 @@ type visitor struct {
 // Listen returns the host of a search with this number of processes, at an address "HOST:PORT". The port can be 0.
 // The address is ignored if the options name a server.
 func Listen(address string, processes int, o Options) (*Host, error) {
-	digest, err := program()
-	if err != nil {
-		return nil, err
-	}
 	l, err := connect(address, "", o.Server, &o)
 	if err != nil {
 		return nil, err
 	}
 	// Processes that have waited for an earlier host must not confuse its searches with those of this one.
 	epoch := uint32(time.Now().Unix())
-	h := &Host{link: l, options: o, members: processes, digest: digest, epoch: epoch, known: map[string]bool{}}
+	h := &Host{link: l, options: o, members: processes, epoch: epoch}
 	if err := l.subscribe("host", h.receive); err != nil {
 		l.close()
 		return nil, err
@@ -90,10 +84,10 @@ func (h *Host) Close() {
 func (h *Host) endOthers() (left bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for id := range h.known { //tidy:unordered each is told the same
-		_ = h.link.sendJSON("order."+id, order{End: true})
+	for _, v := range h.visitors {
+		_ = h.link.sendJSON("order."+v.ID, order{End: true})
 	}
-	return len(h.known) > 0
+	return len(h.visitors) > 0
 }
 
 // receive handles the message of a process that is ready.
@@ -102,28 +96,29 @@ func (h *Host) receive(data []byte) {
 	if json.Unmarshal(data, &v) != nil || v.ID == "" {
 		return
 	}
-	if v.Leaves {
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		delete(h.known, v.ID)
-		h.ready = slices.DeleteFunc(h.ready, func(w visitor) bool { return w.ID == v.ID })
-		return
-	}
-	reply := order{}
-	if v.Program != h.digest {
-		reply.Refused = "this program differs from the one that runs the search: copy that file to all machines"
-	}
-	_ = h.link.sendJSON("order."+v.ID, reply) // the process asks again
-	if reply.Refused != "" {
-		return
-	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	i := slices.IndexFunc(h.ready, func(w visitor) bool { return w.ID == v.ID })
-	if i < 0 {
-		h.ready, i = append(h.ready, visitor{}), len(h.ready)
+	same := func(w visitor) bool { return w.ID == v.ID }
+	var reply order
+	switch i := slices.IndexFunc(h.visitors, same); {
+	case v.Leaves:
+		h.visitors = slices.DeleteFunc(h.visitors, same)
+		return
+	case v.Program != h.link.program:
+		reply.Refused = "this program differs from the one that runs the search: copy that file to all machines"
+	case i < 0:
+		h.visitors = append(h.visitors, visitor{v, time.Now()})
+	default:
+		h.visitors[i].heard = time.Now()
 	}
-	h.ready[i], h.known[v.ID] = visitor{v, time.Now()}, true
+	_ = h.link.sendJSON("order."+v.ID, reply) // the process asks again
+}
+
+// ready returns the processes that have announced themselves since a time, and still do.
+func (h *Host) ready(since time.Time) []visitor {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(h.visitors), func(v visitor) bool { return v.heard.Before(since) || time.Since(v.heard) > 5*helloEvery })
 }
 
 // Explore is explorer.Explore with all processes. It waits until they have joined. Without
@@ -157,10 +152,8 @@ func (h *Host) Explore(ctx context.Context, sys model.System, o explorer.Options
 	saved := modified(o.Checkpoint)
 	for try := 1; ; try++ {
 		r, err := h.explore(ctx, sys, order{Setting: setting, Options: o})
-		var gone *lostError
-		if !errors.As(err, &gone) {
-			var unsaved *explorer.CheckpointError
-			if temporary && errors.As(err, &unsaved) {
+		if !errors.As(err, new(*lostError)) {
+			if temporary && errors.As(err, new(*explorer.CheckpointError)) {
 				err = nil
 			}
 			if r != nil {
@@ -223,15 +216,8 @@ func (h *Host) explore(ctx context.Context, sys model.System, o order) (*explore
 		}
 	}
 	m := newMember(h.link, h.epoch, ids)
-	over := make(chan struct{})
 	for _, c := range h.children {
-		go func() {
-			select {
-			case <-c.done:
-				m.lose("a process has ended: " + c.command.ProcessState.String())
-			case <-over:
-			}
-		}()
+		defer context.AfterFunc(c.ended, func() { m.end(&lostError{"a process has ended: " + c.command.ProcessState.String()}) })()
 	}
 	var r *explorer.Report
 	if err = m.begin(ctx); err == nil {
@@ -240,30 +226,21 @@ func (h *Host) explore(ctx context.Context, sys model.System, o order) (*explore
 		r, err = explorer.Explore(ctx, sys, o.Options)
 		h.spent += time.Since(began)
 	}
-	close(over)
 	m.leave(err)
 	return r, err
 }
 
 // assemble waits until enough processes are ready, and returns the IDs of all members.
 func (h *Host) assemble(ctx context.Context) ([]string, error) {
-	began := time.Now()
-	tick := time.NewTicker(helloEvery / 4)
-	defer tick.Stop()
-	h.mu.Lock()
-	h.ready = nil // the members of the last search announce themselves again
-	h.mu.Unlock()
+	began := time.Now() // the members of the last search must announce themselves again
 	for joined := 0; ; {
 		if err := h.startChildren(began); err != nil {
 			return nil, err
 		}
-		h.mu.Lock()
-		h.ready = slices.DeleteFunc(h.ready, func(v visitor) bool { return time.Since(v.heard) > 5*helloEvery })
 		ids := []string{h.link.id}
-		for _, v := range h.ready {
+		for _, v := range h.ready(began) {
 			ids = append(ids, v.ID)
 		}
-		h.mu.Unlock()
 		ids = ids[:min(len(ids), h.members)]
 		if len(ids) != joined+1 && h.start == nil {
 			joined = len(ids) - 1
@@ -275,13 +252,7 @@ func (h *Host) assemble(ctx context.Context) ([]string, error) {
 		select {
 		case <-ctx.Done():
 			return nil, &interruptedError{ctx.Err()}
-		case <-tick.C:
+		case <-time.After(helloEvery / 4):
 		}
 	}
-}
-
-func isLocal(address string) bool {
-	host, _, _ := net.SplitHostPort(address)
-	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"net"
 	"os"
 	"slices"
 	"time"
@@ -18,7 +19,7 @@ import (
 // If the context is cancelled, Join returns its error, and the host waits for another process.
 func Join(ctx context.Context, address string, o Options, system func(trace.Setting) (model.System, error)) error {
 	listen := ":0"
-	if isLocal(address) {
+	if host, _, _ := net.SplitHostPort(address); host == "localhost" || net.ParseIP(host).IsLoopback() {
 		listen = "127.0.0.1:0"
 	}
 	l, err := connect(listen, address, o.Server, &o)
@@ -39,17 +40,13 @@ func Join(ctx context.Context, address string, o Options, system func(trace.Sett
 	if err != nil {
 		return err
 	}
-	err = obey(ctx, l, orders, o.Log, system)
+	err = awaitOrders(ctx, l, orders, o.Log, system)
 	_ = l.sendJSON("host", hello{ID: l.id, Leaves: true}) // the host notices anyway, but later
 	return err
 }
 
-// obey announces the process to the host, until an order ends this.
-func obey(ctx context.Context, l *link, orders <-chan order, log func(string), system func(trace.Setting) (model.System, error)) error {
-	digest, err := program()
-	if err != nil {
-		return err
-	}
+// awaitOrders announces the process to the host, until an order ends this.
+func awaitOrders(ctx context.Context, l *link, orders <-chan order, log func(string), system func(trace.Setting) (model.System, error)) error {
 	began := time.Now()
 	var heard time.Time // from the host
 	tick := time.NewTimer(0)
@@ -75,7 +72,7 @@ func obey(ctx context.Context, l *link, orders <-chan order, log func(string), s
 		if ctx.Err() != nil { // before the host counts on this process again
 			return ctx.Err()
 		}
-		if err := l.sendJSON("host", hello{ID: l.id, Process: os.Getpid(), Program: digest}); err != nil {
+		if err := l.sendJSON("host", hello{ID: l.id, Process: os.Getpid(), Program: l.program}); err != nil {
 			return err
 		}
 		switch {
@@ -94,7 +91,7 @@ const helloEvery = 200 * time.Millisecond
 // takePart takes part in one search. The host handles errors.
 func takePart(ctx context.Context, l *link, next order, system func(trace.Setting) (model.System, error)) {
 	m := newMember(l, next.Epoch, next.Members)
-	defer context.AfterFunc(ctx, func() { m.lose("a process was stopped") })()
+	defer context.AfterFunc(ctx, func() { m.end(&lostError{"a process was stopped"}) })()
 	err := m.begin(context.Background())
 	if err == nil {
 		var sys model.System

@@ -11,7 +11,7 @@ import (
 	"net"
 	"net/url"
 	"os"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -21,22 +21,26 @@ import (
 // link is the connection of a process to the others. Subjects begin with a digest of the secret, so
 // several searches can use the same NATS servers.
 type link struct {
-	id     string // of this process
-	conn   *nats.Conn
-	server *server.Server // embedded; or nil
-	prefix string
+	id      string // of this process
+	conn    *nats.Conn
+	server  *server.Server // embedded; or nil
+	prefix  string
+	program string // see programDigest
 
-	mu     sync.Mutex
-	member *member // of the current search; or nil
-	failed uint32  // the epoch of the last search that has ended with an error
+	member atomic.Pointer[member] // of the current search; or nil
+	failed atomic.Uint32          // the epoch of the last search that has ended with an error
 }
 
 // connect starts an embedded server, which accepts other servers at the address listen, and connects to
 // the one at the address join, if they are not empty. If url is not empty, it connects to an existing
 // server instead.
 func connect(listen, join, url string, o *Options) (*link, error) {
+	program, err := programDigest()
+	if err != nil {
+		return nil, err
+	}
 	digest := sha256.Sum256([]byte("caulk" + o.Secret))
-	l := &link{id: rand.Text(), prefix: "caulk." + hex.EncodeToString(digest[:8]) + "."}
+	l := &link{id: rand.Text(), program: program, prefix: "caulk." + hex.EncodeToString(digest[:8]) + "."}
 	options := []nats.Option{nats.Name("caulk"), nats.MaxReconnects(-1)}
 	if url == "" {
 		if err := l.serve(listen, join, o.Secret); err != nil {
@@ -48,12 +52,10 @@ func connect(listen, join, url string, o *Options) (*link, error) {
 	if o.Credentials != "" {
 		options = append(options, nats.UserCredentials(o.Credentials))
 	}
-	conn, err := nats.Connect(url, options...)
-	if err != nil {
+	if l.conn, err = nats.Connect(url, options...); err != nil {
 		l.close()
 		return nil, fmt.Errorf("cannot connect to %s: %w", url, err)
 	}
-	l.conn = conn
 	if err := l.subscribe(l.id, l.receive); err != nil {
 		l.close()
 		return nil, err
@@ -125,34 +127,17 @@ func (l *link) sendJSON(subject string, v any) error {
 // receive handles a message from a member of a search.
 func (l *link) receive(data []byte) {
 	x, ok := decode(data)
-	l.mu.Lock()
-	m, failed := l.member, l.failed
-	l.mu.Unlock()
-	switch {
+	switch m := l.member.Load(); {
 	case !ok:
 	case m != nil && m.epoch == x.epoch:
 		m.receive(x)
-	case x.kind == ping && x.epoch <= failed: // a member of a successful search needs no answer: it has all data
+	case x.kind == ping && x.epoch <= l.failed.Load(): // a member of a successful search needs no answer: it has all data
 		_ = l.send(string(x.data), message{epoch: x.epoch, kind: lost, data: []byte("the search has ended")}.encode()) // it asks again
 	}
 }
 
-func (l *link) setMember(m *member) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.member = m
-}
-
-func (l *link) endMember(m *member, failed bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.member = nil; failed {
-		l.failed = m.epoch
-	}
-}
-
-// program returns a digest of the running program. All processes of a search must run the same one.
-func program() (string, error) {
+// programDigest returns a digest of the running program, which must be the same in all processes.
+func programDigest() (string, error) {
 	name, err := os.Executable()
 	if err != nil {
 		return "", err

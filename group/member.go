@@ -3,6 +3,7 @@ package group
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -19,12 +20,13 @@ type member struct {
 	epoch uint32   // the number of the search
 	ids   []string // of all members
 	self  int
-	stop  chan struct{} // closed when the search ends
+
+	ctx context.Context // done when the search ends; its cause is the first error
+	end context.CancelCauseFunc
 
 	mu      sync.Mutex
 	changed sync.Cond
 	peers   []peer // by member
-	err     error
 }
 
 // peer is what a member knows about another.
@@ -43,15 +45,9 @@ type lostError struct{ text string }
 
 func (e *lostError) Error() string { return e.text }
 
-// failedError ends a search because it fails in another process.
-type failedError struct{ text string }
-
-func (e *failedError) Error() string { return e.text }
-
 // The kinds of messages between members.
 const (
-	ping = iota // asks for a pong; the number is that of the next part, and the data is the ID of the sender
-	pong        // also an ack
+	ping = iota // asks for an ack; the number is that of the next part, and the data is the ID of the sender
 	part        // of the data of an exchange
 	last        // part
 	ack         // the number is that of the next part, so a later one makes up for one that is lost
@@ -67,13 +63,18 @@ const (
 
 // newMember joins a search.
 func newMember(l *link, epoch uint32, ids []string) *member {
-	m := &member{link: l, epoch: epoch, ids: ids, self: slices.Index(ids, l.id), stop: make(chan struct{}), peers: make([]peer, len(ids))}
+	m := &member{link: l, epoch: epoch, ids: ids, self: slices.Index(ids, l.id), peers: make([]peer, len(ids))}
 	m.changed.L = &m.mu
-	now := time.Now()
+	m.ctx, m.end = context.WithCancelCause(context.Background())
+	context.AfterFunc(m.ctx, func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.changed.Broadcast()
+	})
 	for i := range m.peers {
-		m.peers[i].heard, m.peers[i].there = now, i == m.self
+		m.peers[i].heard, m.peers[i].there = time.Now(), i == m.self
 	}
-	l.setMember(m)
+	l.member.Store(m)
 	go m.watch()
 	return m
 }
@@ -86,24 +87,18 @@ func (e *interruptedError) Unwrap() error { return e.err }
 
 // begin waits until all members have joined.
 func (m *member) begin(ctx context.Context) error {
-	defer context.AfterFunc(ctx, func() {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		m.end(&interruptedError{ctx.Err()})
-	})()
+	defer context.AfterFunc(ctx, func() { m.end(&interruptedError{ctx.Err()}) })()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for m.err == nil && slices.ContainsFunc(m.peers, func(p peer) bool { return !p.there }) {
+	for m.ctx.Err() == nil && slices.ContainsFunc(m.peers, func(p peer) bool { return !p.there }) {
 		m.changed.Wait()
 	}
-	return m.err
+	return context.Cause(m.ctx)
 }
 
-// watch asks the other members regularly whether they are still there.
+// watch asks the other members regularly whether they are still there, until this one leaves.
 func (m *member) watch() {
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
-	for n := 0; ; n++ {
+	for n := 0; m.link.member.Load() == m; n++ {
 		m.mu.Lock()
 		for i := range m.peers {
 			p := &m.peers[i]
@@ -115,48 +110,26 @@ func (m *member) watch() {
 			}
 		}
 		m.mu.Unlock()
-		select {
-		case <-m.stop:
-			return
-		case <-tick.C:
-		}
-	}
-}
-
-// end ends the search with an error, if it has not ended yet. The caller must hold the lock.
-func (m *member) end(err error) {
-	if m.err == nil {
-		m.err = err
-		m.changed.Broadcast()
+		time.Sleep(100 * time.Millisecond)
 	}
 }
 
 // leave ends the participation in the search. If err is not nil, the other members cannot continue.
 func (m *member) leave(err error) {
-	m.link.endMember(m, err != nil)
-	close(m.stop)
-	if err == nil {
+	m.link.member.Store(nil)
+	if m.end(err); err == nil {
 		return
 	}
-	kind, text := byte(fail), err.Error()
+	m.link.failed.Store(m.epoch)
+	kind := byte(fail)
 	if _, ok := err.(*lostError); ok {
 		kind = lost
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
 	for i := range m.ids {
 		if i != m.self {
-			m.send(i, kind, 0, []byte(text))
+			m.send(i, kind, 0, []byte(err.Error()))
 		}
 	}
-	m.end(err)
-}
-
-// lose ends the search because a process has ended.
-func (m *member) lose(text string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.end(&lostError{text})
 }
 
 func (m *member) send(to int, kind byte, number uint32, data []byte) {
@@ -203,22 +176,18 @@ func (m *member) receive(x message) {
 	}
 	p := &m.peers[from]
 	p.heard = time.Now()
+	if (x.kind == ping || x.kind == part || x.kind == last) && x.number != p.next {
+		m.end(&lostError{fmt.Sprintf("data of process %d is lost", from+1)})
+		return
+	}
 	switch x.kind {
 	case ping:
-		if x.number != p.next {
-			m.end(&lostError{fmt.Sprintf("data of process %d is lost", from+1)})
-			return
-		}
-		m.send(from, pong, p.next, nil)
-	case pong, ack:
+		m.send(from, ack, p.next, nil)
+	case ack:
 		p.there = true
 		p.unacked = int(p.sent - x.number)
 		m.changed.Broadcast()
 	case part, last:
-		if x.number != p.next {
-			m.end(&lostError{fmt.Sprintf("data of process %d is lost", from+1)})
-			return
-		}
 		p.next++
 		m.send(from, ack, p.next, nil)
 		if p.parts = append(p.parts, x.data); x.kind == last {
@@ -228,7 +197,7 @@ func (m *member) receive(x message) {
 	case lost:
 		m.end(&lostError{string(x.data)})
 	case fail:
-		m.end(&failedError{string(x.data)})
+		m.end(errors.New(string(x.data)))
 	}
 }
 
@@ -249,7 +218,7 @@ func (m *member) Exchange(to [][]byte) (from [][]byte, err error) {
 	rest := slices.Clone(to)
 	sent := make([]bool, len(to)) // by member: everything
 	sent[m.self] = true
-	for m.err == nil && slices.Contains(sent, false) {
+	for m.ctx.Err() == nil && slices.Contains(sent, false) {
 		if !m.sendParts(rest, sent) {
 			m.changed.Wait()
 		}
@@ -258,11 +227,11 @@ func (m *member) Exchange(to [][]byte) (from [][]byte, err error) {
 	from[m.self] = to[m.self]
 	for i := range m.peers {
 		p := &m.peers[i]
-		for m.err == nil && i != m.self && (len(p.arrived) == 0 || p.unacked > 0) {
+		for m.ctx.Err() == nil && i != m.self && (len(p.arrived) == 0 || p.unacked > 0) {
 			m.changed.Wait()
 		}
-		if m.err != nil {
-			return nil, m.err
+		if m.ctx.Err() != nil {
+			return nil, context.Cause(m.ctx)
 		}
 		if i != m.self {
 			from[i], p.arrived = p.arrived[0], p.arrived[1:]
@@ -272,7 +241,7 @@ func (m *member) Exchange(to [][]byte) (from [][]byte, err error) {
 }
 
 // sendParts sends the next part of the data for each member that can take one. It returns false if there is none.
-func (m *member) sendParts(rest [][]byte, sent []bool) (any bool) {
+func (m *member) sendParts(rest [][]byte, sent []bool) (progress bool) {
 	window := max(2, inTransit/partSize/len(rest))
 	for i := range rest {
 		p := &m.peers[i]
@@ -286,7 +255,7 @@ func (m *member) sendParts(rest [][]byte, sent []bool) (any bool) {
 		m.send(i, kind, p.sent, rest[i][:size])
 		p.sent++
 		p.unacked++
-		rest[i], any = rest[i][size:], true
+		rest[i], progress = rest[i][size:], true
 	}
-	return any
+	return progress
 }
