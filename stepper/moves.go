@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -70,7 +71,7 @@ func (s *Stepper) movesOf(st State, k model.MoveKind) ([]Choice, error) {
 		}
 		return all, nil
 	}
-	for _, e := range s.deliverable(st) {
+	for _, e := range st.deliverable(s.sys.Network) {
 		choices, err := s.Make(st, k, e.To, &e)
 		if err != nil {
 			return nil, err
@@ -91,7 +92,11 @@ func (s *Stepper) Make(st State, k model.MoveKind, id model.ID, m *call.Envelope
 	if !k.Concerns(s.sys, id) {
 		return nil, nil
 	}
-	outcomes, err := s.call.Outcomes(k, id, st.Local(id), m, s.exhausted(st)...)
+	exhausted := slices.DeleteFunc(model.AllBudgets(), func(b model.Budget) bool {
+		left, limited := st.left[b]
+		return !limited || left > 0
+	})
+	outcomes, err := s.call.Outcomes(k, id, st.Local(id), m, exhausted...)
 	if panicked, ok := errors.AsType[*call.PanicError](err); ok {
 		move := model.Move{Kind: k, Action: panicked.Action, From: id, To: id}
 		if m != nil {
@@ -109,7 +114,7 @@ func (s *Stepper) Make(st State, k model.MoveKind, id model.ID, m *call.Envelope
 	}
 	var choices []Choice
 	for _, o := range outcomes {
-		if slices.ContainsFunc(s.exhausted(st), func(b model.Budget) bool { return slices.Contains(o.Spends, b) }) {
+		if slices.ContainsFunc(exhausted, func(b model.Budget) bool { return slices.Contains(o.Spends, b) }) {
 			continue
 		}
 		c, err := s.choice(st, o.Move, m)
@@ -125,7 +130,7 @@ func (s *Stepper) Make(st State, k model.MoveKind, id model.ID, m *call.Envelope
 			return nil, err
 		}
 		if k.Fault() && c.Panic == nil && len(s.sys.Assumptions) > 0 {
-			if assumed, err := s.test("an assumption", s.sys.Assumed, c.Next); err != nil {
+			if assumed, err := test("an assumption", s.sys.Assumed, s.View(c.Next), s.limit); err != nil {
 				return nil, err
 			} else if !assumed {
 				continue
@@ -136,19 +141,9 @@ func (s *Stepper) Make(st State, k model.MoveKind, id model.ID, m *call.Envelope
 	return choices, nil
 }
 
-// exhausted returns the exhausted budgets.
-func (s *Stepper) exhausted(st State) (spent []model.Budget) {
-	for i, b := range s.budgets {
-		if st.left[i] == 0 {
-			spent = append(spent, b)
-		}
-	}
-	return spent
-}
-
 // after returns the state after a move.
 func (s *Stepper) after(st State, k model.MoveKind, id model.ID, m *call.Envelope, o call.Outcome) (State, error) {
-	next := State{locals: slices.Clone(st.locals), left: slices.Clone(st.left)}
+	next := State{locals: slices.Clone(st.locals), left: maps.Clone(st.left)}
 	next.locals[id-1] = o.Next
 	fate, network := k.Fate(s.sys.Network), slices.Clone(st.network)
 	if fate.Takes() {
@@ -158,10 +153,10 @@ func (s *Stepper) after(st State, k model.MoveKind, id model.ID, m *call.Envelop
 		network = append(network, st.network[st.indexOf(*m)])
 	}
 	network = slices.DeleteFunc(network, func(m posted) bool { return fate.Loses(o.Move, m.From, m.To) })
-	next.network = s.send(network, id, o.Sent)
-	for i, b := range s.budgets {
-		if slices.Contains(o.Spends, b) {
-			next.left[i]--
+	next.network = send(s.sys.Network, network, id, o.Sent)
+	for _, b := range o.Spends {
+		if _, limited := next.left[b]; limited {
+			next.left[b]--
 		}
 	}
 	e := call.Event{Kind: k, Action: o.Move.Action, Agent: id, Message: m, Before: st.Local(id), After: o.Next, Sent: o.Sent}

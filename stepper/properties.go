@@ -133,11 +133,11 @@ func (s *Stepper) Within(st State) (bool, error) {
 	if s.sys.Boundary == nil {
 		return true, nil
 	}
-	return s.test("the boundary", s.sys.Boundary, st)
+	return test("the boundary", s.sys.Boundary, s.View(st), s.limit)
 }
 
-func (s *Stepper) test(what string, condition func(model.View) bool, st State) (bool, error) {
-	return call.Guard(call.Site{What: what}, s.limit, func() (bool, error) { return condition(s.View(st)), nil })
+func test(what string, condition func(model.View) bool, v model.View, limit time.Duration) (bool, error) {
+	return call.Guard(call.Site{What: what}, limit, func() (bool, error) { return condition(v), nil })
 }
 
 func inOneLine(err error) string {

@@ -3,6 +3,7 @@ package stepper
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -16,10 +17,10 @@ import (
 // state of the observer. It is immutable, and belongs to the Stepper that created it. The zero
 // State is not a state.
 type State struct {
-	locals  []string // encoded model.Locals; index i is agent i+1
-	network []posted // with copies, sorted by receiver, sender and encoding; on fifo and tcp by queue, each in order
-	left    []int    // the remaining limited budgets, in order of model.AllBudgets
-	memory  string   // the encoded state of the observer, or ""
+	locals  []string             // encoded model.Locals; index i is agent i+1
+	network []posted             // with copies, sorted by receiver, sender and encoding; on fifo and tcp by queue, each in order
+	left    map[model.Budget]int // the rest of the limited budgets
+	memory  string               // the encoded state of the observer, or ""
 }
 
 // posted is a message in flight. Equal messages are in the order of sending.
@@ -36,7 +37,7 @@ func (st State) IsZero() bool { return len(st.locals) == 0 }
 // Equal reports whether two states of the same Stepper are equal.
 func (st State) Equal(other State) bool {
 	return slices.Equal(st.locals, other.locals) && slices.EqualFunc(st.network, other.network, equalPosted) &&
-		slices.Equal(st.left, other.left) && st.memory == other.memory
+		maps.Equal(st.left, other.left) && st.memory == other.memory
 }
 
 // Local returns the encoded state of an agent. The encodings of two agents of the same type are
@@ -117,32 +118,32 @@ func (s *Stepper) Messages(envelopes []call.Envelope) []model.Message[any] {
 	}
 	sorted := slices.Clone(envelopes)
 	slices.SortStableFunc(sorted, func(a, b call.Envelope) int { return cmp.Or(compareEnds(a, b), strings.Compare(texts[a], texts[b])) })
-	return s.decode(sorted)
+	return decode(s.call, sorted)
 }
 
 // decode returns private copies of messages, in the same order.
-func (s *Stepper) decode(envelopes []call.Envelope) []model.Message[any] {
+func decode(c *call.Caller, envelopes []call.Envelope) []model.Message[any] {
 	messages := make([]model.Message[any], len(envelopes))
 	for i, e := range envelopes {
-		messages[i] = model.Message[any]{From: e.From, To: e.To, Body: s.call.Body(e.Body)}
+		messages[i] = model.Message[any]{From: e.From, To: e.To, Body: c.Body(e.Body)}
 	}
 	return messages
 }
 
 // send returns the network with the messages that an agent sends.
-func (s *Stepper) send(network []posted, sender model.ID, sent []call.Envelope) []posted {
+func send(kind model.Network, network []posted, sender model.ID, sent []call.Envelope) []posted {
 	all := slices.Clone(network)
 	for _, e := range sent {
 		all = append(all, posted{e, sender})
 	}
 	slices.SortStableFunc(all, func(a, b posted) int {
 		order := compareEnds(a.Envelope, b.Envelope)
-		if !s.sys.Network.Ordered() {
+		if !kind.Ordered() {
 			order = cmp.Or(order, strings.Compare(a.Body, b.Body))
 		}
 		return order
 	})
-	if s.sys.Network == model.Set {
+	if kind == model.Set {
 		all = slices.CompactFunc(all, equalPosted)
 	}
 	return all
@@ -150,8 +151,8 @@ func (s *Stepper) send(network []posted, sender model.ID, sent []call.Envelope) 
 
 // deliverable returns the distinct messages that can have moves: on fifo and tcp, the first of each
 // queue.
-func (s *Stepper) deliverable(st State) []call.Envelope {
-	if s.sys.Network.Ordered() {
+func (st State) deliverable(kind model.Network) []call.Envelope {
+	if kind.Ordered() {
 		return slices.CompactFunc(st.Envelopes(), func(a, b call.Envelope) bool { return compareEnds(a, b) == 0 })
 	}
 	return slices.Compact(st.Envelopes())
@@ -159,11 +160,8 @@ func (s *Stepper) deliverable(st State) []call.Envelope {
 
 // Left returns the rest of a budget; ok is false if the system does not limit it.
 func (s *Stepper) Left(st State, b model.Budget) (left int, ok bool) {
-	i := slices.Index(s.budgets, b)
-	if i < 0 {
-		return 0, false
-	}
-	return st.left[i], true
+	left, ok = st.left[b]
+	return left, ok
 }
 
 // Memory returns a private copy of the observer's state, or nil.
@@ -202,7 +200,7 @@ func (s *Stepper) View(st State) model.View {
 		slices.SortStableFunc(sorted, func(a, b call.Envelope) int {
 			return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 		})
-		return s.decode(sorted)
+		return decode(s.call, sorted)
 	}
 	return View{s.sys, local, func() any { return s.Memory(st) }, network}
 }
@@ -211,22 +209,13 @@ func (s *Stepper) View(st State) model.View {
 func (v View) Population() []model.ID { return v.Sys.Population() }
 
 // StateType implements model.View.
-func (v View) StateType(id model.ID) reflect.Type {
-	v.checkID(id)
-	return v.Sys.Node(id).StateType()
-}
+func (v View) StateType(id model.ID) reflect.Type { return v.Sys.Node(v.checked(id)).StateType() }
 
 // State implements model.View.
-func (v View) State(id model.ID) any {
-	v.checkID(id)
-	return v.Local(id).State
-}
+func (v View) State(id model.ID) any { return v.Local(v.checked(id)).State }
 
 // Crashed implements model.View.
-func (v View) Crashed(id model.ID) bool {
-	v.checkID(id)
-	return v.Local(id).Crashed
-}
+func (v View) Crashed(id model.ID) bool { return v.Local(v.checked(id)).Crashed }
 
 // Observer implements model.View.
 func (v View) Observer() any {
@@ -245,9 +234,10 @@ func (v View) InFlight() []model.Message[any] {
 	return messages
 }
 
-// checkID panics if an agent does not exist. This is reported as a failure of the property.
-func (v View) checkID(id model.ID) {
+// checked returns its argument. If there is no such agent, it panics, and the property fails.
+func (v View) checked(id model.ID) model.ID {
 	if err := v.Sys.Has(id); err != nil {
 		panic(fmt.Sprintf("it reads agent %d: %s", id, err))
 	}
+	return id
 }

@@ -18,10 +18,9 @@ import (
 
 // Stepper computes the moves of one system. It is not safe for concurrent use.
 type Stepper struct {
-	sys     *model.System
-	call    *call.Caller
-	limit   time.Duration
-	budgets []model.Budget // the limited budgets
+	sys   *model.System
+	call  *call.Caller
+	limit time.Duration
 }
 
 // New returns a Stepper for a system, which must not be modified afterwards. It returns a one-line
@@ -38,13 +37,7 @@ func New(sys *model.System, limit time.Duration) (*Stepper, error) {
 // With is New with an existing caller for the same system, which must not be used concurrently.
 // States and messages have the caller's encoding.
 func With(c *call.Caller, sys *model.System, limit time.Duration) *Stepper {
-	s := &Stepper{sys: sys, call: c, limit: cmp.Or(limit, call.DefaultLimit)}
-	for _, b := range model.AllBudgets() {
-		if _, limited := sys.Budgets[b]; limited {
-			s.budgets = append(s.budgets, b)
-		}
-	}
-	return s
+	return &Stepper{sys: sys, call: c, limit: cmp.Or(limit, call.DefaultLimit)}
 }
 
 // System returns the system, which must not be modified.
@@ -55,17 +48,12 @@ func (s *Stepper) Start() (State, error) { return s.StartAt(0) }
 
 // StartAt returns the start state for one of System.AllStarts. If Fresh or Start of an agent panics,
 // this is an error: a *call.PanicError.
-func (s *Stepper) StartAt(number int) (State, error) {
-	var st State
-	for _, b := range s.budgets {
-		st.left = append(st.left, s.sys.Budgets[b])
-	}
+func (s *Stepper) StartAt(number int) (st State, err error) {
+	st.left = s.sys.Budgets
 	if s.sys.Observer != nil {
-		memory, err := s.call.ObserverStart()
-		if err != nil {
+		if st.memory, err = s.call.ObserverStart(); err != nil {
 			return State{}, err
 		}
-		st.memory = memory
 	}
 	var begun []call.Outcome
 	for _, id := range s.sys.Population() {
@@ -75,10 +63,9 @@ func (s *Stepper) StartAt(number int) (State, error) {
 		}
 		begun = append(begun, o)
 		st.locals = append(st.locals, o.Next)
-		st.network = s.send(st.network, id, o.Sent)
+		st.network = send(s.sys.Network, st.network, id, o.Sent)
 	}
 	for i, o := range begun {
-		var err error
 		e := call.Event{Kind: model.Beginning, Agent: model.ID(i + 1), After: o.Next, Sent: o.Sent}
 		if st.memory, err = s.observe(st.memory, e); err != nil {
 			return State{}, err
