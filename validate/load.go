@@ -1,7 +1,6 @@
 package validate
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -11,7 +10,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/caulk-go/caulk/internal/wholefile"
-	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -29,15 +27,15 @@ func Setting(paths []string) (trace.Setting, []string, error) {
 	var setting trace.Setting
 	var traces []string
 	for _, name := range files {
-		head, err := readHead(name)
+		s, err := load(name, 1)
 		switch {
 		case errors.Is(err, errNoHead):
 			continue
 		case err != nil:
 			return trace.Setting{}, nil, err
 		case len(traces) == 0:
-			setting = head.Setting
-		case !cmp.Equal(head.Setting, setting):
+			setting = s.head.Setting
+		case !cmp.Equal(s.head.Setting, setting):
 			return trace.Setting{}, nil, fmt.Errorf("%s and %s are of different systems: give the traces of one run", traces[0], name)
 		}
 		traces = append(traces, name)
@@ -84,59 +82,38 @@ func cannotRead(path string, err error) error {
 	return fmt.Errorf("cannot read %s: %w", path, wholefile.Bare(err))
 }
 
-func readHead(name string) (tracelog.Head, error) {
+// load reads a file, up to a number of lines.
+func load(name string, lines int) (*segment, error) {
 	f, err := os.Open(name)
-	if err != nil {
-		return tracelog.Head{}, cannotRead(name, err)
-	}
-	defer f.Close()
-	line, err := tracelog.NewReader(f).Next()
-	switch {
-	case errors.Is(err, io.EOF), errors.Is(err, tracelog.ErrCut):
-		return tracelog.Head{}, errNoHead
-	case err != nil:
-		return tracelog.Head{}, fmt.Errorf("%s is not a trace: %w", name, err)
-	}
-	return *line.Head, nil
-}
-
-// load reads files and returns a segment for each, by agent.
-func load(files []string) (map[model.ID][]*segment, error) {
-	agents := map[model.ID][]*segment{}
-	for _, name := range files {
-		s, err := loadFile(name)
-		if err != nil {
-			return nil, err
-		}
-		agents[s.agent] = append(agents[s.agent], s)
-	}
-	return agents, nil
-}
-
-func loadFile(name string) (*segment, error) {
-	text, err := os.ReadFile(name)
 	if err != nil {
 		return nil, cannotRead(name, err)
 	}
-	reader := tracelog.NewReader(bytes.NewReader(text))
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		return nil, cannotRead(name, err)
+	}
+	reader := tracelog.NewReader(io.LimitReader(f, info.Size())) // a running node can append more
 	first, err := reader.Next()
+	if errors.Is(err, io.EOF) || errors.Is(err, tracelog.ErrCut) {
+		err = errNoHead
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s is not a trace: %w", name, err)
 	}
-	head := *first.Head
 	file, named := tracelog.ParseName(name)
-	s := &segment{agent: head.Agent, incarnation: head.Incarnation, head: head, place: Place{name, 1},
-		number: head.File, size: int64(len(text)), rotated: named && file.Rotation > 0}
-	for {
-		line, err := reader.Next()
-		if err == nil {
+	s := &segment{head: *first.Head, number: first.Head.File, size: info.Size(), rotated: named && file.Rotation > 0}
+	for err == nil && reader.Number() < lines {
+		var line tracelog.Line
+		if line, err = reader.Next(); err == nil {
 			s.add(line, Place{name, reader.Number()})
-			continue
 		}
-		s.cut = errors.Is(err, tracelog.ErrCut)
-		if format, ok := errors.AsType[*tracelog.FormatError](err); ok {
-			s.addDefect(Place{name, format.Line}, "%s", format.Why)
-		}
-		return s, nil
 	}
+	s.cut = errors.Is(err, tracelog.ErrCut)
+	if format, ok := errors.AsType[*tracelog.FormatError](err); ok {
+		s.addDefect(Place{name, format.Line}, "%s", format.Why)
+	} else if errors.As(err, new(*os.PathError)) {
+		return nil, cannotRead(name, err)
+	}
+	return s, nil
 }

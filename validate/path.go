@@ -30,7 +30,7 @@ func (c *propertyChecker) move(r *record) model.Move {
 
 // record appends a move to the path. If the model has no such path, only the last moves are kept.
 func (c *propertyChecker) record(r *record, m model.Move) {
-	if c.violation != nil {
+	if c.result.Violation != nil {
 		return
 	}
 	step := trace.Step{Move: m.Name(), From: m.From, To: m.To}

@@ -20,7 +20,7 @@ import (
 type propertyChecker struct {
 	*machine.Machine
 	network *network
-	stopped string // why properties are no longer evaluated; empty while they are
+	result  *Report // receives the results
 
 	states []any // by agent; nil before it begins
 	bytes  [][]byte
@@ -29,26 +29,26 @@ type propertyChecker struct {
 	begun  bool
 	begins []*record // how all agents began: begin, and start if it follows at once
 
-	evaluated int    // number of states
-	tested    []int  // number of evaluations by property, where it applies
-	reached   []bool // by property
-	violation *Violation
-	steps     []trace.Step // the moves since all agents began
-	noPath    string       // why they are not a path of the model; empty if they are
+	steps  []trace.Step // the moves since all agents began
+	noPath string       // why they are not a path of the model; empty if they are
 }
 
-func newPropertyChecker(m *machine.Machine, n *network) *propertyChecker {
-	agents, properties := len(m.Sys.Agents), len(m.Sys.Properties)
-	return &propertyChecker{Machine: m, network: n, states: make([]any, agents), bytes: make([][]byte, agents),
-		tested: make([]int, properties), reached: make([]bool, properties)}
+func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChecker {
+	r.Properties = []Property{}
+	for _, p := range m.Sys.Properties {
+		r.Properties = append(r.Properties, Property{Name: p.Name, Kind: p.Kind.String(), Verdict: "not judged"})
+	}
+	return &propertyChecker{Machine: m, network: n, result: r, states: make([]any, len(m.Sys.Agents)), bytes: make([][]byte, len(m.Sys.Agents))}
 }
 
 // stop ends the evaluation of properties. The first reason is reported.
-func (c *propertyChecker) stop(reason string) { c.stopped = cmp.Or(c.stopped, reason) }
+func (c *propertyChecker) stop(reason string) {
+	c.result.NotJudged = cmp.Or(c.result.NotJudged, reason)
+}
 
 // step applies a durable step and evaluates the properties in the state after it.
 func (c *propertyChecker) step(r *record, after []byte) {
-	if c.stopped != "" {
+	if c.result.NotJudged != "" {
 		return
 	}
 	// In the model, an agent receives its start value when it begins.
@@ -69,17 +69,13 @@ func (c *propertyChecker) step(r *record, after []byte) {
 		changed = true
 		c.observe(r, model.Event{Move: move, Agent: r.Agent, Before: old, After: c.states[r.Agent-1], Sent: c.messages(r.Agent, r.Sent)})
 	}
-	if c.stopped == "" && c.violation == nil {
+	if c.result.NotJudged == "" && c.result.Violation == nil {
 		c.evaluate(before, c.view(c.network.clock), changed, r)
 	}
 }
 
 func (c *propertyChecker) setState(id model.ID, state []byte) {
-	v, err := c.State(id, state)
-	if err != nil {
-		panic("validate: cannot decode a state that was just encoded: " + err.Error())
-	}
-	c.states[id-1], c.bytes[id-1] = v, state
+	c.states[id-1], c.bytes[id-1] = c.States[id-1].MustDecode(string(state)), state
 }
 
 // begin evaluates the start state. The first step after the beginnings calls it.
@@ -105,7 +101,7 @@ func (c *propertyChecker) begin() {
 			c.observe(last, model.Event{Move: model.Move{Kind: model.Beginning, From: id, To: id}, Agent: id, After: c.states[id-1], Sent: sent})
 		}
 	}
-	if c.setLabels(last); c.stopped == "" {
+	if c.setLabels(last); c.result.NotJudged == "" {
 		start := c.view(c.network.clock - 1)
 		c.evaluate(start, start, false, last)
 	}
@@ -122,47 +118,36 @@ func (c *propertyChecker) messages(from model.ID, sent []tracelog.Sent) []model.
 // evaluate evaluates the properties, except those of ends and of whole runs. Those
 // over moves are evaluated only if the move changed a state or the observer.
 func (c *propertyChecker) evaluate(before, after model.View, changed bool, r *record) {
-	c.evaluated++
+	c.result.Judged++
 	for i, p := range c.Sys.Properties {
-		if p.Kind == model.KindAtEnd || p.Kind.Liveness() || p.Kind == model.KindStep && !changed {
+		if p.Kind == model.KindAtEnd || p.Kind.Liveness() {
+			continue
+		}
+		q, sometimes := &c.result.Properties[i], p.Kind == model.KindSometimes
+		if c.result.Judged == 1 {
+			if q.Verdict = "holds"; sometimes {
+				q.Verdict = "not reached"
+			}
+		}
+		if c.result.NotJudged != "" || p.Kind == model.KindStep && !changed {
 			continue
 		}
 		applies, failure, err := stepper.Evaluate(p, before, after, machine.Limit)
-		if err != nil {
+		switch {
+		case err != nil:
 			c.failed(r, p.Name, err)
-			return
-		}
-		switch {
-		case !applies:
-			continue
-		case p.Kind == model.KindSometimes:
-			c.reached[i] = c.reached[i] || failure == nil
-		case failure != nil:
+		case failure != nil && !sometimes:
 			c.violated(r, p.Name, failure.Error())
-		}
-		c.tested[i]++
-	}
-}
-
-// report adds the results to the report.
-func (c *propertyChecker) report(r *Report) {
-	r.Judged, r.NotJudged, r.Violation = c.evaluated, c.stopped, c.violation
-	r.Properties = []Property{}
-	for i, p := range c.Sys.Properties {
-		q := Property{Name: p.Name, Kind: p.Kind.String(), Tested: c.tested[i], Verdict: "holds"}
-		switch {
-		case p.Kind == model.KindAtEnd || p.Kind.Liveness() || c.evaluated == 0:
-			q.Verdict = "not judged"
-		case c.violation != nil && c.violation.Property == p.Name:
-			q.Verdict = "violated"
-		case p.Kind == model.KindSometimes && c.reached[i]:
+		case failure == nil && sometimes && applies:
 			q.Verdict = "reached"
-		case p.Kind == model.KindSometimes:
-			q.Verdict = "not reached"
 		}
-		r.Properties = append(r.Properties, q)
+		if applies {
+			q.Tested++
+		}
+		if v := c.result.Violation; v != nil && v.Property == p.Name {
+			q.Verdict = "violated"
+		}
 	}
-	c.addPath(r)
 }
 
 // view returns the current state as properties read it, at a time of the network's clock. The
@@ -180,34 +165,31 @@ func (c *propertyChecker) view(time int) model.View {
 // inFlight returns the messages in flight at a time of the network's clock, with their senders as sender
 // returns them. On a set, equal messages are one.
 func (c *propertyChecker) inFlight(time int, sender func(m model.Message[any]) model.ID) []model.Message[any] {
-	type sent struct {
+	type decoded struct {
 		*message
-		from  model.ID
-		value any
+		model.Message[any]
 	}
-	var list []sent
+	var list []decoded
 	for _, m := range c.network.messages { // sorted below
 		if m.sentAt <= time && (m.removedAt == 0 || m.removedAt > time) {
-			body := c.Codecs.Body.MustDecode(string(m.body))
-			list = append(list, sent{m, sender(model.Message[any]{From: m.from, To: m.to, Body: body}), body})
+			d := decoded{m, model.Message[any]{From: m.ref.Agent, To: m.to, Body: c.Body.MustDecode(string(m.body))}}
+			d.From = sender(d.Message)
+			list = append(list, d)
 		}
 	}
-	network := c.Sys.Network
-	slices.SortFunc(list, func(a, b sent) int {
-		order := cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to))
-		if !network.Ordered() {
-			order = cmp.Or(order, bytes.Compare(a.body, b.body))
+	compare := func(a, b decoded) int {
+		ends := cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
+		if c.Sys.Network.Ordered() {
+			return cmp.Or(ends, cmp.Compare(a.sentAt, b.sentAt), cmp.Compare(a.ref.Index, b.ref.Index))
 		}
-		return cmp.Or(order, cmp.Compare(a.ref.Agent, b.ref.Agent), cmp.Compare(a.ref.Incarnation, b.ref.Incarnation), cmp.Compare(a.ref.Seq, b.ref.Seq), cmp.Compare(a.ref.Index, b.ref.Index))
-	})
-	if network == model.Set {
-		list = slices.CompactFunc(list, func(a, b sent) bool {
-			return a.from == b.from && a.to == b.to && bytes.Equal(a.body, b.body)
-		})
+		return cmp.Or(ends, bytes.Compare(a.body, b.body))
 	}
-	messages := make([]model.Message[any], len(list))
+	slices.SortFunc(list, compare)
+	messages := []model.Message[any]{}
 	for i, m := range list {
-		messages[i] = model.Message[any]{From: m.from, To: m.to, Body: m.value}
+		if i == 0 || c.Sys.Network != model.Set || compare(list[i-1], m) != 0 {
+			messages = append(messages, m.Message)
+		}
 	}
 	return messages
 }
@@ -234,8 +216,8 @@ func (c *propertyChecker) failed(r *record, property string, err error) {
 
 // violated records a violation, unless there was one before.
 func (c *propertyChecker) violated(r *record, property, reason string) {
-	if c.violation == nil {
-		c.violation = &Violation{Property: property, Reason: reason, Place: r.place, Point: r.Point, State: c.labels}
+	if c.result.Violation == nil {
+		c.result.Violation = &Violation{Property: property, Reason: reason, Place: r.place, Point: r.Point, State: c.labels}
 	}
 }
 

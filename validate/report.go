@@ -111,7 +111,7 @@ func (c *checker) report() *Report {
 		t := Trace{Agent: id, Begins: segments[0].isFirst(), Ends: "open"}
 		for i, s := range segments {
 			t.Steps += len(s.steps)
-			if i == 0 || s.incarnation != segments[i-1].incarnation {
+			if i == 0 || s.head.Incarnation != segments[i-1].head.Incarnation {
 				t.Incarnations++
 			}
 			if i > 0 && s.missing {
@@ -126,7 +126,7 @@ func (c *checker) report() *Report {
 		}
 		r.Traces = append(r.Traces, t)
 	}
-	c.properties.report(r)
+	c.properties.addPath(r)
 	switch {
 	case r.FirstInvalid != nil:
 		r.Verdict = Invalid

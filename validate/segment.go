@@ -5,23 +5,19 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // segment is a part of the trace of one incarnation without a gap: one file or
 // several. If a file is missing, the next one begins another segment.
 type segment struct {
-	agent       model.ID
-	incarnation int
-	head        tracelog.Head   // of the first file
-	later       []tracelog.Head // of the other files
-	place       Place           // of the first head
-	steps       []record        // in order; the first has the seq head.Seq+1
-	durable     int             // the seq of the last step known to be durable
-	stopped     bool            // the node was stopped properly: there are no more steps
-	cut         bool            // the last file ends in the middle of a line
-	missing     bool            // a part of the trace before this segment is missing
+	head    tracelog.Head   // of the first file
+	later   []tracelog.Head // of the other files
+	steps   []record        // in order; the first has the seq head.Seq+1
+	durable int             // the seq of the last step known to be durable
+	stopped bool            // the node was stopped properly: there are no more steps
+	cut     bool            // the last file ends in the middle of a line
+	missing bool            // a part of the trace before this segment is missing
 
 	number  int   // of the last file, as in its head
 	size    int64 // of that file, in bytes
@@ -55,8 +51,8 @@ func (s *segment) isFirst() bool {
 func (s *segment) add(line tracelog.Line, place Place) {
 	at := line.At()
 	switch next := s.last() + 1; {
-	case at.Agent != s.agent || at.Incarnation != s.incarnation:
-		s.addDefect(place, "it is of agent %d, incarnation %d, in a trace of agent %d, incarnation %d", at.Agent, at.Incarnation, s.agent, s.incarnation)
+	case at.Agent != s.head.Agent || at.Incarnation != s.head.Incarnation:
+		s.addDefect(place, "it is of agent %d, incarnation %d, in a trace of agent %d, incarnation %d", at.Agent, at.Incarnation, s.head.Agent, s.head.Incarnation)
 	case line.Step != nil && at.Seq != next:
 		s.addDefect(place, "it is step %d, but the next step is %d", at.Seq, next)
 	case line.Step != nil:
@@ -72,21 +68,21 @@ func (s *segment) add(line tracelog.Line, place Place) {
 
 // addDefect appends a line that cannot be checked, in place of the next step.
 func (s *segment) addDefect(place Place, format string, args ...any) {
-	next := tracelog.Step{Point: tracelog.Point{Agent: s.agent, Incarnation: s.incarnation, Seq: s.last() + 1}}
+	next := tracelog.Step{Point: tracelog.Point{Agent: s.head.Agent, Incarnation: s.head.Incarnation, Seq: s.last() + 1}}
 	s.steps = append(s.steps, record{Step: next, place: place, defect: fmt.Sprintf(format, args...)})
 }
 
 // join joins the files of one agent, given in any order, to segments in order.
 func join(files []*segment) []*segment {
 	slices.SortStableFunc(files, func(a, b *segment) int {
-		return cmp.Or(cmp.Compare(a.incarnation, b.incarnation), cmp.Compare(a.head.Seq, b.head.Seq))
+		return cmp.Or(cmp.Compare(a.head.Incarnation, b.head.Incarnation), cmp.Compare(a.head.Seq, b.head.Seq))
 	})
-	files[0].missing = files[0].incarnation > 0 || files[0].head.Seq > 0
+	files[0].missing = files[0].head.Incarnation > 0 || files[0].head.Seq > 0
 	segments := files[:1:1]
 	for _, next := range files[1:] {
 		s := segments[len(segments)-1]
 		next.missing = next.head.File != s.number+1 || next.head.Before > s.size
-		if next.missing || next.incarnation != s.incarnation || next.head.Seq != s.last() || s.stopped {
+		if next.missing || next.head.Incarnation != s.head.Incarnation || next.head.Seq != s.last() || s.stopped {
 			segments = append(segments, next)
 			continue
 		}
@@ -96,10 +92,10 @@ func join(files []*segment) []*segment {
 	// Later segments tell which steps of earlier ones are durable.
 	for i, s := range slices.Backward(segments) {
 		for _, next := range segments[i+1:] {
-			if next.incarnation == s.incarnation {
+			if next.head.Incarnation == s.head.Incarnation {
 				s.durable = max(s.durable, next.durable)
 			} else if len(next.steps) > 0 {
-				if d := next.steps[0].Durable; d != nil && d.Incarnation == s.incarnation {
+				if d := next.steps[0].Durable; d != nil && d.Incarnation == s.head.Incarnation {
 					s.durable = max(s.durable, d.Seq)
 				}
 			}
@@ -113,7 +109,7 @@ func join(files []*segment) []*segment {
 // have made more steps there than the traces have.
 func find(segments []*segment, p tracelog.Point) (index int, r *record, incomplete bool) {
 	after := slices.IndexFunc(segments, func(s *segment) bool {
-		return s.incarnation > p.Incarnation || s.incarnation == p.Incarnation && s.head.Seq >= p.Seq
+		return s.head.Incarnation > p.Incarnation || s.head.Incarnation == p.Incarnation && s.head.Seq >= p.Seq
 	})
 	switch after {
 	case 0:
@@ -122,7 +118,7 @@ func find(segments []*segment, p tracelog.Point) (index int, r *record, incomple
 		after = len(segments)
 	}
 	s := segments[after-1]
-	if s.incarnation == p.Incarnation {
+	if s.head.Incarnation == p.Incarnation {
 		r = s.step(p.Seq)
 		if r == nil && s.stopped {
 			return after - 1, nil, false

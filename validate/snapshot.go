@@ -43,24 +43,24 @@ func Snapshot(sys *model.System, files []string, file string, seq int) (*model.S
 	if c.stopAfter == nil {
 		return nil, fmt.Errorf("%s: there is no such step in that file", name)
 	}
-	c.run()
+	c.run(nil)
 	p := c.properties
-	if !p.begun && p.stopped == "" && len(p.begins) > 0 {
+	if !p.begun && p.result.NotJudged == "" && len(p.begins) > 0 {
 		c.network.clock++ // begin evaluates the state before the current step
 		p.begin()
 	}
 	switch f := c.result.FirstInvalid; {
 	case f != nil:
 		return nil, fmt.Errorf("%s: an earlier step is invalid: %s: %s", name, f.Place, f.Reason)
-	case p.stopped != "":
-		return nil, fmt.Errorf("%s: the traces do not contain the whole state: %s", name, p.stopped)
+	case p.result.NotJudged != "":
+		return nil, fmt.Errorf("%s: the traces do not contain the whole state: %s", name, p.result.NotJudged)
 	}
 	sender := func(m model.Message[any]) model.ID { return m.From }
 	snapshot := &model.Snapshot{From: name, Memory: p.memory, InFlight: p.inFlight(c.network.clock, sender)}
 	for _, id := range c.ids {
 		l := model.Local{State: p.states[id-1]}
 		if cur := c.cursors[id]; sys.Node(id).Incarnated() {
-			l.Incarnation = cur.segments[cur.index].incarnation
+			l.Incarnation = cur.segments[cur.index].head.Incarnation
 		}
 		snapshot.Locals = append(snapshot.Locals, l)
 	}

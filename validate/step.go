@@ -41,9 +41,7 @@ func (c *checker) execute(r *record) error {
 	case !machine.EqualSent(r.Sent, o.Sent):
 		return &mismatch{"it sends " + c.ListSent(r.Sent), "it sends " + c.ListSent(o.Sent)}
 	}
-	if r.Move == tracelog.Act && slices.ContainsFunc(c.Sys.Node(r.Agent).Actions(), func(a model.NodeAction) bool {
-		return a.Name == r.Action && a.Kind == model.Timer
-	}) {
+	if r.Move == tracelog.Act && slices.Contains(machine.Actions(model.Timer, c.Sys.Node(r.Agent)), r.Action) {
 		if err := c.spend(model.Timeouts); err != nil {
 			return err
 		}
@@ -125,7 +123,7 @@ func (c *checker) firstState(cur *cursor, s *segment, r *record) ([]byte, error)
 		return nil, errors.New("the agent began before: it can only be wiped or restarted")
 	case r.Move == tracelog.Begin:
 		return nil, nil
-	case cur.index == 0 && cur.durable == nil && s.incarnation == 0:
+	case cur.index == 0 && cur.durable == nil && s.head.Incarnation == 0:
 		return nil, fmt.Errorf("an agent must begin before a %s", r.Move)
 	}
 	allowed, budget := c.Sys.Wipe, model.Wipes

@@ -24,8 +24,7 @@ package validate
 import (
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
+	"math"
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/machine"
@@ -43,10 +42,7 @@ func Check(sys *model.System, files []string, progress func(done, of int)) (*Rep
 	if err != nil {
 		return nil, err
 	}
-	if progress != nil {
-		c.progress = progress
-	}
-	c.run()
+	c.run(progress)
 	return c.report(), nil
 }
 
@@ -60,9 +56,7 @@ type checker struct {
 	spent      map[model.Budget]int // wipes, restarts and timeouts so far
 	stopAfter  *record              // nil to execute all steps; all agents begin in any case
 	total      int                  // number of steps
-
-	progress func(done, of int)
-	result   Report
+	result     Report
 }
 
 // cursor is a position in the trace of one agent.
@@ -80,52 +74,45 @@ func newChecker(sys *model.System, files []string) (*checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	agents, err := load(files)
-	if err != nil {
-		return nil, err
-	}
-	c := &checker{Machine: m, cursors: map[model.ID]*cursor{}, spent: map[model.Budget]int{}, progress: func(int, int) {}}
+	c := &checker{Machine: m, cursors: map[model.ID]*cursor{}, spent: map[model.Budget]int{}}
 	c.result.Schema, c.result.Setting, c.result.Missing = Schema, trace.SettingOf(sys), []model.ID{}
 	c.network = &network{sys: sys, cursors: c.cursors, messages: map[tracelog.Ref]*message{}, queues: map[[2]model.ID][]*message{}}
-	c.properties = newPropertyChecker(m, c.network)
-	c.ids = slices.Sorted(maps.Keys(agents))
-	for _, id := range c.ids {
-		for _, s := range agents[id] {
-			if err := checkTypes(m, &s.head); err != nil {
-				return nil, fmt.Errorf("%s: %w", s.place.File, err)
-			}
-			c.total += len(s.steps)
+	c.properties = newPropertyChecker(m, c.network, &c.result)
+	agents := map[model.ID][]*segment{}
+	for _, name := range files {
+		s, err := load(name, math.MaxInt)
+		if err != nil {
+			return nil, err
 		}
-		segments := join(agents[id])
-		c.cursors[id] = &cursor{segments: segments, gap: segments[0].missing}
+		switch err := sys.Has(s.head.Agent); {
+		case err != nil:
+			return nil, fmt.Errorf("%s: it is of agent %d: %w", name, s.head.Agent, err)
+		case s.head.States != m.StateTypes[s.head.Agent-1] || s.head.Messages != m.Messages:
+			return nil, fmt.Errorf("%s: its states or messages have other types than in this build: use the build that wrote it", name)
+		}
+		agents[s.head.Agent] = append(agents[s.head.Agent], s)
+		c.total += len(s.steps)
 	}
 	for _, id := range sys.Population() {
-		if cur := c.cursors[id]; cur == nil {
+		if agents[id] == nil {
 			c.result.Missing = append(c.result.Missing, id)
 			c.properties.stop(fmt.Sprintf("there is no trace of agent %d", id))
-		} else if !cur.segments[0].isFirst() {
+			continue
+		}
+		segments := join(agents[id])
+		c.ids, c.cursors[id] = append(c.ids, id), &cursor{segments: segments, gap: segments[0].missing}
+		if !segments[0].isFirst() {
 			c.properties.stop(fmt.Sprintf("the beginning of the trace of agent %d is missing", id))
 		}
 	}
 	return c, nil
 }
 
-// checkTypes returns an error if this build cannot decode the trace with that head.
-func checkTypes(m *machine.Machine, h *tracelog.Head) error {
-	if err := m.Sys.Has(h.Agent); err != nil {
-		return fmt.Errorf("it is of agent %d: %w", h.Agent, err)
-	}
-	if h.States != m.StateTypes[h.Agent-1] || h.Messages != m.Messages {
-		return errors.New("its states or messages have other types than in this build: use the build that wrote it")
-	}
-	return nil
-}
-
 // run executes steps until none is left or one is invalid.
-func (c *checker) run() {
+func (c *checker) run(progress func(done, of int)) {
 	for reached := false; ; {
-		if c.result.Steps%1024 == 0 {
-			c.progress(c.result.Steps, c.total)
+		if c.result.Steps%1024 == 0 && progress != nil {
+			progress(c.result.Steps, c.total)
 		}
 		r, ready := c.next()
 		if r == nil || reached && r.Move != tracelog.Begin {

@@ -181,12 +181,7 @@ func List(dir string) ([]File, error) {
 			files = append(files, f)
 		}
 	}
-	order := func(f File) int {
-		if f.Rotation == 0 {
-			return math.MaxInt
-		}
-		return f.Rotation
-	}
+	order := func(f File) int { return cmp.Or(f.Rotation, math.MaxInt) }
 	slices.SortFunc(files, func(a, b File) int {
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(order(a), order(b)))
 	})
