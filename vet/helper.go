@@ -1,8 +1,11 @@
 package vet
 
 import (
+	"cmp"
+	"fmt"
 	"go/ast"
 	"go/types"
+	"slices"
 
 	"golang.org/x/tools/go/analysis"
 )
@@ -19,9 +22,9 @@ func (*helper) AFact() {}
 func (h *helper) String() string { return h.Impure }
 
 // impureElsewhere returns why a function of another package is impure, or "".
-func (c *checker) impureElsewhere(fn *types.Func) string {
+func (s source) impureElsewhere(fn *types.Func) string {
 	var h helper
-	if module := moduleOf(c.pass); module == "" || !c.pass.ImportObjectFact(fn, &h) || h.Module != module {
+	if module := moduleOf(s.pass); module == "" || !s.pass.ImportObjectFact(fn, &h) || h.Module != module {
 		return ""
 	}
 	return h.Impure
@@ -41,24 +44,22 @@ func (c *checker) exportFacts() {
 	if moduleOf(c.pass) == "" {
 		return
 	}
-	functions := c.functions()
+	functions := slices.DeleteFunc(slices.Clone(c.functions), func(fn *types.Func) bool { return isImpureOnPurpose(c.decls[fn]) })
 	impure := map[*types.Func]string{}
 	for _, fn := range functions {
-		if d := c.decls[fn]; !isImpureOnPurpose(d) {
-			first := ""
-			c.first = &first
-			c.impurities(function{node: d})
-			c.mapRanges(function{node: d})
-			c.first = nil
-			impure[fn] = first
+		b := c.body(function{node: c.decls[fn]})
+		b.report = func(_ ast.Node, format string, args ...any) {
+			impure[fn] = cmp.Or(impure[fn], fmt.Sprintf(format, args...))
 		}
+		b.impurities()
 	}
 	for changed := true; changed; {
 		changed = false
 		for _, fn := range functions {
-			if d := c.decls[fn]; impure[fn] == "" && !isImpureOnPurpose(d) {
-				impure[fn] = c.impureCallee(d, impure)
-				changed = changed || impure[fn] != ""
+			for _, callee := range c.referenced(c.decls[fn].Body) {
+				if impure[fn] == "" && impure[callee] != "" {
+					impure[fn], changed = "calls "+callee.Name()+", which "+impure[callee], true
+				}
 			}
 		}
 	}
@@ -67,20 +68,4 @@ func (c *checker) exportFacts() {
 			c.pass.ExportObjectFact(fn, &helper{moduleOf(c.pass), impure[fn]})
 		}
 	}
-}
-
-// impureCallee describes the first impure function of the package that a function refers to, or
-// returns "".
-func (c *checker) impureCallee(d *ast.FuncDecl, impure map[*types.Func]string) (what string) {
-	ast.Inspect(d.Body, func(n ast.Node) bool {
-		id, ok := n.(*ast.Ident)
-		if !ok || what != "" {
-			return what == ""
-		}
-		if fn, ok := c.pass.TypesInfo.Uses[id].(*types.Func); ok && impure[fn.Origin()] != "" {
-			what = "calls " + fn.Name() + ", which " + impure[fn.Origin()]
-		}
-		return true
-	})
-	return what
 }

@@ -5,8 +5,6 @@ import (
 	"go/ast"
 	"go/types"
 	"slices"
-
-	"golang.org/x/tools/go/types/typeutil"
 )
 
 // handlers are the methods of an agent that caulk calls.
@@ -19,23 +17,24 @@ var callbackRoles = map[string]string{
 	"AtEnd": "the property", "Eventually": "the property", "LeadsTo": "the property", "When": "the property",
 }
 
-// findAgents finds the types with the methods Fresh and Receive. They are agents if the second
-// parameter of Receive is a model.Message.
-func (c *checker) findAgents() {
-	scope := c.pass.Pkg.Scope()
-	for _, name := range scope.Names() { // sorted
-		t, ok := scope.Lookup(name).(*types.TypeName)
-		if !ok || types.IsInterface(t.Type()) {
-			continue
-		}
-		set := types.NewMethodSet(types.NewPointer(t.Type()))
-		fresh, receive := set.Lookup(c.pass.Pkg, "Fresh"), set.Lookup(c.pass.Pkg, "Receive")
-		if fresh == nil || receive == nil {
-			continue
-		}
-		params := receive.Type().(*types.Signature).Params()
-		c.agents[t] = params.Len() == 2 && isModel(params.At(1).Type(), "Message")
+// agentName returns the name of a type, or of the type that it points to, if that is an agent of the
+// package, and otherwise "". An agent has the methods Fresh and Receive, and the second parameter of
+// Receive is a model.Message.
+func (c *checker) agentName(t types.Type) string {
+	if p, ok := t.(*types.Pointer); ok {
+		t = p.Elem()
 	}
+	named, ok := types.Unalias(t).(*types.Named)
+	if !ok || named.Obj().Pkg() != c.pass.Pkg {
+		return ""
+	}
+	fresh, _, _ := types.LookupFieldOrMethod(named, true, nil, "Fresh")
+	member, _, _ := types.LookupFieldOrMethod(named, true, nil, "Receive")
+	receive, ok := member.(*types.Func)
+	if fresh == nil || !ok || receive.Signature().Params().Len() != 2 || !isModel(receive.Signature().Params().At(1).Type(), "Message") {
+		return ""
+	}
+	return named.Obj().Name()
 }
 
 // isModel reports whether a type is the type with this name in package model.
@@ -48,10 +47,13 @@ func isModel(t types.Type, name string) bool {
 func (c *checker) roots() []function {
 	var roots []function
 	for _, file := range c.pass.Files {
-		ast.Inspect(file, func(n ast.Node) bool {
+		for n := range ast.Preorder(file) {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
-				if agent := c.agentOf(n); agent != "" && slices.Contains(handlers[:], n.Name.Name) {
+				if n.Recv.NumFields() == 0 || n.Body == nil || !slices.Contains(handlers[:], n.Name.Name) {
+					continue
+				}
+				if agent := c.agentName(c.pass.TypesInfo.TypeOf(n.Recv.List[0].Type)); agent != "" {
 					roots = append(roots, function{n, n.Name.Name + " of " + agent, true})
 				}
 			case *ast.CompositeLit:
@@ -63,33 +65,16 @@ func (c *checker) roots() []function {
 					}
 				}
 			}
-			return true
-		})
+		}
 	}
 	return roots
-}
-
-// agentOf returns the name of the agent that has a method, or "".
-func (c *checker) agentOf(d *ast.FuncDecl) string {
-	if d.Recv == nil || len(d.Recv.List) == 0 || d.Body == nil {
-		return ""
-	}
-	t := c.pass.TypesInfo.TypeOf(d.Recv.List[0].Type)
-	if p, ok := t.(*types.Pointer); ok {
-		t = p.Elem()
-	}
-	if named, ok := types.Unalias(t).(*types.Named); ok && c.agents[named.Obj()] {
-		return named.Obj().Name()
-	}
-	return ""
 }
 
 // inLiteral returns the functions in a literal of an action or an agent.
 func (c *checker) inLiteral(lit *ast.CompositeLit) []function {
 	t := c.pass.TypesInfo.TypeOf(lit)
-	named, _ := types.Unalias(t).(*types.Named)
 	action := isModel(t, "Action")
-	if !action && (named == nil || !c.agents[named.Obj()]) {
+	if !action && c.agentName(t) == "" {
 		return nil
 	}
 	var found []function
@@ -111,7 +96,7 @@ func (c *checker) inLiteral(lit *ast.CompositeLit) []function {
 
 // value returns the functions to which an expression refers.
 func (c *checker) value(e ast.Expr, what string) []function {
-	if _, ok := c.pass.TypesInfo.TypeOf(e).Underlying().(*types.Signature); !ok {
+	if !is[*types.Signature](c.source, e) {
 		return nil
 	}
 	var found []function
@@ -121,33 +106,12 @@ func (c *checker) value(e ast.Expr, what string) []function {
 			found = append(found, function{n, what, true})
 			return false
 		case *ast.Ident:
-			obj, ok := c.pass.TypesInfo.Uses[n].(*types.Func)
-			if ok && c.decls[obj.Origin()] != nil {
+			for _, obj := range c.referenced(n) {
 				_, called := e.(*ast.CallExpr)
-				found = append(found, function{c.decls[obj.Origin()], fmt.Sprintf("%s (%s)", what, obj.Name()), !called})
+				found = append(found, function{c.decls[obj], fmt.Sprintf("%s (%s)", what, obj.Name()), !called})
 			}
 		}
 		return true
 	})
 	return found
-}
-
-// callee returns the function or method that a call refers to, or nil if it is unknown.
-func (c *checker) callee(call *ast.CallExpr) *types.Func {
-	fn, _ := typeutil.Callee(c.pass.TypesInfo, call).(*types.Func)
-	return fn
-}
-
-// calls returns the name of the function in a package that an expression calls, or "". The path ""
-// stands for the builtin functions.
-func (c *checker) calls(e ast.Expr, path string) string {
-	call, ok := ast.Unparen(e).(*ast.CallExpr)
-	if !ok {
-		return ""
-	}
-	obj := typeutil.Callee(c.pass.TypesInfo, call)
-	if _, builtin := obj.(*types.Builtin); obj == nil || builtin != (path == "") || !builtin && (obj.Pkg() == nil || obj.Pkg().Path() != path) {
-		return ""
-	}
-	return obj.Name()
 }

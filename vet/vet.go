@@ -14,11 +14,9 @@
 package vet
 
 import (
-	"cmp"
 	"fmt"
 	"go/ast"
 	"go/types"
-	"maps"
 	"slices"
 	"strings"
 
@@ -47,10 +45,10 @@ func Deterministic() *analysis.Analyzer {
 		Doc:  "report ranges over maps whose order affects the result, and writes to package variables",
 		Run: func(pass *analysis.Pass) (any, error) {
 			c := newChecker(pass)
-			for _, fn := range c.functions() {
-				f := function{node: c.decls[fn], what: fn.Name()}
-				c.mapRanges(f)
-				c.outerWrites(f)
+			for _, fn := range c.functions {
+				b := c.body(function{node: c.decls[fn], what: fn.Name()})
+				b.mapRanges()
+				b.outerWrites()
 			}
 			return nil, nil
 		},
@@ -61,12 +59,11 @@ const modelPath = "github.com/caulk-go/caulk/model"
 
 // checker checks one package.
 type checker struct {
-	pass     *analysis.Pass
-	decls    map[*types.Func]*ast.FuncDecl
-	agents   map[*types.TypeName]bool
-	seen     map[ast.Node]bool // functions that have been checked
-	reported map[ast.Node]bool // nodes that have been reported
-	first    *string           // if set, receives the first report, and nothing is reported
+	source
+	functions []*types.Func // in source order
+	decls     map[*types.Func]*ast.FuncDecl
+	seen      map[ast.Node]bool // functions that have been checked
+	reported  map[ast.Node]bool // nodes that have been reported
 }
 
 func run(pass *analysis.Pass) (any, error) {
@@ -75,10 +72,8 @@ func run(pass *analysis.Pass) (any, error) {
 		return nil, nil // it has no agents, and no other package of its module needs facts
 	}
 	c := newChecker(pass)
-	c.findAgents()
-	roots := c.roots()
 	c.exportFacts()
-	for _, r := range roots {
+	for _, r := range c.roots() {
 		c.check(r)
 	}
 	return nil, nil
@@ -86,24 +81,19 @@ func run(pass *analysis.Pass) (any, error) {
 
 func newChecker(pass *analysis.Pass) *checker {
 	c := &checker{
-		pass: pass, decls: map[*types.Func]*ast.FuncDecl{}, agents: map[*types.TypeName]bool{},
+		source: source{pass}, decls: map[*types.Func]*ast.FuncDecl{},
 		seen: map[ast.Node]bool{}, reported: map[ast.Node]bool{},
 	}
 	for _, f := range pass.Files {
 		for _, d := range f.Decls {
 			if fn, ok := d.(*ast.FuncDecl); ok && fn.Body != nil {
 				if obj, ok := pass.TypesInfo.Defs[fn.Name].(*types.Func); ok {
-					c.decls[obj] = fn
+					c.decls[obj], c.functions = fn, append(c.functions, obj)
 				}
 			}
 		}
 	}
 	return c
-}
-
-// functions returns the package's functions, in source order.
-func (c *checker) functions() []*types.Func {
-	return slices.SortedFunc(maps.Keys(c.decls), func(a, b *types.Func) int { return cmp.Compare(a.Pos(), b.Pos()) })
 }
 
 // function is a function to check.
@@ -113,19 +103,40 @@ type function struct {
 	root bool     // caulk calls it directly
 }
 
-func (f function) body() *ast.BlockStmt {
-	if d, ok := f.node.(*ast.FuncDecl); ok {
-		return d.Body
-	}
-	return f.node.(*ast.FuncLit).Body
+// body checks the statements of one function.
+type body struct {
+	source
+	function
+	block     *ast.BlockStmt
+	signature *types.Signature
+	report    func(at ast.Node, format string, args ...any)
 }
 
-func (c *checker) signature(f function) *types.Signature {
-	name, _ := f.node.(ast.Expr)
-	if d, ok := f.node.(*ast.FuncDecl); ok {
-		name = d.Name
+// body returns the body of a function. It reports each node at most once.
+func (c *checker) body(f function) *body {
+	b := &body{source: c.source, function: f, report: func(at ast.Node, format string, args ...any) {
+		if !c.reported[at] {
+			c.reported[at] = true
+			c.pass.Reportf(at.Pos(), "%s %s", f.what, fmt.Sprintf(format, args...))
+		}
+	}}
+	switch n := f.node.(type) {
+	case *ast.FuncDecl:
+		b.block, b.signature = n.Body, c.pass.TypesInfo.TypeOf(n.Name).(*types.Signature)
+	case *ast.FuncLit:
+		b.block, b.signature = n.Body, c.pass.TypesInfo.TypeOf(n).(*types.Signature)
 	}
-	return c.pass.TypesInfo.TypeOf(name).(*types.Signature)
+	return b
+}
+
+// referenced returns the functions of the package to which a node refers, in source order.
+func (c *checker) referenced(n ast.Node) (all []*types.Func) {
+	for id := range nodes[*ast.Ident](n) {
+		if fn, ok := c.pass.TypesInfo.Uses[id].(*types.Func); ok && c.decls[fn.Origin()] != nil {
+			all = append(all, fn.Origin())
+		}
+	}
+	return all
 }
 
 // check checks a function, and the functions of the package that it refers to.
@@ -134,42 +145,19 @@ func (c *checker) check(f function) {
 		return
 	}
 	c.seen[f.node] = true
-	c.impurities(f)
-	c.mapRanges(f)
+	b := c.body(f)
+	b.impurities()
 	if f.root {
-		c.argumentWrites(f)
+		b.argumentWrites()
 	}
 	caller, _, _ := strings.Cut(f.what, ", which ") // without its own callers
-	ast.Inspect(f.body(), func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok {
-			if fn, ok := c.pass.TypesInfo.Uses[id].(*types.Func); ok && c.decls[fn.Origin()] != nil {
-				c.check(function{c.decls[fn.Origin()], fn.Name() + ", which " + caller + " calls,", false})
-			}
-		}
-		return true
-	})
+	for _, fn := range c.referenced(b.block) {
+		c.check(function{c.decls[fn], fn.Name() + ", which " + caller + " calls,", false})
+	}
 }
 
 // isImpureOnPurpose reports whether a function is marked as impure on purpose.
 func isImpureOnPurpose(node ast.Node) bool {
 	d, ok := node.(*ast.FuncDecl)
-	if !ok || d.Doc == nil {
-		return false
-	}
-	return slices.ContainsFunc(d.Doc.List, func(line *ast.Comment) bool { return line.Text == "//caulk:impure" })
-}
-
-// report reports a problem, once for each node.
-func (c *checker) report(at ast.Node, f function, format string, args ...any) {
-	if c.first != nil {
-		if *c.first == "" {
-			*c.first = fmt.Sprintf(format, args...)
-		}
-		return
-	}
-	if c.reported[at] {
-		return
-	}
-	c.reported[at] = true
-	c.pass.Reportf(at.Pos(), "%s "+format, append([]any{f.what}, args...)...)
+	return ok && d.Doc != nil && slices.ContainsFunc(d.Doc.List, func(line *ast.Comment) bool { return line.Text == "//caulk:impure" })
 }

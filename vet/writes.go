@@ -13,7 +13,7 @@ import (
 // shares records which variables of a function share memory with its parameters. It follows the
 // source from top to bottom, and is not exact: it assumes that every branch is taken.
 type shares struct {
-	c  *checker
+	source
 	of map[string]*types.Var // the parameter, by path; nil: memory of its own. A selection without an entry belongs to its variable
 }
 
@@ -26,13 +26,12 @@ var mutators = map[string][]string{
 
 // argumentWrites reports writes of a function to memory of its arguments. It does not follow calls:
 // package explorer detects what a called function writes.
-func (c *checker) argumentWrites(f function) {
-	signature := c.signature(f)
-	s := &shares{c, map[string]*types.Var{}}
-	for p := range signature.Params().Variables() {
+func (b *body) argumentWrites() {
+	s := &shares{b.source, map[string]*types.Var{}}
+	for p := range b.signature.Params().Variables() {
 		s.of[pathOf(p.Name(), p.Pos())] = p
 	}
-	receiver := signature.Recv()
+	receiver := b.signature.Recv()
 	if receiver != nil {
 		s.of[pathOf(receiver.Name(), receiver.Pos())] = receiver
 	}
@@ -40,9 +39,9 @@ func (c *checker) argumentWrites(f function) {
 		switch through {
 		case nil:
 		case receiver:
-			c.report(at, f, "writes%s through its receiver %s, which all agents share: keep mutable data in the state", by, through.Name())
+			b.report(at, "writes%s through its receiver %s, which all agents share: keep mutable data in the state", by, through.Name())
 		default:
-			c.report(at, f, "writes%s through its argument %s: work on a copy (slices.Clone, maps.Clone, a new value) and return that", by, through.Name())
+			b.report(at, "writes%s through its argument %s: work on a copy (slices.Clone, maps.Clone, a new value) and return that", by, through.Name())
 		}
 	}
 	var visit func(n ast.Node) bool
@@ -58,25 +57,32 @@ func (c *checker) argumentWrites(f function) {
 					write(left, s.writtenParam(left), "")
 				}
 			}
-			s.step(n)
+			if n.Tok == token.ASSIGN || n.Tok == token.DEFINE {
+				right := make([]ast.Expr, len(n.Lhs)) // in v, ok := m[k], only v has one
+				copy(right, n.Rhs)
+				for i, left := range n.Lhs {
+					s.assign(left, right[i])
+				}
+			}
 			return false
+		case *ast.RangeStmt:
+			s.assign(n.Value, n.X)
 		case *ast.IncDecStmt:
 			write(n.X, s.writtenParam(n.X), "")
 		case *ast.CallExpr:
-			if arg, by := c.mutated(n); arg != nil {
+			if arg, by := b.mutated(n); arg != nil {
 				write(n, s.param(arg), ", by "+by+",")
 			}
 		}
-		s.step(n)
 		return true
 	}
-	ast.Inspect(f.body(), visit)
+	ast.Inspect(b.block, visit)
 }
 
 // mutated returns the argument that a function of the language or of the standard library modifies,
 // or nil.
-func (c *checker) mutated(call *ast.CallExpr) (arg ast.Expr, by string) {
-	switch name := c.calls(call, ""); name {
+func (b *body) mutated(call *ast.CallExpr) (arg ast.Expr, by string) {
+	switch name := b.calls(call, ""); name {
 	case "delete", "clear", "copy":
 		return call.Args[0], name
 	case "append":
@@ -85,7 +91,7 @@ func (c *checker) mutated(call *ast.CallExpr) (arg ast.Expr, by string) {
 			return part.X, "append to a part of a slice"
 		}
 	}
-	fn := c.callee(call)
+	fn := b.callee(call)
 	if fn != nil && fn.Pkg() != nil && len(call.Args) > 0 && slices.Contains(mutators[fn.Pkg().Path()], fn.Name()) {
 		return call.Args[0], fn.Pkg().Name() + "." + fn.Name()
 	}
@@ -99,7 +105,7 @@ func pathOf(name string, declared token.Pos) string { return name + strconv.Itoa
 func (s *shares) path(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:
-		obj := s.c.pass.TypesInfo.Uses[e]
+		obj := s.pass.TypesInfo.Uses[e]
 		if obj == nil {
 			return pathOf(e.Name, e.Pos()) // its declaration
 		}
@@ -111,7 +117,7 @@ func (s *shares) path(e ast.Expr) string {
 			return base + "." + e.Sel.Name
 		}
 	case *ast.CallExpr:
-		if s.c.pass.TypesInfo.Types[e.Fun].IsType() {
+		if s.pass.TypesInfo.Types[e.Fun].IsType() {
 			return s.path(e.Args[0]) // a conversion
 		}
 	default:
@@ -132,36 +138,17 @@ func (s *shares) param(e ast.Expr) *types.Var {
 	return nil
 }
 
-// baseOf returns the expression from which another selects a part, or nil.
-func baseOf(e ast.Expr) ast.Expr {
-	switch e := e.(type) {
-	case *ast.ParenExpr:
-		return e.X
-	case *ast.SelectorExpr:
-		return e.X
-	case *ast.IndexExpr:
-		return e.X
-	case *ast.SliceExpr:
-		return e.X
-	case *ast.StarExpr:
-		return e.X
-	case *ast.TypeAssertExpr:
-		return e.X
-	}
-	return nil
-}
-
 // writtenParam returns the parameter whose memory changes if an expression is assigned to, or nil:
 // that of the last pointer, slice or map on the way to the expression.
 func (s *shares) writtenParam(left ast.Expr) *types.Var {
 	for base := baseOf(left); base != nil; left, base = base, baseOf(base) {
 		switch left.(type) {
 		case *ast.StarExpr, *ast.SelectorExpr:
-			if is[*types.Pointer](s.c, base) {
+			if is[*types.Pointer](s.source, base) {
 				return s.param(base)
 			}
 		case *ast.IndexExpr:
-			if !is[*types.Array](s.c, base) {
+			if !is[*types.Array](s.source, base) {
 				return s.param(base)
 			}
 		}
@@ -186,28 +173,4 @@ func (s *shares) assign(left, right ast.Expr) {
 	}
 	maps.DeleteFunc(s.of, func(path string, _ *types.Var) bool { return strings.HasPrefix(path, to+".") })
 	maps.Copy(s.of, assigned)
-}
-
-// step records the assignments in a node.
-func (s *shares) step(n ast.Node) {
-	switch n := n.(type) {
-	case *ast.AssignStmt:
-		if n.Tok != token.ASSIGN && n.Tok != token.DEFINE {
-			return
-		}
-		for i, left := range n.Lhs {
-			var right ast.Expr
-			switch {
-			case len(n.Rhs) == len(n.Lhs):
-				right = n.Rhs[i]
-			case i == 0: // v, ok := m[k] and the like
-				right = n.Rhs[0]
-			}
-			s.assign(left, right)
-		}
-	case *ast.RangeStmt:
-		if n.Value != nil {
-			s.assign(n.Value, n.X)
-		}
-	}
 }
