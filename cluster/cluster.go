@@ -171,11 +171,13 @@ func (c *cluster) inject(e Event) error {
 	switch running := n.running.Load(); {
 	case !running && e.Kind != Restart && e.Kind != Wipe:
 		return nil // the node has already ended
-	case canPause && e.Kind == Pause:
+	case !canPause && (e.Kind == Pause || e.Kind == Resume):
+		return nil
+	case e.Kind == Pause:
 		c.injected[string(e.Kind)]++
 		p.Pause()
 		return nil
-	case canPause && e.Kind == Resume:
+	case e.Kind == Resume:
 		p.Resume()
 		return nil
 	case running:

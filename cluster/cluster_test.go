@@ -166,6 +166,17 @@ func nothingLeft(t *testing.T, goroutines, files int) {
 	}
 }
 
+// A node in this process cannot be paused. It must not be restarted instead.
+func TestPauseWithoutPauser(t *testing.T) {
+	r := run(t, cluster.Options{
+		System: deployed(t, "mark5", nil), Duration: 200 * time.Millisecond,
+		Events: []cluster.Event{{Kind: cluster.Pause, Agent: 3, At: 50 * time.Millisecond}, {Kind: cluster.Resume, Agent: 3, At: 100 * time.Millisecond}},
+	})
+	if r.Injected["pause"]+r.Injected["resume"] != 0 {
+		t.Errorf("%v injected", r.Injected)
+	}
+}
+
 // A node that has ended is not killed again.
 func TestKillsAreCountedOnce(t *testing.T) {
 	r := run(t, cluster.Options{
