@@ -20,8 +20,9 @@ import (
 // some agents have states of the first kind and, perhaps in other states, receive messages of the
 // second.
 type Coverage struct {
-	// Met contains the pairs for which a handler was called, sorted. It is nil if the report is Reduced;
-	// the other fields are the same with and without the reduction.
+	// Met contains the pairs for which a handler was called, sorted. It is nil if the report is Reduced.
+	// The reduction does not change the other fields of a complete search. If a search ends early, a
+	// reduced one can have covered more.
 	Met []Pair `json:"-"`
 
 	Pairs    int        `json:"pairs"`     // number of possible pairs of kinds

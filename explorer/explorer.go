@@ -106,7 +106,8 @@ type Options struct {
 	// Resume is a checkpoint from which the search continues. The report is the same as without
 	// the interruption. The system, Properties and KeepGoing must be the same as before; other
 	// options can differ. Explore returns an error if the behaviour of the agents has changed.
-	// It does not detect changes in the functions of properties.
+	// It does not detect changes in the functions of properties. Adding or removing Cover can change how
+	// many states the reduction saves.
 	Resume string
 
 	// Group connects this search with those of other processes; nil: this process searches alone. It

@@ -171,7 +171,7 @@ func TestPathsToFailuresNameHiddenSenders(t *testing.T) {
 	}
 	calls := 1
 	err := exploreFails(t, fails(func() int { calls++; return calls }), explorer.Options{})
-	for _, want := range []string{"{weight;1->3}", "{weight;2->3}"} {
+	for _, want := range []string{"agent 1 → agent 3  weight", "agent 2 → agent 3  weight"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("the error does not name %s: %s", want, err)
 		}

@@ -154,7 +154,7 @@ func findings(r, whole *explorer.Report) string {
 			fmt.Fprintln(&b, p.Name, p.Verdict, len(p.Witness))
 		}
 	}
-	if c := r.Coverage; c != nil {
+	if c := r.Coverage; c != nil && whole.Complete {
 		fmt.Fprintln(&b, c.Pairs, c.NeverMet, c.NeverSent, c.NeverTaken, c.NeverTested)
 	}
 	if r.ShortestHalt != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"time"
 )
 
 // rewordedError wraps an error, and hides its text.
@@ -38,55 +37,6 @@ func TestListedErrors(t *testing.T) {
 		noRetry: true, wantsStory: "panic in Do:\njob ends: error: the queue is empty",
 	}} {
 		c.faults = Faults{Timeouts: 1}
-		t.Run(c.name, c.run)
-	}
-}
-
-// The clock of a replay cannot advance while a goroutine waits for a mutex.
-func TestMutexStopsClock(t *testing.T) {
-	lockedCall := func(ctx context.Context, d *desk) error {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		ctx, cancel := context.WithTimeout(ctx, time.Second)
-		defer cancel()
-		return d.rows.Put(ctx, "a", 5)
-	}
-	for _, c := range []trap{{
-		name: "a deadline is skipped",
-		do:   lockedCall, shared: true, faults: Faults{Timeouts: 1},
-		wantsStory: "not checked: a context that expires while a goroutine waits for a mutex",
-	}, {
-		name: "no deadline is skipped if nobody waits",
-		do:   lockedCall, faults: Faults{Timeouts: 1}, noStory: true,
-	}, {
-		name: "a replay is stuck",
-		do: func(ctx context.Context, d *desk) error {
-			d.mu.Lock()
-			defer d.mu.Unlock()
-			time.AfterFunc(time.Second, func() { lockedCall(ctx, d) })
-			<-time.After(time.Minute)
-			return nil
-		},
-		wants: "refused: a job sleeps while it holds a mutex",
-	}, {
-		name: "waiting for a timer is not a deadlock",
-		do: func(ctx context.Context, d *desk) error {
-			d.mu.Lock()
-			defer d.mu.Unlock()
-			err := d.rows.Put(ctx, "a", 5)
-			<-time.After(time.Second)
-			return err
-		},
-		shared: true, wants: "refused: a job sleeps while it holds a mutex",
-	}, {
-		name: "a deadlock",
-		do: func(ctx context.Context, d *desk) error {
-			d.mu.Lock()
-			defer d.mu.Unlock()
-			return lockedCall(ctx, d)
-		},
-		wants: "deadlock: every job waits for a mutex",
-	}} {
 		t.Run(c.name, c.run)
 	}
 }

@@ -149,7 +149,7 @@ var ways = map[string]func(other bool) any{
 	"logger's prefix": func(o bool) any { return log.New(os.Stderr, strings.Repeat("x", one(o)), 0) },
 	"logger's writer": func(o bool) any {
 		if o {
-			return log.New(os.Stderr, "", 0)
+			return log.New(os.Stdin, "", 0) // not os.Stderr, which go test -json sets to os.Stdout
 		}
 		return log.New(os.Stdout, "", 0)
 	},

@@ -34,8 +34,8 @@ func (s *spaceOf[K]) needBatch() int64 {
 	deferred := s.effort.scaled(int64(len(s.deferred)))
 	fresh := batch.fresh + deferred.fresh
 	need := s.set.Need(fresh) + s.judge.Need(fresh, s.States)
-	need += 3 * batch.deferred * size // the lists of the workers and the space, which are copied when they grow
-	need += size * fresh              // the states in which properties must be evaluated
+	need += 6 * batch.deferred * size // the lists of the workers and the space, which are copied when they grow
+	need += 3 * size * fresh          // the states in which properties must be evaluated, likewise
 	for i, w := range s.workers {
 		emitted := batch.emitted / int64(len(s.workers))
 		if i == 0 { // it expands small batches and the deferred states

@@ -1,6 +1,7 @@
 package bfs
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -42,7 +43,7 @@ type predecessor struct {
 func (s *states[K]) before(to global.State, level int) (best global.State, move global.Move) {
 	var own predecessor
 	var f global.State
-	for _, k := range s.near(s.pack(to), s.set.Level(level)) {
+	for k := range s.near(s.pack(to), s.set.Level(level)) {
 		s.rel.Unpack(&k, &f)
 		if s.Checker.Beyond(&f) {
 			continue
@@ -73,17 +74,27 @@ func (s *states[K]) before(to global.State, level int) (best global.State, move 
 	return best, move
 }
 
-// near returns the consistent states in the ranges that differ from a state in at most one agent.
-func (s *states[K]) near(to K, ranges []stateset.Range) []K {
-	isNear, found := s.rel.Near(to), make([][]K, s.Workers)
-	stateset.Share(ranges, s.Workers, func(i int, part []stateset.Range) {
-		s.set.Each(part, func(k *K) {
-			if isNear(k) && !s.set.Excluded(k) {
-				found[i] = append(found[i], *k)
+// near yields the consistent states in the ranges that differ from a state in at most one agent.
+func (s *states[K]) near(to K, ranges []stateset.Range) iter.Seq[K] {
+	portion := 1 << 16 / len(to) // all states can be near, and memory can be short
+	isNear := s.rel.Near(to)
+	return func(yield func(K) bool) {
+		for from, n := 0, stateset.Total(ranges); from < n; from += portion {
+			found := make([][]K, s.Workers)
+			stateset.Share(stateset.Cut(ranges, from, from+portion), s.Workers, func(i int, part []stateset.Range) {
+				s.set.Each(part, func(k *K) {
+					if isNear(k) && !s.set.Excluded(k) {
+						found[i] = append(found[i], *k)
+					}
+				})
+			})
+			for _, k := range slices.Concat(found...) {
+				if !yield(k) {
+					return
+				}
 			}
-		})
-	})
-	return slices.Concat(found...)
+		}
+	}
 }
 
 // prefers reports whether a path through a state and a move is preferred to another.
