@@ -205,7 +205,7 @@ func (r *reporter) addPanic(report *Report) error {
 func (r *reporter) addCosts(report *Report) {
 	report.Seconds = r.Elapsed().Seconds()
 	report.StatesPerSecond = float64(report.States) / report.Seconds
-	if report.Workers = r.opts.Workers; !searches[r.opts.Search].parallel {
+	if report.Workers = r.opts.Workers; !searches[r.opts.Search].parallel && !r.KeepGoing {
 		report.Workers = 1
 	}
 	report.Workers = int(r.Sum(int64(report.Workers)))

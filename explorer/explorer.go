@@ -1,8 +1,8 @@
 // Package explorer searches every state that a system can reach.
 //
-// Explore starts in the start state of the system, and makes every possible move in every
-// state. It stops at the first state that violates a property, and reports the shortest path to
-// it. The report does not depend on the number of workers. A long search can write checkpoints,
+// Explore starts in the start states of the system, and makes every possible move in every
+// state. It stops after the first level in which a property is violated, and reports a shortest
+// path. The report does not depend on the number of workers. A long search can write checkpoints,
 // from which it can be resumed.
 package explorer
 

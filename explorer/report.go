@@ -101,7 +101,7 @@ type PropertyReport struct {
 	Kind    string       `json:"kind"`
 	Verdict Verdict      `json:"verdict"`
 	Tested  int64        `json:"tested_states"` // number of states to which it applied
-	Witness []trace.Step `json:"witness"`       // a shortest path to a state in which a sometimes property holds; nil if there is none
+	Witness []trace.Step `json:"witness"`       // a path to a state in which a sometimes property holds, a shortest one if found breadth first; nil if there is none
 
 	// WitnessStart is the start of the witness, if the system has several starts.
 	WitnessStart map[model.ID]string `json:"witness_start,omitzero"`

@@ -30,7 +30,7 @@ type walked struct {
 
 func (w *walked) last() stepper.State { return w.states[len(w.states)-1] }
 
-// retrace repeats a path with the stepper, which shares no code with the search. This ensures that
+// retrace repeats a path with the stepper, which shares no search code with the engine. This ensures that
 // every path is real. It returns a *HandlerError if a handler behaves differently than before.
 func (r *retracer) retrace(path global.Path) ([]trace.Step, *walked, error) {
 	st := stepper.With(r.Sys.Caller, r.Sys.Model, r.opts.HandlerTime)

@@ -73,7 +73,7 @@ type space interface {
 	// sample calls f for the states of one in so many combinations of the agents' states. The state
 	// is valid until f returns. count returns the numbers of states, halted states and inconsistent
 	// states.
-	sample(one uint64, f func(state *global.State))
+	sample(oneIn uint64, f func(state *global.State))
 	count() (states, halted, inconsistent int64)
 
 	graph(f *global.Fairness) property.Graph
@@ -106,7 +106,7 @@ func (b *base) search() error {
 		b.Checker.CloseLevel(space.order().Depth() + 1) // an incomplete level can also contain results
 	}
 	b.restore()
-	if b.reachesRuns() {
+	if b.shouldCheckLiveness() {
 		note, failed := b.Checker.CheckRuns(b.Ctx, space.graph)
 		switch {
 		case failed != nil && errors.Is(failed, b.Ctx.Err()):
@@ -158,9 +158,9 @@ func (b *base) first() (space, error) {
 	return space, nil
 }
 
-// reachesRuns reports whether to check properties of infinite runs. This is not possible if the
+// shouldCheckLiveness reports whether to check properties of infinite runs. This is not possible if the
 // search ended because of time or memory, and not necessary after another violation.
-func (b *base) reachesRuns() bool {
+func (b *base) shouldCheckLiveness() bool {
 	return b.Panic == nil && (b.Cut == nil || b.Cut.Name == "depth" || b.Cut.Name == "states") && !b.IsOver()
 }
 
@@ -208,7 +208,7 @@ func (b *base) newSpace(dead *reduce.Dead) (space, error) {
 		return nil, err
 	}
 	if b.States > 0 { // without any states, there would be nothing to report
-		if err := b.Enough(func() int64 { return b.needSpace(l) }); err != nil {
+		if err := b.CheckMemory(func() int64 { return b.needSpace(l) }); err != nil {
 			return nil, err
 		}
 	}

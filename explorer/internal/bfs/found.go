@@ -49,7 +49,7 @@ func (s *states[K]) each(ranges []stateset.Range, depth int, except map[K]bool, 
 			if !except[*k] {
 				x := stateset.Successor[K]{Key: *k}
 				if s.set.Excluded(k) {
-					x.Sleep[0] = 1
+					x.Sleep[0] = 1 // the unused sleep set says that the state is inconsistent
 				}
 				own = append(own, x)
 			}

@@ -24,7 +24,7 @@ func (s *states[K]) PathTo(to global.State, depth int) global.Path {
 		to, moves[d] = s.before(to, d)
 	}
 	for _, start := range s.Starts {
-		if s.reduction.leads(start, to) {
+		if s.reduction.equalExceptDead(start, to) {
 			to = start
 			break
 		}
@@ -53,7 +53,7 @@ func (s *states[K]) before(to global.State, level int) (best global.State, move 
 			continue // it was never expanded, because the search ended there
 		}
 		for i, m := range moves {
-			if s.reduction.leads(s.Sys.After(f, m), to) && (!own.Found || s.prefers(f, m, own.State, move)) {
+			if s.reduction.equalExceptDead(s.Sys.After(f, m), to) && (!own.Found || s.prefers(f, m, own.State, move)) {
 				own, move = predecessor{f.Clone(), i, true}, m
 			}
 		}
@@ -105,5 +105,5 @@ func (s *states[K]) prefers(f global.State, m global.Move, other global.State, t
 
 // MoveBetween implements search.Found.
 func (s *states[K]) MoveBetween(from, to global.State) global.Move {
-	return s.Sys.MoveWhere(from, func(m global.Move) bool { return s.reduction.leads(s.Sys.After(from, m), to) })
+	return s.Sys.MoveWhere(from, func(m global.Move) bool { return s.reduction.equalExceptDead(s.Sys.After(from, m), to) })
 }

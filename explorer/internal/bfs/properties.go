@@ -79,9 +79,9 @@ func (s *spaceOf[K]) countState(t *property.Tally, k *K, answers []property.Answ
 	return inconsistent
 }
 
-// settle merges the workers' results, and evaluates the properties in the states for which there
+// mergeResults merges the workers' results, and evaluates the properties in the states for which there
 // was no stored result.
-func (s *spaceOf[K]) settle() (total property.Tally, err error) {
+func (s *spaceOf[K]) mergeResults() (total property.Tally, err error) {
 	total = s.Checker.NewTally()
 	for _, w := range s.workers {
 		s.Checker.Merge(&total, &w.tally)

@@ -32,7 +32,7 @@ type found struct {
 // errReduce interrupts the search to look for dead messages.
 var errReduce = errors.New("it is time to look for dead messages")
 
-// newReduction returns a reduction that is never due if removing dead messages could change the result.
+// newReduction returns a reduction. It is disabled if removing dead messages could change the result.
 func newReduction(s *search.Search) *reduction {
 	r := &reduction{Dead: reduce.New(s.Sys.Table), due: s.ReduceFrom}
 	if len(s.Sys.Agents) == 1 || len(s.Sys.Model.Assumptions) > 0 || s.Sys.Model.Network.Ordered() ||
@@ -58,9 +58,9 @@ func (r *reduction) removes() *reduce.Dead {
 // strip removes the dead messages from a state.
 func (r *reduction) strip(f *global.State) { f.Net = r.Remove(f.Agents, f.Net) }
 
-// leads reports whether f equals to, except for dead messages that may have been removed from to.
+// equalExceptDead reports whether f equals to, except for dead messages that may have been removed from to.
 // All moves that are possible in to are then possible in f.
-func (r *reduction) leads(f, to global.State) bool {
+func (r *reduction) equalExceptDead(f, to global.State) bool {
 	if !r.Active {
 		return f.Equal(to)
 	}
@@ -245,7 +245,7 @@ func (b *base) restore() {
 
 // sample implements space. It selects states by value, not by number, so that the choice does not
 // depend on the order in which they were found.
-func (s *states[K]) sample(one uint64, f func(state *global.State)) {
+func (s *states[K]) sample(oneIn uint64, f func(state *global.State)) {
 	digests := make([][]uint64, len(s.Sys.Agents)) // by agent and state
 	for a := range s.Sys.Agents {
 		for i := range s.Sys.Agents[a].States {
@@ -260,7 +260,7 @@ func (s *states[K]) sample(one uint64, f func(state *global.State)) {
 		for a, field := range s.rel.Agents {
 			sum += digests[a][stateset.Get(k, field)]
 		}
-		if sum>>32%one == 0 {
+		if sum>>32%oneIn == 0 {
 			s.rel.Unpack(k, &state)
 			f(&state)
 		}

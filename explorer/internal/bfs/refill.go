@@ -39,7 +39,7 @@ func (w *worker[K]) put(f *global.State, inconsistent bool) {
 	if w.Out.Emit(&k, &awake); inconsistent {
 		w.inconsistent = append(w.inconsistent, k)
 	}
-	w.Out.Relieve()
+	w.Out.ScatterIfFull()
 }
 
 func (s *spaceOf[K]) put(f *global.State, inconsistent bool) { s.workers[0].put(f, inconsistent) }

@@ -34,7 +34,7 @@ type states[K stateset.Words] struct {
 	rel *packed.Relation[K]
 
 	// deferred contains states of the last batch that cannot be expanded yet, because a result is
-	// unknown; in all processes, those of all.
+	// unknown. Every process has the deferred states of the whole group.
 	deferred []stateset.Successor[K]
 }
 
@@ -106,7 +106,7 @@ func (s *spaceOf[K]) run() error {
 // the search can end here, and be resumed.
 func (s *spaceOf[K]) betweenBatches() error {
 	depth := s.depth()
-	if err := s.Pause(depth, s.left+s.growing); err != nil {
+	if err := s.CheckLimits(depth, s.left+s.growing); err != nil {
 		return err
 	}
 	if d := s.MaxDepth; d != nil && depth >= *d { // possible in a resumed search
@@ -114,7 +114,7 @@ func (s *spaceOf[K]) betweenBatches() error {
 		return search.ErrCut
 	}
 	s.trim()
-	if err := s.Enough(s.needBatch); err != nil {
+	if err := s.CheckMemory(s.needBatch); err != nil {
 		return err
 	}
 	if search.Gather(s.Peers, s.keeper.IsDue())[0] {
@@ -172,7 +172,7 @@ func (s *spaceOf[K]) nextLevel() (more bool, err error) {
 	if s.reduction.Active {
 		s.rel.Update()
 	}
-	s.set.Open()
+	s.set.Advance()
 	s.set.Sleep(s.usesSleepSets())
 	for _, o := range s.outboxes {
 		o.Shrink()
@@ -234,7 +234,7 @@ func (s *spaceOf[K]) collect(expanded int) error {
 	s.judge.Frozen = false
 	s.effort.fresh += own.States
 	var err error
-	if own.Tally, err = s.settle(); err != nil {
+	if own.Tally, err = s.mergeResults(); err != nil {
 		return err
 	}
 	own.Left, own.Growing = int64(s.set.Left()), int64(stateset.Total(s.set.Growing()))

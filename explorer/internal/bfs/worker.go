@@ -26,7 +26,7 @@ type worker[K stateset.Words] struct {
 	tally                         property.Tally
 	deferred                      []stateset.Successor[K]
 
-	selective bool           // some states must not be expanded; see isExpanded
+	selective bool           // some states must not be expanded; see admit
 	missing   bool           // a result for the current state is missing
 	current   property.Tally // for the current state, which can still be deferred
 
@@ -55,7 +55,7 @@ func (w *worker[K]) expandAll(ranges []stateset.Range) {
 			} else {
 				w.expand(&keys[i], &none)
 			}
-			w.Out.Relieve()
+			w.Out.ScatterIfFull()
 		}
 	})
 	w.Out.Flush()
@@ -63,7 +63,7 @@ func (w *worker[K]) expandAll(ranges []stateset.Range) {
 
 // expand expands a state, or defers it.
 func (w *worker[K]) expand(k, sleep *K) {
-	if w.selective && !w.isExpanded(k) {
+	if w.selective && !w.admit(k) {
 		return
 	}
 	w.missing = false
@@ -92,9 +92,9 @@ func (s *spaceOf[K]) isSelective() bool {
 	return s.set.Exclusions() > 0 || s.Sys.AnyHalted || s.Checker.HasBoundary()
 }
 
-// isExpanded reports whether a state is to be expanded: it is consistent, no agent is halted, and it is
+// admit reports whether a state is to be expanded: it is consistent, no agent is halted, and it is
 // within the boundary. If that is unknown, the state is deferred.
-func (w *worker[K]) isExpanded(k *K) bool {
+func (w *worker[K]) admit(k *K) bool {
 	if w.s.set.Excluded(k) || w.s.rel.Halted(k) {
 		return false
 	}
@@ -139,7 +139,7 @@ func (s *spaceOf[K]) expandDeferred() error {
 	if !s.rel.Fits(s.Demand()) {
 		return search.ErrOutgrown
 	}
-	if err := s.Enough(s.rel.NeedUpdate); err != nil {
+	if err := s.CheckMemory(s.rel.NeedUpdate); err != nil {
 		return err
 	}
 	s.rel.Update()
@@ -156,7 +156,7 @@ func (s *spaceOf[K]) expandDeferred() error {
 			if w.expand(&again[i].Key, &again[i].Sleep); s.Checker.Err != nil {
 				return s.Checker.Err
 			}
-			w.Out.Relieve()
+			w.Out.ScatterIfFull()
 		}
 		return nil
 	})
@@ -215,7 +215,7 @@ func (s *spaceOf[K]) resolve() error {
 			return err
 		}
 		s.Interrupted()
-		if err := cmp.Or(s.Agree(), s.Enough(func() int64 { return 0 })); err != nil {
+		if err := cmp.Or(s.Agree(), s.CheckMemory(func() int64 { return 0 })); err != nil {
 			return err
 		}
 	}

@@ -17,7 +17,8 @@ func (s System) End(p Path) State {
 	return at
 }
 
-// MoveWhere returns the greatest move of an expanded state for which f returns true. There must be one.
+// MoveWhere returns the last move of an expanded state, in the order of CompareMoves, for which f
+// returns true. There must be one.
 func (s System) MoveWhere(from State, f func(m Move) bool) Move {
 	moves, _ := s.Moves(from) // was called before, without an error
 	return slices.MaxFunc(slices.DeleteFunc(moves, func(m Move) bool { return !f(m) }), s.CompareMoves)

@@ -52,7 +52,7 @@ type State struct {
 
 	Own      []Transition // the moves without a message; valid if OwnKnown
 	OwnKnown bool
-	Omitted  uint8 // a bit mask of budgets; Own lacks the moves that need one of them, because user code fails on some of these
+	Omitted  uint8 // a bit mask of exhausted budgets whose moves were left out of Own, because a handler failed
 
 	known    []uint32       // messages whose moves are known, ascending
 	received [][]Transition // the moves with each of these messages

@@ -150,7 +150,7 @@ func (x *Expander[K]) make(k, sleep *K, e *effect[K], agent *agent[K]) (ok bool)
 			return true
 		}
 		if e.tr.Fate >= model.Breaks {
-			next = stateset.AndNot(&next, &agent.own)
+			next = stateset.AndNot(&next, &agent.toSelf)
 		}
 	}
 	for i := 0; i < len(next); i++ {

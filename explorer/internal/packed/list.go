@@ -62,7 +62,7 @@ func (x *Expander[K]) listMoves(k *K, f func(*Made[K])) (ok bool) {
 		}
 		name := r.nameOf(i, m)
 		if r.plain && l.sleeps && name >= 0 && stateset.HasBit(&l.sleep, name) {
-			l.skipped++ // most often, and its one move need not be looked up
+			l.skipped++ // the common case: the message has one move, so skip the lookup
 			continue
 		}
 		a := int(r.sys.Receivers[m])

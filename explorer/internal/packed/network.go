@@ -33,7 +33,7 @@ func (r *Relation[K]) deliverDense(next *K, agent *agent[K], message uint32, tr 
 		return false
 	}
 	if tr.Fate >= model.Breaks {
-		*next = stateset.AndNot(next, &agent.own)
+		*next = stateset.AndNot(next, &agent.toSelf)
 	}
 	for _, m := range tr.Sent {
 		if int(m) >= r.Messages || !r.Add(next, m) {

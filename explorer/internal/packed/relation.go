@@ -21,16 +21,16 @@ import (
 // Update, several goroutines can read it, each with its own Expander.
 type Relation[K stateset.Words] struct {
 	*stateset.Codec[K]
-	sys    global.System
-	agents []agent[K]
-	owners []*agent[K] // by bit: the agent of a field, or the receiver of a message
-	bag    bool
-	fifo   bool
-	plain  bool         // each message in flight has exactly one move, and no move needs a budget
-	byList bool         // moves are made one by one; see list.go
-	named  int          // by list: the number of bits that identify messages in sleep sets; see nameMoves
-	own    int          // by list: the number of further bits for the own moves of each agent
-	dead   *reduce.Dead // the messages to remove from successors, or nil
+	sys         global.System
+	agents      []agent[K]
+	owners      []*agent[K] // by bit: the agent of a field, or the receiver of a message
+	bag         bool
+	fifo        bool
+	plain       bool         // each message in flight has exactly one move, and no move needs a budget
+	byList      bool         // moves are made one by one; see list.go
+	named       int          // by list: the number of bits that identify messages in sleep sets; see nameMoves
+	ownMoveBits int          // by list: the number of further bits for the own moves of each agent
+	dead        *reduce.Dead // the messages to remove from successors, or nil
 
 	stale   map[localState]struct{} // states with new transitions since their rows were computed
 	results int                     // number of results included in the rows
@@ -45,13 +45,13 @@ type localState struct {
 // agent contains the position of an agent's state in a key, and its moves.
 type agent[K stateset.Words] struct {
 	stateset.Field
-	rows    []row[K] // by state; empty if byList is set
-	clear   K        // the bits of the field
-	mine    K        // the bits of the messages to this agent
-	own     K        // the messages of the agent to itself, with their counters
-	names   K        // the identifiers of its moves in sleep sets: the bits of mine, and of the field for own moves
-	wakes   K        // the identifiers of the moves that do not commute with its own
-	earlier K        // the identifiers of the moves of the agents before it
+	rows      []row[K] // by state; empty if byList is set
+	fieldMask K        // the bits of the field
+	inbox     K        // the bits of the messages to this agent
+	toSelf    K        // the messages of the agent to itself, with their counters
+	moveBits  K        // the identifiers of its moves in sleep sets: the bits of inbox, and of the field for own moves
+	wakes     K        // the identifiers of the moves that do not commute with its own
+	earlier   K        // the identifiers of the moves of the agents before it
 }
 
 // NewRelation returns the relation for a layout. If dead is not nil, successors do not contain dead
@@ -73,8 +73,8 @@ func NewRelation[K stateset.Words](sys global.System, l *stateset.Layout, dead *
 	for a := range r.agents {
 		agent := &r.agents[a]
 		agent.Field = l.Agents[a]
-		agent.clear[agent.Word] = agent.Mask()
-		agent.names = agent.clear
+		agent.fieldMask[agent.Word] = agent.Mask()
+		agent.moveBits = agent.fieldMask
 		for i := range agent.Width() {
 			r.owners[agent.Bit(i)] = agent
 		}
@@ -103,11 +103,11 @@ func (r *Relation[K]) learnMessages(from int) {
 			b := r.Bit(uint32(m))
 			agent := &r.agents[r.sys.Messages[m].To-1]
 			r.owners[b] = agent
-			stateset.SetBit(&agent.mine, b)
-			stateset.SetBit(&agent.names, b)
+			stateset.SetBit(&agent.inbox, b)
+			stateset.SetBit(&agent.moveBits, b)
 			if e := &r.sys.Messages[m]; e.From == e.To {
 				own := r.MessageMask(uint32(m))
-				agent.own = stateset.Or(&agent.own, &own)
+				agent.toSelf = stateset.Or(&agent.toSelf, &own)
 			}
 			for i := range agent.rows {
 				stateset.SetBit(&agent.rows[i].unknown, b)
@@ -117,13 +117,13 @@ func (r *Relation[K]) learnMessages(from int) {
 	var all, seen K // the identifiers of all moves, and of the observed ones
 	for a := range r.agents {
 		r.agents[a].earlier = all
-		all = stateset.Or(&all, &r.agents[a].names)
+		all = stateset.Or(&all, &r.agents[a].moveBits)
 		if r.sys.Observer.Sees(a) {
-			seen = stateset.Or(&seen, &r.agents[a].names)
+			seen = stateset.Or(&seen, &r.agents[a].moveBits)
 		}
 	}
 	for a := range r.agents {
-		if r.agents[a].wakes = r.agents[a].names; r.sys.Observer.Sees(a) {
+		if r.agents[a].wakes = r.agents[a].moveBits; r.sys.Observer.Sees(a) {
 			r.agents[a].wakes = stateset.Or(&r.agents[a].wakes, &seen)
 		}
 	}
@@ -240,7 +240,7 @@ func (r *Relation[K]) knowsOwnMoves(k *K) bool {
 func (r *Relation[K]) MaskOf(reads *global.Reads) (mask K) {
 	for a, read := range reads.Agents {
 		if read {
-			mask = stateset.Or(&mask, &r.agents[a].clear)
+			mask = stateset.Or(&mask, &r.agents[a].fieldMask)
 		}
 	}
 	if reads.Observer && r.sys.Observer != nil {
@@ -258,7 +258,7 @@ func (r *Relation[K]) MaskOf(reads *global.Reads) (mask K) {
 func (r *Relation[K]) Near(to K) func(k *K) bool {
 	var all K
 	for a := range r.agents {
-		all = stateset.Or(&all, &r.agents[a].clear)
+		all = stateset.Or(&all, &r.agents[a].fieldMask)
 	}
 	return func(k *K) bool {
 		differs := false
@@ -267,7 +267,7 @@ func (r *Relation[K]) Near(to K) func(k *K) bool {
 			if x == 0 {
 				continue
 			}
-			if differs || x&^r.owners[i<<6|bits.TrailingZeros64(x)].clear[i] != 0 {
+			if differs || x&^r.owners[i<<6|bits.TrailingZeros64(x)].fieldMask[i] != 0 {
 				return false
 			}
 			differs = true

@@ -63,7 +63,7 @@ func (r *Relation[K]) newRow(a int, state uint32) row[K] {
 	known := &r.sys.Agents[a].States[state]
 	b := rowBuilder[K]{Relation: r, localState: localState{a, state}}
 	row := &b.row
-	row.unknown, row.ownMoves = r.agents[a].mine, int32(len(known.Own))
+	row.unknown, row.ownMoves = r.agents[a].inbox, int32(len(known.Own))
 	if !r.plain {
 		row.counts = []count[K]{}
 	}
@@ -174,7 +174,7 @@ func (r *rowBuilder[K]) effect(message int, tr *local.Transition) effect[K] {
 	e := effect[K]{message: int32(message), tr: tr, fault: tr.Fault, silent: r.isSilent(tr, r.state)}
 	e.special = tr.Spends != 0 || tr.Number != local.Unseen || tr.Fate >= model.Breaks || tr.Fails
 	for i := range len(e.keep) {
-		e.keep[i] = ^r.agents[r.agent].clear[i]
+		e.keep[i] = ^r.agents[r.agent].fieldMask[i]
 	}
 	stateset.Put(&e.put, r.agents[r.agent].Field, tr.Next)
 	for _, m := range tr.Sent {

@@ -50,12 +50,12 @@ func (r *Relation[K]) nameMoves() {
 	if r.named = r.MostInFlight(); r.fifo {
 		r.named = max(0, min(len(r.Extra)-r.sys.QueuesAt(), 64*len(k)))
 	}
-	r.own = (64*len(k) - r.named) / len(r.agents)
+	r.ownMoveBits = (64*len(k) - r.named) / len(r.agents)
 	for a := range r.agents {
 		var none K
-		r.agents[a].names = none
-		for i := range r.own {
-			stateset.SetBit(&r.agents[a].names, r.nameOfOwn(a, i))
+		r.agents[a].moveBits = none
+		for i := range r.ownMoveBits {
+			stateset.SetBit(&r.agents[a].moveBits, r.nameOfOwn(a, i))
 		}
 	}
 }
@@ -74,10 +74,10 @@ func (r *Relation[K]) nameOf(i int, m uint32) int {
 
 // nameOfOwn returns the bit that identifies the i-th own move of an agent; -1 for none.
 func (r *Relation[K]) nameOfOwn(a, i int) int {
-	if i >= r.own {
+	if i >= r.ownMoveBits {
 		return -1
 	}
-	return r.named + a*r.own + i
+	return r.named + a*r.ownMoveBits + i
 }
 
 // prepareSleep sets l.wakes for the messages in l.net.

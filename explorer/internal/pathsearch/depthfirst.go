@@ -12,7 +12,9 @@ import (
 // repeats the search breadth first, to get the same result as package bfs. With KeepGoing, it only
 // searches breadth first, because it would not stop at a violation.
 func DepthFirst(s *search.Search) error {
-	if !s.KeepGoing {
+	if s.KeepGoing {
+		s.Notes = append(s.Notes, "the search was breadth first instead, because it does not stop at a violation")
+	} else {
 		if err := run(s, orders.depthFirst); err != nil {
 			return s.Finish(err)
 		}
@@ -99,15 +101,15 @@ func (d *depthFirstSearch[K]) search() error {
 func (d *depthFirstSearch[K]) enter(k *K) error {
 	depth := len(d.path)
 	fresh := d.set.Add(k)
-	over := d.set.Excluded(k)
+	excluded := d.set.Excluded(k)
 	if fresh {
-		if over = d.visit(k); over {
+		if excluded = d.visit(k); excluded {
 			d.set.Exclude(k)
 		}
 		if d.IsOver() {
 			return search.ErrCut
 		}
-		if err := d.Pause(depth, int64(len(d.left))); err != nil {
+		if err := d.CheckLimits(depth, int64(len(d.left))); err != nil {
 			d.Current = d.unpackPath()
 			return err
 		}
@@ -115,7 +117,7 @@ func (d *depthFirstSearch[K]) enter(k *K) error {
 			return err
 		}
 	}
-	if d.MaxDepth == nil && !fresh || over {
+	if d.MaxDepth == nil && !fresh || excluded {
 		return nil
 	}
 	if d.MaxDepth != nil {
@@ -134,7 +136,7 @@ func (d *depthFirstSearch[K]) enter(k *K) error {
 		return err
 	}
 	d.buffers[len(d.left)] = moves
-	if fresh {
+	if fresh { // an end that was first found at the depth limit is left to the final search breadth first
 		if len(moves) == 0 {
 			d.Terminal++
 		}

@@ -82,7 +82,7 @@ func run(s *search.Search, order func(orders) error) error {
 
 // visit checks a new state at the end of the path. It reports whether the search must not continue
 // from there: the state is inconsistent, halted or outside the boundary.
-func (s *pathSearch[K]) visit(k *K) (over bool) {
+func (s *pathSearch[K]) visit(k *K) (excluded bool) {
 	s.States++
 	s.Deepest = max(s.Deepest, len(s.path))
 	halted := s.rel.Halted(k)
@@ -116,7 +116,7 @@ func (s *pathSearch[K]) visit(k *K) (over bool) {
 // next.
 func (s *pathSearch[K]) record(i int, a property.Answer, k, next *K) {
 	p := &s.Checker.Properties[i]
-	if a.Tests() {
+	if a.Applies() {
 		p.Tested++
 	}
 	if !p.IsHit(a) {
@@ -212,5 +212,5 @@ func (s *pathSearch[K]) enoughForMore() error {
 	if s.States%portion != 0 {
 		return nil
 	}
-	return s.Enough(func() int64 { return s.set.Need(portion) + s.judge.Need(portion, s.States) + portion<<10 })
+	return s.CheckMemory(func() int64 { return s.set.Need(portion) + s.judge.Need(portion, s.States) + portion<<10 })
 }

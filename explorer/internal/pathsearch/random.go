@@ -149,7 +149,7 @@ func (r *randomSearch[K]) complete(w *walk[K]) error {
 			}
 		}
 		if fresh || n == 0 {
-			if err := r.Pause(n, 0); err != nil {
+			if err := r.CheckLimits(n, 0); err != nil {
 				return err
 			}
 		}

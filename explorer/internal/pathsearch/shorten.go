@@ -91,7 +91,7 @@ func (s shortener) isHit(i int, f global.State, moves []global.Move) bool {
 		return false
 	}
 	a, _ := s.Checker.Evaluate(i, &f)
-	return a == p.Found()
+	return a == p.HitAnswer()
 }
 
 // isHitBetween is isHit for a move from f to g.
@@ -101,5 +101,5 @@ func (s shortener) isHitBetween(i int, f, g global.State) bool {
 		return false
 	}
 	a, _, _ := s.Checker.EvaluateStep(i, &f, &g)
-	return a == p.Found()
+	return a == p.HitAnswer()
 }

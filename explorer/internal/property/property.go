@@ -37,7 +37,7 @@ type Hit struct {
 // Answer is the result of a property in a state or for a move.
 type Answer uint8
 
-// The answers. Unknown is none.
+// The answers. Unknown means that the property has not been evaluated yet.
 const (
 	Unknown       Answer = iota
 	NotApplicable        // the property does not apply
@@ -53,8 +53,8 @@ type Answers uint8
 // Applied contains the answers of a property that applied.
 const Applied Answers = 1<<Holds | 1<<Fails | 1<<Panics
 
-// Tests reports whether the property applied.
-func (a Answer) Tests() bool { return Applied>>a&1 != 0 }
+// Applies reports whether the property applied.
+func (a Answer) Applies() bool { return Applied>>a&1 != 0 }
 
 // Notable returns the answers for a state that need more than counting.
 func (p *Property) Notable() (notable Answers) {
@@ -107,7 +107,7 @@ func (p *Property) Forbids(a Answer) bool {
 	if a == Panics {
 		return p.Kind != model.KindSometimes || p.Nearest == nil || p.Nearest.Panics
 	}
-	return a == Fails && p.Kind == model.KindAlways
+	return a == Fails && p.ByState() && p.Kind != model.KindSometimes && !p.Kind.Liveness()
 }
 
 // IsHit reports whether an answer is the first violation, or the first time that a sometimes
@@ -122,8 +122,8 @@ func (p *Property) IsHit(a Answer) bool {
 	return p.Forbids(a) || p.Kind == model.KindSometimes && a == Holds
 }
 
-// Found returns the answer at Nearest.
-func (p *Property) Found() Answer {
+// HitAnswer returns the answer at Nearest.
+func (p *Property) HitAnswer() Answer {
 	switch {
 	case p.Nearest.Panics:
 		return Panics

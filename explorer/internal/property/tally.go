@@ -19,7 +19,7 @@ func (c *Checker) NewTally() Tally {
 
 // Count records an answer. If it is a hit, it calls hit to get the state or move.
 func (c *Checker) Count(t *Tally, i int, a Answer, hit func() *Hit) {
-	if a.Tests() {
+	if a.Applies() {
 		t.Tested[i]++
 	}
 	if c.Properties[i].IsHit(a) {
@@ -87,7 +87,7 @@ func (c *Checker) CloseLevel(level int) {
 		p := &c.Properties[i]
 		if p.growing != nil && p.Nearest == nil {
 			if p.Nearest, p.Depth = p.growing, level; !p.ByState() {
-				p.Depth = level - 1
+				p.Depth = level - 1 // moves and ends belong to the level being expanded
 			}
 			p.settled = p.Kind == model.KindSometimes && p.Applies == nil
 		}

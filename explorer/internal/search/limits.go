@@ -37,8 +37,8 @@ func (s *Search) Interrupted() bool {
 	return s.Cut != nil
 }
 
-// Pause checks the limits, and reports the progress. It returns ErrCut if the search must end.
-func (s *Search) Pause(depth int, frontier int64) error {
+// CheckLimits checks the limits, and reports the progress. It returns ErrCut if the search must end.
+func (s *Search) CheckLimits(depth int, frontier int64) error {
 	if !s.Interrupted() && s.MaxStates > 0 && s.States >= s.MaxStates {
 		s.cut("states")
 	}
@@ -53,8 +53,8 @@ func (s *Search) Pause(depth int, frontier int64) error {
 	return nil
 }
 
-// Enough returns ErrCut if the search may not use this number of additional bytes.
-func (s *Search) Enough(need func() int64) error {
+// CheckMemory returns ErrCut if the search may not use this number of additional bytes.
+func (s *Search) CheckMemory(need func() int64) error {
 	if s.MaxMemory == 0 || s.Allows(need()) {
 		return nil
 	}

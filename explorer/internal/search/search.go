@@ -3,6 +3,7 @@
 //
 // A search calls Begin, fills in the Result, and returns what Finish makes of its error. If it leaves
 // anything unexplored, it must set Left: with Left == 0, the report says that the search is complete.
+// The exception is a random search, which package explorer never reports as complete.
 package search
 
 import (
@@ -27,7 +28,7 @@ type Options struct {
 	KeepGoing bool
 	Seed      uint64
 
-	FirstWalk, WalkStride int // the numbers of the random walks: the first, and the difference of two
+	FirstWalk, WalkStride int // a random search makes the walks with the numbers FirstWalk + i*WalkStride
 
 	ReduceFrom   int64 // look for dead messages from this number of states on; 0: never
 	ReduceAlways bool  // remove dead messages even if this saves few states; for tests
@@ -129,7 +130,7 @@ type Found interface {
 	// PathTo returns a shortest path to a state at a depth.
 	PathTo(to global.State, depth int) global.Path
 
-	// MoveBetween returns the greatest move from one state to another.
+	// MoveBetween returns a move from one state to another: the last in the order of CompareMoves.
 	MoveBetween(from, to global.State) global.Move
 }
 

@@ -44,7 +44,7 @@ func (z *Sizes) Demand() stateset.Demand {
 
 // DemandNetwork increases the demand for the network of a state.
 func (z *Sizes) DemandNetwork(f *global.State) {
-	if z.InFlight > 0 {
+	if z.InFlight > 0 { // it stays 0 until all states have been surveyed
 		z.InFlight = max(z.InFlight, len(f.Net))
 	}
 	copies := 0 // additional copies of the current message

@@ -18,8 +18,8 @@ type Levels struct {
 	offset uint32 // and this number of states of this range
 }
 
-// Open completes the growing level, so that it can be expanded.
-func (l *Levels) Open() { l.starts = append(l.starts, len(l.ranges)) }
+// Advance completes the growing level, so that it can be expanded.
+func (l *Levels) Advance() { l.starts = append(l.starts, len(l.ranges)) }
 
 // Depth returns the level being expanded, or -1 before the first.
 func (l *Levels) Depth() int { return len(l.starts) - 2 }
@@ -82,7 +82,7 @@ func (l *Levels) Rebuild(depth int, add func(section int)) {
 		if add(i); i == depth {
 			l.MarkTaken()
 		} else {
-			l.Open()
+			l.Advance()
 		}
 	}
 	add(i)

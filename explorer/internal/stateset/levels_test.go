@@ -57,7 +57,7 @@ func TestLevels(t *testing.T) {
 				if last > 0 && taken < len(levels[last-1]) {
 					continue // a level starts only after the previous one is finished
 				}
-				l.Open()
+				l.Advance()
 				levels, taken = append(levels, nil), 0
 			}
 			checkLevels(t, &l, levels, taken)

@@ -43,7 +43,7 @@ func blockLength[K Words]() int {
 	return lineLength * max(1, blockBytes/16/len(k)/lineLength)
 }
 
-// Emit adds a successor. Call Relieve after the successors of each state.
+// Emit adds a successor. Call ScatterIfFull after the successors of each state.
 func (o *Outbox[K]) Emit(k, sleep *K) {
 	o.found = append(o.found, Successor[K]{})
 	x := &o.found[len(o.found)-1]
@@ -52,8 +52,8 @@ func (o *Outbox[K]) Emit(k, sleep *K) {
 	}
 }
 
-// Relieve distributes the successors if there are enough of them.
-func (o *Outbox[K]) Relieve() {
+// ScatterIfFull distributes the successors if there are enough of them.
+func (o *Outbox[K]) ScatterIfFull() {
 	if len(o.found) >= scattered {
 		o.scatter()
 	}

@@ -36,7 +36,7 @@ func TestSet(t *testing.T) {
 					t.Fatalf("%d states were added, not %d", n, added)
 				}
 			}
-			s.Open()
+			s.Advance()
 			got := map[key]key{}
 			s.EachRun(s.Level(s.Depth()), func(keys, sleep []key) {
 				for i, k := range keys {
