@@ -32,3 +32,12 @@ func TestReplayPossible(t *testing.T) {
 		}
 	}
 }
+
+// A step that can mean several moves is not skipped: the verdict would be "fixed" without a reason.
+func TestAmbiguousStepIsNotSkipped(t *testing.T) {
+	sys := offices("2:a 2:b")
+	o, skipped, err := trace.ReplayPossible(&sys, trace.Path{Steps: labels("Wipe 3", "{Note;1->2}")})
+	if err != nil || o.Verdict != trace.Diverged {
+		t.Errorf("%v, %v skipped, %v", o.Verdict, skipped, err)
+	}
+}

@@ -59,8 +59,8 @@ func Replay(sys *model.System, p Path) (Outcome, error) { return replay(sys, p, 
 
 // ReplayPossible replays a path of an algorithm that has changed since: a fix often
 // makes a move impossible. It skips impossible moves and returns their labels in order.
-// The path diverges only if none of its moves is possible. A loop without possible moves
-// is dropped.
+// The path diverges only if none of its moves is possible, or if a step can mean several
+// moves. A loop without possible moves is dropped.
 func ReplayPossible(sys *model.System, p Path) (o Outcome, skipped []string, err error) {
 	o, err = replay(sys, p, &skipped)
 	if err == nil && o.Verdict == Fixed && len(o.Made) == 0 && len(skipped) > 0 {
@@ -107,7 +107,7 @@ func (o *Outcome) replay(p Path, skipped *[]string) (err error) {
 			return err
 		}
 		choice, err := stepper.Find(choices, step.Label, step.Body)
-		if err != nil && skipped != nil {
+		if errors.Is(err, stepper.ErrNotPossible) && skipped != nil { // an ambiguous move can be the one that matters
 			*skipped = append(*skipped, step.Label)
 			o.Length--
 			continue
