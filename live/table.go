@@ -1,7 +1,6 @@
 package live
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/caulk-go/caulk/internal/call"
@@ -149,7 +148,11 @@ func (n *Nodes[N, M]) panicIfFailed() {
 func (n *Nodes[N, M]) replay(e *entry[N]) *N {
 	object := n.build(e)
 	if id, err := n.identity(object); err != nil || id != e.state.ID {
-		n.failNondeterministic(cmp.Or(e.object, n.build(e)), object)
+		first := e.object
+		if first == nil {
+			first = n.build(e)
+		}
+		n.failNondeterministic(first, object)
 	}
 	return object
 }

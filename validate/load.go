@@ -93,7 +93,11 @@ func load(name string, lines int) (*segment, error) {
 	if err != nil {
 		return nil, cannotRead(name, err)
 	}
-	reader := tracelog.NewReader(io.LimitReader(f, info.Size())) // a running node can append more
+	var text io.Reader = f
+	if info.Mode().IsRegular() { // a running node can append more
+		text = io.LimitReader(f, info.Size())
+	}
+	reader := tracelog.NewReader(text)
 	first, err := reader.Next()
 	if errors.Is(err, io.EOF) || errors.Is(err, tracelog.ErrCut) {
 		err = errNoHead

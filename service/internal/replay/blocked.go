@@ -19,7 +19,7 @@ import (
 // watchInterval is the time between two checks of a running replay.
 const watchInterval = 5 * time.Millisecond
 
-const sleepsWithMutex = "a job sleeps while it holds a mutex that another job waits for: time cannot advance then"
+const sleepsWithMutex = "a job sleeps while it holds a mutex that another job waits for: time cannot advance then (or it waits for a channel, which can be a timer or a deadlock)"
 
 // watch runs the bubble of a replay, and ends the search if a mutex blocks it.
 func (rp *Replayer) watch(r *replay, bubble func()) {
