@@ -2,12 +2,13 @@ package master
 
 import "github.com/caulk-go/caulk/model"
 
-func leases(name, summary, bug string, shorter bool) model.Algorithm {
+func leases(name, twin, summary, bug string, hasMargin bool) model.Algorithm {
 	return model.Algorithm{
 		Name:    name,
 		Summary: summary,
 		Doc:     docLease,
 		Source:  `Gray and Cheriton, "Leases" (SOSP 1989), sections 2 and 5`,
+		Twins:   []string{twin},
 		Bug:     bug,
 		Agents:  3, MinAgents: 2,
 		Params: []model.Param{
@@ -18,13 +19,13 @@ func leases(name, summary, bug string, shorter bool) model.Algorithm {
 		},
 		Make: func(c model.Config) model.System {
 			l := lease{length: c.Params["lease"], time: c.Params["time"], campaigns: c.Params["campaigns"]}
-			if shorter {
-				l.shorter = 2 * c.Params["drift"]
+			if hasMargin {
+				l.margin = 2 * c.Params["drift"]
 			}
 			s := model.System{
-				Observer:   watch(c.Params["drift"]),
+				Observer:   recordClocks(c.Params["drift"]),
 				Properties: []model.Property{oneMaster(), model.Sometimes("a master after another campaign", twoCampaigns)},
-				Bodies:     []any{Body{Type: "Ask"}, Body{Type: "Grant"}},
+				Bodies:     []any{Ask{}, Grant{}},
 			}
 			for range c.Agents {
 				s.Agents = append(s.Agents, model.Named("node", model.Of(l)))
@@ -34,12 +35,13 @@ func leases(name, summary, bug string, shorter bool) model.Algorithm {
 	}
 }
 
-func campaigns(name, summary, bug string, named bool) model.Algorithm {
+func campaigns(name, twin, summary, bug string, hasOracle bool) model.Algorithm {
 	return model.Algorithm{
 		Name:    name,
 		Summary: summary,
 		Doc:     docElection,
 		Source:  `Chandra, Hadzilacos and Toueg, "The weakest failure detector for solving consensus" (1996)`,
+		Twins:   []string{twin},
 		Bug:     bug,
 		Params:  []model.Param{{Name: "nodes", Doc: "nodes that may become master", Default: 3, Min: 2, Max: 5}},
 		Make: func(c model.Config) model.System {
@@ -49,15 +51,13 @@ func campaigns(name, summary, bug string, named bool) model.Algorithm {
 				model.Sometimes("a master", elected),
 				model.Eventually("a master is eventually elected", elected),
 			}}
-			for _, what := range []string{"Ask", "Grant", "Refuse", "Release"} {
-				s.Bodies = append(s.Bodies, Ballot{Type: what})
-			}
+			s.Bodies = []any{Ask{}, Grant{}, Refuse{}, Release{}}
 			for range nodes {
-				s.Agents = append(s.Agents, model.Named("node", model.Of(campaigner{nodes, named})))
+				s.Agents = append(s.Agents, model.Named("node", model.Of(voter{nodes, hasOracle})))
 			}
-			if named {
+			if hasOracle {
 				s.Agents = append(s.Agents, model.Named("oracle", model.Of(oracle{nodes, 1})))
-				s.Bodies = append(s.Bodies, Ballot{Type: "Trust"})
+				s.Bodies = append(s.Bodies, Trust{})
 			}
 			return s
 		},
@@ -66,16 +66,12 @@ func campaigns(name, summary, bug string, named bool) model.Algorithm {
 
 // Algorithms lists leases and campaigns, each followed by its broken twin.
 func Algorithms() []model.Algorithm {
-	all := []model.Algorithm{
-		leases("master", "a master with a lease, shorter than its voters' promise by what clocks may drift", "", true),
-		leases("master-drift", "master whose lease is as long as its voters' promise",
+	return []model.Algorithm{
+		leases("master", "master-drift", "a master with a lease, shorter than its voters' promise by what clocks may drift", "", true),
+		leases("master-drift", "master", "master whose lease is as long as its voters' promise",
 			"the master's clock is slow: its voters elect another one while it still considers itself the master", false),
-		campaigns("master-oracle", "campaigns of whoever an oracle trusts: there will be a master", "", true),
-		campaigns("master-duel", "campaigns of whoever wants: there may never be a master",
+		campaigns("master-oracle", "master-duel", "campaigns of whoever an oracle trusts: there will be a master", "", true),
+		campaigns("master-duel", "master-oracle", "campaigns of whoever wants: there may never be a master",
 			"all nodes vote for themselves, refuse each other, and start again, for ever", false),
 	}
-	for i := range all {
-		all[i].Twins = []string{all[i^1].Name}
-	}
-	return all
 }

@@ -28,48 +28,21 @@ Labels: M for the master, c for a candidate, v for one who gave its vote.`
 type Voter struct {
 	Self    model.ID
 	Others  []model.ID
-	Leader  Trust
-	Voted   bool // it has voted, and waits for the result
-	Asks    bool
+	Leader  Trust      // the latest that it has received; zero without an oracle
+	Voted   bool       // it has voted, and waits for the result
+	Asks    bool       // it is a candidate
 	Votes   []model.ID // the other nodes that have voted for it
 	Answers int
 	Master  bool
 }
 
-// Trust is the N-th leader that the oracle has named. Without an oracle, it is zero.
-type Trust struct {
-	N      int
-	Leader model.ID
-}
-
-// Ballot is the content of a message of a campaign: Ask, Grant, Refuse, Release, or the
-// oracle's Trust.
-type Ballot struct {
-	Type string
-	Trust
-}
-
-// Kind is its type.
-func (b Ballot) Kind() string { return b.Type }
-
-// Detail is the leader that the oracle names.
-func (b Ballot) Detail() string {
-	if b.Type != "Trust" {
-		return ""
-	}
-	return fmt.Sprint(b.Leader)
-}
-
-// Paper is a message of a campaign.
-type Paper = model.Message[Ballot]
-
-// campaigner is a node. With an oracle, it becomes a candidate only if the oracle names it.
-type campaigner struct {
+// voter is a node. With an oracle, it becomes a candidate only if the oracle names it.
+type voter struct {
 	nodes  int
 	oracle bool
 }
 
-func (c campaigner) Fresh(self model.ID, _ []model.ID, _ int) (Voter, []Paper) {
+func (c voter) Fresh(self model.ID, _ []model.ID, _ int) (Voter, []Message) {
 	v := Voter{Self: self}
 	for id := model.ID(1); int(id) <= c.nodes; id++ {
 		if id != self {
@@ -80,43 +53,43 @@ func (c campaigner) Fresh(self model.ID, _ []model.ID, _ int) (Voter, []Paper) {
 }
 
 // Actions makes the node a candidate when its timer expires.
-func (c campaigner) Actions() []model.Action[Voter, Ballot] {
-	return []model.Action[Voter, Ballot]{{Name: "campaign", Kind: model.Timer, Fair: true, Do: func(v Voter) (Voter, []Paper, bool) {
+func (c voter) Actions() []model.Action[Voter, Body] {
+	return []model.Action[Voter, Body]{{Name: "campaign", Kind: model.Timer, Fair: true, Do: func(v Voter) (Voter, []Message, bool) {
 		if v.Voted || v.Master || c.oracle && v.Leader.Leader != v.Self {
 			return v, nil, false
 		}
 		v.Voted, v.Asks = true, true
-		return v, v.tell(v.Others, "Ask"), true
+		return v, sendTo(v.Others, Ask{}), true
 	}}}
 }
 
-func (c campaigner) Receive(v Voter, m Paper) (Voter, []Paper) {
-	switch m.Body.Type {
-	case "Trust":
-		if m.Body.N > v.Leader.N {
-			v.Leader = m.Body.Trust
+func (c voter) Receive(v Voter, m Message) (Voter, []Message) {
+	switch b := m.Body.(type) {
+	case Trust:
+		if b.N > v.Leader.N {
+			v.Leader = b
 		}
-	case "Ask":
+	case Ask:
 		if v.Voted || v.Master {
-			return v, v.tell([]model.ID{m.From}, "Refuse")
+			return v, []Message{{To: m.From, Body: Refuse{}}}
 		}
 		v.Voted = true
-		return v, v.tell([]model.ID{m.From}, "Grant")
-	case "Release":
+		return v, []Message{{To: m.From, Body: Grant{}}}
+	case Release:
 		v.Voted = false
-	case "Grant", "Refuse":
-		v.Answers++
-		if m.Body.Type == "Grant" {
-			v.Votes = append(slices.Clone(v.Votes), m.From)
-			slices.Sort(v.Votes)
-		}
-		return v.count()
+	case Grant:
+		v.Votes = append(slices.Clone(v.Votes), m.From)
+		slices.Sort(v.Votes)
+		return v.countAnswer()
+	case Refuse:
+		return v.countAnswer()
 	}
 	return v, nil
 }
 
-// count ends a campaign when a majority has voted for the node, or all have answered.
-func (v Voter) count() (Voter, []Paper) {
+// countAnswer ends a campaign when a majority has voted for the node, or all have answered.
+func (v Voter) countAnswer() (Voter, []Message) {
+	v.Answers++
 	if v.Asks && len(v.Votes)+1 > (len(v.Others)+1)/2 {
 		v.Asks, v.Master = false, true
 	}
@@ -128,21 +101,13 @@ func (v Voter) count() (Voter, []Paper) {
 		v.Votes = nil
 		return v, nil
 	}
-	sent := v.tell(v.Votes, "Release")
+	sent := sendTo(v.Votes, Release{})
 	v.Voted, v.Asks, v.Votes = false, false, nil
 	return v, sent
 }
 
-func (v Voter) tell(to []model.ID, what string) []Paper {
-	var sent []Paper
-	for _, id := range to {
-		sent = append(sent, Paper{To: id, Body: Ballot{Type: what}})
-	}
-	return sent
-}
-
 // Label is the node's role.
-func (campaigner) Label(v Voter) string {
+func (voter) Label(v Voter) string {
 	switch {
 	case v.Master:
 		return "M"
@@ -157,24 +122,24 @@ func (campaigner) Label(v Voter) string {
 // oracle names a leader, and can name another one later.
 type oracle struct{ nodes, changes int }
 
-func (o oracle) Fresh(model.ID, []model.ID, int) (Trust, []Paper) {
+func (o oracle) Fresh(model.ID, []model.ID, int) (Trust, []Message) {
 	t := Trust{1, 1}
-	return t, o.tell(t)
+	return t, o.broadcast(t)
 }
 
-func (o oracle) Receive(t Trust, _ Paper) (Trust, []Paper) { return t, nil }
+func (o oracle) Receive(t Trust, _ Message) (Trust, []Message) { return t, nil }
 
-func (o oracle) Actions() []model.Action[Trust, Ballot] {
-	return []model.Action[Trust, Ballot]{{Name: "change", Kind: model.Input, Do: func(t Trust) (Trust, []Paper, bool) {
+func (o oracle) Actions() []model.Action[Trust, Body] {
+	return []model.Action[Trust, Body]{{Name: "change", Kind: model.Input, Do: func(t Trust) (Trust, []Message, bool) {
 		next := Trust{t.N + 1, model.ID(int(t.Leader)%o.nodes + 1)}
-		return next, o.tell(next), t.N <= o.changes
+		return next, o.broadcast(next), t.N <= o.changes
 	}}}
 }
 
-func (o oracle) tell(t Trust) []Paper {
-	var sent []Paper
+func (o oracle) broadcast(t Trust) []Message {
+	var sent []Message
 	for id := 1; id <= o.nodes; id++ {
-		sent = append(sent, Paper{To: model.ID(id), Body: Ballot{"Trust", t}})
+		sent = append(sent, Message{To: model.ID(id), Body: t})
 	}
 	return sent
 }

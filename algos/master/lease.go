@@ -26,22 +26,6 @@ them: an observer remembers that they did.
 Labels: M for a master, c for a candidate, v for one who gave its vote; then the
 time by its clock.`
 
-// Message is sent between nodes.
-type Message = model.Message[Body]
-
-// Body is the content of a message: Ask requests a vote, and Grant grants it. Both have
-// the number of the candidate's campaign.
-type Body struct {
-	Type     string
-	Campaign int
-}
-
-// Kind is its type.
-func (b Body) Kind() string { return b.Type }
-
-// Detail is the campaign.
-func (b Body) Detail() string { return fmt.Sprintf("n=%d", b.Campaign) }
-
 // Node is the state of a node. All times refer to its own clock.
 type Node struct {
 	Self   model.ID
@@ -61,7 +45,7 @@ type Node struct {
 // lease is a node that takes part in elections with leases.
 type lease struct {
 	length    int // of a voter's promise
-	shorter   int // the master's lease is this much shorter
+	margin    int // the master's lease is this much shorter
 	time      int // clocks stop at this time
 	campaigns int
 }
@@ -79,7 +63,7 @@ func (lease) Fresh(self model.ID, population []model.ID, _ int) (Node, []Message
 func (l lease) Actions() []model.Action[Node, Body] {
 	return []model.Action[Node, Body]{
 		{Name: "tick", Kind: model.Step, Do: l.tick},
-		{Name: "ask", Kind: model.Timer, Do: l.ask},
+		{Name: "ask", Kind: model.Timer, Do: l.campaign},
 	}
 }
 
@@ -97,28 +81,30 @@ func (l lease) tick(n Node) (Node, []Message, bool) {
 	return n, nil, true
 }
 
-// ask makes a node that may vote a candidate: it votes for itself.
-func (l lease) ask(n Node) (Node, []Message, bool) {
+// campaign makes a node that may vote a candidate: it votes for itself.
+func (l lease) campaign(n Node) (Node, []Message, bool) {
 	if n.Voted || n.Campaign == l.campaigns {
 		return n, nil, false
 	}
 	n.Voted, n.Promised = true, n.Clock+l.length
 	n.Campaign, n.Asks, n.Asked, n.Votes = n.Campaign+1, true, n.Clock, 1
-	var sent []Message
-	for _, id := range n.Others {
-		sent = append(sent, Message{To: id, Body: Body{"Ask", n.Campaign}})
-	}
-	return n, sent, true
+	return n, sendTo(n.Others, Ask{n.Campaign}), true
 }
 
 func (l lease) Receive(n Node, m Message) (Node, []Message) {
-	switch {
-	case m.Body.Type == "Ask" && !n.Voted:
+	switch b := m.Body.(type) {
+	case Ask:
+		if n.Voted {
+			return n, nil
+		}
 		n.Voted, n.Promised = true, n.Clock+l.length
-		return n, []Message{{To: m.From, Body: Body{"Grant", m.Body.Campaign}}}
-	case m.Body.Type == "Grant" && n.Asks && m.Body.Campaign == n.Campaign:
+		return n, []Message{{To: m.From, Body: Grant(b)}}
+	case Grant:
+		if !n.Asks || b.Campaign != n.Campaign {
+			return n, nil
+		}
 		n.Votes++
-		if until := n.Asked + l.length - l.shorter; n.Votes > (len(n.Others)+1)/2 {
+		if until := n.Asked + l.length - l.margin; n.Votes > (len(n.Others)+1)/2 {
 			n.Asks, n.Asked, n.Votes = false, 0, 0
 			if until > n.Clock {
 				n.Master = until
@@ -147,7 +133,7 @@ type Clocks struct {
 	Drifted bool // two clocks have differed by more than the allowed drift
 }
 
-func watch(drift int) model.Observer {
+func recordClocks(drift int) model.Observer {
 	return model.Observe(Clocks{At: map[model.ID]int{}}, func(c Clocks, e model.Event) Clocks {
 		c.At = maps.Clone(c.At)
 		c.At[e.Agent] = e.After.(Node).Clock
