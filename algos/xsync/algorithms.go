@@ -37,7 +37,7 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 				Restart: []model.ID{machine},
 				Budgets: map[model.Budget]int{model.Restarts: 1},
 				Properties: []model.Property{
-					notTakenBack(),
+					noLostDependency(),
 					model.Sometimes("q prints what p wrote", qPrints),
 				},
 				Bodies: []any{Output{}},
@@ -52,7 +52,7 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 
 // qPrints reports whether two outputs depend on the same write.
 func qPrints(v model.View) bool {
-	texts := model.StateOf[Seen](v, screen).Texts
+	texts := model.StateOf[Screen](v, screen).Texts
 	return len(texts) == 2 && slices.ContainsFunc(texts[0].Knows, func(w int) bool { return slices.Contains(texts[1].Knows, w) })
 }
 
@@ -60,12 +60,12 @@ func qPrints(v model.View) bool {
 func Algorithms() []model.Algorithm {
 	return append([]model.Algorithm{
 		entry("xsync", "output that waits for all writes that it depends on", "",
-			Variant{Holds: true, Files: true, Locks: true}),
+			Variant{Buffers: true, Files: true, Locks: true}),
 		entry("xsync-early", "xsync whose output waits for nothing",
 			"a user sees output that depends on a write, and a crash undoes the write", Variant{}),
 		entry("xsync-read", "xsync whose output waits for its own process's writes only",
-			"a process prints what it has read, and a crash undoes the write by another process", Variant{Holds: true, Locks: true}),
+			"a process prints what it has read, and a crash undoes the write by another process", Variant{Buffers: true, Locks: true}),
 		entry("xsync-lock", "xsync with locks that do not pass on what to wait for",
-			"a process prints that it has the lock, and a crash undoes what the previous holder wrote", Variant{Holds: true, Files: true}),
+			"a process prints that it has the lock, and a crash undoes what the previous holder wrote", Variant{Buffers: true, Files: true}),
 	}, speculators()...)
 }

@@ -12,53 +12,65 @@ import (
 // everything that depends on it is rolled back. Section numbers refer to the SOSP 2005
 // paper.
 
-// Guess selects the precautions of a speculating client. The correct algorithm has both.
-type Guess struct {
-	Holds  bool // the output of a speculative process is buffered (section 4.1)
-	Follow bool // a process that reads from a speculative one becomes speculative (section 4.3)
+// Speculation selects the precautions of a speculating client. The correct algorithm has both.
+type Speculation struct {
+	Buffers    bool // the output of a speculative process is buffered (section 4.1)
+	Propagates bool // a process that reads from a speculative one becomes speculative (section 4.3)
 }
 
-// Letter is a message of the client, the server and the screen.
-type Letter = model.Message[Note]
+// FileMessage is a message between the client, the file server and the screen.
+type FileMessage = model.Message[Body]
 
-// Note is the content of a message.
-type Note struct {
-	Type    string // Check (is this version current?), Answer (the current version) or Print
-	Version int
-}
+// Body is the content of a FileMessage.
+type Body interface{ model.Detailer }
 
-// Kind is its type.
-func (n Note) Kind() string { return n.Type }
+// The messages.
+type (
+	// Check asks the server whether the cached version is current.
+	Check struct{ Version int }
 
-// Detail is the version.
-func (n Note) Detail() string { return fmt.Sprintf("v%d", n.Version) }
+	// Answer is the current version.
+	Answer struct{ Version int }
+
+	// Print shows a version on the screen.
+	Print struct{ Version int }
+)
+
+// Detail is the version: v1.
+func (m Check) Detail() string { return fmt.Sprintf("v%d", m.Version) }
+
+// Detail is the version: v1.
+func (m Answer) Detail() string { return fmt.Sprintf("v%d", m.Version) }
+
+// Detail is the version: v1.
+func (m Print) Detail() string { return fmt.Sprintf("v%d", m.Version) }
 
 const server model.ID = 3
 
-// Share is the state of the file server: the version of the file.
-type Share int
+// File is the state of the file server: the version of the file.
+type File int
 
 type fileServer struct{ changes int }
 
-func (fileServer) Fresh(model.ID, []model.ID, int) (Share, []Letter) { return 1, nil }
+func (fileServer) Fresh(model.ID, []model.ID, int) (File, []FileMessage) { return 1, nil }
 
-func (fileServer) Receive(s Share, m Letter) (Share, []Letter) {
-	return s, []Letter{{To: m.From, Body: Note{"Answer", int(s)}}}
+func (fileServer) Receive(s File, m FileMessage) (File, []FileMessage) {
+	return s, []FileMessage{{To: m.From, Body: Answer{int(s)}}}
 }
 
 // Actions lets another client write the file.
-func (f fileServer) Actions() []model.Action[Share, Note] {
-	return []model.Action[Share, Note]{{Name: "change", Kind: model.Input, Do: func(s Share) (Share, []Letter, bool) {
+func (f fileServer) Actions() []model.Action[File, Body] {
+	return []model.Action[File, Body]{{Name: "change", Kind: model.Input, Do: func(s File) (File, []FileMessage, bool) {
 		return s + 1, nil, int(s) <= f.changes
 	}}}
 }
 
 // Label is the version.
-func (fileServer) Label(s Share) string { return fmt.Sprintf("v%d", int(s)) }
+func (fileServer) Label(s File) string { return fmt.Sprintf("v%d", int(s)) }
 
-// Desk is the state of the client: its cache, and two processes. Process p reads the file,
+// Client is the state of the client: its cache, and two processes. Process p reads the file,
 // and q reads from p.
-type Desk struct {
+type Client struct {
 	Cached int
 	Asking bool // the guess of p is being checked
 	Opens  int  // how often the file was opened
@@ -75,36 +87,36 @@ type Reader struct {
 	Printed bool
 }
 
-type desk struct {
-	Guess
+type client struct {
+	Speculation
 	opens int
 }
 
-func (desk) Fresh(model.ID, []model.ID, int) (Desk, []Letter) { return Desk{Cached: 1}, nil }
+func (client) Fresh(model.ID, []model.ID, int) (Client, []FileMessage) { return Client{Cached: 1}, nil }
 
-func (d desk) Actions() []model.Action[Desk, Note] {
-	step := func(name string, do func(Desk) (Desk, []Letter, bool)) model.Action[Desk, Note] {
-		return model.Action[Desk, Note]{Name: name, Kind: model.Step, Do: do}
+func (c client) Actions() []model.Action[Client, Body] {
+	step := func(name string, do func(Client) (Client, []FileMessage, bool)) model.Action[Client, Body] {
+		return model.Action[Client, Body]{Name: name, Kind: model.Step, Do: do}
 	}
-	return []model.Action[Desk, Note]{
-		step("p guesses", func(s Desk) (Desk, []Letter, bool) {
-			enabled := !s.Asking && s.Opens < d.opens
+	return []model.Action[Client, Body]{
+		step("p guesses", func(s Client) (Client, []FileMessage, bool) {
+			enabled := !s.Asking && s.Opens < c.opens
 			s.Asking, s.Opens = true, s.Opens+1
 			s.P = Reader{Version: s.Cached, Guessed: true}
-			return s, []Letter{{To: server, Body: Note{"Check", s.Cached}}}, enabled
+			return s, []FileMessage{{To: server, Body: Check{s.Cached}}}, enabled
 		}),
-		step("p tells q", func(s Desk) (Desk, []Letter, bool) {
+		step("p tells q", func(s Client) (Client, []FileMessage, bool) {
 			enabled := s.P.Version != 0 && s.Q.Version != s.P.Version
-			s.Q = Reader{Version: s.P.Version, Guessed: s.P.Guessed && d.Follow}
+			s.Q = Reader{Version: s.P.Version, Guessed: s.P.Guessed && c.Propagates}
 			return s, nil, enabled
 		}),
-		step("p prints", func(s Desk) (Desk, []Letter, bool) {
-			r, sent, enabled := d.print(&s, s.P)
+		step("p prints", func(s Client) (Client, []FileMessage, bool) {
+			r, sent, enabled := c.print(&s, s.P)
 			s.P = r
 			return s, sent, enabled
 		}),
-		step("q prints", func(s Desk) (Desk, []Letter, bool) {
-			r, sent, enabled := d.print(&s, s.Q)
+		step("q prints", func(s Client) (Client, []FileMessage, bool) {
+			r, sent, enabled := c.print(&s, s.Q)
 			s.Q = r
 			return s, sent, enabled
 		}),
@@ -112,33 +124,34 @@ func (d desk) Actions() []model.Action[Desk, Note] {
 }
 
 // print prints what a process has read. Speculative output is buffered.
-func (d desk) print(s *Desk, r Reader) (Reader, []Letter, bool) {
+func (c client) print(s *Client, r Reader) (Reader, []FileMessage, bool) {
 	enabled := r.Version != 0 && !r.Printed
 	r.Printed = true
-	if r.Guessed && d.Holds {
+	if r.Guessed && c.Buffers {
 		s.Held = append(slices.Clone(s.Held), r.Version)
 		return r, nil, enabled
 	}
-	return r, []Letter{{To: screen, Body: Note{"Print", r.Version}}}, enabled
+	return r, []FileMessage{{To: screen, Body: Print{r.Version}}}, enabled
 }
 
 // Receive handles the server's answer. If the guess was wrong, everything that depends on
 // it is rolled back, and p reads the file again.
-func (d desk) Receive(s Desk, m Letter) (Desk, []Letter) {
-	if m.Body.Type != "Answer" {
+func (c client) Receive(s Client, m FileMessage) (Client, []FileMessage) {
+	answer, ok := m.Body.(Answer)
+	if !ok {
 		return s, nil
 	}
-	is := m.Body.Version
-	right := s.P.Version == is
-	s.Asking, s.Cached, s.Confirmed = false, is, append(slices.Clone(s.Confirmed), is)
-	var sent []Letter
-	if right {
+	current := answer.Version
+	correct := s.P.Version == current
+	s.Asking, s.Cached, s.Confirmed = false, current, append(slices.Clone(s.Confirmed), current)
+	var sent []FileMessage
+	if correct {
 		for _, v := range s.Held {
-			sent = append(sent, Letter{To: screen, Body: Note{"Print", v}})
+			sent = append(sent, FileMessage{To: screen, Body: Print{v}})
 		}
 		s.P.Guessed, s.Q.Guessed = false, false
 	} else {
-		s.P = Reader{Version: is}
+		s.P = Reader{Version: current}
 		if s.Q.Guessed {
 			s.Q = Reader{}
 		}
@@ -148,7 +161,7 @@ func (d desk) Receive(s Desk, m Letter) (Desk, []Letter) {
 }
 
 // Label is what p and q have read, with ? for a guess.
-func (desk) Label(s Desk) string { return s.P.label() + s.Q.label() + " " }
+func (client) Label(s Client) string { return s.P.label() + s.Q.label() + " " }
 
 func (r Reader) label() string {
 	switch {
@@ -160,24 +173,27 @@ func (r Reader) label() string {
 	return fmt.Sprint(r.Version)
 }
 
-// Shown is the state of the screen: the versions that were printed.
-type Shown []int
+// Display is the state of the screen: the versions that were printed.
+type Display []int
 
-type wall struct{}
+type display struct{}
 
-func (wall) Fresh(model.ID, []model.ID, int) (Shown, []Letter) { return nil, nil }
-func (wall) Receive(s Shown, m Letter) (Shown, []Letter) {
-	return append(slices.Clone(s), m.Body.Version), nil
+func (display) Fresh(model.ID, []model.ID, int) (Display, []FileMessage) { return nil, nil }
+func (display) Receive(s Display, m FileMessage) (Display, []FileMessage) {
+	if b, ok := m.Body.(Print); ok {
+		s = append(slices.Clone(s), b.Version)
+	}
+	return s, nil
 }
 
 // Label is the versions.
-func (wall) Label(s Shown) string { return fmt.Sprint([]int(s)) }
+func (display) Label(s Display) string { return fmt.Sprint([]int(s)) }
 
-// notGuessed requires that the screen shows only confirmed versions.
-func notGuessed() model.Property {
+// onlyConfirmed requires that the screen shows only confirmed versions.
+func onlyConfirmed() model.Property {
 	p := model.Always("only confirmed versions are shown", func(v model.View) error {
-		confirmed := model.StateOf[Desk](v, machine).Confirmed
-		for _, version := range model.StateOf[Shown](v, screen) {
+		confirmed := model.StateOf[Client](v, machine).Confirmed
+		for _, version := range model.StateOf[Display](v, screen) {
 			if !slices.Contains(confirmed, version) {
 				return fmt.Errorf("the screen shows version %d, which the server never confirmed", version)
 			}
@@ -202,7 +218,7 @@ another client may change.
 Labels: the version that p and q have read, with ? for a guess and - for none;
 the versions on the screen; the one on the server.`
 
-func speculator(name, summary, bug string, g Guess) model.Algorithm {
+func speculator(name, summary, bug string, g Speculation) model.Algorithm {
 	a := model.Algorithm{
 		Name:    name,
 		Summary: summary,
@@ -216,15 +232,15 @@ func speculator(name, summary, bug string, g Guess) model.Algorithm {
 		},
 		Make: func(c model.Config) model.System {
 			return model.System{
-				Agents: []model.Node{model.Named("desk", model.Of(desk{g, c.Params["opens"]})), model.Named("wall", model.Of(wall{})), model.Named("file server", model.Of(fileServer{c.Params["changes"]}))},
+				Agents: []model.Node{model.Named("desk", model.Of(client{g, c.Params["opens"]})), model.Named("wall", model.Of(display{})), model.Named("file server", model.Of(fileServer{c.Params["changes"]}))},
 				Properties: []model.Property{
-					notGuessed(),
+					onlyConfirmed(),
 					model.Sometimes("q shows a correct guess", func(v model.View) bool {
-						s := model.StateOf[Desk](v, machine)
-						return s.Q.Printed && !s.Q.Guessed && slices.Contains(model.StateOf[Shown](v, screen), 1)
+						s := model.StateOf[Client](v, machine)
+						return s.Q.Printed && !s.Q.Guessed && slices.Contains(model.StateOf[Display](v, screen), 1)
 					}),
 				},
-				Bodies: []any{Note{Type: "Check"}, Note{Type: "Answer"}, Note{Type: "Print"}},
+				Bodies: []any{Check{}, Answer{}, Print{}},
 			}
 		},
 	}
@@ -236,10 +252,10 @@ func speculator(name, summary, bug string, g Guess) model.Algorithm {
 
 func speculators() []model.Algorithm {
 	return []model.Algorithm{
-		speculator("speculator", "a client that goes on with a guess, and takes back what depends on a wrong one", "", Guess{Holds: true, Follow: true}),
+		speculator("speculator", "a client that goes on with a guess, and takes back what depends on a wrong one", "", Speculation{Buffers: true, Propagates: true}),
 		speculator("speculator-leak", "speculator that prints what it only guessed",
-			"a guess is printed before the server has confirmed it", Guess{Follow: true}),
+			"a guess is printed before the server has confirmed it", Speculation{Propagates: true}),
 		speculator("speculator-pipe", "speculator whose second process does not depend on what it was told",
-			"a process prints what it received from another process that had guessed", Guess{Holds: true}),
+			"a process prints what it received from another process that had guessed", Speculation{Buffers: true}),
 	}
 }

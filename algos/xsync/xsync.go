@@ -39,9 +39,9 @@ func (o Output) Detail() string { return fmt.Sprintf("depends on writes %v", o.K
 
 // Variant selects the dependencies that a machine tracks. The correct algorithm tracks all of them.
 type Variant struct {
-	Holds bool // output waits for the writes of its process
-	Files bool // and for the writes that the process has read
-	Locks bool // and for those of the previous holder of the lock
+	Buffers bool // output waits for the writes of its process
+	Files   bool // and for the writes that the process has read
+	Locks   bool // and for those of the previous holder of the lock
 }
 
 // Machine is the state of the machine. The disk survives a crash.
@@ -95,20 +95,20 @@ func (k kernel) Actions() []model.Action[Machine, Output] {
 		{Name: "show", Kind: model.Step, Do: k.show},
 	}
 	for _, name := range []string{"p", "q"} {
-		of := func(does string, f func(m Machine, p Process) (Machine, Process, bool)) {
-			actions = append(actions, model.Action[Machine, Output]{Name: name + " " + does, Kind: model.Step, Do: func(m Machine) (Machine, []Message, bool) {
+		addStep := func(verb string, f func(m Machine, p Process) (Machine, Process, bool)) {
+			actions = append(actions, model.Action[Machine, Output]{Name: name + " " + verb, Kind: model.Step, Do: func(m Machine) (Machine, []Message, bool) {
 				m, p, enabled := f(m, m.process(name))
 				return m.with(name, p), nil, enabled
 			}})
 		}
-		of("locks", k.lock)
+		addStep("locks", k.lock)
 		if name == "p" {
-			of("writes", k.write)
+			addStep("writes", k.write)
 		} else {
-			of("reads", k.read)
+			addStep("reads", k.read)
 		}
-		of("unlocks", k.unlock)
-		of("prints", k.print)
+		addStep("unlocks", k.unlock)
+		addStep("prints", k.print)
 	}
 	return actions
 }
@@ -145,7 +145,7 @@ func (k kernel) show(m Machine) (Machine, []Message, bool) {
 	}
 	first := m.Held[0]
 	for _, w := range first.Waits {
-		if k.Holds && !slices.Contains(m.Disk, w) {
+		if k.Buffers && !slices.Contains(m.Disk, w) {
 			return m, nil, false
 		}
 	}
@@ -206,20 +206,20 @@ func union(a, b []int) []int {
 	return slices.Compact(all)
 }
 
-// Seen is the state of the screen: what the user has seen.
-type Seen struct{ Texts []Output }
+// Screen is the state of the screen: what the user has seen.
+type Screen struct{ Texts []Output }
 
 type user struct{}
 
-func (user) Fresh(model.ID, []model.ID, int) (Seen, []Message) { return Seen{}, nil }
+func (user) Fresh(model.ID, []model.ID, int) (Screen, []Message) { return Screen{}, nil }
 
-func (user) Receive(s Seen, m Message) (Seen, []Message) {
+func (user) Receive(s Screen, m Message) (Screen, []Message) {
 	s.Texts = append(slices.Clone(s.Texts), m.Body)
 	return s, nil
 }
 
 // Label is the writes that each text depends on.
-func (user) Label(s Seen) string {
+func (user) Label(s Screen) string {
 	var b strings.Builder
 	for _, o := range s.Texts {
 		fmt.Fprintf(&b, "%v", o.Knows)
@@ -227,11 +227,11 @@ func (user) Label(s Seen) string {
 	return b.String()
 }
 
-// notTakenBack requires that no visible output depends on a lost write.
-func notTakenBack() model.Property {
+// noLostDependency requires that no visible output depends on a lost write.
+func noLostDependency() model.Property {
 	p := model.Always("no output depends on a lost write", func(v model.View) error {
 		m := model.StateOf[Machine](v, machine)
-		for _, o := range model.StateOf[Seen](v, screen).Texts {
+		for _, o := range model.StateOf[Screen](v, screen).Texts {
 			for _, w := range o.Knows {
 				if !slices.Contains(m.Disk, w) && !slices.Contains(m.Journal, w) {
 					return fmt.Errorf("the screen shows output that depends on write %d, but a crash has lost this write", w)
