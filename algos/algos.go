@@ -1,4 +1,12 @@
 // Package algos lists the algorithms that caulk comes with.
+//
+// Paxos has three packages:
+//
+//   - paxos (mark0 to mark3) shows the method: it completes an algorithm rule by rule,
+//     and keeps the mistakes of the article that it follows.
+//   - synod (mark4 to mark6, paxossynod, paxosregister) is Lamport's algorithm for one
+//     value. Start here to learn Paxos.
+//   - paxoslog (mark7) chooses a log of values, and runs as a store on a real network.
 package algos
 
 import (

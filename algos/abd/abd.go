@@ -31,7 +31,7 @@ func Algorithms() []model.Algorithm {
 			Twins:   []string{"abd"},
 			Bug:     "a reader does not write back: a later read returns an older value",
 			Params:  params(2),
-			Make:    reader{hasty: true}.system,
+			Make:    reader{noWriteBack: true}.system,
 		},
 		{
 			Name:    "abd-crashes",
@@ -50,7 +50,7 @@ func Algorithms() []model.Algorithm {
 			Twins:   []string{"abd-crashes"},
 			Bug:     "the writer waits for all replicas: after one crash, a write never ends",
 			Params:  params(1),
-			Make:    reader{all: true}.crashing,
+			Make:    reader{waitsForAll: true}.crashing,
 		},
 	}
 }
@@ -160,7 +160,7 @@ func (r writer) Actions() []model.Action[Writer, Body] {
 	return []model.Action[Writer, Body]{{Name: "write", Kind: model.Input, Do: func(w Writer) (Writer, []Message, bool) {
 		enabled := !w.Writing && w.Value < r.writes
 		w = Writer{w.Value + 1, true, model.IDSet{}}
-		return w, tell(r.replicas, Store{w.Value}), enabled
+		return w, broadcast(r.replicas, Store{w.Value}), enabled
 	}}}
 }
 
@@ -201,9 +201,9 @@ const (
 )
 
 type reader struct {
-	replicas int
-	hasty    bool // it does not write back: a bug
-	all      bool // the writer waits for all replicas: a bug
+	replicas    int
+	noWriteBack bool // it does not write back: a bug
+	waitsForAll bool // the writer waits for all replicas: a bug
 }
 
 func (reader) Fresh(model.ID, []model.ID, int) (Reader, []Message) { return Reader{}, nil }
@@ -213,7 +213,7 @@ func (r reader) Actions() []model.Action[Reader, Body] {
 	return []model.Action[Reader, Body]{{Name: "read by", Kind: model.Input, Do: func(s Reader) (Reader, []Message, bool) {
 		enabled := s.Phase == Idle
 		s.Phase, s.Answers = Asking, model.IDSet{}
-		return s, tell(r.replicas, Ask{}), enabled
+		return s, broadcast(r.replicas, Ask{}), enabled
 	}}}
 }
 
@@ -227,10 +227,10 @@ func (r reader) Receive(s Reader, m Message) (Reader, []Message) {
 		if s.Answers = s.Answers.With(m.From); !r.majority(s) {
 			return s, nil
 		}
-		if r.hasty {
+		if r.noWriteBack {
 			return Reader{Phase: Done, Value: s.Value}, nil
 		}
-		return Reader{WritingBack, s.Value, model.IDSet{}}, tell(r.replicas, Store{s.Value})
+		return Reader{WritingBack, s.Value, model.IDSet{}}, broadcast(r.replicas, Store{s.Value})
 	case Stored:
 		if s.Phase != WritingBack || b.Value != s.Value {
 			return s, nil
@@ -257,7 +257,7 @@ func (reader) Label(s Reader) string {
 	return "."
 }
 
-func tell(replicas int, body Body) []Message {
+func broadcast(replicas int, body Body) []Message {
 	var sent []Message
 	for id := model.ID(1); int(id) <= replicas; id++ {
 		sent = append(sent, Message{To: id, Body: body})

@@ -38,7 +38,7 @@ func (r reader) system(c model.Config) model.System {
 	r.replicas = c.Params["replicas"]
 	s := model.System{Agents: slices.Repeat([]model.Node{model.Named("replica", model.Of(replica{}))}, r.replicas)}
 	needed := r.replicas/2 + 1
-	if r.all {
+	if r.waitsForAll {
 		needed = r.replicas
 	}
 	s.Agents = append(s.Agents, model.Named("writer", model.Of(writer{r.replicas, c.Params["writes"], needed})))

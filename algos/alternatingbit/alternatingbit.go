@@ -184,7 +184,7 @@ func (r receiver) Receive(s Receiver, m Message) (Receiver, []Message) {
 	if !ok {
 		return s, nil
 	}
-	if due := len(s.Delivered) + 1; d.Bit == r.bit(due) && due <= r.data+1 {
+	if expected := len(s.Delivered) + 1; d.Bit == r.bit(expected) && expected <= r.data+1 {
 		s.Delivered = append(slices.Clone(s.Delivered), d.Value)
 	} else if r.silent {
 		return s, nil

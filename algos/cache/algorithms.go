@@ -71,7 +71,7 @@ func Algorithms() []model.Algorithm {
 func system(c model.Config, v Variant) model.System {
 	s := model.System{
 		Agents:   []model.Node{model.Named("database", model.Of(db{})), model.Named("cache", model.Of(server{v})), model.Named("writer", model.Of(setter{v, c.Params["writes"]}))},
-		Observer: model.Observe(Past{Floor: map[model.ID]int{}}, observe),
+		Observer: model.Observe(History{Floor: map[model.ID]int{}}, observe),
 		Properties: []model.Property{
 			fresh(),
 			model.Sometimes("a hit after a write", hitAfterWrite),
@@ -84,8 +84,8 @@ func system(c model.Config, v Variant) model.System {
 	return s
 }
 
-// Past is the state of the observer.
-type Past struct {
+// History is the state of the observer.
+type History struct {
 	Over  int              // the version of the last complete write
 	Floor map[model.ID]int // for each read in progress: the value of Over at its start
 	Stale Stale            // the first stale read
@@ -98,7 +98,7 @@ type Stale struct {
 	Got, Over int
 }
 
-func observe(p Past, e model.Event) Past {
+func observe(p History, e model.Event) History {
 	switch after := e.After.(type) {
 	case Writing:
 		if after.Step == "" {
@@ -126,7 +126,7 @@ func observe(p Past, e model.Event) Past {
 
 func fresh() model.Property {
 	p := model.Always("fresh", func(v model.View) error {
-		if s := model.ObserverOf[Past](v).Stale; s != (Stale{}) {
+		if s := model.ObserverOf[History](v).Stale; s != (Stale{}) {
 			return fmt.Errorf("agent %d read version %d, although version %d had been written before the read began", s.Reader, s.Got, s.Over)
 		}
 		return nil
@@ -135,4 +135,4 @@ func fresh() model.Property {
 	return p
 }
 
-func hitAfterWrite(v model.View) bool { return model.ObserverOf[Past](v).Hits }
+func hitAfterWrite(v model.View) bool { return model.ObserverOf[History](v).Hits }

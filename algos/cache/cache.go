@@ -80,25 +80,25 @@ type Variant struct {
 	SetsWait       bool // a write is complete only when the cache has answered
 }
 
-// Truth is the state of the database: the version.
-type Truth int
+// Database is the state of the database: the version.
+type Database int
 
 type db struct{}
 
-func (db) Fresh(model.ID, []model.ID, int) (Truth, []Message) { return 0, nil }
+func (db) Fresh(model.ID, []model.ID, int) (Database, []Message) { return 0, nil }
 
-func (db) Receive(t Truth, m Message) (Truth, []Message) {
+func (db) Receive(d Database, m Message) (Database, []Message) {
 	switch b := m.Body.(type) {
 	case Update:
-		return Truth(b.Version), []Message{{To: m.From, Body: Updated{}}}
+		return Database(b.Version), []Message{{To: m.From, Body: Updated{}}}
 	case Fetch:
-		return t, []Message{{To: m.From, Body: Fetched{int(t)}}}
+		return d, []Message{{To: m.From, Body: Fetched{int(d)}}}
 	}
-	return t, nil
+	return d, nil
 }
 
 // Label is the version.
-func (db) Label(t Truth) string { return version(int(t)) }
+func (db) Label(d Database) string { return version(int(d)) }
 
 // Entry is the state of the cache.
 type Entry struct {

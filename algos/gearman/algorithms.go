@@ -68,9 +68,9 @@ func system(c model.Config, v Variant) model.System {
 	p := Population{Servers: ids(c.Params["servers"]), Workers: ids(c.Params["workers"])}
 	p.Database = next + 1
 	transactions := c.Params["transactions"]
-	whole := func(v model.View) bool { return len(model.StateOf[Copy](v, p.Database).Log) == transactions }
-	some := model.Sometimes("every transaction is applied", whole)
-	all := model.Eventually("every transaction is eventually applied", whole) // after the last crash of a worker
+	allApplied := func(v model.View) bool { return len(model.StateOf[Copy](v, p.Database).Log) == transactions }
+	some := model.Sometimes("every transaction is applied", allApplied)
+	all := model.Eventually("every transaction is eventually applied", allApplied) // after the last crash of a worker
 	s := model.System{
 		Agents:     []model.Node{model.Named("plugin", model.Of(plugin{p, transactions}))},
 		Network:    model.Fifo,

@@ -99,7 +99,7 @@ func (jobServer) Receive(j Jobs, m Message) (Jobs, []Message) {
 	case Submit:
 		j.Queue = append(slices.Clone(j.Queue), b.Tx)
 	case Hello: // the worker has lost its job, if it had one
-		if tx, vanished := doing[m.From]; vanished {
+		if tx, wasBusy := doing[m.From]; wasBusy {
 			j.Queue = slices.Insert(slices.Clone(j.Queue), 0, tx)
 		}
 		j.free(m.From)

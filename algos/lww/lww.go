@@ -221,7 +221,7 @@ func (r register) system(c model.Config) model.System {
 	r.replicas, r.writes, r.skew = c.Params["replicas"], c.Params["writes"], c.Params["skew"]
 	s := model.System{
 		Agents:     append(slices.Repeat([]model.Node{model.Named("replica", model.Of(replica{r}))}, r.replicas), model.Named("client", model.Of(client{r}))),
-		Properties: []model.Property{kept(), r.lastWins()},
+		Properties: []model.Property{noLostWrite(), r.lastWins()},
 		Bodies:     []any{Write{}, Written{}, Replicate{}},
 	}
 	if r.writes > 1 {
@@ -237,8 +237,8 @@ func (r register) system(c model.Config) model.System {
 	return s
 }
 
-// kept requires that no earlier write wins over an acknowledged one.
-func kept() model.Property {
+// noLostWrite requires that no earlier write wins over an acknowledged one.
+func noLostWrite() model.Property {
 	p := model.Always("no acknowledged write is lost", func(v model.View) error {
 		for id, s := range model.StatesOf[Replica](v) {
 			if s.Value < s.Acknowledged {

@@ -39,8 +39,8 @@ func RicartAgrawalaTie() model.Algorithm {
 const ricartAgrawalaTieDoc = `Mutual exclusion by Ricart and Agrawala, without a rule for two requests of the
 same time: each of the two processes replies to the other.`
 
-// Asker is the state of a process.
-type Asker struct {
+// Process is the state of a process.
+type Process struct {
 	Self     model.ID
 	Others   []model.ID
 	Clock    int        // the latest time that it has seen
@@ -56,33 +56,33 @@ type ricart struct {
 	tie     bool // the bug
 }
 
-func (r ricart) Fresh(self model.ID, population []model.ID, _ int) (Asker, []Message) {
-	return Asker{Self: self, Others: without(population, self), Entries: r.entries}, nil
+func (r ricart) Fresh(self model.ID, population []model.ID, _ int) (Process, []Message) {
+	return Process{Self: self, Others: without(population, self), Entries: r.entries}, nil
 }
 
 // Actions lets a process request the critical section at any time, and leave it.
-func (r ricart) Actions() []model.Action[Asker, Body] {
-	return []model.Action[Asker, Body]{
+func (r ricart) Actions() []model.Action[Process, Body] {
+	return []model.Action[Process, Body]{
 		{Name: "request", Kind: model.Input, Do: r.request},
 		{Name: "leave", Kind: model.Step, Fair: true, Do: r.leave},
 	}
 }
 
-func (ricart) request(a Asker) (Asker, []Message, bool) {
+func (ricart) request(a Process) (Process, []Message, bool) {
 	enabled := a.Entries > 0 && !a.waiting() && !a.Inside
 	a.Clock++
 	a.Entries--
 	a.Since, a.Awaited = a.Clock, len(a.Others)
-	return a, tell(a.Others, Request{a.Since}), enabled
+	return a, sendTo(a.Others, Request{a.Since}), enabled
 }
 
-func (ricart) leave(a Asker) (Asker, []Message, bool) {
+func (ricart) leave(a Process) (Process, []Message, bool) {
 	enabled, waiting := a.Inside, a.Deferred
 	a.Inside, a.Deferred = false, nil
-	return a, tell(waiting, Reply{}), enabled
+	return a, sendTo(waiting, Reply{}), enabled
 }
 
-func (r ricart) Receive(a Asker, m Message) (Asker, []Message) {
+func (r ricart) Receive(a Process, m Message) (Process, []Message) {
 	switch b := m.Body.(type) {
 	case Request:
 		a.Clock = max(a.Clock, b.Time)
@@ -103,22 +103,22 @@ func (r ricart) Receive(a Asker, m Message) (Asker, []Message) {
 }
 
 // first reports whether the process's own request has priority over another one.
-func (r ricart) first(a Asker, other model.ID, time int) bool {
+func (r ricart) first(a Process, other model.ID, time int) bool {
 	if r.tie {
 		return a.Since < time
 	}
 	return earlier(a.Since, a.Self, time, other)
 }
 
-func (a Asker) waiting() bool { return a.Since > 0 }
-func (a Asker) inside() bool  { return a.Inside }
+func (a Process) waiting() bool { return a.Since > 0 }
+func (a Process) inside() bool  { return a.Inside }
 
 // Label is what the process does, and its clock.
-func (ricart) Label(a Asker) string { return label(a, a.Clock) }
+func (ricart) Label(a Process) string { return label(a, a.Clock) }
 
 func (r ricart) system(c model.Config) model.System {
 	r.entries = c.Params["entries"]
-	s := system[Asker](c, model.Of(r), model.Bag)
+	s := system[Process](c, model.Of(r), model.Bag)
 	s.Bodies = []any{Request{}, Reply{}}
 	return s
 }

@@ -158,18 +158,18 @@ func (r replica) Receive(s Set, m Message) (Set, []Message) {
 	s.Waiting = append(slices.DeleteFunc(slices.Clone(s.Waiting), func(p Operation) bool { return p.Tag == o.Tag }), o)
 	slices.SortFunc(s.Waiting, func(o, p Operation) int { return o.compare(p.Tag) })
 	for {
-		i := slices.IndexFunc(s.Waiting, s.due)
+		i := slices.IndexFunc(s.Waiting, s.deliverable)
 		if i < 0 {
 			return s, nil
 		}
-		due := s.Waiting[i]
+		deliverable := s.Waiting[i]
 		s.Waiting = slices.Delete(s.Waiting, i, i+1)
-		s = s.apply(due)
+		s = s.apply(deliverable)
 	}
 }
 
-// due reports whether all dependencies of an operation are applied.
-func (s Set) due(o Operation) bool {
+// deliverable reports whether all dependencies of an operation are applied.
+func (s Set) deliverable(o Operation) bool {
 	applied := s.applied()
 	for _, id := range slices.Sorted(maps.Keys(o.After)) {
 		if applied[id] < o.After[id] {

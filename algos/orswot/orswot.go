@@ -46,8 +46,8 @@ type Replica struct {
 	Joined  []Dot // the updates that it has merged, ascending; only properties read them
 }
 
-// took returns the replica after it has merged an update.
-func (v replica) took(r Replica, u Update) Replica {
+// merge returns the replica after it has merged an update.
+func (v replica) merge(r Replica, u Update) Replica {
 	r.Set = v.join(r.Set, u.Delta)
 	if at, found := slices.BinarySearchFunc(r.Joined, u.Dot, Dot.compare); !found {
 		r.Joined = slices.Insert(slices.Clone(r.Joined), at, u.Dot)
@@ -73,7 +73,7 @@ func (replica) Fresh(self model.ID, population []model.ID, _ int) (Replica, []Me
 }
 
 func (v replica) Receive(r Replica, m Message) (Replica, []Message) {
-	return v.took(r, m.Body), nil
+	return v.merge(r, m.Body), nil
 }
 
 // join is Join, with the bug if the variant has it.
@@ -110,7 +110,7 @@ func (v replica) Actions() []model.Action[Replica, Update] {
 			}
 			r.Updates++
 			u := Update{Dot{r.Self, r.Updates}, delta(r)}
-			r = v.took(r, u)
+			r = v.merge(r, u)
 			var sent []Message
 			for _, id := range r.Others {
 				sent = append(sent, Message{To: id, Body: u})

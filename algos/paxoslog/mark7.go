@@ -13,18 +13,18 @@ import (
 
 // Algorithms lists mark7, followed by its broken twins.
 func Algorithms() []model.Algorithm {
-	all := []model.Algorithm{
-		entry("mark7", "many values: a log of batches, a master, and a linearizable store", mark7Doc,
-			"", server{}, 1, "mark7-twice", "mark7-localread"),
-		entry("mark7-twice", "mark7 whose store does not record which slots it contains", twiceDoc,
-			"a restarted server applies log entries that its store already contains: a value is appended twice",
-			server{forgetsApplied: true}, 2, "mark7"),
-		entry("mark7-localread", "mark7 whose master answers reads from its own store", localReadDoc,
-			"a master that has been replaced answers a read: a later read returns an older value",
-			server{readsLocally: true}, 2, "mark7"),
-	}
-	all[1].BugFlags = "--restart 1,2 --max-restarts 1"
-	return all
+	a := entry("mark7", "many values: a log of batches, a master, and a linearizable store", mark7Doc,
+		"", server{}, 1, "mark7-twice", "mark7-localread")
+
+	twice := entry("mark7-twice", "mark7 whose store does not record which slots it contains", twiceDoc,
+		"a restarted server applies log entries that its store already contains: a value is appended twice",
+		server{forgetsApplied: true}, 2, "mark7")
+	twice.BugFlags = "--restart 1,2 --max-restarts 1"
+
+	localRead := entry("mark7-localread", "mark7 whose master answers reads from its own store", localReadDoc,
+		"a master that has been replaced answers a read: a later read returns an older value",
+		server{readsLocally: true}, 2, "mark7")
+	return []model.Algorithm{a, twice, localRead}
 }
 
 const mark7Doc = `Mark4 decides one value. Here servers keep a log and decide one slot after the

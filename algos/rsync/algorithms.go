@@ -23,7 +23,7 @@ func entry(name, summary, bug string, v Variant, edits bool) model.Algorithm {
 		Source:  `Tridgell and Mackerras, "The rsync algorithm" (1996)`,
 		Twins:   []string{"rsync"},
 		Bug:     bug,
-		Starts:  map[model.ID]string{receiver: "", sender: ""},
+		Starts:  map[model.ID]string{receiverID: "", senderID: ""},
 		Params: []model.Param{
 			{Name: "length", Doc: "letters of a file, at most", Default: 3, Min: 1, Max: 5},
 			{Name: "block", Doc: "letters of a block", Default: 2, Min: 1, Max: 4},
@@ -52,7 +52,7 @@ func Algorithms() []model.Algorithm {
 func system(c model.Config, v Variant, edits bool) model.System {
 	block := c.Params["block"]
 	s := model.System{
-		Agents: []model.Node{model.Named("receiver", model.Of(getter{v, block, edits})), model.Named("sender", model.Of(giver{v, block}))},
+		Agents: []model.Node{model.Named("receiver", model.Of(receiver{v, block, edits})), model.Named("sender", model.Of(sender{v, block}))},
 		Properties: []model.Property{
 			equal(),
 			model.Sometimes("a block is copied", copied),
@@ -66,7 +66,7 @@ func system(c model.Config, v Variant, edits bool) model.System {
 	all := files(c.Params["length"])
 	for _, old := range all {
 		for _, new := range all {
-			s.OtherStarts = append(s.OtherStarts, map[model.ID]string{receiver: old, sender: new})
+			s.OtherStarts = append(s.OtherStarts, map[model.ID]string{receiverID: old, senderID: new})
 		}
 	}
 	s.OtherStarts = s.OtherStarts[1:] // the algorithm's Starts already has two empty files

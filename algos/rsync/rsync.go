@@ -15,8 +15,8 @@ import (
 
 // Agents.
 const (
-	receiver model.ID = iota + 1
-	sender
+	receiverID model.ID = iota + 1
+	senderID
 )
 
 // Message is a message between the sender and the receiver.
@@ -80,60 +80,60 @@ type File struct {
 	Copied  bool // a block of the old file was used
 }
 
-type getter struct {
+type receiver struct {
 	Variant
 	block   int
 	changes bool // the file can be edited once during the transfer
 }
 
-func (getter) Fresh(model.ID, []model.ID, int) (File, []Message) { return File{}, nil }
+func (receiver) Fresh(model.ID, []model.ID, int) (File, []Message) { return File{}, nil }
 
 // Start sets the old file, and starts the transfer.
-func (g getter) Start(f File, content string) (File, []Message) {
+func (r receiver) Start(f File, content string) (File, []Message) {
 	f.Content = content
-	return g.begin(f)
+	return r.begin(f)
 }
 
-func (g getter) begin(f File) (File, []Message) {
+func (r receiver) begin(f File) (File, []Message) {
 	f.Tries++
 	var s Signature
-	for at := 0; at+g.block <= len(f.Content); at += g.block {
-		block := f.Content[at : at+g.block]
+	for at := 0; at+r.block <= len(f.Content); at += r.block {
+		block := f.Content[at : at+r.block]
 		s.Sums = append(s.Sums, Sums{weak(block), strong(block)})
 	}
-	return f, []Message{{To: sender, Body: s}}
+	return f, []Message{{To: senderID, Body: s}}
 }
 
-func (g getter) Receive(f File, m Message) (File, []Message) {
+func (r receiver) Receive(f File, m Message) (File, []Message) {
 	d, ok := m.Body.(Delta)
 	if !ok {
 		return f, nil
 	}
-	made, copied := g.apply(f.Content, d.Ops)
-	if g.WholeSum && strong(made) != d.Whole {
-		return g.begin(f)
+	result, copied := r.apply(f.Content, d.Ops)
+	if r.WholeSum && strong(result) != d.Whole {
+		return r.begin(f)
 	}
-	f.Content, f.Done, f.Copied = made, true, copied
+	f.Content, f.Done, f.Copied = result, true, copied
 	return f, nil
 }
 
 // apply builds the new file from the old one. It skips blocks that no longer exist.
-func (g getter) apply(old string, ops []Op) (made string, copied bool) {
+func (r receiver) apply(old string, ops []Op) (result string, copied bool) {
 	for _, op := range ops {
 		if op.Letter != "" {
-			made += op.Letter
-		} else if at := op.Block * g.block; at+g.block <= len(old) {
-			made += old[at : at+g.block]
+			result += op.Letter
+		} else if at := op.Block * r.block; at+r.block <= len(old) {
+			result += old[at : at+r.block]
 			copied = true
 		}
 	}
-	return made, copied
+	return result, copied
 }
 
 // Actions lets another process edit the file once.
-func (g getter) Actions() []model.Action[File, Body] {
+func (r receiver) Actions() []model.Action[File, Body] {
 	return []model.Action[File, Body]{{Name: "edit", Kind: model.Input, Do: func(f File) (File, []Message, bool) {
-		if !g.changes || f.Changed || f.Done || f.Content == "" {
+		if !r.changes || f.Changed || f.Done || f.Content == "" {
 			return f, nil, false
 		}
 		flipped := map[byte]string{'a': "b", 'b': "a"}[f.Content[0]]
@@ -143,7 +143,7 @@ func (g getter) Actions() []model.Action[File, Body] {
 }
 
 // Label is the file, with a dot once the transfer is complete.
-func (getter) Label(f File) string {
+func (receiver) Label(f File) string {
 	if f.Done {
 		return fmt.Sprintf("%q. ", f.Content)
 	}
@@ -153,40 +153,40 @@ func (getter) Label(f File) string {
 // Source is the state of the sender: the new file.
 type Source string
 
-type giver struct {
+type sender struct {
 	Variant
 	block int
 }
 
-func (giver) Fresh(model.ID, []model.ID, int) (Source, []Message) { return "", nil }
-func (giver) Start(_ Source, content string) (Source, []Message)  { return Source(content), nil }
-func (giver) Label(s Source) string                               { return fmt.Sprintf("%q", string(s)) }
-func (g giver) Receive(s Source, m Message) (Source, []Message) {
+func (sender) Fresh(model.ID, []model.ID, int) (Source, []Message) { return "", nil }
+func (sender) Start(_ Source, content string) (Source, []Message)  { return Source(content), nil }
+func (sender) Label(s Source) string                               { return fmt.Sprintf("%q", string(s)) }
+func (r sender) Receive(s Source, m Message) (Source, []Message) {
 	b, ok := m.Body.(Signature)
 	if !ok {
 		return s, nil
 	}
-	return s, []Message{{To: receiver, Body: Delta{g.delta(string(s), b.Sums), strong(string(s))}}}
+	return s, []Message{{To: receiverID, Body: Delta{r.delta(string(s), b.Sums), strong(string(s))}}}
 }
 
 // delta slides over the new file: where a block of the old one matches, it is
 // copied and skipped; elsewhere a letter is sent.
-func (g giver) delta(file string, sums []Sums) []Op {
+func (r sender) delta(file string, sums []Sums) []Op {
 	var ops []Op
 	sum, rolling := 0, false // of the block at the current offset
 	for at := 0; at < len(file); {
-		if at+g.block > len(file) {
+		if at+r.block > len(file) {
 			ops, at = append(ops, Op{Letter: file[at : at+1]}), at+1
 			continue
 		}
-		block := file[at : at+g.block]
+		block := file[at : at+r.block]
 		if rolling {
-			sum = roll(sum, file[at-1], block[g.block-1])
+			sum = roll(sum, file[at-1], block[r.block-1])
 		} else {
 			sum = weak(block)
 		}
-		if i := g.find(sums, sum, block); i >= 0 {
-			ops, at, rolling = append(ops, Op{Block: i}), at+g.block, false
+		if i := r.find(sums, sum, block); i >= 0 {
+			ops, at, rolling = append(ops, Op{Block: i}), at+r.block, false
 			continue
 		}
 		ops, at, rolling = append(ops, Op{Letter: file[at : at+1]}), at+1, true
@@ -195,9 +195,9 @@ func (g giver) delta(file string, sums []Sums) []Op {
 }
 
 // find returns the first block with these checksums, or -1.
-func (g giver) find(sums []Sums, sum int, block string) int {
+func (r sender) find(sums []Sums, sum int, block string) int {
 	for i, s := range sums {
-		if s.Weak == sum && (!g.StrongSums || s.Strong == strong(block)) {
+		if s.Weak == sum && (!r.StrongSums || s.Strong == strong(block)) {
 			return i
 		}
 	}
@@ -207,7 +207,7 @@ func (g giver) find(sums []Sums, sum int, block string) int {
 // equal requires that both files are equal after the transfer.
 func equal() model.Property {
 	p := model.Always("the copy is the file", func(v model.View) error {
-		f, s := model.StateOf[File](v, receiver), model.StateOf[Source](v, sender)
+		f, s := model.StateOf[File](v, receiverID), model.StateOf[Source](v, senderID)
 		if f.Done && f.Content != string(s) {
 			return fmt.Errorf("the receiver ends with %q, but the file is %q", f.Content, string(s))
 		}
@@ -217,11 +217,11 @@ func equal() model.Property {
 	return p
 }
 
-func copied(v model.View) bool { return model.StateOf[File](v, receiver).Copied }
+func copied(v model.View) bool { return model.StateOf[File](v, receiverID).Copied }
 
 func triedAgain(v model.View) bool {
-	f := model.StateOf[File](v, receiver)
+	f := model.StateOf[File](v, receiverID)
 	return f.Done && f.Tries > 1
 }
 
-func allDone(v model.View) bool { return model.StateOf[File](v, receiver).Done }
+func allDone(v model.View) bool { return model.StateOf[File](v, receiverID).Done }

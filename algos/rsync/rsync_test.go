@@ -17,13 +17,13 @@ func TestRoll(t *testing.T) {
 func TestDeltaMakesTheFile(t *testing.T) {
 	v := Variant{StrongSums: true}
 	for block := 1; block <= 3; block++ {
-		g := getter{v, block, false}
+		g := receiver{v, block, false}
 		for _, old := range files(4) {
 			_, sent := g.begin(File{Content: old})
 			for _, file := range files(4) {
-				ops := giver{v, block}.delta(file, sent[0].Body.(Signature).Sums)
-				if made, _ := g.apply(old, ops); made != file {
-					t.Errorf("of %q, by %v, comes %q, not %q", old, ops, made, file)
+				ops := sender{v, block}.delta(file, sent[0].Body.(Signature).Sums)
+				if result, _ := g.apply(old, ops); result != file {
+					t.Errorf("of %q, by %v, comes %q, not %q", old, ops, result, file)
 				}
 			}
 		}

@@ -80,11 +80,11 @@ func (d disk) Persist(s Coordinator) Coordinator {
 }
 
 // Restart sends the decision again, or aborts if there was none.
-func (d disk) Restart(_ model.ID, _ []model.ID, _ int, kept Coordinator) (Coordinator, []Message) {
-	if kept.Decision == ToCommit {
-		return kept, d.tellAll(Commit{})
+func (d disk) Restart(_ model.ID, _ []model.ID, _ int, persistent Coordinator) (Coordinator, []Message) {
+	if persistent.Decision == ToCommit {
+		return persistent, d.broadcast(Commit{})
 	}
-	return Coordinator{Decision: ToAbort}, d.tellAll(Abort{})
+	return Coordinator{Decision: ToAbort}, d.broadcast(Abort{})
 }
 
 func (d disk) system(managers int) model.System {

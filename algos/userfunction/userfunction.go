@@ -128,13 +128,13 @@ func (node) Persist(n Node) Node {
 	return n // the clock keeps running while the process is down
 }
 
-func (v node) Restart(_ model.ID, _ []model.ID, _ int, kept Node) (Node, []Message) {
-	log := kept.Log
-	kept.Log = nil
+func (v node) Restart(_ model.ID, _ []model.ID, _ int, persistent Node) (Node, []Message) {
+	log := persistent.Log
+	persistent.Log = nil
 	for _, e := range log {
-		kept = v.execute(kept, e)
+		persistent = v.execute(persistent, e)
 	}
-	return kept, nil
+	return persistent, nil
 }
 
 // Label is what was written, and the time.
