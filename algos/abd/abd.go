@@ -55,33 +55,34 @@ func Algorithms() []model.Algorithm {
 	}
 }
 
-const doc = `A register on replicas, agents 1 to 3, of which a minority may be lost. The
-writer, agent 4, numbers its values, and has written one when a majority has
-stored it. A reader, after it, asks a majority and takes the latest value; then
-it writes that back, to a majority, before it returns it.
+const doc = `A register replicated on agents 1 to 3, of which a minority may fail. The
+writer, agent 4, numbers its values. A write is complete when a majority has
+stored it. The other agents are readers. A reader queries a majority, takes the
+latest value, and writes it back to a majority before returning it.
 
-So no later reader can find an older value. Without that he can: see
-abd-nowriteback. An observer keeps the history of calls and returns, which must
-be linearizable.
+The write-back prevents a later read from returning an older value: see
+abd-nowriteback. An observer records the history of calls and returns, which
+must be linearizable.
 
-Labels: the value that a replica has stored; what a client does: w writing,
-r reading, b writing back, and a dot.`
+Labels: for a replica the stored value; for a client w while it writes, r while
+it reads, b while it writes back, otherwise a dot. A reader that is done shows
+the value that it read.`
 
-const noWriteBackDoc = `The register whose readers return what they find at once. The new value has come
-to one replica; the first reader finds it there, and returns; the second, which
-begins after that, asks two others and returns the old one.
+const noWriteBackDoc = `The register whose readers return a value without writing it back. The new value
+has reached one replica. The first reader finds it there and returns it. The
+second reader starts later, queries the other two, and returns the old value.
 
 With one reader, who reads once, it holds: --param readers=1.`
 
-const crashesDoc = `The register, whose replicas may crash for good, as long as a majority is up:
-the paper assumes this. Every write ends, because the writer waits for a
-majority.
+const crashesDoc = `The register with replicas that may crash permanently. As in the paper, a
+majority is assumed to stay up. Every write ends, because the writer waits only
+for a majority.
 
 The writer of abd-all waits for all replicas. After one crash, no write ends.`
 
 func params(readers int) []model.Param {
 	return []model.Param{
-		{Name: "replicas", Doc: "replicas; then come the writer, and the readers", Default: 3, Min: 1, Max: 9},
+		{Name: "replicas", Doc: "replicas; the writer and the readers come after them", Default: 3, Min: 1, Max: 9},
 		{Name: "readers", Doc: "readers, each of which reads once", Default: readers, Min: 1, Max: 9},
 		{Name: "writes", Doc: "how often the writer writes", Default: 1, Min: 1, Max: 9},
 	}

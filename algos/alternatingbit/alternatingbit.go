@@ -16,57 +16,57 @@ const source = `Bartlett, Scantlebury and Wilkinson, "A Note on Reliable Full-Du
 // Algorithms lists the protocol, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
-		entry("alternatingbit", "what is sent again is told from what is new by one bit", doc, "",
+		entry("alternatingbit", "one bit distinguishes a retransmission from new data", doc, "",
 			protocol{}, model.Fifo, "alternatingbit-bag", "alternatingbit-nobit"),
-		entry("alternatingbit-bag", "the alternating-bit protocol on a network that does not keep order", bagDoc,
+		entry("alternatingbit-bag", "the alternating-bit protocol on a network that reorders messages", bagDoc,
 			"a late copy is taken for the next datum, and is delivered twice",
 			protocol{}, model.Bag, "alternatingbit"),
-		entry("alternatingbit-nobit", "data that are sent again until they are confirmed, and no bit", noBitDoc,
+		entry("alternatingbit-nobit", "retransmission without the alternating bit", noBitDoc,
 			"a retransmitted datum is taken for a new one, and is delivered twice",
 			protocol{noBit: true}, model.Fifo, "alternatingbit"),
-		stenning("stenning", "numbered data arrive over a line that loses any of them, but not all copies", stenningDoc, "",
+		stenning("stenning", "sequence numbers and retransmission over a fair lossy channel", stenningDoc, "",
 			protocol{numbered: true}, "stenning-silent"),
-		stenning("stenning-silent", "Stenning's protocol, whose receiver confirms only what is new", silentDoc,
+		stenning("stenning-silent", "Stenning's protocol whose receiver does not acknowledge duplicates", silentDoc,
 			"a confirmation is lost: the datum is sent again for ever, and never confirmed",
 			protocol{numbered: true, silent: true}, "stenning"),
 	}
 }
 
-const doc = `The alternating-bit protocol over a lossy line: agent 1 sends the data 1, 2 and
-so on to agent 2, each again and again until it is confirmed, with a bit that
-changes with every datum. The receiver confirms all, and delivers what has the
-bit that it expects.
+const doc = `The alternating-bit protocol over a lossy channel. Agent 1 sends the items 1, 2
+and so on to agent 2, and retransmits each until it is acknowledged. A message
+carries a bit that flips with every new item. The receiver acknowledges every
+message, and delivers those that have the expected bit.
 
-The line may lose messages but not reorder them: the network is fifo, and lossy.
-With one loss everything is delivered in the end, since every datum is sent
-twice; with two that takes --param resends=2. With --param resends=0 a datum is
-sent again without end and any number may be lost, with at most two messages on
-the line: then there is a run that loses every copy for ever. stenning assumes
-that this does not happen.
+The channel may lose messages but not reorder them: the network is a lossy fifo.
+With one loss every item is eventually delivered, because it can be sent twice;
+two losses need --param resends=2. With --param resends=0, retransmissions and
+losses are unlimited, and the channel holds at most two messages. Then there is
+a run that loses every copy. stenning assumes that this does not happen.
 
-Labels: the datum that is sent and its bit; what was delivered.`
+Labels: the item being sent and its bit; the delivered items.`
 
-const bagDoc = `The alternating-bit protocol on a bag: a copy of the first datum arrives when
-the third is expected, which has the same bit. With a set, on which every
-message can arrive again and again, it takes one move less: --network set.
+const bagDoc = `The alternating-bit protocol on a bag. A copy of the first item arrives when the
+receiver expects the third, which has the same bit. On a set network, which can
+deliver a message repeatedly, the path is one move shorter: --network set.
 
 With --network fifo it is alternatingbit, and holds; with --param data=1 it
 holds on a bag, too.`
 
-const noBitDoc = `Data are sent again until they are confirmed, without the bit: a datum that is
-sent again because its confirmation takes long is delivered twice.`
+const noBitDoc = `The sender retransmits each item until it is acknowledged, but there is no bit.
+If an acknowledgement is delayed, the item is retransmitted and delivered twice.`
 
-const stenningDoc = `The alternating-bit protocol with a number instead of the bit, so that the line
-may also reorder messages and deliver them again: it is a set, and lossy. A
-datum is sent again until it is confirmed, and any number of messages may be
-lost.
+const stenningDoc = `The alternating-bit protocol with a sequence number instead of the bit. The
+channel may now also reorder and duplicate messages: the network is a lossy set.
+The sender retransmits an item until it is acknowledged, and any number of
+messages may be lost.
 
-The line is strongly fair: what is sent again and again is delivered again and
-again. Without this assumption it could lose every copy, and no protocol would
-work.`
+The channel is strongly fair: a message that is sent infinitely often is
+delivered infinitely often. Without this assumption it could lose every copy,
+and no protocol would work.`
 
-const silentDoc = `The receiver confirms a datum when it delivers it, and ignores later copies. If
-the confirmation is lost, no other is sent: even a fair line delivers none.`
+const silentDoc = `The receiver acknowledges an item when it delivers it, and ignores later copies.
+If that acknowledgement is lost, the sender never receives one, even on a fair
+channel.`
 
 func stenning(name, summary, doc, bug string, p protocol, twin string) model.Algorithm {
 	a := entry(name, summary, doc, bug, p, model.Set, twin)
@@ -79,8 +79,8 @@ func entry(name, summary, doc, bug string, p protocol, n model.Network, twins ..
 	return model.Algorithm{
 		Name: name, Summary: summary, Doc: doc, Source: source, Bug: bug, Twins: twins,
 		Params: []model.Param{
-			{Name: "data", Doc: "how many data are sent", Default: 3, Min: 1, Max: 9},
-			{Name: "resends", Doc: "how often a datum may be sent again; 0: without end", Default: 1, Min: 0, Max: 9},
+			{Name: "data", Doc: "the number of items to send", Default: 3, Min: 1, Max: 9},
+			{Name: "resends", Doc: "retransmissions per item; 0: unlimited", Default: 1, Min: 0, Max: 9},
 		},
 		Make: func(c model.Config) model.System {
 			p.data, p.resends = c.Params["data"], c.Params["resends"]

@@ -7,28 +7,28 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const doc = `memcached beside a database. Agent 1 is the database, which is the truth; agent
-2 the cache; agent 3 writes a version, first to the database, then to the cache;
-agents from 4 on read. A reader that misses fetches from the database, and
-fills the cache with what it got.
+const doc = `memcached as a look-aside cache. Agent 1 is the database, the source of truth.
+Agent 2 is the cache. Agent 3 writes each version to the database, then to the
+cache. The other agents are readers. On a miss, a reader fetches the version
+from the database and fills the cache with it.
 
-No read that begins after a write is over may return an older version. Three
-things make it so:
+A read that begins after a write has completed must not return an older version.
+Three rules ensure this:
 
     - When memory is full, the cache refuses a set rather than evict another
-      key. A set that is refused deletes the key's entry: what it holds is no
-      longer true. (cache-refused keeps it.)
-    - A miss comes with a lease. A set cancels it, and a fill without a valid
-      lease is ignored: it may be older than what was set. (cache-late has no
+      key. A refused set deletes the key's entry, which is now stale.
+      (cache-refused keeps it.)
+    - A miss returns a lease, and a set cancels it. The cache ignores a fill
+      without a valid lease, because it may be stale. (cache-late has no
       leases.)
-    - A write is over when the cache has answered, not when the request was
+    - A write completes when the cache has answered, not when the request is
       sent. (cache-noreply does not wait, as with UDP.)
 
 Labels: the version in the database; the one in the cache, - for none, ! once
 memory is full; the one that was written last, w while it is being written; for
 each reader the one it read last, ? while it waits.
 
-An observer remembers the last write that was over when each read began.`
+An observer records the last completed write at the start of each read.`
 
 func entry(name, summary, bug string, v Variant) model.Algorithm {
 	a := model.Algorithm{
@@ -40,7 +40,7 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 		Bug:     bug,
 		Params: []model.Param{
 			{Name: "readers", Doc: "agents that read", Default: 1, Min: 1, Max: 3},
-			{Name: "reads", Doc: "reads of each", Default: 2, Min: 1, Max: 4},
+			{Name: "reads", Doc: "reads per reader", Default: 2, Min: 1, Max: 4},
 			{Name: "writes", Doc: "versions that are written", Default: 2, Min: 1, Max: 4},
 		},
 		Make: func(c model.Config) model.System { return system(c, v) },
@@ -54,7 +54,7 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 // Algorithms lists the correct algorithm, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
-		entry("cache", "a cache beside a database: no read returns what was overwritten before it began", "",
+		entry("cache", "a look-aside cache for a database: no read returns a stale version", "",
 			Variant{RefusalDeletes: true, Leases: true, SetsWait: true}),
 		entry("cache-refused", "cache whose memory keeps the old entry when it refuses the new one",
 			"the old version stays in the cache if the new one is refused, and reads still return it",

@@ -28,7 +28,7 @@ func Algorithms() []model.Algorithm {
 		},
 		{
 			Name:    "chandylamport-bag",
-			Summary: "a snapshot on a network that does not keep order",
+			Summary: "a snapshot on a network that reorders messages",
 			Doc:     bagDoc,
 			Source:  source,
 			Twins:   []string{"chandylamport"},
@@ -41,20 +41,20 @@ func Algorithms() []model.Algorithm {
 }
 
 const doc = `A snapshot of a bank, taken while its branches send each other money. Branch 1
-records its balance and sends markers. Who receives a marker for the first time
-records its balance, and sends markers too. What arrives from another branch
-between that and the other's marker was on its way, and belongs to the snapshot.
+records its balance and sends markers. Every other branch does the same when it
+receives its first marker. A payment that arrives after that, but before its
+sender's marker, is recorded as in flight.
 
-Balances and payments of the snapshot make up all the money, though it may show
-a state in which the bank never was. That needs the network fifo: see
-chandylamport-bag. Without loss every snapshot ends; a lost marker is waited for
-for ever, and a lost payment is found to be missing: --lossy.
+The recorded balances and payments add up to all the money, although the bank
+may never have been in the recorded state. This needs a fifo network: see
+chandylamport-bag. Without loss every snapshot completes. With --lossy, a branch
+waits forever for a lost marker, and the snapshot lacks a lost payment.
 
-Labels: the balance, and the recorded one behind it; ! once the snapshot of the
-branch is complete.`
+Labels: the balance, then the recorded balance; ! once the branch's snapshot is
+complete.`
 
 const bagDoc = `A snapshot on a bag. A branch pays another and then sends its marker, which
-arrives first: the payment is in neither balance, and was not on its way.
+arrives first. The payment is recorded neither in a balance nor as in flight.
 
 With --network fifo it is chandylamport, and holds.`
 

@@ -6,23 +6,25 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const doc = `Replication by a job queue: a plugin, agent 1, makes a job of each transaction
-that is committed; job servers hand jobs to workers; a worker applies its job to
-the second database, which is the last agent. A worker may die once: it comes
-back without knowing what it did, and its job is given to whoever is free.
+const doc = `Replication through a job queue. A plugin, agent 1, creates a job for each
+committed transaction. Job servers assign jobs to workers. A worker applies its
+job to the second database, which is the last agent. A worker may crash once: it
+restarts without its state, and its job is reassigned to an idle worker.
 
-The second database must always hold a prefix of the first one's history, and in
-the end all of it. Jobs are done by many, and may be done twice. So transactions
-have numbers: one that comes early waits for its turn, and one that was applied
-is not applied again.
+The second database must always hold a prefix of the first one's history, and
+eventually all of it. Jobs run concurrently and may run twice, so transactions
+are numbered. One that arrives early waits for its turn, and a duplicate is not
+applied again.
 
-    - gearman-unordered applies them as they come: right with one job server
-      and one worker, wrong with two of either.
-    - gearman-twice does not know what it applied: a worker that dies after
-      applying, and before it says so, has it applied twice.
+    - gearman-unordered applies transactions in order of arrival. It holds with
+      one job server and one worker, and fails with two of either.
+    - gearman-twice does not detect duplicates. If a worker crashes after it
+      applies a transaction and before it answers, the transaction is applied
+      twice.
 
-Labels: how many transactions were committed; for each job server the jobs that
-wait, and how many are being done; what each worker does; what was applied.`
+Labels: the number of committed transactions; for each job server the waiting
+jobs and the number of running ones; each worker's job; the applied
+transactions.`
 
 func entry(name, summary, bug string, v Variant, workers int) model.Algorithm {
 	a := model.Algorithm{
@@ -49,9 +51,9 @@ func entry(name, summary, bug string, v Variant, workers int) model.Algorithm {
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		entry("gearman", "replication by a job queue, with numbered transactions", "", Variant{Order: true, Once: true}, 2),
-		entry("gearman-unordered", "gearman that applies transactions as they come",
+		entry("gearman-unordered", "gearman that applies transactions in order of arrival",
 			"one worker is faster than another: the later transaction is applied first", Variant{Once: true}, 2),
-		entry("gearman-twice", "gearman that does not know what it has applied",
+		entry("gearman-twice", "gearman that does not detect duplicate transactions",
 			"a worker crashes after it has applied a transaction and before it answers: another one applies it again", Variant{}, 1),
 	}
 }
@@ -100,6 +102,6 @@ func prefix(database model.ID) model.Property {
 		}
 		return nil
 	})
-	p.Doc = "the second database has applied the first transactions of the first, in their order"
+	p.Doc = "the second database has applied a prefix of the first one's transactions, in order"
 	return p
 }

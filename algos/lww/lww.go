@@ -17,7 +17,7 @@ func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
 		{
 			Name:    "lww",
-			Summary: "a replicated register in which the last writer wins, by logical clocks",
+			Summary: "a replicated last-writer-wins register with logical clocks",
 			Doc:     doc,
 			Source:  `Thomas, "A Majority Consensus Approach to Concurrency Control for Multiple Copy Databases" (1979); Lamport's clocks (1978)`,
 			Twins:   []string{"lww-skew"},
@@ -26,7 +26,7 @@ func Algorithms() []model.Algorithm {
 		},
 		{
 			Name:    "lww-skew",
-			Summary: "a replicated register in which the last writer wins, by clocks that disagree",
+			Summary: "a replicated last-writer-wins register with skewed physical clocks",
 			Doc:     skewDoc,
 			Source:  `Kingsbury, "The trouble with timestamps" (2013)`,
 			Twins:   []string{"lww"},
@@ -43,26 +43,26 @@ var (
 )
 
 const doc = `A replicated register in which the last writer wins. A client writes 1, 2 and so
-on, each at a replica of its choice, when the write before was acknowledged. The
-replica stamps the write by its clock, and tells the others; everybody keeps
-what has the latest stamp.
+on, each to any replica, and waits for each acknowledgement. The replica
+timestamps the write with its clock and forwards it to the others. Every replica
+keeps the write with the latest timestamp.
 
-Clocks are logical: a stamp is later than all that the replica has seen, and
-than the client's last write, whose stamp came with the acknowledgement. So what
-is written later has a later stamp, wherever.
+Clocks are logical. A new timestamp is later than any that the replica has seen,
+and later than that of the client's last write, which the client learns from the
+acknowledgement. So a later write has a later timestamp, on any replica.
 
-Labels: a replica's write and its stamp; the client's last write, with a ' until
-it is acknowledged.`
+Labels: a replica's write and its timestamp; the client's last write, with a '
+until it is acknowledged.`
 
-const skewDoc = `A replicated register in which the last writer wins, stamped by physical clocks:
-the time is the number of the write, and the first replica is ahead by --param
-skew=2. A write there, then one at another replica, which has seen the first by
-then: the second is acknowledged, and lost. That is three steps and a read where
-a write is one step; here its message, and those that tell the others, are
-moves.
+const skewDoc = `A last-writer-wins register with physical clocks. The time is the number of the
+write, and the first replica's clock is ahead by --param skew=2. The client
+writes to that replica, then to another one that has already received the first
+write. The second write is acknowledged but lost. A model with atomic writes
+needs three steps and a read for this; here each message delivery is a move,
+too.
 
-With --param skew=0 it holds, and with two replicas with skew=1: the stamps are
-equal then, and the second replica wins by its number.`
+It holds with --param skew=0. With two replicas it also holds with skew=1: the
+times are then equal, and the second replica wins the tie by its higher ID.`
 
 // Message is a message between the client and a replica, or two replicas.
 type Message = model.Message[Body]

@@ -12,10 +12,10 @@ func leases(name, twin, summary, bug string, hasMargin bool) model.Algorithm {
 		Bug:     bug,
 		Agents:  3, MinAgents: 2,
 		Params: []model.Param{
-			{Name: "lease", Doc: "how long a vote binds, in ticks of the voter's clock", Default: 3, Min: 1, Max: 6},
+			{Name: "lease", Doc: "the length of a voter's promise, in ticks of its clock", Default: 3, Min: 1, Max: 6},
 			{Name: "drift", Doc: "by how much any two clocks may differ", Default: 1, Min: 0, Max: 3},
-			{Name: "time", Doc: "at which clocks stop", Default: 3, Min: 1, Max: 10},
-			{Name: "campaigns", Doc: "of each node", Default: 1, Min: 1, Max: 3},
+			{Name: "time", Doc: "the time at which clocks stop", Default: 3, Min: 1, Max: 10},
+			{Name: "campaigns", Doc: "campaigns per node", Default: 1, Min: 1, Max: 3},
 		},
 		Make: func(c model.Config) model.System {
 			l := lease{length: c.Params["lease"], time: c.Params["time"], campaigns: c.Params["campaigns"]}
@@ -67,11 +67,11 @@ func campaigns(name, twin, summary, bug string, hasOracle bool) model.Algorithm 
 // Algorithms lists leases and campaigns, each followed by its broken twin.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
-		leases("master", "master-drift", "a master with a lease, shorter than its voters' promise by what clocks may drift", "", true),
+		leases("master", "master-drift", "a master whose lease is shorter than its voters' promise, to allow for clock drift", "", true),
 		leases("master-drift", "master", "master whose lease is as long as its voters' promise",
 			"the master's clock is slow: its voters elect another one while it still considers itself the master", false),
-		campaigns("master-oracle", "master-duel", "campaigns of whoever an oracle trusts: there will be a master", "", true),
-		campaigns("master-duel", "master-oracle", "campaigns of whoever wants: there may never be a master",
+		campaigns("master-oracle", "master-duel", "an oracle names the candidate: a master is eventually elected", "", true),
+		campaigns("master-duel", "master-oracle", "any node may be a candidate: a master may never be elected",
 			"all nodes vote for themselves, refuse each other, and start again, for ever", false),
 	}
 }

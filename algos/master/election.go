@@ -7,22 +7,23 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const docElection = `Who becomes the master, and when? A node whose timer runs out is a candidate: it
-votes for itself and asks the others. Who has voted refuses. A candidate with a
-majority is the master; one that was refused, and has all answers, gives back
-the votes that it got.
+const docElection = `The election of a master. A node whose timer expires becomes a candidate: it
+votes for itself and requests votes from the others. A node that has already
+voted refuses. A candidate with a majority becomes the master. A candidate that
+has all answers but no majority releases its votes.
 
-In master-duel every node may be a candidate at any time. Then all may vote for
-themselves, refuse each other, give up and begin again, for ever: a run on which
-every message is delivered and every timer runs out, and there is no master.
-However timers are drawn, such a run exists; chance makes it unlikely, no more.
+In master-duel any node may become a candidate. All nodes may then vote for
+themselves, refuse each other, and retry forever. In this run every message is
+delivered and every timer expires, but no master is elected. Random timeouts
+make such a run unlikely, but not impossible.
 
-In master-oracle there is one more agent, the last, which names a leader, and
-may change its mind; only the leader is a candidate. Once the oracle has settled
-there will be a master: that is as much as can be had (Chandra, Hadzilacos and
-Toueg, "The weakest failure detector for solving consensus", JACM 43, 1996).
+In master-oracle an additional agent, the last one, is an oracle. It names a
+leader, and may name another one later. Only a named leader becomes a candidate.
+Once the oracle stops changing, a master is eventually elected. No weaker
+failure detector is sufficient (Chandra, Hadzilacos and Toueg, "The weakest
+failure detector for solving consensus", JACM 43, 1996).
 
-Labels: M for the master, c for a candidate, v for one who gave its vote.`
+Labels: M for the master, c for a candidate, v for a node that has voted.`
 
 // Voter is the state of a node that takes part in campaigns.
 type Voter struct {

@@ -10,21 +10,21 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const docLease = `A master holds a lease: a majority has promised to elect nobody else for a
-while. It need not ask anybody before it answers a client; so there must never
-be a second one.
+const docLease = `A master holds a lease: a majority has promised not to elect another node for a
+fixed time. The master answers clients without contacting other nodes, so there
+must never be two masters.
 
-Each node measures the lease by its own clock: a voter from when it gave its
-vote, the master from when it asked. Clocks go as they like, but no two ever
-differ by more than the drift. The master's lease is shorter than the voters'
-promise by twice the drift: by then its clock may have lost that much against
-any other's. In master-drift it is not shorter.
+Each node measures the lease on its own clock: a voter from its vote, the master
+from its request for votes. Clocks advance independently, but any two are
+assumed to differ by at most the drift. The master's lease is shorter than the
+voters' promise by twice the drift, because its clock can lose that much against
+a voter's. In master-drift both have the same length.
 
-Runs on which clocks differ by more are explored, too, but nothing is asked of
-them: an observer remembers that they did.
+Runs in which clocks differ by more are also explored. An observer records that
+the drift was exceeded, and the properties no longer apply.
 
-Labels: M for a master, c for a candidate, v for one who gave its vote; then the
-time by its clock.`
+Labels: M for a master, c for a candidate, v for a node that has voted; then the
+time on its clock.`
 
 // Node is the state of a node. All times refer to its own clock.
 type Node struct {

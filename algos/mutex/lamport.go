@@ -10,26 +10,26 @@ const lamportPaper = `Lamport, "Time, Clocks, and the Ordering of Events in a Di
 
 // Lamport is Lamport's algorithm.
 func Lamport() model.Algorithm {
-	a := entry("lamportmutex", "Lamport's mutual exclusion: a queue of requests, by logical clocks", lamportDoc, lamportPaper)
+	a := entry("lamportmutex", "Lamport's mutual exclusion: a request queue ordered by logical clocks", lamportDoc, lamportPaper)
 	a.Twins = []string{"lamportmutex-bag"}
 	a.Make = func(c model.Config) model.System { return lamport{c.Params["entries"]}.system(c, model.Fifo) }
 	return a
 }
 
-const lamportDoc = `Lamport's mutual exclusion. Every process has a queue of all requests, ordered
-by time, and by process where times are equal. It enters when its own request is
-the first, and it has heard something later from everybody else: then no earlier
-request can be on its way, if what one sends to another arrives in order.
+const lamportDoc = `Lamport's mutual exclusion. Every process keeps a queue of all requests, ordered
+by timestamp, with ties broken by process ID. A process enters when its own
+request is first and it has received a later message from every other process.
+If channels preserve order, no earlier request can then be in flight.
 
-So it needs the network fifo, on which it is explored. On a bag an
-acknowledgement overtakes a request: see lamportmutex-bag. A message that is
-lost is overtaken as well: --lossy.
+It therefore needs a fifo network, which is its default. On a bag an
+acknowledgement can overtake a request: see lamportmutex-bag. A lost request has
+the same effect: --lossy.
 
 Labels: W waiting, C in the critical section, else a dot; then the clock.`
 
 // LamportBag is Lamport's algorithm where messages overtake each other.
 func LamportBag() model.Algorithm {
-	a := entry("lamportmutex-bag", "Lamport's mutual exclusion on a network that does not keep order", lamportBagDoc, lamportPaper)
+	a := entry("lamportmutex-bag", "Lamport's mutual exclusion on a network that reorders messages", lamportBagDoc, lamportPaper)
 	a.Twins = []string{"lamportmutex"}
 	a.Bug = "an acknowledgement overtakes a request: two agents are in the critical section"
 	a.Make = func(c model.Config) model.System { return lamport{c.Params["entries"]}.system(c, model.Bag) }
@@ -37,8 +37,8 @@ func LamportBag() model.Algorithm {
 }
 
 const lamportBagDoc = `Lamport's mutual exclusion on a bag. Two processes request at the same time. The
-first acknowledges the second's request, and that arrives before its own request
-does: the second believes that there is none, and enters.
+first acknowledges the second's request, and the acknowledgement overtakes its
+own request. The second process sees no earlier request, and enters.
 
 With --network fifo it is lamportmutex, and holds.`
 

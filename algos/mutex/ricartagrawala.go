@@ -10,20 +10,21 @@ const ricartAgrawalaPaper = `Ricart and Agrawala, "An Optimal Algorithm for Mutu
 
 // RicartAgrawala is the algorithm of Ricart and Agrawala.
 func RicartAgrawala() model.Algorithm {
-	a := entry("ricartagrawala", "mutual exclusion by Ricart and Agrawala: who goes first answers last", ricartAgrawalaDoc, ricartAgrawalaPaper)
+	a := entry("ricartagrawala", "mutual exclusion by Ricart and Agrawala: the earlier requester defers its reply", ricartAgrawalaDoc, ricartAgrawalaPaper)
 	a.Twins = []string{"ricartagrawala-tie"}
 	a.Make = ricart{}.system
 	return a
 }
 
 const ricartAgrawalaDoc = `Mutual exclusion by Ricart and Agrawala. A process that requests the critical
-section enters when everybody has replied. Who is asked replies at once, unless
-it is inside, or has requested earlier itself: then when it leaves. Requests are
-ordered by time, and by process where times are equal.
+section enters when all others have replied. A process replies at once, unless
+it is in the critical section or its own request is earlier. In that case it
+defers the reply until it leaves. Requests are ordered by timestamp, with ties
+broken by process ID.
 
-No order among messages is needed: it holds on a bag. It counts replies, so that
-one that comes twice breaks it (--agents 3 --max-duplicates 1); and a process
-that is wiped forgets that it is inside (--wipe 1 --max-wipes 1).
+Messages may arrive in any order: it holds on a bag. A process counts replies,
+so a duplicate breaks it (--agents 3 --max-duplicates 1). A wiped process
+forgets that it is in the critical section (--wipe 1 --max-wipes 1).
 
 Labels: W waiting, C in the critical section, else a dot; then the clock.`
 
@@ -36,8 +37,8 @@ func RicartAgrawalaTie() model.Algorithm {
 	return a
 }
 
-const ricartAgrawalaTieDoc = `Mutual exclusion by Ricart and Agrawala, without a rule for two requests of the
-same time: each of the two processes replies to the other.`
+const ricartAgrawalaTieDoc = `Mutual exclusion by Ricart and Agrawala without tie-breaking. If two requests
+have the same timestamp, each process replies to the other.`
 
 // Process is the state of a process.
 type Process struct {

@@ -30,7 +30,7 @@ func Algorithms() []model.Algorithm {
 		},
 		{
 			Name:    "orset-eager",
-			Summary: "a replicated set whose operations are applied as they come",
+			Summary: "a replicated set whose operations are applied in order of arrival",
 			Doc:     eagerDoc,
 			Source:  source,
 			Twins:   []string{"orset"},
@@ -42,28 +42,28 @@ func Algorithms() []model.Algorithm {
 	}
 }
 
-const doc = `The observed-remove set by operations. An add is tagged by its replica; a remove
-carries the tags that it has seen, and takes those out: an add that it has not
-seen wins over it. Replicas tell each other the operations.
+const doc = `The operation-based observed-remove set. A replica gives each add a unique tag.
+A remove carries the tags that its replica has observed and deletes only those,
+so a concurrent add wins. Replicas broadcast their operations.
 
-Adding and removing the same tag does not commute. So an operation is applied
-only after all that its replica had applied when it was made: it carries how
-many of each replica's that were, and waits.
+An add and a remove of the same tag do not commute, so operations are applied in
+causal order. Each carries a vector clock, and waits until the receiver has
+applied every operation that precedes it.
 
 Labels: the tags of each replica, replica.number, and how many operations it has
 applied.`
 
-const eagerDoc = `The observed-remove set whose operations are applied as they come. A remove that
-arrives before the add that it has seen takes out nothing; then the add arrives,
-and stays. On a bag a replica's own remove overtakes its add, after four moves.
+const eagerDoc = `The observed-remove set with operations applied in order of arrival. A remove
+that overtakes the add that it observed deletes nothing. Then the add arrives,
+and its tag stays. On a bag a replica's remove can overtake its own add, which
+takes four moves.
 
-Three replicas show it even if the order between any two is kept, --network
-fifo: one adds, the second removes, and the third hears of the remove first.
-With two replicas on fifo it holds. Seen in basho/riak_dt, issue 99 and pull
-request 78.`
+With three replicas it fails even with --network fifo: the first adds, the
+second removes, and the third receives the remove first. With two replicas on
+fifo it holds. Seen in basho/riak_dt, issue 99 and pull request 78.`
 
 func params() []model.Param {
-	return []model.Param{{Name: "operations", Doc: "a replica makes operations until it knows of so many", Default: 2, Min: 1, Max: 9}}
+	return []model.Param{{Name: "operations", Doc: "a replica issues no more operations once it has seen this many", Default: 2, Min: 1, Max: 9}}
 }
 
 // Message carries an operation to another replica.

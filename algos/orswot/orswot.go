@@ -9,21 +9,20 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const doc = `The observed-remove set without tombstones of Riak's data types. Replicas add
-and remove elements and send each other deltas, which may come in any order, any
-number of times, or never. Replicas that took in the same updates are equal.
+const doc = `Riak's observed-remove set without tombstones. Replicas add and remove elements
+and send each other deltas, which may be reordered, duplicated or lost. Replicas
+that have received the same updates hold the same elements.
 
-A replica remembers which adds it has seen. If another holds an element by an
-add that this one has seen and does not hold, it was removed. So what was seen
-must be told exactly, with gaps: in orswot-vector a replica remembers but the
-last add of each other, and takes the earlier ones, which are still on their
-way, for removed.
+A replica records which adds it has seen. An add that it has seen but does not
+hold counts as removed. So the record must be exact, including gaps. In
+orswot-vector a replica records only the latest add of each replica, and treats
+earlier adds that are still in flight as removed.
 
-ormap is a map of such sets: removing a key removes all that was seen in it.
+ormap is a map of such sets. Removing a key removes all its observed elements.
 
-Try --network set (repetition) and --network fifo --lossy (loss), too.
+Also try --network set (duplication) and --network fifo --lossy (loss).
 
-Labels: the elements of each replica, and how many updates it took in.`
+Labels: the elements of each replica, and how many updates it has received.`
 
 // Message carries an update to another replica.
 type Message = model.Message[Update]
@@ -175,7 +174,7 @@ func entry(name, summary, bug string, vector, keys bool) model.Algorithm {
 		MinAgents: 2,
 		Params: []model.Param{
 			{Name: "updates", Doc: "adds and removes of each replica", Default: 2, Min: 1, Max: 4},
-			{Name: "elements", Doc: "elements that there are", Default: 2, Min: 1, Max: 3},
+			{Name: "elements", Doc: "the number of distinct elements", Default: 2, Min: 1, Max: 3},
 		},
 		Make: func(c model.Config) model.System {
 			r := replica{c.Params["updates"], c.Params["elements"], vector, keys}
@@ -195,7 +194,7 @@ func Algorithms() []model.Algorithm {
 	twin.Twins = []string{"orswot", "ormap"}
 	return []model.Algorithm{
 		entry("orswot", "a set without tombstones, replicated by deltas", "", false, false),
-		entry("ormap", "a map of such sets", "", false, true),
+		entry("ormap", "a map of observed-remove sets without tombstones", "", false, true),
 		twin,
 	}
 }

@@ -10,43 +10,43 @@ import (
 const source = "Arakoon, user functions: the queue"
 
 const labels = `
-Labels: [ab] is the queue; then what the producer has still to push; then what
-the consumer has done, with ? while it waits for a value and ! while it waits
-for the value to be deleted.`
+Labels: [ab] is the queue; then the values left to push; then the values that
+the consumer has processed, with ? while it waits for a value and ! while it
+waits for a deletion.`
 
-const doc = `Arakoon keeps keys and values on many nodes. Its users may add functions that
-every node executes, each as a transaction. One of their first was a queue: pop
-gives the first value and deletes it. Each call is atomic, and the nodes agree
-on the order of calls. What can go wrong?
+const doc = `Arakoon is a replicated key-value store. Users can add functions, which every
+node executes as transactions. An early example was a queue: pop returns the
+first value and deletes it. Each call is atomic, and the nodes agree on the
+order of calls.
 
-Agent 1 is the store, agent 2 pushes values, agent 3 pops them and does what is
-to be done. Its process may die once: it forgets what it waits for, not what it
-has done.
+Agent 1 is the store, agent 2 pushes values, and agent 3 pops and processes
+them. This consumer may crash once: it forgets its pending request, but not the
+values that it has processed.
 
-The value that was popped is deleted when its answer is sent. If the consumer
-dies before the answer arrives, nobody has it any more. queue-peek caulks it.
+The store deletes a popped value when it sends the answer. If the consumer
+crashes before the answer arrives, the value is lost. queue-peek fixes this.
 ` + labels
 
-const docPeek = `The queue caulked: the consumer peeks at the first value, does what is to be
-done, and acknowledges it by its ID; then the store deletes it. A consumer that
-died peeks again. It may get what it has done already, and knows it by the ID.
-An acknowledgement can be sent again: the store deletes nothing but the value
-of that ID, and answers all the same.
+const docPeek = `The corrected queue. The consumer peeks at the first value, processes it, and
+acknowledges its ID; then the store deletes it. After a crash the consumer peeks
+again, and recognizes an already processed value by its ID. It is safe to repeat
+an acknowledgement: the store deletes only the value with that ID, and always
+answers.
 
-For this an ID must never come back. So the counters go on when the queue is
-empty, where Arakoon's begin anew; queue-reset has that bug.
+IDs must therefore never be reused, so the counters keep their values when the
+queue is empty. Arakoon resets them; queue-reset has that bug.
 ` + labels
 
-const docReset = `queue-peek with Arakoon's counters: when the queue is empty, they begin anew.
-Then an ID comes back for another value. An acknowledgement that was sent again
-deletes it; and the consumer, who knows that ID, takes it for done.
+const docReset = `queue-peek with Arakoon's counters, which are reset when the queue is empty. A
+new value then reuses an ID. A repeated acknowledgement deletes that value, or
+the consumer recognizes the ID and treats the value as already processed.
 ` + labels
 
 // Algorithms lists the original queue, its fix, and the fix with another bug.
 func Algorithms() []model.Algorithm {
 	pop := model.Algorithm{
 		Name:    "queue",
-		Summary: "a queue on a replicated store: what is popped is lost with its reader",
+		Summary: "a queue on a replicated store: a popped value is lost if the consumer crashes",
 		Doc:     doc,
 		Twins:   []string{"queue-peek"},
 		Bug:     "pop deletes the value that it returns: the value is lost if the client crashes before it reads the answer",
@@ -61,7 +61,7 @@ func Algorithms() []model.Algorithm {
 	}
 	reset := model.Algorithm{
 		Name:    "queue-reset",
-		Summary: "queue-peek whose IDs begin anew when the queue is empty",
+		Summary: "queue-peek whose IDs are reset when the queue is empty",
 		Doc:     docReset,
 		Twins:   []string{"queue-peek"},
 		Bug:     "an ID is used again: a new value is taken for one that was processed, and is deleted",

@@ -2,18 +2,18 @@ package rsync
 
 import "github.com/caulk-go/caulk/model"
 
-const doc = `rsync copies a file to where an older one lies, and sends little more than what
-is new. Agent 1 has the old file and receives, agent 2 has the new one. All
-pairs of files up to a length, over the letters a and b, are starts; --start
-1=abb --start 2=ab takes one pair. The weak checksum is so weak that ab and ba
-have the same.
+const doc = `rsync updates an old copy of a file, and sends little more than the differences.
+Agent 1, the receiver, has the old file; agent 2 has the new one. Every pair of
+files over the letters a and b, up to a maximum length, is an initial state;
+--start 1=abb --start 2=ab selects one pair. The weak checksums of ab and ba are
+equal.
 
-A block counts as found only if its strong checksum is right, too; and the
-receiver compares a checksum of the whole file, and begins again if it differs.
-The first is needed since weak sums collide (rsync-weak); the second, since the
-old file may be edited while the exchange is under way (rsync-edited).
+Weak checksums collide, so a block matches only if its strong checksum also
+matches (see rsync-weak). The old file may be edited during the transfer, so the
+receiver verifies a checksum of the whole file, and retries if it differs (see
+rsync-edited).
 
-Labels: the two files, with . behind the first once the receiver is done.`
+Labels: the two files, with . after the first once the receiver is done.`
 
 func entry(name, summary, bug string, v Variant, edits bool) model.Algorithm {
 	a := model.Algorithm{
@@ -25,8 +25,8 @@ func entry(name, summary, bug string, v Variant, edits bool) model.Algorithm {
 		Bug:     bug,
 		Starts:  map[model.ID]string{receiverID: "", senderID: ""},
 		Params: []model.Param{
-			{Name: "length", Doc: "letters of a file, at most", Default: 3, Min: 1, Max: 5},
-			{Name: "block", Doc: "letters of a block", Default: 2, Min: 1, Max: 4},
+			{Name: "length", Doc: "the maximum file length, in letters", Default: 3, Min: 1, Max: 5},
+			{Name: "block", Doc: "the block size, in letters", Default: 2, Min: 1, Max: 4},
 		},
 		Make: func(c model.Config) model.System { return system(c, v, edits) },
 	}
@@ -39,7 +39,7 @@ func entry(name, summary, bug string, v Variant, edits bool) model.Algorithm {
 // Algorithms lists the correct algorithm, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
-		entry("rsync", "a file is copied by what is new in it", "", Variant{StrongSums: true, WholeSum: true}, true),
+		entry("rsync", "a file is updated by sending only the differences", "", Variant{StrongSums: true, WholeSum: true}, true),
 		entry("rsync-weak", "rsync with the rolling checksum alone",
 			"two blocks have the same weak checksum, and the wrong one is copied",
 			Variant{}, false),

@@ -7,17 +7,17 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const doc = `Debian Code Search: a front end, agent 1, sends a query to index servers, which
-stream what they find, and puts the results in order as they come. The same
-query must give the same pages: by rank, and where ranks are equal by a hash of
-the path. (search-arrival leaves equal ranks in order of arrival.)
+const doc = `Debian Code Search. A front end, agent 1, sends a query to index servers and
+sorts the results that they stream back. The same query must give the same
+pages, so results are sorted by rank, with ties broken by a hash of the path.
+(search-arrival leaves ties in order of arrival.)
 
-A server sends no more than a window of results that are not acknowledged: if
-its reader is slow it stops searching, and nothing is buffered without bound.
-(search-flood goes on.) A server that does not answer is given up on, and the
-result says that it is partial. (search-silent does not.)
+A window limits each server's unacknowledged results. If the front end is slow,
+the server pauses, so buffers are bounded. (search-flood keeps sending.) If a
+server times out, the front end marks the results as partial. (search-silent
+does not.)
 
---crash 2 --max-crashes 1 has a server die.
+To let a server crash, use --crash 2 --max-crashes 1.
 
 Labels: the results on the pages, with . when they are all there and ... when
 they are partial; for each server how many results it sent, with . at the end.`
@@ -33,7 +33,7 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 		Params: []model.Param{
 			{Name: "servers", Doc: "index servers", Default: 3, Min: 1, Max: 6},
 			{Name: "results", Doc: "results of each server", Default: 2, Min: 1, Max: 4},
-			{Name: "window", Doc: "results of a server that may be on their way", Default: 1, Min: 1, Max: 4},
+			{Name: "window", Doc: "the limit on unacknowledged results per server", Default: 1, Min: 1, Max: 4},
 		},
 		Make: func(c model.Config) model.System { return system(c, v) },
 	}
@@ -46,12 +46,12 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 // Algorithms lists the correct algorithm, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	return []model.Algorithm{
-		entry("search", "results of many servers in one order, whatever comes first", "",
+		entry("search", "results from many servers, merged in an order that does not depend on timing", "",
 			Variant{TiesByHash: true, SaysPartial: true, Window: true}),
 		entry("search-arrival", "search with equal ranks in order of arrival",
 			"the same query gives two orders: results of equal rank are listed in the order in which they arrive",
 			Variant{SaysPartial: true, Window: true}),
-		entry("search-silent", "search that does not say when it gives up on a server",
+		entry("search-silent", "search that does not report that a server timed out",
 			"a server does not answer in time: its results are missing, and the page does not say so",
 			Variant{TiesByHash: true, Window: true}),
 		entry("search-flood", "search whose servers do not wait for their reader",

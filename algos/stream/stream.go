@@ -17,8 +17,8 @@ next ones go out on a new connection.
 Events are numbered. The worker sees from the number of the next event that it
 missed some, and fetches them.
 
-stream-gap takes every event that is newer than the last. As long as the
-connection lasts, that is right.
+stream-gap accepts every event that is newer than the last one. This is correct
+only while the connection stays up.
 
 Labels: how many events were written; which the worker has seen.`
 

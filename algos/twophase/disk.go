@@ -15,36 +15,37 @@ func Algorithms() []model.Algorithm {
 		variant("twophase-nolog", "two-phase commit whose transaction manager restarts, and presumes abort", noLogDoc,
 			"the transaction manager forgets that it committed, and presumes abort: one commits, another aborts",
 			disk{}, "twophase-log"),
-		variant("twophase-blocking", "two-phase commit whose transaction manager may crash for good", blockingDoc,
+		variant("twophase-blocking", "two-phase commit whose transaction manager may crash permanently", blockingDoc,
 			"the transaction manager crashes for good: prepared managers wait for ever",
 			disk{logs: true, crashes: true}, "twophase-log"),
 	}
 }
 
-const logDoc = `Two-phase commit, on a bag, whose transaction manager writes its decision to
-disk before it tells anybody. When it restarts, once, it tells what it decided
-again; if it has decided nothing it aborts.
+const logDoc = `Two-phase commit on a bag. The transaction manager writes its decision to disk
+before sending it. It may restart once. It then resends its decision, or aborts
+if it had not decided.
 
-Managers that are prepared learn the decision in the end: the transaction
-manager does what it can do, and every message arrives.
+Prepared managers eventually learn the decision, assuming that the transaction
+manager takes its enabled steps and every message arrives.
 
-Labels: W P C A for a manager that is working, prepared, committed or aborted; I
-and a number for a transaction manager that has counted so many, C or A for one
-that has decided.`
+Labels: W, P, C or A for a manager that is working, prepared, committed or
+aborted. For the transaction manager, I and the number of managers known to be
+prepared, or C or A once it has decided.`
 
 const noLogDoc = `Two-phase commit whose transaction manager writes nothing to disk. It decides to
-commit, restarts, knows of no decision, and aborts: eight moves, one less than
-twophase with --wipe 3, where to presume abort is a move of its own.
+commit, restarts, finds no decision, and aborts. This takes eight moves, one
+fewer than twophase with --wipe 3, where presuming abort is a separate move.
 
 Without a restart it holds: --max-restarts 0.`
 
-const blockingDoc = `Two-phase commit whose transaction manager may crash for good. That breaks no
-promise between managers; but one that is prepared may neither commit nor abort
-by itself, and waits for ever: two moves, for a crash is one, and nobody needs
-to have been counted. (Models in which it must have been take five.)
+const blockingDoc = `Two-phase commit whose transaction manager may crash permanently. The managers
+stay consistent, but a prepared manager can neither commit nor abort on its own,
+and waits forever. This takes two moves: a manager prepares, and the transaction
+manager crashes. (Models that must count the manager as prepared first need
+five.)
 
-Without a crash it holds: --max-crashes 0. What caulks it is a transaction
-manager that is replicated: Gray and Lamport, "Consensus on Transaction Commit",
+Without a crash it holds: --max-crashes 0. The fix is to replicate the
+transaction manager: Gray and Lamport, "Consensus on Transaction Commit",
 section 4.`
 
 func variant(name, summary, doc, bug string, d disk, twins ...string) model.Algorithm {

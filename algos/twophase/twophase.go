@@ -19,15 +19,15 @@ import (
 const doc = `Two-phase commit, after Lamport's TwoPhase, on a set network.
 
 Managers 1 to N each prepare or abort on their own. The transaction manager,
-agent N+1, counts who is prepared. Once all are it may commit; until it has
-decided it may abort. What it decides the managers obey.
+agent N+1, records which are prepared. It may commit once all are prepared, and
+may abort until it has decided. The managers follow its decision.
 
-There are 6^N + 4^N + 2^N states. Labels: W P C A for a manager that is
-working, prepared, committed or aborted; I and a number for a transaction
-manager that has counted so many, C or A for one that has decided.
+There are 6^N + 4^N + 2^N states. Labels: W, P, C or A for a manager that is
+working, prepared, committed or aborted. For the transaction manager, I and the
+number of managers known to be prepared, or C or A once it has decided.
 
-It holds as long as the transaction manager remembers. With two managers and
---wipe 3 it forgets that it committed, and presumes abort: nine moves.`
+It holds as long as the transaction manager keeps its state. With two managers
+and --wipe 3 it forgets that it committed, and presumes abort: nine moves.`
 
 // Algorithm is the entry in the list of algorithms.
 func Algorithm() model.Algorithm {

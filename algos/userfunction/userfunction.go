@@ -13,21 +13,20 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const doc = `Arakoon's nodes agree on an order of calls of user functions, and each node
-executes every call by itself: what is in the log is the call, not its effect. A
-node that restarts executes its log again.
+const doc = `Arakoon's nodes agree on the order of calls to user functions, and each node
+executes every call. The log contains the call, not its effect. A node that
+restarts replays its log.
 
-The function here stamps: it writes the time into the store. Agent 1 is the
-master, which takes the calls, reads its clock, and puts the time into the call
-as an argument. So all nodes write the same.
+Here the function writes the time to the store. Agent 1, the master, receives
+each call, reads its clock, and adds the time to the call as an argument. So all
+nodes write the same value.
 
-In userfunction-clock the function reads the clock of the node that executes
-it. Two nodes that executed the same calls then hold different values; and so
-does a node after it has executed its log again. (In a real program caulk
-refuses such a handler as not pure. Here each clock is a part of its node's
-state, so that it can be shown what comes of it.)
+In userfunction-clock the function reads the clock of the node that executes it.
+The same call can then write different values on two nodes, or when a node
+replays its log. (caulk rejects a handler that reads a real clock as impure.
+Here each clock is part of its node's state, to show the effect.)
 
-Labels: what each call wrote on the node, then the time by its clock: 00@1.`
+Labels: what each call wrote on the node, then the time on its clock: 00@1.`
 
 const master model.ID = 1
 
@@ -180,7 +179,7 @@ func allExecuted(calls int) model.Property {
 func entry(ownClock bool) model.Algorithm {
 	return model.Algorithm{
 		Name:      "userfunction",
-		Summary:   "user functions on a replicated log: what they read is in the log",
+		Summary:   "user functions on a replicated log that records all their inputs",
 		Doc:       doc,
 		Source:    "Arakoon, user functions",
 		Twins:     []string{"userfunction-clock"},
@@ -188,7 +187,7 @@ func entry(ownClock bool) model.Algorithm {
 		MinAgents: 2,
 		Params: []model.Param{
 			{Name: "calls", Doc: "calls of the function", Default: 2, Min: 1, Max: 3},
-			{Name: "time", Doc: "how far clocks go", Default: 2, Min: 1, Max: 4},
+			{Name: "time", Doc: "the time at which clocks stop", Default: 2, Min: 1, Max: 4},
 		},
 		Make: func(c model.Config) model.System {
 			n := node{ownClock, c.Params["calls"], c.Params["time"]}

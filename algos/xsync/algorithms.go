@@ -6,21 +6,21 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const doc = `Rethink the sync: a process does not wait until its writes are on disk, but what
-it prints is held back until they are. Agent 1 is a machine with a disk, a lock,
-and two processes: p writes under the lock, q reads, and takes the lock after p
-or before. Agent 2 is the screen. The machine may crash once.
+const doc = `Rethink the sync: a process does not wait until its writes are on disk, but its
+output is buffered until they are. Agent 1 is a machine with a disk, a lock, and
+two processes: p writes under the lock; q reads, and takes the lock before or
+after p. Agent 2 is the screen. The machine may crash once.
 
-What a process prints may tell of its own writes, of the writes of whoever wrote
-what it read, and of what was done under the lock before. So its text waits for
-all of them:
+A process's output may depend on its own writes, on those of a process whose
+data it has read, and on those of earlier holders of the lock. The output waits
+for all of them. The broken twins do not:
 
-    - xsync-early does not hold texts back at all.
-    - xsync-read forgets the writes of those whose file was read.
-    - xsync-lock forgets those of whoever had the lock before.
+    - xsync-early releases output without waiting for any write.
+    - xsync-read ignores dependencies through files that a process reads.
+    - xsync-lock ignores dependencies through the lock.
 
-Labels: the writes on disk, those that are not yet, and how many texts are held
-back; then, for each text on the screen, the writes that its process knew of.`
+Labels: the writes on disk, the pending writes, and the number of buffered
+outputs; then, for each output on the screen, the writes that it depends on.`
 
 func entry(name, summary, bug string, v Variant) model.Algorithm {
 	a := model.Algorithm{
@@ -61,11 +61,11 @@ func Algorithms() []model.Algorithm {
 	return append([]model.Algorithm{
 		entry("xsync", "output that waits for all writes that it depends on", "",
 			Variant{Buffers: true, Files: true, Locks: true}),
-		entry("xsync-early", "xsync whose output waits for nothing",
+		entry("xsync-early", "xsync whose output does not wait for any write",
 			"a user sees output that depends on a write, and a crash undoes the write", Variant{}),
 		entry("xsync-read", "xsync whose output waits for its own process's writes only",
 			"a process prints what it has read, and a crash undoes the write by another process", Variant{Buffers: true, Locks: true}),
-		entry("xsync-lock", "xsync with locks that do not pass on what to wait for",
+		entry("xsync-lock", "xsync whose locks do not propagate dependencies",
 			"a process prints that it has the lock, and a crash undoes what the previous holder wrote", Variant{Buffers: true, Files: true}),
 	}, speculators()...)
 }

@@ -204,16 +204,16 @@ func onlyConfirmed() model.Property {
 	return p
 }
 
-const docSpeculator = `Speculator: a client of a file server does not wait for the server to say that
-its cached copy is still good. Process p guesses so and goes on; it tells
-process q, and both print. When the answer comes, the guess was right and what
-was held back is printed, or p, and all that depends on its guess, is rolled
-back. Agent 1 is the client, agent 2 its screen, agent 3 the server, whose file
-another client may change.
+const docSpeculator = `Speculator: a client does not wait for the file server to confirm that its
+cached copy is current. Process p guesses that it is, and continues. It passes
+the version to process q, and both print it; this output is buffered. If the
+server confirms the guess, the output is released. Otherwise p and everything
+that depends on its guess are rolled back. Agent 1 is the client, agent 2 its
+screen, and agent 3 the server, whose file another client may change.
 
-    - speculator-leak prints what was but guessed.
-    - speculator-pipe has q read from p without depending on its guess: q is not
-      rolled back, and what it prints is not held back.
+    - speculator-leak prints a guess before the server confirms it.
+    - speculator-pipe does not track that q depends on p's guess: q is not
+      rolled back, and its output is not buffered.
 
 Labels: the version that p and q have read, with ? for a guess and - for none;
 the versions on the screen; the one on the server.`
@@ -227,8 +227,8 @@ func speculator(name, summary, bug string, g Speculation) model.Algorithm {
 		Twins:   []string{"speculator"},
 		Bug:     bug,
 		Params: []model.Param{
-			{Name: "opens", Doc: "times that p opens the file", Default: 2, Min: 1, Max: 3},
-			{Name: "changes", Doc: "times that another client changes it", Default: 1, Min: 0, Max: 3},
+			{Name: "opens", Doc: "how often p opens the file", Default: 2, Min: 1, Max: 3},
+			{Name: "changes", Doc: "how often another client changes the file", Default: 1, Min: 0, Max: 3},
 		},
 		Make: func(c model.Config) model.System {
 			return model.System{
@@ -252,10 +252,10 @@ func speculator(name, summary, bug string, g Speculation) model.Algorithm {
 
 func speculators() []model.Algorithm {
 	return []model.Algorithm{
-		speculator("speculator", "a client that goes on with a guess, and takes back what depends on a wrong one", "", Speculation{Buffers: true, Propagates: true}),
-		speculator("speculator-leak", "speculator that prints what it only guessed",
+		speculator("speculator", "a client that speculates on its cached copy, and rolls back if it is stale", "", Speculation{Buffers: true, Propagates: true}),
+		speculator("speculator-leak", "speculator that prints unconfirmed guesses",
 			"a guess is printed before the server has confirmed it", Speculation{Propagates: true}),
-		speculator("speculator-pipe", "speculator whose second process does not depend on what it was told",
+		speculator("speculator-pipe", "speculator that does not track dependencies between processes",
 			"a process prints what it received from another process that had guessed", Speculation{Buffers: true}),
 	}
 }

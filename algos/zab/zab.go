@@ -12,9 +12,10 @@ import (
 
 const doc = `Three ZooKeeper servers, each with a log. Agent 1 leads in epoch 1. A
 transaction is committed when it is in the logs of two servers. A server that
-hears nothing of a leader asks for votes in a new epoch. Others vote for it if
-it was in a later epoch than they were, or in the same one with a log that is
-not shorter. The new leader sends its log, and its followers replace theirs.
+times out requests votes in a new epoch. Another server votes for it if the
+candidate's last epoch is later than its own, or is the same and the candidate's
+log is at least as long. The new leader sends its log, and its followers replace
+theirs.
 
 A server keeps its epoch and its log in two files. A follower that receives
 NewLeader writes the log first, then the epoch. It may crash in between.
