@@ -43,12 +43,13 @@ type search struct {
 // compareReduction explores each setting with and without the reduction, in turns, and writes a table.
 // It returns an error if the results differ. work is the folder that contains caulk.
 func compareReduction(ctx context.Context, w io.Writer, work string, settings []string, rounds int) error {
-	const patience = 5 * time.Second // no round of a setting starts later
+	const patience = 5 * time.Second                        // no round of a setting starts later
+	least := time.Duration(rounds) * 100 * time.Millisecond // short runs vary more, and get more rounds
 	fmt.Fprint(w, "\n| system | result | states | CPU s | wall s | states, `--reduce none` | CPU s | CPU ÷ none |\n|:--|:--|--:|--:|--:|--:|--:|--:|\n")
 	for _, setting := range settings {
 		fmt.Fprintln(os.Stderr, " ", setting)
 		var reduced, plain search
-		for began := time.Now(); len(plain.cpu) < rounds && time.Since(began) < patience; {
+		for began := time.Now(); len(plain.cpu) < rounds && time.Since(began) < patience || time.Since(began) < least; {
 			if err := reduced.run(ctx, work, setting); err != nil {
 				return err
 			}
