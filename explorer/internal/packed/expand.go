@@ -95,26 +95,34 @@ func (x *Expander[K]) expandByMask(k, sleep *K) (moves int, ok bool) {
 }
 
 // combine computes the union of the masks of all agents in a state. The first word is separate, so that
-// it stays in registers: the compiler does not unroll loops.
+// it stays in registers: the compiler does not unroll loops. There are too few registers for the masks
+// that most searches do not need.
 func (r *Relation[K]) combine(k *K, all *masks[K]) {
-	var unknown, live, sleepy, dead uint64
+	var unknown, live uint64
 	var ownMoves, unusual int32
 	*all = masks[K]{}
 	agents := r.agents
 	for a := range agents {
 		agent := &agents[a]
 		m := &agent.rows[stateset.Get(k, agent.Field)]
-		unknown, live, sleepy, dead = unknown|m.unknown[0], live|m.live[0], sleepy|m.sleepy[0], dead|m.dead[0]
-		ownMoves, unusual = ownMoves+m.ownMoves, unusual+m.unusual
+		unknown, live, ownMoves, unusual = unknown|m.unknown[0], live|m.live[0], ownMoves+m.ownMoves, unusual+m.unusual
 		for i := 1; len(*k) > 1 && i < len(*k); i++ {
 			all.unknown[i] |= m.unknown[i]
 			all.live[i] |= m.live[i]
+		}
+	}
+	all.unknown[0], all.live[0], all.ownMoves, all.unusual = unknown, live, ownMoves, unusual
+	if r.dead == nil && !r.sys.AnyHalted {
+		all.sleepy = all.live
+		return
+	}
+	for a := range r.agents {
+		m := &r.agents[a].rows[stateset.Get(k, r.agents[a].Field)]
+		for i := 0; i < len(*k); i++ {
 			all.sleepy[i] |= m.sleepy[i]
 			all.dead[i] |= m.dead[i]
 		}
 	}
-	all.unknown[0], all.live[0], all.sleepy[0], all.dead[0] = unknown, live, sleepy, dead
-	all.ownMoves, all.unusual = ownMoves, unusual
 }
 
 // makeNameless makes the own moves that have no bit. It returns false if something is unknown.

@@ -19,13 +19,14 @@ type row[K stateset.Words] struct {
 
 // masks is the part of a row that is read for every state.
 type masks[K stateset.Words] struct {
-	unknown K // messages whose moves are unknown
-	live    K // moves that can lead to another state
-	sleepy  K // the live moves that can sleep
-	dead    K // dead messages, with their counters
-
 	ownMoves int32 // number of all own moves
 	unusual  int32 // positive if an own move is nameless, or may be unknown
+
+	unknown K // messages whose moves are unknown
+	live    K // moves that can lead to another state
+	sleepy  K // the live moves that can sleep: those that do not halt the agent
+	dead    K // dead messages, with their counters
+
 }
 
 // count contains the number of moves that need the same budgets.

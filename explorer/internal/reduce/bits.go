@@ -6,7 +6,15 @@ import "math/bits"
 type Set []uint64
 
 // Has reports whether a message is in the set.
-func (s Set) Has(rank int) bool { return rank>>6 < len(s) && s[rank>>6]>>(rank&63)&1 != 0 }
+func (s Set) Has(rank int) bool { return s.count(rank) != 0 }
+
+// count returns 1 if a message is in the set, and otherwise 0.
+func (s Set) count(rank int) int {
+	if rank>>6 >= len(s) {
+		return 0
+	}
+	return int(s[rank>>6] >> (rank & 63) & 1)
+}
 
 // add adds a message. It returns false if it was already in the set.
 func (s *Set) add(rank int) bool {

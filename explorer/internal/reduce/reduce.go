@@ -39,7 +39,6 @@
 package reduce
 
 import (
-	"slices"
 	"sync"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
@@ -186,10 +185,16 @@ func (d *Dead) Changed(f func(agent int, s uint32)) {
 
 // Remove removes the dead messages from a network, given the states of the agents.
 func (d *Dead) Remove(agents, net []uint32) []uint32 {
-	return slices.DeleteFunc(net, func(m uint32) bool {
-		a := int(d.table.Receivers[m])
-		return d.Dead(a, agents[a]).Has(d.table.Messages[m].Rank)
-	})
+	dead := make([]Set, 0, 16)
+	for a, state := range agents {
+		dead = append(dead, d.Dead(a, state))
+	}
+	kept, messages := 0, d.table.Messages
+	for _, m := range net { // without a branch, which would be unpredictable
+		net[kept] = m
+		kept += 1 - dead[messages[m].To-1].count(messages[m].Rank)
+	}
+	return net[:kept]
 }
 
 func (d *Dead) activate() {

@@ -49,7 +49,12 @@ func (f Field) Mask() uint64 { return f.Max << (f.Shift & 63) }
 func (f Field) Bit(i int) int { return f.Word<<6 + int(f.Shift) + i }
 
 // Get returns the number in a field.
-func Get[K Words](k *K, f Field) uint32 { return uint32((*k)[f.Word] >> (f.Shift & 63) & f.Max) }
+func Get[K Words](k *K, f Field) uint32 {
+	if len(*k) == 1 {
+		f.Word = 0 // saves a load and a bounds check
+	}
+	return uint32((*k)[f.Word] >> (f.Shift & 63) & f.Max)
+}
 
 // Put sets the number in a field.
 func Put[K Words](k *K, f Field, v uint32) {

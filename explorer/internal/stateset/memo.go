@@ -48,7 +48,8 @@ func (m *Memo[K]) GetAll(keys []K, answers []uint8) {
 // Put stores the result for a key. read contains the bits that were read.
 func (m *Memo[K]) Put(k, read *K, answer uint8) {
 	m.Read(read)
-	if m.used*4 >= len(m.entries)*3 {
+	// While the table fits into the cache, fewer collisions are worth the memory.
+	if n := len(m.entries); m.used*4 >= n*3 || m.used*3 >= n && n*len(*k) < 1<<16 {
 		m.grow()
 	}
 	key := m.masked(k)
