@@ -74,6 +74,10 @@ func (s *states[K]) survey() {
 	s.InFlight = max(1, s.InFlight)
 	var state global.State
 	s.set.Each(s.set.All(), func(k *K) {
+		if !s.rel.Sparse() && !stateset.Intersects(k, &s.rel.Counted) { // no copies, so it need not be unpacked
+			s.InFlight = max(s.InFlight, stateset.CountBits(k, &s.rel.MessageBits))
+			return
+		}
 		s.rel.Unpack(k, &state)
 		s.DemandNetwork(&state)
 	})
