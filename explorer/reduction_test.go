@@ -208,6 +208,10 @@ func TestRefusedReductions(t *testing.T) {
 	once := model.Of(scripted[int, ticket]{receive: func(int, model.Message[ticket]) (int, []model.Message[ticket]) { return 1, nil }})
 	idle := model.Of(scripted[int, ticket]{})
 	waits := model.Of(scripted[int, ticket]{actions: action("wait", func(s int) (int, []model.Message[ticket], bool) { return s + 1, nil, s < 6 })})
+	sendsAndCounts := model.Of(scripted[int, ticket]{
+		fresh:   func(model.ID, int) (int, []model.Message[ticket]) { return 0, send(2, ticket{}) },
+		actions: countTo[ticket](10),
+	})
 	inFlight := func(v model.View) int { return len(model.InFlightOf[ticket](v)) }
 	for name, c := range map[string]struct {
 		sys     model.System
@@ -235,6 +239,11 @@ func TestRefusedReductions(t *testing.T) {
 			Agents: []model.Node{sends(6), idle}, Network: model.Set,
 			Boundary:   func(v model.View) bool { return inFlight(v) < 3 },
 			Properties: []model.Property{neverAt(1, 6)},
+		}, explorer.Incomplete, 0},
+		"a boundary that reads a ticket long after it was ignored": {model.System{
+			Agents: []model.Node{sendsAndCounts, idle}, Network: model.Set,
+			Boundary:   func(v model.View) bool { return inFlight(v) == 0 || model.StateOf[int](v, 1) < 9 },
+			Properties: []model.Property{neverAt(1, 10)},
 		}, explorer.Incomplete, 0},
 		"an assumption about ignored tickets": {model.System{
 			Agents: []model.Node{sends(1), once, waits}, Network: model.Set, Crash: []model.ID{1},
