@@ -42,6 +42,7 @@ func FuzzRandomSystems(f *testing.F) {
 	f.Add(uint64(1621))     // a fault that an assumption excludes, and for which the layout has no room
 	f.Add(uint64(99170))    // the same, in a state at the depth limit that no other move leaves
 	f.Add(uint64(8640))     // a boundary that reads the network beyond the first states
+	f.Add(uint64(80211))    // the path is shown in an order that the observer has not seen in the search
 	f.Add(uint64(50002713)) // cut depth first, when all was seen: runs must be judged
 	f.Fuzz(func(t *testing.T, seed uint64) { compareRandom(t, seed) })
 }

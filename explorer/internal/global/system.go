@@ -167,8 +167,11 @@ func (s System) After(f State, m Move) State {
 		g.Extra[bits.TrailingZeros8(b)]--
 	}
 	if s.Observer != nil {
-		at := s.ObserverAt()
-		g.Extra[at], _ = s.Observer.After(f.Extra[at], m.Number)
+		// The result is unknown only if the moves of a path were put in another order. If the observer
+		// fails there, repeating the path finds that out.
+		if next, err := s.Observer.Observe(f.Extra[s.ObserverAt()], &m.Transition); err == nil {
+			g.Extra[s.ObserverAt()] = next
+		}
 	}
 	switch m.Fate {
 	case model.Leaves, model.LeavesEnds:
