@@ -84,6 +84,10 @@ func (rp *Replayer) runOnce(h History, last func(r *replay)) *replay {
 // runInBubble is the part of run that is in the bubble.
 func (r *replay) runInBubble(t *testing.T, h History, last func(r *replay)) {
 	r.t, r.wake, r.built = t, make(chan struct{}, 1), make(chan struct{})
+	t.Cleanup(func() { // runs last, and orders the other cleanups before the next replay, even if the bubble never ends
+		r.mu.Lock()
+		defer r.mu.Unlock()
+	})
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	defer r.stop()
