@@ -62,7 +62,8 @@ func (r *reporter) coverage() *Coverage {
 	c := &Coverage{NeverMet: []KindPair{}, NeverTaken: neverTaken(r.Sys)}
 	k := newKinds(r.Sys)
 	for _, p := range k.possible() {
-		if c.Pairs++; !k.met[p] {
+		c.Pairs++
+		if !k.met[p] {
 			c.NeverMet = append(c.NeverMet, p)
 		}
 	}

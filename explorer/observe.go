@@ -107,7 +107,8 @@ func (o *observation) state(f *global.State, depth int, bad bool) {
 		}
 		f.Agents[m.Agent] = m.Next // a label depends on nothing else
 		to := o.node(*f)
-		if f.Agents[m.Agent] = before; to != node {
+		f.Agents[m.Agent] = before
+		if to != node {
 			o.edges[edge{node, to, o.r.names.Move(m), m.Kind}] = true
 		}
 		if m.Message >= 0 && !m.Fault && sys.Agents[m.Agent].States[m.Next].Traits.Halted {

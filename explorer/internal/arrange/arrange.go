@@ -74,7 +74,8 @@ func Order(s global.System, p global.Path, barriers ...int) []int {
 		if sender >= 0 {
 			needs |= 1 << sender
 		}
-		needs, last[m.Agent] = needs|last[m.Agent], 1<<i
+		needs |= last[m.Agent]
+		last[m.Agent] = 1 << i
 		after := s.After(at, m)
 		if s.Observer != nil && at.Component(s.ObserverAt()) != after.Component(s.ObserverAt()) {
 			needs |= noticed

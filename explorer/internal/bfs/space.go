@@ -76,7 +76,7 @@ func (s *spaceOf[K]) run() error {
 			return search.ErrCut
 		}
 	}
-	s.set.Sleep(s.usesSleepSets())
+	s.set.KeepSleepSets(s.usesSleepSets())
 	s.left, s.growing = s.Sum(int64(s.set.Left())), s.Sum(int64(stateset.Total(s.set.Growing())))
 	for {
 		if err := s.betweenBatches(); err != nil {
@@ -173,7 +173,7 @@ func (s *spaceOf[K]) nextLevel() (more bool, err error) {
 		s.rel.Update()
 	}
 	s.set.Advance()
-	s.set.Sleep(s.usesSleepSets())
+	s.set.KeepSleepSets(s.usesSleepSets())
 	for _, o := range s.outboxes {
 		o.Shrink()
 	}
@@ -191,13 +191,14 @@ func (s *spaceOf[K]) expand(batch []stateset.Range) {
 	s.judge.Frozen = true
 	stateset.Share(batch, len(s.workers), func(i int, part []stateset.Range) { s.workers[i].expandAll(part) })
 	s.judge.Frozen = false
-	s.set.Expanded(batch)
+	s.set.ReleaseSleepSets(batch)
 	var deferred []stateset.Successor[K]
 	for _, w := range s.workers {
 		deferred = append(deferred, w.deferred...)
 		w.deferred = w.deferred[:0]
 	}
-	if s.deferred = s.pool(deferred); len(s.Sys.Agents) == 1 {
+	s.deferred = s.pool(deferred)
+	if len(s.Sys.Agents) == 1 {
 		// Each state is new to the agent. In this order, its table is read from start to end, and
 		// neighbours often have the same successors, which are then in the cache.
 		slices.SortFunc(s.deferred, func(x, y stateset.Successor[K]) int { return stateset.Compare(x.Key, y.Key) })

@@ -77,7 +77,7 @@ func Distinct(states []State) []State {
 // agent has no moves.
 func (s System) Moves(f State) ([]Move, error) { return s.MovesInto(nil, f) }
 
-// MovesInto is Moves, and overwrites a buffer.
+// MovesInto is like Moves, but reuses the memory of buffer.
 func (s System) MovesInto(buffer []Move, f State) ([]Move, error) {
 	list, err := s.AllMoves(buffer, f)
 	if len(s.Model.Assumptions) == 0 || err != nil {

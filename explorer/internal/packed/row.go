@@ -119,7 +119,8 @@ func (r *row[K]) count(tr *local.Transition, bit int) {
 // bits, if it halts the agent, or if the list of own moves is not final, it is nameless, and never
 // sleeps.
 func (r *rowBuilder[K]) addOwn(tr *local.Transition, final bool) {
-	if r.row.count(tr, -1); r.changesNothing(tr) {
+	r.row.count(tr, -1)
+	if r.changesNothing(tr) {
 		return
 	}
 	e, f := r.effect(-1, tr), r.agents[r.agent].Field
@@ -138,7 +139,8 @@ func (r *rowBuilder[K]) addReceived(m uint32, moves []local.Transition) {
 	var first *effect[K]
 	for i := range slices.Backward(moves) {
 		tr := &moves[i]
-		if r.row.count(tr, b); r.changesNothing(tr) {
+		r.row.count(tr, b)
+		if r.changesNothing(tr) {
 			continue
 		}
 		e := r.effect(int(m), tr)
@@ -151,7 +153,8 @@ func (r *rowBuilder[K]) addReceived(m uint32, moves []local.Transition) {
 }
 
 func (r *rowBuilder[K]) addLive(bit int, e effect[K], sleeps bool) {
-	if stateset.SetBit(&r.row.live, bit); sleeps {
+	stateset.SetBit(&r.row.live, bit)
+	if sleeps {
 		stateset.SetBit(&r.row.sleepy, bit)
 	}
 	e.bit = int32(bit)

@@ -121,7 +121,9 @@ func (c *Checker) Assumed(f *global.State) (Answer, global.Reads) {
 
 func (c *Checker) test(what string, condition func(model.View) bool, f *global.State, readsNetwork *bool) (Answer, global.Reads) {
 	holds, reads, err := c.sys.Test(what, condition, f)
-	if c.Err, *readsNetwork = cmp.Or(c.Err, err), *readsNetwork || reads.Network; holds {
+	c.Err = cmp.Or(c.Err, err)
+	*readsNetwork = *readsNetwork || reads.Network
+	if holds {
 		return Holds, reads
 	}
 	return Fails, reads

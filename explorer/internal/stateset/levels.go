@@ -74,12 +74,13 @@ func (l *Levels) Sections() (sections [][]Range) {
 	return append(sections, l.Growing())
 }
 
-// Rebuild restores empty levels from the Sections of levels with a Depth. It calls add for each
-// section in order, which must add its states.
+// Rebuild is the inverse of Sections. l must be empty, and depth is the Depth of the original. It calls
+// add for each section in order, which must add the states of that section.
 func (l *Levels) Rebuild(depth int, add func(section int)) {
 	i := 0
 	for ; depth >= 0 && i <= depth+1; i++ {
-		if add(i); i == depth {
+		add(i)
+		if i == depth {
 			l.MarkTaken()
 		} else {
 			l.Advance()

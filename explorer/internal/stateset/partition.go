@@ -157,7 +157,8 @@ func (p *partition[K]) append(x *Successor[K]) {
 	}
 	chunk, i := p.states>>shift, p.states&(1<<shift-1)
 	p.chunks[chunk][i] = x.Key
-	if p.states++; !p.sleeps {
+	p.states++
+	if !p.sleeps {
 		return
 	}
 	if p.sleep[chunk] == nil {

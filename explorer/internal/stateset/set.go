@@ -13,7 +13,7 @@ type Set[K Words] struct {
 	excluded map[K]struct{}
 }
 
-// New returns an empty set. It keeps no sleep sets until Sleep is called.
+// New returns an empty set. It keeps no sleep sets until KeepSleepSets is called.
 func New[K Words]() *Set[K] {
 	return &Set[K]{Levels: Levels{starts: []int{0}}, parts: make([]partition[K], Partitions), excluded: map[K]struct{}{}}
 }
@@ -119,19 +119,20 @@ func (s *Set[K]) Excluded(k *K) bool {
 	return excluded
 }
 
-// Sleep determines whether the states that are added from now on keep their sleep sets. If not, it
+// KeepSleepSets determines whether the states that are added from now on keep their sleep sets. If not, it
 // also removes those of all other states. Call it when a level begins: it makes the earlier sets final.
-func (s *Set[K]) Sleep(keep bool) {
+func (s *Set[K]) KeepSleepSets(keep bool) {
 	for i := range s.parts {
 		p := &s.parts[i]
-		if p.sleeps, p.growing = keep, p.states; !keep {
+		p.sleeps, p.growing = keep, p.states
+		if !keep {
 			clear(p.sleep)
 		}
 	}
 }
 
-// Expanded releases the sleep sets of the states in the ranges.
-func (s *Set[K]) Expanded(ranges []Range) {
+// ReleaseSleepSets releases the sleep sets of the states in the ranges.
+func (s *Set[K]) ReleaseSleepSets(ranges []Range) {
 	var k K
 	shift := chunkShift(len(k))
 	for _, r := range ranges {

@@ -17,7 +17,7 @@ func TestSet(t *testing.T) {
 		r := rand.New(rand.NewPCG(11, 12))
 		s, known, order := New[key](), map[key]bool{}, []key{}
 		for range 4 {
-			s.Sleep(true)
+			s.KeepSleepSets(true)
 			want := map[key]key{} // the sleep sets of the level
 			for range 2 {
 				batch := make([]Successor[key], 3*Small+100)
