@@ -49,6 +49,7 @@ var inward = []string{
 	"group",
 	"graphviz",
 	"scenario",
+	"internal/servicetest",
 	"vet",
 	"web",
 	"cli/internal/terminal",
@@ -57,7 +58,6 @@ var inward = []string{
 	"cli/internal/output",
 	"cli/internal/report",
 	"cli",
-	"service/internal/replay",
 	"service",
 	"github.com/caulk-go/caulk", // the root package, which imports only what users need
 	"algos",                     // imports only what importsOnly permits; only programs import it
@@ -89,8 +89,6 @@ var importsOnly = map[string][]string{
 	"explorer/internal/local":      {"model", "internal/canonical", "internal/call"},
 	"explorer/internal/reduce":     {"explorer/internal/local"},
 	"explorer/internal/packed":     {"model", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
-
-	"service/internal/replay": {"model", "internal/canonical", "internal/diff", "internal/heap"},
 
 	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/wholefile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "explorer"},

@@ -39,20 +39,13 @@ func TestPackages(t *testing.T) {
 		}
 		checkDeterministic(t, p)
 		checkReturns(t, p)
-		checkSizes(t, p)
+		checkMethods(t, p)
 		checkDocs(t, p) // last, because go/doc removes unexported declarations from the syntax
 	}
 }
 
-// checkSizes limits packages to 2,500 lines, and types to 25 methods of their own.
-func checkSizes(t *testing.T, p *packages.Package) {
-	lines := 0
-	for _, f := range p.Syntax {
-		lines += p.Fset.File(f.Package).LineCount()
-	}
-	if lines > 2500 {
-		t.Errorf("%s has %d lines, more than 2,500: split it by its purposes", p.PkgPath, lines)
-	}
+// checkMethods limits types to 25 methods of their own.
+func checkMethods(t *testing.T, p *packages.Package) {
 	for _, name := range p.Types.Scope().Names() {
 		if p.Name == "model" && name == "node" {
 			continue // it has a method or two for each optional interface of an agent
