@@ -136,7 +136,7 @@ func (l *layout) placeColumns(c *Chart) {
 	}
 	l.states = x + 10
 	states := textWidth(c.Start)
-	if c.LoopFrom != nil {
+	if c.loopStart() != nil {
 		states = max(states, textWidth(walk.Loop))
 	}
 	for _, r := range c.Rows {

@@ -1,5 +1,5 @@
-// Package sequence draws a path as a sequence diagram, in SVG or Mermaid. Each agent has a
-// vertical line, and each message is an arrow from its sending to its arrival.
+// Package sequence draws a path as a sequence diagram, as SVG, PNG, Mermaid or text. Each agent
+// has a vertical line, and each message is an arrow from its sending to its arrival.
 //
 // If a message is lost, or is still in flight at the end of the path, its arrow does not reach the
 // receiver. The output is deterministic.
@@ -24,11 +24,25 @@ type Chart struct {
 
 	LoopFrom *int // the row from which on all repeat for ever; nil: the path ends
 
-	End string // the violation, in a sentence; can be empty
+	End  string // the violation, in a sentence; can be empty
+	Fine bool   // End is no violation, and is not shown in red
+
+	// Loops means that all rows repeat, if LoopFrom is nil.
+	//
+	// Deprecated: Use LoopFrom.
+	Loops bool
+}
+
+// loopStart returns the first row that repeats, or nil.
+func (c *Chart) loopStart() *int {
+	if c.LoopFrom == nil && c.Loops && len(c.Rows) > 0 {
+		return new(0)
+	}
+	return c.LoopFrom
 }
 
 // loopsFrom reports whether the row is the first that repeats.
-func (c *Chart) loopsFrom(row int) bool { return c.LoopFrom != nil && *c.LoopFrom == row }
+func (c *Chart) loopsFrom(row int) bool { return c.loopStart() != nil && *c.loopStart() == row }
 
 // Row is one move.
 type Row struct {

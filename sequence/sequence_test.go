@@ -88,6 +88,24 @@ func TestMermaid(t *testing.T) {
 	}
 }
 
+func TestText(t *testing.T) {
+	want := `
+                       agent 1  agent 2  agent 3
+                       |        |        |          R1I0I0
+Prepare n=1            |---------------->o          R1I0P1
+Promise n=1            o<----------------|          L1I0P1
+Accept n=1             |------->o        |          L1I0P1
+is wiped, forgets all  |        |        x          L1I0I0
+still on its way: agent 1 → agent 2: Prepare n=1
+still on its way: agent 1 → agent 3: Accept n=1
+still on its way: agent 2 → agent 1: Accepted n=1
+different <stores> & "values"
+`
+	if got := "\n" + wiped(t).Text(); got != want {
+		t.Errorf("%s\nnot%s", got, want)
+	}
+}
+
 // On a set, a message can arrive several times.
 func TestSet(t *testing.T) {
 	c := chart(t, "alternatingbit-bag", func(s *model.System) { s.Network = model.Set },
@@ -107,7 +125,7 @@ func TestSet(t *testing.T) {
 func TestLoop(t *testing.T) {
 	c := lossy(t)
 	c.LoopFrom = new(2)
-	for name, want := range map[string]string{c.Mermaid(): "loop for ever\n", c.SVG(): "for ever:"} {
+	for name, want := range map[string]string{c.Mermaid(): "loop for ever\n", c.SVG(): "for ever:", c.Text(): "for ever:"} {
 		if !strings.Contains(name, want) {
 			t.Errorf("%q is not in\n%s", want, name)
 		}
@@ -134,7 +152,7 @@ func TestLabelsThatCannotBePrinted(t *testing.T) {
 	sys := model.System{Agents: []model.Node{model.Of(mark{})}}
 	steps := []trace.Step{{Move: "deliver", Label: "a\x1b[2J\nb", From: 1, To: 1, Body: "b", State: "S\x00"}}
 	c := sequence.New(&sys, steps, walk.Walk{Start: "x\ty"})
-	for _, drawn := range []string{c.Mermaid(), c.SVG()} {
+	for _, drawn := range []string{c.Mermaid(), c.SVG(), c.Text()} {
 		if strings.ContainsAny(drawn, "\x1b\x00\t") || strings.Contains(drawn, "a\n") {
 			t.Errorf("%q holds what cannot be printed", drawn)
 		}

@@ -16,11 +16,12 @@ const (
 	blue  = "#3b82f6" // messages
 	red   = "#e5484d" // faults and violations
 	amber = "#d97706" // loops
+	ink   = "#1f2328" // text on a light background
 )
 
 // ownStyle applies if the drawing is a separate file, or an image. Inside an HTML page, the colour
 // of the page applies.
-const ownStyle = "<style>svg:root{color-scheme:light dark;color:#1f2328}@media(prefers-color-scheme:dark){svg:root{color:#e6e6e6}}</style>\n"
+const ownStyle = "<style>svg:root{color-scheme:light dark;color:" + ink + "}@media(prefers-color-scheme:dark){svg:root{color:#e6e6e6}}</style>\n"
 
 // SVG returns the chart as an SVG element, which can be a file or a part of an HTML page, light or
 // dark.
@@ -39,7 +40,7 @@ func (c *Chart) SVG() string {
 		d.number(i)
 		d.row(i, r)
 	}
-	if c.LoopFrom != nil {
+	if c.loopStart() != nil {
 		d.loop()
 	}
 	height := d.drawFooter(d.bottom + margin)
@@ -111,7 +112,7 @@ func (d *drawing) number(row int) {
 // row marks the agent that moves, and writes the labels of the move and the next state.
 func (d *drawing) row(i int, r Row) {
 	x, y := d.x(r.Agent), d.y(i)
-	if i == len(d.Rows)-1 && d.End != "" && d.LoopFrom == nil && r.State != "" {
+	if i == len(d.Rows)-1 && d.End != "" && !d.Fine && d.loopStart() == nil && r.State != "" {
 		d.draw(`<rect x="%d" y="%d" width="%d" height="20" rx="4" fill="%s" fill-opacity="0.3"/>`, d.states-5, y-10, int(textWidth(r.State))+10, red)
 	}
 	d.text(d.states, y+4, "start", "", r.State)
@@ -140,7 +141,7 @@ func (d *drawing) cross(x, y, half int) {
 
 // loop frames the rows that repeat.
 func (d *drawing) loop() {
-	top := d.top(*d.LoopFrom)
+	top := d.top(*d.loopStart())
 	d.draw(`<rect x="2" y="%d" width="%d" height="%d" rx="6" fill="none" stroke="%s" stroke-width="2"/>`, top, d.width-4, d.bottom-top, amber)
 	d.text(d.states, top-7, "start", ` font-weight="bold"`, walk.Loop)
 }
@@ -157,10 +158,14 @@ func (d *drawing) drawFooter(y int) int {
 	if d.End == "" {
 		return y
 	}
+	colour := red
+	if d.Fine {
+		colour = "currentColor"
+	}
 	lines := printable.Fill(strings.Fields(d.End), " ", int(float64(d.width-2*margin-20)/charWidth))
 	height := len(lines)*footLine + 14
-	d.draw(`<rect x="%d" y="%d" width="%d" height="%d" fill="%s" fill-opacity="0.12"/>`, margin, y, d.width-2*margin, height, red)
-	d.draw(`<rect x="%d" y="%d" width="4" height="%d" fill="%s"/>`, margin, y, height, red)
+	d.draw(`<rect x="%d" y="%d" width="%d" height="%d" fill="%s" fill-opacity="0.12"/>`, margin, y, d.width-2*margin, height, colour)
+	d.draw(`<rect x="%d" y="%d" width="4" height="%d" fill="%s"/>`, margin, y, height, colour)
 	for i, line := range lines {
 		d.text(margin+14, y+20+footLine*i, "start", ` font-weight="bold"`, line)
 	}
