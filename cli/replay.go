@@ -4,15 +4,13 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
-	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -73,13 +71,16 @@ func replay(c *command.Call) error {
 
 // readPath reads a path from a file, or from standard input for "-".
 func readPath(c *command.Call, name string) (trace.Path, error) {
-	read := func() ([]byte, error) { return os.ReadFile(name) }
+	var text []byte
+	var err error
 	if name == "-" {
-		name, read = "standard input", func() ([]byte, error) { return io.ReadAll(c.Stdin) }
+		name = "standard input"
+		text, err = textfile.ReadStream(c.Stdin, name, textfile.Report)
+	} else {
+		text, err = textfile.Read(name, textfile.Report)
 	}
-	text, err := read()
 	if err != nil {
-		return trace.Path{}, fmt.Errorf("cannot read %s: %w", name, wholefile.Bare(err))
+		return trace.Path{}, err
 	}
 	path, err := trace.Read(bytes.NewReader(text))
 	if err != nil {

@@ -19,6 +19,7 @@ var inward = []string{
 	"internal/diff",
 	"internal/heap",
 	"internal/wholefile",
+	"internal/textfile",
 	"internal/fair",
 	"internal/call",
 	"live",
@@ -81,6 +82,7 @@ var importsOnly = map[string][]string{
 	"internal/tidy":      {},
 	"internal/gotest":    {"model", "internal/printable", "trace"},
 	"internal/wholefile": {},
+	"internal/textfile":  {"internal/wholefile"},
 	"vet":                {},
 
 	"explorer/internal/stateset":   {},

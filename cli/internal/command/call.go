@@ -6,13 +6,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strconv"
 
 	urfave "github.com/urfave/cli/v2"
 
-	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/internal/textfile"
 )
 
 // Call is one call of a command, with its flags and arguments. A flag that the command does not
@@ -93,9 +92,9 @@ func (c *Call) Words(groups ...[]Flag) (words []string) {
 
 // ReadConfig sets the flags that a JSON file contains, unless the command line sets them.
 func (c *Call) ReadConfig(name string) error {
-	text, err := os.ReadFile(name)
+	text, err := textfile.Read(name, textfile.Config)
 	if err != nil {
-		return fmt.Errorf("cannot read %s: %w", name, wholefile.Bare(err))
+		return err
 	}
 	var settings map[string]any
 	if err := json.Unmarshal(text, &settings); err != nil {

@@ -1,0 +1,144 @@
+// Package textfile reads the text files that users pass to commands. It accepts the encodings in
+// which editors and shells save them, and limits their size.
+//
+// A file is UTF-8, unless a byte order mark says that it is UTF-16. Callers get UTF-8 without the
+// mark. Each error has one line, and names the file.
+package textfile
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"github.com/caulk-go/caulk/internal/wholefile"
+)
+
+// Kind is a kind of input. It determines the size limit.
+type Kind int
+
+// The kinds of input.
+const (
+	Config Kind = iota // the file of --config
+	Report             // a JSON report, a path file or a list of labels
+	Trace              // one file of a node's trace
+)
+
+// kinds has the limits, which docs/commands.md states. They count the bytes as they are stored.
+var kinds = [...]struct {
+	name  string
+	limit int64
+}{
+	Config: {"a configuration", 1 << 20},
+	Report: {"a report or a path file", 256 << 20}, // about a million moves
+	Trace:  {"a file of a trace", 1 << 30},         // a node starts a new file at 64 MiB
+}
+
+func (k Kind) tooLarge() error {
+	return fmt.Errorf("it is larger than %d MiB, the limit for %s: check that it is the right file", kinds[k].limit>>20, kinds[k].name)
+}
+
+// ErrBinary is the cause of the error for a file that has a zero byte at its beginning.
+var ErrBinary = errors.New("it is not text: it must be UTF-8, or UTF-16 with a byte order mark")
+
+// File is an open file. The caller must close it.
+type File struct {
+	io.Reader       // the text
+	io.Closer       // the file
+	Size      int64 // in bytes as stored, when it was opened
+}
+
+// Open opens a file. What is appended later to a regular file is not read. A regular file that is
+// too large is refused at once; reading from a pipe fails when it passes the limit.
+func Open(name string, kind Kind) (*File, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, cannotRead(name, err)
+	}
+	file, err := newFile(f, kind)
+	if err != nil {
+		f.Close()
+	}
+	return file, err
+}
+
+func newFile(f *os.File, kind Kind) (*File, error) {
+	info, err := f.Stat()
+	if err != nil {
+		return nil, cannotRead(f.Name(), err)
+	}
+	var stored io.Reader = f
+	if info.Mode().IsRegular() {
+		if info.Size() > kinds[kind].limit {
+			return nil, cannotRead(f.Name(), kind.tooLarge())
+		}
+		stored = io.LimitReader(f, info.Size())
+	}
+	text, err := decode(stored, f.Name(), kind)
+	if err != nil {
+		return nil, err
+	}
+	return &File{text, f, info.Size()}, nil
+}
+
+// Read returns the whole text of a file.
+func Read(name string, kind Kind) ([]byte, error) {
+	f, err := Open(name, kind)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(f)
+}
+
+// ReadStream is Read for a stream such as standard input. The name is for errors.
+func ReadStream(stored io.Reader, name string, kind Kind) ([]byte, error) {
+	text, err := decode(stored, name, kind)
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(text)
+}
+
+func decode(stored io.Reader, name string, kind Kind) (io.Reader, error) {
+	stored = &limited{from: stored, name: name, kind: kind}
+	text := bufio.NewReader(transform.NewReader(stored, unicode.BOMOverride(transform.Nop)))
+	// Only the beginning decides, because a trace can end in zeros after a power failure.
+	beginning, err := text.Peek(8)
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	if bytes.IndexByte(beginning, 0) >= 0 {
+		return nil, cannotRead(name, ErrBinary)
+	}
+	return text, nil
+}
+
+// limited fails beyond the limit of its kind. An io.LimitedReader would pretend that the file ends there.
+type limited struct {
+	from io.Reader
+	name string
+	kind Kind
+	read int64
+}
+
+func (l *limited) Read(b []byte) (int, error) {
+	n, err := l.from.Read(b)
+	l.read += int64(n)
+	if l.read > kinds[l.kind].limit {
+		return 0, cannotRead(l.name, l.kind.tooLarge())
+	}
+	if err != nil && !errors.Is(err, io.EOF) {
+		return n, cannotRead(l.name, err)
+	}
+	return n, err
+}
+
+func cannotRead(name string, err error) error {
+	return fmt.Errorf("cannot read %s: %w", name, wholefile.Bare(err))
+}
