@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	urfave "github.com/urfave/cli/v2"
 
@@ -28,6 +29,7 @@ type Call struct {
 	command *Command // nil until it is known
 	values  *urfave.Context
 	err     error
+	warned  []string
 }
 
 // Err returns the first error that was recorded.
@@ -41,6 +43,15 @@ func (c *Call) Check(err error) bool {
 
 // Failf records a usage error.
 func (c *Call) Failf(format string, args ...any) { c.Check(Usagef(format, args...)) }
+
+// Warnf writes a warning to standard error, unless it has written the same before.
+func (c *Call) Warnf(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	if !slices.Contains(c.warned, text) {
+		c.warned = append(c.warned, text)
+		c.Logf("warning: %s", text)
+	}
+}
 
 // Arg returns the first argument, or "".
 func (c *Call) Arg() string {
@@ -80,11 +91,15 @@ func (c *Call) Default(name, value string) {
 // Words returns those flags of the groups that are set, as words of a command line.
 func (c *Call) Words(groups ...[]Flag) (words []string) {
 	for _, f := range slices.Concat(groups...) {
-		if f.Value == "" && c.IsSet(f.Name) {
+		if f.isBool() && c.IsSet(f.Name) {
 			words = append(words, "--"+f.Name)
 		}
 		for _, value := range c.Strings(f.Name) {
-			words = append(words, "--"+f.Name, value)
+			if strings.HasPrefix(value, f.Prefix) {
+				words = append(words, "--"+f.Name, value)
+			} else {
+				words = append(words, "--"+f.Name+"="+value)
+			}
 		}
 	}
 	return words

@@ -33,7 +33,16 @@ type Flag struct {
 	Repeatable bool
 	EnvVars    []string // provide the default
 	Doc        string
+
+	// A flag with an optional value has the value Implied if it is given without one. The next argument is
+	// its value only if that starts with Prefix. The help shows neither.
+	Implied, Prefix string
 }
+
+// AgentList is the Value of a flag that takes agents, separated by commas.
+const AgentList = "IDS"
+
+func (f *Flag) isBool() bool { return f.Value == "" && f.Implied == "" }
 
 // Without removes flags from a list.
 func Without(flags []Flag, names ...string) []Flag {

@@ -45,17 +45,13 @@ func (c *Call) Parse(command *Command, args []string) error {
 		HideHelp:                  true,
 		DisableSliceFlagSeparator: true, // a start value may contain a comma
 		Action: func(values *urfave.Context) error {
-			c.values, c.Args = values, arguments
-			if len(arguments) == 1 && command.ArgsUsage == "" && command.flag("algo") != nil && !c.IsSet("algo") {
-				c.Default("algo", arguments[0])
-				c.Args = nil
-			}
-			return checkArguments(command, c.Args)
+			c.values = values
+			return c.setArguments(arguments)
 		},
 	}
 	for _, f := range command.Flags {
 		switch {
-		case f.Value == "":
+		case f.isBool():
 			app.Flags = append(app.Flags, &urfave.BoolFlag{Name: f.Name})
 		case f.Repeatable:
 			app.Flags = append(app.Flags, &urfave.StringSliceFlag{Name: f.Name})
@@ -64,19 +60,6 @@ func (c *Call) Parse(command *Command, args []string) error {
 		}
 	}
 	return app.Run(append([]string{c.Name}, flags...))
-}
-
-// checkArguments compares the number of arguments with the command's ArgsUsage.
-func checkArguments(command *Command, arguments []string) error {
-	names := strings.Fields(command.ArgsUsage)
-	required := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name[0] == '[' })
-	switch {
-	case len(arguments) < len(required):
-		return Usagef("%s needs %s", command.Name, printable.Enumerate(required, "and"))
-	case len(arguments) > len(names) && !strings.Contains(command.ArgsUsage, "..."):
-		return Usagef("%s: unexpected argument %q", command.Name, arguments[len(names)])
-	}
-	return nil
 }
 
 func isHelp(arg string) bool { return arg == "--help" || arg == "-help" || arg == "-h" }
@@ -91,16 +74,22 @@ func WantsHelp(args []string) bool {
 // urfave/cli parses without surprises. So flags can be anywhere, and a value can start with a dash.
 // Unlike urfave/cli, it rejects repeated flags, empty values and missing values. After "--" there are
 // only arguments; "-" alone is an argument.
-func separateFlags(command *Command, args []string) (flags, arguments []string, err error) {
+func separateFlags(command *Command, args []string) (flags []string, arguments []argument, err error) {
 	seen := map[string]bool{}
+	var next argument // what is known of the next word, if it is an argument
 	for len(args) > 0 {
 		arg := args[0]
 		args = args[1:]
+		word := argument{arg, next.after, next.value}
+		next = argument{}
 		if arg == "--" {
-			return flags, append(arguments, args...), nil
+			for _, text := range args {
+				arguments = append(arguments, argument{text: text})
+			}
+			break
 		}
 		if arg == "-" || !strings.HasPrefix(arg, "-") {
-			arguments = append(arguments, arg)
+			arguments = append(arguments, word)
 			continue
 		}
 		name, value, hasValue := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(arg, "-"), "-"), "=")
@@ -112,20 +101,25 @@ func separateFlags(command *Command, args []string) (flags, arguments []string, 
 			return nil, nil, Usagef("--%s is given twice", name)
 		}
 		seen[name] = true
-		if flag.Value == "" {
+		if flag.isBool() {
 			if hasValue {
 				return nil, nil, Usagef("--%s takes no value, but %q is given", name, value)
 			}
 			flags = append(flags, "--"+name)
 			continue
 		}
-		if !hasValue && len(args) > 0 && !isFlag(command, args[0]) {
+		switch {
+		case hasValue:
+		case len(args) > 0 && !isFlag(command, args[0]) && strings.HasPrefix(args[0], flag.Prefix):
 			value, args = args[0], args[1:]
+		default:
+			value = flag.Implied
 		}
 		if value == "" {
 			return nil, nil, Usagef("--%s needs a value", name)
 		}
 		flags = append(flags, "--"+name+"="+value)
+		next = argument{after: flag, value: value}
 	}
 	return flags, arguments, nil
 }

@@ -8,6 +8,7 @@ import (
 func TestSeparateFlags(t *testing.T) {
 	command := &Command{Name: "do", Flags: []Flag{
 		{Name: "one", Value: "V"}, {Name: "many", Value: "V", Repeatable: true}, {Name: "yes"},
+		{Name: "file", Implied: "true", Prefix: "fd:"}, {Name: "again", Value: "V", Implied: "all"},
 	}}
 	tests := []struct {
 		args, flags, arguments string
@@ -24,6 +25,9 @@ func TestSeparateFlags(t *testing.T) {
 		{"--one=--yes", "--one=--yes", "", ""},
 		{"--many a,b --many c", "--many=a,b --many=c", "", ""},
 		{"--yes -- --one -x --", "--yes", "--one -x --", ""},
+		{"--again --file", "--again=all --file=true", "", ""},
+		{"--again 1 --file a", "--again=1 --file=true", "a", ""},
+		{"--file fd:3 a", "--file=fd:3", "a", ""},
 		{"--one", "", "", "--one needs a value"},
 		{"--one=", "", "", "--one needs a value"},
 		{"--one --yes", "", "", "--one needs a value"},
@@ -42,8 +46,12 @@ func TestSeparateFlags(t *testing.T) {
 			t.Errorf("%q: error %q, not %q", test.args, text(err), test.err)
 			continue
 		}
-		if strings.Join(flags, " ") != test.flags || strings.Join(arguments, " ") != test.arguments {
-			t.Errorf("%q: flags %q and arguments %q", test.args, flags, arguments)
+		var texts []string
+		for _, a := range arguments {
+			texts = append(texts, a.text)
+		}
+		if strings.Join(flags, " ") != test.flags || strings.Join(texts, " ") != test.arguments {
+			t.Errorf("%q: flags %q and arguments %q", test.args, flags, texts)
 		}
 	}
 }

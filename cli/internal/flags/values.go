@@ -10,6 +10,8 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"math/big"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -106,15 +108,22 @@ func times(text string) (from, to time.Duration, err error) {
 	return from, to, nil
 }
 
-// memorySize reads a size such as 500MB or 2GiB. Without a unit, it is in bytes.
+var sizePattern = regexp.MustCompile(`^((?:0|[1-9]\d*)(?:\.\d+)?)(?: ?(?:([kmgt]i?)b?|b))?$`)
+
+// memorySize reads a size such as 500MB, 1.5g or 2Gi, in upper or lower case. Without a unit, it is in bytes.
 func memorySize(text string) (int64, error) {
-	name := strings.TrimLeft(text, "0123456789")
-	unit := map[string]int64{"": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}[name]
-	if unit == 0 || name == text {
-		return 0, fmt.Errorf("%q is not a size, such as 500MB or 2GiB (kB, MB and GB are powers of 1000, KiB, MiB and GiB of 1024; without a unit, it is in bytes)", text)
+	parts := sizePattern.FindStringSubmatch(strings.ToLower(text))
+	if parts == nil || parts[2] == "" && strings.Contains(text, ".") {
+		return 0, fmt.Errorf("%q is not a size, such as 500MB, 1.5GB or 2GiB (kB, MB and GB are powers of 1000, KiB, MiB and GiB of 1024; without a unit, it is in bytes)", text)
 	}
-	n, err := wholeNumber(strings.TrimSuffix(text, name), 1, math.MaxInt64/unit)
-	return n * unit, err
+	units := map[string]int64{"": 1, "k": 1e3, "m": 1e6, "g": 1e9, "t": 1e12, "ki": 1 << 10, "mi": 1 << 20, "gi": 1 << 30, "ti": 1 << 40}
+	size, _ := new(big.Rat).SetString(parts[1]) // the pattern has checked it
+	size.Mul(size, big.NewRat(units[parts[2]], 1))
+	bytes := new(big.Int).Quo(size.Num(), size.Denom())
+	if !bytes.IsInt64() || bytes.Sign() == 0 {
+		return 0, fmt.Errorf("%q is not a size from 1 to %d bytes", text, int64(math.MaxInt64))
+	}
+	return bytes.Int64(), nil
 }
 
 // agentList reads agent IDs separated by commas, or "all".
@@ -142,21 +151,4 @@ func agentID(text string, s *model.System) (model.ID, error) {
 		return 0, fmt.Errorf("%q is not an agent: %w", text, s.Has(0)) // no agent is 0, so the error lists all IDs
 	}
 	return model.ID(n), s.Has(model.ID(n))
-}
-
-// eachPair calls read for each value of a flag with a form such as KEY=VALUE. Only the optional keys can
-// have an empty value.
-func eachPair(c *command.Call, name, form string, optional []string, read func(key, value string) error) {
-	each(c, name, func(text string) error {
-		key, value, found := strings.Cut(text, "=")
-		switch {
-		case !found:
-			return command.Usagef("--%s %s is not %s: it has no =", name, text, form)
-		case key == "":
-			return command.Usagef("--%s %s is not %s: there is no key before =", name, text, form)
-		case value == "" && !slices.Contains(optional, key):
-			return command.Usagef("--%s %s is not %s: there is no value after =", name, text, form)
-		}
-		return read(key, value)
-	})
 }
