@@ -42,6 +42,7 @@ var inward = []string{
 	"explorer/internal/property",
 	"explorer/internal/packed",
 	"explorer/internal/judge",
+	"explorer/internal/store",
 	"explorer/internal/memory",
 	"explorer/internal/search",
 	"explorer/internal/bfs",

@@ -41,45 +41,6 @@ type base struct {
 	compared  int                // number of calls of handlers that had the same results in all processes
 }
 
-// space contains the states, packed in a layout of any size. When the layout becomes too small, the
-// search continues in a new space.
-type space interface {
-	search.Found
-
-	// run continues the search. It returns nil if there are no more states, search.ErrCut if the search
-	// must end, search.ErrOutgrown if the layout is too small, and errReduce to look for dead messages.
-	run() error
-
-	// order returns the levels of the states. The caller can change them.
-	order() *stateset.Levels
-
-	// visit calls f for the states in the ranges, in order. The state is valid until f returns.
-	visit(ranges []stateset.Range, f func(state *global.State, inconsistent bool))
-
-	// deferredStates returns the deferred states, and deferAll adds states to them.
-	deferredStates() []global.State
-	deferAll(states []global.State)
-
-	// put and insert add states to the growing level.
-	put(state *global.State, inconsistent bool)
-	insert()
-
-	// refill adds the states in some ranges of another space, after a change to each.
-	refill(from space, ranges []stateset.Range, change func(*global.State))
-
-	// survey computes how large the next layout must be for all states.
-	survey()
-
-	// sample calls f for the states of one in so many combinations of the agents' states. The state
-	// is valid until f returns. count returns the numbers of states, halted states and inconsistent
-	// states.
-	sample(oneIn uint64, f func(state *global.State))
-	count() (states, halted, inconsistent int64)
-
-	graph(f *global.Fairness) property.Graph
-	release()
-}
-
 func (b *base) search() error {
 	space, err := b.first()
 	if space == nil {
@@ -103,7 +64,7 @@ func (b *base) search() error {
 	}
 	if b.Cut != nil {
 		b.save(space)
-		b.Checker.CloseLevel(space.order().Depth() + 1) // an incomplete level can also contain results
+		b.Checker.CloseLevel(space.Levels.Depth() + 1) // an incomplete level can also contain results
 	}
 	b.restore()
 	if b.shouldCheckLiveness() {
@@ -126,7 +87,7 @@ func (b *base) search() error {
 }
 
 // grow returns a larger space with all states.
-func (b *base) grow(old space) (space, error) {
+func (b *base) grow(old *space) (*space, error) {
 	old.survey()
 	next, err := b.newSpace(b.reduction.removes())
 	if err != nil {
@@ -137,7 +98,7 @@ func (b *base) grow(old space) (space, error) {
 }
 
 // first returns the initial space, with the start states or the states of a checkpoint.
-func (b *base) first() (space, error) {
+func (b *base) first() (*space, error) {
 	if search.Gather(b.Peers, b.Options.Checkpoint.Resume != "")[0] {
 		return resumer{b}.resume()
 	}
@@ -199,7 +160,7 @@ func (b *base) checkEnd(t *property.Tally, f *global.State) {
 
 // newSpace returns an empty space with a layout for everything known. Its successors do not
 // contain the dead messages, which can be nil.
-func (b *base) newSpace(dead *reduce.Dead) (space, error) {
+func (b *base) newSpace(dead *reduce.Dead) (*space, error) {
 	// Packing all states again must not take longer than finding them. So in large searches, a
 	// layout without room for growth is used only if the number of states has doubled since the
 	// last layout.
@@ -213,12 +174,7 @@ func (b *base) newSpace(dead *reduce.Dead) (space, error) {
 		}
 	}
 	b.packed = b.States
-	byWords := map[int]func(*base, *stateset.Layout, *reduce.Dead) space{
-		1: newSpaceOf[[1]uint64], 2: newSpaceOf[[2]uint64], 3: newSpaceOf[[3]uint64],
-		4: newSpaceOf[[4]uint64], 6: newSpaceOf[[6]uint64], 8: newSpaceOf[[8]uint64],
-		16: newSpaceOf[[16]uint64], 32: newSpaceOf[[32]uint64], 64: newSpaceOf[[64]uint64],
-	}
-	return byWords[l.Words](b, l, dead), nil
+	return b.spaceOf(l, dead), nil
 }
 
 // needSpace estimates the memory of a second space, in bytes, while the first still exists.

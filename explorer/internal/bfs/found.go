@@ -1,84 +1,98 @@
 package bfs
 
 import (
+	"slices"
+
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/explorer/internal/store"
 )
 
 // Expanded implements search.Found.
-func (s *states[K]) Expanded(f func(state *global.State, depth int, inconsistent bool)) {
+func (s *space) Expanded(f func(state *global.State, depth int, inconsistent bool)) {
 	for d := range s.depth() {
-		s.each(s.set.Level(d), d, nil, f)
+		s.each(s.Levels.Level(d), d, nil, f)
 	}
 	if s.depth() >= 0 {
-		taken, _ := s.set.Split()
+		taken, _ := s.Levels.Split()
 		s.each(taken, s.depth(), s.deferredKeys(), f)
 	}
 }
 
 // Unexpanded implements search.Found.
-func (s *states[K]) Unexpanded(f func(state *global.State, depth int, inconsistent bool)) {
+func (s *space) Unexpanded(f func(state *global.State, depth int, inconsistent bool)) {
 	if s.depth() >= 0 {
 		var state global.State
-		for i := range s.deferred {
-			s.rel.Unpack(&s.deferred[i].Key, &state)
+		for i := range s.deferred.Len() {
+			s.Unpack(s.deferred.At(i), &state)
 			f(&state, s.depth(), false)
 		}
-		_, left := s.set.Split()
+		_, left := s.Levels.Split()
 		s.each(left, s.depth(), nil, f)
 	}
-	s.each(s.set.Growing(), s.depth()+1, nil, f)
+	s.each(s.Levels.Growing(), s.depth()+1, nil, f)
 }
 
 // Level implements search.Found.
-func (s *states[K]) Level(d, most int, all bool, f func(state *global.State)) {
+func (s *space) Level(d, most int, all bool, f func(state *global.State)) {
 	if all {
-		s.each(stateset.Cut(s.set.Level(d), 0, most/s.Members), d, nil, func(state *global.State, _ int, _ bool) { f(state) })
+		s.each(stateset.Cut(s.Levels.Level(d), 0, most/s.Members), d, nil, func(state *global.State, _ int, _ bool) { f(state) })
 		return
 	}
-	s.visit(stateset.Cut(s.set.Level(d), 0, most), func(state *global.State, _ bool) { f(state) })
+	s.visit(stateset.Cut(s.Levels.Level(d), 0, most), func(state *global.State, _ bool) { f(state) })
 }
 
 // each calls f for the states in the ranges of all processes, except those in a set.
-func (s *states[K]) each(ranges []stateset.Range, depth int, except map[K]bool, f func(state *global.State, depth int, inconsistent bool)) {
+func (s *space) each(ranges []stateset.Range, depth int, except map[string]bool, f func(state *global.State, depth int, inconsistent bool)) {
 	var state global.State
 	for portion := range s.portions(ranges, sentAtOnce) {
-		var own []stateset.Successor[K]
-		s.set.Each(portion, func(k *K) {
-			if !except[*k] {
-				x := stateset.Successor[K]{Key: *k}
-				if s.set.Excluded(k) {
-					x.Sleep[0] = 1 // the unused sleep set says that the state is inconsistent
-				}
-				own = append(own, x)
+		own := stateset.Keys{Width: s.Layout.Words + 1} // the last word is 1 if the state is inconsistent
+		s.Set.Each(portion, func(k store.Key) {
+			if except[string(k.Bytes())] {
+				return
+			}
+			own.Words = append(append(own.Words, k...), 0)
+			if s.Set.Excluded(k) {
+				own.Words[len(own.Words)-1] = 1
 			}
 		})
-		for _, x := range s.pool(own) {
-			s.rel.Unpack(&x.Key, &state)
-			f(&state, depth, x.Sleep[0] == 1)
+		s.pool(&own)
+		for i := range own.Len() {
+			s.Unpack(own.At(i), &state)
+			f(&state, depth, own.At(i)[s.Layout.Words] == 1)
 		}
 	}
 }
 
-func (s *states[K]) deferredKeys() map[K]bool {
-	keys := map[K]bool{}
-	for i := range s.deferred {
-		keys[s.deferred[i].Key] = true
+func (s *space) deferredKeys() map[string]bool {
+	keys := map[string]bool{}
+	for i := range s.deferred.Len() {
+		keys[string(s.deferred.At(i)[:s.Layout.Words].Bytes())] = true
 	}
 	return keys
 }
 
+// Any implements search.Found.
+func (s *space) Any(f func(state *global.State) bool) bool {
+	found := false
+	ranges := s.Levels.All()
+	for i := len(ranges); i > 0 && !found; i-- {
+		s.visit(ranges[i-1:i], func(state *global.State, _ bool) { found = found || f(state) })
+	}
+	return slices.Contains(search.Gather(s.Peers, found), true)
+}
+
 // survey computes how large the next layout must be for the networks of all states.
-func (s *states[K]) survey() {
+func (s *space) survey() {
 	s.InFlight = max(1, s.InFlight)
 	var state global.State
-	s.set.Each(s.set.All(), func(k *K) {
-		if !s.rel.Sparse() && !stateset.Intersects(k, &s.rel.Counted) { // no copies, so it need not be unpacked
-			s.InFlight = max(s.InFlight, stateset.CountBits(k, &s.rel.MessageBits))
+	s.Set.Each(s.Levels.All(), func(k store.Key) {
+		if n, ok := s.CountInFlight(k); ok {
+			s.InFlight = max(s.InFlight, n)
 			return
 		}
-		s.rel.Unpack(k, &state)
+		s.Unpack(k, &state)
 		s.DemandNetwork(&state)
 	})
 	type demand struct {
@@ -93,29 +107,28 @@ func (s *states[K]) survey() {
 	}
 }
 
-func (s *states[K]) order() *stateset.Levels { return &s.set.Levels }
-
-func (s *states[K]) visit(ranges []stateset.Range, f func(state *global.State, inconsistent bool)) {
+// visit calls f for the states in the ranges, in order. The state is valid until f returns.
+func (s *space) visit(ranges []stateset.Range, f func(state *global.State, inconsistent bool)) {
 	var state global.State
-	s.set.Each(ranges, func(k *K) {
-		s.rel.Unpack(k, &state)
-		f(&state, s.set.Excluded(k))
+	s.Set.Each(ranges, func(k store.Key) {
+		s.Unpack(k, &state)
+		f(&state, s.Set.Excluded(k))
 	})
 }
 
-func (s *states[K]) deferredStates() []global.State {
-	states := make([]global.State, len(s.deferred))
-	for i := range s.deferred {
-		s.rel.Unpack(&s.deferred[i].Key, &states[i])
+func (s *space) deferredStates() []global.State {
+	states := make([]global.State, s.deferred.Len())
+	for i := range s.deferred.Len() {
+		s.Unpack(s.deferred.At(i), &states[i])
 	}
 	return states
 }
 
 // Packing returns the number of words of a packed state, and whether the layout is sparse.
-func (s *states[K]) Packing() (words int, sparse bool) { return s.rel.Words, s.rel.Sparse() }
+func (s *space) Packing() (words int, sparse bool) { return s.Layout.Words, s.Layout.Sparse() }
 
 // release releases the memory that is needed only for searching.
-func (s *spaceOf[K]) release() {
-	s.workers, s.outboxes, s.judge = nil, nil, nil
-	s.set.Release()
+func (s *space) release() {
+	s.workers, s.outboxes = nil, nil
+	s.Release()
 }

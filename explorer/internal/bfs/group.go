@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/explorer/internal/store"
 	"github.com/caulk-go/caulk/internal/call"
 )
 
@@ -23,7 +24,7 @@ type outcome struct {
 // compareOutcomes must be called after the same calls of handlers in all processes, for states at a depth. err
 // is the error of this process, or nil. If the handlers do the same everywhere, it returns err. Otherwise it
 // returns an error in all processes: one of them was too slow, or the handlers are not pure functions.
-func (s *states[K]) compareOutcomes(err error, depth int) error {
+func (s *space) compareOutcomes(err error, depth int) error {
 	if s.Members == 1 {
 		return err
 	}
@@ -58,7 +59,7 @@ func (s *states[K]) compareOutcomes(err error, depth int) error {
 }
 
 // firstDifference returns an error for the first handler whose result differs between the processes.
-func (s *states[K]) firstDifference() error {
+func (s *space) firstDifference() error {
 	const why = "it returns different results in different processes"
 	recent := s.Sys.Log.Calls[s.compared:]
 	var own []local.Digest
@@ -88,24 +89,25 @@ func (b *base) portions(ranges []stateset.Range, size int) iter.Seq[[]stateset.R
 }
 
 // owns reports whether this process stores a state.
-func (s *spaceOf[K]) owns(k *K) bool {
-	return s.Members == 1 || stateset.Owner(k, s.Members) == s.Self
+func (s *space) owns(k store.Key) bool {
+	return s.Members == 1 || s.Owner(k, s.Members) == s.Self
 }
 
-// pool returns the successors of all processes, in order.
-func (s *states[K]) pool(own []stateset.Successor[K]) (all []stateset.Successor[K]) {
+// pool replaces the keys of this process by those of all processes, in order.
+func (s *space) pool(keys *stateset.Keys) {
 	if s.Members == 1 {
-		return own
+		return
 	}
-	for _, data := range s.Broadcast(stateset.Encode(nil, own)) {
-		all = stateset.Decode(all, data)
+	all := s.Broadcast(keys.Encode())
+	keys.Words = keys.Words[:0]
+	for _, data := range all {
+		keys.Decode(data)
 	}
-	return all
 }
 
 // distribute sends the successors in the outboxes to their owners, and receives those for this
 // process.
-func (s *spaceOf[K]) distribute() {
+func (s *space) distribute() {
 	if s.Members == 1 {
 		return
 	}
@@ -120,7 +122,7 @@ func (s *spaceOf[K]) distribute() {
 	for _, data := range from {
 		successors += len(data)
 	}
-	successors /= stateset.EncodedSize[K]()
+	successors /= stateset.EncodedSize(s.Layout.Words)
 	// Each outbox receives a contiguous part, so that the order does not depend on their number.
 	workers := len(s.workers)
 	stateset.Parallel(workers, func(i int) {

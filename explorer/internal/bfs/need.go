@@ -23,17 +23,16 @@ func (e effort) scaled(states int64) effort {
 }
 
 // needBatch estimates the memory for expanding the deferred states and the next batch.
-func (s *spaceOf[K]) needBatch() int64 {
-	var k K
-	size := int64(8 * len(k))
-	waiting := s.set.Left()
+func (s *space) needBatch() int64 {
+	size := int64(8 * s.Layout.Words)
+	waiting := s.Levels.Left()
 	if waiting == 0 {
-		waiting = stateset.Total(s.set.Growing())
+		waiting = stateset.Total(s.Levels.Growing())
 	}
 	batch := s.effort.scaled(int64(min(waiting, s.batchSize())))
-	deferred := s.effort.scaled(int64(len(s.deferred)))
+	deferred := s.effort.scaled(int64(s.deferred.Len()))
 	fresh := batch.fresh + deferred.fresh
-	need := s.set.Need(fresh) + s.judge.Need(fresh, s.States)
+	need := s.Need(fresh, s.States)
 	need += 6 * batch.deferred * size // the lists of the workers and the space, which are copied when they grow
 	need += 3 * size * fresh          // the states in which properties must be evaluated, likewise
 	for i, w := range s.workers {

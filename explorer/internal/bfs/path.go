@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/explorer/internal/store"
 )
 
 // Paths are not stored. The states are stored in levels, and a move changes only one agent. So the
@@ -18,7 +19,7 @@ import (
 // the search.
 
 // PathTo implements search.Found.
-func (s *states[K]) PathTo(to global.State, depth int) global.Path {
+func (s *space) PathTo(to global.State, depth int) global.Path {
 	moves := make([]global.Move, depth)
 	for d := depth - 1; d >= 0; d-- {
 		to, moves[d] = s.before(to, d)
@@ -40,11 +41,11 @@ type predecessor struct {
 }
 
 // before returns a predecessor of a state in a level, and the move from it.
-func (s *states[K]) before(to global.State, level int) (best global.State, move global.Move) {
+func (s *space) before(to global.State, level int) (best global.State, move global.Move) {
 	var own predecessor
 	var f global.State
-	for k := range s.near(s.pack(to), s.set.Level(level)) {
-		s.rel.Unpack(&k, &f)
+	for k := range s.near(s.Pack(to), s.Levels.Level(level)) {
+		s.Unpack(k, &f)
 		if s.Checker.Beyond(&f) {
 			continue
 		}
@@ -75,20 +76,20 @@ func (s *states[K]) before(to global.State, level int) (best global.State, move 
 }
 
 // near yields the consistent states in the ranges that differ from a state in at most one agent.
-func (s *states[K]) near(to K, ranges []stateset.Range) iter.Seq[K] {
+func (s *space) near(to store.Key, ranges []stateset.Range) iter.Seq[store.Key] {
 	portion := 1 << 16 / len(to) // all states can be near, and memory can be short
-	isNear := s.rel.Near(to)
-	return func(yield func(K) bool) {
+	isNear := s.Relation.Near(to)
+	return func(yield func(store.Key) bool) {
 		for from, n := 0, stateset.Total(ranges); from < n; from += portion {
-			found := make([][]K, s.Workers)
+			found := make([][]uint64, s.Workers)
 			stateset.Share(stateset.Cut(ranges, from, from+portion), s.Workers, func(i int, part []stateset.Range) {
-				s.set.Each(part, func(k *K) {
-					if isNear(k) && !s.set.Excluded(k) {
-						found[i] = append(found[i], *k)
+				s.Set.Each(part, func(k store.Key) {
+					if isNear(k) && !s.Set.Excluded(k) {
+						found[i] = append(found[i], k...)
 					}
 				})
 			})
-			for _, k := range slices.Concat(found...) {
+			for k := range slices.Chunk(slices.Concat(found...), len(to)) {
 				if !yield(k) {
 					return
 				}
@@ -98,12 +99,12 @@ func (s *states[K]) near(to K, ranges []stateset.Range) iter.Seq[K] {
 }
 
 // prefers reports whether a path through a state and a move is preferred to another.
-func (s *states[K]) prefers(f global.State, m global.Move, other global.State, than global.Move) bool {
+func (s *space) prefers(f global.State, m global.Move, other global.State, than global.Move) bool {
 	order := s.Sys.CompareMoves(than, m)
 	return order < 0 || order == 0 && s.Sys.Compare(f, other) < 0
 }
 
 // MoveBetween implements search.Found.
-func (s *states[K]) MoveBetween(from, to global.State) global.Move {
+func (s *space) MoveBetween(from, to global.State) global.Move {
 	return s.Sys.MoveWhere(from, func(m global.Move) bool { return s.reduction.equalExceptDead(s.Sys.After(from, m), to) })
 }

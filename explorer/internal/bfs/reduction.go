@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/explorer/internal/store"
 )
 
 // reduction removes dead messages from states, if there are enough states to make this worthwhile;
@@ -87,7 +88,7 @@ func (r *reduction) update() error {
 
 // reduce looks for dead messages between two levels, and returns the space in which the search
 // continues.
-func (b *base) reduce(s space) (space, error) {
+func (b *base) reduce(s *space) (*space, error) {
 	r := b.reduction
 	r.due = 2 * b.States
 	if b.seesNetwork() {
@@ -118,7 +119,9 @@ func (b *base) reduce(s space) (space, error) {
 		return s, err
 	}
 	copySpace(next, s, r.strip)
-	b.States, b.Halted, b.Inconsistent = next.count()
+	if err := next.recount(); err != nil {
+		return next, err
+	}
 	b.Reduced = true
 	r.due = 2 * max(b.States, b.ReduceFrom)
 	return next, nil
@@ -126,7 +129,7 @@ func (b *base) reduce(s space) (space, error) {
 
 // pays reports whether more than an eighth of the states would disappear. It uses a sample of one in
 // 16, selected by the states of the agents, which the reduction does not change.
-func (r *reduction) pays(b *base, s space) bool {
+func (r *reduction) pays(b *base, s *space) bool {
 	states := int64(0)
 	to := make([][]byte, b.Members) // digests of the remaining states; each process counts some of them
 	var text []byte
@@ -183,7 +186,7 @@ func (b *base) isUnconfirmed() bool {
 
 // startOver restarts the search, with all known local transitions. Results remain valid, and are
 // kept, unless they depend on a network without dead messages.
-func (b *base) startOver(old space) (space, error) {
+func (b *base) startOver(old *space) (*space, error) {
 	r := b.reduction
 	if b.seesNetwork() {
 		*r, b.Reduced, b.Sys.Learned = reduction{Dead: reduce.New(b.Sys.Table)}, false, nil
@@ -202,6 +205,7 @@ func (b *base) startOver(old space) (space, error) {
 	b.Restart()
 	for i, p := range before { // a property that has read the complete network must not read a reduced one
 		if r.Active && p.ReadsNetwork {
+			p.Tested = 0 // the states are counted again
 			b.Checker.Properties[i], b.Paths[i] = p, r.kept[i].Path
 		}
 	}
@@ -243,9 +247,10 @@ func (b *base) restore() {
 	}
 }
 
-// sample implements space. It selects states by value, not by number, so that the choice does not
+// sample calls f for the states of one in so many combinations of the agents' states.
+// It selects states by value, not by number, so that the choice does not
 // depend on the order in which they were found.
-func (s *states[K]) sample(oneIn uint64, f func(state *global.State)) {
+func (s *space) sample(oneIn uint64, f func(state *global.State)) {
 	digests := make([][]uint64, len(s.Sys.Agents)) // by agent and state
 	for a := range s.Sys.Agents {
 		for i := range s.Sys.Agents[a].States {
@@ -255,24 +260,14 @@ func (s *states[K]) sample(oneIn uint64, f func(state *global.State)) {
 		}
 	}
 	var state global.State
-	s.set.Each(s.set.All(), func(k *K) {
+	s.Set.Each(s.Levels.All(), func(k store.Key) {
 		sum := uint64(0)
-		for a, field := range s.rel.Agents {
-			sum += digests[a][stateset.Get(k, field)]
+		for a, field := range s.Layout.Agents {
+			sum += digests[a][k.Get(field)]
 		}
 		if sum>>32%oneIn == 0 {
-			s.rel.Unpack(k, &state)
+			s.Unpack(k, &state)
 			f(&state)
 		}
 	})
-}
-
-// count implements space.
-func (s *states[K]) count() (states, halted, inconsistent int64) {
-	s.set.Each(s.set.All(), func(k *K) {
-		if s.rel.Halted(k) {
-			halted++
-		}
-	})
-	return s.Sum(s.set.Len()), s.Sum(halted), s.Sum(int64(s.set.Exclusions()))
 }

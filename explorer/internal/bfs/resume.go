@@ -30,7 +30,7 @@ func CannotResume(name string, err error) error {
 type resumer struct{ *base }
 
 // resume returns a space with the states of a checkpoint.
-func (b resumer) resume() (s space, err error) {
+func (b resumer) resume() (s *space, err error) {
 	name := b.Options.Checkpoint.Resume
 	defer func() {
 		if canceled := b.Ctx.Err(); err != nil && canceled != nil {
@@ -74,7 +74,7 @@ type interruptedError struct {
 func (e *interruptedError) Error() string { return "interrupted while " + e.file + " was read" }
 func (e *interruptedError) Unwrap() error { return e.err }
 
-func (b resumer) load(h *Header, r *checkpoint.Reader) (space, error) {
+func (b resumer) load(h *Header, r *checkpoint.Reader) (*space, error) {
 	if h.Cover {
 		b.reduction.Keep = b.Uncovered
 	} else if b.Cover && len(h.Reduction) > 0 { // the coverage can need the messages that were found dead
@@ -157,9 +157,9 @@ func (b resumer) changed(err error) error {
 
 // loadStates adds the states to an empty space. The file can come from an untrusted source, so all
 // numbers are checked before they are used as indexes.
-func (b resumer) loadStates(r *checkpoint.Reader, s space) {
+func (b resumer) loadStates(r *checkpoint.Reader, s *space) {
 	l := &loader{Search: b.Search, r: r, s: s, known: isKnown(b.Demand())}
-	s.order().Rebuild(r.Number(math.MaxInt32)-1, func(int) { l.level() })
+	s.Levels.Rebuild(r.Number(math.MaxInt32)-1, func(int) { l.level() })
 	var deferred []global.State
 	for range r.Number(math.MaxInt) {
 		if !l.next() {
@@ -174,7 +174,7 @@ func (b resumer) loadStates(r *checkpoint.Reader, s space) {
 type loader struct {
 	*search.Search
 	r     *checkpoint.Reader
-	s     space
+	s     *space
 	known func(f *global.State) bool
 	state global.State // the last state
 }

@@ -37,6 +37,8 @@ type Header struct {
 	Reduction  []reduce.Event   `json:"reduction"` // see reduce.Dead.History
 	Cover      bool             `json:"cover"`     // the reduction has kept the messages that the coverage needs
 	search.Counts
+
+	Reduce []string `json:"reduce,omitempty"` // only in the first layout
 }
 
 func (b *base) header() Header {
@@ -48,7 +50,7 @@ func (b *base) header() Header {
 }
 
 // save writes a checkpoint, if the search has a file for it. The first process writes the states of all.
-func (b *base) save(s space) {
+func (b *base) save(s *space) {
 	if !search.Gather(b.Peers, b.keeper != nil)[0] {
 		return
 	}
@@ -64,13 +66,13 @@ func (b *base) save(s space) {
 	}
 }
 
-func (b *base) write(file io.Writer, s space) error {
+func (b *base) write(file io.Writer, s *space) error {
 	w, err := checkpoint.NewWriter(file, b.header())
 	if err != nil {
 		return err
 	}
 	saveLog(w, b.Sys.Log)
-	levels := s.order()
+	levels := s.Levels
 	w.Number(levels.Depth() + 1)
 	for _, section := range levels.Sections() {
 		b.writeStates(w, s, section)
@@ -96,7 +98,7 @@ func saveLog(w *checkpoint.Writer, log *local.Log) {
 }
 
 // writeStates writes the states in the ranges of all processes.
-func (b *base) writeStates(w *checkpoint.Writer, s space, ranges []stateset.Range) {
+func (b *base) writeStates(w *checkpoint.Writer, s *space, ranges []stateset.Range) {
 	w.Number(int(b.Sum(int64(stateset.Total(ranges)))))
 	for portion := range b.portions(ranges, sentAtOnce) {
 		var own []byte

@@ -1,72 +1,57 @@
 package bfs
 
 import (
-	"slices"
-
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/explorer/internal/judge"
-	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/explorer/internal/store"
 )
 
-// spaceOf is a space with keys of one size.
-type spaceOf[K stateset.Words] struct {
-	states[K]
-	judge    *judge.Judge[K]
-	workers  []*worker[K]
-	outboxes []*stateset.Outbox[K] // of the workers, and for the successors that other processes have found
+// space contains the states that were found, in one layout. When the layout becomes too small, the
+// search continues in a new space.
+type space struct {
+	*base
+	*store.Store
+
+	// Each worker gets a contiguous part of a batch. So the outboxes together contain the successors in
+	// the order of the expanded states, for any number of workers.
+	workers  []*store.Worker
+	outboxes []store.Outbox // of the workers, and for the successors that other processes have found
 
 	// The numbers of states, in all processes, that remain in the level being expanded, and in the
 	// growing level.
 	left, growing int64
 
-	unevaluated [stateset.Partitions][]K // new states in which a property must still be evaluated
-	moves       []global.Move            // of the last deferred state
-}
-
-// states contains the states that were found.
-type states[K stateset.Words] struct {
-	*base
-	set *stateset.Set[K]
-	rel *packed.Relation[K]
-
 	// deferred contains states of the last batch that cannot be expanded yet, because a result is
-	// unknown. Every process has the deferred states of the whole group.
-	deferred []stateset.Successor[K]
+	// unknown, each followed by its sleep set. Every process has the deferred states of the whole group.
+	deferred stateset.Keys
+
+	unevaluated [stateset.Partitions]stateset.Keys // new states in which a property must still be evaluated
+	moves       []global.Move                      // of the last deferred state
 }
 
-func newSpaceOf[K stateset.Words](b *base, l *stateset.Layout, dead *reduce.Dead) space {
-	s := &spaceOf[K]{states: states[K]{base: b, rel: packed.NewRelation[K](b.Sys, l, dead)}}
-	s.judge = judge.New(b.Checker, s.rel)
-	s.set = stateset.New[K]()
-	for range b.Options.Workers {
-		w := newWorker(s)
+func (b *base) spaceOf(l *stateset.Layout, dead *reduce.Dead) *space {
+	s := &space{base: b, Store: store.New(b.Sys, b.Checker, l, dead), deferred: stateset.Keys{Width: 2 * l.Words}}
+	for range b.Workers {
+		w := s.NewWorker()
 		s.workers, s.outboxes = append(s.workers, w), append(s.outboxes, w.Out)
 	}
 	if s.Members > 1 {
 		for _, w := range s.workers {
 			w.Out.Divide(s.Members, s.Self)
-			s.outboxes = append(s.outboxes, &stateset.Outbox[K]{})
+			s.outboxes = append(s.outboxes, s.NewOutbox())
 		}
 	}
 	return s
 }
 
-func (s *states[K]) depth() int { return s.set.Depth() }
+func (s *space) depth() int { return s.Levels.Depth() }
 
-// pack packs a state that must fit into the layout.
-func (s *states[K]) pack(f global.State) K {
-	k, ok := s.rel.Pack(f)
-	if !ok {
-		panic("bfs: a layout does not hold a state that it was made for")
-	}
-	return k
-}
-
-func (s *spaceOf[K]) run() error {
+// run continues the search. It returns nil if there are no more states, search.ErrCut if the search
+// must end, search.ErrOutgrown if the layout is too small, and errReduce to look for dead messages.
+func (s *space) run() error {
 	if s.States == 0 { // the start states are still in the outboxes
 		s.workers[0].Out.Flush()
 		if err := s.collect(0); err != nil {
@@ -76,20 +61,20 @@ func (s *spaceOf[K]) run() error {
 			return search.ErrCut
 		}
 	}
-	s.set.KeepSleepSets(s.usesSleepSets())
-	s.left, s.growing = s.Sum(int64(s.set.Left())), s.Sum(int64(stateset.Total(s.set.Growing())))
+	s.Set.KeepSleepSets(s.usesSleepSets())
+	s.left, s.growing = s.Sum(int64(s.Levels.Left())), s.Sum(int64(stateset.Total(s.Levels.Growing())))
 	for {
 		if err := s.betweenBatches(); err != nil {
 			return err
 		}
-		if len(s.deferred) > 0 {
+		if s.deferred.Len() > 0 {
 			if err := s.expandDeferred(); err != nil {
 				return err
 			}
 			continue
 		}
 		if s.left > 0 {
-			batch := s.set.Take(s.batchSize())
+			batch := s.Levels.Take(s.batchSize())
 			s.expand(batch)
 			if err := s.collect(stateset.Total(batch)); err != nil {
 				return err
@@ -104,7 +89,7 @@ func (s *spaceOf[K]) run() error {
 
 // betweenBatches checks the limits, and writes checkpoints. All new states have been inserted, so
 // the search can end here, and be resumed.
-func (s *spaceOf[K]) betweenBatches() error {
+func (s *space) betweenBatches() error {
 	depth := s.depth()
 	if err := s.CheckLimits(depth, s.left+s.growing); err != nil {
 		return err
@@ -135,9 +120,9 @@ const (
 
 // batchSize returns the size of the next batch in this process. Near MaxStates, it is smaller, so that the search
 // stops close to this limit.
-func (s *spaceOf[K]) batchSize() int {
+func (s *space) batchSize() int {
 	size := fullBatch
-	if s.rel.Words > 1 || s.rel.ByList() || s.Checker.Any((*property.Property).ByMove) {
+	if s.Layout.Words > 1 || s.Relation.ByList() || s.Checker.Any((*property.Property).ByMove) {
 		size = int(min(fullBatch, max(leastBatch, s.States/batchShare)))
 	}
 	if s.MaxStates > 0 {
@@ -149,7 +134,7 @@ func (s *spaceOf[K]) batchSize() int {
 
 // nextLevel starts the next level. It returns false if the level is empty, or if a limit or a
 // violation ends the search.
-func (s *spaceOf[K]) nextLevel() (more bool, err error) {
+func (s *space) nextLevel() (more bool, err error) {
 	found := s.depth() + 1
 	if s.depth() >= 0 {
 		if s.Checker.CloseLevel(found); s.IsOver() {
@@ -170,10 +155,10 @@ func (s *spaceOf[K]) nextLevel() (more bool, err error) {
 		return false, err
 	}
 	if s.reduction.Active {
-		s.rel.Update()
+		s.Update()
 	}
-	s.set.Advance()
-	s.set.KeepSleepSets(s.usesSleepSets())
+	s.Levels.Advance()
+	s.Set.KeepSleepSets(s.usesSleepSets())
 	for _, o := range s.outboxes {
 		o.Shrink()
 	}
@@ -182,70 +167,65 @@ func (s *spaceOf[K]) nextLevel() (more bool, err error) {
 }
 
 // usesSleepSets reports whether sleep sets are sound; see package packed.
-func (s *spaceOf[K]) usesSleepSets() bool {
-	return s.rel.MovesSleep() && s.Inconsistent == 0 && !s.Checker.HasBoundary() && !s.Checker.Any((*property.Property).ByMove)
+func (s *space) usesSleepSets() bool {
+	return s.Relation.MovesSleep() && s.Inconsistent == 0 && !s.Checker.HasBoundary() && !s.Checker.Any((*property.Property).ByMove)
 }
 
 // expand expands the states of a batch, in parallel.
-func (s *spaceOf[K]) expand(batch []stateset.Range) {
-	s.judge.Frozen = true
-	stateset.Share(batch, len(s.workers), func(i int, part []stateset.Range) { s.workers[i].expandAll(part) })
-	s.judge.Frozen = false
-	s.set.ReleaseSleepSets(batch)
-	var deferred []stateset.Successor[K]
-	for _, w := range s.workers {
-		deferred = append(deferred, w.deferred...)
-		w.deferred = w.deferred[:0]
-	}
-	s.deferred = s.pool(deferred)
+func (s *space) expand(batch []stateset.Range) {
+	s.Freeze(true)
+	stateset.Share(batch, len(s.workers), func(i int, part []stateset.Range) { s.workers[i].ExpandAll(part) })
+	s.Freeze(false)
+	s.Set.ReleaseSleepSets(batch)
+	s.poolDeferred()
 	if len(s.Sys.Agents) == 1 {
 		// Each state is new to the agent. In this order, its table is read from start to end, and
 		// neighbours often have the same successors, which are then in the cache.
-		slices.SortFunc(s.deferred, func(x, y stateset.Successor[K]) int { return stateset.Compare(x.Key, y.Key) })
+		s.deferred.Sort()
 	}
 }
 
 // progress is what a batch adds to the results of a search, in one process.
 type progress struct {
 	States, Transitions, Terminal, Beyond int64
-	Left, Growing                         int64 // see spaceOf
+	Left, Growing                         int64 // see space
 	Tally                                 property.Tally
 	NetworkRead                           []*bool
 }
 
 // collect inserts the successors into the set, and checks the new states. expanded is the number of
 // expanded states, or 0 for deferred states, which have already been counted.
-func (s *spaceOf[K]) collect(expanded int) error {
+func (s *space) collect(expanded int) error {
 	var own progress
 	for _, w := range s.workers {
-		own.Transitions += w.transitions
-		own.Terminal += w.terminal
-		own.Beyond += w.beyond
-		w.transitions, w.terminal, w.beyond = 0, 0, 0
+		own.Transitions += w.Transitions
+		own.Terminal += w.Terminal
+		own.Beyond += w.Beyond
+		w.Transitions, w.Terminal, w.Beyond = 0, 0, 0
 	}
 	s.distribute()
 	if expanded > 0 {
-		s.effort = effort{expanded: int64(expanded), deferred: int64(len(s.deferred))}
+		s.effort = effort{expanded: int64(expanded), deferred: int64(s.deferred.Len())}
 	}
 	for _, o := range s.outboxes {
 		s.effort.emitted += int64(o.Len())
 	}
-	s.judge.Frozen = true
-	own.States = s.set.Insert(s.outboxes, len(s.workers), s.checkFresh)
-	s.judge.Frozen = false
+	s.Freeze(true)
+	own.States = s.Insert(len(s.workers), s.checkFresh)
+	s.Freeze(false)
 	s.effort.fresh += own.States
 	var err error
 	if own.Tally, err = s.mergeResults(); err != nil {
 		return err
 	}
-	own.Left, own.Growing = int64(s.set.Left()), int64(stateset.Total(s.set.Growing()))
+	own.Left, own.Growing = int64(s.Levels.Left()), int64(stateset.Total(s.Levels.Growing()))
 	own.NetworkRead = s.Checker.NetworkReaders()
 	s.add(search.Gather(s.Peers, own))
 	return nil
 }
 
 // add adds the results of a batch in all processes.
-func (s *spaceOf[K]) add(all []progress) {
+func (s *space) add(all []progress) {
 	total := s.Checker.NewTally()
 	s.left, s.growing = 0, 0
 	for i := range all {

@@ -78,7 +78,7 @@ func (j *Judge[K]) test(memo *stateset.Memo[K], k *K, evaluate func(f *global.St
 	if a := property.Answer(memo.Get(k)); a != property.Unknown || j.Frozen {
 		return a
 	}
-	j.rel.Unpack(k, &j.at)
+	j.rel.Codec.Unpack(k, &j.at)
 	a, reads := evaluate(&j.at)
 	mask := j.rel.MaskOf(&reads)
 	memo.Put(k, &mask, uint8(a))
@@ -90,8 +90,8 @@ func (j *Judge[K]) Step(i int, k, next *K) property.Answer {
 	if a := j.steps[i].get(k, next); a != property.Unknown || j.Frozen {
 		return a
 	}
-	j.rel.Unpack(k, &j.at)
-	j.rel.Unpack(next, &j.next)
+	j.rel.Codec.Unpack(k, &j.at)
+	j.rel.Codec.Unpack(next, &j.next)
 	a, before, after := j.checker.EvaluateStep(i, &j.at, &j.next)
 	j.steps[i].put(k, next, j.rel.MaskOf(&before), j.rel.MaskOf(&after), a)
 	return a
@@ -100,16 +100,16 @@ func (j *Judge[K]) Step(i int, k, next *K) property.Answer {
 // Hit returns a state, or the move from it to next if that is not nil.
 func (j *Judge[K]) Hit(k, next *K) *property.Hit {
 	h := &property.Hit{}
-	if j.rel.Unpack(k, &h.At); next != nil {
+	if j.rel.Codec.Unpack(k, &h.At); next != nil {
 		h.To = &global.State{}
-		j.rel.Unpack(next, h.To)
+		j.rel.Codec.Unpack(next, h.To)
 	}
 	return h
 }
 
 // Learned must be called after new messages were added to the layout.
 func (j *Judge[K]) Learned() {
-	bits := &j.rel.NetworkBits
+	bits := &j.rel.Codec.NetworkBits
 	for i := range j.memos {
 		if j.checker.Properties[i].ReadsNetwork {
 			j.memos[i].Read(bits)

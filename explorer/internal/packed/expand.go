@@ -66,7 +66,7 @@ func (x *Expander[K]) expandByMask(k, sleep *K) (moves int, ok bool) {
 		return 0, false
 	}
 	for i := 0; i < len(*k); i++ {
-		possible := (*k)[i] | ^r.MessageBits[i] // an own move needs no message
+		possible := (*k)[i] | ^r.Codec.MessageBits[i] // an own move needs no message
 		all.live[i] &= possible &^ (*sleep)[i]
 		all.sleepy[i] &= possible
 	}
@@ -89,7 +89,7 @@ func (x *Expander[K]) expandByMask(k, sleep *K) (moves int, ok bool) {
 		return 0, false
 	}
 	if r.plain {
-		return int(all.ownMoves) + stateset.CountBits(k, &r.MessageBits), true
+		return int(all.ownMoves) + stateset.CountBits(k, &r.Codec.MessageBits), true
 	}
 	return r.countMoves(k), true
 }
@@ -166,7 +166,7 @@ func (x *Expander[K]) make(k, sleep *K, e *effect[K], agent *agent[K]) (ok bool)
 	}
 	if x.r.bag && (e.copies || stateset.Intersects(&next, &e.sent)) {
 		for i := 0; i < len(next); i++ { // masks cannot count copies: start again with the old network
-			next[i] |= (*k)[i] & x.r.NetworkBits[i]
+			next[i] |= (*k)[i] & x.r.Codec.NetworkBits[i]
 		}
 		if !x.r.deliverDense(&next, agent, uint32(e.message), e.tr) {
 			return false

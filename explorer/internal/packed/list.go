@@ -154,9 +154,9 @@ func (x *Expander[K]) makeListed(k *K, a, message, at int, tr *local.Transition,
 // queue. In a sparse layout, copies are repeated.
 func (r *Relation[K]) deliverable(k *K, net []uint32) []uint32 {
 	if !r.fifo {
-		return r.InFlight(k, net)
+		return r.Codec.InFlight(k, net)
 	}
-	for q, f := range r.Extra[r.sys.QueuesAt():] {
+	for q, f := range r.Codec.Extra[r.sys.QueuesAt():] {
 		if c := stateset.Get(k, f); c != 0 {
 			net = append(net, r.sys.Queues[q].Contents[c].Messages[0])
 		}

@@ -15,7 +15,7 @@ func (x *Expander[K]) deliver(k *K, made *Made[K], at int) (ok bool) {
 	switch r := x.r; {
 	case made.Fate == model.Stays && len(made.Sent) == 0 && r.dead == nil:
 		return true
-	case r.Sparse():
+	case r.Codec.Sparse():
 		return x.deliverSparse(k, made, at)
 	case r.fifo:
 		return x.deliverQueued(made)
@@ -27,16 +27,16 @@ func (x *Expander[K]) deliver(k *K, made *Made[K], at int) (ok bool) {
 // deliverDense is deliver for dense layouts. It returns false if a counter is too small.
 func (r *Relation[K]) deliverDense(next *K, agent *agent[K], message uint32, tr *local.Transition) (ok bool) {
 	if tr.Fate.Takes() {
-		r.Take(next, message)
+		r.Codec.Take(next, message)
 	}
-	if tr.Fate == model.Doubles && !r.Add(next, message) {
+	if tr.Fate == model.Doubles && !r.Codec.Add(next, message) {
 		return false
 	}
 	if tr.Fate >= model.Breaks {
 		*next = stateset.AndNot(next, &agent.toSelf)
 	}
 	for _, m := range tr.Sent {
-		if int(m) >= r.Messages || !r.Add(next, m) {
+		if int(m) >= r.Codec.Messages || !r.Codec.Add(next, m) {
 			return false
 		}
 	}
@@ -79,7 +79,7 @@ func (x *Expander[K]) deliverSparse(k *K, made *Made[K], at int) (ok bool) {
 		}
 	}
 	listed := uint64(1)<<r.named - 1
-	asleep, ok := r.Relist(next, l.net, gone, l.sent, made.sleep[0]&listed)
+	asleep, ok := r.Codec.Relist(next, l.net, gone, l.sent, made.sleep[0]&listed)
 	made.sleep[0] = made.sleep[0]&^listed | asleep
 	return ok
 }
@@ -108,13 +108,13 @@ func (x *Expander[K]) deliverQueued(made *Made[K]) (ok bool) {
 	r, next, a, message, tr := x.r, &made.Next, made.Agent, made.Message, made.Transition
 	if tr.Fate.Takes() {
 		q := r.sys.Messages[message].Queue
-		f := r.Extra[r.sys.QueuesAt()+q]
+		f := r.Codec.Extra[r.sys.QueuesAt()+q]
 		stateset.Put(next, f, r.sys.Queues[q].Contents[stateset.Get(next, f)].Rest)
 	}
 	if tr.Fate >= model.Breaks {
 		var awake K
 		made.sleep = awake // the move does not commute with those of others
-		for i, f := range r.Extra[r.sys.QueuesAt():] {
+		for i, f := range r.Codec.Extra[r.sys.QueuesAt():] {
 			if q := &r.sys.Queues[i]; r.sys.Loses(a, message, tr, q.From, q.To) {
 				stateset.Put(next, f, 0)
 			}
@@ -122,14 +122,14 @@ func (x *Expander[K]) deliverQueued(made *Made[K]) (ok bool) {
 	}
 	for _, m := range tr.Sent {
 		i := r.sys.QueuesAt() + r.sys.Messages[m].Queue
-		if i >= len(r.Extra) {
+		if i >= len(r.Codec.Extra) {
 			return false
 		}
-		content, known := r.sys.Pushed(stateset.Get(next, r.Extra[i]), m)
-		if !known || uint64(content) > r.Extra[i].Max {
+		content, known := r.sys.Pushed(stateset.Get(next, r.Codec.Extra[i]), m)
+		if !known || uint64(content) > r.Codec.Extra[i].Max {
 			return false
 		}
-		stateset.Put(next, r.Extra[i], content)
+		stateset.Put(next, r.Codec.Extra[i], content)
 	}
 	return true
 }

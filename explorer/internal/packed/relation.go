@@ -20,7 +20,7 @@ import (
 // Relation is the transition relation of a system, for the keys of one layout. Between calls of
 // Update, several goroutines can read it, each with its own Expander.
 type Relation[K stateset.Words] struct {
-	*stateset.Codec[K]
+	Codec       *stateset.Codec[K]
 	sys         global.System
 	agents      []agent[K]
 	owners      []*agent[K] // by bit: the agent of a field, or the receiver of a message
@@ -98,15 +98,15 @@ func (r *Relation[K]) MovesSleep() bool {
 
 // learnMessages adds the messages from index from on.
 func (r *Relation[K]) learnMessages(from int) {
-	if !r.fifo && !r.Sparse() {
-		for m := from; m < r.Messages; m++ {
-			b := r.Bit(uint32(m))
+	if !r.fifo && !r.Codec.Sparse() {
+		for m := from; m < r.Codec.Messages; m++ {
+			b := r.Codec.Bit(uint32(m))
 			agent := &r.agents[r.sys.Messages[m].To-1]
 			r.owners[b] = agent
 			stateset.SetBit(&agent.inbox, b)
 			stateset.SetBit(&agent.moveBits, b)
 			if e := &r.sys.Messages[m]; e.From == e.To {
-				own := r.MessageMask(uint32(m))
+				own := r.Codec.MessageMask(uint32(m))
 				agent.toSelf = stateset.Or(&agent.toSelf, &own)
 			}
 			for i := range agent.rows {
@@ -141,9 +141,9 @@ func (r *Relation[K]) Learned(f *global.State) {
 // Update adds new messages, local states and transitions, which must fit into the layout, and
 // applies changes of the dead messages.
 func (r *Relation[K]) Update() {
-	if known := len(r.sys.Messages); !r.fifo && r.Messages < known {
-		from := r.Messages
-		r.Learn(known)
+	if known := len(r.sys.Messages); !r.fifo && r.Codec.Messages < known {
+		from := r.Codec.Messages
+		r.Codec.Learn(known)
 		r.learnMessages(from)
 	}
 	r.results = r.sys.Results
@@ -188,7 +188,7 @@ func (r *Relation[K]) observe(next *K, tr *local.Transition) (changed, ok bool) 
 	if tr.Number == local.Unseen {
 		return false, true
 	}
-	f := r.Extra[r.sys.ObserverAt()]
+	f := r.Codec.Extra[r.sys.ObserverAt()]
 	before := stateset.Get(next, f)
 	after, known := r.sys.Observer.After(before, tr.Number)
 	if !known || uint64(after) > f.Max {
@@ -201,7 +201,7 @@ func (r *Relation[K]) observe(next *K, tr *local.Transition) (changed, ok bool) 
 // affords reports whether the budgets permit a move.
 func (r *Relation[K]) affords(k *K, spends uint8) bool {
 	for b := spends; b != 0; b &= b - 1 {
-		if stateset.Get(k, r.Extra[bits.TrailingZeros8(b)]) == 0 {
+		if stateset.Get(k, r.Codec.Extra[bits.TrailingZeros8(b)]) == 0 {
 			return false
 		}
 	}
@@ -211,7 +211,7 @@ func (r *Relation[K]) affords(k *K, spends uint8) bool {
 // spend reduces the budgets that a move needs. ok is false if one is exhausted.
 func (r *Relation[K]) spend(next *K, tr *local.Transition) (ok bool) {
 	for b := tr.Spends; b != 0; b &= b - 1 {
-		f := r.Extra[bits.TrailingZeros8(b)]
+		f := r.Codec.Extra[bits.TrailingZeros8(b)]
 		if (*next)[f.Word]&f.Mask() == 0 {
 			return false
 		}
@@ -244,23 +244,25 @@ func (r *Relation[K]) MaskOf(reads *global.Reads) (mask K) {
 		}
 	}
 	if reads.Observer && r.sys.Observer != nil {
-		f := r.Extra[r.sys.ObserverAt()]
+		f := r.Codec.Extra[r.sys.ObserverAt()]
 		mask[f.Word] |= f.Mask()
 	}
 	if reads.Network {
-		mask = stateset.Or(&mask, &r.NetworkBits)
+		mask = stateset.Or(&mask, &r.Codec.NetworkBits)
 	}
 	return mask
 }
 
 // Near returns a function that reports whether a state differs from another one in at most one
 // agent.
-func (r *Relation[K]) Near(to K) func(k *K) bool {
+func (r *Relation[K]) Near(other stateset.Key) func(k stateset.Key) bool {
+	to := *stateset.WordsOf[K](other)
 	var all K
 	for a := range r.agents {
 		all = stateset.Or(&all, &r.agents[a].fieldMask)
 	}
-	return func(k *K) bool {
+	return func(key stateset.Key) bool {
+		k := stateset.WordsOf[K](key)
 		differs := false
 		for i := 0; i < len(*k); i++ {
 			x := ((*k)[i] ^ to[i]) & all[i]

@@ -54,7 +54,7 @@ type effect[K stateset.Words] struct {
 
 // rowBuilder computes the row of an agent in a state.
 type rowBuilder[K stateset.Words] struct {
-	*Relation[K]
+	r *Relation[K]
 	localState
 	row row[K]
 }
@@ -62,7 +62,7 @@ type rowBuilder[K stateset.Words] struct {
 // newRow computes a row from the local transitions.
 func (r *Relation[K]) newRow(a int, state uint32) row[K] {
 	known := &r.sys.Agents[a].States[state]
-	b := rowBuilder[K]{Relation: r, localState: localState{a, state}}
+	b := rowBuilder[K]{r: r, localState: localState{a, state}}
 	row := &b.row
 	row.unknown, row.ownMoves = r.agents[a].inbox, int32(len(known.Own))
 	if !r.plain {
@@ -75,7 +75,6 @@ func (r *Relation[K]) newRow(a int, state uint32) row[K] {
 	if r.dead != nil {
 		row.dead = r.deadMask(a, state)
 	}
-	slices.SortStableFunc(row.effects, func(d, e effect[K]) int { return int(d.bit - e.bit) })
 	if !known.OwnKnown || known.Omitted != 0 || len(row.nameless) > 0 {
 		row.unusual = 1
 	}
@@ -85,7 +84,7 @@ func (r *Relation[K]) newRow(a int, state uint32) row[K] {
 // deadMask returns the bits of the messages that are dead for an agent in a state.
 func (r *Relation[K]) deadMask(a int, state uint32) (dead K) {
 	r.dead.Dead(a, state).Each(func(rank int) {
-		mask := r.MessageMask(r.sys.Agents[a].Messages[rank])
+		mask := r.Codec.MessageMask(r.sys.Agents[a].Messages[rank])
 		dead = stateset.Or(&dead, &mask)
 	})
 	return dead
@@ -118,53 +117,59 @@ func (r *row[K]) count(tr *local.Transition, bit int) {
 // addOwn adds an own move. It is identified by a bit of the agent's field. If there are no more
 // bits, if it halts the agent, or if the list of own moves is not final, it is nameless, and never
 // sleeps.
-func (r *rowBuilder[K]) addOwn(tr *local.Transition, final bool) {
-	r.row.count(tr, -1)
-	if r.changesNothing(tr) {
+func (b *rowBuilder[K]) addOwn(tr *local.Transition, final bool) {
+	b.row.count(tr, -1)
+	if b.changesNothing(tr) {
 		return
 	}
-	e, f := r.effect(-1, tr), r.agents[r.agent].Field
-	if i := len(r.row.effects); i < f.Width() && !r.halts(r.agent, tr.Next) && final {
-		r.addLive(f.Bit(i), e, true)
+	e, f := b.effect(-1, tr), b.r.agents[b.agent].Field
+	if i := len(b.row.effects); i < f.Width() && !b.r.halts(b.agent, tr.Next) && final {
+		b.addLive(f.Bit(i), e, true)
 		return
 	}
-	r.row.nameless = append(r.row.nameless, e)
+	b.row.nameless = append(b.row.nameless, e)
 }
 
 // addReceived adds the moves with a message.
-func (r *rowBuilder[K]) addReceived(m uint32, moves []local.Transition) {
-	b := r.Bit(m)
-	stateset.ClearBit(&r.row.unknown, b)
+func (b *rowBuilder[K]) addReceived(m uint32, moves []local.Transition) {
+	bit := b.r.Codec.Bit(m)
+	stateset.ClearBit(&b.row.unknown, bit)
 	sleeps := true
 	var first *effect[K]
 	for i := range slices.Backward(moves) {
 		tr := &moves[i]
-		r.row.count(tr, b)
-		if r.changesNothing(tr) {
+		b.row.count(tr, bit)
+		if b.changesNothing(tr) {
 			continue
 		}
-		e := r.effect(int(m), tr)
+		e := b.effect(int(m), tr)
 		e.also, first = first, &e
-		sleeps = sleeps && !r.halts(r.agent, tr.Next)
+		sleeps = sleeps && !b.r.halts(b.agent, tr.Next)
 	}
 	if first != nil {
-		r.addLive(b, *first, sleeps)
+		b.addLive(bit, *first, sleeps)
 	}
 }
 
-func (r *rowBuilder[K]) addLive(bit int, e effect[K], sleeps bool) {
-	stateset.SetBit(&r.row.live, bit)
+func (b *rowBuilder[K]) addLive(bit int, e effect[K], sleeps bool) {
+	stateset.SetBit(&b.row.live, bit)
 	if sleeps {
-		stateset.SetBit(&r.row.sleepy, bit)
+		stateset.SetBit(&b.row.sleepy, bit)
 	}
 	e.bit = int32(bit)
-	r.row.effects = append(r.row.effects, e)
+	effects := append(b.row.effects, e)
+	i := len(effects) - 1
+	for ; i > 0 && effects[i-1].bit > e.bit; i-- { // they arrive almost in order
+		effects[i] = effects[i-1]
+	}
+	effects[i] = e
+	b.row.effects = effects
 }
 
 // changesNothing reports whether a move can be skipped.
-func (r *rowBuilder[K]) changesNothing(tr *local.Transition) bool {
-	return tr.Number == local.Unseen && (r.isSilent(tr, r.state) ||
-		tr.Next == r.state && len(tr.Sent) == 0 && tr.Fate == model.Stays && !tr.Fails && tr.Spends == 0)
+func (b *rowBuilder[K]) changesNothing(tr *local.Transition) bool {
+	return tr.Number == local.Unseen && (b.r.isSilent(tr, b.state) ||
+		tr.Next == b.state && len(tr.Sent) == 0 && tr.Fate == model.Stays && !tr.Fails && tr.Spends == 0)
 }
 
 // isSilent reports whether a reduced search can skip a move unless it changes the observer, because
@@ -174,27 +179,27 @@ func (r *Relation[K]) isSilent(tr *local.Transition, state uint32) bool {
 }
 
 // effect computes the effect of a move with a message, or of an own move if message is -1.
-func (r *rowBuilder[K]) effect(message int, tr *local.Transition) effect[K] {
-	e := effect[K]{message: int32(message), tr: tr, fault: tr.Fault, silent: r.isSilent(tr, r.state)}
+func (b *rowBuilder[K]) effect(message int, tr *local.Transition) effect[K] {
+	e := effect[K]{message: int32(message), tr: tr, fault: tr.Fault, silent: b.r.isSilent(tr, b.state)}
 	e.special = tr.Spends != 0 || tr.Number != local.Unseen || tr.Fate >= model.Breaks || tr.Fails
 	for i := range len(e.keep) {
-		e.keep[i] = ^r.agents[r.agent].fieldMask[i]
+		e.keep[i] = ^b.r.agents[b.agent].fieldMask[i]
 	}
-	stateset.Put(&e.put, r.agents[r.agent].Field, tr.Next)
+	stateset.Put(&e.put, b.r.agents[b.agent].Field, tr.Next)
 	for _, m := range tr.Sent {
-		b := r.Bit(m)
-		e.copies = e.copies || stateset.HasBit(&e.sent, b) // it is sent twice
-		stateset.SetBit(&e.sent, b)
-		stateset.SetBit(&e.put, b)
+		bit := b.r.Codec.Bit(m)
+		e.copies = e.copies || stateset.HasBit(&e.sent, bit) // it is sent twice
+		stateset.SetBit(&e.sent, bit)
+		stateset.SetBit(&e.put, bit)
 	}
-	e.copies = e.copies || stateset.Intersects(&e.sent, &r.Counted)
+	e.copies = e.copies || stateset.Intersects(&e.sent, &b.r.Codec.Counted)
 	switch tr.Fate {
 	case model.Leaves, model.LeavesEnds:
-		stateset.ClearBit(&e.keep, r.Bit(uint32(message)))
-		e.copies = e.copies || stateset.HasBit(&r.Counted, r.Bit(uint32(message)))
+		stateset.ClearBit(&e.keep, b.r.Codec.Bit(uint32(message)))
+		e.copies = e.copies || stateset.HasBit(&b.r.Codec.Counted, b.r.Codec.Bit(uint32(message)))
 	case model.Doubles:
 		e.copies = true
 	}
-	e.copies = e.copies && r.bag
+	e.copies = e.copies && b.r.bag
 	return e
 }

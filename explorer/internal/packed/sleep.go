@@ -47,8 +47,8 @@ func (r *Relation[K]) nameMoves() {
 		return
 	}
 	var k K
-	if r.named = r.MostInFlight(); r.fifo {
-		r.named = max(0, min(len(r.Extra)-r.sys.QueuesAt(), 64*len(k)))
+	if r.named = r.Codec.MostInFlight(); r.fifo {
+		r.named = max(0, min(len(r.Codec.Extra)-r.sys.QueuesAt(), 64*len(k)))
 	}
 	r.ownMoveBits = (64*len(k) - r.named) / len(r.agents)
 	for a := range r.agents {

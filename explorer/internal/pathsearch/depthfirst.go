@@ -1,10 +1,11 @@
 package pathsearch
 
 import (
+	"slices"
+
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
-	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/explorer/internal/store"
 )
 
 // DepthFirst follows each path as far as possible before it tries another move, so it finds deep
@@ -15,7 +16,7 @@ func DepthFirst(s *search.Search) error {
 	if s.KeepGoing {
 		s.Notes = append(s.Notes, "the search was breadth first instead, because it does not stop at a violation")
 	} else {
-		if err := run(s, orders.depthFirst); err != nil {
+		if err := run(s, (*pathSearch).depthFirst); err != nil {
 			return s.Finish(err)
 		}
 		s.Restart()
@@ -23,15 +24,15 @@ func DepthFirst(s *search.Search) error {
 	return bfs.Explore(s)
 }
 
-func (s *pathSearch[K]) depthFirst() error {
-	d := &depthFirstSearch[K]{pathSearch: s}
+func (s *pathSearch) depthFirst() error {
+	d := &depthFirstSearch{pathSearch: s}
 	if s.MaxDepth != nil {
-		d.reached = map[K]int{}
+		d.reached = map[string]int{}
 	}
 	for i, f := range s.Starts {
-		d.start, _ = s.rel.Pack(f)
-		d.path = d.path[:0]
-		err := d.enter(&d.start)
+		d.path = &path{start: s.Pack(f)}
+		d.depth = 0
+		err := d.enter(d.path.start)
 		if err == nil {
 			err = d.search()
 		}
@@ -44,15 +45,15 @@ func (s *pathSearch[K]) depthFirst() error {
 }
 
 // unfinished returns the number of states with moves that were not made when the search ended.
-func (d *depthFirstSearch[K]) unfinished() (states int64) {
+func (d *depthFirstSearch) unfinished() (states int64) {
 	switch {
 	case d.MaxDepth != nil: // all states that were not expanded, because of the limit or of the end
-		states = d.set.Len() - int64(d.set.Exclusions()+len(d.reached))
+		states = d.Set.Len() - int64(d.Set.Exclusions()+len(d.reached))
 	case d.Cut != nil:
 		states = 1 // the state that was being entered
 	}
-	for _, moves := range d.left {
-		if len(moves) > 0 {
+	for _, f := range d.stack {
+		if f.made < len(f.List) {
 			states++
 		}
 	}
@@ -60,56 +61,61 @@ func (d *depthFirstSearch[K]) unfinished() (states int64) {
 }
 
 // depthFirstSearch is a depth-first search with one layout.
-type depthFirstSearch[K stateset.Words] struct {
-	*pathSearch[K]
-	left    [][]packed.Made[K] // the remaining moves of each state on the path
-	buffers [][]packed.Made[K] // the memory of left, which is used again
-	reached map[K]int          // with a depth limit: the least depth of each state
+type depthFirstSearch struct {
+	*pathSearch
+	stack   []frame        // for each state on the path; the memory beyond its end is used again
+	reached map[string]int // with a depth limit: the least depth of each state
 }
 
-func (d *depthFirstSearch[K]) search() error {
-	for len(d.left) > 0 {
-		top := &d.left[len(d.left)-1]
-		if len(*top) == 0 {
-			d.left = d.left[:len(d.left)-1]
-			d.path = d.path[:max(0, len(d.left)-1)]
+// frame contains the moves of a state, and how many of them were made.
+type frame struct {
+	store.Moves
+	made int
+}
+
+func (d *depthFirstSearch) search() error {
+	for len(d.stack) > 0 {
+		d.depth = len(d.stack)
+		top := &d.stack[d.depth-1]
+		if top.made == len(top.List) {
+			d.stack = d.stack[:d.depth-1]
 			continue
 		}
-		from := d.start
-		if len(d.path) > 0 {
-			from = d.path[len(d.path)-1].Next
-		}
-		d.path = append(d.path, step[K]{(*top)[0], from})
 		d.Transitions++
-		if d.evaluateStep(); d.IsOver() {
+		if !top.List[top.made].Leaves {
+			top.made++
+			continue
+		}
+		d.path.Truncate(d.depth - 1)
+		d.path.Append(&top.Moves, top.made)
+		d.evaluateStep()
+		if d.IsOver() {
 			return search.ErrCut
 		}
-		*top = (*top)[1:]
-		k := d.path[len(d.path)-1].Next
-		depth := len(d.left)
-		if err := d.enter(&k); err != nil {
+		top.made++
+		if err := d.enter(d.path.at(d.depth)); err != nil {
 			return err
-		}
-		if len(d.left) == depth { // the state has no moves to make
-			d.path = d.path[:len(d.path)-1]
 		}
 	}
 	return nil
 }
 
 // enter continues the search in a state, unless it was expanded before.
-func (d *depthFirstSearch[K]) enter(k *K) error {
-	depth := len(d.path)
-	fresh := d.set.Add(k)
-	excluded := d.set.Excluded(k)
+func (d *depthFirstSearch) enter(k store.Key) error {
+	depth := d.depth
+	fresh := d.Set.Add(k)
+	if !fresh && d.MaxDepth == nil {
+		return nil
+	}
+	excluded := !fresh && d.Set.Excluded(k)
 	if fresh {
 		if excluded = d.visit(k); excluded {
-			d.set.Exclude(k)
+			d.Set.Exclude(k)
 		}
 		if d.IsOver() {
 			return search.ErrCut
 		}
-		if err := d.CheckLimits(depth, int64(len(d.left))); err != nil {
+		if err := d.CheckLimits(depth, int64(len(d.stack))); err != nil {
 			d.Current = d.unpackPath()
 			return err
 		}
@@ -117,32 +123,31 @@ func (d *depthFirstSearch[K]) enter(k *K) error {
 			return err
 		}
 	}
-	if d.MaxDepth == nil && !fresh || excluded {
+	if excluded {
 		return nil
 	}
 	if d.MaxDepth != nil {
 		// A state can be reached again at a lower depth, and then have more successors within the
 		// limit.
-		if least, met := d.reached[*k]; met && least <= depth || depth >= *d.MaxDepth {
+		if least, met := d.reached[string(k.Bytes())]; met && least <= depth || depth >= *d.MaxDepth {
 			return nil
 		}
-		d.reached[*k] = depth
+		d.reached[string(k.Bytes())] = depth
 	}
-	if len(d.buffers) == len(d.left) {
-		d.buffers = append(d.buffers, nil)
-	}
-	moves, err := d.moves(k, d.buffers[len(d.left)])
-	if err != nil {
+	stack := slices.Grow(d.stack, 1)[:depth+1]
+	top := &stack[depth]
+	top.made = 0
+	if err := d.listMoves(k, &top.Moves); err != nil {
 		return err
 	}
-	d.buffers[len(d.left)] = moves
+	d.stack = stack
 	if fresh { // an end that was first found at the depth limit is left to the final search breadth first
-		if len(moves) == 0 {
+		if len(top.List) == 0 {
 			d.Terminal++
 		}
-		d.evaluateEnd(k, moves)
+		d.evaluateEnd(k, top.List)
 	}
-	if d.left = append(d.left, moves); d.IsOver() {
+	if d.IsOver() {
 		return search.ErrCut
 	}
 	return nil

@@ -3,73 +3,57 @@ package pathsearch
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/explorer/internal/judge"
-	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/explorer/internal/store"
 )
 
-// base is the part of a search that does not depend on the layout.
-type base struct {
+// pathSearch is the common part of the searches. They end at the first violation, unless KeepGoing is set.
+type pathSearch struct {
 	*search.Search
 	search.Sizes
+	*store.Store
+	list     store.Lister
 	learning *global.State // the state for which the search calls user code
+
+	path  *path
+	depth int // the number of moves of path that lead to the current state
 }
 
-// orders contains the searches, for a layout of any size. They end at the first violation, unless
-// KeepGoing is set.
-type orders interface {
-	depthFirst() error
-	randomWalks() error
+// path is a path of packed states.
+type path struct {
+	start store.Key
+	store.Moves
 }
 
-// pathSearch is the common part of the searches, for keys of one size.
-type pathSearch[K stateset.Words] struct {
-	*base
-	set      *stateset.Set[K]
-	rel      *packed.Relation[K]
-	judge    *judge.Judge[K]
-	expander *packed.Expander[K]
-
-	start K
-	path  []step[K] // the moves of the current path
-}
-
-// step is a move on the current path.
-type step[K stateset.Words] struct {
-	packed.Made[K]
-	from K
-}
-
-func newPathSearch[K stateset.Words](b *base, l *stateset.Layout) orders {
-	rel := packed.NewRelation[K](b.Sys, l, nil)
-	j := judge.New(b.Checker, rel)
-	return &pathSearch[K]{base: b, set: stateset.New[K](), rel: rel, judge: j, expander: j.NewExpander(nil)}
+// at returns the state after a number of moves.
+func (p *path) at(moves int) store.Key {
+	if moves == 0 {
+		return p.start
+	}
+	return p.Next.At(moves - 1)
 }
 
 // run runs a search. If the layout becomes too small, it starts again with a larger one, which is
 // fast, because the local transitions are already known.
-func run(s *search.Search, order func(orders) error) error {
+func run(s *search.Search, order func(*pathSearch) error) error {
 	starts, err := s.Begin()
 	if err != nil {
 		return err
 	}
-	b := &base{Search: s, Sizes: search.NewSizes(s.Sys)}
+	b := &pathSearch{Search: s, Sizes: search.NewSizes(s.Sys)}
 	for _, f := range starts {
 		b.DemandNetwork(&f)
-	}
-	byWords := map[int]func(*base, *stateset.Layout) orders{
-		1: newPathSearch[[1]uint64], 2: newPathSearch[[2]uint64], 3: newPathSearch[[3]uint64],
-		4: newPathSearch[[4]uint64], 6: newPathSearch[[6]uint64], 8: newPathSearch[[8]uint64],
-		16: newPathSearch[[16]uint64], 32: newPathSearch[[32]uint64], 64: newPathSearch[[64]uint64],
 	}
 	for {
 		l, err := stateset.NewLayout(b.Demand(), true)
 		if err != nil {
 			return err
 		}
-		err = b.Sys.Caller.Watched(func() error { return order(byWords[l.Words](b, l)) })
+		b.Store = store.New(s.Sys, s.Checker, l, nil)
+		b.list = b.NewLister()
+		err = b.Sys.Caller.Watched(func() error { return order(b) })
 		if b.learning != nil && err != search.ErrOutgrown && err != search.ErrCut {
 			err = b.Blame(err, *b.learning, len(b.Current.Moves))
 		}
@@ -82,12 +66,12 @@ func run(s *search.Search, order func(orders) error) error {
 
 // visit checks a new state at the end of the path. It reports whether the search must not continue
 // from there: the state is inconsistent, halted or outside the boundary.
-func (s *pathSearch[K]) visit(k *K) (excluded bool) {
+func (s *pathSearch) visit(k store.Key) (excluded bool) {
 	s.States++
-	s.Deepest = max(s.Deepest, len(s.path))
-	halted := s.rel.Halted(k)
+	s.Deepest = max(s.Deepest, s.depth)
+	halted := s.IsHalted(k)
 	if halted {
-		s.countHalted(len(s.path))
+		s.countHalted(s.depth)
 	}
 	inconsistent := false
 	for i := range s.Checker.Properties {
@@ -95,7 +79,7 @@ func (s *pathSearch[K]) visit(k *K) (excluded bool) {
 		if !p.ByState() {
 			continue
 		}
-		a := s.judge.Evaluate(i, k)
+		a := s.Evaluate(i, k)
 		inconsistent = inconsistent || p.Forbids(a)
 		s.record(i, a, k, nil)
 	}
@@ -105,7 +89,7 @@ func (s *pathSearch[K]) visit(k *K) (excluded bool) {
 	if inconsistent || halted {
 		return true
 	}
-	if s.judge.Within(k) != property.Holds {
+	if s.Within(k) != property.Holds {
 		s.Beyond++
 		return true
 	}
@@ -114,7 +98,7 @@ func (s *pathSearch[K]) visit(k *K) (excluded bool) {
 
 // record records the result of a property for a state at the end of the path, or for the move to
 // next.
-func (s *pathSearch[K]) record(i int, a property.Answer, k, next *K) {
+func (s *pathSearch) record(i int, a property.Answer, k, next store.Key) {
 	p := &s.Checker.Properties[i]
 	if a.Applies() {
 		p.Tested++
@@ -122,84 +106,78 @@ func (s *pathSearch[K]) record(i int, a property.Answer, k, next *K) {
 	if !p.IsHit(a) {
 		return
 	}
-	p.Nearest, p.Depth = s.judge.Hit(k, next), len(s.path)
-	p.Nearest.Panics = a == property.Panics
+	p.Nearest, p.Depth = &property.Hit{At: s.State(k), Panics: a == property.Panics}, s.depth
+	if next != nil {
+		p.Nearest.To = new(s.State(next))
+	}
 	s.Paths[i] = s.unpackPath()
 }
 
-func (s *pathSearch[K]) unpack(k *K) (f global.State) {
-	s.rel.Unpack(k, &f)
-	return f
-}
-
-func (s *pathSearch[K]) unpackPath() global.Path {
-	path := global.Path{Start: s.unpack(&s.start)}
-	for i := range s.path {
-		m := &s.path[i]
+func (s *pathSearch) unpackPath() global.Path {
+	path := global.Path{Start: s.State(s.path.start)}
+	for _, m := range s.path.List[:s.depth] {
 		path.Moves = append(path.Moves, global.Move{Agent: m.Agent, Message: m.Message, Transition: *m.Transition})
 	}
 	return path
 }
 
-// moves returns the moves of a state at the end of the path, which must not be halted.
-func (s *pathSearch[K]) moves(k *K, buffer []packed.Made[K]) (moves []packed.Made[K], err error) {
-	moves = buffer[:0]
-	for !s.expander.Moves(k, func(m *packed.Made[K]) { moves = append(moves, *m) }) {
-		moves = moves[:0]
-		f := s.unpack(k)
+// listMoves lists the moves of the current state, which must not be halted.
+func (s *pathSearch) listMoves(k store.Key, moves *store.Moves) error {
+	for !s.list(k, moves) {
+		f := s.State(k)
 		if err := s.learn(&f); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return moves, nil
+	return nil
 }
 
 // learn computes everything that is needed to make the moves of a state.
-func (s *pathSearch[K]) learn(f *global.State) error {
+func (s *pathSearch) learn(f *global.State) error {
 	s.learning, s.Current = f, s.unpackPath()
 	if err := s.DemandMoves(*f); err != nil { // does not return if user code times out
 		return err
 	}
 	s.learning = nil
-	if !s.rel.Fits(s.Demand()) {
+	if !s.Layout.Fits(s.Demand()) {
 		return search.ErrOutgrown
 	}
-	s.rel.Learned(f)
-	s.rel.Update()
-	s.judge.Learned()
+	s.Relation.Learned(f)
+	s.Update()
 	return nil
 }
 
 // evaluateEnd evaluates the properties that must hold at the end, if a state with these moves is
 // an end.
-func (s *pathSearch[K]) evaluateEnd(k *K, moves []packed.Made[K]) {
+func (s *pathSearch) evaluateEnd(k store.Key, moves []store.Move) {
 	for i := range moves {
-		if !moves[i].Fault && moves[i].Next != *k {
+		if !moves[i].Fault && moves[i].Leaves {
 			return
 		}
 	}
 	for i := range s.Checker.Properties {
 		if s.Checker.Properties[i].ByEnd() {
-			s.record(i, s.judge.Evaluate(i, k), k, nil)
+			s.record(i, s.Evaluate(i, k), k, nil)
 		}
 	}
 }
 
 // evaluateStep evaluates the properties of moves for the last move of the path.
-func (s *pathSearch[K]) evaluateStep() {
-	m := &s.path[len(s.path)-1]
+func (s *pathSearch) evaluateStep() {
+	m := &s.path.List[s.depth-1]
 	if !m.Observable {
 		return
 	}
 	for i := range s.Checker.Properties {
 		if s.Checker.Properties[i].ByMove() {
-			s.record(i, s.judge.Step(i, &m.from, &m.Next), &m.from, &m.Next)
+			from, to := s.path.at(s.depth-1), s.path.at(s.depth)
+			s.record(i, s.Step(i, from, to), from, to)
 		}
 	}
 }
 
 // countHalted counts a halted state.
-func (s *pathSearch[K]) countHalted(depth int) {
+func (s *pathSearch) countHalted(depth int) {
 	s.Halted++
 	if s.ShortestHalt < 0 || depth < s.ShortestHalt {
 		s.ShortestHalt = depth
@@ -207,10 +185,10 @@ func (s *pathSearch[K]) countHalted(depth int) {
 }
 
 // enoughForMore checks from time to time whether there is enough memory for more states.
-func (s *pathSearch[K]) enoughForMore() error {
+func (s *pathSearch) enoughForMore() error {
 	const portion = 1 << 10 // number of states between two checks
 	if s.States%portion != 0 {
 		return nil
 	}
-	return s.CheckMemory(func() int64 { return s.set.Need(portion) + s.judge.Need(portion, s.States) + portion<<10 })
+	return s.CheckMemory(func() int64 { return s.Need(portion, s.States) + portion<<10 })
 }

@@ -2,13 +2,12 @@ package pathsearch
 
 import (
 	"math/rand/v2"
-	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/explorer/internal/store"
 )
 
 const (
@@ -23,7 +22,7 @@ const (
 // systems that are too large for a complete search, but prove nothing. The path to a violation is
 // shortened.
 func Random(s *search.Search) error {
-	err := run(s, orders.randomWalks)
+	err := run(s, (*pathSearch).randomWalks)
 	for i := range s.Checker.Properties {
 		if s.Checker.Properties[i].Nearest != nil {
 			shortener{s}.shorten(i)
@@ -33,18 +32,18 @@ func Random(s *search.Search) error {
 }
 
 // randomSearch makes random walks with one layout.
-type randomSearch[K stateset.Words] struct {
-	*pathSearch[K]
+type randomSearch struct {
+	*pathSearch
 	starts   []global.State
 	farthest int // the greatest depth at which a walk has found a new state
 }
 
 // walk is a random walk. Each has its own random source, so it does not depend on other walks.
-type walk[K stateset.Words] struct {
-	rng   *rand.Rand
-	start K
-	path  []step[K]
-	moves []packed.Made[K] // a buffer
+type walk struct {
+	rng *rand.Rand
+	path
+	moves   store.Moves // of the last state
+	leaving []int       // the indexes of those that lead to another state
 }
 
 // randomWalks makes random walks until a limit is reached, or a property is violated.
@@ -52,22 +51,22 @@ type walk[K stateset.Words] struct {
 // The workers go ahead, each on its own walks, as far as the local transitions are known. Then the
 // walks are completed, counted and checked in order. So the result is the same for any number of
 // workers.
-func (s *pathSearch[K]) randomWalks() error {
+func (s *pathSearch) randomWalks() error {
 	const each = 32 // number of walks that each worker begins at a time
-	r := &randomSearch[K]{pathSearch: s, starts: global.Distinct(s.Starts)}
+	r := &randomSearch{pathSearch: s, starts: global.Distinct(s.Starts)}
 	workers := s.Workers
-	walks := make([]walk[K], each*workers)
+	walks := make([]walk, each*workers)
 	s.Walks = 0
 	for idle := 0; ; {
-		s.judge.Frozen = true
+		s.Freeze(true)
 		stateset.Parallel(workers, func(i int) {
-			x := s.judge.NewExpander(nil)
+			list := s.NewLister()
 			for n := i; n < len(walks); n += workers {
 				r.begin(&walks[n], s.Walks+int64(n))
-				r.goAhead(&walks[n], x)
+				r.goAhead(&walks[n], list)
 			}
 		})
-		s.judge.Frozen = false
+		s.Freeze(false)
 		for i := range walks {
 			if idle == idleWalks {
 				s.Cut = &search.Cut{Name: "walks", Limit: idleWalks}
@@ -86,60 +85,55 @@ func (s *pathSearch[K]) randomWalks() error {
 	}
 }
 
-func (r *randomSearch[K]) begin(w *walk[K], number int64) {
+func (r *randomSearch) begin(w *walk, number int64) {
 	w.rng = rand.New(rand.NewPCG(r.Seed, uint64(int64(r.FirstWalk)+number*int64(r.WalkStride))))
-	w.start, _ = r.rel.Pack(r.starts[w.rng.IntN(len(r.starts))])
-	w.path = w.path[:0]
+	w.start = r.Pack(r.starts[w.rng.IntN(len(r.starts))])
+	w.Truncate(0)
 }
 
 // goAhead continues a walk as far as its moves are known. It can go too far: beyond a state in
 // which the walk has to end.
-func (r *randomSearch[K]) goAhead(w *walk[K], x *packed.Expander[K]) {
-	for len(w.path) < r.farthest+idleMoves {
-		at := w.at(len(w.path))
-		w.moves = w.moves[:0]
-		if r.rel.Halted(&at) || !x.Moves(&at, func(m *packed.Made[K]) { w.moves = append(w.moves, *m) }) || !r.move(w, w.moves) {
+func (r *randomSearch) goAhead(w *walk, list store.Lister) {
+	for len(w.List) < r.farthest+idleMoves {
+		at := w.at(len(w.List))
+		if r.IsHalted(at) || !list(at, &w.moves) || !r.move(w) {
 			return
 		}
 	}
 }
 
-// at returns the state after a number of moves.
-func (w *walk[K]) at(moves int) K {
-	if moves == 0 {
-		return w.start
-	}
-	return w.path[moves-1].Next
-}
-
-// move makes one of the moves that lead to another state. It returns false if there is none, or if
+// move makes one of w.moves that leads to another state. It returns false if there is none, or if
 // the walk is too long.
-func (r *randomSearch[K]) move(w *walk[K], moves []packed.Made[K]) bool {
+func (r *randomSearch) move(w *walk) bool {
 	limit := walkLength
 	if r.MaxDepth != nil {
 		limit = *r.MaxDepth
 	}
-	at := w.at(len(w.path))
-	moves = slices.DeleteFunc(moves, func(m packed.Made[K]) bool { return m.Next == at })
-	if len(w.path) == limit || len(moves) == 0 {
+	w.leaving = w.leaving[:0]
+	for i := range w.moves.List {
+		if w.moves.List[i].Leaves {
+			w.leaving = append(w.leaving, i)
+		}
+	}
+	if len(w.List) == limit || len(w.leaving) == 0 {
 		return false
 	}
-	w.path = append(w.path, step[K]{moves[w.rng.IntN(len(moves))], at})
+	w.Append(&w.moves, w.leaving[w.rng.IntN(len(w.leaving))])
 	return true
 }
 
 // complete counts and checks the states of a walk, and continues it to its end.
-func (r *randomSearch[K]) complete(w *walk[K]) error {
-	r.start = w.start
+func (r *randomSearch) complete(w *walk) error {
+	r.path = &w.path
 	ends := r.Checker.Any((*property.Property).ByEnd)
 	for n := 0; n < r.farthest+idleMoves; n++ {
-		r.path = w.path[:n]
+		r.depth = n
 		at := w.at(n)
-		fresh := r.set.Add(&at)
+		fresh := r.Set.Add(at)
 		if fresh {
 			r.farthest = max(r.farthest, n)
-			if r.visit(&at) {
-				r.set.Exclude(&at)
+			if r.visit(at) {
+				r.Set.Exclude(at)
 			}
 			if r.IsOver() {
 				return search.ErrCut
@@ -153,27 +147,26 @@ func (r *randomSearch[K]) complete(w *walk[K]) error {
 				return err
 			}
 		}
-		if r.set.Excluded(&at) {
+		if r.Set.Excluded(at) {
 			return nil
 		}
-		if last := n == len(w.path); last || fresh && ends {
-			moves, err := r.moves(&at, w.moves)
-			if err != nil {
+		if last := n == len(w.List); last || fresh && ends {
+			if err := r.listMoves(at, &w.moves); err != nil {
 				return err
 			}
 			if fresh {
-				if len(moves) == 0 {
+				if len(w.moves.List) == 0 {
 					r.Terminal++
 				}
-				if r.evaluateEnd(&at, moves); r.IsOver() {
+				if r.evaluateEnd(at, w.moves.List); r.IsOver() {
 					return search.ErrCut
 				}
 			}
-			if last && !r.move(w, moves) {
+			if last && !r.move(w) {
 				return nil
 			}
 		}
-		r.path = w.path[:n+1]
+		r.depth = n + 1
 		r.Transitions++
 		r.Deepest = max(r.Deepest, n+1)
 		if r.evaluateStep(); r.IsOver() {

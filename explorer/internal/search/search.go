@@ -127,6 +127,9 @@ type Found interface {
 	// the states of this process, and can be called at any time.
 	Level(depth, most int, all bool, f func(state *global.State))
 
+	// Any reports whether f returns true for any state. It tries the deepest states first.
+	Any(f func(state *global.State) bool) bool
+
 	// PathTo returns a shortest path to a state at a depth.
 	PathTo(to global.State, depth int) global.Path
 

@@ -13,19 +13,8 @@ func Owner[K Words](k *K, processes int) int {
 	return int((Hash(k) >> 24 & math.MaxUint32) * uint64(processes) >> 32)
 }
 
-// EncodedSize returns the number of bytes of an encoded successor.
-func EncodedSize[K Words]() int {
-	var k K
-	return 16 * len(k)
-}
-
-// Encode appends successors to a buffer.
-func Encode[K Words](b []byte, list []Successor[K]) []byte {
-	for i := range list {
-		b = encode(b, &list[i])
-	}
-	return b
-}
+// EncodedSize returns the number of bytes of an encoded successor, for keys with this number of words.
+func EncodedSize(words int) int { return 16 * words }
 
 func encode[K Words](b []byte, x *Successor[K]) []byte {
 	for i := 0; i < len(x.Key); i++ {
@@ -37,10 +26,10 @@ func encode[K Words](b []byte, x *Successor[K]) []byte {
 	return b
 }
 
-// Decode appends encoded successors to a list.
-func Decode[K Words](list []Successor[K], b []byte) []Successor[K] {
-	for size := EncodedSize[K](); len(b) >= size; b = b[size:] {
-		var x Successor[K]
+// decode appends encoded successors to a list.
+func decode[K Words](list []Successor[K], b []byte) []Successor[K] {
+	var x Successor[K]
+	for size := EncodedSize(len(x.Key)); len(b) >= size; b = b[size:] {
 		for i := 0; i < len(x.Key); i++ {
 			x.Key[i] = binary.LittleEndian.Uint64(b[8*i:])
 			x.Sleep[i] = binary.LittleEndian.Uint64(b[8*(len(x.Key)+i):])
@@ -79,11 +68,12 @@ func (o *Outbox[K]) TakeForeign() [][]byte {
 
 // Receive adds the encoded successors with indexes in [from, to) to an outbox that is not divided.
 func (o *Outbox[K]) Receive(data [][]byte, from, to int) {
-	size := EncodedSize[K]()
+	var k K
+	size := EncodedSize(len(k))
 	from, to = from*size, to*size
 	for _, b := range data {
 		for lo, hi := min(max(from, 0), len(b)), min(max(to, 0), len(b)); lo < hi; lo += scattered * size {
-			o.found = Decode(o.found, b[lo:min(hi, lo+scattered*size)])
+			o.found = decode(o.found, b[lo:min(hi, lo+scattered*size)])
 			o.scatter()
 		}
 		from, to = from-len(b), to-len(b)

@@ -3,7 +3,6 @@ package stateset
 import (
 	"math"
 	"math/bits"
-	"slices"
 )
 
 // The top bits of a state's hash determine its partition. Only one goroutine at a time uses a
@@ -176,15 +175,21 @@ func (p *partition[K]) addRoom(length uint32) {
 	if p.room == 0 {
 		length = 4
 	} else if p.room < length {
-		p.chunks[0] = slices.Concat(p.chunks[0], make([]K, p.room))
+		p.chunks[0] = doubled(p.chunks[0])
 		if p.sleep[0] != nil {
-			p.sleep[0] = slices.Concat(p.sleep[0], make([]K, p.room))
+			p.sleep[0] = doubled(p.sleep[0])
 		}
 		p.room *= 2
 		return
 	}
 	p.chunks, p.sleep = append(p.chunks, make([]K, length)), append(p.sleep, nil)
 	p.room += length
+}
+
+func doubled[K Words](chunk []K) []K {
+	larger := make([]K, 2*len(chunk))
+	copy(larger, chunk)
+	return larger
 }
 
 // grow doubles the table.

@@ -8,7 +8,7 @@ import (
 
 // Set is a set of packed states, in levels. Only methods that read can be called concurrently.
 type Set[K Words] struct {
-	Levels
+	Levels   Levels
 	parts    []partition[K]
 	excluded map[K]struct{}
 }
@@ -50,7 +50,7 @@ func (s *Set[K]) Insert(from []*Outbox[K], goroutines int, visit func(worker int
 	}
 	for p := range s.parts {
 		if n := s.parts[p].states; n > before[p] {
-			s.ranges = append(s.ranges, Range{uint32(p), before[p], n})
+			s.Levels.ranges = append(s.Levels.ranges, Range{uint32(p), before[p], n})
 			added += int64(n - before[p])
 		}
 	}
@@ -84,10 +84,10 @@ func Share(ranges []Range, goroutines int, f func(i int, part []Range)) {
 }
 
 // Each calls f for the states in the ranges, in order.
-func (s *Set[K]) Each(ranges []Range, f func(k *K)) {
+func (s *Set[K]) Each(ranges []Range, f func(k Key)) {
 	s.EachRun(ranges, func(keys, _ []K) {
 		for i := range keys {
-			f(&keys[i])
+			f(KeyOf(&keys[i]))
 		}
 	})
 }
@@ -105,17 +105,17 @@ func (s *Set[K]) EachRun(ranges []Range, f func(keys, sleep []K)) {
 }
 
 // Exclude marks a state that must not be expanded.
-func (s *Set[K]) Exclude(k *K) { s.excluded[*k] = struct{}{} }
+func (s *Set[K]) Exclude(k Key) { s.excluded[*WordsOf[K](k)] = struct{}{} }
 
 // Exclusions returns how many states must not be expanded.
 func (s *Set[K]) Exclusions() int { return len(s.excluded) }
 
 // Excluded reports whether a state must not be expanded.
-func (s *Set[K]) Excluded(k *K) bool {
+func (s *Set[K]) Excluded(k Key) bool {
 	if len(s.excluded) == 0 {
 		return false
 	}
-	_, excluded := s.excluded[*k]
+	_, excluded := s.excluded[*WordsOf[K](k)]
 	return excluded
 }
 
@@ -191,7 +191,8 @@ func (s *Set[K]) Number() *Numbers[K] {
 func (n *Numbers[K]) Len() int { return int(n.first[Partitions]) }
 
 // Find returns the number of a state, if it is in the set.
-func (n *Numbers[K]) Find(k *K) (number uint32, found bool) {
+func (n *Numbers[K]) Find(key Key) (number uint32, found bool) {
+	k := WordsOf[K](key)
 	h := Hash(k)
 	p := partitionOf(h)
 	i, found := n.s.parts[p].find(k, h)
@@ -199,13 +200,14 @@ func (n *Numbers[K]) Find(k *K) (number uint32, found bool) {
 }
 
 // At returns the state with a number.
-func (n *Numbers[K]) At(i uint32) *K {
+func (n *Numbers[K]) At(i uint32) Key {
 	p, _ := slices.BinarySearch(n.first[1:], i+1) // the first partition that ends after i
-	return n.s.parts[p].at(i - n.first[p])
+	return KeyOf(n.s.parts[p].at(i - n.first[p]))
 }
 
 // Add adds a state to a set whose levels are not used. It returns false if the state is already in the set.
-func (s *Set[K]) Add(k *K) (added bool) {
+func (s *Set[K]) Add(key Key) (added bool) {
+	k := WordsOf[K](key)
 	h := Hash(k)
 	p := &s.parts[partitionOf(h)]
 	before := p.states

@@ -36,9 +36,9 @@ func TestSet(t *testing.T) {
 					t.Fatalf("%d states were added, not %d", n, added)
 				}
 			}
-			s.Advance()
+			s.Levels.Advance()
 			got := map[key]key{}
-			s.EachRun(s.Level(s.Depth()), func(keys, sleep []key) {
+			s.EachRun(s.Levels.Level(s.Levels.Depth()), func(keys, sleep []key) {
 				for i, k := range keys {
 					got[k] = sleep[i]
 					order = append(order, k)
@@ -46,7 +46,7 @@ func TestSet(t *testing.T) {
 				}
 			})
 			if !maps.Equal(got, want) {
-				t.Fatalf("level %d has %d states, not these %d, or other sleep sets", s.Depth(), len(got), len(want))
+				t.Fatalf("level %d has %d states, not these %d, or other sleep sets", s.Levels.Depth(), len(got), len(want))
 			}
 		}
 		if first == nil {

@@ -1,9 +1,6 @@
 package stateset
 
-import (
-	"cmp"
-	"math/bits"
-)
+import "math/bits"
 
 // Words is a packed system state, or a mask for one. Loops over its words are compiled for each
 // size, so a system that needs one word pays for one.
@@ -59,15 +56,6 @@ func Intersects[K Words](k, l *K) bool {
 		common |= (*k)[i] & (*l)[i]
 	}
 	return common != 0
-}
-
-// Compare compares two keys, word by word.
-func Compare[K Words](k, l K) int {
-	i := 0
-	for i < len(k)-1 && k[i] == l[i] {
-		i++
-	}
-	return cmp.Compare(k[i], l[i])
 }
 
 // differences returns 0 if and only if two keys are equal. Unlike a comparison, it does not branch on them.
