@@ -2,6 +2,7 @@ package walk
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -90,7 +91,8 @@ func describeUnchanged(sys *model.System, m model.Move, sends []Sent, hidden boo
 }
 
 // messageText returns the kind and detail of a message. If it has no Detail method, its fields are
-// added, except one that repeats the kind. If there are more than three, zero fields are omitted.
+// added, except one that repeats the kind. If there are more than three, zero fields are omitted. A body
+// without fields, such as a string, is shown with its content.
 func messageText(body any) (text string) {
 	defer func() { // Kind and Detail are user code, and can panic
 		if recover() != nil {
@@ -104,6 +106,9 @@ func messageText(body any) (text string) {
 	}
 	omitted := []string{kind, strconv.Quote(kind)}
 	fields := canonical.Brief(body)
+	if len(fields) == 1 && fields[0].Name == "" {
+		return contentText(kind, body)
+	}
 	if len(fields) > 3 {
 		omitted = append(omitted, "0", `""`, "false", "[]", "{}")
 	}
@@ -113,4 +118,34 @@ func messageText(body any) (text string) {
 		}
 	}
 	return text
+}
+
+// contentText returns the text of a body that is no struct. It leaves out the names of predeclared types,
+// and content that the kind repeats.
+func contentText(kind string, body any) string {
+	v := reflect.ValueOf(body)
+	if !v.IsValid() {
+		return kind
+	}
+	if _, named := body.(model.Kinder); named && v.Kind() != reflect.String && v.Kind() != reflect.Slice {
+		return kind // a constant with a name
+	}
+	content := canonical.BriefText(body)
+	switch {
+	case v.Kind() == reflect.String:
+		content = strconv.Quote(v.String())
+	case v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8:
+		content = strconv.Quote(string(v.Bytes()))
+	}
+	if content == strconv.Quote(kind) {
+		return kind
+	}
+	const longest = 60
+	if runes := []rune(content); len(runes) > longest {
+		content = string(runes[:longest-1]) + "…"
+	}
+	if v.Type().PkgPath() == "" || strings.HasPrefix(content, kind) {
+		return content
+	}
+	return kind + " " + content
 }

@@ -1,0 +1,31 @@
+package walk
+
+import (
+	"strings"
+	"testing"
+)
+
+type (
+	payload []byte
+	verb    string
+	amount  int
+)
+
+func (v verb) Kind() string { return string(v) }
+
+func TestBodiesWithoutFieldsShowTheirContent(t *testing.T) {
+	for want, body := range map[string]any{
+		`"ping"`:                            "ping",
+		`"a\nb\xff"`:                        []byte("a\nb\xff"),
+		`payload "pong"`:                    payload("pong"),
+		`commit`:                            verb("commit"),
+		`7`:                                 7,
+		`amount(7)`:                         amount(7),
+		`nil`:                               nil,
+		`"` + strings.Repeat("x", 58) + "…": strings.Repeat("x", 1000),
+	} {
+		if got := messageText(body); got != want {
+			t.Errorf("%#v is shown as %s, not as %s", body, got, want)
+		}
+	}
+}
