@@ -60,9 +60,11 @@ func (r *reporter) report() (*Report, error) {
 		report.Coverage.NeverTested = neverTested(report)
 	}
 	report.Verdict = r.verdict(report)
+	report.TimeoutLimit = r.timeoutLimit(report)
 	if err := (&drawer{&r.retracer, r.shown}).addLabels(report); err != nil {
 		return nil, err
 	}
+	r.addDeprecated(report)
 	r.addCosts(report)
 	return report, nil
 }

@@ -13,6 +13,9 @@ type Checkpoint struct {
 	KeepGoing  bool
 	States     int64   // number of states found
 	Seconds    float64 // duration of the search
+
+	// Deprecated: A checkpoint can be resumed with any Options.Reduce.
+	Reduce []Reduction
 }
 
 // ReadCheckpoint reads the description at the start of a checkpoint. It does not check the rest of the
@@ -22,7 +25,7 @@ func ReadCheckpoint(name string) (Checkpoint, error) {
 	if err := checkpoint.ReadHeader(name, &h); err != nil {
 		return Checkpoint{}, bfs.CannotResume(name, err)
 	}
-	c := Checkpoint{Setting: h.Setting, Properties: []string{}, KeepGoing: h.KeepGoing, States: h.States, Seconds: h.Seconds}
+	c := Checkpoint{Setting: h.Setting, Properties: []string{}, KeepGoing: h.KeepGoing, States: h.States, Seconds: h.Seconds, Reduce: reductionsNamed(h.Reduce)}
 	for _, p := range h.Properties {
 		c.Properties = append(c.Properties, p.Name)
 	}

@@ -31,6 +31,11 @@ type Comparison struct {
 	NoLongerReachable []Pair `json:"no_longer_reachable"` // reached only in the older variant
 
 	Properties []PropertyChange `json:"properties"` // those of the newer variant, then those that only the older one has
+
+	// Deprecated: Use NewlyUnhandled.
+	NewlyAwry []PairChange `json:"newly_awry"`
+	// Deprecated: Use StillUnhandled.
+	StillAwry []PairChange `json:"still_awry"`
 }
 
 // Side is one of the two variants.
@@ -43,6 +48,9 @@ type Side struct {
 	Transitions    int64      `json:"transitions"`
 	UnhandledPairs int        `json:"unhandled_pairs"`
 	Violation      *Violation `json:"violation"` // the nearest
+
+	// Deprecated: Use UnhandledPairs.
+	AwryPairs int `json:"awry_pairs"`
 }
 
 // PairChange is an agent state and a message that at least one of the variants does not handle.
@@ -89,7 +97,7 @@ func Compare(older, newer *Report) (*Comparison, error) {
 			return nil, fmt.Errorf("the report of %s lacks its coverage: search with Options.Cover", r.Algo)
 		case r.Reduced:
 			return nil, fmt.Errorf("the report of %s lacks ignored messages: search with Options.NoReduction", r.Algo)
-		case r.Unhandled == nil && r.States > 0:
+		case cmp.Or(r.Unhandled, r.Awry) == nil && r.States > 0:
 			return nil, errors.New("--max-memory leaves too little to compare unhandled messages")
 		}
 	}
@@ -104,19 +112,24 @@ func Compare(older, newer *Report) (*Comparison, error) {
 	for _, p := range c.Properties {
 		c.Broke = c.Broke || p.Change == Broken
 	}
+	c.addDeprecated()
 	return c, nil
 }
 
 func sideOf(r *Report) Side {
-	return Side{r.Setting, r.Verdict, r.Complete, r.Bounds, r.States, r.Transitions, len(unhandledOf(r)), r.Violation}
+	return Side{
+		Setting: r.Setting, Verdict: r.Verdict, Complete: r.Complete, Bounds: r.Bounds,
+		States: r.States, Transitions: r.Transitions, UnhandledPairs: len(unhandledOf(r)), Violation: r.Violation,
+	}
 }
 
 // unhandledOf returns the unhandled messages, or nil if the search found no start state.
 func unhandledOf(r *Report) []Unhandled {
-	if r.Unhandled == nil {
+	list := cmp.Or(r.Unhandled, r.Awry)
+	if list == nil {
 		return nil
 	}
-	return *r.Unhandled
+	return *list
 }
 
 // anyPanic reports whether a handler panicked, even if the report shows another violation.

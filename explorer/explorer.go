@@ -117,6 +117,9 @@ type Options struct {
 	// Progress is called about once a second, always from the same goroutine. It must return
 	// quickly.
 	Progress func(Progress) `json:"-"`
+
+	// Deprecated: It only adds a note to the report. See NoReduction.
+	Reduce []Reduction `json:",omitempty"`
 }
 
 // Group connects several processes that explore a system together. Each of them is a member, stores a

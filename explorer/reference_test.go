@@ -167,7 +167,7 @@ func (w world) outcomes(s *model.System, kind model.MoveKind, id model.ID, about
 func lost(n model.Network, by model.Move, m model.Message[any]) bool {
 	ends := []model.ID{m.From, m.To}
 	switch by.Kind {
-	case model.Wipe, model.Restart, model.Crash, model.Interrupt, model.InterruptAct, model.PowerFailure:
+	case model.Wipe, model.Restart, model.Crash, model.Interrupt, model.InterruptAct, model.PowerFailure, model.PowerInterrupt, model.PowerInterruptAct:
 		return m.From == by.To && m.To == by.To || n == model.TCP && slices.Contains(ends, by.To)
 	case model.Disconnect:
 		return slices.Contains(ends, by.From) && slices.Contains(ends, by.To) && m.From != m.To

@@ -46,6 +46,11 @@ type Report struct {
 	Reduced     bool     `json:"reduced"`               // see Options.NoReduction
 	Bounds      []Bound  `json:"bounds"`
 
+	// TimeoutLimit is the system's budget of timeouts if the verdict rests on it, and otherwise nil. Either
+	// a complete search found no Violation, but the budget disabled a timer; or the Violation is an end or
+	// an infinite run, in which a timer would have to expire but for the budget.
+	TimeoutLimit *int `json:"timeout_limit,omitempty"`
+
 	States       int64 `json:"states"`      // number of system states
 	Transitions  int64 `json:"transitions"` // number of moves, including those that change nothing
 	Depth        int   `json:"depth"`       // the largest distance from the start, in moves
@@ -76,6 +81,11 @@ type Report struct {
 
 	// Diagram can be drawn by package graphviz. It is nil without Options.Graph.
 	Diagram *Diagram `json:"-"`
+
+	// Deprecated: Use Unhandled.
+	Awry *[]Unhandled `json:"awry,omitempty"`
+	// Deprecated: It repeats Options.Reduce. Use Reduced.
+	Reduce []string `json:"reduce"`
 }
 
 // Bound is a limit that ended the search, or left states unexplored.

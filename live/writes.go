@@ -5,8 +5,8 @@ import (
 	"math"
 )
 
-// Writes counts the writes to disk in a step, so that caulk can try a crash between two of them. Make it
-// a field of the object's storage, and call Done after each write. It has an effect only if
+// Writes counts the writes to disk in a step, so that caulk can try a crash or a power failure between two of them.
+// Make it a field of the object's storage, and call Done after each write. It has an effect only if
 // Adapter.Writes is set.
 type Writes struct{ done, last int }
 
@@ -51,15 +51,21 @@ type written struct {
 }
 
 // Writes implements model.Node. It repeats the last step between the two states, with a crash after each
-// write except the last.
+// write except the last. If power can fail, the last counts too, because a sync can follow it.
 func (a node[N, M]) Writes(before, after any) (disks []any) {
 	b := before.(State[N])
 	a.nodes.running.Lock()
 	step := a.nodes.steps[[2]State[N]{b, after.(State[N])}]
 	a.nodes.running.Unlock()
-	for step.input.writes = 1; step.input.writes < step.writes; step.input.writes++ {
+	for step.input.writes = 1; step.input.writes <= step.writes; step.input.writes++ {
+		isLast := step.input.writes == step.writes
+		if isLast && !a.Buffers() {
+			break
+		}
 		disk, _ := a.nodes.step(b, step.input)
-		disks = append(disks, disk)
+		if !isLast || disk != after {
+			disks = append(disks, disk)
+		}
 	}
 	return disks
 }

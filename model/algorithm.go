@@ -42,6 +42,9 @@ type Algorithm struct {
 	// Make creates a system. The config is complete and valid. Algorithm.System sets the Name,
 	// the Params and, if they are nil, the Starts of the system.
 	Make func(c Config) System
+
+	// Deprecated: Use Bug and BugFlags.
+	Hole, HoleFlags string
 }
 
 // Param is an integer parameter of an algorithm.

@@ -92,7 +92,7 @@ type Persister[S, M any] interface {
 }
 
 // Writer is a Persister that writes to disk several times in one step. It can crash between
-// two writes.
+// two writes and, if it is Buffered, lose power there. A sync counts as a write.
 type Writer[S any] interface {
 	// Writes returns the content of the disk after each write of a step except the last, in
 	// order, as states that are passed to Persist. before and after are the states before and
@@ -104,7 +104,8 @@ type Writer[S any] interface {
 // operating system has them, but a power failure can lose them. See the budget PowerFailures.
 type Buffered[S any] interface {
 	// PowerFailure returns the contents that the disk can have after a power failure, in a fixed
-	// order. disk is the result of Persist. A power failure that loses nothing is always tried, too.
+	// order. disk is the result of Persist, between two steps or between two Writes.
+	// A power failure that loses nothing is always tried, too.
 	PowerFailure(disk S) []S
 }
 

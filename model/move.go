@@ -52,37 +52,10 @@ const (
 	InterruptAct                 // the same, while it takes an action
 	PowerFailure                 // an agent restarts, and can lose writes that it has not synced
 	Beginning                    // the start of an agent; only observers receive it
+
+	PowerInterrupt    // a PowerFailure while the agent handles a message, between two writes to disk
+	PowerInterruptAct // the same, while it takes an action
 )
-
-// Fate defines which messages a move removes from the network, or adds to it.
-type Fate uint8
-
-// The fates. "The message" is the one that the move concerns.
-const (
-	Stays      Fate = iota // nothing changes
-	Leaves                 // one copy of the message is removed
-	Doubles                // one copy of the message is added
-	Breaks                 // all messages between its sender and its receiver are lost, in both directions
-	Ends                   // the messages from the agent to itself are lost
-	LeavesEnds             // Leaves and Ends
-	BreaksAll              // all messages to and from the agent are lost
-)
-
-// Takes reports whether one copy of the message is removed.
-func (f Fate) Takes() bool { return f == Leaves || f == LeavesEnds }
-
-// Loses reports whether a move with this fate loses the messages from one agent to another.
-func (f Fate) Loses(by Move, from, to ID) bool {
-	switch f {
-	case Breaks:
-		return from == by.From && to == by.To || from == by.To && to == by.From
-	case Ends, LeavesEnds:
-		return from == by.To && to == by.To
-	case BreaksAll:
-		return from == by.To || to == by.To
-	}
-	return false
-}
 
 // moveKinds defines everything about each kind of move. No other code distinguishes kinds.
 var moveKinds = [...]moveKind{
@@ -176,7 +149,7 @@ var moveKinds = [...]moveKind{
 		fault:    true,
 		fate:     interruptedFate,
 		subject:  interruptible,
-		outcomes: interrupted(Interrupt, deliver),
+		outcomes: interruption{Interrupt, Restarts, afterCrash}.deliver,
 		label:    func(m Move) string { return strings.TrimSpace(deliveryLabel(m) + " " + m.Action) },
 	},
 	InterruptAct: {
@@ -187,7 +160,7 @@ var moveKinds = [...]moveKind{
 		fault:    true,
 		fate:     endingFate,
 		subject:  interruptible,
-		outcomes: interrupted(InterruptAct, act),
+		outcomes: interruption{InterruptAct, Restarts, afterCrash}.act,
 		action:   true,
 		label:    func(m Move) string { return fmt.Sprintf("%d: %s", m.To, m.Action) },
 	},
@@ -198,9 +171,33 @@ var moveKinds = [...]moveKind{
 		method:   "PowerFailure",
 		fault:    true,
 		fate:     endingFate,
-		subject:  func(s *System, id ID) bool { return s.Budgets[PowerFailures] > 0 && s.Node(id).Buffers() },
+		subject:  losesPower,
 		outcomes: powerFailure,
 		label:    func(m Move) string { return fmt.Sprintf("%d: %s", m.To, cmp.Or(m.Action, "loses power")) },
+	},
+	PowerInterrupt: {
+		name:     "power-interrupt",
+		does:     "loses power",
+		handler:  "Receive, Writes, PowerFailure or Restart",
+		method:   "PowerFailure",
+		message:  true,
+		fault:    true,
+		fate:     interruptedFate,
+		subject:  losesPowerInSteps,
+		outcomes: interruption{PowerInterrupt, PowerFailures, afterPowerFailure}.deliver,
+		label:    func(m Move) string { return deliveryLabel(m) + " " + cmp.Or(m.Action, "loses power") },
+	},
+	PowerInterruptAct: {
+		name:     "power-interrupt-action",
+		does:     "loses power",
+		handler:  "an own action, Writes, PowerFailure or Restart",
+		method:   "PowerFailure",
+		fault:    true,
+		fate:     endingFate,
+		subject:  losesPowerInSteps,
+		outcomes: interruption{PowerInterruptAct, PowerFailures, afterPowerFailure}.act,
+		action:   true,
+		label:    func(m Move) string { return fmt.Sprintf("%d: %s", m.To, m.Action) },
 	},
 	Beginning: {
 		name:     "begin",
@@ -228,9 +225,11 @@ type moveKind struct {
 
 // MoveKinds returns all kinds of moves of a search, in order.
 func MoveKinds() []MoveKind {
-	kinds := make([]MoveKind, Beginning)
-	for i := range kinds {
-		kinds[i] = MoveKind(i)
+	kinds := make([]MoveKind, 0, len(moveKinds))
+	for k := range MoveKind(len(moveKinds)) {
+		if k != Beginning {
+			kinds = append(kinds, k)
+		}
 	}
 	return kinds
 }
@@ -293,5 +292,6 @@ func (k MoveKind) Outcomes(at Site, l Local, m Message[any]) []Outcome {
 	if l.Crashed && !moveKinds[k].network {
 		return nil
 	}
+	at.Agents = max(at.Agents, len(at.Population))
 	return moveKinds[k].outcomes(at, l, m)
 }

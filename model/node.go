@@ -53,6 +53,9 @@ type Node interface {
 	Ask(r Request) any
 	Answer(body any) (a Answer, ok bool)
 
+	// Deprecated: Use Persist and Resume.
+	Restart(self ID, population []ID, incarnation int, state any) Result
+
 	// check returns an error of one line if the agent is invalid. Being unexported, it ensures
 	// that every Node comes from Of.
 	check(id ID) error

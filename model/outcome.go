@@ -3,7 +3,6 @@ package model
 import (
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // This file contains the functions of the table moveKinds that compute the outcomes of moves.
@@ -20,6 +19,9 @@ type Site struct {
 
 	// Copy returns a state that shares no memory with its argument; nil: states need no copies.
 	Copy func(state any) any
+
+	// Deprecated: Use Agents.
+	Population []ID
 }
 
 // Local is the complete state of one agent.
@@ -64,30 +66,6 @@ type Outcome struct {
 	Fair   bool     // the move is an action that is Fair
 }
 
-// deliveryFate: a set can deliver a message any number of times.
-func deliveryFate(n Network) Fate {
-	if n == Set {
-		return Stays
-	}
-	return Leaves
-}
-
-// endingFate: when a process ends, its messages to itself and its connections are lost.
-func endingFate(n Network) Fate {
-	if n == TCP {
-		return BreaksAll
-	}
-	return Ends
-}
-
-// interruptedFate: the message was delivered, and the process ended.
-func interruptedFate(n Network) Fate {
-	if f := endingFate(n); f != Ends || deliveryFate(n) == Stays {
-		return f
-	}
-	return LeavesEnds
-}
-
 func deliver(at Site, l Local, m Message[any]) []Outcome {
 	if !at.Node.Accepts(l.State, m) {
 		return nil
@@ -95,11 +73,15 @@ func deliver(at Site, l Local, m Message[any]) []Outcome {
 	return []Outcome{at.outcome(Move{Kind: Deliver, From: m.From, To: m.To, Body: m.Body}, l, at.Node.Receive(l.State, m))}
 }
 
-func act(at Site, l Local, _ Message[any]) []Outcome {
-	outcomes, actions := at.Buffer[:0], at.Actions
-	if actions == nil {
-		actions = at.Node.Actions()
+func (at Site) actions() []NodeAction {
+	if at.Actions == nil {
+		return at.Node.Actions()
 	}
+	return at.Actions
+}
+
+func act(at Site, l Local, _ Message[any]) []Outcome {
+	outcomes, actions := at.Buffer[:0], at.actions()
 	for i := range actions {
 		a := &actions[i]
 		if a.Kind == Timer && slices.Contains(at.Spent, Timeouts) {
@@ -138,63 +120,11 @@ func restart(at Site, l Local, _ Message[any]) []Outcome {
 	return at.restarted(Restart, Restarts, l, at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, at.Node.Persist(l.State)))
 }
 
-func powerFailure(at Site, l Local, _ Message[any]) (all []Outcome) {
-	if slices.Contains(at.Spent, PowerFailures) {
-		return nil
-	}
-	l.Incarnation = at.nextIncarnation(l)
-	written := at.Node.Persist(l.State)
-	for i, disk := range append([]any{written}, at.Node.PowerFailure(written)...) {
-		all = append(all, at.restarted(PowerFailure, PowerFailures, l, at.resume(l, disk))...)
-		if i > 0 {
-			all[i].Move.Action = "loses power and data"
-		}
-		if i > 1 {
-			all[i].Move.Action += fmt.Sprintf(" (case %d)", i)
-		}
-	}
-	return all
-}
-
-// resume restarts the agent with one of several disks. They can share a slice, to which Restart may append.
-func (at Site) resume(l Local, disk any) Result {
-	if at.Copy != nil {
-		disk = at.Copy(disk)
-	}
-	return at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, disk)
-}
-
 // restarted returns the outcome of a fault after which the agent restarts.
 func (at Site) restarted(k MoveKind, spends Budget, l Local, r Result) []Outcome {
 	o := at.outcome(Move{Kind: k, From: at.Self, To: at.Self}, l, r)
 	o.Spends = []Budget{spends}
 	return []Outcome{o}
-}
-
-func interruptible(s *System, id ID) bool {
-	return slices.Contains(s.Restart, id) && s.Node(id).CanInterrupt()
-}
-
-// interrupted returns the outcomes of a step during which the agent crashes between two writes,
-// and restarts. The step sends nothing, because messages are sent after the last write.
-func interrupted(k MoveKind, step func(Site, Local, Message[any]) []Outcome) func(Site, Local, Message[any]) []Outcome {
-	return func(at Site, l Local, m Message[any]) (all []Outcome) {
-		if slices.Contains(at.Spent, Restarts) {
-			return nil
-		}
-		again := l
-		again.Incarnation = at.nextIncarnation(l)
-		for _, s := range step(at, l, m) {
-			for i, disk := range at.Node.Writes(l.State, s.Next.State) {
-				move := s.Move
-				move.Kind, move.Action = k, strings.TrimSpace(fmt.Sprintf("%s is interrupted after write %d", move.Action, i+1))
-				o := at.outcome(move, again, at.resume(again, disk))
-				o.Spends = append([]Budget{Restarts}, s.Spends...)
-				all = append(all, o)
-			}
-		}
-		return all
-	}
 }
 
 func crash(at Site, l Local, _ Message[any]) []Outcome {

@@ -83,6 +83,9 @@ type System struct {
 	// Boundary limits the model: caulk checks states for which it returns false, but does
 	// not explore them further. It must be a pure function of the View. Nil means no limit.
 	Boundary func(v View) bool
+
+	// Deprecated: The search does not use symmetry. It gives the same verdicts without it.
+	Alike [][]ID
 }
 
 // Assumption says what faults leave intact.

@@ -21,7 +21,11 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 		t.Last = Move{agent, int(message), Transition{Kind: k}}
 		outcomes, err := t.Caller.Outcomes(k, model.ID(agent+1), t.Agents[agent].States[state].Bytes, &t.Messages[message].Envelope)
 		if err != nil && k.Fault() {
-			moves = append(moves, Transition{Kind: k, Next: state, Number: Unseen, Spends: t.spends([]model.Budget{model.Restarts}), Fault: true, Fails: true})
+			budget := model.Restarts
+			if k == model.PowerInterrupt {
+				budget = model.PowerFailures
+			}
+			moves = append(moves, Transition{Kind: k, Next: state, Number: Unseen, Spends: t.spends([]model.Budget{budget}), Fault: true, Fails: true})
 			continue
 		}
 		if err != nil {
@@ -63,7 +67,7 @@ func (t *Table) Ignores(agent int, state, message uint32) bool {
 		})
 	}
 	for _, k := range t.messageKinds {
-		if k.Fault() || !k.Concerns(t.Model, model.ID(agent+1)) {
+		if k.Handler() == "" || !k.Concerns(t.Model, model.ID(agent+1)) {
 			continue
 		}
 		outcomes, err := t.Caller.Outcomes(k, model.ID(agent+1), s.Bytes, &t.Messages[message].Envelope)
