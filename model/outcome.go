@@ -80,7 +80,16 @@ func (at Site) actions() []NodeAction {
 	return at.Actions
 }
 
+// lister is a Node that computes the outcomes of all its actions at once, and names them itself. Package
+// service has one.
+type lister interface {
+	ListOutcomes(at Site, l Local) []Outcome
+}
+
 func act(at Site, l Local, _ Message[any]) []Outcome {
+	if n, ok := at.Node.(lister); ok {
+		return n.ListOutcomes(at, l)
+	}
 	outcomes, actions := at.Buffer[:0], at.actions()
 	for i := range actions {
 		a := &actions[i]

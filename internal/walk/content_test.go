@@ -20,7 +20,7 @@ func TestBodiesWithoutFieldsShowTheirContent(t *testing.T) {
 		`payload "pong"`:                    payload("pong"),
 		`commit`:                            verb("commit"),
 		`7`:                                 7,
-		`amount(7)`:                         amount(7),
+		`amount 7`:                          amount(7),
 		`nil`:                               nil,
 		`"` + strings.Repeat("x", 58) + "…": strings.Repeat("x", 1000),
 	} {

@@ -10,7 +10,7 @@ import (
 )
 
 // Expanded implements search.Found.
-func (s *space) Expanded(f func(state *global.State, depth int, inconsistent bool)) {
+func (s *states) Expanded(f func(state *global.State, depth int, inconsistent bool)) {
 	for d := range s.depth() {
 		s.each(s.Levels.Level(d), d, nil, f)
 	}
@@ -21,7 +21,7 @@ func (s *space) Expanded(f func(state *global.State, depth int, inconsistent boo
 }
 
 // Unexpanded implements search.Found.
-func (s *space) Unexpanded(f func(state *global.State, depth int, inconsistent bool)) {
+func (s *states) Unexpanded(f func(state *global.State, depth int, inconsistent bool)) {
 	if s.depth() >= 0 {
 		var state global.State
 		for i := range s.deferred.Len() {
@@ -35,7 +35,7 @@ func (s *space) Unexpanded(f func(state *global.State, depth int, inconsistent b
 }
 
 // Level implements search.Found.
-func (s *space) Level(d, most int, all bool, f func(state *global.State)) {
+func (s *states) Level(d, most int, all bool, f func(state *global.State)) {
 	if all {
 		s.each(stateset.Cut(s.Levels.Level(d), 0, most/s.Members), d, nil, func(state *global.State, _ int, _ bool) { f(state) })
 		return
@@ -44,7 +44,7 @@ func (s *space) Level(d, most int, all bool, f func(state *global.State)) {
 }
 
 // each calls f for the states in the ranges of all processes, except those in a set.
-func (s *space) each(ranges []stateset.Range, depth int, except map[string]bool, f func(state *global.State, depth int, inconsistent bool)) {
+func (s *states) each(ranges []stateset.Range, depth int, except map[string]bool, f func(state *global.State, depth int, inconsistent bool)) {
 	var state global.State
 	for portion := range s.portions(ranges, sentAtOnce) {
 		own := stateset.Keys{Width: s.Layout.Words + 1} // the last word is 1 if the state is inconsistent
@@ -65,7 +65,7 @@ func (s *space) each(ranges []stateset.Range, depth int, except map[string]bool,
 	}
 }
 
-func (s *space) deferredKeys() map[string]bool {
+func (s *states) deferredKeys() map[string]bool {
 	keys := map[string]bool{}
 	for i := range s.deferred.Len() {
 		keys[string(s.deferred.At(i)[:s.Layout.Words].Bytes())] = true
@@ -74,7 +74,7 @@ func (s *space) deferredKeys() map[string]bool {
 }
 
 // Any implements search.Found.
-func (s *space) Any(f func(state *global.State) bool) bool {
+func (s *states) Any(f func(state *global.State) bool) bool {
 	found := false
 	ranges := s.Levels.All()
 	for i := len(ranges); i > 0 && !found; i-- {
@@ -84,7 +84,7 @@ func (s *space) Any(f func(state *global.State) bool) bool {
 }
 
 // survey computes how large the next layout must be for the networks of all states.
-func (s *space) survey() {
+func (s *states) survey() {
 	s.InFlight = max(1, s.InFlight)
 	var state global.State
 	s.Set.Each(s.Levels.All(), func(k store.Key) {
@@ -108,7 +108,7 @@ func (s *space) survey() {
 }
 
 // visit calls f for the states in the ranges, in order. The state is valid until f returns.
-func (s *space) visit(ranges []stateset.Range, f func(state *global.State, inconsistent bool)) {
+func (s *states) visit(ranges []stateset.Range, f func(state *global.State, inconsistent bool)) {
 	var state global.State
 	s.Set.Each(ranges, func(k store.Key) {
 		s.Unpack(k, &state)
@@ -116,7 +116,7 @@ func (s *space) visit(ranges []stateset.Range, f func(state *global.State, incon
 	})
 }
 
-func (s *space) deferredStates() []global.State {
+func (s *states) deferredStates() []global.State {
 	states := make([]global.State, s.deferred.Len())
 	for i := range s.deferred.Len() {
 		s.Unpack(s.deferred.At(i), &states[i])
@@ -125,7 +125,7 @@ func (s *space) deferredStates() []global.State {
 }
 
 // Packing returns the number of words of a packed state, and whether the layout is sparse.
-func (s *space) Packing() (words int, sparse bool) { return s.Layout.Words, s.Layout.Sparse() }
+func (s *states) Packing() (words int, sparse bool) { return s.Layout.Words, s.Layout.Sparse() }
 
 // release releases the memory that is needed only for searching.
 func (s *space) release() {

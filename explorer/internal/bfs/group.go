@@ -24,7 +24,7 @@ type outcome struct {
 // compareOutcomes must be called after the same calls of handlers in all processes, for states at a depth. err
 // is the error of this process, or nil. If the handlers do the same everywhere, it returns err. Otherwise it
 // returns an error in all processes: one of them was too slow, or the handlers are not pure functions.
-func (s *space) compareOutcomes(err error, depth int) error {
+func (s *states) compareOutcomes(err error, depth int) error {
 	if s.Members == 1 {
 		return err
 	}
@@ -59,7 +59,7 @@ func (s *space) compareOutcomes(err error, depth int) error {
 }
 
 // firstDifference returns an error for the first handler whose result differs between the processes.
-func (s *space) firstDifference() error {
+func (s *states) firstDifference() error {
 	const why = "it returns different results in different processes"
 	recent := s.Sys.Log.Calls[s.compared:]
 	var own []local.Digest
@@ -89,12 +89,12 @@ func (b *base) portions(ranges []stateset.Range, size int) iter.Seq[[]stateset.R
 }
 
 // owns reports whether this process stores a state.
-func (s *space) owns(k store.Key) bool {
+func (s *states) owns(k store.Key) bool {
 	return s.Members == 1 || s.Owner(k, s.Members) == s.Self
 }
 
 // pool replaces the keys of this process by those of all processes, in order.
-func (s *space) pool(keys *stateset.Keys) {
+func (s *states) pool(keys *stateset.Keys) {
 	if s.Members == 1 {
 		return
 	}

@@ -19,7 +19,7 @@ import (
 // the search.
 
 // PathTo implements search.Found.
-func (s *space) PathTo(to global.State, depth int) global.Path {
+func (s *states) PathTo(to global.State, depth int) global.Path {
 	moves := make([]global.Move, depth)
 	for d := depth - 1; d >= 0; d-- {
 		to, moves[d] = s.before(to, d)
@@ -41,7 +41,7 @@ type predecessor struct {
 }
 
 // before returns a predecessor of a state in a level, and the move from it.
-func (s *space) before(to global.State, level int) (best global.State, move global.Move) {
+func (s *states) before(to global.State, level int) (best global.State, move global.Move) {
 	var own predecessor
 	var f global.State
 	for k := range s.near(s.Pack(to), s.Levels.Level(level)) {
@@ -76,7 +76,7 @@ func (s *space) before(to global.State, level int) (best global.State, move glob
 }
 
 // near yields the consistent states in the ranges that differ from a state in at most one agent.
-func (s *space) near(to store.Key, ranges []stateset.Range) iter.Seq[store.Key] {
+func (s *states) near(to store.Key, ranges []stateset.Range) iter.Seq[store.Key] {
 	portion := 1 << 16 / len(to) // all states can be near, and memory can be short
 	isNear := s.Relation.Near(to)
 	return func(yield func(store.Key) bool) {
@@ -99,12 +99,12 @@ func (s *space) near(to store.Key, ranges []stateset.Range) iter.Seq[store.Key] 
 }
 
 // prefers reports whether a path through a state and a move is preferred to another.
-func (s *space) prefers(f global.State, m global.Move, other global.State, than global.Move) bool {
+func (s *states) prefers(f global.State, m global.Move, other global.State, than global.Move) bool {
 	order := s.Sys.CompareMoves(than, m)
 	return order < 0 || order == 0 && s.Sys.Compare(f, other) < 0
 }
 
 // MoveBetween implements search.Found.
-func (s *space) MoveBetween(from, to global.State) global.Move {
+func (s *states) MoveBetween(from, to global.State) global.Move {
 	return s.Sys.MoveWhere(from, func(m global.Move) bool { return s.reduction.equalExceptDead(s.Sys.After(from, m), to) })
 }

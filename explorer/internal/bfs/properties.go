@@ -57,7 +57,7 @@ func (s *space) takeInconsistent() stateset.Keys {
 
 // recount counts the states again after a reduction has merged some, and those in which each property
 // was tested.
-func (s *space) recount() error {
+func (s *states) recount() error {
 	s.States = s.Sum(s.Set.Len())
 	s.Inconsistent = s.Sum(int64(s.Set.Exclusions()))
 	if s.Sys.AnyHalted {
@@ -86,7 +86,7 @@ func (s *space) recount() error {
 }
 
 // count returns the number of states of this process for which f returns true.
-func (s *space) count(f func(k store.Key) bool) (n int64) {
+func (s *states) count(f func(k store.Key) bool) (n int64) {
 	s.Set.Each(s.Levels.All(), func(k store.Key) {
 		if f(k) {
 			n++

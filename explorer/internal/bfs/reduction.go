@@ -250,7 +250,7 @@ func (b *base) restore() {
 // sample calls f for the states of one in so many combinations of the agents' states.
 // It selects states by value, not by number, so that the choice does not
 // depend on the order in which they were found.
-func (s *space) sample(oneIn uint64, f func(state *global.State)) {
+func (s *states) sample(oneIn uint64, f func(state *global.State)) {
 	digests := make([][]uint64, len(s.Sys.Agents)) // by agent and state
 	for a := range s.Sys.Agents {
 		for i := range s.Sys.Agents[a].States {

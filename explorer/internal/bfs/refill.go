@@ -50,7 +50,7 @@ func (s *space) insert() {
 	s.Insert(len(s.workers), nil)
 }
 
-func (s *space) deferAll(states []global.State) {
+func (s *states) deferAll(states []global.State) {
 	awake := make(store.Key, s.Layout.Words)
 	for i := range states {
 		s.deferred.Append(s.Pack(states[i]))

@@ -9,11 +9,10 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/store"
 )
 
-// space contains the states that were found, in one layout. When the layout becomes too small, the
+// space expands the states of one layout. When the layout becomes too small, the
 // search continues in a new space.
 type space struct {
-	*base
-	*store.Store
+	states
 
 	// Each worker gets a contiguous part of a batch. So the outboxes together contain the successors in
 	// the order of the expanded states, for any number of workers.
@@ -24,16 +23,22 @@ type space struct {
 	// growing level.
 	left, growing int64
 
-	// deferred contains states of the last batch that cannot be expanded yet, because a result is
-	// unknown, each followed by its sleep set. Every process has the deferred states of the whole group.
-	deferred stateset.Keys
-
 	unevaluated [stateset.Partitions]stateset.Keys // new states in which a property must still be evaluated
 	moves       []global.Move                      // of the last deferred state
 }
 
+// states contains the states that were found.
+type states struct {
+	*base
+	*store.Store
+
+	// deferred contains states of the last batch that cannot be expanded yet, because a result is
+	// unknown, each followed by its sleep set. Every process has the deferred states of the whole group.
+	deferred stateset.Keys
+}
+
 func (b *base) spaceOf(l *stateset.Layout, dead *reduce.Dead) *space {
-	s := &space{base: b, Store: store.New(b.Sys, b.Checker, l, dead), deferred: stateset.Keys{Width: 2 * l.Words}}
+	s := &space{states: states{base: b, Store: store.New(b.Sys, b.Checker, l, dead), deferred: stateset.Keys{Width: 2 * l.Words}}}
 	for range b.Workers {
 		w := s.NewWorker()
 		s.workers, s.outboxes = append(s.workers, w), append(s.outboxes, w.Out)
@@ -47,7 +52,7 @@ func (b *base) spaceOf(l *stateset.Layout, dead *reduce.Dead) *space {
 	return s
 }
 
-func (s *space) depth() int { return s.Levels.Depth() }
+func (s *states) depth() int { return s.Levels.Depth() }
 
 // run continues the search. It returns nil if there are no more states, search.ErrCut if the search
 // must end, search.ErrOutgrown if the layout is too small, and errReduce to look for dead messages.
