@@ -78,21 +78,29 @@ func search(c *command.Call, sys *model.System, o explorer.Options) (*explorer.R
 	if c.Err() != nil {
 		return nil, c.Err()
 	}
-	if !c.Bool("quiet") {
-		meter := terminal.NewMeter(c.Stderr)
-		defer meter.Clear()
-		o.Progress = func(progress explorer.Progress) {
-			meter.Show(progress.Elapsed, report.Progress(progress))
-			for _, text := range progress.Growing {
-				meter.Note("Note: " + printable.Line(text))
-			}
-			meter.Warn(c.Name, progress.Unsaved)
-		}
-	}
+	meter := showProgress(c, &o)
+	defer meter.Clear()
 	if processes > 0 || machines > 0 {
 		return exploreTogether(c, sys, o, processes, machines)
 	}
 	return explorer.Explore(c.Context, *sys, o)
+}
+
+// showProgress makes a search show its progress on standard error, except with --quiet. The caller
+// clears the meter after the search.
+func showProgress(c *command.Call, o *explorer.Options) *terminal.Meter {
+	meter := terminal.NewMeter(c.Stderr)
+	if c.Bool("quiet") {
+		return meter
+	}
+	o.Progress = func(progress explorer.Progress) {
+		meter.Show(progress.Elapsed, report.Progress(progress))
+		for _, text := range progress.Growing {
+			meter.Note("Note: " + printable.Line(text))
+		}
+		meter.Warn(c.Name, progress.Unsaved)
+	}
+	return meter
 }
 
 // commandLine returns the command line that runs another command with the flags of this one, except

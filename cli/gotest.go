@@ -17,6 +17,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/gotest"
+	"github.com/caulk-go/caulk/internal/renamed"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -39,7 +40,7 @@ func testCommand(program string) *command.Command {
 		Name:      "test",
 		Usage:     "write a Go test that replays the path to a violation",
 		ArgsUsage: "[PATH.json]",
-		Description: `Searches as explore does, and writes a test for the nearest violation or, if no property is violated, for each unhandled message. With a path file, as for replay, it writes a test for that path without a search. The test fails as long as the moves lead to the error, and passes once they do not. It leaves out moves that are no longer possible, and is skipped if none is.
+		Description: `Searches as explore does, and writes a test for the nearest violation or, if no property is violated, for each unhandled message. With a path file, as for replay, it writes a test for that path without a search. The test fails as long as the moves lead to the error, and passes once they do not. If moves are no longer possible, it searches as replay --leave-out does, and is skipped if that cannot decide.
 
 The test needs the expression that your main function passes to cli.Main. If that is raft.All(), from another package:
 
@@ -176,6 +177,7 @@ func testOfPath(c *command.Call, sys *model.System, path trace.Path, file *gotes
 	if err != nil || o.Verdict != trace.StillFails {
 		return o, err
 	}
+	path.Property = renamed.Property(sys, path.Property)
 	subject, reason := path.Property, ""
 	if o.Panic != nil {
 		subject, reason = report.NoPanic, fmt.Sprintf("%s panics: %s", o.Panic.Site, o.Panic.Value)

@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/internal/recheck"
 	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -22,17 +23,20 @@ func replayCommand() *command.Command {
 		ArgsUsage: "PATH.json",
 		Description: `Reads a path file, a report with a violation (as --json writes it), or a JSON list of labels such as ["{Prepare;1->3;n=1}", "Wipe 3"]; - reads standard input. The file names the system; flags override it, so --algo replays the path on another algorithm. A list of labels names no system: use the flags.
 
+A replay without a failure proves nothing if moves were left out, if the path no longer leads to an end, or if its loop can no longer repeat. Then replay searches the system for a violation of the path's property: for at most two million states and one minute, unless --max-states or --max-time is given.
+
 Exit status:
 
-  0    fixed: every move is possible, and nothing fails
+  0    fixed: nothing fails on the whole path, or in the search
   1    still fails: a property fails, an agent halts or a handler panics
-  125  diverged: a move is no longer possible; the possible moves are listed
-  2    bad usage, or not a path
+  125  diverged: a move is no longer possible, and the possible moves are
+       listed; or the search cannot decide
+  2    bad usage, not a path, or the path's property no longer exists
 
 For git bisect run, add --leave-out: a fix often makes a move impossible, and without that flag the path then diverges on every correct commit.`,
 		Flags: slices.Concat(flags.System(), flags.Faults(), []command.Flag{
-			{Name: "leave-out", Category: "The path", Doc: "skip moves that are no longer possible; the path diverges only if none is possible"},
-		}, command.Without(reportFlags(), "json")),
+			{Name: "leave-out", Category: "The path", Doc: "skip moves that are no longer possible, unless none is possible"},
+		}, command.Without(flags.Bounds(), "property", "depth", "handler-time"), command.Without(reportFlags(), "json")),
 		Action: replay,
 	}
 }
@@ -44,28 +48,25 @@ func replay(c *command.Call) error {
 		return err
 	}
 	sys := flags.ReadSystem(c, path.Setting)
+	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys)}
 	if err := c.Err(); err != nil {
 		if _, usage := errors.AsType[*command.UsageError](err); path.Setting == nil || usage && c.Words(replayCommand().Flags) != nil {
 			return err
 		}
 		return fmt.Errorf("%s: %s", name, c.Explain(err))
 	}
-	var outcome trace.Outcome
-	var skipped []string
-	if c.Bool("leave-out") {
-		outcome, skipped, err = trace.ReplayPossible(sys, path)
-	} else {
-		outcome, err = trace.Replay(sys, path)
-	}
+	meter := showProgress(c, &options.Search)
+	r, err := recheck.Path(c.Context, sys, path, options)
+	meter.Clear()
 	if err != nil {
 		return err
 	}
-	c.Status = map[trace.Verdict]int{trace.Fixed: command.StatusOK, trace.StillFails: command.StatusViolated, trace.Diverged: command.StatusDiverged}[outcome.Verdict]
+	c.Status = map[trace.Verdict]int{trace.Fixed: command.StatusOK, trace.StillFails: command.StatusViolated, trace.Diverged: command.StatusDiverged}[r.Verdict]
 	if c.Bool("quiet") {
 		return nil
 	}
 	page := terminal.NewPage(c.Stdout, c.Bool("verbose"))
-	report.WriteReplay(page, sys, outcome, skipped)
+	report.WriteReplay(page, sys, r)
 	return c.Print(page.String())
 }
 

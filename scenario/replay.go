@@ -1,67 +1,86 @@
 package scenario
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/recheck"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
 
 // Replay repeats the moves of a path, and fails the test if an agent halts, a handler panics, or a
-// property is violated. path is the text of a path file, which names an algorithm in the list.
+// property is violated. path is the text of a path file, or its content. It names an algorithm in
+// the list.
 //
-// After a fix, a move is often no longer possible. Replay skips such moves, and logs them. If no
-// move is possible, the path belongs to another algorithm, or messages have been renamed, and
-// Replay skips the test.
+// After a fix, a move is often no longer possible. But it may also have been renamed. So Replay
+// skips such moves and, if nothing fails then, searches the path's setting for a violation of the
+// path's property. It also searches if the path no longer leads to an end, or its loop can no
+// longer repeat. The search has a limit of two million states and one minute.
+//
+// If the search cannot decide, or no move is possible, Replay skips the test.
 //
 // The command caulk test generates tests that call Replay.
-func Replay(t testing.TB, algorithms []model.Algorithm, path string) {
+func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, path P) {
 	t.Helper()
-	p, err := trace.Read(strings.NewReader(path))
+	p, err := pathOf(path)
 	if err != nil {
 		t.Errorf("the path cannot be read: %s", err)
 		return
 	}
-	o, left, err := replay(algorithms, p)
-	switch {
-	case err != nil:
+	r, err := replay(algorithms, p)
+	if err != nil {
 		t.Errorf("the path cannot be replayed: %s", err)
+		return
+	}
+	text := r.String()
+	if len(r.Skipped) > 0 {
+		text += "\nskipped, because no longer possible: " + strings.Join(r.Skipped, ", ")
+	}
+	o := r.Replay
+	sys := o.Stepper.System()
+	switch {
 	case o.Verdict == trace.StillFails:
-		sys, steps := o.Stepper.System(), o.Steps()
-		rows := walk.Text(walk.Of(sys, o.Stepper, o.Start, o.Made).Lines(sys, steps), p.LoopFrom, 0)
-		t.Errorf("%s\n%s", o, strings.Join(rows, "\n"))
+		rows := walk.Text(walk.Of(sys, o.Stepper, o.Start, o.Made).Lines(sys, o.Steps()), p.LoopFrom, 0)
+		t.Errorf("%s\n%s", text, strings.Join(rows, "\n"))
 	case o.Verdict == trace.Diverged:
-		t.Skipf("no move of the path is possible any more: it %s", o)
-	case len(left) > 0:
-		t.Logf("skipped, because no longer possible: %s", strings.Join(left, ", "))
+		t.Skipf("the path cannot be followed any more: it %s", text)
+	case r.Verdict == trace.StillFails:
+		t.Errorf("%s\n%s", text, describe(r.Search, sys))
+	case r.Verdict == trace.Diverged:
+		t.Skipf("%s\n%s", text, advice(sys, explorer.Options{}))
+	case r.Search != nil:
+		t.Logf("%s", text)
 	}
 }
 
-// replay creates the system of a path, and makes the moves that are possible. It returns the labels
-// of the others.
-func replay(algorithms []model.Algorithm, p trace.Path) (o trace.Outcome, left []string, err error) {
+func pathOf(path any) (trace.Path, error) {
+	if text, ok := path.(string); ok {
+		return trace.Read(strings.NewReader(text))
+	}
+	return path.(trace.Path), nil
+}
+
+// replay creates the system of a path, and checks the path on it.
+func replay(algorithms []model.Algorithm, p trace.Path) (r recheck.Result, err error) {
 	if p.Setting == nil {
-		return o, nil, errors.New("it has no setting, so its system is unknown")
+		return r, errors.New("it has no setting, so its system is unknown")
 	}
 	if p.Setting.From != "" {
-		return o, nil, fmt.Errorf("it starts in %s, a state of a trace: replay it with caulk replay", p.Setting.From)
+		return r, fmt.Errorf("it starts in %s, a state of a trace: replay it with caulk replay", p.Setting.From)
 	}
 	a, err := model.FindAlgorithm(algorithms, p.Setting.Algo)
 	if err != nil {
-		return o, nil, err
+		return r, err
 	}
 	sys, err := p.Setting.System(a)
 	if err != nil {
-		return o, nil, err
+		return r, err
 	}
-	isOurs := func(q model.Property) bool { return q.Name == p.Property }
-	if p.Property != "" && p.Property != "no panic" && !slices.ContainsFunc(sys.Properties, isOurs) {
-		return o, nil, fmt.Errorf("%s no longer has the property %q, which the path violates", sys.Name, p.Property)
-	}
-	return trace.ReplayPossible(&sys, p)
+	return recheck.Path(context.Background(), &sys, p, recheck.Options{LeaveOut: true})
 }

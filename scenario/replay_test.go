@@ -65,18 +65,25 @@ func TestReplay(t *testing.T) {
 		"shows":  {wiped("mark2"), true, false, "\n 4  agent 3            is wiped, forgets all  State Promised → Idle, N 1 → 0"},
 		"mended": {wiped("mark2b"), false, false, ""},
 		"a move is impossible": {with(func(p *trace.Path) {
+			p.Setting.Algo = "mark3"
 			p.Steps = append([]trace.Step{{Label: "{Accept;1->2;n=1}"}}, p.Steps[:3]...)
 		}), false, false, "skipped, because no longer possible: {Accept;1->2;n=1}"},
+		"a move was renamed": {with(func(p *trace.Path) {
+			p.Steps[2].Label = "{Take;1->2;n=1}"
+		}), true, false, "still fails: 1 move had to be left out, and a search finds another path, of 4 moves: consistent: "},
+		"the search cannot decide": {with(func(p *trace.Path) {
+			p.Setting.Algo, p.Setting.Wipe, p.Property = "mark2b", nil, ""
+		}), false, true, "it is not known whether the error is fixed"},
 		"a move is impossible, and it fails all the same": {with(func(p *trace.Path) {
 			p.Steps = append([]trace.Step{{Label: "{Accept;1->2;n=1}"}}, p.Steps...)
 		}), true, false, "still fails at move 4 of 4"},
 		"no move is possible": {with(func(p *trace.Path) {
 			p.Steps = []trace.Step{{Label: "{Ask;1->2}"}, {Label: "{Grant;2->1}"}}
-		}), false, true, "no move of the path is possible any more: it diverged at move 1 of 2: {Ask;1->2} is not possible there; possible are {Prepare;1->2;n=1}, "},
+		}), false, true, "the path cannot be followed any more: it diverged at move 1 of 2: {Ask;1->2} is not possible there; possible are {Prepare;1->2;n=1}, "},
 		"no algorithm":    {wiped("mark9"), true, false, `there is no algorithm "mark9"`},
 		"no such agents":  {with(func(p *trace.Path) { p.Setting.Agents = -1 }), true, false, `its "agents" is -1: a system needs at least one`},
 		"no such network": {with(func(p *trace.Path) { p.Setting.Network = "tube" }), true, false, `there is no network "tube"`},
-		"no property":     {with(func(p *trace.Path) { p.Property = "nice" }), true, false, `mark2 no longer has the property "nice"`},
+		"no property":     {with(func(p *trace.Path) { p.Setting.Algo, p.Property = "mark3", "nice" }), true, false, `mark3 no longer has the property "nice"`},
 		"from a trace":    {with(func(p *trace.Path) { p.Setting.From = "a.jsonl@3" }), true, false, "it starts in a.jsonl@3, a state of a trace"},
 		"no moves":        {with(func(p *trace.Path) { p.Steps = nil }), false, false, ""},
 	} {
@@ -84,6 +91,23 @@ func TestReplay(t *testing.T) {
 		if r.failed != tt.failed || r.skipped != tt.skipped || !strings.Contains(r.said, tt.says) || tt.says == "" && r.said != "" {
 			t.Errorf("%s: failed: %t, skipped: %t: %s", name, r.failed, r.skipped, r.said)
 		}
+	}
+}
+
+// The first release generated tests in this form, and with these names.
+func TestReplayOfAValue(t *testing.T) {
+	r := &recorder{TB: t}
+	scenario.Replay(r, algos.All(), trace.Path{
+		Setting:  &trace.Setting{Algo: "raft", Agents: 3, Budgets: map[string]int{"timeouts": 1}},
+		Property: "committed stays",
+		Steps:    []trace.Step{{Label: "timeout 1"}, {Label: "{RequestVote;1->2;t=1}"}, {Label: "{Vote;2->1;t=1}", Body: "Vote{Term: 1}"}},
+	})
+	if r.said != "" {
+		t.Error(r.said)
+	}
+	scenario.Replay(r, algos.All(), wiped("mark2"))
+	if !r.failed {
+		t.Error("the path to a violation passes")
 	}
 }
 
@@ -137,7 +161,7 @@ func TestReplayOfRuns(t *testing.T) {
 	}
 	run.LoopFrom, run.Steps = new(1), run.Steps[:2]
 	r = replay(t, []model.Algorithm{forever()}, run)
-	if r.failed {
+	if !r.failed || !strings.Contains(r.said, "a search finds another path") {
 		t.Errorf("a loop that does not close: %s", r.said)
 	}
 }

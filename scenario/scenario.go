@@ -88,6 +88,11 @@ type Want struct {
 	// Check checks the report in other ways; nil: none. It can be called from another goroutine
 	// than Run.
 	Check func(r *explorer.Report) error
+
+	// Awry is the former name of Unhandled.
+	//
+	// Deprecated: Use Unhandled.
+	Awry map[string]int
 }
 
 // Run runs each case as a parallel subtest, so cases must not share mutable data. Run returns
@@ -121,7 +126,7 @@ func check(t *testing.T, c Case, limit time.Duration) string {
 		options.MaxTime = limit
 	}
 	report, err := explorer.Explore(t.Context(), c.System, options)
-	failure := mismatch(c.Want, report, err)
+	failure := mismatch(c.Want.current(&c.System, report), report, err)
 	if limit > 0 && cutByTime(report) {
 		failure = strings.TrimSuffix(timeoutMessage(limit)+"\n"+failure, "\n")
 	}

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/renamed"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 )
@@ -17,7 +19,7 @@ type Verdict int
 
 // The verdicts.
 const (
-	Fixed      Verdict = iota // every move is possible, and nothing fails
+	Fixed      Verdict = iota // nothing fails; see Outcome.Doubt
 	StillFails                // the path leads to a halted agent, a violation or a panic
 	Diverged                  // a move is not possible
 )
@@ -34,6 +36,10 @@ type Outcome struct {
 	Stepper *stepper.Stepper
 	Start   stepper.State
 	Made    []stepper.Choice
+
+	// If the path is Fixed: why the error can still exist, because the replay has not repeated what
+	// led to it. It is empty if there is no such doubt. Only a search can remove it.
+	Doubt string
 
 	// If the path StillFails: what fails after the moves made, or the panic.
 	Failures []stepper.Failure
@@ -54,18 +60,23 @@ type Outcome struct {
 //
 // Replay finds the move of a step by its label, and by its body if several messages have
 // that label. It ignores the step's other fields, and the path's setting. It returns an
-// error if the system is invalid, or if a handler is not pure or does not return.
+// error if the system is invalid, if a handler is not pure or does not return, or if
+// nothing fails but the system does not have the path's property.
 func Replay(sys *model.System, p Path) (Outcome, error) { return replay(sys, p, nil) }
 
 // ReplayPossible replays a path of an algorithm that has changed since: a fix often
 // makes a move impossible. It skips impossible moves and returns their labels in order.
 // The path diverges only if none of its moves is possible, or if a step can mean several
-// moves. A loop without possible moves is dropped.
+// moves. A loop without possible moves is dropped. If moves were skipped and nothing
+// fails, the outcome has a Doubt.
 func ReplayPossible(sys *model.System, p Path) (o Outcome, skipped []string, err error) {
 	o, err = replay(sys, p, &skipped)
 	if err == nil && o.Verdict == Fixed && len(o.Made) == 0 && len(skipped) > 0 {
 		skipped = nil
 		o, err = Replay(sys, p)
+	}
+	if o.Verdict == Fixed && len(skipped) > 0 {
+		o.Doubt = printable.Plural(int64(len(skipped)), "move") + " had to be left out"
 	}
 	return o, skipped, err
 }
@@ -106,7 +117,7 @@ func (o *Outcome) replay(p Path, skipped *[]string) (err error) {
 		if err != nil {
 			return err
 		}
-		choice, err := stepper.Find(choices, step.Label, step.Body)
+		choice, err := renamed.Find(o.Stepper.System(), choices, step.Label, step.Body)
 		if errors.Is(err, stepper.ErrNotPossible) && skipped != nil { // an ambiguous move can be the one that matters
 			*skipped = append(*skipped, step.Label)
 			o.Length--
@@ -130,7 +141,33 @@ func (o *Outcome) replay(p Path, skipped *[]string) (err error) {
 	if loop < 0 {
 		loop = len(o.Made) // it stays in the last state
 	}
-	return o.checkRun(p.Property, loop)
+	return o.conclude(p.Property, loop)
+}
+
+// noPanic is the property that a panicking handler violates. No system lists it.
+const noPanic = "no panic"
+
+// conclude checks the path's property after all moves were made without a failure. loop is the number
+// of moves before those that repeat.
+func (o *Outcome) conclude(property string, loop int) error {
+	sys := o.Stepper.System()
+	property = renamed.Property(sys, property)
+	i := slices.IndexFunc(sys.Properties, func(q model.Property) bool { return q.Name == property })
+	switch {
+	case property == "" || property == noPanic:
+	case i < 0:
+		return fmt.Errorf(`%s no longer has the property %q, which the path violates: if it was renamed, change "property" in the path`, cmp.Or(sys.Name, "the system"), property)
+	case sys.Properties[i].Kind.Liveness():
+		return o.checkRun(sys.Properties[i], loop)
+	case sys.Properties[i].Kind == model.KindAtEnd:
+		last := o.State(len(o.Made))
+		choices, err := o.Stepper.Moves(last)
+		if slices.ContainsFunc(choices, func(c stepper.Choice) bool { return !c.Move.Kind.Fault() && !c.Next.Equal(last) }) {
+			o.Doubt = "the path no longer leads to an end"
+		}
+		return err
+	}
+	return nil
 }
 
 // Check sets Failures to those of the last state, and of the move that led there.
@@ -195,6 +232,10 @@ func (o Outcome) String() string {
 	made := len(o.Made)
 	text := fmt.Sprintf("fixed: nothing fails (moves: %d)", o.Length)
 	switch o.Verdict {
+	case Fixed:
+		if o.Doubt != "" {
+			text = fmt.Sprintf("nothing fails (moves: %d), which proves nothing: %s", o.Length, o.Doubt)
+		}
 	case StillFails:
 		where := "at the start"
 		if made > 0 {

@@ -1,8 +1,6 @@
 package trace
 
 import (
-	"slices"
-
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
@@ -10,19 +8,19 @@ import (
 
 // checkRun checks a property of whole runs after all moves were made. It fails if it is due and the
 // run can continue without it for ever, by repeating the states from the given one on.
-func (o *Outcome) checkRun(property string, from int) error {
-	properties := o.Stepper.System().Properties
-	i := slices.IndexFunc(properties, func(q model.Property) bool { return q.Name == property })
-	if i < 0 || !properties[i].Kind.Liveness() {
+func (o *Outcome) checkRun(p model.Property, from int) error {
+	if due, err := o.isDue(p, from); err != nil || !due {
+		return err
+	}
+	can, err := o.canRepeat(from)
+	if err != nil {
+		return err
+	}
+	if !can {
+		o.Doubt = "the run can no longer continue like this for ever"
 		return nil
 	}
-	if due, err := o.isDue(properties[i], from); err != nil || !due {
-		return err
-	}
-	if can, err := o.canRepeat(from); err != nil || !can {
-		return err
-	}
-	o.Failures = []stepper.Failure{{Property: property, Reason: Unmet(properties[i].Kind, from < len(o.Made)) + ", and the run can continue like this for ever"}}
+	o.Failures = []stepper.Failure{{Property: p.Name, Reason: Unmet(p.Kind, from < len(o.Made)) + ", and the run can continue like this for ever"}}
 	return nil
 }
 

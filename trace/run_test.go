@@ -85,49 +85,49 @@ func TestReplayOfRuns(t *testing.T) {
 		sys.Fairness = []model.Fairness{{Strong: true, Class: func(m model.Move) string { return strings.TrimPrefix(m.Name(), "back") }}}
 	}
 	for _, c := range []runCase{
-		{"a loop", circle, nil, never, round, new(0), true},
-		{"a loop after a while", circle, nil, never, labels("out 1", "back 1", "out 1"), new(1), true},
-		{"no loop", circle, nil, never, labels("out 1"), new(0), false},
-		{"it stays where nothing must happen", circle, nil, never, round, nil, true},
-		{"what must happen is not always possible", append(slices.Clone(circle), line{name: "away", from: 0, to: 9, fair: true}), nil, never, round, new(0), true},
-		{"what must happen does not", append(slices.Clone(circle), line{name: "go", from: 0, to: 9, fair: true}, line{name: "stay", from: 0, to: 0}), nil, never, labels("stay 1"), new(0), false},
-		{"what must happen does", fairCircle, nil, never, round, new(0), true},
-		{"another of its actions must happen", []line{{name: "stay", from: 0, to: 0, fair: true}, {name: "go", from: 0, to: 9, fair: true}}, nil, never, labels("stay 1"), new(0), false},
-		{"another agent must act", fairCircle, two, never, round, new(0), false},
-		{"each agent acts", fairCircle, two, never, labels("out 1", "back 1", "out 2", "back 2"), new(0), true},
-		{"what changes nothing is none", []line{{name: "stay", from: 0, to: 0, fair: true}}, nil, never, nil, nil, true},
-		{"it does not matter which of a class is made", fairCircle, anything, never, round, new(0), true},
-		{"what is possible again and again must happen", append(slices.Clone(fairCircle), line{name: "go", from: 0, to: 9, fair: true}), strongGo, never, round, new(0), false},
-		{"it fails now and then", circle, nil, model.EventuallyAlways("run", at(1)), round, new(0), true},
-		{"it fails in the end", circle, nil, model.EventuallyAlways("run", at(1)), round, nil, true},
-		{"it fails before the loop only", []line{{name: "in", from: 0, to: 1}, {name: "on", from: 1, to: 2}, {name: "back", from: 2, to: 1}}, nil, model.EventuallyAlways("run", at(1, 2)), labels("in 1", "on 1", "back 1"), new(1), false},
-		{"something must happen at the end", []line{{name: "go", from: 0, to: 1, fair: true}}, nil, never, nil, nil, false},
-		{"a loop of no moves", []line{{name: "go", from: 0, to: 1, fair: true}}, nil, never, nil, new(0), false},
-		{"nothing can", nil, nil, never, nil, nil, true},
-		{"it came before", circle, nil, model.Eventually("run", at(0)), labels("out 1"), nil, false},
-		{"it comes in the loop", circle, nil, model.Eventually("run", at(1)), round, new(0), false},
-		{"it does not apply all the way", circle, nil, never.When(at(0)), round, new(0), false},
-		{"the path names no property", circle, nil, model.Eventually("unnamed", at(9)), round, new(0), false},
-		{"the path names one that is not about runs", circle, nil, model.Sometimes("run", at(9)), round, new(0), false},
+		{"a loop", circle, nil, never, round, new(0), violates},
+		{"a loop after a while", circle, nil, never, labels("out 1", "back 1", "out 1"), new(1), violates},
+		{"no loop", circle, nil, never, labels("out 1"), new(0), cannotRepeat},
+		{"it stays where nothing must happen", circle, nil, never, round, nil, violates},
+		{"what must happen is not always possible", append(slices.Clone(circle), line{name: "away", from: 0, to: 9, fair: true}), nil, never, round, new(0), violates},
+		{"what must happen does not", append(slices.Clone(circle), line{name: "go", from: 0, to: 9, fair: true}, line{name: "stay", from: 0, to: 0}), nil, never, labels("stay 1"), new(0), cannotRepeat},
+		{"what must happen does", fairCircle, nil, never, round, new(0), violates},
+		{"another of its actions must happen", []line{{name: "stay", from: 0, to: 0, fair: true}, {name: "go", from: 0, to: 9, fair: true}}, nil, never, labels("stay 1"), new(0), cannotRepeat},
+		{"another agent must act", fairCircle, two, never, round, new(0), cannotRepeat},
+		{"each agent acts", fairCircle, two, never, labels("out 1", "back 1", "out 2", "back 2"), new(0), violates},
+		{"what changes nothing is none", []line{{name: "stay", from: 0, to: 0, fair: true}}, nil, never, nil, nil, violates},
+		{"it does not matter which of a class is made", fairCircle, anything, never, round, new(0), violates},
+		{"what is possible again and again must happen", append(slices.Clone(fairCircle), line{name: "go", from: 0, to: 9, fair: true}), strongGo, never, round, new(0), cannotRepeat},
+		{"it fails now and then", circle, nil, model.EventuallyAlways("run", at(1)), round, new(0), violates},
+		{"it fails in the end", circle, nil, model.EventuallyAlways("run", at(1)), round, nil, violates},
+		{"it fails before the loop only", []line{{name: "in", from: 0, to: 1}, {name: "on", from: 1, to: 2}, {name: "back", from: 2, to: 1}}, nil, model.EventuallyAlways("run", at(1, 2)), labels("in 1", "on 1", "back 1"), new(1), satisfies},
+		{"something must happen at the end", []line{{name: "go", from: 0, to: 1, fair: true}}, nil, never, nil, nil, cannotRepeat},
+		{"a loop of no moves", []line{{name: "go", from: 0, to: 1, fair: true}}, nil, never, nil, new(0), cannotRepeat},
+		{"nothing can", nil, nil, never, nil, nil, violates},
+		{"it came before", circle, nil, model.Eventually("run", at(0)), labels("out 1"), nil, satisfies},
+		{"it comes in the loop", circle, nil, model.Eventually("run", at(1)), round, new(0), satisfies},
+		{"it does not apply all the way", circle, nil, never.When(at(0)), round, new(0), satisfies},
+		{"the path names no property", circle, nil, model.Eventually("unnamed", at(9)), round, new(0), satisfies},
+		{"the path names one that is not about runs", circle, nil, model.Sometimes("run", at(9)), round, new(0), satisfies},
 
-		{"due, and it does not come", circle, nil, model.LeadsTo("run", at(0), at(9)), round, new(0), true},
-		{"due before the loop", circle, nil, model.LeadsTo("run", at(0), at(9)), labels("out 1", "back 1", "out 1"), new(1), true},
-		{"due, and it comes", circle, nil, model.LeadsTo("run", at(0), at(1)), labels("out 1"), nil, false},
-		{"due, and it came on the way", []line{{name: "out", from: 0, to: 1}, {name: "on", from: 1, to: 2}}, nil, model.LeadsTo("run", at(0), at(1)), labels("out 1", "on 1"), nil, false},
-		{"due once more when it came", circle, nil, model.LeadsTo("run", at(0), at(1)), round, nil, true},
-		{"it comes each time", circle, nil, model.LeadsTo("run", at(0), at(1)), round, new(0), false},
-		{"it comes when it is due", circle, nil, model.LeadsTo("run", at(0), at(0)), round, nil, false},
-		{"never due", circle, nil, model.LeadsTo("run", at(7), at(9)), round, new(0), false},
+		{"due, and it does not come", circle, nil, model.LeadsTo("run", at(0), at(9)), round, new(0), violates},
+		{"due before the loop", circle, nil, model.LeadsTo("run", at(0), at(9)), labels("out 1", "back 1", "out 1"), new(1), violates},
+		{"due, and it comes", circle, nil, model.LeadsTo("run", at(0), at(1)), labels("out 1"), nil, satisfies},
+		{"due, and it came on the way", []line{{name: "out", from: 0, to: 1}, {name: "on", from: 1, to: 2}}, nil, model.LeadsTo("run", at(0), at(1)), labels("out 1", "on 1"), nil, satisfies},
+		{"due once more when it came", circle, nil, model.LeadsTo("run", at(0), at(1)), round, nil, violates},
+		{"it comes each time", circle, nil, model.LeadsTo("run", at(0), at(1)), round, new(0), satisfies},
+		{"it comes when it is due", circle, nil, model.LeadsTo("run", at(0), at(0)), round, nil, satisfies},
+		{"never due", circle, nil, model.LeadsTo("run", at(7), at(9)), round, new(0), satisfies},
 
-		{"a message must be delivered", circle, start("a", model.Bag), never, round, new(0), false},
-		{"on a set, once it changes nothing, no more", circle, start("a", model.Set), never, round, new(0), true},
-		{"as it is", circle, start("a", model.Set), never, labels("{Note;1->1}"), new(0), true},
-		{"a message goes round", nil, start("pass", model.Fifo), never, labels("{Note;1->1}"), new(0), true},
-		{"nobody is there to receive it", nil, func(sys *model.System) { start("a", model.Bag)(sys); sys.Crash = []model.ID{1} }, never, labels("Crash 1"), nil, true},
-		{"two messages take turns in being lost", takeTurns, turns(model.Bag), never, turn, new(0), true},
-		{"a queue that is never empty", takeTurns, turns(model.Fifo), never, turn, new(0), false},
+		{"a message must be delivered", circle, start("a", model.Bag), never, round, new(0), cannotRepeat},
+		{"on a set, once it changes nothing, no more", circle, start("a", model.Set), never, round, new(0), violates},
+		{"as it is", circle, start("a", model.Set), never, labels("{Note;1->1}"), new(0), violates},
+		{"a message goes round", nil, start("pass", model.Fifo), never, labels("{Note;1->1}"), new(0), violates},
+		{"nobody is there to receive it", nil, func(sys *model.System) { start("a", model.Bag)(sys); sys.Crash = []model.ID{1} }, never, labels("Crash 1"), nil, violates},
+		{"two messages take turns in being lost", takeTurns, turns(model.Bag), never, turn, new(0), violates},
+		{"a queue that is never empty", takeTurns, turns(model.Fifo), never, turn, new(0), cannotRepeat},
 		{"what is spent is no loop", []line{{name: "ring", from: 0, to: 0, kind: model.Timer}},
-			func(sys *model.System) { sys.Budgets = map[model.Budget]int{model.Timeouts: 3} }, never, labels("ring 1"), new(0), false},
+			func(sys *model.System) { sys.Budgets = map[model.Budget]int{model.Timeouts: 3} }, never, labels("ring 1"), new(0), cannotRepeat},
 	} {
 		t.Run(c.name, c.replay)
 	}
@@ -141,8 +141,16 @@ type runCase struct {
 	property model.Property
 	path     []trace.Step
 	loopFrom *int
-	fails    bool
+	want     runResult
 }
+
+type runResult int
+
+const (
+	satisfies runResult = iota
+	violates
+	cannotRepeat // the property is still due, but no fair run continues like this
+)
 
 func (c runCase) replay(t *testing.T) {
 	sys := trams(c.lines...)
@@ -150,7 +158,11 @@ func (c runCase) replay(t *testing.T) {
 	if c.change != nil {
 		c.change(&sys)
 	}
-	o, err := trace.Replay(&sys, trace.Path{Steps: c.path, Property: "run", LoopFrom: c.loopFrom})
+	path := trace.Path{Steps: c.path, LoopFrom: c.loopFrom}
+	if c.property.Name != "unnamed" {
+		path.Property = c.property.Name
+	}
+	o, err := trace.Replay(&sys, path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,9 +174,12 @@ func (c runCase) replay(t *testing.T) {
 		}
 	}
 	want := fmt.Sprintf("fixed: nothing fails (moves: %d)", len(c.path))
-	if n := len(c.path); c.fails && n > 0 {
+	if c.want == cannotRepeat {
+		want = fmt.Sprintf("nothing fails (moves: %d), which proves nothing: the run can no longer continue like this for ever", len(c.path))
+	}
+	if n := len(c.path); c.want == violates && n > 0 {
 		want = fmt.Sprintf("still fails at move %d of %d, %s: %s", n, n, c.path[n-1].Label, forever)
-	} else if c.fails {
+	} else if c.want == violates {
 		want = "still fails at the start: " + forever
 	}
 	if got := o.String(); got != want {
@@ -197,17 +212,17 @@ func TestReplayOfEveryKindOfProperty(t *testing.T) {
 	}{
 		{"over a move", []model.Property{uphill}, labels("one 1", "two 1"), "still fails at move 2 of 2, two 1: downhill: 2 after 1"},
 		{"at the end", []model.Property{early}, labels("one 1", "two 1"), "still fails at move 2 of 2, two 1: late: it ends"},
-		{"not at the end", []model.Property{early}, labels("one 1"), "fixed: nothing fails (moves: 1)"},
+		{"not at the end", []model.Property{early}, labels("one 1"), "nothing fails (moves: 1), which proves nothing: the path no longer leads to an end"},
 		{"on the way", []model.Property{early}, labels("one 1", "two 1", "three 1"), "still fails at move 2 of 3, two 1: late: it ends"},
 		{"over a move that leads to an end", []model.Property{early, uphill}, labels("one 1", "two 1"), "still fails at move 2 of 2, two 1: downhill: 2 after 1; late: it ends"},
 		{"an inconsistent state is no end", []model.Property{early, inTwo, uphill}, labels("one 1", "two 1"), "still fails at move 2 of 2, two 1: not two: it is at 2; downhill: 2 after 1"},
-		{"about runs, and it panics", []model.Property{careless}, labels("one 1"), "still fails at the start: run: the property panics: it reads agent 7: the only agent is 1 (trace/run_test.go:191)"},
+		{"about runs, and it panics", []model.Property{careless}, labels("one 1"), "still fails at the start: run: the property panics: it reads agent 7: the only agent is 1 (trace/run_test.go:206)"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			sys := trams(line3...)
 			sys.Properties = c.properties
-			o, err := trace.Replay(&sys, trace.Path{Steps: c.path, Property: "run"})
+			o, err := trace.Replay(&sys, trace.Path{Steps: c.path, Property: c.properties[0].Name})
 			if err != nil {
 				t.Fatal(err)
 			}

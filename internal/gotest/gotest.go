@@ -76,7 +76,7 @@ func (t *Test) write(b *bytes.Buffer, name, algorithms string) error {
 //
 //	%s
 //
-// Moves that are no longer possible are skipped.
+// If moves are no longer possible, a search decides.
 func %[1]s(t *testing.T) {
 	scenario.Replay(t, %[5]s, %[6]s)
 }

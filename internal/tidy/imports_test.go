@@ -25,6 +25,7 @@ var inward = []string{
 	"live",
 	"linear",
 	"stepper",
+	"internal/renamed",
 	"trace",
 	"internal/machine",
 	"internal/walk",
@@ -48,6 +49,7 @@ var inward = []string{
 	"explorer/internal/bfs",
 	"explorer/internal/pathsearch",
 	"explorer",
+	"internal/recheck",
 	"group",
 	"graphviz",
 	"scenario",
@@ -94,7 +96,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/packed":     {"model", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
 	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/wholefile", "trace"},
-	"scenario": {"model", "internal/printable", "trace", "internal/walk", "explorer"},
+	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/recheck", "explorer"},
 	"graphviz": {"model", "internal/printable", "trace", "explorer"},
 }
 

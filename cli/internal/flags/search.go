@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/renamed"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -133,14 +134,23 @@ func propertyNames(c *command.Call, sys *model.System) []string {
 	for _, p := range sys.Properties {
 		known = append(known, p.Name)
 	}
-	names := strings.Split(text, ",")
-	for i, name := range names {
+	var names []string
+	for parts := strings.Split(text, ","); len(parts) > 0; {
+		// A name can contain commas: take the longest that the system has.
+		join := func(n int) string { return renamed.Property(sys, strings.Join(parts[:n], ",")) }
+		n := len(parts)
+		for n > 1 && !slices.Contains(known, join(n)) {
+			n--
+		}
+		name := join(n)
 		if !slices.Contains(known, name) {
 			c.Failf("--property %s: %s has no property %q: it has %s", text, sys.Name, name, printable.Enumerate(known, "and"))
 		}
-		if slices.Contains(names[:i], name) {
+		if slices.Contains(names, name) {
 			c.Failf("--property %s: %s is named twice", text, name)
 		}
+		names = append(names, name)
+		parts = parts[n:]
 	}
 	return names
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/recheck"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
@@ -71,9 +72,9 @@ func effects(e walk.Effect) (texts []string) {
 	return texts
 }
 
-// WriteReplay writes the outcome of a replay, with the verdict last. skipped are the labels of
-// the moves that were no longer possible.
-func WriteReplay(p *terminal.Page, sys *model.System, o trace.Outcome, skipped []string) {
+// WriteReplay writes the outcome of a replay, with the verdict last.
+func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
+	o := r.Replay
 	p.Line("%s\n", p.Paint(terminal.Bold, describe(sys)))
 	if len(o.Made) > 0 {
 		writeMoves(p, sys, o.Steps(), nil, walk.Of(sys, o.Stepper, o.Start, o.Made))
@@ -82,12 +83,18 @@ func WriteReplay(p *terminal.Page, sys *model.System, o trace.Outcome, skipped [
 	if o.Panic != nil && o.Panic.Stack != "" {
 		p.Line("The panic came from\n%s\n", strings.TrimRight(o.Panic.Stack, "\n"))
 	}
-	for _, label := range skipped {
+	for _, label := range r.Skipped {
 		p.Line("skipped, because no longer possible: %s", printable.Line(label))
 	}
-	verdict := o.Verdict.String()
-	colour := map[trace.Verdict]string{trace.Fixed: terminal.Green, trace.StillFails: terminal.Red, trace.Diverged: terminal.Yellow}[o.Verdict]
-	p.Line("%s%s", p.Paint(colour, verdict), strings.TrimPrefix(o.String(), verdict))
+	if r.Search != nil && r.Search.Violation != nil {
+		p.Line("The path that the search found:\n")
+		writePath(p, r.Search.Violation, sys)
+	} else if r.Search != nil {
+		writeBounds(p, r.Search)
+	}
+	verdict := r.Verdict.String()
+	colour := map[trace.Verdict]string{trace.Fixed: terminal.Green, trace.StillFails: terminal.Red, trace.Diverged: terminal.Yellow}[r.Verdict]
+	p.Line("%s%s", p.Paint(colour, verdict), strings.TrimPrefix(r.String(), verdict))
 }
 
 // pairTitle describes an unhandled message. The last move of its path delivers it.

@@ -66,6 +66,11 @@ func writeViolation(p *terminal.Page, r *explorer.Report, sys *model.System) {
 		p.Wrap("Expected: "+printable.Line(doc), 0)
 	}
 	p.Line("")
+	writePath(p, v, sys)
+}
+
+// writePath writes the path to a violation, and the stack of a panic.
+func writePath(p *terminal.Page, v *explorer.Violation, sys *model.System) {
 	if v.Start != nil {
 		p.Line("Where %s:", cmp.Or(printable.Line(startText(sys, v.Start)), "no agent is started"))
 	}

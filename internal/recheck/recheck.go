@@ -1,0 +1,103 @@
+// Package recheck decides whether the error at the end of a stored path has been fixed.
+//
+// A replay without a failure is evidence only if it has repeated the whole path. Otherwise a message may
+// merely have a new name, or the error may come one move later. Then a search of the path's setting decides.
+package recheck
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/renamed"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// The limits of a search that has neither. A system with a short path to an error can be infinite.
+const (
+	DefaultStates = 2_000_000
+	DefaultTime   = time.Minute
+)
+
+// Options are the options of Path.
+type Options struct {
+	LeaveOut bool             // skip moves that are no longer possible
+	Search   explorer.Options // limits and progress; Path selects the properties
+}
+
+// Result is the verdict on a path, with its evidence.
+type Result struct {
+	Verdict trace.Verdict // Diverged: nothing is known
+	Replay  trace.Outcome
+	Skipped []string         // the labels of the moves that were left out
+	Search  *explorer.Report // nil if the replay has decided
+
+	finding string // of the search
+}
+
+// Path replays a path, and searches the system if that proves nothing. It returns the errors of
+// trace.Replay and explorer.Explore.
+func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Result, err error) {
+	if o.LeaveOut {
+		r.Replay, r.Skipped, err = trace.ReplayPossible(sys, p)
+	} else {
+		r.Replay, err = trace.Replay(sys, p)
+	}
+	r.Verdict = r.Replay.Verdict
+	if err != nil || r.Replay.Doubt == "" {
+		return r, err
+	}
+	if o.Search.MaxStates == 0 && o.Search.MaxTime == 0 {
+		o.Search.MaxStates, o.Search.MaxTime = DefaultStates, DefaultTime
+	}
+	// Only the path's property: another bug of the algorithm does not bring this one back.
+	name := renamed.Property(sys, p.Property)
+	named := slices.ContainsFunc(sys.Properties, func(q model.Property) bool { return q.Name == name })
+	if named {
+		o.Search.Properties = []string{name}
+	}
+	r.Search, err = explorer.Explore(ctx, *sys, o.Search)
+	if err != nil {
+		return r, err
+	}
+	r.Verdict, r.finding = judge(r.Search, named)
+	return r, nil
+}
+
+// judge returns what a search shows. named reports whether it was for one property. Otherwise the path
+// may have led to a panic, to a halted agent, or to any violation.
+func judge(r *explorer.Report, named bool) (trace.Verdict, string) {
+	states := printable.Plural(r.States, "state")
+	switch v := r.Violation; {
+	case v != nil:
+		return trace.StillFails, fmt.Sprintf("finds another path, of %s: %s: %s", printable.Plural(int64(v.Moves), "move"), v.Property, printable.FirstLine(v.Reason))
+	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" }):
+		return trace.Diverged, "ended early, after " + states
+	case !named && r.Halted > 0:
+		return trace.Diverged, "finds agents that halt, perhaps for another reason"
+	case named && r.Properties[0].Tested == 0:
+		return trace.Diverged, "never tested " + r.Properties[0].Name
+	case !r.Complete:
+		return trace.Fixed, "finds no violation in the " + states + " within the boundary"
+	case named && r.Verdict != explorer.Holds:
+		return trace.Diverged, "proves nothing: " + cmp.Or(r.WhyUntested(), string(r.Verdict))
+	}
+	return trace.Fixed, "finds no violation in any of " + states
+}
+
+// String describes the result in one line, which begins with the verdict.
+func (r Result) String() string {
+	if r.Search == nil {
+		return r.Replay.String()
+	}
+	text := fmt.Sprintf("%s: %s, and a search %s", r.Verdict, r.Replay.Doubt, r.finding)
+	if r.Verdict == trace.Diverged {
+		text += "; it is not known whether the error is fixed"
+	}
+	return printable.Line(text)
+}

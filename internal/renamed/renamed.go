@@ -1,0 +1,89 @@
+// Package renamed knows the former names of properties and moves in the algorithms that come with caulk.
+// Path files, tests and scripts that were made for an earlier release still use them.
+//
+// A former name counts only where the same name of today does not exist. To rename something, add a row
+// to a table in tables.go.
+package renamed
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/stepper"
+)
+
+// Property returns today's name of a property of the system. It returns the name unchanged if the system has
+// no property that was called so.
+func Property(sys *model.System, name string) string {
+	if hasProperty(sys, name) {
+		return name
+	}
+	for _, p := range sys.Properties {
+		if slices.ContainsFunc(properties(), func(r rule) bool { return r.gives(p.Name, name) }) {
+			return p.Name
+		}
+	}
+	return name
+}
+
+func hasProperty(sys *model.System, name string) bool {
+	return slices.ContainsFunc(sys.Properties, func(p model.Property) bool { return p.Name == name })
+}
+
+// WasLabel reports whether a move of the system that has a label today formerly had the other.
+func WasLabel(sys *model.System, today, former string) bool {
+	return slices.ContainsFunc(labelRules(sys), func(r rule) bool { return r.gives(today, former) })
+}
+
+func labelRules(sys *model.System) []rule {
+	family, _, _ := strings.Cut(sys.Name, "-")
+	return labels()[family]
+}
+
+// Find is stepper.Find for a label and a body that can be of an earlier release.
+func Find(sys *model.System, choices []stepper.Choice, label, body string) (stepper.Choice, error) {
+	choice, err := stepper.Find(choices, label, body)
+	if err == nil || labelRules(sys) == nil {
+		return choice, err
+	}
+	var named, exact []stepper.Choice
+	var bodies []string
+	for _, c := range choices {
+		if c.Label != label && !WasLabel(sys, c.Label, label) {
+			continue
+		}
+		named = append(named, c)
+		bodies = append(bodies, c.Body)
+		if values(c.Body) == values(body) {
+			exact = append(exact, c)
+		}
+	}
+	switch {
+	case len(named) == 0:
+		return choice, err
+	case len(named) == 1:
+		return named[0], nil
+	case len(exact) == 1:
+		return exact[0], nil
+	}
+	return choice, &stepper.AmbiguousError{Label: label, Bodies: bodies}
+}
+
+// nameOrString matches a quoted string, or the name of a field or a type with the character after it.
+var nameOrString = regexp.MustCompile(`("(?:[^"\\]|\\.)*")|[A-Z]\w*([:{])`)
+
+// values returns the text of a body without the names of types and fields, which were renamed with the labels.
+func values(body string) string { return nameOrString.ReplaceAllString(body, "$1$2") }
+
+// rule derives a former name from that of today. The opposite is not possible, because labels have
+// gained details.
+type rule struct {
+	today  *regexp.Regexp
+	former string // replaces the match
+}
+
+func (r rule) gives(today, former string) bool {
+	return r.today.MatchString(today) && r.today.ReplaceAllString(today, r.former) == former
+}
