@@ -58,8 +58,11 @@ func Run(ctx context.Context, algorithms []model.Algorithm, args []string, std S
 		return status
 	}
 	p := command.Program{
-		Name: strings.TrimSuffix(filepath.Base(args[0]), ".exe"), Invocation: invocation(args[0]), Algorithms: algorithms,
+		Name: strings.TrimSuffix(filepath.Base(args[0]), ".exe"), Invocation: invocation(args[0]),
 		Stdin: std.In, Stdout: std.Out, Stderr: std.Err,
+	}
+	for _, a := range algorithms {
+		p.Algorithms = append(p.Algorithms, a.WithFormerNames())
 	}
 	p.Commands = []*command.Command{
 		algosCommand(),

@@ -69,9 +69,9 @@ func diff(c *command.Call) (err error) {
 		c.Status = command.StatusEnded
 	}
 	ctx := context.Background()
-	return out.Deliver(compared, output.Contents{
-		"dot": func(w io.Writer) error { return graphviz.DiffDOT(w, older.Diagram, newer.Diagram) },
-		"svg": func(w io.Writer) error { return graphviz.DiffSVG(ctx, w, older.Diagram, newer.Diagram) },
-		"png": func(w io.Writer) error { return graphviz.DiffPNG(ctx, w, older.Diagram, newer.Diagram) },
-	}, func(page *terminal.Page) { report.WriteComparison(page, compared, variants[0], variants[1]) })
+	contents := stateDiagrams(c,
+		func(w io.Writer) error { return graphviz.DiffDOT(w, older.Diagram, newer.Diagram) },
+		func(w io.Writer) error { return graphviz.DiffSVG(ctx, w, older.Diagram, newer.Diagram) },
+		func(w io.Writer) error { return graphviz.DiffPNG(ctx, w, older.Diagram, newer.Diagram) })
+	return out.Deliver(compared, contents, func(page *terminal.Page) { report.WriteComparison(page, compared, variants[0], variants[1]) })
 }

@@ -20,7 +20,7 @@ func exploreCommand() *command.Command {
 	return &command.Command{
 		Name:  "explore",
 		Usage: "search every state of a system for a violated property",
-		Description: `Delivers messages in every order, with the faults that the flags allow at every point, and stops at the first state that violates a property. The report shows the path to that state; its last line is the verdict. If FILE is -, the output goes to standard output and the readable report to standard error.
+		Description: `Delivers messages in every order, with the faults that the flags allow at every point, and stops at the first state that violates a property. The report shows the path to that state; its last line is the verdict, and after a violation its first line has the reason. If FILE is -, the output goes to standard output and the readable report to standard error.
 
 Exit status:
 

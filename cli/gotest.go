@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"go/build"
 	"go/parser"
+	"os"
 	"path/filepath"
 	"reflect"
 	"runtime"
@@ -17,6 +18,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/gotest"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/renamed"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -64,6 +66,10 @@ With a path file that no longer leads to a violation: 0 if every move is possibl
 }
 
 func writeTest(c *command.Call) error {
+	if namesAlgorithm(c) {
+		c.Default("algo", c.Arg())
+		c.Args = nil
+	}
 	path := pathToTest(c)
 	sys := flags.ReadSystem(c, path.Setting)
 	c.Default("out", "-")
@@ -97,6 +103,15 @@ func writeTest(c *command.Call) error {
 		return err
 	}
 	return out.Write("out", source)
+}
+
+// namesAlgorithm reports whether the argument stands for --algo, as in other commands, and not for a file.
+func namesAlgorithm(c *command.Call) bool {
+	if info, err := os.Stat(c.Arg()); err == nil && !info.IsDir() {
+		return false
+	}
+	_, err := model.FindAlgorithm(c.Algorithms, c.Arg())
+	return err == nil && !c.IsSet("algo")
 }
 
 // pathToTest reads the path in the argument, if there is one.
@@ -203,6 +218,9 @@ func testOfSearch(c *command.Call, sys *model.System, file *gotest.File) (reason
 	r, err := search(c, sys, options)
 	if err != nil {
 		return "", err
+	}
+	for _, note := range r.Notes {
+		c.Logf("note: %s", printable.Line(note))
 	}
 	setting := r.Setting
 	setting.OtherStarts = nil // a path has one start

@@ -3,8 +3,7 @@ package cli
 import (
 	"context"
 	"io"
-	"path/filepath"
-	"strings"
+	"maps"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/output"
@@ -13,7 +12,6 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/sequence"
 	"github.com/caulk-go/caulk/web"
 )
 
@@ -26,7 +24,7 @@ func diagramFlags() []command.Flag {
 		{Name: "svg", Category: outputCategory, Value: "FILE", Doc: "the diagram as SVG; if it is too large to read, only the part around the path to the violation, or around the start"},
 		{Name: "png", Category: outputCategory, Value: "FILE", Doc: "the same as --svg, as PNG"},
 		{Name: "graph", Category: outputCategory, Value: "labels|states", Doc: "what a node of the diagram stands for (default: labels)"},
-		{Name: "sequence", Category: outputCategory, Value: "FILE", Doc: "the path to the violation as a sequence diagram: Mermaid for .mmd, otherwise SVG"},
+		{Name: "sequence", Category: outputCategory, Value: "FILE", Doc: "the path to the violation as a sequence diagram: PNG for .png, Mermaid for .mmd, text for .txt or a terminal, otherwise SVG"},
 	}
 }
 
@@ -79,10 +77,11 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 	}
 	// Drawing takes a second or two. An interrupt does not end it; the next one kills the process.
 	ctx := context.Background()
-	contents := output.Contents{
-		"dot":      func(w io.Writer) error { return graphviz.DOT(w, r.Diagram) },
-		"svg":      func(w io.Writer) error { return graphviz.SVG(ctx, w, r.Diagram) },
-		"png":      func(w io.Writer) error { return graphviz.PNG(ctx, w, r.Diagram) },
+	contents := stateDiagrams(c,
+		func(w io.Writer) error { return graphviz.DOT(w, r.Diagram) },
+		func(w io.Writer) error { return graphviz.SVG(ctx, w, r.Diagram) },
+		func(w io.Writer) error { return graphviz.PNG(ctx, w, r.Diagram) })
+	maps.Copy(contents, output.Contents{
 		"junit":    func(w io.Writer) error { return report.JUnit(w, r, sys, text()) },
 		"sarif":    func(w io.Writer) error { return report.SARIF(w, r, sys, algorithm) },
 		"markdown": func(w io.Writer) error { return report.Markdown(w, r, sys, text()) },
@@ -94,16 +93,9 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 			}
 			return err
 		},
-	}
+	})
 	if r.Violation != nil {
-		contents["sequence"] = func(w io.Writer) error {
-			render := (*sequence.Chart).SVG
-			if strings.EqualFold(filepath.Ext(c.String("sequence")), ".mmd") {
-				render = (*sequence.Chart).Mermaid
-			}
-			_, err := io.WriteString(w, render(report.Chart(r, sys)))
-			return err
-		}
+		contents["sequence"] = func(w io.Writer) error { return writeSequence(c, w, report.Chart(r, sys)) }
 	}
 	c.Status = command.StatusOf(r)
 	return out.Deliver(r, contents, func(page *terminal.Page) {

@@ -194,3 +194,20 @@ func (voter) Actions() []model.Action[tally, vote] {
 		return tally{t.Self, 1}, []model.Message[vote]{{To: 3}}, t.Self < 3 && t.Votes == 0
 	}}}
 }
+
+// flap is deposed by a timer whenever it leads. Only its budget of timeouts makes it stable, and ends
+// its elections.
+func flap() model.Algorithm {
+	elected := act("elected", model.Step, func(leads bool) (bool, bool) { return true, !leads })
+	deposed := act("deposed", model.Timer, func(leads bool) (bool, bool) { return false, leads })
+	elected.Fair, deposed.Fair = true, true
+	leads := func(v model.View) bool { return model.StateOf[bool](v, 1) }
+	follows := func(v model.View) bool { return !leads(v) }
+	return model.Algorithm{Name: "flap", Summary: "is elected and deposed", Make: func(model.Config) model.System {
+		return model.System{
+			Agents:     []model.Node{model.Of(toy[bool]{actions: []model.Action[bool, string]{elected, deposed}})},
+			Budgets:    map[model.Budget]int{model.Timeouts: 3},
+			Properties: []model.Property{model.EventuallyAlways("stable", leads), model.LeadsTo("yields", leads, follows)},
+		}
+	}}
+}

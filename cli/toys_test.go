@@ -59,6 +59,7 @@ func toys() []model.Algorithm {
 		alone("grid", "many states: each agent counts to nine", ticking(func(n int) int { return min(n+1, 9) })),
 		unreachable(),
 		odd(),
+		flap(),
 		alone("interrupted", "sends its process one interrupt, then counts for ever", ticking(func(n int) int {
 			if n == 0 {
 				once.Do(interrupt) // a handler is called more than once

@@ -38,7 +38,7 @@ func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, p
 		t.Errorf("the path cannot be replayed: %s", err)
 		return
 	}
-	text := r.String()
+	text := r.String() + timeoutText(r.Search)
 	if len(r.Skipped) > 0 {
 		text += "\nskipped, because no longer possible: " + strings.Join(r.Skipped, ", ")
 	}

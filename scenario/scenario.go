@@ -132,7 +132,10 @@ func check(t *testing.T, c Case, limit time.Duration) string {
 	}
 	if failure == "" {
 		if report != nil {
-			t.Logf("%s, in %s", report.Verdict, printable.Plural(report.States, "state"))
+			t.Logf("%s, in %s%s", report.Verdict, printable.Plural(report.States, "state"), timeoutText(report))
+			for _, note := range report.Notes {
+				t.Logf("Note: %s.", note)
+			}
 		}
 		return ""
 	}
@@ -193,7 +196,7 @@ func describe(r *explorer.Report, sys *model.System) string {
 	}
 	v := r.Violation
 	if v == nil {
-		text := fmt.Sprintf("The verdict is %s, in %s; there is no path to show.\n", r.Verdict, printable.Plural(r.States, "state"))
+		text := fmt.Sprintf("The verdict is %s, in %s%s; there is no path to show.\n", r.Verdict, printable.Plural(r.States, "state"), timeoutText(r))
 		if why := r.WhyUntested(); why != "" {
 			text += "Untested: " + why + ".\n"
 		}
@@ -207,7 +210,15 @@ func describe(r *explorer.Report, sys *model.System) string {
 	}
 	w := walk.Along(sys, v.Start, v.Path)
 	rows := walk.Text(w.Lines(sys, v.Path), v.LoopFrom, 0)
-	return fmt.Sprintf("violated: %s: %s\n%s\n", v.Property, strings.TrimSpace(v.Reason), strings.Join(rows, "\n"))
+	return fmt.Sprintf("violated: %s: %s%s\n%s\n", v.Property, strings.TrimSpace(v.Reason), timeoutText(r), strings.Join(rows, "\n"))
+}
+
+// timeoutText returns the clause to append to a verdict that rests on the budget of timeouts, or "".
+func timeoutText(r *explorer.Report) string {
+	if r == nil || r.TimeoutLimit == nil {
+		return ""
+	}
+	return fmt.Sprintf("; this rests on the limit of %s: try without model.Timeouts in System.Budgets", printable.Plural(int64(*r.TimeoutLimit), "timeout"))
 }
 
 // minTime is the minimum time for a search, even if the deadline is nearer.

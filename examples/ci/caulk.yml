@@ -6,6 +6,7 @@ name: caulk
 on: [push, pull_request]
 
 permissions:
+  actions: read # for the SARIF log, in a private repository
   contents: read
   security-events: write # for the SARIF log
 
@@ -29,7 +30,7 @@ jobs:
         with:
           name: caulk
           path: out
-      - uses: github/codeql-action/upload-sarif@v3
-        if: always()
+      - uses: github/codeql-action/upload-sarif@v4
+        if: always() && hashFiles('out/lock.sarif') != ''
         with:
           sarif_file: out/lock.sarif

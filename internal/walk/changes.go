@@ -11,7 +11,7 @@ import (
 )
 
 // stays is in the text of a field that does not change.
-const stays = " stays "
+const stays = " not updated "
 
 // changedFields lists the fields of an agent's state that a move changes. Fields that influence the agent's
 // label come first, then names, then numbers, and then maps and structs. The second place is for a
@@ -34,7 +34,7 @@ func (c copies) changedFields(s *stepper.Stepper, at stepper.State, made stepper
 		was, _ := textOf(old, f.Name)
 		if was == f.Text {
 			if c.misses(made.Move, f) {
-				unchanged = append(unchanged, printable.Line(strings.TrimSpace(f.Name+stays+was)))
+				unchanged = append(unchanged, printable.Line(strings.TrimSpace(f.Name+stays+"(still "+was+")")))
 			}
 			continue
 		}

@@ -37,8 +37,8 @@ const Loop = "repeats for ever:"
 const lateAfter = 3
 
 // Note returns the last column for move i of a path, counted from 0: one or two changes, … if there
-// are more, and the move that sent the message if it is late. It is only longer than width if the
-// first change is, and cuts is not set.
+// are more, and the move that sent the message if it is late. It is only longer than width if cuts
+// is not set, and then for the first change or for a field that was not updated.
 func (l Line) Note(i, width int, cuts bool) string {
 	sent := ""
 	if l.Sent > 0 && i-l.Sent >= lateAfter {
@@ -59,10 +59,11 @@ func (l Line) Note(i, width int, cuts bool) string {
 		text = cut(text, width-columns(rest(1)))
 	}
 	if len(l.Changes) > 1 {
-		if two := text + ", " + l.Changes[1] + rest(2); columns(two) <= width {
+		missed := strings.Contains(l.Changes[1], stays) // this is often the bug
+		if two := text + ", " + l.Changes[1] + rest(2); columns(two) <= width || missed && !cuts {
 			return two + sent
 		}
-		if strings.Contains(l.Changes[1], stays) && cuts { // this is often the bug
+		if missed {
 			room := width - columns(l.Changes[1]+", ")
 			return cut(l.Changes[1]+", "+cut(l.Changes[0], room), width) + sent
 		}

@@ -76,8 +76,8 @@ func TestWhatStays(t *testing.T) {
 	got := strings.Join(walk.Text(walk.Along(&sys, nil, path).Lines(&sys, path), nil, 0), "\n")
 	want := ` 1  agent 1 → agent 2  prepare Ballot 1  Promised 0 → 1
  2  agent 1 → agent 2  prepare Ballot 2  Promised 1 → 2
- 3  agent 1 → agent 2  accept Ballot 0   Accepted 0 → 5, Promised stays 2
- 4  agent 1 → agent 2  accept Ballot 3   Accepted 5 → 10, Promised stays 2
+ 3  agent 1 → agent 2  accept Ballot 0   Accepted 0 → 5, Promised not updated (still 2)
+ 4  agent 1 → agent 2  accept Ballot 3   Accepted 5 → 10, Promised not updated (still 2)
  5  agent 1 → agent 2  ask Ballot 4      is ignored`
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
@@ -86,8 +86,8 @@ func TestWhatStays(t *testing.T) {
 
 // On a narrow terminal, a field that should have changed is not left out.
 func TestFieldThatStaysIsShown(t *testing.T) {
-	l := walk.Line{Changes: []string{`Store [] → [{N: 1, Value: "x"}]`, "N stays 0"}}
-	if got := l.Note(0, 26, true); got != "N stays 0, Store → [{N: 1…" {
+	l := walk.Line{Changes: []string{`Store [] → [{N: 1, Value: "x"}]`, "N not updated (still 0)"}}
+	if got := l.Note(0, 40, true); got != "N not updated (still 0), Store → [{N: 1…" {
 		t.Error(got)
 	}
 }

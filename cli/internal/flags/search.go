@@ -85,7 +85,7 @@ func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 		HandlerTime: value(c, "handler-time", 0, positiveDuration),
 		Seed:        seed(c),
 		Shard:       shard(c),
-		NoReduction: c.IsSet("reduce"),
+		NoReduction: c.String("reduce") == "none",
 		Properties:  propertyNames(c, sys),
 		Checkpoint:  c.String("checkpoint"),
 		Resume:      c.String("resume"),
@@ -107,8 +107,8 @@ func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 		c.Check(command.Hintf("add --search random, or use --machines", "--shard %s: only a random search has shards", c.String("shard")))
 	case random && o.MaxTime == 0 && o.MaxStates == 0:
 		c.Check(command.Hintf("add --max-time D or --max-states N", "--search random: a random search needs a limit"))
-	case o.NoReduction && c.String("reduce") != "none":
-		c.Failf("--reduce %s: it must be none", c.String("reduce"))
+	case c.IsSet("reduce") && !o.NoReduction:
+		readFormerReductions(c, &o)
 	}
 	return o
 }

@@ -53,7 +53,7 @@ func WriteComparison(p *terminal.Page, c *explorer.Comparison, older, newer Vari
 			writeBounds(p, v.Report)
 		}
 	}
-	writeOutcome(p, c)
+	p.Line("%s%s", outcomeText(p, c), cmp.Or(timeoutText(newer.Report), timeoutText(older.Report)))
 }
 
 // writeChanges writes the verdicts of both variants on each property.
@@ -114,8 +114,8 @@ func breaks(c *explorer.Comparison, property string) bool {
 	return slices.ContainsFunc(c.Properties, func(q explorer.PropertyChange) bool { return q.Name == property && q.Change == explorer.Broken })
 }
 
-// writeOutcome writes the last line: whether anything broke, and what changed.
-func writeOutcome(p *terminal.Page, c *explorer.Comparison) {
+// outcomeText returns the last line: whether anything broke, and what changed.
+func outcomeText(p *terminal.Page, c *explorer.Comparison) string {
 	var changes []string
 	if n := len(c.NewlyUnhandled); n > 0 {
 		changes = append(changes, plural(n, "pair")+" newly unhandled")
@@ -135,5 +135,5 @@ func writeOutcome(p *terminal.Page, c *explorer.Comparison) {
 	if c.Broke {
 		verdict, otherwise = p.Paint(terminal.Red, "broken"), "a handler panics"
 	}
-	p.Line("%s: %s", verdict, cmp.Or(printable.Enumerate(changes, "and"), otherwise))
+	return verdict + ": " + cmp.Or(printable.Enumerate(changes, "and"), otherwise)
 }

@@ -79,7 +79,7 @@ func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text string) erro
 }
 
 func propertyCase(r *explorer.Report, q explorer.PropertyReport, text string) junitCase {
-	c := junitCase{Name: printable.Line(q.Name), Output: testedText(q)}
+	c := junitCase{Name: printable.Line(q.Name), Output: testedText(q) + timeoutText(r)}
 	failure, _ := failure(r, q)
 	switch {
 	case failure != "":
@@ -97,11 +97,11 @@ func propertyCase(r *explorer.Report, q explorer.PropertyReport, text string) ju
 func failure(r *explorer.Report, q explorer.PropertyReport) (string, []trace.Step) {
 	switch v := r.Violation; {
 	case v != nil && v.Property == q.Name:
-		return length(v) + ": " + printable.FirstLine(v.Reason), v.Path
+		return length(v) + ": " + printable.FirstLine(v.Reason) + timeoutText(r), v.Path
 	case q.Verdict == explorer.Violated:
 		return "violated, farther from the start than another property", nil
 	case q.Verdict == explorer.NotReached:
-		return "not reached in any of " + plural(r.States, "state"), nil
+		return "not reached in any of " + plural(r.States, "state") + timeoutText(r), nil
 	}
 	return "", nil
 }
@@ -117,7 +117,7 @@ func printableLines(text string) string {
 
 // Markdown writes a summary for a pull request. text is the readable report.
 func Markdown(w io.Writer, r *explorer.Report, sys *model.System, text string) error {
-	_, err := fmt.Fprintf(w, "## caulk: %s %s\n\n```\n%s```\n", printable.Line(r.Algo), r.Verdict, strings.ReplaceAll(text, "```", "` ` `"))
+	_, err := fmt.Fprintf(w, "## caulk: %s %s%s\n\n```\n%s```\n", printable.Line(r.Algo), r.Verdict, timeoutText(r), strings.ReplaceAll(text, "```", "` ` `"))
 	if err == nil && r.Violation != nil {
 		_, err = fmt.Fprintf(w, "\n```mermaid\n%s```\n", Chart(r, sys).Mermaid())
 	}

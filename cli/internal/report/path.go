@@ -94,7 +94,7 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 	}
 	verdict := r.Verdict.String()
 	colour := map[trace.Verdict]string{trace.Fixed: terminal.Green, trace.StillFails: terminal.Red, trace.Diverged: terminal.Yellow}[r.Verdict]
-	p.Line("%s%s", p.Paint(colour, verdict), strings.TrimPrefix(r.String(), verdict))
+	p.Line("%s%s%s", p.Paint(colour, verdict), strings.TrimPrefix(r.String(), verdict), timeoutText(r.Search))
 }
 
 // pairTitle describes an unhandled message. The last move of its path delivers it.
@@ -132,7 +132,7 @@ func WriteUnhandled(p *terminal.Page, r *explorer.Report, sys *model.System, exp
 		}
 	}
 	if r.Complete {
-		p.Line("%s, %s", text, inAll(r.States))
+		p.Line("%s, %s%s", text, inAll(r.States), timeoutText(r))
 	} else {
 		p.Line("%s, in %s; the search is incomplete", text, plural(r.States, "state"))
 	}

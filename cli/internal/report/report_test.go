@@ -132,6 +132,9 @@ func TestVerdictLine(t *testing.T) {
 		lines := strings.Split(strings.TrimSuffix(p.String(), "\n"), "\n")
 		said := lines[len(lines)-1]
 		if test.report.Violation != nil {
+			if !strings.HasPrefix(lines[0], said+": ") {
+				t.Errorf("the last line is %q, but the first %q", said, lines[0])
+			}
 			said = lines[0]
 		}
 		if said != test.want {

@@ -15,9 +15,9 @@ import (
 	"github.com/caulk-go/caulk/validate"
 )
 
-// WriteRun writes the result of a run.
+// WriteRun writes the result of a run, with the verdict last.
 func WriteRun(p *terminal.Page, r *cluster.Report, sys *model.System) {
-	WriteValidation(p, r.Validation, sys)
+	writeTraces(p, r.Validation, sys)
 	p.Line("")
 	if r.Operations > 0 {
 		p.Line("  requests   %8s  %s", grouped(r.Operations), p.Paint(terminal.Faint, fmt.Sprintf("from clients in %.1f s; %s answered, %s not", r.Seconds, grouped(r.Acknowledged), grouped(r.Lost))))
@@ -36,9 +36,35 @@ func WriteRun(p *terminal.Page, r *cluster.Report, sys *model.System) {
 		p.Line("%s: agent %d, incarnation %d, at step %d", p.Paint(colour, what), f.Agent, f.Incarnation, f.Step)
 		p.Wrap(printable.Line(f.Reason), 2)
 	}
-	if r.History == nil {
-		return
+	if r.History != nil {
+		writeHistory(p, r)
 	}
+	writeRunVerdict(p, r)
+}
+
+// writeRunVerdict writes the last line of a run.
+func writeRunVerdict(p *terminal.Page, r *cluster.Report) {
+	colour, text := terminal.Red, validityText(r.Validation)
+	switch r.Verdict {
+	case string(validate.Valid):
+		if r.History != nil {
+			return // the last line says that it is linearizable
+		}
+		colour = terminal.Green
+	case cluster.NotLinearizable:
+		text = "no order of the requests explains the answers"
+	case cluster.Failed:
+		text = "a node failed"
+	case cluster.Halted:
+		colour, text = terminal.Yellow, "an agent halted"
+	case cluster.Unknown:
+		colour, text = terminal.Yellow, "not everything could be checked"
+	}
+	p.Line("\n%s: %s", p.Paint(colour, r.Verdict), text)
+}
+
+// writeHistory writes whether the history of a run is linearizable.
+func writeHistory(p *terminal.Page, r *cluster.Report) {
 	p.Line("")
 	switch fine := r.History.Linearizable; {
 	case fine == nil:
@@ -73,6 +99,25 @@ func writeUnexplained(p *terminal.Page, all []cluster.Operation) {
 
 // WriteValidation writes the result of a validation, with the verdict last.
 func WriteValidation(p *terminal.Page, r *validate.Report, sys *model.System) {
+	writeTraces(p, r, sys)
+	if r.Verdict != validate.Valid { // an explanation has followed the verdict
+		p.Line("\n%s: %s", p.Paint(terminal.Red, string(r.Verdict)), validityText(r))
+	}
+}
+
+// validityText returns the reason for the verdict of a validation, in a few words.
+func validityText(r *validate.Report) string {
+	switch {
+	case r.FirstInvalid != nil:
+		return fmt.Sprintf("step %d of agent %d", r.FirstInvalid.Seq, r.FirstInvalid.Agent)
+	case r.Violation != nil:
+		return fmt.Sprintf("%s, after step %d of agent %d", printable.Line(r.Violation.Property), r.Violation.Seq, r.Violation.Agent)
+	}
+	return "all " + plural(r.Steps, "step")
+}
+
+// writeTraces writes what the traces contain, and whether they are valid.
+func writeTraces(p *terminal.Page, r *validate.Report, sys *model.System) {
 	p.Line("%s\n", p.Paint(terminal.Bold, describe(sys)))
 	for _, t := range r.Traces {
 		p.Line("  agent %-3d  %8s  %s", t.Agent, grouped(t.Steps), p.Paint(terminal.Faint, traceText(t)))

@@ -24,6 +24,12 @@ import (
 // object is a JSON object.
 type object = map[string]any
 
+// GitHub's code scanning rejects a log with more.
+const (
+	maxResults = 25_000
+	maxSteps   = 10_000 // of one result
+)
+
 // sarifRun collects the results of a run, and the rules that they refer to.
 type sarifRun struct {
 	source         *sourceMap
@@ -31,7 +37,8 @@ type sarifRun struct {
 }
 
 // SARIF writes a log in SARIF 2.1.0 (OASIS, 2020). Each property that fails is an error, at the handler of the
-// last move of its path; each unhandled message is a warning, at the handler that halts.
+// last move of its path; each unhandled message is a warning, at the handler that halts. The verdict is a
+// notification.
 func SARIF(w io.Writer, r *explorer.Report, sys *model.System, algorithm *model.Algorithm) error {
 	run := &sarifRun{newSourceMap(sys, algorithm), []object{}, []object{}}
 	v := r.Violation
@@ -43,16 +50,22 @@ func SARIF(w io.Writer, r *explorer.Report, sys *model.System, algorithm *model.
 			run.add(q.Name, cmp.Or(docOf(q.Name, sys.Properties), q.Name), "error", q.Name+": "+text, path)
 		}
 	}
+	notes := []object{{"level": "note", "message": sarifText(Verdict(r))}}
 	if r.Unhandled != nil {
-		for _, a := range *r.Unhandled {
+		for i, a := range *r.Unhandled {
+			if len(run.results) >= maxResults {
+				notes = append(notes, object{"level": "warning", "message": sarifText("left out: " + plural(len(*r.Unhandled)-i, "more unhandled message"))})
+				break
+			}
 			text := strings.TrimSuffix(pairTitle(a), ":")
 			run.add("unhandled", "an agent has a rule for every message that it may receive", "warning", text, a.Path)
 		}
 	}
 	driver := object{"name": "caulk", "rules": run.rules}
+	invocation := object{"executionSuccessful": true, "toolExecutionNotifications": notes}
 	return output.JSON(w, object{
 		"$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0",
-		"runs": []object{{"tool": object{"driver": driver}, "results": run.results}},
+		"runs": []object{{"tool": object{"driver": driver}, "invocations": []object{invocation}, "results": run.results}},
 	})
 }
 
@@ -63,14 +76,18 @@ func (run *sarifRun) add(rule, description, level, text string, path []trace.Ste
 		index = len(run.rules)
 		run.rules = append(run.rules, object{"id": rule, "shortDescription": sarifText(description)})
 	}
+	first := max(0, len(path)-maxSteps)
+	if first > 0 {
+		text += fmt.Sprintf(" (only the last %s are shown)", plural(maxSteps, "move"))
+	}
 	result := object{
 		"ruleId": rule, "ruleIndex": index, "level": level, "message": sarifText(text),
 		"locations": []object{run.source.lastHandler(path).sarif()},
 	}
 	var steps []object
-	for i, step := range path {
+	for i, step := range path[first:] {
 		at := run.source.handler(step).sarif()
-		at["message"] = sarifText(strings.TrimSpace(fmt.Sprintf("%d  %s  %s", i+1, step.Text(), step.State)))
+		at["message"] = sarifText(strings.TrimSpace(fmt.Sprintf("%d  %s  %s", first+i+1, step.Text(), step.State)))
 		steps = append(steps, object{"location": at})
 	}
 	if len(steps) > 0 {
@@ -79,7 +96,10 @@ func (run *sarifRun) add(rule, description, level, text string, path []trace.Ste
 	run.results = append(run.results, result)
 }
 
-func sarifText(text string) object { return object{"text": printable.Line(text)} }
+// sarifEscapes keeps a text from being read as a placeholder (section 3.11.5) or as a link (3.11.6).
+var sarifEscapes = strings.NewReplacer("{", "{{", "}", "}}", "](", "] (")
+
+func sarifText(text string) object { return object{"text": sarifEscapes.Replace(printable.Line(text))} }
 
 // position is a position in the source code. The zero value is unknown.
 type position struct {

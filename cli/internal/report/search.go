@@ -25,7 +25,7 @@ const (
 )
 
 // WriteSearch writes the readable report of a search. The verdict is the last line, where a
-// terminal or tail shows it; if there is a violation, it is the first. listing
+// terminal or tail shows it; a violation also comes first, with its reason. listing
 // is the command that lists the unhandled messages.
 func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, listing string) {
 	violated := r.Violation != nil
@@ -51,6 +51,7 @@ func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, listin
 	writeNotes(p, r, listing)
 	if violated {
 		writeBounds(p, r)
+		p.Line("\n%s: %s, %s%s", p.Paint(terminal.Red, string(r.Verdict)), printable.Line(r.Violation.Property), length(r.Violation), timeoutText(r))
 		return
 	}
 	p.Line("")

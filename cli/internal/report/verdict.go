@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
@@ -61,20 +62,30 @@ func unhandledText(r *explorer.Report) string {
 
 // writeVerdict writes the verdict and its reason in one line.
 func writeVerdict(p *terminal.Page, r *explorer.Report) {
+	p.Line("%s%s", p.Paint(verdictColour(r.Verdict), string(r.Verdict)), strings.TrimPrefix(Verdict(r), string(r.Verdict)))
+}
+
+// Verdict returns the verdict, its reason, and what it rests on.
+func Verdict(r *explorer.Report) string {
 	assuming := ""
 	if len(r.Assumptions) > 0 && r.Verdict == explorer.Holds {
 		assuming = ", assuming that " + printable.Line(printable.Enumerate(r.Assumptions, "and"))
 	}
-	p.Line("%s%s: %s", p.Paint(verdictColour(r.Verdict), string(r.Verdict)), assuming, verdictText(r))
+	return string(r.Verdict) + assuming + ": " + verdictText(r)
 }
 
-// Verdict returns the verdict and its reason.
-func Verdict(r *explorer.Report) string { return string(r.Verdict) + ": " + verdictText(r) }
+// timeoutText returns the clause to append to a result that rests on the budget of timeouts, or "".
+func timeoutText(r *explorer.Report) string {
+	if r == nil || r.TimeoutLimit == nil {
+		return ""
+	}
+	return fmt.Sprintf("; this rests on the limit of %s: try --max-timeouts unlimited", plural(*r.TimeoutLimit, "timeout"))
+}
 
 // verdictText returns the reason for the verdict. If the exit status is 0, it also lists the
 // properties that were never tested, and the allowed faults.
 func verdictText(r *explorer.Report) string {
-	text := reasonText(r)
+	text := reasonText(r) + timeoutText(r)
 	if command.StatusOf(r) != command.StatusOK || r.Verdict == explorer.Untested {
 		return text
 	}

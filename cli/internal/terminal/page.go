@@ -24,10 +24,16 @@ type display struct {
 	Width  int // columns; 0 for a pipe or a file
 }
 
+// Is reports whether a stream is a terminal.
+func Is(w io.Writer) bool {
+	f, ok := w.(*os.File)
+	return ok && term.IsTerminal(int(f.Fd()))
+}
+
 // displayOf inspects a stream and the environment variables NO_COLOR and TERM.
 func displayOf(w io.Writer) display {
 	f, ok := w.(*os.File)
-	if !ok || !term.IsTerminal(int(f.Fd())) || os.Getenv("TERM") == "dumb" || !supportsEscapes(f) {
+	if !ok || !Is(f) || os.Getenv("TERM") == "dumb" || !supportsEscapes(f) {
 		return display{}
 	}
 	width, _, err := term.GetSize(int(f.Fd()))

@@ -1,0 +1,49 @@
+package cli
+
+import (
+	"io"
+	"path/filepath"
+	"strings"
+
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/output"
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/sequence"
+)
+
+// extension returns the extension of the file in a flag, in lower case.
+func extension(c *command.Call, flag string) string {
+	return strings.ToLower(filepath.Ext(c.String(flag)))
+}
+
+// stateDiagrams returns the contents of --dot, --svg and --png. A file with the extension of one of these
+// formats gets that format, whichever flag names it.
+func stateDiagrams(c *command.Call, dot, svg, png func(io.Writer) error) output.Contents {
+	format := func(flag string, otherwise func(io.Writer) error) func(io.Writer) error {
+		switch extension(c, flag) {
+		case ".dot", ".gv":
+			return dot
+		case ".svg":
+			return svg
+		case ".png":
+			return png
+		}
+		return otherwise
+	}
+	return output.Contents{"dot": format("dot", dot), "svg": format("svg", svg), "png": format("png", png)}
+}
+
+// writeSequence writes a chart in the format that the file of --sequence asks for.
+func writeSequence(c *command.Call, w io.Writer, chart *sequence.Chart) error {
+	render := chart.SVG
+	switch ext := extension(c, "sequence"); {
+	case ext == ".png":
+		return chart.PNG(w)
+	case ext == ".mmd":
+		render = chart.Mermaid
+	case ext == ".txt", c.String("sequence") == "-" && terminal.Is(c.Stdout):
+		render = chart.Text
+	}
+	_, err := io.WriteString(w, render())
+	return err
+}
