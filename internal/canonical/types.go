@@ -28,6 +28,7 @@ type Types struct {
 	plans    map[reflect.Type]*plan
 	dynamic  atomic.Pointer[knownTypes] // replaced, never modified, so that readers need no lock
 	encoders sync.Pool                  // of *encoder
+	name     func(reflect.Type) string  // in tags and fingerprints
 }
 
 type knownTypes struct {
@@ -43,7 +44,7 @@ type dynamicType struct {
 
 // NewTypes returns empty Types.
 func NewTypes() *Types {
-	ts := &Types{plans: map[reflect.Type]*plan{}}
+	ts := &Types{plans: map[reflect.Type]*plan{}, name: TypeName}
 	ts.dynamic.Store(&knownTypes{})
 	return ts
 }
@@ -111,7 +112,7 @@ func (ts *Types) addDynamic(t reflect.Type) (*dynamicType, *refusal) {
 	if r != nil {
 		return nil, r
 	}
-	name := TypeName(t)
+	name := ts.name(t)
 	d := &dynamicType{tag: name, plan: p}
 	for n := 2; known.byTag[d.tag] != nil; n++ {
 		d.tag = name + "#" + strconv.Itoa(n)
@@ -133,7 +134,7 @@ func (ts *Types) Fingerprint(t reflect.Type) (string, error) {
 		return "", err
 	}
 	h := sha256.New()
-	d := describer{w: h, met: map[*plan]int{}}
+	d := describer{w: h, name: ts.name, met: map[*plan]int{}}
 	d.describe(c.plan)
 	return hex.EncodeToString(h.Sum(nil)), nil
 }
@@ -141,8 +142,9 @@ func (ts *Types) Fingerprint(t reflect.Type) (string, error) {
 // describer writes the description of a type. Repeated types, for example in recursive ones, are
 // replaced by their number.
 type describer struct {
-	w   io.Writer
-	met map[*plan]int
+	w    io.Writer
+	name func(reflect.Type) string
+	met  map[*plan]int
 }
 
 func (d *describer) describe(p *plan) {
@@ -151,7 +153,7 @@ func (d *describer) describe(p *plan) {
 		return
 	}
 	d.met[p] = len(d.met)
-	fmt.Fprintf(d.w, "%s %s %d %d %t\n", TypeName(p.typ), p.kind, p.count, len(p.fields), p.pad)
+	fmt.Fprintf(d.w, "%s %s %d %d %t\n", d.name(p.typ), p.kind, p.count, len(p.fields), p.pad)
 	for _, f := range p.fields {
 		fmt.Fprintf(d.w, "%s\n", f.name)
 		d.describe(f.plan)

@@ -1,0 +1,216 @@
+package canonical
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Convert reads an encoding that a schema describes as a value of c's type. The names of types do
+// not matter, except inside interfaces. Fields are matched by name, and numbers can change their
+// size. A field that is zero needs no counterpart. Unlike Decode, it can return nil maps, and accepts
+// encodings that are not canonical.
+//
+// It returns a *[LossError] rather than lose or change any other value.
+func (c *Codec) Convert(s *Schema, b []byte) (any, error) {
+	t, err := s.parse(b, c.plan.typ)
+	if err != nil {
+		return nil, err
+	}
+	v := reflect.New(c.plan.typ).Elem()
+	if loss := c.types.assign(t, c.plan, v); loss != nil {
+		return nil, loss
+	}
+	return v.Interface(), nil
+}
+
+// A LossError describes a part of a value for which the new type has no place.
+type LossError struct {
+	Path    string // as for Schema.Rename; empty for the whole value
+	Reason  string // continues the sentence that starts with the path
+	Missing bool   // nothing has its name, so renaming it can help
+}
+
+// Error returns one line.
+func (e *LossError) Error() string {
+	switch {
+	case e.Path == "":
+		return "the value " + e.Reason
+	case strings.HasSuffix(e.Path, ")"):
+		return "the type " + strings.Trim(e.Path, "()") + " " + e.Reason
+	}
+	return "the field " + e.Path + " " + e.Reason
+}
+
+// in prepends a segment to the path, which starts at the innermost interface. e can be nil.
+func (e *LossError) in(segment string) *LossError {
+	if e != nil && !strings.HasPrefix(e.Path, "(") {
+		e.Path = strings.TrimSuffix(segment+"."+e.Path, ".")
+	}
+	return e
+}
+
+// assign sets v, which is zero and has the plan p, to t.
+func (ts *Types) assign(t tree, p *plan, v reflect.Value) *LossError {
+	kind := t.shape.Kind
+	switch {
+	case kind != "struct" && kind != "interface" && !t.shape.hasElem():
+		if !assignLeaf(t.leaf, v) {
+			return misfit(t, p)
+		}
+		return nil
+	case kind != kindOf(p) || t.shape.Count != p.count:
+		return misfit(t, p)
+	case p.kind == reflect.Struct:
+		return ts.assignFields(t, p, v)
+	case t.isZero():
+		return nil
+	case p.kind == reflect.Map:
+		return ts.assignEntries(t, p, v)
+	case p.kind == reflect.Interface:
+		return ts.assignVariant(t, v)
+	case p.kind == reflect.Pointer:
+		v.Set(reflect.New(p.elem.typ))
+		return ts.assign(t.parts[0], p.elem, v.Elem())
+	}
+	return ts.assignElements(t, p, v)
+}
+
+func misfit(t tree, p *plan) *LossError {
+	return &LossError{Reason: fmt.Sprintf("holds %s that does not fit the type %s", article(t.shape.Kind), baseName(p.typ))}
+}
+
+// assignLeaf sets v, and reports whether it has exactly this value then.
+func assignLeaf(leaf any, v reflect.Value) bool {
+	x := reflect.ValueOf(leaf)
+	switch leaf := leaf.(type) {
+	case int64:
+		if !v.CanInt() && (!v.CanUint() || leaf < 0) {
+			return false
+		}
+	case uint64:
+		if !v.CanUint() && (!v.CanInt() || leaf > math.MaxInt64) {
+			return false
+		}
+	case time.Time:
+		if v.Type() != instantType {
+			return false
+		}
+	default:
+		similar := x.Kind() == v.Kind() || x.CanFloat() && v.CanFloat() || x.CanComplex() && v.CanComplex()
+		if !similar {
+			return false
+		}
+	}
+	v.Set(x.Convert(v.Type()))
+	return v.Convert(x.Type()).Equal(x)
+}
+
+func (ts *Types) assignFields(t tree, p *plan, v reflect.Value) *LossError {
+	assigned := make([]bool, len(p.fields))
+	for i, stored := range t.shape.Fields {
+		if stored.Name == discarded || t.parts[i].isZero() {
+			continue
+		}
+		at := counterpart(stored, t.shape, p)
+		switch {
+		case at < 0:
+			return &LossError{stored.Name, "has a value, but " + baseName(p.typ) + " has no such field", true}
+		case assigned[at]:
+			return &LossError{Path: stored.Name, Reason: "has a value, and another field is renamed to it"}
+		}
+		assigned[at] = true
+		f := &p.fields[at]
+		if loss := ts.assign(t.parts[i], f.plan, f.of(v)); loss != nil {
+			return loss.in(stored.Name)
+		}
+	}
+	return nil
+}
+
+// counterpart returns the index in p of a stored field, or -1. An embedded field is named after its
+// type, so it is also found if it is the only one with a new name.
+func counterpart(stored member, s *shape, p *plan) int {
+	index := func(name string) int {
+		return slices.IndexFunc(p.fields, func(f field) bool { return f.name == name })
+	}
+	at := index(stored.Name)
+	if at >= 0 || !stored.Embedded {
+		return at
+	}
+	gone := slices.DeleteFunc(slices.Clone(s.Fields), func(f member) bool { return !f.Embedded || index(f.Name) >= 0 })
+	added := slices.DeleteFunc(slices.Clone(p.fields), func(f field) bool {
+		return !p.typ.Field(f.index).Anonymous || slices.ContainsFunc(s.Fields, func(g member) bool { return g.Name == f.name })
+	})
+	if len(gone) != 1 || len(added) != 1 {
+		return -1
+	}
+	return index(added[0].name)
+}
+
+func (ts *Types) assignElements(t tree, p *plan, v reflect.Value) *LossError {
+	content, _ := t.leaf.([]byte)
+	if p.kind == reflect.Slice {
+		n := len(content) + len(t.parts)
+		v.Set(reflect.MakeSlice(p.typ, n, n))
+	}
+	if p.bytes && content != nil {
+		copy(v.Bytes(), content)
+		return nil
+	}
+	for i, b := range content {
+		if !assignLeaf(uint64(b), v.Index(i)) {
+			return misfit(t, p)
+		}
+	}
+	for i, part := range t.parts {
+		if loss := ts.assign(part, p.elem, v.Index(i)); loss != nil {
+			return loss
+		}
+	}
+	return nil
+}
+
+func (ts *Types) assignEntries(t tree, p *plan, v reflect.Value) *LossError {
+	v.Set(reflect.MakeMapWithSize(p.typ, len(t.parts)/2))
+	for entry := range slices.Chunk(t.parts, 2) {
+		key, elem := reflect.New(p.key.typ).Elem(), reflect.New(p.elem.typ).Elem()
+		if loss := ts.assign(entry[0], p.key, key); loss != nil {
+			return loss.in(mapKey)
+		}
+		if !key.Comparable() {
+			return misfit(t, p)
+		}
+		if loss := ts.assign(entry[1], p.elem, elem); loss != nil {
+			return loss
+		}
+		v.SetMapIndex(key, elem)
+	}
+	if v.Len() != len(t.parts)/2 {
+		return &LossError{Reason: "has keys that would become equal"}
+	}
+	return nil
+}
+
+func (ts *Types) assignVariant(t tree, v reflect.Value) *LossError {
+	stored := t.leaf.(variant)
+	path := func() string { return "(" + withoutPackages(stored.name) + ")" }
+	known := ts.dynamic.Load().byTag
+	tag, ok := findTag(known, stored.name)
+	if !ok || stored.shared && tag != stored.name {
+		return &LossError{path(), "is in an interface, but not in the system's Values", true}
+	}
+	p := known[tag].plan
+	if !p.typ.Implements(v.Type()) {
+		return &LossError{Path: path(), Reason: "does not implement " + baseName(v.Type())}
+	}
+	concrete := reflect.New(p.typ).Elem()
+	if loss := ts.assign(t.parts[0], p, concrete); loss != nil {
+		return loss.in(path())
+	}
+	v.Set(concrete)
+	return nil
+}
