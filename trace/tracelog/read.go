@@ -26,6 +26,7 @@ func (e *FormatError) Error() string { return fmt.Sprintf("line %d: %s", e.Line,
 type Reader struct {
 	in     *bufio.Reader
 	number int
+	begun  bool // the head has been read
 }
 
 // NewReader returns a reader for a trace from its beginning. It buffers.
@@ -34,7 +35,7 @@ func NewReader(r io.Reader) *Reader { return &Reader{in: bufio.NewReaderSize(r, 
 // Number returns the number of the line that Next returned last, counted from 1.
 func (r *Reader) Number() int { return r.number }
 
-// Next returns the next line. It checks that the first line, and no other, is a Head
+// Next returns the next line that is not blank. It checks that the first line, and no other, is a Head
 // with this package's Schema, and that each line has exactly one field set, but not the
 // values of the fields. It returns io.EOF at the end, ErrCut if the file ends in the
 // middle of a line, a *FormatError if the line is not one of a trace, and otherwise the
@@ -44,28 +45,60 @@ func (r *Reader) Next() (Line, error) {
 	if err != nil {
 		return Line{}, err
 	}
-	r.number++
 	line, err := parse(text)
 	switch {
 	case err != nil:
-	case r.number == 1 && line.Head == nil:
+	case !r.begun && line.Head == nil:
 		err = errors.New("the first line of a trace must be a head")
-	case r.number > 1 && line.Head != nil:
+	case r.begun && line.Head != nil:
 		err = errors.New("only the first line of a trace can be a head")
 	}
 	if err != nil {
 		return Line{}, &FormatError{r.number, err.Error()}
 	}
+	r.begun = true
 	return line, nil
 }
 
-// line returns the next line without its newline.
+// maxLine limits the length of a line. A head contains a whole state.
+const maxLine = 256 << 20
+
+// line returns the next line that is not blank.
 func (r *Reader) line() ([]byte, error) {
-	text, err := r.in.ReadBytes('\n')
-	if errors.Is(err, io.EOF) && len(text) > 0 {
-		return nil, ErrCut
+	for {
+		text, err := r.untilNewline()
+		blank := len(bytes.TrimSpace(text)) == 0
+		switch {
+		case errors.Is(err, io.EOF) && !blank:
+			return nil, ErrCut
+		case err != nil:
+			return nil, err
+		}
+		r.number++
+		if !blank {
+			return text, nil
+		}
 	}
-	return bytes.TrimSuffix(text, []byte("\n")), err
+}
+
+// untilNewline is ReadBytes with limited memory. A line with a zero byte is no JSON, so it keeps only
+// its beginning: after a power failure, a file can end in any number of zeros.
+func (r *Reader) untilNewline() (text []byte, err error) {
+	length, binary := 0, false
+	for {
+		part, err := r.in.ReadSlice('\n')
+		length += len(part)
+		if length > maxLine {
+			return nil, &FormatError{r.number + 1, fmt.Sprintf("it is longer than %d MiB, the limit for a line of a trace", maxLine>>20)}
+		}
+		if !binary {
+			text = append(text, part...)
+			binary = bytes.IndexByte(part, 0) >= 0
+		}
+		if !errors.Is(err, bufio.ErrBufferFull) {
+			return text, err
+		}
+	}
 }
 
 func parse(text []byte) (line Line, err error) {

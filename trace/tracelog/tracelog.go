@@ -75,6 +75,9 @@ type Head struct {
 	States   string `json:"states"`   // fingerprint of the type of the agent's states
 	Messages string `json:"messages"` // fingerprint of the type of the messages' bodies
 
+	// Migrations is the number of the agent's migrations: see model.Upgrade.
+	Migrations int `json:"migrations,omitempty"`
+
 	// File is the number of this file among the agent's, and Before is the size of the
 	// previous one in bytes. They show whether a file is missing or was truncated later.
 	// The Writer sets them.

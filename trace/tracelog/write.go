@@ -31,10 +31,15 @@ type Writer struct {
 	written int64 // number of bytes in file
 }
 
+const (
+	defaultFileBytes = 64 << 20
+	defaultFiles     = 16
+)
+
 // NewWriter returns a writer to an existing folder, with the default limits. It
 // changes nothing on disk before Begin.
 func NewWriter(dir string, agent model.ID) *Writer {
-	return &Writer{dir: dir, agent: agent, FileBytes: 64 << 20, Files: 16}
+	return &Writer{dir: dir, agent: agent, FileBytes: defaultFileBytes, Files: defaultFiles}
 }
 
 // Begin closes and renames the current file, if any, removes the oldest files, and
@@ -112,6 +117,9 @@ func hasHead(name string) (bool, error) {
 	_, err = NewReader(f).line()
 	if errors.Is(err, io.EOF) || errors.Is(err, ErrCut) {
 		return false, nil
+	}
+	if errors.As(err, new(*FormatError)) { // it is too long to read, but must not be removed
+		return true, nil
 	}
 	return true, err
 }
