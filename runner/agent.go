@@ -41,8 +41,9 @@ func (a *agent) begin(stored record, found bool) (err error) {
 	n := a.n
 	a.Incarnation = n.c.Incarnation
 	step := tracelog.Step{Move: tracelog.Wipe}
+	restarts := n.node.Persists() && stored.kept != nil
 	switch {
-	case found && n.node.Persists():
+	case restarts:
 		step = tracelog.Step{Move: tracelog.Restart, Kept: n.machine.Digest(a.Agent, stored.kept), Durable: &stored.durable}
 		a.state = stored.kept
 	case !found && a.Incarnation == 0:
@@ -50,8 +51,12 @@ func (a *agent) begin(stored record, found bool) (err error) {
 	}
 	if found {
 		a.Incarnation = max(a.Incarnation, stored.incarnation+1)
-	} else if stored, err = a.firstRecord(step); err != nil {
-		return err
+	}
+	if !found || n.node.Persists() && !restarts { // an earlier version can have had no persistent state
+		stored, err = a.firstRecord(step)
+		if err != nil {
+			return err
+		}
 	}
 	n.incarnation, a.kept = a.Incarnation, stored.kept
 	if err := n.save(record{a.Incarnation, stored.durable, stored.kept}); err != nil {
@@ -82,7 +87,7 @@ func (a *agent) head() tracelog.Head {
 	m := a.n.machine
 	h := tracelog.Head{
 		Schema: tracelog.Schema, Setting: trace.SettingOf(m.Sys), Point: a.Point, State: a.state,
-		States: m.StateTypes[a.Agent-1], Messages: m.Messages, At: time.Now().UnixMicro(),
+		States: m.StateTypes[a.Agent-1], Messages: m.Messages, Migrations: m.Migrations(a.Agent), At: time.Now().UnixMicro(),
 	}
 	if a.Seq == 0 {
 		h.State, h.Kept = nil, a.state

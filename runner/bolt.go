@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -21,6 +22,7 @@ import (
 var (
 	bucketName = []byte("caulk")
 	recordKey  = []byte("record")
+	ownerKey   = []byte("identity") // only in firstFormat
 )
 
 // boltFile is the default storage. Its file is created with the first record, so a file without a
@@ -59,16 +61,33 @@ func (b *boltFile) Load() (record []byte, err error) {
 		return nil, damaged(b.name, err)
 	}
 	err = b.db.View(func(tx *bbolt.Tx) error {
-		if bucket := tx.Bucket(bucketName); bucket != nil {
-			record = append(record, bucket.Get(recordKey)...) // copied, because bbolt's slice is valid only in the transaction
-		}
-		if record == nil {
-			return damaged(b.name, errors.New("it has no record"))
-		}
-		return nil
+		record, err = get(tx.Bucket(bucketName))
+		return err
 	})
-	return record, err
+	if err != nil {
+		return nil, damaged(b.name, err)
+	}
+	return record, nil
 }
+
+// get returns a copy of the record, because bbolt's slices are valid only in the transaction.
+func get(bucket *bbolt.Bucket) ([]byte, error) {
+	missing := errors.New("it has no record")
+	if bucket == nil {
+		return nil, missing
+	}
+	owner, record := bucket.Get(ownerKey), bucket.Get(recordKey)
+	switch {
+	case owner != nil && record == nil && bucket.Tx().ID() > firstCommit, owner == nil && len(record) == 0:
+		return nil, missing
+	case owner != nil:
+		return joinFirstRecord(owner, record)
+	}
+	return bytes.Clone(record), nil
+}
+
+// firstCommit is the ID of a file's first transaction. In firstFormat, it wrote only the owner.
+const firstCommit = 2
 
 // Save writes the record in one transaction.
 func (b *boltFile) Save(record []byte) error {
@@ -91,7 +110,7 @@ func put(db *bbolt.DB, record []byte) error {
 		if err != nil {
 			return err
 		}
-		return b.Put(recordKey, record)
+		return errors.Join(b.Delete(ownerKey), b.Put(recordKey, record))
 	})
 }
 

@@ -25,9 +25,10 @@ import (
 const child = "CAULK_TEST_NODE"
 
 type childConfig struct {
-	Self  model.ID
-	Peers map[model.ID]string
-	Dir   string
+	Self     model.ID
+	Peers    map[model.ID]string
+	Dir      string
+	Upgraded *upgraded // nil: mark7 as it is
 }
 
 func TestMain(m *testing.M) {
@@ -56,6 +57,9 @@ func beChild(text string) error {
 		Trace: filepath.Join(c.Dir, "trace"), Timer: 30 * time.Millisecond,
 		Log: func(line string) { fmt.Fprintf(os.Stderr, "agent %d: %s\n", c.Self, line) },
 	}
+	if c.Upgraded != nil {
+		c.Upgraded.install(&config)
+	}
 	for i, l := range []*net.Listener{&config.Listener, &config.Clients} {
 		if *l, err = net.FileListener(os.NewFile(uintptr(3+i), "socket")); err != nil {
 			return err
@@ -65,6 +69,7 @@ func beChild(text string) error {
 	if err != nil {
 		return err
 	}
+	c.Upgraded.reach(restarted)
 	return n.Wait()
 }
 
@@ -107,7 +112,9 @@ func startProcesses(t *testing.T) *processes {
 	return p
 }
 
-func (p *processes) begin(id model.ID) {
+func (p *processes) begin(id model.ID) { p.beginAs(id, nil) }
+
+func (p *processes) beginAs(id model.ID, version *upgraded) {
 	p.t.Helper()
 	peers := map[model.ID]string{}
 	for other, address := range p.peers {
@@ -115,7 +122,7 @@ func (p *processes) begin(id model.ID) {
 			peers[other] = address
 		}
 	}
-	text, err := json.Marshal(childConfig{id, peers, p.dir})
+	text, err := json.Marshal(childConfig{id, peers, p.dir, version})
 	if err != nil {
 		p.t.Fatal(err)
 	}

@@ -29,6 +29,7 @@ type link struct {
 	dropped        int
 	busy           bool // the transport is sending a packet
 	failing        bool // the last call of Send returned an error
+	connected      bool // see PeerStatus
 }
 
 // message is a message to an agent or a client.
@@ -71,10 +72,17 @@ func (l *link) notify() {
 // run sends one packet after another, and repeats each until the transport accepts it.
 func (l *link) run(ctx context.Context) {
 	prefix := appendNumbers(l.n.identity(packetFormat, l.to).prefix(), int(l.n.c.Self), l.n.incarnation)
+	greetAfter := minPause
 	// Numbers start with the time, because an agent without a disk restarts with incarnation 0.
 	for number := int(time.Now().UnixNano()); ctx.Err() == nil; number++ {
-		packet, wait := l.next(appendNumbers(slices.Clip(prefix), number))
+		empty := appendNumbers(slices.Clip(prefix), number)
+		packet, wait := l.next(empty)
 		if packet == nil {
+			if l.needsGreeting() {
+				l.greet(ctx, empty)
+				wait = min(wait, greetAfter)
+				greetAfter = min(2*greetAfter, maxPause)
+			}
 			sleep(ctx, wait, l.wake)
 			continue
 		}
@@ -84,6 +92,23 @@ func (l *link) run(ctx context.Context) {
 			pause = min(2*pause, maxPause)
 		}
 	}
+}
+
+// needsGreeting reports whether the agent has an address at which it has not answered. A Transport of
+// the user gets only packets with messages.
+func (l *link) needsGreeting() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !l.connected && l.n.c.Peers[l.to] != ""
+}
+
+// greet sends a packet without messages, so that the status and the log of an idle node show
+// whether the other one runs, and accepts this one.
+func (l *link) greet(ctx context.Context, empty []byte) {
+	err := l.n.transport.Send(ctx, l.to, empty)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.connected = err == nil
 }
 
 // next appends the messages that are due to a packet. If there are none, it returns nil and the
@@ -109,6 +134,7 @@ func (l *link) sent(err error) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.failing = err != nil
+	l.connected = err == nil && (l.n.c.Transport != nil || l.n.c.Peers[l.to] != "")
 	if l.failing && l.n.c.System.Network == model.TCP { // with the connection, all messages are lost
 		l.waiting, l.bytes, l.busy = nil, 0, false
 		return true

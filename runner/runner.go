@@ -88,13 +88,14 @@ type Node struct {
 	machine *machine.Machine
 	node    model.Node
 	prefix  []byte // the start of packets to this node
-	owner   []byte // the start of its records
 	tracer  *tracer
 	log     *logger
 
-	storage   Storage
-	bolt      *boltFile // nil if there is another storage
-	transport Transport
+	storage     Storage
+	bolt        *boltFile // nil if there is another storage
+	header      []byte    // of its records, encoded
+	headerTypes int       // the machine's KnownTypes that the header describes
+	transport   Transport
 
 	inbox   *inbox
 	links   []*link        // to the other agents, in order of ID
@@ -114,6 +115,7 @@ type Node struct {
 
 // Start starts a node. It returns a one-line error, and closes the listeners, if the config is
 // invalid, a folder cannot be used, the storage fails, or its record belongs to another agent.
+// It migrates the record of an earlier version of the agent, or refuses it: see [model.Upgrader].
 func Start(c Config) (*Node, error) {
 	n, err := open(c)
 	if err != nil {
@@ -137,7 +139,8 @@ func open(c Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{c: c, machine: m, node: c.System.Node(c.Self), log: newLogger(c.Log), inbox: newInbox(&c.System), ended: make(chan struct{})}
-	n.prefix, n.owner, n.callers = n.identity(packetFormat, c.Self).prefix(), n.identity(recordFormat, c.Self).prefix(), newCallers(n)
+	n.prefix = n.identity(packetFormat, c.Self).prefix()
+	n.callers = newCallers(n)
 	n.killed, n.kill = context.WithCancel(context.Background())
 	n.stopping, n.stop = context.WithCancel(n.killed)
 	n.agent, n.tracer = &agent{n: n, Point: tracelog.Point{Agent: c.Self}}, &tracer{dir: c.Trace, log: n.log}
@@ -187,7 +190,7 @@ func (n *Node) serve() {
 		}
 	}
 	if n.c.Listener != nil {
-		n.ports = append(n.ports, newPort(n.c.Listener, "the port for agents", maxPacket, http.HandlerFunc(n.servePacket), n.log))
+		n.ports = append(n.ports, newPort(peerListener{n.c.Listener, n.log}, "the port for agents", maxPacket, http.HandlerFunc(n.servePacket), n.log))
 	}
 	if n.c.Clients != nil {
 		n.ports = append(n.ports, newPort(n.c.Clients, "the client port", maxBody, n.clientHandler(), n.log))

@@ -24,7 +24,7 @@ type Status struct {
 // PeerStatus describes a node's connection to another agent.
 type PeerStatus struct {
 	Agent     model.ID `json:"agent"`
-	Connected bool     `json:"connected"` // the last packet was sent without an error
+	Connected bool     `json:"connected"` // it has accepted the last packet; false before the first
 	Waiting   int      `json:"waiting"`   // messages in the queue
 	Dropped   int      `json:"dropped"`   // messages that were dropped because the queue was full
 }
@@ -44,7 +44,7 @@ func (a *agent) status() *Status {
 	}
 	for _, l := range n.links {
 		l.mu.Lock()
-		s.Peers = append(s.Peers, PeerStatus{l.to, !l.failing, len(l.waiting), l.dropped})
+		s.Peers = append(s.Peers, PeerStatus{l.to, l.connected, len(l.waiting), l.dropped})
 		s.Injected.Dropped += l.faults.injected.Dropped
 		s.Injected.Duplicated += l.faults.injected.Duplicated
 		s.Injected.Delayed += l.faults.injected.Delayed

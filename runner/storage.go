@@ -1,15 +1,11 @@
 package runner
 
 import (
-	"bytes"
-	"crypto/sha256"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
 	"github.com/caulk-go/caulk/internal/wholefile"
-	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // Storage stores one record, which must survive the end of the process. The default is a bbolt file
@@ -37,13 +33,6 @@ type Storage interface {
 // DiskName is the file name of the default storage.
 const DiskName = "node.db"
 
-// record is the content of a Storage.
-type record struct {
-	incarnation int            // of the current or last run
-	durable     tracelog.Point // the last step in the record
-	kept        []byte         // the persistent state; empty if the agent has none
-}
-
 // openStorage opens the storage, and reads its record.
 func (n *Node) openStorage() (r record, found bool, err error) {
 	n.storage = n.c.Storage
@@ -66,16 +55,8 @@ func (n *Node) openStorage() (r record, found bool, err error) {
 	if err != nil || text == nil {
 		return r, false, err
 	}
-	sum, rest := text[:min(len(text), sha256.Size)], text[min(len(text), sha256.Size):]
-	if want := sha256.Sum256(rest); !bytes.Equal(sum, want[:]) {
-		return r, false, damaged(name, errors.New("its checksum is wrong"))
-	}
-	d := decoder{rest: rest}
-	if err := n.identity(recordFormat, n.c.Self).check(d.bytes()); err != nil {
-		return r, false, fmt.Errorf("%s does not belong to this node: %w", name, err)
-	}
-	r = record{d.int(), tracelog.Point{Agent: n.c.Self, Incarnation: d.int(), Seq: d.int()}, bytes.Clone(d.rest)}
-	return r, true, nil
+	r, err = n.readRecord(name, text)
+	return r, true, err
 }
 
 func damaged(name string, why error) error {
@@ -87,9 +68,9 @@ func (n *Node) save(r record) error {
 	if n.storage == nil {
 		return nil
 	}
-	text := append(make([]byte, sha256.Size), n.owner...)
-	text = append(appendNumbers(text, r.incarnation, r.durable.Incarnation, r.durable.Seq), r.kept...)
-	sum := sha256.Sum256(text[sha256.Size:])
-	copy(text, sum[:])
-	return n.storage.Save(text)
+	if known := n.machine.KnownTypes(); n.header == nil || known != n.headerTypes {
+		n.header = lengthAndJSON(header{n.identity(recordFormat, n.c.Self), n.machine.Describe(n.c.Self)})
+		n.headerTypes = known
+	}
+	return n.storage.Save(r.encode(n.header))
 }

@@ -84,7 +84,7 @@ func TestForeignAndDamagedFiles(t *testing.T) {
 	other = s.c
 	other.System.Name = "bank"
 	refused(other, "it is for agent 1 of 3 of till, not for agent 1 of 3 of bank")
-	record := strings.Index(string(whole), "caulk/record/v1")
+	record := strings.Index(string(whole), recordFormat)
 	if record < 0 {
 		t.Fatal("the file does not say what it is")
 	}

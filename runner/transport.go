@@ -48,10 +48,7 @@ type identity struct {
 	Types  string         `json:"types"` // fingerprint of the types of the messages, or of the agent's state
 }
 
-const (
-	packetFormat = "caulk/packet/v1"
-	recordFormat = "caulk/record/v1"
-)
+const packetFormat = "caulk/packet/v1"
 
 func (n *Node) identity(format string, agent model.ID) identity {
 	types := n.machine.Messages
@@ -62,8 +59,10 @@ func (n *Node) identity(format string, agent model.ID) identity {
 }
 
 // prefix encodes the identity.
-func (i identity) prefix() []byte {
-	text, err := json.Marshal(i)
+func (i identity) prefix() []byte { return lengthAndJSON(i) }
+
+func lengthAndJSON(v any) []byte {
+	text, err := json.Marshal(v)
 	if err != nil {
 		panic(err) // impossible: only strings and numbers
 	}
@@ -81,12 +80,19 @@ func (i identity) check(text []byte) error {
 		return errors.New("it was not written by caulk")
 	case other.Format != i.Format:
 		return fmt.Errorf("its format is %q, not %s", shorten(other.Format, maxQuoted), i.Format)
+	case i.sameNode(other) == nil && other.Types != i.Types:
+		return errors.New("it comes from a build in which the agents have other types: use the same build")
+	}
+	return i.sameNode(other)
+}
+
+// sameNode returns an error unless other is the same agent of the same system.
+func (i identity) sameNode(other identity) error {
+	switch {
 	case other.Algo != i.Algo || other.Agent != i.Agent || other.Agents != i.Agents:
 		return fmt.Errorf("it is for agent %d of %d of %s, not for agent %d of %d of %s", other.Agent, other.Agents, shorten(other.Algo, maxQuoted), i.Agent, i.Agents, i.Algo)
 	case fmt.Sprint(other.Params) != fmt.Sprint(i.Params): // fmt sorts keys
 		return fmt.Errorf("its parameters are %s, not %v", shorten(fmt.Sprint(other.Params), maxQuoted), i.Params)
-	case other.Types != i.Types:
-		return errors.New("it comes from a build in which the agents have other types: use the same build")
 	}
 	return nil
 }

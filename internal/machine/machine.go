@@ -26,6 +26,9 @@ type Machine struct {
 	// States. If they are equal in two processes, each can decode the other's encodings.
 	Messages   string
 	StateTypes []string
+
+	bodies, states *canonical.Types // of the codecs
+	upgrades       []model.Upgrade  // by agent
 }
 
 // Limit is the time limit for a handler.

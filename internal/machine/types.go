@@ -31,7 +31,14 @@ func New(sys *model.System) (*Machine, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Machine{Sys: sys, Codecs: codecs}
+	m := &Machine{Sys: sys, Codecs: codecs, bodies: bodies, states: states}
+	for _, id := range sys.Population() {
+		u, err := upgradeOf(sys, id)
+		if err != nil {
+			return nil, err
+		}
+		m.upgrades = append(m.upgrades, u)
+	}
 	for i, v := range sys.Values {
 		if err := cmp.Or(bodies.Register(reflect.TypeOf(v)), states.Register(reflect.TypeOf(v))); err != nil {
 			return nil, fmt.Errorf("value %d of the system's Values: %w", i+1, err)
@@ -80,6 +87,10 @@ const (
 // discoverTypes adds the types that occur in states and messages during random walks. A value that
 // cannot be encoded, or a panic, ends a walk; the search or the runner reports such errors.
 func (m *Machine) discoverTypes() {
+	hasInterfaces := func(c *canonical.Codec) bool { return c.Schema().HasInterfaces() }
+	if !hasInterfaces(m.Body) && !slices.ContainsFunc(m.States, hasInterfaces) {
+		return
+	}
 	starts := m.Sys.AllStarts()
 	for i := range walks {
 		w := walk{Machine: m, rng: rand.New(rand.NewPCG(uint64(i), 0)), states: make([][]byte, len(m.Sys.Agents))}

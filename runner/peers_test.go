@@ -1,0 +1,55 @@
+package runner
+
+import (
+	"io"
+	"net"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+// A peer is connected only once it runs, also if there are no messages for it. One without an
+// address never is.
+func TestConnected(t *testing.T) {
+	third := openShop(t, func(c *Config) { c.Self = 3 })
+	s := newShop(t, func(c *Config) { c.Peers = map[model.ID]string{3: third.at} })
+	connected := func() [2]bool {
+		status, err := s.Status(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return [2]bool{status.Peers[0].Connected, status.Peers[1].Connected}
+	}
+	s.dropIn()
+	until(t, "a message to agent 2 is lost", func() bool { return s.logged("the address of agent 2 is unknown") > 0 })
+	if got := connected(); got != [2]bool{} {
+		t.Errorf("agents 2 and 3 never ran, and connected is %v", got)
+	}
+	third.serve()
+	until(t, "only agent 3 is connected", func() bool { return connected() == [2]bool{false, true} })
+	third.Stop()
+	if err := third.Wait(); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestOtherProtocolsAreLogged(t *testing.T) {
+	s := newShop(t, nil)
+	conn, err := net.Dial("tcp", s.at)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if _, err := io.WriteString(conn, "\x00\x00\x00\x2a"+`{"protocol":"caulk/peer/v1","algo":"till"}`); err != nil {
+		t.Fatal(err)
+	}
+	answer, err := io.ReadAll(conn)
+	if !strings.Contains(string(answer), `{"refused":`) || s.logged("speaks caulk/peer/v1, not caulk/packet/v1") != 1 {
+		t.Errorf("the first protocol is not logged, or is answered by %q, %v", answer, err)
+	}
+	s.post(s.identity("caulk/packet/v9", 1).prefix())
+	if s.logged(`its format is "caulk/packet/v9"`) != 1 {
+		t.Error("a later protocol is not logged")
+	}
+}

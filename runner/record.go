@@ -1,0 +1,169 @@
+package runner
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace/tracelog"
+)
+
+// A record consists of the SHA-256 of the rest; the header, as JSON after its length; the
+// incarnation; the incarnation and seq of the last durable step; and the persistent state.
+const (
+	recordFormat = "caulk/record/v2"
+	secondFormat = "caulk/record/v1" // the header has no description
+	firstFormat  = "caulk/node/v1"   // and is stored apart: see joinFirstRecord
+)
+
+// header says whose record it is, and how to read the state.
+type header struct {
+	identity
+	machine.Description
+}
+
+// record is the content of a Storage.
+type record struct {
+	incarnation int            // of the current or last run
+	durable     tracelog.Point // the last step in the record
+	kept        []byte         // the persistent state; nil if the agent had none
+}
+
+// encode returns the record with an encoded header.
+func (r record) encode(header []byte) []byte {
+	return seal(header, appendNumbers(nil, r.incarnation, r.durable.Incarnation, r.durable.Seq), r.kept)
+}
+
+func decodeRecord(text []byte) (h header, r record, err error) {
+	rest, err := unseal(text)
+	if err != nil {
+		return h, r, err
+	}
+	d := decoder{rest: rest}
+	if json.Unmarshal(d.bytes(), &h) != nil {
+		return h, r, errors.New("it has no header")
+	}
+	r = record{incarnation: d.int(), durable: tracelog.Point{Incarnation: d.int(), Seq: d.int()}}
+	if d.failed {
+		return h, r, errors.New("it is truncated")
+	}
+	r.kept = append(r.kept, d.rest...)
+	return h, r, nil
+}
+
+// seal returns the checksum of the parts, followed by them.
+func seal(parts ...[]byte) []byte {
+	text := bytes.Join(append([][]byte{make([]byte, sha256.Size)}, parts...), nil)
+	sum := sha256.Sum256(text[sha256.Size:])
+	copy(text, sum[:])
+	return text
+}
+
+// unseal is the inverse of seal.
+func unseal(text []byte) ([]byte, error) {
+	rest := text[min(len(text), sha256.Size):]
+	sum := sha256.Sum256(rest)
+	if !bytes.HasPrefix(text, sum[:]) {
+		return nil, errors.New("its checksum is wrong")
+	}
+	return rest, nil
+}
+
+// joinFirstRecord makes a record of the two values in a file of firstFormat. It returns nil if the node
+// ended before its first step was durable.
+func joinFirstRecord(owner, text []byte) ([]byte, error) {
+	var first struct {
+		identity
+		Schema string `json:"schema"`
+		States string `json:"states"`
+	}
+	if json.Unmarshal(owner, &first) != nil || first.Schema != firstFormat {
+		return nil, errors.New("it has no header")
+	}
+	if text == nil {
+		return nil, nil
+	}
+	rest, err := unseal(text)
+	if err != nil {
+		return nil, err
+	}
+	first.Format = firstFormat
+	first.Types = first.States
+	return seal(lengthAndJSON(first.identity), rest), nil
+}
+
+// readRecord returns a stored record as this version of the agent needs it. It writes nothing: the
+// next Save replaces the record as a whole, which makes a migration atomic.
+func (n *Node) readRecord(name string, text []byte) (record, error) {
+	h, r, err := decodeRecord(text)
+	if err != nil {
+		return r, damaged(name, err)
+	}
+	if h.Format != recordFormat && h.Format != secondFormat && h.Format != firstFormat {
+		return r, fmt.Errorf("%s has the format %q, and this caulk reads up to %s: use a later one", name, shorten(h.Format, maxQuoted), recordFormat)
+	}
+	if err := checkOwner(n, h.identity); err != nil {
+		return r, fmt.Errorf("%s does not belong to this node: %w", name, err)
+	}
+	r.durable.Agent = n.c.Self
+	if r.kept == nil {
+		if n.node.StateType().Size() == 0 {
+			r.kept = []byte{} // the state is empty, and not missing
+		}
+		return r, nil
+	}
+	r.kept, err = n.machine.Migrate(n.c.Self, r.kept, h.Types, h.Description)
+	now := n.identity(recordFormat, n.c.Self)
+	changed := h.Types != now.Types || h.Migrations != n.machine.Migrations(n.c.Self) || now.sameNode(h.identity) != nil
+	if err == nil && changed {
+		err = tryRestart(n, r)
+	}
+	if err != nil {
+		return r, fmt.Errorf("%s cannot be read by this version of the agent, and was not changed: %w", name, err)
+	}
+	if changed || h.Format != recordFormat {
+		n.log.printf("migrating %s, which another version has written", name)
+	}
+	return r, nil
+}
+
+// checkOwner returns an error unless the node may use the record of a node with an identity.
+func checkOwner(n *Node, stored identity) error {
+	now := n.identity(recordFormat, n.c.Self)
+	difference := now.sameNode(stored)
+	if difference == nil {
+		return nil
+	}
+	compatible, err := n.machine.Compatible(stored.public(), now.public())
+	if err != nil || compatible {
+		return err
+	}
+	return fmt.Errorf("%w: use the node's own data, or declare this Compatible in the agent's method Upgrade", difference)
+}
+
+// tryRestart returns an error if the agent cannot restart with a migrated state. The earlier version
+// can still use the record then.
+func tryRestart(n *Node, r record) error {
+	if !n.node.Persists() {
+		return nil
+	}
+	at := tracelog.Point{Agent: n.c.Self, Incarnation: max(n.c.Incarnation, r.incarnation+1)}
+	o, err := n.machine.Execute(&tracelog.Step{Point: at, Move: tracelog.Restart}, r.kept)
+	if panicked, ok := errors.AsType[*call.PanicError](err); ok {
+		return errors.New(panicked.Line())
+	}
+	if o.Halted {
+		return errors.New("the agent halts when it restarts with this state")
+	}
+	return err
+}
+
+func (i identity) public() model.Identity {
+	return model.Identity{Algo: i.Algo, Agent: i.Agent, Agents: i.Agents, Params: maps.Clone(i.Params)}
+}
