@@ -2,14 +2,12 @@ package cli
 
 import (
 	"encoding/json"
-	"fmt"
-	"os"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/internal/textfile"
 )
 
 // mergeCommand combines the reports of shards.
@@ -27,9 +25,9 @@ func mergeCommand() *command.Command {
 func merge(c *command.Call) error {
 	var reports []*explorer.Report
 	for _, name := range c.Args {
-		text, err := os.ReadFile(name)
+		text, err := textfile.Read(name, textfile.Report)
 		if err != nil {
-			return fmt.Errorf("cannot read %s: %w", name, wholefile.Bare(err))
+			return err
 		}
 		r := new(explorer.Report)
 		if json.Unmarshal(text, r) != nil || r.Schema != explorer.Schema || r.Shard.Of == 0 {

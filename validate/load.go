@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/internal/wholefile"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -84,29 +85,26 @@ func cannotRead(path string, err error) error {
 
 // load reads a file, up to a number of lines.
 func load(name string, lines int) (*segment, error) {
-	f, err := os.Open(name)
+	f, err := textfile.Open(name, textfile.Trace)
+	if errors.Is(err, textfile.ErrBinary) && hasNoLine(name) {
+		return nil, fmt.Errorf("%s is not a trace: %w", name, errNoHead)
+	}
 	if err != nil {
-		return nil, cannotRead(name, err)
+		return nil, err
 	}
 	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return nil, cannotRead(name, err)
-	}
-	var text io.Reader = f
-	if info.Mode().IsRegular() { // a running node can append more
-		text = io.LimitReader(f, info.Size())
-	}
-	reader := tracelog.NewReader(text)
+	reader := tracelog.NewReader(f)
 	first, err := reader.Next()
-	if errors.Is(err, io.EOF) || errors.Is(err, tracelog.ErrCut) {
-		err = errNoHead
-	}
-	if err != nil {
+	switch {
+	case errors.Is(err, io.EOF) || errors.Is(err, tracelog.ErrCut):
+		return nil, fmt.Errorf("%s is not a trace: %w", name, errNoHead)
+	case errors.As(err, new(*tracelog.FormatError)):
 		return nil, fmt.Errorf("%s is not a trace: %w", name, err)
+	case err != nil:
+		return nil, err
 	}
 	file, named := tracelog.ParseName(name)
-	s := &segment{head: *first.Head, number: first.Head.File, size: info.Size(), rotated: named && file.Rotation > 0}
+	s := &segment{head: *first.Head, number: first.Head.File, size: f.Size, rotated: named && file.Rotation > 0}
 	for err == nil && reader.Number() < lines {
 		var line tracelog.Line
 		if line, err = reader.Next(); err == nil {
@@ -116,8 +114,24 @@ func load(name string, lines int) (*segment, error) {
 	s.cut = errors.Is(err, tracelog.ErrCut)
 	if format, ok := errors.AsType[*tracelog.FormatError](err); ok {
 		s.addDefect(Place{name, format.Line}, "%s", format.Why)
-	} else if errors.As(err, new(*os.PathError)) {
-		return nil, cannotRead(name, err)
+	} else if err != nil && !s.cut && !errors.Is(err, io.EOF) {
+		return nil, err
 	}
 	return s, nil
+}
+
+// hasNoLine reports whether a file that is not text lacks a complete line. After a power failure,
+// a new file can consist of zeros.
+func hasNoLine(name string) bool {
+	info, err := os.Stat(name)
+	if err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	_, err = tracelog.NewReader(f).Next()
+	return errors.Is(err, tracelog.ErrCut)
 }

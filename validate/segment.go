@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/machine"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -29,6 +30,8 @@ type record struct {
 	tracelog.Step
 	place  Place
 	defect string // why the line cannot be checked; empty for a step
+
+	translation *machine.Translation // of its file
 }
 
 // last returns the seq of the last step.

@@ -36,7 +36,7 @@ func (c *checker) execute(r *record) error {
 	switch {
 	case err != nil:
 		return err
-	case c.Digest(r.Agent, o.After) != r.After:
+	case !r.translation.Matches(r.After, o.After):
 		return &mismatch{"the state after it is different", c.FormatState(r.Agent, o.After)}
 	case !machine.EqualSent(r.Sent, o.Sent):
 		return &mismatch{"it sends " + c.ListSent(r.Sent), "it sends " + c.ListSent(o.Sent)}
@@ -109,7 +109,7 @@ func (c *checker) stateBefore(cur *cursor, s *segment, r *record) ([]byte, error
 			return nil, &mismatch{"the state in the head of the file is not the one after the previous step", c.FormatState(r.Agent, state)}
 		}
 	}
-	if c.Digest(r.Agent, state) != r.Before {
+	if !r.translation.Matches(r.Before, state) {
 		return nil, &mismatch{"the state before it is not the one after the previous step", c.FormatState(r.Agent, state)}
 	}
 	return state, nil
@@ -143,7 +143,7 @@ func (c *checker) firstState(cur *cursor, s *segment, r *record) ([]byte, error)
 // one that the agent's last durable step persisted.
 func (c *checker) diskState(cur *cursor, s *segment, r *record) ([]byte, error) {
 	found := s.head.Kept
-	if found == nil || c.Digest(r.Agent, found) != r.Kept {
+	if found == nil || !r.translation.Matches(r.Kept, found) {
 		return nil, errors.New("the state on its disk is not the one in the head of the file")
 	}
 	if r.Durable == nil {

@@ -36,7 +36,7 @@ import (
 // Check validates traces of a system: the files that Setting lists. It calls
 // progress from time to time, unless that is nil, with the number of executed steps
 // and of all steps. It returns a one-line error if a file cannot be read, is not a
-// trace, or was written by a build with other types.
+// trace, or was written by a build with other types that no model.Layout describes.
 func Check(sys *model.System, files []string, progress func(done, of int)) (*Report, error) {
 	c, err := newChecker(sys, files)
 	if err != nil {
@@ -84,11 +84,11 @@ func newChecker(sys *model.System, files []string) (*checker, error) {
 		if err != nil {
 			return nil, err
 		}
-		switch err := sys.Has(s.head.Agent); {
-		case err != nil:
+		if err := sys.Has(s.head.Agent); err != nil {
 			return nil, fmt.Errorf("%s: it is of agent %d: %w", name, s.head.Agent, err)
-		case s.head.States != m.StateTypes[s.head.Agent-1] || s.head.Messages != m.Messages:
-			return nil, fmt.Errorf("%s: its states or messages have other types than in this build: use the build that wrote it", name)
+		}
+		if err := s.translate(m); err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 		agents[s.head.Agent] = append(agents[s.head.Agent], s)
 		c.total += len(s.steps)
