@@ -64,8 +64,12 @@ func explore(c *command.Call) error {
 	case unsaved != nil: // this does not change the exit status
 		c.Logf("%s", unsaved)
 	case file != "" && unfinished && !c.Bool("quiet"):
+		states := r.States
+		if saved, err := explorer.ReadCheckpoint(file); err == nil { // after a lost machine, the report can have fewer
+			states = saved.States
+		}
 		c.Logf("the search is saved in %s, with %s; to resume it:\n  %s",
-			file, printable.Plural(r.States, "state"), c.Shell("explore", "--resume", file, "--checkpoint", file))
+			file, printable.Plural(states, "state"), c.Shell("explore", "--resume", file, "--checkpoint", file))
 	}
 	return err
 }

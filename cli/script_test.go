@@ -71,6 +71,7 @@ func goEnvironment(t *testing.T) []string {
 	return []string{
 		"CAULK=" + root, "GOCACHE=" + cache, "GOMODCACHE=" + modules,
 		"GOFLAGS=-mod=mod", "GOPROXY=off", "GOTOOLCHAIN=local",
+		"GOSUMDB=off",              // no network: nothing is downloaded, and caulk's go.sum has verified the cache
 		"GORACE=atexit_sleep_ms=0", // or each program takes a second to end
 	}
 }
