@@ -26,6 +26,27 @@ func TestProgramIsWhatReadmeSays(t *testing.T) {
 	}
 }
 
+// Each part of the module, known by one of its strings, has a licence text that the README links.
+func TestLicences(t *testing.T) {
+	readme, err := os.ReadFile("README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for mark, name := range map[string]string{
+		"12.1.2": "graphviz", "rk_seed": "randomkit", "RBTreeCreate": "rbtree", "/accent3/": "apache-2.0",
+		"wasm_bridge": "go-graphviz", "expat_2.6.3": "expat", "__wasilibc": "wasi-libc",
+	} {
+		if !bytes.Contains(program, []byte(mark)) {
+			t.Errorf("graphviz.wasm no longer contains %s: check its licences", mark)
+		}
+		file := "licenses/" + name + ".txt"
+		text, err := os.ReadFile(file)
+		if err != nil || !bytes.Contains(text, []byte("WARRANT")) || !bytes.Contains(readme, []byte(file)) {
+			t.Errorf("%s is no licence text, or README.md does not link it: %v", file, err)
+		}
+	}
+}
+
 const small = `digraph { rankdir=LR; a -> b [label="there"]; b -> a [label="and back"]; }`
 
 func TestRenderIsTheSameEveryTime(t *testing.T) {
