@@ -17,6 +17,7 @@ import (
 	"github.com/caulk-go/caulk/algos/cache"
 	"github.com/caulk-go/caulk/algos/chandylamport"
 	"github.com/caulk-go/caulk/algos/gearman"
+	"github.com/caulk-go/caulk/algos/internal/former"
 	"github.com/caulk-go/caulk/algos/lww"
 	"github.com/caulk-go/caulk/algos/master"
 	"github.com/caulk-go/caulk/algos/mutex"
@@ -40,7 +41,7 @@ import (
 // All returns a new slice of all algorithms, in the order in which they are shown. Their
 // names are unique.
 func All() []model.Algorithm {
-	return slices.Concat([]model.Algorithm{
+	return former.Fields(slices.Concat([]model.Algorithm{
 		paxos.Mark0.Algorithm(),
 		paxos.Mark1.Algorithm(),
 		paxos.Mark2.Algorithm(),
@@ -69,5 +70,5 @@ func All() []model.Algorithm {
 		rsync.Algorithms(),
 		stream.Algorithms(),
 		zab.Algorithms(),
-	)
+	))
 }

@@ -9,12 +9,13 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/algos/internal/former"
 	"github.com/caulk-go/caulk/model"
 )
 
 // Algorithms lists the register, followed by its broken twin.
 func Algorithms() []model.Algorithm {
-	return []model.Algorithm{
+	return former.Fields([]model.Algorithm{
 		{
 			Name:    "lww",
 			Summary: "a replicated last-writer-wins register with logical clocks",
@@ -34,7 +35,7 @@ func Algorithms() []model.Algorithm {
 			Params:  []model.Param{replicas, writes, {Name: "skew", Doc: "how far the first replica's clock is ahead, in writes", Default: 2, Min: 0, Max: 9}},
 			Make:    register{physical: true}.system,
 		},
-	}
+	})
 }
 
 var (

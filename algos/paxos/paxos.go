@@ -37,6 +37,9 @@ type Variant struct {
 	Promise  Handler[Promise]
 	Accept   Handler[Accept]
 	Accepted Handler[Accepted]
+
+	// Deprecated: Use Bug and BugFlags.
+	Hole, HoleFlags string
 }
 
 // Handler handles one kind of message.
@@ -57,7 +60,7 @@ func (v Variant) with(other Variant) Variant {
 	if other.Accepted == nil {
 		other.Accepted = v.Accepted
 	}
-	return other
+	return other.withFormerNames()
 }
 
 // Fresh returns an idle agent with an empty store.
@@ -112,7 +115,8 @@ func (v Variant) Label(a Agent) string { return a.label() }
 // Algorithm is the variant's entry in the list of algorithms: three agents on
 // a bag, the first of them started with "x".
 func (v Variant) Algorithm() model.Algorithm {
-	return model.Algorithm{
+	v = v.withFormerNames()
+	a := model.Algorithm{
 		Name:      v.Name,
 		Summary:   v.Summary,
 		Doc:       v.Doc,
@@ -132,4 +136,5 @@ func (v Variant) Algorithm() model.Algorithm {
 			}
 		},
 	}
+	return a.WithFormerNames()
 }

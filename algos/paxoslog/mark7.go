@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/algos/internal/former"
 	"github.com/caulk-go/caulk/linear"
 	"github.com/caulk-go/caulk/model"
 )
@@ -24,7 +25,7 @@ func Algorithms() []model.Algorithm {
 	localRead := entry("mark7-localread", "mark7 whose master answers reads from its own store", localReadDoc,
 		"a master that has been replaced answers a read: a later read returns an older value",
 		server{readsLocally: true}, 2, "mark7")
-	return []model.Algorithm{a, twice, localRead}
+	return former.Fields([]model.Algorithm{a, twice, localRead})
 }
 
 const mark7Doc = `Mark4 decides one value. Here servers keep a log and decide one slot after the

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/algos/internal/former"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -72,7 +73,7 @@ func Algorithms() []model.Algorithm {
 		all[i].Source = source
 		all[i].Params = []model.Param{{Name: "values", Doc: "values that are pushed", Default: 2, Min: 1, Max: 5}}
 	}
-	return all
+	return former.Fields(all)
 }
 
 // system returns a system with this client and these kinds of messages.

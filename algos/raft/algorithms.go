@@ -1,6 +1,9 @@
 package raft
 
-import "github.com/caulk-go/caulk/model"
+import (
+	"github.com/caulk-go/caulk/algos/internal/former"
+	"github.com/caulk-go/caulk/model"
+)
 
 const (
 	paper        = `Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014), section 5`
@@ -9,7 +12,7 @@ const (
 
 // Algorithms lists Raft and its membership changes, each followed by its broken twins.
 func Algorithms() []model.Algorithm {
-	return []model.Algorithm{
+	return former.Fields([]model.Algorithm{
 		{
 			Name:    "raft",
 			Summary: "Raft: leader election and log replication",
@@ -64,7 +67,7 @@ func Algorithms() []model.Algorithm {
 			Params: bounds{candidates: 2, rivals: 1, terms: 3, entries: 2, removable: 2}.params(),
 			Make:   server{changesMembers: true, changesEarly: true}.system,
 		},
-	}
+	})
 }
 
 // deployed contains the bounds on a real network. They are needed because servers send

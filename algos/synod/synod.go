@@ -24,6 +24,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/algos/internal/former"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -34,11 +35,13 @@ const (
 
 // Marks lists mark4 to mark6, each followed by its broken twins.
 func Marks() []model.Algorithm {
-	return slices.Concat(mark4Algorithms(), mark5Algorithms(), mark6Algorithms())
+	return former.Fields(slices.Concat(mark4Algorithms(), mark5Algorithms(), mark6Algorithms()))
 }
 
 // Algorithms lists paxossynod, its broken twins, and paxosregister.
-func Algorithms() []model.Algorithm { return append(paxossynodAlgorithms(), paxosregister()) }
+func Algorithms() []model.Algorithm {
+	return former.Fields(append(paxossynodAlgorithms(), paxosregister()))
+}
 
 // Message is a message between agents.
 type Message = model.Message[Body]

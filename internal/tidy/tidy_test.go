@@ -44,14 +44,25 @@ func TestPackages(t *testing.T) {
 	}
 }
 
-// checkMethods limits types to 25 methods of their own.
+// checkMethods limits types to 25 methods of their own. Deprecated ones cannot be removed, and do
+// not count.
 func checkMethods(t *testing.T, p *packages.Package) {
 	for _, name := range p.Types.Scope().Names() {
 		if p.Name == "model" && name == "node" {
 			continue // it has a method or two for each optional interface of an agent
 		}
-		if typ, ok := p.Types.Scope().Lookup(name).Type().(*types.Named); ok && typ.Obj().Name() == name && typ.NumMethods() > 25 {
-			t.Errorf("%s has %d methods, more than 25: split it by its purposes", typ, typ.NumMethods())
+		typ, ok := p.Types.Scope().Lookup(name).Type().(*types.Named)
+		if !ok || typ.Obj().Name() != name {
+			continue
+		}
+		methods := 0
+		for m := range typ.Methods() {
+			if filepath.Base(p.Fset.Position(m.Pos()).Filename) != "deprecated.go" {
+				methods++
+			}
+		}
+		if methods > 25 {
+			t.Errorf("%s has %d methods, more than 25: split it by its purposes", typ, methods)
 		}
 	}
 }

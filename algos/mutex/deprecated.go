@@ -1,0 +1,6 @@
+package mutex
+
+// Asker is the former name of Process.
+//
+// Deprecated: Use [Process].
+type Asker = Process
