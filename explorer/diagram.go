@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // observedTransitions is the maximum number of transitions for which labels are collected without a
@@ -33,6 +33,7 @@ func (r *drawer) addLabels(report *Report) error {
 	}
 	if r.opts.Graph != NoGraph {
 		report.Diagram = r.diagram(report, seen)
+		report.Diagram.Failure = failureOf(report)
 	}
 	return nil
 }
@@ -74,7 +75,7 @@ func (r *drawer) diagram(report *Report, o *observation) *Diagram {
 		note = "The search ended early: the diagram may be incomplete."
 	}
 	if why := r.whyPartial(o); why != "" {
-		near := r.vicinity(r.shown)
+		near := r.vicinity()
 		states, o = near, r.observe(near)
 		switch {
 		case near.whole:
@@ -87,15 +88,64 @@ func (r *drawer) diagram(report *Report, o *observation) *Diagram {
 	}
 	var d *Diagram
 	if r.opts.Graph == StateGraph {
-		d = r.stateDiagram(states)
+		d = r.stateDiagram(states, report.Violation)
 	} else {
-		d = o.diagram()
-		if r.shown != nil {
-			d.MarkPath(r.names.State(r.shown.Start.Agents), report.Violation.Path)
-		}
+		d = r.labelDiagram(o, report.Violation)
 	}
 	d.Note = note
 	return d
+}
+
+// labelDiagram returns the diagram of labels, with the path to the violation, if there is one.
+func (r *drawer) labelDiagram(o *observation, v *Violation) *Diagram {
+	var names []string
+	for _, st := range r.pathStates() {
+		names = append(names, o.node(st.State).Name)
+	}
+	d := o.diagram()
+	if names != nil {
+		d.markPath(names, v.Path)
+	}
+	return d
+}
+
+// pathStates returns the states on the path to the violation, or nil. The search may not have seen
+// all of them, because the report can show the moves in another order.
+func (r *drawer) pathStates() []drawnState {
+	if r.shown == nil {
+		return nil
+	}
+	states := []drawnState{{State: r.shown.Start}}
+	for i, m := range r.shown.Moves {
+		states = append(states, drawnState{State: r.Sys.After(states[i].State, m), depth: i + 1})
+	}
+	return states
+}
+
+// failureOf returns Diagram.Failure.
+func failureOf(report *Report) string {
+	v := report.Violation
+	if v == nil {
+		var sentences []string
+		for _, p := range report.Properties {
+			if p.Verdict == NotReached {
+				sentences = append(sentences, fmt.Sprintf("The property %q is not reached in any state.", p.Name))
+			}
+		}
+		return strings.Join(sentences, " ")
+	}
+	when := fmt.Sprintf("after move %d", len(v.Path))
+	switch {
+	case len(v.Path) == 0:
+		when = "at the start"
+	case v.LoopFrom != nil:
+		when = "by an infinite run" // the reason says which moves repeat
+	}
+	reason, _, _ := strings.Cut(v.Reason, "\n")
+	if limit := report.TimeoutLimit; limit != nil {
+		reason += fmt.Sprintf("; this rests on --max-timeouts %d: try --max-timeouts unlimited", *limit)
+	}
+	return fmt.Sprintf("The property %q is violated %s: %s", v.Property, when, reason)
 }
 
 // whyPartial returns why a diagram cannot show all states, or "" if it can.
@@ -142,37 +192,4 @@ func (d *Diagram) sortEdges() {
 	slices.SortFunc(d.Edges, func(a, b Edge) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To), cmp.Compare(a.Label, b.Label))
 	})
-}
-
-// MarkPath marks the nodes and edges on a path, as far as the diagram contains them.
-func (d *Diagram) MarkPath(start string, path []trace.Step) {
-	nodes := map[string]int{}
-	for i := range d.Nodes {
-		nodes[d.Nodes[i].Name] = i
-	}
-	pass := func(label string) int {
-		i, drawn := nodes[label]
-		if !drawn {
-			return -1
-		}
-		d.Nodes[i].OnPath = true
-		return i
-	}
-	from := pass(start)
-	for _, step := range path {
-		if step.State == "" { // a handler panics there
-			return
-		}
-		to := pass(step.State)
-		d.markEdge(from, to, step.Label)
-		from = to
-	}
-}
-
-func (d *Diagram) markEdge(from, to int, label string) {
-	for i := range d.Edges {
-		if e := &d.Edges[i]; e.From == from && e.To == to && e.Label == label {
-			e.OnPath = true
-		}
-	}
 }

@@ -129,32 +129,3 @@ type Violation struct {
 	Start map[model.ID]string `json:"start,omitzero"`
 	State string              `json:"state"` // label of the last state
 }
-
-// Diagram is a transition diagram of the explored states.
-type Diagram struct {
-	Starts []int // indexes of nodes, in the order of the start states
-	Nodes  []Node
-	Edges  []Edge
-	Note   string // what the diagram leaves out, and why; can be empty
-}
-
-// Node is a label or, in a diagram of states, a system state. Labels are sorted by Name, and states
-// by their distance from the start.
-type Node struct {
-	Name         string   // unique: the label, or s0, s1 and so on for states
-	Label        string   // of the system state
-	InFlight     []string // messages on the network, in a diagram of states
-	Halted       bool     // an agent is halted
-	Inconsistent bool     // a state with this label violates an always property
-	Terminal     bool     // a state with this label has no moves, and is neither halted nor inconsistent
-	OnPath       bool     // on the path to the violation
-	More         bool     // edges from here were left out
-}
-
-// Edge is a move between two different nodes. Edges are sorted by From, To and Label.
-type Edge struct {
-	From, To int // indexes of nodes
-	Label    string
-	Kind     model.MoveKind
-	OnPath   bool // on the path to the violation
-}

@@ -18,8 +18,8 @@ type drawnState struct {
 	expanded, bad bool
 }
 
-// stateDiagram returns a diagram with a node for each system state, sorted by distance.
-func (r *drawer) stateDiagram(all visited) *Diagram {
+// drawnStates returns the visited states and those of the path, sorted by distance.
+func (r *drawer) drawnStates(all visited) []drawnState {
 	var states []drawnState
 	all.Expanded(func(f *global.State, depth int, bad bool) {
 		states = append(states, drawnState{f.Clone(), depth, !bad && !r.Sys.Halted(*f) && !r.Checker.Beyond(f), bad})
@@ -27,9 +27,21 @@ func (r *drawer) stateDiagram(all visited) *Diagram {
 	all.Unexpanded(func(f *global.State, depth int, bad bool) {
 		states = append(states, drawnState{f.Clone(), depth, false, bad})
 	})
+	for _, st := range r.pathStates() {
+		if !slices.ContainsFunc(states, func(known drawnState) bool { return known.Equal(st.State) }) {
+			states = append(states, st)
+		}
+	}
 	slices.SortFunc(states, func(a, b drawnState) int {
 		return cmp.Or(cmp.Compare(a.depth, b.depth), r.Sys.Compare(a.State, b.State))
 	})
+	return states
+}
+
+// stateDiagram returns a diagram with a node for each system state, and the path to the violation,
+// if there is one.
+func (r *drawer) stateDiagram(all visited, v *Violation) *Diagram {
+	states := r.drawnStates(all)
 	index := map[string]int{}
 	for i, st := range states {
 		index[st.Key()] = i
@@ -57,8 +69,12 @@ func (r *drawer) stateDiagram(all visited) *Diagram {
 		}
 	}
 	d.sortEdges()
-	if r.shown != nil {
-		r.markStates(d, index)
+	var names []string
+	for _, st := range r.pathStates() {
+		names = append(names, d.Nodes[index[st.Key()]].Name)
+	}
+	if names != nil {
+		d.markPath(names, v.Path)
 	}
 	return d
 }
@@ -78,24 +94,4 @@ func (r *drawer) stateNode(i int, st drawnState) Node {
 		n.InFlight = append(n.InFlight, r.names.Move(global.Move{Agent: int(r.Sys.Messages[m].To) - 1, Message: int(m)}))
 	}
 	return n
-}
-
-// markStates marks the path to the violation. Some of its states can be missing, because the report can
-// show it in another order than the search.
-func (r *drawer) markStates(d *Diagram, index map[string]int) {
-	pass := func(f global.State) int {
-		i, found := index[f.Key()]
-		if !found {
-			return -1
-		}
-		d.Nodes[i].OnPath = true
-		return i
-	}
-	at, from := r.shown.Start, pass(r.shown.Start)
-	for _, m := range r.shown.Moves {
-		at = r.Sys.After(at, m)
-		to := pass(at)
-		d.markEdge(from, to, r.names.Move(m))
-		from = to
-	}
 }

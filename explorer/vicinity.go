@@ -20,7 +20,7 @@ const vicinitySize = 500
 
 // vicinity computes the vicinity with a new search, without reduction. It uses little memory. Errors of
 // user code in states that the first search did not reach do not affect the report.
-func (r *drawer) vicinity(path *global.Path) *vicinity {
+func (r *drawer) vicinity() *vicinity {
 	defer func(err error) { r.Checker.Err = err }(r.Checker.Err)
 	v := &vicinity{}
 	known := map[string]bool{}
@@ -30,13 +30,8 @@ func (r *drawer) vicinity(path *global.Path) *vicinity {
 			v.states = append(v.states, drawnState{State: f, depth: depth, bad: r.Checker.IsInconsistent(&f)})
 		}
 	}
-	if path != nil {
-		at := path.Start
-		add(at, 0)
-		for i, m := range path.Moves {
-			at = r.Sys.After(at, m)
-			add(at, i+1)
-		}
+	for _, st := range r.pathStates() {
+		add(st.State, st.depth)
 	}
 	most := len(v.states) + vicinitySize
 	for _, f := range r.Starts {

@@ -9,8 +9,8 @@
 //	dark red            inconsistent: a property that must always hold is violated
 //	dark red in orange  some states with this label are inconsistent, others have a halted agent
 //	double border       terminal: no moves are possible, and nothing is wrong
-//	thick, arrows too   the path to the violation
-//	red arrow           a fault, such as a wipe; it does not influence the layout
+//	thick, arrows too   the path to the violation: every move, with its number in the report
+//	red arrow           a fault, such as a wipe; only on the path does it influence the layout
 package graphviz
 
 import (
@@ -30,24 +30,22 @@ import (
 // DOT writes the diagram as a digraph, one statement in each line: the start states, the other
 // nodes in order, and the edges in order of their sources. Nodes are identified by name, not by
 // number. So a new node does not change the lines of other nodes, and changes of a diagram under
-// version control are small.
+// version control are small. The number of a move of the path is the xlabel of its edge.
 //
 // DOT panics if names of nodes are not unique, or an edge refers to a missing node. It returns
 // errors of the writer.
 func DOT(w io.Writer, d *explorer.Diagram) error {
-	return pictureOf(d).write(w, acrossPage)
+	return withPath(d).write(w, acrossPage)
 }
 
 // picture is a diagram, or a comparison of two diagrams.
 type picture struct {
 	explorer.Diagram
 	compared bool
+	faded    bool   // arrows that are not on the path are pale
 	nodeIs   []mark // of a comparison; otherwise all are zero
 	edgeIs   []mark
-}
-
-func pictureOf(d *explorer.Diagram) *picture {
-	return &picture{Diagram: *d, nodeIs: make([]mark, len(d.Nodes)), edgeIs: make([]mark, len(d.Edges))}
+	numbers  map[int]int // of the moves of the path, by edge; nil if their labels contain them
 }
 
 // direction is the main direction of the arrows.
@@ -113,8 +111,8 @@ func (p *picture) write(w io.Writer, to direction) error {
 	// Graphviz has no fonts here, but it knows the widths of Helvetica. For a list of fonts, it uses
 	// the widths of Times, which is narrower.
 	graph := attributes{"rankdir": string(to), "nodesep": "0.2", "ranksep": "0.35"}
-	if p.Note != "" {
-		maps.Copy(graph, attributes{"label": noteLabel(p.Note), "labelloc": "t", "labeljust": "l", "fontname": "Helvetica", "fontsize": "12"})
+	if p.Failure != "" || p.Note != "" {
+		maps.Copy(graph, attributes{"label": caption(p.Failure, p.Note), "labelloc": "t", "labeljust": "l", "fontname": "Helvetica", "fontsize": "12"})
 	}
 	s.add("graph", graph)
 	s.add("node", attributes{
@@ -131,6 +129,12 @@ func (p *picture) write(w io.Writer, to direction) error {
 	for i := range p.Edges {
 		e := &p.Edges[i]
 		a := edgeAttributes(e, to)
+		if number := p.numbers[i]; number > 0 {
+			a["xlabel"] = fmt.Sprintf(`"%d."`, number)
+		}
+		if p.faded && !e.OnPath {
+			fade(a, e)
+		}
 		if p.compared {
 			p.edgeIs[i].paintEdge(a, e)
 		}
@@ -194,8 +198,10 @@ func edgeAttributes(e *explorer.Edge, to direction) attributes {
 		a["label"] = quote(label)
 	}
 	if e.Kind.Fault() {
-		// Faults lead back to earlier states, and would reverse the layout.
-		a["color"], a["fontcolor"], a["constraint"] = "red3", "red3", "false"
+		a["color"], a["fontcolor"] = "red3", "red3"
+		if !e.OnPath { // most faults lead back to earlier states, and would reverse the layout
+			a["constraint"] = "false"
+		}
 	}
 	if e.OnPath {
 		a["penwidth"] = bold

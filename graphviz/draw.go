@@ -21,12 +21,16 @@ const (
 	pageHeight = 900
 )
 
+// maxPathNodes limits the time for the layout of a path, which can be longer than a page.
+const maxPathNodes = 1000
+
 // SVG draws the diagram as an SVG element, which can be a file or a part of an HTML page. The
 // output is deterministic.
 //
 // If a diagram is too large for a screen, SVG draws only a part that a page of 1400 by 900
-// pixels can contain: the violating path, up to 40 nodes, and what is near it. The drawing describes
-// what is missing. Moves between the same two nodes share an arrow. Long, narrow diagrams can lead
+// pixels can contain: the violating path, and what is near it. A long path exceeds the page; only
+// above 1,000 nodes is its beginning left out. The drawing describes what is missing.
+// Moves between the same two nodes share an arrow. Long, narrow diagrams can lead
 // down the page.
 //
 // The first call takes about a second and 50 MB, to compile Graphviz, and later ones a few
@@ -73,9 +77,9 @@ func (p *picture) draw(ctx context.Context, w io.Writer, asPNG bool) error {
 
 // fit lays out as much of the picture as fits on a page. It returns DOT and SVG.
 func (p *picture) fit(ctx context.Context) (dot, svg []byte, err error) {
-	least := max(1, min(len(p.focus()), maxNodes)) // the minimum number of nodes
-	part := p.part(maxNodes, maxEdges)
-	for last := false; ; {
+	least := max(1, min(len(p.focus()), maxPathNodes)) // the minimum number of nodes
+	part := p.part(max(least, maxNodes), maxEdges)
+	for last := len(part.Nodes) <= least; ; {
 		dot, svg, err = part.render(ctx, acrossPage)
 		width, height := measure(svg)
 		if err == nil && width > pageWidth && (height <= pageHeight || last) {

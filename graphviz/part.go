@@ -60,7 +60,8 @@ func (p *picture) omittedNote(size, focus int) string {
 
 // subset returns the picture with some of the nodes.
 func (p *picture) subset(kept []int) *picture {
-	part := &picture{compared: p.compared}
+	part := &picture{compared: p.compared, faded: p.faded}
+	part.Failure = p.Failure
 	index := map[int]int{}
 	for _, i := range slices.Sorted(slices.Values(kept)) {
 		index[i] = len(part.Nodes)
@@ -144,7 +145,7 @@ func reachable(from []int, next [][]int, listed []bool) []int {
 }
 
 const (
-	maxLabels  = 4  // maximum number of moves in the label of an arrow
+	maxLabels  = 4  // maximum number of moves in the label of an arrow that is not on the path
 	labelWidth = 48 // maximum number of characters in a line of a label
 )
 
@@ -156,7 +157,7 @@ func (p *picture) mergeArrows() *picture {
 		fault, onPath bool
 		is            mark
 	}
-	m := &picture{Diagram: p.Diagram, compared: p.compared, nodeIs: p.nodeIs}
+	m := &picture{Diagram: p.Diagram, compared: p.compared, faded: p.faded, nodeIs: p.nodeIs}
 	m.Nodes, m.Edges = slices.Clone(p.Nodes), nil
 	for i := range m.Nodes {
 		m.Nodes[i].Label = wrapText(m.Nodes[i].Label, labelWidth)
@@ -176,7 +177,7 @@ func (p *picture) mergeArrows() *picture {
 		labels[at] = append(labels[at], wrapText(e.Label, labelWidth))
 	}
 	for i, list := range labels {
-		if more := len(list) - maxLabels; more > 1 {
+		if more := len(list) - maxLabels; more > 1 && !m.Edges[i].OnPath {
 			list = append(list[:maxLabels], fmt.Sprintf("and %d more", more))
 		}
 		m.Edges[i].Label = strings.Join(list, "\n")

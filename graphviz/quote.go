@@ -60,9 +60,15 @@ func nodeLabel(n *explorer.Node) string {
 	return `"` + label + `"`
 }
 
-// noteLabel returns a text as a DOT string with left-aligned lines.
-func noteLabel(text string) string {
-	return `"` + strings.ReplaceAll(escape(wrapText(text, 90)), `\n`, `\l`) + `\l"`
+// caption returns paragraphs as a DOT string with left-aligned lines. It omits empty ones.
+func caption(paragraphs ...string) string {
+	label := ""
+	for _, text := range paragraphs {
+		for line := range strings.Lines(wrapText(text, 90)) {
+			label += escape(strings.TrimSuffix(line, "\n")) + `\l`
+		}
+	}
+	return `"` + label + `"`
 }
 
 // wrapText splits a text into lines with a maximum number of characters.
