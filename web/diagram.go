@@ -3,12 +3,15 @@ package web
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
 	"github.com/caulk-go/caulk/stepper"
+	"github.com/caulk-go/caulk/trace"
 )
 
 // diagramRequest asks for the diagram of labels. If it is too large to read, the answer is the
@@ -36,6 +39,9 @@ const (
 	maxEdges = 240
 )
 
+// maxDiagramMoves limits the moves of the path in a diagram, which is drawn again after each move.
+const maxDiagramMoves = 100
+
 func (s *server) diagram(ctx context.Context, q diagramRequest) (*diagramAnswer, error) {
 	p, err := s.locate(ctx, q.pathRequest)
 	if err != nil {
@@ -52,8 +58,40 @@ func (s *server) diagram(ctx context.Context, q diagramRequest) (*diagramAnswer,
 	return &diagramAnswer{SVG: b.String(), Part: ways != nil, Ways: ways}, nil
 }
 
-// diagram returns the whole diagram or, if that is too large, a part and the ways to its labels.
+// diagram returns the result of labels, with the path to the position and its failures.
 func (p *position) diagram(ctx context.Context, tooLarge bool) (*explorer.Diagram, map[string]way, error) {
+	d, ways, err := p.labels(ctx, tooLarge)
+	if err != nil {
+		return nil, nil, err
+	}
+	d.MarkPath(p.Stepper.Label(p.Start), p.Steps())
+	if earlier := len(d.Path) - maxDiagramMoves; earlier > 0 {
+		clear(d.Path[:earlier]) // the others keep their numbers
+		d.Note = fmt.Sprintf("Only the last %d moves are numbered.", maxDiagramMoves)
+	}
+	d.Failure, err = p.caption()
+	return d, ways, err
+}
+
+// caption returns what fails at the position, or "".
+func (p *position) caption() (string, error) {
+	if p.at.IsZero() {
+		return fmt.Sprintf("The handler of move %d panics.", len(p.Made)), nil
+	}
+	failures, err := p.failures()
+	var sentences []string
+	for _, f := range failures {
+		if f.Property == "" {
+			sentences = append(sentences, f.String())
+		} else {
+			sentences = append(sentences, fmt.Sprintf("The property %q is violated: %s", f.Property, f.Reason))
+		}
+	}
+	return strings.Join(sentences, ". "), err
+}
+
+// labels returns the whole diagram or, if that is too large, a part and the ways to its labels.
+func (p *position) labels(ctx context.Context, tooLarge bool) (*explorer.Diagram, map[string]way, error) {
 	if tooLarge {
 		return p.surroundings()
 	}
@@ -62,7 +100,7 @@ func (p *position) diagram(ctx context.Context, tooLarge bool) (*explorer.Diagra
 		return nil, nil, err
 	}
 	d := r.Diagram
-	if d == nil || !exhaustive(r) || len(d.Nodes) > maxNodes || len(d.Edges) > maxEdges {
+	if d == nil || !exhaustive(r) || len(d.Nodes) > maxNodes || len(d.Edges) > maxEdges || p.leaves(d) {
 		return p.surroundings()
 	}
 	for i := range d.Nodes { // the page marks its own path
@@ -74,11 +112,18 @@ func (p *position) diagram(ctx context.Context, tooLarge bool) (*explorer.Diagra
 	return d, nil, nil
 }
 
-// surroundings returns the part of the diagram with the last moves of the path and the moves that are
+// leaves reports whether the path has a label that a diagram lacks: users can go on after a
+// violation, where the search stops.
+func (p *position) leaves(d *explorer.Diagram) bool {
+	return slices.ContainsFunc(p.Steps(), func(s trace.Step) bool {
+		return s.State != "" && !slices.ContainsFunc(d.Nodes, func(n explorer.Node) bool { return n.Name == s.State })
+	})
+}
+
+// surroundings returns the part of the diagram with the path and the moves that are
 // possible now, and a way to each label. A Stepper makes it, so that states have the same names as
 // on the page.
 func (p *position) surroundings() (*explorer.Diagram, map[string]way, error) {
-	const lastMoves, maxLabels = 6, 24
 	d, ways := &explorer.Diagram{Starts: []int{0}}, map[string]way{}
 	visit := func(st stepper.State, w way) int {
 		label := p.Stepper.Label(st)
@@ -106,11 +151,13 @@ func (p *position) surroundings() (*explorer.Diagram, map[string]way, error) {
 		}
 		return e.To
 	}
-	first := max(0, len(p.Made)-lastMoves)
+	first := max(0, len(p.Made)-maxDiagramMoves)
 	at := visit(p.State(first), way{Keep: first})
 	for i, c := range p.Made[first:] {
 		at = follow(at, c, way{Keep: first + i + 1})
 	}
+	const maxSuccessors = 20
+	maxLabels := len(d.Nodes) + maxSuccessors
 	choices, err := p.choices()
 	for _, c := range choices {
 		if len(d.Nodes) < maxLabels {

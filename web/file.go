@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/caulk-go/caulk/graphviz"
 	"github.com/caulk-go/caulk/trace"
@@ -37,9 +38,8 @@ func (s *server) file(ctx context.Context, q fileRequest) (*fileAnswer, error) {
 			return nil, err
 		}
 		if ways != nil {
-			d.Note = "This is the part around the state that the page showed. caulk explore --dot FILE writes the whole diagram."
+			d.Note = strings.TrimSpace(d.Note + " This is the part around the state that the page showed. caulk explore --dot FILE writes the whole diagram.")
 		}
-		d.MarkPath(p.Stepper.Label(p.Start), p.Steps())
 		if q.As == "dot" {
 			err = graphviz.DOT(&b, d)
 			return &fileAnswer{p.sys.Name + ".dot", "text/vnd.graphviz", b.String()}, err

@@ -71,9 +71,10 @@ func record(ctx context.Context, c Config, sys *model.System, r *explorer.Report
 	if err != nil {
 		return nil, err
 	}
-	this := *algorithm
+	this := algorithm.WithFormerNames()
 	if len(to.Path) == 0 || !strings.Contains(c.Flags, this.BugFlags) {
-		this.Bug = "" // the page does not show it
+		//lint:ignore SA1019 it would restore Bug
+		this.Bug, this.Hole = "", "" // the page does not show it
 	}
 	c.Algorithms = []model.Algorithm{this}
 	c.System = func(context.Context, []string) (model.System, error) { return *sys, nil }
@@ -82,8 +83,8 @@ func record(ctx context.Context, c Config, sys *model.System, r *explorer.Report
 	if err != nil {
 		return nil, err
 	}
-	var drawing bytes.Buffer
-	if err := graphviz.SVG(ctx, &drawing, r.Diagram); err != nil {
+	drawing, err := p.drawReport(ctx, r)
+	if err != nil {
 		return nil, err
 	}
 	answers, ways := map[string]any{}, map[string]way{}
@@ -108,9 +109,21 @@ func record(ctx context.Context, c Config, sys *model.System, r *explorer.Report
 		key += "\n" + next.Label + " " + next.Body
 	}
 	to.Path = steps
-	answers["find"] = findAnswer{found: to, Says: verdict}
-	answers["diagram"] = diagramAnswer{SVG: drawing.String(), Ways: ways}
+	answers["find"] = findAnswer{found: to, Says: verdict, Caveat: caveatOf(r)}
+	answers["diagram"] = diagramAnswer{SVG: drawing, Ways: ways}
 	answers["algorithms"] = s.catalogue()
 	answers["doc/"+this.Name] = this.Doc
 	return answers, nil
+}
+
+// drawReport returns the diagram of a report as SVG, with the path to the position.
+func (p *position) drawReport(ctx context.Context, r *explorer.Report) (string, error) {
+	d := *r.Diagram
+	if r.Violation == nil && len(p.Made) > 0 { // the report has not marked the path to a halted agent
+		d.Nodes, d.Edges = slices.Clone(d.Nodes), slices.Clone(d.Edges)
+		d.MarkPath(p.Stepper.Label(p.Start), p.Steps())
+	}
+	var svg bytes.Buffer
+	err := graphviz.SVG(ctx, &svg, &d)
+	return svg.String(), err
 }

@@ -47,12 +47,15 @@ func TestFile(t *testing.T) {
 	b.do(chromedp.Navigate(explored(t, 1, "--algo", "mark2", "--wipe", "3")))
 	b.says("agents 2 and 3 are idle at n=0 with different stores")
 	b.moves(4)
+	b.numbered("1,2,3,4")
+	b.until(`document.getElementById('diagram').textContent.includes('"consistent" is violated')`)
 	b.until("document.querySelector('#diagram .here title').textContent === 'L1I0I0'")
 	b.until("[...document.querySelectorAll('#path small')].every((s) => s.scrollWidth <= s.clientWidth)") // nothing is cut off
 	b.do(chromedp.Click("#path li:nth-child(2) button"))
 	b.label("R1I0P1")
 	b.do(chromedp.Click("#redo"))
 	b.moves(2)
+	b.numbered("1,2")
 	b.do(chromedp.Click("#again"))
 	b.moves(0)
 	b.do(chromedp.Click("#play"))
@@ -76,4 +79,5 @@ func TestFileWithoutViolation(t *testing.T) {
 	b.do(chromedp.Navigate(explored(t, 0, "--algo", "mark1")))
 	b.says("agent 3 is halted")
 	b.moves(3)
+	b.numbered("1,2,3")
 }

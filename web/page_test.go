@@ -13,6 +13,12 @@ func (b *browser) moves(n int) {
 	b.until(fmt.Sprintf("document.querySelectorAll('#path li:not(.ahead)').length === %d", n+1))
 }
 
+// numbered waits for the diagram to highlight the moves with these numbers.
+func (b *browser) numbered(want string) {
+	b.t.Helper()
+	b.until("[...document.querySelectorAll('#diagram .edge.passed text')].map((t) => parseInt(t.textContent)).sort().join() === '" + want + "'")
+}
+
 // Moves by mouse and by key, undo, the violation, a link, and the diagram.
 func TestPage(t *testing.T) {
 	address := serve(t, "--algo", "mark2", "--wipe", "3")
@@ -36,6 +42,8 @@ func TestPage(t *testing.T) {
 	b.label("L1I0I0")
 	b.says("agents 2 and 3 are idle at n=0 with different stores")
 	b.until("document.querySelector('#properties .bad').textContent === 'consistent fails here'")
+	b.numbered("1,2,3,4")
+	b.until(`document.getElementById('diagram').textContent.includes('"consistent" is violated')`)
 
 	// The address alone restores it, in a tab that knows nothing.
 	link, err := chromedp.Run(b.ctx, chromedp.Location())

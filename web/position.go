@@ -6,6 +6,7 @@ import (
 
 	"github.com/kballard/go-shellquote"
 
+	"github.com/caulk-go/caulk/internal/renamed"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
@@ -79,7 +80,7 @@ func (s *server) locate(ctx context.Context, q pathRequest) (*position, error) {
 		if err != nil {
 			return nil, err
 		}
-		choice, err := stepper.Find(choices, m.Label, m.Body)
+		choice, err := renamed.Find(&p.sys, choices, m.Label, m.Body)
 		if err != nil {
 			return nil, fmt.Errorf("move %d of the link, %s, is not possible: the algorithm or the setting has changed", i+1, m.Label)
 		}

@@ -10,21 +10,23 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
 
 // findRequest asks for the shortest path from the start to a violation or, if there is none,
-// to a halted agent; to a terminal state; or to a label.
+// to a halted agent; to a terminal state; or to a label. Or it asks for random moves from here.
 type findRequest struct {
 	pathRequest
-	To    string // violation, end or label
+	To    string // violation, end, label or random
 	Label string
 }
 
 type findAnswer struct {
 	found          // without a path if there is none
 	Says   string  // a message about the search; may be empty
+	Caveat string  // what the result rests on; may be empty
 	Others []found // a path to each unhandled message
 }
 
@@ -37,6 +39,9 @@ type found struct {
 }
 
 func (s *server) find(ctx context.Context, q findRequest) (*findAnswer, error) {
+	if q.To == "random" {
+		return s.randomWalk(ctx, q.pathRequest)
+	}
 	sys, err := s.system(ctx, q.pathRequest)
 	if err != nil {
 		return nil, err
@@ -51,23 +56,39 @@ func (s *server) find(ctx context.Context, q findRequest) (*findAnswer, error) {
 		sys.Properties = []model.Property{notLabelled(&sys, q.Label)}
 		says, nothing = "the shortest path to "+q.Label, "no state has the label "+q.Label
 	default:
-		return nil, fmt.Errorf("field To must be violation, end or label, not %q", q.To)
+		return nil, fmt.Errorf("field To must be violation, end, label or random, not %q", q.To)
 	}
 	r, err := search(ctx, sys, explorer.Options{})
 	if err != nil {
 		return nil, err
 	}
+	a := s.resultOf(&sys, r, q.To, says, nothing)
+	a.Caveat = caveatOf(r)
+	return a, nil
+}
+
+// caveatOf returns the limit on timeouts that the result of a search rests on, or "".
+func caveatOf(r *explorer.Report) string {
+	if r.TimeoutLimit == nil {
+		return ""
+	}
+	return fmt.Sprintf("this rests on the limit of %s: try --max-timeouts unlimited", printable.Plural(int64(*r.TimeoutLimit), "timeout"))
+}
+
+// resultOf returns the answer for a report. says is the message if there is a path, and nothing if
+// there is none.
+func (s *server) resultOf(sys *model.System, r *explorer.Report, to, says, nothing string) *findAnswer {
 	switch v := r.Violation; {
 	case v != nil:
-		return &findAnswer{found: foundOf(&sys, v), Says: says}, nil
-	case q.To != "label" && r.Halted > 0 && (r.Verdict == explorer.Holds || r.Verdict == explorer.Untested):
-		return unhandled(&sys, r, nothing), nil
-	case q.To == "violation" && r.Verdict == explorer.Untested:
+		return &findAnswer{found: foundOf(sys, v), Says: says}
+	case to != "label" && r.Halted > 0 && (r.Verdict == explorer.Holds || r.Verdict == explorer.Untested):
+		return unhandled(sys, r, nothing)
+	case to == "violation" && r.Verdict == explorer.Untested:
 		nothing = r.WhyUntested()
-	case q.To == "violation" && r.Verdict != explorer.Violated && exhaustive(r):
-		return &findAnswer{Says: s.notFound(r, nothing) + "; " + r.Allowed()}, nil
+	case to == "violation" && r.Verdict != explorer.Violated && exhaustive(r):
+		return &findAnswer{Says: s.notFound(r, nothing) + "; " + r.Allowed()}
 	}
-	return &findAnswer{Says: s.notFound(r, nothing)}, nil
+	return &findAnswer{Says: s.notFound(r, nothing)}
 }
 
 // foundOf returns the path to a violation.

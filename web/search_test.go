@@ -45,6 +45,33 @@ func TestPlacesSayWhatIsWrong(t *testing.T) {
 	}
 }
 
+// A random walk continues the path. After a failure it begins at the start.
+func TestRandomWalk(t *testing.T) {
+	address := serve(t)
+	const moved = `"Path":[{"Label":"{Prepare;1->3;n=1}"}],"To":"random"}`
+	_, path := found(t, address, `{"Flags":"--algo mark3",`+moved)
+	if len(path) < 2 || path[0].(map[string]any)["Label"] != "{Prepare;1->3;n=1}" {
+		t.Errorf("the walk does not continue the path: %v", path)
+	}
+	_, path = found(t, address, `{"Flags":"--algo mark0",`+moved) // every move halts an agent
+	if len(path) != 1 {
+		t.Errorf("the walk continues after a failure: %v", path)
+	}
+}
+
+// The whole diagram and a part both have every move of the path.
+func TestDiagramHasThePath(t *testing.T) {
+	address := serve(t)
+	for _, part := range []bool{false, true} {
+		place, path := found(t, address, fmt.Sprintf(`{"Flags":"--algo mark4-forgets","To":"violation","As":"dot","Part":%t}`, part))
+		_, file := ask(t, address+"api/file", place, nil)
+		dot := fmt.Sprint(file["Content"])
+		if len(path) != 8 || strings.Count(dot, "xlabel") != 8 || !strings.Contains(dot, `\"agreement\" is violated`) {
+			t.Errorf("part %t: the diagram lacks one of %d moves, or the property:\n%s", part, len(path), dot)
+		}
+	}
+}
+
 // The diagram of a large system is that around the state that is shown, and knows the
 // way to each of its labels.
 func TestNeighbourhood(t *testing.T) {

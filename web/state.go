@@ -191,6 +191,7 @@ type fieldAnswer struct {
 	Name, Value string // the name is empty if the state is not a struct
 	Changed     bool
 	Was         string // the old value, if it has changed
+	formerField
 }
 
 // fields returns the fields of a value before and after a move, in the words of paths.
@@ -203,7 +204,7 @@ func fields(before, after any) []fieldAnswer {
 	for _, f := range canonical.Brief(after) {
 		switch was := old[f.Name]; {
 		case was != f.Text:
-			list = append(list, fieldAnswer{f.Name, f.Text, true, was})
+			list = append(list, fieldAnswer{f.Name, f.Text, true, was, formerFieldOf(f.Name, before, after)})
 		case !f.Zero:
 			list = append(list, fieldAnswer{Name: f.Name, Value: f.Text})
 		}

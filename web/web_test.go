@@ -103,6 +103,9 @@ func TestAnswers(t *testing.T) {
 		{"find", `{"Flags":"--algo mark2 --wipe 3","To":"violation"}`, 200, "Path", "Wipe 3"},
 		{"find", `{"Flags":"--algo mark2","To":"violation"}`, 200, "Says", "every property holds, in all 73 states; no faults were allowed: try --faults"},
 		{"find", `{"Flags":"--algo raft-forgetsvote","To":"violation"}`, 200, "Says", "every property holds, in all 92 states"},
+		{"find", `{"Flags":"--algo raft --max-timeouts 1","To":"violation"}`, 200, "Caveat", "rests on the limit of 1 timeout"},
+		{"state", `{"Flags":"--algo mark4","Path":[{"Label":"{Prepare;1->3;n=1}"},{"Label":"{Promise;3->1;n=1}"}]}`, 200, "Path", "{Promise;3->1;n=1 -}"}, // a former label
+		{"state", `{"Flags":"--algo mark4","Path":[{"Label":"{Prepare;1->3;n=1}"},{"Label":"{Promise;3->1;n=1 -}"}]}`, 200, "Agents", `"Within":["Ballot`},
 		{"find", `{"Flags":"--algo mark1","To":"violation"}`, 200, "Path", "{Accept;1->3;n=1}"},
 		{"find", `{"Flags":"--algo mark1","To":"violation"}`, 200, "Others", "L1 on Promise n=1"},
 		{"find", `{"Flags":"--algo mark1","To":"end"}`, 200, "Others", "I0 on Accept n=1"},
@@ -110,7 +113,7 @@ func TestAnswers(t *testing.T) {
 		{"find", `{"Flags":"--algo mark2","To":"label","Label":"I1I1I1"}`, 200, "Says", "I1I1I1"},
 		{"find", `{"Flags":"--algo mark2","To":"label","Label":"nowhere"}`, 200, "Says", "no state has the label nowhere"},
 		{"find", `{"Flags":"--algo alternatingbit --param resends=0","To":"violation"}`, 200, "Run", `{"LoopFrom":0,"Property":"everything is confirmed"}`},
-		{"find", `{"Flags":"--algo mark2","To":"the moon"}`, 422, "error", "To must be violation, end or label"},
+		{"find", `{"Flags":"--algo mark2","To":"the moon"}`, 422, "error", "To must be violation, end, label or random"},
 		{"file", `{"Flags":"--algo mark2 --wipe 3","As":"dot"}`, 200, "Content", "digraph"},
 		{"file", `{"Flags":"--algo twophase --param managers=5","As":"dot"}`, 200, "Content", "This is the part around the state that the page showed"},
 		{"file", `{"Flags":"--algo mark0","Path":[{"Label":"{Prepare;1->3;n=1}"}],"As":"path"}`, 200, "Content", `"caulk/path/v1"`},

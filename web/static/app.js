@@ -18,6 +18,8 @@ function say(text, bad) {
   $("status").classList.toggle("bad", Boolean(bad));
 }
 
+const withCaveat = (text, caveat) => (caveat && !text.includes(caveat) ? `${text}; ${caveat}` : text);
+
 // latest sends a request, and cancels the one before. It returns undefined if it is cancelled
 // itself, if the same request is pending, and after an error, which it shows.
 async function latest(what, where, extra) {
@@ -36,7 +38,7 @@ async function latest(what, where, extra) {
 }
 
 // go shows a position. The message says appears if the state has no failures.
-async function go(next, says) {
+async function go(next, says, caveat) {
   const answer = await latest("state", next);
   if (!answer) return false;
   const same = !state || location.hash === link(next); // no new entry in the browser's history
@@ -52,7 +54,7 @@ async function go(next, says) {
   show(state, position, fullPath, make, jump);
   about(position.flags);
   const wrong = state.Wrong || [];
-  say(wrong.join("; ") || says || story(state), wrong.length > 0);
+  say(withCaveat(wrong.join("; ") || says || story(state), caveat), wrong.length > 0);
   showSequence(state.Sequence);
   showDiagram(position, state, go, find);
   return true;
@@ -66,7 +68,7 @@ async function find(to, label) {
   say("searching …");
   const a = await latest("find", position, { To: to, Label: label || "" });
   if (!a) return;
-  if (!a.Path) return say(a.Says);
+  if (!a.Path) return say(withCaveat(a.Says, a.Caveat));
   const others = a.Others || [];
   $("others").hidden = others.length === 0;
   $("others").replaceChildren(...others.map((o) => {
@@ -77,23 +79,7 @@ async function find(to, label) {
   return visit(a, a.Says);
 }
 
-// wander makes up to 20 random moves that change something, until there is a failure. If there is
-// no such move, it begins at the start state.
-async function wander() {
-  const movesAt = (at) => ((at.Wrong || []).length ? [] : at.Moves.filter((m) => !m.Idle));
-  let at = state, to = { ...position, run: null };
-  for (let n = 0; n < 20; n++) {
-    const moves = movesAt(at);
-    if (!moves.length && n) break;
-    const next = moves.length ? [...to.path, named(moves[Math.floor(Math.random() * moves.length)])] : [];
-    to = { ...to, path: next };
-    at = await latest("state", to);
-    if (!at) return;
-  }
-  return go(to);
-}
-
-const visit = (found, says) => go({ ...position, start: found.Start, path: found.Path, run: found.Run }, says);
+const visit = (found, says) => go({ ...position, start: found.Start, path: found.Path, run: found.Run }, says, found.Caveat);
 
 // play repeats the moves that were undone, or all from the start, one after another. It stops
 // at the next call, or when the user does something else.
@@ -150,7 +136,7 @@ const commands = {
   Home: () => position.path.length && jump(0),
   v: () => find("violation"),
   e: () => find("end"),
-  r: wander,
+  r: () => find("random"),
   s: () => choose(position.flags),
   play,
 };

@@ -51,12 +51,12 @@ export const isLarge = (position) => large.has(diagramKey(position));
 
 // diagramOf returns a diagram from the cache or from the server.
 async function diagramOf(position, signal) {
-  const key = () => (isLarge(position) ? link(position) : diagramKey(position));
-  if (cache.has(key())) return cache.get(key());
+  const key = link(position);
+  if (cache.has(key)) return cache.get(key);
   $("drawn").textContent = "drawing …";
   const d = await ask("diagram", position, { Part: isLarge(position) }, signal);
   if (d.Part) large.add(diagramKey(position));
-  cache.set(key(), d);
+  cache.set(key, d);
   while (cache.size > cacheSize) cache.delete(cache.keys().next().value);
   return d;
 }
@@ -83,7 +83,7 @@ function fill(d, position, go, find) {
 // mark highlights the current state and the path in the diagram.
 function mark(state) {
   const passed = [state.Begins, ...state.Path.map((m) => m.Leads)];
-  const taken = new Set(state.Path.map((m, i) => `${passed[i]}->${passed[i + 1]} ${m.Label}`));
+  const made = (text) => Number(/^\s*(\d+)\. /.exec(text.textContent)?.[1]) <= state.Path.length; // a file also shows later moves
   for (const node of $("diagram").querySelectorAll(".node")) {
     const label = node.querySelector("title").textContent;
     node.classList.toggle("here", label === state.Label);
@@ -91,7 +91,7 @@ function mark(state) {
     node.ariaCurrent = label === state.Label ? "true" : null;
   }
   for (const edge of $("diagram").querySelectorAll(".edge")) {
-    edge.classList.toggle("passed", taken.has(edge.querySelector("title").textContent + " " + (edge.querySelector("text")?.textContent || "")));
+    edge.classList.toggle("passed", [...edge.querySelectorAll("text")].some(made));
   }
   fit($("diagram"));
 }
