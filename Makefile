@@ -14,17 +14,28 @@ DIAGRAMS := mark0 mark1 mark2 mark2b mark3 mark1/3 mark2/3 mark2b/3 mark3/3
 # Every module of the repository, by its folder. Those in testdata are data.
 MODULES = $(patsubst %/go.mod,%,$(shell find . -name go.mod -not -path '*/testdata/*' | sort))
 
-.PHONY: check fmt vet cross purity staticcheck modules nested race test weakhash update pictures clicks bench compare diagrams pages
+# The modules with code within the main one, such as examples/etcdraft.
+NESTED = $(filter-out . ./tools,$(MODULES))
+
+# analyse runs a checker on all code and tests: those of every module, and those behind build tags.
+define analyse
+	$(1) ./...
+	$(1) -tags caulk ./service/...
+	$(1) -tags weakhash ./explorer/...
+	@for m in $(NESTED); do echo "in $$m"; (cd $$m && $(1) ./...) || exit; done
+endef
+
+.PHONY: check fmt vet cross purity staticcheck modules nested upgrade record race test weakhash update pictures clicks bench compare diagrams pages
 .NOTPARALLEL: # two cores are soon busy, and output that is mixed is hard to read
 
-check: fmt vet cross purity staticcheck modules nested race test weakhash ## the whole gate
+check: fmt vet cross purity staticcheck modules nested upgrade race test weakhash ## the whole gate
 
-fmt: ## gofmt has nothing to change
+fmt: ## gofmt has nothing to change, in any module
 	@files=$$(gofmt -l .) || exit; \
 	if [ -n "$$files" ]; then echo "not formatted, run gofmt -w:" $$files >&2; exit 1; fi
 
 vet:
-	go vet ./...
+	$(call analyse,go vet)
 
 cross: ## the command compiles for other systems; TestPlatforms checks all code for all of them
 	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/caulk
@@ -34,22 +45,27 @@ purity: ## the handlers of all algorithms and examples are pure, by their source
 	go run ./cmd/caulk-vet ./algos/... ./examples/...
 
 staticcheck:
-	$(TOOL) staticcheck ./...
+	$(call analyse,"$(shell $(TOOL) -n staticcheck)")
 
 modules: ## every go.mod and go.sum lists what is used, and nothing else
 	@for m in $(MODULES); do echo "go -C $$m mod tidy -diff"; go -C $$m mod tidy -diff || exit; done
 
-nested: ## vet and the quick tests of the modules within the main one, such as examples/etcdraft
-	@for m in $(filter-out . ./tools,$(MODULES)); do \
-		echo "go -C $$m test ./..."; \
-		go -C $$m vet ./... && go -C $$m test ./... || exit; \
-	done
+nested: ## the quick tests of the other modules
+	@for m in $(NESTED); do echo "go -C $$m test ./..."; go -C $$m test ./... || exit; done
+
+# The test builds the checkout, which the cache of test results does not notice.
+upgrade: ## the programs and files of every release still work: docs/upgrading.md
+	CAULK_LONG=1 go test -count=1 -run '^TestUpgradeGate$$' ./internal/release/gate
+
+record: ## make record RELEASE=v0.2.0 [CHECKOUT=FOLDER]: record a release for make upgrade
+	$(if $(RELEASE),,$(error name the release: make record RELEASE=v0.2.0))
+	go test -count=1 -timeout 30m -run '^TestRecord$$' ./internal/release/gate -release '$(RELEASE)' -checkout '$(abspath $(or $(CHECKOUT),.))'
 
 race: ## the quick tests of what runs in several goroutines, under the race detector
 	go test -race -timeout 20m $(CONCURRENT)
 
-test: ## all tests, the long ones too
-	CAULK_LONG=1 go test -timeout 20m ./...
+test: ## all tests, the long ones too, except that of make upgrade
+	CAULK_LONG=1 go test -timeout 20m -skip '^TestUpgradeGate$$' ./...
 
 weakhash: ## the search with a hash that tells almost no two states apart finds the same
 	CAULK_LONG=1 go test -tags weakhash -run 'Agree|Golden|Random|Copies' -skip Reduced ./explorer

@@ -1,0 +1,228 @@
+// Package gate tests the two promises of docs/upgrading.md: programs written for a release keep
+// working, and files stored by a release still open.
+//
+// Each folder of testdata/releases is the record of a release: its Go API, files that it has
+// stored, and facts that were observed by using it. The gate makes the same observations with this
+// checkout. Every recorded fact must still be true, unless the release's exceptions.txt lists the
+// difference. The gate needs no Git history.
+package gate
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/internal/longtest"
+)
+
+const (
+	root     = "../../.."
+	releases = "testdata/releases"
+)
+
+var (
+	toRecord = flag.String("release", "", "record the release with this name")
+	checkout = flag.String("checkout", root, "the folder with the source of the release to record")
+)
+
+// facts maps a question, such as "explore --algo VALUE", to the answer of a version, such as
+// "accepted". Both are one line.
+type facts map[string]string
+
+// aspect is something that users rely on.
+type aspect struct {
+	name  string
+	needs string // a package that early releases do not have; can be empty
+
+	// store writes files to the folder of the subject. It can be nil.
+	store func(s subject)
+
+	// observe returns the facts of a version. Deprecated names are in no list or help text, so it
+	// also asks the recorded questions.
+	observe func(s subject, recorded facts) facts
+}
+
+var aspects = []aspect{
+	{name: "commands", observe: observeCommands},
+	{name: "algorithms", observe: observeAlgorithms},
+	{name: "reports", observe: observeReports},
+	{name: "types", observe: observeTypes},
+	{name: "routes", observe: observeRoutes},
+	{name: "paths", store: storePaths, observe: observePaths},
+	{name: "checkpoints", store: storeCheckpoints, observe: observeCheckpoints},
+	{name: "traces", store: storeTraces, observe: observeTraces},
+	{name: "nodes", store: storeNodes, observe: observeNodes},
+	{name: "tests", store: storeTests, observe: observeTests},
+	{name: "live", needs: "live", store: storeLive, observe: observeLive},
+	{name: "service", needs: "service", store: storeService, observe: observeService},
+}
+
+// TestUpgradeGate has a subtest for each release and aspect, such as 02006a8/paths.
+func TestUpgradeGate(t *testing.T) {
+	longtest.Require(t)
+	v := build(t, root)
+	for _, record := range glob(t, releases, "*") {
+		t.Run(filepath.Base(record), func(t *testing.T) {
+			t.Run("api", func(t *testing.T) {
+				report(t, record, "api", v.in(t, "").apiChanges(record))
+			})
+			for _, file := range glob(t, record, "facts/*.txt") {
+				name := strings.TrimSuffix(filepath.Base(file), ".txt")
+				a := aspects[slices.IndexFunc(aspects, func(a aspect) bool { return a.name == name })]
+				t.Run(name, func(t *testing.T) {
+					recorded := readFacts(t, file)
+					report(t, record, name, recorded.changes(a.observe(v.in(t, a.folder(record)), recorded)))
+				})
+			}
+		})
+	}
+}
+
+// TestRecord records a release. It adds what the record lacks, and replaces nothing.
+func TestRecord(t *testing.T) {
+	if *toRecord == "" {
+		t.Skip("make record RELEASE=NAME records a release")
+	}
+	v := build(t, *checkout)
+	record := absolute(t, filepath.Join(releases, *toRecord))
+	check(t, os.MkdirAll(filepath.Join(record, "facts"), 0o755))
+	t.Run("api", func(t *testing.T) { v.in(t, "").recordAPI(record) })
+	for _, a := range aspects {
+		file := filepath.Join(record, "facts", a.name+".txt")
+		if exists(file) || !exists(filepath.Join(v.source, a.needs)) {
+			continue
+		}
+		t.Run(a.name, func(t *testing.T) {
+			if a.store != nil && !exists(a.folder(record)) {
+				s := v.in(t, "")
+				a.store(s)
+				check(t, os.CopyFS(a.folder(record), os.DirFS(s.dir)))
+			}
+			found := a.observe(v.in(t, a.folder(record)), nil)
+			if len(found) == 0 || strings.Contains(found.String(), refused) {
+				t.Fatalf("the release itself does not work:\n%s", found)
+			}
+			check(t, os.WriteFile(file, []byte(found.String()), 0o644))
+		})
+	}
+}
+
+// folder returns the folder of the aspect's stored files, or "" if it has none.
+func (a aspect) folder(record string) string {
+	if a.store == nil {
+		return ""
+	}
+	return filepath.Join(record, a.name)
+}
+
+// report fails the test unless the changes are exactly the exceptions for an aspect of a release.
+func report(t *testing.T, record, aspect string, changes []string) {
+	var excepted []string
+	if file := filepath.Join(record, "exceptions.txt"); exists(file) {
+		for _, line := range lines(read(t, file)) {
+			if change, ok := strings.CutPrefix(line, aspect+": "); ok {
+				excepted = append(excepted, change)
+			}
+		}
+	}
+	for _, change := range changes {
+		if !slices.Contains(excepted, change) {
+			t.Errorf("this breaks users: %s: %s", aspect, change)
+		}
+	}
+	for _, change := range excepted {
+		if !slices.Contains(changes, change) {
+			t.Errorf("this exception is not needed: %s: %s", aspect, change)
+		}
+	}
+}
+
+// changes describes the facts that are no longer true, in order.
+func (f facts) changes(now facts) []string {
+	var list []string
+	for _, question := range slices.Sorted(maps.Keys(f)) {
+		switch answer, known := now[question]; {
+		case !known:
+			list = append(list, question+": removed")
+		case answer != f[question]:
+			list = append(list, fmt.Sprintf("%s: changed from %s to %s", question, f[question], answer))
+		}
+	}
+	return list
+}
+
+func TestChanges(t *testing.T) {
+	recorded := facts{"kept": "1", "renamed": "2", "typed": "number"}
+	got := recorded.changes(facts{"kept": "1", "added": "2", "typed": "string"})
+	if want := []string{"renamed: removed", "typed: changed from number to string"}; !slices.Equal(got, want) {
+		t.Errorf("the changes are %q, want %q", got, want)
+	}
+}
+
+const separator = " => "
+
+func (f facts) String() string {
+	var b strings.Builder
+	for _, question := range slices.Sorted(maps.Keys(f)) {
+		b.WriteString(question + separator + f[question] + "\n")
+	}
+	return b.String()
+}
+
+func readFacts(t *testing.T, file string) facts {
+	f := facts{}
+	for _, line := range lines(read(t, file)) {
+		question, answer, _ := strings.Cut(line, separator)
+		f[question] = answer
+	}
+	return f
+}
+
+func lines(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' })
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func read(t *testing.T, file string) string {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	check(t, err)
+	return string(data)
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+func absolute(t *testing.T, path string) string {
+	path, err := filepath.Abs(path)
+	check(t, err)
+	return path
+}
+
+// glob returns the absolute paths that match a pattern in a folder. There must be one.
+func glob(t *testing.T, dir, pattern string) []string {
+	t.Helper()
+	paths, err := fs.Glob(os.DirFS(dir), pattern)
+	if len(paths) == 0 {
+		t.Fatalf("there is no %s in %s: %v", pattern, dir, err)
+	}
+	for i := range paths {
+		paths[i] = absolute(t, filepath.Join(dir, paths[i]))
+	}
+	return paths
+}

@@ -1,0 +1,191 @@
+package gate
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+)
+
+// server is a running process of caulk serve or caulk node.
+type server struct {
+	t       *testing.T
+	process *exec.Cmd
+	url     string
+}
+
+// start starts a process, whose errors go to the log of the test.
+func (s subject) start(process *exec.Cmd) server {
+	process.Stderr = s.t.Output()
+	check(s.t, process.Start())
+	started := server{t: s.t, process: process}
+	s.t.Cleanup(started.kill)
+	return started
+}
+
+func (s server) kill() {
+	_ = s.process.Process.Kill() // it may have ended
+	_ = s.process.Wait()
+}
+
+const patience = time.Minute
+
+// ask sends a request, "METHOD PATH" or "METHOD PATH BODY". It repeats it while the server is not
+// ready, for example during an election.
+func (s server) ask(request string) (status int, answer string) {
+	s.t.Helper()
+	parts := append(strings.SplitN(request, " ", 3), "")
+	client := http.Client{Timeout: patience}
+	for start := time.Now(); ; {
+		q, err := http.NewRequest(parts[0], s.url+parts[1], strings.NewReader(parts[2]))
+		check(s.t, err)
+		q.Header.Set("Content-Type", "application/json")
+		r, err := client.Do(q)
+		check(s.t, err)
+		body, err := io.ReadAll(r.Body)
+		r.Body.Close()
+		check(s.t, err)
+		if r.StatusCode < http.StatusServiceUnavailable || time.Since(start) > patience {
+			return r.StatusCode, string(body)
+		}
+	}
+}
+
+func (s subject) serve() server {
+	process := s.command(s.program, "serve", "--addr", "127.0.0.1:0")
+	stdout, err := process.StdoutPipe()
+	check(s.t, err)
+	page := s.start(process)
+	url, err := bufio.NewReader(stdout).ReadString('\n')
+	check(s.t, err)
+	page.url = strings.TrimRight(url, "/\n")
+	return page
+}
+
+// nodes starts three nodes, with their data in ALGORITHM/data-ID. They inherit their sockets, so
+// that no other process can take a port, and early requests wait.
+func (s subject) nodes(algorithm, timer string) []server {
+	if runtime.GOOS == "windows" {
+		s.t.Skip("a process cannot inherit a socket")
+	}
+	const count = 3
+	var sockets []*os.File // for peers, and then for clients
+	var addresses []string
+	for range 2 * count {
+		listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+		check(s.t, err)
+		defer listener.Close()
+		socket, err := listener.File()
+		check(s.t, err)
+		defer socket.Close()
+		sockets = append(sockets, socket)
+		addresses = append(addresses, listener.Addr().String())
+	}
+	var nodes []server
+	for i := range count {
+		words := fmt.Sprintf("node --algo %s --id %d --data %[1]s/data-%[2]d --timer %s --listen fd:3 --clients fd:4", algorithm, i+1, timer)
+		for peer := range count {
+			if peer != i {
+				words += fmt.Sprintf(" --peer %d=%s", peer+1, addresses[peer])
+			}
+		}
+		process := s.command(s.program, strings.Fields(words)...)
+		process.ExtraFiles = []*os.File{sockets[i], sockets[count+i]}
+		node := s.start(process)
+		node.url = "http://" + addresses[count+i]
+		nodes = append(nodes, node)
+	}
+	return nodes
+}
+
+// observeRoutes returns the status of requests to every route, and the fields of the answers.
+func observeRoutes(s subject, _ facts) facts {
+	const position = `"Flags":"--algo mark2 --wipe 3","Start":0,"Path":[{"Label":"{Prepare;1->3;n=1}"},{"Label":"{Promise;3->1;n=1}"},{"Label":"{Accept;1->2;n=1}"},{"Label":"Wipe 3"}]`
+	found := s.serve().answers(
+		`GET /api/algorithms`,
+		`GET /api/doc/mark2`,
+		`POST /api/state {"Flags":"--algo abd"}`,
+		`POST /api/state {`+position+`}`,
+		`POST /api/find {"Flags":"--algo mark1","To":"violation"}`,
+		`POST /api/find {"Flags":"--algo master-duel","To":"violation"}`,
+		`POST /api/find {"Flags":"--algo mark3","To":"end"}`,
+		`POST /api/find {"Flags":"--algo mark3","To":"label","Label":"I1I1I1"}`,
+		`POST /api/find {"Flags":"--algo mark3","To":"random"}`,
+		`POST /api/diagram {"Flags":"--algo mark0","Part":true}`,
+		`POST /api/file {"As":"path",`+position+`}`,
+		`POST /api/file {"As":"test","Expr":"",`+position+`}`,
+		`POST /api/file {"As":"dot",`+position+`}`,
+		`POST /api/file {"As":"svg","Flags":"--algo mark0"}`,
+	)
+	maps.Copy(found, s.nodes("mark7", "300ms")[0].answers(
+		`POST /put {"key":"k","value":"v","client":1,"number":1}`,
+		`GET /get?key=k&client=1&number=2`,
+		`GET /status`,
+	))
+	maps.Copy(found, s.nodes("mark5", "1h")[2].answers(`POST /propose {"value":"v"}`))
+	maps.Copy(found, s.nodes("gearman", "1h")[0].answers(`POST /input {"action":"commit"}`))
+	return found
+}
+
+// answers returns the facts of the requests that the server understands.
+func (s server) answers(requests ...string) facts {
+	found := facts{}
+	for _, request := range requests {
+		status, answer := s.ask(request)
+		if status != http.StatusUnprocessableEntity {
+			found[request] = fmt.Sprint("status ", status)
+			maps.Copy(found, fieldsOf(strings.Fields(request)[1]+" ", decode[any](s.t, answer)))
+		}
+	}
+	return found
+}
+
+const storedKeys = 10
+
+// storeNodes stores the data of a store with acknowledged puts, and of Raft after an election.
+func storeNodes(s subject) {
+	store := s.nodes("mark7", "300ms")
+	for k := range storedKeys {
+		if status, answer := store[0].ask(fmt.Sprintf(`POST /put {"key":"k%d","value":"value %[1]d é"}`, k)); status != http.StatusOK {
+			s.t.Fatalf("put: status %d: %s", status, answer)
+		}
+	}
+	raft := s.nodes("raft", "100ms")
+	for i, state := 0, ""; !strings.Contains(strings.ToLower(state), "leader"); i++ {
+		_, state = raft[i%len(raft)].ask("GET /status")
+	}
+	for _, node := range append(store, raft...) {
+		node.kill()
+	}
+}
+
+var nonZero = regexp.MustCompile(`\b[1-9]\d*`)
+
+func observeNodes(s subject, _ facts) facts {
+	found := facts{}
+	for i, node := range s.nodes("mark7", "300ms") {
+		for k := range storedKeys {
+			_, answer := node.ask(fmt.Sprint("GET /get?key=k", k))
+			found[fmt.Sprintf("mark7 node %d k%d", i+1, k)] = decode[struct{ Value string }](s.t, answer).Value
+		}
+	}
+	// No timer expires, so the states are those on disk. The names of their fields do not count.
+	for i, node := range s.nodes("raft", "1h") {
+		_, answer := node.ask("GET /status")
+		status := decode[struct {
+			Incarnation int
+			State       string
+		}](s.t, answer)
+		found[fmt.Sprint("raft node ", i+1)] = fmt.Sprint("incarnation ", status.Incarnation, ", ", nonZero.FindAllString(status.State, -1))
+	}
+	return found
+}

@@ -1,0 +1,154 @@
+package gate
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+const accepted = "accepted"
+
+var (
+	commandInHelp = regexp.MustCompile(`(?m)^  ([a-z]+)(?: \S+)*  +\S`)
+	flagInHelp    = regexp.MustCompile(`(?m)^  (--[a-z-]+)(?: (\S+))?(?:  |$)`)
+)
+
+// observeCommands returns the commands and their flags: "explore", "explore --quiet" and
+// "explore --algo VALUE".
+func observeCommands(s subject, recorded facts) facts {
+	found := facts{}
+	for _, c := range commandInHelp.FindAllStringSubmatch(s.mustCaulk("--help").stdout, -1) {
+		found[c[1]] = accepted
+		for _, f := range flagInHelp.FindAllStringSubmatch(s.mustCaulk(c[1]+" --help").stdout, -1) {
+			if f[2] != "" {
+				found[c[1]+" "+f[1]+" VALUE"] = accepted
+			}
+			if f[2] == "" || f[2][0] == '[' {
+				found[c[1]+" "+f[1]] = accepted
+			}
+		}
+	}
+	for usage := range recorded {
+		if found[usage] != "" {
+			continue
+		}
+		// The error names the first word that is not understood, and the command does not start. The
+		// value is one that --lifeline, where it is optional, recognizes.
+		r := s.caulk(strings.Replace(usage, " VALUE", "=fd:3", 1), "--first-unknown", "--second-unknown")
+		if strings.Contains(r.stderr, "--first-unknown") {
+			found[usage] = accepted
+		}
+	}
+	return found
+}
+
+func (s subject) algorithms() []string {
+	var names []string
+	for _, line := range lines(s.mustCaulk("algos").stdout) {
+		names = append(names, strings.Fields(line)[0])
+	}
+	return names
+}
+
+// observeAlgorithms returns the algorithms, parameters and properties: "raft", "raft --param terms=2"
+// and "raft --property one leader a term".
+func observeAlgorithms(s subject, recorded facts) facts {
+	const search = "explore --depth 0 --quiet --json - --algo"
+	found := facts{}
+	for _, name := range s.algorithms() {
+		r := decode[struct {
+			Params     map[string]int
+			Properties []struct{ Name string }
+		}](s.t, s.mustCaulk(search, name).stdout)
+		found[name] = accepted
+		for key, value := range r.Params {
+			found[fmt.Sprintf("%s --param %s=%d", name, key, value)] = accepted
+		}
+		for _, p := range r.Properties {
+			found[name+" --property "+p.Name] = accepted
+		}
+	}
+	for usage := range recorded {
+		if found[usage] == "" && s.caulk(search, strings.SplitN(usage, " ", 3)...).status != statusBadUsage {
+			found[usage] = accepted
+		}
+	}
+	return found
+}
+
+// samples contains commands that write JSON reports, with the values of flags that are names. Some
+// read the files of earlier ones. A sample that a release refuses is not a part of its record.
+var samples = []string{
+	"explore --algo mark1 --cover",
+	"explore --algo mark2 --wipe 3 --max-wipes 1 --keep-going",
+	"explore --algo mark2 --wipe 3 --search bfs --graph states --dot states.dot --sequence path.txt",
+	"explore --algo mark2 --wipe 3 --search dfs --graph labels --dot labels.dot --sequence path.mmd",
+	"explore --algo mark3 --search random --max-states 50 --seed 1",
+	"explore --algo mark3 --search random --max-states 50 --shard 1/2",
+	"merge report.json",
+	"explore --algo mark3 --network bag",
+	"explore --algo mark3 --network set",
+	"explore --algo mark3 --network fifo",
+	"explore --algo mark3 --network tcp",
+	"explore --algo mark3 --reduce none",
+	"explore --algo mark3 --reduce ignored",
+	"explore --algo mark3 --reduce dead",
+	"explore --algo mark3 --reduce minimal",
+	"explore --algo twophase --reduce symmetry",
+	"explore --algo twophase --reduce ignored,symmetry",
+	"explore --algo twophase --max-states 10 --max-memory 1GB --max-time 1m",
+	"explore --algo master-duel",
+	"list --algo mark1",
+	"diff mark0 mark1",
+	"diff mark1 mark2b",
+	"diff mark2 mark3 --wipe 3",
+	"run --algo mark7 --in-process --duration 2s --timer 50ms --clients 1 --dir ran",
+	"validate ran/trace",
+}
+
+// observeReports returns the exit status of each sample, and the fields in the reports of each
+// command.
+func observeReports(s subject, _ facts) facts {
+	found := facts{}
+	for _, sample := range samples {
+		r := s.caulk(sample, "--quiet", "--json", "-")
+		if r.status == statusBadUsage {
+			continue
+		}
+		found[sample] = fmt.Sprint("exit ", r.status)
+		report := decode[map[string]any](s.t, r.stdout)
+		maps.Copy(found, fieldsOf(fmt.Sprintf("%s %s ", strings.Fields(sample)[0], report["schema"]), report))
+		check(s.t, os.WriteFile(filepath.Join(s.dir, "report.json"), []byte(r.stdout), 0o644))
+	}
+	return found
+}
+
+var fieldName = regexp.MustCompile(`^[A-Za-z]\w*$`)
+
+// fieldsOf returns the paths in a JSON value, such as ".properties[].name", also with their types.
+// Keys that are not names, such as the IDs of agents, are data.
+func fieldsOf(path string, value any) facts {
+	found := facts{}
+	switch value := value.(type) {
+	case nil:
+	case map[string]any:
+		for key, field := range value {
+			if fieldName.MatchString(key) {
+				found[path+"."+key] = "field"
+				maps.Copy(found, fieldsOf(path+"."+key, field))
+			} else {
+				maps.Copy(found, fieldsOf(path+".*", field))
+			}
+		}
+	case []any:
+		for _, element := range value {
+			maps.Copy(found, fieldsOf(path+"[]", element))
+		}
+	default:
+		found[fmt.Sprintf("%s as %T", path, value)] = "value"
+	}
+	return found
+}

@@ -1,0 +1,85 @@
+package gate
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+// openEach returns what open reads from each stored file that matches a pattern.
+func (s subject) openEach(pattern string, open func(file string) string) facts {
+	found := facts{}
+	for _, file := range glob(s.t, s.dir, pattern) {
+		found[filepath.Base(file)] = open(file)
+	}
+	return found
+}
+
+var stillFails = regexp.MustCompile(`still fails(?: at move \d+ of \d+)?`)
+
+// failure returns where a replayed path fails.
+func (r result) failure() string {
+	where := stillFails.FindString(r.stdout)
+	if r.status != statusViolated || where == "" {
+		return r.refusal()
+	}
+	return where
+}
+
+// fields returns some fields of the JSON report that a command has printed.
+func (s subject) fields(r result, names ...string) string {
+	if r.status > statusViolated {
+		return r.refusal()
+	}
+	report := decode[map[string]any](s.t, r.stdout)
+	var list []string
+	for _, name := range names {
+		list = append(list, fmt.Sprint(name, " ", report[name]))
+	}
+	return strings.Join(list, ", ")
+}
+
+// storePaths stores the report of every algorithm that is violated in the setting that its
+// description suggests.
+func storePaths(s subject) {
+	for _, name := range s.algorithms() {
+		_, suggested, _ := strings.Cut(s.mustCaulk("algos", name).stdout, "\nTry: caulk ")
+		report := s.mustCaulk(suggested + " --max-states 1000000 --quiet --json -").stdout
+		if decode[struct{ Violation any }](s.t, report).Violation != nil {
+			check(s.t, os.WriteFile(filepath.Join(s.dir, name+".json"), []byte(report), 0o644))
+		}
+	}
+}
+
+func observePaths(s subject, _ facts) facts {
+	return s.openEach("*.json", func(file string) string { return s.caulk("replay", file).failure() })
+}
+
+func storeCheckpoints(s subject) {
+	s.mustCaulk("explore --algo mark2 --wipe 3 --max-states 10 --checkpoint mark2.checkpoint")
+	s.mustCaulk("explore --algo mark4 --max-states 30 --checkpoint mark4.checkpoint")
+	s.mustCaulk("explore --algo twophase --param managers=5 --max-states 1000 --checkpoint twophase.checkpoint")
+}
+
+const resume = "explore --quiet --json - --resume"
+
+func observeCheckpoints(s subject, _ facts) facts {
+	return s.openEach("*.checkpoint", func(file string) string { return s.fields(s.caulk(resume, file), "verdict", "states") })
+}
+
+func storeTraces(s subject) {
+	for name, flags := range map[string]string{
+		"abd": "", "mark4": "", "twophase": "", "raft": "--clients 0",
+		"mark5": "--clients 0 --restart 2@500ms", "mark7": "--clients 1 --delay 100ms..150ms",
+	} {
+		dir := s.t.TempDir()
+		s.mustCaulk("run --duration 1500ms "+flags, "--algo", name, "--dir", dir)
+		check(s.t, os.CopyFS(filepath.Join(s.dir, name), os.DirFS(filepath.Join(dir, "trace"))))
+	}
+}
+
+func observeTraces(s subject, _ facts) facts {
+	return s.openEach("*", func(dir string) string { return s.fields(s.caulk("validate --json -", dir), "verdict", "steps") })
+}

@@ -1,0 +1,93 @@
+package gate
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// user returns the version in a copy of testdata/user, a module that imports it. The programs there
+// stand for those of users: stored files belong to them, so they never change.
+func (s subject) user() subject {
+	u := s.in(s.t, "testdata/user")
+	u.goCommand("mod", "init", "example.org/user")
+	u.goCommand("work", "init", ".", s.source)
+	return u
+}
+
+// runGenerated runs the stored tests, which caulk test has generated, in a package of the user's
+// module. It returns where each fails.
+func (s subject) runGenerated(user subject, pkg string) facts {
+	dir := filepath.Join(user.dir, pkg)
+	check(s.t, os.CopyFS(dir, os.DirFS(s.dir)))
+	r := user.run("go", "-C", dir, "test", "-vet=off")
+	tests := strings.Split(r.stdout, "--- FAIL: ")[1:]
+	if len(tests) == 0 {
+		s.t.Errorf("no generated test fails at its violation:\n%s%s", r.stdout, r.stderr)
+	}
+	found := facts{}
+	for _, output := range tests {
+		found[strings.Fields(output)[0]] = result{status: r.status, stdout: output}.failure()
+	}
+	return found
+}
+
+func storeTests(s subject) {
+	for _, setting := range []string{"mark1", "mark2 --wipe 3", "mark4-forgets", "master-duel", "xsync-early"} {
+		s.mustCaulk("test --package found --algo "+setting, "--out", strings.Fields(setting)[0]+"_test.go")
+	}
+}
+
+func observeTests(s subject, _ facts) facts { return s.runGenerated(s.user(), "found") }
+
+// vote returns the subject with the command line of the user's program that uses package live.
+func (s subject) vote(user subject) subject {
+	s.program = filepath.Join(user.dir, "vote.exe")
+	user.goCommand("build", "-o", s.program, "./vote")
+	return s
+}
+
+func storeLive(s subject) {
+	s = s.vote(s.user())
+	s.mustCaulk("explore --algo hasty --json hasty.json")
+	s.mustCaulk("explore --algo vote --max-states 20 --checkpoint vote.checkpoint")
+	s.mustCaulk("test hasty.json --package main --expr algorithms() --out hasty_test.go")
+}
+
+func observeLive(s subject, _ facts) facts {
+	user := s.user()
+	s = s.vote(user)
+	found := s.runGenerated(user, "vote")
+	maps.Copy(found, observePaths(s, nil))
+	maps.Copy(found, observeCheckpoints(s, nil))
+	return found
+}
+
+// shopTest returns the flag for the test that a stored file is named after.
+func shopTest(file string) string {
+	name, _, _ := strings.Cut(filepath.Base(file), ".")
+	return "--algo=./shop.Test" + name
+}
+
+// storeService stores no generated test, because caulk test refuses services.
+func storeService(s subject) {
+	user := s.user()
+	for _, file := range []string{"Crash.json", "Timeout.json", "Queue.json", "Transaction.json", "Cache.json"} {
+		user.mustCaulk("explore --json", filepath.Join(s.dir, file), shopTest(file))
+	}
+	for _, file := range []string{"Crash.checkpoint", "Holds.checkpoint"} {
+		user.mustCaulk("explore --max-states 5 --checkpoint", filepath.Join(s.dir, file), shopTest(file))
+	}
+}
+
+// observeService ignores the number of states, which depends on how services are made into agents.
+func observeService(s subject, _ facts) facts {
+	user := s.user()
+	return s.openEach("*", func(file string) string {
+		if filepath.Ext(file) == ".json" {
+			return user.caulk("replay", file, shopTest(file)).failure()
+		}
+		return s.fields(user.caulk(resume, file, shopTest(file)), "verdict")
+	})
+}

@@ -1,0 +1,112 @@
+package gate
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// version is a release, or this checkout. The gate uses it only from outside, as users do, so the
+// same code works for all versions.
+type version struct {
+	source  string // the folder of the repository
+	program string // its command line
+}
+
+func build(t *testing.T, source string) version {
+	v := version{source: absolute(t, source), program: filepath.Join(t.TempDir(), "caulk.exe")}
+	v.in(t, "").goCommand("-C", v.source, "build", "-o", v.program, "./cmd/caulk")
+	return v
+}
+
+// subject is a version at work in a temporary folder.
+type subject struct {
+	version
+	t   *testing.T
+	dir string
+}
+
+// in returns the version in a copy of a folder, or in an empty one.
+func (v version) in(t *testing.T, original string) subject {
+	s := subject{v, t, t.TempDir()}
+	if original != "" {
+		check(t, os.CopyFS(s.dir, os.DirFS(original)))
+	}
+	return s
+}
+
+// result is the result of a command.
+type result struct {
+	status         int
+	stdout, stderr string
+}
+
+const (
+	statusViolated = 1
+	statusBadUsage = 2
+)
+
+// refused begins the answer of a version that cannot do what it is asked.
+const refused = "refused: "
+
+func (r result) refusal() string {
+	all := append([]string{""}, lines(r.stdout+r.stderr)...)
+	return fmt.Sprintf("%sexit %d: %s", refused, r.status, all[len(all)-1])
+}
+
+// command returns a command that is killed when the test ends.
+func (s subject) command(program string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(s.t.Context(), program, args...)
+	cmd.Args[0] = strings.TrimSuffix(filepath.Base(program), ".exe") // generated tests contain it
+	cmd.Dir = s.dir
+	cmd.Env = append(cmd.Environ(), "GOWORK=")
+	return cmd
+}
+
+func (s subject) run(program string, args ...string) result {
+	var stdout, stderr strings.Builder
+	cmd := s.command(program, args...)
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	if err := cmd.Run(); !errors.As(err, new(*exec.ExitError)) {
+		check(s.t, err)
+	}
+	return result{cmd.ProcessState.ExitCode(), stdout.String(), stderr.String()}
+}
+
+// caulk runs the command line with some words, and further arguments that can contain spaces.
+func (s subject) caulk(words string, args ...string) result {
+	return s.run(s.program, append(strings.Fields(words), args...)...)
+}
+
+// mustCaulk is caulk for commands that every version accepts.
+func (s subject) mustCaulk(words string, args ...string) result {
+	s.t.Helper()
+	r := s.caulk(words, args...)
+	if r.status == statusBadUsage {
+		s.t.Fatalf("caulk %s %q is %s", words, args, r.refusal())
+	}
+	return r
+}
+
+// goCommand runs the go command, which must succeed.
+func (s subject) goCommand(args ...string) string {
+	s.t.Helper()
+	r := s.run("go", args...)
+	if r.status != 0 {
+		s.t.Fatalf("go %s:\n%s%s", strings.Join(args, " "), r.stdout, r.stderr)
+	}
+	return r.stdout
+}
+
+func decode[T any](t *testing.T, text string) (value T) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(text), &value); err != nil {
+		t.Fatalf("%v in %.200q", err, text)
+	}
+	return value
+}
