@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -27,6 +28,7 @@ func TestDiagramsOfSearchesThatKeepNoStates(t *testing.T) {
 
 // Of a large system the diagram then shows what is near, and says so.
 func TestDiagramsOfAVicinity(t *testing.T) {
+	longtest.Require(t)
 	random := explorer.Options{Search: explorer.Random, MaxStates: 2000, Graph: explorer.LabelGraph}
 	for _, tt := range []struct {
 		algo string
@@ -49,6 +51,7 @@ func TestDiagramsOfAVicinity(t *testing.T) {
 
 // Memory that is short when the search is over costs the diagram's far parts only.
 func TestDiagramsWithoutMemory(t *testing.T) {
+	longtest.Require(t)
 	for _, algo := range []string{"orset", "paxossynod-belowpromise"} {
 		for _, graph := range []explorer.Graph{explorer.LabelGraph, explorer.StateGraph} {
 			r, err := explorer.ExploreShortOfMemory(t.Context(), made(t, algo, model.Config{}), explorer.Options{Graph: graph, MaxStates: 20_000})

@@ -13,15 +13,13 @@ import (
 )
 
 // The drawing of every algorithm fits on a screen, contains the complete violating path, and says
-// what is missing. Quick runs test every twentieth algorithm.
+// what is missing.
 func TestDrawingsOfAllAlgorithms(t *testing.T) {
+	longtest.Require(t)
 	if raceEnabled {
 		t.Skip("compiling Graphviz takes half a minute with the race detector")
 	}
-	for i, a := range algos.All() {
-		if i%20 > 0 && !longtest.Enabled() {
-			continue
-		}
+	for _, a := range algos.All() {
 		sys, err := a.System(model.Config{})
 		if err != nil {
 			t.Fatal(err)
@@ -36,6 +34,7 @@ func TestDrawingsOfAllAlgorithms(t *testing.T) {
 
 // The same holds for other large diagrams.
 func TestDrawingsOfWhatIsLarge(t *testing.T) {
+	longtest.Require(t)
 	if raceEnabled {
 		t.Skip("compiling Graphviz takes half a minute with the race detector")
 	}

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
@@ -19,9 +20,12 @@ import (
 )
 
 // On random walks through all algorithms, with all faults, texts do not overlap, and no line
-// crosses a text.
+// crosses a text. Quick runs test every twentieth algorithm.
 func TestSVGIsReadable(t *testing.T) {
-	for _, a := range algos.All() {
+	for i, a := range algos.All() {
+		if i%20 > 0 && !longtest.Enabled() {
+			continue
+		}
 		t.Run(a.Name, func(t *testing.T) {
 			sys, err := a.System(model.Config{})
 			if err != nil {

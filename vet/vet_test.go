@@ -6,10 +6,12 @@ import (
 
 	"golang.org/x/tools/go/analysis/analysistest"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/vet"
 )
 
 func TestAnalyzer(t *testing.T) {
+	longtest.Require(t)
 	analysistest.Run(t, analysistest.TestData(), vet.Analyzer(), "impure", "pure")
 }
 
