@@ -16,7 +16,7 @@ import (
 // the number of workers.
 func TestEngineAgreesWithTheReference(t *testing.T) {
 	for i, s := range settings(t) {
-		if !longtest.Enabled() && i%4 > 0 {
+		if !longtest.Enabled() && i%12 > 0 {
 			continue
 		}
 		t.Run(settingName(s), func(t *testing.T) {
@@ -33,7 +33,7 @@ func TestEngineAgreesWithTheReference(t *testing.T) {
 func TestEngineAgreesOnEveryAlgorithm(t *testing.T) {
 	most := int64(3000)
 	if !longtest.Enabled() {
-		most = 100
+		most = 30
 	}
 	var whole atomic.Int64
 	t.Run("algo", func(t *testing.T) { // ends when all have

@@ -40,9 +40,12 @@ func (r *reporter) report() (*Report, error) {
 	if r.Beyond > 0 {
 		report.Bounds = append(report.Bounds, Bound{Name: "boundary", Cut: r.Beyond})
 	}
-	if r.Cut != nil && (r.Left > 0 || r.opts.Search == Random) {
+	if r.Cut != nil && (r.Left > 0 || r.opts.Search == Random || r.isCutInRuns()) {
 		report.Bounds = append(report.Bounds, Bound{r.Cut.Name, r.Cut.Limit, r.Left})
 		report.Notes = append(report.Notes, r.growth(true)...)
+		if r.Cut.Name == "memory" && r.MaxMemory == 0 {
+			report.Notes = append(report.Notes, "the memory limit is what this machine or container had left")
+		}
 	}
 	if r.ShortestHalt >= 0 {
 		report.ShortestHalt = &r.ShortestHalt
@@ -67,6 +70,11 @@ func (r *reporter) report() (*Report, error) {
 	r.addDeprecated(report)
 	r.addCosts(report)
 	return report, nil
+}
+
+// isCutInRuns reports whether a limit has ended the check of infinite runs, which follows the search.
+func (r *reporter) isCutInRuns() bool {
+	return r.Cut.Name != "depth" && r.Cut.Name != "states" && r.Checker.Any((*property.Property).IsUndecided)
 }
 
 func (r *reporter) addProperties(report *Report) error {
@@ -207,7 +215,7 @@ func (r *reporter) addPanic(report *Report) error {
 func (r *reporter) addCosts(report *Report) {
 	report.Seconds = r.Elapsed().Seconds()
 	report.StatesPerSecond = float64(report.States) / report.Seconds
-	if report.Workers = r.opts.Workers; !searches[r.opts.Search].parallel && !r.KeepGoing {
+	if report.Workers = r.opts.Workers; !searches[r.opts.Search].parallel {
 		report.Workers = 1
 	}
 	report.Workers = int(r.Sum(int64(report.Workers)))

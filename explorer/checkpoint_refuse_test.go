@@ -63,7 +63,7 @@ func TestCheckpointsThatAreDamaged(t *testing.T) {
 	if err := resumeFrom(t, good, sys, explorer.Options{}); err != nil {
 		t.Fatal(err)
 	}
-	newer := bytes.Replace(good, []byte("checkpoint/v1"), []byte("checkpoint/v2"), 1)
+	newer := bytes.Replace(good, []byte("checkpoint/v2"), []byte("checkpoint/v3"), 1)
 	flipped := bytes.Clone(good)
 	flipped[len(flipped)/2] ^= 4
 	noJSON := seal(bytes.Replace(good, []byte(`{"setting"`), []byte(`["setting"`), 1))
@@ -75,7 +75,7 @@ func TestCheckpointsThatAreDamaged(t *testing.T) {
 		{"empty", nil, "cannot resume FILE: it is not a checkpoint"},
 		{"a report", []byte(`{"schema": "caulk/report/v1"}`), "cannot resume FILE: it is not a checkpoint"},
 		{"a first line", good[:10], "cannot resume FILE: it is not a checkpoint"},
-		{"newer", newer, `cannot resume FILE: it is a "caulk/checkpoint/v2", and this caulk reads caulk/checkpoint/v1`},
+		{"newer", newer, `cannot resume FILE: it is a "caulk/checkpoint/v3", and this caulk reads up to caulk/checkpoint/v2`},
 		{"cut off early", good[:30], "cannot resume FILE: it is truncated"},
 		{"cut off late", good[:len(good)-1], "cannot resume FILE: it is truncated"},
 		{"a bit flipped", flipped, "cannot resume FILE: it is damaged: its checksum is wrong"},
@@ -244,7 +244,7 @@ func FuzzForgedCheckpoint(f *testing.F) {
 	large := hoppers(3, 1, 30, model.Bag)
 	seeds := 150
 	if !longtest.Enabled() {
-		seeds = 20
+		seeds = 5
 	}
 	for i, s := range []model.System{sys, large} {
 		data := checkpointOf(f, s, explorer.Options{MaxStates: 30, KeepGoing: true})
@@ -253,7 +253,7 @@ func FuzzForgedCheckpoint(f *testing.F) {
 			f.Add(i == 1, data, at, byte(0xff))
 		}
 		for n, number := range regexp.MustCompile(`[0-9]+`).FindAllIndex(data[:bytes.IndexByte(data[30:], '\n')], -1) {
-			if longtest.Enabled() || n%5 == 0 {
+			if longtest.Enabled() || n%10 == 0 {
 				f.Add(i == 1, data, number[0], byte('1'^'9'))
 			}
 		}

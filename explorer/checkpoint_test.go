@@ -94,15 +94,13 @@ func TestResumedSearchReportsTheSame(t *testing.T) {
 
 // A search may be cut and resumed again and again.
 func TestResumeAgainAndAgain(t *testing.T) {
+	longtest.Require(t)
 	for name, c := range resumable(t) {
 		t.Run(name, func(t *testing.T) {
 			whole := explore(t, c.sys, c.o)
 			file := filepath.Join(t.TempDir(), "search")
 			o := c.o
 			parts := int64(6)
-			if !longtest.Enabled() {
-				parts = 3
-			}
 			for i := range parts {
 				states := 1 + whole.States*i/parts
 				if r := cutAt(t, c.sys, o, states, file); r.States < states {

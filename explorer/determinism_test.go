@@ -84,7 +84,7 @@ func TestSameReportWhateverTheWorkers(t *testing.T) {
 		most = 500
 	}
 	for i, name := range slices.Sorted(maps.Keys(all)) {
-		if !longtest.Enabled() && i%4 > 0 {
+		if !longtest.Enabled() && i%16 > 0 {
 			continue
 		}
 		sys := all[name]
@@ -107,14 +107,12 @@ func TestSameReportWhateverTheWorkers(t *testing.T) {
 // With so many states several workers really share a batch, and a partition's
 // owner is whoever comes first.
 func TestSameReportOfLargeLevels(t *testing.T) {
+	longtest.Require(t)
 	sys := made(t, "twophase", model.Config{Params: map[string]int{"managers": 6}})
 	if r := explore(t, sys, explorer.Options{}); r.States != 50816 {
 		t.Fatalf("%d states, not 6^6 + 4^6 + 2^6", r.States)
 	}
 	same(t, sys, explorer.Options{}, 1, 3)
-	if !longtest.Enabled() {
-		return
-	}
 	same(t, sys, explorer.Options{}, 3, 2, 8)
 	same(t, sys, explorer.Options{MaxStates: 30_000}, 1, 8)
 	same(t, sys, explorer.Options{Search: explorer.DFS, MaxStates: 5000}, 1, 2)

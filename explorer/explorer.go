@@ -12,10 +12,10 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
-	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/pathsearch"
@@ -23,6 +23,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/renamed"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -70,8 +71,9 @@ type Options struct {
 	MaxStates int64         // end the search at this number of states; 0: no limit
 	MaxTime   time.Duration // end the search after this time, not counting the time before Resume; 0: no limit
 
-	// MaxMemory ends the search before the process uses more bytes of resident memory; 0: no
-	// limit. Meanwhile, Explore sets the memory limit of the Go runtime (debug.SetMemoryLimit),
+	// MaxMemory ends the search before the process uses more bytes of resident memory; 0: before
+	// the machine or the container has none left.
+	// Meanwhile, Explore sets the memory limit of the Go runtime (debug.SetMemoryLimit),
 	// so only one search at a time can have a MaxMemory.
 	MaxMemory int64
 
@@ -107,7 +109,8 @@ type Options struct {
 	// the interruption. The system, Properties and KeepGoing must be the same as before; other
 	// options can differ. Explore returns an error if the behaviour of the agents has changed.
 	// It does not detect changes in the functions of properties. Adding or removing Cover can change how
-	// many states the reduction saves.
+	// many states the reduction saves. If an earlier version of caulk has written the checkpoint, and its
+	// states cannot be used, the search starts again, and Report.Notes says so.
 	Resume string
 
 	// Group connects this search with those of other processes; nil: this process searches alone. It
@@ -173,7 +176,16 @@ func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) 
 	if err != nil {
 		return nil, err
 	}
-	return explore(s, o)
+	r, err := explore(s, o)
+	if !errors.Is(err, bfs.ErrOutdated) {
+		return r, err
+	}
+	o.Resume = ""
+	r, err = Explore(ctx, sys, o)
+	if r != nil {
+		r.Notes = append(r.Notes, "the checkpoint is from an earlier version of caulk, and its states cannot be used: its setting was searched again from the start")
+	}
+	return r, err
 }
 
 // prepare creates the search for the options.
@@ -183,7 +195,11 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 		return nil, err
 	}
 	system := global.System{Table: local.NewTable(sys, caller)}
-	checker, err := property.NewChecker(system, o.Properties)
+	names := slices.Clone(o.Properties)
+	for i, name := range names {
+		names[i] = renamed.Property(sys, name)
+	}
+	checker, err := property.NewChecker(system, names)
 	if err != nil {
 		return nil, err
 	}
@@ -232,14 +248,19 @@ func explore(s *search.Search, o Options) (r *Report, err error) {
 		case nil:
 		case *search.LostError:
 			r, err = nil, p.Err
-		default:
+		case bfs.Gap:
 			if o.Resume == "" {
 				panic(p)
 			}
-			// A forged checkpoint can cause a panic.
-			r, err = nil, bfs.CannotResume(o.Resume, fmt.Errorf("%w: %v", checkpoint.ErrInvalid, p))
+			r, err = nil, bfs.CannotResume(o.Resume, fmt.Errorf("%s: if the boundary or an assumption has changed, search again; if nothing has, this is a bug in caulk", p))
+		default:
+			panic(p)
 		}
 	}()
+	if o.Search == DFS && o.KeepGoing {
+		o.Search = BFS
+		s.Notes = append(s.Notes, "the search was breadth first instead, because it does not stop at a violation")
+	}
 	rep := &reporter{retracer: retracer{Search: s, opts: o}}
 	s.Progress = rep.progress()
 	if err := rep.search(); err != nil {

@@ -162,6 +162,9 @@ func addPowerFailures(r *rand.Rand, sys *model.System) {
 	if len(sys.Restart) > 0 && sys.Budgets != nil && r.IntN(3) == 0 {
 		i := sys.Restart[0] - 1
 		sys.Agents[i], sys.Budgets[model.PowerFailures] = buffering{sys.Agents[i]}, 1
+		if r.IntN(3) == 0 { // only power failures interrupt its steps
+			sys.Budgets[model.Restarts] = 0
+		}
 	}
 }
 

@@ -154,7 +154,7 @@ func TestGroupDisagrees(t *testing.T) {
 
 // Several processes give the same report as one.
 func TestGroupOfRandomSystems(t *testing.T) {
-	for seed := range longtest.Scale[uint64](60, 200) {
+	for seed := range longtest.Scale[uint64](20, 200) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			sys := draw(seed)
@@ -241,6 +241,7 @@ func TestGroupWithLimit(t *testing.T) {
 
 // Several processes give the same report as one for the algorithms that come with caulk.
 func TestGroupOfAlgorithms(t *testing.T) {
+	longtest.Require(t)
 	if raceDetector {
 		t.Skip("it takes too long, and TestGroupOfRandomSystems runs the same code")
 	}
@@ -271,7 +272,7 @@ func TestGroupOfAlgorithms(t *testing.T) {
 func TestGroupResumes(t *testing.T) {
 	sys := made(t, "paxosregister", model.Config{Params: map[string]int{"clients": 2}})
 	want := render(t, explore(t, sys, explorer.Options{}))
-	for fail := 40; fail < 400; fail += 60 {
+	for fail := 40; fail < min(longtest.Scale(100, 400), 400); fail += 60 {
 		o := explorer.Options{Workers: 1, Checkpoint: filepath.Join(t.TempDir(), "search"), CheckpointEvery: 1}
 		h := newExchange(3)
 		h.fail = fail

@@ -124,6 +124,7 @@ func TestManyAgentsActing(t *testing.T) {
 // A system with so many messages in flight that no layout holds them is
 // refused in one line.
 func TestTooWide(t *testing.T) {
+	longtest.Require(t)
 	const want = "a state of this system needs more than 4096 bits: use fewer agents, or bound the number of distinct messages"
 	sends := func(n int) model.System {
 		return systemOf(model.Of(scripted[int, ticket]{fresh: func(model.ID, int) (int, []model.Message[ticket]) {

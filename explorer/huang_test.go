@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -107,6 +108,7 @@ func (s specified) next() (all []specified) {
 
 // The messages of the specification have no sender, and caulk finds exactly its states.
 func TestHuangHasTheStatesOfItsSpecification(t *testing.T) {
+	longtest.Require(t)
 	queue := []specified{{active: [3]bool{true}, weight: [3]int{int(wholeWeight)}}}
 	known := map[specified]bool{queue[0]: true}
 	for ; len(queue) > 0; queue = queue[1:] {

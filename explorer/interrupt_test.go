@@ -99,3 +99,34 @@ func TestDisksShareNoMemory(t *testing.T) {
 		t.Errorf("the log [1 9] is %s", r.Properties[0].Verdict)
 	}
 }
+
+// bufferedWriter syncs its first file only together with the second.
+type bufferedWriter struct{ writer }
+
+func (bufferedWriter) PowerFailure(disk files) []files {
+	if disk.First != disk.Second {
+		disk.First = -1
+	}
+	return []files{disk}
+}
+
+func TestPowerFailsBetweenTwoWrites(t *testing.T) {
+	var w bufferedWriter
+	w.receive = func(files, model.Message[ticket]) (files, []model.Message[ticket]) { return files{1, 1}, nil }
+	receives := writes(writer{}, 0)
+	receives.Agents[1], receives.Restart = model.Of(w), nil
+	w.actions = action("save", func(s files) (files, []model.Message[ticket], bool) { return files{1, 1}, nil, s.First == 0 })
+	acts := systemOf(model.Of(scripted[int, ticket]{}), model.Of(w))
+	for label, sys := range map[string]model.System{
+		"{ticket;1->2;N=1} loses power and data after write 1": receives,
+		"2: save loses power and data after write 1":           acts,
+	} {
+		sys.Budgets = map[model.Budget]int{model.PowerFailures: 1}
+		// The files are 0 0 or 1 1, before or after the failure; 1 0 and -1 0 only after it.
+		wantSize(t, sys, size{6, 6, 2, 3})
+		sys.Properties = []model.Property{model.Sometimes("torn", func(v model.View) bool { return model.StateOf[files](v, 2).First < 0 })}
+		if path := explore(t, sys, explorer.Options{}).Properties[0].Witness; len(path) != 1 || path[0].Label != label {
+			t.Errorf("the path is %v, not %s", path, label)
+		}
+	}
+}

@@ -56,6 +56,9 @@ func TestHungryChild(t *testing.T) {
 		t.Skip("it is for TestMaxMemory")
 	}
 	h := hungry(t)[words[0]]
+	if words[0] == "many agents" {
+		h.sys = made(t, "lamportmutex", model.Config{Agents: 1000})
+	}
 	h.o.MaxMemory, _ = strconv.ParseInt(words[1], 10, 64)
 	r, err := explorer.Explore(t.Context(), h.sys, h.o)
 	if err != nil {
@@ -73,6 +76,7 @@ func TestHungryChild(t *testing.T) {
 // The search ends before the process takes more than it may, with a report of
 // what was seen.
 func TestMaxMemory(t *testing.T) {
+	longtest.Require(t)
 	if weakHash {
 		t.Skip("so many states take too long in this build")
 	}
@@ -87,9 +91,6 @@ func TestMaxMemory(t *testing.T) {
 		}
 		for _, limit := range limits {
 			t.Run(fmt.Sprintf("%s in %d MB", name, limit/1e6), func(t *testing.T) {
-				if !longtest.Enabled() && (limit != 60e6 || name != "states") {
-					t.Skip("it takes long")
-				}
 				r := exploreHungry(t, name, limit)
 				b := bound(t, r)
 				if b.Name != "memory" || b.Limit != float64(limit) || b.Cut < 1 || r.Verdict == explorer.Holds || r.Complete {

@@ -60,14 +60,14 @@ func (r *drawer) observe(all visited) *observation {
 // giveUp reports whether memory is too short to continue. The report then has no data about labels, and
 // the diagram shows a vicinity.
 func (o *observation) giveUp() bool {
-	const portion = 1 << 10 // number of nodes and edges between two checks
-	const each = 400        // approximate number of bytes of a node or edge
+	const portion = 1 << 10           // number of nodes and edges between two checks
+	each := 400 + int64(len(o.label)) // approximate number of bytes of a node or edge
 	n := len(o.nodes) + len(o.edges)
-	if o.short || o.small || o.r.MaxMemory == 0 || n < o.looked+portion {
+	if o.short || o.small || n < o.looked+portion {
 		return o.short
 	}
 	o.looked = n
-	need := int64(portion * each)
+	need := portion * each
 	if o.r.opts.Graph == LabelGraph { // they are sorted in slices, with an index
 		need += int64(n) * each / 2
 	}

@@ -14,7 +14,7 @@ import (
 // The engine must find in random systems what the plain explorer finds there,
 // whatever the search and the number of workers.
 func TestRandomSystems(t *testing.T) {
-	n := longtest.Scale[uint64](80, 2000)
+	n := longtest.Scale[uint64](30, 2000)
 	var whole atomic.Uint64
 	t.Run("seed", func(t *testing.T) { // ends when all have
 		for seed := range n {
@@ -303,6 +303,7 @@ func compareUpToViolation(t *testing.T, sys model.System, depth int) {
 
 // In some of the systems whose senders nobody reads, several agents have sent equal messages.
 func TestHiddenSendersMatterInRandomSystems(t *testing.T) {
+	longtest.Require(t)
 	merged, seeds := 0, 0
 	for seed := uint64(2); seed < 500; seed += 5 {
 		sys := draw(seed)

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/google/go-cmp/cmp"
 )
 
 // latecomer counts up to end. It reacts to its one ticket only at 0 and at 20, so a reduced search
@@ -47,6 +47,7 @@ func (l latecomer) Actions() []model.Action[int, ticket] {
 // Wherever a limit ends a reduced search that would have to start again, it reports nothing wrong, and
 // can be resumed.
 func TestReducedSearchAtEveryLimit(t *testing.T) {
+	longtest.Require(t)
 	for name, c := range map[string]struct {
 		agent latecomer
 		fails func(s int, v model.View) bool

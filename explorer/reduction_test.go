@@ -19,7 +19,7 @@ import (
 // A reduced search finds in random systems what a whole one finds, wherever it begins to
 // remove messages.
 func TestReducedRandomSystems(t *testing.T) {
-	forReducedSeeds(t, longtest.Scale[uint64](50, 3000), func(seed uint64) (reduced bool) {
+	forReducedSeeds(t, longtest.Scale[uint64](20, 3000), func(seed uint64) (reduced bool) {
 		sys := draw(seed)
 		if seed%16 == 0 {
 			sys = drawLong(seed)
@@ -35,6 +35,12 @@ func TestReducedRandomSystems(t *testing.T) {
 			from := 1 + int64(seed%7)*int64(seed%5)
 			r := exploreReduced(t, sys, o, from)
 			reduced = reduced || r.Reduced
+			for i, p := range r.Properties {
+				everywhere := whole.Properties[i].Tested == whole.States
+				if p.Kind != model.KindStep.String() && (p.Tested > r.States || everywhere && p.Tested != r.States) {
+					t.Errorf("seed %d: %s was tested in %d of %d states", seed, p.Name, p.Tested, r.States)
+				}
+			}
 			if diff := cmp.Diff(findings(whole, whole), findings(r, whole)); diff != "" {
 				t.Errorf("seed %d from %d states, to the end: %t (-whole +reduced):\n%s", seed, from, o.KeepGoing, diff)
 			}
@@ -52,7 +58,7 @@ func TestReducedRandomSystems(t *testing.T) {
 // A reduced search finds the violations, witnesses and labels that the reference explorer finds: at
 // once, up to a depth, and resumed. If a limit ends it, it claims nothing else.
 func TestReducedAgreesWithTheReference(t *testing.T) {
-	forReducedSeeds(t, longtest.Scale[uint64](50, 2000), func(seed uint64) (reduced bool) {
+	forReducedSeeds(t, longtest.Scale[uint64](20, 2000), func(seed uint64) (reduced bool) {
 		sys := drawReducible(seed)
 		o, depth := explorer.Options{KeepGoing: true, Graph: explorer.LabelGraph, Workers: 1 + int(seed%2), Cover: seed%4 == 1}, never
 		if r := explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: 80, Workers: 1}); isCutByStates(r) {
@@ -310,6 +316,7 @@ func wantReduced(t *testing.T, sys model.System, moves int, reduced bool) {
 
 // A reduced search goes on from its checkpoint as one that was never cut.
 func TestReducedSearchIsResumed(t *testing.T) {
+	longtest.Require(t)
 	reduced := 0
 	for name, c := range resumable(t) {
 		c.o.NoReduction = true

@@ -110,7 +110,7 @@ type PropertyReport struct {
 	Name    string       `json:"name"`
 	Kind    string       `json:"kind"`
 	Verdict Verdict      `json:"verdict"`
-	Tested  int64        `json:"tested_states"` // number of states to which it applied
+	Tested  int64        `json:"tested_states"` // number of states to which it applied, or of moves for a property of moves
 	Witness []trace.Step `json:"witness"`       // a path to a state in which a sometimes property holds, a shortest one if found breadth first; nil if there is none
 
 	// WitnessStart is the start of the witness, if the system has several starts.

@@ -76,7 +76,7 @@ func TestSparseAgreesWithTheReference(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			if !longtest.Enabled() && c.name == "two tokens" {
+			if !longtest.Enabled() && c.name != "one token" {
 				t.Skip("takes long under the race detector")
 			}
 			want := reference(c.sys)
@@ -101,6 +101,7 @@ func TestManyMessagesOfWhichFewAreInFlight(t *testing.T) {
 // A layout can hold more messages in flight, and more copies, than it was made for. The next layout
 // must hold them, too, also if it is made to remove dead messages or to resume a search.
 func TestLayoutIsMadeForAllStates(t *testing.T) {
+	longtest.Require(t)
 	for known := 60; known < longtest.Scale(130, 250); known += 30 {
 		// After many different messages, one at a time, more and more copies are in flight.
 		counter := scripted[int, ticket]{

@@ -119,6 +119,7 @@ func TestViolationAtTheDepth(t *testing.T) {
 
 // A violation that was met wins over a bound that cuts its level short.
 func TestViolationWinsOverABound(t *testing.T) {
+	longtest.Require(t)
 	const n = 30
 	sys := counters(3, n)
 	sys.Properties = []model.Property{model.Always("low", func(v model.View) error {

@@ -68,3 +68,10 @@ func TestRandomWalksOfSeveralWorkers(t *testing.T) {
 		same(t, sys, explorer.Options{Search: explorer.Random, Seed: seed, KeepGoing: seed%2 == 0, MaxStates: 200, Depth: new(12)}, 1, 3)
 	}
 }
+
+func TestDepthFirstThatKeepsGoingIsReportedAsBreadthFirst(t *testing.T) {
+	r := explore(t, counters(2, 2), explorer.Options{Search: explorer.DFS, KeepGoing: true})
+	if r.Search != "bfs" || len(r.Notes) != 1 {
+		t.Errorf("the search is %s, with the notes %q", r.Search, r.Notes)
+	}
+}

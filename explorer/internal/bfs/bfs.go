@@ -38,6 +38,7 @@ type base struct {
 	keeper    *checkpoint.Keeper // nil if this process writes no checkpoints
 	packed    int64              // the number of states when the layout was created
 	effort    effort             // of the last batch
+	halvings  int                // of the size of batches; see checkBatch
 	compared  int                // number of calls of handlers that had the same results in all processes
 }
 
@@ -68,14 +69,12 @@ func (b *base) search() error {
 	}
 	b.restore()
 	if b.shouldCheckLiveness() {
-		note, failed := b.Checker.CheckRuns(b.Ctx, space.graph)
-		switch {
-		case failed != nil && errors.Is(failed, b.Ctx.Err()):
-			b.Cut = &search.Cut{Name: "interrupted"}
-		case failed != nil:
-			return failed
-		case note != "":
-			b.Notes = append(b.Notes, note)
+		isSaved := b.Cut != nil
+		if err := b.checkLiveness(space); err != nil {
+			return err
+		}
+		if b.Cut != nil && !isSaved {
+			b.save(space)
 		}
 	}
 	b.countLeft()
@@ -122,7 +121,25 @@ func (b *base) first() (*space, error) {
 // shouldCheckLiveness reports whether to check properties of infinite runs. This is not possible if the
 // search ended because of time or memory, and not necessary after another violation.
 func (b *base) shouldCheckLiveness() bool {
-	return b.Panic == nil && (b.Cut == nil || b.Cut.Name == "depth" || b.Cut.Name == "states") && !b.IsOver()
+	return b.Checker.Any((*property.Property).IsUndecided) && b.Panic == nil && (b.Cut == nil || b.Cut.Name == "depth" || b.Cut.Name == "states") && !b.IsOver()
+}
+
+// checkLiveness checks the properties of infinite runs, as far as the limits allow.
+func (b *base) checkLiveness(s *space) error {
+	const each = 40 // the most bytes that package fair needs for a state
+	if b.CheckMemory(each*b.States) != nil {
+		return nil
+	}
+	ctx, cancel := b.Deadline()
+	defer cancel()
+	note, err := b.Checker.CheckRuns(ctx, s.graph)
+	if err != nil && errors.Is(err, ctx.Err()) && b.Interrupted() {
+		return nil
+	}
+	if note != "" {
+		b.Notes = append(b.Notes, note)
+	}
+	return err
 }
 
 // countLeft counts the states that were not expanded, but can have moves. At the depth limit, it
@@ -169,7 +186,7 @@ func (b *base) newSpace(dead *reduce.Dead) (*space, error) {
 		return nil, err
 	}
 	if b.States > 0 { // without any states, there would be nothing to report
-		if err := b.CheckMemory(func() int64 { return b.needSpace(l) }); err != nil {
+		if err := b.CheckMemory(b.needSpace(l)); err != nil {
 			return nil, err
 		}
 	}

@@ -1,24 +1,22 @@
 package bfs
 
 import (
-	"cmp"
-
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/store"
-	"github.com/caulk-go/caulk/internal/call"
 )
 
 // expandDeferred computes everything that the deferred states need, and expands them.
 func (s *space) expandDeferred() error {
-	if err := s.resolve(); err != nil {
+	if err := (&resolver{s: s}).resolve(); err != nil {
 		return err
 	}
 	if !s.Layout.Fits(s.Demand()) {
 		return search.ErrOutgrown
 	}
-	if err := s.CheckMemory(s.Relation.NeedUpdate); err != nil {
+	if err := s.CheckMemory(s.Relation.NeedUpdate()); err != nil {
 		return err
 	}
 	s.Update()
@@ -74,52 +72,72 @@ func (s *space) demandSuccessors() error {
 	return nil
 }
 
-// resolve calls the handlers for all deferred states, in order.
-func (s *space) resolve() error {
-	const portion = 128 // number of results between two checks of the memory limit
-	for i, n := 0, s.deferred.Len(); i < n; {
-		var f global.State
-		err := s.Sys.Caller.Watched(func() error {
-			for next := s.Sys.Results + portion; i < n && s.Sys.Results < next; i++ {
-				if s.Members == 1 && s.Interrupted() {
-					return search.ErrCut
-				}
-				s.Unpack(s.deferred.At(i), &f)
-				if err := s.resolveState(s.deferred.At(i), f); err != nil {
-					return err
-				}
-			}
-			return nil
-		})
-		switch err.(type) {
-		case *call.TimeoutError, *call.PanicError: // they do not contain the state
-			err = s.Blame(err, f, s.depth())
+// resolver calls the handlers for all deferred states, in order.
+type resolver struct {
+	s     *space
+	done  int           // the number of states that need nothing more
+	state global.State  // the next one
+	moves []global.Move // its moves
+	made  int           // how many of them have been made
+}
+
+// resolve works in portions, and checks the limits between them.
+func (r *resolver) resolve() error {
+	s := r.s
+	for r.done < s.deferred.Len() {
+		until := s.Sys.Work() + local.Portion
+		// The processes of a group must pause at the same call.
+		s.Sys.Pause = func() bool { return s.Sys.Work() >= until || s.Members == 1 && s.Interrupted() }
+		err := s.Sys.Caller.Watched(r.resolveRest)
+		s.Sys.Pause = nil
+		if err == local.ErrPaused {
+			err = nil
 		}
-		if err := s.compareOutcomes(err, s.depth()); err != nil {
+		if err := s.compareOutcomes(s.Blame(err, r.state, s.depth()), s.depth()); err != nil {
 			return err
 		}
 		s.Interrupted()
-		if err := cmp.Or(s.Agree(), s.CheckMemory(func() int64 { return 0 })); err != nil {
+		if err := s.Agree(); err != nil {
+			return err
+		}
+		if err := s.CheckMemory(s.Sys.Need()); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *space) resolveState(k store.Key, f global.State) error {
+func (r *resolver) resolveRest() error {
+	for n := r.s.deferred.Len(); r.done < n; r.done++ {
+		if err := r.resolveState(r.s.deferred.At(r.done)); err != nil {
+			return err
+		}
+		r.made = 0
+	}
+	return nil
+}
+
+func (r *resolver) resolveState(k store.Key) (err error) {
+	s := r.s
+	if s.Sys.IsPaused() {
+		return local.ErrPaused
+	}
+	s.Unpack(k, &r.state)
 	if s.Within(k) != property.Holds {
 		return nil // outside the boundary, no handlers are called
 	}
-	moves, err := s.Sys.AllMoves(s.moves, f)
-	if err != nil {
-		return s.Blame(err, f, s.depth())
-	}
-	s.moves = moves
-	if len(s.Sys.Queues) > 0 {
-		for _, m := range moves {
-			s.Sys.After(f, m) // assigns numbers to new contents of queues
+	if r.made == 0 {
+		r.moves, err = s.Sys.AllMoves(r.moves, r.state)
+		if err != nil {
+			return err
 		}
 	}
-	s.Relation.Learned(&f)
+	for ; len(s.Sys.Queues) > 0 && r.made < len(r.moves); r.made++ {
+		if s.Sys.IsPaused() {
+			return local.ErrPaused
+		}
+		s.Sys.After(r.state, r.moves[r.made]) // assigns numbers to new contents of queues
+	}
+	s.Relation.Learned(&r.state)
 	return nil
 }

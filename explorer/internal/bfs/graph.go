@@ -60,7 +60,7 @@ func (g *graph) take(ranges []stateset.Range, only func(k store.Key) bool) {
 func (g *graph) number(k store.Key) uint32 {
 	n, found := g.numbers.Find(k)
 	if !found {
-		panic("bfs: an expanded state has a successor that was not found")
+		panic(Gap("an expanded state has a successor that was not found"))
 	}
 	return n
 }
@@ -110,7 +110,7 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 		}
 	}
 	if !known && g.Expanded(i) && !g.isTerminal(k) { // the layout can lack room for moves that are not possible
-		panic("bfs: a move of an expanded state is unknown")
+		panic(Gap("a move of an expanded state is unknown"))
 	}
 	return moves
 }

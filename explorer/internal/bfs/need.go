@@ -22,6 +22,18 @@ func (e effort) scaled(states int64) effort {
 	return effort{states, min(states, scale(e.deferred)), scale(e.emitted), scale(e.fresh)}
 }
 
+// checkBatch returns search.ErrCut if there is no memory for the next batch. The estimate can be gigabytes
+// too high. That must not end a search for which the user has set no limit, so it tries smaller batches first.
+func (s *space) checkBatch() error {
+	const mostHalvings = 6
+	for ; s.MaxMemory == 0 && s.halvings < mostHalvings; s.halvings += 2 {
+		if s.Allows(s.needBatch()) {
+			return nil
+		}
+	}
+	return s.CheckMemory(s.needBatch())
+}
+
 // needBatch estimates the memory for expanding the deferred states and the next batch.
 func (s *space) needBatch() int64 {
 	size := int64(8 * s.Layout.Words)

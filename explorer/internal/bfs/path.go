@@ -42,6 +42,9 @@ type predecessor struct {
 
 // before returns a predecessor of a state in a level, and the move from it.
 func (s *states) before(to global.State, level int) (best global.State, move global.Move) {
+	if !s.CanPack(to) {
+		panic(Gap("a state is missing"))
+	}
 	var own predecessor
 	var f global.State
 	for k := range s.near(s.Pack(to), s.Levels.Level(level)) {
@@ -70,7 +73,7 @@ func (s *states) before(to global.State, level int) (best global.State, move glo
 		}
 	}
 	if !found {
-		panic("bfs: a state was found, but not from where")
+		panic(Gap("a state has no predecessor"))
 	}
 	return best, move
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/renamed"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -21,7 +22,7 @@ func refuse(s *search.Search, h *Header) error {
 	same := len(h.Properties) == len(properties)
 	for i, p := range h.Properties {
 		then = append(then, p.Name)
-		same = same && p.Name == properties[i].Name && p.Kind == properties[i].Kind.String()
+		same = same && renamed.Property(s.Sys.Model, p.Name) == properties[i].Name && p.Kind == properties[i].Kind.String()
 	}
 	for i := range properties {
 		now = append(now, properties[i].Name)

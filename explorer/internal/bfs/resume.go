@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"time"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/internal/wholefile"
 )
 
@@ -25,6 +23,16 @@ func CannotResume(name string, err error) error {
 	}
 	return fmt.Errorf("cannot resume %s: %w", name, err)
 }
+
+// ErrOutdated means that a checkpoint belongs to this search, but that an earlier version of caulk has
+// written it, and its states cannot be used. The search must start again, with a new table.
+var ErrOutdated = errors.New("an earlier version of caulk has written it")
+
+var errChanged = errors.New("the algorithm has changed since it was written")
+
+// Gap is the value of the panic if the states of a search are not those that its moves lead to. In a
+// resumed search, a changed boundary or assumption can cause this.
+type Gap string
 
 // resumer reads a checkpoint.
 type resumer struct{ *base }
@@ -47,7 +55,18 @@ func (b resumer) resume() (s *space, err error) {
 		r.Close()
 		return nil, err
 	}
+	isFormer := search.Gather(b.Peers, r.Former)[0]
+	if isFormer && h.Engine != 0 {
+		r.Close()
+		return nil, ErrOutdated
+	}
 	s, err = b.load(h, r)
+	switch {
+	case isFormer && errors.Is(err, errChanged): // the change can be caulk's own
+		err = ErrOutdated
+	case isFormer && err == nil && b.Reduced: // its properties have counted merged states
+		err = s.recount()
+	}
 	return s, cmp.Or(err, r.Close())
 }
 
@@ -83,13 +102,12 @@ func (b resumer) load(h *Header, r *checkpoint.Reader) (*space, error) {
 	if err := b.repeat(r, h.Reduction); err != nil {
 		return nil, err
 	}
-	const century = 100 * 366 * 24 * 60 * 60
-	if !(h.Seconds >= 0 && h.Seconds < century) || h.States < 1 || len(h.Paths) != len(b.Paths) || !b.Checker.Load(h.Properties, isKnown(b.Demand())) {
+	size := b.Sum(r.Size()) // only the first process has the file
+	if !b.isValid(h, size) || !b.Checker.Load(h.Properties, isKnown(b.Demand())) {
 		return nil, checkpoint.ErrInvalid
 	}
 	b.Earlier = time.Duration(h.Seconds * float64(time.Second))
 	b.Counts = h.Counts
-	size := b.Sum(r.Size()) // only the first process has the file
 	if need := (2*size + 16*h.States) / int64(b.Members); !b.Allows(need) {
 		return nil, fmt.Errorf("its %d states need about %d MB, which is more than the memory limit allows: raise the limit", h.States, need/1e6+1)
 	}
@@ -100,6 +118,9 @@ func (b resumer) load(h *Header, r *checkpoint.Reader) (*space, error) {
 		return nil, errors.New("it was written by a search that removes dead messages: do not add --reduce none or --cover")
 	}
 	s, err := b.newSpace(b.reduction.removes())
+	if err == search.ErrCut {
+		return nil, errors.New("its states need more than the memory limit allows: raise the limit")
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -152,14 +173,18 @@ func (b resumer) changed(err error) error {
 		err, b.Panic = b.Panic.Err, nil // it belongs to the earlier search
 	}
 	text, _, _ := strings.Cut(err.Error(), "\n")
-	return fmt.Errorf("the algorithm has changed since it was written: %s", text)
+	return fmt.Errorf("%w: %s", errChanged, text)
 }
 
 // loadStates adds the states to an empty space. The file can come from an untrusted source, so all
 // numbers are checked before they are used as indexes.
 func (b resumer) loadStates(r *checkpoint.Reader, s *space) {
 	l := &loader{Search: b.Search, r: r, s: s, known: isKnown(b.Demand())}
-	s.Levels.Rebuild(r.Number(math.MaxInt32)-1, func(int) { l.level() })
+	levels := r.Number(b.Deepest + 2)
+	if levels < b.Deepest {
+		r.Fail(checkpoint.ErrInvalid)
+	}
+	s.Levels.Rebuild(levels-1, func(int) { l.level() })
 	var deferred []global.State
 	for range r.Number(math.MaxInt) {
 		if !l.next() {
@@ -207,28 +232,8 @@ func (l *loader) next() (ok bool) {
 			}
 		}
 	}
-	if l.r.Err == nil && !l.known(&l.state) {
+	if l.r.Err == nil && !(l.known(&l.state) && l.s.CanPack(l.state)) {
 		l.r.Fail(checkpoint.ErrInvalid)
 	}
 	return l.r.Err == nil
-}
-
-// isKnown returns a function that reports whether a state contains only known numbers.
-func isKnown(d stateset.Demand) func(f *global.State) bool {
-	return func(f *global.State) bool {
-		if len(f.Agents) != len(d.Agents) || !slices.IsSorted(f.Net) || len(f.Extra) > len(d.Fixed)+len(d.Extra) {
-			return false
-		}
-		for a, state := range f.Agents {
-			if int(state) >= d.Agents[a] {
-				return false
-			}
-		}
-		for i, v := range f.Extra {
-			if i < len(d.Fixed) && int(v) > d.Fixed[i] || i >= len(d.Fixed) && int(v) >= d.Extra[i-len(d.Fixed)] {
-				return false
-			}
-		}
-		return len(f.Net) == 0 || int(f.Net[len(f.Net)-1]) < d.Messages
-	}
 }

@@ -38,7 +38,9 @@ type Header struct {
 	Cover      bool             `json:"cover"`     // the reduction has kept the messages that the coverage needs
 	search.Counts
 
-	Reduce []string `json:"reduce,omitempty"` // only in the first layout
+	// The format v1 had two layouts. Only the first, whose states cannot be read, has these fields.
+	Engine int      `json:"engine,omitempty"`
+	Reduce []string `json:"reduce,omitempty"`
 }
 
 func (b *base) header() Header {

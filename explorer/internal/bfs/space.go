@@ -1,7 +1,6 @@
 package bfs
 
 import (
-	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
@@ -24,7 +23,6 @@ type space struct {
 	left, growing int64
 
 	unevaluated [stateset.Partitions]stateset.Keys // new states in which a property must still be evaluated
-	moves       []global.Move                      // of the last deferred state
 }
 
 // states contains the states that were found.
@@ -104,7 +102,7 @@ func (s *space) betweenBatches() error {
 		return search.ErrCut
 	}
 	s.trim()
-	if err := s.CheckMemory(s.needBatch); err != nil {
+	if err := s.checkBatch(); err != nil {
 		return err
 	}
 	if search.Gather(s.Peers, s.keeper.IsDue())[0] {
@@ -114,7 +112,7 @@ func (s *space) betweenBatches() error {
 }
 
 // The number of states in a batch depends only on the numbers of states, so it is the same on every
-// machine. Large batches use the cache well: many states are inserted into a partition while it is
+// machine that has enough memory. Large batches use the cache well: many states are inserted into a partition while it is
 // in the cache. If states are wide, or moves are made one by one, this gains little, and smaller batches use less
 // memory for successors.
 const (
@@ -134,7 +132,7 @@ func (s *space) batchSize() int {
 		each := max(4, 2*s.effort.emitted/max(1, s.effort.expanded)) // estimated number of new states for each expanded state
 		size = min(size, int(max(1, (s.MaxStates-s.States)/each)))
 	}
-	return max(1, size/s.Members)
+	return max(1, size>>s.halvings/s.Members)
 }
 
 // nextLevel starts the next level. It returns false if the level is empty, or if a limit or a

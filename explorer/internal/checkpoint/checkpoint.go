@@ -19,7 +19,8 @@ import (
 
 // Schema is the name of the format, and Family the common prefix of all versions.
 const (
-	Schema = Family + "v1"
+	Schema = Family + "v2"
+	former = Family + "v1"
 	Family = "caulk/checkpoint/"
 )
 
@@ -32,6 +33,8 @@ var (
 	ErrTruncated = errors.New("it is truncated")
 	ErrDamaged   = errors.New("it is damaged: its checksum is wrong")
 	ErrInvalid   = errors.New("it contains invalid data")
+
+	errLongHeader = fmt.Errorf("its header is larger than %d MiB", maxHeader>>20)
 )
 
 // Writer writes a checkpoint. Close returns the first error.
@@ -46,6 +49,9 @@ func NewWriter(file io.Writer, header any) (*Writer, error) {
 	text, err := json.Marshal(header)
 	if err != nil {
 		return nil, err
+	}
+	if len(text) > maxHeader {
+		return nil, errLongHeader
 	}
 	sum := sha256.New()
 	w := &Writer{bufio.NewWriterSize(io.MultiWriter(file, sum), 1<<16), file, sum}
@@ -68,9 +74,10 @@ func (w *Writer) Close() error {
 
 // Reader reads a checkpoint. After the first error, all methods return zeros.
 type Reader struct {
-	Err  error
-	r    *bufio.Reader
-	file *os.File
+	Err    error
+	Former bool // the file has an earlier format
+	r      *bufio.Reader
+	file   *os.File
 }
 
 // Open opens a checkpoint, checks that it is complete and undamaged, and reads its header.
@@ -91,40 +98,6 @@ func Open(name string, header any) (*Reader, error) {
 		return nil, err
 	}
 	return r, nil
-}
-
-// Through returns a reader for the rest of a checkpoint that the first of several processes has
-// opened. In the others, r is nil. share sends data of the first process to all; each process calls it
-// equally often.
-func Through(r *Reader, share func(part []byte) []byte) *Reader {
-	t := &Reader{r: bufio.NewReaderSize(&shared{from: r, share: share}, 1<<16)}
-	if r != nil {
-		t.file = r.file
-	}
-	return t
-}
-
-type shared struct {
-	from  *Reader
-	share func(part []byte) []byte
-	rest  []byte
-}
-
-func (s *shared) Read(b []byte) (int, error) {
-	if len(s.rest) == 0 {
-		var part []byte
-		if s.from != nil {
-			part = make([]byte, 1<<20)
-			n, _ := io.ReadFull(s.from.r, part) // the file has been checked
-			part = part[:n]
-		}
-		if s.rest = s.share(part); len(s.rest) == 0 {
-			return 0, io.EOF
-		}
-	}
-	n := copy(b, s.rest)
-	s.rest = s.rest[n:]
-	return n, nil
 }
 
 // ReadHeader reads the header of a file, and does not check the rest.
@@ -194,23 +167,25 @@ func errorOr(err, other error) error {
 
 func checkSchema(line string) error {
 	switch {
-	case line == Schema:
+	case line == Schema, line == former:
 		return nil
 	case strings.HasPrefix(line, Family):
-		return fmt.Errorf("it is a %.40q, and this caulk reads %s", line, Schema)
+		return fmt.Errorf("it is a %.40q, and this caulk reads up to %s", line, Schema)
 	}
 	return ErrNone
 }
 
 func (r *Reader) header(into any) error {
-	line, err := r.r.ReadString('\n')
-	if err != nil && !errors.Is(err, io.EOF) {
+	line, err := r.r.ReadSlice('\n')
+	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, bufio.ErrBufferFull) {
 		return err
 	}
-	if err := checkSchema(strings.TrimSuffix(line, "\n")); err != nil {
+	schema := strings.TrimSuffix(string(line), "\n")
+	if err := checkSchema(schema); err != nil {
 		return err
 	}
-	text, err := r.r.ReadBytes('\n')
+	r.Former = schema == former
+	text, err := r.headerLine()
 	if err != nil {
 		return errorOr(err, ErrTruncated)
 	}
@@ -218,6 +193,25 @@ func (r *Reader) header(into any) error {
 		return ErrInvalid
 	}
 	return nil
+}
+
+// maxHeader is the maximum size of a header in bytes. The rest of a file is never in memory as a whole.
+const maxHeader = 32 << 20
+
+func (r *Reader) headerLine() ([]byte, error) {
+	var parts [][]byte
+	for size := 0; size <= maxHeader; {
+		part, err := r.r.ReadSlice('\n')
+		parts = append(parts, bytes.Clone(part))
+		size += len(part)
+		switch {
+		case bytes.IndexByte(part, 0) >= 0:
+			return nil, ErrInvalid
+		case !errors.Is(err, bufio.ErrBufferFull):
+			return bytes.Join(parts, nil), err
+		}
+	}
+	return nil, errLongHeader
 }
 
 // Close closes the file. It returns the first error, or ErrInvalid if there is more data.

@@ -2,6 +2,7 @@ package local
 
 import (
 	"slices"
+	"unsafe"
 
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
@@ -12,6 +13,9 @@ import (
 func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) {
 	if moves, known := t.Known(agent, state, message); known {
 		return moves, nil
+	}
+	if t.IsPaused() {
+		return nil, ErrPaused
 	}
 	var moves []Transition
 	for _, k := range t.messageKinds {
@@ -91,6 +95,9 @@ func (t *Table) OwnMoves(agent int, state uint32, left func(budget int) uint32) 
 	if s.OwnKnown && s.Omitted&^exhausted == 0 {
 		return s.Own, nil
 	}
+	if t.IsPaused() {
+		return nil, ErrPaused
+	}
 	own, err := t.callActions(agent, state, 0)
 	if err == nil {
 		return own, nil
@@ -153,6 +160,7 @@ func (t *Table) appendTransitions(list []Transition, agent int, before uint32, m
 			return nil, err
 		}
 		tr.Number = t.Observer.number(&tr, agent, before, message)
+		t.bytes += 4*len(tr.Sent) + int(unsafe.Sizeof(tr))
 		list = append(list, tr)
 	}
 	t.Caller.Recycle(outcomes)
@@ -181,6 +189,7 @@ func (t *Table) state(agent int, bytes string) (uint32, error) {
 	}
 	n := uint32(len(a.States))
 	a.numbers[bytes] = n
+	t.bytes += len(bytes) + int(unsafe.Sizeof(State{}))
 	if n := len(a.States); n == cap(a.States) {
 		a.States = slices.Grow(a.States, n+1) // append alone would copy large tables several times as often
 	}
@@ -215,6 +224,7 @@ func (t *Table) learn(e call.Envelope) (uint32, error) {
 		m.Queue = t.queueBetween(ends{e.From, e.To})
 	}
 	t.messages[e] = n
+	t.bytes += len(e.Body)
 	t.Messages = append(t.Messages, m)
 	t.Receivers = append(t.Receivers, int32(e.To-1))
 	to.Messages = append(to.Messages, n)

@@ -32,6 +32,9 @@ func (t *Table) Starts() (starts []Start, err error) {
 func (t *Table) start(i int) (s Start, err error) {
 	var begun []call.Outcome
 	for a := range t.Agents {
+		if t.IsPaused() {
+			return s, ErrPaused
+		}
 		o, err := t.Caller.Begin(i, model.ID(a+1))
 		if err != nil {
 			return s, err

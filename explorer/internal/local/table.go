@@ -25,11 +25,15 @@ type Table struct {
 	// Learned, if set, is called with all new transitions.
 	Learned func(agent int, state uint32, moves []Transition)
 
+	// Pause, if set, is called before the handlers of an agent; see ErrPaused.
+	Pause func() bool
+
 	Last         Move  // the move of the last call of user code
 	HandlerCalls int64 // number of pairs of state and message for which a handler was called
 	Results      int   // number of results: for messages, own moves, the observer and queues
 	AnyHalted    bool  // a known state is halted
 
+	bytes        int              // the approximate size of all states, bodies and transitions
 	messageKinds []model.MoveKind // the kinds of moves with a message, in order
 	messages     map[call.Envelope]uint32
 	queues       map[ends]int

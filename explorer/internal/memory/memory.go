@@ -2,13 +2,11 @@
 package memory
 
 import (
-	"bufio"
-	"os"
+	"cmp"
+	"math"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
-	"strconv"
-	"strings"
 )
 
 // Limit is the memory limit of a search.
@@ -17,42 +15,46 @@ import (
 // memory for it, and ends if there is not. The Go runtime also has a limit, so it collects garbage
 // more often when memory becomes scarce.
 type Limit struct {
-	limit *int64 // in bytes; 0: none
+	limit *int64 // in bytes; 0: that of the machine
+
+	// machine is what the process could have at the last measurement; 0: not measured. It shrinks if
+	// other processes grow.
+	machine int64
 
 	// overhead is the resident memory that does not belong to the Go runtime, mainly the program
 	// itself. It grows when more of the program is used.
 	overhead int64
 
-	held     int64 // memory of the Go runtime at the last measurement
-	enforced bool  // the Go runtime has a limit
+	held      int64 // memory of the Go runtime at the last measurement
+	enforcing bool  // see Enforce
+	enforced  bool  // the limit of the Go runtime has been changed
+	former    int64 // from this value
 }
 
-// New returns a limit, whose value can change later; 0: none.
-func New(limit *int64) Limit {
-	m := Limit{limit: limit}
-	if *limit > 0 {
-		m.measure(InUse())
-	}
-	return m
-}
+// New returns a limit, whose value can change later; 0: what the machine and the container have left.
+func New(limit *int64) Limit { return Limit{limit: limit} }
 
-// measure measures the overhead. If it has grown, the limit of the Go runtime must change.
+// Bytes returns the current limit.
+func (m *Limit) Bytes() int64 { return cmp.Or(*m.limit, m.machine) }
+
+// measure measures the overhead and, if there is no other limit, the memory that is left.
 func (m *Limit) measure(held int64) {
 	m.held = held
-	if overhead := procStatus("VmRSS") - held; overhead > m.overhead {
-		m.overhead = overhead
-		m.tellRuntime()
+	resident := cmp.Or(procStatus("VmRSS"), held)
+	m.overhead = max(m.overhead, resident-held)
+	if *m.limit == 0 {
+		m.machine = (resident + max(0, available())) / 16 * 15 // the rest is for the report, and for others
 	}
+	m.tellRuntime()
 }
 
 // margin is kept free, because the estimates are not exact, and the garbage collector needs time,
 // especially on a busy machine.
-func (m *Limit) margin() int64 { return *m.limit/32 + 3<<20 }
+func (m *Limit) margin() int64 { return m.Bytes()/32 + 3<<20 }
 
 // used returns the resident memory, as if the runtime used all memory that it has reserved.
-func (m *Limit) used() int64 {
-	const much = 1 << 18 // measure only after larger changes, because it is slow
-	held := InUse()
+func (m *Limit) used(held int64) int64 {
+	much := max(1<<18, min(m.machine/256, 16<<20)) // measure only after larger changes, because it is slow
 	if held > m.held+much || held < m.held-much {
 		m.measure(held)
 	}
@@ -62,30 +64,47 @@ func (m *Limit) used() int64 {
 // Allows reports whether this number of additional bytes is available. Before it returns false, it
 // collects all garbage, and checks again.
 func (m *Limit) Allows(need int64) bool {
-	if *m.limit == 0 || m.used()+need <= *m.limit-m.margin() {
+	const little = 16 << 20 // not worth asking the operating system
+	held := InUse()
+	if *m.limit == 0 && held+need < little {
+		return true
+	}
+	used := m.used(held)
+	if used+need <= m.Bytes()-m.margin() {
 		return true
 	}
 	debug.FreeOSMemory()
+	m.measure(InUse())
 	// Twice the margin, because otherwise each of the next batches would collect all garbage again.
-	return m.used()+need <= *m.limit-2*m.margin()
+	return m.held+m.overhead+need <= m.Bytes()-2*m.margin()
 }
 
-// Enforce sets the limit of the Go runtime, until restore is called.
+// Enforce lets the limit apply to the Go runtime, until restore is called.
 func (m *Limit) Enforce() (restore func()) {
-	if *m.limit == 0 {
-		return func() {}
+	m.enforcing = true
+	if *m.limit > 0 {
+		m.measure(InUse())
 	}
-	old := debug.SetMemoryLimit(-1)
-	m.enforced = true
-	m.tellRuntime()
-	return func() { debug.SetMemoryLimit(old) }
+	return func() {
+		if m.enforced {
+			debug.SetMemoryLimit(m.former)
+		}
+	}
 }
 
-// tellRuntime reduces the limit of the Go runtime to what remains for it. It never increases it,
-// because the user can have set a limit, too.
+// tellRuntime sets the limit of the Go runtime to what remains for it, unless the user has set a lower one.
+// Searches without a limit of their own can run at the same time. So they set it only if memory becomes
+// scarce, and if nobody else has.
 func (m *Limit) tellRuntime() {
+	if !m.enforcing {
+		return
+	}
+	if !m.enforced {
+		m.former = debug.SetMemoryLimit(-1)
+		m.enforced = *m.limit > 0 || m.held > m.machine/4 && m.former == math.MaxInt64
+	}
 	if m.enforced {
-		debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), max(1, *m.limit-m.overhead-m.margin()/2)))
+		debug.SetMemoryLimit(min(m.former, max(1, m.Bytes()-m.overhead-m.margin()/2)))
 	}
 }
 
@@ -105,23 +124,4 @@ func Trim() {
 	if heap > live+max(live/20, pointers, 2<<20) {
 		runtime.GC()
 	}
-}
-
-// procStatus returns a size in bytes from Linux's status file of this process, or 0.
-func procStatus(name string) int64 {
-	f, err := os.Open("/proc/self/status")
-	if err != nil {
-		return 0
-	}
-	defer f.Close()
-	for lines := bufio.NewScanner(f); lines.Scan(); {
-		if value, ok := strings.CutPrefix(lines.Text(), name+":"); ok {
-			n, err := strconv.ParseInt(strings.TrimSpace(strings.TrimSuffix(value, "kB")), 10, 64)
-			if err != nil {
-				return 0
-			}
-			return n << 10
-		}
-	}
-	return 0
 }

@@ -10,17 +10,12 @@ import (
 
 // DepthFirst follows each path as far as possible before it tries another move, so it finds deep
 // violations early. The path to a violation is not the shortest. If there is no violation, it
-// repeats the search breadth first, to get the same result as package bfs. With KeepGoing, it only
-// searches breadth first, because it would not stop at a violation.
+// repeats the search breadth first, to get the same result as package bfs. KeepGoing must not be set.
 func DepthFirst(s *search.Search) error {
-	if s.KeepGoing {
-		s.Notes = append(s.Notes, "the search was breadth first instead, because it does not stop at a violation")
-	} else {
-		if err := run(s, (*pathSearch).depthFirst); err != nil {
-			return s.Finish(err)
-		}
-		s.Restart()
+	if err := run(s, (*pathSearch).depthFirst); err != nil {
+		return s.Finish(err)
 	}
+	s.Restart()
 	return bfs.Explore(s)
 }
 

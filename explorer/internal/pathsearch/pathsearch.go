@@ -3,6 +3,7 @@ package pathsearch
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
@@ -135,7 +136,8 @@ func (s *pathSearch) listMoves(k store.Key, moves *store.Moves) error {
 // learn computes everything that is needed to make the moves of a state.
 func (s *pathSearch) learn(f *global.State) error {
 	s.learning, s.Current = f, s.unpackPath()
-	if err := s.DemandMoves(*f); err != nil { // does not return if user code times out
+	err := s.WithinLimits(local.Portion, func() error { return s.DemandMoves(*f) }) // does not return if user code times out
+	if err != nil {
 		return err
 	}
 	s.learning = nil
@@ -190,5 +192,5 @@ func (s *pathSearch) enoughForMore() error {
 	if s.States%portion != 0 {
 		return nil
 	}
-	return s.CheckMemory(func() int64 { return s.Need(portion, s.States) + portion<<10 })
+	return s.CheckMemory(s.Need(portion, s.States) + portion<<10)
 }

@@ -1,6 +1,7 @@
 package pathsearch
 
 import (
+	"cmp"
 	"math/rand/v2"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -22,13 +23,13 @@ const (
 // systems that are too large for a complete search, but prove nothing. The path to a violation is
 // shortened.
 func Random(s *search.Search) error {
-	err := run(s, (*pathSearch).randomWalks)
+	err := s.Finish(run(s, (*pathSearch).randomWalks))
 	for i := range s.Checker.Properties {
 		if s.Checker.Properties[i].Nearest != nil {
 			shortener{s}.shorten(i)
 		}
 	}
-	return s.Finish(err)
+	return cmp.Or(err, s.Checker.Err)
 }
 
 // randomSearch makes random walks with one layout.

@@ -92,6 +92,9 @@ func (p *Property) Violated() bool {
 	return p.Nearest != nil && (p.Kind != model.KindSometimes || p.Nearest.Panics) || p.Lasso != nil
 }
 
+// IsUndecided reports whether the property is about infinite runs, and has no verdict yet.
+func (p *Property) IsUndecided() bool { return p.Undecided && !p.Violated() }
+
 // SeesNetwork reports whether the property reads the messages in flight, and can still be
 // evaluated.
 func (p *Property) SeesNetwork() bool { return p.ReadsNetwork && !p.settled }

@@ -28,9 +28,10 @@ func (c *Checker) Save() []Saved {
 // Load restores the results of Save for the same properties. It returns false if they are invalid.
 // known reports whether a state contains only known numbers.
 func (c *Checker) Load(saved []Saved, known func(f *global.State) bool) (ok bool) {
+	isWhole := func(f *global.State) bool { return known(f) && len(f.Extra) >= c.sys.QueuesAt() }
 	for i, s := range saved {
 		for _, h := range []*Hit{s.Nearest, s.Growing} {
-			if h != nil && (!known(&h.At) || h.To != nil && !known(h.To)) {
+			if h != nil && (!isWhole(&h.At) || (h.To != nil) != c.Properties[i].ByMove() || h.To != nil && !isWhole(h.To)) {
 				return false
 			}
 		}

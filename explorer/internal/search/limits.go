@@ -1,9 +1,11 @@
 package search
 
 import (
+	"context"
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/memory"
 )
 
@@ -12,6 +14,7 @@ type limits struct {
 	started  time.Time
 	reported time.Time // the time of the last call of Progress
 	memory   memory.Limit
+	checked  int // the work of the table at the last check of WithinLimits
 }
 
 func newLimits(o *Options) limits {
@@ -21,7 +24,7 @@ func newLimits(o *Options) limits {
 
 // cut records why the search ends early.
 func (s *Search) cut(name string) {
-	limits := map[string]any{"time": s.MaxTime.Seconds(), "states": s.MaxStates, "memory": s.MaxMemory}
+	limits := map[string]any{"time": s.MaxTime.Seconds(), "states": s.MaxStates, "memory": s.limits.memory.Bytes()}
 	s.Cut = &Cut{name, limits[name]}
 }
 
@@ -54,8 +57,8 @@ func (s *Search) CheckLimits(depth int, frontier int64) error {
 }
 
 // CheckMemory returns ErrCut if the search may not use this number of additional bytes.
-func (s *Search) CheckMemory(need func() int64) error {
-	if s.MaxMemory == 0 || s.Allows(need()) {
+func (s *Search) CheckMemory(need int64) error {
+	if s.Allows(need) {
 		return nil
 	}
 	s.cut("memory")
@@ -64,7 +67,33 @@ func (s *Search) CheckMemory(need func() int64) error {
 
 // Allows reports whether the search may use this number of additional bytes, in every process.
 func (s *Search) Allows(need int64) bool {
-	return s.MaxMemory == 0 || !slices.Contains(Gather(s.Peers, s.limits.memory.Allows(need)), false)
+	return !slices.Contains(Gather(s.Peers, s.limits.memory.Allows(need)), false)
+}
+
+// WithinLimits runs f, which adds to the table of local transitions, in a search of one process. It checks
+// time and memory after each portion of work (see local.Table.Work), and returns ErrCut if they end f.
+func (s *Search) WithinLimits(portion int, f func() error) error {
+	s.Sys.Pause = func() bool {
+		if s.Sys.Work() < s.limits.checked+portion {
+			return false
+		}
+		s.limits.checked = s.Sys.Work()
+		return s.Interrupted() || s.CheckMemory(s.Sys.Need()) != nil
+	}
+	err := f()
+	s.Sys.Pause = nil
+	if err == local.ErrPaused {
+		return ErrCut
+	}
+	return err
+}
+
+// Deadline returns a context that also ends at the time limit.
+func (s *Search) Deadline() (context.Context, context.CancelFunc) {
+	if s.MaxTime <= 0 {
+		return context.WithCancel(s.Ctx)
+	}
+	return context.WithDeadline(s.Ctx, s.limits.started.Add(s.MaxTime))
 }
 
 // Enforce sets the memory limit of the Go runtime, until restore is called.

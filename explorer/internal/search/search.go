@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/internal/call"
@@ -72,7 +73,7 @@ type Search struct {
 
 // Result is the result of a search. The results for properties are in its Checker.
 type Result struct {
-	Starts []global.State // in order of the system's AllStarts; nil if an agent panics when it starts
+	Starts []global.State // in order of the system's AllStarts; nil if a panic or a limit ends the start
 	Counts
 	Cut     *Cut   // why the search ended early, or nil
 	Panic   *Panic // a move for which a handler panicked, or nil
@@ -197,7 +198,7 @@ func (s *Search) Begin() ([]global.State, error) {
 	if s.Starts != nil {
 		return global.Distinct(s.Starts), nil
 	}
-	starts, err := s.Sys.Starts()
+	starts, err := s.start()
 	if p := new(call.PanicError); errors.As(err, &p) {
 		s.Panic = &Panic{Err: p}
 		return nil, ErrCut
@@ -207,6 +208,24 @@ func (s *Search) Begin() ([]global.State, error) {
 	}
 	s.Starts = starts
 	return global.Distinct(starts), nil
+}
+
+// start starts the agents. Limits apply only if that is much work, and nothing depends on its completion.
+func (s *Search) start() (starts []global.State, err error) {
+	if s.Members > 1 || s.Checkpoint.Resume != "" {
+		return s.Sys.Starts()
+	}
+	err = s.WithinLimits(16*local.Portion, func() error {
+		starts, err = s.Sys.Starts()
+		return err
+	})
+	if err == ErrCut {
+		s.Left = 1
+		if s.Checkpoint.Write != "" {
+			s.Unsaved = errors.New("not all agents have started")
+		}
+	}
+	return starts, err
 }
 
 // IsOver reports whether a violation ends the search.
@@ -230,6 +249,7 @@ func (s *Search) Blame(err error, f global.State, depth int) error {
 
 // Finish converts the error that ended the search to the error for the caller.
 func (s *Search) Finish(err error) error {
+	s.Sys.Pause = nil // it remains set if user code does not return
 	if err == nil || err == ErrCut {
 		err = s.Checker.Err
 	}

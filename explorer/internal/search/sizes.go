@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
 )
@@ -65,6 +66,9 @@ func (z *Sizes) DemandMoves(f global.State) error {
 		return err
 	}
 	for _, m := range moves {
+		if z.sys.IsPaused() {
+			return local.ErrPaused
+		}
 		next := z.sys.After(f, m)
 		z.DemandNetwork(&next)
 	}

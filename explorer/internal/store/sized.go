@@ -38,6 +38,11 @@ func (s *sized[K]) Pack(f global.State) Key {
 	return stateset.KeyOf(&k)
 }
 
+func (s *sized[K]) CanPack(f global.State) bool {
+	_, ok := s.rel.Codec.Pack(f)
+	return ok
+}
+
 func (s *sized[K]) Unpack(k Key, f *global.State) { s.rel.Codec.Unpack(stateset.WordsOf[K](k), f) }
 
 func (s *sized[K]) CountInFlight(key Key) (n int, ok bool) {

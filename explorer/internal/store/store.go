@@ -68,6 +68,7 @@ type Relation interface {
 type Sized interface {
 	// Pack packs a state that must fit into the layout. Unpack reuses the slices of f.
 	Pack(f global.State) Key
+	CanPack(f global.State) bool
 	Unpack(k Key, f *global.State)
 
 	// CountInFlight returns the number of messages in flight. ok is false if the state must be unpacked for that.

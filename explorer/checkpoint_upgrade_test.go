@@ -1,0 +1,109 @@
+package explorer_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
+	"github.com/google/go-cmp/cmp"
+)
+
+// Releases have written the files. Those called again-* have the first layout of v1, or lack power failures
+// between two writes.
+func TestCheckpointsOfReleases(t *testing.T) {
+	files, _ := filepath.Glob("testdata/checkpoints/*.checkpoint")
+	if len(files) == 0 {
+		t.Fatal("there are no checkpoints")
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			saved, err := explorer.ReadCheckpoint(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			a, err := model.FindAlgorithm(algos.All(), saved.Setting.Algo)
+			if err != nil {
+				t.Fatal(err)
+			}
+			sys, err := saved.Setting.System(a)
+			if err != nil {
+				t.Fatal(err)
+			}
+			want := render(t, explore(t, sys, explorer.Options{}))
+			o := explorer.Options{Resume: file, Properties: saved.Properties}
+			reports := []*explorer.Report{explore(t, sys, o)}
+			if strings.Contains(file, "mark") || strings.Contains(file, "zab") {
+				r, err := exploreTogether(t, sys, o, newExchange(2))
+				if err != nil {
+					t.Fatal(err)
+				}
+				reports = append(reports, r)
+			}
+			for _, r := range reports {
+				again := len(r.Notes) == 1 && strings.Contains(r.Notes[0], "searched again")
+				if again != strings.Contains(file, "again-") {
+					t.Errorf("the notes are %q", r.Notes)
+				}
+				r.Notes = []string{}
+				if diff := cmp.Diff(want, render(t, r)); diff != "" {
+					t.Errorf("(-fresh +resumed):\n%s", diff)
+				}
+			}
+			sys.Wipe = []model.ID{1}
+			if err := exploreFails(t, sys, o); !strings.Contains(err.Error(), "--wipe 1") {
+				t.Errorf("with another setting: %v", err)
+			}
+		})
+	}
+}
+
+func TestHugeCheckpointsAreRefusedEarly(t *testing.T) {
+	const schema = "caulk/checkpoint/v2\n"
+	sys := counters(1, 1)
+	for _, c := range []struct{ start, header, whole string }{
+		{"", "it is not a checkpoint", "it is not a checkpoint"},
+		{schema, "it contains invalid data", "it is truncated"},
+		{schema + strings.Repeat(" ", 33<<20), "its header is larger than 32 MiB", "it is truncated"},
+	} {
+		file := filepath.Join(t.TempDir(), "zeros")
+		if err := errors.Join(os.WriteFile(file, []byte(c.start), 0o666), os.Truncate(file, 200<<20)); err != nil {
+			t.Fatal(err)
+		}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		if _, err := explorer.ReadCheckpoint(file); !strings.HasSuffix(text(err), c.header) {
+			t.Errorf("%v, not: %s", err, c.header)
+		}
+		if err := exploreFails(t, sys, explorer.Options{Resume: file}); !strings.HasSuffix(text(err), c.whole) {
+			t.Errorf("%v, not: %s", err, c.whole)
+		}
+		runtime.ReadMemStats(&after)
+		if n := after.TotalAlloc - before.TotalAlloc; n > 100<<20 {
+			t.Errorf("%s: %d bytes were allocated", c.header, n)
+		}
+	}
+}
+
+// brokenGroup is one process. It panics when the search writes a checkpoint.
+type brokenGroup struct{}
+
+func (brokenGroup) Members() (all, self int)            { return 1, 0 }
+func (brokenGroup) Exchange([][]byte) ([][]byte, error) { panic("a bug") }
+
+func TestAPanicIsNotBlamedOnTheCheckpoint(t *testing.T) {
+	sys, file := counters(2, 9), filepath.Join(t.TempDir(), "search")
+	cutAt(t, sys, explorer.Options{}, 10, file)
+	defer func() {
+		if p := recover(); p != "a bug" {
+			t.Errorf("the panic is %v", p)
+		}
+	}()
+	_, err := explorer.Explore(t.Context(), sys, explorer.Options{Resume: file, Checkpoint: file, MaxStates: 30, Group: brokenGroup{}})
+	t.Errorf("the error is %v", err)
+}

@@ -1,0 +1,38 @@
+package local
+
+import (
+	"errors"
+	"unsafe"
+)
+
+// One state of a large system can need a million new messages. So a search must be able to check its limits
+// between any two calls of user code.
+
+// Portion is the amount of Work between two checks of a search's limits.
+const Portion = 512
+
+// ErrPaused is returned instead of a call of user code if Table.Pause says so. The table keeps all
+// earlier results, so the caller can try again.
+var ErrPaused = errors.New("the table is paused")
+
+// IsPaused calls Pause, if it is set.
+func (t *Table) IsPaused() bool { return t.Pause != nil && t.Pause() }
+
+// Work measures the size of the table, in units of a few hundred bytes. It is the same in all processes.
+func (t *Table) Work() int { return t.Results + len(t.Messages) + t.bytes/256 }
+
+// Need estimates the bytes that the next portion of work needs to move full slices.
+func (t *Table) Need() int64 {
+	need := growth(t.Messages) + growth(t.Queues)
+	for a := range t.Agents {
+		need += growth(t.Agents[a].States)
+	}
+	return need
+}
+
+func growth[T any](list []T) int64 {
+	if len(list)+4*Portion < cap(list) {
+		return 0
+	}
+	return 2 * int64(cap(list)) * int64(unsafe.Sizeof(list[0]))
+}
