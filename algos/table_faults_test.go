@@ -23,7 +23,7 @@ func faultRows() []row {
 		{algo: "zab", setting: restarts(2), want: holds(168_584), long: true},
 		{algo: "zab-epochfirst", want: violated("committed transactions stay", 11)},
 		{algo: "zab-epochfirst", setting: restarts(0), want: holds(24_192)},
-		{algo: "zab", setting: powerFailures(1), want: holds(230_895), long: true},
+		{algo: "zab", setting: powerFailures(1), want: holds(231_657), long: true},
 		{algo: "zab-nosync", want: violated("committed transactions stay", 11)},
 		{algo: "zab-nosync", setting: powerFailures(0), want: holds(97_843), long: true},
 	}

@@ -41,9 +41,10 @@ func (r *reporter) report() (*Report, error) {
 		report.Bounds = append(report.Bounds, Bound{Name: "boundary", Cut: r.Beyond})
 	}
 	if r.Cut != nil && (r.Left > 0 || r.opts.Search == Random || r.isCutInRuns()) {
-		report.Bounds = append(report.Bounds, Bound{r.Cut.Name, r.Cut.Limit, r.Left})
+		b := Bound{Name: r.Cut.Name, Limit: r.Cut.Limit, Cut: r.Left, OfMachine: r.Cut.Name == "memory" && r.MaxMemory == 0}
+		report.Bounds = append(report.Bounds, b)
 		report.Notes = append(report.Notes, r.growth(true)...)
-		if r.Cut.Name == "memory" && r.MaxMemory == 0 {
+		if b.OfMachine {
 			report.Notes = append(report.Notes, "the memory limit is what this machine or container had left")
 		}
 	}

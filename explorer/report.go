@@ -93,6 +93,9 @@ type Bound struct {
 	Name  string `json:"name"`  // depth, boundary, states, time, memory, walks or interrupted
 	Limit any    `json:"limit"` // in moves, states, seconds or bytes; nil for an interruption
 	Cut   int64  `json:"cut"`   // number of unexplored states
+
+	// OfMachine reports that a limit of memory is not Options.MaxMemory, but what the machine or container had left.
+	OfMachine bool `json:"of_machine,omitempty"`
 }
 
 // Unhandled is a message for which an agent has no rule in a state, so that it halts.

@@ -63,6 +63,8 @@ type Node interface {
 	entries(method string) []uintptr
 	// startSignature returns the signature of the method Start.
 	startSignature() string
+	// upgrade implements UpgradeOf.
+	upgrade() (Upgrade, error)
 }
 
 // Result is the result of a handler: the next state and the messages to send.

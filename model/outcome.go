@@ -103,12 +103,18 @@ func act(at Site, l Local, _ Message[any]) []Outcome {
 		if !enabled {
 			continue
 		}
-		o := at.outcome(Move{Kind: Act, Action: a.Name, From: at.Self, To: at.Self}, l, r)
+		// It is filled in where it stays: copying it would take as long as a small action.
+		outcomes = append(outcomes, Outcome{})
+		o := &outcomes[len(outcomes)-1]
+		o.Move.Kind, o.Move.Action = Act, a.Name
+		o.Move.From, o.Move.To = at.Self, at.Self
+		o.Next = l
+		o.Next.State = r.State
+		o.Sent = sentBy(at.Self, r.Sent)
 		o.Fair = a.Fair
 		if a.Kind == Timer {
 			o.Spends = []Budget{Timeouts}
 		}
-		outcomes = append(outcomes, o)
 	}
 	return outcomes
 }
@@ -167,10 +173,14 @@ func (at Site) nextIncarnation(l Local) int {
 // outcome converts the result of a handler, and sets the senders of its messages.
 func (at Site) outcome(m Move, l Local, r Result) Outcome {
 	l.State = r.State
-	for i := range r.Sent {
-		r.Sent[i].From = at.Self
+	return Outcome{Move: m, Next: l, Sent: sentBy(at.Self, r.Sent)}
+}
+
+func sentBy(sender ID, sent []Message[any]) []Message[any] {
+	for i := range sent {
+		sent[i].From = sender
 	}
-	return Outcome{Move: m, Next: l, Sent: r.Sent}
+	return sent
 }
 
 // deliveryLabel omits the sender if it is 0, because equal messages of several agents are the same.

@@ -75,15 +75,7 @@ type Layout struct {
 
 // UpgradeOf returns what an agent declares as an Upgrader, or the zero Upgrade. It returns an error
 // if the method would be ignored because it has a pointer receiver.
-func UpgradeOf(n Node) (Upgrade, error) {
-	switch n := n.(type) {
-	case named:
-		return UpgradeOf(n.Node)
-	case interface{ upgrade() (Upgrade, error) }:
-		return n.upgrade()
-	}
-	return Upgrade{}, nil
-}
+func UpgradeOf(n Node) (Upgrade, error) { return n.upgrade() }
 
 func (n *node[S, M]) upgrade() (Upgrade, error) { return upgradeOf(n.agent) }
 

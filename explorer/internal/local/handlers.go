@@ -29,7 +29,7 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 			if k == model.PowerInterrupt {
 				budget = model.PowerFailures
 			}
-			moves = append(moves, Transition{Kind: k, Next: state, Number: Unseen, Spends: t.spends([]model.Budget{budget}), Fault: true, Fails: true})
+			moves = append(moves, Transition{Kind: k, Next: state, Number: Unseen, Spends: spends(t.Budgets, []model.Budget{budget}), Fault: true, Fails: true})
 			continue
 		}
 		if err != nil {
@@ -153,7 +153,7 @@ func (t *Table) appendTransitions(list []Transition, agent int, before uint32, m
 		tr := Transition{
 			Kind: o.Move.Kind, Action: o.Move.Action, Next: next,
 			Fate: o.Move.Kind.Fate(t.Model.Network), Fault: o.Move.Kind.Fault(),
-			Spends: t.spends(o.Spends),
+			Spends: spends(t.Budgets, o.Spends),
 		}
 		var err error
 		if tr.Sent, err = t.sent(o.Sent); err != nil {
@@ -168,8 +168,8 @@ func (t *Table) appendTransitions(list []Transition, agent int, before uint32, m
 }
 
 // spends returns a bit mask of those budgets that are limited.
-func (t *Table) spends(budgets []model.Budget) (mask uint8) {
-	for i, b := range t.Budgets {
+func spends(limited, budgets []model.Budget) (mask uint8) {
+	for i, b := range limited {
 		if slices.Contains(budgets, b) {
 			mask |= 1 << i
 		}

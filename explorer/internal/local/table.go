@@ -25,8 +25,7 @@ type Table struct {
 	// Learned, if set, is called with all new transitions.
 	Learned func(agent int, state uint32, moves []Transition)
 
-	// Pause, if set, is called before the handlers of an agent; see ErrPaused.
-	Pause func() bool
+	pauser
 
 	Last         Move  // the move of the last call of user code
 	HandlerCalls int64 // number of pairs of state and message for which a handler was called

@@ -15,8 +15,14 @@ const Portion = 512
 // earlier results, so the caller can try again.
 var ErrPaused = errors.New("the table is paused")
 
+// pauser lets a search interrupt a table.
+type pauser struct {
+	// Pause, if set, is called before the handlers of an agent; see ErrPaused.
+	Pause func() bool
+}
+
 // IsPaused calls Pause, if it is set.
-func (t *Table) IsPaused() bool { return t.Pause != nil && t.Pause() }
+func (p *pauser) IsPaused() bool { return p.Pause != nil && p.Pause() }
 
 // Work measures the size of the table, in units of a few hundred bytes. It is the same in all processes.
 func (t *Table) Work() int { return t.Results + len(t.Messages) + t.bytes/256 }
