@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // ErrKeyUsed is the error of a request with an idempotency key that was used for a different one.
@@ -45,13 +47,14 @@ func (n number) String() string { return fmt.Sprint("request ", int(n)) }
 // A different request with this key returns ErrKeyUsed, as at Stripe. An empty key is none. The name
 // is shown in paths.
 func (e External[R]) Request(ctx context.Context, name, key string, r R) (int, error) {
+	r = value.Clone(r)
 	args := []any{r}
 	if key != "" {
 		args = append(args, "key "+key)
 	}
-	n, err := CallExact(ctx, e.Fake, name, func(d *Effects[R]) (number, error) {
+	n, err := perform(ctx, e.Fake, name, detached, onData(func(d *Effects[R]) (number, error) {
 		if n, used := d.Keys[key]; used {
-			if e.base.encode(&Effects[R]{Done: d.Done[n-1 : n]}) != e.base.encode(&Effects[R]{Done: []R{r}}) {
+			if !value.Equal(d.Done[n-1], r) {
 				return 0, ErrKeyUsed
 			}
 			return number(n), nil
@@ -61,6 +64,6 @@ func (e External[R]) Request(ctx context.Context, name, key string, r R) (int, e
 			d.Keys[key] = len(d.Done)
 		}
 		return number(len(d.Done)), nil
-	}, args...)
+	}), args...)
 	return int(n), err
 }

@@ -2,15 +2,16 @@ package service
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // ErrEmpty is the error of Receive if no message is visible.
-var ErrEmpty = errors.New("the queue is empty")
+var ErrEmpty = fake.ErrEmpty
 
 // Queue is a fake queue with at-least-once delivery. A received message is hidden, and stays in the
 // queue until it is deleted. Before that, it can become visible again at any time, which costs one
@@ -46,7 +47,9 @@ func NewQueue[M any](name string, bodies ...M) Queue[M] {
 	for _, b := range bodies {
 		q.publish(b)
 	}
-	return Queue[M]{NewFake(name, q).Tick(showsAgain, (*Messages[M]).showAgain)}
+	f := NewFake(name, q).Tick(showsAgain, (*Messages[M]).showAgain)
+	f.base.Queue = func(data any) fake.Queue { return backlog[M]{&data.(*state[Messages[M]]).Data} }
+	return Queue[M]{f}
 }
 
 const showsAgain = "makes a message visible again"
@@ -59,8 +62,15 @@ func (q *Messages[M]) showAgain() bool {
 	return true
 }
 
-func (q *Messages[M]) retry() bool { return len(q.Visible) == 0 && q.showAgain() }
-func (q *Messages[M]) left() int   { return len(q.Visible) + len(q.Hidden) }
+// backlog is what the rules know of a queue.
+type backlog[M any] struct{ *Messages[M] }
+
+func (b backlog[M]) Len() (visible, hidden int) { return len(b.Visible), len(b.Hidden) }
+
+func (b backlog[M]) ShowHidden() {
+	b.Visible = slices.Concat(b.Hidden, b.Visible)
+	b.Hidden = nil
+}
 
 func (q *Messages[M]) publish(body M) {
 	q.Last++
@@ -69,20 +79,21 @@ func (q *Messages[M]) publish(body M) {
 
 // Publish adds a message.
 func (q Queue[M]) Publish(ctx context.Context, body M) error {
+	body = value.Clone(body)
 	return write(ctx, q.Fake, "Publish", func(q *Messages[M]) { q.publish(body) }, body)
 }
 
 // Receive returns the oldest visible message, and hides it. If there is none, it returns ErrEmpty,
 // even if hidden messages can become visible again.
 func (q Queue[M]) Receive(ctx context.Context) (Delivery[M], error) {
-	return CallExact(ctx, q.Fake, "Receive", func(q *Messages[M]) (Delivery[M], error) {
+	return perform(ctx, q.Fake, "Receive", detached|fake.Receives, onData(func(q *Messages[M]) (Delivery[M], error) {
 		if len(q.Visible) == 0 {
 			return Delivery[M]{}, ErrEmpty
 		}
 		d := q.Visible[0]
 		q.Visible, q.Hidden = q.Visible[1:], append(q.Hidden, d)
 		return d, nil
-	})
+	}))
 }
 
 // Delete removes a message that has been processed.

@@ -8,34 +8,28 @@
 // test.
 //
 // The service is ordinary code, and does not import caulk. It runs thousands of times, in
-// testing/synctest bubbles: time passes only when all goroutines wait, and crypto/rand returns the
-// same numbers in each replay. Goroutines and mutexes work as usual. The clocks of all processes
-// start at midnight UTC 2000-01-01, a few microseconds apart.
+// testing/synctest bubbles, with one clock for all processes that starts at midnight UTC 2000-01-01.
+// crypto/rand and math/rand return the same numbers in each replay. The file docs/service-rules.md
+// defines which executions are explored, and every verdict says which are not.
 //
-// The service must be deterministic. If it depends on the order of a map, on math/rand or on a
-// package-level variable, the test fails and shows the difference. caulk does not detect
-// package-level variables that stop changing before they make a difference, data races between
-// jobs, and the effects of real IO. The code of a job between two calls of fakes is one atomic step.
+// The service must be deterministic. If caulk sees that it depends on the order of a map, on
+// math/rand/v2, on a package-level variable or on the network, the test fails and says so. The code
+// between two calls of fakes is one atomic step.
 //
 // The command line works on such a test: caulk explore --algo ./payment.TestPay.
 package service
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
-	"testing/cryptotest"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/call"
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/service/internal/replay"
 )
 
 // Test describes a service, its jobs, and the properties to check.
@@ -53,28 +47,41 @@ type Test[S any] struct {
 	OneProcess bool
 
 	Faults     *Faults          // nil: one crash and one timeout
-	Properties []model.Property // for model.AtEnd, the end is when all jobs have ended
+	Properties []model.Property // for model.AtEnd, the end is 25 hours after all jobs have ended
 	Options    explorer.Options // the zero value searches all states, up to the first violation
+
+	// Delays are tried for stalls and late repeats, besides a second, a minute, an hour and 25 hours.
+	// Add one that is just above a lease or a time to live, if none of those falls into the window
+	// that matters. The longest delay is also the time until the end.
+	Delays []time.Duration
+
+	// ReadsClock explores time in full. Otherwise, it is left out as far as probes show that it makes
+	// no difference to the service, which gives far fewer states.
+	ReadsClock bool
 }
 
-// Job is a task of the service: a request, a message from a queue, or a cron job. It starts again if
-// its process crashes, if its acknowledgement is lost, or if it fails after a timeout or an
-// ErrConflict. Any other error is its result.
+// Job is a task of the service: a request, a message from a queue, or a cron job. It starts again, at
+// once or much later, if its process crashes, if its acknowledgement is lost, or if it fails after a
+// fault or an ErrConflict. Any other error is its result. Its context ends when Do returns.
 type Job[S any] struct {
 	Name    string
 	Times   int                                  // number of such jobs; 0: one
 	NoRetry bool                                 // never start it again, like a request whose client gives up
 	Do      func(ctx context.Context, s S) error // must return; a worker does one turn of its loop
+
+	// After names earlier elements of Test.Jobs. The job starts when these have ended without an
+	// error, and never if they do not.
+	After []string
 }
 
 // Faults limits the faults in all processes together.
 //
-// A call that times out returns context.DeadlineExceeded. If its context has a deadline, the clock
-// first advances to it, unless a goroutine waits for a mutex.
-// The call may have taken effect, and it may also take effect later.
+// A call that fails returns context.DeadlineExceeded at the deadline of its context, or another error
+// at once. It may have taken effect, take effect later, or never.
 type Faults struct {
 	Crashes  int // a process can crash at any point
-	Timeouts int // of calls, and of the acknowledgements of jobs
+	Timeouts int // failed calls, stalls, lost acknowledgements of jobs, and steps of fakes (see Fake.Tick)
+	Cancels  int // the caller of a running job cancels its context
 }
 
 // Check explores all executions of a test. It fails the test if a property is violated, and shows
@@ -82,40 +89,18 @@ type Faults struct {
 // be handled, or if the search is not complete.
 func Check[S any](t *testing.T, test Test[S]) {
 	t.Helper()
-	if text, holds := summary(Explore(t, test)); holds {
+	r, story := Explore(t, test)
+	text := strings.Trim(summary(r, test.faults())+"\n"+story, "\n")
+	if r.Verdict == explorer.Holds {
 		t.Log(text)
 	} else {
 		t.Error(text)
 	}
 }
 
-// summary describes the result of a search.
-func summary(r *explorer.Report, story string) (text string, holds bool) {
-	states := printable.Plural(r.States, "state")
-	switch {
-	case r.Violation != nil:
-		text = r.Violation.Property + ": " + r.Violation.Reason
-	case r.Verdict == explorer.Holds:
-		text, holds = fmt.Sprintf("holds in all %s, with Faults{Crashes: %d, Timeouts: %d}", states, r.Budgets[model.Restarts.String()], r.Budgets[model.Timeouts.String()]), true
-	case !r.Complete:
-		text = fmt.Sprintf("stopped after %.0f s: no violation in %s so far; allow fewer faults", r.Seconds, states)
-		if r.Bounds[0].Name == "time" {
-			text += ", or more time with -timeout"
-		}
-	default:
-		for _, p := range r.Properties {
-			if p.Verdict != explorer.Holds {
-				text += fmt.Sprintf("\n%s: %s, in all %s", p.Name, p.Verdict, states)
-			}
-		}
-	}
-	return strings.Trim(text+"\n"+story, "\n"), holds
-}
-
 // Explore explores all executions of a test, but does not fail it, so it can test that a service is
-// broken. The story is the path to the violation. Without a violation, it lists the errors of the
-// jobs, and names a field that jobs in one process share and
-// change, because this makes the search large.
+// broken. The story is the path to the violation. Without a violation, it says what was not explored,
+// and lists the errors of the jobs. Explore ends the test if the service cannot be checked.
 func Explore[S any](t *testing.T, test Test[S]) (r *explorer.Report, story string) {
 	t.Helper()
 	r, story, err := explore(t, test)
@@ -125,65 +110,9 @@ func Explore[S any](t *testing.T, test Test[S]) (r *explorer.Report, story strin
 	return r, story
 }
 
-// faultsFlag requests one fault of each kind. For a service, this means its default faults.
-const faultsFlag = "--faults"
-
-func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error) {
-	if err := cmp.Or(test.check(), notParallel(t)); err != nil {
-		return nil, "", err
-	}
-	if slices.Contains(command(t), faultsFlag) {
-		test.Faults = nil
-	}
-	output, err := replay.Capture()
-	if err != nil {
-		return nil, "", err
-	}
-	defer output.Release()
-	w, sys := newWorld(t, untyped(test), output)
-	defer func() {
-		for _, f := range test.Fakes {
-			f.any().world = nil
-		}
-	}()
-	o := test.Options
-	if deadline, ok := t.Deadline(); ok && o.MaxTime == 0 {
-		o.MaxTime = max(time.Until(deadline)*9/10, time.Second)
-	}
-	w.runCommand(t, sys)
-	search := func() (*explorer.Report, error) {
-		if w.tryWithoutFaults(sys); w.replayer.Err() != nil {
-			return nil, nil
-		}
-		return explorer.Explore(t.Context(), sys, o)
-	}
-	r, err := search()
-	if w.replayer.HoldsLocks() { // known only after a search
-		w.replayer.Reset()
-		w.failures.Clear()
-		r, err = search()
-	}
-	if err := w.replayer.CheckLeftovers(); err != nil {
-		return nil, "", err
-	}
-	if impure := (*call.ImpureError)(nil); errors.As(err, &impure) && impure.Agent > 0 && len(impure.Changes) > 0 {
-		c := impure.Changes[0]
-		w.replayer.RefuseNondeterminism("the service", fmt.Sprintf("makes %s%s %s", sys.NameOf(impure.Agent), c.Field, c.Old), c.New)
-	}
-	switch err := cmp.Or(w.replayer.Err(), err); {
-	case err != nil:
-		return nil, "", err
-	case r.Violation != nil:
-		story, err := w.describeViolation(&sys, r.Violation)
-		return r, story, err
-	case r.Verdict == explorer.Violated:
-		return r, strings.Join(w.listFailures(true), "\n") + "\nIf this error is a correct result, return nil from Do.", nil
-	}
-	return r, w.caveats(), nil
-}
-
 // check returns an error if the test is not complete.
 func (test *Test[S]) check() error {
+	faults := test.faults()
 	switch {
 	case test.New == nil:
 		return errors.New("the service.Test has no New, which builds the service")
@@ -191,28 +120,42 @@ func (test *Test[S]) check() error {
 		return errors.New("the service.Test has no Jobs: there is nothing to check")
 	case len(test.Fakes) == 0:
 		return errors.New("the service.Test has no Fakes: faults happen only at calls of fakes, and your own fakes must embed a *service.Fake")
-	}
-	for i, j := range test.Jobs {
-		if j.Do == nil || j.Name == "" || slices.ContainsFunc(test.Jobs[:i], func(other Job[S]) bool { return other.Name == j.Name }) {
-			return fmt.Errorf("job %d of the service.Test needs a unique Name and a function Do", i+1)
-		}
+	case min(faults.Crashes, faults.Timeouts, faults.Cancels) < 0:
+		return fmt.Errorf("the service.Test has the Faults %+v: each must be at least 0", faults)
+	case slices.ContainsFunc(test.Delays, func(d time.Duration) bool { return d < time.Millisecond || d > maxDelay }):
+		return fmt.Errorf("the service.Test has the Delays %v: each must be between a millisecond and a year", test.Delays)
 	}
 	for i, f := range test.Fakes {
-		if f == nil || slices.Contains(test.Fakes[:i], f) {
+		if f == nil || slices.ContainsFunc(test.Fakes[:i], func(other AnyFake) bool { return other.any() == f.any() }) {
 			return fmt.Errorf("fake %d of the service.Test is nil, or listed twice", i+1)
 		}
 	}
-	return nil
+	return test.checkJobs()
 }
 
-// notParallel returns an error if the test runs in parallel with others. Replays set the random
-// numbers of the whole process until the test ends.
-func notParallel(t *testing.T) (err error) {
-	defer func() {
-		if recover() != nil {
-			err = errors.New("a test that checks a service cannot be parallel, because it controls the random numbers of the whole process: remove t.Parallel")
+// The limits of a test. Sets of jobs and of fakes are the bits of a word.
+const (
+	maxParts = 64
+	maxDelay = 366 * 24 * time.Hour
+)
+
+func (test *Test[S]) checkJobs() error {
+	var names []string
+	jobs := 0
+	for i, j := range test.Jobs {
+		if j.Do == nil || j.Name == "" || slices.Contains(names, j.Name) {
+			return fmt.Errorf("job %d of the service.Test needs a unique Name and a function Do", i+1)
 		}
-	}()
-	cryptotest.SetGlobalRandom(t, 0)
+		for _, name := range j.After {
+			if !slices.Contains(names, name) {
+				return fmt.Errorf("job %q starts after %q, but no job before it in Jobs has this name", j.Name, name)
+			}
+		}
+		names = append(names, j.Name)
+		jobs += min(max(j.Times, 1), maxParts+1)
+	}
+	if max(jobs, len(test.Fakes), len(test.Delays)) > maxParts {
+		return fmt.Errorf("the service.Test has more than %d jobs, fakes or delays: split it", maxParts)
+	}
 	return nil
 }

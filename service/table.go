@@ -6,6 +6,9 @@ import (
 	"errors"
 	"maps"
 	"slices"
+
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // The errors of a Table.
@@ -25,7 +28,7 @@ func NewTable[K cmp.Ordered, R any](name string, rows map[K]R) Table[K, R] {
 
 // Get returns the row of a key, or ErrNotFound.
 func (t Table[K, R]) Get(ctx context.Context, key K) (R, error) {
-	return CallExact(ctx, t.Fake, "Get", func(rows *map[K]R) (R, error) {
+	return read(ctx, t.Fake, "Get", func(rows *map[K]R) (R, error) {
 		row, found := (*rows)[key]
 		if !found {
 			return row, ErrNotFound
@@ -36,24 +39,26 @@ func (t Table[K, R]) Get(ctx context.Context, key K) (R, error) {
 
 // List returns the rows that satisfy where, in order of their keys; nil: all.
 func (t Table[K, R]) List(ctx context.Context, where func(R) bool) ([]R, error) {
-	return Call(ctx, t.Fake, "List", func(rows *map[K]R) (list []R, err error) {
+	return perform(ctx, t.Fake, "List", fake.ReadOnly, onData(func(rows *map[K]R) (list []R, err error) {
 		for _, key := range slices.Sorted(maps.Keys(*rows)) {
-			if row := (*rows)[key]; where == nil || where(row) {
+			if row := (*rows)[key]; where == nil || where(value.Clone(row)) {
 				list = append(list, row)
 			}
 		}
 		return list, nil
-	})
+	}))
 }
 
 // Put inserts or replaces a row.
 func (t Table[K, R]) Put(ctx context.Context, key K, row R) error {
+	row = value.Clone(row)
 	return write(ctx, t.Fake, "Put", func(rows *map[K]R) { (*rows)[key] = row }, key, row)
 }
 
 // Insert adds a row, or returns ErrExists.
 func (t Table[K, R]) Insert(ctx context.Context, key K, row R) error {
-	return doExact(ctx, t.Fake, "Insert", func(rows *map[K]R) error {
+	row = value.Clone(row)
+	return tryWrite(ctx, t.Fake, "Insert", func(rows *map[K]R) error {
 		if _, exists := (*rows)[key]; exists {
 			return ErrExists
 		}
@@ -75,6 +80,7 @@ func (t Table[K, R]) Update(ctx context.Context, key K, change func(row *R) erro
 		if !found {
 			return row, ErrNotFound
 		}
+		row = value.Clone(row)
 		if err := change(&row); err != nil {
 			return (*rows)[key], err
 		}
@@ -107,6 +113,7 @@ func (s Objects[O]) Get(ctx context.Context, key string) (Object[O], error) {
 
 // Put writes an object unconditionally.
 func (s Objects[O]) Put(ctx context.Context, key string, content O) error {
+	content = value.Clone(content)
 	return write(ctx, s.Fake, "Put", func(objects *map[string]Object[O]) {
 		(*objects)[key] = Object[O]{(*objects)[key].Version + 1, content}
 	}, key, content)
@@ -115,7 +122,8 @@ func (s Objects[O]) Put(ctx context.Context, key string, content O) error {
 // PutIf writes an object if its current version is the given one, and returns ErrPrecondition
 // otherwise. Version 0 means that there is no object yet.
 func (s Objects[O]) PutIf(ctx context.Context, key string, content O, version int) error {
-	return doExact(ctx, s.Fake, "PutIf", func(objects *map[string]Object[O]) error {
+	content = value.Clone(content)
+	return tryWrite(ctx, s.Fake, "PutIf", func(objects *map[string]Object[O]) error {
 		if version != (*objects)[key].Version {
 			return ErrPrecondition
 		}

@@ -2,12 +2,13 @@ package service
 
 import (
 	"context"
-	"errors"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // Isolation is the isolation level of a transaction.
@@ -22,7 +23,7 @@ const (
 
 // ErrConflict is the error of a transaction that must be tried again. If a job fails after an
 // ErrConflict, it starts again.
-var ErrConflict = errors.New("could not serialize access due to concurrent update")
+var ErrConflict = fake.ErrConflict
 
 // Tx is a transaction on a fake whose data is a map, or a struct of maps: a table, or a database
 // with several tables. Commit applies all its writes atomically.
@@ -41,7 +42,7 @@ func Begin[D any](ctx context.Context, f *Fake[D], level Isolation) (*Tx[D], err
 }
 
 func (tx *Tx[D]) load(ctx context.Context, name string) (err error) {
-	copyOf := func(data *D) D { return *tx.fake.base.open(tx.fake.base.encode(data)).(*D) }
+	copyOf := func(data *D) D { return value.Clone(*data) }
 	tx.seen, err = CallExact(ctx, tx.fake, name, func(data *D) (D, error) { return copyOf(data), nil })
 	tx.Data = copyOf(&tx.seen)
 	return err

@@ -1,0 +1,129 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/search"
+)
+
+func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error) {
+	untyped, release, err := test.open(t)
+	if err != nil {
+		return nil, "", err
+	}
+	defer release()
+	o := test.Options
+	if deadline, ok := t.Deadline(); ok && o.MaxTime == 0 {
+		o.MaxTime = max(time.Until(deadline)*9/10, time.Second)
+	}
+	if o.Progress == nil && testing.Verbose() {
+		o.Progress = logProgress(t)
+	}
+	result, err := run(t.Context(), untyped, o)
+	if err != nil {
+		return nil, "", err
+	}
+	return result.Report, result.Story + strings.Join(result.Report.Notes, "\n"), nil
+}
+
+// run searches a test, and adds the notes to its report.
+func run(ctx context.Context, test search.Test, o explorer.Options) (*search.Result, error) {
+	result, err := search.Run(ctx, test, o)
+	if test.Host.Err() == nil {
+		// Memory that outlives its process is the cause of whatever else has happened.
+		err = cmp.Or(test.Host.CheckMemory(), err, test.Host.Err())
+	}
+	if err != nil {
+		return nil, err
+	}
+	result.Report.Notes = append(result.Report.Notes, notes(&test, result)...)
+	return result, nil
+}
+
+func logProgress(t *testing.T) func(explorer.Progress) {
+	const every = 5 * time.Second
+	next := every
+	return func(p explorer.Progress) {
+		if p.Elapsed >= next {
+			next = p.Elapsed + every
+			fmt.Fprintf(t.Output(), "after %.0f s: %s\n", p.Elapsed.Seconds(), printable.Plural(p.States, "state"))
+		}
+	}
+}
+
+// open prepares a test for a search. Its fakes belong to the search until release is called.
+func (test *Test[S]) open(t *testing.T) (untyped search.Test, release func(), err error) {
+	if err := test.check(); err != nil {
+		return untyped, nil, err
+	}
+	code := process.Service{New: func(t testing.TB) any { return test.New(t) }}
+	for _, f := range test.Fakes {
+		code.Fakes = append(code.Fakes, &f.any().Fake)
+	}
+	untyped.Jobs, code.Jobs = test.expandJobs()
+	untyped.Faults = rules.Faults(test.faults())
+	untyped.Ladder = rules.Ladder(test.Delays...)
+	untyped.Properties = test.Properties
+	if test.ReadsClock {
+		untyped.Off = search.Probing
+	}
+	host, err := process.NewHost(t, code, cmp.Or(max(test.Options.HandlerTime, 0), call.DefaultLimit))
+	if err != nil {
+		return untyped, nil, err
+	}
+	untyped.Host = host
+	test.setHost(host)
+	host.RecordMemory()
+	return untyped, func() {
+		host.Close()
+		test.setHost(nil)
+	}, nil
+}
+
+func (test *Test[S]) setHost(host *process.Host) {
+	for _, f := range test.Fakes {
+		f.any().host.Store(host)
+	}
+}
+
+func (test *Test[S]) faults() Faults { return *cmp.Or(test.Faults, &Faults{Crashes: 1, Timeouts: 1}) }
+
+// expandJobs repeats the jobs with Times, and assigns them to processes.
+func (test *Test[S]) expandJobs() (specs []rules.JobSpec, processes [][]process.Job) {
+	byName := map[string][]int{}
+	for _, j := range test.Jobs {
+		do := func(ctx context.Context, s any) error {
+			service, _ := s.(S) // a nil interface is the zero S
+			return j.Do(ctx, service)
+		}
+		spec := rules.JobSpec{Name: j.Name, Group: len(specs), NoRetry: j.NoRetry}
+		for _, name := range j.After {
+			spec.After = slices.Concat(spec.After, byName[name])
+		}
+		for k := range max(j.Times, 1) {
+			if j.Times > 1 {
+				spec.Name = fmt.Sprintf("%s #%d", j.Name, k+1)
+			}
+			if !test.OneProcess || processes == nil {
+				processes = append(processes, nil)
+			}
+			spec.Process = len(processes) - 1
+			spec.Local = len(processes[spec.Process])
+			processes[spec.Process] = append(processes[spec.Process], process.Job{Name: spec.Name, Do: do})
+			byName[j.Name] = append(byName[j.Name], len(specs))
+			specs = append(specs, spec)
+		}
+	}
+	return specs, processes
+}

@@ -1,0 +1,94 @@
+package bubble
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"path"
+	"reflect"
+	"runtime"
+	"runtime/pprof"
+	"strconv"
+	"strings"
+	"unsafe"
+)
+
+// Label marks a goroutine and all that it starts later. It is comparable, and zero for goroutines
+// without a mark, such as those of time.AfterFunc.
+type Label struct{ labels unsafe.Pointer }
+
+// The runtime keeps this function for packages that use it in this way: go.dev/issue/67401.
+//
+//go:linkname profileLabels runtime/pprof.runtime_getProfLabel
+func profileLabels() unsafe.Pointer
+
+// NewLabel gives the calling goroutine a new label.
+func NewLabel() Label {
+	pprof.SetGoroutineLabels(pprof.WithLabels(context.Background(), pprof.Labels("caulk", "service")))
+	return CurrentLabel()
+}
+
+// CurrentLabel returns the label of the calling goroutine.
+func CurrentLabel() Label { return Label{profileLabels()} }
+
+// Goroutine returns the number of the calling goroutine. On one processor, a younger goroutine has a
+// higher number. It is slow.
+func Goroutine() int {
+	var b [40]byte
+	header := string(b[:runtime.Stack(b[:], false)])
+	n, _ := strconv.Atoi(strings.Fields(header)[1])
+	return n
+}
+
+// Line returns the caller's innermost line of user code, as " (pay.go:12)", or "".
+func Line() string {
+	for f := range frames(64) {
+		if isUserCode(f.Function, f.File) {
+			return fmt.Sprintf(" (%s:%d)", path.Base(f.File), f.Line)
+		}
+	}
+	return ""
+}
+
+// frames returns the innermost frames of the calling goroutine.
+func frames(n int) iter.Seq[runtime.Frame] {
+	pcs := make([]uintptr, n)
+	all := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs)])
+	return func(yield func(runtime.Frame) bool) {
+		for {
+			f, more := all.Next()
+			if !yield(f) || !more {
+				return
+			}
+		}
+	}
+}
+
+// isUserCode reports whether a function belongs neither to the standard library nor to package
+// service.
+func isUserCode(function, file string) bool {
+	if strings.HasSuffix(file, "_test.go") {
+		return true
+	}
+	const service = "github.com/caulk-go/caulk/service"
+	for _, own := range []string{service + ".", service + "/internal/", service + "/sqldb."} {
+		if strings.HasPrefix(function, own) {
+			return false
+		}
+	}
+	pc := reflect.ValueOf(runtime.GC).Pointer()
+	runtimeFile, _ := runtime.FuncForPC(pc).FileLine(pc)
+	library := path.Dir(path.Dir(runtimeFile))
+	if library != "." {
+		return !strings.HasPrefix(file, library+"/")
+	}
+	first, _, _ := strings.Cut(file, "/") // built with -trimpath
+	return strings.Contains(first, ".")
+}
+
+// PanicText returns the text of a panic value, without the stack that libraries such as singleflight
+// append to it.
+func PanicText(p any) string {
+	text, _, _ := strings.Cut(fmt.Sprint(p), "\n\n")
+	return text
+}

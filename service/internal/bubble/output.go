@@ -1,0 +1,104 @@
+package bubble
+
+import (
+	"fmt"
+	"io"
+	"log"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+// Output captures os.Stdout, os.Stderr and the standard logger in a file.
+type Output struct {
+	Stdout, Stderr *os.File // the original streams
+
+	logger  io.Writer
+	file    *os.File
+	dismiss func() // ends the witness
+}
+
+func capture(t *testing.T, fatal func(message string)) (*Output, error) {
+	file, err := os.CreateTemp("", "caulk-log")
+	if err != nil {
+		return nil, fmt.Errorf("cannot capture the output of the service: %w", err)
+	}
+	o := &Output{Stdout: os.Stdout, Stderr: os.Stderr, logger: log.Writer(), file: file}
+	o.dismiss = startWitness(t.Name(), file.Name(), o.Stderr)
+	setStreams(file, file, logWriter{file, fatal})
+	return o, nil
+}
+
+func (o *Output) release() {
+	setStreams(o.Stdout, o.Stderr, o.logger)
+	o.dismiss()
+	o.file.Close()
+	os.Remove(o.file.Name())
+}
+
+func setStreams(stdout, stderr *os.File, logger io.Writer) {
+	os.Stdout, os.Stderr = stdout, stderr //tidy:unordered services write to these variables, and release restores them
+	log.SetOutput(logger)
+}
+
+// Take returns the lines written since its last call, up to a megabyte.
+func (o *Output) Take() []string {
+	text, _ := io.ReadAll(io.NewSectionReader(o.file, 0, 1<<20))
+	if len(text) > 0 {
+		o.file.Truncate(0)
+		o.file.Seek(0, io.SeekStart)
+	}
+	return strings.FieldsFunc(string(text), func(c rune) bool { return c == '\n' })
+}
+
+// logWriter is the output of the standard logger. It notices log.Fatal before the program exits.
+type logWriter struct {
+	file  *os.File
+	fatal func(message string)
+}
+
+func (w logWriter) Write(line []byte) (int, error) {
+	for f := range frames(4) {
+		if strings.HasPrefix(f.Function, "log.Fatal") || strings.HasPrefix(f.Function, "log.(*Logger).Fatal") {
+			w.fatal(withoutTime(string(line)))
+		}
+	}
+	return w.file.Write(line)
+}
+
+func withoutTime(line string) string {
+	line = strings.TrimPrefix(line, log.Prefix())
+	for _, flags := range []int{log.Ldate, log.Ltime | log.Lmicroseconds} {
+		if log.Flags()&flags != 0 {
+			_, line, _ = strings.Cut(line, " ")
+		}
+	}
+	return strings.TrimSpace(line)
+}
+
+const lastWords = `
+caulk: the program has ended while %s checked a service. If the service has ended it:
+  - a panic in a goroutine of its own: to see the path to it, recover it there, and pass it to the t.Error of New
+  - os.Exit, or a logger's Fatal: return an error instead
+  - "synctest ... from outside bubble": a channel, timer or context outlives its service; make it in New, and use New's t.Context
+The last output of the service, if any:`
+
+// startWitness starts a process that explains it if this program ends before dismiss is called. Go
+// cannot intercept os.Exit or a panic in another goroutine, and the captured output would be lost.
+// Without a shell, there is no witness.
+func startWitness(test, file string, stderr *os.File) (dismiss func()) {
+	const script = `read -r dismissed || { printf '%s\n' "$1"; tail -n 5 "$2"; rm -f "$2"; }`
+	witness := exec.Command("sh", "-c", script, "caulk", fmt.Sprintf(lastWords, test), file)
+	witness.Stdout = stderr
+	pipe, err := witness.StdinPipe()
+	if err == nil {
+		err = witness.Start()
+	}
+	return func() {
+		if err == nil {
+			fmt.Fprintln(pipe)
+			witness.Wait()
+		}
+	}
+}

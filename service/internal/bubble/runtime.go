@@ -1,0 +1,87 @@
+package bubble
+
+import (
+	cryptorand "crypto/rand"
+	"errors"
+	"io"
+	"math/rand"
+	"os"
+	"runtime"
+	"testing"
+	"testing/cryptotest"
+	"time"
+)
+
+// Runtime controls the global state of the program while services run: one processor, so that
+// goroutines run in a repeatable order; the random numbers of crypto/rand and math/rand; and the
+// standard streams.
+type Runtime struct {
+	Output *Output
+
+	t          *testing.T
+	limit      time.Duration
+	processors int
+
+	// These sources have the same seeds as the global ones. They fall behind if others read those.
+	cryptoTwin io.Reader
+	mathTwin   *rand.Rand
+}
+
+// Open takes control until Close. limit is the longest time for one function in a bubble. fatal is
+// called in the goroutine that calls log.Fatal, with the message; the program exits if it returns.
+func Open(t *testing.T, limit time.Duration, fatal func(message string)) (*Runtime, error) {
+	if err := allowSeed(t); err != nil {
+		return nil, err
+	}
+	output, err := capture(t, fatal)
+	if err != nil {
+		return nil, err
+	}
+	// A context makes its channel at the first use. If that were in a bubble, the next use would be a
+	// fatal error, where now a census explains the mistake.
+	t.Context().Done()
+
+	rt := &Runtime{Output: output, t: t, limit: limit, processors: runtime.GOMAXPROCS(1)}
+	Seed(t, 0)
+	rt.cryptoTwin = cryptorand.Reader
+	rt.mathTwin = rand.New(rand.NewSource(0))
+	Seed(t, 0)
+	return rt, nil
+}
+
+// allowSeed makes rand.Seed work until the test ends.
+func allowSeed(t *testing.T) (err error) {
+	defer func() {
+		if recover() != nil {
+			err = errors.New("a test that checks a service cannot be parallel, because it controls the random numbers of the whole process: remove t.Parallel")
+		}
+	}()
+	t.Setenv("GODEBUG", os.Getenv("GODEBUG")+",randseednop=0")
+	return nil
+}
+
+// Close gives up the control.
+func (rt *Runtime) Close() {
+	rt.Output.release()
+	runtime.GOMAXPROCS(rt.processors)
+	seedMath(time.Now().UnixNano())
+}
+
+// Seed seeds math/rand, and crypto/rand until t ends.
+func Seed(t *testing.T, seed uint64) {
+	cryptotest.SetGlobalRandom(t, seed)
+	seedMath(int64(seed))
+}
+
+func seedMath(seed int64) {
+	//lint:ignore SA1019 libraries use the global source, and nothing else seeds it
+	rand.Seed(seed)
+}
+
+// UsedRandom reports whether anything has read or seeded crypto/rand or math/rand since Open.
+func (rt *Runtime) UsedRandom() bool {
+	var global, twin [8]byte
+	cryptorand.Read(global[:])
+	rt.cryptoTwin.Read(twin[:])
+	return global != twin || rand.Int63() != rt.mathTwin.Int63()
+}

@@ -1,0 +1,138 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/process"
+)
+
+// effects remembers the changes of data that do not depend on a history.
+type effects struct {
+	exact  map[exactKey]Outcome
+	probed map[*process.Operation]int
+	ticks  map[tickKey][]Tick
+}
+
+type exactKey struct {
+	operation *process.Operation
+	data      *fake.Data
+}
+
+type tickKey struct {
+	data    *fake.Data
+	now     time.Duration
+	crashed string // the name of a process; empty for the ticks
+}
+
+func newEffects() effects {
+	return effects{map[exactKey]Outcome{}, map[*process.Operation]int{}, map[tickKey][]Tick{}}
+}
+
+// Outcome is the effect of a function on a fake's data, or its failure.
+type Outcome struct {
+	fake.Effect
+	Failure *process.Failure
+}
+
+// Skew changes every unit of a time, from seconds to microseconds.
+const Skew = time.Second + time.Millisecond + time.Microsecond
+
+// Exact returns the outcome of an Exact call that is open after a history.
+func (t *Table) Exact(n *Node, c *process.Call, data *fake.Data) Outcome {
+	key := exactKey{c.Operation, data}
+	o, known := t.effects.exact[key]
+	if !known {
+		o = t.evaluate(n, c, data)
+		t.effects.exact[key] = o
+	}
+	return o
+}
+
+func (t *Table) evaluate(n *Node, c *process.Call, data *fake.Data) (o Outcome) {
+	if c.Request != nil {
+		o.Failure = process.Guard(c.Text, func() { o.Effect, _ = t.Catalog.Store.Apply(c.Request, c.Key, data) })
+		return o
+	}
+	t.at(n, func(p *process.Process) { o.Effect, o.Failure = p.Evaluate(c, data, n.Now) })
+	if o.Failure != nil {
+		t.liveAt = nil
+	}
+
+	// Reading the clock is the easiest way to break the promise of CallExact, so try that a few times.
+	const probes = 4
+	t.effects.probed[c.Operation]++
+	if t.effects.probed[c.Operation] <= probes && o.Failure == nil {
+		var later fake.Effect
+		stuck := t.at(n, func(p *process.Process) { later, _ = p.Evaluate(c, data, n.Now+25*time.Hour+Skew) })
+		t.liveAt = nil
+		if !stuck && t.err == nil && !later.Resembles(o.Effect) {
+			t.Host.Distrust(c.Operation)
+			t.fail(ErrStale)
+		}
+	}
+	if t.err != nil {
+		return Outcome{Failure: t.void.Failure}
+	}
+	return o
+}
+
+// Tick is a possible step of a fake without a call.
+type Tick struct {
+	Name string
+	Outcome
+}
+
+// Ticks returns the steps that a fake can take by itself at a time. It also tries them after each of
+// the delays, for TicksReadClock.
+func (t *Table) Ticks(f *fake.Fake, data *fake.Data, now time.Duration, delays []time.Duration) []Tick {
+	if len(f.Ticks) == 0 {
+		return nil
+	}
+	return t.ticks(f, tickKey{data: data, now: now}, delays, func() (all []fake.Tick) {
+		for _, list := range f.Ticks {
+			all = append(all, list(data.Value)...)
+		}
+		return all
+	})
+}
+
+// Crash returns what the crash of a process does to a fake that has a function for it.
+func (t *Table) Crash(f *fake.Fake, data *fake.Data, now time.Duration, delays []time.Duration, process string) Outcome {
+	crash := fake.Tick{Do: func(data any) bool {
+		f.Crash(data, process)
+		return true
+	}}
+	return t.ticks(f, tickKey{data, now, process}, delays, func() []fake.Tick { return []fake.Tick{crash} })[0].Outcome
+}
+
+func (t *Table) ticks(f *fake.Fake, key tickKey, delays []time.Duration, list func() []fake.Tick) []Tick {
+	possible, known := t.effects.ticks[key]
+	if known {
+		return possible
+	}
+	try := func() (ticks []Tick) {
+		for _, tick := range list() {
+			var o Outcome
+			o.Failure = process.Guard(f.Name, func() { o.Data = t.Catalog.Store.Change(f, key.data, tick.Do) })
+			if o.Data != nil || o.Failure != nil {
+				ticks = append(ticks, Tick{tick.Name, o})
+			}
+		}
+		return ticks
+	}
+	t.Host.At(key.now, func() {
+		possible = try()
+		for _, d := range delays {
+			time.Sleep(d + Skew)
+			t.TicksReadClock = t.TicksReadClock || !slices.Equal(possible, try())
+		}
+	})
+	t.fail(t.Host.Err())
+	if t.err != nil {
+		return []Tick{{Outcome: Outcome{Failure: t.void.Failure}}}
+	}
+	t.effects.ticks[key] = possible
+	return possible
+}

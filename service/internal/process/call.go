@@ -1,0 +1,201 @@
+package process
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/value"
+)
+
+const (
+	maxCalls = 200 // of one attempt, while no time passes
+	maxOpen  = 12  // of one process; their answers have more than 479 million orders
+)
+
+// call is a call whose caller waits.
+type call struct {
+	*Call
+	request   *fake.Request
+	owner     *owner
+	ctx       context.Context
+	goroutine int           // only with the habit EqualCalls
+	done      chan struct{} // closed when the call returns
+
+	answer *fake.Answer // or nil
+	err    error
+}
+
+// Call makes a call for the code of a process, and waits for the input that answers it, even if the
+// context ends meanwhile.
+func (h *Host) Call(ctx context.Context, r *fake.Request) (any, error) {
+	o := h.ownerOf(ctx)
+	if o == nil {
+		err := fmt.Errorf("%s is called outside of the service%s: a property reads a fake with In(v); "+
+			"a server on the network or a goroutine that New did not start cannot be checked", r, bubble.Line())
+		h.Refuse(err)
+		return nil, err
+	}
+	p := o.p
+	c := &call{request: r, owner: o, ctx: ctx, err: ctx.Err()}
+	p.send(c)
+	if c.done != nil {
+		select {
+		case <-c.done:
+		case <-ctx.Done():
+			p.clock.wakeUp()
+			<-c.done
+		}
+	}
+	switch {
+	case c.answer != nil:
+		return value.Clone(c.answer.Value), c.err
+	case c.err != nil:
+		return nil, c.err
+	}
+	return p.answerAtEnd(r)
+}
+
+// send registers a call and sets its channel, unless its context has ended or the process is ending.
+func (p *Process) send(c *call) {
+	h := p.host
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if p.serving != nil {
+		panic(fmt.Sprintf("%s is called in the function of another call, %s: this function may only use the data of its fake", c.request, p.serving.Text))
+	}
+	if p.ending != nil {
+		p.ending.count()
+		return
+	}
+	c.owner.calls++
+	if c.owner.calls > maxCalls {
+		p.failLocked(&Failure{Refused, fmt.Sprintf("%s makes more than %d calls without a pause%s: "+
+			"let a loop that waits for an event sleep between its turns, and end when its context does", c.owner.name(), maxCalls, bubble.Line())})
+		c.err = nil // it blocks, even if it ignores its context
+	}
+	if c.err != nil {
+		return
+	}
+	c.Call = p.catalog.call(Call{Operation: p.operation(c.request), Job: c.owner.job})
+	c.request.Traits = c.Traits
+	c.done = make(chan struct{})
+	if h.habits.EqualCalls {
+		c.goroutine = bubble.Goroutine()
+	}
+	c.owner.open++
+	p.fresh = append(p.fresh, c)
+	p.clock.wakeUp()
+}
+
+// operation identifies a request by its arguments as they are now.
+func (p *Process) operation(r *fake.Request) *Operation {
+	index := slices.Index(p.host.Fakes, r.Fake)
+	key := appendNumbers(make([]byte, 0, 64), int64(index), int64(r.Traits))
+	key = append(append(key, r.Method...), 0)
+	isPlain := true
+	for _, a := range r.Args {
+		longer, err := value.AppendKey(key, a)
+		if err != nil { // the function decides what the call does
+			longer, _ = value.AppendKey(key, fmt.Sprintf("%T", a))
+			isPlain = false
+		}
+		key = longer
+	}
+	if known := p.catalog.operations[string(key)]; known != nil {
+		return known
+	}
+	o := &Operation{Key: string(key), Fake: index, Method: r.Method, Traits: r.Traits, Line: bubble.Line()}
+	p.unlocked(func() { o.Text = r.String() })
+	if !isPlain || p.catalog.Direct || p.host.inexact[method{index, r.Method}] {
+		o.Traits &^= fake.Exact | fake.Detached
+	}
+	if o.Traits.Has(fake.Detached) {
+		o.Request = r
+	}
+	o = cmp.Or(p.catalog.operations[o.Key], o)
+	p.catalog.operations[o.Key] = o
+	return o
+}
+
+// collectCalls adds the new calls to the status. Goroutines can make them in any order, so it sorts
+// them, and equal calls by the age of their goroutines.
+func (p *Process) collectCalls() {
+	slices.SortFunc(p.fresh, func(a, b *call) int { return cmp.Or(compareCalls(a.Call, b.Call), a.goroutine-b.goroutine) })
+	for i, c := range p.fresh {
+		if i > 0 && p.fresh[i-1].Operation == c.Operation && p.fresh[i-1].Job == c.Job {
+			p.host.habits.EqualCalls = true
+		}
+		for p.find(c.Call) != nil {
+			c.Call = p.catalog.call(Call{Operation: c.Operation, Job: c.Job, twin: c.twin + 1})
+		}
+		p.open = append(p.open, c)
+	}
+	p.fresh = p.fresh[:0]
+	slices.SortFunc(p.open, func(a, b *call) int { return compareCalls(a.Call, b.Call) })
+
+	p.status.Calls = p.status.Calls[:0]
+	for _, c := range p.open {
+		o := Open{Call: c.Call, Expired: c.ctx.Err() != nil}
+		if deadline, ok := c.ctx.Deadline(); ok {
+			o.Deadline = RoundUp(bubble.Offset(deadline))
+		}
+		if c.answer != nil {
+			o.result = c.answer.ID
+		}
+		p.status.Calls = append(p.status.Calls, o)
+	}
+	p.concurrent = p.concurrent || len(p.open) > 1
+	if len(p.open) > maxOpen {
+		p.failLocked(&Failure{Refused, fmt.Sprintf("a process has more than %d open calls, which have too many orders: use fewer jobs or goroutines", maxOpen)})
+	}
+}
+
+// find returns an open call, or nil.
+func (p *Process) find(id *Call) *call {
+	for _, c := range p.open {
+		if c.Call == id {
+			return c
+		}
+	}
+	return nil
+}
+
+// serve runs the function of a call, and keeps its result in the call.
+func (p *Process) serve(c *call, data *fake.Data) (effect fake.Effect) {
+	var failure *Failure
+	p.serving = c
+	p.unlocked(func() {
+		failure = Guard(c.owner.name(), func() { effect, c.err = p.catalog.Store.Apply(c.request, c.Key, data) })
+	})
+	p.serving = nil
+	p.failLocked(failure)
+	c.answer = effect.Answer
+	if c.answer == nil {
+		c.err = nil
+	} else {
+		p.seen[c.Fake] = effect.Data
+	}
+	return effect
+}
+
+// reply makes a call return.
+func (p *Process) reply(c *call, in Input) {
+	switch {
+	case in.Kind == GiveUp:
+		c.answer, c.err = nil, c.ctx.Err()
+	case in.Kind == TimeOut:
+		c.answer, c.err = nil, context.DeadlineExceeded
+	case in.Kind == Reset:
+		c.answer, c.err = nil, fake.ErrReset
+	case in.Answer != nil:
+		c.answer, c.err = in.Answer, in.Answer.Err
+		p.seen[c.Fake] = in.Answer.Data
+	}
+	c.owner.open--
+	p.open = slices.DeleteFunc(p.open, func(other *call) bool { return other == c })
+	close(c.done)
+}

@@ -1,0 +1,135 @@
+package process
+
+import (
+	"cmp"
+	"testing/synctest"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/bubble"
+)
+
+// RoundUp returns the next whole millisecond after a time. The clock stops only there, so that equal
+// sleeps end together, although they began some microseconds apart.
+func RoundUp(t time.Duration) time.Duration {
+	const latest = 200 * 365 * 24 * time.Hour // a deadline can be far enough away to overflow
+	return min(t, latest).Truncate(time.Millisecond) + time.Millisecond
+}
+
+// clock is how a process waits: for its goroutines, and for time.
+type clock struct {
+	wake     chan struct{} // a call, the end of a call's context, a return or a failure
+	careful  bool          // goroutines can wait for mutexes
+	sawMutex bool
+	expected *Status // see Apply
+}
+
+func (c *clock) wakeUp() {
+	select {
+	case c.wake <- struct{}{}:
+	default:
+	}
+}
+
+func now() time.Duration { return bubble.Offset(time.Now()) }
+
+// settle waits until all goroutines have blocked. It cancels the contexts of the attempts that have
+// returned, but not if they have open calls: the rules decide how far these get before.
+func (p *Process) settle() {
+	p.waitUntilBlocked()
+	for job, a := range p.status.Jobs {
+		if a.Lingers && !p.attempts[job].noticed {
+			p.attempts[job].noticed = true
+			if p.attempts[job].open == 0 {
+				p.cancelAttempt(job)
+				p.settle()
+			}
+		}
+	}
+}
+
+func (p *Process) waitUntilBlocked() {
+	if !p.clock.careful {
+		p.unlocked(synctest.Wait)
+		return
+	}
+	if p.clock.expected != nil && now() >= p.status.Now && !bubble.RandomScheduler {
+		p.unlocked(bubble.Yield)
+		p.status.Mutex = p.clock.expected.Mutex
+		return
+	}
+	var blocked bubble.Blocked
+	var err error
+	p.unlocked(func() { blocked, err = bubble.Settle() })
+	p.host.refusal = cmp.Or(p.host.refusal, err)
+	p.clock.sawMutex = p.clock.sawMutex || blocked.Locked > 0
+	switch {
+	case blocked.Locked == 0:
+		p.status.Mutex = NoMutex
+	case blocked.Waiting > 0:
+		p.status.Mutex = Contended
+	default:
+		p.status.Mutex = Deadlocked
+	}
+}
+
+// pass lets time pass until a limit, or until the process wakes up.
+func (p *Process) pass(limit time.Duration) {
+	p.clock.expected = nil
+	woke := p.sleep(limit - now())
+	if woke {
+		limit = min(limit, RoundUp(now()))
+	}
+	if limit%time.Millisecond == 0 { // not the tick of a Begin
+		for _, o := range p.owners {
+			o.calls = 0
+		}
+	}
+	p.status.Now = limit
+}
+
+// catchUp advances the bubble's clock to that of the status. It falls behind while goroutines wait
+// for a mutex.
+func (p *Process) catchUp() {
+	if p.status.Mutex == NoMutex && now() < p.status.Now {
+		p.sleepUntil(p.status.Now)
+		p.settle()
+	}
+}
+
+func (p *Process) sleepUntil(t time.Duration) {
+	if p.status.Mutex == NoMutex {
+		p.unlocked(func() { time.Sleep(t - now()) })
+	}
+}
+
+// sleep waits for a duration, or until the process wakes up.
+func (p *Process) sleep(d time.Duration) (woke bool) {
+	if p.status.Mutex != NoMutex {
+		return false
+	}
+	select {
+	case <-p.clock.wake:
+	default:
+	}
+	p.unlocked(func() {
+		limit := time.NewTimer(d)
+		defer limit.Stop()
+		select {
+		case <-p.clock.wake:
+			woke = true
+		case <-limit.C:
+		}
+	})
+	return woke
+}
+
+// Delay advances the clock that the service sees, but not Status.Now. It reports whether the process
+// has woken up meanwhile.
+func (p *Process) Delay(d time.Duration) (woke bool) {
+	if p.status.Mutex != NoMutex {
+		return false
+	}
+	woke = p.sleep(d)
+	p.waitUntilBlocked()
+	return woke || len(p.clock.wake) > 0
+}

@@ -1,0 +1,139 @@
+package process
+
+import (
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"sync"
+	"testing/synctest"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/value"
+)
+
+// Go cannot stop a goroutine from outside, and a panic in one that the service has started ends the
+// program. Invented errors and runtime.Goexit cause such panics in correct code. So a process that is
+// no longer needed runs to its end with true answers, from copies of the data that nobody checks.
+// Then its context is cancelled, and its cleanups run.
+
+// ending is the state of a process that is being ended.
+type ending struct {
+	callsLeft int
+
+	mu   sync.Mutex
+	data []any // of each fake; nil until it is called
+}
+
+// count ends the calling goroutine if it seems to be in an endless loop.
+func (e *ending) count() {
+	e.callsLeft--
+	if e.callsLeft < 0 {
+		runtime.Goexit()
+	}
+}
+
+func (h *Host) endCurrent() {
+	p := h.current.Load()
+	if p == nil {
+		return
+	}
+	clean, err := p.bubble.Close(p.end)
+	h.current.Store(nil)
+	h.Refuse(err)
+	if !clean {
+		h.leak()
+	}
+}
+
+// leak counts a process that leaves goroutines behind. Each costs memory for good.
+func (h *Host) leak() {
+	const most = 200_000
+	h.leaks++
+	if h.leaks > most {
+		h.Refuse(fmt.Errorf("%d runs of the service have left goroutines that never end: end them with the t.Context of New, or in t.Cleanup", most))
+	}
+}
+
+func (p *Process) end() {
+	h := p.host
+	h.mu.Lock()
+	p.ending = &ending{callsLeft: 2 * maxCalls, data: make([]any, len(h.Fakes))}
+	calls := slices.Concat(p.open, p.fresh)
+	isBusy := len(calls) > 0 || slices.ContainsFunc(p.status.Jobs, func(a Attempt) bool { return a.Running })
+	h.mu.Unlock()
+	for _, c := range calls {
+		close(c.done)
+		p.letRun()
+	}
+	p.cancel()
+	h.mu.Lock()
+	p.ending.callsLeft = maxCalls / 4
+	cleanups := p.cleanups
+	h.mu.Unlock()
+	if len(cleanups) > 0 {
+		go func() {
+			defer func() {
+				h.mu.Lock() // orders the cleanups before the next process, even if this one never ends
+				defer h.mu.Unlock()
+			}()
+			for _, f := range slices.Backward(cleanups) {
+				Guard("New", f)
+			}
+		}()
+	}
+	p.letRun()
+
+	// Goroutines that sleep can still end. If many have not, they have tickers, which make sleeping slow.
+	const ownGoroutines, patience = 3, 20
+	for _, d := range []time.Duration{time.Second, time.Minute, time.Hour, 48 * time.Hour} {
+		if runtime.NumGoroutine() <= p.goroutines+ownGoroutines || h.leaks > patience && (!isBusy || d > time.Minute) || h.leaks > 0 && d > time.Hour {
+			return
+		}
+		time.Sleep(d)
+	}
+}
+
+// letRun waits until the goroutines of an ending process have blocked. Nothing depends on it but the
+// reports of the race detector.
+func (p *Process) letRun() {
+	if p.clock.careful {
+		bubble.Yield()
+	} else {
+		synctest.Wait()
+	}
+}
+
+// answerAtEnd answers a call of a process that is being ended.
+func (p *Process) answerAtEnd(r *fake.Request) (any, error) {
+	e := p.ending
+	index := slices.Index(p.host.Fakes, r.Fake)
+	e.mu.Lock()
+	data := e.data[index]
+	e.data[index] = nil // the function can call the same fake
+	e.mu.Unlock()
+	switch {
+	case data != nil:
+	case p.seen[index] != nil:
+		data = value.Clone(p.seen[index].Value)
+	default:
+		data = value.Clone(r.Fake.Start)
+	}
+	var result any
+	err := fake.ErrReset // if the function panics
+	Guard("", func() {
+		value.MakeMaps(data)
+		result, err = r.Do(data)
+		result = value.Clone(result)
+	})
+	e.mu.Lock()
+	e.data[index] = data
+	e.mu.Unlock()
+	if errors.Is(err, fake.ErrWait) {
+		<-p.ctx.Done()
+		return nil, p.ctx.Err()
+	}
+	return result, err
+}

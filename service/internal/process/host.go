@@ -1,0 +1,189 @@
+// Package process runs and ends the code of a service.
+//
+// A Process is one instance of the service in a bubble of its own. It takes an Input, runs until all
+// its goroutines have blocked, and returns its Status. Only one process exists at a time, so
+// package-level variables never belong to two.
+package process
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/service/internal/fake"
+)
+
+// Service is the code of a test.
+type Service struct {
+	New   func(t testing.TB) any
+	Fakes []*fake.Fake
+	Jobs  [][]Job // of each process
+}
+
+// Job is the code of a job.
+type Job struct {
+	Name string
+	Do   func(ctx context.Context, service any) error
+}
+
+// Host runs the processes of one test. Only the code of the service can use it concurrently.
+type Host struct {
+	Service
+	Runtime *bubble.Runtime
+	Starts  int // the number of processes so far
+
+	// AfterInput is called after each input, outside the bubble. It can be nil.
+	AfterInput func()
+
+	current   atomic.Pointer[Process]
+	leaks     int  // processes whose goroutines have not all ended
+	mutexes   bool // goroutines have waited for mutexes, so synctest.Wait cannot be used
+	cautious  int  // so many more inputs are run as if mutexes were set
+	leftovers leftovers
+
+	mu      sync.Mutex // guards the following, the current process and its catalog
+	habits  Habits
+	inexact map[method]bool // were called as Exact, but read the clock
+	refusal error
+}
+
+type method struct {
+	fake int
+	name string
+}
+
+// Habits is what a service has been seen to do. Each habit changes how processes are run, so what
+// was observed before it is void.
+type Habits struct {
+	Identity   bool // it can tell processes apart, by random numbers or by Caller
+	EqualCalls bool // several goroutines make equal calls at once
+	Inexact    int  // number of methods that are wrongly called as Exact
+}
+
+// NewHost returns a host, which controls the whole program until Close. limit is the longest time for
+// one step.
+func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
+	h := &Host{Service: s, inexact: map[method]bool{}}
+	// The first wait for a mutex costs its process, which never releases the mutex. So look out for one
+	// at first, in case it is a package-level variable, unless stack dumps are slow.
+	if len(s.Jobs[0]) > 1 && runtime.NumGoroutine() < 100 {
+		h.cautious = 50
+	}
+	var err error
+	h.Runtime, err = bubble.Open(t, limit, h.logFatal)
+	return h, err
+}
+
+// Close ends the last process, and gives up the control.
+func (h *Host) Close() {
+	h.endCurrent()
+	h.Runtime.Close()
+}
+
+// Habits returns the habits so far.
+func (h *Host) Habits() Habits {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.habits
+}
+
+// AssumeHabits runs processes as if the service had all habits that matter to a direct catalog. This is
+// slower, and changes nothing for a service without them.
+func (h *Host) AssumeHabits() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.habits.Identity = true
+	h.habits.EqualCalls = true
+}
+
+// Distrust makes later calls of an operation's method count as not Exact.
+func (h *Host) Distrust(o *Operation) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.inexact[method{o.Fake, o.Method}] = true
+	h.habits.Inexact = len(h.inexact)
+}
+
+// Refuse records why the test cannot be checked, unless there is a reason already.
+func (h *Host) Refuse(err error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.refusal == nil {
+		h.refusal = err
+	}
+}
+
+// Err returns why the test cannot be checked, or nil.
+func (h *Host) Err() error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.refusal
+}
+
+// InNew reports whether the caller is a process whose New has not returned.
+func (h *Host) InNew() bool {
+	p := h.current.Load()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return bubble.Inside() && p != nil && !p.status.Built
+}
+
+// logFatal turns log.Fatal into a failure of its process.
+func (h *Host) logFatal(message string) {
+	o := h.ownerOf(context.Background())
+	if o != nil {
+		o.p.fail(NoPanic, fmt.Sprintf("%s exits with log.Fatal: %s%s", o.name(), message, bubble.Line()))
+		runtime.Goexit()
+	}
+}
+
+// At runs a function of a fake that has no caller, such as a tick, at a time.
+func (h *Host) At(now time.Duration, f func()) {
+	_, err := h.Runtime.New().Close(func() {
+		time.Sleep(now)
+		f()
+	})
+	h.Refuse(err)
+}
+
+// Misuse is the panic value of code that uses package service wrongly. It continues a sentence that
+// starts with the job's name.
+type Misuse string
+
+// Guard calls a function, and returns its panic as a failure of who.
+func Guard(who string, f func()) (failure *Failure) {
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case Misuse:
+			failure = &Failure{Refused, fmt.Sprintf("%s %s%s", who, p, bubble.Line())}
+		case fake.NotPlain:
+			failure = &Failure{Refused, p.Error()}
+		default:
+			failure = &Failure{NoPanic, fmt.Sprintf("%s panics: %s%s", who, bubble.PanicText(p), bubble.Line())}
+		}
+	}()
+	f()
+	return nil
+}
+
+// Rejection is the error of a job that has received a wrong response.
+type Rejection struct{ Err error }
+
+func (r *Rejection) Error() string { return r.Err.Error() }
+func (r *Rejection) Unwrap() error { return r.Err }
+
+func isExpected(err error) bool {
+	for _, expected := range []error{context.DeadlineExceeded, context.Canceled, fake.ErrReset, fake.ErrConflict, fake.ErrEmpty} {
+		if errors.Is(err, expected) {
+			return true
+		}
+	}
+	return false
+}

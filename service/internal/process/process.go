@@ -1,0 +1,188 @@
+package process
+
+import (
+	"context"
+	"errors"
+	"runtime"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/service/internal/fake"
+)
+
+// Input is something that happens to a process. It is comparable.
+type Input struct {
+	Kind   Kind
+	Job    int // of Begin and Cancel, as an index in the process; of Boot, the index of the process
+	Life   int // of Boot: the number of crashes of the process
+	Call   *Call
+	Answer *fake.Answer  // of Answer; nil: the result of the call's Effect
+	Data   *fake.Data    // of Effect and LateEffect
+	Time   time.Duration // of Boot, Pass and LateEffect
+}
+
+// Kind is the kind of an input.
+type Kind uint8
+
+// The kinds of inputs.
+const (
+	Boot       Kind = iota // New runs; always the first input
+	Begin                  // an attempt at a job starts
+	Cancel                 // the context of a job's attempt ends
+	Effect                 // the function of a call runs; the caller still waits
+	LateEffect             // the same at a later time; always the last input
+	Answer                 // a call returns its result
+	GiveUp                 // a call returns the error of its context
+	TimeOut                // a call returns context.DeadlineExceeded
+	Reset                  // a call returns fake.ErrReset
+	Pass                   // time passes until Time, or until the process wakes up; see Status.Now
+)
+
+// Process is a running instance of a service.
+type Process struct {
+	host       *Host
+	catalog    *Catalog
+	bubble     *bubble.Bubble
+	boot       Input
+	goroutines int // of the program, before the process
+	clock      clock
+	ctx        context.Context
+	cancel     func()
+	service    any
+
+	// The host's mutex guards the following fields.
+	status     Status
+	owners     []*owner
+	attempts   []*owner // the last one at each job
+	fresh      []*call  // made since the last status
+	open       []*call  // in the order of Status.Calls
+	serving    *call    // the call whose function runs
+	cleanups   []func()
+	seen       []*fake.Data // of each fake, as of the last answer; nil: its initial data
+	ending     *ending      // nil until the process is being ended
+	concurrent bool
+}
+
+// Start ends the previous process, and returns a new one, which waits for its Boot.
+func (h *Host) Start(c *Catalog) *Process {
+	h.endCurrent()
+	h.Starts++
+	if c.Direct || h.Starts%256 == 0 {
+		h.Runtime.Output.Take()
+	}
+	p := &Process{host: h, catalog: c, goroutines: runtime.NumGoroutine(), seen: make([]*fake.Data, len(h.Fakes))}
+	p.bubble = h.Runtime.New()
+	h.current.Store(p)
+	return p
+}
+
+// Alive reports whether the process can take inputs. p can be nil.
+func (p *Process) Alive() bool { return p != nil && p.host.current.Load() == p }
+
+// Concurrent reports whether the process has had several open calls at once.
+func (p *Process) Concurrent() bool { return p.concurrent }
+
+// ErrAgain means that a process was lost, and that a new one will get further.
+var ErrAgain = errors.New("the process must be run again")
+
+// Run calls a function in the bubble of the process. Only there can it use Apply, Delay and
+// Evaluate. After an error, the process is lost. The error is ErrAgain, bubble.ErrMutex if the clock
+// got stuck, or the host's refusal.
+func (p *Process) Run(f func()) error {
+	h := p.host
+	careful := h.mutexes || h.cautious > 0
+	err := p.bubble.Do(func() {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		p.clock.careful = careful
+		f()
+	})
+	h.cautious--
+
+	h.mu.Lock()
+	h.habits.Identity = h.habits.Identity || h.Runtime.UsedRandom() // which itself draws numbers
+	h.mutexes = h.mutexes || p.clock.sawMutex || errors.Is(err, bubble.ErrMutex)
+	serving := p.serving
+	h.mu.Unlock()
+
+	if err == nil {
+		if h.AfterInput != nil {
+			h.AfterInput()
+		}
+		return h.Err()
+	}
+	h.current.Store(nil)
+	h.leak()
+	switch {
+	case !errors.Is(err, bubble.ErrMutex):
+		h.Refuse(err)
+	case serving != nil:
+		h.Refuse(errors.New("the function of " + serving.Text + " waits for a mutex: it may only use the data of its fake"))
+	case !careful:
+		return ErrAgain
+	default:
+		return err
+	}
+	return h.Err()
+}
+
+// unlocked calls a function without the host's mutex. The bubble's main goroutine holds this except
+// while user code can run, so that the race detector knows the order of all steps.
+func (p *Process) unlocked(f func()) {
+	p.host.mu.Unlock()
+	defer p.host.mu.Lock()
+	f()
+}
+
+// Apply gives the process an input, and returns its status when all goroutines have blocked.
+//
+// expected is the status that the same inputs gave before, or nil. It allows a quicker way to wait,
+// which can rarely return too early. If the result differs, run the process again without it.
+func (p *Process) Apply(in Input, expected *Status) *Status {
+	p.status.Effect = fake.Effect{}
+	p.clock.expected = expected
+	switch in.Kind {
+	case Boot:
+		p.start(in)
+	case Begin:
+		p.begin(in.Job)
+	case Cancel:
+		p.cancelAttempt(in.Job)
+	case Effect:
+		p.status.Effect = p.serve(p.find(in.Call), in.Data)
+	case LateEffect:
+		effect, failure := p.Evaluate(in.Call, in.Data, in.Time)
+		return p.catalog.status(&Status{Effect: effect, Failure: failure})
+	case Pass:
+		p.pass(in.Time)
+	default:
+		p.reply(p.find(in.Call), in)
+	}
+	p.settle()
+	p.catchUp()
+	p.collectCalls()
+	return p.catalog.status(&p.status)
+}
+
+// Evaluate runs the function of an open call at a time, and does not answer the call.
+func (p *Process) Evaluate(call *Call, data *fake.Data, at time.Duration) (fake.Effect, *Failure) {
+	c := *p.find(call)
+	p.sleepUntil(at)
+	p.status.Failure = nil // the caller has moved on, or has crashed, so what its timers do here never happens
+	effect := p.serve(&c, data)
+	return effect, p.status.Failure
+}
+
+// fail records a failure, unless there is one already.
+func (p *Process) fail(property, reason string) {
+	p.host.mu.Lock()
+	defer p.host.mu.Unlock()
+	p.failLocked(&Failure{property, reason})
+}
+
+func (p *Process) failLocked(f *Failure) {
+	if p.status.Failure == nil && f != nil {
+		p.status.Failure = f
+		p.clock.wakeUp()
+	}
+}

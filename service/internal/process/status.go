@@ -1,0 +1,171 @@
+package process
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/fake"
+)
+
+// Status is all that can be seen of a process whose goroutines have blocked. Equal statuses from one
+// Catalog are the same *Status. It must not be modified.
+type Status struct {
+	Now     time.Duration
+	Built   bool        // New has returned
+	Calls   []Open      // sorted by job, method and arguments
+	Jobs    []Attempt   // the last attempt at each job of the process
+	Effect  fake.Effect // of the last input, if it was an Effect or a LateEffect
+	Mutex   MutexWait
+	Failure *Failure // or nil; a process that has failed takes no more inputs
+}
+
+// MutexWait tells whether goroutines wait for a mutex. The clock of their process cannot advance then.
+type MutexWait uint8
+
+// The waits for a mutex.
+const (
+	NoMutex    MutexWait = iota
+	Contended            // another goroutine waits for an answer, a channel or a timer, and can release it
+	Deadlocked           // nothing can release it
+	Stuck                // the wait began while time passed, so the input could not be completed
+)
+
+// Open is a call whose caller waits.
+type Open struct {
+	*Call
+	Deadline time.Duration // of its context, rounded up; 0: none
+	Expired  bool          // its context has ended
+	result   int           // the ID of its answer, if its function has run in this process
+}
+
+// Call identifies a call among the open calls of a process.
+type Call struct {
+	*Operation
+	ID   int
+	Job  int // index in the process, or Background
+	twin int // tells equal calls apart
+}
+
+// Background is the job of New, and of the goroutines that it starts.
+const Background = -1
+
+// Operation is a method of a fake with its arguments.
+type Operation struct {
+	Key     string
+	Fake    int // index in the test
+	Method  string
+	Text    string
+	Line    string // where it was first called
+	Traits  fake.Traits
+	Request *fake.Request // only if it is Detached
+}
+
+// Attempt is the state of an attempt at a job.
+type Attempt struct {
+	Running bool
+	Result  *Result // nil until it returns
+	Lingers bool    // it has returned with open calls, and its context has not been cancelled yet
+}
+
+// Result is what an attempt has returned.
+type Result struct {
+	ID       int
+	Err      error
+	Value    any // see Respond; never modified
+	Text     string
+	Expected bool // the error is that of a fault, a conflict or an empty queue
+}
+
+// Failure is a violation that needs no property of the user, or a reason to refuse the test.
+type Failure struct {
+	Property string
+	Reason   string
+}
+
+// The properties of failures.
+const (
+	NoPanic  = "no panic"
+	Accepted = "no response is rejected"
+	Ends     = "every job ends"
+	Handled  = "every message is handled"
+	Refused  = "the service can be checked"
+)
+
+// Catalog numbers what processes do, so that it can be compared by pointers.
+type Catalog struct {
+	Store fake.Store
+
+	// Direct makes every function run in its caller's process, whatever its traits.
+	Direct bool
+
+	operations map[string]*Operation
+	calls      map[Call]*Call // the keys have no ID
+	results    map[string]*Result
+	statuses   map[string]*Status
+	key        []byte
+}
+
+// NewCatalog returns an empty catalog.
+func NewCatalog(direct bool) *Catalog {
+	return &Catalog{
+		Direct:     direct,
+		operations: map[string]*Operation{},
+		calls:      map[Call]*Call{},
+		results:    map[string]*Result{},
+		statuses:   map[string]*Status{},
+	}
+}
+
+func (c *Catalog) call(key Call) *Call {
+	known := c.calls[key]
+	if known == nil {
+		known = new(key)
+		known.ID = len(c.calls)
+		c.calls[key] = known
+	}
+	return known
+}
+
+func compareCalls(a, b *Call) int {
+	return cmp.Or(a.Job-b.Job, cmp.Compare(a.Key, b.Key), a.twin-b.twin)
+}
+
+// status returns the catalog's copy of a status.
+func (c *Catalog) status(s *Status) *Status {
+	c.key = appendNumbers(c.key[:0], int64(s.Now), bit(s.Built), int64(s.Mutex), int64(len(s.Calls)), int64(len(s.Jobs)))
+	for _, o := range s.Calls {
+		c.key = appendNumbers(c.key, int64(o.ID), int64(o.Deadline), bit(o.Expired), int64(o.result))
+	}
+	for _, a := range s.Jobs {
+		c.key = appendNumbers(c.key, bit(a.Running), bit(a.Lingers), int64(cmp.Or(a.Result, &Result{}).ID))
+	}
+	c.key = appendNumbers(c.key, int64(cmp.Or(s.Effect.Data, &fake.Data{ID: -1}).ID), int64(cmp.Or(s.Effect.Answer, &fake.Answer{}).ID))
+	if s.Failure != nil {
+		// The rest no longer matters, and the reason can contain addresses.
+		c.key = append(appendNumbers(c.key[:0], -1, int64(s.Now)), s.Failure.Property...)
+	}
+	known := c.statuses[string(c.key)]
+	if known == nil {
+		known = new(*s)
+		known.Calls = slices.Clone(s.Calls)
+		known.Jobs = slices.Clone(s.Jobs)
+		c.statuses[string(c.key)] = known
+	}
+	return known
+}
+
+func appendNumbers(key []byte, numbers ...int64) []byte {
+	for _, n := range numbers {
+		key = binary.AppendVarint(key, n)
+	}
+	return key
+}
+
+func bit(set bool) int64 {
+	if set {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,194 @@
+package rules
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
+)
+
+// The limits of faults in which time passes.
+const (
+	stallWakeUps   = 4 // a stall ends at this wake-up at the latest
+	timeoutWakeUps = 8 // and a timeout at this one
+)
+
+// faults contains the rules for faults.
+type faults struct{ execution }
+
+// Left returns the faults that can still happen in a state.
+func (r *Rules) Left(s *State) Faults {
+	if s.Used.Total() >= r.MaxFaults {
+		return Faults{}
+	}
+	return Faults{r.Faults.Crashes - s.Used.Crashes, r.Faults.Timeouts - s.Used.Timeouts, r.Faults.Cancels - s.Used.Cancels}
+}
+
+// list appends the possible faults.
+func (x faults) list(moves []Move, atRest bool) []Move {
+	left := x.Left(x.s)
+	if left.Total() == 0 {
+		return moves
+	}
+	if x.s.Rest.Idle && !x.anyCallWrites() {
+		x.Met |= LoopWithoutFaults
+		return moves
+	}
+	for i, p := range x.s.Processes {
+		if left.Crashes > 0 {
+			moves = append(moves, Move{Kind: Crash, Process: i})
+		}
+		for k := 0; left.Timeouts > 0 && k < len(p.Calls); k++ {
+			moves = append(moves, Move{Kind: Timeout, Process: i, Call: k}, Move{Kind: Error, Process: i, Call: k})
+		}
+		if left.Timeouts > 0 && p.Mutex != process.NoMutex {
+			x.Met |= MutexStoppedClock
+		}
+	}
+	for j, spec := range x.Jobs {
+		if left.Timeouts > 0 && x.hasReturned(j) && !spec.NoRetry {
+			moves = append(moves, Move{Kind: LoseAck, Process: spec.Process, Job: j})
+		}
+		if left.Cancels > 0 && x.Attempt(x.s, j).Running {
+			moves = append(moves, Move{Kind: Cancel, Process: spec.Process, Job: j})
+		}
+	}
+	if left.Timeouts == 0 {
+		return moves
+	}
+	for f := range x.s.Data {
+		for k := range x.Ticks(x.s, f) {
+			moves = append(moves, Move{Kind: Tick, Process: -1, Fake: f, Choice: k})
+		}
+	}
+	stalls := len(x.Ladder) + stallWakeUps - 1
+	if x.Clock == NoClock {
+		stalls = 1
+	}
+	for k := 0; !atRest && k < stalls; k++ {
+		moves = append(moves, Move{Kind: Stall, Process: -1, Choice: k})
+	}
+	return moves
+}
+
+func (x faults) anyCallWrites() bool {
+	for i := range x.s.Processes {
+		p := &x.s.Processes[i]
+		for _, c := range p.Calls {
+			if p.Mark(c.Call).Answer != nil {
+				continue
+			}
+			if o, _ := x.outcome(p, c.Call); o.Data != x.s.Data[c.Fake] {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Ticks returns the steps that a fake can take by itself in a state.
+func (r *Rules) Ticks(s *State, fake int) []history.Tick {
+	return r.Table.Ticks(r.Table.Host.Fakes[fake], s.Data[fake], s.Now, r.Ladder)
+}
+
+// apply makes a fault happen, and reports whether it is possible.
+func (x faults) apply(m Move) bool {
+	x.spend(m.Kind)
+	switch m.Kind {
+	case Crash:
+		x.crash(m.Process)
+	case Timeout:
+		x.timeout(m.Process, x.s.Call(m))
+	case Error:
+		c := x.s.Call(m).Call
+		clock(x).tick()
+		x.fail(m.Process, c, process.Reset)
+	case LoseAck:
+		x.s.Jobs[m.Job].repeat()
+		x.release(m.Job)
+	case Tick:
+		x.s.setData(m.Fake, x.Ticks(x.s, m.Fake)[m.Choice].Outcome)
+	case Stall:
+		return x.stall(m.Choice)
+	case Cancel:
+		x.input(m.Process, process.Input{Kind: process.Cancel, Job: x.Jobs[m.Job].Local})
+	}
+	return true
+}
+
+func (x faults) spend(k Kind) {
+	switch k {
+	case Crash:
+		x.s.Used.Crashes++
+	case Cancel:
+		x.s.Used.Cancels++
+	default:
+		x.s.Used.Timeouts++
+	}
+	x.s.endRest()
+	for j := range x.s.Jobs {
+		if x.s.Jobs[j].Phase != Done {
+			x.s.Jobs[j].Owed = AnyRetry
+		}
+	}
+}
+
+func (x faults) crash(i int) {
+	p := x.s.Processes[i]
+	for _, c := range p.Calls {
+		x.abandon(i, c.Call)
+	}
+	for j, spec := range x.Jobs {
+		switch job := &x.s.Jobs[j]; {
+		case spec.Process != i || job.Phase != Running:
+		case spec.NoRetry:
+			*job = Job{Phase: Done, Queues: job.Queues, Turns: job.Turns}
+		default:
+			job.repeat()
+		}
+	}
+	for k, f := range x.Table.Host.Fakes {
+		if f.Crash == nil {
+			continue
+		}
+		o := x.Table.Crash(f, x.s.Data[k], x.s.Now, x.Ladder, process.Name(i, p.Life))
+		if o.Data != x.s.Data[k] {
+			x.Met |= CrashChangedData
+		}
+		x.s.setData(k, o)
+	}
+	x.boot(i, p.Life+1)
+}
+
+// timeout stalls until a call's deadline, or for a minute if it has none. Then the call fails.
+func (x faults) timeout(i int, c process.Open) {
+	until := cmp.Or(c.Deadline, process.RoundUp(x.s.Now+time.Minute))
+	passes := x.Clock != NoClock
+	for n := 0; passes && n < timeoutWakeUps && x.s.Now < until; n++ {
+		passes = clock(x).stall(until)
+	}
+	x.fail(i, c.Call, process.TimeOut)
+}
+
+// stall lets time pass until it has stopped choice+1 times, at a rung or at a wake-up.
+func (x faults) stall(choice int) (possible bool) {
+	from := x.s.Now
+	rung, wakeUps := 0, 0
+	for range choice + 1 {
+		if rung == len(x.Ladder) || wakeUps == stallWakeUps {
+			return false
+		}
+		until := process.RoundUp(from + x.Ladder[rung])
+		passed := clock(x).stall(until)
+		switch {
+		case !passed:
+			return false
+		case x.s.Now < until:
+			wakeUps++
+		default:
+			rung++
+		}
+	}
+	return true
+}

@@ -1,0 +1,99 @@
+package rules
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/service/internal/process"
+)
+
+// A loop that polls every second has 90,000 turns in 25 hours. So after a few turns it is parked: its
+// call stays open while time passes, and takes effect when the clock next stops.
+
+// passRung lets time pass until a step is possible, other than that of a parked call. It reports
+// whether the rung is complete.
+func (x rest) passRung() (complete bool) {
+	for {
+		x.markArrived()
+		before := slices.Clone(x.s.Processes)
+		clock(x).mustPass(x.s.Rest.Until)
+		if x.Clock == NoClock || x.s.Failure != nil {
+			return true
+		}
+		overrun := x.countTurns(before)
+		if overrun || x.s.Now >= x.s.Rest.Until {
+			return true
+		}
+		for _, m := range x.steps(nil) {
+			if m.Kind != Effect || !x.s.Processes[m.Process].Mark(x.s.Call(m).Call).Parked {
+				return false
+			}
+		}
+	}
+}
+
+// markArrived marks the calls that wait at their fakes.
+func (x rest) markArrived() {
+	for i := range x.s.Processes {
+		p := &x.s.Processes[i]
+		for _, c := range p.Calls {
+			if !p.Mark(c.Call).Parked {
+				p.setMark(Mark{Call: c.Call, Arrived: true})
+			}
+		}
+	}
+}
+
+// turnLimits returns the turns that a loop has before it is parked: without a change of data, and in all.
+func (x rest) turnLimits() (idle, busy int) {
+	if x.unfinished() >= 0 {
+		return PatientTurns, PatientTurns
+	}
+	return IdleTurns, BusyTurns
+}
+
+// countTurns counts the wake-ups since an earlier state as turns of loops, and parks their calls. It
+// reports whether a loop cannot be parked: it starts a goroutine for each call, or gives up a call that
+// waits and calls again. The rung then ends early.
+func (x rest) countTurns(before []Process) (overrun bool) {
+	idle, busy := x.turnLimits()
+	for i := range x.s.Processes {
+		p := &x.s.Processes[i]
+		for _, c := range p.Calls {
+			mark := p.Mark(c.Call)
+			if slices.Contains(before[i].Calls, c) || mark.Parked {
+				continue
+			}
+			l := p.countTurn(c.Call)
+			if l.Idle > min(idle, BusyTurns) {
+				x.s.Rest.Idle = true
+			}
+			if l.Idle <= idle && l.Turns <= busy {
+				continue
+			}
+			x.Met |= LoopParked
+			if x.mustWait(p, c.Call) || slices.ContainsFunc(before[i].Marks, func(m Mark) bool { return m.Parked && l.counts(m.Call) }) {
+				overrun = true
+				continue
+			}
+			p.setMark(Mark{Call: c.Call, Parked: true})
+		}
+	}
+	return overrun
+}
+
+func (l Loop) counts(c *process.Call) bool {
+	return l.Job == c.Job && l.Fake == c.Fake && l.Method == c.Method
+}
+
+// countTurn adds a turn to the loop of a call, and returns the loop.
+func (p *Process) countTurn(c *process.Call) Loop {
+	p.Loops = slices.Clone(p.Loops)
+	i := slices.IndexFunc(p.Loops, func(l Loop) bool { return l.counts(c) })
+	if i < 0 {
+		i = len(p.Loops)
+		p.Loops = append(p.Loops, Loop{Job: c.Job, Fake: c.Fake, Method: c.Method})
+	}
+	p.Loops[i].Turns++
+	p.Loops[i].Idle++
+	return p.Loops[i]
+}

@@ -1,0 +1,215 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
+)
+
+// The limits of a rest.
+const (
+	maxReturns = 10 // of hidden messages, while no queue shrinks
+	forEver    = 30 // times the longest delay, after which a job that still runs never ends
+
+	IdleTurns    = 2   // of a loop without a change of data, before it is parked
+	BusyTurns    = 10  // of any loop
+	PatientTurns = 100 // instead of both, while a job runs; it has no faults after BusyTurns idle ones
+)
+
+// rest contains the rules for the time in which no step is possible.
+type rest struct{ execution }
+
+// wait lets time pass, rung by rung, until something can happen or the test is over.
+func (x rest) wait() {
+	for x.s.Failure == nil {
+		x.checkMutexes()
+		rung, anyWaits := x.lowestRung()
+		if !anyWaits && x.isOver() {
+			x.end()
+			return
+		}
+		if x.s.Rest.Until == 0 {
+			x.s.Rest.Until = process.RoundUp(x.s.Now + x.length(rung))
+		}
+		complete := x.passRung()
+		if !complete || x.s.Failure != nil {
+			return
+		}
+		x.climb(rung, anyWaits)
+		if x.s.Failure != nil || len(x.repeats(x.steps(nil))) > 0 {
+			return
+		}
+	}
+}
+
+// checkMutexes fails if a goroutine waits for a mutex that no answer can release.
+func (x rest) checkMutexes() {
+	for _, p := range x.s.Processes {
+		switch {
+		case p.Mutex == process.NoMutex:
+		case p.Mutex == process.Deadlocked:
+			x.s.violate(process.NoPanic, "deadlock: every job waits for a mutex that another one holds, or that was never released")
+		case len(p.Calls) == 0 || x.s.Rest.Calm > len(x.Ladder):
+			x.s.fail(&history.SleepsWithMutex)
+		default:
+			x.Met |= MutexStoppedClock
+		}
+	}
+}
+
+// length returns the time from the end of the rung before to the end of this one. All rungs above the
+// ladder are as long as the whole ladder.
+func (x rest) length(rung int) time.Duration {
+	if rung == 0 || rung >= len(x.Ladder) {
+		return x.Ladder[min(rung, len(x.Ladder)-1)]
+	}
+	return x.Ladder[rung] - x.Ladder[rung-1]
+}
+
+// lowestRung returns the lowest rung for which a job or a hidden message waits. If none waits, it
+// returns the next rung towards the end.
+func (x rest) lowestRung() (rung int, anyWaits bool) {
+	var rungs []int
+	for _, job := range x.s.Jobs {
+		if job.Phase == Repeated || job.Phase == Late {
+			rungs = append(rungs, int(job.Rung))
+		}
+	}
+	if len(x.returningQueues()) > 0 {
+		rungs = append(rungs, x.queueRung())
+	}
+	if len(rungs) == 0 {
+		return x.s.Rest.Calm, false
+	}
+	return slices.Min(rungs), true
+}
+
+func (x rest) queueRung() int { return min(x.s.Returns, len(x.Ladder)) }
+
+// returningQueues returns the queues whose hidden messages nobody is handling: none of its workers
+// runs, or a whole ladder has passed.
+func (x rest) returningQueues() (queues []int) {
+	var known, busy uint64
+	for _, job := range x.s.Jobs {
+		known |= job.Queues
+		if job.Phase == Running {
+			busy |= job.Queues
+		}
+	}
+	for q, data := range x.s.Data {
+		if data.Hidden > 0 && ((known&^busy)>>q&1 != 0 || x.s.Rest.Calm >= len(x.Ladder)) {
+			queues = append(queues, q)
+		}
+	}
+	return queues
+}
+
+// climb ends a rung for all that have waited for it.
+func (x rest) climb(rung int, anyWaits bool) {
+	x.s.Rest.Until = 0
+	idle, busy := x.turnLimits()
+	x.s.updateLoops(func(l *Loop) { // each loop gets a whole turn at the new time
+		l.Idle = min(l.Idle, idle-1)
+		l.Turns = min(l.Turns, busy-1)
+	})
+	if !anyWaits {
+		x.s.Rest.Calm++
+		return
+	}
+	for j := range x.s.Jobs {
+		switch job := &x.s.Jobs[j]; {
+		case int(job.Rung) != rung:
+		case job.Phase == Repeated && rung+1 < len(x.Ladder):
+			job.Rung++
+		case job.Phase == Repeated, job.Phase == Late:
+			job.Phase = Due
+			job.Rung = 0
+		}
+	}
+	if queues := x.returningQueues(); len(queues) > 0 && x.queueRung() == rung {
+		x.returnMessages(queues)
+	}
+}
+
+// returnMessages makes hidden messages visible. If they have returned after every rung, the other fakes
+// take steps for free: what a fault has taken down can come back.
+func (x rest) returnMessages(queues []int) {
+	fakes := x.Table.Host.Fakes
+	x.s.Returns++
+	if x.s.Returns > max(maxReturns, len(x.Ladder)+2) {
+		x.messageStays(queues[0])
+		return
+	}
+	x.s.endRest()
+	for _, q := range queues {
+		var o history.Outcome
+		o.Data = x.Table.Catalog.Store.Change(fakes[q], x.s.Data[q], func(data any) bool {
+			fakes[q].Queue(data).ShowHidden()
+			return true
+		})
+		x.tell(q, "makes a message visible again", o)
+	}
+	for k, f := range fakes {
+		if x.s.Returns <= len(x.Ladder) || x.Faults.Timeouts == 0 || f.Queue != nil {
+			continue
+		}
+		if ticks := x.Ticks(x.s, k); len(ticks) > 0 {
+			tick := ticks[x.s.Returns%len(ticks)]
+			x.tell(k, tick.Name, tick.Outcome)
+		}
+	}
+}
+
+// tell changes the data of a fake, and tells why.
+func (x rest) tell(fake int, what string, o history.Outcome) {
+	x.s.setData(fake, o)
+	if x.Tell != nil {
+		x.Tell(x.Table.Host.Fakes[fake].Name, what)
+	}
+}
+
+// unfinished returns a job that runs, or that is due but whose New has not returned; or -1.
+func (x rest) unfinished() int {
+	for j, job := range x.s.Jobs {
+		if job.Phase == Running || x.isDue(j) {
+			return j
+		}
+	}
+	return -1
+}
+
+// isOver reports whether enough time has passed with no job or message waiting for it.
+func (x rest) isOver() bool {
+	rungs := len(x.Ladder)
+	if x.unfinished() >= 0 {
+		rungs += forEver
+	} else if slices.ContainsFunc(x.s.Processes, func(p Process) bool { return len(p.Loops) > 0 }) {
+		rungs++ // so that loops make a turn after the last rung
+	}
+	return x.s.Rest.Calm >= rungs
+}
+
+func (x rest) end() {
+	j := x.unfinished()
+	if j < 0 {
+		x.s.Rest.Over = true
+		return
+	}
+	name := x.Jobs[j].Name
+	p := x.s.Processes[x.Jobs[j].Process]
+	isOwn := func(job int) bool { return job == x.Jobs[j].Local || !p.Built }
+	for _, c := range p.Calls {
+		if isOwn(c.Job) {
+			x.s.violate(process.Ends, fmt.Sprintf("%s waits for ever: %s", name, c.Text))
+		}
+	}
+	for _, l := range p.Loops {
+		if isOwn(l.Job) && l.Turns > BusyTurns {
+			x.s.violate(process.Ends, fmt.Sprintf("%s calls %s.%s for ever", name, x.Table.Host.Fakes[l.Fake].Name, l.Method))
+		}
+	}
+	x.s.violate(process.Ends, fmt.Sprintf("a job is blocked: %s has no open call, and has not returned for a month", name))
+}

@@ -1,0 +1,205 @@
+// Package rules defines the executions of a service test: which moves are possible in a state, and
+// what they do. It follows docs/service-rules.md, with a file for each section, and takes no
+// shortcuts: those are in package search.
+package rules
+
+import (
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
+)
+
+// Test is what the rules need to know of a test, besides its code.
+type Test struct {
+	Jobs   []JobSpec
+	Faults Faults
+	Ladder []time.Duration // see Ladder
+}
+
+// JobSpec describes a job.
+type JobSpec struct {
+	Name    string
+	Group   int // the index of the first job with the same code
+	Process int
+	Local   int // its index in the process
+	NoRetry bool
+	After   []int // jobs that must have succeeded before it begins
+}
+
+// Faults counts faults.
+type Faults struct{ Crashes, Timeouts, Cancels int }
+
+// Total returns the number of all faults.
+func (f Faults) Total() int { return f.Crashes + f.Timeouts + f.Cancels }
+
+// Ladder returns the delays that are tried, in ascending order: the usual ones, and more.
+func Ladder(more ...time.Duration) []time.Duration {
+	ladder := []time.Duration{time.Second, time.Minute, time.Hour, 25 * time.Hour}
+	for _, d := range more {
+		ladder = append(ladder, process.RoundUp(d-1))
+	}
+	slices.Sort(ladder)
+	return slices.Compact(ladder)
+}
+
+// Clock is how much of the passing of time the processes see.
+type Clock uint8
+
+// The clocks. Only FineClock follows the rules; the others are for services that cannot tell the
+// difference.
+const (
+	NoClock     Clock = iota // it stands still
+	CoarseClock              // starts and errors take no time
+	FineClock
+)
+
+// Rules applies the rules to a test.
+type Rules struct {
+	Test
+	Table     *history.Table
+	Clock     Clock
+	MaxFaults int // of all kinds together
+
+	// Merge can replace each history by one with the same future. It can be nil.
+	Merge func(n *history.Node) *history.Node
+
+	// Tell is called for what fakes do without a move of their own. It can be nil.
+	Tell func(who, what string)
+
+	// Met contains the special cases that have occurred so far.
+	Met Cases
+}
+
+// Cases is a set of special cases of the rules.
+type Cases uint8
+
+// The special cases. All but the first two leave executions out, so verdicts name them.
+const (
+	FailureWithoutFault Cases = 1 << iota // a job has failed, and no new fault explains it
+	CrashChangedData                      // by the function of OnCrash
+	LoopParked                            // a loop has been held in a call while time passed
+	LoopWithoutFaults                     // turns of a loop that changes nothing have had no faults
+	MutexStoppedClock                     // a stall was not possible
+	BackedOff                             // a job has had to wait after many conflicts
+)
+
+// Move is a step, a fault, or the passing of time. Its numbers are indexes in the state before it.
+type Move struct {
+	Kind    Kind
+	Process int // -1 if it belongs to none
+	Job     int // of Begin, End, LoseAck and Cancel
+	Call    int // in the process; of Land, Stray.Number
+	Fake    int // of Tick
+	Choice  int // of Tick and Stall
+}
+
+// Kind is the kind of a move.
+type Kind uint8
+
+// The kinds of moves: steps, which happen before time passes; moves that need not happen; and faults.
+const (
+	Begin  Kind = iota // an attempt at a job starts
+	Effect             // a call acts on its fake
+	Answer             // its caller gets the result
+	GiveUp             // a call whose context has ended returns
+	End                // an attempt that has returned is acknowledged
+
+	Wait   // time passes, because no step is possible
+	Repeat // a job that is to be repeated begins before it is due
+	Land   // a stray takes effect
+
+	Crash   // a process loses its memory, and starts again
+	Timeout // a call fails at its deadline
+	Error   // a call fails at once
+	LoseAck // an attempt ends, and its job is repeated
+	Tick    // a fake takes a step of its own
+	Stall   // time passes, although steps are possible
+	Cancel  // the context of a running attempt ends
+)
+
+// IsOfJob reports whether such a move has a Job.
+func (k Kind) IsOfJob() bool {
+	return k == Begin || k == Repeat || k == End || k == LoseAck || k == Cancel
+}
+
+// IsFault reports whether such a move needs a budget.
+func (k Kind) IsFault() bool { return k >= Crash }
+
+// Start returns the first state.
+func (r *Rules) Start() *State {
+	host := r.Table.Host
+	x := execution{r, &State{Jobs: make([]Job, len(r.Jobs))}}
+	for _, f := range host.Fakes {
+		x.s.Data = append(x.s.Data, r.Table.Catalog.Store.Start(f))
+	}
+	for i := range host.Jobs {
+		x.s.Processes = append(x.s.Processes, Process{})
+		x.boot(i, 0)
+	}
+	return x.s
+}
+
+// Moves appends the moves of a state, in a fixed order. Apply can still find a Stall impossible.
+func (r *Rules) Moves(moves []Move, s *State) []Move {
+	if s.Failure != nil {
+		return moves
+	}
+	x := execution{r, s}
+	before := len(moves)
+	moves = x.steps(moves)
+	atRest := len(moves) == before
+	moves = x.repeats(moves)
+	if atRest && !s.Rest.Over {
+		moves = append(moves, Move{Kind: Wait, Process: -1})
+	}
+	for _, stray := range s.Strays {
+		if r.Changes(stray, s.Data[stray.Call.Fake], s.Now) { // otherwise it is the same as never
+			moves = append(moves, Move{Kind: Land, Process: -1, Call: stray.Number})
+		}
+	}
+	return faults{x}.list(moves, atRest)
+}
+
+// Apply returns the state after a move, or nil for a Stall that is not possible.
+func (r *Rules) Apply(s *State, m Move) *State {
+	x := execution{r, s.clone()}
+	switch m.Kind {
+	case Begin, Repeat:
+		x.begin(m.Job)
+	case Effect:
+		x.effect(m.Process, s.Call(m).Call)
+	case Answer:
+		x.answer(m.Process, s.Call(m).Call)
+	case GiveUp:
+		x.fail(m.Process, s.Call(m).Call, process.GiveUp)
+	case End:
+		x.end(m.Job)
+	case Wait:
+		rest{x}.wait()
+	case Land:
+		x.land(s.Stray(m))
+	default:
+		possible := faults{x}.apply(m)
+		if !possible {
+			return nil
+		}
+	}
+	return x.s
+}
+
+// execution is a state under the rules. Its methods modify the state, except those that list moves.
+type execution struct {
+	*Rules
+	s *State
+}
+
+// step returns the history that has one more input.
+func (r *Rules) step(n *history.Node, in process.Input) *history.Node {
+	next := r.Table.Step(n, in)
+	if r.Merge != nil {
+		return r.Merge(next)
+	}
+	return next
+}

@@ -1,0 +1,155 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/story"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// directRules returns the rules without any shortcut: new processes that see the whole clock, and in
+// which the function of every call runs.
+func (t *Test) directRules() *rules.Rules {
+	return &rules.Rules{Test: t.Test, Table: history.New(t.Host, true), Clock: rules.FineClock, MaxFaults: t.Faults.Total()}
+}
+
+func (t *Test) directGraph(r *rules.Rules, start *rules.State, expand func(*rules.State, successorFunc)) *graph {
+	g := newGraph(r, &keyer{test: &t.Test, lives: true, results: true}, expand, true)
+	g.add(start)
+	return g
+}
+
+// System returns the test as a system without any shortcut, for replaying and showing paths.
+func (t *Test) System() model.System {
+	t.Host.AssumeHabits()
+	r := t.directRules()
+	return t.directGraph(r, r.Start(), func(s *rules.State, yield successorFunc) {
+		for _, m := range r.Moves(nil, s) {
+			if next := r.Apply(s, m); next != nil {
+				yield([]rules.Move{m}, next)
+			}
+		}
+	}).system(newJudge(t))
+}
+
+// execution is a direct execution of some moves.
+type execution struct {
+	rules     *rules.Rules
+	moves     []rules.Move
+	states    []*rules.State // before each move, and after the last
+	violation *explorer.Violation
+}
+
+// execute makes moves for as long as they are possible.
+func (t *Test) execute(moves []rules.Move) *execution {
+	e := &execution{rules: t.directRules()}
+	s := e.rules.Start()
+	e.states = []*rules.State{s}
+	for _, m := range moves {
+		if !slices.Contains(e.rules.Moves(nil, s), m) {
+			break
+		}
+		s = e.rules.Apply(s, m)
+		if s == nil {
+			break
+		}
+		e.moves = append(e.moves, m)
+		e.states = append(e.states, s)
+	}
+	return e
+}
+
+// judge evaluates a property on the execution, as on a system that has no other.
+func (e *execution) judge(j *judge, property string) (*explorer.Report, error) {
+	g := j.test.directGraph(e.rules, e.states[0], func(s *rules.State, yield successorFunc) {
+		if i := slices.Index(e.states, s); i < len(e.moves) {
+			yield(e.moves[i:i+1], e.states[i+1])
+		}
+	})
+	return explorer.Explore(context.Background(), g.system(j), j.options(explorer.Options{Properties: []string{property}}))
+}
+
+// unfold returns the moves of one of the explorer's paths. The graph keeps only one of several
+// symmetric states, so it looks for the moves anew.
+func (r *round) unfold(path []trace.Step) (all []rules.Move, last *rules.State) {
+	last = r.start()
+	for _, vertex := range r.graph.follow(path) {
+		from := last
+		r.successors(from, nil, func(moves []rules.Move, next *rules.State) {
+			if n, known := r.graph.numbers[string(r.keys.of(next))]; known && n == vertex && last == from {
+				all = append(all, moves...)
+				last = next
+			}
+		})
+	}
+	return all, last
+}
+
+// confirm executes the path of a violation directly. It returns nil if nothing is violated then.
+func (r *round) confirm(v *explorer.Violation) (*execution, error) {
+	if len(r.graph.follow(v.Path)) < len(v.Path) {
+		return nil, errors.New("this is a bug in caulk, please report it: " + v.Reason)
+	}
+	moves, _ := r.unfold(v.Path)
+	e := r.execute(moves)
+	if err := e.rules.Table.Err(); err != nil {
+		return nil, err
+	}
+	isLiveness := slices.ContainsFunc(r.Properties, func(p model.Property) bool { return p.Name == v.Property && p.Kind.Liveness() })
+	if last := e.states[len(e.moves)]; isLiveness && !last.Rest.Over && last.Failure == nil {
+		return nil, nil
+	}
+	report, err := e.judge(r.judge, v.Property)
+	if err != nil || report.Violation == nil {
+		return nil, err
+	}
+	e.violation = report.Violation
+	e.moves = e.moves[:e.violation.Moves]
+	if e.violation.Property == process.Refused {
+		return nil, errors.New(e.violation.Reason)
+	}
+	return e, r.Host.Err()
+}
+
+// story tells the execution. It shows the time if that can matter.
+func (e *execution) story(clock rules.Clock) string {
+	return story.Tell(e.rules, e.moves, clock != rules.NoClock)
+}
+
+// witness returns the witness of a property as a path of Test.System.
+func (r *round) witness(p explorer.PropertyReport) ([]trace.Step, error) {
+	moves, last := r.unfold(p.Witness)
+	job := slices.IndexFunc(r.Jobs, func(j rules.JobSpec) bool { return succeeds(j) == p.Name })
+	for other := 0; job >= 0 && !last.Jobs[job].Succeeded() && other < len(r.Jobs); other++ {
+		if r.Jobs[other].Group == r.Jobs[job].Group && last.Jobs[other].Succeeded() {
+			exchange(moves, job, other)
+			break
+		}
+	}
+	report, err := r.execute(moves).judge(r.judge, p.Name)
+	if err != nil {
+		return nil, err
+	}
+	return report.Properties[len(report.Properties)-1].Witness, nil
+}
+
+// exchange exchanges two symmetric processes in some moves.
+func exchange(moves []rules.Move, a, b int) {
+	for i := range moves {
+		m := &moves[i]
+		if m.Process != a && m.Process != b {
+			continue
+		}
+		m.Process = a + b - m.Process
+		if m.Kind.IsOfJob() {
+			m.Job = m.Process
+		}
+	}
+}

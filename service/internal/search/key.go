@@ -1,0 +1,133 @@
+package search
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/rules"
+)
+
+// keyer encodes states, so that those with the same future have the same key.
+type keyer struct {
+	test    *rules.Test
+	lives   bool // the number of crashes of a process matters
+	results bool // properties read what jobs have returned
+
+	// symmetric sorts the processes of a job with Times. They run the same code, and if neither they nor
+	// properties can tell them apart, exchanging two maps executions to executions.
+	symmetric bool
+
+	key   []byte
+	parts [][]byte
+}
+
+func appendNumbers(key []byte, numbers ...int) []byte {
+	for _, n := range numbers {
+		key = binary.AppendUvarint(key, uint64(n))
+	}
+	return key
+}
+
+func flags(list ...bool) (n int) {
+	for i, set := range list {
+		if set {
+			n |= 1 << i
+		}
+	}
+	return n
+}
+
+// of returns the key of a state, which is valid until the next call.
+func (k *keyer) of(s *rules.State) []byte {
+	key := k.appendSnapshot(k.key[:0], s)
+	key = binary.AppendUvarint(key, uint64(s.Now))
+	key = binary.AppendUvarint(key, uint64(s.Rest.Until))
+	key = appendNumbers(key, s.Used.Crashes, s.Used.Timeouts, s.Used.Cancels, s.Returns, s.Rest.Calm, flags(s.Rest.Idle, s.Rest.Over), len(s.Strays))
+
+	strays := k.emptyParts(len(s.Strays))
+	for i, stray := range s.Strays {
+		strays[i] = appendNumbers(strays[i], stray.Call.ID)
+		if !stray.Call.Traits.Has(fake.Exact) {
+			strays[i] = appendNumbers(strays[i], stray.Node.ID)
+		}
+	}
+	key = appendSorted(key, strays)
+
+	processes := k.emptyParts(len(s.Processes))
+	first := 0
+	for i := range processes {
+		processes[i] = k.appendProcess(processes[i], s, i)
+		if !k.symmetric || i+1 == len(processes) || k.test.Jobs[i+1].Group != first {
+			key = appendSorted(key, processes[first:i+1])
+			first = i + 1
+		}
+	}
+	if s.Failure != nil {
+		key = append(key, s.Failure.Property...)
+	}
+	k.key = key
+	return key
+}
+
+func (k *keyer) emptyParts(n int) [][]byte {
+	for len(k.parts) < n {
+		k.parts = append(k.parts, nil)
+	}
+	for i := range n {
+		k.parts[i] = k.parts[i][:0]
+	}
+	return k.parts[:n]
+}
+
+func appendSorted(key []byte, parts [][]byte) []byte {
+	if len(parts) > 1 {
+		slices.SortFunc(parts, bytes.Compare)
+	}
+	for _, p := range parts {
+		key = append(key, p...)
+	}
+	return key
+}
+
+// appendSnapshot encodes what properties can read.
+func (k *keyer) appendSnapshot(key []byte, s *rules.State) []byte {
+	for _, d := range s.Data {
+		key = appendNumbers(key, d.ID)
+	}
+	for i := 0; k.results && i < len(s.Jobs); i++ {
+		id := 0
+		if s.Jobs[i].Result != nil {
+			id = s.Jobs[i].Result.ID
+		}
+		key = appendNumbers(key, id)
+	}
+	return key
+}
+
+// appendProcess encodes a process with its jobs.
+func (k *keyer) appendProcess(key []byte, s *rules.State, i int) []byte {
+	p := &s.Processes[i]
+	key = appendNumbers(key, p.ID, len(p.Marks), len(p.Loops))
+	if k.lives {
+		key = appendNumbers(key, p.Life)
+	}
+	for _, m := range p.Marks {
+		key = appendNumbers(key, m.Call.ID, flags(m.Arrived, m.Parked, m.Answer != nil))
+		if m.Answer != nil {
+			key = appendNumbers(key, m.Answer.ID)
+		}
+	}
+	for _, l := range p.Loops {
+		key = appendNumbers(key, l.Job+1, l.Fake, l.Turns, l.Idle, len(l.Method))
+		key = append(key, l.Method...)
+	}
+	for j := range s.Jobs {
+		if job := &s.Jobs[j]; k.test.Jobs[j].Process == i {
+			key = binary.AppendUvarint(key, job.Queues)
+			key = append(key, byte(job.Phase), byte(job.Owed), job.Rung, job.Setbacks, job.Turns, byte(flags(job.Conflict, job.Received, job.Succeeded())))
+		}
+	}
+	return key
+}

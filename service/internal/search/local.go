@@ -1,0 +1,75 @@
+package search
+
+import (
+	"bytes"
+
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/rules"
+)
+
+// A process is local if its only step changes no data, and no other move can change or prevent that
+// step: it begins a job, receives an answer, ends an attempt, or makes a call that is constant. Then
+// only the moves of this process are tried, with its faults.
+//
+// Nothing is lost. Time waits for the step, so every execution that reaches the end has a move of this
+// process, and one that does not can be extended by the step. Take the first such move to the front. The
+// moves that it passes see the same data, so properties see the same sequence of data. Three things
+// besides data connect processes, and each is excluded below:
+//
+//   - The clock: it must not be able to advance before the step.
+//   - A fault makes jobs repeat that fail after it. That matters only if a job fails without a fault to
+//     explain it; the first such failure is also reached with this shortcut, and ends the round.
+//   - A crash can change data, and a property can read the result of a job. The same holds for these.
+
+// localProcess returns a process that is local in a state, or -1.
+func (r *round) localProcess(s *rules.State) int {
+	left := r.rules.Left(s)
+	switch {
+	case !r.takes(LocalMoves) || s.Failure != nil || len(s.Processes) != len(s.Jobs),
+		left.Timeouts > 0 && r.rules.Clock != rules.NoClock,
+		left.Total() > 0 && (r.assumed.met&rules.FailureWithoutFault != 0 || s.Rest.Idle || r.rules.Clock == rules.FineClock),
+		left.Crashes > 0 && r.assumed.met&rules.CrashChangedData != 0:
+		return -1
+	}
+	local := -1
+	for i := range s.Processes {
+		if r.isLocal(s, i) && (local < 0 || r.precedes(s, i, local)) {
+			local = i
+		}
+	}
+	return local
+}
+
+// precedes orders processes in a way that is the same in symmetric states.
+func (r *round) precedes(s *rules.State, a, b int) bool {
+	return r.keys.symmetric && r.Jobs[a].Group == r.Jobs[b].Group &&
+		bytes.Compare(r.keys.appendProcess(nil, s, a), r.keys.appendProcess(nil, s, b)) < 0
+}
+
+func (r *round) isLocal(s *rules.State, i int) bool {
+	p := &s.Processes[i]
+	job := s.Jobs[i]
+	attempt := p.Jobs[0]
+	switch {
+	case len(p.Calls) == 0 && job.Phase == rules.Running:
+		return !attempt.Running && !attempt.Lingers && !r.assumed.readsResults
+	case r.rules.Clock == rules.FineClock: // another job can begin, which takes time
+		return false
+	case len(p.Calls) == 0:
+		return p.Built && (job.Phase == rules.Due || job.Phase == rules.Unstarted && r.Jobs[i].After == nil)
+	case len(p.Calls) > 1 || !attempt.Running && (job.Phase != rules.Done || job.Queues != 0):
+		return false
+	}
+	c := p.Calls[0]
+	if p.Mark(c.Call).Answer != nil {
+		return true
+	}
+	return r.takes(EagerCalls) && !c.Expired && c.Traits.Has(fake.Exact) &&
+		r.inert.guess(rules.Stray{Node: p.Node, Call: c.Call}, s.Data[c.Fake]) == constant
+}
+
+// stallsAreIdle reports whether a stall only spends its budget. Without a clock, it does nothing else
+// than make jobs repeat that fail without a fault of their own.
+func (r *round) stallsAreIdle() bool {
+	return r.takes(LocalMoves) && r.rules.Clock == rules.NoClock && r.assumed.met&rules.FailureWithoutFault == 0
+}

@@ -1,0 +1,91 @@
+package search
+
+import (
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rules"
+)
+
+// The clock multiplies the states, and most services cannot tell the time. But Go does not reveal whether
+// code reads the clock. So a search starts without one, and then runs every history again with time
+// passing before its inputs. If any call, effect, result or wake-up differs, it starts over with a coarse
+// clock, and probes in the same way whether microseconds matter.
+//
+// This is a test, not a proof: it is the one assumption of the search, and the verdict names it.
+
+// prober probes the histories of one table.
+type prober struct {
+	rules  *rules.Rules
+	probed map[*history.Node]bool
+}
+
+func newProber(r *rules.Rules) *prober { return &prober{r, map[*history.Node]bool{}} }
+
+// probe reports whether some history notices the time that the clock of the rules leaves out.
+func (p *prober) probe(leaves []leaf, poll func() error) (notices bool, err error) {
+	var covering []*history.Node
+	for _, l := range leaves {
+		if l.Mutex == process.Stuck {
+			continue
+		}
+		if l.covers {
+			covering = append(covering, l.Node)
+		}
+		notices = !p.probed[l.Node] && p.notices(l)
+		err = poll()
+		if notices || err != nil {
+			return notices, err
+		}
+	}
+	// A small map is in its usual order in seven of eight runs, so a small test needs more of them.
+	const runs = 80
+	for i := 0; len(covering) > 0 && i < runs-len(leaves); i++ {
+		p.rules.Table.Replay(covering[i%len(covering)])
+	}
+	return false, poll()
+}
+
+func (p *prober) notices(l leaf) bool {
+	defer func() {
+		for n := l.Node; n != nil && !p.probed[n]; n = n.Parent {
+			p.probed[n] = true
+		}
+	}()
+	table := p.rules.Table
+	switch p.rules.Clock {
+	case rules.FineClock:
+		if l.covers { // its last input has run only once
+			table.Replay(l.Node)
+		}
+		return false
+	case rules.CoarseClock:
+		return table.Notices(l.Node, microsecond)
+	}
+	for i, rung := range p.rules.Ladder {
+		isLongest := i == len(p.rules.Ladder)-1
+		if (l.covers || isLongest) && table.Notices(l.Node, p.delays(rung)) {
+			return true
+		}
+	}
+	return false
+}
+
+func microsecond(n *history.Node) time.Duration {
+	if n == nil {
+		return 0
+	}
+	return time.Microsecond
+}
+
+// delays inserts a rung before each input. Hours are slow if a service has a ticker, so inputs that have had
+// them in an earlier probe get a minute.
+func (p *prober) delays(rung time.Duration) history.Delays {
+	return func(n *history.Node) time.Duration {
+		if p.probed[n] && n.Parent != nil {
+			return min(rung, time.Minute) + history.Skew
+		}
+		return rung + history.Skew
+	}
+}

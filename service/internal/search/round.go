@@ -1,0 +1,200 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/story"
+)
+
+// round is one run of the explorer, with one set of guesses.
+type round struct {
+	*search
+	graph    *graph
+	inert    *inert
+	keys     keyer
+	assumed  premises
+	abort    func()
+	moves    [][]rules.Move // memory for each depth of successors
+	errors   map[jobResult]bool
+	deadline bool // a call has had a deadline
+	several  bool // a process has had several open calls
+	reported time.Time
+}
+
+type jobResult struct {
+	job    int
+	result *process.Result
+}
+
+// premises are what a round takes for granted until it sees otherwise.
+type premises struct {
+	met          rules.Cases
+	readsResults bool
+}
+
+func (s *search) premises() premises {
+	return premises{s.rules.Met & (rules.FailureWithoutFault | rules.CrashChangedData), s.judge.readsResults}
+}
+
+func newRound(s *search) *round {
+	r := &round{search: s, assumed: s.premises(), errors: map[jobResult]bool{}, reported: time.Now()}
+	r.inert = &inert{rules: s.rules, changes: s.changes, known: map[inertKey]inertness{}}
+	anonymous := !s.Host.Habits().Identity && r.assumed.met&rules.CrashChangedData == 0
+	r.keys = keyer{
+		test:      &s.Test.Test,
+		lives:     !anonymous,
+		results:   r.assumed.readsResults,
+		symmetric: anonymous && !r.assumed.readsResults && s.takes(Symmetry) && len(s.Host.Jobs) > 1,
+	}
+	s.judge.checks = 0
+	return r
+}
+
+// isOutdated reports whether a premise of the round has turned out to be false.
+func (r *round) isOutdated() bool { return r.premises() != r.assumed }
+
+// needsClock reports whether the round has seen, without any probe, that time matters.
+func (r *round) needsClock() bool {
+	return r.rules.Clock == rules.NoClock && r.deadline || r.rules.Clock < rules.FineClock && r.rules.Table.TicksReadClock
+}
+
+// explore runs the explorer.
+func (r *round) explore() (*explorer.Report, error) {
+	ctx, cancel := context.WithCancel(r.ctx)
+	defer cancel()
+	r.abort = cancel
+	r.graph = newGraph(r.rules, &r.keys, r.expand, r.options.Graph != explorer.NoGraph)
+	r.graph.add(r.start())
+
+	o := r.judge.options(r.options)
+	if o.MaxTime > 0 {
+		o.MaxTime = max(o.MaxTime-time.Since(r.began), time.Nanosecond)
+	}
+	if o.Progress != nil {
+		o.Progress = r.progress
+	}
+	return explorer.Explore(ctx, r.graph.system(r.judge), o)
+}
+
+func (r *round) start() *rules.State {
+	r.classes.inState(&rules.State{})
+	return r.rules.Start()
+}
+
+func (r *round) progress(p explorer.Progress) {
+	p.Elapsed = time.Since(r.began)
+	p.Growing = nil // the number of the state always grows
+	r.reported = time.Now()
+	r.options.Progress(p)
+}
+
+// expand lists the successors of a state for the explorer.
+func (r *round) expand(s *rules.State, yield successorFunc) {
+	if r.rules.Table.Err() != nil || r.isOutdated() || r.needsClock() {
+		r.abort()
+		return
+	}
+	r.successors(s, nil, yield)
+}
+
+// successors yields the states after each move of a state, and after the local moves that follow it.
+// The states between have the same data as the last, so properties need not see them.
+func (r *round) successors(s *rules.State, path []rules.Move, yield successorFunc) {
+	const longest = 64 // a wrong guess can make a cycle of local moves
+	depth := len(path)
+	r.classes.inState(s)
+	local := r.localProcess(s)
+	if depth > 0 && (local < 0 || depth == longest) {
+		yield(path, s)
+		return
+	}
+	if depth == len(r.moves) {
+		r.moves = append(r.moves, nil)
+	}
+	r.moves[depth] = r.rules.Moves(r.moves[depth][:0], s)
+	path = append(slices.Grow(path, 4), rules.Move{})
+	for _, m := range r.moves[depth] {
+		if local >= 0 && m.Process != local || m.Kind == rules.Stall && r.stallsAreIdle() {
+			continue
+		}
+		r.classes.inMove(s, m)
+		next := r.rules.Apply(s, m)
+		if next == nil {
+			return // only longer stalls follow
+		}
+		r.classes.inState(next)
+		r.observe(s, m, next)
+		if r.takes(DeadStrays) {
+			r.inert.dropDeadStrays(next)
+		}
+		path[depth] = m
+		r.successors(next, path, yield)
+	}
+}
+
+// observe records what a move shows.
+func (r *round) observe(before *rules.State, m rules.Move, after *rules.State) {
+	if &before.Data[0] != &after.Data[0] {
+		r.changes.add(before.Data, after.Data)
+	}
+	if job := after.Jobs[m.Job]; m.Kind == rules.End && job.Result != nil && job.Result.Err != nil {
+		r.errors[jobResult{m.Job, job.Result}] = true
+	}
+	if m.Process >= 0 {
+		calls := before.Processes[m.Process].Calls
+		r.several = r.several || len(calls) > 1
+		r.deadline = r.deadline || slices.ContainsFunc(calls, func(o process.Open) bool { return o.Deadline > 0 })
+	}
+}
+
+var errStopped = errors.New("the search was stopped")
+
+// poll is called often while guesses are checked. It returns an error if that must end.
+func (r *round) poll() error {
+	if r.options.Progress != nil && time.Since(r.reported) > time.Second {
+		r.progress(explorer.Progress{States: int64(len(r.graph.vertices))})
+	}
+	if r.ctx.Err() != nil || r.options.MaxTime > 0 && time.Since(r.began) > r.options.MaxTime {
+		return errStopped
+	}
+	return r.rules.Table.Err()
+}
+
+// largest names the job or fake that has the most different states.
+func (r *round) largest() string {
+	text, most := "", 0
+	consider := func(n int, format, name string) {
+		if n > most {
+			text = fmt.Sprintf(format, name, printable.Grouped(int64(n)))
+			most = n
+		}
+	}
+	for i, start := range r.start().Data {
+		consider(len(r.changes.reachable(start)), "the data of %s has %s values", r.Host.Fakes[i].Name)
+	}
+	histories := make([]int, len(r.Host.Jobs))
+	for _, root := range r.rules.Table.Roots {
+		histories[root.Input.Job] += countHistories(root)
+	}
+	for i, n := range histories {
+		consider(n, "%s has %s histories", story.ProcessName(r.Host, i))
+	}
+	return text
+}
+
+func countHistories(n *history.Node) int {
+	count := 1
+	for _, child := range n.Children {
+		count += countHistories(child)
+	}
+	return count
+}

@@ -1,0 +1,129 @@
+package story
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rules"
+)
+
+// ProcessName returns the name of a process: that of its job, if it has only one.
+func ProcessName(h *process.Host, i int) string {
+	if len(h.Jobs[i]) == 1 {
+		return h.Jobs[i][0].Name
+	}
+	return "service"
+}
+
+// caller returns who has made a call in a process.
+func caller(h *process.Host, i int, c *process.Call) string {
+	switch {
+	case c.Job != process.Background:
+		return h.Jobs[i][c.Job].Name
+	case len(h.Jobs) == 1:
+		return "New"
+	}
+	return "New of " + ProcessName(h, i)
+}
+
+// Who returns who makes a move, or suffers it.
+func Who(r *rules.Rules, s *rules.State, m rules.Move) string {
+	h := r.Table.Host
+	switch {
+	case m.Kind.IsOfJob():
+		return r.Jobs[m.Job].Name
+	case m.Kind == rules.Crash:
+		return ProcessName(h, m.Process)
+	case m.Kind == rules.Tick:
+		return h.Fakes[m.Fake].Name
+	case m.Kind == rules.Land:
+		stray := s.Stray(m)
+		return caller(h, stray.Node.Path()[0].Input.Job, stray.Call)
+	case m.Process < 0:
+		return clock
+	}
+	return caller(h, m.Process, s.Call(m).Call)
+}
+
+const clock = "clock"
+
+// Name returns the name of a move in path files. No two moves of a state have the same.
+func Name(r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) string {
+	return Who(r, s, m) + ": " + what(r, s, m, next)
+}
+
+func what(r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) string {
+	switch m.Kind {
+	case rules.Begin, rules.Repeat:
+		return "begins"
+	case rules.End:
+		return "ends"
+	case rules.LoseAck:
+		return "starts again, since its acknowledgement was lost"
+	case rules.Cancel:
+		return "its caller cancels the context"
+	case rules.Crash:
+		return "crashes"
+	case rules.Wait:
+		return "time passes"
+	case rules.Stall:
+		return fmt.Sprint("everything stalls for ", (next.Now - s.Now).Truncate(time.Millisecond))
+	case rules.Tick:
+		ticks := r.Ticks(s, m.Fake)
+		return numbered(ticks[:m.Choice+1], func(t history.Tick) string { return t.Name })
+	case rules.Land:
+		k := slices.Index(s.Strays, s.Stray(m))
+		return numbered(s.Strays[:k+1], func(s rules.Stray) string { return s.Call.Text }) + " arrives late"
+	}
+	p := s.Processes[m.Process]
+	first := slices.IndexFunc(p.Calls, func(o process.Open) bool { return o.Job == s.Call(m).Job })
+	call := numbered(p.Calls[first:m.Call+1], func(o process.Open) string { return o.Text })
+	switch m.Kind {
+	case rules.Answer:
+		return call + " returns " + p.Mark(s.Call(m).Call).Answer.String()
+	case rules.GiveUp:
+		return call + ": its context has ended"
+	case rules.Timeout:
+		return call + ": no answer comes in time"
+	case rules.Error:
+		return call + ": the connection is reset"
+	}
+	return call
+}
+
+// numbered returns the text of the last element of a list, with a number if others have the same.
+func numbered[T any](list []T, text func(T) string) string {
+	last := text(list[len(list)-1])
+	n := 0
+	for _, e := range list {
+		if text(e) == last {
+			n++
+		}
+	}
+	if n > 1 {
+		return fmt.Sprintf("%s (%d)", last, n)
+	}
+	return last
+}
+
+// Label returns the label of a state in diagrams: the open call or the result of each job.
+func Label(r *rules.Rules, s *rules.State) string {
+	texts := make([]string, len(s.Jobs))
+	for j, spec := range r.Jobs {
+		text := "waits"
+		if s.Jobs[j].Result != nil {
+			text = s.Jobs[j].Result.Text
+		}
+		for _, c := range s.Processes[spec.Process].Calls {
+			if c.Job == spec.Local && s.Failure == nil {
+				text = c.Text
+			}
+		}
+		texts[j] = spec.Name + ": " + text
+	}
+	return "[" + strings.Join(texts, ", ") + "]"
+}

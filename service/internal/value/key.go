@@ -1,0 +1,143 @@
+package value
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"time"
+)
+
+// AppendKey appends bytes that are equal for two values if and only if the values have the same type
+// and are deeply equal. No key is a prefix of another. Keys are valid only in this process.
+//
+// It returns an error if the value is not plain: if it contains a function, a channel, an unsafe
+// pointer or a cycle.
+func AppendKey(key []byte, v any) ([]byte, error) {
+	if s, ok := v.(string); ok { // most arguments
+		return appendString(append(key, 's'), s), nil
+	}
+	e := encoder{key: key}
+	e.dynamic(reflect.ValueOf(v), 0)
+	return e.key, e.err
+}
+
+// Equal reports whether two plain values have the same key.
+func Equal(a, b any) bool {
+	x, _ := AppendKey(nil, a)
+	y, _ := AppendKey(nil, b)
+	return bytes.Equal(x, y)
+}
+
+func appendString(key []byte, s string) []byte {
+	return append(binary.AppendUvarint(key, uint64(len(s))), s...)
+}
+
+type encoder struct {
+	key []byte
+	err error
+}
+
+func (e *encoder) number(n uint64) { e.key = binary.AppendUvarint(e.key, n) }
+
+func (e *encoder) flag(set bool) {
+	if set {
+		e.number(1)
+	} else {
+		e.number(0)
+	}
+}
+
+// dynamic encodes the content of an interface. The name of the type comes before its address, so
+// that the order of keys is the same in every run.
+func (e *encoder) dynamic(v reflect.Value, depth int) {
+	e.flag(v.IsValid())
+	if v.IsValid() {
+		e.key = appendString(e.key, v.Type().String())
+		e.key = binary.BigEndian.AppendUint64(e.key, uint64(reflect.ValueOf(v.Type()).Pointer()))
+		e.value(v, depth+1)
+	}
+}
+
+func (e *encoder) value(v reflect.Value, depth int) {
+	switch k := v.Kind(); {
+	case e.err != nil:
+	case depth > maxDepth:
+		e.err = errCyclic
+	case k == reflect.String:
+		e.key = appendString(e.key, v.String())
+	case k == reflect.Bool:
+		e.flag(v.Bool())
+	case v.CanInt():
+		e.number(uint64(v.Int()))
+	case v.CanUint():
+		e.number(v.Uint())
+	case v.CanFloat():
+		e.number(math.Float64bits(v.Float()))
+	case v.CanComplex():
+		e.number(math.Float64bits(real(v.Complex())))
+		e.number(math.Float64bits(imag(v.Complex())))
+	case k == reflect.Struct:
+		e.fields(v, depth)
+	case k == reflect.Interface:
+		e.dynamic(v.Elem(), depth)
+	case k != reflect.Array && v.IsNil():
+		e.number(0)
+	case k == reflect.Array, k == reflect.Slice:
+		e.number(uint64(v.Len()) + 1)
+		for i := range v.Len() {
+			e.value(v.Index(i), depth+1)
+		}
+	case k == reflect.Map:
+		e.entries(v, depth)
+	case v.Type() == locationType:
+		e.number(1)
+		e.time(time.Time{}.In(v.Interface().(*time.Location)))
+	case k == reflect.Pointer:
+		e.number(1)
+		e.value(v.Elem(), depth+1)
+	default:
+		e.err = fmt.Errorf("it contains a %s", v.Type())
+	}
+}
+
+func (e *encoder) fields(v reflect.Value, depth int) {
+	if v.Type() == timeType {
+		e.time(v.Interface().(time.Time))
+		return
+	}
+	if !v.CanAddr() {
+		v = addressable(v)
+	}
+	for i := range v.NumField() {
+		if !isBookkeeping(v, i) {
+			e.value(field(v, i), depth+1)
+		}
+	}
+}
+
+func (e *encoder) time(t time.Time) {
+	_, offset := t.Zone()
+	e.number(uint64(t.Unix()))
+	e.number(uint64(t.Nanosecond()))
+	e.number(uint64(offset))
+	e.key = appendString(e.key, t.Location().String())
+}
+
+func (e *encoder) entries(v reflect.Value, depth int) {
+	e.number(uint64(v.Len()) + 1)
+	start := len(e.key)
+	entries := make([][]byte, 0, v.Len())
+	for it := v.MapRange(); it.Next(); { //tidy:unordered they are sorted below
+		from := len(e.key)
+		e.value(it.Key(), depth+1)
+		e.value(it.Value(), depth+1)
+		entries = append(entries, e.key[from:])
+	}
+	if len(entries) > 1 {
+		slices.SortFunc(entries, bytes.Compare)
+		copy(e.key[start:], bytes.Join(entries, nil))
+	}
+}

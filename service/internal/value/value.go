@@ -1,0 +1,140 @@
+// Package value copies, compares and prints the values that cross the boundary of a call.
+//
+// Unlike the encoding of agents (internal/canonical), it keeps every difference that ordinary code
+// can observe: nil and empty maps and slices differ, and a time has its zone.
+package value
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/canonical"
+)
+
+var (
+	timeType     = reflect.TypeFor[time.Time]()
+	locationType = reflect.TypeFor[*time.Location]()
+	sentinelType = reflect.TypeOf(errors.ErrUnsupported) // of errors.New; its values never change
+)
+
+// maxDepth limits the nesting of a value. A deeper one is taken to be cyclic.
+const maxDepth = 1000
+
+var errCyclic = errors.New("it is cyclic")
+
+// Clone returns a copy that shares no mutable memory with a plain value. Errors made by errors.New
+// keep their identity. Clone panics if the value is cyclic.
+func Clone[T any](v T) T {
+	detach(reflect.ValueOf(&v).Elem(), 0)
+	return v
+}
+
+// detach replaces everything that an addressable value refers to by copies.
+func detach(v reflect.Value, depth int) {
+	if depth > maxDepth {
+		panic(fmt.Sprintf("a %s cannot be copied: %v", v.Type(), errCyclic))
+	}
+	switch v.Kind() {
+	case reflect.Struct:
+		for i := 0; v.Type() != timeType && i < v.NumField(); i++ {
+			if isBookkeeping(v, i) {
+				field(v, i).SetZero()
+			} else if !isScalar(v.Field(i).Kind()) {
+				detach(field(v, i), depth+1)
+			}
+		}
+	case reflect.Slice, reflect.Array:
+		if v.Kind() == reflect.Slice && !v.IsNil() {
+			v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
+		}
+		for i := 0; !isScalar(v.Type().Elem().Kind()) && i < v.Len(); i++ {
+			detach(v.Index(i), depth+1)
+		}
+	case reflect.Map:
+		if !v.IsNil() {
+			m := reflect.MakeMapWithSize(v.Type(), v.Len())
+			for it := v.MapRange(); it.Next(); { //tidy:unordered into a map
+				m.SetMapIndex(it.Key(), detached(it.Value(), depth+1))
+			}
+			v.Set(m)
+		}
+	case reflect.Pointer:
+		if !v.IsNil() && v.Type() != sentinelType && v.Type() != locationType {
+			v.Set(detached(v.Elem(), depth+1).Addr())
+		}
+	case reflect.Interface:
+		if !v.IsNil() && !isScalar(v.Elem().Kind()) {
+			v.Set(detached(v.Elem(), depth+1))
+		}
+	}
+}
+
+func detached(v reflect.Value, depth int) reflect.Value {
+	c := addressable(v)
+	detach(c, depth)
+	return c
+}
+
+// addressable returns a shallow copy in a new variable.
+func addressable(v reflect.Value) reflect.Value {
+	c := reflect.New(v.Type()).Elem()
+	c.Set(v)
+	return c
+}
+
+// field returns a field of an addressable struct, which can be read and set even if it is unexported.
+func field(v reflect.Value, i int) reflect.Value {
+	f := v.Field(i)
+	if f.CanSet() {
+		return f
+	}
+	return reflect.NewAt(f.Type(), f.Addr().UnsafePointer()).Elem()
+}
+
+func isScalar(k reflect.Kind) bool { return k <= reflect.Complex128 || k == reflect.String }
+
+// isBookkeeping reports whether a field is a cache of a generated protobuf message.
+func isBookkeeping(v reflect.Value, i int) bool {
+	k := v.Field(i).Kind() // much quicker than the field's name
+	return (k == reflect.Struct || k == reflect.Int32) && canonical.IsBookkeeping(v.Type(), v.Type().Field(i))
+}
+
+// MakeMaps replaces nil maps by empty ones in the variable that p points to, and in its fields. It
+// does not change what maps, slices and interfaces contain.
+func MakeMaps(p any) { makeMaps(reflect.ValueOf(p), 0) }
+
+func makeMaps(v reflect.Value, depth int) {
+	const deepest = 8 // ends cycles
+	switch {
+	case depth > deepest:
+	case v.Kind() == reflect.Map && v.IsNil():
+		v.Set(reflect.MakeMap(v.Type()))
+	case v.Kind() == reflect.Pointer && !v.IsNil() && v.Type() != locationType:
+		makeMaps(v.Elem(), depth+1)
+	case v.Kind() == reflect.Struct:
+		for i := range v.NumField() {
+			if !isBookkeeping(v, i) {
+				makeMaps(field(v, i), depth+1)
+			}
+		}
+	}
+}
+
+// Text returns a short text of a value for paths. It uses the value's String method, unless this
+// panics, as many do for a nil pointer. If named is set, structs have the name of their type.
+func Text(v any, named bool) (text string) {
+	defer func() {
+		if recover() != nil {
+			text = canonical.Abridge(v, named)
+		}
+	}()
+	if s, ok := v.(fmt.Stringer); ok {
+		return s.String()
+	}
+	if s, ok := v.(string); ok && !named && len(s) <= canonical.MaxString {
+		return s
+	}
+	return canonical.Abridge(v, named)
+}

@@ -1,0 +1,149 @@
+package service
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/search"
+)
+
+// summary returns the first line of the result of a search.
+func summary(r *explorer.Report, f Faults) string {
+	states := printable.Plural(r.States, "state")
+	switch {
+	case r.Violation != nil:
+		return r.Violation.Property + ": " + r.Violation.Reason
+	case r.Verdict == explorer.Holds:
+		cancels := ""
+		if f.Cancels > 0 {
+			cancels = fmt.Sprint(", Cancels: ", f.Cancels)
+		}
+		return fmt.Sprintf("holds in all %s, with Faults{Crashes: %d, Timeouts: %d%s}", states, f.Crashes, f.Timeouts, cancels)
+	case !r.Complete:
+		text := fmt.Sprintf("stopped after %.0f s: no violation in %s so far; allow fewer faults", r.Seconds, states)
+		if len(r.Bounds) > 0 && r.Bounds[0].Name == search.TimeBound {
+			text += ", or more time with -timeout"
+		}
+		return text
+	}
+	var lines []string
+	for _, p := range r.Properties {
+		if p.Verdict != explorer.Holds {
+			lines = append(lines, fmt.Sprintf("%s: %s, in all %s", p.Name, p.Verdict, states))
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+// notes returns what a verdict rests on, and what else its reader must know.
+func notes(t *search.Test, r *search.Result) []string {
+	switch {
+	case r.Report.Violation != nil:
+		return violationNotes(r)
+	case r.Report.Verdict == explorer.Violated: // something was never reached
+		return append(jobErrors(r, true), "If this error is a correct result, return nil from Do.")
+	case !r.Report.Complete:
+		return []string{progressNote(r)}
+	}
+	lines := []string{timeNote(t, r), "not explored: " + strings.Join(unexplored(t, r), "; ")}
+	for _, f := range t.Host.Fakes {
+		if f.Caveat != "" {
+			lines = append(lines, f.Name+": "+f.Caveat)
+		}
+	}
+	for _, name := range r.Unread {
+		lines = append(lines, fmt.Sprintf("the property %q reads no fake, so it has checked nothing", name))
+	}
+	if failures := jobErrors(r, false); len(failures) > 0 {
+		lines = append(lines, "these errors count as correct results; to forbid one, return service.Reject from Do:")
+		lines = append(lines, failures...)
+	}
+	return lines
+}
+
+// violationNotes names the rules by which a path can differ from what a real clock allows.
+func violationNotes(r *search.Result) []string {
+	lines := []string{}
+	if r.Met&rules.LoopParked != 0 {
+		lines = append(lines, "note: after some turns, a loop was held in its call while time passed")
+	}
+	if r.Clock == rules.FineClock {
+		lines = append(lines, "note: calls take no time, so the clock can read the same before and after one")
+	}
+	return lines
+}
+
+func progressNote(r *search.Result) string {
+	text := "the search without faults was not finished"
+	switch {
+	case r.Checked == 0:
+		text = "holds without faults; one fault was not finished"
+	case r.Checked > 0:
+		text = fmt.Sprintf("holds with %s; %d were not finished", printable.Plural(int64(r.Checked), "fault"), r.Checked+1)
+	}
+	text += "; " + r.Largest
+	if r.Clock == rules.FineClock {
+		text += ", and each time that the service can read makes new ones"
+	}
+	return text
+}
+
+func timeNote(t *search.Test, r *search.Result) string {
+	var rungs []string
+	for _, d := range t.Ladder {
+		rungs = append(rungs, strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String()))
+	}
+	ladder := strings.Join(rungs, ", ")
+	if r.Clock == rules.NoClock {
+		return fmt.Sprintf("assumed: the service does not read the clock, because delays of %s changed nothing (Test.ReadsClock drops this)", ladder)
+	}
+	text := fmt.Sprintf("time: timers, and the ladder of delays %s, but none between or beyond (Test.Delays adds some)", ladder)
+	if t.Faults.Timeouts == 0 {
+		text += "; no stalls without Faults.Timeouts"
+	}
+	if r.Clock == rules.CoarseClock {
+		text += "; assumed after probes: microseconds do not matter (Test.ReadsClock drops this)"
+	}
+	return text
+}
+
+func unexplored(t *search.Test, r *search.Result) []string {
+	list := []string{"goroutine switches between two calls", "other orders of maps and select", "other random numbers"}
+	if r.Concurrent {
+		list[0] += ", as at mutexes and atomics"
+	}
+	for _, c := range []struct {
+		applies bool
+		text    string
+	}{
+		{t.Faults.Cancels == 0, "callers that cancel"},
+		{r.Clock != rules.NoClock && len(t.Host.Jobs) > 1, "clock skew"},
+		{r.Met&rules.MutexStoppedClock != 0, "a timer or context that expires while a goroutine waits for a mutex"},
+		{r.Met&rules.LoopParked != 0, fmt.Sprintf("most turns of a loop after its first %d idle or %d busy ones (%d while a job runs)", rules.IdleTurns, rules.BusyTurns, rules.PatientTurns)},
+		{r.Met&rules.LoopWithoutFaults != 0, "faults in later turns of a loop that changes nothing"},
+		{r.Met&rules.BackedOff != 0, fmt.Sprintf("immediate retries after more than %d conflicts", rules.QuickConflicts)},
+	} {
+		if c.applies {
+			list = append(list, c.text)
+		}
+	}
+	return list
+}
+
+// jobErrors lists some errors with which jobs have ended.
+func jobErrors(r *search.Result, withExpected bool) (lines []string) {
+	const most = 5
+	for _, e := range r.Errors {
+		if withExpected || !e.Expected {
+			lines = append(lines, printable.Line(e.Text))
+		}
+	}
+	if len(lines) > most {
+		return slices.Concat(lines[:most], []string{"…"})
+	}
+	return lines
+}
