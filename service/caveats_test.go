@@ -26,15 +26,15 @@ func TestListedErrors(t *testing.T) {
 	for _, c := range []trap{{
 		name:    "a wrapped timeout",
 		do:      failWith(func(err error) error { return rewordedError{err} }),
-		noRetry: true, noStory: true,
+		noRetry: true, unwanted: "job ends",
 	}, {
-		name:    "an error after which the job starts again",
-		do:      failWith(func(err error) error { return fmt.Errorf("not wrapped: %v", err) }),
-		noStory: true,
+		name:     "an error after which the job starts again",
+		do:       failWith(func(err error) error { return fmt.Errorf("not wrapped: %v", err) }),
+		unwanted: "job ends",
 	}, {
 		name:    "an error with the text of an expected one",
 		do:      failWith(func(error) error { return errors.New(ErrEmpty.Error()) }),
-		noRetry: true, wantsStory: "panic in Do:\njob ends: error: the queue is empty",
+		noRetry: true, wantsStory: "Reject from Do:\njob ends: error: the queue is empty",
 	}} {
 		c.faults = Faults{Timeouts: 1}
 		t.Run(c.name, c.run)

@@ -65,8 +65,8 @@ func TestSummary(t *testing.T) {
 		{explorer.Report{Complete: true, States: 1, Properties: []explorer.PropertyReport{{Name: "job succeeds", Verdict: explorer.NotReached}}},
 			"job succeeds: not reached, in all 1 state"},
 	} {
-		if text, holds := summary(&c.r, ""); text != c.want || holds != (c.r.Verdict == explorer.Holds) {
-			t.Errorf("%q, %t; want %q", text, holds, c.want)
+		if text := summary(&c.r, Faults{}); text != c.want {
+			t.Errorf("%q, want %q", text, c.want)
 		}
 	}
 }

@@ -48,7 +48,7 @@ type trap struct {
 	saved      bool   // row a must be 5 at the end
 	wants      string // a part of the violation or error; empty: all properties hold
 	wantsStory string
-	noStory    bool // the story must be empty
+	unwanted   string // the story must not contain it
 }
 
 func (c trap) run(t *testing.T) {
@@ -89,7 +89,7 @@ func (c trap) run(t *testing.T) {
 	case r.Verdict != explorer.Holds:
 		got = "not complete"
 	}
-	if c.wants == "" && got != "" || !strings.Contains(got, c.wants) || !strings.Contains(story, c.wantsStory) || c.noStory && story != "" {
+	if c.wants == "" && got != "" || !strings.Contains(got, c.wants) || !strings.Contains(story, c.wantsStory) || c.unwanted != "" && strings.Contains(story, c.unwanted) {
 		t.Errorf("got %q, want %q\n%s", got, c.wants, story)
 	}
 }
@@ -135,7 +135,7 @@ func TestTraps(t *testing.T) {
 		name: "more calls at the same time than may time out",
 		do: func(ctx context.Context, d *desk) error {
 			var wg sync.WaitGroup
-			for i := range maxOpen + 1 {
+			for i := range 13 {
 				wg.Go(func() { d.rows.Put(ctx, fmt.Sprint(i), i) })
 			}
 			wg.Wait()
@@ -160,7 +160,7 @@ func TestTraps(t *testing.T) {
 	}, {
 		name:   "an error that only some executions return is mentioned",
 		do:     func(ctx context.Context, d *desk) error { return d.rows.Insert(ctx, "c", 1) },
-		shared: true, wantsStory: "panic in Do:\njob ends: error: ",
+		shared: true, wantsStory: "Reject from Do:\njob ends: error: ",
 	}, {
 		name: "a call of a crashed process arrives after that of the next one",
 		do: func(ctx context.Context, d *desk) error {
@@ -182,19 +182,20 @@ func TestTraps(t *testing.T) {
 		do: func(ctx context.Context, d *desk) error {
 			for {
 				err := send(ctx, d, "", "hello")
-				if err == nil || !errors.Is(err, context.DeadlineExceeded) {
-					return err
+				if !errors.Is(err, context.DeadlineExceeded) {
+					return nil
 				}
 				<-time.After(time.Second)
 			}
 		},
-		faults: Faults{Timeouts: 1}, mails: 1, wants: "2 mails", wantsStory: "1  job  mail.Send hello: request 1, but the answer is lost\n 2  job  mail.Send hello: request 2\n",
+		noRetry: true, faults: Faults{Timeouts: 1}, mails: 1, wants: "2 mails",
+		wantsStory: "1  job    mail.Send hello: request 1, but the answer is lost\n 2  clock  1m5s later\n 3  clock  1s later\n 4  job    mail.Send hello: request 2\n",
 	}, {
 		name: "a deadline that has passed",
 		do: func(ctx context.Context, d *desk) error {
 			ctx, cancel := context.WithTimeout(ctx, time.Minute)
 			defer cancel()
-			if _, err := d.rows.Get(ctx, "a"); err != nil && ctx.Err() == nil {
+			if _, err := d.rows.Get(ctx, "a"); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 				panic("the deadline has not passed")
 			}
 			return nil
@@ -221,7 +222,7 @@ func TestTraps(t *testing.T) {
 			_, err := d.rows.Update(ctx, "a", func(a *int) error { *a = time.Now().Nanosecond(); return nil })
 			return err
 		},
-		wants: "refused: the service is not deterministic: with the same answers it first makes rows[\"a\"] ",
+		wants: "refused: job is not deterministic: with the same answers it first wakes up at ",
 	}, {
 		name: "what is logged shows in the story",
 		build: func(t testing.TB, d *desk) {
@@ -246,7 +247,7 @@ func TestTraps(t *testing.T) {
 			}
 			return d.rows.Put(ctx, "a", 5)
 		},
-		noRetry: true, faults: Faults{Crashes: 1}, saved: true, wants: "not saved", wantsStory: "job  mail.Send hello: request 1\n 2  job  crashes, and is not repeated",
+		noRetry: true, faults: Faults{Crashes: 1}, saved: true, wants: "not saved", wantsStory: "1  job  crashes, and is not repeated",
 	}, {
 		name: "recover and deferred calls",
 		do: func(ctx context.Context, d *desk) (err error) {
@@ -364,7 +365,7 @@ func TestTraps(t *testing.T) {
 		wants: "rows.Put b 1 is called in the function of another call, rows.Update a",
 	}, {
 		name:   "a goroutine that changes memory, and for which nobody waits",
-		shared: true, wantsStory: "cache",
+		shared: true, wantsStory: "goroutine switches between two calls, as at mutexes",
 		do: func(ctx context.Context, d *desk) error {
 			go func() { d.mu.Lock(); defer d.mu.Unlock(); d.cache["a"] = 1 }()
 			return d.rows.Put(ctx, "a", 1)
@@ -379,7 +380,7 @@ func TestTraps(t *testing.T) {
 		name:  "a fake that the test does not list, called without the job's context",
 		build: func(_ testing.TB, d *desk) { d.other = unlisted },
 		do:    func(_ context.Context, d *desk) error { return d.other.Put(context.Background(), "a", 1) },
-		wants: "refused: the service keeps state from earlier replays: other.Fake.base.data",
+		wants: "refused: job calls others, which is not among the Fakes of the test",
 	}, {
 		name:  "a fake with a memory of its own",
 		build: func(_ testing.TB, d *desk) { d.cache = own },

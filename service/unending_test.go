@@ -21,10 +21,10 @@ func TestMutexStopsClock(t *testing.T) {
 	for _, c := range []trap{{
 		name: "a deadline is skipped",
 		do:   lockedCall, shared: true, faults: Faults{Timeouts: 1},
-		wantsStory: "not checked: a context that expires while a goroutine waits for a mutex",
+		wantsStory: "context that expires while a goroutine waits for a mutex",
 	}, {
 		name: "no deadline is skipped if nobody waits",
-		do:   lockedCall, faults: Faults{Timeouts: 1}, noStory: true,
+		do:   lockedCall, faults: Faults{Timeouts: 1}, unwanted: "waits for a mutex",
 	}, {
 		name: "a replay is stuck",
 		do: func(ctx context.Context, d *desk) error {

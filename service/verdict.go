@@ -105,8 +105,8 @@ func timeNote(t *search.Test, r *search.Result) string {
 	if t.Faults.Timeouts == 0 {
 		text += "; no stalls without Faults.Timeouts"
 	}
-	if r.Clock == rules.CoarseClock {
-		text += "; assumed after probes: microseconds do not matter (Test.ReadsClock drops this)"
+	if t.Off&search.Probing == 0 {
+		text += "; assumed: time matters only where probes showed it (Test.ReadsClock drops this)"
 	}
 	return text
 }

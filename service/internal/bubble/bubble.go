@@ -44,6 +44,7 @@ func (rt *Runtime) New() *Bubble {
 			}
 		}()
 		synctest.Test(rt.t, func(t *testing.T) {
+			GrowStack()
 			b.T = t
 			for f := range b.work {
 				f()

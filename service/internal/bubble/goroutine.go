@@ -40,6 +40,15 @@ func Goroutine() int {
 	return n
 }
 
+// GrowStack gives a new goroutine the stack that it will need. Growing it later, with more frames on it, takes
+// a sixth of the time of a replay.
+//
+//go:noinline
+func GrowStack() {
+	var frame [6 << 10]byte
+	runtime.KeepAlive(&frame)
+}
+
 // Line returns the caller's innermost line of user code, as " (pay.go:12)", or "".
 func Line() string {
 	for f := range frames(64) {

@@ -7,6 +7,7 @@ import (
 	"math/rand"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"testing"
 	"testing/cryptotest"
 	"time"
@@ -21,11 +22,15 @@ type Runtime struct {
 	t          *testing.T
 	limit      time.Duration
 	processors int
+	gcPercent  int
 
 	// These sources have the same seeds as the global ones. They fall behind if others read those.
 	cryptoTwin io.Reader
 	mathTwin   *rand.Rand
 }
+
+// gcPercent makes the garbage collector, which shares the one processor, run less often.
+const gcPercent = 250
 
 // Open takes control until Close. limit is the longest time for one function in a bubble. fatal is
 // called in the goroutine that calls log.Fatal, with the message; the program exits if it returns.
@@ -42,10 +47,8 @@ func Open(t *testing.T, limit time.Duration, fatal func(message string)) (*Runti
 	t.Context().Done()
 
 	rt := &Runtime{Output: output, t: t, limit: limit, processors: runtime.GOMAXPROCS(1)}
-	Seed(t, 0)
-	rt.cryptoTwin = cryptorand.Reader
-	rt.mathTwin = rand.New(rand.NewSource(0))
-	Seed(t, 0)
+	rt.gcPercent = debug.SetGCPercent(gcPercent)
+	rt.ResetRandom()
 	return rt, nil
 }
 
@@ -64,6 +67,7 @@ func allowSeed(t *testing.T) (err error) {
 func (rt *Runtime) Close() {
 	rt.Output.release()
 	runtime.GOMAXPROCS(rt.processors)
+	debug.SetGCPercent(rt.gcPercent)
 	seedMath(time.Now().UnixNano())
 }
 
@@ -78,7 +82,15 @@ func seedMath(seed int64) {
 	rand.Seed(seed)
 }
 
-// UsedRandom reports whether anything has read or seeded crypto/rand or math/rand since Open.
+// ResetRandom seeds crypto/rand and math/rand, for UsedRandom.
+func (rt *Runtime) ResetRandom() {
+	Seed(rt.t, 0)
+	rt.cryptoTwin = cryptorand.Reader
+	rt.mathTwin = rand.New(rand.NewSource(0))
+	Seed(rt.t, 0)
+}
+
+// UsedRandom reports whether anything has read or seeded crypto/rand or math/rand since ResetRandom.
 func (rt *Runtime) UsedRandom() bool {
 	var global, twin [8]byte
 	cryptorand.Read(global[:])

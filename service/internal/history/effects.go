@@ -10,9 +10,10 @@ import (
 
 // effects remembers the changes of data that do not depend on a history.
 type effects struct {
-	exact  map[exactKey]Outcome
-	probed map[*process.Operation]int
-	ticks  map[tickKey][]Tick
+	exact   map[exactKey]Outcome
+	sources map[*fake.Answer][]Change
+	probed  map[*process.Operation]int
+	ticks   map[tickKey][]Tick
 }
 
 type exactKey struct {
@@ -27,7 +28,7 @@ type tickKey struct {
 }
 
 func newEffects() effects {
-	return effects{map[exactKey]Outcome{}, map[*process.Operation]int{}, map[tickKey][]Tick{}}
+	return effects{map[exactKey]Outcome{}, map[*fake.Answer][]Change{}, map[*process.Operation]int{}, map[tickKey][]Tick{}}
 }
 
 // Outcome is the effect of a function on a fake's data, or its failure.
@@ -46,9 +47,16 @@ func (t *Table) Exact(n *Node, c *process.Call, data *fake.Data) Outcome {
 	if !known {
 		o = t.evaluate(n, c, data)
 		t.effects.exact[key] = o
+		t.effects.sources[o.Answer] = append(t.effects.sources[o.Answer], Change{data, o.Data})
 	}
 	return o
 }
+
+// Change is the data of a fake before and after a call.
+type Change struct{ Before, After *fake.Data }
+
+// Sources returns all outcomes of Exact so far that have an answer.
+func (t *Table) Sources(a *fake.Answer) []Change { return t.effects.sources[a] }
 
 func (t *Table) evaluate(n *Node, c *process.Call, data *fake.Data) (o Outcome) {
 	if c.Request != nil {

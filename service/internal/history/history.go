@@ -8,6 +8,7 @@ package history
 import (
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/service/internal/process"
 )
@@ -19,6 +20,9 @@ type Node struct {
 	Parent   *Node // nil if the input is the Boot
 	Input    process.Input
 	Children []*Node // those that have been tried
+	Quiet    bool    // the input is a Pass that has changed nothing but the time
+
+	quietUntil time.Duration // the process is known not to wake up before this time
 }
 
 // Path returns the nodes from the Boot to this one.
@@ -48,6 +52,7 @@ type Table struct {
 	live    *process.Process
 	liveAt  *Node
 	effects effects
+	reach   time.Duration // of lookAhead
 }
 
 // New returns an empty table. In a direct table, the function of every call runs in its caller's
@@ -60,6 +65,7 @@ func New(h *process.Host, direct bool) *Table {
 		Logs:    map[*Node][]string{},
 		habits:  h.Habits(),
 		void:    &Node{Status: &process.Status{Failure: &process.Failure{Property: process.Refused}}},
+		reach:   time.Minute,
 		effects: newEffects(),
 	}
 }
@@ -88,27 +94,69 @@ func (t *Table) Step(n *Node, in process.Input) *Node {
 			return child
 		}
 	}
-	var status *process.Status
-	var logs []string
-	stuck := t.at(n, func(p *process.Process) {
-		t.takeLogs()
-		status = p.Apply(in, nil)
-		logs = t.takeLogs()
-	})
+	child := &Node{ID: t.Size, Parent: n, Input: in}
+	if in.Kind == process.Pass && in.Time < n.quietUntil {
+		child.Status = t.Catalog.Later(n.Status, in.Time)
+		child.Quiet = true
+		child.quietUntil = n.quietUntil
+	} else {
+		t.try(child)
+	}
 	if t.err != nil {
 		return t.void
 	}
-	if stuck {
-		status = &stuckStatus
-	}
-	child := &Node{Status: status, ID: t.Size, Parent: n, Input: in}
 	t.Size++
-	t.liveAt = child
 	*siblings = append(*siblings, child)
-	if len(logs) > 0 {
-		t.Logs[child] = logs
-	}
 	return child
+}
+
+// try sets the status of a new node.
+func (t *Table) try(n *Node) {
+	var status *process.Status
+	var logs []string
+	stuck := t.at(n.Parent, func(p *process.Process) {
+		t.takeLogs()
+		status = p.Apply(n.Input, nil)
+		logs = t.takeLogs()
+	})
+	if stuck || t.err != nil {
+		n.Status = &stuckStatus
+		return
+	}
+	n.Status = status
+	t.liveAt = n
+	if len(logs) > 0 {
+		t.Logs[n] = logs
+	}
+	n.Quiet = n.Input.Kind == process.Pass && n.Status == t.Catalog.Later(n.Parent.Status, n.Input.Time)
+	if n.Quiet && n.Mutex == process.NoMutex && !t.Catalog.Direct && n.Now-n.Parent.Now >= time.Second/2 {
+		t.lookAhead(n)
+	}
+}
+
+// lookAhead lets the live process sleep on after a quiet Pass, so that longer ones need no replay. How far
+// it looks changes only the speed: tickers make sleeping slow.
+func (t *Table) lookAhead(n *Node) {
+	const quick, farthest = time.Millisecond, 40 * 24 * time.Hour
+	if t.reach == 0 {
+		return
+	}
+	began := time.Now()
+	var until time.Duration
+	p := t.live
+	err := t.run(func() { until = p.SleepOn(t.reach) })
+	t.liveAt = nil
+	if err != nil {
+		t.reach = 0
+		return
+	}
+	n.quietUntil = until
+	n.Parent.quietUntil = until
+	if time.Since(began) > quick {
+		t.reach = max(t.reach/4, time.Second)
+	} else if until >= n.Now+t.reach {
+		t.reach = min(t.reach*2, farthest)
+	}
 }
 
 func (t *Table) takeLogs() []string {

@@ -60,7 +60,10 @@ func (t *Table) replayOnce(path []*Node, delays Delays, quick bool) (d deviation
 	}
 	wakes := func(n *Node) bool { return delays != nil && delays(n) > 0 && p.Delay(delays(n)) }
 	err := t.run(func() {
-		for _, n := range path {
+		for i, n := range path {
+			if i > 0 && n.Now < n.Parent.quietUntil && n.Input.Kind == process.Pass && i+1 < len(path) && path[i+1].Input.Kind == process.Pass {
+				continue // the next Pass includes this one
+			}
 			d = deviation{at: n}
 			if wakes(n) {
 				return
@@ -132,6 +135,7 @@ func (t *Table) Notices(n *Node, delays Delays) bool {
 	if d.at == nil || t.err != nil {
 		return false
 	}
+	t.Replay(d.at) // the cause can also be that the service is not deterministic
 	again := t.replay(path, delays, false)
 	if again.at == nil {
 		t.investigate(d)

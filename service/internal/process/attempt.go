@@ -166,6 +166,7 @@ func (p *Process) spawn(o *owner, f func()) {
 	h := p.host
 	p.owners = append(p.owners, o)
 	go func() {
+		bubble.GrowStack()
 		h.mu.Lock()
 		o.label = bubble.NewLabel()
 		h.mu.Unlock()

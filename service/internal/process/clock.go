@@ -52,7 +52,7 @@ func (p *Process) waitUntilBlocked() {
 		p.unlocked(synctest.Wait)
 		return
 	}
-	if p.clock.expected != nil && now() >= p.status.Now && !bubble.RandomScheduler {
+	if p.clock.expected != nil && !bubble.RandomScheduler {
 		p.unlocked(bubble.Yield)
 		p.status.Mutex = p.clock.expected.Mutex
 		return
@@ -74,12 +74,11 @@ func (p *Process) waitUntilBlocked() {
 
 // pass lets time pass until a limit, or until the process wakes up.
 func (p *Process) pass(limit time.Duration) {
-	p.clock.expected = nil
 	woke := p.sleep(limit - now())
 	if woke {
 		limit = min(limit, RoundUp(now()))
 	}
-	if limit%time.Millisecond == 0 { // not the tick of a Begin
+	if RoundUp(limit) != RoundUp(p.status.Now) { // not the tick of a Begin
 		for _, o := range p.owners {
 			o.calls = 0
 		}
@@ -121,6 +120,13 @@ func (p *Process) sleep(d time.Duration) (woke bool) {
 		}
 	})
 	return woke
+}
+
+// SleepOn returns when the process wakes up next, or how long it has slept if it does not within a
+// duration. It takes no more inputs afterwards.
+func (p *Process) SleepOn(d time.Duration) time.Duration {
+	p.sleep(d)
+	return now()
 }
 
 // Delay advances the clock that the service sees, but not Status.Now. It reports whether the process

@@ -102,6 +102,15 @@ func (h *Host) AssumeHabits() {
 	h.habits.EqualCalls = true
 }
 
+// ForgetHabits undoes AssumeHabits. The habits that the service has will be seen again.
+func (h *Host) ForgetHabits() {
+	h.endCurrent()
+	h.Runtime.ResetRandom()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.habits = Habits{Inexact: h.habits.Inexact}
+}
+
 // Distrust makes later calls of an operation's method count as not Exact.
 func (h *Host) Distrust(o *Operation) {
 	h.mu.Lock()

@@ -13,8 +13,9 @@ import (
 // Input is something that happens to a process. It is comparable.
 type Input struct {
 	Kind   Kind
-	Job    int // of Begin and Cancel, as an index in the process; of Boot, the index of the process
-	Life   int // of Boot: the number of crashes of the process
+	Retry  bool // of Begin: a fault in this process is its cause; the process cannot tell
+	Job    int  // of Begin and Cancel, as an index in the process; of Boot, the index of the process
+	Life   int  // of Boot: the number of crashes of the process
 	Call   *Call
 	Answer *fake.Answer  // of Answer; nil: the result of the call's Effect
 	Data   *fake.Data    // of Effect and LateEffect

@@ -132,6 +132,14 @@ func compareCalls(a, b *Call) int {
 	return cmp.Or(a.Job-b.Job, cmp.Compare(a.Key, b.Key), a.twin-b.twin)
 }
 
+// Later returns the status of a process that has slept until a time without waking up.
+func (c *Catalog) Later(s *Status, now time.Duration) *Status {
+	later := *s
+	later.Now = now
+	later.Effect = fake.Effect{}
+	return c.status(&later)
+}
+
 // status returns the catalog's copy of a status.
 func (c *Catalog) status(s *Status) *Status {
 	c.key = appendNumbers(c.key[:0], int64(s.Now), bit(s.Built), int64(s.Mutex), int64(len(s.Calls)), int64(len(s.Jobs)))
@@ -145,6 +153,9 @@ func (c *Catalog) status(s *Status) *Status {
 	if s.Failure != nil {
 		// The rest no longer matters, and the reason can contain addresses.
 		c.key = append(appendNumbers(c.key[:0], -1, int64(s.Now)), s.Failure.Property...)
+		if c.Direct { // its reasons are shown
+			c.key = append(c.key, s.Failure.Reason...)
+		}
 	}
 	known := c.statuses[string(c.key)]
 	if known == nil {

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/history"
@@ -9,6 +10,22 @@ import (
 
 // clock advances the one clock of all processes.
 type clock struct{ execution }
+
+// after returns when a delay ends that belongs to a rung of the ladder. It takes a little longer, so that a
+// lease of exactly this length is over. On the usual ladder it ends at a round time, at most a tenth of the
+// rung later, so that different ways to about the same time meet.
+func (x clock) after(from, delay, rung time.Duration) time.Duration {
+	unit := time.Millisecond
+	if len(x.Ladder) == len(usualLadder) {
+		unit = roundTimes[slices.Index(usualLadder, rung)]
+	}
+	return (from + delay).Truncate(unit) + unit
+}
+
+var (
+	usualLadder = []time.Duration{time.Second, time.Minute, time.Hour, 25 * time.Hour}
+	roundTimes  = []time.Duration{100 * time.Millisecond, 5 * time.Second, 5 * time.Minute, 2 * time.Hour}
+)
 
 // tick lets a microsecond pass, so that two attempts never read the same time.
 func (x clock) tick() {
@@ -25,27 +42,13 @@ func (x clock) mustPass(limit time.Duration) {
 	}
 }
 
-// stall is pass as a part of a fault. It is not possible while a goroutine waits for a mutex.
-func (x clock) stall(limit time.Duration) (possible bool) {
-	if x.s.Failure != nil {
-		return false
-	}
-	for _, p := range x.s.Processes {
-		if p.Mutex != process.NoMutex {
-			x.Met |= MutexStoppedClock
-			return false
-		}
-	}
-	return x.pass(limit)
-}
-
 // pass lets time pass until a limit, or until the first process wakes up. It returns false, and
 // changes nothing, if the clock of a process gets stuck before.
 func (x clock) pass(limit time.Duration) bool {
 	if x.Clock == NoClock || x.s.Failure != nil {
 		return true
 	}
-	next := make([]*history.Node, len(x.s.Processes))
+	next := append(make([]*history.Node, 0, 4), make([]*history.Node, len(x.s.Processes))...)
 	stop := limit
 	for i, p := range x.s.Processes {
 		if p.Node == nil { // it is about to boot

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/history"
@@ -95,6 +96,7 @@ func (r *Rules) Ticks(s *State, fake int) []history.Tick {
 // apply makes a fault happen, and reports whether it is possible.
 func (x faults) apply(m Move) bool {
 	x.spend(m.Kind)
+	x.hit(m.Process)
 	switch m.Kind {
 	case Crash:
 		x.crash(m.Process)
@@ -129,9 +131,38 @@ func (x faults) spend(k Kind) {
 	x.s.endRest()
 	for j := range x.s.Jobs {
 		if x.s.Jobs[j].Phase != Done {
+			x.s.Jobs[j].Owed = max(x.s.Jobs[j].Owed, LastTry)
+		}
+	}
+}
+
+// hit records that a fault has reached the attempts that run in a process.
+func (x faults) hit(process int) {
+	for j, spec := range x.Jobs {
+		if spec.Process == process && x.s.Jobs[j].Phase == Running {
 			x.s.Jobs[j].Owed = AnyRetry
 		}
 	}
+}
+
+// pass lets time pass as a part of a fault, which hits the processes that wake up. This is not possible while
+// a goroutine waits for a mutex.
+func (x faults) pass(limit time.Duration) (possible bool) {
+	if x.s.Failure != nil {
+		return false
+	}
+	if slices.ContainsFunc(x.s.Processes, func(p Process) bool { return p.Mutex != process.NoMutex }) {
+		x.Met |= MutexStoppedClock
+		return false
+	}
+	before := append(make([]Process, 0, 4), x.s.Processes...)
+	possible = clock(x).pass(limit)
+	for i, p := range x.s.Processes {
+		if !slices.Equal(p.Calls, before[i].Calls) || !slices.Equal(p.Jobs, before[i].Jobs) {
+			x.hit(i)
+		}
+	}
+	return possible
 }
 
 func (x faults) crash(i int) {
@@ -163,10 +194,10 @@ func (x faults) crash(i int) {
 
 // timeout stalls until a call's deadline, or for a minute if it has none. Then the call fails.
 func (x faults) timeout(i int, c process.Open) {
-	until := cmp.Or(c.Deadline, process.RoundUp(x.s.Now+time.Minute))
+	until := cmp.Or(c.Deadline, clock(x).after(x.s.Now, time.Minute, time.Minute))
 	passes := x.Clock != NoClock
 	for n := 0; passes && n < timeoutWakeUps && x.s.Now < until; n++ {
-		passes = clock(x).stall(until)
+		passes = x.pass(until)
 	}
 	x.fail(i, c.Call, process.TimeOut)
 }
@@ -179,8 +210,8 @@ func (x faults) stall(choice int) (possible bool) {
 		if rung == len(x.Ladder) || wakeUps == stallWakeUps {
 			return false
 		}
-		until := process.RoundUp(from + x.Ladder[rung])
-		passed := clock(x).stall(until)
+		until := clock(x).after(from, x.Ladder[rung], x.Ladder[rung])
+		passed := x.pass(until)
 		switch {
 		case !passed:
 			return false

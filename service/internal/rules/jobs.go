@@ -58,10 +58,11 @@ func (x execution) repeats(moves []Move) []Move {
 
 func (x execution) begin(j int) {
 	job := &x.s.Jobs[j]
+	retry := job.Retry && x.Attempt(x.s, j).Result != nil && len(x.s.Processes) == len(x.Jobs)
 	*job = Job{Phase: Running, Queues: job.Queues, Owed: job.Owed, Setbacks: job.Setbacks, Turns: job.Turns}
 	x.s.endRest()
 	clock{x}.tick()
-	x.input(x.Jobs[j].Process, process.Input{Kind: process.Begin, Job: x.Jobs[j].Local})
+	x.input(x.Jobs[j].Process, process.Input{Kind: process.Begin, Retry: retry, Job: x.Jobs[j].Local})
 }
 
 // end acknowledges an attempt, and decides whether the job runs again.
@@ -75,13 +76,14 @@ func (x execution) end(j int) {
 		x.endTurn(j, before)
 	case result.Err == nil || x.Jobs[j].NoRetry:
 	case before.Conflict:
-		*job = Job{Phase: Due, Owed: before.Owed, Setbacks: before.Setbacks + 1}
+		x.Met |= RetriedConflict
+		*job = Job{Phase: Due, Owed: min(before.Owed, LastTry), Setbacks: before.Setbacks + 1}
 		x.backOff(j)
 	case before.Owed == AnyRetry:
 		job.repeat()
 	case before.Owed == LastTry:
 		x.Met |= FailureWithoutFault
-		*job = Job{Phase: Late, Rung: uint8(len(x.Ladder))}
+		*job = Job{Phase: Last, Rung: uint8(len(x.Ladder))}
 	default:
 		x.Met |= FailureWithoutFault
 	}
@@ -97,7 +99,7 @@ func (x execution) release(j int) {
 }
 
 func (j *Job) repeat() {
-	*j = Job{Phase: Repeated, Owed: LastTry, Queues: j.Queues, Turns: j.Turns}
+	*j = Job{Phase: Repeated, Retry: true, Owed: LastTry, Queues: j.Queues, Turns: j.Turns}
 }
 
 // backOff delays a job that has had many conflicts in a row.

@@ -22,8 +22,22 @@ const (
 // rest contains the rules for the time in which no step is possible.
 type rest struct{ execution }
 
+// waits appends the ways in which time can pass: last tries come one at a time, in any order.
+func (x rest) waits(moves []Move) []Move {
+	before := len(moves)
+	for j, job := range x.s.Jobs {
+		if job.Phase == Last {
+			moves = append(moves, Move{Kind: Wait, Process: -1, Job: j})
+		}
+	}
+	if len(moves) == before {
+		moves = append(moves, Move{Kind: Wait, Process: -1, Job: -1})
+	}
+	return moves
+}
+
 // wait lets time pass, rung by rung, until something can happen or the test is over.
-func (x rest) wait() {
+func (x rest) wait(lastTry int) {
 	for x.s.Failure == nil {
 		x.checkMutexes()
 		rung, anyWaits := x.lowestRung()
@@ -32,13 +46,13 @@ func (x rest) wait() {
 			return
 		}
 		if x.s.Rest.Until == 0 {
-			x.s.Rest.Until = process.RoundUp(x.s.Now + x.length(rung))
+			x.s.Rest.Until = clock(x).after(x.s.Now, x.length(rung), x.Ladder[min(rung, len(x.Ladder)-1)])
 		}
 		complete := x.passRung()
 		if !complete || x.s.Failure != nil {
 			return
 		}
-		x.climb(rung, anyWaits)
+		x.climb(rung, anyWaits, lastTry)
 		if x.s.Failure != nil || len(x.repeats(x.steps(nil))) > 0 {
 			return
 		}
@@ -74,7 +88,7 @@ func (x rest) length(rung int) time.Duration {
 func (x rest) lowestRung() (rung int, anyWaits bool) {
 	var rungs []int
 	for _, job := range x.s.Jobs {
-		if job.Phase == Repeated || job.Phase == Late {
+		if job.Phase == Repeated || job.Phase == Late || job.Phase == Last {
 			rungs = append(rungs, int(job.Rung))
 		}
 	}
@@ -108,7 +122,7 @@ func (x rest) returningQueues() (queues []int) {
 }
 
 // climb ends a rung for all that have waited for it.
-func (x rest) climb(rung int, anyWaits bool) {
+func (x rest) climb(rung int, anyWaits bool, lastTry int) {
 	x.s.Rest.Until = 0
 	idle, busy := x.turnLimits()
 	x.s.updateLoops(func(l *Loop) { // each loop gets a whole turn at the new time
@@ -124,7 +138,7 @@ func (x rest) climb(rung int, anyWaits bool) {
 		case int(job.Rung) != rung:
 		case job.Phase == Repeated && rung+1 < len(x.Ladder):
 			job.Rung++
-		case job.Phase == Repeated, job.Phase == Late:
+		case job.Phase == Repeated, job.Phase == Late, j == lastTry:
 			job.Phase = Due
 			job.Rung = 0
 		}

@@ -36,7 +36,7 @@ func (f Faults) Total() int { return f.Crashes + f.Timeouts + f.Cancels }
 
 // Ladder returns the delays that are tried, in ascending order: the usual ones, and more.
 func Ladder(more ...time.Duration) []time.Duration {
-	ladder := []time.Duration{time.Second, time.Minute, time.Hour, 25 * time.Hour}
+	ladder := slices.Clone(usualLadder)
 	for _, d := range more {
 		ladder = append(ladder, process.RoundUp(d-1))
 	}
@@ -75,9 +75,10 @@ type Rules struct {
 // Cases is a set of special cases of the rules.
 type Cases uint8
 
-// The special cases. All but the first two leave executions out, so verdicts name them.
+// The special cases. All but the first three leave executions out, so verdicts name them.
 const (
-	FailureWithoutFault Cases = 1 << iota // a job has failed, and no new fault explains it
+	FailureWithoutFault Cases = 1 << iota // a job has failed, and no fault of its process explains it
+	RetriedConflict                       // a job has been repeated after ErrConflict
 	CrashChangedData                      // by the function of OnCrash
 	LoopParked                            // a loop has been held in a call while time passed
 	LoopWithoutFaults                     // turns of a loop that changes nothing have had no faults
@@ -89,7 +90,7 @@ const (
 type Move struct {
 	Kind    Kind
 	Process int // -1 if it belongs to none
-	Job     int // of Begin, End, LoseAck and Cancel
+	Job     int // of Begin, End, LoseAck and Cancel; of Wait, the job whose last try is next, or -1
 	Call    int // in the process; of Land, Stray.Number
 	Fake    int // of Tick
 	Choice  int // of Tick and Stall
@@ -152,7 +153,7 @@ func (r *Rules) Moves(moves []Move, s *State) []Move {
 	atRest := len(moves) == before
 	moves = x.repeats(moves)
 	if atRest && !s.Rest.Over {
-		moves = append(moves, Move{Kind: Wait, Process: -1})
+		moves = rest{x}.waits(moves)
 	}
 	for _, stray := range s.Strays {
 		if r.Changes(stray, s.Data[stray.Call.Fake], s.Now) { // otherwise it is the same as never
@@ -163,8 +164,11 @@ func (r *Rules) Moves(moves []Move, s *State) []Move {
 }
 
 // Apply returns the state after a move, or nil for a Stall that is not possible.
-func (r *Rules) Apply(s *State, m Move) *State {
-	x := execution{r, s.clone()}
+func (r *Rules) Apply(s *State, m Move) *State { return r.ApplyInto(&State{}, s, m) }
+
+// ApplyInto is Apply, but overwrites a spare state with the result.
+func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
+	x := execution{r, s.copyTo(spare)}
 	switch m.Kind {
 	case Begin, Repeat:
 		x.begin(m.Job)
@@ -177,7 +181,7 @@ func (r *Rules) Apply(s *State, m Move) *State {
 	case End:
 		x.end(m.Job)
 	case Wait:
-		rest{x}.wait()
+		rest{x}.wait(m.Job)
 	case Land:
 		x.land(s.Stray(m))
 	default:

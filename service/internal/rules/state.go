@@ -24,11 +24,15 @@ type State struct {
 	Failure   *process.Failure // or nil; there are no moves after it
 }
 
-func (s *State) clone() *State {
+// Clone returns a copy.
+func (s *State) Clone() *State { return s.copyTo(&State{}) }
+
+func (s *State) copyTo(spare *State) *State {
 	c := *s
-	c.Processes = slices.Clone(s.Processes)
-	c.Jobs = slices.Clone(s.Jobs)
-	return &c
+	c.Processes = append(spare.Processes[:0], s.Processes...)
+	c.Jobs = append(spare.Jobs[:0], s.Jobs...)
+	*spare = c
+	return spare
 }
 
 // Call returns the open call that a move concerns.
@@ -121,6 +125,7 @@ type Job struct {
 	Rung     uint8 // of the ladder, for which it waits if it is Repeated or Late
 	Setbacks uint8 // conflicts in a row; of a worker, turns in a row without a Receive
 	Turns    uint8 // of a worker
+	Retry    bool  // it is Repeated, or has become Due after that
 	Conflict bool  // this attempt has received ErrConflict
 	Received bool  // this attempt has called Receive
 }
@@ -138,6 +143,7 @@ const (
 	Running  // until its End
 	Repeated // it can begin now or after any rung, and is due after the last
 	Late     // it is due after its rung
+	Last     // it waits for its last try
 	Done     // a worker is due again when its queue has a visible message
 )
 
@@ -147,8 +153,8 @@ type Owed uint8
 // What a job is owed.
 const (
 	Nothing  Owed = iota // the error is its result
-	LastTry              // it has been repeated, and there has been no fault since
-	AnyRetry             // there has been a fault since it was last repeated
+	LastTry              // there has been a fault, which can have left a lease or a lock behind
+	AnyRetry             // a fault has hit this attempt
 )
 
 // Rest is the passing of time since the last Begin, End, Land or fault.

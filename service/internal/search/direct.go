@@ -66,11 +66,40 @@ func (t *Test) execute(moves []rules.Move) *execution {
 	return e
 }
 
+// checkFirstRun runs the jobs once without faults, and then again. State in package-level variables often
+// changes only in the very first run, which a search would forget when it starts over.
+func (t *Test) checkFirstRun() error {
+	const longest = 100
+	defer t.Host.ForgetHabits()
+	t.Host.AssumeHabits()
+	r := t.directRules()
+	r.MaxFaults = 0
+	s := r.Start()
+	for range longest {
+		moves := r.Moves(nil, s)
+		if len(moves) == 0 || moves[0].Kind == rules.Wait {
+			break
+		}
+		s = r.Apply(s, moves[0])
+	}
+	for _, p := range s.Processes {
+		if s.Failure == nil {
+			r.Table.Replay(p.Node)
+		}
+	}
+	if errors.Is(r.Table.Err(), history.ErrStale) {
+		return nil
+	}
+	return r.Table.Err()
+}
+
 // judge evaluates a property on the execution, as on a system that has no other.
 func (e *execution) judge(j *judge, property string) (*explorer.Report, error) {
-	g := j.test.directGraph(e.rules, e.states[0], func(s *rules.State, yield successorFunc) {
-		if i := slices.Index(e.states, s); i < len(e.moves) {
-			yield(e.moves[i:i+1], e.states[i+1])
+	made := 0 // each state is expanded once, and has one successor
+	g := j.test.directGraph(e.rules, e.states[0], func(_ *rules.State, yield successorFunc) {
+		if made < len(e.moves) {
+			made++
+			yield(e.moves[made-1:made], e.states[made])
 		}
 	})
 	return explorer.Explore(context.Background(), g.system(j), j.options(explorer.Options{Properties: []string{property}}))
@@ -85,7 +114,7 @@ func (r *round) unfold(path []trace.Step) (all []rules.Move, last *rules.State) 
 		r.successors(from, nil, func(moves []rules.Move, next *rules.State) {
 			if n, known := r.graph.numbers[string(r.keys.of(next))]; known && n == vertex && last == from {
 				all = append(all, moves...)
-				last = next
+				last = next.Clone()
 			}
 		})
 	}
@@ -98,15 +127,24 @@ func (r *round) confirm(v *explorer.Violation) (*execution, error) {
 		return nil, errors.New("this is a bug in caulk, please report it: " + v.Reason)
 	}
 	moves, _ := r.unfold(v.Path)
+	e, err := r.violates(moves, v.Property)
+	if e == nil || err != nil {
+		return nil, err
+	}
+	return r.simplify(e), nil
+}
+
+// violates executes moves directly, up to a violation of a property or a failure. It returns nil if there is none.
+func (r *round) violates(moves []rules.Move, property string) (*execution, error) {
 	e := r.execute(moves)
 	if err := e.rules.Table.Err(); err != nil {
 		return nil, err
 	}
-	isLiveness := slices.ContainsFunc(r.Properties, func(p model.Property) bool { return p.Name == v.Property && p.Kind.Liveness() })
+	isLiveness := slices.ContainsFunc(r.Properties, func(p model.Property) bool { return p.Name == property && p.Kind.Liveness() })
 	if last := e.states[len(e.moves)]; isLiveness && !last.Rest.Over && last.Failure == nil {
 		return nil, nil
 	}
-	report, err := e.judge(r.judge, v.Property)
+	report, err := e.judge(r.judge, property)
 	if err != nil || report.Violation == nil {
 		return nil, err
 	}
@@ -144,12 +182,11 @@ func (r *round) witness(p explorer.PropertyReport) ([]trace.Step, error) {
 func exchange(moves []rules.Move, a, b int) {
 	for i := range moves {
 		m := &moves[i]
-		if m.Process != a && m.Process != b {
-			continue
+		if m.Process == a || m.Process == b {
+			m.Process = a + b - m.Process
 		}
-		m.Process = a + b - m.Process
-		if m.Kind.IsOfJob() {
-			m.Job = m.Process
+		if (m.Kind.IsOfJob() || m.Kind == rules.Wait) && (m.Job == a || m.Job == b) {
+			m.Job = a + b - m.Job
 		}
 	}
 }

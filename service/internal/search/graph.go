@@ -13,7 +13,7 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// successorFunc receives a successor of a state, with the moves that lead to it. It must not keep them.
+// successorFunc receives a successor of a state, with the moves that lead to it. It must keep neither.
 type successorFunc func(moves []rules.Move, next *rules.State)
 
 // graph numbers the states of a test as they are reached. To the explorer, it is one agent whose state
@@ -58,6 +58,7 @@ func (g *graph) add(s *rules.State) uint32 {
 	}
 	n := uint32(len(g.vertices))
 	g.numbers[string(key)] = n
+	s = s.Clone()
 	v := vertex{state: s, failure: s.Failure, over: s.Rest.Over}
 	key = g.keys.appendSnapshot(key[:0], s)
 	v.snapshot = g.snapshots[string(key)]

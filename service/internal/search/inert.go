@@ -30,9 +30,12 @@ func (c changes) add(before, after []*fake.Data) {
 }
 
 // reachable returns some data, and all that is known to follow it.
-func (c changes) reachable(from *fake.Data) []*fake.Data {
-	all := []*fake.Data{from}
-	seen := map[*fake.Data]bool{from: true}
+func (c changes) reachable(from ...*fake.Data) []*fake.Data {
+	all := slices.Clone(from)
+	seen := map[*fake.Data]bool{}
+	for _, d := range from {
+		seen[d] = true
+	}
 	for i := 0; i < len(all); i++ {
 		for _, next := range c[all[i]] {
 			if !seen[next] {
@@ -57,6 +60,7 @@ const (
 type inert struct {
 	rules   *rules.Rules
 	changes changes
+	probes  bool // a function that changes nothing now and much later is taken not to read the clock
 	known   map[inertKey]inertness
 	guesses []inertGuess
 }
@@ -76,7 +80,7 @@ type inertGuess struct {
 func (n *inert) guess(call rules.Stray, data *fake.Data) inertness {
 	key := inertKey{call: call.Call, data: data}
 	if !call.Call.Traits.Has(fake.Exact) {
-		if n.rules.Clock != rules.NoClock { // its function can read the clock
+		if !n.probes { // its function can read the clock
 			return alive
 		}
 		key.node = call.Node
@@ -98,12 +102,14 @@ func (n *inert) evaluate(call rules.Stray, data *fake.Data) inertness {
 	}
 	answer := n.rules.LateOutcome(call, data, 0).Answer
 	is := constant
-	if answer == nil || !call.Call.Traits.Has(fake.Exact) || n.rules.Clock == rules.FineClock { // these never go first
+	if answer == nil || !call.Call.Traits.Has(fake.Exact) { // these never go first
 		is = dead
 	}
 	for _, later := range n.changes.reachable(data) {
 		switch o := n.rules.LateOutcome(call, later, 0); {
 		case o.Data != later || o.Failure != nil:
+			return alive
+		case n.rules.Clock != rules.NoClock && n.rules.Changes(call, later, call.Node.Now+2*slices.Max(n.rules.Ladder)):
 			return alive
 		case o.Answer != answer:
 			is = dead

@@ -95,13 +95,17 @@ func (j *judge) properties(g *graph) (all []model.Property) {
 		}
 		all = append(all, model.Sometimes(succeeds(job), func(v model.View) bool { return g.vertexOf(v).succeeded&alike != 0 }))
 	}
-	if slices.ContainsFunc(j.test.Host.Fakes, func(f *fake.Fake) bool { return f.Queue != nil }) {
+	if j.test.hasQueue() {
 		all = append(all, never(process.Handled))
 	}
 	for i := range j.test.Properties {
 		all = append(all, j.property(g, i))
 	}
 	return all
+}
+
+func (t *Test) hasQueue() bool {
+	return slices.ContainsFunc(t.Host.Fakes, func(f *fake.Fake) bool { return f.Queue != nil })
 }
 
 func succeeds(job rules.JobSpec) string { return job.Name + " succeeds" }

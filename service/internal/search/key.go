@@ -11,9 +11,10 @@ import (
 
 // keyer encodes states, so that those with the same future have the same key.
 type keyer struct {
-	test    *rules.Test
-	lives   bool // the number of crashes of a process matters
-	results bool // properties read what jobs have returned
+	test     *rules.Test
+	lives    bool // the number of crashes of a process matters
+	timeless bool // the clock stands still
+	results  bool // properties read what jobs have returned
 
 	// symmetric sorts the processes of a job with Times. They run the same code, and if neither they nor
 	// properties can tell them apart, exchanging two maps executions to executions.
@@ -109,7 +110,11 @@ func (k *keyer) appendSnapshot(key []byte, s *rules.State) []byte {
 // appendProcess encodes a process with its jobs.
 func (k *keyer) appendProcess(key []byte, s *rules.State, i int) []byte {
 	p := &s.Processes[i]
-	key = appendNumbers(key, p.ID, len(p.Marks), len(p.Loops))
+	history := p.ID
+	if k.timeless && len(p.Calls) == 0 && len(p.Jobs) == 1 && s.Jobs[i].Phase == rules.Done && s.Jobs[i].Queues == 0 {
+		history = 0 // it never gets another input
+	}
+	key = appendNumbers(key, history, len(p.Marks), len(p.Loops))
 	if k.lives {
 		key = appendNumbers(key, p.Life)
 	}
@@ -126,7 +131,7 @@ func (k *keyer) appendProcess(key []byte, s *rules.State, i int) []byte {
 	for j := range s.Jobs {
 		if job := &s.Jobs[j]; k.test.Jobs[j].Process == i {
 			key = binary.AppendUvarint(key, job.Queues)
-			key = append(key, byte(job.Phase), byte(job.Owed), job.Rung, job.Setbacks, job.Turns, byte(flags(job.Conflict, job.Received, job.Succeeded())))
+			key = append(key, byte(job.Phase), byte(job.Owed), job.Rung, job.Setbacks, job.Turns, byte(flags(job.Retry, job.Conflict, job.Received, job.Succeeded())))
 		}
 	}
 	return key

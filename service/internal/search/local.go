@@ -53,7 +53,7 @@ func (r *round) isLocal(s *rules.State, i int) bool {
 	switch {
 	case len(p.Calls) == 0 && job.Phase == rules.Running:
 		return !attempt.Running && !attempt.Lingers && !r.assumed.readsResults
-	case r.rules.Clock == rules.FineClock: // another job can begin, which takes time
+	case r.rules.Clock == rules.FineClock && (len(p.Calls) == 0 || r.canAnyBegin(s, i)): // a Begin takes time
 		return false
 	case len(p.Calls) == 0:
 		return p.Built && (job.Phase == rules.Due || job.Phase == rules.Unstarted && r.Jobs[i].After == nil)
@@ -66,6 +66,20 @@ func (r *round) isLocal(s *rules.State, i int) bool {
 	}
 	return r.takes(EagerCalls) && !c.Expired && c.Traits.Has(fake.Exact) &&
 		r.inert.guess(rules.Stray{Node: p.Node, Call: c.Call}, s.Data[c.Fake]) == constant
+}
+
+// canAnyBegin reports whether a job other than i can begin without a fault, before time passes.
+func (r *round) canAnyBegin(s *rules.State, i int) bool {
+	for j, job := range s.Jobs {
+		switch {
+		case j == i, job.Phase == rules.Late, job.Phase == rules.Last:
+		case job.Phase == rules.Done && job.Queues == 0:
+		case job.Phase == rules.Running && !r.hasQueue() && (r.Jobs[j].NoRetry || job.Owed != rules.AnyRetry && r.assumed.met&rules.RetriedConflict == 0):
+		default:
+			return true
+		}
+	}
+	return false
 }
 
 // stallsAreIdle reports whether a stall only spends its budget. Without a clock, it does nothing else

@@ -25,17 +25,28 @@ import (
 type classes struct {
 	rules   *rules.Rules
 	enabled bool
+	probes  bool   // plans can be samples
 	edges   []edge // by the ID of a child of a representative, or of a root
-	byLook  map[look]*history.Node
+	known   map[look]*history.Node
 
-	// apart contains the places at which a guess was wrong. Histories are not merged there.
-	apart       map[string]bool
+	// apart contains the places at which a guess was wrong.
+	apart       map[string]strictness
+	memories    map[memoryStep]int
 	refinements int
 
 	// The context of the next calls of merge.
 	level  int          // the faults so far that processes can notice
 	faulty *rules.State // if the move is such a fault, the state before it
 }
+
+// strictness is by what histories are told apart at a place.
+type strictness uint8
+
+const (
+	byLook    strictness = iota
+	byInputs             // also by when they have entered such places, and by their inputs since, but not their times
+	byHistory            // they are never merged
+)
 
 // edge is an input of a class.
 type edge struct {
@@ -51,13 +62,14 @@ type edge struct {
 // that are often wrong, and cycles.
 type look struct {
 	status   *process.Status
-	origin   int // a hash of the process, and of the messages that it has received
-	attempts int32
-	repeats  int32 // earlier occurrences of the status
+	origin   int   // a hash of the process, and of the messages that it has received
+	memory   int   // see strictness
+	attempts int32 // without retries, which the budget of faults limits
+	repeats  int32 // earlier occurrences of the status since the last Begin
 }
 
-func newClasses(r *rules.Rules, enabled bool) *classes {
-	c := &classes{rules: r, apart: map[string]bool{}, enabled: enabled && r.Faults.Total() < maxLevel}
+func newClasses(r *rules.Rules, enabled, probes bool) *classes {
+	c := &classes{rules: r, probes: probes, apart: map[string]strictness{}, enabled: enabled && r.Faults.Total() < maxLevel}
 	c.reset()
 	return c
 }
@@ -66,7 +78,8 @@ const maxLevel = 63
 
 func (c *classes) reset() {
 	c.edges = nil
-	c.byLook = map[look]*history.Node{}
+	c.memories = map[memoryStep]int{}
+	c.known = map[look]*history.Node{}
 }
 
 // inState sets the context for inputs in a state.
@@ -115,35 +128,67 @@ func (c *classes) startsFault(n *history.Node) bool {
 }
 
 func (c *classes) representative(n *history.Node, l look) *history.Node {
-	if !c.enabled || len(c.apart) > 0 && c.apart[c.place(l)] {
+	if !c.enabled {
 		return n
 	}
-	if c.byLook[l] == nil {
-		c.byLook[l] = n
+	if c.known[l] == nil {
+		c.known[l] = n
 	}
-	return c.byLook[l]
+	return c.known[l]
 }
 
 func (c *classes) lookOf(n *history.Node) look {
 	in := n.Input
 	if n.Parent == nil {
-		return look{status: n.Status, origin: in.Job<<16 | in.Life}
+		l := look{status: n.Status, origin: in.Job<<16 | in.Life}
+		l.memory = c.memory(n, l)
+		return l
 	}
 	l := c.edges[n.Parent.ID].look
 	l.status = n.Status
 	l.repeats = 0
-	if in.Kind == process.Begin {
+	if in.Kind == process.Begin && !in.Retry {
 		l.attempts++
 	}
 	if in.Answer != nil && in.Call.Traits.Has(fake.Receives) {
 		l.origin = l.origin*1_000_003 + in.Answer.ID
 	}
-	for a := n.Parent; a != nil && a.Now == n.Now && c.edges[a.ID].look.attempts == l.attempts; a = a.Parent {
-		if a.Status == n.Status {
+	for a := n; a.Parent != nil && a.Now == n.Now && a.Input.Kind != process.Begin; a = a.Parent {
+		if a.Parent.Status == n.Status {
 			l.repeats++
 		}
 	}
+	l.memory = c.memory(n, l)
 	return l
+}
+
+// memory returns the memory of a history's look, given the rest of it and the memory of its parent.
+func (c *classes) memory(n *history.Node, l look) int {
+	if len(c.apart) == 0 {
+		return 0
+	}
+	switch c.apart[c.place(l)] {
+	case byLook:
+		return 0
+	case byHistory:
+		return -n.ID
+	}
+	step := memoryStep{l.memory, n.Input}
+	step.input.Retry = false
+	if l.memory == 0 || n.Input.Kind == process.Begin {
+		step.input.Time = n.Now
+	} else if n.Quiet {
+		return l.memory
+	}
+	if c.memories[step] == 0 {
+		c.memories[step] = len(c.memories) + 1
+	}
+	return c.memories[step]
+}
+
+type memoryStep struct {
+	memory int
+	input  process.Input
 }
 
 // place describes where in its code a process is, without times.

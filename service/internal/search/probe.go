@@ -56,12 +56,12 @@ func (p *prober) notices(l leaf) bool {
 	table := p.rules.Table
 	switch p.rules.Clock {
 	case rules.FineClock:
-		if l.covers { // its last input has run only once
+		if l.covers && !l.Quiet && p.rules.MaxFaults <= 1 { // its last input has run only once
 			table.Replay(l.Node)
 		}
 		return false
 	case rules.CoarseClock:
-		return table.Notices(l.Node, microsecond)
+		return (l.covers || p.rules.MaxFaults == 0) && table.Notices(l.Node, microsecond)
 	}
 	for i, rung := range p.rules.Ladder {
 		isLongest := i == len(p.rules.Ladder)-1

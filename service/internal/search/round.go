@@ -23,12 +23,22 @@ type round struct {
 	keys     keyer
 	assumed  premises
 	abort    func()
-	moves    [][]rules.Move // memory for each depth of successors
+	scratch  []*scratch // for each depth of successors
+	path     [maxLocalMoves]rules.Move
 	errors   map[jobResult]bool
 	deadline bool // a call has had a deadline
 	several  bool // a process has had several open calls
 	reported time.Time
 }
+
+// scratch is memory that is used again and again. Most successors are known already, and need no copy.
+type scratch struct {
+	moves []rules.Move
+	next  rules.State
+}
+
+// maxLocalMoves limits the moves to one successor. A wrong guess can make a cycle of local moves.
+const maxLocalMoves = 64
 
 type jobResult struct {
 	job    int
@@ -42,15 +52,16 @@ type premises struct {
 }
 
 func (s *search) premises() premises {
-	return premises{s.rules.Met & (rules.FailureWithoutFault | rules.CrashChangedData), s.judge.readsResults}
+	return premises{s.rules.Met & (rules.FailureWithoutFault | rules.RetriedConflict | rules.CrashChangedData), s.judge.readsResults}
 }
 
 func newRound(s *search) *round {
 	r := &round{search: s, assumed: s.premises(), errors: map[jobResult]bool{}, reported: time.Now()}
-	r.inert = &inert{rules: s.rules, changes: s.changes, known: map[inertKey]inertness{}}
+	r.inert = &inert{rules: s.rules, changes: s.changes, probes: s.takes(Probing), known: map[inertKey]inertness{}}
 	anonymous := !s.Host.Habits().Identity && r.assumed.met&rules.CrashChangedData == 0
 	r.keys = keyer{
 		test:      &s.Test.Test,
+		timeless:  s.rules.Clock == rules.NoClock && s.takes(Merging),
 		lives:     !anonymous,
 		results:   r.assumed.readsResults,
 		symmetric: anonymous && !r.assumed.readsResults && s.takes(Symmetry) && len(s.Host.Jobs) > 1,
@@ -103,31 +114,31 @@ func (r *round) expand(s *rules.State, yield successorFunc) {
 		r.abort()
 		return
 	}
-	r.successors(s, nil, yield)
+	r.successors(s, r.path[:0], yield)
 }
 
 // successors yields the states after each move of a state, and after the local moves that follow it.
 // The states between have the same data as the last, so properties need not see them.
 func (r *round) successors(s *rules.State, path []rules.Move, yield successorFunc) {
-	const longest = 64 // a wrong guess can make a cycle of local moves
 	depth := len(path)
 	r.classes.inState(s)
 	local := r.localProcess(s)
-	if depth > 0 && (local < 0 || depth == longest) {
+	if depth > 0 && (local < 0 || depth == maxLocalMoves) {
 		yield(path, s)
 		return
 	}
-	if depth == len(r.moves) {
-		r.moves = append(r.moves, nil)
+	if depth == len(r.scratch) {
+		r.scratch = append(r.scratch, &scratch{})
 	}
-	r.moves[depth] = r.rules.Moves(r.moves[depth][:0], s)
-	path = append(slices.Grow(path, 4), rules.Move{})
-	for _, m := range r.moves[depth] {
+	memory := r.scratch[depth]
+	memory.moves = r.rules.Moves(memory.moves[:0], s)
+	path = append(path, rules.Move{})
+	for _, m := range memory.moves {
 		if local >= 0 && m.Process != local || m.Kind == rules.Stall && r.stallsAreIdle() {
 			continue
 		}
 		r.classes.inMove(s, m)
-		next := r.rules.Apply(s, m)
+		next := r.rules.ApplyInto(&memory.next, s, m)
 		if next == nil {
 			return // only longer stalls follow
 		}
@@ -146,8 +157,8 @@ func (r *round) observe(before *rules.State, m rules.Move, after *rules.State) {
 	if &before.Data[0] != &after.Data[0] {
 		r.changes.add(before.Data, after.Data)
 	}
-	if job := after.Jobs[m.Job]; m.Kind == rules.End && job.Result != nil && job.Result.Err != nil {
-		r.errors[jobResult{m.Job, job.Result}] = true
+	if m.Kind == rules.End && after.Jobs[m.Job].Result != nil && !after.Jobs[m.Job].Succeeded() {
+		r.errors[jobResult{m.Job, after.Jobs[m.Job].Result}] = true
 	}
 	if m.Process >= 0 {
 		calls := before.Processes[m.Process].Calls

@@ -93,6 +93,9 @@ func Run(ctx context.Context, t Test, o explorer.Options) (*Result, error) {
 	if o.KeepGoing || o.Search == explorer.Random {
 		s.rules.MaxFaults = t.Faults.Total()
 	}
+	if err := t.checkFirstRun(); err != nil {
+		return nil, err
+	}
 	s.forget()
 	t.Host.AfterInput = s.judge.checkPurity
 	for {
@@ -114,7 +117,7 @@ func (t *Test) takes(s Shortcuts) bool { return t.Off&s == 0 }
 // forget forgets all histories and data.
 func (s *search) forget() {
 	s.rules.Table = history.New(s.Host, false)
-	s.classes = newClasses(s.rules, s.takes(Merging))
+	s.classes = newClasses(s.rules, s.takes(Merging), s.takes(Probing))
 	s.rules.Merge = s.classes.merge
 	s.changes = changes{}
 	s.prober = newProber(s.rules)
@@ -171,7 +174,7 @@ func (s *search) checkGuesses(r *round) (right bool, err error) {
 	if !r.inert.confirm() {
 		return false, s.rules.Table.Err()
 	}
-	leaves, right, err := s.classes.verify(r.poll)
+	leaves, right, err := s.classes.verify(s.changes, r.poll)
 	if !right || err != nil {
 		return false, err
 	}

@@ -1,16 +1,15 @@
 package search
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/rules"
 )
 
-// The limits beyond which merging does not pay.
-const (
-	maxPaths       = 3_000_000
-	maxRefinements = 12
-)
+// maxRefinements limits how often the classes start anew, before merging is given up.
+const maxRefinements = 12
 
 // leaf is a history at the end of a path of the automaton.
 type leaf struct {
@@ -21,6 +20,7 @@ type leaf struct {
 // verifier runs the paths of an automaton.
 type verifier struct {
 	*classes
+	before  map[string]strictness // apart, as it was in the round
 	poll    func() error
 	path    []*history.Node // of edges
 	leaves  []leaf
@@ -30,15 +30,15 @@ type verifier struct {
 
 // verify reports whether the process behaves like the automaton on all its paths, and returns their
 // ends. If it does not, the classes start anew, with fewer merges.
-func (c *classes) verify(poll func() error) (leaves []leaf, right bool, err error) {
-	roots := c.rules.Table.Roots
-	if c.enabled && c.countPaths(roots, 0, map[classAt]int{}) > maxPaths {
+func (c *classes) verify(changes changes, poll func() error) (leaves []leaf, right bool, err error) {
+	plan := c.plan(changes)
+	if plan == nil {
 		c.enabled = false
 		c.reset()
 		return nil, false, nil
 	}
-	v := verifier{classes: c, poll: poll, covered: map[*history.Node]bool{}, wrong: map[*history.Node]bool{}}
-	err = v.walk(nil, roots, 0)
+	v := verifier{classes: c, before: maps.Clone(c.apart), poll: poll, covered: map[*history.Node]bool{}, wrong: map[*history.Node]bool{}}
+	err = v.run(plan)
 	if err != nil || len(v.wrong) == 0 {
 		return v.leaves, true, err
 	}
@@ -48,57 +48,33 @@ func (c *classes) verify(poll func() error) (leaves []leaf, right bool, err erro
 	return nil, false, nil
 }
 
-type classAt struct {
-	class *history.Node
-	level int
-}
-
-// countPaths counts the paths that start with one of some edges, up to just above maxPaths.
-func (c *classes) countPaths(edges []*history.Node, level int, known map[classAt]int) (paths int) {
-	for _, e := range edges {
-		class, after := c.follow(e, level)
-		if class == nil {
+// run gives a process the inputs of each path of a plan.
+func (v *verifier) run(plan []planned) error {
+	table := v.rules.Table
+	histories := []*history.Node{nil} // before each edge of the path
+	for i, p := range plan {
+		if p.depth >= len(histories) { // the path has deviated
 			continue
 		}
-		next := classAt{class, after}
-		if known[next] == 0 {
-			known[next] = maxPaths + 1 // if it is reached again meanwhile, there is a cycle
-			known[next] = 1 + c.countPaths(class.Children, after, known)
-		}
-		paths = min(paths+known[next], maxPaths+1)
-	}
-	return paths
-}
-
-// walk extends a history by each edge of its class.
-func (v *verifier) walk(h *history.Node, edges []*history.Node, level int) error {
-	isLeaf := true
-	for _, e := range edges {
-		class, after := v.follow(e, level)
-		if class == nil || v.wrong[e] {
+		histories = histories[:p.depth+1]
+		if v.wrong[p.edge] {
 			continue
 		}
-		isLeaf = false
-		next := v.rules.Table.Step(h, e.Input)
-		err := v.rules.Table.Err()
-		v.path = append(v.path, e)
-		switch {
-		case err != nil:
-		case next.Status == e.Status:
-			err = v.walk(next, class.Children, after)
-		default:
-			v.separate(next)
-		}
-		v.path = v.path[:len(v.path)-1]
-		if err != nil {
+		v.path = append(v.path[:p.depth], p.edge)
+		next := table.Step(histories[p.depth], p.edge.Input)
+		if err := v.poll(); err != nil {
 			return err
 		}
+		switch {
+		case next.Status != p.edge.Status:
+			v.separate(next)
+		case i+1 < len(plan) && plan[i+1].depth > p.depth:
+			histories = append(histories, next)
+		default:
+			v.addLeaf(next)
+		}
 	}
-	if !isLeaf || h == nil {
-		return nil
-	}
-	v.addLeaf(h)
-	return v.poll()
+	return table.Err()
 }
 
 func (v *verifier) addLeaf(h *history.Node) {
@@ -118,11 +94,20 @@ func (v *verifier) separate(deviant *history.Node) {
 	last := len(v.path) - 1
 	v.wrong[v.path[last]] = true
 	v.rules.Table.Replay(deviant) // the cause can also be that the service is not deterministic
+	var places []string
+	strictness := byHistory
 	for i, e := range slices.Backward(v.path[:last]) {
-		v.apart[v.place(v.edges[e.ID].look)] = true
-		if v.edges[e.ID].to != e && !v.follows(e, v.path[i+1:]) {
-			return
+		place := v.place(v.edges[e.ID].look)
+		places = append(places, place)
+		if v.before[place] == byLook && v.rules.Clock != rules.NoClock {
+			strictness = byInputs
 		}
+		if v.edges[e.ID].to != e && !v.follows(e, v.path[i+1:]) {
+			break
+		}
+	}
+	for _, place := range places {
+		v.apart[place] = max(v.apart[place], strictness)
 	}
 }
 

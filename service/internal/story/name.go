@@ -69,6 +69,9 @@ func what(r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) strin
 	case rules.Crash:
 		return "crashes"
 	case rules.Wait:
+		if m.Job >= 0 {
+			return "time passes, before the last try of " + r.Jobs[m.Job].Name
+		}
 		return "time passes"
 	case rules.Stall:
 		return fmt.Sprint("everything stalls for ", (next.Now - s.Now).Truncate(time.Millisecond))

@@ -90,7 +90,7 @@ func (t *teller) addMove(s *rules.State, m rules.Move, next *rules.State) {
 	switch m.Kind {
 	case rules.Wait, rules.Stall:
 	case rules.Begin, rules.Repeat:
-		if len(s.Processes) < len(s.Jobs) || t.showsTime {
+		if len(s.Processes) < len(s.Jobs) || t.showsTime && len(s.Jobs) > 1 {
 			t.add(who, "begins")
 		}
 	case rules.End:

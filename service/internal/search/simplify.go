@@ -1,0 +1,63 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/service/internal/rules"
+)
+
+// simplify returns an execution with the same violation that is easier to follow: calls arrive, and answers
+// come back, without delay unless the violation needs it.
+func (r *round) simplify(e *execution) *execution {
+	tries := 30 // each is a direct execution
+	for i := 0; i < len(e.moves) && tries > 0; i++ {
+		moves := e.withoutDelay(i)
+		if moves == nil {
+			continue
+		}
+		tries--
+		simpler, _ := r.violates(moves, e.violation.Property)
+		if simpler != nil && simpler.violation.Property == e.violation.Property {
+			e = simpler
+		}
+	}
+	return e
+}
+
+// withoutDelay returns the moves with move i at its natural place, or nil if it is there.
+func (e *execution) withoutDelay(i int) []rules.Move {
+	switch m := e.moves[i]; m.Kind {
+	case rules.Land:
+		return e.withoutStray(i)
+	case rules.Answer:
+		effect := e.states[i].Call(m).Call
+		for k := i - 1; k >= 0; k-- {
+			if other := e.moves[k]; other.Kind != rules.Effect || other.Process != m.Process || e.states[k].Call(other).Call != effect {
+				continue
+			}
+			if k == i-1 {
+				return nil
+			}
+			m.Call = e.moves[k].Call
+			return slices.Concat(e.moves[:k+1], []rules.Move{m}, e.moves[k+1:i], e.moves[i+1:])
+		}
+	}
+	return nil
+}
+
+// withoutStray returns the moves in which the stray of move i takes effect just before it loses its caller.
+func (e *execution) withoutStray(i int) []rules.Move {
+	stray := e.states[i].Stray(e.moves[i])
+	k := slices.IndexFunc(e.states, func(s *rules.State) bool { return s.Abandoned > stray.Number }) - 1
+	effect := rules.Move{Kind: rules.Effect, Process: e.moves[k].Process}
+	for e.states[k].Call(effect).Call != stray.Call {
+		effect.Call++
+	}
+	moves := slices.Concat(e.moves[:k], []rules.Move{effect}, e.moves[k:i], e.moves[i+1:])
+	for n, m := range moves {
+		if m.Kind == rules.Land && m.Call > stray.Number {
+			moves[n].Call--
+		}
+	}
+	return moves
+}
