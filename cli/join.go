@@ -68,12 +68,12 @@ func join(c *command.Call) error {
 	case address == "" && !c.IsSet("nats"):
 		return command.Usagef("join: the address of the first machine is missing")
 	case address != "" && c.IsSet("nats"):
-		return command.Usagef("join %s: with --nats, there is no address", address)
+		return command.Usagef("join %s: with --nats, there is no address", printable.URLs(address))
 	case c.String("secret") == "":
 		return command.Usagef("--secret is missing: the first machine shows it")
 	}
 	if _, _, err := net.SplitHostPort(address); address != "" && err != nil {
-		return command.Usagef("join %s: the port is missing: use HOST:PORT", address)
+		return command.Usagef("join %s: the port is missing: use HOST:PORT", printable.URLs(address))
 	}
 	ctx := c.Context
 	if os.Getenv(childVariable) != "" {
@@ -147,7 +147,8 @@ func joinLine(c *command.Call, listen string, host *group.Host, o group.Options)
 		flags = nil
 	}
 	if o.Server != "" {
-		if flags = append(flags, "--nats", o.Server); o.Credentials != "" {
+		flags = append(flags, "--nats", printable.URLs(o.Server))
+		if o.Credentials != "" {
 			flags = append(flags, "--nats-creds", o.Credentials)
 		}
 		return c.Shell("join", flags...)

@@ -24,7 +24,8 @@ type Options struct {
 	// Credentials is the name of a NATS credentials file for Server; "": none.
 	Credentials string
 
-	// Secret must be the same in all processes. Processes with another one cannot join.
+	// Secret must be the same in all processes. Processes with another one cannot join. On an existing
+	// server, it signs all messages, but does not encrypt them.
 	Secret string
 
 	// Log is called with messages for the user, such as the loss of a process. It can be called from several

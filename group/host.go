@@ -25,8 +25,6 @@ type Host struct {
 	members int    // in all
 	epoch   uint32 // the number of the last search; higher than that of any earlier host
 
-	spent time.Duration // of all attempts, without waiting for processes
-
 	start    func(address string) *exec.Cmd // starts another process on this machine; or nil
 	children []*child
 
@@ -123,13 +121,12 @@ func (h *Host) ready(since time.Time) []visitor {
 
 // Explore is explorer.Explore with all processes. It waits until they have joined. Without
 // o.Checkpoint, it uses a temporary file. If a process is lost, the search continues from there as soon as another one has joined.
+// That wait counts for o.MaxTime. If the limit or the context ends it, a note in the report says which states it covers.
 func (h *Host) Explore(ctx context.Context, sys model.System, o explorer.Options) (*explorer.Report, error) {
-	setting := trace.SettingOf(&sys)
-	if setting.From != "" {
+	if trace.SettingOf(&sys).From != "" {
 		return nil, errors.New("a search that starts from a trace can only use one process")
 	}
 	wanted := o
-	h.spent = 0
 	if h.start != nil { // all processes share this machine
 		if o.Workers == 0 {
 			o.Workers = max(1, runtime.GOMAXPROCS(0)/h.members)
@@ -148,38 +145,72 @@ func (h *Host) Explore(ctx context.Context, sys model.System, o explorer.Options
 		defer os.Remove(f.Name())
 		o.Checkpoint = f.Name()
 	}
+	r, err := h.attempts(ctx, sys, o)
+	if temporary && errors.As(err, new(*explorer.CheckpointError)) {
+		err = nil
+	}
+	if r != nil {
+		showLimits(r, &wanted)
+	}
+	return r, err
+}
+
+// attempts explores the system, and begins another attempt whenever a process is lost.
+func (h *Host) attempts(ctx context.Context, sys model.System, o explorer.Options) (*explorer.Report, error) {
+	ids, err := h.assemble(ctx)
+	if err != nil {
+		return nil, err
+	}
+	limited := ctx // also done at the time limit
+	if o.MaxTime > 0 {
+		var cancel context.CancelFunc
+		limited, cancel = context.WithTimeout(ctx, o.MaxTime)
+		defer cancel()
+	}
+	began, allowed := time.Now(), o.MaxTime
 	const tries = 10 // number of consecutive losses without a new checkpoint before the search gives up
 	saved := modified(o.Checkpoint)
 	for try := 1; ; try++ {
-		r, err := h.explore(ctx, sys, order{Setting: setting, Options: o})
-		if !errors.As(err, new(*lostError)) {
-			if temporary && errors.As(err, new(*explorer.CheckpointError)) {
-				err = nil
-			}
-			if r != nil {
-				showLimits(r, &wanted)
-			}
+		r, err := h.explore(ctx, limited, sys, order{Members: ids, Setting: trace.SettingOf(&sys), Options: o})
+		if !errors.As(err, new(*lostError)) && !errors.Is(err, context.Canceled) {
 			return r, err
 		}
-		if wanted.MaxTime > 0 {
-			o.MaxTime = max(1, wanted.MaxTime-h.spent)
-		}
-		from := "the start"
 		if now := modified(o.Checkpoint); !now.Equal(saved) {
 			saved, try, o.Resume = now, 1, o.Checkpoint
 		}
-		if o.Resume != "" {
-			from = "the last checkpoint"
+		if limited.Err() != nil {
+			break
 		}
 		if try == tries {
 			return nil, fmt.Errorf("%w, after %d attempts from the same checkpoint", err, tries)
 		}
-		when := ""
-		if h.start == nil {
-			when = ", as soon as enough machines have joined"
+		h.logLoss(err, o.Resume != "")
+		ids, err = h.assemble(limited)
+		if limited.Err() != nil {
+			break
 		}
-		h.options.Log(fmt.Sprintf("%s; the search continues from %s%s", err, from, when))
+		if err != nil {
+			return nil, err
+		}
+		if allowed > 0 {
+			o.MaxTime = max(1, allowed-time.Since(began))
+		}
 	}
+	if ctx.Err() != nil {
+		return reportAlone(sys, o, "interrupted", maxAlone)
+	}
+	return reportAlone(sys, o, "time", maxAlone)
+}
+
+func (h *Host) logLoss(loss error, resumes bool) {
+	from, when := "the start", ""
+	if resumes {
+		from = "the last checkpoint"
+	}
+	if h.start == nil {
+		when = ", as soon as enough machines have joined"
+	}
+	h.options.Log(fmt.Sprintf("%s; the search continues from %s%s", loss, from, when))
 }
 
 // showLimits makes a report show the limits that the user wanted, not those of the last attempt in one process.
@@ -187,7 +218,9 @@ func showLimits(r *explorer.Report, o *explorer.Options) {
 	for i := range r.Bounds {
 		switch b := &r.Bounds[i]; b.Name {
 		case "memory":
-			b.Limit = o.MaxMemory
+			if o.MaxMemory > 0 { // otherwise, the limit is that of the machine
+				b.Limit = o.MaxMemory
+			}
 		case "time":
 			b.Limit = o.MaxTime.Seconds()
 		}
@@ -202,29 +235,26 @@ func modified(file string) time.Time {
 	return info.ModTime()
 }
 
-// explore makes one attempt to explore the system with all processes.
-func (h *Host) explore(ctx context.Context, sys model.System, o order) (*explorer.Report, error) {
-	ids, err := h.assemble(ctx)
-	if err != nil {
-		return nil, err
-	}
+// explore makes one attempt to explore the system with all processes. limited is done when the
+// search should end.
+func (h *Host) explore(ctx, limited context.Context, sys model.System, o order) (*explorer.Report, error) {
 	h.epoch++
-	o.Epoch, o.Members = h.epoch, ids
-	for _, id := range ids[1:] {
+	o.Epoch = h.epoch
+	for _, id := range o.Members[1:] {
 		if err := h.link.sendJSON("order."+id, o); err != nil {
 			return nil, err
 		}
 	}
-	m := newMember(h.link, h.epoch, ids)
+	m := newMember(h.link, h.epoch, o.Members)
+	defer context.AfterFunc(limited, m.hurry)()
 	for _, c := range h.children {
 		defer context.AfterFunc(c.ended, func() { m.end(&lostError{"a process has ended: " + c.command.ProcessState.String()}) })()
 	}
 	var r *explorer.Report
-	if err = m.begin(ctx); err == nil {
+	err := m.begin(ctx)
+	if err == nil {
 		o.Options.Group = m
-		began := time.Now()
 		r, err = explorer.Explore(ctx, sys, o.Options)
-		h.spent += time.Since(began)
 	}
 	m.leave(err)
 	return r, err

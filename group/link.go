@@ -16,6 +16,8 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
+
+	"github.com/caulk-go/caulk/internal/printable"
 )
 
 // link is the connection of a process to the others. Subjects begin with a digest of the secret, so
@@ -25,6 +27,7 @@ type link struct {
 	conn    *nats.Conn
 	server  *server.Server // embedded; or nil
 	prefix  string
+	signer  signer
 	program string // see programDigest
 
 	member atomic.Pointer[member] // of the current search; or nil
@@ -48,19 +51,29 @@ func connect(listen, join, url string, o *Options) (*link, error) {
 			return nil, err
 		}
 		options = append(options, nats.InProcessServer(l.server), nats.UserInfo(user, o.Secret))
+	} else {
+		l.signer = newSigner(o.Secret)
 	}
 	if o.Credentials != "" {
 		options = append(options, nats.UserCredentials(o.Credentials))
 	}
 	if l.conn, err = nats.Connect(url, options...); err != nil {
 		l.close()
-		return nil, fmt.Errorf("cannot connect to %s: %w", url, err)
+		return nil, cannotConnect(url, err)
 	}
 	if err := l.subscribe(l.id, l.receive); err != nil {
 		l.close()
 		return nil, err
 	}
 	return l, nil
+}
+
+// cannotConnect returns an error without the credentials in the URLs of the servers.
+func cannotConnect(servers string, err error) error {
+	if errors.As(err, new(*url.Error)) { // it quotes the URL
+		err = errors.New("it is not a valid URL: percent-encode special characters in a password")
+	}
+	return fmt.Errorf("cannot connect to %s: %w", printable.URLs(servers), err)
 }
 
 const user = "caulk" // of the embedded servers
@@ -78,15 +91,8 @@ func (l *link) serve(listen, join, secret string) error {
 		return err
 	}
 	host, _, _ := net.SplitHostPort(listen)
-	o := &server.Options{
-		ServerName: l.id, Host: "127.0.0.1", Port: server.RANDOM_PORT, Username: user, Password: secret,
-		NoLog: true, NoSigs: true, MaxPending: 1 << 30,
-		Cluster: server.ClusterOpts{Name: "caulk", Host: host, Port: address.Port, Username: user, Password: secret, PoolSize: -1},
-	}
-	if join != "" {
-		o.Routes = []*url.URL{{Scheme: "nats", User: url.UserPassword(user, secret), Host: join}}
-	}
-	if l.server, err = server.NewServer(o); err != nil {
+	l.server, err = server.NewServer(embedded(l.id, host, address.Port, join, secret))
+	if err != nil {
 		return err
 	}
 	l.server.Start()
@@ -94,6 +100,23 @@ func (l *link) serve(listen, join, secret string) error {
 		return errors.New("its NATS server does not start")
 	}
 	return nil
+}
+
+// routeRetries is how often a server tries again, once a second, to reach one that it has discovered
+// through the host. By default, NATS retries only the routes that are configured.
+const routeRetries = 600
+
+// embedded returns the options of an embedded server, which listens for others at a host and port.
+func embedded(name, host string, port int, join, secret string) *server.Options {
+	o := &server.Options{
+		ServerName: name, Host: "127.0.0.1", Port: server.RANDOM_PORT, Username: user, Password: secret,
+		NoLog: true, NoSigs: true, MaxPending: 1 << 30,
+		Cluster: server.ClusterOpts{Name: "caulk", Host: host, Port: port, Username: user, Password: secret, PoolSize: -1, ConnectRetries: routeRetries},
+	}
+	if join != "" {
+		o.Routes = []*url.URL{{Scheme: "nats", User: url.UserPassword(user, secret), Host: join}}
+	}
+	return o
 }
 
 func (l *link) close() {
@@ -107,14 +130,20 @@ func (l *link) close() {
 }
 
 func (l *link) subscribe(subject string, f func(data []byte)) error {
-	s, err := l.conn.Subscribe(l.prefix+subject, func(m *nats.Msg) { f(m.Data) })
+	s, err := l.conn.Subscribe(l.prefix+subject, func(m *nats.Msg) {
+		if data, ok := l.signer.verify(subject, m.Data); ok {
+			f(data)
+		}
+	})
 	if err != nil {
 		return err
 	}
 	return errors.Join(s.SetPendingLimits(-1, -1), l.conn.Flush())
 }
 
-func (l *link) send(subject string, data []byte) error { return l.conn.Publish(l.prefix+subject, data) }
+func (l *link) send(subject string, data []byte) error {
+	return l.conn.Publish(l.prefix+subject, l.signer.sign(subject, data))
+}
 
 func (l *link) sendJSON(subject string, v any) error {
 	text, err := json.Marshal(v)

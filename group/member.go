@@ -24,9 +24,10 @@ type member struct {
 	ctx context.Context // done when the search ends; its cause is the first error
 	end context.CancelCauseFunc
 
-	mu      sync.Mutex
-	changed sync.Cond
-	peers   []peer // by member
+	mu       sync.Mutex
+	changed  sync.Cond
+	peers    []peer // by member
+	patience time.Duration
 }
 
 // peer is what a member knows about another.
@@ -63,7 +64,7 @@ const (
 
 // newMember joins a search.
 func newMember(l *link, epoch uint32, ids []string) *member {
-	m := &member{link: l, epoch: epoch, ids: ids, self: slices.Index(ids, l.id), peers: make([]peer, len(ids))}
+	m := &member{link: l, epoch: epoch, ids: ids, self: slices.Index(ids, l.id), peers: make([]peer, len(ids)), patience: patience}
 	m.changed.L = &m.mu
 	m.ctx, m.end = context.WithCancelCause(context.Background())
 	context.AfterFunc(m.ctx, func() {
@@ -102,7 +103,7 @@ func (m *member) watch() {
 		m.mu.Lock()
 		for i := range m.peers {
 			p := &m.peers[i]
-			if i != m.self && time.Since(p.heard) > patience {
+			if i != m.self && time.Since(p.heard) > m.patience {
 				m.end(&lostError{fmt.Sprintf("process %d does not answer", i+1)})
 			}
 			if i != m.self && (!p.there || n%10 == 0) {
@@ -112,6 +113,14 @@ func (m *member) watch() {
 		m.mu.Unlock()
 		time.Sleep(100 * time.Millisecond)
 	}
+}
+
+// hurry gives up sooner on a silent member, because the search should end. Members answer a ping
+// each second, also while they compute.
+func (m *member) hurry() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.patience = 3 * time.Second
 }
 
 // leave ends the participation in the search. If err is not nil, the other members cannot continue.

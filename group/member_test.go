@@ -11,16 +11,22 @@ import (
 // StartServer starts a NATS server for a test, and returns its URL.
 func StartServer(t *testing.T) (url string) {
 	t.Helper()
-	s, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoLog: true, NoSigs: true})
+	return startServer(t, &server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, NoLog: true, NoSigs: true}, nil).ClientURL()
+}
+
+func startServer(t *testing.T, o *server.Options, log server.Logger) *server.Server {
+	t.Helper()
+	s, err := server.NewServer(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+	s.SetLogger(log, false, false)
 	s.Start()
 	t.Cleanup(s.Shutdown)
 	if !s.ReadyForConnections(10 * time.Second) {
 		t.Fatal("the server does not start")
 	}
-	return s.ClientURL()
+	return s
 }
 
 // NATS can lose messages while a connection breaks. No exchange waits for them for ever: a lost
