@@ -30,7 +30,7 @@ Exit status:
   0  the node was stopped
   1  the agent's code misbehaves: the output shows its state and message, and the
      trace has the steps before
-  2  bad usage, an unusable folder, or a disk error
+  2  bad usage, an unusable folder, data that cannot be migrated, or a disk error
   3  the agent has halted`,
 		Flags:  slices.Concat(flags.System(), command.Without(flags.Faults(), "faults"), flags.Node(), flags.Links()),
 		Action: node,
@@ -38,17 +38,17 @@ Exit status:
 }
 
 func node(c *command.Call) error {
-	config := flags.ReadNode(c)
+	config, lifeline := flags.ReadNode(c)
 	if c.Err() != nil {
 		return c.Err()
 	}
 	config.Log = func(line string) { c.Logf("%s", line) }
 	ctx, cancel := context.WithCancel(c.Context)
 	defer cancel()
-	if c.Bool("lifeline") {
+	if lifeline != nil {
 		go func() {
 			defer cancel()
-			_, _ = io.Copy(io.Discard, c.Stdin) // returns when it is closed
+			_, _ = io.Copy(io.Discard, lifeline) // returns when it is closed
 		}()
 	}
 	n, err := runner.Start(config)

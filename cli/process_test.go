@@ -1,10 +1,13 @@
 package cli_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -36,6 +39,50 @@ func TestNodesEndWithTheirRun(t *testing.T) {
 		t.Error("the run ended in good order")
 	}
 	until(t, "all nodes have stopped", all(`{"stop":`))
+}
+
+// The lifeline of the first release is a pipe that the node inherits.
+func TestInheritedLifeline(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("processes inherit no numbered files")
+	}
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	w.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	node := exec.CommandContext(ctx, "caulk", "node", "--lifeline", "fd:3", "twophase", "--id", "1", "--data", t.TempDir())
+	node.ExtraFiles = []*os.File{r}
+	if _, err := node.StdinPipe(); err != nil { // it stays open
+		t.Fatal(err)
+	}
+	if output, err := node.CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, output)
+	}
+}
+
+// A huge file of zeros is refused for its size or its first bytes, by every command for nodes and shards.
+func TestHugeInputOfNodes(t *testing.T) {
+	dir := t.TempDir()
+	zeros := filepath.Join(dir, "node.db")
+	if err := errors.Join(os.WriteFile(zeros, nil, 0o666), os.Truncate(zeros, 3<<30)); err != nil {
+		t.Fatal(err)
+	}
+	for want, args := range map[string][]string{
+		"the limit for a report":          {"merge", zeros},
+		"the limit for a file of a trace": {"validate", zeros},
+		"the limit for a configuration":   {"node", "--config", zeros},
+		"meta page 0 is wrong":            {"node", "twophase", "--id", "1", "--data", dir},
+	} {
+		c := exec.Command("caulk", args...)
+		output, err := c.CombinedOutput()
+		if c.ProcessState.ExitCode() != 2 || !strings.Contains(string(output), want) {
+			t.Errorf("%s: %v: %s", args, err, output)
+		}
+	}
 }
 
 func until(t *testing.T, what string, yes func() bool) {

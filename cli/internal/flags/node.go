@@ -2,9 +2,11 @@ package flags
 
 import (
 	"fmt"
+	"io"
 	"maps"
 	"net"
 	"os"
+	"strconv"
 	"strings"
 	"time"
 
@@ -32,7 +34,7 @@ func Node() []command.Flag {
 		{Name: "trace", Category: nodeCategory, Value: "FOLDER", Doc: "for the trace, which validate reads"},
 		{Name: "incarnation", Category: nodeCategory, Value: "N", Doc: "how often the agent has started before, if its disk was lost (default: 0)"},
 		Timer(),
-		{Name: "lifeline", Category: nodeCategory, Doc: "stop when standard input is closed, for instance because the parent process has died"},
+		{Name: "lifeline", Category: nodeCategory, Implied: "true", Prefix: "fd:", Doc: "stop when standard input is closed, for instance because the parent process has died"},
 		{Name: "epoch", Category: nodeCategory, Value: "MICROSECONDS", Doc: "since 1970: the time 0 of --partition (default: now)"},
 	}
 }
@@ -54,8 +56,9 @@ func Links() []command.Flag {
 	}
 }
 
-// ReadNode reads System, Faults, Node and Links. If they are valid, it opens the listeners.
-func ReadNode(c *command.Call) runner.Config {
+// ReadNode reads System, Faults, Node and Links. If they are valid, it opens the listeners. It also
+// returns the input of --lifeline, or nil.
+func ReadNode(c *command.Call) (runner.Config, io.Reader) {
 	if c.IsSet("config") {
 		c.Check(c.ReadConfig(c.String("config")))
 	}
@@ -80,9 +83,10 @@ func ReadNode(c *command.Call) runner.Config {
 	config.Timer, config.Timers = timers(c)
 	config.Faults = links(c, sys)
 	config.Faults.Epoch = time.UnixMicro(Number(c, "epoch", 0, 1<<60, time.Now().UnixMicro()))
+	input := lifeline(c) // before a listener can take the number of a file that is not open
 	c.Default("listen", "127.0.0.1:0")
 	config.Listener, config.Clients = listener(c, "listen"), listener(c, "clients")
-	return config
+	return config, input
 }
 
 // deployedSystem makes the system for real nodes, with the algorithm's parameters for a
@@ -111,6 +115,7 @@ func deployedSystem(c *command.Call) *model.System {
 func timers(c *command.Call) (all time.Duration, named map[string]time.Duration) {
 	named = map[string]time.Duration{}
 	for _, text := range c.Strings("timer") {
+		warnOfJoinedPairs(c, "timer", text)
 		at := strings.LastIndex(text, "=")
 		d, err := positiveDuration(text[at+1:])
 		if err != nil {
@@ -188,19 +193,51 @@ func listener(c *command.Call, flag string) net.Listener {
 
 // listen listens on an address, or uses the inherited socket fd:N.
 func listen(address string) (net.Listener, error) {
-	number, inherited := strings.CutPrefix(address, "fd:")
-	if !inherited {
+	if !strings.HasPrefix(address, "fd:") {
 		l, err := net.Listen("tcp", address)
 		if err != nil {
 			return nil, fmt.Errorf("cannot listen on %s: %w", address, wholefile.Bare(err))
 		}
 		return l, nil
 	}
-	fd, err := wholeNumber(number, 3, 1<<20)
+	f, err := inherited(address)
 	if err != nil {
 		return nil, err
 	}
-	f := os.NewFile(uintptr(fd), address)
 	defer f.Close()
 	return net.FileListener(f)
+}
+
+// inherited returns the open file fd:N.
+func inherited(name string) (*os.File, error) {
+	fd, err := wholeNumber(strings.TrimPrefix(name, "fd:"), 3, 1<<20)
+	if err != nil {
+		return nil, err
+	}
+	f := os.NewFile(uintptr(fd), name)
+	if _, err := f.Stat(); err != nil {
+		return nil, fmt.Errorf("%s is not open: the parent process must pass it", name)
+	}
+	return f, nil
+}
+
+// lifeline returns the input whose end stops the node, or nil. The first release took it as fd:N.
+func lifeline(c *command.Call) io.Reader {
+	text := c.String("lifeline")
+	if strings.HasPrefix(text, "fd:") {
+		f, err := inherited(text)
+		if err != nil {
+			c.Failf("--lifeline: %s", err)
+			return nil
+		}
+		return f
+	}
+	on, err := strconv.ParseBool(text)
+	if err != nil && text != "" {
+		c.Failf("--lifeline takes no value, but %q is given", text)
+	}
+	if !on {
+		return nil
+	}
+	return c.Stdin
 }
