@@ -128,6 +128,7 @@ func TestAStoreUnderFaults(t *testing.T) {
 // With small network faults, a request takes a few round trips longer, and never waits for a timer
 // of the algorithm: on average, it takes at most ten delays more than without faults.
 func TestSmallFaultsCostLittle(t *testing.T) {
+	longtest.Require(t)
 	const clients, delay = 4, 5 * time.Millisecond
 	perRequest := func(f runner.Faults) time.Duration {
 		duration := longtest.Scale(time.Second, 3*time.Second)
@@ -207,6 +208,7 @@ func rivals(t *testing.T, name string) *cluster.Report {
 // The traces of a run show that an acceptor accepts below its promise; the moves are a path that
 // can be replayed. The correct variant passes.
 func TestABrokenTwinIsCaughtByItsTraces(t *testing.T) {
+	longtest.Require(t)
 	if r := rivals(t, "mark4"); r.Verdict != string(validate.Valid) {
 		t.Errorf("mark4 is %s: %+v %+v", r.Verdict, r.Trace.FirstInvalid, r.Validation.Violation)
 	}
@@ -227,6 +229,7 @@ func TestABrokenTwinIsCaughtByItsTraces(t *testing.T) {
 // Agents that forget their votes vote twice: if the model says that a wipe breaks an algorithm,
 // wiped agents decide again.
 func TestAmnesiaIsCaughtByTheTraces(t *testing.T) {
+	longtest.Require(t)
 	sys := deployed(t, "mark4", map[model.ID]string{1: "x"})
 	sys.Wipe = sys.Population()
 	for range 10 {

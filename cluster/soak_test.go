@@ -31,6 +31,7 @@ const atOnce = 4
 // In repeated runs with different faults, traces are valid, histories are linearizable, and nothing
 // is left behind.
 func TestSoak(t *testing.T) {
+	longtest.Require(t)
 	for _, s := range []soaked{
 		{"mark4", nil, 300 * time.Millisecond},
 		{"mark5", []cluster.EventKind{cluster.Restart}, 300 * time.Millisecond},
@@ -47,7 +48,7 @@ func TestSoak(t *testing.T) {
 			began := time.Now()
 			goesOn := func() bool { // a busy machine needs more time until everything has happened
 				lasted := time.Since(began)
-				return lasted < long || longtest.Enabled() && lasted < long+2*time.Minute && sum.missing(s) != nil
+				return lasted < long || lasted < long+2*time.Minute && sum.missing(s) != nil
 			}
 			for range atOnce {
 				all.Go(func() {
@@ -61,7 +62,7 @@ func TestSoak(t *testing.T) {
 			nothingLeft(t, goroutines, files)
 			t.Logf("%d runs: %v; %d steps, %d messages received, %d of %d requests answered, injected %v; no goroutine and no open file is left",
 				sum.runs, sum.verdicts, sum.steps, sum.messages, sum.answered, sum.asked, sum.injected)
-			if missing := sum.missing(s); missing != nil && longtest.Enabled() {
+			if missing := sum.missing(s); missing != nil {
 				t.Errorf("what should have happened and did not: %v", missing)
 			}
 		})

@@ -122,6 +122,7 @@ func compare(t *testing.T, want, got *explorer.Report) {
 
 // Several processes give the same report as one, also if one of them ends at any time.
 func TestProcessEnds(t *testing.T) {
+	longtest.Require(t)
 	sys := example(t)
 	for i := range longtest.Scale(1, 8) {
 		o := explorer.Options{NoReduction: i%2 == 0, CheckpointEvery: time.Millisecond}

@@ -171,6 +171,7 @@ func (p *processes) asked(ctx context.Context, id model.ID, method, path string,
 // Nodes are killed repeatedly while clients write. No acknowledged write is lost, and the traces
 // are valid.
 func TestKillsLoseNothing(t *testing.T) {
+	longtest.Require(t)
 	kills := longtest.Scale(10, 200)
 	p := startProcesses(t)
 	ctx, stop := context.WithTimeout(t.Context(), 5*time.Minute)

@@ -234,7 +234,7 @@ func TestNothingAcknowledgedIsLost(t *testing.T) {
 	})
 	c.sys.Budgets = map[model.Budget]int{model.Duplicates: 1 << 30}
 	number := 0
-	for round := range longtest.Scale(3, 9) {
+	for round := range longtest.Scale(1, 9) {
 		id := model.ID(round%3 + 1)
 		for range 5 {
 			number++

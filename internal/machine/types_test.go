@@ -2,6 +2,7 @@ package machine_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/caulk-go/caulk/algos"
@@ -29,7 +30,11 @@ func machineOf(t *testing.T, a model.Algorithm) (*machine.Machine, model.System)
 // differ. Each process can decode the states and messages of the other.
 func TestTwoProcesses(t *testing.T) {
 	seen := map[string]string{}
+	quick := []string{"mark1", "mark6", "twophase", "cache"}
 	for _, a := range algos.All() {
+		if !longtest.Enabled() && !slices.Contains(quick, a.Name) {
+			continue
+		}
 		c, sys := machineOf(t, a)
 		other, _ := machineOf(t, a)
 		if c.Messages != other.Messages || c.StateTypes[0] != other.StateTypes[0] {
