@@ -110,7 +110,7 @@ const restartKilled = "killed"
 func addRestarts(o *cluster.Options) error {
 	kills := slices.DeleteFunc(slices.Clone(o.Events), func(e cluster.Event) bool { return e.Kind != cluster.Kill })
 	if len(kills) == 0 {
-		return command.Usagef("--restart needs a value")
+		return command.Usagef("--restart needs an agent and a time, such as 3@2s")
 	}
 	for _, e := range kills {
 		if !o.System.Node(e.Agent).Persists() {
