@@ -25,6 +25,9 @@ import (
 const (
 	root     = "../../.."
 	releases = "testdata/releases"
+
+	// unreleased is the record with only the stored files of formats that no release has yet.
+	unreleased = "unreleased"
 )
 
 var (
@@ -70,9 +73,9 @@ func TestUpgradeGate(t *testing.T) {
 	v := build(t, root)
 	for _, record := range glob(t, releases, "*") {
 		t.Run(filepath.Base(record), func(t *testing.T) {
-			t.Run("api", func(t *testing.T) {
-				report(t, record, "api", v.in(t, "").apiChanges(record))
-			})
+			if filepath.Base(record) != unreleased {
+				t.Run("api", func(t *testing.T) { report(t, record, "api", v.in(t, "").apiChanges(record)) })
+			}
 			for _, file := range glob(t, record, "facts/*.txt") {
 				name := strings.TrimSuffix(filepath.Base(file), ".txt")
 				a := aspects[slices.IndexFunc(aspects, func(a aspect) bool { return a.name == name })]

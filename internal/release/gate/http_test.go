@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -45,7 +46,8 @@ func (s server) ask(request string) (status int, answer string) {
 	s.t.Helper()
 	parts := append(strings.SplitN(request, " ", 3), "")
 	client := http.Client{Timeout: patience}
-	for start := time.Now(); ; {
+	polls := time.Tick(100 * time.Millisecond)
+	for start := time.Now(); ; <-polls {
 		q, err := http.NewRequest(parts[0], s.url+parts[1], strings.NewReader(parts[2]))
 		check(s.t, err)
 		q.Header.Set("Content-Type", "application/json")
@@ -160,12 +162,21 @@ func storeNodes(s subject) {
 		}
 	}
 	raft := s.nodes("raft", "100ms")
-	for i, state := 0, ""; !strings.Contains(strings.ToLower(state), "leader"); i++ {
-		_, state = raft[i%len(raft)].ask("GET /status")
+	polls := time.Tick(100 * time.Millisecond)
+	for start := time.Now(); !slices.ContainsFunc(raft, server.leads); <-polls {
+		if time.Since(start) > patience {
+			s.t.Fatal("raft elects no leader")
+		}
 	}
 	for _, node := range append(store, raft...) {
 		node.kill()
 	}
+}
+
+// leads reports whether a node of Raft is the leader.
+func (s server) leads() bool {
+	_, answer := s.ask("GET /status")
+	return strings.HasPrefix(decode[struct{ Label string }](s.t, answer).Label, "L")
 }
 
 var nonZero = regexp.MustCompile(`\b[1-9]\d*`)
