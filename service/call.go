@@ -40,26 +40,21 @@ const detached = fake.Exact | fake.Detached
 
 // read makes a detached call that changes nothing.
 func read[D, A any](ctx context.Context, f *Fake[D], name string, do func(*D) (A, error), args ...any) (A, error) {
-	return perform(ctx, f, name, detached|fake.ReadOnly, onData(do), args...)
+	return perform(ctx, f, name, detached|fake.ReadOnly, func(s *state[D]) (A, error) { return do(&s.Data) }, args...)
 }
 
-// tryWrite makes a detached call without a result.
-func tryWrite[D any](ctx context.Context, f *Fake[D], name string, do func(*D) error, args ...any) error {
-	_, err := perform(ctx, f, name, detached, onData(func(data *D) (struct{}, error) { return struct{}{}, do(data) }), args...)
+// writeState makes a detached call without a result.
+func writeState[D any](ctx context.Context, f *Fake[D], name string, do func(*state[D]) error, args ...any) error {
+	_, err := perform(ctx, f, name, detached, func(s *state[D]) (struct{}, error) { return struct{}{}, do(s) }, args...)
 	return err
 }
 
-// write is a tryWrite whose function cannot fail.
+// write is a writeState whose function needs only the data, and cannot fail.
 func write[D any](ctx context.Context, f *Fake[D], name string, do func(*D), args ...any) error {
-	return tryWrite(ctx, f, name, func(data *D) error {
-		do(data)
+	return writeState(ctx, f, name, func(s *state[D]) error {
+		do(&s.Data)
 		return nil
 	}, args...)
-}
-
-// onData turns a function of a fake's data into one of its state.
-func onData[D, A any](do func(*D) (A, error)) func(*state[D]) (A, error) {
-	return func(s *state[D]) (A, error) { return do(&s.Data) }
 }
 
 // perform makes a call.
@@ -78,7 +73,8 @@ func perform[D, A any](ctx context.Context, f *Fake[D], name string, traits fake
 		f.base.mu.Lock()
 		defer f.base.mu.Unlock()
 		value.MakeMaps(f.base.data)
-		return do(f.base.data.(*state[D]))
+		result, err := do(f.base.data.(*state[D]))
+		return value.Clone(result), err
 	}
 	untyped := func(data any) (any, error) { return do(data.(*state[D])) }
 	result, err := host.Call(ctx, &fake.Request{Fake: &f.base.Fake, Method: name, Args: args, Do: untyped, Traits: traits})

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 
@@ -26,15 +27,26 @@ type Effects[R any] struct {
 // NewExternal returns a service without requests.
 func NewExternal[R any](name string) External[R] { return External[R]{NewFake(name, Effects[R]{})} }
 
-// KeysExpire lets the service forget idempotency keys, the oldest first. Each time costs one of
-// Faults.Timeouts.
+// KeysExpire lets the service forget any idempotency key, together with all older ones. Each time
+// costs one of Faults.Timeouts.
 func (e External[R]) KeysExpire() External[R] {
-	e.Tick("forgets its oldest idempotency key", func(d *Effects[R]) bool {
-		numbers := slices.Sorted(maps.Values(d.Keys))
-		maps.DeleteFunc(d.Keys, func(_ string, n int) bool { return n == numbers[0] })
-		return len(numbers) > 0
-	})
+	e.addTicks(expiries)
 	return e
+}
+
+func expiries[R any](s *state[Effects[R]]) (ticks []fake.Tick) {
+	for i, newest := range slices.Sorted(maps.Values(s.Data.Keys)) {
+		name := "forgets its oldest idempotency key"
+		if i > 0 {
+			name = fmt.Sprintf("forgets its %d oldest idempotency keys", i+1)
+		}
+		ticks = append(ticks, newTick(name, func(s *state[Effects[R]]) bool {
+			maps.DeleteFunc(s.Data.Keys, func(_ string, n int) bool { return n <= newest })
+			clear(s.Methods[:min(newest, len(s.Methods))])
+			return true
+		}))
+	}
+	return ticks
 }
 
 // number is the number of a request. Paths show it as "request 1".
@@ -44,17 +56,18 @@ func (n number) String() string { return fmt.Sprint("request ", int(n)) }
 
 // Request performs a request, and returns its number: 1, 2, 3 and so on. If the same request was
 // made before with this idempotency key, it has no effect, and returns the number of the first one.
-// A different request with this key returns ErrKeyUsed, as at Stripe. An empty key is none. The name
-// is shown in paths.
+// Another request or another name with this key returns ErrKeyUsed, as at Stripe. An empty key is
+// none. The name is that of the method or endpoint, and is shown in paths.
 func (e External[R]) Request(ctx context.Context, name, key string, r R) (int, error) {
 	r = value.Clone(r)
 	args := []any{r}
 	if key != "" {
 		args = append(args, "key "+key)
 	}
-	n, err := perform(ctx, e.Fake, name, detached, onData(func(d *Effects[R]) (number, error) {
+	n, err := perform(ctx, e.Fake, name, detached, func(s *state[Effects[R]]) (number, error) {
+		d := &s.Data
 		if n, used := d.Keys[key]; used {
-			if !value.Equal(d.Done[n-1], r) {
+			if !value.Equal(d.Done[n-1], r) || !s.allowsMethod(n, name) {
 				return 0, ErrKeyUsed
 			}
 			return number(n), nil
@@ -62,8 +75,21 @@ func (e External[R]) Request(ctx context.Context, name, key string, r R) (int, e
 		d.Done = slices.Concat(d.Done, []R{r})
 		if key != "" {
 			d.Keys[key] = len(d.Done)
+			s.setMethod(len(d.Done), name)
 		}
 		return number(len(d.Done)), nil
-	}), args...)
+	}, args...)
 	return int(n), err
+}
+
+// allowsMethod reports whether request n has this name, or none: a Call of the user can add requests.
+func (s *state[D]) allowsMethod(n int, name string) bool {
+	return n > len(s.Methods) || s.Methods[n-1] == "" || s.Methods[n-1] == name
+}
+
+func (s *state[D]) setMethod(n int, name string) {
+	for len(s.Methods) < n {
+		s.Methods = append(s.Methods, "")
+	}
+	s.Methods[n-1] = name
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/service/internal/bubble"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rows"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 
@@ -37,13 +38,20 @@ type core struct {
 	fake.Fake
 	host atomic.Pointer[process.Host] // of the current search, or nil
 
+	keepsDeleted bool // set by Queue.Duplicates
+
 	mu   sync.Mutex
 	data any // used outside of a search
 }
 
-// state is all that a fake stores.
+// state is all that a fake stores. Users see only Data. The rest has no maps, which every call would
+// have to copy even if they are empty.
 type state[D any] struct {
 	Data D
+
+	Versions rows.Versions
+	Locks    rows.Locks
+	Methods  []string // of an External: for each request that is Done, its name while it has a key
 }
 
 // NewFake returns a fake with this initial data. The name is shown in paths. Maps that are the data,
@@ -109,7 +117,11 @@ func (f *Fake[D]) any() *core { return f.base }
 // names of the callers in that process, as returned by Caller, start with process. Calls that they
 // have sent can still arrive. OnCrash returns the fake.
 func (f *Fake[D]) OnCrash(do func(data *D, process string)) *Fake[D] {
-	f.base.Crash = func(data any, process string) { do(&data.(*state[D]).Data, process) }
+	f.base.Crash = func(data any, process string) {
+		s := data.(*state[D])
+		s.Locks.Crash(process)
+		do(&s.Data, process)
+	}
 	return f
 }
 

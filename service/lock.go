@@ -15,8 +15,8 @@ func NewLock(name string) Lock { return Lock{NewFake(name, map[string]int{})} }
 
 // Acquire returns the fencing token of a new lease.
 func (l Lock) Acquire(ctx context.Context, lock string) (token int, err error) {
-	return CallExact(ctx, l.Fake, "Acquire", func(newest *map[string]int) (int, error) {
+	return perform(ctx, l.Fake, "Acquire", detached, onData(func(newest *map[string]int) (int, error) {
 		(*newest)[lock]++
 		return (*newest)[lock], nil
-	}, lock)
+	}), lock)
 }

@@ -17,17 +17,17 @@ var ErrEmpty = fake.ErrEmpty
 // queue until it is deleted. Before that, it can become visible again at any time, which costs one
 // of Faults.Timeouts.
 //
-// A job that calls Receive is one turn of a worker's loop. If messages remain when all jobs have
-// ended, the worker continues without faults until the queue is empty: Always properties must hold
-// meanwhile, and AtEnd properties afterwards. If the worker fails, fakes can take a step (Tick) before
-// it tries again. The test fails if a message remains, however often the worker tries.
+// A job that calls Receive is one turn of a worker's loop: it runs again while messages are visible,
+// and each turn can have faults. A message that nobody handles any more becomes visible without a
+// fault. The test fails if a message remains, however often the worker tries.
 type Queue[M any] struct{ *Fake[Messages[M]] }
 
-// Messages is the data of a Queue, in the order of publishing.
+// Messages is the data of a Queue.
 type Messages[M any] struct {
-	Visible []Delivery[M]
-	Hidden  []Delivery[M] // received, but not deleted
+	Visible []Delivery[M] // in the order of delivery
+	Hidden  []Delivery[M] // received, but not deleted; in the order of publishing
 	Last    int           // the number of the last published message
+	Deleted []Delivery[M] // only after Duplicates; in the order of publishing
 }
 
 // Delivery is a received message.
@@ -47,19 +47,60 @@ func NewQueue[M any](name string, bodies ...M) Queue[M] {
 	for _, b := range bodies {
 		q.publish(b)
 	}
-	f := NewFake(name, q).Tick(showsAgain, (*Messages[M]).showAgain)
+	f := NewFake(name, q).addTicks(redeliveries).Caveat(inOrder + ", and none after its Delete (Queue.Duplicates adds that)")
 	f.base.Queue = func(data any) fake.Queue { return backlog[M]{&data.(*state[Messages[M]]).Data} }
 	return Queue[M]{f}
 }
 
-const showsAgain = "makes a message visible again"
+const inOrder = "delivers new messages in the order of publishing"
 
-func (q *Messages[M]) showAgain() bool {
-	if len(q.Hidden) == 0 {
-		return false
+// Duplicates lets the queue deliver any message again after its Delete. SQS and Pub/Sub do that, in
+// particular if the Delete comes after the message has become visible again. Each time costs one of
+// Faults.Timeouts. Call it before the queue is used.
+func (q Queue[M]) Duplicates() Queue[M] {
+	q.base.keepsDeleted = true
+	q.Caveat(inOrder)
+	return q
+}
+
+func redeliveries[M any](s *state[Messages[M]]) (ticks []fake.Tick) {
+	add := func(name string, number int) {
+		ticks = append(ticks, newTick(name, func(s *state[Messages[M]]) bool {
+			d, found := s.Data.take(number)
+			s.Data.Visible = slices.Insert(s.Data.Visible, 0, d)
+			return found
+		}))
 	}
-	q.Visible, q.Hidden = slices.Concat(q.Hidden[:1], q.Visible), q.Hidden[1:]
-	return true
+	for _, d := range s.Data.Hidden {
+		name := "makes a message visible again"
+		if len(s.Data.Hidden) > 1 {
+			name = fmt.Sprintf("makes message %d visible again", d.Number)
+		}
+		add(name, d.Number)
+	}
+	for _, d := range s.Data.Deleted {
+		add(fmt.Sprintf("makes the deleted message %d visible again", d.Number), d.Number)
+	}
+	return ticks
+}
+
+// take removes a message from its list. An empty list becomes nil, so that equal queues are one state.
+func (q *Messages[M]) take(number int) (d Delivery[M], found bool) {
+	for _, list := range []*[]Delivery[M]{&q.Visible, &q.Hidden, &q.Deleted} {
+		i := slices.IndexFunc(*list, func(d Delivery[M]) bool { return d.Number == number })
+		if i >= 0 {
+			d = (*list)[i]
+			*list = slices.Concat((*list)[:i], (*list)[i+1:])
+			return d, true
+		}
+	}
+	return d, false
+}
+
+func insertSorted[M any](list []Delivery[M], d Delivery[M]) []Delivery[M] {
+	list = append(slices.Clip(list), d)
+	slices.SortFunc(list, func(a, b Delivery[M]) int { return a.Number - b.Number })
+	return list
 }
 
 // backlog is what the rules know of a queue.
@@ -83,23 +124,25 @@ func (q Queue[M]) Publish(ctx context.Context, body M) error {
 	return write(ctx, q.Fake, "Publish", func(q *Messages[M]) { q.publish(body) }, body)
 }
 
-// Receive returns the oldest visible message, and hides it. If there is none, it returns ErrEmpty,
+// Receive returns the first visible message, and hides it. If there is none, it returns ErrEmpty,
 // even if hidden messages can become visible again.
 func (q Queue[M]) Receive(ctx context.Context) (Delivery[M], error) {
 	return perform(ctx, q.Fake, "Receive", detached|fake.Receives, onData(func(q *Messages[M]) (Delivery[M], error) {
 		if len(q.Visible) == 0 {
 			return Delivery[M]{}, ErrEmpty
 		}
-		d := q.Visible[0]
-		q.Visible, q.Hidden = q.Visible[1:], append(q.Hidden, d)
+		d, _ := q.take(q.Visible[0].Number)
+		q.Hidden = insertSorted(q.Hidden, d)
 		return d, nil
 	}))
 }
 
-// Delete removes a message that has been processed.
+// Delete removes a message that has been processed, even if another worker has received it meanwhile.
 func (q Queue[M]) Delete(ctx context.Context, number int) error {
-	return write(ctx, q.Fake, "Delete", func(q *Messages[M]) {
-		is := func(d Delivery[M]) bool { return d.Number == number }
-		q.Visible, q.Hidden = slices.DeleteFunc(q.Visible, is), slices.DeleteFunc(q.Hidden, is)
+	return write(ctx, q.Fake, "Delete", func(m *Messages[M]) {
+		d, found := m.take(number)
+		if found && q.base.keepsDeleted {
+			m.Deleted = insertSorted(m.Deleted, d)
+		}
 	}, number)
 }

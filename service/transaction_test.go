@@ -71,3 +71,50 @@ func TestIsolation(t *testing.T) {
 		}
 	}
 }
+
+// A transaction begins, another client writes, and the transaction commits.
+func TestConflicts(t *testing.T) {
+	type transaction = *service.Tx[map[string]int]
+	ctx := t.Context()
+	touch := func(tx transaction) { tx.Touch(tx.Data, "a") }
+	change := func(tx transaction) { tx.Data["a"] = 5 }
+	for _, c := range []struct {
+		name     string
+		level    service.Isolation
+		puts     []int // into row a, which starts at 0
+		work     func(transaction)
+		conflict bool
+		want     int
+	}{
+		{"an equal value overwrites", service.ReadCommitted, []int{1}, touch, false, 0},
+		{"an equal value conflicts", service.Snapshot, []int{1}, touch, true, 1},
+		{"the other writes an equal value", service.Snapshot, []int{0}, change, true, 0},
+		{"the other restores the value", service.Serializable, []int{1, 0}, change, true, 0},
+		{"another row", service.Snapshot, []int{1}, func(tx transaction) { tx.Data["b"] = 1 }, false, 1},
+		{"no writes", service.Serializable, []int{1}, func(transaction) {}, false, 1},
+		{"no other", service.Serializable, nil, change, false, 5},
+	} {
+		db := service.NewTable("db", map[string]int{"a": 0})
+		tx, _ := service.Begin(ctx, db.Fake, c.level)
+		for _, n := range c.puts {
+			db.Put(ctx, "a", n)
+		}
+		c.work(tx)
+		err := tx.Commit(ctx)
+		if errors.Is(err, service.ErrConflict) != c.conflict || db.Data()["a"] != c.want {
+			t.Errorf("%s: %v, with the rows %v", c.name, err, db.Data())
+		}
+	}
+}
+
+// A write stays one if a Read finds that another client has written the same value.
+func TestReadKeepsWrites(t *testing.T) {
+	ctx := t.Context()
+	db := service.NewTable("db", map[string]int{"a": 0})
+	tx, _ := service.Begin(ctx, db.Fake, service.ReadCommitted)
+	tx.Data["a"] = 1
+	err := errors.Join(db.Put(ctx, "a", 1), tx.Read(ctx), db.Put(ctx, "a", 2), tx.Commit(ctx))
+	if err != nil || db.Data()["a"] != 1 {
+		t.Errorf("%v, with the rows %v", err, db.Data())
+	}
+}
