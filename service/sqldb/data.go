@@ -1,12 +1,14 @@
 package sqldb
 
 import (
+	"cmp"
 	"database/sql"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/caulk-go/caulk/service"
 )
@@ -27,10 +29,14 @@ type Transaction struct {
 	Tables Tables // its view
 	Writes bool   // it holds the write lock
 	Stale  bool   // others have committed since it began
-	Broken bool   // it is rolled back, but one of its statements can still arrive
+	Broken bool   // its connection is lost, but a statement can still arrive; also its COMMIT, while it is Dirty
+	Dirty  bool   // it has written rows
 }
 
-var errBroken = errors.New("the connection is broken")
+var (
+	errBroken = errors.New("the connection is broken")
+	errStale  = fmt.Errorf("%w: others have committed since the transaction began", service.ErrConflict)
+)
 
 // execute executes a statement, in a transaction unless s.tx is empty.
 func (d *Data) execute(e *engine, s statement) (Result, error) {
@@ -42,49 +48,94 @@ func (d *Data) execute(e *engine, s statement) (Result, error) {
 	if !open {
 		tx.Tables = d.Tables
 	}
-	after, r, err := e.execute(tx.Tables, s)
-	locks := s.tx != "" && forUpdate.MatchString(s.query)
-	if !tx.Writes && (locks || !after.equal(tx.Tables)) {
-		if tx.Stale {
-			return Result{}, fmt.Errorf("%w: %s", service.ErrConflict, "others have committed since the transaction began")
+	o, err := e.execute(tx.Tables, s, time.Now())
+	if !tx.Writes && (o.wrote || err == nil && e.translate(s.query).locks) {
+		if err := d.lock(&tx); err != nil {
+			return Result{}, err
 		}
-		for _, other := range d.Open {
-			if other.Writes {
-				return Result{}, service.ErrWait
-			}
-		}
-		tx.Writes = true
 	}
-	tx.Tables = after
+	tx.Tables = o.after
+	tx.Dirty = tx.Dirty || o.wrote
 	switch {
-	case s.tx == "" && tx.Writes:
-		d.commit(after)
-	case s.tx != "" && (tx.Writes || s.level == sql.LevelSerializable):
+	case s.tx == "":
+		err = cmp.Or(d.commit(e, tx), err)
+	case tx.Writes || s.level == sql.LevelSerializable:
 		d.Open[s.tx] = tx
 	}
-	return r, err
+	return o.Result, err
 }
 
-// end commits a transaction or rolls it back. If it is broken, one of its statements can still
-// arrive.
-func (d *Data) end(id string, commit, broken bool) {
+// lock gives a transaction the write lock.
+func (d *Data) lock(tx *Transaction) error {
+	if tx.Stale {
+		return errStale
+	}
+	for _, other := range d.Open {
+		if other.Writes {
+			return service.ErrWait
+		}
+	}
+	maps.DeleteFunc(d.Open, func(_ string, other Transaction) bool { return other.Broken && other.Dirty })
+	tx.Writes = true
+	return nil
+}
+
+// disconnect releases the lock of a transaction whose client has gone. A database notices that only
+// after a while, so a COMMIT that was sent can still arrive, until somebody else needs the lock.
+func (d *Data) disconnect(id string) {
 	tx := d.Open[id]
 	delete(d.Open, id)
-	if commit && tx.Writes {
-		d.commit(tx.Tables)
-	}
-	if broken {
-		d.Open[id] = Transaction{Broken: true}
+	if tx.Dirty {
+		d.Open[id] = Transaction{Tables: tx.Tables, Broken: true, Dirty: true}
 	}
 }
 
-func (d *Data) commit(tables Tables) {
-	if tables.equal(d.Tables) {
-		return
+// crash disconnects the transactions of a process.
+func (d *Data) crash(process string) {
+	for _, id := range slices.Sorted(maps.Keys(d.Open)) {
+		if strings.HasPrefix(id, process) {
+			d.disconnect(id)
+		}
 	}
-	d.Tables = tables
-	for id, tx := range d.Open {
-		tx.Stale = !tx.Broken
-		d.Open[id] = tx
+	d.Open[process] = Transaction{Broken: true}
+}
+
+// ending is how a transaction ends.
+type ending string
+
+const (
+	commit     ending = "COMMIT"
+	rollback   ending = "ROLLBACK"
+	disconnect ending = "DISCONNECT"
+)
+
+// end ends a transaction. If it is broken, one of its statements can still arrive.
+func (d *Data) end(e *engine, s statement, how ending) error {
+	switch tx := d.Open[s.tx]; {
+	case s.broken:
+		d.Open[s.tx] = Transaction{Broken: true}
+	case how == disconnect:
+		d.disconnect(s.tx)
+	case how == rollback:
+		delete(d.Open, s.tx)
+	default:
+		delete(d.Open, s.tx)
+		return d.commit(e, tx)
 	}
+	return nil
+}
+
+func (d *Data) commit(e *engine, tx Transaction) error {
+	if !tx.Dirty {
+		return nil
+	}
+	if err := e.checkDeferred(tx.Tables); err != nil {
+		return err
+	}
+	d.Tables = tx.Tables
+	for id, other := range d.Open {
+		other.Stale = !other.Broken
+		d.Open[id] = other
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package sqldb
 
 import (
+	"bytes"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -17,9 +18,20 @@ import (
 type connector struct {
 	db      *DB
 	content Tables // if set, all statements read this content, and are not calls of the fake
+	counter *counter
+}
 
-	mu           sync.Mutex
-	transactions map[string]int // number of transactions of each caller
+// counter numbers the transactions of each caller, in all pools of a process.
+type counter struct {
+	mu   sync.Mutex
+	last map[string]int
+}
+
+func (c *counter) next(caller string) int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.last[caller]++
+	return c.last[caller]
 }
 
 func (c *connector) Connect(context.Context) (driver.Conn, error) { return &conn{connector: c}, nil }
@@ -31,12 +43,13 @@ type conn struct {
 }
 
 type transaction struct {
-	c      *conn
-	ctx    context.Context // of BeginTx
-	id     string
-	number int // for people
-	level  sql.IsolationLevel
-	broken bool // a statement timed out
+	c        *conn
+	ctx      context.Context // of BeginTx
+	id       string
+	number   int // for people
+	level    sql.IsolationLevel
+	readOnly bool
+	broken   bool // a statement got no answer
 }
 
 func (c *conn) Close() error              { return nil }
@@ -53,58 +66,97 @@ func (c *conn) BeginTx(ctx context.Context, o driver.TxOptions) (driver.Tx, erro
 		return nil, fmt.Errorf("sqldb: unsupported isolation level %v: use %v or %v", level, sql.LevelReadCommitted, sql.LevelSerializable)
 	}
 	caller := c.db.Caller(ctx)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.transactions[caller]++
-	number := c.transactions[caller]
-	c.tx = &transaction{c: c, ctx: context.WithoutCancel(ctx), id: fmt.Sprint(caller, " ", number), number: number, level: level}
+	number := c.counter.next(caller)
+	c.tx = &transaction{c: c, ctx: context.WithoutCancel(ctx), id: fmt.Sprint(caller, " ", number), number: number, level: level, readOnly: o.ReadOnly}
 	return c.tx, nil
 }
 
-func (t *transaction) Commit() error   { return t.end(true) }
-func (t *transaction) Rollback() error { return t.end(false) }
-
-// end commits a transaction, or rolls it back. A broken transaction is always rolled back.
-func (t *transaction) end(commit bool) error {
-	t.c.tx = nil
-	name := "ROLLBACK"
-	if commit && !t.broken {
-		name = "COMMIT"
+func (t *transaction) Commit() error {
+	if t.broken {
+		return errors.Join(driver.ErrBadConn, t.end(rollback))
 	}
-	_, err := service.CallExact(t.ctx, t.c.db.Fake, t.callName(name), func(d *Data) (struct{}, error) {
-		d.end(t.id, name == "COMMIT", t.broken)
-		return struct{}{}, nil
-	}, statement{tx: t.id, broken: t.broken})
-	if commit && t.broken {
-		err = errors.Join(driver.ErrBadConn, err)
+	return t.end(commit)
+}
+
+func (t *transaction) Rollback() error { return t.end(rollback) }
+
+// end ends a transaction. Without an answer, it closes the connection, which a fault can only delay.
+func (t *transaction) end(how ending) error {
+	t.c.tx = nil
+	lost, err := t.send(how)
+	for lost && t.c.db.Caller(t.ctx) != "" { // outside of a process, calls fail for ever
+		lost, _ = t.send(disconnect)
 	}
 	return err
+}
+
+// send makes a call that ends the transaction.
+func (t *transaction) send(how ending) (lost bool, err error) {
+	s := statement{tx: t.id, broken: t.broken}
+	_, err = service.CallExact(t.ctx, t.c.db.Fake, t.callName(string(how)), func(d *Data) (struct{}, error) {
+		return struct{}{}, markAnswer(d.end(t.c.db.engine, s, how))
+	}, s)
+	return unmarkAnswer(err)
+}
+
+// answerError is an error of the database. Any other error of a call means that the connection is lost.
+type answerError struct{ error }
+
+func (e answerError) Unwrap() error { return e.error }
+
+func markAnswer(err error) error {
+	if err == nil {
+		return nil
+	}
+	return answerError{err}
+}
+
+func unmarkAnswer(err error) (lost bool, cause error) {
+	if answer, ok := errors.AsType[answerError](err); ok {
+		return false, answer.error
+	}
+	return err != nil, err
 }
 
 func (t *transaction) callName(what string) string { return fmt.Sprintf("tx%d.%s", t.number, what) }
 
 func (c *conn) call(ctx context.Context, query string, args []driver.NamedValue, reads bool) (Result, error) {
 	for i, a := range args {
-		if t, ok := a.Value.(time.Time); ok {
-			args[i].Value = t.Round(0).UTC() // without the monotonic clock
+		switch v := a.Value.(type) {
+		case time.Time:
+			args[i].Value = v.Round(0).UTC() // without the monotonic clock
+		case []byte:
+			args[i].Value = bytes.Clone(v)
 		}
 	}
 	s := statement{query: query, args: args, reads: reads, level: c.db.level}
 	if c.content != nil {
-		_, r, err := c.db.engine.execute(c.content, s)
-		return r, err
+		o, err := c.db.engine.execute(c.content, s, time.Time{})
+		return o.Result, err
 	}
 	name := s.name()
 	if t := c.tx; t != nil {
 		if t.broken {
 			return Result{}, driver.ErrBadConn
 		}
-		if s.tx, name, s.level = t.id, t.callName(name), t.level; c.db.Caller(ctx) == "" || ctx.Done() == nil {
+		name = t.callName(name)
+		s.tx = t.id
+		s.level = t.level
+		s.readOnly = t.readOnly
+		if c.db.Caller(ctx) == "" || ctx.Done() == nil {
 			ctx = t.ctx // the statement has no context of its own
 		}
 	}
-	r, err := service.CallExact(ctx, c.db.Fake, name, func(d *Data) (Result, error) { return d.execute(c.db.engine, s) }, s)
-	if c.tx != nil && (errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil) {
+	call := service.CallExact[Data, Result]
+	if c.db.engine.canReadClock(query) {
+		call = service.Call
+	}
+	r, err := call(ctx, c.db.Fake, name, func(d *Data) (Result, error) {
+		r, err := d.execute(c.db.engine, s)
+		return r, markAnswer(err)
+	}, s)
+	lost, err := unmarkAnswer(err)
+	if c.tx != nil && lost {
 		c.tx.broken = true
 	}
 	return r, err

@@ -13,12 +13,14 @@
 // # Transactions
 //
 // A transaction starts with its first statement. After its first write, it holds the write lock
-// until it ends, and other writers wait. If a process crashes, its transactions are rolled back.
+// until it ends, and other writers wait. It is rolled back if its process crashes, or if a statement
+// gets no answer. A COMMIT without an answer can have succeeded, succeed later, or be lost; the lock
+// is released in each case. A read-only transaction refuses writes.
 //
 // As in SQLite, there is one write lock for the whole database, so two transactions never write at
 // the same time. A database with row locks allows this. So the search finds neither deadlocks
 // between rows, nor errors that occur only if a transaction reads after its own first write and
-// before another writer commits.
+// before another writer commits, such as some lost updates. The verdict says so.
 //
 // Transactions are read committed, the default of PostgreSQL, Oracle and SQL Server, so the search
 // finds lost updates and write skew. With sql.LevelSerializable, or after [DB.Serializable], a
@@ -28,18 +30,18 @@
 // # SQL
 //
 // The dialect is SQLite's, which includes RETURNING, ON CONFLICT and placeholders such as $1. FOR
-// UPDATE at the end of a statement takes the write lock. CURRENT_TIMESTAMP, now() and 'now' are
-// always midnight UTC 2000-01-01. Without ORDER BY, rows are returned in one fixed order, while
-// another database can return them in any order. Statements that call random() or change the schema
-// return errors: the script for New creates the complete schema.
+// UPDATE takes the write lock. Foreign keys are checked if the script for New has PRAGMA
+// foreign_keys = ON. CURRENT_TIMESTAMP, now() and the literal 'now' in a date function read the clock
+// of the service; in the script, it is midnight UTC 2000-01-01. Without ORDER BY, rows are returned in
+// one fixed order, while another database can return them in any order. A statement that calls
+// random() returns an error. One that changes the schema, begins a transaction or sets a savepoint
+// panics: the script creates the complete schema.
 package sqldb
 
 import (
 	"context"
 	"database/sql"
 	"fmt"
-	"maps"
-	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/model"
@@ -53,6 +55,8 @@ type DB struct {
 	level  sql.IsolationLevel // of transactions with the default level
 }
 
+const caveat = "this verdict is SQLite's: its single write lock hides lost updates and deadlocks that a database with row locks can have"
+
 // New returns a database. The script creates the tables and inserts the initial rows. The name is
 // shown in paths.
 func New(name, script string) *DB {
@@ -60,10 +64,7 @@ func New(name, script string) *DB {
 	if err != nil {
 		panic(fmt.Sprintf("sqldb: the script of %s: %v", name, err))
 	}
-	fake := service.NewFake(name, Data{Tables: tables}).OnCrash(func(d *Data, process string) {
-		maps.DeleteFunc(d.Open, func(id string, _ Transaction) bool { return strings.HasPrefix(id, process) })
-		d.Open[process] = Transaction{Broken: true}
-	})
+	fake := service.NewFake(name, Data{Tables: tables}).OnCrash((*Data).crash).Caveat(caveat)
 	return &DB{fake, engine, sql.LevelReadCommitted}
 }
 
@@ -75,10 +76,14 @@ func (db *DB) Serializable() *DB {
 }
 
 // Open returns a connection pool for a service. It is closed when t ends. In a search, Test.New
-// calls it with its t.
+// calls it with its t. Ping and Prepare always succeed.
 func (db *DB) Open(t testing.TB) *sql.DB {
-	pool := sql.OpenDB(&connector{db: db, transactions: map[string]int{}})
-	t.Cleanup(func() { pool.Close() })
+	shared, _ := db.engine.counters.LoadOrStore(t.Context(), &counter{last: map[string]int{}})
+	pool := sql.OpenDB(&connector{db: db, counter: shared.(*counter)})
+	t.Cleanup(func() {
+		db.engine.counters.Delete(t.Context())
+		pool.Close()
+	})
 	return pool
 }
 
@@ -89,7 +94,8 @@ type Row struct {
 	args  []any
 }
 
-// QueryRow queries the committed data in a state of a search, for properties.
+// QueryRow queries the committed data in a state of a search, for properties. The query must not
+// read the clock.
 func (db *DB) QueryRow(v model.View, query string, args ...any) Row {
 	return Row{sql.OpenDB(&connector{db: db, content: db.In(v).Tables}), query, args}
 }

@@ -12,16 +12,16 @@ import (
 // statement determines completely what a call does. It is shown as the name that sqlc gave the query,
 // with the arguments, or as the SQL with the arguments inserted.
 type statement struct {
-	tx     string // the transaction ID; empty outside of transactions
-	query  string
-	args   []driver.NamedValue
-	reads  bool // it returns rows
-	level  sql.IsolationLevel
-	broken bool // the transaction that ends is broken
+	tx       string // the transaction ID; empty outside of transactions
+	query    string
+	args     []driver.NamedValue
+	reads    bool // it returns rows
+	level    sql.IsolationLevel
+	readOnly bool // of the transaction
+	broken   bool // the transaction that ends is broken
 }
 
 var (
-	forUpdate   = regexp.MustCompile(`(?i)\s+FOR\s+UPDATE\s*;?\s*$`)
 	sqlcName    = regexp.MustCompile(`^-- name: (\w+) `)
 	placeholder = regexp.MustCompile(`\?\d*|\$\d+`)
 )

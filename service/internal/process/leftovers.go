@@ -18,7 +18,8 @@ type leftovers struct {
 // RecordMemory records what New returns, for CheckMemory. Call it before any job has run.
 func (h *Host) RecordMemory() {
 	// These types are caulk's own, or lead to them.
-	h.leftovers.walker = heap.New("service.core", "process.Process", "process.constructorT", "sqldb.engine", "sql.DB", "testing.T", "log.Logger", "os.File")
+	h.leftovers.walker = heap.New("service.core", "process.Process", "process.constructorT", "sqldb.engine", "sql.DB", "sql.Stmt", "sql.Conn",
+		"testing.T", "log.Logger", "os.File")
 	h.leftovers.first = h.memory()
 }
 

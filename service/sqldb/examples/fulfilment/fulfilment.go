@@ -1,6 +1,6 @@
 // Package fulfilment is a realistic service: it consumes messages, and has twelve dependencies,
 // SQL, logs, metrics and a background goroutine. It does not import caulk. Its test finds parcels
-// that are sent twice.
+// that are sent twice, and events that are lost.
 package fulfilment
 
 import (
@@ -101,8 +101,15 @@ func (s *Service) Handle(ctx context.Context, m Message) error {
 
 func (s *Service) fulfil(ctx context.Context, log *slog.Logger, id string) error {
 	order, err := s.queries.GetOrder(ctx, id)
-	if err != nil || order.Parcel.Valid {
+	if err != nil {
 		return err
+	}
+	if order.Parcel.Valid {
+		if !s.Flags.Enabled("announce-again") {
+			return nil
+		}
+		// An earlier attempt can have crashed after its COMMIT.
+		return s.announce(ctx, order, order.Parcel.String)
 	}
 	if err := s.Bank.Capture(ctx, order.ID, order.Amount); err != nil {
 		return err
@@ -120,6 +127,11 @@ func (s *Service) fulfil(ctx context.Context, log *slog.Logger, id string) error
 	if err := s.ship(ctx, order, parcel); err != nil {
 		return err
 	}
+	return s.announce(ctx, order, parcel)
+}
+
+// announce tells others about a parcel. It is idempotent.
+func (s *Service) announce(ctx context.Context, order Order, parcel string) error {
 	if err := s.Events.Publish(ctx, order.ID, "shipped"); err != nil {
 		return err
 	}

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/sqldb"
@@ -37,11 +37,11 @@ func (o others) Publish(ctx context.Context, key, event string) error {
 	return err
 }
 
-type flags bool
+type flags []string
 
-func (f flags) Enabled(string) bool { return bool(f) }
+func (f flags) Enabled(flag string) bool { return slices.Contains(f, flag) }
 
-func test(workers int, flag flags) service.Test[*Service] {
+func test(enabled ...string) service.Test[*Service] {
 	db := sqldb.New("db", `
 		CREATE TABLE orders (id TEXT PRIMARY KEY, article TEXT, address TEXT, amount INTEGER, parcel TEXT);
 		CREATE TABLE stock (article TEXT PRIMARY KEY, count INTEGER);
@@ -53,18 +53,24 @@ func test(workers int, flag flags) service.Test[*Service] {
 	return service.Test[*Service]{
 		New: func(t testing.TB) *Service {
 			return New(t.Context(), Config{
-				DB: db.Open(t), Bank: bank, Carrier: carrier, Mail: mail, Events: events, Cache: cache, Flags: flag,
+				DB: db.Open(t), Bank: bank, Carrier: carrier, Mail: mail, Events: events, Cache: cache, Flags: flags(enabled),
 				Log: slog.New(slog.NewTextHandler(t.Output(), nil)), Gauge: func(string, int64) {}, Now: time.Now,
 			})
 		},
 		Fakes: []service.AnyFake{db, bank, carrier, mail, events, cache},
-		Jobs: []service.Job[*Service]{{Name: "order o1", Times: workers, Do: func(ctx context.Context, s *Service) error {
+		Jobs: []service.Job[*Service]{{Name: "order o1", Do: func(ctx context.Context, s *Service) error {
 			return s.Handle(ctx, Message{Topic: "orders", Offset: 7, Value: []byte(`{"order_id": "o1"}`)})
 		}}},
 		Properties: []model.Property{
 			model.Always("one parcel", func(v model.View) error {
 				if n := len(carrier.In(v).Done); n > 1 {
 					return fmt.Errorf("%d parcels are sent for o1", n)
+				}
+				return nil
+			}),
+			model.AtEnd("announced", func(v model.View) error {
+				if len(events.In(v).Done) != 1 || len(mail.In(v).Done) != 1 {
+					return fmt.Errorf("there are %d events and %d mails", len(events.In(v).Done), len(mail.In(v).Done))
 				}
 				return nil
 			}),
@@ -80,8 +86,8 @@ func test(workers int, flag flags) service.Test[*Service] {
 }
 
 // If each attempt uses a new reference, the carrier books twice.
-func TestFulfilment(t *testing.T) {
-	r, story := service.Explore(t, test(1, false))
+func TestParcelSentTwice(t *testing.T) {
+	r, story := service.Explore(t, test("announce-again"))
 	want, err := os.ReadFile("testdata/twice.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -89,10 +95,16 @@ func TestFulfilment(t *testing.T) {
 	if r.Violation == nil || r.Violation.Reason+"\n"+story != string(want) {
 		t.Errorf("%s, %+v\n%s", r.Verdict, r.Violation, story)
 	}
-	t.Logf("found after %d states in %.2f s", r.States, r.Seconds)
-	r, story = service.Explore(t, test(1, true))
-	if r.Verdict != explorer.Holds || !r.Complete {
+}
+
+// After a crash that follows the COMMIT, the next attempt finds the order shipped, and does nothing.
+func TestEventLost(t *testing.T) {
+	r, story := service.Explore(t, test("order-as-reference"))
+	if r.Violation == nil || r.Violation.Property != "announced" {
 		t.Errorf("%s, %+v\n%s", r.Verdict, r.Violation, story)
 	}
-	t.Logf("holds in all %d states, %.2f s", r.States, r.Seconds)
+}
+
+func TestFixed(t *testing.T) {
+	service.Check(t, test("order-as-reference", "announce-again"))
 }
