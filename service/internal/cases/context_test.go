@@ -1,0 +1,137 @@
+package cases
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service"
+)
+
+// A handler answers 202, and works on with the context of the request, which net/http cancels when
+// the handler returns. Retold from mark3labs/mcp-go#248.
+func TestContextEndsWithJob(t *testing.T) {
+	twins(t, "sent", func(fixed bool) plain {
+		users := service.NewTable("users", map[string]string{"u1": "ann@example.org"})
+		mail := service.NewExternal[string]("mail")
+		invite := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			ctx := r.Context()
+			if fixed {
+				ctx = context.WithoutCancel(ctx)
+			}
+			go func() {
+				if address, err := users.Get(ctx, "u1"); err == nil {
+					mail.Request(ctx, "Send", "u1", address)
+				}
+			}()
+			w.WriteHeader(http.StatusAccepted)
+		})
+		post := func(ctx context.Context) error { // as docs/services.md says
+			invite.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, "POST", "/invite", nil))
+			return nil
+		}
+		return plain{
+			Fakes:      fakes{users, mail},
+			Jobs:       jobs{job("invite", post)},
+			Faults:     &service.Faults{},
+			Properties: atEnd("sent", func(v model.View) bool { return len(mail.In(v).Done) == 1 }),
+		}
+	})
+}
+
+// The deferred release uses the context of the request. If the caller gives up during the work, the
+// lock stays. Retold from authgear/authgear-server#5721 and googleforgames/open-match#1578.
+func TestCallerCancels(t *testing.T) {
+	twins(t, "released", func(fixed bool) plain {
+		locks := service.NewTable("locks", map[string]bool{})
+		pdf := service.NewExternal[string]("pdf")
+		export := func(ctx context.Context) error {
+			if err := locks.Insert(ctx, "export", true); err != nil {
+				return err
+			}
+			defer func() {
+				if fixed {
+					ctx = context.WithoutCancel(ctx)
+				}
+				if err := locks.Delete(ctx, "export"); err != nil {
+					locks.Delete(ctx, "export")
+				}
+			}()
+			_, err := pdf.Request(ctx, "Render", "", "report")
+			return err
+		}
+		return plain{
+			Fakes:      fakes{locks, pdf},
+			Jobs:       jobs{request("export", export)},
+			Faults:     &service.Faults{Cancels: 1},
+			Properties: atEnd("released", func(v model.View) bool { return len(pdf.In(v).Done) == 0 || len(locks.In(v)) == 0 }),
+		}
+	})
+}
+
+// A job cancels the server's context, as SIGTERM does. The transfer must not stop halfway.
+func TestShutdownCancels(t *testing.T) {
+	type server struct {
+		ctx  context.Context
+		stop context.CancelFunc
+	}
+	twins(t, "balanced", func(fixed bool) service.Test[*server] {
+		entries := service.NewTable("entries", map[string]int{})
+		transfer := func(_ context.Context, s *server) error {
+			ctx := s.ctx
+			if ctx.Err() != nil {
+				return nil
+			}
+			if fixed {
+				ctx = context.WithoutCancel(ctx)
+			}
+			if err := entries.Put(ctx, "debit", -10); err != nil {
+				return err
+			}
+			return entries.Put(ctx, "credit", 10)
+		}
+		return service.Test[*server]{
+			OneProcess: true,
+			Faults:     &service.Faults{},
+			Fakes:      fakes{entries},
+			New: func(t testing.TB) *server {
+				ctx, stop := context.WithCancel(t.Context())
+				return &server{ctx, stop}
+			},
+			Jobs: []service.Job[*server]{
+				{Name: "transfer", Do: transfer},
+				{Name: "SIGTERM", Do: func(_ context.Context, s *server) error {
+					s.stop()
+					return nil
+				}},
+			},
+			Properties: atEnd("balanced", func(v model.View) bool { return len(entries.In(v)) != 1 }),
+		}
+	})
+}
+
+// Methods without a context, in the goroutine of the job.
+func TestCallWithoutContext(t *testing.T) {
+	twins(t, "once", func(fixed bool) plain {
+		bank := service.NewExternal[int]("bank")
+		charge := func(key string) error {
+			_, err := bank.Request(context.Background(), "Charge", key, 10)
+			return err
+		}
+		pay := func(context.Context) error {
+			if fixed {
+				return charge("o1")
+			}
+			return charge(uuid.NewString())
+		}
+		return plain{
+			Fakes:      fakes{bank},
+			Jobs:       jobs{job("pay", pay)},
+			Properties: atEnd("once", func(v model.View) bool { return len(bank.In(v).Done) == 1 }),
+		}
+	})
+}
