@@ -41,6 +41,7 @@ type translation struct {
 	sql        string
 	words      []string // the tokens of the original in lower case, without comments
 	readsClock bool
+	bindsDate  bool // a placeholder is an argument of a date function
 	isRandom   bool
 	locks      bool // it had FOR UPDATE
 }
@@ -96,6 +97,8 @@ func translate(query string) *translation {
 			readClock(i, i, "caulk_now()")
 		case isDate && word == "'subsec'" && i == start+1:
 			readClock(i, i, "caulk_now(), 'subsec'")
+		case isDate && strings.ContainsAny(word[:1], "?$:@"):
+			t.bindsDate = true
 		case word != ")":
 		case function == "now" && i == start+1:
 			readClock(start-1, i, "(now())") // DEFAULT needs the parentheses
@@ -110,4 +113,9 @@ func translate(query string) *translation {
 	}
 	t.sql += query[copied:]
 	return t
+}
+
+func isNow(arg driver.NamedValue) bool {
+	text, _ := arg.Value.(string)
+	return strings.EqualFold(text, "now")
 }

@@ -61,6 +61,7 @@ var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
 var (
 	errRandom     = errors.New("sqldb: random() differs in each replay: create random numbers in the service, with crypto/rand")
+	errBoundNow   = errors.New(`sqldb: with the argument "now", a date function reads the real clock: write 'now' in the SQL`)
 	errForeignKey = errors.New("FOREIGN KEY constraint failed")
 	errReadOnly   = errors.New("cannot execute SELECT FOR UPDATE in a read-only transaction")
 )
@@ -130,6 +131,8 @@ func (e *engine) execute(content Tables, s statement, now time.Time) (o outcome,
 	switch {
 	case t.isRandom:
 		return o, errRandom
+	case t.bindsDate && slices.ContainsFunc(s.args, isNow):
+		return o, errBoundNow
 	case t.locks && s.readOnly:
 		return o, errReadOnly
 	case slices.Contains([]string{"begin", "commit", "end", "rollback", "savepoint", "release"}, t.word(0)):

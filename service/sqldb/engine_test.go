@@ -63,6 +63,9 @@ func TestClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		pool := db.Open(t)
 		time.Sleep(25 * time.Hour)
+		if _, err := pool.Exec("SELECT date(?)", "now"); err == nil {
+			t.Error("an argument reads the real clock")
+		}
 		for query, want := range map[string]string{
 			"INSERT INTO log DEFAULT VALUES RETURNING a":     "2000-01-02 01:00:00",
 			"INSERT INTO log DEFAULT VALUES RETURNING b":     "2000-01-02 01:00:00",
