@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/service"
 )
 
@@ -82,6 +84,34 @@ func TestLocksAreReleased(t *testing.T) {
 		return tx.Lock(ctx, tx.Data, "a")
 	}
 	checkEnd(t, explorer.Holds, db.Fake, service.Faults{}, rowIs("a", 1), add, forget)
+}
+
+// Two workers with deadlines count one visit. A lock in one table guards a row of another.
+func TestLockWithDeadline(t *testing.T) {
+	longtest.Require(t)
+	db := service.NewFake("db", hospital{OnCall: map[string]bool{"ann": true}})
+	visit := func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+		defer cancel()
+		tx, err := service.Begin(ctx, db, service.ReadCommitted)
+		if err != nil {
+			return err
+		}
+		defer tx.Rollback(ctx)
+		if err := tx.Lock(ctx, tx.Data.OnCall, "ann"); err != nil || !tx.Data.OnCall["ann"] {
+			return err
+		}
+		if err := tx.Read(ctx); err != nil {
+			return err
+		}
+		tx.Data.OnCall["ann"] = false
+		tx.Data.Visits["ann"]++
+		return tx.Commit(ctx)
+	}
+	once := func(h hospital) bool { return h.Visits["ann"] == 1 }
+	for _, faults := range []service.Faults{{Crashes: 1}, {Timeouts: 1}, {Cancels: 1}} {
+		checkEnd(t, explorer.Holds, db, faults, once, visit, visit)
+	}
 }
 
 // The commit of the first attempt arrives after the second has read the row without a lock.
