@@ -47,7 +47,7 @@ func notes(t *search.Test, r *search.Result) []string {
 	case r.Report.Verdict == explorer.Violated: // something was never reached
 		return append(jobErrors(r, true), "If this error is a correct result, return nil from Do.")
 	case !r.Report.Complete:
-		return []string{progressNote(r)}
+		return []string{progressNote(t, r)}
 	}
 	lines := []string{timeNote(t, r), "not explored: " + strings.Join(unexplored(t, r), "; ")}
 	for _, f := range t.Host.Fakes {
@@ -71,13 +71,13 @@ func violationNotes(r *search.Result) []string {
 	if r.Met&rules.LoopParked != 0 {
 		lines = append(lines, "note: after some turns, a loop was held in its call while time passed")
 	}
-	if r.Clock == rules.FineClock {
+	if r.InstantCalls {
 		lines = append(lines, "note: calls take no time, so the clock can read the same before and after one")
 	}
 	return lines
 }
 
-func progressNote(r *search.Result) string {
+func progressNote(t *search.Test, r *search.Result) string {
 	text := "the search without faults was not finished"
 	switch {
 	case r.Checked == 0:
@@ -88,6 +88,9 @@ func progressNote(r *search.Result) string {
 	text += "; " + r.Largest
 	if r.Clock == rules.FineClock {
 		text += ", and each time that the service can read makes new ones"
+	}
+	if len(t.Host.Jobs[0]) > 1 {
+		text += "; if the jobs share no memory, remove OneProcess"
 	}
 	return text
 }
@@ -122,6 +125,7 @@ func unexplored(t *search.Test, r *search.Result) []string {
 	}{
 		{t.Faults.Cancels == 0, "callers that cancel"},
 		{r.Clock != rules.NoClock && len(t.Host.Jobs) > 1, "clock skew"},
+		{r.Sampled, "some combinations of what the functions of calls assign to their callers' variables (CallExact or Test.ReadsClock avoids this)"},
 		{r.Met&rules.MutexStoppedClock != 0, "a timer or context that expires while a goroutine waits for a mutex"},
 		{r.Met&rules.LoopParked != 0, fmt.Sprintf("most turns of a loop after its first %d idle or %d busy ones (%d while a job runs)", rules.IdleTurns, rules.BusyTurns, rules.PatientTurns)},
 		{r.Met&rules.LoopWithoutFaults != 0, "faults in later turns of a loop that changes nothing"},

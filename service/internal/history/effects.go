@@ -73,7 +73,7 @@ func (t *Table) evaluate(n *Node, c *process.Call, data *fake.Data) (o Outcome) 
 	t.effects.probed[c.Operation]++
 	if t.effects.probed[c.Operation] <= probes && o.Failure == nil {
 		var later fake.Effect
-		stuck := t.at(n, func(p *process.Process) { later, _ = p.Evaluate(c, data, n.Now+25*time.Hour+Skew) })
+		stuck := t.at(n, func(p *process.Process) { later, _ = p.Evaluate(c, data, n.Now+time.Hour+Skew) })
 		t.liveAt = nil
 		if !stuck && t.err == nil && !later.Resembles(o.Effect) {
 			t.Host.Distrust(c.Operation)

@@ -15,15 +15,16 @@ import (
 
 // owner is an attempt at a job, or New, with all goroutines that it starts.
 type owner struct {
-	p        *Process
-	job      int
-	try      int // number of earlier attempts at the job in this process
-	label    bubble.Label
-	cancel   func()
-	response any
-	noticed  bool // settle has seen that it has returned
-	open     int  // number of open calls
-	calls    int  // number of calls since time has last passed
+	p         *Process
+	job       int
+	try       int // number of earlier attempts at the job in this process
+	label     bubble.Label
+	cancel    func()
+	response  any
+	noticed   bool // settle has seen that it has returned
+	open      int  // number of open calls
+	conflicts int  // number of answers with ErrConflict
+	calls     int  // number of calls since time has last passed
 }
 
 type ownerKey struct{}
@@ -106,7 +107,7 @@ func (p *Process) start(in Input) {
 	}
 	o := &owner{p: p, job: Background}
 	p.ctx, p.cancel = context.WithCancel(context.WithValue(context.Background(), ownerKey{}, o))
-	p.spawn(o, func() {
+	o.spawn(func() {
 		service := h.New(constructorT{p.bubble.T, p})
 		h.mu.Lock()
 		defer h.mu.Unlock()
@@ -125,7 +126,7 @@ func (p *Process) begin(job int) {
 	o.cancel = cancel
 	p.attempts[job] = o
 	p.status.Jobs[job] = Attempt{Running: true}
-	p.spawn(o, func() { o.finish(p.host.Jobs[p.boot.Job][job].Do(ctx, p.service)) })
+	o.spawn(func() { o.finish(p.host.Jobs[p.boot.Job][job].Do(ctx, p.service)) })
 }
 
 // finish records what an attempt has returned.
@@ -162,7 +163,8 @@ func (p *Process) cancelAttempt(job int) {
 }
 
 // spawn runs user code in a new goroutine.
-func (p *Process) spawn(o *owner, f func()) {
+func (o *owner) spawn(f func()) {
+	p := o.p
 	h := p.host
 	p.owners = append(p.owners, o)
 	go func() {

@@ -3,6 +3,7 @@ package process
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -56,7 +57,7 @@ func (h *Host) Call(ctx context.Context, r *fake.Request) (any, error) {
 	case c.err != nil:
 		return nil, c.err
 	}
-	return p.answerAtEnd(r)
+	return p.ending.answer(r)
 }
 
 // send registers a call and sets its channel, unless its context has ended or the process is ending.
@@ -73,8 +74,7 @@ func (p *Process) send(c *call) {
 	}
 	c.owner.calls++
 	if c.owner.calls > maxCalls {
-		p.failLocked(&Failure{Refused, fmt.Sprintf("%s makes more than %d calls without a pause%s: "+
-			"let a loop that waits for an event sleep between its turns, and end when its context does", c.owner.name(), maxCalls, bubble.Line())})
+		p.failLocked(c.owner.endless())
 		c.err = nil // it blocks, even if it ignores its context
 	}
 	if c.err != nil {
@@ -89,6 +89,16 @@ func (p *Process) send(c *call) {
 	c.owner.open++
 	p.fresh = append(p.fresh, c)
 	p.clock.wakeUp()
+}
+
+// endless returns the failure of an owner that makes too many calls.
+func (o *owner) endless() *Failure {
+	const manyConflicts = 10
+	if o.conflicts >= manyConflicts {
+		return &Failure{Ends, fmt.Sprintf("%s tries again after %d conflicts, without a pause and without an end%s", o.name(), o.conflicts, bubble.Line())}
+	}
+	return &Failure{Refused, fmt.Sprintf("%s makes more than %d calls without a pause%s: "+
+		"let a loop that waits for an event sleep between its turns, and end when its context does", o.name(), maxCalls, bubble.Line())}
 }
 
 // operation identifies a request by its arguments as they are now.
@@ -194,6 +204,9 @@ func (p *Process) reply(c *call, in Input) {
 	case in.Answer != nil:
 		c.answer, c.err = in.Answer, in.Answer.Err
 		p.seen[c.Fake] = in.Answer.Data
+	}
+	if errors.Is(c.err, fake.ErrConflict) {
+		c.owner.conflicts++
 	}
 	c.owner.open--
 	p.open = slices.DeleteFunc(p.open, func(other *call) bool { return other == c })

@@ -21,6 +21,7 @@ import (
 
 // ending is the state of a process that is being ended.
 type ending struct {
+	p         *Process
 	callsLeft int
 
 	mu   sync.Mutex
@@ -40,7 +41,8 @@ func (h *Host) endCurrent() {
 	if p == nil {
 		return
 	}
-	clean, err := p.bubble.Close(p.end)
+	e := &ending{p: p, callsLeft: 2 * maxCalls, data: make([]any, len(h.Fakes))}
+	clean, err := p.bubble.Close(e.run)
 	h.current.Store(nil)
 	h.Refuse(err)
 	if !clean {
@@ -57,20 +59,21 @@ func (h *Host) leak() {
 	}
 }
 
-func (p *Process) end() {
+func (e *ending) run() {
+	p := e.p
 	h := p.host
 	h.mu.Lock()
-	p.ending = &ending{callsLeft: 2 * maxCalls, data: make([]any, len(h.Fakes))}
+	p.ending = e
 	calls := slices.Concat(p.open, p.fresh)
 	isBusy := len(calls) > 0 || slices.ContainsFunc(p.status.Jobs, func(a Attempt) bool { return a.Running })
 	h.mu.Unlock()
 	for _, c := range calls {
 		close(c.done)
-		p.letRun()
+		e.letRun()
 	}
 	p.cancel()
 	h.mu.Lock()
-	p.ending.callsLeft = maxCalls / 4
+	e.callsLeft = maxCalls / 4
 	cleanups := p.cleanups
 	h.mu.Unlock()
 	if len(cleanups) > 0 {
@@ -84,7 +87,7 @@ func (p *Process) end() {
 			}
 		}()
 	}
-	p.letRun()
+	e.letRun()
 
 	// Goroutines that sleep can still end. If many have not, they have tickers, which make sleeping slow.
 	const ownGoroutines, patience = 3, 20
@@ -98,17 +101,17 @@ func (p *Process) end() {
 
 // letRun waits until the goroutines of an ending process have blocked. Nothing depends on it but the
 // reports of the race detector.
-func (p *Process) letRun() {
-	if p.clock.careful {
+func (e *ending) letRun() {
+	if e.p.clock.careful {
 		bubble.Yield()
 	} else {
 		synctest.Wait()
 	}
 }
 
-// answerAtEnd answers a call of a process that is being ended.
-func (p *Process) answerAtEnd(r *fake.Request) (any, error) {
-	e := p.ending
+// answer answers a call of a process that is being ended.
+func (e *ending) answer(r *fake.Request) (any, error) {
+	p := e.p
 	index := slices.Index(p.host.Fakes, r.Fake)
 	e.mu.Lock()
 	data := e.data[index]

@@ -41,11 +41,12 @@ type Host struct {
 	// AfterInput is called after each input, outside the bubble. It can be nil.
 	AfterInput func()
 
-	current   atomic.Pointer[Process]
-	leaks     int  // processes whose goroutines have not all ended
-	mutexes   bool // goroutines have waited for mutexes, so synctest.Wait cannot be used
-	cautious  int  // so many more inputs are run as if mutexes were set
-	leftovers leftovers
+	current    atomic.Pointer[Process]
+	leaks      int   // processes whose goroutines have not all ended
+	mutexes    bool  // goroutines have waited for mutexes, so synctest.Wait cannot be used
+	cautious   int   // so many more inputs are run as if mutexes were set
+	background *bool // see HasBackground
+	leftovers  leftovers
 
 	mu      sync.Mutex // guards the following, the current process and its catalog
 	habits  Habits
@@ -133,6 +134,20 @@ func (h *Host) Err() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.refusal
+}
+
+// HasBackground reports whether New leaves goroutines behind that wait for timers or channels.
+func (h *Host) HasBackground() bool {
+	if h.background == nil {
+		var blocked bubble.Blocked
+		p := h.Start(NewCatalog(false))
+		p.Run(func() {
+			p.Apply(Input{Kind: Boot}, nil)
+			blocked, _ = bubble.Settle()
+		})
+		h.background = new(blocked.Waiting > 0)
+	}
+	return *h.background
 }
 
 // InNew reports whether the caller is a process whose New has not returned.

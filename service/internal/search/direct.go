@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
@@ -159,6 +160,18 @@ func (r *round) violates(moves []rules.Move, property string) (*execution, error
 // story tells the execution. It shows the time if that can matter.
 func (e *execution) story(clock rules.Clock) string {
 	return story.Tell(e.rules, e.moves, clock != rules.NoClock)
+}
+
+// readsClock reports whether a microsecond before each answer would change the execution.
+func (e *execution) readsClock() bool {
+	return slices.ContainsFunc(e.states[len(e.moves)].Processes, func(p rules.Process) bool {
+		return e.rules.Table.Notices(p.Node, func(n *history.Node) time.Duration {
+			if n == nil || n.Input.Kind != process.Answer {
+				return 0
+			}
+			return time.Microsecond
+		})
+	})
 }
 
 // witness returns the witness of a property as a path of Test.System.

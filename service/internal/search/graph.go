@@ -24,6 +24,10 @@ type graph struct {
 	expand func(s *rules.State, yield successorFunc)
 	named  bool // states and moves have names for people, which costs time and memory
 
+	// ordered expands the first vertices in the order of their numbers, instead of the explorer's. Of equally
+	// short paths, it then shows the one in which the first jobs move first.
+	ordered bool
+
 	mu        sync.Mutex
 	numbers   map[string]uint32
 	vertices  []vertex
@@ -83,6 +87,10 @@ func (g *graph) edges(n uint32) []uint32 {
 	s := g.vertices[n].state
 	if s == nil {
 		return g.vertices[n].edges
+	}
+	const first = 128
+	if g.ordered && n > 0 && n < first {
+		g.edges(n - 1)
 	}
 	edges := make([]uint32, 0, 4)
 	g.expand(s, func(moves []rules.Move, next *rules.State) {

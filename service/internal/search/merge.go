@@ -26,6 +26,7 @@ type classes struct {
 	rules   *rules.Rules
 	enabled bool
 	probes  bool   // plans can be samples
+	sampled bool   // the last one was, and functions of calls have seen data in it
 	edges   []edge // by the ID of a child of a representative, or of a root
 	known   map[look]*history.Node
 

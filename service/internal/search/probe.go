@@ -1,6 +1,7 @@
 package search
 
 import (
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/history"
@@ -17,11 +18,14 @@ import (
 
 // prober probes the histories of one table.
 type prober struct {
-	rules  *rules.Rules
-	probed map[*history.Node]bool
+	rules   *rules.Rules
+	tickers bool // New starts goroutines, which can make a long sleep slow
+	probed  map[*history.Node]bool
 }
 
-func newProber(r *rules.Rules) *prober { return &prober{r, map[*history.Node]bool{}} }
+func newProber(r *rules.Rules) *prober {
+	return &prober{rules: r, tickers: r.Table.Host.HasBackground(), probed: map[*history.Node]bool{}}
+}
 
 // probe reports whether some history notices the time that the clock of the rules leaves out.
 func (p *prober) probe(leaves []leaf, poll func() error) (notices bool, err error) {
@@ -48,6 +52,9 @@ func (p *prober) probe(leaves []leaf, poll func() error) (notices bool, err erro
 }
 
 func (p *prober) notices(l leaf) bool {
+	if !l.covers && l.Input.Data != nil { // other paths continue from its parent
+		return false
+	}
 	defer func() {
 		for n := l.Node; n != nil && !p.probed[n]; n = n.Parent {
 			p.probed[n] = true
@@ -63,13 +70,13 @@ func (p *prober) notices(l leaf) bool {
 	case rules.CoarseClock:
 		return (l.covers || p.rules.MaxFaults == 0) && table.Notices(l.Node, microsecond)
 	}
-	for i, rung := range p.rules.Ladder {
-		isLongest := i == len(p.rules.Ladder)-1
-		if (l.covers || isLongest) && table.Notices(l.Node, p.delays(rung)) {
-			return true
-		}
+	rungs := p.rules.Ladder
+	if !l.covers && p.tickers {
+		rungs = []time.Duration{time.Hour}
+	} else if !l.covers {
+		rungs = rungs[len(rungs)-1:]
 	}
-	return false
+	return slices.ContainsFunc(rungs, func(rung time.Duration) bool { return table.Notices(l.Node, p.delays(rung)) })
 }
 
 func microsecond(n *history.Node) time.Duration {

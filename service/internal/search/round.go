@@ -84,6 +84,7 @@ func (r *round) explore() (*explorer.Report, error) {
 	defer cancel()
 	r.abort = cancel
 	r.graph = newGraph(r.rules, &r.keys, r.expand, r.options.Graph != explorer.NoGraph)
+	r.graph.ordered = r.options.Search == explorer.BFS && !r.options.KeepGoing
 	r.graph.add(r.start())
 
 	o := r.judge.options(r.options)
@@ -132,6 +133,9 @@ func (r *round) successors(s *rules.State, path []rules.Move, yield successorFun
 	}
 	memory := r.scratch[depth]
 	memory.moves = r.rules.Moves(memory.moves[:0], s)
+	if depth > 0 { // of equally short paths, the first is shown, and a crash is the easiest fault to follow
+		slices.SortStableFunc(memory.moves, func(a, b rules.Move) int { return flags(b.Kind == rules.Crash) - flags(a.Kind == rules.Crash) })
+	}
 	path = append(path, rules.Move{})
 	for _, m := range memory.moves {
 		if local >= 0 && m.Process != local || m.Kind == rules.Stall && r.stallsAreIdle() {

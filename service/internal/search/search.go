@@ -50,13 +50,15 @@ type Result struct {
 	Report *explorer.Report // the counts are those of the last round; its paths are paths of Test.System
 	Story  string           // of the violation
 
-	Checked    int         // there is no violation with so many faults; -1: no round is complete
-	Clock      rules.Clock // of the last round
-	Met        rules.Cases
-	Concurrent bool       // a process has several jobs, or has had several open calls
-	Errors     []JobError // with which jobs have ended, sorted
-	Unread     []string   // the properties that have read nothing
-	Largest    string     // what has the most different states
+	Checked      int         // there is no violation with so many faults; -1: no round is complete
+	Clock        rules.Clock // of the last round
+	Met          rules.Cases
+	Concurrent   bool       // a process has several jobs, or has had several open calls
+	Errors       []JobError // with which jobs have ended, sorted
+	Unread       []string   // the properties that have read nothing
+	Sampled      bool       // what the functions of calls tell their callers was probed: see filter.go
+	InstantCalls bool       // the path of the violation would differ if calls took time
+	Largest      string     // what has the most different states
 }
 
 // JobError is an error that is the result of a job.

@@ -51,7 +51,11 @@ func Tell(r *rules.Rules, moves []rules.Move, showsTime bool) string {
 	}
 	for i, p := range s.Processes {
 		if p.Failure != nil && p.Failure.Property == process.NoPanic {
-			t.add(ProcessName(r.Table.Host, i), "panics")
+			who := ProcessName(r.Table.Host, i)
+			if !p.Built {
+				who = "New"
+			}
+			t.add(who, "panics")
 		}
 	}
 	if len(t.lines) == 0 {
