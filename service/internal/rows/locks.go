@@ -30,8 +30,8 @@ type session struct {
 
 	// The database notices a lost client only after a while, and until then a commit can still arrive. The
 	// latest possible moment covers all others: it is when somebody needs one of the locks.
-	lost bool
-	closed  bool // it stays, so that its late calls do not reach a new session with its name
+	lost   bool
+	closed bool // it stays, so that its late calls do not reach a new session with its name
 }
 
 // Open starts a session, and returns its name, which starts with that of the caller.

@@ -106,11 +106,11 @@ func (e *execution) judge(j *judge, property string) (*explorer.Report, error) {
 	return explorer.Explore(context.Background(), g.system(j), j.options(explorer.Options{Properties: []string{property}}))
 }
 
-// unfold returns the moves of one of the explorer's paths. The graph keeps only one of several
+// unfold returns the moves of a path of vertices. The graph keeps only one of several
 // symmetric states, so it looks for the moves anew.
-func (r *round) unfold(path []trace.Step) (all []rules.Move, last *rules.State) {
+func (r *round) unfold(path []uint32) (all []rules.Move, last *rules.State) {
 	last = r.start()
-	for _, vertex := range r.graph.follow(path) {
+	for _, vertex := range path {
 		from := last
 		r.successors(from, nil, func(moves []rules.Move, next *rules.State) {
 			if n, known := r.graph.numbers[string(r.keys.of(next))]; known && n == vertex && last == from {
@@ -124,10 +124,14 @@ func (r *round) unfold(path []trace.Step) (all []rules.Move, last *rules.State) 
 
 // confirm executes the path of a violation directly. It returns nil if nothing is violated then.
 func (r *round) confirm(v *explorer.Violation) (*execution, error) {
-	if len(r.graph.follow(v.Path)) < len(v.Path) {
+	path := r.graph.follow(v.Path)
+	if len(path) < len(v.Path) {
 		return nil, errors.New("this is a bug in caulk, please report it: " + v.Reason)
 	}
-	moves, _ := r.unfold(v.Path)
+	if first, known := r.graph.violations[v.Property]; known {
+		path = r.graph.firstPath(first)
+	}
+	moves, _ := r.unfold(path)
 	e, err := r.violates(moves, v.Property)
 	if e == nil || err != nil {
 		return nil, err
@@ -176,7 +180,7 @@ func (e *execution) readsClock() bool {
 
 // witness returns the witness of a property as a path of Test.System.
 func (r *round) witness(p explorer.PropertyReport) ([]trace.Step, error) {
-	moves, last := r.unfold(p.Witness)
+	moves, last := r.unfold(r.graph.follow(p.Witness))
 	job := slices.IndexFunc(r.Jobs, func(j rules.JobSpec) bool { return succeeds(j) == p.Name })
 	for other := 0; job >= 0 && !last.Jobs[job].Succeeded() && other < len(r.Jobs); other++ {
 		if r.Jobs[other].Group == r.Jobs[job].Group && last.Jobs[other].Succeeded() {

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -25,8 +26,9 @@ type graph struct {
 	named  bool // states and moves have names for people, which costs time and memory
 
 	// ordered expands the first vertices in the order of their numbers, instead of the explorer's. Of equally
-	// short paths, it then shows the one in which the first jobs move first.
-	ordered bool
+	// short paths to a violation, the first is then the one in which the first jobs move first.
+	ordered    bool
+	violations map[string]uint32 // the first of each Always property, if ordered
 
 	mu        sync.Mutex
 	numbers   map[string]uint32
@@ -44,12 +46,13 @@ type vertex struct {
 	snapshot  *snapshot
 	failure   *process.Failure
 	succeeded uint64 // a bit for each job
+	parent    uint32 // from which it was first reached
 	over      bool
 }
 
 func newGraph(r *rules.Rules, keys *keyer, expand func(*rules.State, successorFunc), named bool) *graph {
 	return &graph{
-		rules: r, keys: keys, expand: expand, named: named,
+		rules: r, keys: keys, expand: expand, named: named, violations: map[string]uint32{},
 		numbers: map[string]uint32{}, snapshots: map[string]*snapshot{}, names: map[uint32][]string{}, unforced: map[string]bool{},
 	}
 }
@@ -94,7 +97,11 @@ func (g *graph) edges(n uint32) []uint32 {
 	}
 	edges := make([]uint32, 0, 4)
 	g.expand(s, func(moves []rules.Move, next *rules.State) {
+		known := len(g.vertices)
 		to := g.add(next)
+		if int(to) == known {
+			g.vertices[to].parent = n
+		}
 		if g.named {
 			g.addName(n, story.Name(g.rules, s, moves[0], next))
 		}
@@ -143,79 +150,35 @@ func (g *graph) follow(path []trace.Step) (vertices []uint32) {
 	return vertices
 }
 
+// firstPath returns the vertices after each step of the path on which a vertex was first reached.
+func (g *graph) firstPath(n uint32) (vertices []uint32) {
+	for ; n > 0; n = g.vertices[n].parent {
+		vertices = append(vertices, n)
+	}
+	slices.Reverse(vertices)
+	return vertices
+}
+
+// recordViolations makes an Always property record the first vertex that violates it.
+func (g *graph) recordViolations(p model.Property) model.Property {
+	check := p.Check
+	if p.Kind != model.KindAlways || check == nil || !g.ordered {
+		return p
+	}
+	p.Check = func(v model.View) error {
+		err := check(v)
+		if err != nil {
+			n := v.State(1).(uint32)
+			g.violations[p.Name] = min(n, cmp.Or(g.violations[p.Name], n))
+		}
+		return err
+	}
+	return p
+}
+
 func (g *graph) vertexOf(v model.View) vertex {
 	n := v.State(1).(uint32)
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.vertices[n]
-}
-
-// system returns the graph as a system. Its start is the first state that was added.
-func (g *graph) system(j *judge) model.System {
-	class := func(m model.Move) string {
-		g.mu.Lock()
-		defer g.mu.Unlock()
-		if g.unforced[m.Action] {
-			return ""
-		}
-		return "any move"
-	}
-	return model.System{
-		Agents:     []model.Node{node{model.Named("service", model.Of(agent{g})), g}},
-		Properties: j.properties(g),
-		Fairness:   []model.Fairness{{Class: class}},
-	}
-}
-
-// agent has the methods that every agent needs.
-type agent struct{ g *graph }
-
-type messages = []model.Message[struct{}]
-
-func (agent) Fresh(model.ID, []model.ID, int) (uint32, messages) { return 0, nil }
-
-func (agent) Receive(n uint32, _ model.Message[struct{}]) (uint32, messages) { return n, nil }
-
-// Actions only announces that there are some: node lists them.
-func (agent) Actions() []model.Action[uint32, struct{}] {
-	return []model.Action[uint32, struct{}]{{Name: "move", Do: func(n uint32) (uint32, messages, bool) { return n, nil, false }}}
-}
-
-func (a agent) Label(n uint32) string {
-	if !a.g.named {
-		return ""
-	}
-	a.g.mu.Lock()
-	defer a.g.mu.Unlock()
-	return a.g.labels[n]
-}
-
-// Present returns the data of the fakes, by their names.
-func (a agent) Present(n uint32) any {
-	a.g.mu.Lock()
-	defer a.g.mu.Unlock()
-	data := map[string]any{}
-	for i, f := range a.g.rules.Table.Host.Fakes {
-		data[f.Name] = f.Present(a.g.vertices[n].snapshot.data[i].Value)
-	}
-	return data
-}
-
-// node is the agent with its moves.
-type node struct {
-	model.Node
-	g *graph
-}
-
-// ListOutcomes is called by package model in place of the actions.
-func (n node) ListOutcomes(at model.Site, l model.Local) []model.Outcome {
-	n.g.mu.Lock()
-	defer n.g.mu.Unlock()
-	from := l.State.(uint32)
-	outcomes := at.Buffer[:0]
-	for i, to := range n.g.edges(from) {
-		move := model.Move{Kind: model.Act, Action: n.g.name(from, i), From: at.Self, To: at.Self}
-		outcomes = append(outcomes, model.Outcome{Move: move, Next: model.Local{State: to}})
-	}
-	return outcomes
 }

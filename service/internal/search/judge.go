@@ -101,6 +101,9 @@ func (j *judge) properties(g *graph) (all []model.Property) {
 	for i := range j.test.Properties {
 		all = append(all, j.property(g, i))
 	}
+	for i, p := range all {
+		all[i] = g.recordViolations(p)
+	}
 	return all
 }
 

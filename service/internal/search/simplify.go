@@ -29,6 +29,8 @@ func (e *execution) withoutDelay(i int) []rules.Move {
 	switch m := e.moves[i]; m.Kind {
 	case rules.Land:
 		return e.withoutStray(i)
+	case rules.End:
+		return e.withEarlierEnd(i)
 	case rules.Answer:
 		effect := e.states[i].Call(m).Call
 		for k := i - 1; k >= 0; k-- {
@@ -43,6 +45,18 @@ func (e *execution) withoutDelay(i int) []rules.Move {
 		}
 	}
 	return nil
+}
+
+// withEarlierEnd returns the moves with the End of move i directly after its attempt has returned.
+func (e *execution) withEarlierEnd(i int) []rules.Move {
+	k := i
+	for !e.rules.Attempt(e.states[k-1], e.moves[i].Job).Running && e.states[k-1].Jobs[e.moves[i].Job].Phase == rules.Running {
+		k--
+	}
+	if k == i {
+		return nil
+	}
+	return slices.Concat(e.moves[:k], e.moves[i:i+1], e.moves[k:i], e.moves[i+1:])
 }
 
 // withoutStray returns the moves in which the stray of move i takes effect just before it loses its caller.

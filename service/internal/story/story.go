@@ -23,6 +23,7 @@ type teller struct {
 	lines     []walk.Line
 	effects   map[openCall]int // the index of the line with a call's effect
 	abandoned []int            // for each stray, the number of the line in which it lost its caller
+	cited     int              // the highest number to which a line refers
 	logged    map[*history.Node]bool
 }
 
@@ -61,7 +62,7 @@ func Tell(r *rules.Rules, moves []rules.Move, showsTime bool) string {
 	if len(t.lines) == 0 {
 		return ""
 	}
-	return strings.Join(walk.Text(t.lines, nil, 0), "\n") + "\n"
+	return strings.Join(walk.Text(fold(t.lines, t.cited), nil, 0), "\n") + "\n"
 }
 
 func (t *teller) add(who, what string) {
@@ -107,6 +108,7 @@ func (t *teller) addMove(s *rules.State, m rules.Move, next *rules.State) {
 		t.addCrash(s, m, next)
 	case rules.Land:
 		stray := s.Stray(m)
+		t.cited = max(t.cited, t.abandoned[stray.Number])
 		answer := r.LateOutcome(stray, s.Data[stray.Call.Fake], s.Now).Answer
 		t.add(who, fmt.Sprintf("%s (sent before line %d, arrives only now)", withAnswer(stray.Call, answer), t.abandoned[stray.Number]))
 	case rules.Effect, rules.Answer, rules.Timeout, rules.Error:

@@ -1,0 +1,112 @@
+package search_test
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/counter"
+	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/search"
+)
+
+// run searches jobs with a property, which is given a way to read the counter.
+func run(t *testing.T, faults rules.Faults, o explorer.Options, property func(value func(model.View) int) model.Property, jobs ...counter.Job) *search.Result {
+	r := counter.Rules(t, faults, jobs...)
+	host := r.Table.Host
+	p := property(func(v model.View) int { return *v.(*search.View).Data(host.Fakes[0]).(*int) })
+	result, err := search.Run(t.Context(), search.Test{Test: r.Test, Host: host, Properties: []model.Property{p}}, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result
+}
+
+func below100(value func(model.View) int) model.Property {
+	return model.Always("small", func(v model.View) error {
+		if value(v) >= 100 {
+			return errors.New("it is large")
+		}
+		return nil
+	})
+}
+
+// Each job behaves like a simpler one at first, so that a guess is wrong.
+func TestWrongGuessesAreFound(t *testing.T) {
+	for name, isBroken := range map[string]func(ctx context.Context, s *counter.Service) bool{
+		"memory of an earlier attempt": func(_ context.Context, s *counter.Service) bool {
+			s.Memory++
+			return s.Memory > 1
+		},
+		"an answer that is used much later": func(ctx context.Context, s *counter.Service) bool {
+			n, _ := s.Add(ctx, 0)
+			return n == 1
+		},
+		"the duration of a call": func(ctx context.Context, s *counter.Service) bool {
+			began := time.Now()
+			s.Add(ctx, 0)
+			return time.Since(began).Round(time.Hour) == time.Hour
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			result := run(t, rules.Faults{Timeouts: 1}, explorer.Options{}, below100, func(ctx context.Context, s *counter.Service) error {
+				broken := isBroken(ctx, s)
+				s.Add(ctx, 1)
+				if broken {
+					s.Add(ctx, 100)
+				}
+				return nil
+			})
+			if result.Report.Violation == nil || result.Checked != 0 {
+				t.Errorf("%s, checked with %d faults; want a violation with one", result.Report.Verdict, result.Checked)
+			}
+		})
+	}
+}
+
+func TestLimitSaysWhatIsComplete(t *testing.T) {
+	result := run(t, rules.Faults{Crashes: 3}, explorer.Options{MaxStates: 30}, below100, counter.Increment)
+	if result.Report.Verdict != explorer.Incomplete || result.Checked != 1 || result.Largest == "" {
+		t.Errorf("%s, checked with %d faults, largest %q", result.Report.Verdict, result.Checked, result.Largest)
+	}
+}
+
+func TestPropertiesOfRuns(t *testing.T) {
+	ignoresErrors := func(ctx context.Context, s *counter.Service) error {
+		s.Add(ctx, 1)
+		return nil
+	}
+	counted := func(value func(model.View) int) model.Property {
+		return model.Eventually("counted", func(v model.View) bool { return value(v) > 0 })
+	}
+	for want, job := range map[explorer.Verdict]counter.Job{explorer.Holds: counter.Increment, explorer.Violated: ignoresErrors} {
+		t.Run(string(want), func(t *testing.T) {
+			result := run(t, rules.Faults{Timeouts: 1}, explorer.Options{}, counted, job)
+			if result.Report.Verdict != want {
+				t.Errorf("%s\n%s", result.Report.Verdict, result.Story)
+			}
+		})
+	}
+}
+
+func TestPropertiesOfMovesInEveryOrder(t *testing.T) {
+	once := func(value func(model.View) int) model.Property {
+		return model.EveryStep("once", func(before, after model.View) error {
+			if value(before) == 1 && value(after) == 2 {
+				return errors.New("again")
+			}
+			return nil
+		})
+	}
+	for _, o := range []explorer.Options{{}, {KeepGoing: true}, {NoReduction: true}, {Search: explorer.DFS}, {Search: explorer.Random, MaxStates: 10_000}} {
+		t.Run("", func(t *testing.T) {
+			result := run(t, rules.Faults{Crashes: 1}, o, once, counter.Increment)
+			if v := result.Report.Violation; v == nil || v.Reason != "again" {
+				t.Errorf("%+v: %s", o, result.Report.Verdict)
+			}
+		})
+	}
+}

@@ -1,0 +1,79 @@
+package value
+
+import (
+	"errors"
+	"net/url"
+	"reflect"
+	"testing"
+	"time"
+)
+
+type row struct {
+	tags map[string][]int
+	next *row
+	more any
+}
+
+// different returns values that all differ.
+func different() []any {
+	noon := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	return []any{
+		nil, 0, int64(0), 0.5, "", "a", true, []int(nil), []int{}, []int{0}, [1]int{}, []string{"a", ""}, []string{"", "a"},
+		map[int]int(nil), map[int]int{}, map[int]int{1: 2, 3: 4, 5: 6}, map[int]int{1: 4, 3: 2, 5: 6},
+		noon, noon.Add(1), noon.In(time.FixedZone("JST", 9*3600)), time.UTC, errors.ErrUnsupported,
+		(*row)(nil), &row{}, row{}, row{tags: map[string][]int{}}, row{next: &row{more: noon}}, row{more: row{more: []int{1}}},
+	}
+}
+
+func TestKeysTellValuesApart(t *testing.T) {
+	for i, a := range different() {
+		for k, b := range different() {
+			if Equal(a, Clone(b)) != (i == k) {
+				t.Errorf("Equal(%#v, %#v) is %t", a, b, i != k)
+			}
+		}
+		if !reflect.DeepEqual(a, Clone(a)) {
+			t.Errorf("the copy of %#v is %#v", a, Clone(a))
+		}
+	}
+}
+
+func TestCloneSharesNothing(t *testing.T) {
+	build := func() row { return row{map[string][]int{"a": {1}}, &row{more: errors.ErrUnsupported}, []int{2}} }
+	original := build()
+	c := Clone(original)
+	if c.next.more != errors.ErrUnsupported {
+		t.Error("an error has lost its identity")
+	}
+	c.tags["a"][0] = 9
+	c.next.more = 9
+	c.more.([]int)[0] = 9
+	if !reflect.DeepEqual(original, build()) {
+		t.Errorf("the original is now %#v", original)
+	}
+}
+
+func TestValuesThatAreNotPlain(t *testing.T) {
+	cycle := &row{}
+	cycle.next = cycle
+	cycle.more = cycle
+	for i, v := range []any{cycle, row{more: func() {}}, []chan int{make(chan int)}} {
+		if _, err := AppendKey(nil, v); err == nil {
+			t.Errorf("value %d has a key", i)
+		}
+	}
+}
+
+func TestMakeMapsLeavesRowsAlone(t *testing.T) {
+	db := struct{ empty, full map[int]row }{full: map[int]row{1: {}}}
+	MakeMaps(&db)
+	if db.empty == nil || db.full[1].tags != nil {
+		t.Errorf("got %#v", db)
+	}
+}
+
+func TestTextOfNilStringer(t *testing.T) {
+	if text := Text((*url.URL)(nil), false); text != "nil" {
+		t.Errorf("got %q", text)
+	}
+}
