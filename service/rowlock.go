@@ -78,8 +78,24 @@ func (tx *Tx[D]) connect(ctx context.Context) error {
 		return err
 	}
 	tx.session = string(name)
-	tx.unwatch = context.AfterFunc(tx.ctx, tx.disconnect)
+	tx.watch()
 	return nil
+}
+
+// watch disconnects when the context of Begin ends.
+func (tx *Tx[D]) watch() {
+	disconnected := make(chan struct{})
+	stop := context.AfterFunc(tx.ctx, func() {
+		defer close(disconnected)
+		tx.disconnect()
+	})
+	tx.unwatch = func() bool {
+		inTime := stop()
+		if !inTime {
+			<-disconnected // an open call would multiply the states of all that the caller does next
+		}
+		return inTime
+	}
 }
 
 // abort ends a transaction after an error.

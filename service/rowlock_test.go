@@ -109,9 +109,10 @@ func TestLockWithDeadline(t *testing.T) {
 		return tx.Commit(ctx)
 	}
 	once := func(h hospital) bool { return h.Visits["ann"] == 1 }
-	for _, faults := range []service.Faults{{Crashes: 1}, {Timeouts: 1}, {Cancels: 1}} {
+	for _, faults := range []service.Faults{{Crashes: 1}, {Cancels: 1}} {
 		checkEnd(t, explorer.Holds, db, faults, once, visit, visit)
 	}
+	checkEnd(t, explorer.Holds, db, service.Faults{Timeouts: 1}, once, visit) // two have over half a million states
 }
 
 // The commit of the first attempt arrives after the second has read the row without a lock.

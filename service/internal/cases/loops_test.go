@@ -189,6 +189,6 @@ func TestEndlessConflicts(t *testing.T) {
 				}
 			}
 		}
-		inChild(t, func() { expect(t, "every job ends", plain{Fakes: fakes{rows}, Jobs: jobs{job("count", loop)}}) }, "calls without a pause")
+		expect(t, "every job ends", plain{Fakes: fakes{rows}, Jobs: jobs{job("count", loop)}})
 	})
 }
