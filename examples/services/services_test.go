@@ -97,7 +97,7 @@ func TestDoubleCharge(t *testing.T) {
 }
 
 func TestLostUpdate(t *testing.T) {
-	compare(t, "only [ann] like it", func(mended bool) service.Test[Likes] {
+	compare(t, "only [bob] like it", func(mended bool) service.Test[Likes] {
 		posts := service.NewTable("posts", map[string]Post{"p1": {}})
 		like := func(user string) service.Job[Likes] {
 			return job(user+" likes p1", 1, mended,
