@@ -16,7 +16,6 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"os"
 	"os/signal"
@@ -50,19 +49,21 @@ func Main(algorithms []model.Algorithm) int {
 // Run is Main with explicit arguments and streams. The last element of the path
 // args[0] is the program's name in messages. Cancelling the context ends a search early.
 func Run(ctx context.Context, algorithms []model.Algorithm, args []string, std Streams) int {
-	if pkg, test := testNamed(algorithms, args[1:]); test != "" {
-		status, err := runInTest(ctx, pkg, test, args, std)
-		if err != nil {
-			fmt.Fprintf(std.Err, "%s: %s\n", filepath.Base(args[0]), err)
-		}
-		return status
-	}
-	p := command.Program{
-		Name: strings.TrimSuffix(filepath.Base(args[0]), ".exe"), Invocation: invocation(args[0]),
-		Stdin: std.In, Stdout: std.Out, Stderr: std.Err,
-	}
+	p := newProgram(args[0], std)
 	for _, a := range algorithms {
 		p.Algorithms = append(p.Algorithms, a.WithFormerNames())
+	}
+	for _, cmd := range p.Commands {
+		forwardToTests(cmd)
+	}
+	return p.Run(ctx, args[1:])
+}
+
+// newProgram returns the program with a path, without algorithms.
+func newProgram(path string, std Streams) command.Program {
+	p := command.Program{
+		Name: strings.TrimSuffix(filepath.Base(path), ".exe"), Invocation: invocation(path),
+		Stdin: std.In, Stdout: std.Out, Stderr: std.Err,
 	}
 	p.Commands = []*command.Command{
 		algosCommand(),
@@ -79,7 +80,7 @@ func Run(ctx context.Context, algorithms []model.Algorithm, args []string, std S
 		testCommand(p.Name),
 		vetCommand(),
 	}
-	return p.Run(ctx, args[1:])
+	return p
 }
 
 // invocation returns the shell command that runs a program with this path again. A program run

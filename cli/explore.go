@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -63,7 +64,7 @@ func explore(c *command.Call) error {
 	switch file := options.Checkpoint; {
 	case unsaved != nil: // this does not change the exit status
 		c.Logf("%s", unsaved)
-	case file != "" && unfinished && !c.Bool("quiet"):
+	case file != "" && unfinished && !c.Bool("quiet") && !c.IsService:
 		states := r.States
 		if saved, err := explorer.ReadCheckpoint(file); err == nil { // after a lost machine, the report can have fewer
 			states = saved.States
@@ -84,6 +85,9 @@ func search(c *command.Call, sys *model.System, o explorer.Options) (*explorer.R
 	}
 	meter := showProgress(c, &o)
 	defer meter.Clear()
+	if c.IsService {
+		return exploreService(c, servicetest.Of(sys), o)
+	}
 	if processes > 0 || machines > 0 {
 		return exploreTogether(c, sys, o, processes, machines)
 	}

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -103,8 +102,6 @@ func exploreTogether(c *command.Call, sys *model.System, o explorer.Options, pro
 		return nil, command.Usagef("--processes and --machines: each machine runs one process, so use one of them")
 	case processes > 0 && (listen != "" || options.Server != ""):
 		return nil, command.Usagef("--processes runs on this machine only: use --machines with --listen and --nats")
-	case os.Getenv(TestCommand) != "":
-		return nil, errors.New("a system made by a Go test can only be explored by one process")
 	case processes > 0:
 		listen = "127.0.0.1:0"
 	case listen == "":

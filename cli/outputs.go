@@ -78,9 +78,9 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 	// Drawing takes a second or two. An interrupt does not end it; the next one kills the process.
 	ctx := context.Background()
 	contents := stateDiagrams(c,
-		func(w io.Writer) error { return graphviz.DOT(w, r.Diagram) },
-		func(w io.Writer) error { return graphviz.SVG(ctx, w, r.Diagram) },
-		func(w io.Writer) error { return graphviz.PNG(ctx, w, r.Diagram) })
+		func(w io.Writer) error { return graphviz.DOT(w, report.Diagram(r)) },
+		func(w io.Writer) error { return graphviz.SVG(ctx, w, report.Diagram(r)) },
+		func(w io.Writer) error { return graphviz.PNG(ctx, w, report.Diagram(r)) })
 	maps.Copy(contents, output.Contents{
 		"junit":    func(w io.Writer) error { return report.JUnit(w, r, sys, text()) },
 		"sarif":    func(w io.Writer) error { return report.SARIF(w, r, sys, algorithm) },

@@ -64,6 +64,11 @@ const longestLabel = 40
 //
 // Characters in labels that cannot be printed are replaced.
 func New(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
+	for _, agent := range sys.Agents {
+		if drawer, ok := agent.(walk.Drawer); ok {
+			return chartOf(drawer.Draw(steps))
+		}
+	}
 	c := &Chart{Start: printable.Line(w.Start), Sends: w.Arrows}
 	for _, id := range sys.Population() {
 		c.Agents = append(c.Agents, printable.Line(sys.NameOf(id)))

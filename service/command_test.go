@@ -1,40 +1,147 @@
-package service_test
+package service
+
+// These tests must not import package cli: go mod tidy would add its modules to the go.sum of every user. The
+// command line itself is tested in cli/testdata/script/service.txtar.
 
 import (
-	"bytes"
-	"io"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
-	"github.com/caulk-go/caulk/cli"
-	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/recheck"
+	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
 )
 
-// The command line works on a service that a Go test checks.
-func TestCommandLine(t *testing.T) {
-	longtest.Require(t) // it builds a test binary
-	var out, errs bytes.Buffer
-	args := []string{"caulk", "explore", "--algo", "github.com/caulk-go/caulk/examples/services.TestDoubleCharge"}
-	status := cli.Run(t.Context(), nil, args, cli.Streams{In: strings.NewReader(""), Out: &out, Err: &errs})
-	for _, want := range []string{"violated: the bank, after 7 moves: the bank did it 2 times\n", "pay o1 → bank    Charge"} {
-		if status != 1 || !strings.Contains(out.String(), want) {
-			t.Errorf("status %d, want 1 and %q\n%s%s", status, want, out.String(), errs.String())
-		}
+// commandSystem returns a test as the command line sees it.
+func commandSystem(t *testing.T, test Test[int]) *model.System {
+	t.Helper()
+	a, release, err := test.forCommand(t).Open("./pay.TestPay", 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(release)
+	sys, err := a.System(model.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &sys
+}
+
+func readOldPath(t *testing.T, name string) trace.Path {
+	t.Helper()
+	file, err := os.Open(filepath.Join("testdata", "02006a8", name+".json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	p, err := trace.Read(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+var oldServices = []string{"acknowledgement", "backoff", "goroutines", "one-process", "tick", "connection", "eviction"}
+
+func TestOldPathsFailAtTheirLastMove(t *testing.T) {
+	for _, name := range oldServices {
+		t.Run(name, func(t *testing.T) {
+			service := servicetest.Of(commandSystem(t, oldService(name)))
+			report := readOldPath(t, name)
+			var labels trace.Path
+			for _, step := range report.Steps {
+				labels.Steps = append(labels.Steps, trace.Step{Label: step.Label})
+			}
+			for _, p := range []trace.Path{report, labels} {
+				r, err := service.Replay(p)
+				if err != nil || r.Violation == nil || r.Violation.Property != "once" || r.Made != len(p.Steps) {
+					t.Errorf("after %d of %d moves: %+v, %v\n%s", r.Made, len(p.Steps), r.Violation, err, r.Story)
+				}
+			}
+		})
 	}
 }
 
-func TestCommandLineErrors(t *testing.T) {
-	longtest.Require(t) // it builds a test binary
-	const services = "github.com/caulk-go/caulk/examples/services"
-	for _, c := range []struct{ command, want string }{
-		{"explore --algo " + services + ".TestNothing", "there is no test TestNothing in " + services},
-		{"explore --algo " + services + ".TestDoubleCharge --property test", `has no property "test"`},
-		{"test --algo " + services + ".TestDoubleCharge", "is a Go test, which fails until the service is correct"},
+func TestOnlyASearchShowsAFix(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		faults    Faults
+		maxStates int64
+		want      trace.Verdict
+	}{
+		{"no path", Faults{}, 0, trace.Fixed},
+		{"another path", Faults{Crashes: 1}, 0, trace.StillFails},
+		{"a limit", Faults{Crashes: 1}, 1, trace.Diverged},
 	} {
-		var errs bytes.Buffer
-		status := cli.Run(t.Context(), nil, strings.Fields("caulk "+c.command), cli.Streams{In: strings.NewReader(""), Out: io.Discard, Err: &errs})
-		if status != 2 || !strings.Contains(errs.String(), c.want) {
-			t.Errorf("%s: status %d, want 2 and %q\n%s", c.command, status, c.want, errs.String())
-		}
+		t.Run(c.name, func(t *testing.T) {
+			test := oldService("acknowledgement")
+			test.Faults = &c.faults
+			o := recheck.Options{Search: explorer.Options{MaxStates: c.maxStates}}
+			r, err := recheck.Path(t.Context(), commandSystem(t, test), readOldPath(t, "acknowledgement"), o)
+			if err != nil || r.Verdict != c.want || !strings.Contains(r.String(), "exclude its move 3 of 4") {
+				t.Errorf("%s, %v; want %s, and the excluded move", r, err, c.want)
+			}
+		})
+	}
+}
+
+func TestPathsReplayAndAreDrawn(t *testing.T) {
+	for _, name := range oldServices {
+		t.Run(name, func(t *testing.T) {
+			sys := commandSystem(t, oldService(name))
+			service := servicetest.Of(sys)
+			r, err := service.Explore(t.Context(), explorer.Options{Graph: explorer.LabelGraph, Properties: []string{"once"}})
+			if err != nil || r.Violation == nil {
+				t.Fatalf("there is no violation: %v", err)
+			}
+			p := trace.Path{Setting: &r.Setting, Steps: r.Violation.Path, Property: "once"}
+			if replay, err := service.Replay(p); err != nil || replay.Violation == nil || replay.Made != len(p.Steps) {
+				t.Errorf("the replay is %+v, %v", replay, err)
+			}
+			if o, err := trace.Replay(sys, p); err != nil || o.Verdict != trace.StillFails {
+				t.Errorf("on the system: %s, %v", o, err)
+			}
+			if !slices.EqualFunc(r.Diagram.Path, p.Steps, func(m explorer.PathMove, s trace.Step) bool { return m.Label == s.Label }) {
+				t.Errorf("the diagram marks %v, want %v", r.Diagram.Path, p.Steps)
+			}
+			d := service.Draw(p.Steps)
+			charges := 0
+			for _, a := range d.Arrows {
+				if a.Arrives > a.Sent && d.Events[a.Arrives].Lifeline == a.To && d.Lifelines[a.To-1] == "bank" {
+					charges++
+				}
+			}
+			if charges != 2 || len(d.Events) != len(p.Steps) {
+				t.Errorf("want two charges in %d events: %+v", len(p.Steps), d)
+			}
+		})
+	}
+}
+
+// firstOfTwo is a member of a group that must not be used.
+type firstOfTwo struct{ explorer.Group }
+
+func (firstOfTwo) Members() (all, self int) { return 2, 0 }
+
+func TestResumeAndGroupSearchAgain(t *testing.T) {
+	search := func(o explorer.Options) (*explorer.Report, string) {
+		test := oldService("acknowledgement")
+		test.Options = o
+		return Explore(t, test)
+	}
+	file := filepath.Join(t.TempDir(), "checkpoint")
+	if r, _ := search(explorer.Options{Checkpoint: file, MaxStates: 2}); r.Verdict != explorer.Incomplete {
+		t.Fatalf("with a limit: %s", r.Verdict)
+	}
+	fresh, want := search(explorer.Options{})
+	r, story := search(explorer.Options{Resume: file, Group: firstOfTwo{}})
+	notes, same := strings.CutPrefix(story, want)
+	if !same || r.States != fresh.States || !strings.Contains(notes, "started again") || !strings.Contains(notes, "searched alone") {
+		t.Errorf("%d states:\n%s\nwant %d, and two notes after\n%s", r.States, story, fresh.States, want)
 	}
 }

@@ -18,6 +18,7 @@ import (
 )
 
 func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error) {
+	test.runCommand(t)
 	untyped, release, err := test.open(t)
 	if err != nil {
 		return nil, "", err
@@ -30,7 +31,7 @@ func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error
 	if o.Progress == nil && testing.Verbose() {
 		o.Progress = logProgress(t)
 	}
-	result, err := run(t.Context(), untyped, o)
+	result, err := runAs(t.Context(), "", untyped, o)
 	if err != nil {
 		return nil, "", err
 	}
@@ -40,15 +41,21 @@ func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error
 // run searches a test, and adds the notes to its report.
 func run(ctx context.Context, test search.Test, o explorer.Options) (*search.Result, error) {
 	result, err := search.Run(ctx, test, o)
-	if test.Host.Err() == nil {
-		// Memory that outlives its process is the cause of whatever else has happened.
-		err = cmp.Or(test.Host.CheckMemory(), err, test.Host.Err())
-	}
+	err = explain(test, err)
 	if err != nil {
 		return nil, err
 	}
 	result.Report.Notes = append(result.Report.Notes, notes(&test, result)...)
 	return result, nil
+}
+
+// explain returns why a test cannot be checked, or nil, after executions that have ended with err.
+func explain(test search.Test, err error) error {
+	if test.Host.Err() != nil {
+		return cmp.Or(err, test.Host.Err())
+	}
+	// Memory that outlives its process is the cause of whatever else has happened.
+	return cmp.Or(test.Host.CheckMemory(), err, test.Host.Err())
 }
 
 func logProgress(t *testing.T) func(explorer.Progress) {

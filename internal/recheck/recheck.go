@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/renamed"
+	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -36,13 +37,17 @@ type Result struct {
 	Replay  trace.Outcome
 	Skipped []string         // the labels of the moves that were left out
 	Search  *explorer.Report // nil if the replay has decided
+	Story   string           // the steps of a service, whose Replay has only a Doubt
 
-	finding string // of the search
+	finding string // of the search, or of the replay of a service
 }
 
 // Path replays a path, and searches the system if that proves nothing. It returns the errors of
 // trace.Replay and explorer.Explore.
 func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Result, err error) {
+	if servicetest.Of(sys) != nil {
+		return servicePath(ctx, sys, p, o)
+	}
 	if o.LeaveOut {
 		r.Replay, r.Skipped, err = trace.ReplayPossible(sys, p)
 	} else {
@@ -52,21 +57,31 @@ func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Re
 	if err != nil || r.Replay.Doubt == "" {
 		return r, err
 	}
-	if o.Search.MaxStates == 0 && o.Search.MaxTime == 0 {
-		o.Search.MaxStates, o.Search.MaxTime = DefaultStates, DefaultTime
+	err = r.search(ctx, sys, p.Property, o.Search)
+	return r, err
+}
+
+// search decides the verdict by a search for a violation of a property.
+func (r *Result) search(ctx context.Context, sys *model.System, property string, o explorer.Options) (err error) {
+	if o.MaxStates == 0 && o.MaxTime == 0 {
+		o.MaxStates, o.MaxTime = DefaultStates, DefaultTime
 	}
 	// Only the path's property: another bug of the algorithm does not bring this one back.
-	name := renamed.Property(sys, p.Property)
+	name := renamed.Property(sys, property)
 	named := slices.ContainsFunc(sys.Properties, func(q model.Property) bool { return q.Name == name })
 	if named {
-		o.Search.Properties = []string{name}
+		o.Properties = []string{name}
 	}
-	r.Search, err = explorer.Explore(ctx, *sys, o.Search)
+	if service := servicetest.Of(sys); service != nil {
+		r.Search, err = service.Explore(ctx, o)
+	} else {
+		r.Search, err = explorer.Explore(ctx, *sys, o)
+	}
 	if err != nil {
-		return r, err
+		return err
 	}
-	r.Verdict, r.finding = judge(r.Search, named)
-	return r, nil
+	r.Verdict, r.finding = judge(r.Search, named && len(r.Search.Properties) > 0) // a service does not list "no panic"
+	return nil
 }
 
 // judge returns what a search shows. named reports whether it was for one property. Otherwise the path
@@ -92,6 +107,9 @@ func judge(r *explorer.Report, named bool) (trace.Verdict, string) {
 
 // String describes the result in one line, which begins with the verdict.
 func (r Result) String() string {
+	if r.Search == nil && r.finding != "" {
+		return printable.Line(r.Verdict.String() + " " + r.finding)
+	}
 	if r.Search == nil {
 		return r.Replay.String()
 	}

@@ -49,11 +49,12 @@ var inward = []string{
 	"explorer/internal/bfs",
 	"explorer/internal/pathsearch",
 	"explorer",
+	"internal/servicetest",
 	"internal/recheck",
 	"group",
 	"graphviz",
 	"scenario",
-	"internal/servicetest",
+	"service", // before the command line, whose requirements must not reach its users
 	"vet",
 	"web",
 	"cli/internal/terminal",
@@ -62,7 +63,6 @@ var inward = []string{
 	"cli/internal/output",
 	"cli/internal/report",
 	"cli",
-	"service",
 	"github.com/caulk-go/caulk", // the root package, which imports only what users need
 	"algos",                     // imports only what importsOnly permits; only programs import it
 	"cmd",

@@ -54,6 +54,7 @@ type Program struct {
 	Name           string // begins messages
 	Invocation     string // runs the program again, in a shell
 	Algorithms     []model.Algorithm
+	IsService      bool       // the only algorithm is the test of a service
 	Commands       []*Command // in the order of the help
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer

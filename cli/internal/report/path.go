@@ -76,6 +76,9 @@ func effects(e walk.Effect) (texts []string) {
 func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 	o := r.Replay
 	p.Line("%s\n", p.Paint(terminal.Bold, describe(sys)))
+	if r.Story != "" {
+		p.Line("%s", r.Story)
+	}
 	if len(o.Made) > 0 {
 		writeMoves(p, sys, o.Steps(), nil, walk.Of(sys, o.Stepper, o.Start, o.Made))
 		p.Line("")
@@ -91,6 +94,9 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 		writePath(p, r.Search.Violation, sys)
 	} else if r.Search != nil {
 		writeBounds(p, r.Search)
+		for _, note := range r.Search.Notes {
+			p.Wrap("Note: "+printable.Line(note), 0)
+		}
 	}
 	verdict := r.Verdict.String()
 	colour := map[trace.Verdict]string{trace.Fixed: terminal.Green, trace.StillFails: terminal.Red, trace.Diverged: terminal.Yellow}[r.Verdict]

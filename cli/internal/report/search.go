@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
@@ -75,7 +76,11 @@ func writePath(p *terminal.Page, v *explorer.Violation, sys *model.System) {
 	if v.Start != nil {
 		p.Line("Where %s:", cmp.Or(printable.Line(startText(sys, v.Start)), "no agent is started"))
 	}
-	writeMoves(p, sys, v.Path, v.LoopFrom, walk.Along(sys, v.Start, v.Path))
+	if servicetest.Of(sys) != nil {
+		writeStory(p, v, sys)
+	} else {
+		writeMoves(p, sys, v.Path, v.LoopFrom, walk.Along(sys, v.Start, v.Path))
+	}
 	if _, stack, more := strings.Cut(strings.TrimSpace(v.Reason), "\n"); more {
 		p.Line("")
 		for line := range strings.SplitSeq(stack, "\n") {
@@ -89,7 +94,7 @@ func writePath(p *terminal.Page, v *explorer.Violation, sys *model.System) {
 func writeNotes(p *terminal.Page, r *explorer.Report, listing string) {
 	for _, note := range r.Notes {
 		p.Line("")
-		p.Wrap("Note: "+printable.Line(note), 0)
+		p.Wrap("Note: "+printable.Line(strings.TrimPrefix(note, "note: ")), 0)
 	}
 	if r.Halted > 0 && (r.Unhandled == nil || len(*r.Unhandled) > 0) {
 		p.Line("\n%s: %s", unhandledText(r), listing)
@@ -121,9 +126,11 @@ func writeCounts(p *terminal.Page, r *explorer.Report) {
 	if r.ShortestHalt != nil {
 		halted = "with a halted agent, the nearest after " + plural(*r.ShortestHalt, "move")
 	}
-	deliveries := grouped(r.HandlerCalls) + " distinct deliveries"
+	deliveries := "from " + grouped(r.HandlerCalls) + " distinct deliveries"
 	if r.HandlerCalls == 1 {
-		deliveries = "1 distinct delivery"
+		deliveries = "from 1 distinct delivery"
+	} else if servicetest.IsSetting(r.Setting) {
+		deliveries = ""
 	}
 	var rows [][]string
 	add := func(name, count, note string) {
@@ -132,7 +139,7 @@ func writeCounts(p *terminal.Page, r *explorer.Report) {
 		}
 	}
 	add("states", grouped(r.States), exploredText(r))
-	add("transitions", grouped(r.Transitions), "from "+deliveries)
+	add("transitions", grouped(r.Transitions), deliveries)
 	add("halted", grouped(r.Halted), halted)
 	add("inconsistent", grouped(r.Inconsistent), "in which a property fails")
 	add("ends", grouped(r.Terminal), "in which nothing more can happen")

@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/servicetest"
 )
 
 // writeBounds writes what ended the search or kept states unexpanded.
@@ -91,6 +92,9 @@ func verdictText(r *explorer.Report) string {
 	}
 	if why := r.WhyUntested(); why != "" {
 		text += "; " + printable.Line(why)
+	}
+	if servicetest.IsSetting(r.Setting) {
+		return text + "; with " + servicetest.FaultsText(r.Params)
 	}
 	return text + "; " + r.Allowed()
 }

@@ -1,0 +1,77 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/model"
+)
+
+// ConnectTest lets service.Check run the command in TestCommand. It is called by a file that the command line
+// adds to the tests that it builds; other programs do not need it.
+func ConnectTest() {
+	servicetest.Command = runOnService //tidy:unordered it is set once, before any test
+}
+
+// runOnService runs the command that runInTest has passed to this test.
+func runOnService(test servicetest.Test) int {
+	var line []string
+	if err := json.Unmarshal([]byte(os.Getenv(TestCommand)), &line); err != nil || len(line) < 2 {
+		fmt.Fprintf(os.Stderr, "caulk: $%s is not a command line: unset it\n", TestCommand)
+		return command.StatusBad
+	}
+	// An interrupt can come twice: from the terminal, and from runInTest.
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	p := newProgram(line[1], Streams{os.Stdin, os.Stdout, os.Stderr})
+	p.Invocation = cmp.Or(os.Getenv(servicetest.InvocationVariable), p.Invocation)
+	for _, cmd := range p.Commands {
+		withService(cmd, line[0], test)
+	}
+	return p.Run(ctx, line[2:])
+}
+
+// withService makes the service of a test the only algorithm of a command.
+func withService(cmd *command.Command, name string, test servicetest.Test) {
+	action := cmd.Action
+	cmd.Action = func(c *command.Call) error {
+		if pkg, wanted, _ := servicetest.SplitName(name); wanted != test.Name {
+			c.Warnf("only %s.%s is checked: to check another subtest, name it", pkg, test.Name)
+		}
+		handlerTime, _ := time.ParseDuration(c.String("handler-time")) // the command reports a bad value
+		algorithm, release, err := test.Open(name, handlerTime)
+		if err != nil {
+			return err
+		}
+		defer release()
+		c.Algorithms = []model.Algorithm{algorithm}
+		c.IsService = true
+		return action(c)
+	}
+}
+
+// exploreService searches a service.
+func exploreService(c *command.Call, service servicetest.Service, o explorer.Options) (*explorer.Report, error) {
+	if c.IsSet("machines") {
+		return nil, command.Usagef("--machines: a service can only be explored by one process")
+	}
+	if c.IsSet("processes") {
+		c.Warnf("--processes: a service is explored by one process")
+	}
+	if c.IsSet("checkpoint") {
+		c.Warnf("--checkpoint: only the setting of a service is saved, so --resume starts the search again")
+	}
+	if !c.IsSet("dot", "svg", "png", "html") { // a diagram costs shortcuts
+		o.Graph = explorer.NoGraph
+	}
+	return service.Explore(c.Context, o)
+}

@@ -1,0 +1,109 @@
+// Package servicetest connects package service with the command line, so that neither imports the other.
+//
+// For "caulk explore ./payment.TestPay", the command builds the tests of that package with one more
+// file, which calls cli.ConnectTest, and runs that test. When the test calls service.Check, the command
+// line runs there, with the service as its only algorithm.
+package servicetest
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// The environment of the test. The command and the test can have different versions of caulk.
+const (
+	CommandVariable    = "CAULK_COMMAND"    // a JSON list: the name of the test, and the command line
+	InvocationVariable = "CAULK_INVOCATION" // how a shell runs the command again
+	ReachedVariable    = "CAULK_REACHED"    // a file that the test creates; it is empty once the command has ended
+)
+
+// Command runs the command line of CommandVariable on a test, and returns the exit status. It is nil
+// until cli.ConnectTest sets it.
+var Command func(Test) (status int)
+
+// Test is a running Go test that checks a service.
+type Test struct {
+	Name string // as in testing.T
+
+	// Open returns the service as an algorithm with a name. The service controls the standard streams until
+	// release is called. handlerTime limits one step; if it is 0, the test's own limit applies.
+	Open func(name string, handlerTime time.Duration) (a model.Algorithm, release func(), err error)
+}
+
+// The parameters of the algorithm: the fields of service.Faults.
+const (
+	Crashes  = "crashes"
+	Timeouts = "timeouts"
+	Cancels  = "cancels"
+)
+
+// FaultsText returns the parameters as a test writes them.
+func FaultsText(params map[string]int) string {
+	cancels := ""
+	if params[Cancels] > 0 {
+		cancels = fmt.Sprint(", Cancels: ", params[Cancels])
+	}
+	return fmt.Sprintf("Faults{Crashes: %d, Timeouts: %d%s}", params[Crashes], params[Timeouts], cancels)
+}
+
+var testName = regexp.MustCompile(`^([^-].*?)\.(Test[^./]*(?:/.*)?)$`)
+
+// SplitName splits a name such as ./payment.TestPay/retry.
+func SplitName(name string) (pkg, test string, ok bool) {
+	m := testName.FindStringSubmatch(name)
+	if m == nil {
+		return "", "", false
+	}
+	return m[1], m[2], true
+}
+
+// IsSetting reports whether a setting is that of a service.
+func IsSetting(s trace.Setting) bool {
+	_, _, isTest := SplitName(s.Algo)
+	_, hasFaults := s.Params[Cancels]
+	return isTest && hasFaults
+}
+
+// MoveName returns the label of a move without the number of the only agent, which looks like an argument.
+func MoveName(label string) string { return strings.TrimSuffix(label, " 1") }
+
+// Service is what a system of the algorithm can do better than the explorer and the stepper, to which it is
+// one agent without any shortcuts. An error means that the service cannot be checked.
+type Service interface {
+	// Explore searches as service.Check does. The paths of the report are paths of the system.
+	Explore(ctx context.Context, o explorer.Options) (*explorer.Report, error)
+
+	// Story returns the lines that go test shows for the violation of the last search.
+	Story() string
+
+	// Replay executes a path, also one of an earlier release.
+	Replay(p trace.Path) (Replay, error)
+
+	walk.Drawer
+}
+
+// Of returns the service of a system, or nil.
+func Of(sys *model.System) Service {
+	if len(sys.Agents) != 1 {
+		return nil
+	}
+	s, _ := sys.Agents[0].(Service)
+	return s
+}
+
+// Replay is the execution of a path.
+type Replay struct {
+	Story     string
+	Made      int                 // moves of the path: up to the violation, or to the first that is not possible
+	Violation *explorer.Violation // or nil, which proves nothing
+	Old       bool                // the path was found under the rules of an earlier release
+	Possible  []string            // the moves that are possible in place of the next, unless the path is Old
+}

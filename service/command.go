@@ -1,0 +1,158 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"os"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/oldpath"
+	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/story"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// runCommand runs the caulk command on the test and exits, if that command has started this program.
+func (test *Test[S]) runCommand(t *testing.T) {
+	if os.Getenv(servicetest.CommandVariable) == "" {
+		return
+	}
+	mark := func(text string) {
+		if err := os.WriteFile(os.Getenv(servicetest.ReachedVariable), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	mark("running")
+	status := 2
+	if servicetest.Command != nil {
+		status = servicetest.Command(test.forCommand(t))
+	} else {
+		fmt.Fprintln(os.Stderr, "caulk: this command is older than the caulk in go.mod: install that version of github.com/caulk-go/caulk/cmd/caulk")
+	}
+	mark("")
+	os.Exit(status)
+}
+
+func (test *Test[S]) forCommand(t *testing.T) servicetest.Test {
+	return servicetest.Test{Name: t.Name(), Open: func(name string, handlerTime time.Duration) (model.Algorithm, func(), error) {
+		test.Options.HandlerTime = cmp.Or(handlerTime, test.Options.HandlerTime)
+		untyped, release, err := test.open(t)
+		host := new(sync.Mutex)
+		return algorithm(name, untyped, host), func() {
+			host.Lock() // for good: a request of the browser can still be running
+			release()
+		}, err
+	}}
+}
+
+// algorithm returns a test as an algorithm whose parameters are the faults.
+func algorithm(name string, test search.Test, host *sync.Mutex) model.Algorithm {
+	return model.Algorithm{
+		Name: name, Summary: "the service that this Go test checks",
+		Params: []model.Param{
+			{Name: servicetest.Crashes, Doc: "Faults.Crashes", Default: test.Faults.Crashes, Max: math.MaxInt16},
+			{Name: servicetest.Timeouts, Doc: "Faults.Timeouts", Default: test.Faults.Timeouts, Max: math.MaxInt16},
+			{Name: servicetest.Cancels, Doc: "Faults.Cancels", Default: test.Faults.Cancels, Max: math.MaxInt16},
+		},
+		Make: func(c model.Config) model.System {
+			a := &agent{name: name, test: test, host: host}
+			a.test.Faults = rules.Faults{Crashes: c.Params[servicetest.Crashes], Timeouts: c.Params[servicetest.Timeouts], Cancels: c.Params[servicetest.Cancels]}
+			sys := a.test.LazySystem(host)
+			a.Node = sys.Agents[0].(search.Node)
+			sys.Agents[0] = a
+			return sys
+		},
+	}
+}
+
+func paramsOf(f rules.Faults) map[string]int {
+	return map[string]int{servicetest.Crashes: f.Crashes, servicetest.Timeouts: f.Timeouts, servicetest.Cancels: f.Cancels}
+}
+
+// agent is the only agent of a test's system. It implements servicetest.Service.
+type agent struct {
+	search.Node
+	name  string
+	test  search.Test
+	host  *sync.Mutex // guards test.Host, which all systems of the test share
+	story string
+}
+
+func (a *agent) Explore(ctx context.Context, o explorer.Options) (*explorer.Report, error) {
+	a.host.Lock()
+	defer a.host.Unlock()
+	result, err := runAs(ctx, a.name, a.test, o)
+	if err != nil {
+		return nil, err
+	}
+	a.story = result.Story
+	return result.Report, nil
+}
+
+func (a *agent) Story() string { return a.story }
+
+func (a *agent) Draw(path []trace.Step) (d walk.Drawing) {
+	a.host.Lock()
+	defer a.host.Unlock()
+	_ = a.test.Directly(func(r *rules.Rules) { // the drawing ends where the service is refused
+		moves, _ := a.test.Follow(r, path)
+		d = story.Draw(r, moves)
+	})
+	return d
+}
+
+func (a *agent) Replay(p trace.Path) (servicetest.Replay, error) {
+	a.host.Lock()
+	defer a.host.Unlock()
+	replay := servicetest.Replay{Old: oldpath.Is(p)}
+	if err := a.test.CheckFirstRun(); err != nil {
+		return replay, explain(a.test, err)
+	}
+	var direct *rules.Rules
+	var moves []rules.Move
+	var old oldpath.Execution
+	err := a.test.Directly(func(r *rules.Rules) {
+		direct = r
+		if replay.Old {
+			old = oldpath.Follow(r, p.Steps)
+			moves, replay.Made = old.Moves, old.Made
+		} else {
+			moves, replay.Possible = a.test.Follow(r, p.Steps)
+			replay.Made = len(moves)
+		}
+	})
+	if err == nil {
+		replay.Violation, err = a.test.Judge(moves, p.Property)
+	}
+	if err != nil {
+		return replay, explain(a.test, err)
+	}
+	if v := replay.Violation; v != nil {
+		moves = moves[:v.Moves]
+		replay.Made = v.Moves
+		if replay.Old && v.Moves > 0 {
+			replay.Made = old.Steps[v.Moves-1]
+		}
+	}
+	replay.Story = story.Tell(direct, moves, showsTime(moves))
+	return replay, explain(a.test, nil)
+}
+
+// showsTime reports whether time passes before the last thing that happens. Without a search, it is not known
+// whether that matters.
+func showsTime(moves []rules.Move) bool {
+	first := slices.IndexFunc(moves, func(m rules.Move) bool {
+		return m.Kind == rules.Wait || m.Kind == rules.Stall || m.Kind == rules.Timeout
+	})
+	return first >= 0 && slices.ContainsFunc(moves[first:], func(m rules.Move) bool { return m.Kind != rules.Wait })
+}
