@@ -9,8 +9,7 @@ import (
 // part returns the most important part of a picture, with limited numbers of nodes and edges, or p
 // itself if it is small enough. It keeps the violating path, from its end back to the start, and
 // then the successors of kept nodes, nearest first. Without a path, it begins at the first start
-// state, and continues with the next if there are no more successors. All edges between kept nodes
-// are kept.
+// state, and continues with the next if there are no more successors. For the edges, see subset.
 //
 // Note describes what is missing, and More marks nodes with missing successors. There is at least
 // one node, and as much of the violating path as the limit for nodes permits, even if there are
@@ -58,7 +57,8 @@ func (p *picture) omittedNote(size, focus int) string {
 	return fmt.Sprintf("The diagram shows %d of %d boxes: %s. A box whose label ends in → has more outgoing arrows. The DOT output contains all %[2]d boxes.", size, len(p.Nodes), near)
 }
 
-// subset returns the picture with some of the nodes.
+// subset returns the picture with some of the nodes. Only a path can have more than maxNodes. It
+// keeps no other edges then, because their layout could take hours.
 func (p *picture) subset(kept []int) *picture {
 	part := &picture{compared: p.compared, faded: p.faded}
 	part.Failure = p.Failure
@@ -77,7 +77,7 @@ func (p *picture) subset(kept []int) *picture {
 		from, begins := index[e.From]
 		to, ends := index[e.To]
 		switch {
-		case begins && ends:
+		case begins && ends && (e.OnPath || len(kept) <= maxNodes):
 			e.From, e.To = from, to
 			part.Edges = append(part.Edges, e)
 			part.edgeIs = append(part.edgeIs, p.edgeIs[i])

@@ -162,6 +162,10 @@ func TestPathLongerThanAPage(t *testing.T) {
 	for _, n := range d.Nodes[1:51] {
 		v.Path = append(v.Path, trace.Step{Label: "next", State: n.Name})
 	}
+	d.Edges = append(d.Edges, explorer.Edge{From: 30, To: 10, Label: "shortcut"})
 	d.MarkPath(d.Nodes[0].Name, v.Path)
 	checkPath(t, &explorer.Report{Violation: v, Diagram: d})
+	if drawn := textOf(svg(t, d)); strings.Contains(drawn, "shortcut") || !strings.Contains(drawn, "N030→") {
+		t.Error("an arrow across the long path is drawn, or its box does not say that one is missing")
+	}
 }
