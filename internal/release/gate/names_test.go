@@ -37,7 +37,11 @@ func observeCommands(s subject, recorded facts) facts {
 		}
 		// The error names the first word that is not understood, and the command does not start. The
 		// value is one that --lifeline, where it is optional, recognizes.
-		r := s.caulk(strings.Replace(usage, " VALUE", "=fd:3", 1), "--first-unknown", "--second-unknown")
+		words := strings.Replace(usage, " VALUE", "=fd:3", 1)
+		if found[strings.Fields(usage)[0]+" --algo VALUE"] != "" {
+			words += " --algo=any" // only a known flag is never taken for an optional value
+		}
+		r := s.caulk(words, "--first-unknown", "--second-unknown")
 		if strings.Contains(r.stderr, "--first-unknown") {
 			found[usage] = accepted
 		}
