@@ -96,7 +96,7 @@ function mark(state) {
   fit($("diagram"));
 }
 
-// fit scales a drawing to its box, keeps it large enough to read, and centres the current state.
+// fit scales a drawing to its box, keeps it large enough to read, and scrolls to the current state.
 function fit(box) {
   const svg = box.querySelector("svg");
   if (!svg || !box.clientWidth) return;
@@ -109,7 +109,8 @@ function fit(box) {
   const here = box.querySelector(".here");
   if (!here) return;
   const [a, b] = [here.getBoundingClientRect(), box.getBoundingClientRect()];
-  box.scrollBy(a.left + a.width / 2 - b.left - b.width / 2, a.top + a.height / 2 - b.top - b.height / 2);
+  const failed = $("status").classList.contains("bad"); // then the path matters more than what follows
+  box.scrollBy(failed ? a.right + 40 - b.right : a.left + a.width / 2 - b.left - b.width / 2, a.top + a.height / 2 - b.top - b.height / 2);
 }
 
 const resized = new ResizeObserver((boxes) => boxes.forEach((b) => fit(b.target)));
