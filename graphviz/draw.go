@@ -78,8 +78,8 @@ func (p *picture) draw(ctx context.Context, w io.Writer, asPNG bool) error {
 // fit lays out as much of the picture as fits on a page. It returns DOT and SVG.
 func (p *picture) fit(ctx context.Context) (dot, svg []byte, err error) {
 	least := max(1, min(len(p.focus()), maxPathNodes)) // the minimum number of nodes
-	if p.compared { // its path is not marked
-		least = min(least, maxNodes)
+	if p.compared {
+		least = min(least, maxNodes) // the edges of its path are not marked
 	}
 	part := p.part(max(least, maxNodes), maxEdges)
 	for last := len(part.Nodes) <= least; ; {
