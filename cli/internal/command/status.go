@@ -33,7 +33,7 @@ func StatusOf(r *explorer.Report) int {
 func EndedEarly(r *explorer.Report) bool {
 	for _, b := range r.Bounds {
 		if b.Name != "depth" && b.Name != "boundary" {
-			return !r.Complete
+			return !r.Complete || r.Verdict == explorer.Incomplete // infinite runs are checked after the last state
 		}
 	}
 	return false

@@ -58,7 +58,7 @@ func Bounds() []command.Flag {
 		{Name: "depth", Category: searchCategory, Value: "D", Doc: "explore paths of at most D moves; 0: the start state only"},
 		{Name: "max-states", Category: searchCategory, Value: "N", Doc: "end the search at this number of states"},
 		{Name: "max-time", Category: searchCategory, Value: "D", Doc: "end the search after this time: 30s, 5m, 1h30m"},
-		{Name: "max-memory", Category: searchCategory, Value: "SIZE", Doc: "end the search before the process uses more memory: 500MB, 1.5g, 2Gi (M or MB = 10^6 bytes, Mi or MiB = 2^20)"},
+		{Name: "max-memory", Category: searchCategory, Value: "SIZE", Doc: "end the search before the process uses more memory: 500MB, 1.5g, 2Gi (M or MB = 10^6 bytes, Mi or MiB = 2^20; default: what the machine or container can spare)"},
 		{Name: "workers", Category: searchCategory, Value: "W", Doc: "number of goroutines; the result does not depend on it (default: one for each core)"},
 		{Name: "handler-time", Category: searchCategory, Value: "D", Doc: "how long one call of a handler may take (default: 10s)"},
 	}

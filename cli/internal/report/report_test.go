@@ -117,6 +117,8 @@ func TestVerdictLine(t *testing.T) {
 			"incomplete: no violation in 5 states, but nothing beyond the boundary was explored; no faults were allowed: try --faults", 0},
 		{explorer.Report{Verdict: explorer.Incomplete, States: 5, Bounds: []explorer.Bound{{Name: "depth", Limit: 3, Cut: 2}, {Name: "boundary", Cut: 2}}},
 			"incomplete: no violation in 5 states, but not all was explored; no faults were allowed: try --faults", 0},
+		{explorer.Report{Verdict: explorer.Incomplete, Complete: true, States: 5, Bounds: []explorer.Bound{{Name: "time", Limit: 1.5}}},
+			"incomplete: no violation in 5 states, but not all was explored", 3},
 		{explorer.Report{Verdict: explorer.Incomplete, States: 5000, Walks: new(int64(70)), Bounds: []explorer.Bound{{Name: "time", Limit: 1.5}}},
 			"incomplete: no violation on 70 walks through 5,000 states, which proves nothing", 3},
 		{explorer.Report{Verdict: explorer.Violated, States: 5, Violation: &explorer.Violation{Property: "a", Moves: 3, Path: make([]trace.Step, 3), LoopFrom: new(1), Reason: "never"}},
@@ -143,6 +145,14 @@ func TestVerdictLine(t *testing.T) {
 		if got := command.StatusOf(&test.report); got != test.status {
 			t.Errorf("%q: exit status %d, not %d", test.want, got, test.status)
 		}
+	}
+}
+
+func TestBoundsWithoutAFlagOrACut(t *testing.T) {
+	p := new(terminal.Page)
+	writeBounds(p, &explorer.Report{States: 9, Bounds: []explorer.Bound{{Name: "memory", Limit: int64(5e8), Cut: 2, OfMachine: true}, {Name: "time", Limit: 3}}})
+	if want := "The memory that this machine can spare, 500 MB, left 2 states unexpanded.\n--max-time 3s ended the search.\n"; p.String() != want {
+		t.Errorf("%q, not %q", p, want)
 	}
 }
 

@@ -25,6 +25,10 @@ func writeBounds(p *terminal.Page, r *explorer.Report) {
 			p.Line("%s ended the walks.", boundText(b))
 			continue
 		}
+		if b.Cut == 0 { // before the first state, or in the check of infinite runs
+			p.Line("%s ended the search.", boundText(b))
+			continue
+		}
 		p.Line("%s left %s unexpanded%s.", boundText(b), plural(b.Cut, "state"), why)
 	}
 }
@@ -39,6 +43,9 @@ func boundText(b explorer.Bound) string {
 	case "time":
 		return fmt.Sprintf("--max-time %vs", b.Limit)
 	case "memory":
+		if b.OfMachine {
+			return "The memory that this machine can spare, " + bytesText(b.Limit.(int64)) + ","
+		}
 		return "--max-memory " + bytesText(b.Limit.(int64))
 	case boundBoundary:
 		return "The boundary"
