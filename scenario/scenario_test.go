@@ -143,7 +143,7 @@ func TestFailing(t *testing.T) {
 
 // TestFailure checks the output of go test for a table in which one case passes.
 func TestFailure(t *testing.T) {
-	cmd := exec.Command(os.Args[0], "-test.run=^TestFailing$", "-test.v")
+	cmd := exec.Command(os.Args[0], "-test.run=^TestFailing$", "-test.v", "-test.parallel=1") // or the lines of cases can mix
 	cmd.Env = append(os.Environ(), failing+"=yes")
 	out, err := cmd.CombinedOutput()
 	said := strings.ReplaceAll(string(out), "\u00a0", " ")
