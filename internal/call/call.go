@@ -31,7 +31,8 @@ type Caller struct {
 	calls  int             // number of calls of twice
 	last   decoded         // of a flat type
 	buffer []model.Outcome // for flat types, whose outcomes are encoded before the next call
-	spare  []Outcome       // see Recycle
+	idle   *request        // of the last call that has returned
+	spare  [][]Outcome     // see Recycle
 	bytes  []byte          // of the last local state that was encoded
 }
 
@@ -56,6 +57,7 @@ type Outcome struct {
 	Sent   []Envelope // in the order of sending
 	Spends []model.Budget
 	Fair   bool
+	Value  any // the State of Next, if it is known without decoding and cannot be modified; otherwise nil
 }
 
 // New returns a Caller. It returns an error if the system fails its Check, or if a type is not
@@ -72,7 +74,9 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 	caller := &Caller{sys: sys, limit: cmp.Or(max(limit, 0), DefaultLimit), values: values{states: c.States, body: c.Body, memory: c.Memory}}
 	for _, codec := range c.States {
 		caller.flat = append(caller.flat, codec.Flat())
+		caller.exact = append(caller.exact, codec.Exact())
 	}
+	caller.flatBody = c.Body.Flat()
 	return caller, nil
 }
 
@@ -108,7 +112,9 @@ func (c *Caller) Begin(start int, id model.ID) (Outcome, error) {
 	at := Site{Agent: id, What: "Fresh"}
 	if sys.Snapshot != nil {
 		at.What = "the snapshot"
-		return c.encode(at, model.Resumed(&sys, id))
+		var o Outcome
+		err := c.encode(&o, &at, new(model.Resumed(&sys, id)))
+		return o, err
 	}
 	fresh, err := c.callTwice(at, at.itself, func() ([]model.Outcome, func() error) {
 		return []model.Outcome{model.Fresh(&sys, id)}, nil
@@ -135,27 +141,32 @@ func (c *Caller) Begin(start int, id model.ID) (Outcome, error) {
 }
 
 // encode encodes an outcome immediately, so that later changes of the values have no effect.
-func (c *Caller) encode(site Site, v model.Outcome) (Outcome, error) {
+func (c *Caller) encode(o *Outcome, site *Site, v *model.Outcome) error {
 	next, err := c.appendLocal(c.bytes[:0], site.Agent, v.Next)
 	if err != nil {
-		return Outcome{}, &ValueError{site, fmt.Errorf("the next state: %w", err)}
+		return &ValueError{*site, fmt.Errorf("the next state: %w", err)}
 	}
 	c.bytes = next
-	o := Outcome{Move: v.Move, Next: string(next), Spends: v.Spends, Fair: v.Fair}
+	o.Move, o.Spends, o.Fair = v.Move, v.Spends, v.Fair
+	o.Next = string(next)
+	o.Sent, o.Value = nil, nil
+	if c.exact[site.Agent-1] != nil {
+		o.Value = v.Next.State
+	}
 	for _, m := range v.Sent {
 		if m.To < 1 {
-			return Outcome{}, &ValueError{site, fmt.Errorf("it sends %s to %d: set To to the receiver's ID", canonical.Format(m.Body), m.To)}
+			return &ValueError{*site, fmt.Errorf("it sends %s to %d: set To to the receiver's ID", canonical.Format(m.Body), m.To)}
 		}
 		if err := c.sys.Has(m.To); err != nil {
-			return Outcome{}, &ValueError{site, fmt.Errorf("it sends %s to %d: %w", canonical.Format(m.Body), m.To, err)}
+			return &ValueError{*site, fmt.Errorf("it sends %s to %d: %w", canonical.Format(m.Body), m.To, err)}
 		}
 		body, err := c.body.Append(nil, m.Body)
 		if err != nil {
-			return Outcome{}, &ValueError{site, fmt.Errorf("a message to %d: %w", m.To, err)}
+			return &ValueError{*site, fmt.Errorf("a message to %d: %w", m.To, err)}
 		}
 		o.Sent = append(o.Sent, Envelope{c.sys.DistinctSender(m), m.To, string(body)})
 	}
-	return o, nil
+	return nil
 }
 
 // unchanged returns an error if a handler has changed its arguments.
@@ -179,8 +190,11 @@ func (c *Caller) Reuse(id model.ID, local string, state any) {
 	}
 }
 
-// flatLocal is Local for a flat type. Calls of several handlers can share the result.
-func (c *Caller) flatLocal(id model.ID, local string) model.Local {
+// privateLocal is Local, but calls of several handlers share a state that they cannot modify.
+func (c *Caller) privateLocal(id model.ID, local string) model.Local {
+	if !c.flat[id-1] {
+		return c.Local(id, local)
+	}
 	if c.last.id != id || c.last.local != local {
 		c.last = decoded{id, local, c.Local(id, local)}
 	}

@@ -12,20 +12,48 @@ import (
 // fixed order. m is the message if the kind is OfMessage, and nil otherwise. Moves that need an
 // exhausted budget are omitted, without a call of the handler.
 func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelope, spent ...model.Budget) ([]Outcome, error) {
-	r := request{c: c, kind: k, local: local, message: m, site: Site{Agent: id, What: k.Handler()}}
+	r := c.newRequest()
+	*r = request{c: c, methods: r.methods, kind: k, local: local, message: m, site: Site{Agent: id, What: k.Handler()}}
 	r.at = model.Site{Node: c.sys.Node(id), Self: id, Agents: len(c.sys.Agents), Spent: spent}
 	if r.flat = c.flat[id-1]; r.flat {
-		r.state = c.flatLocal(id, local)
+		r.state = c.privateLocal(id, local)
 	} else if k.Fault() {
 		r.at.Copy = r.copy
 	}
-	if !k.IsAction() {
+	all, err := r.outcomes()
+	if err == nil { // a call that takes too long keeps its request
+		c.idle = r
+	}
+	return all, err
+}
+
+// newRequest returns a request that is not in use. Only its methods are valid.
+func (c *Caller) newRequest() *request {
+	r := c.idle
+	c.idle = nil
+	if r == nil {
+		r = &request{}
+		r.methods = methods{r.where, r.call, func(i int) { r.called.Store(int32(i)) }}
+	}
+	return r
+}
+
+// methods contains the methods of a request as functions, which are allocated only once.
+type methods struct {
+	where  func() Site
+	call   func() ([]model.Outcome, func() error)
+	called func(i int)
+}
+
+func (r *request) outcomes() ([]Outcome, error) {
+	c := r.c
+	if !r.kind.IsAction() {
 		return r.send()
 	}
 	actions := r.at.Node.Actions()
 	var impure error
-	if r.flat && c.body.Flat() { // the results of one action cannot be changed by the next
-		r.at.Actions, r.at.Called, r.together = actions, func(i int) { r.called.Store(int32(i)) }, true
+	if r.flat && c.flatBody { // the results of one action cannot be changed by the next
+		r.at.Actions, r.at.Called, r.together = actions, r.methods.called, true
 		r.at.Buffer, c.buffer = c.buffer, nil // a call that takes too long keeps it
 		all, err := r.send()
 		switch err.(type) {
@@ -52,11 +80,16 @@ func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelo
 }
 
 // Recycle lets a later call use the memory of a result of Outcomes. The caller must not read it again.
-func (c *Caller) Recycle(outcomes []Outcome) { c.spare = outcomes }
+func (c *Caller) Recycle(outcomes []Outcome) {
+	if cap(outcomes) > 0 && len(c.spare) < 2 { // a checked call needs two
+		c.spare = append(c.spare, outcomes[:0])
+	}
+}
 
 // request is a call of the handlers for moves of one kind.
 type request struct {
 	c        *Caller
+	methods  methods
 	kind     model.MoveKind
 	at       model.Site
 	local    string
@@ -68,7 +101,9 @@ type request struct {
 	site     Site         // without the state and the message
 }
 
-func (r *request) send() ([]Outcome, error) { return r.c.callTwice(r.site, r.where, r.call) }
+func (r *request) send() ([]Outcome, error) {
+	return r.c.callTwice(r.site, r.methods.where, r.methods.call)
+}
 
 // copy returns a deep copy of a state. If it is not plain, encoding the outcome reports that.
 func (r *request) copy(state any) any {
@@ -111,7 +146,12 @@ func (r *request) call() (all []model.Outcome, unchanged func() error) {
 	if r.flat && r.message == nil {
 		return all, nil
 	}
-	return all, func() error { return r.c.unchanged(r.site, r.local, l, r.message, message) }
+	return all, r.checkOf(l, message)
+}
+
+// checkOf is a function of its own, so that calls without a check do not allocate its arguments.
+func (r *request) checkOf(l model.Local, m model.Message[any]) func() error {
+	return func() error { return r.c.unchanged(r.site, r.local, l, r.message, m) }
 }
 
 // Most impure handlers are detected in the first calls. Later, only one call in 16 is checked,
@@ -127,37 +167,44 @@ const (
 // where returns the site for errors. It is called only for errors, because formatting states takes
 // longer than most handlers.
 func (c *Caller) callTwice(site Site, where func() Site, f func() ([]model.Outcome, func() error)) ([]Outcome, error) {
-	return Within(c, func(w *Watch) ([]Outcome, error) {
-		if c.calls++; c.calls > alwaysChecked && c.calls%checkedOneIn != 0 {
-			only, err := c.callOnce(w, site, where, f, false)
-			if err != nil {
-				return nil, withSite(err, where)
-			}
-			if only.panic == nil {
-				return only.outcomes, nil
-			}
+	if c.watch != nil {
+		return c.callWatched(c.watch, site, where, f)
+	}
+	return runWatched(c.limit, func(w *Watch) ([]Outcome, error) { return c.callWatched(w, site, where, f) })
+}
+
+func (c *Caller) callWatched(w *Watch, site Site, where func() Site, f func() ([]model.Outcome, func() error)) ([]Outcome, error) {
+	c.calls++
+	if c.calls > alwaysChecked && c.calls%checkedOneIn != 0 {
+		only, err := c.callOnce(w, site, where, f, false)
+		if err != nil {
+			return nil, withSite(err, where)
 		}
-		var answers [2]answer
-		for i := range answers { // encode each result immediately, so that the next call cannot change it
-			var err error
-			if answers[i], err = c.callOnce(w, site, where, f, true); err != nil {
-				return nil, withSite(err, where)
-			}
+		if only.panic == nil {
+			return only.outcomes, nil
 		}
-		first, second := answers[0], answers[1]
-		if err := panicError(first.panic, second.panic, where); err != nil {
-			return nil, err
+	}
+	var answers [2]answer
+	for i := range answers { // encode each result immediately, so that the next call cannot change it
+		var err error
+		if answers[i], err = c.callOnce(w, site, where, f, true); err != nil {
+			return nil, withSite(err, where)
 		}
-		if len(first.outcomes) != len(second.outcomes) {
-			return nil, &ImpureError{Site: where(), Why: "it is possible in only one of two equal calls"}
+	}
+	first, second := answers[0], answers[1]
+	if err := panicError(first.panic, second.panic, where); err != nil {
+		return nil, err
+	}
+	if len(first.outcomes) != len(second.outcomes) {
+		return nil, &ImpureError{Site: where(), Why: "it is possible in only one of two equal calls"}
+	}
+	for i := range first.outcomes {
+		if !first.outcomes[i].equal(second.outcomes[i]) {
+			return nil, &ImpureError{Site: where(), Why: "a second call returns a different result", Changes: c.changes(site.Agent, first, second, i)}
 		}
-		for i := range first.outcomes {
-			if !first.outcomes[i].equal(second.outcomes[i]) {
-				return nil, &ImpureError{Site: where(), Why: "a second call returns a different result", Changes: c.changes(site.Agent, first, second, i)}
-			}
-		}
-		return first.outcomes, nil
-	})
+	}
+	c.Recycle(second.outcomes)
+	return first.outcomes, nil
 }
 
 // answer is the result of user code, as values and encoded.
@@ -173,14 +220,15 @@ func (c *Caller) callOnce(w *Watch, site Site, where func() Site, f func() ([]mo
 	if panicked := w.Call(where, func() { values, check = f() }); panicked != nil {
 		return answer{panic: panicked}, nil
 	}
-	a := answer{outcomes: slices.Grow(c.spare[:0], len(values))[:len(values)], values: values}
-	c.spare = nil
-	for i, v := range values {
-		o, err := c.encode(site, v)
-		if err != nil {
+	a := answer{values: values}
+	if n := len(c.spare); n > 0 && len(values) > 0 {
+		a.outcomes, c.spare = c.spare[n-1], c.spare[:n-1]
+	}
+	a.outcomes = slices.Grow(a.outcomes, len(values))[:len(values)]
+	for i := range values {
+		if err := c.encode(&a.outcomes[i], &site, &values[i]); err != nil {
 			return answer{}, err
 		}
-		a.outcomes[i] = o
 	}
 	if checks && check != nil {
 		if err := check(); err != nil {

@@ -19,24 +19,29 @@ func (c *Caller) Traits(id model.ID, local string) (Traits, error) {
 	if l, _ := splitLocal(local); !l.Crashed && !node.CanHalt() && !node.CanLabel() {
 		return Traits{}, nil // without decoding the state
 	}
-	l := c.Local(id, local)
+	if c.watch != nil {
+		return c.callTraits(c.watch, id, local)
+	}
+	return runWatched(c.limit, func(w *Watch) (Traits, error) { return c.callTraits(w, id, local) })
+}
+
+func (c *Caller) callTraits(w *Watch, id model.ID, local string) (Traits, error) {
+	node, l := c.sys.Node(id), c.privateLocal(id, local)
 	where := func() Site {
 		return Site{Agent: id, State: c.formatState(id, local), What: "Label or Halted"}
 	}
-	return Within(c, func(w *Watch) (Traits, error) {
-		t := Traits{Crashed: l.Crashed}
-		panicked := w.Call(where, func() {
-			t.Halted = node.Halted(l.State)
-			t.Label, t.Named = node.Label(l.State)
-		})
-		if panicked != nil {
-			return Traits{}, panicked.err()
-		}
-		if t.Crashed {
-			t.Label += "!"
-		}
-		return t, nil
+	t := Traits{Crashed: l.Crashed}
+	panicked := w.Call(where, func() {
+		t.Halted = node.Halted(l.State)
+		t.Label, t.Named = node.Label(l.State)
 	})
+	if panicked != nil {
+		return Traits{}, panicked.err()
+	}
+	if t.Crashed {
+		t.Label += "!"
+	}
+	return t, nil
 }
 
 // Present returns the value that is shown for a local state: the result of the agent's Present or,

@@ -14,6 +14,9 @@ type values struct {
 	body   *canonical.Codec
 	memory *canonical.Codec // for the observer, or nil
 	flat   []bool           // by agent: its states are Flat, so they need not be decoded for each call
+
+	exact    []*canonical.ExactEncoder // by agent; can be nil
+	flatBody bool
 }
 
 // appendLocal encodes the incarnation, whether the agent has crashed, and the state.
@@ -23,6 +26,9 @@ func (c *values) appendLocal(dst []byte, id model.ID, l model.Local) ([]byte, er
 		lives |= 1
 	}
 	dst = binary.AppendUvarint(dst, lives)
+	if x := c.exact[id-1]; x != nil {
+		return x.Append(dst, l.State), nil
+	}
 	return c.states[id-1].Append(dst, l.State)
 }
 

@@ -39,6 +39,7 @@ func (s *space) expandDeferred() error {
 		return err
 	}
 	w.Out.Flush()
+	s.deferred.Words = again.Words[:0]
 	s.poolDeferred()
 	if s.deferred.Len() > 0 {
 		if err := s.demandSuccessors(); err != nil {

@@ -26,7 +26,7 @@ func NewFairness(s System) (*Fairness, error) {
 			if s.Model.Network.Ordered() {
 				byDefault = s.Messages[m].Queue
 			}
-			classes, err := f.classes(s, w, Move{Message: m}, byDefault)
+			classes, err := f.classes(s, w, local.MoveName{Message: m}.Move(), byDefault)
 			if err != nil {
 				return nil, err
 			}
@@ -35,7 +35,7 @@ func NewFairness(s System) (*Fairness, error) {
 		for a, node := range s.Model.Agents {
 			f.own = append(f.own, map[string][]int32{})
 			for _, action := range node.Actions() {
-				m := Move{Agent: a, Message: -1, Transition: local.Transition{Kind: model.Act, Action: action.Name}}
+				m := local.MoveName{Agent: a, Message: -1, Kind: model.Act, Action: action.Name}.Move()
 				var byDefault any
 				if action.Fair {
 					byDefault = [2]any{a, action.Name}

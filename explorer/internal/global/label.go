@@ -1,6 +1,7 @@
 package global
 
 import (
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -64,8 +65,11 @@ func (l *Labels) AppendState(b []byte, agents []uint32) []byte {
 	return b
 }
 
-// Move returns the label of a move.
+// Move returns the label of a move. A move without an Effect is a delivery.
 func (l *Labels) Move(m Move) string {
+	if m.Effect == nil {
+		m.Effect = &local.Effect{Kind: model.Deliver}
+	}
 	key := arrow{m.Agent, m.Message, m.Kind, m.Action}
 	label, ok := l.moves[key]
 	if !ok {

@@ -135,7 +135,7 @@ func (s System) possible(f State, list []Move) ([]Move, error) {
 			continue
 		}
 		if m.Fails {
-			s.Last = m
+			s.Last = m.Name()
 			_, err := s.Caller.Outcomes(m.Kind, model.ID(m.Agent+1), s.Agents[m.Agent].States[f.Agents[m.Agent]].Bytes, &s.Messages[m.Message].Envelope)
 			return nil, err
 		}

@@ -22,14 +22,15 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 		if !k.Concerns(t.Model, model.ID(agent+1)) {
 			continue
 		}
-		t.Last = Move{agent, int(message), Transition{Kind: k}}
+		t.Last = MoveName{Agent: agent, Message: int(message), Kind: k}
 		outcomes, err := t.Caller.Outcomes(k, model.ID(agent+1), t.Agents[agent].States[state].Bytes, &t.Messages[message].Envelope)
 		if err != nil && k.Fault() {
 			budget := model.Restarts
 			if k == model.PowerInterrupt {
 				budget = model.PowerFailures
 			}
-			moves = append(moves, Transition{Kind: k, Next: state, Number: Unseen, Spends: spends(t.Budgets, []model.Budget{budget}), Fault: true, Fails: true})
+			failure := &Effect{Kind: k, Spends: spends(t.Budgets, []model.Budget{budget}), Fault: true, Fails: true}
+			moves = append(moves, Transition{failure, state, Unseen})
 			continue
 		}
 		if err != nil {
@@ -43,8 +44,12 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 		}
 	}
 	s := &t.Agents[agent].States[state] // computed again, because the slice can have moved
-	i, _ := slices.BinarySearch(s.known, message)
-	s.known, s.received = slices.Insert(s.known, i, message), slices.Insert(s.received, i, moves)
+	if s.inbox == nil {
+		s.inbox = &inbox{}
+	}
+	in := s.inbox
+	i, _ := slices.BinarySearch(in.known, message)
+	in.known, in.received = slices.Insert(in.known, i, message), slices.Insert(in.received, i, moves)
 	t.record(agent, state, int(message), moves)
 	return moves, nil
 }
@@ -123,7 +128,7 @@ func (t *Table) callActions(agent int, state uint32, omitted uint8) ([]Transitio
 	var own []Transition
 	t.Caller.Reuse(model.ID(agent+1), t.Agents[agent].States[state].Bytes, t.Agents[agent].States[state].value)
 	for _, k := range t.Agents[agent].ownKinds {
-		t.Last = Move{agent, -1, Transition{Kind: k}}
+		t.Last = MoveName{Agent: agent, Message: -1, Kind: k}
 		outcomes, err := t.Caller.Outcomes(k, model.ID(agent+1), t.Agents[agent].States[state].Bytes, nil, spent...)
 		if err != nil {
 			return nil, err
@@ -141,24 +146,23 @@ func (t *Table) callActions(agent int, state uint32, omitted uint8) ([]Transitio
 // appendTransitions converts outcomes to transitions, and recycles them. message is -1 for own moves.
 func (t *Table) appendTransitions(list []Transition, agent int, before uint32, message int, outcomes []call.Outcome) ([]Transition, error) {
 	list = slices.Grow(list, len(outcomes))
-	for _, o := range outcomes {
+	t.Agents[agent].numbers.prefetch(t.Agents[agent].States, outcomes)
+	for i := range outcomes {
+		o := &outcomes[i]
 		t.Last.Action = o.Move.Action
 		next := before
 		if o.Next != t.Agents[agent].States[before].Bytes { // often, nothing changes
 			var err error
-			if next, err = t.state(agent, o.Next); err != nil {
+			if next, err = t.state(agent, o); err != nil {
 				return nil, err
 			}
 		}
-		tr := Transition{
-			Kind: o.Move.Kind, Action: o.Move.Action, Next: next,
-			Fate: o.Move.Kind.Fate(t.Model.Network), Fault: o.Move.Kind.Fault(),
-			Spends: spends(t.Budgets, o.Spends),
-		}
-		var err error
-		if tr.Sent, err = t.sent(o.Sent); err != nil {
+		sent, err := t.sent(o.Sent)
+		if err != nil {
 			return nil, err
 		}
+		tr := Transition{Next: next}
+		tr.Effect = t.effects.get(t.Model.Network, o.Move.Kind, o.Move.Action, sent, spends(t.Budgets, o.Spends))
 		tr.Number = t.Observer.number(&tr, agent, before, message)
 		t.bytes += 4*len(tr.Sent) + int(unsafe.Sizeof(tr))
 		list = append(list, tr)
@@ -177,23 +181,24 @@ func spends(limited, budgets []model.Budget) (mask uint8) {
 	return mask
 }
 
-// state returns the number of an agent's state.
-func (t *Table) state(agent int, bytes string) (uint32, error) {
-	a := &t.Agents[agent]
-	if n, known := a.numbers[bytes]; known {
+// state returns the number of an agent's next state.
+func (t *Table) state(agent int, o *call.Outcome) (uint32, error) {
+	a, bytes := &t.Agents[agent], o.Next
+	if n, known := a.numbers.find(a.States, bytes); known {
 		return n, nil
 	}
+	t.Caller.Reuse(model.ID(agent+1), bytes, o.Value)
 	traits, err := t.Caller.Traits(model.ID(agent+1), bytes)
 	if err != nil {
 		return 0, err
 	}
 	n := uint32(len(a.States))
-	a.numbers[bytes] = n
+	a.numbers.add(bytes, n)
 	t.bytes += len(bytes) + int(unsafe.Sizeof(State{}))
 	if n := len(a.States); n == cap(a.States) {
-		a.States = slices.Grow(a.States, n+1) // append alone would copy large tables several times as often
+		a.States = append(make([]State, 0, n+n/2+4), a.States...) // append alone would copy large tables twice as often
 	}
-	a.States = append(a.States, State{Bytes: bytes, Traits: traits})
+	a.States = append(a.States, State{Bytes: bytes, Traits: traits, value: o.Value})
 	t.AnyHalted = t.AnyHalted || traits.Halted
 	return n, nil
 }

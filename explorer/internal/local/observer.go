@@ -90,7 +90,7 @@ func (o *Observer) Observe(state uint32, tr *Transition) (uint32, error) {
 	}
 	bytes, err := t.Caller.Observe(o.States[state], e)
 	if err != nil {
-		t.Last = s.Move
+		t.Last = s.Name()
 		return 0, err
 	}
 	next := o.numberOf(bytes)

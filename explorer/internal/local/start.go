@@ -39,7 +39,7 @@ func (t *Table) start(i int) (s Start, err error) {
 		if err != nil {
 			return s, err
 		}
-		next, err := t.state(a, o.Next)
+		next, err := t.state(a, &o)
 		if err != nil {
 			return s, err
 		}
@@ -47,7 +47,7 @@ func (t *Table) start(i int) (s Start, err error) {
 		if err != nil {
 			return s, err
 		}
-		t.Log.digestMoves(t, a, []Transition{{Next: next, Sent: sent}})
+		t.Log.digestMoves(t, a, []Transition{{Next: next, Effect: &Effect{Sent: sent}}})
 		begun, s.States, s.Sent = append(begun, o), append(s.States, next), append(s.Sent, sent...)
 	}
 	if t.Observer != nil {

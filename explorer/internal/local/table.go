@@ -27,12 +27,13 @@ type Table struct {
 
 	pauser
 
-	Last         Move  // the move of the last call of user code
-	HandlerCalls int64 // number of pairs of state and message for which a handler was called
-	Results      int   // number of results: for messages, own moves, the observer and queues
-	AnyHalted    bool  // a known state is halted
+	Last         MoveName // of the last call of user code
+	HandlerCalls int64    // number of pairs of state and message for which a handler was called
+	Results      int      // number of results: for messages, own moves, the observer and queues
+	AnyHalted    bool     // a known state is halted
 
-	bytes        int              // the approximate size of all states, bodies and transitions
+	bytes        int // the approximate size of all states, bodies and transitions
+	effects      effects
 	messageKinds []model.MoveKind // the kinds of moves with a message, in order
 	messages     map[call.Envelope]uint32
 	queues       map[ends]int
@@ -44,8 +45,8 @@ type Agent struct {
 	States   []State
 	Messages []uint32 // messages to this agent, in order of discovery
 
-	numbers  map[string]uint32 // by encoding
-	ownKinds []model.MoveKind  // the kinds of moves without a message
+	numbers  index            // of the states
+	ownKinds []model.MoveKind // the kinds of moves without a message
 }
 
 // State is a local state.
@@ -57,22 +58,14 @@ type State struct {
 	OwnKnown bool
 	Omitted  uint8 // a bit mask of exhausted budgets whose moves were left out of Own, because a handler failed
 
-	known    []uint32       // messages whose moves are known, ascending
-	received [][]Transition // the moves with each of these messages
-	value    any            // decoded, for properties; nil until it is read
+	inbox *inbox // nil until the moves with a message are known
+	value any    // decoded, for properties; can be nil until it is read
 }
 
-// Transition is the effect of a move on an agent.
-type Transition struct {
-	Action string   // the name of an own action
-	Sent   []uint32 // in order; can contain a message several times
-	Next   uint32   // the next state of the agent
-	Number uint32   // identifies the transition for the observer, or Unseen
-	Kind   model.MoveKind
-	Spends uint8 // a bit mask of the budgets that it reduces by one
-	Fate   model.Fate
-	Fault  bool
-	Fails  bool // the user code fails: this is an error if the budgets permit the move
+// inbox contains the moves of a local state with messages.
+type inbox struct {
+	known    []uint32       // messages whose moves are known, ascending
+	received [][]Transition // the moves with each of these messages
 }
 
 // Unseen is the number of transitions that the observer does not observe.
@@ -93,6 +86,21 @@ type Move struct {
 	Transition
 }
 
+// MoveName identifies a move in a state.
+type MoveName struct {
+	Agent, Message int
+	Kind           model.MoveKind
+	Action         string
+}
+
+// Move returns the move, without a result.
+func (n MoveName) Move() Move {
+	return Move{n.Agent, n.Message, Transition{Effect: &Effect{Kind: n.Kind, Action: n.Action}}}
+}
+
+// Name returns what identifies a move in a state.
+func (m Move) Name() MoveName { return MoveName{m.Agent, m.Message, m.Kind, m.Action} }
+
 // Loses reports whether a move loses the messages in flight from one agent to another, in addition
 // to its own message.
 func (t *Table) Loses(agent, message int, tr *Transition, from, to model.ID) bool {
@@ -105,7 +113,7 @@ func (t *Table) Loses(agent, message int, tr *Transition, from, to model.ID) boo
 
 // NewTable returns an empty table.
 func NewTable(sys *model.System, caller *call.Caller) *Table {
-	t := &Table{Model: sys, Caller: caller, Agents: make([]Agent, len(sys.Agents)), messages: map[call.Envelope]uint32{}, queues: map[ends]int{}}
+	t := &Table{Model: sys, Caller: caller, Agents: make([]Agent, len(sys.Agents)), messages: map[call.Envelope]uint32{}, queues: map[ends]int{}, effects: effects{}}
 	for _, b := range model.AllBudgets() {
 		if _, limited := sys.Budgets[b]; limited {
 			t.Budgets = append(t.Budgets, b)
@@ -120,7 +128,6 @@ func NewTable(sys *model.System, caller *call.Caller) *Table {
 		}
 	}
 	for i := range t.Agents {
-		t.Agents[i].numbers = map[string]uint32{}
 		for _, k := range model.MoveKinds() {
 			if !k.OfMessage() && k.Concerns(sys, model.ID(i+1)) {
 				t.Agents[i].ownKinds = append(t.Agents[i].ownKinds, k)
@@ -132,13 +139,13 @@ func NewTable(sys *model.System, caller *call.Caller) *Table {
 
 // Known returns the moves with a message for an agent in a state, if they are known.
 func (t *Table) Known(agent int, state, message uint32) ([]Transition, bool) {
-	s := &t.Agents[agent].States[state]
+	s := t.Agents[agent].States[state].inbox
+	if s == nil {
+		return nil, false
+	}
 	// A binary search without branches, because it is called for each message when moves are
 	// listed.
 	i, n := 0, len(s.known)
-	if n == 0 {
-		return nil, false
-	}
 	for n > 1 {
 		half := n / 2
 		i += half &^ int((int64(message)-int64(s.known[i+half]))>>63)
@@ -152,13 +159,16 @@ func (t *Table) Known(agent int, state, message uint32) ([]Transition, bool) {
 
 // Received calls f for each message whose moves are known, in ascending order.
 func (s *State) Received(f func(message uint32, moves []Transition)) {
-	for i, m := range s.known {
-		f(m, s.received[i])
+	for i := range s.Receptions() {
+		f(s.inbox.known[i], s.inbox.received[i])
 	}
 }
 
 // StateOf returns the number of a known state.
-func (a *Agent) StateOf(bytes string) uint32 { return a.numbers[bytes] }
+func (a *Agent) StateOf(bytes string) uint32 {
+	n, _ := a.numbers.find(a.States, bytes)
+	return n
+}
 
 // MessageOf returns the number of a message, if it is known.
 func (t *Table) MessageOf(e call.Envelope) (m uint32, known bool) {
@@ -167,4 +177,9 @@ func (t *Table) MessageOf(e call.Envelope) (m uint32, known bool) {
 }
 
 // Receptions returns the number of messages whose moves are known.
-func (s *State) Receptions() int { return len(s.received) }
+func (s *State) Receptions() int {
+	if s.inbox == nil {
+		return 0
+	}
+	return len(s.inbox.known)
+}

@@ -238,7 +238,7 @@ func (s *Search) Blame(err error, f global.State, depth int) error {
 	if err == nil || err == ErrCut {
 		return err
 	}
-	move := s.Sys.Last
+	move := s.Sys.Last.Move()
 	move.Action = cmp.Or(call.ActionOf(err), move.Action)
 	if p := new(call.PanicError); errors.As(err, &p) {
 		s.Panic = &Panic{p, f.Clone(), depth, move}

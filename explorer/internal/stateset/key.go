@@ -43,6 +43,10 @@ func (l *Keys) Append(words []uint64) { l.Words = append(l.Words, words...) }
 
 // Take moves all keys from another list to the end of this one.
 func (l *Keys) Take(from *Keys) {
+	if len(l.Words) == 0 {
+		l.Words, from.Words = from.Words, l.Words
+		return
+	}
 	l.Append(from.Words)
 	from.Words = from.Words[:0]
 }

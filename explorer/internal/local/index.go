@@ -1,0 +1,76 @@
+package local
+
+import (
+	"hash/maphash"
+
+	"github.com/caulk-go/caulk/internal/call"
+)
+
+// seed differs between processes. Only the speed of lookups depends on it.
+var seed = maphash.MakeSeed()
+
+// index finds the states of an agent by their encodings. It is smaller than a map, and has no
+// pointers for the garbage collector to follow. Its zero value is empty.
+type index struct {
+	entries []indexEntry // open addressing, linear probing; at most half of them are used
+	read    byte         // keeps the compiler from removing prefetch
+}
+
+type indexEntry struct {
+	hash  uint32
+	state uint32 // plus 1; 0 if the entry is free
+}
+
+func (x *index) find(states []State, bytes string) (state uint32, found bool) {
+	if len(x.entries) == 0 {
+		return 0, false
+	}
+	hash, mask := uint32(maphash.String(seed, bytes)), uint32(len(x.entries)-1)
+	for i := hash & mask; x.entries[i].state != 0; i = (i + 1) & mask {
+		if e := x.entries[i]; e.hash == hash && states[e.state-1].Bytes == bytes {
+			return e.state - 1, true
+		}
+	}
+	return 0, false
+}
+
+// prefetch reads what find will probably read for the next states of outcomes. A lookup is three cache misses
+// in a row. These loops have no branches that depend on them, so the processor waits for several at once.
+func (x *index) prefetch(states []State, outcomes []call.Outcome) {
+	const cached = 1 << 12 // so few states stay in the cache
+	if len(states) < cached || len(outcomes) < 2 {
+		return
+	}
+	var buffer [16]uint32
+	slots := buffer[:min(len(outcomes), len(buffer))]
+	for i := range slots {
+		slots[i] = uint32(maphash.String(seed, outcomes[i].Next)) & uint32(len(x.entries)-1)
+	}
+	for _, slot := range slots {
+		n := x.entries[slot].state
+		x.read += states[n-uint32(-uint64(n)>>63)].Bytes[0] // the index is max(n, 1)-1
+	}
+}
+
+// add adds the next state. They are numbered from 0.
+func (x *index) add(bytes string, state uint32) {
+	if int(state) >= len(x.entries)/2 {
+		old := x.entries
+		x.entries = make([]indexEntry, max(16, 2*len(old)))
+		for _, e := range old {
+			if e.state != 0 {
+				x.put(e)
+			}
+		}
+	}
+	x.put(indexEntry{uint32(maphash.String(seed, bytes)), state + 1})
+}
+
+func (x *index) put(e indexEntry) {
+	mask := uint32(len(x.entries) - 1)
+	i := e.hash & mask
+	for x.entries[i].state != 0 {
+		i = (i + 1) & mask
+	}
+	x.entries[i] = e
+}
