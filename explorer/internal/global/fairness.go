@@ -1,6 +1,9 @@
 package global
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
@@ -32,9 +35,9 @@ func NewFairness(s System) (*Fairness, error) {
 			}
 			f.messages = append(f.messages, classes)
 		}
-		for a, node := range s.Model.Agents {
+		for a := range s.Agents {
 			f.own = append(f.own, map[string][]int32{})
-			for _, action := range node.Actions() {
+			for _, action := range s.actionsOf(a) {
 				m := local.MoveName{Agent: a, Message: -1, Kind: model.Act, Action: action.Name}.Move()
 				var byDefault any
 				if action.Fair {
@@ -49,6 +52,27 @@ func NewFairness(s System) (*Fairness, error) {
 		}
 		return f, nil
 	})
+}
+
+// actionsOf returns the actions that an agent declares, and then, sorted, the other names that its moves
+// have had. A node that lists its own outcomes has such names.
+func (s System) actionsOf(agent int) []model.NodeAction {
+	names := map[string]bool{}
+	for i := range s.Agents[agent].States {
+		for _, tr := range s.Agents[agent].States[i].Own {
+			if tr.Kind == model.Act {
+				names[tr.Action] = true
+			}
+		}
+	}
+	actions := slices.Clone(s.Model.Agents[agent].Actions())
+	for _, a := range actions {
+		delete(names, a.Name)
+	}
+	for _, name := range slices.Sorted(maps.Keys(names)) {
+		actions = append(actions, model.NodeAction{Name: name})
+	}
+	return actions
 }
 
 // classes returns the numbers of the classes of a move.
