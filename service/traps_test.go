@@ -247,7 +247,7 @@ func TestTraps(t *testing.T) {
 			}
 			return d.rows.Put(ctx, "a", 5)
 		},
-		noRetry: true, faults: Faults{Crashes: 1}, saved: true, wants: "not saved", wantsStory: "1  job  crashes, and is not repeated",
+		noRetry: true, faults: Faults{Crashes: 1}, saved: true, wants: "not saved", wantsStory: "job  mail.Send hello: request 1\n 2  job  crashes, and is not repeated",
 	}, {
 		name: "recover and deferred calls",
 		do: func(ctx context.Context, d *desk) (err error) {

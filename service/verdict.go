@@ -78,16 +78,18 @@ func violationNotes(r *search.Result) []string {
 }
 
 func progressNote(t *search.Test, r *search.Result) string {
-	text := "the search without faults was not finished"
+	text := "no number of faults was searched completely"
 	switch {
 	case r.Checked == 0:
-		text = "holds without faults; one fault was not finished"
+		text = "holds without faults; the search with one was not finished"
 	case r.Checked > 0:
-		text = fmt.Sprintf("holds with %s; %d were not finished", printable.Plural(int64(r.Checked), "fault"), r.Checked+1)
+		text = fmt.Sprintf("holds with %s; the search with %d was not finished", printable.Plural(int64(r.Checked), "fault"), r.Checked+1)
 	}
-	text += "; " + r.Largest
-	if r.Clock == rules.FineClock {
-		text += ", and each time that the service can read makes new ones"
+	text += "\nwhat makes it large: " + r.Largest
+	if r.Met&rules.LoopParked != 0 {
+		text += "; a loop runs in the background, so try one turn of it as a job"
+	} else if r.Clock != rules.NoClock {
+		text += "; time matters to the service, so try crashes and timeouts in separate tests"
 	}
 	if len(t.Host.Jobs[0]) > 1 {
 		text += "; if the jobs share no memory, remove OneProcess"
@@ -97,7 +99,7 @@ func progressNote(t *search.Test, r *search.Result) string {
 
 func timeNote(t *search.Test, r *search.Result) string {
 	var rungs []string
-	for _, d := range t.Ladder {
+	for _, d := range r.Ladder {
 		rungs = append(rungs, strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String()))
 	}
 	ladder := strings.Join(rungs, ", ")
@@ -125,10 +127,12 @@ func unexplored(t *search.Test, r *search.Result) []string {
 	}{
 		{t.Faults.Cancels == 0, "callers that cancel"},
 		{r.Clock != rules.NoClock && len(t.Host.Jobs) > 1, "clock skew"},
+		{len(r.Ladder) < len(t.Ladder), "longer delays, also before the end, because a ticker fires too often (let it tick every 10 s or less often)"},
+		{r.Clock == rules.NoClock && t.Host.TicksPerHour() > 0, "most probes with delays above a minute, because a ticker makes them slow"},
 		{r.Sampled, "some combinations of what the functions of calls assign to their callers' variables (CallExact or Test.ReadsClock avoids this)"},
 		{r.Met&rules.MutexStoppedClock != 0, "a timer or context that expires while a goroutine waits for a mutex"},
 		{r.Met&rules.LoopParked != 0, fmt.Sprintf("most turns of a loop after its first %d idle or %d busy ones (%d while a job runs)", rules.IdleTurns, rules.BusyTurns, rules.PatientTurns)},
-		{r.Met&rules.LoopWithoutFaults != 0, "faults in later turns of a loop that changes nothing"},
+		{r.Met&rules.LoopWithoutFaults != 0, "faults and late calls in later turns of a loop that changes nothing"},
 		{r.Met&rules.BackedOff != 0, fmt.Sprintf("immediate retries after more than %d conflicts", rules.QuickConflicts)},
 	} {
 		if c.applies {

@@ -122,6 +122,24 @@ func runnable() uint64 {
 	return samples[0].Value.Uint64()
 }
 
+// Ticks returns about how often timers in the bubble fire while a function runs. Call it inside the bubble.
+func Ticks(f func()) float64 {
+	// The runtime records one in eight starts of a goroutine. A tick starts its own, and the bubble's root.
+	const ticksPerSample = 4
+	before := schedulings()
+	f()
+	return float64(schedulings()-before) * ticksPerSample
+}
+
+func schedulings() (n uint64) {
+	samples := []metrics.Sample{{Name: "/sched/latencies:seconds"}}
+	metrics.Read(samples)
+	for _, count := range samples[0].Value.Float64Histogram().Counts {
+		n += count
+	}
+	return n
+}
+
 // Yield lets the other goroutines of the bubble run until they seem to have blocked. It is much
 // quicker than Settle, but can return too early while the garbage collector runs. Call it inside the
 // bubble.

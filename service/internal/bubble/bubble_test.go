@@ -36,6 +36,21 @@ func TestClockStandsStillBetweenFunctions(t *testing.T) {
 	}
 }
 
+func TestTicks(t *testing.T) {
+	const want = 10_000
+	var got float64
+	open(t).New().Close(func() {
+		got = Ticks(func() {
+			for range want {
+				<-time.After(time.Second)
+			}
+		})
+	})
+	if got < want*0.8 || got > want*1.25 {
+		t.Errorf("%.0f ticks, want about %d", got, want)
+	}
+}
+
 func TestLeak(t *testing.T) {
 	clean, err := open(t).New().Close(func() { go func() { select {} }() })
 	if clean || err != nil {

@@ -53,7 +53,9 @@ func (h *Host) endCurrent() {
 // leak counts a process that leaves goroutines behind. Each costs memory for good.
 func (h *Host) leak() {
 	const most = 200_000
+	h.mu.Lock()
 	h.leaks++
+	h.mu.Unlock()
 	if h.leaks > most {
 		h.Refuse(fmt.Errorf("%d runs of the service have left goroutines that never end: end them with the t.Context of New, or in t.Cleanup", most))
 	}
@@ -75,6 +77,7 @@ func (e *ending) run() {
 	h.mu.Lock()
 	e.callsLeft = maxCalls / 4
 	cleanups := p.cleanups
+	longest := longestSleep(h.leaks, isBusy)
 	h.mu.Unlock()
 	if len(cleanups) > 0 {
 		go func() {
@@ -89,14 +92,26 @@ func (e *ending) run() {
 	}
 	e.letRun()
 
-	// Goroutines that sleep can still end. If many have not, they have tickers, which make sleeping slow.
-	const ownGoroutines, patience = 3, 20
-	for _, d := range []time.Duration{time.Second, time.Minute, time.Hour, 48 * time.Hour} {
-		if runtime.NumGoroutine() <= p.goroutines+ownGoroutines || h.leaks > patience && (!isBusy || d > time.Minute) || h.leaks > 0 && d > time.Hour {
+	const ownGoroutines = 3
+	for _, d := range []time.Duration{time.Second, time.Minute, time.Hour} {
+		if d > longest || runtime.NumGoroutine() <= p.goroutines+ownGoroutines {
 			return
 		}
 		time.Sleep(d)
 	}
+}
+
+// longestSleep returns how long an ending process waits for goroutines that sleep. If earlier ones have not
+// ended, they probably have tickers, which make that slow.
+func longestSleep(leaks int, isBusy bool) time.Duration {
+	const patience = 5
+	switch {
+	case leaks <= patience:
+		return time.Hour
+	case isBusy:
+		return time.Minute
+	}
+	return 0
 }
 
 // letRun waits until the goroutines of an ending process have blocked. Nothing depends on it but the

@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -41,12 +42,12 @@ type Host struct {
 	// AfterInput is called after each input, outside the bubble. It can be nil.
 	AfterInput func()
 
-	current    atomic.Pointer[Process]
-	leaks      int   // processes whose goroutines have not all ended
-	mutexes    bool  // goroutines have waited for mutexes, so synctest.Wait cannot be used
-	cautious   int   // so many more inputs are run as if mutexes were set
-	background *bool // see HasBackground
-	leftovers  leftovers
+	current      atomic.Pointer[Process]
+	leaks        int      // processes whose goroutines have not all ended
+	mutexes      bool     // goroutines have waited for mutexes, so synctest.Wait cannot be used
+	cautious     int      // so many more inputs are run as if mutexes were set
+	ticksPerHour *float64 // nil until it is measured
+	leftovers    leftovers
 
 	mu      sync.Mutex // guards the following, the current process and its catalog
 	habits  Habits
@@ -136,18 +137,30 @@ func (h *Host) Err() error {
 	return h.refusal
 }
 
-// HasBackground reports whether New leaves goroutines behind that wait for timers or channels.
-func (h *Host) HasBackground() bool {
-	if h.background == nil {
-		var blocked bubble.Blocked
-		p := h.Start(NewCatalog(false))
-		p.Run(func() {
-			p.Apply(Input{Kind: Boot}, nil)
-			blocked, _ = bubble.Settle()
-		})
-		h.background = new(blocked.Waiting > 0)
+// TicksPerHour returns about how often the timers of a new process fire while it sleeps; 0 if that is rare.
+func (h *Host) TicksPerHour() float64 {
+	if h.ticksPerHour == nil {
+		h.ticksPerHour = new(h.countTicks())
 	}
-	return *h.background
+	return *h.ticksPerHour
+}
+
+func (h *Host) countTicks() (perHour float64) {
+	const enough = 500
+	p := h.Start(NewCatalog(false))
+	err := p.Run(func() {
+		p.Apply(Input{Kind: Boot}, nil)
+		for d := time.Second; d < 10*time.Hour && perHour == 0; d *= 4 {
+			ticks := bubble.Ticks(func() { p.sleepUntil(now() + d) })
+			if ticks > enough && len(p.fresh) < maxOpen { // otherwise each tick starts a call
+				perHour = ticks / d.Hours()
+			}
+		}
+	})
+	if err != nil {
+		return 0
+	}
+	return math.Exp2(math.Round(2*math.Log2(perHour)) / 2) // the same in almost every run
 }
 
 // InNew reports whether the caller is a process whose New has not returned.

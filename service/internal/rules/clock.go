@@ -16,7 +16,7 @@ type clock struct{ execution }
 // rung later, so that different ways to about the same time meet.
 func (x clock) after(from, delay, rung time.Duration) time.Duration {
 	unit := time.Millisecond
-	if len(x.Ladder) == len(usualLadder) {
+	if len(x.Ladder) <= len(usualLadder) {
 		unit = roundTimes[slices.Index(usualLadder, rung)]
 	}
 	return (from + delay).Truncate(unit) + unit

@@ -156,7 +156,9 @@ func (r *Rules) Moves(moves []Move, s *State) []Move {
 		moves = rest{x}.waits(moves)
 	}
 	for _, stray := range s.Strays {
-		if r.Changes(stray, s.Data[stray.Call.Fake], s.Now) { // otherwise it is the same as never
+		if s.Rest.Idle && (!atRest || s.Rest.Until != 0) && !(faults{x}).anyCallWrites() {
+			r.Met |= LoopWithoutFaults
+		} else if r.Changes(stray, s.Data[stray.Call.Fake], s.Now) { // otherwise it is the same as never
 			moves = append(moves, Move{Kind: Land, Process: -1, Call: stray.Number})
 		}
 	}

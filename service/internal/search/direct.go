@@ -27,25 +27,12 @@ func (t *Test) directGraph(r *rules.Rules, start *rules.State, expand func(*rule
 	return g
 }
 
-// System returns the test as a system without any shortcut, for replaying and showing paths.
-func (t *Test) System() model.System {
-	t.Host.AssumeHabits()
-	r := t.directRules()
-	return t.directGraph(r, r.Start(), func(s *rules.State, yield successorFunc) {
-		for _, m := range r.Moves(nil, s) {
-			if next := r.Apply(s, m); next != nil {
-				yield([]rules.Move{m}, next)
-			}
-		}
-	}).system(newJudge(t))
-}
-
 // execution is a direct execution of some moves.
 type execution struct {
-	rules     *rules.Rules
-	moves     []rules.Move
-	states    []*rules.State // before each move, and after the last
-	violation *explorer.Violation
+	rules    *rules.Rules
+	moves    []rules.Move
+	states   []*rules.State // before each move, and after the last
+	violated *explorer.Violation
 }
 
 // execute makes moves for as long as they are possible.
@@ -67,9 +54,9 @@ func (t *Test) execute(moves []rules.Move) *execution {
 	return e
 }
 
-// checkFirstRun runs the jobs once without faults, and then again. State in package-level variables often
+// CheckFirstRun runs the jobs once without faults, and then again. State in package-level variables often
 // changes only in the very first run, which a search would forget when it starts over.
-func (t *Test) checkFirstRun() error {
+func (t *Test) CheckFirstRun() error {
 	const longest = 100
 	defer t.Host.ForgetHabits()
 	t.Host.AssumeHabits()
@@ -119,6 +106,9 @@ func (r *round) unfold(path []uint32) (all []rules.Move, last *rules.State) {
 			}
 		})
 	}
+	if len(r.rules.Ladder) < len(r.Ladder) {
+		all = r.withWholeLadder(all, last.Rest.Over || last.Failure != nil)
+	}
 	return all, last
 }
 
@@ -145,20 +135,29 @@ func (r *round) violates(moves []rules.Move, property string) (*execution, error
 	if err := e.rules.Table.Err(); err != nil {
 		return nil, err
 	}
-	isLiveness := slices.ContainsFunc(r.Properties, func(p model.Property) bool { return p.Name == property && p.Kind.Liveness() })
+	v, err := e.violation(r.judge, property)
+	if v == nil || err != nil {
+		return nil, err
+	}
+	e.violated = v
+	e.moves = e.moves[:v.Moves]
+	return e, r.Host.Err()
+}
+
+// violation returns the violation of a property by the execution, or its failure, or nil. A refusal is an error.
+func (e *execution) violation(j *judge, property string) (*explorer.Violation, error) {
+	isLiveness := slices.ContainsFunc(j.test.Properties, func(p model.Property) bool { return p.Name == property && p.Kind.Liveness() })
 	if last := e.states[len(e.moves)]; isLiveness && !last.Rest.Over && last.Failure == nil {
 		return nil, nil
 	}
-	report, err := e.judge(r.judge, property)
-	if err != nil || report.Violation == nil {
+	report, err := e.judge(j, property)
+	switch {
+	case err != nil || report.Violation == nil:
 		return nil, err
+	case report.Violation.Property == process.Refused:
+		return nil, errors.New(report.Violation.Reason)
 	}
-	e.violation = report.Violation
-	e.moves = e.moves[:e.violation.Moves]
-	if e.violation.Property == process.Refused {
-		return nil, errors.New(e.violation.Reason)
-	}
-	return e, r.Host.Err()
+	return report.Violation, nil
 }
 
 // story tells the execution. It shows the time if that can matter.
@@ -178,7 +177,7 @@ func (e *execution) readsClock() bool {
 	})
 }
 
-// witness returns the witness of a property as a path of Test.System.
+// witness returns the witness of a property as a path of Test.LazySystem.
 func (r *round) witness(p explorer.PropertyReport) ([]trace.Step, error) {
 	moves, last := r.unfold(r.graph.follow(p.Witness))
 	job := slices.IndexFunc(r.Jobs, func(j rules.JobSpec) bool { return succeeds(j) == p.Name })

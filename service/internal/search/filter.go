@@ -14,9 +14,9 @@ import (
 // all data of a fake. Paths that differ only in these can be far too many. What the process remembers of
 // them is then probed with a sample, and the verdict says so.
 //
-// The shape of a path is its inputs without times and data, and without repeated turns of loops; with a
-// fine clock, also without arguments and answers, which can contain times. A sample has every shape that
-// leads to a class, with every edge of that class. Besides, it varies one input at a time:
+// The shape of a path is its inputs without times and data, and without repeated turns of loops; if
+// these are still too many, also without arguments and answers, which can contain times. A sample has every shape with
+// every input that can follow it. Besides, it varies one input at a time:
 //
 //   - without a clock, each data that a function has seen is followed to every later call;
 //   - with one, each input of each shape has every age that it can have, by rungs, and several values.
@@ -26,11 +26,13 @@ import (
 // filter decides which paths of a plan are continued.
 type filter struct {
 	rules   *rules.Rules
+	rough   bool            // shapes have no arguments and answers
 	samples bool            // otherwise, a shape is the whole history
 	inputs  []*history.Node // the edges of the current path that are a part of its shape
 
 	shapes   map[shapeStep]int
 	visited  map[visit]bool
+	trials   map[trial]int
 	followed map[effectAt]bool
 	coverage map[int][]coverage // of each input of a shape
 }
@@ -54,9 +56,9 @@ type coverage struct {
 	values []process.Input
 }
 
-func newFilter(r *rules.Rules, samples bool) filter {
+func newFilter(r *rules.Rules, samples, rough bool) filter {
 	return filter{
-		rules: r, samples: samples,
+		rules: r, samples: samples, rough: rough, trials: map[trial]int{},
 		shapes: map[shapeStep]int{}, visited: map[visit]bool{}, followed: map[effectAt]bool{}, coverage: map[int][]coverage{},
 	}
 }
@@ -82,10 +84,15 @@ func resultOf(e *history.Node, level int) result {
 	return result{e.Input.Call, e.Effect.Answer, level, e.Effect.Data != e.Input.Data}
 }
 
-// enter adds an edge to the shape of a visit, and returns how far the path must be continued.
-func (f *filter) enter(e *history.Node, v *visit) extent {
+// enter adds an edge to the shape of a visit, and returns how far the path must be continued. matters reports
+// whether the path must be run up to here even if none of its continuations must.
+func (f *filter) enter(e *history.Node, v *visit) (further extent, matters bool) {
 	if f.rules.Clock == rules.NoClock && !f.samples {
-		return allEdges
+		return allEdges, true
+	}
+	matters = !f.samples || f.rules.Clock == rules.NoClock || f.isUntried(v.shape, e)
+	if len(v.class.Children) == 0 {
+		return noEdges, matters
 	}
 	if !e.Quiet && !f.isAnotherTurn(e) { // a process cannot tell where the clock has stopped while it slept
 		step := f.stepOf(e)
@@ -97,7 +104,7 @@ func (f *filter) enter(e *history.Node, v *visit) extent {
 		f.inputs = append(f.inputs, e)
 	}
 	at := *v
-	if f.samples && e.Input.Kind == process.Effect && f.rules.Clock != rules.FineClock {
+	if f.samples && e.Input.Kind == process.Effect && !f.rough {
 		at.class = e.Parent // the classes after it differ only in data
 	}
 	isNew := !f.visited[at]
@@ -110,11 +117,39 @@ func (f *filter) enter(e *history.Node, v *visit) extent {
 	}
 	switch {
 	case isNew:
-		return allEdges
+		return allEdges, matters || covers
 	case covers:
-		return fewEdges
+		return fewEdges, true
 	}
-	return noEdges
+	return noEdges, matters
+}
+
+// isUntried records that an edge follows a shape, and reports whether it is among the first to do so with its
+// kind of result, after its kind of delay.
+func (f *filter) isUntried(shape int, e *history.Node) bool {
+	const tries = 2
+	key := trial{step: f.stepOf(e), quiet: e.Quiet, changes: e.Effect.Data != e.Input.Data}
+	key.step.shape = shape
+	if len(f.inputs) > 0 {
+		key.age = f.age(max(e.Now, e.Input.Time) - f.inputs[len(f.inputs)-1].Now)
+	}
+	f.trials[key]++
+	return f.trials[key] <= tries
+}
+
+type trial struct {
+	step           shapeStep
+	age            uint64
+	quiet, changes bool
+}
+
+// age returns a bit that is the same for all durations between two rungs.
+func (f *filter) age(d time.Duration) uint64 {
+	if d <= 0 {
+		return 1
+	}
+	rung, _ := slices.BinarySearch(f.rules.Ladder, d)
+	return 2 << min(rung, 62)
 }
 
 // isAnotherTurn reports whether a sample takes an edge to repeat an input that has come after a wake-up: in
@@ -148,7 +183,7 @@ func (f *filter) stepOf(e *history.Node) shapeStep {
 		in.Data = nil
 		in.Answer = e.Effect.Answer
 	}
-	if f.rules.Clock != rules.FineClock || in.Call == nil {
+	if !f.rough || in.Call == nil {
 		return shapeStep{input: in}
 	}
 	return shapeStep{input: process.Input{Kind: in.Kind, Job: in.Call.Job}, fake: in.Call.Fake, method: in.Call.Method}
@@ -175,11 +210,7 @@ func (f *filter) coverTimes(shape int, now time.Duration) (isNew bool) {
 	all := f.coverage[shape]
 	for i, e := range f.inputs {
 		c := &all[i]
-		rung, _ := slices.BinarySearch(f.rules.Ladder, now-e.Now)
-		age := uint64(1)
-		if now > e.Now {
-			age = 2 << min(rung, 62)
-		}
+		age := f.age(now - e.Now)
 		isNew = isNew || c.ages&age == 0
 		c.ages |= age
 		if e.Input.Call != nil && len(c.values) < values && !slices.Contains(c.values, e.Input) {

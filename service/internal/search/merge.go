@@ -1,10 +1,8 @@
 package search
 
 import (
-	"fmt"
 	"math/bits"
 
-	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
@@ -33,21 +31,15 @@ type classes struct {
 	// apart contains the places at which a guess was wrong.
 	apart       map[string]strictness
 	memories    map[memoryStep]int
+	memorySteps []memoryStep    // of each memory from 1 on
+	aged        map[string]bool // places at which look.since counts
+	byStart     bool            // look.start counts
 	refinements int
 
 	// The context of the next calls of merge.
 	level  int          // the faults so far that processes can notice
 	faulty *rules.State // if the move is such a fault, the state before it
 }
-
-// strictness is by what histories are told apart at a place.
-type strictness uint8
-
-const (
-	byLook    strictness = iota
-	byInputs             // also by when they have entered such places, and by their inputs since, but not their times
-	byHistory            // they are never merged
-)
 
 // edge is an input of a class.
 type edge struct {
@@ -59,18 +51,8 @@ type edge struct {
 	asFault, asStep uint64
 }
 
-// look is what histories must share to be merged. Only the status is essential. The rest avoids guesses
-// that are often wrong, and cycles.
-type look struct {
-	status   *process.Status
-	origin   int   // a hash of the process, and of the messages that it has received
-	memory   int   // see strictness
-	attempts int32 // without retries, which the budget of faults limits
-	repeats  int32 // earlier occurrences of the status since the last Begin
-}
-
 func newClasses(r *rules.Rules, enabled, probes bool) *classes {
-	c := &classes{rules: r, probes: probes, apart: map[string]strictness{}, enabled: enabled && r.Faults.Total() < maxLevel}
+	c := &classes{rules: r, probes: probes, aged: map[string]bool{}, apart: map[string]strictness{}, enabled: enabled && r.Faults.Total() < maxLevel}
 	c.reset()
 	return c
 }
@@ -79,6 +61,7 @@ const maxLevel = 63
 
 func (c *classes) reset() {
 	c.edges = nil
+	c.memorySteps = nil
 	c.memories = map[memoryStep]int{}
 	c.known = map[look]*history.Node{}
 }
@@ -136,76 +119,6 @@ func (c *classes) representative(n *history.Node, l look) *history.Node {
 		c.known[l] = n
 	}
 	return c.known[l]
-}
-
-func (c *classes) lookOf(n *history.Node) look {
-	in := n.Input
-	if n.Parent == nil {
-		l := look{status: n.Status, origin: in.Job<<16 | in.Life}
-		l.memory = c.memory(n, l)
-		return l
-	}
-	l := c.edges[n.Parent.ID].look
-	l.status = n.Status
-	l.repeats = 0
-	if in.Kind == process.Begin && !in.Retry {
-		l.attempts++
-	}
-	if in.Answer != nil && in.Call.Traits.Has(fake.Receives) {
-		l.origin = l.origin*1_000_003 + in.Answer.ID
-	}
-	for a := n; a.Parent != nil && a.Now == n.Now && a.Input.Kind != process.Begin; a = a.Parent {
-		if a.Parent.Status == n.Status {
-			l.repeats++
-		}
-	}
-	l.memory = c.memory(n, l)
-	return l
-}
-
-// memory returns the memory of a history's look, given the rest of it and the memory of its parent.
-func (c *classes) memory(n *history.Node, l look) int {
-	if len(c.apart) == 0 {
-		return 0
-	}
-	switch c.apart[c.place(l)] {
-	case byLook:
-		return 0
-	case byHistory:
-		return -n.ID
-	}
-	step := memoryStep{l.memory, n.Input}
-	step.input.Retry = false
-	if l.memory == 0 || n.Input.Kind == process.Begin {
-		step.input.Time = n.Now
-	} else if n.Quiet {
-		return l.memory
-	}
-	if c.memories[step] == 0 {
-		c.memories[step] = len(c.memories) + 1
-	}
-	return c.memories[step]
-}
-
-type memoryStep struct {
-	memory int
-	input  process.Input
-}
-
-// place describes where in its code a process is, without times.
-func (c *classes) place(l look) string {
-	var text []byte
-	for _, o := range l.status.Calls {
-		what := o.Method // arguments can contain the time
-		if c.rules.Clock != rules.FineClock {
-			what = o.Key
-		}
-		text = fmt.Append(text, o.Job, o.Fake, what)
-	}
-	for _, a := range l.status.Jobs {
-		text = fmt.Append(text, a.Running, a.Result != nil)
-	}
-	return string(text)
 }
 
 // follow returns the class to which an edge leads from a level, and the lowest level after it. It returns

@@ -42,8 +42,8 @@ type visit struct {
 // plan returns the paths that verify must run, or nil if they are too many.
 func (c *classes) plan(changes changes) []planned {
 	f := &feasibility{c.rules.Table, changes, map[string]*possible{}, map[feasibleStep]*possible{}}
-	try := func(limit int, samples bool) []planned {
-		p := planner{classes: c, limit: limit, filter: newFilter(c.rules, samples), feasibility: f}
+	try := func(limit int, samples, rough bool) []planned {
+		p := planner{classes: c, limit: limit, filter: newFilter(c.rules, samples, rough), feasibility: f}
 		p.possible = make([]*possible, len(c.rules.Table.Host.Fakes))
 		fits := p.add(c.rules.Table.Roots, allEdges, visit{}, 0)
 		if !fits {
@@ -53,14 +53,23 @@ func (c *classes) plan(changes changes) []planned {
 		return p.plan
 	}
 	if !c.probes {
-		return try(maxPlan, false)
+		return try(maxPlan, false, false)
 	}
-	all := try(smallPlan, false)
+	all := try(smallPlan, false, false)
 	if all != nil || len(c.rules.Jobs) == 1 && c.rules.Clock == rules.NoClock {
 		return all // a single job has hardly more states than real histories, and these are fewer than the paths
 	}
-	sample := try(maxPlan/2, true)
-	all = try(2*len(sample), false)
+	var sample []planned
+	switch c.rules.Clock {
+	case rules.NoClock:
+		sample = try(maxPlan/2, true, false)
+	case rules.CoarseClock:
+		sample = try(maxPlan/10, true, false)
+	}
+	if sample == nil && c.rules.Clock != rules.NoClock {
+		sample = try(maxPlan, true, true)
+	}
+	all = try(2*len(sample), false, false)
 	if all != nil {
 		return all
 	}
@@ -89,17 +98,22 @@ func (p *planner) add(edges []*history.Node, which extent, from visit, depth int
 		if !feasible {
 			continue
 		}
-		if p.enabled && (len(p.plan) == p.limit || depth == maxPlanDepth) {
+		p.limit--
+		if p.enabled && (p.limit < 0 || depth == maxPlanDepth) {
 			return false
 		}
 		p.plan = append(p.plan, planned{e, depth})
 		inputs, before := len(p.filter.inputs), p.possible[fake]
 		p.possible[fake] = after
-		further := allEdges
-		if p.enabled && len(next.class.Children) > 0 {
-			further = p.filter.enter(e, &next)
+		length := len(p.plan)
+		further, matters := allEdges, true
+		if p.enabled {
+			further, matters = p.filter.enter(e, &next)
 		}
 		fits = further == noEdges || p.add(next.class.Children, further, next, depth+1)
+		if !matters && len(p.plan) == length {
+			p.plan = p.plan[:length-1]
+		}
 		p.filter.inputs = p.filter.inputs[:inputs]
 		p.possible[fake] = before
 		if !fits {

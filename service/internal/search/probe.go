@@ -18,17 +18,15 @@ import (
 
 // prober probes the histories of one table.
 type prober struct {
-	rules   *rules.Rules
-	tickers bool // New starts goroutines, which can make a long sleep slow
-	probed  map[*history.Node]bool
-}
-
-func newProber(r *rules.Rules) *prober {
-	return &prober{rules: r, tickers: r.Table.Host.HasBackground(), probed: map[*history.Node]bool{}}
+	*Test
+	rules  *rules.Rules
+	probed map[*history.Node]bool
+	spent  int // ticks, in this round
 }
 
 // probe reports whether some history notices the time that the clock of the rules leaves out.
 func (p *prober) probe(leaves []leaf, poll func() error) (notices bool, err error) {
+	p.spent = 0
 	var covering []*history.Node
 	for _, l := range leaves {
 		if l.Mutex == process.Stuck {
@@ -46,7 +44,7 @@ func (p *prober) probe(leaves []leaf, poll func() error) (notices bool, err erro
 	// A small map is in its usual order in seven of eight runs, so a small test needs more of them.
 	const runs = 80
 	for i := 0; len(covering) > 0 && i < runs-len(leaves); i++ {
-		p.rules.Table.Replay(covering[i%len(covering)])
+		p.rules.Table.Replay(lastActive(covering[i%len(covering)]))
 	}
 	return false, poll()
 }
@@ -68,15 +66,13 @@ func (p *prober) notices(l leaf) bool {
 		}
 		return false
 	case rules.CoarseClock:
-		return (l.covers || p.rules.MaxFaults == 0) && table.Notices(l.Node, microsecond)
+		return (l.covers || p.rules.MaxFaults == 0) && table.Notices(lastActive(l.Node), microsecond)
 	}
 	rungs := p.rules.Ladder
-	if !l.covers && p.tickers {
-		rungs = []time.Duration{time.Hour}
-	} else if !l.covers {
+	if !l.covers {
 		rungs = rungs[len(rungs)-1:]
 	}
-	return slices.ContainsFunc(rungs, func(rung time.Duration) bool { return table.Notices(l.Node, p.delays(rung)) })
+	return slices.ContainsFunc(rungs, func(rung time.Duration) bool { return table.Notices(l.Node, p.delays(l.Node, rung)) })
 }
 
 func microsecond(n *history.Node) time.Duration {
@@ -86,13 +82,22 @@ func microsecond(n *history.Node) time.Duration {
 	return time.Microsecond
 }
 
-// delays inserts a rung before each input. Hours are slow if a service has a ticker, so inputs that have had
-// them in an earlier probe get a minute.
-func (p *prober) delays(rung time.Duration) history.Delays {
-	return func(n *history.Node) time.Duration {
-		if p.probed[n] && n.Parent != nil {
-			return min(rung, time.Minute) + history.Skew
-		}
-		return rung + history.Skew
+// delays inserts a rung before each input of a history, and after the last. If a service has a ticker, long
+// delays are only for new inputs, and only within the budget. Time before its start costs nothing.
+func (p *prober) delays(last *history.Node, rung time.Duration) history.Delays {
+	if p.Host.TicksPerHour() == 0 {
+		return func(*history.Node) time.Duration { return rung + history.Skew }
 	}
+	chosen := map[*history.Node]time.Duration{}
+	for _, n := range slices.Backward(append(last.Path(), nil)) {
+		chosen[n] = rung
+		switch {
+		case rung <= time.Minute || n != nil && n.Parent == nil:
+		case p.probed[n] || p.spent > ticksPerProbes:
+			chosen[n] = time.Minute
+		default:
+			p.spent += p.ticks(rung)
+		}
+	}
+	return func(n *history.Node) time.Duration { return chosen[n] + history.Skew }
 }

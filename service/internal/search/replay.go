@@ -10,7 +10,6 @@ import (
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/history"
-	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -58,9 +57,6 @@ func everySuccessor(r *rules.Rules, s *rules.State, yield successorFunc) {
 		}
 	}
 }
-
-// CheckFirstRun must come before a replay, which would hide from a later search what only the first run shows.
-func (t *Test) CheckFirstRun() error { return t.checkFirstRun() }
 
 // Directly calls a function with the rules without any shortcut, and again whenever the service shows a new
 // habit. An error means that the test cannot be checked.
@@ -112,18 +108,9 @@ func (t *Test) Judge(moves []rules.Move, property string) (*explorer.Violation, 
 		return nil, err
 	}
 	for _, p := range properties {
-		if last := e.states[len(e.moves)]; p.Kind.Liveness() && !last.Rest.Over && last.Failure == nil {
-			continue
-		}
-		report, err := e.judge(newJudge(t), p.Name)
-		switch {
-		case err != nil:
-			return nil, err
-		case report.Violation == nil:
-		case report.Violation.Property == process.Refused:
-			return nil, errors.New(report.Violation.Reason)
-		default:
-			return report.Violation, nil
+		v, err := e.violation(newJudge(t), p.Name)
+		if v != nil || err != nil {
+			return v, err
 		}
 	}
 	return nil, nil

@@ -48,12 +48,12 @@ func markIncomplete(report *explorer.Report) {
 // result turns the report of the last round into that of the search. confirmed can be nil.
 func (r *round) result(report *explorer.Report, confirmed *execution) (*Result, error) {
 	result := &Result{
-		Report: report, Checked: r.checked, Clock: r.rules.Clock, Met: r.rules.Met, Sampled: r.classes.sampled,
+		Report: report, Checked: r.checked, Clock: r.rules.Clock, Ladder: r.rules.Ladder, Met: r.rules.Met, Sampled: r.classes.sampled,
 		Concurrent: r.several || len(r.Host.Jobs[0]) > 1, Errors: r.jobErrors(), Largest: r.largest(),
 	}
 	report.Properties = slices.DeleteFunc(report.Properties, func(p explorer.PropertyReport) bool { return isImplicit(p.Name) })
 	if confirmed != nil {
-		r.addViolation(report, confirmed.violation)
+		r.addViolation(report, confirmed.violated)
 		result.Story = confirmed.story(r.rules.Clock)
 		result.InstantCalls = confirmed.readsClock()
 		result.Met = confirmed.rules.Met

@@ -104,6 +104,7 @@ func (r *round) start() *rules.State {
 
 func (r *round) progress(p explorer.Progress) {
 	p.Elapsed = time.Since(r.began)
+	p.States += r.earlier
 	p.Growing = nil // the number of the state always grows
 	r.reported = time.Now()
 	r.options.Progress(p)
@@ -124,7 +125,7 @@ func (r *round) successors(s *rules.State, path []rules.Move, yield successorFun
 	depth := len(path)
 	r.classes.inState(s)
 	local := r.localProcess(s)
-	if depth > 0 && (local < 0 || depth == maxLocalMoves) {
+	if depth == maxLocalMoves || depth > 0 && local < 0 && !r.isForced(s) {
 		yield(path, s)
 		return
 	}
@@ -154,6 +155,25 @@ func (r *round) successors(s *rules.State, path []rules.Move, yield successorFun
 		path[depth] = m
 		r.successors(next, path, yield)
 	}
+}
+
+// isForced reports whether a state is in a turn of a loop, and has only one move, which changes no data. Making
+// this at once keeps paths short, and lets the process run on without a replay.
+func (r *round) isForced(s *rules.State) bool {
+	if !s.Rest.Idle || s.Rest.Over || !r.takes(LocalMoves) {
+		return false
+	}
+	moves := r.rules.Moves(nil, s)
+	if len(moves) != 1 {
+		return false
+	}
+	switch m := moves[0]; m.Kind {
+	case rules.Wait: // paths meet between two rungs
+		return s.Rest.Until != 0 && slices.Equal(r.rules.Apply(s, m).Data, s.Data)
+	case rules.Effect, rules.Answer:
+		return slices.Equal(r.rules.Apply(s, m).Data, s.Data)
+	}
+	return false
 }
 
 // observe records what a move shows.
@@ -186,7 +206,7 @@ func (r *round) poll() error {
 
 // largest names the job or fake that has the most different states.
 func (r *round) largest() string {
-	text, most := "", 0
+	text, most := "nothing yet", 1
 	consider := func(n int, format, name string) {
 		if n > most {
 			text = fmt.Sprintf(format, name, printable.Grouped(int64(n)))
@@ -201,7 +221,7 @@ func (r *round) largest() string {
 		histories[root.Input.Job] += countHistories(root)
 	}
 	for i, n := range histories {
-		consider(n, "%s has %s histories", story.ProcessName(r.Host, i))
+		consider(n, "the process of %s can have %s different sequences of answers", story.ProcessName(r.Host, i))
 	}
 	return text
 }

@@ -47,11 +47,12 @@ const (
 
 // Result is the result of a search.
 type Result struct {
-	Report *explorer.Report // the counts are those of the last round; its paths are paths of Test.System
+	Report *explorer.Report // the counts are those of the last round; its paths are paths of Test.LazySystem
 	Story  string           // of the violation
 
-	Checked      int         // there is no violation with so many faults; -1: no round is complete
-	Clock        rules.Clock // of the last round
+	Checked      int             // there is no violation with so many faults; -1: no round is complete
+	Clock        rules.Clock     // of the last round
+	Ladder       []time.Duration // of the last round
 	Met          rules.Cases
 	Concurrent   bool       // a process has several jobs, or has had several open calls
 	Errors       []JobError // with which jobs have ended, sorted
@@ -79,6 +80,7 @@ type search struct {
 	changes  changes
 	prober   *prober
 	checked  int
+	earlier  int64 // states of the rounds before, for the progress
 	restarts int
 }
 
@@ -95,7 +97,7 @@ func Run(ctx context.Context, t Test, o explorer.Options) (*Result, error) {
 	if o.KeepGoing || o.Search == explorer.Random {
 		s.rules.MaxFaults = t.Faults.Total()
 	}
-	if err := t.checkFirstRun(); err != nil {
+	if err := t.CheckFirstRun(); err != nil {
 		return nil, err
 	}
 	s.forget()
@@ -122,13 +124,14 @@ func (s *search) forget() {
 	s.classes = newClasses(s.rules, s.takes(Merging), s.takes(Probing))
 	s.rules.Merge = s.classes.merge
 	s.changes = changes{}
-	s.prober = newProber(s.rules)
+	s.prober = &prober{Test: &s.Test, rules: s.rules, probed: map[*history.Node]bool{}}
 }
 
 // round searches once. It returns neither a result nor an error if another round must follow.
 func (s *search) round() (*Result, error) {
 	r := newRound(s)
 	report, err := r.explore()
+	defer func() { s.earlier += int64(len(r.graph.vertices)) }()
 	switch {
 	case s.rules.Table.Err() != nil:
 		return nil, s.rules.Table.Err()
@@ -187,9 +190,17 @@ func (s *search) checkGuesses(r *round) (right bool, err error) {
 	return !notices, err
 }
 
-// refineClock lets the processes see more of the time, from the round without faults on.
+// refineClock lets the processes see more of the time.
 func (s *search) refineClock() {
+	if s.rules.Clock == rules.NoClock {
+		s.rules.Ladder = s.affordableLadder()
+	}
 	s.rules.Clock++
+	s.startOver()
+}
+
+// startOver searches from the first round on.
+func (s *search) startOver() {
 	s.checked = -1
 	if !s.options.KeepGoing {
 		s.rules.MaxFaults = 0
@@ -200,6 +211,11 @@ func (s *search) refineClock() {
 // takeFewerShortcuts reacts to a violation that a direct execution does not have, although no guess was
 // found to be wrong.
 func (s *search) takeFewerShortcuts() error {
+	if len(s.rules.Ladder) < len(s.Ladder) {
+		s.rules.Ladder = s.Ladder
+		s.startOver()
+		return nil
+	}
 	if s.rules.Clock < rules.FineClock { // the probes have missed something
 		s.refineClock()
 		return nil

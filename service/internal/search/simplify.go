@@ -10,14 +10,17 @@ import (
 // come back, without delay unless the violation needs it.
 func (r *round) simplify(e *execution) *execution {
 	tries := 30 // each is a direct execution
+	if r.ticks(e.states[len(e.moves)].Now) > ticksPerProbes/3 {
+		return e
+	}
 	for i := 0; i < len(e.moves) && tries > 0; i++ {
 		moves := e.withoutDelay(i)
 		if moves == nil {
 			continue
 		}
 		tries--
-		simpler, _ := r.violates(moves, e.violation.Property)
-		if simpler != nil && simpler.violation.Property == e.violation.Property {
+		simpler, _ := r.violates(moves, e.violated.Property)
+		if simpler != nil && simpler.violated.Property == e.violated.Property {
 			e = simpler
 		}
 	}

@@ -5,11 +5,12 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
 
 // maxRefinements limits how often the classes start anew, before merging is given up.
-const maxRefinements = 12
+const maxRefinements = 24
 
 // leaf is a history at the end of a path of the automaton.
 type leaf struct {
@@ -95,19 +96,36 @@ func (v *verifier) separate(deviant *history.Node) {
 	v.wrong[v.path[last]] = true
 	v.rules.Table.Replay(deviant) // the cause can also be that the service is not deterministic
 	var places []string
-	strictness := byHistory
+	var merged *history.Node
 	for i, e := range slices.Backward(v.path[:last]) {
-		place := v.place(v.edges[e.ID].look)
-		places = append(places, place)
-		if v.before[place] == byLook && v.rules.Clock != rules.NoClock {
-			strictness = byInputs
-		}
+		places = append(places, v.place(v.edges[e.ID].look))
+		merged = e
 		if v.edges[e.ID].to != e && !v.follows(e, v.path[i+1:]) {
 			break
 		}
 	}
-	for _, place := range places {
-		v.apart[place] = max(v.apart[place], strictness)
+	v.distinguish(merged, slices.Compact(places))
+}
+
+// distinguish makes the cheapest change of looks that can tell a history from its representative, at some
+// places.
+func (v *verifier) distinguish(merged *history.Node, places []string) {
+	class := v.edges[merged.ID].to
+	switch {
+	case len(places) == 1 && lastActive(merged).Now != lastActive(class).Now:
+		v.aged[places[0]] = true
+	case v.path[len(v.path)-1].Input.Kind == process.Pass && merged.Path()[0].Now != class.Path()[0].Now:
+		v.byStart = true
+	default:
+		level := byHistory
+		for _, place := range places {
+			if v.rules.Clock != rules.NoClock {
+				level = min(level, v.before[place]+1)
+			}
+		}
+		for _, place := range places {
+			v.apart[place] = max(v.apart[place], level)
+		}
 	}
 }
 

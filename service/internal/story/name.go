@@ -25,9 +25,9 @@ func caller(h *process.Host, i int, c *process.Call) string {
 	case c.Job != process.Background:
 		return h.Jobs[i][c.Job].Name
 	case len(h.Jobs) == 1:
-		return "New"
+		return "process"
 	}
-	return "New of " + ProcessName(h, i)
+	return "process of " + ProcessName(h, i)
 }
 
 // Who returns who makes a move, or suffers it.

@@ -1,0 +1,134 @@
+package search
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rules"
+)
+
+// look is what histories must share to be merged. Only the status is essential. The rest avoids guesses
+// that are often wrong, and cycles.
+type look struct {
+	status   *process.Status
+	origin   int           // a hash of the process, and of the messages that it has received
+	memory   int           // see strictness
+	start    time.Duration // of the process, which sets the phase of its tickers; usually 0
+	since    time.Duration // the time of the last input that did anything, such as start a sleep; usually 0
+	attempts int32         // without retries, which the budget of faults limits
+	repeats  int32         // earlier occurrences of the status since the last Begin
+}
+
+// strictness is by what histories are told apart at a place.
+type strictness uint8
+
+const (
+	byLook    strictness = iota
+	byInputs             // also by which inputs they have had since they have entered such places
+	byEntry              // also by when they have entered them
+	byHistory            // they are never merged, unless they differ only in where the clock has stopped
+)
+
+func (c *classes) lookOf(n *history.Node) look {
+	in := n.Input
+	if n.Parent == nil {
+		l := look{status: n.Status, origin: in.Job<<16 | in.Life}
+		if c.byStart {
+			l.start = in.Time
+		}
+		return c.refine(n, l)
+	}
+	l := c.edges[n.Parent.ID].look
+	l.status = n.Status
+	l.repeats = 0
+	if in.Kind == process.Begin && !in.Retry {
+		l.attempts++
+	}
+	if in.Answer != nil && in.Call.Traits.Has(fake.Receives) {
+		l.origin = l.origin*1_000_003 + in.Answer.ID
+	}
+	for a := n; a.Parent != nil && a.Now == n.Now && a.Input.Kind != process.Begin; a = a.Parent {
+		if a.Parent.Status == n.Status {
+			l.repeats++
+		}
+	}
+	return c.refine(n, l)
+}
+
+// refine adds to a look what has turned out to matter at its place.
+func (c *classes) refine(n *history.Node, l look) look {
+	if len(c.apart)+len(c.aged) == 0 {
+		return l
+	}
+	place := c.place(l)
+	l.memory = c.memory(n, l, c.apart[place])
+	l.since = 0
+	if c.aged[place] {
+		l.since = lastActive(n).Now
+	}
+	return l
+}
+
+// lastActive returns a history without the quiet inputs at its end.
+func lastActive(n *history.Node) *history.Node {
+	for n.Quiet {
+		n = n.Parent
+	}
+	return n
+}
+
+// memory returns the memory of a history's look, given the rest of it and the memory of its parent.
+func (c *classes) memory(n *history.Node, l look, level strictness) int {
+	step := memoryStep{l.memory, n.Input}
+	step.input.Retry = false
+	step.input.Time = 0
+	switch {
+	case level == byLook:
+		return 0
+	case level == byHistory:
+		return -lastActive(n).ID
+	case level == byEntry && (l.memory == 0 || n.Input.Kind == process.Begin):
+		step.input.Time = n.Now
+	case l.memory != 0 && (n.Input.Kind == process.Pass || c.remembers(l.memory, step.input)):
+		return l.memory
+	}
+	if c.memories[step] == 0 {
+		c.memorySteps = append(c.memorySteps, step)
+		c.memories[step] = len(c.memorySteps)
+	}
+	return c.memories[step]
+}
+
+// remembers reports whether a memory contains an input.
+func (c *classes) remembers(memory int, in process.Input) bool {
+	for ; memory > 0; memory = c.memorySteps[memory-1].memory {
+		if c.memorySteps[memory-1].input == in {
+			return true
+		}
+	}
+	return false
+}
+
+type memoryStep struct {
+	memory int
+	input  process.Input
+}
+
+// place describes where in its code a process is, without times.
+func (c *classes) place(l look) string {
+	var text []byte
+	for _, o := range l.status.Calls {
+		what := o.Method // arguments can contain the time
+		if c.rules.Clock != rules.FineClock {
+			what = o.Key
+		}
+		text = fmt.Append(text, o.Job, o.Fake, what)
+	}
+	for _, a := range l.status.Jobs {
+		text = fmt.Append(text, a.Running, a.Result != nil)
+	}
+	return string(text)
+}
