@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -29,7 +30,7 @@ func TestHandlersWorkWithoutCaulk(t *testing.T) {
 					t.Fatalf("it panics: %v\n%s", p, debug.Stack())
 				}
 			}()
-			for seed := range uint64(10) {
+			for seed := range longtest.Scale[uint64](1, 10) {
 				w := &directWalk{t: t, sys: &sys, types: canonical.NewTypes(), rng: rand.New(rand.NewPCG(seed, 0))}
 				w.run(100)
 			}

@@ -20,6 +20,7 @@ func faultRows() []row {
 		{algo: "stream-gap", setting: disconnects(1), want: violated("nothing is missed", 4)},
 		{algo: "stream-gap", setting: fifo, want: holds(10)}, // how many were written, and seen
 		{algo: "zab", want: holds(87_265)},
+		{algo: "zab", setting: restarts(0), want: holds(24_192)},
 		{algo: "zab", setting: restarts(2), want: holds(168_584), long: true},
 		{algo: "zab-epochfirst", want: violated("committed transactions stay", 11)},
 		{algo: "zab-epochfirst", setting: restarts(0), want: holds(24_192)},

@@ -59,14 +59,16 @@ func rows() []row {
 	)
 }
 
-// TestTable explores every row. A broken twin must fail with a shortest path of the given
+// TestTable explores every row, or the quickRows.
+// A broken twin must fail with a shortest path of the given
 // length, and a correct algorithm must hold in a complete search.
 func TestTable(t *testing.T) {
 	var cases []scenario.Case
-	for _, r := range rows() {
-		if r.long && !longtest.Enabled() {
-			continue
-		}
+	all := rows()
+	if !longtest.Enabled() {
+		all = quickRows(all)
+	}
+	for _, r := range all {
 		s := r.system(t)
 		r.options.NoReduction = !r.reduced
 		cases = append(cases, scenario.Case{
@@ -77,6 +79,22 @@ func TestTable(t *testing.T) {
 		})
 	}
 	scenario.Run(t, cases)
+}
+
+// quickRows returns one row of each algorithm. A broken one gets its first, and a correct one that with
+// the fewest states.
+func quickRows(all []row) (quick []row) {
+	for _, r := range all {
+		i := slices.IndexFunc(quick, func(q row) bool { return q.algo == r.algo })
+		switch {
+		case r.long:
+		case i < 0:
+			quick = append(quick, r)
+		case quick[i].want.Verdict == explorer.Holds && r.want.States > 0 && r.want.States < quick[i].want.States:
+			quick[i] = r
+		}
+	}
+	return quick
 }
 
 // TestTableIsWhole checks that every algorithm has a row, also in a quick run. A correct

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rogpeppe/go-internal/testscript"
-
 	"github.com/caulk-go/caulk/cli"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/validate"
 	"github.com/caulk-go/caulk/web"
+	"github.com/rogpeppe/go-internal/testscript"
 )
 
 // algorithms returns the election, and its variant that answers before it saves.
@@ -35,6 +35,7 @@ func TestMain(m *testing.M) {
 
 // Every command of caulk works in a separate process, or explains why it does not.
 func TestCommands(t *testing.T) {
+	longtest.Require(t)
 	testscript.Run(t, testscript.Params{Dir: "testdata/script", RequireExplicitExec: true})
 }
 
