@@ -39,13 +39,15 @@ func (b resumer) isValid(h *Header, size int64) bool {
 	return !slices.ContainsFunc(h.Kept, func(f found) bool { return f.At != nil && !(known(&f.At.At) && b.isPath(f.Path)) })
 }
 
-// isPath reports whether a path begins in a start state, and consists of known transitions.
+// isPath reports whether a path begins in a start state, and consists of known transitions. It updates
+// their numbers for the observer, which change if own moves are computed again; see local.State.Omitted.
 func (b resumer) isPath(p global.Path) bool {
 	if !slices.ContainsFunc(b.Starts, p.Start.Equal) || len(p.Start.Extra) < b.Sys.QueuesAt() {
 		return false
 	}
 	at := p.Start
-	for _, m := range p.Moves {
+	for i := range p.Moves {
+		m := &p.Moves[i]
 		if m.Agent < 0 || m.Agent >= len(at.Agents) || m.Message != -1 && !slices.Contains(b.Sys.InFlight(at), uint32(m.Message)) {
 			return false
 		}
@@ -53,10 +55,12 @@ func (b resumer) isPath(p global.Path) bool {
 		if m.Message != -1 {
 			known, _ = b.Sys.Known(m.Agent, at.Agents[m.Agent], uint32(m.Message))
 		}
-		if !slices.ContainsFunc(known, func(tr local.Transition) bool { return reflect.DeepEqual(tr, m.Transition) }) {
+		j := slices.IndexFunc(known, func(tr local.Transition) bool { return tr.Next == m.Next && reflect.DeepEqual(tr.Effect, m.Effect) })
+		if j < 0 {
 			return false
 		}
-		at = b.Sys.After(at, m)
+		m.Number = known[j].Number
+		at = b.Sys.After(at, *m)
 	}
 	return true
 }
