@@ -81,8 +81,7 @@ func (s shop) fulfil(ctx context.Context, id string) error {
 	return s.events.Put(ctx, id+" order", "done")
 }
 
-// With twelve calls, two workers and a crash, every state is explored. The long test adds a
-// timeout: 4,279,755 states, half a minute on two cores.
+// With twelve calls, two workers and a crash, every state is explored. The long test adds a timeout.
 func TestTwelveCalls(t *testing.T) {
 	faults := service.Faults{Crashes: 1}
 	if longtest.Enabled() {

@@ -87,7 +87,6 @@ func (b *Bubble) Close(last func()) (clean bool, err error) {
 // It yields instead of blocking. On one processor, it therefore runs whenever the bubble cannot, and
 // before the runtime polls the network. So it sees every wait for a socket, however short.
 func (b *Bubble) watch() error {
-	const dumpEvery = 100 * time.Millisecond // while other goroutines keep the processor busy
 	var began, dumped time.Time
 	for turns := 0; ; turns++ {
 		runtime.Gosched()
@@ -98,7 +97,7 @@ func (b *Bubble) watch() error {
 			began = time.Now()
 			dumped = began
 		}
-		if turns%4 < 3 || runnable() > 0 && time.Since(dumped) < dumpEvery {
+		if turns%4 < 3 || runnable() > 0 && time.Since(dumped) < dumpInterval() {
 			continue
 		}
 		c := takeCensus()
@@ -113,6 +112,11 @@ func (b *Bubble) watch() error {
 			return fmt.Errorf("the service runs for %v without a call%s: end the loop, let its ticker tick less often, or raise Options.HandlerTime", b.rt.limit, c.activeAt)
 		}
 	}
+}
+
+// dumpInterval is the time between two stack dumps while other goroutines keep the processor busy.
+func dumpInterval() time.Duration {
+	return 100*time.Millisecond + time.Duration(runtime.NumGoroutine())*100*time.Microsecond
 }
 
 // runnable returns about how many other goroutines can run.

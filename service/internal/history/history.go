@@ -52,7 +52,8 @@ type Table struct {
 	live    *process.Process
 	liveAt  *Node
 	effects effects
-	reach   time.Duration // of lookAhead
+	earlier map[transition]*process.Status // see likely
+	reach   time.Duration                  // of lookAhead
 }
 
 // New returns an empty table. In a direct table, the function of every call runs in its caller's
@@ -66,6 +67,7 @@ func New(h *process.Host, direct bool) *Table {
 		habits:  h.Habits(),
 		void:    &Node{Status: &process.Status{Failure: &process.Failure{Property: process.Refused}}},
 		reach:   time.Minute,
+		earlier: map[transition]*process.Status{},
 		effects: newEffects(),
 	}
 }
@@ -114,17 +116,27 @@ func (t *Table) Step(n *Node, in process.Input) *Node {
 func (t *Table) try(n *Node) {
 	var status *process.Status
 	var logs []string
-	stuck := t.at(n.Parent, func(p *process.Process) {
+	expected := t.likely(n)
+	apply := func(p *process.Process) {
 		t.takeLogs()
-		status = p.Apply(n.Input, nil)
+		status = p.Apply(n.Input, expected)
 		logs = t.takeLogs()
-	})
+	}
+	stuck := t.at(n.Parent, apply)
+	if expected != nil && (stuck || status != expected) {
+		expected = nil
+		t.liveAt = nil
+		stuck = t.at(n.Parent, apply)
+	}
 	if stuck || t.err != nil {
 		n.Status = &stuckStatus
 		return
 	}
 	n.Status = status
 	t.liveAt = n
+	if n.Parent != nil && t.Host.WaitsSlowly() {
+		t.earlier[transition{n.Parent.Status, n.Input}] = status
+	}
 	if len(logs) > 0 {
 		t.Logs[n] = logs
 	}
@@ -132,6 +144,20 @@ func (t *Table) try(n *Node) {
 	if n.Quiet && n.Mutex == process.NoMutex && !t.Catalog.Direct && n.Now-n.Parent.Now >= time.Second/2 {
 		t.lookAhead(n)
 	}
+}
+
+type transition struct {
+	from  *process.Status
+	input process.Input
+}
+
+// likely returns the status that the same input has led to from the same status, if waiting without an
+// expected status is slow; or nil.
+func (t *Table) likely(n *Node) *process.Status {
+	if n.Parent == nil || t.Catalog.Direct {
+		return nil
+	}
+	return t.earlier[transition{n.Parent.Status, n.Input}]
 }
 
 // lookAhead lets the live process sleep on after a quiet Pass, so that longer ones need no replay. How far

@@ -52,7 +52,7 @@ func (p *Process) waitUntilBlocked() {
 		p.unlocked(synctest.Wait)
 		return
 	}
-	if p.clock.expected != nil && !bubble.RandomScheduler {
+	if p.clock.expected != nil {
 		p.unlocked(bubble.Yield)
 		p.status.Mutex = p.clock.expected.Mutex
 		return

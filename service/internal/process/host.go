@@ -74,13 +74,19 @@ func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
 	h := &Host{Service: s, inexact: map[method]bool{}}
 	// The first wait for a mutex costs its process, which never releases the mutex. So look out for one
 	// at first, in case it is a package-level variable, unless stack dumps are slow.
-	if len(s.Jobs[0]) > 1 && runtime.NumGoroutine() < 100 {
+	if len(s.Jobs[0]) > 1 && runtime.NumGoroutine() < manyGoroutines {
 		h.cautious = 50
 	}
 	var err error
 	h.Runtime, err = bubble.Open(t, limit, h.logFatal)
 	return h, err
 }
+
+// manyGoroutines make stack dumps slow. Services that leave goroutines behind soon have far more.
+const manyGoroutines = 100
+
+// WaitsSlowly reports whether Process.Apply needs a large stack dump if it has no expected status.
+func (h *Host) WaitsSlowly() bool { return h.mutexes && runtime.NumGoroutine() >= manyGoroutines }
 
 // Close ends the last process, and gives up the control.
 func (h *Host) Close() {
