@@ -47,6 +47,7 @@ func markIncomplete(report *explorer.Report) {
 
 // result turns the report of the last round into that of the search. confirmed can be nil.
 func (r *round) result(report *explorer.Report, confirmed *execution) (*Result, error) {
+	r.inspect()
 	result := &Result{
 		Report: report, Checked: r.checked, Clock: r.rules.Clock, Ladder: r.rules.Ladder, Met: r.rules.Met, Sampled: r.classes.sampled,
 		Concurrent: r.several || len(r.Host.Jobs[0]) > 1, Errors: r.jobErrors(), Largest: r.largest(),

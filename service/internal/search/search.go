@@ -28,6 +28,9 @@ type Test struct {
 	Host       *process.Host
 	Properties []model.Property
 	Off        Shortcuts // those that are not taken
+
+	// Inspect is called for each state of the last round, for tests of the search. It can be nil.
+	Inspect func(v model.View, isEnd bool)
 }
 
 // Shortcuts is a set of shortcuts.

@@ -1,0 +1,134 @@
+package reference
+
+import (
+	"context"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/fake"
+)
+
+// FaultKinds are the keys of Outcome.Faults.
+var FaultKinds = []string{"crash", "stall", "timeout", "error", "lost acknowledgement", "tick", "cancel"}
+
+type fault struct {
+	kind   string
+	budget *int
+	hits   *process // or nil
+	do     func()
+}
+
+func (x *execution) faults(atRest bool) (all []fault) {
+	crashes, timeouts, cancels := &x.Faults.Crashes, &x.Faults.Timeouts, &x.Faults.Cancels
+	for i, p := range x.processes {
+		if *crashes > 0 {
+			all = append(all, fault{"crash", crashes, p, func() { x.crash(i) }})
+		}
+	}
+	for _, j := range x.jobs {
+		if *cancels > 0 && j.phase == running && !j.attempt.returned {
+			all = append(all, fault{"cancel", cancels, j.attempt.process, j.attempt.cancel})
+		}
+		if *timeouts > 0 && j.phase == running && j.attempt.returned && !j.NoRetry {
+			all = append(all, fault{"lost acknowledgement", timeouts, j.attempt.process, func() {
+				j.attempt.cancel()
+				j.repeat()
+			}})
+		}
+	}
+	if *timeouts == 0 {
+		return all
+	}
+	for _, c := range x.calls {
+		all = append(all, fault{"timeout", timeouts, c.attempt.process, func() { x.timeout(c) }})
+		all = append(all, fault{"error", timeouts, c.attempt.process, func() {
+			x.pass(x.now() + time.Microsecond)
+			x.fail(c, fake.ErrReset)
+		}})
+	}
+	if x.Tick != nil && x.Tick(x.data.Cells[0]) != x.data.Cells[0] {
+		all = append(all, fault{"tick", timeouts, nil, x.tick})
+	}
+	for _, m := range x.data.Queue.Hidden {
+		all = append(all, fault{"tick", timeouts, nil, func() { x.data.Queue.show(string(m)) }})
+	}
+	if !atRest {
+		all = append(all, fault{"stall", timeouts, nil, x.stall})
+	}
+	return all
+}
+
+func (x *execution) inject(f fault) {
+	x.outcome.Faults[f.kind] = true
+	*f.budget--
+	x.rest = rest{}
+	for _, j := range x.jobs {
+		j.owed = j.phase != done
+	}
+	x.hit(f.hits)
+	f.do()
+}
+
+func (x *execution) hit(p *process) {
+	for _, j := range x.jobs {
+		if j.phase == running && j.attempt.process == p {
+			j.hit = true
+		}
+	}
+}
+
+func (x *execution) tick() { x.data.Cells[0] = x.Tick(x.data.Cells[0]) }
+
+func (x *execution) crash(i int) {
+	x.kill(x.processes[i])
+	for _, j := range x.jobs {
+		switch {
+		case j.process != i || j.phase != running:
+		case j.NoRetry:
+			j.finish(Result{})
+		default:
+			j.repeat()
+		}
+	}
+	if x.OnCrash != nil {
+		x.data.Cells[0] = x.OnCrash(x.data.Cells[0])
+	}
+	x.processes[i] = x.boot()
+}
+
+// passInFault is pass, but hits the processes that wake up.
+func (x *execution) passInFault(limit time.Duration) {
+	x.pass(limit)
+	for _, p := range x.processes {
+		if p.woke {
+			x.hit(p)
+		}
+	}
+}
+
+func (x *execution) timeout(c *call) {
+	const maxWakeUps = 8
+	until := nextMultiple(x.now()+ladder[1], units[1])
+	if deadline, ok := c.ctx.Deadline(); ok {
+		until = nextMultiple(deadline.Sub(x.start), time.Millisecond)
+	}
+	for range maxWakeUps {
+		x.passInFault(until)
+	}
+	x.fail(c, context.DeadlineExceeded)
+}
+
+func (x *execution) stall() {
+	const maxWakeUps = 4
+	from := x.now()
+	rung, wakeUps := 0, 0
+	for goOn := true; goOn; {
+		until := nextMultiple(from+ladder[rung], units[rung])
+		x.passInFault(until)
+		if x.now() < until {
+			wakeUps++
+		} else {
+			rung++
+		}
+		goOn = rung <= top && wakeUps < maxWakeUps && x.choose(2) == 1
+	}
+}

@@ -1,0 +1,157 @@
+package reference
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/fake"
+)
+
+// execution is one execution. Its Faults are those that are left.
+type execution struct {
+	Test
+	outcome Outcome
+	choose  func(n int) int
+
+	mu        sync.Mutex // run holds it, except while it waits for the service
+	wakeUps   chan struct{}
+	start     time.Time
+	data      State // without Results
+	processes []*process
+	jobs      []*job
+	attempts  int
+	calls     []*call // the open ones
+	strays    []*call
+	rest      rest
+	returns   int  // of hidden messages, since the queue has shrunk
+	freeTicks bool // the test allows timeouts
+	violated  string
+}
+
+func (x *execution) run() {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.setUp()
+	defer x.tearDown()
+	for x.violated == "" {
+		x.record()
+		moves := x.moves()
+		if len(moves) == 0 {
+			return
+		}
+		moves[x.choose(len(moves))]()
+		x.settle()
+	}
+	x.outcome.Violated[x.violated] = true
+}
+
+func (x *execution) setUp() {
+	x.start = time.Now()
+	x.wakeUps = make(chan struct{}, 1)
+	x.freeTicks = x.Faults.Timeouts > 0
+	for range x.Messages {
+		x.data.Queue.publish()
+	}
+	for code, spec := range x.Jobs {
+		for range spec.Times {
+			if !x.OneProcess || x.processes == nil {
+				x.processes = append(x.processes, x.boot())
+			}
+			x.jobs = append(x.jobs, &job{Job: spec, code: code, process: len(x.processes) - 1})
+		}
+	}
+}
+
+func (x *execution) record() {
+	s := x.data
+	for i, j := range x.jobs {
+		if j.phase == done {
+			s.Results[i] = j.result
+		}
+	}
+	x.outcome.States[s] = true
+	if x.rest.over {
+		x.outcome.Ends[s] = true
+	}
+}
+
+func (x *execution) violate(property string) { x.violated = cmp.Or(x.violated, property) }
+
+// moves returns all that can happen next.
+func (x *execution) moves() []func() {
+	moves := x.steps()
+	atRest := len(moves) == 0
+	if atRest && !x.rest.over {
+		moves = append(moves, x.wait)
+	}
+	moves = append(moves, x.repeats()...)
+	for i, c := range x.strays {
+		if c.changes(x.data) {
+			moves = append(moves, func() {
+				x.strays = slices.Delete(x.strays, i, i+1)
+				x.effect(c)
+				x.rest = rest{}
+			})
+		}
+	}
+	if faults := x.faults(atRest); len(faults) > 0 { // as one alternative, so that samples have late faults, too
+		moves = append(moves, func() { x.inject(faults[x.choose(len(faults))]) })
+	}
+	return moves
+}
+
+func (x *execution) steps() (steps []func()) {
+	for _, c := range x.calls {
+		switch {
+		case c.served:
+			steps = append(steps, func() { x.answer(c) })
+		case c.ctx.Err() != nil:
+			steps = append(steps, func() { x.fail(c, c.ctx.Err()) })
+		case !c.mustWait(x.data):
+			steps = append(steps, func() { x.effect(c) })
+		}
+	}
+	for _, j := range x.jobs {
+		switch {
+		case j.phase == running && j.attempt.returned:
+			steps = append(steps, func() { x.end(j) })
+		case x.isDue(j) && x.processes[j.process].service != nil:
+			steps = append(steps, func() { x.begin(j) })
+		}
+	}
+	return steps
+}
+
+func (x *execution) effect(c *call) {
+	before := x.data.Queue.len()
+	c.value, c.err = c.apply(&x.data)
+	c.served = true
+	if x.data.Queue.len() < before {
+		x.returns = 0
+	}
+}
+
+func (x *execution) answer(c *call) {
+	if c.attempt.job != nil && errors.Is(c.err, fake.ErrConflict) {
+		c.attempt.job.attempt.conflict = true
+	}
+	x.reply(c)
+}
+
+// fail makes a call return an error, before or after its effect.
+func (x *execution) fail(c *call, err error) {
+	if !c.served && !c.waited {
+		x.strays = append(x.strays, c)
+	}
+	c.value = 0
+	c.err = err
+	x.reply(c)
+}
+
+func (x *execution) reply(c *call) {
+	x.calls = slices.DeleteFunc(x.calls, func(other *call) bool { return other == c })
+	close(c.done)
+}

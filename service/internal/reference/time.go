@@ -1,0 +1,159 @@
+package reference
+
+import (
+	"slices"
+	"time"
+)
+
+var (
+	ladder = [...]time.Duration{time.Second, time.Minute, time.Hour, 25 * time.Hour}
+	units  = [...]time.Duration{100 * time.Millisecond, 5 * time.Second, 5 * time.Minute, 2 * time.Hour}
+)
+
+const (
+	top    = len(ladder) - 1
+	beyond = len(ladder) // a rung that is as long as the whole ladder
+	month  = 30          // such rungs
+)
+
+func nextMultiple(t, unit time.Duration) time.Duration { return (t/unit + 1) * unit }
+
+func (x *execution) now() time.Duration { return time.Since(x.start) }
+
+// pass lets time pass until a limit, or until the next whole millisecond after a wake-up.
+func (x *execution) pass(limit time.Duration) {
+	for _, p := range x.processes {
+		p.woke = false
+	}
+	for x.now() < limit {
+		x.unlocked(func() {
+			select {
+			case <-x.wakeUps:
+				limit = min(limit, nextMultiple(x.now(), time.Millisecond))
+			case <-time.After(limit - x.now()):
+			}
+		})
+		x.settle()
+	}
+}
+
+// rest is the time since the last begin, end, effect of a stray, or fault.
+type rest struct {
+	until   time.Duration // the end of the current rung, or 0
+	calm    int           // rungs for which nothing has waited
+	passing bool
+	called  bool // a call was made, or its context has ended, while time was passing
+	over    bool
+}
+
+func (r *rest) noteCall() { r.called = r.called || r.passing }
+
+// wait lets time pass until a step or a repeat is possible, or until the end.
+func (x *execution) wait() {
+	for x.violated == "" {
+		rung, awaited := x.nextRung()
+		if !awaited && x.rest.calm >= x.rungsToEnd() {
+			x.rest.over = true
+			if x.isBusy() {
+				x.violate(Ends)
+			}
+			return
+		}
+		x.passRung(rung)
+		if x.now() >= x.rest.until {
+			x.rest.until = 0
+			if awaited {
+				x.climb(rung)
+			} else {
+				x.rest.calm++
+			}
+		}
+		if len(x.steps())+len(x.repeats()) > 0 {
+			return
+		}
+	}
+}
+
+// passRung lets time pass until the end of a rung, or until a wake-up.
+func (x *execution) passRung(rung int) {
+	if x.rest.until == 0 {
+		length := ladder[min(rung, top)]
+		if 0 < rung && rung <= top {
+			length -= ladder[rung-1]
+		}
+		x.rest.until = nextMultiple(x.now()+length, units[min(rung, top)])
+	}
+	for _, c := range x.calls {
+		c.waited = true
+	}
+	x.rest.passing = true
+	x.pass(x.rest.until)
+	x.rest.passing = false
+}
+
+func (x *execution) isBusy() bool {
+	return slices.ContainsFunc(x.jobs, func(j *job) bool { return j.phase == running || x.isDue(j) })
+}
+
+func (x *execution) rungsToEnd() int {
+	switch {
+	case x.isBusy():
+		return len(ladder) + month
+	case x.rest.called:
+		return len(ladder) + 1
+	}
+	return len(ladder)
+}
+
+// nextRung returns the lowest rung for which a job or a message waits, or else the next towards the end.
+func (x *execution) nextRung() (rung int, awaited bool) {
+	var rungs []int
+	for _, j := range x.jobs {
+		if j.waits() {
+			rungs = append(rungs, j.rung)
+		}
+	}
+	if x.messagesWait() {
+		rungs = append(rungs, min(x.returns, beyond))
+	}
+	if rungs == nil {
+		return x.rest.calm, false
+	}
+	return slices.Min(rungs), true
+}
+
+func (x *execution) messagesWait() bool {
+	handled := slices.ContainsFunc(x.jobs, func(j *job) bool { return j.worker && j.phase == running })
+	return x.data.Queue.Hidden != "" && (!handled || x.rest.calm >= len(ladder))
+}
+
+// climb ends a rung for all that have waited for it.
+func (x *execution) climb(rung int) {
+	var last []*job
+	for _, j := range x.jobs {
+		switch {
+		case !j.waits() || j.rung != rung:
+		case j.phase == lastTry:
+			last = append(last, j)
+		case j.phase == repeated && rung < top:
+			j.rung++
+		default:
+			j.phase = due
+		}
+	}
+	if last != nil {
+		last[x.choose(len(last))].phase = due
+	}
+	if !x.messagesWait() || min(x.returns, beyond) != rung {
+		return
+	}
+	x.returns++
+	x.rest = rest{}
+	x.data.Queue.show(x.data.Queue.Hidden)
+	if x.returns > len(ladder) && x.freeTicks && x.Tick != nil {
+		x.tick()
+	}
+	if x.returns > maxReturns {
+		x.violate(Handled)
+	}
+}

@@ -1,0 +1,255 @@
+package service
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/service/internal/reference"
+	"github.com/caulk-go/caulk/service/internal/reference/random"
+	"github.com/caulk-go/caulk/service/internal/search"
+)
+
+var firstSeed = flag.Uint64("first-seed", 1, "of the random services")
+
+// TestRandomServices compares the search with all executions of the reference. For 10,000 services:
+//
+//	CAULK_LONG=20 go test ./service -run TestRandomServices -v -timeout 1h
+func TestRandomServices(t *testing.T) {
+	services := longtest.Scale(30, 500)
+	counts := map[string]int{}
+	compareRandom(t, services, random.Small, func(p random.Program) error { return compareWithReference(t, p, counts) })
+	least := map[string]int{"holds": 25, "fails": 25, "sets compared": 50}
+	for _, name := range slices.AppendSeq(slices.Clone(reference.FaultKinds), maps.Keys(random.Small(0).Features())) {
+		least[name] = 5
+	}
+	checkShares(t, services, counts, least)
+}
+
+// TestShortcuts compares the search with itself without shortcuts, and with a sample of the reference, on
+// services that have too many executions.
+func TestShortcuts(t *testing.T) {
+	services := longtest.Scale(2, 30)
+	counts := map[string]int{}
+	compareRandom(t, services, random.Large, func(p random.Program) error { return compareShortcuts(t, p, counts) })
+	least := map[string]int{}
+	for _, v := range shortcutVariants {
+		least[v.name] = 10
+	}
+	checkShares(t, services, counts, least)
+}
+
+// compareRandom makes comparisons until so many have finished, and shrinks the programs of those that fail.
+func compareRandom(t *testing.T, services int, generate func(seed uint64) random.Program, compare func(random.Program) error) {
+	// Executions only switch between goroutines and make garbage, so these settings save much time.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	defer debug.SetGCPercent(debug.SetGCPercent(800))
+
+	const maxFailures = 3
+	finished, unfinished, failures := 0, 0, 0
+	for seed := *firstSeed; finished < services && failures < maxFailures; seed++ {
+		err := compare(generate(seed))
+		if errors.Is(err, errUnfinished) {
+			unfinished++
+			if unfinished > 100+10*finished {
+				t.Fatalf("%d services are unfinished, and only %d finished", unfinished, finished)
+			}
+			continue
+		}
+		finished++
+		if err == nil {
+			continue
+		}
+		failures++
+		p := generate(seed).Shrink(func(p random.Program) bool {
+			err := compare(p)
+			return err != nil && !errors.Is(err, errUnfinished)
+		})
+		t.Errorf("service %d (repeat it with -first-seed %d): %v\n%v", finished, seed, cmp.Or(compare(p), err), p)
+	}
+	t.Logf("%d services compared; %d more were unfinished", finished, unfinished)
+	if failures > 0 {
+		t.FailNow()
+	}
+}
+
+// checkShares logs percentages. A quick run has too few services to check them.
+func checkShares(t *testing.T, services int, counts, least map[string]int) {
+	for _, name := range slices.Sorted(maps.Keys(least)) {
+		t.Logf("%5.1f %% %s", 100*float64(counts[name])/float64(services), name)
+		if longtest.Enabled() && 100*counts[name] < least[name]*services {
+			t.Errorf("%s: want at least %d %%", name, least[name])
+		}
+	}
+}
+
+func compareWithReference(t *testing.T, p random.Program, counts map[string]int) error {
+	const maxExecutions = 2000
+	if _, estimate := reference.Sample(t, p.Test(), 12); estimate > maxExecutions*2/3 {
+		return errUnfinished
+	}
+	want, finished := reference.Explore(t, p.Test(), maxExecutions)
+	if !finished {
+		return errUnfinished
+	}
+	a := adapt(p)
+	got, err := a.search(t, 0, 0)
+	if err != nil {
+		return err
+	}
+	if err := a.compareVerdicts(got.Report, want); err != nil {
+		return err
+	}
+	facts := p.Features()
+	maps.Copy(facts, want.Faults)
+	facts["holds"] = got.Verdict == explorer.Holds
+	facts["fails"] = got.Violation != nil
+	if len(want.Violated) == 0 { // otherwise, every search ends early
+		facts["sets compared"] = true
+		if got.Violation != nil {
+			got, err = adapt(withoutProperties(p)).search(t, 0, 0)
+		}
+		if err != nil {
+			return err
+		}
+		err = compareSets(got.reached, readable(p, want), "the reference")
+	}
+	for name, is := range facts {
+		if is {
+			counts[name]++
+		}
+	}
+	return err
+}
+
+func (a *adapter) compareVerdicts(got *explorer.Report, want reference.Outcome) error {
+	violated := maps.Clone(want.Violated)
+	seen := readable(a.program, want)
+	for s := range seen.States {
+		if random.Measure(s) == a.program.Never {
+			violated["never"] = true
+		}
+		if random.Measure(s) == a.program.NotAtEnd && seen.Ends[s] {
+			violated["not at the end"] = true
+		}
+	}
+	succeeded := map[int]bool{}
+	for s := range want.States {
+		for job, r := range s.Results {
+			if r.Ended && r.Err == "" {
+				succeeded[job] = true
+			}
+		}
+	}
+	switch {
+	case got.Violation != nil && !violated[got.Violation.Property]:
+		return fmt.Errorf("only the search violates %q", got.Violation.Property)
+	case got.Violation == nil && len(violated) > 0:
+		return fmt.Errorf("only the reference violates %q", slices.Sorted(maps.Keys(violated)))
+	case got.Violation == nil && (got.Verdict == explorer.Holds) != (len(succeeded) == len(a.names)):
+		return fmt.Errorf("the verdict is %v, but %d of %d jobs can succeed", got.Verdict, len(succeeded), len(a.names))
+	}
+	return nil
+}
+
+var shortcutVariants = []struct {
+	name string
+	off  search.Shortcuts
+}{
+	{"without Merging", search.Merging},
+	{"without Symmetry", search.Symmetry},
+	{"without DeadStrays", search.DeadStrays},
+	{"without LocalMoves", search.LocalMoves},
+	{"without EagerCalls", search.EagerCalls},
+	{"with Probing alone", search.AllShortcuts &^ search.Probing},
+	{"without Probing", search.Probing},
+	{"without any shortcut", search.AllShortcuts},
+}
+
+func compareShortcuts(t *testing.T, p random.Program, counts map[string]int) error {
+	const maxStates = 20_000
+	a := adapt(withoutProperties(p))
+	got, err := a.search(t, 0, maxStates/5)
+	if err != nil {
+		return err
+	}
+	if got.Violation == nil {
+		sample, _ := reference.Sample(t, p.Test(), 200)
+		if len(sample.Violated) > 0 {
+			return fmt.Errorf("only the reference violates %q", slices.Sorted(maps.Keys(sample.Violated)))
+		}
+		if err := includes(got.reached, readable(p, sample), "the reference"); err != nil {
+			return err
+		}
+	}
+	for _, v := range shortcutVariants {
+		want, err := a.search(t, v.off, maxStates)
+		switch {
+		case errors.Is(err, errUnfinished):
+			return nil // the later variants are mostly larger
+		case err != nil:
+			return fmt.Errorf("%s: %w", v.name, err)
+		case got.Verdict != want.Verdict || (got.Violation == nil) != (want.Violation == nil):
+			return fmt.Errorf("the verdict is %v, but %v %s", got.Verdict, want.Verdict, v.name)
+		case got.Violation != nil:
+			continue
+		}
+		if err := compareSets(got.reached, want.reached, "the search "+v.name); err != nil {
+			return err
+		}
+		counts[v.name]++
+	}
+	return nil
+}
+
+// withoutProperties returns a program whose properties read the same, but always hold.
+func withoutProperties(p random.Program) random.Program {
+	p.Never = -1
+	p.NotAtEnd = -1
+	return p
+}
+
+// readable returns the states of an outcome as far as the properties of a program read them.
+func readable(p random.Program, o reference.Outcome) reference.Outcome {
+	if p.Results {
+		return o
+	}
+	data := reference.NewOutcome()
+	for s := range o.States {
+		d := reference.State{Cells: s.Cells, Queue: s.Queue}
+		data.States[d] = true
+		if o.Ends[s] {
+			data.Ends[d] = true
+		}
+	}
+	return data
+}
+
+func compareSets(got, want reference.Outcome, other string) error {
+	return cmp.Or(includes(got, want, other), includes(want, got, "the search, and not "+other+","))
+}
+
+// includes returns an error if the outcome of someone has a state or an end that another one lacks.
+func includes(whole, part reference.Outcome, who string) error {
+	var missing []string
+	for s := range part.States {
+		text := fmt.Sprintf("%v, queue %v %v, results %v", s.Cells, []rune(s.Queue.Visible), []rune(s.Queue.Hidden), s.Results)
+		if !whole.States[s] {
+			missing = append(missing, text)
+		} else if part.Ends[s] && !whole.Ends[s] {
+			missing = append(missing, "the end "+text)
+		}
+	}
+	if missing != nil {
+		return fmt.Errorf("only %s reaches %s (%d differences)", who, slices.Min(missing), len(missing))
+	}
+	return nil
+}
