@@ -52,7 +52,8 @@ func (r *round) isLocal(s *rules.State, i int) bool {
 	attempt := p.Jobs[0]
 	switch {
 	case len(p.Calls) == 0 && job.Phase == rules.Running:
-		return !attempt.Running && !attempt.Lingers && !r.assumed.readsResults
+		readsQueue := job.Queues != 0 && !job.Received // the end of such a turn depends on the visible messages
+		return !attempt.Running && !attempt.Lingers && !readsQueue && !r.assumed.readsResults
 	case r.rules.Clock == rules.FineClock && (len(p.Calls) == 0 || r.canAnyBegin(s, i)): // a Begin takes time
 		return false
 	case len(p.Calls) == 0:
