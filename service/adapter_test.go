@@ -130,7 +130,7 @@ type searchOutcome struct {
 	reached reference.Outcome
 }
 
-var errUnfinished = errors.New("the program is too large, or has a loop")
+var errUnfinished = errors.New("not all executions were explored")
 
 // search searches the test without some shortcuts.
 func (a *adapter) search(t *testing.T, off search.Shortcuts, maxStates int64) (searchOutcome, error) {

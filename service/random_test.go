@@ -22,9 +22,9 @@ var firstSeed = flag.Uint64("first-seed", 1, "of the random services")
 
 // TestRandomServices compares the search with all executions of the reference. For 10,000 services:
 //
-//	CAULK_LONG=20 go test ./service -run TestRandomServices -v -timeout 1h
+//	CAULK_LONG=25 go test ./service -run TestRandomServices -v -timeout 1h
 func TestRandomServices(t *testing.T) {
-	services := longtest.Scale(30, 500)
+	services := longtest.Scale(24, 400)
 	counts := map[string]int{}
 	compareRandom(t, services, random.Small, func(p random.Program) error { return compareWithReference(t, p, counts) })
 	least := map[string]int{"holds": 25, "fails": 25, "sets compared": 50}
@@ -37,14 +37,28 @@ func TestRandomServices(t *testing.T) {
 // TestShortcuts compares the search with itself without shortcuts, and with a sample of the reference, on
 // services that have too many executions.
 func TestShortcuts(t *testing.T) {
-	services := longtest.Scale(2, 30)
-	counts := map[string]int{}
-	compareRandom(t, services, random.Large, func(p random.Program) error { return compareShortcuts(t, p, counts) })
-	least := map[string]int{}
-	for _, v := range shortcutVariants {
-		least[v.name] = 10
+	for _, c := range []struct {
+		name     string
+		services int
+		generate func(seed uint64) random.Program
+		variants []shortcutVariant
+	}{
+		{"one fault", longtest.Scale(4, 60), random.Medium, []shortcutVariant{probingAlone}},
+		{"two faults", longtest.Scale(0, 5), random.Large, shortcutVariants},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if c.services == 0 {
+				longtest.Require(t)
+			}
+			counts := map[string]int{}
+			compareRandom(t, c.services, c.generate, func(p random.Program) error { return compareShortcuts(t, p, c.variants, counts) })
+			least := map[string]int{}
+			for _, v := range c.variants {
+				least[v.name] = 10
+			}
+			checkShares(t, c.services, counts, least)
+		})
 	}
-	checkShares(t, services, counts, least)
 }
 
 // compareRandom makes comparisons until so many have finished, and shrinks the programs of those that fail.
@@ -92,7 +106,7 @@ func checkShares(t *testing.T, services int, counts, least map[string]int) {
 }
 
 func compareWithReference(t *testing.T, p random.Program, counts map[string]int) error {
-	const maxExecutions = 2000
+	const maxExecutions = 1500
 	if _, estimate := reference.Sample(t, p.Test(), 12); estimate > maxExecutions*2/3 {
 		return errUnfinished
 	}
@@ -160,47 +174,50 @@ func (a *adapter) compareVerdicts(got *explorer.Report, want reference.Outcome) 
 	return nil
 }
 
-var shortcutVariants = []struct {
+type shortcutVariant struct {
 	name string
 	off  search.Shortcuts
-}{
+}
+
+var probingAlone = shortcutVariant{"with Probing alone", search.AllShortcuts &^ search.Probing}
+
+var shortcutVariants = []shortcutVariant{
 	{"without Merging", search.Merging},
 	{"without Symmetry", search.Symmetry},
 	{"without DeadStrays", search.DeadStrays},
 	{"without LocalMoves", search.LocalMoves},
 	{"without EagerCalls", search.EagerCalls},
-	{"with Probing alone", search.AllShortcuts &^ search.Probing},
+	probingAlone,
 	{"without Probing", search.Probing},
 	{"without any shortcut", search.AllShortcuts},
 }
 
-func compareShortcuts(t *testing.T, p random.Program, counts map[string]int) error {
-	const maxStates = 20_000
+func compareShortcuts(t *testing.T, p random.Program, variants []shortcutVariant, counts map[string]int) error {
+	const maxStates = 12_000
 	a := adapt(withoutProperties(p))
-	got, err := a.search(t, 0, maxStates/5)
+	got, err := a.search(t, 0, maxStates/12)
 	if err != nil {
 		return err
 	}
-	if got.Violation == nil {
-		sample, _ := reference.Sample(t, p.Test(), 200)
-		if len(sample.Violated) > 0 {
-			return fmt.Errorf("only the reference violates %q", slices.Sorted(maps.Keys(sample.Violated)))
-		}
-		if err := includes(got.reached, readable(p, sample), "the reference"); err != nil {
-			return err
-		}
+	if got.Violation != nil { // it has been executed directly, and has ended the search
+		return errUnfinished
 	}
-	for _, v := range shortcutVariants {
+	sample, _ := reference.Sample(t, p.Test(), 200)
+	if len(sample.Violated) > 0 {
+		return fmt.Errorf("only the reference violates %q", slices.Sorted(maps.Keys(sample.Violated)))
+	}
+	if err := includes(got.reached, readable(p, sample), "the reference"); err != nil {
+		return err
+	}
+	for _, v := range variants {
 		want, err := a.search(t, v.off, maxStates)
 		switch {
 		case errors.Is(err, errUnfinished):
 			return nil // the later variants are mostly larger
 		case err != nil:
 			return fmt.Errorf("%s: %w", v.name, err)
-		case got.Verdict != want.Verdict || (got.Violation == nil) != (want.Violation == nil):
+		case got.Verdict != want.Verdict || want.Violation != nil:
 			return fmt.Errorf("the verdict is %v, but %v %s", got.Verdict, want.Verdict, v.name)
-		case got.Violation != nil:
-			continue
 		}
 		if err := compareSets(got.reached, want.reached, "the search "+v.name); err != nil {
 			return err

@@ -22,11 +22,14 @@ func Small(seed uint64) Program {
 	return g.program(2, 1, 1, 0)
 }
 
+// Medium returns a program with two concurrent jobs and one fault. Most have no time, so all shortcuts apply.
+func Medium(seed uint64) Program { return newGenerator(seed, 15).program(2, 2, 1, 0) }
+
 // Large returns a program with two or three jobs, and two faults.
 func Large(seed uint64) Program {
 	g := newGenerator(seed, 25)
 	jobs := pick(g, 2, 2, 2, 3)
-	return g.program(jobs, 5-jobs, 2, 15)
+	return g.program(jobs, pick(g, 4, 4, 4, 5)-jobs, 2, 15)
 }
 
 // generator makes deterministic programs: goroutines that can run at the same instant share no memory.
@@ -95,7 +98,7 @@ func (g *generator) settings(faults int) Settings {
 		f := &s.Faults
 		*pick(g, &f.Crashes, &f.Crashes, &f.Timeouts, &f.Timeouts, &f.Timeouts, &f.Cancels)++
 	}
-	s.Tick = s.Faults.Timeouts > 0 && g.percent(30)
+	s.Tick = s.Faults.Timeouts > 0 && g.percent(50)
 	s.OnCrash = s.Faults.Crashes > 0 && g.percent(35)
 	if s.Queue {
 		s.Messages = pick(g, 1, 1, 1, 2)
