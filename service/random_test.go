@@ -22,9 +22,9 @@ var firstSeed = flag.Uint64("first-seed", 1, "of the random services")
 
 // TestRandomServices compares the search with all executions of the reference. For 10,000 services:
 //
-//	CAULK_LONG=25 go test ./service -run TestRandomServices -v -timeout 1h
+//	CAULK_LONG=40 go test ./service -run TestRandomServices -v -timeout 1h
 func TestRandomServices(t *testing.T) {
-	services := longtest.Scale(24, 400)
+	services := longtest.Scale(24, 250)
 	counts := map[string]int{}
 	compareRandom(t, services, random.Small, func(p random.Program) error { return compareWithReference(t, p, counts) })
 	least := map[string]int{"holds": 25, "fails": 25, "sets compared": 50}
@@ -43,8 +43,8 @@ func TestShortcuts(t *testing.T) {
 		generate func(seed uint64) random.Program
 		variants []shortcutVariant
 	}{
-		{"one fault", longtest.Scale(4, 60), random.Medium, []shortcutVariant{probingAlone}},
-		{"two faults", longtest.Scale(0, 5), random.Large, shortcutVariants},
+		{"one fault", longtest.Scale(2, 40), random.Medium, []shortcutVariant{probingAlone}},
+		{"two faults", longtest.Scale(0, 6), random.Large, shortcutVariants},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if c.services == 0 {

@@ -17,7 +17,10 @@ type fault struct {
 	do     func()
 }
 
-func (x *execution) faults(atRest bool) (all []fault) {
+// injector contains the rules for faults.
+type injector struct{ *execution }
+
+func (x injector) faults(atRest bool) (all []fault) {
 	crashes, timeouts, cancels := &x.Faults.Crashes, &x.Faults.Timeouts, &x.Faults.Cancels
 	for i, p := range x.processes {
 		if *crashes > 0 {
@@ -57,7 +60,7 @@ func (x *execution) faults(atRest bool) (all []fault) {
 	return all
 }
 
-func (x *execution) inject(f fault) {
+func (x injector) inject(f fault) {
 	x.outcome.Faults[f.kind] = true
 	*f.budget--
 	x.rest = rest{}
@@ -68,7 +71,7 @@ func (x *execution) inject(f fault) {
 	f.do()
 }
 
-func (x *execution) hit(p *process) {
+func (x injector) hit(p *process) {
 	for _, j := range x.jobs {
 		if j.phase == running && j.attempt.process == p {
 			j.hit = true
@@ -76,9 +79,9 @@ func (x *execution) hit(p *process) {
 	}
 }
 
-func (x *execution) tick() { x.data.Cells[0] = x.Tick(x.data.Cells[0]) }
+func (x injector) tick() { x.data.Cells[0] = x.Tick(x.data.Cells[0]) }
 
-func (x *execution) crash(i int) {
+func (x injector) crash(i int) {
 	x.kill(x.processes[i])
 	for _, j := range x.jobs {
 		switch {
@@ -96,7 +99,7 @@ func (x *execution) crash(i int) {
 }
 
 // passInFault is pass, but hits the processes that wake up.
-func (x *execution) passInFault(limit time.Duration) {
+func (x injector) passInFault(limit time.Duration) {
 	x.pass(limit)
 	for _, p := range x.processes {
 		if p.woke {
@@ -105,7 +108,7 @@ func (x *execution) passInFault(limit time.Duration) {
 	}
 }
 
-func (x *execution) timeout(c *call) {
+func (x injector) timeout(c *call) {
 	const maxWakeUps = 8
 	until := nextMultiple(x.now()+ladder[1], units[1])
 	if deadline, ok := c.ctx.Deadline(); ok {
@@ -117,7 +120,7 @@ func (x *execution) timeout(c *call) {
 	x.fail(c, context.DeadlineExceeded)
 }
 
-func (x *execution) stall() {
+func (x injector) stall() {
 	const maxWakeUps = 4
 	from := x.now()
 	rung, wakeUps := 0, 0

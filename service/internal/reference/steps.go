@@ -85,7 +85,7 @@ func (x *execution) moves() []func() {
 	moves := x.steps()
 	atRest := len(moves) == 0
 	if atRest && !x.rest.over {
-		moves = append(moves, x.wait)
+		moves = append(moves, resting{x}.wait)
 	}
 	moves = append(moves, x.repeats()...)
 	for i, c := range x.strays {
@@ -97,8 +97,9 @@ func (x *execution) moves() []func() {
 			})
 		}
 	}
-	if faults := x.faults(atRest); len(faults) > 0 { // as one alternative, so that samples have late faults, too
-		moves = append(moves, func() { x.inject(faults[x.choose(len(faults))]) })
+	faults := injector{x}.faults(atRest)
+	if len(faults) > 0 { // as one alternative, so that samples have late faults, too
+		moves = append(moves, func() { injector{x}.inject(faults[x.choose(len(faults))]) })
 	}
 	return moves
 }

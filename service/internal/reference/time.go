@@ -48,8 +48,11 @@ type rest struct {
 
 func (r *rest) noteCall() { r.called = r.called || r.passing }
 
+// resting contains the rules for rests.
+type resting struct{ *execution }
+
 // wait lets time pass until a step or a repeat is possible, or until the end.
-func (x *execution) wait() {
+func (x resting) wait() {
 	for x.violated == "" {
 		rung, awaited := x.nextRung()
 		if !awaited && x.rest.calm >= x.rungsToEnd() {
@@ -75,7 +78,7 @@ func (x *execution) wait() {
 }
 
 // passRung lets time pass until the end of a rung, or until a wake-up.
-func (x *execution) passRung(rung int) {
+func (x resting) passRung(rung int) {
 	if x.rest.until == 0 {
 		length := ladder[min(rung, top)]
 		if 0 < rung && rung <= top {
@@ -91,11 +94,11 @@ func (x *execution) passRung(rung int) {
 	x.rest.passing = false
 }
 
-func (x *execution) isBusy() bool {
+func (x resting) isBusy() bool {
 	return slices.ContainsFunc(x.jobs, func(j *job) bool { return j.phase == running || x.isDue(j) })
 }
 
-func (x *execution) rungsToEnd() int {
+func (x resting) rungsToEnd() int {
 	switch {
 	case x.isBusy():
 		return len(ladder) + month
@@ -106,7 +109,7 @@ func (x *execution) rungsToEnd() int {
 }
 
 // nextRung returns the lowest rung for which a job or a message waits, or else the next towards the end.
-func (x *execution) nextRung() (rung int, awaited bool) {
+func (x resting) nextRung() (rung int, awaited bool) {
 	var rungs []int
 	for _, j := range x.jobs {
 		if j.waits() {
@@ -122,13 +125,13 @@ func (x *execution) nextRung() (rung int, awaited bool) {
 	return slices.Min(rungs), true
 }
 
-func (x *execution) messagesWait() bool {
+func (x resting) messagesWait() bool {
 	handled := slices.ContainsFunc(x.jobs, func(j *job) bool { return j.worker && j.phase == running })
 	return x.data.Queue.Hidden != "" && (!handled || x.rest.calm >= len(ladder))
 }
 
 // climb ends a rung for all that have waited for it.
-func (x *execution) climb(rung int) {
+func (x resting) climb(rung int) {
 	var last []*job
 	for _, j := range x.jobs {
 		switch {
@@ -151,7 +154,7 @@ func (x *execution) climb(rung int) {
 	x.rest = rest{}
 	x.data.Queue.show(x.data.Queue.Hidden)
 	if x.returns > len(ladder) && x.freeTicks && x.Tick != nil {
-		x.tick()
+		injector(x).tick()
 	}
 	if x.returns > maxReturns {
 		x.violate(Handled)

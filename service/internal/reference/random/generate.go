@@ -29,7 +29,7 @@ func Medium(seed uint64) Program { return newGenerator(seed, 15).program(2, 2, 1
 func Large(seed uint64) Program {
 	g := newGenerator(seed, 25)
 	jobs := pick(g, 2, 2, 2, 3)
-	return g.program(jobs, pick(g, 4, 4, 4, 5)-jobs, 2, 15)
+	return g.program(jobs, pick(g, 1, 1, 4-jobs), 2, 15)
 }
 
 // generator makes deterministic programs: goroutines that can run at the same instant share no memory.
