@@ -43,7 +43,7 @@ func TestShortcuts(t *testing.T) {
 		generate func(seed uint64) random.Program
 		variants []shortcutVariant
 	}{
-		{"one fault", longtest.Scale(2, 40), random.Medium, []shortcutVariant{probingAlone}},
+		{"one fault", longtest.Scale(2, 80), random.Medium, []shortcutVariant{probingAlone}},
 		{"two faults", longtest.Scale(0, 6), random.Large, shortcutVariants},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -195,7 +195,7 @@ var shortcutVariants = []shortcutVariant{
 func compareShortcuts(t *testing.T, p random.Program, variants []shortcutVariant, counts map[string]int) error {
 	const maxStates = 12_000
 	a := adapt(withoutProperties(p))
-	got, err := a.search(t, 0, maxStates/12)
+	got, err := a.search(t, 0, maxStates/20)
 	if err != nil {
 		return err
 	}

@@ -23,13 +23,21 @@ func Small(seed uint64) Program {
 }
 
 // Medium returns a program with two concurrent jobs and one fault. Most have no time, so all shortcuts apply.
-func Medium(seed uint64) Program { return newGenerator(seed, 15).program(2, 2, 1, 0) }
+func Medium(seed uint64) Program {
+	g := newGenerator(seed, 10)
+	g.mixes = pick(g, 0, 70)
+	return g.program(2, pick(g, 1, 2), 1, 0)
+}
 
 // Large returns a program with two or three jobs, and two faults.
 func Large(seed uint64) Program {
 	g := newGenerator(seed, 25)
+	if g.percent(50) { // few others can be searched without any shortcut
+		g.noRetry = 80
+		return g.program(2, 1, 2, 15)
+	}
 	jobs := pick(g, 2, 2, 2, 3)
-	return g.program(jobs, pick(g, 1, 1, 4-jobs), 2, 15)
+	return g.program(jobs, 4-jobs, 2, 15)
 }
 
 // generator makes deterministic programs: goroutines that can run at the same instant share no memory.
@@ -39,7 +47,8 @@ type generator struct {
 
 	// Each program has only some features, because most of them turn a shortcut off.
 	timers, clock, memory, goroutines bool
-	inexact                           int // percent of the calls
+	noRetry                           int // percent of the jobs
+	mixes, inexact                    int // percent of the calls
 }
 
 func newGenerator(seed uint64, timedPercent int) *generator {
@@ -51,6 +60,8 @@ func newGenerator(seed uint64, timedPercent int) *generator {
 	g.memory = g.percent(35)
 	g.goroutines = g.percent(30)
 	g.inexact = pick(g, 0, 40, 80)
+	g.mixes = pick(g, 0, 0, 70)
+	g.noRetry = 25
 	return g
 }
 
@@ -68,7 +79,7 @@ func (g *generator) program(jobs, maxPhrases, faults, afterPercent int) Program 
 		p.codes[0] = pick(g, g.calls, g.spawn)()
 	}
 	for jobs > 0 {
-		job := reference.Job{Times: 1, NoRetry: g.percent(25), After: p.jobs != nil && g.percent(afterPercent)}
+		job := reference.Job{Times: 1, NoRetry: g.percent(g.noRetry), After: p.jobs != nil && g.percent(afterPercent)}
 		if jobs > 1 && !g.percent(afterPercent) && g.percent(35) {
 			job.Times = 2 + g.IntN(jobs-1)
 		}
@@ -84,6 +95,8 @@ func (g *generator) program(jobs, maxPhrases, faults, afterPercent int) Program 
 			code = g.worker(code)
 		case p.Queue && g.percent(60):
 			code = append(code, g.call(publish))
+		case g.percent(10): // the rules for repeats then decide how often it runs
+			code = append(code, statement{op: fail})
 		}
 		p.jobs = append(p.jobs, job)
 		p.codes = append(p.codes, code)
@@ -99,7 +112,7 @@ func (g *generator) settings(faults int) Settings {
 		*pick(g, &f.Crashes, &f.Crashes, &f.Timeouts, &f.Timeouts, &f.Timeouts, &f.Cancels)++
 	}
 	s.Tick = s.Faults.Timeouts > 0 && g.percent(50)
-	s.OnCrash = s.Faults.Crashes > 0 && g.percent(35)
+	s.OnCrash = s.Faults.Crashes > 0 && g.percent(50)
 	if s.Queue {
 		s.Messages = pick(g, 1, 1, 1, 2)
 	}
@@ -162,6 +175,8 @@ func (g *generator) calls() []statement {
 	switch {
 	case g.clock && g.percent(35):
 		o = pick(g, stamp, stamp, lease, lease, renew)
+	case g.percent(g.mixes):
+		o = mix
 	case g.percent(g.inexact / 4):
 		o = peek
 	}

@@ -59,6 +59,7 @@ const (
 	set     op = "set"     // cell = n
 	put     op = "put"     // cell = x+1
 	add     op = "add"     // x = cell; cell++
+	mix     op = "mix"     // cell = a hash of cell and n, which reveals the order and the number of such calls
 	claim   op = "claim"   // cell = n if it is 0; an error otherwise
 	promote op = "promote" // cell = 3 if it is n
 	swap    op = "swap"    // cell++ if it is x; ErrConflict otherwise

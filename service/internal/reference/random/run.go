@@ -10,7 +10,10 @@ import (
 	"github.com/caulk-go/caulk/service/internal/reference"
 )
 
-const values = 4 // counters wrap around here
+const (
+	values = 4 // counters wrap around here
+	hashes = 1009
+)
 
 var (
 	errTaken  = errors.New("taken")
@@ -25,7 +28,7 @@ func (p Program) Test() reference.Test {
 		test.Tick = func(int) int { return 0 }
 	}
 	if p.OnCrash {
-		test.OnCrash = func(cell int) int { return cell * 2 % values }
+		test.OnCrash = func(cell int) int { return cell * 2 % hashes }
 	}
 	test.New = func(ctx context.Context, fakes reference.Fakes) reference.Service {
 		memory := new(atomic.Int64)
@@ -192,6 +195,8 @@ func (o op) apply(cell *int, arg int) (int, error) {
 	case add:
 		*cell = (old + 1) % values
 		return old, nil
+	case mix:
+		*cell = (old%hashes*5 + arg) % hashes
 	case claim:
 		if old != 0 {
 			return 0, errTaken
