@@ -56,7 +56,7 @@ type Test[S any] struct {
 	Delays []time.Duration
 
 	// ReadsClock explores time in full. Otherwise, it is left out as far as probes show that it makes
-	// no difference to the service, which gives far fewer states.
+	// no difference to the service, which gives far fewer states. It turns off all other probes, too.
 	ReadsClock bool
 }
 

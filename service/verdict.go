@@ -117,7 +117,7 @@ func timeNote(t *search.Test, r *search.Result) string {
 }
 
 func unexplored(t *search.Test, r *search.Result) []string {
-	list := []string{"goroutine switches between two calls", "other orders of maps and select", "other random numbers"}
+	list := []string{"goroutine switches between two calls", "other orders of maps and select", "other random numbers", "package-level variables that differ between processes or after a crash"}
 	if r.Concurrent {
 		list[0] += ", as at mutexes and atomics"
 	}
@@ -129,7 +129,7 @@ func unexplored(t *search.Test, r *search.Result) []string {
 		{r.Clock != rules.NoClock && len(t.Host.Jobs) > 1, "clock skew"},
 		{len(r.Ladder) < len(t.Ladder), "longer delays, also before the end, because a ticker fires too often (let it tick every 10 s or less often)"},
 		{r.Clock == rules.NoClock && t.Host.TicksPerHour() > 0, "most probes with delays above a minute, because a ticker makes them slow"},
-		{r.Sampled, "some combinations of what the functions of calls assign to their callers' variables (CallExact or Test.ReadsClock avoids this)"},
+		{r.Sampled, "some combinations of what the functions of calls assign to their callers' variables (Test.ReadsClock tries all)"},
 		{r.Met&rules.MutexStoppedClock != 0, "a timer or context that expires while a goroutine waits for a mutex"},
 		{r.Met&rules.LoopParked != 0, fmt.Sprintf("most turns of a loop after its first %d idle or %d busy ones (%d while a job runs)", rules.IdleTurns, rules.BusyTurns, rules.PatientTurns)},
 		{r.Met&rules.LoopWithoutFaults != 0, "faults and late calls in later turns of a loop that changes nothing"},

@@ -16,25 +16,39 @@ type Output struct {
 
 	logger  io.Writer
 	file    *os.File
-	dismiss func() // ends the witness
+	steps   *os.File // see Witness
+	dismiss func()   // ends the witness
 }
 
 func capture(t *testing.T, fatal func(message string)) (*Output, error) {
-	file, err := os.CreateTemp("", "caulk-log")
+	o := &Output{Stdout: os.Stdout, Stderr: os.Stderr, logger: log.Writer()}
+	var err error
+	o.file, err = os.CreateTemp("", "caulk-log")
+	if err == nil {
+		o.steps, err = os.CreateTemp("", "caulk-steps")
+	}
 	if err != nil {
+		o.removeFiles()
 		return nil, fmt.Errorf("cannot capture the output of the service: %w", err)
 	}
-	o := &Output{Stdout: os.Stdout, Stderr: os.Stderr, logger: log.Writer(), file: file}
-	o.dismiss = startWitness(t.Name(), file.Name(), o.Stderr)
-	setStreams(file, file, logWriter{file, fatal})
+	o.dismiss = o.startWitness(t.Name())
+	setStreams(o.file, o.file, logWriter{o.file, fatal})
 	return o, nil
 }
 
 func (o *Output) release() {
 	setStreams(o.Stdout, o.Stderr, o.logger)
 	o.dismiss()
-	o.file.Close()
-	os.Remove(o.file.Name())
+	o.removeFiles()
+}
+
+func (o *Output) removeFiles() {
+	for _, f := range []*os.File{o.file, o.steps} {
+		if f != nil {
+			f.Close()
+			os.Remove(f.Name())
+		}
+	}
 }
 
 func setStreams(stdout, stderr *os.File, logger io.Writer) {
@@ -82,15 +96,20 @@ caulk: the program has ended while %s checked a service. If the service has ende
   - a panic in a goroutine of its own: to see the path to it, recover it there, and pass it to the t.Error of New
   - os.Exit, or a logger's Fatal: return an error instead
   - "synctest ... from outside bubble": a channel, timer or context outlives its service; make it in New, and use New's t.Context
-The last output of the service, if any:`
+The last new steps of a process, and then the last output of the service:`
+
+// Witness records lines that are shown if the program ends unexpectedly, in place of the earlier ones.
+func (o *Output) Witness(lines []byte) {
+	o.steps.WriteAt(append(lines, '\n'), 0) // an empty line ends them
+}
 
 // startWitness starts a process that explains it if this program ends before dismiss is called. Go
 // cannot intercept os.Exit or a panic in another goroutine, and the captured output would be lost.
 // Without a shell, there is no witness.
-func startWitness(test, file string, stderr *os.File) (dismiss func()) {
-	const script = `read -r dismissed || { printf '%s\n' "$1"; tail -n 5 "$2"; rm -f "$2"; }`
-	witness := exec.Command("sh", "-c", script, "caulk", fmt.Sprintf(lastWords, test), file)
-	witness.Stdout = stderr
+func (o *Output) startWitness(test string) (dismiss func()) {
+	const script = `read -r dismissed || { printf '%s\n' "$1"; sed '/^$/q' "$2"; tail -n 5 "$3"; rm -f "$2" "$3"; }`
+	witness := exec.Command("sh", "-c", script, "caulk", fmt.Sprintf(lastWords, test), o.steps.Name(), o.file.Name())
+	witness.Stdout = o.Stderr
 	pipe, err := witness.StdinPipe()
 	if err == nil {
 		err = witness.Start()

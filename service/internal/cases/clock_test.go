@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 )
@@ -64,7 +63,6 @@ func TestKeyFromClock(t *testing.T) {
 // A row is claimed for 30 seconds. If the holder crashes or is slow after the payout, the next
 // worker claims the row and pays again.
 func TestLeaseExpires(t *testing.T) {
-	longtest.Require(t)
 	type payout struct {
 		Until time.Time
 		Done  bool

@@ -52,6 +52,7 @@ type Table struct {
 	live    *process.Process
 	liveAt  *Node
 	effects effects
+	lines   []byte                         // memory for witness
 	earlier map[transition]*process.Status // see likely
 	reach   time.Duration                  // of lookAhead
 }
@@ -116,6 +117,7 @@ func (t *Table) Step(n *Node, in process.Input) *Node {
 func (t *Table) try(n *Node) {
 	var status *process.Status
 	var logs []string
+	t.witness(n)
 	expected := t.likely(n)
 	apply := func(p *process.Process) {
 		t.takeLogs()

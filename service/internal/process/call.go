@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/bubble"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/value"
@@ -119,7 +120,7 @@ func (p *Process) operation(r *fake.Request) *Operation {
 		return known
 	}
 	o := &Operation{Key: string(key), Fake: index, Method: r.Method, Traits: r.Traits, Line: bubble.Line()}
-	p.unlocked(func() { o.Text = r.String() })
+	p.unlocked(func() { o.Text = printable.Line(r.String()) })
 	if !isPlain || p.catalog.Direct || p.host.inexact[method{index, r.Method}] {
 		o.Traits &^= fake.Exact | fake.Detached
 	}

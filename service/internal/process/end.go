@@ -77,7 +77,7 @@ func (e *ending) run() {
 	h.mu.Lock()
 	e.callsLeft = maxCalls / 4
 	cleanups := p.cleanups
-	longest := longestSleep(h.leaks, isBusy)
+	longest := h.longestSleep(isBusy)
 	h.mu.Unlock()
 	if len(cleanups) > 0 {
 		go func() {
@@ -93,7 +93,7 @@ func (e *ending) run() {
 	e.letRun()
 
 	const ownGoroutines = 3
-	for _, d := range []time.Duration{time.Second, time.Minute, time.Hour} {
+	for _, d := range []time.Duration{time.Second, time.Minute, time.Hour, 48 * time.Hour} {
 		if d > longest || runtime.NumGoroutine() <= p.goroutines+ownGoroutines {
 			return
 		}
@@ -103,10 +103,12 @@ func (e *ending) run() {
 
 // longestSleep returns how long an ending process waits for goroutines that sleep. If earlier ones have not
 // ended, they probably have tickers, which make that slow.
-func longestSleep(leaks int, isBusy bool) time.Duration {
+func (h *Host) longestSleep(isBusy bool) time.Duration {
 	const patience = 5
 	switch {
-	case leaks <= patience:
+	case h.leaks <= patience && h.ticksPerHour != nil && *h.ticksPerHour == 0:
+		return 48 * time.Hour
+	case h.leaks <= patience:
 		return time.Hour
 	case isBusy:
 		return time.Minute

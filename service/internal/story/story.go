@@ -139,7 +139,7 @@ func (t *teller) addCall(who string, s *rules.State, m rules.Move, next *rules.S
 		t.lines[line].What += ", but the answer is lost"
 	case m.Kind == rules.Error:
 		t.lines[line].What += ", but the connection is reset before the answer"
-	case line < len(t.lines)-1 && (len(p.Jobs) > 1 || len(p.Calls) > 1 || t.showsTime): // memory or time can have changed
+	case line < len(t.lines)-1 && (len(p.Jobs) > 1 || len(p.Calls) > 1 || t.showsTime || s.Used.Cancels > 0): // memory, time or the context can have changed
 		t.add(who, "receives the answer of "+c.Text+" only now")
 	}
 }

@@ -1,0 +1,42 @@
+package history
+
+import "github.com/caulk-go/caulk/service/internal/process"
+
+var inputTexts = [...]string{
+	process.Boot:    "New runs",
+	process.Begin:   " begins",
+	process.Cancel:  ": its context is cancelled",
+	process.Answer:  " returns",
+	process.GiveUp:  ": its context has ended",
+	process.TimeOut: ": no answer comes in time",
+	process.Reset:   ": the connection is reset",
+	process.Pass:    "time passes",
+}
+
+// witness records the end of a history before it first runs. If it makes a goroutine of the service panic, or
+// calls os.Exit, nothing else can tell the path.
+func (t *Table) witness(last *Node) {
+	const most = 20
+	path := last.Path()
+	jobs := t.Host.Jobs[path[0].Input.Job]
+	lines := t.lines[:0]
+	for _, n := range path[max(0, len(path)-most):] {
+		in := n.Input
+		if inputTexts[in.Kind] == "" || n.Quiet {
+			continue
+		}
+		lines = append(lines, "  "...)
+		if in.Call != nil {
+			lines = append(lines, in.Call.Text...)
+		} else if in.Kind == process.Begin || in.Kind == process.Cancel {
+			lines = append(lines, jobs[in.Job].Name...)
+		}
+		lines = append(lines, inputTexts[in.Kind]...)
+		if in.Answer != nil && in.Answer.Err != nil {
+			lines = append(lines, " an error"...)
+		}
+		lines = append(lines, '\n')
+	}
+	t.lines = lines
+	t.Host.Runtime.Output.Witness(lines)
+}
