@@ -121,7 +121,7 @@ func (n *Node) readRecord(name string, text []byte) (record, error) {
 	r.kept, err = n.machine.Migrate(n.c.Self, r.kept, h.Types, h.Description)
 	now := n.identity(recordFormat, n.c.Self)
 	changed := h.Types != now.Types || h.Migrations != n.machine.Migrations(n.c.Self) || now.sameNode(h.identity) != nil
-	if err == nil && changed {
+	if err == nil && (changed || !n.node.Persists()) {
 		err = tryRestart(n, r)
 	}
 	if err != nil {
@@ -147,11 +147,11 @@ func checkOwner(n *Node, stored identity) error {
 	return fmt.Errorf("%w: use the node's own data, or declare this Compatible in the agent's method Upgrade", difference)
 }
 
-// tryRestart returns an error if the agent cannot restart with a migrated state. The earlier version
-// can still use the record then.
+// tryRestart returns an error if the agent cannot restart with a migrated state, or would lose a part of it.
+// The earlier version can still use the record then.
 func tryRestart(n *Node, r record) error {
 	if !n.node.Persists() {
-		return nil
+		return errors.New("it has a persistent state, but the agent has no method Persist: add one, or start with an empty folder")
 	}
 	at := tracelog.Point{Agent: n.c.Self, Incarnation: max(n.c.Incarnation, r.incarnation+1)}
 	o, err := n.machine.Execute(&tracelog.Step{Point: at, Move: tracelog.Restart}, r.kept)
@@ -161,7 +161,10 @@ func tryRestart(n *Node, r record) error {
 	if o.Halted {
 		return errors.New("the agent halts when it restarts with this state")
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return n.machine.CheckPersisted(n.c.Self, r.kept, o.After)
 }
 
 func (i identity) public() model.Identity {

@@ -90,12 +90,15 @@ type (
 	bank  struct{ Balance int }
 
 	fragile    struct{ keeper[wallet] }
+	leaky      struct{ keeper[wallet] }
 	misdefined struct{ forgetful[account] }
 )
 
 func (fragile) Restart(model.ID, []model.ID, int, wallet) (wallet, []model.Message[int]) {
 	panic("no restart")
 }
+
+func (leaky) Persist(w wallet) wallet { return wallet{Seen: w.Seen} }
 
 func (*misdefined) Upgrade() model.Upgrade { return model.Upgrade{} }
 
@@ -127,6 +130,9 @@ func TestChangedAgents(t *testing.T) {
 		{name: "panic", sys: migrated[bank](convert(func(account) (bank, error) { panic("too rich") })), refusal: "panics: too rich"},
 		{name: "signature", sys: migrated[bank](convert(func(account) bank { return bank{} })), refusal: "must be a func(Old) (New, error)"},
 		{name: "restart panics", sys: alone(model.Of(fragile{})), refusal: "panics: no restart"},
+		{name: "field not persisted", sys: alone(model.Of(leaky{})), refusal: "the field Euros has a value, but Persist does not keep it"},
+		{name: "nothing persisted", sys: alone(model.Of(forgetful[wallet]{})), refusal: "the agent has no method Persist"},
+		{name: "name taken over", sys: migrated[wallet](rename("Cache", "Euros")), refusal: "the field Euros has a value, and another field is renamed to it"},
 		{name: "pointer receiver", sys: alone(model.Of(misdefined{})), refusal: "it would be ignored"},
 		{name: "parameter", sys: sized(1, model.Upgrade{}), refusal: "its parameters are map[], not map[size:1]"},
 		{name: "incompatible", sys: sized(-1, larger), refusal: "its parameters are"},
@@ -147,6 +153,18 @@ func TestChangedAgents(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A node that skips versions must end with the same state as one that has run each.
+func TestReusedNameIsRenamedAgain(t *testing.T) {
+	type first struct{ Total, Sum int } // Total is not persistent
+	type third struct{ Total, Balance int }
+	data := t.TempDir()
+	wantState(t, runner.Config{System: keeping(first{Sum: 7}, model.Upgrade{}), Data: data}, "Sum: 7}")
+	sys := migrated[third](
+		model.Migration{Rename: map[string]string{"Sum": "Total"}},
+		model.Migration{Rename: map[string]string{"Total": "Balance"}})
+	wantState(t, runner.Config{System: sys, Data: data}, "{Total: 0, Balance: 7}")
 }
 
 func TestLaterDataIsRefused(t *testing.T) {

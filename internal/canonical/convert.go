@@ -117,10 +117,10 @@ func (ts *Types) assignFields(t tree, p *plan, v reflect.Value) *LossError {
 		}
 		at := counterpart(stored, t.shape, p)
 		switch {
+		case stored.displaced, at >= 0 && assigned[at]:
+			return &LossError{Path: stored.Name, Reason: "has a value, and another field is renamed to it"}
 		case at < 0:
 			return &LossError{stored.Name, "has a value, but " + baseName(p.typ) + " has no such field", true}
-		case assigned[at]:
-			return &LossError{Path: stored.Name, Reason: "has a value, and another field is renamed to it"}
 		}
 		assigned[at] = true
 		f := &p.fields[at]

@@ -1,6 +1,7 @@
 package canonical
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"time"
@@ -31,6 +32,29 @@ func (t tree) isZero() bool {
 		return leaf.IsZero()
 	}
 	return reflect.ValueOf(t.leaf).IsZero()
+}
+
+// Cleared returns the paths of the fields that have a value in one encoding, and are zero in another. It looks
+// into structs, but not into other containers.
+func (c *Codec) Cleared(before, after []byte) ([]string, error) {
+	s := c.Schema()
+	from, errFrom := s.parse(before, c.plan.typ)
+	to, errTo := s.parse(after, c.plan.typ)
+	if err := cmp.Or(errFrom, errTo); err != nil {
+		return nil, err
+	}
+	return cleared("", from, to), nil
+}
+
+func cleared(prefix string, before, after tree) (paths []string) {
+	for i, f := range before.shape.Fields {
+		from, to := before.parts[i], after.parts[i]
+		if !from.isZero() && to.isZero() {
+			paths = append(paths, prefix+f.Name)
+		}
+		paths = append(paths, cleared(prefix+f.Name+".", from, to)...)
+	}
+	return paths
 }
 
 // parser decodes one value by a schema.

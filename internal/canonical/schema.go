@@ -33,6 +33,8 @@ type member struct {
 	Name     string `json:"name"`
 	Shape    int    `json:"shape"`
 	Embedded bool   `json:"embedded,omitempty"`
+
+	displaced bool // Rename has given its name to another field
 }
 
 // variant is a type in an interface.
@@ -66,7 +68,7 @@ func (s *Schema) add(p *plan, indexes map[*plan]int) int {
 	s.Shapes = append(s.Shapes, shape{})
 	described := shape{Kind: kindOf(p), Count: p.count, Pad: p.pad}
 	for _, f := range p.fields {
-		described.Fields = append(described.Fields, member{f.name, s.add(f.plan, indexes), p.typ.Field(f.index).Anonymous})
+		described.Fields = append(described.Fields, member{Name: f.name, Shape: s.add(f.plan, indexes), Embedded: p.typ.Field(f.index).Anonymous})
 	}
 	if p.key != nil {
 		described.Key = s.add(p.key, indexes)
@@ -170,12 +172,29 @@ func (s *Schema) Rename(names map[string]string) error {
 			fields[f] = names[path]
 		}
 	}
-	for f := range maps.Keys(fields) {
-		f.Name = fields[f]
-		f.Embedded = false // it has no other candidate than this name
+	for i := range s.Shapes {
+		s.Shapes[i].rename(fields)
 	}
 	s.Dynamic = dynamic
 	return nil
+}
+
+// rename renames those of the fields that belong to the shape. Each name then means only one field.
+func (s *shape) rename(names map[*member]string) {
+	owners := map[string]int{}
+	for i := range s.Fields {
+		f := &s.Fields[i]
+		if name, renamed := names[f]; renamed {
+			f.Name = name
+			f.Embedded = false // it has no other candidate than this name
+			owners[name] = i
+		}
+	}
+	for i, f := range s.Fields {
+		if owner, taken := owners[f.Name]; taken && owner != i {
+			s.Fields[i].displaced = true
+		}
+	}
 }
 
 // follow returns the field at a path from a shape, or nil.
@@ -190,7 +209,7 @@ func (s *Schema) follow(from int, path string) *member {
 			from = described.Elem
 			continue
 		}
-		i := slices.IndexFunc(described.Fields, func(f member) bool { return f.Name == name })
+		i := slices.IndexFunc(described.Fields, func(f member) bool { return f.Name == name && !f.displaced })
 		switch {
 		case i < 0:
 			return nil

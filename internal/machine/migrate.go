@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/canonical"
@@ -63,6 +64,31 @@ func (m *Machine) Migrate(id model.ID, state []byte, fingerprint string, d Descr
 		return nil, withCure(err)
 	}
 	return m.States[id-1].Append([]byte{}, v)
+}
+
+// CheckPersisted returns an error if a field of a migrated state has a value, also after the restart, that the
+// next write would lose.
+func (m *Machine) CheckPersisted(id model.ID, migrated, restarted []byte) error {
+	before, errBefore := m.unpersisted(id, migrated)
+	after, errAfter := m.unpersisted(id, restarted)
+	if err := cmp.Or(errBefore, errAfter); err != nil {
+		return inOneLine(err)
+	}
+	for _, name := range before {
+		if slices.Contains(after, name) {
+			return fmt.Errorf(`the field %s has a value, but Persist does not keep it: persist it, or add a model.Migration that renames it to "_"`, name)
+		}
+	}
+	return nil
+}
+
+// unpersisted returns the paths of the fields that have a value in a state, and are zero after Persist.
+func (m *Machine) unpersisted(id model.ID, state []byte) ([]string, error) {
+	kept, err := m.Kept(id, state)
+	if err != nil {
+		return nil, err
+	}
+	return m.States[id-1].Cleared(state, kept)
 }
 
 // encoded is a value of any type.
@@ -145,8 +171,12 @@ func isConversion(t reflect.Type) bool {
 // is generous, because a conversion handles all data of a node at once.
 func guard[T any](id model.ID, what string, f func() (T, error)) (T, error) {
 	result, err := call.Guard(call.Site{Agent: id, What: what}, 60*Limit, f)
+	return result, inOneLine(err)
+}
+
+func inOneLine(err error) error {
 	if panicked, ok := errors.AsType[*call.PanicError](err); ok {
-		return result, errors.New(panicked.Line())
+		return errors.New(panicked.Line())
 	}
-	return result, err
+	return err
 }
