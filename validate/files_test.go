@@ -105,6 +105,14 @@ func TestTracesAsPeopleSaveThem(t *testing.T) {
 	}
 }
 
+// Such a file has no complete line, but must not count as one that a crash has left empty.
+func TestLinesThatEndInCR(t *testing.T) {
+	r, err := checkFolder(firstTraces(t, "xsync", func(b []byte) []byte { return bytes.ReplaceAll(b, []byte("\n"), []byte("\r")) }))
+	if err == nil || !strings.Contains(err.Error(), "end in CR") {
+		t.Errorf("got %+v, %v", r, err)
+	}
+}
+
 // Zeros cost no memory. Those that a power failure leaves are a missing part.
 func TestZeros(t *testing.T) {
 	empty := func([]byte) []byte { return nil }

@@ -69,6 +69,8 @@ func (r *Reader) line() ([]byte, error) {
 		text, err := r.untilNewline()
 		blank := len(bytes.TrimSpace(text)) == 0
 		switch {
+		case errors.Is(err, io.EOF) && bytes.Contains(text, []byte("}\r{")): // no node has cut this
+			return nil, &FormatError{r.number + 1, "its lines end in CR: save it with LF or CR LF"}
 		case errors.Is(err, io.EOF) && !blank:
 			return nil, ErrCut
 		case err != nil:
