@@ -261,21 +261,24 @@ func TestAmnesiaIsCaughtByTheTraces(t *testing.T) {
 // does not notice the new one. Client 2 mostly reads.
 func TestStaleReadsAreCaughtByTheHistory(t *testing.T) {
 	longtest.Require(t)
-	asked := func(name string) *cluster.Report {
+	asked := func(name string, duration time.Duration, seed uint64) *cluster.Report {
 		r := run(t, cluster.Options{
-			System: deployed(t, name, nil), Duration: 2 * time.Second, Clients: 2, Timer: 40 * time.Millisecond,
-			Faults: runner.Faults{Partitions: []runner.Partition{{Groups: [][]model.ID{{1}, {2}}, To: time.Hour}}},
+			System: deployed(t, name, nil), Duration: duration, Clients: 2, Timer: 40 * time.Millisecond,
+			Faults: runner.Faults{Seed: seed, Partitions: []runner.Partition{{Groups: [][]model.ID{{1}, {2}}, To: time.Hour}}},
 		})
 		if r.Trace.FirstInvalid != nil || r.Validation.Violation != nil {
 			t.Fatalf("the traces of %s are %s: %+v", name, r.Verdict, r.Trace.FirstInvalid)
 		}
 		return r
 	}
-	if r := asked("mark7"); r.Verdict != string(validate.Valid) {
+	if r := asked("mark7", 2*time.Second, 0); r.Verdict != string(validate.Valid) {
 		t.Errorf("mark7 is %s: %+v", r.Verdict, r.History.Unexplained)
 	}
-	for range 20 {
-		r := asked("mark7-localread")
+	// A stale read is a race, which about one run in three has. With a third of that, all
+	// runs would still miss it less than once in a billion times.
+	const runs = 200
+	for seed := range uint64(runs) {
+		r := asked("mark7-localread", time.Second/2, seed)
 		if r.Verdict == string(validate.Valid) {
 			continue
 		}
@@ -284,7 +287,7 @@ func TestStaleReadsAreCaughtByTheHistory(t *testing.T) {
 		}
 		return
 	}
-	t.Error("in 20 runs no read was stale")
+	t.Errorf("in %d runs no read was stale", runs)
 }
 
 // An agent that halts ends its node. The verdict is then neither a violation nor valid.
