@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -93,6 +94,9 @@ func replay(sys *model.System, p Path, skipped *[]string) (Outcome, error) {
 	if len(o.Failures) > 0 || o.Panic != nil {
 		o.Verdict = StillFails
 	}
+	if o.Verdict != Fixed {
+		o.Doubt = ""
+	}
 	return o, nil
 }
 
@@ -128,6 +132,9 @@ func (o *Outcome) replay(p Path, skipped *[]string) (err error) {
 			return nil
 		}
 		o.Made = append(o.Made, choice)
+		if isAnotherMessage(step, choice) {
+			o.Doubt = cmp.Or(o.Doubt, fmt.Sprintf("move %d has another message than in the path", i+1))
+		}
 		if choice.Panic != nil {
 			return choice.Panic
 		}
@@ -142,6 +149,14 @@ func (o *Outcome) replay(p Path, skipped *[]string) (err error) {
 		loop = len(o.Made) // it stays in the last state
 	}
 	return o.conclude(p.Property, loop)
+}
+
+// isAnotherMessage reports whether a move has the label of a step only because all bodies of its type have: the
+// label of a string or a number does not show what it means. A struct can have gained a field.
+func isAnotherMessage(step Step, c stepper.Choice) bool {
+	body := reflect.Indirect(reflect.ValueOf(c.Move.Body))
+	_, named := c.Move.Body.(model.Kinder)
+	return step.Body != "" && step.Body != c.Body && !named && body.Kind() != reflect.Struct
 }
 
 // noPanic is the property that a panicking handler violates. No system lists it.

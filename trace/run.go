@@ -9,7 +9,8 @@ import (
 // checkRun checks a property of whole runs after all moves were made. It fails if it is due and the
 // run can continue without it for ever, by repeating the states from the given one on.
 func (o *Outcome) checkRun(p model.Property, from int) error {
-	if due, err := o.isDue(p, from); err != nil || !due {
+	due, err := o.isDue(p, from)
+	if err != nil || !due && p.Kind == model.KindEventually { // the other kinds can become due after the path
 		return err
 	}
 	can, err := o.canRepeat(from)
@@ -18,6 +19,9 @@ func (o *Outcome) checkRun(p model.Property, from int) error {
 	}
 	if !can {
 		o.Doubt = "the run can no longer continue like this for ever"
+		return nil
+	}
+	if !due {
 		return nil
 	}
 	o.Failures = []stepper.Failure{{Property: p.Name, Reason: Unmet(p.Kind, from < len(o.Made)) + ", and the run can continue like this for ever"}}
