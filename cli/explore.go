@@ -12,8 +12,8 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // exploreCommand explores every state of a system.
@@ -57,7 +57,7 @@ func explore(c *command.Call) error {
 	}
 	listing := commandLine(c, listCommand())
 	if c.IsSet("from") || c.IsSet("resume") && !c.IsSet("algo") { // the flags are not the whole setting
-		listing = c.Shell("list", trace.SettingOf(sys).Flags()...)
+		listing = c.Shell("list", timeouts.Flags(sys)...)
 	}
 	err = deliverSearch(c, out, r, sys, listing)
 	unfinished := slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" })

@@ -20,6 +20,7 @@ import (
 	"github.com/caulk-go/caulk/internal/gotest"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/renamed"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -202,7 +203,7 @@ func testOfPath(c *command.Call, sys *model.System, path trace.Path, file *gotes
 	}
 	setting := trace.SettingOf(sys)
 	file.Tests = []gotest.Test{{
-		Subject: subject, Reason: reason, Command: c.Shell("explore", setting.Flags()...),
+		Subject: subject, Reason: reason, Command: c.Shell("explore", timeouts.Flags(sys)...),
 		Path: trace.Path{Setting: &setting, Property: path.Property, LoopFrom: path.LoopFrom, Steps: o.Steps()},
 	}}
 	return o, nil

@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/textfile"
+	"github.com/caulk-go/caulk/internal/timeouts"
 )
 
 // mergeCommand combines the reports of shards.
@@ -30,7 +31,10 @@ func merge(c *command.Call) error {
 			return err
 		}
 		r := new(explorer.Report)
-		if json.Unmarshal(text, r) != nil || r.Schema != explorer.Schema || r.Shard.Of == 0 {
+		if err := json.Unmarshal(text, r); err != nil {
+			return command.Usagef("%s is not the JSON report of a search with --shard: %s", name, err)
+		}
+		if r.Schema != explorer.Schema || r.Shard.Of == 0 {
 			return command.Usagef("%s is not the JSON report of a search with --shard", name)
 		}
 		reports = append(reports, r)
@@ -43,5 +47,5 @@ func merge(c *command.Call) error {
 	if c.Err() != nil {
 		return c.Err()
 	}
-	return deliverSearch(c, out, all, sys, c.Shell("list", all.Flags()...))
+	return deliverSearch(c, out, all, sys, c.Shell("list", timeouts.Flags(sys)...))
 }

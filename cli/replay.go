@@ -23,7 +23,7 @@ func replayCommand() *command.Command {
 		ArgsUsage: "PATH.json",
 		Description: `Reads a path file, a report with a violation (as --json writes it), or a JSON list of labels such as ["{Prepare;1->3;n=1}", "Wipe 3"]; - reads standard input. The file names the system; flags override it, so --algo replays the path on another algorithm. A list of labels names no system: use the flags.
 
-A replay without a failure proves nothing if moves were left out, if the path no longer leads to an end, or if its loop can no longer repeat. Then replay searches the system for a violation of the path's property: for at most two million states and one minute, unless --max-states or --max-time is given.
+A replay without a failure proves nothing if moves were left out or have other messages, if the path no longer leads to an end, or if its loop can no longer repeat. Then replay searches the system for a violation of the path's property: for at most two million states and one minute, unless --max-states or --max-time is given.
 
 Exit status:
 
@@ -48,7 +48,7 @@ func replay(c *command.Call) error {
 		return err
 	}
 	sys := flags.ReadSystem(c, path.Setting)
-	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys)}
+	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys), Unexplored: flags.UnexploredFaults(c)}
 	if err := c.Err(); err != nil {
 		if _, usage := errors.AsType[*command.UsageError](err); path.Setting == nil || usage && c.Words(replayCommand().Flags) != nil {
 			return err

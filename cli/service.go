@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
@@ -73,5 +74,9 @@ func exploreService(c *command.Call, service servicetest.Service, o explorer.Opt
 	if !c.IsSet("dot", "svg", "png", "html") { // a diagram costs shortcuts
 		o.Graph = explorer.NoGraph
 	}
-	return service.Explore(c.Context, o)
+	r, err := service.Explore(c.Context, o)
+	if r != nil {
+		servicetest.LeftOut(r, flags.UnexploredFaults(c))
+	}
+	return r, err
 }

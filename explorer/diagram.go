@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -142,9 +143,7 @@ func failureOf(report *Report) string {
 		when = "by an infinite run" // the reason says which moves repeat
 	}
 	reason, _, _ := strings.Cut(v.Reason, "\n")
-	if limit := report.TimeoutLimit; limit != nil {
-		reason += fmt.Sprintf("; this rests on --max-timeouts %d: try --max-timeouts unlimited", *limit)
-	}
+	reason += timeouts.Clause(report.TimeoutLimit, timeouts.ByFlag)
 	return fmt.Sprintf("The property %q is violated %s: %s", v.Property, when, reason)
 }
 

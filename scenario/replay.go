@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/recheck"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -38,7 +39,7 @@ func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, p
 		t.Errorf("the path cannot be replayed: %s", err)
 		return
 	}
-	text := r.String() + timeoutText(r.Search)
+	text := r.String() + timeouts.Clause(r.TimeoutLimit, timeouts.InGo)
 	if len(r.Skipped) > 0 {
 		text += "\nskipped, because no longer possible: " + strings.Join(r.Skipped, ", ")
 	}

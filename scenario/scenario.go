@@ -27,6 +27,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -214,12 +215,7 @@ func describe(r *explorer.Report, sys *model.System) string {
 }
 
 // timeoutText returns the clause to append to a verdict that rests on the budget of timeouts, or "".
-func timeoutText(r *explorer.Report) string {
-	if r == nil || r.TimeoutLimit == nil {
-		return ""
-	}
-	return fmt.Sprintf("; this rests on the limit of %s: try without model.Timeouts in System.Budgets", printable.Plural(int64(*r.TimeoutLimit), "timeout"))
-}
+func timeoutText(r *explorer.Report) string { return timeouts.Clause(r.TimeoutLimit, timeouts.InGo) }
 
 // minTime is the minimum time for a search, even if the deadline is nearer.
 const minTime = 2 * time.Second
@@ -250,7 +246,7 @@ the system finite, or bound the search with Depth, MaxStates, MaxTime or MaxMemo
 // only what differs from the algorithm's defaults. The program caulk must know the algorithm;
 // otherwise, replace it by your own program that calls package cli.
 func Command(s *model.System, o explorer.Options) string {
-	args := append([]string{"caulk", "explore"}, trace.SettingOf(s).Flags()...)
+	args := append([]string{"caulk", "explore"}, timeouts.Flags(s)...)
 	return trace.CommandLine(append(args, searchFlags(o)...)...)
 }
 

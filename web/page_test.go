@@ -156,6 +156,11 @@ func TestSettingOnThePage(t *testing.T) {
 	b.script("document.getElementById('choose').click()")
 	b.until("document.querySelector('[name=\"--restart\"]').value === '3' && document.querySelector('[name=\"--max-restarts\"]').value === '1'")
 
+	// An empty limit on timeouts says "any", so it must remove that of the algorithm.
+	b.script(fmt.Sprintf(pick, "zab"))
+	b.script("document.querySelector('[name=\"--max-timeouts\"]').value = ''; document.getElementById('begin').click()")
+	b.until("document.getElementById('flags').textContent === '--max-timeouts unlimited'")
+
 	b.do(chromedp.Navigate("about:blank"), chromedp.Navigate(address+"#nonsense"))
 	b.says("the link is damaged")
 	b.do(chromedp.Navigate("about:blank"), chromedp.Navigate(address+`#%7B%22f%22%3A%22--algo%20mark1%22%2C%22s%22%3A0%2C%22p%22%3A%5B%22Wipe%209%22%5D%7D`))

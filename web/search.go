@@ -10,7 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/canonical"
-	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -69,10 +69,7 @@ func (s *server) find(ctx context.Context, q findRequest) (*findAnswer, error) {
 
 // caveatOf returns the limit on timeouts that the result of a search rests on, or "".
 func caveatOf(r *explorer.Report) string {
-	if r.TimeoutLimit == nil {
-		return ""
-	}
-	return fmt.Sprintf("this rests on the limit of %s: try --max-timeouts unlimited", printable.Plural(int64(*r.TimeoutLimit), "timeout"))
+	return strings.TrimPrefix(timeouts.Clause(r.TimeoutLimit, timeouts.ByFlag), "; ")
 }
 
 // resultOf returns the answer for a report. says is the message if there is a path, and nothing if

@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
@@ -77,7 +78,7 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 	w := walk.Of(&p.sys, p.Stepper, p.Start, p.Made)
 	a := &stateAnswer{
 		Title:   strings.TrimSpace(fmt.Sprintf("%s, %d agents, on a %s", p.sys.Name, len(p.sys.Agents), p.sys.Network)),
-		Command: s.Name + " explore " + trace.CommandLine(trace.SettingOf(&p.sys).Flags()...),
+		Command: s.Name + " explore " + trace.CommandLine(timeouts.Flags(&p.sys)...),
 		Begins:  p.Stepper.Label(p.Start),
 		Moves:   p.moves(choices),
 		Path:    []moveAnswer{},

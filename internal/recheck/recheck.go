@@ -29,6 +29,8 @@ const (
 type Options struct {
 	LeaveOut bool             // skip moves that are no longer possible
 	Search   explorer.Options // limits and progress; Path selects the properties
+
+	Unexplored []string // the flags of faults that were asked for, but that a service does not have
 }
 
 // Result is the verdict on a path, with its evidence.
@@ -38,6 +40,8 @@ type Result struct {
 	Skipped []string         // the labels of the moves that were left out
 	Search  *explorer.Report // nil if the replay has decided
 	Story   string           // the steps of a service, whose Replay has only a Doubt
+
+	TimeoutLimit *int // as in explorer.Report
 
 	finding string // of the search, or of the replay of a service
 }
@@ -53,12 +57,23 @@ func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Re
 	} else {
 		r.Replay, err = trace.Replay(sys, p)
 	}
-	r.Verdict = r.Replay.Verdict
-	if err != nil || r.Replay.Doubt == "" {
+	if err != nil {
 		return r, err
 	}
-	err = r.search(ctx, sys, p.Property, o.Search)
-	return r, err
+	r.Verdict = r.Replay.Verdict
+	r.TimeoutLimit = timeoutLimit(sys, p, r.Replay)
+	if r.Replay.Doubt != "" {
+		err = r.search(ctx, sys, p.Property, o.Search)
+		return r, err
+	}
+	if r.Verdict != trace.Fixed || p.Setting != nil || p.Property != "" {
+		return r, nil
+	}
+	run, found, err := findRun(sys, r.Replay)
+	if err != nil || !found {
+		return r, err
+	}
+	return Path(ctx, sys, run, o)
 }
 
 // search decides the verdict by a search for a violation of a property.
@@ -80,6 +95,7 @@ func (r *Result) search(ctx context.Context, sys *model.System, property string,
 	if err != nil {
 		return err
 	}
+	r.TimeoutLimit = r.Search.TimeoutLimit
 	r.Verdict, r.finding = judge(r.Search, named && len(r.Search.Properties) > 0) // a service does not list "no panic"
 	return nil
 }

@@ -49,5 +49,9 @@ func servicePath(ctx context.Context, sys *model.System, p trace.Path, o Options
 		return r, nil
 	}
 	err = r.search(ctx, sys, p.Property, o.Search)
+	if err == nil && r.Verdict == trace.Fixed && len(o.Unexplored) > 0 {
+		r.Verdict = trace.Diverged
+		r.finding += ", but has not explored " + printable.Enumerate(o.Unexplored, "and")
+	}
 	return r, err
 }

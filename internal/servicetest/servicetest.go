@@ -45,6 +45,26 @@ const (
 	Cancels  = "cancels"
 )
 
+// BoundFaults is the name of the bound for a fault that was asked for, but that a service does not have.
+const BoundFaults = "faults"
+
+// LeftOut marks a report without a violation as incomplete, if there are flags whose faults were not explored.
+func LeftOut(r *explorer.Report, flags []string) {
+	if len(flags) == 0 || r.Violation != nil {
+		return
+	}
+	r.Verdict = explorer.Incomplete
+	r.Complete = false
+	for _, flag := range flags {
+		r.Bounds = append(r.Bounds, explorer.Bound{Name: BoundFaults, Limit: flag})
+	}
+	for i, p := range r.Properties {
+		if p.Witness == nil {
+			r.Properties[i].Verdict = explorer.Incomplete
+		}
+	}
+}
+
 // FaultsText returns the parameters as a test writes them.
 func FaultsText(params map[string]int) string {
 	cancels := ""

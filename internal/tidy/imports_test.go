@@ -27,6 +27,7 @@ var inward = []string{
 	"stepper",
 	"internal/renamed",
 	"trace",
+	"internal/timeouts",
 	"internal/machine",
 	"internal/walk",
 	"sequence",
@@ -96,7 +97,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/packed":     {"model", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
 	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/wholefile", "trace"},
-	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/recheck", "explorer"},
+	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/timeouts", "internal/recheck", "explorer"},
 	"graphviz": {"model", "internal/printable", "trace", "explorer"},
 }
 

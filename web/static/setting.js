@@ -150,7 +150,7 @@ const valueOf = (input) => (input.type === "checkbox" ? (input.checked ? "on" : 
 function selectedFlags() {
   const flags = ["--algo", chosen.Name];
   for (const i of inputs()) {
-    const value = valueOf(i);
+    const value = valueOf(i) || (i.name === "--max-timeouts" && i.dataset.usual ? "unlimited" : ""); // the empty field says "any"
     if (value === "" || i.name && value === i.dataset.usual) continue;
     if (i.name === "") flags.push(value);
     else if (i.name === "--lossy") flags.push(i.name);

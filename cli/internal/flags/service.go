@@ -16,7 +16,6 @@ import (
 func readService(c *command.Call, base *trace.Setting) *model.System {
 	base = cmp.Or(base, &trace.Setting{})
 	algorithm, err := c.Algorithm(c.String("algo"))
-	refuseFlagsOfAgents(c)
 	if !c.Check(err) {
 		return &model.System{}
 	}
@@ -33,24 +32,13 @@ func readService(c *command.Call, base *trace.Setting) *model.System {
 			params[budgets[b]] = base.Budgets[b.String()]
 		}
 	}
-	sys, err := algorithm.System(model.Config{Params: config(c, trace.Setting{Params: params}, algorithm).Params})
+	params = config(c, trace.Setting{Params: params}, algorithm).Params
+	sys, err := algorithm.System(model.Config{Params: params})
+	lost := readFormerFaults(c, base)
+	if err == nil && lost > sys.Params[servicetest.Timeouts] {
+		params[servicetest.Timeouts] = lost
+		sys, err = algorithm.System(model.Config{Params: params})
+	}
 	c.Check(err)
 	return &sys
-}
-
-// refuseFlagsOfAgents refuses faults that a service does not have. It accepts the flags that trace.Setting.Flags
-// returns for a service, or did in release 02006a8.
-func refuseFlagsOfAgents(c *command.Call) {
-	accepted := []string{"algo", "agents", "param", "faults", "restart", "max-restarts", "max-timeouts"}
-	if c.String("network") == model.Bag.String() {
-		accepted = append(accepted, "network")
-	}
-	for _, f := range command.Without(slices.Concat(System(), Faults(), []command.Flag{From()}), accepted...) {
-		if c.IsSet(f.Name) {
-			c.Check(command.Hintf("its faults are --max-restarts K, --max-timeouts K and --param cancels=K", "--%s does not apply to a service", f.Name))
-		}
-	}
-	if c.IsSet("restart") && c.String("restart") != "all" {
-		c.Warnf("--restart: every process of a service can restart")
-	}
 }

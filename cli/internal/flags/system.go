@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/validate"
@@ -191,7 +192,7 @@ func setFaults(c *command.Call, sys *model.System) {
 	}
 	for _, b := range model.AllBudgets() {
 		flag := "max-" + b.String()
-		if b == model.Timeouts && c.String(flag) == "unlimited" {
+		if b == model.Timeouts && c.String(flag) == timeouts.Unlimited {
 			delete(sys.Budgets, b)
 			continue
 		}

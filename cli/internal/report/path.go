@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/recheck"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
@@ -100,7 +101,7 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 	}
 	verdict := r.Verdict.String()
 	colour := map[trace.Verdict]string{trace.Fixed: terminal.Green, trace.StillFails: terminal.Red, trace.Diverged: terminal.Yellow}[r.Verdict]
-	p.Line("%s%s%s", p.Paint(colour, verdict), strings.TrimPrefix(r.String(), verdict), timeoutText(r.Search))
+	p.Line("%s%s%s", p.Paint(colour, verdict), strings.TrimPrefix(r.String(), verdict), timeouts.Clause(r.TimeoutLimit, timeouts.ByFlag))
 }
 
 // pairTitle describes an unhandled message. The last move of its path delivers it.

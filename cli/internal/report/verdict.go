@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/timeouts"
 )
 
 // writeBounds writes what ended the search or kept states unexpanded.
@@ -17,6 +18,10 @@ func writeBounds(p *terminal.Page, r *explorer.Report) {
 		why := ""
 		if b.Name == "memory" && r.States == 1 {
 			why = ": the program itself needs " + bytesText(r.PeakMemoryBytes)
+		}
+		if b.Name == servicetest.BoundFaults {
+			p.Line("%s was not explored: a service has no such fault.", b.Limit)
+			continue
 		}
 		if b.Name == boundWalks {
 			p.Line("%s walks in a row found no new state.", grouped(b.Limit.(int)))
@@ -83,12 +88,7 @@ func Verdict(r *explorer.Report) string {
 }
 
 // timeoutText returns the clause to append to a result that rests on the budget of timeouts, or "".
-func timeoutText(r *explorer.Report) string {
-	if r == nil || r.TimeoutLimit == nil {
-		return ""
-	}
-	return fmt.Sprintf("; this rests on the limit of %s: try --max-timeouts unlimited", plural(*r.TimeoutLimit, "timeout"))
-}
+func timeoutText(r *explorer.Report) string { return timeouts.Clause(r.TimeoutLimit, timeouts.ByFlag) }
 
 // verdictText returns the reason for the verdict. If the exit status is 0, it also lists the
 // properties that were never tested, and the allowed faults.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/renamed"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -57,6 +58,8 @@ func compareFlags(then, now []string) error {
 	for _, name := range append(names, more...) {
 		switch b, a := before[name], after[name]; {
 		case b == a:
+		case b == "" && name == "--max-timeouts": // the limit can be the algorithm's own
+			return fmt.Errorf("it was written with %s, not %s", timeouts.ByFlag, a)
 		case b == "":
 			return fmt.Errorf("it was written without %s: remove this flag", a)
 		case a == "":
