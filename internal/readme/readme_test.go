@@ -152,7 +152,7 @@ func block(t *testing.T, b *strings.Builder, rest, from, want string) string {
 // steady removes times, which vary.
 func steady(s string) string {
 	s = regexp.MustCompile(`(?m)^  time .*\n`).ReplaceAllString(s, "")
-	return regexp.MustCompile(`\d+\.\d+s`).ReplaceAllString(s, "")
+	return regexp.MustCompile(`\d+\.\d+s|\(cached\)`).ReplaceAllString(s, "")
 }
 
 // alike checks that all lines in shown occur in the output, in this order, with any numbers.
