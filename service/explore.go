@@ -81,6 +81,7 @@ func (test *Test[S]) open(t *testing.T) (untyped search.Test, release func(), er
 	untyped.Jobs, code.Jobs = test.expandJobs()
 	untyped.Faults = rules.Faults(test.faults())
 	untyped.Ladder = rules.Ladder(test.Delays...)
+	untyped.Timed = len(test.Delays) > 0
 	untyped.Properties = test.Properties
 	if test.ReadsClock {
 		untyped.Off = search.Probing

@@ -13,7 +13,7 @@ import (
 // Result is what a job has returned to its caller.
 type Result struct {
 	Ended    bool  // it has returned, and is not repeated; false if it was lost in a crash
-	Err      error // of Do; errors of the same type and text count as the same
+	Err      error // of Do; its errors with the same types and text count as the same
 	Response any   // the argument of Respond, or nil
 }
 

@@ -69,7 +69,10 @@ func notes(t *search.Test, r *search.Result) []string {
 func violationNotes(r *search.Result) []string {
 	lines := []string{}
 	if r.Met&rules.LoopParked != 0 {
-		lines = append(lines, "note: after some turns, a loop was held in its call while time passed")
+		lines = append(lines, fmt.Sprintf("note: after at most %d turns, a loop was held in its call while time passed, and had only one turn for each delay", rules.PatientTurns))
+	}
+	if r.Met&rules.RungCut != 0 {
+		lines = append(lines, "note: a loop starts a goroutine for each call, so only the time of a few dozen of its turns has passed")
 	}
 	if r.InstantCalls {
 		lines = append(lines, "note: calls take no time, so the clock can read the same before and after one")
@@ -87,7 +90,7 @@ func progressNote(t *search.Test, r *search.Result) string {
 	}
 	text += "\nwhat makes it large: " + r.Largest
 	if r.Met&rules.LoopParked != 0 {
-		text += "; a loop runs in the background, so try one turn of it as a job"
+		text += "; a loop polls, so let it give up after a few turns, or try one turn as a job"
 	} else if r.Clock != rules.NoClock {
 		text += "; time matters to the service, so try crashes and timeouts in separate tests"
 	}
@@ -128,9 +131,10 @@ func unexplored(t *search.Test, r *search.Result) []string {
 		{t.Faults.Cancels == 0, "callers that cancel"},
 		{r.Clock != rules.NoClock && len(t.Host.Jobs) > 1, "clock skew"},
 		{len(r.Ladder) < len(t.Ladder), "longer delays, also before the end, because a ticker fires too often (let it tick every 10 s or less often)"},
-		{r.Clock == rules.NoClock && t.Host.TicksPerHour() > 0, "most probes with delays above a minute, because a ticker makes them slow"},
+		{r.Clock == rules.NoClock && t.Host.TicksPerHour > 0, "most probes with delays above a minute, because a ticker makes them slow"},
 		{r.Sampled, "some combinations of what the functions of calls assign to their callers' variables (Test.ReadsClock tries all)"},
 		{r.Met&rules.MutexStoppedClock != 0, "a timer or context that expires while a goroutine waits for a mutex"},
+		{r.Met&rules.RungCut != 0, "timers and repeats that come later than a few dozen turns of a loop that starts a goroutine for each call"},
 		{r.Met&rules.LoopParked != 0, fmt.Sprintf("most turns of a loop after its first %d idle or %d busy ones (%d while a job runs)", rules.IdleTurns, rules.BusyTurns, rules.PatientTurns)},
 		{r.Met&rules.LoopWithoutFaults != 0, "faults and late calls in later turns of a loop that changes nothing"},
 		{r.Met&rules.BackedOff != 0, fmt.Sprintf("immediate retries after more than %d conflicts", rules.QuickConflicts)},

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/service"
+	"github.com/caulk-go/caulk/service/internal/fake"
 )
 
 // connector creates the connections of a pool.
@@ -169,10 +170,13 @@ func (c *conn) ExecContext(ctx context.Context, query string, args []driver.Name
 
 func (c *conn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
 	r, err := c.call(ctx, query, args, true)
+	if errors.Is(err, fake.ErrReset) { // a real connection can also break while the rows arrive
+		return &rows{end: err}, nil
+	}
 	if err != nil {
 		return nil, err
 	}
-	return &rows{r}, nil
+	return &rows{r, io.EOF}, nil
 }
 
 func (c *conn) Prepare(query string) (driver.Stmt, error) { return &stmt{c, query}, nil }
@@ -201,13 +205,16 @@ type result Result
 func (r result) LastInsertId() (int64, error) { return r.LastID, nil }
 func (r result) RowsAffected() (int64, error) { return r.Number, nil }
 
-type rows struct{ r Result }
+type rows struct {
+	r   Result
+	end error // after the last row
+}
 
 func (r *rows) Columns() []string { return r.r.Columns }
 func (r *rows) Close() error      { return nil }
 func (r *rows) Next(to []driver.Value) error {
 	if len(r.r.Rows) == 0 {
-		return io.EOF
+		return r.end
 	}
 	for i, v := range r.r.Rows[0] {
 		to[i] = v

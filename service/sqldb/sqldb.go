@@ -13,8 +13,9 @@
 // # Transactions
 //
 // A transaction starts with its first statement. After its first write, it holds the write lock
-// until it ends, and other writers wait. It is rolled back if its process crashes, or if a statement
-// gets no answer. A COMMIT without an answer can have succeeded, succeed later, or be lost; the lock
+// until it ends, and other writers wait. It is rolled back if its process crashes. If a statement
+// gets no answer, it can only be rolled back. A query can also fail later, in sql.Rows.Err.
+// A COMMIT without an answer can have succeeded, succeed later, or be lost; the lock
 // is released in each case. A read-only transaction refuses writes.
 //
 // As in SQLite, there is one write lock for the whole database, so two transactions never write at

@@ -89,7 +89,6 @@ type Answer struct {
 	ID    int
 	Value any // never modified
 	Err   error
-	Data  *Data // the data after one of the calls with this answer
 }
 
 // String returns the text in paths.
@@ -198,7 +197,7 @@ func (s *Store) Apply(r *Request, key string, before *Data) (Effect, error) {
 		k.err = len(s.answers)
 	}
 	if s.answers[k] == nil {
-		s.answers[k] = &Answer{ID: len(s.answers) + 1, Value: value.Clone(result), Err: err, Data: after}
+		s.answers[k] = &Answer{ID: len(s.answers) + 1, Value: value.Clone(result), Err: err}
 	}
 	return Effect{after, s.answers[k]}, err
 }

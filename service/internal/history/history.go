@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 
@@ -19,8 +20,9 @@ type Node struct {
 	ID       int
 	Parent   *Node // nil if the input is the Boot
 	Input    process.Input
-	Children []*Node // those that have been tried
-	Quiet    bool    // the input is a Pass that has changed nothing but the time
+	Children []*Node      // those that have been tried
+	Around   []*fake.Data // of all fakes, in one of the states with this history; can be nil
+	Quiet    bool         // the input is a Pass that has changed nothing but the time
 
 	quietUntil time.Duration // the process is known not to wake up before this time
 }
@@ -86,8 +88,9 @@ func (t *Table) fail(err error) {
 	}
 }
 
-// Step returns the history that has one more input. n is nil for a Boot.
-func (t *Table) Step(n *Node, in process.Input) *Node {
+// Step returns the history that has one more input. n is nil for a Boot. around is the data of all fakes
+// before the input, for ending the process.
+func (t *Table) Step(n *Node, in process.Input, around ...*fake.Data) *Node {
 	siblings := &t.Roots
 	if n != nil {
 		siblings = &n.Children
@@ -97,7 +100,7 @@ func (t *Table) Step(n *Node, in process.Input) *Node {
 			return child
 		}
 	}
-	child := &Node{ID: t.Size, Parent: n, Input: in}
+	child := &Node{ID: t.Size, Parent: n, Input: in, Around: around}
 	if in.Kind == process.Pass && in.Time < n.quietUntil {
 		child.Status = t.Catalog.Later(n.Status, in.Time)
 		child.Quiet = true
@@ -121,6 +124,7 @@ func (t *Table) try(n *Node) {
 	expected := t.likely(n)
 	apply := func(p *process.Process) {
 		t.takeLogs()
+		p.Around = n.Around
 		status = p.Apply(n.Input, expected)
 		logs = t.takeLogs()
 	}
@@ -135,6 +139,11 @@ func (t *Table) try(n *Node) {
 		return
 	}
 	n.Status = status
+	if n.Input.Kind == process.Effect && n.Failure == nil && n.Around != nil {
+		n.Around = slices.Clone(n.Around)
+		n.Around[n.Input.Call.Fake] = n.Effect.Data
+	}
+	t.live.Around = n.Around
 	t.liveAt = n
 	if n.Parent != nil && t.Host.WaitsSlowly() {
 		t.earlier[transition{n.Parent.Status, n.Input}] = status

@@ -72,6 +72,7 @@ func (t *Table) replayOnce(path []*Node, delays Delays, quick bool) (d deviation
 			if quick {
 				expected = n.Status
 			}
+			p.Around = n.Around
 			d.got = p.Apply(n.Input, expected)
 			if d.got != n.Status {
 				return
@@ -108,6 +109,17 @@ func (t *Table) Replay(n *Node) {
 		d = t.replay(path, nil, false)
 	}
 	t.liveAt = n
+}
+
+// CountTicks measures Host.TicksPerHour after each input of a history.
+func (t *Table) CountTicks(last *Node) {
+	for n := last; n != nil && t.Host.TicksPerHour == 0; n = n.Parent {
+		stuck := t.at(n, t.Host.CountTicks)
+		t.liveAt = nil
+		if stuck {
+			return
+		}
+	}
 }
 
 // investigate finds out why a replay has deviated. Go's scheduler preempts goroutines now and then,

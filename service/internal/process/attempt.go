@@ -137,7 +137,10 @@ func (o *owner) finish(err error) {
 	if err != nil {
 		result.Text = "error: " + err.Error()
 		result.Expected = isExpected(err)
-		key = fmt.Appendf(key, "%T %q %t", err, result.Text, result.Expected)
+		key = fmt.Appendf(key, "%d %d %q %t", p.boot.Job, o.job, result.Text, result.Expected)
+		for cause := err; cause != nil; cause = errors.Unwrap(cause) {
+			key = fmt.Appendf(key, " %T", cause)
+		}
 	}
 	if _, rejected := errors.AsType[*Rejection](err); rejected {
 		p.fail(Accepted, o.name()+": "+err.Error())

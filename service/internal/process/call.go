@@ -187,8 +187,6 @@ func (p *Process) serve(c *call, data *fake.Data) (effect fake.Effect) {
 	c.answer = effect.Answer
 	if c.answer == nil {
 		c.err = nil
-	} else {
-		p.seen[c.Fake] = effect.Data
 	}
 	return effect
 }
@@ -204,7 +202,6 @@ func (p *Process) reply(c *call, in Input) {
 		c.answer, c.err = nil, fake.ErrReset
 	case in.Answer != nil:
 		c.answer, c.err = in.Answer, in.Answer.Err
-		p.seen[c.Fake] = in.Answer.Data
 	}
 	if errors.Is(c.err, fake.ErrConflict) {
 		c.owner.conflicts++

@@ -16,7 +16,7 @@ import (
 
 // Go cannot stop a goroutine from outside, and a panic in one that the service has started ends the
 // program. Invented errors and runtime.Goexit cause such panics in correct code. So a process that is
-// no longer needed runs to its end with true answers, from copies of the data that nobody checks.
+// no longer needed runs to its end with true answers, from a copy of the data of a state that it was in.
 // Then its context is cancelled, and its cleanups run.
 
 // ending is the state of a process that is being ended.
@@ -106,7 +106,7 @@ func (e *ending) run() {
 func (h *Host) longestSleep(isBusy bool) time.Duration {
 	const patience = 5
 	switch {
-	case h.leaks <= patience && h.ticksPerHour != nil && *h.ticksPerHour == 0:
+	case h.leaks <= patience && h.TicksPerHour == 0 && h.Starts > 2*patience:
 		return 48 * time.Hour
 	case h.leaks <= patience:
 		return time.Hour
@@ -136,8 +136,8 @@ func (e *ending) answer(r *fake.Request) (any, error) {
 	e.mu.Unlock()
 	switch {
 	case data != nil:
-	case p.seen[index] != nil:
-		data = value.Clone(p.seen[index].Value)
+	case p.Around != nil:
+		data = value.Clone(p.Around[index].Value)
 	default:
 		data = value.Clone(r.Fake.Start)
 	}

@@ -39,15 +39,17 @@ type Host struct {
 	Runtime *bubble.Runtime
 	Starts  int // the number of processes so far
 
+	// TicksPerHour is about how often timers fire while a process sleeps; 0 if that is rare. See CountTicks.
+	TicksPerHour float64
+
 	// AfterInput is called after each input, outside the bubble. It can be nil.
 	AfterInput func()
 
-	current      atomic.Pointer[Process]
-	leaks        int      // processes whose goroutines have not all ended
-	mutexes      bool     // goroutines have waited for mutexes, so synctest.Wait cannot be used
-	cautious     int      // so many more inputs are run as if mutexes were set
-	ticksPerHour *float64 // nil until it is measured
-	leftovers    leftovers
+	current   atomic.Pointer[Process]
+	leaks     int  // processes whose goroutines have not all ended
+	mutexes   bool // goroutines have waited for mutexes, so synctest.Wait cannot be used
+	cautious  int  // so many more inputs are run as if mutexes were set
+	leftovers leftovers
 
 	mu      sync.Mutex // guards the following, the current process and its catalog
 	habits  Habits
@@ -143,30 +145,18 @@ func (h *Host) Err() error {
 	return h.refusal
 }
 
-// TicksPerHour returns about how often the timers of a new process fire while it sleeps; 0 if that is rare.
-func (h *Host) TicksPerHour() float64 {
-	if h.ticksPerHour == nil {
-		h.ticksPerHour = new(h.countTicks())
-	}
-	return *h.ticksPerHour
-}
-
-func (h *Host) countTicks() (perHour float64) {
+// CountTicks lets a process sleep, and raises TicksPerHour to its rate. Call it in Process.Run. The process takes no
+// more inputs afterwards.
+func (h *Host) CountTicks(p *Process) {
 	const enough = 500
-	p := h.Start(NewCatalog(false))
-	err := p.Run(func() {
-		p.Apply(Input{Kind: Boot}, nil)
-		for d := time.Second; d < 10*time.Hour && perHour == 0; d *= 4 {
-			ticks := bubble.Ticks(func() { p.sleepUntil(now() + d) })
-			if ticks > enough && len(p.fresh) < maxOpen { // otherwise each tick starts a call
-				perHour = ticks / d.Hours()
-			}
+	for d := 4 * time.Second; d < 10*time.Hour && len(p.fresh) < maxOpen; d *= 8 { // unless each tick starts a call
+		ticks := bubble.Ticks(func() { p.sleepUntil(now() + d) })
+		if ticks > enough {
+			rounded := math.Exp2(math.Round(2*math.Log2(ticks/d.Hours())) / 2) // the same in almost every run
+			h.TicksPerHour = max(h.TicksPerHour, rounded)
+			return
 		}
-	})
-	if err != nil {
-		return 0
 	}
-	return math.Exp2(math.Round(2*math.Log2(perHour)) / 2) // the same in almost every run
 }
 
 // InNew reports whether the caller is a process whose New has not returned.

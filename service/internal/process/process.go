@@ -41,6 +41,9 @@ const (
 
 // Process is a running instance of a service.
 type Process struct {
+	// Around is the data with which the process runs to its end; nil: the initial data.
+	Around []*fake.Data
+
 	host       *Host
 	catalog    *Catalog
 	bubble     *bubble.Bubble
@@ -59,8 +62,7 @@ type Process struct {
 	open       []*call  // in the order of Status.Calls
 	serving    *call    // the call whose function runs
 	cleanups   []func()
-	seen       []*fake.Data // of each fake, as of the last answer; nil: its initial data
-	ending     *ending      // nil until the process is being ended
+	ending     *ending // nil until the process is being ended
 	concurrent bool
 }
 
@@ -71,7 +73,7 @@ func (h *Host) Start(c *Catalog) *Process {
 	if c.Direct || h.Starts%256 == 0 {
 		h.Runtime.Output.Take()
 	}
-	p := &Process{host: h, catalog: c, goroutines: runtime.NumGoroutine(), seen: make([]*fake.Data, len(h.Fakes))}
+	p := &Process{host: h, catalog: c, goroutines: runtime.NumGoroutine()}
 	p.bubble = h.Runtime.New()
 	h.current.Store(p)
 	return p

@@ -24,7 +24,7 @@ func (x rest) passRung() (complete bool) {
 			return true
 		}
 		for _, m := range x.steps(nil) {
-			if m.Kind != Effect || !x.s.Processes[m.Process].Mark(x.s.Call(m).Call).Parked {
+			if m.Kind != Effect && m.Kind != GiveUp || !x.s.Processes[m.Process].Mark(x.s.Call(m).Call).Parked {
 				return false
 			}
 		}
@@ -52,8 +52,8 @@ func (x rest) turnLimits() (idle, busy int) {
 }
 
 // countTurns counts the wake-ups since an earlier state as turns of loops, and parks their calls. It
-// reports whether a loop cannot be parked: it starts a goroutine for each call, or gives up a call that
-// waits and calls again. The rung then ends early.
+// reports whether a loop cannot be parked, because it starts a goroutine for each call.
+// The rung then ends early.
 func (x rest) countTurns(before []Process) (overrun bool) {
 	idle, busy := x.turnLimits()
 	for i := range x.s.Processes {
@@ -71,14 +71,24 @@ func (x rest) countTurns(before []Process) (overrun bool) {
 				continue
 			}
 			x.Met |= LoopParked
-			if x.mustWait(p, c.Call) || slices.ContainsFunc(before[i].Marks, func(m Mark) bool { return m.Parked && l.counts(m.Call) }) {
+			if l.parked(before[i]) >= 2 {
+				x.Met |= RungCut
 				overrun = true
-				continue
 			}
-			p.setMark(Mark{Call: c.Call, Parked: true})
+			p.setMark(Mark{Call: c.Call, Parked: true, Arrived: x.mustWait(p, c.Call)})
 		}
 	}
 	return overrun
+}
+
+// parked returns the number of a loop's calls that are parked.
+func (l Loop) parked(p Process) (n int) {
+	for _, m := range p.Marks {
+		if m.Parked && l.counts(m.Call) {
+			n++
+		}
+	}
+	return n
 }
 
 func (l Loop) counts(c *process.Call) bool {

@@ -81,6 +81,7 @@ const (
 	RetriedConflict                       // a job has been repeated after ErrConflict
 	CrashChangedData                      // by the function of OnCrash
 	LoopParked                            // a loop has been held in a call while time passed
+	RungCut                               // a loop that cannot be parked has ended a rung early
 	LoopWithoutFaults                     // turns of a loop that changes nothing have had no faults
 	MutexStoppedClock                     // a stall was not possible
 	BackedOff                             // a job has had to wait after many conflicts
@@ -202,8 +203,11 @@ type execution struct {
 }
 
 // step returns the history that has one more input.
-func (r *Rules) step(n *history.Node, in process.Input) *history.Node {
-	next := r.Table.Step(n, in)
+func (x execution) step(n *history.Node, in process.Input) *history.Node {
+	return x.merged(x.Table.Step(n, in, x.s.Data...))
+}
+
+func (r *Rules) merged(next *history.Node) *history.Node {
 	if r.Merge != nil {
 		return r.Merge(next)
 	}

@@ -98,7 +98,7 @@ func (r *Rules) LateOutcome(s Stray, data *fake.Data, now time.Duration) history
 	if s.Call.Traits.Has(fake.Exact) {
 		return r.Table.Exact(s.Node, s.Call, data)
 	}
-	next := r.step(s.Node, process.Input{Kind: process.LateEffect, Call: s.Call, Data: data, Time: now})
+	next := r.merged(r.Table.Step(s.Node, process.Input{Kind: process.LateEffect, Call: s.Call, Data: data, Time: now}, s.Node.Around...))
 	if next.Mutex == process.Stuck && now > s.Node.Now {
 		r.Met |= MutexStoppedClock
 		return r.LateOutcome(s, data, s.Node.Now)

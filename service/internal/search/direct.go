@@ -55,7 +55,7 @@ func (t *Test) execute(moves []rules.Move) *execution {
 }
 
 // CheckFirstRun runs the jobs once without faults, and then again. State in package-level variables often
-// changes only in the very first run, which a search would forget when it starts over.
+// changes only in the very first run, which a search would forget when it starts over. It also looks for tickers.
 func (t *Test) CheckFirstRun() error {
 	const longest = 100
 	defer t.Host.ForgetHabits()
@@ -73,6 +73,7 @@ func (t *Test) CheckFirstRun() error {
 	for _, p := range s.Processes {
 		if s.Failure == nil {
 			r.Table.Replay(p.Node)
+			r.Table.CountTicks(p.Node)
 		}
 	}
 	if errors.Is(r.Table.Err(), history.ErrStale) {

@@ -143,13 +143,14 @@ type trial struct {
 	quiet, changes bool
 }
 
-// age returns a bit that is the same for all durations between two rungs.
+// age returns a bit that is the same for all durations between two rungs, or two multiples of the longest.
 func (f *filter) age(d time.Duration) uint64 {
 	if d <= 0 {
 		return 1
 	}
 	rung, _ := slices.BinarySearch(f.rules.Ladder, d)
-	return 2 << min(rung, 62)
+	multiples := min(int(d/slices.Max(f.rules.Ladder)), 2*f.rules.MaxFaults+1)
+	return 2 << min(rung+multiples, 62)
 }
 
 // isAnotherTurn reports whether a sample takes an edge to repeat an input that has come after a wake-up: in

@@ -140,9 +140,9 @@ func (n *inert) readsClock(call rules.Stray, data *fake.Data) bool {
 	return false
 }
 
-// confirm reports whether all guesses hold for the changes that are known now.
-func (n *inert) confirm() bool {
-	return !slices.ContainsFunc(n.guesses, func(g inertGuess) bool { return n.evaluate(g.call, g.data) < g.is })
+// confirm reports whether all guesses hold for the changes that are known now, and there was time to see it.
+func (n *inert) confirm(isLate func() bool) bool {
+	return !slices.ContainsFunc(n.guesses, func(g inertGuess) bool { return isLate() || n.evaluate(g.call, g.data) < g.is })
 }
 
 // dropDeadStrays removes the dead strays from a new state.

@@ -28,6 +28,7 @@ type planner struct {
 	filter      filter
 	plan        []planned
 	feasibility *feasibility
+	world       *possible   // for all fakes together
 	possible    []*possible // for each fake, after the current path
 }
 
@@ -40,8 +41,7 @@ type visit struct {
 }
 
 // plan returns the paths that verify must run, or nil if they are too many.
-func (c *classes) plan(changes changes) []planned {
-	f := &feasibility{c.rules.Table, changes, map[string]*possible{}, map[feasibleStep]*possible{}}
+func (c *classes) plan(f *feasibility) []planned {
 	try := func(limit int, samples, rough bool) []planned {
 		p := planner{classes: c, limit: limit, filter: newFilter(c.rules, samples, rough), feasibility: f}
 		p.possible = make([]*possible, len(c.rules.Table.Host.Fakes))
@@ -94,7 +94,7 @@ func (p *planner) add(edges []*history.Node, which extent, from visit, depth int
 			}
 			results = append(results, resultOf(e, next.level))
 		}
-		fake, after, feasible := p.narrow(e)
+		fake, after, world, feasible := p.narrow(e)
 		if !feasible {
 			continue
 		}
@@ -104,7 +104,8 @@ func (p *planner) add(edges []*history.Node, which extent, from visit, depth int
 		}
 		p.plan = append(p.plan, planned{e, depth})
 		inputs, before := len(p.filter.inputs), p.possible[fake]
-		p.possible[fake] = after
+		worldBefore := p.world
+		p.possible[fake], p.world = after, world
 		length := len(p.plan)
 		further, matters := allEdges, true
 		if p.enabled {
@@ -115,7 +116,7 @@ func (p *planner) add(edges []*history.Node, which extent, from visit, depth int
 			p.plan = p.plan[:length-1]
 		}
 		p.filter.inputs = p.filter.inputs[:inputs]
-		p.possible[fake] = before
+		p.possible[fake], p.world = before, worldBefore
 		if !fits {
 			return false
 		}
@@ -123,13 +124,16 @@ func (p *planner) add(edges []*history.Node, which extent, from visit, depth int
 	return true
 }
 
-// narrow returns what is possible for a fake after an edge. It uses only what is a part of the shape, so
+// narrow returns what is possible for a fake, and for all, after an edge. It uses only what is a part of the shape, so
 // that a sample does not lose a shape because the one path that stands for it is infeasible.
-func (p *planner) narrow(e *history.Node) (fake int, after *possible, feasible bool) {
+func (p *planner) narrow(e *history.Node) (fake int, after, world *possible, feasible bool) {
 	if e.Input.Call == nil || !p.enabled || p.filter.samples && (p.rules.Clock != rules.NoClock || e.Input.Kind == process.Effect) {
-		return 0, p.possible[0], true
+		return 0, p.possible[0], p.world, true
 	}
 	fake = e.Input.Call.Fake
-	after, feasible = p.feasibility.after(p.possible[fake], e)
-	return fake, after, feasible
+	after, feasible = p.feasibility.after(p.possible[fake], e, false)
+	if feasible && p.feasibility.worlds.areFew() {
+		world, feasible = p.feasibility.after(p.world, e, true)
+	}
+	return fake, after, world, feasible
 }

@@ -32,10 +32,10 @@ func (p *prober) probe(leaves []leaf, poll func() error) (notices bool, err erro
 		if l.Mutex == process.Stuck {
 			continue
 		}
-		if l.covers {
+		if l.covers() {
 			covering = append(covering, l.Node)
 		}
-		notices = !p.probed[l.Node] && p.notices(l)
+		notices = !p.probed[l.Node] && p.notices(l, poll)
 		err = poll()
 		if notices || err != nil {
 			return notices, err
@@ -49,8 +49,8 @@ func (p *prober) probe(leaves []leaf, poll func() error) (notices bool, err erro
 	return false, poll()
 }
 
-func (p *prober) notices(l leaf) bool {
-	if !l.covers && l.Input.Data != nil { // other paths continue from its parent
+func (p *prober) notices(l leaf, poll func() error) bool {
+	if !l.covers() && l.Input.Data != nil { // other paths continue from its parent
 		return false
 	}
 	defer func() {
@@ -61,19 +61,36 @@ func (p *prober) notices(l leaf) bool {
 	table := p.rules.Table
 	switch p.rules.Clock {
 	case rules.FineClock:
-		if l.covers && !l.Quiet && p.rules.MaxFaults <= 1 { // its last input has run only once
+		if l.covers() && !l.Quiet && p.rules.MaxFaults <= 1 { // its last input has run only once
 			table.Replay(l.Node)
 		}
 		return false
 	case rules.CoarseClock:
-		return (l.covers || p.rules.MaxFaults == 0) && table.Notices(lastActive(l.Node), microsecond)
+		return (l.covers() || p.rules.MaxFaults == 0) && table.Notices(lastActive(l.Node), microsecond)
 	}
-	rungs := p.rules.Ladder
-	if !l.covers {
-		rungs = rungs[len(rungs)-1:]
-	}
-	return slices.ContainsFunc(rungs, func(rung time.Duration) bool { return table.Notices(l.Node, p.delays(l.Node, rung)) })
+	return slices.ContainsFunc(p.probes(l), func(d history.Delays) bool { return poll() == nil && table.Notices(l.Node, d) })
 }
+
+// probes returns the delays with which a history is probed. Every history has a delay before each input that is
+// as long as all faults together can make it. Every edge also has each rung, alone and together with all other inputs.
+func (p *prober) probes(l leaf) (all []history.Delays) {
+	path := append(l.Path(), nil)
+	longest := slices.Max(p.Ladder)
+	if p.Host.TicksPerHour == 0 {
+		longest = min(longest*time.Duration(2*min(p.Faults.Total(), 10)+1), century/time.Duration(len(path)))
+	}
+	for i := 0; l.covers() && i < len(p.Ladder); i++ {
+		all = append(all, p.delays(path, p.Ladder[i]))
+		for _, n := range l.fresh {
+			if n.Input.Data == nil {
+				all = append(all, p.delays([]*history.Node{n}, p.Ladder[i]))
+			}
+		}
+	}
+	return append(all, p.delays(path, longest))
+}
+
+const century = 100 * 365 * 24 * time.Hour // the clock of a bubble ends in 2262
 
 func microsecond(n *history.Node) time.Duration {
 	if n == nil {
@@ -82,22 +99,19 @@ func microsecond(n *history.Node) time.Duration {
 	return time.Microsecond
 }
 
-// delays inserts a rung before each input of a history, and after the last. If a service has a ticker, long
-// delays are only for new inputs, and only within the budget. Time before its start costs nothing.
-func (p *prober) delays(last *history.Node, rung time.Duration) history.Delays {
-	if p.Host.TicksPerHour() == 0 {
-		return func(*history.Node) time.Duration { return rung + history.Skew }
-	}
-	chosen := map[*history.Node]time.Duration{}
-	for _, n := range slices.Backward(append(last.Path(), nil)) {
-		chosen[n] = rung
+// delays inserts a delay before some inputs. If a service has a ticker, long delays are only for new inputs, and
+// only within the budget. Time before its start costs nothing.
+func (p *prober) delays(inputs []*history.Node, d time.Duration) history.Delays {
+	chosen := make(map[*history.Node]time.Duration, len(inputs))
+	for _, n := range slices.Backward(inputs) {
+		chosen[n] = d + history.Skew
 		switch {
-		case rung <= time.Minute || n != nil && n.Parent == nil:
+		case p.ticks(d) == 0 || d <= time.Minute || n != nil && n.Parent == nil:
 		case p.probed[n] || p.spent > ticksPerProbes:
-			chosen[n] = time.Minute
+			chosen[n] = time.Minute + history.Skew
 		default:
-			p.spent += p.ticks(rung)
+			p.spent += p.ticks(d)
 		}
 	}
-	return func(n *history.Node) time.Duration { return chosen[n] + history.Skew }
+	return func(n *history.Node) time.Duration { return chosen[n] }
 }

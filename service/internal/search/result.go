@@ -76,6 +76,7 @@ func (r *round) result(report *explorer.Report, confirmed *execution) (*Result, 
 	for i, b := range report.Bounds {
 		if b.Name == TimeBound {
 			report.Bounds[i].Limit = r.options.MaxTime.Seconds()
+			report.States += r.earlier // as in the progress; the last round can have just begun
 		}
 	}
 	report.Notes = []string{}

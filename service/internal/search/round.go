@@ -79,7 +79,7 @@ func (r *round) needsClock() bool {
 }
 
 // explore runs the explorer.
-func (r *round) explore() (*explorer.Report, error) {
+func (r *round) explore(o explorer.Options) (*explorer.Report, error) {
 	ctx, cancel := context.WithCancel(r.ctx)
 	defer cancel()
 	r.abort = cancel
@@ -87,7 +87,7 @@ func (r *round) explore() (*explorer.Report, error) {
 	r.graph.ordered = r.options.Search == explorer.BFS && !r.options.KeepGoing
 	r.graph.add(r.start())
 
-	o := r.judge.options(r.options)
+	o = r.judge.options(o)
 	if o.MaxTime > 0 {
 		o.MaxTime = max(o.MaxTime-time.Since(r.began), time.Nanosecond)
 	}
@@ -180,6 +180,7 @@ func (r *round) isForced(s *rules.State) bool {
 func (r *round) observe(before *rules.State, m rules.Move, after *rules.State) {
 	if &before.Data[0] != &after.Data[0] {
 		r.changes.add(before.Data, after.Data)
+		r.worlds.add(r.changes, before.Data, after.Data)
 	}
 	if m.Kind == rules.End && after.Jobs[m.Job].Result != nil && !after.Jobs[m.Job].Succeeded() {
 		r.errors[jobResult{m.Job, after.Jobs[m.Job].Result}] = true
@@ -193,12 +194,16 @@ func (r *round) observe(before *rules.State, m rules.Move, after *rules.State) {
 
 var errStopped = errors.New("the search was stopped")
 
+func (s *search) isLate() bool {
+	return s.ctx.Err() != nil || s.options.MaxTime > 0 && time.Since(s.began) > s.options.MaxTime
+}
+
 // poll is called often while guesses are checked. It returns an error if that must end.
 func (r *round) poll() error {
 	if r.options.Progress != nil && time.Since(r.reported) > time.Second {
 		r.progress(explorer.Progress{States: int64(len(r.graph.vertices))})
 	}
-	if r.ctx.Err() != nil || r.options.MaxTime > 0 && time.Since(r.began) > r.options.MaxTime {
+	if r.isLate() {
 		return errStopped
 	}
 	return r.rules.Table.Err()

@@ -17,6 +17,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
@@ -27,6 +28,7 @@ type Test struct {
 	rules.Test
 	Host       *process.Host
 	Properties []model.Property
+	Timed      bool      // the user has chosen delays, so time matters
 	Off        Shortcuts // those that are not taken
 
 	// Inspect is called for each state of the last round, for tests of the search. It can be nil.
@@ -74,17 +76,19 @@ type JobError struct {
 // search is what the rounds of a search have learned.
 type search struct {
 	Test
-	ctx      context.Context
-	options  explorer.Options
-	began    time.Time
-	judge    *judge
-	rules    *rules.Rules
-	classes  *classes
-	changes  changes
-	prober   *prober
-	checked  int
-	earlier  int64 // states of the rounds before, for the progress
-	restarts int
+	ctx        context.Context
+	options    explorer.Options
+	began      time.Time
+	judge      *judge
+	rules      *rules.Rules
+	classes    *classes
+	changes    changes
+	worlds     *worlds
+	prober     *prober
+	checked    int
+	earlier    int64 // states of the rounds before, for the progress
+	hasScouted bool
+	restarts   int
 }
 
 // Run searches a test. An error means that the test cannot be checked.
@@ -96,6 +100,8 @@ func Run(ctx context.Context, t Test, o explorer.Options) (*Result, error) {
 	s.rules = &rules.Rules{Test: t.Test}
 	if !s.takes(Probing) {
 		s.rules.Clock = rules.FineClock
+	} else if t.Timed {
+		s.rules.Clock = rules.CoarseClock
 	}
 	if o.KeepGoing || o.Search == explorer.Random {
 		s.rules.MaxFaults = t.Faults.Total()
@@ -106,7 +112,10 @@ func Run(ctx context.Context, t Test, o explorer.Options) (*Result, error) {
 	s.forget()
 	t.Host.AfterInput = s.judge.checkPurity
 	for {
-		result, err := s.round()
+		result, err := s.scout()
+		if result == nil && err == nil {
+			result, err = s.round()
+		}
 		if errors.Is(err, history.ErrStale) && s.restarts < maxRestarts {
 			s.restarts++
 			s.forget()
@@ -127,13 +136,14 @@ func (s *search) forget() {
 	s.classes = newClasses(s.rules, s.takes(Merging), s.takes(Probing))
 	s.rules.Merge = s.classes.merge
 	s.changes = changes{}
+	s.worlds = &worlds{known: map[string]*fake.Data{}}
 	s.prober = &prober{Test: &s.Test, rules: s.rules, probed: map[*history.Node]bool{}}
 }
 
 // round searches once. It returns neither a result nor an error if another round must follow.
 func (s *search) round() (*Result, error) {
 	r := newRound(s)
-	report, err := r.explore()
+	report, err := r.explore(s.options)
 	defer func() { s.earlier += int64(len(r.graph.vertices)) }()
 	switch {
 	case s.rules.Table.Err() != nil:
@@ -179,10 +189,11 @@ func (s *search) round() (*Result, error) {
 // checkGuesses reports whether all guesses of a round were right. If not, the next round does not make
 // the wrong ones.
 func (s *search) checkGuesses(r *round) (right bool, err error) {
-	if !r.inert.confirm() {
-		return false, s.rules.Table.Err()
+	right = r.inert.confirm(s.isLate)
+	if !right {
+		return false, r.poll()
 	}
-	leaves, right, err := s.classes.verify(s.changes, r.poll)
+	leaves, right, err := s.classes.verify(newFeasibility(s.rules.Table, s.changes, s.worlds), r.poll)
 	if !right || err != nil {
 		return false, err
 	}

@@ -13,7 +13,7 @@ func (r *round) simplify(e *execution) *execution {
 	if r.ticks(e.states[len(e.moves)].Now) > ticksPerProbes/3 {
 		return e
 	}
-	for i := 0; i < len(e.moves) && tries > 0; i++ {
+	for i := 0; i < len(e.moves) && tries > 0 && !r.isLate(); i++ {
 		moves := e.withoutDelay(i)
 		if moves == nil {
 			continue

@@ -18,14 +18,14 @@ const (
 	ticksPerProbes = 300_000 // for all delays of an hour or more
 )
 
-// ticks returns about how often timers fire while a new process sleeps.
-func (t *Test) ticks(d time.Duration) int { return int(t.Host.TicksPerHour() * d.Hours()) }
+// ticks returns about how often timers fire while a process sleeps.
+func (t *Test) ticks(d time.Duration) int { return int(t.Host.TicksPerHour * d.Hours()) }
 
-// affordableLadder returns the rungs that a search with a clock uses. A ladder that the user has chosen is kept.
+// affordableLadder returns the rungs that a search with a clock uses, if it has begun without one.
 func (t *Test) affordableLadder() []time.Duration {
 	const least = 2
 	n := len(t.Ladder)
-	for n > least && slices.Equal(t.Ladder, rules.Ladder()) && t.ticks(t.Ladder[n-1]) > ticksPerRung {
+	for n > least && t.ticks(t.Ladder[n-1]) > ticksPerRung {
 		n--
 	}
 	return t.Ladder[:n]

@@ -15,8 +15,10 @@ const maxRefinements = 24
 // leaf is a history at the end of a path of the automaton.
 type leaf struct {
 	*history.Node
-	covers bool // it is the first whose path has some edge
+	fresh []*history.Node // its prefixes that end with an edge which no earlier path has
 }
+
+func (l leaf) covers() bool { return len(l.fresh) > 0 }
 
 // verifier runs the paths of an automaton.
 type verifier struct {
@@ -31,8 +33,8 @@ type verifier struct {
 
 // verify reports whether the process behaves like the automaton on all its paths, and returns their
 // ends. If it does not, the classes start anew, with fewer merges.
-func (c *classes) verify(changes changes, poll func() error) (leaves []leaf, right bool, err error) {
-	plan := c.plan(changes)
+func (c *classes) verify(f *feasibility, poll func() error) (leaves []leaf, right bool, err error) {
+	plan := c.plan(f)
 	if plan == nil {
 		c.enabled = false
 		c.reset()
@@ -62,7 +64,7 @@ func (v *verifier) run(plan []planned) error {
 			continue
 		}
 		v.path = append(v.path[:p.depth], p.edge)
-		next := table.Step(histories[p.depth], p.edge.Input)
+		next := table.Step(histories[p.depth], p.edge.Input, p.edge.Around...)
 		if err := v.poll(); err != nil {
 			return err
 		}
@@ -80,11 +82,12 @@ func (v *verifier) run(plan []planned) error {
 
 func (v *verifier) addLeaf(h *history.Node) {
 	l := leaf{Node: h}
-	for _, e := range v.path {
+	for _, e := range slices.Backward(v.path) {
 		if !v.covered[e] {
 			v.covered[e] = true
-			l.covers = true
+			l.fresh = append(l.fresh, h)
 		}
+		h = h.Parent
 	}
 	v.leaves = append(v.leaves, l)
 }
@@ -132,7 +135,7 @@ func (v *verifier) distinguish(merged *history.Node, places []string) {
 // follows reports whether a history continues as some edges do.
 func (v *verifier) follows(h *history.Node, edges []*history.Node) bool {
 	for _, e := range edges {
-		h = v.rules.Table.Step(h, e.Input)
+		h = v.rules.Table.Step(h, e.Input, e.Around...)
 		if h.Status != e.Status {
 			return false
 		}

@@ -11,7 +11,8 @@ import (
 )
 
 // AppendKey appends bytes that are equal for two values if and only if the values have the same type
-// and are deeply equal. No key is a prefix of another. Keys are valid only in this process.
+// and are deeply equal, with the same pointers to one variable. Errors are compared by content. No key
+// is a prefix of another. Keys are valid only in this process.
 //
 // It returns an error if the value is not plain: if it contains a function, a channel, an unsafe
 // pointer or a cycle.
@@ -19,16 +20,17 @@ func AppendKey(key []byte, v any) ([]byte, error) {
 	if s, ok := v.(string); ok { // most arguments
 		return appendString(append(key, 's'), s), nil
 	}
-	e := encoder{key: key}
+	e := encoder{key: key, sharing: true}
 	e.dynamic(reflect.ValueOf(v), 0)
 	return e.key, e.err
 }
 
-// Equal reports whether two plain values have the same key.
+// Equal reports whether two plain values have the same key, apart from which pointers are equal.
 func Equal(a, b any) bool {
-	x, _ := AppendKey(nil, a)
-	y, _ := AppendKey(nil, b)
-	return bytes.Equal(x, y)
+	var x, y encoder
+	x.dynamic(reflect.ValueOf(a), 0)
+	y.dynamic(reflect.ValueOf(b), 0)
+	return bytes.Equal(x.key, y.key)
 }
 
 func appendString(key []byte, s string) []byte {
@@ -36,8 +38,10 @@ func appendString(key []byte, s string) []byte {
 }
 
 type encoder struct {
-	key []byte
-	err error
+	key     []byte
+	err     error
+	sharing bool
+	seen    map[pointer]int // the variables so far, numbered from 1
 }
 
 func (e *encoder) number(n uint64) { e.key = binary.AppendUvarint(e.key, n) }
@@ -96,10 +100,24 @@ func (e *encoder) value(v reflect.Value, depth int) {
 		e.number(1)
 		e.time(time.Time{}.In(v.Interface().(*time.Location)))
 	case k == reflect.Pointer:
-		e.number(1)
-		e.value(v.Elem(), depth+1)
+		e.pointer(v, depth)
 	default:
 		e.err = fmt.Errorf("it contains a %s", v.Type())
+	}
+}
+
+func (e *encoder) pointer(v reflect.Value, depth int) {
+	earlier := e.seen[pointerOf(v)]
+	e.number(uint64(earlier) + 1)
+	if earlier > 0 {
+		return
+	}
+	e.value(v.Elem(), depth+1)
+	if e.sharing && depth > 1 && v.Type().Elem().Size() > 0 {
+		if e.seen == nil {
+			e.seen = map[pointer]int{}
+		}
+		e.seen[pointerOf(v)] = len(e.seen) + 1
 	}
 }
 
@@ -128,16 +146,21 @@ func (e *encoder) time(t time.Time) {
 
 func (e *encoder) entries(v reflect.Value, depth int) {
 	e.number(uint64(v.Len()) + 1)
-	start := len(e.key)
-	entries := make([][]byte, 0, v.Len())
-	for it := v.MapRange(); it.Next(); { //tidy:unordered they are sorted below
-		from := len(e.key)
-		e.value(it.Key(), depth+1)
-		e.value(it.Value(), depth+1)
-		entries = append(entries, e.key[from:])
+	type entry struct {
+		key   []byte
+		value reflect.Value
 	}
-	if len(entries) > 1 {
-		slices.SortFunc(entries, bytes.Compare)
-		copy(e.key[start:], bytes.Join(entries, nil))
+	entries := make([]entry, 0, v.Len())
+	keys := encoder{key: make([]byte, 0, 16*v.Len())}
+	for it := v.MapRange(); it.Next(); { //tidy:unordered they are sorted below
+		from := len(keys.key)
+		keys.value(it.Key(), depth+1)
+		entries = append(entries, entry{keys.key[from:], it.Value()})
+	}
+	e.err = keys.err
+	slices.SortFunc(entries, func(a, b entry) int { return bytes.Compare(a.key, b.key) })
+	for _, entry := range entries {
+		e.key = append(e.key, entry.key...)
+		e.value(entry.value, depth+1)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"reflect"
 	"time"
+	"unsafe"
 
 	"github.com/caulk-go/caulk/internal/canonical"
 )
@@ -16,6 +17,7 @@ import (
 var (
 	timeType     = reflect.TypeFor[time.Time]()
 	locationType = reflect.TypeFor[*time.Location]()
+	errorType    = reflect.TypeFor[error]()
 	sentinelType = reflect.TypeOf(errors.ErrUnsupported) // of errors.New; its values never change
 )
 
@@ -24,15 +26,42 @@ const maxDepth = 1000
 
 var errCyclic = errors.New("it is cyclic")
 
-// Clone returns a copy that shares no mutable memory with a plain value. Errors made by errors.New
-// keep their identity. Clone panics if the value is cyclic.
+// Clone returns a copy that shares no mutable memory with a plain value. Pointers to one variable remain
+// so, and errors keep their identity. Clone panics if the value is cyclic.
 func Clone[T any](v T) T {
-	detach(reflect.ValueOf(&v).Elem(), 0)
+	var c cloner
+	c.detach(reflect.ValueOf(&v).Elem(), 0)
 	return v
 }
 
+// pointer identifies a variable.
+type pointer struct {
+	typ     reflect.Type
+	address unsafe.Pointer
+}
+
+func pointerOf(v reflect.Value) pointer { return pointer{v.Type(), v.UnsafePointer()} }
+
+type cloner struct{ copies map[pointer]reflect.Value }
+
+// pointer returns a pointer to the copy of a variable.
+func (c *cloner) pointer(v reflect.Value, depth int) reflect.Value {
+	if depth == 0 { // the value itself, which is often the only pointer
+		return c.detached(v.Elem(), depth+1).Addr()
+	}
+	if c.copies == nil {
+		c.copies = map[pointer]reflect.Value{}
+	}
+	p, known := c.copies[pointerOf(v)]
+	if !known {
+		p = c.detached(v.Elem(), depth+1).Addr()
+		c.copies[pointerOf(v)] = p
+	}
+	return p
+}
+
 // detach replaces everything that an addressable value refers to by copies.
-func detach(v reflect.Value, depth int) {
+func (c *cloner) detach(v reflect.Value, depth int) {
 	if depth > maxDepth {
 		panic(fmt.Sprintf("a %s cannot be copied: %v", v.Type(), errCyclic))
 	}
@@ -42,7 +71,7 @@ func detach(v reflect.Value, depth int) {
 			if isBookkeeping(v, i) {
 				field(v, i).SetZero()
 			} else if !isScalar(v.Field(i).Kind()) {
-				detach(field(v, i), depth+1)
+				c.detach(field(v, i), depth+1)
 			}
 		}
 	case reflect.Slice, reflect.Array:
@@ -50,31 +79,31 @@ func detach(v reflect.Value, depth int) {
 			v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
 		}
 		for i := 0; !isScalar(v.Type().Elem().Kind()) && i < v.Len(); i++ {
-			detach(v.Index(i), depth+1)
+			c.detach(v.Index(i), depth+1)
 		}
 	case reflect.Map:
 		if !v.IsNil() {
 			m := reflect.MakeMapWithSize(v.Type(), v.Len())
 			for it := v.MapRange(); it.Next(); { //tidy:unordered into a map
-				m.SetMapIndex(it.Key(), detached(it.Value(), depth+1))
+				m.SetMapIndex(it.Key(), c.detached(it.Value(), depth+1))
 			}
 			v.Set(m)
 		}
 	case reflect.Pointer:
 		if !v.IsNil() && v.Type() != sentinelType && v.Type() != locationType {
-			v.Set(detached(v.Elem(), depth+1).Addr())
+			v.Set(c.pointer(v, depth))
 		}
 	case reflect.Interface:
-		if !v.IsNil() && !isScalar(v.Elem().Kind()) {
-			v.Set(detached(v.Elem(), depth+1))
+		if !v.IsNil() && v.Type() != errorType && !isScalar(v.Elem().Kind()) {
+			v.Set(c.detached(v.Elem(), depth))
 		}
 	}
 }
 
-func detached(v reflect.Value, depth int) reflect.Value {
-	c := addressable(v)
-	detach(c, depth)
-	return c
+func (c *cloner) detached(v reflect.Value, depth int) reflect.Value {
+	v = addressable(v)
+	c.detach(v, depth)
+	return v
 }
 
 // addressable returns a shallow copy in a new variable.

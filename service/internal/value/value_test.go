@@ -53,6 +53,24 @@ func TestCloneSharesNothing(t *testing.T) {
 	}
 }
 
+func TestPointersToOneVariable(t *testing.T) {
+	one := &row{}
+	shared := Clone(map[int]*row{1: one, 2: one})
+	apart := map[int]*row{1: {}, 2: {}}
+	a, _ := AppendKey(nil, shared)
+	b, _ := AppendKey(nil, apart)
+	if shared[1] != shared[2] || shared[1] == one || string(a) == string(b) || !Equal(shared, apart) {
+		t.Errorf("the copy is %v, with the key %q beside %q", shared, a, b)
+	}
+}
+
+func TestErrorsInValuesKeepTheirIdentity(t *testing.T) {
+	errs := []error{&url.Error{Op: "Get"}}
+	if Clone(errs)[0] != errs[0] {
+		t.Error("the error was copied")
+	}
+}
+
 func TestValuesThatAreNotPlain(t *testing.T) {
 	cycle := &row{}
 	cycle.next = cycle

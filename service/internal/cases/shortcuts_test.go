@@ -1,0 +1,140 @@
+package cases
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service"
+)
+
+// These services are aimed at the shortcuts and bounds of the search.
+
+func unwritten(rows service.Table[string, int]) properties {
+	return always("unwritten", func(v model.View) bool { return len(rows.In(v)) == 0 })
+}
+
+// A job misbehaves only if its calls together take a certain time.
+func TestDurationOfSeveralCalls(t *testing.T) {
+	for _, c := range []struct {
+		from, to time.Duration
+		timeouts int
+		delays   []time.Duration
+	}{
+		{30 * time.Second, 2 * time.Minute, 1, nil},
+		{10 * time.Minute, 15 * time.Minute, 1, []time.Duration{11 * time.Minute}},
+		{48 * time.Hour, 1000 * time.Hour, 2, nil},
+	} {
+		t.Run(fmt.Sprint(c.from), func(t *testing.T) {
+			rows := service.NewTable("rows", map[string]int{})
+			measure := func(ctx context.Context) error {
+				began := time.Now()
+				err := errors.Join(rows.Delete(ctx, "a"), rows.Delete(ctx, "b"))
+				if took := time.Since(began); err == nil && took > c.from && took < c.to {
+					return rows.Put(ctx, "slow", 1)
+				}
+				return err
+			}
+			expect(t, "unwritten", plain{
+				Fakes: fakes{rows}, Jobs: jobs{job("measure", measure)}, Properties: unwritten(rows),
+				Faults: &service.Faults{Timeouts: c.timeouts}, Delays: c.delays,
+			})
+		})
+	}
+}
+
+// A timer fires after ten minutes, beside a loop with short turns.
+func TestTimerBesideLoop(t *testing.T) {
+	rows := service.NewTable("rows", map[string]int{})
+	beside := func(turn func(ctx context.Context)) plain {
+		start := func(t testing.TB) none {
+			go func() {
+				for t.Context().Err() == nil {
+					turn(t.Context())
+				}
+			}()
+			return none{}
+		}
+		arm := func(context.Context) error {
+			time.AfterFunc(10*time.Minute, func() { rows.Put(context.Background(), "late", 1) })
+			return nil
+		}
+		return plain{New: start, Fakes: fakes{rows}, Jobs: jobs{job("arm", arm)}, Properties: unwritten(rows), Faults: &service.Faults{}}
+	}
+	t.Run("long poll", func(t *testing.T) {
+		expect(t, "unwritten", beside(func(ctx context.Context) {
+			ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+			defer cancel()
+			service.Do(ctx, rows.Fake, "Watch", func(*map[string]int) error { return service.ErrWait })
+		}))
+	})
+	t.Run("a goroutine for each call", func(t *testing.T) {
+		expectOrNames(t, "starts a goroutine for each call", "unwritten", beside(func(ctx context.Context) {
+			<-time.After(10 * time.Second)
+			go rows.Get(ctx, "a")
+		}))
+	})
+}
+
+// Neither the checks of guesses nor the end of a replay give answers that contradict each other.
+func TestAnswersAreConsistent(t *testing.T) {
+	orders, items := service.NewTable("orders", map[string]int{}), service.NewTable("items", map[string]int{})
+	write := func(ctx context.Context) error {
+		return errors.Join(items.Put(ctx, "o1", 1), items.Put(ctx, "o1", 2), orders.Put(ctx, "o1", 2))
+	}
+	impossible := 0
+	read := func(ctx context.Context) error {
+		want, _ := orders.Get(ctx, "o1")
+		got, _ := items.Get(ctx, "o1")
+		if got < want {
+			impossible++
+		}
+		return nil
+	}
+	holds(t, plain{Fakes: fakes{orders, items}, Jobs: jobs{job("write", write), job("read", read)}, Faults: &service.Faults{}})
+	if impossible > 0 {
+		t.Errorf("%d runs have seen an order without its items", impossible)
+	}
+}
+
+// A job reports its progress ten times a second, without a call.
+func TestTickerInJob(t *testing.T) {
+	rows := service.NewTable("rows", map[string]int{})
+	save := func(ctx context.Context) error {
+		go func() {
+			for ticks := time.Tick(100 * time.Millisecond); ctx.Err() == nil; {
+				<-ticks
+			}
+		}()
+		return errors.Join(rows.Put(ctx, "a", 1), rows.Put(ctx, "b", 1), rows.Put(ctx, "c", 1))
+	}
+	holds(t, plain{Fakes: fakes{rows}, Jobs: jobs{job("save", save)}})
+}
+
+// A lock without a time to live stays after a crash, and everybody polls for it.
+func TestPollingForLostLock(t *testing.T) {
+	locks := service.NewTable("locks", map[string]int{})
+	work := func(ctx context.Context) error {
+		err := locks.Insert(ctx, "a", 1)
+		for errors.Is(err, service.ErrExists) {
+			<-time.After(time.Second)
+			err = locks.Insert(ctx, "a", 1)
+		}
+		return errors.Join(err, locks.Delete(ctx, "a"))
+	}
+	expect(t, "every job ends", plain{Fakes: fakes{locks}, Jobs: jobs{job("a", work), job("b", work)}})
+}
+
+func TestResultsOfJobsStayApart(t *testing.T) {
+	rows := service.NewTable("rows", map[string]int{})
+	lookalike := func(context.Context) error { return errors.New(service.ErrNotFound.Error()) }
+	get := func(ctx context.Context) error {
+		_, err := rows.Get(ctx, "a")
+		return err
+	}
+	expect(t, "found", plain{Fakes: fakes{rows}, Jobs: jobs{job("other", lookalike), job("get", get)},
+		Properties: always("found", func(v model.View) bool { return !errors.Is(service.ResultOf(v, "get").Err, service.ErrNotFound) })})
+}
