@@ -150,7 +150,11 @@ func (h *Host) Err() error {
 func (h *Host) CountTicks(p *Process) {
 	const enough = 500
 	for d := 4 * time.Second; d < 10*time.Hour && len(p.fresh) < maxOpen; d *= 8 { // unless each tick starts a call
-		ticks := bubble.Ticks(func() { p.sleepUntil(now() + d) })
+		sleep := func() { p.sleepUntil(now() + d) }
+		ticks := bubble.Ticks(sleep)
+		if ticks > enough { // waiting for the garbage collector can look the same
+			ticks = min(ticks, bubble.Ticks(sleep))
+		}
 		if ticks > enough {
 			rounded := math.Exp2(math.Round(2*math.Log2(ticks/d.Hours())) / 2) // the same in almost every run
 			h.TicksPerHour = max(h.TicksPerHour, rounded)
