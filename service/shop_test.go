@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
+	"github.com/caulk-go/caulk/service/internal/search"
 )
 
 type purchase struct {
@@ -81,14 +82,9 @@ func (s shop) fulfil(ctx context.Context, id string) error {
 	return s.events.Put(ctx, id+" order", "done")
 }
 
-// With twelve calls, two workers and a crash, every state is explored. The long test adds a timeout.
-func TestTwelveCalls(t *testing.T) {
-	faults := service.Faults{Crashes: 1}
-	if longtest.Enabled() {
-		faults.Timeouts = 1
-	}
+func twelveCalls(faults service.Faults) service.Test[shop] {
 	s := newShop()
-	r, story := service.Explore(t, service.Test[shop]{
+	return service.Test[shop]{
 		New:    func(testing.TB) shop { return s },
 		Fakes:  []service.AnyFake{s.orders, s.customers, s.stock, s.payments, s.events, s.bank, s.mail},
 		Jobs:   []service.Job[shop]{{Name: "fulfil o1", Times: 2, Do: func(ctx context.Context, s shop) error { return s.fulfil(ctx, "o1") }}},
@@ -107,9 +103,31 @@ func TestTwelveCalls(t *testing.T) {
 				return nil
 			}),
 		},
-	})
+	}
+}
+
+func TestTwelveCalls(t *testing.T) {
+	r, story := service.Explore(t, twelveCalls(service.Faults{Crashes: 1, Timeouts: 1}))
 	t.Logf("%d states, %.1f s", r.States, r.Seconds)
 	if r.Verdict != explorer.Holds || !r.Complete {
 		t.Errorf("%s in %d states\n%s", r.Verdict, r.States, story)
+	}
+}
+
+// A shortcut that saves no states is to be deleted. Without search.Probing, this would take a minute.
+func TestEachShortcutPays(t *testing.T) {
+	longtest.Require(t)
+	test := twelveCalls(service.Faults{Timeouts: 1})
+	all := service.ExploreWithout(t, test, 0)
+	t.Logf("with all: %d states", all.States)
+	for name, off := range map[string]search.Shortcuts{
+		"merging": search.Merging, "symmetry": search.Symmetry, "dead strays": search.DeadStrays,
+		"local moves": search.LocalMoves, "eager calls": search.EagerCalls,
+	} {
+		r := service.ExploreWithout(t, test, off)
+		t.Logf("without %s: %d states", name, r.States)
+		if r.Verdict != explorer.Holds || r.States <= all.States {
+			t.Errorf("without %s: %s", name, r.Verdict)
+		}
 	}
 }

@@ -1,0 +1,23 @@
+package service
+
+import (
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/service/internal/search"
+)
+
+// ExploreWithout searches a test without some shortcuts.
+func ExploreWithout[S any](t *testing.T, test Test[S], off search.Shortcuts) *explorer.Report {
+	untyped, release, err := test.open(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer release()
+	untyped.Off = off
+	result, err := run(t.Context(), untyped, test.Options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result.Report
+}
