@@ -65,6 +65,14 @@ func wantValid(t *testing.T, dir string, steps int) {
 	}
 }
 
+// The digests in these traces are of states that today's agents do not have. They must not be called invalid.
+func TestFirstPaxosRegisterIsRefused(t *testing.T) {
+	r, err := checkFolder(firstTraces(t, "paxosregister", nil))
+	if err == nil || !strings.Contains(err.Error(), "its states have other types") || !strings.HasSuffix(err.Error(), "use the build that wrote it") {
+		t.Errorf("got %+v, %v; want a refusal", r, err)
+	}
+}
+
 // The types of these algorithms have changed since.
 func TestTracesOfFirstRelease(t *testing.T) {
 	for algo, steps := range map[string]int{
