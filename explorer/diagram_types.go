@@ -1,6 +1,9 @@
 package explorer
 
 import (
+	"regexp"
+	"strings"
+
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -44,6 +47,7 @@ type PathMove struct {
 	From, To string // names of nodes; equal also if the handler panics
 	Label    string
 	Kind     model.MoveKind
+	Content  string // the start of a message that is a string, bytes or an int, unless Label describes it
 }
 
 // MarkPath sets the Path of a diagram of labels, and marks its nodes and edges as far as the diagram
@@ -70,7 +74,7 @@ func (d *Diagram) markPath(names []string, path []trace.Step) {
 		if !known {
 			kind = model.Act
 		}
-		m := PathMove{From: names[i], To: names[min(i+1, len(names)-1)], Label: step.Label, Kind: kind}
+		m := PathMove{From: names[i], To: names[min(i+1, len(names)-1)], Label: step.Label, Kind: kind, Content: contentOf(step)}
 		d.Path = append(d.Path, m)
 		passed[m.To] = true
 		taken[arrow{m.From, m.To, m.Label}] = true
@@ -85,4 +89,29 @@ func (d *Diagram) markPath(names []string, path []trace.Step) {
 			d.Edges[i].OnPath = true
 		}
 	}
+}
+
+var (
+	// plainBody matches a Step.Body without fields. Its group is the content, without the type.
+	plainBody = regexp.MustCompile(`^(?:[^"({]*\()?(".*")\)?$|^[^"({]*(\{\d[\d, ]*\})$|^(-?\d+)$`)
+
+	// withoutDetail matches a message in a label. Its group is the kind.
+	withoutDetail = regexp.MustCompile(`\{([^;]*);\d*->\d+\}`)
+)
+
+// contentOf returns PathMove.Content. It reads the text of the body, because a step has nothing else.
+func contentOf(step trace.Step) string {
+	const longest = 60
+	body, label := plainBody.FindStringSubmatch(step.Body), withoutDetail.FindStringSubmatch(step.Label)
+	if body == nil || label == nil {
+		return ""
+	}
+	content := strings.Join(body[1:], "")
+	if strings.Trim(content, `"`) == label[1] {
+		return ""
+	}
+	if runes := []rune(content); len(runes) > longest {
+		return string(runes[:longest-1]) + "…"
+	}
+	return content
 }

@@ -30,7 +30,7 @@ import (
 // DOT writes the diagram as a digraph, one statement in each line: the start states, the other
 // nodes in order, and the edges in order of their sources. Nodes are identified by name, not by
 // number. So a new node does not change the lines of other nodes, and changes of a diagram under
-// version control are small. The number of a move of the path is the xlabel of its edge.
+// version control are small. The number and the Content of a move of the path are the xlabel of its edge.
 //
 // DOT panics if names of nodes are not unique, or an edge refers to a missing node. It returns
 // errors of the writer.
@@ -130,7 +130,7 @@ func (p *picture) write(w io.Writer, to direction) error {
 		e := &p.Edges[i]
 		a := edgeAttributes(e, to)
 		if number := p.numbers[i]; number > 0 {
-			a["xlabel"] = fmt.Sprintf(`"%d."`, number)
+			a["xlabel"] = quote(fmt.Sprintf("%d.%s", number, p.content(number)))
 		}
 		if p.faded && !e.OnPath {
 			fade(a, e)

@@ -49,12 +49,20 @@ func pictureOf(d *explorer.Diagram) *picture {
 	p := withPath(d)
 	for i, e := range p.Edges {
 		if number := p.numbers[i]; number > 0 {
-			p.Edges[i].Label = fmt.Sprintf("%d. %s", number, e.Label)
+			p.Edges[i].Label = fmt.Sprintf("%d. %s%s", number, e.Label, p.content(number))
 		}
 	}
 	p.faded = len(p.numbers) > 0
 	p.numbers = nil
 	return p
+}
+
+// content returns the text to append to the move of the path with a number, or "".
+func (p *picture) content(number int) string {
+	if content := p.Path[number-1].Content; content != "" {
+		return " " + content
+	}
+	return ""
 }
 
 // fade makes an arrow translucent, so that the labels of the path stay readable where it crosses
