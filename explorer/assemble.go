@@ -51,6 +51,9 @@ func (r *reporter) report() (*Report, error) {
 	if r.ShortestHalt >= 0 {
 		report.ShortestHalt = &r.ShortestHalt
 	}
+	if r.Left == 0 && r.opts.Search != Random && r.Panic == nil && r.worst() < 0 {
+		report.Assumptions = append(report.Assumptions, r.restartAssumptions()...)
+	}
 	if r.opts.Cover { // before paths and diagrams add transitions to the tables
 		report.Coverage = r.coverage()
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/pprof"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -82,7 +83,8 @@ func (n *Nodes[N, M]) identify(object *N) [16]byte {
 	if err != nil {
 		panic(&call.ValueError{Err: fmt.Errorf("the object contains a value that cannot be compared\n%w", err)})
 	}
-	if names := n.walker.Unused(); len(names) > 0 {
+	names := slices.DeleteFunc(n.walker.Unused(), func(name string) bool { return name == writeCountName })
+	if len(names) > 0 {
 		panic(&call.ValueError{Err: fmt.Errorf("the field Ignore names %s, but the object has no such part: write Type or Type.field", strings.Join(names, " or "))})
 	}
 	return id

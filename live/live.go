@@ -160,8 +160,8 @@ func New[N, M any](a Adapter[N, M]) *Nodes[N, M] {
 	return &Nodes[N, M]{
 		adapter:    a,
 		bodies:     bodies,
-		walker:     heap.New(a.Ignore...),
-		unfiltered: heap.New(),
+		walker:     heap.New(append([]string{writeCountName}, a.Ignore...)...),
+		unfiltered: heap.New(writeCountName),
 		table:      map[State[N]]*entry[N]{},
 		outcomes:   map[transition[N]]State[N]{},
 		steps:      map[[2]State[N]]written{},

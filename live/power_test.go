@@ -61,3 +61,38 @@ func TestPowerFailsWithinAStep(t *testing.T) {
 		{Name: "both lead to one state", System: sys(last, first), Want: lost},
 	})
 }
+
+func TestVerdictNamesWritesOfRestart(t *testing.T) {
+	replace := func(f *folder) *folder {
+		f.syncFirst(nil)
+		return f
+	}
+	writeOnce := func(f *folder) *folder {
+		f.write(&f.written)
+		return f
+	}
+	for name, c := range map[string]struct {
+		restart     func(old *folder) *folder
+		assumptions int
+	}{
+		"the old counter": {replace, 1},
+		"a new counter":   {func(*folder) *folder { return replace(&folder{}) }, 1},
+		"both counters":   {func(old *folder) *folder { return writeOnce(&folder{written: writeOnce(old).written}) }, 1},
+		"one write":       {writeOnce, 0},
+		"no write":        {func(old *folder) *folder { return new(*old) }, 0},
+	} {
+		nodes := live.New(live.Adapter[folder, letter]{
+			New:     func(model.ID, []model.ID) *folder { return replace(&folder{}) },
+			Restart: func(_ model.ID, _ []model.ID, old *folder) *folder { return c.restart(old) },
+			Writes:  func(f *folder) *live.Writes { return &f.writes },
+		})
+		sys := model.System{Agents: nodes.Agents(1), Restart: []model.ID{1}}
+		r, err := explorer.Explore(t.Context(), sys, explorer.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(r.Assumptions) != c.assumptions {
+			t.Errorf("%s: the assumptions are %q; want %d", name, r.Assumptions, c.assumptions)
+		}
+	}
+}

@@ -93,6 +93,8 @@ type Persister[S, M any] interface {
 
 // Writer is a Persister that writes to disk several times in one step. It can crash between
 // two writes and, if it is Buffered, lose power there. A sync counts as a write.
+//
+// Restart is not interrupted. If it changes the disk and a second fault is allowed, the verdict says so.
 type Writer[S any] interface {
 	// Writes returns the content of the disk after each write of a step except the last, in
 	// order, as states that are passed to Persist. before and after are the states before and

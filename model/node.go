@@ -35,6 +35,9 @@ type Node interface {
 	// CanInterrupt.
 	Writes(before, after any) []any
 	CanInterrupt() bool
+	// WritesInRestart reports whether a crash during the Resume that has just led from kept to after
+	// could have left a disk that is partly written, if CanInterrupt.
+	WritesInRestart(kept, after any) bool
 	// PowerFailure returns the other contents that a disk can have after a power failure, if Buffers.
 	PowerFailure(disk any) []any
 	Buffers() bool
@@ -159,38 +162,6 @@ func received[M any](m Message[any]) Message[M] {
 
 func (n *node[S, M]) Start(state any, value string) Result {
 	return untyped(n.starter.Start(as[S](state), value))
-}
-
-func (n *node[S, M]) Persist(state any) any { return n.persister.Persist(as[S](state)) }
-
-func (n *node[S, M]) Resume(self ID, population []ID, incarnation int, kept any) Result {
-	return untyped(n.persister.Restart(self, population, incarnation, as[S](kept)))
-}
-
-func (n *node[S, M]) CanInterrupt() bool { return n.writer != nil }
-
-func (n *node[S, M]) Writes(before, after any) (disks []any) {
-	old, written := n.Persist(before), n.Persist(after)
-	if reflect.DeepEqual(old, written) {
-		return nil
-	}
-	for _, s := range n.writer.Writes(as[S](before), as[S](after)) {
-		if disk := n.Persist(s); !reflect.DeepEqual(disk, old) && !reflect.DeepEqual(disk, written) {
-			disks = append(disks, disk)
-		}
-	}
-	return disks
-}
-
-func (n *node[S, M]) Buffers() bool { return n.buffered != nil }
-
-func (n *node[S, M]) PowerFailure(disk any) (others []any) {
-	for _, s := range n.buffered.PowerFailure(as[S](disk)) {
-		if !reflect.DeepEqual(s, disk) {
-			others = append(others, s)
-		}
-	}
-	return others
 }
 
 func (n *node[S, M]) Halted(state any) bool {

@@ -133,7 +133,7 @@ func check(t *testing.T, c Case, limit time.Duration) string {
 	}
 	if failure == "" {
 		if report != nil {
-			t.Logf("%s, in %s%s", report.Verdict, printable.Plural(report.States, "state"), timeoutText(report))
+			t.Logf("%s, in %s%s%s", report.Verdict, printable.Plural(report.States, "state"), printable.Assuming(report.Assumptions), timeoutText(report))
 			for _, note := range report.Notes {
 				t.Logf("Note: %s.", note)
 			}

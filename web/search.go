@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -83,7 +84,7 @@ func (s *server) resultOf(sys *model.System, r *explorer.Report, to, says, nothi
 	case to == "violation" && r.Verdict == explorer.Untested:
 		nothing = r.WhyUntested()
 	case to == "violation" && r.Verdict != explorer.Violated && exhaustive(r):
-		return &findAnswer{Says: s.notFound(r, nothing) + "; " + r.Allowed()}
+		return &findAnswer{Says: s.notFound(r, nothing) + printable.Assuming(r.Assumptions) + "; " + r.Allowed()}
 	}
 	return &findAnswer{Says: s.notFound(r, nothing)}
 }

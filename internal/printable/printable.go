@@ -61,3 +61,11 @@ func Assignments[K cmp.Ordered, V any](m map[K]V) (list []string) {
 	}
 	return list
 }
+
+// Assuming returns the clause that names the assumptions of a verdict, or "" if there are none.
+func Assuming(assumptions []string) string {
+	if len(assumptions) == 0 {
+		return ""
+	}
+	return ", assuming that " + Line(Enumerate(assumptions, "and"))
+}

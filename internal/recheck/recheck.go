@@ -114,11 +114,11 @@ func judge(r *explorer.Report, named bool) (trace.Verdict, string) {
 	case named && r.Properties[0].Tested == 0:
 		return trace.Diverged, "never tested " + r.Properties[0].Name
 	case !r.Complete:
-		return trace.Fixed, "finds no violation in the " + states + " within the boundary"
+		return trace.Fixed, "finds no violation in the " + states + " within the boundary" + printable.Assuming(r.Assumptions)
 	case named && r.Verdict != explorer.Holds:
 		return trace.Diverged, "proves nothing: " + cmp.Or(r.WhyUntested(), string(r.Verdict))
 	}
-	return trace.Fixed, "finds no violation in any of " + states
+	return trace.Fixed, "finds no violation in any of " + states + printable.Assuming(r.Assumptions)
 }
 
 // String describes the result in one line, which begins with the verdict.

@@ -81,8 +81,8 @@ func writeVerdict(p *terminal.Page, r *explorer.Report) {
 // Verdict returns the verdict, its reason, and what it rests on.
 func Verdict(r *explorer.Report) string {
 	assuming := ""
-	if len(r.Assumptions) > 0 && r.Verdict == explorer.Holds {
-		assuming = ", assuming that " + printable.Line(printable.Enumerate(r.Assumptions, "and"))
+	if r.Verdict == explorer.Holds {
+		assuming = printable.Assuming(r.Assumptions)
 	}
 	return string(r.Verdict) + assuming + ": " + verdictText(r)
 }

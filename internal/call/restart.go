@@ -1,0 +1,40 @@
+package call
+
+import "github.com/caulk-go/caulk/model"
+
+// WritesInRestart repeats a call of Outcomes that has succeeded, and reports whether the agent writes
+// to disk while it restarts. If user code panics, this is not known, and the result is true.
+func WritesInRestart(c *Caller, k model.MoveKind, id model.ID, local string, m *Envelope, spent ...model.Budget) (writes bool) {
+	defer func() {
+		if recover() != nil {
+			writes = true
+		}
+	}()
+	node := &restartSpy{Node: c.sys.Node(id), clone: func(state any) any {
+		b, err := c.states[id-1].Append(nil, state)
+		if err != nil {
+			panic(err)
+		}
+		return c.states[id-1].MustDecode(string(b))
+	}}
+	var message model.Message[any]
+	if m != nil {
+		message = model.Message[any]{From: m.From, To: m.To, Body: c.Body(m.Body)}
+	}
+	k.Outcomes(model.Site{Node: node, Self: id, Agents: len(c.sys.Agents), Spent: spent}, c.Local(id, local), message)
+	return node.writes
+}
+
+// restartSpy is an agent that records whether one of its restarts has written.
+type restartSpy struct {
+	model.Node
+	clone  func(state any) any
+	writes bool
+}
+
+// Resume works on copies, because Restart can change its argument, and an empty map equals none.
+func (s *restartSpy) Resume(self model.ID, population []model.ID, incarnation int, kept any) model.Result {
+	r := s.Node.Resume(self, population, incarnation, s.clone(kept))
+	s.writes = s.writes || s.WritesInRestart(s.clone(kept), s.clone(r.State))
+	return r
+}
