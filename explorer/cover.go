@@ -131,9 +131,9 @@ func newKinds(sys global.System) *kinds {
 
 // ofState returns the kind of a state, unless the agent is halted or has crashed.
 func (k *kinds) ofState(a int, state uint32) (kind string, ok bool) {
-	t := &k.sys.Agents[a].States[state].Traits
+	t := &k.sys.Agents[a].States[state]
 	if kind = k.agents[a]; t.Named { // a generated label has no kind
-		kind = stateKind(t.Label)
+		kind = stateKind(k.sys.Agents[a].Label(state))
 	}
 	return kind, !t.Halted && !t.Crashed
 }

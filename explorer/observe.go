@@ -111,7 +111,7 @@ func (o *observation) state(f *global.State, depth int, bad bool) {
 		if to != node {
 			o.edges[edge{node, to, o.r.names.Move(m), m.Kind}] = true
 		}
-		if m.Message >= 0 && !m.Fault && sys.Agents[m.Agent].States[m.Next].Traits.Halted {
+		if m.Message >= 0 && !m.Fault && sys.Agents[m.Agent].States[m.Next].Halted {
 			o.halt(*f, m, depth)
 		}
 	}

@@ -33,7 +33,8 @@ type Caller struct {
 	buffer []model.Outcome // for flat types, whose outcomes are encoded before the next call
 	idle   *request        // of the last call that has returned
 	spare  [][]Outcome     // see Recycle
-	bytes  []byte          // of the last local state that was encoded
+	bytes  []byte          // of the local states that were encoded last
+	ends   []int           // of each of them
 }
 
 // decoded is a local state and its value.
@@ -53,7 +54,7 @@ type Envelope struct {
 // Outcome is a possible move of an agent, with its result.
 type Outcome struct {
 	Move   model.Move
-	Next   string     // the agent's next model.Local, encoded
+	Next   string     // the agent's next model.Local, encoded; the outcomes of one call share its memory
 	Sent   []Envelope // in the order of sending
 	Spends []model.Budget
 	Fair   bool
@@ -113,9 +114,9 @@ func (c *Caller) Begin(start int, id model.ID) (Outcome, error) {
 	at := Site{Agent: id, What: "Fresh"}
 	if sys.Snapshot != nil {
 		at.What = "the snapshot"
-		var o Outcome
-		err := c.encode(&o, &at, new(model.Resumed(&sys, id)))
-		return o, err
+		var o [1]Outcome
+		err := c.encodeAll(o[:], &at, []model.Outcome{model.Resumed(&sys, id)})
+		return o[0], err
 	}
 	fresh, err := c.callTwice(at, at.itself, func() ([]model.Outcome, func() error) {
 		return []model.Outcome{model.Fresh(&sys, id)}, nil
@@ -141,15 +142,32 @@ func (c *Caller) Begin(start int, id model.ID) (Outcome, error) {
 	return Outcome{Next: started[0].Next, Sent: append(o.Sent, started[0].Sent...), Timing: o.Timing.Then(started[0].Timing)}, nil
 }
 
-// encode encodes an outcome immediately, so that later changes of the values have no effect.
+// encodeAll encodes outcomes immediately, so that later changes of the values have no effect. Most next states
+// are known already, and are dropped at once, so all share one allocation.
+func (c *Caller) encodeAll(outcomes []Outcome, site *Site, values []model.Outcome) error {
+	c.bytes, c.ends = c.bytes[:0], c.ends[:0]
+	for i := range values {
+		if err := c.encode(&outcomes[i], site, &values[i]); err != nil {
+			return err
+		}
+		c.ends = append(c.ends, len(c.bytes))
+	}
+	all, start := string(c.bytes), 0
+	for i, end := range c.ends {
+		outcomes[i].Next = all[start:end]
+		start = end
+	}
+	return nil
+}
+
+// encode encodes an outcome, but appends its next state to c.bytes.
 func (c *Caller) encode(o *Outcome, site *Site, v *model.Outcome) error {
-	next, err := c.appendLocal(c.bytes[:0], site.Agent, v.Next)
+	next, err := c.appendLocal(c.bytes, site.Agent, v.Next)
 	if err != nil {
 		return &ValueError{*site, fmt.Errorf("the next state: %w", err)}
 	}
 	c.bytes = next
 	o.Move, o.Spends, o.Fair, o.Timing = v.Move, v.Spends, v.Fair, v.Timing
-	o.Next = string(next)
 	o.Sent, o.Value = nil, nil
 	if c.exact[site.Agent-1] != nil {
 		o.Value = v.Next.State

@@ -225,10 +225,8 @@ func (c *Caller) callOnce(w *Watch, site Site, where func() Site, f func() ([]mo
 		a.outcomes, c.spare = c.spare[n-1], c.spare[:n-1]
 	}
 	a.outcomes = slices.Grow(a.outcomes, len(values))[:len(values)]
-	for i := range values {
-		if err := c.encode(&a.outcomes[i], &site, &values[i]); err != nil {
-			return answer{}, err
-		}
+	if err := c.encodeAll(a.outcomes, &site, values); err != nil {
+		return answer{}, err
 	}
 	if checks && check != nil {
 		if err := check(); err != nil {

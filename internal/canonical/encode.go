@@ -110,7 +110,7 @@ func (e *encoder) scalars(parts []scalar, at unsafe.Pointer) {
 		p := unsafe.Add(at, s.offset)
 		switch s.kind {
 		case reflect.Bool, reflect.Int8, reflect.Uint8:
-			out = append(out, *(*byte)(p))
+			out = append(out, unsafe.Slice((*byte)(p), s.run)...)
 		case reflect.Int:
 			out = binary.AppendVarint(out, int64(*(*int)(p)))
 		case reflect.Int16:

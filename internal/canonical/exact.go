@@ -22,7 +22,7 @@ func (c *Codec) Exact() *ExactEncoder {
 		return nil
 	}
 	p := reflect.New(c.plan.typ)
-	return &ExactEncoder{parts, p.Elem(), p.UnsafePointer()}
+	return &ExactEncoder{joinBytes(parts), p.Elem(), p.UnsafePointer()}
 }
 
 // Append appends the encoding of v to dst. v must be of the codec's type.

@@ -36,6 +36,7 @@ type plan struct {
 type scalar struct {
 	offset uintptr
 	kind   reflect.Kind
+	run    int // after joinBytes: it stands for so many adjacent scalars of one byte each; 0 for all other kinds
 }
 
 type field struct {
@@ -90,15 +91,31 @@ func (p *plan) appendScalars(list []scalar, at uintptr) (_ []scalar, ok bool) {
 		return list, ok
 	case reflect.Bool, reflect.String, reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64,
 		reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
-		return append(list, scalar{at, p.kind}), len(list) < most
+		return append(list, scalar{offset: at, kind: p.kind}), len(list) < most
 	}
 	return list, false
 }
 
 func (p *plan) setScalars() {
 	if list, ok := p.appendScalars(nil, 0); ok {
-		p.scalars = list
+		p.scalars = joinBytes(list)
 	}
+}
+
+// joinBytes joins adjacent scalars of one byte, which are their own encoding.
+func joinBytes(list []scalar) (joined []scalar) {
+	for _, s := range list {
+		if s.kind == reflect.Bool || s.kind == reflect.Int8 || s.kind == reflect.Uint8 {
+			s.run = 1
+		}
+		last := len(joined) - 1
+		if s.run > 0 && last >= 0 && joined[last].run > 0 && joined[last].offset+uintptr(joined[last].run) == s.offset {
+			joined[last].run++
+		} else {
+			joined = append(joined, s)
+		}
+	}
+	return joined
 }
 
 // borrow returns an addressable value of the plan's type, which the caller can overwrite.

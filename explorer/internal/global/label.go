@@ -28,7 +28,7 @@ func NewLabels(s System) *Labels {
 	for a := range s.Agents {
 		l.agents[a] = map[uint32]string{}
 		for i := range s.Agents[a].States {
-			if !s.Agents[a].States[i].Traits.Named {
+			if !s.Agents[a].States[i].Named {
 				l.between = " "
 				break
 			}
@@ -40,8 +40,8 @@ func NewLabels(s System) *Labels {
 // Agent returns the label of an agent's state.
 func (l *Labels) Agent(a int, state uint32) string {
 	s := &l.sys.Agents[a].States[state]
-	if s.Traits.Named {
-		return s.Traits.Label
+	if s.Named {
+		return l.sys.Agents[a].Label(state)
 	}
 	label, known := l.agents[a][state]
 	if !known {

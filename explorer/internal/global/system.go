@@ -240,7 +240,7 @@ func (s System) send(f *State, m uint32) {
 // Halted reports whether an agent is halted.
 func (s System) Halted(f State) bool {
 	for a, state := range f.Agents {
-		if s.Agents[a].States[state].Traits.Halted {
+		if s.Agents[a].States[state].Halted {
 			return true
 		}
 	}
@@ -287,6 +287,6 @@ func (s System) InFlight(f State) []uint32 {
 func (s System) HasDelivery(f State) bool {
 	return slices.ContainsFunc(s.deliverable(f), func(m uint32) bool {
 		a := int(s.Receivers[m])
-		return !s.Agents[a].States[f.Agents[a]].Traits.Crashed && !s.Model.Agents[a].CanRefuse()
+		return !s.Agents[a].States[f.Agents[a]].Crashed && !s.Model.Agents[a].CanRefuse()
 	})
 }

@@ -33,6 +33,13 @@ func (s System) View(f *State) *View {
 	return &View{Reads{Agents: make([]bool, len(s.Agents))}, s, f}
 }
 
+// Reset makes v the view of another state, of which nothing has been read.
+func (v *View) Reset(f *State) {
+	clear(v.Agents)
+	v.Reads = Reads{Agents: v.Agents}
+	v.state = f
+}
+
 // Test evaluates a condition of the user in a state, and returns what it has read. what names the
 // condition in errors.
 func (s System) Test(what string, condition func(model.View) bool, f *State) (holds bool, reads Reads, err error) {
@@ -64,7 +71,7 @@ func (v *View) State(id model.ID) any {
 // Crashed implements model.View.
 func (v *View) Crashed(id model.ID) bool {
 	a := v.read(id)
-	return v.sys.Agents[a].States[v.state.Agents[a]].Traits.Crashed
+	return v.sys.Agents[a].States[v.state.Agents[a]].Crashed
 }
 
 // read records that an agent's state is read, and returns the agent's index. It panics if there is

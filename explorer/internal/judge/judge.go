@@ -53,12 +53,29 @@ func (j *Judge[K]) Recall(i int, keys []K, answers []uint8) { j.memos[i].GetAll(
 
 // EvaluateAll sets the answers of all properties for a state. It returns false if one is Unknown.
 func (j *Judge[K]) EvaluateAll(k *K, answers []property.Answer) bool {
+	once := !j.Frozen && j.isOneAgent()
+	if once {
+		j.rel.Codec.Unpack(k, &j.at)
+	}
 	for i := range answers {
-		if answers[i] = j.checker.Properties[i].Given(); answers[i] == property.Unknown {
+		p := &j.checker.Properties[i]
+		switch {
+		case p.Given() != property.Unknown:
+			answers[i] = p.Given()
+		case once && !p.Kind.Liveness(): // those are needed again, for the graph
+			answers[i], _ = j.checker.Evaluate(i, &j.at)
+		default:
 			answers[i] = j.Evaluate(i, k)
 		}
 	}
 	return !slices.Contains(answers, property.Unknown)
+}
+
+// isOneAgent reports whether a state is nothing but the state of one agent. A stored result would then
+// apply to no other state.
+func (j *Judge[K]) isOneAgent() bool {
+	l := j.rel.Codec.Layout
+	return len(l.Agents) == 1 && len(l.Extra) == 0 && l.Messages == 0
 }
 
 // Evaluate returns the result of a property for a state.

@@ -2,6 +2,7 @@ package local
 
 import (
 	"slices"
+	"strings"
 	"unsafe"
 
 	"github.com/caulk-go/caulk/internal/call"
@@ -67,7 +68,7 @@ func (t *Table) record(agent int, state uint32, message int, moves []Transition)
 // be called for messages that never arrive. If the handler fails, the message is not ignored.
 func (t *Table) Ignores(agent int, state, message uint32) bool {
 	s := &t.Agents[agent].States[state]
-	if s.Traits.Halted {
+	if s.Halted {
 		return true // nothing can happen
 	}
 	if moves, known := t.Known(agent, state, message); known {
@@ -135,14 +136,14 @@ func (t *Table) callActions(agent int, state uint32, omitted Needs) ([]Transitio
 // appendTransitions converts outcomes to transitions, and recycles them. message is -1 for own moves.
 func (t *Table) appendTransitions(list []Transition, agent int, before uint32, message int, outcomes []call.Outcome) ([]Transition, error) {
 	list = slices.Grow(list, len(outcomes))
-	t.Agents[agent].numbers.prefetch(t.Agents[agent].States, outcomes)
+	hashes := t.Agents[agent].numbers.prefetch(t.Agents[agent].States, outcomes)
 	for i := range outcomes {
 		o := &outcomes[i]
 		t.Last.Action = o.Move.Action
 		next := before
 		if o.Next != t.Agents[agent].States[before].Bytes { // often, nothing changes
 			var err error
-			if next, err = t.state(agent, o); err != nil {
+			if next, err = t.state(agent, o, hashes[i]); err != nil {
 				return nil, err
 			}
 		}
@@ -170,26 +171,31 @@ func maskOf(all, budgets []model.Budget) (mask Needs) {
 	return mask
 }
 
-// state returns the number of an agent's next state.
-func (t *Table) state(agent int, o *call.Outcome) (uint32, error) {
-	a, bytes := &t.Agents[agent], o.Next
-	if n, known := a.numbers.find(a.States, bytes); known {
+// state returns the number of an agent's next state. hash is that of its encoding.
+func (t *Table) state(agent int, o *call.Outcome, hash uint32) (uint32, error) {
+	a := &t.Agents[agent]
+	if n, known := a.numbers.find(a.States, o.Next, hash); known {
 		return n, nil
 	}
+	bytes := strings.Clone(o.Next)
 	t.Caller.Reuse(model.ID(agent+1), bytes, o.Value)
 	traits, err := t.Caller.Traits(model.ID(agent+1), bytes)
 	if err != nil {
 		return 0, err
 	}
-	n := uint32(len(a.States))
-	a.numbers.add(bytes, n)
+	n := len(a.States)
+	a.numbers.add(hash, uint32(n))
 	t.bytes += len(bytes) + int(unsafe.Sizeof(State{}))
-	if n := len(a.States); n == cap(a.States) {
-		a.States = append(make([]State, 0, n+n/2+4), a.States...) // append alone would copy large tables twice as often
+	if n == cap(a.States) {
+		a.States = append(make([]State, 0, 2*n+4), a.States...) // append alone would copy large tables four times as much
 	}
-	a.States = append(a.States, State{Bytes: bytes, Traits: traits, value: o.Value})
+	a.States = append(a.States, State{Bytes: bytes, Named: traits.Named, Halted: traits.Halted, Crashed: traits.Crashed, value: o.Value})
+	if traits.Label != "" {
+		a.labels = append(a.labels, make([]string, n-len(a.labels))...)
+		a.labels = append(a.labels, traits.Label)
+	}
 	t.AnyHalted = t.AnyHalted || traits.Halted
-	return n, nil
+	return uint32(n), nil
 }
 
 // sent returns the numbers of messages.

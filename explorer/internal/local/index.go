@@ -13,6 +13,7 @@ var seed = maphash.MakeSeed()
 // pointers for the garbage collector to follow. Its zero value is empty.
 type index struct {
 	entries []indexEntry // open addressing, linear probing; at most half of them are used
+	hashes  []uint32     // the result of prefetch
 	read    byte         // keeps the compiler from removing prefetch
 }
 
@@ -21,11 +22,13 @@ type indexEntry struct {
 	state uint32 // plus 1; 0 if the entry is free
 }
 
-func (x *index) find(states []State, bytes string) (state uint32, found bool) {
+func hashOf(bytes string) uint32 { return uint32(maphash.String(seed, bytes)) }
+
+func (x *index) find(states []State, bytes string, hash uint32) (state uint32, found bool) {
 	if len(x.entries) == 0 {
 		return 0, false
 	}
-	hash, mask := uint32(maphash.String(seed, bytes)), uint32(len(x.entries)-1)
+	mask := uint32(len(x.entries) - 1)
 	for i := hash & mask; x.entries[i].state != 0; i = (i + 1) & mask {
 		if e := x.entries[i]; e.hash == hash && states[e.state-1].Bytes == bytes {
 			return e.state - 1, true
@@ -34,26 +37,29 @@ func (x *index) find(states []State, bytes string) (state uint32, found bool) {
 	return 0, false
 }
 
-// prefetch reads what find will probably read for the next states of outcomes. A lookup is three cache misses
-// in a row. These loops have no branches that depend on them, so the processor waits for several at once.
-func (x *index) prefetch(states []State, outcomes []call.Outcome) {
+// prefetch returns the hashes of the next states of outcomes, which are valid until its next call, and reads
+// what find will probably read for them. A lookup is three cache misses in a row. These loops have no branches
+// that depend on them, so the processor waits for several at once.
+func (x *index) prefetch(states []State, outcomes []call.Outcome) (hashes []uint32) {
+	x.hashes = x.hashes[:0]
+	for i := range outcomes {
+		x.hashes = append(x.hashes, hashOf(outcomes[i].Next))
+	}
 	const cached = 1 << 12 // so few states stay in the cache
 	if len(states) < cached || len(outcomes) < 2 {
-		return
+		return x.hashes
 	}
-	var buffer [16]uint32
-	slots := buffer[:min(len(outcomes), len(buffer))]
-	for i := range slots {
-		slots[i] = uint32(maphash.String(seed, outcomes[i].Next)) & uint32(len(x.entries)-1)
+	var read byte
+	for _, hash := range x.hashes {
+		n := x.entries[hash&uint32(len(x.entries)-1)].state
+		read += states[n-uint32(-uint64(n)>>63)].Bytes[0] // the index is max(n, 1)-1
 	}
-	for _, slot := range slots {
-		n := x.entries[slot].state
-		x.read += states[n-uint32(-uint64(n)>>63)].Bytes[0] // the index is max(n, 1)-1
-	}
+	x.read = read
+	return x.hashes
 }
 
 // add adds the next state. They are numbered from 0.
-func (x *index) add(bytes string, state uint32) {
+func (x *index) add(hash, state uint32) {
 	if int(state) >= len(x.entries)/2 {
 		old := x.entries
 		x.entries = make([]indexEntry, max(16, 2*len(old)))
@@ -63,7 +69,7 @@ func (x *index) add(bytes string, state uint32) {
 			}
 		}
 	}
-	x.put(indexEntry{uint32(maphash.String(seed, bytes)), state + 1})
+	x.put(indexEntry{hash, state + 1})
 }
 
 func (x *index) put(e indexEntry) {

@@ -92,7 +92,7 @@ func (l *Log) digestMoves(t *Table, agent int, moves []Transition) {
 		next := &t.Agents[agent].States[tr.Next]
 		b = text(b, next.Bytes)
 		b = append(b, 0)
-		if next.Traits.Halted {
+		if next.Halted {
 			b[len(b)-1] = 1
 		}
 		b = binary.AppendUvarint(b, uint64(len(tr.Sent)))

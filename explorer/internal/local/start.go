@@ -44,7 +44,7 @@ func (t *Table) start(i int) (s Start, err error) {
 		if err != nil {
 			return s, err
 		}
-		next, err := t.state(a, &o)
+		next, err := t.state(a, &o, hashOf(o.Next))
 		if err != nil {
 			return s, err
 		}

@@ -54,17 +54,26 @@ type Agent struct {
 	Messages []uint32 // messages to this agent, in order of discovery
 
 	numbers  index            // of the states
+	labels   []string         // of the states, up to the last whose label is not empty
 	ownKinds []model.MoveKind // the kinds of moves without a message
 }
 
-// State is a local state.
-type State struct {
-	Bytes  string // the encoded model.Local
-	Traits call.Traits
+// Label returns the label of a state that is Named.
+func (a *Agent) Label(state uint32) string {
+	if int(state) >= len(a.labels) {
+		return ""
+	}
+	return a.labels[state]
+}
 
-	Own      []Transition // the moves without a message; valid if OwnKnown
-	OwnKnown bool
-	Omitted  Needs // unmet conditions whose moves were left out of Own, because a handler failed
+// State is a local state. A system of one agent has one for each of its states, so it is small.
+type State struct {
+	Bytes   string       // the encoded model.Local
+	Own     []Transition // the moves without a message; valid if OwnKnown
+	Omitted Needs        // unmet conditions whose moves were left out of Own, because a handler failed
+
+	OwnKnown               bool
+	Named, Halted, Crashed bool // see call.Traits
 
 	inbox *inbox // nil until the moves with a message are known
 	value any    // decoded, for properties; can be nil until it is read
@@ -179,7 +188,7 @@ func (s *State) Received(f func(message uint32, moves []Transition)) {
 
 // StateOf returns the number of a known state.
 func (a *Agent) StateOf(bytes string) uint32 {
-	n, _ := a.numbers.find(a.States, bytes)
+	n, _ := a.numbers.find(a.States, bytes, hashOf(bytes))
 	return n
 }
 

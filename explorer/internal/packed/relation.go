@@ -181,7 +181,7 @@ func (r *Relation[K]) Halted(k *K) bool {
 
 // halts reports whether an agent is halted in one of its states.
 func (r *Relation[K]) halts(a int, state uint32) bool {
-	return r.sys.AnyHalted && r.sys.Agents[a].States[state].Traits.Halted
+	return r.sys.AnyHalted && r.sys.Agents[a].States[state].Halted
 }
 
 // observe sets the observer's state in a successor. ok is false if it is unknown.

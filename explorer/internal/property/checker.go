@@ -2,10 +2,8 @@ package property
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -21,7 +19,8 @@ type Checker struct {
 	// An evaluation has read the messages in flight.
 	BoundaryReadsNetwork, AssumptionReadsNetwork bool
 
-	sys global.System
+	sys  global.System
+	idle *evaluation // of the last property that has returned
 }
 
 // NewChecker returns a checker for the properties with the given names, or for all if names is nil.
@@ -40,44 +39,28 @@ func (c *Checker) Any(f func(*Property) bool) bool {
 	return false
 }
 
-// Evaluate evaluates a property in a state. It returns the result, and what the property has read.
+// Evaluate evaluates a property in a state. It returns the result, and what the property has read, which
+// is valid until the next evaluation.
 func (c *Checker) Evaluate(i int, f *global.State) (Answer, global.Reads) {
-	p := &c.Properties[i]
-	view := c.sys.View(f)
-	a := c.call(p, func(w *call.Watch) Answer {
-		v := w.View(view)
-		if p.Applies != nil && !p.Applies(v) {
-			if p.Kind == model.KindLeadsTo && p.Check(v) == nil {
-				return MetElsewhere
-			}
-			return NotApplicable
-		}
-		if p.Check(v) != nil {
-			return Fails
-		}
-		return Holds
-	})
-	p.ReadsNetwork = p.ReadsNetwork || view.Network
-	return a, view.Reads
+	a, reads, _ := c.EvaluateStep(i, f, nil)
+	return a, reads
 }
 
-// EvaluateStep evaluates a property for a move. It returns the result, and what the property has
-// read of the states before and after.
+// EvaluateStep is Evaluate for the move from f to g. It returns what the property has read of each.
 func (c *Checker) EvaluateStep(i int, f, g *global.State) (a Answer, before, after global.Reads) {
+	e := c.idle
+	c.idle = nil
+	if e == nil {
+		e = newEvaluation(c.sys)
+	}
 	p := &c.Properties[i]
-	u, v := c.sys.View(f), c.sys.View(g)
-	a = c.call(p, func(w *call.Watch) Answer {
-		before := w.View(u)
-		if p.Applies != nil && !p.Applies(before) {
-			return NotApplicable
-		}
-		if p.CheckStep(before, w.View(v)) != nil {
-			return Fails
-		}
-		return Holds
-	})
-	p.ReadsNetwork = p.ReadsNetwork || u.Network || v.Network
-	return a, u.Reads, v.Reads
+	a, err := e.of(&p.Property, f, g)
+	if err == nil { // user code that takes too long keeps its evaluation
+		c.idle = e
+	}
+	c.Err = cmp.Or(c.Err, err)
+	p.ReadsNetwork = p.ReadsNetwork || e.before.Network || e.after.Network
+	return a, e.before.Reads, e.after.Reads
 }
 
 // NetworkReaders returns the flags that record who has read the messages in flight, in a fixed order.
@@ -87,20 +70,6 @@ func (c *Checker) NetworkReaders() []*bool {
 		readers = append(readers, &c.Properties[i].ReadsNetwork)
 	}
 	return readers
-}
-
-// call calls the functions of a property. It discards the panic value, which the report computes
-// again. A timeout is stored in Err.
-func (c *Checker) call(p *Property, f func(w *call.Watch) Answer) Answer {
-	where := func() call.Site { return call.Site{What: fmt.Sprintf("the property %q", p.Name)} }
-	a, err := call.Within(c.sys.Caller, func(w *call.Watch) (a Answer, err error) {
-		if w.Call(where, func() { a = f(w) }) != nil {
-			a = Panics
-		}
-		return a, nil
-	})
-	c.Err = cmp.Or(c.Err, err)
-	return a
 }
 
 // HasAssumptions reports whether the system has assumptions.
