@@ -50,7 +50,7 @@ func (r *reporter) report() (*Report, error) {
 		report.ShortestHalt = &r.ShortestHalt
 	}
 	if r.Left == 0 && r.opts.Search != Random && r.Panic == nil && r.worst() < 0 {
-		report.Assumptions = append(report.Assumptions, r.restartAssumptions()...)
+		report.Assumptions = append(report.Assumptions, r.diskAssumptions()...)
 	}
 	report.Size = r.size()
 	if r.opts.Cover { // before paths and diagrams add transitions to the tables

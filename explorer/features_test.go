@@ -139,7 +139,7 @@ func addWrites(r *rand.Rand, sys *model.System) {
 	}
 }
 
-// writing writes one or two other states before the one after a step.
+// writing writes one or two other states before the one after a step; if first is 0, also in a step that changes nothing.
 type writing struct {
 	model.Node
 	writes, first int
@@ -150,7 +150,7 @@ func (writing) CanInterrupt() bool { return true }
 func (w writing) Writes(before, after any) (disks []any) {
 	b, a := before.(mood), after.(mood)
 	for i := range w.writes {
-		if a.at != b.at {
+		if a.at != b.at || w.first == 0 {
 			disks = append(disks, w.Persist(mood{at: (w.first + i*b.at) % 4, left: a.left}))
 		}
 	}

@@ -24,6 +24,8 @@ func (writer) Writes(before, after files) []files {
 	return []files{{after.First, before.Second}}
 }
 
+func (writer) DescribesRewrites() {}
+
 func (w writer) Restart(self model.ID, _ []model.ID, _ int, disk files) (files, []model.Message[ticket]) {
 	if w.strict && disk.First != disk.Second {
 		panic("half written")

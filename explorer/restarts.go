@@ -2,6 +2,8 @@ package explorer
 
 import (
 	"fmt"
+	"math"
+	"reflect"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
@@ -10,35 +12,65 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// restartAssumptions returns what a search without a violation has assumed about restarts. A fault and
-// the restart after it are one move, so no second fault comes between the writes of that restart.
-func (r *reporter) restartAssumptions() []string {
-	var agents []string
+// diskAssumptions returns what a search without a violation has assumed about writes that it does not
+// interrupt. A fault and the restart after it are one move, so no second fault comes between the writes
+// of that restart. And only a model.Rewriter describes steps that leave the disk as it was.
+func (r *reporter) diskAssumptions() (assumptions []string) {
+	var restarting, rewriting []string
 	for _, id := range r.Sys.Model.Population() {
-		if r.Sys.Model.Node(id).CanInterrupt() && canFailTwice(r.Sys.Model, id) && r.writesInRestart(id) {
-			agents = append(agents, fmt.Sprint(id))
+		node, faults := r.Sys.Model.Node(id), maxRestarts(r.Sys.Model, id)
+		if node.CanInterrupt() && faults > 1 && r.writesInRestart(id) {
+			restarting = append(restarting, fmt.Sprint(id))
+		}
+		if node.SkipsRewrites() && faults > 0 && r.canKeepDisk(id) {
+			rewriting = append(rewriting, fmt.Sprint(id))
 		}
 	}
-	if agents == nil {
-		return nil
+	if restarting != nil {
+		assumptions = append(assumptions, "no second fault interrupts the writes of Restart in agent "+printable.Enumerate(restarting, "or"))
 	}
-	return []string{"no second fault interrupts the writes of Restart in agent " + printable.Enumerate(agents, "or")}
+	if rewriting != nil {
+		assumptions = append(assumptions, "a step of agent "+printable.Enumerate(rewriting, "or")+" writes nothing if it leaves the disk as it was")
+	}
+	return assumptions
 }
 
-// canFailTwice reports whether the budgets let an agent restart from its disk more than once.
-func canFailTwice(sys *model.System, id model.ID) bool {
-	faults := 0
+// maxRestarts returns how often the budgets let an agent restart from its disk; math.MaxInt: without limit.
+func maxRestarts(sys *model.System, id model.ID) (faults int) {
 	if model.Restart.Concerns(sys, id) {
 		restarts, limited := sys.Budgets[model.Restarts]
 		if !limited {
-			return true
+			return math.MaxInt
 		}
 		faults += restarts
 	}
 	if model.PowerFailure.Concerns(sys, id) {
 		faults += sys.Budgets[model.PowerFailures]
 	}
-	return faults > 1
+	return faults
+}
+
+// canKeepDisk reports whether the table of an agent has a step that leaves its disk as it was. If
+// Persist panics, this is not known, and the result is true.
+func (r *reporter) canKeepDisk(id model.ID) (keeps bool) {
+	defer func() {
+		if recover() != nil {
+			keeps = true
+		}
+	}()
+	states := r.Sys.Agents[id-1].States
+	disk := func(s *local.State) any { return r.Sys.Model.Node(id).Persist(r.Sys.Caller.Local(id, s.Bytes).State) }
+	for i := range states {
+		check := func(_ uint32, moves []local.Transition) {
+			for _, tr := range moves {
+				isStep := !tr.Fails && (tr.Kind == model.Deliver || tr.Kind == model.Act)
+				keeps = keeps || isStep && reflect.DeepEqual(disk(&states[i]), disk(&states[tr.Next]))
+			}
+		}
+		check(0, states[i].Own)
+		states[i].Received(check)
+	}
+	return keeps
 }
 
 // writesInRestart repeats the faults in the table of an agent, and reports whether a restart writes. It

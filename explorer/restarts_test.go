@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"errors"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -46,6 +47,74 @@ func TestVerdictNamesWritesOfRestart(t *testing.T) {
 		for _, o := range append(searches(), explorer.Options{Resume: file}) {
 			if r := explore(t, sys, o); !slices.Equal(r.Assumptions, c.want) {
 				t.Errorf("%s, %s: the assumptions are %q, not %q", name, o.Search, r.Assumptions, c.want)
+			}
+		}
+	}
+}
+
+// replacer has only its first file on disk. Its Writes relies on a step that changes this file.
+type replacer struct{ scripted[files, ticket] }
+
+func (replacer) Persist(s files) files      { return files{First: s.First} }
+func (replacer) PowerFailure(files) []files { return nil }
+
+func (replacer) Restart(_ model.ID, _ []model.ID, _ int, disk files) (files, []model.Message[ticket]) {
+	return disk, nil
+}
+
+func (replacer) Writes(before, after files) []files {
+	if before.First == after.First {
+		panic("the step has not changed the disk")
+	}
+	return nil
+}
+
+// rewriter deletes the file in every step, and writes it again.
+type rewriter struct{ replacer }
+
+func (rewriter) Writes(_, _ files) []files { return []files{{First: -1}} }
+func (rewriter) DescribesRewrites()        {}
+
+func TestStepThatWritesTheSameAgain(t *testing.T) {
+	type budgets = map[model.Budget]int
+	var ignores, receives, acts, changes replacer
+	receives.receive = func(s files, _ model.Message[ticket]) (files, []model.Message[ticket]) { return files{s.First, 1}, nil }
+	changes.receive = func(s files, _ model.Message[ticket]) (files, []model.Message[ticket]) {
+		return files{First: s.First + 1}, nil
+	}
+	acts = changes
+	acts.actions = action("save", func(s files) (files, []model.Message[ticket], bool) { return files{s.First, 1}, nil, s.Second == 0 })
+	named := []string{"a step of agent 2 writes nothing if it leaves the disk as it was"}
+	for name, c := range map[string]struct {
+		agent   model.Node
+		budgets budgets
+		verdict explorer.Verdict
+		want    []string
+	}{
+		"a message":               {model.Of(receives), budgets{model.Restarts: 1}, explorer.Holds, named},
+		"an action":               {model.Named("store", model.Of(acts)), nil, explorer.Holds, named},
+		"a power failure":         {model.Of(acts), budgets{model.Restarts: 0, model.PowerFailures: 1}, explorer.Holds, named},
+		"no fault":                {model.Of(acts), budgets{model.Restarts: 0}, explorer.Holds, nil},
+		"every step changes it":   {model.Of(changes), budgets{model.Restarts: 1}, explorer.Holds, nil},
+		"described":               {model.Of(rewriter{ignores}), budgets{model.Restarts: 1}, explorer.Violated, nil},
+		"described, power fails":  {model.Of(rewriter{ignores}), budgets{model.Restarts: 0, model.PowerFailures: 1}, explorer.Violated, nil},
+		"described, and no fault": {model.Of(rewriter{acts}), budgets{model.Restarts: 0}, explorer.Holds, nil},
+	} {
+		sys := writes(writer{}, 0)
+		sys.Agents[1], sys.Budgets = c.agent, c.budgets
+		sys.Properties = []model.Property{model.Always("the file stays", func(v model.View) error {
+			if model.StateOf[files](v, 2).First < 0 {
+				return errors.New("it is gone")
+			}
+			return nil
+		})}
+		reports := []*explorer.Report{exploreReduced(t, sys, explorer.Options{}, 1)}
+		for _, o := range searches() {
+			reports = append(reports, explore(t, sys, o))
+		}
+		for _, r := range reports {
+			if r.Verdict != c.verdict || !slices.Equal(r.Assumptions, c.want) {
+				t.Errorf("%s, %s: %s, assuming %q; want %s, assuming %q", name, r.Search, r.Verdict, r.Assumptions, c.verdict, c.want)
 			}
 		}
 	}

@@ -95,11 +95,19 @@ type Persister[S, M any] interface {
 // two writes and, if it is Buffered, lose power there. A sync counts as a write.
 //
 // Restart is not interrupted. If it changes the disk and a second fault is allowed, the verdict says so.
+// The same goes for steps that leave the disk as it was, unless the agent is a Rewriter.
 type Writer[S any] interface {
 	// Writes returns the content of the disk after each write of a step except the last, in
 	// order, as states that are passed to Persist. before and after are the states before and
-	// after the step, whose persistent parts differ. The agent sends messages only after the last write.
+	// after the step. Their persistent parts differ, unless the agent is a Rewriter. The agent sends
+	// messages only after the last write.
 	Writes(before, after S) []S
+}
+
+// Rewriter is a Writer whose Writes is called for every step, also for one that leaves the disk as it
+// was. Such a step can delete a file, and write the same content again.
+type Rewriter interface {
+	DescribesRewrites()
 }
 
 // Buffered is a Persister that does not sync every write. Such writes survive a restart, because the

@@ -35,6 +35,9 @@ type Node interface {
 	// CanInterrupt.
 	Writes(before, after any) []any
 	CanInterrupt() bool
+	// SkipsRewrites reports whether the agent is a Writer but no Rewriter, so that Writes returns
+	// nothing for steps that leave the disk as it was.
+	SkipsRewrites() bool
 	// WritesInRestart reports whether a crash during the Resume that has just led from kept to after
 	// could have left a disk that is partly written, if CanInterrupt.
 	WritesInRestart(kept, after any) bool
@@ -103,6 +106,7 @@ func Of[S, M any](agent Agent[S, M]) Node {
 	n.buffered, _ = agent.(Buffered[S])
 	n.server, _ = agent.(Server[M])
 	_, n.incarnated = agent.(Incarnated)
+	_, n.rewriter = agent.(Rewriter)
 	if actor, ok := agent.(Actor[S, M]); ok {
 		for _, a := range actor.Actions() {
 			n.actions = append(n.actions, n.untypedAction(a))
@@ -134,6 +138,7 @@ type node[S, M any] struct {
 	buffered   Buffered[S]
 	server     Server[M]
 	incarnated bool
+	rewriter   bool
 	actions    []NodeAction
 	countdowns []*expiry[S]
 	unexpiring []reflect.StructField // countdowns of the state that have no Expiry

@@ -12,9 +12,11 @@ func (n *node[S, M]) Resume(self ID, population []ID, incarnation int, kept any)
 
 func (n *node[S, M]) CanInterrupt() bool { return n.writer != nil }
 
+func (n *node[S, M]) SkipsRewrites() bool { return n.writer != nil && !n.rewriter }
+
 func (n *node[S, M]) Writes(before, after any) (disks []any) {
 	old, written := n.Persist(before), n.Persist(after)
-	if reflect.DeepEqual(old, written) {
+	if !n.rewriter && reflect.DeepEqual(old, written) {
 		return nil
 	}
 	for _, s := range n.writer.Writes(as[S](before), as[S](after)) {

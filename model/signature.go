@@ -28,6 +28,7 @@ func agentMethods[S, M any]() []optional {
 		{"Persist", reflect.TypeFor[func(S) S](), "Restart"},
 		{"Restart", reflect.TypeFor[func(ID, []ID, int, S) (S, []Message[M])](), "Persist"},
 		{"Writes", reflect.TypeFor[func(S, S) []S](), "Persist"},
+		{"DescribesRewrites", reflect.TypeFor[func()](), "Writes"},
 		{"PowerFailure", reflect.TypeFor[func(S) []S](), "Persist"},
 		{"Actions", reflect.TypeFor[func() []Action[S, M]](), ""},
 		{"Ask", reflect.TypeFor[func(Request) M](), "Answer"},

@@ -160,6 +160,9 @@ func (a server) Writes(before, after State) []State {
 	return []State{before}
 }
 
+// DescribesRewrites says that Writes is also right for steps that leave the disk as it was.
+func (server) DescribesRewrites() {}
+
 // PowerFailure loses the end of the log, if it is not synced.
 func (server) PowerFailure(disk State) []State {
 	disk.Log, disk.Unsynced = disk.Log[:len(disk.Log)-disk.Unsynced], 0
