@@ -43,14 +43,10 @@ func writeWhole(name string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
 		return wholefile.CannotWrite(name, err)
 	}
-	file, err := wholefile.Create(name)
-	if err != nil {
+	if err := wholefile.Write(name, content); err != nil {
 		return wholefile.CannotWrite(name, err)
 	}
-	if _, err := file.Write(content); err != nil {
-		return errors.Join(wholefile.CannotWrite(name, err), file.Discard())
-	}
-	return file.Commit()
+	return nil
 }
 
 // tryKept executes the kept paths of a test, and returns the first failure, or nil.

@@ -46,6 +46,18 @@ func Probe(path string) error {
 	return f.Discard()
 }
 
+// Write creates or replaces a file in an existing folder. If it returns an error, the old file is unchanged.
+func Write(path string, data []byte) error {
+	f, err := Create(path)
+	if err != nil {
+		return err
+	}
+	if _, err := f.Write(data); err != nil {
+		return errors.Join(err, f.Discard())
+	}
+	return f.Commit()
+}
+
 // File is a file being written. The caller must call Commit or Discard.
 type File struct {
 	*os.File // the temporary file

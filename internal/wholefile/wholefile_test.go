@@ -58,6 +58,19 @@ func TestCommit(t *testing.T) {
 	}
 }
 
+func TestWrite(t *testing.T) {
+	folder := t.TempDir()
+	for _, text := range []string{"the old text", "new"} {
+		if err := wholefile.Write(filepath.Join(folder, "file"), []byte(text)); err != nil {
+			t.Fatal(err)
+		}
+		want(t, folder, map[string]string{"file": text})
+	}
+	if err := wholefile.Write(filepath.Join(folder, "missing", "file"), nil); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("in a missing folder, the error is %v", err)
+	}
+}
+
 func TestDiscard(t *testing.T) {
 	folder := t.TempDir()
 	path := filepath.Join(folder, "file")

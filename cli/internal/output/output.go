@@ -159,12 +159,5 @@ func (t target) writeFile(data []byte) error {
 	if t.special {
 		return os.WriteFile(t.path, data, 0o666)
 	}
-	f, err := wholefile.Create(t.path)
-	if err != nil {
-		return err
-	}
-	if _, err := f.Write(data); err != nil {
-		return errors.Join(err, f.Discard())
-	}
-	return f.Commit()
+	return wholefile.Write(t.path, data)
 }

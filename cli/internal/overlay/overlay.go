@@ -127,20 +127,9 @@ func write(folder string, contents map[string][]byte) (changed bool, err error) 
 			continue
 		}
 		changed = true
-		if err := writeFile(path, contents[name]); err != nil {
+		if err := wholefile.Write(path, contents[name]); err != nil {
 			return false, err
 		}
 	}
 	return changed, nil
-}
-
-func writeFile(path string, data []byte) error {
-	f, err := wholefile.Create(path)
-	if err != nil {
-		return err
-	}
-	if _, err := f.Write(data); err != nil {
-		return errors.Join(err, f.Discard())
-	}
-	return f.Commit()
 }

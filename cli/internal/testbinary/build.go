@@ -100,14 +100,10 @@ func copyProgram(from, to string) error {
 	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return err
 	}
-	f, err := wholefile.Create(to)
-	if err != nil {
+	if err := wholefile.Write(to, data); err != nil {
 		return err
 	}
-	if _, err := f.Write(data); err != nil {
-		return errors.Join(err, f.Discard())
-	}
-	return errors.Join(f.Commit(), os.Chmod(to, 0o700))
+	return os.Chmod(to, 0o700)
 }
 
 // copyModule takes a package's module out of the module cache, where overlays are not allowed.
