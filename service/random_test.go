@@ -34,6 +34,16 @@ func TestRandomServices(t *testing.T) {
 	checkShares(t, services, counts, least)
 }
 
+// The automata of these services have a cycle, which a plan must give up before it fills the memory.
+func TestAutomatonWithCycle(t *testing.T) {
+	longtest.Require(t)
+	for _, seed := range []uint64{40628, 42735} {
+		if err := compareWithReference(t, random.Small(seed), map[string]int{}); err != nil {
+			t.Errorf("seed %d: %v", seed, err)
+		}
+	}
+}
+
 // TestShortcuts compares the search with itself without shortcuts, and with a sample of the reference, on
 // services that have too many executions.
 func TestShortcuts(t *testing.T) {

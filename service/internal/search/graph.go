@@ -78,6 +78,9 @@ func (g *graph) add(s *rules.State) uint32 {
 			v.succeeded |= 1 << j
 		}
 	}
+	if len(g.vertices) == cap(g.vertices) {
+		g.vertices = slices.Grow(g.vertices, len(g.vertices)) // append alone would copy them four times as much
+	}
 	g.vertices = append(g.vertices, v)
 	if g.named {
 		g.labels = append(g.labels, story.Label(g.rules, s))

@@ -26,6 +26,7 @@ type planned struct {
 type planner struct {
 	*classes
 	limit       int
+	poll        func() error
 	filter      filter
 	plan        []planned
 	feasibility *feasibility
@@ -41,10 +42,10 @@ type visit struct {
 	shape   int // see filter
 }
 
-// plan returns the paths that verify must run, or nil if they are too many.
-func (c *classes) plan(f *feasibility) []planned {
+// plan returns the paths that verify must run, or nil if they are too many, or if poll returns an error.
+func (c *classes) plan(f *feasibility, poll func() error) []planned {
 	try := func(limit int, samples, rough bool) []planned {
-		p := planner{classes: c, limit: limit, filter: newFilter(c.rules, samples, rough), feasibility: f}
+		p := planner{classes: c, limit: limit, poll: poll, filter: newFilter(c.rules, samples, rough), feasibility: f}
 		p.possible = make([]*possible, max(len(c.rules.Table.Host.Fakes), 1))
 		fits := p.add(c.rules.Table.Roots, allEdges, visit{}, 0)
 		if !fits {
@@ -100,7 +101,7 @@ func (p *planner) add(edges []*history.Node, which extent, from visit, depth int
 			continue
 		}
 		p.limit--
-		if p.enabled && (p.limit < 0 || depth == maxPlanDepth || p.filter.samples && len(p.filter.inputs) > maxShape) {
+		if p.mustEnd(depth) {
 			return false
 		}
 		p.plan = append(p.plan, planned{e, depth})
@@ -123,6 +124,15 @@ func (p *planner) add(edges []*history.Node, which extent, from visit, depth int
 		}
 	}
 	return true
+}
+
+// mustEnd reports whether a plan that has reached a depth is beyond a limit.
+func (p *planner) mustEnd(depth int) bool {
+	const pollEvery = 64
+	if p.limit%pollEvery == 0 && p.poll() != nil {
+		return true
+	}
+	return p.enabled && (p.limit < 0 || depth == maxPlanDepth || p.filter.samples && len(p.filter.inputs) > maxShape)
 }
 
 // narrow returns what is possible for a fake, and for all, after an edge. It uses only what is a part of the shape, so

@@ -34,7 +34,10 @@ type verifier struct {
 // verify reports whether the process behaves like the automaton on all its paths, and returns their
 // ends. If it does not, the classes start anew, with fewer merges.
 func (c *classes) verify(f *feasibility, poll func() error) (leaves []leaf, right bool, err error) {
-	plan := c.plan(f)
+	plan := c.plan(f, poll)
+	if err := poll(); err != nil {
+		return nil, false, err
+	}
 	if plan == nil {
 		c.enabled = false
 		c.reset()
