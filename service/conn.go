@@ -10,43 +10,59 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 
 // NewConn returns a connection in memory, for the dialer of a real client. See docs/own-fakes.md.
 //
-// serve is the other end. It consumes the complete requests in the buffer in, makes a call for each with ctx,
-// such as a Command, and appends the responses to out. It is called again as long as it consumes something, and
-// never concurrently. ctx ends when a Read gives up: at its deadline, or because the connection is closed.
+// serve is the other end. It consumes a complete request from the buffer in, makes calls for it with ctx, one at a
+// time, and appends the response to out. It is called again as long as it consumes something, and never concurrently.
+// It runs on a goroutine of its own.
+//
+// A Read that times out does not interrupt serve. As on a socket, the request can still take effect, the next Read gets
+// its response, and later requests wait behind it. ctx ends when a Read has given up, the client has closed the
+// connection, and no request is left in the buffer.
 //
 // If serve returns an error, the connection is broken: the client reads the rest of out, and then gets the error of a
-// failed call as a socket reports it, or any other error as it is. So no reply comes after a timeout, and the requests
-// that are left in the buffer never arrive; the verdict says so. To let them arrive, send them as one Command that continues.
+// failed call as a socket reports it, or any other error as it is. The requests that are left in the buffer never
+// arrive, and neither do they after a crash; the verdict says so. To let them arrive, send them as one Command that continues.
 //
 // closed is called once, when the client has closed the connection and serve has returned. It can be nil.
 func NewConn(serve func(ctx context.Context, in, out *bytes.Buffer) error, closed func()) net.Conn {
 	c := &conn{serve: serve, closed: closed}
 	c.changed.L = &c.mu
+	c.ctx, c.cancel = context.WithCancel(context.WithValue(context.Background(), process.ConnKey{}, server{c}))
 	return c
 }
 
+// conn is the client's end of a connection.
 type conn struct {
 	serve  func(ctx context.Context, in, out *bytes.Buffer) error
-	closed func()
+	ctx    context.Context
+	cancel func()
 
 	in, out bytes.Buffer // belong to serve while it runs
 
-	mu            sync.Mutex
-	changed       sync.Cond
-	written       []byte // not yet given to serve
-	cancel        func() // ends the context of serve; nil unless it runs
+	mu      sync.Mutex
+	changed sync.Cond
+
+	written       []byte       // not yet given to serve
+	replies       bytes.Buffer // not yet read
 	readers       int
+	readsAhead    bool // a reader was waiting at the last Write, so it is not the one who asks
 	readDeadline  time.Time
 	writeDeadline time.Time
 	timer         *time.Timer // fires at readDeadline, while there are readers
 	broken        error
 	isClosed      bool
+	closed        func() // nil once it has been called
+
+	isServing bool
+	isLate    bool            // a reader has given up while serve runs, and none has come since
+	call      *process.Handle // in which a call of serve is open, or nil
+	hasMore   bool            // in was not empty at the last call
+	errand    func()          // for a reader to run, or nil
+	givesUp   bool            // the search has decided that a reader gives up now
 }
 
 func (c *conn) Write(b []byte) (int, error) {
@@ -61,14 +77,11 @@ func (c *conn) Write(b []byte) (int, error) {
 		return 0, socketError("write", os.NewSyscallError("write", syscall.EPIPE))
 	}
 	c.written = append(c.written, b...)
-
-	// A request is sent even if nobody reads. Usually the writer reads before this goroutine runs, and the
-	// call then has the stack of the service.
-	go func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.flush()
-	}()
+	c.readsAhead = c.readers > 0
+	if !c.isServing {
+		c.isServing = true
+		go server{c}.run()
+	}
 	return len(b), nil
 }
 
@@ -77,93 +90,85 @@ func (c *conn) Read(b []byte) (int, error) {
 	defer c.mu.Unlock()
 	c.addReaders(1)
 	defer c.addReaders(-1)
-	for {
-		switch {
-		case c.cancel != nil:
-			c.changed.Wait()
-		case c.isClosed:
-			return 0, socketError("read", net.ErrClosed)
-		case c.out.Len() > 0:
-			return c.out.Read(b)
-		case c.broken != nil:
-			return 0, c.broken
-		case hasPassed(c.readDeadline):
-			return 0, socketError("read", os.ErrDeadlineExceeded)
-		case len(c.written) > 0:
-			c.flush()
-		default:
-			c.changed.Wait()
+	err := c.awaitReply()
+	if err != nil {
+		return 0, err
+	}
+	return c.replies.Read(b)
+}
+
+// awaitReply waits until there is something to read.
+func (c *conn) awaitReply() error {
+	var asked *process.Handle
+	defer func() { asked.TakeTurn() }()
+	for hasWaited := false; ; hasWaited = true {
+		for c.errand != nil {
+			c.runErrand()
 		}
+		switch {
+		case c.givesUp:
+			c.givesUp = false
+			return c.impatience()
+		case c.replies.Len() > 0 && !c.isClosed:
+			return nil
+		case c.call != nil && !c.isLate && (hasWaited || !c.isClosed): // the search decides what comes first
+		case c.broken != nil && !c.isClosed:
+			return c.broken
+		case c.isImpatient():
+			if hasWaited && c.isServing {
+				c.leave()
+			}
+			return c.impatience()
+		case c.isLate:
+			c.isLate = false
+			c.call.WakeUp()
+		}
+		if c.call != nil {
+			asked = c.call
+		}
+		c.changed.Wait()
 	}
 }
 
-// flush serves what has been written, unless another goroutine does.
-func (c *conn) flush() {
-	if c.cancel != nil || len(c.written) == 0 {
-		return
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	c.cancel = cancel
-	for c.broken == nil && len(c.written) > 0 {
-		c.in.Write(c.written)
-		c.written = c.written[:0]
-		c.broken = c.readError(c.serveAll(connContext{ctx, c}))
-	}
-	c.written = c.written[:0]
-	c.cancel = nil
-	c.changed.Broadcast()
-	c.finishClose()
-}
-
-func (c *conn) serveAll(ctx context.Context) error {
+func (c *conn) runErrand() {
+	errand := c.errand
+	c.errand = nil
 	c.mu.Unlock()
 	defer c.mu.Lock()
-	for {
-		before := c.in.Len()
-		err := c.serve(ctx, &c.in, &c.out)
-		if err != nil || c.in.Len() == 0 || c.in.Len() == before {
-			return err
-		}
-	}
+	errand()
 }
 
-// readError translates the error of a failed call.
-func (c *conn) readError(err error) error {
-	switch {
-	case errors.Is(err, fake.ErrReset):
-		return socketError("read", os.NewSyscallError("read", syscall.ECONNRESET))
-	case !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled):
-		return err
-	case c.readDeadline.IsZero():
-		return socketError("read", os.NewSyscallError("read", syscall.ETIMEDOUT))
+// isImpatient reports whether a reader has reason to give up.
+func (c *conn) isImpatient() bool { return c.isClosed || hasPassed(c.readDeadline) }
+
+// impatience returns the error of a reader that gives up.
+func (c *conn) impatience() error {
+	if c.isClosed {
+		return socketError("read", net.ErrClosed)
 	}
 	return socketError("read", os.ErrDeadlineExceeded)
 }
 
+// leave records that a reader gives up while serve runs.
+func (c *conn) leave() {
+	c.isLate = true
+	c.abandon()
+}
+
+// abandon ends the context of serve if all that remains of the connection is one request that nobody waits for. Its call
+// then becomes a stray like any other.
+func (c *conn) abandon() {
+	if c.isLate && c.isClosed && !c.hasQueue() {
+		c.cancel()
+	}
+}
+
+// hasQueue reports whether requests wait behind the one that is being served.
+func (c *conn) hasQueue() bool { return c.hasMore || len(c.written) > 0 }
+
 func socketError(op string, err error) error { return &net.OpError{Op: op, Net: "tcp", Err: err} }
 
 func hasPassed(deadline time.Time) bool { return !deadline.IsZero() && !time.Now().Before(deadline) }
-
-// connContext is the context of serve. Its deadline tells the search when the client gives up.
-type connContext struct {
-	context.Context
-	c *conn
-}
-
-func (ctx connContext) Deadline() (time.Time, bool) {
-	c := ctx.c
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.readDeadline, c.readers > 0 && !c.readDeadline.IsZero()
-}
-
-func (ctx connContext) Value(key any) any {
-	if key == (process.ConnKey{}) {
-		return ctx.c
-	}
-	return ctx.Context.Value(key)
-}
 
 func (c *conn) addReaders(n int) {
 	c.readers += n
@@ -178,7 +183,8 @@ func (c *conn) setTimer() {
 	switch {
 	case c.readers == 0 || c.readDeadline.IsZero():
 	case hasPassed(c.readDeadline):
-		c.interrupt()
+		c.call.WakeUp()
+		c.changed.Broadcast()
 	default:
 		c.timer = time.AfterFunc(time.Until(c.readDeadline), func() {
 			c.mu.Lock()
@@ -188,14 +194,6 @@ func (c *conn) setTimer() {
 	}
 }
 
-// interrupt makes the readers give up.
-func (c *conn) interrupt() {
-	if c.cancel != nil {
-		c.cancel()
-	}
-	c.changed.Broadcast()
-}
-
 func (c *conn) Close() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -203,9 +201,11 @@ func (c *conn) Close() error {
 		return socketError("close", net.ErrClosed)
 	}
 	c.isClosed = true
-	if c.readers > 0 {
-		c.interrupt()
+	if c.readers > 0 || c.isLate {
+		c.call.WakeUp()
 	}
+	c.changed.Broadcast()
+	c.abandon()
 	c.finishClose()
 	return nil
 }
@@ -213,7 +213,7 @@ func (c *conn) Close() error {
 // finishClose calls closed after the last request.
 func (c *conn) finishClose() {
 	closed := c.closed
-	if closed == nil || !c.isClosed || c.cancel != nil || len(c.written) > 0 {
+	if closed == nil || !c.isClosed || c.isServing {
 		return
 	}
 	c.closed = nil

@@ -56,7 +56,7 @@ func TestConnFailsLikeASocket(t *testing.T) {
 				return nil
 			}
 			_, again := conn.Read(make([]byte, 1))
-			if errors.Is(err, c.want) && again == err && time.Since(began) >= c.deadline {
+			if errors.Is(err, c.want) && errors.Is(again, c.want) && time.Since(began) >= c.deadline {
 				return service.Reject("found")
 			}
 			return err
@@ -134,18 +134,25 @@ func TestConnDeadlinesAndClose(t *testing.T) {
 	})
 }
 
-func TestVerdictNamesTheLimitsOfConnections(t *testing.T) {
-	const late, ended = "stays usable after a timeout", "a server that ends a session"
-	l := newLedger()
-	_, notes := service.Explore(t, l.test(service.Faults{}, func(context.Context) error {
-		_, err := io.WriteString(l.dial(), "add\n")
+func TestPanicInServeIsAViolation(t *testing.T) {
+	wantViolation(t, newLedger().test(service.Faults{}, func(context.Context) error {
+		conn := service.NewConn(func(context.Context, *bytes.Buffer, *bytes.Buffer) error { panic("no parser") }, nil)
+		io.WriteString(conn, "add\n")
+		_, err := conn.Read(make([]byte, 1))
 		return err
-	}))
-	if !strings.Contains(notes, late) || strings.Contains(notes, ended) {
-		t.Errorf("with a connection: %s", notes)
-	}
-	_, notes = service.Explore(t, l.test(service.Faults{}, func(ctx context.Context) error { return l.commit(ctx, true) }))
-	if strings.Contains(notes, late) || !strings.Contains(notes, ended) {
-		t.Errorf("with a session: %s", notes)
+	}), "job panics: no parser, in the server (conn_test.go:")
+}
+
+func TestVerdictNamesTheLimitsOfConnections(t *testing.T) {
+	const queued = "waits behind another on its connection"
+	for requests, isNamed := range map[string]bool{"add\n": false, "add\nadd\n": true} {
+		l := newLedger()
+		_, notes := service.Explore(t, l.test(service.Faults{Crashes: 1}, func(context.Context) error {
+			_, err := io.WriteString(l.dial(), requests)
+			return err
+		}))
+		if strings.Contains(notes, queued) != isNamed {
+			t.Errorf("with the requests %q: %s", requests, notes)
+		}
 	}
 }

@@ -139,7 +139,7 @@ func unexplored(t *search.Test, r *search.Result) []string {
 		{r.Met&rules.RungCut != 0, "timers and repeats that come later than a few dozen turns of a loop that starts a goroutine for each call"},
 		{r.Met&rules.LoopParked != 0, fmt.Sprintf("most turns of a loop after its first %d idle or %d busy ones (%d while a job runs)", rules.IdleTurns, rules.BusyTurns, rules.PatientTurns)},
 		{r.Met&rules.LoopWithoutFaults != 0, "faults and late calls in later turns of a loop that changes nothing"},
-		{t.Host.HasConn, "a connection that stays usable after a timeout, so that a reply or the next request comes late"},
+		{t.Host.HasQueue && t.Faults.Total() > 0, "a request that waits behind another on its connection, and arrives after a reset, a crash, or long after a close"},
 		{t.Host.HasSession, "a server that ends a session, and releases its locks, before the client notices"},
 		{r.Met&rules.StrayDropped != 0, "a command that arrives long after its connection was closed, except in a stall"},
 		{r.Met&rules.BackedOff != 0, fmt.Sprintf("immediate retries after more than %d conflicts", rules.QuickConflicts)},

@@ -122,7 +122,7 @@ func newConfig(e *engine, newLink func() link) *pgxpool.Config {
 	c := template().Copy()
 	c.ConnConfig.DialFunc = func(context.Context, string, string) (net.Conn, error) {
 		conn := newConn(e, newLink())
-		return service.NewConn(conn.serve, conn.link.release), nil
+		return socket{service.NewConn(conn.serve, conn.link.release)}, nil
 	}
 	return c
 }

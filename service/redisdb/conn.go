@@ -90,18 +90,17 @@ func (c *conn) answer(ctx context.Context, slots []slot, out *bytes.Buffer) erro
 			requests = append(requests, *s.request)
 		}
 	}
-	replies, err := c.send(ctx, requests)
-	for _, s := range slots {
-		if s.request != nil && len(replies) == 0 {
-			break
+	writeKnown := func() {
+		for len(slots) > 0 && slots[0].request == nil {
+			out.Write(slots[0].reply.Append(out.AvailableBuffer()))
+			slots = slots[1:]
 		}
-		if s.request != nil {
-			s.reply = replies[0]
-			replies = replies[1:]
-		}
-		out.Write(s.reply.Append(out.AvailableBuffer()))
 	}
-	return err
+	writeKnown()
+	return c.send(ctx, requests, func(reply resp.Value) {
+		slots[0] = slot{reply: reply}
+		writeKnown()
+	})
 }
 
 // accept handles a command as far as no other client can notice.

@@ -79,11 +79,15 @@ func (s *shared) execute(d *Data, q request, now service.Clock) (r result, err e
 	return r, nil
 }
 
-// send returns the replies to requests. After an error, it returns those that have arrived.
-func (c *conn) send(ctx context.Context, requests pipeline) (replies []resp.Value, err error) {
+// send sends requests, and passes on each reply when it arrives.
+func (c *conn) send(ctx context.Context, requests pipeline, receive func(resp.Value)) error {
 	// If a call fails, the requests after it can still reach the server. That matters only if they write.
 	if len(requests) > 1 && slices.ContainsFunc(requests[1:], request.writes) {
-		return c.sendPipeline(ctx, requests)
+		replies, err := c.sendPipeline(ctx, requests)
+		for _, reply := range replies {
+			receive(reply)
+		}
+		return err
 	}
 	for _, q := range requests {
 		r, err := c.db.call(ctx, q)
@@ -92,14 +96,14 @@ func (c *conn) send(ctx context.Context, requests pipeline) (replies []resp.Valu
 			r, err = c.db.block(ctx, q)
 		}
 		if err != nil {
-			return replies, err
+			return err
 		}
 		if r.versions != nil {
 			c.watch(r.versions)
 		}
-		replies = append(replies, r.reply)
+		receive(r.reply)
 	}
-	return replies, nil
+	return nil
 }
 
 func (db *DB) call(ctx context.Context, q request) (result, error) {

@@ -18,9 +18,6 @@ const (
 	maxOpen  = 12  // of one process; their answers have more than 479 million orders
 )
 
-// ConnKey is a key that the context of a call has if the call comes through a connection.
-type ConnKey struct{}
-
 // call is a call whose caller waits.
 type call struct {
 	*Call
@@ -30,6 +27,8 @@ type call struct {
 	goroutine int           // only with the habit EqualCalls
 	done      chan struct{} // closed when the call returns
 	stack     bubble.Stack  // see recordStack
+	conn      Conn          // or nil
+	isOverdue bool          // see Open
 
 	answer *fake.Answer // or nil
 	err    error
@@ -58,7 +57,13 @@ func (h *Host) await(ctx context.Context, r *fake.Request) *call {
 		return c
 	}
 	p := c.owner.p
-	p.send(c)
+	c.conn, _ = ctx.Value(ConnKey{}).(Conn)
+	if c.conn != nil {
+		c.conn.Begin((*Handle)(p), c.sendAsCaller)
+		defer c.conn.End()
+	} else {
+		p.send(c)
+	}
 	if c.done == nil {
 		return c
 	}
@@ -92,7 +97,6 @@ func (p *Process) send(c *call) {
 		p.ending.count()
 		return
 	}
-	h.HasConn = h.HasConn || c.ctx.Value(ConnKey{}) != nil
 	c.owner.calls++
 	if c.owner.calls > maxCalls {
 		p.failLocked(c.owner.endless())
@@ -176,8 +180,10 @@ func (p *Process) collectCalls() {
 
 	p.status.Calls = p.status.Calls[:0]
 	for _, c := range p.open {
-		o := Open{Call: c.Call, Expired: c.ctx.Err() != nil}
-		if deadline, ok := c.ctx.Deadline(); ok {
+		client := c.client()
+		p.host.HasQueue = p.host.HasQueue || client.HasQueue
+		o := Open{Call: c.Call, Expired: c.ctx.Err() != nil || client.IsImpatient || client.HasLeft, Overdue: c.isOverdue, Late: client.IsLate}
+		if deadline := c.deadline(client); !deadline.IsZero() {
 			o.Deadline = RoundUp(bubble.Offset(deadline))
 		}
 		if c.answer != nil {
@@ -224,7 +230,7 @@ func (p *Process) serve(c *call, data *fake.Data) (effect fake.Effect) {
 func (p *Process) reply(c *call, in Input) {
 	switch {
 	case in.Kind == GiveUp:
-		c.answer, c.err = nil, c.ctx.Err()
+		c.answer, c.err = nil, cmp.Or(c.ctx.Err(), context.Canceled) // or its client has left
 	case in.Kind == TimeOut:
 		c.answer, c.err = nil, context.DeadlineExceeded
 	case in.Kind == Reset:

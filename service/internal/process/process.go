@@ -35,8 +35,8 @@ const (
 	Effect                 // the function of a call runs; the caller still waits
 	LateEffect             // the same at a later time; always the last input
 	Answer                 // a call returns its result
-	GiveUp                 // a call returns the error of its context
-	TimeOut                // a call returns context.DeadlineExceeded
+	GiveUp                 // a call returns the error of its context; but see Open.Overdue
+	TimeOut                // a call returns context.DeadlineExceeded; the same
 	Reset                  // a call returns an ordinary error
 	Pass                   // time passes until Time, or until the process wakes up; see Status.Now
 	Run                    // a ready goroutine gets the turn
@@ -172,6 +172,12 @@ func (p *Process) Apply(in Input, expected *Status) *Status {
 		p.scheduler.Run(in.Choice)
 	case Choose:
 		p.scheduler.Choose(in.Choice)
+	case GiveUp, TimeOut:
+		c := p.open.find(in.Call)
+		stays := c.interrupt(in)
+		if !stays {
+			p.reply(c, in)
+		}
 	default:
 		p.reply(p.open.find(in.Call), in)
 	}

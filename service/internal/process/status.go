@@ -46,8 +46,20 @@ const (
 type Open struct {
 	*Call
 	Deadline time.Duration // of its context, rounded up; 0: none
-	Expired  bool          // its context has ended
+	Expired  bool          // its context has ended, or the client of its connection gives up
+	Overdue  bool          // it has stayed open after a GiveUp or a TimeOut, which the reader of its connection has got
+	Late     bool          // since a timeout on its connection, nobody has read from that
 	result   int           // the ID of its answer, if its function has run in this process
+}
+
+// Open returns an open call, or the zero Open.
+func (s *Status) Open(c *Call) Open {
+	for _, o := range s.Calls {
+		if o.Call == c {
+			return o
+		}
+	}
+	return Open{}
 }
 
 // Call identifies a call among the open calls of a process.
@@ -158,7 +170,7 @@ func (c *Catalog) Later(s *Status, now time.Duration) *Status {
 func (c *Catalog) status(s *Status) *Status {
 	c.key = appendNumbers(c.key[:0], int64(s.Now), bit(s.Built), int64(s.Mutex), int64(len(s.Calls)), int64(len(s.Jobs)))
 	for _, o := range s.Calls {
-		c.key = appendNumbers(c.key, int64(o.ID), int64(o.Deadline), bit(o.Expired), int64(o.result))
+		c.key = appendNumbers(c.key, int64(o.ID), int64(o.Deadline), bit(o.Expired), bit(o.Overdue), bit(o.Late), int64(o.result))
 	}
 	for _, a := range s.Jobs {
 		c.key = appendNumbers(c.key, bit(a.Running), bit(a.Lingers), int64(cmp.Or(a.Result, &Result{}).ID))

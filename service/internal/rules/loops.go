@@ -36,7 +36,7 @@ func (x rest) markArrived() {
 	for i := range x.s.Processes {
 		p := &x.s.Processes[i]
 		for _, c := range p.Calls {
-			if !p.Mark(c.Call).Parked {
+			if !p.Mark(c.Call).Parked && !c.Late {
 				p.setMark(Mark{Call: c.Call, Arrived: true})
 			}
 		}

@@ -109,7 +109,7 @@ type Kind uint8
 // The kinds of moves: steps, which happen before time passes; moves that need not happen; and faults.
 const (
 	Begin  Kind = iota // an attempt at a job starts
-	Effect             // a call acts on its fake
+	Effect             // a call acts on its fake; it need not happen if the call is late
 	Answer             // its caller gets the result
 	GiveUp             // a call whose context has ended returns
 	End                // an attempt that has returned is acknowledged
@@ -172,13 +172,21 @@ func (r *Rules) Moves(moves []Move, s *State) []Move {
 		if stray.EndsSession() { // it is a step
 			continue
 		}
-		if s.Rest.Idle && (!atRest || s.Rest.Until != 0) && !(faults{x}).anyCallWrites() {
-			r.Met |= LoopWithoutFaults
-		} else if r.Changes(stray, s.Data[stray.Call.Fake], s.Now) { // otherwise it is the same as never
+		if x.admitsLateCalls(atRest) && r.Changes(stray, s.Data[stray.Call.Fake], s.Now) { // otherwise it is the same as never
 			moves = append(moves, Move{Kind: Land, Process: -1, Call: stray.Number})
 		}
 	}
+	moves = conns{x}.lateEffects(moves, atRest)
 	return faults{x}.list(moves, atRest)
+}
+
+// admitsLateCalls reports whether a call that nobody waits for can take effect now: not in most turns of an idle loop.
+func (x execution) admitsLateCalls(atRest bool) bool {
+	if x.s.Rest.Idle && (!atRest || x.s.Rest.Until != 0) && !(faults{x}).anyCallWrites() {
+		x.Met |= LoopWithoutFaults
+		return false
+	}
+	return true
 }
 
 // Apply returns the state after a move, or nil for a Stall that is not possible.

@@ -22,8 +22,9 @@ func (x execution) steps(moves []Move) []Move {
 			switch mark := p.Mark(c.Call); {
 			case mark.Answer != nil:
 				moves = append(moves, Move{Kind: Answer, Process: i, Call: k})
-			case c.Expired && !mark.Parked:
+			case c.Expired && (!mark.Parked || c.Late):
 				moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
+			case c.Late: // see lateEffects
 			case !x.mustWait(p, c.Call):
 				moves = append(moves, Move{Kind: Effect, Process: i, Call: k})
 			case c.Expired:
@@ -64,6 +65,9 @@ func (x execution) mustWait(p *Process, c *process.Call) bool {
 
 func (x execution) effect(i int, c *process.Call) {
 	p := &x.s.Processes[i]
+	if p.Open(c).Late {
+		x.s.endRest()
+	}
 	o, next := x.outcome(p, c)
 	x.s.setData(c.Fake, o)
 	p.setMark(Mark{Call: c, Answer: o.Answer})
@@ -84,10 +88,19 @@ func (x execution) answer(i int, c *process.Call) {
 	x.input(i, process.Input{Kind: process.Answer, Call: c, Answer: answer})
 }
 
-// fail makes a call return an error.
+// fail makes a call return an error, or the reader of its connection give up.
 func (x execution) fail(i int, how process.Input) {
-	x.abandon(i, how.Call)
-	x.input(i, how)
+	if x.s.Failure != nil {
+		return
+	}
+	p := &x.s.Processes[i]
+	next := x.step(p.Node, how)
+	if next.Open(how.Call).Overdue {
+		p.setMark(Mark{Call: how.Call, Answer: p.Mark(how.Call).Answer})
+	} else {
+		x.abandon(i, how.Call)
+	}
+	x.setNode(i, next)
 }
 
 // abandon makes a stray of a call that loses its caller, if it is still on its way, or at a remote server.

@@ -106,12 +106,18 @@ func (t *Teller) addCall(step steps.Step, s *rules.State, m rules.Move) {
 			outcome = t.rules.LateOutcome(rules.Stray{Node: p.Node, Call: c}, s.Data[c.Fake], s.Now).Effect
 		}
 		step.What = t.withAnswer(c, outcome)
+		if s.Call(m).Overdue || s.Call(m).Late {
+			step.What += " (after a timeout on its connection)"
+		}
 		step.Call = &steps.Call{From: step.Lane, Sent: len(all)}
 		step.Lane = c.Fake
 		t.add(step)
 	case p.Mark(c).Answer == nil:
 		step.What = short(step.What, longestCall)
 		t.add(step)
+	case m.Kind == rules.Timeout && t.State.Processes[m.Process].Open(c).Overdue:
+		all[effect].What += ", but the answer is late"
+		all[effect].Fault = true
 	case m.Kind == rules.Timeout:
 		all[effect].What += ", but the answer is lost"
 		all[effect].Fault = true
@@ -121,6 +127,9 @@ func (t *Teller) addCall(step steps.Step, s *rules.State, m rules.Move) {
 			all[effect].What += " before the answer"
 		}
 		all[effect].Fault = true
+	case s.Call(m).Overdue:
+		step.What = "the answer of " + short(c.Text, longestCall) + " reaches the connection only now"
+		t.add(step)
 	case effect < len(all)-1 && (len(p.Jobs) > 1 || len(p.Calls) > 1 || all[effect].Time < t.now() || s.Used.Cancels > 0): // memory, time or the context can have changed
 		step.What = "receives the answer of " + short(c.Text, longestCall) + " only now"
 		t.add(step)

@@ -1,0 +1,98 @@
+package process
+
+import (
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/service/internal/fake"
+)
+
+// A call through a connection is made by the connection's own goroutine, while the client waits in a Read. So the client
+// can give up and go on, and the call stays open.
+
+// ConnKey is the key of a Conn in the context of a call.
+type ConnKey struct{}
+
+// Conn is the connection through which a call comes.
+type Conn interface {
+	// Begin starts a call. It runs send in the goroutine that waits for the response, if there is one, so that the call
+	// has its job and its stack.
+	Begin(p *Handle, send func())
+	End()
+
+	// These are called between Begin and End, while all goroutines are blocked.
+	Client() Client
+	Interrupt() // makes the reader give up
+}
+
+// Client is what the client of a connection does during a call.
+type Client struct {
+	Deadline    time.Time // of its reader; zero if it has none, or there is no reader
+	IsImpatient bool      // its reader would give up: the deadline has passed, or the connection is closed
+	IsLate      bool      // a reader has given up, and none has come since
+	HasLeft     bool      // besides, it has closed the connection, and the server must learn that
+	HasQueue    bool      // more requests wait behind this one
+}
+
+// Handle is a process as a connection sees it. The methods of a nil *Handle do nothing.
+type Handle Process
+
+// WakeUp stops the passing of time, because a Client has changed.
+func (p *Handle) WakeUp() {
+	if p != nil {
+		p.clock.wakeUp()
+	}
+}
+
+// TakeTurn gives the turn to a goroutine that has received an input, under caulk check.
+func (p *Handle) TakeTurn() {
+	if p != nil && p.scheduler != nil {
+		p.scheduler.TakeTurn(false)
+	}
+}
+
+// sendAsCaller sends a call in the name of the calling goroutine.
+func (c *call) sendAsCaller() {
+	p := c.owner.p
+	defer bubble.Quiet(bubble.Quiet(true))
+	hasReturned := false
+	defer func() {
+		if !hasReturned { // the goroutine that waits for the call goes on
+			c.err = fake.ErrReset
+		}
+	}()
+	c.owner = p.host.ownerOf(c.ctx)
+	p.send(c)
+	hasReturned = true
+}
+
+// client returns the zero Client for a call without a connection.
+func (c *call) client() Client {
+	if c.conn == nil {
+		return Client{}
+	}
+	return c.conn.Client()
+}
+
+// deadline returns the earlier of the deadlines of the call's context and of its client, or zero.
+func (c *call) deadline(client Client) time.Time {
+	own, hasOwn := c.ctx.Deadline()
+	if hasOwn && (client.Deadline.IsZero() || own.Before(client.Deadline)) {
+		return own
+	}
+	return client.Deadline
+}
+
+// interrupt gives a GiveUp or a TimeOut to the reader of a call's connection, if that is who runs out of time. It
+// reports whether the call stays open. Most clients close the connection at once, and the call then fails as any other does.
+func (c *call) interrupt(in Input) (stays bool) {
+	client := c.client()
+	isFirst := !client.Deadline.IsZero() && c.deadline(client).Equal(client.Deadline)
+	if !client.IsImpatient && !(in.Kind == TimeOut && isFirst) {
+		return false
+	}
+	c.conn.Interrupt()
+	c.owner.p.waitUntilBlocked()
+	c.isOverdue = true
+	return c.ctx.Err() == nil
+}

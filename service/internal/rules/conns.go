@@ -1,0 +1,32 @@
+package rules
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/service/internal/process"
+)
+
+// A call through a connection stays open when the client's Read times out. Until the client reads again, the call is
+// late, and so are those that follow it. Like a stray, a late call takes effect at any point, or never. Unlike a stray, it
+// has an answer, which lets the connection go on.
+
+// conns contains the rules for connections.
+type conns struct{ execution }
+
+// lateEffects appends the effects of late calls.
+func (x conns) lateEffects(moves []Move, atRest bool) []Move {
+	for i := range x.s.Processes {
+		p := &x.s.Processes[i]
+		for k, c := range p.Calls {
+			if c.Late && p.Mark(c.Call).Answer == nil && x.admitsLateCalls(atRest) && !x.mustWait(p, c.Call) {
+				moves = append(moves, Move{Kind: Effect, Process: i, Call: k})
+			}
+		}
+	}
+	return moves
+}
+
+// HasConnMoves reports whether the connections of a process can have moves that need not happen, and that change data.
+func (r *Rules) HasConnMoves(s *State, i int) bool {
+	return slices.ContainsFunc(s.Processes[i].Calls, func(c process.Open) bool { return c.Late })
+}
