@@ -55,6 +55,8 @@ func (r *round) isLocal(s *rules.State, i int) bool {
 	job := s.Jobs[i]
 	attempt := p.Jobs[0]
 	switch {
+	case r.rules.HasConnMoves(s, i):
+		return false
 	case len(p.Ready) > 0:
 		onlyRuns := len(p.Ready) == 1 && !p.Ready[0].Yields && len(p.Calls) == 0
 		return onlyRuns && r.rules.Clock != rules.FineClock && (attempt.Running || r.isDue(s, i) || job.Phase == rules.Done && job.Queues == 0)
