@@ -115,8 +115,9 @@ func (x injector) passInFault(limit time.Duration) {
 	}
 }
 
+const maxWakeUps = 8
+
 func (x injector) timeout(c *call) {
-	const maxWakeUps = 8
 	until := nextMultiple(x.now()+ladder[1], units[1])
 	if deadline, ok := c.ctx.Deadline(); ok {
 		until = nextMultiple(deadline.Sub(x.start), time.Millisecond)
@@ -127,18 +128,24 @@ func (x injector) timeout(c *call) {
 	x.fail(c, context.DeadlineExceeded)
 }
 
+// stall can end at any rung, and at any of the first four wake-ups. One that does not end in time is no execution.
 func (x injector) stall() {
-	const maxWakeUps = 4
 	from := x.now()
-	rung, wakeUps := 0, 0
-	for goOn := true; goOn; {
+	wakeUps := 0
+	for rung := range ladder {
 		until := nextMultiple(from+ladder[rung], units[rung])
-		x.passInFault(until)
-		if x.now() < until {
+		for x.passInFault(until); x.now() < until; x.passInFault(until) {
 			wakeUps++
-		} else {
-			rung++
+			if wakeUps > maxWakeUps {
+				x.abandoned = true
+				return
+			}
+			if wakeUps <= 4 && x.choose(2) == 0 {
+				return
+			}
 		}
-		goOn = rung <= top && wakeUps < maxWakeUps && x.choose(2) == 1
+		if rung == top || x.choose(2) == 0 {
+			return
+		}
 	}
 }

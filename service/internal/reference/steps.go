@@ -30,6 +30,7 @@ type execution struct {
 	returns   int  // of hidden messages, since the queue has shrunk
 	freeTicks bool // the test allows timeouts
 	violated  string
+	abandoned bool // the last move has turned out to be impossible
 }
 
 func (x *execution) run() {
@@ -44,6 +45,9 @@ func (x *execution) run() {
 			return
 		}
 		moves[x.choose(len(moves))]()
+		if x.abandoned {
+			return
+		}
 		x.settle()
 	}
 	x.outcome.Violated[x.violated] = true

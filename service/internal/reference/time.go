@@ -54,7 +54,7 @@ func (r *rest) noteCall() { r.called = r.called || r.passing }
 // resting contains the rules for rests.
 type resting struct{ *execution }
 
-// wait lets time pass until a step or a repeat is possible, or until the end.
+// wait lets time pass until a step or a repeat is possible, until a rung after which a stray has an effect, or until the end.
 func (x resting) wait() {
 	for x.violated == "" {
 		rung, awaited := x.nextRung()
@@ -74,7 +74,8 @@ func (x resting) wait() {
 				x.rest.calm++
 			}
 		}
-		if len(x.steps())+len(x.repeats()) > 0 {
+		lands := x.rest.until == 0 && slices.ContainsFunc(x.strays, func(c *call) bool { return c.changes(x.data) })
+		if lands || len(x.steps())+len(x.repeats()) > 0 {
 			return
 		}
 	}

@@ -11,8 +11,8 @@ import (
 
 // The limits of faults in which time passes.
 const (
-	stallWakeUps   = 4 // a stall ends at this wake-up at the latest
-	timeoutWakeUps = 8 // and a timeout at this one
+	stallWakeUps = 4 // a stall can end at each of the first wake-ups, and after them only at rungs
+	MaxWakeUps   = 8 // in one stall or timeout; each can add an open call
 )
 
 // faults contains the rules for faults.
@@ -66,7 +66,7 @@ func (x faults) list(moves []Move, atRest bool) []Move {
 			moves = append(moves, Move{Kind: Tick, Process: -1, Fake: f, Choice: k})
 		}
 	}
-	stalls := len(x.Ladder) + stallWakeUps - 1
+	stalls := len(x.Ladder) + stallWakeUps
 	if x.Clock == NoClock {
 		stalls = 1
 	}
@@ -200,18 +200,21 @@ func (x faults) crash(i int) {
 func (x faults) timeout(i int, c process.Open) {
 	until := cmp.Or(c.Deadline, clock(x).after(x.s.Now, time.Minute, time.Minute))
 	passes := x.Clock != NoClock
-	for n := 0; passes && n < timeoutWakeUps && x.s.Now < until; n++ {
+	for n := 0; passes && n < MaxWakeUps && x.s.Now < until; n++ {
 		passes = x.pass(until)
+	}
+	if passes && x.s.Now < until {
+		x.Met |= DelayCut
 	}
 	x.fail(i, process.Input{Kind: process.TimeOut, Call: c.Call})
 }
 
-// stall lets time pass until it has stopped choice+1 times, at a rung or at a wake-up.
+// stall lets time pass until it has stopped choice+1 times, at a rung or at one of the first wake-ups.
 func (x faults) stall(choice int) (possible bool) {
 	from := x.s.Now
 	rung, wakeUps := 0, 0
-	for range choice + 1 {
-		if rung == len(x.Ladder) || wakeUps == stallWakeUps {
+	for rung+min(wakeUps, stallWakeUps) <= choice {
+		if rung == len(x.Ladder) {
 			return false
 		}
 		until := clock(x).after(from, x.Ladder[rung], x.Ladder[rung])
@@ -219,10 +222,13 @@ func (x faults) stall(choice int) (possible bool) {
 		switch {
 		case !passed:
 			return false
-		case x.s.Now < until:
-			wakeUps++
-		default:
+		case x.s.Now >= until:
 			rung++
+		case wakeUps == MaxWakeUps:
+			x.Met |= DelayCut
+			return false
+		default:
+			wakeUps++
 		}
 	}
 	return true

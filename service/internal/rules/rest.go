@@ -53,10 +53,18 @@ func (x rest) wait(lastTry int) {
 			return
 		}
 		x.climb(rung, anyWaits, lastTry)
-		if x.s.Failure != nil || len(x.repeats(x.steps(nil))) > 0 {
+		if x.s.Failure != nil || len(x.repeats(x.steps(nil))) > 0 || x.strayCanLand() {
 			return
 		}
 	}
+}
+
+// strayCanLand reports whether a stray would change something now. Without a clock, it could do the same
+// before the rest.
+func (x rest) strayCanLand() bool {
+	return x.Clock != NoClock && slices.ContainsFunc(x.s.Strays, func(stray Stray) bool {
+		return x.Changes(stray, x.s.Data[stray.Call.Fake], x.s.Now)
+	})
 }
 
 // checkMutexes fails if a goroutine waits for a mutex that no answer can release.

@@ -91,6 +91,7 @@ const (
 	MutexStoppedClock                     // a stall was not possible
 	BackedOff                             // a job has had to wait after many conflicts
 	StrayDropped                          // by the end of its session
+	DelayCut                              // a stall or a timeout has had too many wake-ups
 )
 
 // Move is a step, a fault, or the passing of time. Its numbers are indexes in the state before it.
