@@ -14,36 +14,53 @@ import (
 // all data of a fake. Paths that differ only in these can be far too many. What the process remembers of
 // them is then probed with a sample, and the verdict says so.
 //
-// The shape of a path is its inputs without times and data, and without repeated turns of loops; if
-// these are still too many, also without arguments and answers, which can contain times. A sample has every shape with
-// every input that can follow it. Besides, it varies one input at a time:
+// A sample has every shape (shape.go) with every input that can follow it, and so every combination of answers.
+// Besides, it varies one input at a time:
 //
 //   - without a clock, each data that a function has seen is followed to every later call;
 //   - with one, each input of each shape has every age that it can have, by rungs, and several values; and each
-//     delay between two inputs is followed to every later one.
+//     delay between two inputs is followed to every later one. If that is too much, this is done for each outline.
 //
 // A difference that a sample finds keeps the histories apart, so the search is exact there.
 
+// thoroughness is which paths a plan has.
+type thoroughness uint8
+
+const (
+	allPaths thoroughness = iota
+	byShapes
+	byOutlines
+)
+
 // filter decides which paths of a plan are continued.
 type filter struct {
-	rules   *rules.Rules
-	rough   bool            // shapes have no arguments and answers
-	samples bool            // otherwise, a shape is the whole history
-	inputs  []*history.Node // the edges of the current path that are a part of its shape
+	rules        *rules.Rules
+	thoroughness thoroughness
+	shaper       *shaper
+	inputs       []shaped // the edges of the current path that are a part of its shape; without a sample, all that a process can notice
+	varied       []shaped // those whose times are varied: all, or those of its outline
+	folds        bool     // some path has had an answer or a choice that is no part of its shape
 
-	shapes   map[shapeStep]int
+	shapes   numbering
+	outlines numbering // of varied
 	visited  map[visit]bool
+	tried    map[shapeStep]bool
 	trials   map[trial]int
 	followed map[effectAt]bool
-	coverage map[int][]coverage // of each input of a shape
+	coverage map[int][]coverage // of each input of an outline
 }
 
-// shapeStep is a shape with one more input.
-type shapeStep struct {
-	shape  int
-	input  process.Input
-	fake   int
-	method string
+// shapeStep is a shape or an outline with one more input.
+type shapeStep struct{ before, input int }
+
+// numbering numbers shapes or outlines. 0 is the empty one.
+type numbering map[shapeStep]int
+
+func (n numbering) of(step shapeStep) int {
+	if n[step] == 0 {
+		n[step] = len(n) + 1
+	}
+	return n[step]
 }
 
 type effectAt struct {
@@ -51,19 +68,21 @@ type effectAt struct {
 	at     visit // without a shape
 }
 
-// coverage is what has been planned for an input of a shape.
+// coverage is what has been planned for an input of an outline.
 type coverage struct {
 	ages   uint64
 	delays uint64 // since the input before
 	values []process.Input
 }
 
-func newFilter(r *rules.Rules, samples, rough bool) filter {
+func newFilter(r *rules.Rules, t thoroughness) filter {
 	return filter{
-		rules: r, samples: samples, rough: rough, trials: map[trial]int{},
-		shapes: map[shapeStep]int{}, visited: map[visit]bool{}, followed: map[effectAt]bool{}, coverage: map[int][]coverage{},
+		rules: r, thoroughness: t, shaper: newShaper(r.Clock == rules.NoClock), shapes: numbering{}, outlines: numbering{}, visited: map[visit]bool{},
+		tried: map[shapeStep]bool{}, trials: map[trial]int{}, followed: map[effectAt]bool{}, coverage: map[int][]coverage{},
 	}
 }
+
+func (f *filter) samples() bool { return f.thoroughness != allPaths }
 
 // extent is with which edges of its class a path is continued.
 type extent uint8
@@ -89,33 +108,27 @@ func resultOf(e *history.Node, level int) result {
 // enter adds an edge to the shape of a visit, and returns how far the path must be continued. matters reports
 // whether the path must be run up to here even if none of its continuations must.
 func (f *filter) enter(e *history.Node, v *visit) (further extent, matters bool) {
-	if f.rules.Clock == rules.NoClock && !f.samples {
+	hasClock := f.rules.Clock != rules.NoClock
+	if !hasClock && !f.samples() {
 		return allEdges, true
 	}
-	matters = !f.samples || f.rules.Clock == rules.NoClock || f.isUntried(v.shape, e)
+	in := f.describe(e)
+	matters = !hasClock || !f.samples() || f.isUntried(*v, in)
 	if len(v.class.Children) == 0 {
 		return noEdges, matters
 	}
-	if !e.Quiet && !f.isAnotherTurn(e) { // a process cannot tell where the clock has stopped while it slept
-		step := f.stepOf(e)
-		step.shape = v.shape
-		if f.shapes[step] == 0 {
-			f.shapes[step] = len(f.shapes) + 1
-		}
-		v.shape = f.shapes[step]
-		f.inputs = append(f.inputs, e)
-	}
+	f.extend(v, in)
 	at := *v
-	if f.samples && e.Input.Kind == process.Effect && !f.rough {
+	if f.thoroughness == byShapes && e.Input.Kind == process.Effect {
 		at.class = e.Parent // the classes after it differ only in data
 	}
 	isNew := !f.visited[at]
 	f.visited[at] = true
 	covers := false
-	if f.samples && f.rules.Clock == rules.NoClock {
+	if f.samples() && hasClock {
+		covers = f.coverTimes(v.outline, e.Now)
+	} else if f.samples() {
 		covers = f.coverEffects(*v)
-	} else if f.samples {
-		covers = f.coverTimes(v.shape, e.Now)
 	}
 	switch {
 	case isNew:
@@ -126,22 +139,53 @@ func (f *filter) enter(e *history.Node, v *visit) (further extent, matters bool)
 	return noEdges, matters
 }
 
-// isUntried records that an edge follows a shape, and reports whether it is among the first to do so with its
-// kind of result, after its kind of delay.
-func (f *filter) isUntried(shape int, e *history.Node) bool {
-	const tries = 2
-	key := trial{step: f.stepOf(e), quiet: e.Quiet, changes: e.Effect.Data != e.Input.Data}
-	key.step.shape = shape
-	if len(f.inputs) > 0 {
-		key.age = f.age(max(e.Now, e.Input.Time) - f.inputs[len(f.inputs)-1].Now)
+func (f *filter) describe(e *history.Node) shaped {
+	if !f.samples() {
+		return f.shaper.whole(e)
 	}
-	for i := 1; i < len(f.inputs); i++ {
-		if f.inputs[i].Now > f.inputs[i-1].Now {
+	in := f.shaper.sampled(e)
+	if f.thoroughness == byShapes {
+		in.outline = in.shape
+		in.outlined = in.turn
+	}
+	return in
+}
+
+// extend adds an input to the shape and the outline of a visit, if it is a part of them.
+func (f *filter) extend(v *visit, in shaped) {
+	if in.Quiet { // a process cannot tell where the clock has stopped while it slept
+		return
+	}
+	if f.samples() && in.repeatsTurn(f.inputs, roleInShape) {
+		f.folds = f.folds || in.Input.Call != nil || in.Input.Kind == process.Choose
+		return
+	}
+	v.shape = f.shapes.of(shapeStep{v.shape, in.shape})
+	f.inputs = append(f.inputs, in)
+	if f.samples() && f.rules.Clock != rules.NoClock && !in.repeatsTurn(f.varied, roleInOutline) {
+		v.outline = f.outlines.of(shapeStep{v.outline, in.outline})
+		f.varied = append(f.varied, in)
+	}
+}
+
+// isUntried records that an input follows a visit. It reports whether it is the first to follow its shape, or among the
+// first to follow its outline with its kind of result, after its kind of delay.
+func (f *filter) isUntried(v visit, in shaped) bool {
+	const tries = 2
+	key := trial{step: shapeStep{v.outline, in.outline}, quiet: in.Quiet, changes: in.Effect.Data != in.Input.Data}
+	if len(f.varied) > 0 {
+		key.age = f.age(max(in.Now, in.Input.Time) - f.varied[len(f.varied)-1].Now)
+	}
+	for i := 1; i < len(f.varied); i++ {
+		if f.varied[i].Now > f.varied[i-1].Now {
 			key.lastDelay = i
 		}
 	}
 	f.trials[key]++
-	return f.trials[key] <= tries
+	step := shapeStep{v.shape, in.shape}
+	isFirst := !f.tried[step]
+	f.tried[step] = true
+	return isFirst || f.trials[key] <= tries
 }
 
 type trial struct {
@@ -161,69 +205,32 @@ func (f *filter) age(d time.Duration) uint64 {
 	return 2 << min(rung+multiples, 62)
 }
 
-// isAnotherTurn reports whether a sample takes an edge to repeat an input that has come after a wake-up: in
-// the background, or in the same attempt.
-func (f *filter) isAnotherTurn(e *history.Node) bool {
-	if !f.samples {
-		return false
-	}
-	step := f.stepOf(e)
-	ofJob := e.Input.Call != nil && e.Input.Call.Job != process.Background
-	woke, repeats := false, false
-	for _, earlier := range f.inputs {
-		woke = woke || earlier.Input.Kind == process.Pass
-		if earlier.Input.Kind == process.Begin {
-			repeats = repeats && !ofJob
-		} else if woke && f.stepOf(earlier) == step {
-			repeats = true
-		}
-	}
-	return repeats
-}
-
-func (f *filter) stepOf(e *history.Node) shapeStep {
-	in := e.Input
-	in.Time = e.Now
-	if !f.samples {
-		return shapeStep{input: in}
-	}
-	in.Time = 0
-	if in.Kind == process.Effect {
-		in.Data = nil
-		in.Answer = e.Effect.Answer
-	}
-	if !f.rough || in.Call == nil {
-		return shapeStep{input: in}
-	}
-	return shapeStep{input: process.Input{Kind: in.Kind, Job: in.Call.Job}, fake: in.Call.Fake, method: in.Call.Method}
-}
-
 // coverEffects records the effects of the current path, and reports whether any is new for its class.
 func (f *filter) coverEffects(at visit) (isNew bool) {
 	at.shape = 0
 	for _, e := range f.inputs {
-		if e.Input.Kind == process.Effect && !f.followed[effectAt{e, at}] {
-			f.followed[effectAt{e, at}] = true
+		if e.Input.Kind == process.Effect && !f.followed[effectAt{e.Node, at}] {
+			f.followed[effectAt{e.Node, at}] = true
 			isNew = true
 		}
 	}
 	return isNew
 }
 
-// coverTimes records the ages and values of the current path, and reports whether any is new for its shape.
-func (f *filter) coverTimes(shape int, now time.Duration) (isNew bool) {
+// coverTimes records the ages and values of the current path, and reports whether any is new for its outline.
+func (f *filter) coverTimes(outline int, now time.Duration) (isNew bool) {
 	const values = 4
-	if f.coverage[shape] == nil {
-		f.coverage[shape] = make([]coverage, len(f.inputs))
+	if f.coverage[outline] == nil {
+		f.coverage[outline] = make([]coverage, len(f.varied))
 	}
-	all := f.coverage[shape]
-	for i, e := range f.inputs {
+	all := f.coverage[outline]
+	for i, e := range f.varied {
 		c := &all[i]
 		age := f.age(now - e.Now)
 		isNew = isNew || c.ages&age == 0
 		c.ages |= age
 		if i > 0 { // the process can have read the clock here, and use that only now
-			delay := f.age(e.Now - f.inputs[i-1].Now)
+			delay := f.age(e.Now - f.varied[i-1].Now)
 			isNew = isNew || c.delays&delay == 0
 			c.delays |= delay
 		}

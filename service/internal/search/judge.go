@@ -45,6 +45,9 @@ func newJudge(t *Test) *judge {
 		if p.Check != nil {
 			j.predicates[i][0] = &predicate{property: i, check: p.Check}
 		}
+		if p.CheckStep != nil { // it can read results in just those steps that local moves hide
+			j.readsResults = true
+		}
 		if p.Applies != nil {
 			j.predicates[i][1] = &predicate{property: i, check: func(v model.View) error {
 				if p.Applies(v) {

@@ -23,9 +23,9 @@ import (
 type classes struct {
 	rules   *rules.Rules
 	enabled bool
-	probes  bool   // plans can be samples
-	sampled bool   // the last one was, and functions of calls have seen data in it
-	edges   []edge // by the ID of a child of a representative, or of a root
+	probes  bool    // plans can be samples
+	sampled Sampled // by the last one
+	edges   []edge  // by the ID of a child of a representative, or of a root
 	known   map[look]*history.Node
 
 	// apart contains the places at which a guess was wrong.

@@ -12,6 +12,7 @@ import (
 const (
 	maxPlan      = 2_000_000 // beyond it, merging does not pay
 	smallPlan    = 10_000    // up to it, all paths are run
+	smallSample  = 40_000    // up to it, the times of each shape are varied
 	maxPlanDepth = 20_000    // the automaton has a cycle
 	maxShape     = 2_000     // the same in a sample, whose memory grows with the square of this
 )
@@ -39,39 +40,45 @@ type visit struct {
 	class   *history.Node
 	level   int
 	retries int // each has needed a fault
-	shape   int // see filter
+	shape   int // see shape.go
+	outline int
 }
 
 // plan returns the paths that verify must run, or nil if they are too many, or if poll returns an error.
 func (c *classes) plan(f *feasibility, poll func() error) []planned {
-	try := func(limit int, samples, rough bool) []planned {
-		p := planner{classes: c, limit: limit, poll: poll, filter: newFilter(c.rules, samples, rough), feasibility: f}
+	try := func(limit int, t thoroughness) []planned {
+		p := planner{classes: c, limit: limit, poll: poll, filter: newFilter(c.rules, t), feasibility: f}
 		p.possible = make([]*possible, max(len(c.rules.Table.Host.Fakes), 1))
 		fits := p.add(c.rules.Table.Roots, allEdges, visit{}, 0)
 		if !fits {
 			return nil
 		}
-		c.sampled = samples && slices.ContainsFunc(p.plan, func(p planned) bool { return p.edge.Input.Kind == process.Effect })
+		c.sampled = Sampled{
+			Functions: t != allPaths && slices.ContainsFunc(p.plan, func(p planned) bool { return p.edge.Input.Kind == process.Effect }),
+			Turns:     p.filter.folds,
+		}
 		return p.plan
 	}
 	if !c.probes {
-		return try(maxPlan, false, false)
+		return try(maxPlan, allPaths)
 	}
-	all := try(smallPlan, false, false)
+	all := try(smallPlan, allPaths)
 	if all != nil || len(c.rules.Jobs) == 1 && c.rules.Clock == rules.NoClock {
 		return all // a single job has hardly more states than real histories, and these are fewer than the paths
 	}
 	var sample []planned
-	switch c.rules.Clock {
-	case rules.NoClock:
-		sample = try(maxPlan/2, true, false)
-	case rules.CoarseClock:
-		sample = try(maxPlan/10, true, false)
+	if c.rules.Clock == rules.NoClock {
+		sample = try(maxPlan/2, byShapes)
+	} else {
+		sample = try(smallSample, byShapes)
 	}
 	if sample == nil && c.rules.Clock != rules.NoClock {
-		sample = try(maxPlan, true, true)
+		sample = try(maxPlan, byOutlines)
 	}
-	all = try(2*len(sample), false, false)
+	if sample == nil || c.rules.Clock == rules.NoClock && !c.sampled.Functions { // then it has left nothing out
+		return sample
+	}
+	all = try(2*len(sample), allPaths)
 	if all != nil {
 		return all
 	}
@@ -105,7 +112,8 @@ func (p *planner) add(edges []*history.Node, which extent, from visit, depth int
 			return false
 		}
 		p.plan = append(p.plan, planned{e, depth})
-		inputs, before := len(p.filter.inputs), p.possible[fake]
+		inputs, varied := len(p.filter.inputs), len(p.filter.varied)
+		before := p.possible[fake]
 		worldBefore := p.world
 		p.possible[fake], p.world = after, world
 		length := len(p.plan)
@@ -117,7 +125,7 @@ func (p *planner) add(edges []*history.Node, which extent, from visit, depth int
 		if !matters && len(p.plan) == length {
 			p.plan = p.plan[:length-1]
 		}
-		p.filter.inputs = p.filter.inputs[:inputs]
+		p.filter.inputs, p.filter.varied = p.filter.inputs[:inputs], p.filter.varied[:varied]
 		p.possible[fake], p.world = before, worldBefore
 		if !fits {
 			return false
@@ -132,13 +140,13 @@ func (p *planner) mustEnd(depth int) bool {
 	if p.limit%pollEvery == 0 && p.poll() != nil {
 		return true
 	}
-	return p.enabled && (p.limit < 0 || depth == maxPlanDepth || p.filter.samples && len(p.filter.inputs) > maxShape)
+	return p.enabled && (p.limit < 0 || depth == maxPlanDepth || p.filter.samples() && len(p.filter.inputs) > maxShape)
 }
 
 // narrow returns what is possible for a fake, and for all, after an edge. It uses only what is a part of the shape, so
 // that a sample does not lose a shape because the one path that stands for it is infeasible.
 func (p *planner) narrow(e *history.Node) (fake int, after, world *possible, feasible bool) {
-	if e.Input.Call == nil || !p.enabled || p.filter.samples && (p.rules.Clock != rules.NoClock || e.Input.Kind == process.Effect) {
+	if e.Input.Call == nil || !p.enabled || p.filter.samples() && (p.rules.Clock != rules.NoClock || e.Input.Kind == process.Effect) {
 		return 0, p.possible[0], p.world, true
 	}
 	fake = e.Input.Call.Fake

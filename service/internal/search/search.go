@@ -60,13 +60,19 @@ type Result struct {
 	Clock        rules.Clock     // of the last round
 	Ladder       []time.Duration // of the last round
 	Met          rules.Cases
-	Concurrent   bool           // a process has several jobs, or has had several open calls
-	Errors       []JobError     // with which jobs have ended, sorted
-	Unread       []string       // the properties that have read nothing
-	Sampled      bool           // what the functions of calls tell their callers was probed: see filter.go
+	Concurrent   bool       // a process has several jobs, or has had several open calls
+	Errors       []JobError // with which jobs have ended, sorted
+	Unread       []string   // the properties that have read nothing
+	Sampled      Sampled
 	InstantCalls bool           // the path of the violation would differ if calls took time
 	Orphan       *schedule.Site // see process.Status; at an end
 	Largest      string         // what has the most different states
+}
+
+// Sampled tells what was only probed, besides the time: see filter.go.
+type Sampled struct {
+	Functions bool // what the functions of calls tell their callers
+	Turns     bool // which answers a loop has had in which turns
 }
 
 // JobError is an error that is the result of a job.

@@ -2,6 +2,7 @@ package value
 
 import (
 	"errors"
+	"fmt"
 	"net/url"
 	"reflect"
 	"testing"
@@ -93,5 +94,37 @@ func TestMakeMapsLeavesRowsAlone(t *testing.T) {
 func TestTextOfNilStringer(t *testing.T) {
 	if text := Text((*url.URL)(nil), false); text != "nil" {
 		t.Errorf("got %q", text)
+	}
+}
+
+func TestUndatedKey(t *testing.T) {
+	type row struct {
+		Status string
+		At     any
+	}
+	start := time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+	later := start.Add(25*time.Hour + time.Microsecond)
+	for name, form := range map[string]func(time.Time) any{
+		"time":         func(t time.Time) any { return t },
+		"seconds":      func(t time.Time) any { return t.Unix() },
+		"nanoseconds":  func(t time.Time) any { return uint64(t.UnixNano()) },
+		"float":        func(t time.Time) any { return float64(t.UnixMilli()) / 1000 },
+		"text":         func(t time.Time) any { return "at " + t.Format(time.RFC3339Nano) },
+		"number in it": func(t time.Time) any { return fmt.Appendf(nil, `{"at":%d}`, t.UnixMilli()) },
+	} {
+		if UndatedKey(row{"paid", form(start)}) != UndatedKey(row{"paid", form(later)}) {
+			t.Errorf("%s: the keys of two readings differ", name)
+		}
+		if UndatedKey(row{"paid", form(start)}) == UndatedKey(row{"failed", form(start)}) {
+			t.Errorf("%s: the status is lost", name)
+		}
+		for _, other := range []time.Time{time.Unix(0, 0).UTC(), start.AddDate(25, 0, 0)} {
+			if UndatedKey(form(start)) == UndatedKey(form(other)) {
+				t.Errorf("%s: %v counts as a reading", name, other)
+			}
+		}
+	}
+	if UndatedKey(time.Second) == UndatedKey(time.Duration(start.Unix())) || UndatedKey([]byte(nil)) == UndatedKey([]byte{}) {
+		t.Error("values without readings have the same key")
 	}
 }
