@@ -109,31 +109,32 @@ const rejected = "no response is rejected"
 
 // A pool takes back a connection after a timeout, and the next job reads the reply to the one before.
 func TestConnReplyIsOffByOne(t *testing.T) {
-	type pool struct{ idle []lineClient }
-	twins(t, rejected, func(fixed bool) service.Test[*pool] {
+	type pool chan lineClient
+	twins(t, rejected, func(fixed bool) service.Test[pool] {
 		kv := newLineServer(lineData{Values: map[string]string{"ann": "ann", "bob": "bob"}})
-		ask := func(name string) service.Job[*pool] {
-			return service.Job[*pool]{Name: name, NoRetry: true, Do: func(_ context.Context, p *pool) error {
-				if len(p.idle) == 0 {
-					p.idle = append(p.idle, kv.dial())
+		ask := func(name string) service.Job[pool] {
+			return service.Job[pool]{Name: name, NoRetry: true, Do: func(_ context.Context, idle pool) error {
+				var c lineClient
+				select {
+				case c = <-idle:
+				default:
+					c = kv.dial()
 				}
-				c := p.idle[0]
-				p.idle = p.idle[1:]
 				reply, err := c.do("get " + name)
 				if err != nil && fixed {
 					c.Close()
 					return err
 				}
-				p.idle = append(p.idle, c)
+				idle <- c
 				if err == nil && reply != name {
 					return service.Reject("it gets the data of %s", reply)
 				}
 				return err
 			}}
 		}
-		return service.Test[*pool]{
-			New: func(testing.TB) *pool { return new(pool) }, OneProcess: true,
-			Fakes: fakes{kv}, Faults: oneTimeout, Jobs: []service.Job[*pool]{ask("ann"), ask("bob")},
+		return service.Test[pool]{
+			New: func(testing.TB) pool { return make(pool, 2) }, OneProcess: true,
+			Fakes: fakes{kv}, Faults: oneTimeout, Jobs: []service.Job[pool]{ask("ann"), ask("bob")},
 		}
 	})
 }
