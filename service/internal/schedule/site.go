@@ -137,7 +137,7 @@ var operations = map[string]struct {
 	"Gosched":   {point, "runtime.Gosched"},
 	"Err":       {point, "Context.Err"},
 	"cancel":    {point, "the cancel of a context"},
-	"woken":     {point, "the return of sync.WaitGroup.Wait"},
+	"Woken":     {point, "the return of sync.WaitGroup.Wait"},
 
 	"select": {readyCase, "a select"},
 	"range":  {order, "a range over a map"},
