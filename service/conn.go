@@ -27,7 +27,7 @@ import (
 // failed call as a socket reports it, or any other error as it is. The requests that are left in the buffer never
 // arrive, and neither do they after a crash; the verdict says so. To let them arrive, send them as one Command that continues.
 //
-// closed is called once, when the client has closed the connection and serve has returned. It can be nil.
+// closed is called once, when the connection is closed or broken, and serve has returned. It can be nil.
 func NewConn(serve func(ctx context.Context, in, out *bytes.Buffer) error, closed func()) net.Conn {
 	c := &conn{serve: serve, closed: closed}
 	c.changed.L = &c.mu
@@ -213,7 +213,7 @@ func (c *conn) Close() error {
 // finishClose calls closed after the last request.
 func (c *conn) finishClose() {
 	closed := c.closed
-	if closed == nil || !c.isClosed || c.isServing {
+	if closed == nil || !c.isClosed && c.broken == nil || c.isServing {
 		return
 	}
 	c.closed = nil

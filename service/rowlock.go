@@ -68,6 +68,7 @@ func (tx *Tx[D]) connect(ctx context.Context) error {
 	if f.base.Crash == nil { // no data has had sessions so far, so earlier crashes have missed nothing
 		f.OnCrash(func(*D, string) {})
 	}
+	f.KeepSessions() // only a failed call or a crash ends a transaction, and the verdict must say so
 	f.base.mu.Unlock()
 
 	caller := f.Caller(ctx)

@@ -100,6 +100,9 @@ type Session struct {
 // of its own, which no fault can prevent. Commands of the session that are still on their way arrive before it, or never.
 // end is like the function of a Command. If it changes nothing, no step of another session may alter that.
 //
+// While a session holds something and has no open command, the server can end it, at the cost of one of Faults.Timeouts.
+// Its later commands then fail as with a reset connection. See Fake.KeepSessions.
+//
 // A search cannot exchange processes that have sessions, so it has more states.
 func NewSession[D any](ctx context.Context, f *Fake[D], end func(data *D, session string, now Clock) error) *Session {
 	s := &Session{}
@@ -125,6 +128,13 @@ func (s *Session) Name() string { return s.name }
 
 // Close ends the session, without waiting. None of its commands may be open, or be sent later.
 func (s *Session) Close() { s.close() }
+
+// KeepSessions declares that the server never ends the session of a live client, as it can after an idle timeout or a
+// failover. So a lock of a session lasts until its client has had an error. The verdict says so. KeepSessions returns the fake.
+func (f *Fake[D]) KeepSessions() *Fake[D] {
+	f.base.KeepsSessions = true
+	return f
+}
 
 // OnTime registers a function that changes the data as time passes, such as one that deletes expired keys. It runs whenever
 // the clock has advanced, and is like the function of a Command. OnTime returns the fake.

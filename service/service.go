@@ -89,7 +89,7 @@ type Job[S any] struct {
 // at once. It may have taken effect, take effect later, or never.
 type Faults struct {
 	Crashes  int // a process can crash at any point
-	Timeouts int // failed calls, stalls, lost acknowledgements of jobs, and steps of fakes (see Fake.Tick)
+	Timeouts int // failed calls, stalls, lost acknowledgements of jobs, lost sessions, and steps of fakes (see Fake.Tick)
 	Cancels  int // the caller of a running job cancels its context
 }
 

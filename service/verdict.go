@@ -7,6 +7,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
 )
@@ -125,6 +126,7 @@ func timeNote(t *search.Test, r *search.Result) string {
 }
 
 func unexplored(t *search.Test, r *search.Result) []string {
+	keepsSessions := slices.ContainsFunc(t.Host.Fakes, func(f *fake.Fake) bool { return f.KeepsSessions })
 	list := append(uncontrolled(t, r), "package-level variables that differ between processes or after a crash")
 	for _, c := range []struct {
 		applies bool
@@ -142,7 +144,7 @@ func unexplored(t *search.Test, r *search.Result) []string {
 		{r.Met&rules.LoopParked != 0, fmt.Sprintf("most turns of a loop after its first %d idle or %d busy ones (%d while a job runs)", rules.IdleTurns, rules.BusyTurns, rules.PatientTurns)},
 		{r.Met&rules.LoopWithoutFaults != 0, "faults and late calls in later turns of a loop that changes nothing"},
 		{t.Host.HasQueue && t.Faults.Total() > 0, "a request that waits behind another on its connection, and arrives after a reset, a crash, or long after a close"},
-		{t.Host.HasSession, "a server that ends a session, and releases its locks, before the client notices"},
+		{keepsSessions, "a server that ends a session, and releases its locks, before the client notices"},
 		{r.Met&rules.StrayDropped != 0, "a command that arrives long after its connection was closed, except in a stall"},
 		{r.Met&rules.BackedOff != 0, fmt.Sprintf("immediate retries after more than %d conflicts", rules.QuickConflicts)},
 	} {

@@ -18,7 +18,7 @@ import (
 )
 
 // conn is the server's end of a connection. It lives in the client's process, and answers there what does not depend on the
-// data: the greeting, pings, BEGIN, and the preparation of statements. As calls, these would multiply the states.
+// data: the greeting, most pings, BEGIN, and the preparation of statements. As calls, these would multiply the states.
 type conn struct {
 	engine *engine
 	link   link
@@ -119,6 +119,9 @@ func (e *engine) settingsOf(parameters map[string]string) string {
 
 // execute returns the results of statements, up to the first error.
 func (c *conn) execute(ctx context.Context, statements []statement) ([]oracle.Result, error) {
+	if len(statements) == 0 && c.holds { // this is how the holder of a lock checks its connection
+		return nil, c.link.ping(ctx)
+	}
 	for i := range statements {
 		statements[i].SQL = c.renameSavepoint(statements[i].SQL)
 	}

@@ -10,7 +10,8 @@ import (
 // link takes the requests of one connection to the data.
 type link interface {
 	send(ctx context.Context, r request) (answer, error)
-	release() // the connection is closed
+	ping(ctx context.Context) error // fails if the server has ended the session
+	release()                       // the connection is closed or broken
 }
 
 // fakeLink makes each request a call of the fake.
@@ -34,16 +35,18 @@ func (l *fakeLink) send(ctx context.Context, r request) (answer, error) {
 	if errors.Is(err, service.ErrConflict) {
 		err = nil
 	}
-	if err != nil { // pgx can take a while to close the connection
-		l.release()
-	}
 	return a, err
+}
+
+func (l *fakeLink) ping(ctx context.Context) error {
+	do := func(*Data, service.Clock) (struct{}, error) { return struct{}{}, nil }
+	_, err := service.Command[Data, struct{}]{Name: "ping", Session: l.session, ReadOnly: true, Do: do}.Send(ctx, l.db.Fake)
+	return err
 }
 
 func (l *fakeLink) release() {
 	if l.session != nil {
 		l.session.Close()
-		l.session = nil
 	}
 }
 
@@ -62,5 +65,7 @@ func (l readLink) send(_ context.Context, r request) (answer, error) {
 		}
 	}
 }
+
+func (l readLink) ping(context.Context) error { return nil }
 
 func (l readLink) release() {}

@@ -36,6 +36,8 @@ type Fake struct {
 	Age     *Request                       // remote; runs when time has passed; or nil
 	Errors  []error                        // with which its calls can fail, besides ErrReset
 	Engines []string                       // names of types that are not memory of the service
+
+	KeepsSessions bool // it never ends the session of a live client
 }
 
 // Error returns an error with which calls can fail: ErrReset for 0, and then the Errors.

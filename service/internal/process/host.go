@@ -45,8 +45,8 @@ type Host struct {
 	Control *schedule.Control // nil except under caulk check
 	Starts  int               // the number of processes so far
 
-	// These are set when a request waits behind a call of its connection, and when a session starts. Read them only while no process runs.
-	HasQueue, HasSession bool
+	// HasQueue is set when a request waits behind a call of its connection. Read it only while no process runs.
+	HasQueue bool
 
 	// TicksPerHour is about how often timers fire while a process sleeps; 0 if that is rare. See CountTicks.
 	TicksPerHour float64

@@ -21,7 +21,6 @@ func (h *Host) OpenSession(ctx context.Context, end func(name string) *fake.Requ
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.habits.Identity = true
-	h.HasSession = true
 	p.sessions++
 	r := end(fmt.Sprint(Name(p.boot.Job, p.boot.Life), p.sessions))
 	c := p.catalog.call(Call{Operation: p.operation(r), Job: Background})

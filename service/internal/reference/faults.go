@@ -7,7 +7,7 @@ import (
 	"github.com/caulk-go/caulk/service/internal/fake"
 )
 
-// FaultKinds are the keys of Outcome.Faults.
+// FaultKinds are the keys of Outcome.Faults, except "lost session", which is rare.
 var FaultKinds = []string{"crash", "stall", "timeout", "error", "error of a fake", "lost acknowledgement", "tick", "cancel"}
 
 type fault struct {
@@ -48,6 +48,11 @@ func (x injector) faults(atRest bool) (all []fault) {
 			if c.isOfCell(0) {
 				all = append(all, fault{"error of a fake", timeouts, c.attempt.process, func() { x.reset(c, err) }})
 			}
+		}
+	}
+	for _, s := range x.sessions {
+		if s.canBeLost() {
+			all = append(all, fault{"lost session", timeouts, s.process, s.lose})
 		}
 	}
 	if x.Tick != nil && x.Tick(x.data.Cells[0].Value) != x.data.Cells[0].Value {

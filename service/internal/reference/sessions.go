@@ -18,6 +18,7 @@ type session struct {
 	process *process
 	end     Request
 	closed  bool // its end is on its way
+	lost    bool // the server has ended it
 }
 
 // Connect implements Fakes.
@@ -40,6 +41,21 @@ func (x client) Connect(ctx context.Context, cell int, end func(c *Cell, session
 func (s *session) Name() string { return s.name }
 
 func (s *session) Close() { s.x.report(s.process, func() { s.closed = true }) }
+
+// canBeLost reports whether the server can end the session although its client lives.
+func (s *session) canBeLost() bool {
+	x := s.x
+	isBusy := slices.ContainsFunc(x.calls, func(c *call) bool { return c.Session == s })
+	return !s.closed && s.process.ctx.Err() == nil && !isBusy && s.end.changes(x.data)
+}
+
+func (s *session) lose() {
+	s.closed = true
+	s.lost = true
+}
+
+// isLost reports whether the server has ended the session of a request.
+func (r Request) isLost() bool { return r.Session != nil && r.Session.(*session).lost }
 
 // disconnects returns the ends of sessions, which are steps.
 func (x *execution) disconnects() (steps []func()) {

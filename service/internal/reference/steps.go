@@ -119,6 +119,8 @@ func (x *execution) steps() (steps []func()) {
 		switch {
 		case c.served:
 			steps = append(steps, func() { x.answer(c) })
+		case c.isLost():
+			steps = append(steps, func() { x.fail(c, fake.ErrReset) })
 		case c.ctx.Err() != nil:
 			steps = append(steps, func() { x.fail(c, c.ctx.Err()) })
 		case !c.mustWait(x.data):
@@ -154,7 +156,7 @@ func (x *execution) answer(c *call) {
 
 // fail makes a call return an error, before or after its effect.
 func (x *execution) fail(c *call, err error) {
-	if !c.served && (!c.waited || c.Command != nil) {
+	if !c.served && (!c.waited || c.Command != nil) && !c.isLost() {
 		x.strays = append(x.strays, c)
 	}
 	c.value = 0

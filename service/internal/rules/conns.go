@@ -18,7 +18,7 @@ func (x conns) lateEffects(moves []Move, atRest bool) []Move {
 	for i := range x.s.Processes {
 		p := &x.s.Processes[i]
 		for k, c := range p.Calls {
-			if c.Late && p.Mark(c.Call).Answer == nil && x.admitsLateCalls(atRest) && !x.mustWait(p, c.Call) {
+			if c.Late && p.Mark(c.Call).Answer == nil && !p.HasLost(c.Call) && x.admitsLateCalls(atRest) && !x.mustWait(p, c.Call) {
 				moves = append(moves, Move{Kind: Effect, Process: i, Call: k})
 			}
 		}
@@ -28,5 +28,6 @@ func (x conns) lateEffects(moves []Move, atRest bool) []Move {
 
 // HasConnMoves reports whether the connections of a process can have moves that need not happen, and that change data.
 func (r *Rules) HasConnMoves(s *State, i int) bool {
-	return slices.ContainsFunc(s.Processes[i].Calls, func(c process.Open) bool { return c.Late })
+	hasLate := slices.ContainsFunc(s.Processes[i].Calls, func(c process.Open) bool { return c.Late })
+	return hasLate || r.Left(s).Timeouts > 0 && conns{execution{r, s}}.lostSessions(nil, i) != nil
 }

@@ -49,6 +49,9 @@ func (x faults) list(moves []Move, atRest bool) []Move {
 		if left.Timeouts > 0 && p.Mutex != process.NoMutex {
 			x.Met |= MutexStoppedClock
 		}
+		if left.Timeouts > 0 {
+			moves = conns(x).lostSessions(moves, i)
+		}
 	}
 	for j, spec := range x.Jobs {
 		if left.Timeouts > 0 && x.hasReturned(j) && !spec.NoRetry {
@@ -116,6 +119,8 @@ func (x faults) apply(m Move) bool {
 		x.s.setData(m.Fake, x.Ticks(x.s, m.Fake)[m.Choice].Outcome)
 	case Stall:
 		return x.stall(m.Choice)
+	case Disconnect:
+		conns(x).loseSession(m.Process, m.Call)
 	case Cancel:
 		x.input(m.Process, process.Input{Kind: process.Cancel, Job: x.Jobs[m.Job].Local})
 	}
@@ -173,7 +178,7 @@ func (x faults) crash(i int) {
 	for _, c := range p.Calls {
 		x.abandon(i, c.Call)
 	}
-	x.endSessions(p.Node, nil)
+	x.endSessions(i, p.Node, nil)
 	for j, spec := range x.Jobs {
 		switch job := &x.s.Jobs[j]; {
 		case spec.Process != i || job.Phase != Running:

@@ -99,7 +99,7 @@ type Move struct {
 	Kind    Kind
 	Process int // -1 if it belongs to none
 	Job     int // of Begin, End, LoseAck and Cancel; of Wait, the job whose last try is next, or -1
-	Call    int // in the process; of Land, Stray.Number
+	Call    int // in the process; of Land, Stray.Number; of Disconnect, an index in Sessions
 	Fake    int // of Tick
 	Choice  int // of Tick, Stall and Error; of Run and Choose, as in process.Input
 }
@@ -112,7 +112,7 @@ const (
 	Begin  Kind = iota // an attempt at a job starts
 	Effect             // a call acts on its fake; it need not happen if the call is late
 	Answer             // its caller gets the result
-	GiveUp             // a call whose context has ended returns
+	GiveUp             // a call whose context or session has ended returns
 	End                // an attempt that has returned is acknowledged
 	Run                // a ready goroutine gets the turn
 	Choose             // a goroutine goes on or is preempted, or gets a case of a select, an order of a map or a random number
@@ -121,13 +121,14 @@ const (
 	Repeat // a job that is to be repeated begins before it is due
 	Land   // a stray takes effect
 
-	Crash   // a process loses its memory, and starts again
-	Timeout // a call fails at its deadline
-	Error   // a call fails at once
-	LoseAck // an attempt ends, and its job is repeated
-	Tick    // a fake takes a step of its own
-	Stall   // time passes, although steps are possible
-	Cancel  // the context of a running attempt ends
+	Crash      // a process loses its memory, and starts again
+	Timeout    // a call fails at its deadline
+	Error      // a call fails at once
+	LoseAck    // an attempt ends, and its job is repeated
+	Tick       // a fake takes a step of its own
+	Stall      // time passes, although steps are possible
+	Cancel     // the context of a running attempt ends
+	Disconnect // a server ends a session, and its client does not notice
 )
 
 // IsOfJob reports whether such a move has a Job.
@@ -204,7 +205,11 @@ func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
 	case Answer:
 		x.answer(m.Process, s.Call(m).Call)
 	case GiveUp:
-		x.fail(m.Process, process.Input{Kind: process.GiveUp, Call: s.Call(m).Call})
+		in := process.Input{Kind: process.GiveUp, Call: s.Call(m).Call}
+		if s.Processes[m.Process].HasLost(in.Call) {
+			in.Kind = process.Reset
+		}
+		x.fail(m.Process, in)
 	case End:
 		x.end(m.Job)
 	case Run:

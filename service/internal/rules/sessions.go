@@ -10,14 +10,22 @@ import (
 
 // When a session is closed, or its process crashes, the call that ends it becomes a stray. Unlike others, it arrives before
 // time passes. A connection keeps its order, so the earlier strays of the session arrive before it, or never.
+//
+// A server can also end the session of a live client, as a fault. The client learns this from its next command, which fails.
+// While a command is open, this fault is not needed: the command can fail instead, and that breaks its connection.
 
 // EndsSession reports whether a stray is the end of a session.
 func (s Stray) EndsSession() bool { return s.Call.Traits.Has(fake.EndsSession) }
 
-// endSessions sends the ends of the sessions that are open after a history, except those that stay.
-func (x execution) endSessions(n *history.Node, stay []*process.Call) {
+// endSessions sends the ends of the sessions that are open after a history of a process, except those that stay.
+func (x execution) endSessions(i int, n *history.Node, stay []*process.Call) {
+	p := &x.s.Processes[i]
 	for _, c := range n.Sessions {
 		if x.s.Failure != nil || slices.Contains(stay, c) {
+			continue
+		}
+		if p.HasLost(c) {
+			p.setMark(Mark{Call: c})
 			continue
 		}
 		end := Stray{n, c, x.s.Abandoned}
@@ -37,4 +45,31 @@ func (x execution) disconnects(moves []Move) []Move {
 		}
 	}
 	return moves
+}
+
+// lostSessions appends the faults in which a process loses a session that holds something, and has no open command.
+func (x conns) lostSessions(moves []Move, i int) []Move {
+	p := &x.s.Processes[i]
+	for k, end := range p.Sessions {
+		isBusy := slices.ContainsFunc(p.Calls, func(c process.Open) bool { return c.Session == end.Session })
+		if isBusy || p.HasLost(end) || x.Table.Host.Fakes[end.Fake].KeepsSessions {
+			continue
+		}
+		if x.Changes(Stray{Node: p.Node, Call: end}, x.s.Data[end.Fake], x.s.Now) {
+			moves = append(moves, Move{Kind: Disconnect, Process: i, Call: k})
+		}
+	}
+	return moves
+}
+
+func (x conns) loseSession(i, session int) {
+	p := &x.s.Processes[i]
+	end := p.Sessions[session]
+	p.setMark(Mark{Call: end, Arrived: true})
+	x.addStray(p.Node, end)
+}
+
+// HasLost reports whether the server has ended the session of a call.
+func (p *Process) HasLost(c *process.Call) bool {
+	return slices.ContainsFunc(p.Marks, func(m Mark) bool { return m.Call.Traits.Has(fake.EndsSession) && m.Call.Session == c.Session })
 }

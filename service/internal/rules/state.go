@@ -72,11 +72,11 @@ func (s *State) setData(index int, o history.Outcome) {
 type Process struct {
 	*history.Node
 	Life  int    // the number of its crashes
-	Marks []Mark // of those open calls that have one, by ID
+	Marks []Mark // of those calls that have one, by ID
 	Loops []Loop // during a rest
 }
 
-// Mark is what has happened to an open call.
+// Mark is what has happened to an open call. The end of an open session has a mark only if the session is lost: it has Arrived.
 type Mark struct {
 	Call    *process.Call
 	Answer  *fake.Answer // nil until its effect

@@ -22,7 +22,7 @@ func (x execution) steps(moves []Move) []Move {
 			switch mark := p.Mark(c.Call); {
 			case mark.Answer != nil:
 				moves = append(moves, Move{Kind: Answer, Process: i, Call: k})
-			case c.Expired && (!mark.Parked || c.Late):
+			case c.Expired && (!mark.Parked || c.Late), p.HasLost(c.Call):
 				moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
 			case c.Late: // see lateEffects
 			case !x.mustWait(p, c.Call):
@@ -107,7 +107,7 @@ func (x execution) fail(i int, how process.Input) {
 func (x execution) abandon(i int, c *process.Call) {
 	p := &x.s.Processes[i]
 	mark := p.Mark(c)
-	if mark.Answer == nil && (!mark.Arrived || c.IsRemote()) && !c.Traits.Has(fake.ReadOnly) && x.s.Failure == nil {
+	if mark.Answer == nil && (!mark.Arrived || c.IsRemote()) && !c.Traits.Has(fake.ReadOnly) && !p.HasLost(c) && x.s.Failure == nil {
 		x.addStray(p.Node, c)
 	}
 	p.setMark(Mark{Call: c})
@@ -178,7 +178,7 @@ func (x execution) setNode(i int, n *history.Node) {
 	x.s.Processes[i].Node = n
 	x.s.fail(n.Failure)
 	if before != nil {
-		x.endSessions(before, n.Sessions)
+		x.endSessions(i, before, n.Sessions)
 	}
 	for _, c := range n.Calls {
 		if c.Traits.Has(fake.Receives) && c.Job != process.Background && n.Failure == nil {

@@ -38,7 +38,7 @@ func Who(r *rules.Rules, s *rules.State, m rules.Move) string {
 		return r.Jobs[m.Job].Name
 	case m.Kind == rules.Run || m.Kind == rules.Choose:
 		return s.Thread(m).Name(caller(h, m.Process, s.Thread(m).Job))
-	case m.Kind == rules.Crash:
+	case m.Kind == rules.Crash || m.Kind == rules.Disconnect:
 		return ProcessName(h, m.Process)
 	case m.Kind == rules.Tick:
 		return h.Fakes[m.Fake].Name
@@ -74,6 +74,10 @@ func what(r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) strin
 		return "its caller cancels the context"
 	case rules.Crash:
 		return "crashes"
+	case rules.Disconnect:
+		return numbered(s.Processes[m.Process].Sessions[:m.Call+1], func(end *process.Call) string {
+			return "loses its connection to " + r.Table.Host.Fakes[end.Fake].Name + ", and does not notice"
+		})
 	case rules.Wait:
 		if m.Job >= 0 {
 			return "time passes, before the last try of " + r.Jobs[m.Job].Name
@@ -95,6 +99,9 @@ func what(r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) strin
 	case rules.Answer:
 		return call + " returns " + p.Mark(s.Call(m).Call).Answer.String()
 	case rules.GiveUp:
+		if p.HasLost(s.Call(m).Call) {
+			return call + ": its connection is gone"
+		}
 		return call + ": its context has ended"
 	case rules.Timeout:
 		return call + ": no answer comes in time"

@@ -3,6 +3,7 @@ package random
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/fake"
@@ -152,7 +153,7 @@ func (g *generator) session() statement {
 		s.body = append(s.body, c)
 	}
 	if g.timers && g.percent(30) {
-		s.body = append(s.body, g.sleep())
+		s.body = slices.Insert(s.body, 1, g.sleep()) // the session can be lost meanwhile
 	}
 	return s
 }

@@ -1,0 +1,40 @@
+package pgdb_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/caulk-go/caulk/service"
+	"github.com/caulk-go/caulk/service/pgdb"
+)
+
+// The server ends the session that holds an advisory lock. Another connection then gets the lock, and a ping reveals the loss.
+func TestLostSession(t *testing.T) {
+	for pings, want := range map[bool]string{false: "db, and does not notice", true: ""} {
+		db := pgdb.New("db", schema)
+		hold := func(ctx context.Context, p pool) error {
+			holder, err := p.Acquire(ctx)
+			if err != nil {
+				return err
+			}
+			defer holder.Release()
+			if _, err := holder.Exec(ctx, "SELECT pg_advisory_lock(1)"); err != nil {
+				return err
+			}
+			var isFree bool
+			err = p.QueryRow(ctx, "SELECT pg_try_advisory_xact_lock(1)").Scan(&isFree)
+			if pings && err == nil {
+				err = holder.Ping(ctx)
+			}
+			if isFree && err == nil {
+				return service.Reject("the lock is free")
+			}
+			return err
+		}
+		r, story := service.Explore(t, service.Test[pool]{
+			New: db.Pool, Fakes: []service.AnyFake{db}, Jobs: []job{once(job{Name: "hold", Do: hold})}, Faults: &service.Faults{Timeouts: 1},
+		})
+		t.Log(story)
+		expect(t, r, story, want)
+	}
+}
