@@ -156,3 +156,36 @@ func TestVerdictNamesTheLimitsOfConnections(t *testing.T) {
 		}
 	}
 }
+
+// The client has timed out and returned, so nothing stops the clock but the late request.
+func TestLateRequestArrivesBetweenRungs(t *testing.T) {
+	l := newLedger()
+	test := l.test(service.Faults{Timeouts: 1}, func(ctx context.Context) error {
+		began := time.Now()
+		conn := service.NewConn(func(ctx context.Context, in, out *bytes.Buffer) error {
+			in.Reset()
+			_, err := service.Command[ledger, bool]{Name: "add", Args: []any{began}, Do: func(d *ledger, now service.Clock) (bool, error) {
+				if age := now(time.Minute).Sub(began); age > time.Hour/2 && age < 2*time.Hour {
+					d.Commits++
+				}
+				return true, nil
+			}}.Send(ctx, l.Fake)
+			out.WriteString("ok")
+			return err
+		}, nil)
+		conn.SetReadDeadline(began.Add(time.Second))
+		io.WriteString(conn, "add\n")
+		_, err := conn.Read(make([]byte, 2))
+		if errors.Is(err, os.ErrDeadlineExceeded) && time.Since(began) < time.Minute { // not after a long stall
+			service.Respond(ctx, "timed out")
+		}
+		return nil
+	}, model.Always("in time", func(v model.View) error {
+		if service.ResultOf(v, "job").Response == nil {
+			return nil
+		}
+		return l.commitsAre(0)(v)
+	}))
+	test.Jobs[0].NoRetry = true
+	wantViolation(t, test, "1 commits")
+}

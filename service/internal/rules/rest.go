@@ -59,10 +59,13 @@ func (x rest) wait(lastTry int) {
 	}
 }
 
-// strayCanLand reports whether a stray would change something now. Without a clock, it could do the same
-// before the rest.
+// strayCanLand reports whether a late call can take effect now, or a stray would change something. Without a
+// clock, it could do the same before the rest.
 func (x rest) strayCanLand() bool {
-	return x.Clock != NoClock && slices.ContainsFunc(x.s.Strays, func(stray Stray) bool {
+	if x.Clock == NoClock {
+		return false
+	}
+	return conns(x).lateEffects(nil, true) != nil || slices.ContainsFunc(x.s.Strays, func(stray Stray) bool {
 		return x.Changes(stray, x.s.Data[stray.Call.Fake], x.s.Now)
 	})
 }
