@@ -68,6 +68,11 @@ var edits = []edit{
 	{"context/context.go", `return c, func\(.*\) \{`, 4, `${0} caulk.CaulkPoint("cancel", nil);`},
 	{"time/sleep.go", header(`\(t \*Timer\)`, `Stop|Reset`), 2, point(`nil`)},
 
+	// Wait panics if its group is reused between its wake-up and its return. Like a wait, this switch needs no turn. In a
+	// bubble, Add leaves a flag in the state, so a task that has already ended is noticed, too. Add(0) is no reuse.
+	{"sync/waitgroup.go", `if isReset \{`, 1, `caulk.CaulkWait("Woken", true); if isReset || wg.state.Load() != 0 {`},
+	{"sync/waitgroup.go", `bubbled := false`, 1, `if delta == 0 && wg.state.Load() == 0 { return }; ${0}`},
+
 	// Choices.
 	{"runtime/select.go", `pollorder = pollorder\[:norder\]`, 1, `${0}; caulkSelect(scases, pollorder, nsends)`},
 	{"internal/runtime/maps/table.go", `it\.clearSeq = m\.clearSeq`, 1, `${0}; it.caulkOrder()`},
