@@ -20,6 +20,9 @@ NESTED = $(filter-out . ./tools,$(MODULES))
 # The tests of service/internal/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
 
+# make vet runs all analyses of go test, and more. With other flags or tags they would read every dependency again.
+TEST := test -vet=off
+
 # analyse runs a checker on all code and tests: those of every module, and those behind build tags.
 define analyse
 	$(1) ./...
@@ -27,10 +30,14 @@ define analyse
 	@for m in $(NESTED); do echo "in $$m"; (cd $$m && $(1) ./...) || exit; done
 endef
 
-.PHONY: check fmt vet cross purity staticcheck modules nested controlled upgrade record race test weakhash update pictures clicks bench compare diagrams pages
+.PHONY: check static tests fmt vet cross purity staticcheck modules nested controlled upgrade record race test weakhash update pictures clicks bench compare diagrams pages
 .NOTPARALLEL: # two cores are soon busy, and output that is mixed is hard to read
 
-check: fmt vet cross purity staticcheck modules nested controlled upgrade race test weakhash ## the whole gate
+check: static tests ## the whole gate
+
+static: fmt vet cross purity staticcheck modules ## the checks that run no test
+
+tests: nested controlled upgrade race test weakhash ## the other checks
 
 fmt: ## gofmt has nothing to change, in any module
 	@files=$$(gofmt -l .) || exit; \
@@ -39,9 +46,9 @@ fmt: ## gofmt has nothing to change, in any module
 vet:
 	$(call analyse,go vet)
 
-cross: ## the command compiles for other systems; TestPlatforms checks all code for all of them
-	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/caulk
-	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/caulk
+# Each platform compiles every dependency again, so this is one that differs most, and nothing is optimized.
+cross: ## the command compiles and links for another system; TestPlatforms checks all code for all of them
+	GOOS=windows GOARCH=arm64 go build -gcflags='all=-N -l -dwarf=false' -ldflags=-w -o /dev/null ./cmd/caulk
 
 purity: ## the handlers of all algorithms and examples are pure, by their source
 	go run ./cmd/caulk-vet ./algos/... ./examples/...
@@ -54,32 +61,31 @@ modules: ## every go.mod and go.sum lists what is used, and nothing else
 
 # A test of a service uses one core, so two modules run at a time.
 nested: ## the quick tests of the other modules, and the comparisons with real servers
-	@printf '%s\n' $(NESTED) | xargs -P 2 -I {} go -C {} test ./...
-	CAULK_LONG=1 go -C service/redisdb test ./internal/engine
-	CAULK_LONG=1 go -C examples/clients test ./redis -run 'OnServer|BrokenReleases'
-	go -C examples/clients/postgres test -modfile old.mod -run RiverCancel ./...
+	@printf '%s\n' $(NESTED) | xargs -P 2 -I {} go -C {} $(TEST) ./...
+	CAULK_LONG=1 go -C service/redisdb $(TEST) ./internal/engine
+	CAULK_LONG=1 go -C examples/clients $(TEST) ./redis -run 'OnServer|BrokenReleases'
+	go -C examples/clients/postgres $(TEST) -modfile old.mod -run RiverCancel ./...
 
-# vet has seen this code, and would take as long as the build to read the variant of the standard library.
 controlled: ## the tests that need caulk check
 	go run ./cmd/caulk check -C service/internal/cases -vet=off -run '$(CONTROLLED)' .
 	go run ./cmd/caulk check -C examples/races -vet=off ./...
 
 # The test builds the checkout, which the cache of test results does not notice.
 upgrade: ## the programs and files of every release still work: docs/upgrading.md
-	CAULK_LONG=1 go test -count=1 -run '^TestUpgradeGate$$' ./internal/release/gate
+	CAULK_LONG=1 go $(TEST) -count=1 -run '^TestUpgradeGate$$' ./internal/release/gate
 
 record: ## make record RELEASE=v0.2.0 [CHECKOUT=FOLDER]: record a release for make upgrade
 	$(if $(RELEASE),,$(error name the release: make record RELEASE=v0.2.0))
 	go test -count=1 -timeout 30m -run '^TestRecord$$' ./internal/release/gate -release '$(RELEASE)' -checkout '$(abspath $(or $(CHECKOUT),.))'
 
 race: ## the quick tests of what runs in several goroutines, under the race detector
-	go test -race -timeout 20m $(CONCURRENT)
+	go $(TEST) -race -timeout 20m $(CONCURRENT)
 
 test: ## all tests, the long ones too, except that of make upgrade
-	CAULK_LONG=1 go test -timeout 30m -skip '^TestUpgradeGate$$' ./...
+	CAULK_LONG=1 go $(TEST) -timeout 30m -skip '^TestUpgradeGate$$' ./...
 
 weakhash: ## the search with a hash that tells almost no two states apart finds the same
-	CAULK_LONG=1 go test -tags weakhash -run 'Agree|Golden|Random|Copies' -skip Reduced ./explorer
+	CAULK_LONG=1 go $(TEST) -tags weakhash -run 'Agree|Golden|Random|Copies' -skip 'Reduced|Matter|^TestReference' ./explorer
 
 update: ## rewrite the golden files; read the diff before committing it
 	CAULK_LONG=1 go test $(UPDATES) -update

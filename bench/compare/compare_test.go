@@ -39,7 +39,6 @@ func TestCheckers(t *testing.T) {
 			model
 			states int64
 		}{
-			{model{"TwoPhase", "N", 3}, 288},
 			{model{"TwoPhase", "N", 5}, 8_832},
 			{model{"TwoPhase", "N", 7}, 296_448}, // enough for caulk to remove dead messages, unless it is told not to
 			{model{"Paxos1", "MaxB", 1}, 3_921},

@@ -70,7 +70,8 @@ func TestInstall(t *testing.T) {
 		"GOPROXY="+strings.Join([]string{proxy(t, m), "file://" + filepath.ToSlash(download), goEnv(t, "GOPROXY")}, ","),
 		"GOMODCACHE="+filepath.Join(home, "mod"), "GOBIN="+filepath.Join(home, "bin"),
 		"GONOSUMDB="+m.Path, "GOWORK=off",
-		"GOFLAGS=-modcacherw -trimpath", // use the build cache for any folder
+		// -trimpath lets the build cache serve any folder. No other build shares it, so it is not optimized.
+		`GOFLAGS=-modcacherw -trimpath "-gcflags=all=-N -l -dwarf=false" -ldflags=-w`,
 	)
 	user := filepath.Join(home, "user")
 	if err := os.CopyFS(user, os.DirFS("testdata/user")); err != nil {

@@ -141,10 +141,10 @@ var forbidden = []struct {
 	inTests bool // the rule applies only to tests
 	instead string
 }{
-	{regexp.MustCompile(`(?m)^func init\(\)`), false, "an init function runs for every importer: let them call it"},
+	{regexp.MustCompile(`\nfunc init\(\)`), false, "an init function runs for every importer: let them call it"},
 	{regexp.MustCompile(`// .*\b(TOD[O]|FIXM[E]|XX[X])\b`), false, "do it, or file an issue"},
-	{regexp.MustCompile(`\btime\.Slee[p]\(`), true, "a test does not sleep: wait for what it waits for, by a channel or testing/synctest"},
-	{regexp.MustCompile(`\btesting\.Shor[t]\(`), true, "the long tests are those that ask internal/longtest"},
+	{regexp.MustCompile(`time\.Slee[p]\(`), true, "a test does not sleep: wait for what it waits for, by a channel or testing/synctest"},
+	{regexp.MustCompile(`testing\.Shor[t]\(`), true, "the long tests are those that ask internal/longtest"},
 }
 
 // TestFiles checks the text of every file, and the length of its functions.
