@@ -25,7 +25,7 @@ func TestBodies(t *testing.T) {
 			for _, body := range sys.Bodies {
 				kinds = append(kinds, model.MessageKind(body))
 			}
-			r, err := explorer.Explore(context.Background(), sys, explorer.Options{Cover: true, KeepGoing: true, MaxStates: longtest.Scale[int64](50, 5000)})
+			r, err := explorer.Explore(context.Background(), sys, explorer.Options{Cover: true, KeepGoing: true, MaxStates: longtest.Scale[int64](20, 5000)})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -25,7 +25,8 @@ func faultRows() []row {
 		{algo: "zab-epochfirst", want: violated("committed transactions stay", 11)},
 		{algo: "zab-epochfirst", setting: restarts(0), want: holds(24_192)},
 		{algo: "zab", setting: powerFailures(1), want: holds(231_657), long: true},
-		{algo: "zab-nosync", want: violated("committed transactions stay", 11)},
+		{algo: "zab-nosync", want: violated("committed transactions stay", 11), long: true},
+		{algo: "zab-nosync", setting: both(powerFailures(0), restarts(0)), want: holds(26_062)},
 		{algo: "zab-nosync", setting: powerFailures(0), want: holds(97_843), long: true},
 	}
 }

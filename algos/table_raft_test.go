@@ -18,8 +18,8 @@ func raftRows() []row {
 		{algo: "raft", params: map[string]int{"terms": 4, "rivals": 1}, want: holds(3_689_407), long: true},
 
 		// Figure 8.
-		{algo: "raft-oldterm", want: violated("leader completeness", 18)},
-		{algo: "raft-oldterm", options: explorer.Options{Properties: []string{"committed entries stay"}}, want: violated("committed entries stay", 19)},
+		{algo: "raft-oldterm", want: violated("leader completeness", 18), long: true},
+		{algo: "raft-oldterm", options: explorer.Options{Properties: []string{"committed entries stay"}}, want: violated("committed entries stay", 19), long: true},
 		{algo: "raft-oldterm", params: map[string]int{"terms": 3}, want: holds(11_754)},
 		{algo: "raft", params: map[string]int{"terms": 4, "rivals": 1, "entries": 1}, want: holds(134_201), long: true},
 

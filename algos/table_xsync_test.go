@@ -7,6 +7,7 @@ func xsyncRows() []row {
 	neverCrashes := func(s *model.System) { s.Budgets = map[model.Budget]int{model.Restarts: 0} }
 	return []row{
 		{algo: "xsync", want: holds(34_432)},
+		{algo: "xsync", setting: neverCrashes, want: holds(975)},
 		{algo: "xsync-early", want: violated(seen, 6)},
 		{algo: "xsync-early", setting: neverCrashes, want: holds(1_342)},
 		{algo: "xsync-read", want: violated(seen, 7)},

@@ -99,6 +99,7 @@ func counted(t *testing.T) (goroutines, files int) {
 // A store works under faults at fixed times, and leaves nothing behind. TestSoak tests all
 // algorithms under all faults.
 func TestAStoreUnderFaults(t *testing.T) {
+	longtest.RequireOrRace(t)
 	goroutines, files := counted(t)
 	for range 10 {
 		r := run(t, cluster.Options{

@@ -16,7 +16,7 @@ import (
 // the number of workers.
 func TestEngineAgreesWithTheReference(t *testing.T) {
 	for i, s := range settings(t) {
-		if !longtest.Enabled() && i%12 > 0 {
+		if !longtest.Enabled() && i%23 > 0 {
 			continue
 		}
 		t.Run(settingName(s), func(t *testing.T) {
@@ -37,7 +37,10 @@ func TestEngineAgreesOnEveryAlgorithm(t *testing.T) {
 	}
 	var whole atomic.Int64
 	t.Run("algo", func(t *testing.T) { // ends when all have
-		for _, a := range algos.All() {
+		for i, a := range algos.All() {
+			if !longtest.Enabled() && i%3 > 0 {
+				continue
+			}
 			t.Run(a.Name, func(t *testing.T) {
 				t.Parallel()
 				s := made(t, a.Name, model.Config{})

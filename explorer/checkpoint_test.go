@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"testing"
 	"time"
 
@@ -70,6 +71,9 @@ func cutAt(t *testing.T, sys model.System, o explorer.Options, states int64, fil
 func TestResumedSearchReportsTheSame(t *testing.T) {
 	for name, c := range resumable(t) {
 		t.Run(name, func(t *testing.T) {
+			if slices.Contains([]string{"a large bag", "growth", "wide"}, name) {
+				longtest.Require(t)
+			}
 			o := c.o
 			o.Workers = 1
 			whole := explore(t, c.sys, o)
@@ -162,20 +166,21 @@ func (h hookedHopper) Receive(s hops, m model.Message[token]) (hops, []model.Mes
 func TestResumeAfterAnInterrupt(t *testing.T) {
 	for name, sys := range hooked(func() {}) {
 		t.Run(name, func(t *testing.T) {
+			if name == "peers" {
+				longtest.Require(t)
+			}
 			o := explorer.Options{Graph: explorer.LabelGraph, KeepGoing: true}
 			whole := explore(t, sys, o)
 			want := render(t, whole)
 			file := filepath.Join(t.TempDir(), "search")
-			resumed, step := 0, 1
+			resumed, percent := 0, 12
 			if !longtest.Enabled() {
-				step = 10
+				percent = 150
 			}
-			for after := 1; interruptAt(t, name, after, o, file); after += step + after/8 {
+			for after := 1; interruptAt(t, name, after, o, file); after += 1 + after*percent/100 {
 				o := o
 				o.Resume = file
-				if resumed++; !longtest.Enabled() && resumed%4 != 0 {
-					continue
-				}
+				resumed++
 				if diff := cmp.Diff(want, render(t, explore(t, sys, o))); diff != "" {
 					t.Fatalf("interrupted at call %d (-whole +resumed):\n%s", after, diff)
 				}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/google/go-cmp/cmp"
 )
@@ -17,6 +18,7 @@ import (
 // Releases have written the files. Those called again-* have the first layout of v1, or lack power failures
 // between two writes.
 func TestCheckpointsOfReleases(t *testing.T) {
+	longtest.Require(t)
 	files, _ := filepath.Glob("testdata/checkpoints/*.checkpoint")
 	if len(files) == 0 {
 		t.Fatal("there are no checkpoints")

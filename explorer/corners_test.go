@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -128,6 +129,7 @@ func TestCodeThatFailsBeyondTheBudgetElsewhere(t *testing.T) {
 
 // Walks come to what lies beyond many moves without a choice, again and again.
 func TestRandomWalksGoDeep(t *testing.T) {
+	longtest.Require(t)
 	const chain, leaf = 250, 1 << 20
 	turn := func(bit int) func(int) (int, []model.Message[ticket], bool) {
 		return func(s int) (int, []model.Message[ticket], bool) {

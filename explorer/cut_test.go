@@ -47,6 +47,7 @@ func TestWitnessInALevelThatIsCut(t *testing.T) {
 
 // More states than memory may hold are refused before they are read.
 func TestResumeWithTooLittleMemory(t *testing.T) {
+	longtest.Require(t)
 	sys := made(t, "twophase", model.Config{Params: map[string]int{"managers": 5}})
 	file := filepath.Join(t.TempDir(), "search")
 	kept := cutAt(t, sys, explorer.Options{}, 8000, file)

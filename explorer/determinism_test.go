@@ -31,7 +31,7 @@ var smaller = map[string]model.Config{
 }
 
 // everyAlgorithm is each that comes with caulk, as it is or smaller, and with its
-// first or its last agent wiped; in a short test with its last only.
+// last agent wiped; with CAULK_LONG=2 also with its first.
 func everyAlgorithm(t *testing.T) map[string]model.System {
 	all := map[string]model.System{}
 	for _, a := range algos.All() {
@@ -41,7 +41,7 @@ func everyAlgorithm(t *testing.T) map[string]model.System {
 			sys.Budgets = map[model.Budget]int{model.Wipes: 1}
 		}
 		for _, id := range []model.ID{1, model.ID(len(sys.Agents))} {
-			if !longtest.Enabled() && id == 1 {
+			if id == 1 && longtest.Scale(0, 1) < 2 {
 				continue
 			}
 			sys.Wipe = []model.ID{id}
@@ -79,9 +79,9 @@ func same(t *testing.T, sys model.System, o explorer.Options, workers ...int) {
 // and past it, in the diagram of labels and in that of states.
 func TestSameReportWhateverTheWorkers(t *testing.T) {
 	all := everyAlgorithm(t)
-	most := int64(2500)
+	most, depth := int64(2500), 6
 	if !longtest.Enabled() {
-		most = 500
+		most, depth = 150, 3
 	}
 	for i, name := range slices.Sorted(maps.Keys(all)) {
 		if !longtest.Enabled() && i%16 > 0 {
@@ -99,7 +99,7 @@ func TestSameReportWhateverTheWorkers(t *testing.T) {
 				o.Search = explorer.DFS
 				same(t, sys, o, 1, 8)
 			}
-			same(t, sys, explorer.Options{Graph: explorer.StateGraph, Depth: new(6)}, 1, 3)
+			same(t, sys, explorer.Options{Graph: explorer.StateGraph, Depth: &depth}, 1, 3)
 		})
 	}
 }

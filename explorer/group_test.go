@@ -191,7 +191,7 @@ func TestGroupOfRandomSystems(t *testing.T) {
 // report of one that does.
 func TestGroupReduces(t *testing.T) {
 	reduced := 0
-	for seed := range longtest.Scale[uint64](30, 200) {
+	for seed := range longtest.Scale[uint64](15, 200) {
 		sys := draw(seed)
 		addFeatures(seed, &sys)
 		sys.Properties = slices.DeleteFunc(sys.Properties, func(p model.Property) bool { return p.Kind.Liveness() })
@@ -273,6 +273,7 @@ func TestGroupOfAlgorithms(t *testing.T) {
 // A group that loses a member returns the error, and continues from the last checkpoint, also with another
 // number of members, or alone.
 func TestGroupResumes(t *testing.T) {
+	longtest.RequireOrRace(t)
 	sys := made(t, "paxosregister", model.Config{Params: map[string]int{"clients": 2}})
 	want := render(t, explore(t, sys, explorer.Options{}))
 	for fail := 40; fail < min(longtest.Scale(100, 400), 400); fail += 60 {

@@ -40,7 +40,7 @@ func peers(pairs, n int) model.System {
 func TestGrowthOfMessagesAndStates(t *testing.T) {
 	sizes := []int{1, 2, 10, 33, 60, 300, 1000}
 	if !longtest.Enabled() {
-		sizes = sizes[:6]
+		sizes = sizes[:5]
 	}
 	for _, n := range sizes {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
@@ -65,7 +65,7 @@ func TestGrowthWhileThereAreManyStates(t *testing.T) {
 func TestGrowthOfStatesAlone(t *testing.T) {
 	n := 3000
 	if !longtest.Enabled() {
-		n = 600
+		n = 300
 	}
 	wantSize(t, counters(1, n), size{States: int64(n) + 1, Transitions: int64(n), Depth: n, Terminal: 1})
 	wantSize(t, counters(2, 100), size{States: 101 * 101, Transitions: 2 * 100 * 101, Depth: 200, Terminal: 1})
@@ -95,7 +95,11 @@ func relay(agents int) model.System {
 }
 
 func TestManyAgents(t *testing.T) {
-	for _, agents := range []int{1, 2, 33, 64, 70} {
+	sizes := []int{1, 2, 33, 64, 70}
+	if !longtest.Enabled() {
+		sizes = sizes[:3]
+	}
+	for _, agents := range sizes {
 		n := int64(agents)
 		wantSize(t, relay(agents), size{States: n + 1, Transitions: n, Depth: agents, Terminal: 1})
 	}

@@ -16,12 +16,12 @@ import (
 
 // The same as TestRandomSystems, for systems with partitions, countdowns, or timers that expire last.
 func TestRandomEnvironments(t *testing.T) {
-	compareMany(t, longtest.Scale[uint64](10, 150), compareInEnvironment)
+	compareMany(t, longtest.Scale[uint64](5, 150), compareInEnvironment)
 }
 
 // Many more of these systems, each with one search breadth first.
 func TestRandomEnvironmentsBreadthFirst(t *testing.T) {
-	compareMany(t, longtest.Scale[uint64](40, 1000), func(t *testing.T, seed uint64) (whole bool) {
+	compareMany(t, longtest.Scale[uint64](20, 1000), func(t *testing.T, seed uint64) (whole bool) {
 		sys, depth := drawInEnvironment(1<<32+seed), never
 		o := explorer.Options{KeepGoing: true, Graph: explorer.LabelGraph, MaxStates: 50, Workers: 1}
 		r := explore(t, sys, o)
@@ -40,7 +40,7 @@ func TestRandomEnvironmentsBreadthFirst(t *testing.T) {
 
 // A search that is cut and resumed gives the same report.
 func TestRandomEnvironmentsAreResumed(t *testing.T) {
-	for seed := range longtest.Scale[uint64](10, 100) {
+	for seed := range longtest.Scale[uint64](5, 100) {
 		sys := drawInEnvironment(seed)
 		o := explorer.Options{KeepGoing: true, Depth: new(4), Workers: 1}
 		whole := explore(t, sys, o)

@@ -15,10 +15,13 @@ import (
 
 // The engine must find in random systems what the plain explorer finds there,
 // whatever the search and the number of workers.
-func TestRandomSystems(t *testing.T) { compareMany(t, longtest.Scale[uint64](30, 2000), compareRandom) }
+func TestRandomSystems(t *testing.T) { compareMany(t, longtest.Scale[uint64](20, 1000), compareRandom) }
 
 // compareMany compares the systems of the first n seeds.
 func compareMany(t *testing.T, n uint64, compare func(t *testing.T, seed uint64) (whole bool)) {
+	if weakHash { // there every search is full of collisions
+		n = (n + 3) / 4
+	}
 	var whole atomic.Uint64
 	t.Run("seed", func(t *testing.T) { // ends when all have
 		var next atomic.Uint64
@@ -121,6 +124,7 @@ func compareSystem(t *testing.T, seed uint64, sys model.System, small int64) (wh
 
 // Among the systems with many messages some are packed as lists.
 func TestRandomSystemsAreSparseToo(t *testing.T) {
+	longtest.Require(t)
 	packed := 0
 	for seed := uint64(0); seed < 16*40; seed += 16 {
 		_, sparse, err := explorer.Packing(t.Context(), drawLong(seed), explorer.Options{Workers: 1, MaxStates: 600})

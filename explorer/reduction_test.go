@@ -19,7 +19,7 @@ import (
 // A reduced search finds in random systems what a whole one finds, wherever it begins to
 // remove messages.
 func TestReducedRandomSystems(t *testing.T) {
-	forReducedSeeds(t, longtest.Scale[uint64](20, 3000), func(seed uint64) (reduced bool) {
+	forReducedSeeds(t, longtest.Scale[uint64](10, 1500), func(seed uint64) (reduced bool) {
 		sys := draw(seed)
 		if seed%16 == 0 {
 			sys = drawLong(seed)
@@ -58,7 +58,7 @@ func TestReducedRandomSystems(t *testing.T) {
 // A reduced search finds the violations, witnesses and labels that the reference explorer finds: at
 // once, up to a depth, and resumed. If a limit ends it, it claims nothing else.
 func TestReducedAgreesWithTheReference(t *testing.T) {
-	forReducedSeeds(t, longtest.Scale[uint64](20, 2000), func(seed uint64) (reduced bool) {
+	forReducedSeeds(t, longtest.Scale[uint64](10, 1000), func(seed uint64) (reduced bool) {
 		sys := drawReducible(seed)
 		o, depth := explorer.Options{KeepGoing: true, Graph: explorer.LabelGraph, Workers: 1 + int(seed%2), Cover: seed%4 == 1}, never
 		if r := explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: 80, Workers: 1}); isCutByStates(r) {

@@ -66,6 +66,7 @@ func TestSparseAgreesWithTheReference(t *testing.T) {
 		name string
 		sys  model.System
 	}{
+		{"few hops", hoppers(4, 1, 30, model.Bag)},
 		{"one token", hoppers(4, 1, 40, model.Bag)},
 		{"two tokens", hoppers(3, 2, 26, model.Bag)},
 		{"a wipe", func() model.System {
@@ -76,8 +77,11 @@ func TestSparseAgreesWithTheReference(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			if !longtest.Enabled() && c.name != "one token" {
-				t.Skip("takes long under the race detector")
+			if c.name != "few hops" {
+				longtest.Require(t)
+			}
+			if _, sparse, err := explorer.Packing(t.Context(), c.sys, explorer.Options{}); err != nil || !sparse && c.sys.Network == model.Bag {
+				t.Errorf("the layout is not sparse: %v", err)
 			}
 			want := reference(c.sys)
 			for _, workers := range []int{1, 3} {

@@ -142,6 +142,7 @@ func TestProcessEnds(t *testing.T) {
 // Processes also find each other through an existing NATS server. Searches with different secrets do not affect
 // each other, and all processes end with the search, also one that was not needed.
 func TestExistingServer(t *testing.T) {
+	longtest.RequireOrRace(t)
 	url := group.StartServer(t)
 	sys := example(t)
 	want, err := explorer.Explore(t.Context(), sys, explorer.Options{})
@@ -248,6 +249,7 @@ func TestInterruptedWait(t *testing.T) {
 
 // Processes on one machine share its memory, and the report shows the limit that the user has set.
 func TestMemoryOfOneMachine(t *testing.T) {
+	longtest.RequireOrRace(t)
 	const limit = 1_000_000
 	r, err := explore(t, 2, "", example(t), explorer.Options{MaxMemory: limit})
 	if err != nil {

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/caulk-go/caulk/internal/longtest"
 )
 
 // StartServer starts a NATS server for a test, and returns its URL.
@@ -32,6 +34,7 @@ func startServer(t *testing.T, o *server.Options, log server.Logger) *server.Ser
 // NATS can lose messages while a connection breaks. No exchange waits for them for ever: a lost
 // acknowledgement does not matter, and lost data ends the search.
 func TestLostMessages(t *testing.T) {
+	longtest.RequireOrRace(t)
 	url := StartServer(t)
 	for _, c := range []struct {
 		name string

@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos/twophase"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -30,6 +31,7 @@ func begun(t *testing.T) (sys model.System, file string, states int64) {
 
 // The time limit and an interrupt end the wait for a lost process, with the report of the checkpoint.
 func TestWaitForLostProcessEnds(t *testing.T) {
+	longtest.RequireOrRace(t)
 	url := StartServer(t)
 	sys, file, states := begun(t)
 	for bound, limit := range map[string]time.Duration{"time": 200 * time.Millisecond, "interrupted": 0} {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -143,6 +144,7 @@ func TestAFlood(t *testing.T) {
 
 // A peer that does not read delays no others, and its queue is limited.
 func TestASlowReader(t *testing.T) {
+	longtest.RequireOrRace(t)
 	never, got := make(chan struct{}), make(chan struct{})
 	slow := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-never }))
 	quick := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { got <- struct{}{} }))

@@ -228,6 +228,7 @@ func TestAStoreOfThreeNodes(t *testing.T) {
 
 // No acknowledged write is lost if nodes are killed repeatedly, and the traces are valid.
 func TestNothingAcknowledgedIsLost(t *testing.T) {
+	longtest.RequireOrRace(t)
 	c := start(t, system(t, "mark7"), func(r *runner.Config) {
 		r.Faults = runner.Faults{Drop: 0.02, Duplicate: 0.02, DelayMax: 2 * time.Millisecond, Seed: 7}
 		r.System.Budgets = map[model.Budget]int{model.Duplicates: 1 << 30}
@@ -260,6 +261,7 @@ func TestNothingAcknowledgedIsLost(t *testing.T) {
 }
 
 func TestBadRequests(t *testing.T) {
+	longtest.RequireOrRace(t)
 	c := start(t, system(t, "mark5"), nil)
 	if status, answer := c.ask(2, "POST", "/propose", map[string]any{"value": "y"}); status != 200 {
 		t.Errorf("a proposal is answered by %d %v", status, answer)

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 )
@@ -89,6 +90,7 @@ func (p page) Show(ctx context.Context, user string, t Titles) error {
 }
 
 func TestMixedUpAnswers(t *testing.T) {
+	longtest.Require(t)
 	compare(t, "bob sees the chats of ann", func(mended bool) service.Test[Sidebar] {
 		redis, page := redis{service.NewFake("redis", []Titles{})}, page{service.NewFake("page", map[string]Titles{})}
 		return service.Test[Sidebar]{

@@ -27,6 +27,14 @@ func Require(t testing.TB) {
 	}
 }
 
+// RequireOrRace is Require for a test of concurrent code: it also runs under the race detector.
+func RequireOrRace(t testing.TB) {
+	t.Helper()
+	if !raceDetector {
+		Require(t)
+	}
+}
+
 // Scale returns the number of random inputs, or the duration, of a test: quick in a quick run, and
 // long times the value of the variable in a long run.
 func Scale[N ~int | ~int64 | ~uint64](quick, long N) N {
