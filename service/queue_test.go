@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 )
@@ -38,6 +39,7 @@ func (c consumer) next(ctx context.Context, handle func(message string) error) e
 //
 //tidy:long a table, message by message
 func TestWorker(t *testing.T) {
+	longtest.Require(t)
 	errRefused := errors.New("409 conflict")
 	for _, c := range []struct {
 		name       string

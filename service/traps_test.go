@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -49,9 +50,13 @@ type trap struct {
 	wants      string // a part of the violation or error; empty: all properties hold
 	wantsStory string
 	unwanted   string // the story must not contain it
+	long       bool   // it is left out of a quick run
 }
 
 func (c trap) run(t *testing.T) {
+	if c.long {
+		longtest.Require(t)
+	}
 	global, globalOnce = 0, sync.Once{}
 	rows, mail := NewTable("rows", map[string]int{"a": 1, "b": 2}), NewExternal[string]("mail")
 	test := Test[*desk]{
@@ -98,6 +103,7 @@ func (c trap) run(t *testing.T) {
 //
 //tidy:long a table, trap by trap
 func TestTraps(t *testing.T) {
+	longtest.Require(t)
 	send := func(ctx context.Context, d *desk, key, text string) error {
 		_, err := d.mail.Request(ctx, "Send", key, text)
 		return err

@@ -20,7 +20,7 @@ func TestMutexStopsClock(t *testing.T) {
 	}
 	for _, c := range []trap{{
 		name: "a deadline is skipped",
-		do:   lockedCall, shared: true, faults: Faults{Timeouts: 1},
+		do:   lockedCall, shared: true, faults: Faults{Timeouts: 1}, long: true,
 		wantsStory: "context that expires while a goroutine waits for a mutex",
 	}, {
 		name: "no deadline is skipped if nobody waits",
