@@ -25,16 +25,15 @@ const DefaultLimit = 10 * time.Second
 // the handler can still be running.
 type Caller struct {
 	values
-	sys    *model.System
-	limit  time.Duration
-	watch  *Watch          // set during Watched
-	calls  int             // number of calls of twice
-	last   decoded         // of a flat type
-	buffer []model.Outcome // for flat types, whose outcomes are encoded before the next call
-	idle   *request        // of the last call that has returned
-	spare  [][]Outcome     // see Recycle
-	bytes  []byte          // of the local states that were encoded last
-	ends   []int           // of each of them
+	sys     *model.System
+	limit   time.Duration
+	watch   *Watch          // set during Watched
+	calls   int             // number of calls of twice
+	last    decoded         // of a flat type
+	buffer  []model.Outcome // for flat types, whose outcomes are encoded before the next call
+	idle    *request        // of the last call that has returned
+	spare   [][]Outcome     // see Recycle
+	encoder encoder
 }
 
 // decoded is a local state and its value.
@@ -79,6 +78,7 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 		caller.exact = append(caller.exact, codec.Exact())
 	}
 	caller.flatBody = c.Body.Flat()
+	caller.encoder = encoder{values: &caller.values, sys: sys}
 	return caller, nil
 }
 
@@ -115,7 +115,7 @@ func (c *Caller) Begin(start int, id model.ID) (Outcome, error) {
 	if sys.Snapshot != nil {
 		at.What = "the snapshot"
 		var o [1]Outcome
-		err := c.encodeAll(o[:], &at, []model.Outcome{model.Resumed(&sys, id)})
+		err := c.encoder.encodeAll(o[:], &at, []model.Outcome{model.Resumed(&sys, id)})
 		return o[0], err
 	}
 	fresh, err := c.callTwice(at, at.itself, func() ([]model.Outcome, func() error) {
@@ -140,52 +140,6 @@ func (c *Caller) Begin(start int, id model.ID) (Outcome, error) {
 		return Outcome{}, err
 	}
 	return Outcome{Next: started[0].Next, Sent: append(o.Sent, started[0].Sent...), Timing: o.Timing.Then(started[0].Timing)}, nil
-}
-
-// encodeAll encodes outcomes immediately, so that later changes of the values have no effect. Most next states
-// are known already, and are dropped at once, so all share one allocation.
-func (c *Caller) encodeAll(outcomes []Outcome, site *Site, values []model.Outcome) error {
-	c.bytes, c.ends = c.bytes[:0], c.ends[:0]
-	for i := range values {
-		if err := c.encode(&outcomes[i], site, &values[i]); err != nil {
-			return err
-		}
-		c.ends = append(c.ends, len(c.bytes))
-	}
-	all, start := string(c.bytes), 0
-	for i, end := range c.ends {
-		outcomes[i].Next = all[start:end]
-		start = end
-	}
-	return nil
-}
-
-// encode encodes an outcome, but appends its next state to c.bytes.
-func (c *Caller) encode(o *Outcome, site *Site, v *model.Outcome) error {
-	next, err := c.appendLocal(c.bytes, site.Agent, v.Next)
-	if err != nil {
-		return &ValueError{*site, fmt.Errorf("the next state: %w", err)}
-	}
-	c.bytes = next
-	o.Move, o.Spends, o.Fair, o.Timing = v.Move, v.Spends, v.Fair, v.Timing
-	o.Sent, o.Value = nil, nil
-	if c.exact[site.Agent-1] != nil {
-		o.Value = v.Next.State
-	}
-	for _, m := range v.Sent {
-		if m.To < 1 {
-			return &ValueError{*site, fmt.Errorf("it sends %s to %d: set To to the receiver's ID", canonical.Format(m.Body), m.To)}
-		}
-		if err := c.sys.Has(m.To); err != nil {
-			return &ValueError{*site, fmt.Errorf("it sends %s to %d: %w", canonical.Format(m.Body), m.To, err)}
-		}
-		body, err := c.body.Append(nil, m.Body)
-		if err != nil {
-			return &ValueError{*site, fmt.Errorf("a message to %d: %w", m.To, err)}
-		}
-		o.Sent = append(o.Sent, Envelope{c.sys.DistinctSender(m), m.To, string(body)})
-	}
-	return nil
 }
 
 // unchanged returns an error if a handler has changed its arguments.

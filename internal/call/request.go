@@ -225,7 +225,7 @@ func (c *Caller) callOnce(w *Watch, site Site, where func() Site, f func() ([]mo
 		a.outcomes, c.spare = c.spare[n-1], c.spare[:n-1]
 	}
 	a.outcomes = slices.Grow(a.outcomes, len(values))[:len(values)]
-	if err := c.encodeAll(a.outcomes, &site, values); err != nil {
+	if err := c.encoder.encodeAll(a.outcomes, &site, values); err != nil {
 		return answer{}, err
 	}
 	if checks && check != nil {
