@@ -34,10 +34,12 @@ func TestRandomServices(t *testing.T) {
 	checkShares(t, services, counts, least)
 }
 
-// The automata of these services have a cycle, which a plan must give up before it fills the memory.
-func TestAutomatonWithCycle(t *testing.T) {
+func TestRareServices(t *testing.T) {
 	longtest.Require(t)
-	for _, seed := range []uint64{40628, 42735} {
+	for _, seed := range []uint64{
+		40628, 42735, // the automaton has a cycle, which a plan must give up before it fills the memory
+		300454, // what a function has assigned is merged wrongly, but only at one time
+	} {
 		if err := compareWithReference(t, random.Small(seed), map[string]int{}); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
 		}

@@ -17,9 +17,11 @@ import (
 // A sample has every shape (shape.go) with every input that can follow it, and so every combination of answers.
 // Besides, it varies one input at a time:
 //
-//   - without a clock, each data that a function has seen is followed to every later call;
-//   - with one, each input of each shape has every age that it can have, by rungs, and several values; and each
-//     delay between two inputs is followed to every later one. If that is too much, this is done for each outline.
+//   - each data that a function has seen is followed to every later call;
+//   - with a clock, each input of each shape has every age that it can have, by rungs, and several values; and each
+//     delay between two inputs is followed to every later one.
+//
+// If that is too much with a clock, only the second is done, and only for each outline.
 //
 // A difference that a sample finds keeps the histories apart, so the search is exact there.
 
@@ -65,7 +67,7 @@ func (n numbering) of(step shapeStep) int {
 
 type effectAt struct {
 	effect *history.Node
-	at     visit // without a shape
+	at     visit // without a shape and an outline
 }
 
 // coverage is what has been planned for an input of an outline.
@@ -124,12 +126,7 @@ func (f *filter) enter(e *history.Node, v *visit) (further extent, matters bool)
 	}
 	isNew := !f.visited[at]
 	f.visited[at] = true
-	covers := false
-	if f.samples() && hasClock {
-		covers = f.coverTimes(v.outline, e.Now)
-	} else if f.samples() {
-		covers = f.coverEffects(*v)
-	}
+	covers := f.cover(*v, e.Now)
 	switch {
 	case isNew:
 		return allEdges, matters || covers
@@ -205,9 +202,21 @@ func (f *filter) age(d time.Duration) uint64 {
 	return 2 << min(rung+multiples, 62)
 }
 
+// cover records what the current path varies, and reports whether any of it is new.
+func (f *filter) cover(v visit, now time.Duration) (isNew bool) {
+	if f.thoroughness == byShapes {
+		isNew = f.coverEffects(v)
+	}
+	if f.samples() && f.rules.Clock != rules.NoClock {
+		isNew = f.coverTimes(v.outline, now) || isNew
+	}
+	return isNew
+}
+
 // coverEffects records the effects of the current path, and reports whether any is new for its class.
 func (f *filter) coverEffects(at visit) (isNew bool) {
 	at.shape = 0
+	at.outline = 0
 	for _, e := range f.inputs {
 		if e.Input.Kind == process.Effect && !f.followed[effectAt{e.Node, at}] {
 			f.followed[effectAt{e.Node, at}] = true
