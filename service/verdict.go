@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
 )
@@ -74,6 +75,9 @@ func violationNotes(r *search.Result) []string {
 	if r.Met&rules.RungCut != 0 {
 		lines = append(lines, "note: a loop starts a goroutine for each call, so only the time of a few dozen of its turns has passed")
 	}
+	if r.Report.Violation.Property == process.Handled {
+		lines = append(lines, "note: a worker has a turn only while a message is visible; one that acts on an empty queue must loop in Do")
+	}
 	if r.InstantCalls {
 		lines = append(lines, "note: calls take no time, so the clock can read the same before and after one")
 	}
@@ -137,12 +141,17 @@ func unexplored(t *search.Test, r *search.Result) []string {
 		{len(r.Ladder) < len(t.Ladder), "longer delays, also before the end, because a ticker fires too often (let it tick every 10 s or less often)"},
 		{r.Clock == rules.NoClock && t.Host.TicksPerHour > 0, "most probes with delays above a minute, because a ticker makes them slow"},
 		{r.Sampled.Turns, "some combinations of the answers that a loop gets in its turns (Test.ReadsClock tries all)"},
+		{r.Sampled.Delays, "some combinations of answers with delays (Test.ReadsClock tries all)"},
 		{r.Sampled.Functions, "some combinations of what the functions of calls assign to their callers' variables (Test.ReadsClock tries all)"},
 		{r.Met&rules.MutexStoppedClock != 0, "a timer or context that expires while a goroutine waits for a mutex"},
 		{r.Met&rules.DelayCut != 0, fmt.Sprintf("stalls and timeouts in which the service wakes up more than %d times", rules.MaxWakeUps)},
 		{r.Met&rules.RungCut != 0, "timers and repeats that come later than a few dozen turns of a loop that starts a goroutine for each call"},
 		{r.Met&rules.LoopParked != 0, fmt.Sprintf("most turns of a loop after its first %d idle or %d busy ones (%d while a job runs)", rules.IdleTurns, rules.BusyTurns, rules.PatientTurns)},
-		{r.Met&rules.LoopWithoutFaults != 0, "faults and late calls in later turns of a loop that changes nothing"},
+		{r.Met&rules.LoopWithoutFaults != 0, "faults and late calls after the first turns of a loop, until data changes or a job begins or ends"},
+		{r.Met&rules.Slept != 0 && t.Faults.Timeouts > 0 && (len(t.Jobs) > 1 || r.Concurrent), "one slow call that outlasts several sleeps of others, which each need a timeout"},
+		{r.Met&rules.HadLastTry != 0, "repeats of a job that has failed without a fault of its own, other than one last try when all else is over"},
+		{r.Met&rules.WaiterDropped != 0, "a call that has waited at its fake, and takes effect after its caller has given up"},
+		{r.Met&rules.BackgroundReceived != 0, "whether the goroutines of New handle every message (check that with an AtEnd property)"},
 		{t.Host.HasQueue && t.Faults.Total() > 0, "a request that waits behind another on its connection, and arrives after a reset, a crash, or long after a close"},
 		{keepsSessions, "a server that ends a session, and releases its locks, before the client notices"},
 		{r.Met&rules.StrayDropped != 0, "a command that arrives long after its connection was closed, except in a stall"},

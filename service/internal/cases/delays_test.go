@@ -65,3 +65,47 @@ func TestStrayBetweenRungs(t *testing.T) {
 		Properties: always("in time", func(v model.View) bool { return writes.In(v) == 0 }),
 	})
 }
+
+// The idempotency key contains the hour. A second worker is idle, and takes the message as soon as it returns.
+func TestMessageReturnsMuchLater(t *testing.T) {
+	twins(t, "once", func(fixed bool) plain {
+		q := service.NewQueue("q", "m1")
+		bank := service.NewExternal[int]("bank")
+		worker := job("worker", func(ctx context.Context) error {
+			m, err := q.Receive(ctx)
+			if err != nil {
+				return err
+			}
+			key := m.Body
+			if !fixed {
+				key += time.Now().Format("2006-01-02T15")
+			}
+			if _, err := bank.Request(ctx, "Pay", key, 1); err != nil {
+				return err
+			}
+			return q.Delete(ctx, m.Number)
+		})
+		worker.Times = 2
+		return plain{Fakes: fakes{q, bank}, Jobs: jobs{worker}, Faults: &service.Faults{Crashes: 1}, Properties: once(bank)}
+	})
+}
+
+// A read that fails lets a blocked payout through. By then, an unrelated poller has been idle for many turns.
+func TestFaultBesideIdlePoller(t *testing.T) {
+	config := service.NewTable("config", map[string]int{"version": 1})
+	blocked := service.NewTable("blocked", map[string]bool{"ann": true})
+	bank := service.NewExternal[string]("bank")
+	payout := func(ctx context.Context) error {
+		time.Sleep(5 * time.Minute)
+		isBlocked, _ := blocked.Get(ctx, "ann")
+		if isBlocked {
+			return nil
+		}
+		_, err := bank.Request(ctx, "Pay", "k", "ann")
+		return err
+	}
+	expect(t, "never", plain{
+		New:   background(10*time.Second, func(ctx context.Context) { config.Get(ctx, "version") }),
+		Fakes: fakes{config, blocked, bank}, Jobs: jobs{request("payout", payout)}, Faults: &service.Faults{Timeouts: 1}, Properties: never(bank),
+	})
+}

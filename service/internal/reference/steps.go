@@ -28,6 +28,7 @@ type execution struct {
 	sessions  []*session // until their ends
 	rest      rest
 	returns   int  // of hidden messages, since the queue has shrunk
+	postponed int  // rungs after which they have not returned for the first time
 	freeTicks bool // the test allows timeouts
 	violated  string
 	abandoned bool // the last move has turned out to be impossible
@@ -144,6 +145,7 @@ func (x *execution) effect(c *call) {
 	c.served = !errors.Is(c.err, fake.ErrContinue)
 	if x.data.Queue.len() < before {
 		x.returns = 0
+		x.postponed = 0
 	}
 }
 

@@ -54,7 +54,8 @@ func (r *rest) noteCall() { r.called = r.called || r.passing }
 // resting contains the rules for rests.
 type resting struct{ *execution }
 
-// wait lets time pass until a step or a repeat is possible, until a rung after which a stray has an effect, or until the end.
+// wait lets time pass until a step or a repeat is possible, until a rung after which a stray has an effect or messages stay hidden,
+// or until the end.
 func (x resting) wait() {
 	for x.violated == "" {
 		rung, awaited := x.nextRung()
@@ -65,9 +66,15 @@ func (x resting) wait() {
 			}
 			return
 		}
+		isFirstReturn := x.messagesWait() && x.returns == 0 && x.postponed == rung && rung < top
 		x.passRung(rung)
+		postpones := false
 		if x.now() >= x.rest.until {
 			x.rest.until = 0
+			if isFirstReturn && x.choose(2) == 1 {
+				postpones = true
+				x.postponed++
+			}
 			if awaited {
 				x.climb(rung)
 			} else {
@@ -75,7 +82,7 @@ func (x resting) wait() {
 			}
 		}
 		lands := x.rest.until == 0 && slices.ContainsFunc(x.strays, func(c *call) bool { return c.changes(x.data) })
-		if lands || len(x.steps())+len(x.repeats()) > 0 {
+		if postpones || lands || len(x.steps())+len(x.repeats()) > 0 {
 			return
 		}
 	}
@@ -121,7 +128,7 @@ func (x resting) nextRung() (rung int, awaited bool) {
 		}
 	}
 	if x.messagesWait() {
-		rungs = append(rungs, min(x.returns, beyond))
+		rungs = append(rungs, min(x.returns+x.postponed, beyond))
 	}
 	if rungs == nil {
 		return x.rest.calm, false
@@ -151,10 +158,11 @@ func (x resting) climb(rung int) {
 	if last != nil {
 		last[x.choose(len(last))].phase = due
 	}
-	if !x.messagesWait() || min(x.returns, beyond) != rung {
+	if !x.messagesWait() || min(x.returns+x.postponed, beyond) != rung {
 		return
 	}
 	x.returns++
+	x.postponed = 0
 	x.rest = rest{}
 	x.data.Queue.show(x.data.Queue.Hidden)
 	if x.returns > len(ladder) && x.freeTicks && x.Tick != nil {

@@ -82,7 +82,7 @@ func (x execution) end(j int) {
 	case before.Owed == AnyRetry:
 		job.repeat()
 	case before.Owed == LastTry:
-		x.Met |= FailureWithoutFault
+		x.Met |= FailureWithoutFault | HadLastTry
 		*job = Job{Phase: Last, Rung: uint8(len(x.Ladder))}
 	default:
 		x.Met |= FailureWithoutFault

@@ -56,6 +56,7 @@ func (x rest) turnLimits() (idle, busy int) {
 // The rung then ends early.
 func (x rest) countTurns(before []Process) (overrun bool) {
 	idle, busy := x.turnLimits()
+	anyNew := false // a call is one of the first of its kind, so it needs its faults
 	for i := range x.s.Processes {
 		p := &x.s.Processes[i]
 		for _, c := range p.Calls {
@@ -64,9 +65,11 @@ func (x rest) countTurns(before []Process) (overrun bool) {
 				continue
 			}
 			l := p.countTurn(c.Call)
-			if l.Idle > min(idle, BusyTurns) {
-				x.s.Rest.Idle = true
+			if c.Job != process.Background {
+				x.Met |= Slept
 			}
+			anyNew = anyNew || l.Turns <= min(idle, BusyTurns)
+			x.s.Rest.Idle = !anyNew && (x.s.Rest.Idle || l.Idle > min(idle, BusyTurns))
 			if l.Idle <= idle && l.Turns <= busy {
 				continue
 			}

@@ -33,11 +33,30 @@ func (x rest) waits(moves []Move) []Move {
 	if len(moves) == before {
 		moves = append(moves, Move{Kind: Wait, Process: -1, Job: -1})
 	}
+	if x.canPostpone() {
+		moves = append(moves, Move{Kind: Wait, Process: -1, Job: -1, Choice: Postpone})
+	}
 	return moves
 }
 
+// Postpone is the Choice of a Wait that leaves messages hidden for one more rung, if it gets to the end of theirs.
+const Postpone = 1
+
+// canPostpone reports whether the next rung is one after which messages can return for the first time, but need
+// not. Without a clock, that matters only for their order with a job that cannot begin earlier.
+func (x rest) canPostpone() bool {
+	if x.s.Returns > 0 || x.queueRung()+1 >= len(x.Ladder) || len(x.returningQueues()) == 0 {
+		return false
+	}
+	if x.Clock == NoClock && !slices.ContainsFunc(x.s.Jobs, func(j Job) bool { return j.Phase == Late }) {
+		return false
+	}
+	rung, _ := x.lowestRung()
+	return rung == x.queueRung()
+}
+
 // wait lets time pass, rung by rung, until something can happen or the test is over.
-func (x rest) wait(lastTry int) {
+func (x rest) wait(m Move) {
 	for x.s.Failure == nil {
 		x.checkMutexes()
 		rung, anyWaits := x.lowestRung()
@@ -52,8 +71,12 @@ func (x rest) wait(lastTry int) {
 		if !complete || x.s.Failure != nil {
 			return
 		}
-		x.climb(rung, anyWaits, lastTry)
-		if x.s.Failure != nil || len(x.repeats(x.steps(nil))) > 0 || x.strayCanLand() {
+		postpones := m.Choice == Postpone
+		if postpones {
+			x.s.Postponed++
+		}
+		x.climb(rung, anyWaits, m.Job)
+		if postpones || x.s.Failure != nil || len(x.repeats(x.steps(nil))) > 0 || x.strayCanLand() {
 			return
 		}
 	}
@@ -112,7 +135,7 @@ func (x rest) lowestRung() (rung int, anyWaits bool) {
 	return slices.Min(rungs), true
 }
 
-func (x rest) queueRung() int { return min(x.s.Returns, len(x.Ladder)) }
+func (x rest) queueRung() int { return min(x.s.Returns+x.s.Postponed, len(x.Ladder)) }
 
 // returningQueues returns the queues whose hidden messages nobody is handling: none of its workers
 // runs, or a whole ladder has passed.
@@ -164,6 +187,7 @@ func (x rest) climb(rung int, anyWaits bool, lastTry int) {
 func (x rest) returnMessages(queues []int) {
 	fakes := x.Table.Host.Fakes
 	x.s.Returns++
+	x.s.Postponed = 0
 	if x.s.Returns > max(maxReturns, len(x.Ladder)+2) {
 		x.messageStays(queues[0])
 		return

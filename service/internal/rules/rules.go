@@ -92,6 +92,10 @@ const (
 	BackedOff                             // a job has had to wait after many conflicts
 	StrayDropped                          // by the end of its session
 	DelayCut                              // a stall or a timeout has had too many wake-ups
+	HadLastTry                            // a job has waited for its last try
+	Slept                                 // a job has woken up in a rest
+	WaiterDropped                         // a write has lost its caller after it has waited at its fake
+	BackgroundReceived                    // a goroutine of New has called Receive
 )
 
 // Move is a step, a fault, or the passing of time. Its numbers are indexes in the state before it.
@@ -101,7 +105,7 @@ type Move struct {
 	Job     int // of Begin, End, LoseAck and Cancel; of Wait, the job whose last try is next, or -1
 	Call    int // in the process; of Land, Stray.Number; of Disconnect, an index in Sessions
 	Fake    int // of Tick
-	Choice  int // of Tick, Stall and Error; of Run and Choose, as in process.Input
+	Choice  int // of Tick, Stall, Error and Wait; of Run and Choose, as in process.Input
 }
 
 // Kind is the kind of a move.
@@ -217,7 +221,7 @@ func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
 	case Choose:
 		threads{x}.choose(m)
 	case Wait:
-		rest{x}.wait(m.Job)
+		rest{x}.wait(m)
 	case Land:
 		x.land(s.Stray(m))
 	default:

@@ -22,6 +22,7 @@ type State struct {
 	Preempted int // the number of preemptions
 	Rest      Rest
 	Returns   int              // how often hidden messages have returned since a queue has shrunk
+	Postponed int              // for how many rungs their first return has been put off
 	Failure   *process.Failure // or nil; there are no moves after it
 }
 
@@ -63,6 +64,7 @@ func (s *State) setData(index int, o history.Outcome) {
 	s.Data[index] = o.Data
 	if o.Data.Visible+o.Data.Hidden < before.Visible+before.Hidden {
 		s.Returns = 0
+		s.Postponed = 0
 	}
 	s.Rest.Idle = false
 	s.updateLoops(func(l *Loop) { l.Idle = 0 })

@@ -107,8 +107,12 @@ func (x execution) fail(i int, how process.Input) {
 func (x execution) abandon(i int, c *process.Call) {
 	p := &x.s.Processes[i]
 	mark := p.Mark(c)
-	if mark.Answer == nil && (!mark.Arrived || c.IsRemote()) && !c.Traits.Has(fake.ReadOnly) && !p.HasLost(c) && x.s.Failure == nil {
+	switch {
+	case mark.Answer != nil || c.Traits.Has(fake.ReadOnly) || p.HasLost(c) || x.s.Failure != nil:
+	case !mark.Arrived || c.IsRemote():
 		x.addStray(p.Node, c)
+	default:
+		x.Met |= WaiterDropped
 	}
 	p.setMark(Mark{Call: c})
 }
@@ -181,7 +185,11 @@ func (x execution) setNode(i int, n *history.Node) {
 		x.endSessions(i, before, n.Sessions)
 	}
 	for _, c := range n.Calls {
-		if c.Traits.Has(fake.Receives) && c.Job != process.Background && n.Failure == nil {
+		switch {
+		case !c.Traits.Has(fake.Receives) || n.Failure != nil:
+		case c.Job == process.Background:
+			x.Met |= BackgroundReceived
+		default:
 			job := &x.s.Jobs[x.JobOf(i, c.Call)]
 			job.Queues |= 1 << c.Fake
 			job.Received = job.Phase == Running

@@ -56,6 +56,7 @@ func (c *classes) plan(f *feasibility, poll func() error) []planned {
 		c.sampled = Sampled{
 			Functions: t != allPaths && slices.ContainsFunc(p.plan, func(p planned) bool { return p.edge.Input.Kind == process.Effect }),
 			Turns:     p.filter.folds,
+			Delays:    t == byOutlines,
 		}
 		return p.plan
 	}

@@ -73,6 +73,7 @@ type Result struct {
 type Sampled struct {
 	Functions bool // what the functions of calls tell their callers
 	Turns     bool // which answers a loop has had in which turns
+	Delays    bool // which delays come with which answers
 }
 
 // JobError is an error that is the result of a job.

@@ -82,6 +82,9 @@ func what(r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) strin
 		if m.Job >= 0 {
 			return "time passes, before the last try of " + r.Jobs[m.Job].Name
 		}
+		if m.Choice == rules.Postpone {
+			return "time passes, and messages stay hidden"
+		}
 		return "time passes"
 	case rules.Stall:
 		return fmt.Sprint("everything stalls for ", (next.Now - s.Now).Truncate(time.Millisecond))

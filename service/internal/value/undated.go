@@ -10,8 +10,8 @@ import (
 
 // The clock of a test starts in the year 2000, so its readings can be recognized in values: as a time.Time, as
 // a date in text, or as the number of seconds since 1970, or of their fractions. The pattern covers
-// the time from 1999 to early 2001.
-var reading = regexp.MustCompile(`\b(1999|200[01])-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?)?|\b9[4-8]\d{7}(\d{3}){0,3}(\.\d+)?\b`)
+// only the first weeks, and the day before in other time zones, so that it matches few other values.
+var reading = regexp.MustCompile(`\b(1999-12-31|2000-01-\d\d)([T ]\d\d:\d\d(:\d\d(\.\d+)?)?)?|\b94(6[6-9]|[78]\d)\d{5}(\d{3}){0,3}(\.\d+)?\b`)
 
 // UndatedKey is like the key of a plain value, but is the same for values that differ only in readings of the
 // clock. Other forms of a time, and times in the keys of maps, make keys differ.

@@ -118,7 +118,7 @@ func TestUndatedKey(t *testing.T) {
 		if UndatedKey(row{"paid", form(start)}) == UndatedKey(row{"failed", form(start)}) {
 			t.Errorf("%s: the status is lost", name)
 		}
-		for _, other := range []time.Time{time.Unix(0, 0).UTC(), start.AddDate(25, 0, 0)} {
+		for _, other := range []time.Time{time.Unix(0, 0).UTC(), start.AddDate(0, 2, 0), start.AddDate(25, 0, 0)} {
 			if UndatedKey(form(start)) == UndatedKey(form(other)) {
 				t.Errorf("%s: %v counts as a reading", name, other)
 			}
