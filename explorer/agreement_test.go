@@ -32,8 +32,11 @@ func TestEngineAgreesWithTheReference(t *testing.T) {
 // the plain explorer, and otherwise as far as it is.
 func TestEngineAgreesOnEveryAlgorithm(t *testing.T) {
 	most := int64(3000)
-	if !longtest.Enabled() {
+	switch {
+	case !longtest.Enabled():
 		most = 30
+	case weakHash: // the time grows with the square of the states
+		most = 600
 	}
 	var whole atomic.Int64
 	t.Run("algo", func(t *testing.T) { // ends when all have
