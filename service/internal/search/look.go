@@ -2,6 +2,7 @@ package search
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/fake"
@@ -69,16 +70,22 @@ func (c *classes) lookOf(n *history.Node) look {
 
 // refine adds to a look what has turned out to matter at its place.
 func (c *classes) refine(n *history.Node, l look) look {
-	if len(c.apart)+len(c.aged) == 0 {
-		return l
+	isAged := sleeps(n.Status)
+	if len(c.apart)+len(c.aged) > 0 {
+		place := c.place(l)
+		l.memory = c.memory(n, l, c.apart[place])
+		isAged = isAged || c.aged[place]
 	}
-	place := c.place(l)
-	l.memory = c.memory(n, l, c.apart[place])
 	l.since = 0
-	if c.aged[place] {
+	if isAged {
 		l.since = lastActive(n).Now
 	}
 	return l
+}
+
+// sleeps reports whether a job runs without a call. It almost always waits for a timer, whose time no status shows.
+func sleeps(s *process.Status) bool {
+	return len(s.Calls) == 0 && slices.ContainsFunc(s.Jobs, func(a process.Attempt) bool { return a.Running })
 }
 
 // lastActive returns a history without the quiet inputs at its end.
