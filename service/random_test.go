@@ -40,6 +40,7 @@ func TestRareServices(t *testing.T) {
 		40628, 42735, // the automaton has a cycle, which a plan must give up before it fills the memory
 		300454, // what a function has assigned is merged wrongly, but only at one time
 		303041, // so are two sleeps that began at different times
+		205153, // only a quick repeat starts a timer
 	} {
 		if err := compareWithReference(t, random.Small(seed), map[string]int{}); err != nil {
 			t.Errorf("seed %d: %v", seed, err)

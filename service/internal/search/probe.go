@@ -86,6 +86,9 @@ func (p *prober) probes(l leaf) (all []history.Delays) {
 	if p.Host.TicksPerHour == 0 {
 		longest = min(longest*time.Duration(2*min(p.Faults.Total(), 10)+1), century/time.Duration(len(path)))
 	}
+	if l.covers() { // earlier delays can prevent a timer that fires only after the last input
+		all = append(all, p.delays([]*history.Node{nil}, longest))
+	}
 	for i := 0; l.covers() && i < len(p.Ladder); i++ {
 		all = append(all, p.delays(path, p.Ladder[i]))
 		for _, n := range l.fresh {
