@@ -41,6 +41,7 @@ func TestRareServices(t *testing.T) {
 		300454, // what a function has assigned is merged wrongly, but only at one time
 		303041, // so are two sleeps that began at different times
 		205153, // only a quick repeat starts a timer
+		205354, // two jobs of a process open sessions at the same instant
 	} {
 		if err := compareWithReference(t, random.Small(seed), map[string]int{}); err != nil {
 			t.Errorf("seed %d: %v", seed, err)

@@ -62,11 +62,11 @@ type Process struct {
 	// The host's mutex guards the following fields.
 	status     Status
 	owners     owners
-	attempts   []*owner // the last one at each job
-	fresh      calls    // made since the last status
-	open       calls    // in the order of Status.Calls
-	serving    *call    // the call whose function runs
-	sessions   int      // how many it has opened
+	attempts   []*owner    // the last one at each job
+	fresh      calls       // made since the last status
+	open       calls       // in the order of Status.Calls
+	serving    *call       // the call whose function runs
+	sessions   map[int]int // how many each job has opened
 	cleanups   []func()
 	ending     *ending // nil until the process is being ended
 	concurrent bool
@@ -79,7 +79,7 @@ func (h *Host) Start(c *Catalog) *Process {
 	if c.Direct || h.Starts%256 == 0 {
 		h.Runtime.Output.Take()
 	}
-	p := &Process{host: h, catalog: c, goroutines: runtime.NumGoroutine()}
+	p := &Process{host: h, catalog: c, goroutines: runtime.NumGoroutine(), sessions: map[int]int{}}
 	p.bubble = h.Runtime.New()
 	h.current.Store(p)
 	return p

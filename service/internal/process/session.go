@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -21,10 +22,12 @@ func (h *Host) OpenSession(ctx context.Context, end func(name string) *fake.Requ
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.habits.Identity = true
-	p.sessions++
-	r := end(fmt.Sprint(Name(p.boot.Job, p.boot.Life), p.sessions))
+	// Jobs that wake up at the same instant run in any order, so neither the name nor the status may show it.
+	p.sessions[o.job]++
+	r := end(fmt.Sprintf("%s%d.%d", Name(p.boot.Job, p.boot.Life), o.job+1, p.sessions[o.job]))
 	c := p.catalog.call(Call{Operation: p.operation(r), Job: Background})
 	p.status.Sessions = append(p.status.Sessions, c)
+	slices.SortFunc(p.status.Sessions, func(a, b *Call) int { return cmp.Compare(a.Session, b.Session) })
 	return func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()

@@ -18,7 +18,7 @@ type Status struct {
 	Calls    []Open      // sorted by job, method and arguments
 	Jobs     []Attempt   // the last attempt at each job of the process
 	Effect   fake.Effect // of the last input, if it was an Effect or a LateEffect
-	Sessions []*Call     // the ends of its open sessions, the oldest first
+	Sessions []*Call     // the ends of its open sessions, sorted by their names
 	Mutex    MutexWait
 	Failure  *Failure // or nil; a process that has failed takes no more inputs
 
