@@ -40,6 +40,7 @@ func TestRareServices(t *testing.T) {
 		40628, 42735, // the automaton has a cycle, which a plan must give up before it fills the memory
 		300454, // what a function has assigned is merged wrongly, but only at one time
 		303041, // so are two sleeps that began at different times
+		207469, // and two functions with different times in them
 		205153, // only a quick repeat starts a timer
 		205354, // two jobs of a process open sessions at the same instant
 	} {

@@ -70,7 +70,7 @@ func (c *classes) lookOf(n *history.Node) look {
 
 // refine adds to a look what has turned out to matter at its place.
 func (c *classes) refine(n *history.Node, l look) look {
-	isAged := sleeps(n.Status)
+	isAged := sleeps(n.Status) || c.rules.Clock == rules.FineClock && slices.ContainsFunc(n.Calls, canHideTime)
 	if len(c.apart)+len(c.aged) > 0 {
 		place := c.place(l)
 		l.memory = c.memory(n, l, c.apart[place])
@@ -87,6 +87,9 @@ func (c *classes) refine(n *history.Node, l look) look {
 func sleeps(s *process.Status) bool {
 	return len(s.Calls) == 0 && slices.ContainsFunc(s.Jobs, func(a process.Attempt) bool { return a.Running })
 }
+
+// canHideTime reports whether the function of a call can contain a time that its arguments do not show.
+func canHideTime(o process.Open) bool { return !o.Traits.Has(fake.Exact) }
 
 // lastActive returns a history without the quiet inputs at its end.
 func lastActive(n *history.Node) *history.Node {
