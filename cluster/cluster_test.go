@@ -101,16 +101,17 @@ func counted(t *testing.T) (goroutines, files int) {
 func TestAStoreUnderFaults(t *testing.T) {
 	longtest.RequireOrRace(t)
 	goroutines, files := counted(t)
-	for range 10 {
+	for try := range 5 {
+		ms := time.Millisecond << try // on a busy machine, one restart can take longer than the first run
 		r := run(t, cluster.Options{
-			System: permitDuplicates(deployed(t, "mark7", nil)), Duration: 2 * time.Second, Clients: 4, Timer: 40 * time.Millisecond,
+			System: permitDuplicates(deployed(t, "mark7", nil)), Duration: 2000 * ms, Clients: 4, Timer: 40 * time.Millisecond,
 			Events: []cluster.Event{
-				{Kind: cluster.Restart, Agent: 2, At: 300 * time.Millisecond},
-				{Kind: cluster.Kill, Agent: 1, At: 600 * time.Millisecond},
-				{Kind: cluster.Restart, Agent: 1, At: 900 * time.Millisecond},
+				{Kind: cluster.Restart, Agent: 2, At: 300 * ms},
+				{Kind: cluster.Kill, Agent: 1, At: 600 * ms},
+				{Kind: cluster.Restart, Agent: 1, At: 900 * ms},
 			},
 			Faults: runner.Faults{Drop: 0.02, Duplicate: 0.02, DelayMax: 3 * time.Millisecond, Partitions: []runner.Partition{
-				{Groups: [][]model.ID{{1}, {2, 3}}, From: 1200 * time.Millisecond, To: 1400 * time.Millisecond},
+				{Groups: [][]model.ID{{1}, {2, 3}}, From: 1200 * ms, To: 1400 * ms},
 			}},
 			History: io.Discard,
 		})
@@ -123,7 +124,7 @@ func TestAStoreUnderFaults(t *testing.T) {
 		}
 		t.Logf("%d answers, %d commits, injected %v: the machine was too busy for all to happen", r.Acknowledged, r.Commits, r.Injected)
 	}
-	t.Error("in 10 runs never did all of it happen")
+	t.Error("in 5 runs never did all of it happen")
 }
 
 // With small network faults, a request takes a few round trips longer, and never waits for a timer
@@ -254,7 +255,7 @@ func TestAmnesiaIsCaughtByTheTraces(t *testing.T) {
 		}
 		return
 	}
-	t.Error("in 10 runs nobody decided again")
+	t.Error("in 5 runs nobody decided again")
 }
 
 // A master that answers reads from its own store violates linearizability, although its traces are
