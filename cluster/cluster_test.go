@@ -255,7 +255,7 @@ func TestAmnesiaIsCaughtByTheTraces(t *testing.T) {
 		}
 		return
 	}
-	t.Error("in 5 runs nobody decided again")
+	t.Error("in 10 runs nobody decided again")
 }
 
 // A master that answers reads from its own store violates linearizability, although its traces are
