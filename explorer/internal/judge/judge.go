@@ -59,9 +59,9 @@ func (j *Judge[K]) EvaluateAll(k *K, answers []property.Answer) bool {
 	}
 	for i := range answers {
 		p := &j.checker.Properties[i]
+		answers[i] = p.Given()
 		switch {
-		case p.Given() != property.Unknown:
-			answers[i] = p.Given()
+		case answers[i] != property.Unknown:
 		case once && !p.Kind.Liveness(): // those are needed again, for the graph
 			answers[i], _ = j.checker.Evaluate(i, &j.at)
 		default:

@@ -43,8 +43,8 @@ type filter struct {
 	varied       []shaped // those whose times are varied: all, or those of its outline
 	folds        bool     // some path has had an answer or a choice that is no part of its shape
 
-	shapes   numbering
-	outlines numbering // of varied
+	shapes   numbering[shapeStep] // 0 is the empty one
+	outlines numbering[shapeStep] // of varied
 	visited  map[visit]bool
 	tried    map[shapeStep]bool
 	trials   map[trial]int
@@ -54,16 +54,6 @@ type filter struct {
 
 // shapeStep is a shape or an outline with one more input.
 type shapeStep struct{ before, input int }
-
-// numbering numbers shapes or outlines. 0 is the empty one.
-type numbering map[shapeStep]int
-
-func (n numbering) of(step shapeStep) int {
-	if n[step] == 0 {
-		n[step] = len(n) + 1
-	}
-	return n[step]
-}
 
 type effectAt struct {
 	effect *history.Node
@@ -79,7 +69,8 @@ type coverage struct {
 
 func newFilter(r *rules.Rules, t thoroughness) filter {
 	return filter{
-		rules: r, thoroughness: t, shaper: newShaper(r.Clock == rules.NoClock), shapes: numbering{}, outlines: numbering{}, visited: map[visit]bool{},
+		rules: r, thoroughness: t, shaper: newShaper(r.Clock == rules.NoClock),
+		shapes: numbering[shapeStep]{}, outlines: numbering[shapeStep]{}, visited: map[visit]bool{},
 		tried: map[shapeStep]bool{}, trials: map[trial]int{}, followed: map[effectAt]bool{}, coverage: map[int][]coverage{},
 	}
 }
@@ -143,7 +134,6 @@ func (f *filter) describe(e *history.Node) shaped {
 	in := f.shaper.sampled(e)
 	if f.thoroughness == byShapes {
 		in.outline = in.shape
-		in.outlined = in.turn
 	}
 	return in
 }
@@ -159,7 +149,8 @@ func (f *filter) extend(v *visit, in shaped) {
 	}
 	v.shape = f.shapes.of(shapeStep{v.shape, in.shape})
 	f.inputs = append(f.inputs, in)
-	if f.samples() && f.rules.Clock != rules.NoClock && !in.repeatsTurn(f.varied, roleInOutline) {
+	isVaried := f.thoroughness == byShapes || f.thoroughness == byOutlines && !in.repeatsTurn(f.varied, roleInOutline)
+	if isVaried && f.rules.Clock != rules.NoClock {
 		v.outline = f.outlines.of(shapeStep{v.outline, in.outline})
 		f.varied = append(f.varied, in)
 	}

@@ -70,14 +70,17 @@ func (c *classes) plan(f *feasibility, poll func() error) []planned {
 	var sample []planned
 	if c.rules.Clock == rules.NoClock {
 		sample = try(maxPlan/2, byShapes)
+		if !c.sampled.Functions { // then it has left nothing out
+			return sample
+		}
 	} else {
 		sample = try(smallSample, byShapes)
+		if sample == nil {
+			sample = try(maxPlan, byOutlines)
+		}
 	}
-	if sample == nil && c.rules.Clock != rules.NoClock {
-		sample = try(maxPlan, byOutlines)
-	}
-	if sample == nil || c.rules.Clock == rules.NoClock && !c.sampled.Functions { // then it has left nothing out
-		return sample
+	if sample == nil {
+		return nil
 	}
 	all = try(2*len(sample), allPaths)
 	if all != nil {
@@ -138,8 +141,10 @@ func (p *planner) add(edges []*history.Node, which extent, from visit, depth int
 // mustEnd reports whether a plan that has reached a depth is beyond a limit.
 func (p *planner) mustEnd(depth int) bool {
 	const pollEvery = 64
-	if p.limit%pollEvery == 0 && p.poll() != nil {
-		return true
+	if p.limit%pollEvery == 0 {
+		if err := p.poll(); err != nil {
+			return true
+		}
 	}
 	return p.enabled && (p.limit < 0 || depth == maxPlanDepth || p.filter.samples() && len(p.filter.inputs) > maxShape)
 }

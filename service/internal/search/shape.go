@@ -18,7 +18,7 @@ import (
 type shaped struct {
 	*history.Node
 	shape, outline int
-	turn, outlined role
+	turn           role
 }
 
 // role is what an input is in the turns of a loop.
@@ -32,7 +32,7 @@ type shaper struct {
 	timeless bool // there is no clock, so arguments are the same at all times
 	known    map[*history.Node]shaped
 	answers  map[*fake.Answer]string
-	numbers  map[shapeKey]int
+	numbers  numbering[shapeKey]
 }
 
 type shapeKey struct {
@@ -44,21 +44,24 @@ type shapeKey struct {
 }
 
 func newShaper(timeless bool) *shaper {
-	return &shaper{timeless, map[*history.Node]shaped{}, map[*fake.Answer]string{}, map[shapeKey]int{}}
+	return &shaper{timeless, map[*history.Node]shaped{}, map[*fake.Answer]string{}, numbering[shapeKey]{}}
 }
 
-func (s *shaper) number(key shapeKey) int {
-	if s.numbers[key] == 0 {
-		s.numbers[key] = len(s.numbers) + 1
+// numbering numbers values from 1, in the order in which they are first seen.
+type numbering[K comparable] map[K]int
+
+func (n numbering[K]) of(key K) int {
+	if n[key] == 0 {
+		n[key] = len(n) + 1
 	}
-	return s.numbers[key]
+	return n[key]
 }
 
 // whole returns an edge with all its details, for a plan that is no sample.
 func (s *shaper) whole(e *history.Node) shaped {
 	in := e.Input
 	in.Time = e.Now
-	return shaped{Node: e, shape: s.number(shapeKey{input: in})}
+	return shaped{Node: e, shape: s.numbers.of(shapeKey{input: in})}
 }
 
 // sampled returns an edge for a sample.
@@ -66,7 +69,6 @@ func (s *shaper) sampled(e *history.Node) shaped {
 	result, known := s.known[e]
 	if !known {
 		result = s.describe(e)
-		result.outlined = role{result.outline, result.outline}
 		s.known[e] = result
 	}
 	return result
@@ -82,10 +84,10 @@ func (s *shaper) describe(e *history.Node) shaped {
 	if in.Call != nil && !s.timeless {
 		return s.describeCall(e, in)
 	}
-	n := s.number(shapeKey{input: in})
+	n := s.numbers.of(shapeKey{input: in})
 	result := shaped{Node: e, shape: n, outline: n, turn: role{n, n}}
 	if in.Kind == process.Choose {
-		result.turn.subject = s.number(shapeKey{input: process.Input{Kind: in.Kind}, place: e.Parent.Choice.ID})
+		result.turn.subject = s.numbers.of(shapeKey{input: process.Input{Kind: in.Kind}, place: e.Parent.Choice.ID})
 	}
 	return result
 }
@@ -104,7 +106,7 @@ func (s *shaper) describeCall(e *history.Node, in process.Input) shaped {
 	if in.Kind == process.Effect {
 		subject.input.Kind = in.Kind
 	}
-	return shaped{Node: e, shape: s.number(shape), outline: s.number(outline), turn: role{s.number(subject), s.number(outcome)}}
+	return shaped{Node: e, shape: s.numbers.of(shape), outline: s.numbers.of(outline), turn: role{s.numbers.of(subject), s.numbers.of(outcome)}}
 }
 
 // undate returns what an answer is without the readings of the clock. The answer can be nil.
@@ -116,7 +118,7 @@ func (s *shaper) undate(a *fake.Answer) string {
 }
 
 func roleInShape(in *shaped) role   { return in.turn }
-func roleInOutline(in *shaped) role { return in.outlined }
+func roleInOutline(in *shaped) role { return role{in.outline, in.outline} }
 
 // repeatsTurn reports whether an input has the outcome of the last one with its subject or, after a few of them, of any.
 // Only those count that have come after a wake-up: in the background, or in the same attempt.
