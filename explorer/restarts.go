@@ -60,11 +60,12 @@ func (r *reporter) canKeepDisk(id model.ID) (keeps bool) {
 	}()
 	states := r.Sys.Agents[id-1].States
 	disk := func(s *local.State) any { return r.Sys.Model.Node(id).Persist(r.Sys.Caller.Local(id, s.Bytes).State) }
-	for i := range states {
+	for i := 0; !keeps && i < len(states); i++ {
+		before := disk(&states[i])
 		check := func(_ uint32, moves []local.Transition) {
 			for _, tr := range moves {
 				isStep := !tr.Fails && (tr.Kind == model.Deliver || tr.Kind == model.Act)
-				keeps = keeps || isStep && reflect.DeepEqual(disk(&states[i]), disk(&states[tr.Next]))
+				keeps = keeps || isStep && reflect.DeepEqual(before, disk(&states[tr.Next]))
 			}
 		}
 		check(0, states[i].Own)
