@@ -100,6 +100,72 @@ func TestLeaseExpires(t *testing.T) {
 	})
 }
 
+// recovery is a service whose jobs repair what others have left, once a lease has expired so often.
+func recovery(expiries int, fixed bool) plain {
+	type lease struct {
+		Until time.Time
+		Term  int
+	}
+	errTaken := errors.New("taken")
+	leases := service.NewTable("leases", map[int]lease{0: {}})
+	bank := service.NewExternal[int]("bank")
+	work := func(ctx context.Context) error {
+		seen, err := leases.Get(ctx, 0)
+		if err != nil || seen.Term > expiries {
+			return err
+		}
+		if time.Now().Before(seen.Until) {
+			return errTaken
+		}
+		next := lease{time.Now().Add(30 * time.Second), seen.Term + 1}
+		_, err = leases.Update(ctx, 0, func(l *lease) error {
+			if l.Term != seen.Term && (fixed || seen.Term < expiries) {
+				return errTaken
+			}
+			*l = next
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		if seen.Term < expiries {
+			return leases.Put(ctx, 0, lease{Term: expiries + 1})
+		}
+		_, err = bank.Request(ctx, "Repair", "", 1)
+		return err
+	}
+	return plain{Fakes: fakes{leases, bank}, Jobs: jobs{job("a", work), job("b", work)}, Faults: &service.Faults{Crashes: 1}, Properties: once(bank)}
+}
+
+// After a crash, two retries can both see that the lease has expired, and both take it.
+func TestRetriesRaceForLease(t *testing.T) {
+	twins(t, "once", func(fixed bool) plain { return recovery(1, fixed) })
+}
+
+// The loser of a race for an expired lease still has its last try, so no work stays half done.
+func TestLoserOfRaceTriesAgain(t *testing.T) {
+	leases := service.NewTable("leases", map[int]time.Time{0: {}})
+	done := service.NewTable[string, bool]("done", nil)
+	ship := func(order string) service.Job[none] {
+		return job(order, func(ctx context.Context) error {
+			err := claim(ctx, leases)
+			for _, step := range []string{"pack ", "ship "} {
+				if err == nil {
+					err = done.Put(ctx, step+order, true)
+				}
+			}
+			return err
+		})
+	}
+	holds(t, plain{
+		Fakes: fakes{leases, done}, Jobs: jobs{ship("a"), ship("b")}, Faults: &service.Faults{Crashes: 1},
+		Properties: atEnd("finished", func(v model.View) bool {
+			steps := done.In(v)
+			return steps["pack a"] == steps["ship a"] && steps["pack b"] == steps["ship b"]
+		}),
+	})
+}
+
 func claim(ctx context.Context, rows service.Table[int, time.Time]) error {
 	now := time.Now()
 	_, err := rows.Update(ctx, 0, func(until *time.Time) error {

@@ -2,7 +2,6 @@ package cases
 
 import (
 	"context"
-	"errors"
 	"testing"
 	"time"
 
@@ -41,29 +40,11 @@ func TestSlowCallOutlastsSleeps(t *testing.T) {
 	expect(t, "counted", test)
 }
 
-// After a crash, two retries can both see that the lease has expired, and both take it.
-func TestRetriesRaceForLease(t *testing.T) {
-	leases := service.NewTable("leases", map[int]time.Time{0: {}})
-	bank := service.NewExternal[int]("bank")
-	work := func(ctx context.Context) error {
-		until, err := leases.Get(ctx, 0)
-		switch {
-		case err != nil:
-			return err
-		case until.IsZero():
-			return claim(ctx, leases)
-		case time.Now().Before(until):
-			return errors.New("taken")
-		}
-		if err := leases.Put(ctx, 0, time.Now().AddDate(1, 0, 0)); err != nil {
-			return err
-		}
-		_, err = bank.Request(ctx, "Recover", "", 1)
-		return err
-	}
-	expectOrNames(t, "other than one last try", "once", plain{
-		Fakes: fakes{leases, bank}, Jobs: jobs{job("a", work), job("b", work)}, Faults: &service.Faults{Crashes: 1}, Properties: once(bank),
-	})
+// Retries race only after a single fault, and this lease needs two to be left behind twice.
+func TestRetriesRaceAfterTwoFaults(t *testing.T) {
+	test := recovery(2, false)
+	test.Faults = &service.Faults{Crashes: 2}
+	expectOrNames(t, "one race of such jobs", "once", test)
 }
 
 // A server can still apply a write that has waited for a lock, after its caller has reported a failure.

@@ -70,6 +70,7 @@ func (x injector) faults(atRest bool) (all []fault) {
 func (x injector) inject(f fault) {
 	x.outcome.Faults[f.kind] = true
 	*f.budget--
+	x.injected++
 	x.rest = rest{}
 	for _, j := range x.jobs {
 		j.owed = j.phase != done

@@ -29,6 +29,8 @@ type execution struct {
 	rest      rest
 	returns   int  // of hidden messages, since the queue has shrunk
 	postponed int  // rungs after which they have not returned for the first time
+	injected  int  // faults
+	raced     bool // jobs have had an extra try together
 	freeTicks bool // the test allows timeouts
 	violated  string
 	abandoned bool // the last move has turned out to be impossible

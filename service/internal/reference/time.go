@@ -155,9 +155,7 @@ func (x resting) climb(rung int) {
 			j.phase = due
 		}
 	}
-	if last != nil {
-		last[x.choose(len(last))].phase = due
-	}
+	x.tryAgain(last)
 	if !x.messagesWait() || min(x.returns+x.postponed, beyond) != rung {
 		return
 	}
@@ -170,5 +168,20 @@ func (x resting) climb(rung int) {
 	}
 	if x.returns > maxReturns {
 		x.violate(Handled)
+	}
+}
+
+// tryAgain gives one of some jobs its last try or, after a single fault, gives them all an extra try, which no fault follows.
+func (x resting) tryAgain(jobs []*job) {
+	switch {
+	case len(jobs) > 1 && x.injected == 1 && !x.raced && x.choose(2) == 1:
+		x.raced = true
+		x.Faults = Faults{}
+		for _, j := range jobs {
+			j.phase = due
+			j.owed = true
+		}
+	case len(jobs) > 0:
+		jobs[x.choose(len(jobs))].phase = due
 	}
 }

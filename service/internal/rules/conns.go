@@ -13,12 +13,27 @@ import (
 // conns contains the rules for connections.
 type conns struct{ execution }
 
+// canBeLate reports whether an open call can still have a late effect.
+func (p *Process) canBeLate(c process.Open) bool {
+	return c.Late && p.Mark(c.Call).Answer == nil && !p.HasLost(c.Call)
+}
+
+// hasLateCalls reports whether any call that nobody waits for can still have an effect, other than the end of a session.
+func (s *State) hasLateCalls() bool {
+	for i := range s.Processes {
+		if slices.ContainsFunc(s.Processes[i].Calls, s.Processes[i].canBeLate) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(s.Strays, func(stray Stray) bool { return !stray.EndsSession() })
+}
+
 // lateEffects appends the effects of late calls.
-func (x conns) lateEffects(moves []Move, atRest bool) []Move {
+func (x conns) lateEffects(moves []Move) []Move {
 	for i := range x.s.Processes {
 		p := &x.s.Processes[i]
 		for k, c := range p.Calls {
-			if c.Late && p.Mark(c.Call).Answer == nil && !p.HasLost(c.Call) && x.admitsLateCalls(atRest) && !x.mustWait(p, c.Call) {
+			if p.canBeLate(c) && !x.mustWait(p, c.Call) {
 				moves = append(moves, Move{Kind: Effect, Process: i, Call: k})
 			}
 		}

@@ -20,7 +20,7 @@ type faults struct{ execution }
 
 // Left returns the faults that can still happen in a state.
 func (r *Rules) Left(s *State) Faults {
-	if s.spent() >= r.MaxFaults {
+	if s.spent() >= r.MaxFaults || s.Raced {
 		return Faults{}
 	}
 	return Faults{r.Faults.Crashes - s.Used.Crashes, r.Faults.Timeouts - s.Used.Timeouts, r.Faults.Cancels - s.Used.Cancels}
@@ -32,7 +32,7 @@ func (x faults) list(moves []Move, atRest bool) []Move {
 	if left.Total() == 0 {
 		return moves
 	}
-	if x.s.Rest.Idle && !x.anyCallWrites() {
+	if x.inIdleTurn() {
 		x.Met |= LoopWithoutFaults
 		return moves
 	}
@@ -78,6 +78,9 @@ func (x faults) list(moves []Move, atRest bool) []Move {
 	}
 	return moves
 }
+
+// inIdleTurn reports whether only loops run that change nothing, and none is about to. Most such turns have neither faults nor late calls.
+func (x faults) inIdleTurn() bool { return x.s.Rest.Idle && !x.anyCallWrites() }
 
 func (x faults) anyCallWrites() bool {
 	for i := range x.s.Processes {

@@ -22,7 +22,7 @@ const (
 // rest contains the rules for the time in which no step is possible.
 type rest struct{ execution }
 
-// waits appends the ways in which time can pass: last tries come one at a time, in any order.
+// waits appends the ways in which time can pass. Last tries come one at a time, in any order, so that none fails because of another.
 func (x rest) waits(moves []Move) []Move {
 	before := len(moves)
 	for j, job := range x.s.Jobs {
@@ -30,8 +30,11 @@ func (x rest) waits(moves []Move) []Move {
 			moves = append(moves, Move{Kind: Wait, Process: -1, Job: j})
 		}
 	}
-	if len(moves) == before {
+	switch lastTries := len(moves) - before; {
+	case lastTries == 0:
 		moves = append(moves, Move{Kind: Wait, Process: -1, Job: -1})
+	case lastTries > 1 && x.s.Used.Total() == 1 && !x.s.Raced: // among more faults, races would almost double the work
+		moves = append(moves, Move{Kind: Wait, Process: -1, Job: -1, Choice: Race})
 	}
 	if x.canPostpone() {
 		moves = append(moves, Move{Kind: Wait, Process: -1, Job: -1, Choice: Postpone})
@@ -39,8 +42,11 @@ func (x rest) waits(moves []Move) []Move {
 	return moves
 }
 
-// Postpone is the Choice of a Wait that leaves messages hidden for one more rung, if it gets to the end of theirs.
-const Postpone = 1
+// The choices of a Wait, besides 0. Each matters only if the Wait gets to the end of the rung that it concerns.
+const (
+	Postpone = 1 // messages stay hidden for one more rung
+	Race     = 2 // all jobs that wait for their last tries have an extra try, together; no fault follows
+)
 
 // canPostpone reports whether the next rung is one after which messages can return for the first time, but need
 // not. Without a clock, that matters only for their order with a job that cannot begin earlier.
@@ -75,7 +81,7 @@ func (x rest) wait(m Move) {
 		if postpones {
 			x.s.Postponed++
 		}
-		x.climb(rung, anyWaits, m.Job)
+		x.climb(rung, anyWaits, m)
 		if postpones || x.s.Failure != nil || len(x.repeats(x.steps(nil))) > 0 || x.strayCanLand() {
 			return
 		}
@@ -88,7 +94,7 @@ func (x rest) strayCanLand() bool {
 	if x.Clock == NoClock {
 		return false
 	}
-	return conns(x).lateEffects(nil, true) != nil || slices.ContainsFunc(x.s.Strays, func(stray Stray) bool {
+	return conns(x).lateEffects(nil) != nil || slices.ContainsFunc(x.s.Strays, func(stray Stray) bool {
 		return x.Changes(stray, x.s.Data[stray.Call.Fake], x.s.Now)
 	})
 }
@@ -156,7 +162,7 @@ func (x rest) returningQueues() (queues []int) {
 }
 
 // climb ends a rung for all that have waited for it.
-func (x rest) climb(rung int, anyWaits bool, lastTry int) {
+func (x rest) climb(rung int, anyWaits bool, wait Move) {
 	x.s.Rest.Until = 0
 	idle, busy := x.turnLimits()
 	x.s.updateLoops(func(l *Loop) { // each loop gets a whole turn at the new time
@@ -172,9 +178,12 @@ func (x rest) climb(rung int, anyWaits bool, lastTry int) {
 		case int(job.Rung) != rung:
 		case job.Phase == Repeated && rung+1 < len(x.Ladder):
 			job.Rung++
-		case job.Phase == Repeated, job.Phase == Late, j == lastTry:
+		case job.Phase == Repeated, job.Phase == Late, j == wait.Job:
 			job.Phase = Due
 			job.Rung = 0
+		case job.Phase == Last && wait.Choice == Race:
+			*job = Job{Phase: Due, Owed: LastTry}
+			x.s.Raced = true
 		}
 	}
 	if queues := x.returningQueues(); len(queues) > 0 && x.queueRung() == rung {

@@ -174,25 +174,15 @@ func (r *Rules) Moves(moves []Move, s *State) []Move {
 	if atRest && !s.Rest.Over {
 		moves = rest{x}.waits(moves)
 	}
-	for _, stray := range s.Strays {
-		if stray.EndsSession() { // it is a step
-			continue
-		}
-		if x.admitsLateCalls(atRest) && r.Changes(stray, s.Data[stray.Call.Fake], s.Now) { // otherwise it is the same as never
-			moves = append(moves, Move{Kind: Land, Process: -1, Call: stray.Number})
-		}
+	betweenRungs := atRest && s.Rest.Until == 0
+	switch {
+	case !s.hasLateCalls():
+	case !betweenRungs && faults{x}.inIdleTurn():
+		r.Met |= LoopWithoutFaults
+	default:
+		moves = conns{x}.lateEffects(x.landings(moves))
 	}
-	moves = conns{x}.lateEffects(moves, atRest)
 	return faults{x}.list(moves, atRest)
-}
-
-// admitsLateCalls reports whether a call that nobody waits for can take effect now: not in most turns of an idle loop.
-func (x execution) admitsLateCalls(atRest bool) bool {
-	if x.s.Rest.Idle && (!atRest || x.s.Rest.Until != 0) && !(faults{x}).anyCallWrites() {
-		x.Met |= LoopWithoutFaults
-		return false
-	}
-	return true
 }
 
 // Apply returns the state after a move, or nil for a Stall that is not possible.

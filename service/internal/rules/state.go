@@ -23,6 +23,7 @@ type State struct {
 	Rest      Rest
 	Returns   int              // how often hidden messages have returned since a queue has shrunk
 	Postponed int              // for how many rungs their first return has been put off
+	Raced     bool             // jobs have had the extra try of Race
 	Failure   *process.Failure // or nil; there are no moves after it
 }
 

@@ -142,6 +142,16 @@ func (r *Rules) Changes(s Stray, data *fake.Data, now time.Duration) bool {
 	return o.Data != data || o.Failure != nil
 }
 
+// landings appends the effects of strays. One that changes nothing is the same as none, and the end of a session is a step.
+func (x execution) landings(moves []Move) []Move {
+	for _, stray := range x.s.Strays {
+		if !stray.EndsSession() && x.Changes(stray, x.s.Data[stray.Call.Fake], x.s.Now) {
+			moves = append(moves, Move{Kind: Land, Process: -1, Call: stray.Number})
+		}
+	}
+	return moves
+}
+
 func (x execution) land(stray Stray) {
 	o := x.LateOutcome(stray, x.s.Data[stray.Call.Fake], x.s.Now)
 	x.s.setData(stray.Call.Fake, o)

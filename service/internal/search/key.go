@@ -45,7 +45,7 @@ func (k *keyer) of(s *rules.State) []byte {
 	key := k.appendSnapshot(k.key[:0], s)
 	key = binary.AppendUvarint(key, uint64(s.Now))
 	key = binary.AppendUvarint(key, uint64(s.Rest.Until))
-	key = appendNumbers(key, s.Used.Crashes, s.Used.Timeouts, s.Used.Cancels, s.Preempted, s.Returns, s.Postponed, s.Rest.Calm, flags(s.Rest.Idle, s.Rest.Over), len(s.Strays))
+	key = appendNumbers(key, s.Used.Crashes, s.Used.Timeouts, s.Used.Cancels, s.Preempted, s.Returns, s.Postponed, s.Rest.Calm, flags(s.Rest.Idle, s.Rest.Over, s.Raced), len(s.Strays))
 
 	strays := k.emptyParts(len(s.Strays))
 	for i, stray := range s.Strays {

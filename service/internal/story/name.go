@@ -79,10 +79,12 @@ func what(r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) strin
 			return "loses its connection to " + r.Table.Host.Fakes[end.Fake].Name + ", and does not notice"
 		})
 	case rules.Wait:
-		if m.Job >= 0 {
+		switch {
+		case m.Job >= 0:
 			return "time passes, before the last try of " + r.Jobs[m.Job].Name
-		}
-		if m.Choice == rules.Postpone {
+		case m.Choice == rules.Race:
+			return "time passes, before the failed jobs try again together"
+		case m.Choice == rules.Postpone:
 			return "time passes, and messages stay hidden"
 		}
 		return "time passes"
