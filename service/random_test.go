@@ -41,6 +41,8 @@ func TestRareServices(t *testing.T) {
 		300454, // what a function has assigned is merged wrongly, but only at one time
 		303041, // so are two sleeps that began at different times
 		207469, // and two functions with different times in them
+		500922, // or with those of two wake-ups in one millisecond
+		501540, // a session ends with nothing to release, so nothing can stall
 		205153, // only a quick repeat starts a timer
 		205354, // two jobs of a process open sessions at the same instant
 	} {

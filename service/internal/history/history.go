@@ -23,6 +23,7 @@ type Node struct {
 	Children []*Node      // those that have been tried
 	Around   []*fake.Data // of all fakes, in one of the states with this history; can be nil
 	Quiet    bool         // the input is a Pass that has changed nothing but the time
+	Hidden   int64        // see process.Process.HiddenTimes
 
 	quietUntil time.Duration // the process is known not to wake up before this time
 }
@@ -135,6 +136,7 @@ func (t *Table) step(n *Node, in process.Input, around []*fake.Data) *Node {
 	if in.Kind == process.Pass && in.Time < n.quietUntil {
 		child.Status = t.Catalog.Later(n.Status, in.Time)
 		child.Quiet = true
+		child.Hidden = n.Hidden
 		child.quietUntil = n.quietUntil
 	} else {
 		t.try(child)
@@ -157,6 +159,7 @@ func (t *Table) try(n *Node) {
 		t.takeLogs()
 		p.Around = n.Around
 		status = p.Apply(n.Input, expected)
+		n.Hidden = p.HiddenTimes()
 		logs = t.takeLogs()
 		if t.Catalog.Direct {
 			t.Stacks[n] = process.Debugging{Process: p}.Stacks()

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/bubble"
@@ -28,7 +29,8 @@ type call struct {
 	done      chan struct{} // closed when the call returns
 	stack     bubble.Stack  // see recordStack
 	conn      Conn          // or nil
-	isOverdue bool          // see Open
+	madeAt    time.Duration
+	isOverdue bool // see Open
 
 	answer *fake.Answer // or nil
 	err    error
@@ -108,6 +110,7 @@ func (p *Process) send(c *call) {
 	c.Call = p.catalog.call(Call{Operation: p.operation(c.request), Job: c.owner.job})
 	c.request.Traits = c.Traits
 	c.done = make(chan struct{})
+	c.madeAt = now()
 	if h.habits.EqualCalls {
 		c.goroutine = bubble.Goroutine()
 	}
@@ -198,6 +201,16 @@ func (p *Process) collectCalls() {
 }
 
 type calls []*call
+
+// hiddenTimes returns a hash of the times at which those calls were made whose functions can contain them, and have no result yet.
+func (all calls) hiddenTimes() (hash int64) {
+	for _, c := range all {
+		if !c.Traits.Has(fake.Exact) && c.answer == nil {
+			hash = hash*1_000_003 + int64(c.madeAt)
+		}
+	}
+	return hash
+}
 
 // find returns a call, or nil.
 func (all calls) find(id *Call) *call {

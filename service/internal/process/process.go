@@ -91,6 +91,9 @@ func (p *Process) Alive() bool { return p != nil && p.host.current.Load() == p }
 // Concurrent reports whether the process has had several open calls at once.
 func (p *Process) Concurrent() bool { return p.concurrent }
 
+// HiddenTimes returns a hash of the times that the functions of its open calls can contain. No status shows them.
+func (p *Process) HiddenTimes() int64 { return p.open.hiddenTimes() }
+
 // ErrAgain means that a process was lost, and that a new one will get further.
 var ErrAgain = errors.New("the process must be run again")
 

@@ -148,6 +148,10 @@ func (x *execution) settle() {
 		}
 	}
 	slices.SortFunc(x.calls, func(a, b *call) int { return cmp.Or(a.attempt.number-b.attempt.number, a.Site-b.Site) })
+	x.sessions = slices.DeleteFunc(x.sessions, (*session).endsInVain)
+	for _, s := range x.sessions {
+		s.noticed = s.hasEnded()
+	}
 	slices.SortFunc(x.sessions, func(a, b *session) int { return cmp.Compare(a.name, b.name) })
 	if len(x.wakeUps) > 0 {
 		<-x.wakeUps

@@ -18,6 +18,7 @@ type session struct {
 	process *process
 	end     Request
 	closed  bool // its end is on its way
+	noticed bool // settle has seen that it has ended
 	lost    bool // the server has ended it
 }
 
@@ -46,7 +47,7 @@ func (s *session) Close() { s.x.report(s.process, func() { s.closed = true }) }
 func (s *session) canBeLost() bool {
 	x := s.x
 	isBusy := slices.ContainsFunc(x.calls, func(c *call) bool { return c.Session == s })
-	return !s.closed && s.process.ctx.Err() == nil && !isBusy && s.end.changes(x.data)
+	return !s.hasEnded() && !isBusy && s.end.changes(x.data)
 }
 
 func (s *session) lose() {
@@ -57,10 +58,18 @@ func (s *session) lose() {
 // isLost reports whether the server has ended the session of a request.
 func (r Request) isLost() bool { return r.Session != nil && r.Session.(*session).lost }
 
+func (s *session) hasEnded() bool { return s.closed || s.process.ctx.Err() != nil }
+
+// endsInVain reports whether a session has just ended with nothing to release, and with no call on its way.
+func (s *session) endsInVain() bool {
+	hasStray := slices.ContainsFunc(s.x.strays, func(c *call) bool { return c.Session == s })
+	return s.hasEnded() && !s.noticed && !hasStray && !s.end.changes(s.x.data)
+}
+
 // disconnects returns the ends of sessions, which are steps.
 func (x *execution) disconnects() (steps []func()) {
 	for i, s := range x.sessions {
-		if !s.closed && s.process.ctx.Err() == nil {
+		if !s.hasEnded() {
 			continue
 		}
 		steps = append(steps, func() {

@@ -19,6 +19,7 @@ type look struct {
 	memory   int           // see strictness
 	start    time.Duration // of the process, which sets the phase of its tickers; usually 0
 	since    time.Duration // the time of the last input that did anything, such as start a sleep; usually 0
+	hidden   int64         // with the fine clock, history.Node.Hidden
 	attempts int32         // without retries, which the budget of faults limits
 	switches int           // a hash of the order in which goroutines have run; in a process with one job, since its last Begin
 	repeats  int32         // earlier occurrences of the status since the last Begin
@@ -46,6 +47,9 @@ func (c *classes) lookOf(n *history.Node) look {
 	l := c.edges[n.Parent.ID].look
 	l.status = n.Status
 	l.repeats = 0
+	if c.rules.Clock == rules.FineClock {
+		l.hidden = n.Hidden
+	}
 	if in.Kind == process.Begin && !in.Retry {
 		l.attempts++
 	}
