@@ -94,6 +94,14 @@ func holds[S any](t *testing.T, test service.Test[S]) {
 	expect(t, "", test)
 }
 
+// holdsExcept is holds, but the verdict must also name what it has left out.
+func holdsExcept[S any](t *testing.T, left string, test service.Test[S]) {
+	t.Helper()
+	if verdict := expectOrNames(t, "", "", test); !strings.Contains(verdict, left) {
+		t.Errorf("the verdict does not name %q", left)
+	}
+}
+
 // twins checks that the broken service violates the property, and that the fixed one holds.
 func twins[S any](t *testing.T, property string, build func(fixed bool) service.Test[S]) {
 	t.Run("broken", func(t *testing.T) { expect(t, property, build(false)) })
