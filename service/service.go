@@ -79,7 +79,7 @@ type Job[S any] struct {
 	Do      func(ctx context.Context, s S) error // must return; a worker does one turn of its loop
 
 	// After names earlier elements of Test.Jobs. The job starts when these have ended without an
-	// error, and never if they do not.
+	// error, and never if they do not. No repeat of them comes later.
 	After []string
 }
 

@@ -2,6 +2,7 @@ package cases
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -134,4 +135,24 @@ func TestCallWithoutContext(t *testing.T) {
 			Properties: atEnd("once", func(v model.View) bool { return len(bank.In(v).Done) == 1 }),
 		}
 	})
+}
+
+// A watcher cancels the context when it sees the effect of a write, whose answer is still on its way.
+func TestEffectCancelsItsOwnCall(t *testing.T) {
+	tasks := service.NewTable("tasks", map[int]string{0: "running"})
+	finish := func(ctx context.Context) error {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		go func() {
+			if status, _ := tasks.Get(ctx, 0); status == "done" {
+				cancel()
+			}
+		}()
+		err := tasks.Put(ctx, 0, "done")
+		if errors.Is(err, context.Canceled) {
+			return service.Reject("a finished task is reported as cancelled")
+		}
+		return err
+	}
+	expect(t, "no response is rejected", plain{Fakes: fakes{tasks}, Jobs: jobs{request("finish", finish)}, Faults: &service.Faults{}})
 }

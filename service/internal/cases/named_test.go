@@ -2,6 +2,7 @@ package cases
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -92,5 +93,55 @@ func TestConsumerInBackgroundEnds(t *testing.T) {
 			return none{}
 		},
 		Fakes: fakes{q}, Jobs: jobs{request("idle", func(context.Context) error { return nil })}, Faults: &service.Faults{Timeouts: 1},
+	})
+}
+
+// The sleeper is a collector in the background, which removes an upload in two steps.
+func TestSlowCallOutlastsSleepsOfNew(t *testing.T) {
+	blobs := service.NewTable("blobs", map[int]string{0: ""})
+	collect := func(ctx context.Context) {
+		for _, step := range [][2]string{{"new", "marked"}, {"marked", "gone"}} {
+			time.Sleep(10 * time.Second)
+			advance(ctx, blobs, step[0], step[1])
+		}
+	}
+	upload := func(ctx context.Context) error {
+		if err := blobs.Put(ctx, 0, "new"); err != nil {
+			return err
+		}
+		status, err := blobs.Get(ctx, 0)
+		if status == "gone" {
+			return service.Reject("the upload is gone")
+		}
+		return err
+	}
+	expectOrNames(t, "outlasts several sleeps", "no response is rejected", plain{
+		New: func(t testing.TB) none {
+			go collect(t.Context())
+			return none{}
+		},
+		Fakes: fakes{blobs}, Jobs: jobs{request("upload", upload)}, Faults: &service.Faults{Timeouts: 1},
+	})
+}
+
+// A queue can deliver "subscribe" again after "unsubscribe".
+func TestRepeatAfterSuccessor(t *testing.T) {
+	users := service.NewObjects[bool]("users")
+	subscribe := func(wanted bool) func(context.Context) error {
+		return func(ctx context.Context) error {
+			user, err := users.Get(ctx, "u1")
+			if err != nil && !errors.Is(err, service.ErrNotFound) {
+				return err
+			}
+			return users.PutIf(ctx, "u1", wanted, user.Version)
+		}
+	}
+	leave := job("unsubscribe", subscribe(false))
+	leave.After = []string{"subscribe"}
+	expectOrNames(t, "name it in After", "unsubscribed", plain{
+		Fakes: fakes{users}, Jobs: jobs{job("subscribe", subscribe(true)), leave}, Faults: &service.Faults{Timeouts: 1},
+		Properties: atEnd("unsubscribed", func(v model.View) bool {
+			return !service.ResultOf(v, "unsubscribe").OK() || !users.In(v)["u1"].Content
+		}),
 	})
 }

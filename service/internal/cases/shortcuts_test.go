@@ -138,3 +138,44 @@ func TestResultsOfJobsStayApart(t *testing.T) {
 	expect(t, "found", plain{Fakes: fakes{rows}, Jobs: jobs{job("other", lookalike), job("get", get)},
 		Properties: always("found", func(v model.View) bool { return !errors.Is(service.ResultOf(v, "get").Err, service.ErrNotFound) })})
 }
+
+// The time of day matters only on a branch that is not the first, and after the input at which the clock is read.
+func TestTimeOfDayOnBranch(t *testing.T) {
+	unpaid := service.NewTable("unpaid", map[int]bool{0: false})
+	mail := service.NewExternal[int]("mail")
+	remind := func(ctx context.Context) error {
+		isNight := time.Now().UTC().Hour() == 1
+		isUnpaid, err := unpaid.Get(ctx, 0)
+		if err == nil && isUnpaid && isNight {
+			_, err = mail.Request(ctx, "Send", "", 1)
+		}
+		return err
+	}
+	bounce := func(ctx context.Context) error { return unpaid.Put(ctx, 0, true) }
+	expect(t, "once", plain{Fakes: fakes{unpaid, mail}, Jobs: jobs{job("remind", remind), job("bounce", bounce)}, Properties: once(mail)})
+}
+
+// A stray has an effect only in five minutes that are chosen after it was sent.
+func TestStrayInWindow(t *testing.T) {
+	type auction struct {
+		Opens time.Time
+		Bids  int
+	}
+	auctions := service.NewTable("auctions", map[int]auction{0: {}})
+	bidEarly := func(ctx context.Context) error {
+		limited, cancel := context.WithTimeout(ctx, 5*time.Second)
+		defer cancel()
+		auctions.Update(limited, 0, func(a *auction) error {
+			if open := time.Since(a.Opens); open >= 0 && open < 5*time.Minute {
+				a.Bids++
+			}
+			return nil
+		})
+		time.Sleep(10 * time.Minute)
+		return auctions.Put(ctx, 0, auction{Opens: time.Now()})
+	}
+	expect(t, "no bid", plain{
+		Fakes: fakes{auctions}, Jobs: jobs{request("bid", bidEarly)}, Faults: &service.Faults{Timeouts: 1},
+		Properties: always("no bid", func(v model.View) bool { return auctions.In(v)[0].Bids == 0 }),
+	})
+}

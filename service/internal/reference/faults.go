@@ -150,8 +150,9 @@ func (x injector) stall() {
 				return
 			}
 		}
-		if rung == top || x.choose(2) == 0 {
+		if rung < top && x.choose(2) == 0 {
 			return
 		}
 	}
+	x.data.Queue.show(x.data.Queue.Hidden)
 }

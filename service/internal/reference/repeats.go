@@ -88,6 +88,8 @@ func (x *execution) end(j *job) {
 	case j.worker:
 		x.endTurn(j, before.setbacks)
 	case j.succeeded() || j.NoRetry:
+	case before.hit:
+		j.repeat()
 	case j.attempt.conflict:
 		j.owed = before.owed
 		j.setbacks = before.setbacks + 1
@@ -98,8 +100,6 @@ func (x *execution) end(j *job) {
 		if j.setbacks > quickConflicts+len(ladder) {
 			x.violate(Ends)
 		}
-	case before.hit:
-		j.repeat()
 	case before.owed:
 		j.await(lastTry, beyond)
 	}

@@ -99,6 +99,9 @@ func (x *execution) moves() []func() {
 		moves = append(moves, resting{x}.wait)
 	}
 	moves = append(moves, x.repeats()...)
+	if (resting{x}).canReturnAtOnce() {
+		moves = append(moves, resting{x}.returnMessages)
+	}
 	for i, c := range x.strays {
 		if c.changes(x.data) {
 			moves = append(moves, func() {
@@ -122,6 +125,9 @@ func (x *execution) steps() (steps []func()) {
 		switch {
 		case c.served:
 			steps = append(steps, func() { x.answer(c) })
+			if c.ctx.Err() != nil {
+				steps = append(steps, func() { x.fail(c, c.ctx.Err()) })
+			}
 		case c.isLost():
 			steps = append(steps, func() { x.fail(c, fake.ErrReset) })
 		case c.ctx.Err() != nil:
@@ -145,6 +151,9 @@ func (x *execution) effect(c *call) {
 	before := x.data.Queue.len()
 	c.value, c.err = c.apply(&x.data)
 	c.served = !errors.Is(c.err, fake.ErrContinue)
+	if c.Method == Receive && c.err == nil && slices.Contains(x.calls, c) {
+		c.attempt.holds = true
+	}
 	if x.data.Queue.len() < before {
 		x.returns = 0
 		x.postponed = 0

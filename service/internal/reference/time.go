@@ -156,9 +156,19 @@ func (x resting) climb(rung int) {
 		}
 	}
 	x.tryAgain(last)
-	if !x.messagesWait() || min(x.returns+x.postponed, beyond) != rung {
-		return
+	if x.messagesWait() && min(x.returns+x.postponed, beyond) == rung {
+		x.returnMessages()
 	}
+}
+
+func (x resting) canReturnAtOnce() bool {
+	isWorker := func(j *job) bool { return j.worker }
+	holds := func(j *job) bool { return j.phase == running && j.attempt.holds }
+	isFirst := x.returns == 0 && x.postponed == 0 && x.rest.until == 0
+	return isFirst && x.data.Queue.Hidden != "" && slices.ContainsFunc(x.jobs, isWorker) && !slices.ContainsFunc(x.jobs, holds)
+}
+
+func (x resting) returnMessages() {
 	x.returns++
 	x.postponed = 0
 	x.rest = rest{}

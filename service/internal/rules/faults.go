@@ -69,12 +69,18 @@ func (x faults) list(moves []Move, atRest bool) []Move {
 			moves = append(moves, Move{Kind: Tick, Process: -1, Fake: f, Choice: k})
 		}
 	}
-	stalls := len(x.Ladder) + stallWakeUps
-	if x.Clock == NoClock {
-		stalls = 1
+	if atRest {
+		return moves
 	}
-	for k := 0; !atRest && k < stalls; k++ {
-		moves = append(moves, Move{Kind: Stall, Process: -1, Choice: k})
+	return x.stalls(moves)
+}
+
+// stalls appends the stalls. Without a clock, all are alike, unless the longest makes messages visible.
+func (x faults) stalls(moves []Move) []Move {
+	for k := range len(x.Ladder) + stallWakeUps {
+		if x.Clock != NoClock || k == 0 || k == len(x.Ladder)-1 && x.s.HidesMessages() {
+			moves = append(moves, Move{Kind: Stall, Process: -1, Choice: k})
+		}
 	}
 	return moves
 }
@@ -217,7 +223,8 @@ func (x faults) timeout(i int, c process.Open) {
 	x.fail(i, process.Input{Kind: process.TimeOut, Call: c.Call})
 }
 
-// stall lets time pass until it has stopped choice+1 times, at a rung or at one of the first wake-ups.
+// stall lets time pass until it has stopped choice+1 times, at a rung or at one of the first wake-ups. No message
+// stays hidden for the whole ladder.
 func (x faults) stall(choice int) (possible bool) {
 	from := x.s.Now
 	rung, wakeUps := 0, 0
@@ -230,7 +237,7 @@ func (x faults) stall(choice int) (possible bool) {
 		switch {
 		case !passed:
 			return false
-		case x.s.Now >= until:
+		case x.s.Now >= until || x.Clock == NoClock:
 			rung++
 		case wakeUps == MaxWakeUps:
 			x.Met |= DelayCut
@@ -238,6 +245,9 @@ func (x faults) stall(choice int) (possible bool) {
 		default:
 			wakeUps++
 		}
+	}
+	if rung == len(x.Ladder) {
+		queues(x).showAll()
 	}
 	return true
 }

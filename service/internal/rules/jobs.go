@@ -75,12 +75,12 @@ func (x execution) end(j int) {
 	case job.Queues != 0:
 		x.endTurn(j, before)
 	case result.Err == nil || x.Jobs[j].NoRetry:
-	case before.Conflict:
-		x.Met |= RetriedConflict
-		*job = Job{Phase: Due, Owed: min(before.Owed, LastTry), Setbacks: before.Setbacks + 1}
-		x.backOff(j)
 	case before.Owed == AnyRetry:
 		job.repeat()
+	case before.Conflict:
+		x.Met |= RetriedConflict
+		*job = Job{Phase: Due, Owed: before.Owed, Setbacks: before.Setbacks + 1}
+		x.backOff(j)
 	case before.Owed == LastTry:
 		x.Met |= FailureWithoutFault | HadLastTry
 		*job = Job{Phase: Last, Rung: uint8(len(x.Ladder))}

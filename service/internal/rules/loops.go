@@ -19,6 +19,9 @@ func (x rest) passRung() (complete bool) {
 		if x.Clock == NoClock || x.s.Failure != nil {
 			return true
 		}
+		if x.s.Now < x.s.Rest.Until {
+			x.Met |= Slept
+		}
 		overrun := x.countTurns(before)
 		if overrun || x.s.Now >= x.s.Rest.Until {
 			return true
@@ -65,9 +68,6 @@ func (x rest) countTurns(before []Process) (overrun bool) {
 				continue
 			}
 			l := p.countTurn(c.Call)
-			if c.Job != process.Background {
-				x.Met |= Slept
-			}
 			anyNew = anyNew || l.Turns <= min(idle, BusyTurns)
 			x.s.Rest.Idle = !anyNew && (x.s.Rest.Idle || l.Idle > min(idle, BusyTurns))
 			if l.Idle <= idle && l.Turns <= busy {

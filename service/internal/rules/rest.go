@@ -11,8 +11,7 @@ import (
 
 // The limits of a rest.
 const (
-	maxReturns = 10 // of hidden messages, while no queue shrinks
-	forEver    = 30 // times the longest delay, after which a job that still runs never ends
+	forEver = 30 // times the longest delay, after which a job that still runs never ends
 
 	IdleTurns    = 2   // of a loop without a change of data, before it is parked
 	BusyTurns    = 10  // of any loop
@@ -51,14 +50,14 @@ const (
 // canPostpone reports whether the next rung is one after which messages can return for the first time, but need
 // not. Without a clock, that matters only for their order with a job that cannot begin earlier.
 func (x rest) canPostpone() bool {
-	if x.s.Returns > 0 || x.queueRung()+1 >= len(x.Ladder) || len(x.returningQueues()) == 0 {
+	if x.s.Returns > 0 || queues(x).rung()+1 >= len(x.Ladder) || len(queues(x).returning()) == 0 {
 		return false
 	}
 	if x.Clock == NoClock && !slices.ContainsFunc(x.s.Jobs, func(j Job) bool { return j.Phase == Late }) {
 		return false
 	}
 	rung, _ := x.lowestRung()
-	return rung == x.queueRung()
+	return rung == queues(x).rung()
 }
 
 // wait lets time pass, rung by rung, until something can happen or the test is over.
@@ -132,33 +131,13 @@ func (x rest) lowestRung() (rung int, anyWaits bool) {
 			rungs = append(rungs, int(job.Rung))
 		}
 	}
-	if len(x.returningQueues()) > 0 {
-		rungs = append(rungs, x.queueRung())
+	if len(queues(x).returning()) > 0 {
+		rungs = append(rungs, queues(x).rung())
 	}
 	if len(rungs) == 0 {
 		return x.s.Rest.Calm, false
 	}
 	return slices.Min(rungs), true
-}
-
-func (x rest) queueRung() int { return min(x.s.Returns+x.s.Postponed, len(x.Ladder)) }
-
-// returningQueues returns the queues whose hidden messages nobody is handling: none of its workers
-// runs, or a whole ladder has passed.
-func (x rest) returningQueues() (queues []int) {
-	var known, busy uint64
-	for _, job := range x.s.Jobs {
-		known |= job.Queues
-		if job.Phase == Running {
-			busy |= job.Queues
-		}
-	}
-	for q, data := range x.s.Data {
-		if data.Hidden > 0 && ((known&^busy)>>q&1 != 0 || x.s.Rest.Calm >= len(x.Ladder)) {
-			queues = append(queues, q)
-		}
-	}
-	return queues
 }
 
 // climb ends a rung for all that have waited for it.
@@ -186,46 +165,8 @@ func (x rest) climb(rung int, anyWaits bool, wait Move) {
 			x.s.Raced = true
 		}
 	}
-	if queues := x.returningQueues(); len(queues) > 0 && x.queueRung() == rung {
-		x.returnMessages(queues)
-	}
-}
-
-// returnMessages makes hidden messages visible. If they have returned after every rung, the other fakes
-// take steps for free: what a fault has taken down can come back.
-func (x rest) returnMessages(queues []int) {
-	fakes := x.Table.Host.Fakes
-	x.s.Returns++
-	x.s.Postponed = 0
-	if x.s.Returns > max(maxReturns, len(x.Ladder)+2) {
-		x.messageStays(queues[0])
-		return
-	}
-	x.s.endRest()
-	for _, q := range queues {
-		var o history.Outcome
-		o.Data = x.Table.Catalog.Store.Change(fakes[q], x.s.Data[q], func(data any) bool {
-			fakes[q].Queue(data).ShowHidden()
-			return true
-		})
-		x.tell(q, "makes a message visible again", o)
-	}
-	for k, f := range fakes {
-		if x.s.Returns <= len(x.Ladder) || x.Faults.Timeouts == 0 || f.Queue != nil {
-			continue
-		}
-		if ticks := x.Ticks(x.s, k); len(ticks) > 0 {
-			tick := ticks[x.s.Returns%len(ticks)]
-			x.tell(k, tick.Name, tick.Outcome)
-		}
-	}
-}
-
-// tell changes the data of a fake, and tells why.
-func (x rest) tell(fake int, what string, o history.Outcome) {
-	x.s.setData(fake, o)
-	if x.Tell != nil {
-		x.Tell(x.Table.Host.Fakes[fake].Name, what)
+	if returning := queues(x).returning(); len(returning) > 0 && queues(x).rung() == rung {
+		queues(x).returnMessages(returning)
 	}
 }
 

@@ -23,6 +23,13 @@ type Test struct {
 // Budget returns the limit of faults and preemptions together. Few bugs need all of both, and few searches could afford it.
 func (t *Test) Budget() int { return max(t.Faults.Total(), t.Preemptions) }
 
+// AwaitsRepeats reports whether a job waits for one that can be repeated.
+func (t *Test) AwaitsRepeats() bool {
+	return slices.ContainsFunc(t.Jobs, func(j JobSpec) bool {
+		return slices.ContainsFunc(j.After, func(k int) bool { return !t.Jobs[k].NoRetry })
+	})
+}
+
 // JobSpec describes a job.
 type JobSpec struct {
 	Name    string
@@ -93,7 +100,7 @@ const (
 	StrayDropped                          // by the end of its session
 	DelayCut                              // a stall or a timeout has had too many wake-ups
 	HadLastTry                            // a job has waited for its last try
-	Slept                                 // a job has woken up in a rest
+	Slept                                 // a process has woken up in a rest
 	WaiterDropped                         // a write has lost its caller after it has waited at its fake
 	BackgroundReceived                    // a goroutine of New has called Receive
 )
@@ -104,7 +111,7 @@ type Move struct {
 	Process int // -1 if it belongs to none
 	Job     int // of Begin, End, LoseAck and Cancel; of Wait, the job whose last try is next, or -1
 	Call    int // in the process; of Land, Stray.Number; of Disconnect, an index in Sessions
-	Fake    int // of Tick
+	Fake    int // of Tick and Return
 	Choice  int // of Tick, Stall, Error and Wait; of Run and Choose, as in process.Input
 }
 
@@ -124,6 +131,7 @@ const (
 	Wait   // time passes, because no step is possible
 	Repeat // a job that is to be repeated begins before it is due
 	Land   // a stray takes effect
+	Return // hidden messages become visible before their rung
 
 	Crash      // a process loses its memory, and starts again
 	Timeout    // a call fails at its deadline
@@ -170,7 +178,7 @@ func (r *Rules) Moves(moves []Move, s *State) []Move {
 		return moves
 	}
 	atRest := len(moves) == before
-	moves = x.repeats(moves)
+	moves = queues{x}.earlyReturns(x.repeats(moves))
 	if atRest && !s.Rest.Over {
 		moves = rest{x}.waits(moves)
 	}
@@ -214,6 +222,8 @@ func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
 		rest{x}.wait(m)
 	case Land:
 		x.land(s.Stray(m))
+	case Return:
+		queues{x}.returnMessages([]int{m.Fake})
 	default:
 		possible := faults{x}.apply(m)
 		if !possible {

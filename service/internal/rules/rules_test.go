@@ -43,7 +43,7 @@ func TestRules(t *testing.T) {
 		{"a timeout without a deadline takes a minute", counter.Increment, timeout, kinds{r.Begin, r.Timeout}, 0, 65 * time.Second, kinds{r.End, r.Land}},
 		{"a timeout comes at the deadline", withDeadline, timeout, kinds{r.Begin, r.Effect, r.Timeout}, 1, 500 * time.Millisecond, kinds{r.End}},
 		{"a call gives up when its context ends", withDeadline, timeout, kinds{r.Begin, r.Stall}, 0, 500 * time.Millisecond, kinds{r.GiveUp}},
-		{"but not after its effect", withDeadline, timeout, kinds{r.Begin, r.Effect, r.Stall}, 1, 500 * time.Millisecond, kinds{r.Answer}},
+		{"after its effect, it need not", withDeadline, timeout, kinds{r.Begin, r.Effect, r.Stall}, 1, 500 * time.Millisecond, kinds{r.Answer, r.GiveUp}},
 		{"a caller can cancel", counter.Increment, r.Faults{Cancels: 1}, kinds{r.Begin, r.Cancel}, 0, 0, kinds{r.GiveUp}},
 		{"a repeat comes at once or later", counter.Increment, timeout, kinds{r.Begin, r.Effect, r.Error, r.End}, 1, 0, kinds{r.Repeat, r.Wait}},
 		{"and is due after the last rung", counter.Increment, crash, kinds{r.Begin, r.Effect, r.Crash, r.Wait, r.Wait, r.Wait, r.Wait}, 1, 26 * time.Hour, kinds{r.Begin}},

@@ -135,6 +135,7 @@ type Job struct {
 	Retry    bool  // it is Repeated, or has become Due after that
 	Conflict bool  // this attempt has received ErrConflict
 	Received bool  // this attempt has called Receive
+	Holds    bool  // and a message was visible
 }
 
 // Succeeded reports whether the job is done, without an error.

@@ -22,6 +22,9 @@ func (x execution) steps(moves []Move) []Move {
 			switch mark := p.Mark(c.Call); {
 			case mark.Answer != nil:
 				moves = append(moves, Move{Kind: Answer, Process: i, Call: k})
+				if c.Expired && !mark.Parked {
+					moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
+				}
 			case c.Expired && (!mark.Parked || c.Late), p.HasLost(c.Call):
 				moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
 			case c.Late: // see lateEffects
@@ -70,7 +73,11 @@ func (x execution) effect(i int, c *process.Call) {
 	}
 	o, next := x.outcome(p, c)
 	x.s.setData(c.Fake, o)
-	p.setMark(Mark{Call: c, Answer: o.Answer})
+	p.setMark(Mark{Call: c, Answer: o.Answer, Parked: o.Answer != nil && p.Mark(c).Parked && p.Open(c).Expired})
+	if c.Traits.Has(fake.Receives) && c.Job != process.Background && o.Answer != nil && o.Answer.Err == nil {
+		job := &x.s.Jobs[x.JobOf(i, c)]
+		job.Holds = job.Phase == Running
+	}
 	x.setNode(i, next)
 }
 

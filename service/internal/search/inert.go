@@ -67,10 +67,8 @@ const (
 type inert struct {
 	rules   *rules.Rules
 	changes changes
-	probes  bool // a function that does the same now and after each rung is taken not to read the clock
 	known   map[inertKey]inertness
 	guesses []inertGuess
-	timed   []*process.Operation // have been seen to read the clock
 }
 
 type inertKey struct {
@@ -88,16 +86,14 @@ type inertGuess struct {
 func (n *inert) guess(call rules.Stray, data *fake.Data) inertness {
 	key := inertKey{call: call.Call, data: data}
 	if !call.Call.Traits.Has(fake.Exact) {
-		if !n.probes { // its function can read the clock
+		if n.rules.Clock != rules.NoClock { // its function can read the clock
 			return alive
 		}
 		key.node = call.Node
 	}
 	is, known := n.known[key]
 	if !known {
-		if !slices.Contains(n.timed, call.Call.Operation) {
-			is = n.evaluate(call, data)
-		}
+		is = n.evaluate(call, data)
 		n.known[key] = is
 		if is != alive {
 			n.guesses = append(n.guesses, inertGuess{call, data, is})
@@ -107,9 +103,6 @@ func (n *inert) guess(call rules.Stray, data *fake.Data) inertness {
 }
 
 func (n *inert) evaluate(call rules.Stray, data *fake.Data) inertness {
-	if n.readsClock(call, data) || n.rules.Changes(call, data, 0) {
-		return alive
-	}
 	answer := n.rules.LateOutcome(call, data, 0).Answer
 	is := constant
 	if answer == nil || !call.Call.Traits.Has(fake.Exact) { // these never go first
@@ -117,37 +110,13 @@ func (n *inert) evaluate(call rules.Stray, data *fake.Data) inertness {
 	}
 	for later := range n.changes.walk(data) {
 		switch o := n.rules.LateOutcome(call, later, 0); {
-		case o.Data != later || o.Failure != nil:
-			return alive
-		case n.readsClock(call, later):
+		case o.Data != later || o.Failure != nil || o.Timed:
 			return alive
 		case o.Answer != answer:
 			is = dead
 		}
 	}
 	return is
-}
-
-// readsClock probes whether what a call does to some data depends on the time. If so, it is not guessed to be
-// dead for other data either: that can contain a time, such as the end of a lease, which is beyond all probes.
-func (n *inert) readsClock(call rules.Stray, data *fake.Data) bool {
-	if call.Call.IsRemote() {
-		return n.rules.LateOutcome(call, data, 0).Timed
-	}
-	if n.rules.Clock == rules.NoClock || call.Call.Traits.Has(fake.Exact) {
-		return false
-	}
-	now := n.rules.LateOutcome(call, data, 0)
-	for i, delay := range n.rules.Ladder {
-		if i == len(n.rules.Ladder)-1 {
-			delay *= 2
-		}
-		if n.rules.LateOutcome(call, data, call.Node.Now+delay+history.Skew) != now {
-			n.timed = append(n.timed, call.Call.Operation)
-			return true
-		}
-	}
-	return false
 }
 
 // confirm reports whether all guesses hold for the changes that are known now, and there was time to see it.

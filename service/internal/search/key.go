@@ -131,7 +131,7 @@ func (k *keyer) appendProcess(key []byte, s *rules.State, i int) []byte {
 	for j := range s.Jobs {
 		if job := &s.Jobs[j]; k.test.Jobs[j].Process == i {
 			key = binary.AppendUvarint(key, job.Queues)
-			key = append(key, byte(job.Phase), byte(job.Owed), job.Rung, job.Setbacks, job.Turns, byte(flags(job.Retry, job.Conflict, job.Received, job.Succeeded())))
+			key = append(key, byte(job.Phase), byte(job.Owed), job.Rung, job.Setbacks, job.Turns, byte(flags(job.Retry, job.Conflict, job.Received, job.Holds, job.Succeeded())))
 		}
 	}
 	return key

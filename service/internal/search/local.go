@@ -97,8 +97,8 @@ func (r *round) canAnyBegin(s *rules.State, i int) bool {
 	return false
 }
 
-// stallsAreIdle reports whether a stall only spends its budget. Without a clock, it does nothing else
+// stallsInVain reports whether a move is a stall that only spends its budget. Without a clock, the shortest does nothing else
 // than make jobs repeat that fail without a fault of their own.
-func (r *round) stallsAreIdle() bool {
-	return r.takes(LocalMoves) && r.rules.Clock == rules.NoClock && r.assumed.met&rules.FailureWithoutFault == 0
+func (r *round) stallsInVain(m rules.Move) bool {
+	return m.Kind == rules.Stall && m.Choice == 0 && r.takes(LocalMoves) && r.rules.Clock == rules.NoClock && r.assumed.met&rules.FailureWithoutFault == 0
 }

@@ -79,7 +79,8 @@ func (p *prober) notices(l leaf, poll func() error) bool {
 }
 
 // probes returns the delays with which a history is probed. Every history has a delay before each input that is
-// as long as all faults together can make it. Every edge also has each rung, alone and together with all other inputs.
+// as long as all faults together can make it. Every edge also has each rung: before itself, before all inputs, and
+// before the start alone, which sets the time of day.
 func (p *prober) probes(l leaf) (all []history.Delays) {
 	path := append(l.Path(), nil)
 	longest := slices.Max(p.Ladder)
@@ -90,7 +91,7 @@ func (p *prober) probes(l leaf) (all []history.Delays) {
 		all = append(all, p.delays([]*history.Node{nil}, longest))
 	}
 	for i := 0; l.covers() && i < len(p.Ladder); i++ {
-		all = append(all, p.delays(path, p.Ladder[i]))
+		all = append(all, p.delays(path, p.Ladder[i]), p.delays(path[:1], p.Ladder[i]))
 		for _, n := range l.fresh {
 			if n.Input.Data == nil {
 				all = append(all, p.delays([]*history.Node{n}, p.Ladder[i]))

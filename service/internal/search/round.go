@@ -56,7 +56,7 @@ func (s *search) premises() premises {
 
 func newRound(s *search) *round {
 	r := &round{search: s, assumed: s.premises(), errors: map[jobResult]bool{}, reported: time.Now()}
-	r.inert = &inert{rules: s.rules, changes: s.changes, probes: s.takes(Probing), known: map[inertKey]inertness{}}
+	r.inert = &inert{rules: s.rules, changes: s.changes, known: map[inertKey]inertness{}}
 	anonymous := !s.Host.Habits().Identity && r.assumed.met&rules.CrashChangedData == 0
 	r.keys = keyer{
 		test:      &s.Test.Test,
@@ -145,7 +145,7 @@ func (r *round) successors(s *rules.State, path []rules.Move, yield successorFun
 	}
 	path = append(path, rules.Move{})
 	for _, m := range memory.moves {
-		if local >= 0 && m.Process != local || m.Kind == rules.Stall && r.stallsAreIdle() || r.preemptsInVain(s, m) {
+		if local >= 0 && m.Process != local || r.stallsInVain(m) || r.preemptsInVain(s, m) {
 			continue
 		}
 		r.classes.inMove(s, m)

@@ -22,7 +22,7 @@ func (t *Teller) addMove(s *rules.State, m rules.Move) {
 		step.Lane = m.Fake
 	}
 	switch m.Kind {
-	case rules.Wait, rules.Stall:
+	case rules.Wait, rules.Stall, rules.Return:
 	case rules.Begin, rules.Repeat:
 		if len(s.Processes) < len(s.Jobs) || len(s.Jobs) > 1 && t.waitsAfter(m) {
 			t.add(step)
@@ -112,7 +112,7 @@ func (t *Teller) addCall(step steps.Step, s *rules.State, m rules.Move) {
 		step.Call = &steps.Call{From: step.Lane, Sent: len(all)}
 		step.Lane = c.Fake
 		t.add(step)
-	case p.Mark(c).Answer == nil:
+	case p.Mark(c).Answer == nil || m.Kind == rules.GiveUp:
 		step.What = short(step.What, longestCall)
 		t.add(step)
 	case m.Kind == rules.Timeout && t.State.Processes[m.Process].Open(c).Overdue:

@@ -40,7 +40,7 @@ func Who(r *rules.Rules, s *rules.State, m rules.Move) string {
 		return s.Thread(m).Name(caller(h, m.Process, s.Thread(m).Job))
 	case m.Kind == rules.Crash || m.Kind == rules.Disconnect:
 		return ProcessName(h, m.Process)
-	case m.Kind == rules.Tick:
+	case m.Kind == rules.Tick || m.Kind == rules.Return:
 		return h.Fakes[m.Fake].Name
 	case m.Kind == rules.Land:
 		stray := s.Stray(m)
@@ -88,6 +88,8 @@ func what(r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) strin
 			return "time passes, and messages stay hidden"
 		}
 		return "time passes"
+	case rules.Return:
+		return "makes its hidden messages visible at once"
 	case rules.Stall:
 		return fmt.Sprint("everything stalls for ", (next.Now - s.Now).Truncate(time.Millisecond))
 	case rules.Tick:
