@@ -46,9 +46,11 @@ func (c *classes) lookOf(n *history.Node) look {
 	}
 	l := c.edges[n.Parent.ID].look
 	l.status = n.Status
-	l.repeats = 0
 	if c.rules.Clock == rules.FineClock {
 		l.hidden = n.Hidden
+	}
+	if !n.Quiet || l.hidden == 0 { // see mergeStrays
+		l.repeats = 0
 	}
 	if in.Kind == process.Begin && !in.Retry {
 		l.attempts++

@@ -2,7 +2,9 @@ package search
 
 import (
 	"math/bits"
+	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
@@ -133,4 +135,20 @@ func (c *classes) follow(n *history.Node, level int) (*history.Node, int) {
 		return nil, 0
 	}
 	return e.to, bits.TrailingZeros64(levels)
+}
+
+// mergeStrays makes a call the same stray, however long it has waited before it was abandoned: it drops the quiet inputs at the
+// end of its history. The function runs after their time anyway. With the fine clock, the look after such inputs contains the
+// look before them, so all members of the later class have passed through the earlier one.
+func (c *classes) mergeStrays(before, s *rules.State) {
+	if s.Abandoned == before.Abandoned || !c.enabled || c.rules.Clock != rules.FineClock {
+		return
+	}
+	s.Strays = slices.Clone(s.Strays)
+	for i, stray := range s.Strays {
+		active := lastActive(stray.Node)
+		if !stray.Call.Traits.Has(fake.Exact) && active.Input.Kind != process.Effect { // except for the data that a function has seen
+			s.Strays[i].Node = active
+		}
+	}
 }

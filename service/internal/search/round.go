@@ -158,6 +158,7 @@ func (r *round) successors(s *rules.State, path []rules.Move, yield successorFun
 		if r.takes(DeadStrays) {
 			r.inert.dropDeadStrays(next)
 		}
+		r.classes.mergeStrays(s, next)
 		path[depth] = m
 		r.successors(next, path, yield)
 	}
