@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -155,4 +156,40 @@ func TestEffectCancelsItsOwnCall(t *testing.T) {
 		return err
 	}
 	expect(t, "no response is rejected", plain{Fakes: fakes{tasks}, Jobs: jobs{request("finish", finish)}, Faults: &service.Faults{}})
+}
+
+// After the deadline, every further try fails at once.
+func TestRetriesWithEndedContext(t *testing.T) {
+	for _, pause := range []time.Duration{time.Second, time.Hour} {
+		t.Run(pause.String(), func(t *testing.T) {
+			rows := service.NewTable[int, int]("rows", nil)
+			write := func(ctx context.Context) error {
+				ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+				defer cancel()
+				for rows.Put(ctx, 0, 1) != nil {
+					time.Sleep(pause)
+				}
+				return nil
+			}
+			expect(t, "every job ends", plain{Fakes: fakes{rows}, Jobs: jobs{job("write", write)}, Faults: &service.Faults{Timeouts: 1}})
+		})
+	}
+}
+
+// A heartbeat that outlives its job calls in vain, which is harmless.
+func TestHeartbeatWithEndedContext(t *testing.T) {
+	rows := service.NewTable[int, int]("rows", nil)
+	write := func(ctx context.Context) error {
+		go func() {
+			for range 2000 {
+				time.Sleep(time.Minute)
+				rows.Put(ctx, 1, 1)
+			}
+		}()
+		return rows.Put(ctx, 0, 1)
+	}
+	holds(t, plain{
+		Fakes: fakes{rows}, Jobs: jobs{job("write", write)}, Faults: &service.Faults{},
+		Properties: atEnd("one row", func(v model.View) bool { return len(rows.In(v)) == 1 }),
+	})
 }

@@ -145,3 +145,35 @@ func TestRepeatAfterSuccessor(t *testing.T) {
 		}),
 	})
 }
+
+// An unpaid order expires at its third delivery, with a write that can overtake the payment.
+func TestThirdDeliveryRaces(t *testing.T) {
+	q := service.NewQueue("q", "expire")
+	tries := service.NewTable("tries", map[int]int{0: 0})
+	orders := service.NewTable("orders", map[int]string{0: "new"})
+	expire := func(ctx context.Context) error {
+		try, _ := tries.Update(ctx, 0, func(n *int) error {
+			*n++
+			return nil
+		})
+		status, err := orders.Get(ctx, 0)
+		switch {
+		case status != "new":
+			return err
+		case try < 3:
+			return errors.New("not paid yet")
+		}
+		return orders.Put(ctx, 0, "expired")
+	}
+	pay := func(ctx context.Context) error {
+		status, err := advance(ctx, orders, "new", "paid")
+		service.Respond(ctx, status)
+		return err
+	}
+	expectOrNames(t, "a message that is delivered again", "paid", plain{
+		Fakes: fakes{q, tries, orders}, Jobs: jobs{worker(q, expire), request("pay", pay)}, Faults: &service.Faults{},
+		Properties: always("paid", func(v model.View) bool {
+			return service.ResultOf(v, "pay").Response != "paid" || orders.In(v)[0] == "paid"
+		}),
+	})
+}

@@ -66,11 +66,13 @@ func TestRedeliveryRacesWithRequest(t *testing.T) {
 	})
 }
 
-// One pause outlasts both the claim of a worker and the time for which its message is hidden.
+// One pause outlasts both the claim of a worker and the time for which its message is hidden, but not its deadline.
 func TestStallOutlastsVisibility(t *testing.T) {
 	q := service.NewQueue("q", "export")
 	claims := service.NewTable("claims", map[int]time.Time{0: {}})
 	workers := worker(q, func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
+		defer cancel()
 		mine, err := claims.Update(ctx, 0, func(until *time.Time) error {
 			if time.Now().Before(*until) {
 				return errors.New("taken")
@@ -89,6 +91,21 @@ func TestStallOutlastsVisibility(t *testing.T) {
 	})
 	workers.Times = 2
 	expect(t, "no response is rejected", plain{Fakes: fakes{q, claims}, Jobs: jobs{workers}, Faults: &service.Faults{Timeouts: 1}})
+}
+
+// Without a fault, a message does not return while its Delete is on the way.
+func TestDeleteAfterTurn(t *testing.T) {
+	q := service.NewQueue("q", 10)
+	bank := service.NewExternal[int]("bank")
+	pay := func(ctx context.Context) error {
+		m, err := q.Receive(ctx)
+		if err == nil {
+			_, err = bank.Request(ctx, "Pay", "", m.Body)
+			go q.Delete(context.WithoutCancel(ctx), m.Number)
+		}
+		return err
+	}
+	holds(t, plain{Fakes: fakes{q, bank}, Jobs: jobs{job("pay", pay)}, Faults: &service.Faults{}, Properties: once(bank)})
 }
 
 // A conflict that the job has handled itself does not make its repeat after a timeout any quicker.

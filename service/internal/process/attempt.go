@@ -8,6 +8,7 @@ import (
 	"os"
 	"runtime"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/service/internal/bubble"
 	"github.com/caulk-go/caulk/service/internal/value"
@@ -25,7 +26,9 @@ type owner struct {
 	noticed   bool // settle has seen that it has returned
 	open      int  // number of open calls
 	conflicts int  // number of answers with ErrConflict
-	calls     int  // number of calls since time has last passed
+	vainCalls int  // number of calls whose context had ended, before Do has returned
+	calls     int  // number of calls in the millisecond calledAt
+	calledAt  time.Duration
 }
 
 type ownerKey struct{}

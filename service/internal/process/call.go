@@ -14,10 +14,7 @@ import (
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 
-const (
-	maxCalls = 200 // of one attempt, while no time passes
-	maxOpen  = 12  // of one process; their answers have more than 479 million orders
-)
+const maxOpen = 12 // calls of one process; their answers have more than 479 million orders
 
 // call is a call whose caller waits.
 type call struct {
@@ -99,9 +96,9 @@ func (p *Process) send(c *call) {
 		p.ending.count()
 		return
 	}
-	c.owner.calls++
-	if c.owner.calls > maxCalls {
-		p.failLocked(c.owner.endless())
+	failure := c.owner.count(c)
+	if failure != nil {
+		p.failLocked(failure)
 		c.err = nil // it blocks, even if it ignores its context
 	}
 	if c.err != nil {
@@ -118,16 +115,6 @@ func (p *Process) send(c *call) {
 	c.owner.open++
 	p.fresh = append(p.fresh, c)
 	p.clock.wakeUp()
-}
-
-// endless returns the failure of an owner that makes too many calls.
-func (o *owner) endless() *Failure {
-	const manyConflicts = 10
-	if o.conflicts >= manyConflicts {
-		return &Failure{Ends, fmt.Sprintf("%s tries again after %d conflicts, without a pause and without an end%s", o.name(), o.conflicts, bubble.Line())}
-	}
-	return &Failure{Refused, fmt.Sprintf("%s makes more than %d calls without a pause%s: "+
-		"let a loop that waits for an event sleep between its turns, and end when its context does", o.name(), maxCalls, bubble.Line())}
 }
 
 // operation identifies a request by its arguments as they are now.

@@ -78,11 +78,6 @@ func (p *Process) pass(limit time.Duration) {
 	if woke {
 		limit = min(limit, RoundUp(now()))
 	}
-	if RoundUp(limit) != RoundUp(p.status.Now) { // not the tick of a Begin
-		for _, o := range p.owners {
-			o.calls = 0
-		}
-	}
 	p.status.Now = limit
 }
 

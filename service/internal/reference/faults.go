@@ -33,6 +33,7 @@ func (x injector) faults(atRest bool) (all []fault) {
 		}
 		if *timeouts > 0 && j.phase == running && j.attempt.returned && !j.NoRetry {
 			all = append(all, fault{"lost acknowledgement", timeouts, j.attempt.process, func() {
+				x.dropped = x.dropped || j.holds()
 				j.attempt.cancel()
 				j.repeat()
 			}})
@@ -97,6 +98,7 @@ func (x injector) tick() { x.data.Cells[0].Value = x.Tick(x.data.Cells[0].Value)
 func (x injector) crash(i int) {
 	x.kill(x.processes[i])
 	for _, j := range x.jobs {
+		x.dropped = x.dropped || j.process == i && j.holds()
 		switch {
 		case j.process != i || j.phase != running:
 		case j.NoRetry:
@@ -136,6 +138,12 @@ func (x injector) timeout(c *call) {
 
 // stall can end at any rung, and at any of the first four wake-ups. One that does not end in time is no execution.
 func (x injector) stall() {
+	for _, j := range x.jobs {
+		if j.worker && x.data.Queue.Hidden != "" {
+			x.dropped = true
+			j.attempt.holds = false
+		}
+	}
 	from := x.now()
 	wakeUps := 0
 	for rung := range ladder {
@@ -150,9 +158,8 @@ func (x injector) stall() {
 				return
 			}
 		}
-		if rung < top && x.choose(2) == 0 {
+		if rung == top || x.choose(2) == 0 {
 			return
 		}
 	}
-	x.data.Queue.show(x.data.Queue.Hidden)
 }

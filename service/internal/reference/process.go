@@ -28,7 +28,7 @@ type attempt struct {
 	settled  bool // all goroutines have blocked since it has returned
 	conflict bool // it has got ErrConflict
 	received bool // it has called Receive
-	holds    bool // and a message was visible
+	holds    bool // and has got a message, which no stall has outlasted
 	sessions int  // that it has started
 }
 

@@ -37,6 +37,8 @@ const (
 
 func (j *job) succeeded() bool { return j.phase == done && j.result.Ended && j.result.Err == "" }
 
+func (j *job) holds() bool { return j.phase == running && j.attempt.holds }
+
 func (j *job) waits() bool { return j.phase == repeated || j.phase == delayed || j.phase == lastTry }
 
 func (j *job) await(p phase, rung int) {
@@ -81,6 +83,7 @@ func (x *execution) repeats() (moves []func()) {
 // end acknowledges an attempt.
 func (x *execution) end(j *job) {
 	before := *j
+	x.dropped = x.dropped || j.hit && j.holds()
 	x.rest = rest{}
 	j.attempt.cancel()
 	j.finish(j.attempt.result)

@@ -29,6 +29,7 @@ type execution struct {
 	rest      rest
 	returns   int  // of hidden messages, since the queue has shrunk
 	postponed int  // rungs after which they have not returned for the first time
+	dropped   bool // a fault has taken messages from a worker, since the last rest
 	injected  int  // faults
 	raced     bool // jobs have had an extra try together
 	freeTicks bool // the test allows timeouts
@@ -100,7 +101,7 @@ func (x *execution) moves() []func() {
 	}
 	moves = append(moves, x.repeats()...)
 	if (resting{x}).canReturnAtOnce() {
-		moves = append(moves, resting{x}.returnMessages)
+		moves = append(moves, resting{x}.showMessages)
 	}
 	for i, c := range x.strays {
 		if c.changes(x.data) {

@@ -57,6 +57,7 @@ type resting struct{ *execution }
 // wait lets time pass until a step or a repeat is possible, until a rung after which a stray has an effect or messages stay hidden,
 // or until the end.
 func (x resting) wait() {
+	x.dropped = false
 	for x.violated == "" {
 		rung, awaited := x.nextRung()
 		if !awaited && x.rest.calm >= x.rungsToEnd() {
@@ -162,17 +163,19 @@ func (x resting) climb(rung int) {
 }
 
 func (x resting) canReturnAtOnce() bool {
-	isWorker := func(j *job) bool { return j.worker }
-	holds := func(j *job) bool { return j.phase == running && j.attempt.holds }
-	isFirst := x.returns == 0 && x.postponed == 0 && x.rest.until == 0
-	return isFirst && x.data.Queue.Hidden != "" && slices.ContainsFunc(x.jobs, isWorker) && !slices.ContainsFunc(x.jobs, holds)
+	return x.dropped && x.data.Queue.Hidden != "" && !slices.ContainsFunc(x.jobs, (*job).holds)
+}
+
+func (x resting) showMessages() {
+	x.dropped = false
+	x.rest = rest{}
+	x.data.Queue.show(x.data.Queue.Hidden)
 }
 
 func (x resting) returnMessages() {
 	x.returns++
 	x.postponed = 0
-	x.rest = rest{}
-	x.data.Queue.show(x.data.Queue.Hidden)
+	x.showMessages()
 	if x.returns > len(ladder) && x.freeTicks && x.Tick != nil {
 		injector(x).tick()
 	}

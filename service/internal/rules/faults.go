@@ -69,18 +69,12 @@ func (x faults) list(moves []Move, atRest bool) []Move {
 			moves = append(moves, Move{Kind: Tick, Process: -1, Fake: f, Choice: k})
 		}
 	}
-	if atRest {
-		return moves
+	stalls := len(x.Ladder) + stallWakeUps
+	if x.Clock == NoClock {
+		stalls = 1
 	}
-	return x.stalls(moves)
-}
-
-// stalls appends the stalls. Without a clock, all are alike, unless the longest makes messages visible.
-func (x faults) stalls(moves []Move) []Move {
-	for k := range len(x.Ladder) + stallWakeUps {
-		if x.Clock != NoClock || k == 0 || k == len(x.Ladder)-1 && x.s.HidesMessages() {
-			moves = append(moves, Move{Kind: Stall, Process: -1, Choice: k})
-		}
+	for k := 0; !atRest && k < stalls; k++ {
+		moves = append(moves, Move{Kind: Stall, Process: -1, Choice: k})
 	}
 	return moves
 }
@@ -122,11 +116,13 @@ func (x faults) apply(m Move) bool {
 		clock(x).tick()
 		x.fail(m.Process, process.Input{Kind: process.Reset, Call: c, Choice: m.Choice})
 	case LoseAck:
+		queues(x).drop(m.Job)
 		x.s.Jobs[m.Job].repeat()
 		x.release(m.Job)
 	case Tick:
 		x.s.setData(m.Fake, x.Ticks(x.s, m.Fake)[m.Choice].Outcome)
 	case Stall:
+		queues(x).dropAll()
 		return x.stall(m.Choice)
 	case Disconnect:
 		conns(x).loseSession(m.Process, m.Call)
@@ -189,11 +185,14 @@ func (x faults) crash(i int) {
 	}
 	x.endSessions(i, p.Node, nil)
 	for j, spec := range x.Jobs {
-		switch job := &x.s.Jobs[j]; {
-		case spec.Process != i || job.Phase != Running:
-		case spec.NoRetry:
+		job := &x.s.Jobs[j]
+		if spec.Process != i || job.Phase != Running {
+			continue
+		}
+		queues(x).drop(j)
+		if spec.NoRetry {
 			*job = Job{Phase: Done, Queues: job.Queues, Turns: job.Turns}
-		default:
+		} else {
 			job.repeat()
 		}
 	}
@@ -223,8 +222,7 @@ func (x faults) timeout(i int, c process.Open) {
 	x.fail(i, process.Input{Kind: process.TimeOut, Call: c.Call})
 }
 
-// stall lets time pass until it has stopped choice+1 times, at a rung or at one of the first wake-ups. No message
-// stays hidden for the whole ladder.
+// stall lets time pass until it has stopped choice+1 times, at a rung or at one of the first wake-ups.
 func (x faults) stall(choice int) (possible bool) {
 	from := x.s.Now
 	rung, wakeUps := 0, 0
@@ -237,7 +235,7 @@ func (x faults) stall(choice int) (possible bool) {
 		switch {
 		case !passed:
 			return false
-		case x.s.Now >= until || x.Clock == NoClock:
+		case x.s.Now >= until:
 			rung++
 		case wakeUps == MaxWakeUps:
 			x.Met |= DelayCut
@@ -245,9 +243,6 @@ func (x faults) stall(choice int) (possible bool) {
 		default:
 			wakeUps++
 		}
-	}
-	if rung == len(x.Ladder) {
-		queues(x).showAll()
 	}
 	return true
 }

@@ -69,6 +69,9 @@ func (x execution) begin(j int) {
 func (x execution) end(j int) {
 	before := x.s.Jobs[j]
 	result := x.Attempt(x.s, j).Result
+	if before.Owed == AnyRetry {
+		queues{x}.drop(j)
+	}
 	job := &x.s.Jobs[j]
 	*job = Job{Phase: Done, Result: result, Queues: before.Queues, Turns: before.Turns}
 	switch {

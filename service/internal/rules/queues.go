@@ -1,10 +1,8 @@
 package rules
 
 import (
-	"slices"
-
-	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
 )
 
 // maxReturns limits the returns of hidden messages while no queue shrinks.
@@ -13,24 +11,43 @@ const maxReturns = 10
 // queues contains the rules by which hidden messages become visible without a tick.
 type queues struct{ execution }
 
-// earlyReturns appends the first returns that need no rung. Like repeats, they can race with other jobs.
+// earlyReturns appends the returns of messages that a fault has taken from their workers. Like repeats, they can race
+// with other jobs. The rules do not know who has which message, so these wait until no turn holds any.
 func (x queues) earlyReturns(moves []Move) []Move {
-	if x.s.Returns+x.s.Postponed > 0 || x.s.Rest.Until != 0 {
-		return moves
-	}
-	var known, held uint64
+	dropped := x.s.Dropped
 	for _, job := range x.s.Jobs {
-		known |= job.Queues
-		if job.Holds {
-			held |= job.Queues
-		}
+		dropped &^= job.Held
 	}
 	for q, data := range x.s.Data {
-		if data.Hidden > 0 && (known&^held)>>q&1 != 0 {
+		if data.Hidden > 0 && dropped>>q&1 != 0 {
 			moves = append(moves, Move{Kind: Return, Process: -1, Fake: q})
 		}
 	}
 	return moves
+}
+
+// hold records that a Receive has returned a message.
+func (x queues) hold(i int, c *process.Call) {
+	if j := x.JobOf(i, c); j >= 0 && x.s.Jobs[j].Phase == Running {
+		x.s.Jobs[j].Held |= 1 << c.Fake
+	}
+}
+
+// drop takes its messages from the turn of a worker.
+func (x queues) drop(j int) {
+	x.s.Dropped |= x.s.Jobs[j].Held
+	x.s.Jobs[j].Held = 0
+}
+
+// dropAll lets all messages that are hidden now outlast their visibility timeouts.
+func (x queues) dropAll() {
+	if x.s.Hidden() == 0 {
+		return
+	}
+	for j := range x.s.Jobs {
+		x.s.Dropped |= x.s.Jobs[j].Queues
+		x.s.Jobs[j].Held = 0
+	}
 }
 
 // rung returns the rung for which hidden messages wait in a rest.
@@ -64,7 +81,7 @@ func (x queues) returnMessages(list []int) {
 		x.messageStays(list[0])
 		return
 	}
-	x.s.endRest()
+	x.Met |= Redelivered
 	for _, q := range list {
 		x.show(q)
 	}
@@ -79,21 +96,18 @@ func (x queues) returnMessages(list []int) {
 	}
 }
 
-// HidesMessages reports whether any queue has a hidden message.
-func (s *State) HidesMessages() bool {
-	return slices.ContainsFunc(s.Data, func(d *fake.Data) bool { return d.Hidden > 0 })
-}
-
-// showAll makes all hidden messages visible, even those that workers are handling.
-func (x queues) showAll() {
-	for q, data := range x.s.Data {
-		if data.Hidden > 0 {
-			x.show(q)
-		}
+// Hidden returns the number of hidden messages in all queues.
+func (s *State) Hidden() (n int) {
+	for _, data := range s.Data {
+		n += data.Hidden
 	}
+	return n
 }
 
+// show makes the hidden messages of a queue visible.
 func (x queues) show(q int) {
+	x.s.endRest()
+	x.s.Dropped &^= 1 << q
 	f := x.Table.Host.Fakes[q]
 	var o history.Outcome
 	o.Data = x.Table.Catalog.Store.Change(f, x.s.Data[q], func(data any) bool {

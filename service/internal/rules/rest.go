@@ -62,6 +62,7 @@ func (x rest) canPostpone() bool {
 
 // wait lets time pass, rung by rung, until something can happen or the test is over.
 func (x rest) wait(m Move) {
+	x.s.Dropped = 0
 	for x.s.Failure == nil {
 		x.checkMutexes()
 		rung, anyWaits := x.lowestRung()

@@ -103,6 +103,7 @@ const (
 	Slept                                 // a process has woken up in a rest
 	WaiterDropped                         // a write has lost its caller after it has waited at its fake
 	BackgroundReceived                    // a goroutine of New has called Receive
+	Redelivered                           // messages have returned in a rest
 )
 
 // Move is a step, a fault, or the passing of time. Its numbers are indexes in the state before it.
@@ -131,7 +132,7 @@ const (
 	Wait   // time passes, because no step is possible
 	Repeat // a job that is to be repeated begins before it is due
 	Land   // a stray takes effect
-	Return // hidden messages become visible before their rung
+	Return // messages that a fault has taken from their workers become visible
 
 	Crash      // a process loses its memory, and starts again
 	Timeout    // a call fails at its deadline
@@ -223,7 +224,7 @@ func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
 	case Land:
 		x.land(s.Stray(m))
 	case Return:
-		queues{x}.returnMessages([]int{m.Fake})
+		queues{x}.show(m.Fake)
 	default:
 		possible := faults{x}.apply(m)
 		if !possible {

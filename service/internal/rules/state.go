@@ -23,6 +23,7 @@ type State struct {
 	Rest      Rest
 	Returns   int              // how often hidden messages have returned since a queue has shrunk
 	Postponed int              // for how many rungs their first return has been put off
+	Dropped   uint64           // a bit for each queue whose messages can return before the next rest
 	Raced     bool             // jobs have had the extra try of Race
 	Failure   *process.Failure // or nil; there are no moves after it
 }
@@ -127,6 +128,7 @@ func (s *State) Stray(m Move) Stray {
 type Job struct {
 	Result   *process.Result // of a job that is Done; nil if it was lost in a crash
 	Queues   uint64          // a bit for each fake from which it has received: it is a worker
+	Held     uint64          // a bit for each queue that has given this attempt a message, which no stall has outlasted
 	Phase    Phase
 	Owed     Owed
 	Rung     uint8 // of the ladder, for which it waits if it is Repeated or Late
@@ -135,7 +137,6 @@ type Job struct {
 	Retry    bool  // it is Repeated, or has become Due after that
 	Conflict bool  // this attempt has received ErrConflict
 	Received bool  // this attempt has called Receive
-	Holds    bool  // and a message was visible
 }
 
 // Succeeded reports whether the job is done, without an error.
@@ -165,7 +166,7 @@ const (
 	AnyRetry             // a fault has hit this attempt
 )
 
-// Rest is the passing of time since the last Begin, End, Land or fault.
+// Rest is the passing of time since the last Begin, End, Land, fault or return of messages.
 type Rest struct {
 	Until time.Duration // the end of the current rung; 0: none has begun
 	Calm  int           // rungs that have passed with no job or message waiting for them

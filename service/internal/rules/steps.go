@@ -73,10 +73,10 @@ func (x execution) effect(i int, c *process.Call) {
 	}
 	o, next := x.outcome(p, c)
 	x.s.setData(c.Fake, o)
-	p.setMark(Mark{Call: c, Answer: o.Answer, Parked: o.Answer != nil && p.Mark(c).Parked && p.Open(c).Expired})
-	if c.Traits.Has(fake.Receives) && c.Job != process.Background && o.Answer != nil && o.Answer.Err == nil {
-		job := &x.s.Jobs[x.JobOf(i, c)]
-		job.Holds = job.Phase == Running
+	expiredInVain := p.Mark(c).Parked && p.Open(c).Expired // only because it was held, so it must not give up now
+	p.setMark(Mark{Call: c, Answer: o.Answer, Parked: o.Answer != nil && expiredInVain})
+	if c.Traits.Has(fake.Receives) && o.Answer != nil && o.Answer.Err == nil {
+		queues{x}.hold(i, c)
 	}
 	x.setNode(i, next)
 }

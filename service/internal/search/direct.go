@@ -109,7 +109,8 @@ func (r *round) unfold(path []uint32) (all []rules.Move, last *rules.State) {
 		})
 	}
 	if len(r.rules.Ladder) < len(r.Ladder) {
-		all = r.withWholeLadder(all, last.Rest.Over || last.Failure != nil)
+		toEnd := last.Rest.Over || last.Failure != nil && last.Failure.Property != process.Accepted // others can need all rungs
+		all = r.withWholeLadder(all, toEnd)
 	}
 	return all, last
 }

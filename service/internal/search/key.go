@@ -45,6 +45,7 @@ func (k *keyer) of(s *rules.State) []byte {
 	key := k.appendSnapshot(k.key[:0], s)
 	key = binary.AppendUvarint(key, uint64(s.Now))
 	key = binary.AppendUvarint(key, uint64(s.Rest.Until))
+	key = binary.AppendUvarint(key, s.Dropped)
 	key = appendNumbers(key, s.Used.Crashes, s.Used.Timeouts, s.Used.Cancels, s.Preempted, s.Returns, s.Postponed, s.Rest.Calm, flags(s.Rest.Idle, s.Rest.Over, s.Raced), len(s.Strays))
 
 	strays := k.emptyParts(len(s.Strays))
@@ -131,7 +132,8 @@ func (k *keyer) appendProcess(key []byte, s *rules.State, i int) []byte {
 	for j := range s.Jobs {
 		if job := &s.Jobs[j]; k.test.Jobs[j].Process == i {
 			key = binary.AppendUvarint(key, job.Queues)
-			key = append(key, byte(job.Phase), byte(job.Owed), job.Rung, job.Setbacks, job.Turns, byte(flags(job.Retry, job.Conflict, job.Received, job.Holds, job.Succeeded())))
+			key = binary.AppendUvarint(key, job.Held)
+			key = append(key, byte(job.Phase), byte(job.Owed), job.Rung, job.Setbacks, job.Turns, byte(flags(job.Retry, job.Conflict, job.Received, job.Succeeded())))
 		}
 	}
 	return key

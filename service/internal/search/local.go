@@ -20,6 +20,9 @@ import (
 //   - A fault makes jobs repeat that fail after it. That matters only if a job fails without a fault to
 //     explain it; the first such failure is also reached with this shortcut, and ends the round.
 //   - A crash can change data, and a property can read the result of a job. The same holds for these.
+//
+// A move of the process can allow a Return, but never prevents one. A stall, which needs a possible step, also allows one:
+// for a single hidden message, a tick does the same without a step.
 
 // localProcess returns a process that is local in a state, or -1.
 func (r *round) localProcess(s *rules.State) int {
@@ -30,7 +33,7 @@ func (r *round) localProcess(s *rules.State) int {
 	case s.Chooser() >= 0: // there are no other moves
 		return s.Chooser()
 	case len(s.Processes) != len(s.Jobs),
-		left.Timeouts > 0 && r.rules.Clock != rules.NoClock,
+		left.Timeouts > 0 && (r.rules.Clock != rules.NoClock || s.Hidden() > 1),
 		left.Total() > 0 && (r.assumed.met&rules.FailureWithoutFault != 0 || s.Rest.Idle || r.rules.Clock == rules.FineClock),
 		left.Crashes > 0 && r.assumed.met&rules.CrashChangedData != 0:
 		return -1
@@ -97,8 +100,8 @@ func (r *round) canAnyBegin(s *rules.State, i int) bool {
 	return false
 }
 
-// stallsInVain reports whether a move is a stall that only spends its budget. Without a clock, the shortest does nothing else
-// than make jobs repeat that fail without a fault of their own.
-func (r *round) stallsInVain(m rules.Move) bool {
-	return m.Kind == rules.Stall && m.Choice == 0 && r.takes(LocalMoves) && r.rules.Clock == rules.NoClock && r.assumed.met&rules.FailureWithoutFault == 0
+// stallsInVain reports whether a move is a stall that only spends its budget. Without a clock or a hidden message, it does
+// nothing else than make jobs repeat that fail without a fault of their own.
+func (r *round) stallsInVain(s *rules.State, m rules.Move) bool {
+	return m.Kind == rules.Stall && s.Hidden() == 0 && r.takes(LocalMoves) && r.rules.Clock == rules.NoClock && r.assumed.met&rules.FailureWithoutFault == 0
 }

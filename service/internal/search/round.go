@@ -145,7 +145,7 @@ func (r *round) successors(s *rules.State, path []rules.Move, yield successorFun
 	}
 	path = append(path, rules.Move{})
 	for _, m := range memory.moves {
-		if local >= 0 && m.Process != local || r.stallsInVain(m) || r.preemptsInVain(s, m) {
+		if local >= 0 && m.Process != local || r.stallsInVain(s, m) || r.preemptsInVain(s, m) {
 			continue
 		}
 		r.classes.inMove(s, m)
