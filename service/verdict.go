@@ -131,6 +131,7 @@ func timeNote(t *search.Test, r *search.Result) string {
 
 func unexplored(t *search.Test, r *search.Result) []string {
 	keepsSessions := slices.ContainsFunc(t.Host.Fakes, func(f *fake.Fake) bool { return f.KeepsSessions })
+	redelivers := r.Met&rules.Redelivered != 0
 	list := append(uncontrolled(t, r), "package-level variables that differ between processes or after a crash")
 	for _, c := range []struct {
 		applies bool
@@ -150,7 +151,8 @@ func unexplored(t *search.Test, r *search.Result) []string {
 		{r.Met&rules.LoopWithoutFaults != 0, "faults and late calls after the first turns of a loop, until data changes or a job begins or ends"},
 		{r.Met&rules.Slept != 0 && t.Faults.Timeouts > 0 && (len(t.Jobs) > 1 || r.Concurrent), "one slow call that outlasts several sleeps of others, which each need a timeout"},
 		{r.Met&rules.HadLastTry != 0, "repeats of a job that has failed without a fault of its own, other than one last try when all else is over and, after a single fault, one race of such jobs"},
-		{r.Met&rules.Redelivered != 0 && len(t.Jobs) > 1, "races between other jobs and a message that is delivered again, except just after a fault"},
+		{redelivers && len(t.Jobs) > 1, "races with a message that is delivered again, unless a fault has just taken it from a job, and no other job holds one"},
+		{redelivers && len(t.Jobs) == 1 && (r.Concurrent || r.Met&rules.BackgroundReceived != 0), "races with a message that is delivered again without a timeout"},
 		{t.Faults.Total() > 0 && t.AwaitsRepeats(), "a repeat of a job that comes after the jobs which name it in After"},
 		{r.Met&rules.WaiterDropped != 0, "a call that has waited at its fake, and takes effect after its caller has given up"},
 		{r.Met&rules.BackgroundReceived != 0, "whether the goroutines of New handle every message (check that with an AtEnd property)"},

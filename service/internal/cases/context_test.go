@@ -193,3 +193,18 @@ func TestHeartbeatWithEndedContext(t *testing.T) {
 		Properties: atEnd("one row", func(v model.View) bool { return len(rows.In(v)) == 1 }),
 	})
 }
+
+// The same loop in New keeps every job from beginning.
+func TestNewRetriesWithEndedContext(t *testing.T) {
+	rows := service.NewTable[int, int]("rows", nil)
+	migrate := func(t testing.TB) none {
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		for rows.Put(ctx, 0, 1) != nil {
+			time.Sleep(time.Second)
+		}
+		return none{}
+	}
+	idle := func(context.Context) error { return nil }
+	expect(t, "every job ends", plain{New: migrate, Fakes: fakes{rows}, Jobs: jobs{job("idle", idle)}, Faults: &service.Faults{Timeouts: 1}})
+}

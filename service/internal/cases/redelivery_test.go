@@ -3,6 +3,7 @@ package cases
 import (
 	"context"
 	"errors"
+	"sync"
 	"testing"
 	"time"
 
@@ -105,7 +106,32 @@ func TestDeleteAfterTurn(t *testing.T) {
 		}
 		return err
 	}
-	holds(t, plain{Fakes: fakes{q, bank}, Jobs: jobs{job("pay", pay)}, Faults: &service.Faults{}, Properties: once(bank)})
+	workers := job("pay", pay)
+	workers.Times = 2
+	holds(t, plain{Fakes: fakes{q, bank}, Jobs: jobs{workers}, Faults: &service.Faults{}, Properties: once(bank)})
+}
+
+// The receiver that finds the queue empty cancels the other. That cannot lose the message at every delivery.
+func TestReceiversCancelEachOther(t *testing.T) {
+	q := service.NewQueue("q", 1)
+	run := func(ctx context.Context) error {
+		receiving, stop := context.WithCancel(ctx)
+		defer stop()
+		var receivers sync.WaitGroup
+		for range 2 {
+			receivers.Go(func() {
+				m, err := q.Receive(receiving)
+				if err != nil {
+					stop()
+					return
+				}
+				q.Delete(ctx, m.Number)
+			})
+		}
+		receivers.Wait()
+		return nil
+	}
+	holds(t, plain{Fakes: fakes{q}, Jobs: jobs{job("run", run)}, Faults: &service.Faults{}})
 }
 
 // A conflict that the job has handled itself does not make its repeat after a timeout any quicker.

@@ -26,7 +26,8 @@ type owner struct {
 	noticed   bool // settle has seen that it has returned
 	open      int  // number of open calls
 	conflicts int  // number of answers with ErrConflict
-	vainCalls int  // number of calls whose context had ended, before Do has returned
+	vainCalls int  // see maxVainCalls
+	vainTries int  // see maxVainTries
 	calls     int  // number of calls in the millisecond calledAt
 	calledAt  time.Duration
 }

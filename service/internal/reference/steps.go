@@ -123,14 +123,20 @@ func (x *execution) moves() []func() {
 
 func (x *execution) steps() (steps []func()) {
 	for _, c := range x.calls {
+		isFair := c.Method == Receive && x.returns > 0 // it takes no message if it gives up
 		switch {
 		case c.served:
 			steps = append(steps, func() { x.answer(c) })
-			if c.ctx.Err() != nil {
+			if c.ctx.Err() != nil && !isFair {
 				steps = append(steps, func() { x.fail(c, c.ctx.Err()) })
 			}
 		case c.isLost():
 			steps = append(steps, func() { x.fail(c, fake.ErrReset) })
+		case c.ctx.Err() != nil && isFair:
+			steps = append(steps, func() {
+				c.err = c.ctx.Err()
+				x.reply(c)
+			})
 		case c.ctx.Err() != nil:
 			steps = append(steps, func() { x.fail(c, c.ctx.Err()) })
 		case !c.mustWait(x.data):

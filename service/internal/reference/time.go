@@ -163,7 +163,7 @@ func (x resting) climb(rung int) {
 }
 
 func (x resting) canReturnAtOnce() bool {
-	return x.dropped && x.data.Queue.Hidden != "" && !slices.ContainsFunc(x.jobs, (*job).holds)
+	return x.dropped && len(x.jobs) > 1 && x.data.Queue.Hidden != "" && !slices.ContainsFunc(x.jobs, (*job).holds)
 }
 
 func (x resting) showMessages() {

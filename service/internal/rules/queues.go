@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 )
@@ -11,8 +12,8 @@ const maxReturns = 10
 // queues contains the rules by which hidden messages become visible without a tick.
 type queues struct{ execution }
 
-// earlyReturns appends the returns of messages that a fault has taken from their workers. Like repeats, they can race
-// with other jobs. The rules do not know who has which message, so these wait until no turn holds any.
+// earlyReturns appends the returns of the queues of which a fault has taken a message from a worker. Like repeats, they can race
+// with other jobs. The rules do not know who has which message, so all hidden ones return, and only while no turn holds any.
 func (x queues) earlyReturns(moves []Move) []Move {
 	dropped := x.s.Dropped
 	for _, job := range x.s.Jobs {
@@ -26,6 +27,10 @@ func (x queues) earlyReturns(moves []Move) []Move {
 	return moves
 }
 
+// isFair reports whether a call is a Receive that takes no message if it gives up. Giving up needs no fault, so it could
+// otherwise lose the same message at every delivery.
+func (x queues) isFair(c *process.Call) bool { return c.Traits.Has(fake.Receives) && x.s.Returns > 0 }
+
 // hold records that a Receive has returned a message.
 func (x queues) hold(i int, c *process.Call) {
 	if j := x.JobOf(i, c); j >= 0 && x.s.Jobs[j].Phase == Running {
@@ -35,13 +40,15 @@ func (x queues) hold(i int, c *process.Call) {
 
 // drop takes its messages from the turn of a worker.
 func (x queues) drop(j int) {
-	x.s.Dropped |= x.s.Jobs[j].Held
+	if len(x.Jobs) > 1 { // otherwise there is no race, and the extra deliveries would triple the states of a lease
+		x.s.Dropped |= x.s.Jobs[j].Held
+	}
 	x.s.Jobs[j].Held = 0
 }
 
-// dropAll lets all messages that are hidden now outlast their visibility timeouts.
+// dropAll takes their messages from all workers, as a pause does that outlasts the visibility timeout.
 func (x queues) dropAll() {
-	if x.s.Hidden() == 0 {
+	if x.s.Hidden() == 0 || len(x.Jobs) == 1 {
 		return
 	}
 	for j := range x.s.Jobs {

@@ -132,7 +132,7 @@ const (
 	Wait   // time passes, because no step is possible
 	Repeat // a job that is to be repeated begins before it is due
 	Land   // a stray takes effect
-	Return // messages that a fault has taken from their workers become visible
+	Return // hidden messages become visible, because a fault has taken one from its worker
 
 	Crash      // a process loses its memory, and starts again
 	Timeout    // a call fails at its deadline

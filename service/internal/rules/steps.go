@@ -22,7 +22,7 @@ func (x execution) steps(moves []Move) []Move {
 			switch mark := p.Mark(c.Call); {
 			case mark.Answer != nil:
 				moves = append(moves, Move{Kind: Answer, Process: i, Call: k})
-				if c.Expired && !mark.Parked {
+				if c.Expired && !mark.Parked && !(queues{x}).isFair(c.Call) {
 					moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
 				}
 			case c.Expired && (!mark.Parked || c.Late), p.HasLost(c.Call):
@@ -102,9 +102,12 @@ func (x execution) fail(i int, how process.Input) {
 	}
 	p := &x.s.Processes[i]
 	next := x.step(p.Node, how)
-	if next.Open(how.Call).Overdue {
+	switch {
+	case next.Open(how.Call).Overdue:
 		p.setMark(Mark{Call: how.Call, Answer: p.Mark(how.Call).Answer})
-	} else {
+	case how.Kind == process.GiveUp && queues{x}.isFair(how.Call):
+		p.setMark(Mark{Call: how.Call})
+	default:
 		x.abandon(i, how.Call)
 	}
 	x.setNode(i, next)
