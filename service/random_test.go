@@ -43,6 +43,7 @@ func TestRareServices(t *testing.T) {
 		207469, // and two functions with different times in them
 		500922, // or with those of two wake-ups in one millisecond
 		501540, // a session ends with nothing to release, so nothing can stall
+		906178, // a retry opens the session that the attempt before would have opened next, so a wrong merge makes a cycle
 		205153, // only a quick repeat starts a timer
 		205354, // two jobs of a process open sessions at the same instant
 	} {

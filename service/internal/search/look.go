@@ -15,7 +15,7 @@ import (
 // that are often wrong, and cycles.
 type look struct {
 	status   *process.Status
-	origin   int           // a hash of the process, and of the messages that it has received
+	origin   int           // a hash of the process, of the messages that it has received, and of the sessions that it has opened
 	memory   int           // see strictness
 	start    time.Duration // of the process, which sets the phase of its tickers; usually 0
 	since    time.Duration // the time of the last input that did anything, such as start a sleep; usually 0
@@ -57,6 +57,11 @@ func (c *classes) lookOf(n *history.Node) look {
 	}
 	if in.Answer != nil && in.Call.Traits.Has(fake.Receives) {
 		l.origin = l.origin*1_000_003 + in.Answer.ID
+	}
+	for _, end := range n.Sessions {
+		if !slices.Contains(n.Parent.Sessions, end) { // it decides the name of the next one
+			l.origin = l.origin*1_000_003 + end.ID + 1
+		}
 	}
 	if in.Kind == process.Begin && len(n.Jobs) == 1 {
 		l.switches = 0
