@@ -17,13 +17,13 @@ import (
 // Node is a history, with the status of a process after it.
 type Node struct {
 	*process.Status
-	ID       int
-	Parent   *Node // nil if the input is the Boot
-	Input    process.Input
-	Children []*Node      // those that have been tried
-	Around   []*fake.Data // of all fakes, in one of the states with this history; can be nil
-	Quiet    bool         // the input is a Pass that has changed nothing but the time
-	Hidden   int64        // see process.Process.HiddenTimes
+	ID        int
+	Parent    *Node // nil if the input is the Boot
+	Input     process.Input
+	Children  []*Node      // those that have been tried
+	Around    []*fake.Data // of all fakes, in one of the states with this history; can be nil
+	Quiet     bool         // the input is a Pass that has changed nothing but the time
+	CallTimes int64        // see process.Process.CallTimes
 
 	quietUntil time.Duration // the process is known not to wake up before this time
 }
@@ -136,7 +136,7 @@ func (t *Table) step(n *Node, in process.Input, around []*fake.Data) *Node {
 	if in.Kind == process.Pass && in.Time < n.quietUntil {
 		child.Status = t.Catalog.Later(n.Status, in.Time)
 		child.Quiet = true
-		child.Hidden = n.Hidden
+		child.CallTimes = n.CallTimes
 		child.quietUntil = n.quietUntil
 	} else {
 		t.try(child)
@@ -159,7 +159,7 @@ func (t *Table) try(n *Node) {
 		t.takeLogs()
 		p.Around = n.Around
 		status = p.Apply(n.Input, expected)
-		n.Hidden = p.HiddenTimes()
+		n.CallTimes = p.CallTimes()
 		logs = t.takeLogs()
 		if t.Catalog.Direct {
 			t.Stacks[n] = process.Debugging{Process: p}.Stacks()

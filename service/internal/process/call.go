@@ -189,16 +189,6 @@ func (p *Process) collectCalls() {
 
 type calls []*call
 
-// hiddenTimes returns a hash of the times at which those calls were made whose functions can contain them, and have no result yet.
-func (all calls) hiddenTimes() (hash int64) {
-	for _, c := range all {
-		if !c.Traits.Has(fake.Exact) && c.answer == nil {
-			hash = hash*1_000_003 + int64(c.madeAt)
-		}
-	}
-	return hash
-}
-
 // find returns a call, or nil.
 func (all calls) find(id *Call) *call {
 	for _, c := range all {

@@ -91,8 +91,16 @@ func (p *Process) Alive() bool { return p != nil && p.host.current.Load() == p }
 // Concurrent reports whether the process has had several open calls at once.
 func (p *Process) Concurrent() bool { return p.concurrent }
 
-// HiddenTimes returns a hash of the times that the functions of its open calls can contain. No status shows them.
-func (p *Process) HiddenTimes() int64 { return p.open.hiddenTimes() }
+// CallTimes returns a hash of the times at which the open calls were made that are not Exact and have no result yet. Their
+// functions can contain these times, which no status shows.
+func (p *Process) CallTimes() (hash int64) {
+	for _, c := range p.open {
+		if !c.Traits.Has(fake.Exact) && c.answer == nil {
+			hash = hash*1_000_003 + int64(c.madeAt)
+		}
+	}
+	return hash
+}
 
 // ErrAgain means that a process was lost, and that a new one will get further.
 var ErrAgain = errors.New("the process must be run again")

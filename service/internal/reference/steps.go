@@ -123,16 +123,16 @@ func (x *execution) moves() []func() {
 
 func (x *execution) steps() (steps []func()) {
 	for _, c := range x.calls {
-		isFair := c.Method == Receive && x.returns > 0 // it takes no message if it gives up
+		takesNothing := c.Method == Receive && x.returns > 0 // it takes no message if it gives up
 		switch {
 		case c.served:
 			steps = append(steps, func() { x.answer(c) })
-			if c.ctx.Err() != nil && !isFair {
+			if c.ctx.Err() != nil && !takesNothing {
 				steps = append(steps, func() { x.fail(c, c.ctx.Err()) })
 			}
 		case c.isLost():
 			steps = append(steps, func() { x.fail(c, fake.ErrReset) })
-		case c.ctx.Err() != nil && isFair:
+		case c.ctx.Err() != nil && takesNothing:
 			steps = append(steps, func() {
 				c.err = c.ctx.Err()
 				x.reply(c)

@@ -12,7 +12,7 @@ const maxReturns = 10
 // queues contains the rules by which hidden messages become visible without a tick.
 type queues struct{ execution }
 
-// earlyReturns appends the returns of the queues of which a fault has taken a message from a worker. Like repeats, they can race
+// earlyReturns appends a Return for each queue whose worker has lost a message in a fault. Like repeats, they can race
 // with other jobs. The rules do not know who has which message, so all hidden ones return, and only while no turn holds any.
 func (x queues) earlyReturns(moves []Move) []Move {
 	dropped := x.s.Dropped
@@ -27,9 +27,11 @@ func (x queues) earlyReturns(moves []Move) []Move {
 	return moves
 }
 
-// isFair reports whether a call is a Receive that takes no message if it gives up. Giving up needs no fault, so it could
+// takesNothing reports whether a call is a Receive that takes no message if it gives up. Giving up needs no fault, so it could
 // otherwise lose the same message at every delivery.
-func (x queues) isFair(c *process.Call) bool { return c.Traits.Has(fake.Receives) && x.s.Returns > 0 }
+func (x queues) takesNothing(c *process.Call) bool {
+	return c.Traits.Has(fake.Receives) && x.s.Returns > 0
+}
 
 // hold records that a Receive has returned a message.
 func (x queues) hold(i int, c *process.Call) {
@@ -38,12 +40,11 @@ func (x queues) hold(i int, c *process.Call) {
 	}
 }
 
-// drop takes its messages from the turn of a worker.
+// drop takes its messages from a turn that is over.
 func (x queues) drop(j int) {
 	if len(x.Jobs) > 1 { // otherwise there is no race, and the extra deliveries would triple the states of a lease
 		x.s.Dropped |= x.s.Jobs[j].Held
 	}
-	x.s.Jobs[j].Held = 0
 }
 
 // dropAll takes their messages from all workers, as a pause does that outlasts the visibility timeout.

@@ -22,7 +22,7 @@ func (x execution) steps(moves []Move) []Move {
 			switch mark := p.Mark(c.Call); {
 			case mark.Answer != nil:
 				moves = append(moves, Move{Kind: Answer, Process: i, Call: k})
-				if c.Expired && !mark.Parked && !(queues{x}).isFair(c.Call) {
+				if c.Expired && !mark.Parked && !(queues{x}).takesNothing(c.Call) {
 					moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
 				}
 			case c.Expired && (!mark.Parked || c.Late), p.HasLost(c.Call):
@@ -105,7 +105,7 @@ func (x execution) fail(i int, how process.Input) {
 	switch {
 	case next.Open(how.Call).Overdue:
 		p.setMark(Mark{Call: how.Call, Answer: p.Mark(how.Call).Answer})
-	case how.Kind == process.GiveUp && queues{x}.isFair(how.Call):
+	case how.Kind == process.GiveUp && queues{x}.takesNothing(how.Call):
 		p.setMark(Mark{Call: how.Call})
 	default:
 		x.abandon(i, how.Call)

@@ -14,15 +14,15 @@ import (
 // look is what histories must share to be merged. Only the status is essential. The rest avoids guesses
 // that are often wrong, and cycles.
 type look struct {
-	status   *process.Status
-	origin   int           // a hash of the process, of the messages that it has received, and of the sessions that it has opened
-	memory   int           // see strictness
-	start    time.Duration // of the process, which sets the phase of its tickers; usually 0
-	since    time.Duration // the time of the last input that did anything, such as start a sleep; usually 0
-	hidden   int64         // with the fine clock, history.Node.Hidden
-	attempts int32         // without retries, which the budget of faults limits
-	switches int           // a hash of the order in which goroutines have run; in a process with one job, since its last Begin
-	repeats  int32         // earlier occurrences of the status since the last Begin
+	status    *process.Status
+	origin    int           // a hash of the process, of the messages that it has received, and of the sessions that it has opened
+	memory    int           // see strictness
+	start     time.Duration // of the process, which sets the phase of its tickers; usually 0
+	since     time.Duration // the time of the last input that did anything, such as start a sleep; usually 0
+	callTimes int64         // with the fine clock, history.Node.CallTimes
+	attempts  int32         // without retries, which the budget of faults limits
+	switches  int           // a hash of the order in which goroutines have run; in a process with one job, since its last Begin
+	repeats   int32         // earlier occurrences of the status since the last Begin
 }
 
 // strictness is by what histories are told apart at a place.
@@ -47,9 +47,9 @@ func (c *classes) lookOf(n *history.Node) look {
 	l := c.edges[n.Parent.ID].look
 	l.status = n.Status
 	if c.rules.Clock == rules.FineClock {
-		l.hidden = n.Hidden
+		l.callTimes = n.CallTimes
 	}
-	if !n.Quiet || l.hidden == 0 { // see mergeStrays
+	if !n.Quiet || l.callTimes == 0 { // see mergeStrays
 		l.repeats = 0
 	}
 	if in.Kind == process.Begin && !in.Retry {
