@@ -78,7 +78,7 @@ controlled: ## the tests that need caulk check
 # a module that requires Go 1.27.
 newest: WITH := env GOTOOLCHAIN=$(NEWEST_GO) GODEBUG=tracebacklabels=1
 newest: ## services and caulk check with the newest release of Go
-	$(WITH) go $(TEST) ./service/internal/bubble
+	$(WITH) go $(TEST) ./internal/bubble
 	$(WITH) go -C service/internal/cases $(TEST) .
 	go run -exec '$(WITH)' ./cmd/caulk check -C service/internal/cases -vet=off -run '$(CONTROLLED)' .
 	go run -exec '$(WITH)' ./cmd/caulk check -C examples/races -vet=off .

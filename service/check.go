@@ -3,14 +3,13 @@ package service
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/steps"
-	"github.com/caulk-go/caulk/internal/viewer"
+	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/story"
 )
@@ -25,17 +24,23 @@ import (
 // under testdata/caulk. The file docs/service-debugging.md describes both.
 func Check[S any](t *testing.T, test Test[S]) {
 	t.Helper()
-	c := newCheckCall(t)
+	c := checkCall{testcall.Next(t)}
 	test.complete()
 	test.runCommand(c)
 	run := test.checkAll
-	if flagValue(pathFlag) != "" {
+	if testcall.Flag(testcall.PathFlag) != "" {
 		run = test.checkPath
 	}
 	if err := run(c); err != nil {
 		t.Fatal(err)
 	}
 }
+
+// checkCall is a call of Check.
+type checkCall struct{ testcall.Call }
+
+// command returns the command that runs only some moves.
+func (c checkCall) command(moves []rules.Move) string { return c.Command(story.Word(moves)) }
 
 // failure is a violation that has been executed directly.
 type failure struct {
@@ -86,7 +91,7 @@ func (test *Test[S]) checkAll(c checkCall) error {
 		return c.fail(&failure{violation: r.Violation, moves: result.Path.Moves, story: told, faults: untyped.Faults, notes: r.Notes})
 	}
 	lines := append([]string{summary(r, test.faults())}, r.Notes...)
-	err = c.addToSummary(lines...)
+	err = c.AddToSummary(lines...)
 	if !passes(r) {
 		c.Error(strings.Join(append(lines, reached.lines(test.adapters())...), "\n"))
 		return err
@@ -99,43 +104,26 @@ func (test *Test[S]) checkAll(c checkCall) error {
 // fail fails the test with a story.
 func (c checkCall) fail(f *failure) error {
 	c.Helper()
-	c.Errorf("%sto run only this path (add -%s to keep it, or -artifacts for a page):\n%s", f.text(), keepFlag, c.command(f.moves))
-	return errors.Join(c.addToSummary("violated: "+f.headline()), c.writeFiles(f))
+	c.Errorf("%sto run only this path (add -%s to keep it, or -artifacts for a page):\n%s", f.text(), testcall.KeepFlag, c.command(f.moves))
+	return errors.Join(c.AddToSummary("violated: "+f.headline()), c.writeFiles(f))
 }
 
 // writeFiles writes what the flags of the test binary ask for.
 func (c checkCall) writeFiles(f *failure) error {
 	c.Helper()
-	if flagValue(keepFlag) == "true" && f.file == "" {
-		name, err := c.keep(f)
-		if err != nil {
+	if testcall.Flag(testcall.KeepFlag) == "true" && f.file == "" {
+		if err := c.keep(f); err != nil {
 			return err
 		}
-		c.Logf("the path is kept in %s, and will be tried first", name)
-	}
-	if flagValue("test.artifacts") != "true" {
-		return nil
 	}
 	f.story.Command = c.command(f.moves)
-	page, err := viewer.StoryHTML(c.Name(), printable.Line(printable.FirstLine(f.headline())), f.story, f.text())
-	if err != nil {
-		return err
-	}
-	name := filepath.Join(c.ArtifactDir(), "path.html")
-	if c.number > 1 {
-		name = filepath.Join(c.ArtifactDir(), fmt.Sprintf("path-%d.html", c.number))
-	}
-	if err := writeWhole(name, page); err != nil {
-		return err
-	}
-	c.Log("to step through the path, open " + name)
-	return nil
+	return c.WritePage(f.headline(), f.story, f.text())
 }
 
-// checkPath runs the path of pathFlag. That is no search, so the test is skipped unless it fails.
+// checkPath runs the path of testcall.PathFlag. That is no search, so the test is skipped unless it fails.
 func (test *Test[S]) checkPath(c checkCall) error {
 	c.Helper()
-	moves, isOwn, err := c.parsePath(flagValue(pathFlag))
+	moves, isOwn, err := testcall.ParsePath(c.Call, testcall.Flag(testcall.PathFlag), story.ParseWord)
 	if err != nil {
 		return err
 	}
@@ -145,11 +133,11 @@ func (test *Test[S]) checkPath(c checkCall) error {
 		}
 	})
 	if !isOwn {
-		c.Logf("not checked: the path of -%s belongs to another test, or to another call of Check", pathFlag)
+		c.Logf("not checked: the path of -%s belongs to another test, or to another call of Check", testcall.PathFlag)
 		return nil
 	}
 	f, err := test.runOnly(c.T, moves)
-	advice := fmt.Sprintf("to see whether the bug is fixed, run the test without -%s", pathFlag)
+	advice := fmt.Sprintf("to see whether the bug is fixed, run the test without -%s", testcall.PathFlag)
 	switch {
 	case errors.Is(err, errLeftPath):
 		c.Logf("%v; %s", err, advice)

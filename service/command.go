@@ -11,14 +11,14 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/source"
 	"github.com/caulk-go/caulk/internal/steps"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/service/internal/bubble"
 	"github.com/caulk-go/caulk/service/internal/oldpath"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
-	"github.com/caulk-go/caulk/service/internal/source"
 	"github.com/caulk-go/caulk/service/internal/story"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -134,7 +134,7 @@ func (a *agent) Tell(path []trace.Step) *steps.Story {
 func (a *agent) tell(p search.Path) *steps.Story {
 	a.shown = p.Moves
 	told := story.Tell(p.Rules, p.Moves, a.adapters)
-	if a.call.number > 0 {
+	if a.call.Number > 0 {
 		told.Command = a.call.command(p.Moves)
 	}
 	return told

@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/recheck"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -20,7 +21,7 @@ import (
 // commandSystem returns a test as the command line sees it.
 func commandSystem(t *testing.T, test Test[int]) *model.System {
 	t.Helper()
-	a, release, err := test.forCommand(checkCall{T: t}).Open("./pay.TestPay", 0)
+	a, release, err := test.forCommand(checkCall{testcall.Call{T: t}}).Open("./pay.TestPay", 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/source"
 	"github.com/caulk-go/caulk/internal/steps"
-	"github.com/caulk-go/caulk/service/internal/bubble"
 	"github.com/caulk-go/caulk/service/internal/process"
-	"github.com/caulk-go/caulk/service/internal/source"
 )
 
 // coverage collects the calls that the processes of a search make.

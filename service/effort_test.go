@@ -14,6 +14,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/search"
 )
@@ -155,7 +156,7 @@ func TestSamplesJudgeEveryKindOfProperty(t *testing.T) {
 }
 
 func setFlag(t *testing.T, name, value string) {
-	before := flagValue(name)
+	before := testcall.Flag(name)
 	t.Cleanup(func() { flag.Set(name, before) })
 	if err := flag.Set(name, value); err != nil {
 		t.Fatal(err)
@@ -165,8 +166,8 @@ func setFlag(t *testing.T, name, value string) {
 func TestFlagsOfTheEffort(t *testing.T) {
 	test, _ := journal(3)
 	test.Effort = 0
-	setFlag(t, effortFlag, "2")
-	setFlag(t, seedFlag, "7")
+	setFlag(t, testcall.EffortFlag, "2")
+	setFlag(t, testcall.SeedFlag, "7")
 	if _, text := withLittleWork(t, test); !strings.Contains(text, "an effort of 2,") || !strings.Contains(text, "(-caulk.seed=7)") {
 		t.Error(text)
 	}
@@ -196,7 +197,7 @@ func TestALargeSearchSaysWhichLineToAdd(t *testing.T) {
 
 func TestSummaryFile(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "summary.md")
-	t.Setenv(summaryVariable, name)
+	t.Setenv(testcall.SummaryVariable, name)
 	test, _ := journal(1)
 	test.Effort = 0
 	test.Faults = &Faults{}

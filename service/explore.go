@@ -12,11 +12,12 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/source"
+	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
-	"github.com/caulk-go/caulk/service/internal/source"
 	"github.com/caulk-go/caulk/service/internal/story"
 )
 
@@ -34,7 +35,7 @@ func Explore[S any](t *testing.T, test Test[S]) (r *explorer.Report, story strin
 
 func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error) {
 	test.complete()
-	test.runCommand(checkCall{T: t})
+	test.runCommand(checkCall{testcall.Call{T: t}})
 	untyped, release, err := test.open(t)
 	if err != nil {
 		return nil, "", err

@@ -2,57 +2,33 @@ package service
 
 import (
 	"bytes"
-	"crypto/sha256"
-	"errors"
 	"fmt"
-	"io/fs"
-	"net/url"
 	"os"
-	"path/filepath"
-	"strings"
 
+	"github.com/caulk-go/caulk/internal/source"
+	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/internal/wholefile"
 	"github.com/caulk-go/caulk/service/internal/search"
-	"github.com/caulk-go/caulk/service/internal/source"
 	"github.com/caulk-go/caulk/service/internal/story"
 	"github.com/caulk-go/caulk/trace"
 )
 
-// keptFolder returns the folder with the path files of a test, as go test -fuzz has one.
-func (c checkCall) keptFolder() string {
-	parts := []string{"testdata", "caulk"}
-	for part := range strings.SplitSeq(c.Name(), "/") {
-		parts = append(parts, strings.ReplaceAll(url.QueryEscape(part), ".", "%2E")) // valid on every system
-	}
-	return filepath.Join(parts...)
-}
-
-// keep writes the path of a failure to a file, and returns its name.
-func (c checkCall) keep(f *failure) (string, error) {
-	setting := trace.Setting{Algo: testedPackage() + "." + c.Name(), Agents: 1, Network: "bag", Params: paramsOf(f.faults)}
+// keep writes the path of a failure to a file.
+func (c checkCall) keep(f *failure) error {
+	c.Helper()
+	setting := trace.Setting{Algo: testcall.Package() + "." + c.Name(), Agents: 1, Network: "bag", Params: paramsOf(f.faults)}
 	var content bytes.Buffer
 	if err := trace.Write(&content, trace.Path{Setting: &setting, Steps: f.violation.Path, Property: f.violation.Property}); err != nil {
-		return "", err
+		return err
 	}
-	name := filepath.Join(c.keptFolder(), fmt.Sprintf("%.4x.json", sha256.Sum256(content.Bytes())))
-	return name, writeWhole(name, content.Bytes())
-}
-
-func writeWhole(name string, content []byte) error {
-	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-		return wholefile.CannotWrite(name, err)
-	}
-	if err := wholefile.Write(name, content); err != nil {
-		return wholefile.CannotWrite(name, err)
-	}
-	return nil
+	return c.Keep(content.Bytes(), ".json")
 }
 
 // tryKept executes the kept paths of a test, and returns the first failure, or nil.
 func (c checkCall) tryKept(test search.Test, properties []string, adapters source.Adapters) (*failure, error) {
 	c.Helper()
-	entries, err := os.ReadDir(c.keptFolder())
-	if errors.Is(err, fs.ErrNotExist) {
+	names, err := c.Kept(".json")
+	if len(names) == 0 && err == nil {
 		return nil, nil
 	}
 	if err == nil {
@@ -61,11 +37,7 @@ func (c checkCall) tryKept(test search.Test, properties []string, adapters sourc
 	if err != nil {
 		return nil, explain(test, err)
 	}
-	for _, entry := range entries {
-		name := filepath.Join(c.keptFolder(), entry.Name())
-		if entry.IsDir() || filepath.Ext(name) != ".json" {
-			continue
-		}
+	for _, name := range names {
 		p, err := readPath(name)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the kept path %s: %w; repair or delete it", name, wholefile.Bare(err))

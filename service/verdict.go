@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/process"
@@ -122,7 +123,7 @@ func violationNotes(t *search.Test, r *search.Result) []string {
 func extent(t *search.Test, r *search.Result) []string {
 	samples := printable.Plural(int64(r.Samples), "random execution")
 	if t.Seed != 0 {
-		samples += fmt.Sprintf(" (-%s=%d)", seedFlag, t.Seed)
+		samples += fmt.Sprintf(" (-%s=%d)", testcall.SeedFlag, t.Seed)
 	}
 	if r.Report.Complete {
 		var beyond []string

@@ -33,6 +33,9 @@ var inward = []string{
 	"internal/steps",
 	"internal/chart",
 	"internal/viewer",
+	"internal/source",
+	"internal/bubble",
+	"internal/testcall",
 	"sequence",
 	"validate",
 	"runner",
@@ -60,6 +63,7 @@ var inward = []string{
 	"graphviz",
 	"scenario",
 	"service", // before the command line, whose requirements must not reach its users
+	"sim",
 	"vet",
 	"web",
 	"cli/internal/terminal",

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/diff"
-	"github.com/caulk-go/caulk/service/internal/bubble"
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 

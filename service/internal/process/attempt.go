@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 

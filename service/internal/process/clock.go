@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/internal/bubble"
 )
 
 // RoundUp returns the next whole millisecond after a time. The clock stops only there, so that equal

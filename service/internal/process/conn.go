@@ -3,7 +3,7 @@ package process
 import (
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/service/internal/fake"
 )
 

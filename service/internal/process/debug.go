@@ -3,7 +3,7 @@ package process
 import (
 	"math"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/internal/bubble"
 )
 
 // Stacks contains where calls were made.

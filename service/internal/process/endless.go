@@ -3,7 +3,7 @@ package process
 import (
 	"fmt"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/internal/bubble"
 )
 
 // The limits of the calls of one owner. A vain call has a context that has ended. Nothing is sent then, so the

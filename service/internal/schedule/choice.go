@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/internal/bubble"
 )
 
 // The limits of choices.

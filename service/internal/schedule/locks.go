@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/internal/bubble"
 )
 
 // lock is a mutex that a goroutine holds, or waits for.

@@ -20,7 +20,7 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/internal/bubble"
 )
 
 // The limits of loops. A site counts as another one if it is reached through other calls.

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/internal/bubble"
 )
 
 // SelfTest returns an error unless each kind of operation is reported from its true origin, and obeys its choice.

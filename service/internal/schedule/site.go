@@ -7,8 +7,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
-	"github.com/caulk-go/caulk/service/internal/source"
+	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/source"
 )
 
 // Control is what the schedulers of all processes of a test share.
@@ -160,7 +160,8 @@ func (c *Control) site(e *bubble.Event) *Site {
 	isNamed := slices.ContainsFunc(c.named, contains) && !contains("github.com/caulk-go/caulk")
 	s.isChecked = isOwn || isNamed || s.Package == "" && s.File != ""
 	c.unused = slices.DeleteFunc(c.unused, contains)
-	s.isRules = contains("github.com/caulk-go/caulk/service/internal") && !source.IsUserCode(s.Function, s.File)
+	isInternal := contains("github.com/caulk-go/caulk/service/internal") || contains("github.com/caulk-go/caulk/internal/bubble")
+	s.isRules = isInternal && !source.IsUserCode(s.Function, s.File)
 	s.reads = e.Op == "RLock"
 	s.logs = contains("log")
 	c.sites[e.Stack] = s

@@ -3,7 +3,7 @@ package schedule
 import (
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/bubble"
+	"github.com/caulk-go/caulk/internal/bubble"
 )
 
 // thread is a goroutine.

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/source"
 	"github.com/caulk-go/caulk/internal/steps"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
-	"github.com/caulk-go/caulk/service/internal/source"
 )
 
 // Tell returns the story of moves from the start. The rules must have a direct table.

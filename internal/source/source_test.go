@@ -9,8 +9,8 @@ import (
 
 // The files of one program in three builds. Each entry is a function, and its file without and with -trimpath.
 var (
-	plain   = program{module: "shop", root: "/a@v1/vendor/shop", library: "/go/src", service: "/caulk/service"}
-	trimmed = program{module: "shop", root: "/a@v1/vendor/shop", library: ".", service: "github.com/caulk-go/caulk@v0.1.0/service"}
+	plain   = program{module: "shop", root: "/a@v1/vendor/shop", library: "/go/src", caulk: "/caulk"}
+	trimmed = program{module: "shop", root: "/a@v1/vendor/shop", library: ".", caulk: "github.com/caulk-go/caulk@v0.1.0"}
 
 	functions = map[string][3]string{
 		"Get":      {servicePackage + ".Table[...].Get", "/caulk/service/table.go", "github.com/caulk-go/caulk@v0.1.0/service/table.go"},

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/source"
+	"github.com/caulk-go/caulk/internal/source"
 )
 
 // Obey shortens the Runtime's limit once a search must stop: when its context has ended, or after maxTime unless that is 0.

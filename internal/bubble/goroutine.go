@@ -11,7 +11,7 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/caulk-go/caulk/service/internal/source"
+	"github.com/caulk-go/caulk/internal/source"
 )
 
 // Label marks a goroutine and all that it starts later. It is comparable, and zero for goroutines

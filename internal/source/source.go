@@ -20,7 +20,7 @@ type program struct {
 	module  string // the path of the main module
 	root    string // its folder, with slashes; empty if it is unknown
 	library string // the folder of the standard library; "." with -trimpath
-	service string // the folder of package service
+	caulk   string // the folder of caulk's module
 }
 
 // start is the folder of the test's package. A test can change the working directory later.
@@ -36,7 +36,7 @@ var self = sync.OnceValue(func() (p program) {
 		}
 	}
 	p.library = path.Dir(path.Dir(fileOf(runtime.GC)))
-	p.service = path.Dir(path.Dir(path.Dir(fileOf(fileOf))))
+	p.caulk = path.Dir(path.Dir(path.Dir(fileOf(fileOf))))
 	return p
 })
 
@@ -46,7 +46,13 @@ func fileOf(function any) string {
 	return file
 }
 
-const servicePackage = "github.com/caulk-go/caulk/service"
+const (
+	caulkModule    = "github.com/caulk-go/caulk"
+	servicePackage = caulkModule + "/service"
+)
+
+// hosts are the folders of caulk whose code runs on the goroutines of users.
+var hosts = []string{"/service", "/sim", "/internal/bubble", "/internal/source", "/internal/testcall"}
 
 // IsUserCode reports whether a function belongs neither to caulk's fakes, nor to the standard library, nor to
 // a module that the go command has downloaded or vendored.
@@ -72,15 +78,17 @@ func (p program) isUserCode(function, file string) bool {
 	return !strings.Contains(file, "@v") && !strings.Contains(file, "/vendor/") && !strings.HasPrefix(file, p.library+"/")
 }
 
-// IsCaulk reports whether a function belongs to package service or one below it, and not to their tests.
+// IsCaulk reports whether a function belongs to one of the packages that run the code of users, and not to their tests.
 func IsCaulk(function, file string) bool { return !isTest(file) && self().isCaulk(function, file) }
 
 // isCaulk needs the file, too: a closure in an inlined function has the name of the caller.
 func (p program) isCaulk(function, file string) bool {
-	for _, in := range []struct{ name, prefix string }{{function, servicePackage}, {file, p.service}} {
-		rest, ok := strings.CutPrefix(in.name, in.prefix)
-		if ok && strings.IndexAny(rest, "./") == 0 && !strings.Contains(rest, "/examples/") && !strings.Contains(rest, "/testdata/") {
-			return true
+	for _, host := range hosts {
+		for _, in := range []struct{ name, prefix string }{{function, caulkModule}, {file, p.caulk}} {
+			rest, ok := strings.CutPrefix(in.name, in.prefix+host)
+			if ok && strings.IndexAny(rest, "./") == 0 && !strings.Contains(rest, "/examples/") && !strings.Contains(rest, "/testdata/") {
+				return true
+			}
 		}
 	}
 	return false
