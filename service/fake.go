@@ -133,6 +133,13 @@ func (f *Fake[D]) Caveat(text string) *Fake[D] {
 	return f
 }
 
+// Warn states how the test differs from the real service in a way that can also give a false alarm. Every verdict
+// repeats the text. Warn returns the fake.
+func (f *Fake[D]) Warn(text string) *Fake[D] {
+	f.base.Warning = text
+	return f
+}
+
 // Caller returns the name of the attempt at a job that calls with this context. The name is
 // different after a crash of the process. Outside of a search, it is empty.
 func (f *Fake[D]) Caller(ctx context.Context) string {

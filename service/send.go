@@ -29,6 +29,10 @@ type Command[D, A any] struct {
 	Session  *Session // to which it belongs, or nil
 	ReadOnly bool     // Do never changes the data
 
+	// Private says that it matters only to its own connection, as BEGIN does. So it is dropped with its caller, and a kept
+	// path may lack it. If it is also ReadOnly, its answer must not depend on the data or the clock; it then costs few states.
+	Private bool
+
 	// Do performs one atomic step. It must depend only on the data, the clock, and the fields above, and must not refer
 	// to memory that changes. It runs outside of the service, about once for each value of the data, and can use the
 	// network.
@@ -59,6 +63,9 @@ func (c Command[D, A]) request(f *Fake[D]) *fake.Request {
 	r.Remote = func(data any, now fake.Clock) (any, error) { return c.Do(&data.(*state[D]).Data, now) }
 	if c.ReadOnly {
 		r.Traits |= fake.ReadOnly
+	}
+	if c.Private {
+		r.Traits |= fake.Private
 	}
 	if c.Session != nil {
 		r.Session = c.Session.name

@@ -70,6 +70,16 @@ func faultsText(f rules.Faults) string { return servicetest.FaultsText(paramsOf(
 
 // notes returns what a verdict rests on, and what else its reader must know. It has only what this test has met.
 func notes(t *search.Test, r *search.Result) []string {
+	lines := searchNotes(t, r)
+	for _, f := range t.Host.Fakes {
+		if f.Warning != "" {
+			lines = append(lines, fmt.Sprintf("warning: %s: %s", f.Name, f.Warning))
+		}
+	}
+	return lines
+}
+
+func searchNotes(t *search.Test, r *search.Result) []string {
 	report := r.Report
 	switch {
 	case report.Violation != nil:

@@ -33,6 +33,7 @@ type Fake struct {
 	Queue   func(data any) Queue           // nil unless it is a queue
 	Present func(data any) any             // returns the part of the data that users know
 	Caveat  string                         // what "holds" must say about it; can be empty
+	Warning string                         // what every verdict must say about it; can be empty
 	Age     *Request                       // remote; runs when time has passed; or nil
 	Errors  []error                        // with which its calls can fail, besides ErrReset
 	Engines []string                       // names of types that are not memory of the service
@@ -100,6 +101,7 @@ const (
 	ReadOnly                       // it never changes the data
 	Receives                       // it takes a message from a queue
 	EndsSession                    // it removes what its session has left
+	Private                        // it matters only to its own connection; if it is also ReadOnly, its answer is constant
 )
 
 // Has reports whether a trait is set.

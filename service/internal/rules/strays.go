@@ -30,7 +30,7 @@ func (x strays) abandon(i int, c *process.Call) {
 	p := &x.s.Processes[i]
 	mark := p.Mark(c)
 	switch {
-	case mark.Answer != nil || c.Traits.Has(fake.ReadOnly) || p.HasLost(c) || x.s.Failure != nil:
+	case mark.Answer != nil || c.Traits.Has(fake.ReadOnly|fake.Private) || p.HasLost(c) || x.s.Failure != nil:
 	case !mark.Arrived || c.IsRemote():
 		x.add(p.Node, c)
 	default:

@@ -86,6 +86,9 @@ func (r *round) isLocal(s *rules.State, i int) bool {
 	if p.Mark(c.Call).Answer != nil {
 		return true
 	}
+	if c.Traits.Has(fake.Private) && c.Traits.Has(fake.ReadOnly) {
+		return r.takes(EagerCalls)
+	}
 	return r.takes(EagerCalls) && !c.Expired && c.Traits.Has(fake.Exact) && !c.IsRemote() && // a guess would ask its engine about all data
 		r.inert.guess(rules.Stray{Node: p.Node, Call: c.Call}, s.Data[c.Fake]) == constant
 }

@@ -1,22 +1,22 @@
 package search
 
 import (
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/story"
-	"github.com/caulk-go/caulk/service/internal/value"
 	"github.com/caulk-go/caulk/trace"
 )
 
 // A stored path can come from rules in which time passed in other moves: one of them stood for several waits and the return
 // of messages, and did not say how long it took. So if a path has no violation as it is written, its calls and faults
 // are followed with any number of such moves in these places, and whatever times their arguments show.
+// It can also lack private commands, such as BEGIN, which are made wherever it needs them.
 
 // reproduceWork limits that search.
 const reproduceWork history.Work = 5_000_000
@@ -38,7 +38,7 @@ type reproducer struct {
 	limit history.Work
 }
 
-// Reproduce looks for a violation of one of some properties, or with none given of any, along a path in which time passes.
+// Reproduce looks for a violation of one of some properties, or with none given of any, along a path.
 func (t *Test) Reproduce(r *rules.Rules, path []trace.Step, properties []string) Reproduction {
 	p := reproducer{Test: t, keys: keyer{test: &t.Test, lives: true, results: true}, seen: map[string]bool{}, limit: t.Meter.Work + reproduceWork}
 	if len(properties) == 0 {
@@ -47,7 +47,7 @@ func (t *Test) Reproduce(r *rules.Rules, path []trace.Step, properties []string)
 	for _, step := range path {
 		p.names = append(p.names, servicetest.MoveName(step.Label))
 	}
-	if slices.ContainsFunc(p.names, isTimely) {
+	if len(p.names) > 0 {
 		p.follow(newMonitor(newJudge(t, 0), r, properties, func() bool { return false }).start(), 0)
 	}
 	return p.Reproduction
@@ -56,15 +56,6 @@ func (t *Test) Reproduce(r *rules.Rules, path []trace.Step, properties []string)
 // isTimely reports whether a name is that of a wait, or of the return of all messages.
 func isTimely(name string) bool {
 	return story.IsWait(name) || strings.Contains(name, ": makes its hidden messages visible")
-}
-
-// loosely returns what a name has in common with that of the same move at another time.
-func loosely(name string) string {
-	name = strings.TrimSuffix(name, ", after the end")
-	if before, isExtra := strings.CutSuffix(name, story.ExtraTry); isExtra {
-		return before + "begins"
-	}
-	return value.Undate(name)
 }
 
 // follow continues an execution with step i of the path, depth first. It reports whether the search is over.
@@ -111,12 +102,17 @@ func (p *reproducer) continuations(w *watched, i int) (list []continuation) {
 			}
 		}
 	}
+	isPrivate := func(k int) bool {
+		m := moves[k]
+		return (m.Kind == rules.Effect || m.Kind == rules.Answer) && w.last().Call(m).Traits.Has(fake.Private)
+	}
 	if isTimely(name) {
 		list = append(list, continuation{w.fork(), i + 1})
-		add(func(k int) bool { return moves[k].Kind == rules.Wait || moves[k].Kind == rules.Return }, i)
+		add(func(k int) bool { return moves[k].Kind == rules.Wait || moves[k].Kind == rules.Return || isPrivate(k) }, i)
 		return list
 	}
 	add(func(k int) bool { return names[k] == name }, i+1)
-	add(func(k int) bool { return names[k] != name && loosely(names[k]) == loosely(name) }, i+1)
+	add(func(k int) bool { return names[k] != name && story.Resemble(names[k], name) }, i+1)
+	add(isPrivate, i)
 	return list
 }

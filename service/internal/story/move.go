@@ -1,7 +1,6 @@
 package story
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -50,6 +49,9 @@ func (t *Teller) addMove(s *rules.State, m rules.Move) {
 		}
 	case rules.Crash:
 		t.addCrash(step, s, m)
+	case rules.Disconnect:
+		step.What = t.connections[s.Processes[m.Process].Sessions[m.Call].Session] + step.What
+		t.add(step)
 	case rules.Land:
 		t.addLanding(step, s, s.Stray(m))
 	case rules.Effect, rules.Answer, rules.GiveUp, rules.Timeout, rules.Error:
@@ -89,28 +91,15 @@ func (t *Teller) waitsAfter(last rules.Move) bool {
 	return false
 }
 
-// The limits of texts, in characters. A statement and its rows can fill pages.
+// The limits of texts, in characters. A statement and its rows can fill pages, but the mistake can be in any of its conditions.
 const (
-	longestCall   = 400
+	longestCall   = 1200
 	longestAnswer = 240
 )
 
 var oneLine = strings.NewReplacer("\n", " ", "\t", " ")
 
 func short(text string, limit int) string { return steps.Shorten(oneLine.Replace(text), limit) }
-
-// withAnswer returns the text of a call that has just had an effect.
-func (t *Teller) withAnswer(c *process.Call, e fake.Effect) string {
-	a := e.Answer
-	text := short(c.Text, longestCall)
-	switch {
-	case a != nil:
-		return text + ": " + short(a.String(), longestAnswer)
-	case t.State.Failure == nil:
-		return text + ": " + cmp.Or(e.Note, "not finished yet")
-	}
-	return text // its function has panicked
-}
 
 // site returns where a call was made that is open after a history.
 func (t *Teller) site(n *history.Node, c *process.Call) []steps.Frame {
@@ -121,22 +110,12 @@ func (t *Teller) addCall(step steps.Step, s *rules.State, m rules.Move) {
 	c := s.Call(m).Call
 	p := s.Processes[m.Process]
 	step.Stack = t.site(p.Node, c)
+	step.What = t.connections[c.Session] + step.What
 	all := t.Story.Steps
 	effect := t.effects[openCall{m.Process, c}]
 	switch {
 	case m.Kind == rules.Effect:
-		t.effects[openCall{m.Process, c}] = len(all)
-		outcome := fake.Effect{Answer: t.State.Processes[m.Process].Mark(c).Answer}
-		if outcome.Answer == nil && c.IsRemote() {
-			outcome = t.rules.LateOutcome(rules.Stray{Node: p.Node, Call: c}, s.Data[c.Fake], s.Now).Effect
-		}
-		step.What = t.withAnswer(c, outcome)
-		if s.Call(m).Overdue || s.Call(m).Late {
-			step.What += " (after a timeout on its connection)"
-		}
-		step.Call = &steps.Call{From: step.Lane, Sent: len(all)}
-		step.Lane = c.Fake
-		t.add(step)
+		t.addEffect(step, s, m)
 	case p.Mark(c).Answer == nil || m.Kind == rules.GiveUp:
 		step.What = short(step.What, longestCall)
 		t.add(step)
@@ -161,15 +140,31 @@ func (t *Teller) addCall(step steps.Step, s *rules.State, m rules.Move) {
 	}
 }
 
+func (t *Teller) addEffect(step steps.Step, s *rules.State, m rules.Move) {
+	c := s.Call(m)
+	outcome := fake.Effect{Answer: t.State.Processes[m.Process].Mark(c.Call).Answer}
+	if outcome.Answer == nil && c.IsRemote() {
+		outcome = t.rules.LateOutcome(rules.Stray{Node: s.Processes[m.Process].Node, Call: c.Call}, s.Data[c.Fake], s.Now).Effect
+	}
+	step.What = t.effectText(request{openCall: openCall{m.Process, c.Call}}, outcome)
+	if c.Overdue || c.Late {
+		step.What += " (after a timeout on its connection)"
+	}
+	t.effects[openCall{m.Process, c.Call}] = len(t.Story.Steps)
+	step.Call = &steps.Call{From: step.Lane, Sent: len(t.Story.Steps)}
+	step.Lane = c.Fake
+	t.add(step)
+}
+
 func (t *Teller) addLanding(step steps.Step, s *rules.State, stray rules.Stray) {
 	sent := t.abandoned[stray.Number]
 	t.cited = max(t.cited, sent)
 	outcome := t.rules.LateOutcome(stray, s.Data[stray.Call.Fake], s.Now).Effect
-	step.What = fmt.Sprintf("%s (sent before step %d, arrives only now)", t.withAnswer(stray.Call, outcome), sent)
+	step.What = fmt.Sprintf("%s (sent before step %d, arrives only now)", t.effectText(request{openCall{-1, stray.Call}, stray.Number}, outcome), sent)
 	from := t.processLane(stray.Node.Path()[0].Input.Job)
 	if stray.EndsSession() {
 		step.Who = t.Story.Lanes[from]
-		step.What = stray.Call.Text + ": the server notices that the connection is gone"
+		step.What = t.connections[stray.Call.Session] + stray.Call.Text + ": the server notices that the connection is gone"
 	}
 	step.Stack = t.site(stray.Node, stray.Call)
 	step.Lane = stray.Call.Fake

@@ -20,6 +20,7 @@ import (
 // Tell returns the story of moves from the start. The rules must have a direct table.
 func Tell(r *rules.Rules, moves []rules.Move, adapters source.Adapters) *steps.Story {
 	t := NewTeller(r, moves, adapters)
+	t.connections = nameConnections(r, moves)
 	for range moves {
 		t.Next()
 	}
@@ -44,6 +45,9 @@ type Teller struct {
 	cited     int              // the highest number to which a step refers
 	logged    map[*history.Node]bool
 	presented map[*fake.Data]any
+
+	unfinished  map[request]lastEffect // of the commands that continue
+	connections map[string]string      // see nameConnections
 }
 
 type openCall struct {
@@ -56,6 +60,7 @@ func NewTeller(r *rules.Rules, moves []rules.Move, adapters source.Adapters) *Te
 	t := &Teller{
 		rules: r, adapters: adapters, moves: moves,
 		effects: map[openCall]int{}, logged: map[*history.Node]bool{}, presented: map[*fake.Data]any{},
+		unfinished: map[request]lastEffect{},
 	}
 	host := r.Table.Host
 	for _, f := range host.Fakes {
@@ -81,6 +86,7 @@ func (t *Teller) Next() bool {
 	t.made++
 	t.addTime(s, m)
 	t.addMove(s, m)
+	t.forgetAbandoned()
 	for len(t.abandoned) < next.Abandoned {
 		t.abandoned = append(t.abandoned, len(t.Story.Steps))
 	}
@@ -117,7 +123,7 @@ func (t *Teller) Settled() int {
 	if n == 0 || t.made == len(t.moves) && t.waited == 0 {
 		return n
 	}
-	if t.waited > 0 || t.moves[t.made].Kind == rules.Timeout || t.moves[t.made].Kind == rules.Error {
+	if t.waited > 0 || t.mayContinue() || t.moves[t.made].Kind == rules.Timeout || t.moves[t.made].Kind == rules.Error {
 		return n - 1
 	}
 	return n
