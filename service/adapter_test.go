@@ -30,6 +30,7 @@ func adapt(p random.Program) *adapter {
 	a := &adapter{program: p, cells: [2]*Fake[reference.Cell]{NewFake("a", reference.Cell{}), NewFake("b", reference.Cell{})}}
 	a.New = func(t testing.TB) reference.Service { return test.New(t.Context(), a) }
 	a.OneProcess = test.OneProcess
+	a.Assume.OutageCalls = 3 // or no search with them would be small
 	a.Faults = new(Faults(test.Faults))
 	a.Fakes = []AnyFake{a.cells[0], a.cells[1]}
 	if p.Queue {
@@ -50,6 +51,9 @@ func adapt(p random.Program) *adapter {
 		a.cells[0].OnTime(func(c *reference.Cell, now Clock) { test.OnTime(c, now) })
 	}
 	a.cells[0].Errors(test.Errors...)
+	for _, f := range test.Failures {
+		a.cells[0].Failures(Failure{Err: f.Err, Before: f.Before, After: f.After, Lasts: f.Lasts})
+	}
 	for i, spec := range test.Jobs {
 		a.addJob(i, spec)
 	}

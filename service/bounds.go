@@ -37,6 +37,9 @@ type Bounds struct {
 
 	// Together limits the faults and the preemptions of an execution together; 0: the larger of their own limits.
 	Together int
+
+	// RareFaults has the Failures of the fakes, and EOF and outages on connections. It turns most shortcuts off.
+	RareFaults bool
 }
 
 // boundTable has a row for each field of Bounds: what it leaves out, for verdicts and for the manual.
@@ -51,6 +54,7 @@ var boundTable = []struct {
 	{search.EarlyReturns, "EarlyReturns", "false", "most early returns of messages"},
 	{search.IdleFaults, "IdleFaults", "false", "faults while loops poll or time passes"},
 	{search.Together, "Together", "the larger limit", "more faults and preemptions together"},
+	{search.RareFaults, "RareFaults", "false", "outages, EOF and errors of servers"},
 }
 
 // Assumptions are the numbers in the rules: they decide what can happen, and when something counts as stuck. A field
@@ -67,12 +71,13 @@ type Assumptions struct {
 	// 15 minutes, about as long as Linux retransmits.
 	RequestLifetime time.Duration
 
-	ExtraTries int // of a failed job after each fault, and early returns of messages beyond one for each fault; 2
-	Conflicts  int // in a row that are retried at once; four more with growing pauses violate "every job ends"; 5
-	Deliveries int // returns of messages, while no queue shrinks, that violate "every message is handled"; 10
-	IdleTurns  int // of a loop that changes nothing, before its call is parked while time passes; 2
-	LoopTurns  int // the same for any loop; 10
-	JobTurns   int // instead of both while a job runs; and the most turns of a worker; 100
+	OutageCalls int // that fail in one outage, at most; 50
+	ExtraTries  int // of a failed job after each fault, and early returns of messages beyond one for each fault; 2
+	Conflicts   int // in a row that are retried at once; four more with growing pauses violate "every job ends"; 5
+	Deliveries  int // returns of messages, while no queue shrinks, that violate "every message is handled"; 10
+	IdleTurns   int // of a loop that changes nothing, before its call is parked while time passes; 2
+	LoopTurns   int // the same for any loop; 10
+	JobTurns    int // instead of both while a job runs; and the most turns of a worker; 100
 }
 
 // delays returns the delays of the complete search, in ascending order. The last is the time to settle.
@@ -109,6 +114,7 @@ func (test *Test[S]) assumptions() rules.Assumptions {
 	own, a := test.Assume, rules.Usual(slices.Max(test.delays()))
 	a.Forever = cmp.Or(own.Forever, a.Forever)
 	a.RequestLifetime = cmp.Or(own.RequestLifetime, a.RequestLifetime)
+	a.OutageCalls = cmp.Or(own.OutageCalls, a.OutageCalls)
 	a.ExtraTries = cmp.Or(own.ExtraTries, a.ExtraTries)
 	a.Conflicts = cmp.Or(own.Conflicts, a.Conflicts)
 	a.Deliveries = cmp.Or(own.Deliveries, a.Deliveries)
@@ -135,7 +141,7 @@ func (test *Test[S]) checkNumbers() error {
 		return fmt.Errorf("the service.Test has the Delays %v: none can be longer than its Assume.Settle, %v", delays, a.Settle)
 	case a.Forever > 0 && a.Forever < 2*slices.Max(test.delays()):
 		return fmt.Errorf("the service.Test has the Assume.Forever %v: raise it, or lower Assume.Settle to half of it", a.Forever)
-	case min(a.ExtraTries, a.Conflicts, a.Deliveries, a.IdleTurns, a.LoopTurns, a.JobTurns) < 0:
+	case min(a.OutageCalls, a.ExtraTries, a.Conflicts, a.Deliveries, a.IdleTurns, a.LoopTurns, a.JobTurns) < 0:
 		return fmt.Errorf("the service.Test has the Assume %+v: each number must be at least 0", a)
 	case min(b.WakeUps, b.Together) < 0 || b.WakeUps > maxParts:
 		return fmt.Errorf("the service.Test has the Bounds %+v: each number must be at least 0, and WakeUps at most %d", b, maxParts)

@@ -23,7 +23,7 @@ func TestLockStep(t *testing.T) {
 	counts := tally{}
 	compareRandom(t, services, random.Rich, func(seed uint64, p random.Program) error { return lockStep(t, seed, p, counts) })
 	t.Logf("%d moves", counts["moves"])
-	least := map[string]float64{"the end": 50, reference.Accepted: 0.2, reference.Ends: 5, reference.Handled: 0.5, "expired request": 2, "backoff": 0.2}
+	least := map[string]float64{"the end": 50, reference.Accepted: 0.2, reference.Ends: 5, reference.Handled: 0.5, "expired request": 2, "backoff": 0.2, "outage": 0.5}
 	kinds := []reference.Kind{reference.HoldProcess, reference.ExtraTry, reference.EarlyReturn, reference.EndSession}
 	for _, kind := range slices.AppendSeq(kinds, maps.Values(referenceKinds)) {
 		least[string(kind)] = 2
@@ -49,6 +49,7 @@ func lockStep(t *testing.T, seed uint64, p random.Program, counts tally) error {
 	}
 	facts["expired request"] = r.state.Met&rules.StrayExpired != 0
 	facts["backoff"] = r.state.Met&rules.BackedOff != 0
+	facts["outage"] = r.hadOutage
 	counts.add(facts)
 	counts["moves"] += len(r.points) - 1
 	return r.replay(t)
@@ -72,6 +73,7 @@ func (w walker) assumptions() rules.Assumptions {
 	a.Conflicts = oneOf(w, 0, 0, 1)
 	a.Deliveries = oneOf(w, 1, 3, 6)
 	a.JobTurns = oneOf(w, 3, 6, a.JobTurns)
+	a.OutageCalls = oneOf(w, 1, 3, a.OutageCalls)
 	return a
 }
 
@@ -97,13 +99,14 @@ func (w walker) walk(r *recording) {
 	}
 }
 
-// choose returns a fault or another move, if there is one. Each kind is as likely as any other, except the rare lost session.
+// choose returns a fault or another move, if there is one. Each kind is as likely as any other, except some rare ones.
 func (w walker) choose(r *recording, wantsFault bool) rules.Move {
 	byKind := map[reference.Kind][]rules.Move{}
 	var kinds []reference.Kind
 	for i, m := range r.moves {
 		kind := r.points[len(r.points)-1].possible[i].Kind
-		if kind == reference.LoseSession && w.IntN(3) == 0 {
+		isRare := kind == reference.LoseSession || r.state.IsInOutage(m) || wantsFault && r.rules.IsRare(r.state, m) && w.IntN(4) == 0
+		if isRare && w.IntN(3) == 0 {
 			return m
 		}
 		if m.Kind.IsFault() != wantsFault {

@@ -38,7 +38,7 @@ func boundsOf(seed uint64) Bounds {
 	if seed%2 == 0 {
 		return Bounds{}
 	}
-	return Bounds{Holds: seed&2 != 0, ExtraTries: seed&4 != 0, EarlyReturns: seed&8 != 0, IdleFaults: seed&16 != 0}
+	return Bounds{Holds: seed&2 != 0, ExtraTries: seed&4 != 0, EarlyReturns: seed&8 != 0, IdleFaults: seed&16 != 0, RareFaults: seed&32 != 0}
 }
 
 func TestRareServices(t *testing.T) {

@@ -32,6 +32,8 @@ type recording struct {
 	moves   []rules.Move // of the state
 	points  []point
 
+	hadOutage bool // a call has failed at no cost
+
 	calls    map[openCall]string // the names of the open calls
 	requests map[int]string      // and of those in flight, by their numbers
 	made     map[string]int      // the number of calls from each site
@@ -72,6 +74,7 @@ func (r *recording) make(m rules.Move) bool {
 			r.requests[stray.Number] = r.callName(m.Process, stray.Call)
 		}
 	}
+	r.hadOutage = r.hadOutage || r.state.IsInOutage(m)
 	r.enter(next, point{move: r.translate(m), asked: m.Span})
 	return true
 }
@@ -148,7 +151,7 @@ func (r *recording) translate(m rules.Move) reference.Move {
 		kind, of = reference.HoldProcess, fmt.Sprint("process ", m.Process)
 	case m.Kind == rules.Error:
 		c := s.Call(m)
-		of = fmt.Sprint(r.callName(m.Process, c.Call), ": ", r.rules.Table.Host.Fakes[c.Fake].Error(m.Choice))
+		of = fmt.Sprint(r.callName(m.Process, c.Call), ": ", r.rules.Table.Host.Fakes[c.Fake].Failure(m.Choice).Err)
 	case m.Process >= 0:
 		of = r.callName(m.Process, s.Call(m).Call)
 	}
@@ -159,7 +162,7 @@ func (r *recording) translate(m rules.Move) reference.Move {
 func referenceAssumptions(a rules.Assumptions) reference.Assumptions {
 	return reference.Assumptions{
 		Settle: a.Settle, Forever: a.Forever, RequestLifetime: a.RequestLifetime,
-		ExtraTries: a.ExtraTries, Conflicts: a.Conflicts, Deliveries: a.Deliveries, JobTurns: a.JobTurns,
+		ExtraTries: a.ExtraTries, Conflicts: a.Conflicts, Deliveries: a.Deliveries, JobTurns: a.JobTurns, OutageCalls: a.OutageCalls,
 		Backoffs: []time.Duration{time.Second, time.Minute, time.Hour}, Timeout: time.Minute,
 	}
 }

@@ -153,13 +153,6 @@ func (f *Fake[D]) OnTime(do func(data *D, now Clock)) *Fake[D] {
 	return f
 }
 
-// Errors adds errors with which any call of the fake can fail, before or after its effect, as it can with a reset
-// connection. Each such failure costs one of Faults.Timeouts. Errors returns the fake.
-func (f *Fake[D]) Errors(errs ...error) *Fake[D] {
-	f.base.Errors = append(f.base.Errors, errs...)
-	return f
-}
-
 // Show registers a function that returns the data as people should see it, on pages and in diagrams. It returns the fake.
 func (f *Fake[D]) Show(view func(data D) any) *Fake[D] {
 	f.base.Present = func(data any) any { return view(data.(*state[D]).Data) }

@@ -241,6 +241,7 @@ func unexplored(t *search.Test, r *search.Result) []string {
 		return slices.ContainsFunc(j.After, func(k int) bool { return !t.Jobs[k].NoRetry })
 	})
 	return append(uncontrolled(t, r), applying([]remark{
+		{len(t.Host.Jobs) > 1, "jobs that share the memory of one process (Test.OneProcess)"},
 		{r.Clock != search.NoClock && t.Faults.Timeouts == 0 && (len(t.Jobs) > 1 || r.Concurrent), "slow calls and late starts (Faults.Timeouts)"},
 		{len(r.Delays) < len(t.Bounds.Delays), fmt.Sprintf("delays above %s, also before the end, because a ticker fires too often (let it tick every 10 s or less often)", durationText(slices.Max(r.Delays)))},
 		{r.Clock == search.NoClock && t.Host.TicksPerHour > 0, "most probes with delays above a minute, because a ticker makes them slow"},

@@ -136,13 +136,15 @@ func TestEqualPipelinesStayApart(t *testing.T) {
 
 func TestPipelineArrivesLate(t *testing.T) {
 	db := redisdb.New("redis")
-	wantOutcomes(t, newTest(db, timeout, job{Name: "job", NoRetry: true, Do: func(_ context.Context, c *client) error {
+	test := newTest(db, timeout, job{Name: "job", NoRetry: true, Do: func(_ context.Context, c *client) error {
 		_, err := c.do("APPEND log a; APPEND log b")
 		if err != nil {
 			_, err = c.do("APPEND log X")
 		}
 		return err
-	}}), reply(db, "GET log"), "ab", "abX", "aXb", "Xab", "aX", "Xa", "X")
+	}})
+	test.Assume.OutageCalls = 1 // the X arrives
+	wantOutcomes(t, test, reply(db, "GET log"), "ab", "abX", "aXb", "Xab", "aX", "Xa", "X")
 }
 
 func TestWatch(t *testing.T) {

@@ -23,7 +23,11 @@ func New(name string, counters Counters) Server {
 }
 
 // Dial connects to the server, whatever the address.
-func (s Server) Dial(context.Context, string, string) (net.Conn, error) {
+func (s Server) Dial(ctx context.Context, _, _ string) (net.Conn, error) {
+	err := service.Connect(ctx, s.Fake)
+	if err != nil {
+		return nil, err
+	}
 	return service.NewConn(s.serve, nil), nil
 }
 

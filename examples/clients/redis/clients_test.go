@@ -96,7 +96,8 @@ func TestQueues(t *testing.T) {
 		}))
 		test.Faults = &service.Faults{Timeouts: 1}
 		test.Properties = []model.Property{model.AtEnd("no task is lost", func(v model.View) error {
-			if db.Query(v, "EXISTS", "todo", "doing", "done").Int()+db.Query(v, "XLEN", "stream").Int() == 0 {
+			isSent := service.ResultOf(v, "producer").Err == nil
+			if isSent && db.Query(v, "EXISTS", "todo", "doing", "done").Int()+db.Query(v, "XLEN", "stream").Int() == 0 {
 				return errors.New("the task is lost")
 			}
 			return nil

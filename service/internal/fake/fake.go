@@ -39,7 +39,8 @@ type Fake struct {
 	Engines []string                       // names of types that are not memory of the service
 	Guesser Guesser                        // or nil
 
-	KeepsSessions bool // it never ends the session of a live client
+	Failures      []Failure // besides the Errors, and those of connections
+	KeepsSessions bool      // it never ends the session of a live client
 }
 
 // Guesser is an engine that can leave something out of its data, on the guess that nobody will ask for it. The engines are in
@@ -53,14 +54,6 @@ type Guesser interface {
 
 	// Largest says what gives the data many values all the same. It can be empty.
 	Largest() string
-}
-
-// Error returns an error with which calls can fail: ErrReset for 0, and then the Errors.
-func (f *Fake) Error(choice int) error {
-	if choice == 0 {
-		return ErrReset
-	}
-	return f.Errors[choice-1]
 }
 
 // Tick is a step of a fake without a call.
@@ -102,6 +95,8 @@ const (
 	Receives                       // it takes a message from a queue
 	EndsSession                    // it removes what its session has left
 	Private                        // it matters only to its own connection; if it is also ReadOnly, its answer is constant
+	Connected                      // it comes through a connection
+	Dials                          // it opens a connection
 )
 
 // Has reports whether a trait is set.

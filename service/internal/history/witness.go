@@ -9,7 +9,7 @@ var inputTexts = [...]string{
 	process.Answer:  " returns",
 	process.GiveUp:  ": its context has ended",
 	process.TimeOut: ": no answer comes in time",
-	process.Reset:   ": the connection is reset",
+	process.Reset:   " fails",
 	process.Pass:    "time passes",
 	process.Run:     "",
 	process.Choose:  "",

@@ -58,6 +58,7 @@ func (h *Host) await(ctx context.Context, r *fake.Request) *call {
 	p := c.owner.p
 	c.conn, _ = ctx.Value(ConnKey{}).(Conn)
 	if c.conn != nil {
+		r.Traits |= fake.Connected
 		c.conn.Begin((*Handle)(p), c.sendAsCaller)
 		defer c.conn.End()
 	} else {
@@ -136,7 +137,10 @@ func (p *Process) operation(r *fake.Request) *Operation {
 		return known
 	}
 	o := &Operation{Key: string(key), Fake: index, Method: r.Method, Traits: r.Traits, Session: r.Session, Line: bubble.Line()}
-	p.unlocked(func() { o.Text = printable.Line(r.String()) })
+	p.unlocked(func() {
+		o.Text = printable.Line(r.String())
+		o.Failures = r.Failures()
+	})
 	switch {
 	case r.Remote != nil && !isPlain:
 		p.failLocked(&Failure{Refused, "an argument of " + o.Text + " is not a plain value"})
@@ -224,14 +228,26 @@ func (p *Process) reply(c *call, in Input) {
 	case in.Kind == TimeOut:
 		c.answer, c.err = nil, context.DeadlineExceeded
 	case in.Kind == Reset:
-		c.answer, c.err = nil, c.request.Fake.Error(in.Choice)
+		c.fail(c.request.Fake.Failure(in.Choice), in.Answer)
 	case in.Answer != nil:
 		c.answer, c.err = in.Answer, in.Answer.Err
 	}
 	if errors.Is(c.err, fake.ErrConflict) {
 		c.owner.conflicts++
 	}
+	if c.answer != nil || c.err == fake.ErrDown {
+		p.outages[c.Fake] = c.answer == nil
+	}
 	c.owner.open--
 	p.open = slices.DeleteFunc(p.open, func(other *call) bool { return other == c })
 	close(c.done)
+}
+
+// fail gives a call the error of a failure. answer is that of an Exact call, if the failure keeps it.
+func (c *call) fail(f fake.Failure, answer *fake.Answer) {
+	c.err = f.Err
+	c.answer = cmp.Or(answer, c.answer)
+	if f.Before || !f.After {
+		c.answer = nil
+	}
 }

@@ -1,6 +1,8 @@
 package process
 
 import (
+	"context"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/bubble"
@@ -64,6 +66,14 @@ func (c *call) sendAsCaller() {
 	c.owner = p.host.ownerOf(c.ctx)
 	p.send(c)
 	hasReturned = true
+}
+
+// SeesOutage reports whether the calling process has met an outage of a fake, and has had no answer from it since.
+func SeesOutage(ctx context.Context, h *Host, f *fake.Fake) bool {
+	o := h.ownerOf(ctx)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return o != nil && o.p.ending == nil && o.p.outages[slices.Index(h.Fakes, f)]
 }
 
 // client returns the zero Client for a call without a connection.

@@ -18,9 +18,9 @@ type Input struct {
 	Retry  bool // of Begin: a fault in this process is its cause; the process cannot tell
 	Job    int  // of Begin and Cancel, as an index in the process; of Boot, the index of the process
 	Life   int  // of Boot: the number of crashes of the process
-	Choice int  // of Reset, see fake.Fake.Error; of Run, an index in Status.Ready; of Choose, the option
+	Choice int  // of Reset, see fake.Fake.Failure; of Run, an index in Status.Ready; of Choose, the option
 	Call   *Call
-	Answer *fake.Answer  // of Answer; nil: the result of the call's Effect
+	Answer *fake.Answer  // of Answer, and of a Reset that keeps it; nil: the result of the call's Effect
 	Data   *fake.Data    // of Effect and LateEffect
 	Time   time.Duration // of Boot, Pass and LateEffect
 }
@@ -63,11 +63,12 @@ type Process struct {
 	// The host's mutex guards the following fields.
 	status     Status
 	owners     owners
-	attempts   []*owner    // the last one at each job
-	fresh      calls       // made since the last status
-	open       calls       // in the order of Status.Calls
-	serving    *call       // the call whose function runs
-	sessions   map[int]int // how many each job has opened
+	attempts   []*owner     // the last one at each job
+	fresh      calls        // made since the last status
+	open       calls        // in the order of Status.Calls
+	serving    *call        // the call whose function runs
+	sessions   map[int]int  // how many each job has opened
+	outages    map[int]bool // of each fake; see SeesOutage
 	cleanups   []func()
 	ending     *ending // nil until the process is being ended
 	concurrent bool
@@ -80,7 +81,7 @@ func (h *Host) Start(c *Catalog) *Process {
 	if c.Direct || h.Starts%256 == 0 {
 		h.Runtime.Output.Take()
 	}
-	p := &Process{host: h, catalog: c, goroutines: runtime.NumGoroutine(), sessions: map[int]int{}}
+	p := &Process{host: h, catalog: c, goroutines: runtime.NumGoroutine(), sessions: map[int]int{}, outages: map[int]bool{}}
 	p.bubble = h.Runtime.New()
 	h.current.Store(p)
 	return p

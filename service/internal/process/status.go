@@ -83,6 +83,8 @@ type Operation struct {
 	Traits  fake.Traits
 	Request *fake.Request // only if it is Detached
 	Session string        // see fake.Request
+
+	Failures []int // see fake.Request.Failures
 }
 
 // IsRemote reports whether the function of the operation runs outside of all processes.

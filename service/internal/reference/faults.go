@@ -29,7 +29,42 @@ func (x injector) faults(steps []move) (all []move) {
 	if x.used.Timeouts < budget.Timeouts {
 		all = slices.Concat(all, x.failedCalls(), x.losses(), x.ticks(), x.delays(steps))
 	}
+	for _, c := range x.calls {
+		for _, f := range x.test.Failures {
+			if c.isOfCell(0) && c.canHave(f) && (x.outages[f] > 0 || x.used.Timeouts < budget.Timeouts) {
+				all = append(all, x.fault(Error, c.name+": "+f.Err.Error(), c.attempt.process, func() { x.failAtServer(c, f) }))
+			}
+		}
+	}
 	return all
+}
+
+func (c *call) canHave(f Failure) bool {
+	switch {
+	case f.Before && !f.After:
+		return !c.started
+	case f.After && !f.Before:
+		return c.served
+	}
+	return true
+}
+
+func (x injector) failAtServer(c *call, f Failure) {
+	if x.outages[f] > 0 { // it was free
+		x.used.Timeouts--
+	}
+	if f.Lasts {
+		x.outages[f] = (x.outages[f] + 1) % x.assume.OutageCalls
+	}
+	x.timeline().pass(x.now() + time.Microsecond)
+	switch {
+	case f.Before:
+		x.reply(c, 0, f.Err)
+	case f.After:
+		x.reply(c, c.value, f.Err)
+	default:
+		x.fail(c, f.Err)
+	}
 }
 
 // fault returns a fault in a process, or in none.

@@ -53,6 +53,7 @@ type call struct {
 	expires time.Duration // of a request in flight; or 0
 	isHeld  bool
 	waited  bool // at its fake, while time passed without a fault
+	started bool // it has had an effect, and may continue
 	served  bool // it has had its effect
 	value   int
 	err     error

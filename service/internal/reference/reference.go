@@ -25,6 +25,13 @@ type Test struct {
 	OnCrash    func(cell int) int       // what a crash does to cell 0; or nil
 	OnTime     func(c *Cell, now Clock) // what the passing of time does to cell 0; or nil
 	Errors     []error                  // with which calls of cell 0 can fail, too
+	Failures   []Failure                // of cell 0
+}
+
+// Failure is a failure of a server, as in package service.
+type Failure struct {
+	Err                  error
+	Before, After, Lasts bool
 }
 
 // Service makes an attempt at an element of Test.Jobs. It must end if its calls fail.
@@ -45,8 +52,8 @@ type Faults struct{ Crashes, Timeouts, Cancels int }
 
 // Assumptions are the numbers of the rules. They have no defaults.
 type Assumptions struct {
-	Settle, Forever, RequestLifetime            time.Duration
-	ExtraTries, Conflicts, Deliveries, JobTurns int
+	Settle, Forever, RequestLifetime                         time.Duration
+	ExtraTries, Conflicts, Deliveries, JobTurns, OutageCalls int
 
 	Backoffs []time.Duration // the growing pauses that come before one of Settle
 	Timeout  time.Duration   // of a call without a deadline

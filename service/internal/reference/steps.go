@@ -29,6 +29,7 @@ type Execution struct {
 	claims    map[rune]claim // on hidden messages
 	returns   returns
 	pause     pause
+	outages   map[Failure]int // the calls that have failed in each
 	used      Faults
 	violated  string
 }
@@ -55,6 +56,7 @@ func (x *Execution) setUp() {
 	x.start = time.Now()
 	x.wakeUps = make(chan struct{}, 1)
 	x.made = map[string]int{}
+	x.outages = map[Failure]int{}
 	x.claims = map[rune]claim{}
 	for range x.test.Messages {
 		x.data.Queue.publish()
@@ -146,7 +148,12 @@ func (x *Execution) addSteps(steps []move, c *call) []move {
 	case c.served:
 		steps = addOwn(steps, p, Answer, c.name, func() { x.answer(c) })
 	case !isOver && !c.mustWait(x.data):
-		steps = addOwn(steps, p, Effect, c.name, func() { x.effect(c, c.attempt.job) })
+		steps = addOwn(steps, p, Effect, c.name, func() {
+			x.effect(c, c.attempt.job)
+			if c.isOfCell(0) {
+				clear(x.outages)
+			}
+		})
 	default:
 		return steps
 	}
@@ -158,6 +165,7 @@ func (x *Execution) addSteps(steps []move, c *call) []move {
 func (x *Execution) effect(c *call, owner *job) {
 	before := x.data.Queue.len()
 	c.value, c.err = c.apply(&x.data)
+	c.started = true
 	c.served = !errors.Is(c.err, fake.ErrContinue)
 	if c.Method == Receive && c.err == nil {
 		x.claims[rune(c.value)] = claim{owner: owner}

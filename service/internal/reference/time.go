@@ -123,6 +123,9 @@ func (x timeline) wait(span Span) {
 	x.pause.isPassing = false
 	x.pause.length += min(length, x.now()-from)
 	x.dispatcher().endDelays()
+	if x.hasSettled() {
+		clear(x.outages)
+	}
 	if !x.isAwaited() && x.pause.length >= x.lastPause() && len(x.steps()) == 0 {
 		x.pause.isEnd = true
 		if x.isBusy() {

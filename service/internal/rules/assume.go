@@ -7,6 +7,7 @@ type Assumptions struct {
 	Settle          time.Duration
 	Forever         time.Duration
 	RequestLifetime time.Duration
+	OutageCalls     int
 	ExtraTries      int
 	Conflicts       int
 	Deliveries      int
@@ -19,7 +20,7 @@ type Assumptions struct {
 func Usual(settle time.Duration) Assumptions {
 	return Assumptions{
 		Settle: settle, Forever: 31 * settle, RequestLifetime: 15 * time.Minute,
-		ExtraTries: 2, Conflicts: 5, Deliveries: 10, IdleTurns: 2, LoopTurns: 10, JobTurns: 100,
+		OutageCalls: 50, ExtraTries: 2, Conflicts: 5, Deliveries: 10, IdleTurns: 2, LoopTurns: 10, JobTurns: 100,
 	}
 }
 

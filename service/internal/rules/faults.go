@@ -27,8 +27,11 @@ func (x faults) list(moves, steps []Move) []Move {
 		if left.Crashes > 0 {
 			moves = append(moves, Move{Kind: Crash, Process: i})
 		}
+		if left.Timeouts > 0 || len(x.s.Outages) > 0 {
+			moves = x.failedCalls(moves, i, left.Timeouts > 0)
+		}
 		if left.Timeouts > 0 {
-			moves = conns(x).lostSessions(x.failedCalls(moves, i), i)
+			moves = conns(x).lostSessions(moves, i)
 		}
 	}
 	for j, spec := range x.Jobs {
@@ -53,12 +56,12 @@ func (x faults) list(moves, steps []Move) []Move {
 	return append(holds(x).list(moves, steps), Move{Kind: Stall, Process: -1})
 }
 
-func (x faults) failedCalls(moves []Move, i int) []Move {
-	for k, c := range x.s.Processes[i].Calls {
-		moves = append(moves, Move{Kind: Timeout, Process: i, Call: k})
-		for choice := range 1 + len(x.Table.Host.Fakes[c.Fake].Errors) {
-			moves = append(moves, Move{Kind: Error, Process: i, Call: k, Choice: choice})
+func (x faults) failedCalls(moves []Move, i int, hasBudget bool) []Move {
+	for k := range x.s.Processes[i].Calls {
+		if hasBudget {
+			moves = append(moves, Move{Kind: Timeout, Process: i, Call: k})
 		}
+		moves = failures(x).list(moves, i, k, hasBudget)
 	}
 	return moves
 }
@@ -70,7 +73,7 @@ func (r *Rules) Ticks(s *State, fake int) []history.Tick {
 
 // apply makes a fault happen, and reports whether it is possible.
 func (x faults) apply(m Move) bool {
-	x.spend(m.Kind)
+	x.spend(m)
 	x.hit(m.Process)
 	switch m.Kind {
 	case Crash:
@@ -78,9 +81,7 @@ func (x faults) apply(m Move) bool {
 	case Timeout:
 		x.timeout(m.Process, x.s.Call(m))
 	case Error:
-		c := x.s.Call(m).Call
-		clock(x).tick()
-		x.fail(m.Process, process.Input{Kind: process.Reset, Call: c, Choice: m.Choice})
+		failures(x).apply(m)
 	case LoseAck:
 		x.s.Jobs[m.Job].lose()
 		jobs(x).release(m.Job, false)
@@ -98,11 +99,12 @@ func (x faults) apply(m Move) bool {
 	return true
 }
 
-func (x faults) spend(k Kind) {
-	switch k {
-	case Crash:
+func (x faults) spend(m Move) {
+	switch {
+	case x.s.IsInOutage(m):
+	case m.Kind == Crash:
 		x.s.Used.Crashes++
-	case Cancel:
+	case m.Kind == Cancel:
 		x.s.Used.Cancels++
 	default:
 		x.s.Used.Timeouts++

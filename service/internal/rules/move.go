@@ -50,7 +50,7 @@ func (k Kind) IsOfJob() bool {
 	return k == Begin || k == Repeat || k == End || k == LoseAck || k == Cancel
 }
 
-// IsFault reports whether such a move needs a budget.
+// IsFault reports whether such a move needs a budget, unless it is in an outage.
 func (k Kind) IsFault() bool { return k >= Crash }
 
 // IsStep reports whether a move of the state is a step.

@@ -58,6 +58,9 @@ func (x pause) wait(span Span) (possible bool) {
 	if isHolding && (x.s.Failure == &history.SleepsWithMutex || x.s.hasMutexWait()) {
 		return false
 	}
+	if x.s.Pause.Length >= x.Assume.Settle {
+		x.s.Outages = nil
+	}
 	jobs(x).endBackoffs()
 	if x.s.Failure == nil && !x.isAwaited() && x.s.Pause.Length >= x.lastPause() && len(x.steps(nil)) == 0 {
 		x.end()
@@ -128,7 +131,7 @@ func (x pause) markArrived() {
 		p := &x.s.Processes[i]
 		for _, c := range p.Calls {
 			if mark := p.Mark(c.Call); !mark.Parked && !mark.Held && !p.Held && !c.Late {
-				p.setMark(Mark{Call: c.Call, Arrived: true})
+				p.setMark(Mark{Call: c.Call, Begun: mark.Begun, Arrived: true})
 			}
 		}
 	}

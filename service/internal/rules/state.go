@@ -19,6 +19,7 @@ type State struct {
 	Strays    []Stray   // the oldest first
 	Messages  []Message // the hidden ones, by fake and number
 	Returns   Returns
+	Outages   Outages
 	Used      Faults
 	Preempted int // the number of preemptions
 	Pause     Pause
@@ -102,6 +103,7 @@ type Process struct {
 type Mark struct {
 	Call    *process.Call
 	Answer  *fake.Answer // nil until its effect
+	Begun   bool         // it has had a part of its effect, and continues
 	Arrived bool         // it has waited at its fake while time passed, so it cannot become a stray
 	Parked  bool         // it is a turn of a loop that has waited while time passed, so its deadline does not count
 	Held    bool         // time waits neither for its effect nor for its answer

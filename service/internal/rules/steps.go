@@ -74,7 +74,8 @@ func (x execution) effect(i int, c *process.Call) {
 	x.s.setData(c.Fake, o)
 	mark := p.Mark(c)
 	expiredInVain := mark.Parked && p.Open(c).Expired // only because it was parked, so it must not give up now
-	p.setMark(Mark{Call: c, Answer: o.Answer, Parked: o.Answer != nil && expiredInVain, Held: mark.Held})
+	p.setMark(Mark{Call: c, Answer: o.Answer, Begun: o.Answer == nil, Parked: o.Answer != nil && expiredInVain, Held: mark.Held})
+	failures{x}.recover(c)
 	if c.Traits.Has(fake.Receives) {
 		x.s.giveMessages(i, c, before)
 	}
@@ -112,7 +113,8 @@ func (x execution) fail(i int, how process.Input) {
 	next := x.step(p.Node, how)
 	switch {
 	case next.Open(how.Call).Overdue:
-		p.setMark(Mark{Call: how.Call, Answer: p.Mark(how.Call).Answer})
+		mark := p.Mark(how.Call)
+		p.setMark(Mark{Call: how.Call, Answer: mark.Answer, Begun: mark.Begun})
 	case how.Kind == process.GiveUp && messages{x}.takesNothing(how.Call):
 		p.setMark(Mark{Call: how.Call})
 	default:

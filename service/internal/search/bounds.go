@@ -18,6 +18,7 @@ type Bounds struct {
 	EarlyReturns bool
 	IdleFaults   bool
 	Together     int
+	RareFaults   bool
 }
 
 // Bound is a set of fields of Bounds.
@@ -32,6 +33,7 @@ const (
 	EarlyReturns
 	IdleFaults
 	Together
+	RareFaults
 )
 
 // UsualDelays returns the default of Bounds.Delays.
@@ -99,6 +101,8 @@ func (b *bounded) excludes(s *rules.State, m rules.Move) Bound {
 	switch {
 	case s.IsStep(m):
 		return 0
+	case !b.RareFaults && b.IsRare(s, m):
+		return RareFaults
 	case m.Kind == rules.Hold && !b.Holds:
 		return Holds
 	case m.Kind.IsFault() && !b.ExtraTries && slices.ContainsFunc(s.Jobs, hasHadExtraTry):

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"math"
 	"slices"
 
 	"github.com/caulk-go/caulk/service/internal/rules"
@@ -61,6 +62,7 @@ func (x *sample) injectFault() (injected bool) {
 		return false
 	}
 	x.faults--
+	x.outage = x.outageLength()
 	x.countdown = x.rng.IntN(x.horizon)
 	if x.rng.IntN(3) == 0 {
 		x.countdown = x.rng.IntN(6)
@@ -76,10 +78,37 @@ func (x *sample) injectFault() (injected bool) {
 	return true
 }
 
+// outageLength returns how many more calls fail if an outage has begun.
+func (x *sample) outageLength() int {
+	return int(math.Pow(float64(x.rules.Assume.OutageCalls), min(1.3*x.rng.Float64(), 1)))
+}
+
+// inOutage returns a move, or the failure that takes its place while an outage is to go on. Each attempt that it
+// has made fail can be the last: the repeats would mostly do the same.
+func (x *sample) inOutage(s *rules.State, m rules.Move) rules.Move {
+	if len(s.Outages) == 0 || x.outage == 0 {
+		return m
+	}
+	if m.Kind == rules.End && x.rng.IntN(2) == 0 {
+		x.outage = 0
+	}
+	i := slices.IndexFunc(x.list, func(other rules.Move) bool {
+		return s.IsInOutage(other) && other.Process == m.Process && other.Call == m.Call
+	})
+	if i >= 0 && m.Kind == rules.Effect {
+		m = x.list[i]
+	}
+	if s.IsInOutage(m) {
+		x.outage--
+	}
+	return m
+}
+
 // listFaults lists the faults of a process and those of none, or for -1 all. It reports whether there is any.
 func (x *sample) listFaults(s *rules.State, process int) bool {
 	x.list = slices.DeleteFunc(x.rules.Moves(x.list[:0], s), func(m rules.Move) bool {
-		return !m.Kind.IsFault() || process >= 0 && m.Process >= 0 && m.Process != process
+		isForeign := process >= 0 && m.Process >= 0 && m.Process != process
+		return !m.Kind.IsFault() || isForeign || s.IsInOutage(m) || !x.hasRare && x.rules.IsRare(s, m)
 	})
 	return len(x.list) > 0
 }

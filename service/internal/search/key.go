@@ -46,7 +46,10 @@ func (k *keyer) of(s *rules.State) []byte {
 	key = binary.AppendUvarint(key, uint64(s.Now))
 	key = binary.AppendUvarint(key, uint64(s.Pause.Length))
 	key = appendNumbers(key, s.Used.Crashes, s.Used.Timeouts, s.Used.Cancels, s.Preempted, s.Returns.Regular, s.Returns.Early)
-	key = appendNumbers(key, flags(s.Pause.Polling, s.Pause.Over), len(s.Strays))
+	key = appendNumbers(key, flags(s.Pause.Polling, s.Pause.Over), len(s.Strays), len(s.Outages))
+	for _, o := range s.Outages {
+		key = appendNumbers(key, o.Fake, o.Choice, o.Calls)
+	}
 	key = appendMessages(key, s, -1)
 
 	strays := k.emptyParts(len(s.Strays))
@@ -135,7 +138,7 @@ func (k *keyer) appendProcess(key []byte, s *rules.State, i int) []byte {
 		key = appendNumbers(key, p.Life)
 	}
 	for _, m := range p.Marks {
-		key = appendNumbers(key, m.Call.ID, flags(m.Arrived, m.Parked, m.Held, m.Lost, m.Answer != nil))
+		key = appendNumbers(key, m.Call.ID, flags(m.Begun, m.Arrived, m.Parked, m.Held, m.Lost, m.Answer != nil))
 		if m.Answer != nil {
 			key = appendNumbers(key, m.Answer.ID)
 		}

@@ -16,10 +16,10 @@ func TestKeyHasEveryField(t *testing.T) {
 		Marks: []rules.Mark{{Call: &process.Call{Operation: &process.Operation{}}}},
 		Loops: []rules.Loop{{}},
 	}
-	s := &rules.State{Processes: []rules.Process{p}, Jobs: []rules.Job{{}}, Messages: []rules.Message{{}}, Strays: []rules.Stray{{Node: p.Node, Call: p.Marks[0].Call}}}
+	s := &rules.State{Processes: []rules.Process{p}, Jobs: []rules.Job{{}}, Outages: rules.Outages{{}}, Messages: []rules.Message{{}}, Strays: []rules.Stray{{Node: p.Node, Call: p.Marks[0].Call}}}
 	keys := keyer{test: &rules.Test{Jobs: []rules.JobSpec{{}}}, lives: true}
 	before := string(keys.of(s))
-	for _, part := range []any{s, &s.Used, &s.Pause, &s.Returns, &s.Messages[0], &s.Strays[0], &s.Jobs[0], &s.Processes[0], &p.Marks[0], &p.Loops[0]} {
+	for _, part := range []any{s, &s.Used, &s.Pause, &s.Returns, &s.Outages[0], &s.Messages[0], &s.Strays[0], &s.Jobs[0], &s.Processes[0], &p.Marks[0], &p.Loops[0]} {
 		for field, v := range reflect.ValueOf(part).Elem().Fields() {
 			switch {
 			case field.Name == "Abandoned" || field.Name == "Met" || part == &s.Strays[0] && field.Name == "Number": // they change no move

@@ -41,7 +41,7 @@ func actorOf(t *rules.Test, s *rules.State, m rules.Move) actor {
 	return a
 }
 
-// isOptional reports whether a move is one that the end does not wait for, other than a fault.
+// isOptional reports whether a move is one that the end does not wait for.
 func isOptional(s *rules.State, m rules.Move) bool {
 	switch m.Kind {
 	case rules.Repeat:
@@ -51,7 +51,7 @@ func isOptional(s *rules.State, m rules.Move) bool {
 	case rules.Land, rules.Effect:
 		return !s.IsStep(m)
 	}
-	return false
+	return m.Kind.IsFault()
 }
 
 // sample is a random execution.
@@ -69,6 +69,8 @@ type sample struct {
 	preempt      float64 // the probability of a preemption
 	isEager      bool    // it has extra tries and early returns
 	isLossy      bool    // its requests in flight never arrive
+	hasRare      bool    // its faults can be rare ones
+	outage       int     // how many more calls fail in an outage
 	seeksNovelty bool    // see inject.go
 	weights      map[rules.Kind]float64
 	actors       []actor
@@ -92,6 +94,8 @@ func sampleOnce(m *monitor, c *corpus, rng *rand.Rand, delays []time.Duration, h
 	x.isEager = rng.IntN(2) == 0
 	x.isLossy = rng.IntN(4) == 0
 	x.seeksNovelty = rng.IntN(2) == 0
+	x.hasRare = rng.IntN(2) == 0
+	x.outage = x.outageLength()
 	for goesOn := true; goesOn && x.canGoOn(); {
 		goesOn = x.injectFault() || x.move()
 		c.visit(x.watched, rng)
@@ -117,12 +121,7 @@ func (x *sample) anyOf(accepts func(rules.Move) bool) (chosen rules.Move) {
 // move makes a move of the actor with the highest priority. It reports whether the execution can go on.
 func (x *sample) move() (goesOn bool) {
 	s := x.last()
-	x.list = slices.DeleteFunc(x.calm.Moves(x.list[:0], s), func(m rules.Move) bool {
-		if m.Kind == rules.Repeat || m.Kind == rules.Return {
-			return !x.isEager && isOptional(s, m)
-		}
-		return x.isLossy && isOptional(s, m)
-	})
+	x.list = slices.DeleteFunc(x.calm.Moves(x.list[:0], s), func(m rules.Move) bool { return x.leavesOut(s, m) })
 	if len(x.list) == 0 || s.Pause.Over && x.rng.IntN(2) == 0 {
 		return false
 	}
@@ -137,6 +136,7 @@ func (x *sample) move() (goesOn bool) {
 		}
 	}
 	m := x.anyOf(func(m rules.Move) bool { return actorOf(&x.rules.Test, s, m) == x.actors[first] })
+	m = x.inOutage(s, m)
 	if m.Kind == rules.Wait {
 		m.Span = x.waitSpan(s)
 	}
@@ -145,6 +145,17 @@ func (x *sample) move() (goesOn bool) {
 	}
 	x.changePriorities(m, first)
 	return true
+}
+
+// leavesOut reports whether a move is not in the mix of this execution.
+func (x *sample) leavesOut(s *rules.State, m rules.Move) bool {
+	switch {
+	case s.IsInOutage(m):
+		return x.outage == 0
+	case m.Kind == rules.Repeat || m.Kind == rules.Return:
+		return !x.isEager && isOptional(s, m)
+	}
+	return x.isLossy && isOptional(s, m)
 }
 
 // changePriorities changes some priorities after the move of an actor.

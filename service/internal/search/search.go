@@ -96,6 +96,9 @@ func Run(ctx context.Context, t Test, o explorer.Options) (*Result, error) {
 	if o.NoReduction || o.Search == explorer.Random { // a random search has no complete round that confirms guesses
 		t.Off |= AllShortcuts
 	}
+	if t.Bounds.RareFaults { // their arguments count the faults, and those of an outage are not counted
+		t.Off |= Merging | LocalMoves | EagerCalls
+	}
 	s := &search{Test: t, ctx: ctx, options: o, began: time.Now(), errors: map[JobError]bool{}, known: map[string]explorer.PropertyReport{}}
 	s.reported = s.began
 	s.judge = newJudge(&s.Test, o.HandlerTime)

@@ -2,9 +2,11 @@ package story
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
@@ -128,10 +130,19 @@ func ofCall(r *rules.Rules, s *rules.State, m rules.Move) string {
 
 // failure describes the fault of an Error.
 func failure(r *rules.Rules, s *rules.State, m rules.Move) string {
-	if m.Choice == 0 {
+	f := r.Table.Host.Fakes[s.Call(m).Fake]
+	switch err := f.Failure(m.Choice).Err; {
+	case m.Choice == 0:
 		return "the connection is reset"
+	case !f.IsRare(m.Choice):
+		return fmt.Sprint("the caller gets the error ", err)
+	case err == io.EOF:
+		return "the connection is closed, and the client reads EOF"
+	case err == fake.ErrDown:
+		return "the server is down"
+	default:
+		return fmt.Sprint("it fails: ", err)
 	}
-	return fmt.Sprint("the caller gets the error ", r.Table.Host.Fakes[s.Call(m).Fake].Error(m.Choice))
 }
 
 // numbered returns the text of the last element of a list, with a number if others have the same.

@@ -130,6 +130,7 @@ func (g *generator) settings(faults int) Settings {
 	s.OnCrash = s.Faults.Crashes > 0 && g.percent(50)
 	s.OnTime = g.onTime
 	s.Errors = s.Faults.Timeouts > 0 && g.percent(50)
+	s.Failures = s.Errors && s.Never%2 == 0 // another draw would change the programs of all seeds
 	g.errors = s.Errors
 	if s.Queue {
 		s.Messages = pick(g, 1, 1, 1, 2)

@@ -19,12 +19,12 @@ type Program struct {
 
 // Settings is all of a program but its jobs.
 type Settings struct {
-	Faults                    reference.Faults
-	OneProcess, Tick, OnCrash bool
-	OnTime, Errors, Queue     bool
-	Messages                  int
-	Results                   bool // the properties read them
-	Never, NotAtEnd           int  // the values of Measure that the properties forbid
+	Faults                          reference.Faults
+	OneProcess, Tick, OnCrash       bool
+	OnTime, Errors, Failures, Queue bool
+	Messages                        int
+	Results                         bool // the properties read them
+	Never, NotAtEnd                 int  // the values of Measure that the properties forbid
 }
 
 // statement is a step of a goroutine, which has two variables: a number x, and the last error.
@@ -157,6 +157,7 @@ func (p Program) Features() map[string]bool {
 		"Session":              uses(connect),
 		"OnTime":               uses(keep),
 		"branch on Errors":     some(func(s statement) bool { return s.when == ifBusy }),
+		"Failures":             p.Failures,
 		"call in New":          len(p.codes[0]) > 0,
 		"concurrent jobs":      times || len(p.jobs) > 1 && !p.jobs[1].After,
 		"Times":                times,

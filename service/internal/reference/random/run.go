@@ -3,6 +3,7 @@ package random
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -21,6 +22,14 @@ var (
 	epoch     = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 )
 
+// failures has one of each kind.
+var failures = []reference.Failure{
+	{Err: errors.New("closed")},
+	{Err: fmt.Errorf("rejected: %w", errBusy), Before: true, Lasts: true},
+	{Err: errors.New("broken off"), After: true},
+	{Err: errors.New("down"), Before: true, After: true, Lasts: true},
+}
+
 // Test returns the test that runs the program.
 func (p Program) Test() reference.Test {
 	test := reference.Test{Jobs: p.jobs, OneProcess: p.OneProcess, Faults: p.Faults, Messages: p.Messages}
@@ -35,6 +44,9 @@ func (p Program) Test() reference.Test {
 	}
 	if p.Errors {
 		test.Errors = []error{errBusy}
+	}
+	if p.Failures {
+		test.Failures = failures
 	}
 	test.New = func(ctx context.Context, fakes reference.Fakes) reference.Service {
 		memory := new(atomic.Int64)
