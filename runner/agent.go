@@ -25,8 +25,8 @@ type agent struct {
 	state          []byte // encoded: the state after this step, or the persistent state before a restart
 	digest         string // of state; empty before the first step
 	halted         bool
+	shown          shownState
 
-	commits   int       // number of writes to the storage
 	committed int       // the last step whose messages can be sent
 	kept      []byte    // the persistent state in the storage
 	out       []message // waits for the next commit
@@ -165,11 +165,13 @@ func (a *agent) commit() error {
 			return err
 		}
 		if !bytes.Equal(kept, a.kept) {
+			began := time.Now()
 			if err := n.save(record{a.Incarnation, a.Point, kept}); err != nil {
 				return err
 			}
 			a.kept = kept
-			a.commits++
+			n.vitals.commits.Add(1)
+			n.vitals.saving.Add(int64(time.Since(began)))
 		}
 	}
 	n.tracer.write(tracelog.Line{Commit: &tracelog.Commit{Point: a.Point, At: time.Now().UnixMicro()}})
@@ -178,6 +180,8 @@ func (a *agent) commit() error {
 		return nil
 	}
 	a.committed = a.Seq
+	n.vitals.steps.Store(int64(a.Seq))
+	n.vitals.stateBytes.Store(int64(len(a.state)))
 	for _, m := range a.out {
 		n.deliver(m)
 	}

@@ -50,7 +50,7 @@ func (b *boltFile) Load() (record []byte, err error) {
 		return nil, nil
 	}
 	if err == nil {
-		b.db, err = bbolt.Open(b.name, 0o666, &bbolt.Options{Timeout: time.Second, OpenFile: b.open})
+		b.db, err = bbolt.Open(b.name, 0o600, &bbolt.Options{Timeout: time.Second, OpenFile: b.open})
 	}
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout):
@@ -120,7 +120,7 @@ func (b *boltFile) create(record []byte) error {
 	if err := os.Remove(unfinished); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	db, err := bbolt.Open(unfinished, 0o666, &bbolt.Options{Timeout: time.Second})
+	db, err := bbolt.Open(unfinished, 0o600, &bbolt.Options{Timeout: time.Second})
 	if err != nil {
 		return err
 	}
@@ -143,8 +143,8 @@ func (b *boltFile) close() error {
 	return nil
 }
 
-// makeFolder creates a folder and its missing parents. It syncs each parent before it creates the
-// next folder, so that a power failure cannot lose a folder in the middle.
+// makeFolder creates a folder and its missing parents, for their owner only. It syncs each parent
+// before it creates the next folder, so that a power failure cannot lose a folder in the middle.
 func makeFolder(dir string, sync func(dir string) error) error {
 	switch info, err := os.Stat(dir); {
 	case err == nil && !info.IsDir():
@@ -156,7 +156,7 @@ func makeFolder(dir string, sync func(dir string) error) error {
 	if err := makeFolder(above, sync); err != nil {
 		return err
 	}
-	if err := os.Mkdir(dir, 0o777); err != nil && !errors.Is(err, os.ErrExist) {
+	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
 	return sync(above)

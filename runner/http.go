@@ -14,13 +14,15 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// The HTTP port for clients. All responses are JSON; errors are {"error": "..."}.
+// The HTTP port for clients. All responses except the metrics are JSON; errors are {"error": "..."}.
 //
 //	GET  /status                            Status
 //	POST /propose {"value": V}              {} when Start with this value is durable
 //	POST /input   {"action": NAME}          {} when the own action is durable; 409 if it is not possible now
 //	POST /put     {"key": K, "value": V}    {} when it is done; both are required
 //	GET  /get?key=K                         {"value": V}
+//	GET  /healthz                           {} if the node works; otherwise 503
+//	GET  /metrics                           in Prometheus's text format
 //
 // A put or get can contain the client's ID and the number of the request, {"client": 1, "number":
 // 7} or ?client=1&number=7, as described at Node.Ask. The client can then repeat a request without
@@ -32,18 +34,40 @@ const (
 	maxBody       = 1 << 20
 )
 
-func (n *Node) clientHandler() http.Handler {
+func newClientPort(n *Node) *port {
+	credentials := n.credentials
+	if n.c.TLS.ClientCA == "" {
+		credentials = nil
+	}
+	p := newPort(n, clientRole(), n.c.Clients, credentials)
+	api := &clientAPI{n: n, statuses: make(slots, maxStatuses)}
+	api.admission = &admission{maxState: cmp.Or(n.c.MaxState, defaultMaxState), stateBytes: &n.vitals.stateBytes}
+	p.handler = api.routes()
+	return p
+}
+
+// clientAPI passes the requests of HTTP clients to a node.
+type clientAPI struct {
+	n         *Node
+	admission *admission
+	statuses  slots
+}
+
+func (c *clientAPI) routes() http.Handler {
+	n := c.n
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /status", serve(func(r *http.Request) (any, error) { return n.Status(r.Context()) }))
-	mux.HandleFunc("GET /get", serve(n.serveGet))
-	mux.HandleFunc("POST /propose", servePost(func(ctx context.Context, in requestBody) error {
+	mux.HandleFunc("GET "+healthPath, monitor{n}.serveHealth)
+	mux.HandleFunc("GET /metrics", monitor{n}.serveMetrics)
+	mux.HandleFunc("GET /status", c.serveStatus)
+	mux.HandleFunc("GET /get", c.serve(c.get))
+	mux.HandleFunc("POST /propose", c.servePost(func(ctx context.Context, in requestBody) error {
 		if in.Value == nil {
 			return badRequest{errors.New(`"value" is missing`)}
 		}
 		return n.Propose(ctx, *in.Value)
 	}))
-	mux.HandleFunc("POST /input", servePost(func(ctx context.Context, in requestBody) error { return n.Input(ctx, in.Action) }))
-	mux.HandleFunc("POST /put", servePost(func(ctx context.Context, in requestBody) error {
+	mux.HandleFunc("POST /input", c.servePost(func(ctx context.Context, in requestBody) error { return n.Input(ctx, in.Action) }))
+	mux.HandleFunc("POST /put", c.servePost(func(ctx context.Context, in requestBody) error {
 		if in.Key == nil || in.Value == nil {
 			return badRequest{errors.New(`"key" or "value" is missing`)}
 		}
@@ -51,7 +75,7 @@ func (n *Node) clientHandler() http.Handler {
 		return err
 	}))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		fail(w, http.StatusNotFound, fmt.Errorf("unknown request %s %.100q: use GET /status, POST /propose, POST /input, POST /put or GET /get", r.Method, r.URL.Path))
+		fail(w, http.StatusNotFound, fmt.Errorf("unknown request %s %.100q: use GET /status, POST /propose, POST /input, POST /put, GET /get, GET /healthz or GET /metrics", r.Method, r.URL.Path))
 	})
 	return mux
 }
@@ -66,20 +90,43 @@ type requestBody struct {
 }
 
 // serve returns a handler that writes the result of answer as JSON.
-func serve(answer func(r *http.Request) (any, error)) http.HandlerFunc {
+func (c *clientAPI) serve(answer func(r *http.Request) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
-		defer cancel()
-		v, err := answer(r.WithContext(ctx))
-		if errors.Is(err, context.DeadlineExceeded) {
-			err = fmt.Errorf("no answer after %s: the request may or may not take effect: %w", answerTimeout, err)
-		}
+		v, err := c.await(r, answer)
 		if err != nil {
 			fail(w, statusOf(err), err)
 			return
 		}
 		reply(w, http.StatusOK, v)
 	}
+}
+
+// await calls answer within the limits of requests.
+func (c *clientAPI) await(r *http.Request, answer func(r *http.Request) (any, error)) (any, error) {
+	size := int(r.ContentLength) + len(r.URL.RawQuery)
+	if err := c.admission.enter(size); err != nil {
+		if errors.Is(err, errFull) {
+			c.n.log.printOnce(thisNode, "%v", err)
+		}
+		return nil, err
+	}
+	defer c.admission.leave(size)
+	ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
+	defer cancel()
+	v, err := answer(r.WithContext(ctx))
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = fmt.Errorf("no answer after %s: the request may or may not take effect: %w", answerTimeout, err)
+	}
+	return v, err
+}
+
+func (c *clientAPI) serveStatus(w http.ResponseWriter, r *http.Request) {
+	if !c.statuses.take(r.Context()) {
+		fail(w, http.StatusServiceUnavailable, ErrBusy)
+		return
+	}
+	defer c.statuses.release()
+	c.serve(func(r *http.Request) (any, error) { return c.n.Status(r.Context()) })(w, r)
 }
 
 // badRequest is an error in the request.
@@ -95,6 +142,8 @@ func statusOf(err error) int {
 		return http.StatusConflict
 	case errors.Is(err, ErrBusy), errors.Is(err, ErrStopped):
 		return http.StatusServiceUnavailable
+	case errors.Is(err, errFull):
+		return http.StatusInsufficientStorage
 	case errors.Is(err, context.DeadlineExceeded):
 		return http.StatusGatewayTimeout
 	}
@@ -112,8 +161,8 @@ func fail(w http.ResponseWriter, status int, err error) {
 }
 
 // servePost returns a handler that decodes the body, and answers {} if do succeeds.
-func servePost(do func(ctx context.Context, in requestBody) error) http.HandlerFunc {
-	return serve(func(r *http.Request) (any, error) {
+func (c *clientAPI) servePost(do func(ctx context.Context, in requestBody) error) http.HandlerFunc {
+	return c.serve(func(r *http.Request) (any, error) {
 		var in requestBody
 		d := json.NewDecoder(r.Body)
 		d.DisallowUnknownFields()
@@ -127,7 +176,7 @@ func servePost(do func(ctx context.Context, in requestBody) error) http.HandlerF
 	})
 }
 
-func (n *Node) serveGet(r *http.Request) (any, error) {
+func (c *clientAPI) get(r *http.Request) (any, error) {
 	query := r.URL.Query()
 	var numbers [2]int
 	for i, name := range []string{"client", "number"} {
@@ -139,6 +188,6 @@ func (n *Node) serveGet(r *http.Request) (any, error) {
 	if !query.Has("key") {
 		return nil, badRequest{errors.New("the key is missing: use /get?key=K")}
 	}
-	answer, err := n.Ask(r.Context(), numbers[0], model.Request{Number: numbers[1], Key: query.Get("key")})
+	answer, err := c.n.Ask(r.Context(), numbers[0], model.Request{Number: numbers[1], Key: query.Get("key")})
 	return map[string]string{"value": answer.Value}, err
 }

@@ -29,6 +29,12 @@ type childConfig struct {
 	Peers    map[model.ID]string
 	Dir      string
 	Upgraded *upgraded // nil: mark7 as it is
+	Access   access
+}
+
+type access struct {
+	Cluster string
+	TLS     runner.TLS
 }
 
 func TestMain(m *testing.M) {
@@ -54,7 +60,7 @@ func beChild(text string) error {
 	}
 	config := runner.Config{
 		System: sys, Self: c.Self, Peers: c.Peers, Data: filepath.Join(c.Dir, fmt.Sprint(c.Self)),
-		Trace: filepath.Join(c.Dir, "trace"), Timer: 30 * time.Millisecond,
+		Trace: filepath.Join(c.Dir, "trace"), Timer: 30 * time.Millisecond, Cluster: c.Access.Cluster, TLS: c.Access.TLS,
 		Log: func(line string) { fmt.Fprintf(os.Stderr, "agent %d: %s\n", c.Self, line) },
 	}
 	if c.Upgraded != nil {
@@ -81,11 +87,22 @@ type processes struct {
 	peers   map[model.ID]string
 	clients map[model.ID]string
 	running map[model.ID]*exec.Cmd
+	access  map[model.ID]access
 }
 
 func startProcesses(t *testing.T) *processes {
 	t.Helper()
-	p := &processes{t, t.TempDir(), map[model.ID][]*os.File{}, map[model.ID]string{}, map[model.ID]string{}, map[model.ID]*exec.Cmd{}}
+	p := newProcesses(t)
+	for id := model.ID(1); id <= 3; id++ {
+		p.begin(id)
+	}
+	return p
+}
+
+// newProcesses opens the sockets.
+func newProcesses(t *testing.T) *processes {
+	t.Helper()
+	p := &processes{t, t.TempDir(), map[model.ID][]*os.File{}, map[model.ID]string{}, map[model.ID]string{}, map[model.ID]*exec.Cmd{}, map[model.ID]access{}}
 	for id := model.ID(1); id <= 3; id++ {
 		for _, addresses := range []map[model.ID]string{p.peers, p.clients} {
 			l := listen(t, "127.0.0.1:0")
@@ -97,9 +114,6 @@ func startProcesses(t *testing.T) *processes {
 			l.Close()
 			p.files[id] = append(p.files[id], f)
 		}
-	}
-	for id := model.ID(1); id <= 3; id++ {
-		p.begin(id)
 	}
 	t.Cleanup(func() {
 		for id := model.ID(1); id <= 3; id++ {
@@ -122,7 +136,7 @@ func (p *processes) beginAs(id model.ID, version *upgraded) {
 			peers[other] = address
 		}
 	}
-	text, err := json.Marshal(childConfig{id, peers, p.dir, version})
+	text, err := json.Marshal(childConfig{id, peers, p.dir, version, p.access[id]})
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -224,6 +238,13 @@ func TestKillsLoseNothing(t *testing.T) {
 			t.Errorf("writer %d was told %d times that it has written", w, acknowledged[w].Load())
 		}
 	}
+	r := p.validate()
+	t.Logf("%d kills, %d, %d and %d acknowledged, %d steps of which %d are undone", kills, acknowledged[0].Load(), acknowledged[1].Load(), acknowledged[2].Load(), r.Steps, r.Undone)
+}
+
+// validate kills the nodes, and checks their traces.
+func (p *processes) validate() *validate.Report {
+	t := p.t
 	for id := model.ID(1); id <= 3; id++ {
 		p.kill(id)
 	}
@@ -242,5 +263,5 @@ func TestKillsLoseNothing(t *testing.T) {
 	if r.Verdict != validate.Valid {
 		t.Errorf("the traces are %s: %+v %+v", r.Verdict, r.FirstInvalid, r.Violation)
 	}
-	t.Logf("%d kills, %d, %d and %d acknowledged, %d steps of which %d are undone", kills, acknowledged[0].Load(), acknowledged[1].Load(), acknowledged[2].Load(), r.Steps, r.Undone)
+	return r
 }

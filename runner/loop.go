@@ -46,7 +46,9 @@ func (a *agent) run() error {
 // their requests. It returns false if there was nothing to do.
 func (a *agent) batch() (worked bool, err error) {
 	n := a.n
+	defer n.vitals.busySince.Store(nil)
 	for i := 0; i < maxSteps && n.stopping.Err() == nil && !a.halted; i++ {
+		n.vitals.begin()
 		did, err := a.next()
 		if err != nil {
 			return true, err
@@ -56,6 +58,7 @@ func (a *agent) batch() (worked bool, err error) {
 			break
 		}
 	}
+	n.vitals.begin()
 	if err := a.commit(); err != nil || n.killed.Err() != nil {
 		return true, err
 	}

@@ -11,13 +11,14 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/mtls"
 )
 
 // peers is the default transport. It sends each packet as an HTTP request, and the other node
 // answers when it has accepted the packet.
 type peers struct {
-	n      *Node
-	client http.Client
+	n       *Node
+	clients map[model.ID]*http.Client // one for each agent, because TLS binds a connection to it
 }
 
 const (
@@ -25,6 +26,28 @@ const (
 	maxPacket     = 16 << 20
 	maxReason     = 1 << 10
 )
+
+func newPeers(n *Node) *peers {
+	p := &peers{n, map[model.ID]*http.Client{}}
+	for _, id := range n.c.System.Population() {
+		transport := &http.Transport{DisableCompression: true}
+		if n.credentials != nil {
+			transport.DialContext = func(ctx context.Context, _, address string) (net.Conn, error) {
+				ctx, cancel := context.WithTimeout(ctx, packetTimeout) // a dial outlives its request
+				defer cancel()
+				return n.credentials.Dial(ctx, address, id)
+			}
+		}
+		p.clients[id] = &http.Client{Timeout: packetTimeout, Transport: transport}
+	}
+	return p
+}
+
+func (p *peers) close() {
+	for _, id := range p.n.c.System.Population() {
+		p.clients[id].CloseIdleConnections()
+	}
+}
 
 // Send implements Transport.
 func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
@@ -41,8 +64,11 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	if err != nil {
 		return err
 	}
-	r.Host = "localhost" // see port.ServeHTTP
-	answer, err := p.client.Do(r)
+	r.Host = "localhost" // see port.permit
+	answer, err := p.clients[to].Do(r)
+	if refusal, ok := errors.AsType[mtls.Refusal](err); ok {
+		p.n.log.printOnce(address, "there is no connection to agent %d at %s: %v", to, address, refusal)
+	}
 	if err != nil {
 		return err
 	}
@@ -57,18 +83,25 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	return fmt.Errorf("%.200q", reason)
 }
 
-// servePacket receives a packet from another node.
-func (n *Node) servePacket(w http.ResponseWriter, r *http.Request) {
-	packet, err := io.ReadAll(r.Body)
-	if err == nil {
-		err = n.Receive(packet)
-	}
-	switch {
-	case errors.Is(err, ErrStopped):
-		http.Error(w, err.Error(), http.StatusServiceUnavailable)
-	case err != nil:
-		host, _, _ := net.SplitHostPort(r.RemoteAddr)
-		n.log.printOnce(host, "a packet from %s is rejected: %v", host, err)
-		http.Error(w, err.Error(), http.StatusBadRequest)
-	}
+// newPeerPort returns the port that receives the packets of other nodes.
+func newPeerPort(n *Node) *port {
+	p := newPort(n, peerRole(), n.c.Listener, n.credentials)
+	p.handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		authenticate := anySender
+		if secure, ok := connOf(r).(*mtls.Incoming); ok {
+			authenticate = secure.Names
+		}
+		packet, err := io.ReadAll(r.Body)
+		if err == nil {
+			err = n.receive(packet, authenticate)
+		}
+		switch {
+		case errors.Is(err, ErrStopped):
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		case err != nil:
+			p.refuse(r.RemoteAddr, "a packet", err.Error())
+			http.Error(w, err.Error(), http.StatusBadRequest)
+		}
+	})
+	return p
 }

@@ -11,9 +11,9 @@ import (
 
 // limit sets the maximum number of connections of a port.
 func (p *port) limit(n int) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.maxConns = n
+	p.conns.mu.Lock()
+	defer p.conns.mu.Unlock()
+	p.conns.limit = n
 }
 
 // Incomplete and missing requests do not block others.
@@ -43,11 +43,9 @@ func TestHalfRequests(t *testing.T) {
 		answer.Body.Close()
 	}
 	for _, p := range s.ports {
-		p.mu.Lock()
-		if n := len(p.conns); n > 8 {
+		if n := p.conns.count(); n > 8 {
 			t.Errorf("%d connections are open", n)
 		}
-		p.mu.Unlock()
 	}
 }
 

@@ -17,9 +17,10 @@ import (
 // A record consists of the SHA-256 of the rest; the header, as JSON after its length; the
 // incarnation; the incarnation and seq of the last durable step; and the persistent state.
 const (
-	recordFormat = "caulk/record/v2"
-	secondFormat = "caulk/record/v1" // the header has no description
-	firstFormat  = "caulk/node/v1"   // and is stored apart: see joinFirstRecord
+	namedRecordFormat = "caulk/record/v3" // the header has the name of a cluster
+	recordFormat      = "caulk/record/v2"
+	secondFormat      = "caulk/record/v1" // the header has no description
+	firstFormat       = "caulk/node/v1"   // and is stored apart: see joinFirstRecord
 )
 
 // header says whose record it is, and how to read the state.
@@ -105,11 +106,15 @@ func (n *Node) readRecord(name string, text []byte) (record, error) {
 	if err != nil {
 		return r, damaged(name, err)
 	}
-	if h.Format != recordFormat && h.Format != secondFormat && h.Format != firstFormat {
-		return r, fmt.Errorf("%s has the format %q, and this caulk reads up to %s: use a later one", name, shorten(h.Format, maxQuoted), recordFormat)
+	outdated := h.Format == secondFormat || h.Format == firstFormat
+	if !outdated && h.Format != recordFormat && h.Format != namedRecordFormat {
+		return r, fmt.Errorf("%s has the format %q, and this caulk reads up to %s: use a later one", name, shorten(h.Format, maxQuoted), namedRecordFormat)
 	}
 	if err := checkOwner(n, h.identity); err != nil {
 		return r, fmt.Errorf("%s does not belong to this node: %w", name, err)
+	}
+	if h.Cluster != n.c.Cluster {
+		n.log.printf("%s was of %s, and becomes that of %s", name, describeCluster(h.Cluster), describeCluster(n.c.Cluster))
 	}
 	r.durable.Agent = n.c.Self
 	if r.kept == nil {
@@ -127,7 +132,7 @@ func (n *Node) readRecord(name string, text []byte) (record, error) {
 	if err != nil {
 		return r, fmt.Errorf("%s cannot be read by this version of the agent, and was not changed: %w", name, err)
 	}
-	if changed || h.Format != recordFormat {
+	if changed || outdated {
 		n.log.printf("migrating %s, which another version has written", name)
 	}
 	return r, nil
@@ -135,6 +140,9 @@ func (n *Node) readRecord(name string, text []byte) (record, error) {
 
 // checkOwner returns an error unless the node may use the record of a node with an identity.
 func checkOwner(n *Node, stored identity) error {
+	if err := checkCluster(&n.c, stored.Cluster); err != nil {
+		return err
+	}
 	now := n.identity(recordFormat, n.c.Self)
 	difference := now.sameNode(stored)
 	if difference == nil {

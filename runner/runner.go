@@ -11,8 +11,8 @@
 // [Transport] and [Storage] replace HTTP and the file on disk.
 //
 // The network can lose and delay messages, but never blocks a node: if another node is too slow,
-// the oldest messages to it are dropped and counted. There is no encryption and no authentication:
-// restrict access to the ports, or use a transport that provides both.
+// the oldest messages to it are dropped and counted. Without [Config].TLS, whoever reaches a port can
+// speak as any agent or client.
 package runner
 
 import (
@@ -21,13 +21,13 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"os"
 	"sync"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/machine"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -38,6 +38,11 @@ type Config struct {
 	System model.System
 	Self   model.ID
 
+	// Cluster is the name of the cluster; empty: none. It has up to 60 ASCII letters, digits, dots,
+	// hyphens and underscores. The node refuses packets with another name or none, and a record
+	// with another name. A record that has no name, or the name FormerCluster, gets this one.
+	Cluster, FormerCluster string
+
 	// Transport sends messages to the other agents. The node does not close it. If it is nil, the
 	// node uses HTTP: it connects to Peers, which are HOST:PORT, and accepts connections from
 	// Listener. Peers can contain the node itself. Messages to agents that are not in Peers are
@@ -47,14 +52,26 @@ type Config struct {
 	Listener  net.Listener
 
 	// Storage contains what must survive a restart. The node does not close it. If it is nil, the
-	// node uses a file in the folder Data, which it creates if necessary. An agent without
-	// persistent state needs neither.
+	// node uses a file in the folder Data, which it creates if necessary, readable only by its
+	// owner. An agent without persistent state needs neither.
 	Storage Storage
 	Data    string
 
 	// Clients accepts connections of HTTP clients; nil: none. The node closes both listeners when
 	// it ends.
 	Clients net.Listener
+
+	// TLS protects Listener and the connections to Peers, and optionally Clients. Start logs a
+	// warning for each listener beyond loopback that it does not protect.
+	TLS TLS
+
+	// AllowHosts contains the names by which a proxy reaches the node. A port on loopback without
+	// TLS refuses requests for all other hosts, except localhost and IP addresses.
+	AllowHosts []string
+
+	// MaxState is the size of the agent's state, in bytes, above which the port Clients refuses
+	// requests of more than 1 KiB; 0: 8 MiB.
+	MaxState int64
 
 	// Incarnation is the number of earlier starts of the agent, as far as the caller knows. It is
 	// used if the storage was lost: if it is greater than 0, the agent starts as after a wipe.
@@ -98,15 +115,17 @@ type Node struct {
 	header      []byte    // of its records, encoded
 	headerTypes int       // the machine's KnownTypes that the header describes
 	transport   Transport
+	credentials *mtls.Credentials // nil without TLS
 
 	inbox   *inbox
 	links   []*link        // to the other agents, in order of ID
-	sending sync.WaitGroup // the goroutines of the links
+	sending sync.WaitGroup // the goroutines of the links, and that which watches the TLS files
 	callers *callers
 	ports   []*port
 
 	agent       *agent // used only by the loop
 	incarnation int
+	vitals      vitals
 
 	stop, kill context.CancelFunc
 	stopping   context.Context // done when the node must stop
@@ -116,8 +135,9 @@ type Node struct {
 }
 
 // Start starts a node. It returns a one-line error, and closes the listeners, if the config is
-// invalid, a folder cannot be used, the storage fails, or its record belongs to another agent.
-// It migrates the record of an earlier version of the agent, or refuses it: see [model.Upgrader].
+// invalid, a folder or a file of TLS cannot be used, the storage fails, or its record belongs to
+// another agent or cluster. It migrates the record of an earlier version of the agent, or refuses it:
+// see [model.Upgrader].
 func Start(c Config) (*Node, error) {
 	n, err := open(c)
 	if err != nil {
@@ -141,13 +161,17 @@ func open(c Config) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{c: c, machine: m, node: c.System.Node(c.Self), log: newLogger(c.Log), inbox: newInbox(&c.System), ended: make(chan struct{})}
+	n.credentials, err = c.TLS.load(c.Self)
+	if err != nil {
+		return nil, err
+	}
 	n.prefix = n.identity(packetFormat, c.Self).prefix()
 	n.callers = newCallers(n)
 	n.killed, n.kill = context.WithCancel(context.Background())
 	n.stopping, n.stop = context.WithCancel(n.killed)
 	n.agent, n.tracer = &agent{n: n, Point: tracelog.Point{Agent: c.Self}}, &tracer{dir: c.Trace, log: n.log}
 	if c.Trace != "" { // before the storage records this start
-		if err := os.MkdirAll(c.Trace, 0o777); err != nil {
+		if err := os.MkdirAll(c.Trace, 0o700); err != nil {
 			return nil, traceError(c.Trace, err)
 		}
 	}
@@ -162,7 +186,7 @@ func open(c Config) (*Node, error) {
 	return n, nil
 }
 
-// Check returns a one-line error if the config is invalid. It does not check folders and listeners.
+// Check returns a one-line error if the config is invalid. It does not check files, folders and listeners.
 func (c *Config) Check() error {
 	if err := c.System.Check(); err != nil {
 		return err
@@ -176,13 +200,13 @@ func (c *Config) Check() error {
 	if c.Incarnation < 0 {
 		return fmt.Errorf("the incarnation must be at least 0, not %d", c.Incarnation)
 	}
-	return cmp.Or(checkTimers(c), c.Faults.check(&c.System))
+	return cmp.Or(checkAccess(c), checkTimers(c), c.Faults.check(&c.System))
 }
 
 // serve starts the node's goroutines.
 func (n *Node) serve() {
 	if n.transport = n.c.Transport; n.transport == nil {
-		n.transport = &peers{n, http.Client{Timeout: packetTimeout, Transport: &http.Transport{DisableCompression: true}}}
+		n.transport = newPeers(n)
 	}
 	for _, id := range n.c.System.Population() {
 		if id != n.c.Self {
@@ -192,10 +216,18 @@ func (n *Node) serve() {
 		}
 	}
 	if n.c.Listener != nil {
-		n.ports = append(n.ports, newPort(peerListener{n.c.Listener, n.log}, "the port for agents", maxPacket, http.HandlerFunc(n.servePacket), n.log))
+		n.ports = append(n.ports, newPeerPort(n))
 	}
 	if n.c.Clients != nil {
-		n.ports = append(n.ports, newPort(n.c.Clients, "the client port", maxBody, n.clientHandler(), n.log))
+		n.ports = append(n.ports, newClientPort(n))
+	}
+	for _, p := range n.ports { // after all exist, because the metrics list them
+		p.start()
+	}
+	if n.credentials != nil {
+		n.sending.Go(func() {
+			n.credentials.Watch(n.killed, func(format string, args ...any) { n.log.printOnce("the TLS files", format, args...) })
+		})
 	}
 	go func() {
 		defer close(n.ended)
@@ -213,7 +245,7 @@ func (n *Node) close() {
 	n.kill()
 	n.sending.Wait()
 	if p, ok := n.transport.(*peers); ok {
-		p.client.CloseIdleConnections()
+		p.close()
 	}
 	for _, p := range n.ports {
 		p.close()

@@ -19,6 +19,7 @@ type Status struct {
 	Dropped     int          `json:"dropped"` // messages to this agent that were dropped because its queue was full
 	Injected    Injected     `json:"injected"`
 	Peers       []PeerStatus `json:"peers"`
+	Cluster     string       `json:"cluster,omitempty"`
 }
 
 // PeerStatus describes a node's connection to another agent.
@@ -29,27 +30,48 @@ type PeerStatus struct {
 	Dropped   int      `json:"dropped"`   // messages that were dropped because the queue was full
 }
 
-func (a *agent) status() *Status {
+// shownState is the state after a step, as text. It is kept, so that many requests for the status
+// delay the loop no longer than one.
+type shownState struct {
+	seq          int
+	label, state string
+}
+
+func (a *agent) show() shownState {
 	n := a.n
-	s := &Status{
-		Algo: n.c.System.Name, Agent: n.c.Self, Incarnation: n.incarnation, Steps: a.Seq,
-		State: n.machine.FormatState(n.c.Self, a.state), Commits: a.commits,
-		Dropped: n.inbox.lost(), Peers: []PeerStatus{},
-	}
+	s := shownState{seq: a.Seq, state: n.machine.FormatState(n.c.Self, a.state)}
 	if state, err := n.machine.State(n.c.Self, a.state); err == nil {
-		s.Label, _ = call.Guard(call.Site{Agent: n.c.Self, What: "Label"}, machine.Limit, func() (string, error) {
+		s.label, _ = call.Guard(call.Site{Agent: n.c.Self, What: "Label"}, machine.Limit, func() (string, error) {
 			label, _ := n.node.Label(state)
 			return label, nil
 		})
 	}
+	return s
+}
+
+func (a *agent) status() *Status {
+	n := a.n
+	if a.shown.seq != a.Seq {
+		a.shown = a.show()
+	}
+	s := &Status{
+		Algo: n.c.System.Name, Agent: n.c.Self, Cluster: n.c.Cluster, Incarnation: n.incarnation, Steps: a.Seq,
+		Label: a.shown.label, State: a.shown.state, Commits: int(n.vitals.commits.Load()),
+		Dropped: n.inbox.lost(), Peers: []PeerStatus{},
+	}
 	for _, l := range n.links {
-		l.mu.Lock()
-		s.Peers = append(s.Peers, PeerStatus{l.to, l.connected, len(l.waiting), l.dropped})
-		s.Injected.Dropped += l.faults.injected.Dropped
-		s.Injected.Duplicated += l.faults.injected.Duplicated
-		s.Injected.Delayed += l.faults.injected.Delayed
-		s.Injected.Partitioned += l.faults.injected.Partitioned
-		l.mu.Unlock()
+		peer, injected := l.status()
+		s.Peers = append(s.Peers, peer)
+		s.Injected.Dropped += injected.Dropped
+		s.Injected.Duplicated += injected.Duplicated
+		s.Injected.Delayed += injected.Delayed
+		s.Injected.Partitioned += injected.Partitioned
 	}
 	return s
+}
+
+func (l *link) status() (PeerStatus, Injected) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return PeerStatus{l.to, l.connected, len(l.waiting), l.dropped}, l.faults.injected
 }

@@ -64,8 +64,8 @@ func TestGroupCommit(t *testing.T) {
 		if err := s.Wait(); err != nil {
 			t.Error(err)
 		}
-		if s.agent.commits > 2 != each || each && s.agent.commits != coins {
-			t.Errorf("%d coins took %d commits; each its own: %t", coins, s.agent.commits, each)
+		if s.vitals.commits.Load() > 2 != each || each && s.vitals.commits.Load() != coins {
+			t.Errorf("%d coins took %d commits; each its own: %t", coins, s.vitals.commits.Load(), each)
 		}
 		s.judged()
 	}

@@ -32,8 +32,8 @@ import (
 // after ctx is done, which means that the node has ended; the packet is then lost.
 //
 // A packet has up to 1 MB, or more if it contains a single message. The node does not reuse the
-// slice. Packets are neither encrypted nor signed: whoever can deliver them can impersonate any
-// agent.
+// slice. Packets are neither encrypted nor signed, and [Config].TLS does not apply to them: whoever
+// can deliver them can impersonate any agent.
 type Transport interface {
 	Send(ctx context.Context, to model.ID, packet []byte) error
 }
@@ -46,16 +46,27 @@ type identity struct {
 	Agents int            `json:"agents"`
 	Params map[string]int `json:"params"`
 	Types  string         `json:"types"` // fingerprint of the types of the messages, or of the agent's state
+
+	Cluster string `json:"cluster,omitempty"`
 }
 
-const packetFormat = "caulk/packet/v1"
+// With the name of a cluster, packets and records have formats of their own, because earlier
+// releases would ignore the name. Without one, these releases can read them.
+const (
+	packetFormat      = "caulk/packet/v1"
+	namedPacketFormat = "caulk/packet/v2"
+)
 
+// identity returns the identity for packetFormat or recordFormat.
 func (n *Node) identity(format string, agent model.ID) identity {
-	types := n.machine.Messages
+	types, named := n.machine.Messages, namedPacketFormat
 	if format == recordFormat {
-		types = n.machine.StateTypes[agent-1]
+		types, named = n.machine.StateTypes[agent-1], namedRecordFormat
 	}
-	return identity{format, n.c.System.Name, agent, len(n.c.System.Agents), n.c.System.Params, types}
+	if n.c.Cluster != "" {
+		format = named
+	}
+	return identity{format, n.c.System.Name, agent, len(n.c.System.Agents), n.c.System.Params, types, n.c.Cluster}
 }
 
 // prefix encodes the identity.
@@ -78,6 +89,8 @@ func (i identity) check(text []byte) error {
 	switch err := json.Unmarshal(text, &other); {
 	case err != nil:
 		return errors.New("it was not written by caulk")
+	case other.Cluster != i.Cluster:
+		return otherCluster(other.Cluster, i.Cluster)
 	case other.Format != i.Format:
 		return fmt.Errorf("its format is %q, not %s", shorten(other.Format, maxQuoted), i.Format)
 	case i.sameNode(other) == nil && other.Types != i.Types:
@@ -146,7 +159,12 @@ func appendMessage(packet []byte, m message) []byte {
 // It returns [ErrStopped] if the node has ended: the sender should try again later. Any other error
 // says in one line why the packet is invalid; none of its messages is accepted. The transport
 // should return errors to the sender, as the result of Send.
-func (n *Node) Receive(packet []byte) error {
+func (n *Node) Receive(packet []byte) error { return n.receive(packet, anySender) }
+
+func anySender(model.ID) error { return nil }
+
+// receive is Receive for a packet whose sender must pass authenticate.
+func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) error {
 	if n.stopping.Err() != nil {
 		return ErrStopped
 	}
@@ -160,6 +178,9 @@ func (n *Node) Receive(packet []byte) error {
 	from, incarnation, number := model.ID(d.int()), d.int(), d.int()
 	if d.failed || n.c.System.Has(from) != nil || from == n.c.Self {
 		return fmt.Errorf("its sender, agent %d, is invalid", from)
+	}
+	if err := authenticate(from); err != nil {
+		return err
 	}
 	var received []event
 	for len(d.rest) > 0 {

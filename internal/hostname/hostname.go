@@ -4,6 +4,7 @@ package hostname
 
 import (
 	"net"
+	"regexp"
 	"strings"
 )
 
@@ -21,3 +22,13 @@ func Own(host string) bool {
 	name := Of(host)
 	return net.ParseIP(name) != nil || strings.EqualFold(name, "localhost")
 }
+
+// Same reports whether two Host headers contain the same name, whatever their ports.
+func Same(a, b string) bool {
+	return strings.EqualFold(strings.TrimSuffix(Of(a), "."), strings.TrimSuffix(Of(b), "."))
+}
+
+var pattern = regexp.MustCompile(`^[\w-][\w.-]*(:\d+)?$`)
+
+// Valid reports whether a Host header can have this value: one name or address, and perhaps a port.
+func Valid(host string) bool { return pattern.MatchString(host) || net.ParseIP(Of(host)) != nil }

@@ -15,6 +15,7 @@ var inward = []string{
 	"model",
 	"internal/printable",
 	"internal/hostname",
+	"internal/authority",
 	"internal/canonical",
 	"internal/diff",
 	"internal/heap",
@@ -104,7 +105,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/reduce":     {"model", "explorer/internal/local"},
 	"explorer/internal/packed":     {"model", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
-	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/wholefile", "trace"},
+	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/wholefile", "internal/textfile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/timeouts", "internal/recheck", "explorer"},
 	"graphviz": {"model", "internal/printable", "trace", "explorer"},
 }

@@ -44,7 +44,8 @@ func NewWriter(dir string, agent model.ID) *Writer {
 
 // Begin closes and renames the current file, if any, removes the oldest files, and
 // begins a new one. It sets File and Before of the head, and flushes it. A current file
-// without a complete head is removed, since it has no information.
+// without a complete head is removed, since it has no information. Only its owner can read
+// the new file, because it contains states and messages.
 func (w *Writer) Begin(h Head) error {
 	if err := w.Close(); err != nil {
 		return err
@@ -53,7 +54,7 @@ func (w *Writer) Begin(h Head) error {
 	if h.File, h.Before, err = w.rotate(); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(filepath.Join(w.dir, Name(w.agent, 0)), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	f, err := os.OpenFile(filepath.Join(w.dir, Name(w.agent, 0)), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}

@@ -73,38 +73,56 @@ func (s subject) serve() server {
 	return page
 }
 
-// nodes starts three nodes, with their data in ALGORITHM/data-ID. They inherit their sockets, so
-// that no other process can take a port, and early requests wait.
-func (s subject) nodes(algorithm, timer string) []server {
+const nodeCount = 3
+
+// sockets are those of a cluster. Its nodes inherit them, so that no other process can take a port,
+// and early requests wait.
+type sockets struct {
+	files          [nodeCount][]*os.File // for peers, and for clients
+	peers, clients [nodeCount]string
+}
+
+func (s subject) sockets() *sockets {
 	if runtime.GOOS == "windows" {
 		s.t.Skip("a process cannot inherit a socket")
 	}
-	const count = 3
-	var sockets []*os.File // for peers, and then for clients
-	var addresses []string
-	for range 2 * count {
-		listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
-		check(s.t, err)
-		defer listener.Close()
-		socket, err := listener.File()
-		check(s.t, err)
-		defer socket.Close()
-		sockets = append(sockets, socket)
-		addresses = append(addresses, listener.Addr().String())
-	}
-	var nodes []server
-	for i := range count {
-		words := fmt.Sprintf("node --algo %s --id %d --data %[1]s/data-%[2]d --timer %s --listen fd:3 --clients fd:4", algorithm, i+1, timer)
-		for peer := range count {
-			if peer != i {
-				words += fmt.Sprintf(" --peer %d=%s", peer+1, addresses[peer])
-			}
+	var all sockets
+	for i := range nodeCount {
+		for _, address := range []*string{&all.peers[i], &all.clients[i]} {
+			listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+			check(s.t, err)
+			defer listener.Close()
+			file, err := listener.File()
+			check(s.t, err)
+			s.t.Cleanup(func() { file.Close() })
+			all.files[i] = append(all.files[i], file)
+			*address = listener.Addr().String()
 		}
-		process := s.command(s.program(), strings.Fields(words)...)
-		process.ExtraFiles = []*os.File{sockets[i], sockets[count+i]}
-		node := s.start(process)
-		node.url = "http://" + addresses[count+i]
-		nodes = append(nodes, node)
+	}
+	return &all
+}
+
+// node starts the node of agent i+1, with its data in ALGORITHM/data-ID.
+func (s subject) node(at *sockets, i int, algorithm, timer string, flags ...string) server {
+	words := fmt.Sprintf("node --algo %s --id %d --data %[1]s/data-%[2]d --timer %s --listen fd:3 --clients fd:4", algorithm, i+1, timer)
+	for peer, address := range at.peers {
+		if peer != i {
+			words += fmt.Sprintf(" --peer %d=%s", peer+1, address)
+		}
+	}
+	process := s.command(s.program(), append(strings.Fields(words), flags...)...)
+	process.ExtraFiles = at.files[i]
+	node := s.start(process)
+	node.url = "http://" + at.clients[i]
+	return node
+}
+
+// nodes starts all nodes of a cluster.
+func (s subject) nodes(algorithm, timer string, flags ...string) []server {
+	at := s.sockets()
+	var nodes []server
+	for i := range nodeCount {
+		nodes = append(nodes, s.node(at, i, algorithm, timer, flags...))
 	}
 	return nodes
 }
@@ -138,6 +156,19 @@ func observeRoutes(s subject, _ facts) facts {
 	return found
 }
 
+var metricType = regexp.MustCompile(`(?m)^# TYPE (\w+) (\w+)$`)
+
+// observeMonitoring returns what a supervisor uses: the health, and the types of the metrics.
+func observeMonitoring(s subject, _ facts) facts {
+	node := s.node(s.sockets(), 0, "mark7", "1h")
+	found := node.answers("GET /healthz")
+	_, metrics := node.ask("GET /metrics")
+	for _, m := range metricType.FindAllStringSubmatch(metrics, -1) {
+		found[m[1]] = m[2]
+	}
+	return found
+}
+
 // answers returns the facts of the requests that the server understands.
 func (s server) answers(requests ...string) facts {
 	found := facts{}
@@ -153,15 +184,24 @@ func (s server) answers(requests ...string) facts {
 
 const storedKeys = 10
 
+// nodesAspect is the data of nodes that have some further flags.
+func nodesAspect(name, needs string, flags ...string) aspect {
+	return aspect{
+		name: name, needs: needs,
+		store:   func(s subject) { storeNodes(s, flags) },
+		observe: func(s subject, _ facts) facts { return observeNodes(s, flags) },
+	}
+}
+
 // storeNodes stores the data of a store with acknowledged puts, and of Raft after an election.
-func storeNodes(s subject) {
-	store := s.nodes("mark7", "300ms")
+func storeNodes(s subject, flags []string) {
+	store := s.nodes("mark7", "300ms", flags...)
 	for k := range storedKeys {
 		if status, answer := store[0].ask(fmt.Sprintf(`POST /put {"key":"k%d","value":"value %[1]d é"}`, k)); status != http.StatusOK {
 			s.t.Fatalf("put: status %d: %s", status, answer)
 		}
 	}
-	raft := s.nodes("raft", "100ms")
+	raft := s.nodes("raft", "100ms", flags...)
 	polls := time.Tick(100 * time.Millisecond)
 	for start := time.Now(); !slices.ContainsFunc(raft, server.leads); <-polls {
 		if time.Since(start) > patience {
@@ -181,16 +221,16 @@ func (s server) leads() bool {
 
 var nonZero = regexp.MustCompile(`\b[1-9]\d*`)
 
-func observeNodes(s subject, _ facts) facts {
+func observeNodes(s subject, flags []string) facts {
 	found := facts{}
-	for i, node := range s.nodes("mark7", "300ms") {
+	for i, node := range s.nodes("mark7", "300ms", flags...) {
 		for k := range storedKeys {
 			_, answer := node.ask(fmt.Sprint("GET /get?key=k", k))
 			found[fmt.Sprintf("mark7 node %d k%d", i+1, k)] = decode[struct{ Value string }](s.t, answer).Value
 		}
 	}
 	// No timer expires, so the states are those on disk. The names of their fields do not count.
-	for i, node := range s.nodes("raft", "1h") {
+	for i, node := range s.nodes("raft", "1h", flags...) {
 		_, answer := node.ask("GET /status")
 		status := decode[struct {
 			Incarnation int

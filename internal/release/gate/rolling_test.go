@@ -1,0 +1,170 @@
+package gate
+
+import (
+	"encoding/binary"
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/longtest"
+)
+
+// packetsAspect records a packet that agent 1 of a store sends to agent 2. Later versions must send
+// the same, and accept it. So nodes can be upgraded one at a time.
+func packetsAspect(name, needs string, flags ...string) aspect {
+	const file = "packet"
+	return aspect{
+		name: name, needs: needs,
+		store: func(s subject) {
+			packet := s.in(s.t, "").firstPacket(flags)
+			check(s.t, os.WriteFile(filepath.Join(s.dir, file), packet, 0o644))
+		},
+		observe: func(s subject, _ facts) facts {
+			sockets := s.sockets()
+			node := s.node(sockets, 1, "mark7", "1h", flags...)
+			port := server{t: s.t, url: "http://" + sockets.peers[1]}
+			status, _ := port.ask("POST / " + read(s.t, filepath.Join(s.dir, file)))
+			_, answer := node.ask("GET /status")
+			for start := time.Now(); status == http.StatusOK && stepsIn(s.t, answer) < 2 && time.Since(start) < patience; {
+				_, answer = node.ask("GET /status")
+			}
+			header, _, messages := splitPacket(s.firstPacket(flags))
+			return facts{
+				"the stored packet": fmt.Sprintf("status %d, %d steps", status, stepsIn(s.t, answer)),
+				"a new packet":      fmt.Sprintf("%q %x", header, messages),
+			}
+		},
+	}
+}
+
+func stepsIn(t *testing.T, status string) int { return decode[struct{ Steps int }](t, status).Steps }
+
+// splitPacket returns the parts of a packet. Its number depends on the time.
+func splitPacket(packet []byte) (header []byte, number uint64, messages []byte) {
+	length, size := binary.Uvarint(packet)
+	end := size + int(length) + 2 // after the identity, the sender and its incarnation have a byte each
+	number, size = binary.Uvarint(packet[end:])
+	return packet[:end], number, packet[end+size:]
+}
+
+// firstPacket returns the first packet with messages that a put makes agent 1 send to agent 2.
+func (s subject) firstPacket(flags []string) []byte {
+	packets := make(chan []byte, 1)
+	peer := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		packet, err := io.ReadAll(r.Body)
+		if err != nil {
+			return
+		}
+		if _, _, messages := splitPacket(packet); len(messages) > 0 && len(packets) == 0 {
+			packets <- packet
+		}
+	}))
+	defer peer.Close()
+	sockets := s.sockets()
+	sockets.peers[1] = peer.Listener.Addr().String()
+	node := s.node(sockets, 0, "mark7", "1h", flags...)
+	defer node.kill()
+	go func() { // it ends with the node
+		if r, err := http.Post(node.url+"/put", "", strings.NewReader(`{"key":"k","value":"v","client":1,"number":1}`)); err == nil {
+			r.Body.Close()
+		}
+	}()
+	select {
+	case packet := <-packets:
+		return packet
+	case <-time.After(patience):
+		s.t.Fatal("agent 1 sends no message")
+		return nil
+	}
+}
+
+const lastRelease = "b6f0cc2"
+
+var earlier = flag.String("earlier", "", "a folder with the source of "+lastRelease+" (default: from Git)")
+
+// TestRollingUpgrade runs nodes of the last release together with those of this checkout. Unlike the
+// recorded packets, it needs the source of that release.
+func TestRollingUpgrade(t *testing.T) {
+	longtest.Require(t)
+	now := newVersion(t, *checkout).in(t, "")
+	old := subject{newVersion(t, earlierSource(t)), t, now.dir}
+	sockets := now.sockets()
+	var nodes [nodeCount]server
+	restart := func(i int, as subject, flags ...string) {
+		if nodes[i].process != nil {
+			nodes[i].kill()
+		}
+		nodes[i] = as.node(sockets, i, "mark7", "100ms", append(flags, "--trace", "trace")...)
+	}
+	puts := 0
+	put := func(at int) {
+		for range 5 {
+			puts++
+			if status, answer := nodes[at].ask(fmt.Sprintf(`POST /put {"key":"k%d","value":"%[1]d","client":1,"number":%[1]d}`, puts)); status != http.StatusOK {
+				t.Fatalf("put %d: status %d: %s", puts, status, answer)
+			}
+		}
+	}
+	for i := range nodes {
+		restart(i, old)
+	}
+	for i := range nodes {
+		nodes[i].kill()
+		put((i + 1) % nodeCount) // for node 2, the majority is a new node and an old one
+		put((i + 2) % nodeCount)
+		restart(i, now)
+		put(i)
+	}
+	restart(0, old) // data without a name can go back
+	nodes[1].kill()
+	for k := 1; k <= puts; k++ {
+		_, answer := nodes[2*(k%2)].ask(fmt.Sprint("GET /get?key=k", k))
+		if decode[struct{ Value string }](t, answer).Value != fmt.Sprint(k) {
+			t.Errorf("put %d was acknowledged, and the store answers %s", k, answer)
+		}
+	}
+	nodes[0].kill()
+	nodes[2].kill()
+	if r := now.caulk("validate trace"); r.status != 0 {
+		t.Errorf("the traces are %s", r.refusal())
+	}
+
+	// The release does not know names, and so must refuse what has one.
+	named := now.in(t, "")
+	packet := named.firstPacket([]string{"--cluster", "blue"})
+	restart(1, old)
+	if status, answer := (server{t: t, url: "http://" + sockets.peers[1]}).ask("POST / " + string(packet)); !strings.Contains(answer, "its format is") {
+		t.Errorf("a packet with a name is answered by %d %s", status, answer)
+	}
+	if r := old.caulk("node mark7 --id 1 --lifeline --data", filepath.Join(named.dir, "mark7", "data-1")); !strings.Contains(r.stderr, "use a later one") {
+		t.Errorf("for data with a name, the release is %s", r.refusal())
+	}
+}
+
+// earlierSource returns a folder with the source of the last release.
+func earlierSource(t *testing.T) string {
+	if *earlier != "" {
+		return *earlier
+	}
+	if exec.Command("git", "-C", root, "cat-file", "-e", lastRelease+"^{commit}").Run() != nil {
+		t.Skipf("there is no Git history with %s: give its source with -earlier", lastRelease)
+	}
+	s := subject{t: t, dir: t.TempDir()}
+	for _, words := range [][]string{
+		{"clone", "--quiet", "--shared", "--no-checkout", absolute(t, root), "."},
+		{"checkout", "--quiet", lastRelease},
+	} {
+		if r := s.run("git", words...); r.status != 0 {
+			t.Fatalf("git %s is %s", words[0], r.refusal())
+		}
+	}
+	return s.dir
+}

@@ -1,0 +1,152 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// The limits of the ports. docs/operating.md states them.
+const (
+	maxConns      = 340 // less than a third of the files that a process can usually open
+	maxUnanswered = 300 // requests of clients; the other connections remain for a supervisor
+
+	// maxUnansweredBytes is a fraction of maxPacket, because an agent can put the requests of several
+	// nodes into one message.
+	maxUnansweredBytes = 2 << 20
+
+	// A request up to smallRequest is served whatever the size of the state, so that clients can
+	// read, and replace large values.
+	smallRequest    = 1 << 10
+	defaultMaxState = maxPacket / 2
+
+	maxStatuses = 16 // concurrent answers to /status, each of which has a copy of the state
+)
+
+// connections limits the connections of a port. If there are too many, one is closed for which the
+// node has nothing to do. It is safe for concurrent use.
+type connections struct {
+	refused, evicted atomic.Int64
+
+	mu    sync.Mutex
+	limit int
+	open  map[net.Conn]bool
+	fresh []net.Conn // those without a complete request so far, the oldest first
+	idle  []net.Conn // those whose last answer has begun, in the order of the answers
+}
+
+// stateChanged implements http.Server.ConnState.
+func (c *connections) stateChanged(conn net.Conn, state http.ConnState) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch state {
+	case http.StateNew:
+		c.open[conn] = true
+		c.fresh = append(c.fresh, conn)
+		if len(c.open) > c.limit {
+			c.evict()
+		}
+	case http.StateClosed:
+		delete(c.open, conn)
+		c.unlist(conn)
+	}
+}
+
+// evict closes the first connection of the longer list. So a flood of new connections displaces
+// only itself, and forgotten connections leave room for new ones.
+func (c *connections) evict() {
+	longer := c.fresh
+	if len(c.idle) >= len(c.fresh) {
+		longer = c.idle
+	}
+	conn := longer[0]
+	conn.Close()
+	delete(c.open, conn)
+	c.unlist(conn)
+	c.evicted.Add(1)
+}
+
+func (c *connections) unlist(conn net.Conn) {
+	same := func(other net.Conn) bool { return other == conn }
+	c.fresh = slices.DeleteFunc(c.fresh, same)
+	c.idle = slices.DeleteFunc(c.idle, same)
+}
+
+// protect records that a request is complete, and waits for its answer.
+func (c *connections) protect(conn net.Conn) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.unlist(conn)
+}
+
+// answered ends the effect of protect.
+func (c *connections) answered(conn net.Conn) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.open[conn] {
+		c.idle = append(c.idle, conn)
+	}
+}
+
+func (c *connections) count() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.open)
+}
+
+// slots is a semaphore.
+type slots chan struct{}
+
+// take waits for a slot, at most for answerTimeout, and reports whether it has got one.
+func (s slots) take(ctx context.Context) bool {
+	select {
+	case s <- struct{}{}:
+		return true
+	case <-ctx.Done():
+	case <-time.After(answerTimeout):
+	}
+	return false
+}
+
+func (s slots) release() { <-s }
+
+// errFull refuses a large request, because each step and each commit copies the whole state.
+var errFull = errors.New("the node's state is too large")
+
+// admission limits the requests of HTTP clients that wait for the agent. It is safe for concurrent use.
+type admission struct {
+	maxState   int64
+	stateBytes *atomic.Int64
+
+	mu              sync.Mutex
+	requests, bytes int
+}
+
+// enter returns an error, or counts a request of a size until leave.
+func (a *admission) enter(size int) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	large := size > smallRequest
+	switch {
+	case large && a.stateBytes.Load() > a.maxState:
+		return fmt.Errorf("%w for a request of more than %d bytes: it is above the %d bytes of --max-state", errFull, smallRequest, a.maxState)
+	case a.requests == maxUnanswered, large && a.bytes+size > maxUnansweredBytes:
+		return ErrBusy
+	}
+	a.requests++
+	a.bytes += size
+	return nil
+}
+
+func (a *admission) leave(size int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.requests--
+	a.bytes -= size
+}
