@@ -19,7 +19,9 @@ func nodeCommand() *command.Command {
 		Usage: "run one agent of an algorithm on a real network",
 		Description: `Runs the same agent code that explore checks, until it is interrupted or terminated; it then finishes and commits its step. Persistent state is on disk before any message that depends on it leaves the node.
 
-Peers connect to --listen, clients send HTTP requests to --clients: GET /status, POST /propose {"value": V}, POST /input {"action": NAME}, POST /put {"key": K, "value": V}, GET /get?key=K. Neither port has authentication: let only trusted machines reach them. By default a node listens on this machine only.
+Peers connect to --listen, clients send HTTP requests to --clients: GET /status, POST /propose {"value": V}, POST /input {"action": NAME}, POST /put {"key": K, "value": V}, GET /get?key=K, GET /healthz, GET /metrics.
+
+By default a node listens on this machine only. Without TLS, whoever reaches a port can speak as any peer or client: --tls-cert, --tls-key and --tls-ca protect the first port, and --tls-client-ca the second.
 
 The flags under "The links" disturb the node's own messages, for experiments.
 
@@ -30,7 +32,8 @@ Exit status:
   0  the node was stopped
   1  the agent's code misbehaves: the output shows its state and message, and the
      trace has the steps before
-  2  bad usage, an unusable folder, data that cannot be migrated, or a disk error
+  2  bad usage, an unusable folder or certificate, data that cannot be migrated,
+     or a disk error
   3  the agent has halted`,
 		Flags:  slices.Concat(flags.System(), command.Without(flags.Faults(), "faults", "max-partitions", "timers-last"), flags.Node(), flags.Links()),
 		Action: node,

@@ -45,6 +45,9 @@ func nodeProcess(program string, c runner.Config, more []string) cluster.Process
 	for _, peer := range printable.Assignments(c.Peers) {
 		args = append(args, "--peer", peer)
 	}
+	if t := c.TLS; t != (runner.TLS{}) {
+		args = append(args, "--tls-cert", t.Cert, "--tls-key", t.Key, "--tls-ca", t.CA, "--tls-client-ca", t.ClientCA)
+	}
 	q.command = exec.Command(self, append(args, more...)...)
 	q.command.Args[0] = program
 	q.output = &logWriter{log: c.Log, prefix: program + ": "}

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/authority"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
 	"github.com/caulk-go/caulk/validate"
@@ -32,6 +33,9 @@ type Options struct {
 	Timer    time.Duration // Timer and Timers are described in runner.Config
 	Timers   map[string]time.Duration
 	History  io.Writer // receives an HTML page with the history of the clients; nil: none
+
+	// TLS makes all nodes and clients use mutual TLS, with new certificates in the folder tls of Dir.
+	TLS bool
 
 	// Command starts a node in a separate process, which takes over the TCP listeners in the
 	// config. If the process cannot be started, its Wait returns the error. If Command is nil, all
@@ -89,7 +93,13 @@ type Pauser interface {
 // Run runs the cluster until the duration is over, or the context is done, and returns the report.
 // It returns a one-line error if something could not be started.
 func Run(ctx context.Context, o Options) (*Report, error) {
-	c := &cluster{o: o, injected: map[string]int{}, http: http.Client{Timeout: requestTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 256}}}
+	transport := &http.Transport{MaxIdleConnsPerHost: 256}
+	c := &cluster{o: o, injected: map[string]int{}, scheme: "http://", http: http.Client{Timeout: requestTimeout, Transport: transport}}
+	if o.TLS {
+		c.authority = authority.New()
+		c.scheme = "https://"
+		transport.TLSClientConfig = c.authority.Client(c.authority.Issue("client", authority.Lifetime))
+	}
 	load := &load{c: c, kind: kindOf(&o.System)}
 	c.phase.Store("starting nodes")
 	defer c.reportProgress(load)()
@@ -117,13 +127,15 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 }
 
 type cluster struct {
-	o        Options
-	nodes    []*node // index i-1 is agent i
-	http     http.Client
-	injected map[string]int
-	commits  int
-	failures []Failure
-	phase    atomic.Value // the current phase, a string
+	o         Options
+	nodes     []*node // index i-1 is agent i
+	http      http.Client
+	scheme    string               // of the clients' URLs
+	authority *authority.Authority // nil without TLS
+	injected  map[string]int
+	commits   int
+	failures  []Failure
+	phase     atomic.Value // the current phase, a string
 }
 
 // reportProgress reports the progress until end is called.

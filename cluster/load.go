@@ -159,7 +159,7 @@ func (c *cluster) send(ctx context.Context, n *node, path string, fields map[str
 		method = http.MethodPost
 		body, _ = json.Marshal(fields) // only strings and numbers
 	}
-	r, err := http.NewRequestWithContext(ctx, method, "http://"+n.clients.Addr().String()+path, bytes.NewReader(body))
+	r, err := http.NewRequestWithContext(ctx, method, c.scheme+n.clients.Addr().String()+path, bytes.NewReader(body))
 	if err != nil || !n.running.Load() {
 		return false
 	}

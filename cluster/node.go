@@ -6,10 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"path/filepath"
 	"sync/atomic"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/authority"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
 )
@@ -48,7 +50,7 @@ func (c *cluster) start() error {
 			},
 		}}
 		c.nodes = append(c.nodes, n)
-		if err := cmp.Or(n.config.Check(), listen(&n.peers), listen(&n.clients)); err != nil {
+		if err := cmp.Or(n.config.Check(), listen(&n.peers), listen(&n.clients), c.certify(&n.config)); err != nil {
 			return err
 		}
 		addresses[id] = n.peers.Addr().String()
@@ -59,6 +61,24 @@ func (c *cluster) start() error {
 		}
 	}
 	return nil
+}
+
+// certify writes the TLS files of a node, if the run uses TLS.
+func (c *cluster) certify(config *runner.Config) error {
+	if c.authority == nil {
+		return nil
+	}
+	dir := filepath.Join(c.o.Dir, "tls")
+	name := fmt.Sprintf("agent-%d", config.Self)
+	pair := c.authority.Issue(name, authority.Lifetime)
+	ca := filepath.Join(dir, "ca.pem")
+	config.TLS = runner.TLS{Cert: filepath.Join(dir, name+".pem"), Key: filepath.Join(dir, name+".key"), CA: ca, ClientCA: ca}
+	return cmp.Or(
+		os.MkdirAll(dir, 0o700),
+		os.WriteFile(ca, c.authority.PEM, 0o600),
+		os.WriteFile(config.TLS.Cert, pair.Cert, 0o600),
+		os.WriteFile(config.TLS.Key, pair.Key, 0o600),
+	)
 }
 
 func listen(l **net.TCPListener) (err error) {

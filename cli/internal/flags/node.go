@@ -18,8 +18,9 @@ import (
 )
 
 const (
-	nodeCategory = "The node"
-	linkCategory = "The links"
+	nodeCategory   = "The node"
+	accessCategory = "Who is let in"
+	linkCategory   = "The links"
 )
 
 // Node returns the flags of a single node.
@@ -36,6 +37,15 @@ func Node() []command.Flag {
 		Timer(),
 		{Name: "lifeline", Category: nodeCategory, Implied: "true", Prefix: "fd:", Doc: "stop when standard input is closed, for instance because the parent process has died"},
 		{Name: "epoch", Category: nodeCategory, Value: "MICROSECONDS", Doc: "since 1970: the time 0 of --partition (default: now)"},
+
+		{Name: "cluster", Category: accessCategory, Value: "NAME", Doc: "of the cluster: packets and data of other clusters are refused (default: none)"},
+		{Name: "former-cluster", Category: accessCategory, Value: "NAME", Doc: "accept data with this name, and give it that of --cluster"},
+		{Name: "tls-cert", Category: accessCategory, Value: "FILE", Doc: "this node's certificate, with the DNS name agent-ID; all four files are PEM, and are read again when they change"},
+		{Name: "tls-key", Category: accessCategory, Value: "FILE", Doc: "the key of that certificate"},
+		{Name: "tls-ca", Category: accessCategory, Value: "FILE", Doc: "the authorities that sign the certificates of nodes"},
+		{Name: "tls-client-ca", Category: accessCategory, Value: "FILE", Doc: "clients must use TLS, with a certificate of one of these authorities (default: clients use no TLS)"},
+		{Name: "allow-host", Category: accessCategory, Value: "NAME", Repeatable: true, Doc: "a host name that a port on loopback accepts, as from a proxy; repeatable"},
+		{Name: "max-state", Category: accessCategory, Value: "SIZE", Doc: "refuse requests of more than 1 KiB while the agent's state is larger (default: 8MiB)"},
 	}
 }
 
@@ -83,10 +93,25 @@ func ReadNode(c *command.Call) (runner.Config, io.Reader) {
 	config.Timer, config.Timers = timers(c)
 	config.Faults = links(c, sys)
 	config.Faults.Epoch = time.UnixMicro(Number(c, "epoch", 0, 1<<60, time.Now().UnixMicro()))
+	readAccess(c, &config)
 	input := lifeline(c) // before a listener can take the number of a file that is not open
 	c.Default("listen", "127.0.0.1:0")
 	config.Listener, config.Clients = listener(c, "listen"), listener(c, "clients")
 	return config, input
+}
+
+// readAccess reads the flags that say whom a node lets in.
+func readAccess(c *command.Call, config *runner.Config) {
+	for _, name := range []string{"tls-cert", "tls-key", "tls-ca"} {
+		if !c.IsSet(name) && c.IsSet("tls-cert", "tls-key", "tls-ca", "tls-client-ca") {
+			c.Failf("--%s is missing: TLS needs --tls-cert, --tls-key and --tls-ca", name)
+		}
+	}
+	config.TLS = runner.TLS{Cert: c.String("tls-cert"), Key: c.String("tls-key"), CA: c.String("tls-ca"), ClientCA: c.String("tls-client-ca")}
+	config.Cluster = c.String("cluster")
+	config.FormerCluster = c.String("former-cluster")
+	config.AllowHosts = c.Strings("allow-host")
+	config.MaxState = value(c, "max-state", 0, memorySize)
 }
 
 // deployedSystem makes the system for real nodes, with the algorithm's parameters for a

@@ -20,6 +20,7 @@ func Run() []command.Flag {
 		{Name: "duration", Category: runCategory, Value: "D", Doc: "length of the run (default: 10s)"},
 		{Name: "clients", Category: runCategory, Value: "K", Doc: "clients, each of which sends one request after another (default: 2; 0 if the algorithm takes no requests, or all agents start with a value)"},
 		{Name: "in-process", Category: runCategory, Doc: "run all nodes in this process (always so on Windows)"},
+		{Name: "tls", Category: runCategory, Doc: "use mutual TLS for nodes and clients, with certificates that are made for this run"},
 		{Name: "dir", Category: runCategory, Value: "FOLDER", Doc: "for data and traces (default: a temporary one, which is kept if something is wrong)"},
 		{Name: "faults", Category: runCategory, Doc: "one of each applicable fault, as in explore: an agent with persistent state restarts, one is cut off for a moment, one crashes, and messages are duplicated; --seed selects the agents; flags for single faults take precedence"},
 		{Name: "kill", Category: runCategory, Value: "ID@TIME", Repeatable: true, Doc: "kill a node; repeatable"},
@@ -32,7 +33,7 @@ func Run() []command.Flag {
 
 // ReadRun reads System, Run and Links.
 func ReadRun(c *command.Call) cluster.Options {
-	o := cluster.Options{System: *deployedSystem(c), Duration: value(c, "duration", 10*time.Second, positiveDuration), Dir: c.String("dir")}
+	o := cluster.Options{System: *deployedSystem(c), Duration: value(c, "duration", 10*time.Second, positiveDuration), Dir: c.String("dir"), TLS: c.Bool("tls")}
 	if c.Err() != nil {
 		return o
 	}
