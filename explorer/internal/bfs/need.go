@@ -1,8 +1,8 @@
 package bfs
 
 import (
-	"github.com/caulk-go/caulk/explorer/internal/memory"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/internal/memory"
 )
 
 // These functions estimate how much additional memory the next step needs, in bytes. The estimates
