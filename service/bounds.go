@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
-	"github.com/caulk-go/caulk/service/internal/search"
 )
 
 // Bounds are the limits by which the complete search leaves out executions. Random executions do not obey them. A verdict
@@ -44,17 +44,17 @@ type Bounds struct {
 
 // boundTable has a row for each field of Bounds: what it leaves out, for verdicts and for the manual.
 var boundTable = []struct {
-	bound              search.Bound
+	bound              bounds.Bound
 	name, usual, omits string
 }{
-	{search.Delays, "Delays", "1 s, 1 min, 1 h, 25 h", "other delays"},
-	{search.WakeUps, "WakeUps", "4", "stalls that end at later wake-ups"},
-	{search.Holds, "Holds", "false", "one slow call or process"},
-	{search.ExtraTries, "ExtraTries", "false", "most extra tries of failed jobs"},
-	{search.EarlyReturns, "EarlyReturns", "false", "most early returns of messages"},
-	{search.IdleFaults, "IdleFaults", "false", "faults while loops poll or time passes"},
-	{search.Together, "Together", "the larger limit", "more faults and preemptions together"},
-	{search.RareFaults, "RareFaults", "false", "outages, EOF and errors of servers"},
+	{bounds.Delays, "Delays", "1 s, 1 min, 1 h, 25 h", "other delays"},
+	{bounds.WakeUps, "WakeUps", "4", "stalls that end at later wake-ups"},
+	{bounds.Holds, "Holds", "false", "one slow call or process"},
+	{bounds.ExtraTries, "ExtraTries", "false", "most extra tries of failed jobs"},
+	{bounds.EarlyReturns, "EarlyReturns", "false", "most early returns of messages"},
+	{bounds.IdleFaults, "IdleFaults", "false", "faults while loops poll or time passes"},
+	{bounds.Together, "Together", "the larger limit", "more faults and preemptions together"},
+	{bounds.RareFaults, "RareFaults", "false", "outages, EOF and errors of servers"},
 }
 
 // Assumptions are the numbers in the rules: they decide what can happen, and when something counts as stuck. A field
@@ -82,7 +82,7 @@ type Assumptions struct {
 
 // delays returns the delays of the complete search, in ascending order. The last is the time to settle.
 func (test *Test[S]) delays() []time.Duration {
-	delays := search.UsualDelays()
+	delays := bounds.UsualDelays()
 	settle := slices.Max(delays)
 	if test.Bounds.Delays != nil {
 		delays = nil
@@ -102,8 +102,8 @@ func (test *Test[S]) delays() []time.Duration {
 func wholeMilliseconds(d time.Duration) time.Duration { return process.RoundUp(d - 1) }
 
 // bounds returns Test.Bounds with its defaults.
-func (test *Test[S]) bounds() search.Bounds {
-	b := search.Bounds(test.Bounds)
+func (test *Test[S]) bounds() bounds.Bounds {
+	b := bounds.Bounds(test.Bounds)
 	b.Delays = test.delays()
 	b.WakeUps = cmp.Or(b.WakeUps, 4)
 	return b

@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/schedule"
 	"github.com/caulk-go/caulk/service/internal/search"
 )
@@ -50,7 +51,7 @@ func controlNotes(t *search.Test, r *search.Result) []string {
 	}
 	lines := []string{fmt.Sprintf("goroutines: every order with at most %s (Test.Preemptions), and the choices of select, maps and math/rand, in %s",
 		printable.Plural(int64(t.Preemptions), "preemption"), strings.Join(control.Packages(), ", "))}
-	if r.Clock == search.NoClock && t.NeverReadsClock() {
+	if r.Clock == bounds.NoClock && t.NeverReadsClock() {
 		lines = append(lines, "time: the service never reads the clock")
 	}
 	if _, unused := control.Others(); len(unused) > 0 {

@@ -74,6 +74,11 @@ func (test *Test[S]) adapters() (all source.Adapters) {
 // run searches a test, and adds the notes to its report.
 func run(ctx context.Context, test search.Test, o explorer.Options) (*search.Result, error) {
 	defer test.Host.Runtime.Obey(ctx, o.MaxTime)()
+	sys := test.LazySystem(nil, nil)
+	sys.Properties = slices.Concat(sys.Properties[:len(sys.Properties)-len(test.Properties)], test.Properties)
+	if err := sys.Check(); err != nil { // a property has no name or no function, or the name of another
+		return nil, err
+	}
 	result, err := search.Run(ctx, test, o)
 	err = explain(test, err)
 	if err != nil {

@@ -44,10 +44,27 @@ func runAs(ctx context.Context, name string, test search.Test, o explorer.Option
 	if r := result.Report; r.Diagram != nil && r.Violation != nil {
 		markPath(r.Diagram, r.Violation.Path)
 	}
-	result.Report.Algo = name
-	result.Report.Params = paramsOf(test.Faults)
+	addSetting(result.Report, name, test)
 	result.Report.Notes = append(result.Report.Notes, notes...)
 	return result, nil
+}
+
+// addSetting adds to a report what every report has, and a service lacks: it counts as one agent without labels.
+func addSetting(r *explorer.Report, name string, test search.Test) {
+	sys := test.LazySystem(nil, nil)
+	r.Setting = trace.SettingOf(&sys)
+	r.Algo = name
+	r.Params = paramsOf(test.Faults)
+	r.Budgets = map[string]int{model.Restarts.String(): test.Faults.Crashes}
+	if test.Faults.Timeouts > 0 {
+		r.Budgets[model.Timeouts.String()] = test.Faults.Timeouts
+	}
+	if r.LabelNodes == nil {
+		r.LabelNodes, r.LabelEdges, r.LabelWipeEdges = new(1), new(0), new(0)
+	}
+	r.Unhandled = &[]explorer.Unhandled{}
+	//lint:ignore SA1019 programs still read them
+	r.Awry, r.Reduce = r.Unhandled, []string{}
 }
 
 // markPath marks the path of a violation in a diagram. The search has marked the path as it found it, before it

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
-	"github.com/caulk-go/caulk/service/internal/search"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 
@@ -31,8 +31,8 @@ func ResultOf(v model.View, job string) Result {
 	return Result{Ended: true, Err: r.Err, Response: value.Clone(r.Value)}
 }
 
-func viewOf(v model.View) *search.View {
-	view, ok := v.(*search.View)
+func viewOf(v model.View) *judge.View {
+	view, ok := v.(*judge.View)
 	if !ok {
 		panic("service: In and ResultOf need the View that a property of a service.Test receives")
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
@@ -189,7 +190,7 @@ func sizeNote(t *search.Test, r *search.Result) string {
 	switch {
 	case r.Met&rules.LoopParked != 0:
 		text += "; a loop polls, so let it give up after a few turns, or try one turn as a job"
-	case r.Clock != search.NoClock && t.Faults.Crashes > 0 && t.Faults.Timeouts > 0:
+	case r.Clock != bounds.NoClock && t.Faults.Crashes > 0 && t.Faults.Timeouts > 0:
 		text += "; time matters to the service, so try crashes and timeouts in separate tests"
 	}
 	if len(t.Host.Jobs[0]) > 1 && len(t.Host.Fakes) > 0 {
@@ -224,8 +225,8 @@ func durationText(d time.Duration) string {
 func assumed(t *search.Test, r *search.Result) []string {
 	probes := t.Off&search.Probing == 0
 	return applying([]remark{
-		{r.Clock == search.NoClock && !t.NeverReadsClock(), "the service does not read the clock, because delays changed nothing (Test.ReadsClock drops this)"},
-		{r.Clock == search.CoarseClock && probes, "microseconds make no difference, as in the probes (Test.ReadsClock drops this)"},
+		{r.Clock == bounds.NoClock && !t.NeverReadsClock(), "the service does not read the clock, because delays changed nothing (Test.ReadsClock drops this)"},
+		{r.Clock == bounds.CoarseClock && probes, "microseconds make no difference, as in the probes (Test.ReadsClock drops this)"},
 		{r.Walked, "a process remembers no more than its calls show, as on random paths (Test.ReadsClock tries all)"},
 		{r.Met&rules.StrayExpired != 0, fmt.Sprintf("a request on a connection that is gone arrives within %s (Assume.RequestLifetime)", durationText(t.Assume.RequestLifetime))},
 		{r.Met&rules.LoopParked != 0, fmt.Sprintf("a loop does nothing new after %d idle or %d busy turns, or %d while a job runs (Assume.LoopTurns)", t.Assume.IdleTurns, t.Assume.LoopTurns, t.Assume.JobTurns)},
@@ -242,9 +243,9 @@ func unexplored(t *search.Test, r *search.Result) []string {
 	})
 	return append(uncontrolled(t, r), applying([]remark{
 		{len(t.Host.Jobs) > 1, "jobs that share the memory of one process (Test.OneProcess)"},
-		{r.Clock != search.NoClock && t.Faults.Timeouts == 0 && (len(t.Jobs) > 1 || r.Concurrent), "slow calls and late starts (Faults.Timeouts)"},
+		{r.Clock != bounds.NoClock && t.Faults.Timeouts == 0 && (len(t.Jobs) > 1 || r.Concurrent), "slow calls and late starts (Faults.Timeouts)"},
 		{len(r.Delays) < len(t.Bounds.Delays), fmt.Sprintf("delays above %s, also before the end, because a ticker fires too often (let it tick every 10 s or less often)", durationText(slices.Max(r.Delays)))},
-		{r.Clock == search.NoClock && t.Host.TicksPerHour > 0, "most probes with delays above a minute, because a ticker makes them slow"},
+		{r.Clock == bounds.NoClock && t.Host.TicksPerHour > 0, "most probes with delays above a minute, because a ticker makes them slow"},
 		{r.Met&rules.MutexStoppedClock != 0 || r.StallFailed, "a timer or context that expires while a goroutine waits for a mutex, or while a process has many open calls"},
 		{r.Met&rules.PauseCut != 0, "timers and repeats that come later than a few dozen turns of a loop that starts a goroutine for each call"},
 		{t.Faults.Total() > 0 && awaitsRepeats, "a repeat of a job that comes after the jobs which name it in After"},

@@ -56,6 +56,9 @@ type Guesser interface {
 	Largest() string
 }
 
+// IsQueue reports whether it is a queue.
+func (f *Fake) IsQueue() bool { return f.Queue != nil }
+
 // Tick is a step of a fake without a call.
 type Tick struct {
 	Name string

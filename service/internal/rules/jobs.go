@@ -27,6 +27,12 @@ type Job struct {
 // Succeeded reports whether the job is done, without an error.
 func (j Job) Succeeded() bool { return j.Phase == Done && j.Result != nil && j.Result.Err == nil }
 
+// IsRunning reports whether an attempt has begun, and has not been acknowledged.
+func (j Job) IsRunning() bool { return j.Phase == Running }
+
+// HasHadExtraTry reports whether the job has had an extra try since the last fault.
+func (j Job) HasHadExtraTry() bool { return j.Extra > 0 }
+
 // Phase is how far a job is.
 type Phase uint8
 

@@ -99,6 +99,27 @@ func (r *Rules) Moves(moves []Move, s *State) []Move {
 	return faults{x}.list(moves, steps)
 }
 
+// IsOptional reports whether a move is one that the end does not wait for.
+func IsOptional(s *State, m Move) bool {
+	switch m.Kind {
+	case Repeat:
+		return s.Jobs[m.Job].Phase == Failed
+	case Return:
+		return m.Call != All
+	case Land, Effect:
+		return !s.IsStep(m)
+	}
+	return m.Kind.IsFault()
+}
+
+// Next returns the first move of a state before the end that is not optional.
+func (r *Rules) Next(s *State) Move {
+	calm := *r
+	calm.Budget = Budget{}
+	moves := calm.Moves(nil, s)
+	return moves[slices.IndexFunc(moves, func(m Move) bool { return !IsOptional(s, m) })]
+}
+
 // Allows reports whether a move can be made in a state.
 func (r *Rules) Allows(s *State, m Move) bool {
 	m.Span = Span{}

@@ -20,11 +20,8 @@ const (
 	beyondWork history.Work = 300_000   // the same if a bound has made a difference
 	chunkWork  history.Work = 1_000_000 // the most samples between two states of the search
 	shrinkWork history.Work = 1_000_000
-
-	executionWork history.Work = 3_000_000 // after which a random execution is given up
-
-	moveWork  history.Work = 2
-	stateWork history.Work = 6
+	tidyWork   history.Work = 200_000
+	stateWork  history.Work = 6
 )
 
 // sampleShare is how many times as much work as the samples the complete search gets, at most.
@@ -51,7 +48,9 @@ func (s effort) stages() []stage {
 		return list
 	}
 	switch {
-	case s.options.KeepGoing || s.options.Search == explorer.Random:
+	case s.options.Search == explorer.Random:
+		return nil
+	case s.options.KeepGoing:
 		return all(s.Budget(), s.Faults, s.Effort == 0 || s.Complete != nil) // there are no smaller stages
 	case s.Effort == 0:
 		return all(0, s.Faults, true)
@@ -111,12 +110,14 @@ func (s effort) keepUp() {
 // samplesMeanwhile reports whether the user wants just any violation, and not the work of a certain search.
 func (s effort) samplesMeanwhile() bool {
 	o := s.options
-	return s.takes(Sampling) && o.Search == explorer.BFS && !o.KeepGoing && o.Depth == nil && o.Graph == explorer.NoGraph && !o.Cover
+	return s.takes(Sampling) && !o.KeepGoing && o.Depth == nil && o.Graph == explorer.NoGraph && !o.Cover
 }
 
 // sampleRest makes the random executions that follow the complete search.
 func (s effort) sampleRest() {
 	switch {
+	case s.options.Search == explorer.Random:
+		s.sampler.sampleUntil(max(s.totalWork(), s.unit()), max(s.Effort, 1)*effortSamples)
 	case !s.takes(Sampling) || s.options.Depth != nil:
 	case s.Effort > 0:
 		s.sampler.sampleUntil(max(s.totalWork()-s.searchWork(), s.totalWork()/3), s.maxSamples())

@@ -1,11 +1,12 @@
 package search
 
 import (
-	"iter"
 	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/merge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
@@ -19,41 +20,6 @@ import (
 // has not seen, and take the first. All data before it is known, so the guesses hold up to there, and the
 // round has made the same change.
 
-// changes contains, for each value of a fake's data, the values that have followed it directly.
-type changes map[*fake.Data][]*fake.Data
-
-func (c changes) add(before, after []*fake.Data) {
-	for i, from := range before {
-		if after[i] != from && !slices.Contains(c[from], after[i]) {
-			c[from] = append(c[from], after[i])
-		}
-	}
-}
-
-// reachable returns some data, and all that is known to follow it.
-func (c changes) reachable(from ...*fake.Data) []*fake.Data {
-	return slices.Collect(c.walk(from...))
-}
-
-// walk yields what reachable returns, breadth first. Most callers stop after a few values.
-func (c changes) walk(from ...*fake.Data) iter.Seq[*fake.Data] {
-	return func(yield func(*fake.Data) bool) {
-		all := slices.Clone(from)
-		seen := map[*fake.Data]bool{}
-		for _, d := range from {
-			seen[d] = true
-		}
-		for i := 0; i < len(all) && yield(all[i]); i++ {
-			for _, next := range c[all[i]] {
-				if !seen[next] {
-					seen[next] = true
-					all = append(all, next)
-				}
-			}
-		}
-	}
-}
-
 // inertness is how little a call can do, from some data on.
 type inertness uint8
 
@@ -65,8 +31,8 @@ const (
 
 // inert makes the guesses of one round.
 type inert struct {
-	rules   *bounded
-	changes changes
+	rules   *bounds.Rules
+	changes *merge.Changes
 	known   map[inertKey]inertness
 	guesses []inertGuess
 }
@@ -86,7 +52,7 @@ type inertGuess struct {
 func (n *inert) guess(call rules.Stray, data *fake.Data) inertness {
 	key := inertKey{call: call.Call, data: data}
 	if !call.Call.Traits.Has(fake.Exact) {
-		if n.rules.Clock != NoClock { // its function can read the clock
+		if n.rules.Clock != bounds.NoClock { // its function can read the clock
 			return alive
 		}
 		key.node = call.Node
@@ -108,7 +74,7 @@ func (n *inert) evaluate(call rules.Stray, data *fake.Data) inertness {
 	if answer == nil || !call.Call.Traits.Has(fake.Exact) { // these never go first
 		is = dead
 	}
-	for later := range n.changes.walk(data) {
+	for later := range n.changes.Walk(data) {
 		switch o := n.rules.LateOutcome(call, later, 0); {
 		case o.Data != later || o.Failure != nil || o.Timed:
 			return alive

@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // keyer encodes states, so that those with the same future have the same key.
@@ -24,40 +26,24 @@ type keyer struct {
 	parts [][]byte
 }
 
-func appendNumbers(key []byte, numbers ...int) []byte {
-	for _, n := range numbers {
-		key = binary.AppendUvarint(key, uint64(n))
-	}
-	return key
-}
-
-func flags(list ...bool) (n int) {
-	for i, set := range list {
-		if set {
-			n |= 1 << i
-		}
-	}
-	return n
-}
-
 // of returns the key of a state, which is valid until the next call.
 func (k *keyer) of(s *rules.State) []byte {
-	key := k.appendSnapshot(k.key[:0], s)
+	key := judge.AppendVisible(k.key[:0], s, k.results)
 	key = binary.AppendUvarint(key, uint64(s.Now))
 	key = binary.AppendUvarint(key, uint64(s.Pause.Length))
-	key = appendNumbers(key, s.Used.Crashes, s.Used.Timeouts, s.Used.Cancels, s.Preempted, s.Returns.Regular, s.Returns.Early)
-	key = appendNumbers(key, flags(s.Pause.Polling, s.Pause.Over), len(s.Strays), len(s.Outages))
+	key = value.AppendNumbers(key, s.Used.Crashes, s.Used.Timeouts, s.Used.Cancels, s.Preempted, s.Returns.Regular, s.Returns.Early)
+	key = value.AppendNumbers(key, value.Flags(s.Pause.Polling, s.Pause.Over), len(s.Strays), len(s.Outages))
 	for _, o := range s.Outages {
-		key = appendNumbers(key, o.Fake, o.Choice, o.Calls)
+		key = value.AppendNumbers(key, o.Fake, o.Choice, o.Calls)
 	}
 	key = appendMessages(key, s, -1)
 
 	strays := k.emptyParts(len(s.Strays))
 	for i, stray := range s.Strays {
-		strays[i] = appendNumbers(strays[i], stray.Call.ID)
+		strays[i] = value.AppendNumbers(strays[i], stray.Call.ID)
 		strays[i] = binary.AppendUvarint(strays[i], uint64(stray.Expires))
 		if !stray.Call.Traits.Has(fake.Exact) {
-			strays[i] = appendNumbers(strays[i], stray.Node.ID)
+			strays[i] = value.AppendNumbers(strays[i], stray.Node.ID)
 		}
 	}
 	key = appendSorted(key, strays)
@@ -82,7 +68,7 @@ func (k *keyer) of(s *rules.State) []byte {
 func appendMessages(key []byte, s *rules.State, process int) []byte {
 	for _, m := range s.Messages {
 		if m.Process == process {
-			key = appendNumbers(key, m.Fake+1, m.Number, m.Job+1)
+			key = value.AppendNumbers(key, m.Fake+1, m.Number, m.Job+1)
 			key = binary.AppendUvarint(key, uint64(m.Pause))
 		}
 	}
@@ -109,21 +95,6 @@ func appendSorted(key []byte, parts [][]byte) []byte {
 	return key
 }
 
-// appendSnapshot encodes what properties can read.
-func (k *keyer) appendSnapshot(key []byte, s *rules.State) []byte {
-	for _, d := range s.Data {
-		key = appendNumbers(key, d.ID)
-	}
-	for i := 0; k.results && i < len(s.Jobs); i++ {
-		id := 0
-		if s.Jobs[i].Result != nil {
-			id = s.Jobs[i].Result.ID
-		}
-		key = appendNumbers(key, id)
-	}
-	return key
-}
-
 // appendProcess encodes a process with its jobs.
 func (k *keyer) appendProcess(key []byte, s *rules.State, i int) []byte {
 	p := &s.Processes[i]
@@ -131,20 +102,20 @@ func (k *keyer) appendProcess(key []byte, s *rules.State, i int) []byte {
 	if k.timeless && len(p.Calls)+p.Stopped() == 0 && !p.Deadlocked && p.Orphan == nil && len(p.Jobs) == 1 && s.Jobs[i].Phase == rules.Done && s.Jobs[i].Queues == 0 {
 		history = 0 // it never gets another input
 	}
-	key = appendNumbers(key, history, len(p.Marks), len(p.Loops), flags(p.Held))
+	key = value.AppendNumbers(key, history, len(p.Marks), len(p.Loops), value.Flags(p.Held))
 	key = binary.AppendUvarint(key, p.Queues)
 	key = appendMessages(key, s, i)
 	if k.lives {
-		key = appendNumbers(key, p.Life)
+		key = value.AppendNumbers(key, p.Life)
 	}
 	for _, m := range p.Marks {
-		key = appendNumbers(key, m.Call.ID, flags(m.Begun, m.Arrived, m.Parked, m.Held, m.Lost, m.Answer != nil))
+		key = value.AppendNumbers(key, m.Call.ID, value.Flags(m.Begun, m.Arrived, m.Parked, m.Held, m.Lost, m.Answer != nil))
 		if m.Answer != nil {
-			key = appendNumbers(key, m.Answer.ID)
+			key = value.AppendNumbers(key, m.Answer.ID)
 		}
 	}
 	for _, l := range p.Loops {
-		key = appendNumbers(key, l.Job+1, l.Fake, l.Turns, l.Idle, len(l.Method))
+		key = value.AppendNumbers(key, l.Job+1, l.Fake, l.Turns, l.Idle, len(l.Method))
 		key = append(key, l.Method...)
 	}
 	for j := range s.Jobs {
@@ -152,7 +123,7 @@ func (k *keyer) appendProcess(key []byte, s *rules.State, i int) []byte {
 			key = binary.AppendUvarint(key, job.Queues)
 			key = binary.AppendUvarint(key, uint64(job.Backoff))
 			key = binary.AppendUvarint(key, uint64(job.Waited))
-			key = appendNumbers(key, int(job.Phase), int(job.Owed), job.Extra, job.Setbacks, job.Turns, flags(job.Conflict, job.Received, job.Succeeded()))
+			key = value.AppendNumbers(key, int(job.Phase), int(job.Owed), job.Extra, job.Setbacks, job.Turns, value.Flags(job.Conflict, job.Received, job.Succeeded()))
 		}
 	}
 	return key

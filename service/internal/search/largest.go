@@ -2,6 +2,7 @@ package search
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/history"
@@ -18,9 +19,9 @@ func (s *search) largest() string {
 			most = n
 		}
 	}
-	s.classes.inState(&rules.State{})
+	s.classes.InState(&rules.State{})
 	for i, start := range s.rules.Start().Data {
-		consider(len(s.changes.reachable(start)), "the data of %s has %s values", s.Host.Fakes[i].Name)
+		consider(len(slices.Collect(s.changes.Walk(start))), "the data of %s has %s values", s.Host.Fakes[i].Name)
 	}
 	histories := make([]int, len(s.Host.Jobs))
 	for _, root := range s.rules.Table.Roots {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
@@ -35,8 +36,8 @@ func (r *round) localProcess(s *rules.State) int {
 	case s.Chooser() >= 0: // there are no other moves
 		return s.Chooser()
 	case len(s.Processes) != len(s.Jobs), r.Bounds.Holds && r.Faults.Timeouts > 0, r.awaitsPause(s),
-		left.Timeouts > 0 && (r.rules.Clock != NoClock || len(s.Messages) > 1),
-		left.Total() > 0 && (r.assumed.met&rules.FailureWithoutFault != 0 || s.Pause.Polling || r.rules.Clock == FineClock),
+		left.Timeouts > 0 && (r.rules.Clock != bounds.NoClock || len(s.Messages) > 1),
+		left.Total() > 0 && (r.assumed.met&rules.FailureWithoutFault != 0 || s.Pause.Polling || r.rules.Clock == bounds.FineClock),
 		left.Crashes > 0 && r.assumed.met&rules.CrashChangedData != 0:
 		return -1
 	}
@@ -52,7 +53,7 @@ func (r *round) localProcess(s *rules.State) int {
 // awaitsPause reports whether a pending event can happen in this pause, or only while others are in a certain phase.
 func (r *round) awaitsPause(s *rules.State) bool {
 	hasFailed := slices.ContainsFunc(s.Jobs, func(j rules.Job) bool { return j.Phase == rules.Failed })
-	return hasFailed && (s.Pause.Length > 0 || r.Bounds.ExtraTries || slices.ContainsFunc(s.Jobs, hasHadExtraTry)) ||
+	return hasFailed && (s.Pause.Length > 0 || r.Bounds.ExtraTries || slices.ContainsFunc(s.Jobs, rules.Job.HasHadExtraTry)) ||
 		len(s.Messages) > 0 && s.Pause.Length > 0
 }
 
@@ -71,11 +72,11 @@ func (r *round) isLocal(s *rules.State, i int) bool {
 		return false
 	case len(p.Ready) > 0:
 		onlyRuns := len(p.Ready) == 1 && !p.Ready[0].Yields && len(p.Calls) == 0
-		return onlyRuns && r.rules.Clock != FineClock && (attempt.Running || r.isDue(s, i) || job.Phase == rules.Done && job.Queues == 0)
+		return onlyRuns && r.rules.Clock != bounds.FineClock && (attempt.Running || r.isDue(s, i) || job.Phase == rules.Done && job.Queues == 0)
 	case len(p.Calls) == 0 && job.Phase == rules.Running:
 		readsQueue := job.Queues != 0 && !job.Received // the end of such a turn depends on the visible messages
 		return !attempt.Running && !attempt.Lingers && !readsQueue && !r.assumed.readsResults
-	case r.rules.Clock == FineClock && (len(p.Calls) == 0 || r.canAnyBegin(s, i)): // a Begin takes time
+	case r.rules.Clock == bounds.FineClock && (len(p.Calls) == 0 || r.canAnyBegin(s, i)): // a Begin takes time
 		return false
 	case len(p.Calls) == 0:
 		return p.Built && r.isDue(s, i)
@@ -104,7 +105,7 @@ func (r *round) canAnyBegin(s *rules.State, i int) bool {
 		switch {
 		case j == i, job.Backoff > 0, job.Phase == rules.Failed:
 		case job.Phase == rules.Done && job.Queues == 0:
-		case job.Phase == rules.Running && !r.hasQueue() && (r.Jobs[j].NoRetry || job.Owed != rules.AnyRetry && r.assumed.met&rules.RetriedConflict == 0):
+		case job.Phase == rules.Running && !slices.ContainsFunc(r.Host.Fakes, (*fake.Fake).IsQueue) && (r.Jobs[j].NoRetry || job.Owed != rules.AnyRetry && r.assumed.met&rules.RetriedConflict == 0):
 		default:
 			return true
 		}
@@ -115,5 +116,5 @@ func (r *round) canAnyBegin(s *rules.State, i int) bool {
 // stallsInVain reports whether a move is a stall that only spends its budget. Without a clock or a hidden message, it does
 // nothing else than make jobs repeat that fail without a fault of their own.
 func (r *round) stallsInVain(s *rules.State, m rules.Move) bool {
-	return m.Kind == rules.Stall && len(s.Messages) == 0 && r.takes(LocalMoves) && r.rules.Clock == NoClock && r.assumed.met&rules.FailureWithoutFault == 0
+	return m.Kind == rules.Stall && len(s.Messages) == 0 && r.takes(LocalMoves) && r.rules.Clock == bounds.NoClock && r.assumed.met&rules.FailureWithoutFault == 0
 }

@@ -50,9 +50,11 @@ func Allows(r *rules.Rules, s *rules.State, m rules.Move) bool {
 
 // JudgeOnce is Judge for a path that the rules of Once have made. It runs no process.
 func (t *Test) JudgeOnce(p Path, properties []string) (*explorer.Violation, error) {
-	e := &execution{rules: p.Rules, moves: p.Moves, states: []*rules.State{p.Rules.Start()}}
-	for i, m := range p.Moves {
-		e.states = append(e.states, p.Rules.Apply(e.states[i], m))
+	e := t.directMonitor(p.Rules, properties, Endless).Start()
+	for _, m := range p.Moves {
+		if e.Violated() == "" {
+			e.Make(m)
+		}
 	}
-	return t.firstViolation(e, properties, Endless)
+	return t.verdictOf(e, properties)
 }

@@ -3,6 +3,7 @@ package search
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
 
@@ -18,12 +19,12 @@ func (r *round) preemptsInVain(s *rules.State, m rules.Move) bool {
 
 // isUndisturbed reports whether a process could get no input while its running goroutine is preempted. Other processes do
 // not see its memory, so to them a preemption would look like a later last input. A crash could come before that, too.
-func isUndisturbed(r *bounded, s *rules.State, i int) bool {
+func isUndisturbed(r *bounds.Rules, s *rules.State, i int) bool {
 	preempted := *s
 	preempted.Preempted++
 	left := r.Left(&preempted)
 	p := &s.Processes[i]
-	if len(p.Ready)+len(p.Calls) > 0 || p.Choice.More || left.Cancels > 0 || left.Timeouts > 0 && r.Clock != NoClock {
+	if len(p.Ready)+len(p.Calls) > 0 || p.Choice.More || left.Cancels > 0 || left.Timeouts > 0 && r.Clock != bounds.NoClock {
 		return false
 	}
 	for j, job := range s.Jobs {

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/merge"
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 
@@ -25,20 +27,20 @@ func (t *Test) NeverReadsClock() bool {
 // prober probes the histories of one table.
 type prober struct {
 	*Test
-	rules  *bounded
+	rules  *bounds.Rules
 	probed map[*history.Node]bool
 	spent  int // ticks, in this round
 }
 
 // probe reports whether some history notices the time that the clock of the rules leaves out.
-func (p *prober) probe(leaves []leaf, poll func() error) (notices bool, err error) {
+func (p *prober) probe(leaves []merge.Leaf, poll func() error) (notices bool, err error) {
 	p.spent = 0
 	var covering []*history.Node
 	for _, l := range leaves {
 		if l.Mutex == process.Stuck {
 			continue
 		}
-		if l.covers() {
+		if l.Covers() {
 			covering = append(covering, l.Node)
 		}
 		notices = !p.probed[l.Node] && p.notices(l, poll)
@@ -50,13 +52,13 @@ func (p *prober) probe(leaves []leaf, poll func() error) (notices bool, err erro
 	// A small map is in its usual order in seven of eight runs, so a small test needs more of them.
 	const runs = 80
 	for i := 0; len(covering) > 0 && i < runs-len(leaves); i++ {
-		p.rules.Table.Replay(lastActive(covering[i%len(covering)]))
+		p.rules.Table.Replay(merge.LastActive(covering[i%len(covering)]))
 	}
 	return false, poll()
 }
 
-func (p *prober) notices(l leaf, poll func() error) bool {
-	if !l.covers() && l.Input.Data != nil { // other paths continue from its parent
+func (p *prober) notices(l merge.Leaf, poll func() error) bool {
+	if !l.Covers() && l.Input.Data != nil { // other paths continue from its parent
 		return false
 	}
 	defer func() {
@@ -66,13 +68,13 @@ func (p *prober) notices(l leaf, poll func() error) bool {
 	}()
 	table := p.rules.Table
 	switch {
-	case p.rules.Clock == FineClock || p.NeverReadsClock():
-		if l.covers() && !l.Quiet && p.rules.Budget.Together <= 1 { // its last input has run only once
+	case p.rules.Clock == bounds.FineClock || p.NeverReadsClock():
+		if l.Covers() && !l.Quiet && p.rules.Budget.Together <= 1 { // its last input has run only once
 			table.Replay(l.Node)
 		}
 		return false
-	case p.rules.Clock == CoarseClock:
-		return (l.covers() || p.rules.Budget.Together == 0) && table.Notices(lastActive(l.Node), microsecond)
+	case p.rules.Clock == bounds.CoarseClock:
+		return (l.Covers() || p.rules.Budget.Together == 0) && table.Notices(merge.LastActive(l.Node), microsecond)
 	}
 	return slices.ContainsFunc(p.probes(l), func(d history.Delays) bool { return poll() == nil && table.Notices(l.Node, d) })
 }
@@ -80,18 +82,18 @@ func (p *prober) notices(l leaf, poll func() error) bool {
 // probes returns the delays with which a history is probed. Every history has a delay before each input that is
 // as long as all faults together can make it. Every edge also has each delay: before itself, before all inputs, and
 // before the start alone, which sets the time of day.
-func (p *prober) probes(l leaf) (all []history.Delays) {
+func (p *prober) probes(l merge.Leaf) (all []history.Delays) {
 	path := append(l.Path(), nil)
 	longest := slices.Max(p.Bounds.Delays)
 	if p.Host.TicksPerHour == 0 {
 		longest = min(longest*time.Duration(2*min(p.Faults.Total(), 10)+1), century/time.Duration(len(path)))
 	}
-	if l.covers() { // earlier delays can prevent a timer that fires only after the last input
+	if l.Covers() { // earlier delays can prevent a timer that fires only after the last input
 		all = append(all, p.delays([]*history.Node{nil}, longest))
 	}
-	for i := 0; l.covers() && i < len(p.Bounds.Delays); i++ {
+	for i := 0; l.Covers() && i < len(p.Bounds.Delays); i++ {
 		all = append(all, p.delays(path, p.Bounds.Delays[i]), p.delays(path[:1], p.Bounds.Delays[i]))
-		for _, n := range l.fresh {
+		for _, n := range l.Fresh {
 			if n.Input.Data == nil {
 				all = append(all, p.delays([]*history.Node{n}, p.Bounds.Delays[i]))
 			}

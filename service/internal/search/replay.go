@@ -4,11 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/story"
 	"github.com/caulk-go/caulk/trace"
@@ -28,7 +29,7 @@ func (t *Test) Directly(f func(r *rules.Rules)) error {
 
 // BoundedMoves returns the function that lists the moves of the complete search.
 func (t *Test) BoundedMoves(r *rules.Rules) func(*rules.State) []rules.Move {
-	b := t.bounded(r, FineClock)
+	b := t.Bounds.On(r, bounds.FineClock)
 	return func(s *rules.State) []rules.Move { return b.Moves(nil, s) }
 }
 
@@ -51,44 +52,43 @@ func (t *Test) Follow(r *rules.Rules, path []trace.Step) (made []rules.Move, pos
 
 // namedMoves returns the moves of a state with their names. If a name has a span, that is among them.
 func (t *Test) namedMoves(r *rules.Rules, s *rules.State, wanted string) (moves []rules.Move, names []string) {
-	g := t.directGraph(r, s, func(s *rules.State, yield successorFunc) {
-		t.bounded(r, FineClock).everySuccessor(s, story.TimeMoves(s, wanted), func(m []rules.Move, next *rules.State) {
-			moves = append(moves, m[0])
-			yield(m, next)
-		})
-	})
-	for i := range g.edges(0) {
-		names = append(names, g.name(0, i))
+	for m, next := range t.Bounds.On(r, bounds.FineClock).Every(s, story.TimeMoves(s, wanted)) {
+		moves = append(moves, m)
+		names = appendName(names, r, s, m, next)
 	}
 	return moves, names
+}
+
+// appendName appends the name of a move to those of the earlier moves of its state.
+func appendName(names []string, r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) []string {
+	name, suffix := story.Name(r, s, m, next), ""
+	if s.Pause.Over {
+		suffix = story.AfterTheEnd
+	}
+	unique := name + suffix
+	for k := 2; slices.Contains(names, unique); k++ {
+		unique = fmt.Sprintf("%s (case %d)%s", name, k, suffix)
+	}
+	return append(names, unique)
 }
 
 // Judge executes moves directly, and returns their violation of one of some properties, or nil. Without
 // names, any property counts.
 func (t *Test) Judge(moves []rules.Move, properties []string) (*explorer.Violation, error) {
-	e := t.execute(moves)
-	if err := e.rules.Table.Err(); err != nil {
-		return nil, err
-	}
-	return t.firstViolation(e, properties, 0)
+	return t.verdictOf(t.directMonitor(t.directRules(), properties, 0).Follow(moves), properties)
 }
 
-func (t *Test) firstViolation(e *execution, properties []string, limit time.Duration) (*explorer.Violation, error) {
-	var all []string
-	for _, p := range t.LazySystem(nil, nil).Properties {
-		all = append(all, p.Name)
-	}
-	if len(properties) == 0 {
-		properties = all
-	}
+// verdictOf returns the violation of a stored path, or nil.
+func (t *Test) verdictOf(e *judge.Execution, properties []string) (*explorer.Violation, error) {
+	all := t.newJudge(0)
 	for _, name := range properties {
-		if !slices.Contains(all, name) {
+		if !all.Has(name) {
 			return nil, fmt.Errorf(`the test no longer has the property %q: if it was renamed, change "property" in the path, or Options.Properties`, name)
 		}
-		v, err := e.violation(newJudge(t, limit), name)
-		if v != nil || err != nil {
-			return v, err
-		}
 	}
-	return nil, nil
+	err := t.refusalOf(e)
+	if err != nil || e.Violated() == "" {
+		return nil, err
+	}
+	return violationOf(e), nil
 }

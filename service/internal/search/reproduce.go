@@ -7,9 +7,11 @@ import (
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/story"
+	"github.com/caulk-go/caulk/service/internal/value"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -41,14 +43,11 @@ type reproducer struct {
 // Reproduce looks for a violation of one of some properties, or with none given of any, along a path.
 func (t *Test) Reproduce(r *rules.Rules, path []trace.Step, properties []string) Reproduction {
 	p := reproducer{Test: t, keys: keyer{test: &t.Test, lives: true, results: true}, seen: map[string]bool{}, limit: t.Meter.Work + reproduceWork}
-	if len(properties) == 0 {
-		properties = nil
-	}
 	for _, step := range path {
 		p.names = append(p.names, servicetest.MoveName(step.Label))
 	}
 	if len(p.names) > 0 {
-		p.follow(newMonitor(newJudge(t, 0), r, properties, func() bool { return false }).start(), 0)
+		p.follow(t.directMonitor(r, properties, 0).Start(), 0)
 	}
 	return p.Reproduction
 }
@@ -59,27 +58,27 @@ func isTimely(name string) bool {
 }
 
 // follow continues an execution with step i of the path, depth first. It reports whether the search is over.
-func (p *reproducer) follow(w *watched, i int) (isOver bool) {
+func (p *reproducer) follow(e *judge.Execution, i int) (isOver bool) {
 	p.Made = max(p.Made, i)
-	p.Met |= w.last().Met
+	p.Met |= e.Last().Met
 	if i == len(p.names) && isTimely(p.names[i-1]) { // the test can have ended there, or a job can have run for ever
-		w.complete()
+		e.Complete()
 	}
-	if w.violated != "" && w.violated != process.Refused {
-		p.Moves = append([]rules.Move{}, w.moves...)
-		p.Took = w.last().Now
+	if e.Violated() != "" && e.Violated() != process.Refused {
+		p.Moves = append([]rules.Move{}, e.Moves...)
+		p.Took = e.Last().Now
 		return true
 	}
-	if i == len(p.names) || !w.canGoOn() {
+	if i == len(p.names) || !e.CanGoOn() {
 		return false
 	}
-	key := string(appendNumbers(p.keys.of(w.last()), i))
+	key := string(value.AppendNumbers(p.keys.of(e.Last()), i))
 	if p.seen[key] {
 		return false
 	}
 	p.seen[key] = true
-	for _, next := range p.continuations(w, i) {
-		if p.Meter.Work > p.limit || p.follow(next.watched, next.step) {
+	for _, next := range p.continuations(e, i) {
+		if p.Meter.Work > p.limit || p.follow(next.Execution, next.step) {
 			return true
 		}
 	}
@@ -87,27 +86,27 @@ func (p *reproducer) follow(w *watched, i int) (isOver bool) {
 }
 
 type continuation struct {
-	*watched
+	*judge.Execution
 	step int
 }
 
 // continuations returns what step i of the path can stand for, the most literal first.
-func (p *reproducer) continuations(w *watched, i int) (list []continuation) {
+func (p *reproducer) continuations(e *judge.Execution, i int) (list []continuation) {
 	name := p.names[i]
-	moves, names := p.namedMoves(w.rules, w.last(), name)
+	moves, names := p.namedMoves(e.Rules, e.Last(), name)
 	add := func(accepts func(k int) bool, step int) {
 		for k, m := range moves {
-			if next := w.fork(); accepts(k) && next.make(m) {
+			if next := e.Fork(); accepts(k) && next.Make(m) {
 				list = append(list, continuation{next, step})
 			}
 		}
 	}
 	isPrivate := func(k int) bool {
 		m := moves[k]
-		return (m.Kind == rules.Effect || m.Kind == rules.Answer) && w.last().Call(m).Traits.Has(fake.Private)
+		return (m.Kind == rules.Effect || m.Kind == rules.Answer) && e.Last().Call(m).Traits.Has(fake.Private)
 	}
 	if isTimely(name) {
-		list = append(list, continuation{w.fork(), i + 1})
+		list = append(list, continuation{e.Fork(), i + 1})
 		add(func(k int) bool { return moves[k].Kind == rules.Wait || moves[k].Kind == rules.Return || isPrivate(k) }, i)
 		return list
 	}

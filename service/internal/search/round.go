@@ -2,35 +2,43 @@ package search
 
 import (
 	"cmp"
-	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/service/internal/bounds"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/schedule"
 )
 
-// round is one run of the explorer, with one budget and one set of guesses.
+// round is one search breadth first, with one budget and one set of guesses.
 type round struct {
 	*search
 	graph   *graph
 	inert   *inert
 	keys    keyer
 	assumed premises
-	abort   func()
 	scratch []*scratch // for each depth of successors
 	path    [maxLocalMoves]rules.Move
 
-	report      *explorer.Report
-	violation   *execution // that of the report, or nil
+	next        int             // the first vertex that has not been expanded
+	cut         *explorer.Bound // the limit that has ended it, or nil
+	counts      counts
+	tested      []int64  // of each property
+	reached     []uint32 // of each property: the first vertex, or none
+	isConfirmed bool     // it has found the violation of the search
 	errors      map[jobResult]rules.Job
 	deadline    bool           // a call has had a deadline
 	several     bool           // a process has had several open calls
 	stallFailed bool           // see Result
 	orphan      *schedule.Site // the first at an end
 }
+
+// counts are those of a report.
+type counts struct{ transitions, terminal int64 }
 
 type jobResult struct {
 	job    int
@@ -45,7 +53,7 @@ type premises struct {
 }
 
 func (s *search) premises() premises {
-	return premises{s.met & (rules.FailureWithoutFault | rules.RetriedConflict | rules.CrashChangedData), s.judge.readsResults, s.Host.Control.Seen().TryLock}
+	return premises{s.met & (rules.FailureWithoutFault | rules.RetriedConflict | rules.CrashChangedData), s.judge.ReadsResults, s.Host.Control.Seen().TryLock}
 }
 
 func newRound(s *search) *round {
@@ -54,24 +62,27 @@ func newRound(s *search) *round {
 	anonymous := !s.Host.Habits().Identity && r.assumed.met&rules.CrashChangedData == 0
 	r.keys = keyer{
 		test:      &s.Test.Test,
-		timeless:  s.rules.Clock == NoClock && s.takes(Merging),
+		timeless:  s.rules.Clock == bounds.NoClock && s.takes(Merging),
 		lives:     !anonymous,
 		results:   r.assumed.readsResults,
 		symmetric: anonymous && !r.assumed.readsResults && s.takes(Symmetry) && len(s.Host.Jobs) > 1,
 	}
-	s.judge.checks = 0
+	r.tested = make([]int64, len(s.judge.All))
+	r.reached = slices.Repeat([]uint32{none}, len(s.judge.All))
+	r.graph = newGraph(s.judge.Monitor(s.rules.Rules, s.options.Properties), &r.keys, r.saw)
+	s.judge.Suspect()
 	return r
 }
 
 // run searches once, and checks its guesses. It reports whether the search ends here, before its last stage is complete.
 func (r *round) run() (isFinal bool, err error) {
 	began := effort{r.search}.searchWork()
-	r.report, err = r.explore(r.options)
-	if err := cmp.Or(r.sampler.err, r.rules.Table.Err(), r.Host.Err(), err); err != nil {
+	r.explore()
+	if err := cmp.Or(r.sampler.err, r.rules.Table.Err(), r.Host.Err()); err != nil {
 		return false, err
 	}
 	switch {
-	case r.sampler.found != nil:
+	case r.violation != nil: // of a random execution
 		return true, nil
 	case r.needsClock():
 		r.refineClock()
@@ -79,36 +90,31 @@ func (r *round) run() (isFinal bool, err error) {
 	case r.isOutdated():
 		return false, nil
 	}
-	report := r.report
-	if report.Violation != nil {
-		r.violation, err = r.confirm(report.Violation)
-	}
-	if err != nil || r.violation != nil && !r.options.KeepGoing || isCut(report) && (r.violation != nil || report.Violation == nil) {
-		r.keepErrors()
+	found, err := retracer{r}.confirm()
+	isCut := r.cut != nil && r.cut.Name != depthBound // a round is complete up to its depth
+	isSuspect := r.graph.violating != none && found == nil
+	if err != nil || found != nil && !r.options.KeepGoing || isCut && !isSuspect {
+		r.keep(found)
 		return true, err
 	}
 	right, err := r.checkGuesses()
 	switch {
 	case errors.Is(err, errStopped):
-		report.Bounds = []explorer.Bound{{Name: interruptBound}}
-		report.Violation = nil
-		markIncomplete(report)
+		r.cut = cmp.Or(r.limit(), &explorer.Bound{Name: EffortBound, Limit: r.Effort})
+		r.keep(found)
 		return true, nil
 	case err != nil || !right:
 		return false, err
-	case report.Violation != nil && r.violation == nil:
+	case isSuspect:
 		return false, r.takeFewerShortcuts()
 	}
-	r.keepErrors()
-	if r.violation != nil {
+	r.keep(found)
+	if found != nil {
 		return true, nil
 	}
 	r.complete = append(r.complete, r.stage.Budget)
 	work := effort{r.search}.searchWork()
 	r.needed = work + growth*(work-began)
-	if r.Effort > 0 { // a later stage can be cut short
-		return false, reporter{r}.remember()
-	}
 	return false, nil
 }
 
@@ -119,7 +125,7 @@ func (r *round) checkGuesses() (right bool, err error) {
 	if !right {
 		return false, r.poll()
 	}
-	leaves, right, err := r.classes.verify(newFeasibility(r.rules.Table, r.changes, r.worlds), r.poll)
+	leaves, right, err := r.classes.Verify(r.changes, r.poll)
 	if !right || err != nil {
 		return false, err
 	}
@@ -130,11 +136,21 @@ func (r *round) checkGuesses() (right bool, err error) {
 	return !notices, err
 }
 
-// keepErrors records the errors of the jobs. Those of a round with wrong guesses need not be possible.
-func (r *round) keepErrors() {
+// keep records what a round has shown, and its violation, which can be nil. What a round with wrong guesses
+// shows need not be possible.
+func (r *round) keep(found *judge.Execution) {
 	for e, job := range r.errors { //tidy:unordered they go into a set
 		r.addResult(e.job, job)
 	}
+	for i := range r.evidence {
+		e := &r.evidence[i]
+		e.tested = max(e.tested, r.tested[i])
+		if !e.isReached {
+			e.moves, e.isReached = retracer{r}.witness(i)
+		}
+	}
+	r.isConfirmed = found != nil
+	r.violation = cmp.Or(found, r.violation)
 }
 
 // isOutdated reports whether a premise of the round has turned out to be false.
@@ -145,35 +161,11 @@ func (r *round) needsClock() bool {
 	table := r.rules.Table
 	switch {
 	case table.TicksReadClock || table.Resolution%time.Millisecond != 0:
-		return r.rules.Clock < FineClock
+		return r.rules.Clock < bounds.FineClock
 	case r.deadline || table.Resolution > 0 || r.Host.Control.Seen().Clock: // the fine clock differs from the coarse one by less than a millisecond
-		return r.rules.Clock == NoClock
+		return r.rules.Clock == bounds.NoClock
 	}
 	return false
-}
-
-// explore runs the explorer.
-func (r *round) explore(o explorer.Options) (*explorer.Report, error) {
-	ctx, cancel := context.WithCancel(r.ctx)
-	defer cancel()
-	r.abort = cancel
-	r.graph = newGraph(r.rules.Rules, &r.keys, r.expand, r.options.Graph != explorer.NoGraph)
-	r.graph.ordered = r.options.Search == explorer.BFS && !r.options.KeepGoing
-	r.graph.add(r.start())
-
-	o = r.judge.options(o)
-	if o.MaxTime > 0 {
-		o.MaxTime = max(o.MaxTime-time.Since(r.began), time.Nanosecond)
-	}
-	if o.Progress != nil {
-		o.Progress = r.progress
-	}
-	return explorer.Explore(ctx, r.graph.system(r.judge), o)
-}
-
-func (r *round) start() *rules.State {
-	r.classes.inState(&rules.State{})
-	return r.rules.Start()
 }
 
 var errStopped = errors.New("the search was stopped")
@@ -185,7 +177,7 @@ func (r *round) mustStop() bool {
 
 // poll is called often while guesses are checked. It returns an error if that must end.
 func (r *round) poll() error {
-	r.showProgress()
+	r.showProgress(0, 0)
 	effort{r.search}.keepUp()
 	if r.mustStop() {
 		return errStopped

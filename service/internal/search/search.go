@@ -1,9 +1,9 @@
 // Package search decides how many of the executions that package rules defines are tried. It has three strategies:
-// the complete search within bounds (round.go, bounds.go), random executions (sample.go), and the replay of a path
+// the complete search within bounds (round.go), random executions (sampler.go), and the replay of a path
 // (replay.go). effort.go divides the work between the first two.
 //
 // The complete search goes in stages with more and more faults, so the simplest bug comes first. Each of its shortcuts
-// rests on a guess: that two histories have the same future (merge.go), that a call can change nothing (inert.go), that a
+// rests on a guess: that two histories have the same future (package merge), that a call can change nothing (inert.go), that a
 // move commutes with all others (local.go), or that the service does not read the clock (probe.go).
 //
 //   - A violation counts only if a direct execution without any shortcut has it, too (direct.go).
@@ -12,15 +12,20 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/memory"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/judge"
+	"github.com/caulk-go/caulk/service/internal/merge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
@@ -31,7 +36,7 @@ type Test struct {
 	Host       *process.Host
 	Meter      *history.Meter
 	Properties []model.Property
-	Bounds     Bounds
+	Bounds     bounds.Bounds
 	Timed      bool      // the user has chosen delays, so time matters
 	Off        Shortcuts // those that are not taken
 
@@ -46,6 +51,9 @@ type Test struct {
 	// Inspect is called for each state of the last round, for tests of the search. It can be nil.
 	Inspect func(v model.View, isEnd bool)
 }
+
+// Budget returns how many faults and preemptions the complete search has together.
+func (t *Test) Budget() int { return t.Bounds.Most(&t.Test) }
 
 // Shortcuts is a set of shortcuts.
 type Shortcuts uint8
@@ -64,31 +72,31 @@ const (
 	AllShortcuts = Sampling - 1
 )
 
-// search is what the rounds of a search have learned.
+// search is what the rounds of a search and its random executions have learned.
 type search struct {
 	Test
-	ctx       context.Context
+	limits
 	options   explorer.Options
-	began     time.Time
 	reported  time.Time
 	startWork history.Work
-	judge     *judge
+	judge     *judge.Judge
 	sampler   *sampler
-	errors    map[JobError]bool
 	restarts  int
 
-	rules   *bounded
-	classes *classes
-	changes changes
-	worlds  *worlds
+	rules   *bounds.Rules
+	classes *merge.Classes
+	changes *merge.Changes
 	prober  *prober
 
 	met      rules.Cases
 	stage    stage
-	complete []rules.Budget                     // the stages without a violation
-	known    map[string]explorer.PropertyReport // what these have shown
-	needed   history.Work                       // the least work with which the next can be complete, too
-	states   int64                              // of all rounds so far, for the progress
+	complete []rules.Budget // the stages without a violation
+	needed   history.Work   // the least work with which the next can be complete, too
+	states   int64          // of all rounds so far, for the progress
+
+	violation *judge.Execution // direct; or nil
+	evidence  []evidence       // of each property
+	errors    map[JobError]bool
 }
 
 // Run searches a test. An error means that the test cannot be checked.
@@ -99,34 +107,60 @@ func Run(ctx context.Context, t Test, o explorer.Options) (*Result, error) {
 	if t.Bounds.RareFaults { // their arguments count the faults, and those of an outage are not counted
 		t.Off |= Merging | LocalMoves | EagerCalls
 	}
-	s := &search{Test: t, ctx: ctx, options: o, began: time.Now(), errors: map[JobError]bool{}, known: map[string]explorer.PropertyReport{}}
+	s := &search{Test: t, options: o, judge: t.newJudge(o.HandlerTime), errors: map[JobError]bool{}}
+	s.limits = newLimits(ctx, &s.options)
+	defer s.memory.Enforce()()
 	s.reported = s.began
-	s.judge = newJudge(&s.Test, o.HandlerTime)
-	s.rules = t.bounded(rules.New(t.Test, nil), NoClock)
+	s.evidence = make([]evidence, len(s.judge.All))
+	s.rules = t.Bounds.On(rules.New(t.Test, nil), bounds.NoClock)
 	if !s.takes(Probing) {
-		s.rules.Clock = FineClock
+		s.rules.Clock = bounds.FineClock
 	} else if t.Timed {
-		s.rules.Clock = CoarseClock
+		s.rules.Clock = bounds.CoarseClock
 	}
-	if err := t.CheckFirstRun(); err != nil {
+	if err := cmp.Or(s.checkOptions(), t.CheckFirstRun()); err != nil {
 		return nil, err
 	}
 	s.startWork = t.Meter.Work
 	s.sampler = newSampler(s)
 	s.forget()
-	t.Host.AfterInput = s.judge.checkPurity
+	t.Host.AfterInput = s.judge.CheckPurity
 	last, err := s.searchStages()
 	if err != nil {
 		return nil, err
 	}
-	if last.violation == nil && (s.Effort > 0 || last.report.Complete) {
+	if s.violation == nil && (s.Effort > 0 || last.cut == nil) {
 		effort{s}.sampleRest()
+	}
+	if o.Search == explorer.Random {
+		last.cut = cmp.Or(s.limitOfSize(int(s.sampler.moves), 1), &explorer.Bound{Name: "walks", Limit: s.sampler.count})
 	}
 	return reporter{last}.result()
 }
 
-// searchStages returns the round with a violation, the one that a limit has ended, or that of the last stage.
+func (s *search) checkOptions() error {
+	o := s.options
+	if shard := o.Shard; shard != (explorer.Shard{}) && (o.Search != explorer.Random || shard.Number < 1 || shard.Number > shard.Of) {
+		return fmt.Errorf("shard %s: only a random search has shards, which are numbered from 1 to their total", shard)
+	}
+	var names []string
+	for _, p := range s.judge.All {
+		if !p.IsImplicit {
+			names = append(names, p.Name)
+		}
+	}
+	for _, name := range o.Properties {
+		if !s.judge.Has(name) {
+			return fmt.Errorf("the test has no property %q: it has %q", name, names)
+		}
+	}
+	return nil
+}
+
+// searchStages returns the round with a violation, the one that a limit has ended, or that of the last stage. A random
+// search has no stages, and gets a round that has not begun.
 func (s *search) searchStages() (last *round, err error) {
+	last = newRound(s)
 	for s.nextStage() {
 		last = newRound(s)
 		isFinal, err := last.run()
@@ -173,16 +207,15 @@ func (t *Test) newTable(direct bool) *history.Table {
 func (s *search) forget() {
 	s.rules.Table = s.newTable(false)
 	s.rules.Table.Delays = s.rules.Delays
-	s.classes = newClasses(s.rules, s.takes(Merging), s.takes(Probing))
-	s.rules.Machine = machine{s.classes}
-	s.changes = changes{}
-	s.worlds = &worlds{known: map[string]*fake.Data{}}
+	s.classes = merge.New(s.rules, s.takes(Merging), s.takes(Probing))
+	s.rules.Machine = s.classes
+	s.changes = merge.NewChanges()
 	s.prober = &prober{Test: &s.Test, rules: s.rules, probed: map[*history.Node]bool{}}
 }
 
 // refineClock lets the processes see more of the time.
 func (s *search) refineClock() {
-	if s.rules.Clock == NoClock {
+	if s.rules.Clock == bounds.NoClock {
 		s.useDelays(s.affordableDelays())
 	}
 	s.rules.Clock++
@@ -212,7 +245,7 @@ func (s *search) takeFewerShortcuts() error {
 		s.startOver()
 		return nil
 	}
-	if s.rules.Clock < FineClock { // the probes have missed something
+	if s.rules.Clock < bounds.FineClock { // the probes have missed something
 		s.refineClock()
 		return nil
 	}
@@ -224,22 +257,11 @@ func (s *search) takeFewerShortcuts() error {
 	return errNotDirect
 }
 
-// isLate reports whether the user has interrupted the search, or its time is over.
-func (s *search) isLate() bool {
-	return s.ctx.Err() != nil || s.options.MaxTime > 0 && time.Since(s.began) > s.options.MaxTime
-}
-
-// showProgress reports the progress, where the explorer does not.
-func (s *search) showProgress() {
-	if s.options.Progress != nil && time.Since(s.reported) > time.Second {
-		s.progress(explorer.Progress{})
+// showProgress reports the progress, at most once a second.
+func (s *search) showProgress(depth, frontier int) {
+	if s.options.Progress == nil || time.Since(s.reported) < time.Second {
+		return
 	}
-}
-
-func (s *search) progress(p explorer.Progress) {
-	p.Elapsed = time.Since(s.began)
-	p.States = s.states
-	p.Growing = nil // the number of the state always grows
 	s.reported = time.Now()
-	s.options.Progress(p)
+	s.options.Progress(explorer.Progress{States: s.states, Depth: depth, Frontier: int64(frontier), Memory: memory.InUse(), Elapsed: time.Since(s.began)})
 }

@@ -8,7 +8,9 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/counter"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
 )
@@ -17,8 +19,8 @@ import (
 func run(t *testing.T, faults rules.Faults, o explorer.Options, property func(value func(model.View) int) model.Property, jobs ...counter.Job) *search.Result {
 	r := counter.Rules(t, faults, jobs...)
 	host := r.Table.Host
-	p := property(func(v model.View) int { return *v.(*search.View).Data(host.Fakes[0]).(*int) })
-	result, err := search.Run(t.Context(), search.Test{Test: r.Test, Host: host, Meter: r.Table.Meter, Bounds: search.Bounds{Delays: search.UsualDelays(), WakeUps: 4}, Properties: []model.Property{p}, Off: search.Sampling}, o)
+	p := property(func(v model.View) int { return *v.(*judge.View).Data(host.Fakes[0]).(*int) })
+	result, err := search.Run(t.Context(), search.Test{Test: r.Test, Host: host, Meter: r.Table.Meter, Bounds: bounds.Bounds{Delays: bounds.UsualDelays(), WakeUps: 4}, Properties: []model.Property{p}, Off: search.Sampling}, o)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,8 +3,11 @@ package search
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/bounds"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // scratch is memory that is used again and again. Most successors are known already, and need no copy.
@@ -16,23 +19,14 @@ type scratch struct {
 // maxLocalMoves limits the moves to one successor. A wrong guess can make a cycle of local moves.
 const maxLocalMoves = 64
 
-// expand lists the successors of a state for the explorer.
-func (r *round) expand(s *rules.State, yield successorFunc) {
-	r.states++
-	r.Meter.Work += stateWork
-	effort{r.search}.keepUp()
-	if r.rules.Table.Err() != nil || r.isOutdated() || r.needsClock() || r.sampler.isDone() || (effort{r.search}).isExhausted() {
-		r.abort()
-		return
-	}
-	r.successors(s, r.path[:0], yield)
-}
+// successorFunc receives a successor of a state, with the moves that lead to it. It must keep neither.
+type successorFunc func(moves []rules.Move, next *rules.State)
 
 // successors yields the states after each move of a state, and after the local moves that follow it.
 // The states between have the same data as the last, so properties need not see them.
 func (r *round) successors(s *rules.State, path []rules.Move, yield successorFunc) {
 	depth := len(path)
-	r.classes.inState(s)
+	r.classes.InState(s)
 	local := r.localProcess(s)
 	isInPause := depth > 0 && path[depth-1].Kind == rules.Wait
 	isStop := depth > 0 && local < 0 && !r.isForced(s)
@@ -48,27 +42,30 @@ func (r *round) successors(s *rules.State, path []rules.Move, yield successorFun
 	moves := memory.moves
 	if isStop {
 		var goesOn bool
-		moves, goesOn = r.rules.afterWait(moves)
+		moves, goesOn = r.rules.AfterWait(moves)
 		if !goesOn {
 			yield(path, s)
 			return
 		}
 	}
 	if depth > 0 { // of equally short paths, the first is shown, and a crash is the easiest fault to follow
-		slices.SortStableFunc(moves, func(a, b rules.Move) int { return flags(b.Kind == rules.Crash) - flags(a.Kind == rules.Crash) })
+		slices.SortStableFunc(moves, func(a, b rules.Move) int {
+			return value.Flags(b.Kind == rules.Crash) - value.Flags(a.Kind == rules.Crash)
+		})
 	}
 	path = append(path, rules.Move{})
-	var stalls stallEnds
+	var stalls bounds.StallEnds
 	for _, m := range moves {
 		if local >= 0 && m.Process != local || r.stallsInVain(s, m) || r.preemptsInVain(s, m) {
 			continue
 		}
 		next := r.apply(&memory.next, s, m)
-		if !stalls.isNew(m, next) {
+		isNew := stalls.Add(m, next)
+		if !isNew {
 			continue
 		}
 		if m.Kind == rules.Stall && m.Span.WakeUps == r.rules.WakeUps {
-			r.rules.Reached |= WakeUps
+			r.rules.Reached |= bounds.WakeUps
 		}
 		path[depth] = m
 		r.successors(next, path, yield)
@@ -77,19 +74,19 @@ func (r *round) successors(s *rules.State, path []rules.Move, yield successorFun
 
 // apply makes a move with the shortcuts of the round. It returns nil if that is not possible.
 func (r *round) apply(spare, s *rules.State, m rules.Move) *rules.State {
-	r.Meter.Work += moveWork
-	r.classes.inMove(s, m)
+	r.Meter.Work += judge.MoveWork
+	r.classes.InMove(s, m)
 	next := r.rules.ApplyInto(spare, s, m)
 	if next == nil {
 		r.stallFailed = true
 		return nil
 	}
-	r.classes.inState(next)
+	r.classes.InState(next)
 	r.observe(s, m, next)
 	if r.takes(DeadStrays) {
 		r.inert.dropDeadStrays(next)
 	}
-	r.classes.mergeStrays(s, next)
+	r.classes.MergeStrays(s, next)
 	return next
 }
 
@@ -105,7 +102,7 @@ func (r *round) isForced(s *rules.State) bool {
 	}
 	switch m := moves[0]; m.Kind {
 	case rules.Wait: // paths meet at the stops
-		return !r.rules.isAtStop(s) && slices.Equal(r.rules.Apply(s, m).Data, s.Data)
+		return !r.rules.IsAtStop(s) && slices.Equal(r.rules.Apply(s, m).Data, s.Data)
 	case rules.Effect, rules.Answer:
 		return slices.Equal(r.rules.Apply(s, m).Data, s.Data)
 	}
@@ -115,8 +112,7 @@ func (r *round) isForced(s *rules.State) bool {
 // observe records what a move shows.
 func (r *round) observe(before *rules.State, m rules.Move, after *rules.State) {
 	if len(before.Data) > 0 && &before.Data[0] != &after.Data[0] {
-		r.changes.add(before.Data, after.Data)
-		r.worlds.add(r.changes, before.Data, after.Data)
+		r.changes.Add(before.Data, after.Data)
 	}
 	r.met |= after.Met
 	if m.Kind == rules.End {

@@ -62,7 +62,7 @@ func (t *Test) withAllDelays(delays []time.Duration, moves []rules.Move, last *r
 		case s.Pause.Over:
 			return adapted
 		default:
-			m = nextMove(r, s)
+			m = r.Next(s)
 		}
 		adapted = append(adapted, m)
 		s = r.Apply(s, m)

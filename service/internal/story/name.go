@@ -57,6 +57,9 @@ const clock = "clock"
 // ExtraTry ends the name of the Repeat of a failed job.
 const ExtraTry = "tries again"
 
+// AfterTheEnd ends the name of a move that comes after the end, in path files.
+const AfterTheEnd = ", after the end"
+
 // Name returns the name of a move in path files. No two moves of a state have the same.
 func Name(r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) string {
 	return Who(r, s, m) + ": " + what(r, s, m, next)

@@ -34,7 +34,7 @@ var (
 
 // essence returns what a name has in common with all that resemble it.
 func essence(name string) string {
-	name = strings.TrimSuffix(name, ", after the end")
+	name = strings.TrimSuffix(name, AfterTheEnd)
 	if before, isExtra := strings.CutSuffix(name, ExtraTry); isExtra {
 		return before + "begins"
 	}

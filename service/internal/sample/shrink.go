@@ -1,10 +1,12 @@
-package search
+package sample
 
 import (
 	"iter"
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/service/internal/judge"
+	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
 
@@ -15,36 +17,52 @@ import (
 type cue struct {
 	rules.Move
 	actor actor
+
+	// Of a request in flight that lands: the move in which it has lost its caller, and its effect before that.
+	sent   int
+	effect *cue
 }
 
 type script []cue
 
-func scriptOf(w *watched) (s script) {
-	for i, m := range w.moves {
-		s = append(s, cue{m, actorOf(&w.rules.Test, w.states[i], m)})
+func scriptOf(e *judge.Execution) (s script) {
+	for i, m := range e.Moves {
+		c := cue{Move: m, actor: actorOf(&e.Rules.Test, e.States[i], m)}
+		if m.Kind == rules.Land && !e.States[i].IsStep(m) {
+			c.sent = slices.IndexFunc(e.States, func(s *rules.State) bool { return s.Abandoned > m.Call }) - 1
+			c.effect = effectOf(e, c.sent, e.States[i].Stray(m))
+		}
+		s = append(s, c)
 	}
 	return s
 }
 
+// effectOf returns the effect of a call before move i, in which it becomes a request in flight.
+func effectOf(e *judge.Execution, i int, stray rules.Stray) *cue {
+	s, m := e.States[i], rules.Move{Kind: rules.Effect, Process: e.Moves[i].Process}
+	m.Call = slices.IndexFunc(s.Processes[m.Process].Calls, func(o process.Open) bool { return o.Call == stray.Call })
+	return &cue{Move: m, actor: actorOf(&e.Rules.Test, s, m)}
+}
+
 // play makes the moves of a script that are possible, and then completes the execution.
-func (m *monitor) play(s script) *watched {
-	w := m.start()
-	calm := *m.rules
+func (s script) play(m *judge.Monitor) *judge.Execution {
+	e := m.Start()
+	calm := *m.Rules
 	calm.Budget.Faults = rules.Faults{}
 	for _, c := range s {
 		r := &calm
 		if c.Kind.IsFault() {
-			r = m.rules
+			r = m.Rules
 		}
-		if !w.canGoOn() {
+		if !e.CanGoOn() {
 			break
 		}
-		if move, found := c.find(r, w.last()); found {
-			w.make(move)
+		if move, found := c.find(r, e.Last()); found {
+			e.Make(move)
 		}
 	}
-	w.complete()
-	return w
+	e.Complete()
+	return e
 }
 
 // find returns the move of a cue in a state, or the most similar one.
@@ -60,60 +78,52 @@ func (c cue) find(r *rules.Rules, s *rules.State) (move rules.Move, found bool) 
 	return move, found
 }
 
-// complete makes the next move in each state, up to the end.
-func (w *watched) complete() {
-	for w.canGoOn() && !w.last().Pause.Over {
-		w.make(nextMove(w.rules, w.last()))
-	}
+// pass yields variants of a script.
+type pass func(script) iter.Seq[script]
+
+// Shrink returns the simplest execution with the same violation that it finds before it has to stop.
+func Shrink(e *judge.Execution, delays []time.Duration, mustStop func() bool) *judge.Execution {
+	withPlainSpans := func(s script) iter.Seq[script] { return s.withPlainSpans(delays) }
+	return improve(e, mustStop, script.withoutFaults, script.withoutActors, withPlainSpans, script.withoutStrays, script.withFewerSwitches, script.withoutParts)
 }
 
-// nextMove returns the first move of a state before the end that is no fault, and that the end waits for.
-func nextMove(r *rules.Rules, s *rules.State) rules.Move {
-	calm := *r
-	calm.Budget = rules.Budget{}
-	moves := calm.Moves(nil, s)
-	return moves[slices.IndexFunc(moves, func(m rules.Move) bool { return !isOptional(s, m) })]
+// Tidy is Shrink for an execution that is as short as can be: calls arrive, and answers come back, without delay unless the
+// violation needs it.
+func Tidy(e *judge.Execution, mustStop func() bool) *judge.Execution {
+	return improve(e, mustStop, script.withoutStrays, script.withFewerSwitches)
 }
 
-// shrink returns the simplest execution with the same violation that it finds before it has to stop.
-func shrink(w *watched, delays []time.Duration, mustStop func() bool) *watched {
-	passes := []func(script) iter.Seq[script]{
-		script.withoutFaults,
-		script.withoutActors,
-		func(s script) iter.Seq[script] { return s.withPlainSpans(delays) },
-		script.withFewerSwitches,
-		script.withoutParts,
-	}
+func improve(e *judge.Execution, mustStop func() bool, passes ...pass) *judge.Execution {
 	for improved := true; improved; {
 		improved = false
 		for _, pass := range passes {
-			for simpler := firstSimpler(w, pass, mustStop); simpler != nil; simpler = firstSimpler(w, pass, mustStop) {
-				w = simpler
+			for simpler := firstSimpler(e, pass, mustStop); simpler != nil; simpler = firstSimpler(e, pass, mustStop) {
+				e = simpler
 				improved = true
 			}
 		}
 	}
-	return w
+	return e
 }
 
 // firstSimpler returns the first variant of an execution that is simpler, and has the same violation; or nil.
-func firstSimpler(w *watched, variants func(script) iter.Seq[script], mustStop func() bool) *watched {
-	for s := range variants(scriptOf(w)) {
+func firstSimpler(e *judge.Execution, variants pass, mustStop func() bool) *judge.Execution {
+	for s := range variants(scriptOf(e)) {
 		if mustStop() {
 			break
 		}
-		other := w.play(s)
-		if other.violated == w.violated && slices.Compare(other.complexity(), w.complexity()) < 0 {
+		other := s.play(e.Monitor)
+		if other.Violated() == e.Violated() && slices.Compare(complexity(other), complexity(e)) < 0 {
 			return other
 		}
 	}
 	return nil
 }
 
-// complexity returns the faults, the steps and events, the switches between actors, the waits, the exact spans, and the time.
-func (w *watched) complexity() []int64 {
-	var switches, waits, exact int64
-	s := scriptOf(w)
+// complexity returns the faults, the steps and events, the requests in flight, the switches between actors, the waits, the exact spans, and the time.
+func complexity(e *judge.Execution) []int64 {
+	var strays, switches, waits, exact int64
+	s := scriptOf(e)
 	for i, c := range s {
 		switch {
 		case c.Kind == rules.Wait:
@@ -121,17 +131,20 @@ func (w *watched) complexity() []int64 {
 		case i > 0 && c.actor != s[i-1].actor:
 			switches++
 		}
+		if c.effect != nil {
+			strays++
+		}
 		if c.Span.Exact {
 			exact++
 		}
 	}
 	var passed time.Duration
-	for i, m := range w.moves {
-		if m.Kind == rules.Stall || m.Kind == rules.Wait && i+1 < len(w.moves) {
-			passed += w.states[i+1].Now - w.states[i].Now
+	for i, m := range e.Moves {
+		if m.Kind == rules.Stall || m.Kind == rules.Wait && i+1 < len(e.Moves) {
+			passed += e.States[i+1].Now - e.States[i].Now
 		}
 	}
-	return []int64{int64(w.last().Spent()), int64(len(s)) - waits, switches, waits, exact, int64(passed)}
+	return []int64{int64(e.Last().Spent()), int64(len(s)) - waits, strays, switches, waits, exact, int64(passed)}
 }
 
 func (s script) withoutFaults() iter.Seq[script] {
@@ -151,6 +164,17 @@ func (s script) withoutActors() iter.Seq[script] {
 		for i, c := range s {
 			isSame := func(other cue) bool { return other.actor == c.actor }
 			if slices.IndexFunc(s, isSame) == i && !yield(slices.DeleteFunc(slices.Clone(s), isSame)) {
+				return
+			}
+		}
+	}
+}
+
+// withoutStrays lets a request in flight take effect just before it loses its caller.
+func (s script) withoutStrays() iter.Seq[script] {
+	return func(yield func(script) bool) {
+		for i, c := range s {
+			if c.effect != nil && !yield(slices.Concat(s[:c.sent], script{*c.effect}, s[c.sent:i], s[i+1:])) {
 				return
 			}
 		}

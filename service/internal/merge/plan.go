@@ -1,9 +1,10 @@
-package search
+package merge
 
 import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 )
@@ -28,7 +29,7 @@ type planned struct {
 
 // planner selects the paths of an automaton that must be run.
 type planner struct {
-	*classes
+	*Classes
 	limit       int
 	poll        func() error
 	plan        []planned
@@ -58,10 +59,10 @@ type knowledge struct {
 }
 
 // plan returns the paths that verify must run, or nil if they are too many, or if poll returns an error.
-func (c *classes) plan(f *feasibility, poll func() error) []planned {
-	p := planner{classes: c, limit: maxPlan, poll: poll, feasibility: f, inputs: map[noticed]int{}, visited: map[visit]bool{}}
-	canWalk := c.probes && c.enabled && (c.rules.Clock != NoClock || c.hasFunctions())
-	isAlone := c.probes && len(c.rules.Jobs) == 1 && c.rules.Clock == NoClock
+func (c *Classes) plan(f *feasibility, poll func() error) []planned {
+	p := planner{Classes: c, limit: maxPlan, poll: poll, feasibility: f, inputs: map[noticed]int{}, visited: map[visit]bool{}}
+	canWalk := c.probes && c.enabled && (c.rules.Clock != bounds.NoClock || c.hasFunctions())
+	isAlone := c.probes && len(c.rules.Jobs) == 1 && c.rules.Clock == bounds.NoClock
 	if canWalk || isAlone {
 		p.limit = smallPlan
 	}
@@ -73,12 +74,12 @@ func (c *classes) plan(f *feasibility, poll func() error) []planned {
 	case !canWalk || isAlone || p.limit >= 0: // a single job has hardly more states than real histories; or there is a cycle
 		return nil
 	}
-	c.walked = true
+	c.Walked = true
 	return p.walks(start)
 }
 
 // hasFunctions reports whether the function of some call has seen data.
-func (c *classes) hasFunctions() bool {
+func (c *Classes) hasFunctions() bool {
 	return slices.ContainsFunc(c.edges, func(e edge) bool { return e.to != nil && e.to.Input.Kind == process.Effect })
 }
 
@@ -95,7 +96,7 @@ func (p *planner) step(e *history.Node, from visit, k knowledge) (next visit, af
 	fake := e.Input.Call.Fake
 	after.fakes = slices.Clone(k.fakes)
 	after.fakes[fake], isPossible = p.feasibility.after(k.fakes[fake], e, false)
-	if isPossible && p.feasibility.worlds.areFew() {
+	if isPossible && p.feasibility.changes.worlds.areFew() {
 		after.world, isPossible = p.feasibility.after(k.world, e, true)
 	}
 	return next, after, isPossible
@@ -125,7 +126,7 @@ func (p *planner) add(edges []*history.Node, from visit, k knowledge, depth int)
 
 // isNew reports whether a path is the first with its inputs. A process cannot tell where the clock has stopped while it slept.
 func (p *planner) isNew(e *history.Node, v *visit) bool {
-	if p.rules.Clock == NoClock || !p.enabled {
+	if p.rules.Clock == bounds.NoClock || !p.enabled {
 		return true
 	}
 	if !e.Quiet {

@@ -1,4 +1,4 @@
-package search
+package judge
 
 import (
 	"fmt"
@@ -11,9 +11,21 @@ import (
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
 
+// snapshot is what properties can read of a state. Many states share one.
+type snapshot struct {
+	data    []*fake.Data
+	jobs    []rules.Job
+	results [][2]result // of the functions of each property
+}
+
+type result struct {
+	err     error
+	isKnown bool
+}
+
 // View is the model.View that the properties of a test receive. It has no agents.
 type View struct {
-	judge    *judge
+	judge    *Judge
 	property int
 	*snapshot
 }
@@ -24,7 +36,7 @@ func (v *View) Data(f *fake.Fake) any {
 	if i < 0 {
 		return nil
 	}
-	v.judge.hasRead[v.property] = true
+	v.judge.All[v.property].HasRead = true
 	return v.data[i].Value
 }
 
@@ -35,8 +47,8 @@ func (v *View) Result(job string) *process.Result {
 	if i < 0 {
 		panic(fmt.Sprintf("it reads the result of %q, but no job has this name: jobs with Times are called %q and so on", job, job+" #1"))
 	}
-	v.judge.hasRead[v.property] = true
-	v.judge.readsResults = true
+	v.judge.All[v.property].HasRead = true
+	v.judge.ReadsResults = true
 	return v.jobs[i].Result
 }
 

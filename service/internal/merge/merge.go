@@ -1,33 +1,36 @@
-package search
-
-import (
-	"math/bits"
-	"slices"
-
-	"github.com/caulk-go/caulk/service/internal/fake"
-	"github.com/caulk-go/caulk/service/internal/history"
-	"github.com/caulk-go/caulk/service/internal/process"
-	"github.com/caulk-go/caulk/service/internal/rules"
-)
-
+// Package merge lets the complete search of a service treat histories with the same future as one.
+//
 // Five steps of "skip it if it is done" make 32 histories with the same future, and a job that keeps
 // nothing in memory starts alike after every failure. Memory cannot be inspected to see this. So a round
 // guesses that histories which look alike are a class, and continues only the first of each, its
 // representative. This makes the process an automaton: the classes are its states, and the inputs that the
 // round has given to their representatives are its edges.
 //
-// After the round, verify runs the process alone along every path of the automaton (but see plan.go). If it has the
+// After the round, Verify runs the process alone along every path of the automaton (but see plan.go). If it has the
 // automaton's status everywhere, the guess is proved: by induction, each real execution gives its
 // processes only inputs along such paths, and so is one that the round has explored. The work is the
 // sum of the histories of the processes, where a search without merging has their product. If the paths are
-// too many, verify runs only a sample of them (filter.go). That proves nothing, and the verdict says so.
+// too many, Verify runs only a sample of them (plan.go). That proves nothing, and the verdict says so.
+package merge
 
-// classes merges histories.
-type classes struct {
-	rules   *bounded
+import (
+	"math/bits"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/bounds"
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rules"
+)
+
+// Classes merges histories. It is a rules.Machine with the clock of the bounds.
+type Classes struct {
+	rules   *bounds.Rules
 	enabled bool
 	probes  bool   // random walks can stand in for all paths
-	walked  bool   // they have
+	Walked  bool   // they have
 	edges   []edge // by the ID of a child of a representative, or of a root
 	known   map[look]*history.Node
 
@@ -54,38 +57,52 @@ type edge struct {
 	asFault, asStep uint64
 }
 
-func newClasses(r *bounded, enabled, probes bool) *classes {
-	c := &classes{rules: r, probes: probes, aged: map[string]bool{}, apart: map[string]strictness{}, enabled: enabled && r.Faults.Total()+r.Preemptions < maxLevel}
+// New returns classes that merge nothing unless they are enabled. probes lets Verify take random walks.
+func New(r *bounds.Rules, enabled, probes bool) *Classes {
+	c := &Classes{rules: r, probes: probes, aged: map[string]bool{}, apart: map[string]strictness{}, enabled: enabled && r.Faults.Total()+r.Preemptions < maxLevel}
 	c.reset()
 	return c
 }
 
 const maxLevel = 63
 
-func (c *classes) reset() {
+func (c *Classes) reset() {
 	c.edges = nil
 	c.memorySteps = nil
 	c.memories = map[memoryStep]int{}
 	c.known = map[look]*history.Node{}
 }
 
-// inState sets the context for inputs in a state.
-func (c *classes) inState(s *rules.State) {
+// InState sets the context for inputs in a state.
+func (c *Classes) InState(s *rules.State) {
 	c.level = min(s.Used.Timeouts+s.Used.Cancels+s.Preempted, maxLevel-1)
 	c.faulty = nil
 }
 
-// inMove sets the context for the inputs of a move.
-func (c *classes) inMove(s *rules.State, m rules.Move) {
-	c.inState(s)
+// InMove sets the context for the inputs of a move.
+func (c *Classes) InMove(s *rules.State, m rules.Move) {
+	c.InState(s)
 	if m.Kind.IsFault() && m.Kind != rules.Crash || s.Costs(m) {
 		c.level++
 		c.faulty = s
 	}
 }
 
+// Clock implements rules.Machine.
+func (c *Classes) Clock(t time.Duration) time.Duration { return c.rules.Clock.Shows(t) }
+
+// Step implements rules.Machine.
+func (c *Classes) Step(n *history.Node, in process.Input, around ...*fake.Data) *history.Node {
+	table := c.rules.Table
+	if in.Kind == process.Boot && !table.Host.Habits().Identity { // nothing in a process depends on these numbers then
+		in.Job = c.rules.Jobs[in.Job].Group
+		in.Life = 0
+	}
+	return c.merge(table.Step(n, in, around...))
+}
+
 // merge returns the representative of a history whose parent is a representative.
-func (c *classes) merge(n *history.Node) *history.Node {
+func (c *Classes) merge(n *history.Node) *history.Node {
 	if n.ID >= len(c.edges) {
 		c.edges = append(c.edges, make([]edge, n.ID+1-len(c.edges))...)
 	}
@@ -105,7 +122,7 @@ func (c *classes) merge(n *history.Node) *history.Node {
 	return e.to
 }
 
-func (c *classes) startsFault(n *history.Node) bool {
+func (c *Classes) startsFault(n *history.Node) bool {
 	for i := 0; c.faulty != nil && i < len(c.faulty.Processes); i++ {
 		if c.faulty.Processes[i].Node == n.Parent {
 			return true
@@ -114,7 +131,7 @@ func (c *classes) startsFault(n *history.Node) bool {
 	return false
 }
 
-func (c *classes) representative(n *history.Node, l look) *history.Node {
+func (c *Classes) representative(n *history.Node, l look) *history.Node {
 	if !c.enabled {
 		return n
 	}
@@ -126,7 +143,7 @@ func (c *classes) representative(n *history.Node, l look) *history.Node {
 
 // follow returns the class to which an edge leads from a level, and the lowest level after it. It returns
 // nil if no execution has used the edge from there.
-func (c *classes) follow(n *history.Node, level int) (*history.Node, int) {
+func (c *Classes) follow(n *history.Node, level int) (*history.Node, int) {
 	if n.ID >= len(c.edges) {
 		return nil, 0
 	}
@@ -138,16 +155,16 @@ func (c *classes) follow(n *history.Node, level int) (*history.Node, int) {
 	return e.to, bits.TrailingZeros64(levels)
 }
 
-// mergeStrays makes a call the same stray, however long it has waited before it was abandoned: it drops the quiet inputs at the
+// MergeStrays makes a call the same stray, however long it has waited before it was abandoned: it drops the quiet inputs at the
 // end of its history. The function runs after their time anyway. With the fine clock, the look after such inputs contains the
 // look before them, so all members of the later class have passed through the earlier one.
-func (c *classes) mergeStrays(before, s *rules.State) {
-	if s.Abandoned == before.Abandoned || !c.enabled || c.rules.Clock != FineClock {
+func (c *Classes) MergeStrays(before, s *rules.State) {
+	if s.Abandoned == before.Abandoned || !c.enabled || c.rules.Clock != bounds.FineClock {
 		return
 	}
 	s.Strays = slices.Clone(s.Strays)
 	for i, stray := range s.Strays {
-		active := lastActive(stray.Node)
+		active := LastActive(stray.Node)
 		if !stray.Call.Traits.Has(fake.Exact) && active.Input.Kind != process.Effect { // except for the data that a function has seen
 			s.Strays[i].Node = active
 		}

@@ -1,10 +1,11 @@
-package search
+package merge
 
 import (
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
@@ -34,7 +35,7 @@ const (
 	byHistory            // they are never merged, unless they differ only in where the clock has stopped
 )
 
-func (c *classes) lookOf(n *history.Node) look {
+func (c *Classes) lookOf(n *history.Node) look {
 	in := n.Input
 	if n.Parent == nil {
 		l := look{status: n.Status, origin: in.Job<<16 | in.Life}
@@ -45,10 +46,10 @@ func (c *classes) lookOf(n *history.Node) look {
 	}
 	l := c.edges[n.Parent.ID].look
 	l.status = n.Status
-	if c.rules.Clock == FineClock {
+	if c.rules.Clock == bounds.FineClock {
 		l.callTimes = n.CallTimes
 	}
-	if !n.Quiet || l.callTimes == 0 { // see mergeStrays
+	if !n.Quiet || l.callTimes == 0 { // see MergeStrays
 		l.repeats = 0
 	}
 	if in.Kind == process.Begin && !in.Retry {
@@ -79,8 +80,8 @@ func (c *classes) lookOf(n *history.Node) look {
 }
 
 // refine adds to a look what has turned out to matter at its place.
-func (c *classes) refine(n *history.Node, l look) look {
-	isAged := sleeps(n.Status) || c.rules.Clock == FineClock && slices.ContainsFunc(n.Calls, canHideTime)
+func (c *Classes) refine(n *history.Node, l look) look {
+	isAged := sleeps(n.Status) || c.rules.Clock == bounds.FineClock && slices.ContainsFunc(n.Calls, canHideTime)
 	if len(c.apart)+len(c.aged) > 0 {
 		place := c.place(l)
 		l.memory = c.memory(n, l, c.apart[place])
@@ -88,7 +89,7 @@ func (c *classes) refine(n *history.Node, l look) look {
 	}
 	l.since = 0
 	if isAged {
-		l.since = lastActive(n).Now
+		l.since = LastActive(n).Now
 	}
 	return l
 }
@@ -101,8 +102,8 @@ func sleeps(s *process.Status) bool {
 // canHideTime reports whether the function of a call can contain a time that its arguments do not show.
 func canHideTime(o process.Open) bool { return !o.Traits.Has(fake.Exact) }
 
-// lastActive returns a history without the quiet inputs at its end.
-func lastActive(n *history.Node) *history.Node {
+// LastActive returns a history without the quiet inputs at its end.
+func LastActive(n *history.Node) *history.Node {
 	for n.Quiet {
 		n = n.Parent
 	}
@@ -110,7 +111,7 @@ func lastActive(n *history.Node) *history.Node {
 }
 
 // memory returns the memory of a history's look, given the rest of it and the memory of its parent.
-func (c *classes) memory(n *history.Node, l look, level strictness) int {
+func (c *Classes) memory(n *history.Node, l look, level strictness) int {
 	step := memoryStep{l.memory, n.Input}
 	step.input.Retry = false
 	step.input.Time = 0
@@ -118,7 +119,7 @@ func (c *classes) memory(n *history.Node, l look, level strictness) int {
 	case level == byLook:
 		return 0
 	case level == byHistory:
-		return -lastActive(n).ID
+		return -LastActive(n).ID
 	case level == byEntry && (l.memory == 0 || n.Input.Kind == process.Begin):
 		step.input.Time = n.Now
 	case l.memory != 0 && (n.Input.Kind == process.Pass || c.remembers(l.memory, step.input)):
@@ -132,7 +133,7 @@ func (c *classes) memory(n *history.Node, l look, level strictness) int {
 }
 
 // remembers reports whether a memory contains an input.
-func (c *classes) remembers(memory int, in process.Input) bool {
+func (c *Classes) remembers(memory int, in process.Input) bool {
 	for ; memory > 0; memory = c.memorySteps[memory-1].memory {
 		if c.memorySteps[memory-1].input == in {
 			return true
@@ -147,11 +148,11 @@ type memoryStep struct {
 }
 
 // place describes where in its code a process is, without times.
-func (c *classes) place(l look) string {
+func (c *Classes) place(l look) string {
 	var text []byte
 	for _, o := range l.status.Calls {
 		what := o.Method // arguments can contain the time
-		if c.rules.Clock != FineClock {
+		if c.rules.Clock != bounds.FineClock {
 			what = o.Key
 		}
 		text = fmt.Append(text, o.Job, o.Fake, what)

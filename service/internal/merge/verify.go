@@ -1,9 +1,10 @@
-package search
+package merge
 
 import (
 	"maps"
 	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 )
@@ -11,29 +12,30 @@ import (
 // maxRefinements limits how often the classes start anew, before merging is given up.
 const maxRefinements = 24
 
-// leaf is a history at the end of a path of the automaton.
-type leaf struct {
+// Leaf is a history at the end of a path of the automaton.
+type Leaf struct {
 	*history.Node
-	fresh []*history.Node // its prefixes that end with an edge which no earlier path has
+	Fresh []*history.Node // its prefixes that end with an edge which no earlier path has
 }
 
-func (l leaf) covers() bool { return len(l.fresh) > 0 }
+// Covers reports whether the path has an edge that no earlier one has.
+func (l Leaf) Covers() bool { return len(l.Fresh) > 0 }
 
 // verifier runs the paths of an automaton.
 type verifier struct {
-	*classes
+	*Classes
 	before  map[string]strictness // apart, as it was in the round
 	poll    func() error
 	path    []*history.Node // of edges
-	leaves  []leaf
+	leaves  []Leaf
 	covered map[*history.Node]bool // edges
 	wrong   map[*history.Node]bool // edges that some history does not follow
 }
 
-// verify reports whether the process behaves like the automaton on all its paths, and returns their
+// Verify reports whether the process behaves like the automaton on all its paths, and returns their
 // ends. If it does not, the classes start anew, with fewer merges.
-func (c *classes) verify(f *feasibility, poll func() error) (leaves []leaf, right bool, err error) {
-	plan := c.plan(f, poll)
+func (c *Classes) Verify(seen *Changes, poll func() error) (leaves []Leaf, right bool, err error) {
+	plan := c.plan(newFeasibility(c.rules.Table, seen), poll)
 	if err := poll(); err != nil {
 		return nil, false, err
 	}
@@ -42,7 +44,7 @@ func (c *classes) verify(f *feasibility, poll func() error) (leaves []leaf, righ
 		c.reset()
 		return nil, false, nil
 	}
-	v := verifier{classes: c, before: maps.Clone(c.apart), poll: poll, covered: map[*history.Node]bool{}, wrong: map[*history.Node]bool{}}
+	v := verifier{Classes: c, before: maps.Clone(c.apart), poll: poll, covered: map[*history.Node]bool{}, wrong: map[*history.Node]bool{}}
 	err = v.run(plan)
 	if err != nil || len(v.wrong) == 0 {
 		return v.leaves, true, err
@@ -83,11 +85,11 @@ func (v *verifier) run(plan []planned) error {
 }
 
 func (v *verifier) addLeaf(h *history.Node) {
-	l := leaf{Node: h}
+	l := Leaf{Node: h}
 	for _, e := range slices.Backward(v.path) {
 		if !v.covered[e] {
 			v.covered[e] = true
-			l.fresh = append(l.fresh, h)
+			l.Fresh = append(l.Fresh, h)
 		}
 		h = h.Parent
 	}
@@ -117,14 +119,14 @@ func (v *verifier) separate(deviant *history.Node) {
 func (v *verifier) distinguish(merged *history.Node, places []string) {
 	class := v.edges[merged.ID].to
 	switch {
-	case len(places) == 1 && lastActive(merged).Now != lastActive(class).Now:
+	case len(places) == 1 && LastActive(merged).Now != LastActive(class).Now:
 		v.aged[places[0]] = true
 	case v.path[len(v.path)-1].Input.Kind == process.Pass && merged.Path()[0].Now != class.Path()[0].Now:
 		v.byStart = true
 	default:
 		level := byHistory
 		for _, place := range places {
-			if v.rules.Clock != NoClock {
+			if v.rules.Clock != bounds.NoClock {
 				level = min(level, v.before[place]+1)
 			}
 		}

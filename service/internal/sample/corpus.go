@@ -1,4 +1,4 @@
-package search
+package sample
 
 import (
 	"hash/crc32"
@@ -6,7 +6,9 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // A bug that needs three unlikely choices is in almost no random execution. So half of them start from a point that an
@@ -32,7 +34,7 @@ type corpus struct {
 func newCorpus() *corpus { return &corpus{known: map[string]*point{}, injections: map[injection]int{}} }
 
 type point struct {
-	*watched
+	*judge.Execution
 	visits int
 	drawn  float64 // the last number; see draw
 	waits  bool    // time can pass there by any amount
@@ -47,13 +49,13 @@ func (p *point) wear() int {
 }
 
 // visit records the last state of an execution. Now and then, it takes the place of the one that stands for its point.
-func (c *corpus) visit(w *watched, rng *rand.Rand) {
+func (c *corpus) visit(e *judge.Execution, rng *rand.Rand) {
 	c.last = nil
-	s := w.last()
-	if !w.canGoOn() || s.Pause.Polling || s.Pause.Over || s.Chooser() >= 0 || len(w.moves) > longestWay {
+	s := e.Last()
+	if !e.CanGoOn() || s.Pause.Polling || s.Pause.Over || s.Chooser() >= 0 || len(e.Moves) > longestWay {
 		return
 	}
-	c.key = appendOutline(c.key[:0], w)
+	c.key = appendOutline(c.key[:0], e)
 	p := c.known[string(c.key)]
 	if p == nil && len(c.points) < maxPoints {
 		p = &point{drawn: rng.Float64()}
@@ -65,28 +67,28 @@ func (c *corpus) visit(w *watched, rng *rand.Rand) {
 	}
 	c.last = p
 	p.visits++
-	if p.watched == nil || rng.IntN(p.visits) == 0 {
-		p.watched = w.fork()
+	if p.Execution == nil || rng.IntN(p.visits) == 0 {
+		p.Execution = e.Fork()
 	}
 }
 
-func appendOutline(key []byte, w *watched) []byte {
+func appendOutline(key []byte, e *judge.Execution) []byte {
 	var writes uint32 // a hash in which their order does not count
 	order := 0        // a few bits in which only that does
-	for i, m := range w.moves {
-		if s := w.states[i]; m.Kind == rules.Effect && !slices.Equal(s.Data, w.states[i+1].Data) {
+	for i, m := range e.Moves {
+		if s := e.States[i]; m.Kind == rules.Effect && !slices.Equal(s.Data, e.States[i+1].Data) {
 			writes += crc32.ChecksumIEEE([]byte(s.Call(m).Method))
 			order = (order*2 + m.Process) % 3
 		}
 	}
-	s := w.last()
-	key = appendNumbers(key, s.Spent(), int(writes>>1), order, len(s.Messages), flags(len(s.Strays) > 0, s.HasHolds(), s.Pause.Length > 0))
+	s := e.Last()
+	key = value.AppendNumbers(key, s.Spent(), int(writes>>1), order, len(s.Messages), value.Flags(len(s.Strays) > 0, s.HasHolds(), s.Pause.Length > 0))
 	for _, job := range s.Jobs {
-		key = appendNumbers(key, int(job.Phase), flags(job.Succeeded(), job.Owed == rules.AnyRetry))
+		key = value.AppendNumbers(key, int(job.Phase), value.Flags(job.Succeeded(), job.Owed == rules.AnyRetry))
 	}
 	for _, p := range s.Processes {
 		for _, c := range p.Calls {
-			key = append(appendNumbers(key, c.Job+1, c.Fake), c.Method...)
+			key = append(value.AppendNumbers(key, c.Job+1, c.Fake), c.Method...)
 		}
 		key = append(key, 0)
 	}
@@ -104,7 +106,7 @@ func (c *corpus) draw(rng *rand.Rand) float64 {
 }
 
 // rare returns a copy of an execution up to a point that few have passed. There must be a point.
-func (c *corpus) rare(rng *rand.Rand) *watched {
+func (c *corpus) rare(rng *rand.Rand) *judge.Execution {
 	const candidates = 3
 	chosen := c.points[rng.IntN(len(c.points))]
 	for range candidates - 1 {
@@ -114,5 +116,5 @@ func (c *corpus) rare(rng *rand.Rand) *watched {
 	}
 	c.last = chosen
 	chosen.visits++
-	return chosen.fork()
+	return chosen.Fork()
 }

@@ -1,10 +1,11 @@
-package search
+package sample
 
 import (
 	"math"
 	"slices"
 
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // Half of the random executions have their faults at random moves, in a random mix. That spends most of them on the first
@@ -19,14 +20,14 @@ type situation struct {
 
 func situationOf(t *rules.Test, s *rules.State, i int) situation {
 	p := &s.Processes[i]
-	key := appendNumbers(nil, s.Used.Total(), flags(len(s.Strays) > 0))
+	key := value.AppendNumbers(nil, s.Used.Total(), value.Flags(len(s.Strays) > 0))
 	for j, job := range s.Jobs {
 		if t.Jobs[j].Process == i {
-			key = appendNumbers(key, int(job.Phase), int(job.Owed))
+			key = value.AppendNumbers(key, int(job.Phase), int(job.Owed))
 		}
 	}
 	for _, c := range p.Calls {
-		key = append(appendNumbers(key, c.Job+1, c.Fake, flags(p.Mark(c.Call).Answer != nil)), c.Method...)
+		key = append(value.AppendNumbers(key, c.Job+1, c.Fake, value.Flags(p.Mark(c.Call).Answer != nil)), c.Method...)
 	}
 	return situation{i, string(key)}
 }
@@ -45,7 +46,7 @@ var faultWeights = map[rules.Kind]float64{
 
 // injectFault makes the next fault if its time has come, and it is possible.
 func (x *sample) injectFault() (injected bool) {
-	s := x.last()
+	s := x.Last()
 	if x.faults == 0 || s.Chooser() >= 0 || s.Pause.Polling && x.rng.IntN(20) > 0 {
 		return false
 	}
@@ -58,7 +59,7 @@ func (x *sample) injectFault() (injected bool) {
 		m.Span = x.span(0, x.rng.Float64())
 		m.Span.WakeUps = max(x.rng.IntN(8)-4, 0)
 	}
-	if !isDue || !x.make(m) {
+	if !isDue || !x.Make(m) {
 		return false
 	}
 	x.faults--
@@ -80,7 +81,7 @@ func (x *sample) injectFault() (injected bool) {
 
 // outageLength returns how many more calls fail if an outage has begun.
 func (x *sample) outageLength() int {
-	return int(math.Pow(float64(x.rules.Assume.OutageCalls), min(1.3*x.rng.Float64(), 1)))
+	return int(math.Pow(float64(x.Rules.Assume.OutageCalls), min(1.3*x.rng.Float64(), 1)))
 }
 
 // inOutage returns a move, or the failure that takes its place while an outage is to go on. Each attempt that it
@@ -106,19 +107,19 @@ func (x *sample) inOutage(s *rules.State, m rules.Move) rules.Move {
 
 // listFaults lists the faults of a process and those of none, or for -1 all. It reports whether there is any.
 func (x *sample) listFaults(s *rules.State, process int) bool {
-	x.list = slices.DeleteFunc(x.rules.Moves(x.list[:0], s), func(m rules.Move) bool {
+	x.list = slices.DeleteFunc(x.Rules.Moves(x.list[:0], s), func(m rules.Move) bool {
 		isForeign := process >= 0 && m.Process >= 0 && m.Process != process
-		return !m.Kind.IsFault() || isForeign || s.IsInOutage(m) || !x.hasRare && x.rules.IsRare(s, m)
+		return !m.Kind.IsFault() || isForeign || s.IsInOutage(m) || !x.hasRare && x.Rules.IsRare(s, m)
 	})
 	return len(x.list) > 0
 }
 
 // lastMover returns the process of the last move, or -1.
 func (x *sample) lastMover() int {
-	if len(x.moves) == 0 {
+	if len(x.Moves) == 0 {
 		return -1
 	}
-	return x.moves[len(x.moves)-1].Process
+	return x.Moves[len(x.Moves)-1].Process
 }
 
 func (x *sample) randomFault(s *rules.State) (m rules.Move, isDue bool) {
@@ -154,7 +155,7 @@ func (x *sample) novelFault(s *rules.State) (m rules.Move, isDue bool) {
 	if process < 0 {
 		process = x.rng.IntN(len(s.Processes))
 	}
-	here := situationOf(&x.rules.Test, s, process)
+	here := situationOf(&x.Rules.Test, s, process)
 	tried := x.corpus.injections
 	n := tried[injection{situation: here}]
 	if x.rng.IntN(2+n*n/4) > 0 && x.rng.IntN(2*x.horizon) > 0 {

@@ -1,4 +1,4 @@
-package search
+package sample
 
 import (
 	"math"
@@ -23,7 +23,7 @@ func (x *sample) waitSpan(s *rules.State) (span rules.Span) {
 		span = x.span(s.Pause.Length, x.corpus.draw(x.rng))
 	}
 	next, _ := slices.BinarySearch(x.delays, s.Pause.Length+1)
-	if span.Length == 0 && next < len(x.delays) && slices.ContainsFunc(s.Jobs, isRunning) {
+	if span.Length == 0 && next < len(x.delays) && slices.ContainsFunc(s.Jobs, rules.Job.IsRunning) {
 		span.Length = x.delays[next]
 	}
 	return span
@@ -45,9 +45,9 @@ func (x *sample) span(pause time.Duration, draw float64) rules.Span {
 	case part == 6:
 		d = between(time.Second, time.Hour, u)
 	default:
-		d = between(time.Millisecond, x.rules.Assume.Settle, u)
+		d = between(time.Millisecond, x.Rules.Assume.Settle, u)
 	}
-	return rules.Span{Length: (pause + min(d, x.rules.Assume.Settle)).Truncate(time.Millisecond), Exact: true}
+	return rules.Span{Length: (pause + min(d, x.Rules.Assume.Settle)).Truncate(time.Millisecond), Exact: true}
 }
 
 // between returns the duration at a fraction of a logarithmic scale, rounded to about a tenth of itself.

@@ -1,4 +1,12 @@
-package search
+// Package sample makes random executions of a test of a service, and shrinks those with a violation.
+//
+// A random execution obeys the rules and the faults of the test, but no bound, and takes no shortcut.
+//
+// Moves are chosen by priorities, as in PCT (Burckhardt et al., ASPLOS 2010): the actor with the highest one moves, so
+// one job can get far ahead of another, and a few priorities change on the way. The clock is an actor, too. A pending event
+// or a held step with a lower priority therefore waits while time passes. Each execution has its own mix of faults and
+// pending events, as in swarm testing (Groce et al., ISSTA 2012).
+package sample
 
 import (
 	"math"
@@ -6,15 +14,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
-
-// A random execution obeys the rules and the faults of the test, but no bound, and takes no shortcut.
-//
-// Moves are chosen by priorities, as in PCT (Burckhardt et al., ASPLOS 2010): the actor with the highest one moves, so
-// one job can get far ahead of another, and a few priorities change on the way. The clock is an actor, too. A pending event
-// or a held step with a lower priority therefore waits while time passes. Each execution has its own mix of faults and
-// pending events, as in swarm testing (Groce et al., ISSTA 2012).
 
 // actor is who makes a move: a job or a goroutine of a process, a pending event, or the clock.
 type actor struct {
@@ -41,22 +43,9 @@ func actorOf(t *rules.Test, s *rules.State, m rules.Move) actor {
 	return a
 }
 
-// isOptional reports whether a move is one that the end does not wait for.
-func isOptional(s *rules.State, m rules.Move) bool {
-	switch m.Kind {
-	case rules.Repeat:
-		return s.Jobs[m.Job].Phase == rules.Failed
-	case rules.Return:
-		return m.Call != rules.All
-	case rules.Land, rules.Effect:
-		return !s.IsStep(m)
-	}
-	return m.Kind.IsFault()
-}
-
 // sample is a random execution.
 type sample struct {
-	*watched
+	*judge.Execution
 	corpus *corpus
 	rng    *rand.Rand
 	calm   rules.Rules // without faults, which are costly to list
@@ -78,15 +67,44 @@ type sample struct {
 	list         []rules.Move
 }
 
-// sampleOnce makes the random execution that a source of random numbers selects, and adds it to a corpus.
-func sampleOnce(m *monitor, c *corpus, rng *rand.Rand, delays []time.Duration, horizon int) *watched {
-	x := &sample{watched: m.start(), corpus: c, rng: rng, calm: *m.rules, delays: delays, horizon: horizon, weights: map[rules.Kind]float64{}}
+// Sampler makes random executions. Each can start where an earlier one has been.
+type Sampler struct {
+	Monitor *judge.Monitor
+
+	corpus  *corpus
+	delays  []time.Duration
+	horizon float64 // the mean number of moves
+	count   int
+}
+
+// New returns a sampler whose spans are often one of some delays.
+func New(m *judge.Monitor, delays []time.Duration) *Sampler {
+	return &Sampler{Monitor: m, corpus: newCorpus(), delays: delays, horizon: 8}
+}
+
+// Next makes the random execution that a source of random numbers selects.
+func (s *Sampler) Next(rng *rand.Rand) *judge.Execution {
+	e := sampleOnce(s.Monitor, s.corpus, rng, s.delays, int(s.horizon))
+	active := 1.0
+	for i, m := range e.Moves {
+		if !e.States[i+1].Pause.Polling && m.Kind != rules.Choose {
+			active++
+		}
+	}
+	const longest, recent = 100, 20
+	s.count++
+	s.horizon += (min(active, longest) - s.horizon) / float64(min(s.count, recent))
+	return e
+}
+
+func sampleOnce(m *judge.Monitor, c *corpus, rng *rand.Rand, delays []time.Duration, horizon int) *judge.Execution {
+	x := &sample{Execution: m.Start(), corpus: c, rng: rng, calm: *m.Rules, delays: delays, horizon: horizon, weights: map[rules.Kind]float64{}}
 	if len(c.points) > 0 && rng.IntN(2) == 0 {
-		x.watched = c.rare(rng)
-		horizon = max(horizon-len(x.moves), horizon/3, 1)
+		x.Execution = c.rare(rng)
+		horizon = max(horizon-len(x.Moves), horizon/3, 1)
 	}
 	x.calm.Budget.Faults = rules.Faults{}
-	most := m.rules.Faults.Total() - x.last().Used.Total()
+	most := m.Rules.Faults.Total() - x.Last().Used.Total()
 	x.faults = max(rng.IntN(most+1), rng.IntN(most+1))
 	x.countdown = rng.IntN(horizon)
 	x.change = [...]float64{2 / float64(horizon), 6 / float64(horizon), 0.5}[rng.IntN(3)]
@@ -96,11 +114,11 @@ func sampleOnce(m *monitor, c *corpus, rng *rand.Rand, delays []time.Duration, h
 	x.seeksNovelty = rng.IntN(2) == 0
 	x.hasRare = rng.IntN(2) == 0
 	x.outage = x.outageLength()
-	for goesOn := true; goesOn && x.canGoOn(); {
+	for goesOn := true; goesOn && x.CanGoOn(); {
 		goesOn = x.injectFault() || x.move()
-		c.visit(x.watched, rng)
+		c.visit(x.Execution, rng)
 	}
-	return x.watched
+	return x.Execution
 }
 
 // anyOf returns one of the listed moves that a function accepts. There must be one.
@@ -120,28 +138,28 @@ func (x *sample) anyOf(accepts func(rules.Move) bool) (chosen rules.Move) {
 
 // move makes a move of the actor with the highest priority. It reports whether the execution can go on.
 func (x *sample) move() (goesOn bool) {
-	s := x.last()
+	s := x.Last()
 	x.list = slices.DeleteFunc(x.calm.Moves(x.list[:0], s), func(m rules.Move) bool { return x.leavesOut(s, m) })
 	if len(x.list) == 0 || s.Pause.Over && x.rng.IntN(2) == 0 {
 		return false
 	}
 	if s.Chooser() >= 0 {
 		costs := slices.ContainsFunc(x.list, s.Costs) && x.rng.Float64() < x.preempt
-		return x.make(x.anyOf(func(m rules.Move) bool { return s.Costs(m) == costs }))
+		return x.Make(x.anyOf(func(m rules.Move) bool { return s.Costs(m) == costs }))
 	}
 	first := -1
 	for _, m := range x.list {
-		if i := x.indexOf(actorOf(&x.rules.Test, s, m)); first < 0 || x.priorities[i] > x.priorities[first] {
+		if i := x.indexOf(actorOf(&x.Rules.Test, s, m)); first < 0 || x.priorities[i] > x.priorities[first] {
 			first = i
 		}
 	}
-	m := x.anyOf(func(m rules.Move) bool { return actorOf(&x.rules.Test, s, m) == x.actors[first] })
+	m := x.anyOf(func(m rules.Move) bool { return actorOf(&x.Rules.Test, s, m) == x.actors[first] })
 	m = x.inOutage(s, m)
 	if m.Kind == rules.Wait {
 		m.Span = x.waitSpan(s)
 	}
-	if !x.make(m) { // time cannot pass, so a held step comes first
-		return x.make(x.list[0])
+	if !x.Make(m) { // time cannot pass, so a held step comes first
+		return x.Make(x.list[0])
 	}
 	x.changePriorities(m, first)
 	return true
@@ -153,9 +171,9 @@ func (x *sample) leavesOut(s *rules.State, m rules.Move) bool {
 	case s.IsInOutage(m):
 		return x.outage == 0
 	case m.Kind == rules.Repeat || m.Kind == rules.Return:
-		return !x.isEager && isOptional(s, m)
+		return !x.isEager && rules.IsOptional(s, m)
 	}
-	return x.isLossy && isOptional(s, m)
+	return x.isLossy && rules.IsOptional(s, m)
 }
 
 // changePriorities changes some priorities after the move of an actor.
