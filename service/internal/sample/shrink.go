@@ -84,13 +84,13 @@ type pass func(script) iter.Seq[script]
 // Shrink returns the simplest execution with the same violation that it finds before it has to stop.
 func Shrink(e *judge.Execution, delays []time.Duration, mustStop func() bool) *judge.Execution {
 	withPlainSpans := func(s script) iter.Seq[script] { return s.withPlainSpans(delays) }
-	return improve(e, mustStop, script.withoutFaults, script.withoutActors, withPlainSpans, script.withoutStrays, script.withFewerSwitches, script.withoutParts)
+	return improve(e, mustStop, script.withoutFaults, script.withoutActors, withPlainSpans, script.withoutStrays, script.withFewerSwitches, script.withoutDelays, script.withoutParts)
 }
 
 // Tidy is Shrink for an execution that is as short as can be: calls arrive, and answers come back, without delay unless the
 // violation needs it.
 func Tidy(e *judge.Execution, mustStop func() bool) *judge.Execution {
-	return improve(e, mustStop, script.withoutStrays, script.withFewerSwitches)
+	return improve(e, mustStop, script.withoutStrays, script.withoutDelays)
 }
 
 func improve(e *judge.Execution, mustStop func() bool, passes ...pass) *judge.Execution {
@@ -120,9 +120,10 @@ func firstSimpler(e *judge.Execution, variants pass, mustStop func() bool) *judg
 	return nil
 }
 
-// complexity returns the faults, the steps and events, the requests in flight, the switches between actors, the waits, the exact spans, and the time.
+// complexity returns the faults, the steps and events, the requests in flight, the delayed moves, the switches between actors,
+// the waits, the exact spans, and the time.
 func complexity(e *judge.Execution) []int64 {
-	var strays, switches, waits, exact int64
+	var strays, delayed, switches, waits, exact int64
 	s := scriptOf(e)
 	for i, c := range s {
 		switch {
@@ -130,6 +131,9 @@ func complexity(e *judge.Execution) []int64 {
 			waits++
 		case i > 0 && c.actor != s[i-1].actor:
 			switches++
+		}
+		if s.isDelayed(i) {
+			delayed++
 		}
 		if c.effect != nil {
 			strays++
@@ -144,7 +148,7 @@ func complexity(e *judge.Execution) []int64 {
 			passed += e.States[i+1].Now - e.States[i].Now
 		}
 	}
-	return []int64{int64(e.Last().Spent()), int64(len(s)) - waits, strays, switches, waits, exact, int64(passed)}
+	return []int64{int64(e.Last().Spent()), int64(len(s)) - waits, strays, delayed, switches, waits, exact, int64(passed)}
 }
 
 func (s script) withoutFaults() iter.Seq[script] {
@@ -175,6 +179,26 @@ func (s script) withoutStrays() iter.Seq[script] {
 	return func(yield func(script) bool) {
 		for i, c := range s {
 			if c.effect != nil && !yield(slices.Concat(s[:c.sent], script{*c.effect}, s[c.sent:i], s[i+1:])) {
+				return
+			}
+		}
+	}
+}
+
+// isDelayed reports whether move i is an answer or an end, and others have moved since it has become possible.
+func (s script) isDelayed(i int) bool {
+	return (s[i].Kind == rules.Answer || s[i].Kind == rules.End) && s[i-1].actor != s[i].actor
+}
+
+// withoutDelays makes a delayed move directly after the one before it of the same actor.
+func (s script) withoutDelays() iter.Seq[script] {
+	return func(yield func(script) bool) {
+		for i, c := range s {
+			k := i
+			for k > 0 && s[k-1].actor != c.actor {
+				k--
+			}
+			if s.isDelayed(i) && !yield(slices.Concat(s[:k], s[i:i+1], s[k:i], s[i+1:])) {
 				return
 			}
 		}
