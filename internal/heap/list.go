@@ -14,12 +14,14 @@ type listing struct {
 	sharing bool           // include empty and shared parts
 	known   map[string]int // indexes of the fields, by name
 	paths   map[int]string // paths of visited memory, by number
+
+	structs map[string][]reflect.Type // see PartsWithStructs; can be nil
 }
 
 // note adds a text for the current part, if fields are collected.
 func (g *graph) note(text string) {
 	if g.list != nil {
-		g.list.add(canonical.Field{Name: g.at(), Text: text})
+		g.addPart(canonical.Field{Name: g.at(), Text: text})
 	}
 }
 
@@ -49,7 +51,7 @@ func (g *graph) leaf(s *shape, p unsafe.Pointer) {
 		g.detail("empty")
 		return
 	}
-	g.list.add(canonical.Field{Name: g.at(), Text: display(v), Zero: v.IsZero() && !g.list.sharing})
+	g.addPart(canonical.Field{Name: g.at(), Text: display(v), Zero: v.IsZero() && !g.list.sharing})
 }
 
 // again adds a value that was visited before, if it is short.

@@ -30,6 +30,7 @@ type field struct {
 	offset uintptr
 	name   string
 	ignore string // the name that ignores it
+	of     reflect.Type
 }
 
 // locks contains types of package sync that have no content.
@@ -102,7 +103,7 @@ func (w *Walker) addFields(s *shape) {
 		if len(names) > 0 {
 			name = names[0]
 		}
-		s.fields = append(s.fields, field{fs, f.Offset, f.Name, name})
+		s.fields = append(s.fields, field{fs, f.Offset, f.Name, name, t})
 	}
 }
 

@@ -183,25 +183,6 @@ func (h *Host) Err() error {
 	return h.refusal
 }
 
-// CountTicks lets a process sleep, and raises TicksPerHour to its rate. Call it in Process.Run. The process takes no
-// more inputs afterwards.
-func (h *Host) CountTicks(p *Process) {
-	const enough = 500
-	threads{p}.release()
-	for d := 4 * time.Second; d < 10*time.Hour && len(p.fresh) < maxOpen; d *= 8 { // unless each tick starts a call
-		sleep := func() { p.sleepUntil(now() + d) }
-		ticks := bubble.Ticks(sleep)
-		if ticks > enough { // waiting for the garbage collector can look the same
-			ticks = min(ticks, bubble.Ticks(sleep))
-		}
-		if ticks > enough {
-			rounded := math.Exp2(math.Round(2*math.Log2(ticks/d.Hours())) / 2) // the same in almost every run
-			h.TicksPerHour = max(h.TicksPerHour, rounded)
-			return
-		}
-	}
-}
-
 // InNew reports whether the caller is a process whose New has not returned.
 func (h *Host) InNew() bool {
 	p := h.current.Load()

@@ -2,17 +2,31 @@ package process
 
 import (
 	"fmt"
+	"reflect"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/internal/diff"
 	"github.com/caulk-go/caulk/internal/heap"
+	"github.com/caulk-go/caulk/internal/source"
 )
 
-// leftovers detects memory that outlives a process, such as a map that every New receives.
+// Memory can outlive a process, such as a map that every New receives. In the types of the user's module, that is a mistake
+// of the test, and it is refused. In those of a library it is nearly always a cache, which the user can do nothing about. Replays
+// deviate if it changes a call. They are no proof that it never does, so the verdict names it.
+
+// leftovers detects memory that outlives a process.
 type leftovers struct {
 	walker *heap.Walker
-	first  canonical.Parts // what New returned before any job ran
+	first  memory // before any job ran
+}
+
+// memory is the content of a new service.
+type memory struct {
+	parts   canonical.Parts
+	structs map[string][]reflect.Type // on the path to each part; nil if New waits for something
 }
 
 // RecordMemory records what New returns, for CheckMemory. Call it before any job has run.
@@ -20,16 +34,14 @@ func (h *Host) RecordMemory() {
 	// These types are caulk's own, or lead to them.
 	ignored := []string{"service.core", "process.Process", "process.constructorT", "sqldb.engine", "sql.DB", "sql.Stmt", "sql.Conn",
 		"testing.T", "log.Logger", "os.File"}
-	ignored = append(ignored, "pool.ConnPool") // of go-redis: its connections have numbers from a package-level counter
 	for _, f := range h.Fakes {
 		ignored = append(ignored, f.Engines...)
 	}
 	h.leftovers.walker = heap.New(ignored...)
-	h.leftovers.first = h.memory()
+	h.leftovers.first = h.newMemory()
 }
 
-// memory returns the content of a new service; nil if New waits for something.
-func (h *Host) memory() (parts canonical.Parts) {
+func (h *Host) newMemory() (m memory) {
 	p := h.Start(NewCatalog(false))
 	p.Run(func() {
 		p.Apply(Input{Kind: Boot, Life: h.Starts}, nil) // each has other random numbers
@@ -38,24 +50,54 @@ func (h *Host) memory() (parts canonical.Parts) {
 			p.settle()
 		}
 		if p.status.Built {
-			parts = h.leftovers.walker.Parts(&p.service)
+			m.parts, m.structs = h.leftovers.walker.PartsWithStructs(&p.service)
 		}
 	})
-	return parts
+	return m
 }
 
-// CheckMemory returns an error if the service keeps something from earlier processes: a field has
-// changed since RecordMemory, but is equal in two new services, so it is not random.
+// CheckMemory looks for what the service keeps from earlier processes: a field has changed since RecordMemory, but is equal in
+// two new services, so it is not random. It returns an error for the user's own memory, and sets LibraryMemory for any other.
 func (h *Host) CheckMemory() error {
-	made := h.memory()
-	if made == nil || h.leftovers.first == nil {
+	first, made := h.leftovers.first, h.newMemory()
+	if made.structs == nil || first.structs == nil {
 		return nil
 	}
-	random := diff.Fields(made, h.memory())
-	for _, c := range diff.Fields(h.leftovers.first, made) {
-		if !slices.ContainsFunc(random, func(r diff.Change) bool { return r.Field == c.Field }) {
+	random := diff.Fields(made.parts, h.newMemory().parts)
+	h.LibraryMemory = ""
+	for _, c := range diff.Fields(first.parts, made.parts) {
+		structs, remains := made.structs[c.Field]
+		if !remains {
+			structs = first.structs[c.Field]
+		}
+		isRandom := func(r diff.Change) bool { // the key of an entry that has gone can be what is random
+			return r.Field == c.Field || !remains && withoutKeys(r.Field) == withoutKeys(c.Field)
+		}
+		holder := holderOf(structs)
+		switch {
+		case slices.ContainsFunc(random, isRandom):
+		case holder == nil || source.IsOwnPackage(holder.PkgPath()):
 			return fmt.Errorf("the service keeps state from earlier replays: %.300s. New is called for each replay, and must create "+
 				"everything that the service modifies. A fake must embed a service.Fake, keep its data there, and be in Test.Fakes", c)
+		case h.LibraryMemory == "":
+			h.LibraryMemory, _, _ = strings.Cut(c.Field, "[")
+		}
+	}
+	return nil
+}
+
+var keys = regexp.MustCompile(`\[[^]]*]`)
+
+func withoutKeys(field string) string { return keys.ReplaceAllString(field, "[]") }
+
+// containers are the packages of the standard library whose types only hold the data of others.
+var containers = []string{"", "bytes", "container/list", "container/ring", "strings", "sync", "sync/atomic", "time"}
+
+// holderOf returns the innermost of some structs that is more than a container, or nil.
+func holderOf(structs []reflect.Type) reflect.Type {
+	for _, t := range slices.Backward(structs) {
+		if !slices.Contains(containers, t.PkgPath()) {
+			return t
 		}
 	}
 	return nil
