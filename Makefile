@@ -72,7 +72,7 @@ nested: ## the quick tests of the other modules, and the comparisons with real s
 controlled: ## the tests that need caulk check
 	go run ./cmd/caulk check -C service/internal/cases -vet=off -run '$(CONTROLLED)' .
 	go run ./cmd/caulk check -C examples/races -vet=off ./...
-	go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas' .
+	go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
 
 # Nothing else depends on the runtime, so nothing else is compiled again, not even the command. The GODEBUG is the default of
 # a module that requires Go 1.27.

@@ -22,7 +22,8 @@ type Bubble struct {
 	T *testing.T // valid inside the bubble
 
 	rt     *Runtime
-	number int // in stack dumps; 0 until it has been suspended, because it is the newest until then
+	number int        // in stack dumps; 0 until it has been suspended, because it is the newest until then
+	timers *timerHeap // nil until NextTimers needs it
 	work   chan func()
 	busy   atomic.Bool
 	ended  atomic.Bool
@@ -65,6 +66,8 @@ func (b *Bubble) Do(f func()) error {
 		b.rt.last = b
 		emptyPools()
 	}
+	b.rt.Output.divert()
+	defer b.rt.Output.restore()
 	b.busy.Store(true)
 	b.work <- f
 	err := b.watch()
@@ -132,24 +135,6 @@ func runnable() uint64 {
 	samples := [...]metrics.Sample{{Name: "/sched/goroutines/runnable:goroutines"}}
 	metrics.Read(samples[:])
 	return samples[0].Value.Uint64()
-}
-
-// Ticks returns about how often timers in the bubble fire while a function runs. Call it inside the bubble.
-func Ticks(f func()) float64 {
-	// The runtime records one in eight starts of a goroutine. A tick starts its own, and the bubble's root.
-	const ticksPerSample = 4
-	before := schedulings()
-	f()
-	return float64(schedulings()-before) * ticksPerSample
-}
-
-func schedulings() (n uint64) {
-	samples := []metrics.Sample{{Name: "/sched/latencies:seconds"}}
-	metrics.Read(samples)
-	for _, count := range samples[0].Value.Float64Histogram().Counts {
-		n += count
-	}
-	return n
 }
 
 // Yield lets the other goroutines of the bubble run until they seem to have blocked. It is much

@@ -36,18 +36,39 @@ func TestClockStandsStillBetweenFunctions(t *testing.T) {
 	}
 }
 
-func TestTicks(t *testing.T) {
-	const want = 10_000
-	var got float64
-	open(t).New().Close(func() {
-		got = Ticks(func() {
-			for range want {
-				<-time.After(time.Second)
-			}
-		})
+func TestNextTimers(t *testing.T) {
+	b := open(t).New()
+	var got []string
+	b.Close(func() {
+		ticker := time.NewTicker(time.Minute)
+		go func() {
+			<-ticker.C
+			<-ticker.C
+		}()
+		time.AfterFunc(90*time.Second, func() {})
+		go func() { <-time.After(2 * time.Minute) }()
+		for range 4 {
+			synctest.Wait()
+			at, count := b.NextTimers()
+			got = append(got, fmt.Sprint(count, " at ", at))
+			<-time.After(time.Until(Time(at)))
+		}
 	})
-	if got < want*0.8 || got > want*1.25 {
-		t.Errorf("%.0f ticks, want about %d", got, want)
+	if want := []string{"1 at 1m0s", "1 at 1m30s", "2 at 2m0s", "0 at 0s"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOriginalStreamsAreCapturedInBubbles(t *testing.T) {
+	stdout, stderr := os.Stdout, os.Stderr
+	before := *stdout
+	rt := open(t)
+	rt.New().Close(func() {
+		fmt.Fprintln(stdout, "out")
+		fmt.Fprintln(stderr, "error")
+	})
+	if got := rt.Output.Take(); !slices.Equal(got, []string{"out", "error"}) || *stdout != before {
+		t.Errorf("%q is captured; the stream is restored: %t", got, *stdout == before)
 	}
 }
 

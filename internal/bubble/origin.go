@@ -23,7 +23,7 @@ type Origin struct {
 // OriginOf returns the origin of an event.
 func OriginOf(e *Event) Origin {
 	n := slices.Index(append(e.Stack[:], 0), 0)
-	frames := runtime.CallersFrames(e.Stack[:n])
+	frames := runtime.CallersFrames(slices.Clone(e.Stack[:n])) // without the copy, every event would be allocated on the heap
 	var o Origin
 	inOperation := isMethod(e.Op)
 	for more := n > 0; more; {

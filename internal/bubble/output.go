@@ -12,10 +12,11 @@ import (
 	"time"
 )
 
-// Output captures os.Stdout, os.Stderr and the standard logger in a file.
+// Output captures os.Stdout, os.Stderr and the standard logger in a file; while a bubble runs, also what is written to the original streams.
 type Output struct {
 	Stdout, Stderr *os.File // the original streams
 
+	own     [2]os.File // what Stdout and Stderr point to, unless they are diverted
 	logger  io.Writer
 	file    *os.File
 	steps   *os.File // see Witness
@@ -23,7 +24,7 @@ type Output struct {
 }
 
 func capture(t *testing.T, fatal func(message string)) (*Output, error) {
-	o := &Output{Stdout: os.Stdout, Stderr: os.Stderr}
+	o := &Output{Stdout: os.Stdout, Stderr: os.Stderr, own: [2]os.File{*os.Stdout, *os.Stderr}}
 	err := useLogger(func() { o.logger = log.Writer() })
 	if err != nil {
 		return nil, err
@@ -83,6 +84,17 @@ func (o *Output) removeFiles() {
 func setStreams(stdout, stderr *os.File) {
 	os.Stdout, os.Stderr = stdout, stderr //tidy:unordered services write to these variables, and release restores them
 }
+
+// divert makes the original streams write to the file, until restore. Loggers in package-level variables have got them
+// before the test began. So has package testing, whose output must not be captured, and which writes between two runs of a bubble.
+//
+//go:norace
+func (o *Output) divert() { *o.Stdout, *o.Stderr = *o.file, *o.file }
+
+// restore undoes divert. Both replace one pointer in each stream, on one processor, so a writer gets the old file or the new one.
+//
+//go:norace
+func (o *Output) restore() { *o.Stdout, *o.Stderr = o.own[0], o.own[1] }
 
 // Take returns the lines written since its last call, up to a megabyte.
 func (o *Output) Take() []string {

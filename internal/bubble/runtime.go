@@ -1,6 +1,7 @@
 package bubble
 
 import (
+	"cmp"
 	"context"
 	cryptorand "crypto/rand"
 	"errors"
@@ -55,7 +56,7 @@ func Open(t *testing.T, limit time.Duration, fatal func(message string)) (*Runti
 	rt := &Runtime{Output: output, t: t, limit: limit, processors: runtime.GOMAXPROCS(1)}
 	rt.gcPercent = debug.SetGCPercent(gcPercent)
 	rt.ResetRandom()
-	if err := rt.checkDumps(); err != nil {
+	if err := cmp.Or(rt.checkDumps(), rt.checkTimers()); err != nil {
 		rt.Close()
 		return nil, err
 	}

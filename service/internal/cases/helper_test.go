@@ -111,15 +111,31 @@ func inChild(t *testing.T, test func(), texts ...string) {
 		test()
 		return
 	}
-	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.paniconexit0")
+	out, err := runChild(t)
+	t.Logf("%.2000s", out)
+	printed := func(text string) bool { return strings.Contains(out, text) }
+	if err != nil && (printed(wrongVerdict) || printed("test timed out") || printed("DATA RACE") || !slices.ContainsFunc(texts, printed)) {
+		t.Errorf("%v: want the right verdict, or one of %q", err, texts)
+	}
+}
+
+// childOutput runs a test in a child process, and returns all that this prints. In the child, it does not return.
+func childOutput(t *testing.T, test func()) string {
+	t.Helper()
+	if os.Getenv(childVariable) != "" {
+		test()
+		t.SkipNow()
+	}
+	out, _ := runChild(t, "-test.v")
+	return out
+}
+
+func runChild(t *testing.T, flags ...string) (output string, err error) {
+	child := exec.CommandContext(t.Context(), os.Args[0], append(flags, "-test.run=^"+t.Name()+"$", "-test.paniconexit0")...)
 	if deadline, ok := t.Deadline(); ok { // a child that hangs must not outlive its parent
 		child.Args = append(child.Args, fmt.Sprint("-test.timeout=", time.Until(deadline)*9/10))
 	}
 	child.Env = append(os.Environ(), childVariable+"=1")
 	out, err := child.CombinedOutput()
-	t.Logf("%.2000s", out)
-	printed := func(text string) bool { return strings.Contains(string(out), text) }
-	if err != nil && (printed(wrongVerdict) || printed("test timed out") || printed("DATA RACE") || !slices.ContainsFunc(texts, printed)) {
-		t.Errorf("%v: want the right verdict, or one of %q", err, texts)
-	}
+	return string(out), err
 }

@@ -175,6 +175,9 @@ func (t *Table) try(n *Node) {
 		p.Around = n.Around
 		status = p.Apply(n.Input, expected)
 		n.CallTimes = p.CallTimes()
+		if !t.Catalog.Direct && n.Input.Kind != process.LateEffect {
+			n.quietUntil = process.Timers{Process: p}.QuietUntil()
+		}
 		logs = t.takeLogs()
 		if t.Catalog.Direct {
 			t.Stacks[n] = process.Debugging{Process: p}.Stacks()
@@ -188,6 +191,7 @@ func (t *Table) try(n *Node) {
 	}
 	if stuck || t.err != nil {
 		n.Status = &stuckStatus
+		n.quietUntil = 0
 		return
 	}
 	n.Status = status
@@ -227,7 +231,7 @@ func (t *Table) likely(n *Node) *process.Status {
 // it looks changes only the speed: tickers make sleeping slow.
 func (t *Table) lookAhead(n *Node) {
 	const quick, farthest = time.Millisecond, 40 * 24 * time.Hour
-	if t.reach == 0 {
+	if t.reach == 0 || n.quietUntil >= n.Now+t.reach {
 		return
 	}
 	began := time.Now()

@@ -54,16 +54,25 @@ type deviation struct {
 type Delays func(n *Node) time.Duration
 
 // replayOnce gives a new process the inputs of a path. delays can be nil.
-func (t *Table) replayOnce(path []*Node, delays Delays, quick bool) (d deviation) {
-	p := t.Host.Start(t.Catalog)
-	t.live, t.liveAt = p, nil
+func (t *Table) replayOnce(path []*Node, delays Delays, quick bool) deviation {
+	t.live, t.liveAt = t.Host.Start(t.Catalog), nil
 	if len(path) == 0 {
-		return d
+		return deviation{}
 	}
+	d, err := t.follow(path, delays, quick)
+	if errors.Is(err, process.ErrAgain) {
+		return t.replayOnce(path, delays, quick)
+	}
+	return d
+}
+
+// follow gives the live process the inputs of a part of a path, which is not empty.
+func (t *Table) follow(path []*Node, delays Delays, quick bool) (d deviation, err error) {
+	p := t.live
 	wakes := func(n *Node) bool { return delays != nil && delays(n) > 0 && p.Delay(delays(n)) }
-	err := t.run(func() {
+	err = t.run(func() {
 		for i, n := range path {
-			if i > 0 && n.Now < n.Parent.quietUntil && n.Input.Kind == process.Pass && i+1 < len(path) && path[i+1].Input.Kind == process.Pass {
+			if n.Input.Kind == process.Pass && n.Now < n.Parent.quietUntil && i+1 < len(path) && path[i+1].Input.Kind == process.Pass {
 				continue // the next Pass includes this one
 			}
 			d = deviation{at: n}
@@ -85,10 +94,7 @@ func (t *Table) replayOnce(path []*Node, delays Delays, quick bool) (d deviation
 			d = deviation{}
 		}
 	})
-	if errors.Is(err, process.ErrAgain) {
-		return t.replayOnce(path, delays, quick)
-	}
-	return d
+	return d, err
 }
 
 // replay is replayOnce, but where the race detector shuffles goroutines, it tries until they run in
@@ -105,12 +111,21 @@ func (t *Table) replay(path []*Node, delays Delays, quick bool) deviation {
 // Replay runs a history again. If the process behaves differently, the table fails.
 func (t *Table) Replay(n *Node) {
 	account{t}.chargeReplay(n)
+	t.liveAt = nil
 	t.restore(n)
 }
 
-// restore is Replay where an input needs it. Whether it does depends on timing, so it costs no work.
+// restore is Replay where an input needs it. Whether it does depends on timing, so it costs no work. If the live process has a
+// part of the history, it gets only the rest.
 func (t *Table) restore(n *Node) {
 	path := n.Path()
+	if i := slices.Index(path, t.liveAt); i >= 0 && i+1 < len(path) && t.live.Alive() {
+		d, err := t.follow(path[i+1:], nil, true)
+		if d.at == nil && err == nil {
+			t.liveAt = n
+			return
+		}
+	}
 	d := t.replay(path, nil, true)
 	for d.at != nil && t.err == nil {
 		t.investigate(d)
@@ -122,7 +137,7 @@ func (t *Table) restore(n *Node) {
 // CountTicks measures Host.TicksPerHour after each input of a history.
 func (t *Table) CountTicks(last *Node) {
 	for n := last; n != nil && t.Host.TicksPerHour == 0; n = n.Parent {
-		stuck := t.at(n, t.Host.CountTicks)
+		stuck := t.at(n, func(p *process.Process) { process.Timers{Process: p}.CountTicks() })
 		t.liveAt = nil
 		if stuck {
 			return
@@ -143,7 +158,7 @@ func (t *Table) investigate(first deviation) {
 	case seen[first] >= runs-1 && first.got != nil && (first.got.Failure != nil || t.live.Concurrent()):
 		t.fail(ErrStale) // the first run was the exception
 	default:
-		t.fail(t.nondeterminism(first))
+		t.fail(nondeterminism(t, first))
 	}
 }
 
@@ -165,7 +180,7 @@ func (t *Table) Notices(n *Node, delays Delays) bool {
 }
 
 // nondeterminism returns the refusal of a service whose replay has deviated.
-func (t *Table) nondeterminism(d deviation) error {
+func nondeterminism(t *Table, d deviation) error {
 	who := "the service"
 	first, then := describe(d.at.Status, d.got), describe(d.got, d.at.Status)
 	if d.got != nil && d.got.Effect.Data != nil && d.at.Effect.Data != nil && d.got.Effect.Data != d.at.Effect.Data {
@@ -176,12 +191,28 @@ func (t *Table) nondeterminism(d deviation) error {
 	} else if jobs := t.Host.Jobs[d.at.Path()[0].Input.Job]; len(jobs) == 1 && d.at.Parent != nil {
 		who = jobs[0].Name
 	}
+	if d.at.Input.Kind == process.Pass {
+		then += waitsBefore(t, d.at)
+	}
 	cure := "It must not depend on the order of a map, on a select with several ready cases, on math/rand/v2 or on package-level variables; " +
 		"caulk check explores the first three"
 	if t.Host.Control != nil {
 		cure = "It must not depend on package-level variables, such as a mutex or a sync.Once: create them in New"
 	}
 	return fmt.Errorf("%s is not deterministic: with the same answers it first %s, and then %s. %s", who, first, then, cure)
+}
+
+// waitsBefore names the waits that time ends after the parent of a history. They can be long or short by chance.
+func waitsBefore(t *Table, n *Node) string {
+	var lines []string
+	if t.replay(n.Parent.Path(), nil, false).at == nil {
+		p := process.Timers{Process: t.live}
+		t.run(func() { lines = p.NextWakeUp(n.Input.Time - n.Parent.Now + time.Hour) })
+	}
+	if len(lines) == 0 {
+		return ""
+	}
+	return ", after its wait at " + strings.Join(lines, " or ")
 }
 
 // describe returns what a status has that another one lacks. Both can be nil.

@@ -184,6 +184,7 @@ func (o *owner) spawn(f func()) {
 	p := o.p
 	h := p.host
 	p.owners = append(p.owners, o)
+	p.running++
 	go func() {
 		bubble.GrowStack()
 		h.mu.Lock()
@@ -202,6 +203,7 @@ func (o *owner) spawn(f func()) {
 			}
 			h.mu.Lock()
 			defer h.mu.Unlock()
+			p.running--
 			p.failLocked(failure)
 			p.clock.wakeUp()
 		}()

@@ -17,7 +17,8 @@ import (
 // Go cannot stop a goroutine from outside, and a panic in one that the service has started ends the
 // program. Invented errors and runtime.Goexit cause such panics in correct code. So a process that is
 // no longer needed runs to its end with true answers, from a copy of the data of a state that it was in.
-// Then its context is cancelled, and its cleanups run.
+// Then its context is cancelled. Its cleanups run when New and the jobs have returned, because a job need not expect that
+// its client is closed. One that has not returned after a minute can be waiting for a cleanup, so they run then, too.
 
 // ending is the state of a process that is being ended.
 type ending struct {
@@ -55,7 +56,9 @@ func end(p *Process) {
 		h.lookout.checkLost()
 		h.leak()
 	}
-	h.Refuse(err)
+	if err != nil {
+		h.Refuse(fmt.Errorf("while a replay ends, after its context has been cancelled and its connections reset, %w", err))
+	}
 }
 
 // leak counts a process that leaves goroutines behind. Each costs memory for good.
@@ -85,22 +88,20 @@ func (e *ending) run() {
 	p.cancel()
 	h.mu.Lock()
 	e.callsLeft = maxCalls / 4
-	cleanups := p.cleanups
+	hasCleanups := len(p.cleanups) > 0
 	longest := h.longestSleep(isBusy)
 	h.mu.Unlock()
-	if len(cleanups) > 0 {
-		go func() {
-			defer func() {
-				h.mu.Lock() // orders the cleanups before the next process, even if this one never ends
-				defer h.mu.Unlock()
-			}()
-			for _, f := range slices.Backward(cleanups) {
-				Guard("New", f)
-			}
-		}()
-	}
 	e.letRun()
 
+	if hasCleanups {
+		e.await(time.Minute)
+		isStuck := e.isRunning()
+		e.cleanUp()
+		if isStuck && e.isRunning() { // if it woke up, it would find its clients closed
+			return
+		}
+		e.await(time.Minute)
+	}
 	const ownGoroutines = 3
 	for _, d := range []time.Duration{time.Second, time.Minute, time.Hour, 48 * time.Hour} {
 		if d > longest || runtime.NumGoroutine() <= p.goroutines+ownGoroutines {
@@ -108,6 +109,49 @@ func (e *ending) run() {
 		}
 		time.Sleep(d)
 	}
+}
+
+// isRunning reports whether New, a job or a cleanup has not returned.
+func (e *ending) isRunning() bool {
+	e.p.host.mu.Lock()
+	defer e.p.host.mu.Unlock()
+	return e.p.running > 0
+}
+
+// await lets time pass for as long as isRunning, up to a limit.
+func (e *ending) await(limit time.Duration) {
+	p := e.p
+	for end := now() + limit; e.isRunning() && now() < end; e.letRun() {
+		timer := time.NewTimer(end - now())
+		select {
+		case <-p.clock.wake:
+		case <-timer.C:
+		}
+		timer.Stop()
+	}
+}
+
+// cleanUp starts the cleanups, the last one first.
+func (e *ending) cleanUp() {
+	p := e.p
+	h := p.host
+	h.mu.Lock()
+	cleanups := p.cleanups
+	e.callsLeft = maxCalls / 4
+	p.running++
+	h.mu.Unlock()
+	go func() {
+		defer func() {
+			h.mu.Lock() // orders the cleanups before the next process, even if this one never ends
+			defer h.mu.Unlock()
+			p.running--
+			p.clock.wakeUp()
+		}()
+		for _, f := range slices.Backward(cleanups) {
+			Guard("New", f)
+		}
+	}()
+	e.letRun()
 }
 
 // longestSleep returns how long an ending process waits for goroutines that sleep. If earlier ones have not
@@ -125,8 +169,7 @@ func (h *Host) longestSleep(isBusy bool) time.Duration {
 	return 0
 }
 
-// letRun waits until the goroutines of an ending process have blocked. Nothing depends on it but the
-// reports of the race detector.
+// letRun waits until the goroutines of an ending process have blocked, or with mutexes, until they seem to.
 func (e *ending) letRun() {
 	if e.p.clock.careful {
 		bubble.Yield()

@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"net"
 	"runtime"
 	"sync"
@@ -48,8 +47,11 @@ type Host struct {
 	// HasQueue is set when a request waits behind a call of its connection. Read it only while no process runs.
 	HasQueue bool
 
-	// TicksPerHour is about how often timers fire while a process sleeps; 0 if that is rare. See CountTicks.
+	// TicksPerHour is how often timers fire while a process sleeps; 0 if that is rare. See CountTicks.
 	TicksPerHour float64
+
+	// LibraryMemory is a field in which a library keeps something from earlier processes, or empty. See CheckMemory.
+	LibraryMemory string
 
 	// AfterInput is called after each input, outside the bubble. It can be nil.
 	AfterInput func()

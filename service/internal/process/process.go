@@ -70,8 +70,10 @@ type Process struct {
 	sessions   map[int]int  // how many each job has opened
 	outages    map[int]bool // of each fake; see SeesOutage
 	cleanups   []func()
+	running    int     // the goroutines of New, jobs and cleanups that have not returned
 	ending     *ending // nil until the process is being ended
 	concurrent bool
+	spins      bool // see schedule.Status
 }
 
 // Start ends the previous process, and returns a new one, which waits for its Boot.

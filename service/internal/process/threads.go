@@ -102,6 +102,7 @@ func (p threads) collect() {
 			p.status.Orphan = stop.Site
 		}
 	}
+	p.spins = s.Spins
 	p.status.Locked = s.Locked
 	p.status.Deadlocked = s.Deadlocked
 	if p.catalog.Direct {

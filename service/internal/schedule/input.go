@@ -26,6 +26,8 @@ type Status struct {
 	Choice  Choice // of the Chooser
 	More    bool   // other goroutines wait for choices after it
 
+	Spins bool // a goroutine becomes ready with the next input
+
 	Waiting []Stop // for other goroutines, in the checked packages; the oldest first
 
 	Locked, Deadlocked bool // some goroutines wait for a mutex; and all others wait for them
@@ -35,6 +37,7 @@ type Status struct {
 func (s *Scheduler) Status() (status Status) {
 	s.do(func() {
 		for _, t := range s.ready {
+			status.Spins = status.Spins || t.spins
 			if !t.spins {
 				status.Ready = append(status.Ready, t.stop())
 			}

@@ -1,0 +1,117 @@
+package cases
+
+import (
+	"context"
+	"html/template"
+	"io"
+	"log"
+	"math/rand/v2"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/service"
+)
+
+// A template prepares itself when it first runs, and all processes share it.
+func TestCacheOfLibrary(t *testing.T) {
+	type site struct{ page *template.Template }
+	page := template.Must(template.New("page").Parse("<b>{{.}}</b>"))
+	names := service.NewTable("names", map[string]string{"u1": "ann"})
+	holds(t, service.Test[site]{
+		New:   func(testing.TB) site { return site{page} },
+		Fakes: fakes{names},
+		Jobs: []service.Job[site]{{Name: "show", Do: func(ctx context.Context, s site) error {
+			name, err := names.Get(ctx, "u1")
+			if err != nil {
+				return err
+			}
+			return s.page.Execute(io.Discard, name)
+		}}},
+	})
+}
+
+// A container of the standard library does not make the service's own memory that of a library.
+func TestOwnMemoryInContainer(t *testing.T) {
+	type mailer struct{ sent *sync.Map }
+	out := childOutput(t, func() {
+		sent := new(sync.Map)
+		rows := service.NewTable("rows", map[string]int{})
+		expect(t, "", service.Test[mailer]{
+			New:   func(testing.TB) mailer { return mailer{sent} },
+			Fakes: fakes{rows},
+			Jobs: []service.Job[mailer]{{Name: "send", Do: func(ctx context.Context, m mailer) error {
+				m.sent.Store("ann", 1)
+				return rows.Put(ctx, "a", 1)
+			}}},
+		})
+	})
+	if !strings.Contains(out, "keeps state from earlier replays: sent[") {
+		t.Errorf("the test is not refused:\n%s", out)
+	}
+}
+
+// earlyLogger has got its stream before any test began.
+var earlyLogger = log.New(os.Stdout, "", 0)
+
+func TestEarlyLoggerWritesOnlyIntoPaths(t *testing.T) {
+	out := childOutput(t, func() {
+		rows := service.NewTable("rows", map[string]int{})
+		expect(t, "no panic", plain{Fakes: fakes{rows}, Jobs: jobs{job("save", func(ctx context.Context) error {
+			earlyLogger.Print("about to save")
+			if err := rows.Put(ctx, "a", 1); err != nil {
+				panic(err)
+			}
+			return nil
+		})}})
+	})
+	if n := strings.Count(out, "about to save"); n != 1 || !strings.Contains(out, "PASS") {
+		t.Errorf("the line is shown %d times, want once, in the path:\n%.2000s", n, out)
+	}
+}
+
+func TestRefusalNamesRandomPause(t *testing.T) {
+	out := childOutput(t, func() {
+		rows := service.NewTable("rows", map[string]int{})
+		expect(t, "", plain{Fakes: fakes{rows}, Faults: &service.Faults{}, Jobs: jobs{job("save", func(ctx context.Context) error {
+			go time.Sleep(2 * time.Hour)
+			time.Sleep(rand.N(time.Hour))
+			return rows.Put(ctx, "a", 1)
+		})}})
+	})
+	if want := "after its wait at habits_test.go:81."; !strings.Contains(out, want) {
+		t.Errorf("the refusal lacks %q:\n%s", want, out)
+	}
+}
+
+// The job ignores its context, and sleeps between its calls.
+func TestCleanupWaitsForJobs(t *testing.T) {
+	type client struct{ users atomic.Int32 }
+	var closed, closedInUse atomic.Int32
+	rows := service.NewTable("rows", map[string]int{})
+	holds(t, service.Test[*client]{
+		New: func(t testing.TB) *client {
+			c := new(client)
+			t.Cleanup(func() {
+				closed.Add(1)
+				closedInUse.Add(c.users.Load())
+			})
+			return c
+		},
+		Fakes:  fakes{rows},
+		Faults: &service.Faults{Crashes: 1},
+		Jobs: []service.Job[*client]{{Name: "save", Do: func(_ context.Context, c *client) error {
+			c.users.Add(1)
+			defer c.users.Add(-1)
+			rows.Put(context.Background(), "a", 1)
+			time.Sleep(5 * time.Second)
+			return rows.Put(context.Background(), "b", 1)
+		}}},
+	})
+	if closed.Load() == 0 || closedInUse.Load() > 0 {
+		t.Errorf("%d of %d clients were closed under a job", closedInUse.Load(), closed.Load())
+	}
+}

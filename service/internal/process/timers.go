@@ -1,0 +1,71 @@
+package process
+
+import (
+	"math"
+	"slices"
+	"testing/synctest"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+)
+
+// Timers has the methods of a process that look at its timers. Call them in Run.
+type Timers struct{ *Process }
+
+// QuietUntil returns a time before which a Pass changes nothing but the time; 0 if none is known.
+func (p Timers) QuietUntil() time.Duration {
+	mayStillRun := p.clock.careful && p.clock.expected != nil // see Apply
+	if mayStillRun || p.status.Mutex != NoMutex || p.status.Failure != nil || p.spins {
+		return 0
+	}
+	at, count := p.bubble.NextTimers()
+	if count == 0 {
+		return Never
+	}
+	return at
+}
+
+// Never is later than all other times.
+const Never time.Duration = math.MaxInt64
+
+// CountTicks lets the process sleep, and raises Host.TicksPerHour to its rate. The process takes no more inputs afterwards.
+func (p Timers) CountTicks() {
+	const enough = 500
+	threads(p).release()
+	for d := 4 * time.Second; d < 10*time.Hour && p.status.Mutex == NoMutex; d *= 8 {
+		ticks := p.ticksUntil(now() + d)
+		if ticks > enough {
+			p.host.TicksPerHour = max(p.host.TicksPerHour, float64(ticks)/d.Hours())
+			return
+		}
+	}
+}
+
+// ticksUntil sleeps, and returns how many timers have fired. It gives up if each of them starts a call.
+func (p Timers) ticksUntil(end time.Duration) (ticks int) {
+	for len(p.fresh) < maxOpen {
+		p.unlocked(synctest.Wait)
+		at, count := p.bubble.NextTimers()
+		if count == 0 || at > end {
+			p.sleepUntil(end)
+			break
+		}
+		ticks += count
+		p.sleepUntil(max(at, now()+1))
+	}
+	return ticks
+}
+
+// NextWakeUp lets the process sleep until it wakes up, and returns the lines of the waits that have ended meanwhile. The process
+// takes no more inputs afterwards.
+func (p Timers) NextWakeUp(limit time.Duration) (lines []string) {
+	lines = bubble.Waits()
+	p.Delay(limit)
+	for _, line := range bubble.Waits() {
+		if i := slices.Index(lines, line); i >= 0 {
+			lines = slices.Delete(lines, i, i+1)
+		}
+	}
+	slices.Sort(lines)
+	return slices.Compact(lines)
+}
