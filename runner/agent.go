@@ -113,6 +113,7 @@ func (a *agent) step(s tracelog.Step) error {
 	s.Before, s.After, s.Sent = a.digest, a.n.machine.Digest(a.Agent, o.After), o.Sent
 	a.n.tracer.write(tracelog.Line{Step: &s})
 	a.Point, a.state, a.digest, a.halted = s.Point, o.After, s.After, o.Halted
+	a.n.vitals.stateBytes.Store(int64(len(a.state)))
 	a.countdowns.apply(o.Timing, began)
 	for i, m := range o.Sent {
 		a.out = append(a.out, message{seq: s.Seq, index: i, to: m.To, body: m.Body})
@@ -181,7 +182,6 @@ func (a *agent) commit() error {
 	}
 	a.committed = a.Seq
 	n.vitals.steps.Store(int64(a.Seq))
-	n.vitals.stateBytes.Store(int64(len(a.state)))
 	for _, m := range a.out {
 		n.deliver(m)
 	}

@@ -111,7 +111,11 @@ func (c *clientAPI) await(r *http.Request, answer func(r *http.Request) (any, er
 		return nil, err
 	}
 	defer c.admission.leave(size)
-	ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
+	ctx := r.Context()
+	if size > smallRequest { // the agent gets it also if the client hangs up, so it must still count
+		ctx = context.WithoutCancel(ctx)
+	}
+	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	v, err := answer(r.WithContext(ctx))
 	if errors.Is(err, context.DeadlineExceeded) {

@@ -18,10 +18,13 @@ type event struct {
 }
 
 func (e event) size() int {
-	if e.step.Message == nil {
-		return 0
+	switch {
+	case e.step.Message != nil:
+		return len(e.step.Message.Body)
+	case e.step.Value != nil:
+		return len(*e.step.Value)
 	}
-	return len(e.step.Message.Body)
+	return 0
 }
 
 // maxRequests is the maximum length of the queue of requests.
@@ -70,7 +73,7 @@ func (b *inbox) request(e event) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	clients := &b.senders[len(b.senders)-1]
-	if len(clients.waiting) >= maxRequests {
+	if len(clients.waiting) >= maxRequests || clients.bytes > maxWaitingBytes {
 		return false
 	}
 	clients.insert(len(clients.waiting), e)

@@ -2,16 +2,19 @@ package runner
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // dial connects to the client port, and sends a text.
@@ -122,6 +125,29 @@ func TestAdmission(t *testing.T) {
 	a.stateBytes.Store(101)
 	enter(1, smallRequest+1, errFull)
 	enter(1, smallRequest, nil)
+}
+
+// Large requests whose clients have hung up count towards the limits.
+func TestAbandonedRequests(t *testing.T) {
+	gone, hangUp := context.WithCancel(t.Context())
+	hangUp()
+	api := clientAPI{admission: &admission{stateBytes: new(atomic.Int64)}}
+	for size, want := range map[int]error{smallRequest: context.Canceled, maxBody: nil} {
+		r := httptest.NewRequestWithContext(gone, "POST", "/put", strings.NewReader(strings.Repeat(" ", size)))
+		if _, err := api.await(r, func(r *http.Request) (any, error) { return nil, r.Context().Err() }); !errors.Is(err, want) {
+			t.Errorf("the wait for a request of %d bytes ends with %v", size, err)
+		}
+	}
+	sys := tills(t)
+	queue := newInbox(&sys)
+	large := event{step: tracelog.Step{Value: new(strings.Repeat(" ", maxBody))}}
+	queued := 0
+	for queue.request(large) {
+		queued++
+	}
+	if queued != maxWaitingBytes/maxBody+1 {
+		t.Errorf("%d large requests are queued", queued)
+	}
 }
 
 func TestMaxState(t *testing.T) {
