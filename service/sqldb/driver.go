@@ -56,7 +56,8 @@ type transaction struct {
 func (c *conn) Close() error              { return nil }
 func (c *conn) Begin() (driver.Tx, error) { return c.BeginTx(context.Background(), driver.TxOptions{}) }
 
-// BeginTx makes no call, because a transaction starts with its first statement.
+// BeginTx makes a call that changes nothing, because a transaction starts with its first statement. But it can fail, and
+// meanwhile other goroutines find the connection taken.
 func (c *conn) BeginTx(ctx context.Context, o driver.TxOptions) (driver.Tx, error) {
 	level := sql.IsolationLevel(o.Isolation)
 	switch level {
@@ -68,8 +69,14 @@ func (c *conn) BeginTx(ctx context.Context, o driver.TxOptions) (driver.Tx, erro
 	}
 	caller := c.db.Caller(ctx)
 	number := c.counter.next(caller)
-	c.tx = &transaction{c: c, ctx: context.WithoutCancel(ctx), id: fmt.Sprint(caller, " ", number), number: number, level: level, readOnly: o.ReadOnly}
-	return c.tx, nil
+	t := &transaction{c: c, ctx: context.WithoutCancel(ctx), id: fmt.Sprint(caller, " ", number), number: number, level: level, readOnly: o.ReadOnly}
+	accept := func(*Data, service.Clock) (struct{}, error) { return struct{}{}, nil }
+	_, err := service.Command[Data, struct{}]{Name: t.callName("begin"), Private: true, ReadOnly: true, Do: accept}.Send(ctx, c.db.Fake)
+	if err != nil {
+		return nil, err
+	}
+	c.tx = t
+	return t, nil
 }
 
 func (t *transaction) Commit() error {
@@ -171,7 +178,8 @@ func (c *conn) ExecContext(ctx context.Context, query string, args []driver.Name
 func (c *conn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
 	r, err := c.call(ctx, query, args, true)
 	if errors.Is(err, fake.ErrReset) { // a real connection can also break while the rows arrive
-		return &rows{end: err}, nil
+		r.Rows = r.Rows[:max(len(r.Rows)-1, 0)]
+		return &rows{r, err}, nil
 	}
 	if err != nil {
 		return nil, err

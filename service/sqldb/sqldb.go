@@ -12,9 +12,10 @@
 //
 // # Transactions
 //
-// A transaction starts with its first statement. After its first write, it holds the write lock
+// BEGIN is a call, but a transaction starts with its first statement. After its first write, it holds the write lock
 // until it ends, and other writers wait. It is rolled back if its process crashes. If a statement
-// gets no answer, it can only be rolled back. A query can also fail later, in sql.Rows.Err.
+// gets no answer, it can only be rolled back. A query can also fail later, in sql.Rows.Err,
+// before its first row or its last.
 // A COMMIT without an answer can have succeeded, succeed later, or be lost; the lock
 // is released in each case. A read-only transaction refuses writes.
 //
@@ -43,10 +44,12 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
+	"github.com/caulk-go/caulk/service/internal/fake"
 )
 
 // DB is a database.
@@ -56,7 +59,21 @@ type DB struct {
 	level  sql.IsolationLevel // of transactions with the default level
 }
 
-const caveat = "this verdict is SQLite's: its single write lock hides lost updates and deadlocks that a database with row locks can have"
+const caveat = "this verdict is SQLite's: its single write lock hides lost updates and deadlocks that a database with row locks can have; " +
+	"its now() has whole seconds; and the server has no errors of its own, such as a shutdown"
+
+func failures() []service.Failure {
+	isQuery := func(_ string, args []any) bool {
+		return slices.ContainsFunc(args, func(a any) bool {
+			s, ok := a.(statement)
+			return ok && s.reads
+		})
+	}
+	return []service.Failure{
+		{Err: fake.ErrDown, Before: true, Lasts: true},
+		{Err: fmt.Errorf("%w before the last row", fake.ErrReset), After: true, Applies: isQuery},
+	}
+}
 
 // New returns a database. The script creates the tables and inserts the initial rows. The name is
 // shown in paths.
@@ -65,8 +82,8 @@ func New(name, script string) *DB {
 	if err != nil {
 		panic(fmt.Sprintf("sqldb: the script of %s: %v", name, err))
 	}
-	fake := service.NewFake(name, Data{Tables: tables}).OnCrash((*Data).crash).Caveat(caveat)
-	return &DB{fake, engine, sql.LevelReadCommitted}
+	f := service.NewFake(name, Data{Tables: tables}).OnCrash((*Data).crash).Caveat(caveat).Failures(failures()...)
+	return &DB{f, engine, sql.LevelReadCommitted}
 }
 
 // Serializable makes serializable the default isolation level of transactions, and returns the
