@@ -178,7 +178,8 @@ func TestStory(t *testing.T) {
 	r, story := service.Explore(t, deposits(db, 2, service.Faults{}, ""))
 	t.Log(story)
 	expect(t, r, story, "it is 10",
-		"db.begin; INSERT INTO deposits (key) VALUES ($1) ON CONFLICT DO NOTHING ['d1']: 1 row",
+		"db.begin: ok",
+		"db.INSERT INTO deposits (key) VALUES ($1) ON CONFLICT DO NOTHING ['d1']: 1 row",
 		"db.SELECT balance FROM accounts WHERE id = $1 [1]: (balance=0)",
 		"db.UPDATE accounts SET balance = $1 WHERE id = $2 [10, 1]")
 
@@ -202,5 +203,30 @@ func TestVerdictNamesAssumptions(t *testing.T) {
 	expect(t, plain, story, "", "one query plan")
 	if plain.States <= merged.States || strings.Contains(story, "merged") {
 		t.Errorf("%d states with merging, %d without:\n%s", merged.States, plain.States, story)
+	}
+}
+
+func TestStoryTellsTheTruth(t *testing.T) {
+	rejects := func(j job) job {
+		return job{Name: j.Name, Do: func(ctx context.Context, p pool) error {
+			if j.Do(ctx, p) != nil {
+				return service.Reject("it fails")
+			}
+			return nil
+		}}
+	}
+	tell := func(jobs ...job) string {
+		db := pgdb.New("db", schema)
+		_, story := service.Explore(t, service.Test[pool]{New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &service.Faults{}, Jobs: jobs})
+		return story
+	}
+	deadlock := tell(rejects(inTx("a", set(1, 2), set(2, 2))), rejects(inTx("b", set(2, 3), set(1, 3))))
+	if !strings.Contains(deadlock, "40P01: deadlock detected") || strings.Contains(deadlock, "serialize") {
+		t.Error(deadlock)
+	}
+	conditions := " WHERE k = 1" + strings.Repeat(" AND v IN (1, 2, 3, 4, 5, 6, 7)", 15)
+	long := tell(rejects(alone("a", set(2, 2), "SELECT k, v"+strings.Repeat(", cells.v", 20)+", 1 / (k - 1) FROM cells"+conditions)))
+	if strings.Count(long, "UPDATE cells") != 1 || !strings.Contains(long, "db.SELECT k, v, …, 1 / (k - 1) FROM cells"+conditions) {
+		t.Error(long)
 	}
 }

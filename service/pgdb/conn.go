@@ -2,15 +2,14 @@ package pgdb
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
-	"time"
+	"sync/atomic"
 
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/pgdb/internal/oracle"
@@ -18,32 +17,42 @@ import (
 )
 
 // conn is the server's end of a connection. It lives in the client's process, and answers there what does not depend on the
-// data: the greeting, most pings, BEGIN, and the preparation of statements. As calls, these would multiply the states.
+// data: the greeting, most pings, and the preparation of statements. As calls, these would multiply the states.
 type conn struct {
 	engine *engine
 	link   link
 
+	key     uint32       // with which its client can cancel a statement
+	readers atomic.Int32 // of the client's end
+
 	hasStarted   bool
-	settings     string
+	settings     oracle.Settings
 	isConfigured bool // the session can have other settings, too
 	prepared     map[string]*statement
+	copying      *batch // the COPY whose rows come next, or nil
 	status       oracle.Status
-	begin        string    // see request
-	began        time.Time // of the transaction
-	savepoints   []string  // see renameSavepoint
-	holds        bool      // see answer
+	holds        bool // see answer
+	transaction
+}
+
+// transaction is what a connection knows of its open transaction.
+type transaction struct {
+	begin      string      // see request
+	began      oracle.Time // 0 if it has no time yet
+	savepoints []string    // see renameSavepoint
+	hasWritten bool
 }
 
 type statement = oracle.Statement
 
 func newConn(e *engine, l link) *conn {
-	return &conn{engine: e, link: l, prepared: map[string]*statement{}, status: oracle.Idle}
+	return &conn{engine: e, link: l, key: e.keys.Add(1), prepared: map[string]*statement{}, status: oracle.Idle}
 }
 
 // serve answers the first request, if it is complete.
 func (c *conn) serve(ctx context.Context, in, out *bytes.Buffer) error {
 	if !c.hasStarted {
-		return c.greet(in, out)
+		return c.greet(ctx, in, out)
 	}
 	messages := nextRequest(in)
 	if messages == nil {
@@ -54,98 +63,99 @@ func (c *conn) serve(ctx context.Context, in, out *bytes.Buffer) error {
 		err = refusal("the statement has to wait for a lock, which it can only in a search")
 	}
 	if r, ok := errors.AsType[refusal](err); ok { // outside of a search; pgx can hide other errors
-		write(out, &pgproto3.ErrorResponse{Severity: "FATAL", Code: "0A000", Message: "pgdb: " + r.Error()})
+		write(out, errorOf("FATAL", "0A000", "pgdb: "+r.Error()))
 	}
 	return err
 }
 
 func (c *conn) answer(ctx context.Context, messages []pgproto3.FrontendMessage, out *bytes.Buffer) error {
-	b, err := c.readBatch(messages)
+	b, err := c.nextBatch(messages)
 	if r, ok := errors.AsType[refusal](err); ok {
 		_, err = c.link.send(ctx, request{refusal: r})
 	}
 	if err != nil {
 		return err
 	}
+	if c.copying != nil {
+		write(out, &pgproto3.CopyInResponse{})
+		return nil
+	}
 	results, err := c.execute(ctx, b.statements)
 	if err != nil {
-		return err
+		return hangUp(out, b, results, err)
 	}
 	b.respond(out, results)
 	write(out, &pgproto3.ReadyForQuery{TxStatus: byte(c.status)})
 	return nil
 }
 
-func (c *conn) greet(in, out *bytes.Buffer) error {
-	message, err := pgproto3.NewBackend(in, nil).ReceiveStartupMessage()
+// nextBatch reads a batch, or the rows of one that has been waiting for them.
+func (c *conn) nextBatch(messages []pgproto3.FrontendMessage) (*batch, error) {
+	if b := c.copying; b != nil {
+		c.copying = nil
+		return b, b.addInput(messages)
+	}
+	b, err := c.readBatch(messages)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	startup, ok := message.(*pgproto3.StartupMessage)
-	if !ok { // a request to cancel a statement may come too late
-		return io.EOF
+	awaits, err := b.awaitsInput(c.engine)
+	if awaits {
+		c.copying = b
 	}
-	c.hasStarted = true
-	c.settings = c.engine.settingsOf(startup.Parameters)
-	write(out, &pgproto3.AuthenticationOk{},
-		&pgproto3.ParameterStatus{Name: "server_version", Value: c.engine.Version()},
-		&pgproto3.ParameterStatus{Name: "client_encoding", Value: "UTF8"},
-		&pgproto3.ParameterStatus{Name: "standard_conforming_strings", Value: "on"},
-		&pgproto3.BackendKeyData{ProcessID: 1, SecretKey: make([]byte, 4)},
-		&pgproto3.ReadyForQuery{TxStatus: byte(c.status)})
-	return nil
-}
-
-// settingsOf returns a statement that applies the parameters of a connection.
-func (e *engine) settingsOf(parameters map[string]string) string {
-	var calls []string
-	set := func(name, value string) {
-		quote := strings.NewReplacer("'", "''").Replace
-		calls = append(calls, fmt.Sprintf("set_config('%s', '%s', false)", quote(name), quote(value)))
-	}
-	if e.isSerializable {
-		set("default_transaction_isolation", "serializable")
-	}
-	for _, name := range slices.Sorted(maps.Keys(parameters)) {
-		if name != "user" && name != "database" && name != "application_name" {
-			set(name, parameters[name])
-		}
-	}
-	if calls == nil {
-		return ""
-	}
-	return "SELECT " + strings.Join(calls, ", ")
+	return b, err
 }
 
 // execute returns the results of statements, up to the first error.
 func (c *conn) execute(ctx context.Context, statements []statement) ([]oracle.Result, error) {
 	if len(statements) == 0 && c.holds { // this is how the holder of a lock checks its connection
-		return nil, c.link.ping(ctx)
+		_, err := c.link.visit(ctx, "ping", false)
+		return nil, err
 	}
 	for i := range statements {
 		statements[i].SQL = c.renameSavepoint(statements[i].SQL)
 	}
-	if results, ok := c.executeHere(statements); ok {
+	if results, ok := c.describe(statements); ok {
 		return results, nil
 	}
-	r := request{settings: c.settings, begin: c.begin, holds: c.holds, statements: statements, fixed: c.engine.fix(statements)}
-	if c.status == oracle.Idle {
-		c.began = time.Now()
-	} else if r.readsClock(c.engine) {
-		r.began = databaseTime(c.began)
+	if len(statements) == 1 && c.isPrivate(statements[0]) {
+		return c.executePrivate(ctx, statements[0].SQL)
 	}
-	a, err := c.link.send(ctx, r)
+	a, err := c.send(ctx, statements)
 	if err != nil {
-		return nil, err
+		return a.results, err
 	}
 	c.engine.noteError(statements, a.results)
-	c.status, c.holds, c.begin = a.status, a.holds, ""
-	if c.status == oracle.Idle {
-		c.savepoints = nil
-	}
-	configures := slices.ContainsFunc(statements, func(s statement) bool { return c.engine.Analyze(s.SQL).Configures() })
-	c.isConfigured = c.holds && (c.isConfigured || configures)
+	c.update(statements, a)
 	return a.results, nil
+}
+
+func (c *conn) send(ctx context.Context, statements []statement) (answer, error) {
+	e := c.engine
+	r := request{settings: c.settings, begin: c.begin, holds: c.holds, statements: statements, fixed: e.fix(statements)}
+	r.isFirstWrite = !c.hasWritten && c.status != oracle.Failed && !statements[0].OnlyDescribe && e.Analyze(statements[0].SQL).Writes()
+	e.addTime(&r, c.status, c.began)
+	e.running.Store(c.key, c)
+	defer e.running.Delete(c.key)
+	a, err := c.link.send(ctx, r)
+	if errors.Is(err, errReadOnly) {
+		return c.reject(ctx, r)
+	}
+	return a, err
+}
+
+// update remembers what an answer shows of the session.
+func (c *conn) update(statements []statement, a answer) {
+	sent := request{statements: statements}
+	c.status = a.status
+	c.holds = a.holds
+	c.isConfigured = c.holds && (c.isConfigured || sent.has(c.engine, (*oracle.Analysis).Configures))
+	c.begin = ""
+	c.began = cmp.Or(a.began, c.began)
+	c.hasWritten = c.hasWritten || sent.has(c.engine, (*oracle.Analysis).Writes)
+	if c.status == oracle.Idle {
+		c.transaction = transaction{}
+	}
 }
 
 // randomSavepoint matches the statements of GORM's nested transactions. Their names differ between replays.
@@ -163,38 +173,53 @@ func (c *conn) renameSavepoint(sql string) string {
 	return fmt.Sprint(match[1], "_", slices.Index(c.savepoints, match[2])+1)
 }
 
-// executeHere returns the results of statements if they need no call.
-func (c *conn) executeHere(statements []statement) ([]oracle.Result, bool) {
-	if !slices.ContainsFunc(statements, func(s statement) bool { return !s.OnlyDescribe }) {
-		return c.describe(statements)
+// isPrivate reports whether no other connection can notice a statement. PostgreSQL gets a BEGIN only with the statement after it.
+func (c *conn) isPrivate(s statement) bool {
+	if s.OnlyDescribe {
+		return false
 	}
-	if len(statements) > 1 {
-		return nil, false
+	switch c.engine.Analyze(s.SQL).Verb {
+	case oracle.Begin:
+		return c.status == oracle.Idle
+	case oracle.Commit, oracle.Rollback:
+		return c.begin != ""
+	case oracle.Deallocate:
+		return true
 	}
-	var tag string
-	switch a := c.engine.Analyze(statements[0].SQL); {
-	case a.Verb == oracle.Deallocate:
-		tag = "DEALLOCATE"
-	case a.Verb == oracle.Begin && c.status == oracle.Idle:
-		tag = "BEGIN"
-		c.status, c.begin, c.began = oracle.InTransaction, statements[0].SQL, time.Now()
-	case a.Verb == oracle.Commit && c.begin != "":
-		tag = "COMMIT"
-		c.status, c.begin = oracle.Idle, ""
-	case a.Verb == oracle.Rollback && c.begin != "":
-		tag = "ROLLBACK"
-		c.status, c.begin = oracle.Idle, ""
-	default:
-		return nil, false
+	return false
+}
+
+// executePrivate makes a call all the same, except for DEALLOCATE. It can fail, and meanwhile other goroutines find the
+// connection taken.
+func (c *conn) executePrivate(ctx context.Context, sql string) (results []oracle.Result, err error) {
+	a := c.engine.Analyze(sql)
+	tag := privateTags[a.Verb]
+	if strings.HasPrefix(strings.ToLower(a.Text), "start") {
+		tag = "START TRANSACTION"
+	}
+	switch a.Verb {
+	case oracle.Begin:
+		c.status = oracle.InTransaction
+		c.begin = sql
+		c.began, err = c.link.visit(ctx, a.Text, c.engine.timesBegin())
+	case oracle.Commit, oracle.Rollback:
+		c.status = oracle.Idle
+		c.transaction = transaction{}
+		_, err = c.link.visit(ctx, a.Text, false)
 	}
 	var wire bytes.Buffer
 	write(&wire, &pgproto3.NoData{}, &pgproto3.CommandComplete{CommandTag: []byte(tag)})
-	return []oracle.Result{{Wire: wire.String()}}, true
+	return []oracle.Result{{Wire: wire.String()}}, err
 }
 
-// describe prepares statements in the initial state, because the schema never changes. An error needs a call, since it
-// aborts the transaction.
+var privateTags = map[oracle.Verb]string{oracle.Begin: "BEGIN", oracle.Commit: "COMMIT", oracle.Rollback: "ROLLBACK", oracle.Deallocate: "DEALLOCATE"}
+
+// describe prepares statements, if none is executed. It does so in the initial state, because the schema never changes. An error
+// needs a call, since it aborts the transaction.
 func (c *conn) describe(statements []statement) ([]oracle.Result, bool) {
+	if slices.ContainsFunc(statements, func(s statement) bool { return !s.OnlyDescribe }) {
+		return nil, false
+	}
 	var results []oracle.Result
 	for _, s := range statements {
 		if c.isConfigured {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"time"
 
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/pgdb/internal/oracle"
@@ -15,24 +14,28 @@ type Data struct {
 	state    oracle.ID           // zero for the state after the script
 	sessions []string            // the name of each session of the state
 	running  map[string]progress // of the requests that have begun and not ended, by their session
+	latest   oracle.Time         // see clock.go
 }
 
 // request is what a client sends before it waits: a statement, or a batch.
 type request struct {
-	settings   string      // see oracle.Event
-	begin      string      // a BEGIN that the client has issued before, and the server has not got yet
-	began      oracle.Time // when the client's transaction began, if there is one and a statement can read the clock
-	holds      bool        // as in the last answer
-	statements []statement
-	fixed      oracle.Fixed // what they get in place of values that nobody reads
-	refusal    refusal      // if the connection has found one
+	settings     oracle.Settings
+	begin        string      // a BEGIN that the client has issued before, and the server has not got yet
+	began        oracle.Time // when the client's transaction began, if there is one and a statement can read the clock
+	needsTime    bool        // a transaction that has no time yet gets one
+	holds        bool        // as in the last answer
+	statements   []statement
+	isFirstWrite bool         // of its transaction, so a read-only server would reject it
+	fixed        oracle.Fixed // what they get in place of values that nobody reads
+	refusal      refusal      // if the connection has found one
 }
 
 // answer is the answer to a request. It ends with the first error.
 type answer struct {
 	results []oracle.Result
 	status  oracle.Status
-	holds   bool // the server keeps something for the connection
+	holds   bool        // the server keeps something for the connection
+	began   oracle.Time // of a transaction that has got its time in the request, and is still open
 }
 
 // refusal says why a request cannot be checked.
@@ -42,10 +45,11 @@ func (r refusal) Error() string { return string(r) }
 
 // progress is how far a request has come.
 type progress struct {
-	owner    []statement // those of the request
-	results  []oracle.Result
-	implicit bool         // the server has begun a transaction, which ends with the request
-	times    oracle.Times // without the clock; zero unless a statement can read them
+	owner        []statement // those of the request
+	results      []oracle.Result
+	implicit     bool         // the server has begun a transaction, which ends with the request
+	times        oracle.Times // without the clock; each is zero until a statement needs it
+	interruption oracle.Kind  // that has come while the statement waits, or 0
 }
 
 // advance takes one step of a request: it runs a statement until that ends or waits for a lock.
@@ -61,21 +65,18 @@ func (e *engine) advance(d *Data, name string, r request, now service.Clock) (an
 	if !x.isExpected(hasBegun) {
 		return answer{}, service.ErrWait
 	}
-	if !hasBegun && r.readsClock(e) {
-		x.times.Statement = readClock(now)
-		x.times.Transaction = x.times.Statement
-		if r.began != 0 {
-			x.times.Transaction = r.began
-		}
+	if !hasBegun {
+		x.times.Transaction = r.began
 	}
 	isComplete, err := x.step()
 	if err == nil && !isComplete && x.isCommitting() && !x.session().IsVisible() {
 		isComplete, err = x.step()
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return answer{}, err
-	case !isComplete:
+	}
+	x.keepTime()
+	if !isComplete {
 		if d.running == nil {
 			d.running = map[string]progress{}
 		}
@@ -83,35 +84,31 @@ func (e *engine) advance(d *Data, name string, r request, now service.Clock) (an
 		return answer{}, fmt.Errorf("%w: %s", service.ErrContinue, x.activity())
 	}
 	d.forget(name)
-	a := answer{x.results, x.session().Status, slices.Contains(d.sessions, name)}
-	if x.results[len(x.results)-1].IsConflict() {
-		return a, service.ErrConflict
+	a := answer{results: x.results, status: x.session().Status, holds: slices.Contains(d.sessions, name)}
+	if a.status != oracle.Idle && x.times.Transaction != r.began {
+		a.began = x.times.Transaction
+	}
+	if last := x.results[len(x.results)-1]; last.IsConflict() {
+		return a, conflict(showError(last))
 	}
 	return a, nil
 }
 
-func (r request) readsClock(e *engine) bool {
-	return !r.fixed.Clock && slices.ContainsFunc(r.statements, func(s statement) bool { return e.Analyze(s.SQL).ReadsClock() })
-}
+// conflict is service.ErrConflict in the words of the server.
+type conflict string
 
-// resolution is that of the database's clock. A finer one would multiply the states.
-const resolution = time.Millisecond
-
-// databaseTime returns the end of the current millisecond. So a row that the service has marked as due now is due for the database.
-func databaseTime(t time.Time) oracle.Time {
-	return oracle.TimeOf(t.Truncate(resolution).Add(resolution))
-}
-
-func readClock(now service.Clock) oracle.Time { return databaseTime(now(resolution)) }
+func (c conflict) Error() string { return string(c) }
+func (c conflict) Unwrap() error { return service.ErrConflict }
 
 // execution is a request during one step.
 type execution struct {
 	*engine
 	request
 	progress
-	data *Data
-	name string
-	now  service.Clock
+	data  *Data
+	name  string
+	now   service.Clock
+	drawn oracle.Time // in this step, or 0
 }
 
 // isExpected reports whether the client can have sent the request in this state. A search also tries calls on other data,
@@ -150,7 +147,9 @@ func (x *execution) step() (isComplete bool, err error) {
 	if x.session().Waits {
 		return false, nil
 	}
-	if !isCommitting || result.Code != "" {
+	if isCommitting && result.Code == "" {
+		x.results[len(x.results)-1].Wire += only(result.Wire, noticeResponse, parameterStatus)
+	} else {
 		x.results = append(slices.Clip(x.results), result)
 	}
 	x.implicit = x.implicit && x.session().Status != oracle.Idle && result.Tag != "BEGIN" && result.Tag != "START TRANSACTION"
@@ -168,9 +167,12 @@ func (x *execution) nextEvent() (oracle.Event, error) {
 		event.Statement = x.statements[len(x.results)]
 	}
 	a, s := x.Analyze(event.Statement.SQL), x.session()
+	startsTransaction := s.Status == oracle.Idle && (len(x.results) > 0 || x.begin == "")
 	switch {
 	case s.Waits && s.CanResume():
 		event.Kind = oracle.Resume
+	case s.Waits && x.interruption != 0:
+		event.Kind = x.interruption
 	case s.Waits && x.stateOf(x.data).IsDeadlocked(x.data.indexOf(x.name)):
 		event.Kind = oracle.Abort
 	case s.Waits:
@@ -181,13 +183,8 @@ func (x *execution) nextEvent() (oracle.Event, error) {
 		event.Begin = "BEGIN"
 		x.implicit = true
 	}
-	switch {
-	case a.ReadsClock() && x.fixed.Clock:
-		event.Times = oracle.FixedTimes
-	case a.ReadsClock() && x.times != (oracle.Times{}):
-		event.Times = x.times
-		event.Times.Clock = readClock(x.now)
-	}
+	x.interruption = 0
+	event.Times = x.timesFor(a, startsTransaction)
 	return event, nil
 }
 
@@ -196,6 +193,15 @@ func (x *execution) session() *oracle.Session {
 		return &x.stateOf(x.data).Sessions[i]
 	}
 	return &oracle.Session{Status: oracle.Idle}
+}
+
+// interrupt lets the statement of a session fail in its next step, if it waits for a lock. Otherwise it comes too early or too late.
+func (e *engine) interrupt(d *Data, name string, how oracle.Kind) {
+	if i := slices.Index(d.sessions, name); i >= 0 && e.stateOf(d).Sessions[i].Waits {
+		p := d.running[name]
+		p.interruption = how
+		d.running[name] = p
+	}
 }
 
 // disconnect rolls back. A statement that is still running can have gone on before: it is a call that takes effect late.

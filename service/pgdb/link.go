@@ -5,13 +5,21 @@ import (
 	"errors"
 
 	"github.com/caulk-go/caulk/service"
+	"github.com/caulk-go/caulk/service/pgdb/internal/oracle"
 )
 
 // link takes the requests of one connection to the data.
 type link interface {
 	send(ctx context.Context, r request) (answer, error)
-	ping(ctx context.Context) error // fails if the server has ended the session
-	release()                       // the connection is closed or broken
+
+	// visit is a request that no other connection can notice. It fails if the server has ended the session. If it is timed, it
+	// returns the time of a new transaction.
+	visit(ctx context.Context, title string, isTimed bool) (oracle.Time, error)
+
+	// cancel asks, on another connection, to interrupt the request that send has begun.
+	cancel(ctx context.Context) error
+
+	release() // the connection is closed or broken
 }
 
 // fakeLink makes each request a call of the fake.
@@ -20,12 +28,17 @@ type fakeLink struct {
 	session *service.Session // nil before the first request
 }
 
-func (l *fakeLink) send(ctx context.Context, r request) (answer, error) {
+func (l *fakeLink) open(ctx context.Context) *service.Session {
 	e := l.db.engine
 	if l.session == nil {
 		l.session = service.NewSession(ctx, l.db.Fake, func(d *Data, name string, _ service.Clock) error { return e.disconnect(d, name) })
 	}
-	name := l.session.Name()
+	return l.session
+}
+
+func (l *fakeLink) send(ctx context.Context, r request) (answer, error) {
+	e := l.db.engine
+	name := l.open(ctx).Name()
 	a, err := service.Command[Data, answer]{
 		Name:    e.title(r),
 		Args:    []any{r},
@@ -38,9 +51,36 @@ func (l *fakeLink) send(ctx context.Context, r request) (answer, error) {
 	return a, err
 }
 
-func (l *fakeLink) ping(ctx context.Context) error {
-	do := func(*Data, service.Clock) (struct{}, error) { return struct{}{}, nil }
-	_, err := service.Command[Data, struct{}]{Name: "ping", Session: l.session, ReadOnly: true, Do: do}.Send(ctx, l.db.Fake)
+// receipt is the answer to a private command.
+type receipt struct{ time oracle.Time }
+
+func (receipt) String() string { return "ok" }
+
+func (l *fakeLink) visit(ctx context.Context, title string, isTimed bool) (oracle.Time, error) {
+	do := func(d *Data, now service.Clock) (r receipt, _ error) {
+		if isTimed {
+			r.time = d.nextTime(now, true)
+			d.latest = r.time
+		}
+		return r, nil
+	}
+	r, err := service.Command[Data, receipt]{Name: title, Session: l.open(ctx), Private: true, ReadOnly: !isTimed, Do: do}.Send(ctx, l.db.Fake)
+	return r.time, err
+}
+
+// target is the name of a session as an argument, which paths do not show.
+type target string
+
+func (target) String() string { return "" }
+
+func (l *fakeLink) cancel(ctx context.Context) error {
+	e := l.db.engine
+	name := l.session.Name()
+	do := func(d *Data, _ service.Clock) (receipt, error) {
+		e.interrupt(d, name, oracle.Cancel)
+		return receipt{}, nil
+	}
+	_, err := service.Command[Data, receipt]{Name: "cancel request", Args: []any{target(name)}, Private: true, Do: do}.Send(ctx, l.db.Fake)
 	return err
 }
 
@@ -66,6 +106,8 @@ func (l readLink) send(_ context.Context, r request) (answer, error) {
 	}
 }
 
-func (l readLink) ping(context.Context) error { return nil }
+func (l readLink) visit(context.Context, string, bool) (oracle.Time, error) { return 0, nil }
+
+func (l readLink) cancel(context.Context) error { return nil }
 
 func (l readLink) release() {}

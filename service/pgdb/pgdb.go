@@ -1,4 +1,4 @@
-// Package pgdb provides a fake PostgreSQL database for services that use pgx, database/sql, or a library on top of
+// Package pgdb provides a fake PostgreSQL database for services that use pgx, lib/pq, database/sql, or a library on top of
 // them. The answers come from a real PostgreSQL server, which the package starts in a temporary folder, and removes
 // when the program ends. It must be installed, in version 15 or later; no existing database is touched.
 //
@@ -44,6 +44,11 @@ type engine struct {
 	guess          *oracle.Guess
 	mayGuess       atomic.Bool
 	clockReader    atomic.Pointer[oracle.Analysis] // the first statement of a search that has got the true time
+	readsBeginTime atomic.Bool                     // see clock.go
+
+	opened  sync.Once
+	keys    atomic.Uint32 // of connections
+	running sync.Map      // key → *conn, during a request
 }
 
 // New returns a database. The script creates the schema and inserts the initial rows; in it, now() is midnight UTC
@@ -54,18 +59,21 @@ func New(name, script string) *DB {
 		panic(fmt.Sprintf("pgdb: %s: %v", name, err))
 	}
 	e := &engine{Oracle: o, guess: o.NewGuess()}
-	db := &DB{service.NewFake(name, Data{}).Ignore(e).Show(e.show), e}
-	db.Caveat(e.caveat())
+	db := &DB{Fake: service.NewFake(name, Data{}).Ignore(e).Show(e.show).OnTime((*Data).forgetTime), engine: e}
+	db.Caveat(e.caveat()).Failures(e.failures()...)
 	return db
 }
 
 func (e *engine) caveat() string {
-	text := "this verdict rests on PostgreSQL " + e.Version() + " with one query plan and one order of rows, " +
-		"on statements being atomic until they wait for a lock, and on connecting and BEGIN never failing"
+	text := "this verdict rests on PostgreSQL " + e.Version() + " with one query plan, one order of rows, and text sorted as in the locale C; " +
+		"and on statements being atomic until they wait for a lock"
+	if !e.KnowsLetters() {
+		text += "; this system has no locale for UTF-8, so lower, upper and ILIKE know only ASCII"
+	}
 	if e.Merges() {
 		text += "; states with equal content are merged (NoMerging drops this)"
 	}
-	return text
+	return text + ". Not explored: " + unexplored
 }
 
 // Serializable makes serializable the default isolation level, and returns the database. Call it before any other method.
@@ -94,8 +102,10 @@ func (db *DB) Pool(t testing.TB) *pgxpool.Pool {
 	return pool
 }
 
-// Open is like Pool, for database/sql. Its driver is pgx.
+// Open is like Pool, for database/sql. Its driver is pgx v5. If the program links another driver for PostgreSQL, every verdict
+// says so, because errors and conversions differ: see Dialer.
 func (db *DB) Open(t testing.TB) *sql.DB {
+	db.engine.opened.Do(func() { db.Warn(otherDrivers(sql.Drivers())) })
 	pool := stdlib.OpenDB(*db.Config().ConnConfig)
 	t.Cleanup(func() { pool.Close() })
 	return pool
@@ -104,7 +114,7 @@ func (db *DB) Open(t testing.TB) *sql.DB {
 // Config returns a configuration whose connections lead to the database, for a service that creates its own pool or
 // connection. The caller can set the size of the pool, a tracer, hooks and RuntimeParams.
 func (db *DB) Config() *pgxpool.Config {
-	return newConfig(db.engine, func() link { return &fakeLink{db: db} })
+	return newConfig(db.Dialer())
 }
 
 // template must not depend on the variables PGHOST and so on, or on the number of processors.
@@ -123,12 +133,9 @@ var template = sync.OnceValue(func() *pgxpool.Config {
 	return c
 })
 
-func newConfig(e *engine, newLink func() link) *pgxpool.Config {
+func newConfig(d Dialer) *pgxpool.Config {
 	c := template().Copy()
-	c.ConnConfig.DialFunc = func(context.Context, string, string) (net.Conn, error) {
-		conn := newConn(e, newLink())
-		return socket{service.NewConn(conn.serve, conn.link.release)}, nil
-	}
+	c.ConnConfig.DialFunc = d.DialContext
 	return c
 }
 
@@ -151,7 +158,9 @@ func (r Row) Scan(to ...any) error {
 		return errors.New("pgdb: the query of a property must not read the clock")
 	}
 	committed := Data{state: r.engine.Committed(r.engine.stateOf(&r.data)).ID}
-	config := newConfig(r.engine, func() link { return readLink{r.engine, committed} }).ConnConfig
+	config := newConfig(func(context.Context, string, string) (net.Conn, error) {
+		return r.engine.connect(readLink{r.engine, committed}), nil
+	}).ConnConfig
 	config.RuntimeParams["default_transaction_read_only"] = "on"
 	pool := stdlib.OpenDB(*config)
 	defer pool.Close()

@@ -101,6 +101,27 @@ func endsWith(db *pgdb.DB, query, want string) []model.Property {
 	})}
 }
 
+// endsWithEach requires that a query has each of some results, and no other at the end. Unlike outcomes, it is not misled by a
+// search that has to start again.
+func endsWithEach(db *pgdb.DB, query string, results ...string) []model.Property {
+	result := func(v model.View) (text string) {
+		if err := db.QueryRow(v, query).Scan(&text); err != nil {
+			return err.Error()
+		}
+		return text
+	}
+	properties := []model.Property{model.AtEnd("result", func(v model.View) error {
+		if got := result(v); !slices.Contains(results, got) {
+			return errors.New("it is " + got)
+		}
+		return nil
+	})}
+	for _, want := range results {
+		properties = append(properties, model.Sometimes(want, func(v model.View) bool { return result(v) == want }))
+	}
+	return properties
+}
+
 // set appends a digit to a cell.
 func set(k, digit int) string {
 	return fmt.Sprintf("UPDATE cells SET v = v * 10 + %d WHERE k = %d", digit, k)

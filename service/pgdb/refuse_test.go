@@ -25,7 +25,12 @@ func TestRefused(t *testing.T) {
 	db := pgdb.New("db", traps).Open(t)
 	for _, c := range [][2]string{
 		{"LISTEN jobs", "LISTEN is not supported: let the service poll"},
-		{"COPY cells FROM STDIN", "COPY is not supported"},
+		{"COPY cells FROM 'cells.csv'", "COPY with a file or a program is not supported"},
+		{"SELECT 1; COPY cells FROM STDIN", "COPY FROM STDIN is supported only as a simple query of its own"},
+		{"SELECT lo_creat(-1)", "lo_creat is not supported"},
+		{"INSERT INTO leases VALUES ('a', 'tomorrow')", "the constant 'tomorrow' can read the real clock"},
+		{"SELECT 'today'::text::date", "the constant 'today' can read the real clock"},
+		{"DO $$ BEGIN INSERT INTO leases VALUES ('a', 'now'); END $$", "the constant 'now' can read the real clock"},
 		{"DECLARE c CURSOR FOR TABLE cells", "DECLARE is not supported"},
 		{"CREATE TABLE t (k int)", "a change of the schema"},
 		{"SELECT 1 INTO TEMP t", "a change of the schema"},
@@ -60,6 +65,9 @@ func TestRefused(t *testing.T) {
 func TestBadScript(t *testing.T) {
 	for _, c := range [][2]string{
 		{"SELECT 1;\n-- file: 2_b.sql\nSELECT 2; CREATE TABEL t ()", `pgdb: db: the statement "CREATE TABEL t ()" of 2_b.sql fails: ERROR: syntax error`},
+		{"CREATE TABLE t (d date DEFAULT 'today')", "the constant 'today' can read the real clock"},
+		{"BEGIN; CREATE TABLE t (d date); INSERT INTO t VALUES ('today')", "the constant 'today' can read the real clock"},
+		{"CREATE TABLE t (k int); COPY t FROM stdin;\n1\n", "its rows must follow it"},
 		{"CREATE SEQUENCE s CACHE 5", "the sequence s has a CACHE"},
 	} {
 		func() {

@@ -26,13 +26,13 @@ var sqlcName = regexp.MustCompile(`^\s*-- name: (\w+)`)
 // title returns the statements of a request. One that sqlc has generated is shown by its name.
 func (e *engine) title(r request) string {
 	var titles []string
-	if r.begin != "" {
-		titles = append(titles, e.Analyze(r.begin).Text)
-	}
 	for _, s := range r.statements {
-		title := shorten(e.Analyze(s.SQL).Text, maxStatement)
+		title := abridge(e.Analyze(s.SQL).Text)
 		if match := sqlcName.FindStringSubmatch(s.SQL); match != nil {
 			title = match[1]
+		}
+		if s.SQL == oracle.AbortSQL {
+			title = "abort of the transaction by this error"
 		}
 		if s.OnlyDescribe {
 			title = "prepare " + title
@@ -42,6 +42,23 @@ func (e *engine) title(r request) string {
 	return strings.Join(titles, "; ")
 }
 
+var (
+	longList   = regexp.MustCompile(`((?:[\w."$]+, ?){2})(?:[\w."$]+,( ?)){3,}`)
+	conditions = regexp.MustCompile(`(?i) (where|on conflict) `)
+)
+
+// abridge leaves out the middle of the lists of columns and arguments in a long statement. Its expressions and conditions stay.
+func abridge(text string) string {
+	if len(text) <= maxStatement {
+		return text
+	}
+	end := len(text)
+	if at := conditions.FindStringIndex(text); at != nil {
+		end = at[0]
+	}
+	return longList.ReplaceAllString(text[:end], "$1…,$2") + text[end:]
+}
+
 // String returns the arguments.
 func (r request) String() string {
 	var lists []string
@@ -49,6 +66,9 @@ func (r request) String() string {
 		var values []string
 		for i, a := range s.Arguments {
 			values = append(values, showValue(a, at(s.Types, i), formatAt(s.Formats, i)))
+		}
+		if s.Input != "" {
+			values = append(values, fmt.Sprint(len(s.Input), " bytes"))
 		}
 		if values != nil {
 			lists = append(lists, "["+strings.Join(values, ", ")+"]")
@@ -80,6 +100,10 @@ func (a answer) String() string {
 	return strings.Join(texts, "; ")
 }
 
+func showError(r oracle.Result) string {
+	return r.Code + ": " + decode[pgproto3.ErrorResponse](only(r.Wire, errorResponse)).Message
+}
+
 // showResult returns the error, the rows, or the tag.
 func showResult(r oracle.Result) string {
 	var columns []pgproto3.FieldDescription
@@ -87,7 +111,10 @@ func showResult(r oracle.Result) string {
 	for kind, frame := range frames(r.Wire) {
 		switch kind {
 		case errorResponse:
-			return fmt.Sprintf("error %s: %s", r.Code, decode[pgproto3.ErrorResponse](frame).Message)
+			if r.Code == oracle.AbortCode {
+				return "ok"
+			}
+			return "error " + showError(r)
 		case rowDescription:
 			columns = decode[pgproto3.RowDescription](frame).Fields
 		case dataRow:
@@ -101,7 +128,7 @@ func showResult(r oracle.Result) string {
 		return strings.Join(rows, " ")
 	case r.Tag == "SELECT 0":
 		return "no rows"
-	case slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "MERGE"}, strings.Split(r.Tag, " ")[0]):
+	case slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "MERGE", "COPY"}, strings.Split(r.Tag, " ")[0]):
 		count := r.Tag[strings.LastIndexByte(r.Tag, ' ')+1:]
 		if count == "1" {
 			return "1 row"
@@ -157,7 +184,7 @@ func showValue(value []byte, oid uint32, format int16) string {
 	return "'" + strings.ReplaceAll(shorten(text, maxValue), "'", "''") + "'"
 }
 
-// shorten cuts out the middle, because the end of a statement has its conditions and locks.
+// shorten cuts out the middle of a value, or of a statement that a message only has to identify.
 func shorten(s string, limit int) string {
 	runes := []rune(s)
 	if len(runes) <= limit {

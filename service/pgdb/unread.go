@@ -16,7 +16,12 @@ import (
 func (e *engine) AllowGuesses(isAllowed bool) { e.mayGuess.Store(isAllowed) }
 
 // WrongGuesses returns a number that grows when the search must start again.
-func (e *engine) WrongGuesses() int { return e.guess.Wrong() }
+func (e *engine) WrongGuesses() int {
+	if e.readsBeginTime.Load() {
+		return e.guess.Wrong() + 1
+	}
+	return e.guess.Wrong()
+}
 
 // Largest names the column with the most values, and a statement that needs the clock. It can be empty.
 func (e *engine) Largest() string {

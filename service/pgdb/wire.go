@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"iter"
+	"slices"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 )
@@ -13,10 +14,13 @@ const headerLength = 5
 
 // Kinds of the server's messages.
 const (
+	commandComplete      = 'C'
 	dataRow              = 'D'
 	errorResponse        = 'E'
 	noData               = 'n'
+	noticeResponse       = 'N'
 	parameterDescription = 't'
+	parameterStatus      = 'S'
 	rowDescription       = 'T'
 )
 
@@ -33,7 +37,17 @@ func frames(wire string) iter.Seq2[byte, string] {
 	}
 }
 
-// decode decodes a message that pgx or PostgreSQL has encoded.
+// only returns the messages of some kinds.
+func only(wire string, kinds ...byte) (selected string) {
+	for kind, frame := range frames(wire) {
+		if slices.Contains(kinds, kind) {
+			selected += frame
+		}
+	}
+	return selected
+}
+
+// decode decodes a message that a client or PostgreSQL has encoded.
 func decode[M any, P interface {
 	*M
 	pgproto3.Message
@@ -73,6 +87,12 @@ func nextRequest(in *bytes.Buffer) []pgproto3.FrontendMessage {
 			messages = append(messages, decode[pgproto3.Execute](frame))
 		case 'C':
 			messages = append(messages, decode[pgproto3.Close](frame))
+		case 'd':
+			messages = append(messages, decode[pgproto3.CopyData](frame))
+		case 'c':
+			last = &pgproto3.CopyDone{}
+		case 'f':
+			last = decode[pgproto3.CopyFail](frame)
 		case 'Q':
 			last = decode[pgproto3.Query](frame)
 		case 'S':

@@ -35,7 +35,7 @@ func openCache(bin string) (cache, error) {
 	if !isPrivate(folder) { // the settings in an archive can make the server run any program
 		return cache{}, fmt.Errorf("other users have access to %s", folder)
 	}
-	key := fmt.Appendln(nil, bin, initdbFlags)
+	key := fmt.Appendln(nil, bin, initdbFlags, ctypes)
 	for _, name := range []string{"initdb", "postgres"} {
 		info, err := os.Stat(filepath.Join(bin, name))
 		if err != nil {

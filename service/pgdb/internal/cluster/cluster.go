@@ -44,6 +44,10 @@ const startLimit = 2 * time.Minute
 // initdbFlags ask for segments of the log with 1 MB instead of 16, because the first is a part of the cache.
 const initdbFlags = "-U " + User + " -A trust -N -E UTF8 --locale=C --wal-segsize=1"
 
+// ctypes are the locales for classes of characters, in the order in which initdb tries them. In the last, which every system has,
+// only ASCII has letters. Text is always sorted as in C, because other orders differ between systems.
+const ctypes = "C.UTF-8 en_US.UTF-8 C"
+
 // supervisor is a shell script with the arguments: folder of programs, folder of the cluster, settings. It removes the cluster
 // when its input ends, which the kernel sees to even if this program is killed. The lines of the input are:
 //
@@ -57,7 +61,14 @@ trap '' PIPE
 bin=$1 folder=$2 order=
 shift 2
 cd "$folder" && read -r order
-if [ "$order" = initdb ] && "$bin/initdb" -D data ` + initdbFlags + ` >/dev/null; then
+create() {
+	for ctype in ` + ctypes + `; do
+		said=$("$bin/initdb" -D data ` + initdbFlags + ` --lc-ctype=$ctype 2>&1 >/dev/null) && return
+	done
+	echo "$said" >&2
+	return 1
+}
+if [ "$order" = initdb ] && create; then
 	echo
 	read -r order
 fi

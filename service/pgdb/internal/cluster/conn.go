@@ -19,7 +19,8 @@ const Patience = time.Minute
 
 // Conn is a connection to a backend. It is not safe for concurrent use.
 type Conn struct {
-	PID int
+	PID      int
+	Greeting []pgproto3.ParameterStatus // the settings that the server has reported at the start
 
 	socket   *socket
 	frontend *pgproto3.Frontend
@@ -32,18 +33,23 @@ type parse struct{ key, name string }
 
 // Connect opens a connection to a database, as the superuser.
 func (c *Cluster) Connect(database string) (*Conn, error) {
-	s, err := dial(filepath.Join(c.folder, ".s.PGSQL.5432"))
+	return c.ConnectWith(map[string]string{"user": User, "database": database})
+}
+
+// ConnectWith opens a connection with the parameters of a startup message. If the server rejects them, the error is a *pgconn.PgError.
+func (c *Cluster) ConnectWith(parameters map[string]string) (*Conn, error) {
+	s, err := dial(c.Socket())
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to PostgreSQL: %w", err)
 	}
 	conn := &Conn{socket: s, frontend: pgproto3.NewFrontend(s, s), names: map[string]string{}}
-	conn.Send(&pgproto3.StartupMessage{
-		ProtocolVersion: pgproto3.ProtocolVersion30,
-		Parameters:      map[string]string{"user": User, "database": database},
-	})
+	conn.Send(&pgproto3.StartupMessage{ProtocolVersion: pgproto3.ProtocolVersion30, Parameters: parameters})
 	err = conn.Receive(Patience, func(m pgproto3.BackendMessage) {
-		if key, ok := m.(*pgproto3.BackendKeyData); ok {
-			conn.PID = int(key.ProcessID)
+		switch m := m.(type) {
+		case *pgproto3.BackendKeyData:
+			conn.PID = int(m.ProcessID)
+		case *pgproto3.ParameterStatus:
+			conn.Greeting = append(conn.Greeting, *m)
 		}
 	})
 	if err != nil {
@@ -53,6 +59,9 @@ func (c *Cluster) Connect(database string) (*Conn, error) {
 	fmt.Fprintln(c.lifeline, conn.PID)
 	return conn, nil
 }
+
+// Socket returns the path of the server's socket.
+func (c *Cluster) Socket() string { return filepath.Join(c.folder, ".s.PGSQL.5432") }
 
 // Close closes the connection. The backend ends a little later.
 func (c *Conn) Close() { c.socket.close() }
@@ -128,7 +137,8 @@ const Null = "\x00"
 // Rows are the rows of a result, in text format.
 type Rows [][]string
 
-// Results ends the queued statements, and returns the rows of each. The error of a statement is a *pgconn.PgError.
+// Results ends the queued statements, and returns the rows of each. The error of a statement is a *pgconn.PgError,
+// beside the rows of those before it.
 func (c *Conn) Results() ([]Rows, error) {
 	c.Send(&pgproto3.Sync{})
 	return c.collect()
@@ -142,6 +152,15 @@ func (c *Conn) Exec(sql string) (Rows, error) {
 		return nil, err
 	}
 	return results[len(results)-1], nil
+}
+
+// Copy runs COPY FROM STDIN with its input.
+func (c *Conn) Copy(sql, input string) error {
+	c.Send(&pgproto3.Query{String: sql})
+	c.Send(&pgproto3.CopyData{Data: []byte(input)})
+	c.Send(&pgproto3.CopyDone{}) // after an error, the server ignores both, and also CopyFail
+	_, err := c.collect()
+	return err
 }
 
 func (c *Conn) collect() (results []Rows, failure error) {
@@ -163,7 +182,7 @@ func (c *Conn) collect() (results []Rows, failure error) {
 		case *pgproto3.ErrorResponse:
 			failure = pgconn.ErrorResponseToPgError(m)
 		case *pgproto3.CopyInResponse:
-			c.Send(&pgproto3.CopyFail{Message: "use INSERT"})
+			c.Send(&pgproto3.CopyFail{Message: "its rows must follow it, as pg_dump writes them"})
 			c.frontend.Flush() // if this fails, so does the next read
 		}
 	})

@@ -3,7 +3,6 @@ package oracle
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/caulk-go/caulk/service/pgdb/internal/cluster"
@@ -24,28 +23,16 @@ const (
 	Deallocate             // concerns only the client's prepared statements
 )
 
-// traits are what a statement can do, by itself or through the schema. They can include too much.
-type traits uint8
-
-const (
-	readsClock   traits = 1 << iota
-	usesClock           // it does more with the time than store it in columns that can be unread
-	readsXIDs           // it reads transaction IDs
-	peeks               // its effect can depend on locks that it does not wait for
-	advises             // it takes or releases advisory locks that outlast the transaction
-	configures          // it changes a setting
-	sticks              // the change outlasts the transaction
-	definesValue        // the setting is not one of PostgreSQL's own, so no reset removes it
-)
-
 // Analysis is what the text of a statement tells.
 type Analysis struct {
-	Verb Verb
-	Text string // in one line
+	Verb     Verb
+	Text     string // in one line
+	CopiesIn bool   // it is COPY FROM STDIN
 
 	sql     string // for the server
 	traits  traits
 	refusal error
+	doubts  []doubt
 
 	// These are indexes of the analyzer's columns.
 	reads   []int
@@ -55,6 +42,15 @@ type Analysis struct {
 
 // ReadsClock reports whether the statement can read the clock.
 func (a *Analysis) ReadsClock() bool { return a.has(readsClock) }
+
+// ReadsLaterClock reports whether it can read another time than that of its transaction.
+func (a *Analysis) ReadsLaterClock() bool { return a.has(readsLaterClock) }
+
+// Writes reports whether the statement can change rows.
+func (a *Analysis) Writes() bool { return a.has(writes) }
+
+// ReturnsRows reports whether the statement looks like one with rows in its result.
+func (a *Analysis) ReturnsRows() bool { return a.has(returnsRows) }
 
 // Configures reports whether the statement can change a setting.
 func (a *Analysis) Configures() bool { return a.has(configures) }
@@ -91,8 +87,9 @@ UNION ALL SELECT relname, 1, pg_get_constraintdef(c.oid) FROM pg_constraint c JO
 UNION ALL SELECT t.relname, 1, quote_ident(child.relname) FROM pg_constraint JOIN tables t ON t.oid = confrelid JOIN tables child ON child.oid = conrelid
 	WHERE confupdtype NOT IN ('a', 'r') OR confdeltype NOT IN ('a', 'r')
 UNION ALL SELECT word, 0, tgfoid::regproc::text FROM pg_trigger, unnest('{commit,constraints}'::text[]) word WHERE tgdeferrable AND NOT tgisinternal
+UNION ALL SELECT relname, 1, pg_get_constraintdef(c.oid) FROM pg_attribute JOIN tables t ON t.oid = attrelid JOIN pg_constraint c ON contypid = atttypid
 UNION ALL SELECT relname, 2, typdefault FROM pg_attribute JOIN tables t ON t.oid = attrelid JOIN pg_type y ON y.oid = atttypid WHERE typdefault IS NOT NULL) code
-UNION ALL SELECT relname, 1, CASE WHEN stamped IS NOT NULL THEN 'now()'
+UNION ALL SELECT relname, 1, CASE WHEN stamped IS NOT NULL THEN stamp || '()'
 	ELSE tgfoid::regproc::text || '() ' || coalesce(substring(pg_get_triggerdef(g.oid) FROM ' WHEN .*'), '') END, coalesce(stamped, '')
 	FROM pg_trigger g JOIN tables t ON t.oid = tgrelid LEFT JOIN (` + stampTriggers + `) s ON s.oid = g.oid WHERE NOT tgisinternal
 UNION ALL SELECT relname, CASE attgenerated WHEN '' THEN 2 ELSE 1 END, coalesce(pg_get_expr(adbin, adrelid), ''), attname FROM pg_attribute JOIN tables t ON t.oid = attrelid
@@ -103,6 +100,8 @@ type analyzer struct {
 	definitions []definition
 	columns     []column // those that can be unread, table by table
 	opaque      []string // functions that can read any of them
+	natives     []string // the functions of the server and its extensions
+	enums       []string
 	known       sync.Map // SQL → *Analysis
 }
 
@@ -128,6 +127,11 @@ func (z *analyzer) Analyze(sql string) *Analysis {
 	a := &Analysis{Text: sqltext.Compact(sql), sql: sqltext.CallTimeKeywords(sql)}
 	tokens := sqltext.Scan(a.sql)
 	a.Verb, a.refusal = verbOf(tokens)
+	a.CopiesIn = copyDirection(tokens) == "stdin"
+	a.doubts = doubtsOf(a.sql, tokens)
+	if isAny(tokens.At(0), "select", "with", "values", "table", "(") || hasName(tokens, "returning") {
+		a.traits |= returnsRows
+	}
 	w := walk{z, a, map[visit]bool{}}
 	w.visit(tokens, reading, "")
 	if a.Verb == Commit {
@@ -149,16 +153,24 @@ type visit struct {
 	use        use
 }
 
-// visit looks at code. owner is the name of the object that it belongs to, if any.
+// visitCode is visit for code within a statement or a definition, about whose constants the server cannot be asked.
+func (w walk) visitCode(tokens sqltext.Tokens, u use, owner string) {
+	w.refuse(checkConstantsOfCode(tokens, w.enums), owner)
+	w.visit(tokens, u, owner)
+}
+
+// visit looks at a text. owner is the name of the object that it belongs to, if any.
 func (w walk) visit(tokens sqltext.Tokens, u use, owner string) {
 	u = max(u, useOf(tokens))
-	w.refuse(checkLiterals(tokens), owner)
+	if u >= writing {
+		w.traits |= writes
+	}
 	isDynamic := slices.ContainsFunc(tokens, func(t sqltext.Token) bool { return t.Is("execute") })
 	stamps := w.findReads(tokens)
 	for i, t := range tokens {
 		switch {
 		case isIdentifier(t):
-			found, err := traitsAt(tokens, i)
+			found, err := w.traitsAt(tokens, i)
 			if column, isStored := stamps[i]; isStored {
 				w.stamps = union(w.stamps, []int{column})
 			} else if found&readsClock != 0 {
@@ -168,7 +180,7 @@ func (w walk) visit(tokens sqltext.Tokens, u use, owner string) {
 			w.refuse(err, owner)
 			w.follow(t.Text, u)
 		case tokens.IsCode(i), t.Kind != sqltext.Other && isDynamic:
-			w.visit(sqltext.Scan(t.Text), u, owner)
+			w.visitCode(sqltext.Scan(t.Text), u, owner)
 		}
 	}
 }
@@ -190,10 +202,13 @@ func (w walk) enter(d definition, u use) {
 		w.serials = union(w.serials, []int{column})
 	case column >= 0 && !isSerial && isStamp(d.tokens):
 		w.traits |= readsClock
+		if hasName(d.tokens, "clock_timestamp") || hasName(d.tokens, "statement_timestamp") {
+			w.traits |= readsLaterClock
+		}
 		w.stamps = union(w.stamps, []int{column})
 	case d.target != "" && isNextval(d.tokens): // the sequence of a column that can be unread is in no other default
 	default:
-		w.visit(d.tokens, u, d.name)
+		w.visitCode(d.tokens, u, d.name)
 	}
 }
 
@@ -216,98 +231,11 @@ func useOf(tokens sqltext.Tokens) use {
 	u := reading
 	for i, t := range tokens {
 		switch {
-		case t.Is("insert"), t.Is("merge"), t.Is("default"):
+		case t.Is("insert"), t.Is("merge"), t.Is("copy") && i == 0, t.Is("default"):
 			return inserting
 		case t.Is("delete"), t.Is("truncate"), t.Is("update") && !tokens.At(i-1).Is("for") && !tokens.At(i-1).Is("key"):
 			u = writing
 		}
 	}
 	return u
-}
-
-// traitsAt returns what the name at an index does.
-func traitsAt(tokens sqltext.Tokens, i int) (traits, error) {
-	t, before, after := tokens[i], tokens.At(i-1), tokens.At(i+1)
-	startsStatement := i == 0 || slices.ContainsFunc([]string{";", "begin", "then", "else", "loop"}, before.Is)
-	switch {
-	case tokens.IsTimeKeyword(i):
-		return 0, fmt.Errorf("%s in a string reads the real clock: use now()", strings.ToUpper(t.Text))
-	case t.Is("nowait"), t.Is("locked") && before.Is("skip"):
-		return peeks, nil
-	case (t.Is("set") || t.Is("reset")) && startsStatement:
-		return traitsOfSet(tokens[i:])
-	case t.Is("set_config") && after.Is("("):
-		return traitsOfSetConfig(tokens[i+1:])
-	case (t.Is("random") || t.Is("uuidv7")) && after.Is("(") && !tokens.At(i+2).Is(")"):
-		return 0, notRepeatable(t.Text + " with arguments")
-	case after.Is("("):
-		return traitsOfFunction(t.Text)
-	}
-	return 0, checkName(t.Text)
-}
-
-func traitsOfFunction(name string) (traits, error) {
-	switch name {
-	case "now", "transaction_timestamp", "statement_timestamp", "clock_timestamp", "age", "uuidv7",
-		"current_timestamp", "current_date", "current_time", "localtimestamp", "localtime":
-		return readsClock, nil
-	case "pg_current_xact_id", "txid_current", "pg_current_snapshot", "txid_current_snapshot":
-		return readsXIDs, nil
-	case "pg_try_advisory_xact_lock", "pg_try_advisory_xact_lock_shared":
-		return peeks, nil
-	case "pg_try_advisory_lock", "pg_try_advisory_lock_shared":
-		return peeks | advises, nil
-	case "pg_advisory_lock", "pg_advisory_lock_shared", "pg_advisory_unlock", "pg_advisory_unlock_shared", "pg_advisory_unlock_all":
-		return advises, nil
-	}
-	return 0, checkFunction(name)
-}
-
-// traitsOfSet looks at SET [LOCAL | SESSION] name [TO | =] value, and at RESET name.
-func traitsOfSet(tokens sqltext.Tokens) (traits, error) {
-	found, name := configures|sticks, 1
-	switch scope := tokens.At(1); {
-	case scope.Is("transaction") && tokens.At(2).Is("snapshot"):
-		return 0, notSupported("SET TRANSACTION SNAPSHOT")
-	case scope.Is("transaction"), scope.Is("constraints"):
-		return 0, nil
-	case scope.Is("local"):
-		found, name = configures, 2
-	case scope.Is("session"):
-		name = 2
-	}
-	if tokens.At(name+1).Is(".") || strings.Contains(tokens.At(name).Text, ".") {
-		found |= definesValue
-	}
-	if tokens[0].Is("reset") {
-		return found, nil
-	}
-	return found, checkSetting(tokens.At(name).Text, tokens.At(name+2).Text)
-}
-
-// traitsOfSetConfig looks at (name, value, is_local).
-func traitsOfSetConfig(tokens sqltext.Tokens) (traits, error) {
-	name := tokens.At(1)
-	if name.Kind != sqltext.String {
-		return 0, fmt.Errorf("%w: write the name as a constant", notSupported("set_config with a computed name"))
-	}
-	found := configures | sticks
-	if strings.Contains(name.Text, ".") {
-		found |= definesValue
-	}
-	depth := 0
-	for i, t := range tokens {
-		if t.Is("(") {
-			depth++
-		} else if t.Is(")") {
-			depth--
-		}
-		if depth == 0 {
-			if tokens.At(i-1).Is("true") && tokens.At(i-2).Is(",") {
-				found &^= sticks
-			}
-			break
-		}
-	}
-	return found, checkSetting(name.Text, tokens.At(3).Text)
 }

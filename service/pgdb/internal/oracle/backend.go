@@ -16,30 +16,11 @@ import (
 // the same commit wakes up.
 type backend struct {
 	*cluster.Conn
-	isUsed  bool
-	status  Status
-	traits  traits   // of all statements of the session
-	waiting *outcome // of the statement so far, if the backend is paused
-}
-
-// outcome is what a backend has answered to an event.
-type outcome struct {
-	Result
-	waits  bool
-	status Status
-	level  string // of isolation, for a Query
-	writes []int  // the tables that it has tried to write
-
-	prologue int // statements before the client's own that are not complete yet
-	wire     []byte
-	refusal  error
-}
-
-func (o *outcome) digest() digest {
-	if o.waits {
-		return digest{}
-	}
-	return digestOf(o.Wire)
+	settings Settings
+	isUsed   bool
+	status   Status
+	traits   traits   // of all statements of the session
+	waiting  *outcome // of the statement so far, if the backend is paused
 }
 
 // apply lets a backend run until it answers or waits for a lock. If it is expected to wait, that is noticed sooner.
@@ -66,7 +47,7 @@ func (m *machine) apply(e *placed, expectWait bool) (*outcome, error) {
 		out = b.start(e, m.Analyze(e.Statement.SQL))
 	case Resume:
 		b.Continue()
-	case Abort:
+	default:
 		b.Cancel()
 		b.Continue()
 	}
@@ -99,24 +80,18 @@ func microseconds(t Time) string {
 	return itoa(int64(t - epoch))
 }
 
-// backend returns the backend of a session. If the session is new, it gets the settings.
+// backend returns the backend of a session. A new session gets one with its settings.
 func (m *machine) backend(e *placed) (*backend, error) {
-	slot, settings := e.slot, e.Settings
-	if m.backends[slot] == nil {
-		conn, err := m.server.Connect(m.name)
-		if err != nil {
-			return nil, err
-		}
-		m.backends[slot] = &backend{Conn: conn, status: Idle}
+	old := m.backends[e.slot]
+	if old != nil && (!e.isFirst || old.settings == e.Settings) {
+		return old, nil
 	}
-	b := m.backends[slot]
-	if !e.isFirst || settings == "" {
-		return b, nil
+	b, err := m.spares.take(m, e.Settings)
+	if err != nil {
+		return nil, err
 	}
-	b.traits |= configures | m.Analyze(settings).traits
-	if _, err := b.Exec(settings); err != nil {
-		return nil, fmt.Errorf("the RuntimeParams of the connection are wrong: %w", err)
-	}
+	m.spares.add(old)
+	m.backends[e.slot] = b
 	return b, nil
 }
 
@@ -148,10 +123,22 @@ func (b *backend) start(e *placed, a *Analysis) *outcome {
 		b.Send(&pgproto3.Bind{PreparedStatement: name, ParameterFormatCodes: s.Formats, Parameters: s.Arguments, ResultFormatCodes: s.ResultFormats})
 		b.Send(&pgproto3.Describe{ObjectType: 'P'})
 		b.Send(&pgproto3.Execute{})
+		if a.CopiesIn {
+			b.sendInput(s)
+		}
 		b.Send(&pgproto3.Close{ObjectType: 'P'}) // a portal keeps its snapshot
 	}
 	b.Send(&pgproto3.Sync{})
 	return out
+}
+
+func (b *backend) sendInput(s Statement) {
+	b.Send(&pgproto3.CopyData{Data: []byte(s.Input)})
+	if s.InputError != "" {
+		b.Send(&pgproto3.CopyFail{Message: s.InputError})
+	} else {
+		b.Send(&pgproto3.CopyDone{})
+	}
 }
 
 // asleepQuery asks in this order because a backend that has been granted its lock still looks asleep until it has run.
@@ -170,7 +157,7 @@ func (m *machine) await(b *backend, out *outcome, kind Kind, expectWait bool) er
 			b.status = out.status
 			return err
 		}
-		if kind != Abort {
+		if kind == Run || kind == Resume {
 			m.admin.Queue(asleepQuery, strconv.Itoa(b.PID))
 			results, err := m.admin.Results()
 			if err != nil {
@@ -199,76 +186,6 @@ func (m *machine) pause(b *backend, out *outcome) error {
 	return errors.Join(errors.New("a backend has answered while it waited for a lock"), err)
 }
 
-// handle adds a message to an outcome, without the parts that differ between two runs.
-func (m *machine) handle(out *outcome, message pgproto3.BackendMessage, kind Kind) {
-	switch message := message.(type) {
-	case *pgproto3.ParseComplete, *pgproto3.BindComplete, *pgproto3.CloseComplete, *pgproto3.ParameterStatus:
-		return
-	case *pgproto3.ReadyForQuery:
-		out.status = Status(message.TxStatus)
-		return
-	case *pgproto3.NoticeResponse:
-		if message.Code == "CK000" {
-			m.report(out, message)
-			return
-		}
-	case *pgproto3.RowDescription:
-		for i := range message.Fields {
-			message.Fields[i].TableOID = 0
-		}
-	case *pgproto3.DataRow:
-		if out.prologue > 0 {
-			out.level = string(message.Values[0])
-			return
-		}
-	case *pgproto3.CommandComplete:
-		if out.prologue > 0 {
-			out.prologue--
-			return
-		}
-		out.Tag = string(message.CommandTag)
-	case *pgproto3.ErrorResponse:
-		if kind == Abort {
-			*message = pgproto3.ErrorResponse{Severity: "ERROR", SeverityUnlocalized: "ERROR", Code: "40P01", Message: "deadlock detected"}
-		}
-		if out.prologue > 0 {
-			out.refuse(errors.New("the BEGIN before it fails: " + message.Message))
-		}
-		out.Code = message.Code
-		message.Where = "" // has the addresses of rows
-		// These depend on whether the statement was prepared before.
-		message.File, message.Line, message.Routine = "", 0, ""
-		if out.IsConflict() {
-			message.Detail = "" // has transaction IDs
-		}
-		out.refuse(checkFailure(message.Code, message.Message))
-	}
-	wire, err := message.Encode(out.wire)
-	out.wire = wire
-	out.refuse(err)
-}
-
-// report handles a message of shadows.sql.
-func (m *machine) report(out *outcome, notice *pgproto3.NoticeResponse) {
-	switch notice.Message {
-	case "write":
-		out.writes = union(out.writes, m.byOID[notice.Detail])
-		for _, i := range m.byOID[notice.Detail] {
-			m.stored[i] = nil
-		}
-	case "ddl":
-		out.refuse(errSchemaChange)
-	case "clock":
-		out.refuse(errors.New("it reads the clock in a way that its text does not show: mention now() in the statement"))
-	}
-}
-
-func (o *outcome) refuse(err error) {
-	if o.refusal == nil {
-		o.refusal = err
-	}
-}
-
 // endSession makes a backend look like a new connection, which is much cheaper than connecting.
 func (m *machine) endSession(slot int) {
 	b := m.backends[slot]
@@ -294,5 +211,5 @@ func (m *machine) endSession(slot int) {
 		b.Close()
 		m.backends[slot] = nil
 	}
-	*b = backend{Conn: b.Conn, status: Idle}
+	*b = backend{Conn: b.Conn, settings: b.settings, status: Idle}
 }

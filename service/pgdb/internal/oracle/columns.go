@@ -29,8 +29,8 @@ type plainTable struct {
 const (
 	// stampTriggers lists the triggers that do nothing but set a column to the time.
 	stampTriggers = `
-SELECT g.oid, lower(m[1]) AS stamped FROM pg_trigger g JOIN pg_proc p ON p.oid = tgfoid JOIN pg_language l ON l.oid = prolang, regexp_match(prosrc,
-	'^\s*begin\s+new\.([a-z0-9_]+)\s*:?=\s*(?:now|"current_timestamp"|clock_timestamp)\(\)\s*;\s*return\s+new\s*;\s*end\s*;?\s*$', 'i') m
+SELECT g.oid, lower(m[1]) AS stamped, m[2] AS stamp FROM pg_trigger g JOIN pg_proc p ON p.oid = tgfoid JOIN pg_language l ON l.oid = prolang, regexp_match(prosrc,
+	'^\s*begin\s+new\.([a-z0-9_]+)\s*:?=\s*(now|"current_timestamp"|clock_timestamp)\(\)\s*;\s*return\s+new\s*;\s*end\s*;?\s*$', 'i') m
 WHERE m IS NOT NULL AND lanname = 'plpgsql' AND tgqual IS NULL AND proconfig IS NULL`
 
 	// columnsQuery lists table, its columns, whether it has a primary key, column, OID and name of the sequence, and OID of the table.
@@ -103,7 +103,7 @@ func (s *schema) readColumns(conn *cluster.Conn) error {
 	implicit := walk{&s.analyzer, &Analysis{}, map[visit]bool{}}
 	implicit.visit(sqltext.Scan(results[2][0][0]), reading, "")
 	const nearTheEnd = 1e9
-	isLate := slices.ContainsFunc(s.columns, func(c column) bool { return c.isSerial() && atoi(s.sequences[c.sequence].uncalled) > nearTheEnd })
+	isLate := slices.ContainsFunc(s.columns, func(c column) bool { return c.isSerial() && s.sequences[c.sequence].start > nearTheEnd })
 	if len(implicit.reads) > 0 || implicit.ReadsClock() || isLate {
 		s.columns = nil
 	}

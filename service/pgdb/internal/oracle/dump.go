@@ -1,16 +1,19 @@
 package oracle
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/service/pgdb/internal/cluster"
+	"github.com/jackc/pgx/v5/pgconn"
 )
 
 // dump is all that remains when every transaction has ended. It is never modified.
 type dump struct {
 	tables    []*content
-	sequences []string // the last value of each, or cluster.Null
+	sequences []string // the state of each; see sequences.go
 	nextXID   int64    // as the service sees it; 0 unless it can see it
 
 	rowsKey, key digest
@@ -99,17 +102,36 @@ func (m *machine) restore(d *dump) error {
 			return err
 		}
 	}
-	for _, i := range changed {
-		if len(d.tables[i].rows) > 0 {
-			m.admin.Queue(m.tables[i].insert, d.tables[i].literal)
+	filled := slices.DeleteFunc(changed, func(i int) bool { return len(d.tables[i].rows) == 0 })
+	for _, i := range filled {
+		if t := m.tables[i]; m.unchecked[i] {
+			m.admin.Queue("SELECT caulk.insert_unchecked($1, $2, $3)", t.oid, t.insert, d.tables[i].literal)
+		} else {
+			m.admin.Queue(t.insert, d.tables[i].literal)
 		}
 	}
 	m.queueCounters(d)
-	if _, err := m.admin.Results(); err != nil {
+	results, err := m.admin.Results()
+	if _, hasFailed := errors.AsType[*pgconn.PgError](err); hasFailed && len(results) < len(filled) {
+		return m.restoreUnchecked(d, filled[len(results)], err)
+	}
+	if err != nil {
 		return err
 	}
 	copy(m.stored, d.tables)
 	return nil
+}
+
+// restoreUnchecked starts again after the rows of a table were rejected. A constraint need not hold for them now: it can be NOT
+// VALID, or depend on the time, on settings or on other tables. Turning it off is slow, so only such tables pay for that.
+func (m *machine) restoreUnchecked(d *dump, table int, cause error) error {
+	if m.unchecked[table] {
+		return fmt.Errorf("the rows of %s cannot be stored a second time, so an index or a generated column must depend on more than its row: %w",
+			m.tables[table].name, cause)
+	}
+	m.unchecked[table] = true
+	m.lastValues = nil
+	return m.restore(d)
 }
 
 // queueCounters restores the sequences and the transaction IDs.
@@ -123,24 +145,4 @@ func (m *machine) queueCounters(d *dump) {
 	if d.nextXID != 0 {
 		m.admin.Queue("SELECT setval('caulk.xid_shift', real_txid_current() + 1 - $1)", itoa(d.nextXID))
 	}
-}
-
-func (m *machine) queueSetval(s sequence, value string) {
-	if value == cluster.Null {
-		m.admin.Queue("SELECT setval($1::oid, $2, false)", s.oid, s.uncalled)
-	} else {
-		m.admin.Queue("SELECT setval($1::oid, $2)", s.oid, value)
-	}
-}
-
-// setBack gives some sequences the values that they had after the script.
-func (m *machine) setBack(sequences []int) error {
-	if len(sequences) == 0 {
-		return nil
-	}
-	for _, i := range sequences {
-		m.queueSetval(m.sequences[i], m.initial.sequences[i])
-	}
-	_, err := m.admin.Results()
-	return err
 }

@@ -52,7 +52,8 @@ WHERE lp_flags = 1 AND pg_xact_status(x::text::xid8) = 'in progress'`
 // inspect looks at the server after an event of a slot. before is the committed data before the event.
 func (m *machine) inspect(slot int, out *outcome, before *dump) (*picture, error) {
 	m.admin.Queue(locksQuery)
-	m.queueSequences()
+	isExact := slices.ContainsFunc(m.backends[:], func(b *backend) bool { return b != nil && b.traits&setsSequence != 0 })
+	m.queueSequences(isExact)
 	if !out.waits && out.status != Idle && out.level != "read committed" {
 		m.admin.Queue(snapshotQuery, strconv.Itoa(m.backends[slot].PID))
 	}
@@ -62,20 +63,15 @@ func (m *machine) inspect(slot int, out *outcome, before *dump) (*picture, error
 	}
 	p := &picture{}
 	owners, tables := m.readLocks(p, results[0])
-	m.lastValues = slices.Concat(results[1]...)
+	sequences := sequencesAfter(before, results[1])
+	if !isExact {
+		m.lastValues = sequences
+	}
 	p.sessions[slot].hasSnapshot = out.waits || len(results) > 2 && results[2][0][0] == "t"
 	if err := m.readMarks(p, owners, tables); err != nil {
 		return nil, err
 	}
-	return p, m.readCommitted(p, before, out.Tag == "COMMIT")
-}
-
-func (m *machine) queueSequences() {
-	oids := make([]string, len(m.sequences))
-	for i, s := range m.sequences {
-		oids[i] = s.oid
-	}
-	m.admin.Queue("SELECT pg_sequence_last_value(unnest($1::oid[]))", "{"+strings.Join(oids, ",")+"}")
+	return p, m.readCommitted(p, before, sequences, out.Tag == "COMMIT")
 }
 
 // readLocks returns the slot of each transaction ID, and the tables whose rows can have marks.
@@ -156,7 +152,7 @@ func (m *machine) readMarks(p *picture, owners map[string]int, tables []int) err
 	return nil
 }
 
-func (m *machine) readCommitted(p *picture, before *dump, hasCommitted bool) error {
+func (m *machine) readCommitted(p *picture, before *dump, sequences []string, hasCommitted bool) error {
 	tables, nextXID := before.tables, before.nextXID
 	if nextXID != 0 { // age counts from the next ID, without taking it
 		m.admin.Queue("SELECT caulk.shifted((age('3'::xid) + 3)::text)")
@@ -177,8 +173,8 @@ func (m *machine) readCommitted(p *picture, before *dump, hasCommitted bool) err
 		}
 	}
 	p.committed = before
-	if nextXID != before.nextXID || !slices.Equal(tables, before.tables) || !slices.Equal(m.lastValues, before.sequences) {
-		p.committed = newDump(tables, m.lastValues, nextXID)
+	if nextXID != before.nextXID || !slices.Equal(tables, before.tables) || !slices.Equal(sequences, before.sequences) {
+		p.committed = newDump(tables, sequences, nextXID)
 	}
 	return nil
 }

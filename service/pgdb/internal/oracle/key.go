@@ -30,6 +30,7 @@ type memory struct {
 
 	sticky     bool // it has changed a setting for good
 	stateful   bool // this transaction adds to kept
+	configured bool // this transaction has changed a setting, so its end can report one
 	savepoints bool // this transaction has had some
 	serial     int  // the number of this transaction in the overlap, or 0
 }
@@ -38,7 +39,7 @@ type memory struct {
 func (c *change) remember() memory {
 	m, a, out := c.session.memory, c.analysis, &c.outcome
 	if c.event.isFirst {
-		m.kept = digestOf(c.event.Settings)
+		m.kept = digestOf(string(c.event.Settings))
 		m.trace = m.kept
 	}
 	if c.event.Kind == Run {
@@ -46,6 +47,7 @@ func (c *change) remember() memory {
 		m.running = c.event.digest()
 		m.sticky = m.sticky || a.has(sticks)
 		m.stateful = m.stateful || a.has(sticks|advises)
+		m.configured = m.configured || a.has(configures)
 		m.savepoints = m.savepoints || a.Verb == Savepoint
 	}
 	own := c.picture.sessions[c.session.slot]
@@ -79,7 +81,7 @@ func (c *change) remember() memory {
 
 // onlyReads reports whether a complete statement has left nothing but locks and a snapshot.
 func (c *change) onlyReads() bool {
-	return c.analysis.Verb == Query && c.outcome.Code == "" && len(c.outcome.writes) == 0 && !c.analysis.has(advises|configures) &&
+	return c.analysis.Verb == Query && c.outcome.Code == "" && len(c.outcome.writes) == 0 && !c.analysis.has(advises|configures|setsSequence) &&
 		c.outcome.Tag != "NOTIFY" && slices.Equal(c.from.committed.sequences, c.picture.committed.sequences) && c.event.Kind == Run
 }
 
@@ -114,7 +116,7 @@ func (s *State) nameByContent() {
 
 func (e *Event) digest() digest {
 	s, t := e.Statement, e.Times
-	parts := []any{int(e.Kind), e.Settings, e.Begin, s.SQL, s.OnlyDescribe, fmt.Sprint(s.Types, s.Formats, s.ResultFormats, t, e.Sequences)}
+	parts := []any{int(e.Kind), string(e.Settings), e.Begin, s.SQL, s.Input, s.InputError, s.OnlyDescribe, fmt.Sprint(s.Types, s.Formats, s.ResultFormats, t, e.Sequences)}
 	for _, a := range s.Arguments {
 		parts = append(parts, a == nil, string(a))
 	}

@@ -18,6 +18,10 @@ type machine struct {
 
 	admin    *cluster.Conn // restores and inspects
 	backends [MaxSessions]*backend
+	spares   spares
+
+	greetings map[Settings]*greeting
+	unchecked map[int]bool // the tables whose rows have failed a constraint when they were restored
 
 	// What the database holds now.
 	live       *history   // nil if it is not known
@@ -55,6 +59,9 @@ func (m *machine) create(script string) error {
 	if err := runScript(conn, script); err != nil {
 		return err
 	}
+	if _, err := conn.Exec("COMMIT; RESET SESSION AUTHORIZATION; RESET ALL; SET search_path = public; SELECT pg_advisory_unlock_all()"); err != nil {
+		return err
+	}
 	next, err := conn.Exec("SELECT txid_current() + 1")
 	if err != nil {
 		return err
@@ -68,6 +75,8 @@ func (m *machine) create(script string) error {
 
 func (m *machine) dumpInitial(nextXID int64) error {
 	m.contents = map[string]*content{}
+	m.greetings = map[Settings]*greeting{}
+	m.unchecked = map[int]bool{}
 	m.stored = make([]*content, len(m.tables))
 	if err := m.server.use(m); err != nil {
 		return err
@@ -76,7 +85,7 @@ func (m *machine) dumpInitial(nextXID int64) error {
 	if err != nil {
 		return err
 	}
-	m.queueSequences()
+	m.queueSequences(true)
 	results, err := m.admin.Results()
 	if err != nil {
 		return err
@@ -93,9 +102,12 @@ func (m *machine) connect() error {
 	if err != nil {
 		return err
 	}
-	// Restoring fires no triggers, and checks no foreign keys. The rest undoes defaults that a script can have set.
+	// Restoring fires no triggers, and checks no foreign keys. The function of an index can expect any schema on the path.
+	// The rest undoes defaults that a script can have set.
 	_, err = conn.Exec(`SET session_replication_role = replica; SET default_transaction_isolation = 'read committed';
-		SET default_transaction_read_only = off; SET extra_float_digits = 1; SET search_path = public`)
+		SET default_transaction_read_only = off; SET extra_float_digits = 1; SET search_path = public;
+		SELECT set_config('search_path', string_agg(quote_ident(nspname), ',' ORDER BY nspname <> 'public', oid), false)
+		FROM pg_namespace WHERE nspname !~ '^(pg_|caulk$|information_schema$)'`)
 	if err != nil {
 		conn.Close()
 		return err
@@ -113,6 +125,7 @@ func (m *machine) disconnect() {
 			m.backends[slot] = nil
 		}
 	}
+	m.spares.close()
 	if m.admin != nil {
 		m.admin.Close()
 		m.admin = nil

@@ -25,12 +25,13 @@ const (
 	Resume             // continues a statement whose lock has been granted
 	Abort              // makes a waiting statement the victim of a deadlock
 	Close              // ends the connection
+	Cancel             // interrupts a waiting statement, as its client has asked
 )
 
 // Event is something that a session does.
 type Event struct {
 	Kind      Kind
-	Settings  string    // a statement that configures the connection, or empty
+	Settings  Settings  // of the connection
 	Begin     string    // for Run: a statement that starts a transaction first, or empty. A Query must be in one
 	Statement Statement // the one that starts or waits
 	Times     Times     // zero unless the statement can read the clock
@@ -44,8 +45,16 @@ type Statement struct {
 	Arguments     [][]byte
 	Formats       []int16
 	ResultFormats []int16
-	OnlyDescribe  bool // it is prepared, and not executed
+	Input         string // of COPY FROM STDIN
+	InputError    string // with which the client has ended that input; empty if it is complete
+	OnlyDescribe  bool   // it is prepared, and not executed
 }
+
+// AbortSQL is a statement that fails with AbortCode.
+const (
+	AbortSQL  = "SELECT caulk.abort()"
+	AbortCode = "CK001"
+)
 
 // Time is the number of microseconds since 1970.
 type Time int64
@@ -133,6 +142,9 @@ func (o *Oracle) Merges() bool { return o.merges }
 // Version returns the version of the server.
 func (o *Oracle) Version() string { return o.version }
 
+// KnowsLetters reports whether the server takes characters beyond ASCII for letters.
+func (o *Oracle) KnowsLetters() bool { return o.knowsLetters }
+
 // Start returns the state after the script.
 func (o *Oracle) Start() *State { return o.start }
 
@@ -198,13 +210,23 @@ func (o *Oracle) step(from *State, index int, e *Event) (*Transition, error) {
 }
 
 func (o *Oracle) check(a *Analysis, e *Event) error {
-	if err := cmp.Or(o.Analyze(e.Settings).refusal, o.Analyze(e.Begin).refusal); err != nil || e.Statement.OnlyDescribe {
+	if e.Kind == Close {
+		return nil
+	}
+	g, err := o.greet(e.Settings)
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(g.refusal, o.Analyze(e.Begin).refusal); err != nil || e.Statement.OnlyDescribe {
 		return err
 	}
 	if o.merges && a.has(readsXIDs) {
 		return errors.New("it reads transaction IDs, which merged states do not keep: call NoMerging on the database")
 	}
-	return cmp.Or(a.refusal, checkArguments(e.Statement))
+	if err := cmp.Or(a.refusal, checkArguments(e.Statement)); err != nil {
+		return err
+	}
+	return o.checkConstants(a, e)
 }
 
 // compute asks the server. It does so twice for the first result of each statement, to see whether that is repeatable.

@@ -15,7 +15,7 @@ func (w walk) findReads(tokens sqltext.Tokens) (stamps map[int]int) {
 	isOpaque, readsSequences := false, false
 	for i, t := range tokens {
 		isOpaque = isOpaque || isUnclear(tokens, i) || isName(t, w.opaque...)
-		readsSequences = readsSequences || isName(t, "nextval", "currval", "lastval", "pg_sequences", "pg_sequence_last_value", "pg_get_sequence_data")
+		readsSequences = readsSequences || isName(t, "nextval", "currval", "lastval", "setval", "restart", "pg_sequences", "pg_sequence_last_value", "pg_get_sequence_data")
 	}
 	var u *tableUse
 	for index, c := range w.columns {

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/service/pgdb/internal/sqltext"
-	"github.com/jackc/pgx/v5/pgtype"
 )
 
 func notSupported(what string) error  { return errors.New(what + " is not supported") }
@@ -52,7 +51,9 @@ func verbOf(tokens sqltext.Tokens) (Verb, error) {
 	case "listen", "unlisten":
 		return Query, fmt.Errorf("%w: let the service poll", notSupported(strings.ToUpper(first)))
 	case "copy":
-		return Query, fmt.Errorf("%w: use INSERT", notSupported("COPY"))
+		if direction := copyDirection(tokens); direction != "stdin" && direction != "stdout" {
+			return Query, notSupported("COPY with a file or a program")
+		}
 	case "analyze", "analyse", "checkpoint", "close", "cluster", "declare", "discard", "execute", "explain", "fetch", "import",
 		"load", "move", "prepare", "reassign", "refresh", "reindex", "security", "vacuum":
 		return Query, notSupported(strings.ToUpper(first))
@@ -60,33 +61,19 @@ func verbOf(tokens sqltext.Tokens) (Verb, error) {
 	return Query, nil
 }
 
+// copyDirection returns the word after FROM or TO of a COPY, or "".
+func copyDirection(tokens sqltext.Tokens) string {
+	depth := 0
+	for i, t := range tokens {
+		depth += nesting(t)
+		if tokens[0].Is("copy") && depth == 0 && isAny(t, "from", "to") && tokens.At(i+1).Kind == sqltext.Word {
+			return tokens[i+1].Text
+		}
+	}
+	return ""
+}
+
 var errSchemaChange = errors.New("a change of the schema is not supported: create the complete schema in the script")
-
-// checkLiterals refuses the constants that PostgreSQL reads as the real time.
-func checkLiterals(tokens sqltext.Tokens) error {
-	for _, t := range tokens {
-		if t.Kind == sqltext.String && isSpecialTime(t.Text) {
-			return fmt.Errorf("the constant '%s' can read the real clock: use now(), or pass a text as an argument", t.Text)
-		}
-	}
-	return nil
-}
-
-// checkArguments is checkLiterals for arguments.
-func checkArguments(s Statement) error {
-	for i, oid := range s.Types {
-		isTime := slices.Contains([]uint32{pgtype.DateOID, pgtype.TimeOID, pgtype.TimetzOID, pgtype.TimestampOID, pgtype.TimestamptzOID}, oid)
-		if isTime && i < len(s.Arguments) && isSpecialTime(string(s.Arguments[i])) {
-			return fmt.Errorf("the argument '%s' reads the real clock: use now()", s.Arguments[i])
-		}
-	}
-	return nil
-}
-
-func isSpecialTime(text string) bool {
-	word, rest, _ := strings.Cut(strings.ToLower(strings.TrimSpace(text)), " ")
-	return slices.Contains([]string{"now", "today", "tomorrow", "yesterday"}, word) && (rest == "" || strings.Contains(rest, ":"))
-}
 
 // checkName refuses columns and views that show the inside of the server.
 func checkName(name string) error {
@@ -99,11 +86,12 @@ func checkName(name string) error {
 	return nil
 }
 
+// checkFunction refuses some functions of the server and its extensions.
 func checkFunction(name string) error {
 	switch {
 	case hasPrefix(name, "pg_sleep"):
 		return fmt.Errorf("%w: sleep in the service", notSupported(name))
-	case name == "setval", name == "setseed", name == "pg_export_snapshot", name == "pg_cancel_backend", name == "pg_terminate_backend",
+	case name == "setseed", name == "pg_export_snapshot", name == "pg_cancel_backend", name == "pg_terminate_backend",
 		hasPrefix(name, "lo_", "dblink", "pg_logical_"):
 		return notSupported(name)
 	case slices.Contains([]string{"timeofday", "pg_backend_pid", "pg_blocking_pids", "pg_postmaster_start_time", "random_normal", "array_shuffle",

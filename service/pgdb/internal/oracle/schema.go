@@ -2,12 +2,10 @@ package oracle
 
 import (
 	"errors"
-	"fmt"
-	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/service/pgdb/internal/cluster"
-	"github.com/caulk-go/caulk/service/pgdb/internal/sqltext"
 )
 
 // schema is what a script has created. It never changes.
@@ -16,8 +14,11 @@ type schema struct {
 	byOID     map[string][]int  // for a table, the indexes of those that a statement on it can write: itself, and its descendants
 	tableOf   map[string]string // of an index, by OID
 	sequences []sequence
-	version   string // of the server
-	usesXIDs  bool   // it stores or reads transaction IDs
+	version   string   // of the server
+	usesXIDs  bool     // it stores or reads transaction IDs
+	logins    []string // the roles that can connect
+
+	knowsLetters bool // beyond ASCII
 	analyzer
 }
 
@@ -29,35 +30,8 @@ type table struct {
 }
 
 type sequence struct {
-	oid      string
-	uncalled string // the next value, as long as it has not been used
-}
-
-// FileMark starts a comment that names the file from which the following lines of a script come.
-const FileMark = "-- file: "
-
-var (
-	psqlGuard = regexp.MustCompile(`(?m)^\\(un)?restrict .*$`) // pg_dump writes these commands
-	fileMark  = regexp.MustCompile(`(?m)^` + FileMark + `(.*)$`)
-)
-
-// runScript runs each statement on its own, as psql does. Some cannot run in a transaction.
-func runScript(conn *cluster.Conn, script string) error {
-	place := ""
-	for _, sql := range sqltext.Split(psqlGuard.ReplaceAllString(script, "")) {
-		for _, mark := range fileMark.FindAllStringSubmatch(sql, -1) {
-			place = " of " + mark[1]
-		}
-		err := checkLiterals(sqltext.Scan(sql))
-		if err == nil {
-			_, err = conn.Exec(sqltext.CallTimeKeywords(sql))
-		}
-		if err != nil {
-			return fmt.Errorf("the statement %.80q%s fails: %w", sqltext.Compact(sql), place, err)
-		}
-	}
-	_, err := conn.Exec("COMMIT; RESET SESSION AUTHORIZATION; RESET ALL; SET search_path = public; SELECT pg_advisory_unlock_all()")
-	return err
+	oid   string
+	start int64 // its last value after the script
 }
 
 const (
@@ -108,12 +82,18 @@ AND (relnamespace <> 'caulk'::regnamespace OR relname = 'draws') ORDER BY 1`
 
 	factsQuery = `
 SELECT split_part(current_setting('server_version'), ' ', 1),
-	EXISTS (SELECT FROM pg_attribute WHERE attrelid >= 16384 AND atttypid = ANY('{xid8,pg_snapshot,txid_snapshot}'::regtype[]))`
+	EXISTS (SELECT FROM pg_attribute WHERE attrelid >= 16384 AND atttypid = ANY('{xid8,pg_snapshot,txid_snapshot}'::regtype[])),
+	lower('É') = 'é'`
+
+	loginsQuery  = `SELECT rolname FROM pg_roles WHERE rolcanlogin`
+	nativesQuery = `SELECT DISTINCT proname FROM pg_proc WHERE oid < 16384 OR probin IS NOT NULL`
+	enumsQuery   = `SELECT typname FROM pg_type WHERE typtype = 'e'`
 )
 
 // readSchema reads the catalog, and instruments the database.
 func readSchema(conn *cluster.Conn) (*schema, error) {
-	for _, query := range []string{unsupportedQuery, tablesQuery, descendantsQuery, sequencesQuery, factsQuery, definitionsQuery, indexesQuery} {
+	for _, query := range []string{unsupportedQuery, tablesQuery, descendantsQuery, sequencesQuery, factsQuery, definitionsQuery, indexesQuery,
+		loginsQuery, nativesQuery, enumsQuery} {
 		conn.Queue(query)
 	}
 	results, err := conn.Results()
@@ -125,7 +105,10 @@ func readSchema(conn *cluster.Conn) (*schema, error) {
 	if len(unsupported) > 0 {
 		return nil, errors.New(unsupported[0][0] + ", which is not supported")
 	}
-	s := &schema{byOID: map[string][]int{}, tableOf: map[string]string{}, version: facts[0]}
+	s := &schema{byOID: map[string][]int{}, tableOf: map[string]string{}, version: facts[0], knowsLetters: facts[2] == "t"}
+	s.logins = slices.Concat(results[7]...)
+	s.natives = slices.Concat(results[8]...)
+	s.enums = slices.Concat(results[9]...)
 	s.define(definitions)
 	s.usesXIDs = facts[1] == "t" || s.anyDefinitionHas(readsXIDs)
 	indexes := map[string]int{}
@@ -146,7 +129,7 @@ func readSchema(conn *cluster.Conn) (*schema, error) {
 		if err != nil {
 			return nil, err
 		}
-		s.sequences = append(s.sequences, sequence{row[0], next[0][0]})
+		s.sequences = append(s.sequences, sequence{row[0], atoi(next[0][0])})
 	}
 	if err := s.readColumns(conn); err != nil {
 		return nil, err

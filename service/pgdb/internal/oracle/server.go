@@ -13,7 +13,7 @@ import (
 // settings make the server cheap, and keep it from doing anything by itself or by the real clock.
 var settings = []string{
 	"fsync=off", "full_page_writes=off", "wal_level=minimal", "max_wal_senders=0", "max_wal_size=64MB", "wal_init_zero=off",
-	"shared_buffers=16MB", "max_connections=60", "dynamic_shared_memory_type=mmap",
+	"shared_buffers=16MB", "max_connections=70", "dynamic_shared_memory_type=mmap",
 	"autovacuum=off", "track_counts=off", "update_process_title=off", "max_logical_replication_workers=0", "checkpoint_timeout=1d",
 	"jit=off", "max_parallel_workers_per_gather=0", "max_parallel_maintenance_workers=0", "synchronize_seqscans=off",
 	"plan_cache_mode=force_generic_plan", // the first executions of a statement must not differ from later ones

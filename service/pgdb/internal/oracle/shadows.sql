@@ -93,6 +93,35 @@ BEGIN
 END $$;
 CREATE EVENT TRIGGER caulk_random ON ddl_command_end WHEN TAG IN ('CREATE EXTENSION') EXECUTE FUNCTION caulk.replace_random();
 
+CREATE FUNCTION caulk.abort() RETURNS void LANGUAGE plpgsql AS $$ BEGIN RAISE 'aborted' USING ERRCODE = 'CK001'; END $$;
+
+-- The state of a sequence, as in sequences.go. It is NULL while reading it would wait for a lock.
+CREATE FUNCTION caulk.sequence_state(sequence regclass) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE state text;
+BEGIN
+	IF NOT EXISTS (SELECT FROM pg_lock_status() WHERE relation = sequence AND mode = 'AccessExclusiveLock') THEN
+		EXECUTE format('SELECT last_value || CASE WHEN is_called THEN %L ELSE %L END FROM %s', '', ' is next', sequence) INTO state;
+	END IF;
+	RETURN state;
+END $$;
+
+-- Runs an INSERT without the CHECK constraints of its table and of all domains, and without NOT NULL. No statement turns these off, so
+-- it changes the catalog, and undoes that before anybody else can see it. An update of pg_class makes the server read the constraints again.
+CREATE DOMAIN caulk.anything AS int CHECK (true);
+CREATE FUNCTION caulk.insert_unchecked(target oid, statement text, rows text) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+	checks pg_constraint[] := ARRAY(SELECT c FROM pg_constraint c WHERE contype = 'c' AND oid >= 16384 AND conrelid IN (0, target));
+	required int[] := ARRAY(SELECT conkey[1] FROM pg_constraint WHERE contype = 'n' AND conrelid = target AND NOT convalidated);
+BEGIN
+	UPDATE pg_constraint c SET conbin = (SELECT conbin FROM pg_constraint WHERE contypid = 'caulk.anything'::regtype) FROM unnest(checks) s WHERE c.oid = s.oid;
+	UPDATE pg_attribute SET attnotnull = false WHERE attrelid = target AND attnum = ANY(required);
+	UPDATE pg_class SET relchecks = relchecks WHERE oid = target;
+	EXECUTE statement USING rows;
+	UPDATE pg_constraint c SET conbin = s.conbin FROM unnest(checks) s WHERE c.oid = s.oid;
+	UPDATE pg_attribute SET attnotnull = true WHERE attrelid = target AND attnum = ANY(required);
+	UPDATE pg_class SET relchecks = relchecks WHERE oid = target;
+END $$;
+
 -- These are attached to the tables and to the database once the schema is complete.
 CREATE FUNCTION caulk.report_write() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN

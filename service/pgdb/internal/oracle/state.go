@@ -96,7 +96,7 @@ func (c *change) isPredictable() bool {
 		return false
 	case c.event.Kind == Close:
 		return true
-	case c.event.Kind != Run || s.Status == Idle || s.advisory || s.sticky || !isPlainEnd(c.analysis.Text):
+	case c.event.Kind != Run || s.Status == Idle || s.advisory || s.sticky || s.configured || !isPlainEnd(c.analysis.Text):
 		return false
 	}
 	return c.analysis.Verb == Rollback || s.Status == Failed || !s.hasXID && s.serial == 0

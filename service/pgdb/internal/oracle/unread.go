@@ -14,6 +14,8 @@ package oracle
 // the search gets to that read if the true database does. There the guess is wrong, and the search starts again with true
 // values in that column.
 //
+// A true time also makes later ones a few microseconds later, so that they differ from it. That keeps their order.
+//
 // The rules of a search also notice whether data has changed: a loop that changes nothing is parked sooner. Here the guess has
 // the executions of the table without the columns. If a path depends on that, the search goes on without the guess.
 //

@@ -3,7 +3,9 @@
 package sqltext
 
 import (
+	"iter"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -41,14 +43,18 @@ func (ts Tokens) At(i int) Token {
 }
 
 // Scan returns the tokens of a text.
-func Scan(sql string) Tokens {
-	var tokens Tokens
-	for i := skipSpace(sql, 0); i < len(sql); {
-		kind, text, length := scanToken(sql[i:])
-		tokens = append(tokens, Token{kind, text, i, i + length})
-		i = skipSpace(sql, i+length)
+func Scan(sql string) Tokens { return slices.Collect(tokensOf(sql)) }
+
+func tokensOf(sql string) iter.Seq[Token] {
+	return func(yield func(Token) bool) {
+		for i := skipSpace(sql, 0); i < len(sql); {
+			kind, text, length := scanToken(sql[i:])
+			if !yield(Token{kind, text, i, i + length}) {
+				return
+			}
+			i = skipSpace(sql, i+length)
+		}
 	}
-	return tokens
 }
 
 var dollarTag = regexp.MustCompile(`^\$([A-Za-z_[:^ascii:]][\w[:^ascii:]]*)?\$`)
@@ -124,35 +130,46 @@ func skipSpace(s string, i int) int {
 	return i
 }
 
-// Split returns the statements of a text that are not empty, each with the comments before it and without its semicolon.
-func Split(sql string) []string {
-	var statements []string
+// Split returns the statements of a text, as Cut does.
+func Split(sql string) (statements []string) {
+	for {
+		var statement string
+		statement, sql = Cut(sql)
+		if statement == "" {
+			return statements
+		}
+		statements = append(statements, statement)
+	}
+}
+
+// Cut returns the first statement that is not empty, with the comments before it and without its semicolon, or "". It does not
+// look at the rest, which need not be SQL.
+func Cut(sql string) (statement, rest string) {
 	start, count, depth, blocks := 0, 0, 0, 0
-	tokens := Scan(sql)
-	for i, t := range tokens {
+	var before Token
+	for t := range tokensOf(sql) {
 		switch {
 		case t.Is("("):
 			depth++
 		case t.Is(")"):
 			depth--
-		case t.Is("atomic") && tokens.At(i-1).Is("begin"), t.Is("case") && blocks > 0:
+		case t.Is("atomic") && before.Is("begin"), t.Is("case") && blocks > 0:
 			blocks++
 		case t.Is("end") && blocks > 0:
 			blocks--
-		case t.Is(";") && depth <= 0 && blocks == 0:
-			if count > 0 {
-				statements = append(statements, sql[start:t.Start])
-			}
+		case t.Is(";") && depth <= 0 && blocks == 0 && count > 0:
+			return sql[start:t.Start], sql[t.End:]
+		case t.Is(";") && count == 0:
 			start = t.End
-			count = 0
 			continue
 		}
+		before = t
 		count++
 	}
-	if count > 0 {
-		statements = append(statements, sql[start:])
+	if count == 0 {
+		return "", ""
 	}
-	return statements
+	return sql[start:], ""
 }
 
 // Compact returns a statement in one line, without comments.

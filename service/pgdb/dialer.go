@@ -1,0 +1,67 @@
+package pgdb
+
+import (
+	"context"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/service"
+)
+
+// Dialer connects to a database, whatever the address. With it, a service keeps its own driver:
+//
+//	connector.Dialer(db.Dialer())             // lib/pq
+//	config.DialFunc = db.Dialer().DialContext // pgx v4
+//	config.Dialer = db.Dialer()               // bun's pgdriver
+//
+// Give the driver the host 127.0.0.1, which it need not look up, and sslmode=disable.
+type Dialer func(ctx context.Context, network, address string) (net.Conn, error)
+
+// Dialer returns a dialer for any driver. In a search, only the code of the service may dial.
+func (db *DB) Dialer() Dialer {
+	return func(ctx context.Context, _, _ string) (net.Conn, error) {
+		if err := service.Connect(ctx, db.Fake); err != nil {
+			return nil, err
+		}
+		return db.engine.connect(&fakeLink{db: db}), nil
+	}
+}
+
+func (e *engine) connect(l link) net.Conn {
+	c := newConn(e, l)
+	return socket{service.NewConn(c.serve, l.release), &c.readers}
+}
+
+// DialContext calls d.
+func (d Dialer) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	return d(ctx, network, address)
+}
+
+// Dial calls d without a deadline.
+func (d Dialer) Dial(network, address string) (net.Conn, error) {
+	return d(context.Background(), network, address)
+}
+
+// DialTimeout calls d with a deadline.
+func (d Dialer) DialTimeout(network, address string, timeout time.Duration) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	return d(ctx, network, address)
+}
+
+// otherDrivers returns a warning if database/sql has a driver for PostgreSQL besides pgx v5, or "".
+func otherDrivers(registered []string) string {
+	var names []string
+	for _, driver := range [][2]string{{"postgres", "lib/pq"}, {"pgx/v4", "pgx v4"}, {"pg", "bun's pgdriver"}} {
+		if slices.Contains(registered, driver[0]) {
+			names = append(names, driver[1])
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return "Open uses pgx v5, but this program also links " + printable.Enumerate(names, "and") +
+		", whose errors have other types; if the service uses that, this verdict can be wrong: give its driver the Dialer of the database"
+}

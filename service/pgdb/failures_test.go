@@ -1,0 +1,111 @@
+package pgdb_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service"
+	"github.com/caulk-go/caulk/service/pgdb"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// observations returns all that a job can return after one fault, including the rare ones.
+func observations(t *testing.T, observe func(context.Context, pool) string) []string {
+	db := pgdb.New("db", schema)
+	var mu sync.Mutex
+	seen := map[string]bool{}
+	test := service.Test[pool]{New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &service.Faults{Timeouts: 1}}
+	test.Bounds.RareFaults = true
+	test.Assume.OutageCalls = 3
+	test.Jobs = []job{{Name: "job", NoRetry: true}}
+	test.Jobs[0].Do = func(ctx context.Context, p pool) error {
+		if text := observe(ctx, p); text != "" {
+			return errors.New(text)
+		}
+		return nil
+	}
+	test.Properties = []model.Property{model.AtEnd("observed", func(v model.View) error {
+		mu.Lock()
+		defer mu.Unlock()
+		if err := service.ResultOf(v, "job").Err; err != nil {
+			seen[err.Error()] = true
+		}
+		return nil
+	})}
+	service.Check(t, test)
+	return slices.Sorted(maps.Keys(seen))
+}
+
+// kindOf returns the SQLSTATE of an error, or a word.
+func kindOf(err error) string {
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return e.Code
+	}
+	if _, ok := errors.AsType[*pgconn.ConnectError](err); ok {
+		return "refused"
+	}
+	if err != nil {
+		return "broken"
+	}
+	return "ok"
+}
+
+func TestFailures(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		observe func(context.Context, pool) string
+		want    string
+	}{
+		{"BEGIN", func(ctx context.Context, p pool) string {
+			tx, err := p.Begin(ctx)
+			if err != nil {
+				return kindOf(err)
+			}
+			tx.Rollback(ctx)
+			return ""
+		}, "57P01, broken"},
+		{"rows", func(ctx context.Context, p pool) string {
+			rows, _ := p.Query(ctx, "SELECT k FROM cells ORDER BY k")
+			n := 0
+			for rows.Next() {
+				n++
+			}
+			if rows.Err() == nil {
+				return ""
+			}
+			return fmt.Sprint(n, " ", kindOf(rows.Err()))
+		}, "0 57P01, 0 broken, 1 broken"},
+		{"a write, and the next", func(ctx context.Context, p pool) string {
+			if _, err := p.Exec(ctx, set(1, 2)); err != nil {
+				_, next := p.Exec(ctx, set(2, 2))
+				return kindOf(err) + " " + kindOf(next)
+			}
+			return ""
+		}, "25006 25006, 25006 ok, 57P01 ok, broken ok, broken refused"},
+		{"only the first write of a transaction is read-only, and aborts it", func(ctx context.Context, p pool) (text string) {
+			pgx.BeginFunc(ctx, p, func(tx pgx.Tx) error {
+				for i, sql := range []string{cells, set(1, 2), set(2, 2)} {
+					if _, err := tx.Exec(ctx, sql); kindOf(err) == "25006" || text != "" {
+						text += fmt.Sprintf("%d:%s ", i, kindOf(err))
+					}
+				}
+				return nil
+			})
+			return strings.TrimSpace(text)
+		}, "1:25006 2:25P02"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if got := strings.Join(observations(t, c.observe), ", "); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}

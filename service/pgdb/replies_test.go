@@ -1,0 +1,136 @@
+package pgdb_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/service"
+	"github.com/caulk-go/caulk/service/pgdb"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
+)
+
+// A search restores rows and sequences far more often than a unit test does.
+func TestRestoredInSearch(t *testing.T) {
+	for _, c := range []struct {
+		name, script, want string
+		statements         []string
+	}{
+		{"check with now", "CREATE TABLE t (at timestamptz CHECK (at <= now()))", "2", []string{"INSERT INTO t VALUES (now())"}},
+		{"not valid", "CREATE TABLE t (a int); INSERT INTO t VALUES (-1); ALTER TABLE t ADD CHECK (a > 0) NOT VALID", "3", []string{"INSERT INTO t VALUES (1)"}},
+		{"accents", "CREATE TABLE t (e text); CREATE UNIQUE INDEX ON t (lower(e))", "1", []string{"INSERT INTO t VALUES ('élise'), ('Élise') ON CONFLICT DO NOTHING"}},
+		{"restart identity", "CREATE TABLE t (id serial PRIMARY KEY); INSERT INTO t DEFAULT VALUES", "1 / 2", []string{"TRUNCATE t RESTART IDENTITY", "INSERT INTO t DEFAULT VALUES"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			db := pgdb.New("db", c.script)
+			test := service.Test[pool]{New: db.Pool, Faults: &service.Faults{}, Jobs: []job{alone("a", c.statements...), alone("b", c.statements...)}}
+			if got := outcomes(t, db, "SELECT count(*) FROM t", test); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+// exchange sends messages, and returns the kinds of the replies up to ReadyForQuery, with their tags, codes and settings.
+func exchange(t *testing.T, c *pgconn.PgConn, messages []pgproto3.FrontendMessage) (kinds []string) {
+	for _, m := range messages {
+		c.Frontend().Send(m)
+	}
+	if err := c.Frontend().Flush(); err != nil {
+		t.Fatal(err)
+	}
+	for {
+		reply, err := c.ReceiveMessage(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		kind := fmt.Sprintf("%T", reply)
+		switch m := reply.(type) {
+		case *pgproto3.CommandComplete:
+			kind += " " + string(m.CommandTag)
+		case *pgproto3.ErrorResponse:
+			kind += " " + m.Code
+		case *pgproto3.ParameterStatus:
+			kind += " " + m.Name + "=" + m.Value
+		case *pgproto3.CopyData:
+			kind += " " + string(m.Data)
+		case *pgproto3.ReadyForQuery:
+			return append(kinds, string(m.TxStatus))
+		}
+		kinds = append(kinds, kind)
+	}
+}
+
+// Drivers other than pgx are strict about the order and the kinds of messages.
+func TestSameMessagesAsPostgreSQL(t *testing.T) {
+	type messages = []pgproto3.FrontendMessage
+	var requests []messages
+	for _, sql := range []string{
+		";", set(1, 2), cells, set(1, 3) + ";" + cells, "SELEC", "INSERT INTO links VALUES (9)",
+		"BEGIN", "COMMIT", "START TRANSACTION READ ONLY", set(1, 4), cells, "COMMIT", "COMMIT", "BEGIN", "BEGIN", "ROLLBACK",
+		"SET timezone = 'Asia/Tokyo'", "BEGIN", "SET LOCAL timezone = 'UTC'", "COMMIT", "RESET timezone", "COPY links TO STDOUT",
+	} {
+		requests = append(requests, messages{&pgproto3.Query{String: sql}})
+	}
+	copyIn, sync := &pgproto3.Query{String: "COPY cells FROM STDIN"}, &pgproto3.Sync{}
+	requests = append(requests,
+		messages{&pgproto3.Parse{Name: "s", Query: set(1, 5)}, &pgproto3.Describe{ObjectType: 'S', Name: "s"}, sync},
+		messages{&pgproto3.Bind{PreparedStatement: "s"}, &pgproto3.Execute{}, sync},
+		messages{&pgproto3.Bind{PreparedStatement: "s"}, &pgproto3.Describe{ObjectType: 'P'}, &pgproto3.Execute{}, sync},
+		messages{&pgproto3.Close{ObjectType: 'S', Name: "s"}, sync},
+		messages{copyIn, &pgproto3.CopyData{Data: []byte("3\t")}, &pgproto3.CopyData{Data: []byte("1\n")}, &pgproto3.CopyDone{}},
+		messages{copyIn, &pgproto3.CopyData{Data: []byte("3\t1\n")}, &pgproto3.CopyDone{}},
+		messages{copyIn, &pgproto3.CopyData{Data: []byte("4\t1\n")}, &pgproto3.CopyFail{Message: "no more"}},
+		messages{&pgproto3.Query{String: "COPY (TABLE cells ORDER BY k) TO STDOUT"}})
+
+	plain, err := plainServer(t)(schema)
+	if err != nil {
+		t.Fatal(err)
+	}
+	fake, err1 := pgconn.ConnectConfig(t.Context(), &pgdb.New("db", schema).Config().ConnConfig.Config)
+	server, err2 := pgconn.ConnectConfig(t.Context(), &plain.Config)
+	if err := errors.Join(err1, err2); err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close(t.Context())
+	defer fake.Close(t.Context())
+	for _, name := range []string{"server_version", "TimeZone", "DateStyle", "integer_datetimes"} {
+		if got, want := fake.ParameterStatus(name), server.ParameterStatus(name); got != want {
+			t.Errorf("%s is %q, want %q", name, got, want)
+		}
+	}
+	for i, r := range requests {
+		if got, want := exchange(t, fake, r), exchange(t, server, r); !slices.Equal(got, want) {
+			t.Errorf("request %d, %+v:\npgdb       %q\nPostgreSQL %q", i, r[0], got, want)
+		}
+	}
+}
+
+func TestCopyFrom(t *testing.T) {
+	db := pgdb.New("db", schema)
+	load := job{Name: "load", Times: 2, NoRetry: true, Do: func(ctx context.Context, p pool) error {
+		_, err := p.CopyFrom(ctx, pgx.Identifier{"cells"}, []string{"k", "v"}, pgx.CopyFromRows([][]any{{3, 7}, {4, 8}}))
+		return err
+	}}
+	if got := outcomes(t, db, cells, service.Test[pool]{New: db.Pool, Faults: &service.Faults{Timeouts: 1}, Jobs: []job{load}}); got != "1 1 7 8" {
+		t.Error(got)
+	}
+}
+
+func TestDumpWithRows(t *testing.T) {
+	const dump = "\\restrict key\nSET statement_timeout = 0;\nSELECT pg_catalog.set_config('search_path', '', false);\n" +
+		"CREATE TABLE public.t (id serial, s text);\n--\n-- Data for Name: t\n--\n\nCOPY public.t (id, s) FROM stdin;\n1\tit's; /* \\\\.\n2\t\\N\n\\.\n\n" +
+		"SELECT pg_catalog.setval('public.t_id_seq', 2, true);\n\\unrestrict key\n"
+	for _, script := range []string{dump, strings.ReplaceAll(dump, "\n", "\r\n")} {
+		got := lastText(pgdb.New("db", script).Config().ConnConfig, nil,
+			[]string{"INSERT INTO t (s) VALUES ('x')", "SELECT string_agg(id || coalesce(s, 'NULL'), ' ' ORDER BY id) FROM t"})
+		if want := `1it's; /* \. 2NULL 3x`; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
