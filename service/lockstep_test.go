@@ -89,6 +89,8 @@ func (w walker) walk(r *recording) {
 		switch m.Kind {
 		case rules.Wait:
 			m.Span = w.span(r, r.state.Pause.Length)
+		case rules.Answer:
+			m.Span = oneOf(w, rules.Span{}, rules.Span{}, rules.Moment)
 		case rules.Stall:
 			m.Span = w.span(r, 0)
 			m.Span.WakeUps = oneOf(w, 0, 0, 1, 2)

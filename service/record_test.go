@@ -208,6 +208,8 @@ func (p point) makeIn(x *reference.Execution, assume reference.Assumptions) erro
 		if length := cmp.Or(p.asked.Length, assume.Settle); p.asked.WakeUps == 0 && p.status.Violated == "" {
 			err = checkSlack(passed-length, length)
 		}
+	case kind == reference.Answer:
+		span.Length = p.asked.Length
 	case kind == reference.Timeout: // with a deadline, the reference ignores the slack
 		span.Slack = min(max(passed-assume.Timeout, 0), assume.Timeout/10)
 	}

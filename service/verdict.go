@@ -125,7 +125,7 @@ func violationNotes(t *search.Test, r *search.Result) []string {
 		lines = append(lines, "note: a worker has a turn only while a message is visible; one that acts on an empty queue must loop in Do")
 	}
 	if r.InstantCalls {
-		lines = append(lines, "note: calls take no time, so the clock can read the same before and after one")
+		lines = append(lines, "note: on this path, calls take no time, so the clock reads the same before and after one")
 	}
 	return lines
 }

@@ -89,6 +89,8 @@ func (b *Rules) Moves(moves []rules.Move, s *rules.State) []rules.Move {
 func (b *Rules) touched(s *rules.State, m rules.Move, excluding Bound) Bound {
 	isPending := m.Kind > rules.Wait && !m.Kind.IsFault()
 	switch {
+	case b.Clock == FineClock && m.Kind == rules.Answer: // it could take a moment
+		return Delays
 	case b.Clock != NoClock && (isPending || m.Kind.IsFault()): // it could also come at another time
 		return excluding | Delays
 	case b.Clock != NoClock:

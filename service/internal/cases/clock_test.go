@@ -247,3 +247,23 @@ func TestDelayShowsOnlyLater(t *testing.T) {
 		Properties: always("quick", func(v model.View) bool { return service.ResultOf(v, "worker").Response != true || handled.In(v) != 2 }),
 	})
 }
+
+// The key of an entry is computed again for its update. No fault is needed for the clock to read differently.
+func TestReadingsOfTheClockDiffer(t *testing.T) {
+	twins(t, "one entry", func(fixed bool) plain {
+		rows := service.NewTable("rows", map[int64]string{})
+		return plain{
+			Fakes:  fakes{rows},
+			Faults: &service.Faults{},
+			Jobs: jobs{job("log", func(ctx context.Context) error {
+				key := time.Now().UnixMicro()
+				rows.Put(ctx, key, "started")
+				if !fixed {
+					key = time.Now().UnixMicro()
+				}
+				return rows.Put(ctx, key, "done")
+			})},
+			Properties: atEnd("one entry", func(v model.View) bool { return len(rows.In(v)) == 1 }),
+		}
+	})
+}

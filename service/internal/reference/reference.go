@@ -125,7 +125,7 @@ const (
 	Cancel      Kind = "cancel"
 )
 
-// Span is the time that a Wait or a Stall asks for.
+// Span is the time that a Wait, a Stall or an Answer asks for.
 type Span struct {
 	Length time.Duration
 	Slack  time.Duration // passes after it, and is no part of the pause; also after Assumptions.Timeout

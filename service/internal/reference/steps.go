@@ -146,7 +146,10 @@ func (x *Execution) addSteps(steps []move, c *call) []move {
 	}
 	switch {
 	case c.served:
-		steps = addOwn(steps, p, Answer, c.name, func() { x.answer(c) })
+		steps = append(steps, move{Move: Move{Answer, c.name}, process: p, do: func(span Span) {
+			x.timeline().pass(x.now() + span.Length)
+			x.answer(c)
+		}})
 	case !isOver && !c.mustWait(x.data):
 		steps = addOwn(steps, p, Effect, c.name, func() {
 			x.effect(c, c.attempt.job)

@@ -10,7 +10,7 @@ type Move struct {
 	Call    int  // in the process; of Land, Stray.Number; of Disconnect, an index in Sessions; of Return, in Messages
 	Fake    int  // of Tick and Return
 	Choice  int  // of Tick and Error; of Run and Choose, as in process.Input
-	Span    Span // of Wait and Stall
+	Span    Span // of Wait and Stall; of Answer, none or Moment
 }
 
 // All is the Call of a Hold of a whole process, and of a Return of all messages that are due.
@@ -76,6 +76,9 @@ type Span struct {
 	// WakeUps ends a Stall earlier, when processes have woken up so often. A Wait always ends at the first wake-up.
 	WakeUps int
 }
+
+// Moment is the Span of an Answer that takes time: a microsecond.
+var Moment = Span{Length: time.Microsecond}
 
 // end returns when a span ends that has begun at a time.
 func (s Span) end(from time.Duration) time.Duration {

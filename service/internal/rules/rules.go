@@ -79,7 +79,8 @@ func (r *Rules) Start() *State {
 }
 
 // Moves appends the moves of a state: steps, then pending events and the Wait, then faults. A Wait and a Stall can
-// have any Span. To see whether calls have to wait, Moves runs their functions.
+// have any Span, and an Answer can take a Moment.
+// To see whether calls have to wait, Moves runs their functions.
 func (r *Rules) Moves(moves []Move, s *State) []Move {
 	if s.Failure != nil {
 		return moves
@@ -141,6 +142,9 @@ func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
 	case Effect:
 		x.effect(m.Process, s.Call(m).Call)
 	case Answer:
+		if m.Span == Moment {
+			clock{x}.tick()
+		}
 		x.answer(m.Process, s.Call(m).Call)
 	case GiveUp:
 		x.giveUp(m.Process, s.Call(m).Call)

@@ -58,6 +58,7 @@ type sample struct {
 	preempt      float64 // the probability of a preemption
 	isEager      bool    // it has extra tries and early returns
 	isLossy      bool    // its requests in flight never arrive
+	isSlow       bool    // its answers take a moment
 	hasRare      bool    // its faults can be rare ones
 	outage       int     // how many more calls fail in an outage
 	seeksNovelty bool    // see inject.go
@@ -70,6 +71,9 @@ type sample struct {
 // Sampler makes random executions. Each can start where an earlier one has been.
 type Sampler struct {
 	Monitor *judge.Monitor
+
+	// Slow is the share of the executions in which answers take time. Such ones have few histories in common.
+	Slow float64
 
 	corpus  *corpus
 	delays  []time.Duration
@@ -84,7 +88,7 @@ func New(m *judge.Monitor, delays []time.Duration) *Sampler {
 
 // Next makes the random execution that a source of random numbers selects.
 func (s *Sampler) Next(rng *rand.Rand) *judge.Execution {
-	e := sampleOnce(s.Monitor, s.corpus, rng, s.delays, int(s.horizon))
+	e := s.sample(rng)
 	active := 1.0
 	for i, m := range e.Moves {
 		if !e.States[i+1].Pause.Polling && m.Kind != rules.Choose {
@@ -97,8 +101,9 @@ func (s *Sampler) Next(rng *rand.Rand) *judge.Execution {
 	return e
 }
 
-func sampleOnce(m *judge.Monitor, c *corpus, rng *rand.Rand, delays []time.Duration, horizon int) *judge.Execution {
-	x := &sample{Execution: m.Start(), corpus: c, rng: rng, calm: *m.Rules, delays: delays, horizon: horizon, weights: map[rules.Kind]float64{}}
+func (s *Sampler) sample(rng *rand.Rand) *judge.Execution {
+	m, c, horizon := s.Monitor, s.corpus, int(s.horizon)
+	x := &sample{Execution: m.Start(), corpus: c, rng: rng, calm: *m.Rules, delays: s.delays, horizon: horizon, weights: map[rules.Kind]float64{}}
 	if len(c.points) > 0 && rng.IntN(2) == 0 {
 		x.Execution = c.rare(rng)
 		horizon = max(horizon-len(x.Moves), horizon/3, 1)
@@ -114,6 +119,7 @@ func sampleOnce(m *judge.Monitor, c *corpus, rng *rand.Rand, delays []time.Durat
 	x.seeksNovelty = rng.IntN(2) == 0
 	x.hasRare = rng.IntN(2) == 0
 	x.outage = x.outageLength()
+	x.isSlow = rng.Float64() < s.Slow
 	for goesOn := true; goesOn && x.CanGoOn(); {
 		goesOn = x.injectFault() || x.move()
 		c.visit(x.Execution, rng)
@@ -157,6 +163,9 @@ func (x *sample) move() (goesOn bool) {
 	m = x.inOutage(s, m)
 	if m.Kind == rules.Wait {
 		m.Span = x.waitSpan(s)
+	}
+	if m.Kind == rules.Answer && x.isSlow {
+		m.Span = rules.Moment
 	}
 	if !x.Make(m) { // time cannot pass, so a held step comes first
 		return x.Make(x.list[0])

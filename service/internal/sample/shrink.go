@@ -138,7 +138,7 @@ func complexity(e *judge.Execution) []int64 {
 		if c.effect != nil {
 			strays++
 		}
-		if c.Span.Exact {
+		if c.Span.Exact || c.Span == rules.Moment {
 			exact++
 		}
 	}
@@ -205,10 +205,22 @@ func (s script) withoutDelays() iter.Seq[script] {
 	}
 }
 
-// withPlainSpans replaces a span by one of the delays.
+// withPlainSpans takes the time from answers, or replaces a span by one of the delays.
 func (s script) withPlainSpans(delays []time.Duration) iter.Seq[script] {
 	return func(yield func(script) bool) {
+		instant := slices.Clone(s)
 		for i, c := range s {
+			if c.Span == rules.Moment {
+				instant[i].Span = rules.Span{}
+			}
+		}
+		if !slices.Equal(instant, s) && !yield(instant) {
+			return
+		}
+		for i, c := range s {
+			if c.Span == rules.Moment && !yield(slices.Concat(s[:i], instant[i:i+1], s[i+1:])) {
+				return
+			}
 			if c.Kind != rules.Stall && (c.Kind != rules.Wait || c.Span == rules.Span{}) {
 				continue
 			}

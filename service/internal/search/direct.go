@@ -102,8 +102,11 @@ func stepsOf(e *judge.Execution, moves int) []trace.Step {
 	return steps
 }
 
-// readsClock reports whether a microsecond before each answer would change an execution.
+// readsClock reports whether an execution in which no answer takes time would change if each did.
 func readsClock(e *judge.Execution) bool {
+	if slices.ContainsFunc(e.Moves, func(m rules.Move) bool { return m.Span == rules.Moment }) {
+		return false
+	}
 	return slices.ContainsFunc(e.Last().Processes, func(p rules.Process) bool {
 		return e.Rules.Table.Notices(p.Node, func(n *history.Node) time.Duration {
 			if n == nil || n.Input.Kind != process.Answer {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
@@ -72,6 +73,10 @@ func (p *sampler) next() error {
 		m := p.judge.Monitor(rules.New(p.settlingAfter(p.delays), p.newTable(false)), o.Properties)
 		m.MustStop = func(e *judge.Execution) bool { return p.isLate() || o.Depth != nil && len(e.Moves) >= *o.Depth }
 		p.source = sample.New(m, p.delays)
+	}
+	p.source.Slow = 0.02
+	if p.rules.Clock == bounds.FineClock { // microseconds matter
+		p.source.Slow = 0.25
 	}
 	number := p.count*max(o.Shard.Of, 1) + max(o.Shard.Number-1, 0)
 	e := p.source.Next(rand.New(rand.NewPCG(p.Seed+o.Seed, uint64(number))))

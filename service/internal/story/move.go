@@ -131,6 +131,8 @@ func (t *Teller) addCall(step steps.Step, s *rules.State, m rules.Move) {
 			all[effect].What += " before the answer"
 		}
 		all[effect].Fault = true
+	case m.Span == rules.Moment && effect == len(all)-1:
+		all[effect].What += ", which takes a microsecond"
 	case s.Call(m).Overdue:
 		step.What = "the answer of " + short(c.Text, longestCall) + " reaches the connection only now"
 		t.add(step)

@@ -115,6 +115,9 @@ func ofCall(r *rules.Rules, s *rules.State, m rules.Move) string {
 	call := numbered(p.Calls[first:m.Call+1], func(o process.Open) string { return o.Text })
 	switch m.Kind {
 	case rules.Answer:
+		if m.Span == rules.Moment {
+			call += momentLater
+		}
 		return call + " returns " + p.Mark(s.Call(m).Call).Answer.String()
 	case rules.GiveUp:
 		if p.HasLost(s.Call(m).Call) {

@@ -16,6 +16,9 @@ const (
 	stalls      = "everything stalls for "
 )
 
+// momentLater is in the name of an Answer that takes time.
+const momentLater = ", a microsecond later,"
+
 func timeName(s *rules.State, m rules.Move, next *rules.State) string {
 	switch {
 	case m.Kind == rules.Stall:
@@ -31,8 +34,11 @@ func timeName(s *rules.State, m rules.Move, next *rules.State) string {
 // IsWait reports whether a name is that of a Wait, also in an earlier release.
 func IsWait(name string) bool { return strings.HasPrefix(name, clock+": "+passes) }
 
-// TimeMoves returns the Wait or Stall that has a name in a state, if there is one.
+// TimeMoves returns the moves of a state whose Span can be that of a name.
 func TimeMoves(s *rules.State, name string) []rules.Move {
+	if strings.Contains(name, momentLater) {
+		return slowAnswers(s)
+	}
 	const longest = 10 * 366 * 24 * time.Hour
 	text := strings.TrimPrefix(name, clock+": ")
 	wait := rules.Move{Kind: rules.Wait, Process: -1, Job: -1}
@@ -55,4 +61,13 @@ func TimeMoves(s *rules.State, name string) []rules.Move {
 		return []rules.Move{{Kind: rules.Stall, Process: -1, Span: rules.Span{Length: d, Exact: true}}}
 	}
 	return nil
+}
+
+func slowAnswers(s *rules.State) (moves []rules.Move) {
+	for i, p := range s.Processes {
+		for k := range p.Calls {
+			moves = append(moves, rules.Move{Kind: rules.Answer, Process: i, Call: k, Span: rules.Moment})
+		}
+	}
+	return moves
 }

@@ -14,7 +14,7 @@ import (
 // the end: a digit, _ for -1, or digits between two dots. Unlike the names in path files, a word is valid only for
 // one version of caulk, but following it runs no code that is not on the path.
 
-// numbers are those of a move, with its span in milliseconds.
+// numbers are those of a move, with its span in milliseconds. That of an Answer is 1 for a Moment.
 type numbers [8]int
 
 func numbersOf(m rules.Move) numbers {
@@ -22,11 +22,17 @@ func numbersOf(m rules.Move) numbers {
 	if m.Span.Exact {
 		n[7] = 1
 	}
+	if m.Span == rules.Moment {
+		n[5] = 1
+	}
 	return n
 }
 
 func (n numbers) move(kind rules.Kind) rules.Move {
 	span := rules.Span{Length: time.Duration(n[5]) * time.Millisecond, WakeUps: n[6], Exact: n[7] == 1}
+	if kind == rules.Answer && n[5] == 1 {
+		span = rules.Moment
+	}
 	return rules.Move{Kind: kind, Process: n[0], Job: n[1], Call: n[2], Fake: n[3], Choice: n[4], Span: span}
 }
 
