@@ -40,6 +40,10 @@ type Bounds struct {
 
 	// RareFaults has the Failures of the fakes, and EOF and outages on connections. It turns most shortcuts off.
 	RareFaults bool
+
+	// DeadSessions lets others go on while a PostgreSQL session whose connection is gone still holds its locks. Otherwise, one that
+	// can no longer commit ends at once, unless a statement can notice a lock without waiting, as SKIP LOCKED does.
+	DeadSessions bool
 }
 
 // boundTable has a row for each field of Bounds: what it leaves out, for verdicts and for the manual.
@@ -55,6 +59,7 @@ var boundTable = []struct {
 	{bounds.IdleFaults, "IdleFaults", "false", "faults while loops poll or time passes"},
 	{bounds.Together, "Together", "the larger limit", "more faults and preemptions together"},
 	{bounds.RareFaults, "RareFaults", "false", "outages, EOF and errors of servers"},
+	{bounds.DeadSessions, "DeadSessions", "false", "steps while a dead session keeps its locks"},
 }
 
 // Assumptions are the numbers in the rules: they decide what can happen, and when something counts as stuck. A field

@@ -170,6 +170,9 @@ func (f *Fake[D]) Ignore(engine any) *Fake[D] {
 	if g, ok := engine.(fake.Guesser); ok {
 		f.base.Guesser = g
 	}
+	if l, ok := engine.(fake.Locker); ok {
+		f.base.Locker = l
+	}
 	return f
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -219,5 +220,42 @@ func TestCommandRefuses(t *testing.T) {
 	}))
 	if err == nil || err.Error() != "ledger: LISTEN is not supported" {
 		t.Errorf("the error is %v", err)
+	}
+}
+
+// locker is the engine of a fake whose commands can notice a lock, or not.
+type locker bool
+
+func (l locker) NoticesLocks() bool { return bool(l) }
+
+// After a crash, the repeat can find the lock of the dead session. A commit in flight can always arrive.
+func TestADeadSessionEndsAtOnce(t *testing.T) {
+	var states []int64
+	for _, c := range []struct{ notices, isLifted bool }{{false, false}, {true, false}, {false, true}} {
+		l := newLedger()
+		l.Ignore(locker(c.notices))
+		test := l.test(service.Faults{Crashes: 1}, func(ctx context.Context) error {
+			holder, _ := service.Call(ctx, l.Fake, "peek", func(d *ledger) (string, error) { return d.Holder, nil })
+			service.Respond(ctx, holder != "")
+			return l.commit(ctx, true)
+		})
+		test.Bounds.DeadSessions = c.isLifted
+		test.Options.Depth = new(1000) // no samples
+		var commits []int              // at the ends at which the repeat has found the lock
+		test.Properties = []model.Property{model.AtEnd("record", func(v model.View) error {
+			if service.ResultOf(v, "job").Response == true {
+				commits = append(commits, l.In(v).Commits)
+			}
+			return nil
+		})}
+		r, notes := service.Explore(t, test)
+		states = append(states, r.States)
+		isBounded := !c.notices && !c.isLifted
+		if strings.Contains(notes, "Bounds.DeadSessions") != isBounded || !slices.Contains(commits, 2) {
+			t.Errorf("%+v: the commits are %v\n%s", c, commits, notes)
+		}
+	}
+	if states[0] >= states[1] || states[1] != states[2] {
+		t.Errorf("the searches have %v states: only the first should have fewer", states)
 	}
 }

@@ -21,10 +21,11 @@ type Bounds struct {
 	IdleFaults   bool
 	Together     int
 	RareFaults   bool
+	DeadSessions bool
 }
 
 // Bound is a set of fields of Bounds.
-type Bound uint8
+type Bound uint16
 
 // The bounds.
 const (
@@ -36,6 +37,7 @@ const (
 	IdleFaults
 	Together
 	RareFaults
+	DeadSessions
 )
 
 // UsualDelays returns the default of Bounds.Delays.
@@ -67,6 +69,10 @@ func (b Bounds) Most(t *rules.Test) int {
 // Moves appends the moves of a state that are within the bounds.
 func (b *Rules) Moves(moves []rules.Move, s *rules.State) []rules.Move {
 	b.all = b.Rules.Moves(b.all[:0], s)
+	if i := slices.IndexFunc(b.all, func(m rules.Move) bool { return b.comesAtOnce(s, m) }); i >= 0 && len(b.all) > 1 {
+		b.Reached |= DeadSessions
+		return append(moves, b.all[i])
+	}
 	for _, m := range b.all {
 		bound := b.excludes(s, m)
 		b.Reached |= b.touched(s, m, bound)

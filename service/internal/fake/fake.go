@@ -38,6 +38,7 @@ type Fake struct {
 	Errors  []error                        // with which its calls can fail, besides ErrReset
 	Engines []string                       // names of types that are not memory of the service
 	Guesser Guesser                        // or nil
+	Locker  Locker                         // or nil
 
 	Failures      []Failure // besides the Errors, and those of connections
 	KeepsSessions bool      // it never ends the session of a live client
@@ -55,6 +56,16 @@ type Guesser interface {
 	// Largest says what gives the data many values all the same. It can be empty.
 	Largest() string
 }
+
+// Locker is an engine whose sessions hold only what others wait for, unless they ask. Like those of a Guesser, its method
+// must not change.
+type Locker interface {
+	// NoticesLocks reports whether a command has been sent that can find a lock taken without waiting for it.
+	NoticesLocks() bool
+}
+
+// HidesLocks reports whether commands can so far only wait for what another session holds.
+func (f *Fake) HidesLocks() bool { return f.Locker != nil && !f.Locker.NoticesLocks() }
 
 // IsQueue reports whether it is a queue.
 func (f *Fake) IsQueue() bool { return f.Queue != nil }

@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/schedule"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // round is one search breadth first, with one budget and one set of guesses.
@@ -50,10 +51,19 @@ type premises struct {
 	met          rules.Cases
 	readsResults bool
 	triesLocks   bool
+	hidesLocks   int // the number of such fakes
 }
 
 func (s *search) premises() premises {
-	return premises{s.met & (rules.FailureWithoutFault | rules.RetriedConflict | rules.CrashChangedData), s.judge.ReadsResults, s.Host.Control.Seen().TryLock}
+	p := premises{
+		met:          s.met & (rules.FailureWithoutFault | rules.RetriedConflict | rules.CrashChangedData),
+		readsResults: s.judge.ReadsResults,
+		triesLocks:   s.Host.Control.Seen().TryLock,
+	}
+	for _, f := range s.Host.Fakes {
+		p.hidesLocks += value.Flags(f.HidesLocks())
+	}
+	return p
 }
 
 func newRound(s *search) *round {

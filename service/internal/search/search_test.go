@@ -3,6 +3,7 @@ package search_test
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -70,8 +71,10 @@ func TestWrongGuessesAreFound(t *testing.T) {
 }
 
 func TestLimitSaysWhatIsComplete(t *testing.T) {
-	result := run(t, rules.Faults{Crashes: 3}, explorer.Options{MaxStates: 30}, below100, counter.Increment)
-	if result.Report.Verdict != explorer.Incomplete || len(result.Complete) != 1 || result.Complete[0].Together != 1 || result.Largest == "" {
+	result := run(t, rules.Faults{Crashes: 3}, explorer.Options{MaxStates: 30}, below100, func(ctx context.Context, s *counter.Service) error {
+		return counter.Increment(ctx, s)
+	})
+	if result.Report.Verdict != explorer.Incomplete || len(result.Complete) != 1 || result.Complete[0].Together != 1 || !strings.Contains(result.Largest, "; a call of counter (search_test.go:") {
 		t.Errorf("%s, complete with %v, largest %q", result.Report.Verdict, result.Complete, result.Largest)
 	}
 }
