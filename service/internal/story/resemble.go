@@ -30,6 +30,7 @@ func ends(text string) (head, tail string) {
 var (
 	joinedBegin = regexp.MustCompile(`(?i)\.(begin|start transaction)\b[^;]*; `) // b6f0cc2 sent it with the next statement
 	errorText   = regexp.MustCompile(` returns error: .*`)
+	byteCount   = regexp.MustCompile(` ?\(\d+ bytes\)`) // after a text that has been shortened
 )
 
 // essence returns what a name has in common with all that resemble it.
@@ -39,6 +40,7 @@ func essence(name string) string {
 		return before + "begins"
 	}
 	name = joinedBegin.ReplaceAllString(name, ".")
+	name = byteCount.ReplaceAllString(name, "")
 	name = errorText.ReplaceAllString(name, " returns an error")
 	return value.Undate(name)
 }

@@ -18,6 +18,8 @@ func TestResemble(t *testing.T) {
 		{"a: db.SELECT a, b, c FR…= 1", "a: db.SELECT a, …, c FROM t WHERE k = 1", true},
 		{"a: db.SELECT a, b, c FR…= 1", "a: db.SELECT a, b, c FROM t WHERE k = 2", false},
 		{"a: db.SELECT a, b, c FR…= 1", "b: db.SELECT a, b, c FROM t WHERE k = 1", false},
+		{"a: redis.SET abc…(70 bytes) 1", "a: redis.SET abcdef 1", true},
+		{"a: api.POST / abc… (170 bytes) returns 200", "a: api.POST / abcdef returns 200", true},
 		{"a: db.SELECT 1", "a: db.SELECT 11", false},
 	} {
 		if Resemble(c.a, c.b) != c.want || Resemble(c.b, c.a) != c.want {
