@@ -10,23 +10,18 @@
 //		Fakes: []service.AnyFake{shop},
 //		...
 //
-// A request can time out, lose its connection, or get a 502 or 503 from a proxy. In each case, the
-// handler has run, runs later, or never does. See docs/http.md.
+// A request can time out, lose its connection, meet an outage, or get an error status, and its response can break off.
+// See docs/http.md.
 package httpfake
 
 import (
-	"bufio"
-	"bytes"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
-	"strings"
 	"syscall"
 
 	"github.com/caulk-go/caulk/service"
@@ -39,22 +34,45 @@ type Server[D any] struct {
 }
 
 // Status is a fault in which a proxy answers with this status code, and an empty body. Every server has 502
-// and 503. Add others with the method Errors.
+// and 503, and in random executions 429 and 500. Add others with the method Errors or Failures.
 type Status int
 
 func (s Status) Error() string { return fmt.Sprint(int(s), " ", http.StatusText(int(s))) }
 
-const caveat = "not explored: responses that break off after their header, and what http.Transport does itself, " +
-	"such as repeating a GET on a new connection"
+var (
+	errRefused   = errors.New("the server is down, and refuses the connection")
+	errBreaksOff = errors.New("the response breaks off")
+	errStale     = errors.New("an idle connection is closed, so http.Transport repeats the request")
+)
+
+// failures returns those of every server. Stored paths have their numbers, so add new ones at the end.
+func failures() []service.Failure {
+	return []service.Failure{
+		{Err: io.EOF},
+		{Err: errRefused, Before: true, Lasts: true},
+		{Err: Status(http.StatusTooManyRequests), Before: true, Lasts: true},
+		{Err: Status(http.StatusInternalServerError), Before: true, After: true, Lasts: true},
+		{Err: errBreaksOff, After: true},
+		{Err: errStale, Applies: func(_ string, args []any) bool { return len(args) == 1 && isReplayable(args[0]) }},
+	}
+}
+
+func isReplayable(arg any) bool {
+	q, _ := arg.(request) // a type that embeds a Server can make other calls
+	return q.isReplayable
+}
+
+const caveat = "not explored: other error statuses than 429, 500, 502 and 503, error pages and Retry-After, errors of DNS, TLS and HTTP/2, " +
+	"a body that stalls, and a request that breaks off"
 
 // New returns a server with this initial data, which must be a plain value. The name is shown in paths.
 //
 // handler is called for each request, with a copy of the data that it can modify. The http.Handler must keep all
 // its state there. It runs as one atomic step: it can read the clock and random numbers, but must not block, or
-// call a fake. If it panics with http.ErrAbortHandler, its changes stay, and the connection is reset.
+// call a fake. If it panics with http.ErrAbortHandler, its changes stay, and the server closes the connection.
 func New[D any](name string, data D, handler func(data *D) http.Handler) *Server[D] {
 	fake := service.NewFake(name, data).Errors(Status(http.StatusBadGateway), Status(http.StatusServiceUnavailable))
-	return &Server[D]{fake.Caveat(caveat), handler}
+	return &Server[D]{fake.Failures(failures()...).Caveat(caveat), handler}
 }
 
 // RoundTrip implements http.RoundTripper. It also works outside of a search, in ordinary unit tests.
@@ -67,158 +85,34 @@ func (s *Server[D]) RoundTrip(r *http.Request) (*http.Response, error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	received, err := decode(sent)
-	if err != nil {
-		return nil, err
+	answer, err := s.send(ctx, sent)
+	for errors.Is(err, errStale) {
+		answer, err = s.send(ctx, sent)
 	}
-	serve := func(data *D) (response, error) { return s.serve(data, sent), nil }
-	answer, err := service.Call(ctx, s.Fake, received.Method, serve, sent)
 	status, isStatus := errors.AsType[Status](err)
 	switch {
 	case isStatus:
-		answer = response{status: int(status), header: http.Header{}}
+		answer.wire = "HTTP/1.1 " + status.Error() + "\r\nContent-Length: 0\r\n\r\n"
+	case errors.Is(err, errBreaksOff):
+		answer.wire = breakOff(answer.wire)
 	case ctx.Err() != nil && errors.Is(err, ctx.Err()):
 		return nil, context.Cause(ctx)
 	case errors.Is(err, context.DeadlineExceeded):
-		return nil, socketError(syscall.ETIMEDOUT)
-	case err != nil || answer.aborted:
-		return nil, socketError(syscall.ECONNRESET)
+		return nil, socketError("read", "read", syscall.ETIMEDOUT)
+	case errors.Is(err, errRefused):
+		return nil, socketError("dial", "connect", syscall.ECONNREFUSED)
+	case errors.Is(err, io.EOF):
+		return nil, io.EOF
+	case err != nil:
+		return nil, socketError("read", "read", syscall.ECONNRESET)
 	}
-	return answer.to(r), nil
+	return receive(answer.wire, r)
 }
 
-func socketError(code syscall.Errno) error {
-	return &net.OpError{Op: "read", Net: "tcp", Err: os.NewSyscallError("read", code)}
+func (s *Server[D]) send(ctx context.Context, q request) (response, error) {
+	return service.Call(ctx, s.Fake, q.method(), func(data *D) (response, error) { return serve(s.handler(data), q), nil }, q)
 }
 
-// request is a request as it is sent. So the handler gets what a server would, and shares no memory with the client.
-type request struct {
-	wire  string
-	isTLS bool
-}
-
-// encode closes the body.
-func encode(r *http.Request) (request, error) {
-	var wire bytes.Buffer
-	err := r.Write(&wire)
-	if r.URL.Scheme != "http" && r.URL.Scheme != "https" {
-		err = fmt.Errorf("unsupported protocol scheme %q", r.URL.Scheme)
-	}
-	return request{wire.String(), r.URL.Scheme == "https"}, err
-}
-
-func decode(q request) (*http.Request, error) {
-	r, err := http.ReadRequest(bufio.NewReaderSize(strings.NewReader(q.wire), len(q.wire)))
-	if err != nil {
-		return nil, err
-	}
-	r.RemoteAddr = "192.0.2.1:1234" // as in httptest.NewRequest
-	if q.isTLS {
-		r.TLS = &tls.ConnectionState{Version: tls.VersionTLS13, HandshakeComplete: true, ServerName: r.Host}
-	}
-	return r, nil
-}
-
-// String returns the text in paths, which follows the method.
-func (q request) String() string {
-	r, _ := decode(q) // RoundTrip has tried it
-	text := r.RequestURI
-	if key := r.Header.Get("Idempotency-Key"); key != "" {
-		text += " (Idempotency-Key: " + key + ")"
-	}
-	body, _ := io.ReadAll(r.Body)
-	return text + abridge(string(body))
-}
-
-// abridge returns the start of a body on one line, after a space.
-func abridge(body string) string {
-	const longest = 100
-	line := []rune(strings.Join(strings.Fields(body), " "))
-	switch {
-	case len(line) == 0:
-		return ""
-	case len(line) > longest:
-		return fmt.Sprintf(" %s… (%d bytes)", string(line[:longest]), len(body))
-	}
-	return " " + string(line)
-}
-
-// response is what a handler has written.
-type response struct {
-	status          int
-	header, trailer http.Header
-	body            string
-	declared        int64 // Content-Length, or -1
-	aborted         bool
-}
-
-func (s *Server[D]) serve(data *D, q request) (answer response) {
-	defer func() {
-		p := recover()
-		if p != nil && p != http.ErrAbortHandler {
-			panic(p)
-		}
-		answer.aborted = p != nil
-	}()
-	r, _ := decode(q) // RoundTrip has tried it
-	recorder := httptest.NewRecorder()
-	s.handler(data).ServeHTTP(finalOnly{recorder}, r)
-	result := recorder.Result()
-	return response{status: result.StatusCode, header: result.Header, trailer: result.Trailer, body: recorder.Body.String(), declared: result.ContentLength}
-}
-
-// finalOnly drops informational responses, such as 103 Early Hints, which the recorder takes for the final one.
-type finalOnly struct{ *httptest.ResponseRecorder }
-
-func (w finalOnly) WriteHeader(status int) {
-	if status/100 != 1 {
-		w.ResponseRecorder.WriteHeader(status)
-	}
-}
-
-// String returns the text in paths.
-func (a response) String() string {
-	if a.aborted {
-		return "the handler aborts"
-	}
-	return fmt.Sprint(a.status) + abridge(a.body)
-}
-
-// to returns the response as the client of a request gets it.
-func (a response) to(r *http.Request) *http.Response {
-	result := &http.Response{
-		Status: Status(a.status).Error(), StatusCode: a.status, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
-		Header: a.header, Trailer: a.trailer, Body: http.NoBody, ContentLength: int64(len(a.body)), Request: r,
-	}
-	switch {
-	case r.Method == http.MethodHead && (a.body == "" || a.status == http.StatusNoContent):
-		result.ContentLength = a.declared
-	case a.status == http.StatusNoContent || a.status == http.StatusNotModified:
-		result.ContentLength = 0
-	case r.Method != http.MethodHead && a.body != "":
-		result.Body = &body{ctx: r.Context(), rest: strings.NewReader(a.body)}
-	}
-	return result
-}
-
-// body fails once it is closed, or the context of its request has ended. A real one does unless all of it has arrived.
-type body struct {
-	ctx    context.Context
-	rest   *strings.Reader
-	closed bool
-}
-
-func (b *body) Read(p []byte) (int, error) {
-	switch {
-	case b.closed:
-		return 0, errors.New("http: read on closed response body")
-	case b.ctx.Err() != nil && b.rest.Len() > 0:
-		return 0, context.Cause(b.ctx)
-	}
-	return b.rest.Read(p)
-}
-
-func (b *body) Close() error {
-	b.closed = true
-	return nil
+func socketError(op, call string, code syscall.Errno) error {
+	return &net.OpError{Op: op, Net: "tcp", Err: os.NewSyscallError(call, code)}
 }

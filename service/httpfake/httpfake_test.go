@@ -70,11 +70,11 @@ func TestFaults(t *testing.T) {
 		{"reset", 0, func(_ int, err error) bool { return errors.Is(err, syscall.ECONNRESET) }},
 		{"502", 0, func(status int, _ error) bool { return status == 502 }},
 		{"503", 0, func(status int, _ error) bool { return status == 503 }},
-		{"429", 0, func(status int, _ error) bool { return status == 429 }},
+		{"504", 0, func(status int, _ error) bool { return status == 504 }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			shop := newShop()
-			shop.Errors(httpfake.Status(429))
+			shop.Errors(httpfake.Status(504))
 			order := func(key string) service.Test[*http.Client] {
 				return newTest(shop, func(ctx context.Context, client *http.Client) error {
 					client.Timeout = c.timeout
@@ -196,5 +196,12 @@ func TestBodyEndsWithItsContext(t *testing.T) {
 	_, again := shop.RoundTrip(r)
 	if err != context.Canceled || again != context.Canceled || shop.Data()[""] != 1 {
 		t.Errorf("reading: %v; a new request: %v; the data: %v", err, again, shop.Data())
+	}
+}
+
+func BenchmarkRoundTrip(b *testing.B) {
+	c := &http.Client{Transport: newShop()}
+	for b.Loop() {
+		post(b.Context(), c, "k")
 	}
 }

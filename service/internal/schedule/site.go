@@ -92,7 +92,7 @@ type Site struct {
 	isRules    bool // it is in the code that runs processes
 	isRecorded bool // by addOther
 	reads      bool // it takes a read lock
-	logs       bool // it is in a logger
+	logs       bool // it is in a logger or an HTTP server, whose times the service seldom looks at
 }
 
 type kind uint8
@@ -163,7 +163,7 @@ func (c *Control) site(e *bubble.Event) *Site {
 	isInternal := contains("github.com/caulk-go/caulk/service/internal") || contains("github.com/caulk-go/caulk/internal/bubble")
 	s.isRules = isInternal && !source.IsUserCode(s.Function, s.File)
 	s.reads = e.Op == "RLock"
-	s.logs = contains("log")
+	s.logs = contains("log") || contains("github.com/caulk-go/caulk/service/httpfake") || strings.HasPrefix(s.Function, "net/http.(*conn).")
 	c.sites[e.Stack] = s
 	return s
 }
