@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"io"
 	"maps"
 	"slices"
 	"strconv"
@@ -97,10 +98,15 @@ func (c *conn) answer(ctx context.Context, slots []slot, out *bytes.Buffer) erro
 		}
 	}
 	writeKnown()
-	return c.send(ctx, requests, func(reply resp.Value) {
+	err := c.send(ctx, requests, func(reply resp.Value) {
 		slots[0] = slot{reply: reply}
 		writeKnown()
 	})
+	if errors.Is(err, errBreaksOff) {
+		out.Truncate(out.Len() / 2) // the client has got what was in it before the last call
+		return io.EOF
+	}
+	return err
 }
 
 // accept handles a command as far as no other client can notice.

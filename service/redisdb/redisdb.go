@@ -47,8 +47,8 @@ type Data struct {
 	pipelines map[string]progress // those that are partly done, by connection
 }
 
-const caveat = "not explored: restarts, failover, eviction, failed dials, scripts that another process has loaded, " +
-	"pipelines that are partly answered or arrive late beyond a WATCH or a blocking command, a SCAN in several steps, " +
+const caveat = "not explored: a restart, failover or eviction that loses writes or scripts, errors such as OOM and BUSY, a failed handshake or PING, " +
+	"scripts that another process has loaded, pipelines that arrive late beyond a WATCH or a blocking command, a SCAN in several steps, " +
 	"and other orders or random choices of elements"
 
 // New returns a server that has executed some commands at midnight UTC 2000-01-01, when a search starts. Their words
@@ -68,7 +68,7 @@ func New(name string, commands ...string) *DB {
 		}
 	}
 	expire := func(d *Data, now service.Clock) { d.content.Expire(inMilliseconds(now)) }
-	return &DB{service.NewFake(name, data).OnTime(expire).Show(show).Ignore(s).Caveat(caveat), s}
+	return &DB{service.NewFake(name, data).OnTime(expire).Show(show).Ignore(s).Failures(failures()...).Caveat(caveat), s}
 }
 
 // run executes a command that does not come from a client. An error of the server is an error.
@@ -114,7 +114,11 @@ func (db *DB) Dialer(t testing.TB) func(ctx context.Context, network, address st
 	if !known {
 		t.Cleanup(func() { db.shared.processes.Delete(key) })
 	}
-	return func(context.Context, string, string) (net.Conn, error) {
+	return func(ctx context.Context, _, _ string) (net.Conn, error) {
+		err := service.Connect(ctx, db.Fake)
+		if err != nil {
+			return nil, err
+		}
 		c := &conn{db: db, process: p.(*process), protocol: 2}
 		return service.NewConn(c.serve, nil), nil
 	}

@@ -28,7 +28,11 @@ type client struct {
 // do sends commands that are separated by semicolons as a pipeline, and returns their replies likewise.
 func (c *client) do(commands string) (string, error) {
 	if c.conn == nil {
-		c.conn, _ = c.dial(context.Background(), "", "")
+		conn, err := c.dial(context.Background(), "", "")
+		if err != nil {
+			return "", err
+		}
+		c.conn = conn
 	}
 	var sent, received []byte
 	for command := range strings.SplitSeq(commands, ";") {
@@ -137,8 +141,8 @@ func TestEqualPipelinesStayApart(t *testing.T) {
 func TestPipelineArrivesLate(t *testing.T) {
 	db := redisdb.New("redis")
 	test := newTest(db, timeout, job{Name: "job", NoRetry: true, Do: func(_ context.Context, c *client) error {
-		_, err := c.do("APPEND log a; APPEND log b")
-		if err != nil {
+		replies, err := c.do("APPEND log a; APPEND log b")
+		if err != nil || strings.HasPrefix(replies, "error") {
 			_, err = c.do("APPEND log X")
 		}
 		return err
@@ -162,7 +166,10 @@ func TestWatch(t *testing.T) {
 		wantOutcomes(t, test, responseOf("job"), want...)
 	}
 	db := redisdb.New("redis", "SET k 1 EX 5")
-	wantOutcomes(t, newTest(db, timeout, sends("job", "WATCH k; MULTI; INCR n; EXEC")), responseOf("job"), "OK; "+done, "OK; "+aborted, "<nil>")
+	test := newTest(db, timeout, sends("job", "WATCH k; MULTI; INCR n; EXEC"))
+	test.Bounds.RareFaults = true
+	wantOutcomes(t, test, responseOf("job"), "OK; "+done, "OK; "+aborted, "<nil>",
+		"OK; "+discarded(loading), "OK; "+discarded(readOnly))
 }
 
 func TestKeysExpireByTheClock(t *testing.T) {

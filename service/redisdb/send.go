@@ -72,38 +72,55 @@ func (s *shared) execute(d *Data, q request, now service.Clock) (r result, err e
 	case err != nil:
 		return r, fmt.Errorf("%w: see docs/redis.md", err)
 	case r.reply.Nil && q.Multi:
-		return r, service.ErrConflict
+		return r, aborted
 	case r.reply.Nil && blocks:
 		r.retry = d.content.Pin(q.DB, q.Commands[0])
 	}
 	return r, nil
 }
 
-// send sends requests, and passes on each reply when it arrives.
+// send sends requests, and passes on each reply when it arrives; also those that break off.
 func (c *conn) send(ctx context.Context, requests pipeline, receive func(resp.Value)) error {
+	var state rejection
 	// If a call fails, the requests after it can still reach the server. That matters only if they write.
 	if len(requests) > 1 && slices.ContainsFunc(requests[1:], request.writes) {
 		replies, err := c.sendPipeline(ctx, requests)
-		for _, reply := range replies {
-			receive(reply)
+		if !errors.As(err, &state) {
+			for _, reply := range replies {
+				receive(reply)
+			}
+			return err
 		}
-		return err
 	}
 	for _, q := range requests {
-		r, err := c.db.call(ctx, q)
-		if r.retry != nil && err == nil {
-			q.Commands = [][]string{r.retry}
-			r, err = c.db.block(ctx, q)
+		if state != "" && state.rejects(q) {
+			receive(state.reply(q))
+			continue
+		}
+		reply, err := c.sendOne(ctx, q)
+		if err == nil || errors.Is(err, errBreaksOff) {
+			receive(reply)
 		}
 		if err != nil {
 			return err
 		}
-		if r.versions != nil {
-			c.watch(r.versions)
-		}
-		receive(r.reply)
 	}
 	return nil
+}
+
+func (c *conn) sendOne(ctx context.Context, q request) (resp.Value, error) {
+	r, err := c.db.call(ctx, q)
+	if r.retry != nil && err == nil {
+		q.Commands = [][]string{r.retry}
+		r, err = c.db.block(ctx, q)
+	}
+	if state, ok := errors.AsType[rejection](err); ok {
+		return state.reply(q), nil
+	}
+	if r.versions != nil {
+		c.watch(r.versions)
+	}
+	return r.reply, err
 }
 
 func (db *DB) call(ctx context.Context, q request) (result, error) {
@@ -138,11 +155,11 @@ func (c *conn) sendPipeline(ctx context.Context, requests pipeline) ([]resp.Valu
 		p.replies = append(p.replies, r.reply)
 		if len(p.replies) < len(requests) {
 			d.pipelines[name] = p
-			return progress{}, fmt.Errorf("%w: %d of %d are done", service.ErrContinue, len(p.replies), len(requests))
+			return progress{}, fmt.Errorf("%w: %d of %d are done: %v", service.ErrContinue, len(p.replies), len(requests), p)
 		}
 		delete(d.pipelines, name)
 		if p.conflict {
-			return p, service.ErrConflict
+			return p, conflict(fmt.Sprintf("%v; %s", p, aborted))
 		}
 		return p, nil
 	}
@@ -188,6 +205,9 @@ func (db *DB) block(ctx context.Context, q request) (result, error) {
 	}
 }
 
+// blocked is the argument of a wait, which has no reply that could be an error.
+type blocked struct{ request }
+
 // wait returns when a blocking command would find something.
 func (db *DB) wait(ctx context.Context, q request) error {
 	s := db.shared
@@ -199,7 +219,7 @@ func (db *DB) wait(ctx context.Context, q request) error {
 		}
 		return struct{}{}, err
 	}
-	_, err := service.Command[Data, struct{}]{Name: "waits in " + q.name(), Args: []any{q}, ReadOnly: true, Do: do}.Send(ctx, db.Fake)
+	_, err := service.Command[Data, struct{}]{Name: "waits in " + q.name(), Args: []any{blocked{q}}, ReadOnly: true, Do: do}.Send(ctx, db.Fake)
 	return err
 }
 

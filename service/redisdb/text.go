@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/service/redisdb/internal/engine"
 	"github.com/caulk-go/caulk/service/redisdb/internal/resp"
+	"github.com/caulk-go/caulk/service/redisdb/internal/script"
 )
 
 // String returns the text in paths, which follows the request's name.
@@ -26,19 +27,23 @@ func (q request) String() string {
 
 var calledInScript = regexp.MustCompile(`redis\.p?call\s*\(\s*["'](\w+)`)
 
+// commandsIn returns the names of the commands that a script mentions, each once.
+func commandsIn(source string) (names []string) {
+	for _, match := range calledInScript.FindAllStringSubmatch(source, -1) {
+		name := strings.ToUpper(match[1])
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // commandText shows a script as the commands that it mentions.
 func commandText(args []string) string {
 	words := []string{args[0]}
 	args = args[1:]
 	if (words[0] == "EVAL" || words[0] == "EVAL_RO") && len(args) >= 2 {
-		var names []string
-		for _, match := range calledInScript.FindAllStringSubmatch(args[0], -1) {
-			name := strings.ToUpper(match[1])
-			if !slices.Contains(names, name) {
-				names = append(names, name)
-			}
-		}
-		words = append(words, "{"+strings.Join(names, " ")+"}")
+		words = append(words, "{"+strings.Join(commandsIn(args[0]), " ")+"}")
 		args = args[2:]
 	}
 	return strings.Join(append(words, quoteAll(args)...), " ")
@@ -59,9 +64,9 @@ func (p pipeline) String() string {
 	return strings.Join(texts, " | ")
 }
 
-func (r result) String() string { return r.reply.String() }
+func (r result) String() string { return script.WithoutOrigin(r.reply.String()) }
 
-func (p progress) String() string { return fmt.Sprint(p.replies) }
+func (p progress) String() string { return script.WithoutOrigin(fmt.Sprint(p.replies)) }
 
 // shownKey is a key on pages and in diagrams.
 type shownKey struct{ Type, Value, Expires string }

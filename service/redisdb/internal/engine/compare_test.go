@@ -59,7 +59,8 @@ func TestTableAgrees(t *testing.T) {
 	for name, c := range commands {
 		info := server("COMMAND", "INFO", name).Items[0]
 		isWrite := slices.Contains(info.Items[2].Texts(), "write") || name == "EVAL" || name == "XGROUP"
-		if info.Items[1].Int() != int64(c.arity) || isWrite == IsReadOnly(name) {
+		isDataless := slices.Contains(info.Items[2].Texts(), "loading")
+		if info.Items[1].Int() != int64(c.arity) || isWrite == IsReadOnly(name) || isDataless != RunsWhileLoading(name) {
 			t.Errorf("%s is %v", name, info.Items[:3])
 		}
 	}
@@ -116,8 +117,8 @@ func (p *pair) compare(args []string, watched string) (difference string, refusa
 	p.admin("MULTI")
 	aborts := p.admin("EXEC").Nil
 
-	// miniredis checks the arguments before it looks at the key, and Redis sometimes after.
-	isMalformed := got.Kind == resp.Error && slices.Contains(args, "BAD")
+	// If both an argument and the type of the key are wrong, either error will do.
+	isMalformed := got.Kind == resp.Error && want.Kind == resp.Error && slices.ContainsFunc(args, isOdd)
 	if a, b := normalReply(args, got), normalReply(args, want); a != b && !isMalformed {
 		return fmt.Sprintf("the reply is %q, want %q: %v", a, b, want), refusal
 	}
@@ -136,6 +137,10 @@ func (p *pair) compare(args []string, watched string) (difference string, refusa
 		return fmt.Sprintf("redis-server aborts a WATCH of %s: %v", watched, aborts), refusal
 	}
 	return "", refusal
+}
+
+func isOdd(word string) bool {
+	return slices.Contains(strings.Split(strings.ReplaceAll("BAD|"+meanings["oddint"]+"|"+meanings["oddfloat"], "PLUS", "+"), "|"), word)
 }
 
 // readAll reads a key of redis-server.

@@ -12,7 +12,13 @@ import (
 // asSet sorts the reply, which miniredis takes from a Go map, and gives it the kind that Redis does.
 func asSet(r *run, args []string) resp.Value {
 	reply := r.pass(args)
-	slices.SortFunc(reply.Items, func(a, b resp.Value) int { return cmp.Compare(a.Text, b.Text) })
+	areIntegers := !slices.ContainsFunc(reply.Items, func(v resp.Value) bool { return itoa(v.Int()) != v.Text })
+	slices.SortFunc(reply.Items, func(a, b resp.Value) int {
+		if areIntegers { // Redis keeps such a set in this order
+			return cmp.Compare(a.Int(), b.Int())
+		}
+		return cmp.Compare(a.Text, b.Text)
+	})
 	if reply.Kind == resp.Array && r.protocol == 3 {
 		reply.Kind = resp.Set
 	}
@@ -26,23 +32,6 @@ func seeded(r *run, args []string) resp.Value {
 		return asSet(r, args)
 	}
 	return r.pass(args)
-}
-
-// scan returns SCAN or its like, with the cursor at an index. It returns everything at once, as Redis
-// does for a small hash. The cursor of miniredis is an index, which skips elements if others are deleted.
-func scan(cursor int) correction {
-	return func(r *run, args []string) resp.Value {
-		if args[cursor] != "0" {
-			refuse("%s with a cursor that the server has not returned is not supported", args[0])
-		}
-		all := slices.Clone(args[:cursor+1])
-		for pair := range slices.Chunk(args[cursor+1:], 2) {
-			if len(pair) < 2 || option(pair, 0, "COUNT") != 0 {
-				all = append(all, pair...)
-			}
-		}
-		return r.pass(all)
-	}
 }
 
 // copyKey gives the copy of a stream its own content.
@@ -111,9 +100,10 @@ func incrbyfloat(r *run, args []string) resp.Value {
 }
 
 func longDouble(text string) *big.Float {
+	checkFloat(text, noFloat)
 	f, _, err := big.ParseFloat(text, 10, 64, big.ToNearestEven)
 	if err != nil || f.IsInf() {
-		reject("ERR value is not a valid float")
+		reject(noFloat)
 	}
 	return f
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/service/redisdb/internal/resp"
+	"github.com/caulk-go/caulk/service/redisdb/internal/script"
 )
 
 // session runs commands on new data, at a time that the test sets.
@@ -48,7 +49,7 @@ func testScripts(t *testing.T, call client) {
 		call("FLUSHDB")
 		call("SET", "k", "7")
 		reply := call("EVAL", source, "1", "k", "a", "1.5")
-		got := reply.String()
+		got := strings.Replace(reply.String(), script.SHA(source), "SHA", 1)
 		if got != want && (reply.Kind != resp.Error || !strings.HasPrefix(got, want+" ")) {
 			t.Errorf("%s\ngives %s, want %s", source, got, want)
 		}
@@ -111,7 +112,7 @@ func TestRefusals(t *testing.T) {
 	for _, command := range []string{
 		"OBJECT FREQ k", "SCAN 17", "COPY a b DB 1", "ZADD z 1 a 2 a", "SET k v EX 99999999999", "XADD s MAXLEN ~ 0 * a 1",
 		"XGROUP CREATE s g 0 ENTRIESREAD 1", "EVAL return(math.random()) 0", "EVAL redis.setresp(3) 0", "EVAL return{double=1} 0",
-		"EVAL pcall(function()return(struct)end) 0", "EVAL #!lua 0",
+		"EVAL pcall(function()return(struct)end) 0", "EVAL #!lua 0", "EVAL return({goto=1}) 0", "EVAL return(function(...)return(arg)end)() 0", "ZADD z 0x10 a",
 	} {
 		reply := s.call(strings.Fields(command)...)
 		if !strings.HasPrefix(reply.Text, "refused: ") {

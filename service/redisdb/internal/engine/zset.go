@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -57,8 +58,38 @@ func zadd(r *run, args []string) resp.Value {
 			refuse("ZADD with the same member twice is not supported")
 		}
 		seen[args[i]] = true
+		checkFloat(args[i-1], noFloat)
+	}
+	last := len(args) - 1
+	if option(args[:last-1], 2, "INCR") >= 0 && option(args[:last-1], 2, "NX") < 0 {
+		r.checkSum(args[1], args[last-1], args[last])
 	}
 	return r.pass(args)
+}
+
+func zincrby(r *run, args []string) resp.Value {
+	checkFloat(args[2], noFloat)
+	r.checkSum(args[1], args[2], args[3])
+	return r.pass(args)
+}
+
+// checkSum rejects the sum of opposite infinities.
+func (r *run) checkSum(key, increment, member string) {
+	a, _ := strconv.ParseFloat(r.call("ZSCORE", key, member).Text, 64)
+	b, _ := strconv.ParseFloat(increment, 64)
+	if math.IsNaN(a + b) {
+		reject("ERR resulting score is not a number (NaN)")
+	}
+}
+
+func zrange(r *run, args []string) resp.Value {
+	switch {
+	case option(args, 4, "BYSCORE") >= 0:
+		return bounded(pass)(r, args)
+	case option(args, 4, "BYLEX") >= 0:
+		return integers(pass)(r, args)
+	}
+	return integers(pass, 2, 3)(r, args)
 }
 
 // zpop returns pairs if it has a count, as in version 3 of the protocol.

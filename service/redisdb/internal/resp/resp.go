@@ -138,15 +138,15 @@ func (v Value) String() string {
 	return v.Text
 }
 
-// Quote returns a word for paths. It is quoted if necessary, and shortened if it is long.
+// Quote returns a word for paths. It is quoted if necessary. Of a long one, it leaves out the middle.
 func Quote(s string) string {
-	const longest = 60
+	const kept = 60
 	quoted := strconv.Quote(s)
 	if s != "" && s != "nil" && len(quoted) == len(s)+2 && !strings.Contains(s, " ") {
 		quoted = s
 	}
-	if runes := []rune(quoted); len(runes) > longest {
-		return fmt.Sprintf("%s…(%d bytes)", string(runes[:longest-15]), len(s))
+	if runes := []rune(quoted); len(runes) > 2*kept {
+		return fmt.Sprintf("%s…%s (%d bytes)", string(runes[:kept]), string(runes[len(runes)-kept:]), len(s))
 	}
 	return quoted
 }

@@ -22,8 +22,8 @@ var samples = map[string]string{
 	"_\r\n":                      "nil",
 	"*2\r\n:1\r\n~1\r\n,1.5\r\n": "[1 [1.5]]",
 	"%1\r\n$1\r\nk\r\n*0\r\n":    "[k []]",
-	"$70\r\n" + strings.Repeat("é", 35) + "\r\n": strings.Repeat("é", 35),
-	"$70\r\n" + strings.Repeat("e", 70) + "\r\n": strings.Repeat("e", 45) + "…(70 bytes)",
+	"$70\r\n" + strings.Repeat("é", 35) + "\r\n":    strings.Repeat("é", 35),
+	"$170\r\n" + strings.Repeat("e", 169) + "1\r\n": strings.Repeat("e", 60) + "…" + strings.Repeat("e", 59) + "1 (170 bytes)",
 }
 
 func TestSamples(t *testing.T) {

@@ -1,104 +1,185 @@
 package script
 
 import (
-	"encoding/json"
+	"errors"
 	"fmt"
-	"maps"
 	"math"
-	"slices"
+	"strconv"
 	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
 
-	lua "github.com/yuin/gopher-lua"
+	"github.com/caulk-go/caulk/service/redisdb/internal/lua"
 )
 
-// decodeJSON is cjson.decode.
-func (h *host) decodeJSON(l *lua.LState) int {
-	var v any
-	err := json.Unmarshal([]byte(l.CheckString(1)), &v)
-	if err != nil {
-		l.RaiseError("%v", err)
-	}
-	l.Push(h.fromJSON(v))
-	return 1
+// decodeJSON is cjson.decode. Unlike encoding/json, it keeps bytes that are not UTF-8, and accepts all numbers of C.
+func decodeJSON(a lua.Args) []lua.Value {
+	a.Check(len(a.Values) == 1, 1, "expected 1 argument")
+	text := a.Text(1)
+	d := decoder{m: a.M}
+	d.rest, _, _ = strings.Cut(text, "\x00")
+	d.expect(len(text) < 2 || text[0] != 0 && text[1] != 0, "UTF-8")
+	v := d.value(1)
+	d.skipSpaces()
+	d.expect(d.rest == "", "the end")
+	return lua.Results(v)
 }
 
-func (h *host) fromJSON(v any) lua.LValue {
-	switch v := v.(type) {
-	case bool:
-		return lua.LBool(v)
-	case float64:
-		return lua.LNumber(v)
-	case string:
-		return lua.LString(v)
-	case []any:
-		t := h.CreateTable(len(v), 0)
-		for _, item := range v {
-			t.Append(h.fromJSON(item))
-		}
-		return t
-	case map[string]any:
-		t := h.CreateTable(0, len(v))
-		for _, key := range slices.Sorted(maps.Keys(v)) {
-			t.RawSetString(key, h.fromJSON(v[key]))
-		}
-		return t
+type decoder struct {
+	m    *lua.Machine
+	rest string
+}
+
+func (d *decoder) expect(isFound bool, what string) {
+	if !isFound {
+		d.m.Fail("Expected %s but found invalid token", what)
 	}
-	return h.null
+}
+
+func (d *decoder) skipSpaces() { d.rest = strings.TrimLeft(d.rest, " \t\n\r") }
+
+// take removes the next token if it is a given one.
+func (d *decoder) take(token string) (isFound bool) {
+	d.skipSpaces()
+	d.rest, isFound = strings.CutPrefix(d.rest, token)
+	return isFound
+}
+
+func (d *decoder) value(depth int) lua.Value {
+	switch {
+	case d.take("null"):
+		return lua.Null{}
+	case d.take("true"):
+		return true
+	case d.take("false"):
+		return false
+	case d.take(`"`):
+		return d.text()
+	case d.take("["):
+		return d.table("]", depth, func(i int) lua.Value { return float64(i) })
+	case d.take("{"):
+		return d.table("}", depth, func(int) lua.Value {
+			d.expect(d.take(`"`), "object key string")
+			key := d.text()
+			d.expect(d.take(":"), "colon")
+			return key
+		})
+	}
+	n, length := lua.ScanNumber(d.rest)
+	d.expect(length > 0 && d.rest[0] != '.', "value")
+	d.rest = d.rest[length:]
+	return n
+}
+
+// table reads the rest of an array or an object.
+func (d *decoder) table(end string, depth int, key func(i int) lua.Value) *lua.Table {
+	d.expect(depth <= maxDepth, "fewer nested data structures")
+	t := d.m.NewTable()
+	for i := 1; !d.take(end); i++ {
+		d.expect(i == 1 || d.take(","), "comma or end")
+		t.Set(key(i), d.value(depth+1))
+	}
+	return t
+}
+
+// text reads the rest of a string.
+func (d *decoder) text() string {
+	var out []byte
+	for {
+		i := strings.IndexAny(d.rest, `"\`)
+		d.expect(i >= 0, "the end of a string")
+		out = append(out, d.rest[:i]...)
+		d.rest = d.rest[i:]
+		if d.take(`"`) {
+			return string(out)
+		}
+		out = utf8.AppendRune(out, d.escape())
+	}
+}
+
+// The bytes that have a short escape, and its letters.
+const escaped, escapeLetters = "\"\\/\b\f\n\r\t", `"\/bfnrt`
+
+func (d *decoder) escape() rune {
+	d.expect(len(d.rest) >= 2, "an escape")
+	if i := strings.IndexByte(escapeLetters, d.rest[1]); i >= 0 {
+		d.rest = d.rest[2:]
+		return rune(escaped[i])
+	}
+	r := d.codeUnit()
+	if utf16.IsSurrogate(r) {
+		r = utf16.DecodeRune(r, d.codeUnit())
+		d.expect(r != utf8.RuneError, "a pair of surrogates")
+	}
+	return r
+}
+
+func (d *decoder) codeUnit() rune {
+	const length = len(`\u0000`)
+	d.expect(len(d.rest) >= length && strings.HasPrefix(d.rest, `\u`), "an escape")
+	n, err := strconv.ParseUint(d.rest[2:length], 16, 16)
+	d.expect(err == nil, "an escape")
+	d.rest = d.rest[length:]
+	return rune(n)
 }
 
 // encodeJSON is cjson.encode. Unlike encoding/json, it rounds numbers, and makes an empty table an object.
-func (h *host) encodeJSON(l *lua.LState) int {
-	l.Push(lua.LString(h.toJSON(l, l.CheckAny(1), 0)))
-	return 1
+func encodeJSON(a lua.Args) []lua.Value {
+	a.Check(len(a.Values) == 1, 1, "expected 1 argument")
+	return lua.Results(toJSON(a.M, a.Get(1), 0))
 }
 
-func (h *host) toJSON(l *lua.LState, v lua.LValue, depth int) string {
+func toJSON(m *lua.Machine, v lua.Value, depth int) string {
 	switch v := v.(type) {
-	case lua.LBool:
-		return v.String()
-	case lua.LString:
-		return quoteJSON(string(v))
-	case lua.LNumber:
-		if !math.IsInf(float64(v), 0) && !math.IsNaN(float64(v)) {
-			return formatNumber(v, luaDigits)
+	case bool:
+		return strconv.FormatBool(v)
+	case string:
+		return quoteJSON(v)
+	case float64:
+		if !math.IsInf(v, 0) && !math.IsNaN(v) {
+			return lua.FormatNumber(v, lua.Digits)
 		}
-	case *lua.LTable:
+	case *lua.Table:
 		if depth < maxDepth {
-			return h.tableToJSON(l, v, depth+1)
+			return tableToJSON(m, v, depth+1)
 		}
-	case *lua.LNilType, *lua.LUserData:
+	case nil, lua.Null:
 		return "null"
 	}
-	l.RaiseError("Cannot serialise %s", v.Type())
+	m.Fail("Cannot serialise %s", lua.TypeName(v))
 	return ""
 }
 
-func (h *host) tableToJSON(l *lua.LState, t *lua.LTable, depth int) string {
-	var keys []lua.LValue
+func tableToJSON(m *lua.Machine, t *lua.Table, depth int) string {
 	isArray := true
-	length := 0
-	for key, _ := t.Next(lua.LNil); key != lua.LNil; key, _ = t.Next(key) {
-		n, _ := key.(lua.LNumber)
-		isArray = isArray && n >= 1 && n == lua.LNumber(int(n))
-		length = max(length, int(n))
-		keys = append(keys, key)
+	count, length := 0.0, 0.0
+	for key := range t.All {
+		n, _ := key.(float64)
+		if n > math.MaxInt32 { // it overflows in the original
+			m.Refuse(errors.New("cjson.encode of a table with a number of more than 31 bits as a key is not supported"))
+		}
+		isArray = isArray && n >= 1 && n == math.Floor(n)
+		length = max(length, n)
+		count++
 	}
 	var items []string
 	if isArray && length > 0 {
-		if length > max(2*len(keys), 10) {
-			l.RaiseError("Cannot serialise table: excessively sparse array")
+		if length > max(2*count, 10) {
+			m.Fail("Cannot serialise table: excessively sparse array")
 		}
-		for i := range length {
-			items = append(items, h.toJSON(l, t.RawGetInt(i+1), depth))
+		for i := range int(length) {
+			items = append(items, toJSON(m, t.At(i+1), depth))
 		}
 		return "[" + strings.Join(items, ",") + "]"
 	}
-	for _, key := range keys {
-		name, ok := numberAsText(key).(lua.LString)
-		if !ok {
-			l.RaiseError("Cannot serialise %s: table key must be a number or string", key.Type())
+	for key, value := range t.All {
+		name, ok := key.(string)
+		if n, isNumber := key.(float64); isNumber {
+			name = toJSON(m, n, depth)
+		} else if !ok {
+			m.Fail("Cannot serialise %s: table key must be a number or string", lua.TypeName(key))
 		}
-		items = append(items, quoteJSON(string(name))+":"+h.toJSON(l, t.RawGet(key), depth))
+		items = append(items, quoteJSON(name)+":"+toJSON(m, value, depth))
 	}
 	return "{" + strings.Join(items, ",") + "}"
 }
@@ -106,10 +187,10 @@ func (h *host) tableToJSON(l *lua.LState, t *lua.LTable, depth int) string {
 func quoteJSON(s string) string {
 	quoted := []byte{'"'}
 	for _, c := range []byte(s) {
-		i := strings.IndexByte("\"\\/\b\f\n\r\t", c)
+		i := strings.IndexByte(escaped, c)
 		switch {
 		case i >= 0:
-			quoted = append(quoted, '\\', `"\/bfnrt`[i])
+			quoted = append(quoted, '\\', escapeLetters[i])
 		case c < ' ' || c == 0x7f:
 			quoted = fmt.Appendf(quoted, `\u%04x`, c)
 		default:

@@ -1,136 +1,156 @@
 package script
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math"
 	"math/bits"
 	"strings"
 
+	"github.com/caulk-go/caulk/service/redisdb/internal/lua"
 	"github.com/caulk-go/caulk/service/redisdb/internal/resp"
-	lua "github.com/yuin/gopher-lua"
 )
 
-type functions = map[string]lua.LGFunction
+type functions = map[string]lua.Builtin
 
-// openLibraries creates the global variables, and forbids further ones.
-func (h *host) openLibraries() {
-	for _, open := range []lua.LGFunction{lua.OpenBase, lua.OpenTable, lua.OpenString, lua.OpenMath} {
-		h.Push(h.NewFunction(open))
-		h.Call(0, 0)
-	}
-	globals := h.G.Global
-	for _, name := range strings.Fields("print dofile loadfile load loadstring module require getfenv setfenv newproxy collectgarbage _printregs") {
-		globals.RawSetString(name, lua.LNil)
-	}
-	h.correctNumbers()
-	h.SetFuncs(globals, functions{"pcall": pcall})
-	h.SetFuncs(h.GetGlobal("math").(*lua.LTable), functions{"random": h.unsupported("math.random"), "randomseed": h.unsupported("math.randomseed")})
-
-	redis := h.library("redis", h.redis())
+// openLibraries creates Redis's global variables, and forbids further ones.
+func (h host) openLibraries() {
+	globals := h.Globals
+	globals.Set("pcall", h.NewFunction("pcall", protectedCall))
+	redis := h.library("redis", h.redis(), "setresp set_repl breakpoint debug acl_check_cmd REDIS_VERSION REDIS_VERSION_NUM "+
+		"REPL_NONE REPL_AOF REPL_SLAVE REPL_REPLICA REPL_ALL")
 	for level, name := range []string{"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"} {
-		redis.RawSetString(name, lua.LNumber(level))
+		redis.Set(name, float64(level))
 	}
-	h.null = h.NewUserData()
-	h.library("cjson", functions{"encode": h.encodeJSON, "decode": h.decodeJSON}).RawSetString("null", h.null)
-	h.library("bit", bitLibrary())
-
-	h.SetMetatable(globals, h.SetFuncs(h.CreateTable(0, 2), functions{
-		"__newindex": func(l *lua.LState) int {
-			l.RaiseError("Attempt to modify a readonly table")
-			return 0
-		},
-		"__index": func(l *lua.LState) int {
-			name := l.ToString(2)
-			switch name {
-			case "cmsgpack", "struct", "coroutine", "os", "server", "load", "loadstring", "collectgarbage", "gcinfo":
-				return h.unsupported(name)(l)
-			}
-			l.RaiseError("Script attempted to access nonexistent global variable '%s'", name)
-			return 0
-		},
-	}))
+	h.library("cjson", functions{"encode": encodeJSON, "decode": decodeJSON}, "new _NAME _VERSION encode_sparse_array encode_max_depth "+
+		"decode_max_depth encode_number_precision encode_keep_buffer encode_invalid_numbers decode_invalid_numbers").Set("null", lua.Null{})
+	h.library("bit", bitLibrary(), "")
+	for _, name := range []string{"cmsgpack", "struct", "os", "server"} { // later versions of Redis have the last two
+		globals.Set(name, lua.Unsupported(name))
+	}
+	globals.Meta = h.Library(functions{"__index": func(a lua.Args) []lua.Value {
+		h.Fail("Script attempted to access nonexistent global variable '%s'", a.Text(2))
+		return nil
+	}})
+	for _, v := range globals.All {
+		if t, ok := v.(*lua.Table); ok {
+			t.ReadOnly = true
+		}
+	}
+	globals.Meta.ReadOnly = true
 }
 
-// library creates a global table. Reading a field that it lacks is refused.
-func (h *host) library(name string, f functions) *lua.LTable {
-	t := h.SetFuncs(h.CreateTable(0, len(f)), f)
-	missing := func(l *lua.LState) int { return h.unsupported(name + "." + l.ToString(2))(l) }
-	h.SetMetatable(t, h.SetFuncs(h.CreateTable(0, 1), functions{"__index": missing}))
-	h.SetGlobal(name, t)
+// library creates a global table, with the names of the fields that it lacks.
+func (h host) library(name string, f functions, unsupported string) *lua.Table {
+	t := h.Library(f)
+	for field := range strings.FieldsSeq(unsupported) {
+		t.Set(field, lua.Unsupported(name+"."+field))
+	}
+	h.Globals.Set(name, t)
 	return t
 }
 
-func (h *host) unsupported(name string) lua.LGFunction {
-	return func(l *lua.LState) int { return h.refuse(l, fmt.Errorf("%s in a script is not supported", name)) }
-}
-
-func (h *host) redis() functions {
+func (h host) redis() functions {
 	return functions{
-		"call":  func(l *lua.LState) int { return h.call(l, true) },
-		"pcall": func(l *lua.LState) int { return h.call(l, false) },
-		"error_reply": returning(func(l *lua.LState) lua.LValue {
-			text := strings.TrimPrefix(l.CheckString(1), "-")
+		"call": func(a lua.Args) []lua.Value {
+			reply := h.send(a.Values)
+			if reply.Kind == resp.Error {
+				h.Raise(h.toLua(reply))
+			}
+			return lua.Results(h.toLua(reply))
+		},
+		"pcall": func(a lua.Args) []lua.Value { return lua.Results(h.toLua(h.send(a.Values))) },
+		"error_reply": h.replyWith(func(text string) *lua.Table {
+			text = strings.TrimPrefix(text, "-")
 			if !strings.Contains(text, " ") {
 				text = "ERR " + text
 			}
-			return h.toLua(resp.Errorf("%s", text))
+			return h.record("err", strings.TrimRight(text, "\r\n"))
 		}),
-		"status_reply": returning(func(l *lua.LState) lua.LValue {
-			return h.toLua(resp.Value{Kind: resp.Status, Text: l.CheckString(1)})
-		}),
-		"sha1hex":            returning(func(l *lua.LState) lua.LValue { return lua.LString(SHA(l.ToString(1))) }),
-		"replicate_commands": returning(func(*lua.LState) lua.LValue { return lua.LTrue }),
-		"log":                func(*lua.LState) int { return 0 },
+		"status_reply": h.replyWith(func(text string) *lua.Table { return h.record("ok", text) }),
+		"sha1hex": func(a lua.Args) []lua.Value {
+			a.Check(len(a.Values) == 1, 1, "wrong number of arguments")
+			text, _ := lua.ToString(a.Get(1))
+			return lua.Results(SHA(text))
+		},
+		"replicate_commands": func(lua.Args) []lua.Value { return lua.Results(true) },
+		"log": func(a lua.Args) []lua.Value {
+			a.Any(2)
+			a.Check(a.Number(1) > -1 && a.Number(1) < 4, 1, "invalid debug level")
+			return nil
+		},
 	}
 }
 
-// returning makes a Lua function of a function with one result.
-func returning(f func(*lua.LState) lua.LValue) lua.LGFunction {
-	return func(l *lua.LState) int {
-		l.Push(f(l))
-		return 1
+// replyWith returns a function of one string.
+func (h host) replyWith(reply func(text string) *lua.Table) lua.Builtin {
+	return func(a lua.Args) []lua.Value {
+		text, ok := a.Get(1).(string)
+		if !ok || len(a.Values) != 1 {
+			return lua.Results(h.record("err", "ERR wrong number or type of arguments"))
+		}
+		return lua.Results(reply(text))
 	}
 }
 
-// pcall is that of Redis, which gives the error of a redis.call as a string.
-func pcall(l *lua.LState) int {
-	l.CheckAny(1)
-	err := l.PCall(l.GetTop()-1, lua.MultRet, nil)
-	if err == nil {
-		l.Insert(lua.LTrue, 1)
-		return l.GetTop()
+// protectedCall is the pcall of Redis, which gives the error of a redis.call as a string.
+func protectedCall(a lua.Args) []lua.Value {
+	results := lua.ProtectedCall(a)
+	if results[0] == true {
+		return results
 	}
-	cause := err.(*lua.ApiError).Object
-	if t, ok := cause.(*lua.LTable); ok && t.RawGetString("err").Type() == lua.LTString {
-		cause = t.RawGetString("err")
+	if t, ok := results[1].(*lua.Table); ok {
+		if _, ok := lua.ToString(t.Get("err")); ok {
+			results[1] = t.Get("err")
+		}
 	}
-	l.Push(lua.LFalse)
-	l.Push(cause)
-	return 2
+	return results
 }
 
 // bitLibrary returns the functions of LuaBitOp, which work on 32 bits.
 func bitLibrary() functions {
-	arg := func(l *lua.LState, i int) int32 { return int32(int64(math.RoundToEven(float64(l.CheckNumber(i))))) }
-	fold := func(op func(a, b int32) int32) lua.LGFunction {
-		return returning(func(l *lua.LState) lua.LValue {
-			result := arg(l, 1)
-			for i := 2; i <= l.GetTop(); i++ {
-				result = op(result, arg(l, i))
+	unary := func(op func(x int32) int32) lua.Builtin {
+		return func(a lua.Args) []lua.Value { return lua.Results(float64(op(toBits(a, 1)))) }
+	}
+	shift := func(op func(x, n int32) int32) lua.Builtin {
+		return func(a lua.Args) []lua.Value { return lua.Results(float64(op(toBits(a, 1), toBits(a, 2)&31))) }
+	}
+	fold := func(op func(x, y int32) int32) lua.Builtin {
+		return func(a lua.Args) []lua.Value {
+			result := toBits(a, 1)
+			for i := 2; i <= len(a.Values); i++ {
+				result = op(result, toBits(a, i))
 			}
-			return lua.LNumber(result)
-		})
+			return lua.Results(float64(result))
+		}
 	}
 	return functions{
-		"tobit":   returning(func(l *lua.LState) lua.LValue { return lua.LNumber(arg(l, 1)) }),
-		"bnot":    returning(func(l *lua.LState) lua.LValue { return lua.LNumber(^arg(l, 1)) }),
-		"band":    fold(func(a, b int32) int32 { return a & b }),
-		"bor":     fold(func(a, b int32) int32 { return a | b }),
-		"bxor":    fold(func(a, b int32) int32 { return a ^ b }),
-		"lshift":  fold(func(a, n int32) int32 { return a << (n & 31) }),
-		"rshift":  fold(func(a, n int32) int32 { return int32(uint32(a) >> (n & 31)) }),
-		"arshift": fold(func(a, n int32) int32 { return a >> (n & 31) }),
-		"rol":     fold(func(a, n int32) int32 { return int32(bits.RotateLeft32(uint32(a), int(n&31))) }),
-		"ror":     fold(func(a, n int32) int32 { return int32(bits.RotateLeft32(uint32(a), -int(n&31))) }),
+		"tobit":   unary(func(x int32) int32 { return x }),
+		"bnot":    unary(func(x int32) int32 { return ^x }),
+		"bswap":   unary(func(x int32) int32 { return int32(bits.ReverseBytes32(uint32(x))) }),
+		"band":    fold(func(x, y int32) int32 { return x & y }),
+		"bor":     fold(func(x, y int32) int32 { return x | y }),
+		"bxor":    fold(func(x, y int32) int32 { return x ^ y }),
+		"lshift":  shift(func(x, n int32) int32 { return x << n }),
+		"rshift":  shift(func(x, n int32) int32 { return int32(uint32(x) >> n) }),
+		"arshift": shift(func(x, n int32) int32 { return x >> n }),
+		"rol":     shift(func(x, n int32) int32 { return int32(bits.RotateLeft32(uint32(x), int(n))) }),
+		"ror":     shift(func(x, n int32) int32 { return int32(bits.RotateLeft32(uint32(x), -int(n))) }),
+		"tohex":   toHex,
 	}
+}
+
+// toBits converts an argument as LuaBitOp does: the sum has the rounded number in its lowest bits.
+func toBits(a lua.Args, i int) int32 { return int32(math.Float64bits(a.Number(i) + (1<<52 + 1<<51))) }
+
+func toHex(a lua.Args) []lua.Value {
+	verb, digits := "%x", int64(8)
+	if len(a.Values) > 1 {
+		digits = int64(toBits(a, 2))
+	}
+	if digits < 0 {
+		verb, digits = "%X", -digits
+	}
+	text := fmt.Sprintf(verb, binary.BigEndian.AppendUint32(nil, uint32(toBits(a, 1))))
+	return lua.Results(text[8-min(digits, 8):])
 }

@@ -1,37 +1,32 @@
-// Package script runs Lua scripts as Redis does.
+// Package script runs Lua scripts as Redis 7.0 does: it adds Redis's libraries to package lua, and converts the replies.
 //
-// It takes the place of the Lua in miniredis, whose commands would bypass the engine's corrections, and
-// which converts numbers to text and JSON differently from Redis.
+// It takes the place of the Lua in miniredis, whose commands would bypass the engine's corrections.
 package script
 
 import (
-	"context"
 	"crypto/sha1"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
-	"time"
 
+	"github.com/caulk-go/caulk/service/redisdb/internal/lua"
 	"github.com/caulk-go/caulk/service/redisdb/internal/resp"
-	lua "github.com/yuin/gopher-lua"
-	"github.com/yuin/gopher-lua/parse"
 )
 
 // Script is a compiled script.
-type Script struct{ proto *lua.FunctionProto }
+type Script struct {
+	chunk *lua.Chunk
+	sha   string
+}
 
 // SHA returns the name under which Redis keeps a script.
 func SHA(source string) string { return fmt.Sprintf("%x", sha1.Sum([]byte(source))) }
 
 // Compile returns an error if the source is not Lua.
 func Compile(source string) (*Script, error) {
-	chunk, err := parse.Parse(strings.NewReader(source), "user_script")
-	if err != nil {
-		return nil, err
-	}
-	convertConcatenations(chunk)
-	proto, err := lua.Compile(chunk, "user_script")
-	return &Script{proto}, err
+	chunk, err := lua.Parse(source)
+	return &Script{chunk, SHA(source)}, err
 }
 
 // Server executes a command of a script, in version 2 of the protocol. An error ends the script.
@@ -39,72 +34,54 @@ type Server func(command []string) (resp.Value, error)
 
 // host is the environment of one run.
 type host struct {
-	*lua.LState
-	server  Server
-	null    lua.LValue // cjson.null
-	refusal error
-	cancel  func()
+	*lua.Machine
+	server Server
 }
-
-// patience is how long a script can run, in real time.
-const patience = 10 * time.Second
 
 // Run returns the reply of a script in a version of the protocol. It returns an error if the server
 // does, or if the script uses something that is not supported.
 func (s *Script) Run(keys, args []string, protocol int, server Server) (resp.Value, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	small := lua.Options{SkipOpenLibs: true, RegistrySize: 256, RegistryMaxSize: 1 << 20, MinimizeStackMemory: true}
-	h := &host{LState: lua.NewState(small), server: server, cancel: cancel}
-	defer h.Close()
-	h.SetGlobal("KEYS", h.toLua(resp.Strings(keys...)))
-	h.SetGlobal("ARGV", h.toLua(resp.Strings(args...)))
+	h := host{lua.New(), server}
 	h.openLibraries()
-	h.SetContext(ctx)
-	h.Push(h.NewFunctionFromProto(s.proto))
-	err := h.PCall(0, 1, nil)
-	failure, failed := errors.AsType[*lua.ApiError](err)
-	switch {
-	case h.refusal != nil:
-		return resp.Value{}, h.refusal
-	case !failed:
-		return h.toReply(h.Get(-1), protocol, 0), h.refusal
-	case ctx.Err() != nil:
-		return resp.Value{}, fmt.Errorf("a script runs for more than %v", patience)
-	case failure.Type == lua.ApiErrorPanic:
-		return resp.Value{}, fmt.Errorf("the Lua interpreter fails: %v", failure.Object)
-	case failure.Object.Type() == lua.LTTable:
-		return resp.Errorf("%s", h.GetField(failure.Object, "err")), nil
+	h.Globals.Set("KEYS", h.toLua(resp.Strings(keys...)))
+	h.Globals.Set("ARGV", h.toLua(resp.Strings(args...)))
+	results, err := h.Run(s.chunk)
+	if failure, ok := errors.AsType[*lua.Error](err); ok {
+		return s.errorReply(failure)
 	}
-	return resp.Errorf("ERR %s", failure.Object), nil
-}
-
-// refuse ends the script, even in a pcall.
-func (h *host) refuse(l *lua.LState, err error) int {
-	h.refusal = err
-	h.cancel()
-	l.RaiseError("%v", err)
-	return 0
-}
-
-// call is redis.call or redis.pcall.
-func (h *host) call(l *lua.LState, raises bool) int {
-	reply := h.send(l)
-	if reply.Kind == resp.Error && raises {
-		l.Error(h.toLua(reply), 0)
+	if err != nil {
+		return resp.Value{}, err
 	}
-	l.Push(h.toLua(reply))
-	return 1
+	return toReply(append(results, nil)[0], protocol, 0)
 }
 
-func (h *host) send(l *lua.LState) resp.Value {
+func (s *Script) errorReply(failure *lua.Error) (resp.Value, error) {
+	var text string
+	if t, ok := failure.Value.(*lua.Table); ok {
+		text, ok = lua.ToString(t.Get("err"))
+		if !ok {
+			return resp.Value{}, errors.New("a script that raises a table without the field err is not supported")
+		}
+	} else {
+		text = fmt.Sprint("ERR ", lua.New().Describe(failure.Value))
+	}
+	return resp.Errorf("%s script: %s, on @%s:%d.", text, s.sha, lua.ChunkName, failure.Line), nil
+}
+
+var origin = regexp.MustCompile(` script: [0-9a-f]{40}, on @` + lua.ChunkName + `:\d+\.`)
+
+// WithoutOrigin removes from a text what Redis appends to the errors that scripts raise.
+func WithoutOrigin(text string) string { return origin.ReplaceAllString(text, "") }
+
+// send is redis.pcall.
+func (h host) send(args []lua.Value) resp.Value {
 	var command []string
-	for i := 1; i <= l.GetTop(); i++ {
-		switch arg := l.Get(i).(type) {
-		case lua.LString:
-			command = append(command, string(arg))
-		case lua.LNumber:
-			command = append(command, formatNumber(arg, 17))
+	for _, arg := range args {
+		switch arg := arg.(type) {
+		case string:
+			command = append(command, arg)
+		case float64:
+			command = append(command, lua.FormatNumber(arg, 17))
 		default:
 			return resp.Errorf("ERR Lua redis lib command arguments must be strings or integers")
 		}
@@ -115,72 +92,80 @@ func (h *host) send(l *lua.LState) resp.Value {
 	command[0] = strings.ToUpper(command[0])
 	reply, err := h.server(command)
 	if err != nil {
-		h.refuse(l, err)
+		h.Refuse(err)
 	}
 	return reply
 }
 
-func (h *host) toLua(v resp.Value) lua.LValue {
+func (h host) toLua(v resp.Value) lua.Value {
 	switch {
 	case v.Nil:
-		return lua.LFalse
+		return false
 	case v.Kind == resp.Integer:
-		return lua.LNumber(v.Int())
+		return float64(v.Int())
 	case v.Kind == resp.Bulk:
-		return lua.LString(v.Text)
+		return v.Text
+	case v.Kind == resp.Status:
+		return h.record("ok", v.Text)
+	case v.Kind == resp.Error:
+		return h.record("err", v.Text)
 	}
-	t := h.CreateTable(len(v.Items), 0)
-	switch v.Kind {
-	case resp.Status:
-		t.RawSetString("ok", lua.LString(v.Text))
-	case resp.Error:
-		t.RawSetString("err", lua.LString(v.Text))
-	}
+	var items []lua.Value
 	for _, item := range v.Items {
-		t.Append(h.toLua(item))
+		items = append(items, h.toLua(item))
 	}
+	return h.NewList(items...)
+}
+
+func (h host) record(field, text string) *lua.Table {
+	t := h.NewTable()
+	t.Set(field, text)
 	return t
 }
 
 // maxDepth limits the nesting of tables, which can be cyclic.
 const maxDepth = 1000
 
-func (h *host) toReply(v lua.LValue, protocol, depth int) resp.Value {
+func toReply(v lua.Value, protocol, depth int) (resp.Value, error) {
 	switch v := v.(type) {
-	case lua.LString:
-		return resp.String(string(v))
-	case lua.LNumber:
-		return resp.Int(truncate(v))
-	case lua.LBool:
+	case string:
+		return resp.String(v), nil
+	case float64:
+		return resp.Int(lua.Truncate(v)), nil
+	case bool:
 		if v {
-			return resp.Int(1)
+			return resp.Int(1), nil
 		}
-	case *lua.LTable:
-		return h.tableToReply(v, protocol, depth)
+	case *lua.Table:
+		return tableToReply(v, protocol, depth)
 	}
-	return resp.Nil(resp.Bulk, protocol)
+	return resp.Nil(resp.Bulk, protocol), nil
 }
 
-func (h *host) tableToReply(t *lua.LTable, protocol, depth int) resp.Value {
-	if text, ok := t.RawGetString("err").(lua.LString); ok {
-		return resp.Errorf("%s", text)
+func tableToReply(t *lua.Table, protocol, depth int) (resp.Value, error) {
+	if text, ok := t.Get("err").(string); ok {
+		return resp.Errorf("%s", text), nil
 	}
-	if text, ok := t.RawGetString("ok").(lua.LString); ok {
+	if text, ok := t.Get("ok").(string); ok {
 		status := resp.Errorf("%s", text)
 		status.Kind = resp.Status
-		return status
+		return status, nil
 	}
 	for _, field := range []string{"double", "big_number", "verbatim_string", "map", "set"} {
-		if t.RawGetString(field) != lua.LNil {
-			h.refusal = fmt.Errorf("a script that returns {%s=...} is not supported", field)
+		if t.Get(field) != nil {
+			return resp.Value{}, fmt.Errorf("a script that returns {%s=...} is not supported", field)
 		}
 	}
 	if depth > maxDepth {
-		h.refusal = errors.New("a script returns a table that contains itself")
+		return resp.Value{}, errors.New("a script returns a table that contains itself")
 	}
 	list := resp.List()
-	for i := 1; t.RawGetInt(i) != lua.LNil && h.refusal == nil; i++ {
-		list.Items = append(list.Items, h.toReply(t.RawGetInt(i), protocol, depth+1))
+	for i := 1; t.At(i) != nil; i++ {
+		item, err := toReply(t.At(i), protocol, depth+1)
+		if err != nil {
+			return resp.Value{}, err
+		}
+		list.Items = append(list.Items, item)
 	}
-	return list
+	return list, nil
 }

@@ -33,3 +33,10 @@ func TestCyclicReplyIsRefused(t *testing.T) {
 		t.Error("no error")
 	}
 }
+
+func BenchmarkRun(b *testing.B) {
+	s, _ := Compile(`if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0`)
+	for b.Loop() {
+		s.Run([]string{"lock"}, []string{"id"}, 2, func([]string) (resp.Value, error) { return resp.String("id"), nil })
+	}
+}

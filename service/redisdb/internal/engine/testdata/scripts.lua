@@ -63,3 +63,23 @@ return cjson.decode('{') --> error: ERR
 return {bit.band(7, 3, 2), bit.bor(1, 4), bit.bxor(3, 1), bit.bnot(0), bit.tobit(2 ^ 32 + 1)} --> [2 5 2 -1 1]
 return {bit.lshift(1, 31), bit.rshift(-1, 28), bit.arshift(-16, 2), bit.rol(-2 ^ 31, 1), bit.ror(2, 1)} --> [-2147483648 15 -4 1 1]
 redis.log(redis.LOG_NOTICE, 'a'); return {redis.replicate_commands(), redis.sha1hex('')} --> [1 da39a3ee5e6b4b0d3255bfef95601890afd80709]
+local a, b = 1, 2; a, b = b, a; return {a, b} --> [2 1]
+local n = 0; for i = 1, ARGV[2] do n = n + 1 end; return n --> 1
+return {string.sub('hello', '2'), tostring(string.match('abc', '%d')), '010' + 1, string.upper('é')} --> [ello "nil" 11 é]
+return cjson.encode({id = 1, name = 'a', tokens = 2, ts = 3}) --> "{\"id\":1,\"ts\":3,\"name\":\"a\",\"tokens\":2}"
+return {#{1, nil, 3}, #{1, nil, 3, nil}, math.log10(1000)} --> [3 1 3]
+local t = {}; for i = 1, 9000 do t[i] = i end; return #{unpack(t)} --> error: ERR
+local t = {}; for i = 1, 7999 do t[i] = i end; return #{unpack(t)} --> 7999
+local t = {}; for i = 1, 8000 do t[i] = i end; return #{unpack(t)} --> error: ERR
+goto done ::done:: return 1 --> error: ERR
+local a = 1;; return a --> error: ERR
+break --> error: ERR
+return function() return ... end --> error: ERR
+string.x = 1 --> error: ERR
+rawset(_G, 'x', 1) --> error: ERR
+KEYS[2] = 'b'; return KEYS --> [k b]
+return {redis.nothing == nil, tostring(0 / 0), tostring(cjson.null), bit.tohex(255)} --> [1 -nan "userdata: (nil)" 000000ff]
+return {select(2, pcall(error, 'a')), select(2, pcall(function() error('a') end)), (select(2, pcall(function() error('a', 0) end)))} --> [a "user_script:1: a" a]
+error('bad') --> error: ERR user_script:1: bad script: SHA, on @user_script:1.
+error({err = 'MINE bad'}) --> error: MINE bad script: SHA, on @user_script:1.
+return redis.pcall('lpush', 'k', 1) --> error: WRONGTYPE Operation against a key holding the wrong kind of value
