@@ -62,6 +62,7 @@ type conn struct {
 	call      *process.Handle // in which a call of serve is open, or nil
 	hasMore   bool            // in was not empty at the last call
 	errand    func()          // for a reader to run, or nil
+	idle      idleContext     // see UntilWrite
 	givesUp   bool            // the search has decided that a reader gives up now
 }
 
@@ -78,6 +79,7 @@ func (c *conn) Write(b []byte) (int, error) {
 	}
 	c.written = append(c.written, b...)
 	c.readsAhead = c.readers > 0
+	c.idle.end()
 	if !c.isServing {
 		c.isServing = true
 		go server{c}.run()
@@ -201,6 +203,7 @@ func (c *conn) Close() error {
 		return socketError("close", net.ErrClosed)
 	}
 	c.isClosed = true
+	c.idle.end()
 	if c.readers > 0 || c.isLate {
 		c.call.WakeUp()
 	}

@@ -25,7 +25,7 @@ type process struct {
 }
 
 // conn is the server's end of a connection. Its state is memory of the process, and each request carries
-// what it needs of it. So the data has nothing to forget when a connection ends.
+// what it needs of it. So the data has nothing to forget when a connection ends, except for a subscription.
 type conn struct {
 	db       *DB
 	process  *process
@@ -33,6 +33,8 @@ type conn struct {
 	protocol int
 	selected int
 	watches  map[engine.Name]int
+
+	subscription *subscription // or nil
 
 	inMulti bool
 	queued  [][]string
@@ -51,10 +53,21 @@ func (c *conn) serve(ctx context.Context, in, out *bytes.Buffer) error {
 	for {
 		args, err := nextCommand(in)
 		if errors.Is(err, resp.ErrIncomplete) {
-			return c.answer(ctx, slots, out)
+			return c.finish(ctx, slots, out)
 		}
 		if err != nil {
 			return c.db.refuse(ctx, "the client does not send commands in the Redis protocol: turn off TLS")
+		}
+		if c.subscription != nil || engine.IsSubscription(args[0]) && !c.inMulti {
+			err = c.answer(ctx, slots, out)
+			if err == nil {
+				err = c.subscribed(ctx, args, out)
+			}
+			if err != nil {
+				return err
+			}
+			slots = nil
+			continue
 		}
 		s := c.accept(args)
 		if s.request == nil || !s.request.standsAlone() {
@@ -67,6 +80,14 @@ func (c *conn) serve(ctx context.Context, in, out *bytes.Buffer) error {
 		}
 		return c.answer(ctx, []slot{s}, out)
 	}
+}
+
+// finish answers the last commands that have arrived, and then pushes messages.
+func (c *conn) finish(ctx context.Context, slots []slot, out *bytes.Buffer) error {
+	if c.subscription != nil {
+		return c.subscription.push(ctx, out)
+	}
+	return c.answer(ctx, slots, out)
 }
 
 func nextCommand(in *bytes.Buffer) ([]string, error) {

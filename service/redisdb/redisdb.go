@@ -48,7 +48,7 @@ type Data struct {
 }
 
 const caveat = "not explored: a restart, failover or eviction that loses writes or scripts, errors such as OOM and BUSY, a failed handshake or PING, " +
-	"scripts that another process has loaded, pipelines that arrive late beyond a WATCH or a blocking command, a SCAN in several steps, " +
+	"scripts that another process has loaded, pipelines that arrive late beyond a WATCH, a PUBLISH or a blocking command, a SCAN in several steps, " +
 	"and other orders or random choices of elements"
 
 // New returns a server that has executed some commands at midnight UTC 2000-01-01, when a search starts. Their words
@@ -120,6 +120,6 @@ func (db *DB) Dialer(t testing.TB) func(ctx context.Context, network, address st
 			return nil, err
 		}
 		c := &conn{db: db, process: p.(*process), protocol: 2}
-		return service.NewConn(c.serve, nil), nil
+		return service.NewConn(c.serve, c.unsubscribe), nil
 	}
 }

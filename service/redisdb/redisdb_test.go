@@ -275,7 +275,8 @@ func TestRefusals(t *testing.T) {
 		return
 	}
 	for commands, want := range map[string]string{
-		"SUBSCRIBE news?GET k":                  "redis: the command SUBSCRIBE is not supported",
+		"SSUBSCRIBE news?GET k":                 "redis: the command SSUBSCRIBE is not supported",
+		"SUBSCRIBE news; GET k?GET k":           "GET on a connection that has subscribed is not supported",
 		"MULTI; PFADD k a; EXEC?GET k":          "PFADD is not supported",
 		"EVAL pcall(redis.call,'INFO') 0?GET k": "INFO is not supported",
 		"EVAL return(cmsgpack.pack(1)) 0?GET k": "cmsgpack in a script is not supported",

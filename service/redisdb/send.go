@@ -52,6 +52,11 @@ func (q request) standsAlone() bool {
 	return blocks || q.name() == "WATCH"
 }
 
+// changesData reports whether a request writes, or publishes.
+func (q request) changesData() bool {
+	return q.writes() || slices.ContainsFunc(q.Commands, func(args []string) bool { return args[0] == "PUBLISH" })
+}
+
 func (q request) writes() bool {
 	return q.name() == "WATCH" || slices.ContainsFunc(q.Commands, func(args []string) bool { return !engine.IsReadOnly(args[0]) })
 }
@@ -126,7 +131,7 @@ func (c *conn) sendOne(ctx context.Context, q request) (resp.Value, error) {
 func (db *DB) call(ctx context.Context, q request) (result, error) {
 	s := db.shared
 	do := func(d *Data, now service.Clock) (result, error) { return s.execute(d, q, now) }
-	return withoutConflict(service.Command[Data, result]{Name: q.name(), Args: []any{q}, ReadOnly: !q.writes(), Do: do}.Send(ctx, db.Fake))
+	return withoutConflict(service.Command[Data, result]{Name: q.name(), Args: []any{q}, ReadOnly: !q.changesData(), Do: do}.Send(ctx, db.Fake))
 }
 
 // withoutConflict drops ErrConflict, which the client learns from the reply.

@@ -39,12 +39,13 @@ func Check(args []string) (resp.Value, error) {
 	case !known:
 		return resp.Value{}, fmt.Errorf("the command %s is not supported", resp.Quote(args[0]))
 	case c.arity > 0 && len(args) != c.arity, len(args) < -c.arity:
-		return wrongArity(args[0]), nil
+		return WrongArity(args[0]), nil
 	}
 	return resp.Value{}, nil
 }
 
-func wrongArity(name string) resp.Value {
+// WrongArity returns the error for a command with too few or too many arguments.
+func WrongArity(name string) resp.Value {
 	return resp.Errorf("ERR wrong number of arguments for '%s' command", strings.ToLower(name))
 }
 
@@ -75,7 +76,7 @@ var commands = map[string]command{
 	"PEXPIRETIME": {2, 0, ttl(units["PXAT"])},
 	"PING":        {-1, 0, pass},
 	"PTTL":        {2, 0, ttl(units["PX"])},
-	"PUBLISH":     {3, dataless, pass},
+	"PUBLISH":     {3, dataless, publish},
 	"RENAME":      {3, stores, pass},
 	"RENAMENX":    {3, writes, pass},
 	"SCAN":        {-2, 0, scan(1)},

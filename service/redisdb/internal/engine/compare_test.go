@@ -30,7 +30,7 @@ func TestCommandsAgree(t *testing.T) {
 			// Neighbours in the list have the same type of key.
 			args := expand(rng, all[(from+rng.IntN(20))%len(all)])
 			if rng.IntN(8) == 0 {
-				args = expand(rng, all[rng.IntN(27)])
+				args = expand(rng, all[rng.IntN(28)])
 			}
 			before := p.describe(args)
 			difference, refusal := p.compare(args, expand(rng, "key")[0])

@@ -12,6 +12,8 @@ import (
 type Data struct {
 	Keys    map[Name]Key
 	Watched map[Name]Version // the keys that were ever watched
+
+	Subscribers map[string]Subscriber // by connection
 }
 
 // Name identifies a key.

@@ -60,7 +60,7 @@ func (r *run) eval(args []string) resp.Value {
 		switch {
 		case flags&scripted != 0 || blocks:
 			return resp.Errorf("ERR This Redis command is not allowed from script"), nil
-		case flags&writes != 0 && args[0] == "EVAL_RO":
+		case (flags&writes != 0 || command[0] == "PUBLISH") && args[0] == "EVAL_RO":
 			return resp.Errorf("ERR Write commands are not allowed from read-only scripts."), nil
 		}
 		return r.execute(command), nil

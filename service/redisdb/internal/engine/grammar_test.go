@@ -14,6 +14,7 @@ DEL key key?
 ECHO text
 EVAL_RO return(redis.call('get',KEYS[1])) 1 s
 EVAL_RO return(redis.call('del',KEYS[1])) 1 s
+EVAL_RO return(redis.call('publish','c','m')) 0
 EVALSHA 0123456789012345678901234567890123456789 0
 EXISTS key key?
 EXPIRE key seconds NX|XX|GT|LT?

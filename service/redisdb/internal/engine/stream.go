@@ -133,7 +133,7 @@ func xadd(r *run, args []string) resp.Value {
 	creates = !w.take("NOMKSTREAM") && creates
 	text := w.next()
 	if len(w) == 0 || len(w)%2 != 0 {
-		return wrongArity("XADD")
+		return WrongArity("XADD")
 	}
 	text, isOpen := strings.CutSuffix(text, "-*")
 	var id ID
