@@ -119,7 +119,6 @@ func TestOutcomesOfOneFault(t *testing.T) {
 			}
 			return nil
 		}))
-	test.Bounds.RareFaults = true
 	service.Check(t, test)
 }
 
@@ -159,7 +158,6 @@ func TestTransportRepeats(t *testing.T) {
 			}
 			return nil
 		}))
-		test.Bounds.RareFaults = true
 		r, story := service.Explore(t, test)
 		if requests.Load() != c.want || (r.Violation != nil) != (c.want == 2) {
 			t.Errorf("%+v: a real server gets %d requests; the fake: %v\n%s", c, requests.Load(), r.Verdict, story)

@@ -50,6 +50,7 @@ func newTest[D any](s *httpfake.Server[D], do func(context.Context, *http.Client
 		Fakes:      []service.AnyFake{s},
 		Jobs:       []service.Job[*http.Client]{{Name: "order", NoRetry: true, Do: do}},
 		Faults:     &service.Faults{Timeouts: 1},
+		Bounds:     service.Bounds{RareFaults: true},
 		Properties: properties,
 	}
 }
