@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/caulk-go/caulk/service/redisdb/internal/lua"
 	"github.com/caulk-go/caulk/service/redisdb/internal/resp"
 )
 
@@ -60,21 +61,20 @@ func increment(r *run, args []string) resp.Value {
 	return r.pass(args)
 }
 
-var (
-	plainFloat = regexp.MustCompile(`^\(?[-+]?(?i:(\d+\.?\d*|\.\d+)(e[-+]?\d+)?|inf)$`)
-	otherFloat = regexp.MustCompile(`^\(?\s*[-+]?(?i:[\d.]|inf|$)`)
-)
+var plainFloat = regexp.MustCompile(`^[-+]?(?i:(\d+\.?\d*|\.\d+)(e[-+]?\d+)?|inf)$`)
 
-// checkFloat rejects what is no float, and refuses the rare spellings on which C and Go can disagree.
+// checkFloat rejects what is no float, and refuses the rare spellings that C can read, and on which Go can disagree.
 func checkFloat(text, message string) {
-	_, err := strconv.ParseFloat(strings.TrimPrefix(text, "("), 64)
-	switch {
-	case plainFloat.MatchString(text) && err == nil:
-	case otherFloat.MatchString(text) && (text != "" || message == noBound):
-		refuse("the number %s is not supported in this form", resp.Quote(text))
-	default:
-		reject("%s", message)
+	_, err := strconv.ParseFloat(text, 64)
+	if plainFloat.MatchString(text) && err == nil {
+		return
 	}
+	trimmed := strings.TrimSpace(text)
+	n, length := lua.ScanNumber(trimmed)
+	if length == len(trimmed) && !math.IsNaN(n) && (text != "" || message == noBound) {
+		refuse("the number %s is not supported in this form", resp.Quote(text))
+	}
+	reject("%s", message)
 }
 
 const (
@@ -85,8 +85,8 @@ const (
 // bounded returns a command whose third and fourth word are bounds of scores.
 func bounded(do correction) correction {
 	return func(r *run, args []string) resp.Value {
-		checkFloat(args[2], noBound)
-		checkFloat(args[3], noBound)
+		checkFloat(strings.TrimPrefix(args[2], "("), noBound)
+		checkFloat(strings.TrimPrefix(args[3], "("), noBound)
 		return integers(do)(r, args)
 	}
 }

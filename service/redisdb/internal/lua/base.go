@@ -94,8 +94,6 @@ func setMetatable(a Args) []Value {
 		a.M.Fail("cannot change a protected metatable")
 	case t.ReadOnly:
 		a.M.Fail("Attempt to modify a readonly table")
-	case isTable && meta.Get("__mode") != nil:
-		a.M.unsupported("a weak table")
 	}
 	t.Meta = meta
 	return Results(t)

@@ -51,8 +51,8 @@ func format(a Args) []Value {
 func (d directive) has(flag string) bool { return strings.Contains(d.flags, flag) }
 
 func (d directive) apply(a Args, i int) string {
-	if d.has("#") {
-		a.M.unsupported("the flag # of string.format")
+	if d.has("#") && d.verb != 'x' && d.verb != 'X' {
+		a.M.unsupported("%#" + string(d.verb) + " in string.format")
 	}
 	switch d.verb {
 	case 'q':
@@ -96,6 +96,9 @@ func (d directive) integer(x float64) string {
 	}
 	if d.verb != 'd' && d.verb != 'i' && x >= 1<<63 {
 		n = uint64(Truncate(x-(1<<63))) ^ 1<<63
+	}
+	if d.has("#") && n != 0 {
+		sign = d.inCase("0x")
 	}
 	digits := d.inCase(strconv.FormatUint(n, base))
 	if d.precision < 0 {

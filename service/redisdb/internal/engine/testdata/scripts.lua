@@ -83,3 +83,4 @@ return {select(2, pcall(error, 'a')), select(2, pcall(function() error('a') end)
 error('bad') --> error: ERR user_script:1: bad script: SHA, on @user_script:1.
 error({err = 'MINE bad'}) --> error: MINE bad script: SHA, on @user_script:1.
 return redis.pcall('lpush', 'k', 1) --> error: WRONGTYPE Operation against a key holding the wrong kind of value
+return string.format('%#x|%#06X|%#x', 255, 255, 0) --> 0xff|0X00FF|0
