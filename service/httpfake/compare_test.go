@@ -77,7 +77,7 @@ func TestSameAsTransport(t *testing.T) {
 		{"HEAD", hello, func(q r) r { q.Method = "HEAD"; return q }, body},
 		{"redirect", func(w w, q r) {
 			if q.URL.Path != "/b" {
-				http.Redirect(w, q, "/b", 307)
+				http.Redirect(w, q, "/b", http.StatusTemporaryRedirect)
 				return
 			}
 			io.Copy(w, q.Body)
@@ -114,7 +114,7 @@ func TestSameAsTransport(t *testing.T) {
 		{"unknown expectation", hello, func(q r) r { q.Header.Set("Expect", "more"); return q }, body},
 		{"request too long", func(w w, q r) {
 			_, err := io.ReadAll(http.MaxBytesReader(w, q.Body, 2))
-			http.Error(w, fmt.Sprint(err), 413)
+			http.Error(w, fmt.Sprint(err), http.StatusRequestEntityTooLarge)
 		}, nil, body},
 		{"unknown scheme", hello, func(q r) r { q.URL.Scheme = "ftp"; return q }, body},
 		{"no host", hello, func(q r) r { q.URL.Host = ""; return q }, body},
