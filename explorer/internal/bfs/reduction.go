@@ -228,14 +228,16 @@ func (b *base) merge(s *space) (*space, error) {
 	return next, next.recount()
 }
 
-// seesNetwork reports whether a property that can still be evaluated, the boundary or an assumption reads the
-// messages in flight.
+// seesNetwork reports whether a property, the boundary or an assumption reads the messages in flight. A property that is
+// no longer evaluated does not count, if it was reached before any message was removed.
 func (b *base) seesNetwork() bool { return networkReader(b) != "" }
 
 // networkReader names the first of these, or returns "".
 func networkReader(b *base) string {
 	for i := range b.Checker.Properties {
-		if p := &b.Checker.Properties[i]; p.SeesNetwork() {
+		p := &b.Checker.Properties[i]
+		isEarly := !b.reduction.Active || b.Paths[i].Start.Agents != nil // see keepPath
+		if p.SeesNetwork() || p.ReadsNetwork && !isEarly {
 			return fmt.Sprintf("the property %q", p.Name)
 		}
 	}
