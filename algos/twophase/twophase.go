@@ -64,18 +64,9 @@ func system(managers int) model.System {
 
 // consistent is the specification's TCConsistent.
 func consistent() model.Property {
-	p := model.Always("consistent", func(v model.View) error {
-		var aborted, committed model.ID
-		for id, s := range model.StatesOf[Manager](v) {
-			switch {
-			case s == Aborted && aborted == 0:
-				aborted = id
-			case s == Committed && committed == 0:
-				committed = id
-			}
-		}
-		if aborted != 0 && committed != 0 {
-			return fmt.Errorf("manager %d has aborted while manager %d has committed", aborted, committed)
+	p := model.EachPair("consistent", func(a model.ID, s Manager, b model.ID, t Manager) error {
+		if s == Aborted && t == Committed {
+			return fmt.Errorf("manager %d has aborted while manager %d has committed", a, b)
 		}
 		return nil
 	})

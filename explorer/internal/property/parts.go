@@ -66,6 +66,7 @@ func LocalsOf(x, y uint32) Locals { return Locals{uint64(x)<<32 | uint64(y)} }
 type Parts struct {
 	States  []Site // for properties of states
 	Changes []Site // by agent, for properties of moves
+	Version int    // the number of parts; the results of fewer are not valid
 
 	checker *Checker
 	of      []Part // by property, or nil
@@ -73,6 +74,15 @@ type Parts struct {
 
 // Has reports whether a property has a part.
 func (p *Parts) Has(property int) bool { return p.of != nil && p.of[property] != nil }
+
+// HasFewCombinations reports whether there are many sites for states, at which each agent has few known states.
+func (p *Parts) HasFewCombinations() bool {
+	const manySites, fewStates = 6, 8
+	hasMany := func(s Site) bool {
+		return len(p.checker.sys.Agents[s.A].States) > fewStates || len(p.checker.sys.Agents[s.B].States) > fewStates
+	}
+	return len(p.States) >= manySites && !slices.ContainsFunc(p.States, hasMany)
+}
 
 // Need returns the number of additional bytes that the results need for this number of new states.
 func (p *Parts) Need(fresh, states int64) (need int64) {
@@ -107,6 +117,7 @@ func (p *Parts) adopt(property int, part Part) {
 		p.of = make([]Part, len(p.checker.Properties))
 	}
 	p.of[property] = part
+	p.Version++
 	p.States, p.Changes = nil, nil
 	for a := range p.checker.sys.Agents {
 		p.Changes = append(p.Changes, p.newSite(a, a, true))
