@@ -31,7 +31,7 @@ func laterMarkRows() []row {
 
 		{algo: "mark5", params: none, setting: both(two, restarts(2, everybody...)), want: holds(34_688)},
 		{algo: "mark5", params: none, setting: both(three, restarts(1, everybody...)), want: holds(191_322)},
-		{algo: "mark5", setting: both(two, restarts(1, 3)), reduced: true, want: holds(1_345_593), long: true},
+		{algo: "mark5", setting: both(two, restarts(1, 3)), reduced: true, want: holds(1_378_232), long: true},
 		{algo: "mark5", setting: both(two, wipe(1, 3)), want: violated("agreement", 9)},
 		{algo: "mark5-forgetspromise", setting: restarts(1, 3), want: violated("agreement", 9)},
 		{algo: "mark5-forgetspromise", params: none, want: holds(3_507)},
@@ -39,7 +39,7 @@ func laterMarkRows() []row {
 		{algo: "mark5-forgetsvote", params: none, want: holds(3_507)},
 
 		{algo: "mark6", setting: both(two, wipe(1, everybody...)), want: holds(486_996), long: true},
-		{algo: "mark6", setting: both(two, wipe(2, 3)), reduced: true, want: holds(266_013), long: true},
+		{algo: "mark6", setting: both(two, wipe(2, 3)), reduced: true, want: holds(282_057), long: true},
 		{algo: "mark6", setting: both(one, wipe(1, everybody...)), want: holds(5_292)},
 		{algo: "mark6-promises", params: apart, setting: wipe(1, 1), reduced: true, want: violated("agreement", 21), long: true},
 		{algo: "mark6-promises", setting: both(two, wipe(1, everybody...)), want: holds(483_271), long: true},
@@ -50,10 +50,10 @@ func laterMarkRows() []row {
 		{algo: "mark6-nonce", setting: both(one, wipe(1, everybody...)), want: holds(4_888)},
 
 		{algo: "mark7", want: holds(2_885_065), long: true},
-		{algo: "mark7", params: twoCalls, reduced: true, want: holds(340_907), long: true},
+		{algo: "mark7", params: twoCalls, reduced: true, want: holds(382_416), long: true},
 		{algo: "mark7", params: oneClient, want: holds(499)},
 		{algo: "mark7", params: oneClient, setting: restarts(1, everybody...), want: holds(1_554)},
-		{algo: "mark7", setting: restarts(1, everybody...), reduced: true, want: holds(11_181), long: true},
+		{algo: "mark7", setting: restarts(1, everybody...), reduced: true, want: holds(13_041), long: true},
 		{algo: "mark7", setting: wipe(1, 3), reduced: true, want: violated("one log", 13), long: true},
 		{algo: "mark7-twice", setting: restarts(1, 1, 2), reduced: true, want: violated("linearizable", 15), long: true},
 		{algo: "mark7-twice", params: oneCall, want: holds(499)},

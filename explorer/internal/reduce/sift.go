@@ -15,7 +15,7 @@ import (
 // guesses about when to try; markDead still checks all known later states.
 
 // Patience is the number of levels for which a message that does not look late is kept.
-const Patience = 3
+const Patience = 6
 
 // sift looks for dead messages among those that were received and ignored: the late ones, and those that were received
 // when the table had fewer than so many results.
