@@ -29,56 +29,65 @@ func (s set) addAll(keys []string) {
 // slices and maps being one. Whatever has no fixed length says its length
 // first, so that no two values run into each other.
 func encode(v any) string {
-	var b strings.Builder
-	write(&b, reflect.ValueOf(&v).Elem())
-	return b.String()
+	var buffer [256]byte
+	return string(appendDynamic(buffer[:0], reflect.ValueOf(v)))
 }
 
-func write(b *strings.Builder, v reflect.Value) {
-	switch {
-	case v.Kind() == reflect.String:
-		writeSized(b, v.String())
-	case v.CanInt():
-		b.WriteString(strconv.FormatInt(v.Int(), 10) + ";")
-	case v.CanUint():
-		b.WriteString(strconv.FormatUint(v.Uint(), 10) + ";")
-	case v.Kind() == reflect.Bool:
-		fmt.Fprintf(b, "%t;", v.Bool())
-	case v.Kind() == reflect.Interface && !v.IsNil():
-		t := v.Elem().Type()
-		writeSized(b, t.PkgPath()+" "+t.String())
-		write(b, v.Elem())
-	case v.Kind() == reflect.Pointer && !v.IsNil():
-		b.WriteString("*")
-		write(b, v.Elem())
-	case v.Kind() == reflect.Interface || v.Kind() == reflect.Pointer:
-		b.WriteString("-")
-	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			write(b, v.Field(i))
-		}
-	case v.Kind() == reflect.Slice || v.Kind() == reflect.Array:
-		b.WriteString(strconv.Itoa(v.Len()) + "[")
-		for i := range v.Len() {
-			write(b, v.Index(i))
-		}
-	case v.Kind() == reflect.Map:
-		var pairs []string
-		for key, value := range v.Seq2() {
-			var pair strings.Builder
-			write(&pair, key)
-			write(&pair, value)
-			pairs = append(pairs, pair.String())
-		}
-		slices.Sort(pairs)
-		fmt.Fprintf(b, "%d{%s", len(pairs), strings.Join(pairs, ""))
-	default:
-		panic(fmt.Sprintf("the reference explorer cannot tell values of %s apart", v.Type()))
+// appendDynamic appends the value in an interface. The address of a type's descriptor identifies it within a process, and is far
+// shorter than its name.
+func appendDynamic(b []byte, v reflect.Value) []byte {
+	if !v.IsValid() {
+		return append(b, '-')
 	}
+	b = strconv.AppendUint(append(b, '@'), uint64(reflect.ValueOf(v.Type()).Pointer()), 32)
+	return appendValue(append(b, ':'), v)
 }
 
-func writeSized(b *strings.Builder, s string) {
-	b.WriteString(strconv.Itoa(len(s)) + ":" + s)
+func appendValue(b []byte, v reflect.Value) []byte {
+	switch kind := v.Kind(); {
+	case v.CanInt():
+		return appendNumber(b, v.Int())
+	case kind == reflect.Struct:
+		for i := range v.NumField() {
+			b = appendValue(b, v.Field(i))
+		}
+		return b
+	case kind == reflect.Bool:
+		return strconv.AppendBool(b, v.Bool())
+	case kind == reflect.Interface:
+		return appendDynamic(b, v.Elem())
+	case kind == reflect.String:
+		return append(appendNumber(b, int64(v.Len())), v.String()...)
+	case v.CanUint():
+		return append(strconv.AppendUint(b, v.Uint(), 10), ';')
+	case kind == reflect.Pointer && v.IsNil():
+		return append(b, '-')
+	case kind == reflect.Pointer:
+		return appendValue(append(b, '*'), v.Elem())
+	case kind == reflect.Slice || kind == reflect.Array:
+		b = appendNumber(b, int64(v.Len()))
+		for i := range v.Len() {
+			b = appendValue(b, v.Index(i))
+		}
+		return b
+	case kind == reflect.Map:
+		return append(appendNumber(b, int64(v.Len())), encodePairs(v)...)
+	}
+	panic(fmt.Sprintf("the reference explorer cannot tell values of %s apart", v.Type()))
+}
+
+func appendNumber(b []byte, n int64) []byte { return append(strconv.AppendInt(b, n, 10), ';') }
+
+func encodePairs(m reflect.Value) string {
+	if m.Len() == 0 {
+		return ""
+	}
+	pairs := make([]string, 0, m.Len())
+	for each := m.MapRange(); each.Next(); {
+		pairs = append(pairs, string(appendValue(appendValue(nil, each.Key()), each.Value())))
+	}
+	slices.Sort(pairs)
+	return strings.Join(pairs, "")
 }
 
 // private is a deep copy, whose slices have no spare room and are nil when
