@@ -36,7 +36,7 @@ Exit status:
 A random search is never complete: it needs a limit, and exits with 3 if it finds no violation.
 
 The first interrupt ends the search with a report, and leaves a second for the other outputs; the second kills the process. With --checkpoint, a search can be resumed later, with other limits, workers and outputs, and gives the same report as an uninterrupted one. --max-memory and --max-time do not limit the drawing of diagrams after the search.`,
-		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), flags.Order(), []command.Flag{flags.Symmetry()}, flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), reportFlags()),
+		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), reportFlags()),
 		Action: explore,
 	}
 }

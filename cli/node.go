@@ -35,7 +35,7 @@ Exit status:
   2  bad usage, an unusable folder or certificate, data that cannot be migrated,
      or a disk error
   3  the agent has halted`,
-		Flags:  slices.Concat(flags.System(), command.Without(flags.Faults(), "faults", "max-partitions", "timers-last"), flags.Node(), flags.Links()),
+		Flags:  slices.Concat(flags.System(), command.Without(flags.Faults(), "faults", "max-partitions", "timers-last", "slow-restarts"), flags.Node(), flags.Links()),
 		Action: node,
 	}
 }

@@ -68,6 +68,7 @@ func (r *reporter) report() (*Report, error) {
 	report.Verdict = r.verdict(report)
 	report.TimeoutLimit = r.timeoutLimit(report)
 	addSymmetry(r, report)
+	addShifts(r, report)
 	if err := addDrawings(r, report); err != nil {
 		return nil, err
 	}

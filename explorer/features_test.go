@@ -60,6 +60,7 @@ func addFeatures(seed uint64, sys *model.System) {
 	addRefusals(rand.New(rand.NewPCG(seed, 3)), sys)
 	addWrites(rand.New(rand.NewPCG(seed, 4)), sys)
 	addPowerFailures(rand.New(rand.NewPCG(seed, 7)), sys)
+	sys.SlowRestarts = len(sys.Restart) > 0 && rand.New(rand.NewPCG(seed, 8)).IntN(3) == 0
 	if r := rand.New(rand.NewPCG(seed, 5)); r.IntN(4) == 0 {
 		broken := drawFact(r, sys)
 		sys.Assumptions = []model.Assumption{{Name: "no fault does this", Holds: func(v model.View) bool { return !broken(v) }}}

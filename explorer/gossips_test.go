@@ -244,6 +244,7 @@ func drawGossips(seed uint64) gossips {
 		g.Starts, g.OtherStarts = g.OtherStarts[0], g.OtherStarts[1:]
 	}
 	g.drawFaults(r, timers)
+	g.SlowRestarts = len(g.Restart) > 0 && seed%3 == 0
 	g.drawJudges(r, culprit)
 	return g
 }
@@ -377,7 +378,7 @@ func (g *gossips) drawJudges(r *rand.Rand, culprit model.ID) {
 			p = model.AtEnd(name, func(v model.View) error { return when(is(v)) })
 		}
 		if r.IntN(4) == 0 {
-			p = g.drawLocal(r, name, when)
+			p = g.drawLocal(r, fmt.Sprint("part ", i), when)
 		}
 		if r.IntN(5) == 0 {
 			p = p.When(g.drawFact(r, g.biased))

@@ -218,6 +218,7 @@ func drawDeaf(seed uint64) (sys model.System, canCap bool) {
 		}
 	}
 	addDeafFaults(r, &sys)
+	sys.SlowRestarts = len(sys.Restart) > 0 && seed%3 == 0
 	canCap = !one(6)
 	fact := func() func(model.View) bool {
 		if !canCap {

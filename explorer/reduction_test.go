@@ -41,12 +41,7 @@ func TestReducedRandomSystems(t *testing.T) {
 					t.Errorf("seed %d: %s was tested in %d of %d states", seed, p.Name, p.Tested, r.States)
 				}
 			}
-			want, got := *whole, *r
-			if r.Reduced && reductionOf(&sys) == "runs" && (showsRun(whole) || showsRun(r)) { // a lasso is real, but can have another length
-				comparePaths(t, sys, r)
-				want.Violation, got.Violation = nil, nil
-			}
-			if diff := cmp.Diff(findings(&want, whole), findings(&got, whole)); diff != "" {
+			if diff := cmp.Diff(findings(whole, whole), findings(r, whole)); diff != "" {
 				t.Errorf("seed %d from %d states, to the end: %t (-whole +reduced):\n%s", seed, from, o.KeepGoing, diff)
 			}
 			if r.Reduced && seed%3 == 0 {
@@ -122,12 +117,6 @@ func forReducedSeeds(t *testing.T, n uint64, f func(seed uint64) (reduced bool))
 	if t.Logf("%d of %d systems were reduced", reduced, n); reduced < n/10 {
 		t.Error("that is too few to show much")
 	}
-}
-
-// showsRun reports whether the violation in a report is an infinite run.
-func showsRun(r *explorer.Report) bool {
-	isIt := func(p explorer.PropertyReport) bool { return p.Name == r.Violation.Property && isLiveness(p.Kind) }
-	return r.Violation != nil && slices.ContainsFunc(r.Properties, isIt)
 }
 
 func isCutByStates(r *explorer.Report) bool {

@@ -89,10 +89,9 @@ func (r *tally) visit(w world) []moved {
 		return nil
 	}
 	for _, m := range all {
-		effective := encode(w.agents) != encode(m.next.agents) || len(m.Sent) > 0
 		switch {
 		case m.Move.Kind == model.Act:
-			r.Effects.acted = r.Effects.acted || effective
+			r.Effects.acted = r.Effects.acted || len(m.Sent) > 0 || encode(w.agents) != encode(m.next.agents)
 		case m.Move.Kind == model.Deliver && w.moves != r.depth:
 			r.Effects.delivered, r.Effects.received = true, r.Effects.received || !unnoticed(w, m)
 			r.deliveries.add(encode(w.agents[m.id-1]) + encode(*m.about))
@@ -239,7 +238,7 @@ func agentLabel(s *model.System, id model.ID, l model.Local) string {
 	if !ok {
 		return encode(l.State)
 	}
-	if l.Crashed {
+	if l.Crashed || l.Down {
 		label += "!"
 	}
 	return label

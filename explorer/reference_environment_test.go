@@ -12,7 +12,8 @@ import (
 // movesAndPostponed makes every move of a state, and separately those that have to wait for messages.
 func (w world) movesAndPostponed(s *model.System) (moves, postponed []moved) {
 	all := slices.Concat(w.agentMoves(s), w.cutMoves(s), w.ticks(s))
-	if !s.TimersLast || !slices.ContainsFunc(all, func(m moved) bool { return m.Move.Kind == model.Deliver && m.next.key(s) != w.key(s) }) {
+	arrives := func(m moved) bool { return m.about != nil && !m.Move.Kind.Fault() && m.next.key(s) != w.key(s) }
+	if !s.TimersLast || !slices.ContainsFunc(all, arrives) {
 		return all, nil
 	}
 	for _, m := range all {

@@ -66,7 +66,13 @@ func classesOfMove(s *model.System, m moved) (classes []string) {
 	if m.Move.Kind == model.Tick {
 		return []string{"time"}
 	}
+	if m.Move.Kind == model.Recover {
+		return []string{fmt.Sprint("recovery ", m.id)}
+	}
 	seen := m.Move
+	if seen.Kind == model.Miss {
+		seen.Kind = model.Deliver
+	}
 	if _, hidden := seen.Body.(model.Anonymous); hidden {
 		seen.From = 0
 	}
@@ -101,8 +107,8 @@ func (g *runs) closure(within []bool) [][]bool {
 	}
 	for k := range reach {
 		for i := range reach {
-			for j := range reach {
-				reach[i][j] = reach[i][j] || reach[i][k] && reach[k][j]
+			for j := 0; reach[i][k] && j < len(reach); j++ {
+				reach[i][j] = reach[i][j] || reach[k][j]
 			}
 		}
 	}

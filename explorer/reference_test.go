@@ -147,7 +147,7 @@ func distinct(s *model.System, m model.Message[any]) model.Message[any] {
 // outcomes makes the moves of a kind that an agent has, about a message or
 // none, after which the rest is in flight and what they send.
 func (w world) outcomes(s *model.System, kind model.MoveKind, id model.ID, about *model.Message[any], rest []model.Message[any]) []moved {
-	at := model.Site{Node: s.Node(id), Self: id, Agents: len(s.Agents)}
+	at := model.Site{Node: s.Node(id), Self: id, Agents: len(s.Agents), SlowRestarts: s.SlowRestarts}
 	var m model.Message[any]
 	if about != nil {
 		m = *about

@@ -45,10 +45,10 @@ func addSymmetry(r *reporter, report *Report) {
 }
 
 // addDrawings adds the data about labels, and the diagram. The labels of representatives are only some of the system's, so a
-// search with symmetry has no such data, and its diagram is computed again from the start.
+// search with symmetry or shifts has no such data, and its diagram is computed again from the start.
 func addDrawings(r *reporter, report *Report) error {
 	d := &drawer{&r.retracer, r.shown}
-	if r.Symmetry == nil {
+	if r.Symmetry == nil && !r.HasFolded() {
 		return d.addLabels(report)
 	}
 	if r.opts.Graph == NoGraph {
@@ -58,6 +58,9 @@ func addDrawings(r *reporter, report *Report) error {
 	report.Diagram.Failure = failureOf(report)
 	if report.Diagram.Note != "" && r.Starts != nil {
 		report.Diagram.Note = "Only some states are drawn: a search with symmetry does not keep all."
+		if r.HasFolded() {
+			report.Diagram.Note = "Only some states are drawn: the counters grow for ever."
+		}
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func TestSymmetryAgreesWithTheReference(t *testing.T) {
 		}
 	}
 	t.Logf("of %d systems: %v", n, seen)
-	for _, what := range []string{"refused", "flaw without effect", "violated", "complete", "reduced", "fewer states"} {
+	for _, what := range []string{"refused", "flaw without effect", "violated", "complete", "reduced", "fewer states", "a part is violated", "a part holds"} {
 		if n >= 100 && seen[what] < n/20 {
 			t.Errorf("%s: %d systems are too few to show much", what, seen[what])
 		}
@@ -97,6 +97,11 @@ func compareSymmetric(t *testing.T, seed uint64) (cases []string) {
 	} {
 		if is {
 			cases = append(cases, what)
+		}
+	}
+	for _, p := range r.Properties {
+		if what := map[explorer.Verdict]string{explorer.Violated: "is violated", explorer.Holds: "holds"}[p.Verdict]; strings.HasPrefix(p.Name, "part") && what != "" {
+			cases = append(cases, "a part "+what)
 		}
 	}
 	return cases

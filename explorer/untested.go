@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/model"
 )
 
 // WhyUntested returns the reason for the verdict Untested, without a full stop. It also names
@@ -33,17 +34,17 @@ func (r *reporter) isIdle() bool {
 			acted = acted || slices.ContainsFunc(s.Own, hasEffect)
 			s.Received(func(_ uint32, moves []local.Transition) {
 				effective = effective || slices.ContainsFunc(moves, hasEffect)
-				delivered = delivered || slices.ContainsFunc(moves, func(tr local.Transition) bool { return !tr.Fault })
+				delivered = delivered || slices.ContainsFunc(moves, func(tr local.Transition) bool { return tr.Kind == model.Deliver })
 			})
 		}
 	}
 	return !effective && (delivered || !acted) && !r.Sys.Observer.NoticesDelivery()
 }
 
-// hasEffect reports whether a transition that is not a fault changes the state or sends a message. A
+// hasEffect reports whether a delivery or an action changes the state or sends a message. A
 // transition with a budget of 0 never happens.
 func (r *reporter) hasEffect(state uint32, tr *local.Transition) bool {
-	if tr.Fault {
+	if tr.Fault || tr.Kind == model.Recover {
 		return false
 	}
 	for i, b := range r.Sys.Budgets {

@@ -43,7 +43,7 @@ func powerFailure(at Site, l Local, _ Message[any]) (all []Outcome) {
 	}
 	l.Incarnation = at.nextIncarnation(l)
 	for i, r := range afterPowerFailure(at, at.Node.Persist(l.State)) {
-		all = append(all, at.restarted(PowerFailure, PowerFailures, l, at.resume(l, r.disk))...)
+		all = append(all, at.restarted(Move{Kind: PowerFailure, From: at.Self, To: at.Self}, l, r.disk, PowerFailures))
 		if i > 0 {
 			all[i].Move.Action = r.does
 		}
@@ -92,19 +92,9 @@ func (f interruption) during(at Site, l Local, steps []Outcome) (all []Outcome) 
 				move := s.Move
 				move.Kind = f.kind
 				move.Action = strings.TrimSpace(fmt.Sprintf("%s %s after write %d", move.Action, r.does, i+1))
-				o := at.outcome(move, l, at.resume(l, r.disk))
-				o.Spends = append([]Budget{f.spends}, s.Spends...)
-				all = append(all, o)
+				all = append(all, at.restarted(move, l, r.disk, append([]Budget{f.spends}, s.Spends...)...))
 			}
 		}
 	}
 	return all
-}
-
-// resume restarts the agent with one of several disks. They can share a slice, to which Restart may append.
-func (at Site) resume(l Local, disk any) Result {
-	if at.Copy != nil {
-		disk = at.Copy(disk)
-	}
-	return at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, disk)
 }

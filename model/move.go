@@ -56,11 +56,16 @@ const (
 	PowerInterrupt    // a PowerFailure while the agent handles a message, between two writes to disk
 	PowerInterruptAct // the same, while it takes an action
 
-	// The remaining kinds change no agent, and observers do not receive them.
+	// The next three kinds change no agent, and observers do not receive them.
 
 	Partition // the links of a Cut go down
 	Heal      // they come back. It counts as a fault, because it never has to happen, but no Assumption excludes it
 	Tick      // time passes for all running countdowns; fair runs have it
+
+	// These need System.SlowRestarts. They are no faults: fair runs have them.
+
+	Recover // an agent that is down restarts
+	Miss    // a message arrives while its receiver is down, and is lost
 )
 
 // moveKinds defines everything about each kind of move. No other code distinguishes kinds.
@@ -229,6 +234,26 @@ var moveKinds = [...]moveKind{
 		global: true,
 		label:  func(Move) string { return "Tick" },
 	},
+	Recover: {
+		name:     "recover-from-disk",
+		does:     "restarts",
+		handler:  "Restart",
+		method:   "Restart",
+		down:     true,
+		subject:  goesDown,
+		outcomes: recovery,
+		label:    func(m Move) string { return fmt.Sprintf("Recover %d", m.To) },
+	},
+	Miss: {
+		name:     "miss",
+		does:     "is lost, the receiver is down",
+		message:  true,
+		down:     true,
+		fate:     func(Network) Fate { return Leaves },
+		subject:  func(s *System, id ID) bool { return goesDown(s, id) && !s.Network.Retransmits() },
+		outcomes: miss,
+		label:    func(m Move) string { return "Miss " + deliveryLabel(m) },
+	},
 }
 
 type moveKind struct {
@@ -239,7 +264,8 @@ type moveKind struct {
 	message  bool                        // it concerns a message on the network
 	fate     func(n Network) Fate        // nil: nothing changes
 	fault    bool                        // not a part of the algorithm
-	network  bool                        // it also happens to messages for a crashed agent
+	network  bool                        // it also happens to messages for an agent that has crashed or is down
+	down     bool                        // it happens only while the agent is down
 	subject  func(s *System, id ID) bool // whether it can happen to the agent in this system; nil: it has no outcomes
 	global   bool                        // it happens to the system as a whole
 	outcomes func(at Site, l Local, m Message[any]) []Outcome

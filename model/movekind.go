@@ -74,7 +74,7 @@ func (k MoveKind) Global() bool { return moveKinds[k].global }
 // their results, in a fixed order. m is the message, if the kind is OfMessage. Outcomes calls the
 // agent's handlers.
 func (k MoveKind) Outcomes(at Site, l Local, m Message[any]) []Outcome {
-	if l.Crashed && !moveKinds[k].network || moveKinds[k].outcomes == nil {
+	if kind := &moveKinds[k]; kind.outcomes == nil || !kind.network && (l.Crashed || l.Down != kind.down) {
 		return nil
 	}
 	at.Agents = max(at.Agents, len(at.Population))

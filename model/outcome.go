@@ -17,6 +17,8 @@ type Site struct {
 	Called  func(i int)  // if it is not nil, it is called before each action, with its index
 	Buffer  []Outcome    // memory for the outcomes of actions
 
+	SlowRestarts bool // see System
+
 	// Copy returns a state that shares no memory with its argument; nil: states need no copies.
 	Copy func(state any) any
 
@@ -29,6 +31,7 @@ type Local struct {
 	State       any
 	Incarnation int  // the number of wipes and restarts; always 0 unless the agent is Incarnated
 	Crashed     bool // for good
+	Down        bool // until it recovers; State is its disk. See System.SlowRestarts
 }
 
 // Begin returns the start of an agent: Fresh, followed by Start if the agent is in System.Starts.
@@ -128,29 +131,18 @@ func wipe(at Site, l Local, _ Message[any]) []Outcome {
 		return nil
 	}
 	l.Incarnation = at.nextIncarnation(l)
-	return at.restarted(Wipe, Wipes, l, at.Node.Fresh(at.Self, population(at.Agents), l.Incarnation))
-}
-
-func restart(at Site, l Local, _ Message[any]) []Outcome {
-	if slices.Contains(at.Spent, Restarts) {
-		return nil
-	}
-	l.Incarnation = at.nextIncarnation(l)
-	return at.restarted(Restart, Restarts, l, at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, at.Node.Persist(l.State)))
-}
-
-// restarted returns the outcome of a fault after which the agent restarts.
-func (at Site) restarted(k MoveKind, spends Budget, l Local, r Result) []Outcome {
-	o := at.outcome(Move{Kind: k, From: at.Self, To: at.Self}, l, r)
-	o.Spends = []Budget{spends}
+	o := at.outcome(Move{Kind: Wipe, From: at.Self, To: at.Self}, l, at.Node.Fresh(at.Self, population(at.Agents), l.Incarnation))
+	o.Spends = []Budget{Wipes}
 	return []Outcome{o}
 }
 
 func crash(at Site, l Local, _ Message[any]) []Outcome {
 	l.Crashed = true
-	all := uint16(1<<len(Countdowns(at.Node)) - 1)
-	return []Outcome{{Move: Move{Kind: Crash, From: at.Self, To: at.Self}, Next: l, Spends: []Budget{Crashes}, Timing: Timing{Stopped: all}}}
+	return []Outcome{{Move: Move{Kind: Crash, From: at.Self, To: at.Self}, Next: l, Spends: []Budget{Crashes}, Timing: at.allStopped()}}
 }
+
+// allStopped returns the timing of a move that ends the process of the agent.
+func (at Site) allStopped() Timing { return Timing{Stopped: 1<<len(Countdowns(at.Node)) - 1} }
 
 // disconnect: an agent has no connection to itself.
 func disconnect(at Site, l Local, m Message[any]) []Outcome {

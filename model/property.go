@@ -199,7 +199,7 @@ func checkProperties(properties []Property) error {
 // Fairness has its default class, which Eventually describes.
 type Fairness struct {
 	// Class returns the name of the class of a move, or "" for none. It must be a pure
-	// function, and is not called for faults and ticks. If a class contains several moves, any of them
+	// function, and is not called for faults, ticks and recoveries. If a class contains several moves, any of them
 	// satisfies the assumption.
 	Class func(m Move) string
 
@@ -220,9 +220,12 @@ type FairnessClass struct {
 // its class if no Fairness has one for it, and nil if the move is not required to happen.
 func (s *System) FairnessClasses(m Move, byDefault any) (classes []FairnessClass) {
 	m.From = VisibleSender(m.From, m.Body)
+	if m.Kind == Miss {
+		m.Kind = Deliver // the network does the same in both
+	}
 	for i, f := range s.Fairness {
-		if m.Kind == Tick {
-			break // time passes, whatever else is assumed
+		if m.Kind == Tick || m.Kind == Recover {
+			break // time passes and agents come back, whatever else is assumed
 		}
 		if name := f.Class(m); name != "" {
 			classes = append(classes, FairnessClass{i, name, f.Strong})

@@ -56,6 +56,11 @@ type System struct {
 	Crash   []ID           // agents that can crash for good
 	Budgets map[Budget]int // how often each fault can happen, over all agents; others are unlimited
 
+	// SlowRestarts makes a restart or a power failure take time, so that others can notice it. The fault leaves the agent
+	// down, and a later move, Recover, calls its Restart; every fair run has this move. Meanwhile, its countdowns do not run,
+	// and properties see what it has on disk. On a bag and on TCP, a message that arrives is lost; otherwise it waits.
+	SlowRestarts bool
+
 	// Cuts restricts the budget Partitions to these cuts, and the verdict says so. Nil means all that AllCuts describes.
 	Cuts []Cut
 

@@ -125,7 +125,7 @@ func TestEveryKindOfMove(t *testing.T) {
 		})
 	}
 	for _, k := range model.MoveKinds() {
-		if !met[k] && !k.Global() { // TestPartitionsAndTime has the others
+		if !met[k] && !k.Global() && k != model.Recover && k != model.Miss { // see TestPartitionsAndTime and TestSlowRestart
 			t.Errorf("no move is of kind %s", k)
 		}
 	}

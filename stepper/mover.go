@@ -24,9 +24,14 @@ func newMover(s *Stepper, st State) (mover, error) {
 	if !s.sys.TimersLast {
 		return at, nil
 	}
-	deliveries, err := at.movesOf(model.Deliver)
-	at.busy = slices.ContainsFunc(deliveries, func(c Choice) bool { return !c.Next.Equal(st) })
-	return at, err
+	for _, k := range []model.MoveKind{model.Deliver, model.Miss} {
+		arrivals, err := at.movesOf(k)
+		if err != nil {
+			return at, err
+		}
+		at.busy = at.busy || slices.ContainsFunc(arrivals, func(c Choice) bool { return !c.Next.Equal(st) })
+	}
+	return at, nil
 }
 
 // movesOf returns the moves of one kind.

@@ -9,9 +9,16 @@ import (
 )
 
 // leadsBack reports whether the moves from a state on can be repeated: they lead back to it, or to a state that only has
-// more messages to crashed agents. Those must not matter to the moves, nor to the property.
+// larger counters, or more messages to crashed agents. Those must not matter to the moves, nor to the property.
 func (o *Outcome) leadsBack(p model.Property, from int) (bool, error) {
 	first, last := o.State(from), o.State(len(o.Made))
+	if growth := o.growth(from); growth > 0 {
+		repeats, err := o.repeatsShifted(p, from, growth)
+		if !repeats {
+			return false, err
+		}
+		first, _ = stepper.Shifted(o.Stepper, first, growth)
+	}
 	if first.Equal(last) {
 		return true, nil
 	}

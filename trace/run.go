@@ -91,7 +91,7 @@ func (o *Outcome) canRepeat(p model.Property, from int) (bool, error) {
 		}
 	}
 	for class := range possible { //tidy:unordered any of them decides
-		if !served[class] && (class.Strong || pending[class] == states) {
+		if !served[class] && (class.Strong || pending[class] == states) && !o.isOutgrown(class, from) {
 			return false, nil
 		}
 	}

@@ -26,7 +26,8 @@ type Setting struct {
 	Crash   []model.ID          `json:"crash"`
 	Budgets map[string]int      `json:"budgets"` // by model.Budget.String; others are unlimited
 
-	TimersLast bool `json:"timers_last,omitempty"`
+	TimersLast   bool `json:"timers_last,omitempty"`
+	SlowRestarts bool `json:"slow_restarts,omitempty"`
 
 	// From names the start state if it comes from a trace. Apply ignores it: the caller
 	// must load that state.
@@ -41,6 +42,7 @@ func SettingOf(s *model.System) Setting {
 	setting := Setting{
 		Algo: s.Name, Agents: len(s.Agents), Params: s.Params, Starts: s.Starts, OtherStarts: s.OtherStarts, Network: s.Network.String(),
 		Lossy: s.Lossy, Wipe: s.Wipe, Restart: s.Restart, Crash: s.Crash, Budgets: map[string]int{}, TimersLast: s.TimersLast,
+		SlowRestarts: s.SlowRestarts,
 	}
 	for b, n := range s.Budgets {
 		setting.Budgets[b.String()] = n
@@ -83,8 +85,8 @@ func (s Setting) System(a *model.Algorithm) (model.System, error) {
 	return sys, err
 }
 
-// Apply replaces the network, starts, faults, budgets and TimersLast of a system by those of the
-// setting. If the setting has no network, the system keeps its own. Errors have one line.
+// Apply replaces the network, starts, faults, budgets, TimersLast and SlowRestarts of a system by those of
+// the setting. If the setting has no network, the system keeps its own. Errors have one line.
 func (s Setting) Apply(sys *model.System) error {
 	s = s.complete()
 	if s.Network != "" {
@@ -96,7 +98,7 @@ func (s Setting) Apply(sys *model.System) error {
 	}
 	sys.Starts, sys.OtherStarts = s.Starts, s.OtherStarts
 	sys.Lossy, sys.Wipe, sys.Restart, sys.Crash = s.Lossy, s.Wipe, s.Restart, s.Crash
-	sys.TimersLast = s.TimersLast
+	sys.TimersLast, sys.SlowRestarts = s.TimersLast, s.SlowRestarts
 	sys.Budgets = map[model.Budget]int{}
 	for _, name := range slices.Sorted(maps.Keys(s.Budgets)) {
 		b, err := model.ParseBudget(name)
@@ -145,6 +147,7 @@ func (s Setting) Flags() []string {
 		add(limited, "--max-"+b.String(), strconv.Itoa(n))
 	}
 	add(s.TimersLast, "--timers-last")
+	add(s.SlowRestarts, "--slow-restarts")
 	add(s.From != "", "--from", s.From)
 	return flags
 }

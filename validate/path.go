@@ -80,7 +80,8 @@ func (c *propertyChecker) addPath(r *Report) {
 		}
 	}
 	r.Setting.Starts, r.Setting.OtherStarts = starts, nil
-	r.Setting.TimersLast = false // real timers do not wait for messages
+	r.Setting.TimersLast = false   // real timers do not wait for messages
+	r.Setting.SlowRestarts = false // a trace has one step for a restart, however long it takes
 	v := r.Violation
 	if v == nil {
 		return
@@ -96,7 +97,7 @@ func (c *propertyChecker) path(starts map[model.ID]string, property string) (pat
 		return nil, c.noPath
 	}
 	sys := *c.Sys
-	sys.Starts, sys.OtherStarts, sys.TimersLast = starts, nil, false
+	sys.Starts, sys.OtherStarts, sys.TimersLast, sys.SlowRestarts = starts, nil, false, false
 	o, err := trace.Replay(&sys, trace.Path{Steps: c.steps, Property: property})
 	switch {
 	case err != nil:

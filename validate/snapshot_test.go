@@ -25,7 +25,7 @@ func TestExploreFromSnapshot(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := fmt.Sprint(s.Locals, s.InFlight); got != "[{{2 0 0} 0 false} {{3 3 0} 0 false} {{1 0 1} 0 false}] [{2 3 2} {3 1 1}]" {
+	if got := fmt.Sprint(s.Locals, s.InFlight); got != "[{{2 0 0} 0 false false} {{3 3 0} 0 false false} {{1 0 1} 0 false false}] [{2 3 2} {3 1 1}]" {
 		t.Errorf("the state is %s", got)
 	}
 
@@ -72,7 +72,7 @@ func TestSnapshotAtTheBeginning(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := fmt.Sprint(s.Locals, s.InFlight, s.Memory); got != "[{{2 0 0} 0 false} {{3 0 0} 0 false} {{1 0 0} 0 false}] [{1 2 3}] 3" {
+	if got := fmt.Sprint(s.Locals, s.InFlight, s.Memory); got != "[{{2 0 0} 0 false false} {{3 0 0} 0 false false} {{1 0 0} 0 false false}] [{1 2 3}] 3" {
 		t.Errorf("the state is %s", got)
 	}
 }

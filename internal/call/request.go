@@ -14,7 +14,7 @@ import (
 func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelope, spent ...model.Budget) ([]Outcome, error) {
 	r := c.newRequest()
 	*r = request{c: c, methods: r.methods, kind: k, local: local, message: m, site: Site{Agent: id, What: k.Handler()}}
-	r.at = model.Site{Node: c.sys.Node(id), Self: id, Agents: len(c.sys.Agents), Spent: spent}
+	r.at = model.Site{Node: c.sys.Node(id), Self: id, Agents: len(c.sys.Agents), Spent: spent, SlowRestarts: c.sys.SlowRestarts}
 	if r.flat = c.flat[id-1]; r.flat {
 		r.state = c.privateLocal(id, local)
 	} else if k.Fault() {

@@ -21,6 +21,7 @@ func WritesInRestart(c *Caller, k model.MoveKind, id model.ID, local string, m *
 	if m != nil {
 		message = model.Message[any]{From: m.From, To: m.To, Body: c.Body(m.Body)}
 	}
+	// Without SlowRestarts, the fault itself calls Restart.
 	k.Outcomes(model.Site{Node: node, Self: id, Agents: len(c.sys.Agents), Spent: spent}, c.Local(id, local), message)
 	return node.writes
 }

@@ -7,16 +7,17 @@ import (
 
 // Traits contains the results of Label and Halted for a state.
 type Traits struct {
-	Label   string // the label from the agent's Label method; ends with "!" if the agent has crashed
+	Label   string // the label from the agent's Label method; ends with "!" if the agent has crashed or is down
 	Named   bool   // the agent has a label
 	Halted  bool
 	Crashed bool
+	Down    bool
 }
 
 // Traits calls Label and Halted for a local state.
 func (c *Caller) Traits(id model.ID, local string) (Traits, error) {
 	node := c.sys.Node(id)
-	if l, _ := splitLocal(local); !l.Crashed && !node.CanHalt() && !node.CanLabel() {
+	if l, _ := splitLocal(local); !l.Crashed && !l.Down && !node.CanHalt() && !node.CanLabel() {
 		return Traits{}, nil // without decoding the state
 	}
 	if c.watch != nil {
@@ -30,7 +31,7 @@ func (c *Caller) callTraits(w *Watch, id model.ID, local string) (Traits, error)
 	where := func() Site {
 		return Site{Agent: id, State: c.formatState(id, local), What: "Label or Halted"}
 	}
-	t := Traits{Crashed: l.Crashed}
+	t := Traits{Crashed: l.Crashed, Down: l.Down}
 	panicked := w.Call(where, func() {
 		t.Halted = node.Halted(l.State)
 		t.Label, t.Named = node.Label(l.State)
@@ -38,7 +39,7 @@ func (c *Caller) callTraits(w *Watch, id model.ID, local string) (Traits, error)
 	if panicked != nil {
 		return Traits{}, panicked.err()
 	}
-	if t.Crashed {
+	if t.Crashed || t.Down {
 		t.Label += "!"
 	}
 	return t, nil
@@ -66,7 +67,7 @@ func (c *Caller) Label(id model.ID, local string) (label string, own bool) {
 		return t.Label, true
 	}
 	label = canonical.Short(c.Present(id, local))
-	if t.Crashed {
+	if t.Crashed || t.Down {
 		label += "!"
 	}
 	return label, false

@@ -19,11 +19,17 @@ type values struct {
 	flatBody bool
 }
 
-// appendLocal encodes the incarnation, whether the agent has crashed, and the state.
+// downBit marks an agent that is down. It is above the incarnation, so that checkpoints of other agents remain valid.
+const downBit = 1 << 62
+
+// appendLocal encodes the incarnation, whether the agent has crashed or is down, and the state.
 func (c *values) appendLocal(dst []byte, id model.ID, l model.Local) ([]byte, error) {
 	lives := uint64(l.Incarnation) << 1
 	if l.Crashed {
 		lives |= 1
+	}
+	if l.Down {
+		lives |= downBit
 	}
 	dst = binary.AppendUvarint(dst, lives)
 	if x := c.exact[id-1]; x != nil {
@@ -60,7 +66,7 @@ func (c *values) FormatMessage(e Envelope) string {
 // splitLocal decodes a local state except for its State, and returns the encoding of that.
 func splitLocal(local string) (l model.Local, state string) {
 	lives, n := binary.Uvarint([]byte(local[:min(len(local), binary.MaxVarintLen64)]))
-	return model.Local{Incarnation: int(lives >> 1), Crashed: lives&1 != 0}, local[n:]
+	return model.Local{Incarnation: int(lives &^ downBit >> 1), Crashed: lives&1 != 0, Down: lives&downBit != 0}, local[n:]
 }
 
 // Memory decodes a state of the observer.

@@ -24,6 +24,19 @@ func (c *Codec) AppendReplaced(dst []byte, encoding string, t reflect.Type, f fu
 	return r.out, !r.unsorted
 }
 
+// AppendShifted is [Codec.AppendReplaced] for a function that adds the same amount to each number. So the order of
+// sorted fields stays as it is. least is the least of the old numbers, or math.MaxInt if there are none.
+func (c *Codec) AppendShifted(dst []byte, encoding string, t reflect.Type, by int) (_ []byte, least int) {
+	least = math.MaxInt
+	add := func(n int) int {
+		least = min(least, n)
+		return n + by
+	}
+	r := replacer{types: c.types, typ: t, f: add, in: encoding, out: dst, keepsOrder: true}
+	r.value(c.plan)
+	return r.out, least
+}
+
 // replacer copies an encoding without decoding it.
 type replacer struct {
 	types *Types
@@ -31,6 +44,8 @@ type replacer struct {
 	f     func(int) int
 	in    string // the remaining bytes
 	out   []byte
+
+	keepsOrder bool // of sorted fields
 
 	replaced []int // the old numbers so far, except those in maps and sorted slices, whose order can change
 	unsorted bool
@@ -88,7 +103,7 @@ func (r *replacer) fields(p *plan) {
 		r.copy(1)
 	default:
 		for i := range p.fields {
-			if f := &p.fields[i]; f.sorted {
+			if f := &p.fields[i]; f.sorted && !r.keepsOrder {
 				r.sorted(f.plan.elem, r.copyNumber())
 			} else {
 				r.value(f.plan)

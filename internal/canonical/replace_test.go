@@ -97,3 +97,17 @@ func TestReplacedSlicesStaySorted(t *testing.T) {
 		t.Errorf("the order of equal numbers matters: %x and %x", first, second)
 	}
 }
+
+func TestShiftedKeepsTheOrderOfSortedFields(t *testing.T) {
+	type term int
+	type all struct {
+		Log  []term `caulk:"sorted"` // by a number of another type
+		Seen map[term]int
+	}
+	with := func(by term) all { return all{[]term{by + 70, by + 3}, map[term]int{by + 63: 1, by + 130: 2}} }
+	c := codecOf(t, NewTypes(), reflect.TypeFor[all]())
+	got, least := c.AppendShifted(nil, string(encode(t, c, with(0))), reflect.TypeFor[term](), 64)
+	if want := encode(t, c, with(64)); string(got) != string(want) || least != 3 {
+		t.Errorf("got %x and %d, want %x and 3", got, least, want)
+	}
+}

@@ -51,6 +51,7 @@ var inward = []string{
 	"explorer/internal/arrange",
 	"explorer/internal/symmetry",
 	"explorer/internal/property",
+	"explorer/internal/shift",
 	"explorer/internal/packed",
 	"explorer/internal/judge",
 	"explorer/internal/store",

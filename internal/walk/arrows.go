@@ -57,7 +57,7 @@ func (f *arrows) apply(m model.Move, move int) (sentIn int) {
 		a := &f.all[at]
 		sentIn = a.Sent + 1
 		end := &a.Arrives
-		if m.Kind.Fault() && fate < model.Ends {
+		if m.Kind.Fault() && fate < model.Ends || m.Kind == model.Miss {
 			end = &a.Lost
 		}
 		switch {

@@ -138,7 +138,7 @@ func (c copies) misses(m model.Move, f canonical.Field) bool {
 
 // received returns the fields of the message that a move delivers.
 func received(m model.Move) []canonical.Field {
-	if !m.Kind.OfMessage() || m.Kind.Fault() {
+	if m.Kind != model.Deliver {
 		return nil
 	}
 	return canonical.Brief(m.Body)

@@ -104,7 +104,7 @@ func describeUnchanged(sys *model.System, m model.Move, sends []Sent, restarts [
 		}
 	}
 	switch {
-	case m.Kind.Fault() || m.Kind.Global():
+	case m.Kind.Fault() || m.Kind.Global() || m.Kind == model.Miss || m.Kind == model.Recover && len(sends) == 0:
 		return nil
 	case len(sends) > 0 && m.Kind.OfMessage() && sends[0].To == m.From:
 		texts[0] = "answers " + texts[0]

@@ -110,6 +110,7 @@ function controls(a) {
       most("drops", "losses at most"), most("duplicates", "duplicates at most", "none"), most("disconnects", "broken connections at most", "none"),
       most("partitions", "partitions at most", "none")]],
     ["Faults", [text("--wipe", "may lose everything", "1,3 or all"), most("wipes"), text("--restart", "may restart", "1,3 or all"), most("restarts"),
+      row("restarts take time", element("input", { type: "checkbox", name: "--slow-restarts" }), "the agent is down for a while"),
       text("--crash", "may crash for good", "1,3 or all"), most("crashes"), most("power-failures", "power failures at most", "none"),
       most("timeouts", "timeouts at most"),
       row("timers expire last", element("input", { type: "checkbox", name: "--timers-last" }), "only when no message can be delivered")]],

@@ -130,7 +130,8 @@ func deployedSystem(c *command.Call) *model.System {
 		c.Failf("%s", err)
 	}
 	maps.DeleteFunc(sys.Budgets, func(b model.Budget, _ int) bool { return !c.IsSet("max-" + b.String()) })
-	sys.TimersLast = false // real timers do not wait for messages
+	sys.TimersLast = false   // real timers do not wait for messages
+	sys.SlowRestarts = false // a trace has one step for a restart, however long it takes
 	if c.String("restart") == "" {
 		sys.Restart = sys.Persistent()
 	}

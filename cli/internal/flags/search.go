@@ -56,6 +56,11 @@ func Symmetry() command.Flag {
 	return command.Flag{Name: "symmetry", Category: searchCategory, Doc: "count states once that differ only in the IDs of interchangeable agents; caulk checks that they are, and the result is the same"}
 }
 
+// Shift returns the flag for a search with shifts.
+func Shift() command.Flag {
+	return command.Flag{Name: "shift", Category: searchCategory, Doc: "count states once in which every model.Counter differs by the same amount, so that terms can grow for ever; caulk checks some amounts, and the verdict names the rest"}
+}
+
 // Bounds returns the flags for the properties and the limits of the search.
 func Bounds() []command.Flag {
 	return []command.Flag{
@@ -184,5 +189,6 @@ func ReadResumable(c *command.Call) (*model.System, explorer.Options) {
 	}
 	o.KeepGoing = o.KeepGoing || defaults.KeepGoing
 	o.Symmetry = c.Bool("symmetry") || defaults.Symmetry
+	o.Shift = c.Bool("shift")
 	return sys, o
 }

@@ -43,6 +43,7 @@ func Faults() []command.Flag {
 		{Name: "lossy", Category: faultCategory, Doc: "the network may lose messages: on fifo the first of a queue, otherwise any"},
 		{Name: "wipe", Category: faultCategory, Value: command.AgentList, Doc: "agents that may lose their whole state and restart, at any point: 1,3 or all"},
 		{Name: "restart", Category: faultCategory, Value: command.AgentList, Doc: "agents that may restart with their persistent state, at any point"},
+		{Name: "slow-restarts", Category: faultCategory, Doc: "a restart or a power failure takes time: the agent is down for a while, and the others can notice"},
 		{Name: "crash", Category: faultCategory, Value: command.AgentList, Doc: "agents that may crash for good, at any point"},
 	}
 	for _, f := range model.Faults() {
@@ -107,7 +108,7 @@ func baseSystem(c *command.Call, name string, base trace.Setting) (sys model.Sys
 	if sys, err = algorithm.System(config); err != nil {
 		return sys, command.Hintf("see "+c.Shell("algos", algorithm.Name), "%s", err)
 	}
-	budgets, timersLast := map[model.Budget]int{}, sys.TimersLast
+	budgets, timersLast, slowRestarts := map[model.Budget]int{}, sys.TimersLast, sys.SlowRestarts
 	maps.Copy(budgets, sys.Budgets)
 	if base.Algo != "" {
 		if err := base.Apply(&sys); err != nil {
@@ -117,7 +118,7 @@ func baseSystem(c *command.Call, name string, base trace.Setting) (sys model.Sys
 	// The budgets of a trace are for a real run, which can take any time, so a search that starts
 	// from a trace has the budgets and the timers of the algorithm.
 	if base.Algo == "" || c.IsSet("from") {
-		sys.Budgets, sys.TimersLast = budgets, timersLast
+		sys.Budgets, sys.TimersLast, sys.SlowRestarts = budgets, timersLast, slowRestarts
 	}
 	return sys, nil
 }
@@ -207,6 +208,10 @@ func setFaults(c *command.Call, sys *model.System) {
 		case c.IsSet("from") && alone.Check() != nil:
 			delete(sys.Budgets, b) // the fault cannot happen in the setting of the trace
 		}
+	}
+	sys.SlowRestarts = c.Bool("slow-restarts") || sys.SlowRestarts
+	if _, losesPower := sys.Budgets[model.PowerFailures]; c.Bool("slow-restarts") && len(sys.Restart) == 0 && !losesPower {
+		c.Failf("--slow-restarts: no agent may restart; add --restart or --max-power-failures")
 	}
 }
 

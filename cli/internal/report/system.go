@@ -60,6 +60,9 @@ func faultTexts(sys *model.System) []string {
 		}
 	}
 	parts := append(ofNetwork, ofAgents...)
+	if sys.SlowRestarts {
+		parts = append(parts, "restarts take time")
+	}
 	switch n, limited := sys.Budgets[model.Timeouts]; {
 	case limited && n == 0:
 		parts = append(parts, "no timer expires")

@@ -79,6 +79,9 @@ func (b *base) search() error {
 		}
 	}
 	b.countLeft(space)
+	if err := checkShifts(&space.states); err != nil {
+		return err
+	}
 	if b.isUnconfirmed() {
 		b.Left = max(b.Left, 1)
 	}

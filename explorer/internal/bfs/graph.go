@@ -8,7 +8,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/explorer/internal/store"
 	"github.com/caulk-go/caulk/internal/fair"
-	"github.com/caulk-go/caulk/model"
 )
 
 // graph is the graph of the known states. Its edges are computed from the packed states; it stores
@@ -46,6 +45,9 @@ func (s *space) graph(f *global.Fairness) property.Graph {
 	}
 	g.take(s.Levels.Growing(), g.isTerminal)
 	s.Set.Each(s.Levels.Level(0), func(k store.Key) { g.starts = append(g.starts, g.number(k)) })
+	if s.HasFolded() {
+		return s.Shift.Graph(g, f, s.reduction.reduced, s.Spend)
+	}
 	return g
 }
 
@@ -118,7 +120,7 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 	if !known && g.Expanded(i) && !g.isTerminal(k) { // the layout can lack room for moves that are not possible
 		panic(Gap("a move of an expanded state is unknown"))
 	}
-	isBusy := func(m store.Move) bool { return m.Kind == model.Deliver && m.Leaves }
+	isBusy := func(m store.Move) bool { return m.Arrives() && m.Leaves }
 	if g.s.Sys.Model.TimersLast && slices.ContainsFunc(g.moves.List, isBusy) {
 		g.s.Unpack(k, &g.state)
 		for _, m := range global.EnvironmentOf(g.s.Sys).Postponed(g.state) {
@@ -130,7 +132,24 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 
 func (g *graph) State(i uint32) global.State { return g.s.State(g.numbers.At(i)) }
 
-func (g *graph) Reduced(f global.State) global.State { return g.s.reduction.reduced(f) }
+// Move implements shift.Source.
+func (g *graph) Move(i uint32, index int) global.Move {
+	edge := g.Moves(i, nil)[index]
+	from, to := g.State(i), g.State(edge.To)
+	return g.s.Sys.MoveWhere(from, func(m global.Move) bool {
+		next := g.s.Sys.After(from, m)
+		return slices.Equal(g.fairness.Of(m.Message, m.Agent, &m.Transition), edge.Classes) && !next.Equal(from) && g.s.reduction.reduced(next).Equal(to)
+	})
+}
+
+func (g *graph) Path(at uint32, steps []fair.Step) (global.Path, error) {
+	path := global.Path{Start: g.State(at)}
+	for _, step := range steps {
+		path.Moves = append(path.Moves, g.Move(at, step.Move))
+		at = step.To
+	}
+	return path, nil
+}
 
 func (g *graph) Answer(i int, n uint32) property.Answer {
 	return g.s.Evaluate(i, g.numbers.At(n))

@@ -42,6 +42,9 @@ func newReduction(s *search.Search, stable bool) *reduction {
 	if stable {
 		scope, why = reduce.StableScopeOf(sys, needs)
 	}
+	if s.Shift != nil { // the search does not find the later states of an agent, in which a message could be needed
+		scope, why = reduce.CrashedScopeOf(sys), "the search uses shifts"
+	}
 	r := &reduction{Dead: reduce.New(s.Sys.Table, scope, stable), sys: s.Sys, why: why}
 	if scope != reduce.Nothing {
 		r.due = s.ReduceFrom

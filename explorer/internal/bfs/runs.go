@@ -18,7 +18,7 @@ type runChecker struct{ *base }
 // shouldCheckLiveness reports whether to check properties of infinite runs. This is not possible if the
 // search ended because of time or memory, and not necessary after another violation.
 func (b runChecker) shouldCheckLiveness() bool {
-	return b.Checker.Any((*property.Property).IsUndecided) && b.Panic == nil && (b.Cut == nil || b.Cut.Name == "depth" || b.Cut.Name == "states") && !b.IsOver()
+	return b.Checker.Any((*property.Property).IsUndecided) && b.Panic == nil && (b.Cut == nil || b.Cut.Name == "depth" || b.Cut.Name == "states" && !b.IsOptional) && !b.IsOver()
 }
 
 // checkLiveness checks the properties of infinite runs, as far as the limits allow. It returns the space that
@@ -85,6 +85,7 @@ func (b runChecker) completeLasso(l *property.Lasso) error {
 	if b.reduction.Scope != reduce.Absorbed {
 		return nil
 	}
+	b.Detours = true
 	isIt := func(start global.State) bool { return b.reduction.reduced(start).Equal(l.Start) }
 	l.Start = b.Starts[slices.IndexFunc(b.Starts, isIt)]
 	loop := l.Moves[loopOf(l):]

@@ -164,6 +164,7 @@ func (s *space) nextLevel() (more bool, err error) {
 	if s.reduction.Active {
 		s.Update()
 	}
+	foldLevel(&s.states)
 	s.Levels.Advance()
 	s.Set.KeepSleepSets(s.usesSleepSets())
 	for _, o := range s.outboxes {
@@ -174,9 +175,9 @@ func (s *space) nextLevel() (more bool, err error) {
 }
 
 // usesSleepSets reports whether sleep sets are sound; see package packed. A representative has other moves than the
-// successor that it replaces.
+// successor that it replaces, and a folded state has none.
 func (s *space) usesSleepSets() bool {
-	return s.Symmetry == nil && s.Relation.MovesSleep() && s.Inconsistent == 0 && !s.Checker.HasBoundary() && !s.Checker.Any((*property.Property).ByMove)
+	return s.Symmetry == nil && s.Shift == nil && s.Relation.MovesSleep() && s.Inconsistent == 0 && !s.Checker.HasBoundary() && !s.Checker.Any((*property.Property).ByMove)
 }
 
 // expand expands the states of a batch, in parallel.

@@ -59,7 +59,7 @@ func (s Environment) appendOwn(list []Move, f State) ([]Move, error) {
 		return nil, err
 	}
 	busy := s.Model.TimersLast && slices.ContainsFunc(list, func(m Move) bool {
-		return m.Kind == model.Deliver && (m.Next != f.Agents[m.Agent] || !s.After(f, m).Equal(f))
+		return m.Arrives() && (m.Next != f.Agents[m.Agent] || !s.After(f, m).Equal(f))
 	})
 	for a, state := range f.Agents {
 		unmet := s.Env.Unmet(s.exhausted(f), s.slots(f), a, busy)

@@ -15,13 +15,14 @@ type Fairness struct {
 
 	messages [][]int32            // by message, the classes of its delivery
 	own      []map[string][]int32 // by agent and own action
+	recovery [][]int32            // by agent
 	tick     []int32
 	numbers  map[model.FairnessClass]int32
 }
 
 // NewFairness returns the fairness classes of all moves found so far. A move without a class in
 // model.System.Fairness has a default class: each message has its own, or each queue on ordered
-// networks, each action that is Fair, and the tick.
+// networks, each action that is Fair, the recovery of each agent, and the tick.
 func NewFairness(s System) (*Fairness, error) {
 	return call.Within(s.Caller, func(w *call.Watch) (*Fairness, error) {
 		f := &Fairness{numbers: map[model.FairnessClass]int32{}}
@@ -49,6 +50,10 @@ func NewFairness(s System) (*Fairness, error) {
 					return nil, err
 				}
 				f.own[a][action.Name] = classes
+			}
+			if s.Model.SlowRestarts {
+				f.recovery = append(f.recovery, []int32{int32(len(f.Strong))})
+				f.Strong = append(f.Strong, false)
 			}
 		}
 		if !s.Model.HasCountdowns() {
@@ -113,6 +118,8 @@ func (f *Fairness) Of(message, agent int, tr *local.Transition) []int32 {
 		return f.messages[message]
 	case tr.Kind == model.Tick:
 		return f.tick
+	case tr.Kind == model.Recover:
+		return f.recovery[agent]
 	}
 	return f.own[agent][tr.Action]
 }

@@ -287,6 +287,6 @@ func (s System) InFlight(f State) []uint32 {
 func (s System) HasDelivery(f State) bool {
 	return slices.ContainsFunc(s.deliverable(f), func(m uint32) bool {
 		a := int(s.Receivers[m])
-		return !s.Agents[a].States[f.Agents[a]].Crashed && !s.Model.Agents[a].CanRefuse()
+		return !s.Agents[a].States[f.Agents[a]].Crashed && !s.Model.SlowRestarts && !s.Model.Agents[a].CanRefuse()
 	})
 }

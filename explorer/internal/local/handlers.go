@@ -37,7 +37,7 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 		if err != nil {
 			return nil, err
 		}
-		if !k.Fault() {
+		if k == model.Deliver {
 			t.HandlerCalls += int64(len(outcomes))
 		}
 		if moves, err = t.appendTransitions(moves, agent, state, int(message), outcomes); err != nil {

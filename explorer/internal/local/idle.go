@@ -48,7 +48,7 @@ func Absorbs(t *Table, agent int, state, message uint32) bool {
 // the connection.
 func SeesFaults(t *Table, agent int) bool {
 	return t.Observer.Sees(agent) && slices.ContainsFunc(t.messageKinds, func(k model.MoveKind) bool {
-		return k.Handler() == "" && k.Concerns(t.Model, model.ID(agent+1))
+		return k.Fault() && k.Handler() == "" && k.Concerns(t.Model, model.ID(agent+1))
 	})
 }
 

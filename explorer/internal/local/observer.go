@@ -95,7 +95,7 @@ func (o *Observer) Observe(state uint32, tr *Transition) (uint32, error) {
 	}
 	next := o.numberOf(bytes)
 	o.next.add(state, tr.Number, next)
-	o.noticesDelivery = o.noticesDelivery || s.Message >= 0 && !s.Fault && next != state
+	o.noticesDelivery = o.noticesDelivery || s.Kind == model.Deliver && next != state
 	t.Results++
 	t.Log.addObserved(t, state, tr.Number, next)
 	return next, nil

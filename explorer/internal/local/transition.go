@@ -35,6 +35,9 @@ type Effect struct {
 // IsAssumed reports whether the move happens only if the assumptions of the system hold after it.
 func (e *Effect) IsAssumed() bool { return e.Fault && e.Kind != model.Heal }
 
+// Arrives reports whether a message reaches its receiver: that handles it, or is down.
+func (e *Effect) Arrives() bool { return e.Kind == model.Deliver || e.Kind == model.Miss }
+
 // effects contains the effects of a table, by their hashes. A collision only costs memory.
 type effects map[uint64]*Effect
 

@@ -70,7 +70,7 @@ func (x *Expander[K]) listInEnvironment(k *K, f func(*Made[K])) (ok bool) {
 func (x *Expander[K]) listUnsevered(k *K, f func(*Made[K])) (busy, ok bool) {
 	r, l := x.r, &x.list
 	noting := func(m *Made[K]) {
-		busy = busy || m.Kind == model.Deliver && m.Leaves
+		busy = busy || m.Arrives() && m.Leaves
 		f(m)
 	}
 	l.net = r.deliverable(k, l.net[:0])

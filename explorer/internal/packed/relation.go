@@ -67,7 +67,7 @@ func NewRelation[K stateset.Words](sys global.System, l *stateset.Layout, dead *
 		owners: make([]*agent[K], 64*l.Words),
 		bag:    m.Network == model.Bag,
 		fifo:   m.Network.Ordered(),
-		plain:  !m.Lossy && len(m.Crash) == 0 && len(sys.Budgets) == 0 && !slices.ContainsFunc(m.Agents, func(n model.Node) bool { return n.CanRefuse() || n.CanInterrupt() }),
+		plain:  !m.Lossy && !m.SlowRestarts && len(m.Crash) == 0 && len(sys.Budgets) == 0 && !slices.ContainsFunc(m.Agents, func(n model.Node) bool { return n.CanRefuse() || n.CanInterrupt() }),
 		byList: m.Network.Ordered() || l.Sparse() || len(m.Agents) == 1 || len(m.Assumptions) > 0 || sys.Env != nil,
 		dead:   dead,
 		skips:  dead != nil && dead.Scope == reduce.Covered,

@@ -18,6 +18,8 @@ type Lasso struct {
 	From *int // the index from which the moves repeat; nil: the run stays in the last state
 	Due  int  // the number of moves after which a leads-to property is due; 0 for other properties
 
+	Growth int // what each round of the loop adds to the counters; see package shift
+
 	kind   model.PropertyKind
 	custom bool        // the system defines its own fairness
 	cuts   []model.Cut // in the last state
@@ -42,7 +44,11 @@ func (l *Lasso) Reason() string {
 	if l.custom {
 		why = "which its fairness allows"
 	}
-	return fmt.Sprintf("%s: moves %d to %d can repeat for ever, %s", what, *l.From+1, len(l.Moves), why)
+	how := ""
+	if l.Growth > 0 {
+		how = fmt.Sprintf(" with counters that grow by %d each time", l.Growth)
+	}
+	return fmt.Sprintf("%s: moves %d to %d can repeat for ever%s, %s", what, *l.From+1, len(l.Moves), how, why)
 }
 
 // lasting says that partitions do not heal.
@@ -63,22 +69,22 @@ type Graph interface {
 	State(i uint32) global.State
 	Answer(property int, i uint32) Answer
 
-	// Reduced returns a state without the messages that the graph leaves out.
-	Reduced(f global.State) global.State
+	// Path converts steps from a start state to moves.
+	Path(start uint32, steps []fair.Step) (global.Path, error)
 }
 
 // CheckRuns evaluates the properties of infinite runs that are not yet violated. If there are too
 // many states, the properties remain undecided, and note says so.
 func (c *Checker) CheckRuns(ctx context.Context, graph func(*global.Fairness) Graph) (note string, err error) {
 	var g Graph
-	var fairness *global.Fairness
 	for i := range c.Properties {
 		p := &c.Properties[i]
 		if !p.Kind.Liveness() || p.Violated() {
 			continue
 		}
 		if g == nil {
-			if fairness, err = global.NewFairness(c.sys); err != nil {
+			fairness, err := global.NewFairness(c.sys)
+			if err != nil {
 				return "", err
 			}
 			g = graph(fairness)
@@ -86,14 +92,14 @@ func (c *Checker) CheckRuns(ctx context.Context, graph func(*global.Fairness) Gr
 		if g.States() > fair.MaxStates {
 			return fmt.Sprintf("properties of infinite runs are not evaluated: the limit is %d states", fair.MaxStates), nil
 		}
-		if err := c.checkRun(ctx, i, g, fairness); err != nil {
+		if err := c.checkRun(ctx, i, g); err != nil {
 			return "", err
 		}
 	}
 	return "", nil
 }
 
-func (c *Checker) checkRun(ctx context.Context, i int, g Graph, f *global.Fairness) error {
+func (c *Checker) checkRun(ctx context.Context, i int, g Graph) error {
 	p := &c.Properties[i]
 	var r fair.Result
 	err := c.sys.Caller.Watched(func() (err error) {
@@ -116,28 +122,21 @@ func (c *Checker) checkRun(ctx context.Context, i int, g Graph, f *global.Fairne
 	}
 	p.Undecided = r.Verdict == fair.Undecided
 	if r.Verdict == fair.Violated {
-		p.Lasso = newLasso(c.sys, p, g, f, r.Lasso)
+		p.Lasso, err = newLasso(c.sys, p, g, r.Lasso)
 	}
-	return nil
+	return err
 }
 
 // newLasso converts a lasso of package fair.
-func newLasso(sys global.System, p *Property, g Graph, f *global.Fairness, found fair.Lasso) *Lasso {
-	at := found.Start
-	l := &Lasso{Path: global.Path{Start: g.State(at)}, kind: p.Kind, Due: found.Due, custom: len(sys.Model.Fairness) > 0}
-	var moves []fair.Move
-	for n, step := range append(found.Prefix, found.Loop...) {
-		if n == len(found.Prefix) {
-			l.From = &n
-		}
-		moves = g.Moves(at, moves[:0])
-		from, to := g.State(at), g.State(step.To)
-		l.Moves = append(l.Moves, sys.MoveWhere(from, func(m global.Move) bool {
-			next := sys.After(from, m)
-			return slices.Equal(f.Of(m.Message, m.Agent, &m.Transition), moves[step.Move].Classes) && !next.Equal(from) && g.Reduced(next).Equal(to)
-		}))
-		at = step.To
+func newLasso(sys global.System, p *Property, g Graph, found fair.Lasso) (*Lasso, error) {
+	path, err := g.Path(found.Start, slices.Concat(found.Prefix, found.Loop))
+	if err != nil {
+		return nil, err
 	}
-	l.cuts = global.EnvironmentOf(sys).ActiveCuts(g.State(at)) // a loop has no partition, whose budget would not return, and so no healing
-	return l
+	l := &Lasso{Path: path, kind: p.Kind, Due: found.Due, custom: len(sys.Model.Fairness) > 0}
+	if len(found.Loop) > 0 {
+		l.From = new(len(found.Prefix))
+	}
+	l.cuts = global.EnvironmentOf(sys).ActiveCuts(sys.End(path)) // a loop has no partition, whose budget would not return, and so no healing
+	return l, nil
 }

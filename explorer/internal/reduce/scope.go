@@ -34,7 +34,7 @@ const (
 	// Conversely, make the moves of a fair lasso of the reduced system. On a bag, also deliver all dead messages
 	// before the loop and at its end: their classes are then not enabled at its start. On a set, their deliveries change
 	// nothing, and the second round of the loop ends where it began. No other class is enabled where it was
-	// not, so this is a fair lasso of the system. It need not be the shortest.
+	// not, so this is a fair lasso of the system. It need not be the shortest: package explorer looks for that afterwards.
 	Absorbed
 
 	// Covered are all dead messages on a bag or a set, and the moves that only remove messages or reduce budgets. This is
@@ -69,11 +69,16 @@ func ScopeOf(sys *model.System, needs Needs) (scope Scope, why string) {
 	default:
 		return Covered, ""
 	}
+	return CrashedScopeOf(sys), why
+}
+
+// CrashedScopeOf returns the widest scope that needs no guess: ToCrashed or Nothing.
+func CrashedScopeOf(sys *model.System) Scope {
 	// On a set, whether a move changes anything depends on the messages to crashed agents. They cannot pile up there.
 	if len(sys.Crash) == 0 || sys.Network == model.Set {
-		return Nothing, why
+		return Nothing
 	}
-	return ToCrashed, why
+	return ToCrashed
 }
 
 // StableScopeOf is ScopeOf for a search whose counts must be those of every release.

@@ -15,60 +15,8 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
-	"github.com/caulk-go/caulk/explorer/internal/reduce"
-	"github.com/caulk-go/caulk/explorer/internal/symmetry"
 	"github.com/caulk-go/caulk/internal/call"
-	"github.com/caulk-go/caulk/model"
 )
-
-// Options are the options of a search. See explorer.Options.
-type Options struct {
-	Workers   int // at least 1
-	MaxDepth  *int
-	MaxStates int64
-	MaxTime   time.Duration
-	MaxMemory int64
-	KeepGoing bool
-	Seed      uint64
-
-	FirstWalk, WalkStride int // a random search makes the walks with the numbers FirstWalk + i*WalkStride
-
-	ReduceFrom   int64 // look for dead messages from this number of states on; 0: never
-	ReduceAlways bool  // remove dead messages even if this saves few states; for tests
-	StableCounts bool
-	Symmetry     *symmetry.Group // nil: none; only for a search breadth first
-	Checkpoint   Checkpoint
-	Progress     func(Progress)
-	Group        Group // nil: one process
-
-	// If Cover is set, the reduction keeps the messages that the result of Uncovered selects.
-	Cover     bool
-	Uncovered func() reduce.Filter
-}
-
-// Classes returns the classes of interchangeable agents, or nil without symmetry.
-func (o *Options) Classes() [][]model.ID {
-	if o.Symmetry == nil {
-		return nil
-	}
-	return o.Symmetry.Classes
-}
-
-// Checkpoint contains the names of checkpoint files. See explorer.Options.
-type Checkpoint struct {
-	Write, Resume string
-	Every         time.Duration
-}
-
-// Progress describes a running search. See explorer.Progress.
-type Progress struct {
-	States   int64
-	Depth    int
-	Frontier int64
-	Memory   int64
-	Elapsed  time.Duration
-	Unsaved  error
-}
 
 // Search is one search of a system. It can be used only once.
 type Search struct {
@@ -94,6 +42,9 @@ type Result struct {
 	Reduced bool   // states that differ only in dead messages are counted once
 	Endless bool   // see explorer.Report
 	WhyKept string // likewise
+
+	// Detours reports that the lassos were found without messages that a run must deliver, so others can be shorter.
+	Detours bool
 
 	WrongGuesses int // how often this process has started again, because a removed message was not dead
 	Notes        []string
@@ -290,4 +241,7 @@ func (s *Search) Restart() {
 	s.Counts, s.Left = Counts{ShortestHalt: -1}, 0
 	s.Checker.Forget()
 	clear(s.Paths)
+	if s.Shift != nil {
+		s.Shift.Forget()
+	}
 }

@@ -64,6 +64,8 @@ func storeCheckpoints(s subject) {
 	s.mustCaulk("explore --algo twophase --max-partitions 1 --max-states 100 --checkpoint twophase-partition.checkpoint")
 	s.mustCaulk("explore --algo election --param checkquorum=1 --max-states 1500 --checkpoint election.checkpoint")
 	s.mustCaulk("explore --algo leaseread-drift --max-states 1500 --checkpoint leaseread-drift.checkpoint")
+	s.mustCaulk("explore --algo twophase --param managers=5 --symmetry --max-states 100 --checkpoint twophase-symmetry.checkpoint")
+	s.mustCaulk("explore --algo twophase-log --slow-restarts --max-states 100 --checkpoint twophase-slow.checkpoint")
 }
 
 const resume = "explore --quiet --json - --resume"

@@ -1,0 +1,64 @@
+package search
+
+import (
+	"time"
+
+	"github.com/caulk-go/caulk/explorer/internal/reduce"
+	"github.com/caulk-go/caulk/explorer/internal/shift"
+	"github.com/caulk-go/caulk/explorer/internal/symmetry"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Options are the options of a search. See explorer.Options.
+type Options struct {
+	Workers   int // at least 1
+	MaxDepth  *int
+	MaxStates int64
+	MaxTime   time.Duration
+	MaxMemory int64
+	KeepGoing bool
+	Seed      uint64
+
+	FirstWalk, WalkStride int // a random search makes the walks with the numbers FirstWalk + i*WalkStride
+
+	ReduceFrom   int64 // look for dead messages from this number of states on; 0: never
+	ReduceAlways bool  // remove dead messages even if this saves few states; for tests
+	StableCounts bool
+	IsOptional   bool            // nobody needs the result if MaxStates ends the search
+	Symmetry     *symmetry.Group // nil: none; only for a search breadth first
+	Shift        *shift.Folder   // likewise, and only in one process, without checkpoints
+	Checkpoint   Checkpoint
+	Progress     func(Progress)
+	Group        Group // nil: one process
+
+	// If Cover is set, the reduction keeps the messages that the result of Uncovered selects.
+	Cover     bool
+	Uncovered func() reduce.Filter
+}
+
+// Classes returns the classes of interchangeable agents, or nil without symmetry.
+func (o *Options) Classes() [][]model.ID {
+	if o.Symmetry == nil {
+		return nil
+	}
+	return o.Symmetry.Classes
+}
+
+// HasFolded reports whether a state was not expanded because it is a shift of another.
+func (o *Options) HasFolded() bool { return o.Shift != nil && o.Shift.Folded > 0 }
+
+// Checkpoint contains the names of checkpoint files. See explorer.Options.
+type Checkpoint struct {
+	Write, Resume string
+	Every         time.Duration
+}
+
+// Progress describes a running search. See explorer.Progress.
+type Progress struct {
+	States   int64
+	Depth    int
+	Frontier int64
+	Memory   int64
+	Elapsed  time.Duration
+	Unsaved  error
+}

@@ -1,0 +1,123 @@
+package explorer
+
+import "time"
+
+// Options are the options of a search. The zero value searches breadth first, on all cores, up to
+// the first violation.
+type Options struct {
+	Search    Search
+	Seed      uint64        // seed of a random search: the same seed gives the same walks
+	Shard     Shard         // of a random search; zero: all walks
+	Workers   int           // number of goroutines; 0: one for each core
+	Depth     *int          // explore paths of at most so many moves; nil: no limit
+	MaxStates int64         // end the search at this number of states; 0: no limit
+	MaxTime   time.Duration // end the search after this time, not counting the time before Resume; 0: no limit
+
+	// MaxMemory ends the search before the process uses more bytes of resident memory; 0: before
+	// the machine or the container has none left.
+	// Meanwhile, Explore sets the memory limit of the Go runtime (debug.SetMemoryLimit),
+	// so only one search at a time can have a MaxMemory.
+	MaxMemory int64
+
+	KeepGoing bool // continue after a violation; violating states are counted, but not explored further
+
+	// NoReduction counts every state. Otherwise, a search of more than 65,536 states can remove
+	// messages that their receivers will ignore for ever, and so can a smaller one in which messages to a crashed agent pile
+	// up for ever. This changes neither verdicts nor the lengths of shortest paths, and sets Report.Reduced. Only the path
+	// to the loop of an infinite run can be longer, if the system is large; Report.Notes then says so.
+	NoReduction bool
+
+	// StableCounts restricts the reduction to what keeps the counts of every release: it is then off in more systems, and
+	// can be slower. A resumed search ignores it, and continues as it has begun.
+	StableCounts bool `json:",omitempty"`
+
+	// Symmetry stores one of all states that differ only in the IDs of the agents in System.Symmetric. This changes
+	// neither verdicts nor the lengths of paths, and sets Report.Symmetry. Explore returns an error if these agents are
+	// not interchangeable. It requires BFS, and no properties of infinite runs.
+	Symmetry bool `json:",omitempty"`
+
+	// Shift does not expand a state if an earlier one differs from it only by the same amount in every model.Counter. So a search can
+	// end, and find a livelock, although counters grow for ever. Explore tries several amounts in every state, and returns an error if
+	// the behaviour depends on them. The verdict names the larger ones as an assumption. It requires BFS in one process, the
+	// default fairness, and neither symmetry nor checkpoints.
+	Shift bool `json:",omitempty"`
+
+	// Properties contains the names of the properties to check; nil: all.
+	Properties []string
+
+	// HandlerTime is the time limit for one call of a handler or a property; 0: 10 s. The search
+	// can take half as long again to notice.
+	HandlerTime time.Duration
+
+	// Graph requests Report.Diagram.
+	Graph Graph
+
+	// CheapLabels saves the pass over all states that finds their labels, which can take longer than the search, where
+	// it can: if no agent halts, Report.LabelNodes and the other counts of labels are nil without Graph; and after
+	// a search of more than a million transitions and a thousand labels, the diagram shows only a vicinity.
+	CheapLabels bool `json:",omitempty"`
+
+	// Cover requests Report.Coverage.
+	Cover bool
+
+	// Explain requests Report.Size.
+	Explain Explain
+
+	// Checkpoint is a file from which the search can be resumed. It is replaced atomically, every
+	// minute and when a limit or the context ends the search. It requires BFS.
+	Checkpoint string
+
+	// CheckpointEvery is the time between two checkpoints; 0: a minute. It is longer if writing
+	// would take more than a tenth of the time.
+	CheckpointEvery time.Duration
+
+	// Resume is a checkpoint from which the search continues. The report is the same as without
+	// the interruption. The system, Properties and KeepGoing must be the same as before; other
+	// options can differ. Explore returns an error if the behaviour of the agents has changed.
+	// It does not detect changes in the functions of properties. Adding or removing Cover can change how
+	// many states the reduction saves. If an earlier version of caulk has written the checkpoint, and its
+	// states cannot be used, the search starts again, and Report.Notes says so.
+	Resume string
+
+	// Group connects this search with those of other processes; nil: this process searches alone. It
+	// requires BFS, and no properties of infinite runs.
+	Group Group `json:"-"`
+
+	// Progress is called about once a second, always from the same goroutine. It must return
+	// quickly.
+	Progress func(Progress) `json:"-"`
+
+	// Deprecated: It only adds a note to the report. See NoReduction.
+	Reduce []Reduction `json:",omitempty"`
+}
+
+// Group connects several processes that explore a system together. Each of them is a member, stores a
+// part of the states, and calls Explore with the same system and options. All get the same report. Only the
+// first member reads and writes checkpoints.
+//
+// If a member ends with an error, the others cannot continue: Exchange must return an error then.
+// Package group implements it over NATS.
+type Group interface {
+	// Members returns the number of members, and the index of this one.
+	Members() (all, self int)
+
+	// Exchange sends to[i] to member i, and returns what each member has sent to this one. All members
+	// call it equally often. It must not keep to. An error ends the search, and Explore returns it.
+	Exchange(to [][]byte) (from [][]byte, err error)
+}
+
+// Progress describes a running search.
+type Progress struct {
+	States   int64
+	Depth    int   // the current level
+	Frontier int64 // number of states not yet explored
+	Memory   int64 // bytes in use
+	Elapsed  time.Duration
+
+	// Growing says which quantities keep growing, so that the search may never end. It is set at
+	// most once in a search, after some seconds.
+	Growing []string
+
+	// Unsaved is the error of the last checkpoint, or nil.
+	Unsaved error
+}

@@ -1,0 +1,51 @@
+package model
+
+import "slices"
+
+// This file contains how an agent restarts from its disk: in the move of the fault or, with System.SlowRestarts, later.
+
+func goesDown(s *System, id ID) bool {
+	return s.SlowRestarts && (slices.Contains(s.Restart, id) || losesPower(s, id))
+}
+
+func restart(at Site, l Local, _ Message[any]) []Outcome {
+	if slices.Contains(at.Spent, Restarts) {
+		return nil
+	}
+	l.Incarnation = at.nextIncarnation(l)
+	move := Move{Kind: Restart, From: at.Self, To: at.Self}
+	if at.SlowRestarts {
+		move.Action = "goes down"
+	}
+	return []Outcome{at.restarted(move, l, at.Node.Persist(l.State), Restarts)}
+}
+
+// restarted returns the outcome of a fault that leaves the agent one of several disks.
+func (at Site) restarted(m Move, l Local, disk any, spends ...Budget) Outcome {
+	if at.SlowRestarts {
+		l.State, l.Down = disk, true
+		return Outcome{Move: m, Next: l, Spends: spends, Timing: at.allStopped()}
+	}
+	o := at.resumed(m, l, disk)
+	o.Spends = spends
+	return o
+}
+
+// resumed returns the outcome of a move that calls Restart. Disks can share a slice, to which Restart may append.
+func (at Site) resumed(m Move, l Local, disk any) Outcome {
+	if at.Copy != nil {
+		disk = at.Copy(disk)
+	}
+	return at.outcome(m, l, at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, disk))
+}
+
+func recovery(at Site, l Local, _ Message[any]) []Outcome {
+	l.Down = false
+	o := at.resumed(Move{Kind: Recover, From: at.Self, To: at.Self}, l, l.State)
+	o.Fair = true
+	return []Outcome{o}
+}
+
+func miss(_ Site, l Local, m Message[any]) []Outcome {
+	return []Outcome{{Move: Move{Kind: Miss, From: m.From, To: m.To, Body: m.Body}, Next: l}}
+}
