@@ -42,6 +42,7 @@ type Host struct {
 	Service
 	Runtime *bubble.Runtime
 	Control *schedule.Control // nil except under caulk check
+	Limit   time.Duration     // the longest time for one step
 	Starts  int               // the number of processes so far
 
 	// HasQueue is set when a request waits behind a call of its connection. Read it only while no process runs.
@@ -88,7 +89,7 @@ type Habits struct {
 // NewHost returns a host, which controls the whole program until Close. limit is the longest time for
 // one step.
 func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
-	h := &Host{Service: s, inexact: map[method]bool{}}
+	h := &Host{Service: s, Limit: limit, inexact: map[method]bool{}}
 	// The first wait for a mutex costs its process, which never releases the mutex. So look out for one
 	// at first, in case it is a package-level variable, unless stack dumps are slow.
 	if len(s.Jobs[0]) > 1 && runtime.NumGoroutine() < manyGoroutines {
