@@ -158,6 +158,8 @@ func extent(t *search.Test, r *search.Result) []string {
 	complete := "complete: nothing"
 	if len(stages) > 0 {
 		complete = "complete, within Test.Bounds: " + strings.Join(stages, "; ")
+	} else if r.Met&rules.LoopParked != 0 {
+		complete += "; loops that poll multiply the states, so for a complete search make one turn of each a job"
 	}
 	return []string{complete, fmt.Sprintf("sampled: %s, in %s", faultsText(t.Faults), samples)}
 }
@@ -228,6 +230,7 @@ func assumed(t *search.Test, r *search.Result) []string {
 		{r.Clock == bounds.NoClock && !t.NeverReadsClock(), "the service does not read the clock, because delays changed nothing (Test.ReadsClock drops this)"},
 		{r.Clock == bounds.CoarseClock && probes, "microseconds make no difference, as in the probes (Test.ReadsClock drops this)"},
 		{r.Walked, "a process remembers no more than its calls show, as on random paths (Test.ReadsClock tries all)"},
+		{t.Host.LibraryMemory != "", fmt.Sprintf("what a library keeps from earlier replays in %s changes no call, as in the replays", printable.Line(t.Host.LibraryMemory))},
 		{r.Met&rules.StrayExpired != 0, fmt.Sprintf("a request on a connection that is gone arrives within %s (Assume.RequestLifetime)", durationText(t.Assume.RequestLifetime))},
 		{r.Met&rules.LoopParked != 0, fmt.Sprintf("a loop does nothing new after %d idle or %d busy turns, or %d while a job runs (Assume.LoopTurns)", t.Assume.IdleTurns, t.Assume.LoopTurns, t.Assume.JobTurns)},
 		{r.Met&rules.TriesUsedUp != 0, fmt.Sprintf("a failed job or a message is tried early at most %s (Assume.ExtraTries)", printable.Plural(int64(t.Assume.ExtraTries), "time"))},

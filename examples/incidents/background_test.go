@@ -58,6 +58,27 @@ func TestJitter(t *testing.T) {
 	})
 }
 
+// Beside the requests, each process has three loops that report that it is alive, in a table that no job or property reads.
+func TestHeartbeats(t *testing.T) {
+	twins(t, "both count", func(fixed bool) service.Test[*sql.DB] {
+		db := pgdb.New("db", counters+"CREATE TABLE beats (loop int PRIMARY KEY, at timestamptz)")
+		test := increments(db, fixed, func(context.Context, *sql.DB) error { return nil })
+		test.New = func(t testing.TB) *sql.DB {
+			pool := db.Open(t)
+			for loop, period := range []time.Duration{1100 * time.Millisecond, 5 * time.Second, 31 * time.Second} {
+				go func() {
+					for t.Context().Err() == nil {
+						pool.ExecContext(t.Context(), "INSERT INTO beats VALUES ($1, now()) ON CONFLICT (loop) DO UPDATE SET at = now()", loop)
+						time.Sleep(period)
+					}
+				}()
+			}
+			return pool
+		}
+		return test
+	})
+}
+
 // A job starts a worker, lets it run, and stops it. The worker tries again at once after an error, so it would spin if
 // t.Cleanup closed its client.
 func TestWorkerKeepsItsClient(t *testing.T) {

@@ -2,6 +2,7 @@ package cases
 
 import (
 	"context"
+	"fmt"
 	"html/template"
 	"io"
 	"log"
@@ -13,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 )
 
@@ -21,7 +23,7 @@ func TestCacheOfLibrary(t *testing.T) {
 	type site struct{ page *template.Template }
 	page := template.Must(template.New("page").Parse("<b>{{.}}</b>"))
 	names := service.NewTable("names", map[string]string{"u1": "ann"})
-	holds(t, service.Test[site]{
+	holdsExcept(t, "what a library keeps from earlier replays in page.", service.Test[site]{
 		New:   func(testing.TB) site { return site{page} },
 		Fakes: fakes{names},
 		Jobs: []service.Job[site]{{Name: "show", Do: func(ctx context.Context, s site) error {
@@ -82,7 +84,7 @@ func TestRefusalNamesRandomPause(t *testing.T) {
 			return rows.Put(ctx, "a", 1)
 		})}})
 	})
-	if want := "after its wait at habits_test.go:81."; !strings.Contains(out, want) {
+	if want := "after its wait at habits_test.go:83."; !strings.Contains(out, want) {
 		t.Errorf("the refusal lacks %q:\n%s", want, out)
 	}
 }
@@ -114,4 +116,51 @@ func TestCleanupWaitsForJobs(t *testing.T) {
 	if closed.Load() == 0 || closedInUse.Load() > 0 {
 		t.Errorf("%d of %d clients were closed under a job", closedInUse.Load(), closed.Load())
 	}
+}
+
+func TestCommandThatNeverReturns(t *testing.T) {
+	out := childOutput(t, func() {
+		engine := service.NewFake("engine", 0)
+		hang := service.Command[int, int]{Name: "Hang", Do: func(*int, service.Clock) (int, error) { select {} }}
+		test := plain{Fakes: fakes{engine}, Jobs: jobs{job("ask", func(ctx context.Context) error {
+			_, err := hang.Send(ctx, engine)
+			return err
+		})}}
+		test.Options.HandlerTime = 100 * time.Millisecond
+		expect(t, "", test)
+	})
+	if want := "the function of engine.Hang does not return within 1.2s"; !strings.Contains(out, want) {
+		t.Errorf("the refusal lacks %q:\n%s", want, out)
+	}
+}
+
+// beside returns a test with a job that writes once, and with loops in New that write their numbers.
+func beside(rows service.Table[string, int], periods []time.Duration, also func(context.Context)) plain {
+	return plain{
+		New: func(t testing.TB) none {
+			for i, period := range periods {
+				go func() {
+					for rows.Put(t.Context(), fmt.Sprint("loop ", i), 1) == nil {
+						time.Sleep(period)
+					}
+				}()
+			}
+			go also(t.Context())
+			return none{}
+		},
+		Fakes:  fakes{rows},
+		Faults: &service.Faults{},
+		Jobs:   jobs{job("save", func(ctx context.Context) error { return rows.Put(ctx, "job", 1) })},
+	}
+}
+
+// Three loops call the same method. None starts goroutines, so all the time passes, and a timer beside them fires.
+func TestSeveralLoopsOfOneMethod(t *testing.T) {
+	rows := service.NewTable("rows", map[string]int{})
+	test := beside(rows, []time.Duration{1100 * time.Millisecond, 5 * time.Second, 31 * time.Second}, func(ctx context.Context) {
+		time.Sleep(2 * time.Hour)
+		rows.Delete(ctx, "job")
+	})
+	test.Properties = atEnd("saved", func(v model.View) bool { return rows.In(v)["job"] == 1 })
+	expect(t, "saved", test)
 }

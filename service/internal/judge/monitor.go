@@ -1,7 +1,9 @@
 package judge
 
 import (
+	"errors"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/process"
@@ -136,6 +138,27 @@ func (m *Monitor) checkState(at *Point, i int, isEnd bool, saw Witness) {
 	if p.Kind == model.KindAlways || p.Kind == model.KindAtEnd {
 		at.fail(p.Name, j.evaluate(i, check, at.view))
 	}
+}
+
+// CouldEnd reports whether no property would be violated if the state of a Point were the end. An AtEnd property need not
+// expect such a state, so its panic only means no.
+func (m *Monitor) CouldEnd(at Point) bool {
+	j := m.judge
+	fails := func(i int) bool {
+		p := &j.All[i]
+		return p.IsOfTest && p.Kind == model.KindAtEnd && j.guard(i, func() (err error) {
+			failure := process.Guard(p.Name, func() {
+				if p.Applies == nil || j.call(i, applies, at.view) == nil {
+					err = j.call(i, check, at.view)
+				}
+			})
+			if failure != nil {
+				return errors.New(failure.Reason)
+			}
+			return err
+		}) != nil
+	}
+	return !strings.Contains(at.Due, "\x01") && !slices.ContainsFunc(m.selected, fails)
 }
 
 // unmet contains the reasons for which properties of runs are violated.

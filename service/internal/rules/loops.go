@@ -90,7 +90,7 @@ func (x loops) countTurns(before []Process) (isCut bool) {
 				continue
 			}
 			x.s.Met |= LoopParked
-			if l.parked(before[i]) >= 2 {
+			if l.pilesUp(before[i], c.Call) {
 				x.s.Met |= PauseCut
 				isCut = true
 			}
@@ -100,14 +100,20 @@ func (x loops) countTurns(before []Process) (isCut bool) {
 	return isCut
 }
 
-// parked returns the number of a loop's calls that are parked.
-func (l Loop) parked(p Process) (n int) {
+// pilesUp reports whether a loop seems to start a goroutine for each call, given its next one. A few parked calls with different
+// arguments are rather those of several loops, such as scripts of one Redis client.
+func (l Loop) pilesUp(p Process, next *process.Call) bool {
+	const mostEqual, most = 2, 4
+	equal, all := 0, 0
 	for _, m := range p.Marks {
 		if m.Parked && l.counts(m.Call) {
-			n++
+			all++
+			if m.Call.Text == next.Text {
+				equal++
+			}
 		}
 	}
-	return n
+	return equal >= mostEqual || all >= most
 }
 
 func (l Loop) counts(c *process.Call) bool {

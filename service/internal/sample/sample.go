@@ -76,6 +76,7 @@ type Sampler struct {
 	Slow float64
 
 	corpus  *corpus
+	tails   tails
 	delays  []time.Duration
 	horizon float64 // the mean number of moves
 	count   int
@@ -88,7 +89,10 @@ func New(m *judge.Monitor, delays []time.Duration) *Sampler {
 
 // Next makes the random execution that a source of random numbers selects.
 func (s *Sampler) Next(rng *rand.Rand) *judge.Execution {
-	e := s.sample(rng)
+	began := s.Monitor.Rules.Table.Meter.Work
+	x := s.newSample(rng)
+	s.tails.execute(x, began)
+	e := x.Execution
 	active := 1.0
 	for i, m := range e.Moves {
 		if !e.States[i+1].Pause.Polling && m.Kind != rules.Choose {
@@ -101,7 +105,7 @@ func (s *Sampler) Next(rng *rand.Rand) *judge.Execution {
 	return e
 }
 
-func (s *Sampler) sample(rng *rand.Rand) *judge.Execution {
+func (s *Sampler) newSample(rng *rand.Rand) *sample {
 	m, c, horizon := s.Monitor, s.corpus, int(s.horizon)
 	x := &sample{Execution: m.Start(), corpus: c, rng: rng, calm: *m.Rules, delays: s.delays, horizon: horizon, weights: map[rules.Kind]float64{}}
 	if len(c.points) > 0 && rng.IntN(2) == 0 {
@@ -120,11 +124,19 @@ func (s *Sampler) sample(rng *rand.Rand) *judge.Execution {
 	x.hasRare = rng.IntN(2) == 0
 	x.outage = x.outageLength()
 	x.isSlow = rng.Float64() < s.Slow
+	return x
+}
+
+// goOn makes moves up to a state that a function accepts, and reports whether there is one.
+func (x *sample) goOn(until func() bool) (isReached bool) {
 	for goesOn := true; goesOn && x.CanGoOn(); {
+		if until() {
+			return true
+		}
 		goesOn = x.injectFault() || x.move()
-		c.visit(x.Execution, rng)
+		x.corpus.visit(x.Execution, x.rng)
 	}
-	return x.Execution
+	return false
 }
 
 // anyOf returns one of the listed moves that a function accepts. There must be one.
