@@ -28,7 +28,13 @@ type adapter struct {
 func adapt(p random.Program) *adapter {
 	test := p.Test()
 	a := &adapter{program: p, cells: [2]*Fake[reference.Cell]{NewFake("a", reference.Cell{}), NewFake("b", reference.Cell{})}}
-	a.New = func(t testing.TB) reference.Service { return test.New(t.Context(), a) }
+	a.New = func(t testing.TB) reference.Service {
+		service := test.New(t.Context(), a)
+		if service == nil {
+			t.Fatal("it fails")
+		}
+		return service
+	}
 	a.OneProcess = test.OneProcess
 	a.Assume.OutageCalls = 3 // or no search with them would be small
 	a.Faults = new(Faults(test.Faults))

@@ -23,7 +23,7 @@ func TestLockStep(t *testing.T) {
 	counts := tally{}
 	compareRandom(t, services, random.Rich, func(seed uint64, p random.Program) error { return lockStep(t, seed, p, counts) })
 	t.Logf("%d moves", counts["moves"])
-	least := map[string]float64{"the end": 50, reference.Accepted: 0.2, reference.Ends: 5, reference.Handled: 0.5, "expired request": 2, "backoff": 0.2, "outage": 0.5}
+	least := map[string]float64{"the end": 50, reference.Accepted: 0.2, reference.Ends: 5, reference.Handled: 0.5, "expired request": 2, "backoff": 0.2, "outage": 0.5, "restart": 1}
 	kinds := []reference.Kind{reference.HoldProcess, reference.ExtraTry, reference.EarlyReturn, reference.EndSession}
 	for _, kind := range slices.AppendSeq(kinds, maps.Values(referenceKinds)) {
 		least[string(kind)] = 2
@@ -49,6 +49,7 @@ func lockStep(t *testing.T, seed uint64, p random.Program, counts tally) error {
 	}
 	facts["expired request"] = r.state.Met&rules.StrayExpired != 0
 	facts["backoff"] = r.state.Met&rules.BackedOff != 0
+	facts["restart"] = r.state.Met&rules.NewRestarted != 0
 	facts["outage"] = r.hadOutage
 	counts.add(facts)
 	counts["moves"] += len(r.points) - 1

@@ -20,6 +20,7 @@ import (
 type point struct {
 	move     reference.Move
 	asked    rules.Span // of the move
+	restarts int        // in the move; each takes a microsecond at its end
 	status   reference.Status
 	possible []reference.Move
 }
@@ -75,7 +76,7 @@ func (r *recording) make(m rules.Move) bool {
 		}
 	}
 	r.hadOutage = r.hadOutage || r.state.IsInOutage(m)
-	r.enter(next, point{move: r.translate(m), asked: m.Span})
+	r.enter(next, point{move: r.translate(m), asked: m.Span, restarts: len(next.Restarted)})
 	return true
 }
 
@@ -189,12 +190,14 @@ func (r *recording) replay(t *testing.T) (err error) {
 // It stops earlier if it must.
 func (p point) makeIn(x *reference.Execution, assume reference.Assumptions) error {
 	before := x.Status()
-	passed := p.status.Now - before.Now
+	passed := p.status.Now - before.Now - time.Duration(p.restarts)*time.Microsecond
 	var span reference.Span
 	var err error
 	switch kind := p.move.Kind; {
 	case kind == reference.Wait && p.status.Violated == reference.Accepted: // the rules no longer update the pause
 		span.Slack = passed
+	case kind == reference.Wait && p.restarts > 0: // they have ended the pause
+		span.Length = passed
 	case kind == reference.Wait:
 		span.Length = p.status.Pause - before.Pause
 		span.Slack = passed - span.Length

@@ -11,21 +11,24 @@ import (
 	"github.com/caulk-go/caulk/service"
 )
 
-// The constructor calls log.Fatal if it cannot load its configuration.
+// The constructor calls log.Fatal if it cannot load its configuration. If only a timeout is the cause, it runs again.
 func TestLogFatal(t *testing.T) {
-	config := service.NewTable("config", map[string]int{"limit": 1})
-	start := func(t testing.TB) none {
-		if _, err := config.Get(t.Context(), "limit"); err != nil {
-			log.Fatal("no configuration: ", err)
+	build := func(rows map[string]int) plain {
+		config := service.NewTable("config", rows)
+		start := func(t testing.TB) none {
+			if _, err := config.Get(t.Context(), "limit"); err != nil {
+				log.Fatal("no configuration: ", err)
+			}
+			return none{}
 		}
-		return none{}
+		return plain{
+			New:   start,
+			Fakes: fakes{config},
+			Jobs:  jobs{job("put", func(ctx context.Context) error { return config.Put(ctx, "a", 1) })},
+		}
 	}
-	story := expect(t, "no panic", plain{
-		New:   start,
-		Fakes: fakes{config},
-		Jobs:  jobs{job("put", func(ctx context.Context) error { return config.Put(ctx, "a", 1) })},
-	})
-	if !strings.Contains(story, "no configuration") {
+	holds(t, build(map[string]int{"limit": 1}))
+	if story := expect(t, "no panic", build(map[string]int{})); !strings.Contains(story, "no configuration") {
 		t.Error("the message is missing")
 	}
 }

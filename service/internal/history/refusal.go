@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -51,8 +52,8 @@ func describe(s, other *process.Status) string {
 	switch {
 	case s == nil:
 		return "blocks"
-	case s.Failure != nil:
-		return "fails (" + s.Failure.Reason + ")"
+	case cmp.Or(s.Failure, s.NewFailure) != nil:
+		return "fails (" + cmp.Or(s.Failure, s.NewFailure).Reason + ")"
 	case other != nil && other.Failure == nil && s.Now != other.Now:
 		return fmt.Sprint("wakes up at ", s.Now)
 	case s.Effect.Answer != nil:

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -163,7 +164,7 @@ func (t *Table) investigate(first deviation) {
 	}
 	switch {
 	case isUsual(deviation{}): // the replay was the exception
-	case isUsual(first) && first.got != nil && (first.got.Failure != nil || t.live.Concurrent()):
+	case isUsual(first) && first.got != nil && (cmp.Or(first.got.Failure, first.got.NewFailure) != nil || t.live.Concurrent()):
 		t.fail(ErrStale) // the first run was the exception
 	default:
 		t.fail(nondeterminism(t, first))

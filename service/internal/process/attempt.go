@@ -122,12 +122,25 @@ func (p *Process) start(in Input) {
 	o := &owner{p: p, job: Background}
 	p.ctx, p.cancel = context.WithCancel(context.WithValue(context.Background(), ownerKey{}, o))
 	o.spawn(func() {
-		service := h.New(constructorT{p.bubble.T, p})
+		if in.Delay > 0 && !outlasts(p.ctx, in.Delay) {
+			return
+		}
+		service := h.New(constructorT{p.bubble.T, p, o})
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		p.service = service
 		p.status.Built = true
 	})
+}
+
+// outlasts sleeps, and reports whether a context has not ended meanwhile.
+func outlasts(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // begin starts an attempt at a job.
@@ -157,7 +170,7 @@ func (o *owner) finish(err error) {
 		}
 	}
 	if _, rejected := errors.AsType[*Rejection](err); rejected {
-		p.fail(Accepted, o.name()+": "+err.Error())
+		o.fail(Accepted, o.name()+": "+err.Error())
 	}
 	p.host.mu.Lock()
 	defer p.host.mu.Unlock()
@@ -172,6 +185,12 @@ func (o *owner) finish(err error) {
 		results[string(key)] = new(result)
 	}
 	p.status.Jobs[o.job] = Attempt{Result: results[string(key)], Lingers: true}
+}
+
+func (o *owner) fail(property, reason string) {
+	o.p.host.mu.Lock()
+	defer o.p.host.mu.Unlock()
+	o.p.failInService(&Failure{property, reason})
 }
 
 func (p *Process) cancelAttempt(job int) {
@@ -204,7 +223,7 @@ func (o *owner) spawn(f func()) {
 			h.mu.Lock()
 			defer h.mu.Unlock()
 			p.running--
-			p.failLocked(failure)
+			p.failInService(failure)
 			p.clock.wakeUp()
 		}()
 		failure = Guard(o.name(), f)
@@ -217,6 +236,7 @@ func (o *owner) spawn(f func()) {
 type constructorT struct {
 	testing.TB
 	p *Process
+	o *owner
 }
 
 func (t constructorT) Cleanup(f func()) {
@@ -235,7 +255,7 @@ func (t constructorT) Output() io.Writer                 { return os.Stdout } //
 func (t constructorT) Log(args ...any)                   { fmt.Println(args...) }
 func (t constructorT) Logf(format string, args ...any)   { fmt.Printf(format+"\n", args...) }
 func (t constructorT) Fail()                             { t.Error("it calls t.Fail") }
-func (t constructorT) Error(args ...any)                 { t.p.fail(NoPanic, "New: "+fmt.Sprint(args...)) }
+func (t constructorT) Error(args ...any)                 { t.o.fail(NoPanic, "New: "+fmt.Sprint(args...)) }
 func (t constructorT) Errorf(format string, args ...any) { t.Error(fmt.Sprintf(format, args...)) }
 func (t constructorT) FailNow()                          { t.Fatal("it calls t.FailNow") }
 func (t constructorT) Fatalf(format string, args ...any) { t.Fatal(fmt.Sprintf(format, args...)) }

@@ -198,7 +198,7 @@ func (h *Host) InNew() bool {
 func (h *Host) logFatal(message string) {
 	o := h.ownerOf(context.Background())
 	if o != nil {
-		o.p.fail(NoPanic, fmt.Sprintf("%s exits with log.Fatal: %s%s", o.name(), message, bubble.Line()))
+		o.fail(NoPanic, fmt.Sprintf("%s exits with log.Fatal: %s%s", o.name(), message, bubble.Line()))
 		runtime.Goexit()
 	}
 }

@@ -17,12 +17,13 @@ type Input struct {
 	Kind   Kind
 	Retry  bool // of Begin: a fault in this process is its cause; the process cannot tell
 	Job    int  // of Begin and Cancel, as an index in the process; of Boot, the index of the process
-	Life   int  // of Boot: the number of crashes of the process
+	Life   int  // of Boot: the number of earlier starts of the process
 	Choice int  // of Reset, see fake.Fake.Failure; of Run, an index in Status.Ready; of Choose, the option
 	Call   *Call
 	Answer *fake.Answer  // of Answer, and of a Reset that keeps it; nil: the result of the call's Effect
 	Data   *fake.Data    // of Effect and LateEffect
 	Time   time.Duration // of Boot, Pass and LateEffect
+	Delay  time.Duration // of Boot: how much later New runs
 }
 
 // Kind is the kind of an input.
@@ -222,11 +223,14 @@ func (p *Process) Evaluate(call *Call, data *fake.Data, at time.Duration) (fake.
 	return effect, p.status.Failure
 }
 
-// fail records a failure, unless there is one already.
-func (p *Process) fail(property, reason string) {
-	p.host.mu.Lock()
-	defer p.host.mu.Unlock()
-	p.failLocked(&Failure{property, reason})
+// failInService records a failure of the service's own code, unless there is one already. f can be nil.
+func (p *Process) failInService(f *Failure) {
+	if f == nil || f.Property != NoPanic || p.status.Built && p.status.NewFailure == nil {
+		p.failLocked(f)
+		return
+	}
+	p.status.NewFailure = cmp.Or(p.status.NewFailure, f)
+	p.clock.wakeUp()
 }
 
 func (p *Process) failLocked(f *Failure) {

@@ -22,6 +22,9 @@ type Status struct {
 	Mutex    MutexWait
 	Failure  *Failure // or nil; a process that has failed takes no more inputs
 
+	// NewFailure is a panic, an exit or an error before New has returned, or nil. The rules decide whether it is a violation.
+	NewFailure *Failure
+
 	// The rest is set only under caulk check, where Mutex is not.
 	Ready      []Thread       // the oldest first
 	Choice     *Choice        // or nil
@@ -181,6 +184,10 @@ func (c *Catalog) status(s *Status) *Status {
 	c.key = s.appendThreads(c.key)
 	for _, end := range s.Sessions {
 		c.key = appendNumbers(c.key, int64(end.ID))
+	}
+	c.key = appendNumbers(c.key, bit(s.NewFailure != nil))
+	if s.NewFailure != nil && c.Direct {
+		c.key = append(c.key, s.NewFailure.Reason...)
 	}
 	if s.Failure != nil {
 		// The rest no longer matters, and the reason can contain addresses.

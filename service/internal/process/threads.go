@@ -67,7 +67,7 @@ func (p threads) failInGoroutine(op string, value any) {
 	}
 	p.host.mu.Lock()
 	defer p.host.mu.Unlock()
-	p.failLocked(failure)
+	p.failInService(failure)
 }
 
 // release ends the control of the goroutines.

@@ -18,7 +18,10 @@ func (x injector) faults(steps []move) (all []move) {
 	budget := x.test.Faults
 	for _, p := range x.processes {
 		if x.used.Crashes < budget.Crashes {
-			all = append(all, x.fault(Crash, p.name(), p, func() { x.crash(p) }))
+			all = append(all, x.fault(Crash, p.name(), p, func() {
+				x.crash(p)
+				x.processes[p.index] = x.runner().boot(p.index, p.life+1, 0, true)
+			}))
 		}
 	}
 	for _, j := range x.jobs {
@@ -87,12 +90,18 @@ func (x injector) timedFault(kind Kind, of string, p *process, do func(Span)) mo
 			j.owed = true
 			j.extra = 0
 		}
+		for _, other := range x.processes {
+			other.isOwed = true
+		}
 		x.hit(p)
 		do(span)
 	}}
 }
 
 func (x injector) hit(p *process) {
+	if p != nil {
+		p.isHit = true
+	}
 	for _, j := range x.jobs {
 		if j.phase == running && j.attempt.process == p {
 			j.attempt.hit = true
@@ -117,7 +126,6 @@ func (x injector) crash(p *process) {
 	if x.test.OnCrash != nil {
 		x.data.Cells[0].Value = x.test.OnCrash(x.data.Cells[0].Value)
 	}
-	x.processes[p.index] = x.runner().boot(p.index, p.life+1)
 }
 
 func (x injector) failedCalls() (all []move) {

@@ -21,6 +21,9 @@ type process struct {
 	ctx         context.Context // ends in its crash
 	cancel      func()
 	service     Service // nil until New returns
+	hasFailed   bool    // its New has
+	isHit       bool    // by a fault
+	isOwed      bool    // a final try of its New
 	woke        bool    // since time has last begun to pass
 	isHeld      bool
 	sessions    map[*job]int // that each job has started
@@ -68,17 +71,49 @@ func (x runner) newAttempt(p *process, j *job) (*attempt, context.Context) {
 	return a, context.WithValue(ctx, attemptKey{}, a)
 }
 
-func (x runner) boot(index, life int) *process {
-	p := &process{index: index, life: life, sessions: map[*job]int{}}
+// boot starts a process, whose New runs after a delay.
+func (x runner) boot(index, life int, delay time.Duration, isOwed bool) *process {
+	p := &process{index: index, life: life, isOwed: isOwed, sessions: map[*job]int{}}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	_, ctx := x.newAttempt(p, nil)
 	go func() {
+		time.Sleep(delay)
 		service := x.test.New(ctx, client(x))
-		x.report(p, func() { p.service = service })
+		x.report(p, func() {
+			p.service = service
+			p.hasFailed = service == nil
+		})
 	}()
 	x.settle()
 	x.takeStock()
 	return p
+}
+
+func (x runner) failedProcess() int {
+	return slices.IndexFunc(x.processes, func(p *process) bool { return p.hasFailed })
+}
+
+// restartFailed deals with each New that has failed.
+func (x runner) restartFailed() {
+	for x.failedProcess() >= 0 && x.violated == "" {
+		p := x.processes[x.failedProcess()]
+		if !p.isHit && !p.isOwed {
+			x.violate(NoPanic)
+			return
+		}
+		x.pause = pause{}
+		x.injector().crash(p)
+		if p.isHit {
+			x.processes[p.index] = x.boot(p.index, p.life+1, 0, true)
+		} else {
+			x.processes[p.index] = x.boot(p.index, p.life+1, x.assume.Settle, x.anyHold())
+		}
+	}
+}
+
+func (x runner) anyHold() bool {
+	return slices.ContainsFunc(x.calls, func(c *call) bool { return c.isHeld }) ||
+		slices.ContainsFunc(x.processes, func(p *process) bool { return p.isHeld })
 }
 
 func (x runner) begin(j *job) {
@@ -207,5 +242,5 @@ func (x runner) tearDown() {
 	for _, p := range x.processes {
 		x.kill(p)
 	}
-	x.unlocked(func() { time.Sleep(x.assume.Forever + 24*time.Hour) })
+	x.unlocked(func() { time.Sleep(x.assume.Forever + x.assume.Settle + 24*time.Hour) })
 }

@@ -3,7 +3,7 @@
 // It shares no code with that package, and knows nothing of the search or its bounds. All processes of an execution are
 // alive in one bubble, with real memory and real timers. Its caller chooses each move, and how much time passes.
 //
-// Its fakes are two cells and a queue. It has no loops, connections with late calls, panics or mutexes.
+// Its fakes are two cells and a queue. It has no loops, connections with late calls, mutexes or panics, except that New can fail.
 package reference
 
 import (
@@ -16,7 +16,7 @@ import (
 
 // Test is a service with its fakes and faults.
 type Test struct {
-	New        func(ctx context.Context, fakes Fakes) Service
+	New        func(ctx context.Context, fakes Fakes) Service // nil if it fails
 	Jobs       []Job
 	OneProcess bool
 	Faults     Faults
@@ -75,6 +75,7 @@ type Result struct {
 
 // The properties of the rules.
 const (
+	NoPanic  = "no panic"
 	Accepted = "no response is rejected"
 	Ends     = "every job ends"
 	Handled  = "every message is handled"

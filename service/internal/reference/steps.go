@@ -64,11 +64,12 @@ func (x *Execution) setUp() {
 	for code, spec := range x.test.Jobs {
 		for range spec.Times {
 			if !x.test.OneProcess || x.processes == nil {
-				x.processes = append(x.processes, x.runner().boot(len(x.processes), 0))
+				x.processes = append(x.processes, x.runner().boot(len(x.processes), 0, 0, false))
 			}
 			x.jobs = append(x.jobs, &job{Job: spec, index: len(x.jobs), code: code, process: len(x.processes) - 1})
 		}
 	}
+	x.runner().restartFailed()
 }
 
 // Status returns what the execution shows now.
@@ -104,6 +105,7 @@ func (x *Execution) Make(chosen Move, span Span) {
 	m.do(span)
 	x.runner().settle()
 	x.takeStock()
+	x.runner().restartFailed()
 }
 
 func (x *Execution) violate(property string) { x.violated = cmp.Or(x.violated, property) }

@@ -116,7 +116,7 @@ func (x timeline) wait(span Span) {
 			c.waited = c.waited || !c.isHeld && !c.attempt.process.isHeld
 		}
 		x.pass(from + length + span.Slack)
-		if len(x.steps()) > 0 {
+		if len(x.steps()) > 0 || x.runner().failedProcess() >= 0 {
 			break
 		}
 	}
@@ -126,7 +126,7 @@ func (x timeline) wait(span Span) {
 	if x.hasSettled() {
 		clear(x.outages)
 	}
-	if !x.isAwaited() && x.pause.length >= x.lastPause() && len(x.steps()) == 0 {
+	if x.runner().failedProcess() < 0 && !x.isAwaited() && x.pause.length >= x.lastPause() && len(x.steps()) == 0 {
 		x.pause.isEnd = true
 		if x.isBusy() {
 			x.violate(Ends)

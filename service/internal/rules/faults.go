@@ -77,7 +77,8 @@ func (x faults) apply(m Move) bool {
 	x.hit(m.Process)
 	switch m.Kind {
 	case Crash:
-		x.crash(m.Process)
+		x.kill(m.Process)
+		restarts(x).bootAgain(m.Process, 0, FinalTry)
 	case Timeout:
 		x.timeout(m.Process, x.s.Call(m))
 	case Error:
@@ -110,6 +111,9 @@ func (x faults) spend(m Move) {
 		x.s.Used.Timeouts++
 	}
 	x.s.endPause()
+	for i := range x.s.Processes {
+		x.s.Processes[i].owe(FinalTry)
+	}
 	for j := range x.s.Jobs {
 		job := &x.s.Jobs[j]
 		job.Extra = 0
@@ -119,8 +123,11 @@ func (x faults) spend(m Move) {
 	}
 }
 
-// hit records that a fault has reached the attempts that run in a process.
+// hit records that a fault has reached New or the attempts that run in a process. That can be -1.
 func (x faults) hit(process int) {
+	if process >= 0 {
+		x.s.Processes[process].owe(AnyRetry)
+	}
 	for j, spec := range x.Jobs {
 		if spec.Process == process && x.s.Jobs[j].Phase == Running {
 			x.s.Jobs[j].Owed = AnyRetry
@@ -140,14 +147,15 @@ func (x faults) pass(limit time.Duration) (possible bool) {
 	before := append(make([]Process, 0, 4), x.s.Processes...)
 	possible = clock(x).pass(limit)
 	for i, p := range x.s.Processes {
-		if !slices.Equal(p.Calls, before[i].Calls) || !slices.Equal(p.Jobs, before[i].Jobs) || p.Stopped() != before[i].Stopped() {
+		if !slices.Equal(p.Calls, before[i].Calls) || !slices.Equal(p.Jobs, before[i].Jobs) || p.Stopped() != before[i].Stopped() || p.NewFailure != nil {
 			x.hit(i)
 		}
 	}
 	return possible
 }
 
-func (x faults) crash(i int) {
+// kill ends a process.
+func (x faults) kill(i int) {
 	p := x.s.Processes[i]
 	for _, c := range p.Calls {
 		strays(x).abandon(i, c.Call)
@@ -175,7 +183,6 @@ func (x faults) crash(i int) {
 		}
 		x.s.setData(k, o)
 	}
-	x.boot(i, p.Life+1)
 }
 
 // timeout stalls until a call's deadline, or for a minute if it has none, as far as time can pass. Then the call fails.

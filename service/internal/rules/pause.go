@@ -62,7 +62,7 @@ func (x pause) wait(span Span) (possible bool) {
 		x.s.Outages = nil
 	}
 	jobs(x).endBackoffs()
-	if x.s.Failure == nil && !x.isAwaited() && x.s.Pause.Length >= x.lastPause() && len(x.steps(nil)) == 0 {
+	if x.s.Failure == nil && restarts(x).failed() < 0 && !x.isAwaited() && x.s.Pause.Length >= x.lastPause() && len(x.steps(nil)) == 0 {
 		x.end()
 	}
 	return true
@@ -119,7 +119,7 @@ func (x pause) extend(span Span) {
 			return
 		}
 		x.s.Pause.Length = min(x.s.Pause.Length+x.s.Now-from, span.Length-1)
-		if x.s.IsLastChance() || slices.ContainsFunc(x.steps(nil), loops(x).isNew) {
+		if x.s.IsLastChance() || restarts(x).failed() >= 0 || slices.ContainsFunc(x.steps(nil), loops(x).isNew) {
 			return
 		}
 	}

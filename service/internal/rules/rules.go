@@ -73,8 +73,9 @@ func (r *Rules) Start() *State {
 	clock{x}.age()
 	for i := range host.Jobs {
 		x.s.Processes = append(x.s.Processes, Process{})
-		x.boot(i, 0)
+		x.boot(process.Input{Kind: process.Boot, Job: i})
 	}
+	restarts{x}.finishMove()
 	return x.s
 }
 
@@ -134,6 +135,7 @@ func (r *Rules) Apply(s *State, m Move) *State { return r.ApplyInto(&State{}, s,
 // ApplyInto is Apply, but overwrites a spare state with the result.
 func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
 	x := execution{r, s.copyTo(spare)}
+	x.s.Restarted = nil
 	holds{x}.release(m)
 	possible := true
 	switch m.Kind {
@@ -166,6 +168,7 @@ func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
 	if !possible {
 		return nil
 	}
+	restarts{x}.finishMove()
 	return x.s
 }
 

@@ -28,6 +28,8 @@ type State struct {
 	// The rest changes no move.
 	Abandoned int   // the number of the next stray
 	Met       Cases // on the way to this state
+
+	Restarted []*history.Node // the histories in which a New has failed in the last move, and was started again
 }
 
 // Cases is a set of rules that few executions need.
@@ -35,7 +37,7 @@ type Cases uint16
 
 // The cases.
 const (
-	FailureWithoutFault Cases = 1 << iota // a job has failed, and no fault of its process explains it
+	FailureWithoutFault Cases = 1 << iota // a job or a New has failed, and no fault of its process explains it
 	RetriedConflict                       // a job has been repeated after ErrConflict
 	CrashChangedData                      // by the function of OnCrash
 	LoopParked                            // a loop has been held in a call while time passed
@@ -46,6 +48,7 @@ const (
 	StrayExpired                          // see Assumptions.RequestLifetime
 	TriesUsedUp                           // a job or the messages have had as many early tries as Assumptions.ExtraTries allows
 	WaiterDropped                         // a write has lost its caller after it has waited at its fake
+	NewRestarted                          // a process has started again because its New has failed
 )
 
 // Clone returns a copy.
@@ -92,11 +95,12 @@ func (s *State) setData(index int, o history.Outcome) {
 // Process is the state of a process.
 type Process struct {
 	*history.Node
-	Life   int    // the number of its crashes
+	Life   int    // the number of its earlier starts
 	Marks  []Mark // of those calls that have one, by ID
 	Loops  []Loop // during a pause
 	Queues uint64 // a bit for each fake from which the goroutines of New have received
 	Held   bool   // time does not wait for its next step
+	Owed   Owed   // if its New fails; Nothing once that has returned
 }
 
 // Mark is what has happened to an open call, or to the end of an open session.

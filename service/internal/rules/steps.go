@@ -123,11 +123,12 @@ func (x execution) fail(i int, how process.Input) {
 	x.setNode(i, next)
 }
 
-// boot starts a process.
-func (x execution) boot(i, life int) {
-	x.s.Processes[i] = Process{Life: life}
+// boot starts a process, with a Boot that lacks its time.
+func (x execution) boot(in process.Input) {
+	x.s.Processes[in.Job] = Process{Life: in.Life}
 	clock{x}.tick()
-	x.setNode(i, x.step(nil, process.Input{Kind: process.Boot, Job: i, Life: life, Time: x.s.Now}))
+	in.Time = x.s.Now
+	x.setNode(in.Job, x.step(nil, in))
 }
 
 // input gives a process an input, unless the execution has failed.

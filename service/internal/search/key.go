@@ -102,7 +102,7 @@ func (k *keyer) appendProcess(key []byte, s *rules.State, i int) []byte {
 	if k.timeless && len(p.Calls)+p.Stopped() == 0 && !p.Deadlocked && p.Orphan == nil && len(p.Jobs) == 1 && s.Jobs[i].Phase == rules.Done && s.Jobs[i].Queues == 0 {
 		history = 0 // it never gets another input
 	}
-	key = value.AppendNumbers(key, history, len(p.Marks), len(p.Loops), value.Flags(p.Held))
+	key = value.AppendNumbers(key, history, len(p.Marks), len(p.Loops), int(p.Owed), value.Flags(p.Held))
 	key = binary.AppendUvarint(key, p.Queues)
 	key = appendMessages(key, s, i)
 	if k.lives {

@@ -15,13 +15,14 @@ import (
 //
 // Nothing is lost. Time waits for the step, so every execution that reaches the end has a move of this
 // process, and one that does not can be extended by the step. Take the first such move to the front. The
-// moves that it passes see the same data, so properties see the same sequence of data. Three things
+// moves that it passes see the same data, so properties see the same sequence of data. Three kinds of things
 // besides data connect processes, and each is excluded below:
 //
 //   - The clock: it must not be able to advance before the step.
 //   - A fault makes jobs repeat that fail after it. That matters only if a job fails without a fault to
 //     explain it; the first such failure is also reached with this shortcut, and ends the round.
-//   - A crash can change data, and a property can read the result of a job. The same holds for these.
+//   - A crash can change data, a property can read the result of a job, and a step of New can start its process again,
+//     which takes time. The same holds for these.
 //
 // A move of the process can allow a Return. It prevents one only by ending a pause, which matters to a message that is due, and to
 // a failed job; and time does not wait for a held step. None of these states has a local process. A stall, which needs a possible
@@ -38,7 +39,8 @@ func (r *round) localProcess(s *rules.State) int {
 	case len(s.Processes) != len(s.Jobs), r.Bounds.Holds && r.Faults.Timeouts > 0, r.awaitsPause(s),
 		left.Timeouts > 0 && (r.rules.Clock != bounds.NoClock || len(s.Messages) > 1),
 		left.Total() > 0 && (r.assumed.met&rules.FailureWithoutFault != 0 || s.Pause.Polling || r.rules.Clock == bounds.FineClock),
-		left.Crashes > 0 && r.assumed.met&rules.CrashChangedData != 0:
+		left.Crashes > 0 && r.assumed.met&rules.CrashChangedData != 0,
+		r.assumed.met&rules.NewRestarted != 0 && slices.ContainsFunc(s.Processes, func(p rules.Process) bool { return p.Owed != rules.Nothing }):
 		return -1
 	}
 	local := -1

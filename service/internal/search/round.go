@@ -56,7 +56,7 @@ type premises struct {
 
 func (s *search) premises() premises {
 	p := premises{
-		met:          s.met & (rules.FailureWithoutFault | rules.RetriedConflict | rules.CrashChangedData),
+		met:          s.met & (rules.FailureWithoutFault | rules.NewRestarted | rules.RetriedConflict | rules.CrashChangedData),
 		readsResults: s.judge.ReadsResults,
 		triesLocks:   s.Host.Control.Seen().TryLock,
 	}

@@ -3,6 +3,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -86,6 +87,7 @@ func (t *Teller) Next() bool {
 	t.made++
 	t.addTime(s, m)
 	t.addMove(s, m)
+	t.addRestarts()
 	t.forgetAbandoned()
 	for len(t.abandoned) < next.Abandoned {
 		t.abandoned = append(t.abandoned, len(t.Story.Steps))
@@ -97,13 +99,13 @@ func (t *Teller) Next() bool {
 // End completes the story after the last move.
 func (t *Teller) End() *steps.Story {
 	last := len(t.Story.Steps) - 1
-	hasFailed := func(p rules.Process) bool { return p.Failure != nil }
+	hasFailed := func(p rules.Process) bool { return cmp.Or(p.Failure, p.NewFailure) != nil }
 	isStuck := t.State.Failure != nil && !slices.ContainsFunc(t.State.Processes, hasFailed)
 	if t.waited > 0 && (t.State.Pause.Over || isStuck) && len(t.Story.Steps[last].Logs) == 0 { // nothing happens in this pause
 		t.Story.Steps = t.Story.Steps[:last]
 	}
 	for i, p := range t.State.Processes {
-		if p.Failure != nil && p.Failure.Property == process.NoPanic {
+		if f := cmp.Or(p.Failure, p.NewFailure); f != nil && f.Property == process.NoPanic {
 			who := ProcessName(t.rules.Table.Host, i)
 			if !p.Built {
 				who = "New"
@@ -188,21 +190,36 @@ func rounded(d time.Duration) time.Duration {
 
 // addLogs adds what the processes have written since the last call.
 func (t *Teller) addLogs() {
+	for _, p := range t.State.Processes {
+		t.addLogsOf(p.Node)
+	}
+}
+
+func (t *Teller) addLogsOf(h *history.Node) {
 	last := &t.Story.Start
 	if n := len(t.Story.Steps); n > 0 {
 		last = &t.Story.Steps[n-1]
 	}
 	table := t.rules.Table
-	for i, p := range t.State.Processes {
-		for _, n := range p.Path() {
-			if len(table.Logs[n]) == 0 || t.logged[n] {
-				continue
-			}
-			t.logged[n] = true
-			for _, line := range table.Logs[n] {
-				text := printable.Line(strings.ReplaceAll(line, "\t", " "))
-				last.Logs = append(last.Logs, steps.Log{Who: t.Story.Lanes[t.processLane(i)], Text: text})
-			}
+	path := h.Path()
+	who := t.Story.Lanes[t.processLane(path[0].Input.Job)]
+	for _, n := range path {
+		if len(table.Logs[n]) == 0 || t.logged[n] {
+			continue
 		}
+		t.logged[n] = true
+		for _, line := range table.Logs[n] {
+			last.Logs = append(last.Logs, steps.Log{Who: who, Text: printable.Line(strings.ReplaceAll(line, "\t", " "))})
+		}
+	}
+}
+
+// addRestarts adds a step for each New that has failed in the last move, and runs again.
+func (t *Teller) addRestarts() {
+	for _, n := range t.State.Restarted {
+		t.addLogsOf(n)
+		i := n.Path()[0].Input.Job
+		what := "exits, and starts again: " + short(n.NewFailure.Reason, longestAnswer)
+		t.add(steps.Step{Who: ProcessName(t.rules.Table.Host, i), What: what, Lane: t.processLane(i), Crash: true})
 	}
 }

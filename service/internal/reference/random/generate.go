@@ -46,7 +46,21 @@ func Rich(seed uint64) Program {
 	g.queues = 35
 	p := g.program(pick(g, 1, 2, 2, 3), 3, 4, 15)
 	p.Results = true
+	if g.percent(6) {
+		g.failInNew(&p)
+	}
 	return p
+}
+
+// failInNew gives a program a New that fails with its call. If it has one process, it can also fail because it has run before.
+func (g *generator) failInNew(p *Program) {
+	s := g.call(get)
+	if p.OneProcess || len(p.jobs) == 1 && p.jobs[0].Times == 1 {
+		s = g.call(pick(g, claim, lease))
+	}
+	s.checked = true
+	p.codes[0] = []statement{s}
+	p.NewCanFail = true
 }
 
 // generator makes deterministic programs: goroutines that can run at the same instant share no memory.
@@ -117,6 +131,7 @@ func (g *generator) program(jobs, maxPhrases, faults, afterPercent int) Program 
 		p.codes = append(p.codes, code)
 		jobs -= job.Times
 	}
+	p.NewCanFail = p.codes[0] != nil && g.percent(60)
 	return p
 }
 

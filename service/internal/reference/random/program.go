@@ -22,6 +22,7 @@ type Settings struct {
 	Faults                          reference.Faults
 	OneProcess, Tick, OnCrash       bool
 	OnTime, Errors, Failures, Queue bool
+	NewCanFail                      bool // otherwise, it ignores its error
 	Messages                        int
 	Results                         bool // the properties read them
 	Never, NotAtEnd                 int  // the values of Measure that the properties forbid
@@ -159,6 +160,7 @@ func (p Program) Features() map[string]bool {
 		"branch on Errors":     some(func(s statement) bool { return s.when == ifBusy }),
 		"Failures":             p.Failures,
 		"call in New":          len(p.codes[0]) > 0,
+		"New can fail":         p.NewCanFail,
 		"concurrent jobs":      times || len(p.jobs) > 1 && !p.jobs[1].After,
 		"Times":                times,
 		"NoRetry":              slices.ContainsFunc(p.jobs, func(j reference.Job) bool { return j.NoRetry }),

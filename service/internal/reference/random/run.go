@@ -55,7 +55,9 @@ func (p Program) Test() reference.Test {
 			err := g.run(ctx, code)
 			return g.x, err
 		}
-		run(ctx, p.codes[0])
+		if _, err := run(ctx, p.codes[0]); err != nil && p.NewCanFail {
+			return nil
+		}
 		return func(ctx context.Context, job int) (int, error) { return run(ctx, p.codes[job+1]) }
 	}
 	return test
