@@ -12,7 +12,6 @@ package pgdb
 // starts again with a time for each BEGIN when one has. The guess changes nothing else, because nobody has seen such a time.
 
 import (
-	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/service"
@@ -57,10 +56,6 @@ func (e *engine) addTime(r *request, status oracle.Status, began oracle.Time) {
 }
 
 func isBegin(a *oracle.Analysis) bool { return a.Verb == oracle.Begin }
-
-func (r *request) has(e *engine, is func(*oracle.Analysis) bool) bool {
-	return slices.ContainsFunc(r.statements, func(s statement) bool { return is(e.Analyze(s.SQL)) })
-}
 
 // timesFor returns the times that a statement can read.
 func (x *execution) timesFor(a *oracle.Analysis, startsTransaction bool) oracle.Times {

@@ -73,6 +73,10 @@ var comparisons = []struct {
 	{"a wrong parameter", "", []string{"SELECT 'connected'"}, map[string]string{"timezone": "Nowhere"}},
 	{"a user with policies", "CREATE ROLE compared LOGIN; CREATE TABLE t (owner text); INSERT INTO t VALUES ('compared'), ('other'); GRANT SELECT ON t TO compared; ALTER TABLE t ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON t USING (owner = current_user)", []string{"SELECT count(*)::text FROM t"}, map[string]string{"user": "compared"}},
 	{"a local setting that is reported", "", []string{"BEGIN", "SET LOCAL timezone = 'Asia/Tokyo'", "ROLLBACK", "SELECT 1", "SHOW timezone"}, nil},
+	{"timeouts", "", []string{"SET statement_timeout = 60000", "BEGIN", "SET LOCAL lock_timeout TO '90s'", "SELECT set_config('statement_timeout', '1h', true)", "COMMIT", "SELECT current_setting('statement_timeout') || current_setting('lock_timeout')"}, map[string]string{"options": "--lock-timeout=2000"}},
+	{"a wrong timeout", "", []string{"SET lock_timeout = 'soon'", "SELECT 'set'"}, nil},
+	{"a timeout of the database", "DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET statement_timeout = 5000', current_database()); END $$", []string{"SHOW statement_timeout"}, nil},
+	{"a column called lock_timeout", "CREATE TABLE t AS SELECT 1 AS lock_timeout", []string{"UPDATE t SET lock_timeout = 5", "SELECT lock_timeout::text FROM t"}, nil},
 	{"a time for each transaction", "CREATE TABLE t (at timestamptz PRIMARY KEY DEFAULT now())", []string{"INSERT INTO t DEFAULT VALUES", "BEGIN", "INSERT INTO t DEFAULT VALUES", "SELECT count(*)::text FROM t WHERE at = now() AND at < clock_timestamp()"}, nil},
 }
 

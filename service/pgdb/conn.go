@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"github.com/caulk-go/caulk/service"
@@ -31,7 +30,11 @@ type conn struct {
 	prepared     map[string]*statement
 	copying      *batch // the COPY whose rows come next, or nil
 	status       oracle.Status
-	holds        bool // see answer
+	holds        bool          // see answer
+	listens      bool          // see answer
+	received     notifications // with the last answer
+	hasTimeout   bool          // its settings have a statement_timeout
+	setsTimeout  bool          // one of its statements can have set one
 	transaction
 }
 
@@ -59,6 +62,9 @@ func (c *conn) serve(ctx context.Context, in, out *bytes.Buffer) error {
 		return nil
 	}
 	err := c.answer(ctx, messages, out)
+	if err == nil && c.listens && c.status == oracle.Idle && c.copying == nil && in.Len() == 0 {
+		return c.push(ctx, out)
+	}
 	if errors.Is(err, service.ErrWait) {
 		err = refusal("the statement has to wait for a lock, which it can only in a search")
 	}
@@ -85,6 +91,8 @@ func (c *conn) answer(ctx context.Context, messages []pgproto3.FrontendMessage, 
 		return hangUp(out, b, results, err)
 	}
 	b.respond(out, results)
+	c.received.writeTo(out)
+	c.received = nil
 	write(out, &pgproto3.ReadyForQuery{TxStatus: byte(c.status)})
 	return nil
 }
@@ -122,6 +130,9 @@ func (c *conn) execute(ctx context.Context, statements []statement) ([]oracle.Re
 		return c.executePrivate(ctx, statements[0].SQL)
 	}
 	a, err := c.send(ctx, statements)
+	if err != nil && a.limits.Any() { // the server has not sent anything yet
+		return nil, err
+	}
 	if err != nil {
 		return a.results, err
 	}
@@ -132,16 +143,36 @@ func (c *conn) execute(ctx context.Context, statements []statement) ([]oracle.Re
 
 func (c *conn) send(ctx context.Context, statements []statement) (answer, error) {
 	e := c.engine
-	r := request{settings: c.settings, begin: c.begin, holds: c.holds, statements: statements, fixed: e.fix(statements)}
-	r.isFirstWrite = !c.hasWritten && c.status != oracle.Failed && !statements[0].OnlyDescribe && e.Analyze(statements[0].SQL).Writes()
-	e.addTime(&r, c.status, c.began)
+	r := c.requestFor(statements)
+	if r.has(e, (*oracle.Analysis).Peeks) {
+		e.noticesLocks.Store(true)
+	}
 	e.running.Store(c.key, c)
 	defer e.running.Delete(c.key)
 	a, err := c.link.send(ctx, r)
-	if errors.Is(err, errReadOnly) {
-		return c.reject(ctx, r)
+	if rejection, ok := errors.AsType[serverError](err); ok && rejection.severity == "ERROR" {
+		return c.reject(ctx, r, rejection)
 	}
-	return a, err
+	if err != nil {
+		return a, err
+	}
+	if r.isListen {
+		c.listens = a.listens
+	}
+	return c.await(ctx, r, a)
+}
+
+func (c *conn) requestFor(statements []statement) request {
+	e := c.engine
+	r := request{settings: c.settings, begin: c.begin, holds: c.holds, statements: statements, fixed: e.fix(statements)}
+	first := e.Analyze(statements[0].SQL)
+	canFail := c.status != oracle.Failed && !statements[0].OnlyDescribe && first.Verb == oracle.Query
+	r.isFirstWrite = canFail && !c.hasWritten && first.Writes()
+	r.canTimeOut = canFail && (c.hasTimeout || c.setsTimeout)
+	isOther := func(s statement) bool { return s.OnlyDescribe || !e.Analyze(s.SQL).IsAboutChannels() }
+	r.isListen = c.status == oracle.Idle && !slices.ContainsFunc(statements, isOther)
+	e.addTime(&r, c.status, c.began)
+	return r
 }
 
 // update remembers what an answer shows of the session.
@@ -150,6 +181,8 @@ func (c *conn) update(statements []statement, a answer) {
 	c.status = a.status
 	c.holds = a.holds
 	c.isConfigured = c.holds && (c.isConfigured || sent.has(c.engine, (*oracle.Analysis).Configures))
+	c.setsTimeout = c.holds && (c.setsTimeout || sent.has(c.engine, (*oracle.Analysis).LimitsStatements))
+	c.received = a.notifications
 	c.begin = ""
 	c.began = cmp.Or(a.began, c.began)
 	c.hasWritten = c.hasWritten || sent.has(c.engine, (*oracle.Analysis).Writes)
@@ -171,65 +204,4 @@ func (c *conn) renameSavepoint(sql string) string {
 		c.savepoints = append(c.savepoints, match[2])
 	}
 	return fmt.Sprint(match[1], "_", slices.Index(c.savepoints, match[2])+1)
-}
-
-// isPrivate reports whether no other connection can notice a statement. PostgreSQL gets a BEGIN only with the statement after it.
-func (c *conn) isPrivate(s statement) bool {
-	if s.OnlyDescribe {
-		return false
-	}
-	switch c.engine.Analyze(s.SQL).Verb {
-	case oracle.Begin:
-		return c.status == oracle.Idle
-	case oracle.Commit, oracle.Rollback:
-		return c.begin != ""
-	case oracle.Deallocate:
-		return true
-	}
-	return false
-}
-
-// executePrivate makes a call all the same, except for DEALLOCATE. It can fail, and meanwhile other goroutines find the
-// connection taken.
-func (c *conn) executePrivate(ctx context.Context, sql string) (results []oracle.Result, err error) {
-	a := c.engine.Analyze(sql)
-	tag := privateTags[a.Verb]
-	if strings.HasPrefix(strings.ToLower(a.Text), "start") {
-		tag = "START TRANSACTION"
-	}
-	switch a.Verb {
-	case oracle.Begin:
-		c.status = oracle.InTransaction
-		c.begin = sql
-		c.began, err = c.link.visit(ctx, a.Text, c.engine.timesBegin())
-	case oracle.Commit, oracle.Rollback:
-		c.status = oracle.Idle
-		c.transaction = transaction{}
-		_, err = c.link.visit(ctx, a.Text, false)
-	}
-	var wire bytes.Buffer
-	write(&wire, &pgproto3.NoData{}, &pgproto3.CommandComplete{CommandTag: []byte(tag)})
-	return []oracle.Result{{Wire: wire.String()}}, err
-}
-
-var privateTags = map[oracle.Verb]string{oracle.Begin: "BEGIN", oracle.Commit: "COMMIT", oracle.Rollback: "ROLLBACK", oracle.Deallocate: "DEALLOCATE"}
-
-// describe prepares statements, if none is executed. It does so in the initial state, because the schema never changes. An error
-// needs a call, since it aborts the transaction.
-func (c *conn) describe(statements []statement) ([]oracle.Result, bool) {
-	if slices.ContainsFunc(statements, func(s statement) bool { return !s.OnlyDescribe }) {
-		return nil, false
-	}
-	var results []oracle.Result
-	for _, s := range statements {
-		if c.isConfigured {
-			return nil, false
-		}
-		t, err := c.engine.Step(c.engine.Start(), 0, oracle.Event{Settings: c.settings, Statement: s})
-		if err != nil || t.Result.Code != "" {
-			return nil, false
-		}
-		results = append(results, t.Result)
-	}
-	return results, true
 }

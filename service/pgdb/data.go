@@ -1,6 +1,8 @@
 package pgdb
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -11,45 +13,21 @@ import (
 
 // Data is the state of a database. Properties read it with DB.QueryRow.
 type Data struct {
-	state    oracle.ID           // zero for the state after the script
-	sessions []string            // the name of each session of the state
-	running  map[string]progress // of the requests that have begun and not ended, by their session
-	latest   oracle.Time         // see clock.go
+	state     oracle.ID           // zero for the state after the script
+	sessions  []string            // the name of each session of the state
+	running   map[string]progress // of the requests that have begun and not ended, by their session
+	listeners map[string]listener // by their session
+	latest    oracle.Time         // see clock.go
 }
-
-// request is what a client sends before it waits: a statement, or a batch.
-type request struct {
-	settings     oracle.Settings
-	begin        string      // a BEGIN that the client has issued before, and the server has not got yet
-	began        oracle.Time // when the client's transaction began, if there is one and a statement can read the clock
-	needsTime    bool        // a transaction that has no time yet gets one
-	holds        bool        // as in the last answer
-	statements   []statement
-	isFirstWrite bool         // of its transaction, so a read-only server would reject it
-	fixed        oracle.Fixed // what they get in place of values that nobody reads
-	refusal      refusal      // if the connection has found one
-}
-
-// answer is the answer to a request. It ends with the first error.
-type answer struct {
-	results []oracle.Result
-	status  oracle.Status
-	holds   bool        // the server keeps something for the connection
-	began   oracle.Time // of a transaction that has got its time in the request, and is still open
-}
-
-// refusal says why a request cannot be checked.
-type refusal string
-
-func (r refusal) Error() string { return string(r) }
 
 // progress is how far a request has come.
 type progress struct {
 	owner        []statement // those of the request
 	results      []oracle.Result
-	implicit     bool         // the server has begun a transaction, which ends with the request
-	times        oracle.Times // without the clock; each is zero until a statement needs it
-	interruption oracle.Kind  // that has come while the statement waits, or 0
+	implicit     bool          // the server has begun a transaction, which ends with the request
+	times        oracle.Times  // without the clock; each is zero until a statement needs it
+	interruption oracle.Kind   // that has come while the statement waits, or 0
+	limits       oracle.Limits // of the statement that waits
 }
 
 // advance takes one step of a request: it runs a statement until that ends or waits for a lock.
@@ -58,6 +36,9 @@ type progress struct {
 func (e *engine) advance(d *Data, name string, r request, now service.Clock) (answer, error) {
 	if r.refusal != "" {
 		return answer{}, r.refusal
+	}
+	if r.isListen {
+		return e.listen(d, name, r), nil
 	}
 	x := &execution{engine: e, data: d, name: name, request: r, now: now}
 	var hasBegun bool
@@ -68,24 +49,39 @@ func (e *engine) advance(d *Data, name string, r request, now service.Clock) (an
 	if !hasBegun {
 		x.times.Transaction = r.began
 	}
+	if x.limits.Any() {
+		x.interruption = cmp.Or(x.interruption, r.expired)
+	}
 	isComplete, err := x.step()
 	if err == nil && !isComplete && x.isCommitting() && !x.session().IsVisible() {
 		isComplete, err = x.step()
 	}
-	if err != nil {
+	isStillWaiting := r.goesOn && x.limits.Any() && errors.Is(err, service.ErrWait)
+	if err != nil && !isStillWaiting {
 		return answer{}, err
 	}
 	x.keepTime()
-	if !isComplete {
-		if d.running == nil {
-			d.running = map[string]progress{}
-		}
-		d.running[name] = x.progress
-		return answer{}, fmt.Errorf("%w: %s", service.ErrContinue, x.activity())
+	if isComplete {
+		return x.finish()
 	}
+	if d.running == nil {
+		d.running = map[string]progress{}
+	}
+	d.running[name] = x.progress
+	if x.limits.Any() {
+		return answer{results: x.results, limits: x.limits}, nil
+	}
+	return answer{}, fmt.Errorf("%w: %s", service.ErrContinue, x.activity())
+}
+
+// finish returns the answer to a complete request.
+func (x *execution) finish() (answer, error) {
+	d, name := x.data, x.name
 	d.forget(name)
 	a := answer{results: x.results, status: x.session().Status, holds: slices.Contains(d.sessions, name)}
-	if a.status != oracle.Idle && x.times.Transaction != r.began {
+	if a.status == oracle.Idle {
+		a.notifications = d.take(name)
+	} else if x.times.Transaction != x.began {
 		a.began = x.times.Transaction
 	}
 	if last := x.results[len(x.results)-1]; last.IsConflict() {
@@ -93,12 +89,6 @@ func (e *engine) advance(d *Data, name string, r request, now service.Clock) (an
 	}
 	return a, nil
 }
-
-// conflict is service.ErrConflict in the words of the server.
-type conflict string
-
-func (c conflict) Error() string { return string(c) }
-func (c conflict) Unwrap() error { return service.ErrConflict }
 
 // execution is a request during one step.
 type execution struct {
@@ -118,7 +108,7 @@ func (x *execution) isExpected(hasBegun bool) bool {
 		return reflect.DeepEqual(x.owner, x.statements)
 	}
 	x.owner = x.statements
-	return x.holds == slices.Contains(x.data.sessions, x.name)
+	return !x.goesOn && x.holds == slices.Contains(x.data.sessions, x.name)
 }
 
 // activity says why a request is not complete.
@@ -140,10 +130,13 @@ func (x *execution) step() (isComplete bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	result, err := x.apply(x.data, x.name, event)
+	t, err := x.apply(x.data, x.name, event)
 	if err != nil {
 		return false, refusal(fmt.Sprintf("%s (in %s)", err, shorten(x.Analyze(event.Statement.SQL).Text, maxStatement)))
 	}
+	result := t.Result
+	x.limits = t.Limits
+	x.data.notify(x.name, t.Notifications)
 	if x.session().Waits {
 		return false, nil
 	}
@@ -169,19 +162,18 @@ func (x *execution) nextEvent() (oracle.Event, error) {
 	a, s := x.Analyze(event.Statement.SQL), x.session()
 	startsTransaction := s.Status == oracle.Idle && (len(x.results) > 0 || x.begin == "")
 	switch {
-	case s.Waits && s.CanResume():
-		event.Kind = oracle.Resume
-	case s.Waits && x.interruption != 0:
-		event.Kind = x.interruption
-	case s.Waits && x.stateOf(x.data).IsDeadlocked(x.data.indexOf(x.name)):
-		event.Kind = oracle.Abort
-	case s.Waits:
+	case s.Waits && x.wakeUp() == oracle.Run:
 		return event, service.ErrWait
+	case s.Waits:
+		event.Kind = x.wakeUp()
 	case len(x.results) == 0 && x.begin != "":
 		event.Begin = x.begin
 	case s.Status == oracle.Idle && (a.Verb == oracle.Query || a.Verb == oracle.Utility && len(x.statements) > 1):
 		event.Begin = "BEGIN"
 		x.implicit = true
+	}
+	if a.Verb == oracle.Commit && (s.Notifies() || a.Notifies()) {
+		event.Channels = x.data.channels()
 	}
 	x.interruption = 0
 	event.Times = x.timesFor(a, startsTransaction)
@@ -195,18 +187,10 @@ func (x *execution) session() *oracle.Session {
 	return &oracle.Session{Status: oracle.Idle}
 }
 
-// interrupt lets the statement of a session fail in its next step, if it waits for a lock. Otherwise it comes too early or too late.
-func (e *engine) interrupt(d *Data, name string, how oracle.Kind) {
-	if i := slices.Index(d.sessions, name); i >= 0 && e.stateOf(d).Sessions[i].Waits {
-		p := d.running[name]
-		p.interruption = how
-		d.running[name] = p
-	}
-}
-
 // disconnect rolls back. A statement that is still running can have gone on before: it is a call that takes effect late.
 func (e *engine) disconnect(d *Data, name string) error {
 	d.forget(name)
+	d.setListener(name, listener{})
 	if !slices.Contains(d.sessions, name) {
 		return nil
 	}
@@ -214,10 +198,10 @@ func (e *engine) disconnect(d *Data, name string) error {
 	return err
 }
 
-func (e *engine) apply(d *Data, name string, event oracle.Event) (oracle.Result, error) {
+func (e *engine) apply(d *Data, name string, event oracle.Event) (*oracle.Transition, error) {
 	t, err := e.Step(e.stateOf(d), d.indexOf(name), event)
 	if err != nil {
-		return oracle.Result{}, err
+		return nil, err
 	}
 	before := append(slices.Clip(d.sessions), name)
 	d.sessions = nil
@@ -228,7 +212,7 @@ func (e *engine) apply(d *Data, name string, event oracle.Event) (oracle.Result,
 	if t.To == e.Start() {
 		d.state = oracle.ID{}
 	}
-	return t.Result, nil
+	return t, nil
 }
 
 func (e *engine) stateOf(d *Data) *oracle.State {

@@ -18,13 +18,14 @@ func (e serverError) Error() string { return e.severity + " " + e.code + ": " + 
 
 var (
 	errShutdown = serverError{"FATAL", "57P01", "terminating connection due to administrator command"}
-	errReadOnly = serverError{"ERROR", "25006", "cannot execute a write in a read-only transaction"}
+	errReadOnly = serverError{"ERROR", "25006", "cannot execute a write in a read-only transaction"} // as from the former primary after a failover
+	errTooSlow  = serverError{"ERROR", "57014", "canceling statement due to statement timeout"}
 	errBrokeOff = errors.New("the connection ends before the last row")
 )
 
 // unexplored are the failures that a verdict has to name.
 const unexplored = "a failover that loses commits; replicas that lag; a pooler; too many connections, a full disk and other errors of the server " +
-	"besides 57P01 and 25006; a dial that fails outside of an outage"
+	"besides 57P01, 25006 and timeouts; a dial that fails outside of an outage"
 
 func (e *engine) failures() []service.Failure {
 	of := func(applies func(r request) bool) func(string, []any) bool {
@@ -39,21 +40,21 @@ func (e *engine) failures() []service.Failure {
 	return []service.Failure{
 		{Err: errShutdown, Before: true, After: true},
 		{Err: errReadOnly, Before: true, Lasts: true, Applies: of(func(r request) bool { return r.isFirstWrite })},
+		{Err: errTooSlow, Before: true, Applies: of(func(r request) bool { return r.canTimeOut })},
 		{Err: errBrokeOff, After: true, Applies: of(func(r request) bool { return r.has(e, (*oracle.Analysis).ReturnsRows) })},
 	}
 }
 
-// reject answers a write as a server does that has become read-only, such as the former primary after a failover. The connection
-// stays, and its transaction is aborted.
-func (c *conn) reject(ctx context.Context, r request) (a answer, err error) {
+// reject answers the first statement of a request with an error. The connection stays, and its transaction is aborted.
+func (c *conn) reject(ctx context.Context, r request, e serverError) (a answer, err error) {
 	a = answer{status: c.status, holds: c.holds}
 	if c.status != oracle.Idle {
 		a, err = c.link.send(ctx, request{settings: r.settings, begin: r.begin, holds: r.holds, statements: []statement{{SQL: oracle.AbortSQL}}})
 	}
 	var wire bytes.Buffer
 	verb, _, _ := strings.Cut(c.engine.Analyze(r.statements[0].SQL).Text, " ")
-	write(&wire, errorOf(errReadOnly.severity, errReadOnly.code, strings.Replace(errReadOnly.message, "a write", strings.ToUpper(verb), 1)))
-	a.results = []oracle.Result{{Wire: wire.String(), Code: errReadOnly.code}}
+	write(&wire, errorOf(e.severity, e.code, strings.Replace(e.message, "a write", strings.ToUpper(verb), 1)))
+	a.results = []oracle.Result{{Wire: wire.String(), Code: e.code}}
 	return a, err
 }
 
@@ -62,6 +63,7 @@ func hangUp(out *bytes.Buffer, b *batch, results []oracle.Result, cause error) e
 	switch {
 	case errors.Is(cause, errShutdown):
 		write(out, errorOf(errShutdown.severity, errShutdown.code, errShutdown.message))
+	case errors.Is(cause, errBrokeOff) && results == nil:
 	case errors.Is(cause, errBrokeOff):
 		var whole bytes.Buffer
 		b.respond(&whole, results)

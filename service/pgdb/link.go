@@ -16,6 +16,12 @@ type link interface {
 	// returns the time of a new transaction.
 	visit(ctx context.Context, title string, isTimed bool) (oracle.Time, error)
 
+	// wait returns when the data meets a condition for the session.
+	wait(ctx context.Context, title string, until func(d *Data, session string) bool) error
+
+	// receive takes the notifications for the session.
+	receive(ctx context.Context) (notifications, error)
+
 	// cancel asks, on another connection, to interrupt the request that send has begun.
 	cancel(ctx context.Context) error
 
@@ -68,6 +74,24 @@ func (l *fakeLink) visit(ctx context.Context, title string, isTimed bool) (oracl
 	return r.time, err
 }
 
+func (l *fakeLink) wait(ctx context.Context, title string, until func(*Data, string) bool) error {
+	name := l.session.Name()
+	do := func(d *Data, _ service.Clock) (receipt, error) {
+		if !until(d, name) {
+			return receipt{}, service.ErrWait
+		}
+		return receipt{}, nil
+	}
+	_, err := service.Command[Data, receipt]{Name: title, Session: l.session, ReadOnly: true, Do: do}.Send(ctx, l.db.Fake)
+	return err
+}
+
+func (l *fakeLink) receive(ctx context.Context) (notifications, error) {
+	name := l.session.Name()
+	do := func(d *Data, _ service.Clock) (notifications, error) { return d.take(name), nil }
+	return service.Command[Data, notifications]{Name: "receives", Session: l.session, Private: true, Do: do}.Send(ctx, l.db.Fake)
+}
+
 // target is the name of a session as an argument, which paths do not show.
 type target string
 
@@ -75,9 +99,10 @@ func (target) String() string { return "" }
 
 func (l *fakeLink) cancel(ctx context.Context) error {
 	e := l.db.engine
+	e.noticesLocks.Store(true)
 	name := l.session.Name()
 	do := func(d *Data, _ service.Clock) (receipt, error) {
-		e.interrupt(d, name, oracle.Cancel)
+		e.interrupt(d, name)
 		return receipt{}, nil
 	}
 	_, err := service.Command[Data, receipt]{Name: "cancel request", Args: []any{target(name)}, Private: true, Do: do}.Send(ctx, l.db.Fake)
@@ -107,6 +132,13 @@ func (l readLink) send(_ context.Context, r request) (answer, error) {
 }
 
 func (l readLink) visit(context.Context, string, bool) (oracle.Time, error) { return 0, nil }
+
+func (l readLink) wait(ctx context.Context, _ string, _ func(*Data, string) bool) error {
+	<-ctx.Done() // nobody else changes the copy
+	return ctx.Err()
+}
+
+func (l readLink) receive(context.Context) (notifications, error) { return nil, nil }
 
 func (l readLink) cancel(context.Context) error { return nil }
 

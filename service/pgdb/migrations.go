@@ -40,7 +40,7 @@ func readMigrations(files fs.FS) (string, error) {
 		case err != nil || entry.IsDir():
 			return err
 		case goMigration.MatchString(base) && !strings.HasSuffix(base, "_test.go"):
-			return fmt.Errorf("%s is written in Go: give New the output of pg_dump --schema-only --no-owner instead", name)
+			return fmt.Errorf("%s is written in Go: run the migrations in the function of Build instead", name)
 		case strings.HasSuffix(base, ".sql") && !undoFile.MatchString(base):
 			names = append(names, name)
 		}

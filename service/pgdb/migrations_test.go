@@ -23,7 +23,7 @@ func TestReadMigrations(t *testing.T) {
 		{"Flyway", []string{"R__v.sql", "d", "V1__a.sql", "a", "V1.1__b.sql", "b", "V2__c.sql", "c", "U2__c.sql", "undo"}, "a b c d"},
 		{"folders", []string{"1_a/up.sql", "a", "1_a/down.sql", "undo", "2_b/migration.sql", "b"}, "a b"},
 		{"a name like an undo", []string{"1_a.sql", "a", "2_count_down.sql", "b"}, "a b"},
-		{"Go", []string{"1_a.sql", "a", "2_b.go", ""}, "2_b.go is written in Go: give New the output of pg_dump --schema-only --no-owner instead"},
+		{"Go", []string{"1_a.sql", "a", "2_b.go", ""}, "2_b.go is written in Go: run the migrations in the function of Build instead"},
 		{"none", []string{"a.txt", ""}, "there is no .sql file"},
 	} {
 		files := fstest.MapFS{}

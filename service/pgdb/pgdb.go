@@ -19,6 +19,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"reflect"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -44,7 +46,8 @@ type engine struct {
 	guess          *oracle.Guess
 	mayGuess       atomic.Bool
 	clockReader    atomic.Pointer[oracle.Analysis] // the first statement of a search that has got the true time
-	readsBeginTime atomic.Bool                     // see clock.go
+	noticesLocks   atomic.Bool
+	readsBeginTime atomic.Bool // see clock.go
 
 	opened  sync.Once
 	keys    atomic.Uint32 // of connections
@@ -55,6 +58,20 @@ type engine struct {
 // 2000-01-01. The name is shown in paths. New panics if the script fails, or if PostgreSQL is not installed.
 func New(name, script string) *DB {
 	o, err := oracle.New(script)
+	return newDB(name, o, err)
+}
+
+// Build is like New, but a function creates the schema and the initial rows, such as the service's own migrations. It runs once,
+// before Build returns, and can connect to the URL with any driver. Afterwards the URL leads nowhere. The function must not use
+// this package.
+//
+// In SQL, now() and random values are as in a script. But Go has its real clock there, and a search starts in the year 2000.
+func Build(name string, setup func(url string) error) *DB {
+	o, err := oracle.Build(runtime.FuncForPC(reflect.ValueOf(setup).Pointer()).Name(), setup)
+	return newDB(name, o, err)
+}
+
+func newDB(name string, o *oracle.Oracle, err error) *DB {
 	if err != nil {
 		panic(fmt.Sprintf("pgdb: %s: %v", name, err))
 	}

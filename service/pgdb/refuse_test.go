@@ -24,7 +24,8 @@ CREATE TABLE part PARTITION OF parts DEFAULT;`
 func TestRefused(t *testing.T) {
 	db := pgdb.New("db", traps).Open(t)
 	for _, c := range [][2]string{
-		{"LISTEN jobs", "LISTEN is not supported: let the service poll"},
+		{"BEGIN; LISTEN jobs", "LISTEN and UNLISTEN are not supported in a transaction"},
+		{"DO $$ BEGIN LISTEN jobs; END $$", "LISTEN and UNLISTEN are not supported in a transaction or a function"},
 		{"COPY cells FROM 'cells.csv'", "COPY with a file or a program is not supported"},
 		{"SELECT 1; COPY cells FROM STDIN", "COPY FROM STDIN is supported only as a simple query of its own"},
 		{"SELECT lo_creat(-1)", "lo_creat is not supported"},
@@ -36,8 +37,8 @@ func TestRefused(t *testing.T) {
 		{"SELECT 1 INTO TEMP t", "a change of the schema"},
 		{"DO $$ BEGIN DROP TABLE links; END $$", "a change of the schema"},
 		{"CREATE ROLE r", "a change of the schema"},
-		{"BEGIN; SET LOCAL lock_timeout = '1s'", "lock_timeout is not supported"},
-		{"SELECT set_config('statement_timeout', '5', true)", "statement_timeout is not supported"},
+		{"DO $$ BEGIN SET LOCAL lock_timeout = '1s'; END $$", "lock_timeout in a function or DO is not supported"},
+		{"SELECT set_config('idle_session_timeout', '5', true)", "idle_session_timeout is not supported"},
 		{"BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY DEFERRABLE", "DEFERRABLE"},
 		{"BEGIN; COMMIT AND CHAIN", "AND CHAIN"},
 		{"BEGIN READ ONLY; SELECT random()", "a random value in a read-only transaction"},

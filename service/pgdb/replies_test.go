@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -54,9 +56,13 @@ func exchange(t *testing.T, c *pgconn.PgConn, messages []pgproto3.FrontendMessag
 		case *pgproto3.CommandComplete:
 			kind += " " + string(m.CommandTag)
 		case *pgproto3.ErrorResponse:
-			kind += " " + m.Code
+			kind += " " + m.Code + " " + m.Message
+		case *pgproto3.RowDescription:
+			kind += " " + string(m.Fields[0].Name)
 		case *pgproto3.ParameterStatus:
 			kind += " " + m.Name + "=" + m.Value
+		case *pgproto3.NotificationResponse:
+			kind += fmt.Sprint(" ", m.Channel, m.Payload, m.PID == c.PID())
 		case *pgproto3.CopyData:
 			kind += " " + string(m.Data)
 		case *pgproto3.ReadyForQuery:
@@ -74,6 +80,9 @@ func TestSameMessagesAsPostgreSQL(t *testing.T) {
 		";", set(1, 2), cells, set(1, 3) + ";" + cells, "SELEC", "INSERT INTO links VALUES (9)",
 		"BEGIN", "COMMIT", "START TRANSACTION READ ONLY", set(1, 4), cells, "COMMIT", "COMMIT", "BEGIN", "BEGIN", "ROLLBACK",
 		"SET timezone = 'Asia/Tokyo'", "BEGIN", "SET LOCAL timezone = 'UTC'", "COMMIT", "RESET timezone", "COPY links TO STDOUT",
+		"SET lock_timeout = 'soon'", "SHOW statement_timeout",
+		"NOTIFY a", `LISTEN A; LISTEN "B"`, "NOTIFY a, '1'; NOTIFY b; NOTIFY a, '1'; SELECT pg_notify('B', '2')", "LISTEN",
+		"BEGIN", "NOTIFY a, '3'", "SAVEPOINT s", "NOTIFY a, '4'", "ROLLBACK TO s", "COMMIT", "UNLISTEN a", "NOTIFY a", "UNLISTEN *", `NOTIFY "B"`,
 	} {
 		requests = append(requests, messages{&pgproto3.Query{String: sql}})
 	}
@@ -113,12 +122,29 @@ func TestSameMessagesAsPostgreSQL(t *testing.T) {
 
 func TestCopyFrom(t *testing.T) {
 	db := pgdb.New("db", schema)
-	load := job{Name: "load", Times: 2, NoRetry: true, Do: func(ctx context.Context, p pool) error {
+	load := job{Name: "load", Times: 2, Do: func(ctx context.Context, p pool) error {
 		_, err := p.CopyFrom(ctx, pgx.Identifier{"cells"}, []string{"k", "v"}, pgx.CopyFromRows([][]any{{3, 7}, {4, 8}}))
 		return err
 	}}
 	if got := outcomes(t, db, cells, service.Test[pool]{New: db.Pool, Faults: &service.Faults{Timeouts: 1}, Jobs: []job{load}}); got != "1 1 7 8" {
 		t.Error(got)
+	}
+}
+
+func TestOutputOfPgDump(t *testing.T) {
+	plain, err := plainServer(t)(schema + `CREATE TYPE due AS ENUM ('today'); ALTER TABLE notes ADD d due DEFAULT 'today';
+		INSERT INTO notes (note) VALUES (E'a\t''; --\n\\.'), (NULL)`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	programs := lastText(plain, nil, []string{"SELECT setting FROM pg_config WHERE name = 'BINDIR'"})
+	dump, err := exec.Command(filepath.Join(programs, "pg_dump"), "--no-owner", "-h", plain.Host, "-p", "5432", "-U", plain.User, plain.Database).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	statements := []string{"INSERT INTO notes (note) VALUES ('x')", "SELECT string_agg(n::text, ' ' ORDER BY id) FROM notes n"}
+	if got, want := lastText(pgdb.New("db", string(dump)).Config().ConnConfig, nil, statements), lastText(plain, nil, statements); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -2,6 +2,7 @@ package pgdb_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/service"
@@ -36,5 +37,26 @@ func TestLostSession(t *testing.T) {
 		})
 		t.Log(story)
 		expect(t, r, story, want)
+	}
+}
+
+// The complete search ends a dead session at once, unless the repeat can find its lock and go on.
+func TestDeadSessionHoldsLock(t *testing.T) {
+	for _, c := range []struct{ statement, want string }{
+		{"UPDATE cells SET v = 2 WHERE k = 1", ""},
+		{"UPDATE cells SET v = 2 WHERE k IN (SELECT k FROM cells WHERE k = 1 FOR UPDATE SKIP LOCKED)", "it is 1 1"},
+		{"UPDATE cells SET v = 2 WHERE k = 1 AND pg_try_advisory_xact_lock(1)", "it is 1 1"},
+	} {
+		db := pgdb.New("db", schema)
+		test := service.Test[pool]{
+			New: db.Pool, Fakes: []service.AnyFake{db}, Jobs: []job{inTx("work", c.statement)}, Faults: &service.Faults{Crashes: 1},
+			Properties: endsWith(db, cells, "2 1"),
+		}
+		test.Options.Depth = new(1000) // no random executions
+		r, story := service.Explore(t, test)
+		expect(t, r, story, c.want)
+		if strings.Contains(story, "Bounds.DeadSessions") != (c.want == "") {
+			t.Errorf("%s:\n%s", c.statement, story)
+		}
 	}
 }

@@ -25,6 +25,9 @@ var sqlcName = regexp.MustCompile(`^\s*-- name: (\w+)`)
 
 // title returns the statements of a request. One that sqlc has generated is shown by its name.
 func (e *engine) title(r request) string {
+	if r.goesOn {
+		return "the waiting statement"
+	}
 	var titles []string
 	for _, s := range r.statements {
 		title := abridge(e.Analyze(s.SQL).Text)
@@ -61,6 +64,9 @@ func abridge(text string) string {
 
 // String returns the arguments.
 func (r request) String() string {
+	if r.goesOn {
+		return ""
+	}
 	var lists []string
 	for _, s := range r.statements {
 		var values []string
@@ -96,6 +102,12 @@ func (a answer) String() string {
 	var texts []string
 	for _, r := range a.results {
 		texts = append(texts, showResult(r))
+	}
+	if a.limits.Any() {
+		texts = append(texts, "waits for a lock, with a timeout")
+	}
+	if a.notifications != nil {
+		texts = append(texts, "receives "+a.notifications.String())
 	}
 	return strings.Join(texts, "; ")
 }

@@ -4,12 +4,13 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
-	"errors"
 	"io"
 
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 )
+
+// processID is that of every backend, as its own client sees it.
+const processID = 1
 
 // greet answers the first message of a connection, if it is complete.
 func (c *conn) greet(ctx context.Context, in, out *bytes.Buffer) error {
@@ -36,20 +37,21 @@ func (c *conn) start(parameters map[string]string, out *bytes.Buffer) error {
 		parameters["options"] = "-c default_transaction_isolation=serializable " + parameters["options"]
 	}
 	c.settings = c.engine.SettingsOf(parameters)
-	reports, err := c.engine.Greet(c.settings)
-	if rejection, ok := errors.AsType[*pgconn.PgError](err); ok {
-		write(out, errorOf("FATAL", rejection.Code, rejection.Message))
-		return io.EOF
-	}
+	g, err := c.engine.Greet(c.settings)
 	if err != nil {
 		return err
 	}
-	c.hasStarted = true
-	write(out, &pgproto3.AuthenticationOk{})
-	for i := range reports {
-		write(out, &reports[i])
+	if g.Rejection != nil {
+		write(out, errorOf("FATAL", g.Rejection.Code, g.Rejection.Message))
+		return io.EOF
 	}
-	write(out, &pgproto3.BackendKeyData{ProcessID: 1, SecretKey: binary.BigEndian.AppendUint32(nil, c.key)},
+	c.hasStarted = true
+	c.hasTimeout = g.Limits.Statement > 0
+	write(out, &pgproto3.AuthenticationOk{})
+	for i := range g.Reports {
+		write(out, &g.Reports[i])
+	}
+	write(out, &pgproto3.BackendKeyData{ProcessID: processID, SecretKey: binary.BigEndian.AppendUint32(nil, c.key)},
 		&pgproto3.ReadyForQuery{TxStatus: byte(c.status)})
 	return nil
 }

@@ -18,6 +18,17 @@ type Account struct {
 	Balance int
 }
 
+func migrateAccounts(url string) error {
+	g, err := gorm.Open(postgres.Open(url))
+	if err != nil {
+		return err
+	}
+	if err := g.AutoMigrate(&Account{}); err != nil {
+		return err
+	}
+	return g.Create(&Account{}).Error
+}
+
 // Reading and saving in a transaction loses an update, unless the read locks the row. The inner transaction is a savepoint.
 func TestGORM(t *testing.T) {
 	for _, c := range []struct {
@@ -28,7 +39,7 @@ func TestGORM(t *testing.T) {
 		{"with a lock", holds, []clause.Expression{clause.Locking{Strength: "UPDATE"}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			db := pgdb.New("db", "CREATE TABLE accounts (id serial PRIMARY KEY, balance int); INSERT INTO accounts (balance) VALUES (0)")
+			db := pgdb.Build("db", migrateAccounts)
 			deposit := func(tx *gorm.DB) error {
 				var a Account
 				if err := tx.Clauses(c.clauses...).First(&a, 1).Error; err != nil {

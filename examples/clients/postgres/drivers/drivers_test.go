@@ -206,3 +206,21 @@ func TestCopyIn(t *testing.T) {
 		t.Errorf("%q, %v", got, err)
 	}
 }
+
+func TestBuildWithEachDriver(t *testing.T) {
+	for _, name := range []string{"postgres", "pgx/v4", "pg"} {
+		db := pgdb.Build("db", func(url string) error {
+			pool, err := sql.Open(name, url)
+			if err != nil {
+				return err
+			}
+			defer pool.Close()
+			_, err = pool.Exec("CREATE TABLE t AS SELECT CURRENT_DATE::text AS day")
+			return err
+		})
+		var day string
+		if err := openPQ(db, t).QueryRow("TABLE t").Scan(&day); err != nil || day != "2000-01-01" {
+			t.Errorf("%s: %q, %v", name, day, err)
+		}
+	}
+}

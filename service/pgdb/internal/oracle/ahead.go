@@ -40,7 +40,8 @@ func (a *ahead) guess(s *Session) *Event {
 	if !s.CanResume() {
 		return nil
 	}
-	return &Event{Kind: Resume, Settings: s.event.Settings, Statement: s.event.Statement, Times: s.event.Times, Sequences: s.event.Sequences}
+	return &Event{Kind: Resume, Settings: s.event.Settings, Statement: s.event.Statement, Times: s.event.Times,
+		Channels: s.event.Channels, Sequences: s.event.Sequences}
 }
 
 // lookAhead adds transitions as long as the server needs no restore for them.

@@ -3,6 +3,7 @@ package oracle
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/caulk-go/caulk/service/pgdb/internal/cluster"
@@ -21,12 +22,15 @@ const (
 	Commit                 // also END
 	Rollback               // also ABORT
 	Deallocate             // concerns only the client's prepared statements
+	Listen
+	Unlisten
 )
 
 // Analysis is what the text of a statement tells.
 type Analysis struct {
 	Verb     Verb
 	Text     string // in one line
+	Channel  string // of Listen and Unlisten; empty for all
 	CopiesIn bool   // it is COPY FROM STDIN
 
 	sql     string // for the server
@@ -51,6 +55,20 @@ func (a *Analysis) Writes() bool { return a.has(writes) }
 
 // ReturnsRows reports whether the statement looks like one with rows in its result.
 func (a *Analysis) ReturnsRows() bool { return a.has(returnsRows) }
+
+// IsAboutChannels reports whether the statement is LISTEN or UNLISTEN.
+func (a *Analysis) IsAboutChannels() bool { return a.Verb == Listen || a.Verb == Unlisten }
+
+// Peeks reports whether the statement can find a lock taken without waiting for it.
+func (a *Analysis) Peeks() bool { return a.has(peeks) }
+
+// Notifies reports whether the statement can send a notification.
+func (a *Analysis) Notifies() bool { return a.has(notifies) }
+
+// LimitsStatements reports whether the statement can set statement_timeout.
+func (a *Analysis) LimitsStatements() bool {
+	return a.has(setsTimeout) && strings.Contains(a.sql, statementStandIn)
+}
 
 // Configures reports whether the statement can change a setting.
 func (a *Analysis) Configures() bool { return a.has(configures) }
@@ -124,10 +142,13 @@ func (z *analyzer) Analyze(sql string) *Analysis {
 	if a, ok := z.known.Load(sql); ok {
 		return a.(*Analysis)
 	}
-	a := &Analysis{Text: sqltext.Compact(sql), sql: sqltext.CallTimeKeywords(sql)}
+	a := &Analysis{Text: sqltext.Compact(sql), sql: renameTimeouts(sqltext.CallTimeKeywords(sql))}
 	tokens := sqltext.Scan(a.sql)
 	a.Verb, a.refusal = verbOf(tokens)
 	a.CopiesIn = copyDirection(tokens) == "stdin"
+	if a.IsAboutChannels() && isIdentifier(tokens[1]) {
+		a.Channel = tokens[1].Text
+	}
 	a.doubts = doubtsOf(a.sql, tokens)
 	if isAny(tokens.At(0), "select", "with", "values", "table", "(") || hasName(tokens, "returning") {
 		a.traits |= returnsRows

@@ -40,11 +40,14 @@ func (m *machine) apply(e *placed, expectWait bool) (*outcome, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := m.listen(e.Channels); err != nil {
+		return nil, err
+	}
 	out := b.waiting
 	b.waiting = nil
 	switch e.Kind {
 	case Run:
-		out = b.start(e, m.Analyze(e.Statement.SQL))
+		out = b.start(e, m.Analyze(e.Statement.SQL), m.greetings[e.Settings].Limits.Any())
 	case Resume:
 		b.Continue()
 	default:
@@ -58,6 +61,9 @@ func (m *machine) apply(e *placed, expectWait bool) (*outcome, error) {
 	}
 	if out.refusal != nil {
 		return nil, out.refusal
+	}
+	if err := m.unlisten(e.Channels, out); err != nil {
+		return nil, err
 	}
 	return out, m.setBack(e.Sequences)
 }
@@ -95,18 +101,23 @@ func (m *machine) backend(e *placed) (*backend, error) {
 	return b, nil
 }
 
-// start queues a statement.
-func (b *backend) start(e *placed, a *Analysis) *outcome {
+// start queues a statement. hasTimeouts is about the settings of the connection.
+func (b *backend) start(e *placed, a *Analysis, hasTimeouts bool) *outcome {
 	out := &outcome{}
-	before := func(sql string) {
+	before := func(sql string, value *string) {
 		b.Queue(sql)
-		out.prologue++
+		out.prologue = append(out.prologue, value)
 	}
 	if e.Begin != "" {
-		before(e.Begin)
+		before(e.Begin, nil)
 	}
 	if a.Verb == Query && (e.Begin != "" || b.status == InTransaction) {
-		before("SHOW transaction_isolation")
+		before("SHOW transaction_isolation", &out.level)
+	}
+	if (hasTimeouts || b.traits&setsTimeout != 0) && b.status != Failed {
+		before("SHOW "+lockStandIn, &out.lockTimeout)
+		before("SHOW "+statementStandIn, &out.statementTimeout)
+		b.Send(&pgproto3.Flush{}) // the values are needed while the statement waits
 	}
 
 	s := e.Statement

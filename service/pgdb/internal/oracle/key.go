@@ -31,6 +31,7 @@ type memory struct {
 	sticky     bool // it has changed a setting for good
 	stateful   bool // this transaction adds to kept
 	configured bool // this transaction has changed a setting, so its end can report one
+	notifies   bool // its commit can send notifications
 	savepoints bool // this transaction has had some
 	serial     int  // the number of this transaction in the overlap, or 0
 }
@@ -48,6 +49,7 @@ func (c *change) remember() memory {
 		m.sticky = m.sticky || a.has(sticks)
 		m.stateful = m.stateful || a.has(sticks|advises)
 		m.configured = m.configured || a.has(configures)
+		m.notifies = m.notifies || a.has(notifies)
 		m.savepoints = m.savepoints || a.Verb == Savepoint
 	}
 	own := c.picture.sessions[c.session.slot]
@@ -61,6 +63,7 @@ func (c *change) remember() memory {
 	m.trace = extend(m.trace, !slices.Equal(c.from.nested, c.picture.nested), c.from.nested, c.picture.nested)
 	m.trace = extend(m.trace, m.savepoints, own.marks)
 	m.trace = extend(m.trace, c.from.opaque || c.picture.opaque, digest(c.from.ID))
+	m.trace = extend(m.trace, a.has(notifies), c.from.committed.key) // a payload can be anything that the statement has read
 
 	if out.waits {
 		m.progress = digestOf(m.progress, c.from.committed.key)
@@ -81,8 +84,8 @@ func (c *change) remember() memory {
 
 // onlyReads reports whether a complete statement has left nothing but locks and a snapshot.
 func (c *change) onlyReads() bool {
-	return c.analysis.Verb == Query && c.outcome.Code == "" && len(c.outcome.writes) == 0 && !c.analysis.has(advises|configures|setsSequence) &&
-		c.outcome.Tag != "NOTIFY" && slices.Equal(c.from.committed.sequences, c.picture.committed.sequences) && c.event.Kind == Run
+	return c.analysis.Verb == Query && c.outcome.Code == "" && len(c.outcome.writes) == 0 && !c.analysis.has(advises|configures|setsSequence|notifies) &&
+		slices.Equal(c.from.committed.sequences, c.picture.committed.sequences) && c.event.Kind == Run
 }
 
 // notice updates the memory of a session after the event of another. A snapshot sees old rows, and a write under it finds
@@ -116,7 +119,7 @@ func (s *State) nameByContent() {
 
 func (e *Event) digest() digest {
 	s, t := e.Statement, e.Times
-	parts := []any{int(e.Kind), string(e.Settings), e.Begin, s.SQL, s.Input, s.InputError, s.OnlyDescribe, fmt.Sprint(s.Types, s.Formats, s.ResultFormats, t, e.Sequences)}
+	parts := []any{int(e.Kind), string(e.Settings), e.Begin, s.SQL, s.Input, s.InputError, s.OnlyDescribe, fmt.Sprint(s.Types, s.Formats, s.ResultFormats, t, e.Sequences), e.Channels}
 	for _, a := range s.Arguments {
 		parts = append(parts, a == nil, string(a))
 	}

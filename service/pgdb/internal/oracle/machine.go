@@ -20,7 +20,7 @@ type machine struct {
 	backends [MaxSessions]*backend
 	spares   spares
 
-	greetings map[Settings]*greeting
+	greetings map[Settings]*Greeting
 	unchecked map[int]bool // the tables whose rows have failed a constraint when they were restored
 
 	// What the database holds now.
@@ -45,8 +45,8 @@ type placed struct {
 	isFirst bool // of its session
 }
 
-// create runs the script in the empty database.
-func (m *machine) create(script string) error {
+// create fills the empty database.
+func (m *machine) create(fill func(database string, conn *cluster.Conn) error) error {
 	conn, err := m.server.Connect(m.name)
 	if err != nil {
 		return err
@@ -56,10 +56,10 @@ func (m *machine) create(script string) error {
 	if _, err := conn.Exec("SELECT setval('caulk.xid_shift', real_txid_current() - " + firstXID + ")"); err != nil {
 		return err
 	}
-	if err := runScript(conn, script); err != nil {
+	if err := fill(m.name, conn); err != nil {
 		return err
 	}
-	if _, err := conn.Exec("COMMIT; RESET SESSION AUTHORIZATION; RESET ALL; SET search_path = public; SELECT pg_advisory_unlock_all()"); err != nil {
+	if _, err := conn.Exec("COMMIT; RESET SESSION AUTHORIZATION; RESET ALL; SET search_path = public; SELECT pg_advisory_unlock_all();" + renameDefaults); err != nil {
 		return err
 	}
 	next, err := conn.Exec("SELECT txid_current() + 1")
@@ -75,7 +75,7 @@ func (m *machine) create(script string) error {
 
 func (m *machine) dumpInitial(nextXID int64) error {
 	m.contents = map[string]*content{}
-	m.greetings = map[Settings]*greeting{}
+	m.greetings = map[Settings]*Greeting{}
 	m.unchecked = map[int]bool{}
 	m.stored = make([]*content, len(m.tables))
 	if err := m.server.use(m); err != nil {

@@ -10,91 +10,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 )
 
 // MaxSessions limits the sessions that have a transaction, a lock or a setting at the same time.
 const MaxSessions = 12
-
-// Kind is the kind of an event.
-type Kind int
-
-// The kinds.
-const (
-	Run    Kind = iota // starts a statement
-	Resume             // continues a statement whose lock has been granted
-	Abort              // makes a waiting statement the victim of a deadlock
-	Close              // ends the connection
-	Cancel             // interrupts a waiting statement, as its client has asked
-)
-
-// Event is something that a session does.
-type Event struct {
-	Kind      Kind
-	Settings  Settings  // of the connection
-	Begin     string    // for Run: a statement that starts a transaction first, or empty. A Query must be in one
-	Statement Statement // the one that starts or waits
-	Times     Times     // zero unless the statement can read the clock
-	Sequences []int     // those that are set back afterwards; see unread.go
-}
-
-// Statement is one statement, with the fields of the protocol's messages Parse and Bind.
-type Statement struct {
-	SQL           string
-	Types         []uint32 // of the arguments; nil if the server has not told them yet
-	Arguments     [][]byte
-	Formats       []int16
-	ResultFormats []int16
-	Input         string // of COPY FROM STDIN
-	InputError    string // with which the client has ended that input; empty if it is complete
-	OnlyDescribe  bool   // it is prepared, and not executed
-}
-
-// AbortSQL is a statement that fails with AbortCode.
-const (
-	AbortSQL  = "SELECT caulk.abort()"
-	AbortCode = "CK001"
-)
-
-// Time is the number of microseconds since 1970.
-type Time int64
-
-// epoch is 2000-01-01, from which the server counts.
-const epoch Time = 946684800e6
-
-// TimeOf converts a time.
-func TimeOf(t time.Time) Time { return Time(t.UnixMicro()) }
-
-// Times are the results of now, statement_timestamp and clock_timestamp.
-type Times struct{ Transaction, Statement, Clock Time }
-
-// Status is the status of a session's transaction, as in the message ReadyForQuery.
-type Status byte
-
-// The statuses.
-const (
-	Idle          Status = 'I'
-	InTransaction Status = 'T'
-	Failed        Status = 'E'
-)
-
-// Result is the answer to a statement.
-type Result struct {
-	Wire string // the server's messages: descriptions, rows, notices, and the tag or the error
-	Tag  string // such as "UPDATE 1"
-	Code string // the SQLSTATE of the error, if there is one
-}
-
-// IsConflict reports whether the transaction has failed because of others, and should be tried again.
-func (r Result) IsConflict() bool { return r.Code == "40001" || r.Code == "40P01" }
-
-// Transition is the effect of an event. It must not be modified.
-type Transition struct {
-	To     *State
-	Result Result // zero if the statement waits
-	// Origins has, for each session of To, its index in the state before.
-	Origins []int
-}
 
 // Oracle knows the states of one database. It is safe for concurrent use.
 type Oracle struct {
@@ -106,21 +25,6 @@ type Oracle struct {
 	repeated    map[string]bool // statements that have been computed twice
 	ahead       ahead
 	Computed    int // the number of transitions that the server has computed
-}
-
-// New returns an oracle for the database that a script creates. It starts the server if necessary.
-func New(script string) (*Oracle, error) {
-	s, err := theServer()
-	if err != nil {
-		return nil, err
-	}
-	s.lock()
-	defer s.mu.Unlock()
-	m, err := s.machineFor(script)
-	if err != nil {
-		return nil, err
-	}
-	return newOracle(m, !m.usesXIDs), nil
 }
 
 func newOracle(m *machine, merges bool) *Oracle {
@@ -204,7 +108,7 @@ func (o *Oracle) step(from *State, index int, e *Event) (*Transition, error) {
 		to = o.idle(to.committed)
 	}
 	o.states[to.ID] = cmp.Or(o.states[to.ID], to)
-	t := &Transition{o.states[to.ID], c.outcome.Result, origins}
+	t := &Transition{o.states[to.ID], c.outcome.Result, origins, c.outcome.limits(), c.outcome.notifications}
 	o.transitions[transitionKey(from, index, e)] = t
 	return t, nil
 }

@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 )
@@ -14,7 +15,11 @@ type outcome struct {
 	level  string // of isolation, for a Query
 	writes []int  // the tables that it has tried to write
 
-	prologue int // statements before the client's own that are not complete yet
+	notifications []Notification
+
+	lockTimeout, statementTimeout string // as SHOW returns them; empty if the session cannot have any
+
+	prologue []*string // for each statement before the client's own that is not complete yet: what gets its value, or nil
 	wire     []byte
 	refusal  error
 }
@@ -23,7 +28,21 @@ func (o *outcome) digest() digest {
 	if o.waits {
 		return digest{}
 	}
-	return digestOf(o.Wire)
+	return digestOf(o.Wire, fmt.Sprintf("%q", o.notifications))
+}
+
+func (o *outcome) limits() Limits {
+	if !o.waits {
+		return Limits{}
+	}
+	return Limits{durationOf(o.lockTimeout), durationOf(o.statementTimeout)}
+}
+
+// interruptions are the errors for which the server's "canceling statement due to user request" stands.
+var interruptions = map[Kind]pgproto3.ErrorResponse{
+	Abort:            {Code: "40P01", Message: "deadlock detected"},
+	LockTimeout:      {Code: "55P03", Message: "canceling statement due to lock timeout"},
+	StatementTimeout: {Code: "57014", Message: "canceling statement due to statement timeout"},
 }
 
 // handle adds a message to an outcome, without the parts that differ between two runs.
@@ -41,27 +60,29 @@ func (m *machine) handle(out *outcome, message pgproto3.BackendMessage, kind Kin
 		}
 	case *pgproto3.RowDescription:
 		for i := range message.Fields {
+			message.Fields[i].Name = []byte(ownNames.Replace(string(message.Fields[i].Name)))
 			message.Fields[i].TableOID = 0
 		}
 	case *pgproto3.DataRow:
-		if out.prologue > 0 {
-			out.level = string(message.Values[0])
+		if len(out.prologue) > 0 {
+			*out.prologue[0] = string(message.Values[0])
 			return
 		}
 	case *pgproto3.CommandComplete:
-		if out.prologue > 0 {
-			out.prologue--
+		if len(out.prologue) > 0 {
+			out.prologue = out.prologue[1:]
 			return
 		}
 		out.Tag = string(message.CommandTag)
 	case *pgproto3.ErrorResponse:
-		if kind == Abort {
-			*message = pgproto3.ErrorResponse{Severity: "ERROR", SeverityUnlocalized: "ERROR", Code: "40P01", Message: "deadlock detected"}
+		if other, ok := interruptions[kind]; ok {
+			*message = pgproto3.ErrorResponse{Severity: "ERROR", SeverityUnlocalized: "ERROR", Code: other.Code, Message: other.Message}
 		}
-		if out.prologue > 0 {
+		if len(out.prologue) > 0 {
 			out.refuse(errors.New("the BEGIN before it fails: " + message.Message))
 		}
 		out.Code = message.Code
+		message.Message = ownNames.Replace(message.Message)
 		message.Where = "" // has the addresses of rows
 		// These depend on whether the statement was prepared before.
 		message.File, message.Line, message.Routine = "", 0, ""

@@ -49,7 +49,12 @@ func verbOf(tokens sqltext.Tokens) (Verb, error) {
 			return Query, errSchemaChange
 		}
 	case "listen", "unlisten":
-		return Query, fmt.Errorf("%w: let the service poll", notSupported(strings.ToUpper(first)))
+		if first == "listen" && len(tokens) == 2 && isIdentifier(tokens[1]) {
+			return Listen, errListen
+		}
+		if first == "unlisten" && len(tokens) == 2 && (isIdentifier(tokens[1]) || tokens[1].Is("*")) {
+			return Unlisten, errListen
+		}
 	case "copy":
 		if direction := copyDirection(tokens); direction != "stdin" && direction != "stdout" {
 			return Query, notSupported("COPY with a file or a program")
@@ -72,6 +77,9 @@ func copyDirection(tokens sqltext.Tokens) string {
 	}
 	return ""
 }
+
+// errListen is for a LISTEN that reaches the oracle. Its caller handles the others.
+var errListen = errors.New("LISTEN and UNLISTEN are not supported in a transaction or a function, or in one request with other statements")
 
 var errSchemaChange = errors.New("a change of the schema is not supported: create the complete schema in the script")
 
@@ -106,7 +114,9 @@ func checkFunction(name string) error {
 func checkSetting(name, value string) error {
 	name = strings.ToLower(name)
 	switch {
-	case strings.Contains(name, "."):
+	case strings.Contains(name, "."), isStandIn(name):
+	case isStandIn(standInFor(name)) && value != "0" && value != "default":
+		return fmt.Errorf("%w: set it in a statement of its own, or for the connection", notSupported(name+" in a function or DO"))
 	case strings.HasSuffix(name, "_timeout") && (value != "0" && value != "default" || name == "deadlock_timeout"):
 		return fmt.Errorf("%w: limit the time with the context of the call", notSupported(name))
 	case name == "session_replication_role", name == "default_transaction_deferrable", name == "transaction_deferrable", name == "seed":

@@ -40,7 +40,7 @@ SELECT format('the sequence %s has a CACHE, whose values depend on the connectio
 UNION ALL SELECT format('the trigger %s fires in replicas', tgname) FROM pg_trigger WHERE tgenabled IN ('A', 'R')
 UNION ALL SELECT format('the rule %s fires in replicas', rulename) FROM pg_rewrite WHERE ev_enabled IN ('A', 'R')
 UNION ALL SELECT format('%s is a foreign table', oid::regclass) FROM pg_class WHERE relkind = 'f'
-UNION ALL SELECT format('the default %s uses the real clock', s) FROM pg_db_role_setting, unnest(setconfig) s WHERE s ~ '^\w+_timeout=[^0]'
+UNION ALL SELECT format('the default %s uses the real clock', s) FROM pg_db_role_setting, unnest(setconfig) s WHERE s ~ '^(?!` + lockStandIn + `)\w+_timeout=[^0]'
 	AND setrole IN (0, 10) AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))`
 
 	// instrument makes the database report writes and changes of the schema.

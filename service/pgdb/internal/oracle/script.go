@@ -51,7 +51,7 @@ func runCopy(conn *cluster.Conn, sql, after string) (rest string, err error) {
 	_, lines, _ := strings.Cut(after, "\n")
 	parts := endOfRows.Split(lines, 2)
 	if len(parts) < 2 {
-		return "", errors.New(`its rows must follow it, and end with a line \.`)
+		return "", errors.New(`its rows must follow it, and end with \. on a line of its own`)
 	}
 	return parts[1], conn.Copy(sql, parts[0])
 }

@@ -18,6 +18,7 @@ var settings = []string{
 	"jit=off", "max_parallel_workers_per_gather=0", "max_parallel_maintenance_workers=0", "synchronize_seqscans=off",
 	"plan_cache_mode=force_generic_plan", // the first executions of a statement must not differ from later ones
 	"deadlock_timeout=24d",               // the search chooses the victims
+	lockStandIn + "=0",
 	"timezone=UTC", "log_min_messages=fatal", "log_min_error_statement=panic",
 }
 
@@ -31,6 +32,7 @@ type server struct {
 	// mu guards the server and all its machines.
 	mu       sync.Mutex
 	machines map[string]*machine // by their script
+	builds   map[string]int      // by their key
 	recent   []*machine          // those with connections, the one that was used last at the end
 }
 
@@ -40,7 +42,7 @@ var theServer = sync.OnceValues(func() (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &server{Cluster: c, machines: map[string]*machine{}}
+	s := &server{Cluster: c, machines: map[string]*machine{}, builds: map[string]int{}}
 	if err := s.exec("template1", shadows); err != nil {
 		c.Stop()
 		return nil, fmt.Errorf("cannot prepare PostgreSQL (it needs its contrib modules, which can be a package of their own): %w", err)
@@ -63,26 +65,6 @@ func (s *server) lock() {
 	for !s.mu.TryLock() {
 		runtime.Gosched()
 	}
-}
-
-// machineFor returns a database with a schema.
-func (s *server) machineFor(script string) (*machine, error) {
-	if m := s.machines[script]; m != nil {
-		return m, nil
-	}
-	m := &machine{server: s, name: fmt.Sprintf("db_%.6x", digestOf(script))} // a service can read it, so no other test may change it
-	s.quiesce()
-	if err := s.exec("postgres", "DROP DATABASE IF EXISTS "+m.name+" (FORCE)"); err != nil { // the script has failed before
-		return nil, err
-	}
-	if err := s.exec("postgres", "CREATE DATABASE "+m.name+" STRATEGY file_copy"); err != nil {
-		return nil, err
-	}
-	if err := m.create(script); err != nil {
-		return nil, err
-	}
-	s.machines[script] = m
-	return m, nil
 }
 
 // use gives the server to a machine. No other may have open transactions, because transaction IDs and snapshots

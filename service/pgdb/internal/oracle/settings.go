@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,12 +23,17 @@ func (o *Oracle) SettingsOf(parameters map[string]string) Settings {
 	for _, name := range slices.Sorted(maps.Keys(parameters)) {
 		value := parameters[name]
 		isDefault := name == "database" || name == "user" && (value == cluster.User || !slices.Contains(o.logins, value))
+		if name == "options" {
+			value = timeoutOption.ReplaceAllStringFunc(value, standIns.Replace)
+		}
 		if !isDefault {
-			b.WriteString(name + "\x00" + value + "\x00")
+			b.WriteString(standInFor(name) + "\x00" + value + "\x00")
 		}
 	}
 	return Settings(b.String())
 }
+
+var timeoutOption = regexp.MustCompile(`(-c|--|\s)(lock|statement)[-_]timeout=`)
 
 func (s Settings) parameters(database string) map[string]string {
 	parameters := map[string]string{"user": cluster.User, "database": database}
@@ -38,28 +44,22 @@ func (s Settings) parameters(database string) map[string]string {
 	return parameters
 }
 
-// greeting is how the server answers a startup message.
-type greeting struct {
-	reports   []pgproto3.ParameterStatus
-	rejection *pgconn.PgError // or nil
-	refusal   error           // why no statement with these settings can be checked
+// Greeting is how the server answers a startup message. It must not be modified.
+type Greeting struct {
+	Reports   []pgproto3.ParameterStatus
+	Rejection *pgconn.PgError // or nil
+	Limits    Limits
+	refusal   error // why no statement with these settings can be checked
 }
 
-// Greet returns the settings that the server reports to a new connection. If it rejects that, the error is a *pgconn.PgError.
-func (o *Oracle) Greet(s Settings) ([]pgproto3.ParameterStatus, error) {
+// Greet returns the answer to a new connection.
+func (o *Oracle) Greet(s Settings) (*Greeting, error) {
 	o.server.lock()
 	defer o.server.mu.Unlock()
-	g, err := o.greet(s)
-	if err != nil {
-		return nil, err
-	}
-	if g.rejection != nil {
-		return nil, g.rejection
-	}
-	return g.reports, nil
+	return o.greet(s)
 }
 
-func (m *machine) greet(s Settings) (*greeting, error) {
+func (m *machine) greet(s Settings) (*Greeting, error) {
 	if g := m.greetings[s]; g != nil {
 		return g, nil
 	}
@@ -68,21 +68,28 @@ func (m *machine) greet(s Settings) (*greeting, error) {
 	}
 	b, err := m.spares.take(m, s)
 	if rejection, ok := errors.AsType[*pgconn.PgError](err); ok {
-		m.greetings[s] = &greeting{rejection: rejection}
+		m.greetings[s] = &Greeting{Rejection: rejection}
 		return m.greetings[s], nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	rows, err := b.Exec("SELECT name, setting FROM pg_settings WHERE source IN ('client', 'user', 'database user')")
+	rows, err := b.Exec("SELECT name, current_setting(name) FROM pg_settings WHERE source IN ('client', 'user', 'database', 'database user', 'global')")
 	if err != nil {
 		b.Close()
 		return nil, err
 	}
 	m.spares.add(b)
-	g := &greeting{reports: b.Greeting}
+	g := &Greeting{Reports: b.Greeting}
 	for _, row := range rows {
-		g.refusal = cmp.Or(g.refusal, checkSetting(row[0], row[1]))
+		switch name, value := row[0], row[1]; name {
+		case lockStandIn:
+			g.Limits.Lock = durationOf(value)
+		case statementStandIn:
+			g.Limits.Statement = durationOf(value)
+		default:
+			g.refusal = cmp.Or(g.refusal, checkSetting(name, value))
+		}
 	}
 	m.greetings[s] = g
 	return g, nil

@@ -35,6 +35,9 @@ type Session struct {
 // IsVisible reports whether the end of the session's transaction can make a difference to others.
 func (s *Session) IsVisible() bool { return s.hasXID || s.excludes }
 
+// Notifies reports whether the commit of the session's transaction can send notifications.
+func (s *Session) Notifies() bool { return s.notifies }
+
 // CanResume reports whether a session that waits has been granted its lock.
 func (s *Session) CanResume() bool { return len(s.blockers) == 0 }
 
@@ -96,7 +99,7 @@ func (c *change) isPredictable() bool {
 		return false
 	case c.event.Kind == Close:
 		return true
-	case c.event.Kind != Run || s.Status == Idle || s.advisory || s.sticky || s.configured || !isPlainEnd(c.analysis.Text):
+	case c.event.Kind != Run || s.Status == Idle || s.advisory || s.sticky || s.configured || len(c.event.Channels) > 0 || !isPlainEnd(c.analysis.Text):
 		return false
 	}
 	return c.analysis.Verb == Rollback || s.Status == Failed || !s.hasXID && s.serial == 0

@@ -17,6 +17,8 @@ const (
 	readsLaterClock        // it reads the time of the statement or of the moment, not only that of the transaction
 	writes                 // it can change rows
 	returnsRows            // its result can have rows
+	notifies               // it can send a notification
+	setsTimeout            // it sets lock_timeout or statement_timeout
 	setsSequence           // it can change a sequence other than by nextval
 	readsXIDs              // it reads transaction IDs
 	peeks                  // its effect can depend on locks that it does not wait for
@@ -41,6 +43,10 @@ func (z *analyzer) traitsAt(tokens sqltext.Tokens, i int) (traits, error) {
 		return traitsOfSetConfig(tokens[i+1:])
 	case (t.Is("random") || t.Is("uuidv7")) && after.Is("(") && !tokens.At(i+2).Is(")"):
 		return 0, notRepeatable(t.Text + " with arguments")
+	case t.Is("notify") && startsStatement, t.Is("pg_notify"):
+		return notifies, nil
+	case t.Is("listen") && startsStatement && i > 0:
+		return 0, errListen
 	case t.Is("restart"), t.Is("execute"):
 		return setsSequence, nil
 	case after.Is("("):
@@ -88,6 +94,9 @@ func traitsOfSet(tokens sqltext.Tokens) (traits, error) {
 	if tokens.At(name+1).Is(".") || strings.Contains(tokens.At(name).Text, ".") {
 		found |= definesValue
 	}
+	if isStandIn(tokens.At(name).Text) {
+		found |= setsTimeout
+	}
 	if tokens[0].Is("reset") {
 		return found, nil
 	}
@@ -103,6 +112,9 @@ func traitsOfSetConfig(tokens sqltext.Tokens) (traits, error) {
 	found := configures | sticks
 	if strings.Contains(name.Text, ".") {
 		found |= definesValue
+	}
+	if isStandIn(name.Text) {
+		found |= setsTimeout
 	}
 	depth := 0
 	for i, t := range tokens {

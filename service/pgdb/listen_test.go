@@ -1,0 +1,85 @@
+package pgdb_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/caulk-go/caulk/service"
+	"github.com/caulk-go/caulk/service/pgdb"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+// A worker that looks first and listens then can miss the notification between the two.
+func TestLostNotification(t *testing.T) {
+	waiter := func(listensFirst bool) job {
+		return job{Name: "wait", Do: func(ctx context.Context, p pool) error {
+			return p.AcquireFunc(ctx, func(c *pgxpool.Conn) error {
+				if listensFirst {
+					if _, err := c.Exec(ctx, "LISTEN done"); err != nil {
+						return err
+					}
+				}
+				var v int
+				if err := c.QueryRow(ctx, "SELECT v FROM cells WHERE k = 1").Scan(&v); err != nil || v > 1 {
+					return err
+				}
+				if _, err := c.Exec(ctx, "LISTEN done"); err != nil {
+					return err
+				}
+				_, err := c.Conn().WaitForNotification(ctx)
+				return err
+			})
+		}}
+	}
+	for _, c := range []struct {
+		listensFirst bool
+		faults       service.Faults
+		want         string
+	}{
+		{false, service.Faults{}, "waits for ever"},
+		{true, service.Faults{Timeouts: 1}, ""},
+		{true, service.Faults{Crashes: 1}, ""},
+	} {
+		db := pgdb.New("db", schema)
+		r, story := service.Explore(t, service.Test[pool]{New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &c.faults,
+			Jobs: []job{alone("finish", "UPDATE cells SET v = 2 WHERE k = 1 RETURNING pg_notify('done', '')"), waiter(c.listensFirst)}})
+		expect(t, r, story, c.want)
+	}
+}
+
+// A listener in the background copies the first payload, which depends on when it was computed. After an error, that is lost.
+func TestListenerInBackground(t *testing.T) {
+	const notify = "SELECT pg_notify('changes', v::text) FROM cells WHERE k = 1"
+	for _, c := range []struct {
+		faults service.Faults
+		jobs   []job
+		want   string
+	}{
+		{service.Faults{}, []job{inTx("notify", notify), alone("change", set(1, 2))}, "1:1 / 1:12"},
+		{service.Faults{Timeouts: 1}, []job{alone("notify", notify)}, " / 1:1"},
+	} {
+		db := pgdb.New("db", schema)
+		listen := job{Name: "listen", Do: func(ctx context.Context, p pool) error {
+			conn, err := p.Acquire(ctx)
+			if err != nil {
+				return err
+			}
+			if _, err := conn.Exec(ctx, "LISTEN changes"); err != nil {
+				conn.Release()
+				return err
+			}
+			go func() {
+				defer conn.Release()
+				n, err := conn.Conn().WaitForNotification(context.Background())
+				if err == nil {
+					conn.Exec(context.Background(), "INSERT INTO notes VALUES (1, $1)", n.Payload)
+				}
+			}()
+			return nil
+		}}
+		c.jobs[0].After = []string{"listen"}
+		if got := outcomes(t, db, notes, service.Test[pool]{New: db.Pool, Faults: &c.faults, Jobs: append([]job{once(listen)}, c.jobs...)}); got != c.want {
+			t.Errorf("%+v: got %q, want %q", c.faults, got, c.want)
+		}
+	}
+}
