@@ -134,6 +134,9 @@ func (x *execution) step() (isComplete bool, err error) {
 	if err != nil {
 		return false, refusal(fmt.Sprintf("%s (in %s)", err, shorten(x.Analyze(event.Statement.SQL).Text, maxStatement)))
 	}
+	if x.session().IsSerializable() {
+		x.noticesLocks.Store(true)
+	}
 	result := t.Result
 	x.limits = t.Limits
 	x.data.notify(x.name, t.Notifications)

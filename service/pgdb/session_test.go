@@ -60,3 +60,19 @@ func TestDeadSessionHoldsLock(t *testing.T) {
 		}
 	}
 }
+
+// A snapshot shows a dead transaction, and its predicate locks can make a serializable one fail.
+func TestDeadSessionIsVisible(t *testing.T) {
+	for statement, db := range map[string]*pgdb.DB{
+		"SELECT pg_current_snapshot()": pgdb.New("db", schema).NoMerging(),
+		cells:                          pgdb.New("db", schema).Serializable(),
+	} {
+		r, story := service.Explore(t, service.Test[pool]{
+			New: db.Pool, Fakes: []service.AnyFake{db}, Jobs: []job{inTx("work", statement, set(1, 2))}, Faults: &service.Faults{Crashes: 1},
+		})
+		expect(t, r, story, "")
+		if strings.Contains(story, "Bounds.DeadSessions") {
+			t.Errorf("%s:\n%s", statement, story)
+		}
+	}
+}

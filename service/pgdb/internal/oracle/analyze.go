@@ -59,8 +59,8 @@ func (a *Analysis) ReturnsRows() bool { return a.has(returnsRows) }
 // IsAboutChannels reports whether the statement is LISTEN or UNLISTEN.
 func (a *Analysis) IsAboutChannels() bool { return a.Verb == Listen || a.Verb == Unlisten }
 
-// Peeks reports whether the statement can find a lock taken without waiting for it.
-func (a *Analysis) Peeks() bool { return a.has(peeks) }
+// Peeks reports whether the statement can find a lock taken, or a transaction open, without waiting for it.
+func (a *Analysis) Peeks() bool { return a.has(peeks | readsXIDs) }
 
 // Notifies reports whether the statement can send a notification.
 func (a *Analysis) Notifies() bool { return a.has(notifies) }

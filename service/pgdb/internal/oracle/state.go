@@ -35,6 +35,9 @@ type Session struct {
 // IsVisible reports whether the end of the session's transaction can make a difference to others.
 func (s *Session) IsVisible() bool { return s.hasXID || s.excludes }
 
+// IsSerializable reports whether the session has a serializable transaction, which can fail for the locks of others without waiting.
+func (s *Session) IsSerializable() bool { return s.serial != 0 }
+
 // Notifies reports whether the commit of the session's transaction can send notifications.
 func (s *Session) Notifies() bool { return s.notifies }
 
