@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"html/template"
@@ -84,7 +85,7 @@ func TestRefusalNamesRandomPause(t *testing.T) {
 			return rows.Put(ctx, "a", 1)
 		})}})
 	})
-	if want := "after its wait at habits_test.go:83."; !strings.Contains(out, want) {
+	if want := "after its wait at habits_test.go:84."; !strings.Contains(out, want) {
 		t.Errorf("the refusal lacks %q:\n%s", want, out)
 	}
 }
@@ -163,4 +164,20 @@ func TestSeveralLoopsOfOneMethod(t *testing.T) {
 	})
 	test.Properties = atEnd("saved", func(v model.View) bool { return rows.In(v)["job"] == 1 })
 	expect(t, "saved", test)
+}
+
+// New returns while a call of its connection is open. What that leads to is caulk's memory, and not the service's.
+func TestConnectionIsBusyAfterNew(t *testing.T) {
+	rows := service.NewTable("rows", map[string]int{})
+	holds(t, service.Test[io.Writer]{
+		New: func(t testing.TB) io.Writer {
+			c := service.NewConn(func(ctx context.Context, in, _ *bytes.Buffer) error { return rows.Put(ctx, string(in.Next(1)), 1) }, nil)
+			t.Cleanup(func() { c.Close() })
+			io.WriteString(c, "a")
+			return c
+		},
+		Fakes:  fakes{rows},
+		Faults: &service.Faults{},
+		Jobs:   []service.Job[io.Writer]{{Name: "idle", Do: func(context.Context, io.Writer) error { return nil }}},
+	})
 }

@@ -32,8 +32,8 @@ type memory struct {
 // RecordMemory records what New returns, for CheckMemory. Call it before any job has run.
 func (h *Host) RecordMemory() {
 	// These types are caulk's own, or lead to them.
-	ignored := []string{"service.core", "process.Process", "process.constructorT", "sqldb.engine", "sql.DB", "sql.Stmt", "sql.Conn",
-		"testing.T", "log.Logger", "os.File"}
+	ignored := []string{"service.core", "process.Process", "process.Handle", "process.constructorT", "sqldb.engine",
+		"sql.DB", "sql.Stmt", "sql.Conn", "testing.T", "log.Logger", "os.File"}
 	for _, f := range h.Fakes {
 		ignored = append(ignored, f.Engines...)
 	}
