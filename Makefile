@@ -73,6 +73,7 @@ controlled: ## the tests that need caulk check
 	go run ./cmd/caulk check -C service/internal/cases -vet=off -run '$(CONTROLLED)' .
 	go run ./cmd/caulk check -C examples/races -vet=off ./...
 	go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
+	go run ./cmd/caulk check -C examples/clients -vet=off -run AsynqServer ./redis
 
 # Nothing else depends on the runtime, so nothing else is compiled again, not even the command. The GODEBUG is the default of
 # a module that requires Go 1.27.
