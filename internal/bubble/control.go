@@ -13,7 +13,7 @@ type Event = struct {
 	Op        string  // the name of the function in the standard library, or "select", "range", "IntN", "panic", "fatal" or "exit"
 	Object    uintptr // the address of a mutex; of a select, the number of its sends
 	N         uint64  // the ready cases of a select as bits, the sends first; the keys of a map; the limit of a random number; 1 if it will block
-	Value     any     // of a panic, a fatal error or an exit
+	Value     any     // of a panic, a fatal error or an exit; the mutex of a lock or an unlock
 	Now       int64
 	Goroutine uint64
 	G         unsafe.Pointer

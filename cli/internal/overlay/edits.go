@@ -1,6 +1,6 @@
 package overlay
 
-import _ "embed"
+import "embed"
 
 // releases are the supported releases of Go, with the edits that each needs besides the common ones. CONTRIBUTING.md says
 // how to support the next.
@@ -44,7 +44,7 @@ var edits = []edit{
 	// The state of the control.
 	{"runtime/runtime2.go", `valgrindStackID uintptr`, 1, `${0}; caulk caulkGoroutine`},
 	{"runtime/proc.go", `\tgp\.bubble = nil`, 1, `${0}; gp.caulk = caulkGoroutine{}`},
-	{"runtime/synctest.go", `type synctestBubble struct \{`, 1, `${0} caulk caulkHook;`},
+	{"runtime/synctest.go", `type synctestBubble struct \{`, 1, `${0} caulk caulkHook; caulkSimulation;`},
 
 	// What is random becomes repeatable.
 	{"runtime/proc.go", `randomizeScheduler = raceenabled`, 1, `randomizeScheduler = false`},
@@ -55,7 +55,7 @@ var edits = []edit{
 	{"os/tempfile.go", `uint32\(runtime_rand\(\)\)`, 1, `uint32(caulk.CaulkFreshRandom())`},
 
 	// Time passes while a goroutine waits for a mutex.
-	{"runtime/synctest.go", `gp\.waitreason\.isIdleInSynctest\(\)`, 2, `${0} || bubble.caulk != nil && gp.waitreason.isMutexWait()`},
+	{"runtime/synctest.go", `gp\.waitreason\.isIdleInSynctest\(\)`, 2, `${0} || bubble.caulk != nil && gp.waitreason.isMutexWait() || caulkWaitsOnNode(gp)`},
 
 	// Goroutines can switch before these.
 	{"runtime/chan.go", header(``, `chansend`), 1, `${0} CaulkWait("${1}", block && !caulkIsReady(c, true));`},
@@ -104,15 +104,16 @@ var edits = []edit{
 	{"os/proc.go", header(``, `Exit`), 1, `${0} caulk.CaulkExit(code);`},
 }
 
-var (
-	//go:embed added/runtime.go.txt
-	runtimeSource []byte
-	//go:embed added/maps.go.txt
-	mapsSource []byte
-)
+//go:embed added
+var sources embed.FS
 
-// added are the new files.
-var added = map[string][]byte{
-	"runtime/caulk.go":               runtimeSource,
-	"internal/runtime/maps/caulk.go": mapsSource,
+// added are the new files, with their sources.
+var added = map[string]string{
+	"runtime/caulk.go":               "added/runtime.go.txt",
+	"runtime/caulk_nodes.go":         "added/nodes.go.txt",
+	"runtime/caulk_syscalls.go":      "added/syscalls.go.txt",
+	"internal/runtime/maps/caulk.go": "added/maps.go.txt",
+	"internal/poll/caulk.go":         "added/poll.go.txt",
+	"net/caulk.go":                   "added/net.go.txt",
+	"net/http/caulk.go":              "added/http.go.txt",
 }

@@ -1,5 +1,5 @@
-// Package overlay derives a variant of Go's standard library in which tests of services control the runtime: which
-// goroutine runs, which case a select takes, the order of maps, and random numbers.
+// Package overlay derives a variant of Go's standard library in which tests of services and clusters control the
+// runtime: which goroutine runs, which case a select takes, the order of maps, random numbers, and system calls.
 //
 // It changes no file of the toolchain. It writes edited copies into a folder, for the -overlay flag of the go command.
 package overlay
@@ -42,7 +42,7 @@ func Prepare(t Toolchain, cache string) (Overlay, error) {
 		supported := strings.Join(slices.Sorted(maps.Keys(releases)), " or ")
 		return Overlay{}, fmt.Errorf("check needs %s, but the go command is %s: set GOTOOLCHAIN to one of their releases, or install a newer caulk", supported, release)
 	}
-	files, err := derive(filepath.Join(t.GOROOT, "src"), slices.Concat(edits, own))
+	files, err := derive(filepath.Join(t.GOROOT, "src"), slices.Concat(edits, nodeEdits, syscallEdits, own))
 	if err != nil {
 		return Overlay{}, fmt.Errorf("check does not know the source of this %s (%w): use an unmodified toolchain, or install a newer caulk", release, err)
 	}
@@ -70,7 +70,10 @@ func Prepare(t Toolchain, cache string) (Overlay, error) {
 
 // derive returns the edited and the added files, by their names below the folder src.
 func derive(src string, edits []edit) (map[string][]byte, error) {
-	files := maps.Clone(added)
+	files := map[string][]byte{}
+	for _, name := range slices.Sorted(maps.Keys(added)) {
+		files[name], _ = sources.ReadFile(added[name]) // it is embedded
+	}
 	for _, e := range edits {
 		text, known := files[e.file]
 		if !known {

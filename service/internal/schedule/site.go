@@ -2,7 +2,6 @@ package schedule
 
 import (
 	"cmp"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -13,8 +12,7 @@ import (
 
 // Control is what the schedulers of all processes of a test share.
 type Control struct {
-	module string
-	named  []string
+	scope bubble.Scope
 
 	mu     sync.Mutex
 	sites  map[[12]uintptr]*Site
@@ -38,20 +36,13 @@ type Seen struct {
 
 // NewControl returns the control of a test that names some packages. The program must be bubble.Controllable.
 func NewControl(packages []string) *Control {
-	c := &Control{sites: map[[12]uintptr]*Site{}}
-	if info, ok := debug.ReadBuildInfo(); ok {
-		c.module = info.Main.Path
-	}
-	for _, p := range packages {
-		c.named = append(c.named, strings.TrimSuffix(p, "/..."))
-	}
-	c.unused = slices.Clone(c.named)
-	return c
+	scope := bubble.NewScope(packages)
+	return &Control{scope: scope, sites: map[[12]uintptr]*Site{}, unused: slices.Clone(scope.Named)}
 }
 
 // Packages returns those with switches and choices: the main module, and the named ones. Each includes those below it.
 func (c *Control) Packages() []string {
-	return slices.Concat([]string{cmp.Or(c.module, "the test's package")}, c.named)
+	return slices.Concat([]string{cmp.Or(c.scope.Module, "the test's package")}, c.scope.Named)
 }
 
 // Seen returns what the service has done so far. A nil Control has seen nothing. Call it outside of the processes.
@@ -75,8 +66,7 @@ func (c *Control) Others() (unchecked, unused []string) {
 // addOther records the package of a site that is not checked, unless that is a part of the standard library or of caulk.
 func (c *Control) addOther(s *Site) {
 	s.isRecorded = true
-	host, _, _ := strings.Cut(s.Package, "/")
-	if strings.Contains(host, ".") && !strings.HasPrefix(s.Package, "github.com/caulk-go/caulk/") && !slices.Contains(c.others, s.Package) {
+	if s.IsLibrary() && !slices.Contains(c.others, s.Package) {
 		c.others = append(c.others, s.Package)
 	}
 }
@@ -155,15 +145,12 @@ func (c *Control) site(e *bubble.Event) *Site {
 	if s.Text == "" {
 		s.Text = s.Type + "." + e.Op
 	}
-	contains := func(p string) bool { return p != "" && s.Package == p || strings.HasPrefix(s.Package, p+"/") }
-	isOwn := slices.ContainsFunc([]string{c.module, "main", "command-line-arguments"}, contains) && source.IsUserCode(s.Function, s.File)
-	isNamed := slices.ContainsFunc(c.named, contains) && !contains("github.com/caulk-go/caulk")
-	s.isChecked = isOwn || isNamed || s.Package == "" && s.File != ""
-	c.unused = slices.DeleteFunc(c.unused, contains)
-	isInternal := contains("github.com/caulk-go/caulk/service/internal") || contains("github.com/caulk-go/caulk/internal/bubble")
+	s.isChecked = c.scope.Has(s.Origin)
+	c.unused = slices.DeleteFunc(c.unused, s.IsIn)
+	isInternal := s.IsIn("github.com/caulk-go/caulk/service/internal") || s.IsIn("github.com/caulk-go/caulk/internal/bubble")
 	s.isRules = isInternal && !source.IsUserCode(s.Function, s.File)
 	s.reads = e.Op == "RLock"
-	s.logs = contains("log") || contains("github.com/caulk-go/caulk/service/httpfake") || strings.HasPrefix(s.Function, "net/http.(*conn).")
+	s.logs = s.IsIn("log") || s.IsIn("github.com/caulk-go/caulk/service/httpfake") || strings.HasPrefix(s.Function, "net/http.(*conn).")
 	c.sites[e.Stack] = s
 	return s
 }
