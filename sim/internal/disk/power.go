@@ -1,0 +1,91 @@
+package disk
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// sector is the unit that a disk overwrites atomically. A write that makes a file longer can end anywhere.
+const sector = 512
+
+// LosePower keeps what is durable and a random part of the rest, which is then durable, too. It returns what is lost, for people.
+func (d *Disk) LosePower(random func() uint64) (lost []string) {
+	keeps := survivors(len(d.journal), random)
+	for i, c := range d.journal {
+		if keeps[i] {
+			d.commit(c)
+		}
+	}
+	for _, c := range d.journal {
+		if c.isDurable {
+			continue
+		}
+		lost = append(lost, c.text)
+		c.isDurable = true // so that nothing commits it later
+		for _, e := range c.entries {
+			e.folder.names = maps.Clone(e.folder.durableNames)
+		}
+	}
+	d.journal = nil
+	for _, n := range d.written {
+		if text := n.loseWrites(random); text != "" {
+			lost = append(lost, text)
+		}
+	}
+	d.written = nil
+	return lost
+}
+
+// survivors chooses among n things: none, all, the first ones, or any. Each of these finds other bugs.
+func survivors(n int, random func() uint64) []bool {
+	keeps := make([]bool, n)
+	if n == 0 {
+		return nil
+	}
+	way, first := random()%4, int(random()%uint64(n))
+	for i := range keeps {
+		keeps[i] = way == 1 || way == 2 && i <= first || way == 3 && random()%2 == 0
+	}
+	return keeps
+}
+
+func (n *Inode) loseWrites(random func() uint64) (text string) {
+	pieces := sectors(n.pending)
+	keeps := survivors(len(pieces), random)
+	all, kept := 0, 0
+	for i, w := range pieces {
+		all += len(w.data)
+		if !keeps[i] {
+			continue
+		}
+		isLast := !slices.Contains(keeps[i+1:], true)
+		if isLast && len(w.data) > 1 && w.offset >= n.durable.size && random()%2 == 0 {
+			w.data = w.data[:1+random()%uint64(len(w.data)-1)]
+		}
+		kept += len(w.data)
+		n.durable.apply(w)
+	}
+	switch {
+	case kept < all:
+		text = fmt.Sprintf("%d of the %d bytes that were written to %s and not synced", all-kept, all, n.path)
+	case slices.Contains(keeps, false):
+		text = "a change of the length of " + n.path
+	}
+	n.current = content{bytes.Clone(n.durable.data), n.durable.size}
+	n.pending, n.isListed, n.Mirrors = nil, false, nil
+	return text
+}
+
+// sectors splits writes at the ends of sectors.
+func sectors(writes []write) (pieces []write) {
+	for _, w := range writes {
+		for room := sector - w.offset%sector; int64(len(w.data)) > room; room = sector {
+			pieces = append(pieces, write{w.offset, w.data[:room]})
+			w = write{w.offset + room, w.data[room:]}
+		}
+		pieces = append(pieces, w)
+	}
+	return pieces
+}

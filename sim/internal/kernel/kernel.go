@@ -1,0 +1,242 @@
+// Package kernel runs the goroutines of simulated processes, one at a time, on a simulated clock.
+//
+// One goroutine, the driver, is in Kernel.Run. It takes turns with the goroutines of the processes: each runs until it blocks,
+// or until the hook parks it at a point. A point is an operation that other goroutines can see, such as a lock, a send, a read of
+// the clock or a write to a socket. Time passes only when no goroutine can run. Every choice follows from the seed.
+package kernel
+
+import (
+	"container/heap"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+)
+
+// Host is what a kernel leaves to its user. Its methods are called in the goroutine that runs.
+type Host interface {
+	// Point is called at each point. It can block, and end the process.
+	Point(p *Process, atDisk bool)
+
+	// Syscall answers a system call. It can block.
+	Syscall(p *Process, c *bubble.Syscall)
+
+	// Fail reports what no execution may do, and Refuse what cannot be simulated. They must call Stop. The stack can be empty.
+	Fail(p *Process, property, reason string, stack bubble.Stack)
+	Refuse(p *Process, reason string, stack bubble.Stack)
+}
+
+// The properties that a kernel checks.
+const (
+	NoPanic       = "no panic"
+	NoEndlessLoop = "no endless loop"
+)
+
+// Kernel is the scheduler of one execution.
+type Kernel struct {
+	Random
+	Watchdog
+	Trace Trace
+	Work  int64 // see the costs below
+
+	host  Host
+	noise plan.Noise
+	sites *Sites
+
+	processes []*Process
+	ending    []*Process // are dead, and still have goroutines
+	current   *task
+	ready     []*task
+	locks     locks
+	isStopped bool
+	switches  int   // since time has last passed
+	spinner   *task // the last one that was far into a loop
+}
+
+// The costs of things in Kernel.Work, in about 100 ns. They include what nodes typically do in between. Operations that are
+// no points cost nothing, because their number depends on caches.
+const (
+	pointCost   = 2
+	switchCost  = 30
+	syscallCost = 20
+)
+
+// Process is a run of a program, from a start to a crash.
+type Process struct {
+	Machine int // names the random streams, which go on after a crash
+	IsDead  bool
+
+	node        bubble.Node
+	pausedUntil time.Duration
+	draws       uint64 // at the time drawnAt
+	drawnAt     time.Duration
+}
+
+// task is a goroutine, from when it is woken until it blocks by itself.
+type task struct {
+	thread   bubble.Thread
+	process  *Process
+	home     string // the package of its first function
+	priority uint64
+	events   int // in this round of a loop
+	rounds   int
+	isHeld   bool // at the end of a round
+}
+
+// New returns a kernel. Its Hook must control the bubble in which Run is called.
+func New(host Host, seed uint64, noise plan.Noise, sites *Sites) *Kernel {
+	return &Kernel{Random: newRandom(seed), host: host, noise: noise, sites: sites}
+}
+
+// NewProcess returns a process without goroutines. Its clock is fast by some parts per million.
+func (k *Kernel) NewProcess(machine int, drift int64) *Process {
+	p := &Process{Machine: machine, node: bubble.Node{ID: len(k.processes), Drift: drift}}
+	k.processes = append(k.processes, p)
+	return p
+}
+
+// Go starts a goroutine. Only a function of After can call it.
+func (p *Process) Go(f func()) { bubble.Go(&p.node, f) }
+
+// TrueSpan returns how long it takes until the clock of the process has advanced by a span.
+func (p *Process) TrueSpan(d time.Duration) time.Duration { return bubble.TrueSpan(&p.node, d) }
+
+// Current returns the process whose goroutine runs, or has run last.
+func (k *Kernel) Current() *Process { return k.current.process }
+
+// Kill ends a process. Its goroutines never run again, not even their deferred functions, and its mutexes are unlocked.
+// If the caller belongs to it, it ends at its next Yield.
+func (k *Kernel) Kill(p *Process) {
+	p.IsDead = true
+	k.ending = append(k.ending, p)
+}
+
+// Pause keeps the goroutines of a process from running for a span. If the caller is one, it pauses at its next Yield.
+func (k *Kernel) Pause(p *Process, d time.Duration) {
+	p.pausedUntil = max(p.pausedUntil, k.now+d)
+	k.After(d, func() {})
+}
+
+// Stop makes Run return once the running goroutine blocks.
+func (k *Kernel) Stop() { k.isStopped = true }
+
+// Run runs the processes until Stop is called, and then ends them. There must always be a function that waits in After.
+func (k *Kernel) Run() {
+	for !k.isStopped {
+		k.admit()
+		k.bury()
+		k.step()
+	}
+	for _, p := range k.processes {
+		k.Kill(p)
+	}
+	k.admit()
+	k.bury()
+}
+
+// step runs a function that is due, or else a goroutine, or else lets time pass.
+func (k *Kernel) step() {
+	k.progress.Add(1)
+	next := k.events.all[0].at
+	if next <= k.now {
+		heap.Pop(&k.events).(event).do()
+		return
+	}
+	if t := k.takeReady(); t != nil {
+		k.run(t)
+		return
+	}
+	if timer, ok := bubble.NextTimer(); ok {
+		next = max(min(next, timer), k.now)
+	}
+	if next > k.now {
+		k.switches = 0
+		k.setTime(next)
+	}
+	bubble.Advance(next)
+}
+
+// admit makes tasks of the goroutines that have been started or woken.
+func (k *Kernel) admit() {
+	for {
+		thread, node, start := bubble.Woken()
+		if node == nil {
+			return
+		}
+		p := k.processes[node.ID]
+		if p.IsDead { // a timer of it has fired
+			k.Kill(p)
+			continue
+		}
+		k.wake(&task{thread: thread, process: p, home: k.sites.packageAt(start)})
+	}
+}
+
+// bury ends the goroutines of dead processes.
+func (k *Kernel) bury() {
+	if len(k.ending) == 0 {
+		return
+	}
+	for _, p := range k.ending {
+		bubble.Kill(&p.node)
+	}
+	k.ending = k.ending[:0]
+	k.ready = slices.DeleteFunc(k.ready, func(t *task) bool { return t.process.IsDead })
+	k.locks.releaseDead(k)
+}
+
+// wake makes a task ready. Random priorities at each wake-up order concurrent steps more evenly than a random choice at each
+// switch does: Yuan, Yang and Gu, "Partial Order Aware Concurrency Sampling", CAV 2018.
+func (k *Kernel) wake(t *task) {
+	if t.process.IsDead {
+		return
+	}
+	n := k.drawFor(t.process)
+	t.priority = 1
+	if k.noise.Shuffle {
+		t.priority = n
+	}
+	if k.noise.Lag == 0 || n%4 > 0 {
+		k.ready = append(k.ready, t)
+		return
+	}
+	k.After(time.Duration(n>>8)%k.noise.Lag, func() {
+		if !t.process.IsDead {
+			k.ready = append(k.ready, t)
+		}
+	})
+}
+
+// takeReady returns the first of the tasks with the highest priority that can run, or nil.
+func (k *Kernel) takeReady() *task {
+	best := -1
+	for i, t := range k.ready {
+		if t.process.pausedUntil <= k.now && (best < 0 || t.priority > k.ready[best].priority) {
+			best = i
+		}
+	}
+	if best < 0 {
+		return nil
+	}
+	t := k.ready[best]
+	k.ready = slices.Delete(k.ready, best, best+1)
+	return t
+}
+
+func (k *Kernel) run(t *task) {
+	k.current = t
+	k.Work += switchCost
+	k.switches++
+	if k.switches > maxSwitches {
+		k.host.Fail(t.process, NoEndlessLoop, "goroutines wake each other without end, and none waits for a message or a timer", t.thread.Stack())
+		return
+	}
+	k.Trace.add(k.now, t.process, switchSite)
+	k.running.Store(t)
+	t.thread.Run()
+	k.running.Store(nil)
+	if stack := k.stuck.Load(); stack != nil {
+		k.host.Fail(t.process, NoEndlessLoop, "a goroutine computes without end"+within(*stack), *stack)
+	}
+}

@@ -1,0 +1,144 @@
+package kernel
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+)
+
+// Goroutines wait for mutexes here, and lock the real one only when it is free. So the kernel knows who holds each, and can
+// unlock those of a dead process. Otherwise a crash at the wrong point would block all nodes, and all later executions, at a
+// mutex that they share, such as that of a logger or of the test's own records.
+
+// locks are the mutexes that are held or awaited. Few are at any time.
+type locks struct{ all, spare []*lock }
+
+type lock struct {
+	address uintptr
+	mutex   mutex
+	holders []claim
+	waiters []claim // the oldest first
+	queue   Queue
+}
+
+// mutex is a *sync.Mutex or a *sync.RWMutex.
+type mutex interface {
+	TryLock() bool
+	Unlock()
+}
+
+type claim struct {
+	task     *task
+	isShared bool
+}
+
+// use does the kernel's part of an operation on a mutex, before the real one.
+func (ls *locks) use(k *Kernel, e *bubble.Event) {
+	m := e.Value.(mutex)
+	l := ls.find(e.Object, m)
+	if l.mutex != m { // the first field of an RWMutex, which is used by one of its methods
+		return
+	}
+	l.forgetIfFree()
+	c := claim{k.current, e.Op == "RLock" || e.Op == "TryRLock"}
+	switch e.Op {
+	case "Lock", "RLock":
+		l.acquire(k, c)
+	case "TryLock", "TryRLock":
+		if c.fits(l.holders) {
+			l.holders = append(l.holders, c)
+		}
+	default:
+		l.release(k.current.process)
+		k.Wake(&l.queue)
+		ls.tidy(l)
+	}
+}
+
+// acquire waits in the order of arrival, so that no goroutine starves. Go's mutexes promise that, too.
+func (l *lock) acquire(k *Kernel, c claim) {
+	if !c.fits(l.holders) || !c.fits(l.waiters) {
+		l.waiters = append(l.waiters, c)
+		for !c.fits(l.holders) || !c.fits(l.waiters[:slices.Index(l.waiters, c)]) {
+			k.Wait(&l.queue)
+		}
+		l.waiters = slices.DeleteFunc(l.waiters, func(other claim) bool { return other == c })
+	}
+	l.holders = append(l.holders, c)
+}
+
+func (c claim) fits(others []claim) bool {
+	return len(others) == 0 || c.isShared && !slices.ContainsFunc(others, func(other claim) bool { return !other.isShared })
+}
+
+// release removes a holder, if possible of a process. Any goroutine can unlock a mutex.
+func (l *lock) release(p *Process) {
+	if len(l.holders) > 0 {
+		i := max(0, slices.IndexFunc(l.holders, func(c claim) bool { return c.task.process == p }))
+		l.holders = slices.Delete(l.holders, i, i+1)
+	}
+}
+
+// releaseDead unlocks the mutexes of dead processes.
+func (ls *locks) releaseDead(k *Kernel) {
+	isDead := func(c claim) bool { return c.task.process.IsDead }
+	for _, l := range slices.Clone(ls.all) {
+		before := len(l.holders) + len(l.waiters)
+		l.forgetIfFree()
+		for _, c := range l.holders {
+			if isDead(c) {
+				l.unlock(c)
+			}
+		}
+		l.holders = slices.DeleteFunc(l.holders, isDead)
+		l.waiters = slices.DeleteFunc(l.waiters, isDead)
+		if len(l.holders)+len(l.waiters) < before {
+			k.Wake(&l.queue)
+			ls.tidy(l)
+		}
+	}
+}
+
+// forgetIfFree removes the holders of a mutex that is not locked. sync.Pool unlocks one where the hook cannot run, and a mutex can
+// be overwritten with a new one.
+func (l *lock) forgetIfFree() {
+	if len(l.holders) > 0 && l.mutex.TryLock() {
+		l.mutex.Unlock()
+		l.holders = l.holders[:0]
+	}
+}
+
+// unlock unlocks the real mutex.
+func (l *lock) unlock(c claim) {
+	if c.isShared {
+		l.mutex.(*sync.RWMutex).RUnlock()
+	} else {
+		l.mutex.Unlock()
+	}
+}
+
+func (ls *locks) find(address uintptr, m mutex) *lock {
+	for _, l := range slices.Backward(ls.all) {
+		if l.address == address {
+			return l
+		}
+	}
+	if len(ls.spare) == 0 {
+		ls.spare = append(ls.spare, new(lock))
+	}
+	l := ls.spare[len(ls.spare)-1]
+	ls.spare = ls.spare[:len(ls.spare)-1]
+	l.address, l.mutex = address, m
+	ls.all = append(ls.all, l)
+	return l
+}
+
+// tidy forgets a lock that nobody holds or awaits.
+func (ls *locks) tidy(l *lock) {
+	if len(l.holders) == 0 && len(l.waiters) == 0 {
+		i := slices.Index(ls.all, l)
+		ls.all = slices.Delete(ls.all, i, i+1)
+		ls.spare = append(ls.spare, l)
+	}
+}

@@ -1,0 +1,95 @@
+package kernel
+
+import (
+	"sync/atomic"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+)
+
+// Computing takes no simulated time, so a loop that never blocks would stop the clock. There are three kinds.
+const (
+	// A loop with operations can be waiting for something: for !ready.Load() {}. After each round of so many events, it is held.
+	// That takes as long as the round would at first, so a long computation is not disturbed, and then more and more, up to a
+	// second. A loop can thus wait for more than a minute before it counts as endless.
+	roundEvents = 10_000
+	firstHold   = 100 * time.Microsecond
+	doubleEvery = 8
+	longRounds  = 40
+	maxRounds   = 200
+
+	// Goroutines can wake each other in a circle.
+	maxSwitches = 500_000
+
+	// A loop without operations is noticed only from outside, by the processor time that it uses.
+	maxSilence = 5 * time.Second
+)
+
+func (k *Kernel) countEvents(t *task, n int) {
+	t.events += n
+	if t.events < roundEvents {
+		return
+	}
+	t.events = 0
+	t.rounds++
+	k.Work += roundEvents
+	if t.rounds == maxRounds {
+		k.host.Fail(t.process, NoEndlessLoop, "a goroutine repeats its operations without end, and never blocks", bubble.CurrentStack())
+		k.Halt()
+	}
+	if t.rounds >= longRounds {
+		k.spinner = t
+	}
+	t.isHeld = true
+	k.hold(min(firstHold<<(t.rounds/doubleEvery), time.Second))
+	t.isHeld = false
+}
+
+// IsSpinning reports whether a goroutine is in a loop that may turn out to be endless.
+func (k *Kernel) IsSpinning() bool {
+	return k.spinner != nil && k.spinner.isHeld && !k.spinner.process.IsDead
+}
+
+// within names the innermost function of a stack. The compiler gives an empty loop no line.
+func within(stack bubble.Stack) string {
+	frames, _ := stack.Frames()
+	if len(frames) == 0 {
+		return ""
+	}
+	return ", in " + frames[0].Function
+}
+
+// Watchdog looks at an execution from outside of its bubble.
+type Watchdog struct {
+	running  atomic.Pointer[task]
+	progress atomic.Int64
+	stuck    atomic.Pointer[bubble.Stack]
+}
+
+// WasStuck reports whether Watch has ended a goroutine. To execute that again takes as long.
+func (w *Watchdog) WasStuck() bool { return w.stuck.Load() != nil }
+
+// Watch ends a goroutine that computes without end, and makes Kernel.Run report it. It returns when
+// done is closed. used returns the processor time of the program, so that neither a busy machine nor a debugger counts.
+func (w *Watchdog) Watch(done <-chan struct{}, used func() time.Duration) {
+	ticker := time.NewTicker(maxSilence / 10)
+	defer ticker.Stop()
+	progress := int64(-1)
+	var since time.Duration
+	for {
+		select {
+		case <-done:
+			return
+		case <-ticker.C:
+		}
+		if now := w.progress.Load(); now != progress {
+			progress, since = now, used()
+		}
+		if t := w.running.Load(); t != nil && used()-since > maxSilence {
+			stack := t.thread.Stack()
+			if t.thread.Abort() {
+				w.stuck.Store(&stack) // before the driver can run: there is one processor
+			}
+		}
+	}
+}

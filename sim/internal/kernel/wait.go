@@ -1,0 +1,52 @@
+package kernel
+
+import (
+	"time"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+)
+
+// Queue contains goroutines that wait for something. The zero value is empty.
+type Queue struct{ tasks []*task }
+
+// Wait blocks the caller until the next Wake of a queue.
+func (k *Kernel) Wait(q *Queue) {
+	q.tasks = append(q.tasks, k.current)
+	k.current.events, k.current.rounds = 0, 0
+	k.park()
+}
+
+// Wake wakes all goroutines in a queue.
+func (k *Kernel) Wake(q *Queue) {
+	for _, t := range q.tasks {
+		k.wake(t)
+	}
+	q.tasks = q.tasks[:0]
+}
+
+// Sleep blocks the caller for a span.
+func (k *Kernel) Sleep(d time.Duration) {
+	k.current.events, k.current.rounds = 0, 0
+	k.hold(d)
+}
+
+// hold is Sleep for a goroutine that has not asked for it, and can still be in a loop that never blocks.
+func (k *Kernel) hold(d time.Duration) {
+	t := k.current
+	k.After(d, func() { k.wake(t) })
+	k.park()
+}
+
+// Yield lets other goroutines run first.
+func (k *Kernel) Yield() {
+	k.wake(k.current)
+	k.park()
+}
+
+// Halt blocks the caller for ever.
+func (k *Kernel) Halt() { k.park() }
+
+func (k *Kernel) park() {
+	k.current.thread = bubble.Running() // a coroutine of iter.Pull runs in the turn of its caller
+	bubble.Park()
+}

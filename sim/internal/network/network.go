@@ -1,0 +1,182 @@
+// Package network is an IPv4 network in memory: hosts, links that can fail, and TCP and UDP sockets that never block. Its
+// errors are those of Linux.
+package network
+
+import (
+	"net/netip"
+	"slices"
+	"syscall"
+	"time"
+)
+
+// Clock is what a network needs of its execution.
+type Clock interface {
+	Now() time.Duration
+	After(d time.Duration, do func())
+	Draw(stream uint64) uint64
+}
+
+// Network connects hosts.
+type Network struct {
+	Observe func(Message) // can be nil
+
+	clock  Clock
+	jitter time.Duration
+	hosts  []*Host
+}
+
+// Message is a datagram, or a segment of a connection, that has arrived or is held up.
+type Message struct {
+	From, To int
+	Port     uint16 // of the receiver
+	Sent     time.Duration
+	Data     []byte // must not be modified
+	IsLost   bool   // a segment is sent again later
+}
+
+// Link is the way from one host to another. Each time is that until which a fault lasts.
+type Link struct {
+	Cut, Lossy, Slow time.Duration
+	Lag              time.Duration // the most that Slow adds
+}
+
+// New returns a network without hosts. A packet takes a millisecond, or with a jitter, up to that much more than a quarter of it.
+func New(clock Clock, jitter time.Duration) *Network { return &Network{clock: clock, jitter: jitter} }
+
+// AddHost adds a host. The first has the ID 0.
+func (net *Network) AddHost() *Host {
+	id := len(net.hosts)
+	h := &Host{ID: id, IP: address(id), net: net, bound: map[port]*Socket{}, links: make([]Link, id)}
+	net.hosts = append(net.hosts, h)
+	for _, other := range net.hosts {
+		other.links = append(other.links, Link{})
+	}
+	return h
+}
+
+// address returns the address of a host. It is one of loopback, so it would lead nowhere if it were ever used for real.
+func address(id int) netip.Addr {
+	if id == 0 {
+		id = 254
+	}
+	return netip.AddrFrom4([4]byte{127, 0, 1, byte(id)})
+}
+
+// Link returns the link from one host to another.
+func (net *Network) Link(from, to int) *Link { return &net.hosts[from].links[to] }
+
+func (net *Network) draw(from, to *Host) uint64 { return net.clock.Draw(uint64(from.ID<<8 | to.ID)) }
+
+// delay returns how long a packet takes that is sent now.
+func (net *Network) delay(from, to *Host) time.Duration {
+	if from == to {
+		return 50 * time.Microsecond
+	}
+	d := time.Millisecond
+	if net.jitter > 0 {
+		d = d/4 + time.Duration(net.draw(from, to)%uint64(net.jitter))
+	}
+	if l := net.Link(from.ID, to.ID); l.Slow > net.clock.Now() {
+		d += time.Duration(net.draw(from, to) % uint64(l.Lag+1))
+	}
+	return d
+}
+
+// isLossy reports whether a lossy link makes a mistake now.
+func (net *Network) isLossy(from, to *Host) bool {
+	return net.Link(from.ID, to.ID).Lossy > net.clock.Now() && net.draw(from, to)%2 == 0
+}
+
+// passes reports whether a packet arrives that is due now.
+func (net *Network) passes(from, to *Host, m Message) bool {
+	m.IsLost = to.isOff || net.Link(from.ID, to.ID).Cut > net.clock.Now() || net.isLossy(from, to)
+	if net.Observe != nil && len(m.Data) > 0 {
+		m.From, m.To = from.ID, to.ID
+		net.Observe(m)
+	}
+	return !m.IsLost
+}
+
+// Host is a machine on the network.
+type Host struct {
+	ID int
+	IP netip.Addr
+
+	// Requests counts its datagrams, and its writes on connections that it has opened.
+	Requests int
+
+	net      *Network
+	links    []Link // to each host
+	isOff    bool
+	bound    map[port]*Socket
+	streams  []*Socket // its connections
+	lastPort uint16
+}
+
+type port struct {
+	number   uint16
+	isStream bool
+}
+
+// route returns the host with an address, or nil. The rest of the loopback network is the sender itself.
+func (h *Host) route(ip netip.Addr) *Host {
+	for _, other := range h.net.hosts {
+		if other.IP == ip {
+			return other
+		}
+	}
+	if ip.IsUnspecified() || ip.IsLoopback() && !netip.PrefixFrom(h.IP, 24).Contains(ip) {
+		return h
+	}
+	return nil
+}
+
+// receiver returns the socket that is bound to an address, or nil.
+func (h *Host) receiver(to netip.AddrPort, isStream bool) *Socket {
+	s := h.bound[port{to.Port(), isStream}]
+	if s == nil || !s.Local.Addr().IsUnspecified() && s.Local.Addr() != to.Addr() {
+		return nil
+	}
+	return s
+}
+
+func (h *Host) freePort(isStream bool) (uint16, syscall.Errno) {
+	const first, count = 32768, 28232
+	for range count {
+		h.lastPort = (h.lastPort + 1) % count
+		if h.bound[port{first + h.lastPort, isStream}] == nil {
+			return first + h.lastPort, 0
+		}
+	}
+	return 0, syscall.EADDRINUSE
+}
+
+func (h *Host) addStream(s *Socket) {
+	if len(h.streams) == cap(h.streams) {
+		h.streams = slices.DeleteFunc(h.streams, func(s *Socket) bool { return s.isClosed && len(s.outbox) == 0 })
+	}
+	h.streams = append(h.streams, s)
+}
+
+// PowerOff makes the host forget its sockets, and tell nobody. It receives nothing until PowerOn.
+func (h *Host) PowerOff() {
+	h.isOff = true
+	for _, s := range h.streams {
+		s.vanish()
+	}
+	h.streams = nil
+	clear(h.bound)
+}
+
+// PowerOn makes the host receive packets again.
+func (h *Host) PowerOn() { h.isOff = false }
+
+// Reset breaks the connections with another host at both ends, as a firewall can.
+func (h *Host) Reset(other int) {
+	for _, s := range h.streams {
+		if s.peer != nil && s.peer.host.ID == other {
+			s.abort()
+			s.peer.abort()
+		}
+	}
+}

@@ -1,0 +1,110 @@
+package network
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+)
+
+type timer struct {
+	at time.Duration
+	do func()
+}
+
+type clock struct {
+	now    time.Duration
+	timers []timer
+}
+
+func (c *clock) Now() time.Duration               { return c.now }
+func (c *clock) Draw(uint64) uint64               { return 1 }
+func (c *clock) After(d time.Duration, do func()) { c.timers = append(c.timers, timer{c.now + d, do}) }
+
+func (c *clock) pass(d time.Duration) {
+	end := c.now + d
+	for {
+		slices.SortStableFunc(c.timers, func(a, b timer) int { return cmp.Compare(a.at, b.at) })
+		if len(c.timers) == 0 || c.timers[0].at > end {
+			break
+		}
+		first := c.timers[0]
+		c.timers, c.now = c.timers[1:], first.at
+		first.do()
+	}
+	c.now = end
+}
+
+type connection struct {
+	*clock
+	*Network
+	client, server *Socket
+}
+
+func connect() connection {
+	c := connection{clock: new(clock)}
+	c.Network = New(c.clock, 0)
+	a, b := c.AddHost(), c.AddHost()
+	listener := b.Socket(true)
+	listener.Bind(netip.MustParseAddrPort("0.0.0.0:80"))
+	listener.Listen()
+	c.client = a.Socket(true)
+	c.client.Connect(netip.AddrPortFrom(b.IP, 80))
+	c.pass(time.Second)
+	c.server, _ = listener.Accept()
+	return c
+}
+
+func write(s *Socket, text string) { s.Write([]byte(text), netip.AddrPort{}) }
+
+func TestWhatTheClientReads(t *testing.T) {
+	powerCycle := func(c connection) { c.server.host.PowerOff(); c.server.host.PowerOn() }
+	for name, test := range map[string]struct {
+		do    func(connection)
+		text  string
+		errno syscall.Errno
+	}{
+		"close":             {func(c connection) { write(c.server, "bye"); c.server.Close() }, "bye", 0},
+		"close with unread": {func(c connection) { write(c.client, "x"); c.pass(time.Second); c.server.Close() }, "", syscall.ECONNRESET},
+		"cut":               {func(c connection) { c.Link(1, 0).Cut = time.Hour; write(c.server, "x") }, "", syscall.EAGAIN},
+		"cut the other way": {func(c connection) { c.Link(0, 1).Cut = time.Hour; write(c.server, "x") }, "x", syscall.EAGAIN},
+		"healed cut":        {func(c connection) { c.Link(1, 0).Cut = 5 * time.Second; write(c.server, "x"); write(c.server, "y") }, "xy", syscall.EAGAIN},
+		"reset":             {func(c connection) { write(c.server, "x"); c.client.host.Reset(1) }, "", syscall.ECONNRESET},
+		"power":             {powerCycle, "", syscall.EAGAIN},
+		"power and write":   {func(c connection) { powerCycle(c); write(c.client, "x") }, "", syscall.ECONNRESET},
+		"power and probe":   {func(c connection) { c.client.KeepAlive = KeepAlive{true, time.Second}; powerCycle(c) }, "", syscall.ECONNRESET},
+	} {
+		c := connect()
+		test.do(c)
+		c.pass(time.Minute)
+		p := make([]byte, 10)
+		n, _, errno := c.client.Read(p)
+		if n > 0 {
+			_, _, errno = c.client.Read(p[n:])
+		}
+		if string(p[:n]) != test.text || errno != test.errno {
+			t.Errorf("%s: %q and %v, want %q and %v", name, p[:n], errno, test.text, test.errno)
+		}
+	}
+}
+
+func TestLoopbackStaysOnItsHost(t *testing.T) {
+	c := connect()
+	listener := c.server.host.Socket(true)
+	listener.Bind(netip.MustParseAddrPort("127.0.0.1:81"))
+	listener.Listen()
+	for _, test := range []struct {
+		from *Host
+		to   string
+		want bool
+	}{{c.server.host, "127.0.0.1:81", true}, {c.client.host, "127.0.0.1:81", false}, {c.client.host, "127.0.1.1:81", false}} {
+		s := test.from.Socket(true)
+		s.Connect(netip.MustParseAddrPort(test.to))
+		c.pass(time.Second)
+		if s.IsConnected() != test.want || !test.want && s.TakeError() != syscall.ECONNREFUSED {
+			t.Errorf("from host %d to %s: connected is %t", test.from.ID, test.to, s.IsConnected())
+		}
+	}
+}

@@ -1,0 +1,187 @@
+package network
+
+import (
+	"bytes"
+	"net/netip"
+	"syscall"
+)
+
+// Socket is a TCP or UDP socket. Where a real one would block, it returns EAGAIN.
+type Socket struct {
+	Local, Remote netip.AddrPort
+	IsStream      bool
+
+	SendBuffer, ReceiveBuffer int // in bytes
+	KeepAlive                 KeepAlive
+	Abortive                  bool // Close resets the connection
+
+	// OnChange is called when CanRead or CanWrite may have become true. It can be nil.
+	OnChange func()
+
+	host     *Host
+	isClosed bool
+	inbox    []packet
+	received int // bytes in the inbox of a UDP socket
+	stream
+}
+
+type packet struct {
+	from netip.AddrPort
+	data []byte
+}
+
+// Socket returns a new socket.
+func (h *Host) Socket(isStream bool) *Socket {
+	const buffer = 128 << 10
+	return &Socket{IsStream: isStream, SendBuffer: buffer, ReceiveBuffer: buffer, KeepAlive: KeepAlive{Idle: defaultIdle}, host: h}
+}
+
+func (s *Socket) changed() {
+	if s.OnChange != nil {
+		s.OnChange()
+	}
+}
+
+// Bind gives the socket an address. Port 0 stands for a free one.
+func (s *Socket) Bind(a netip.AddrPort) (errno syscall.Errno) {
+	number := a.Port()
+	switch {
+	case s.host.route(a.Addr()) != s.host:
+		return syscall.EADDRNOTAVAIL
+	case number == 0:
+		number, errno = s.host.freePort(s.IsStream)
+	case s.host.bound[port{number, s.IsStream}] != nil:
+		return syscall.EADDRINUSE
+	}
+	if errno == 0 {
+		s.Local = netip.AddrPortFrom(a.Addr(), number)
+		s.host.bound[port{number, s.IsStream}] = s
+	}
+	return errno
+}
+
+// source binds the socket if it has no address yet, and returns the one from which it sends to another.
+func (s *Socket) source(to netip.AddrPort) (netip.AddrPort, syscall.Errno) {
+	if !s.Local.IsValid() {
+		if errno := s.Bind(netip.AddrPortFrom(netip.IPv4Unspecified(), 0)); errno != 0 {
+			return s.Local, errno
+		}
+	}
+	switch {
+	case !s.Local.Addr().IsUnspecified():
+		return s.Local, 0
+	case s.host.route(to.Addr()) == s.host && !to.Addr().IsUnspecified():
+		return netip.AddrPortFrom(to.Addr(), s.Local.Port()), 0
+	}
+	return netip.AddrPortFrom(s.host.IP, s.Local.Port()), 0
+}
+
+// Connect sets the remote address. For TCP it returns EINPROGRESS: the result is that of TakeError once CanWrite is true.
+func (s *Socket) Connect(to netip.AddrPort) syscall.Errno {
+	target := s.host.route(to.Addr())
+	if target == nil {
+		return syscall.ENETUNREACH
+	}
+	if to.Addr().IsUnspecified() {
+		to = netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), to.Port())
+	}
+	local, errno := s.source(to)
+	if errno != 0 {
+		return errno
+	}
+	s.Local, s.Remote = local, to
+	if !s.IsStream {
+		return 0
+	}
+	s.open(target)
+	return syscall.EINPROGRESS
+}
+
+// CanRead reports whether Read or Accept would not return EAGAIN.
+func (s *Socket) CanRead() bool {
+	return len(s.inbox) > 0 || len(s.backlog) > 0 || s.isAtEnd || s.state == broken
+}
+
+// CanWrite reports whether Write would not return EAGAIN.
+func (s *Socket) CanWrite() bool {
+	return !s.IsStream || s.state == broken || s.state == established && (s.isShut || s.room() > 0)
+}
+
+// Read reads a datagram, or the next bytes of a connection. At its end it returns 0.
+func (s *Socket) Read(p []byte) (n int, from netip.AddrPort, errno syscall.Errno) {
+	if s.IsStream {
+		n, errno = s.readStream(p)
+		return n, s.Remote, errno
+	}
+	if len(s.inbox) == 0 {
+		return 0, from, syscall.EAGAIN
+	}
+	first := s.inbox[0]
+	s.inbox = s.inbox[1:]
+	s.received -= len(first.data)
+	return copy(p, first.data), first.from, 0
+}
+
+// Write sends a datagram, or as many bytes as the buffers of a connection take. to matters only for UDP; if it is zero, it is
+// the remote address. Write keeps no reference to p.
+func (s *Socket) Write(p []byte, to netip.AddrPort) (int, syscall.Errno) {
+	const maxDatagram = 65507
+	if s.IsStream {
+		return s.writeStream(p)
+	}
+	if !to.IsValid() {
+		to = s.Remote
+	}
+	target := s.host.route(to.Addr())
+	switch {
+	case !to.IsValid():
+		return 0, syscall.EDESTADDRREQ
+	case target == nil:
+		return 0, syscall.ENETUNREACH
+	case len(p) > maxDatagram:
+		return 0, syscall.EMSGSIZE
+	}
+	from, errno := s.source(to)
+	if errno != 0 {
+		return 0, errno
+	}
+	s.host.Requests++
+	datagram := packet{from, bytes.Clone(p)}
+	s.host.sendDatagram(datagram, target, to)
+	if s.host.net.isLossy(s.host, target) {
+		s.host.sendDatagram(datagram, target, to)
+	}
+	return len(p), 0
+}
+
+func (h *Host) sendDatagram(d packet, target *Host, to netip.AddrPort) {
+	net := h.net
+	m := Message{Port: to.Port(), Sent: net.clock.Now(), Data: d.data}
+	net.clock.After(net.delay(h, target), func() {
+		if !net.passes(h, target, m) {
+			return
+		}
+		r := target.receiver(to, false)
+		if r == nil || r.Remote.IsValid() && r.Remote != d.from || r.received >= r.ReceiveBuffer {
+			return
+		}
+		r.inbox = append(r.inbox, d)
+		r.received += len(d.data)
+		r.changed()
+	})
+}
+
+// Close closes the socket. What it has written is still sent.
+func (s *Socket) Close() {
+	if s.isClosed {
+		return
+	}
+	if p := (port{s.Local.Port(), s.IsStream}); s.host.bound[p] == s {
+		delete(s.host.bound, p)
+	}
+	if s.IsStream {
+		s.closeStream()
+	}
+	s.isClosed = true
+	s.inbox = nil
+}

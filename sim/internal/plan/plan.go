@@ -1,0 +1,124 @@
+// Package plan describes executions as data. The same Plan always gives the same execution of a test.
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Plan is an execution.
+type Plan struct {
+	Seed uint64 // of everything that the other fields leave open
+	Noise
+	Steps []Step `json:",omitempty"` // in the order of their times
+
+	// Focus, unless it is 0, makes the execution count the points of each node in a short span from this time on.
+	Focus time.Duration `json:",omitzero"`
+}
+
+// Noise is the disorder that needs no fault. Without any, goroutines run in turn until they block, all clocks agree, and a
+// message takes a millisecond.
+type Noise struct {
+	Shuffle bool          `json:",omitzero"` // a goroutine gets a random priority whenever it is woken
+	Preempt int           `json:",omitzero"` // a goroutine is preempted at one of so many points
+	Jitter  time.Duration `json:",omitzero"` // a message or a sync takes up to so much longer
+	Lag     time.Duration `json:",omitzero"` // a quarter of the woken goroutines are late by up to this
+	Drift   int64         `json:",omitzero"` // each clock is fast or slow by up to so many parts per million
+}
+
+// Step is a fault or an action.
+type Step struct {
+	At   time.Duration
+	Kind Kind
+	Node int // its ID, or one of the constants
+
+	Name string `json:",omitzero"` // of an action
+	Arg  int    `json:",omitzero"` // of an action
+
+	For   time.Duration `json:",omitzero"` // how long a fault lasts
+	Peers uint64        `json:",omitzero"` // the other end of a link: bit i is the node whose ID is higher by i+1, in a circle
+
+	// After, unless it is 0, makes a fault wait for that point of its node, counted from 1. With AtDisk, only changes of the
+	// disk count.
+	After  int  `json:",omitzero"`
+	AtDisk bool `json:",omitzero"`
+}
+
+// The values of Step.Node that are no ID. They still fit when the removal of other steps changes who leads.
+const (
+	Busiest  = 0  // the node that has lately sent the most requests, which usually leads
+	Previous = -1 // the node of the last fault
+	All      = -2
+)
+
+// MaxNodes is the limit of Step.Peers.
+const MaxNodes = 60
+
+// Kind is what a step does.
+type Kind string
+
+// The kinds.
+const (
+	Action    Kind = "action"
+	Crash     Kind = "crash"     // the process ends, and starts again after For
+	Power     Kind = "power"     // the same for the whole machine
+	Pause     Kind = "pause"     // no goroutine of the node runs
+	Stall     Kind = "stall"     // one goroutine does not run
+	Partition Kind = "partition" // nothing passes between the node with its Peers and all other nodes
+	Mute      Kind = "mute"      // nothing passes from the node to its Peers
+	Deafen    Kind = "deafen"    // nothing passes from its Peers to the node
+	Slow      Kind = "slow"      // what the node sends to its Peers is late
+	Lossy     Kind = "lossy"     // what the node sends to its Peers can be lost, or arrive twice
+	Reset     Kind = "reset"     // the connections between the node and its Peers break
+)
+
+// Faults returns all kinds except Action.
+func Faults() []Kind {
+	return []Kind{Crash, Power, Pause, Stall, Partition, Mute, Deafen, Slow, Lossy, Reset}
+}
+
+// IsLocal reports whether a fault happens in a node, and not in the network. It can then wait for a point.
+func (k Kind) IsLocal() bool { return k == Crash || k == Power || k == Pause || k == Stall }
+
+// Clone returns a copy that shares nothing.
+func (p Plan) Clone() Plan {
+	p.Steps = slices.Clone(p.Steps)
+	return p
+}
+
+// Equal reports whether two plans are the same.
+func (p Plan) Equal(q Plan) bool {
+	return p.Seed == q.Seed && p.Noise == q.Noise && p.Focus == q.Focus && slices.Equal(p.Steps, q.Steps)
+}
+
+// Shape is what the setup of a test declares.
+type Shape struct {
+	Nodes   int
+	Actions []ActionShape
+	Goals   []string // that some execution must reach
+}
+
+// ActionShape is an action that an execution can have up to so many times.
+type ActionShape struct {
+	Name  string
+	Times int
+}
+
+// Equal reports whether two shapes are the same.
+func (s Shape) Equal(other Shape) bool {
+	return s.Nodes == other.Nodes && slices.Equal(s.Actions, other.Actions) && slices.Equal(s.Goals, other.Goals)
+}
+
+// Fits returns an error if a plan needs a node or an action that a shape does not have.
+func (p Plan) Fits(shape Shape) error {
+	for _, s := range p.Steps {
+		switch {
+		case s.Node > shape.Nodes:
+			return fmt.Errorf("there is no node %d", s.Node)
+		case s.Kind == Action && !slices.ContainsFunc(shape.Actions, func(a ActionShape) bool { return a.Name == s.Name }):
+			return fmt.Errorf("there is no action %q", s.Name)
+		}
+	}
+	return nil
+}

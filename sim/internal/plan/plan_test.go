@@ -1,0 +1,57 @@
+package plan
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+var sample = Plan{Seed: 7, Noise: Noise{Shuffle: true, Jitter: time.Millisecond}, Steps: []Step{
+	{At: time.Second, Kind: Action, Node: 2, Name: `say "it"`, Arg: 3},
+	{At: 2 * time.Second, Kind: Stall, Node: Previous, For: time.Second, After: 5, AtDisk: true},
+}}
+
+func FuzzParse(f *testing.F) {
+	f.Add(sample.File())
+	f.Add([]byte(sample.Word()))
+	f.Fuzz(func(t *testing.T, content []byte) {
+		ParseWord(string(content))
+		p, err := Parse(content)
+		if err != nil {
+			return
+		}
+		word := p.Word()
+		if again, ok := ParseWord(word); !ok || !again.Equal(p) || strings.Contains(word, "-") {
+			t.Errorf("%+v becomes %s, and then %+v", p, word, again)
+		}
+	})
+}
+
+func TestFileKeepsAPlan(t *testing.T) {
+	if p, err := Parse(sample.File()); err != nil || !p.Equal(sample) {
+		t.Errorf("%+v, %v", p, err)
+	}
+}
+
+func TestDamagedFilesAreRefused(t *testing.T) {
+	for want, change := range map[string][2]string{
+		"no plan":           {"{", "["},
+		"caulk/plan/v9":     {"v1", "v9"},
+		"unknown kind":      {"stall", "flood"},
+		"out of range":      {`"At": 1`, `"At": -1`},
+		"does not fit":      {`"stall"`, `"reset"`},
+		"noise is out of r": {`"Jitter": 1`, `"Jitter": -1`},
+	} {
+		_, err := Parse([]byte(strings.Replace(string(sample.File()), change[0], change[1], 1)))
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+}
+
+func TestFits(t *testing.T) {
+	actions := []ActionShape{{Name: sample.Steps[0].Name}}
+	if sample.Fits(Shape{Nodes: 2, Actions: actions}) != nil || sample.Fits(Shape{Nodes: 1, Actions: actions}) == nil || sample.Fits(Shape{Nodes: 2}) == nil {
+		t.Error("a plan must fit exactly the shapes that have its nodes and actions")
+	}
+}

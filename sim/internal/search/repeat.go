@@ -1,0 +1,74 @@
+package search
+
+import (
+	"fmt"
+
+	"github.com/caulk-go/caulk/sim/internal/kernel"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/story"
+	"github.com/caulk-go/caulk/sim/internal/world"
+)
+
+// job is a plan to execute.
+type job struct {
+	Plan    plan.Plan
+	Repeats bool // also if it has no violation
+}
+
+// runner executes jobs in this process, and notices when a plan does not determine its execution.
+type runner struct {
+	test    Executor
+	warmUps int
+}
+
+// maxWarmUps is how often an execution can differ from its two repeats. Libraries initialize things at their first use, but
+// not without end.
+const maxWarmUps = 10
+
+// run returns the result of a job, or one with a refusal.
+func (r *runner) run(j job) *world.Result {
+	first := r.test.Execute(j.Plan, world.Options{Traces: j.Repeats})
+	if first.Refusal != "" || first.WasStuck || !j.Repeats && !first.Fails() {
+		return first
+	}
+	second := r.test.Execute(j.Plan, world.Options{Traces: true})
+	if second.Refusal != "" || second.Hash == first.Hash {
+		return second
+	}
+	third := r.test.Execute(j.Plan, world.Options{Traces: true})
+	r.warmUps++
+	switch {
+	case third.Hash != second.Hash:
+		third.Refusal = difference(second, third)
+	case first.Property == third.Property && r.warmUps <= maxWarmUps:
+	case j.Repeats:
+		third.Refusal = difference(first, second)
+	default:
+		third.Refusal = unrepeatable(first)
+	}
+	return third
+}
+
+const usualCauses = "The usual cause is a package-level variable, which all nodes and executions share. Others are a variable outside of the setup, " +
+	"and a range over a map with more than eight keys that are pointers."
+
+// difference says where two executions of one plan part. Their traces must be recorded.
+func difference(a, b *world.Result) string {
+	place := ""
+	if e := kernel.Difference(a.Trace, b.Trace); e != (kernel.Entry{}) {
+		place = fmt.Sprintf(", first in %s after %v", story.Name(e.Machine), e.At)
+		if e.Line != "" {
+			place += " (at or after " + e.Line + ")"
+		}
+	}
+	for _, r := range []*world.Result{a, b} {
+		if r.Fails() && a.Property != b.Property {
+			place += fmt.Sprintf("; only one violates %q (%s)", r.Property, r.Reason)
+		}
+	}
+	return "an execution differs when it is repeated" + place + ". " + usualCauses
+}
+
+func unrepeatable(r *world.Result) string {
+	return fmt.Sprintf("an execution violates %q (%s), but differs when it is repeated. %s", r.Property, r.Reason, usualCauses)
+}

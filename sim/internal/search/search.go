@@ -1,0 +1,206 @@
+// Package search decides which plans of a test are executed, and shrinks one that fails.
+//
+// The sequence of plans depends only on the seed and on the results of earlier plans, and the search ends after an amount of
+// counted work. So its report is the same on every machine, and with any number of processes.
+package search
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/world"
+)
+
+// Executor executes plans: it is a *world.Test.
+type Executor interface {
+	Execute(plan.Plan, world.Options) *world.Result
+}
+
+// Search is a test, and how much of it is tried.
+type Search struct {
+	Test     Executor
+	Duration time.Duration
+	Faults   []plan.Kind
+	Drift    int64 // see plan.Noise
+	Seed     uint64
+
+	Work       int64 // unless there are Executions
+	Executions int
+	Deadline   time.Time // can be zero
+
+	// Helpers starts other processes that Serve the same test. It can be nil.
+	Helpers func() []Helper
+
+	// Progress is called after each execution. It can be nil.
+	Progress func(*Report)
+}
+
+// WorkPerEffort takes about 15 s of processor time.
+const WorkPerEffort = 110_000_000
+
+// Report is what a search has done.
+type Report struct {
+	Shape      plan.Shape
+	Executions int
+	Work       int64
+	Simulated  time.Duration
+	Hash       uint64 // of all traces
+
+	Faults, Actions []int // as in world.Result, summed
+	Goals           []int // the executions that have reached each
+	States          int
+	Sweeps          int
+	Repeated        int  // executions whose traces were compared
+	IsLate          bool // it has ended at the Deadline
+
+	Failure *Failure // or nil
+	Unused  string   // why a helper was of no use; can be empty
+}
+
+// Failure is an execution with a violation. Its result is told.
+type Failure struct {
+	Plan plan.Plan
+	*world.Result
+	Original int // the steps before shrinking
+}
+
+// Refusal is an execution that cannot be simulated, or that differs when it is repeated.
+type Refusal struct {
+	Plan   plan.Plan
+	Reason string
+}
+
+func (r *Refusal) Error() string { return r.Reason }
+
+const (
+	// lookahead is how many plans are made before the result of the first of them is read. They can run in parallel.
+	lookahead = 64
+
+	// The first executions are repeated, and then one of so many.
+	firstRepeats = 4
+	repeatEvery  = 50
+
+	// helpAfter is the work after which other processes are worth their start.
+	helpAfter = WorkPerEffort / 30
+)
+
+// Run searches. An error is a *Refusal; the report is then that of the executions before.
+func (s *Search) Run() (*Report, error) {
+	r := &runner{test: s.Test}
+	calm := plan.Plan{Seed: s.Seed}
+	first := r.run(job{Plan: calm, Repeats: true})
+	report := &Report{Shape: first.Shape, Faults: make([]int, len(first.Faults)), Actions: make([]int, len(first.Actions)), Goals: make([]int, len(first.Goals))}
+	plans := newPlanner(s, first.Shape)
+	pool := &pool{runner: r, greeting: greetingOf(first)}
+	defer pool.close()
+
+	j, result := job{Plan: calm, Repeats: true}, first
+	for made := 1; ; j, result = pool.take() {
+		if err := refusalOf(j.Plan, result, first.Shape); err != nil {
+			return report, err
+		}
+		plans.learn(j.Plan, result)
+		report.add(j, result, plans)
+		report.Unused = pool.complaint
+		if result.Fails() {
+			pool.close()
+			return report, r.explain(report, j.Plan, result, calm, first)
+		}
+		if s.isDone(report) {
+			return report, nil
+		}
+		if s.Helpers != nil && report.Work >= helpAfter && report.Work-result.Work < helpAfter {
+			pool.enlist(s.Helpers())
+		}
+		for ; len(pool.jobs) < lookahead && (s.Executions == 0 || made < s.Executions); made++ {
+			pool.add(job{Plan: plans.next(), Repeats: made < firstRepeats || made%repeatEvery == 0})
+		}
+	}
+}
+
+func (s *Search) isDone(r *Report) bool {
+	if s.Progress != nil {
+		s.Progress(r)
+	}
+	if s.Executions > 0 && r.Executions >= s.Executions || s.Executions == 0 && r.Work >= s.Work {
+		return true
+	}
+	r.IsLate = !s.Deadline.IsZero() && time.Now().After(s.Deadline)
+	return r.IsLate
+}
+
+func refusalOf(p plan.Plan, r *world.Result, shape plan.Shape) error {
+	switch {
+	case r.Refusal != "":
+		return &Refusal{p, r.Refusal}
+	case !r.Fails() && !r.Shape.Equal(shape):
+		return &Refusal{p, "the setup declares other nodes, actions or goals than in the first execution: it must always declare the same"}
+	}
+	return nil
+}
+
+func (r *Report) add(j job, result *world.Result, plans *planner) {
+	r.Executions++
+	r.Work += result.Work
+	r.Simulated += result.Simulated
+	r.Hash = r.Hash*31 + result.Hash
+	r.States, r.Sweeps = len(plans.guide.states), plans.sweeps
+	if j.Repeats {
+		r.Repeated++
+	}
+	if result.Fails() { // it can have ended in the setup
+		return
+	}
+	for i, n := range result.Faults {
+		r.Faults[i] += n
+	}
+	for i, n := range result.Actions {
+		r.Actions[i] += n
+	}
+	for i, isReached := range result.Goals {
+		if isReached {
+			r.Goals[i]++
+		}
+	}
+}
+
+// explain shrinks and tells a failure. It first makes sure that the executions so far have left nothing behind that could cause it.
+func (r *runner) explain(report *Report, p plan.Plan, result *world.Result, calm plan.Plan, first *world.Result) (err error) {
+	original := len(p.Steps)
+	if !result.WasStuck {
+		again := r.test.Execute(calm, world.Options{Traces: true})
+		if again.Hash != first.Hash {
+			return &Refusal{calm, difference(first, again)}
+		}
+		p = shrink(r.test, p, result)
+	}
+	report.Failure, err = Replay(r.test, p, world.Options{})
+	if err != nil {
+		return err
+	}
+	if report.Failure == nil {
+		return &Refusal{p, unrepeatable(result)}
+	}
+	report.Failure.Original = original
+	return nil
+}
+
+// ErrMisfit means that a plan was made for another test.
+var ErrMisfit = errors.New("the test has changed")
+
+// Replay executes one plan, and tells it. The failure is nil if it has no violation.
+func Replay(test Executor, p plan.Plan, o world.Options) (*Failure, error) {
+	o.Tells = true
+	result := test.Execute(p, o)
+	switch misfit := p.Fits(result.Shape); {
+	case result.Refusal != "":
+		return nil, &Refusal{p, result.Refusal}
+	case result.Fails():
+		return &Failure{Plan: p, Result: result, Original: len(p.Steps)}, nil
+	case misfit != nil:
+		return nil, fmt.Errorf("%w: %w", ErrMisfit, misfit)
+	}
+	return nil, nil
+}

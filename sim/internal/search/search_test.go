@@ -1,0 +1,142 @@
+package search
+
+import (
+	"fmt"
+	"io"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/sim/internal/kernel"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/world"
+)
+
+// toy is a test whose result is a function of the plan.
+type toy func(plan.Plan, *world.Result)
+
+func (judge toy) Execute(p plan.Plan, _ world.Options) *world.Result {
+	r := &world.Result{
+		Shape: plan.Shape{Nodes: 3, Actions: []plan.ActionShape{{Name: "put", Times: 5}}},
+		Hash:  kernel.Hash(fmt.Sprint(p)), Work: helpAfter / 10, Simulated: time.Hour, Points: []int{0, 20, 0, 5},
+	}
+	judge(p, r)
+	return r
+}
+
+func newSearch(judge toy, executions int) *Search {
+	return &Search{Test: judge, Duration: 10 * time.Second, Faults: plan.Faults(), Executions: executions}
+}
+
+// climb marks how many faults of one kind follow each other closely, and fails at the seventh.
+func climb(p plan.Plan, r *world.Result) {
+	var last time.Duration
+	for _, s := range p.Steps {
+		if s.Kind == plan.Reset && (len(r.States) == 0 || s.At-last < 20*time.Millisecond) {
+			last = s.At
+			r.States = append(r.States, world.State{Hash: uint64(len(r.States)), At: s.At})
+		}
+	}
+	if len(r.States) >= 7 {
+		r.Property = "low"
+	}
+}
+
+func TestGuidanceFindsWhatChanceMisses(t *testing.T) {
+	guided, _ := newSearch(climb, 1500).Run()
+	blind, _ := newSearch(func(p plan.Plan, r *world.Result) { climb(p, r); r.States = nil }, 1500).Run()
+	if guided.Failure == nil || blind.Failure != nil {
+		t.Fatalf("with guidance: %v; without: %v", guided.Failure, blind.Failure)
+	}
+	if p := guided.Failure.Plan; len(p.Steps) != 7 || p.Noise != (plan.Noise{}) {
+		t.Errorf("it is shrunk to %+v", p)
+	}
+}
+
+func TestPlansKeepTheirContracts(t *testing.T) {
+	swept := map[[2]int]bool{}
+	var base plan.Plan
+	newSearch(func(p plan.Plan, r *world.Result) {
+		r.States = []world.State{{Hash: p.Seed % 5, At: 3 * time.Second}}
+		var args []int
+		for _, s := range p.Steps {
+			if s.Kind == plan.Action {
+				args = append(args, s.Arg)
+			}
+			if base.Focus > 0 && p.Seed == base.Seed && s.At == base.Focus && s.After > 0 && len(p.Steps) == len(base.Steps)+1 {
+				swept[[2]int{s.Node, s.After}] = true
+			}
+		}
+		slices.Sort(args)
+		if _, err := plan.Parse(p.File()); err != nil || len(args) > 5 || slices.Contains(args, 0) || len(slices.Compact(slices.Clone(args))) < len(args) {
+			t.Fatalf("%+v: %v", p, err)
+		}
+		if base.Focus == 0 {
+			base = p
+		}
+	}, 400).Run()
+	if len(swept) < 25 {
+		t.Errorf("the first sweep has %d of 25 points", len(swept))
+	}
+}
+
+type pipes struct {
+	io.Reader
+	io.WriteCloser
+}
+
+func helpersOf(searches ...*Search) func() []Helper {
+	return func() (all []Helper) {
+		for _, s := range searches {
+			theirJobs, jobs := io.Pipe()
+			results, theirResults := io.Pipe()
+			go func() {
+				s.Serve(io.LimitReader(theirJobs, int64(s.Work)), theirResults)
+				theirJobs.Close()
+				theirResults.Close()
+			}()
+			all = append(all, pipes{results, jobs})
+		}
+		return all
+	}
+}
+
+func TestHelpersChangeNothing(t *testing.T) {
+	marks := func(p plan.Plan, r *world.Result) { climb(p, r); r.Property = "" }
+	want, _ := newSearch(marks, 300).Run()
+
+	helped := make(chan struct{}, 1000)
+	good := newSearch(func(p plan.Plan, r *world.Result) { marks(p, r); helped <- struct{}{} }, 0)
+	dying, other := newSearch(marks, 0), newSearch(func(_ plan.Plan, r *world.Result) { r.Hash++ }, 0)
+	good.Work, dying.Work, other.Work = 1<<40, 3000, 1<<40 // the bytes after which each ends
+	s := newSearch(marks, 300)
+	s.Helpers = helpersOf(good, dying, other)
+	s.Progress = func(r *Report) {
+		if r.Executions > 20 && len(helped) < 10 {
+			<-time.After(time.Millisecond) // for the helpers
+		}
+	}
+	got, _ := s.Run()
+	if len(helped) < 10 || got.Unused == "" {
+		t.Errorf("a helper has made %d executions, and the complaint is %q", len(helped), got.Unused)
+	}
+	got.Unused = ""
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("with helpers: %+v\nwithout: %+v", got, want)
+	}
+}
+
+func TestOnlyAFewFirstExecutionsMayDiffer(t *testing.T) {
+	for want, differs := range map[bool]func(call uint64) uint64{
+		false: func(call uint64) uint64 { return min(call, 2) },
+		true:  func(call uint64) uint64 { return call / 2 },
+	} {
+		var calls uint64
+		_, err := newSearch(func(_ plan.Plan, r *world.Result) { calls++; r.Hash += differs(calls) }, 1200).Run()
+		if isRefused := err != nil && strings.Contains(err.Error(), "differs when it is repeated"); isRefused != want {
+			t.Errorf("refused is %t: %v", isRefused, err)
+		}
+	}
+}

@@ -1,0 +1,87 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/world"
+)
+
+// shrinker makes a plan simpler for as long as it violates the same property. It removes steps as in Zeller and Hildebrandt,
+// "Simplifying and Isolating Failure-Inducing Input", 2002.
+type shrinker struct {
+	test   Executor
+	best   plan.Plan
+	result *world.Result
+	work   int64 // that is left
+}
+
+func shrink(test Executor, p plan.Plan, result *world.Result) plan.Plan {
+	s := &shrinker{test: test, best: p, result: result, work: WorkPerEffort}
+	s.best.Focus = 0
+	for {
+		before := s.best
+		s.try(func(p *plan.Plan) {
+			p.Steps = slices.DeleteFunc(p.Steps, func(step plan.Step) bool { return step.At > s.result.Simulated })
+		})
+		s.removeNoise()
+		s.removeSteps()
+		s.simplifySteps()
+		if s.best.Equal(before) {
+			return s.best
+		}
+	}
+}
+
+// try keeps a change if the violation stays, and reports whether it has.
+func (s *shrinker) try(change func(*plan.Plan)) bool {
+	p := s.best.Clone()
+	change(&p)
+	if s.work <= 0 || p.Equal(s.best) {
+		return false
+	}
+	result := s.test.Execute(p, world.Options{})
+	s.work -= result.Work
+	if result.WasStuck {
+		s.work = 0
+	}
+	if result.Property != s.result.Property {
+		return false
+	}
+	s.best, s.result = p, result
+	return true
+}
+
+func (s *shrinker) removeNoise() {
+	s.try(func(p *plan.Plan) { p.Noise = plan.Noise{} })
+	s.try(func(p *plan.Plan) { p.Drift = 0 })
+	s.try(func(p *plan.Plan) { p.Preempt = 0 })
+	s.try(func(p *plan.Plan) { p.Lag = 0 })
+	s.try(func(p *plan.Plan) { p.Jitter = 0 })
+	s.try(func(p *plan.Plan) { p.Shuffle = false })
+}
+
+// removeSteps goes from the last step to the first: a removal changes nothing before it.
+func (s *shrinker) removeSteps() {
+	for size := len(s.best.Steps); size > 0; size /= 2 {
+		for end := len(s.best.Steps); end > 0; end -= size {
+			s.try(func(p *plan.Plan) { p.Steps = slices.Delete(p.Steps, max(0, end-size), end) })
+		}
+	}
+}
+
+func (s *shrinker) simplifySteps() {
+	for i, step := range s.best.Steps {
+		if step.After > 0 && step.Kind != plan.Stall {
+			s.try(func(p *plan.Plan) { p.Steps[i].After, p.Steps[i].AtDisk = 0, false })
+		}
+		if step.Kind == plan.Power {
+			s.try(func(p *plan.Plan) { p.Steps[i].Kind = plan.Crash })
+		}
+		for id := 1; step.Node == plan.All && id <= s.result.Shape.Nodes; id++ {
+			if s.try(func(p *plan.Plan) { p.Steps[i].Node = id }) {
+				break
+			}
+		}
+	}
+}

@@ -1,0 +1,69 @@
+package story
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/steps"
+)
+
+// How many messages are followed back from a note, and from the violation.
+const (
+	causesOfNote      = 1
+	causesOfViolation = 4
+)
+
+// recent is how long ago a message can have arrived to count as a cause. It allows for syncs in between.
+const recent = 25 * time.Millisecond
+
+// relevantMessages returns the indexes of the messages that a story shows.
+func relevantMessages(events []Event) map[int]bool {
+	matters := map[int]bool{}
+	unseen := map[int]bool{} // the nodes of faults that have not yet held up a message
+	for i, e := range events {
+		switch {
+		case e.Kind == Note:
+			markCauses(matters, events[:i], e.Node, e.At, causesOfNote)
+		case e.Kind == Violation:
+			markCauses(matters, events[:i], e.Node, e.At, causesOfViolation)
+		case e.Kind == Fault || e.Kind == Crash:
+			unseen[e.Node] = true
+		case e.Kind == Message && e.IsLost && (unseen[e.Node] || unseen[e.From]):
+			matters[i] = true
+			unseen[e.Node], unseen[e.From] = false, false
+		}
+	}
+	return matters
+}
+
+// markCauses marks the last message that a node has got before a time, the last that its sender had got, and so on.
+func markCauses(matters map[int]bool, before []Event, node int, at time.Duration, n int) {
+	for i, e := range slices.Backward(before) {
+		if n == 0 || e.At < at-recent {
+			return
+		}
+		if e.Kind == Message && !e.IsLost && e.Node == node && e.At <= at {
+			matters[i] = true
+			node, at = e.From, e.Sent
+			n--
+		}
+	}
+}
+
+// preview returns a message as text if it is that, and otherwise its length with the words in it.
+func preview(data []byte) string {
+	const width, shortestWord = 44, 4
+	head := string(data[:min(len(data), 512)])
+	isBinary := func(c rune) bool { return c < ' ' || c > '~' }
+	if !strings.ContainsFunc(head, func(c rune) bool { return isBinary(c) && !strings.ContainsRune("\r\n\t", c) }) {
+		return fmt.Sprintf("%q", steps.Shorten(strings.Join(strings.Fields(head), " "), width))
+	}
+	words := slices.DeleteFunc(strings.FieldsFunc(head, isBinary), func(word string) bool { return len(word) < shortestWord })
+	if len(words) == 0 {
+		return printable.Plural(int64(len(data)), "byte")
+	}
+	return fmt.Sprintf("%d bytes (%s)", len(data), steps.Shorten(strings.Join(words, " "), width))
+}

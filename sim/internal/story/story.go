@@ -1,0 +1,158 @@
+// Package story tells an execution as numbered steps.
+//
+// An execution has thousands of messages and lines of logs. The story has all faults, actions and notes, and around them only
+// the messages that lead to a note or to the violation, the first that each fault holds up, and the last lines of the logs.
+package story
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/source"
+	"github.com/caulk-go/caulk/internal/steps"
+)
+
+// Event is something that has happened on a node.
+type Event struct {
+	Kind  Kind
+	At    time.Duration
+	Node  int // 0 is the test itself
+	Text  string
+	Stack []steps.Frame
+
+	// Of a message, whose receiver is Node.
+	From   int
+	Sent   time.Duration
+	Data   []byte
+	IsLost bool
+}
+
+// Kind is the kind of an event.
+type Kind uint8
+
+// The kinds.
+const (
+	Action Kind = iota
+	Fault
+	Crash
+	Note
+	Violation
+	Message
+	Log
+)
+
+// Name returns what a story calls a node.
+func Name(node int) string {
+	if node == 0 {
+		return "test"
+	}
+	return fmt.Sprint("node ", node)
+}
+
+func clock(at time.Duration) string { return fmt.Sprintf("%8.4fs", at.Seconds()) }
+
+// Line returns an event as a line of text.
+func (e Event) Line() string {
+	text := printable.Line(e.Text)
+	if e.Kind == Log {
+		text = "| " + text
+	}
+	if len(e.Stack) > 0 {
+		text += "  " + e.Stack[0].String()
+	}
+	return fmt.Sprintf("%s  %-6s  %s\n", clock(e.At), Name(e.Node), text)
+}
+
+// Chain returns the innermost line of a stack, and the innermost one of the user's own code if that is another.
+func Chain(stack []steps.Frame) string {
+	own := slices.IndexFunc(stack, func(f steps.Frame) bool { return source.IsUserCode("", f.File) })
+	if own > 0 {
+		return fmt.Sprintf("%v, from %v", stack[0], stack[own])
+	}
+	return stack[0].String()
+}
+
+// Tell returns the story of some events, with up to so many lines of logs after each step.
+func Tell(events []Event, nodes, logs int) *steps.Story {
+	s := new(steps.Story)
+	for node := 1; node <= nodes; node++ {
+		s.Lanes = append(s.Lanes, Name(node))
+	}
+	s.Lanes = append(s.Lanes, Name(0))
+	lane := func(node int) int { return (node + nodes) % (nodes + 1) }
+
+	matters := relevantMessages(events)
+	last := &s.Start
+	for i, e := range events {
+		if e.Kind == Log {
+			last.Logs = append(last.Logs, steps.Log{Who: Name(e.Node), Text: printable.Line(e.Text)})
+			continue
+		}
+		if e.Kind == Message && !matters[i] {
+			continue
+		}
+		step := steps.Step{Who: Name(e.Node), What: printable.Line(e.Text), Stack: e.Stack, Lane: lane(e.Node), Time: e.At, Moves: len(s.Steps) + 1}
+		step.Fault, step.Crash = e.Kind == Fault || e.Kind == Crash, e.Kind == Crash
+		switch {
+		case e.Kind == Violation:
+			step.What = "violates " + steps.Shorten(step.What, 160)
+		case e.Kind == Message && e.IsLost:
+			step.What = fmt.Sprintf("misses %s from %s", preview(e.Data), Name(e.From))
+		case e.Kind == Message:
+			step.What = fmt.Sprintf("gets %s from %s", preview(e.Data), Name(e.From))
+			step.Call = &steps.Call{From: lane(e.From), Sent: firstAfter(s.Steps, e.Sent)}
+		}
+		last.Logs = lastLines(last.Logs, logs)
+		s.Steps = append(s.Steps, step)
+		last = &s.Steps[len(s.Steps)-1]
+	}
+	last.Logs = lastLines(last.Logs, logs)
+	return s
+}
+
+func firstAfter(all []steps.Step, at time.Duration) int {
+	i := len(all)
+	for i > 0 && all[i-1].Time > at {
+		i--
+	}
+	return i
+}
+
+func lastLines(logs []steps.Log, n int) []steps.Log {
+	if len(logs) <= n+1 {
+		return logs
+	}
+	skipped := steps.Log{Text: fmt.Sprintf("(%d more lines)", len(logs)-n)}
+	return append([]steps.Log{skipped}, logs[len(logs)-n:]...)
+}
+
+// Text returns a story as lines, with the time of each step, and the stack of its last.
+func Text(s *steps.Story) string {
+	timed := *s
+	timed.Steps = slices.Clone(s.Steps)
+	indent := func(step *steps.Step) {
+		step.Logs = slices.Clone(step.Logs)
+		for i := range step.Logs {
+			step.Logs[i].Text = steps.Shorten(step.Logs[i].Text, 200)
+			step.Logs[i].Who = strings.Repeat(" ", len(clock(0))+2) + step.Logs[i].Who
+		}
+	}
+	indent(&timed.Start)
+	for i := range timed.Steps {
+		step := &timed.Steps[i]
+		step.Who = clock(step.Time) + "  " + step.Who
+		indent(step)
+	}
+	text := timed.Text()
+	if n := len(s.Steps); n > 0 && len(s.Steps[n-1].Stack) > 1 {
+		const most = 10
+		stack := s.Steps[n-1].Stack
+		for _, f := range stack[:min(len(stack), most)] {
+			text += fmt.Sprintf("      in %s (%v)\n", printable.Line(f.Function), f)
+		}
+	}
+	return text
+}

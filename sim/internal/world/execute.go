@@ -1,0 +1,259 @@
+package world
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/sim/internal/kernel"
+	"github.com/caulk-go/caulk/sim/internal/linux"
+	"github.com/caulk-go/caulk/sim/internal/network"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/story"
+)
+
+// Test is what all executions share.
+type Test struct {
+	T                  *testing.T
+	Setup              func(*World)
+	Duration, Recovery time.Duration
+	Sites              *kernel.Sites
+	Folders            []string // that each disk has; the first is the working directory
+}
+
+// Options say what an execution records. They do not change it.
+type Options struct {
+	Traces bool
+	Tells  bool
+	Live   io.Writer // with Tells: gets the events as they happen; can be nil
+}
+
+// Result is the outcome of an execution.
+type Result struct {
+	Shape     plan.Shape
+	Hash      uint64 // of its trace
+	Work      int64
+	Simulated time.Duration
+
+	Property, Reason string // of a violation
+	Refusal          string // why it could not go on
+	WasStuck         bool   // it has taken seconds to notice an endless loop
+
+	Faults  []int   // how many have happened, as in plan.Faults
+	Actions []int   // the same, as in the shape
+	Goals   []bool  // as in the shape
+	States  []State // in the order of their first visits
+	Points  []int   // by node ID: see plan.Plan.Focus
+
+	Trace  kernel.Trace  `json:"-"`
+	Events []story.Event `json:"-"`
+}
+
+// State is a visit of an abstract state.
+type State struct {
+	Hash uint64
+	At   time.Duration
+}
+
+// Fails reports whether the execution has a violation.
+func (r *Result) Fails() bool { return r.Property != "" }
+
+// startCost is the work of an execution in which nothing happens.
+const startCost = 1000
+
+// Execute executes a plan. The program must have one processor meanwhile.
+func (t *Test) Execute(p plan.Plan, o Options) *Result {
+	e := &execution{Options: o, test: t, plan: p}
+	w := &World{execution: e, covered: map[uint64]bool{}}
+	k := kernel.New(host{e}, p.Seed, p.Noise, t.Sites)
+	k.Trace.Records = o.Traces
+	e.kernel = k
+	e.Faults = make([]int, len(plan.Faults()))
+	e.network = network.New(k, p.Jitter)
+	e.system = &linux.System{Kernel: k, Folder: t.Folders[0], Jitter: p.Jitter, Print: e.print, Refuse: e.unsupported}
+	if o.Tells {
+		e.network.Observe = e.tellMessage
+	}
+
+	done := make(chan struct{})
+	var watch sync.WaitGroup
+	watch.Go(func() { k.Watch(done, linux.ProcessorTime) })
+	bubble.Drive(t.T, p.Seed, k.Hook, w.drive)
+	close(done)
+	watch.Wait()
+
+	e.phase = inFinally
+	w.judgeEnd()
+	e.phase = isOver
+	e.system.Close()
+	r := e.Result
+	r.Trace, r.Hash = k.Trace, kernel.Mix(k.Trace.Hash, kernel.Hash(r.Property))
+	r.Work, r.Simulated, r.WasStuck = k.Work+startCost, e.now(), k.WasStuck()
+	return &r
+}
+
+// judgeEnd calls the checks of Finally.
+func (w *World) judgeEnd() {
+	defer func() {
+		if p := recover(); p != nil {
+			w.violate(0, kernel.NoPanic, "panic: "+bubble.PanicText(p), bubble.CurrentStack())
+		}
+	}()
+	for _, c := range w.finally {
+		if w.Fails() || w.Refusal != "" || w.plan.Fits(w.Shape) != nil {
+			return
+		}
+		if err := c.do(); err != nil {
+			w.violate(0, c.property, err.Error(), nil)
+		}
+	}
+}
+
+func (w *World) drive() {
+	bubble.TakeSyscalls()
+	self := w.addMachine("test", nil)
+	self.process = w.kernel.NewProcess(0, 0)
+	self.process.Go(func() {
+		w.test.Setup(w)
+		w.kernel.After(0, w.begin)
+	})
+	w.kernel.After(4*plan.Longest, func() { w.stopWith("the execution does not end") })
+	w.kernel.After(w.test.Recovery, func() {
+		if w.phase == inSetup {
+			w.stopWith("the setup does not return: it must only declare nodes, actions and checks")
+		}
+	})
+	w.kernel.Run()
+}
+
+// begin starts the nodes and the plan.
+func (w *World) begin() {
+	w.phase, w.origin = inPlan, w.kernel.Now()
+	if w.Shape.Nodes == 0 {
+		w.stopWith("the setup adds no node: call World.Node")
+		return
+	}
+	if w.plan.Fits(w.Shape) != nil { // the caller sees that in the shape
+		w.kernel.Stop()
+		return
+	}
+	w.Points = make([]int, len(w.nodes))
+	for _, n := range w.nodes[1:] {
+		w.tellDrift(n)
+		// Nodes that seed a generator with the time must not get the same.
+		w.kernel.After(time.Duration(kernel.Mix(w.plan.Seed, uint64(n.ID))%1000*64+uint64(n.ID)), func() { w.boot(n) })
+	}
+	end := w.test.Duration
+	for _, s := range w.plan.Steps {
+		w.schedule(s)
+		end = max(end, s.At+w.test.Duration/10)
+	}
+	w.kernel.After(end, w.finish)
+}
+
+// finish waits for the end of all faults, and then starts the checks of Eventually.
+func (w *World) finish() {
+	w.armed = nil
+	switch k := w.kernel; {
+	case w.calm >= k.Now():
+		k.After(w.calm-k.Now()+w.test.Duration/10+1, w.finish) // a node that restarts reads its disk, which can fail
+	case k.IsSpinning():
+		k.After(time.Second, w.finish)
+	case len(w.eventually) == 0:
+		k.Stop()
+	default:
+		w.recover()
+	}
+}
+
+// NodesStart is the property that the start functions return.
+const NodesStart = "nodes start"
+
+var errNoReturn = errors.New("the check does not return")
+
+// recover runs the checks of Eventually, each until it succeeds.
+func (w *World) recover() {
+	var property string
+	var last error
+	var checker bubble.Thread
+	pause := max(w.test.Recovery/200, 1)
+	w.nodes[0].process.Go(func() {
+		checker = bubble.Running()
+		for _, c := range slices.Concat([]check{{NodesStart, w.checkUp}}, w.eventually) {
+			property, last = c.property, errNoReturn
+			for last = c.do(); last != nil; last = c.do() {
+				time.Sleep(pause)
+			}
+		}
+		w.kernel.Stop()
+	})
+	w.kernel.After(w.test.Recovery, func() {
+		var stack bubble.Stack
+		if last == errNoReturn {
+			stack = checker.Stack()
+		}
+		w.violate(0, property, fmt.Sprintf("%v after the last fault: %v", w.test.Recovery, last), stack)
+	})
+}
+
+func (e *execution) checkUp() error {
+	for _, n := range e.nodes[1:] {
+		if !n.isUp {
+			return fmt.Errorf("the function of node %d has not returned; if it serves for ever, let it do that in a goroutine", n.ID)
+		}
+	}
+	return nil
+}
+
+// violate ends the execution, unless it has ended.
+func (e *execution) violate(node int, property, reason string, stack bubble.Stack) {
+	if e.Fails() || e.Refusal != "" {
+		return
+	}
+	if property == "" {
+		property = "the test"
+	}
+	e.tell(story.Event{Kind: story.Violation, Node: node, Text: property + ": " + reason}, stack)
+	e.Property, e.Reason = property, reason
+	e.kernel.Stop()
+}
+
+func (e *execution) stopWith(refusal string) {
+	if !e.Fails() && e.Refusal == "" {
+		e.Refusal = refusal
+	}
+	e.kernel.Stop()
+}
+
+// refuse ends the execution from the running goroutine, and does not return.
+func (e *execution) refuse(reason string) {
+	bubble.Quiet(true)
+	host{e}.Refuse(e.kernel.Current(), reason, bubble.CurrentStack())
+	e.kernel.Halt()
+}
+
+func (e *execution) unsupported(what string) {
+	host{e}.Refuse(e.kernel.Current(), what+" is not simulated", bubble.CurrentStack())
+}
+
+// host is the kernel.Host of an execution.
+type host struct{ *execution }
+
+func (h host) Syscall(p *kernel.Process, c *bubble.Syscall) { h.system.Call(p, c) }
+
+func (h host) Fail(p *kernel.Process, property, reason string, stack bubble.Stack) {
+	h.violate(p.Machine, property, reason, stack)
+}
+
+func (h host) Refuse(p *kernel.Process, reason string, stack bubble.Stack) {
+	frames, entry := stack.Frames()
+	if len(frames) > 0 {
+		reason += fmt.Sprintf(" (%s calls %s at %s)", story.Name(p.Machine), entry, story.Chain(frames))
+	}
+	h.stopWith(reason)
+}

@@ -1,0 +1,191 @@
+package world
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/sim/internal/kernel"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/story"
+)
+
+// schedule makes a step happen at its time.
+func (w *World) schedule(s plan.Step) {
+	before := make([]int, len(w.nodes)) // the requests of each node
+	w.kernel.After(max(0, s.At-w.test.Duration/20), func() {
+		for i, n := range w.nodes {
+			before[i] = n.Host.Requests
+		}
+	})
+	w.kernel.After(s.At, func() {
+		for _, n := range w.targets(s, before) {
+			s.Node = n.ID
+			switch {
+			case s.Kind == plan.Action:
+				w.act(n, s)
+			case s.After > 0:
+				w.armed = append(w.armed, s)
+			default:
+				w.fault(n, s, nil)
+			}
+			if s.Kind != plan.Action {
+				w.previous = n.ID
+			}
+		}
+	})
+}
+
+func (e *execution) targets(s plan.Step, before []int) []*Node {
+	switch {
+	case s.Node > 0:
+		return e.nodes[s.Node : s.Node+1]
+	case s.Node == plan.All:
+		return e.nodes[1:]
+	case s.Node == plan.Previous && e.previous > 0:
+		return e.nodes[e.previous : e.previous+1]
+	}
+	recent := func(n *Node) int { return n.Host.Requests - before[n.ID] }
+	busiest := e.nodes[1+kernel.Mix(e.plan.Seed, uint64(s.At))%uint64(e.Shape.Nodes)]
+	for _, n := range e.nodes[1:] {
+		if n.isRunning() && (recent(n) > recent(busiest) || !busiest.isRunning()) {
+			busiest = n
+		}
+	}
+	return []*Node{busiest}
+}
+
+func (w *World) act(n *Node, s plan.Step) {
+	if !n.isUp {
+		return
+	}
+	i := w.actionIndex(s.Name)
+	w.Actions[i]++
+	w.tell(story.Event{Kind: story.Action, Node: n.ID, Text: fmt.Sprintf("%s(%d)", s.Name, s.Arg)}, nil)
+	n.process.Go(func() { w.actions[i](n.ID, s.Arg) })
+}
+
+func (e *execution) boot(n *Node) {
+	if n.process != nil {
+		e.tell(story.Event{Kind: story.Action, Node: n.ID, Text: "starts again"}, nil)
+	}
+	n.Host.PowerOn()
+	n.process = e.kernel.NewProcess(n.ID, e.drift(n))
+	n.process.Go(func() {
+		n.start()
+		n.isUp = true
+	})
+}
+
+// drift returns how fast the clock of a node is. The extremes are what a lease must allow for.
+func (e *execution) drift(n *Node) int64 {
+	return e.plan.Drift * (int64(kernel.Mix(e.plan.Seed+1, uint64(n.ID))%3) - 1)
+}
+
+// FocusSpan is for how long the points after plan.Plan.Focus are counted: a few messages and syncs.
+const FocusSpan = 10 * time.Millisecond
+
+// Point counts down the faults that wait for a point of a process.
+func (h host) Point(p *kernel.Process, atDisk bool) {
+	if since := h.now() - h.plan.Focus; h.plan.Focus > 0 && h.phase == inPlan && 0 <= since && since < FocusSpan {
+		h.Points[p.Machine]++
+	}
+	due := -1
+	for i := range h.armed {
+		if s := &h.armed[i]; s.Node == p.Machine && (atDisk || !s.AtDisk) {
+			s.After--
+			if s.After <= 0 {
+				due = i
+			}
+		}
+	}
+	if due < 0 {
+		return
+	}
+	s := h.armed[due]
+	h.armed = slices.Delete(h.armed, due, due+1)
+	var stack bubble.Stack
+	if h.Tells {
+		stack = bubble.CurrentStack()
+	}
+	h.fault(h.nodes[s.Node], s, stack)
+	if s.Kind == plan.Stall {
+		h.kernel.Sleep(s.For)
+	} else {
+		h.kernel.Yield()
+	}
+}
+
+// fault makes a fault. The stack is that of its point, if it has one.
+func (e *execution) fault(n *Node, s plan.Step, stack bubble.Stack) {
+	peers := e.peers(n, s.Peers)
+	if s.Kind.IsLocal() && !n.isRunning() || !s.Kind.IsLocal() && e.Shape.Nodes == 1 {
+		return
+	}
+	until := e.kernel.Now() + s.For
+	e.calm = max(e.calm, until)
+	e.Faults[slices.Index(plan.Faults(), s.Kind)]++
+	e.tellFault(n, s, peers, stack)
+	switch s.Kind {
+	case plan.Crash, plan.Power:
+		e.crash(n, s)
+	case plan.Pause:
+		e.kernel.Pause(n.process, s.For)
+	case plan.Partition:
+		e.partition(append(peers, n.ID), until)
+	}
+	for _, peer := range peers {
+		out, in := e.network.Link(n.ID, peer), e.network.Link(peer, n.ID)
+		switch s.Kind {
+		case plan.Mute:
+			out.Cut = max(out.Cut, until)
+		case plan.Deafen:
+			in.Cut = max(in.Cut, until)
+		case plan.Slow:
+			out.Slow, out.Lag = max(out.Slow, until), s.For/2
+			e.calm = max(e.calm, until+out.Lag)
+		case plan.Lossy:
+			out.Lossy = max(out.Lossy, until)
+		case plan.Reset:
+			n.Host.Reset(peer)
+		}
+	}
+}
+
+// peers returns the IDs that a plan.Step.Peers stands for, sorted.
+func (e *execution) peers(n *Node, set uint64) (ids []int) {
+	count := e.Shape.Nodes
+	for i := range count - 1 {
+		if set&(1<<i) != 0 {
+			ids = append(ids, 1+(n.ID+i)%count)
+		}
+	}
+	slices.Sort(ids)
+	return ids
+}
+
+func (e *execution) partition(side []int, until time.Duration) {
+	for a := 1; a <= e.Shape.Nodes; a++ {
+		for b := 1; b <= e.Shape.Nodes; b++ {
+			if l := e.network.Link(a, b); slices.Contains(side, a) != slices.Contains(side, b) {
+				l.Cut = max(l.Cut, until)
+			}
+		}
+	}
+}
+
+func (e *execution) crash(n *Node, s plan.Step) {
+	const diskStream = 1 << 17 // above those of links and syncs
+	n.isUp = false
+	e.kernel.Kill(n.process)
+	if s.Kind == plan.Power {
+		n.Host.PowerOff()
+		for _, lost := range n.Disk.LosePower(func() uint64 { return e.kernel.Next(diskStream + uint64(n.ID)) }) {
+			e.tell(story.Event{Kind: story.Fault, Node: n.ID, Text: "its disk loses " + strings.ReplaceAll(lost, " "+e.system.Folder+"/", " ")}, nil)
+		}
+	}
+	e.system.Exit(n.process)
+	e.kernel.After(s.For, func() { e.boot(n) })
+}

@@ -1,0 +1,113 @@
+package world
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/sim/internal/kernel"
+	"github.com/caulk-go/caulk/sim/internal/network"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/story"
+)
+
+// tell records an event, if the execution is told.
+func (e *execution) tell(event story.Event, stack bubble.Stack) {
+	if !e.Tells || e.Fails() {
+		return
+	}
+	event.At = e.now()
+	var entry string
+	event.Stack, entry = stack.Frames()
+	if (event.Kind == story.Fault || event.Kind == story.Crash) && len(event.Stack) > 0 {
+		event.Text += ", before " + operation(entry)
+	}
+	e.Events = append(e.Events, event)
+	if e.Live != nil && event.Kind != story.Message {
+		io.WriteString(e.Live, event.Line())
+	}
+}
+
+// operation returns the name of a function for people.
+func operation(function string) string {
+	for prefix, text := range map[string]string{ //tidy:unordered at most one fits
+		"runtime.chansend": "a send", "runtime.selectnbsend": "a send", "runtime.chanrecv": "a receive", "runtime.selectnbrecv": "a receive",
+		"runtime.selectgo": "a select", "runtime.closechan": "the close of a channel", "runtime.chanlen": "the len of a channel",
+	} {
+		if strings.HasPrefix(function, prefix) {
+			return text
+		}
+	}
+	return function
+}
+
+func (e *execution) print(p *kernel.Process, text []byte) {
+	if !e.Tells {
+		return
+	}
+	for line := range strings.Lines(string(text)) {
+		e.tell(story.Event{Kind: story.Log, Node: p.Machine, Text: strings.TrimRight(line, "\r\n")}, nil)
+	}
+}
+
+func (e *execution) tellMessage(m network.Message) {
+	e.tell(story.Event{Kind: story.Message, Node: m.To, From: m.From, Sent: m.Sent - e.origin, Data: m.Data, IsLost: m.IsLost}, nil)
+}
+
+func (e *execution) tellDrift(n *Node) {
+	drift := e.drift(n)
+	if drift == 0 {
+		return
+	}
+	how := "fast"
+	if drift < 0 {
+		how = "slow"
+	}
+	e.tell(story.Event{Kind: story.Fault, Node: n.ID, Text: fmt.Sprintf("has a clock that is %g%% %s", math.Abs(float64(drift))/1e4, how)}, nil)
+}
+
+func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.Stack) {
+	if !e.Tells {
+		return
+	}
+	var names []string
+	for _, id := range peers {
+		names = append(names, story.Name(id))
+	}
+	span := s.For.Round(10 * time.Microsecond)
+	event := story.Event{Kind: story.Fault, Node: n.ID}
+	others := "nobody"
+	if len(names) > 0 {
+		others = printable.Enumerate(names, "and")
+	}
+	switch s.Kind {
+	case plan.Crash:
+		event.Kind, event.Text = story.Crash, fmt.Sprint("crashes for ", span)
+	case plan.Power:
+		event.Kind, event.Text = story.Crash, fmt.Sprint("loses power for ", span)
+	case plan.Pause:
+		event.Text = fmt.Sprint("is paused for ", span)
+	case plan.Stall:
+		event.Text = fmt.Sprint("stalls one goroutine for ", span)
+	case plan.Partition:
+		event.Text = fmt.Sprint("is cut off for ", span)
+		if len(peers) > 0 {
+			event.Text += ", together with " + others
+		}
+	case plan.Mute:
+		event.Text = fmt.Sprintf("cannot send to %s for %v", others, span)
+	case plan.Deafen:
+		event.Text = fmt.Sprintf("receives nothing from %s for %v", others, span)
+	case plan.Slow:
+		event.Text = fmt.Sprintf("has a slow link to %s for %v", others, span)
+	case plan.Lossy:
+		event.Text = fmt.Sprintf("has a lossy link to %s for %v", others, span)
+	case plan.Reset:
+		event.Text = "loses its connections with " + others
+	}
+	e.tell(event, stack)
+}

@@ -1,0 +1,194 @@
+// Package world executes one plan of a test: it starts the nodes, makes the faults and the actions, and judges the end.
+package world
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/sim/internal/disk"
+	"github.com/caulk-go/caulk/sim/internal/kernel"
+	"github.com/caulk-go/caulk/sim/internal/linux"
+	"github.com/caulk-go/caulk/sim/internal/network"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/story"
+)
+
+// World is an execution. Its exported methods are those of sim.World, which describes them.
+type World struct {
+	*execution
+
+	actions    []func(node, arg int) // as in the shape
+	eventually []check
+	finally    []check
+	covered    map[uint64]bool
+}
+
+type check struct {
+	property string
+	do       func() error
+}
+
+// Node is a machine with its program.
+type Node struct {
+	ID int
+	linux.Machine
+
+	start   func()
+	process *kernel.Process // the last one; nil before the first
+	isUp    bool            // start has returned in that process
+}
+
+func (n *Node) isRunning() bool { return n.process != nil && !n.process.IsDead }
+
+// AddNode adds a node.
+func (w *World) AddNode(start func()) *Node {
+	w.declare("Node")
+	if w.Shape.Nodes == plan.MaxNodes {
+		w.refuse(fmt.Sprintf("a test can have at most %d nodes", plan.MaxNodes))
+	}
+	w.Shape.Nodes++
+	return w.addMachine(fmt.Sprint("node", w.Shape.Nodes), start)
+}
+
+func (e *execution) addMachine(name string, start func()) *Node {
+	host := e.network.AddHost()
+	n := &Node{ID: host.ID, Machine: linux.Machine{Name: name, Host: host, Disk: disk.New(e.test.Folders...)}, start: start}
+	e.nodes = append(e.nodes, n)
+	e.system.Machines = append(e.system.Machines, n.Machine)
+	return n
+}
+
+// AddAction adds an action.
+func (w *World) AddAction(name string, times int, do func(node, arg int)) {
+	const most = 10_000
+	w.declare("Action")
+	if times < 0 || times > most {
+		w.refuse(fmt.Sprintf("the action %q can happen %d times: that must be between 0 and %d", name, times, most))
+	}
+	if w.actionIndex(name) >= 0 {
+		w.refuse(fmt.Sprintf("two actions have the name %q: rename one", name))
+	}
+	w.Shape.Actions = append(w.Shape.Actions, plan.ActionShape{Name: name, Times: times})
+	w.Actions = append(w.Actions, 0)
+	w.actions = append(w.actions, do)
+}
+
+func (e *execution) actionIndex(name string) int {
+	return slices.IndexFunc(e.Shape.Actions, func(a plan.ActionShape) bool { return a.Name == name })
+}
+
+// AddEventually adds a check that is repeated after the last fault.
+func (w *World) AddEventually(property string, do func() error) {
+	w.declare("Eventually")
+	w.eventually = append(w.eventually, check{property, do})
+}
+
+// AddFinally adds a check for the end.
+func (w *World) AddFinally(property string, do func() error) {
+	w.declare("Finally")
+	w.finally = append(w.finally, check{property, do})
+}
+
+// AddGoal adds something that some execution must reach, and returns the function that says so.
+func (w *World) AddGoal(name string) (reach func()) {
+	w.declare("Sometimes")
+	i := len(w.Goals)
+	w.Shape.Goals = append(w.Shape.Goals, name)
+	w.Goals = append(w.Goals, false)
+	return func() {
+		w.Goals[i] = true
+		w.Cover("goal " + name)
+	}
+}
+
+// declare refuses a declaration that comes too late.
+func (w *World) declare(method string) {
+	w.checkCurrent()
+	if w.phase != inSetup {
+		w.refuse("World." + method + " is called after the setup has returned: call it in the function that sim.Check gets")
+	}
+}
+
+// checkCurrent panics in a world whose result has been read. What it were told would be lost.
+func (w *World) checkCurrent() {
+	if w.phase == isOver {
+		panic("this sim.World belongs to an earlier execution: keep nothing of it in package-level variables")
+	}
+}
+
+// Fail ends the execution with a violation.
+func (w *World) Fail(property, reason string) {
+	w.checkCurrent()
+	if w.phase == inFinally {
+		w.violate(0, property, reason, nil)
+		return
+	}
+	bubble.Quiet(true)
+	w.violate(w.kernel.Current().Machine, property, reason, bubble.CurrentStack())
+	w.kernel.Halt()
+}
+
+// Note adds a step to the story.
+func (w *World) Note(text string) {
+	w.checkCurrent()
+	if w.Tells && w.phase != inFinally {
+		defer bubble.Quiet(bubble.Quiet(true))
+		w.tell(story.Event{Kind: story.Note, Node: w.kernel.Current().Machine, Text: text}, bubble.CurrentStack())
+	}
+}
+
+// Write adds to the log of the caller's node.
+func (w *World) Write(text []byte) (int, error) {
+	if w.Tells && w.phase < inFinally {
+		defer bubble.Quiet(bubble.Quiet(true))
+		w.print(w.kernel.Current(), text)
+	}
+	return len(text), nil
+}
+
+// Cover records that an abstract state is reached.
+func (w *World) Cover(state string) {
+	const most = 1000 // in one execution
+	w.checkCurrent()
+	hash := kernel.Hash(state)
+	if w.phase == inFinally || w.covered[hash] || len(w.States) == most {
+		return
+	}
+	defer bubble.Quiet(bubble.Quiet(true))
+	w.covered[hash] = true
+	w.kernel.Mark(hash)
+	w.States = append(w.States, State{hash, w.now()})
+}
+
+// execution is the part of a world that the test does not see. It is the host of its kernel.
+type execution struct {
+	Result
+	Options
+	test *Test
+	plan plan.Plan
+
+	kernel  *kernel.Kernel
+	network *network.Network
+	system  *linux.System
+	nodes   []*Node // the first is the test itself, which has no faults
+
+	phase    phase
+	origin   time.Duration // when the setup has returned
+	armed    []plan.Step   // wait for a point
+	calm     time.Duration // no fault so far lasts longer
+	previous int           // the node of the last fault
+}
+
+type phase uint8
+
+const (
+	inSetup phase = iota
+	inPlan
+	inFinally
+	isOver
+)
+
+// now returns the time as plans count it.
+func (e *execution) now() time.Duration { return e.kernel.Now() - e.origin }

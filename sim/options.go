@@ -1,0 +1,113 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+)
+
+// Options are the settings of a test. The zero value is useful.
+type Options struct {
+	// Duration is the simulated time in which faults and actions begin. It should be about ten of the nodes' timeouts. A fault
+	// lasts up to half of it. The default is 10 s.
+	Duration time.Duration
+
+	// Recovery is the simulated time that the checks of Eventually have after the last fault. The default is a minute.
+	Recovery time.Duration
+
+	// Without are the faults that never happen.
+	Without Faults
+
+	// Drift is the fraction by which the clock of a node can be fast or slow. The default is 0.01, and the limit 0.5.
+	Drift float64
+
+	// Packages are import paths of libraries, each with those below it, in which goroutines can be preempted, stalled and crashed
+	// at every lock, atomic, channel and read of the clock. That is always so in the test's module, and in a package for the goroutines
+	// that it starts itself.
+	Packages []string
+
+	// Effort is the amount of work: 1, the default, is about 15 s of one processor. The flag -caulk.effort replaces it.
+	Effort int
+
+	// Executions, unless it is 0, is the number of executions, in place of Effort. The flag replaces it, too.
+	Executions int
+}
+
+// Faults is a set of kinds of faults.
+type Faults uint
+
+// The kinds of faults.
+const (
+	Crashes       Faults = 1 << iota // a process ends, and starts again; its machine keeps all that it has written
+	PowerFailures                    // a machine starts again, with any part of what was not synced; its peers are not told
+	Pauses                           // no goroutine of a node runs for a while
+	Stalls                           // one goroutine does not run for a while
+	Partitions                       // some links carry nothing for a while, in both directions or in one
+	Delays                           // some links are slow for a while
+	Losses                           // some links lose packets for a while, and deliver datagrams twice
+	Resets                           // connections break
+	Drifts                           // clocks are fast or slow
+
+	AllFaults = Drifts<<1 - 1
+)
+
+// faultTable has the kinds of steps for each kind of faults, and what a verdict calls them.
+var faultTable = []struct {
+	faults    Faults
+	kinds     []plan.Kind
+	one, many string
+}{
+	{Crashes, []plan.Kind{plan.Crash}, "crash", "crashes"},
+	{PowerFailures, []plan.Kind{plan.Power}, "power failure", "power failures"},
+	{Pauses, []plan.Kind{plan.Pause}, "pause", "pauses"},
+	{Stalls, []plan.Kind{plan.Stall}, "stall", "stalls"},
+	{Partitions, []plan.Kind{plan.Partition, plan.Mute, plan.Deafen}, "partition", "partitions"},
+	{Delays, []plan.Kind{plan.Slow}, "slow link", "slow links"},
+	{Losses, []plan.Kind{plan.Lossy}, "lossy link", "lossy links"},
+	{Resets, []plan.Kind{plan.Reset}, "reset", "resets"},
+}
+
+// complete returns the options with the defaults and the flags, or an error if they make no sense.
+func (o Options) complete() (Options, error) {
+	const longest = 1000 * time.Hour
+	o.Duration, o.Recovery = cmp.Or(o.Duration, 10*time.Second), cmp.Or(o.Recovery, time.Minute)
+	o.Drift = cmp.Or(o.Drift, 0.01)
+	o.Effort = testcall.Effort(cmp.Or(o.Effort, 1))
+	if testcall.Effort(0) != 0 {
+		o.Executions = 0
+	}
+	switch {
+	case min(o.Duration, o.Recovery) < time.Millisecond || max(o.Duration, o.Recovery) > longest:
+		return o, fmt.Errorf("the sim.Options have a Duration of %v and a Recovery of %v: each must be between 1ms and 1000h", o.Duration, o.Recovery)
+	case !(0 < o.Drift && o.Drift <= 0.5):
+		return o, fmt.Errorf("the sim.Options have a Drift of %v: it must be between 0 and 0.5", o.Drift)
+	case o.Effort < 0 || o.Effort > testcall.MaxEffort:
+		return o, fmt.Errorf("the effort is %d: Options.Effort and -%s must be between 0 and %d", o.Effort, testcall.EffortFlag, testcall.MaxEffort)
+	case o.Executions < 0:
+		return o, fmt.Errorf("the sim.Options have %d Executions: that must not be negative", o.Executions)
+	case slices.Contains(o.Packages, ""):
+		return o, fmt.Errorf("the sim.Options have the Packages %q: remove the empty one", o.Packages)
+	}
+	return o, nil
+}
+
+func (o Options) kinds() (kinds []plan.Kind) {
+	for _, row := range faultTable {
+		if o.Without&row.faults == 0 {
+			kinds = append(kinds, row.kinds...)
+		}
+	}
+	return kinds
+}
+
+// drift returns the drift in parts per million.
+func (o Options) drift() int64 {
+	if o.Without&Drifts != 0 {
+		return 0
+	}
+	return int64(o.Drift * 1e6)
+}

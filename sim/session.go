@@ -1,0 +1,132 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/sim/internal/kernel"
+	"github.com/caulk-go/caulk/sim/internal/linux"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/search"
+	"github.com/caulk-go/caulk/sim/internal/world"
+)
+
+// session is a call of Check or Explore. It has the program's only processor until it is closed.
+type session struct {
+	testcall.Call
+	options Options
+	test    world.Test
+
+	processors int // before
+	gcPercent  int
+	ballast    []byte
+}
+
+// open starts a session, or ends the test.
+func open(t *testing.T, o Options, setup func(*World)) *session {
+	t.Helper()
+	isControllable, err := bubble.Controllable()
+	switch {
+	case err != nil:
+		t.Fatal(err)
+	case !isControllable:
+		t.Skip("not checked: a cluster needs caulk check in place of go test")
+	case !bubble.CanDrive():
+		t.Fatal("this caulk check is older than the caulk in go.mod: install the command in that version")
+	case !linux.IsSupported:
+		t.Fatalf("cannot check a cluster on %s/%s: run the test on Linux with amd64 or arm64, for example in a container", runtime.GOOS, runtime.GOARCH)
+	case bubble.RandomScheduler:
+		t.Skip("not checked: a cluster needs caulk check without -race")
+	}
+	s := &session{Call: testcall.Next(t)}
+	s.options, err = o.complete()
+	if err := errors.Join(err, checkSerial(t)); err != nil {
+		t.Fatal(err)
+	}
+	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, Sites: kernel.NewSites(o.Packages), Folders: folders(t)}
+	s.test.Setup = func(w *world.World) { setup(&World{Log: w, world: w}) }
+
+	time.Now().Zone() // a node would find no time zones, and the program would remember that
+	s.processors = runtime.GOMAXPROCS(1)
+	s.gcPercent = debug.SetGCPercent(100)
+	s.ballast = make([]byte, ballast)
+	return s
+}
+
+// ballast is memory that is never touched. It makes the garbage collector run less often, but not much less if nodes need a lot.
+const ballast = 32 << 20
+
+func (s *session) close() {
+	runtime.GOMAXPROCS(s.processors)
+	debug.SetGCPercent(s.gcPercent)
+}
+
+// checkSerial returns an error if a test is parallel. Only Setenv can tell.
+func checkSerial(t *testing.T) (err error) {
+	defer func() {
+		if recover() != nil {
+			err = errors.New("a test that checks a cluster cannot be parallel, because it controls the whole process: remove t.Parallel")
+		}
+	}()
+	t.Setenv(helperVariable, os.Getenv(helperVariable))
+	return nil
+}
+
+// folders returns those that are on the disk of each node, and empty: the working directory, and the temporary ones.
+func folders(t *testing.T) []string {
+	dir, err := os.Getwd()
+	if err != nil {
+		dir = "/"
+	}
+	names := []string{dir, "/tmp", os.TempDir()}
+	ofTest := filepath.Dir(t.TempDir())
+	entries, _ := os.ReadDir(ofTest) // without them, nodes find that their folder is missing
+	for _, e := range entries {
+		names = append(names, filepath.Join(ofTest, e.Name()))
+	}
+	return names
+}
+
+// Execute implements search.Executor.
+func (s *session) Execute(p plan.Plan, o world.Options) *world.Result {
+	hadFailed := s.Failed()
+	r := s.test.Execute(p, o)
+	if s.Failed() && !hadFailed {
+		r.Refusal = "a node has called t.Error or t.Fatal, which cannot be taken back for the next execution: call World.Fail instead"
+	}
+	return r
+}
+
+func (s *session) settings() *search.Search {
+	o := s.options
+	return &search.Search{
+		Test: s, Duration: o.Duration, Faults: o.kinds(), Drift: o.drift(), Seed: testcall.Seed(),
+		Work: int64(o.Effort) * search.WorkPerEffort, Executions: o.Executions,
+	}
+}
+
+func (s *session) search() (*search.Report, error) {
+	settings := s.settings()
+	settings.Helpers = s.startHelpers
+	if deadline, ok := s.Deadline(); ok {
+		settings.Deadline = deadline.Add(-time.Until(deadline) / 10)
+	}
+	const quiet = time.Minute
+	last := time.Now()
+	settings.Progress = func(r *search.Report) {
+		if time.Since(last) > quiet {
+			last = time.Now()
+			fmt.Fprintf(os.Stderr, "%s: no violation in %s so far\n", s.Name(), printable.Plural(int64(r.Executions), "execution"))
+		}
+	}
+	return settings.Run()
+}

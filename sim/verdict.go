@@ -1,0 +1,129 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/search"
+)
+
+const neverExplored = "never explored: data races; package-level variables that differ between nodes or after a crash; " +
+	"corrupt packets and sectors; disks that are full or return errors; clocks that jump"
+
+// verdict describes a search without a violation. If that does not pass, the first line says why.
+func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
+	executions := printable.Plural(int64(r.Executions), "execution")
+	if seed := testcall.Seed(); seed != 0 {
+		executions += fmt.Sprintf(" (-%s=%d)", testcall.SeedFlag, seed)
+	}
+	missing := neverHappened(r)
+	switch {
+	case r.IsLate:
+		lines = []string{fmt.Sprintf("stopped before the test's timeout: no violation in %s so far; lower the effort, or allow more time with -timeout", executions)}
+	case len(missing) > 0:
+		lines = []string{fmt.Sprintf("in %s, %s", executions, strings.Join(missing, "; "))}
+	default:
+		lines = []string{fmt.Sprintf("no violation in %s, which is no proof", executions)}
+	}
+	lines = append(lines, "faults: "+faultsText(r, s.options))
+	var actions, goals []string
+	for i, a := range r.Shape.Actions {
+		actions = append(actions, fmt.Sprintf("%s %s", printable.Line(a.Name), printable.Plural(int64(r.Actions[i]), "time")))
+	}
+	if len(actions) > 0 {
+		lines = append(lines, "actions: "+strings.Join(actions, ", "))
+	}
+	for i, goal := range r.Shape.Goals {
+		goals = append(goals, fmt.Sprintf("%q in %s", goal, printable.Plural(int64(r.Goals[i]), "execution")))
+	}
+	if len(goals) > 0 {
+		lines = append(lines, "reached: "+strings.Join(goals, ", "))
+	}
+	lines = append(lines, fmt.Sprintf("search: %v of simulated time, %s, %s; %d executions were repeated, and the hash of all traces is %08x",
+		r.Simulated.Round(time.Second), printable.Plural(int64(r.Sweeps), "sweep"), printable.Plural(int64(r.States), "marked state"), r.Repeated, uint32(r.Hash)))
+	if r.Unused != "" {
+		lines = append(lines, "warning: "+r.Unused)
+	}
+	if unused := s.test.Sites.Unused; len(unused) > 0 {
+		lines = append(lines, "warning: Options.Packages names "+printable.Line(strings.Join(unused, ", "))+", where nothing has happened: is the import path right?")
+	}
+	return lines, !r.IsLate && len(missing) == 0
+}
+
+func neverHappened(r *search.Report) (list []string) {
+	for i, a := range r.Shape.Actions {
+		if r.Actions[i] == 0 && a.Times > 0 {
+			list = append(list, fmt.Sprintf("the action %q never happens: does the function of each node return?", a.Name))
+		}
+	}
+	for i, goal := range r.Shape.Goals {
+		if r.Goals[i] == 0 {
+			list = append(list, fmt.Sprintf("%q is never reached", goal))
+		}
+	}
+	return list
+}
+
+func faultsText(r *search.Report, o Options) string {
+	var counts, without []string
+	for _, row := range faultTable {
+		n := 0
+		for _, kind := range row.kinds {
+			n += r.Faults[slices.Index(plan.Faults(), kind)]
+		}
+		switch {
+		case o.Without&row.faults != 0:
+			without = append(without, row.many)
+		case n == 1:
+			counts = append(counts, "1 "+row.one)
+		default:
+			counts = append(counts, printable.Grouped(int64(n))+" "+row.many)
+		}
+	}
+	if o.drift() > 0 {
+		counts = append(counts, fmt.Sprintf("clocks that drift by %g%%", float64(o.drift())/1e4))
+	} else {
+		without = append(without, "drift")
+	}
+	if len(counts) == 0 {
+		return "none (Options.Without)"
+	}
+	if len(without) > 0 {
+		return fmt.Sprintf("%s; no %s (Options.Without)", strings.Join(counts, ", "), printable.Enumerate(without, "or"))
+	}
+	return strings.Join(counts, ", ")
+}
+
+func foundNote(r *search.Report) string {
+	text := fmt.Sprint("found in execution ", r.Executions)
+	if left := len(r.Failure.Plan.Steps); left < r.Failure.Original {
+		text += fmt.Sprintf("; its %d faults and actions were shrunk to %d", r.Failure.Original, left)
+	}
+	return text
+}
+
+// noiseNote returns a line with the disorder that shrinking could not remove, or "".
+func noiseNote(n plan.Noise) string {
+	var list []string
+	if n.Shuffle {
+		list = append(list, "goroutines run in a random order")
+	}
+	if n.Preempt > 0 {
+		list = append(list, "goroutines are preempted")
+	}
+	if n.Lag > 0 {
+		list = append(list, fmt.Sprint("goroutines wake up to ", n.Lag, " late"))
+	}
+	if n.Jitter > 0 {
+		list = append(list, fmt.Sprint("messages and syncs take up to ", n.Jitter, " longer"))
+	}
+	if len(list) == 0 {
+		return ""
+	}
+	return "on this path, " + strings.Join(list, "; ") + "\n"
+}
