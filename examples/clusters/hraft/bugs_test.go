@@ -1,0 +1,80 @@
+package hraft
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/caulk-go/caulk/sim"
+)
+
+// Issue 695 of the library: a leader that has lost its term still appends a command, with the new term.
+func TestDifferentCommands(t *testing.T) {
+	r, err := sim.Explore(t, sim.Options{Effort: 20}, func(w *sim.World) { newCluster(w) })
+	if err != nil || r.Property != "all apply the same commands" {
+		t.Fatalf("the bug is not found: %v\n%s", err, r.Text)
+	}
+	t.Log(r.Text)
+}
+
+// withOperator adds the calls that change the members.
+func withOperator(w *sim.World) {
+	c := newCluster(w)
+	w.Action("demote", 6, func(n *sim.Node, arg int) { c.rafts[n.ID].DemoteVoter(c.servers[arg%3].ID, 0, 0) })
+	w.Action("remove", 6, func(n *sim.Node, arg int) { c.rafts[n.ID].RemoveServer(c.servers[arg%3].ID, 0, 0) })
+	w.Action("add", 6, func(n *sim.Node, arg int) {
+		c.rafts[n.ID].AddVoter(c.servers[arg%3].ID, c.servers[arg%3].Address, 0, 0)
+	})
+}
+
+func TestLostLeader(t *testing.T) {
+	r, err := sim.Explore(t, sim.Options{Effort: 2}, withOperator)
+	if err != nil || !strings.Contains(r.Reason, "there is no leader") {
+		t.Fatalf("the lost leader is not found: %v\n%s", err, r.Text)
+	}
+	t.Log(r.Text)
+}
+
+// The same without caulk: one of two voters removes itself while the other cannot hear it. It then has the longer log, so it
+// votes for nobody, and it is no voter, so it does not campaign.
+func TestLostLeaderWithoutSimulation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		servers := []raft.Server{{ID: "a", Address: "a"}, {ID: "b", Address: "b"}}
+		var nodes [2]*raft.Raft
+		var transports [2]*raft.InmemTransport
+		for i, s := range servers {
+			config, store := raft.DefaultConfig(), raft.NewInmemStore()
+			config.LocalID, config.LogOutput = s.ID, io.Discard
+			_, transports[i] = raft.NewInmemTransport(s.Address)
+			nodes[i] = must(raft.NewRaft(config, new(raft.MockFSM), store, store, raft.NewInmemSnapshotStore(), transports[i]))
+			nodes[i].BootstrapCluster(raft.Configuration{Servers: servers})
+			defer func() { nodes[i].Shutdown().Error() }()
+		}
+		connectFor := func(d time.Duration) (leader int) {
+			transports[0].Connect("b", transports[1])
+			transports[1].Connect("a", transports[0])
+			time.Sleep(d)
+			for i, n := range nodes {
+				if n.State() == raft.Leader {
+					return i
+				}
+			}
+			return -1
+		}
+		leader := connectFor(time.Minute)
+		if leader < 0 {
+			t.Fatal("there is no first leader")
+		}
+		transports[0].DisconnectAll()
+		transports[1].DisconnectAll()
+		nodes[leader].RemoveServer(servers[leader].ID, 0, 0)
+		time.Sleep(10 * time.Second)
+		if leader := connectFor(10 * time.Minute); leader >= 0 {
+			t.Errorf("%s leads, so this release has no such bug", servers[leader].ID)
+		}
+	})
+}

@@ -1,0 +1,30 @@
+// Package register is the first example of docs/clusters.md: a server that keeps one value in a file.
+package register
+
+import (
+	"io"
+	"net/http"
+	"os"
+	"sync"
+)
+
+// Handler stores the body of a PUT, and returns it for a GET.
+func Handler(file string) http.Handler {
+	var mu sync.Mutex
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		value, err := io.ReadAll(r.Body)
+		mu.Lock()
+		defer mu.Unlock()
+		if r.Method == http.MethodGet {
+			value, _ = os.ReadFile(file) // it is missing at first
+			w.Write(value)
+			return
+		}
+		if err == nil {
+			err = os.WriteFile(file, value, 0o600)
+		}
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+		}
+	})
+}
