@@ -194,7 +194,7 @@ func (s *session) fail(f *search.Failure, note string, isNew bool) error {
 func (s *session) writeFiles(f *search.Failure, isNew bool) error {
 	s.Helper()
 	if isNew && testcall.Flag(testcall.KeepFlag) == "true" {
-		if err := s.Keep(f.Plan.File(), keptExtension); err != nil {
+		if err := s.Keep(f.Plan.File(f.Property), keptExtension); err != nil {
 			return err
 		}
 	}

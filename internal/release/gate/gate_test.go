@@ -75,6 +75,7 @@ var aspects = []aspect{
 	keptAspect("kept-redisdb", "redis", goTest),
 	keptAspect("kept-sqldb", "sqlite", goTest),
 	keptAspect("races", "races", caulkCheck),
+	keptAspect("clusters", "clusters", caulkCheck).needing("sim"),
 }
 
 // TestUpgradeGate has a subtest for each release and aspect, such as 02006a8/paths.
@@ -125,6 +126,11 @@ func TestRecord(t *testing.T) {
 			check(t, os.WriteFile(file, []byte(found.String()), 0o644))
 		})
 	}
+}
+
+func (a aspect) needing(pkg string) aspect {
+	a.needs = pkg
+	return a
 }
 
 // folder returns the folder of the aspect's stored files, or "" if it has none.

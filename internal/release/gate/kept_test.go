@@ -49,14 +49,14 @@ func (s subject) keptUser(pkg string) subject {
 
 func (s subject) keptFolder() string { return filepath.Join(s.dir, "testdata", "caulk") }
 
-var keptNote = regexp.MustCompile(`this is the kept path \S+?([0-9a-f]+\.json)`)
+var keptNote = regexp.MustCompile(`this is the kept path \S+?([0-9a-f]+\.(?:json|plan))`)
 
 // keptFailures returns what each test has done with its stored path, given the output of go test -json.
 // A search would find the violation, too, so a test must also say that it has not needed one.
 func (s subject) keptFailures(r result) facts {
 	runs := s.tests(r)
 	found := facts{}
-	for _, file := range glob(s.t, s.dir, "*/*.json") {
+	for _, file := range glob(s.t, s.dir, "*/*") {
 		test := filepath.Base(filepath.Dir(file))
 		question := path.Join(test, filepath.Base(file))
 		property := decode[struct{ Property string }](s.t, read(s.t, file)).Property

@@ -16,13 +16,14 @@ import (
 const format = "caulk/plan/v1"
 
 type stored struct {
-	Format string
+	Format   string
+	Property string `json:",omitzero"` // for people
 	Plan
 }
 
-// File returns a plan as the content of a file.
-func (p Plan) File() []byte {
-	content, _ := json.MarshalIndent(stored{format, p}, "", "\t") // it has only plain values
+// File returns a plan that violates a property as the content of a file.
+func (p Plan) File(property string) []byte {
+	content, _ := json.MarshalIndent(stored{format, property, p}, "", "\t") // it has only plain values
 	return append(content, '\n')
 }
 
@@ -68,7 +69,7 @@ var letters = base64.NewEncoding("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrst
 
 // Word returns a plan as one word for a command line.
 func (p Plan) Word() string {
-	content, _ := json.Marshal(stored{format, p}) // it has only plain values
+	content, _ := json.Marshal(stored{Format: format, Plan: p}) // it has only plain values
 	var packed bytes.Buffer
 	w, _ := flate.NewWriterDict(&packed, flate.BestCompression, []byte(dictionary)) // the level is valid
 	w.Write(content)

@@ -12,7 +12,7 @@ var sample = Plan{Seed: 7, Noise: Noise{Shuffle: true, Jitter: time.Millisecond}
 }}
 
 func FuzzParse(f *testing.F) {
-	f.Add(sample.File())
+	f.Add(sample.File("p"))
 	f.Add([]byte(sample.Word()))
 	f.Fuzz(func(t *testing.T, content []byte) {
 		ParseWord(string(content))
@@ -28,7 +28,7 @@ func FuzzParse(f *testing.F) {
 }
 
 func TestFileKeepsAPlan(t *testing.T) {
-	if p, err := Parse(sample.File()); err != nil || !p.Equal(sample) {
+	if p, err := Parse(sample.File("p")); err != nil || !p.Equal(sample) {
 		t.Errorf("%+v, %v", p, err)
 	}
 }
@@ -42,7 +42,7 @@ func TestDamagedFilesAreRefused(t *testing.T) {
 		"does not fit":      {`"stall"`, `"reset"`},
 		"noise is out of r": {`"Jitter": 1`, `"Jitter": -1`},
 	} {
-		_, err := Parse([]byte(strings.Replace(string(sample.File()), change[0], change[1], 1)))
+		_, err := Parse([]byte(strings.Replace(string(sample.File("p")), change[0], change[1], 1)))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}

@@ -70,7 +70,7 @@ func TestPlansKeepTheirContracts(t *testing.T) {
 			}
 		}
 		slices.Sort(args)
-		if _, err := plan.Parse(p.File()); err != nil || len(args) > 5 || slices.Contains(args, 0) || len(slices.Compact(slices.Clone(args))) < len(args) {
+		if _, err := plan.Parse(p.File("")); err != nil || len(args) > 5 || slices.Contains(args, 0) || len(slices.Compact(slices.Clone(args))) < len(args) {
 			t.Fatalf("%+v: %v", p, err)
 		}
 		if base.Focus == 0 {
