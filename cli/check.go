@@ -23,7 +23,7 @@ func checkCommand() *command.Command {
 		Usage:     "run go test, and explore races inside the processes of services",
 		ArgsUsage: "[ARGUMENT...]",
 		Verbatim:  true,
-		Description: `Runs go test with its flags and packages, such as -run TestPay ./payment. Tests of services then also explore which goroutine runs next at locks, atomics and channels, which case a select takes, the order of maps, and random numbers. Other tests run as usual.
+		Description: `Runs go test with its flags and packages, such as -run TestPay ./payment. Tests of services then also explore which goroutine runs next at locks, atomics and channels, which case a select takes, the order of maps, and random numbers. Tests of clusters, with package sim, run only with this command. Other tests run as usual.
 
 For this, the tests are compiled with a variant of the standard library, which is kept in the user's cache folder. Neither your files nor the toolchain are changed. The first build takes a few minutes.
 
