@@ -74,15 +74,18 @@ controlled: ## the tests that need caulk check
 	go run ./cmd/caulk check -C examples/races -vet=off ./...
 	go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
 	go run ./cmd/caulk check -C examples/clients -vet=off -run AsynqServer ./redis
+	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
+	go run ./cmd/caulk check -C examples/clusters -vet=off ./...
 
 # Nothing else depends on the runtime, so nothing else is compiled again, not even the command. The GODEBUG is the default of
 # a module that requires Go 1.27.
 newest: WITH := env GOTOOLCHAIN=$(NEWEST_GO) GODEBUG=tracebacklabels=1
-newest: ## services and caulk check with the newest release of Go
+newest: ## services, clusters and caulk check with the newest release of Go
 	$(WITH) go $(TEST) ./internal/bubble
 	$(WITH) go -C service/internal/cases $(TEST) .
 	go run -exec '$(WITH)' ./cmd/caulk check -C service/internal/cases -vet=off -run '$(CONTROLLED)' .
 	go run -exec '$(WITH)' ./cmd/caulk check -C examples/races -vet=off .
+	go run -exec '$(WITH)' ./cmd/caulk check -C sim/internal/cases -vet=off .
 
 # The test builds the checkout, which the cache of test results does not notice.
 upgrade: ## the programs and files of every release still work: docs/upgrading.md
