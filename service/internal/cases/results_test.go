@@ -176,3 +176,18 @@ func TestLinearizable(t *testing.T) {
 		}
 	})
 }
+
+// The data never changes, so the end looks like the start to a search that does not know yet that results are read.
+func TestAPropertyCanRelyOnAResultAtTheEnd(t *testing.T) {
+	rows := service.NewTable("rows", map[string]int{"a": 7})
+	holds(t, plain{
+		Fakes:  fakes{rows},
+		Faults: &service.Faults{},
+		Jobs: jobs{job("read", func(ctx context.Context) error {
+			n, err := rows.Get(ctx, "a")
+			service.Respond(ctx, n)
+			return err
+		})},
+		Properties: atEnd("seven", func(v model.View) bool { return service.ResultOf(v, "read").Response.(int) == 7 }),
+	})
+}

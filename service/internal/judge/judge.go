@@ -36,7 +36,8 @@ type Judge struct {
 	// All contains the properties of the rules, and then those of the test.
 	All []Property
 
-	// ReadsResults is set when a property has read what a job has returned. It can be set in advance.
+	// ReadsResults is set when a property has read what a job has returned. Its caller must then judge the state again.
+	// It can be set in advance.
 	ReadsResults bool
 
 	checks int // calls of CheckPurity
@@ -116,21 +117,31 @@ func (j *Judge) evaluate(i int, f function, s *snapshot) error {
 		return nil
 	}
 	r := &s.results[i][f]
-	if !r.isKnown {
-		*r = result{j.guard(i, func() error { return j.call(i, f, s) }), true}
+	if r.isKnown {
+		return r.err
+	}
+	hadResults := j.ReadsResults
+	err := j.guard(i, func() error { return j.call(i, f, s) })
+	if j.ReadsResults == hadResults {
+		*r = result{err, true}
 		j.All[i].last[f] = s
 	}
-	return r.err
+	return err
 }
 
-// guard returns the result of user code. If there is none, that is nil, and the test is refused.
+// guard returns the result of user code. If there is none, that is nil, and the test is refused. But the first
+// property that reads results can get those of another state with the same data. What it does then is void.
 func (j *Judge) guard(i int, f func() error) error {
 	if j.test.Host.Err() != nil {
 		return nil
 	}
 	j.test.Meter.ChargeProperty()
 	site := call.Site{What: fmt.Sprintf("the property %q", j.All[i].Name)}
+	hadResults := j.ReadsResults
 	result, err := call.Guard(site, j.test.Limit, func() (error, error) { return f(), nil })
+	if j.ReadsResults != hadResults {
+		return nil
+	}
 	j.test.Host.Refuse(err)
 	return result
 }
