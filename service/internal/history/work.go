@@ -16,7 +16,8 @@ const (
 	startWork    Work = 60   // a new process
 	inputWork    Work = 6    // an input
 	clientFactor Work = 8    // for both, if the process has real clients
-	commandWork  Work = 500  // a command to an engine
+	commandWork  Work = 100  // a command to an engine
+	queryWork    Work = 1000 // a property that asks engines
 	sessionWork  Work = 3000 // one in a session, which the engine must restore with its data
 )
 
@@ -30,7 +31,7 @@ type Meter struct {
 func (m *Meter) ChargeProperty() {
 	m.Work += inputWork
 	if m.hasClients {
-		m.Work += 2 * commandWork
+		m.Work += queryWork
 	}
 }
 
@@ -67,18 +68,26 @@ func (t account) chargeReplay(n *Node) {
 }
 
 // chargeStep counts a history when Step returns it for the first time. That takes a replay, unless it continues the last
-// such history. Whether it really did depends on timing, because of lookAhead.
+// such history, or only time passes in it. Whether it really did depends on timing, because of lookAhead.
 func (t account) chargeStep(n *Node) {
 	if n.isCharged || n == t.void {
 		return
 	}
 	n.isCharged = true
+	parent := n.Parent
 	var sleep time.Duration
-	if n.Parent != nil {
-		sleep = n.Now - n.Parent.Now
+	if parent != nil {
+		sleep = n.Now - parent.Now
 	}
-	if n.Parent == nil || n.Parent != t.charged {
-		t.chargeReplay(n.Parent)
+	if n.Quiet && t.Host.TicksPerHour*sleep.Hours() < 1 {
+		t.Meter.Work++
+		if parent == t.charged {
+			t.charged = n
+		}
+		return
+	}
+	if parent == nil || parent != t.charged {
+		t.chargeReplay(parent)
 	}
 	t.chargeRun(0, 1, sleep)
 	t.charged = n
