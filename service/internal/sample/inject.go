@@ -8,9 +8,20 @@ import (
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 
-// Half of the random executions have their faults at random moves, in a random mix. That spends most of them on the first
-// calls, which every execution has. The others seek novelty: they have a fault where a process is in a situation that has
-// had few so far, and choose the one that it has had least. So each call soon fails in each way, also in a repeat.
+// A third of the random executions have their faults at random moves, in a random mix. That spends most of them on the first
+// calls, which every execution has. A third aim at writes: a process is hit between a change of data and its next step. The others
+// seek novelty: they have a fault where a process is in a situation that has had few so far, and choose the one that it has had
+// least. So each call soon fails in each way, also in a repeat.
+
+// aim is where an execution has its faults.
+type aim uint8
+
+const (
+	anywhere aim = iota
+	atWrites
+	atNovelty
+	aims
+)
 
 // situation is what a process is doing, without times and data.
 type situation struct {
@@ -50,14 +61,15 @@ func (x *sample) injectFault() (injected bool) {
 	if x.faults == 0 || s.Chooser() >= 0 || s.Pause.Polling && x.rng.IntN(20) > 0 {
 		return false
 	}
-	choose := x.randomFault
-	if x.seeksNovelty {
-		choose = x.novelFault
-	}
+	choose := [aims]func(*rules.State) (rules.Move, bool){x.randomFault, x.faultAfterWrite, x.novelFault}[x.aim]
 	m, isDue := choose(s)
 	if m.Kind == rules.Stall {
 		m.Span = x.span(0, x.rng.Float64())
 		m.Span.WakeUps = max(x.rng.IntN(8)-4, 0)
+	}
+	slow := m.Process // whom the others are to overtake
+	if m.Kind == rules.Stall {
+		slow = x.lastMover()
 	}
 	if !isDue || !x.Make(m) {
 		return false
@@ -72,7 +84,7 @@ func (x *sample) injectFault() (injected bool) {
 		if x.rng.IntN(2) == 0 {
 			x.priorities[i] = x.rng.Float64()
 		}
-		if m.Kind == rules.Hold && a.process == m.Process {
+		if (m.Kind == rules.Hold || m.Kind == rules.Stall) && a.process == slow {
 			x.priorities[i] /= 8
 		}
 	}
@@ -131,6 +143,20 @@ func (x *sample) randomFault(s *rules.State) (m rules.Move, isDue bool) {
 	if x.rng.IntN(2) == 0 { // the process that has just moved is in the middle of something
 		process = x.lastMover()
 	}
+	return x.weightedFault(s, process)
+}
+
+func (x *sample) faultAfterWrite(s *rules.State) (m rules.Move, isDue bool) {
+	const movesPerWrite = 8
+	hasWritten := x.lastMover() >= 0 && !slices.Equal(s.Data, x.States[len(x.Moves)-1].Data)
+	if !hasWritten || x.rng.IntN(2+x.horizon/movesPerWrite/2) > 0 {
+		return m, false
+	}
+	return x.weightedFault(s, x.lastMover())
+}
+
+// weightedFault returns one of the faults that listFaults lists for a process, in the mix of this execution.
+func (x *sample) weightedFault(s *rules.State, process int) (m rules.Move, isPossible bool) {
 	if !x.listFaults(s, process) {
 		return m, false
 	}

@@ -51,21 +51,21 @@ type sample struct {
 	calm   rules.Rules // without faults, which are costly to list
 	delays []time.Duration
 
-	horizon      int     // about how many moves an execution has
-	faults       int     // that are still to come
-	countdown    int     // moves before the next one
-	change       float64 // the probability that a step changes a priority
-	preempt      float64 // the probability of a preemption
-	isEager      bool    // it has extra tries and early returns
-	isLossy      bool    // its requests in flight never arrive
-	isSlow       bool    // its answers take a moment
-	hasRare      bool    // its faults can be rare ones
-	outage       int     // how many more calls fail in an outage
-	seeksNovelty bool    // see inject.go
-	weights      map[rules.Kind]float64
-	actors       []actor
-	priorities   []float64 // of the actors
-	list         []rules.Move
+	horizon    int     // about how many moves an execution has
+	faults     int     // that are still to come
+	countdown  int     // moves before the next one
+	change     float64 // the probability that a step changes a priority
+	preempt    float64 // the probability of a preemption
+	isEager    bool    // it has extra tries and early returns
+	isLossy    bool    // its requests in flight never arrive
+	isSlow     bool    // its answers take a moment
+	hasRare    bool    // its faults can be rare ones
+	outage     int     // how many more calls fail in an outage
+	aim        aim
+	weights    map[rules.Kind]float64
+	actors     []actor
+	priorities []float64 // of the actors
+	list       []rules.Move
 }
 
 // Sampler makes random executions. Each can start where an earlier one has been.
@@ -120,7 +120,7 @@ func (s *Sampler) newSample(rng *rand.Rand) *sample {
 	x.preempt = math.Pow(10, -2*rng.Float64()) / 2
 	x.isEager = rng.IntN(2) == 0
 	x.isLossy = rng.IntN(4) == 0
-	x.seeksNovelty = rng.IntN(2) == 0
+	x.aim = aim(rng.IntN(int(aims)))
 	x.hasRare = rng.IntN(2) == 0
 	x.outage = x.outageLength()
 	x.isSlow = rng.Float64() < s.Slow
