@@ -172,3 +172,22 @@ func TestStrayInWindow(t *testing.T) {
 		Properties: always("no bid", func(v model.View) bool { return auctions.In(v)[0].Bids == 0 }),
 	})
 }
+
+// The turns of a loop look alike. If one were merged with an earlier one, the counter would grow for ever.
+func TestEqualCallsInALoopEnd(t *testing.T) {
+	counter := service.NewFake("counter", 0)
+	count := job("count", func(ctx context.Context) error {
+		for range 3 {
+			service.Do(ctx, counter, "Add", func(n *int) error {
+				*n++
+				return nil
+			})
+		}
+		return nil
+	})
+	count.Times = 3
+	test := plain{Fakes: fakes{counter}, Jobs: jobs{count}, Faults: &service.Faults{}}
+	test.Properties = atEnd("nine", func(v model.View) bool { return counter.In(v) == 9 })
+	test.Options.MaxStates = 5000
+	holds(t, test)
+}

@@ -49,7 +49,8 @@ func (c *Classes) lookOf(n *history.Node) look {
 	if c.rules.Clock == bounds.FineClock {
 		l.callTimes = n.CallTimes
 	}
-	if !n.Quiet || l.callTimes == 0 { // see MergeStrays
+	isSameTurn := in.Kind == process.Effect || n.Quiet && l.callTimes != 0 // for the latter, see MergeStrays
+	if !isSameTurn {
 		l.repeats = 0
 	}
 	if in.Kind == process.Begin && !in.Retry {
