@@ -33,6 +33,31 @@ func TestLivelockIsReplayed(t *testing.T) {
 	}
 }
 
+// The message of the next term is always in flight, and only that of the current term is ever delivered. But it is a new message in
+// each round, so the run is fair.
+func TestMessagesAgeInALivelock(t *testing.T) {
+	sys := systemOf(model.Of(scripted[epoch, model.Counter]{
+		fresh: func(model.ID, int) (epoch, []model.Message[model.Counter]) {
+			return epoch{Term: 1}, append(send(1, model.Counter(1)), send(1, model.Counter(2))...)
+		},
+		receive: func(s epoch, m model.Message[model.Counter]) (epoch, []model.Message[model.Counter]) {
+			if s.At == 0 && m.Body == s.Term {
+				return epoch{Term: s.Term + 1}, send(1, s.Term+2)
+			}
+			return epoch{1, s.Term}, nil
+		},
+	}))
+	sys.Properties = []model.Property{model.Eventually("one is early", func(v model.View) bool { return model.StateOf[epoch](v, 1).At == 1 })}
+	v := explore(t, sys, explorer.Options{Shift: true}).Violation
+	if v == nil || v.Moves != 1 {
+		t.Fatalf("the violation is %+v", v)
+	}
+	o, err := trace.Replay(&sys, trace.Path{Property: v.Property, Steps: v.Path, LoopFrom: v.LoopFrom})
+	if err != nil || o.Verdict != trace.StillFails {
+		t.Errorf("the replay: %v, %v", o, err)
+	}
+}
+
 func TestShiftsAreRefused(t *testing.T) {
 	promised := func(v model.View) model.Counter { return model.StateOf[model.Counter](v, 3) }
 	forbid := func(so bool) error {

@@ -53,7 +53,7 @@ func compareReduction(ctx context.Context, w io.Writer, work string, settings []
 			if err := reduced.run(ctx, work, setting); err != nil {
 				return err
 			}
-			if err := plain.run(ctx, work, setting+" --reduce none --max-states 35000000"); err != nil {
+			if err := plain.run(ctx, work, setting+" --reduce none --max-states 11000000"); err != nil {
 				return err
 			}
 		}
