@@ -68,10 +68,13 @@ var syscallEdits = []edit{
 	{"net/mptcpsock_linux.go", header(``, `supportsMultipathTCP`), 1, simulated(`return false`)},
 	{"net/net.go", header(``, `listenerBacklog`), 1, simulated(`return 4096`)},
 
-	// Names and interfaces.
+	// Names, which have no records but their addresses, and interfaces.
 	{"net/lookup.go", `trace, _ := ctx\.Value\(nettrace\.TraceKey`, 1, `if caulk.CaulkSimulates() { return caulkLookup(host) }; ${0}`},
 	{"net/lookup_unix.go", header(`\(r \*Resolver\)`, `lookupHost`), 1, simulated(`return caulkLookupHost(host)`)},
-	{"net/lookup_unix.go", header(`\(r \*Resolver\)`, `lookup(?:CNAME|SRV|MX|NS|TXT|Addr)`), 6, simulated(`caulk.CaulkUnsupported("a DNS query for anything but an address")`)},
+	{"net/lookup_unix.go", header(`\(r \*Resolver\)`, `lookup(?:MX|NS|TXT)`), 3, simulated(`return nil, caulkNoRecord(name)`)},
+	{"net/lookup_unix.go", header(`\(r \*Resolver\)`, `lookupCNAME`), 1, simulated(`return "", caulkNoRecord(name)`)},
+	{"net/lookup_unix.go", header(`\(r \*Resolver\)`, `lookupSRV`), 1, simulated(`return "", nil, caulkNoRecord(name)`)},
+	{"net/lookup_unix.go", header(`\(r \*Resolver\)`, `lookupAddr`), 1, simulated(`return nil, caulkNoRecord(addr)`)},
 	{"net/lookup_unix.go", header(`\(r \*Resolver\)`, `lookupPort`), 1, simulated(`return lookupPortMap(network, service)`)},
 	{"net/interface_linux.go", header(``, `interfaceTable`), 1, simulated(`return caulkInterfaces(), nil`)},
 	{"net/interface_linux.go", header(``, `interfaceAddrTable`), 1, simulated(`return caulkInterfaceAddrs(), nil`)},

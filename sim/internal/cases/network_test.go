@@ -243,6 +243,9 @@ func TestNoRealSocket(t *testing.T) {
 			w.Fail("listen", "%v", err)
 		}
 		_, err := net.LookupHost("node2")
+		if _, other := net.LookupTXT("node2"); other == nil || other.Error() != err.Error() {
+			w.Fail("names", "LookupTXT returns %v", other)
+		}
 		got := fmt.Sprint(must(os.Hostname()), must(net.LookupHost("localhost")), must(net.InterfaceAddrs()), err)
 		if got != "node1[127.0.0.1] [127.0.1.1/24] lookup node2: no such host" {
 			w.Fail("names", "%s", got)
