@@ -55,7 +55,7 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, Sites: kernel.NewSites(o.Packages), Folders: folders(t)}
 	s.test.Setup = func(w *world.World) { setup(&World{Log: w, world: w}) }
 
-	time.Now().Zone() // a node would find no time zones, and the program would remember that
+	_ = time.Local.String() // which loads the zone: a node would find no file for it, and the program would remember that
 	s.processors = runtime.GOMAXPROCS(1)
 	s.gcPercent = debug.SetGCPercent(100)
 	s.ballast = make([]byte, ballast)

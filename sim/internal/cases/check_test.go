@@ -56,7 +56,7 @@ func chat(w *sim.World) {
 			}()
 		})
 	}
-	w.Action("nothing", 2, func(*sim.Node, int) { time.Now() })
+	w.Action("nothing", 2, func(*sim.Node, int) { time.Sleep(time.Millisecond) })
 }
 
 func runSubject(t *testing.T, dir, subject string, args ...string) (output string, passed bool) {

@@ -165,10 +165,10 @@ func TestDeadlockIsShownWhereTheCheckWaits(t *testing.T) {
 
 func TestWhatEndsAProgramIsAViolation(t *testing.T) {
 	for text, end := range map[string]func(){
-		"panic: assignment to entry in nil map": func() { map[int]int(nil)[0] = 1 },
-		"os.Exit(3)":                            func() { os.Exit(3) },
-		"last words":                            func() { log.Fatal("last words") },
-		"unlock of unlocked mutex":              func() { new(sync.Mutex).Unlock() },
+		"panic: runtime error: index": func() { _ = os.Args[len(os.Args)] },
+		"os.Exit(3)":                  func() { os.Exit(3) },
+		"last words":                  func() { log.Fatal("last words") },
+		"unlock of unlocked mutex":    func() { new(sync.Mutex).Unlock() },
 	} {
 		violates(t, only(0, 1), "no panic", alone(func(*sim.World) { go end() }), text)
 	}
