@@ -1,4 +1,4 @@
-// Package gossip checks github.com/hashicorp/memberlist, which uses UDP and TCP.
+// Package gossip checks github.com/hashicorp/memberlist, which uses UDP and TCP, and github.com/hashicorp/serf on top of it.
 package gossip
 
 import (
@@ -22,7 +22,7 @@ func (*tag) LocalState(bool) []byte          { return nil }
 func (*tag) MergeRemoteState([]byte, bool)   {}
 
 func TestMemberlist(t *testing.T) {
-	sim.Check(t, sim.Options{Duration: 15 * time.Second, Recovery: 3 * time.Minute}, func(w *sim.World) {
+	sim.Check(t, sim.Options{Duration: 15 * time.Second, Recovery: 3 * time.Minute, Executions: 1000}, func(w *sim.World) {
 		hosts := []string{"127.0.1.1", "127.0.1.2", "127.0.1.3"}
 		var lists [3]*memberlist.Memberlist
 		var tags [3]tag

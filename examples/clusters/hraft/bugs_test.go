@@ -12,7 +12,7 @@ import (
 	"github.com/caulk-go/caulk/sim"
 )
 
-// Issue 695 of the library: a leader that has lost its term still appends a command, with the new term.
+// A heartbeat changes the term while a leader is about to append a command, which then gets the new term.
 func TestDifferentCommands(t *testing.T) {
 	r, err := sim.Explore(t, sim.Options{Effort: 20}, func(w *sim.World) { newCluster(w) })
 	if err != nil || r.Property != "all apply the same commands" {

@@ -1,4 +1,4 @@
-// Package stores checks what go.etcd.io/bbolt keeps in a power failure.
+// Package stores checks what go.etcd.io/bbolt and github.com/tidwall/wal keep in a power failure.
 package stores
 
 import (
