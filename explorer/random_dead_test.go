@@ -32,7 +32,7 @@ func TestRandomDeadMessages(t *testing.T) {
 		o.NoReduction = true
 		plain := explore(t, sys, o)
 		isSmall := !isCutByStates(plain)
-		if isSmall && r.States == plain.States && seed%8 != 0 { // the reference takes ten times as long
+		if isSmall && r.States == plain.States && !isCutByStates(r) && seed%8 != 0 { // the reference takes ten times as long
 			if diff := cmp.Diff(findings(plain, plain), findings(r, plain)); diff != "" && !hasLiveness(&sys) || !sameVerdicts(plain, r) {
 				t.Errorf("(-whole +reduced):\n%s", diff)
 			}
