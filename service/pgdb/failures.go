@@ -24,8 +24,8 @@ var (
 )
 
 // unexplored are the failures that a verdict has to name.
-const unexplored = "a failover that loses commits; replicas that lag; a pooler; too many connections, a full disk and other errors of the server " +
-	"besides 57P01, 25006 and timeouts; a dial that fails outside of an outage"
+const unexplored = "a failover that loses commits, or leaves open connections read-only for good; replicas that lag; a pooler; " +
+	"too many connections, a full disk and other errors of the server besides 57P01, 25006 and timeouts; a dial that fails outside of an outage"
 
 func (e *engine) failures() []service.Failure {
 	of := func(applies func(r request) bool) func(string, []any) bool {

@@ -2,6 +2,7 @@ package pgdb_test
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"maps"
@@ -107,5 +108,20 @@ func TestFailures(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+// After a failover, the open connections of a real pool can stay with the former primary. This one never closes them.
+func TestADemotedPrimaryIsNamed(t *testing.T) {
+	db := pgdb.New("db", schema)
+	_, notes := service.Explore(t, service.Test[*sql.DB]{
+		New: db.Open, Fakes: []service.AnyFake{db}, Faults: &service.Faults{Timeouts: 1},
+		Jobs: []service.Job[*sql.DB]{{Name: "write", Do: func(ctx context.Context, d *sql.DB) error {
+			_, err := d.ExecContext(ctx, set(1, 2))
+			return err
+		}}},
+	})
+	if !strings.Contains(notes, "leaves open connections read-only for good") {
+		t.Errorf("the verdict does not name it:\n%s", notes)
 	}
 }
