@@ -80,7 +80,7 @@ func (t account) chargeStep(n *Node) {
 		sleep = n.Now - parent.Now
 	}
 	if n.Quiet && t.Host.TicksPerHour*sleep.Hours() < 1 {
-		t.Meter.Work++
+		t.Meter.Work += inputWork
 		if parent == t.charged {
 			t.charged = n
 		}

@@ -67,7 +67,7 @@ func (e *Execution) CanGoOn() bool {
 
 // Make makes a move of the last state. It reports whether that was possible.
 func (e *Execution) Make(m rules.Move) (possible bool) {
-	e.Rules.Table.Meter.Work += MoveWork
+	e.Rules.Table.Meter.Work += 3 * MoveWork // an execution keeps its states
 	next := e.Rules.Apply(e.Last(), m)
 	if next == nil {
 		return false
