@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -32,12 +34,28 @@ func TestSubject(t *testing.T) {
 		})
 	case "chatty":
 		sim.Check(t, sim.Options{Executions: 600}, chat)
+	case "random":
+		sim.Check(t, only(0, 1), alone(func(w *sim.World) { w.Fail("drawn", "%d.", drawer()()) }))
 	case "parallel":
 		t.Parallel()
 		sim.Check(t, sim.Options{}, chat)
 	case "t.Error":
 		sim.Check(t, sim.Options{}, alone(func(*sim.World) { t.Error("wrong") }))
 	}
+}
+
+// drawer is inlined, which renames its closure.
+func drawer() func() uint64 { return func() uint64 { return rand.Uint64() } }
+
+func TestABuildForADebuggerHasTheSameExecutions(t *testing.T) {
+	optimized, _ := runSubject(t, t.TempDir(), "random")
+	if !strings.HasPrefix(runtime.Version(), "go1.26") {
+		t.Skip("this would compile the command with another release of Go")
+	}
+	cmd := exec.Command("go", "run", "-C", "../../..", "./cmd/caulk", "check", "-C", "sim/internal/cases", "-vet=off", "-gcflags=-N -l", "-run=^TestSubject$")
+	cmd.Env = append(os.Environ(), subjectVariable+"=random")
+	plain, _ := cmd.CombinedOutput()
+	contains(t, string(plain), regexp.MustCompile(`drawn: \d+\.`).FindAllString(optimized, 1)[0])
 }
 
 // chat has nodes that answer datagrams for ever, and marks states.

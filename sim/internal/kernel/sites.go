@@ -28,7 +28,10 @@ type Site struct {
 	bubble.Origin
 	isNamed   bool
 	isLibrary bool
-	hash      uint64 // without the line, so that most edits of the code leave a kept plan intact
+
+	// hash names a random stream. It has no line, so that most edits of the code leave a kept plan intact, and no function, whose
+	// name depends on inlining, and so differs in a build for a debugger.
+	hash uint64
 }
 
 // NewSites returns the sites of a test that names some packages.
@@ -45,7 +48,7 @@ func (all *Sites) of(e *bubble.Event) *Site {
 	s := all.byStack[key]
 	if s == nil {
 		o := bubble.OriginOf(e)
-		s = &Site{Origin: o, isNamed: all.scope.Has(o), isLibrary: o.IsLibrary(), hash: Hash(o.Function + " " + e.Op)}
+		s = &Site{Origin: o, isNamed: all.scope.Has(o), isLibrary: o.IsLibrary(), hash: Hash(path.Base(o.File) + " " + e.Op)}
 		all.byStack[key] = s
 		all.Unused = slices.DeleteFunc(all.Unused, o.IsIn)
 	}
