@@ -250,7 +250,7 @@ func TestTheManualHasEveryNumber(t *testing.T) {
 		}
 	}
 	for field := range reflect.TypeFor[Assumptions]().Fields() {
-		if !strings.Contains(page("service-rules.md"), "`"+field.Name+"`") {
+		if !strings.Contains(page("verdicts.md"), "`"+field.Name+"`") {
 			t.Errorf("the assumption %s is not in the manual", field.Name)
 		}
 	}

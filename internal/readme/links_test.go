@@ -1,7 +1,9 @@
 package readme
 
 import (
+	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -52,7 +54,7 @@ func anchors(t *testing.T, page string) []string {
 
 // TestLinks checks every link from a page to a file or a heading.
 func TestLinks(t *testing.T) {
-	for _, page := range pages(t, "*.md", "docs/*.md", "bench/*.md", "skills/*/*.md") {
+	for _, page := range pages(t, "*.md", "docs/*.md", "bench/*.md", "skills/*/*.md", "examples/*/README.md") {
 		for _, m := range link.FindAllStringSubmatch(prose(t, page), -1) {
 			target, anchor := page, m[2]
 			if m[1] != "" {
@@ -64,5 +66,38 @@ func TestLinks(t *testing.T) {
 				t.Errorf("%s has a link to a heading that is not there: %s", page, m[1]+anchor)
 			}
 		}
+	}
+}
+
+// TestIndex checks that the index of the manual leads to every page, except those that only another page introduces.
+func TestIndex(t *testing.T) {
+	linked := []string{"docs/README.md", "docs/upgrading-f13cef4.md"}
+	for _, m := range link.FindAllStringSubmatch(prose(t, "docs/README.md"), -1) {
+		linked = append(linked, path.Join("docs", m[1]))
+	}
+	for _, page := range pages(t, "docs/*.md") {
+		if !slices.Contains(linked, page) {
+			t.Errorf("docs/README.md has no link to %s", page)
+		}
+	}
+}
+
+var namedPage = regexp.MustCompile(`\bdocs/[a-z0-9/-]+\.md`)
+
+// TestNamedPages checks the pages that messages, comments and instructions name without a link.
+func TestNamedPages(t *testing.T) {
+	err := fs.WalkDir(os.DirFS(root), ".", func(file string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || !slices.Contains([]string{".go", ".md", ".txtar"}, path.Ext(file)) {
+			return err
+		}
+		for _, page := range namedPage.FindAllString(read(t, file), -1) {
+			if _, err := os.Stat(filepath.Join(root, page)); err != nil {
+				t.Errorf("%s names %s, which is not there", file, page)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
