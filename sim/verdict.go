@@ -46,6 +46,7 @@ func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 	}
 	lines = append(lines, fmt.Sprintf("search: %v of simulated time, %s, %s; %d executions were repeated, and the hash of all traces is %08x",
 		r.Simulated.Round(time.Second), printable.Plural(int64(r.Sweeps), "sweep"), printable.Plural(int64(r.States), "marked state"), r.Repeated, uint32(r.Hash)))
+	lines = append(lines, neverReturned(r)...)
 	if r.Unused != "" {
 		lines = append(lines, "warning: "+r.Unused)
 	}
@@ -67,6 +68,19 @@ func neverHappened(r *search.Report) (list []string) {
 		}
 	}
 	return list
+}
+
+// neverReturned warns of what can be a deadlock that no property notices.
+func neverReturned(r *search.Report) (lines []string) {
+	if r.Unstarted > 0 {
+		lines = append(lines, fmt.Sprintf("warning: in %s, the function of a node has never returned, so that node got no actions", printable.Plural(int64(r.Unstarted), "execution")))
+	}
+	for i, a := range r.Shape.Actions {
+		if r.Actions[i] > 0 && r.Returns[i] == 0 {
+			lines = append(lines, fmt.Sprintf("warning: no call of the action %q has returned", a.Name))
+		}
+	}
+	return lines
 }
 
 func faultsText(r *search.Report, o Options) string {

@@ -178,6 +178,23 @@ func TestFinally(t *testing.T) {
 	}
 }
 
+func TestWhatNeverReturns(t *testing.T) {
+	violates(t, only(sim.Crashes, 50), "nodes start", func(w *sim.World) {
+		isLocked := false
+		w.Node(func(*sim.Node) {
+			for isLocked {
+				time.Sleep(time.Second)
+			}
+			isLocked = true
+		})
+	}, "starts again")
+	contains(t, passes(t, only(0, 10), func(w *sim.World) {
+		w.Node(func(*sim.Node) {})
+		w.Node(func(*sim.Node) { select {} })
+		w.Action("a", 5, func(*sim.Node, int) { select {} })
+	}).Text, "in 10 executions, the function of a node has never returned", `no call of the action "a" has returned`)
+}
+
 func TestMisspeltPackage(t *testing.T) {
 	o := only(0, 1)
 	o.Packages = []string{"example.org/rafd", "log"}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/sim"
 )
@@ -72,6 +73,16 @@ func TestAppendCanBeTorn(t *testing.T) {
 		})
 		w.Action("append", 5, func(*sim.Node, int) { must(f.WriteString("a record")) })
 	})
+}
+
+func TestTimesOfFiles(t *testing.T) {
+	passes(t, only(0, 1), alone(func(w *sim.World) {
+		check(os.WriteFile("f", nil, 0o600))
+		check(os.Chtimes("f", time.Time{}, time.Unix(7, 0)))
+		if got := must(os.Stat("f")).ModTime(); got.Unix() != 7 {
+			w.Fail("time", "is %v", got)
+		}
+	}))
 }
 
 func TestEachNodeHasItsOwnDisk(t *testing.T) {

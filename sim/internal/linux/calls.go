@@ -41,7 +41,7 @@ var handlers = map[uintptr]handler{
 	syscall.SYS_RENAMEAT: withName(renameat), sysRenameat2: withName(renameat), syscall.SYS_LINKAT: withName(linkat),
 	sysFstatat: withInode(fstatat), syscall.SYS_READLINKAT: withInode(readlinkat), syscall.SYS_FCHMODAT: withInode(fchmodat),
 	syscall.SYS_FACCESSAT: withInode(exists), sysFaccessat2: withInode(exists), syscall.SYS_FCHOWNAT: withInode(exists),
-	syscall.SYS_TRUNCATE: truncate, syscall.SYS_GETCWD: getcwd, syscall.SYS_STATFS: statfs, syscall.SYS_FSTATFS: statfs,
+	syscall.SYS_UTIMENSAT: utimensat, syscall.SYS_TRUNCATE: truncate, syscall.SYS_GETCWD: getcwd, syscall.SYS_STATFS: statfs, syscall.SYS_FSTATFS: statfs,
 
 	syscall.SYS_PREAD64: withFile(pread), syscall.SYS_PWRITE64: withFile(pwrite), syscall.SYS_LSEEK: withFile(lseek),
 	syscall.SYS_FSYNC: withFile(fsync), syscall.SYS_FDATASYNC: withFile(fsync), syscall.SYS_FSTAT: fstat,

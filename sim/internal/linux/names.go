@@ -166,6 +166,22 @@ func fchmodat(c call, inode *disk.Inode) (int, syscall.Errno) {
 	return 0, 0
 }
 
+func utimensat(c call) (int, syscall.Errno) {
+	const now, omit = 1<<30 - 1, 1<<30 - 2
+	if c.Args[1] == 0 {
+		c.refuse("futimens")
+	}
+	return withInode(func(c call, inode *disk.Inode) (int, syscall.Errno) {
+		switch times := (*[2]syscall.Timespec)(c.Pointer(2)); {
+		case times == nil || times[1].Nsec == now:
+			inode.Modified = time.Now()
+		case times[1].Nsec != omit:
+			inode.Modified = time.Unix(times[1].Unix())
+		}
+		return 0, 0
+	})(c)
+}
+
 func fstatat(c call, inode *disk.Inode) (int, syscall.Errno) {
 	*(*syscall.Stat_t)(c.Pointer(2)) = status(inode)
 	return 0, 0

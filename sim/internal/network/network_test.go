@@ -90,6 +90,17 @@ func TestWhatTheClientReads(t *testing.T) {
 	}
 }
 
+func TestWriteAfterThePeerHasClosed(t *testing.T) {
+	c := connect()
+	c.server.Close()
+	for _, want := range []syscall.Errno{0, syscall.EPIPE, syscall.EPIPE} {
+		c.pass(time.Second)
+		if _, errno := c.client.Write([]byte("x"), netip.AddrPort{}); errno != want {
+			t.Errorf("Write returns %v, want %v", errno, want)
+		}
+	}
+}
+
 func TestLoopbackStaysOnItsHost(t *testing.T) {
 	c := connect()
 	listener := c.server.host.Socket(true)

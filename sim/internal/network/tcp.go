@@ -190,9 +190,13 @@ func (s *Socket) abort() {
 	if s.state == broken {
 		return
 	}
-	s.errno = syscall.ECONNRESET
-	if s.state == connecting {
+	switch {
+	case s.state == connecting:
 		s.errno = syscall.ECONNREFUSED
+	case s.isAtEnd:
+		s.errno = syscall.EPIPE
+	default:
+		s.errno = syscall.ECONNRESET
 	}
 	s.state = broken
 	s.outbox = nil

@@ -49,6 +49,8 @@ type Report struct {
 	Hash       uint64 // of all traces
 
 	Faults, Actions []int // as in world.Result, summed
+	Returns         []int // the same
+	Unstarted       int   // executions with world.Result.IsUnstarted
 	Goals           []int // the executions that have reached each
 	States          int
 	Sweeps          int
@@ -92,6 +94,7 @@ func (s *Search) Run() (*Report, error) {
 	calm := plan.Plan{Seed: s.Seed}
 	first := r.run(job{Plan: calm, Repeats: true})
 	report := &Report{Shape: first.Shape, Faults: make([]int, len(first.Faults)), Actions: make([]int, len(first.Actions)), Goals: make([]int, len(first.Goals))}
+	report.Returns = make([]int, len(first.Returns))
 	plans := newPlanner(s, first.Shape)
 	pool := &pool{runner: r, greeting: greetingOf(first)}
 	defer pool.close()
@@ -158,6 +161,10 @@ func (r *Report) add(j job, result *world.Result, plans *planner) {
 	}
 	for i, n := range result.Actions {
 		r.Actions[i] += n
+		r.Returns[i] += result.Returns[i]
+	}
+	if result.IsUnstarted {
+		r.Unstarted++
 	}
 	for i, isReached := range result.Goals {
 		if isReached {

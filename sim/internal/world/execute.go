@@ -42,10 +42,12 @@ type Result struct {
 
 	Property, Reason string // of a violation
 	Refusal          string // why it could not go on
+	IsUnstarted      bool   // at the end, the function of a node had not returned
 	WasStuck         bool   // it has taken seconds to notice an endless loop
 
 	Faults  []int   // how many have happened, as in plan.Faults
 	Actions []int   // the same, as in the shape
+	Returns []int   // the actions that have returned
 	Goals   []bool  // as in the shape
 	States  []State // in the order of their first visits
 	Points  []int   // by node ID: see plan.Plan.Focus
@@ -164,7 +166,8 @@ func (w *World) finish() {
 		k.After(w.calm-k.Now()+w.test.Duration/10+1, w.finish) // a node that restarts reads its disk, which can fail
 	case k.IsSpinning():
 		k.After(time.Second, w.finish)
-	case len(w.eventually) == 0:
+	case len(w.eventually) == 0 && !slices.ContainsFunc(w.nodes, func(n *Node) bool { return n.wasUp && !n.isUp }):
+		w.IsUnstarted = w.checkUp() != nil // one that has never returned may be meant to serve for ever
 		k.Stop()
 	default:
 		w.recover()

@@ -64,7 +64,10 @@ func (w *World) act(n *Node, s plan.Step) {
 	i := w.actionIndex(s.Name)
 	w.Actions[i]++
 	w.tell(story.Event{Kind: story.Action, Node: n.ID, Text: fmt.Sprintf("%s(%d)", s.Name, s.Arg)}, nil)
-	n.process.Go(func() { w.actions[i](n.ID, s.Arg) })
+	n.process.Go(func() {
+		w.actions[i](n.ID, s.Arg)
+		w.Returns[i]++
+	})
 }
 
 func (e *execution) boot(n *Node) {
@@ -75,7 +78,7 @@ func (e *execution) boot(n *Node) {
 	n.process = e.kernel.NewProcess(n.ID, e.drift(n))
 	n.process.Go(func() {
 		n.start()
-		n.isUp = true
+		n.isUp, n.wasUp = true, true
 	})
 }
 

@@ -37,6 +37,7 @@ type Node struct {
 
 	start   func()
 	process *kernel.Process // the last one; nil before the first
+	wasUp   bool            // in any process
 	isUp    bool            // start has returned in that process
 }
 
@@ -71,7 +72,7 @@ func (w *World) AddAction(name string, times int, do func(node, arg int)) {
 		w.refuse(fmt.Sprintf("two actions have the name %q: rename one", name))
 	}
 	w.Shape.Actions = append(w.Shape.Actions, plan.ActionShape{Name: name, Times: times})
-	w.Actions = append(w.Actions, 0)
+	w.Actions, w.Returns = append(w.Actions, 0), append(w.Returns, 0)
 	w.actions = append(w.actions, do)
 }
 
