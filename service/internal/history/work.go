@@ -79,7 +79,7 @@ func (t account) chargeStep(n *Node) {
 	if parent != nil {
 		sleep = n.Now - parent.Now
 	}
-	if n.Quiet && t.Host.TicksPerHour*sleep.Hours() < 1 {
+	if n.Quiet && t.Host.TicksPerHour*sleep.Hours() < 1 && t.Host.Control == nil { // under caulk check, all else is slower
 		t.Meter.Work += inputWork
 		if parent == t.charged {
 			t.charged = n
