@@ -13,6 +13,7 @@ import (
 )
 
 const neverExplored = "never explored: data races; package-level variables that differ between nodes or after a crash; " +
+	"ICMP errors; short TCP writes that arrive in parts; what happens after the last check; " +
 	"corrupt packets and sectors; disks that are full or return errors; clocks that jump"
 
 // verdict describes a search without a violation. If that does not pass, the first line says why.
