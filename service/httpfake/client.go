@@ -64,6 +64,10 @@ func check(r *http.Request) error {
 	}
 	bare := r.WithContext(context.Background())
 	bare.Body = nil
+	if r.URL != nil && r.URL.Host != "" { // for the host of Server.URL, the transport would call the server again
+		bare.URL = new(*r.URL)
+		bare.URL.Host = "host.invalid"
+	}
 	_, err := transport.RoundTrip(bare)
 	if errors.Is(err, errChecked) {
 		return nil

@@ -39,6 +39,8 @@ type Status int
 
 func (s Status) Error() string { return fmt.Sprint(int(s), " ", http.StatusText(int(s))) }
 
+func (s Status) wire() string { return "HTTP/1.1 " + s.Error() + "\r\nContent-Length: 0\r\n\r\n" }
+
 var (
 	errRefused   = errors.New("the server is down, and refuses the connection")
 	errBreaksOff = errors.New("the response breaks off")
@@ -92,7 +94,7 @@ func (s *Server[D]) RoundTrip(r *http.Request) (*http.Response, error) {
 	status, isStatus := errors.AsType[Status](err)
 	switch {
 	case isStatus:
-		answer.wire = "HTTP/1.1 " + status.Error() + "\r\nContent-Length: 0\r\n\r\n"
+		answer.wire = status.wire()
 	case errors.Is(err, errBreaksOff):
 		answer.wire = breakOff(answer.wire)
 	case ctx.Err() != nil && errors.Is(err, ctx.Err()):

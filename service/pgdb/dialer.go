@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"slices"
+	"testing"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
@@ -27,6 +28,13 @@ func (db *DB) Dialer() Dialer {
 		}
 		return db.engine.connect(&fakeLink{db: db}), nil
 	}
+}
+
+// DSN returns a URL of the database, for a service that takes only a connection string. Any driver can use it. Test.New calls
+// DSN with its t, and the test needs caulk check: see service.Address.
+func (db *DB) DSN(t testing.TB) string {
+	t.Helper()
+	return "postgres://postgres:none@" + service.Address(t, db, db.Dialer()) + "/postgres?sslmode=disable"
 }
 
 func (e *engine) connect(l link) net.Conn {

@@ -123,3 +123,10 @@ func (db *DB) Dialer(t testing.TB) func(ctx context.Context, network, address st
 		return service.NewConn(c.serve, c.unsubscribe), nil
 	}
 }
+
+// Addr returns the host and port of the server, for a service that takes only an address. Test.New calls Addr with its t, and the
+// test needs caulk check: see service.Address.
+func (db *DB) Addr(t testing.TB) string {
+	t.Helper()
+	return service.Address(t, db, db.Dialer(t))
+}

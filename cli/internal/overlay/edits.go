@@ -98,6 +98,12 @@ var edits = []edit{
 	{"time/sleep.go", header(``, `when`), 1, point(`nil`)},
 	{"runtime/time.go", header(``, `timeSleep`), 1, report},
 
+	// The dials of a service lead to its fakes, and no other socket connects. Sorting addresses would connect some.
+	{"net/dial.go", `resolveCtx := ctx`, 1, `if n := CaulkNetwork(); n != nil { return caulkDial(ctx, n, network, address) }; ${0}`},
+	{"net/sock_posix.go", header(``, `socket`), 1, `${0} if n := CaulkNetwork(); n != nil && raddr != nil { return nil, n.Refuse(net, raddr.String()) };`},
+	{"net/addrselect.go", header(``, `sortByRFC6724`), 1, `${0} if CaulkNetwork() != nil { return };`},
+	{"net/http/transport.go", header(`\(t \*Transport\)`, `roundTrip`), 1, `${0} if fake := caulkFake(req); fake != nil { return fake.RoundTrip(req) };`},
+
 	// What would end the test binary.
 	{"runtime/panic.go", `\tpreprintpanics\(&p\)`, 1, `caulkFail("panic", e); ${0}`},
 	{"runtime/panic.go", header(``, `sync_fatal|internal_sync_fatal`), 2, `${0} caulkFail("fatal", s);`},

@@ -113,6 +113,7 @@ func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
 		h.Close()
 		return nil, err
 	}
+	bubble.Intercept(network{h}.ofCaller)
 	return h, nil
 }
 
@@ -134,6 +135,7 @@ func (h *Host) WaitsSlowly() bool { return h.mutexes && runtime.NumGoroutine() >
 func (h *Host) Close() {
 	h.endCurrent()
 	h.lookout.close()
+	bubble.Intercept(nil)
 	h.Runtime.Close()
 }
 

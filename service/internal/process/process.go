@@ -64,12 +64,13 @@ type Process struct {
 	// The host's mutex guards the following fields.
 	status     Status
 	owners     owners
-	attempts   []*owner     // the last one at each job
-	fresh      calls        // made since the last status
-	open       calls        // in the order of Status.Calls
-	serving    *call        // the call whose function runs
-	sessions   map[int]int  // how many each job has opened
-	outages    map[int]bool // of each fake; see SeesOutage
+	attempts   []*owner            // the last one at each job
+	fresh      calls               // made since the last status
+	open       calls               // in the order of Status.Calls
+	serving    *call               // the call whose function runs
+	sessions   map[int]int         // how many each job has opened
+	outages    map[int]bool        // of each fake; see SeesOutage
+	listeners  map[string]listener // by address
 	cleanups   []func()
 	running    int     // the goroutines of New, jobs and cleanups that have not returned
 	ending     *ending // nil until the process is being ended
@@ -85,6 +86,7 @@ func (h *Host) Start(c *Catalog) *Process {
 		h.Runtime.Output.Take()
 	}
 	p := &Process{host: h, catalog: c, goroutines: runtime.NumGoroutine(), sessions: map[int]int{}, outages: map[int]bool{}}
+	p.listeners = map[string]listener{}
 	p.bubble = h.Runtime.New()
 	h.current.Store(p)
 	return p

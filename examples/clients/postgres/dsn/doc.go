@@ -1,0 +1,2 @@
+// Package dsn tests services that take only a connection string. It needs caulk check.
+package dsn

@@ -1,0 +1,40 @@
+package bubble
+
+import (
+	"context"
+	"net"
+)
+
+// Network takes the place of the real one for those who connect. Unlike TakeSyscalls, this seam lies above the sockets: a dial
+// keeps its context, and returns any net.Conn, on every system.
+type Network = interface {
+	// Dial replaces net.Dialer.DialContext. The context includes the dialer's timeout.
+	Dial(ctx context.Context, network, address string) (net.Conn, error)
+
+	// Refuse returns the error of any other function of package net that would connect a socket, such as DialTCP.
+	Refuse(network, address string) error
+
+	// Fake returns what is at an address, or nil. If it is an http.RoundTripper, every http.Transport gives it the requests
+	// for that address.
+	Fake(address string) any
+}
+
+// interceptor is what cli/internal/overlay/added/net.go.txt adds.
+type interceptor interface{ CaulkIntercept(*func() Network) }
+
+var intercepts, _ = any((*net.Dialer)(nil)).(interceptor)
+
+// CanIntercept reports whether the program was built by a caulk check that knows Networks.
+func CanIntercept() bool { return intercepts != nil }
+
+// Intercept makes package net ask a function for the Network of its caller, which is nil for the real one. A nil function ends
+// that. Intercept does nothing unless the program CanIntercept.
+func Intercept(networkOf func() Network) {
+	switch {
+	case intercepts == nil:
+	case networkOf == nil:
+		intercepts.CaulkIntercept(nil)
+	default:
+		intercepts.CaulkIntercept(&networkOf)
+	}
+}
