@@ -60,6 +60,19 @@ func ownModule(t *testing.T, name string) string {
 	return dir
 }
 
+// copyModule creates a module with the requirements of one in the folder examples.
+func copyModule(t *testing.T, name, from string) string {
+	dir := filepath.Join(t.TempDir(), name)
+	caulk, err := filepath.Abs(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, filepath.Join(dir, "go.mod"), strings.ReplaceAll(read(t, from+"/go.mod"), "=> ../..", "=> "+caulk))
+	writeFile(t, filepath.Join(dir, "go.sum"), read(t, from+"/go.sum"))
+	run(t, dir, "go mod edit -module example.org/"+name, 0)
+	return dir
+}
+
 // run runs a command, and returns its standard output.
 func run(t *testing.T, dir, command string, exit int) string {
 	words, err := shellquote.Split(command)

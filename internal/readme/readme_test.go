@@ -22,6 +22,10 @@
 //	<!-- runs, in lock: go vet . -->
 //	<!-- output, in lock: go test . -->
 //
+// A module that needs more than caulk starts with the requirements of one in the folder examples:
+//
+//	<!-- module, in bank: examples/checkout -->
+//
 // If a page has only one such module, the name can be omitted: all its commands run there. A page can
 // continue with the files that another page has written and replaced:
 //
@@ -49,7 +53,7 @@ const root = "../.."
 
 // source matches a comment before a block or a picture: kind, exit code, module, and file or
 // command.
-var source = regexp.MustCompile(`(?m)^<!-- (file|function|quote|output|like|picture|copy|write|replace|runs|after)(?:, exit (\d+))?(?:, in (\w+))?: (.+) -->\n`)
+var source = regexp.MustCompile(`(?m)^<!-- (file|function|quote|output|like|picture|copy|write|replace|runs|after|module)(?:, exit (\d+))?(?:, in (\w+))?: (.+) -->\n`)
 
 // shown matches a block after such a comment. The submatch is its content.
 var shown = regexp.MustCompile("^```[a-z]*\n((?s:.*?)\n)```\n")
@@ -120,6 +124,8 @@ func check(t *testing.T, page string) {
 			edit(t, kind, filepath.Join(dir, from), content(t, rest, from))
 		case "after":
 			modules.follow(t, from)
+		case "module":
+			modules[module] = copyModule(t, module, from)
 		}
 	}
 	if *update {
