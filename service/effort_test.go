@@ -245,7 +245,7 @@ func TestTheManualHasEveryNumber(t *testing.T) {
 	}
 	for i, b := range boundTable {
 		row := fmt.Sprintf("| `%s` | %s | %s |", reflect.TypeFor[Bounds]().Field(i).Name, b.usual, b.omits)
-		if !strings.Contains(row, "`"+b.name+"`") || !strings.Contains(page("service-effort.md"), row) {
+		if !strings.Contains(row, "`"+b.name+"`") || !strings.Contains(page("verdicts.md"), row) {
 			t.Errorf("the bound %s lacks the row %s", b.name, row)
 		}
 	}

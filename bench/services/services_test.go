@@ -1,4 +1,4 @@
-// Package services measures what it costs to check a service: see ../README.md. It uses only the API of
+// Package services measures what it costs to check a service: see docs/figures.md. It uses only the API of
 // the first release with package service, so it runs on that, too.
 //
 // service.Explore needs a *testing.T, so the benchmark has the form of a test. It asserts no times.

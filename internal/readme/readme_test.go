@@ -38,6 +38,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
@@ -84,6 +85,9 @@ func pages(t *testing.T, patterns ...string) []string {
 func check(t *testing.T, page string) {
 	var b strings.Builder
 	rest := read(t, page)
+	if strings.Contains(rest, "-C examples/clusters") && runtime.GOOS != "linux" {
+		t.Skip("clusters need Linux")
+	}
 	modules := modules{"": root}
 	if strings.Contains(rest, "<!-- write: ") {
 		modules[""] = ownModule(t, "mine")
