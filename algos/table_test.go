@@ -21,9 +21,9 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-var update = flag.Bool("update", false, "rewrite the table in docs/algorithms.md")
+var update = flag.Bool("update", false, "rewrite the table in docs/algorithms/catalogue.md")
 
-// row is a setting of an algorithm, with the expected result. docs/algorithms.md shows the
+// row is a setting of an algorithm, with the expected result. docs/algorithms/catalogue.md shows the
 // first row of each algorithm.
 type row struct {
 	algo    string
@@ -200,9 +200,9 @@ const (
 	tableEnd   = "<!-- end -->\n"
 )
 
-// TestAlgorithmsPage compares the table in docs/algorithms.md with the rows.
+// TestAlgorithmsPage compares the table in docs/algorithms/catalogue.md with the rows.
 func TestAlgorithmsPage(t *testing.T) {
-	const file = "../docs/algorithms.md"
+	const file = "../docs/algorithms/catalogue.md"
 	content, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -210,7 +210,7 @@ func TestAlgorithmsPage(t *testing.T) {
 	before, rest, found := strings.Cut(string(content), tableBegin)
 	shown, after, ended := strings.Cut(rest, tableEnd)
 	if !found || !ended {
-		t.Fatalf("docs/algorithms.md has no table of algorithms between %q and %q", tableBegin, tableEnd)
+		t.Fatalf("docs/algorithms/catalogue.md has no table of algorithms between %q and %q", tableBegin, tableEnd)
 	}
 	table := readmeTable(t)
 	if *update {
@@ -220,7 +220,7 @@ func TestAlgorithmsPage(t *testing.T) {
 		return
 	}
 	if diff := gocmp.Diff(shown, table); diff != "" {
-		t.Errorf("the table in docs/algorithms.md is stale, run its command (-shown +rows):\n%s", diff)
+		t.Errorf("the table in docs/algorithms/catalogue.md is stale, run its command (-shown +rows):\n%s", diff)
 	}
 }
 

@@ -23,7 +23,7 @@ func TestManualOfTLS(t *testing.T) {
 			t.Skipf("it needs %s, and inherited sockets", program)
 		}
 	}
-	page, err := os.ReadFile("../docs/operating.md")
+	page, err := os.ReadFile("../docs/running/operating.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ import (
 // If the environment variable CAULK_SUMMARY names a file, Check appends its verdict to that.
 //
 // A failure prints a command that runs only its path. Check first tries the paths in the test's folder
-// under testdata/caulk. The file docs/service-debugging.md describes both.
+// under testdata/caulk. The file docs/services/debugging.md describes both.
 func Check[S any](t *testing.T, test Test[S]) {
 	t.Helper()
 	c := checkCall{testcall.Next(t)}

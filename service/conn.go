@@ -13,7 +13,7 @@ import (
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 
-// NewConn returns a connection in memory, for the dialer of a real client. See docs/own-fakes.md.
+// NewConn returns a connection in memory, for the dialer of a real client. See docs/services/own-fakes.md.
 //
 // serve is the other end. It consumes a complete request from the buffer in, makes calls for it with ctx, one at a
 // time, and appends the response to out. It is called again as long as it consumes something, and never concurrently.

@@ -22,7 +22,7 @@ var ErrContinue = fake.ErrContinue
 // states, and a resolution below a millisecond multiplies them again.
 type Clock func(resolution time.Duration) time.Time
 
-// Command is a call that an engine outside the service answers, such as a real database server. See docs/own-fakes.md.
+// Command is a call that an engine outside the service answers, such as a real database server. See docs/services/own-fakes.md.
 type Command[D, A any] struct {
 	Name     string
 	Args     []any    // plain values; shown in paths, after the name

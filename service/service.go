@@ -4,18 +4,18 @@
 //
 // See the example of [Check]. The service calls its dependencies through interfaces. A [Table] can
 // implement such an interface directly; otherwise, write a type that embeds a fake, as shown at
-// [Fake]. The file docs/services.md starts with an empty module, and explains the output of a failed
+// [Fake]. The file docs/services/tutorial.md starts with an empty module, and explains the output of a failed
 // test.
 //
 // The service is ordinary code, and does not import caulk. It runs thousands of times, in
 // testing/synctest bubbles, with one clock for all processes that starts at midnight UTC 2000-01-01.
-// crypto/rand and math/rand return the same numbers in each replay. The file docs/service-rules.md
+// crypto/rand and math/rand return the same numbers in each replay. The file docs/services/rules.md
 // defines what can happen. Every verdict says how much of that was tried.
 //
 // The service must be deterministic. If caulk sees that it depends on the order of a map, on
 // math/rand/v2, on a package-level variable or on the network, the test fails and says so. The code
 // between two calls of fakes is one atomic step. The command caulk check runs the same tests, and also
-// explores switches of goroutines, orders of maps, and random numbers: see docs/races.md.
+// explores switches of goroutines, orders of maps, and random numbers: see docs/services/races.md.
 //
 // The command line works on such a test: caulk explore --algo ./payment.TestPay.
 package service
@@ -71,7 +71,7 @@ type Test[S any] struct {
 	// no difference to the service, which gives far fewer states. It turns off all other probes, too.
 	ReadsClock bool
 
-	// The following fields matter only under caulk check: see docs/races.md.
+	// The following fields matter only under caulk check: see docs/services/races.md.
 
 	// Preemptions limits how often a goroutine that could go on is stopped for others. 0: twice; negative: never.
 	Preemptions int

@@ -4,7 +4,7 @@
 // which. Check tries many executions with random faults and actions, and shrinks one that fails to a short story that always repeats.
 // It samples: a test that passes is no proof.
 //
-// The tests need caulk check in place of go test, and Linux. The file docs/clusters.md is the manual.
+// The tests need caulk check in place of go test, and Linux. The file docs/clusters/tutorial.md is the manual.
 package sim
 
 import (

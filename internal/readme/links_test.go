@@ -54,7 +54,7 @@ func anchors(t *testing.T, page string) []string {
 
 // TestLinks checks every link from a page to a file or a heading.
 func TestLinks(t *testing.T) {
-	for _, page := range pages(t, "*.md", "docs/*.md", "bench/*.md", "skills/*/*.md", "examples/*/README.md") {
+	for _, page := range pages(t, "*.md", "docs/*.md", "docs/*/*.md", "bench/*.md", "skills/*/*.md", "examples/*/README.md") {
 		for _, m := range link.FindAllStringSubmatch(prose(t, page), -1) {
 			target, anchor := page, m[2]
 			if m[1] != "" {
@@ -75,7 +75,7 @@ func TestIndex(t *testing.T) {
 	for _, m := range link.FindAllStringSubmatch(prose(t, "docs/README.md"), -1) {
 		linked = append(linked, path.Join("docs", m[1]))
 	}
-	for _, page := range pages(t, "docs/*.md") {
+	for _, page := range pages(t, "docs/*.md", "docs/*/*.md") {
 		if !slices.Contains(linked, page) {
 			t.Errorf("docs/README.md has no link to %s", page)
 		}

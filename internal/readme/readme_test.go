@@ -29,7 +29,7 @@
 // If a page has only one such module, the name can be omitted: all its commands run there. A page can
 // continue with the files that another page has written and replaced:
 //
-//	<!-- after: docs/services.md -->
+//	<!-- after: docs/services/tutorial.md -->
 package readme
 
 import (
@@ -63,7 +63,7 @@ var shown = regexp.MustCompile("^```[a-z]*\n((?s:.*?)\n)```\n")
 // the others.
 func TestPages(t *testing.T) {
 	longtest.Require(t)
-	for _, page := range pages(t, "docs/*.md", "skills/*/SKILL.md", "README.md") {
+	for _, page := range pages(t, "docs/*.md", "docs/*/*.md", "skills/*/SKILL.md", "README.md") {
 		t.Run(page, func(t *testing.T) { check(t, page) })
 	}
 }
@@ -217,7 +217,7 @@ func picture(t *testing.T, page, command string, exit int) {
 	} else if read(t, name) != string(drawn) {
 		t.Errorf("%s is not what %s draws; run make update", name, command)
 	}
-	if text := read(t, page); !strings.Contains(text, "]("+name+")") && !strings.Contains(text, "](../"+name+")") {
+	if !strings.Contains(read(t, page), "]("+strings.Repeat("../", strings.Count(page, "/"))+name+")") {
 		t.Errorf("%s does not show %s", page, name)
 	}
 }

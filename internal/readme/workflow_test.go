@@ -48,7 +48,7 @@ func TestWorkflow(t *testing.T) {
 		t.Fatalf("the workflow has %d scripts, want one for services and one for clusters", len(steps))
 	}
 	modules := modules{}
-	modules.follow(t, "docs/services.md")
+	modules.follow(t, "docs/services/tutorial.md")
 	dir := modules["payment"]
 	writeFile(t, filepath.Join(dir, "store", "store_test.go"), brokenCluster)
 	run(t, dir, "go mod edit -tool github.com/caulk-go/caulk/cmd/caulk", 0)

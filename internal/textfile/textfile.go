@@ -27,7 +27,7 @@ const (
 	Script             // SQL, such as a migration
 )
 
-// kinds has the limits, which docs/commands.md states. They count the bytes as they are stored.
+// kinds has the limits, which docs/reference/commands.md states. They count the bytes as they are stored.
 var kinds = [...]struct {
 	name  string
 	limit int64

@@ -11,7 +11,7 @@
 //		...
 //
 // A request can time out, lose its connection, meet an outage, or get an error status, and its response can break off.
-// See docs/http.md.
+// See docs/services/http.md.
 package httpfake
 
 import (

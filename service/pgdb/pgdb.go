@@ -10,7 +10,7 @@
 //
 // Each statement is a call of a fake (see package service): crashes, timeouts and other jobs can occur between any two
 // statements. The search also tries each order in which waiting statements wake up, and each victim of a deadlock.
-// The file docs/postgres.md lists what is supported. A test that uses anything else is refused.
+// The file docs/services/postgres.md lists what is supported. A test that uses anything else is refused.
 package pgdb
 
 import (

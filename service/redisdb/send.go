@@ -75,7 +75,7 @@ func (s *shared) execute(d *Data, q request, now service.Clock) (r result, err e
 	_, blocks := q.timeout()
 	switch {
 	case err != nil:
-		return r, fmt.Errorf("%w: see docs/redis.md", err)
+		return r, fmt.Errorf("%w: see docs/services/redis.md", err)
 	case r.reply.Nil && q.Multi:
 		return r, aborted
 	case r.reply.Nil && blocks:

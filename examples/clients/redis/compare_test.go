@@ -73,7 +73,7 @@ func TestOnServerProbesAgree(t *testing.T) {
 		for _, args := range commands {
 			got, want := reply(fake, args...), reply(server, args...)
 			if args[1] == "return redis.call('SELECT', 1)" {
-				want = `"<nil>" the command SELECT is not supported: see docs/redis.md`
+				want = `"<nil>" the command SELECT is not supported: see docs/services/redis.md`
 			}
 			if got != want {
 				t.Errorf("%q in %q: redisdb %s; Redis %s", args, commands, got, want)

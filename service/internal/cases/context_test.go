@@ -32,7 +32,7 @@ func TestContextEndsWithJob(t *testing.T) {
 			}()
 			w.WriteHeader(http.StatusAccepted)
 		})
-		post := func(ctx context.Context) error { // as docs/service-jobs.md says
+		post := func(ctx context.Context) error { // as docs/services/jobs.md says
 			invite.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, "POST", "/invite", nil))
 			return nil
 		}

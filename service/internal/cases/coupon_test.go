@@ -48,7 +48,7 @@ func redeemTwice() service.Test[*Coupon] {
 
 func TestControlledExampleOfTheManual(t *testing.T) {
 	requireCheck(t)
-	page, err := os.ReadFile("../../../docs/races.md")
+	page, err := os.ReadFile("../../../docs/services/races.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,5 +1,5 @@
 // Package rules defines what can happen in a test of a service: which moves are possible in a state, and
-// what they do. It follows docs/service-rules.md. How many of these executions are tried is decided in package search.
+// what they do. It follows docs/services/rules.md. How many of these executions are tried is decided in package search.
 package rules
 
 import (
