@@ -35,10 +35,22 @@ var self = sync.OnceValue(func() (p program) {
 			p.root = filepath.ToSlash(dir)
 		}
 	}
-	p.library = path.Dir(path.Dir(fileOf(runtime.GC)))
+	p.library = libraryOf(fileOf(runtime.GC))
 	p.caulk = path.Dir(path.Dir(path.Dir(fileOf(fileOf))))
 	return p
 })
+
+// libraryOf returns the folder that contains the standard library, given a file of the runtime. caulk check links to a downloaded
+// toolchain from the folder of each overlay. Go's build cache shares packages between these, with the names of their files. So
+// one program can have several such links, and the result is then the folder of all overlays.
+func libraryOf(file string) string {
+	src := path.Dir(path.Dir(file))
+	overlay, isLink := strings.CutSuffix(src, "/goroot/src")
+	if isLink && path.Base(path.Dir(overlay)) == "overlay" {
+		return path.Dir(overlay)
+	}
+	return src
+}
 
 func fileOf(function any) string {
 	pc := reflect.ValueOf(function).Pointer()

@@ -72,3 +72,13 @@ func TestSiteOfARealStack(t *testing.T) {
 		t.Errorf("the site is %+v, want %s", site, want)
 	}
 }
+
+func TestTheLibraryCanComeFromSeveralOverlays(t *testing.T) {
+	p := program{module: "shop", root: "/shop", caulk: "/caulk", library: libraryOf("/cache/caulk/overlay/go1.27.5-aa/goroot/src/runtime/mgc.go")}
+	if p.isUserCode("log.Print", "/cache/caulk/overlay/go1.27.5-bb/goroot/src/log/log.go") || !p.isUserCode("shop.Pay", "/shop/pay.go") {
+		t.Errorf("the library is in %s", p.library)
+	}
+	if got := libraryOf("/home/ann/goroot/src/runtime/mgc.go"); got != "/home/ann/goroot/src" {
+		t.Errorf("without an overlay, the library is in %s", got)
+	}
+}
