@@ -202,6 +202,9 @@ func TestMisspeltPackage(t *testing.T) {
 }
 
 func TestBetweenTestsOfServices(t *testing.T) {
+	if !service.UnderCheck() {
+		t.Skip("it needs caulk check")
+	}
 	checkService := func() {
 		service.Check(t, service.Test[int]{
 			New:  func(testing.TB) int { return 0 },
