@@ -137,7 +137,7 @@ func readPlan(name string) (plan.Plan, error) {
 	return plan.Parse(content)
 }
 
-// checkPath executes the path of the flag once, and writes its steps and all logs as they happen. That is no search, so the test
+// checkPath executes the path of the flag once, and writes its steps, messages and logs as they happen. That is no search, so the test
 // is skipped unless it fails.
 func (s *session) checkPath() error {
 	s.Helper()
@@ -179,7 +179,7 @@ const (
 )
 
 func (s *session) failureText(f *search.Failure, note string) string {
-	return fmt.Sprintf("%s\n%s%s%s\nto run only this path, with all logs (add -%s to keep it, or -artifacts for a page):\n%s",
+	return fmt.Sprintf("%s\n%s%s%s\nto run only this path, with all logs and messages (add -%s to keep it, or -artifacts for a page):\n%s",
 		headline(f), story.Text(story.Tell(f.Events, f.Shape.Nodes, logsInText)), noiseNote(f.Plan.Noise), note, testcall.KeepFlag, s.Command(f.Plan.Word()))
 }
 

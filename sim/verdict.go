@@ -12,9 +12,9 @@ import (
 	"github.com/caulk-go/caulk/sim/internal/search"
 )
 
-const neverExplored = "never explored: data races; package-level variables that differ between nodes or after a crash; " +
-	"ICMP errors; short TCP writes that arrive in parts; what happens after the last check; " +
-	"corrupt packets and sectors; disks that are full or return errors; clocks that jump"
+const neverExplored = "never explored: data races; switches in a library on its caller's goroutine (Options.Packages); " +
+	"package-level variables that differ between nodes or after a crash; what happens after the last check; corrupt packets and sectors; " +
+	"disks that are full, return errors, or lose a new file that was synced; clocks that jump"
 
 // verdict describes a search without a violation. If that does not pass, the first line says why.
 func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
@@ -48,6 +48,9 @@ func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 	lines = append(lines, fmt.Sprintf("search: %v of simulated time, %s, %s; %d executions were repeated, and the hash of all traces is %08x",
 		r.Simulated.Round(time.Second), printable.Plural(int64(r.Sweeps), "sweep"), printable.Plural(int64(r.States), "marked state"), r.Repeated, uint32(r.Hash)))
 	lines = append(lines, neverReturned(r)...)
+	if r.Varies != "" {
+		lines = append(lines, "warning: "+r.Varies)
+	}
 	if r.Unused != "" {
 		lines = append(lines, "warning: "+r.Unused)
 	}
@@ -73,6 +76,9 @@ func neverHappened(r *search.Report) (list []string) {
 
 // neverReturned warns of what can be a deadlock that no property notices.
 func neverReturned(r *search.Report) (lines []string) {
+	if !r.Shape.HasEventually {
+		lines = append(lines, "warning: the test has no check of Eventually, so it would pass with a deadlock")
+	}
 	if r.Unstarted > 0 {
 		lines = append(lines, fmt.Sprintf("warning: in %s, the function of a node has never returned, so that node got no actions", printable.Plural(int64(r.Unstarted), "execution")))
 	}
@@ -136,6 +142,9 @@ func noiseNote(n plan.Noise) string {
 	}
 	if n.Jitter > 0 {
 		list = append(list, fmt.Sprint("messages and syncs take up to ", n.Jitter, " longer"))
+	}
+	if n.Splits {
+		list = append(list, "short writes to a busy connection arrive in two parts")
 	}
 	if len(list) == 0 {
 		return ""

@@ -2,6 +2,7 @@ package hraft
 
 import (
 	"io"
+	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -17,6 +18,24 @@ func TestDifferentCommands(t *testing.T) {
 	r, err := sim.Explore(t, sim.Options{Effort: 20}, func(w *sim.World) { newCluster(w) })
 	if err != nil || r.Property != "all apply the same commands" {
 		t.Fatalf("the bug is not found: %v\n%s", err, r.Text)
+	}
+	t.Log(r.Text)
+}
+
+// A leader steps down while a transfer of the leadership waits to wake the replication to its target, which then ends.
+func TestEndlessTransfer(t *testing.T) {
+	if os.Getenv("CAULK_LONG") == "" {
+		t.Skip("this search takes a minute: set CAULK_LONG=1")
+	}
+	r, err := sim.Explore(t, sim.Options{Effort: 20, Without: sim.Stalls | sim.Pauses}, func(w *sim.World) {
+		c := newCluster(w)
+		c.fail = func(string, string, ...any) {} // the bug above would be found first
+		w.Action("transfer", 30, func(n *sim.Node, arg int) {
+			c.rafts[n.ID].LeadershipTransferToServer(c.servers[arg%3].ID, c.servers[arg%3].Address)
+		})
+	})
+	if err != nil || !strings.Contains(r.Reason, raft.ErrLeadershipTransferInProgress.Error()) {
+		t.Fatalf("the endless transfer is not found: %v\n%s", err, r.Text)
 	}
 	t.Log(r.Text)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/caulk-go/caulk/sim"
 )
 
-// With stalls or pauses, this test fails: see bugs_test.go.
+// With stalls or pauses, this test soon fails, and with much more effort also without them: see bugs_test.go.
 func TestRaft(t *testing.T) {
 	sim.Check(t, sim.Options{Without: sim.Stalls | sim.Pauses}, func(w *sim.World) { newCluster(w) })
 }
@@ -23,10 +23,11 @@ type cluster struct {
 	servers []raft.Server
 	rafts   [4]*raft.Raft // by ID
 	history []string      // the longest sequence of commands that a node has applied
+	fail    func(property, format string, args ...any)
 }
 
 func newCluster(w *sim.World) *cluster {
-	c := new(cluster)
+	c := &cluster{fail: w.Fail}
 	for range 3 {
 		store := raft.NewInmemStore() // it outlives crashes
 		n := w.Node(func(n *sim.Node) {
@@ -35,7 +36,7 @@ func newCluster(w *sim.World) *cluster {
 			config.ShutdownOnRemove, config.CommitTimeout = false, 300*time.Millisecond
 			snapshots := must(raft.NewFileSnapshotStore(".", 2, w.Log))
 			transport := must(raft.NewTCPTransport(n.IP+":7000", nil, 3, 2*time.Second, w.Log))
-			c.rafts[n.ID] = must(raft.NewRaft(config, &machine{w: w, c: c}, store, store, snapshots, transport))
+			c.rafts[n.ID] = must(raft.NewRaft(config, &machine{c: c}, store, store, snapshots, transport))
 			c.rafts[n.ID].BootstrapCluster(raft.Configuration{Servers: c.servers}) // it fails after a restart
 		})
 		c.servers = append(c.servers, raft.Server{ID: raft.ServerID(n.Host), Address: raft.ServerAddress(n.IP + ":7000")})
@@ -55,7 +56,6 @@ func newCluster(w *sim.World) *cluster {
 
 // machine is a state machine that compares its commands with those of all others.
 type machine struct {
-	w       *sim.World
 	c       *cluster
 	applied []string
 }
@@ -67,7 +67,7 @@ func (m *machine) Apply(l *raft.Log) any {
 		m.c.history = append(m.c.history, command)
 	}
 	if m.c.history[i] != command {
-		m.w.Fail("all apply the same commands", "command %d is %s, where another node has applied %s", i+1, command, m.c.history[i])
+		m.c.fail("all apply the same commands", "command %d is %s, where another node has applied %s", i+1, command, m.c.history[i])
 	}
 	return nil
 }

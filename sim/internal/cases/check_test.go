@@ -192,7 +192,25 @@ func TestWhatNeverReturns(t *testing.T) {
 		w.Node(func(*sim.Node) {})
 		w.Node(func(*sim.Node) { select {} })
 		w.Action("a", 5, func(*sim.Node, int) { select {} })
-	}).Text, "in 10 executions, the function of a node has never returned", `no call of the action "a" has returned`)
+	}).Text, "in 10 executions, the function of a node has never returned", `no call of the action "a" has returned`, "it would pass with a deadlock")
+}
+
+var lastID int
+
+func TestOutputsThatVaryAreNamed(t *testing.T) {
+	for _, output := range []func(*sim.World, string){
+		func(w *sim.World, id string) { w.Note("%s", id) },
+		func(_ *sim.World, id string) { os.WriteFile("f", []byte(id), 0o600) },
+		func(_ *sim.World, id string) { must(net.Dial("udp", "node1:1")).Write([]byte(id)) },
+	} {
+		contains(t, passes(t, only(0, 5), alone(func(w *sim.World) {
+			lastID++
+			output(w, fmt.Sprintf("%08d", lastID))
+		})).Text, "warning: messages, files or notes differ", "check_test.go:")
+		if text := passes(t, only(0, 5), alone(func(w *sim.World) { output(w, "1") })).Text; strings.Contains(text, "warning") {
+			t.Errorf("nothing varies:\n%s", text)
+		}
+	}
 }
 
 func TestMisspeltPackage(t *testing.T) {

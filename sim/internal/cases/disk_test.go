@@ -75,6 +75,61 @@ func TestAppendCanBeTorn(t *testing.T) {
 	})
 }
 
+// A group commit must acknowledge only what was written before its sync began.
+func TestSyncDoesNotCoverLaterWrites(t *testing.T) {
+	groupCommit := func(countsFirst bool) func(*sim.World) {
+		return func(w *sim.World) {
+			var f *os.File
+			var written, acknowledged int64
+			w.Node(func(*sim.Node) {
+				f = must(os.OpenFile("log", os.O_CREATE|os.O_APPEND|os.O_RDWR, 0o600))
+				written = must(f.Stat()).Size()
+				if written < acknowledged {
+					w.Fail("durable", "has %d of %d bytes", written, acknowledged)
+				}
+			})
+			w.Action("append", 10, func(*sim.Node, int) {
+				must(f.WriteString("x"))
+				written++
+			})
+			w.Action("commit", 10, func(*sim.Node, int) {
+				covered := written
+				check(f.Sync())
+				if !countsFirst {
+					covered = written
+				}
+				acknowledged = max(acknowledged, covered)
+			})
+		}
+	}
+	violates(t, only(sim.AllFaults, 1000), "durable", groupCommit(false), "loses power")
+	passes(t, only(sim.AllFaults, 1000), groupCommit(true))
+}
+
+// What a node reads after a crash between a write and its sync is not yet durable.
+func TestPowerFailsAfterACrash(t *testing.T) {
+	recovers := func(syncs bool) func(*sim.World) {
+		return func(w *sim.World) {
+			var f *os.File
+			var seen int64
+			w.Node(func(*sim.Node) {
+				f = must(os.OpenFile("log", os.O_CREATE|os.O_APPEND|os.O_RDWR|os.O_SYNC, 0o600))
+				if syncs {
+					check(f.Sync())
+				}
+				size := must(f.Stat()).Size()
+				if size < seen {
+					w.Fail("kept", "has %d of %d bytes", size, seen)
+				}
+				seen = size
+			})
+			w.Action("append", 3, func(*sim.Node, int) { must(f.WriteString("x")) })
+		}
+	}
+	violates(t, only(sim.AllFaults, 300), "kept", recovers(false), "crashes for", "loses power")
+	passes(t, only(sim.AllFaults, 1000), recovers(true))
+}
+
 func TestTimesOfFiles(t *testing.T) {
 	passes(t, only(0, 1), alone(func(w *sim.World) {
 		check(os.WriteFile("f", nil, 0o600))
@@ -101,6 +156,9 @@ func TestEachNodeHasItsOwnDisk(t *testing.T) {
 func useFiles(dir string, seed uint64) (results []string) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	name := func() string { return dir + "/" + []string{"a", "b", "c", "a/a", "a/b", "b/a"}[r.IntN(6)] }
+	odd := func() string {
+		return name() + []string{"/", "/.", "/../a", "/../c/", "//b", strings.Repeat("n", 255)}[r.IntN(6)]
+	}
 	flags := func() int {
 		return []int{os.O_RDONLY, os.O_WRONLY, os.O_RDWR, os.O_RDWR}[r.IntN(4)] | []int{0, os.O_CREATE, os.O_CREATE, os.O_CREATE | os.O_EXCL}[r.IntN(4)] | []int{0, 0, os.O_APPEND}[r.IntN(3)]
 	}
@@ -116,6 +174,8 @@ func useFiles(dir string, seed uint64) (results []string) {
 		func() (any, error) { return "truncate", os.Truncate(name(), r.Int64N(20)) },
 		func() (any, error) { return "write file", os.WriteFile(name(), []byte("whole"), 0o600) },
 		func() (any, error) { return os.ReadFile(name()) },
+		func() (any, error) { return os.ReadFile(odd()) },
+		func() (any, error) { return "mkdir", os.Mkdir(name()+strings.Repeat("n", 255), 0o700) },
 		func() (any, error) { return fs.Glob(os.DirFS(dir), "*/*") },
 		func() (any, error) {
 			other, err := os.OpenFile(name(), flags(), 0o600)

@@ -92,6 +92,54 @@ func TestALongWriteCanArriveInParts(t *testing.T) {
 	}, func(*sim.World) { dial().Write(make([]byte, 4000)) }))
 }
 
+func TestAShortWriteArrivesInPartsOnlyAfterOtherBytes(t *testing.T) {
+	writes := func(pause time.Duration) func(*sim.World) {
+		return pair(func(w *sim.World) {
+			serve(func(c net.Conn) {
+				for range 2 {
+					if n, _ := c.Read(make([]byte, 8)); n < 8 {
+						w.Fail("whole", "reads %d bytes", n)
+					}
+				}
+			})
+		}, func(*sim.World) {
+			c := dial()
+			c.Write([]byte("a record"))
+			time.Sleep(pause)
+			c.Write([]byte("a record"))
+		})
+	}
+	violates(t, only(0, 50), "whole", writes(0), "arrive in two parts")
+	passes(t, only(0, 50), writes(time.Second))
+}
+
+func TestAClosedPortRefusesDatagrams(t *testing.T) {
+	ask := func() (errs []error) {
+		closed := must(net.ListenPacket("udp", "127.0.0.1:0"))
+		other := must(net.ListenPacket("udp", "127.0.0.1:0"))
+		defer other.Close()
+		c := must(net.Dial("udp", closed.LocalAddr().String()))
+		defer c.Close()
+		closed.Close()
+		must(c.Write([]byte("x")))
+		must(other.WriteTo([]byte("x"), closed.LocalAddr()))
+		_, first := c.Read(make([]byte, 1))
+		c.SetDeadline(time.Now().Add(20 * time.Millisecond))
+		_, second := c.Read(make([]byte, 1))
+		other.SetDeadline(time.Now().Add(20 * time.Millisecond))
+		_, _, unconnected := other.ReadFrom(make([]byte, 1))
+		return []error{errors.Unwrap(first), errors.Unwrap(second), errors.Unwrap(unconnected)}
+	}
+	passes(t, only(0, 1), alone(func(*sim.World) {})) // which skips the test where it cannot run
+	want := fmt.Sprint(ask())
+	contains(t, want, "connection refused")
+	passes(t, only(0, 1), alone(func(w *sim.World) {
+		if got := fmt.Sprint(ask()); got != want {
+			w.Fail("real", "%s, not %s", got, want)
+		}
+	}))
+}
+
 func TestWhatAReaderSeesOfEachFault(t *testing.T) {
 	setup := pair(func(*sim.World) { serve(func(net.Conn) {}) }, func(w *sim.World) {
 		c := dial()

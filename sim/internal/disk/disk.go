@@ -77,6 +77,9 @@ func (d *Disk) newInode(path string, mode fs.FileMode) *Inode {
 	return n
 }
 
+// maxName is the limit of the bytes in one element of a name.
+const maxName = 255
+
 // Find returns what has a name, which is relative to a folder and has no "..".
 func (n *Inode) Find(name string) (*Inode, syscall.Errno) {
 	for part := range strings.SplitSeq(name, "/") {
@@ -84,6 +87,8 @@ func (n *Inode) Find(name string) (*Inode, syscall.Errno) {
 		case !n.Mode.IsDir():
 			return nil, syscall.ENOTDIR
 		case part == "" || part == ".":
+		case len(part) > maxName:
+			return nil, syscall.ENAMETOOLONG
 		case n.names[part] == nil:
 			return nil, syscall.ENOENT
 		default:
@@ -97,8 +102,12 @@ func (n *Inode) Find(name string) (*Inode, syscall.Errno) {
 func (n *Inode) parent(name string) (folder *Inode, base string, errno syscall.Errno) {
 	dir, base := path.Split(path.Clean(name))
 	folder, errno = n.Find(dir)
-	if errno == 0 && (base == "" || base == ".") {
+	switch {
+	case errno != 0:
+	case base == "" || base == ".":
 		errno = syscall.EEXIST
+	case len(base) > maxName:
+		errno = syscall.ENAMETOOLONG
 	}
 	return folder, base, errno
 }
@@ -227,15 +236,25 @@ func (d *Disk) commit(c *change) {
 	}
 }
 
-// Sync makes a file or a folder durable.
-func (n *Inode) Sync() {
+// BeginSync returns the function that makes a file or a folder durable, as it is now. A sync promises nothing for what is
+// written while it runs.
+func (n *Inode) BeginSync() (end func()) {
 	d := n.disk
-	n.syncData()
-	d.commit(n.creation)
+	writes := n.synced + len(n.pending)
+	changes := []*change{n.creation}
 	for _, c := range d.journal {
 		if slices.ContainsFunc(c.entries, func(e entry) bool { return e.folder == n }) {
-			d.commit(c)
+			changes = append(changes, c)
 		}
 	}
-	d.journal = slices.DeleteFunc(d.journal, func(c *change) bool { return c.isDurable })
+	return func() {
+		n.syncData(writes)
+		for _, c := range changes {
+			d.commit(c)
+		}
+		d.journal = slices.DeleteFunc(d.journal, func(c *change) bool { return c.isDurable })
+	}
 }
+
+// Sync is a sync that takes no time.
+func (n *Inode) Sync() { n.BeginSync()() }

@@ -12,6 +12,7 @@ const MaxSize = 1 << 30
 type file struct {
 	current, durable content
 	pending          []write // turn durable into current
+	synced           int     // the writes before those
 	isListed         bool    // in Disk.written
 
 	// Mirrors are kept equal to the content. They are the memory that the file is mapped to.
@@ -114,9 +115,10 @@ func (n *Inode) add(w write) {
 	}
 }
 
-func (n *Inode) syncData() {
-	for _, w := range n.pending {
-		n.durable.apply(w)
+// syncData makes so many of the first writes durable.
+func (n *Inode) syncData(writes int) {
+	for ; n.synced < writes && len(n.pending) > 0; n.synced++ {
+		n.durable.apply(n.pending[0])
+		n.pending = n.pending[1:]
 	}
-	n.pending = nil
 }

@@ -10,7 +10,8 @@ import (
 // sector is the unit that a disk overwrites atomically. A write that makes a file longer can end anywhere.
 const sector = 512
 
-// LosePower keeps what is durable and a random part of the rest, which is then durable, too. It returns what is lost, for people.
+// LosePower keeps what is durable and a random part of the rest, which is then durable, too. If all random numbers are 0, it
+// keeps none of the rest. It returns what is lost, for people.
 func (d *Disk) LosePower(random func() uint64) (lost []string) {
 	keeps := survivors(len(d.journal), random)
 	for i, c := range d.journal {
@@ -46,7 +47,7 @@ func survivors(n int, random func() uint64) []bool {
 	}
 	way, first := random()%4, int(random()%uint64(n))
 	for i := range keeps {
-		keeps[i] = way == 1 || way == 2 && i <= first || way == 3 && random()%2 == 0
+		keeps[i] = way == 1 || way == 2 && i < first || way == 3 && random()%2 == 0
 	}
 	return keeps
 }

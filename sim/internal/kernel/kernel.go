@@ -37,8 +37,9 @@ const (
 type Kernel struct {
 	Random
 	Watchdog
-	Trace Trace
-	Work  int64 // see the costs below
+	Trace   Trace
+	Outputs Trace // has entries only if the Trace has
+	Work    int64 // see the costs below
 
 	host  Host
 	noise plan.Noise

@@ -94,11 +94,21 @@ func (t *Trace) add(now time.Duration, p *Process, s *Site) {
 }
 
 // Mark adds something that the caller has done to the trace.
-func (k *Kernel) Mark(hash uint64) {
-	s := Site{hash: hash}
-	k.Trace.add(k.now, k.current.process, &s)
+func (k *Kernel) Mark(hash uint64) { k.Trace.mark(k, hash) }
+
+// Output records bytes that the caller writes. They are no part of the trace: a library's counter of requests or its table of
+// types changes them from one execution or program to the next, and nothing else.
+func (k *Kernel) Output(data []byte) {
 	if k.Trace.Records {
-		k.Trace.Entries[len(k.Trace.Entries)-1].Line = bubble.InnermostLine()
+		k.Outputs.Records = true
+		k.Outputs.mark(k, Hash(string(data)))
+	}
+}
+
+func (t *Trace) mark(k *Kernel, hash uint64) {
+	t.add(k.now, k.current.process, &Site{hash: hash})
+	if t.Records {
+		t.Entries[len(t.Entries)-1].Line = bubble.InnermostLine()
 	}
 }
 

@@ -70,6 +70,7 @@ func (c call) writeFile(d *descriptor, p []byte, offset int64) (int, syscall.Err
 	if errno := d.inode.WriteAt(p, at); errno != 0 {
 		return 0, errno
 	}
+	c.Kernel.Output(p)
 	d.inode.Modified = time.Now()
 	if offset == atOffset {
 		d.offset = at + int64(len(p))
@@ -89,11 +90,12 @@ func fsync(c call, d *descriptor) (int, syscall.Errno) {
 	if c.Jitter > 0 {
 		span = span/4 + time.Duration(c.Kernel.Draw(stream+uint64(c.process.Machine))%uint64(c.Jitter))
 	}
+	end := d.inode.BeginSync()
 	c.Kernel.Sleep(span)
 	if d.isClosed {
 		return 0, syscall.EBADF
 	}
-	d.inode.Sync()
+	end()
 	return 0, 0
 }
 

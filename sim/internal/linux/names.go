@@ -27,24 +27,40 @@ func (c call) name(arg int) (name, syscall.Errno) {
 		return name{}, syscall.ENOENT
 	}
 	if path.IsAbs(text) || int32(c.Args[arg]) == workingDirectory {
-		return c.absolute(text), 0
+		return c.absolute(text)
 	}
 	d := c.descriptor(arg)
 	if d == nil || d.inode == nil {
 		return name{}, syscall.EBADF
 	}
-	text = path.Clean(text)
-	if text == ".." || strings.HasPrefix(text, "../") {
-		c.refuse("a name that leaves an open folder")
-	}
-	return name{d.inode, text}, 0
+	return c.resolve(d.inode, text)
 }
 
-func (c call) absolute(text string) name {
+func (c call) absolute(text string) (name, syscall.Errno) {
 	if !path.IsAbs(text) {
 		text = c.Folder + "/" + text
 	}
-	return name{c.machine.Disk.Root, path.Clean(text)}
+	return c.resolve(c.machine.Disk.Root, text)
+}
+
+// resolve cleans a name. It returns the errors that cleaning would hide: only a folder can be followed by "..", "." or nothing.
+func (c call) resolve(folder *disk.Inode, text string) (name, syscall.Errno) {
+	cleaned := ""
+	if path.IsAbs(text) {
+		cleaned = "/"
+	}
+	for part := range strings.SplitSeq(text, "/") {
+		if part == "" || part == "." || part == ".." {
+			switch _, errno := folder.Find(cleaned + "/"); {
+			case errno == syscall.ENOTDIR, errno != 0 && part == "..":
+				return name{}, errno
+			case part == ".." && path.Clean(cleaned) == ".":
+				c.refuse("a name that leaves an open folder")
+			}
+		}
+		cleaned = path.Join(cleaned, part)
+	}
+	return name{folder, cleaned}, 0
 }
 
 func withName(handle func(call, name) (int, syscall.Errno)) handler {
@@ -150,7 +166,10 @@ func linkat(c call, from name) (int, syscall.Errno) {
 
 func truncate(c call) (int, syscall.Errno) {
 	c.point(true)
-	n := c.absolute(c.Text(0))
+	n, errno := c.absolute(c.Text(0))
+	if errno != 0 {
+		return 0, errno
+	}
 	inode, errno := n.folder.Find(n.text)
 	if errno != 0 {
 		return 0, errno

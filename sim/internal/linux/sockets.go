@@ -113,6 +113,7 @@ func (c call) send(d *descriptor, p []byte, to netip.AddrPort) (int, syscall.Err
 	if d.isClosed { // by the crash of another process, to which it belongs
 		return 0, syscall.EBADF
 	}
+	c.Kernel.Output(p)
 	return d.socket.Write(p, to)
 }
 

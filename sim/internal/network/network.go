@@ -19,6 +19,7 @@ type Clock interface {
 // Network connects hosts.
 type Network struct {
 	Observe func(Message) // can be nil
+	Splits  bool          // a segment can end at any byte of a write that follows other bytes
 
 	clock  Clock
 	jitter time.Duration

@@ -20,6 +20,7 @@ type Socket struct {
 
 	host     *Host
 	isClosed bool
+	errno    syscall.Errno // for the next call
 	inbox    []packet
 	received int // bytes in the inbox of a UDP socket
 	stream
@@ -99,7 +100,7 @@ func (s *Socket) Connect(to netip.AddrPort) syscall.Errno {
 
 // CanRead reports whether Read or Accept would not return EAGAIN.
 func (s *Socket) CanRead() bool {
-	return len(s.inbox) > 0 || len(s.backlog) > 0 || s.isAtEnd || s.state == broken
+	return len(s.inbox) > 0 || len(s.backlog) > 0 || s.isAtEnd || s.state == broken || s.errno != 0
 }
 
 // CanWrite reports whether Write would not return EAGAIN.
@@ -113,7 +114,10 @@ func (s *Socket) Read(p []byte) (n int, from netip.AddrPort, errno syscall.Errno
 		n, errno = s.readStream(p)
 		return n, s.Remote, errno
 	}
-	if len(s.inbox) == 0 {
+	switch {
+	case s.errno != 0:
+		return 0, from, s.TakeError()
+	case len(s.inbox) == 0:
 		return 0, from, syscall.EAGAIN
 	}
 	first := s.inbox[0]
@@ -140,6 +144,8 @@ func (s *Socket) Write(p []byte, to netip.AddrPort) (int, syscall.Errno) {
 		return 0, syscall.ENETUNREACH
 	case len(p) > maxDatagram:
 		return 0, syscall.EMSGSIZE
+	case s.errno != 0:
+		return 0, s.TakeError()
 	}
 	from, errno := s.source(to)
 	if errno != 0 {
@@ -147,27 +153,42 @@ func (s *Socket) Write(p []byte, to netip.AddrPort) (int, syscall.Errno) {
 	}
 	s.host.Requests++
 	datagram := packet{from, bytes.Clone(p)}
-	s.host.sendDatagram(datagram, target, to)
+	s.sendDatagram(datagram, target, to)
 	if s.host.net.isLossy(s.host, target) {
-		s.host.sendDatagram(datagram, target, to)
+		s.sendDatagram(datagram, target, to)
 	}
 	return len(p), 0
 }
 
-func (h *Host) sendDatagram(d packet, target *Host, to netip.AddrPort) {
-	net := h.net
+func (s *Socket) sendDatagram(d packet, target *Host, to netip.AddrPort) {
+	net := s.host.net
 	m := Message{Port: to.Port(), Sent: net.clock.Now(), Data: d.data}
-	net.clock.After(net.delay(h, target), func() {
-		if !net.passes(h, target, m) {
+	net.clock.After(net.delay(s.host, target), func() {
+		if !net.passes(s.host, target, m) {
 			return
 		}
-		r := target.receiver(to, false)
-		if r == nil || r.Remote.IsValid() && r.Remote != d.from || r.received >= r.ReceiveBuffer {
-			return
+		switch r := target.receiver(to, false); {
+		case r == nil || r.Remote.IsValid() && r.Remote != d.from:
+			s.hearRefusal(target, to)
+		case r.received < r.ReceiveBuffer:
+			r.inbox = append(r.inbox, d)
+			r.received += len(d.data)
+			r.changed()
 		}
-		r.inbox = append(r.inbox, d)
-		r.received += len(d.data)
-		r.changed()
+	})
+}
+
+// hearRefusal is ICMP's "port unreachable". Linux reports it only to a connected socket.
+func (s *Socket) hearRefusal(from *Host, port netip.AddrPort) {
+	if s.Remote != port {
+		return
+	}
+	net := s.host.net
+	net.clock.After(net.delay(from, s.host), func() {
+		if net.passes(from, s.host, Message{}) {
+			s.errno = syscall.ECONNREFUSED
+			s.changed()
+		}
 	})
 }
 

@@ -22,7 +22,6 @@ type stream struct {
 	unread  int  // bytes that it has written, and its peer has not read
 	isShut  bool // it has sent its end
 	isAtEnd bool // it has received that of its peer
-	errno   syscall.Errno
 }
 
 type state uint8
@@ -84,7 +83,7 @@ func (s *Socket) IsConnected() bool {
 	return s.Remote.IsValid() && (!s.IsStream || s.state == established)
 }
 
-// TakeError returns why the connection has broken, once.
+// TakeError returns why the connection has broken, or a datagram was refused, once.
 func (s *Socket) TakeError() syscall.Errno {
 	errno := s.errno
 	s.errno = 0
@@ -127,17 +126,27 @@ func (s *Socket) writeStream(p []byte) (int, syscall.Errno) {
 	if s.isDial {
 		s.host.Requests++
 	}
-	// One cut shows the reader a part of a long write, as a cut at each segment would, and costs less.
-	cut := len(sent)
-	if cut > segmentSize {
-		cut = segmentSize * (1 + int(s.host.net.draw(s.host, s.target)%uint64((cut-1)/segmentSize)))
-	}
+	cut := s.cut(len(sent))
 	s.send(data, sent[:cut])
 	if cut < len(sent) {
 		s.send(data, sent[cut:])
 		s.outbox[len(s.outbox)-1].due += 10 * time.Microsecond
 	}
 	return len(sent), 0
+}
+
+// cut returns how many bytes of a write arrive first. One cut shows the reader a part, as a cut at each segment would, and costs
+// less. On an idle connection, a write starts a segment. After other bytes, it can share one with them.
+func (s *Socket) cut(length int) int {
+	net := s.host.net
+	unit := segmentSize
+	if net.Splits && len(s.outbox) > 0 {
+		unit = 1
+	}
+	if length <= unit {
+		return length
+	}
+	return unit * (1 + int(net.draw(s.host, s.target)%uint64((length-1)/unit)))
 }
 
 func (s *Socket) readStream(p []byte) (n int, errno syscall.Errno) {

@@ -24,6 +24,7 @@ type Noise struct {
 	Preempt int           `json:",omitzero"` // a goroutine is preempted at one of so many points
 	Jitter  time.Duration `json:",omitzero"` // a message or a sync takes up to so much longer
 	Lag     time.Duration `json:",omitzero"` // a quarter of the woken goroutines are late by up to this
+	Splits  bool          `json:",omitzero"` // a short write to a busy connection can arrive in two parts
 	Drift   int64         `json:",omitzero"` // each clock is fast or slow by up to so many parts per million
 }
 
@@ -39,10 +40,12 @@ type Step struct {
 	For   time.Duration `json:",omitzero"` // how long a fault lasts
 	Peers uint64        `json:",omitzero"` // the other end of a link: bit i is the node whose ID is higher by i+1, in a circle
 
-	// After, unless it is 0, makes a fault wait for that point of its node, counted from 1. With AtDisk, only changes of the
-	// disk count.
+	// After, unless it is 0, makes a fault wait for that point of its node, counted from 1, also across a restart. With
+	// AtDisk, only changes of the disk count.
 	After  int  `json:",omitzero"`
 	AtDisk bool `json:",omitzero"`
+
+	LosesAll bool `json:",omitzero"` // a power failure keeps only what is durable
 }
 
 // The values of Step.Node that are no ID. They still fit when the removal of other steps changes who leads.
@@ -81,6 +84,9 @@ func Faults() []Kind {
 // IsLocal reports whether a fault happens in a node, and not in the network. It can then wait for a point.
 func (k Kind) IsLocal() bool { return k == Crash || k == Power || k == Pause || k == Stall }
 
+// Restarts reports whether a fault ends the process of its node.
+func (k Kind) Restarts() bool { return k == Crash || k == Power }
+
 // Clone returns a copy that shares nothing.
 func (p Plan) Clone() Plan {
 	p.Steps = slices.Clone(p.Steps)
@@ -97,6 +103,8 @@ type Shape struct {
 	Nodes   int
 	Actions []ActionShape
 	Goals   []string // that some execution must reach
+
+	HasEventually bool
 }
 
 // ActionShape is an action that an execution can have up to so many times.
@@ -107,7 +115,7 @@ type ActionShape struct {
 
 // Equal reports whether two shapes are the same.
 func (s Shape) Equal(other Shape) bool {
-	return s.Nodes == other.Nodes && slices.Equal(s.Actions, other.Actions) && slices.Equal(s.Goals, other.Goals)
+	return s.Nodes == other.Nodes && slices.Equal(s.Actions, other.Actions) && slices.Equal(s.Goals, other.Goals) && s.HasEventually == other.HasEventually
 }
 
 // Fits returns an error if a plan needs a node or an action that a shape does not have.

@@ -58,7 +58,7 @@ func (p *planner) learn(executed plan.Plan, r *world.Result) {
 // finish sorts the steps of a plan, drops the actions beyond their limits, and gives each of the others an argument of its own.
 // The actions that have one keep it, and come first.
 func (p *planner) finish(made plan.Plan) plan.Plan {
-	slices.SortStableFunc(made.Steps, func(a, b plan.Step) int { return cmp.Compare(a.At, b.At) })
+	sortSteps(made.Steps)
 	left := map[string]int{}
 	for _, a := range p.shape.Actions {
 		left[a.Name] = a.Times
@@ -79,6 +79,10 @@ func (p *planner) finish(made plan.Plan) plan.Plan {
 	}
 	made.Steps = kept
 	return made
+}
+
+func sortSteps(steps []plan.Step) {
+	slices.SortStableFunc(steps, func(a, b plan.Step) int { return cmp.Compare(a.At, b.At) })
 }
 
 // spread returns a number from low to high, with about the same chance for each order of magnitude. It uses no floating

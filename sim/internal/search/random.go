@@ -39,6 +39,7 @@ func (p *planner) noise() plan.Noise {
 		Preempt: pick(p, 0, 3, 20, 100),
 		Jitter:  pick(p, 0, 2*time.Millisecond, min(d/500, 20*time.Millisecond)),
 		Lag:     pick(p, 0, min(d/1000, 10*time.Millisecond)),
+		Splits:  p.IntN(4) == 0,
 		Drift:   pick(p, 0, 0, p.search.Drift),
 	}
 }
@@ -62,6 +63,26 @@ func (p *planner) fault(kind plan.Kind) plan.Step {
 	if kind == plan.Reset {
 		s.For = 0
 	}
+	return s
+}
+
+// again returns a fault that ends a node once more, while it recovers from another or soon after. What a node finds on its disk
+// after a crash need not be durable, and its repairs are rarely tested.
+func (p *planner) again(first plan.Step) plan.Step {
+	s := first
+	s.For = p.span(1000, 2)
+	if slices.Contains(p.faults, plan.Power) && p.IntN(4) > 0 {
+		s.Kind = plan.Power
+	}
+	if s.Node == plan.Busiest {
+		s.Node = plan.Previous
+	}
+	if p.IntN(2) == 0 {
+		s.After += int(p.spread(1, 32))
+		return s
+	}
+	s.At += first.For + p.span(1000, 5)
+	s.After, s.AtDisk = 0, false
 	return s
 }
 
@@ -89,10 +110,13 @@ func (d *drafter) place(s plan.Step) {
 	if s.After > 0 && d.IntN(12) == 0 { // in the first start, which often creates files
 		s.At = 0
 	}
-	if (s.Kind == plan.Crash || s.Kind == plan.Power) && d.IntN(6) == 0 {
+	if s.Kind.Restarts() && d.IntN(6) == 0 {
 		s.Node = plan.All
 	}
 	d.steps = append(d.steps, s)
+	if s.Kind.Restarts() && d.IntN(4) == 0 {
+		d.steps = append(d.steps, d.again(s))
+	}
 }
 
 func (d *drafter) node() int {

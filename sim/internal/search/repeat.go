@@ -32,11 +32,17 @@ func (r *runner) run(j job) *world.Result {
 		return first
 	}
 	second := r.test.Execute(j.Plan, world.Options{Traces: true})
-	if second.Refusal != "" || second.Hash == first.Hash {
+	if second.Refusal != "" || second.Hash == first.Hash && (!j.Repeats || second.Outputs.Hash == first.Outputs.Hash) {
 		return second
 	}
 	third := r.test.Execute(j.Plan, world.Options{Traces: true})
-	r.warmUps++
+	if third.Outputs.Hash != second.Outputs.Hash {
+		third.Varies = "messages, files or notes differ when an execution is repeated" + place(second.Outputs, third.Outputs) +
+			": a package-level variable, which all nodes share, can hide a bug"
+	}
+	if second.Hash != first.Hash {
+		r.warmUps++
+	}
 	switch {
 	case third.Hash != second.Hash:
 		third.Refusal = difference(second, third)
@@ -54,19 +60,26 @@ const usualCauses = "The usual cause is a package-level variable, which all node
 
 // difference says where two executions of one plan part. Their traces must be recorded.
 func difference(a, b *world.Result) string {
-	place := ""
-	if e := kernel.Difference(a.Trace, b.Trace); e != (kernel.Entry{}) {
-		place = fmt.Sprintf(", first in %s after %v", story.Name(e.Machine), e.At)
-		if e.Line != "" {
-			place += " (at or after " + e.Line + ")"
-		}
-	}
+	where := place(a.Trace, b.Trace)
 	for _, r := range []*world.Result{a, b} {
 		if r.Fails() && a.Property != b.Property {
-			place += fmt.Sprintf("; only one violates %q (%s)", r.Property, r.Reason)
+			where += fmt.Sprintf("; only one violates %q (%s)", r.Property, r.Reason)
 		}
 	}
-	return "an execution differs when it is repeated" + place + ". " + usualCauses
+	return "an execution differs when it is repeated" + where + ". " + usualCauses
+}
+
+// place returns the end of a sentence that says where two traces part.
+func place(a, b kernel.Trace) string {
+	e := kernel.Difference(a, b)
+	if e == (kernel.Entry{}) {
+		return ""
+	}
+	text := fmt.Sprintf(", first in %s after %v", story.Name(e.Machine), e.At)
+	if e.Line != "" {
+		text += " (at or after " + e.Line + ")"
+	}
+	return text
 }
 
 func unrepeatable(r *world.Result) string {

@@ -5,6 +5,7 @@
 package search
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -58,6 +59,7 @@ type Report struct {
 	IsLate          bool // it has ended at the Deadline
 
 	Failure *Failure // or nil
+	Varies  string   // the first world.Result.Varies
 	Unused  string   // why a helper was of no use; can be empty
 }
 
@@ -139,7 +141,7 @@ func refusalOf(p plan.Plan, r *world.Result, shape plan.Shape) error {
 	case r.Refusal != "":
 		return &Refusal{p, r.Refusal}
 	case !r.Fails() && !r.Shape.Equal(shape):
-		return &Refusal{p, "the setup declares other nodes, actions or goals than in the first execution: it must always declare the same"}
+		return &Refusal{p, "the setup declares other nodes, actions, checks or goals than in the first execution: it must always declare the same"}
 	}
 	return nil
 }
@@ -149,6 +151,7 @@ func (r *Report) add(j job, result *world.Result, plans *planner) {
 	r.Work += result.Work
 	r.Simulated += result.Simulated
 	r.Hash = r.Hash*31 + result.Hash
+	r.Varies = cmp.Or(r.Varies, result.Varies)
 	r.States, r.Sweeps = len(plans.guide.states), plans.sweeps
 	if j.Repeats {
 		r.Repeated++

@@ -20,7 +20,7 @@ type toy func(plan.Plan, *world.Result)
 func (judge toy) Execute(p plan.Plan, _ world.Options) *world.Result {
 	r := &world.Result{
 		Shape: plan.Shape{Nodes: 3, Actions: []plan.ActionShape{{Name: "put", Times: 5}}},
-		Hash:  kernel.Hash(fmt.Sprint(p)), Work: helpAfter / 10, Simulated: time.Hour, Points: []int{0, 20, 0, 5},
+		Hash:  kernel.Hash(fmt.Sprint(p)), Work: helpAfter / 10, Simulated: time.Hour, Points: []int{0, 15, 0, 5},
 	}
 	judge(p, r)
 	return r
@@ -56,7 +56,7 @@ func TestGuidanceFindsWhatChanceMisses(t *testing.T) {
 }
 
 func TestPlansKeepTheirContracts(t *testing.T) {
-	swept := map[[2]int]bool{}
+	swept := map[string]bool{}
 	var base plan.Plan
 	newSearch(func(p plan.Plan, r *world.Result) {
 		r.States = []world.State{{Hash: p.Seed % 5, At: 3 * time.Second}}
@@ -65,9 +65,11 @@ func TestPlansKeepTheirContracts(t *testing.T) {
 			if s.Kind == plan.Action {
 				args = append(args, s.Arg)
 			}
-			if base.Focus > 0 && p.Seed == base.Seed && s.At == base.Focus && s.After > 0 && len(p.Steps) == len(base.Steps)+1 {
-				swept[[2]int{s.Node, s.After}] = true
-			}
+		}
+		first := slices.IndexFunc(p.Steps, func(s plan.Step) bool { return s.At == base.Focus })
+		if base.Focus > 0 && p.Seed == base.Seed && first >= 0 && p.Steps[first].After > 0 {
+			s := p.Steps[first]
+			swept[fmt.Sprint(s.Node, s.After, s.Kind, len(p.Steps))] = true
 		}
 		slices.Sort(args)
 		if _, err := plan.Parse(p.File("")); err != nil || len(args) > 5 || slices.Contains(args, 0) || len(slices.Compact(slices.Clone(args))) < len(args) {
@@ -76,9 +78,9 @@ func TestPlansKeepTheirContracts(t *testing.T) {
 		if base.Focus == 0 {
 			base = p
 		}
-	}, 400).Run()
-	if len(swept) < 25 {
-		t.Errorf("the first sweep has %d of 25 points", len(swept))
+	}, 600).Run()
+	if len(swept) != 100 {
+		t.Errorf("the first sweep has %d plans, want five at each of 20 points", len(swept))
 	}
 }
 

@@ -58,6 +58,7 @@ func (s *shrinker) removeNoise() {
 	s.try(func(p *plan.Plan) { p.Preempt = 0 })
 	s.try(func(p *plan.Plan) { p.Lag = 0 })
 	s.try(func(p *plan.Plan) { p.Jitter = 0 })
+	s.try(func(p *plan.Plan) { p.Splits = false })
 	s.try(func(p *plan.Plan) { p.Shuffle = false })
 }
 
@@ -76,7 +77,10 @@ func (s *shrinker) simplifySteps() {
 			s.try(func(p *plan.Plan) { p.Steps[i].After, p.Steps[i].AtDisk = 0, false })
 		}
 		if step.Kind == plan.Power {
-			s.try(func(p *plan.Plan) { p.Steps[i].Kind = plan.Crash })
+			s.try(func(p *plan.Plan) { p.Steps[i].Kind, p.Steps[i].LosesAll = plan.Crash, false })
+		}
+		if s.best.Steps[i].Kind == plan.Power { // what it loses then no longer depends on the other steps
+			s.try(func(p *plan.Plan) { p.Steps[i].LosesAll = true })
 		}
 		for id := 1; step.Node == plan.All && id <= s.result.Shape.Nodes; id++ {
 			if s.try(func(p *plan.Plan) { p.Steps[i].Node = id }) {

@@ -10,7 +10,7 @@ import (
 // A sweep executes a small plan, and then that plan with one more fault at each point that follows one of its actions. It finds the
 // bugs whose window is one line wide.
 
-// maxSweep is the most points of a sweep. Beyond it, they are a sample.
+// maxSweep is the most plans of a sweep. Beyond it, they are a sample.
 const maxSweep = 100
 
 func (p *planner) canSweep() bool {
@@ -43,24 +43,38 @@ func (p *planner) sweepBase() plan.Plan {
 
 // sweep adds the plans that follow from a base in which each node has had so many points.
 func (p *planner) sweep(base plan.Plan, points []int) {
-	local := slices.DeleteFunc(slices.Clone(p.faults), func(k plan.Kind) bool { return !k.IsLocal() })
-	extra := plan.Step{At: base.Focus, Kind: pick(p, local...), For: p.span(pick[int64](p, 4, 1000), 2)}
 	first := slices.IndexFunc(base.Steps, func(s plan.Step) bool { return s.At >= base.Focus })
 	if first < 0 { // the limit of the action has removed it
 		return
 	}
-	var all []plan.Step
-	for extra.Node = 1; extra.Node < len(points); extra.Node++ {
-		for extra.After = 1; extra.After <= points[extra.Node]; extra.After++ {
-			all = append(all, extra)
+	var all [][]plan.Step
+	for node := 1; node < len(points); node++ {
+		for point := 1; point <= points[node]; point++ {
+			all = append(all, p.faultsAt(plan.Step{At: base.Focus, Node: node, After: point})...)
 		}
 	}
 	p.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	for _, s := range all[:min(len(all), maxSweep)] {
+	for _, extra := range all[:min(len(all), maxSweep)] {
 		longer := base.Clone()
 		longer.Focus = 0
-		longer.Steps = slices.Insert(longer.Steps, first, s)
+		longer.Steps = slices.Insert(longer.Steps, first, extra...)
+		sortSteps(longer.Steps)
 		p.swept = append(p.swept, longer)
 	}
 	p.sweeps++
+}
+
+// faultsAt returns what can happen at a point: each local fault, and a crash that is followed by a second fault.
+func (p *planner) faultsAt(s plan.Step) (all [][]plan.Step) {
+	for _, kind := range p.faults {
+		if !kind.IsLocal() {
+			continue
+		}
+		s.Kind, s.For = kind, p.span(pick[int64](p, 4, 1000), 2)
+		all = append(all, []plan.Step{s})
+		if kind == plan.Crash {
+			all = append(all, []plan.Step{s, p.again(s)})
+		}
+	}
+	return all
 }

@@ -52,8 +52,10 @@ type Result struct {
 	States  []State // in the order of their first visits
 	Points  []int   // by node ID: see plan.Plan.Focus
 
-	Trace  kernel.Trace  `json:"-"`
-	Events []story.Event `json:"-"`
+	Varies string // how its outputs differ when it is repeated; set by the search
+
+	Trace, Outputs kernel.Trace  `json:"-"`
+	Events         []story.Event `json:"-"`
 }
 
 // State is a visit of an abstract state.
@@ -77,6 +79,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e.kernel = k
 	e.Faults = make([]int, len(plan.Faults()))
 	e.network = network.New(k, p.Jitter)
+	e.network.Splits = p.Splits
 	e.system = &linux.System{Kernel: k, Folder: t.Folders[0], Jitter: p.Jitter, Print: e.print, Refuse: e.unsupported}
 	if o.Tells {
 		e.network.Observe = e.tellMessage
@@ -95,6 +98,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e.system.Close()
 	r := e.Result
 	r.Trace, r.Hash = k.Trace, kernel.Mix(k.Trace.Hash, kernel.Hash(r.Property))
+	r.Outputs = k.Outputs
 	r.Work, r.Simulated, r.WasStuck = k.Work+startCost, e.now(), k.WasStuck()
 	return &r
 }

@@ -185,7 +185,11 @@ func (e *execution) crash(n *Node, s plan.Step) {
 	e.kernel.Kill(n.process)
 	if s.Kind == plan.Power {
 		n.Host.PowerOff()
-		for _, lost := range n.Disk.LosePower(func() uint64 { return e.kernel.Next(diskStream + uint64(n.ID)) }) {
+		random := func() uint64 { return e.kernel.Next(diskStream + uint64(n.ID)) }
+		if s.LosesAll {
+			random = func() uint64 { return 0 }
+		}
+		for _, lost := range n.Disk.LosePower(random) {
 			e.tell(story.Event{Kind: story.Fault, Node: n.ID, Text: "its disk loses " + strings.ReplaceAll(lost, " "+e.system.Folder+"/", " ")}, nil)
 		}
 	}

@@ -27,7 +27,7 @@ func (e *execution) tell(event story.Event, stack bubble.Stack) {
 		event.Text += ", before " + operation(entry)
 	}
 	e.Events = append(e.Events, event)
-	if e.Live != nil && event.Kind != story.Message {
+	if e.Live != nil {
 		io.WriteString(e.Live, event.Line())
 	}
 }

@@ -83,6 +83,7 @@ func (e *execution) actionIndex(name string) int {
 // AddEventually adds a check that is repeated after the last fault.
 func (w *World) AddEventually(property string, do func() error) {
 	w.declare("Eventually")
+	w.Shape.HasEventually = true
 	w.eventually = append(w.eventually, check{property, do})
 }
 
@@ -134,8 +135,12 @@ func (w *World) Fail(property, reason string) {
 // Note adds a step to the story.
 func (w *World) Note(text string) {
 	w.checkCurrent()
-	if w.Tells && w.phase != inFinally {
-		defer bubble.Quiet(bubble.Quiet(true))
+	if w.phase == inFinally {
+		return
+	}
+	defer bubble.Quiet(bubble.Quiet(true))
+	w.kernel.Output([]byte(text))
+	if w.Tells {
 		w.tell(story.Event{Kind: story.Note, Node: w.kernel.Current().Machine, Text: text}, bubble.CurrentStack())
 	}
 }
