@@ -51,8 +51,7 @@ type Kernel struct {
 	ready     []*task
 	locks     locks
 	isStopped bool
-	switches  int   // since time has last passed
-	spinner   *task // the last one that was far into a loop
+	switches  int // since time has last passed
 }
 
 // The costs of things in Kernel.Work, in about 100 ns. They include what nodes typically do in between. Operations that are

@@ -46,8 +46,8 @@ func (k *Kernel) countEvents(t *task, n int) {
 }
 
 // IsSpinning reports whether a goroutine is in a loop that may turn out to be endless.
-func (k *Kernel) IsSpinning() bool {
-	return k.spinner != nil && k.spinner.isHeld && !k.spinner.process.IsDead
+func (w *Watchdog) IsSpinning() bool {
+	return w.spinner != nil && w.spinner.isHeld && !w.spinner.process.IsDead
 }
 
 // within names the innermost function of a stack. The compiler gives an empty loop no line.
@@ -59,8 +59,11 @@ func within(stack bubble.Stack) string {
 	return ", in " + frames[0].Function
 }
 
-// Watchdog looks at an execution from outside of its bubble.
+// Watchdog knows the loops of an execution.
 type Watchdog struct {
+	spinner *task // the last one that was far into a loop
+
+	// Watch uses these from outside of the bubble.
 	running  atomic.Pointer[task]
 	progress atomic.Int64
 	stuck    atomic.Pointer[bubble.Stack]

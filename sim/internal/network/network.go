@@ -83,6 +83,19 @@ func (net *Network) delay(from, to *Host) time.Duration {
 	return d
 }
 
+// cut returns how many bytes of a write to a connection arrive first. One cut shows the reader a part, as a cut at each segment
+// would, and costs less. On an idle connection, a write starts a segment. After other bytes, it can share one with them.
+func (net *Network) cut(s *Socket, length int) int {
+	unit := segmentSize
+	if net.Splits && len(s.outbox) > 0 {
+		unit = 1
+	}
+	if length <= unit {
+		return length
+	}
+	return unit * (1 + int(net.draw(s.host, s.target)%uint64((length-1)/unit)))
+}
+
 // isLossy reports whether a lossy link makes a mistake now.
 func (net *Network) isLossy(from, to *Host) bool {
 	return net.Link(from.ID, to.ID).Lossy > net.clock.Now() && net.draw(from, to)%2 == 0

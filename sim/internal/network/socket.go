@@ -153,43 +153,11 @@ func (s *Socket) Write(p []byte, to netip.AddrPort) (int, syscall.Errno) {
 	}
 	s.host.Requests++
 	datagram := packet{from, bytes.Clone(p)}
-	s.sendDatagram(datagram, target, to)
+	s.host.net.sendDatagram(s, datagram, target, to)
 	if s.host.net.isLossy(s.host, target) {
-		s.sendDatagram(datagram, target, to)
+		s.host.net.sendDatagram(s, datagram, target, to)
 	}
 	return len(p), 0
-}
-
-func (s *Socket) sendDatagram(d packet, target *Host, to netip.AddrPort) {
-	net := s.host.net
-	m := Message{Port: to.Port(), Sent: net.clock.Now(), Data: d.data}
-	net.clock.After(net.delay(s.host, target), func() {
-		if !net.passes(s.host, target, m) {
-			return
-		}
-		switch r := target.receiver(to, false); {
-		case r == nil || r.Remote.IsValid() && r.Remote != d.from:
-			s.hearRefusal(target, to)
-		case r.received < r.ReceiveBuffer:
-			r.inbox = append(r.inbox, d)
-			r.received += len(d.data)
-			r.changed()
-		}
-	})
-}
-
-// hearRefusal is ICMP's "port unreachable". Linux reports it only to a connected socket.
-func (s *Socket) hearRefusal(from *Host, port netip.AddrPort) {
-	if s.Remote != port {
-		return
-	}
-	net := s.host.net
-	net.clock.After(net.delay(from, s.host), func() {
-		if net.passes(from, s.host, Message{}) {
-			s.errno = syscall.ECONNREFUSED
-			s.changed()
-		}
-	})
 }
 
 // Close closes the socket. What it has written is still sent.

@@ -126,27 +126,13 @@ func (s *Socket) writeStream(p []byte) (int, syscall.Errno) {
 	if s.isDial {
 		s.host.Requests++
 	}
-	cut := s.cut(len(sent))
+	cut := s.host.net.cut(s, len(sent))
 	s.send(data, sent[:cut])
 	if cut < len(sent) {
 		s.send(data, sent[cut:])
 		s.outbox[len(s.outbox)-1].due += 10 * time.Microsecond
 	}
 	return len(sent), 0
-}
-
-// cut returns how many bytes of a write arrive first. One cut shows the reader a part, as a cut at each segment would, and costs
-// less. On an idle connection, a write starts a segment. After other bytes, it can share one with them.
-func (s *Socket) cut(length int) int {
-	net := s.host.net
-	unit := segmentSize
-	if net.Splits && len(s.outbox) > 0 {
-		unit = 1
-	}
-	if length <= unit {
-		return length
-	}
-	return unit * (1 + int(net.draw(s.host, s.target)%uint64((length-1)/unit)))
 }
 
 func (s *Socket) readStream(p []byte) (n int, errno syscall.Errno) {
