@@ -4,6 +4,7 @@ package gossip
 import (
 	"fmt"
 	"maps"
+	"sync"
 	"testing"
 	"time"
 
@@ -44,7 +45,10 @@ func TestMemberlist(t *testing.T) {
 				}()
 			})
 		}
+		var updating [3]sync.Mutex // of two concurrent calls of UpdateNode, the one with the older tag can win
 		w.Action("update", 8, func(n *sim.Node, arg int) {
+			updating[n.ID-1].Lock()
+			defer updating[n.ID-1].Unlock()
 			tags[n.ID-1].text = fmt.Sprint(arg)
 			lists[n.ID-1].UpdateNode(time.Second)
 		})
