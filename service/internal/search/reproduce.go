@@ -1,6 +1,7 @@
 package search
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -18,7 +19,8 @@ import (
 // A stored path can come from rules in which time passed in other moves: one of them stood for several waits and the return
 // of messages, and did not say how long it took. So if a path has no violation as it is written, its calls and faults
 // are followed with any number of such moves in these places, and whatever times their arguments show.
-// It can also lack private commands, such as BEGIN, which are made wherever it needs them.
+// It can also lack private commands, such as BEGIN, which are made wherever it needs them. And it can have commands that
+// a connection now answers by itself, so a second attempt leaves out the commands that no process sends.
 
 // reproduceWork limits that search.
 const reproduceWork history.Work = 5_000_000
@@ -38,6 +40,7 @@ type reproducer struct {
 	keys  keyer
 	seen  map[string]bool
 	limit history.Work
+	skips bool // this is the second attempt
 }
 
 // Reproduce looks for a violation of one of some properties, or with none given of any, along a path.
@@ -46,10 +49,26 @@ func (t *Test) Reproduce(r *rules.Rules, path []trace.Step, properties []string)
 	for _, step := range path {
 		p.names = append(p.names, servicetest.MoveName(step.Label))
 	}
-	if len(p.names) > 0 {
-		p.follow(t.directMonitor(r, properties, 0).Start(), 0)
+	if len(p.names) == 0 {
+		return p.Reproduction
+	}
+	p.follow(t.directMonitor(r, properties, 0).Start(), 0)
+	first := p.Reproduction
+	if first.Moves != nil || first.Made == len(p.names) || !p.isCommand(p.names[first.Made]) {
+		return first
+	}
+	p.skips = true
+	clear(p.seen)
+	p.follow(t.directMonitor(r, properties, 0).Start(), 0)
+	if p.Moves == nil {
+		return first
 	}
 	return p.Reproduction
+}
+
+// isCommand reports whether a name is that of a call of a fake with an engine.
+func (p *reproducer) isCommand(name string) bool {
+	return slices.ContainsFunc(p.Host.Fakes, func(f *fake.Fake) bool { return len(f.Engines) > 0 && strings.Contains(name, ": "+f.Name+".") })
 }
 
 // isTimely reports whether a name is that of a wait, or of the return of all messages.
@@ -112,6 +131,10 @@ func (p *reproducer) continuations(e *judge.Execution, i int) (list []continuati
 	}
 	add(func(k int) bool { return names[k] == name }, i+1)
 	add(func(k int) bool { return names[k] != name && story.Resemble(names[k], name) }, i+1)
+	isMissing := len(list) == 0
 	add(isPrivate, i)
+	if p.skips && isMissing && p.isCommand(name) {
+		list = append(list, continuation{e.Fork(), i + 1})
+	}
 	return list
 }

@@ -224,3 +224,16 @@ func TestSerializationFailure(t *testing.T) {
 		})},
 	})
 }
+
+func TestCatalog(t *testing.T) {
+	do := inTx(charge)
+	check(t, service.Faults{Crashes: 1}, chargedOnce, job{Name: "pay", Do: func(ctx context.Context, p pool) error {
+		if _, err := p.Exec(ctx, "CREATE TABLE IF NOT EXISTS charges ()"); err != nil {
+			return err
+		}
+		if _, err := p.Exec(ctx, "SELECT FROM pg_class WHERE relname = 'charges'"); err != nil {
+			return err
+		}
+		return do(ctx, p)
+	}})
+}
