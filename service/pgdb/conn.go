@@ -16,7 +16,7 @@ import (
 )
 
 // conn is the server's end of a connection. It lives in the client's process, and answers there what does not depend on the
-// data: the greeting, most pings, and the preparation of statements. As calls, these would multiply the states.
+// data: the greeting, most pings, and the statements of constant.go. As calls, these would multiply the states.
 type conn struct {
 	engine *engine
 	link   link
@@ -40,10 +40,11 @@ type conn struct {
 
 // transaction is what a connection knows of its open transaction.
 type transaction struct {
-	begin      string      // see request
-	began      oracle.Time // 0 if it has no time yet
-	savepoints []string    // see renameSavepoint
-	hasWritten bool
+	begin         string      // see request
+	began         oracle.Time // 0 if it has no time yet
+	savepoints    []string    // see renameSavepoint
+	hasWritten    bool
+	subscriptions []subscription
 }
 
 type statement = oracle.Statement
@@ -123,22 +124,23 @@ func (c *conn) execute(ctx context.Context, statements []statement) ([]oracle.Re
 	for i := range statements {
 		statements[i].SQL = c.renameSavepoint(statements[i].SQL)
 	}
-	if results, ok := c.describe(statements); ok {
+	if results, ok := c.answerAlone(statements); ok {
 		return results, nil
 	}
 	if len(statements) == 1 && c.isPrivate(statements[0]) {
 		return c.executePrivate(ctx, statements[0].SQL)
 	}
+	statements, replaced := c.replaceRepetitions(statements)
 	a, err := c.send(ctx, statements)
 	if err != nil && a.limits.Any() { // the server has not sent anything yet
 		return nil, err
 	}
 	if err != nil {
-		return a.results, err
+		return replaced.restore(a.results), err
 	}
 	c.engine.noteError(statements, a.results)
 	c.update(statements, a)
-	return a.results, nil
+	return replaced.restore(a.results), nil
 }
 
 func (c *conn) send(ctx context.Context, statements []statement) (answer, error) {
@@ -156,9 +158,6 @@ func (c *conn) send(ctx context.Context, statements []statement) (answer, error)
 	if err != nil {
 		return a, err
 	}
-	if r.isListen {
-		c.listens = a.listens
-	}
 	return c.await(ctx, r, a)
 }
 
@@ -169,8 +168,8 @@ func (c *conn) requestFor(statements []statement) request {
 	canFail := c.status != oracle.Failed && !statements[0].OnlyDescribe && first.Verb == oracle.Query
 	r.isFirstWrite = canFail && !c.hasWritten && first.Writes()
 	r.canTimeOut = canFail && (c.hasTimeout || c.setsTimeout)
-	isOther := func(s statement) bool { return s.OnlyDescribe || !e.Analyze(s.SQL).IsAboutChannels() }
-	r.isListen = c.status == oracle.Idle && !slices.ContainsFunc(statements, isOther)
+	r.subscriptions = slices.Concat(c.subscriptions, e.subscriptionsOf(statements))
+	r.isListen = c.status == oracle.Idle && len(r.subscriptions) == len(statements)
 	e.addTime(&r, c.status, c.began)
 	return r
 }
@@ -180,6 +179,8 @@ func (c *conn) update(statements []statement, a answer) {
 	sent := request{statements: statements}
 	c.status = a.status
 	c.holds = a.holds
+	c.listens = a.listens
+	c.subscriptions = slices.Concat(c.subscriptions, c.engine.subscriptionsOf(statements))
 	c.isConfigured = c.holds && (c.isConfigured || sent.has(c.engine, (*oracle.Analysis).Configures))
 	c.setsTimeout = c.holds && (c.setsTimeout || sent.has(c.engine, (*oracle.Analysis).LimitsStatements))
 	c.received = a.notifications

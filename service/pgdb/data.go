@@ -78,7 +78,7 @@ func (e *engine) advance(d *Data, name string, r request, now service.Clock) (an
 func (x *execution) finish() (answer, error) {
 	d, name := x.data, x.name
 	d.forget(name)
-	a := answer{results: x.results, status: x.session().Status, holds: slices.Contains(d.sessions, name)}
+	a := answer{results: x.results, status: x.session().Status, holds: slices.Contains(d.sessions, name), listens: d.isListening(name)}
 	if a.status == oracle.Idle {
 		a.notifications = d.take(name)
 	} else if x.times.Transaction != x.began {
@@ -139,14 +139,14 @@ func (x *execution) step() (isComplete bool, err error) {
 	}
 	result := t.Result
 	x.limits = t.Limits
-	x.data.notify(x.name, t.Notifications)
+	x.deliver(t.Notifications)
 	if x.session().Waits {
 		return false, nil
 	}
 	if isCommitting && result.Code == "" {
 		x.results[len(x.results)-1].Wire += only(result.Wire, noticeResponse, parameterStatus)
 	} else {
-		x.results = append(slices.Clip(x.results), result)
+		x.addResult(result)
 	}
 	x.implicit = x.implicit && x.session().Status != oracle.Idle && result.Tag != "BEGIN" && result.Tag != "START TRANSACTION"
 	if result.Code != "" && x.implicit {
@@ -155,12 +155,24 @@ func (x *execution) step() (isComplete bool, err error) {
 	return result.Code != "" || x.isCommitting() && !x.implicit, err
 }
 
+func (x *execution) addResult(result oracle.Result) {
+	if result.Tag == "NOTIFY" { // it can be a stand-in
+		if a := x.Analyze(x.statements[len(x.results)].SQL); a.IsAboutChannels() {
+			result = tagged(a)
+		}
+	}
+	x.results = append(slices.Clip(x.results), result)
+}
+
 // nextEvent returns ErrWait while the statement has to wait. Each order in which the search calls it is an order of waking
 // up, or a choice of a deadlock's victim.
 func (x *execution) nextEvent() (oracle.Event, error) {
 	event := oracle.Event{Settings: x.settings, Statement: statement{SQL: "COMMIT"}, Sequences: x.fixed.Sequences}
 	if !x.isCommitting() {
 		event.Statement = x.statements[len(x.results)]
+	}
+	if !event.Statement.OnlyDescribe && x.Analyze(event.Statement.SQL).IsAboutChannels() {
+		event.Statement = x.standIn()
 	}
 	a, s := x.Analyze(event.Statement.SQL), x.session()
 	startsTransaction := s.Status == oracle.Idle && (len(x.results) > 0 || x.begin == "")
@@ -176,7 +188,7 @@ func (x *execution) nextEvent() (oracle.Event, error) {
 		x.implicit = true
 	}
 	if a.Verb == oracle.Commit && (s.Notifies() || a.Notifies()) {
-		event.Channels = x.data.channels()
+		event.Channels = x.channelsAtCommit()
 	}
 	x.interruption = 0
 	event.Times = x.timesFor(a, startsTransaction)

@@ -25,7 +25,8 @@ var (
 
 // unexplored are the failures that a verdict has to name.
 const unexplored = "a failover that loses commits, or leaves open connections read-only for good; replicas that lag; a pooler; " +
-	"too many connections, a full disk and other errors of the server besides 57P01, 25006 and timeouts; a dial that fails outside of an outage"
+	"too many connections, a full disk and other errors of the server besides 57P01, 25006 and timeouts; a dial that fails outside of an outage; " +
+	"failures and locks of statements that only read or repeat the schema"
 
 func (e *engine) failures() []service.Failure {
 	of := func(applies func(r request) bool) func(string, []any) bool {
@@ -47,7 +48,7 @@ func (e *engine) failures() []service.Failure {
 
 // reject answers the first statement of a request with an error. The connection stays, and its transaction is aborted.
 func (c *conn) reject(ctx context.Context, r request, e serverError) (a answer, err error) {
-	a = answer{status: c.status, holds: c.holds}
+	a = answer{status: c.status, holds: c.holds, listens: c.listens}
 	if c.status != oracle.Idle {
 		a, err = c.link.send(ctx, request{settings: r.settings, begin: r.begin, holds: r.holds, statements: []statement{{SQL: oracle.AbortSQL}}})
 	}

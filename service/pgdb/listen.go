@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -46,23 +47,88 @@ func (all notifications) writeTo(out *bytes.Buffer) {
 	}
 }
 
-// listen executes a request that has only LISTEN and UNLISTEN.
+// subscription is a LISTEN or an UNLISTEN.
+type subscription struct {
+	channel string // empty for all
+	isOn    bool
+}
+
+// subscriptionsOf returns those among some statements.
+func (e *engine) subscriptionsOf(statements []statement) (all []subscription) {
+	for _, s := range statements {
+		if a := e.Analyze(s.SQL); a.IsAboutChannels() && !s.OnlyDescribe {
+			all = append(all, subscription{a.Channel, a.Verb == oracle.Listen})
+		}
+	}
+	return all
+}
+
+// subscribe changes the channels of a session. Its queue keeps only what it still listens to.
+func (d *Data) subscribe(name string, changes []subscription) {
+	l := d.listeners[name]
+	for _, s := range changes {
+		l.channels = slices.DeleteFunc(l.channels, func(c string) bool { return c == s.channel || s.channel == "" })
+		if s.isOn {
+			l.channels = append(l.channels, s.channel)
+		}
+	}
+	slices.Sort(l.channels)
+	l.queue = slices.DeleteFunc(l.queue, func(n notification) bool { return !slices.Contains(l.channels, n.Channel) })
+	d.setListener(name, l)
+}
+
+// listen executes a request that has only LISTEN and UNLISTEN, outside of a transaction. That needs no server.
 func (e *engine) listen(d *Data, name string, r request) answer {
 	a := answer{status: oracle.Idle, holds: r.holds, notifications: d.take(name)}
-	channels := d.listeners[name].channels
 	for _, s := range r.statements {
-		analysis := e.Analyze(s.SQL)
-		channels = slices.DeleteFunc(channels, func(c string) bool { return c == analysis.Channel || analysis.Channel == "" })
-		if analysis.Verb == oracle.Listen {
-			channels = append(channels, analysis.Channel)
-		}
-		a.results = append(a.results, tagged(analysis))
+		a.results = append(a.results, tagged(e.Analyze(s.SQL)))
 	}
-	slices.Sort(channels)
-	d.setListener(name, listener{channels: channels})
-	a.listens = len(channels) > 0
+	d.subscribe(name, r.subscriptions)
+	a.listens = d.isListening(name)
 	return a
 }
+
+// In a transaction, LISTEN and UNLISTEN take effect at the commit, unless a savepoint has undone them. So does NOTIFY. The server
+// thus gets a NOTIFY in their place, with their index in request.subscriptions, and its commit tells which are left.
+const standInChannel = "caulk subscriptions"
+
+// standIn returns that NOTIFY for the next statement.
+func (x *execution) standIn() statement {
+	index := len(x.subscriptions) - len(x.subscriptionsOf(x.statements[len(x.results):]))
+	return statement{SQL: fmt.Sprintf(`NOTIFY "%s", '%d'`, standInChannel, index)}
+}
+
+// channelsAtCommit returns those whose notifications somebody can get, sorted.
+func (x *execution) channelsAtCommit() (all []string) {
+	for l := range maps.Values(x.data.listeners) {
+		all = append(all, l.channels...)
+	}
+	for _, s := range x.subscriptions {
+		all = append(all, standInChannel)
+		if s.isOn {
+			all = append(all, s.channel)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// deliver handles what a commit has sent. The session's own channels change first.
+func (x *execution) deliver(sent []oracle.Notification) {
+	var changes []subscription
+	for _, n := range sent {
+		index, err := strconv.Atoi(n.Payload)
+		if err == nil && n.Channel == standInChannel {
+			changes = append(changes, x.subscriptions[index])
+		}
+	}
+	if changes != nil {
+		x.data.subscribe(x.name, changes)
+	}
+	x.data.notify(x.name, sent)
+}
+
+func (d *Data) isListening(name string) bool { return len(d.listeners[name].channels) > 0 }
 
 func (d *Data) setListener(name string, l listener) {
 	if d.listeners == nil {
@@ -75,15 +141,6 @@ func (d *Data) setListener(name string, l listener) {
 	if len(d.listeners) == 0 {
 		d.listeners = nil
 	}
-}
-
-// channels returns those to which any session listens, sorted.
-func (d *Data) channels() (all []string) {
-	for l := range maps.Values(d.listeners) {
-		all = append(all, l.channels...)
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
 }
 
 // notify queues what the commit of a session has sent.

@@ -83,3 +83,32 @@ func TestListenerInBackground(t *testing.T) {
 		}
 	}
 }
+
+// A LISTEN in a transaction takes effect at the commit. So the look that follows it must come after that.
+func TestListenInTransaction(t *testing.T) {
+	const look = "SELECT v FROM cells WHERE k = 1 AND v > 1"
+	for _, c := range []struct {
+		statements []string
+		want       string
+	}{
+		{[]string{"BEGIN", "LISTEN done", "COMMIT", look}, ""},
+		{[]string{"BEGIN", "LISTEN done", look, "COMMIT"}, "waits for ever"},
+		{[]string{"BEGIN", "LISTEN done", "ROLLBACK", look}, "has no open call"},
+	} {
+		wait := job{Name: "wait", Do: func(ctx context.Context, p pool) error {
+			return p.AcquireFunc(ctx, func(conn *pgxpool.Conn) error {
+				for _, s := range c.statements {
+					if tag, err := conn.Exec(ctx, s); err != nil || tag.RowsAffected() > 0 {
+						return err
+					}
+				}
+				_, err := conn.Conn().WaitForNotification(ctx)
+				return err
+			})
+		}}
+		db := pgdb.New("db", schema)
+		r, story := service.Explore(t, service.Test[pool]{New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &service.Faults{},
+			Jobs: []job{alone("finish", "UPDATE cells SET v = 2 WHERE k = 1 RETURNING pg_notify('done', '')"), wait}})
+		expect(t, r, story, c.want)
+	}
+}

@@ -3,7 +3,6 @@ package pgdb
 import (
 	"bytes"
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/service/pgdb/internal/oracle"
@@ -56,24 +55,4 @@ func tagged(a *oracle.Analysis) oracle.Result {
 	var wire bytes.Buffer
 	write(&wire, &pgproto3.NoData{}, &pgproto3.CommandComplete{CommandTag: []byte(tag)})
 	return oracle.Result{Wire: wire.String()}
-}
-
-// describe prepares statements, if none is executed. It does so in the initial state, because the schema never changes. An error
-// needs a call, since it aborts the transaction.
-func (c *conn) describe(statements []statement) ([]oracle.Result, bool) {
-	if slices.ContainsFunc(statements, func(s statement) bool { return !s.OnlyDescribe }) {
-		return nil, false
-	}
-	var results []oracle.Result
-	for _, s := range statements {
-		if c.isConfigured {
-			return nil, false
-		}
-		t, err := c.engine.Step(c.engine.Start(), 0, oracle.Event{Settings: c.settings, Statement: s})
-		if err != nil || t.Result.Code != "" {
-			return nil, false
-		}
-		results = append(results, t.Result)
-	}
-	return results, true
 }

@@ -24,8 +24,9 @@ CREATE TABLE part PARTITION OF parts DEFAULT;`
 func TestRefused(t *testing.T) {
 	db := pgdb.New("db", traps).Open(t)
 	for _, c := range [][2]string{
-		{"BEGIN; LISTEN jobs", "LISTEN and UNLISTEN are not supported in a transaction"},
-		{"DO $$ BEGIN LISTEN jobs; END $$", "LISTEN and UNLISTEN are not supported in a transaction or a function"},
+		{"DO $$ BEGIN LISTEN jobs; END $$", "LISTEN or UNLISTEN in a function or DO is not supported"},
+		{"DO $$ BEGIN EXECUTE 'LISTEN jobs'; END $$", "LISTEN or UNLISTEN in a function"},
+		{"DO $$ BEGIN UNLISTEN *; END $$", "LISTEN or UNLISTEN in a function"},
 		{"COPY cells FROM 'cells.csv'", "COPY with a file or a program is not supported"},
 		{"SELECT 1; COPY cells FROM STDIN", "COPY FROM STDIN is supported only as a simple query of its own"},
 		{"SELECT lo_creat(-1)", "lo_creat is not supported"},
@@ -36,6 +37,14 @@ func TestRefused(t *testing.T) {
 		{"CREATE TABLE t (k int)", "a change of the schema"},
 		{"SELECT 1 INTO TEMP t", "a change of the schema"},
 		{"DO $$ BEGIN DROP TABLE links; END $$", "a change of the schema"},
+		{"ALTER TABLE cells ADD IF NOT EXISTS w int", "a change of the schema"},
+		{"ALTER TABLE cells ALTER v TYPE int USING v + 1", "a change of the schema"},
+		{"ALTER TABLE cells ALTER v SET DEFAULT 1", "a change of the schema"},
+		{"ALTER TABLE leases ALTER until DROP DEFAULT", "a change of the schema"},
+		{"ALTER TABLE cells DROP v", "a change of the schema"},
+		{"COMMENT ON TABLE cells IS 'new'", "a change of the schema"},
+		{"CREATE OR REPLACE FUNCTION hidden() RETURNS text RETURN ''", "a change of the schema"},
+		{"DROP TRIGGER IF EXISTS stamp ON notes", "a change of the schema"},
 		{"CREATE ROLE r", "a change of the schema"},
 		{"DO $$ BEGIN SET LOCAL lock_timeout = '1s'; END $$", "lock_timeout in a function or DO is not supported"},
 		{"SELECT set_config('idle_session_timeout', '5', true)", "idle_session_timeout is not supported"},

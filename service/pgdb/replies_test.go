@@ -75,6 +75,7 @@ func exchange(t *testing.T, c *pgconn.PgConn, messages []pgproto3.FrontendMessag
 // Drivers other than pgx are strict about the order and the kinds of messages.
 func TestSameMessagesAsPostgreSQL(t *testing.T) {
 	type messages = []pgproto3.FrontendMessage
+	const repeated = "CREATE TABLE IF NOT EXISTS cells (); ALTER TABLE cells ADD IF NOT EXISTS v int; DROP TABLE IF EXISTS nothing"
 	var requests []messages
 	for _, sql := range []string{
 		";", set(1, 2), cells, set(1, 3) + ";" + cells, "SELEC", "INSERT INTO links VALUES (9)",
@@ -83,6 +84,11 @@ func TestSameMessagesAsPostgreSQL(t *testing.T) {
 		"SET lock_timeout = 'soon'", "SHOW statement_timeout",
 		"NOTIFY a", `LISTEN A; LISTEN "B"`, "NOTIFY a, '1'; NOTIFY b; NOTIFY a, '1'; SELECT pg_notify('B', '2')", "LISTEN",
 		"BEGIN", "NOTIFY a, '3'", "SAVEPOINT s", "NOTIFY a, '4'", "ROLLBACK TO s", "COMMIT", "UNLISTEN a", "NOTIFY a", "UNLISTEN *", `NOTIFY "B"`,
+		"BEGIN", "LISTEN a", "NOTIFY a, '5'", "ROLLBACK", "NOTIFY a", "BEGIN", "NOTIFY a, '6'", "LISTEN a", "SAVEPOINT s", "LISTEN b", "ROLLBACK TO s", "COMMIT",
+		"NOTIFY a; NOTIFY b", "NOTIFY a; UNLISTEN a", "LISTEN a; UNLISTEN *; LISTEN a; NOTIFY a, '7'", "LISTEN b; SELECT 1/0", "NOTIFY b",
+		"BEGIN READ ONLY; UNLISTEN a; LISTEN b", "SELECT 1/0", "LISTEN c", "COMMIT", "NOTIFY a; NOTIFY b", "BEGIN; LISTEN b; COMMIT; UNLISTEN a; NOTIFY a; NOTIFY b", "UNLISTEN *",
+		repeated, repeated + "; SELECT 1/0;" + repeated, "LOCK cells;" + repeated, "INSERT INTO links VALUES (9);" + repeated, "BEGIN", repeated, "SELECT 1/0", repeated, "END",
+		"SELECT relname FROM pg_class WHERE oid = 'cells'::regclass", "SELECT 'nothing'::regclass FROM pg_class", "SHOW search_path",
 	} {
 		requests = append(requests, messages{&pgproto3.Query{String: sql}})
 	}

@@ -9,19 +9,20 @@ import (
 
 // request is what a client sends before it waits: a statement, or a batch.
 type request struct {
-	settings     oracle.Settings
-	begin        string      // a BEGIN that the client has issued before, and the server has not got yet
-	began        oracle.Time // when the client's transaction began, if there is one and a statement can read the clock
-	needsTime    bool        // a transaction that has no time yet gets one
-	holds        bool        // as in the last answer
-	statements   []statement
-	isFirstWrite bool         // of its transaction, so a read-only server would reject it
-	canTimeOut   bool         // its session can have a statement_timeout
-	isListen     bool         // it has only LISTEN and UNLISTEN, outside of a transaction
-	goesOn       bool         // it has been sent before; see timeouts.go
-	expired      oracle.Kind  // the timeout that has passed since, or 0
-	fixed        oracle.Fixed // what they get in place of values that nobody reads
-	refusal      refusal      // if the connection has found one
+	settings      oracle.Settings
+	begin         string      // a BEGIN that the client has issued before, and the server has not got yet
+	began         oracle.Time // when the client's transaction began, if there is one and a statement can read the clock
+	needsTime     bool        // a transaction that has no time yet gets one
+	holds         bool        // as in the last answer
+	statements    []statement
+	isFirstWrite  bool           // of its transaction, so a read-only server would reject it
+	canTimeOut    bool           // its session can have a statement_timeout
+	isListen      bool           // it has only LISTEN and UNLISTEN, outside of a transaction
+	subscriptions []subscription // of its transaction so far, and its own
+	goesOn        bool           // it has been sent before; see timeouts.go
+	expired       oracle.Kind    // the timeout that has passed since, or 0
+	fixed         oracle.Fixed   // what they get in place of values that nobody reads
+	refusal       refusal        // if the connection has found one
 }
 
 // has reports whether one of the statements has a quality.
@@ -37,7 +38,7 @@ type answer struct {
 	began   oracle.Time   // of a transaction that has got its time in the request, and is still open
 	limits  oracle.Limits // if they are not zero, the request is not complete; see timeouts.go
 
-	listens       bool          // for isListen: the session has a channel
+	listens       bool          // the session has a channel
 	notifications notifications // for the session
 }
 

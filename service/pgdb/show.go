@@ -37,6 +37,9 @@ func (e *engine) title(r request) string {
 		if s.SQL == oracle.AbortSQL {
 			title = "abort of the transaction by this error"
 		}
+		if s.SQL == repetitionSQL {
+			title = "repeated definitions"
+		}
 		if s.OnlyDescribe {
 			title = "prepare " + title
 		}

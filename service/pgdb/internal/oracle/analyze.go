@@ -38,6 +38,9 @@ type Analysis struct {
 	refusal error
 	doubts  []doubt
 
+	canBeConstant bool // see Oracle.AskCatalog
+	defines       bool // see Oracle.Repeat
+
 	// These are indexes of the analyzer's columns.
 	reads   []int
 	stamps  []int // it can store the time in them
@@ -119,6 +122,7 @@ type analyzer struct {
 	columns     []column // those that can be unread, table by table
 	opaque      []string // functions that can read any of them
 	natives     []string // the functions of the server and its extensions
+	volatiles   []string // those of them whose results can change at any time
 	enums       []string
 	known       sync.Map // SQL → *Analysis
 }
@@ -158,6 +162,8 @@ func (z *analyzer) Analyze(sql string) *Analysis {
 	if a.Verb == Commit {
 		w.follow("commit", reading)
 	}
+	a.canBeConstant = a.traits&^returnsRows == namesCatalog && len(w.seen) == 0 && (a.has(returnsRows) || tokens.At(0).Is("show"))
+	a.defines = isAny(tokens.At(0), "create", "alter", "drop", "comment")
 	z.known.Store(sql, a)
 	return a
 }

@@ -86,4 +86,6 @@ type Transition struct {
 
 	Limits        Limits // of a statement that waits
 	Notifications []Notification
+
+	usesData bool // see picture
 }

@@ -15,6 +15,7 @@ type picture struct {
 	sessions  [MaxSessions]holdings
 	nested    []string // marks of subtransactions, whose sessions the server does not tell; sorted
 	opaque    bool     // a table is locked against readers, so marks of rows are missing
+	usesData  bool     // a session has locked a table or a sequence outside of the catalog
 }
 
 // holdings are what a backend has, and waits for.
@@ -83,6 +84,7 @@ func (m *machine) readLocks(p *picture, locks cluster.Rows) (owners map[string]i
 			continue
 		}
 		h := &p.sessions[slot]
+		p.usesData = p.usesData || atoi(relation) >= firstUserOID
 		family, isTable := m.byOID[relation]
 		switch {
 		case mode == "SIReadLock":

@@ -84,7 +84,8 @@ func (c *change) remember() memory {
 
 // onlyReads reports whether a complete statement has left nothing but locks and a snapshot.
 func (c *change) onlyReads() bool {
-	return c.analysis.Verb == Query && c.outcome.Code == "" && len(c.outcome.writes) == 0 && !c.analysis.has(advises|configures|setsSequence|notifies) &&
+	return c.analysis.Verb == Query && c.outcome.Code == "" && len(c.outcome.writes) == 0 && !c.outcome.redefines &&
+		!c.analysis.has(advises|configures|setsSequence|notifies) &&
 		slices.Equal(c.from.committed.sequences, c.picture.committed.sequences) && c.event.Kind == Run
 }
 

@@ -108,7 +108,7 @@ func (o *Oracle) step(from *State, index int, e *Event) (*Transition, error) {
 		to = o.idle(to.committed)
 	}
 	o.states[to.ID] = cmp.Or(o.states[to.ID], to)
-	t := &Transition{o.states[to.ID], c.outcome.Result, origins, c.outcome.limits(), c.outcome.notifications}
+	t := &Transition{o.states[to.ID], c.outcome.Result, origins, c.outcome.limits(), c.outcome.notifications, c.picture.usesData}
 	o.transitions[transitionKey(from, index, e)] = t
 	return t, nil
 }

@@ -10,10 +10,11 @@ import (
 // outcome is what a backend has answered to an event.
 type outcome struct {
 	Result
-	waits  bool
-	status Status
-	level  string // of isolation, for a Query
-	writes []int  // the tables that it has tried to write
+	waits     bool
+	status    Status
+	level     string // of isolation, for a Query
+	writes    []int  // the tables that it has tried to write
+	redefines bool   // it has replaced rows of the catalog by equal ones
 
 	notifications []Notification
 
@@ -104,6 +105,8 @@ func (m *machine) report(out *outcome, notice *pgproto3.NoticeResponse) {
 		for _, i := range m.byOID[notice.Detail] {
 			m.stored[i] = nil
 		}
+	case "same ddl":
+		out.redefines = true
 	case "ddl":
 		out.refuse(errSchemaChange)
 	case "clock":

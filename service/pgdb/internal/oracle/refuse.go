@@ -79,9 +79,10 @@ func copyDirection(tokens sqltext.Tokens) string {
 }
 
 // errListen is for a LISTEN that reaches the oracle. Its caller handles the others.
-var errListen = errors.New("LISTEN and UNLISTEN are not supported in a transaction or a function, or in one request with other statements")
+var errListen = errors.New("LISTEN or UNLISTEN in a function or DO is not supported: send it as a statement")
 
-var errSchemaChange = errors.New("a change of the schema is not supported: create the complete schema in the script")
+var errSchemaChange = errors.New("a change of the schema is not supported: create the complete schema in the script; " +
+	"if a constructor migrates, run it once in the function of Build")
 
 // checkName refuses columns and views that show the inside of the server.
 func checkName(name string) error {

@@ -53,6 +53,7 @@ BEGIN
 			ELSE 'CREATE TRIGGER caulk BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE ON %s EXECUTE FUNCTION caulk.report_write()' END, c.name);
 	END LOOP;
 END $$;
+CREATE EVENT TRIGGER caulk_start ON ddl_command_start EXECUTE FUNCTION caulk.report_ddl();
 CREATE EVENT TRIGGER caulk_ddl ON ddl_command_end EXECUTE FUNCTION caulk.report_ddl();
 CREATE EVENT TRIGGER caulk_drop ON sql_drop EXECUTE FUNCTION caulk.report_ddl()`
 
@@ -85,15 +86,16 @@ SELECT split_part(current_setting('server_version'), ' ', 1),
 	EXISTS (SELECT FROM pg_attribute WHERE attrelid >= 16384 AND atttypid = ANY('{xid8,pg_snapshot,txid_snapshot}'::regtype[])),
 	lower('É') = 'é'`
 
-	loginsQuery  = `SELECT rolname FROM pg_roles WHERE rolcanlogin`
-	nativesQuery = `SELECT DISTINCT proname FROM pg_proc WHERE oid < 16384 OR probin IS NOT NULL`
-	enumsQuery   = `SELECT typname FROM pg_type WHERE typtype = 'e'`
+	loginsQuery    = `SELECT rolname FROM pg_roles WHERE rolcanlogin`
+	volatilesQuery = `SELECT DISTINCT proname FROM pg_proc WHERE provolatile = 'v'`
+	nativesQuery   = `SELECT DISTINCT proname FROM pg_proc WHERE oid < 16384 OR probin IS NOT NULL`
+	enumsQuery     = `SELECT typname FROM pg_type WHERE typtype = 'e'`
 )
 
 // readSchema reads the catalog, and instruments the database.
 func readSchema(conn *cluster.Conn) (*schema, error) {
 	for _, query := range []string{unsupportedQuery, tablesQuery, descendantsQuery, sequencesQuery, factsQuery, definitionsQuery, indexesQuery,
-		loginsQuery, nativesQuery, enumsQuery} {
+		loginsQuery, nativesQuery, enumsQuery, volatilesQuery} {
 		conn.Queue(query)
 	}
 	results, err := conn.Results()
@@ -109,6 +111,7 @@ func readSchema(conn *cluster.Conn) (*schema, error) {
 	s.logins = slices.Concat(results[7]...)
 	s.natives = slices.Concat(results[8]...)
 	s.enums = slices.Concat(results[9]...)
+	s.volatiles = slices.Concat(results[10]...)
 	s.define(definitions)
 	s.usesXIDs = facts[1] == "t" || s.anyDefinitionHas(readsXIDs)
 	indexes := map[string]int{}

@@ -12,6 +12,8 @@ CREATE UNLOGGED SEQUENCE caulk.clock_time MINVALUE -9223372036854775808;
 CREATE UNLOGGED SEQUENCE caulk.draws MINVALUE 0;
 -- A real transaction ID minus the one that the service sees.
 CREATE UNLOGGED SEQUENCE caulk.xid_shift MINVALUE -9223372036854775808;
+-- The result of schema_digest before the command that runs.
+CREATE UNLOGGED SEQUENCE caulk.schema_before MINVALUE -9223372036854775808;
 SELECT setval(oid, 0) FROM pg_class WHERE relkind = 'S';
 GRANT USAGE ON SCHEMA caulk TO PUBLIC;
 GRANT ALL ON ALL SEQUENCES IN SCHEMA caulk TO PUBLIC;
@@ -122,15 +124,35 @@ BEGIN
 	UPDATE pg_class SET relchecks = relchecks WHERE oid = target;
 END $$;
 
+-- A hash of all rows of the catalog that are not initdb's. It leaves out what differs if a definition is repeated: the OID of a
+-- default, and the positions in its text. A table that has been rewritten has another relfilenode.
+CREATE FUNCTION caulk.schema_digest() RETURNS bigint LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+DECLARE digest bigint;
+BEGIN
+	EXECUTE (SELECT format($sql$SELECT bit_xor(hashtextextended(regexp_replace(r, ':\w*(location|stmt_len) -?\d+', '', 'g'), 0)) FROM (%s) rows(r)$sql$,
+		string_agg(format('SELECT %L || %s::text FROM %1$s c WHERE age(xmin) <= $1 %3$s', relname,
+			CASE relname WHEN 'pg_attrdef' THEN '(adrelid, adnum, adbin)' ELSE 'c' END,
+			CASE relname WHEN 'pg_depend' THEN $sql$AND classid <> 'pg_attrdef'::regclass$sql$ END), ' UNION ALL '))
+		FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND NOT relisshared AND has_table_privilege(oid, 'SELECT'))
+	INTO digest USING (SELECT age(xmin) FROM pg_namespace WHERE nspname = 'caulk');
+	RETURN digest;
+END $$;
+
 -- These are attached to the tables and to the database once the schema is complete.
 CREATE FUNCTION caulk.report_write() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
 	RAISE INFO 'write' USING ERRCODE = 'CK000', DETAIL = TG_RELID;
 	RETURN NULL;
 END $$;
+-- Many services define their schema again at each start. That is no change if the command affects only the catalog, and leaves it equal.
 CREATE FUNCTION caulk.report_ddl() RETURNS event_trigger LANGUAGE plpgsql AS $$
+DECLARE may_repeat bool := TG_TAG IN ('ALTER TABLE', 'ALTER TYPE', 'COMMENT', 'CREATE FUNCTION', 'CREATE PROCEDURE', 'CREATE TRIGGER', 'CREATE VIEW');
 BEGIN
-	IF TG_EVENT = 'sql_drop' THEN
+	IF TG_EVENT = 'ddl_command_start' THEN
+		PERFORM setval('caulk.schema_before', caulk.schema_digest()) WHERE may_repeat;
+	ELSIF may_repeat AND caulk.schema_digest() = pg_sequence_last_value('caulk.schema_before') THEN
+		RAISE INFO 'same ddl' USING ERRCODE = 'CK000';
+	ELSIF may_repeat OR TG_EVENT = 'sql_drop' THEN
 		RAISE INFO 'ddl' USING ERRCODE = 'CK000';
 	ELSIF EXISTS (SELECT FROM pg_event_trigger_ddl_commands()) THEN
 		RAISE INFO 'ddl' USING ERRCODE = 'CK000';

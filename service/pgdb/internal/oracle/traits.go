@@ -26,6 +26,8 @@ const (
 	configures             // it changes a setting
 	sticks                 // the change outlasts the transaction
 	definesValue           // the setting is not one of PostgreSQL's own, so no reset removes it
+	namesCatalog           // it asks about the schema or the server
+	isVolatile             // it calls a function that the server marks so
 )
 
 // traitsAt returns what the name at an index does.
@@ -45,12 +47,16 @@ func (z *analyzer) traitsAt(tokens sqltext.Tokens, i int) (traits, error) {
 		return 0, notRepeatable(t.Text + " with arguments")
 	case t.Is("notify") && startsStatement, t.Is("pg_notify"):
 		return notifies, nil
-	case t.Is("listen") && startsStatement && i > 0:
+	case isAny(t, "listen", "unlisten") && startsStatement && isIdentifier(after), t.Is("unlisten") && after.Is("*"):
 		return 0, errListen
 	case t.Is("restart"), t.Is("execute"):
 		return setsSequence, nil
+	case isAny(t, "information_schema", "current_schema", "current_catalog"), t.Is("show") && i == 0:
+		return namesCatalog, nil
 	case after.Is("("):
 		return z.traitsOfFunction(t.Text)
+	case strings.HasPrefix(t.Text, "pg_"):
+		return namesCatalog, checkName(t.Text)
 	}
 	return 0, checkName(t.Text)
 }
@@ -71,9 +77,14 @@ func (z *analyzer) traitsOfFunction(name string) (traits, error) {
 		return peeks | advises, nil
 	case "pg_advisory_lock", "pg_advisory_lock_shared", "pg_advisory_unlock", "pg_advisory_unlock_shared", "pg_advisory_unlock_all":
 		return advises, nil
+	case "current_database", "current_setting", "to_regclass", "version":
+		return namesCatalog, nil
 	}
 	if !slices.Contains(z.natives, name) { // it is a table, or its definition shows what it does
 		return 0, nil
+	}
+	if slices.Contains(z.volatiles, name) {
+		return isVolatile, checkFunction(name)
 	}
 	return 0, checkFunction(name)
 }
