@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/pgdb"
@@ -26,6 +28,24 @@ func TestBuild(t *testing.T) {
 	test := service.Test[pool]{New: db.Pool, Faults: &service.Faults{}, Jobs: []job{alone("add", "INSERT INTO t VALUES (2) RETURNING at")}}
 	if got := outcomes(t, db, "SELECT string_agg(k || ' ' || at::date, ', ' ORDER BY k) FROM t", test); got != "1 2000-01-01, 2 2000-01-01" {
 		t.Error(got)
+	}
+}
+
+// A row with Go's time would be newer than all that the jobs write.
+func TestBuildStoresRealTime(t *testing.T) {
+	db := pgdb.Build("db", func(url string) error {
+		conn, err := pgx.Connect(t.Context(), url)
+		if err != nil {
+			return err
+		}
+		now := time.Now().Truncate(time.Second).Add(time.Millisecond)
+		_, err1 := conn.Exec(t.Context(), "CREATE TABLE t (created timestamptz, sql timestamptz, fixed timestamp, token jsonb)")
+		_, err2 := conn.Exec(t.Context(), "INSERT INTO t VALUES ($1, now(), $2, $3)", now, now.Truncate(time.Hour), map[string]any{"expires": now.AddDate(0, 1, 0)})
+		return errors.Join(err1, err2)
+	})
+	r, _ := service.Explore(t, service.Test[pool]{New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &service.Faults{}, Jobs: []job{alone("read", "TABLE t")}})
+	if notes := strings.Join(r.Notes, "\n"); !strings.Contains(notes, "warning: db: Build has stored the real time in t.created and t.token, but") {
+		t.Error(notes)
 	}
 }
 

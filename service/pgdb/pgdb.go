@@ -21,6 +21,7 @@ import (
 	"net"
 	"reflect"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -49,9 +50,10 @@ type engine struct {
 	noticesLocks   atomic.Bool
 	readsBeginTime atomic.Bool // see clock.go
 
-	opened  sync.Once
-	keys    atomic.Uint32 // of connections
-	running sync.Map      // key → *conn, during a request
+	warnings []string
+	opened   sync.Once
+	keys     atomic.Uint32 // of connections
+	running  sync.Map      // key → *conn, during a request
 }
 
 // New returns a database. The script creates the schema and inserts the initial rows; in it, now() is midnight UTC
@@ -65,10 +67,13 @@ func New(name, script string) *DB {
 // before Build returns, and can connect to the URL with any driver. Afterwards the URL leads nowhere. The function must not use
 // this package.
 //
-// In SQL, now() and random values are as in a script. But Go has its real clock there, and a search starts in the year 2000.
+// In SQL, now() and random values are as in a script. But Go has its real clock there, and a search starts in the year 2000:
+// every verdict names the columns that have got such a time.
 func Build(name string, setup func(url string) error) *DB {
 	o, err := oracle.Build(runtime.FuncForPC(reflect.ValueOf(setup).Pointer()).Name(), setup)
-	return newDB(name, o, err)
+	db := newDB(name, o, err)
+	db.warn(realTimes(o.Tables(o.Start()), time.Now()))
+	return db
 }
 
 func newDB(name string, o *oracle.Oracle, err error) *DB {
@@ -79,6 +84,14 @@ func newDB(name string, o *oracle.Oracle, err error) *DB {
 	db := &DB{Fake: service.NewFake(name, Data{}).Ignore(e).Show(e.show).OnTime((*Data).forgetTime), engine: e}
 	db.Caveat(e.caveat()).Failures(e.failures()...)
 	return db
+}
+
+// warn adds a text, which can be empty, to those that every verdict repeats.
+func (db *DB) warn(text string) {
+	if text != "" {
+		db.engine.warnings = append(db.engine.warnings, text)
+		db.Warn(strings.Join(db.engine.warnings, ". "))
+	}
 }
 
 func (e *engine) caveat() string {
@@ -122,7 +135,7 @@ func (db *DB) Pool(t testing.TB) *pgxpool.Pool {
 // Open is like Pool, for database/sql. Its driver is pgx v5. If the program links another driver for PostgreSQL, every verdict
 // says so, because errors and conversions differ: see Dialer.
 func (db *DB) Open(t testing.TB) *sql.DB {
-	db.engine.opened.Do(func() { db.Warn(otherDrivers(sql.Drivers())) })
+	db.engine.opened.Do(func() { db.warn(otherDrivers(sql.Drivers())) })
 	pool := stdlib.OpenDB(*db.Config().ConnConfig)
 	t.Cleanup(func() { pool.Close() })
 	return pool
