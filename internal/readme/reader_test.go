@@ -3,12 +3,14 @@ package readme
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -47,6 +49,35 @@ func edit(t *testing.T, kind, file, block string) {
 	writeFile(t, file, block)
 }
 
+// change replaces a text in a file of a module, as the sentence beside the comment tells readers to.
+func change(t *testing.T, dir, comment string) {
+	var before, after string
+	name, texts, _ := strings.Cut(comment, ": ")
+	if _, err := fmt.Sscanf(texts, "%q to %q", &before, &after); err != nil {
+		t.Fatalf("%s: %v", comment, err)
+	}
+	file := filepath.Join(dir, name)
+	text, err := os.ReadFile(file)
+	if err != nil || !strings.Contains(string(text), before) {
+		t.Fatalf("%s does not contain %q: %v", name, before, err)
+	}
+	writeFile(t, file, strings.Replace(string(text), before, after, 1))
+}
+
+// createModule runs the commands with which readers begin. They must make a module that finds this clone.
+func createModule(t *testing.T, name, commands string) {
+	caulk, err := filepath.Abs(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	run(t, dir, shellquote.Join("sh", "-ec", strings.ReplaceAll(commands, "/path/to/clone", shellquote.Join(caulk))), 0)
+	mod, err := os.ReadFile(filepath.Join(dir, name, "go.mod"))
+	if err != nil || !strings.Contains(string(mod), "replace github.com/caulk-go/caulk => ") || !strings.Contains(string(mod), caulk) {
+		t.Errorf("the commands make no module %s that replaces caulk by its clone: %v\n%s", name, err, mod)
+	}
+}
+
 // ownModule creates a module next to caulk, as readers do.
 func ownModule(t *testing.T, name string) string {
 	dir := filepath.Join(t.TempDir(), name)
@@ -60,6 +91,8 @@ func ownModule(t *testing.T, name string) string {
 	return dir
 }
 
+var relativePath = regexp.MustCompile(`\.\.\S*`)
+
 // copyModule creates a module with the requirements of one in the folder examples.
 func copyModule(t *testing.T, name, from string) string {
 	dir := filepath.Join(t.TempDir(), name)
@@ -67,7 +100,8 @@ func copyModule(t *testing.T, name, from string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	writeFile(t, filepath.Join(dir, "go.mod"), strings.ReplaceAll(read(t, from+"/go.mod"), "=> ../..", "=> "+caulk))
+	mod := relativePath.ReplaceAllStringFunc(read(t, from+"/go.mod"), func(path string) string { return filepath.Join(caulk, from, path) })
+	writeFile(t, filepath.Join(dir, "go.mod"), mod)
 	writeFile(t, filepath.Join(dir, "go.sum"), read(t, from+"/go.sum"))
 	run(t, dir, "go mod edit -module example.org/"+name, 0)
 	return dir

@@ -14,15 +14,22 @@
 // numbers. Each paragraph of a "quote" must occur in the file, with any indentation; -update does not
 // rewrite it. A quote of another page shows a tested example without running it again.
 //
+// Every block needs a comment. If another test takes the block from the page, name its file:
+//
+//	<!-- tested: cli/operating_test.go -->
+//
 // Other comments describe what readers do in their own module, given its name:
 //
+//	<!-- shell: lock -->
 //	<!-- write, in lock: storage.go -->
 //	<!-- copy, in lock: examples/lock/server.go -->
 //	<!-- replace, in lock: storage.go -->
+//	<!-- change, in lock: main.go: "Default: 1" to "Default: 2" -->
 //	<!-- runs, in lock: go vet . -->
 //	<!-- output, in lock: go test . -->
 //
-// A module that needs more than caulk starts with the requirements of one in the folder examples:
+// A "shell" block must create the module. A module that needs more than caulk starts with the
+// requirements of one in the folder examples:
 //
 //	<!-- module, in bank: examples/checkout -->
 //
@@ -36,9 +43,11 @@ import (
 	"flag"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -54,16 +63,20 @@ const root = "../.."
 
 // source matches a comment before a block or a picture: kind, exit code, module, and file or
 // command.
-var source = regexp.MustCompile(`(?m)^<!-- (file|function|quote|output|like|picture|copy|write|replace|runs|after|module)(?:, exit (\d+))?(?:, in (\w+))?: (.+) -->\n`)
+var source = regexp.MustCompile(`(?m)^<!-- (file|function|quote|output|like|picture|copy|write|replace|change|runs|after|module|shell|tested)(?:, exit (\d+))?(?:, in (\w+))?: (.+) -->\n`)
 
 // shown matches a block after such a comment. The submatch is its content.
 var shown = regexp.MustCompile("^```[a-z]*\n((?s:.*?)\n)```\n")
 
-// TestPages does everything described in each page, in order. The README is last, because it quotes
-// the others.
+// manual has the patterns of its pages. The README is last, because it quotes the others.
+var manual = []string{"docs/*.md", "docs/*/*.md", "skills/*/SKILL.md", "README.md"}
+
+// quick are the kinds of comment that need no command.
+var quick = []string{"file", "function", "quote", "tested"}
+
+// TestPages does everything described in each page, in order. A quick run only compares with files.
 func TestPages(t *testing.T) {
-	longtest.Require(t)
-	for _, page := range pages(t, "docs/*.md", "docs/*/*.md", "skills/*/SKILL.md", "README.md") {
+	for _, page := range pages(t, manual...) {
 		t.Run(page, func(t *testing.T) { check(t, page) })
 	}
 }
@@ -100,9 +113,12 @@ func check(t *testing.T, page string) {
 		part := func(i int) string { return rest[max(m[2*i], 0):max(m[2*i+1], 0)] }
 		kind, module, from := part(1), part(3), part(4)
 		exit, _ := strconv.Atoi(part(2))
-		dir := modules.dir(t, module)
 		b.WriteString(rest[:m[1]])
 		rest = rest[m[1]:]
+		if !longtest.Enabled() && !slices.Contains(quick, kind) {
+			continue
+		}
+		dir := modules.dir(t, module)
 		switch kind {
 		case "picture":
 			picture(t, page, from, exit)
@@ -115,6 +131,14 @@ func check(t *testing.T, page string) {
 			if missing := unquoted(content(t, rest, from), read(t, from)); missing != "" {
 				t.Errorf("this is quoted from %s, and not there:\n%s", from, missing)
 			}
+		case "tested":
+			if !strings.Contains(read(t, from), path.Base(page)) {
+				t.Errorf("%s is said to test a block, but does not read this page", from)
+			}
+		case "shell":
+			createModule(t, from, content(t, rest, from))
+		case "change":
+			change(t, dir, from)
 		case "output":
 			rest = block(t, &b, rest, from, typed(b.String(), from)+run(t, dir, from, exit))
 		case "like":
@@ -193,8 +217,10 @@ func alike(t *testing.T, shown, is string) {
 }
 
 // unquoted returns the first paragraph of a quote that the text does not contain, or "".
+// The text can be a string literal in a test.
 func unquoted(quote, text string) string {
-	plain := func(s string) string { return strings.Join(strings.Fields(s), " ") }
+	escapes := strings.NewReplacer(`\n`, " ", "…", "")
+	plain := func(s string) string { return strings.Join(strings.Fields(escapes.Replace(s)), " ") }
 	for paragraph := range strings.SplitSeq(quote, "\n\n") {
 		if !strings.Contains(plain(text), plain(paragraph)) {
 			return paragraph
