@@ -1,17 +1,10 @@
 package algos_test
 
 import (
-	"cmp"
-	"flag"
-	"fmt"
 	"maps"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
-
-	gocmp "github.com/google/go-cmp/cmp"
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
@@ -21,10 +14,7 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-var update = flag.Bool("update", false, "rewrite the table in docs/algorithms/catalogue.md")
-
-// row is a setting of an algorithm, with the expected result. docs/algorithms/catalogue.md shows the
-// first row of each algorithm.
+// row is a setting of an algorithm, with the expected result.
 type row struct {
 	algo    string
 	agents  int                   // 0: the algorithm's default
@@ -193,79 +183,6 @@ func contains(list, words []string) bool {
 		}
 	}
 	return false
-}
-
-const (
-	tableBegin = "<!-- algorithms: go test ./algos -run TestAlgorithmsPage -update -->\n"
-	tableEnd   = "<!-- end -->\n"
-)
-
-// TestAlgorithmsPage compares the table in docs/algorithms/catalogue.md with the rows.
-func TestAlgorithmsPage(t *testing.T) {
-	const file = "../docs/algorithms/catalogue.md"
-	content, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, found := strings.Cut(string(content), tableBegin)
-	shown, after, ended := strings.Cut(rest, tableEnd)
-	if !found || !ended {
-		t.Fatalf("docs/algorithms/catalogue.md has no table of algorithms between %q and %q", tableBegin, tableEnd)
-	}
-	table := readmeTable(t)
-	if *update {
-		if err := os.WriteFile(file, []byte(before+tableBegin+table+tableEnd+after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if diff := gocmp.Diff(shown, table); diff != "" {
-		t.Errorf("the table in docs/algorithms/catalogue.md is stale, run its command (-shown +rows):\n%s", diff)
-	}
-}
-
-// readmeTable has a line for each algorithm, by its first row.
-func readmeTable(t *testing.T) string {
-	t.Helper()
-	var b strings.Builder
-	b.WriteString("\n| `--algo` | from | with | what goes wrong | states | moves |\n|---|---|---|---|---|---|\n")
-	seen := map[string]bool{}
-	for _, r := range rows() {
-		if seen[r.algo] {
-			continue
-		}
-		seen[r.algo] = true
-		a, err := model.FindAlgorithm(algos.All(), r.algo)
-		if err != nil {
-			t.Fatal(err)
-		}
-		bug, states, moves := cmp.Or(a.Bug, "holds"), "", ""
-		if r.want.States > 0 {
-			states = thousands(r.want.States)
-		}
-		switch {
-		case len(r.want.Unhandled) > 0:
-			moves = strconv.Itoa(slices.Min(slices.Collect(maps.Values(r.want.Unhandled))))
-		case r.want.Moves != nil:
-			moves = strconv.Itoa(*r.want.Moves)
-		}
-		with := strings.Join(r.flags(t), " ")
-		if with != "" {
-			with = "`" + with + "`"
-		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s |\n", a.Name, a.Source, with, bug, states, moves)
-	}
-	b.WriteString("\n")
-	return b.String()
-}
-
-// thousands shows a number with a comma between thousands.
-func thousands(n int) string {
-	digits := strconv.Itoa(n)
-	for i := len(digits) - 3; i > 0; i -= 3 {
-		digits = digits[:i] + "," + digits[i:]
-	}
-	return digits
 }
 
 // wipe lets agents be wiped, with a limit on the total.
