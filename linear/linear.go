@@ -80,6 +80,10 @@ type Spec[S, C, R any] struct {
 	// "Strict Linearizability and the Power of Aborting", 2003). To let a call take effect at any later time, do
 	// not record its return. Unknown must be pure, and can be nil.
 	Unknown func(result R) bool
+
+	// MaxSteps, unless it is 0, limits the calls of Step for one history. A history that needs more counts as a violation, whose
+	// error says that it is undecided. Each call without an answer can double the number.
+	MaxSteps int
 }
 
 // Property returns the property that the observer's state, a History, is linearizable. A call that
@@ -92,8 +96,12 @@ func Property[S, C, R any](name string, spec Spec[S, C, R]) model.Property {
 // Check returns nil if the history is linearizable, and otherwise an error that describes it.
 func (s Spec[S, C, R]) Check(h History[C, R]) error {
 	times := operations(h.Calls)
-	if s.explains(times) {
+	left := cmp.Or(s.MaxSteps, math.MaxInt)
+	if s.explains(times, &left) {
 		return nil
+	}
+	if left < 0 {
+		return s.checkAnswered(times)
 	}
 	order := make([]int, len(times)) // the indexes of the calls, by time
 	for i := range order {
@@ -107,11 +115,22 @@ func (s Spec[S, C, R]) Check(h History[C, R]) error {
 		all = append(all, c.String())
 		others := slices.Clone(times)
 		others[i].Output, others[i].Return = nil, never
-		if c.Returned && s.explains(others) {
+		if c.Returned && s.explains(others, &left) {
 			what = fmt.Sprintf("why client %d gets %s from %v", c.Client, canonical.Format(c.Result), c.What)
 		}
 	}
 	return fmt.Errorf("no order of these calls explains %s: %s", what, strings.Join(all, ", "))
+}
+
+// checkAnswered decides a history that is too hard, if the calls without an answer need not have had an effect.
+func (s Spec[S, C, R]) checkAnswered(calls []porcupine.Operation) error {
+	answered := slices.DeleteFunc(slices.Clone(calls), func(o porcupine.Operation) bool { return o.Output == nil })
+	left := s.MaxSteps
+	if s.explains(answered, &left) {
+		return nil
+	}
+	return fmt.Errorf("undecided: no order of %d calls, of which %d have no answer, is found in %d steps; make fewer calls, or raise Spec.MaxSteps",
+		len(calls), len(calls)-len(answered), s.MaxSteps)
 }
 
 func (c Call[C, R]) String() string {
@@ -122,9 +141,13 @@ func (c Call[C, R]) String() string {
 	return fmt.Sprintf("client %d calls %v → %s", c.Client, c.What, result)
 }
 
-// explains reports whether the calls are linearizable.
-func (s Spec[S, C, R]) explains(calls []porcupine.Operation) bool {
+// explains reports whether the calls are linearizable. It counts down the steps that are left, and gives up below 0.
+func (s Spec[S, C, R]) explains(calls []porcupine.Operation, left *int) bool {
 	step := func(state, input, output any) (fits bool, after any) {
+		*left--
+		if *left < 0 {
+			return false, state
+		}
 		next, result := s.Step(state.(box[S]).v, input.(box[C]).v)
 		got, returned := output.(box[R])
 		return !returned || reflect.DeepEqual(got.v, result), box[S]{next}
@@ -136,7 +159,8 @@ func (s Spec[S, C, R]) explains(calls []porcupine.Operation) bool {
 			return returned && s.Unknown(got.v)
 		})
 	}
-	return porcupine.CheckOperations(m, calls)
+	isExplained := porcupine.CheckOperations(m, calls)
+	return isExplained && *left >= 0
 }
 
 // withUnknown returns a model in which the calls with some outputs can have their effect or none.

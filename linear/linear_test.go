@@ -1,6 +1,8 @@
 package linear_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -87,5 +89,21 @@ func TestReturnWithoutACall(t *testing.T) {
 	h := of([]event{write(1, "a"), gets(1, "")})
 	if diff := cmp.Diff(h, h.Return(1, "late")); diff != "" {
 		t.Errorf("a return without a call changes the history (-before +after):\n%s", diff)
+	}
+}
+
+func TestMaxSteps(t *testing.T) {
+	spec := linear.Register("")
+	spec.MaxSteps = 1000
+	events := []event{write(1, "first"), gets(1, "")}
+	for client := range model.ID(30) {
+		events = append(events, write(10+client, fmt.Sprint(client)))
+	}
+	events = append(events, read(1))
+	if err := spec.Check(of(append(events, gets(1, "first")))); err != nil {
+		t.Errorf("no lost call needs an effect, but: %v", err)
+	}
+	if err := spec.Check(of(append(events, gets(1, "stale")))); err == nil || !strings.HasPrefix(err.Error(), "undecided") {
+		t.Errorf("a stale read after 30 lost calls: %v", err)
 	}
 }

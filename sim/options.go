@@ -25,6 +25,9 @@ type Options struct {
 	// Drift is the fraction by which the clock of a node can be fast or slow. The default is 0.01, and the limit 0.5.
 	Drift float64
 
+	// MayExit lets nodes call os.Exit or log.Fatal. Such a node starts again after a tenth of Duration, as under a supervisor.
+	MayExit bool
+
 	// Packages are import paths of libraries, each with those below it, in which goroutines can be preempted, stalled and crashed
 	// at every lock, atomic, channel and read of the clock. That is always so in the test's module, and in a package for the goroutines
 	// that it starts itself.

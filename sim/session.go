@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"testing"
 	"time"
+	_ "time/tzdata" // the disk of a node has no time zones
 
 	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
@@ -52,7 +53,7 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 	if err := errors.Join(err, checkSerial(t)); err != nil {
 		t.Fatal(err)
 	}
-	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, Sites: kernel.NewSites(o.Packages), Folders: folders(t)}
+	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, MayExit: o.MayExit, Sites: kernel.NewSites(o.Packages), Folders: folders(t)}
 	s.test.Setup = func(w *world.World) { setup(&World{Log: w, world: w}) }
 
 	_ = time.Local.String() // which loads the zone: a node would find no file for it, and the program would remember that

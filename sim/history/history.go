@@ -3,6 +3,8 @@
 package history
 
 import (
+	"cmp"
+
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/linear"
 	"github.com/caulk-go/caulk/model"
@@ -19,8 +21,10 @@ type History[C, R any] struct {
 }
 
 // New returns an empty history, which is compared with a specification at the end of the execution. Call it in the setup.
+// The default of spec.MaxSteps is a million.
 func New[S, C, R any](w *sim.World, spec linear.Spec[S, C, R]) *History[C, R] {
 	h := &History[C, R]{world: w}
+	spec.MaxSteps = cmp.Or(spec.MaxSteps, 1_000_000)
 	w.Finally(Property, func() error { return spec.Check(h.calls) })
 	return h
 }

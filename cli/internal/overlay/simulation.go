@@ -39,6 +39,14 @@ var nodeEdits = []edit{
 	{"os/exec.go", header(``, `Getpid`), 1, onNode(`return 1000`)},
 	{"os/signal/signal.go", header(``, `Notify`), 1, onNode(`return`)},
 
+	// A context from outside, such as that of the test, would cancel what dead nodes have left, and run their functions for real.
+	{"context/context.go", `type cancelCtx struct \{`, 1, `${0} caulkIsOfNode bool;`},
+	{"context/context.go", header(`\(c \*cancelCtx\)`, `propagateCancel`), 1, `${0} c.caulkIsOfNode = caulk.CaulkOnNode();`},
+	{"context/context.go", `if p, ok := parentCancelCtx\(parent\); ok \{`, 1, `${0} if c.caulkIsOfNode && !p.caulkIsOfNode { return };`},
+
+	// A server would only log the panic of a handler.
+	{"net/http/server.go", header(`\(sh serverHandler\)`, `ServeHTTP`), 1, onNode(`defer caulkReportPanic()`)},
+
 	// The idle connections of http.Get belong to one process.
 	{"net/http/transport.go", header(`\(t \*Transport\)`, `roundTrip|CloseIdleConnections`), 2, `${0} t = t.caulkOfNode();`},
 }

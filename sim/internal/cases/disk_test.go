@@ -137,6 +137,12 @@ func TestTimesOfFiles(t *testing.T) {
 		if got := must(os.Stat("f")).ModTime(); got.Unix() != 7 {
 			w.Fail("time", "is %v", got)
 		}
+		time.Sleep(time.Second)
+		check(os.Remove("f"))
+		if age := time.Since(must(os.Stat(".")).ModTime()); age > time.Millisecond {
+			w.Fail("time", "the folder has last changed %v ago", age)
+		}
+		must(time.LoadLocation("Asia/Tokyo"))
 	}))
 }
 

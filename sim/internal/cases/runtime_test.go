@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"log"
 	oldrand "math/rand"
 	"math/rand/v2"
-	"os"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -161,56 +159,6 @@ func TestDeadlockIsShownWhereTheCheckWaits(t *testing.T) {
 			return nil
 		})
 	}, "the check does not return", "runtime_test.go:")
-}
-
-func TestWhatEndsAProgramIsAViolation(t *testing.T) {
-	for text, end := range map[string]func(){
-		"panic: runtime error: index": func() { _ = os.Args[len(os.Args)] },
-		"os.Exit(3)":                  func() { os.Exit(3) },
-		"last words":                  func() { log.Fatal("last words") },
-		"unlock of unlocked mutex":    func() { new(sync.Mutex).Unlock() },
-	} {
-		violates(t, only(0, 1), "no panic", alone(func(*sim.World) { go end() }), text)
-	}
-}
-
-func spin() {
-	for i := 0; ; i++ {
-	}
-}
-
-func TestEndlessLoops(t *testing.T) {
-	for text, loop := range map[string]func(){
-		"cases.spin": spin,
-		"never blocks": func() {
-			for !new(atomic.Bool).Load() {
-			}
-		},
-		"wake each other": func() {
-			c := make(chan int)
-			go func() {
-				for range c {
-				}
-			}()
-			for {
-				c <- 1
-			}
-		},
-	} {
-		violates(t, only(0, 1), "no endless loop", func(w *sim.World) { w.Node(func(*sim.Node) { go loop() }) }, text, "runtime_test.go:")
-	}
-}
-
-func TestLoopThatWaitsIsNotEndless(t *testing.T) {
-	passes(t, only(0, 3), alone(func(*sim.World) {
-		var done atomic.Bool
-		time.AfterFunc(3*time.Second, func() { done.Store(true) })
-		for !done.Load() {
-			runtime.Gosched()
-		}
-		for start := time.Now(); time.Since(start) < time.Second; {
-		}
-	}))
 }
 
 var executions, leaders int

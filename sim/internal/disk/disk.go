@@ -41,6 +41,7 @@ type Inode struct {
 type change struct {
 	text      string
 	entries   []entry
+	removed   *Inode // loses its name; can be nil
 	isDurable bool
 }
 
@@ -151,7 +152,8 @@ func (n *Inode) Remove(name string, isFolder bool) syscall.Errno {
 		errno = folder.names[base].checkRemoval(isFolder)
 	}
 	if errno == 0 {
-		n.disk.change("the removal of "+path.Join(folder.path, base), entry{folder, base, nil})
+		removed := folder.names[base]
+		n.disk.change("the removal of "+path.Join(folder.path, base), entry{folder, base, nil}).removed = removed
 	}
 	return errno
 }
@@ -192,7 +194,7 @@ func (n *Inode) Rename(name string, other *Inode, newName string) syscall.Errno 
 		return replaced.checkRemoval(moved.Mode.IsDir())
 	}
 	moved.path = path.Join(to.path, newBase)
-	n.disk.change("the rename of "+path.Join(from.path, oldBase)+" to "+moved.path, entry{from, oldBase, nil}, entry{to, newBase, moved})
+	n.disk.change("the rename of "+path.Join(from.path, oldBase)+" to "+moved.path, entry{from, oldBase, nil}, entry{to, newBase, moved}).removed = replaced
 	return 0
 }
 
@@ -204,6 +206,7 @@ func (d *Disk) change(text string, entries ...entry) *change {
 	c := &change{text: text, entries: entries}
 	for _, e := range entries {
 		e.applyTo(e.folder.names)
+		e.folder.Modified = time.Now()
 	}
 	d.journal = append(d.journal, c)
 	return c
@@ -217,7 +220,8 @@ func (e entry) applyTo(names map[string]*Inode) {
 	}
 }
 
-// commit makes a change durable, after those that it builds on: the creation of its folders, and earlier ones of its names.
+// commit makes a change durable, after those that it builds on: the creation of its folders, earlier ones of its names,
+// and those that have emptied a folder that it removes.
 func (d *Disk) commit(c *change) {
 	if c == nil || c.isDurable {
 		return
@@ -226,7 +230,7 @@ func (d *Disk) commit(c *change) {
 	for _, e := range c.entries {
 		d.commit(e.folder.creation)
 		for _, earlier := range d.journal[:slices.Index(d.journal, c)] {
-			if slices.ContainsFunc(earlier.entries, func(o entry) bool { return o.folder == e.folder && o.name == e.name }) {
+			if slices.ContainsFunc(earlier.entries, func(o entry) bool { return o.folder == c.removed || o.folder == e.folder && o.name == e.name }) {
 				d.commit(earlier)
 			}
 		}

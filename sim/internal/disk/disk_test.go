@@ -2,6 +2,7 @@ package disk
 
 import (
 	"bytes"
+	"io/fs"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -46,15 +47,22 @@ func TestWhatAPowerFailureKeeps(t *testing.T) {
 		root.Rename("b", root, "a")
 	}
 	for want, use := range map[string]func(*Inode){
-		"a=xy":                      func(r *Inode) { create(r, "a", "xy", true) },
-		"|a=|a=x|a=xy":              func(r *Inode) { create(r, "a", "xy", false) },
-		"|a=|a= b=|b=":              func(r *Inode) { create(r, "a", "", false); create(r, "b", "", false) },
-		"a=12|a=xy":                 func(r *Inode) { create(r, "a", "xy", true).WriteAt([]byte("12"), 0) },
-		"|a=x":                      func(r *Inode) { create(r, "a", "x", true); r.Remove("a", false) },
-		"a=n|a=o b=n":               func(r *Inode) { replace(r, true) },
-		"a=n":                       func(r *Inode) { replace(r, true); r.Sync() },
-		"a=|a=n":                    func(r *Inode) { replace(r, false); r.Sync() },
-		"a=x|a=x_z|a=xy|a=xyz":      func(r *Inode) { n := create(r, "a", "x", true); n.WriteAt([]byte("y"), 1); n.WriteAt([]byte("z"), 2) },
+		"a=xy":           func(r *Inode) { create(r, "a", "xy", true) },
+		"|a=|a=x|a=xy":   func(r *Inode) { create(r, "a", "xy", false) },
+		"|a=|a= b=|b=":   func(r *Inode) { create(r, "a", "", false); create(r, "b", "", false) },
+		"a=12|a=xy":      func(r *Inode) { create(r, "a", "xy", true).WriteAt([]byte("12"), 0) },
+		"|a=x":           func(r *Inode) { create(r, "a", "x", true); r.Remove("a", false) },
+		"a=n|a=o b=n":    func(r *Inode) { replace(r, true) },
+		"a=n":            func(r *Inode) { replace(r, true); r.Sync() },
+		"a=|a=n":         func(r *Inode) { replace(r, false); r.Sync() },
+		"a=x|a=xy|a=xyz": func(r *Inode) { n := create(r, "a", "x", true); n.WriteAt([]byte("y"), 1); n.WriteAt([]byte("z"), 2) },
+		"a=|a=n|a=old":   func(r *Inode) { n := create(r, "a", "old", true); n.Truncate(0); n.WriteAt([]byte("n"), 0) },
+		"a=x|a=x d=|d=": func(r *Inode) {
+			d, _ := r.Create("d", fs.ModeDir)
+			create(d, "a", "x", true)
+			d.Rename("a", r, "a")
+			r.Remove("d", true)
+		},
 		"a=|a=n|a=o|a=o b=|a=o b=n": func(r *Inode) { replace(r, false) },
 	} {
 		if got := strings.Join(outcomes(use), "|"); got != want {

@@ -55,6 +55,7 @@ func survivors(n int, random func() uint64) []bool {
 func (n *Inode) loseWrites(random func() uint64) (text string) {
 	pieces := sectors(n.pending)
 	keeps := survivors(len(pieces), random)
+	keepEarlier(pieces, keeps)
 	all, kept := 0, 0
 	for i, w := range pieces {
 		all += len(w.data)
@@ -77,6 +78,23 @@ func (n *Inode) loseWrites(random func() uint64) (text string) {
 	n.current = content{bytes.Clone(n.durable.data), n.durable.size}
 	n.pending, n.isListed, n.Mirrors = nil, false, nil
 	return text
+}
+
+// keepEarlier makes each sector one that has existed: with a write, it keeps the earlier ones of its sector, and each earlier change
+// of the length that has cut that off.
+func keepEarlier(pieces []write, keeps []bool) {
+	kept := map[int64]bool{}
+	last := int64(-1) // of these sectors
+	for i, w := range slices.Backward(pieces) {
+		at := w.offset / sector
+		switch {
+		case w.data == nil:
+			keeps[i] = keeps[i] || at <= last
+		case keeps[i] || kept[at]:
+			keeps[i], kept[at] = true, true
+			last = max(last, at)
+		}
+	}
 }
 
 // sectors splits writes at the ends of sectors.

@@ -73,7 +73,7 @@ func (k *Kernel) abort(op string, value any) {
 	case op == "fatal" && strings.Contains(text, "synctest"): // the runtime has no other sign for these
 		k.host.Refuse(p, "a timer, channel or WaitGroup is left from another execution or test, probably in a package-level variable: make it in the node", stack)
 	case op == "exit":
-		k.host.Fail(p, NoPanic, "os.Exit("+text+")", stack)
+		k.host.Exit(p, "os.Exit("+text+")", stack)
 	case op == "fatal":
 		k.host.Fail(p, NoPanic, "fatal error: "+text, stack)
 	default:

@@ -22,6 +22,9 @@ type Host interface {
 	// Syscall answers a system call. It can block.
 	Syscall(p *Process, c *bubble.Syscall)
 
+	// Exit is called in place of os.Exit. It must end the process, or call Stop.
+	Exit(p *Process, call string, stack bubble.Stack)
+
 	// Fail reports what no execution may do, and Refuse what cannot be simulated. They must call Stop. The stack can be empty.
 	Fail(p *Process, property, reason string, stack bubble.Stack)
 	Refuse(p *Process, reason string, stack bubble.Stack)
@@ -237,6 +240,6 @@ func (k *Kernel) run(t *task) {
 	t.thread.Run()
 	k.running.Store(nil)
 	if stack := k.stuck.Load(); stack != nil {
-		k.host.Fail(t.process, NoEndlessLoop, "a goroutine computes without end"+within(*stack), *stack)
+		k.host.Fail(t.process, NoEndlessLoop, "a goroutine computes or recurses without end"+within(*stack), *stack)
 	}
 }

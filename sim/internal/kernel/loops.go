@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"runtime/metrics"
 	"sync/atomic"
 	"time"
 
@@ -10,12 +11,11 @@ import (
 // Computing takes no simulated time, so a loop that never blocks would stop the clock. There are three kinds.
 const (
 	// A loop with operations can be waiting for something: for !ready.Load() {}. After each round of so many events, it is held.
-	// That takes as long as the round would at first, so a long computation is not disturbed, and then more and more, up to a
-	// second. A loop can thus wait for more than a minute before it counts as endless.
+	// For a million events, that takes about as long as the round would, so a long computation is not disturbed. Then it doubles,
+	// up to a second. A loop can thus wait for more than a minute before it counts as endless.
 	roundEvents = 10_000
 	firstHold   = 100 * time.Microsecond
-	doubleEvery = 8
-	longRounds  = 40
+	shortRounds = 100
 	maxRounds   = 200
 
 	// Goroutines can wake each other in a circle.
@@ -23,6 +23,9 @@ const (
 
 	// A loop without operations is noticed only from outside, by the processor time that it uses.
 	maxSilence = 5 * time.Second
+
+	// If it is a recursion, it must be noticed before the runtime ends the program at a gigabyte.
+	maxStacks = 200 << 20
 )
 
 func (k *Kernel) countEvents(t *task, n int) {
@@ -37,11 +40,11 @@ func (k *Kernel) countEvents(t *task, n int) {
 		k.host.Fail(t.process, NoEndlessLoop, "a goroutine repeats its operations without end, and never blocks", bubble.CurrentStack())
 		k.Halt()
 	}
-	if t.rounds >= longRounds {
+	if t.rounds >= shortRounds {
 		k.spinner = t
 	}
 	t.isHeld = true
-	k.hold(min(firstHold<<(t.rounds/doubleEvery), time.Second))
+	k.hold(min(firstHold<<min(max(t.rounds-shortRounds, 0), 20), time.Second))
 	t.isHeld = false
 }
 
@@ -75,10 +78,11 @@ func (w *Watchdog) WasStuck() bool { return w.stuck.Load() != nil }
 // Watch ends a goroutine that computes without end, and makes Kernel.Run report it. It returns when
 // done is closed. used returns the processor time of the program, so that neither a busy machine nor a debugger counts.
 func (w *Watchdog) Watch(done <-chan struct{}, used func() time.Duration) {
-	ticker := time.NewTicker(maxSilence / 10)
+	ticker := time.NewTicker(20 * time.Millisecond)
 	defer ticker.Stop()
 	progress := int64(-1)
 	var since time.Duration
+	var stacks uint64
 	for {
 		select {
 		case <-done:
@@ -86,13 +90,19 @@ func (w *Watchdog) Watch(done <-chan struct{}, used func() time.Duration) {
 		case <-ticker.C:
 		}
 		if now := w.progress.Load(); now != progress {
-			progress, since = now, used()
+			progress, since, stacks = now, used(), stackBytes()
 		}
-		if t := w.running.Load(); t != nil && used()-since > maxSilence {
+		if t := w.running.Load(); t != nil && (used()-since > maxSilence || stackBytes() > stacks+maxStacks) {
 			stack := t.thread.Stack()
 			if t.thread.Abort() {
 				w.stuck.Store(&stack) // before the driver can run: there is one processor
 			}
 		}
 	}
+}
+
+func stackBytes() uint64 {
+	sample := []metrics.Sample{{Name: "/memory/classes/heap/stacks:bytes"}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
 }

@@ -170,9 +170,9 @@ func setsockopt(c call, d *descriptor) (int, syscall.Errno) {
 	case [2]uintptr{syscall.SOL_SOCKET, syscall.SO_RCVBUF}:
 		d.socket.ReceiveBuffer = max(value, smallestBuffer)
 	case [2]uintptr{syscall.SOL_SOCKET, syscall.SO_KEEPALIVE}:
-		d.socket.KeepAlive.IsOn = value != 0
+		d.socket.SetKeepAlive(network.KeepAlive{IsOn: value != 0, Idle: d.socket.KeepAlive.Idle})
 	case [2]uintptr{syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE}:
-		d.socket.KeepAlive.Idle = time.Duration(value) * time.Second
+		d.socket.SetKeepAlive(network.KeepAlive{IsOn: d.socket.KeepAlive.IsOn, Idle: time.Duration(value) * time.Second})
 	case [2]uintptr{syscall.SOL_SOCKET, syscall.SO_LINGER}:
 		d.socket.Abortive = value != 0 && len(raw) == 8 && binary.NativeEndian.Uint32(raw[4:]) == 0
 	}

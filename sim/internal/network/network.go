@@ -47,7 +47,7 @@ func New(clock Clock, jitter time.Duration) *Network { return &Network{clock: cl
 // AddHost adds a host. The first has the ID 0.
 func (net *Network) AddHost() *Host {
 	id := len(net.hosts)
-	h := &Host{ID: id, IP: address(id), net: net, bound: map[port]*Socket{}, links: make([]Link, id)}
+	h := &Host{ID: id, IP: address(id), net: net, bound: map[port][]*Socket{}, links: make([]Link, id)}
 	net.hosts = append(net.hosts, h)
 	for _, other := range net.hosts {
 		other.links = append(other.links, Link{})
@@ -122,8 +122,8 @@ type Host struct {
 	net      *Network
 	links    []Link // to each host
 	isOff    bool
-	bound    map[port]*Socket
-	streams  []*Socket // its connections
+	bound    map[port][]*Socket // each with another address
+	streams  []*Socket          // its connections
 	lastPort uint16
 }
 
@@ -145,20 +145,21 @@ func (h *Host) route(ip netip.Addr) *Host {
 	return nil
 }
 
-// receiver returns the socket that is bound to an address, or nil.
+// receiver returns the socket that is bound to an address, or nil. The unspecified address stands for any.
 func (h *Host) receiver(to netip.AddrPort, isStream bool) *Socket {
-	s := h.bound[port{to.Port(), isStream}]
-	if s == nil || !s.Local.Addr().IsUnspecified() && s.Local.Addr() != to.Addr() {
-		return nil
+	for _, s := range h.bound[port{to.Port(), isStream}] {
+		if s.Local.Addr().IsUnspecified() || to.Addr().IsUnspecified() || s.Local.Addr() == to.Addr() {
+			return s
+		}
 	}
-	return s
+	return nil
 }
 
 func (h *Host) freePort(isStream bool) (uint16, syscall.Errno) {
 	const first, count = 32768, 28232
 	for range count {
 		h.lastPort = (h.lastPort + 1) % count
-		if h.bound[port{first + h.lastPort, isStream}] == nil {
+		if len(h.bound[port{first + h.lastPort, isStream}]) == 0 {
 			return first + h.lastPort, 0
 		}
 	}
@@ -171,19 +172,6 @@ func (h *Host) addStream(s *Socket) {
 	}
 	h.streams = append(h.streams, s)
 }
-
-// PowerOff makes the host forget its sockets, and tell nobody. It receives nothing until PowerOn.
-func (h *Host) PowerOff() {
-	h.isOff = true
-	for _, s := range h.streams {
-		s.vanish()
-	}
-	h.streams = nil
-	clear(h.bound)
-}
-
-// PowerOn makes the host receive packets again.
-func (h *Host) PowerOn() { h.isOff = false }
 
 // Reset breaks the connections with another host at both ends, as a firewall can.
 func (h *Host) Reset(other int) {

@@ -66,15 +66,16 @@ func TestWhatTheClientReads(t *testing.T) {
 		text  string
 		errno syscall.Errno
 	}{
-		"close":             {func(c connection) { write(c.server, "bye"); c.server.Close() }, "bye", 0},
-		"close with unread": {func(c connection) { write(c.client, "x"); c.pass(time.Second); c.server.Close() }, "", syscall.ECONNRESET},
-		"cut":               {func(c connection) { c.Link(1, 0).Cut = time.Hour; write(c.server, "x") }, "", syscall.EAGAIN},
-		"cut the other way": {func(c connection) { c.Link(0, 1).Cut = time.Hour; write(c.server, "x") }, "x", syscall.EAGAIN},
-		"healed cut":        {func(c connection) { c.Link(1, 0).Cut = 5 * time.Second; write(c.server, "x"); write(c.server, "y") }, "xy", syscall.EAGAIN},
-		"reset":             {func(c connection) { write(c.server, "x"); c.client.host.Reset(1) }, "", syscall.ECONNRESET},
-		"power":             {powerCycle, "", syscall.EAGAIN},
-		"power and write":   {func(c connection) { powerCycle(c); write(c.client, "x") }, "", syscall.ECONNRESET},
-		"power and probe":   {func(c connection) { c.client.KeepAlive = KeepAlive{true, time.Second}; powerCycle(c) }, "", syscall.ECONNRESET},
+		"close":                {func(c connection) { write(c.server, "bye"); c.server.Close() }, "bye", 0},
+		"close with unread":    {func(c connection) { write(c.client, "x"); c.pass(time.Second); c.server.Close() }, "", syscall.ECONNRESET},
+		"cut":                  {func(c connection) { c.Link(1, 0).Cut = time.Hour; write(c.server, "x") }, "", syscall.EAGAIN},
+		"cut the other way":    {func(c connection) { c.Link(0, 1).Cut = time.Hour; write(c.server, "x") }, "x", syscall.EAGAIN},
+		"healed cut":           {func(c connection) { c.Link(1, 0).Cut = 5 * time.Second; write(c.server, "x"); write(c.server, "y") }, "xy", syscall.EAGAIN},
+		"reset":                {func(c connection) { write(c.server, "x"); c.client.host.Reset(1) }, "", syscall.ECONNRESET},
+		"power":                {powerCycle, "", syscall.EAGAIN},
+		"power and write":      {func(c connection) { powerCycle(c); write(c.client, "x") }, "", syscall.ECONNRESET},
+		"power and late probe": {func(c connection) { powerCycle(c); c.client.SetKeepAlive(KeepAlive{true, time.Second}) }, "", syscall.ECONNRESET},
+		"power and probe":      {func(c connection) { c.client.KeepAlive = KeepAlive{true, time.Second}; powerCycle(c) }, "", syscall.ECONNRESET},
 	} {
 		c := connect()
 		test.do(c)
@@ -116,6 +117,35 @@ func TestLoopbackStaysOnItsHost(t *testing.T) {
 		c.pass(time.Second)
 		if s.IsConnected() != test.want || !test.want && s.TakeError() != syscall.ECONNREFUSED {
 			t.Errorf("from host %d to %s: connected is %t", test.from.ID, test.to, s.IsConnected())
+		}
+	}
+}
+
+func TestADialAsksAgainIfItsAnswerIsLostWithThePower(t *testing.T) {
+	c := connect()
+	s := c.client.host.Socket(true)
+	s.Connect(c.client.Remote)
+	c.pass(1500 * time.Microsecond)
+	c.server.host.PowerOff()
+	c.pass(time.Second)
+	c.server.host.PowerOn()
+	c.pass(time.Minute)
+	if errno := s.TakeError(); errno != syscall.ECONNREFUSED {
+		t.Errorf("the dial ends with %v", errno)
+	}
+}
+
+func TestOnePortOnSeveralAddresses(t *testing.T) {
+	h := connect().client.host
+	for _, test := range []struct {
+		address string
+		want    syscall.Errno
+	}{
+		{"127.0.0.1:1", 0}, {h.IP.String() + ":1", 0}, {"127.0.0.1:1", syscall.EADDRINUSE}, {"0.0.0.0:1", syscall.EADDRINUSE},
+		{"0.0.0.0:2", 0}, {"127.0.0.1:2", syscall.EADDRINUSE},
+	} {
+		if errno := h.Socket(true).Bind(netip.MustParseAddrPort(test.address)); errno != test.want {
+			t.Errorf("Bind(%s) returns %v, want %v", test.address, errno, test.want)
 		}
 	}
 }

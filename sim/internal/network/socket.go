@@ -3,6 +3,7 @@ package network
 import (
 	"bytes"
 	"net/netip"
+	"slices"
 	"syscall"
 )
 
@@ -51,12 +52,13 @@ func (s *Socket) Bind(a netip.AddrPort) (errno syscall.Errno) {
 		return syscall.EADDRNOTAVAIL
 	case number == 0:
 		number, errno = s.host.freePort(s.IsStream)
-	case s.host.bound[port{number, s.IsStream}] != nil:
+	case s.host.receiver(a, s.IsStream) != nil:
 		return syscall.EADDRINUSE
 	}
 	if errno == 0 {
 		s.Local = netip.AddrPortFrom(a.Addr(), number)
-		s.host.bound[port{number, s.IsStream}] = s
+		p := port{number, s.IsStream}
+		s.host.bound[p] = append(s.host.bound[p], s)
 	}
 	return errno
 }
@@ -165,9 +167,8 @@ func (s *Socket) Close() {
 	if s.isClosed {
 		return
 	}
-	if p := (port{s.Local.Port(), s.IsStream}); s.host.bound[p] == s {
-		delete(s.host.bound, p)
-	}
+	p := port{s.Local.Port(), s.IsStream}
+	s.host.bound[p] = slices.DeleteFunc(s.host.bound[p], func(other *Socket) bool { return other == s })
 	if s.IsStream {
 		s.closeStream()
 	}

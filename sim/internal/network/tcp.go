@@ -17,6 +17,8 @@ type stream struct {
 	backlog []*Socket // of a listener
 	isDial  bool
 
+	hasVanished bool // in a power failure
+
 	outbox  []segment
 	retries int
 	unread  int  // bytes that it has written, and its peer has not read
@@ -50,14 +52,7 @@ const (
 	rst
 )
 
-// KeepAlive is the setting with which a socket notices that its peer has lost power.
-type KeepAlive struct {
-	IsOn bool
-	Idle time.Duration
-}
-
 const (
-	defaultIdle = 2 * time.Hour
 	segmentSize = 1448
 
 	// Linux goes on doubling the wait, up to two minutes. A test would then need a long Recovery to no purpose.
@@ -202,20 +197,6 @@ func (s *Socket) abort() {
 func (s *Socket) reject() {
 	s.state = broken
 	s.send(rst, nil)
-}
-
-// vanish is the end of a socket whose host loses power. Its peer notices when it next sends something.
-func (s *Socket) vanish() {
-	s.isClosed, s.state = true, idle
-	s.outbox, s.inbox = nil, nil
-	peer := s.peer
-	if peer != nil && peer.KeepAlive.IsOn {
-		s.host.net.clock.After(peer.KeepAlive.Idle, func() {
-			if peer.state == established && !peer.isClosed {
-				peer.send(data, nil)
-			}
-		})
-	}
 }
 
 func (s *Socket) send(kind segmentKind, bytes []byte) {

@@ -61,8 +61,8 @@ func (p Plan) check() error {
 }
 
 // dictionary makes words short. A change of it is a change of the format.
-const dictionary = `"Drift":,"Lag":,"Jitter":,"Preempt":,"Shuffle":true,"AtDisk":true,"After":,"Peers":powerpausestallpartitionmutedeafenslowlossyreset` +
-	`{"Format":"caulk/plan/v1","Seed":,"Steps":[{"At":000000,"Kind":"crash","Node":0,"For":00000},{"At":00000,"Kind":"action","Node":0,"Name":"","Arg":}]}`
+const dictionary = `"LosesAll":true,"Splits":true,"Drift":,"Lag":,"Jitter":,"Preempt":,"Shuffle":true,"AtDisk":true,"After":,"Peers":powerpausestallpartitionmutedeafenslowlossyreset` +
+	`{"Format":"caulk/plan/v1","Seed":,"MustStart":true,"Steps":[{"At":000000,"Kind":"crash","Node":0,"For":00000},{"At":00000,"Kind":"action","Node":0,"Name":"","Arg":}]}`
 
 // letters need no quotes in a shell, and have no hyphen.
 var letters = base64.NewEncoding("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_/").WithPadding(base64.NoPadding)

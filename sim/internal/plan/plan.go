@@ -13,6 +13,9 @@ type Plan struct {
 	Noise
 	Steps []Step `json:",omitempty"` // in the order of their times
 
+	// MustStart says that the functions of all nodes return if there is no fault, so none is meant to serve for ever.
+	MustStart bool `json:",omitzero"`
+
 	// Focus, unless it is 0, makes the execution count the points of each node in a short span from this time on.
 	Focus time.Duration `json:",omitzero"`
 }
@@ -95,7 +98,7 @@ func (p Plan) Clone() Plan {
 
 // Equal reports whether two plans are the same.
 func (p Plan) Equal(q Plan) bool {
-	return p.Seed == q.Seed && p.Noise == q.Noise && p.Focus == q.Focus && slices.Equal(p.Steps, q.Steps)
+	return p.Seed == q.Seed && p.Noise == q.Noise && p.MustStart == q.MustStart && p.Focus == q.Focus && slices.Equal(p.Steps, q.Steps)
 }
 
 // Shape is what the setup of a test declares.

@@ -120,7 +120,9 @@ func (s *Search) Run() (*Report, error) {
 			pool.enlist(s.Helpers())
 		}
 		for ; len(pool.jobs) < lookahead && (s.Executions == 0 || made < s.Executions); made++ {
-			pool.add(job{Plan: plans.next(), Repeats: made < firstRepeats || made%repeatEvery == 0})
+			next := plans.next()
+			next.MustStart = !first.IsUnstarted
+			pool.add(job{Plan: next, Repeats: made < firstRepeats || made%repeatEvery == 0})
 		}
 	}
 }

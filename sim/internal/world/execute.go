@@ -22,6 +22,7 @@ type Test struct {
 	T                  *testing.T
 	Setup              func(*World)
 	Duration, Recovery time.Duration
+	MayExit            bool
 	Sites              *kernel.Sites
 	Folders            []string // that each disk has; the first is the working directory
 }
@@ -170,7 +171,7 @@ func (w *World) finish() {
 		k.After(w.calm-k.Now()+w.test.Duration/10+1, w.finish) // a node that restarts reads its disk, which can fail
 	case k.IsSpinning():
 		k.After(time.Second, w.finish)
-	case len(w.eventually) == 0 && !slices.ContainsFunc(w.nodes, func(n *Node) bool { return n.wasUp && !n.isUp }):
+	case len(w.eventually) == 0 && !slices.ContainsFunc(w.nodes[1:], func(n *Node) bool { return !n.isUp && (n.wasUp || w.plan.MustStart) }):
 		w.IsUnstarted = w.checkUp() != nil // one that has never returned may be meant to serve for ever
 		k.Stop()
 	default:
@@ -188,12 +189,18 @@ func (w *World) recover() {
 	var property string
 	var last error
 	var checker bubble.Thread
+	var since time.Duration // when the last try has begun
 	pause := max(w.test.Recovery/200, 1)
 	w.nodes[0].process.Go(func() {
 		checker = bubble.Running()
 		for _, c := range slices.Concat([]check{{NodesStart, w.checkUp}}, w.eventually) {
 			property, last = c.property, errNoReturn
-			for last = c.do(); last != nil; last = c.do() {
+			for {
+				since = w.kernel.Now()
+				last = c.do()
+				if last == nil {
+					break
+				}
 				time.Sleep(pause)
 			}
 		}
@@ -201,7 +208,10 @@ func (w *World) recover() {
 	})
 	w.kernel.After(w.test.Recovery, func() {
 		var stack bubble.Stack
-		if last == errNoReturn {
+		if last != errNoReturn && w.kernel.Now()-since > w.test.Recovery/2 {
+			last = fmt.Errorf("%w; the try before it has returned: %v", errNoReturn, last)
+		}
+		if errors.Is(last, errNoReturn) {
 			stack = checker.Stack()
 		}
 		w.violate(0, property, fmt.Sprintf("%v after the last fault: %v", w.test.Recovery, last), stack)
@@ -255,6 +265,18 @@ func (h host) Syscall(p *kernel.Process, c *bubble.Syscall) { h.system.Call(p, c
 
 func (h host) Fail(p *kernel.Process, property, reason string, stack bubble.Stack) {
 	h.violate(p.Machine, property, reason, stack)
+}
+
+func (h host) Exit(p *kernel.Process, call string, stack bubble.Stack) {
+	switch {
+	case p.Machine == 0:
+		h.violate(p.Machine, kernel.NoPanic, call, stack)
+	case !h.test.MayExit:
+		h.violate(p.Machine, kernel.NoPanic, call+"; if that is intended, set Options.MayExit", stack)
+	default:
+		h.tell(story.Event{Kind: story.Action, Node: p.Machine, Text: "calls " + call}, stack)
+		h.crash(h.nodes[p.Machine], plan.Step{Kind: plan.Crash, For: h.test.Duration / 10})
+	}
 }
 
 func (h host) Refuse(p *kernel.Process, reason string, stack bubble.Stack) {

@@ -1,0 +1,164 @@
+package cases
+
+import (
+	"context"
+	"errors"
+	"log"
+	"net/http"
+	"os"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/sim"
+)
+
+func TestWhatEndsAProgramIsAViolation(t *testing.T) {
+	for text, end := range map[string]func(){
+		"panic: runtime error: index": func() { _ = os.Args[len(os.Args)] },
+		"os.Exit(3)":                  func() { os.Exit(3) },
+		"last words":                  func() { log.Fatal("last words") },
+		"unlock of unlocked mutex":    func() { new(sync.Mutex).Unlock() },
+	} {
+		violates(t, only(0, 1), "no panic", alone(func(*sim.World) { go end() }), text)
+	}
+}
+
+func TestANodeThatMayExitStartsAgain(t *testing.T) {
+	o := only(sim.AllFaults, 50)
+	o.MayExit = true
+	passes(t, o, func(w *sim.World) {
+		starts := 0
+		w.Node(func(*sim.Node) {
+			starts++
+			if starts < 3 {
+				defer w.Fail("ends at once", "a deferred function runs")
+				os.Exit(1)
+			}
+		})
+		w.Eventually("is up", func() error { return nil })
+	})
+}
+
+func TestPanicOfAHandler(t *testing.T) {
+	panics := func(value any) func(*sim.World) {
+		return pair(func(*sim.World) {
+			go http.ListenAndServe(":80", http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(value) }))
+		}, func(*sim.World) {
+			dial().Close()
+			http.Get("http://node1/")
+		})
+	}
+	violates(t, only(0, 1), "no panic", panics("wrong"), "panic: wrong", "ending_test.go:")
+	passes(t, only(0, 1), panics(http.ErrAbortHandler))
+}
+
+func TestAContextFromOutsideKeepsNothingOfANode(t *testing.T) {
+	outside, cancel := context.WithCancel(context.Background())
+	var inner context.Context
+	passes(t, only(0, 3), alone(func(w *sim.World) {
+		parent, cancelParent := context.WithCancel(outside)
+		child, cancelChild := context.WithCancel(parent)
+		defer cancelChild()
+		cancelParent()
+		if child.Err() == nil {
+			w.Fail("cancels", "the child of a node's context goes on")
+		}
+		go func() {
+			var stop func()
+			inner, stop = context.WithTimeout(outside, time.Hour)
+			defer stop()
+			<-inner.Done()
+		}()
+	}))
+	cancel()
+	if inner.Err() != nil {
+		t.Error("the context of a dead node is cancelled")
+	}
+}
+
+func spin() {
+	for i := 0; ; i++ {
+	}
+}
+
+func recurse(depth int) int {
+	if depth < 0 {
+		return 0
+	}
+	return recurse(depth+1) + 1
+}
+
+func TestEndlessLoops(t *testing.T) {
+	for text, loop := range map[string]func(){
+		"cases.spin":    spin,
+		"cases.recurse": func() { recurse(0) },
+		"never blocks": func() {
+			for !new(atomic.Bool).Load() {
+			}
+		},
+		"wake each other": func() {
+			c := make(chan int)
+			go func() {
+				for range c {
+				}
+			}()
+			for {
+				c <- 1
+			}
+		},
+	} {
+		violates(t, only(0, 1), "no endless loop", func(w *sim.World) { w.Node(func(*sim.Node) { go loop() }) }, text, "ending_test.go:")
+	}
+}
+
+func TestLoopThatWaitsIsNotEndless(t *testing.T) {
+	passes(t, only(0, 3), alone(func(*sim.World) {
+		var done atomic.Bool
+		time.AfterFunc(3*time.Second, func() { done.Store(true) })
+		for !done.Load() {
+			runtime.Gosched()
+		}
+		for start := time.Now(); time.Since(start) < time.Second; {
+		}
+	}))
+}
+
+func TestALongComputationTakesLittleTime(t *testing.T) {
+	passes(t, only(0, 1), alone(func(w *sim.World) {
+		start := time.Now()
+		var n atomic.Int64
+		for n.Add(1) < 500_000 {
+		}
+		if d := time.Since(start); d > 10*time.Millisecond {
+			w.Fail("quick", "it takes %v", d)
+		}
+	}))
+}
+
+func TestACheckThatBlocksInItsSecondTry(t *testing.T) {
+	violates(t, only(0, 1), "answers", func(w *sim.World) {
+		var mu sync.Mutex
+		w.Node(func(*sim.Node) {})
+		w.Eventually("answers", func() error {
+			mu.Lock()
+			return errors.New("not yet")
+		})
+	}, "the check does not return", "not yet", "ending_test.go:")
+}
+
+func TestAFirstStartThatACrashInterrupts(t *testing.T) {
+	violates(t, only(sim.Crashes, 500), "nodes start", func(w *sim.World) {
+		isLocked := false
+		w.Node(func(*sim.Node) {
+			for isLocked {
+				time.Sleep(time.Second)
+			}
+			isLocked = true
+			check(os.WriteFile("f", nil, 0o600))
+			isLocked = false
+		})
+	}, "crashes for")
+}
