@@ -43,9 +43,19 @@ func Increment(ctx context.Context, s *Service) error {
 // the test ends.
 func Rules(t *testing.T, faults rules.Faults, jobs ...Job) *rules.Rules {
 	t.Helper()
+	return RulesWithNew(t, func(*Service) {}, faults, jobs...)
+}
+
+// RulesWithNew is Rules for a service whose constructor calls a function.
+func RulesWithNew(t *testing.T, construct func(*Service), faults rules.Faults, jobs ...Job) *rules.Rules {
+	t.Helper()
 	var host *process.Host
 	code := process.Service{
-		New:   func(testing.TB) any { return &Service{host: host} },
+		New: func(testing.TB) any {
+			s := &Service{host: host}
+			construct(s)
+			return s
+		},
 		Fakes: []*fake.Fake{{Name: "counter", Start: new(0), Present: func(data any) any { return data }}},
 	}
 	test := rules.Test{Faults: faults, Assume: rules.Usual(25 * time.Hour)}

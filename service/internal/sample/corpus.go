@@ -55,6 +55,9 @@ func (c *corpus) visit(e *judge.Execution, rng *rand.Rand) {
 	if !e.CanGoOn() || s.Pause.Polling || s.Pause.Over || s.Chooser() >= 0 || len(e.Moves) > longestWay {
 		return
 	}
+	if s.Spent() == 0 && slices.ContainsFunc(s.Processes, isStarting) { // their combinations would outnumber the points of the jobs
+		return
+	}
 	c.key = appendOutline(c.key[:0], e)
 	p := c.known[string(c.key)]
 	if p == nil && len(c.points) < maxPoints {

@@ -52,6 +52,7 @@ type sample struct {
 	delays []time.Duration
 
 	horizon    int     // about how many moves an execution has
+	startMoves int     // of finishStarts
 	faults     int     // that are still to come
 	countdown  int     // moves before the next one
 	change     float64 // the probability that a step changes a priority
@@ -101,7 +102,7 @@ func (s *Sampler) Next(rng *rand.Rand) *judge.Execution {
 	}
 	const longest, recent = 100, 20
 	s.count++
-	s.horizon += (min(active, longest) - s.horizon) / float64(min(s.count, recent))
+	s.horizon += (min(max(active-float64(x.startMoves), 1), longest) - s.horizon) / float64(min(s.count, recent))
 	return e
 }
 
@@ -124,6 +125,9 @@ func (s *Sampler) newSample(rng *rand.Rand) *sample {
 	x.hasRare = rng.IntN(2) == 0
 	x.outage = x.outageLength()
 	x.isSlow = rng.Float64() < s.Slow
+	if slices.ContainsFunc(x.Last().Processes, isStarting) && rng.IntN(4) > 0 {
+		x.finishStarts()
+	}
 	return x
 }
 

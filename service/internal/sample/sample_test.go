@@ -51,6 +51,28 @@ func TestShrinkLeavesOneFault(t *testing.T) {
 	}
 }
 
+// The constructors make twenty times as many calls as the jobs. Still, both they and the jobs get their faults.
+func TestLongConstructors(t *testing.T) {
+	construct := func(s *counter.Service) {
+		for range 20 {
+			s.Add(context.Background(), 0)
+		}
+	}
+	r := counter.RulesWithNew(t, construct, rules.Faults{Crashes: 1}, counter.Increment, counter.Increment)
+	j := judge.New(judge.Test{Host: r.Table.Host, Meter: r.Table.Meter, Jobs: r.Jobs})
+	s := sample.New(j.Monitor(r, nil), bounds.UsualDelays())
+	crashes := map[bool]int{} // by whether the constructor has returned
+	for i := range uint64(100) {
+		e := s.Next(rand.New(rand.NewPCG(1, i)))
+		if k := slices.IndexFunc(e.Moves, func(m rules.Move) bool { return m.Kind == rules.Crash }); k >= 0 {
+			crashes[e.States[k].Processes[e.Moves[k].Process].Built]++
+		}
+	}
+	if crashes[false] == 0 || crashes[true] < crashes[false] {
+		t.Errorf("%d crashes are in constructors, and %d after them", crashes[false], crashes[true])
+	}
+}
+
 func TestASeedRepeats(t *testing.T) {
 	var runs [3][]rules.Move
 	for i, seed := range []uint64{1, 1, 2} {
