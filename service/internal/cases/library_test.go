@@ -18,6 +18,7 @@ import (
 	"sync"
 	"testing"
 	"time"
+	_ "unsafe" // for go:linkname
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
@@ -32,6 +33,28 @@ func TestControlledRandInGoroutine(t *testing.T) {
 		go func() { done <- rand.Int63() }()
 		<-done
 		return nil
+	})}})
+}
+
+//go:linkname fastrand runtime.fastrand
+func fastrand() uint32
+
+//go:linkname fastrandn runtime.fastrandn
+func fastrandn(n uint32) uint32
+
+//go:linkname fastrand64 runtime.fastrand64
+func fastrand64() uint64
+
+// Libraries link to the runtime's generator, and draw until they have a seed that is not zero, or two different indexes.
+func TestControlledGeneratorOfTheRuntime(t *testing.T) {
+	requireCheck(t)
+	rows := service.NewTable("rows", map[string]uint64{})
+	holds(t, plain{Fakes: fakes{rows}, Jobs: jobs{job("draw", func(ctx context.Context) error {
+		seed, wide, index := fastrand(), fastrand64(), fastrandn(1<<30)
+		if seed == 0 || fastrand() == seed || fastrand64() == wide || fastrandn(1<<30) == index {
+			return service.Reject("the numbers do not vary")
+		}
+		return rows.Put(ctx, "seed", wide)
 	})}})
 }
 
