@@ -70,7 +70,7 @@ func (c *coverage) lines(adapters source.Adapters) (lines []string) {
 	slices.SortFunc(sites, func(a, b callSite) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line, cmp.Compare(a.method, b.method))
 	})
-	for _, s := range sites {
+	for _, s := range fold(slices.Compact(sites)) {
 		lines = append(lines, fmt.Sprintf("  %-*s  %s", width, s.Frame, s.method))
 	}
 	if len(lines) > 0 {
@@ -86,4 +86,23 @@ func (c *coverage) lines(adapters source.Adapters) (lines []string) {
 		lines = append(lines, "never called: "+strings.Join(never, ", "))
 	}
 	return lines
+}
+
+// fold lists only the first of many sorted sites that have one line and one first word. Some clients write values into their statements.
+func fold(sites []callSite) (folded []callSite) {
+	const most = 5
+	verb := func(s callSite) string { return strings.Fields(s.method)[0] }
+	for len(sites) > 0 {
+		n := 1
+		for n < len(sites) && sites[n].Frame == sites[0].Frame && verb(sites[n]) == verb(sites[0]) {
+			n++
+		}
+		if n > most {
+			folded = append(folded, callSite{sites[0].Frame, fmt.Sprintf("%s, and %d like it", sites[0].method, n-1)})
+		} else {
+			folded = append(folded, sites[:n]...)
+		}
+		sites = sites[n:]
+	}
+	return folded
 }
