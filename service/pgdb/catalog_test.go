@@ -44,7 +44,12 @@ func TestConstructorRepeatsSchema(t *testing.T) {
 		ALTER TABLE t ADD IF NOT EXISTS n decimal;
 		ALTER TABLE t ALTER n TYPE decimal USING n::decimal;
 		ALTER TABLE t ALTER n SET DEFAULT 7;
-		COMMENT ON COLUMN t.n IS 'a number'`, `
+		COMMENT ON COLUMN t.n IS 'a number';
+		CREATE TABLE IF NOT EXISTS u (id int UNIQUE REFERENCES t CHECK (id > 0), kind char(3) DEFAULT 'abc', twice int GENERATED ALWAYS AS (n * 2) STORED, n int);
+		ALTER TABLE u ALTER kind TYPE char(3) USING kind::char(3);
+		COMMENT ON INDEX t_pkey IS 'a key';
+		ALTER TABLE t ALTER id TYPE int USING id::int;
+		ALTER TABLE u ALTER id TYPE int`, `
 		CREATE TABLE IF NOT EXISTS t (id int PRIMARY KEY, n decimal);
 		CREATE INDEX IF NOT EXISTS by_n ON t (n);
 		CREATE OR REPLACE FUNCTION seven() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.n := 7; RETURN NEW; END $$;

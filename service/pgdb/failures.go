@@ -26,6 +26,7 @@ var (
 // unexplored are the failures that a verdict has to name.
 const unexplored = "a failover that loses commits, or leaves open connections read-only for good; replicas that lag; a pooler; " +
 	"too many connections, a full disk and other errors of the server besides 57P01, 25006 and timeouts; a dial that fails outside of an outage; " +
+	"timeouts of idle sessions, other than as lost sessions; " +
 	"failures and locks of statements that only read or repeat the schema"
 
 func (e *engine) failures() []service.Failure {

@@ -96,3 +96,24 @@ func TestFailuresDuringTimeout(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// These never pass, but any user can set and read them.
+func TestIdleTimeouts(t *testing.T) {
+	const show = "SELECT current_setting('idle_in_transaction_session_timeout') || ' ' || current_setting('idle_session_timeout')"
+	db := pgdb.New("db", "CREATE ROLE idler LOGIN; ALTER ROLE idler SET idle_session_timeout = 1")
+	for _, c := range []struct {
+		params     map[string]string
+		statements []string
+		want       string
+	}{
+		{nil, []string{"SET idle_in_transaction_session_timeout = 60000", show}, "1min 1ms"},
+		{nil, []string{"BEGIN; SET LOCAL idle_in_transaction_session_timeout = 1", show}, "1ms 1ms"},
+		{map[string]string{"idle_session_timeout": "3s", "options": "-cwork_mem=1MB --idle-in-transaction-session-timeout=2s"}, []string{show}, "2s 3s"},
+	} {
+		config := db.Config().ConnConfig
+		config.User = "idler"
+		if got := lastText(config, c.params, c.statements); got != c.want {
+			t.Errorf("%v %q: got %q, want %q", c.params, c.statements, got, c.want)
+		}
+	}
+}

@@ -103,7 +103,7 @@ func (m *machine) backend(e *placed) (*backend, error) {
 
 // start queues a statement. hasTimeouts is about the settings of the connection.
 func (b *backend) start(e *placed, a *Analysis, hasTimeouts bool) *outcome {
-	out := &outcome{}
+	out := &outcome{isTrial: e.isTrial}
 	before := func(sql string, value *string) {
 		b.Queue(sql)
 		out.prologue = append(out.prologue, value)

@@ -25,6 +25,8 @@ type Event struct {
 	Times     Times     // zero unless the statement can read the clock
 	Channels  []string  // for a commit: those whose notifications are wanted, sorted
 	Sequences []int     // those that are set back afterwards; see unread.go
+
+	isTrial bool // its transaction is never committed
 }
 
 // Statement is one statement, with the fields of the protocol's messages Parse and Bind.

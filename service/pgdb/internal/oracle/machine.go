@@ -59,7 +59,7 @@ func (m *machine) create(fill func(database string, conn *cluster.Conn) error) e
 	if err := fill(m.name, conn); err != nil {
 		return err
 	}
-	if _, err := conn.Exec("COMMIT; RESET SESSION AUTHORIZATION; RESET ALL; SET search_path = public; SELECT pg_advisory_unlock_all();" + renameDefaults); err != nil {
+	if _, err := conn.Exec("COMMIT; RESET SESSION AUTHORIZATION; RESET ALL; SET search_path = public; SELECT pg_advisory_unlock_all();" + renameDefaults()); err != nil {
 		return err
 	}
 	next, err := conn.Exec("SELECT txid_current() + 1")

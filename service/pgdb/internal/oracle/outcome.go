@@ -14,6 +14,7 @@ type outcome struct {
 	status    Status
 	level     string // of isolation, for a Query
 	writes    []int  // the tables that it has tried to write
+	isTrial   bool   // see Event
 	redefines bool   // it has replaced rows of the catalog by equal ones
 
 	notifications []Notification
@@ -61,7 +62,7 @@ func (m *machine) handle(out *outcome, message pgproto3.BackendMessage, kind Kin
 		}
 	case *pgproto3.RowDescription:
 		for i := range message.Fields {
-			message.Fields[i].Name = []byte(ownNames.Replace(string(message.Fields[i].Name)))
+			message.Fields[i].Name = []byte(ownNames(string(message.Fields[i].Name)))
 			message.Fields[i].TableOID = 0
 		}
 	case *pgproto3.DataRow:
@@ -83,7 +84,7 @@ func (m *machine) handle(out *outcome, message pgproto3.BackendMessage, kind Kin
 			out.refuse(errors.New("the BEGIN before it fails: " + message.Message))
 		}
 		out.Code = message.Code
-		message.Message = ownNames.Replace(message.Message)
+		message.Message = ownNames(message.Message)
 		message.Where = "" // has the addresses of rows
 		// These depend on whether the statement was prepared before.
 		message.File, message.Line, message.Routine = "", 0, ""
@@ -107,6 +108,11 @@ func (m *machine) report(out *outcome, notice *pgproto3.NoticeResponse) {
 		}
 	case "same ddl":
 		out.redefines = true
+	case "equal ddl": // it has built an index or a constraint again, which the oracle knows by its OID
+		out.redefines = true
+		if !out.isTrial {
+			out.refuse(errSchemaChange)
+		}
 	case "ddl":
 		out.refuse(errSchemaChange)
 	case "clock":

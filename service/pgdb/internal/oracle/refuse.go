@@ -119,7 +119,7 @@ func checkSetting(name, value string) error {
 	case isStandIn(standInFor(name)) && value != "0" && value != "default":
 		return fmt.Errorf("%w: set it in a statement of its own, or for the connection", notSupported(name+" in a function or DO"))
 	case strings.HasSuffix(name, "_timeout") && (value != "0" && value != "default" || name == "deadlock_timeout"):
-		return fmt.Errorf("%w: limit the time with the context of the call", notSupported(name))
+		return fmt.Errorf("%w: leave it out in this test, or limit the time with the context of the call", notSupported(name))
 	case name == "session_replication_role", name == "default_transaction_deferrable", name == "transaction_deferrable", name == "seed":
 		return notSupported(name)
 	}

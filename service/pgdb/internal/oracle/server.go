@@ -18,7 +18,7 @@ var settings = []string{
 	"jit=off", "max_parallel_workers_per_gather=0", "max_parallel_maintenance_workers=0", "synchronize_seqscans=off",
 	"plan_cache_mode=force_generic_plan", // the first executions of a statement must not differ from later ones
 	"deadlock_timeout=24d",               // the search chooses the victims
-	lockStandIn + "=0",
+	lockStandIn + "=0", idleTxStandIn + "=0", "log_statement_sample_rate=0",
 	"timezone=UTC", "log_min_messages=fatal", "log_min_error_statement=panic",
 }
 
@@ -43,7 +43,7 @@ var theServer = sync.OnceValues(func() (*server, error) {
 		return nil, err
 	}
 	s := &server{Cluster: c, machines: map[string]*machine{}, builds: map[string]int{}}
-	if err := s.exec("template1", shadows); err != nil {
+	if err := s.exec("template1", shadows+"GRANT SET ON PARAMETER "+idleTxStandIn+", "+idleStandIn+" TO PUBLIC"); err != nil {
 		c.Stop()
 		return nil, fmt.Errorf("cannot prepare PostgreSQL (it needs its contrib modules, which can be a package of their own): %w", err)
 	}

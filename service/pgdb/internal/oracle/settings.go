@@ -24,7 +24,7 @@ func (o *Oracle) SettingsOf(parameters map[string]string) Settings {
 		value := parameters[name]
 		isDefault := name == "database" || name == "user" && (value == cluster.User || !slices.Contains(o.logins, value))
 		if name == "options" {
-			value = timeoutOption.ReplaceAllStringFunc(value, standIns.Replace)
+			value = option.ReplaceAllStringFunc(value, renameOption)
 		}
 		if !isDefault {
 			b.WriteString(standInFor(name) + "\x00" + value + "\x00")
@@ -33,7 +33,13 @@ func (o *Oracle) SettingsOf(parameters map[string]string) Settings {
 	return Settings(b.String())
 }
 
-var timeoutOption = regexp.MustCompile(`(-c|--|\s)(lock|statement)[-_]timeout=`)
+// option matches the name in "-c name=", "-cname=" and "--name=", with what comes before it.
+var option = regexp.MustCompile(`(-c\s*|--)([\w-]+)=`)
+
+func renameOption(text string) string {
+	match := option.FindStringSubmatch(text)
+	return match[1] + standInFor(match[2]) + "="
+}
 
 func (s Settings) parameters(database string) map[string]string {
 	parameters := map[string]string{"user": cluster.User, "database": database}

@@ -12,7 +12,8 @@ CREATE UNLOGGED SEQUENCE caulk.clock_time MINVALUE -9223372036854775808;
 CREATE UNLOGGED SEQUENCE caulk.draws MINVALUE 0;
 -- A real transaction ID minus the one that the service sees.
 CREATE UNLOGGED SEQUENCE caulk.xid_shift MINVALUE -9223372036854775808;
--- The result of schema_digest before the command that runs.
+-- The results of schema_digest and oid_digest before the command that runs.
+CREATE UNLOGGED SEQUENCE caulk.oids_before MINVALUE 0;
 CREATE UNLOGGED SEQUENCE caulk.schema_before MINVALUE -9223372036854775808;
 SELECT setval(oid, 0) FROM pg_class WHERE relkind = 'S';
 GRANT USAGE ON SCHEMA caulk TO PUBLIC;
@@ -124,19 +125,28 @@ BEGIN
 	UPDATE pg_class SET relchecks = relchecks WHERE oid = target;
 END $$;
 
--- A hash of all rows of the catalog that are not initdb's. It leaves out what differs if a definition is repeated: the OID of a
--- default, and the positions in its text. A table that has been rewritten has another relfilenode.
+-- A hash of all rows of the catalog that are not initdb's. It leaves out what differs if a definition is repeated: the positions in its
+-- text, and the OIDs of defaults, indexes and constraints. A table that has been rewritten has another relfilenode.
 CREATE FUNCTION caulk.schema_digest() RETURNS bigint LANGUAGE plpgsql SET search_path = pg_catalog AS $$
-DECLARE digest bigint;
+DECLARE query text; digest bigint;
 BEGIN
-	EXECUTE (SELECT format($sql$SELECT bit_xor(hashtextextended(regexp_replace(r, ':\w*(location|stmt_len) -?\d+', '', 'g'), 0)) FROM (%s) rows(r)$sql$,
-		string_agg(format('SELECT %L || %s::text FROM %1$s c WHERE age(xmin) <= $1 %3$s', relname,
-			CASE relname WHEN 'pg_attrdef' THEN '(adrelid, adnum, adbin)' ELSE 'c' END,
-			CASE relname WHEN 'pg_depend' THEN $sql$AND classid <> 'pg_attrdef'::regclass$sql$ END), ' UNION ALL '))
-		FROM pg_class WHERE relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND NOT relisshared AND has_table_privilege(oid, 'SELECT'))
+	SELECT string_agg(format('SELECT %L || (%s)::text FROM %1$s c WHERE age(xmin) <= $1', relname, CASE relname
+		WHEN 'pg_attrdef' THEN $q$adrelid, adnum, CASE WHEN adbin::text LIKE '%{VAR%' THEN adbin::text ELSE pg_get_expr(adbin, 0) END$q$
+		WHEN 'pg_attribute' THEN $q$attrelid::regclass, to_jsonb(c) - 'attrelid'$q$
+		WHEN 'pg_class' THEN $q$to_jsonb(c) - CASE WHEN relkind IN ('i', 'I') THEN '{oid,relfilenode,relpages,reltuples}' ELSE '{}'::text[] END$q$
+		WHEN 'pg_constraint' THEN $q$to_jsonb(c) - '{oid,conindid}'::text[]$q$
+		WHEN 'pg_description' THEN 'pg_describe_object(classoid, objoid, objsubid), description'
+		WHEN 'pg_index' THEN $q$indexrelid::regclass, to_jsonb(c) - '{indexrelid,indcheckxmin}'::text[]$q$
+		WHEN 'pg_trigger' THEN $q$to_jsonb(c) - CASE WHEN tgisinternal THEN '{oid,tgname,tgconstraint,tgconstrindid}' ELSE '{}'::text[] END$q$
+		ELSE 'c' END), ' UNION ALL ')
+	INTO query FROM pg_class
+	WHERE relnamespace = 'pg_catalog'::regnamespace AND relkind = 'r' AND NOT relisshared AND relname <> 'pg_depend' AND has_table_privilege(oid, 'SELECT');
+	EXECUTE format($q$SELECT sum(hashtextextended(regexp_replace(r, ':\w*(location|stmt_len) -?\d+', '', 'g'), 0)) %% 2 ^ 62::numeric FROM (%s) rows(r)$q$, query)
 	INTO digest USING (SELECT age(xmin) FROM pg_namespace WHERE nspname = 'caulk');
 	RETURN digest;
 END $$;
+CREATE FUNCTION caulk.oid_digest() RETURNS bigint
+	RETURN (SELECT sum(indexrelid::bigint) FROM pg_index) + (SELECT sum(oid::bigint) FROM pg_constraint);
 
 -- These are attached to the tables and to the database once the schema is complete.
 CREATE FUNCTION caulk.report_write() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -149,9 +159,9 @@ CREATE FUNCTION caulk.report_ddl() RETURNS event_trigger LANGUAGE plpgsql AS $$
 DECLARE may_repeat bool := TG_TAG IN ('ALTER TABLE', 'ALTER TYPE', 'COMMENT', 'CREATE FUNCTION', 'CREATE PROCEDURE', 'CREATE TRIGGER', 'CREATE VIEW');
 BEGIN
 	IF TG_EVENT = 'ddl_command_start' THEN
-		PERFORM setval('caulk.schema_before', caulk.schema_digest()) WHERE may_repeat;
+		PERFORM setval('caulk.schema_before', caulk.schema_digest()), setval('caulk.oids_before', caulk.oid_digest()) WHERE may_repeat;
 	ELSIF may_repeat AND caulk.schema_digest() = pg_sequence_last_value('caulk.schema_before') THEN
-		RAISE INFO 'same ddl' USING ERRCODE = 'CK000';
+		RAISE INFO '%', CASE caulk.oid_digest() WHEN pg_sequence_last_value('caulk.oids_before') THEN 'same ddl' ELSE 'equal ddl' END USING ERRCODE = 'CK000';
 	ELSIF may_repeat OR TG_EVENT = 'sql_drop' THEN
 		RAISE INFO 'ddl' USING ERRCODE = 'CK000';
 	ELSIF EXISTS (SELECT FROM pg_event_trigger_ddl_commands()) THEN

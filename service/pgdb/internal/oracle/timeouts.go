@@ -4,9 +4,13 @@ package oracle
 // check their values, show them, and undo them with a transaction. So each is renamed to another setting in milliseconds, which
 // has no effect here. A statement that waits tells its Limits, and the caller interrupts it when they have passed.
 //
+// The timeouts of idle sessions are renamed, too, and never pass: a lost session stands for them.
+//
 // Only a statement itself and the parameters of a connection are renamed. A function that sets a timeout is refused.
 
 import (
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -23,24 +27,37 @@ func (l Limits) Any() bool { return l != Limits{} }
 const (
 	lockStandIn      = "wal_sender_timeout"
 	statementStandIn = "client_connection_check_interval"
+	idleTxStandIn    = "log_min_duration_sample"
+	idleStandIn      = "log_min_duration_statement"
 )
 
-// standIns has the spelling with a hyphen for the parameter "options".
-var standIns = strings.NewReplacer("lock_timeout", lockStandIn, "lock-timeout", lockStandIn,
-	"statement_timeout", statementStandIn, "statement-timeout", statementStandIn)
+// standIns has each timeout, and the name under which the server knows it.
+var standIns = [][2]string{
+	{"lock_timeout", lockStandIn}, {"statement_timeout", statementStandIn},
+	{"idle_in_transaction_session_timeout", idleTxStandIn}, {"idle_session_timeout", idleStandIn},
+}
 
-func isStandIn(name string) bool { return name == lockStandIn || name == statementStandIn }
+func isStandIn(name string) bool {
+	return slices.ContainsFunc(standIns, func(s [2]string) bool { return s[1] == name })
+}
 
-// standInFor returns the name under which the server knows a setting.
+// standInFor returns the name under which the server knows a setting. In the parameter "options", it can have hyphens.
 func standInFor(name string) string {
-	if renamed := standIns.Replace(strings.ToLower(name)); isStandIn(renamed) {
-		return renamed
+	for _, s := range standIns {
+		if strings.EqualFold(strings.ReplaceAll(name, "-", "_"), s[0]) {
+			return s[1]
+		}
 	}
 	return name
 }
 
 // ownNames undoes that in an error, and in the name of a column, which SHOW takes from its setting.
-var ownNames = strings.NewReplacer(lockStandIn, "lock_timeout", statementStandIn, "statement_timeout")
+func ownNames(text string) string {
+	for _, s := range standIns {
+		text = strings.ReplaceAll(text, s[1], s[0])
+	}
+	return text
+}
 
 // renameTimeouts renames the timeouts in SET, RESET, SHOW, set_config and current_setting.
 func renameTimeouts(sql string) string {
@@ -60,10 +77,13 @@ func renameTimeouts(sql string) string {
 	return sql
 }
 
-// renameDefaults does the same for the defaults of databases and roles.
-const renameDefaults = `
-UPDATE pg_db_role_setting SET setconfig = ARRAY(SELECT
-	regexp_replace(regexp_replace(s, '^lock_timeout=', '` + lockStandIn + `='), '^statement_timeout=', '` + statementStandIn + `=') FROM unnest(setconfig) s)`
+// renameDefaults returns statements that do the same for the defaults of databases and roles.
+func renameDefaults() (sql string) {
+	for _, s := range standIns {
+		sql += fmt.Sprintf("UPDATE pg_db_role_setting SET setconfig = ARRAY(SELECT regexp_replace(s, '^%s=', '%s=') FROM unnest(setconfig) s);", s[0], s[1])
+	}
+	return sql
+}
 
 // durationOf parses what SHOW returns.
 func durationOf(shown string) time.Duration {
