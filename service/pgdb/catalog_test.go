@@ -1,8 +1,10 @@
 package pgdb_test
 
 import (
+	"context"
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/caulk-go/caulk/model"
@@ -35,6 +37,25 @@ func TestConstructorReadsCatalog(t *testing.T) {
 	if got := outcomes(t, db, cells, test); got != "123 1 / 132 1" {
 		t.Error(got)
 	}
+}
+
+func TestGoroutinesRunDuringCatalogQuery(t *testing.T) {
+	db := pgdb.New("db", schema)
+	look := job{Name: "look", Do: func(ctx context.Context, p pool) error {
+		for range 100 {
+			var hasRun atomic.Bool
+			go hasRun.Store(true)
+			if _, err := p.Exec(ctx, "SELECT current_database()"); err != nil {
+				return err
+			}
+			if !hasRun.Load() {
+				return service.Reject("the goroutine has not run")
+			}
+		}
+		return nil
+	}}
+	r, story := service.Explore(t, service.Test[pool]{New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &service.Faults{}, Jobs: []job{look}})
+	expect(t, r, story, "")
 }
 
 // Both processes define the schema again: beside another statement, on its own, and in a transaction.

@@ -1,6 +1,7 @@
 package pgdb
 
 import (
+	"runtime"
 	"slices"
 
 	"github.com/caulk-go/caulk/service/pgdb/internal/oracle"
@@ -20,7 +21,17 @@ func (c *conn) answerAlone(statements []statement) ([]oracle.Result, bool) {
 		}
 		results = append(results, result)
 	}
+	if slices.ContainsFunc(statements, func(s statement) bool { return !s.OnlyDescribe }) {
+		yield()
+	}
 	return results, true
+}
+
+// yield lets the other goroutines of the process run, as they do during a call. Otherwise, they would wait through a long series of
+// statements until the runtime happens to preempt it, and replays would differ. Now and then, one Gosched returns before they have run.
+func yield() {
+	runtime.Gosched()
+	runtime.Gosched()
 }
 
 func (c *conn) constantResult(s statement) (oracle.Result, bool) {
