@@ -24,6 +24,8 @@ func TestTraps(t *testing.T) {
 		return err
 	}
 	unlisted, own := NewTable("others", map[string]int{}), map[string]int{}
+	late := map[string]int{}
+	var once sync.Once
 	for _, c := range []trap{{
 		name: "goroutines of a job make calls in every order",
 		do: func(ctx context.Context, d *desk) error {
@@ -307,6 +309,29 @@ func TestTraps(t *testing.T) {
 		build: func(_ testing.TB, d *desk) { d.cache = own },
 		do:    func(ctx context.Context, d *desk) error { d.cache["a"] = 1; return d.rows.Put(ctx, "a", 1) },
 		wants: `refused: the service keeps state from earlier replays: cache["a"]: nothing → 1`,
+	}, {
+		name: "a memory of its own, and a New that makes calls",
+		build: func(t testing.TB, d *desk) {
+			d.rows.Put(t.Context(), "started", 1)
+			time.Sleep(time.Second)
+			d.rows.Get(t.Context(), "started")
+			d.cache = late
+		},
+		do:    func(ctx context.Context, d *desk) error { d.cache["a"] = 1; return d.rows.Put(ctx, "a", 1) },
+		wants: `refused: the service keeps state from earlier replays: cache["a"]: nothing → 1`,
+	}, {
+		name: "a random number is no such memory",
+		build: func(t testing.TB, d *desk) {
+			id := rand.Text()
+			d.cache[id] = 1
+			d.rows.Put(t.Context(), id, 1)
+		},
+		do: func(ctx context.Context, d *desk) error { return d.rows.Put(ctx, "a", 1) },
+	}, {
+		name:  "a call that only the first New makes",
+		build: func(t testing.TB, d *desk) { once.Do(func() { d.rows.Put(t.Context(), "seed", 1) }) },
+		do:    func(ctx context.Context, d *desk) error { return d.rows.Put(ctx, "a", 1) },
+		wants: "its first New has called rows.Put",
 	}, {
 		name: "retries without end",
 		do: func(ctx context.Context, d *desk) error {

@@ -54,6 +54,9 @@ type Host struct {
 	// LibraryMemory is a field in which a library keeps something from earlier processes, or empty. See CheckMemory.
 	LibraryMemory string
 
+	// HasUncheckedMemory is set if CheckMemory could not get a new service.
+	HasUncheckedMemory bool
+
 	// AfterInput is called after each input, outside the bubble. It can be nil.
 	AfterInput func()
 

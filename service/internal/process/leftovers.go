@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"regexp"
@@ -21,12 +22,18 @@ import (
 type leftovers struct {
 	walker *heap.Walker
 	first  memory // before any job ran
+
+	// A New that waits for something needs inputs. The first process of the search that gets through it then gives the first
+	// memory, and its inputs are repeated for the others.
+	awaited bool
+	opening opening
+	calls   string // for which the very first New has waited
 }
 
 // memory is the content of a new service.
 type memory struct {
 	parts   canonical.Parts
-	structs map[string][]reflect.Type // on the path to each part; nil if New waits for something
+	structs map[string][]reflect.Type // on the path to each part; nil if New has not returned
 }
 
 // RecordMemory records what New returns, for CheckMemory. Call it before any job has run.
@@ -38,32 +45,63 @@ func (h *Host) RecordMemory() {
 		ignored = append(ignored, f.Engines...)
 	}
 	h.leftovers.walker = heap.New(ignored...)
-	h.leftovers.first = h.newMemory()
+	h.leftovers.first, h.leftovers.calls = h.newMemory()
+	h.leftovers.awaited = h.leftovers.first.structs == nil
 }
 
-func (h *Host) newMemory() (m memory) {
+// newMemory runs New without further inputs. It also returns the calls for which that waits.
+func (h *Host) newMemory() (m memory, calls string) {
 	p := h.Start(NewCatalog(false))
 	p.Run(func() {
 		p.Apply(Input{Kind: Boot, Life: h.Starts}, nil) // each has other random numbers
 		if p.scheduler != nil {
 			threads{p}.release()
 			p.settle()
+			p.collectCalls()
 		}
-		if p.status.Built {
-			m.parts, m.structs = h.leftovers.walker.PartsWithStructs(&p.service)
+		m = memoryOf(p)
+		for _, c := range p.status.Calls {
+			calls += fmt.Sprintf(" %s.%s%s", h.Fakes[c.Fake].Name, c.Method, c.Line)
 		}
 	})
+	return m, calls
+}
+
+func memoryOf(p *Process) (m memory) {
+	if p.status.Built {
+		m.parts, m.structs = p.host.leftovers.walker.PartsWithStructs(&p.service)
+	}
 	return m
+}
+
+// observe is called after each input of a process while the first memory is awaited.
+func (l *leftovers) observe(p *Process) {
+	if p.status.Built && p.status.NewFailure == nil && p.opening.isWhole {
+		l.first, l.opening, l.awaited = memoryOf(p), p.opening, false
+	}
 }
 
 // CheckMemory looks for what the service keeps from earlier processes: a field has changed since RecordMemory, but is equal in
 // two new services, so it is not random. It returns an error for the user's own memory, and sets LibraryMemory for any other.
 func (h *Host) CheckMemory() error {
-	first, made := h.leftovers.first, h.newMemory()
-	if made.structs == nil || first.structs == nil {
+	l := &h.leftovers
+	made, calls := h.newMemory()
+	if calls != l.calls && !h.repeatsFirstCalls() {
+		return fmt.Errorf("the service keeps state from earlier replays: its first New has called%s, and later ones call%s. "+
+			"New is called for each process, so it must not use a package-level sync.Once", cmp.Or(l.calls, " nothing"), cmp.Or(calls, " nothing"))
+	}
+	var other memory
+	if l.opening.isWhole {
+		made, other = l.opening.repeat(h), l.opening.repeat(h)
+	} else {
+		other, _ = h.newMemory()
+	}
+	first := l.first
+	h.HasUncheckedMemory = first.structs != nil && (made.structs == nil || other.structs == nil)
+	if first.structs == nil || h.HasUncheckedMemory {
 		return nil
 	}
-	random := diff.Fields(made.parts, h.newMemory().parts)
+	random := diff.Fields(made.parts, other.parts)
 	h.LibraryMemory = ""
 	for _, c := range diff.Fields(first.parts, made.parts) {
 		structs, remains := made.structs[c.Field]
@@ -84,6 +122,17 @@ func (h *Host) CheckMemory() error {
 		}
 	}
 	return nil
+}
+
+// repeatsFirstCalls reports whether a New can still make the calls of the first. They can depend on chance.
+func (h *Host) repeatsFirstCalls() bool {
+	const tries = 100
+	for range tries {
+		if _, calls := h.newMemory(); calls == h.leftovers.calls {
+			return true
+		}
+	}
+	return false
 }
 
 var keys = regexp.MustCompile(`\[[^]]*]`)

@@ -54,7 +54,8 @@ type Process struct {
 	catalog    *Catalog
 	bubble     *bubble.Bubble
 	boot       Input
-	goroutines int // of the program, before the process
+	opening    opening // only while leftovers.awaited
+	goroutines int     // of the program, before the process
 	clock      clock
 	ctx        context.Context
 	cancel     func()
@@ -179,6 +180,10 @@ func (p *Process) unlocked(f func()) {
 func (p *Process) Apply(in Input, expected *Status) *Status {
 	p.status.Effect = fake.Effect{}
 	p.clock.expected = expected
+	leftovers := &p.host.leftovers
+	if leftovers.awaited {
+		p.opening.add(p, in)
+	}
 	if p.scheduler != nil && in.Kind != Run && in.Kind != Choose && in.Kind != Effect {
 		p.scheduler.Input()
 	}
@@ -213,6 +218,9 @@ func (p *Process) Apply(in Input, expected *Status) *Status {
 	p.catchUp()
 	p.collectCalls()
 	threads{p}.collect()
+	if leftovers.awaited {
+		leftovers.observe(p)
+	}
 	return p.catalog.status(&p.status)
 }
 
