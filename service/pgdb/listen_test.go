@@ -2,6 +2,7 @@ package pgdb_test
 
 import (
 	"context"
+	"errors"
 	"testing"
 
 	"github.com/caulk-go/caulk/service"
@@ -110,5 +111,23 @@ func TestListenInTransaction(t *testing.T) {
 		r, story := service.Explore(t, service.Test[pool]{New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &service.Faults{},
 			Jobs: []job{alone("finish", "UPDATE cells SET v = 2 WHERE k = 1 RETURNING pg_notify('done', '')"), wait}})
 		expect(t, r, story, c.want)
+	}
+}
+
+// The text of these statements has no NOTIFY at the start of a statement.
+func TestHiddenNotifications(t *testing.T) {
+	p := pgdb.New("db", "CREATE TABLE t (n int); CREATE RULE r AS ON INSERT TO t DO ALSO NOTIFY c").Pool(t)
+	for _, sql := range []string{"INSERT INTO t VALUES (1)", `SELECT "pg_notify"('c', '')`, "DO $$ BEGIN EXECUTE 'NOT' || 'IFY c'; END $$"} {
+		err := p.AcquireFunc(t.Context(), func(c *pgxpool.Conn) error {
+			_, err1 := c.Exec(t.Context(), "LISTEN c")
+			_, err2 := c.Exec(t.Context(), sql)
+			ended, cancel := context.WithCancel(t.Context())
+			cancel() // a session gets its own notifications with the answer
+			_, err3 := c.Conn().WaitForNotification(ended)
+			return errors.Join(err1, err2, err3)
+		})
+		if err != nil {
+			t.Errorf("%s: %v", sql, err)
+		}
 	}
 }

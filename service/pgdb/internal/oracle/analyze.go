@@ -123,6 +123,7 @@ type analyzer struct {
 	opaque      []string // functions that can read any of them
 	natives     []string // the functions of the server and its extensions
 	volatiles   []string // those of them whose results can change at any time
+	unknowables []string // the volatile functions of the script and its extensions that are not written in SQL or PL/pgSQL
 	enums       []string
 	known       sync.Map // SQL → *Analysis
 }

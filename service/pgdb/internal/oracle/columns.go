@@ -69,7 +69,7 @@ ORDER BY oid, attnum`
 SELECT proname FROM pg_proc p JOIN pg_language l ON l.oid = prolang
 WHERE proname ~ '_to_xml|^ts_(stat|rewrite)$|^pg_read_' OR p.oid >= 16384 AND lanname NOT IN ('sql', 'plpgsql') AND NOT EXISTS (
 	SELECT FROM pg_depend JOIN pg_extension e ON e.oid = refobjid WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype = 'e'
-	AND extname IN ('btree_gin', 'btree_gist', 'citext', 'hstore', 'ltree', 'pg_trgm', 'pgcrypto', 'unaccent', 'uuid-ossp'))`
+	AND extname ~ '^(` + plainExtensions + `)$')`
 
 	// implicitQuery returns calls of the functions that can run although neither a statement nor a definition names them:
 	// those of operators, casts, aggregates, domains and indexes.

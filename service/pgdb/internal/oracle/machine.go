@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -56,10 +57,8 @@ func (m *machine) create(fill func(database string, conn *cluster.Conn) error) e
 	if _, err := conn.Exec("SELECT setval('caulk.xid_shift', real_txid_current() - " + firstXID + ")"); err != nil {
 		return err
 	}
-	if err := fill(m.name, conn); err != nil {
-		return err
-	}
-	if _, err := conn.Exec("COMMIT; RESET SESSION AUTHORIZATION; RESET ALL; SET search_path = public; SELECT pg_advisory_unlock_all();" + renameDefaults()); err != nil {
+	err = fill(m.name, conn)
+	if err := cmp.Or(err, endScript(conn)); err != nil {
 		return err
 	}
 	next, err := conn.Exec("SELECT txid_current() + 1")

@@ -49,6 +49,9 @@ func (o *Oracle) Version() string { return o.version }
 // KnowsLetters reports whether the server takes characters beyond ASCII for letters.
 func (o *Oracle) KnowsLetters() bool { return o.knowsLetters }
 
+// Assumptions returns what a verdict rests on because of the schema.
+func (o *Oracle) Assumptions() []string { return o.assumptions }
+
 // Start returns the state after the script.
 func (o *Oracle) Start() *State { return o.start }
 
@@ -146,8 +149,7 @@ func (o *Oracle) compute(c *change) error {
 	if o.repeated[sql] || c.outcome.waits || c.outcome.Code != "" || c.analysis.Verb != Query || c.event.Statement.OnlyDescribe {
 		return nil
 	}
-	o.repeated[sql] = !slices.Contains([]string{"SELECT 0", "UPDATE 0", "DELETE 0", "INSERT 0 0"}, c.outcome.Tag)
-	if !o.repeated[sql] {
+	if slices.Contains([]string{"SELECT 0", "UPDATE 0", "DELETE 0", "INSERT 0 0"}, c.outcome.Tag) {
 		return nil
 	}
 	first := *c
@@ -158,6 +160,7 @@ func (o *Oracle) compute(c *change) error {
 	if first.history.answer != c.history.answer || first.picture.digest() != c.picture.digest() {
 		return o.errDiffers(c.event)
 	}
+	o.repeated[sql] = true // not sooner, because a caller that only tries a step drops its error
 	return nil
 }
 

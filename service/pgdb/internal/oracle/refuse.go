@@ -18,6 +18,9 @@ func verbOf(tokens sqltext.Tokens) (Verb, error) {
 		return slices.ContainsFunc(tokens, func(t sqltext.Token) bool { return t.Is(word) })
 	}
 	first, second := tokens.At(0).Text, tokens.At(1).Text
+	refuse := func(cure string) (Verb, error) {
+		return Query, fmt.Errorf("%w: %s", notSupported(strings.ToUpper(first)), cure)
+	}
 	switch first {
 	case "begin", "start", "set":
 		if i := slices.IndexFunc(tokens, func(t sqltext.Token) bool { return t.Is("deferrable") }); i >= 0 && !tokens.At(i-1).Is("not") {
@@ -59,9 +62,18 @@ func verbOf(tokens sqltext.Tokens) (Verb, error) {
 		if direction := copyDirection(tokens); direction != "stdin" && direction != "stdout" {
 			return Query, notSupported("COPY with a file or a program")
 		}
-	case "analyze", "analyse", "checkpoint", "close", "cluster", "declare", "discard", "execute", "explain", "fetch", "import",
-		"load", "move", "prepare", "reassign", "refresh", "reindex", "security", "vacuum":
-		return Query, notSupported(strings.ToUpper(first))
+	case "analyze", "analyse", "checkpoint", "cluster", "explain", "reindex", "vacuum":
+		return refuse("leave it out in this test")
+	case "close", "declare", "fetch", "move":
+		return refuse("read the rows with SELECT and LIMIT")
+	case "discard":
+		return refuse("use RESET ALL, or close the connection")
+	case "execute", "prepare":
+		return refuse("let the driver prepare statements, and end a transaction with COMMIT")
+	case "import", "load", "reassign", "security":
+		return refuse("put it into the script")
+	case "refresh":
+		return refuse("make the materialized view a table, and fill it with DELETE and INSERT")
 	}
 	return Query, nil
 }
@@ -95,17 +107,17 @@ func checkName(name string) error {
 	return nil
 }
 
-// checkFunction refuses some functions of the server and its extensions.
+// checkFunction refuses some functions of the server.
 func checkFunction(name string) error {
 	switch {
 	case hasPrefix(name, "pg_sleep"):
 		return fmt.Errorf("%w: sleep in the service", notSupported(name))
 	case name == "setseed", name == "pg_export_snapshot", name == "pg_cancel_backend", name == "pg_terminate_backend",
-		hasPrefix(name, "lo_", "dblink", "pg_logical_"):
+		hasPrefix(name, "lo_", "pg_logical_"):
 		return notSupported(name)
 	case slices.Contains([]string{"timeofday", "pg_backend_pid", "pg_blocking_pids", "pg_postmaster_start_time", "random_normal", "array_shuffle",
-		"array_sample", "gen_salt", "txid_status", "pg_xact_status", "txid_current_if_assigned", "pg_current_xact_id_if_assigned"}, name),
-		hasPrefix(name, "pg_current_wal_", "pg_stat_", "pg_xact_commit_", "uuid_generate_v1", "pgp_sym_encrypt", "pgp_pub_encrypt"):
+		"array_sample", "txid_status", "pg_xact_status", "txid_current_if_assigned", "pg_current_xact_id_if_assigned"}, name),
+		hasPrefix(name, "pg_current_wal_", "pg_stat_", "pg_xact_commit_"):
 		return notRepeatable(name)
 	}
 	return nil

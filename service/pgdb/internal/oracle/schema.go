@@ -19,6 +19,7 @@ type schema struct {
 	logins    []string // the roles that can connect
 
 	knowsLetters bool // beyond ASCII
+	assumptions  []string
 	analyzer
 }
 
@@ -90,12 +91,25 @@ SELECT split_part(current_setting('server_version'), ' ', 1),
 	volatilesQuery = `SELECT DISTINCT proname FROM pg_proc WHERE provolatile = 'v'`
 	nativesQuery   = `SELECT DISTINCT proname FROM pg_proc WHERE oid < 16384 OR probin IS NOT NULL`
 	enumsQuery     = `SELECT typname FROM pg_type WHERE typtype = 'e'`
+
+	// Code in another language than SQL and PL/pgSQL shows nothing of what it does, and does not call the functions of shadows.sql.
+	// Only its volatility tells: if it is stable, it has no effect, but can read the time of the transaction.
+	foreignCode      = ` FROM pg_proc p JOIN pg_language l ON l.oid = prolang WHERE p.oid >= 16384 AND lanname NOT IN ('sql', 'plpgsql')`
+	unknowablesQuery = `SELECT DISTINCT proname` + foreignCode + ` AND provolatile = 'v'`
+
+	assumptionsQuery = `
+SELECT 'the STABLE functions of ' || string_agg(DISTINCT coalesce(replace(probin, '$libdir/', ''), lanname), ', ') || ' not reading the clock'` + foreignCode + `
+	AND provolatile = 's' AND coalesce(probin, '') !~ '/(` + plainExtensions + `)$' HAVING count(*) > 0
+UNION ALL SELECT 'no other database of this program creating or altering its roles' FROM pg_roles WHERE oid >= 16384 HAVING count(*) > 0`
+
+	// plainExtensions read neither tables nor the clock, except in volatile functions.
+	plainExtensions = `btree_gin|btree_gist|citext|hstore|ltree|pg_trgm|pgcrypto|unaccent|uuid-ossp`
 )
 
 // readSchema reads the catalog, and instruments the database.
 func readSchema(conn *cluster.Conn) (*schema, error) {
 	for _, query := range []string{unsupportedQuery, tablesQuery, descendantsQuery, sequencesQuery, factsQuery, definitionsQuery, indexesQuery,
-		loginsQuery, nativesQuery, enumsQuery, volatilesQuery} {
+		loginsQuery, nativesQuery, enumsQuery, volatilesQuery, unknowablesQuery, assumptionsQuery} {
 		conn.Queue(query)
 	}
 	results, err := conn.Results()
@@ -112,6 +126,8 @@ func readSchema(conn *cluster.Conn) (*schema, error) {
 	s.natives = slices.Concat(results[8]...)
 	s.enums = slices.Concat(results[9]...)
 	s.volatiles = slices.Concat(results[10]...)
+	s.unknowables = slices.Concat(results[11]...)
+	s.assumptions = slices.Concat(results[12]...)
 	s.define(definitions)
 	s.usesXIDs = facts[1] == "t" || s.anyDefinitionHas(readsXIDs)
 	indexes := map[string]int{}

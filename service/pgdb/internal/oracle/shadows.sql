@@ -81,8 +81,8 @@ CREATE FUNCTION pg_catalog.pg_current_snapshot() RETURNS pg_snapshot STABLE RETU
 	FROM real_pg_current_snapshot() s);
 CREATE FUNCTION pg_catalog.txid_current_snapshot() RETURNS txid_snapshot STABLE RETURN pg_current_snapshot()::text::txid_snapshot;
 
--- The random functions of pgcrypto and uuid-ossp are replaced as soon as a script installs them.
-CREATE FUNCTION caulk.replace_random() RETURNS event_trigger LANGUAGE plpgsql AS $$
+-- The most common volatile functions of pgcrypto, uuid-ossp and moddatetime are replaced as soon as a script installs them.
+CREATE FUNCTION caulk.replace_volatile() RETURNS event_trigger LANGUAGE plpgsql AS $$
 DECLARE f record;
 BEGIN
 	FOR f IN SELECT oid, proname FROM pg_proc WHERE oid >= 16384 AND probin IS NOT NULL
@@ -93,8 +93,12 @@ BEGIN
 			THEN '(SELECT substr(string_agg(caulk.draw(), NULL), 1, $1) FROM generate_series(1, $1, 32))'
 			ELSE 'pg_catalog.gen_random_uuid()' END);
 	END LOOP;
+	FOR f IN SELECT oid FROM pg_proc WHERE probin = '$libdir/moddatetime' LOOP
+		EXECUTE format('CREATE OR REPLACE FUNCTION %s RETURNS trigger LANGUAGE plpgsql AS %L', f.oid::regprocedure,
+			'BEGIN RETURN jsonb_populate_record(NEW, jsonb_build_object(TG_ARGV[0], now())); END');
+	END LOOP;
 END $$;
-CREATE EVENT TRIGGER caulk_random ON ddl_command_end WHEN TAG IN ('CREATE EXTENSION') EXECUTE FUNCTION caulk.replace_random();
+CREATE EVENT TRIGGER caulk_volatile ON ddl_command_end WHEN TAG IN ('CREATE EXTENSION') EXECUTE FUNCTION caulk.replace_volatile();
 
 CREATE FUNCTION caulk.abort() RETURNS void LANGUAGE plpgsql AS $$ BEGIN RAISE 'aborted' USING ERRCODE = 'CK001'; END $$;
 

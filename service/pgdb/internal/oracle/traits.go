@@ -41,16 +41,20 @@ func (z *analyzer) traitsAt(tokens sqltext.Tokens, i int) (traits, error) {
 		return peeks, nil
 	case (t.Is("set") || t.Is("reset")) && startsStatement:
 		return traitsOfSet(tokens[i:])
-	case t.Is("set_config") && after.Is("("):
+	case t.Text == "pg_settings" && hasName(tokens[max(i-4, 0):i], "update"): // at most ONLY and the schema are between
+		return 0, fmt.Errorf("%w: use SET", notSupported("UPDATE pg_settings"))
+	case t.Text == "set_config" && after.Is("("):
 		return traitsOfSetConfig(tokens[i+1:])
 	case (t.Is("random") || t.Is("uuidv7")) && after.Is("(") && !tokens.At(i+2).Is(")"):
 		return 0, notRepeatable(t.Text + " with arguments")
-	case t.Is("notify") && startsStatement, t.Is("pg_notify"):
+	case t.Is("notify") && (startsStatement || isIdentifier(after)), t.Text == "pg_notify":
 		return notifies, nil
 	case isAny(t, "listen", "unlisten") && startsStatement && isIdentifier(after), t.Is("unlisten") && after.Is("*"):
 		return 0, errListen
-	case t.Is("restart"), t.Is("execute"):
+	case t.Is("restart"):
 		return setsSequence, nil
+	case t.Is("execute"):
+		return setsSequence | notifies, nil
 	case isAny(t, "information_schema", "current_schema", "current_catalog"), t.Is("show") && i == 0:
 		return namesCatalog, nil
 	case after.Is("("):
@@ -79,6 +83,10 @@ func (z *analyzer) traitsOfFunction(name string) (traits, error) {
 		return advises, nil
 	case "current_database", "current_setting", "to_regclass", "version":
 		return namesCatalog, nil
+	}
+	if slices.Contains(z.unknowables, name) {
+		return 0, fmt.Errorf("%s is a volatile function that is not written in SQL or PL/pgSQL, so it can read the real clock, draw random numbers "+
+			"or have hidden effects: replace it at the end of the script, with CREATE OR REPLACE FUNCTION", name)
 	}
 	if !slices.Contains(z.natives, name) { // it is a table, or its definition shows what it does
 		return 0, nil
