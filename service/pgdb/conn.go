@@ -108,6 +108,9 @@ func (c *conn) nextBatch(messages []pgproto3.FrontendMessage) (*batch, error) {
 	if err != nil {
 		return nil, err
 	}
+	if slices.ContainsFunc(b.statements, hasProcessID) {
+		return nil, refusal("a statement has the PID of a connection, which is the same for all of them here: use an ID that the service creates")
+	}
 	awaits, err := b.awaitsInput(c.engine)
 	if awaits {
 		c.copying = b
@@ -164,10 +167,7 @@ func (c *conn) send(ctx context.Context, statements []statement) (answer, error)
 func (c *conn) requestFor(statements []statement) request {
 	e := c.engine
 	r := request{settings: c.settings, begin: c.begin, holds: c.holds, statements: statements, fixed: e.fix(statements)}
-	first := e.Analyze(statements[0].SQL)
-	canFail := c.status != oracle.Failed && !statements[0].OnlyDescribe && first.Verb == oracle.Query
-	r.isFirstWrite = canFail && !c.hasWritten && first.Writes()
-	r.canTimeOut = canFail && (c.hasTimeout || c.setsTimeout)
+	r.writes, r.limited = c.rejectable(statements)
 	r.subscriptions = slices.Concat(c.subscriptions, e.subscriptionsOf(statements))
 	r.isListen = c.status == oracle.Idle && len(r.subscriptions) == len(statements)
 	e.addTime(&r, c.status, c.began)

@@ -102,6 +102,19 @@ func TestFailures(t *testing.T) {
 			})
 			return strings.TrimSpace(text)
 		}, "1:25006 2:25P02"},
+		{"any statement of a request is too slow, and its first write is read-only", func(ctx context.Context, p pool) string {
+			c, err := p.Acquire(ctx)
+			if err != nil {
+				return ""
+			}
+			defer c.Release()
+			conn := c.Conn().PgConn()
+			results, err := conn.Exec(ctx, "BEGIN; SET LOCAL statement_timeout = 1000; SELECT 1;"+set(1, 2)+"; SELECT 2; COMMIT").ReadAll()
+			if kind := kindOf(err); kind == "57014" || kind == "25006" {
+				return fmt.Sprintf("%s after %d %c", kind, len(results), conn.TxStatus())
+			}
+			return ""
+		}, "25006 after 3 E, 57014 after 2 E, 57014 after 3 E, 57014 after 4 E"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got := strings.Join(observations(t, c.observe), ", "); got != c.want {
@@ -123,5 +136,31 @@ func TestADemotedPrimaryIsNamed(t *testing.T) {
 	})
 	if !strings.Contains(notes, "leaves open connections read-only for good") {
 		t.Errorf("the verdict does not name it:\n%s", notes)
+	}
+}
+
+// A verdict names these limits only if its test meets them.
+func TestLimitsThatAreMet(t *testing.T) {
+	const copying, batch, stable = "while its client produces the rows", "after the first 16 of a batch", "the STABLE functions of tablefunc not"
+	for _, c := range []struct {
+		script string
+		job    job
+		want   string
+	}{
+		{schema, alone("read", cells), ""},
+		{schema, job{Name: "copy", Do: func(ctx context.Context, p pool) error {
+			_, err := p.CopyFrom(ctx, pgx.Identifier{"cells"}, []string{"k"}, pgx.CopyFromRows([][]any{{3}}))
+			return err
+		}}, copying},
+		{schema, alone("batch", "SET statement_timeout = 1000"+strings.Repeat("; SELECT 1", 17)), batch},
+		{"CREATE EXTENSION tablefunc; CREATE EXTENSION pg_trgm", alone("read", "SELECT 1"), stable},
+	} {
+		db := pgdb.New("db", c.script)
+		_, notes := service.Explore(t, service.Test[pool]{New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &service.Faults{}, Jobs: []job{c.job}})
+		for _, limit := range []string{copying, batch, stable} {
+			if strings.Contains(notes, limit) != (limit == c.want) {
+				t.Errorf("%q is wrong in:\n%s", limit, notes)
+			}
+		}
 	}
 }

@@ -45,6 +45,7 @@ func (l *fakeLink) open(ctx context.Context) *service.Session {
 func (l *fakeLink) send(ctx context.Context, r request) (answer, error) {
 	e := l.db.engine
 	name := l.open(ctx).Name()
+	l.db.noteLimits(r)
 	a, err := service.Command[Data, answer]{
 		Name:    e.title(r),
 		Args:    []any{r},

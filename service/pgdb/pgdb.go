@@ -21,6 +21,7 @@ import (
 	"net"
 	"reflect"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -50,6 +51,8 @@ type engine struct {
 	noticesLocks   atomic.Bool
 	readsBeginTime atomic.Bool // see clock.go
 
+	mu       sync.Mutex // guards leftOut
+	leftOut  []string   // what is not explored, and only some tests meet
 	warnings []string
 	opened   sync.Once
 	keys     atomic.Uint32 // of connections
@@ -94,16 +97,30 @@ func (db *DB) warn(text string) {
 	}
 }
 
+// leaveOut adds a text to those that the verdict lists as not explored.
+func (db *DB) leaveOut(text string) {
+	e := db.engine
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if !slices.Contains(e.leftOut, text) {
+		e.leftOut = append(e.leftOut, text)
+		db.Caveat(e.caveat())
+	}
+}
+
 func (e *engine) caveat() string {
 	text := "this verdict rests on PostgreSQL " + e.Version() + " with one query plan, one order of rows, and text sorted as in the locale C; " +
 		"and on statements being atomic until they wait for a lock"
+	for _, assumption := range e.Assumptions() {
+		text += "; and on " + assumption
+	}
 	if !e.KnowsLetters() {
 		text += "; this system has no locale for UTF-8, so lower, upper and ILIKE know only ASCII"
 	}
 	if e.Merges() {
 		text += "; states with equal content are merged (NoMerging drops this)"
 	}
-	return text + ". Not explored: " + unexplored
+	return text + ". Not explored: " + strings.Join(append([]string{unexplored}, e.leftOut...), "; ")
 }
 
 // Serializable makes serializable the default isolation level, and returns the database. Call it before any other method.

@@ -6,11 +6,15 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/service/pgdb"
+	"github.com/jackc/pgx/v5/pgxpool"
 )
 
 const traps = schema + `
 CREATE EXTENSION pgcrypto;
 CREATE EXTENSION "uuid-ossp";
+CREATE EXTENSION tcn;
+CREATE TABLE told (k int PRIMARY KEY);
+CREATE TRIGGER tell AFTER DELETE ON told FOR EACH ROW EXECUTE FUNCTION triggered_change_notification();
 CREATE FUNCTION nap() RETURNS void LANGUAGE sql AS 'SELECT pg_sleep(1)';
 CREATE FUNCTION quoted() RETURNS date LANGUAGE sql AS 'SELECT CURRENT_DATE';
 CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN NEW.note := CURRENT_DATE; RETURN NEW; END $$;
@@ -65,6 +69,13 @@ func TestRefused(t *testing.T) {
 		{"SELECT nap()", "in the definition of nap, pg_sleep is not supported"},
 		{"SELECT quoted()", "CURRENT_DATE in a string reads the real clock"},
 		{"SELECT hidden()", "it reads the clock in a way that its text does not show"},
+		{"SELECT real_clock_timestamp()", "different results on equal data"},
+		{"SELECT real_clock_timestamp()", "different results on equal data"}, // a search can have dropped the first error
+		{"SELECT gen_salt('bf')", "gen_salt is a volatile function that is not written in SQL"},
+		{"SELECT uuid_generate_v1()", "with CREATE OR REPLACE FUNCTION"},
+		{"DELETE FROM told", "in the definition of told, triggered_change_notification is a volatile function"},
+		{"UPDATE pg_catalog.pg_settings SET setting = '5' WHERE name = 'lock_timeout'", "UPDATE pg_settings is not supported: use SET"},
+		{"REFRESH MATERIALIZED VIEW v", "REFRESH is not supported: make the materialized view a table"},
 		{"CALL commits()", "COMMIT or ROLLBACK in a procedure"},
 	} {
 		if _, err := db.Exec(c[0]); err == nil || !strings.Contains(err.Error(), c[1]) {
@@ -76,12 +87,31 @@ func TestRefused(t *testing.T) {
 	}
 }
 
+// Two connections would store the same PID.
+func TestPIDIsRefused(t *testing.T) {
+	p := pgdb.New("db", schema).Pool(t)
+	for _, sql := range []string{"SELECT $1::int", "SELECT $1::bigint", "SELECT $1::text"} {
+		err := p.AcquireFunc(t.Context(), func(c *pgxpool.Conn) error {
+			var pid any = c.Conn().PgConn().PID()
+			if strings.HasSuffix(sql, "text") {
+				pid = fmt.Sprint("worker-", pid)
+			}
+			_, err := c.Exec(t.Context(), sql, pid)
+			return err
+		})
+		if err == nil || !strings.Contains(err.Error(), "has the PID of a connection") {
+			t.Errorf("%s: %v", sql, err)
+		}
+	}
+}
+
 func TestBadScript(t *testing.T) {
 	for _, c := range [][2]string{
 		{"SELECT 1;\n-- file: 2_b.sql\nSELECT 2; CREATE TABEL t ()", `pgdb: db: the statement "CREATE TABEL t ()" of 2_b.sql fails: ERROR: syntax error`},
 		{"CREATE TABLE t (d date DEFAULT 'today')", "the constant 'today' can read the real clock"},
 		{"BEGIN; CREATE TABLE t (d date); INSERT INTO t VALUES ('today')", "the constant 'today' can read the real clock"},
 		{"CREATE TABLE t (k int); COPY t FROM stdin;\n1\n", "its rows must follow it"},
+		{"ALTER SYSTEM SET work_mem = '1MB'", "ALTER SYSTEM is not supported: use ALTER ROLE ALL SET work_mem"},
 		{"CREATE SEQUENCE s CACHE 5", "the sequence s has a CACHE"},
 	} {
 		func() {

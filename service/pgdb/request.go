@@ -15,8 +15,8 @@ type request struct {
 	needsTime     bool        // a transaction that has no time yet gets one
 	holds         bool        // as in the last answer
 	statements    []statement
-	isFirstWrite  bool           // of its transaction, so a read-only server would reject it
-	canTimeOut    bool           // its session can have a statement_timeout
+	writes        []int          // the indexes of the statements that a read-only server would reject
+	limited       []int          // of those that can have a statement_timeout
 	isListen      bool           // it has only LISTEN and UNLISTEN, outside of a transaction
 	subscriptions []subscription // of its transaction so far, and its own
 	goesOn        bool           // it has been sent before; see timeouts.go

@@ -4,13 +4,33 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"fmt"
 	"io"
+	"regexp"
+	"slices"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 )
 
-// processID is that of every backend, as its own client sees it.
-const processID = 1
+// processID is that of every backend, as its own client sees it; the next one is that of all others. Distinct ones would multiply
+// the states. It is a number that a service is unlikely to have from elsewhere.
+const processID = 3_918_467
+
+var (
+	processIDs     = regexp.MustCompile(fmt.Sprintf(`\b(%d|%d)\b`, processID, processID+1))
+	processIDStart = fmt.Append(nil, processID/10) // a search for it is much faster
+)
+
+// hasProcessID reports whether a statement takes one of the two to the database, where those of several connections meet.
+func hasProcessID(s statement) bool {
+	has := func(value []byte) bool {
+		if len(value) == 4 || len(value) == 8 && binary.BigEndian.Uint32(value) == 0 { // an integer in binary format
+			value = fmt.Append(nil, binary.BigEndian.Uint32(value[len(value)-4:]))
+		}
+		return bytes.Contains(value, processIDStart) && processIDs.Match(value)
+	}
+	return has([]byte(s.SQL)) || slices.ContainsFunc(s.Arguments, has)
+}
 
 // greet answers the first message of a connection, if it is complete.
 func (c *conn) greet(ctx context.Context, in, out *bytes.Buffer) error {

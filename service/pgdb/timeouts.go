@@ -16,8 +16,8 @@ import (
 // await returns the last answer to a request, given the first.
 func (c *conn) await(ctx context.Context, r request, a answer) (answer, error) {
 	r.goesOn = true
-	r.isFirstWrite = false
-	r.canTimeOut = false
+	r.writes = nil
+	r.limited = nil
 	statementEnds := map[int]time.Time{} // by the number of earlier results
 	for a.limits.Any() {
 		c.engine.noticesLocks.Store(true)
