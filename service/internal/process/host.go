@@ -10,6 +10,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
+	"os/signal"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -106,6 +108,7 @@ func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
 	if err != nil {
 		return nil, err
 	}
+	startSignals()
 	h.lookout.start(h)
 	h.Runtime.StubResolver(func() { refuseLookup(h) })
 	if !controllable {
@@ -119,6 +122,14 @@ func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
 	bubble.Intercept(network{h}.ofCaller)
 	return h, nil
 }
+
+// startSignals lets os/signal start its goroutines, which serve the whole program. If the signal.Notify of a service did that,
+// they would use channels of its bubble, which is a fatal error.
+var startSignals = sync.OnceFunc(func() {
+	c := make(chan os.Signal, 1)
+	signal.Notify(c, os.Interrupt)
+	signal.Stop(c)
+})
 
 // refuseLookup refuses a service that resolves a host name. In New, the name is just not found: go-redis resolves its
 // address there even if it has a dialer, and does not need the result.
