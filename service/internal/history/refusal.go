@@ -79,7 +79,24 @@ func describe(s, other *process.Status) string {
 		}
 	}
 	if len(texts) == 0 {
-		return "waits"
+		return describeWait(s, other)
 	}
 	return strings.Join(texts, " and ")
+}
+
+// describeWait is describe for a status without a new call, result or stop.
+func describeWait(s, other *process.Status) string {
+	waitsForMutex := func(s *process.Status) bool { return s.Locked || s.Mutex != process.NoMutex }
+	switch {
+	case other == nil:
+	case s.Built && !other.Built:
+		return "returns from New"
+	case waitsForMutex(s) && !waitsForMutex(other):
+		return "has a goroutine that waits for a mutex"
+	case s.Orphan != nil && s.Orphan != other.Orphan:
+		return "has a goroutine that waits in " + s.Orphan.Text + s.Orphan.Where()
+	case len(s.Sessions) > len(other.Sessions):
+		return "keeps a connection open"
+	}
+	return "waits"
 }
