@@ -96,7 +96,7 @@ func (s *session) checkAll() error {
 	}
 	lines, passes := s.verdict(r)
 	if passes {
-		s.Log(strings.Join(append(lines, neverExplored), "\n"))
+		s.Log(strings.Join(append(lines, neverExplored(s.options)), "\n"))
 	} else {
 		s.Error(strings.Join(lines, "\n"))
 	}
@@ -124,6 +124,8 @@ func (s *session) tryKept() (f *search.Failure, file string, err error) {
 			s.Logf("the kept path %s is no longer possible: %v", name, err)
 		case err != nil || f != nil:
 			return f, name, err
+		default:
+			s.Logf("nothing fails on the kept path %s", name)
 		}
 	}
 	return nil, "", nil

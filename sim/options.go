@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -24,6 +25,10 @@ type Options struct {
 
 	// Drift is the fraction by which the clock of a node can be fast or slow. The default is 0.01, and the limit 0.5.
 	Drift float64
+
+	// Lost is how many nodes can stay down for ever after a crash or a power failure. The checks of Eventually must then leave out
+	// the nodes that are: see Node.IsLost.
+	Lost int
 
 	// MayExit lets nodes call os.Exit or log.Fatal. Such a node starts again after a tenth of Duration, as under a supervisor.
 	MayExit bool
@@ -90,8 +95,10 @@ func (o Options) complete() (Options, error) {
 		return o, fmt.Errorf("the sim.Options have a Drift of %v: it must be between 0 and 0.5", o.Drift)
 	case o.Effort < 0 || o.Effort > testcall.MaxEffort:
 		return o, fmt.Errorf("the effort is %d: Options.Effort and -%s must be between 0 and %d", o.Effort, testcall.EffortFlag, testcall.MaxEffort)
-	case o.Executions < 0:
-		return o, fmt.Errorf("the sim.Options have %d Executions: that must not be negative", o.Executions)
+	case o.Executions < 0 || o.Lost < 0:
+		return o, fmt.Errorf("the sim.Options have %d Executions and %d Lost: neither may be negative", o.Executions, o.Lost)
+	case o.Lost > 0 && o.Without&Crashes != 0 && o.Without&PowerFailures != 0:
+		return o, errors.New("the sim.Options have Lost nodes, but no fault that can end a node: allow Crashes or PowerFailures")
 	case slices.Contains(o.Packages, ""):
 		return o, fmt.Errorf("the sim.Options have the Packages %q: remove the empty one", o.Packages)
 	}

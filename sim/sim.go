@@ -31,7 +31,12 @@ type Node struct {
 	ID   int    // from 1, in the order of the calls of World.Node
 	IP   string // 127.0.1.ID
 	Host string // "node" and the ID; every node can resolve it
+
+	node *world.Node
 }
+
+// IsLost reports whether the node is down for ever. See Options.Lost.
+func (n *Node) IsLost() bool { return n.node.IsLost }
 
 // Node adds a node, and returns it. start runs when the setup has returned, and again after each crash. It must return once the
 // node is up; only then does the node get actions.
@@ -40,18 +45,18 @@ type Node struct {
 func (w *World) Node(start func(n *Node)) *Node {
 	n := new(Node)
 	added := w.world.AddNode(func() { start(n) })
-	*n = Node{ID: added.ID, IP: added.Host.IP.String(), Host: added.Name}
+	*n = Node{ID: added.ID, IP: added.Host.IP.String(), Host: added.Name, node: added}
 	w.nodes = append(w.nodes, n)
 	return n
 }
 
 // Action adds something that a client or an operator does. An execution calls do up to so many times, each in a new goroutine of a
-// node that is up. arg is a positive number that no other call in the execution gets.
+// node that is up, so a crash of that node ends the call. arg is a positive number that no other call in the execution gets.
 func (w *World) Action(name string, times int, do func(n *Node, arg int)) {
 	w.world.AddAction(name, times, func(node, arg int) { do(w.nodes[node-1], arg) })
 }
 
-// Eventually adds a property that must become true within Options.Recovery after the last fault. Once all nodes are up, the checks
+// Eventually adds a property that must become true within Options.Recovery after the last fault. Once all nodes are up or lost, the checks
 // are called in their order, each again and again until it returns nil. They run on a machine of their own, which has no faults.
 func (w *World) Eventually(property string, check func() error) {
 	w.world.AddEventually(property, check)

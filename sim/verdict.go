@@ -12,9 +12,16 @@ import (
 	"github.com/caulk-go/caulk/sim/internal/search"
 )
 
-const neverExplored = "never explored: data races; switches in a library on its caller's goroutine (Options.Packages); " +
-	"package-level variables that differ between nodes or after a crash; what happens after the last check; corrupt packets and sectors; " +
-	"disks that are full, return errors, or lose a new file that was synced; clocks that jump"
+// neverExplored lists the gaps of a test.
+func neverExplored(o Options) string {
+	lost := ""
+	if o.Lost == 0 {
+		lost = "nodes that stay down (Options.Lost); "
+	}
+	return "never explored: " + lost + "switches in a library on its caller's goroutine (Options.Packages); data races; " +
+		"package-level variables that differ between nodes or after a crash; what happens after the last check; corrupt packets and sectors; " +
+		"disks that are full, fail or are replaced; file systems on which a new file needs a sync of its folder; clocks that jump"
+}
 
 // verdict describes a search without a violation. If that does not pass, the first line says why.
 func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
@@ -105,6 +112,9 @@ func faultsText(r *search.Report, o Options) string {
 		default:
 			counts = append(counts, printable.Grouped(int64(n))+" "+row.many)
 		}
+	}
+	if o.Lost > 0 {
+		counts = append(counts, printable.Plural(int64(r.Lost), "lost node"))
 	}
 	if o.drift() > 0 {
 		counts = append(counts, fmt.Sprintf("clocks that drift by %g%%", float64(o.drift())/1e4))

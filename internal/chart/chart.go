@@ -3,6 +3,7 @@
 package chart
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/steps"
@@ -49,7 +50,7 @@ func OfStory(s *steps.Story) *Chart {
 		if step.Who != s.Lanes[lane] {
 			label = step.Who + ": " + label
 		}
-		c.Rows = append(c.Rows, Row{Agent: model.ID(step.Lane + 1), Label: label, State: step.Site(), Fault: step.Fault, Breaks: step.Crash})
+		c.Rows = append(c.Rows, Row{Agent: model.ID(step.Lane + 1), Label: cmp.Or(step.Label, label), State: step.Site(), Fault: step.Fault, Breaks: step.Crash})
 	}
 	return c
 }

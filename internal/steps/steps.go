@@ -30,6 +30,7 @@ type Story struct {
 // Step is something that happens.
 type Step struct {
 	Who, What string
+	Label     string  // a shorter What for a diagram; can be empty
 	Stack     []Frame // the user's code, the innermost first; empty if the step is at no line
 	Lane      int     // index of the lane on which it happens; of a call, that of the fake
 	Call      *Call   // or nil

@@ -8,6 +8,9 @@ import (
 	"sync"
 )
 
+// writeFile is the bug. TestWithSave replaces it.
+var writeFile = os.WriteFile
+
 // Handler stores the body of a PUT, and returns it for a GET.
 func Handler(file string) http.Handler {
 	var mu sync.Mutex
@@ -21,7 +24,7 @@ func Handler(file string) http.Handler {
 			return
 		}
 		if err == nil {
-			err = os.WriteFile(file, value, 0o600)
+			err = writeFile(file, value, 0o600)
 		}
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -44,7 +45,7 @@ func keepsItsValue(w *sim.World) {
 
 func isLinearizable(w *sim.World) {
 	w.Node(func(*sim.Node) { go http.ListenAndServe(":80", Handler("value")) })
-	w.Node(func(*sim.Node) {})
+	w.Node(func(*sim.Node) {}) // a client: actions run on all nodes
 	h := history.New(w, linear.Spec[string, string, string]{Step: func(value, request string) (next, result string) {
 		if written, isPut := strings.CutPrefix(request, "PUT "); isPut {
 			return written, ""
@@ -59,6 +60,12 @@ func isLinearizable(w *sim.World) {
 			}
 		})
 	}
+}
+
+func TestWithSave(t *testing.T) {
+	writeFile = Save
+	defer func() { writeFile = os.WriteFile }()
+	sim.Check(t, sim.Options{Executions: 1000}, keepsItsValue)
 }
 
 func TestWithoutCrashes(t *testing.T) {

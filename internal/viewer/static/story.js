@@ -10,6 +10,7 @@ export function showStory(s) {
   story = s;
   document.body.classList.add("service");
   $("path").parentElement.after($("sequence").parentElement); // the drawing is wide, and follows the steps
+  if (!story.Fakes.length) $("data").parentElement.style.display = "none";
   $("path").replaceChildren(...story.Steps.map(stepItem));
   $("command").textContent = story.Command;
   $("same").textContent = story.Command ? "To run only this path:" : "";
@@ -25,7 +26,8 @@ function stepItem(step, i) {
     element("i", {}, String(i)), element("b", {}, i ? step.Who : "start"), element("span", {}, step.What),
     element("small", {}, step.Site || (timePassed ? "at " + step.Time : "")));
   button.onclick = () => select(i);
-  return element("li", {}, button, ...(step.Logs || []).map((l) => element("samp", { title: "written by " + l.Who }, l.Text)));
+  const log = (l) => element("samp", { title: "written by " + l.Who }, !l.Who || l.Who === step.Who ? l.Text : l.Who + ": " + l.Text);
+  return element("li", {}, button, ...(step.Logs || []).map(log));
 }
 
 function select(n) {

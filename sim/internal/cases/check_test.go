@@ -118,7 +118,7 @@ func TestPathsPagesAndSummary(t *testing.T) {
 		t.Error("the page lacks the story, or has a log as markup")
 	}
 	expect(false, "broken", []string{"-caulk.seed=5"}, "so there was no search")
-	expect(true, "fixed", []string{"-caulk.seed=5"}, "(-caulk.seed=5)")
+	expect(true, "fixed", []string{"-caulk.seed=5"}, "(-caulk.seed=5)", "nothing fails on the kept path")
 	check(os.WriteFile(must(filepath.Glob(dir + "/testdata/caulk/TestSubject/*.plan"))[0], []byte("{"), 0o600))
 	expect(false, "fixed", nil, "cannot read the kept path", "repair or delete it")
 	contains(t, string(must(os.ReadFile(dir+"/summary"))), "violated: durable", "no violation in 200 executions")

@@ -3,7 +3,9 @@ package cases
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log"
+	"net"
 	"net/http"
 	"os"
 	"runtime"
@@ -161,4 +163,36 @@ func TestAFirstStartThatACrashInterrupts(t *testing.T) {
 			isLocked = false
 		})
 	}, "crashes for")
+}
+
+func TestLostNodes(t *testing.T) {
+	needs := func(quorum int) func(*sim.World) {
+		return func(w *sim.World) {
+			var nodes []*sim.Node
+			for range 3 {
+				nodes = append(nodes, w.Node(func(*sim.Node) { serve(func(net.Conn) {}) }))
+			}
+			w.Eventually("a quorum answers", func() error {
+				answers := 0
+				for _, n := range nodes {
+					_, err := net.DialTimeout("tcp", n.Host+":80", time.Second)
+					if n.IsLost() && err == nil {
+						w.Fail("stays down", "%s answers", n.Host)
+					}
+					if err == nil {
+						answers++
+					}
+				}
+				if answers < quorum {
+					return fmt.Errorf("only %d do", answers)
+				}
+				return nil
+			})
+		}
+	}
+	o := only(sim.AllFaults, 200)
+	passes(t, o, needs(3))
+	o.Lost = 1
+	violates(t, o, "a quorum answers", needs(3), "for ever", "only 2 do")
+	contains(t, passes(t, o, needs(2)).Text, " lost nodes")
 }

@@ -48,6 +48,7 @@ type Step struct {
 	After  int  `json:",omitzero"`
 	AtDisk bool `json:",omitzero"`
 
+	IsFinal  bool `json:",omitzero"` // the node does not start again, if the test allows that
 	LosesAll bool `json:",omitzero"` // a power failure keeps only what is durable
 }
 

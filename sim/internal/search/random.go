@@ -60,6 +60,9 @@ func (p *planner) fault(kind plan.Kind) plan.Step {
 	case kind == plan.Stall || p.IntN(2) == 0:
 		s.After = int(p.spread(1, 128))
 	}
+	if kind.Restarts() && p.search.Lost > 0 {
+		s.IsFinal = p.IntN(4) == 0
+	}
 	if kind == plan.Reset {
 		s.For = 0
 	}

@@ -25,6 +25,7 @@ type Search struct {
 	Duration time.Duration
 	Faults   []plan.Kind
 	Drift    int64 // see plan.Noise
+	Lost     int   // see sim.Options
 	Seed     uint64
 
 	Work       int64 // unless there are Executions
@@ -51,6 +52,7 @@ type Report struct {
 
 	Faults, Actions []int // as in world.Result, summed
 	Returns         []int // the same
+	Lost            int   // the same
 	Unstarted       int   // executions with world.Result.IsUnstarted
 	Goals           []int // the executions that have reached each
 	States          int
@@ -168,6 +170,7 @@ func (r *Report) add(j job, result *world.Result, plans *planner) {
 		r.Actions[i] += n
 		r.Returns[i] += result.Returns[i]
 	}
+	r.Lost += result.Lost
 	if result.IsUnstarted {
 		r.Unstarted++
 	}

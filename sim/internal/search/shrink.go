@@ -76,6 +76,7 @@ func (s *shrinker) simplifySteps() {
 		if step.After > 0 && step.Kind != plan.Stall {
 			s.try(func(p *plan.Plan) { p.Steps[i].After, p.Steps[i].AtDisk = 0, false })
 		}
+		s.try(func(p *plan.Plan) { p.Steps[i].IsFinal = false })
 		if step.Kind == plan.Power {
 			s.try(func(p *plan.Plan) { p.Steps[i].Kind, p.Steps[i].LosesAll = plan.Crash, false })
 		}

@@ -2,6 +2,7 @@ package story
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -53,16 +54,26 @@ func markCauses(matters map[int]bool, before []Event, node int, at time.Duration
 	}
 }
 
+// How much of a message is shown: in a replay, in a story, and in a diagram, which has a lane for each node.
+const (
+	widthInReplay  = 400
+	widthInStory   = 60
+	widthInDiagram = 22
+)
+
+// httpHead matches the first line of a request or a response of HTTP/1, and its headers, which would crowd out the body.
+var httpHead = regexp.MustCompile(`^(?:HTTP/1\.[01] (.*)|(\S+ \S+) HTTP/1\.[01])\r\n(?:.+\r\n)*\r\n`)
+
 // preview returns a message as text if it is that, and otherwise its length with the words in it.
-func preview(data []byte) string {
-	const width, shortestWord = 44, 4
-	head := string(data[:min(len(data), 512)])
+func preview(data []byte, width int) string {
+	const shortestWord = 4
+	head := httpHead.ReplaceAllString(string(data[:min(len(data), 2048)]), "$1$2 ")
 	isBinary := func(c rune) bool { return c < ' ' || c > '~' }
 	if !strings.ContainsFunc(head, func(c rune) bool { return isBinary(c) && !strings.ContainsRune("\r\n\t", c) }) {
-		return fmt.Sprintf("%q", steps.Shorten(strings.Join(strings.Fields(head), " "), width))
+		return `"` + steps.Shorten(strings.Join(strings.Fields(head), " "), width) + `"`
 	}
 	words := slices.DeleteFunc(strings.FieldsFunc(head, isBinary), func(word string) bool { return len(word) < shortestWord })
-	if len(words) == 0 {
+	if len(words) == 0 || width == widthInDiagram {
 		return printable.Plural(int64(len(data)), "byte")
 	}
 	return fmt.Sprintf("%d bytes (%s)", len(data), steps.Shorten(strings.Join(words, " "), width))

@@ -55,19 +55,19 @@ func Name(node int) string {
 func clock(at time.Duration) string { return fmt.Sprintf("%8.4fs", at.Seconds()) }
 
 // what returns what the node of an event does.
-func (e Event) what() string {
+func (e Event) what(width int) string {
 	switch {
 	case e.Kind != Message:
 		return printable.Line(e.Text)
 	case e.IsLost:
-		return fmt.Sprintf("misses %s from %s", preview(e.Data), Name(e.From))
+		return fmt.Sprintf("misses %s from %s", preview(e.Data, width), Name(e.From))
 	}
-	return fmt.Sprintf("gets %s from %s", preview(e.Data), Name(e.From))
+	return fmt.Sprintf("gets %s from %s", preview(e.Data, width), Name(e.From))
 }
 
 // Line returns an event as a line of text.
 func (e Event) Line() string {
-	text := e.what()
+	text := e.what(widthInReplay)
 	if e.Kind == Log {
 		text = "| " + text
 	}
@@ -105,12 +105,14 @@ func Tell(events []Event, nodes, logs int) *steps.Story {
 		if e.Kind == Message && !matters[i] {
 			continue
 		}
-		step := steps.Step{Who: Name(e.Node), What: e.what(), Stack: e.Stack, Lane: lane(e.Node), Time: e.At, Moves: len(s.Steps) + 1}
+		step := steps.Step{Who: Name(e.Node), What: e.what(widthInStory), Stack: e.Stack, Lane: lane(e.Node), Time: e.At, Moves: len(s.Steps) + 1}
 		step.Fault, step.Crash = e.Kind == Fault || e.Kind == Crash, e.Kind == Crash
+		step.Label = steps.Shorten(step.What, widthInDiagram+2)
 		switch {
 		case e.Kind == Violation:
-			step.What = "violates " + steps.Shorten(step.What, 160)
+			step.What, step.Label = "violates "+steps.Shorten(step.What, 160), "violates a property"
 		case e.Kind == Message && !e.IsLost:
+			step.Label = preview(e.Data, widthInDiagram)
 			step.Call = &steps.Call{From: lane(e.From), Sent: firstAfter(s.Steps, e.Sent)}
 		}
 		last.Logs = lastLines(last.Logs, logs)

@@ -39,3 +39,15 @@ node 2 | c�
 		t.Errorf("the story is\n%s\nwant\n%s", got, want)
 	}
 }
+
+func TestPreviewOfHTTPHasNoHeaders(t *testing.T) {
+	for message, want := range map[string]string{
+		"PUT /a HTTP/1.1\r\nHost: node1\r\n\r\n{\"n\":1}": `"PUT /a {"n":1}"`,
+		"HTTP/1.1 200 OK\r\nDate: today\r\n\r\n7":         `"200 OK 7"`,
+		"PUT /a HTTP/1.1\r\nHo":                           `"PUT /a HTTP/1.1 Ho"`,
+	} {
+		if got := preview([]byte(message), widthInStory); got != want {
+			t.Errorf("%q is shown as %s, want %s", message, got, want)
+		}
+	}
+}

@@ -23,6 +23,7 @@ type Test struct {
 	Setup              func(*World)
 	Duration, Recovery time.Duration
 	MayExit            bool
+	Lost               int
 	Sites              *kernel.Sites
 	Folders            []string // that each disk has; the first is the working directory
 }
@@ -46,6 +47,7 @@ type Result struct {
 	IsUnstarted      bool   // at the end, the function of a node had not returned
 	WasStuck         bool   // it has taken seconds to notice an endless loop
 
+	Lost    int     // nodes
 	Faults  []int   // how many have happened, as in plan.Faults
 	Actions []int   // the same, as in the shape
 	Returns []int   // the actions that have returned
@@ -171,7 +173,7 @@ func (w *World) finish() {
 		k.After(w.calm-k.Now()+w.test.Duration/10+1, w.finish) // a node that restarts reads its disk, which can fail
 	case k.IsSpinning():
 		k.After(time.Second, w.finish)
-	case len(w.eventually) == 0 && !slices.ContainsFunc(w.nodes[1:], func(n *Node) bool { return !n.isUp && (n.wasUp || w.plan.MustStart) }):
+	case len(w.eventually) == 0 && !slices.ContainsFunc(w.nodes[1:], func(n *Node) bool { return n.isAwaited() && (n.wasUp || w.plan.MustStart) }):
 		w.IsUnstarted = w.checkUp() != nil // one that has never returned may be meant to serve for ever
 		k.Stop()
 	default:
@@ -220,7 +222,7 @@ func (w *World) recover() {
 
 func (e *execution) checkUp() error {
 	for _, n := range e.nodes[1:] {
-		if !n.isUp {
+		if n.isAwaited() {
 			return fmt.Errorf("the function of node %d has not returned; if it serves for ever, let it do that in a goroutine", n.ID)
 		}
 	}

@@ -127,6 +127,7 @@ func (e *execution) fault(n *Node, s plan.Step, stack bubble.Stack) {
 	if s.Kind.IsLocal() && !n.isRunning() || !s.Kind.IsLocal() && e.Shape.Nodes == 1 {
 		return
 	}
+	s.IsFinal = s.IsFinal && s.Kind.Restarts() && e.Lost < e.test.Lost
 	until := e.kernel.Now() + s.For
 	e.calm = max(e.calm, until)
 	e.Faults[slices.Index(plan.Faults(), s.Kind)]++
@@ -194,5 +195,10 @@ func (e *execution) crash(n *Node, s plan.Step) {
 		}
 	}
 	e.system.Exit(n.process)
+	if s.IsFinal {
+		n.IsLost = true
+		e.Lost++
+		return
+	}
 	e.kernel.After(s.For, func() { e.boot(n) })
 }

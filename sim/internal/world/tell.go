@@ -78,7 +78,10 @@ func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.St
 	for _, id := range peers {
 		names = append(names, story.Name(id))
 	}
-	span := s.For.Round(10 * time.Microsecond)
+	span := s.For.Round(10 * time.Microsecond).String()
+	if s.IsFinal {
+		span = "ever"
+	}
 	event := story.Event{Kind: story.Fault, Node: n.ID}
 	others := "nobody"
 	if len(names) > 0 {

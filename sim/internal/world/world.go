@@ -32,7 +32,8 @@ type check struct {
 
 // Node is a machine with its program.
 type Node struct {
-	ID int
+	ID     int
+	IsLost bool
 	linux.Machine
 
 	start   func()
@@ -40,6 +41,9 @@ type Node struct {
 	wasUp   bool            // in any process
 	isUp    bool            // start has returned in that process
 }
+
+// isAwaited reports whether a node is neither up nor lost.
+func (n *Node) isAwaited() bool { return !n.isUp && !n.IsLost }
 
 func (n *Node) isRunning() bool { return n.process != nil && !n.process.IsDead }
 
