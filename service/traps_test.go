@@ -313,7 +313,7 @@ func TestTraps(t *testing.T) {
 		name: "a memory of its own, and a New that makes calls",
 		build: func(t testing.TB, d *desk) {
 			d.rows.Put(t.Context(), "started", 1)
-			time.Sleep(time.Second)
+			<-time.After(time.Second)
 			d.rows.Get(t.Context(), "started")
 			d.cache = late
 		},
