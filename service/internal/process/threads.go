@@ -103,7 +103,8 @@ func (p threads) collect() {
 		}
 	}
 	p.spins = s.Spins
-	p.status.Locked = s.Locked
+	// Who gets a library's mutex can depend on the real clock. While a call is open, a wait is no deadlock, so replays need not agree on it.
+	p.status.Locked = s.Locked && len(p.status.Calls) == 0
 	p.status.Deadlocked = s.Deadlocked
 	if p.catalog.Direct {
 		p.status.Blocked = p.scheduler.Blocked(func(stop schedule.Stop) string {
