@@ -74,8 +74,8 @@ func (test *Test[S]) adapters() (all source.Adapters) {
 // run searches a test, and adds the notes to its report.
 func run(ctx context.Context, test search.Test, o explorer.Options) (*search.Result, error) {
 	defer test.Host.Runtime.Obey(ctx, o.MaxTime)()
-	sys := test.LazySystem(nil, nil)
-	sys.Properties = slices.Concat(sys.Properties[:len(sys.Properties)-len(test.Properties)], test.Properties)
+	sys := standIn("", test)
+	copy(sys.Properties[len(sys.Properties)-len(test.Properties):], test.Properties)
 	if err := sys.Check(); err != nil { // a property has no name or no function, or the name of another
 		return nil, err
 	}

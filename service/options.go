@@ -51,10 +51,7 @@ func runAs(ctx context.Context, name string, test search.Test, o explorer.Option
 
 // addSetting adds to a report what every report has, and a service lacks: it counts as one agent without labels.
 func addSetting(r *explorer.Report, name string, test search.Test) {
-	sys := test.LazySystem(nil, nil)
-	r.Setting = trace.SettingOf(&sys)
-	r.Algo = name
-	r.Params = paramsOf(test.Faults)
+	r.Setting = trace.SettingOf(standIn(name, test))
 	r.Budgets = map[string]int{model.Restarts.String(): test.Faults.Crashes}
 	if test.Faults.Timeouts > 0 {
 		r.Budgets[model.Timeouts.String()] = test.Faults.Timeouts
@@ -88,8 +85,7 @@ func markPath(d *explorer.Diagram, path []trace.Step) {
 	d.MarkPath(d.Nodes[d.Starts[0]].Name, path)
 }
 
-// useCheckpoints checks the file of Options.Resume, and writes that of Options.Checkpoint. The latter belongs
-// to a stand-in with the setting and the properties of the test.
+// useCheckpoints checks the file of Options.Resume, and writes that of Options.Checkpoint, which belongs to the standIn.
 func useCheckpoints(name string, test search.Test, o explorer.Options) error {
 	if o.Resume != "" {
 		if _, err := explorer.ReadCheckpoint(o.Resume); err != nil {
@@ -99,14 +95,19 @@ func useCheckpoints(name string, test search.Test, o explorer.Options) error {
 	if o.Checkpoint == "" {
 		return nil
 	}
-	sys := model.System{Name: name, Params: paramsOf(test.Faults), Agents: []model.Node{model.Of(endless{})}}
-	for _, p := range test.LazySystem(nil, nil).Properties {
-		sys.Properties = append(sys.Properties, model.Always(p.Name, func(model.View) error { return nil }))
-	}
-	_, err := explorer.Explore(context.Background(), sys, explorer.Options{
+	_, err := explorer.Explore(context.Background(), *standIn(name, test), explorer.Options{
 		Search: o.Search, Properties: o.Properties, KeepGoing: o.KeepGoing, Checkpoint: o.Checkpoint, MaxStates: 1,
 	})
 	return err
+}
+
+// standIn returns a system with the setting of a test, and the names of its properties. Those of Test.Properties are the last.
+func standIn(name string, test search.Test) *model.System {
+	sys := &model.System{Name: name, Params: paramsOf(test.Faults), Agents: []model.Node{model.Of(endless{})}}
+	for _, name := range test.PropertyNames() {
+		sys.Properties = append(sys.Properties, model.Always(name, func(model.View) error { return nil }))
+	}
+	return sys
 }
 
 // endless is an agent whose search only a limit ends, which then writes a checkpoint.

@@ -121,7 +121,7 @@ func (p *Process) send(c *call) {
 // operation identifies a request by its arguments as they are now.
 func (p *Process) operation(r *fake.Request) *Operation {
 	index := slices.Index(p.host.Fakes, r.Fake)
-	key := appendNumbers(make([]byte, 0, 64), int64(index), int64(r.Traits))
+	key := value.AppendNumbers(make([]byte, 0, 64), index, int(r.Traits))
 	key = append(append(key, r.Method...), 0)
 	key = append(append(key, r.Session...), 0)
 	isPlain := true

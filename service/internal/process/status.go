@@ -2,12 +2,12 @@ package process
 
 import (
 	"cmp"
-	"encoding/binary"
 	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/schedule"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // Status is all that can be seen of a process whose goroutines have blocked. Equal statuses from one
@@ -173,25 +173,27 @@ func (c *Catalog) Later(s *Status, now time.Duration) *Status {
 
 // status returns the catalog's copy of a status.
 func (c *Catalog) status(s *Status) *Status {
-	c.key = appendNumbers(c.key[:0], int64(s.Now), bit(s.Built), int64(s.Mutex), int64(len(s.Calls)), int64(len(s.Jobs)))
+	c.key = value.AppendNumbers(c.key[:0], s.Now)
+	c.key = value.AppendNumbers(c.key, value.Flags(s.Built), int(s.Mutex), len(s.Calls), len(s.Jobs))
 	for _, o := range s.Calls {
-		c.key = appendNumbers(c.key, int64(o.ID), int64(o.Deadline), bit(o.Expired), bit(o.Overdue), bit(o.Late), int64(o.result))
+		c.key = value.AppendNumbers(c.key, o.ID, value.Flags(o.Expired, o.Overdue, o.Late), o.result)
+		c.key = value.AppendNumbers(c.key, o.Deadline)
 	}
 	for _, a := range s.Jobs {
-		c.key = appendNumbers(c.key, bit(a.Running), bit(a.Lingers), int64(cmp.Or(a.Result, &Result{}).ID))
+		c.key = value.AppendNumbers(c.key, value.Flags(a.Running, a.Lingers), cmp.Or(a.Result, &Result{}).ID)
 	}
-	c.key = appendNumbers(c.key, int64(cmp.Or(s.Effect.Data, &fake.Data{ID: -1}).ID), int64(cmp.Or(s.Effect.Answer, &fake.Answer{}).ID))
+	c.key = value.AppendNumbers(c.key, cmp.Or(s.Effect.Data, &fake.Data{ID: -1}).ID+1, cmp.Or(s.Effect.Answer, &fake.Answer{}).ID)
 	c.key = s.appendThreads(c.key)
 	for _, end := range s.Sessions {
-		c.key = appendNumbers(c.key, int64(end.ID))
+		c.key = value.AppendNumbers(c.key, end.ID)
 	}
-	c.key = appendNumbers(c.key, bit(s.NewFailure != nil))
+	c.key = value.AppendNumbers(c.key, value.Flags(s.NewFailure != nil))
 	if s.NewFailure != nil && c.Direct {
 		c.key = append(c.key, s.NewFailure.Reason...)
 	}
 	if s.Failure != nil {
 		// The rest no longer matters, and the reason can contain addresses.
-		c.key = append(appendNumbers(c.key[:0], -1, int64(s.Now)), s.Failure.Property...)
+		c.key = append(value.AppendNumbers(c.key[:0], -1, s.Now), s.Failure.Property...)
 		if c.Direct { // its reasons are shown
 			c.key = append(c.key, s.Failure.Reason...)
 		}
@@ -206,18 +208,4 @@ func (c *Catalog) status(s *Status) *Status {
 		c.statuses[string(c.key)] = known
 	}
 	return known
-}
-
-func appendNumbers(key []byte, numbers ...int64) []byte {
-	for _, n := range numbers {
-		key = binary.AppendVarint(key, n)
-	}
-	return key
-}
-
-func bit(set bool) int64 {
-	if set {
-		return 1
-	}
-	return 0
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/service/internal/schedule"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // Under caulk check, a process has a scheduler, and its status says where goroutines have stopped.
@@ -123,20 +124,21 @@ func (p threads) thread(stop schedule.Stop) Thread {
 }
 
 func (t Thread) appendKey(key []byte) []byte {
-	return appendNumbers(key, int64(t.ID), int64(t.Job), int64(t.Number), bit(t.Yields))
+	return value.AppendNumbers(key, t.ID, t.Job+1, t.Number, value.Flags(t.Yields))
 }
 
 // appendThreads appends the key of the part of a status that a scheduler provides.
 func (s *Status) appendThreads(key []byte) []byte {
-	key = appendNumbers(key, int64(len(s.Ready)), bit(s.Choice != nil), bit(s.Locked), bit(s.Deadlocked), bit(s.Orphan != nil), int64(len(s.Blocked)))
+	key = value.AppendNumbers(key, len(s.Ready), value.Flags(s.Choice != nil, s.Locked, s.Deadlocked, s.Orphan != nil), len(s.Blocked))
 	for _, t := range s.Ready {
 		key = t.appendKey(key)
 	}
 	if s.Choice != nil {
-		key = appendNumbers(s.Choice.appendKey(key), s.Choice.AppendKey([]int64{bit(s.Choice.More)})...)
+		key = s.Choice.AppendKey(s.Choice.appendKey(key))
+		key = value.AppendNumbers(key, value.Flags(s.Choice.More))
 	}
 	if s.Orphan != nil {
-		key = appendNumbers(key, int64(s.Orphan.ID))
+		key = value.AppendNumbers(key, s.Orphan.ID)
 	}
 	return append(key, s.Blocked...)
 }
@@ -150,4 +152,4 @@ func (s *Status) Switch(in Input) (t Thread, isSwitch bool) {
 }
 
 // Stopped returns the number of the ready goroutines, and one more if any waits for a choice.
-func (s *Status) Stopped() int { return len(s.Ready) + int(bit(s.Choice != nil)) }
+func (s *Status) Stopped() int { return len(s.Ready) + value.Flags(s.Choice != nil) }

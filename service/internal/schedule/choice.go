@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/service/internal/value"
 )
 
 // The limits of choices.
@@ -47,12 +48,10 @@ func (s *Scheduler) newChoice(site *Site, e *bubble.Event) Choice {
 	return c
 }
 
-// AppendKey appends numbers that identify the choice.
-func (c Choice) AppendKey(key []int64) []int64 {
-	if c.isFree {
-		key = append(key, -1)
-	}
-	return append(key, int64(c.kind), int64(c.n), int64(c.sends), int64(c.distance))
+// AppendKey appends bytes that identify the choice.
+func (c Choice) AppendKey(key []byte) []byte {
+	key = value.AppendNumbers(key, int(c.kind), c.sends, value.Flags(c.isFree))
+	return value.AppendNumbers(key, c.n, c.distance)
 }
 
 // Options returns the number of its options.

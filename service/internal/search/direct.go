@@ -25,6 +25,14 @@ func (t *Test) newJudge(limit time.Duration) *judge.Judge {
 	return judge.New(judge.Test{Host: t.Host, Meter: t.Meter, Jobs: t.Jobs, Properties: t.Properties, Limit: limit})
 }
 
+// PropertyNames returns the names of the properties of the rules, and then those of the test.
+func (t *Test) PropertyNames() (names []string) {
+	for _, p := range t.newJudge(0).All {
+		names = append(names, p.Name)
+	}
+	return names
+}
+
 // directMonitor returns a monitor that guesses nothing, of some properties, or without names of all.
 func (t *Test) directMonitor(r *rules.Rules, properties []string, limit time.Duration) *judge.Monitor {
 	j := t.newJudge(limit)

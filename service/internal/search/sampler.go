@@ -35,6 +35,12 @@ type sampler struct {
 // maxHistories limits the memory of a sampler, which then forgets all.
 const maxHistories = 100_000
 
+// The shares of the executions in which answers take time.
+const (
+	slowShare     = 0.02
+	fineSlowShare = 0.25 // if microseconds are known to matter
+)
+
 func newSampler(s *search) *sampler {
 	p := &sampler{search: s, delays: s.Bounds.Delays, tested: make([]int64, len(s.judge.All)), reached: map[int][]rules.Move{}}
 	if !s.Timed {
@@ -74,9 +80,9 @@ func (p *sampler) next() error {
 		m.MustStop = func(e *judge.Execution) bool { return p.isLate() || o.Depth != nil && len(e.Moves) >= *o.Depth }
 		p.source = sample.New(m, p.delays)
 	}
-	p.source.Slow = 0.02
-	if p.rules.Clock == bounds.FineClock { // microseconds matter
-		p.source.Slow = 0.25
+	p.source.Slow = slowShare
+	if p.rules.Clock == bounds.FineClock {
+		p.source.Slow = fineSlowShare
 	}
 	number := p.count*max(o.Shard.Of, 1) + max(o.Shard.Number-1, 0)
 	e := p.source.Next(rand.New(rand.NewPCG(p.Seed+o.Seed, uint64(number))))

@@ -3,7 +3,7 @@ package value
 import "encoding/binary"
 
 // AppendNumbers appends numbers to a key.
-func AppendNumbers(key []byte, numbers ...int) []byte {
+func AppendNumbers[N ~int | ~int64 | ~uint64](key []byte, numbers ...N) []byte {
 	for _, n := range numbers {
 		key = binary.AppendUvarint(key, uint64(n))
 	}
