@@ -22,6 +22,9 @@ type Conn struct {
 	PID      int
 	Greeting []pgproto3.ParameterStatus // the settings that the server has reported at the start
 
+	// Notifications collects those that arrive, with whatever answer. The caller empties it.
+	Notifications []pgproto3.NotificationResponse
+
 	socket   *socket
 	frontend *pgproto3.Frontend
 	names    map[string]string // of prepared statements
@@ -120,6 +123,8 @@ func (c *Conn) Receive(patience time.Duration, handle func(pgproto3.BackendMessa
 				c.names[p.key] = p.name
 			}
 			c.parsing = c.parsing[1:]
+		case *pgproto3.NotificationResponse:
+			c.Notifications = append(c.Notifications, *m)
 		case *pgproto3.ErrorResponse:
 			if m.SeverityUnlocalized != "ERROR" {
 				return pgconn.ErrorResponseToPgError(m)

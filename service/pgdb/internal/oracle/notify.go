@@ -2,9 +2,6 @@ package oracle
 
 import (
 	"strings"
-
-	"github.com/caulk-go/caulk/service/pgdb/internal/cluster"
-	"github.com/jackc/pgx/v5/pgproto3"
 )
 
 // Who listens is no state of the oracle. Its caller names the channels at a commit, and the oracle listens to them just then. So
@@ -17,6 +14,7 @@ func (m *machine) listen(channels []string) error {
 	if len(channels) == 0 {
 		return nil
 	}
+	m.admin.Notifications = nil
 	for _, name := range channels {
 		m.admin.Queue(`LISTEN "` + strings.ReplaceAll(name, `"`, `""`) + `"`)
 	}
@@ -24,19 +22,19 @@ func (m *machine) listen(channels []string) error {
 	return err
 }
 
-// unlisten adds the notifications since listen to an outcome. The server sends them at the latest before it answers a query.
+// unlisten adds the notifications since listen to an outcome. The server sends them at the latest before it answers a query,
+// which can be one with which await has looked at a slow commit.
 func (m *machine) unlisten(channels []string, out *outcome) error {
 	if len(channels) == 0 {
 		return nil
 	}
-	m.admin.Send(&pgproto3.Query{String: "SELECT"})
-	err := m.admin.Receive(cluster.Patience, func(message pgproto3.BackendMessage) {
-		if n, ok := message.(*pgproto3.NotificationResponse); ok {
-			out.notifications = append(out.notifications, Notification{n.Channel, n.Payload})
-		}
-	})
+	_, err := m.admin.Exec("SELECT")
 	if err == nil {
 		_, err = m.admin.Exec("UNLISTEN *")
 	}
+	for _, n := range m.admin.Notifications {
+		out.notifications = append(out.notifications, Notification{n.Channel, n.Payload})
+	}
+	m.admin.Notifications = nil
 	return err
 }
