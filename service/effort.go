@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/service/internal/rules"
@@ -32,6 +33,11 @@ func (test *Test[S]) setEffort(untyped *search.Test, name string) {
 	untyped.Seed = testcall.Seed()
 	stderr := untyped.Host.Runtime.Output.Stderr // t.Log would show nothing before the test ends
 	untyped.Large = func() { fmt.Fprintf(stderr, "%s: the complete search is large; %s\n", name, effortAdvice) }
+	untyped.SlowStart = 10 * time.Millisecond
+	untyped.Slow = func(took time.Duration) {
+		fmt.Fprintf(stderr, "%s: New computes for %v, and runs thousands of times: find the cause with -cpuprofile, "+
+			"such as a key or a hash, and compute it outside of New\n", name, took.Round(time.Millisecond))
+	}
 }
 
 const effortAdvice = "for an answer in about 15 s, add the line \"Effort: 1,\" to the service.Test"

@@ -116,7 +116,8 @@ func searchNotes(t *search.Test, r *search.Result) []string {
 func violationNotes(t *search.Test, r *search.Result) []string {
 	lines := []string{}
 	if r.Met&rules.LoopParked != 0 {
-		lines = append(lines, fmt.Sprintf("note: after at most %d turns, a loop was held in its call while time passed, and had only one turn for each delay", t.Assume.JobTurns))
+		lines = append(lines, fmt.Sprintf("note: after %s, a loop was held in its call while time passed, and had only one turn for each delay; "+
+			"if the violation needs that, it is a false alarm: raise %s", turnsText(t), turnFields))
 	}
 	if r.Met&rules.PauseCut != 0 {
 		lines = append(lines, "note: a loop starts a goroutine for each call, so only the time of a few dozen of its turns has passed")
@@ -161,7 +162,7 @@ func extent(t *search.Test, r *search.Result) []string {
 	} else if r.Met&rules.LoopParked != 0 {
 		complete += "; loops that poll multiply the states, so for a complete search make one turn of each a job"
 	}
-	return []string{complete, fmt.Sprintf("sampled: %s, in %s", faultsText(t.Faults), samples)}
+	return append([]string{complete, fmt.Sprintf("sampled: %s, in %s", faultsText(t.Faults), samples)}, sampleNotes(t, r)...)
 }
 
 func stageText(t *search.Test, b rules.Budget) string {
@@ -231,8 +232,9 @@ func assumed(t *search.Test, r *search.Result) []string {
 		{r.Clock == bounds.CoarseClock && probes, "microseconds make no difference, as in the probes (Test.ReadsClock drops this)"},
 		{r.Walked, "a process remembers no more than its calls show, as on random paths (Test.ReadsClock tries all)"},
 		{t.Host.LibraryMemory != "", fmt.Sprintf("what a library keeps from earlier replays in %s changes no call, as in the replays", printable.Line(t.Host.LibraryMemory))},
+		{t.Host.HasUncheckedMemory, "New returns nothing that earlier replays have changed"},
 		{r.Met&rules.StrayExpired != 0, fmt.Sprintf("a request on a connection that is gone arrives within %s (Assume.RequestLifetime)", durationText(t.Assume.RequestLifetime))},
-		{r.Met&rules.LoopParked != 0, fmt.Sprintf("a loop does nothing new after %d idle or %d busy turns, or %d while a job runs (Assume.LoopTurns)", t.Assume.IdleTurns, t.Assume.LoopTurns, t.Assume.JobTurns)},
+		{r.Met&rules.LoopParked != 0, fmt.Sprintf("a loop does nothing new after %s, such as meeting a time that is due (%s)", turnsText(t), turnFields)},
 		{r.Met&rules.TriesUsedUp != 0, fmt.Sprintf("a failed job or a message is tried early at most %s (Assume.ExtraTries)", printable.Plural(int64(t.Assume.ExtraTries), "time"))},
 		{r.Met&rules.BackedOff != 0, fmt.Sprintf("a job pauses after %d conflicts (Assume.Conflicts)", t.Assume.Conflicts)},
 	})

@@ -51,7 +51,6 @@ func (e *effects) remote(r *fake.Request, key string, data *fake.Data, now time.
 
 func (e *effects) evaluateRemote(r *fake.Request, key string, data *fake.Data, now time.Duration) (o Outcome) {
 	t := e.table
-	t.Meter.chargeCommand(r)
 	var run remoteRun
 	local := *r
 	local.Do = func(data any) (any, error) {
@@ -61,6 +60,7 @@ func (e *effects) evaluateRemote(r *fake.Request, key string, data *fake.Data, n
 	var err error
 	failure := process.Guard(r.Fake.Name+"."+r.Method, func() { o.Effect, err = t.Catalog.Store.Apply(&local, key, data) })
 	o.Failure = cmp.Or(run.failure, failure)
+	t.Meter.chargeCommand(r, o.Waits(data))
 	if run.resolution > 0 {
 		o.Timed = true
 		t.Resolution = min(run.resolution, cmp.Or(t.Resolution, run.resolution))

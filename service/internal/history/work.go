@@ -16,6 +16,7 @@ const (
 	startWork    Work = 60   // a new process
 	inputWork    Work = 6    // an input
 	clientFactor Work = 8    // for both, if the process has real clients
+	tickFactor   Work = 8    // for a tick under caulk check, whose hook sees each operation
 	commandWork  Work = 100  // a command to an engine
 	queryWork    Work = 1000 // a property that asks engines
 	sessionWork  Work = 3000 // one in a session, which the engine must restore with its data
@@ -35,9 +36,10 @@ func (m *Meter) ChargeProperty() {
 	}
 }
 
-func (m *Meter) chargeCommand(r *fake.Request) {
+// chargeCommand counts a command. An engine restores nothing to see that one still has to wait.
+func (m *Meter) chargeCommand(r *fake.Request, waits bool) {
 	m.hasClients = true
-	if r.Session == "" {
+	if r.Session == "" || waits {
 		m.Work += commandWork
 	} else {
 		m.Work += sessionWork
@@ -53,7 +55,11 @@ func (t account) chargeRun(starts, inputs int, sleep time.Duration) {
 	if t.Meter.hasClients {
 		w *= clientFactor
 	}
-	t.Meter.Work += w + Work(t.Host.TicksPerHour*max(sleep, 0).Hours())
+	ticks := Work(t.Host.TicksPerHour * max(sleep, 0).Hours())
+	if t.Host.Control != nil {
+		ticks *= tickFactor
+	}
+	t.Meter.Work += w + ticks
 }
 
 // chargeReplay counts a new process that gets a history, which can be nil.

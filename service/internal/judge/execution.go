@@ -3,6 +3,7 @@ package judge
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
@@ -81,6 +82,15 @@ func (e *Execution) Make(m rules.Move) (possible bool) {
 func (e *Execution) Complete() {
 	for e.CanGoOn() && !e.Last().Pause.Over {
 		e.Make(e.Rules.Next(e.Last()))
+	}
+}
+
+// CountAsEnded counts the AtEnd properties that apply to the last state as tested. The caller has seen them hold with CouldEnd.
+func (e *Execution) CountAsEnded() {
+	for _, i := range e.selected {
+		if p := &e.judge.All[i]; p.IsOfTest && p.Kind == model.KindAtEnd && e.judge.evaluate(i, applies, e.view) == nil {
+			e.Tested[i] = true
+		}
 	}
 }
 

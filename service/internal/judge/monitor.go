@@ -23,6 +23,7 @@ type Monitor struct {
 	followsRuns bool // one of them is about moves or runs
 	snapshots   map[string]*snapshot
 	steps       map[step]error
+	ends        map[*snapshot]string // see unmetAtEnd
 	key         []byte
 }
 
@@ -35,8 +36,17 @@ type step struct {
 // Monitor returns a monitor of the properties that Select returns for some names.
 func (j *Judge) Monitor(r *rules.Rules, names []string) *Monitor {
 	m := &Monitor{Rules: r, judge: j, selected: j.Select(names), snapshots: map[string]*snapshot{}, steps: map[step]error{}}
+	m.ends = map[*snapshot]string{}
 	m.followsRuns = slices.ContainsFunc(m.selected, func(i int) bool { return j.All[i].Kind == model.KindStep || j.All[i].Kind.Liveness() })
 	return m
+}
+
+// Under returns a monitor that shares the results of this one, for other rules on the same table.
+func (m *Monitor) Under(r *rules.Rules) *Monitor {
+	other := *m
+	other.Rules = r
+	other.key = nil
+	return &other
 }
 
 // Point is what the properties say of a state, and of the way there. The zero Point comes before the start.
@@ -140,25 +150,51 @@ func (m *Monitor) checkState(at *Point, i int, isEnd bool, saw Witness) {
 	}
 }
 
-// CouldEnd reports whether no property would be violated if the state of a Point were the end. An AtEnd property need not
-// expect such a state, so its panic only means no.
-func (m *Monitor) CouldEnd(at Point) bool {
+// CouldEnd reports whether no property would be violated if the state of a Point were the end.
+func (m *Monitor) CouldEnd(at Point) bool { return m.Unmet(at) == "" }
+
+// Unmet describes a property that would be violated if the state of a Point were the end, or returns "".
+func (m *Monitor) Unmet(at Point) string {
+	if i := strings.IndexByte(at.Due, 1); i >= 0 {
+		return m.judge.All[i].Name
+	}
+	text, isKnown := m.ends[at.view]
+	if isKnown {
+		return text
+	}
+	hadResults := m.judge.ReadsResults
+	text = m.unmetAtEnd(at.view)
+	if m.judge.ReadsResults != hadResults { // it has read those of another state with the same data
+		return "the results of the jobs are not known yet"
+	}
+	m.ends[at.view] = text
+	return text
+}
+
+// unmetAtEnd is Unmet for the AtEnd properties. They need not expect a state before the end, so a panic only means that one is unmet.
+func (m *Monitor) unmetAtEnd(s *snapshot) string {
 	j := m.judge
-	fails := func(i int) bool {
+	for _, i := range m.selected {
 		p := &j.All[i]
-		return p.IsOfTest && p.Kind == model.KindAtEnd && j.guard(i, func() (err error) {
+		if !p.IsOfTest || p.Kind != model.KindAtEnd {
+			continue
+		}
+		err := j.guard(i, func() (err error) {
 			failure := process.Guard(p.Name, func() {
-				if p.Applies == nil || j.call(i, applies, at.view) == nil {
-					err = j.call(i, check, at.view)
+				if p.Applies == nil || j.call(i, applies, s) == nil {
+					err = j.call(i, check, s)
 				}
 			})
 			if failure != nil {
 				return errors.New(failure.Reason)
 			}
 			return err
-		}) != nil
+		})
+		if err != nil {
+			return p.Name + ": " + err.Error()
+		}
 	}
-	return !strings.Contains(at.Due, "\x01") && !slices.ContainsFunc(m.selected, fails)
+	return ""
 }
 
 // unmet contains the reasons for which properties of runs are violated.

@@ -86,7 +86,7 @@ func (x loops) countTurns(before []Process) (isCut bool) {
 			l := p.countTurn(c.Call)
 			anyNew = anyNew || l.Turns <= first
 			x.s.Pause.Polling = !anyNew && (x.s.Pause.Polling || l.Idle > first)
-			if l.Idle <= idle && l.Turns <= busy {
+			if l.Idle <= idle && l.Turns <= busy && !x.Skims {
 				continue
 			}
 			x.s.Met |= LoopParked

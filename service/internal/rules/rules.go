@@ -56,11 +56,18 @@ type Rules struct {
 	Table   *history.Table // has the fakes, and the effects of calls
 	Machine Machine
 	Budget  Budget
+
+	// Presumes selects the commands whose effect Moves lists without asking their engine whether they have to wait. That would
+	// cost a command for each open call in each state. Check the chosen move with IsPresumedWrongly. It can be nil.
+	Presumes func(o *process.Operation) bool
+
+	// Skims parks each loop at its first turn. The result is no execution of the test, only a cheap forecast.
+	Skims bool
 }
 
 // New returns the rules of a test, with all its faults, on a table.
 func New(t Test, table *history.Table) *Rules {
-	return &Rules{t, table, table, Budget{t.Faults, t.Faults.Total() + t.Preemptions}}
+	return &Rules{Test: t, Table: table, Machine: table, Budget: Budget{t.Faults, t.Faults.Total() + t.Preemptions}}
 }
 
 // Start returns the first state.

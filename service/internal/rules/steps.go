@@ -26,7 +26,7 @@ func (x execution) steps(moves []Move) []Move {
 			case c.Expired && (!mark.Parked || c.Late), p.HasLost(c.Call):
 				moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
 			case c.Late: // see lateEffects
-			case !x.mustWait(p, c.Call):
+			case x.presumes(c), !x.mustWait(p, c.Call):
 				moves = append(moves, Move{Kind: Effect, Process: i, Call: k})
 			case c.Expired:
 				moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
@@ -46,6 +46,15 @@ func (x execution) steps(moves []Move) []Move {
 		return threads{x}.runs(moves, true)
 	}
 	return moves
+}
+
+func (r *Rules) presumes(c process.Open) bool {
+	return r.Presumes != nil && c.IsRemote() && !c.Late && r.Presumes(c.Operation)
+}
+
+// IsPresumedWrongly reports whether an Effect is not possible, although Moves has listed it. See Rules.Presumes.
+func (r *Rules) IsPresumedWrongly(s *State, m Move) bool {
+	return r.presumes(s.Call(m)) && execution{r, s}.mustWait(&s.Processes[m.Process], s.Call(m).Call)
 }
 
 // outcome returns what an open call would do now, and the history of its process after that. The

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/service/internal/judge"
+	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
@@ -28,10 +29,17 @@ type corpus struct {
 	key    []byte
 	last   *point // of the last state that was visited, or nil
 
-	injections map[injection]int // how often each has been tried
+	injections map[injection]int           // how often each has been tried
+	waiters    map[*process.Operation]bool // have had to wait at their fakes
+
+	hasLibrary, hasHandler bool // see notice
 }
 
-func newCorpus() *corpus { return &corpus{known: map[string]*point{}, injections: map[injection]int{}} }
+func newCorpus() *corpus {
+	return &corpus{known: map[string]*point{}, injections: map[injection]int{}, waiters: map[*process.Operation]bool{}}
+}
+
+func (c *corpus) hasNeverWaited(o *process.Operation) bool { return !c.waiters[o] }
 
 type point struct {
 	*judge.Execution
@@ -52,7 +60,8 @@ func (p *point) wear() int {
 func (c *corpus) visit(e *judge.Execution, rng *rand.Rand) {
 	c.last = nil
 	s := e.Last()
-	if !e.CanGoOn() || s.Pause.Polling || s.Pause.Over || s.Chooser() >= 0 || len(e.Moves) > longestWay {
+	c.notice(s)
+	if !e.CanGoOn() || s.Pause.Polling || s.Pause.Over || s.Chooser() >= 0 || len(e.Moves) > longestWay || c.followsLibrary(e, len(e.Moves)) {
 		return
 	}
 	if s.Spent() == 0 && slices.ContainsFunc(s.Processes, isStarting) { // their combinations would outnumber the points of the jobs
@@ -91,11 +100,16 @@ func appendOutline(key []byte, e *judge.Execution) []byte {
 	}
 	for _, p := range s.Processes {
 		for _, c := range p.Calls {
-			key = append(value.AppendNumbers(key, c.Job+1, c.Fake), c.Method...)
+			key = appendCall(key, c)
 		}
 		key = append(key, 0)
 	}
 	return key
+}
+
+// appendCall appends a call without its arguments.
+func appendCall(key []byte, c process.Open) []byte {
+	return append(value.AppendNumbers(key, c.Job+1, c.Fake), c.Method...)
 }
 
 // draw returns a number from 0 up to 1. Those of one point go round by the golden ratio, so they leave no large gap.

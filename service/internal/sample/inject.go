@@ -29,16 +29,18 @@ type situation struct {
 	outline string
 }
 
-func situationOf(t *rules.Test, s *rules.State, i int) situation {
+func (x *sample) situationOf(s *rules.State, i int) situation {
 	p := &s.Processes[i]
 	key := value.AppendNumbers(nil, s.Used.Total(), value.Flags(len(s.Strays) > 0))
 	for j, job := range s.Jobs {
-		if t.Jobs[j].Process == i {
+		if x.Rules.Jobs[j].Process == i {
 			key = value.AppendNumbers(key, int(job.Phase), int(job.Owed))
 		}
 	}
 	for _, c := range p.Calls {
-		key = append(value.AppendNumbers(key, c.Job+1, c.Fake, value.Flags(p.Mark(c.Call).Answer != nil)), c.Method...)
+		if !x.corpus.isOfLibrary(c) {
+			key = value.AppendNumbers(appendCall(key, c), value.Flags(p.Mark(c.Call).Answer != nil))
+		}
 	}
 	return situation{i, string(key)}
 }
@@ -61,7 +63,13 @@ func (x *sample) injectFault() (injected bool) {
 	if x.faults == 0 || s.Chooser() >= 0 || s.Pause.Polling && x.rng.IntN(20) > 0 {
 		return false
 	}
+	if !x.mixesLoops && x.corpus.followsLibrary(x.Execution, len(x.Moves)) {
+		return false
+	}
 	choose := [aims]func(*rules.State) (rules.Move, bool){x.randomFault, x.faultAfterWrite, x.novelFault}[x.aim]
+	if x.awaitsHandler && !x.hasHitHandler {
+		choose = x.faultInHandler
+	}
 	m, isDue := choose(s)
 	if m.Kind == rules.Stall {
 		m.Span = x.span(0, x.rng.Float64())
@@ -121,6 +129,7 @@ func (x *sample) inOutage(s *rules.State, m rules.Move) rules.Move {
 func (x *sample) listFaults(s *rules.State, process int) bool {
 	x.list = slices.DeleteFunc(x.Rules.Moves(x.list[:0], s), func(m rules.Move) bool {
 		isForeign := process >= 0 && m.Process >= 0 && m.Process != process
+		isForeign = isForeign || !x.mixesLoops && (m.Kind == rules.Timeout || m.Kind == rules.Error) && x.corpus.isOfLibrary(s.Call(m))
 		return !m.Kind.IsFault() || isForeign || s.IsInOutage(m) || !x.hasRare && x.Rules.IsRare(s, m)
 	})
 	return len(x.list) > 0
@@ -181,7 +190,7 @@ func (x *sample) novelFault(s *rules.State) (m rules.Move, isDue bool) {
 	if process < 0 {
 		process = x.rng.IntN(len(s.Processes))
 	}
-	here := situationOf(&x.Rules.Test, s, process)
+	here := x.situationOf(s, process)
 	tried := x.corpus.injections
 	n := tried[injection{situation: here}]
 	if x.rng.IntN(2+n*n/4) > 0 && x.rng.IntN(2*x.horizon) > 0 {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/judge"
+	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
 
@@ -60,6 +61,7 @@ type sample struct {
 	isEager    bool    // it has extra tries and early returns
 	isLossy    bool    // its requests in flight never arrive
 	isSlow     bool    // its answers take a moment
+	mixesLoops bool    // its loops take turns in any order, and have as many faults as other code
 	hasRare    bool    // its faults can be rare ones
 	outage     int     // how many more calls fail in an outage
 	aim        aim
@@ -67,6 +69,8 @@ type sample struct {
 	actors     []actor
 	priorities []float64 // of the actors
 	list       []rules.Move
+
+	awaitsHandler, hasHitHandler bool // with its first fault
 }
 
 // Sampler makes random executions. Each can start where an earlier one has been.
@@ -85,37 +89,53 @@ type Sampler struct {
 
 // New returns a sampler whose spans are often one of some delays.
 func New(m *judge.Monitor, delays []time.Duration) *Sampler {
-	return &Sampler{Monitor: m, corpus: newCorpus(), delays: delays, horizon: 8}
+	s := &Sampler{Monitor: m, corpus: newCorpus(), delays: delays, horizon: 8}
+	s.tails = tails{test: m.Rules.Test, canEnd: true}
+	return s
+}
+
+// LeaveOut tells the sampler that its rules are those of a test without some long delays. canEnd says that an execution with
+// costly loops can still afford minutes for a skim, and the true end to confirm a violation there.
+func (s *Sampler) LeaveOut(t rules.Test, canEnd bool) {
+	s.tails.test = t
+	s.tails.canEnd = canEnd
 }
 
 // Next makes the random execution that a source of random numbers selects.
-func (s *Sampler) Next(rng *rand.Rand) *judge.Execution {
+func (s *Sampler) Next(rng *rand.Rand) (*judge.Execution, Ending) {
 	began := s.Monitor.Rules.Table.Meter.Work
 	x := s.newSample(rng)
-	s.tails.execute(x, began)
+	ending := s.tails.execute(x, began)
 	e := x.Execution
+	if ending == Cut {
+		e.CountAsEnded()
+	}
 	active := 1.0
 	for i, m := range e.Moves {
-		if !e.States[i+1].Pause.Polling && m.Kind != rules.Choose {
+		if !e.States[i+1].Pause.Polling && (i < x.startMoves || !s.corpus.followsLibrary(e, i+1)) && m.Kind != rules.Choose {
 			active++
 		}
 	}
 	const longest, recent = 100, 20
 	s.count++
 	s.horizon += (min(max(active-float64(x.startMoves), 1), longest) - s.horizon) / float64(min(s.count, recent))
-	return e
+	return e, ending
 }
 
 func (s *Sampler) newSample(rng *rand.Rand) *sample {
 	m, c, horizon := s.Monitor, s.corpus, int(s.horizon)
 	x := &sample{Execution: m.Start(), corpus: c, rng: rng, calm: *m.Rules, delays: s.delays, horizon: horizon, weights: map[rules.Kind]float64{}}
-	if len(c.points) > 0 && rng.IntN(2) == 0 {
+	x.awaitsHandler = c.hasHandler && s.count%2 == 0
+	if len(c.points) > 0 && !x.awaitsHandler && rng.IntN(2) == 0 {
 		x.Execution = c.rare(rng)
 		horizon = max(horizon-len(x.Moves), horizon/3, 1)
 	}
 	x.calm.Budget.Faults = rules.Faults{}
 	most := m.Rules.Faults.Total() - x.Last().Used.Total()
 	x.faults = max(rng.IntN(most+1), rng.IntN(most+1))
+	if x.awaitsHandler {
+		x.faults = max(x.faults, min(most, 1))
+	}
 	x.countdown = rng.IntN(horizon)
 	x.change = [...]float64{2 / float64(horizon), 6 / float64(horizon), 0.5}[rng.IntN(3)]
 	x.preempt = math.Pow(10, -2*rng.Float64()) / 2
@@ -124,6 +144,7 @@ func (s *Sampler) newSample(rng *rand.Rand) *sample {
 	x.aim = aim(rng.IntN(int(aims)))
 	x.hasRare = rng.IntN(2) == 0
 	x.outage = x.outageLength()
+	x.mixesLoops = s.count%4 == 3
 	x.isSlow = rng.Float64() < s.Slow
 	if slices.ContainsFunc(x.Last().Processes, isStarting) && rng.IntN(4) > 0 {
 		x.finishStarts()
@@ -161,6 +182,10 @@ func (x *sample) anyOf(accepts func(rules.Move) bool) (chosen rules.Move) {
 // move makes a move of the actor with the highest priority. It reports whether the execution can go on.
 func (x *sample) move() (goesOn bool) {
 	s := x.Last()
+	x.calm.Presumes = nil
+	if !s.HasHolds() && len(s.Outages) == 0 {
+		x.calm.Presumes = x.corpus.hasNeverWaited
+	}
 	x.list = slices.DeleteFunc(x.calm.Moves(x.list[:0], s), func(m rules.Move) bool { return x.leavesOut(s, m) })
 	if len(x.list) == 0 || s.Pause.Over && x.rng.IntN(2) == 0 {
 		return false
@@ -175,7 +200,11 @@ func (x *sample) move() (goesOn bool) {
 			first = i
 		}
 	}
-	m := x.anyOf(func(m rules.Move) bool { return actorOf(&x.Rules.Test, s, m) == x.actors[first] })
+	m := x.moveOf(s, x.actors[first])
+	if m.Kind == rules.Effect && x.calm.IsPresumedWrongly(s, m) {
+		x.corpus.waiters[s.Call(m).Operation] = true
+		return x.move()
+	}
 	m = x.inOutage(s, m)
 	if m.Kind == rules.Wait {
 		m.Span = x.waitSpan(s)
@@ -188,6 +217,20 @@ func (x *sample) move() (goesOn bool) {
 	}
 	x.changePriorities(m, first)
 	return true
+}
+
+// moveOf returns one of the listed moves of an actor. Mostly, the loops of a process take turns in a fixed order, each with a whole
+// call: their orders rarely matter, and each new one costs replays and commands.
+func (x *sample) moveOf(s *rules.State, a actor) rules.Move {
+	isOwn := func(m rules.Move) bool { return actorOf(&x.Rules.Test, s, m) == a }
+	if a.kind != rules.Begin || a.job != process.Background || x.mixesLoops {
+		return x.anyOf(isOwn)
+	}
+	first := slices.IndexFunc(x.list, isOwn)
+	begun := slices.IndexFunc(x.list, func(m rules.Move) bool {
+		return isOwn(m) && (m.Kind == rules.Answer || m.Kind == rules.Effect && s.Processes[m.Process].Mark(s.Call(m).Call).Begun)
+	})
+	return x.list[max(first, begun)]
 }
 
 // leavesOut reports whether a move is not in the mix of this execution.

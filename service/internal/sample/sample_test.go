@@ -31,7 +31,7 @@ func firstViolation(t *testing.T, seed uint64) *judge.Execution {
 	j := judge.New(judge.Test{Host: host, Meter: r.Table.Meter, Jobs: r.Jobs, Properties: []model.Property{small}})
 	s := sample.New(j.Monitor(r, nil), bounds.UsualDelays())
 	for i := range uint64(200) {
-		if e := s.Next(rand.New(rand.NewPCG(seed, i))); e.Violated() != "" {
+		if e, _ := s.Next(rand.New(rand.NewPCG(seed, i))); e.Violated() != "" {
 			return e
 		}
 	}
@@ -63,7 +63,7 @@ func TestLongConstructors(t *testing.T) {
 	s := sample.New(j.Monitor(r, nil), bounds.UsualDelays())
 	crashes := map[bool]int{} // by whether the constructor has returned
 	for i := range uint64(100) {
-		e := s.Next(rand.New(rand.NewPCG(1, i)))
+		e, _ := s.Next(rand.New(rand.NewPCG(1, i)))
 		if k := slices.IndexFunc(e.Moves, func(m rules.Move) bool { return m.Kind == rules.Crash }); k >= 0 {
 			crashes[e.States[k].Processes[e.Moves[k].Process].Built]++
 		}

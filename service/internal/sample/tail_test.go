@@ -15,18 +15,19 @@ import (
 	"github.com/caulk-go/caulk/service/internal/sample"
 )
 
-// The job leaves a loop behind that counts each second.
+// startsLoop leaves a loop behind that counts each second.
+func startsLoop(_ context.Context, s *counter.Service) error {
+	go func() {
+		for err := error(nil); err == nil; {
+			<-time.After(time.Second)
+			_, err = s.Add(context.Background(), 1)
+		}
+	}()
+	return nil
+}
+
 func TestTails(t *testing.T) {
 	const executions = 42
-	starts := func(_ context.Context, s *counter.Service) error {
-		go func() {
-			for err := error(nil); err == nil; {
-				<-time.After(time.Second)
-				_, err = s.Add(context.Background(), 1)
-			}
-		}()
-		return nil
-	}
 	for name, c := range map[string]struct {
 		check       func(model.View) error
 		least, most int // of the executions that reach the end
@@ -35,17 +36,59 @@ func TestTails(t *testing.T) {
 		"fails":  {func(model.View) error { return errors.New("no") }, executions, executions},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := counter.Rules(t, rules.Faults{}, starts)
+			r := counter.Rules(t, rules.Faults{}, startsLoop)
 			j := judge.New(judge.Test{Host: r.Table.Host, Meter: r.Table.Meter, Jobs: r.Jobs, Properties: []model.Property{model.AtEnd(name, c.check)}})
 			s := sample.New(j.Monitor(r, nil), bounds.UsualDelays())
 			ends := 0
 			for i := range uint64(executions) {
-				if s.Next(rand.New(rand.NewPCG(0, i))).Last().Pause.Over {
+				if e, _ := s.Next(rand.New(rand.NewPCG(0, i))); e.Last().Pause.Over {
 					ends++
 				}
 			}
 			if ends < c.least || ends > c.most {
 				t.Errorf("%d executions reach the end, want %d to %d", ends, c.least, c.most)
+			}
+		})
+	}
+}
+
+// Each turn of the loop costs as much as with real clients, and the property of the end holds from some count on.
+func TestCostlyTails(t *testing.T) {
+	const never = 1000
+	for name, c := range map[string]struct {
+		from       int
+		canEnd     bool
+		ending     sample.Ending
+		isViolated bool
+		mostTurns  int
+	}{
+		"holds at once":                {0, true, sample.Cut, false, 5},
+		"holds in a skim":              {9, true, sample.Cut, false, 8},
+		"never holds":                  {never, true, sample.Reached, true, never},
+		"never holds, beside a ticker": {never, false, sample.GivenUp, false, 8},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := counter.Rules(t, rules.Faults{}, startsLoop)
+			costly := model.Always("costly", func(model.View) error {
+				r.Table.Meter.Work += 40_000
+				return nil
+			})
+			enough := model.AtEnd("enough", func(v model.View) error {
+				if *v.(*judge.View).Data(r.Table.Host.Fakes[0]).(*int) < c.from {
+					return errors.New("too few")
+				}
+				return nil
+			})
+			j := judge.New(judge.Test{Host: r.Table.Host, Meter: r.Table.Meter, Jobs: r.Jobs, Properties: []model.Property{costly, enough}})
+			s := sample.New(j.Monitor(r, nil), bounds.UsualDelays())
+			s.LeaveOut(r.Test, c.canEnd)
+			e, ending := s.Next(rand.New(rand.NewPCG(0, 0)))
+			turns := *e.Last().Data[0].Value.(*int)
+			if ending != c.ending || (e.Violated() != "") != c.isViolated || turns > c.mostTurns {
+				t.Errorf("the ending is %d after %d turns, with the violation %q", ending, turns, e.Violated())
+			}
+			if isTested := e.Tested[len(e.Tested)-1]; isTested != (ending != sample.GivenUp) {
+				t.Errorf("the property of the end counts as tested: %t", isTested)
 			}
 		})
 	}

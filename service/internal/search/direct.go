@@ -65,10 +65,30 @@ func (t *Test) CheckFirstRun() error {
 			r.Table.CountTicks(p.Node)
 		}
 	}
+	if s.Failure == nil && r.Table.Err() == nil {
+		timeStart(t, r.Table, s.Processes[0].Path()[0])
+	}
 	if errors.Is(r.Table.Err(), history.ErrStale) {
 		return nil
 	}
 	return r.Table.Err()
+}
+
+// timeStart calls Slow if each of a few starts is slow. One alone can have waited for the processor.
+func timeStart(t *Test, table *history.Table, boot *history.Node) {
+	const tries = 4
+	if t.Slow == nil {
+		return
+	}
+	least := Endless
+	for i := 0; i < tries && least > t.SlowStart; i++ {
+		began := time.Now()
+		table.Replay(boot)
+		least = min(least, time.Since(began))
+	}
+	if least > t.SlowStart {
+		t.Slow(least)
+	}
 }
 
 // execute makes moves directly, up to a violation of a property or a failure.

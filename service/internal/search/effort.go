@@ -88,6 +88,9 @@ func (s effort) isExhausted() bool {
 	if s.needed == 0 && s.Budget() > 0 { // this is the first stage of several
 		share /= growth
 	}
+	if s.needed == 0 && s.sampler.hasCostlyLoops() {
+		share = s.totalWork() / 15
+	}
 	return !s.stage.isDemanded && max(s.searchWork(), s.needed) > share
 }
 

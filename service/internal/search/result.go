@@ -9,7 +9,9 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/service/internal/bounds"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/sample"
 	"github.com/caulk-go/caulk/service/internal/schedule"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
@@ -21,8 +23,9 @@ type Result struct {
 
 	Complete []rules.Budget // the largest stages in which the complete search has found no violation
 	Samples  int            // the number of random executions
-	Refusal  string         // why some of them could not be completed; empty if all were
-	Reached  bounds.Bound   // those that have kept the complete search from a move
+	Endings  Endings
+	Refusal  string       // why some of them could not be completed; empty if all were
+	Reached  bounds.Bound // those that have kept the complete search from a move
 
 	Clock        bounds.Clock    // of the last round
 	Delays       []time.Duration // of the last round
@@ -35,6 +38,26 @@ type Result struct {
 	InstantCalls bool           // the path of the violation would differ if calls took time
 	Orphan       *schedule.Site // see process.Status; at an end
 	Largest      string         // what has the most different states
+}
+
+// Endings counts the random executions that have not reached the end. See sample.Ending.
+type Endings struct {
+	Cut, GivenUp int
+	Unmet        string // a property of the end that did not hold where one was given up; can be empty
+
+	repeats int // were cut before they had made a new step, and do not count as samples
+}
+
+func (n *Endings) add(e *judge.Execution, ending sample.Ending, isNew bool) {
+	switch {
+	case ending == sample.Cut && isNew:
+		n.Cut++
+	case ending == sample.Cut:
+		n.repeats++
+	case ending == sample.GivenUp && e.Violated() == "":
+		n.GivenUp++
+		n.Unmet = cmp.Or(n.Unmet, e.Unmet(e.Point))
+	}
 }
 
 // JobError is an error that is the result of a job.
@@ -57,7 +80,7 @@ func (r reporter) result() (*Result, error) {
 	}
 	r.inspect()
 	result := &Result{
-		Complete: r.largestStages(), Samples: r.sampler.count, Refusal: r.sampler.refusal, Reached: r.reachedBounds(),
+		Complete: r.largestStages(), Samples: r.sampler.count - r.sampler.endings.repeats, Endings: r.sampler.endings, Refusal: r.sampler.refusal, Reached: r.reachedBounds(),
 		Clock: r.rules.Clock, Delays: r.rules.Delays, Met: r.met | r.sampler.met, Walked: r.classes.Walked,
 		Concurrent: r.several || len(r.Host.Jobs[0]) > 1, StallFailed: r.stallFailed, Errors: r.jobErrors(), Largest: r.largest(), Orphan: r.orphan,
 	}

@@ -23,6 +23,7 @@ type sampler struct {
 	delays []time.Duration
 
 	count   int
+	endings Endings
 	moves   int64
 	work    history.Work
 	err     error  // why the test cannot be checked, or nil
@@ -50,6 +51,12 @@ func newSampler(s *search) *sampler {
 }
 
 func (p *sampler) isDone() bool { return p.violation != nil || p.err != nil }
+
+// hasCostlyLoops reports whether loops poll, and even single executions are costly. A complete search is then out of reach.
+func (p *sampler) hasCostlyLoops() bool {
+	const costly history.Work = 30_000
+	return p.endings.Cut > 0 && p.work > costly*history.Work(p.count)
+}
 
 // isFull reports whether a random search has as many states as it may.
 func (p *sampler) isFull() bool {
@@ -79,17 +86,20 @@ func (p *sampler) next() error {
 		m := p.judge.Monitor(rules.New(p.settlingAfter(p.delays), p.newTable(false)), o.Properties)
 		m.MustStop = func(e *judge.Execution) bool { return p.isLate() || o.Depth != nil && len(e.Moves) >= *o.Depth }
 		p.source = sample.New(m, p.delays)
+		p.source.LeaveOut(p.Test.Test, p.ticks(time.Hour) <= ticksPerDelay)
 	}
 	p.source.Slow = slowShare
 	if p.rules.Clock == bounds.FineClock {
 		p.source.Slow = fineSlowShare
 	}
 	number := p.count*max(o.Shard.Of, 1) + max(o.Shard.Number-1, 0)
-	e := p.source.Next(rand.New(rand.NewPCG(p.Seed+o.Seed, uint64(number))))
+	histories := p.source.Monitor.Rules.Table.Size
+	e, ending := p.source.Next(rand.New(rand.NewPCG(p.Seed+o.Seed, uint64(number))))
 	if err := cmp.Or(e.Rules.Table.Err(), p.Host.Err()); err != nil {
 		return err
 	}
 	p.record(e)
+	p.endings.add(e, ending, e.Rules.Table.Size > histories)
 	switch e.Violated() {
 	case "":
 		return nil

@@ -48,6 +48,10 @@ type Test struct {
 	// Large is called once if a search without an effort has had as much work as an effort of 1. It can be nil.
 	Large func()
 
+	// Slow is called once if a process takes longer than SlowStart to start, which no work accounts for. It can be nil.
+	Slow      func(took time.Duration)
+	SlowStart time.Duration
+
 	// Inspect is called for each state of the last round, for tests of the search. It can be nil.
 	Inspect func(v model.View, isEnd bool)
 }
