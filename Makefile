@@ -74,7 +74,7 @@ controlled: ## the tests that need caulk check
 	go run ./cmd/caulk check -C examples/races -vet=off ./...
 	go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
 	go run ./cmd/caulk check -C examples/clients -vet=off -run 'AsynqServer|ConstructorTakes' ./redis
-	go run ./cmd/caulk check -C examples/clients/postgres -vet=off ./dsn
+	go run ./cmd/caulk check -C examples/clients/postgres -vet=off ./dsn ./worker
 	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
 	go run ./cmd/caulk check -C examples/clusters -vet=off ./...
 
