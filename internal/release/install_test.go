@@ -82,7 +82,7 @@ func installCommand(t *testing.T, env []string) {
 func testInOwnModule(t *testing.T, app shell) {
 	app.run(t, "go mod init example.org/payment")
 	before := app.run(t, "go list -m all")
-	_, section, _ := strings.Cut(read(t, root, "docs", "services", "tutorial.md"), "## A module of its own")
+	_, section, _ := strings.Cut(read(t, root, "docs", "setup.md"), "## A module of its own")
 	test := shell{filepath.Join(app.dir, "check"), app.env}
 	commands := strings.Split(strings.TrimSpace(strings.Split(section, "```")[1]), "\n")
 	if want := []string{"mkdir check", "cd check"}; !slices.Equal(commands[:2], want) {
