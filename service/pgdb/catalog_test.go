@@ -39,6 +39,16 @@ func TestConstructorReadsCatalog(t *testing.T) {
 	}
 }
 
+func TestHealthChecksCanFail(t *testing.T) {
+	for _, query := range []string{"SELECT 1", "SELECT version()"} {
+		db := pgdb.New("db", schema)
+		r, story := service.Explore(t, service.Test[pool]{New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &service.Faults{Timeouts: 1},
+			Jobs:       []job{once(alone("check", query))},
+			Properties: []model.Property{model.AtEnd("no error", func(v model.View) error { return service.ResultOf(v, "check").Err })}})
+		expect(t, r, story, query)
+	}
+}
+
 func TestGoroutinesRunDuringCatalogQuery(t *testing.T) {
 	db := pgdb.New("db", schema)
 	look := job{Name: "look", Do: func(ctx context.Context, p pool) error {

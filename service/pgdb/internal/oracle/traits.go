@@ -81,7 +81,7 @@ func (z *analyzer) traitsOfFunction(name string) (traits, error) {
 		return peeks | advises, nil
 	case "pg_advisory_lock", "pg_advisory_lock_shared", "pg_advisory_unlock", "pg_advisory_unlock_shared", "pg_advisory_unlock_all":
 		return advises, nil
-	case "current_database", "current_setting", "to_regclass", "version":
+	case "current_database", "current_setting", "to_regclass": // but not version, with which services check their connection
 		return namesCatalog, nil
 	}
 	if slices.Contains(z.unknowables, name) {
