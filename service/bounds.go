@@ -72,8 +72,8 @@ type Assumptions struct {
 	// Forever is the pause after which a job that still runs never ends. It is at least twice Settle; the default is 31 times.
 	Forever time.Duration
 
-	// RequestLifetime is how long a command of a real client can still arrive after its connection has gone. The default is
-	// 15 minutes, about as long as Linux retransmits.
+	// RequestLifetime is how long a request of a real client can still arrive after its connection has gone: a Command, or a
+	// call of a fake that is OverNetwork, as httpfake's are. The default is 15 minutes, about as long as Linux retransmits.
 	RequestLifetime time.Duration
 
 	OutageCalls int // that fail in one outage, at most; 50

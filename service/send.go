@@ -143,6 +143,13 @@ func (f *Fake[D]) KeepSessions() *Fake[D] {
 	return f
 }
 
+// OverNetwork declares that each call is a request on a connection, as a Command is. One that has lost its caller then takes
+// effect within Assume.RequestLifetime, or never; otherwise at any time. OverNetwork returns the fake.
+func (f *Fake[D]) OverNetwork() *Fake[D] {
+	f.base.IsOverNetwork = true
+	return f
+}
+
 // OnTime registers a function that changes the data as time passes, such as one that deletes expired keys. It runs whenever
 // the clock has advanced, and is like the function of a Command. OnTime returns the fake.
 func (f *Fake[D]) OnTime(do func(data *D, now Clock)) *Fake[D] {

@@ -11,7 +11,9 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
 
+	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/httpfake"
@@ -172,5 +174,41 @@ func TestPathShowsTheEndOfALongBody(t *testing.T) {
 	}))
 	if !strings.Contains(story, "aaa&amount=7 (1009 bytes): 200 ordered") {
 		t.Error(story)
+	}
+}
+
+func TestRequestLifetime(t *testing.T) {
+	for _, c := range []struct {
+		lifetime, tooLate time.Duration
+		want              explorer.Verdict
+	}{
+		{0, 14 * time.Minute, explorer.Violated},
+		{0, 15 * time.Minute, explorer.Holds},
+		{time.Hour, 15 * time.Minute, explorer.Violated},
+	} {
+		server := httpfake.New("server", false, func(isLate *bool) http.Handler {
+			return http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+				sent, _ := http.ParseTime(r.Header.Get("Date"))
+				*isLate = time.Since(sent) > c.tooLate
+			})
+		})
+		send := func(ctx context.Context, client *http.Client) error {
+			q, _ := http.NewRequestWithContext(ctx, "POST", "http://server.test", nil)
+			q.Header.Set("Date", time.Now().UTC().Format(http.TimeFormat))
+			_, err := client.Do(q)
+			return err
+		}
+		test := newTest(server, send, model.Always("in time", func(v model.View) error {
+			if server.In(v) {
+				return errors.New("a request is late")
+			}
+			return nil
+		}))
+		test.Faults = &service.Faults{Crashes: 1}
+		test.Assume.RequestLifetime = c.lifetime
+		r, story := service.Explore(t, test)
+		if r.Verdict != c.want {
+			t.Errorf("lifetime %s, too late after %s: %s, want %s\n%s", c.lifetime, c.tooLate, r.Verdict, c.want, story)
+		}
 	}
 }

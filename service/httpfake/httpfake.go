@@ -11,7 +11,7 @@
 //		...
 //
 // A request can time out, lose its connection, meet an outage, or get an error status, and its response can break off.
-// See docs/services/http.md.
+// One that has lost its client can still arrive, within the test's Assume.RequestLifetime. See docs/services/http.md.
 package httpfake
 
 import (
@@ -73,7 +73,7 @@ const caveat = "not explored: other error statuses than 429, 500, 502 and 503, e
 // its state there. It runs as one atomic step: it can read the clock and random numbers, but must not block, or
 // call a fake. If it panics with http.ErrAbortHandler, its changes stay, and the server closes the connection.
 func New[D any](name string, data D, handler func(data *D) http.Handler) *Server[D] {
-	fake := service.NewFake(name, data).Errors(Status(http.StatusBadGateway), Status(http.StatusServiceUnavailable))
+	fake := service.NewFake(name, data).OverNetwork().Errors(Status(http.StatusBadGateway), Status(http.StatusServiceUnavailable))
 	return &Server[D]{fake.Failures(failures()...).Caveat(caveat), handler}
 }
 

@@ -42,6 +42,7 @@ type Fake struct {
 
 	Failures      []Failure // besides the Errors, and those of connections
 	KeepsSessions bool      // it never ends the session of a live client
+	IsOverNetwork bool      // its requests in flight expire, even if they are not Remote
 }
 
 // Guesser is an engine that can leave something out of its data, on the guess that nobody will ask for it. The engines are in

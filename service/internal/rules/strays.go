@@ -41,7 +41,8 @@ func (x strays) abandon(i int, c *process.Call) {
 
 func (x strays) add(n *history.Node, c *process.Call) {
 	stray := Stray{Node: n, Call: c, Number: x.s.Abandoned}
-	if c.IsRemote() && !stray.EndsSession() {
+	hasRealClient := c.IsRemote() || x.Table.Host.Fakes[c.Fake].IsOverNetwork
+	if hasRealClient && !stray.EndsSession() {
 		lifetime := x.Assume.RequestLifetime
 		stray.Expires = (x.s.Now + lifetime).Truncate((lifetime / 15).Truncate(time.Millisecond)).Truncate(time.Millisecond)
 	}
