@@ -205,7 +205,7 @@ func failureOf(report *Report) string {
 		when = "by an infinite run" // the reason says which moves repeat
 	}
 	reason, _, _ := strings.Cut(v.Reason, "\n")
-	reason += timeouts.Clause(report.TimeoutLimit, timeouts.ByFlag)
+	reason += timeouts.Clause(report.TimeoutLimit, true, timeouts.ByFlag)
 	return fmt.Sprintf("The property %q is violated %s: %s", v.Property, when, reason)
 }
 

@@ -50,3 +50,20 @@ func TestProgressOfAnEndlessSearch(t *testing.T) {
 		t.Errorf("%q, %v", growing, err)
 	}
 }
+
+// A set would make a property of infinite runs hold without any retry.
+func TestRemedyForRetries(t *testing.T) {
+	retry := action("retry", func(s int) (int, []model.Message[ticket], bool) { return s, send(1, ticket{7}), true })
+	retry[0].Kind = model.Timer
+	sys := systemOf(model.Of(scripted[int, ticket]{actions: retry}))
+	for remedy, properties := range map[string][]model.Property{
+		"use --network set": nil,
+		"use --timers-last": {model.Eventually("done", func(model.View) bool { return false })},
+	} {
+		sys.Properties = properties
+		r := explore(t, sys, explorer.Options{MaxStates: 100})
+		if !strings.Contains(strings.Join(r.Notes, "\n"), remedy) {
+			t.Errorf("the notes are %q, want %q", r.Notes, remedy)
+		}
+	}
+}

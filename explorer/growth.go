@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -56,6 +57,8 @@ func (r *reporter) growth(all bool) []string {
 			remedy = "; limit how often it is sent"
 			if canUseSet(r) {
 				remedy += ", or use --network set, which does not count copies"
+			} else if canUseTimersLast(r.Sys.Model) {
+				remedy += ", or use --timers-last if a timer sends it"
 			}
 			m := &r.Sys.Messages[q.message]
 			name = "the number of copies of " + m.Label
@@ -74,6 +77,10 @@ func (r *reporter) growth(all bool) []string {
 // and keep runs going where real ones cannot.
 func canUseSet(r *reporter) bool {
 	return r.Sys.Env == nil && !r.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() || p.ByEnd() })
+}
+
+func canUseTimersLast(sys *model.System) bool {
+	return !sys.TimersLast && slices.ContainsFunc(sys.Agents, timeouts.HasTimer)
 }
 
 // progress returns a function that calls Options.Progress, or nil. In a long search, it looks for

@@ -34,7 +34,7 @@ func TestEndless(t *testing.T) {
 		"it has its own limit":   {options: explorer.Options{MaxTime: limit / 2}, want: Want{Verdict: explorer.Incomplete}},
 		"it is bounded in depth": {options: explorer.Options{Depth: new(3)}, want: Want{Verdict: explorer.Incomplete, States: 4}},
 	} {
-		failure := check(t, Case{System: sys, Options: c.options, Want: c.want}, limit)
+		failure := check(t, Case{System: sys, Options: c.options, Want: c.want}, 2*limit)
 		if c.says == nil && failure != "" {
 			t.Errorf("%s: it fails:\n%s", name, failure)
 		}
@@ -49,14 +49,22 @@ func TestEndless(t *testing.T) {
 	}
 }
 
-func TestAllowed(t *testing.T) {
-	if got := searchTime(time.Time{}, false); got != 0 {
-		t.Errorf("without a deadline there is a limit of %s", got)
+func TestSearchTime(t *testing.T) {
+	for left, want := range map[time.Duration]time.Duration{
+		time.Hour: 54 * time.Minute, 12 * time.Second: 9 * time.Second, time.Second: time.Second / 2,
+	} {
+		if got := searchTime(left); got != want {
+			t.Errorf("of %s, the search gets %s, want %s", left, got, want)
+		}
 	}
-	if got := searchTime(time.Now().Add(time.Hour), true); got < 53*time.Minute || got > 54*time.Minute {
-		t.Errorf("of an hour the search may take %s", got)
-	}
-	if got := searchTime(time.Now().Add(-time.Hour), true); got != minTime {
-		t.Errorf("after the deadline the search may take %s", got)
+}
+
+func TestWarnOfGrowth(t *testing.T) {
+	var out strings.Builder
+	progress := warnOfGrowth(&out, "TestRetry")
+	progress(explorer.Progress{States: 1})
+	progress(explorer.Progress{Growing: []string{"N keeps growing"}})
+	if got := out.String(); got != "TestRetry: N keeps growing.\n" {
+		t.Errorf("%q", got)
 	}
 }

@@ -40,7 +40,7 @@ func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, p
 		t.Errorf("the path cannot be replayed: %s", printable.Lines(err.Error()))
 		return
 	}
-	text := r.String() + timeouts.Clause(r.TimeoutLimit, timeouts.InGo)
+	text := r.String() + timeouts.Clause(r.TimeoutLimit, r.Verdict == trace.StillFails, timeouts.InGo)
 	if len(r.Skipped) > 0 {
 		text += "\nskipped, because no longer possible: " + printable.Line(strings.Join(r.Skipped, ", "))
 	}

@@ -11,16 +11,18 @@
 //		}})
 //	}
 //
-// A failed case prints the violation and its path, the differences from the expected report, and a
-// command that shows the same violation. If a search would not end before the deadline of go test,
-// it is stopped, and the case fails.
+// A failed case prints the violation and its path, and the differences from the expected report. If
+// the System has a Name, it also prints a command that shows the same violation, for a program that
+// passes the algorithm to cli.Main. If a search would not end before the deadline of go test, it is
+// stopped, and the case fails.
 package scenario
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"os"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -41,8 +43,9 @@ type Case struct {
 	Want    Want
 }
 
-// Want is the expected report. Fields with their zero value are not checked, except Verdict.
-// Numbers that can be 0 are pointers: Halted: new(0). A Want without any field fails.
+// Want is the expected report. Fields with their zero value are not checked. So set Verdict: a
+// violation fails a case only if it contradicts a field that is set. Numbers that can be 0 are
+// pointers: Halted: new(0). A Want without any field fails.
 //
 // After a violation, the search stops, so the counts are not those of the complete system. Set
 // Options.KeepGoing to count all states.
@@ -50,7 +53,7 @@ type Case struct {
 // The counts and paths of a reduced search can change between releases. So if its report differs, the case is searched again
 // with Options.StableCounts, and passes if that report matches. Check is then called for both.
 type Want struct {
-	// Verdict can be empty: then every verdict except Untested is accepted.
+	// Verdict can be empty: then every verdict except Untested is accepted, also Violated.
 	Verdict explorer.Verdict
 
 	// The search.
@@ -103,7 +106,9 @@ type Want struct {
 // before the subtests do.
 //
 // If Options.MaxTime is not set, a search can use nine tenths of the time left before the deadline
-// of go test. If it is stopped then, the case fails, whatever it expects.
+// of go test, and less in the last half minute. If it is stopped then, the case fails, whatever it
+// expects. If a search has no limit of its own, and something in its states keeps growing, Run says so on
+// standard error after some seconds.
 func Run(t *testing.T, cases []Case) {
 	t.Helper()
 	for _, c := range cases {
@@ -113,28 +118,35 @@ func Run(t *testing.T, cases []Case) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if failure := check(t, c, searchTime(t.Deadline())); failure != "" {
+			if failure := check(t, c, timeLeft(t)); failure != "" {
 				t.Error(failure)
 			}
 		})
 	}
 }
 
-// check returns a description of the failure, or "". The limit applies if the case has no MaxTime;
-// 0: no limit.
-func check(t *testing.T, c Case, limit time.Duration) string {
+// check returns a description of the failure, or "". left is the time until the deadline of go test,
+// which applies if the case has no MaxTime; 0: no deadline.
+func check(t *testing.T, c Case, left time.Duration) string {
 	options := c.Options
 	options.CheapLabels = options.CheapLabels || !c.Want.readsLabels()
-	if options.MaxTime > 0 {
-		limit = 0
-	} else {
-		options.MaxTime = limit
+	if options.Progress == nil && !hasLimit(options) {
+		options.Progress = warnOfGrowth(os.Stderr, t.Name())
 	}
-	report, err := explorer.Explore(t.Context(), c.System, options)
+	ctx := t.Context()
+	var limit time.Duration
+	if options.MaxTime == 0 && left > 0 {
+		limit = searchTime(left)
+		options.MaxTime = limit
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, (limit+left)/2) // what follows a search may overrun MaxTime by a fifth
+		defer cancel()
+	}
+	report, err := explorer.Explore(ctx, c.System, options)
 	failure := mismatch(c.Want.current(&c.System, report), report, err)
 	if failure != "" && canDifferWhenStable(c, report) {
 		options.StableCounts = true
-		stable, err := explorer.Explore(t.Context(), c.System, options)
+		stable, err := explorer.Explore(ctx, c.System, options)
 		if mismatch(c.Want.current(&c.System, stable), stable, err) == "" {
 			report, failure = stable, ""
 		}
@@ -227,35 +239,15 @@ func describe(r *explorer.Report, sys *model.System) string {
 	}
 	w := walk.Along(sys, v.Start, v.Path)
 	rows := walk.Text(w.Lines(sys, v.Path), v.LoopFrom, 0)
+	if note := w.FaultNote(sys, v.Property, v.LoopFrom); note != "" {
+		rows = append(rows, note)
+	}
 	return fmt.Sprintf("violated: %s: %s%s\n%s\n", v.Property, strings.TrimSpace(v.Reason), timeoutText(r), strings.Join(rows, "\n"))
 }
 
 // timeoutText returns the clause to append to a verdict that rests on the budget of timeouts, or "".
-func timeoutText(r *explorer.Report) string { return timeouts.Clause(r.TimeoutLimit, timeouts.InGo) }
-
-// minTime is the minimum time for a search, even if the deadline is nearer.
-const minTime = 2 * time.Second
-
-// searchTime returns the time for a search before a deadline of go test, minus a tenth for
-// everything else; 0: no limit.
-func searchTime(deadline time.Time, ok bool) time.Duration {
-	if !ok {
-		return 0
-	}
-	left := time.Until(deadline)
-	return max(left-left/10, minTime)
-}
-
-func cutByTime(r *explorer.Report) bool {
-	return r != nil && slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == "time" })
-}
-
-// timeoutMessage is the message for a search that reached its time limit, if the case has none.
-func timeoutMessage(limit time.Duration) string {
-	return fmt.Sprintf(`The search was stopped after %s, before the deadline of go test (-timeout).
-Use fewer agents, requests or faults; for a library, also see live.Settled.
-Is there a counter that grows for ever, or a message that is sent again and again? Make
-the system finite, or bound the search with Depth, MaxStates, MaxTime or MaxMemory in Case.Options.`, limit.Round(time.Millisecond))
+func timeoutText(r *explorer.Report) string {
+	return timeouts.Clause(r.TimeoutLimit, r.Violation != nil, timeouts.InGo)
 }
 
 // Command returns a shell command that runs the same search. It contains the complete setting, not

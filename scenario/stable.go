@@ -22,8 +22,7 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	case wanted != "" && wanted != r.Verdict && wanted != explorer.Incomplete && r.Verdict != explorer.Incomplete:
 		return false // no reduction changes a verdict
 	}
-	isLimited := o.Depth != nil || o.MaxStates > 0 || o.MaxTime > 0 || o.MaxMemory > 0
-	return !r.Endless || isLimited || !o.KeepGoing && hasFiniteViolation(&c.System, r)
+	return !r.Endless || hasLimit(o) || !o.KeepGoing && hasFiniteViolation(&c.System, r)
 }
 
 // hasFiniteViolation reports whether a report has a violation that ends a search of an infinite system.

@@ -9,9 +9,12 @@ import (
 )
 
 func TestVerdictNamesTheLimitOnTimeouts(t *testing.T) {
-	for _, v := range []*explorer.Violation{nil, {Property: "answered"}} {
+	for v, advice := range map[*explorer.Violation]string{
+		nil:                    "a higher one, or no model.Timeouts in System.Budgets",
+		{Property: "answered"}: "no model.Timeouts in System.Budgets, with System.TimersLast",
+	} {
 		first, _, _ := strings.Cut(describe(&explorer.Report{Violation: v, TimeoutLimit: new(3)}, &model.System{}), "\n")
-		if !strings.Contains(first, "this rests on the limit of 3 timeouts: try without model.Timeouts") {
+		if !strings.Contains(first, "this rests on the limit of 3 timeouts: try "+advice) {
 			t.Error(first)
 		}
 	}

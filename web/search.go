@@ -72,7 +72,7 @@ func (s *server) find(ctx context.Context, q findRequest) (*findAnswer, error) {
 
 // caveatOf returns the limit on timeouts that the result of a search rests on, or "".
 func caveatOf(r *explorer.Report) string {
-	return strings.TrimPrefix(timeouts.Clause(r.TimeoutLimit, timeouts.ByFlag), "; ")
+	return strings.TrimPrefix(timeouts.Clause(r.TimeoutLimit, r.Violation != nil, timeouts.ByFlag), "; ")
 }
 
 // resultOf returns the answer for a report. says is the message if there is a path, and nothing if

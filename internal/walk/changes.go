@@ -31,7 +31,10 @@ func (c copies) changedFields(s *stepper.Stepper, at stepper.State, made stepper
 	var changes []change
 	var unchanged []string
 	for _, f := range all {
-		was, _ := textOf(old, f.Name)
+		was, existed := textOf(old, f.Name)
+		if !existed {
+			was = "nothing"
+		}
 		if was == f.Text {
 			if c.misses(made.Move, f) {
 				unchanged = append(unchanged, printable.Line(strings.TrimSpace(f.Name+stays+"(still "+was+")")))

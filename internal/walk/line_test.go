@@ -1,6 +1,7 @@
 package walk_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -64,5 +65,27 @@ func TestLines(t *testing.T) {
  7  worker 3 → worker 2  job`
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+// taker has a field only while it has a job.
+type taker struct{}
+
+type taken struct{ *job }
+
+func (taker) Fresh(model.ID, []model.ID, int) (taken, []model.Message[job]) {
+	return taken{}, []model.Message[job]{{To: 1, Body: job{1}}}
+}
+
+func (taker) Receive(_ taken, m model.Message[job]) (taken, []model.Message[job]) {
+	return taken{&m.Body}, nil
+}
+
+func TestFieldThatAppears(t *testing.T) {
+	sys := model.System{Agents: []model.Node{model.Of(taker{})}}
+	path := []trace.Step{{Label: "{job;1->1}"}}
+	changes := walk.Along(&sys, nil, path).Lines(&sys, path)[0].Changes
+	if !slices.Contains(changes, "Number nothing → 1") {
+		t.Errorf("the changes are %q", changes)
 	}
 }

@@ -27,6 +27,7 @@ type Effect struct {
 	Before   stepper.State // the state before the move
 
 	line Line
+	kind model.MoveKind
 }
 
 // Sent is a message in the form that users see.
@@ -83,6 +84,7 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 		}
 		w.Effects = append(w.Effects, Effect{
 			line:     line,
+			kind:     choice.Move.Kind,
 			Before:   at,
 			Agent:    id,
 			Idle:     choice.Move.Kind.Handler() == "",

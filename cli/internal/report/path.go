@@ -17,6 +17,16 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
+// writeRun writes the moves of a violation, and what to know about their faults.
+func writeRun(p *terminal.Page, v *explorer.Violation, sys *model.System) {
+	w := walk.Along(sys, v.Start, v.Path)
+	writeMoves(p, sys, v.Path, v.LoopFrom, w)
+	if note := w.FaultNote(sys, v.Property, v.LoopFrom); note != "" {
+		p.Line("")
+		p.Wrap(note, 0)
+	}
+}
+
 // writeMoves writes the moves of a path, one per line, or with --verbose all their effects. If
 // loopFrom is not nil, the moves from that index repeat for ever. w is the walk along the
 // path, and may end early.
@@ -104,7 +114,7 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 	}
 	verdict := r.Verdict.String()
 	colour := map[trace.Verdict]string{trace.Fixed: terminal.Green, trace.StillFails: terminal.Red, trace.Diverged: terminal.Yellow}[r.Verdict]
-	p.Line("%s%s%s", p.Paint(colour, verdict), strings.TrimPrefix(r.String(), verdict), timeouts.Clause(r.TimeoutLimit, timeouts.ByFlag))
+	p.Line("%s%s%s", p.Paint(colour, verdict), strings.TrimPrefix(r.String(), verdict), timeouts.Clause(r.TimeoutLimit, r.Verdict == trace.StillFails, timeouts.ByFlag))
 }
 
 // pairTitle describes an unhandled message. The last move of its path delivers it.

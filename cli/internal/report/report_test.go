@@ -225,14 +225,14 @@ func TestDescribe(t *testing.T) {
 		Name: "a", Agents: []model.Node{model.Of(silent{}), model.Of(silent{}), model.Named("disk", model.Of(silent{}))}, Params: map[string]int{"k": 2}, Network: model.Fifo, Lossy: true,
 		Starts: map[model.ID]string{2: "y", 1: "x"}, Wipe: []model.ID{1, 2, 3}, Restart: []model.ID{3}, Crash: []model.ID{1, 3},
 	}
-	want := "a: 3 agents, k=2, agent 1 starts with x, agent 2 starts with y, messages in fifo queues, a message may be lost, any agent may be wiped, the disk may restart, agent 1 or the disk may crash for good"
+	want := "a: 3 agents, k=2, agent 1 starts with x, agent 2 starts with y, messages in fifo queues, a message may be lost, any agent may be wiped, disk may restart, agent 1 or disk may crash for good"
 	if got := describe(&sys); got != want {
 		t.Errorf("%q, not %q", got, want)
 	}
 	sys.Network, sys.OtherStarts = model.Bag, []map[model.ID]string{nil}
 	sys.Budgets = map[model.Budget]int{model.Wipes: 0, model.Restarts: 1, model.Crashes: 2, model.Drops: 1000, model.Duplicates: 1, model.Timeouts: 4}
 	want = "a: 3 agents, k=2, 2 starts, messages in a bag, a message may be lost at most 1,000 times, a message may be duplicated at most once, " +
-		"the disk may restart at most once, agent 1 or the disk may crash for good at most 2 times, timers expire at most 4 times"
+		"disk may restart at most once, agent 1 or disk may crash for good at most 2 times, timers expire at most 4 times"
 	if got := describe(&sys); got != want {
 		t.Errorf("%q, not %q", got, want)
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
-	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -80,7 +79,7 @@ func writePath(p *terminal.Page, v *explorer.Violation, sys *model.System) {
 	if servicetest.Of(sys) != nil {
 		writeStory(p, v, sys)
 	} else {
-		writeMoves(p, sys, v.Path, v.LoopFrom, walk.Along(sys, v.Start, v.Path))
+		writeRun(p, v, sys)
 	}
 	if _, stack, more := strings.Cut(strings.TrimSpace(v.Reason), "\n"); more {
 		p.Line("")

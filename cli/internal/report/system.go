@@ -97,11 +97,7 @@ func namesText(sys *model.System, ids []model.ID) string {
 	}
 	var names []string
 	for _, id := range ids {
-		name := printable.Line(sys.NameOf(id))
-		if !strings.HasSuffix(name, fmt.Sprint(" ", id)) {
-			name = "the " + name
-		}
-		names = append(names, name)
+		names = append(names, printable.Line(sys.NameOf(id)))
 	}
 	return printable.Enumerate(names, "or")
 }

@@ -90,7 +90,9 @@ func Verdict(r *explorer.Report) string {
 }
 
 // timeoutText returns the clause to append to a result that rests on the budget of timeouts, or "".
-func timeoutText(r *explorer.Report) string { return timeouts.Clause(r.TimeoutLimit, timeouts.ByFlag) }
+func timeoutText(r *explorer.Report) string {
+	return timeouts.Clause(r.TimeoutLimit, r.Violation != nil, timeouts.ByFlag)
+}
 
 // verdictText returns the reason for the verdict. If the exit status is 0, it also lists the
 // properties that were never tested, and the allowed faults.

@@ -67,7 +67,7 @@ func compareFlags(then, now []string) error {
 		switch b, a := before[name], after[name]; {
 		case b == a:
 		case b == "" && name == "--max-timeouts": // the limit can be the algorithm's own
-			return fmt.Errorf("it was written with %s, not %s", timeouts.ByFlag, a)
+			return fmt.Errorf("it was written with %s, not %s", name+" "+timeouts.Unlimited, a)
 		case b == "":
 			return fmt.Errorf("it was written without %s: remove this flag", a)
 		case a == "":

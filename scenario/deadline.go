@@ -1,0 +1,55 @@
+package scenario
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+// reportTime is what a search needs, after its limit, to stop and to find out what keeps growing.
+const reportTime = 3 * time.Second
+
+// timeLeft returns the time until the deadline of go test; 0: there is none.
+func timeLeft(t *testing.T) time.Duration {
+	deadline, ok := t.Deadline()
+	if !ok {
+		return 0
+	}
+	return max(time.Until(deadline), time.Millisecond)
+}
+
+// searchTime returns the share of the time left that a search gets. A short search has a quick report.
+func searchTime(left time.Duration) time.Duration {
+	return left - max(left/10, min(left/2, reportTime))
+}
+
+func hasLimit(o explorer.Options) bool {
+	return o.Depth != nil || o.MaxStates > 0 || o.MaxTime > 0 || o.MaxMemory > 0
+}
+
+// warnOfGrowth returns a function for Options.Progress. It does not use the test's log, which appears only at the end.
+func warnOfGrowth(w io.Writer, test string) func(explorer.Progress) {
+	return func(p explorer.Progress) {
+		for _, note := range p.Growing {
+			fmt.Fprintf(w, "%s: %s.\n", test, printable.Line(note))
+		}
+	}
+}
+
+func cutByTime(r *explorer.Report) bool {
+	isOfTime := func(b explorer.Bound) bool { return b.Name == "time" || b.Name == "interrupted" }
+	return r != nil && slices.ContainsFunc(r.Bounds, isOfTime)
+}
+
+// timeoutMessage is the message for a search that reached its time limit, if the case has none.
+func timeoutMessage(limit time.Duration) string {
+	return fmt.Sprintf(`The search was stopped after %s, before the deadline of go test (-timeout).
+Use fewer agents, requests or faults; for a library, also see live.Settled.
+Is there a counter that grows for ever, or a message that is sent again and again? Make
+the system finite, or bound the search with Depth, MaxStates, MaxTime or MaxMemory in Case.Options.`, limit.Round(time.Millisecond))
+}
