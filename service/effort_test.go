@@ -61,7 +61,7 @@ func TestASampleIsNeverHolds(t *testing.T) {
 	if r.Verdict != explorer.Incomplete || r.Complete || !passes(r) || strings.Contains(text, "holds") {
 		t.Errorf("%s, complete: %t, passes: %t\n%s", r.Verdict, r.Complete, passes(r), text)
 	}
-	want := "no violation with an effort of 1, which is no proof\ncomplete, within Test.Bounds: no fault\nsampled: Faults{Crashes: 1, Timeouts: 1}, in "
+	want := "no violation with an effort of 1, which is no proof\ncomplete: no fault (except what Test.Bounds leaves out)\nsampled: Faults{Crashes: 1, Timeouts: 1}, in "
 	if !strings.HasPrefix(text, want) {
 		t.Errorf("the verdict is\n%s\nwant\n%s", text, want)
 	}

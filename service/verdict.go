@@ -13,7 +13,6 @@ import (
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/fake"
-	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
 )
@@ -52,7 +51,11 @@ func summary(r *explorer.Report, f Faults) string {
 	case isSampled(r):
 		return fmt.Sprintf("%s, with an effort of %v", strings.Join(unchecked(r), "\n"), r.Bounds[0].Limit)
 	case !r.Complete:
-		text := fmt.Sprintf("stopped after %.0f s: no violation in %s so far; allow fewer faults", r.Seconds, states)
+		cure := "allow fewer faults"
+		if rules.Faults(f).Total() <= 1 {
+			cure = "try a smaller test"
+		}
+		text := fmt.Sprintf("stopped after %.0f s: no violation in %s so far; %s", r.Seconds, states, cure)
 		if len(r.Bounds) > 0 && r.Bounds[0].Name == search.TimeBound {
 			text += ", or more time with -timeout"
 		}
@@ -95,7 +98,7 @@ func searchNotes(t *search.Test, r *search.Result) []string {
 		lines = append(lines, "assumed: "+strings.Join(list, "; "))
 	}
 	if list := unexplored(t, r); len(list) > 0 {
-		lines = append(lines, "not explored: "+strings.Join(list, "; "))
+		lines = append(lines, "not explored, though it can matter here: "+strings.Join(list, "; "))
 	}
 	for _, f := range t.Host.Fakes {
 		if f.Caveat != "" {
@@ -108,25 +111,6 @@ func searchNotes(t *search.Test, r *search.Result) []string {
 	if failures := jobErrors(r, false); len(failures) > 0 {
 		lines = append(lines, "these errors count as correct results; to forbid one, return service.Reject from Do:")
 		lines = append(lines, failures...)
-	}
-	return lines
-}
-
-// violationNotes names the rules by which a path can differ from what a real clock allows.
-func violationNotes(t *search.Test, r *search.Result) []string {
-	lines := []string{}
-	if r.Met&rules.LoopParked != 0 {
-		lines = append(lines, fmt.Sprintf("note: after %s, a loop was held in its call while time passed, and had only one turn for each delay; "+
-			"if the violation needs that, it is a false alarm: raise %s", turnsText(t), turnFields))
-	}
-	if r.Met&rules.PauseCut != 0 {
-		lines = append(lines, "note: a loop starts a goroutine for each call, so only the time of a few dozen of its turns has passed")
-	}
-	if r.Report.Violation.Property == process.Handled && slices.ContainsFunc(r.Path.Last.Jobs, func(j rules.Job) bool { return j.Queues != 0 }) {
-		lines = append(lines, "note: a worker has a turn only while a message is visible; one that acts on an empty queue must loop in Do")
-	}
-	if r.InstantCalls {
-		lines = append(lines, "note: on this path, calls take no time, so the clock reads the same before and after one")
 	}
 	return lines
 }
@@ -158,7 +142,7 @@ func extent(t *search.Test, r *search.Result) []string {
 	}
 	complete := "complete: nothing"
 	if len(stages) > 0 {
-		complete = "complete, within Test.Bounds: " + strings.Join(stages, "; ")
+		complete = "complete: " + strings.Join(stages, "; ") + " (except what Test.Bounds leaves out)"
 	} else if r.Met&rules.LoopParked != 0 {
 		complete += "; loops that poll multiply the states, so for a complete search make one turn of each a job"
 	}

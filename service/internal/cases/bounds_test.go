@@ -125,3 +125,22 @@ func TestARequestLivesFifteenMinutes(t *testing.T) {
 	late.Assume.RequestLifetime = time.Hour
 	expect(t, "in time", late)
 }
+
+func TestPathNamesAJobThatNeverStarts(t *testing.T) {
+	rows := service.NewFake("rows", 0)
+	add := func(ctx context.Context) error {
+		return service.Do(ctx, rows, "Add", func(n *int) error {
+			*n = 1
+			return nil
+		})
+	}
+	sweep := job("sweep", add)
+	sweep.After = []string{"bob"}
+	story := expect(t, "added", plain{
+		Fakes: fakes{rows}, Jobs: jobs{request("bob", add), sweep}, Faults: &service.Faults{Crashes: 1},
+		Properties: properties{model.AtEnd("added", asCheck(func(v model.View) bool { return rows.In(v) == 1 }))},
+	})
+	if !strings.Contains(story, "sweep never starts, because bob has not succeeded") {
+		t.Error("the path does not say why sweep is missing")
+	}
+}
