@@ -50,15 +50,19 @@ func (f *Fake[D]) Errors(errs ...error) *Fake[D] {
 	return f
 }
 
-// Connect returns the error of a dial during an outage, or nil. A dialer calls it before NewConn. It is a call only in a
-// process whose last call of the fake has met an outage; any other process learns of one from its first request.
+// Connect returns the error of a dial, or nil. A dialer calls it before NewConn. It is a call in Test.New until the fake has
+// answered, and in a process whose last call of the fake has met an outage. Otherwise, the first request fails in its place.
 func Connect[D any](ctx context.Context, f *Fake[D]) error {
 	host := f.base.hostFor(ctx)
-	if host == nil || !process.SeesOutage(ctx, host, &f.base.Fake) {
+	if host == nil {
+		return nil
+	}
+	isFirst := process.IsFirstContact(ctx, host, &f.base.Fake)
+	if !isFirst && !process.SeesOutage(ctx, host, &f.base.Fake) {
 		return nil
 	}
 	accept := func(*D, Clock) (struct{}, error) { return struct{}{}, nil }
-	r := Command[D, struct{}]{Name: "connect", ReadOnly: true, Do: accept}.request(f)
+	r := Command[D, struct{}]{Name: "connect", ReadOnly: true, Private: isFirst, Do: accept}.request(f)
 	r.Traits |= fake.Dials
 	_, err := host.Call(ctx, r)
 	if errors.Is(err, fake.ErrReset) {

@@ -164,3 +164,24 @@ func TestLimitsThatAreMet(t *testing.T) {
 		}
 	}
 }
+
+// This constructor goes on without its database.
+func TestPingInNewFails(t *testing.T) {
+	for faults, want := range map[service.Faults]string{{}: "", {Timeouts: 1}: "db.connect"} {
+		db := pgdb.New("db", schema)
+		open := func(t testing.TB) pool {
+			if p := db.Pool(t); p.Ping(t.Context()) == nil {
+				return p
+			}
+			return nil
+		}
+		use := job{Name: "use", Do: func(_ context.Context, p pool) error {
+			if p == nil {
+				return service.Reject("there is no database")
+			}
+			return nil
+		}}
+		r, story := service.Explore(t, service.Test[pool]{New: open, Fakes: []service.AnyFake{db}, Faults: &faults, Jobs: []job{use}})
+		expect(t, r, story, want)
+	}
+}

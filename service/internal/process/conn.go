@@ -2,6 +2,7 @@ package process
 
 import (
 	"context"
+	"runtime"
 	"slices"
 	"time"
 
@@ -74,6 +75,19 @@ func SeesOutage(ctx context.Context, h *Host, f *fake.Fake) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return o != nil && o.p.ending == nil && o.p.outages[slices.Index(h.Fakes, f)]
+}
+
+// IsFirstContact reports whether the calling process is in New, and has not heard from a fake.
+func IsFirstContact(ctx context.Context, h *Host, f *fake.Fake) bool {
+	if !h.InNew() {
+		return false
+	}
+	runtime.Gosched() // a New that has only been preempted returns first, as it does in other replays
+	p := h.ownerOf(ctx).p
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	_, hasHeard := p.outages[slices.Index(h.Fakes, f)]
+	return p.ending == nil && !p.status.Built && !hasHeard
 }
 
 // client returns the zero Client for a call without a connection.
