@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"io"
 	"net"
 	"os"
 	"sync"
@@ -93,6 +94,9 @@ func (c *conn) Read(b []byte) (int, error) {
 	c.addReaders(1)
 	defer c.addReaders(-1)
 	err := c.awaitReply()
+	if errors.Is(err, syscall.ETIMEDOUT) { // a socket reports it once; a client that reads again after a timeout must learn of the end
+		c.broken = io.EOF
+	}
 	if err != nil {
 		return 0, err
 	}

@@ -39,9 +39,9 @@ func (l ledgerServer) dial() net.Conn {
 
 func TestConnFailsLikeASocket(t *testing.T) {
 	for _, c := range []struct {
-		deadline time.Duration
-		want     error
-	}{{0, syscall.ECONNRESET}, {0, syscall.ETIMEDOUT}, {3 * time.Second, os.ErrDeadlineExceeded}} {
+		deadline   time.Duration
+		want, then error
+	}{{0, syscall.ECONNRESET, syscall.ECONNRESET}, {0, syscall.ETIMEDOUT, io.EOF}, {3 * time.Second, os.ErrDeadlineExceeded, os.ErrDeadlineExceeded}} {
 		l := newLedger()
 		wantViolation(t, l.test(service.Faults{Timeouts: 1}, func(context.Context) error {
 			conn := l.dial()
@@ -56,7 +56,7 @@ func TestConnFailsLikeASocket(t *testing.T) {
 				return nil
 			}
 			_, again := conn.Read(make([]byte, 1))
-			if errors.Is(err, c.want) && errors.Is(again, c.want) && time.Since(began) >= c.deadline {
+			if errors.Is(err, c.want) && errors.Is(again, c.then) && time.Since(began) >= c.deadline {
 				return service.Reject("found")
 			}
 			return err
