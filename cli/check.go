@@ -20,7 +20,7 @@ import (
 func checkCommand() *command.Command {
 	return &command.Command{
 		Name:      "check",
-		Usage:     "run go test, and explore races inside the processes of services",
+		Usage:     "run go test with control of goroutines, for services and clusters",
 		ArgsUsage: "[ARGUMENT...]",
 		Verbatim:  true,
 		Description: `Runs go test with its flags and packages, such as -run TestPay ./payment. Tests of services then also explore which goroutine runs next at locks, atomics and channels, which case a select takes, the order of maps, and random numbers. Tests of clusters, with package sim, run only with this command. Other tests run as usual.

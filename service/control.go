@@ -55,7 +55,7 @@ func controlNotes(t *search.Test, r *search.Result) []string {
 		lines = append(lines, "time: the service never reads the clock")
 	}
 	if _, unused := control.Others(); len(unused) > 0 {
-		lines = append(lines, "warning: Test.Packages names "+strings.Join(unused, ", ")+", where nothing has happened: is the import path right?")
+		lines = append(lines, "warning: Test.Packages names "+strings.Join(unused, ", ")+", where nothing has happened at a lock, a channel or a choice: if it has any, is the import path right?")
 	}
 	if r.Orphan != nil {
 		lines = append(lines, "warning: at the end, a goroutine can still wait in "+r.Orphan.Text+r.Orphan.Where())

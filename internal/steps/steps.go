@@ -4,6 +4,7 @@ package steps
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -77,7 +78,7 @@ type Columns struct{ Number, Who, What int }
 // widest is the width up to which a step moves the lines of the others to the right.
 const widest = 64
 
-// Text returns a line for each step and each log.
+// Text returns a line for each step and each log, except the middle of very many in a row.
 func (s *Story) Text() string {
 	c := Columns{Number: len(fmt.Sprint(len(s.Steps))) + 1}
 	for _, step := range append([]Step{s.Start}, s.Steps...) {
@@ -90,12 +91,22 @@ func (s *Story) Text() string {
 		}
 	}
 	var b strings.Builder
-	b.WriteString(c.Logs(s.Start.Logs))
+	b.WriteString(c.Logs(abridged(s.Start.Logs)))
 	for i, step := range s.Steps {
 		b.WriteString(c.Step(i, step))
-		b.WriteString(c.Logs(step.Logs))
+		b.WriteString(c.Logs(abridged(step.Logs)))
 	}
 	return b.String()
+}
+
+// abridged leaves out the middle of the logs of one step. A loop can write thousands.
+func abridged(logs []Log) []Log {
+	const kept = 20 // at each end
+	if len(logs) <= 2*kept+1 {
+		return logs
+	}
+	gap := Log{Text: fmt.Sprintf("(%d more lines)", len(logs)-2*kept)}
+	return slices.Concat(logs[:kept], []Log{gap}, logs[len(logs)-kept:])
 }
 
 // Step returns the line of the step with an index.

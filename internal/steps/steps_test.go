@@ -1,6 +1,7 @@
 package steps
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -33,5 +34,16 @@ func TestShorten(t *testing.T) {
 		if got := Shorten(text, 6); got != want {
 			t.Errorf("%q becomes %q, want %q", text, got, want)
 		}
+	}
+}
+
+func TestTextLeavesOutTheMiddleOfLongLogs(t *testing.T) {
+	var s Story
+	for i := range 1000 {
+		s.Start.Logs = append(s.Start.Logs, Log{Who: "a", Text: fmt.Sprint("line ", i)})
+	}
+	text := s.Text()
+	if strings.Count(text, "\n") != 41 || !strings.Contains(text, "(960 more lines)") || !strings.HasSuffix(text, "line 999\n") {
+		t.Errorf("the text is\n%s", text)
 	}
 }

@@ -51,6 +51,7 @@ var edits = []edit{
 	{"runtime/rand.go", header(``, `rand`), 1, `${0} if b := getg().bubble; b != nil && b.caulk != nil { return 1 << 32 };`},
 	{"runtime/rand.go", `(?m)^(func legacy_fastrand\w*\(.*\{\n.*)\brand\(\)`, 2, `${1}caulkFastRand()`},
 	{"runtime/rand.go", `return randn\(n\)`, 1, `return uint32(uint64(uint32(caulkFastRand())) * uint64(n) >> 32)`},
+	{"runtime/sema.go", header(``, `internal_sync_nanotime`), 1, `${0} if b := getg().bubble; b != nil && b.caulk != nil { return 1 };`}, // no mutex starves
 	{"runtime/time.go", `t\.rand = cheaprand\(\)`, 1, `t.rand = caulkTimers.Add(1)`},
 	{"internal/runtime/maps/map.go", `m\.seed = uintptr\(rand\(\)\)`, 4, `m.seed = 0`},
 	{"math/rand/v2/rand.go", `return runtime_rand\(\)`, 1, `return caulk.CaulkRandom()`},

@@ -2,8 +2,10 @@ package cases
 
 import (
 	"context"
+	"crypto/sha256"
 	"log"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -22,7 +24,6 @@ func (w *slowWriter) Write(b []byte) (int, error) {
 }
 
 // contended returns a job in whose every other run a goroutine waits for a library's mutex, while the job does something.
-// With sync.Mutex, that can depend on the real clock: a goroutine that has waited for a millisecond comes first.
 func contended(meanwhile func(context.Context)) jobs {
 	runs := 0
 	return jobs{job("log", func(ctx context.Context) error {
@@ -54,4 +55,39 @@ func TestControlledRefusalNamesContention(t *testing.T) {
 	if want := "has a goroutine that waits for a mutex"; !strings.Contains(out, want) {
 		t.Errorf("the refusal lacks %q:\n%s", want, out)
 	}
+}
+
+type lineWriter func([]byte)
+
+func (f lineWriter) Write(b []byte) (int, error) {
+	f(b)
+	return len(b), nil
+}
+
+// Go hands a mutex to a goroutine that has waited for a millisecond of real time. Under control, no real time counts.
+func TestControlledMutexIgnoresTheRealClock(t *testing.T) {
+	requireCheck(t)
+	holds(t, plain{Faults: &service.Faults{}, Jobs: jobs{job("log", func(context.Context) error {
+		order := ""
+		logger := log.New(lineWriter(func(b []byte) {
+			order += string(b[:1])
+			time.Sleep(time.Second)
+			if order == "a" {
+				sha256.Sum256(make([]byte, 4<<20)) // takes real time
+			}
+		}), "", 0)
+		var wg sync.WaitGroup
+		wg.Go(func() {
+			time.Sleep(time.Millisecond)
+			logger.Print("b")
+		})
+		for range 4 {
+			logger.Print("a")
+		}
+		wg.Wait()
+		if order != "aaaab" {
+			panic(order)
+		}
+		return nil
+	})}})
 }

@@ -104,7 +104,7 @@ func (p threads) collect() {
 		}
 	}
 	p.spins = s.Spins
-	// Who gets a library's mutex can depend on the real clock. While a call is open, a wait is no deadlock, so replays need not agree on it.
+	// While a call is open, a wait for a library's mutex is no deadlock, so replays need not agree on it.
 	p.status.Locked = s.Locked && len(p.status.Calls) == 0
 	p.status.Deadlocked = s.Deadlocked
 	if p.catalog.Direct {
