@@ -62,7 +62,7 @@ func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 		lines = append(lines, "warning: "+r.Unused)
 	}
 	if unused := s.test.Sites.Unused; len(unused) > 0 {
-		lines = append(lines, "warning: Options.Packages names "+printable.Line(strings.Join(unused, ", "))+", where nothing has happened: is the import path right?")
+		lines = append(lines, "warning: Options.Packages names "+printable.Line(strings.Join(unused, ", "))+", where nothing has happened at a lock, a channel or a choice: if it has any, is the import path right?")
 	}
 	return lines, !r.IsLate && len(missing) == 0
 }
