@@ -33,14 +33,18 @@ define analyse
 	@for m in $(NESTED); do echo "in $$m"; (cd $$m && $(1) ./...) || exit; done
 endef
 
-.PHONY: check static tests fmt vet cross purity staticcheck modules nested controlled newest upgrade record release race test weakhash update pictures clicks bench compare diagrams pages
+.PHONY: check static tests paired fmt vet cross purity staticcheck modules nested controlled newest upgrade record release race test weakhash update pictures clicks bench compare diagrams pages
 .NOTPARALLEL: # two cores are soon busy, and output that is mixed is hard to read
 
 check: static tests ## the whole gate
 
 static: fmt vet cross purity staticcheck modules ## the checks that run no test
 
-tests: nested controlled newest upgrade race test weakhash ## the other checks
+tests: nested paired race test weakhash ## the other checks
+
+# Each of these mostly uses one core, and none of them measures time.
+paired:
+	@printf '%s\n' controlled newest upgrade | xargs -P 2 -n 1 $(MAKE) --no-print-directory
 
 fmt: ## gofmt has nothing to change, in any module
 	@files=$$(gofmt -l .) || exit; \

@@ -91,7 +91,7 @@ func TestADemandedStageIsComplete(t *testing.T) {
 	longtest.Require(t)
 	test, _ := journal(3)
 	test.Complete = &Faults{Crashes: 1}
-	if r, text := withLittleWork(t, test); r.Verdict != explorer.Incomplete || !strings.Contains(text, "Test.Bounds: 1 crash\n") {
+	if r, text := withLittleWork(t, test); r.Verdict != explorer.Incomplete || !strings.Contains(text, "complete: 1 crash (except what Test.Bounds leaves out)\n") {
 		t.Errorf("%s\n%s", r.Verdict, text)
 	}
 	test.Faults = test.Complete

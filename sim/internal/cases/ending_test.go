@@ -96,7 +96,7 @@ func recurse(depth int) int {
 func TestEndlessLoops(t *testing.T) {
 	for text, loop := range map[string]func(){
 		"cases.spin":    spin,
-		"cases.recurse": func() { recurse(0) },
+		"cases.recurse": func() { log.Print(recurse(0)) },
 		"never blocks": func() {
 			for !new(atomic.Bool).Load() {
 			}
