@@ -196,3 +196,26 @@ func TestLostNodes(t *testing.T) {
 	violates(t, o, "a quorum answers", needs(3), "for ever", "only 2 do")
 	contains(t, passes(t, o, needs(2)).Text, " lost nodes")
 }
+
+// The bug needs a crash at one point, and the loss of the other node.
+func TestABackupThatAcknowledgesTooEarly(t *testing.T) {
+	o := only(sim.AllFaults, 1000)
+	o.Lost = 1
+	violates(t, o, "is stored", func(w *sim.World) {
+		primary, backup := w.Node(func(*sim.Node) {}), w.Node(func(*sim.Node) {})
+		acknowledged, stored := 0, 0
+		w.Action("replicate", 3, func(n *sim.Node, _ int) {
+			if n == backup && !primary.IsLost() {
+				acknowledged++
+				check(os.WriteFile("copy", nil, 0o600))
+				stored++
+			}
+		})
+		w.Eventually("is stored", func() error {
+			if primary.IsLost() && stored < acknowledged {
+				return errors.New("a write is lost")
+			}
+			return nil
+		})
+	}, "for ever", "before os.WriteFile")
+}

@@ -29,7 +29,7 @@ func (p *planner) random() plan.Plan {
 	for _, s := range steps {
 		d.place(s)
 	}
-	return p.finish(plan.Plan{Seed: p.Uint64() >> 32, Noise: p.noise(), Steps: d.steps})
+	return p.finish(plan.Plan{Seed: p.Uint64() >> 32, Noise: p.noise(), Steps: append(d.steps, p.losses()...)})
 }
 
 func (p *planner) noise() plan.Noise {
@@ -67,6 +67,18 @@ func (p *planner) fault(kind plan.Kind) plan.Step {
 		s.For = 0
 	}
 	return s
+}
+
+// losses returns, for half of the plans, the end of nodes after the other faults. That shows what only these nodes have stored.
+func (p *planner) losses() (steps []plan.Step) {
+	i := slices.IndexFunc(p.faults, plan.Kind.Restarts)
+	if p.search.Lost == 0 || i < 0 || p.IntN(2) == 0 {
+		return nil
+	}
+	for range min(p.search.Lost, p.shape.Nodes) {
+		steps = append(steps, plan.Step{At: p.search.Duration, Kind: p.faults[i], Node: 1 + p.IntN(p.shape.Nodes), IsFinal: true})
+	}
+	return steps
 }
 
 // again returns a fault that ends a node once more, while it recovers from another or soon after. What a node finds on its disk

@@ -34,7 +34,7 @@ func (p *planner) sweepBase() plan.Plan {
 		s.At, s.Node = focus-p.span(20_000, 20), node
 		steps = append(steps, s)
 	}
-	base := plan.Plan{Seed: p.Uint64() >> 32, Steps: steps, Focus: focus}
+	base := plan.Plan{Seed: p.Uint64() >> 32, Steps: append(steps, p.losses()...), Focus: focus}
 	if p.IntN(2) == 0 {
 		base.Noise = p.noise()
 	}
