@@ -91,22 +91,25 @@ func (s *Story) Text() string {
 		}
 	}
 	var b strings.Builder
-	b.WriteString(c.Logs(abridged(s.Start.Logs)))
+	b.WriteString(c.Logs(Abridge(s.Start.Logs, logsAtEachEnd, logsAtEachEnd)))
 	for i, step := range s.Steps {
 		b.WriteString(c.Step(i, step))
-		b.WriteString(c.Logs(abridged(step.Logs)))
+		b.WriteString(c.Logs(Abridge(step.Logs, logsAtEachEnd, logsAtEachEnd)))
 	}
 	return b.String()
 }
 
-// abridged leaves out the middle of the logs of one step. A loop can write thousands.
-func abridged(logs []Log) []Log {
-	const kept = 20 // at each end
-	if len(logs) <= 2*kept+1 {
+// logsAtEachEnd limits the logs of one step in a text. A loop can write thousands.
+const logsAtEachEnd = 20
+
+// Abridge returns so many of the first and the last lines of logs, with the number of the others in between.
+func Abridge(logs []Log, first, last int) []Log {
+	others := len(logs) - first - last
+	if others <= 1 {
 		return logs
 	}
-	gap := Log{Text: fmt.Sprintf("(%d more lines)", len(logs)-2*kept)}
-	return slices.Concat(logs[:kept], []Log{gap}, logs[len(logs)-kept:])
+	gap := Log{Text: fmt.Sprintf("(%d more lines)", others)}
+	return slices.Concat(logs[:first], []Log{gap}, logs[first+others:])
 }
 
 // Step returns the line of the step with an index.

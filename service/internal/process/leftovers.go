@@ -76,7 +76,7 @@ func memoryOf(p *Process) (m memory) {
 
 // observe is called after each input of a process while the first memory is awaited.
 func (l *leftovers) observe(p *Process) {
-	if p.status.Built && p.status.NewFailure == nil && p.opening.isWhole {
+	if p.status.Built && p.status.NewFailure == nil {
 		l.first, l.opening, l.awaited = memoryOf(p), p.opening, false
 	}
 }
@@ -91,7 +91,7 @@ func (h *Host) CheckMemory() error {
 			"New is called for each process, so it must not use a package-level sync.Once", cmp.Or(l.calls, " nothing"), cmp.Or(calls, " nothing"))
 	}
 	var other memory
-	if l.opening.isWhole {
+	if l.opening.inputs != nil {
 		made, other = l.opening.repeat(h), l.opening.repeat(h)
 	} else {
 		other, _ = h.newMemory()

@@ -8,13 +8,11 @@ type opening struct {
 	catalog *Catalog
 	inputs  []Input
 	places  []int
-	isWhole bool // it begins with the Boot
 }
 
 // add records an input before the process gets it.
 func (o *opening) add(p *Process, in Input) {
 	o.catalog = p.catalog
-	o.isWhole = o.isWhole || in.Kind == Boot
 	o.inputs = append(o.inputs, in)
 	o.places = append(o.places, slices.IndexFunc(p.status.Calls, func(open Open) bool { return open.Call == in.Call }))
 }

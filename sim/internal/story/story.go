@@ -115,11 +115,11 @@ func Tell(events []Event, nodes, logs int) *steps.Story {
 			step.Label = preview(e.Data, widthInDiagram)
 			step.Call = &steps.Call{From: lane(e.From), Sent: firstAfter(s.Steps, e.Sent)}
 		}
-		last.Logs = lastLines(last.Logs, logs)
+		last.Logs = steps.Abridge(last.Logs, 0, logs)
 		s.Steps = append(s.Steps, step)
 		last = &s.Steps[len(s.Steps)-1]
 	}
-	last.Logs = lastLines(last.Logs, logs)
+	last.Logs = steps.Abridge(last.Logs, 0, logs)
 	return s
 }
 
@@ -129,14 +129,6 @@ func firstAfter(all []steps.Step, at time.Duration) int {
 		i--
 	}
 	return i
-}
-
-func lastLines(logs []steps.Log, n int) []steps.Log {
-	if len(logs) <= n+1 {
-		return logs
-	}
-	skipped := steps.Log{Text: fmt.Sprintf("(%d more lines)", len(logs)-n)}
-	return append([]steps.Log{skipped}, logs[len(logs)-n:]...)
 }
 
 // Text returns a story as lines, with the time of each step, and the stack of its last.
