@@ -52,6 +52,12 @@ func TestFailing(t *testing.T) {
 		service.Check(t, pay(true, 1, service.Faults{Crashes: 1}))
 	case "race":
 		t.Run("it's a race", checkRace)
+	case "counts to 0":
+		service.Check(t, countdown(0, model.Always, isPositive))
+	case "leaves 1":
+		service.Check(t, countdown(1, model.AtEnd, isZero))
+	case "leaves 0":
+		service.Check(t, countdown(0, model.AtEnd, isZero))
 	case "unused":
 		test := pay(true, 1, service.Faults{})
 		test.Fakes = append(test.Fakes, service.NewLock("locks"))

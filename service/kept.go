@@ -46,6 +46,8 @@ func (c checkCall) tryKept(test search.Test, properties []string, adapters sourc
 		switch {
 		case err != nil:
 			return nil, explain(test, err)
+		case r.violation != nil && search.NeedsParking(&test, r.Moves, r.violation.Property):
+			c.Logf("the kept path %s has no violation if its loops get more turns", name)
 		case r.violation != nil:
 			return &failure{violation: r.violation, moves: r.Moves, story: story.Tell(r.Rules, r.Moves, adapters), faults: test.Faults, file: name}, explain(test, nil)
 		case r.advice != "":

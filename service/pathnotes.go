@@ -13,8 +13,8 @@ import (
 func violationNotes(t *search.Test, r *search.Result) []string {
 	lines := []string{}
 	if r.Met&rules.LoopParked != 0 {
-		lines = append(lines, fmt.Sprintf("note: after %s, a loop was held in its call while time passed, and had only one turn for each delay; "+
-			"if the violation needs that, it is a false alarm: raise %s", turnsText(t), turnFields))
+		lines = append(lines, fmt.Sprintf("note: after %s, a loop was held in its call while time passed, as if that were slow; "+
+			"to give it more turns, raise %s", turnsText(t, r.Patience), turnFields))
 	}
 	if r.Met&rules.PauseCut != 0 {
 		lines = append(lines, "note: a loop starts a goroutine for each call, so only the time of a few dozen of its turns has passed")

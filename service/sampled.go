@@ -5,6 +5,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
 )
 
@@ -32,6 +33,7 @@ func sampleNotes(t *search.Test, r *search.Result) []string {
 // turnFields are the assumptions that decide when a loop is parked.
 const turnFields = "Assume.IdleTurns, LoopTurns and JobTurns"
 
-func turnsText(t *search.Test) string {
-	return fmt.Sprintf("%d idle or %d busy turns, or %d while a job runs", t.Assume.IdleTurns, t.Assume.LoopTurns, t.Assume.JobTurns)
+func turnsText(t *search.Test, p rules.Patience) string {
+	a, factor := t.Assume, int(max(p, 1))
+	return fmt.Sprintf("%d idle or %d busy turns, or %d while a job runs", a.IdleTurns*factor, a.LoopTurns*factor, a.JobTurns*factor)
 }

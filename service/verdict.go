@@ -218,7 +218,7 @@ func assumed(t *search.Test, r *search.Result) []string {
 		{t.Host.LibraryMemory != "", fmt.Sprintf("what a library keeps from earlier replays in %s changes no call, as in the replays", printable.Line(t.Host.LibraryMemory))},
 		{t.Host.HasUncheckedMemory, "New returns nothing that earlier replays have changed"},
 		{r.Met&rules.StrayExpired != 0, fmt.Sprintf("a request on a connection that is gone arrives within %s (Assume.RequestLifetime)", durationText(t.Assume.RequestLifetime))},
-		{r.Met&rules.LoopParked != 0, fmt.Sprintf("a loop does nothing new after %s, such as meeting a time that is due (%s)", turnsText(t), turnFields)},
+		{r.Met&rules.LoopParked != 0, fmt.Sprintf("a loop does nothing new after %s; more turns were only sampled (%s)", turnsText(t, r.Patience), turnFields)},
 		{r.Met&rules.TriesUsedUp != 0, fmt.Sprintf("a failed job or a message is tried early at most %s (Assume.ExtraTries)", printable.Plural(int64(t.Assume.ExtraTries), "time"))},
 		{r.Met&rules.BackedOff != 0, fmt.Sprintf("a job pauses after %d conflicts (Assume.Conflicts)", t.Assume.Conflicts)},
 	})

@@ -25,7 +25,7 @@ func TestKnownGaps(t *testing.T) {
 		{"a waiting write outlives its caller", waitingWrite(), "", "has waited at its fake", "refused"},
 		{"a job is slow without a fault", crons(time.Second, 2*time.Second, &service.Faults{}), "", "slow calls and late starts", "once"},
 		{"a repeat comes after its successor", repeatAfterSuccessor(), "", "name it in After", ""},
-		{"a timer beside a loop that cannot be parked", timerBeside(callInGoroutine), "", "starts a goroutine for each call", ""},
+		{"a timer beside a loop that cannot be parked", timerBeside(24*time.Hour, callInGoroutine), "", "starts a goroutine for each call", ""},
 		{"the clock can stand still during a call", nanosecondKeys(), "both", "calls take no time", ""},
 	}
 	t.Logf("%d known gaps", len(gaps))

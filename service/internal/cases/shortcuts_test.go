@@ -46,8 +46,8 @@ func TestDurationOfSeveralCalls(t *testing.T) {
 	}
 }
 
-// timerBeside is a test in which a timer fires after ten minutes, beside a loop with short turns.
-func timerBeside(turn func(ctx context.Context, rows service.Table[string, int])) plain {
+// timerBeside is a test in which a timer fires after a delay, beside a loop with short turns.
+func timerBeside(delay time.Duration, turn func(ctx context.Context, rows service.Table[string, int])) plain {
 	rows := service.NewTable("rows", map[string]int{})
 	start := func(t testing.TB) none {
 		go func() {
@@ -58,14 +58,14 @@ func timerBeside(turn func(ctx context.Context, rows service.Table[string, int])
 		return none{}
 	}
 	arm := func(context.Context) error {
-		time.AfterFunc(10*time.Minute, func() { rows.Put(context.Background(), "late", 1) })
+		time.AfterFunc(delay, func() { rows.Put(context.Background(), "late", 1) })
 		return nil
 	}
 	return plain{New: start, Fakes: fakes{rows}, Jobs: jobs{job("arm", arm)}, Properties: unwritten(rows), Faults: &service.Faults{}}
 }
 
 func TestTimerBesideLongPoll(t *testing.T) {
-	expect(t, "unwritten", timerBeside(func(ctx context.Context, rows service.Table[string, int]) {
+	expect(t, "unwritten", timerBeside(10*time.Minute, func(ctx context.Context, rows service.Table[string, int]) {
 		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 		defer cancel()
 		service.Do(ctx, rows.Fake, "Watch", func(*map[string]int) error { return service.ErrWait })

@@ -10,6 +10,25 @@ import (
 // A loop that polls every second has 90,000 turns in 25 hours. So after a few turns it is parked: its
 // call stays open while time passes, and takes effect when the clock next stops.
 
+// Patience is how long a Wait lets loops run. They have so many times the turns of the assumptions. Once parked, they get another
+// whenever the pause has grown by 4/Patience of its length, so they meet whatever is due for that long. 0 adds no turns.
+type Patience int
+
+// MaxPatience is the highest Patience.
+const MaxPatience Patience = 256
+
+// More returns the next higher Patience.
+func (p Patience) More() Patience { return 4 * max(p, 1) }
+
+// Patience returns that of a Wait.
+func (m Move) Patience() Patience { return Patience(m.Choice) }
+
+// WithPatience returns a Wait that has a Patience.
+func (m Move) WithPatience(p Patience) Move {
+	m.Choice = int(p)
+	return m
+}
+
 // Loop counts the calls of one method with which a job has woken up during a pause.
 type Loop struct {
 	Job, Fake int
@@ -34,30 +53,51 @@ func (s *State) updateLoops(change func(l *Loop)) {
 	}
 }
 
-// loops contains the rules for loops.
-type loops struct{ execution }
+// loops contains the rules for loops in a Wait.
+type loops struct {
+	execution
+	patience Patience
+}
 
 // isNew reports whether a step is not that of a parked call.
 func (x loops) isNew(m Move) bool {
 	return m.Kind != Effect && m.Kind != GiveUp || !x.s.Processes[m.Process].Mark(x.s.Call(m).Call).Parked
 }
 
-// nextTurn returns the length of the pause at which parked loops get a turn at the latest.
-func (x loops) nextTurn() time.Duration {
+// shorten ends a span where parked loops get a turn.
+func (x loops) shorten(span Span) Span {
+	if !x.s.HasLoops() {
+		return span
+	}
+	length := x.s.Pause.Length
 	for n := range len(backoffs) + 1 {
-		if next := x.Assume.backoff(n); next > x.s.Pause.Length {
-			return next
+		if next := x.Assume.backoff(n); next > length {
+			span.Length = min(span.Length, next)
+			break
 		}
 	}
-	return x.Assume.Forever
+	if x.patience == 0 || length < x.Assume.backoff(0) {
+		return span
+	}
+	if next := (length + 4*length/time.Duration(x.patience)).Truncate(time.Millisecond); length < next && next < span.Length {
+		return Span{Length: next, Exact: true}
+	}
+	return span
 }
 
-// turnLimits returns the turns that a loop has before it is parked: without a change of data, and in all.
-func (x loops) turnLimits() (idle, busy int) {
-	if pause(x).unfinished() >= 0 {
+// usualTurns returns the turns that a loop has before it is parked, if there is no Patience: without a change of data, and in all.
+func (x loops) usualTurns() (idle, busy int) {
+	if (pause{x.execution}).unfinished() >= 0 {
 		return x.Assume.JobTurns, x.Assume.JobTurns
 	}
 	return x.Assume.IdleTurns, x.Assume.LoopTurns
+}
+
+// turnLimits is usualTurns with the Patience.
+func (x loops) turnLimits() (idle, busy int) {
+	idle, busy = x.usualTurns()
+	factor := int(max(x.patience, 1))
+	return idle * factor, busy * factor
 }
 
 // grantTurns gives each loop a whole turn at the new time.
@@ -74,7 +114,8 @@ func (x loops) grantTurns() {
 // The rest of the span then counts as passed.
 func (x loops) countTurns(before []Process) (isCut bool) {
 	idle, busy := x.turnLimits()
-	first := min(idle, x.Assume.LoopTurns)
+	usualIdle, _ := x.usualTurns()
+	first := min(usualIdle, x.Assume.LoopTurns)
 	anyNew := false // a call is one of the first of its kind
 	for i := range x.s.Processes {
 		p := &x.s.Processes[i]

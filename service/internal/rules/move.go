@@ -9,7 +9,7 @@ type Move struct {
 	Job     int  // of Begin, Repeat, End, LoseAck and Cancel
 	Call    int  // in the process; of Land, Stray.Number; of Disconnect, an index in Sessions; of Return, in Messages
 	Fake    int  // of Tick and Return
-	Choice  int  // of Tick and Error; of Run and Choose, as in process.Input
+	Choice  int  // of Tick and Error; of Run and Choose, as in process.Input; of Wait, its Patience
 	Span    Span // of Wait and Stall; of Answer, none or Moment
 }
 

@@ -35,7 +35,7 @@ func (x pause) waits(moves, steps []Move) []Move {
 	case len(steps) > 0 && length >= x.longestHold():
 	case length >= x.Assume.Settle && (jobs(x).anyWaits(Lost) || messages(x).areDue()):
 	default:
-		return append(moves, Move{Kind: Wait, Process: -1, Job: -1})
+		return append(moves, Move{Kind: Wait, Process: -1, Job: -1}.WithPatience(x.Patience))
 	}
 	return moves
 }
@@ -44,7 +44,8 @@ func (x pause) waits(moves, steps []Move) []Move {
 func (x pause) longestHold() time.Duration { return x.Assume.Settle - time.Millisecond }
 
 // wait lets time pass. It reports whether that is possible.
-func (x pause) wait(span Span) (possible bool) {
+func (x pause) wait(span Span, patience Patience) (possible bool) {
+	polls := loops{x.execution, patience}
 	limit := x.limit()
 	isHolding := x.s.HasHolds() && len(x.steps(nil)) > 0
 	if isHolding {
@@ -52,8 +53,9 @@ func (x pause) wait(span Span) (possible bool) {
 	}
 	x.checkMutexes()
 	span.Length = min(cmp.Or(span.Length, limit), limit)
+	span = polls.shorten(span)
 	if span.Length > x.s.Pause.Length && x.s.Failure == nil {
-		x.extend(span)
+		x.extend(span, polls)
 	}
 	if isHolding && (x.s.Failure == &history.SleepsWithMutex || x.s.hasMutexWait()) {
 		return false
@@ -77,9 +79,6 @@ func (x pause) limit() time.Duration {
 	for _, job := range x.s.Jobs {
 		limit = min(limit, cmp.Or(job.Backoff, limit))
 	}
-	if x.s.HasLoops() {
-		limit = min(limit, loops(x).nextTurn())
-	}
 	return min(limit, x.s.Pause.Length.Truncate(x.Assume.Settle)+x.Assume.Settle)
 }
 
@@ -101,7 +100,7 @@ func (x pause) lastPause() time.Duration {
 }
 
 // extend lets time pass until the pause is as long as a span, or something new can happen.
-func (x pause) extend(span Span) {
+func (x pause) extend(span Span, polls loops) {
 	until := span.end(x.s.Now - x.s.Pause.Length)
 	for {
 		x.markArrived()
@@ -111,15 +110,15 @@ func (x pause) extend(span Span) {
 		if x.s.Failure != nil {
 			return
 		}
-		isCut := loops(x).countTurns(before)
+		isCut := polls.countTurns(before)
 		if isCut || clock(x).hasReached(until) {
 			x.s.Pause.Length = span.Length
 			jobs(x).recordWait()
-			loops(x).grantTurns()
+			polls.grantTurns()
 			return
 		}
 		x.s.Pause.Length = min(x.s.Pause.Length+x.s.Now-from, span.Length-1)
-		if x.s.IsLastChance() || restarts(x).failed() >= 0 || slices.ContainsFunc(x.steps(nil), loops(x).isNew) {
+		if x.s.IsLastChance() || restarts(x).failed() >= 0 || slices.ContainsFunc(x.steps(nil), polls.isNew) {
 			return
 		}
 	}

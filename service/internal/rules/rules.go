@@ -57,6 +57,9 @@ type Rules struct {
 	Machine Machine
 	Budget  Budget
 
+	// Patience is that of the Wait that Moves lists. Apply takes any.
+	Patience Patience
+
 	// Presumes selects the commands whose effect Moves lists without asking their engine whether they have to wait. That would
 	// cost a command for each open call in each state. Check the chosen move with IsPresumedWrongly. It can be nil.
 	Presumes func(o *process.Operation) bool
@@ -132,6 +135,9 @@ func (r *Rules) Next(s *State) Move {
 // Allows reports whether a move can be made in a state.
 func (r *Rules) Allows(s *State, m Move) bool {
 	m.Span = Span{}
+	if m.Kind == Wait && m.Patience() >= 0 && m.Patience() <= MaxPatience {
+		m = m.WithPatience(r.Patience)
+	}
 	return slices.Contains(r.Moves(nil, s), m)
 }
 
@@ -164,7 +170,7 @@ func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
 	case Choose:
 		threads{x}.choose(m)
 	case Wait:
-		possible = pause{x}.wait(m.Span)
+		possible = pause{x}.wait(m.Span, m.Patience())
 	case Land:
 		strays{x}.land(s.Stray(m))
 	case Return:

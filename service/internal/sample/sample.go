@@ -58,12 +58,13 @@ type sample struct {
 	countdown  int     // moves before the next one
 	change     float64 // the probability that a step changes a priority
 	preempt    float64 // the probability of a preemption
-	isEager    bool    // it has extra tries and early returns
-	isLossy    bool    // its requests in flight never arrive
-	isSlow     bool    // its answers take a moment
-	mixesLoops bool    // its loops take turns in any order, and have as many faults as other code
-	hasRare    bool    // its faults can be rare ones
-	outage     int     // how many more calls fail in an outage
+	patience   rules.Patience
+	isEager    bool // it has extra tries and early returns
+	isLossy    bool // its requests in flight never arrive
+	isSlow     bool // its answers take a moment
+	mixesLoops bool // its loops take turns in any order, and have as many faults as other code
+	hasRare    bool // its faults can be rare ones
+	outage     int  // how many more calls fail in an outage
 	aim        aim
 	weights    map[rules.Kind]float64
 	actors     []actor
@@ -145,6 +146,7 @@ func (s *Sampler) newSample(rng *rand.Rand) *sample {
 	x.hasRare = rng.IntN(2) == 0
 	x.outage = x.outageLength()
 	x.mixesLoops = s.count%4 == 3
+	x.patience = max(s.patience(), m.Rules.Patience)
 	x.isSlow = rng.Float64() < s.Slow
 	if slices.ContainsFunc(x.Last().Processes, isStarting) && rng.IntN(4) > 0 {
 		x.finishStarts()
@@ -207,6 +209,7 @@ func (x *sample) move() (goesOn bool) {
 	}
 	m = x.inOutage(s, m)
 	if m.Kind == rules.Wait {
+		m = m.WithPatience(x.patience)
 		m.Span = x.waitSpan(s)
 	}
 	if m.Kind == rules.Answer && x.isSlow {

@@ -69,6 +69,9 @@ func (s script) play(m *judge.Monitor) *judge.Execution {
 func (c cue) find(r *rules.Rules, s *rules.State) (move rules.Move, found bool) {
 	for _, m := range r.Moves(nil, s) {
 		m.Span = c.Span
+		if m.Kind == rules.Wait {
+			m = m.WithPatience(c.Patience())
+		}
 		isSimilar := m.Kind == c.Kind && m.Choice == c.Choice && (m.Process < 0 || actorOf(&r.Test, s, m) == c.actor)
 		if isSimilar && (!found || m == c.Move) {
 			move = m
@@ -84,7 +87,8 @@ type pass func(script) iter.Seq[script]
 // Shrink returns the simplest execution with the same violation that it finds before it has to stop.
 func Shrink(e *judge.Execution, delays []time.Duration, mustStop func() bool) *judge.Execution {
 	withPlainSpans := func(s script) iter.Seq[script] { return s.withPlainSpans(delays) }
-	return improve(e, mustStop, script.withoutFaults, script.withoutActors, withPlainSpans, script.withoutStrays, script.withFewerSwitches, script.withoutDelays, script.withoutParts)
+	withoutPatience := func(s script) iter.Seq[script] { return s.withPatience(e.Rules.Patience) }
+	return improve(e, mustStop, withoutPatience, script.withoutFaults, script.withoutActors, withPlainSpans, script.withoutStrays, script.withFewerSwitches, script.withoutDelays, script.withoutParts)
 }
 
 // Tidy is Shrink for an execution that is as short as can be: calls arrive, and answers come back, without delay unless the

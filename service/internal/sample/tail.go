@@ -76,7 +76,7 @@ func (t *tails) execute(x *sample, began history.Work) Ending {
 
 func (t *tails) executeTail(x *sample) Ending {
 	meter := x.Rules.Table.Meter
-	isLeftOut := t.credit < 0 && t.cuts < maxCuts && !x.hasHitHandler
+	isLeftOut := t.credit < 0 && t.cuts < maxCuts && !x.hasHitHandler && x.patience == x.Rules.Patience
 	limit := shortestTail
 	if isLeftOut {
 		t.cuts++
@@ -102,7 +102,7 @@ func (t *tails) executeTail(x *sample) Ending {
 
 // conclude skims the rest of an execution, and executes it if it seems to fail.
 func (t *tails) conclude(x *sample) Ending {
-	const patience = 4 // times the work of other executions
+	const tries = 4 // times the work of other executions
 	hasFailed := !x.CouldEnd(x.Point)
 	switch {
 	case !t.canEnd && hasFailed:
@@ -111,7 +111,8 @@ func (t *tails) conclude(x *sample) Ending {
 		return Cut
 	}
 	x.faults = 0
-	for range patience {
+	x.patience = x.Rules.Patience
+	for range tries {
 		x.Execution = x.Fork()
 		isRepaired := x.goOn(func() bool { return hasFailed && x.hasOnlyLoops() && x.CouldEnd(x.Point) })
 		if isRepaired {

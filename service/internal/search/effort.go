@@ -17,7 +17,7 @@ const (
 	EffortUnit history.Work = 15_000_000 // an effort of 1
 	headStart  history.Work = 300_000
 	guardWork  history.Work = 30_000    // the least of the samples after a complete search
-	beyondWork history.Work = 300_000   // the same if a bound has made a difference
+	beyondWork history.Work = 300_000   // the same if a bound has made a difference, or a loop was parked
 	chunkWork  history.Work = 1_000_000 // the most samples between two states of the search
 	shrinkWork history.Work = 1_000_000
 	tidyWork   history.Work = 200_000
@@ -124,7 +124,7 @@ func (s effort) sampleRest() {
 	case !s.takes(Sampling) || s.options.Depth != nil:
 	case s.Effort > 0:
 		s.sampler.sampleUntil(max(s.totalWork()-s.searchWork(), s.totalWork()/3), s.maxSamples())
-	case s.reachedBounds() != 0:
+	case s.reachedBounds() != 0 || s.met&rules.LoopParked != 0:
 		s.sampler.sampleUntil(max(beyondWork, s.searchWork()/sampleShare), s.maxSamples())
 	default:
 		s.sampler.sampleUntil(max(guardWork, s.searchWork()/sampleShare), s.maxSamples())

@@ -101,6 +101,14 @@ func (r *round) run() (isFinal bool, err error) {
 		return false, nil
 	}
 	found, err := retracer{r}.confirm()
+	if found != nil && err == nil {
+		needed := parking{&r.Test}.refutingPatience(found, r.rules.Patience)
+		if needed > 0 {
+			r.rules.Patience = needed
+			r.startOver()
+			return false, nil
+		}
+	}
 	isCut := r.cut != nil && r.cut.Name != depthBound // a round is complete up to its depth
 	isSuspect := r.graph.violating != none && found == nil
 	if err != nil || found != nil && !r.options.KeepGoing || isCut && !isSuspect {

@@ -22,6 +22,8 @@ type sampler struct {
 	source *sample.Sampler // or nil
 	delays []time.Duration
 
+	patience rules.Patience // the least of its executions
+
 	count   int
 	endings Endings
 	moves   int64
@@ -84,6 +86,7 @@ func (p *sampler) next() error {
 	o := p.options
 	if p.source == nil || p.source.Monitor.Rules.Table.Size > maxHistories {
 		m := p.judge.Monitor(rules.New(p.settlingAfter(p.delays), p.newTable(false)), o.Properties)
+		m.Rules.Patience = p.patience
 		m.MustStop = func(e *judge.Execution) bool { return p.isLate() || o.Depth != nil && len(e.Moves) >= *o.Depth }
 		p.source = sample.New(m, p.delays)
 		p.source.LeaveOut(p.Test.Test, p.ticks(time.Hour) <= ticksPerDelay)
@@ -133,17 +136,24 @@ func (p *sampler) record(e *judge.Execution) {
 // confirm shrinks a violation, and executes it directly.
 func (p *sampler) confirm(found *judge.Execution) error {
 	small := sample.Shrink(found, p.delays, p.isDoneShrinking(found, shrinkWork))
+	var needed rules.Patience
 	for _, candidate := range []*judge.Execution{small, found} {
 		e, err := p.execute(p.withAllDelays(p.delays, candidate.Moves, candidate.Last()), found.Violated())
 		if err != nil {
 			return err
 		}
-		if e.Violated() != "" {
+		if e.Violated() == "" {
+			continue
+		}
+		needed = parking{&p.Test}.refutingPatience(e, p.patience)
+		if needed == 0 {
 			p.violation = e
 			return nil
 		}
 	}
 	switch {
+	case needed > 0:
+		p.patience = needed
 	case len(p.delays) < len(p.Bounds.Delays):
 		p.delays = p.Bounds.Delays
 	case found.Rules.Table.Guesses.Any(): // as in takeFewerShortcuts

@@ -59,6 +59,9 @@ func (t *Test) withAllDelays(delays []time.Duration, moves []rules.Move, last *r
 		case len(moves) > 0 && r.Allows(s, moves[0]):
 			m = moves[0]
 			moves = moves[1:]
+			if m.Kind == rules.Wait {
+				r.Patience = m.Patience()
+			}
 		case s.Pause.Over:
 			return adapted
 		default:

@@ -2,6 +2,7 @@ package story
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -19,16 +20,27 @@ const (
 // momentLater is in the name of an Answer that takes time.
 const momentLater = ", a microsecond later,"
 
+// moreTurns ends the name of a Wait with a Patience, which follows it.
+const moreTurns = ", with the turns of loops multiplied by "
+
 func timeName(s *rules.State, m rules.Move, next *rules.State) string {
 	switch {
 	case m.Kind == rules.Stall:
 		return fmt.Sprint(stalls, (next.Now - s.Now).Truncate(time.Millisecond))
-	case m.Span.Length == 0:
-		return passes
-	case m.Span.Exact:
-		return fmt.Sprint(passesUpTo, m.Span.Length)
+	case m.Patience() > 0:
+		return fmt.Sprintf("%s%s%d", waitName(m.Span), moreTurns, m.Patience())
 	}
-	return fmt.Sprint(passesAbout, m.Span.Length)
+	return waitName(m.Span)
+}
+
+func waitName(span rules.Span) string {
+	switch {
+	case span.Length == 0:
+		return passes
+	case span.Exact:
+		return fmt.Sprint(passesUpTo, span.Length)
+	}
+	return fmt.Sprint(passesAbout, span.Length)
 }
 
 // IsWait reports whether a name is that of a Wait, also in an earlier release.
@@ -40,8 +52,9 @@ func TimeMoves(s *rules.State, name string) []rules.Move {
 		return slowAnswers(s)
 	}
 	const longest = 10 * 366 * 24 * time.Hour
-	text := strings.TrimPrefix(name, clock+": ")
-	wait := rules.Move{Kind: rules.Wait, Process: -1, Job: -1}
+	text, factor, _ := strings.Cut(strings.TrimPrefix(name, clock+": "), moreTurns)
+	patience, _ := strconv.Atoi(factor) // if it is not valid, no move has this name
+	wait := rules.Move{Kind: rules.Wait, Process: -1, Job: -1}.WithPatience(min(max(rules.Patience(patience), 0), rules.MaxPatience))
 	if text == passes {
 		return []rules.Move{wait}
 	}
