@@ -16,8 +16,12 @@ import (
 func countdown(to int, property func(name string, check func(model.View) error) model.Property, isRight func(n int) bool) service.Test[int] {
 	rows := service.NewTable("rows", map[int]int{0: 30})
 	count := func(ctx context.Context) {
-		for ctx.Err() == nil {
-			time.Sleep(time.Second)
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(time.Second):
+			}
 			n, err := rows.Get(ctx, 0)
 			if err == nil && n > to {
 				rows.Put(ctx, 0, n-1)
