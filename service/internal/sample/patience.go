@@ -42,12 +42,10 @@ func (s script) withPatience(p rules.Patience) iter.Seq[script] {
 
 // Patiently repeats an execution with more patience from one of its moves on, and completes it. The moves after that one keep their
 // order and their times as far as they are possible, and the new turns of loops come between them.
-func Patiently(e *judge.Execution, from int, p rules.Patience, mustStop func() bool) *judge.Execution {
+func Patiently(e *judge.Execution, from int, p rules.Patience) *judge.Execution {
 	r := *e.Rules
 	r.Patience = p
-	m := e.Under(&r)
-	other := m.Follow(e.Moves[:from])
-	m.MustStop = func(*judge.Execution) bool { return mustStop() }
+	other := e.Under(&r).Follow(e.Moves[:from])
 	for i, c := range scriptOf(e)[from:] {
 		if !other.CanGoOn() {
 			break

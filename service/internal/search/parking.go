@@ -15,8 +15,8 @@ import (
 // The repetition can also lose a true violation, since it has other steps. That is no wrong verdict: the new search has the same
 // faults and bounds, and only gives loops more of the turns that they really have.
 
-// patienceWork limits the repetitions of one path.
-const patienceWork history.Work = 1_000_000
+// patienceWork is the work after which no further repetition of a path begins. Each costs several times as much as the last.
+const patienceWork history.Work = 400_000
 
 // parking has the methods of a test that ask whether a violation needs parked loops.
 type parking struct{ *Test }
@@ -24,13 +24,12 @@ type parking struct{ *Test }
 // refutingPatience returns a patience above some with which a direct execution ends without its violation, or 0.
 func (t parking) refutingPatience(e *judge.Execution, above rules.Patience) rules.Patience {
 	limit := t.Meter.Work + patienceWork
-	isLate := func() bool { return t.Meter.Work > limit }
-	for p := above.More(); p <= rules.MaxPatience && !isLate(); p = p.More() {
+	for p := above.More(); p <= rules.MaxPatience && t.Meter.Work < limit; p = p.More() {
 		from := t.firstDoubt(e, p)
 		if from < 0 {
 			return 0
 		}
-		other := sample.Patiently(e, from, p, isLate)
+		other := sample.Patiently(e, from, p)
 		switch {
 		case other.Violated() == "" && other.Last().Pause.Over && other.Rules.Table.Err() == nil:
 			return p
