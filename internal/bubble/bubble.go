@@ -151,10 +151,13 @@ func Yield() {
 }
 
 // Settle waits until all other goroutines of the bubble have blocked. Unlike synctest.Wait, it also
-// returns if some wait for a mutex. Call it inside the bubble.
+// returns if some wait for a mutex; only then does it count them. Call it inside the bubble.
 func Settle() (Blocked, error) {
 	for {
 		Yield()
+		if IsIdle() {
+			return Blocked{}, nil
+		}
 		c := takeCensus(0)
 		if c.active == 0 || c.err() != nil {
 			return c.Blocked, c.err()

@@ -100,6 +100,27 @@ func TestMutex(t *testing.T) {
 	}
 }
 
+func TestIsIdle(t *testing.T) {
+	var got []bool
+	_, err := open(t).New().Close(func() {
+		var mu sync.Mutex
+		done := make(chan struct{})
+		defer close(done)
+		mu.Lock()
+		go func() {
+			mu.Lock()
+			<-done
+		}()
+		for _, step := range []func(){func() {}, Yield, mu.Unlock, synctest.Wait} { // it is ready, waits for the mutex, is ready, and waits durably
+			step()
+			got = append(got, IsIdle())
+		}
+	})
+	if err != nil || !slices.Equal(got, []bool{false, false, false, true}) {
+		t.Errorf("%v, %v", got, err)
+	}
+}
+
 func TestChannelFromOutside(t *testing.T) {
 	c := make(chan int)
 	err := open(t).New().Do(func() { <-c })

@@ -1,7 +1,6 @@
 package bubble
 
 import (
-	"cmp"
 	"context"
 	cryptorand "crypto/rand"
 	"errors"
@@ -39,6 +38,9 @@ type Runtime struct {
 // gcPercent makes the garbage collector, which shares the one processor, run less often.
 const gcPercent = 250
 
+// SaveMemory lets the garbage collector run as often as it does by default, until Close.
+func (rt *Runtime) SaveMemory() { debug.SetGCPercent(100) }
+
 // Open takes control until Close. limit is the longest time for one function in a bubble. fatal is
 // called in the goroutine that calls log.Fatal, with the message; the program exits if it returns.
 func Open(t *testing.T, limit time.Duration, fatal func(message string)) (*Runtime, error) {
@@ -56,7 +58,11 @@ func Open(t *testing.T, limit time.Duration, fatal func(message string)) (*Runti
 	rt := &Runtime{Output: output, t: t, limit: limit, processors: runtime.GOMAXPROCS(1)}
 	rt.gcPercent = debug.SetGCPercent(gcPercent)
 	rt.ResetRandom()
-	if err := cmp.Or(rt.checkDumps(), rt.checkTimers()); err != nil {
+	err = rt.checkTimers()
+	if err == nil { // a timer leads to its bubble
+		err = rt.checkDumps()
+	}
+	if err != nil {
 		rt.Close()
 		return nil, err
 	}

@@ -52,6 +52,9 @@ func (rt *Runtime) sampleDump() (dump string, err error) {
 		})
 		_, unsettled = Settle()
 		dump = stackDump(true)
+		if unsettled == nil && countRestless() != inSample.Locked {
+			unsettled = fmt.Errorf("caulk cannot read the bubbles of %s: %s", runtime.Version(), otherGo)
+		}
 		mu.Unlock()
 		rw.Unlock()
 		close(done)

@@ -50,9 +50,7 @@ func inRuntime(t *time.Timer) *runtimeTimer {
 // are timers, too. Call it inside the bubble, when all its other goroutines have blocked: nothing happens there before this time.
 func (b *Bubble) NextTimers() (at time.Duration, count int) {
 	if b.timers == nil {
-		known := time.AfterFunc(time.Hour, func() {})
-		b.timers = inRuntime(known).heap
-		known.Stop()
+		b.timers = ownTimers()
 	}
 	for _, e := range b.timers.entries {
 		when := time.Duration(e.timer.when - epoch.UnixNano())
