@@ -61,17 +61,6 @@ func end(p *Process) {
 	}
 }
 
-// leak counts a process that leaves goroutines behind. Each costs memory for good.
-func (h *Host) leak() {
-	const most = 200_000
-	h.mu.Lock()
-	h.leaks++
-	h.mu.Unlock()
-	if h.leaks > most {
-		h.Refuse(fmt.Errorf("%d runs of the service have left goroutines that never end: end them with the t.Context of New, or in t.Cleanup", most))
-	}
-}
-
 func (e *ending) run() {
 	p := e.p
 	h := p.host
@@ -104,7 +93,11 @@ func (e *ending) run() {
 	}
 	const ownGoroutines = 3
 	for _, d := range []time.Duration{time.Second, time.Minute, time.Hour, 48 * time.Hour} {
-		if d > longest || runtime.NumGoroutine() <= p.goroutines+ownGoroutines {
+		if runtime.NumGoroutine() <= p.goroutines+ownGoroutines {
+			return
+		}
+		if d > longest {
+			e.abandon()
 			return
 		}
 		time.Sleep(d)
@@ -157,7 +150,6 @@ func (e *ending) cleanUp() {
 // longestSleep returns how long an ending process waits for goroutines that sleep. If earlier ones have not
 // ended, they probably have tickers, which make that slow.
 func (h *Host) longestSleep(isBusy bool) time.Duration {
-	const patience = 5
 	switch {
 	case h.leaks <= patience && h.TicksPerHour == 0 && h.Starts > 2*patience:
 		return 48 * time.Hour

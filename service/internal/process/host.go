@@ -65,10 +65,13 @@ type Host struct {
 	// OnCall is called for each call that a process sends, with the host's mutex. It can be nil.
 	OnCall func(o *Operation, s bubble.Stack)
 
+	name      string   // of the test
+	drivers   []string // of database/sql, before the first process
 	current   atomic.Pointer[Process]
-	leaks     int  // processes whose goroutines have not all ended
-	mutexes   bool // goroutines have waited for mutexes, so synctest.Wait cannot be used
-	cautious  int  // so many more inputs are run as if mutexes were set
+	leaks     int    // processes whose goroutines have not all ended
+	leakedAt  string // see abandon
+	mutexes   bool   // goroutines have waited for mutexes, so synctest.Wait cannot be used
+	cautious  int    // so many more inputs are run as if mutexes were set
 	leftovers leftovers
 	lookout   lookout
 
@@ -94,7 +97,7 @@ type Habits struct {
 // NewHost returns a host, which controls the whole program until Close. limit is the longest time for
 // one step.
 func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
-	h := &Host{Service: s, Limit: limit, inexact: map[method]bool{}}
+	h := &Host{Service: s, Limit: limit, name: t.Name(), inexact: map[method]bool{}}
 	// The first wait for a mutex costs its process, which never releases the mutex. So look out for one
 	// at first, in case it is a package-level variable, unless stack dumps are slow.
 	if len(s.Jobs[0]) > 1 && runtime.NumGoroutine() < manyGoroutines {

@@ -83,6 +83,7 @@ type Process struct {
 func (h *Host) Start(c *Catalog) *Process {
 	h.endCurrent()
 	h.Starts++
+	watchDrivers(h)
 	if c.Direct || h.Starts%256 == 0 {
 		h.Runtime.Output.Take()
 	}
