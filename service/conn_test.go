@@ -64,6 +64,28 @@ func TestConnFailsLikeASocket(t *testing.T) {
 	}
 }
 
+func TestStorySaysWhyAReadGivesUp(t *testing.T) {
+	for want, limit := range map[string]func(net.Conn){
+		"ledger.wait: its deadline has passed":  func(c net.Conn) { c.SetReadDeadline(time.Now().Add(time.Second)) },
+		"ledger.wait: the client stops waiting": func(c net.Conn) { time.AfterFunc(time.Second, func() { c.Close() }) },
+	} {
+		l := newLedger()
+		_, story := service.Explore(t, l.test(service.Faults{}, func(context.Context) error {
+			conn := service.NewConn(func(ctx context.Context, _, _ *bytes.Buffer) error {
+				return l.send(ctx, nil, "wait", func(*ledger, service.Clock) error { return service.ErrWait })
+			}, nil)
+			defer conn.Close()
+			io.WriteString(conn, "wait")
+			limit(conn)
+			_, err := conn.Read(make([]byte, 1))
+			return service.Reject("%v", err)
+		}))
+		if !strings.Contains(story, want) || strings.Contains(story, "context") {
+			t.Errorf("want %q in:\n%s", want, story)
+		}
+	}
+}
+
 func TestConnSendsWithoutARead(t *testing.T) {
 	l := newLedger()
 	service.Check(t, l.test(service.Faults{}, func(context.Context) error {

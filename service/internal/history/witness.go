@@ -1,13 +1,17 @@
 package history
 
-import "github.com/caulk-go/caulk/service/internal/process"
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/service/internal/process"
+)
 
 var inputTexts = [...]string{
 	process.Boot:    "New runs",
 	process.Begin:   " begins",
 	process.Cancel:  ": its context is cancelled",
 	process.Answer:  " returns",
-	process.GiveUp:  ": its context has ended",
+	process.GiveUp:  ": its caller gives up",
 	process.TimeOut: ": no answer comes in time",
 	process.Reset:   " fails",
 	process.Pass:    "time passes",
@@ -19,10 +23,17 @@ var inputTexts = [...]string{
 // calls os.Exit, nothing else can tell the path.
 func (t *Table) witness(last *Node) {
 	const most = 20
-	path := last.Path()
-	jobs := t.Host.Jobs[path[0].Input.Job]
+	recent := make([]*Node, 0, most) // the whole Path is slow after many turns of a loop
+	var boot *Node
+	for n := last; n != nil; n = n.Parent {
+		if len(recent) < most {
+			recent = append(recent, n)
+		}
+		boot = n
+	}
+	jobs := t.Host.Jobs[boot.Input.Job]
 	lines := t.lines[:0]
-	for _, n := range path[max(0, len(path)-most):] {
+	for _, n := range slices.Backward(recent) {
 		in := n.Input
 		if inputTexts[in.Kind] == "" || n.Quiet {
 			continue

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/source"
@@ -111,6 +112,9 @@ func (t *Teller) addCall(step steps.Step, s *rules.State, m rules.Move) {
 	p := s.Processes[m.Process]
 	step.Stack = t.site(p.Node, c)
 	step.What = t.connections[c.Session] + step.What
+	if call, isExpired := strings.CutSuffix(step.What, contextEnded); isExpired && c.Traits.Has(fake.Connected) {
+		step.What = call + ": " + impatience(s.Call(m), s.Now)
+	}
 	all := t.Story.Steps
 	effect := t.effects[openCall{m.Process, c}]
 	switch {
@@ -140,6 +144,14 @@ func (t *Teller) addCall(step steps.Step, s *rules.State, m rules.Move) {
 		step.What = "receives the answer of " + short(c.Text, longestCall) + " only now"
 		t.add(step)
 	}
+}
+
+// impatience says why a call through a connection gives up. No context of the service need have ended.
+func impatience(c process.Open, now time.Duration) string {
+	if c.Deadline != 0 && c.Deadline <= process.RoundUp(now) {
+		return "its deadline has passed"
+	}
+	return "the client stops waiting"
 }
 
 func (t *Teller) addEffect(step steps.Step, s *rules.State, m rules.Move) {

@@ -108,6 +108,9 @@ func what(r *rules.Rules, s *rules.State, m rules.Move, next *rules.State) strin
 	return ofCall(r, s, m)
 }
 
+// contextEnded ends the name of a GiveUp. Stored paths have it for a call through a connection, too.
+const contextEnded = ": its context has ended"
+
 // ofCall is what for the moves of an open call.
 func ofCall(r *rules.Rules, s *rules.State, m rules.Move) string {
 	p := s.Processes[m.Process]
@@ -123,7 +126,7 @@ func ofCall(r *rules.Rules, s *rules.State, m rules.Move) string {
 		if p.HasLost(s.Call(m).Call) {
 			return call + ": its connection is gone"
 		}
-		return call + ": its context has ended"
+		return call + contextEnded
 	case rules.Hold:
 		return call + ": it is slow, while everything else goes on"
 	case rules.Timeout:
