@@ -3,6 +3,7 @@ package cases
 import (
 	"bytes"
 	"context"
+	cryptorand "crypto/rand"
 	"fmt"
 	"html/template"
 	"io"
@@ -34,6 +35,28 @@ func TestCacheOfLibrary(t *testing.T) {
 			}
 			return s.page.Execute(io.Discard, name)
 		}}},
+	})
+}
+
+// The calls of this New depend on chance. So the answers that one has got fit no other, and its result cannot be compared.
+func TestUncheckedMemoryIsNamed(t *testing.T) {
+	counts := service.NewTable("counts", map[string]int{"a": 1})
+	holdsExcept(t, "New returns nothing that earlier replays have changed", service.Test[*int]{
+		New: func(t testing.TB) *int {
+			coins := make([]byte, 6)
+			cryptorand.Read(coins)
+			for _, coin := range coins {
+				if coin%2 == 0 {
+					counts.Get(t.Context(), "a")
+				} else {
+					counts.Put(t.Context(), "a", 1)
+				}
+			}
+			return new(int)
+		},
+		Fakes:  fakes{counts},
+		Faults: &service.Faults{},
+		Jobs:   []service.Job[*int]{{Name: "job", Do: func(ctx context.Context, _ *int) error { return counts.Put(ctx, "a", 2) }}},
 	})
 }
 
@@ -85,7 +108,7 @@ func TestRefusalNamesRandomPause(t *testing.T) {
 			return rows.Put(ctx, "a", 1)
 		})}})
 	})
-	if want := "after its wait at habits_test.go:84."; !strings.Contains(out, want) {
+	if want := "after its wait at habits_test.go:107."; !strings.Contains(out, want) {
 		t.Errorf("the refusal lacks %q:\n%s", want, out)
 	}
 }
