@@ -136,7 +136,7 @@ func (test *Test[S]) checkPath(c checkCall) error {
 		c.Logf("not checked: the path of -%s belongs to another test, or to another call of Check", testcall.PathFlag)
 		return nil
 	}
-	f, err := test.runOnly(c.T, moves)
+	f, err := test.runWithEachClient(c.T, moves)
 	advice := fmt.Sprintf("to see whether the bug is fixed, run the test without -%s", testcall.PathFlag)
 	switch {
 	case errors.Is(err, errLeftPath):

@@ -111,10 +111,15 @@ func logProgress(t *testing.T) func(explorer.Progress) {
 // open prepares a test for a search. Its fakes belong to the search until release is called.
 func (test *Test[S]) open(t *testing.T) (untyped search.Test, release func(), err error) {
 	untyped, release, err = test.openHost(t)
-	if err == nil {
-		untyped.Host.RecordMemory()
+	if err != nil {
+		return untyped, nil, err
 	}
-	return untyped, release, err
+	untyped.Host.RecordMemory()
+	if err := scout(t.Context(), untyped, test.Fakes, test.options(t)); err != nil {
+		release()
+		return untyped, nil, err
+	}
+	return untyped, release, nil
 }
 
 // openHost is open without running the service.

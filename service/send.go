@@ -180,6 +180,9 @@ func (f *Fake[D]) Ignore(engine any) *Fake[D] {
 	if l, ok := engine.(fake.Locker); ok {
 		f.base.Locker = l
 	}
+	if w, ok := engine.(fake.Watcher); ok {
+		f.base.Watcher = w
+	}
 	return f
 }
 

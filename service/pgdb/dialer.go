@@ -3,11 +3,9 @@ package pgdb
 import (
 	"context"
 	"net"
-	"slices"
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service"
 )
 
@@ -22,6 +20,7 @@ type Dialer func(ctx context.Context, network, address string) (net.Conn, error)
 
 // Dialer returns a dialer for any driver. In a search, only the code of the service may dial.
 func (db *DB) Dialer() Dialer {
+	db.engine.hasClient.Store(true)
 	return func(ctx context.Context, _, _ string) (net.Conn, error) {
 		if err := service.Connect(ctx, db.Fake); err != nil {
 			return nil, err
@@ -57,19 +56,4 @@ func (d Dialer) DialTimeout(network, address string, timeout time.Duration) (net
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	return d(ctx, network, address)
-}
-
-// otherDrivers returns a warning if database/sql has a driver for PostgreSQL besides pgx v5, or "".
-func otherDrivers(registered []string) string {
-	var names []string
-	for _, driver := range [][2]string{{"postgres", "lib/pq"}, {"pgx/v4", "pgx v4"}, {"pg", "bun's pgdriver"}} {
-		if slices.Contains(registered, driver[0]) {
-			names = append(names, driver[1])
-		}
-	}
-	if names == nil {
-		return ""
-	}
-	return "Open uses pgx v5, but this program also links " + printable.Enumerate(names, "and") +
-		", whose errors have other types; if the service uses that, this verdict can be wrong: give its driver the Dialer of the database"
 }

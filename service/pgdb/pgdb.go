@@ -15,7 +15,6 @@ package pgdb
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"net"
@@ -30,6 +29,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
+	"github.com/caulk-go/caulk/service/pgdb/internal/foreign"
 	"github.com/caulk-go/caulk/service/pgdb/internal/oracle"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
@@ -50,11 +50,14 @@ type engine struct {
 	clockReader    atomic.Pointer[oracle.Analysis] // the first statement of a search that has got the true time
 	noticesLocks   atomic.Bool
 	readsBeginTime atomic.Bool // see clock.go
+	hasClient      atomic.Bool // of any kind
+	isOpen         atomic.Bool // one of them is from Open
+	drivers        []string    // besides pgx v5
+	errors         *foreign.Errors
 
-	mu       sync.Mutex // guards leftOut
+	mu       sync.Mutex // guards leftOut and warnings
 	leftOut  []string   // what is not explored, and only some tests meet
 	warnings []string
-	opened   sync.Once
 	keys     atomic.Uint32 // of connections
 	running  sync.Map      // key → *conn, during a request
 }
@@ -83,17 +86,21 @@ func newDB(name string, o *oracle.Oracle, err error) *DB {
 	if err != nil {
 		panic(fmt.Sprintf("pgdb: %s: %v", name, err))
 	}
-	e := &engine{Oracle: o, guess: o.NewGuess()}
+	e := &engine{Oracle: o, guess: o.NewGuess(), drivers: foreign.Linked()}
 	db := &DB{Fake: service.NewFake(name, Data{}).Ignore(e).Show(e.show).OnTime((*Data).forgetTime), engine: e}
+	e.errors = foreign.NewErrors(e.drivers, db.warn)
 	db.Caveat(e.caveat()).Failures(e.failures()...)
 	return db
 }
 
 // warn adds a text, which can be empty, to those that every verdict repeats.
 func (db *DB) warn(text string) {
-	if text != "" {
-		db.engine.warnings = append(db.engine.warnings, text)
-		db.Warn(strings.Join(db.engine.warnings, ". "))
+	e := db.engine
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if text != "" && !slices.Contains(e.warnings, text) {
+		e.warnings = append(e.warnings, text)
+		db.Warn(strings.Join(e.warnings, ". "))
 	}
 }
 
@@ -149,15 +156,6 @@ func (db *DB) Pool(t testing.TB) *pgxpool.Pool {
 	return pool
 }
 
-// Open is like Pool, for database/sql. Its driver is pgx v5. If the program links another driver for PostgreSQL, every verdict
-// says so, because errors and conversions differ: see Dialer.
-func (db *DB) Open(t testing.TB) *sql.DB {
-	db.engine.opened.Do(func() { db.warn(otherDrivers(sql.Drivers())) })
-	pool := stdlib.OpenDB(*db.Config().ConnConfig)
-	t.Cleanup(func() { pool.Close() })
-	return pool
-}
-
 // Config returns a configuration whose connections lead to the database, for a service that creates its own pool or
 // connection. The caller can set the size of the pool, a tracer, hooks and RuntimeParams.
 func (db *DB) Config() *pgxpool.Config {
@@ -197,6 +195,17 @@ type Row struct {
 // QueryRow queries the committed data in a state of a search, for properties. The query must not read the clock.
 func (db *DB) QueryRow(v model.View, query string, args ...any) Row {
 	return Row{db.engine, db.In(v), query, args}
+}
+
+// Returns returns the function of a property: the first row of a query, as by QueryRow, has one value, which fmt prints as it prints want.
+func (db *DB) Returns(query string, want any) func(model.View) error {
+	return func(v model.View) error {
+		var got any
+		if err := db.QueryRow(v, query).Scan(&got); err != nil || fmt.Sprint(got) == fmt.Sprint(want) {
+			return err
+		}
+		return fmt.Errorf("%s returns %v, not %v", query, got, want)
+	}
 }
 
 // Scan copies the columns of the first row, like sql.Row.Scan.

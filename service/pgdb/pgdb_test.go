@@ -179,3 +179,31 @@ func TestOutcomes(t *testing.T) {
 		})
 	}
 }
+
+func TestReturns(t *testing.T) {
+	db := pgdb.New("db", schema)
+	for _, c := range []struct {
+		query  string
+		want   any
+		reason string
+	}{
+		{"SELECT count(*) FROM cells", 2, ""},
+		{"SELECT count(*) > 1 FROM cells", true, ""},
+		{"SELECT max(id) FROM notes", nil, ""},
+		{cells, "1 1", ""},
+		{"SELECT max(v) FROM cells", 2, "SELECT max(v) FROM cells returns 1, not 2"},
+		{"SELECT id FROM notes", nil, "sql: no rows in result set"},
+	} {
+		r, _ := service.Explore(t, service.Test[pool]{
+			New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &service.Faults{}, Jobs: []job{alone("read", cells)},
+			Properties: []model.Property{model.AtEnd("it", db.Returns(c.query, c.want))},
+		})
+		reason := ""
+		if r.Violation != nil {
+			reason = r.Violation.Reason
+		}
+		if reason != c.reason {
+			t.Errorf("%s: %q, want %q", c.query, reason, c.reason)
+		}
+	}
+}

@@ -39,6 +39,7 @@ type Fake struct {
 	Engines []string                       // names of types that are not memory of the service
 	Guesser Guesser                        // or nil
 	Locker  Locker                         // or nil
+	Watcher Watcher                        // or nil
 
 	Failures      []Failure // besides the Errors, and those of connections
 	KeepsSessions bool      // it never ends the session of a live client
@@ -63,6 +64,17 @@ type Guesser interface {
 type Locker interface {
 	// NoticesLocks reports whether a command has been sent that can find a lock taken without waiting for it.
 	NoticesLocks() bool
+}
+
+// Watcher is an engine that has several kinds of client, and has to watch the service to learn which one it needs. Like those of
+// a Guesser, its methods must not change.
+type Watcher interface {
+	// StartWatching reports whether there is anything to learn. If so, the executions until StopWatching count for nothing. The
+	// engine calls learned, from any goroutine, when it has chosen another client than its first. That happens once at most.
+	StartWatching(learned func()) bool
+
+	// StopWatching returns an error if no client fits the service.
+	StopWatching() error
 }
 
 // HidesLocks reports whether commands can so far only wait for what another session holds.

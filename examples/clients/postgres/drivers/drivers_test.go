@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/pgdb"
@@ -69,11 +68,9 @@ func codeBy[E error](code func(E) string) func(error) string {
 
 var (
 	libPQ   = driver{"lib/pq", openPQ, codeBy(func(e *pq.Error) string { return string(e.Code) })}
-	drivers = []driver{
-		libPQ,
-		{"pgx v4", openPgx4, codeBy(func(e *pgconn.PgError) string { return e.Code })},
-		{"bun's pgdriver", openBun, codeBy(func(e pgdriver.Error) string { return e.Field('C') })},
-	}
+	pgx4    = driver{"pgx v4", openPgx4, codeBy(func(e *pgconn.PgError) string { return e.Code })}
+	bun     = driver{"bun's pgdriver", openBun, codeBy(func(e pgdriver.Error) string { return e.Field('C') })}
+	drivers = []driver{libPQ, pgx4, bun}
 )
 
 const (
@@ -147,18 +144,6 @@ func TestErrorsHaveTheTypesOfTheDriver(t *testing.T) {
 			}
 			service.Check(t, d.payments(service.Faults{Timeouts: 1}))
 		})
-	}
-}
-
-// With Open, a service that was written for lib/pq gets both verdicts wrong. So each says why that can be.
-func TestOpenNamesOtherDrivers(t *testing.T) {
-	withOpen := driver{"", (*pgdb.DB).Open, libPQ.code}
-	for want, test := range map[explorer.Verdict]service.Test[*sql.DB]{explorer.Holds: withOpen.claims(), explorer.Violated: withOpen.payments(service.Faults{})} {
-		r, story := service.Explore(t, test)
-		const warning = "warning: db: Open uses pgx v5, but this program also links lib/pq, pgx v4 and bun's pgdriver"
-		if r.Verdict != want || !strings.Contains(story, warning) {
-			t.Errorf("%s, want %s with a warning\n%s", r.Verdict, want, story)
-		}
 	}
 }
 
