@@ -17,6 +17,7 @@ type Data struct {
 	sessions  []string            // the name of each session of the state
 	running   map[string]progress // of the requests that have begun and not ended, by their session
 	listeners map[string]listener // by their session
+	presets   map[string][]string // by their session: what it has set while the state did not have it
 	latest    oracle.Time         // see clock.go
 }
 
@@ -78,7 +79,7 @@ func (e *engine) advance(d *Data, name string, r request, now service.Clock) (an
 func (x *execution) finish() (answer, error) {
 	d, name := x.data, x.name
 	d.forget(name)
-	a := answer{results: x.results, status: x.session().Status, holds: slices.Contains(d.sessions, name), listens: d.isListening(name)}
+	a := answer{results: x.results, status: x.session().Status, holds: d.holds(name), listens: d.isListening(name)}
 	if a.status == oracle.Idle {
 		a.notifications = d.take(name)
 	} else if x.times.Transaction != x.began {
@@ -108,7 +109,7 @@ func (x *execution) isExpected(hasBegun bool) bool {
 		return reflect.DeepEqual(x.owner, x.statements)
 	}
 	x.owner = x.statements
-	return !x.goesOn && x.holds == slices.Contains(x.data.sessions, x.name)
+	return !x.goesOn && x.holds == x.data.holds(x.name)
 }
 
 // activity says why a request is not complete.
@@ -206,6 +207,10 @@ func (x *execution) session() *oracle.Session {
 func (e *engine) disconnect(d *Data, name string) error {
 	d.forget(name)
 	d.setListener(name, listener{})
+	delete(d.presets, name)
+	if len(d.presets) == 0 {
+		d.presets = nil
+	}
 	if !slices.Contains(d.sessions, name) {
 		return nil
 	}
@@ -214,10 +219,17 @@ func (e *engine) disconnect(d *Data, name string) error {
 }
 
 func (e *engine) apply(d *Data, name string, event oracle.Event) (*oracle.Transition, error) {
+	if !slices.Contains(d.sessions, name) {
+		event.Presets = slices.Clone(d.presets[name])
+		if event.Begin == "" && !event.Statement.OnlyDescribe && e.Analyze(event.Statement.SQL).IsPreset() {
+			return e.preset(d, name, event)
+		}
+	}
 	t, err := e.Step(e.stateOf(d), d.indexOf(name), event)
 	if err != nil {
 		return nil, err
 	}
+	e.Charge(t.Cost)
 	before := append(slices.Clip(d.sessions), name)
 	d.sessions = nil
 	for _, i := range t.Origins {
@@ -228,6 +240,29 @@ func (e *engine) apply(d *Data, name string, event oracle.Event) (*oracle.Transi
 		d.state = oracle.ID{}
 	}
 	return t, nil
+}
+
+// preset runs a SET, and leaves the state as it is. A pool that sets something for each connection would otherwise keep the oracle
+// from ever being without sessions, and each new connection would make all states new.
+func (e *engine) preset(d *Data, name string, event oracle.Event) (*oracle.Transition, error) {
+	t, err := e.Step(e.Start(), 0, event)
+	if err != nil {
+		return nil, err
+	}
+	e.Charge(t.Cost)
+	if t.Result.Code != "" {
+		return t, nil
+	}
+	if d.presets == nil {
+		d.presets = map[string][]string{}
+	}
+	d.presets[name] = append(slices.Clip(event.Presets), event.Statement.SQL)
+	return t, nil
+}
+
+// holds reports whether the server keeps something for a session.
+func (d *Data) holds(name string) bool {
+	return slices.Contains(d.sessions, name) || d.presets[name] != nil
 }
 
 func (e *engine) stateOf(d *Data) *oracle.State {

@@ -57,6 +57,7 @@ func (e *effects) evaluateRemote(r *fake.Request, key string, data *fake.Data, n
 		run = runRemote(t.Host, r, data, now)
 		return run.answer, run.err
 	}
+	t.Meter.openAccount(r.Fake)
 	var err error
 	failure := process.Guard(r.Fake.Name+"."+r.Method, func() { o.Effect, err = t.Catalog.Store.Apply(&local, key, data) })
 	o.Failure = cmp.Or(run.failure, failure)

@@ -19,13 +19,37 @@ const (
 	tickFactor   Work = 8    // for a tick under caulk check, whose hook sees each operation
 	commandWork  Work = 100  // a command to an engine
 	queryWork    Work = 1000 // a property that asks engines
-	sessionWork  Work = 3000 // one in a session, which the engine must restore with its data
+	sessionWork  Work = 3000 // one in a session, which the engine must restore with its data, unless it counts that itself
 )
 
 // Meter counts the work of the tables of one test.
 type Meter struct {
 	Work       Work
 	hasClients bool
+	accounts   map[*fake.Fake]accountant
+}
+
+// accountant is an engine that counts its own work. It does so without regard to time and to earlier searches. Like those of a
+// fake.Guesser, its methods must not change.
+type accountant interface {
+	// OpenAccount starts the count for a search.
+	OpenAccount()
+
+	// TakeWork returns the work for commands and properties since the last call.
+	TakeWork() int64
+}
+
+// openAccount prepares for a command to a fake.
+func (m *Meter) openAccount(f *fake.Fake) {
+	a, ok := f.Guesser.(accountant)
+	if !ok || m.accounts[f] != nil {
+		return
+	}
+	if m.accounts == nil {
+		m.accounts = map[*fake.Fake]accountant{}
+	}
+	m.accounts[f] = a
+	a.OpenAccount()
 }
 
 // ChargeProperty counts a property that reads new data.
@@ -39,9 +63,12 @@ func (m *Meter) ChargeProperty() {
 // chargeCommand counts a command. An engine restores nothing to see that one still has to wait.
 func (m *Meter) chargeCommand(r *fake.Request, waits bool) {
 	m.hasClients = true
-	if r.Session == "" || waits {
+	switch a := m.accounts[r.Fake]; {
+	case a != nil:
+		m.Work += commandWork + Work(a.TakeWork())
+	case r.Session == "" || waits:
 		m.Work += commandWork
-	} else {
+	default:
 		m.Work += sessionWork
 	}
 }

@@ -76,6 +76,10 @@ func (a *Analysis) LimitsStatements() bool {
 // Configures reports whether the statement can change a setting.
 func (a *Analysis) Configures() bool { return a.has(configures) }
 
+// IsPreset reports whether the statement is a SET or RESET that Event.Presets can stand for. For a connection without a session, it has
+// the same result in every state, and the connection needs no session to keep its effect.
+func (a *Analysis) IsPreset() bool { return a.Verb == Utility && a.has(sticks) && !a.has(definesValue) }
+
 func (a *Analysis) has(t traits) bool { return a.traits&t != 0 }
 
 // use is how far a statement uses the objects that it names. Each value includes those before it.
@@ -98,7 +102,9 @@ type definition struct {
 // definitionsQuery lists name, use, code and target. A name as code leads to the definitions of that name.
 const definitionsQuery = `
 WITH tables AS (SELECT oid, relname::text FROM pg_class WHERE oid >= 16384)
-SELECT *, '' FROM (SELECT proname::text, 0, concat_ws(' ', prosrc, pg_get_function_sqlbody(oid), pg_get_function_arguments(oid),
+SELECT *, '' FROM (SELECT proname::text, 0, concat_ws(' ',
+	(SELECT 'exception;' FROM pg_language l WHERE l.oid = prolang AND lanname NOT IN ('sql', 'plpgsql')), -- such code does not show what it catches
+	prosrc, pg_get_function_sqlbody(oid), pg_get_function_arguments(oid),
 	(SELECT string_agg('set local ' || c, '; ') FROM unnest(proconfig) c WHERE c ~ '^\w+_timeout='))
 	FROM pg_proc WHERE oid >= 16384 AND probin IS NULL AND pronamespace NOT IN ('caulk'::regnamespace, 'pg_catalog'::regnamespace)
 UNION ALL SELECT relname, 0, pg_get_ruledef(r.oid) FROM pg_rewrite r JOIN tables t ON t.oid = ev_class

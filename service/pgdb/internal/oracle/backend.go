@@ -3,6 +3,7 @@ package oracle
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 type backend struct {
 	*cluster.Conn
 	settings Settings
+	presets  []string // they outlast a session, because the next one often has the same
 	isUsed   bool
 	status   Status
 	traits   traits   // of all statements of the session
@@ -39,6 +41,11 @@ func (m *machine) apply(e *placed, expectWait bool) (*outcome, error) {
 	b, err := m.backend(e)
 	if err != nil {
 		return nil, err
+	}
+	if e.isFirst {
+		if err := b.preset(e.Presets, &m.analyzer); err != nil {
+			return nil, err
+		}
 	}
 	if err := m.listen(e.Channels); err != nil {
 		return nil, err
@@ -101,6 +108,28 @@ func (m *machine) backend(e *placed) (*backend, error) {
 	return b, nil
 }
 
+const resetSettings = "RESET SESSION AUTHORIZATION; RESET ROLE; RESET ALL"
+
+// preset gives a new session the settings that some statements make.
+func (b *backend) preset(statements []string, z *analyzer) error {
+	script := []string{resetSettings}
+	for _, sql := range statements {
+		a := z.Analyze(sql)
+		b.traits |= a.traits & setsTimeout
+		script = append(script, a.sql)
+	}
+	if slices.Equal(b.presets, statements) {
+		return nil
+	}
+	b.presets = statements
+	for _, sql := range script { // one by one, because each can change what the next means
+		if _, err := b.Exec(sql); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // start queues a statement. hasTimeouts is about the settings of the connection.
 func (b *backend) start(e *placed, a *Analysis, hasTimeouts bool) *outcome {
 	out := &outcome{isTrial: e.isTrial}
@@ -123,7 +152,7 @@ func (b *backend) start(e *placed, a *Analysis, hasTimeouts bool) *outcome {
 	s := e.Statement
 	key := ""
 	if b.traits&configures == 0 && !s.OnlyDescribe { // settings can change what a text means
-		key = fmt.Sprint(s.Types, s.SQL)
+		key = fmt.Sprintf("%v %q %s", s.Types, b.presets, s.SQL)
 	}
 	b.traits |= a.traits
 	b.isUsed = true
@@ -212,7 +241,8 @@ func (m *machine) endSession(slot int) {
 	switch {
 	case err != nil:
 	case b.traits&(advises|configures) != 0:
-		_, err = b.Exec("ROLLBACK; DISCARD SEQUENCES; RESET SESSION AUTHORIZATION; RESET ROLE; RESET ALL; SELECT pg_advisory_unlock_all()")
+		b.presets = nil
+		_, err = b.Exec("ROLLBACK; DISCARD SEQUENCES; " + resetSettings + "; SELECT pg_advisory_unlock_all()")
 	case b.isUsed && len(m.sequences) > 1: // the first is caulk.draws
 		_, err = b.Exec("ROLLBACK; DISCARD SEQUENCES")
 	case b.status != Idle:
@@ -222,5 +252,5 @@ func (m *machine) endSession(slot int) {
 		b.Close()
 		m.backends[slot] = nil
 	}
-	*b = backend{Conn: b.Conn, settings: b.settings, status: Idle}
+	*b = backend{Conn: b.Conn, settings: b.settings, presets: b.presets, status: Idle}
 }

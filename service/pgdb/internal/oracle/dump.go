@@ -60,11 +60,12 @@ func newDump(tables []*content, sequences []string, nextXID int64) *dump {
 	return d
 }
 
-// readTables returns the committed rows of all tables. Those that nobody has written since the last restore are not read.
-func (m *machine) readTables() ([]*content, error) {
+// readTables returns the committed rows of all tables, after some can have changed. Those that nobody has written since the last
+// restore are not read.
+func (m *machine) readTables(before []*content, changed []int) ([]*content, error) {
 	var dirty []int
-	for i, c := range m.stored {
-		if c == nil {
+	for i, c := range before {
+		if c == nil || m.stored[i] == nil && slices.Contains(changed, i) {
 			dirty = append(dirty, i)
 			m.admin.Queue(m.tables[i].dump)
 		}
@@ -73,7 +74,7 @@ func (m *machine) readTables() ([]*content, error) {
 	if err != nil {
 		return nil, err
 	}
-	tables := slices.Clone(m.stored)
+	tables := slices.Clone(before)
 	for k, i := range dirty {
 		tables[i] = m.intern(results[k])
 	}

@@ -20,6 +20,7 @@ const (
 type Event struct {
 	Kind      Kind
 	Settings  Settings  // of the connection
+	Presets   []string  // for the first event of a session: statements that the connection has run before; see Analysis.IsPreset
 	Begin     string    // for Run: a statement that starts a transaction first, or empty. A Query must be in one
 	Statement Statement // the one that starts or waits
 	Times     Times     // zero unless the statement can read the clock
@@ -88,6 +89,7 @@ type Transition struct {
 
 	Limits        Limits // of a statement that waits
 	Notifications []Notification
+	Cost          Cost
 
 	usesData bool // see picture
 }

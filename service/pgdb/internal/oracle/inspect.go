@@ -20,13 +20,17 @@ type picture struct {
 
 // holdings are what a backend has, and waits for.
 type holdings struct {
-	marks       []string // its locks, and the versions of rows that it has created, ended or locked; sorted
-	hasSnapshot bool
-	hasXID      bool
-	advisory    bool  // it has or awaits an advisory lock
-	excludes    bool  // it has or awaits a lock that ordinary statements can wait for
-	reads       []int // the tables that it has read in a serializable transaction
-	blockers    []int // slots
+	marks        []string // its locks, and the versions of rows that it has created, ended or locked; sorted
+	hasSnapshot  bool
+	hasXID       bool
+	advisory     bool // it has or awaits an advisory lock
+	excludes     bool // it has or awaits a lock that ordinary statements can wait for
+	locksTable   bool // that lock is on a whole relation
+	usesSequence bool
+	tables       []int // those that it has locked
+	touched      []int // those of them in which it can have written or locked rows
+	reads        []int // the tables that it has read in a serializable transaction
+	blockers     []int // slots
 }
 
 const (
@@ -50,8 +54,9 @@ FROM generate_series(0, pg_relation_size($1::oid) / 8192 - 1) page, caulk.heap_p
 WHERE lp_flags = 1 AND pg_xact_status(x::text::xid8) = 'in progress'`
 )
 
-// inspect looks at the server after an event of a slot. before is the committed data before the event.
-func (m *machine) inspect(slot int, out *outcome, before *dump) (*picture, error) {
+// inspect looks at the server after the event of a change.
+func (m *machine) inspect(c *change) (*picture, error) {
+	slot, out, before := c.event.slot, &c.outcome, c.from.committed
 	m.admin.Queue(locksQuery)
 	isExact := slices.ContainsFunc(m.backends[:], func(b *backend) bool { return b != nil && b.traits&setsSequence != 0 })
 	m.queueSequences(isExact)
@@ -72,7 +77,7 @@ func (m *machine) inspect(slot int, out *outcome, before *dump) (*picture, error
 	if err := m.readMarks(p, owners, tables); err != nil {
 		return nil, err
 	}
-	return p, m.readCommitted(p, before, sequences, out.Tag == "COMMIT")
+	return p, m.readCommitted(p, before, sequences, c.changed())
 }
 
 // readLocks returns the slot of each transaction ID, and the tables whose rows can have marks.
@@ -86,6 +91,9 @@ func (m *machine) readLocks(p *picture, locks cluster.Rows) (owners map[string]i
 		h := &p.sessions[slot]
 		p.usesData = p.usesData || atoi(relation) >= firstUserOID
 		family, isTable := m.byOID[relation]
+		isStrong := !slices.Contains([]string{"AccessShareLock", "RowShareLock", "RowExclusiveLock"}, mode)
+		h.locksTable = h.locksTable || kind == "relation" && isStrong && mode != "SIReadLock"
+		h.usesSequence = h.usesSequence || slices.ContainsFunc(m.sequences, func(s sequence) bool { return s.oid == relation })
 		switch {
 		case mode == "SIReadLock":
 			h.reads = union(h.reads, m.byOID[cmp.Or(m.tableOf[relation], relation)])
@@ -98,18 +106,20 @@ func (m *machine) readLocks(p *picture, locks cluster.Rows) (owners map[string]i
 			h.excludes = true
 		case isTable:
 			h.marks = append(h.marks, kind+relation+mode+granted)
+			h.tables = union(h.tables, family)
 			if mode != "AccessShareLock" {
-				tables = append(tables, family...)
+				h.touched = union(h.touched, family)
 			}
-			h.excludes = h.excludes || !slices.Contains([]string{"AccessShareLock", "RowShareLock", "RowExclusiveLock"}, mode)
+			h.excludes = h.excludes || isStrong
 			p.opaque = p.opaque || kind == "relation" && mode == "AccessExclusiveLock"
 		}
 	}
-	slices.Sort(tables)
-	if p.opaque || len(owners) == 0 {
-		return owners, nil
+	for _, h := range p.sessions {
+		if h.hasXID && !p.opaque {
+			tables = union(tables, h.touched)
+		}
 	}
-	return owners, slices.Compact(tables)
+	return owners, tables
 }
 
 // readMarks adds the marks of rows, and who waits for whom.
@@ -154,7 +164,7 @@ func (m *machine) readMarks(p *picture, owners map[string]int, tables []int) err
 	return nil
 }
 
-func (m *machine) readCommitted(p *picture, before *dump, sequences []string, hasCommitted bool) error {
+func (m *machine) readCommitted(p *picture, before *dump, sequences []string, changed []int) error {
 	tables, nextXID := before.tables, before.nextXID
 	if nextXID != 0 { // age counts from the next ID, without taking it
 		m.admin.Queue("SELECT caulk.shifted((age('3'::xid) + 3)::text)")
@@ -164,12 +174,12 @@ func (m *machine) readCommitted(p *picture, before *dump, sequences []string, ha
 		}
 		nextXID = atoi(results[0][0][0])
 	}
-	if hasCommitted {
+	if len(changed) > 0 {
 		if p.opaque {
 			m.endSessions()
 		}
 		var err error
-		tables, err = m.readTables()
+		tables, err = m.readTables(before.tables, changed)
 		if err != nil {
 			return err
 		}

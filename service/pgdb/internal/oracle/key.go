@@ -40,7 +40,7 @@ type memory struct {
 func (c *change) remember() memory {
 	m, a, out := c.session.memory, c.analysis, &c.outcome
 	if c.event.isFirst {
-		m.kept = digestOf(string(c.event.Settings))
+		m.kept = digestOf(string(c.event.Settings), c.event.Presets)
 		m.trace = m.kept
 	}
 	if c.event.Kind == Run {
@@ -120,7 +120,7 @@ func (s *State) nameByContent() {
 
 func (e *Event) digest() digest {
 	s, t := e.Statement, e.Times
-	parts := []any{int(e.Kind), string(e.Settings), e.Begin, s.SQL, s.Input, s.InputError, s.OnlyDescribe, e.isTrial, fmt.Sprint(s.Types, s.Formats, s.ResultFormats, t, e.Sequences), e.Channels}
+	parts := []any{int(e.Kind), string(e.Settings), e.Presets, e.Begin, s.SQL, s.Input, s.InputError, s.OnlyDescribe, e.isTrial, fmt.Sprint(s.Types, s.Formats, s.ResultFormats, t, e.Sequences), e.Channels}
 	for _, a := range s.Arguments {
 		parts = append(parts, a == nil, string(a))
 	}

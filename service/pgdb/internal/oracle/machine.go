@@ -37,6 +37,9 @@ type history struct {
 	before *history // nil if there are no events
 	event  *placed
 	answer digest // zero if the event waits for a lock
+
+	changed []int // the tables that commits can have written since the dump
+	isClean bool  // the event is known to have written nothing, whatever it has tried
 }
 
 // placed is an event with its place in a history.
@@ -80,7 +83,7 @@ func (m *machine) dumpInitial(nextXID int64) error {
 	if err := m.server.use(m); err != nil {
 		return err
 	}
-	tables, err := m.readTables()
+	tables, err := m.readTables(m.stored, nil)
 	if err != nil {
 		return err
 	}
@@ -156,6 +159,7 @@ func (m *machine) reach(h *history) error {
 	if err := m.reach(h.before); err != nil {
 		return err
 	}
+	stored := slices.Clone(m.stored)
 	out, err := m.apply(h.event, h.answer == digest{})
 	if err != nil {
 		return err
@@ -163,8 +167,16 @@ func (m *machine) reach(h *history) error {
 	if out.digest() != h.answer {
 		return m.errDiffers(h.event)
 	}
-	m.live = h
+	m.arrive(h, stored)
 	return nil
+}
+
+// arrive notes that the last event of a history has been applied. stored is from before it.
+func (m *machine) arrive(h *history, stored []*content) {
+	m.live = h
+	if h.isClean {
+		m.stored = stored
+	}
 }
 
 func (m *machine) errDiffers(e *placed) error {

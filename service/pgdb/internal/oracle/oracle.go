@@ -18,17 +18,20 @@ const MaxSessions = 12
 // Oracle knows the states of one database. It is safe for concurrent use.
 type Oracle struct {
 	*machine
+	Account
 	merges      bool
 	start       *State
 	states      map[ID]*State
 	transitions map[digest]*Transition
 	repeated    map[string]bool // statements that have been computed twice
+	lookups     lookups
 	ahead       ahead
 	Computed    int // the number of transitions that the server has computed
 }
 
 func newOracle(m *machine, merges bool) *Oracle {
 	o := &Oracle{machine: m, merges: merges, states: map[ID]*State{}, transitions: map[digest]*Transition{}, repeated: map[string]bool{}}
+	o.lookups = lookups{map[digest][]int{}, map[digest]*lookup{}}
 	initial := m.initial
 	if merges {
 		initial = newDump(initial.tables, initial.sequences, 0)
@@ -99,9 +102,7 @@ func (o *Oracle) step(from *State, index int, e *Event) (*Transition, error) {
 		return nil, fmt.Errorf("more than %d connections have a transaction, a lock or a setting at once: use fewer jobs", MaxSessions)
 	}
 	c := newChange(from, index, e, a)
-	if o.merges && c.isPredictable() {
-		c.predict()
-	} else if err := o.compute(c); err != nil {
+	if err := o.complete(c); err != nil {
 		o.disconnect()
 		return nil, err
 	}
@@ -111,7 +112,7 @@ func (o *Oracle) step(from *State, index int, e *Event) (*Transition, error) {
 		to = o.idle(to.committed)
 	}
 	o.states[to.ID] = cmp.Or(o.states[to.ID], to)
-	t := &Transition{o.states[to.ID], c.outcome.Result, origins, c.outcome.limits(), c.outcome.notifications, c.picture.usesData}
+	t := &Transition{o.states[to.ID], c.outcome.Result, origins, c.outcome.limits(), c.outcome.notifications, c.cost(o.merges), c.picture.usesData}
 	o.transitions[transitionKey(from, index, e)] = t
 	return t, nil
 }
@@ -134,6 +135,27 @@ func (o *Oracle) check(a *Analysis, e *Event) error {
 		return err
 	}
 	return o.checkConstants(a, e)
+}
+
+// complete finds the outcome of a change, if possible without the server.
+func (o *Oracle) complete(c *change) error {
+	if !o.merges {
+		return o.compute(c)
+	}
+	if c.isPredictable() {
+		c.predict()
+		return nil
+	}
+	if known := o.lookups.find(c); known != nil {
+		c.assume(known.outcome, known.holdings)
+		c.picture.usesData = known.usesData
+		return nil
+	}
+	if err := o.compute(c); err != nil {
+		return err
+	}
+	o.lookups.add(c)
+	return nil
 }
 
 // compute asks the server. It does so twice for the first result of each statement, to see whether that is repeatable.
@@ -164,20 +186,25 @@ func (o *Oracle) compute(c *change) error {
 	return nil
 }
 
-func (o *Oracle) observe(c *change) (err error) {
-	before := c.from.history
-	if err := o.reach(before); err != nil {
+func (o *Oracle) observe(c *change) error {
+	if err := o.reach(c.from.history); err != nil {
 		return err
 	}
+	stored := slices.Clone(o.stored)
 	out, err := o.apply(c.event, false)
 	if err != nil {
 		return err
 	}
 	c.outcome = *out
-	c.history = &history{before.base, before, c.event, out.digest()}
-	o.live = c.history
-	c.picture, err = o.inspect(c.event.slot, out, c.from.committed)
-	return err
+	c.picture, err = o.inspect(c)
+	if err != nil {
+		return err
+	}
+	c.extendHistory()
+	if !c.picture.opaque { // otherwise the inspection can have ended the sessions
+		o.arrive(c.history, stored)
+	}
+	return nil
 }
 
 // idle returns the state without sessions.

@@ -114,23 +114,46 @@ func isPlainEnd(text string) bool {
 
 // predict does without the server. The answer is checked whenever the history is repeated.
 func (c *change) predict() {
-	c.outcome = outcome{status: Idle}
+	out := outcome{status: Idle}
 	if c.event.Kind == Run {
-		c.outcome.Tag = "ROLLBACK"
+		out.Tag = "ROLLBACK"
 		if c.analysis.Verb == Commit && c.session.Status != Failed {
-			c.outcome.Tag = "COMMIT"
+			out.Tag = "COMMIT"
 		}
 		wire, _ := (&pgproto3.NoData{}).Encode(nil)
-		wire, _ = (&pgproto3.CommandComplete{CommandTag: []byte(c.outcome.Tag)}).Encode(wire)
-		c.outcome.Wire = string(wire)
+		wire, _ = (&pgproto3.CommandComplete{CommandTag: []byte(out.Tag)}).Encode(wire)
+		out.Wire = string(wire)
 	}
-	c.picture = &picture{committed: c.from.committed}
-	for i, s := range c.from.Sessions {
-		if i != c.index {
-			c.picture.sessions[s.slot] = s.holdings
-		}
+	c.assume(out, holdings{})
+}
+
+// assume completes a change that affects only the holdings of its own session.
+func (c *change) assume(out outcome, own holdings) {
+	c.outcome = out
+	c.picture = &picture{committed: c.from.committed, nested: c.from.nested}
+	for _, s := range c.from.Sessions {
+		c.picture.sessions[s.slot] = s.holdings
 	}
-	c.history = &history{c.from.history.base, c.from.history, c.event, c.outcome.digest()}
+	c.picture.sessions[c.session.slot] = own
+	c.extendHistory()
+}
+
+// extendHistory sets the history, once the outcome and the picture are known.
+func (c *change) extendHistory() {
+	before, out := c.from.history, &c.outcome
+	c.history = &history{
+		base: before.base, before: before, event: c.event, answer: out.digest(), changed: union(before.changed, c.changed()),
+		// A transaction gets an ID with its first write, and has it until it ends or fails.
+		isClean: c.event.Kind == Run && !out.waits && out.status == InTransaction && !c.picture.sessions[c.session.slot].hasXID,
+	}
+}
+
+// changed returns the tables whose committed rows the event can have changed. The outcome has those of deferred triggers.
+func (c *change) changed() []int {
+	if c.outcome.Tag != "COMMIT" || !c.session.hasXID {
+		return nil
+	}
+	return union(c.session.touched, c.outcome.writes)
 }
 
 // result returns the next state, and the earlier index of each of its sessions.
