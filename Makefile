@@ -75,6 +75,7 @@ nested: ## the quick tests of the other modules, and the comparisons with real s
 
 controlled: ## the tests that need caulk check
 	go run ./cmd/caulk check -C service/internal/cases -vet=off -run '$(CONTROLLED)' .
+	go run ./cmd/caulk check -vet=off -run Kept ./service/internal/history
 	go run ./cmd/caulk check -C examples/races -vet=off ./...
 	go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
 	go run ./cmd/caulk check -C examples/clients -vet=off -run 'AsynqServer|ConstructorTakes' ./redis

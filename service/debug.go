@@ -28,7 +28,7 @@ func (test *Test[S]) runOnly(t *testing.T, moves []rules.Move) (*failure, error)
 		name := story.ProcessName(untyped.Host, n.Path()[0].Input.Job)
 		fmt.Fprintf(out.w, "(%s runs again from New, to get back to an earlier point)\n", name)
 	})
-	defer r.Table.Suspend() // instead of running to its end
+	defer untyped.Host.Processes.Abandon() // instead of running the processes to their ends
 
 	teller := story.NewTeller(r, moves, test.adapters())
 	made := 0

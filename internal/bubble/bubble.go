@@ -24,6 +24,7 @@ type Bubble struct {
 	rt     *Runtime
 	number int        // in stack dumps; 0 until it has been suspended, because it is the newest until then
 	timers *timerHeap // nil until NextTimers needs it
+	random *ownRandom // nil unless it has called Seed
 	work   chan func()
 	busy   atomic.Bool
 	ended  atomic.Bool
@@ -81,13 +82,19 @@ func (b *Bubble) Do(f func()) error {
 func (b *Bubble) Close(last func()) (clean bool, err error) {
 	err = b.Do(last)
 	if err == nil {
-		b.busy.Store(true)
-		close(b.work)
-		err = b.watch()
+		clean, err = b.End()
 	}
 	if errors.Is(err, ErrMutex) {
 		return false, nil
 	}
+	return clean, err
+}
+
+// End is Close without a function, and can return ErrMutex.
+func (b *Bubble) End() (clean bool, err error) {
+	b.busy.Store(true)
+	close(b.work)
+	err = b.watch()
 	return err == nil && !b.leaked, err
 }
 

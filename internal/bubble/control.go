@@ -10,7 +10,7 @@ import (
 
 // Event is an operation that a goroutine is about to perform.
 type Event = struct {
-	Op        string  // the name of the function in the standard library, or "select", "range", "IntN", "panic", "fatal" or "exit"
+	Op        string  // the name of the function in the standard library, or "select", "range", "IntN", "panic", "fatal", "exit" or "foreign"
 	Object    uintptr // the address of a mutex; of a select, the number of its sends
 	N         uint64  // the ready cases of a select as bits, the sends first; the keys of a map; the limit of a random number; 1 if it will block
 	Value     any     // of a panic, a fatal error or an exit; the mutex of a lock or an unlock
@@ -42,6 +42,13 @@ func Controllable() (bool, error) {
 		return false, errors.New("this caulk check does not fit the version of caulk in go.mod: install the command in that version")
 	}
 	return ok, nil
+}
+
+// ReportsForeign reports whether the hook gets the event "foreign" before a goroutine uses a channel or a sync.Cond of another
+// bubble. That ends the program, unless the hook ends the goroutine.
+func ReportsForeign() bool {
+	_, ok := controls.(interface{ CaulkReportsForeign() })
+	return ok
 }
 
 // Control makes a hook see the events of the caller's bubble. In it, a goroutine that waits for a mutex does not stop the clock.

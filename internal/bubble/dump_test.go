@@ -58,7 +58,7 @@ func TestSuspendWithLongLabels(t *testing.T) {
 	pprof.Do(t.Context(), pprof.Labels("a", strings.Repeat("b", 500)), func(context.Context) {
 		b := open(t).New()
 		defer b.Close(func() {})
-		if _, err := b.Suspend(0); err != nil || b.number == 0 {
+		if _, err := b.Suspend(); err != nil || b.number == 0 {
 			t.Errorf("the bubble has the number %d: %v", b.number, err)
 		}
 	})

@@ -1,18 +1,15 @@
 package bubble
 
 import (
+	"cmp"
 	"context"
-	cryptorand "crypto/rand"
 	"errors"
-	"io"
-	"math/rand"
 	"net"
 	"os"
 	"runtime"
 	"runtime/debug"
 	"sync/atomic"
 	"testing"
-	"testing/cryptotest"
 	"time"
 )
 
@@ -21,6 +18,7 @@ import (
 // standard streams.
 type Runtime struct {
 	Output *Output
+	random
 
 	t          *testing.T
 	limit      time.Duration
@@ -29,10 +27,6 @@ type Runtime struct {
 	gcPercent  int
 	resolver   *net.Resolver // the one to restore, or nil
 	last       *Bubble       // has run last
-
-	// These sources have the same seeds as the global ones. They fall behind if others read those.
-	cryptoTwin io.Reader
-	mathTwin   *rand.Rand
 }
 
 // gcPercent makes the garbage collector, which shares the one processor, run less often.
@@ -57,8 +51,7 @@ func Open(t *testing.T, limit time.Duration, fatal func(message string)) (*Runti
 
 	rt := &Runtime{Output: output, t: t, limit: limit, processors: runtime.GOMAXPROCS(1)}
 	rt.gcPercent = debug.SetGCPercent(gcPercent)
-	rt.ResetRandom()
-	err = rt.checkTimers()
+	err = cmp.Or(rt.controlCrypto(), rt.checkTimers())
 	if err == nil { // a timer leads to its bubble
 		err = rt.checkDumps()
 	}
@@ -66,6 +59,7 @@ func Open(t *testing.T, limit time.Duration, fatal func(message string)) (*Runti
 		rt.Close()
 		return nil, err
 	}
+	rt.ResetRandom()
 	return rt, nil
 }
 
@@ -91,31 +85,4 @@ func (rt *Runtime) Close() {
 	runtime.GOMAXPROCS(rt.processors)
 	debug.SetGCPercent(rt.gcPercent)
 	seedMath(time.Now().UnixNano())
-}
-
-// Seed seeds math/rand, and crypto/rand until t ends.
-func Seed(t *testing.T, seed uint64) {
-	cryptotest.SetGlobalRandom(t, seed)
-	seedMath(int64(seed))
-}
-
-func seedMath(seed int64) {
-	//lint:ignore SA1019 libraries use the global source, and nothing else seeds it
-	rand.Seed(seed)
-}
-
-// ResetRandom seeds crypto/rand and math/rand, for UsedRandom.
-func (rt *Runtime) ResetRandom() {
-	Seed(rt.t, 0)
-	rt.cryptoTwin = cryptorand.Reader
-	rt.mathTwin = rand.New(rand.NewSource(0))
-	Seed(rt.t, 0)
-}
-
-// UsedRandom reports whether anything has read or seeded crypto/rand or math/rand since ResetRandom.
-func (rt *Runtime) UsedRandom() bool {
-	var global, twin [8]byte
-	cryptorand.Read(global[:])
-	rt.cryptoTwin.Read(twin[:])
-	return global != twin || rand.Int63() != rt.mathTwin.Int63()
 }

@@ -110,6 +110,7 @@ var edits = []edit{
 	// What would end the test binary.
 	{"runtime/panic.go", `\tpreprintpanics\(&p\)`, 1, `caulkFail("panic", e); ${0}`},
 	{"runtime/panic.go", header(``, `sync_fatal|internal_sync_fatal`), 2, `${0} caulkFail("fatal", s);`},
+	{"runtime/sema.go", `println\("semaphore wake of synctest`, 2, `CaulkPoint("foreign", nil); ${0}`}, // as caulkFatal does for channels
 	{"os/proc.go", header(``, `Exit`), 1, `${0} caulk.CaulkExit(code);`},
 }
 

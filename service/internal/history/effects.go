@@ -75,9 +75,9 @@ func (e *effects) evaluate(n *Node, c *process.Call, data *fake.Data) (o Outcome
 		o.Failure = process.Guard(c.Text, func() { o.Effect, _ = t.Catalog.Store.Apply(c.Request, c.Key, data) })
 		return o
 	}
-	t.at(n, func(p *process.Process) { o.Effect, o.Failure = p.Evaluate(c, data, n.Now) })
+	t.at(n, process.Input{Kind: process.Effect}, func(p *process.Process) { o.Effect, o.Failure = p.Evaluate(c, data, n.Now) })
 	if o.Failure != nil {
-		t.liveAt = nil
+		t.live.at = nil
 	}
 
 	// Reading the clock is the easiest way to break the promise of CallExact, so try that a few times.
@@ -85,8 +85,8 @@ func (e *effects) evaluate(n *Node, c *process.Call, data *fake.Data) (o Outcome
 	e.probed[c.Operation]++
 	if e.probed[c.Operation] <= probes && o.Failure == nil {
 		var later fake.Effect
-		stuck := t.at(n, func(p *process.Process) { later, _ = p.Evaluate(c, data, n.Now+time.Hour+Skew) })
-		t.liveAt = nil
+		stuck := t.at(n, process.Input{Kind: process.Effect}, func(p *process.Process) { later, _ = p.Evaluate(c, data, n.Now+time.Hour+Skew) })
+		t.live.at = nil
 		if !stuck && t.err == nil && !later.Resembles(o.Effect) {
 			t.Host.Distrust(c.Operation)
 			t.fail(ErrStale)

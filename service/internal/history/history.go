@@ -25,14 +25,21 @@ type Node struct {
 	Quiet     bool         // the input is a Pass that has changed nothing but the time
 	CallTimes int64        // see process.Process.CallTimes
 
-	quietUntil time.Duration // the process is known not to wake up before this time
+	boot       *Node         // the first of its path
+	quietUntil time.Duration // before this time, a Pass is known to be quiet
+	sleep      sleep
 	isCharged  bool
 }
 
 // Path returns the nodes from the Boot to this one.
-func (n *Node) Path() []*Node {
-	var path []*Node
-	for ; n != nil; n = n.Parent {
+func (n *Node) Path() []*Node { return n.pathAfter(nil) }
+
+// pathAfter returns the nodes of the path that follow one, or nil if that is not on it.
+func (n *Node) pathAfter(start *Node) (path []*Node) {
+	for ; n != start; n = n.Parent {
+		if n == nil {
+			return nil
+		}
 		path = append(path, n)
 	}
 	slices.Reverse(path)
@@ -65,8 +72,7 @@ type Table struct {
 	habits  process.Habits
 	err     error
 	void    *Node // the result of every step after an error
-	live    *process.Process
-	liveAt  *Node
+	live    cursor
 	kept    *kept                          // or nil; see KeepProcesses
 	lines   []byte                         // memory for witness
 	earlier map[transition]*process.Status // see likely
@@ -88,6 +94,7 @@ func New(h *process.Host, direct bool) *Table {
 		reach:   time.Minute,
 		earlier: map[transition]*process.Status{},
 	}
+	t.void.boot = t.void
 	t.effects = newEffects(t)
 	return t
 }
@@ -115,6 +122,9 @@ func (t *Table) fail(err error) {
 func (t *Table) Step(n *Node, in process.Input, around ...*fake.Data) *Node {
 	size := t.Size
 	next := t.step(n, in, around)
+	if t.kept != nil { // it has charged what it did
+		return next
+	}
 	if t.Size > size && !t.Catalog.Direct {
 		runAhead(t, next)
 	}
@@ -128,7 +138,7 @@ func (*Table) Clock(t time.Duration) time.Duration { return t }
 // runAhead lets the goroutines of the live process run on, in the first order. A search will want that later, and would
 // need a replay for each step then.
 func runAhead(t *Table, n *Node) {
-	for t.liveAt == n && n.Failure == nil && (n.Choice != nil || len(n.Ready) > 0 && !n.Ready[0].Yields) {
+	for t.live.at == n && n.Failure == nil && (n.Choice != nil || len(n.Ready) > 0 && !n.Ready[0].Yields) {
 		in := process.Input{Kind: process.Run}
 		if n.Choice != nil {
 			in.Kind = process.Choose
@@ -148,11 +158,19 @@ func (t *Table) step(n *Node, in process.Input, around []*fake.Data) *Node {
 		}
 	}
 	child := &Node{ID: t.Size, Parent: n, Input: in, Around: around}
+	child.boot = child
+	if n != nil {
+		child.boot = n.boot
+	}
 	if in.Kind == process.Pass && in.Time < n.quietUntil {
 		child.Status = t.Catalog.Later(n.Status, in.Time)
 		child.Quiet = true
 		child.CallTimes = n.CallTimes
 		child.quietUntil = n.quietUntil
+		child.sleep = n.sleep
+		if t.Catalog.Direct {
+			t.Stacks[child] = t.Stacks[n]
+		}
 	} else {
 		t.try(child)
 	}
@@ -175,19 +193,19 @@ func (t *Table) try(n *Node) {
 		p.Around = n.Around
 		status = p.Apply(n.Input, expected)
 		n.CallTimes = p.CallTimes()
-		if !t.Catalog.Direct && n.Input.Kind != process.LateEffect {
+		if !(keeper{t}).isDebugged() && n.Input.Kind != process.LateEffect {
 			n.quietUntil = process.Timers{Process: p}.QuietUntil()
 		}
-		logs = t.takeLogs()
+		logs = append(t.live.logs, t.takeLogs()...)
 		if t.Catalog.Direct {
 			t.Stacks[n] = process.Debugging{Process: p}.Stacks()
 		}
 	}
-	stuck := t.at(n.Parent, apply)
+	stuck := t.at(n.Parent, n.Input, apply)
 	if expected != nil && (stuck || status != expected) {
 		expected = nil
-		t.liveAt = nil
-		stuck = t.at(n.Parent, apply)
+		t.live.at = nil
+		stuck = t.at(n.Parent, n.Input, apply)
 	}
 	if stuck || t.err != nil {
 		n.Status = &stuckStatus
@@ -199,8 +217,9 @@ func (t *Table) try(n *Node) {
 		n.Around = slices.Clone(n.Around)
 		n.Around[n.Input.Call.Fake] = n.Effect.Data
 	}
-	t.live.Around = n.Around
-	t.liveAt = n
+	t.live.process.Around = n.Around
+	n.sleep.until = n.quietUntil
+	keeper{t}.advanceTo(n)
 	if n.Parent != nil && t.Host.WaitsSlowly() {
 		t.earlier[transition{n.Parent.Status, n.Input}] = status
 	}
@@ -208,7 +227,7 @@ func (t *Table) try(n *Node) {
 		t.Logs[n] = logs
 	}
 	n.Quiet = n.Input.Kind == process.Pass && n.Status == t.Catalog.Later(n.Parent.Status, n.Input.Time)
-	if n.Quiet && n.Mutex == process.NoMutex && !t.Catalog.Direct && n.Now-n.Parent.Now >= time.Second/2 {
+	if n.Quiet && n.Mutex == process.NoMutex && !t.Catalog.Direct && t.kept == nil && n.Now-n.Parent.Now >= time.Second/2 {
 		t.lookAhead(n)
 	}
 }
@@ -235,8 +254,8 @@ func (t *Table) lookAhead(n *Node) {
 		return
 	}
 	began := time.Now()
-	p := t.live
-	t.liveAt = nil
+	p := t.live.process
+	t.live.at = nil
 	until, woke := n.Now, false
 	for leg := time.Minute; !woke && until < n.Now+t.reach && time.Since(began) <= quick; leg *= 32 { // the next process can have a ticker
 		err := t.run(func() { until, woke = p.SleepOn(min(leg, n.Now+t.reach-until)) })

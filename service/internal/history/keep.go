@@ -3,62 +3,133 @@ package history
 import (
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 
+// A table normally has one process. An execution that alternates between two then replays one of them at each switch, so its cost
+// is the square of its length. A table that keeps processes suspends them instead.
+//
+// Which histories it keeps depends only on the steps that it is asked for, and so does its work. A process can be ended all the
+// same, for example by another table. It is then replayed, at no charge.
+
 // kept contains the processes of a table that wait for their next input.
 type kept struct {
-	all      []suspended
-	onReplay func(n *Node)
+	all      []cursor
+	onReplay func(n *Node) // only for a debugger
 }
 
-type suspended struct {
-	at      *Node
-	process *process.Process
-	resume  func()
+// cursor is a process with a history.
+type cursor struct {
+	process *process.Process // can be nil
+	at      *Node            // nil if it takes no more inputs
+	dozed   time.Duration    // how far its clock has advanced since, or 0; see FirstWakeUp
+	logs    []string         // written meanwhile
 }
 
-// KeepProcesses makes a new table suspend a process when another takes an input, instead of ending it and
-// replaying it later. The code of the service then runs once, as a debugger needs it. A history is replayed only
+// KeepProcesses makes a new table keep one process for each of the test's. Through package-level variables, these can
+// change each other's statuses. So use it only if the host CanKeep, and Replay whatever matters.
+func (t *Table) KeepProcesses() { t.kept = &kept{} }
+
+// KeepForDebugger makes a new table keep all processes, so that the code of the service runs once. A history is replayed only
 // if it gets a second next input, and onReplay is called before.
-func (t *Table) KeepProcesses(onReplay func(n *Node)) {
-	t.kept = &kept{onReplay: onReplay}
+func (t *Table) KeepForDebugger(onReplay func(n *Node)) { t.kept = &kept{onReplay: onReplay} }
+
+// Keeps reports whether the table was told to KeepProcesses.
+func (t *Table) Keeps() bool { return t.kept != nil && !keeper{t}.isDebugged() }
+
+// keeper has the methods of a table that decide which process is the live one.
+type keeper struct{ *Table }
+
+func (t keeper) isDebugged() bool { return t.kept != nil && t.kept.onReplay != nil }
+
+// clear ends all processes, so that the next one runs alone.
+func (t keeper) clear() {
+	if t.kept != nil {
+		t.Host.Processes.End()
+		t.kept.all = nil
+	}
+	t.live = cursor{}
 }
 
-// switchTo makes a process with a history the live one.
-func (t *Table) switchTo(n *Node) {
-	if t.kept == nil {
-		t.restore(n)
-		return
+// switchTo makes the process with the most of a history the live one, before an input. If no process has any of it, that is
+// the one to be replaced.
+func (t keeper) switchTo(n *Node, in process.Input) {
+	previous := t.live
+	if previous.at != nil {
+		t.kept.all = append(t.kept.all, previous)
 	}
-	t.Suspend()
-	i := slices.IndexFunc(t.kept.all, func(s suspended) bool { return s.at == n })
-	if i < 0 {
-		if n != nil {
-			t.kept.onReplay(n)
+	if t.Host.Processes.Alone { // the others have been ended
+		t.kept.all = slices.DeleteFunc(t.kept.all, func(c cursor) bool { return c.at != previous.at })
+	}
+	next := t.takeNearest(n, in)
+	if next.at == nil {
+		next.process = t.takeReplaced(n, in).process
+	}
+	account(t).chargeSwitch(previous, next, n)
+	if next.at != n {
+		next.dozed, next.logs = 0, nil
+	}
+	if next.process != previous.process {
+		if previous.at != nil {
+			t.Host.Processes.Suspend(previous.process)
 		}
-		t.restore(n)
-		return
+		t.Host.Processes.Resume(next.process)
 	}
-	s := t.kept.all[i]
-	t.kept.all = slices.Delete(t.kept.all, i, i+1)
-	s.resume()
-	t.live, t.liveAt = s.process, n
+	t.live = next
 }
 
-// Suspend suspends the live process of a table that keeps them. Unless it gets another input, it
-// never runs to its end.
-func (t *Table) Suspend() {
-	at := t.liveAt
-	if at == nil || !t.live.Alive() {
-		return
+// advanceTo records that the live process has taken the last input of a history.
+func (t keeper) advanceTo(n *Node) {
+	if t.kept != nil && n.Parent != nil {
+		account(t).chargeInput(n.Now - max(n.Parent.Now, t.live.dozed))
 	}
-	if at.Input.Kind == process.Effect && at.Effect.Answer == nil && at.Failure == nil {
-		at = at.Parent // a call that has to wait has no effect
+	t.live = cursor{process: t.live.process, at: n}
+	if t.Keeps() && n.Input.Kind == process.LateEffect {
+		t.live.at = nil
 	}
-	t.kept.all = append(t.kept.all, suspended{at, t.live, process.Debugging{Process: t.live}.Suspend()})
-	t.liveAt = nil
+}
+
+// takeNearest takes the process that needs the fewest inputs to get a history, and can then take one more.
+func (t keeper) takeNearest(n *Node, in process.Input) cursor {
+	for ; n != nil; n, in = n.Parent, n.Input {
+		c := t.take(func(c cursor) bool {
+			isInTime := c.dozed == 0 || in.Kind == process.Pass && in.Time >= c.dozed
+			return c.at == n && isInTime || t.isDebugged() && c.at.Parent == n && c.at.onlyWaits()
+		})
+		if c.at != nil {
+			c.at = n
+			return c
+		}
+	}
+	return cursor{}
+}
+
+// onlyWaits reports whether the input is the Effect of a call that has to wait. That should change nothing in its process, and
+// a debugger relies on it.
+func (n *Node) onlyWaits() bool {
+	return n.Input.Kind == process.Effect && n.Effect.Answer == nil && n.Failure == nil
+}
+
+// takeReplaced takes the process in whose place a new one gets a history and an input.
+func (t keeper) takeReplaced(n *Node, in process.Input) cursor {
+	if t.isDebugged() || in.Kind == process.LateEffect { // which leaves nothing to keep
+		return cursor{}
+	}
+	if n != nil {
+		in = n.boot.Input
+	}
+	return t.take(func(c cursor) bool { return c.at.boot.Input.Job == in.Job })
+}
+
+// take removes a kept process that a function accepts, and returns it; or the zero cursor.
+func (t keeper) take(accepts func(cursor) bool) (c cursor) {
+	if i := slices.IndexFunc(t.kept.all, accepts); i >= 0 {
+		c = t.kept.all[i]
+		t.kept.all = slices.Delete(t.kept.all, i, i+1)
+	}
+	return c
 }
 
 var errFrozen = errors.New("the table is frozen")

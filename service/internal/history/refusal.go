@@ -38,7 +38,7 @@ func nondeterminism(t *Table, d deviation) error {
 func waitsBefore(t *Table, n *Node) string {
 	var lines []string
 	if t.replay(n.Parent.Path(), nil, false).at == nil {
-		p := process.Timers{Process: t.live}
+		p := process.Timers{Process: t.live.process}
 		t.run(func() { lines = p.NextWakeUp(n.Input.Time - n.Parent.Now + time.Hour) })
 	}
 	if len(lines) == 0 {

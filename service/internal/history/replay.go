@@ -10,17 +10,20 @@ import (
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 
-// at calls a function in a process that has a history. It reports whether the clock got stuck in the
+// at calls a function in a process that has a history, and can take an input. It reports whether the clock got stuck in the
 // function.
-func (t *Table) at(n *Node, f func(p *process.Process)) (stuck bool) {
+func (t *Table) at(n *Node, next process.Input, f func(p *process.Process)) (stuck bool) {
+	if t.kept != nil && t.err == nil {
+		keeper{t}.switchTo(n, next)
+	}
 	for t.err == nil {
-		if n == nil || t.liveAt != n || !t.live.Alive() {
-			t.switchTo(n)
+		if n == nil || t.live.at != n || !t.live.process.Alive() {
+			t.restore(n)
 		}
 		if t.err != nil {
 			break
 		}
-		p := t.live
+		p := t.live.process
 		err := t.run(func() { f(p) })
 		if !errors.Is(err, process.ErrAgain) {
 			return errors.Is(err, bubble.ErrMutex)
@@ -32,7 +35,7 @@ func (t *Table) at(n *Node, f func(p *process.Process)) (stuck bool) {
 // run calls a function in the live process.
 func (t *Table) run(f func()) error {
 	t.Guesses.allow(true)
-	err := t.live.Run(f)
+	err := t.live.process.Run(f)
 	t.Guesses.allow(false)
 	t.fail(t.Host.Err())
 	if t.Host.Habits() != t.habits || t.Guesses.areWrong() {
@@ -53,7 +56,7 @@ type Delays func(n *Node) time.Duration
 
 // replayOnce gives a new process the inputs of a path. delays can be nil.
 func (t *Table) replayOnce(path []*Node, delays Delays, quick bool) deviation {
-	t.live, t.liveAt = t.Host.Start(t.Catalog), nil
+	t.live = cursor{process: t.Host.Start(t.Catalog), dozed: t.live.dozed} // its work is counted as if it had
 	if len(path) == 0 {
 		return deviation{}
 	}
@@ -66,7 +69,7 @@ func (t *Table) replayOnce(path []*Node, delays Delays, quick bool) deviation {
 
 // follow gives the live process the inputs of a part of a path, which is not empty.
 func (t *Table) follow(path []*Node, delays Delays, quick bool) (d deviation, err error) {
-	p := t.live
+	p := t.live.process
 	wakes := func(n *Node) bool { return delays != nil && delays(n) > 0 && p.Delay(delays(n)) }
 	err = t.run(func() {
 		for i, n := range path {
@@ -100,43 +103,46 @@ func (t *Table) follow(path []*Node, delays Delays, quick bool) (d deviation, er
 func (t *Table) replay(path []*Node, delays Delays, quick bool) deviation {
 	const tries = 500
 	d := t.replayOnce(path, delays, quick)
-	for i := 0; bubble.RandomScheduler && d.got != nil && t.live.Concurrent() && t.err == nil && i < tries; i++ {
+	for i := 0; bubble.RandomScheduler && d.got != nil && t.live.process.Concurrent() && t.err == nil && i < tries; i++ {
 		d = t.replayOnce(path, delays, quick)
 	}
 	return d
 }
 
-// Replay runs a history again. If the process behaves differently, the table fails.
+// Replay runs a history again, alone. If the process behaves differently, the table fails.
 func (t *Table) Replay(n *Node) {
 	account{t}.chargeReplay(n)
-	t.liveAt = nil
+	keeper{t}.clear()
 	t.restore(n)
 }
 
 // restore is Replay where an input needs it. Whether it does depends on timing, so it costs no work. If the live process has a
 // part of the history, it gets only the rest.
 func (t *Table) restore(n *Node) {
-	path := n.Path()
-	if i := slices.Index(path, t.liveAt); i >= 0 && i+1 < len(path) && t.live.Alive() {
-		d, err := t.follow(path[i+1:], nil, true)
+	if rest := n.pathAfter(t.live.at); t.live.at != nil && len(rest) > 0 && t.live.process.Alive() {
+		d, err := t.follow(rest, nil, true)
 		if d.at == nil && err == nil {
-			t.liveAt = n
+			t.live.at = n
 			return
 		}
 	}
+	if n != nil && (keeper{t}).isDebugged() {
+		t.kept.onReplay(n)
+	}
+	path := n.Path()
 	d := t.replay(path, nil, true)
 	for d.at != nil && t.err == nil {
 		t.investigate(d)
 		d = t.replay(path, nil, false)
 	}
-	t.liveAt = n
+	t.live.at = n
 }
 
 // CountTicks measures Host.TicksPerHour after each input of a history.
 func (t *Table) CountTicks(last *Node) {
 	for n := last; n != nil && t.Host.TicksPerHour == 0; n = n.Parent {
-		stuck := t.at(n, func(p *process.Process) { process.Timers{Process: p}.CountTicks() })
-		t.liveAt = nil
+		stuck := t.at(n, process.Input{Kind: process.Pass}, func(p *process.Process) { process.Timers{Process: p}.CountTicks() })
+		t.live.at = nil
 		if stuck {
 			return
 		}
@@ -147,6 +153,7 @@ func (t *Table) CountTicks(last *Node) {
 // runs that it is known to have disturbed, and in one of thousands of the others. Anything more frequent is the service's own doing.
 func (t *Table) investigate(first deviation) {
 	const runs, enough = 100, 25
+	t.Host.Processes.End()
 	var seen, undisturbed []deviation
 	for len(seen) < runs && t.err == nil {
 		var d deviation
@@ -156,15 +163,20 @@ func (t *Table) investigate(first deviation) {
 			undisturbed = append(undisturbed, d)
 		}
 	}
-	if len(undisturbed) >= enough && t.live.Concurrent() {
+	if len(undisturbed) >= enough && t.live.process.Concurrent() {
 		seen = undisturbed
 	}
 	isUsual := func(d deviation) bool {
 		return len(slices.DeleteFunc(slices.Clone(seen), func(other deviation) bool { return other == d })) <= 1
 	}
 	switch {
+	case t.Keeps() && (isUsual(deviation{}) || isUsual(first)): // the exception can be the doing of another process
+		t.Host.Processes.Suspect()
+		if isUsual(first) {
+			t.fail(ErrStale)
+		}
 	case isUsual(deviation{}): // the replay was the exception
-	case isUsual(first) && first.got != nil && (cmp.Or(first.got.Failure, first.got.NewFailure) != nil || t.live.Concurrent()):
+	case isUsual(first) && first.got != nil && (cmp.Or(first.got.Failure, first.got.NewFailure) != nil || t.live.process.Concurrent()):
 		t.fail(ErrStale) // the first run was the exception
 	default:
 		t.fail(nondeterminism(t, first))
@@ -175,6 +187,7 @@ func (t *Table) investigate(first deviation) {
 // history.
 func (t *Table) Notices(n *Node, delays Delays) bool {
 	account{t}.chargeReplay(n)
+	keeper{t}.clear()
 	path := n.Path()
 	d := t.replay(path, delays, true)
 	if d.at == nil || t.err != nil {

@@ -24,14 +24,10 @@ var inputTexts = [...]string{
 func (t *Table) witness(last *Node) {
 	const most = 20
 	recent := make([]*Node, 0, most) // the whole Path is slow after many turns of a loop
-	var boot *Node
-	for n := last; n != nil; n = n.Parent {
-		if len(recent) < most {
-			recent = append(recent, n)
-		}
-		boot = n
+	for n := last; n != nil && len(recent) < most; n = n.Parent {
+		recent = append(recent, n)
 	}
-	jobs := t.Host.Jobs[boot.Input.Job]
+	jobs := t.Host.Jobs[last.boot.Input.Job]
 	lines := t.lines[:0]
 	for _, n := range slices.Backward(recent) {
 		in := n.Input

@@ -15,8 +15,10 @@ type Work int64
 const (
 	startWork    Work = 60   // a new process
 	inputWork    Work = 6    // an input
-	clientFactor Work = 8    // for both, if the process has real clients
+	clientFactor Work = 8    // for these and a turn, if the process has real clients
 	tickFactor   Work = 8    // for a tick under caulk check, whose hook sees each operation
+	switchWork   Work = 15   // from one kept process to another
+	turnWork     Work = 15   // of a kept process, which dozes or takes one input
 	commandWork  Work = 100  // a command to an engine
 	queryWork    Work = 1000 // a property that asks engines
 	sessionWork  Work = 3000 // one in a session, which the engine must restore with its data, unless it counts that itself
@@ -25,6 +27,7 @@ const (
 // Meter counts the work of the tables of one test.
 type Meter struct {
 	Work       Work
+	Longest    Work // of the replays so far
 	hasClients bool
 	accounts   map[*fake.Fake]accountant
 }
@@ -76,9 +79,8 @@ func (m *Meter) chargeCommand(r *fake.Request, waits bool) {
 // account charges the work of a table to its meter.
 type account struct{ *Table }
 
-// chargeRun counts the start of processes, their inputs, and the ticks while they sleep.
-func (t account) chargeRun(starts, inputs int, sleep time.Duration) {
-	w := Work(starts)*startWork + Work(inputs)*inputWork
+// chargeRun counts what a process does, and the ticks while it sleeps.
+func (t account) chargeRun(w Work, sleep time.Duration) {
 	if t.Meter.hasClients {
 		w *= clientFactor
 	}
@@ -91,13 +93,44 @@ func (t account) chargeRun(starts, inputs int, sleep time.Duration) {
 
 // chargeReplay counts a new process that gets a history, which can be nil.
 func (t account) chargeReplay(n *Node) {
-	inputs := 0
-	var sleep time.Duration
-	for ; n != nil && n.Parent != nil; n = n.Parent {
-		inputs++
-		sleep += n.Now - n.Parent.Now
+	before := t.Meter.Work
+	t.chargeRun(startWork, 0)
+	if n != nil {
+		t.chargeRest(n.boot, n, 0)
 	}
-	t.chargeRun(1, inputs, sleep)
+	t.Meter.Longest = max(t.Meter.Longest, t.Meter.Work-before)
+}
+
+// chargeRest counts the inputs that lead from one history to another, in a process that can have dozed.
+func (t account) chargeRest(from, to *Node, dozed time.Duration) {
+	var inputs Work
+	for n := to; n != from; n = n.Parent {
+		inputs++
+	}
+	t.chargeRun(inputs*inputWork, to.Now-max(from.Now, dozed))
+}
+
+// chargeSwitch counts that a kept process takes the place of the live one, and gets the rest of a history.
+func (t account) chargeSwitch(live, next cursor, n *Node) {
+	if next.at == nil {
+		t.chargeReplay(n)
+		return
+	}
+	if next.at != live.at {
+		t.Meter.Work += switchWork
+	}
+	t.chargeRest(next.at, n, next.dozed)
+}
+
+// chargeInput counts a new input of a kept process, in which that sleeps for some time.
+func (t account) chargeInput(sleep time.Duration) {
+	t.chargeRun(turnWork+inputWork, sleep)
+}
+
+// chargeDoze counts that a kept process dozes for some time. Its clients have nothing to do.
+func (t account) chargeDoze(sleep time.Duration) {
+	t.Meter.Work += turnWork
+	t.chargeRun(0, sleep)
 }
 
 // chargeStep counts a history when Step returns it for the first time. That takes a replay, unless it continues the last
@@ -122,7 +155,7 @@ func (t account) chargeStep(n *Node) {
 	if parent == nil || parent != t.charged {
 		t.chargeReplay(parent)
 	}
-	t.chargeRun(0, 1, sleep)
+	t.chargeRun(inputWork, sleep)
 	t.charged = n
 	if n.Input.Kind == process.LateEffect {
 		t.charged = nil

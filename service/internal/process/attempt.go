@@ -116,11 +116,12 @@ func (p *Process) start(in Input) {
 	p.attempts = make([]*owner, len(p.status.Jobs))
 	p.sleepUntil(in.Time)
 	if h.habits.Identity {
-		bubble.Seed(p.bubble.T, p.boot.seed())
+		p.bubble.Seed(uint64(in.Job+1)<<16 | uint64(in.Life))
 	}
 	threads{p}.control()
 	o := &owner{p: p, job: Background}
 	p.ctx, p.cancel = context.WithCancel(context.WithValue(context.Background(), ownerKey{}, o))
+	p.ctx.Done() // makes its channel; if another process did that, cancel would end the program
 	o.spawn(func() {
 		if in.Delay > 0 && !outlasts(p.ctx, in.Delay) {
 			return
@@ -150,6 +151,7 @@ func (p *Process) begin(job int) {
 		o.try = last.try + 1
 	}
 	ctx, cancel := context.WithCancel(context.WithValue(p.ctx, ownerKey{}, o))
+	ctx.Done() // as in start
 	o.cancel = cancel
 	p.attempts[job] = o
 	p.status.Jobs[job] = Attempt{Running: true}

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/schedule"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 
@@ -49,6 +50,9 @@ func (h *Host) Call(ctx context.Context, r *fake.Request) (any, error) {
 // await sends a call, and returns it when it has a result, or its process is ending.
 func (h *Host) await(ctx context.Context, r *fake.Request) *call {
 	defer bubble.Quiet(bubble.Quiet(true))
+	if h.Control != nil {
+		schedule.Touch(ctx.Done()) // it can be that of a suspended process
+	}
 	c := &call{request: r, owner: h.ownerOf(ctx), ctx: ctx, err: ctx.Err()}
 	if c.owner == nil {
 		c.err = errOutside(r, bubble.Line())

@@ -20,6 +20,7 @@ type clock struct {
 	wake     chan struct{} // a call, the end of a call's context, a return or a failure
 	careful  bool          // goroutines can wait for mutexes
 	sawMutex bool
+	hasWoken bool    // in Doze, so the next Pass has begun
 	expected *Status // see Apply
 }
 
@@ -74,7 +75,8 @@ func (p *Process) waitUntilBlocked() {
 
 // pass lets time pass until a limit, or until the process wakes up.
 func (p *Process) pass(limit time.Duration) {
-	woke := p.sleep(limit - now())
+	woke := p.clock.hasWoken || p.sleep(limit-now())
+	p.clock.hasWoken = false
 	if woke {
 		limit = min(limit, RoundUp(now()))
 	}

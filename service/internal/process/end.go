@@ -37,26 +37,24 @@ func (e *ending) count() {
 	}
 }
 
-// endCurrent ends the current process, if there is one.
-func (h *Host) endCurrent() {
-	h.lookout.pause()
-	defer h.lookout.resume()
-	if p := h.current.Load(); p != nil {
-		end(p)
-	}
-}
-
 // end ends the current process. The caller has the lookout's mutex.
 func end(p *Process) {
 	h := p.host
 	e := &ending{p: p, callsLeft: 2 * maxCalls, data: make([]any, len(h.Fakes))}
-	clean, err := p.bubble.Close(e.run)
-	h.current.Store(nil)
+	clean := false
+	err := p.bubble.Do(e.run)
+	if err == nil && h.Processes.makeRoomFor(p) {
+		err = p.bubble.Do(e.goOn)
+	}
+	if err == nil {
+		clean, err = p.bubble.End()
+	}
+	h.Processes.remove(p)
 	if !clean {
 		h.lookout.checkLost()
 		h.leak()
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, bubble.ErrMutex) {
 		h.Refuse(fmt.Errorf("while a replay ends, after its context has been cancelled and its connections reset, %w", err))
 	}
 }
@@ -102,6 +100,13 @@ func (e *ending) run() {
 		}
 		time.Sleep(d)
 	}
+}
+
+// goOn continues run for the goroutines that have waited for other processes to end.
+func (e *ending) goOn() {
+	threads{e.p}.release()
+	e.letRun()
+	e.await(time.Minute)
 }
 
 // isRunning reports whether New, a job or a cleanup has not returned.

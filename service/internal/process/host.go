@@ -1,8 +1,8 @@
 // Package process runs and ends the code of a service.
 //
 // A Process is one instance of the service in a bubble of its own. It takes an Input, runs until all
-// its goroutines have blocked, and returns its Status. Only one process exists at a time, so
-// package-level variables never belong to two.
+// its goroutines have blocked, and returns its Status. Only one process is alive at a time.
+// Others can be suspended; see suspend.go.
 package process
 
 import (
@@ -42,10 +42,11 @@ type Job struct {
 // Host runs the processes of one test. Only the code of the service can use it concurrently.
 type Host struct {
 	Service
-	Runtime *bubble.Runtime
-	Control *schedule.Control // nil except under caulk check
-	Limit   time.Duration     // the longest time for one step
-	Starts  int               // the number of processes so far
+	Runtime   *bubble.Runtime
+	Processes Processes
+	Control   *schedule.Control // nil except under caulk check
+	Limit     time.Duration     // the longest time for one step
+	Starts    int               // the number of processes so far
 
 	// HasQueue is set when a request waits behind a call of its connection. Read it only while no process runs.
 	HasQueue bool
@@ -98,6 +99,7 @@ type Habits struct {
 // one step.
 func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
 	h := &Host{Service: s, Limit: limit, name: t.Name(), inexact: map[method]bool{}}
+	h.Processes.host = h
 	// The first wait for a mutex costs its process, which never releases the mutex. So look out for one
 	// at first, in case it is a package-level variable, unless stack dumps are slow.
 	if len(s.Jobs[0]) > 1 && runtime.NumGoroutine() < manyGoroutines {
@@ -148,9 +150,9 @@ const manyGoroutines = 100
 // WaitsSlowly reports whether Process.Apply needs a large stack dump if it has no expected status.
 func (h *Host) WaitsSlowly() bool { return h.mutexes && runtime.NumGoroutine() >= manyGoroutines }
 
-// Close ends the last process, and gives up the control.
+// Close ends all processes, and gives up the control.
 func (h *Host) Close() {
-	h.endCurrent()
+	h.Processes.End()
 	h.lookout.close()
 	bubble.Intercept(nil)
 	h.Runtime.Close()
@@ -174,7 +176,7 @@ func (h *Host) AssumeHabits() {
 
 // ForgetHabits undoes AssumeHabits. The habits that the service has will be seen again.
 func (h *Host) ForgetHabits() {
-	h.endCurrent()
+	h.Processes.End()
 	h.Runtime.ResetRandom()
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 // If a property or other code outside of the process then needs that mutex, the search waits for the process, and the process
 // for the search.
 //
-// The lookout notices such a wait. It ends the process, which is always harmless. If that ends the wait, the process was its
+// The lookout notices such a wait. It ends the processes, which is always harmless. If that ends the wait, one was its
 // cause, and the test is refused. Otherwise the wait gets the time of a step, and then the program ends: Go cannot stop a goroutine.
 
 // lookout looks for waits while no bubble runs. Its timer never fires in between, which would change the order of goroutines.
@@ -67,8 +67,8 @@ func (l *lookout) look() {
 		l.since = time.Now()
 		return
 	}
-	if p := h.current.Load(); p != nil {
-		end(p)
+	if h.current.Load() != nil || len(h.Processes.suspended) > 0 {
+		h.Processes.end()
 		if after, _ := bubble.WaiterOutside(); after != waiter {
 			h.Refuse(fmt.Errorf("code outside of the service waits in %s for a mutex that the service holds: %s", waiter.Where, l.cure()))
 			return

@@ -79,9 +79,9 @@ type Process struct {
 	spins      bool // see schedule.Status
 }
 
-// Start ends the previous process, and returns a new one, which waits for its Boot.
+// Start returns a new process, which waits for its Boot. It ends all others, except the suspended ones of the same catalog.
 func (h *Host) Start(c *Catalog) *Process {
-	h.endCurrent()
+	h.Processes.endExcept(c)
 	h.Starts++
 	watchDrivers(h)
 	if c.Direct || h.Starts%256 == 0 {
@@ -134,6 +134,10 @@ func (p *Process) Run(f func()) error {
 	if err != nil {
 		h.lookout.checkLost()
 	}
+	isEnded := err == nil && h.Processes.makeRoomFor(p)
+	if isEnded {
+		end(p)
+	}
 	h.lookout.resume()
 	h.cautious--
 
@@ -145,13 +149,16 @@ func (p *Process) Run(f func()) error {
 	serving := p.serving
 	h.mu.Unlock()
 
+	if isEnded {
+		return cmp.Or(h.Err(), ErrAgain)
+	}
 	if err == nil {
 		if h.AfterInput != nil {
 			h.AfterInput()
 		}
 		return h.Err()
 	}
-	h.current.Store(nil)
+	h.Processes.remove(p)
 	h.leak()
 	switch {
 	case !errors.Is(err, bubble.ErrMutex):
@@ -185,7 +192,7 @@ func (p *Process) Apply(in Input, expected *Status) *Status {
 	if leftovers.awaited {
 		p.opening.add(p, in)
 	}
-	if p.scheduler != nil && in.Kind != Run && in.Kind != Choose && in.Kind != Effect {
+	if p.scheduler != nil && in.Kind != Run && in.Kind != Choose && in.Kind != Effect && !p.clock.hasWoken {
 		p.scheduler.Input()
 	}
 	switch in.Kind {

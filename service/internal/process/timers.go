@@ -25,6 +25,16 @@ func (p Timers) QuietUntil() time.Duration {
 	return at
 }
 
+// Doze makes the first part of a Pass, up to a time. The next input must be a Pass whose limit is not earlier than where this one has
+// stopped. It returns when the process has woken up, or else what QuietUntil does.
+func (p Timers) Doze(until time.Duration) (next time.Duration, woke bool) {
+	p.clock.hasWoken = p.clock.hasWoken || p.Delay(until-now())
+	if p.clock.hasWoken {
+		return now(), true
+	}
+	return p.QuietUntil(), false
+}
+
 // Never is later than all other times.
 const Never time.Duration = math.MaxInt64
 

@@ -34,7 +34,7 @@ func (x clock) pass(limit time.Duration) bool {
 		x.age()
 		return true
 	}
-	limit = strays(x).untilExpiry(limit)
+	limit = x.firstWakeUp(strays(x).untilExpiry(limit))
 	next := append(make([]*history.Node, 0, 4), make([]*history.Node, len(x.s.Processes))...)
 	stop := limit
 	for i, p := range x.s.Processes {
@@ -64,6 +64,17 @@ func (x clock) pass(limit time.Duration) bool {
 		}
 	}
 	return true
+}
+
+// firstWakeUp lowers a limit to the first wake-up if the table can tell that. No process then has to go back in time.
+func (x clock) firstWakeUp(limit time.Duration) time.Duration {
+	all := make([]*history.Node, 0, 4)
+	for _, p := range x.s.Processes {
+		if p.Node != nil {
+			all = append(all, p.Node)
+		}
+	}
+	return x.Table.FirstWakeUp(limit, all)
 }
 
 // age changes the data of the fakes that depend on the time.

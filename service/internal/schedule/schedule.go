@@ -54,6 +54,7 @@ type Scheduler struct {
 	own     int    // the goroutines of the bubble that are not the service's
 
 	// The control's mutex guards the following fields.
+	sharing
 	threads  map[uint64]*thread
 	ready    []*thread // the oldest first
 	turn     uint64    // the goroutine that has the turn, or 0
@@ -78,6 +79,7 @@ func (c *Control) Start(p Process) *Scheduler {
 	s.main, s.own = bubble.Self()
 	bubble.Control(s.handle)
 	bubble.Quiet(true)
+	s.do(Company{s}.join)
 	return s
 }
 
@@ -91,7 +93,12 @@ func (s *Scheduler) do(f func()) {
 
 // handle is the hook.
 func (s *Scheduler) handle(e bubble.Event) (uint64, bool) {
+	if e.Op == "foreign" || e.Op == "fatal" {
+		Company{s}.blameOthers(e.Goroutine)
+	}
 	switch e.Op {
+	case "foreign":
+		return 0, false
 	case "panic", "fatal", "exit":
 		if e.Goroutine == s.main {
 			return 0, false
@@ -125,6 +132,9 @@ func (s *Scheduler) decide(e *bubble.Event) (result uint64, chosen, isEndless bo
 		isEndless = s.thread(e).count(0)%lastSites == 0
 	case site.isChecked:
 		isEndless = s.thread(e).count(e.Now)%endAfter == 0
+	}
+	if site.isOnMutex() && !site.isRules && e.Goroutine != s.main && !isEndless {
+		Company{s}.watchMutex(site, e.Value)
 	}
 	return result, chosen, isEndless
 }

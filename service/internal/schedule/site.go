@@ -14,11 +14,12 @@ import (
 type Control struct {
 	scope bubble.Scope
 
-	mu     sync.Mutex
-	sites  map[[12]uintptr]*Site
-	seen   Seen
-	unused []string // named, and without a site so far
-	others []string // see Others
+	mu         sync.Mutex
+	sites      map[[12]uintptr]*Site
+	seen       Seen
+	schedulers []*Scheduler // of the processes that have not ended
+	unused     []string     // named, and without a site so far
+	others     []string     // see Others
 }
 
 // Seen is what a service has done so far.
@@ -107,6 +108,8 @@ func (s *Site) Locks() bool { return s.kind == lockKind }
 
 // Unlocks reports whether the operation releases a mutex.
 func (s *Site) Unlocks() bool { return s.kind == unlock }
+
+func (s *Site) isOnMutex() bool { return s.kind >= lockKind && s.kind <= unlock }
 
 func (s *Site) isSwitch() bool { return s.kind <= unlock }
 

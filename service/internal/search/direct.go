@@ -93,7 +93,14 @@ func timeStart(t *Test, table *history.Table, boot *history.Node) {
 
 // execute makes moves directly, up to a violation of a property or a failure.
 func (s *search) execute(moves []rules.Move, property string) (*judge.Execution, error) {
-	e := s.directMonitor(s.directRules(), []string{property}, s.options.HandlerTime).Follow(moves)
+	follow := func(table *history.Table) *judge.Execution {
+		return s.directMonitor(rules.New(s.Test.Test, table), []string{property}, s.options.HandlerTime).Follow(moves)
+	}
+	e := follow(keeping{&s.Test}.newTable(true))
+	audit(e)
+	if e.Rules.Table.Keeps() && e.Rules.Table.Err() != nil {
+		e = follow(s.newTable(true))
+	}
 	return e, s.refusalOf(e)
 }
 

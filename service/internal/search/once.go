@@ -23,7 +23,7 @@ func (t *Test) Once(moves []rules.Move, onReplay func(n *history.Node)) *rules.R
 	t.Host.AssumeHabits()
 	t.Host.ExpectMutexes()
 	r := t.directRules()
-	r.Table.KeepProcesses(onReplay)
+	r.Table.KeepForDebugger(onReplay)
 	return r
 }
 

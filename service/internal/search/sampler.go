@@ -84,8 +84,9 @@ func (p *sampler) sampleUntil(work history.Work, count int) {
 // next makes one random execution.
 func (p *sampler) next() error {
 	o := p.options
-	if p.source == nil || p.source.Monitor.Rules.Table.Size > maxHistories {
-		m := p.judge.Monitor(rules.New(p.settlingAfter(p.delays), p.newTable(false)), o.Properties)
+	keeps := keeping{&p.Test}.isWorthwhile()
+	if p.source == nil || p.source.Monitor.Rules.Table.Size > maxHistories || p.source.Monitor.Rules.Table.Keeps() != keeps {
+		m := p.judge.Monitor(rules.New(p.settlingAfter(p.delays), keeping{&p.Test}.newTable(false)), o.Properties)
 		m.Rules.Patience = p.patience
 		m.MustStop = func(e *judge.Execution) bool { return p.isLate() || o.Depth != nil && len(e.Moves) >= *o.Depth }
 		p.source = sample.New(m, p.delays)
@@ -98,6 +99,9 @@ func (p *sampler) next() error {
 	number := p.count*max(o.Shard.Of, 1) + max(o.Shard.Number-1, 0)
 	histories := p.source.Monitor.Rules.Table.Size
 	e, ending := p.source.Next(rand.New(rand.NewPCG(p.Seed+o.Seed, uint64(number))))
+	if p.needsAudit(e) {
+		audit(e)
+	}
 	if err := cmp.Or(e.Rules.Table.Err(), p.Host.Err()); err != nil {
 		return err
 	}
@@ -158,6 +162,8 @@ func (p *sampler) confirm(found *judge.Execution) error {
 		p.delays = p.Bounds.Delays
 	case found.Rules.Table.Guesses.Any(): // as in takeFewerShortcuts
 		p.Off |= EngineGuesses
+	case found.Rules.Table.Keeps(): // an audit leaves out the late effects of calls
+		p.Host.Processes.Alone = true
 	default:
 		return errNotDirect
 	}

@@ -51,7 +51,7 @@ func (t *Test) withAllDelays(delays []time.Duration, moves []rules.Move, last *r
 		return moves
 	}
 	toEnd := last.Pause.Over || last.Failure != nil && last.Failure.Property != process.Accepted // others can need all delays
-	r := t.directRules()
+	r := rules.New(t.Test, keeping{t}.newTable(true))
 	s := r.Start()
 	for s != nil && s.Failure == nil && (len(moves) > 0 || toEnd && !s.Pause.Over) {
 		var m rules.Move

@@ -1,0 +1,138 @@
+package process
+
+import (
+	"runtime"
+	"slices"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/service/internal/schedule"
+)
+
+// One process of a host is alive. Others can be suspended: their goroutines have blocked, and their clocks stand still. They have
+// their own random numbers, but all share the package-level variables. caulk check shows at once if one needs a mutex or a channel
+// of another. Whatever else they do to each other shows only in a replay of one of them alone.
+
+// Processes are those of a host that have not ended.
+type Processes struct {
+	// Alone is set when they have turned out to affect each other. None is suspended from then on.
+	Alone bool
+
+	host       *Host
+	suspended  []*Process // all of one catalog; the lookout's mutex guards them
+	suspicions int
+}
+
+// CanKeep reports whether processes can be suspended without a risk to the program. A package-level variable can lead one to a
+// channel of another. That is a fatal error, which only caulk check intercepts.
+func (all *Processes) CanKeep() bool { return bubble.ReportsForeign() && !all.Alone }
+
+// Suspect records that a process has behaved differently beside others. Go's runtime causes that too, but seldom.
+func (all *Processes) Suspect() {
+	const most, startsPerMore = 3, 1000
+	all.suspicions++
+	all.Alone = all.Alone || all.suspicions >= most+all.host.Starts/startsPerMore
+}
+
+// Suspend lets other processes of the same catalog start without ending one. It does nothing unless that is alive, and ends
+// all if they must be Alone. p can be nil.
+func (all *Processes) Suspend(p *Process) {
+	h := all.host
+	h.lookout.pause()
+	defer h.lookout.resume()
+	if !p.Alive() {
+		return
+	}
+	isExact, err := p.bubble.Suspend()
+	h.Refuse(err)
+	all.Alone = all.Alone || !isExact
+	if all.Alone {
+		all.end()
+		return
+	}
+	all.setAside(p)
+	all.suspended = append(all.suspended, p)
+}
+
+// Resume ends the process that is alive, and makes another one alive again, if that is suspended. p can be nil.
+func (all *Processes) Resume(p *Process) {
+	all.host.lookout.pause()
+	defer all.host.lookout.resume()
+	all.endCurrent()
+	all.resume(p)
+}
+
+func (all *Processes) resume(p *Process) {
+	if i := slices.Index(all.suspended, p); i >= 0 {
+		all.suspended = slices.Delete(all.suspended, i, i+1)
+		all.takeUp(p)
+		p.bubble.Resume()
+	}
+}
+
+// setAside and takeUp change the process that is alive. The goroutines that come and go in between are not its own.
+func (all *Processes) setAside(p *Process) {
+	all.host.current.Store(nil)
+	p.goroutines -= runtime.NumGoroutine()
+}
+
+func (all *Processes) takeUp(p *Process) {
+	p.goroutines += runtime.NumGoroutine()
+	all.host.current.Store(p)
+}
+
+// End ends all processes.
+func (all *Processes) End() { all.endExcept(nil) }
+
+// endExcept ends all processes except the suspended ones of a catalog.
+func (all *Processes) endExcept(c *Catalog) {
+	all.host.lookout.pause()
+	defer all.host.lookout.resume()
+	all.endCurrent()
+	if len(all.suspended) > 0 && all.suspended[0].catalog != c {
+		all.end()
+	}
+}
+
+// Abandon forgets all processes without ending them. Their goroutines stay for good.
+func (all *Processes) Abandon() {
+	all.host.lookout.pause()
+	defer all.host.lookout.resume()
+	all.host.current.Store(nil)
+	all.suspended = nil
+}
+
+// The callers of the following methods have the lookout's mutex.
+
+func (all *Processes) end() {
+	all.endCurrent()
+	for len(all.suspended) > 0 {
+		all.resume(all.suspended[0])
+		all.endCurrent()
+	}
+}
+
+func (all *Processes) endCurrent() {
+	if p := all.host.current.Load(); p != nil {
+		end(p)
+	}
+}
+
+// makeRoomFor ends the suspended processes if the current one needs what one of them has, and reports whether it does.
+func (all *Processes) makeRoomFor(p *Process) bool {
+	if !(schedule.Company{Scheduler: p.scheduler}).NeedsOthersToEnd() {
+		return false
+	}
+	all.Alone = true
+	_, err := p.bubble.Suspend()
+	all.host.Refuse(err)
+	all.setAside(p)
+	all.end()
+	all.takeUp(p)
+	return true
+}
+
+// remove records that the current process has ended, or is lost.
+func (all *Processes) remove(p *Process) {
+	all.host.current.Store(nil)
+	schedule.Company{Scheduler: p.scheduler}.Close()
+}

@@ -1,0 +1,122 @@
+package schedule
+
+import (
+	"runtime"
+	"slices"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+)
+
+// Several processes can exist at a time, of which all but one are suspended. Package-level variables can lead a goroutine to what
+// belongs to another. It must not wait for that one's mutex, because it would wake up while the other runs. Nor can it use
+// its channels. So it waits at a gate until its own process is released, and the caller must first end the others.
+
+// sharing is the part of a scheduler that looks for such goroutines.
+type sharing struct {
+	mutexes    map[any]int   // how often its goroutines hold or wait for each, in any package; can be too high
+	gate       chan struct{} // nil unless a goroutine waits there
+	hasCompany bool          // another process has existed beside it
+}
+
+// Company has the methods of a scheduler that concern other processes. The exported ones accept a nil Scheduler.
+type Company struct{ *Scheduler }
+
+// join adds a new scheduler to those of its control.
+func (s Company) join() {
+	s.mutexes = map[any]int{}
+	for _, other := range s.control.schedulers {
+		other.hasCompany = true
+		s.hasCompany = true
+	}
+	s.control.schedulers = append(s.control.schedulers, s.Scheduler)
+}
+
+// blameOthers ends the calling goroutine before a fatal error, if another process can be its cause. If not, a replay has
+// the error again.
+func (s Company) blameOthers(goroutine uint64) {
+	isBlamed := false
+	s.do(func() {
+		isBlamed = s.hasCompany && goroutine != s.main
+		if isBlamed {
+			s.waitAtGate()
+		}
+	})
+	if isBlamed {
+		bubble.Quiet(false) // its deferred functions can panic
+		runtime.Goexit()
+	}
+}
+
+// watchMutex is called just before an operation on a mutex.
+func (s Company) watchMutex(site *Site, mutex any) {
+	if site.kind == unlock {
+		s.mutexes[mutex]--
+		if s.mutexes[mutex] <= 0 {
+			delete(s.mutexes, mutex)
+		}
+		return
+	}
+	holds := func(other *Scheduler) bool { return other != s.Scheduler && other.mutexes[mutex] > 0 }
+	if slices.ContainsFunc(s.control.schedulers, holds) && !isFree(mutex) { // a TryLock can have failed, or an Unlock been no event
+		s.waitAtGate()
+	}
+	s.mutexes[mutex]++
+}
+
+// isFree reports whether nobody holds a Mutex or an RWMutex.
+func isFree(mutex any) bool {
+	m := mutex.(interface {
+		TryLock() bool
+		Unlock()
+	})
+	isTaken := m.TryLock()
+	if isTaken {
+		m.Unlock()
+	}
+	return isTaken
+}
+
+func (s Company) waitAtGate() {
+	if s.gate == nil {
+		s.gate = make(chan struct{})
+	}
+	gate := s.gate
+	s.control.mu.Unlock()
+	s.Wake()
+	<-gate
+	s.control.mu.Lock()
+}
+
+func (s Company) openGate() {
+	if s.gate != nil {
+		close(s.gate)
+		s.gate = nil
+	}
+}
+
+// NeedsOthersToEnd reports whether a goroutine waits at the gate. It goes on after Release.
+func (s Company) NeedsOthersToEnd() (needs bool) {
+	if s.Scheduler != nil {
+		s.do(func() { needs = s.gate != nil })
+	}
+	return needs
+}
+
+// Close tells the control that the process has ended, or is lost.
+func (s Company) Close() {
+	if s.Scheduler != nil {
+		s.do(func() {
+			s.control.schedulers = slices.DeleteFunc(s.control.schedulers, func(other *Scheduler) bool { return other == s.Scheduler })
+		})
+	}
+}
+
+// Touch uses a channel as the service would. If it is that of another process, the hook sees that. In code
+// that is bubble.Quiet, it would end the program.
+func Touch(c <-chan struct{}) {
+	defer bubble.Quiet(bubble.Quiet(false))
+	select {
+	case <-c:
+	default:
+	}
+}
