@@ -23,6 +23,8 @@ var randomStatements = []string{
 	"SELECT v FROM cells WHERE k = 1",
 	"SELECT sum(v) FROM cells",
 	"SELECT count(*) FROM links",
+	"DELETE FROM links WHERE k = 2",
+	"SELECT k FROM cells WHERE v = 2 ORDER BY k FOR UPDATE SKIP LOCKED",
 	"SELECT v FROM cells ORDER BY k FOR UPDATE",
 	"SELECT v FROM cells WHERE k = 1 FOR SHARE",
 	"SELECT v FROM cells WHERE k = 2 FOR UPDATE NOWAIT",
@@ -170,11 +172,21 @@ func playDirectly(t *testing.T, o *Oracle, schedule []*placed) (log []string) {
 	return append(log, fmt.Sprint(tables))
 }
 
+// countReusedLookups counts the transitions that were neither predicted nor computed.
+func countReusedLookups(o *Oracle) (n int) {
+	for _, t := range o.transitions {
+		if t.Cost.Work > 0 {
+			n++
+		}
+	}
+	return n - o.Computed
+}
+
 // With CAULK_LONG=n, it tries n times as many programs.
 func TestMerging(t *testing.T) {
 	const schedules = 25 // of each set of programs, so that many reach a known state in a new way
 	scale, _ := strconv.Atoi(os.Getenv("CAULK_LONG"))
-	answers, transitions, states := 0, 0, 0
+	answers, transitions, states, lookups := 0, 0, 0, 0
 	for seed := range 12 * max(scale, 1) {
 		o, err := New(randomSchema)
 		if err != nil {
@@ -198,9 +210,10 @@ func TestMerging(t *testing.T) {
 		}
 		transitions += len(o.transitions)
 		states += len(o.states)
+		lookups += countReusedLookups(o)
 	}
-	t.Logf("%d answers agree; %d transitions lead to %d states", answers, transitions, states)
-	if states > transitions*3/4 {
-		t.Error("few states were merged, so the test shows little")
+	t.Logf("%d answers agree; %d transitions lead to %d states, and %d reuse a lookup", answers, transitions, states, lookups)
+	if states > transitions*3/4 || lookups == 0 {
+		t.Error("few states were merged or no lookup was reused, so the test shows little")
 	}
 }
