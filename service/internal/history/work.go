@@ -20,6 +20,7 @@ const (
 	switchWork   Work = 15   // from one kept process to another
 	turnWork     Work = 15   // of a kept process, which dozes or takes one input
 	commandWork  Work = 100  // a command to an engine
+	countedWork  Work = 500  // a command or a property, if an engine counts the work of its server
 	queryWork    Work = 1000 // a property that asks engines
 	sessionWork  Work = 3000 // one in a session, which the engine must restore with its data, unless it counts that itself
 )
@@ -58,7 +59,9 @@ func (m *Meter) openAccount(f *fake.Fake) {
 // ChargeProperty counts a property that reads new data.
 func (m *Meter) ChargeProperty() {
 	m.Work += inputWork
-	if m.hasClients {
+	if len(m.accounts) > 0 {
+		m.Work += countedWork
+	} else if m.hasClients {
 		m.Work += queryWork
 	}
 }
@@ -68,7 +71,7 @@ func (m *Meter) chargeCommand(r *fake.Request, waits bool) {
 	m.hasClients = true
 	switch a := m.accounts[r.Fake]; {
 	case a != nil:
-		m.Work += commandWork + Work(a.TakeWork())
+		m.Work += countedWork + Work(a.TakeWork())
 	case r.Session == "" || waits:
 		m.Work += commandWork
 	default:

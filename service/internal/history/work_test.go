@@ -32,8 +32,8 @@ func TestWorkOfCommands(t *testing.T) {
 		{fake.Request{Fake: plain}, false, commandWork},
 		{fake.Request{Fake: plain, Session: "s"}, false, sessionWork},
 		{fake.Request{Fake: plain, Session: "s"}, true, commandWork},
-		{fake.Request{Fake: counting, Session: "s"}, false, commandWork + 7},
-		{fake.Request{Fake: counting, Session: "s"}, true, commandWork + 7},
+		{fake.Request{Fake: counting, Session: "s"}, false, countedWork + 7},
+		{fake.Request{Fake: counting, Session: "s"}, true, countedWork + 7},
 	} {
 		before := m.Work
 		m.openAccount(c.request.Fake)

@@ -6,16 +6,15 @@ import "sync"
 // server holds or the oracle knows. So a search counts the same work wherever it runs, and whatever has run before it.
 type Cost struct {
 	Key  ID    // transitions with the same key are computed only once
-	Work int64 // in microseconds
+	Work int64 // in the unit of history.Work
 }
 
-// Prices, on the average of searches that go on where the server is, and of those that make it restore a state.
+// The prices are averages over searches in which the server goes on from where it is, and those in which it restores a state first.
 const (
-	computeWork = 1100 // any transition that needs the server
-	markWork    = 100  // each mark before it, for the statement that must be repeated to get there, and for its inspection
-	waitWork    = 600  // each session that waits before it, whose backend must be watched, stopped and interrupted
-	commitWork  = 1000 // reading the tables that a transaction has written, and restoring them
-	idleWork    = 2000 // a session that keeps something between transactions, so that the history has no end
+	computeWork = 2100 // any transition that needs the server
+	markWork    = 150  // each mark before it, for its inspection, and for the statement that must be repeated to get there
+	waitWork    = 800  // each session that waits before it, whose backend must be watched, stopped and interrupted
+	idleWork    = 3000 // a session that keeps something between transactions, so that the history has no end
 )
 
 // cost returns the cost of a complete change.
@@ -26,9 +25,6 @@ func (c *change) cost(merges bool) Cost {
 	cost := Cost{ID(transitionKey(c.from, c.index, &c.event.Event)), computeWork}
 	if merges && c.isLookup() {
 		cost.Key = ID(c.lookupKey(c.picture.sessions[c.session.slot].tables))
-	}
-	if len(c.changed()) > 0 {
-		cost.Work += commitWork
 	}
 	hasIdle := false
 	for _, s := range c.from.Sessions {
@@ -60,7 +56,7 @@ func (a *Account) OpenAccount() {
 	a.owed = 0
 }
 
-// TakeWork returns the work since the last call, in microseconds.
+// TakeWork returns the work since the last call.
 func (a *Account) TakeWork() int64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -13,7 +13,8 @@ func TestCosts(t *testing.T) {
 		{[]string{sum, "b: COMMIT"}, 0},
 		{[]string{insert}, computeWork},
 		{[]string{insert, sum}, 0},
-		{[]string{insert, "a: COMMIT"}, computeWork + 2*markWork + commitWork},
+		{[]string{insert, "a: COMMIT"}, computeWork + 2*markWork},
+		{[]string{"a: LOCK beats", "b: TABLE beats", "c: SELECT 1"}, computeWork + 2*markWork + waitWork},
 		{[]string{"a: SELECT pg_advisory_lock(1)", "a: COMMIT", "b: TABLE beats"}, computeWork + markWork + idleWork},
 	}
 	o := mustNew(t, lookupSchema)
