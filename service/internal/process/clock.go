@@ -20,8 +20,23 @@ type clock struct {
 	wake     chan struct{} // a call, the end of a call's context, a return or a failure
 	careful  bool          // goroutines can wait for mutexes
 	sawMutex bool
-	hasWoken bool    // in Doze, so the next Pass has begun
-	expected *Status // see Apply
+	hasWoken bool            // in Doze, so the next Pass has begun
+	expected *Status         // see Apply
+	last     []chan struct{} // see goLast
+}
+
+// goLast returns a channel that is closed when all other goroutines have blocked.
+func (c *clock) goLast() <-chan struct{} {
+	turn := make(chan struct{})
+	c.last = append(c.last, turn)
+	c.wakeUp()
+	return turn
+}
+
+// releaseNext lets the first caller of goLast go on.
+func (c *clock) releaseNext() {
+	close(c.last[0])
+	c.last = c.last[1:]
 }
 
 func (c *clock) wakeUp() {
@@ -37,6 +52,10 @@ func now() time.Duration { return bubble.Offset(time.Now()) }
 // returned, but not if they have open calls or ready goroutines: the rules decide how far these get before.
 func (p *Process) settle() {
 	p.waitUntilBlocked()
+	for len(p.clock.last) > 0 {
+		p.clock.releaseNext()
+		p.waitUntilBlocked()
+	}
 	for job, a := range p.status.Jobs {
 		if a.Lingers && !p.attempts[job].noticed {
 			p.attempts[job].noticed = true

@@ -2,7 +2,6 @@ package process
 
 import (
 	"context"
-	"runtime"
 	"slices"
 	"time"
 
@@ -77,17 +76,23 @@ func SeesOutage(ctx context.Context, h *Host, f *fake.Fake) bool {
 	return o != nil && o.p.ending == nil && o.p.outages[slices.Index(h.Fakes, f)]
 }
 
-// IsFirstContact reports whether the calling process is in New, and has not heard from a fake.
+// IsFirstContact reports whether the calling process is in New, and has not heard from a fake. New and its goroutines run in any
+// order, so it answers only when all others have blocked: New has then returned, or waits.
 func IsFirstContact(ctx context.Context, h *Host, f *fake.Fake) bool {
 	if !h.InNew() {
 		return false
 	}
-	runtime.Gosched() // a New that has only been preempted returns first, as it does in other replays
 	p := h.ownerOf(ctx).p
+	defer bubble.Quiet(bubble.Quiet(true))
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	_, hasHeard := p.outages[slices.Index(h.Fakes, f)]
-	return p.ending == nil && !p.status.Built && !hasHeard
+	if hasHeard || p.ending != nil {
+		return false
+	}
+	turn := p.clock.goLast()
+	p.unlocked(func() { <-turn })
+	return p.ending == nil && !p.status.Built
 }
 
 // client returns the zero Client for a call without a connection.

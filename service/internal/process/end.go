@@ -64,6 +64,9 @@ func (e *ending) run() {
 	h := p.host
 	h.mu.Lock()
 	p.ending = e
+	for range p.clock.last {
+		p.clock.releaseNext()
+	}
 	open := slices.Concat(p.open, p.fresh)
 	isBusy := len(open) > 0 || slices.ContainsFunc(p.status.Jobs, func(a Attempt) bool { return a.Running })
 	h.mu.Unlock()

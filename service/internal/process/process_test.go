@@ -3,6 +3,7 @@ package process_test
 import (
 	"context"
 	"crypto/rand"
+	"fmt"
 	"log"
 	"runtime"
 	"strings"
@@ -87,6 +88,34 @@ func TestHabits(t *testing.T) {
 			host, _ := begin(t, job)
 			if host.Habits() != want {
 				t.Errorf("got %+v, want %+v", host.Habits(), want)
+			}
+		})
+	}
+}
+
+// A goroutine of New dials while New is preempted, however often.
+func TestFirstContact(t *testing.T) {
+	for _, waits := range []bool{false, true} {
+		t.Run(fmt.Sprint("waits=", waits), func(t *testing.T) {
+			var host *process.Host
+			isFirst := make(chan bool, 1)
+			construct := func(*counter.Service) {
+				dialed := make(chan struct{})
+				go func() {
+					isFirst <- process.IsFirstContact(context.Background(), host, host.Fakes[0])
+					close(dialed)
+				}()
+				for range 10 {
+					runtime.Gosched()
+				}
+				if waits {
+					<-dialed
+				}
+			}
+			r := counter.RulesWithNew(t, construct, rules.Faults{}, counter.Increment)
+			host = r.Table.Host
+			if s := r.Start(); !s.Processes[0].Built || <-isFirst != waits {
+				t.Errorf("it is the first contact: %t; New has returned: %t", !waits, s.Processes[0].Built)
 			}
 		})
 	}
