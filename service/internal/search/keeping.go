@@ -9,10 +9,11 @@ import (
 // variables, and most inputs run only once. So an execution that shows something is audited: each of its processes is
 // replayed alone. So are some of the others.
 
-const (
-	costlyReplay history.Work = 2_000
-	auditEvery                = 8 // random executions
-)
+// costlyReplay is the work of a replay above which processes are kept.
+const costlyReplay history.Work = 2_000
+
+// auditEvery is how many random executions there are for each that is audited without a reason.
+const auditEvery = 8
 
 // keeping has the methods of a test that concern kept processes.
 type keeping struct{ *Test }
