@@ -131,6 +131,7 @@ type analyzer struct {
 	volatiles   []string // those of them whose results can change at any time
 	unknowables []string // the volatile functions of the script and its extensions that are not written in SQL or PL/pgSQL
 	enums       []string
+	hidesCalls  bool     // an operator, a cast or a domain calls a function of the script, which no text names then
 	known       sync.Map // SQL → *Analysis
 }
 
@@ -171,6 +172,9 @@ func (z *analyzer) Analyze(sql string) *Analysis {
 	}
 	a.canBeConstant = a.traits&^returnsRows == namesCatalog && len(w.seen) == 0 && (a.has(returnsRows) || tokens.At(0).Is("show"))
 	a.defines = isAny(tokens.At(0), "create", "alter", "drop", "comment")
+	if z.hidesCalls {
+		a.traits |= catches
+	}
 	z.known.Store(sql, a)
 	return a
 }

@@ -90,6 +90,17 @@ func TestLookups(t *testing.T) {
 	}
 }
 
+func TestLookupWithCallThatNoTextShows(t *testing.T) {
+	o := mustNew(t, lookupSchema+`;
+		CREATE FUNCTION operand(int) RETURNS text RETURN hidden_sum();
+		CREATE OPERATOR ### (RIGHTARG = int, FUNCTION = operand)`)
+	const query = "z: SELECT ### 1"
+	before, after := perform(t, o, query), perform(t, o, "a: UPDATE cells SET v = v + 1", "a: COMMIT", query)
+	if before.Result == after.Result {
+		t.Errorf("the result is still %q", after.Result.Wire)
+	}
+}
+
 func TestPresets(t *testing.T) {
 	o := mustNew(t, lookupSchema)
 	for _, c := range []struct {

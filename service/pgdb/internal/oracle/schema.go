@@ -85,7 +85,10 @@ AND (relnamespace <> 'caulk'::regnamespace OR relname = 'draws') ORDER BY 1`
 	factsQuery = `
 SELECT split_part(current_setting('server_version'), ' ', 1),
 	EXISTS (SELECT FROM pg_attribute WHERE attrelid >= 16384 AND atttypid = ANY('{xid8,pg_snapshot,txid_snapshot}'::regtype[])),
-	lower('É') = 'é'`
+	lower('É') = 'é',
+	EXISTS (SELECT FROM pg_depend JOIN pg_proc p ON refclassid = 'pg_proc'::regclass AND p.oid = refobjid JOIN pg_language l ON l.oid = prolang
+		WHERE p.oid >= 16384 AND lanname NOT IN ('c', 'internal') AND (classid IN ('pg_operator'::regclass, 'pg_cast'::regclass)
+			OR classid = 'pg_constraint'::regclass AND objid IN (SELECT oid FROM pg_constraint WHERE contypid <> 0)))`
 
 	loginsQuery    = `SELECT rolname FROM pg_roles WHERE rolcanlogin`
 	volatilesQuery = `SELECT DISTINCT proname FROM pg_proc WHERE provolatile = 'v'`
@@ -128,6 +131,7 @@ func readSchema(conn *cluster.Conn) (*schema, error) {
 	s.volatiles = slices.Concat(results[10]...)
 	s.unknowables = slices.Concat(results[11]...)
 	s.assumptions = slices.Concat(results[12]...)
+	s.hidesCalls = facts[3] == "t"
 	s.define(definitions)
 	s.usesXIDs = facts[1] == "t" || s.anyDefinitionHas(readsXIDs)
 	indexes := map[string]int{}
