@@ -46,6 +46,7 @@ func TestLookups(t *testing.T) {
 		skip       = "SELECT k FROM cells WHERE k = 1 FOR UPDATE SKIP LOCKED"
 		lock       = "a: SELECT FROM cells WHERE k = 1 FOR UPDATE"
 		increment  = "a: UPDATE cells SET v = v + 1"
+		beat       = "a: INSERT INTO beats VALUES (1)"
 		move       = "a: UPDATE cells SET v = 2 WHERE k = 1"
 		commit     = "a: COMMIT"
 		repeatable = "z: BEGIN ISOLATION LEVEL REPEATABLE READ"
@@ -57,7 +58,7 @@ func TestLookups(t *testing.T) {
 		first, second lines
 		isReused      bool
 	}{
-		{"another table changes", sum, nil, lines{"a: INSERT INTO beats VALUES (1)", commit}, true},
+		{"another table changes", sum, nil, lines{beat, commit}, true},
 		{"a write is not committed", sum, nil, lines{increment}, true},
 		{"a write finds no rows", "DELETE FROM beats", nil, lines{increment}, true},
 		{"its table changes", sum, nil, lines{increment, commit}, false},
@@ -70,7 +71,7 @@ func TestLookups(t *testing.T) {
 		{"its row is being deleted", "INSERT INTO cells VALUES (1, 1) ON CONFLICT DO NOTHING", nil, lines{"a: DELETE FROM cells"}, false},
 		{"it had skipped a row", skip, lines{lock}, nil, false},
 		{"it had found a lock taken", "SELECT pg_try_advisory_xact_lock(1)", lines{"a: SELECT pg_advisory_xact_lock(1)"}, nil, false},
-		{"its snapshot is old", sum, lines{increment, commit, repeatable, "z: SELECT 1"}, lines{repeatable, "z: SELECT 1", increment, commit}, false},
+		{"its snapshot is old", "TABLE beats", lines{beat, commit, repeatable, "z: SELECT 1"}, lines{repeatable, "z: SELECT 1", beat, commit}, false},
 		{"it has a setting", "SELECT 1::float8 / 3", lines{"z: SELECT 1"}, lines{"z: SET LOCAL extra_float_digits = -5"}, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -116,7 +117,7 @@ func TestPresets(t *testing.T) {
 		e := Event{Presets: c.presets, Begin: "BEGIN", Statement: Statement{SQL: "SELECT '2000-01-01 12:00'::timestamptz"}}
 		next, err := o.Step(o.Start(), 0, e)
 		if err != nil || !strings.Contains(next.Result.Wire, c.want) {
-			t.Errorf("after %q: %+v, %v", c.presets, next, err)
+			t.Errorf("after %q: %#v, %v", c.presets, next, err)
 		}
 	}
 }
