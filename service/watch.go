@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
 )
@@ -16,6 +17,7 @@ import (
 // the clients that they have chosen. An error means that the test cannot be checked.
 func scout(ctx context.Context, untyped search.Test, fakes []AnyFake, options explorer.Options) error {
 	untyped.Effort = min(untyped.Effort, 1)
+	untyped.Meter = &history.Meter{} // it leaves no trace in the work of the search
 	untyped.Complete = nil
 	untyped.Slow = nil
 	options.Progress = nil
