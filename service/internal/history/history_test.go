@@ -3,6 +3,7 @@ package history_test
 import (
 	"context"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -67,5 +68,28 @@ func TestReplayRefusesOtherBehaviour(t *testing.T) {
 	table.Replay(n)
 	if err := table.Err(); err == nil || !strings.Contains(err.Error(), "first calls counter.Add 1 (history_test.go:") {
 		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestLeaksCostMoreAndMore(t *testing.T) {
+	work := func(t *testing.T, leaks bool) history.Work {
+		var once sync.Once // only the first process counts, so the others need not slow down later tests
+		table, n := begin(t, func(context.Context, *counter.Service) error {
+			if leaks {
+				once.Do(func() { go func() { select {} }() })
+			}
+			return nil
+		})
+		table.Host.ForgetHabits()
+		for range 2100 {
+			table.Replay(n)
+		}
+		return table.Meter.Work
+	}
+	var with, without history.Work
+	t.Run("with", func(t *testing.T) { with = work(t, true) })
+	t.Run("without", func(t *testing.T) { without = work(t, false) })
+	if extra := with - without; extra < 90*90/2 || extra > 110*110/2 {
+		t.Errorf("%d with a leak, %d without", with, without)
 	}
 }

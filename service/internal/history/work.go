@@ -30,6 +30,7 @@ type Meter struct {
 	Work       Work
 	Longest    Work // of the replays so far
 	hasClients bool
+	leaks      int // see chargeLeak
 	accounts   map[*fake.Fake]accountant
 }
 
@@ -102,6 +103,17 @@ func (t account) chargeReplay(n *Node) {
 		t.chargeRest(n.boot, n, 0)
 	}
 	t.Meter.Longest = max(t.Meter.Longest, t.Meter.Work-before)
+	if t.Host.Leaks {
+		t.Meter.chargeLeak()
+	}
+}
+
+// chargeLeak counts a replay that leaves goroutines behind. Each garbage collection and each stack dump visits all of them, so the
+// cost of one grows with their number. An effort thus bounds their memory, too.
+func (m *Meter) chargeLeak() {
+	const free = 2000
+	m.leaks++
+	m.Work += Work(max(m.leaks-free, 0))
 }
 
 // chargeRest counts the inputs that lead from one history to another, in a process that can have dozed.

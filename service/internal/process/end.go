@@ -41,6 +41,7 @@ func (e *ending) count() {
 func end(p *Process) {
 	h := p.host
 	e := &ending{p: p, callsLeft: 2 * maxCalls, data: make([]any, len(h.Fakes))}
+	wasBuilt := p.status.Built
 	clean := false
 	err := p.bubble.Do(e.run)
 	if err == nil && h.Processes.makeRoomFor(p) {
@@ -53,6 +54,7 @@ func end(p *Process) {
 	if !clean {
 		h.lookout.checkLost()
 		h.leak()
+		h.hasBuiltLeaked = h.hasBuiltLeaked || wasBuilt
 	}
 	if err != nil && !errors.Is(err, bubble.ErrMutex) {
 		h.Refuse(fmt.Errorf("while a replay ends, after its context has been cancelled and its connections reset, %w", err))

@@ -60,21 +60,26 @@ type Host struct {
 	// HasUncheckedMemory is set if CheckMemory could not get a new service.
 	HasUncheckedMemory bool
 
+	// Leaks is set if a process has left goroutines behind after its New had returned, up to the last ForgetHabits. Which processes
+	// run later depends on timing.
+	Leaks bool
+
 	// AfterInput is called after each input, outside the bubble. It can be nil.
 	AfterInput func()
 
 	// OnCall is called for each call that a process sends, with the host's mutex. It can be nil.
 	OnCall func(o *Operation, s bubble.Stack)
 
-	name      string   // of the test
-	drivers   []string // of database/sql, before the first process
-	current   atomic.Pointer[Process]
-	leaks     int    // processes whose goroutines have not all ended
-	leakedAt  string // see abandon
-	mutexes   bool   // goroutines have waited for mutexes, so synctest.Wait cannot be used
-	cautious  int    // so many more inputs are run as if mutexes were set
-	leftovers leftovers
-	lookout   lookout
+	name           string   // of the test
+	drivers        []string // of database/sql, before the first process
+	current        atomic.Pointer[Process]
+	leaks          int    // processes whose goroutines have not all ended
+	leakedAt       string // see abandon
+	hasBuiltLeaked bool   // see Leaks
+	mutexes        bool   // goroutines have waited for mutexes, so synctest.Wait cannot be used
+	cautious       int    // so many more inputs are run as if mutexes were set
+	leftovers      leftovers
+	lookout        lookout
 
 	mu      sync.Mutex // guards the following, the current process and its catalog
 	habits  Habits
@@ -181,6 +186,7 @@ func (h *Host) ForgetHabits() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.habits = Habits{Inexact: h.habits.Inexact}
+	h.Leaks = h.hasBuiltLeaked
 }
 
 // Distrust makes later calls of an operation's method count as not Exact.
