@@ -32,11 +32,14 @@ type corpus struct {
 	injections map[injection]int           // how often each has been tried
 	waiters    map[*process.Operation]bool // have had to wait at their fakes
 
-	hasLibrary, hasHandler bool // see notice
+	targets    targets
+	hasLibrary bool // see notice
 }
 
 func newCorpus() *corpus {
-	return &corpus{known: map[string]*point{}, injections: map[injection]int{}, waiters: map[*process.Operation]bool{}}
+	c := &corpus{known: map[string]*point{}, injections: map[injection]int{}, waiters: map[*process.Operation]bool{}}
+	c.targets.byKey = map[groupKey]*group{}
+	return c
 }
 
 func (c *corpus) hasNeverWaited(o *process.Operation) bool { return !c.waiters[o] }
@@ -61,7 +64,13 @@ func (c *corpus) visit(e *judge.Execution, rng *rand.Rand) {
 	c.last = nil
 	s := e.Last()
 	c.notice(s)
-	if !e.CanGoOn() || s.Pause.Polling || s.Pause.Over || s.Chooser() >= 0 || len(e.Moves) > longestWay || c.followsLibrary(e, len(e.Moves)) {
+	if !e.CanGoOn() || s.Pause.Polling || s.Pause.Over || s.Chooser() >= 0 {
+		return
+	}
+	if mover := lastMover(e); mover >= 0 {
+		c.targets.visit(e, mover, rng)
+	}
+	if len(e.Moves) > longestWay || c.followsLibrary(e, len(e.Moves)) {
 		return
 	}
 	if s.Spent() == 0 && slices.ContainsFunc(s.Processes, isStarting) { // their combinations would outnumber the points of the jobs

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
@@ -60,29 +61,29 @@ var faultWeights = map[rules.Kind]float64{
 // injectFault makes the next fault if its time has come, and it is possible.
 func (x *sample) injectFault() (injected bool) {
 	s := x.Last()
-	if x.faults == 0 || s.Chooser() >= 0 || s.Pause.Polling && x.rng.IntN(20) > 0 {
+	if x.faults == 0 || s.Chooser() >= 0 || x.timesHolds && s.HasHolds() || s.Pause.Polling && x.rng.IntN(20) > 0 {
 		return false
 	}
 	if !x.mixesLoops && x.corpus.followsLibrary(x.Execution, len(x.Moves)) {
 		return false
 	}
 	choose := [aims]func(*rules.State) (rules.Move, bool){x.randomFault, x.faultAfterWrite, x.novelFault}[x.aim]
-	if x.awaitsHandler && !x.hasHitHandler {
-		choose = x.faultInHandler
-	}
 	m, isDue := choose(s)
+	return isDue && x.makeFault(m, lastMover(x.Execution))
+}
+
+// makeFault makes a fault, and reports whether that was possible. After a stall, the others are to overtake a slow process.
+func (x *sample) makeFault(m rules.Move, slow int) bool {
 	if m.Kind == rules.Stall {
 		m.Span = x.span(0, x.rng.Float64())
 		m.Span.WakeUps = max(x.rng.IntN(8)-4, 0)
+	} else {
+		slow = m.Process
 	}
-	slow := m.Process // whom the others are to overtake
-	if m.Kind == rules.Stall {
-		slow = x.lastMover()
-	}
-	if !isDue || !x.Make(m) {
+	if !x.Make(m) {
 		return false
 	}
-	x.faults--
+	x.faults = max(x.faults-1, 0)
 	x.outage = x.outageLength()
 	x.countdown = x.rng.IntN(x.horizon)
 	if x.rng.IntN(3) == 0 {
@@ -129,18 +130,18 @@ func (x *sample) inOutage(s *rules.State, m rules.Move) rules.Move {
 func (x *sample) listFaults(s *rules.State, process int) bool {
 	x.list = slices.DeleteFunc(x.Rules.Moves(x.list[:0], s), func(m rules.Move) bool {
 		isForeign := process >= 0 && m.Process >= 0 && m.Process != process
-		isForeign = isForeign || !x.mixesLoops && (m.Kind == rules.Timeout || m.Kind == rules.Error) && x.corpus.isOfLibrary(s.Call(m))
+		isForeign = isForeign || !x.mixesLoops && !x.hasTarget && (m.Kind == rules.Timeout || m.Kind == rules.Error) && x.corpus.isOfLibrary(s.Call(m))
 		return !m.Kind.IsFault() || isForeign || s.IsInOutage(m) || !x.hasRare && x.Rules.IsRare(s, m)
 	})
 	return len(x.list) > 0
 }
 
 // lastMover returns the process of the last move, or -1.
-func (x *sample) lastMover() int {
-	if len(x.Moves) == 0 {
+func lastMover(e *judge.Execution) int {
+	if len(e.Moves) == 0 {
 		return -1
 	}
-	return x.Moves[len(x.Moves)-1].Process
+	return e.Moves[len(e.Moves)-1].Process
 }
 
 func (x *sample) randomFault(s *rules.State) (m rules.Move, isDue bool) {
@@ -150,18 +151,18 @@ func (x *sample) randomFault(s *rules.State) (m rules.Move, isDue bool) {
 	}
 	process := -1
 	if x.rng.IntN(2) == 0 { // the process that has just moved is in the middle of something
-		process = x.lastMover()
+		process = lastMover(x.Execution)
 	}
 	return x.weightedFault(s, process)
 }
 
 func (x *sample) faultAfterWrite(s *rules.State) (m rules.Move, isDue bool) {
 	const movesPerWrite = 8
-	hasWritten := x.lastMover() >= 0 && !slices.Equal(s.Data, x.States[len(x.Moves)-1].Data)
+	hasWritten := lastMover(x.Execution) >= 0 && !slices.Equal(s.Data, x.States[len(x.Moves)-1].Data)
 	if !hasWritten || x.rng.IntN(2+x.horizon/movesPerWrite/2) > 0 {
 		return m, false
 	}
-	return x.weightedFault(s, x.lastMover())
+	return x.weightedFault(s, lastMover(x.Execution))
 }
 
 // weightedFault returns one of the faults that listFaults lists for a process, in the mix of this execution.
@@ -186,7 +187,7 @@ func (x *sample) weightedFault(s *rules.State, process int) (m rules.Move, isPos
 }
 
 func (x *sample) novelFault(s *rules.State) (m rules.Move, isDue bool) {
-	process := x.lastMover()
+	process := lastMover(x.Execution)
 	if process < 0 {
 		process = x.rng.IntN(len(s.Processes))
 	}

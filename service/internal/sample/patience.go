@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
@@ -13,16 +14,30 @@ import (
 // Parking can hide a bug, such as a poll that sends a reminder again and again, but only from minute 10 to 15. So some random
 // executions are patient. It can also make one up, such as a backlog that is never cleared. Patiently helps to tell.
 
-// patientEvery is how many random executions there are for each patient one.
-const patientEvery = 8
+// patientShare is the part of the work that patient executions get, as its inverse.
+const patientShare = 8
 
-// patience returns the least of the next execution. Each higher one costs four times as much, and is half as frequent.
-func (s *Sampler) patience() rules.Patience {
+// patients decides which executions are patient.
+type patients struct {
+	count  uint
+	credit history.Work // the work of all executions, less patientShare times that of the patient ones
+}
+
+// next returns the patience of the next execution. Each higher one costs four times as much, and is half as frequent.
+func (p *patients) next() rules.Patience {
 	const least rules.Patience = 16
-	if s.count%patientEvery != 1 {
+	if p.credit <= 0 {
 		return 0
 	}
-	return min(least<<(2*bits.TrailingZeros(uint(s.count/patientEvery+1))), rules.MaxPatience)
+	p.count++
+	return min(least<<(2*bits.TrailingZeros(p.count)), rules.MaxPatience)
+}
+
+func (p *patients) charge(w history.Work, isPatient bool) {
+	p.credit += w
+	if isPatient {
+		p.credit -= patientShare * w
+	}
 }
 
 // withPatience gives all waits one patience.

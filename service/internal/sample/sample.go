@@ -60,6 +60,7 @@ type sample struct {
 	preempt    float64 // the probability of a preemption
 	patience   rules.Patience
 	isEager    bool // it has extra tries and early returns
+	timesHolds bool // see timeHolds
 	isLossy    bool // its requests in flight never arrive
 	isSlow     bool // its answers take a moment
 	mixesLoops bool // its loops take turns in any order, and have as many faults as other code
@@ -71,7 +72,8 @@ type sample struct {
 	priorities []float64 // of the actors
 	list       []rules.Move
 
-	awaitsHandler, hasHitHandler bool // with its first fault
+	hasTarget   bool
+	awaitsRetry bool // its target was a call of the user's code in the background
 }
 
 // Sampler makes random executions. Each can start where an earlier one has been.
@@ -81,11 +83,12 @@ type Sampler struct {
 	// Slow is the share of the executions in which answers take time. Such ones have few histories in common.
 	Slow float64
 
-	corpus  *corpus
-	tails   tails
-	delays  []time.Duration
-	horizon float64 // the mean number of moves
-	count   int
+	corpus   *corpus
+	tails    tails
+	patients patients
+	delays   []time.Duration
+	horizon  float64 // the mean number of moves
+	count    int
 }
 
 // New returns a sampler whose spans are often one of some delays.
@@ -106,7 +109,9 @@ func (s *Sampler) LeaveOut(t rules.Test, canEnd bool) {
 func (s *Sampler) Next(rng *rand.Rand) (*judge.Execution, Ending) {
 	began := s.Monitor.Rules.Table.Meter.Work
 	x := s.newSample(rng)
+	isPatient := x.patience > x.Rules.Patience
 	ending := s.tails.execute(x, began)
+	s.patients.charge(s.Monitor.Rules.Table.Meter.Work-began, isPatient)
 	e := x.Execution
 	if ending == Cut {
 		e.CountAsEnded()
@@ -126,28 +131,38 @@ func (s *Sampler) Next(rng *rand.Rand) (*judge.Execution, Ending) {
 func (s *Sampler) newSample(rng *rand.Rand) *sample {
 	m, c, horizon := s.Monitor, s.corpus, int(s.horizon)
 	x := &sample{Execution: m.Start(), corpus: c, rng: rng, calm: *m.Rules, delays: s.delays, horizon: horizon, weights: map[rules.Kind]float64{}}
-	x.awaitsHandler = c.hasHandler && s.count%2 == 0
-	if len(c.points) > 0 && !x.awaitsHandler && rng.IntN(2) == 0 {
+	target := c.targets.next(s.count, rng)
+	x.hasTarget = target != nil
+	switch {
+	case x.hasTarget:
+		x.Execution = target.Fork()
+	case len(c.points) > 0 && rng.IntN(2) == 0:
 		x.Execution = c.rare(rng)
+	}
+	if len(x.Moves) > 0 {
 		horizon = max(horizon-len(x.Moves), horizon/3, 1)
 	}
 	x.calm.Budget.Faults = rules.Faults{}
 	most := m.Rules.Faults.Total() - x.Last().Used.Total()
 	x.faults = max(rng.IntN(most+1), rng.IntN(most+1))
-	if x.awaitsHandler {
-		x.faults = max(x.faults, min(most, 1))
+	if s.count == 0 { // or all points and targets would lie behind its faults
+		x.faults = 0
 	}
 	x.countdown = rng.IntN(horizon)
 	x.change = [...]float64{2 / float64(horizon), 6 / float64(horizon), 0.5}[rng.IntN(3)]
 	x.preempt = math.Pow(10, -2*rng.Float64()) / 2
 	x.isEager = rng.IntN(2) == 0
 	x.isLossy = rng.IntN(4) == 0
+	x.timesHolds = rng.IntN(3) > 0
 	x.aim = aim(rng.IntN(int(aims)))
 	x.hasRare = rng.IntN(2) == 0
 	x.outage = x.outageLength()
 	x.mixesLoops = s.count%4 == 3
-	x.patience = max(s.patience(), m.Rules.Patience)
+	x.patience = max(s.patients.next(), m.Rules.Patience)
 	x.isSlow = rng.Float64() < s.Slow
+	if x.hasTarget {
+		target.hit(x)
+	}
 	if slices.ContainsFunc(x.Last().Processes, isStarting) && rng.IntN(4) > 0 {
 		x.finishStarts()
 	}
@@ -196,6 +211,9 @@ func (x *sample) move() (goesOn bool) {
 		costs := slices.ContainsFunc(x.list, s.Costs) && x.rng.Float64() < x.preempt
 		return x.Make(x.anyOf(func(m rules.Move) bool { return s.Costs(m) == costs }))
 	}
+	if x.timesHolds && s.HasHolds() {
+		x.timeHolds(s)
+	}
 	first := -1
 	for _, m := range x.list {
 		if i := x.indexOf(actorOf(&x.Rules.Test, s, m)); first < 0 || x.priorities[i] > x.priorities[first] {
@@ -209,14 +227,16 @@ func (x *sample) move() (goesOn bool) {
 	}
 	m = x.inOutage(s, m)
 	if m.Kind == rules.Wait {
-		m = m.WithPatience(x.patience)
 		m.Span = x.waitSpan(s)
+	}
+	if m.Kind == rules.Wait && s.HasLoops() {
+		m = m.WithPatience(x.patience)
 	}
 	if m.Kind == rules.Answer && x.isSlow {
 		m.Span = rules.Moment
 	}
 	if !x.Make(m) { // time cannot pass, so a held step comes first
-		return x.Make(x.list[0])
+		return x.Make(x.Rules.Next(s))
 	}
 	x.changePriorities(m, first)
 	return true

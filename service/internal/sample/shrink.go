@@ -125,7 +125,7 @@ func firstSimpler(e *judge.Execution, variants pass, mustStop func() bool) *judg
 }
 
 // complexity returns the faults, the steps and events, the requests in flight, the delayed moves, the switches between actors,
-// the waits, the exact spans, and the time.
+// the waits, the exact spans and patient waits, and the time.
 func complexity(e *judge.Execution) []int64 {
 	var strays, delayed, switches, waits, exact int64
 	s := scriptOf(e)
@@ -142,7 +142,7 @@ func complexity(e *judge.Execution) []int64 {
 		if c.effect != nil {
 			strays++
 		}
-		if c.Span.Exact || c.Span == rules.Moment {
+		if c.Span.Exact || c.Span == rules.Moment || c.Kind == rules.Wait && c.Patience() > 0 {
 			exact++
 		}
 	}

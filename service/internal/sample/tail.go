@@ -76,7 +76,7 @@ func (t *tails) execute(x *sample, began history.Work) Ending {
 
 func (t *tails) executeTail(x *sample) Ending {
 	meter := x.Rules.Table.Meter
-	isLeftOut := t.credit < 0 && t.cuts < maxCuts && !x.hasHitHandler && x.patience == x.Rules.Patience
+	isLeftOut := t.credit < 0 && t.cuts < maxCuts && !x.awaitsRetry && x.patience == x.Rules.Patience
 	limit := shortestTail
 	if isLeftOut {
 		t.cuts++
@@ -85,7 +85,7 @@ func (t *tails) executeTail(x *sample) Ending {
 		t.count++
 		limit <<= bits.TrailingZeros(t.count)
 	}
-	if x.hasHitHandler { // the worker will try again
+	if x.awaitsRetry { // the worker will try again
 		limit = max(limit, 2*shortestTail)
 	}
 	began := meter.Work

@@ -9,17 +9,11 @@ import (
 )
 
 // A library's worker makes dozens of calls for each one of the user's handler, which comes last. Faults at random moves would hardly
-// ever hit the handler. So most executions have none in the library's own calls, and half keep their first for the handler.
+// ever hit the handler. So most executions have none in the library's own calls, except at their targets.
 
 // isOfLibrary reports whether a call in the background has no line in the user's code, or only waits for work.
 func (c *corpus) isOfLibrary(o process.Open) bool {
 	return c.hasLibrary && o.Job == process.Background && (o.Line == "" || c.waiters[o.Operation])
-}
-
-// isInHandler reports whether the user's code has an open call in the background of a process whose library makes calls, too.
-func (c *corpus) isInHandler(s *rules.State, i int) bool {
-	p := s.Processes[i]
-	return p.Built && c.hasLibrary && slices.ContainsFunc(p.Calls, func(o process.Open) bool { return o.Job == process.Background && !c.isOfLibrary(o) })
 }
 
 // followsLibrary reports whether a library has just made a step by itself in state i, and has the only open calls.
@@ -40,21 +34,9 @@ func (c *corpus) followsLibrary(e *judge.Execution, i int) bool {
 	return false
 }
 
-// faultInHandler returns a fault of the process that has just moved, if its handler runs.
-func (x *sample) faultInHandler(s *rules.State) (m rules.Move, isDue bool) {
-	const movesPerHandler = 5
-	process := x.lastMover()
-	if process < 0 || !x.corpus.isInHandler(s, process) || x.rng.IntN(movesPerHandler) > 0 {
-		return m, false
-	}
-	m, x.hasHitHandler = x.weightedFault(s, process)
-	return m, x.hasHitHandler
-}
-
-// notice records whether the test has a library with calls of its own, and a handler.
+// notice records whether the test has a library with calls of its own.
 func (c *corpus) notice(s *rules.State) {
-	for i, p := range s.Processes {
+	for _, p := range s.Processes {
 		c.hasLibrary = c.hasLibrary || slices.ContainsFunc(p.Calls, func(o process.Open) bool { return o.Job == process.Background && o.Line == "" })
-		c.hasHandler = c.hasHandler || c.isInHandler(s, i)
 	}
 }

@@ -85,7 +85,7 @@ const growth = 3
 // isExhausted reports whether the complete search has used its part of the effort, or could not finish its stage with it.
 func (s effort) isExhausted() bool {
 	share := s.totalWork() * 3 / 5
-	if s.needed == 0 && s.Budget() > 0 { // this is the first stage of several
+	if s.needed == 0 && s.Budget() > 0 || s.sampler.isCostly() { // this is the first stage of several, or the others are too large
 		share /= growth
 	}
 	if s.needed == 0 && s.sampler.hasCostlyLoops() {

@@ -54,11 +54,15 @@ func newSampler(s *search) *sampler {
 
 func (p *sampler) isDone() bool { return p.violation != nil || p.err != nil }
 
-// hasCostlyLoops reports whether loops poll, and even single executions are costly. A complete search is then out of reach.
-func (p *sampler) hasCostlyLoops() bool {
-	const costly history.Work = 30_000
-	return p.endings.Cut > 0 && p.work > costly*history.Work(p.count)
+// isCostly reports whether even single executions are costly. A complete search with faults is then out of reach.
+func (p *sampler) isCostly() bool {
+	const costly history.Work = 20_000
+	const enough = 20 // the first ones have nothing in common with others
+	return p.work > costly*history.Work(max(p.count, enough))
 }
+
+// hasCostlyLoops reports whether loops poll in costly executions. Any complete search is then out of reach.
+func (p *sampler) hasCostlyLoops() bool { return p.endings.Cut > 0 && p.isCostly() }
 
 // isFull reports whether a random search has as many states as it may.
 func (p *sampler) isFull() bool {
