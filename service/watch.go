@@ -13,10 +13,11 @@ import (
 	"github.com/caulk-go/caulk/service/internal/search"
 )
 
-// scout lets each fake.Watcher see a search of at most an effort of 1, whose result is discarded. Everything afterwards runs with
+// scout lets each fake.Watcher see a search of at most a fifth of an effort, whose result is discarded. Everything afterwards runs with
 // the clients that they have chosen. An error means that the test cannot be checked.
 func scout(ctx context.Context, untyped search.Test, fakes []AnyFake, options explorer.Options) error {
 	untyped.Effort = min(untyped.Effort, 1)
+	untyped.Unit = search.EffortUnit / 5
 	untyped.Meter = &history.Meter{} // it leaves no trace in the work of the search
 	untyped.Complete = nil
 	untyped.Slow = nil

@@ -41,7 +41,7 @@ type Test struct {
 	Off        Shortcuts // those that are not taken
 
 	Effort   int           // 0: the search must be complete
-	Unit     history.Work  // of the effort, for tests of the search; 0: EffortUnit
+	Unit     history.Work  // of the effort; 0: EffortUnit
 	Complete *rules.Faults // with an effort: the faults with which it must be complete all the same; can be nil
 	Seed     uint64        // of the random executions
 
