@@ -27,3 +27,6 @@ func Refusal[S any](t *testing.T, test Test[S]) error {
 	_, _, err := explore(t, test)
 	return err
 }
+
+// WithLittleWork is withLittleWork for the tests outside of the package.
+var WithLittleWork = withLittleWork

@@ -66,3 +66,14 @@ func TestKeptPathNeedsNoParking(t *testing.T) {
 	runFailing(t, dir, "leaves 1", true, "-caulk.keep")
 	mustContain(t, runFailing(t, dir, "leaves 0", false, "-test.v"), "has no violation if its loops get more turns")
 }
+
+func TestSampledVerdictNamesFalseAlarm(t *testing.T) {
+	test := countdown(0, model.AtEnd, isZero)
+	test.Faults = nil
+	test.Effort = 1
+	r, text := service.WithLittleWork(t, test)
+	if r.Violation != nil {
+		t.Fatal(text)
+	}
+	mustContain(t, text, `"the count is right" was violated while a loop was held`)
+}

@@ -30,6 +30,7 @@ type Result struct {
 	Clock        bounds.Clock    // of the last round
 	Delays       []time.Duration // of the last round
 	Patience     rules.Patience  // of the last round
+	Refuted      string          // a property whose violation has disappeared with more patience, or empty
 	Met          rules.Cases
 	Concurrent   bool           // a process has several jobs, or has had several open calls
 	StallFailed  bool           // time could not pass in a stall
@@ -82,7 +83,7 @@ func (r reporter) result() (*Result, error) {
 	r.inspect()
 	result := &Result{
 		Complete: r.largestStages(), Samples: r.sampler.count - r.sampler.endings.repeats, Endings: r.sampler.endings, Refusal: r.sampler.refusal, Reached: r.reachedBounds(),
-		Clock: r.rules.Clock, Delays: r.rules.Delays, Patience: r.rules.Patience, Met: r.met | r.sampler.met, Walked: r.classes.Walked,
+		Clock: r.rules.Clock, Delays: r.rules.Delays, Patience: r.rules.Patience, Refuted: r.refuted, Met: r.met | r.sampler.met, Walked: r.classes.Walked,
 		Concurrent: r.several || len(r.Host.Jobs[0]) > 1, StallFailed: r.stallFailed, Errors: r.jobErrors(), Largest: r.largest(), Orphan: r.orphan,
 	}
 	report, err := r.report()

@@ -105,6 +105,7 @@ func (r *round) run() (isFinal bool, err error) {
 		needed := parking{&r.Test}.refutingPatience(found, r.rules.Patience)
 		if needed > 0 {
 			r.rules.Patience = needed
+			r.refuted = found.Violated()
 			r.startOver()
 			return false, nil
 		}

@@ -162,6 +162,7 @@ func (p *sampler) confirm(found *judge.Execution) error {
 	switch {
 	case needed > 0:
 		p.patience = needed
+		p.refuted = found.Violated()
 	case len(p.delays) < len(p.Bounds.Delays):
 		p.delays = p.Bounds.Delays
 	case found.Rules.Table.Guesses.Any(): // as in takeFewerShortcuts

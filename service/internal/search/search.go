@@ -101,6 +101,7 @@ type search struct {
 	violation *judge.Execution // direct; or nil
 	evidence  []evidence       // of each property
 	errors    map[JobError]bool
+	refuted   string // the last property whose violation has disappeared with more patience, or empty
 }
 
 // Run searches a test. An error means that the test cannot be checked.
