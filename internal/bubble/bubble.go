@@ -35,6 +35,9 @@ type Bubble struct {
 // waits for a mutex. Neither ever returns then.
 var ErrMutex = errors.New("a goroutine waits for a mutex, which stops the clock")
 
+// ErrForeign means that a goroutine waits for something outside of its bubble. The function can GoOn if that wait ends.
+var ErrForeign = errors.New("the service waits for a channel, context or WaitGroup that was made outside of New")
+
 // New starts a bubble.
 func (rt *Runtime) New() *Bubble {
 	b := &Bubble{rt: rt, work: make(chan func(), 1)}
@@ -63,14 +66,23 @@ func (rt *Runtime) New() *Bubble {
 // function cannot finish, or takes longer than the Runtime's limit. The bubble is then lost, with its
 // goroutines.
 func (b *Bubble) Do(f func()) error {
+	return b.await(func() {
+		b.busy.Store(true)
+		b.work <- f
+	})
+}
+
+// GoOn waits again for the function of a Do that has returned ErrForeign.
+func (b *Bubble) GoOn() error { return b.await(func() {}) }
+
+func (b *Bubble) await(start func()) error {
 	if b.rt.last != b {
 		b.rt.last = b
 		emptyPools()
 	}
 	b.rt.Output.divert()
 	defer b.rt.Output.restore()
-	b.busy.Store(true)
-	b.work <- f
+	start()
 	err := b.watch()
 	if err == nil && b.busy.Load() {
 		return errors.New("the function of a call blocks or ends its goroutine: it may only use the data of its fake, and must return")

@@ -73,8 +73,7 @@ func (c *census) add(g goroutine) {
 		c.refused = fmt.Errorf("the service uses the network or other real IO%s, which caulk can neither repeat nor make fail: "+
 			"replace the server by a fake; for HTTP, give the client an http.RoundTripper that calls one", g.line())
 	case g.is("select", "chan ", "sync.WaitGroup"):
-		c.foreign = fmt.Errorf("the service waits for a channel, context or WaitGroup that was made outside of New%s: "+
-			"make it in New, and use the t.Context of New's argument, not that of the test", g.line())
+		c.foreign = fmt.Errorf("%w%s: make it in New, and use the t.Context of New's argument, not that of the test", ErrForeign, g.line())
 	default:
 		c.refused = unknownRuntime(g.state)
 	}

@@ -8,6 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+	"golang.org/x/sync/singleflight"
+
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/service"
 )
@@ -134,6 +137,40 @@ func TestControlledKeepingWithVariables(t *testing.T) {
 			return nil
 		}))
 	})
+	t.Run("a singleflight group", func(t *testing.T) {
+		var group singleflight.Group
+		findsNothing(t, keptWorkers(func(testing.TB) {}, func(ctx context.Context, call func(context.Context, int)) error {
+			group.Do("key", func() (any, error) {
+				call(ctx, 0)
+				return nil, nil
+			})
+			return nil
+		}))
+	})
+	t.Run("a channel from outside", func(t *testing.T) {
+		slots := make(chan int, 1)
+		findsNothing(t, keptWorkers(func(testing.TB) {}, func(ctx context.Context, call func(context.Context, int)) error {
+			if ctx.Err() == nil {
+				slots <- 1
+				call(ctx, 0)
+				<-slots
+			}
+			return nil
+		}))
+	})
+	t.Run("a CancelFunc", func(t *testing.T) {
+		var stop context.CancelFunc
+		start := func(t testing.TB) {
+			ctx, cancel := context.WithCancel(t.Context())
+			stop = cancel
+			go func() { <-ctx.Done() }()
+		}
+		findsNothing(t, keptWorkers(start, func(ctx context.Context, call func(context.Context, int)) error {
+			call(ctx, 0)
+			stop()
+			return nil
+		}))
+	})
 	t.Run("a registry", func(t *testing.T) {
 		isRegistered := false
 		register := func(t testing.TB) {
@@ -145,6 +182,24 @@ func TestControlledKeepingWithVariables(t *testing.T) {
 		}
 		findsNothing(t, keptWorkers(register, func(context.Context, func(context.Context, int)) error { return nil }))
 	})
+}
+
+// Release closes a channel of the other process while it holds the semaphore's mutex.
+func TestControlledKeepingRefusesLockedVariable(t *testing.T) {
+	requireCheck(t)
+	out := childOutput(t, func() {
+		slots := semaphore.NewWeighted(1)
+		findsNothing(t, keptWorkers(func(testing.TB) {}, func(ctx context.Context, call func(context.Context, int)) error {
+			if slots.Acquire(ctx, 1) == nil {
+				call(ctx, 0)
+				slots.Release(1)
+			}
+			return nil
+		}))
+	})
+	if !strings.Contains(out, "have left it locked") {
+		t.Errorf("the service is not refused:\n%s", out)
+	}
 }
 
 // The first run ends before the first turn, so only replays of random executions can tell.

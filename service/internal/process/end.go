@@ -43,7 +43,7 @@ func end(p *Process) {
 	e := &ending{p: p, callsLeft: 2 * maxCalls, data: make([]any, len(h.Fakes))}
 	wasBuilt := p.status.Built
 	clean := false
-	err := p.bubble.Do(e.run)
+	err := h.Processes.do(p, e.run)
 	if err == nil && h.Processes.makeRoomFor(p) {
 		err = p.bubble.Do(e.goOn)
 	}
@@ -77,7 +77,11 @@ func (e *ending) run() {
 		close(c.done)
 		e.letRun()
 	}
-	p.cancel()
+	if h.Processes.Alone { // another process can have left a context of this one locked
+		go p.cancel()
+	} else {
+		p.cancel()
+	}
 	h.mu.Lock()
 	e.callsLeft = maxCalls / 4
 	hasCleanups := len(p.cleanups) > 0

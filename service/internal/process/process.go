@@ -125,7 +125,7 @@ func (p *Process) Run(f func()) error {
 		h.lookout.resume()
 		return cmp.Or(h.Err(), ErrAgain)
 	}
-	err := p.bubble.Do(func() {
+	err := h.Processes.do(p, func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		p.clock.careful = careful
@@ -133,6 +133,9 @@ func (p *Process) Run(f func()) error {
 	})
 	if err != nil {
 		h.lookout.checkLost()
+	}
+	if (schedule.Company{Scheduler: p.scheduler}).NeedsOrphan() {
+		h.Refuse(errEntangled)
 	}
 	isEnded := err == nil && h.Processes.makeRoomFor(p)
 	if isEnded {

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"errors"
 	"runtime"
 	"slices"
 
@@ -122,14 +123,32 @@ func (all *Processes) makeRoomFor(p *Process) bool {
 	if !(schedule.Company{Scheduler: p.scheduler}).NeedsOthersToEnd() {
 		return false
 	}
-	all.Alone = true
 	_, err := p.bubble.Suspend()
 	all.host.Refuse(err)
+	all.endOthers(p)
+	return true
+}
+
+func (all *Processes) endOthers(p *Process) {
+	all.Alone = true
 	all.setAside(p)
 	all.end()
 	all.takeUp(p)
-	return true
 }
+
+// do runs a function in the current process. If that waits for something outside, such as the call of a package-level singleflight
+// group, a suspended one can be the cause. Then these end first, and the current one is of no further use.
+func (all *Processes) do(p *Process, f func()) error {
+	err := p.bubble.Do(f)
+	if errors.Is(err, bubble.ErrForeign) && len(all.suspended) > 0 && p.scheduler != nil {
+		schedule.Company{Scheduler: p.scheduler}.Hold(func() { all.endOthers(p) })
+		return p.bubble.GoOn()
+	}
+	return err
+}
+
+// errEntangled is the refusal if ending the processes has left a package-level variable locked.
+var errEntangled = errors.New("two processes have met in a package-level variable, such as a semaphore, and have left it locked: create that state in New")
 
 // remove records that the current process has ended, or is lost.
 func (all *Processes) remove(p *Process) {

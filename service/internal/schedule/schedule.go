@@ -118,6 +118,9 @@ func (s *Scheduler) decide(e *bubble.Event) (result uint64, chosen, isEndless bo
 	c := s.control
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	for s.isHeld && e.Goroutine != s.main {
+		Company{s}.waitAtGate()
+	}
 	site := c.site(e)
 	switch {
 	case site.kind == clock || site.kind == timer:

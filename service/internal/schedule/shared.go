@@ -16,6 +16,9 @@ type sharing struct {
 	mutexes    map[any]int   // how often its goroutines hold or wait for each, in any package; can be too high
 	gate       chan struct{} // nil unless a goroutine waits there
 	hasCompany bool          // another process has existed beside it
+	hasBlamed  bool          // see blameOthers
+
+	isHeld, wasHeld bool // see Hold
 }
 
 // Company has the methods of a scheduler that concern other processes. The exported ones accept a nil Scheduler.
@@ -38,6 +41,7 @@ func (s Company) blameOthers(goroutine uint64) {
 	s.do(func() {
 		isBlamed = s.hasCompany && goroutine != s.main
 		if isBlamed {
+			s.hasBlamed = true
 			s.waitAtGate()
 		}
 	})
@@ -55,6 +59,9 @@ func (s Company) watchMutex(site *Site, mutex any) {
 			delete(s.mutexes, mutex)
 		}
 		return
+	}
+	if !s.isEnding && slices.Contains(s.control.orphans, mutex) && !isFree(mutex) {
+		s.control.needsOrphan = true
 	}
 	holds := func(other *Scheduler) bool { return other != s.Scheduler && other.mutexes[mutex] > 0 }
 	if slices.ContainsFunc(s.control.schedulers, holds) && !isFree(mutex) { // a TryLock can have failed, or an Unlock been no event
@@ -94,10 +101,17 @@ func (s Company) openGate() {
 	}
 }
 
-// NeedsOthersToEnd reports whether a goroutine waits at the gate. It goes on after Release.
+// Hold calls a function during which each goroutine stops at the gate before its next operation. The scheduler must not be nil.
+func (s Company) Hold(f func()) {
+	s.do(func() { s.isHeld, s.wasHeld = true, true })
+	defer s.do(func() { s.isHeld = false })
+	f()
+}
+
+// NeedsOthersToEnd reports whether a goroutine waits at the gate, or the process was held. It goes on after Release.
 func (s Company) NeedsOthersToEnd() (needs bool) {
 	if s.Scheduler != nil {
-		s.do(func() { needs = s.gate != nil })
+		s.do(func() { needs = s.gate != nil || s.wasHeld })
 	}
 	return needs
 }
@@ -107,8 +121,21 @@ func (s Company) Close() {
 	if s.Scheduler != nil {
 		s.do(func() {
 			s.control.schedulers = slices.DeleteFunc(s.control.schedulers, func(other *Scheduler) bool { return other == s.Scheduler })
+			for mutex := range s.mutexes { //tidy:unordered they go into a set
+				if s.hasBlamed && !isFree(mutex) {
+					s.control.orphans = append(s.control.orphans, mutex)
+				}
+			}
 		})
 	}
+}
+
+// NeedsOrphan reports whether a process has waited for a mutex whose holder was ended because of another process.
+func (s Company) NeedsOrphan() (needs bool) {
+	if s.Scheduler != nil {
+		s.do(func() { needs = s.control.needsOrphan })
+	}
+	return needs
 }
 
 // Touch uses a channel as the service would. If it is that of another process, the hook sees that. In code

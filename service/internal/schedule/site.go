@@ -14,12 +14,14 @@ import (
 type Control struct {
 	scope bubble.Scope
 
-	mu         sync.Mutex
-	sites      map[[12]uintptr]*Site
-	seen       Seen
-	schedulers []*Scheduler // of the processes that have not ended
-	unused     []string     // named, and without a site so far
-	others     []string     // see Others
+	mu          sync.Mutex
+	sites       map[[12]uintptr]*Site
+	seen        Seen
+	schedulers  []*Scheduler // of the processes that have not ended
+	orphans     []any        // mutexes that goroutines have not released, because blameOthers has ended them
+	needsOrphan bool         // see NeedsOrphan
+	unused      []string     // named, and without a site so far
+	others      []string     // see Others
 }
 
 // Seen is what a service has done so far.
