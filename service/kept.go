@@ -43,10 +43,14 @@ func (c checkCall) tryKept(test search.Test, properties []string, adapters sourc
 			return nil, fmt.Errorf("cannot read the kept path %s: %w; repair or delete it", name, wholefile.Bare(err))
 		}
 		r, err := replayStored(test, p.Steps, properties)
+		needsParking := false
+		if err == nil && r.violation != nil {
+			needsParking, err = search.NeedsParking(&test, r.Moves, r.violation.Property)
+		}
 		switch {
 		case err != nil:
 			return nil, explain(test, err)
-		case r.violation != nil && search.NeedsParking(&test, r.Moves, r.violation.Property):
+		case needsParking:
 			c.Logf("the kept path %s has no violation if its loops get more turns", name)
 		case r.violation != nil:
 			return &failure{violation: r.violation, moves: r.Moves, story: story.Tell(r.Rules, r.Moves, adapters), faults: test.Faults, file: name}, explain(test, nil)

@@ -26,9 +26,15 @@ func sampleNotes(t *search.Test, r *search.Result) []string {
 	return applying([]remark{
 		{cut > 0, fmt.Sprintf("%d of them reached the end; %d stopped when only loops were left, and the properties of the end held, then or a few turns later", r.Samples-cut-givenUp, cut)},
 		{givenUp > 0, fmt.Sprintf("warning: %d of them were given up, since their end is too far%s: let loops poll less often and repair sooner, or use model.Always", givenUp, unmet)},
-		{r.Refuted != "", fmt.Sprintf("warning: %q was violated while a loop was held in its call, but not when that path was repeated with more turns", r.Refuted)},
 		{r.Samples < fewSamples, fmt.Sprintf("warning: so few executions miss most bugs that need a fault at a certain step: try -%s=%d", testcall.EffortFlag, min(10*t.Effort, testcall.MaxEffort))},
 	})
+}
+
+// refutedNotes names a violation that has not counted.
+func refutedNotes(r *search.Result) []string {
+	text := fmt.Sprintf("%q was violated while a loop was held in its call, but not with more turns, so the search began again with those; "+
+		"for loops that are really slow, allow a timeout", r.Refuted)
+	return applying([]remark{{r.Refuted != "", text}})
 }
 
 // turnFields are the assumptions that decide when a loop is parked.

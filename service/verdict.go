@@ -91,9 +91,9 @@ func searchNotes(t *search.Test, r *search.Result) []string {
 	case report.Verdict == explorer.Violated, isSampled(report) && !passes(report): // something was never reached
 		return append(jobErrors(r, true), "If this error is a correct result, return nil from Do.")
 	case !report.Complete && !isSampled(report):
-		return append(extent(t, r), sizeNote(t, r))
+		return slices.Concat(extent(t, r), refutedNotes(r), []string{sizeNote(t, r)})
 	}
-	lines := slices.Concat(extent(t, r), controlNotes(t, r))
+	lines := slices.Concat(extent(t, r), refutedNotes(r), controlNotes(t, r))
 	if list := assumed(t, r); len(list) > 0 {
 		lines = append(lines, "assumed: "+strings.Join(list, "; "))
 	}

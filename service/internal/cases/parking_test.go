@@ -2,6 +2,7 @@ package cases
 
 import (
 	"context"
+	"math/rand"
 	"strings"
 	"testing"
 	"time"
@@ -133,4 +134,58 @@ func TestManyTurnsOfJob(t *testing.T) {
 
 func TestTimerBesideGoroutinesOfLoop(t *testing.T) {
 	expect(t, "unwritten", timerBeside(10*time.Minute, callInGoroutine))
+}
+
+// In these exact times, no turn of the poller overlaps with the timer. With another start, one would.
+func TestRaceOfPoller(t *testing.T) {
+	rows := service.NewTable("rows", map[int]int{0: 0})
+	start := func(t testing.TB) none {
+		ctx := t.Context()
+		every(ctx, 7*time.Second, func() {
+			if n, err := rows.Get(ctx, 0); err == nil {
+				rows.Put(ctx, 0, n)
+			}
+		})
+		time.AfterFunc(time.Minute, func() { rows.Put(ctx, 0, 1) })
+		return none{}
+	}
+	expect(t, "kept", plain{
+		Fakes:      fakes{rows},
+		Faults:     &service.Faults{},
+		New:        start,
+		Jobs:       jobs{job("idle", func(context.Context) error { return nil })},
+		Properties: atEnd("kept", func(v model.View) bool { return rows.In(v)[0] == 1 }),
+	})
+}
+
+// counting has a loop that counts up to a number, and calls a function in each turn that does.
+func counting(last int, turn func(n int), isRight func(n int) bool) plain {
+	rows := service.NewTable("rows", map[int]int{0: 0})
+	poll := func(ctx context.Context) {
+		if n, err := rows.Get(ctx, 0); err == nil && n < last {
+			turn(n)
+			rows.Put(ctx, 0, n+1)
+		}
+	}
+	return plain{
+		Fakes:      fakes{rows},
+		Faults:     &service.Faults{},
+		New:        background(time.Second, poll),
+		Jobs:       jobs{job("idle", func(context.Context) error { return nil })},
+		Properties: atEnd("counted", func(v model.View) bool { return isRight(rows.In(v)[0]) }),
+	}
+}
+
+// Only a patient sample gets beyond 50, and even that not to the end.
+func TestFalseAlarmOfPatientSample(t *testing.T) {
+	holdsExcept(t, `"counted" was violated while a loop was held`, counting(400, func(int) {}, func(n int) bool { return n < 50 || n == 400 }))
+}
+
+func TestNewHabitInAddedTurn(t *testing.T) {
+	draw := func(n int) {
+		if n == 29 {
+			rand.Int()
+		}
+	}
+	holds(t, counting(30, draw, func(n int) bool { return n == 30 }))
 }

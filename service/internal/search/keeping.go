@@ -7,7 +7,8 @@ import (
 
 // Where replays are costly, single executions keep their processes (history/keep.go). These then share the package-level
 // variables, and most inputs run only once. So an execution that shows something is audited: each of its processes is
-// replayed alone. So are some of the others.
+// replayed alone. So are some of the others. A process that is ended inside a library's shared lock can still spoil a test, so
+// only those with an effort keep processes, and Options.NoReduction turns it off.
 
 // costlyReplay is the work of a replay above which processes are kept.
 const costlyReplay history.Work = 2_000
@@ -19,7 +20,7 @@ const auditEvery = 8
 type keeping struct{ *Test }
 
 func (t keeping) isWorthwhile() bool {
-	return t.Host.Processes.CanKeep() && t.Meter.Longest > costlyReplay
+	return t.Effort > 0 && t.takes(Keeping) && t.Host.Processes.CanKeep() && t.Meter.Longest > costlyReplay
 }
 
 // newTable returns a table for single executions.

@@ -29,7 +29,7 @@ type Result struct {
 
 	Clock        bounds.Clock    // of the last round
 	Delays       []time.Duration // of the last round
-	Patience     rules.Patience  // of the last round
+	Patience     rules.Patience  // of the path, or else of the last round
 	Refuted      string          // a property whose violation has disappeared with more patience, or empty
 	Met          rules.Cases
 	Concurrent   bool           // a process has several jobs, or has had several open calls
@@ -95,6 +95,7 @@ func (r reporter) result() (*Result, error) {
 		result.Path = &Path{e.Rules, e.Moves, e.Last()}
 		result.InstantCalls = readsClock(e)
 		result.Met = e.Last().Met
+		result.Patience = patienceOf(e.Moves)
 	} else if result.Refusal != "" && !report.Complete {
 		return nil, errors.New(result.Refusal)
 	}

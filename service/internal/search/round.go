@@ -102,7 +102,10 @@ func (r *round) run() (isFinal bool, err error) {
 	}
 	found, err := retracer{r}.confirm()
 	if found != nil && err == nil {
-		needed := parking{&r.Test}.refutingPatience(found, r.rules.Patience)
+		needed, err := parking{&r.Test}.refutingPatience(found, r.rules.Patience)
+		if err != nil {
+			return false, err
+		}
 		if needed > 0 {
 			r.rules.Patience = needed
 			r.refuted = found.Violated()

@@ -153,7 +153,10 @@ func (p *sampler) confirm(found *judge.Execution) error {
 		if e.Violated() == "" {
 			continue
 		}
-		needed = parking{&p.Test}.refutingPatience(e, p.patience)
+		needed, err = parking{&p.Test}.refutingPatience(e, p.patience)
+		if err != nil {
+			return err
+		}
 		if needed == 0 {
 			p.violation = e
 			return nil

@@ -60,7 +60,7 @@ type Test struct {
 func (t *Test) Budget() int { return t.Bounds.Most(&t.Test) }
 
 // Shortcuts is a set of shortcuts.
-type Shortcuts uint8
+type Shortcuts uint16
 
 // The shortcuts.
 const (
@@ -72,6 +72,7 @@ const (
 	Probing                             // for a service that does not read the clock
 	EngineGuesses                       // see fake.Guesser
 	Sampling                            // random executions; only tests of the complete search turn them off
+	Keeping                             // of processes, in single executions
 
 	AllShortcuts = Sampling - 1
 )
@@ -108,6 +109,9 @@ type search struct {
 func Run(ctx context.Context, t Test, o explorer.Options) (*Result, error) {
 	if o.NoReduction || o.Search == explorer.Random { // a random search has no complete round that confirms guesses
 		t.Off |= AllShortcuts
+	}
+	if o.NoReduction {
+		t.Off |= Keeping
 	}
 	if t.Bounds.RareFaults { // their arguments count the faults, and those of an outage are not counted
 		t.Off |= Merging | LocalMoves | EagerCalls
