@@ -45,6 +45,7 @@ func keptWorkers(start func(t testing.TB), turn func(ctx context.Context, call f
 		Fakes:   fakes{rows},
 		Faults:  &service.Faults{Crashes: 1},
 		Jobs:    jobs{job("a", work), job("b", work)},
+		Effort:  1,
 		Options: explorer.Options{Search: explorer.Random, MaxStates: 1000},
 	}
 }
@@ -187,16 +188,7 @@ func TestControlledKeepingWithVariables(t *testing.T) {
 // Release closes a channel of the other process while it holds the semaphore's mutex.
 func TestControlledKeepingRefusesLockedVariable(t *testing.T) {
 	requireCheck(t)
-	out := childOutput(t, func() {
-		slots := semaphore.NewWeighted(1)
-		findsNothing(t, keptWorkers(func(testing.TB) {}, func(ctx context.Context, call func(context.Context, int)) error {
-			if slots.Acquire(ctx, 1) == nil {
-				call(ctx, 0)
-				slots.Release(1)
-			}
-			return nil
-		}))
-	})
+	out := childOutput(t, func() { findsNothing(t, sharesSemaphore()) })
 	if !strings.Contains(out, "have left it locked") {
 		t.Errorf("the service is not refused:\n%s", out)
 	}
@@ -216,4 +208,26 @@ func TestControlledKeepingRefusesState(t *testing.T) {
 	if !strings.Contains(out, "is not deterministic") {
 		t.Errorf("the service is not refused:\n%s", out)
 	}
+}
+
+func sharesSemaphore() plain {
+	slots := semaphore.NewWeighted(1)
+	return keptWorkers(func(testing.TB) {}, func(ctx context.Context, call func(context.Context, int)) error {
+		if slots.Acquire(ctx, 1) == nil {
+			call(ctx, 0)
+			slots.Release(1)
+		}
+		return nil
+	})
+}
+
+func TestControlledKeepingIsOptional(t *testing.T) {
+	requireCheck(t)
+	test := sharesSemaphore()
+	test.Effort = 0
+	findsNothing(t, test)
+
+	test = sharesSemaphore()
+	test.Options.NoReduction = true
+	findsNothing(t, test)
 }

@@ -165,9 +165,9 @@ func (e *ending) cleanUp() {
 // ended, they probably have tickers, which make that slow.
 func (h *Host) longestSleep(isBusy bool) time.Duration {
 	switch {
-	case h.leaks <= patience && h.TicksPerHour == 0 && h.Starts > 2*patience:
+	case h.leaks <= slowLeaks && h.TicksPerHour == 0 && h.Starts > 2*slowLeaks:
 		return 48 * time.Hour
-	case h.leaks <= patience:
+	case h.leaks <= slowLeaks:
 		return time.Hour
 	case isBusy:
 		return time.Minute

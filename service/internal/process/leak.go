@@ -16,7 +16,7 @@ import (
 
 // The numbers of processes that leave goroutines behind.
 const (
-	patience  = 5       // may only be slow to end
+	slowLeaks = 5       // may only be slow to end
 	manyLeaks = 5000    // cost more memory than the search itself
 	maxLeaks  = 200_000 // are refused
 )
@@ -60,7 +60,7 @@ func notify(h *Host, text string) { fmt.Fprintf(h.Runtime.Output.Stderr, "%s: %s
 func (e *ending) abandon() {
 	e.letCachesExpire()
 	h := e.p.host
-	if h.leakedAt != "" || h.leaks <= patience || h.leaks > 2*patience { // they can still be ending, or a stack dump is slow
+	if h.leakedAt != "" || h.leaks <= slowLeaks || h.leaks > 2*slowLeaks { // they can still be ending, or a stack dump is slow
 		return
 	}
 	if lines := bubble.Waits(); len(lines) > 0 {

@@ -148,7 +148,8 @@ func (all *Processes) do(p *Process, f func()) error {
 }
 
 // errEntangled is the refusal if ending the processes has left a package-level variable locked.
-var errEntangled = errors.New("two processes have met in a package-level variable, such as a semaphore, and have left it locked: create that state in New")
+var errEntangled = errors.New("two processes have met in a package-level variable, such as a semaphore, and have left it locked: " +
+	"create that state in New, or set Options.NoReduction")
 
 // remove records that the current process has ended, or is lost.
 func (all *Processes) remove(p *Process) {
