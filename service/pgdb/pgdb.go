@@ -15,9 +15,7 @@ package pgdb
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net"
 	"reflect"
 	"runtime"
 	"slices"
@@ -27,12 +25,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/pgdb/internal/foreign"
 	"github.com/caulk-go/caulk/service/pgdb/internal/oracle"
 	"github.com/jackc/pgx/v5/pgxpool"
-	"github.com/jackc/pgx/v5/stdlib"
 )
 
 // DB is a database.
@@ -182,43 +178,4 @@ func newConfig(d Dialer) *pgxpool.Config {
 	c := template().Copy()
 	c.ConnConfig.DialFunc = d.DialContext
 	return c
-}
-
-// Row is the result of QueryRow.
-type Row struct {
-	engine *engine
-	data   Data
-	query  string
-	args   []any
-}
-
-// QueryRow queries the committed data in a state of a search, for properties. The query must not read the clock.
-func (db *DB) QueryRow(v model.View, query string, args ...any) Row {
-	return Row{db.engine, db.In(v), query, args}
-}
-
-// Returns returns the function of a property: the first row of a query, as by QueryRow, has one value, which fmt prints as it prints want.
-func (db *DB) Returns(query string, want any) func(model.View) error {
-	return func(v model.View) error {
-		var got any
-		if err := db.QueryRow(v, query).Scan(&got); err != nil || fmt.Sprint(got) == fmt.Sprint(want) {
-			return err
-		}
-		return fmt.Errorf("%s returns %v, not %v", query, got, want)
-	}
-}
-
-// Scan copies the columns of the first row, like sql.Row.Scan.
-func (r Row) Scan(to ...any) error {
-	if r.engine.Analyze(r.query).ReadsClock() {
-		return errors.New("pgdb: the query of a property must not read the clock")
-	}
-	committed := Data{state: r.engine.Committed(r.engine.stateOf(&r.data)).ID}
-	config := newConfig(func(context.Context, string, string) (net.Conn, error) {
-		return r.engine.connect(readLink{r.engine, committed}), nil
-	}).ConnConfig
-	config.RuntimeParams["default_transaction_read_only"] = "on"
-	pool := stdlib.OpenDB(*config)
-	defer pool.Close()
-	return pool.QueryRowContext(context.Background(), r.query, r.args...).Scan(to...)
 }

@@ -192,7 +192,12 @@ func TestReturns(t *testing.T) {
 		{"SELECT max(id) FROM notes", nil, ""},
 		{cells, "1 1", ""},
 		{"SELECT max(v) FROM cells", 2, "SELECT max(v) FROM cells returns 1, not 2"},
-		{"SELECT id FROM notes", nil, "sql: no rows in result set"},
+		{"SELECT id FROM notes", nil, "SELECT id FROM notes returns 0 rows, not one with <nil>"},
+		{"SELECT v FROM cells", 1, "SELECT v FROM cells returns 2 rows, not one with 1"},
+		{"SELECT '{}'::jsonb", "{}", ""},
+		{"SELECT NULL", "<nil>", "SELECT NULL returns <nil>, not <nil>"},
+		{"SELECT 1, 2", 1, "sql: expected 2 destination arguments in Scan, not 1"},
+		{"SELECT 1 / (2 - k) FROM cells", 1, "ERROR: division by zero (SQLSTATE 22012)"},
 	} {
 		r, _ := service.Explore(t, service.Test[pool]{
 			New: db.Pool, Fakes: []service.AnyFake{db}, Faults: &service.Faults{}, Jobs: []job{alone("read", cells)},
