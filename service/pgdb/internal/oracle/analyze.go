@@ -102,9 +102,7 @@ type definition struct {
 // definitionsQuery lists name, use, code and target. A name as code leads to the definitions of that name.
 const definitionsQuery = `
 WITH tables AS (SELECT oid, relname::text FROM pg_class WHERE oid >= 16384)
-SELECT *, '' FROM (SELECT proname::text, 0, concat_ws(' ',
-	(SELECT 'exception;' FROM pg_language l WHERE l.oid = prolang AND lanname NOT IN ('sql', 'plpgsql')), -- such code does not show what it catches
-	prosrc, pg_get_function_sqlbody(oid), pg_get_function_arguments(oid),
+SELECT *, '' FROM (SELECT proname::text, 0, concat_ws(' ', prosrc, pg_get_function_sqlbody(oid), pg_get_function_arguments(oid),
 	(SELECT string_agg('set local ' || c, '; ') FROM unnest(proconfig) c WHERE c ~ '^\w+_timeout='))
 	FROM pg_proc WHERE oid >= 16384 AND probin IS NULL AND pronamespace NOT IN ('caulk'::regnamespace, 'pg_catalog'::regnamespace)
 UNION ALL SELECT relname, 0, pg_get_ruledef(r.oid) FROM pg_rewrite r JOIN tables t ON t.oid = ev_class
@@ -173,7 +171,7 @@ func (z *analyzer) Analyze(sql string) *Analysis {
 	a.canBeConstant = a.traits&^returnsRows == namesCatalog && len(w.seen) == 0 && (a.has(returnsRows) || tokens.At(0).Is("show"))
 	a.defines = isAny(tokens.At(0), "create", "alter", "drop", "comment")
 	if z.hidesCalls {
-		a.traits |= catches
+		a.traits |= hidesReads
 	}
 	z.known.Store(sql, a)
 	return a
@@ -213,6 +211,9 @@ func (w walk) visit(tokens sqltext.Tokens, u use, owner string) {
 				w.stamps = union(w.stamps, []int{column})
 			} else if found&readsClock != 0 {
 				found |= usesClock
+			}
+			if isName(t, w.opaque...) { // it can run any code
+				found |= hidesReads
 			}
 			w.traits |= found
 			w.refuse(err, owner)

@@ -8,10 +8,11 @@ package oracle
 // A statement is a lookup if its transaction has no ID afterwards, and has locked nothing but tables, in the weak modes. Then it
 // has neither written nor locked a row. A transaction keeps its lock on each table and sequence that it has read, so the locks
 // show all data on which the statement has depended. Only a subtransaction that fails gives them back, so code that can catch an
-// error is left out. In another state, the statement therefore takes the same course if
+// error is left out, and so are system columns. In another state, the statement therefore takes the same course if
 //
 //   - the session is the same, and has no snapshot from before the last commit;
 //   - its tables have the same committed rows, in the same order. That is known if no commit has changed them since the restore;
+//   - the plan is the same, since that decides the order, too. It changes if a table has a page without rows, or gets its first;
 //   - no other session can get in its way, in either state.
 //
 // A lookup stays in the history, so its answer is checked whenever that is repeated. TestMerging compares it with plain connections.
@@ -49,7 +50,7 @@ func (c *change) canBeLookup() bool {
 	s, a, e := &c.session, c.analysis, c.event
 	isCurrent := s.snapshot == digest{} || s.snapshot == c.from.committed.rowsKey
 	return e.Kind == Run && len(e.Sequences) == 0 && a.Verb == Query && !a.defines && isCurrent && !s.hasXID && s.serial == 0 &&
-		!a.has(catches|isVolatile|namesCatalog|advises|configures|setsSequence|notifies)
+		!a.has(hidesReads|isVolatile|namesCatalog|advises|configures|setsSequence|notifies)
 }
 
 // isLookup reports whether the event has turned out to be one, and no other session has got in its way.
@@ -71,11 +72,15 @@ func (c *change) isUndisturbed(own holdings) bool {
 	return true
 }
 
-// isInOrder reports whether the rows of some tables are in the order in which a restore stores them.
+// isInOrder reports whether a statement finds the rows of some tables in the same order as after a restore.
 func (s *State) isInOrder(tables []int) bool {
-	return !slices.ContainsFunc(tables, func(i int) bool {
-		return slices.Contains(s.history.changed, i) && len(s.committed.tables[i].rows) > 1
-	})
+	h := s.history
+	hasOrder := func(i int) bool { return len(s.committed.tables[i].rows) > 1 }
+	hasMoved := func(i int) bool { return hasOrder(i) && slices.Contains(h.changed, i) }
+	isResized := func(i int) bool {
+		return slices.Contains(h.written, i) && (len(h.base.tables[i].rows) == 0 || len(s.committed.tables[i].rows) == 0)
+	}
+	return !slices.ContainsFunc(tables, hasOrder) || !slices.ContainsFunc(tables, hasMoved) && !slices.ContainsFunc(tables, isResized)
 }
 
 // add keeps a change that the server has computed, if it is a lookup.

@@ -72,6 +72,8 @@ func TestLookups(t *testing.T) {
 		{"it had skipped a row", skip, lines{lock}, nil, false},
 		{"it had found a lock taken", "SELECT pg_try_advisory_xact_lock(1)", lines{"a: SELECT pg_advisory_xact_lock(1)"}, nil, false},
 		{"its snapshot is old", "TABLE beats", lines{beat, commit, repeatable, "z: SELECT 1"}, lines{repeatable, "z: SELECT 1", beat, commit}, false},
+		{"it sees a lock on a row", "SELECT xmax = 0 FROM cells WHERE k = 1", nil, lines{lock}, false},
+		{"it sees the place of a row", "SELECT ctid FROM beats", lines{beat, commit}, lines{other, "a: INSERT INTO beats VALUES (2)", "a: UPDATE beats SET n = 1", commit}, false},
 		{"it has a setting", "SELECT 1::float8 / 3", lines{"z: SELECT 1"}, lines{"z: SET LOCAL extra_float_digits = -5"}, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -92,13 +94,45 @@ func TestLookups(t *testing.T) {
 }
 
 func TestLookupWithCallThatNoTextShows(t *testing.T) {
-	o := mustNew(t, lookupSchema+`;
-		CREATE FUNCTION operand(int) RETURNS text RETURN hidden_sum();
-		CREATE OPERATOR ### (RIGHTARG = int, FUNCTION = operand)`)
-	const query = "z: SELECT ### 1"
-	before, after := perform(t, o, query), perform(t, o, "a: UPDATE cells SET v = v + 1", "a: COMMIT", query)
-	if before.Result == after.Result {
-		t.Errorf("the result is still %q", after.Result.Wire)
+	const operand = "CREATE FUNCTION operand(int) RETURNS text RETURN hidden_sum();"
+	for _, c := range []struct{ name, script, query string }{
+		{"operator", operand + "CREATE OPERATOR ### (RIGHTARG = int, FUNCTION = operand)", "SELECT ### 1"},
+		{"cast", "CREATE TYPE box1 AS (s text); CREATE FUNCTION pack(int) RETURNS box1 RETURN ROW(hidden_sum())::box1;" +
+			"CREATE CAST (int AS box1) WITH FUNCTION pack", "SELECT 1::box1"},
+		{"domain", "CREATE DOMAIN the_sum AS text CHECK (VALUE = hidden_sum())", "SELECT '2'::the_sum"},
+		{"aggregate, whose language is internal", "CREATE FUNCTION step(text, int) RETURNS text RETURN hidden_sum();" +
+			"CREATE AGGREGATE fold(int) (SFUNC = step, STYPE = text)", "SELECT fold(1)"},
+		{"name in a string", "CREATE VIEW hidden AS SELECT hidden_sum()", "SELECT table_to_xml('hidden', true, true, '')"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			o := mustNew(t, lookupSchema+";"+c.script)
+			before, after := perform(t, o, "z: "+c.query), perform(t, o, "a: UPDATE cells SET v = v + 1", "a: COMMIT", "z: "+c.query)
+			if before.Result == after.Result {
+				t.Errorf("the result is still %q", after.Result.Wire)
+			}
+		})
+	}
+}
+
+// A join has another plan, and so another order of rows, if its empty table has a page.
+func TestLookupWithAnotherPlan(t *testing.T) {
+	const (
+		script = "CREATE TABLE l (k int PRIMARY KEY, v int); INSERT INTO l VALUES (1, 2), (2, 1), (3, 0); CREATE TABLE r (k int PRIMARY KEY, v int)"
+		join   = "z: SELECT l.k FROM l LEFT JOIN r USING (v) WHERE l.v < 5"
+		insert = "a: INSERT INTO r VALUES (1, 1)"
+	)
+	for name, prefix := range map[string][]string{
+		"an open insert":     {insert},
+		"a failed insert":    {insert + ", (1, 1)"},
+		"a committed delete": {insert, "a: COMMIT", "b: SELECT 1", "a: DELETE FROM r", "a: COMMIT"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := mustNew(t, script)
+			if first, second := perform(t, o, join), perform(t, o, append(prefix, join)...); first.Result == second.Result {
+				t.Errorf("the result is still %q", second.Result.Wire)
+			}
+			perform(t, o, append(prefix, join, "z: DELETE FROM l")...) // repeats the history, which checks the answer
+		})
 	}
 }
 

@@ -39,6 +39,7 @@ type history struct {
 	answer digest // zero if the event waits for a lock
 
 	changed []int // the tables that commits can have written since the dump
+	written []int // those that any event can have written, even if it was rolled back
 	isClean bool  // the event is known to have written nothing, whatever it has tried
 }
 
@@ -181,7 +182,8 @@ func (m *machine) arrive(h *history, stored []*content) {
 
 func (m *machine) errDiffers(e *placed) error {
 	return fmt.Errorf("the statement %.200q has different results on equal data, so it cannot be checked: "+
-		"it must not depend on the real time, on random numbers of an extension, or on the inside of the server", m.Analyze(e.Statement.SQL).Text)
+		"it must not depend on the real time, on random numbers of an extension, or on the inside of the server; if the order of its rows "+
+		"can differ, add ORDER BY", m.Analyze(e.Statement.SQL).Text)
 }
 
 func itoa(n int64) string { return strconv.FormatInt(n, 10) }

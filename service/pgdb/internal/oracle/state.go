@@ -142,9 +142,12 @@ func (c *change) assume(out outcome, own holdings) {
 func (c *change) extendHistory() {
 	before, out := c.from.history, &c.outcome
 	c.history = &history{
-		base: before.base, before: before, event: c.event, answer: out.digest(), changed: union(before.changed, c.changed()),
+		base: before.base, before: before, event: c.event, answer: out.digest(), changed: union(before.changed, c.changed()), written: before.written,
 		// A transaction gets an ID with its first write, and has it until it ends or fails.
 		isClean: c.event.Kind == Run && !out.waits && out.status == InTransaction && !c.picture.sessions[c.session.slot].hasXID,
+	}
+	if !c.history.isClean {
+		c.history.written = union(before.written, out.writes)
 	}
 }
 

@@ -28,7 +28,7 @@ const (
 	definesValue           // the setting is not one of PostgreSQL's own, so no reset removes it
 	namesCatalog           // it asks about the schema or the server
 	isVolatile             // it calls a function that the server marks so
-	catches                // it can go on after an error
+	hidesReads             // it can depend on more than the committed rows of the tables that it leaves locked
 )
 
 // traitsAt returns what the name at an index does.
@@ -52,8 +52,8 @@ func (z *analyzer) traitsAt(tokens sqltext.Tokens, i int) (traits, error) {
 		return notifies, nil
 	case isAny(t, "listen", "unlisten") && startsStatement && isIdentifier(after), t.Is("unlisten") && after.Is("*"):
 		return 0, errListen
-	case t.Is("exception") && !before.Is("raise"):
-		return catches, nil
+	case t.Is("exception") && !before.Is("raise"), isName(t, "ctid", "xmax", "cmin", "cmax"):
+		return hidesReads, nil
 	case t.Is("restart"):
 		return setsSequence, nil
 	case t.Is("execute"):
