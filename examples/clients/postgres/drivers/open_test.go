@@ -94,15 +94,16 @@ func TestOpenNamesOtherDrivers(t *testing.T) {
 	}
 }
 
+const childVariable = "CAULK_EXAMPLE_CHILD"
+
 // failsInChild checks a test in another process, and returns its output. In that process, it ends the test.
 func failsInChild(t *testing.T, test service.Test[*sql.DB], args ...string) string {
-	const variable = "CAULK_EXAMPLE_CHILD"
-	if os.Getenv(variable) != "" {
+	if os.Getenv(childVariable) != "" {
 		service.Check(t, test)
 		t.SkipNow()
 	}
 	child := exec.CommandContext(t.Context(), os.Args[0], append(args, "-test.run=^"+t.Name()+"$")...)
-	child.Env = append(os.Environ(), variable+"=1")
+	child.Env = append(os.Environ(), childVariable+"=1")
 	out, err := child.CombinedOutput()
 	if err == nil {
 		t.Fatalf("it does not fail:\n%s", out)
@@ -124,5 +125,16 @@ func TestPathWithConvertedErrors(t *testing.T) {
 	flag := regexp.MustCompile(`-caulk.path=\S+`).FindString(failsInChild(t, test))
 	if out := failsInChild(t, test, flag); !strings.Contains(out, "the path runs again") || !strings.Contains(out, "granted once: 2 grants") {
 		t.Errorf("with %s:\n%s", flag, out)
+	}
+}
+
+func TestKeptPathWithConvertedErrors(t *testing.T) {
+	if os.Getenv(childVariable) == "" {
+		t.Chdir(t.TempDir())
+	}
+	test := libPQ.withOpen().claims()
+	failsInChild(t, test, "-caulk.keep")
+	if out := failsInChild(t, test); !strings.Contains(out, "this is the kept path") || !strings.Contains(out, "granted once: 2 grants") {
+		t.Error(out)
 	}
 }
