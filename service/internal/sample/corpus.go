@@ -37,9 +37,7 @@ type corpus struct {
 }
 
 func newCorpus() *corpus {
-	c := &corpus{known: map[string]*point{}, injections: map[injection]int{}, waiters: map[*process.Operation]bool{}}
-	c.targets.byKey = map[groupKey]*group{}
-	return c
+	return &corpus{known: map[string]*point{}, injections: map[injection]int{}, waiters: map[*process.Operation]bool{}}
 }
 
 func (c *corpus) hasNeverWaited(o *process.Operation) bool { return !c.waiters[o] }

@@ -1,6 +1,7 @@
 package sample
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -12,64 +13,83 @@ import (
 )
 
 // A real service makes dozens of calls in its constructor and its libraries for each one of the handler that is being tested, and
-// a few hundred executions may be all that there is time for. Faults at random moves would hardly ever hit that handler.
+// a few dozen executions may be all that there is time for. Faults at random moves would hardly ever hit that handler.
 //
-// So some executions have a target: they start where an earlier one had a certain call open, and give it the kind of fault that it has had least.
-// Calls from one file to one fake form a group, as do those of constructors, and all groups get the same share, however many calls they have.
+// So some executions have a target: they start where an earlier one had a certain call open, and give it the kind of fault that it
+// has had least. Targets are the leaves of a tree: by file and fake, then by line of the user's code, then by method and stage.
+// The fewer targets a branch has, the larger is its share. So a line that makes one call comes before one that enters a library.
 
-// How many executions there are for each with a target: until each target has had each kind of fault, and afterwards.
+// Until each target has had each kind of fault, two of three executions have one. Afterwards, it is one of eight.
 const (
-	earlyTargetEvery = 2
-	laterTargetEvery = 8
+	earlyWithoutEvery = 3
+	laterWithEvery    = 8
 )
 
-// groupKey tells the groups of targets apart. All calls of constructors have the zero key.
-type groupKey struct {
-	fake           int
-	file           string // empty for a library
-	isBuilt, inJob bool
+// stage is how far a call is.
+type stage uint8
+
+// The stages, in the order of their first tries.
+const (
+	answered stage = iota // it has had its effect
+	sent
+	begun // it has had a part of it, such as a write without its commit
+)
+
+// targetKinds are the faults at each stage, in the order of their first tries.
+var targetKinds = [...][]rules.Kind{
+	answered: {rules.Crash, rules.Error, rules.Hold, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
+	sent:     {rules.Error, rules.Hold, rules.Crash, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
+	begun:    {rules.Hold, rules.Crash, rules.Error, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
 }
 
-func groupKeyOf(p *rules.Process, c process.Open) groupKey {
-	if !p.Built {
-		return groupKey{}
-	}
+// label tells the branches of a node apart. Each level uses some of the fields.
+type label struct {
+	text  string // a file, a line or a method
+	fake  int
+	inJob bool
+	stage stage
+}
+
+// labelsOf returns the way from the root to the target of an open call. Constructors have one branch of the root for all their calls.
+func labelsOf(p *rules.Process, c process.Open) []label {
 	file, _, _ := strings.Cut(c.Line, ":")
-	return groupKey{c.Fake, file, true, c.Job != process.Background}
+	way := []label{{text: file, fake: c.Fake, inJob: c.Job != process.Background}, {text: c.Line}, {text: c.Method, fake: c.Fake, stage: sent}}
+	if !p.Built {
+		way[0] = label{fake: -1}
+	}
+	switch mark := p.Mark(c.Call); {
+	case mark.Answer != nil:
+		way[2].stage = answered
+	case mark.Begun:
+		way[2].stage = begun
+	}
+	return way
 }
 
-// targetKey tells the targets of a group apart.
-type targetKey struct {
-	method              string
-	isBegun, isAnswered bool // the call has had a part of its effect, or all
+// targets is a tree of targets, or a part of one.
+type targets struct {
+	label
+	byLabel  map[label]*targets
+	branches []*targets
+	tries    int
+	size     int // the number of its targets
+	leaf     target
 }
 
-type group struct {
-	byKey   map[targetKey]*target
-	targets []*target
-	tries   int
-}
-
-// target is a call in some execution, before or after its effect.
+// target is a call in some execution.
 type target struct {
 	*judge.Execution
 	process int
 	call    *process.Call
+	stage   stage
 
-	seen       int // in states with as few faults as that of the execution
-	tries      int
+	seen       int                 // in states with as few faults as that of the execution
 	kinds      [rules.Hold + 1]int // the tries of each kind of fault
 	hasHadEach bool
 }
 
-// targets contains all targets so far.
-type targets struct {
-	byKey  map[groupKey]*group
-	groups []*group
-}
-
 // visit records the open calls of a process that has just moved. Of the states with the fewest faults, each is as likely to be kept.
-func (ts *targets) visit(e *judge.Execution, mover int, rng *rand.Rand) {
+func (n *targets) visit(e *judge.Execution, mover int, rng *rand.Rand) {
 	s := e.Last()
 	if e.Rules.Left(s).Total() == 0 {
 		return
@@ -79,8 +99,8 @@ func (ts *targets) visit(e *judge.Execution, mover int, rng *rand.Rand) {
 		if c.Traits.Has(fake.Private) {
 			continue
 		}
-		mark := p.Mark(c.Call)
-		t := ts.groupOf(groupKeyOf(p, c)).targetOf(targetKey{c.Method, mark.Begun, mark.Answer != nil})
+		node := n.leafAt(labelsOf(p, c))
+		t := &node.leaf
 		switch {
 		case t.Execution == nil || s.Spent() < t.Last().Spent():
 			t.seen = 0
@@ -92,61 +112,61 @@ func (ts *targets) visit(e *judge.Execution, mover int, rng *rand.Rand) {
 			t.Execution = e.Fork()
 			t.process = mover
 			t.call = c.Call
+			t.stage = node.stage
 		}
 	}
 }
 
-func (ts *targets) groupOf(key groupKey) *group {
-	g := ts.byKey[key]
-	if g == nil {
-		g = &group{byKey: map[targetKey]*target{}}
-		ts.byKey[key] = g
-		ts.groups = append(ts.groups, g)
+// leafAt returns the leaf at the end of a way, and adds it if it is new.
+func (n *targets) leafAt(way []label) *targets {
+	if len(way) == 0 {
+		n.size = 1
+		return n
 	}
-	return g
+	b := n.branch(way[0])
+	before := b.size
+	leaf := b.leafAt(way[1:])
+	n.size += b.size - before
+	return leaf
 }
 
-func (g *group) targetOf(key targetKey) *target {
-	t := g.byKey[key]
-	if t == nil {
-		t = &target{}
-		g.byKey[key] = t
-		g.targets = append(g.targets, t)
+func (n *targets) branch(l label) *targets {
+	b := n.byLabel[l]
+	if b != nil {
+		return b
 	}
-	return t
+	if n.byLabel == nil {
+		n.byLabel = map[label]*targets{}
+	}
+	b = &targets{label: l}
+	n.byLabel[l] = b
+	n.branches = append(n.branches, b)
+	return b
 }
 
-func (g *group) isFresh() bool {
-	return slices.ContainsFunc(g.targets, func(t *target) bool { return !t.hasHadEach })
+// isFresh reports whether a target has not had each kind of fault.
+func (n *targets) isFresh() bool {
+	return n.leaf.Execution != nil && !n.leaf.hasHadEach || slices.ContainsFunc(n.branches, (*targets).isFresh)
 }
 
 // next returns the target of an execution with some number, or nil.
-func (ts *targets) next(number int, rng *rand.Rand) *target {
-	groups := slices.DeleteFunc(slices.Clone(ts.groups), func(g *group) bool { return !g.isFresh() })
-	every := earlyTargetEvery
-	if len(groups) == 0 {
-		groups = ts.groups
-		every = laterTargetEvery
-	}
-	if len(groups) == 0 || number%every != 0 {
+func (n *targets) next(number int, rng *rand.Rand) *target {
+	isEarly := n.isFresh()
+	isDue := isEarly && number%earlyWithoutEvery != 0 || number%laterWithEvery == 0
+	if n.size == 0 || !isDue {
 		return nil
 	}
-	g := leastTried(groups, rng, func(g *group) int { return g.tries })
-	t := leastTried(g.targets, rng, func(t *target) int { return t.tries })
-	g.tries++
-	t.tries++
-	return t
+	node := n
+	for len(node.branches) > 0 {
+		open := slices.DeleteFunc(slices.Clone(node.branches), func(b *targets) bool { return isEarly && !b.isFresh() })
+		rng.Shuffle(len(open), func(i, k int) { open[i], open[k] = open[k], open[i] })
+		node = slices.MinFunc(open, func(a, b *targets) int {
+			return cmp.Or((a.tries+1)*a.size-(b.tries+1)*b.size, cmp.Compare(a.stage, b.stage))
+		})
+		node.tries++
+	}
+	return &node.leaf
 }
-
-// leastTried returns any of the elements with the fewest tries. There must be one.
-func leastTried[T any](list []T, rng *rand.Rand, tries func(T) int) T {
-	least := tries(slices.MinFunc(list, func(a, b T) int { return tries(a) - tries(b) }))
-	candidates := slices.DeleteFunc(slices.Clone(list), func(e T) bool { return tries(e) > least })
-	return candidates[rng.IntN(len(candidates))]
-}
-
-// targetKinds are the faults of a target, in the order of their first tries.
-var targetKinds = [...]rules.Kind{rules.Error, rules.Crash, rules.Hold, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect}
 
 // hit makes a fault in an execution that has just started at the target. The first try of each kind has nothing else that could hide its
 // consequences: no further fault, no late arrival of the request, and no early end of a hold.
@@ -157,7 +177,7 @@ func (t *target) hit(x *sample) {
 		isOfCall := m.Kind == rules.Timeout || m.Kind == rules.Error || m.Kind == rules.Hold && m.Call != rules.All
 		return isOfCall && s.Call(m).Call != t.call
 	})
-	kinds := slices.DeleteFunc(slices.Clone(targetKinds[:]), func(k rules.Kind) bool {
+	kinds := slices.DeleteFunc(slices.Clone(targetKinds[t.stage]), func(k rules.Kind) bool {
 		return !slices.ContainsFunc(x.list, func(m rules.Move) bool { return m.Kind == k })
 	})
 	if len(kinds) == 0 {
