@@ -46,6 +46,7 @@ func CanDrive() bool { return drives != nil }
 // meanwhile, and every sync.Pool starts empty and forgets nothing.
 func Drive(t *testing.T, seed uint64, hook Hook, drive func()) {
 	synctest.Test(t, func(t *testing.T) {
+		synctest.Wait() // the goroutine that has started this one can have been preempted, and must not reach the hook
 		cryptotest.SetGlobalRandom(t, seed)
 		Quiet(true)
 		Control(hook)
