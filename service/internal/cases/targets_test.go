@@ -3,12 +3,14 @@ package cases
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"testing"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
+	"github.com/caulk-go/caulk/service/httpfake"
 )
 
 // meanWalks returns how many random executions find a violation, on average over some seeds.
@@ -78,6 +80,41 @@ func TestHoldEndsInTheWorkOfOthers(t *testing.T) {
 		Jobs:   jobs{work("a", 0), work("b", 40*time.Second)},
 	})
 	if walks > 150 {
+		t.Errorf("the bug takes %d executions", walks)
+	}
+}
+
+// The job makes forty calls, tries its last one eight times, and then ignores its error.
+func TestTargetHasLongOutage(t *testing.T) {
+	db := service.NewExternal[int]("db")
+	mail := httpfake.New("mail", 0, func(sent *int) http.Handler {
+		return http.HandlerFunc(func(http.ResponseWriter, *http.Request) { *sent++ })
+	})
+	client := &http.Client{Transport: mail}
+	send := func(ctx context.Context) (isSent bool) {
+		request, _ := http.NewRequestWithContext(ctx, http.MethodPost, "http://mail/", nil)
+		response, err := client.Do(request)
+		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
+	}
+	work := func(ctx context.Context) error {
+		for i := range 40 {
+			if _, err := db.Request(ctx, fmt.Sprint("Step", i), "", i); err != nil {
+				return err
+			}
+		}
+		for range 8 {
+			if send(ctx) {
+				break
+			}
+		}
+		return nil
+	}
+	walks := meanWalks(t, plain{
+		Fakes:      fakes{db, mail},
+		Jobs:       jobs{job("work", work)},
+		Properties: atEnd("sent", func(v model.View) bool { return mail.In(v) > 0 }),
+	})
+	if walks > 12 {
 		t.Errorf("the bug takes %d executions", walks)
 	}
 }

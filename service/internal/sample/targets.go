@@ -169,9 +169,10 @@ func (n *targets) next(number int, rng *rand.Rand) *target {
 }
 
 // hit makes a fault in an execution that has just started at the target. The first try of each kind has nothing else that could hide its
-// consequences: no further fault, no late arrival of the request, and no early end of a hold.
+// consequences: no further fault, no late arrival of the request, no early end of a hold, and no retry that succeeds.
 func (t *target) hit(x *sample) {
 	s := x.Last()
+	x.hasRare = true
 	x.listFaults(s, t.process)
 	x.list = slices.DeleteFunc(x.list, func(m rules.Move) bool {
 		isOfCall := m.Kind == rules.Timeout || m.Kind == rules.Error || m.Kind == rules.Hold && m.Call != rules.All
@@ -185,7 +186,8 @@ func (t *target) hit(x *sample) {
 		return
 	}
 	kind := slices.MinFunc(kinds, func(a, b rules.Kind) int { return t.kinds[a] - t.kinds[b] })
-	if t.kinds[kind] == 0 {
+	isFirst := t.kinds[kind] == 0
+	if isFirst {
 		x.faults = 0
 		x.isLossy = true
 		x.timesHolds = true
@@ -194,5 +196,13 @@ func (t *target) hit(x *sample) {
 	t.hasHadEach = t.hasHadEach || !slices.ContainsFunc(kinds, func(k rules.Kind) bool { return t.kinds[k] == 0 })
 	p := &s.Processes[t.process]
 	x.awaitsRetry = p.Built && t.call.Job == process.Background && !x.corpus.isOfLibrary(p.Open(t.call))
+	outage := slices.IndexFunc(x.list, func(m rules.Move) bool {
+		return m.Kind == rules.Error && x.Rules.Table.Host.Fakes[t.call.Fake].Failure(m.Choice).Lasts
+	})
+	if isFirst && kind == rules.Error && t.stage == sent && outage >= 0 {
+		x.makeFault(x.list[outage], t.process)
+		x.outage = x.Rules.Assume.OutageCalls
+		return
+	}
 	x.makeFault(x.anyOf(func(m rules.Move) bool { return m.Kind == kind }), t.process)
 }
