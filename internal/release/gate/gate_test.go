@@ -47,6 +47,9 @@ type aspect struct {
 	// store writes files to the folder of the subject. It can be nil.
 	store func(s subject)
 
+	// isCopied is true if the files are copied into a record by hand. Other records lack the aspect.
+	isCopied bool
+
 	// observe returns the facts of a version. Deprecated names are in no list or help text, so it
 	// also asks the recorded questions.
 	observe func(s subject, recorded facts) facts
@@ -63,6 +66,7 @@ var aspects = []aspect{
 	{name: "traces", store: storeTraces, observe: observeTraces},
 	nodesAspect("nodes", ""),
 	nodesAspect("named-nodes", "runner/access.go", "--cluster", "blue"),
+	{name: "named-store", isCopied: true, observe: func(s subject, _ facts) facts { return observeStore(s, "--cluster", "store") }},
 	packetsAspect("packets", "runner/peers.go"),
 	packetsAspect("named-packets", "runner/access.go", "--cluster", "blue"),
 	{name: "monitoring", needs: "runner/monitor.go", observe: observeMonitoring},
@@ -70,12 +74,15 @@ var aspects = []aspect{
 	{name: "live", needs: "live", store: storeLive, observe: observeLive},
 	{name: "service", needs: "service", store: storeService, observe: observeService},
 	{name: "counts", needs: "model/countdown.go", store: storeCounts, observe: observeCounts},
+	{name: "shifted", needs: "model/counter.go", store: storeShifted, observe: observeShifted},
 	keptAspect("kept-fakes", "fakes", goTest),
 	keptAspect("kept-pgdb", "pg", goTest),
 	keptAspect("kept-redisdb", "redis", goTest),
 	keptAspect("kept-sqldb", "sqlite", goTest),
 	keptAspect("races", "races", caulkCheck),
 	keptAspect("clusters", "clusters", caulkCheck).needing("sim"),
+	{name: "early-clusters", isCopied: true, observe: keptAspect("", "clusters", caulkCheck).observe},
+	keptAspect("overhttp", "overhttp", caulkCheck).needing("sim"),
 }
 
 // TestUpgradeGate has a subtest for each release and aspect, such as 02006a8/paths.
@@ -110,7 +117,7 @@ func TestRecord(t *testing.T) {
 	t.Run("api", func(t *testing.T) { v.in(t, "").recordAPI(record) })
 	for _, a := range aspects {
 		file := filepath.Join(record, "facts", a.name+".txt")
-		if exists(file) || !exists(filepath.Join(v.source, a.needs)) {
+		if exists(file) || !exists(filepath.Join(v.source, a.needs)) || a.isCopied && !exists(a.folder(record)) {
 			continue
 		}
 		t.Run(a.name, func(t *testing.T) {
@@ -135,7 +142,7 @@ func (a aspect) needing(pkg string) aspect {
 
 // folder returns the folder of the aspect's stored files, or "" if it has none.
 func (a aspect) folder(record string) string {
-	if a.store == nil {
+	if a.store == nil && !a.isCopied {
 		return ""
 	}
 	return filepath.Join(record, a.name)

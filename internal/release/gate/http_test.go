@@ -221,7 +221,8 @@ func (s server) leads() bool {
 
 var nonZero = regexp.MustCompile(`\b[1-9]\d*`)
 
-func observeNodes(s subject, flags []string) facts {
+// observeStore returns the values with which each node of a store answers.
+func observeStore(s subject, flags ...string) facts {
 	found := facts{}
 	for i, node := range s.nodes("mark7", "300ms", flags...) {
 		for k := range storedKeys {
@@ -229,6 +230,11 @@ func observeNodes(s subject, flags []string) facts {
 			found[fmt.Sprintf("mark7 node %d k%d", i+1, k)] = decode[struct{ Value string }](s.t, answer).Value
 		}
 	}
+	return found
+}
+
+func observeNodes(s subject, flags []string) facts {
+	found := observeStore(s, flags...)
 	// No timer expires, so the states are those on disk. The names of their fields do not count.
 	for i, node := range s.nodes("raft", "1h", flags...) {
 		_, answer := node.ask("GET /status")

@@ -41,16 +41,16 @@ func storeTests(s subject) {
 
 func observeTests(s subject, _ facts) facts { return s.runGenerated(s.user(), "found") }
 
-// vote returns the subject with the command line of the user's program that uses package live.
-func (s subject) vote(user subject) subject {
-	file := filepath.Join(user.dir, "vote.exe")
-	user.goCommand("build", "-o", file, "./vote")
+// withProgram returns the subject with the command line of one of the user's programs.
+func (s subject) withProgram(user subject, name string) subject {
+	file := filepath.Join(user.dir, name+".exe")
+	user.goCommand("build", "-o", file, "./"+name)
 	s.build = func() (string, error) { return file, nil }
 	return s
 }
 
 func storeLive(s subject) {
-	s = s.vote(s.user())
+	s = s.withProgram(s.user(), "vote")
 	s.mustCaulk("explore --algo hasty --json hasty.json")
 	s.mustCaulk("explore --algo vote --max-states 20 --checkpoint vote.checkpoint")
 	s.mustCaulk("test hasty.json --package main --expr algorithms() --out hasty_test.go")
@@ -58,10 +58,25 @@ func storeLive(s subject) {
 
 func observeLive(s subject, _ facts) facts {
 	user := s.user()
-	s = s.vote(user)
+	s = s.withProgram(user, "vote")
 	found := s.runGenerated(user, "vote")
 	maps.Copy(found, observePaths(s, nil))
 	maps.Copy(found, observeCheckpoints(s, nil))
+	return found
+}
+
+// storeShifted stores the path of a loop that repeats with larger counters.
+func storeShifted(s subject) {
+	s = s.withProgram(s.user(), "auction")
+	s.mustCaulk("explore auction --shift --json auction.json")
+	s.mustCaulk("test auction.json --package main --expr auction --out auction_test.go")
+}
+
+func observeShifted(s subject, _ facts) facts {
+	user := s.user()
+	s = s.withProgram(user, "auction")
+	found := s.runGenerated(user, "auction")
+	maps.Copy(found, observePaths(s, nil))
 	return found
 }
 

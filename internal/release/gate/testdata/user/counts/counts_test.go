@@ -5,6 +5,8 @@ package counts
 import (
 	"errors"
 	"flag"
+	"fmt"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -156,7 +158,10 @@ func TestSmallSearches(t *testing.T) {
 
 var store = flag.String("store", "", "write the checkpoint to this folder")
 
-const checkpoint = "reduced.checkpoint"
+const (
+	checkpoint = "reduced.checkpoint"
+	statesFile = "states.txt" // how many states the release counts when it resumes its checkpoint
+)
 
 // The checkpoint is of a search that has removed messages already.
 func TestResume(t *testing.T) {
@@ -166,10 +171,25 @@ func TestResume(t *testing.T) {
 		if err != nil || !r.Reduced || r.Verdict != explorer.Incomplete {
 			t.Fatalf("%+v, %v", r, err)
 		}
+		r, err = explorer.Explore(t.Context(), sys, explorer.Options{Resume: filepath.Join(*store, checkpoint)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(*store, statesFile), fmt.Appendln(nil, r.States), 0o644); err != nil {
+			t.Fatal(err)
+		}
 		return
+	}
+	text, err := os.ReadFile(statesFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := scenario.Want{Verdict: explorer.Holds}
+	if _, err := fmt.Sscan(string(text), &want.States); err != nil {
+		t.Fatal(err)
 	}
 	scenario.Run(t, []scenario.Case{{
 		Name: "reduced", System: sys, Options: explorer.Options{Resume: checkpoint},
-		Want: scenario.Want{Verdict: explorer.Holds, States: 16290},
+		Want: want,
 	}})
 }
