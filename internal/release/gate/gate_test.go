@@ -89,6 +89,7 @@ var aspects = []aspect{
 func TestUpgradeGate(t *testing.T) {
 	longtest.Require(t)
 	v := newVersion(t, *checkout)
+	withoutFiles := map[string]facts{} // these observations are the same for every release
 	for _, record := range glob(t, releases, "*") {
 		t.Run(filepath.Base(record), func(t *testing.T) {
 			if filepath.Base(record) != unreleased {
@@ -98,8 +99,14 @@ func TestUpgradeGate(t *testing.T) {
 				name := strings.TrimSuffix(filepath.Base(file), ".txt")
 				a := aspects[slices.IndexFunc(aspects, func(a aspect) bool { return a.name == name })]
 				t.Run(name, func(t *testing.T) {
-					recorded := readFacts(t, file)
-					report(t, record, name, recorded.changes(a.observe(v.in(t, a.folder(record)), recorded)))
+					found := withoutFiles[name]
+					if found == nil {
+						found = a.observe(v.in(t, a.folder(record)), a.recorded(t))
+					}
+					if a.folder(record) == "" {
+						withoutFiles[name] = found
+					}
+					report(t, record, name, readFacts(t, file).changes(found))
 				})
 			}
 		})
@@ -138,6 +145,15 @@ func TestRecord(t *testing.T) {
 func (a aspect) needing(pkg string) aspect {
 	a.needs = pkg
 	return a
+}
+
+// recorded returns the aspect's facts of all releases.
+func (a aspect) recorded(t *testing.T) facts {
+	all := facts{}
+	for _, file := range glob(t, releases, "*/facts/"+a.name+".txt") {
+		maps.Copy(all, readFacts(t, file))
+	}
+	return all
 }
 
 // folder returns the folder of the aspect's stored files, or "" if it has none.
