@@ -2,19 +2,15 @@ package gate
 
 import (
 	"encoding/binary"
-	"flag"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/caulk-go/caulk/internal/longtest"
 )
 
 // packetsAspect records a packet that agent 1 of a store sends to agent 2. Later versions must send
@@ -86,16 +82,19 @@ func (s subject) firstPacket(flags []string) []byte {
 	}
 }
 
-const lastRelease = "b6f0cc2"
-
-var earlier = flag.String("earlier", "", "a folder with the source of "+lastRelease+" (default: from Git)")
-
-// TestRollingUpgrade runs nodes of the last release together with those of this checkout. Unlike the
-// recorded packets, it needs the source of that release.
+// TestRollingUpgrade runs nodes of each of the last releases together with those of this checkout.
+// Unlike the recorded packets, it needs the source of the release.
 func TestRollingUpgrade(t *testing.T) {
-	longtest.Require(t)
-	now := newVersion(t, *checkout).in(t, "")
-	old := subject{newVersion(t, earlierSource(t)), t, now.dir}
+	v := newVersion(t, *checkout)
+	for _, release := range lastReleases {
+		t.Run(release, func(t *testing.T) {
+			now := v.in(t, "")
+			upgradeNodes(t, subject{newVersion(t, sourceOf(t, release)), t, now.dir}, now)
+		})
+	}
+}
+
+func upgradeNodes(t *testing.T, old, now subject) {
 	sockets := now.sockets()
 	var nodes [nodeCount]server
 	restart := func(i int, as subject, flags ...string) {
@@ -137,7 +136,10 @@ func TestRollingUpgrade(t *testing.T) {
 		t.Errorf("the traces are %s", r.refusal())
 	}
 
-	// The release does not know names, and so must refuse what has one.
+	// A release that does not know names must refuse what has one.
+	if exists(filepath.Join(old.source, "runner", "access.go")) {
+		return
+	}
 	named := now.in(t, "")
 	packet := named.firstPacket([]string{"--cluster", "blue"})
 	restart(1, old)
@@ -147,24 +149,4 @@ func TestRollingUpgrade(t *testing.T) {
 	if r := old.caulk("node mark7 --id 1 --lifeline --data", filepath.Join(named.dir, "mark7", "data-1")); !strings.Contains(r.stderr, "use a later one") {
 		t.Errorf("for data with a name, the release is %s", r.refusal())
 	}
-}
-
-// earlierSource returns a folder with the source of the last release.
-func earlierSource(t *testing.T) string {
-	if *earlier != "" {
-		return *earlier
-	}
-	if exec.Command("git", "-C", root, "cat-file", "-e", lastRelease+"^{commit}").Run() != nil {
-		t.Skipf("there is no Git history with %s: give its source with -earlier", lastRelease)
-	}
-	s := subject{t: t, dir: t.TempDir()}
-	for _, words := range [][]string{
-		{"clone", "--quiet", "--shared", "--no-checkout", absolute(t, root), "."},
-		{"checkout", "--quiet", lastRelease},
-	} {
-		if r := s.run("git", words...); r.status != 0 {
-			t.Fatalf("git %s is %s", words[0], r.refusal())
-		}
-	}
-	return s.dir
 }

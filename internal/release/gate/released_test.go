@@ -1,0 +1,144 @@
+package gate
+
+import (
+	"flag"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// lastReleases are the releases whose source the tests take from the Git history.
+var lastReleases = []string{"b6f0cc2", "8ad38488"}
+
+var withHistory = flag.Bool("history", false, "run the tests that need the source of the last releases")
+
+// sourceOf returns a folder with the source of a release, which must not be changed. The folder stays
+// in the user's cache, because the go command would compile the release again in another one.
+func sourceOf(t *testing.T, release string) string {
+	if !*withHistory {
+		t.Skip("make released runs this test")
+	}
+	cache, err := os.UserCacheDir()
+	check(t, err)
+	dir := filepath.Join(cache, "caulk", "releases", release)
+	if exists(dir) {
+		return dir
+	}
+	partial := dir + ".partial"
+	check(t, os.RemoveAll(partial))
+	for _, args := range [][]string{
+		{"clone", "--quiet", "--shared", "--no-checkout", ".", partial},
+		{"-C", partial, "checkout", "--quiet", release},
+	} {
+		r := subject{t: t, dir: root}.run("git", args...)
+		if r.status != 0 {
+			t.Fatalf("git is %s; a shallow clone needs git fetch --unshallow", r.refusal())
+		}
+	}
+	check(t, os.RemoveAll(filepath.Join(partial, ".git")))
+	check(t, os.Rename(partial, dir))
+	return dir
+}
+
+var (
+	// presentation matches the packages whose tests compare text and pictures for people.
+	presentation = regexp.MustCompile(`^(cli|graphviz|sequence|web)$`)
+
+	// controlled matches the packages whose tests also run under caulk check.
+	controlled = regexp.MustCompile(`internal/cases$|^examples/(dials|races|clusters|clients/postgres/(dsn|worker))\b`)
+
+	runners = map[string]func(s subject, args ...string) result{"test": goTest, "check": caulkCheck}
+)
+
+// TestReleasedTests runs those tests of the last releases that use only the public API with this
+// checkout. The tests whose verdicts differ must be exactly those in the release's verdicts.txt.
+// There is a subtest for each run of a package, such as b6f0cc2/check:examples:races.
+func TestReleasedTests(t *testing.T) {
+	now := newVersion(t, *checkout)
+	for _, release := range lastReleases {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			old := newVersion(t, sourceOf(t, release))
+			user := now.in(t, old.source)
+			check(t, os.CopyFS(filepath.Join(user.dir, "examples", "dials"), os.DirFS("testdata/dials")))
+			listed := readFacts(t, filepath.Join(releases, release, "verdicts.txt"))
+			compare := func(runner, dir string) {
+				name := runner + ":" + strings.ReplaceAll(dir, "/", ":")
+				reasons := listed.take(name + " ")
+				t.Run(name, func(t *testing.T) {
+					s := subject{now, t, filepath.Join(user.dir, dir)}
+					for _, problem := range unexplained(s.differences(old, user.dir, runner), reasons) {
+						t.Error(problem)
+					}
+				})
+			}
+			for _, dir := range slices.DeleteFunc(user.extractTests(), presentation.MatchString) {
+				compare("test", dir)
+				if controlled.MatchString(dir) {
+					compare("check", dir)
+				}
+			}
+			for _, problem := range unexplained(nil, listed) {
+				t.Error(problem)
+			}
+		})
+	}
+}
+
+// take removes the facts whose questions have a prefix, and returns them without it.
+func (f facts) take(prefix string) facts {
+	taken := facts{}
+	for question, answer := range f {
+		if rest, ok := strings.CutPrefix(question, prefix); ok {
+			taken[rest] = answer
+			delete(f, question)
+		}
+	}
+	return taken
+}
+
+// differences returns the tests of the subject's folder whose verdict differs from that with their
+// release. Only those that do not pass today are run with the release.
+func (s subject) differences(old version, userRoot, runner string) map[string]testRun {
+	s.importing(s.version, userRoot).prune()
+	today := s.runTests(runner, nil)
+	passed := topLevel(today, "pass")
+	if len(topLevel(today, "fail", "skip")) == 0 {
+		s.t.Logf("%d tests pass", len(passed))
+		return nil
+	}
+	before := s.importing(old, userRoot).runTests(runner, passed)
+	s.t.Logf("%d tests pass; these do not pass with the release: %v", len(passed), topLevel(before, "fail", "skip"))
+	return changedVerdicts(before, today)
+}
+
+// runTests runs the tests of the subject's folder, except some. A test that panics ends the binary,
+// so after a failure it runs those that are left.
+func (s subject) runTests(runner string, skipped []string) map[string]testRun {
+	skip := "-skip=^(" + strings.Join(skipped, "|") + ")$"
+	r := runners[runner](s, "-mod=mod", "-vet=off", "-json", "-timeout=30m", "-run=^Test", skip, ".")
+	if r.status == 0 && !strings.Contains(r.stdout, `"Test":`) {
+		return nil
+	}
+	runs := s.tests(r)
+	if r.status == 0 {
+		return runs
+	}
+	ended := topLevel(runs, "pass", "fail", "skip")
+	if len(ended) == 0 {
+		s.t.Fatalf("no test ends:\n%s", r.stdout)
+	}
+	maps.Copy(runs, s.runTests(runner, slices.Concat(skipped, ended)))
+	return runs
+}
+
+// topLevel returns the names of the tests, without subtests, that have ended with one of some actions.
+func topLevel(runs map[string]testRun, actions ...string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(runs)), func(name string) bool {
+		return strings.Contains(name, "/") || !slices.Contains(actions, runs[name].action)
+	})
+}
