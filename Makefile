@@ -1,12 +1,20 @@
-# make check is the whole gate: what passes it may be merged.
+# What passes make check may be merged. What also passes make nightly may be released.
+
+MAKEFLAGS += --no-print-directory
 
 TOOL := go tool -modfile=tools/go.mod
 
 # The packages whose tests take -update are those that declare it.
 UPDATES = $(sort $(dir $(shell grep -rl --include='*_test.go' 'flag.*"update"' .)))
 
-# The packages of the main module that start goroutines, or share what several use: only they can race.
-CONCURRENT = $(filter-out $(patsubst %,%/%,$(filter-out .,$(MODULES))),$(sort $(dir $(shell grep -rlE --include='*.go' '^[[:space:]]+"sync(/atomic)?"$$|go func' . | grep -v /testdata/))))
+# packagesWith returns the packages of the main module with a file that matches a pattern.
+packagesWith = $(filter-out $(NESTED:%=%/%),$(sort $(dir $(shell grep -rlE --include='*.go' $(1) . | grep -v /testdata/))))
+
+# The packages that start goroutines, or share what several use: only they can race. The two others do so only in long tests.
+CONCURRENT = $(filter-out ./internal/release/gate/ ./internal/tidy/,$(call packagesWith,'^[[:space:]]+"sync(/atomic)?"$$|go func'))
+
+# The packages that have long tests, except those whose long tests are a part of make nightly, or of make upgrade.
+LONG = $(filter-out ./bench/compare/ ./internal/release/ ./internal/release/gate/ ./internal/tidy/,$(call packagesWith,'longtest|CAULK_LONG'))
 
 # Every diagram that `make diagrams` draws: an algorithm, and who is wiped.
 DIAGRAMS := mark0 mark1 mark2 mark2b mark3 mark1/3 mark2/3 mark2b/3 mark3/3
@@ -16,6 +24,13 @@ MODULES = $(patsubst %/go.mod,%,$(shell find . -name go.mod -not -path '*/testda
 
 # The modules with code within the main one, such as examples/etcdraft.
 NESTED = $(filter-out . ./tools,$(MODULES))
+
+# The modules that check the systems of others, and those that test caulk itself.
+FOREIGN = $(filter ./examples/%,$(NESTED))
+OWN = $(filter-out $(FOREIGN),$(NESTED))
+
+# The parts of make nightly. .github/workflows/nightly.yml has a job for each.
+NIGHTLY := newest cross weakhash installable foreign compared released
 
 # The tests of service/internal/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
@@ -33,18 +48,32 @@ define analyse
 	@for m in $(NESTED); do echo "in $$m"; (cd $$m && $(1) ./...) || exit; done
 endef
 
-.PHONY: check static tests paired fmt vet cross purity staticcheck modules nested controlled newest upgrade record release race test weakhash update pictures clicks bench compare diagrams pages
+# steps makes some targets, a number of them at a time, and prints the time of each. It goes on after a failure.
+steps = @printf '%s\n' $(2) | xargs -P $(1) -n 1 .ci/step make
+
+# eachModule runs the quick tests of some modules. A test of a service uses one core, so two modules run at a time.
+eachModule = @printf '%s\n' $(1) | xargs -P 2 -I {} .ci/step go -C {} $(TEST) -timeout 20m ./...
+
+.PHONY: check static tests nightly $(NIGHTLY) parts fmt vet purity staticcheck modules nested controlled uses upgrade record release race test update pictures clicks bench compare diagrams pages
 .NOTPARALLEL: # two cores are soon busy, and output that is mixed is hard to read
 
-check: static tests ## the whole gate
+check: ## what CI runs, without the README's first command
+	.ci/step go $(TEST) ./...
+	$(call steps,1,static tests)
 
-static: fmt vet cross purity staticcheck modules ## the checks that run no test
+static: ## the checks that run no test
+	$(call steps,1,fmt vet purity staticcheck modules)
 
-tests: nested paired race test weakhash ## the other checks
+# Each of the first steps mostly uses one core. The last two run alone, because they have tests with real clocks.
+tests: ## the other checks, without the quick tests of the main module
+	$(call steps,2,upgrade nested controlled uses)
+	$(call steps,1,race test)
 
-# Each of these mostly uses one core, and none of them measures time.
-paired:
-	@printf '%s\n' controlled newest upgrade | xargs -P 2 -n 1 $(MAKE) --no-print-directory
+nightly: ## the checks that are too slow for every change
+	$(call steps,1,$(NIGHTLY))
+
+parts: ## the parts of make nightly, in JSON
+	@echo '["$(NIGHTLY)"]' | sed 's/ /", "/g'
 
 fmt: ## gofmt has nothing to change, in any module
 	@files=$$(gofmt -l .) || exit; \
@@ -53,8 +82,9 @@ fmt: ## gofmt has nothing to change, in any module
 vet:
 	$(call analyse,go vet)
 
-# Each platform compiles every dependency again, so this is one that differs most, and nothing is optimized.
-cross: ## the command compiles and links for another system; TestPlatforms checks all code for all of them
+# Each platform compiles every dependency again, so the build is for one that differs most, and nothing is optimized.
+cross: ## all code has the right types on every platform, and the command compiles and links for another one
+	CAULK_LONG=1 go $(TEST) ./internal/tidy
 	GOOS=windows GOARCH=arm64 go build -gcflags='all=-N -l -dwarf=false' -ldflags=-w -o /dev/null ./cmd/caulk
 
 purity: ## the handlers of all algorithms and examples are pure, by their source
@@ -66,22 +96,34 @@ staticcheck:
 modules: ## every go.mod and go.sum lists what is used, and nothing else
 	@for m in $(MODULES); do echo "go -C $$m mod tidy -diff"; go -C $$m mod tidy -diff || exit; done
 
-# A test of a service uses one core, so two modules run at a time.
-nested: ## the quick tests of the other modules, and the comparisons with real servers
-	@printf '%s\n' $(NESTED) | xargs -P 2 -I {} go -C {} $(TEST) -timeout 20m ./...
-	CAULK_LONG=1 go -C service/redisdb $(TEST) ./internal/engine
-	CAULK_LONG=1 go -C examples/clients $(TEST) ./redis -run 'OnServer|BrokenReleases'
-	go -C examples/clients/postgres $(TEST) -modfile old.mod -run RiverCancel ./...
+nested: ## the quick tests of caulk's other modules
+	$(call eachModule,$(OWN))
 
-controlled: ## the tests that need caulk check
+controlled: ## caulk's tests that need caulk check
 	go run ./cmd/caulk check -C service/internal/cases -vet=off -run '$(CONTROLLED)' .
 	go run ./cmd/caulk check -vet=off -run Kept ./service/internal/history
+	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
+
+uses: ## a short example of each use: a library, a service with real clients, a race, a cluster
+	go -C examples/etcdraft/v37 $(TEST) ./first
+	go -C examples/checkout $(TEST) ./...
+	go run ./cmd/caulk check -C examples/races -vet=off -run Puddle .
+	go run ./cmd/caulk check -C examples/clusters -vet=off ./register
+
+foreign: ## the examples that check the systems of others
+	$(call eachModule,$(FOREIGN))
+	CAULK_LONG=1 go -C examples/clients $(TEST) ./redis -run BrokenReleases
+	go -C examples/clients/postgres $(TEST) -modfile old.mod -run RiverCancel ./...
 	go run ./cmd/caulk check -C examples/races -vet=off ./...
 	go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
 	go run ./cmd/caulk check -C examples/clients -vet=off -run 'AsynqServer|ConstructorTakes' ./redis
 	go run ./cmd/caulk check -C examples/clients/postgres -vet=off ./dsn ./worker
-	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
 	go run ./cmd/caulk check -C examples/clusters -vet=off ./...
+
+compared: ## caulk agrees with a real Redis server, and with SPIN and Rumur
+	CAULK_LONG=1 go -C service/redisdb $(TEST) ./internal/engine
+	CAULK_LONG=1 go -C examples/clients $(TEST) ./redis -run OnServer
+	CAULK_LONG=1 go $(TEST) -timeout 30m ./bench/compare
 
 # Nothing else depends on the runtime, so nothing else is compiled again, not even the command. The GODEBUG is the default of
 # a module that requires Go 1.27.
@@ -95,7 +137,13 @@ newest: ## services, clusters and caulk check with the newest release of Go
 
 # The test builds the checkout, which the cache of test results does not notice.
 upgrade: ## the programs and files of every release still work: docs/upgrading.md
-	CAULK_LONG=1 go $(TEST) -count=1 -run '^TestUpgradeGate$$' ./internal/release/gate
+	CAULK_LONG=1 go $(TEST) -count=1 -timeout 30m -run '^TestUpgradeGate$$' ./internal/release/gate
+
+released: ## the tests of the last two releases still pass, and their nodes work with today's; needs the Git history
+	go $(TEST) -count=1 -timeout 3h -v -run '^(TestRollingUpgrade|TestReleasedTests)$$' ./internal/release/gate -history
+
+installable: ## users can get every module from a tagged copy of this checkout
+	CAULK_LONG=1 go $(TEST) -count=1 -timeout 30m ./internal/release
 
 record: ## make record RELEASE=v0.2.0 [CHECKOUT=FOLDER]: record a release for make upgrade
 	$(if $(RELEASE),,$(error name the release: make record RELEASE=v0.2.0))
@@ -109,8 +157,8 @@ release: ## make release RELEASE=v0.2.0: prepare a release, and print its tags
 race: ## the quick tests of what runs in several goroutines, under the race detector
 	go $(TEST) -race -timeout 20m $(CONCURRENT)
 
-test: ## all tests, the long ones too, except that of make upgrade
-	CAULK_LONG=1 go $(TEST) -timeout 30m -skip '^TestUpgradeGate$$' ./...
+test: ## the long tests of the main module
+	CAULK_LONG=1 go $(TEST) -timeout 30m $(LONG)
 
 weakhash: ## the search with a hash that tells almost no two states apart finds the same
 	CAULK_LONG=1 go $(TEST) -tags weakhash -run 'Agree|Golden|Random|Copies' -skip 'Reduced|Matter|^TestReference' ./explorer
