@@ -79,7 +79,7 @@ type Assumptions struct {
 	OutageCalls int // that fail in one outage, at most; 50
 	ExtraTries  int // of a failed job after each fault, and early returns of messages beyond one for each fault; 2
 	Conflicts   int // in a row that are retried at once; four more with growing pauses violate "every job ends"; 5
-	Deliveries  int // returns of messages, while no queue shrinks, that violate "every message is handled"; 10
+	Deliveries  int // returns of messages, while no queue shrinks, that are allowed; one more violates "every message is handled"; 10
 	IdleTurns   int // of a loop that changes nothing, before its call is parked while time passes; 2
 	LoopTurns   int // the same for any loop; 10
 	JobTurns    int // instead of both while a job runs; and the most turns of a worker; 100

@@ -40,4 +40,4 @@ func (test *Test[S]) setEffort(untyped *search.Test, name string) {
 	}
 }
 
-const effortAdvice = "for an answer in about 15 s, add the line \"Effort: 1,\" to the service.Test"
+const effortAdvice = "for an answer in about 10 s, add the line \"Effort: 1,\" to the service.Test"

@@ -168,6 +168,8 @@ func (f *Fake[D]) Show(view func(data D) any) *Fake[D] {
 
 // Ignore declares that values of the type of engine, or of what it points to, are not memory of the service. They can
 // outlive a process, as caches do, without the test being refused. Ignore returns the fake.
+//
+// The engine of pgdb also has methods through which it guides the search. Ignore registers these; they are not for other fakes.
 func (f *Fake[D]) Ignore(engine any) *Fake[D] {
 	t := reflect.TypeOf(engine)
 	if t.Kind() == reflect.Pointer {

@@ -1,6 +1,7 @@
 // Package sample makes random executions of a test of a service, and shrinks those with a violation.
 //
-// A random execution obeys the rules and the faults of the test, but no bound, and takes no shortcut.
+// A random execution obeys the rules and the faults of the test, but no bound. It takes two shortcuts, which package search
+// controls: an engine can leave out data that nobody seems to read, and processes can be kept alive instead of being replayed.
 //
 // Moves are chosen by priorities, as in PCT (Burckhardt et al., ASPLOS 2010): the actor with the highest one moves, so
 // one job can get far ahead of another, and a few priorities change on the way. The clock is an actor, too. A pending event
