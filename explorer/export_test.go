@@ -77,3 +77,14 @@ func GrowingAfter(ctx context.Context, sys model.System, o Options, times ...tim
 	}
 	return growing, nil
 }
+
+// ExploreWithFewShifts is Explore with Options.Shift, but compares states only with the shifts that need no budget.
+func ExploreWithFewShifts(ctx context.Context, sys model.System, o Options) (*Report, error) {
+	o.HandlerTime, o.Workers, o.Shift = call.DefaultLimit, 1, true
+	s, err := prepare(ctx, &sys, o)
+	if err != nil {
+		return nil, err
+	}
+	s.Shift.Budget = 0
+	return explore(s, o)
+}

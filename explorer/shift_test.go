@@ -120,7 +120,10 @@ func TestRandomShifts(t *testing.T) {
 			continue
 		}
 		compareRuns(t, finite, want)
-		r := explore(t, sys, explorer.Options{KeepGoing: true, Shift: true, Workers: 1})
+		r, err := explorer.ExploreWithFewShifts(t.Context(), sys, explorer.Options{KeepGoing: true})
+		if err != nil {
+			t.Fatalf("with seed %d: %v", seed, err)
+		}
 		isFolded := strings.Contains(fmt.Sprint(r.Assumptions), "larger counters")
 		for i, p := range r.Properties {
 			if q := want.Properties[i]; p.Verdict != q.Verdict || len(p.Witness) != len(q.Witness) {

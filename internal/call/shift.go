@@ -35,6 +35,22 @@ func (s Shifter) Memory(memory string, by int) (shifted string, least int) {
 	return shift(s.values.memory, memory, by)
 }
 
+// InLocal returns the counters in a local state of an agent.
+func (s Shifter) InLocal(id model.ID, local string) []int {
+	_, state := splitLocal(local)
+	return s.values.states[id-1].Integers(state, reflect.TypeFor[model.Counter]())
+}
+
+// InBody returns the counters in the body of an envelope.
+func (s Shifter) InBody(body string) []int {
+	return s.values.body.Integers(body, reflect.TypeFor[model.Counter]())
+}
+
+// InMemory returns the counters in a state of the observer.
+func (s Shifter) InMemory(memory string) []int {
+	return s.values.memory.Integers(memory, reflect.TypeFor[model.Counter]())
+}
+
 func shift(c *canonical.Codec, encoding string, by int) (shifted string, least int) {
 	b, least := c.AppendShifted(nil, encoding, reflect.TypeFor[model.Counter](), by)
 	return string(b), least

@@ -37,6 +37,17 @@ func (c *Codec) AppendShifted(dst []byte, encoding string, t reflect.Type, by in
 	return r.out, least
 }
 
+// Integers returns the integers of a type in an encoding.
+func (c *Codec) Integers(encoding string, t reflect.Type) (all []int) {
+	collect := func(n int) int {
+		all = append(all, n)
+		return n
+	}
+	r := replacer{types: c.types, typ: t, f: collect, in: encoding, keepsOrder: true}
+	r.value(c.plan)
+	return all
+}
+
 // replacer copies an encoding without decoding it.
 type replacer struct {
 	types *Types

@@ -38,16 +38,19 @@ func checkShifts(s *states) (err error) {
 	if !restsOnShifts(s) {
 		return nil
 	}
+	checker := s.Shift.Checker(s.Checker, s.reduction.reduced, s.Spend)
 	check := func(f *global.State, _ int, isExcluded bool) {
-		const work = 5000
-		if err == nil && !isExcluded && s.Spend(work) {
-			err = s.Shift.Check(f, s.Checker, s.reduction.reduced)
+		if err == nil && !isExcluded {
+			err = checker.Check(f)
 		}
 	}
 	var timeout error
 	ending := s.Pass(0, func() {
 		timeout = s.Sys.Caller.Watched(func() error {
 			s.Expanded(check)
+			if err == nil {
+				err = checker.Finish()
+			}
 			return nil
 		})
 	})

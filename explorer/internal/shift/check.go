@@ -1,143 +1,187 @@
 package shift
 
 import (
-	"fmt"
+	"math"
+	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
-	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 
-// amounts are the shifts that Check tries. The last is beyond any bound that a model sets.
-var amounts = [...]int{1, 2, 3, 4, 1_000_000}
+// A model depends on the size of a counter in one of three ways, and each needs other amounts:
+//
+//   - A threshold, as in term > 1000, shows in every larger shift. So every state is compared with a very large one.
+//   - A remainder, as in term%10 == 0, and a small constant, as in term == 37, show in one of the consecutive amounts from 1 on.
+//   - A large constant, as in term == 50000, shows only if a counter lands on it. People choose round numbers for these.
+//
+// The last two need thousands of amounts, which a large search cannot afford for every state. But a handler sees only a local state
+// and a message, and few states contain all such pairs. These states have a budget of their own. The other states matter to
+// properties, assumptions and observers, which can read several agents.
 
-// Assumption is what a verdict must name if a state was folded.
-const Assumption = "larger counters behave like those that were checked"
+// basicAmounts are tried in every state. The last is still exact as a float64.
+var basicAmounts = [...]int{1, 2, 3, 4, 1_000_000, min(1_000_000_000_000_000, math.MaxInt/2)}
 
-const cure = "use the type model.Counter only for numbers whose differences alone matter, or search without shifts"
+const (
+	// defaultBudget is about half a second. A budget also limits the growth of the table.
+	defaultBudget = 30_000
 
-// Reducer returns a state without the messages that the search leaves out.
-type Reducer func(global.State) global.State
+	// othersDivisor makes the budget of the states without a new input smaller.
+	othersDivisor = 5
 
-// twins are a state and one of its shifts, in which crashed agents can be shifted by any amount.
-type twins struct {
-	*counters
-	reduced   Reducer
-	low, high global.State
-	by        int
+	// leastAmounts is the number of further amounts that handlers get in spite of the budget.
+	leastAmounts = 12
+
+	// comparisonWork is the work of comparing a state with one shift.
+	comparisonWork = 1000
+)
+
+// Checker tests whether the shifts of states behave like them. It adds these shifts to the table.
+type Checker struct {
+	counters   *counters
+	properties *property.Checker
+	reduced    Reducer
+	spend      func(work int) bool
+	budget     int
+
+	inputs map[input]bool // of the states so far
+	novel  []global.State // the states that have added to the inputs
+	others []global.State // as many as the budget can reach
 }
 
-// Check returns an error unless some shifts of a state behave like it. It adds them to the table.
-func (f *Folder) Check(state *global.State, checker *property.Checker, reduced Reducer) error {
-	c := f.counters
-	if !isShiftable(c.leastIn(state)) {
+// input is what a handler is called with. Inputs that are shifts of each other are equal.
+type input struct {
+	agent   int
+	state   uint32 // a name; see nameOf
+	message int    // a name; -1: none
+	kind    model.MoveKind
+	isQuiet bool // no message is in flight. A timer can have to wait for that, and then its action is not called before.
+}
+
+// Checker returns a Checker without states. If spend returns false, it skips comparisons, and the search must not give a verdict.
+func (f *Folder) Checker(properties *property.Checker, reduced Reducer, spend func(work int) bool) *Checker {
+	return &Checker{counters: f.counters, properties: properties, reduced: reduced, spend: spend, budget: f.Budget, inputs: map[input]bool{}}
+}
+
+// Check returns an error unless an expanded state behaves like its shifts by the basic amounts. It keeps what Finish needs.
+func (c *Checker) Check(state *global.State) error {
+	if !isShiftable(c.counters.leastIn(state)) || !c.spend(len(basicAmounts)*comparisonWork) {
 		return nil
 	}
-	for _, by := range amounts {
-		high, err := c.shiftAll(*state, by)
-		t := twins{c, reduced, *state, high, by}
-		if err != nil {
-			return t.refusal("%v", err)
-		}
-		if err := t.check(checker); err != nil {
-			return err
-		}
-		if !c.keepCrashed(state, &t.high) {
-			continue
-		}
-		if err := t.check(checker); err != nil { // they have crashed before the counters grew
+	for _, by := range basicAmounts {
+		if err := c.compare(state, by); err != nil {
 			return err
 		}
 	}
-	return nil
-}
-
-func (t *twins) check(checker *property.Checker) error {
-	if err := t.compareProperties(checker, nil, nil); err != nil {
-		return err
-	}
-	isBeyond := checker.Beyond(&t.low)
+	known := len(c.inputs)
+	c.addInputs(state)
 	switch {
-	case t.sys.Halted(t.low) != t.sys.Halted(t.high):
-		return t.refusal("Halted has another result")
-	case isBeyond != checker.Beyond(&t.high):
-		return t.refusal("the boundary has another result")
-	case isBeyond || checker.IsInconsistent(&t.low):
-		return nil
-	}
-	moves, err := t.sys.Moves(t.low)
-	if err != nil {
-		return err
-	}
-	later, err := t.sys.Moves(t.high)
-	if err != nil {
-		return t.refusal("%v", err)
-	}
-	for _, m := range moves {
-		_, next, err := t.mirror(m, later)
-		if err != nil {
-			return err
-		}
-		if t.leastIn(&next.low) < t.leastIn(&t.low) {
-			return fmt.Errorf("counters must only grow, but the least one decreases in the move %s of %s; %s", t.describe(m), t.describeAgent(m.Agent), cure)
-		}
-		if err := t.compareProperties(checker, &next.low, &next.high); err != nil {
-			return err
-		}
-	}
-	if len(later) != len(moves) {
-		return t.refusal("there are %d moves instead of %d", len(later), len(moves))
+	case len(c.inputs) > known:
+		c.novel = append(c.novel, state.Clone())
+	case len(c.others) < c.budget/othersDivisor:
+		c.others = append(c.others, state.Clone())
 	}
 	return nil
 }
 
-// compareProperties compares the properties of the twins or, unless low is nil, those of their moves to low and high.
-func (t *twins) compareProperties(checker *property.Checker, low, high *global.State) error {
-	for i := range checker.Properties {
-		p := &checker.Properties[i]
-		if p.ByMove() != (low != nil) || p.Reached() {
-			continue
+// addInputs includes the calls that give no move in this state, because they could give one in a shift.
+func (c *Checker) addInputs(state *global.State) {
+	sys := c.counters.sys
+	inFlight := sys.InFlight(*state)
+	add := func(agent, message int, kind model.MoveKind) {
+		local := item{agent, state.Agents[agent]}
+		least := c.counters.leastOf(local)
+		in := input{agent: agent, message: -1, kind: kind, isQuiet: len(inFlight) == 0}
+		if message >= 0 {
+			m := item{messages, uint32(message)}
+			least = min(least, c.counters.leastOf(m))
+			in.message = int(c.counters.nameOf(m, -least))
 		}
-		want, _, _ := checker.EvaluateStep(i, &t.low, low)
-		got, _, _ := checker.EvaluateStep(i, &t.high, high)
-		if got != want {
-			return t.refusal("the property %q has another result", p.Name)
-		}
-	}
-	return checker.Err
-}
-
-// mirror returns the move of t.high that is the shift of a move of t.low, and the states after both. later contains the
-// moves of t.high.
-func (t *twins) mirror(m global.Move, later []global.Move) (global.Move, twins, error) {
-	after := t.sys.After(t.low, m)
-	want, err := t.shiftAll(after, t.by)
-	if err != nil {
-		return m, twins{}, t.refusal("%v", err)
-	}
-	t.keepCrashed(&t.high, &want)
-	for _, n := range later {
-		isAlike := n.Kind == m.Kind && n.Agent == m.Agent && n.Action == m.Action && n.Next == want.Agents[m.Agent]
-		if !isAlike || m.Message >= 0 && t.nameOf(item{messages, uint32(m.Message)}, t.by) != t.nameOf(item{messages, uint32(n.Message)}, 0) {
-			continue
-		}
-		if t.sys.After(t.high, n).Equal(want) {
-			return n, twins{t.counters, t.reduced, t.reduced(after), t.reduced(want), t.by}, nil
+		in.state = c.counters.nameOf(local, -least)
+		if least != call.NoCounter { // otherwise, no shift changes it
+			c.inputs[in] = true
 		}
 	}
-	return m, twins{}, t.refusal("the move %s of %s is not possible, or has another result", t.describe(m), t.describeAgent(m.Agent))
+	for agent := range state.Agents {
+		add(agent, -1, 0)
+	}
+	for _, m := range inFlight {
+		add(int(sys.Receivers[m]), int(m), 0)
+	}
+	if sys.Halted(*state) || c.properties.Beyond(state) || c.properties.IsInconsistent(state) {
+		return
+	}
+	moves, _ := sys.Moves(*state) // compare has reported the error
+	for _, m := range moves {
+		add(m.Agent, m.Message, m.Kind)
+	}
 }
 
-func (t *twins) describe(m global.Move) string { return global.NewLabels(t.sys).Move(m) }
-
-func (t *twins) describeAgent(agent int) string {
-	id := model.ID(agent + 1)
-	state := t.sys.Caller.Present(id, t.sys.Agents[agent].States[t.low.Agents[agent]].Bytes)
-	return t.sys.Model.NameOf(id) + " in " + canonical.Format(state)
+// Finish compares the states of all calls of Check with as many further shifts as the budget allows.
+func (c *Checker) Finish() error {
+	amounts := furtherAmounts(c.counters.sizes())
+	if err := c.compareAll(c.novel, amounts, max(c.budget, leastAmounts*len(c.novel))); err != nil {
+		return err
+	}
+	return c.compareAll(c.others, amounts, c.budget/othersDivisor)
 }
 
-func (t *twins) refusal(format string, args ...any) error {
-	state := global.NewLabels(t.sys).State(t.low.Agents)
-	return fmt.Errorf("the size of counters matters: if those of the state %s are larger by %d, %s; %s", state, t.by, fmt.Sprintf(format, args...), cure)
+// compareAll makes at most so many comparisons. It tries each amount in all states before it takes the next.
+func (c *Checker) compareAll(states []global.State, amounts []int, most int) error {
+	for n := range min(len(states)*len(amounts), most) {
+		if !c.spend(comparisonWork) {
+			return nil
+		}
+		if err := c.compare(&states[n%len(states)], amounts[n/len(states)]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// furtherAmounts returns amounts for states whose counters have some sizes, the most promising first. None is basic.
+func furtherAmounts(sizes []int) (amounts []int) {
+	var list []int
+	upTo := func(last int) {
+		for by := 1; by <= last; by++ {
+			list = append(list, by)
+		}
+	}
+	landOn := func(targets []int) {
+		for _, target := range targets {
+			for _, size := range sizes {
+				// The constant can be one less, as 9999 is, and a handler can test the next term or the previous one.
+				by := target - size
+				list = append(list, by, by-1, by-2, by+1)
+			}
+		}
+	}
+	upTo(32)
+	landOn(multiplesOfPowers(10, 1))
+	upTo(128)
+	landOn(multiplesOfPowers(2, 1))
+	landOn(multiplesOfPowers(10, 2, 3, 4, 5, 6, 7, 8, 9, 15, 25))
+	upTo(1024)
+	isListed := map[int]bool{}
+	for _, by := range list {
+		if by > 0 && !isListed[by] && !slices.Contains(basicAmounts[:], by) {
+			isListed[by] = true
+			amounts = append(amounts, by)
+		}
+	}
+	return amounts
+}
+
+// multiplesOfPowers returns the products of some factors with the powers of a base, from the base itself up to the range of a uint32.
+func multiplesOfPowers(base int64, factors ...int64) (products []int) {
+	const limit = min(1<<32, math.MaxInt/2)
+	for power := base; power <= limit; power *= base {
+		for _, factor := range factors {
+			if factor*power <= limit {
+				products = append(products, int(factor*power))
+			}
+		}
+	}
+	return products
 }

@@ -1,6 +1,7 @@
 package shift
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -65,6 +66,28 @@ func (c *counters) leastOf(it item) int {
 		c.least[it] = least
 	}
 	return least
+}
+
+// sizes returns the counters of all states that the search has found, in ascending order.
+func (c *counters) sizes() []int {
+	all := map[int]bool{}
+	for it := range c.least { //tidy:unordered the result is sorted
+		for _, n := range c.countersIn(it) {
+			all[n] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(all))
+}
+
+func (c *counters) countersIn(it item) []int {
+	value, _ := c.valueOf(it, 0)
+	switch it.domain {
+	case messages:
+		return c.shifter.InBody(value.Body)
+	case observer:
+		return c.shifter.InMemory(value.Body)
+	}
+	return c.shifter.InLocal(model.ID(it.domain+1), value.Body)
 }
 
 // leastIn returns the least counter of a state, except for crashed agents; or call.NoCounter.

@@ -8,8 +8,8 @@
 //
 // If the moves of each shift of an expanded state are the shifts of its moves, and properties cannot tell the two apart, a folded
 // state has the future of the earlier one. By induction, every state of the system is then a shift of one that the search has
-// expanded, at no greater distance. Unlike an orbit of permutations, the shifts have no end, so Check can only try some of
-// them, in every state. A verdict names the rest as an assumption.
+// expanded, at no greater distance. Unlike an orbit of permutations, the shifts have no end, so a Checker can only try some
+// of them. A verdict names the rest as an assumption.
 //
 // The least counter must never decrease. So no state in which it is positive leads to one in which it is not, and those
 // need no check: 0 can have a meaning of its own.
@@ -25,6 +25,7 @@ import (
 // Folder decides which states of a search are folded. It is not safe for concurrent use.
 type Folder struct {
 	Folded int64 // the number of states
+	Budget int   // the comparisons of Checker.Finish in the states with a new input of a handler
 
 	counters *counters
 	lowest   map[string]int // by shape: the lowest least counter of the states so far
@@ -32,7 +33,7 @@ type Folder struct {
 
 // New returns a Folder without states.
 func New(sys global.System) *Folder {
-	return &Folder{counters: newCounters(sys), lowest: map[string]int{}}
+	return &Folder{Budget: defaultBudget, counters: newCounters(sys), lowest: map[string]int{}}
 }
 
 // Forget discards all states.
