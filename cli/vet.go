@@ -23,7 +23,9 @@ func vetCommand() *command.Command {
 		ArgsUsage: "[PACKAGE...]",
 		Description: `Checks the methods, actions, observers and properties of agents, and what they call in the same module. Reports what a pure function must not do: read the clock, use random numbers, do IO, share memory, start goroutines, use channels, write to package variables or through an argument, or depend on the order of a map. Each report says what to do instead. A function with the line //caulk:impure in its comment is not checked. Packages are named as for go vet (default: ./...).
 
-The command needs Go: it builds ` + vetProgram + ` in the version of caulk that the current module requires, and runs it through go vet. For an editor or a script: go vet -vettool=$(which caulk-vet).
+It also notes a model.Counter that is divided, or compared with a constant other than 0, because --shift assumes that neither happens. A note does not change the exit status.
+
+The command needs Go: it builds ` + vetProgram + ` in the version of caulk that the current module requires, and runs it through go vet. For an editor or a script: go vet -vettool=$(which caulk-vet), which prints no notes for a package that is in the cache of go vet.
 
 The exit status is 0 if there is nothing to report, 1 if there is, or if a package does not build, and 2 if the analyzer cannot be built.`,
 		Action: vet,
@@ -42,7 +44,7 @@ func vet(c *command.Call) (err error) {
 		return fmt.Errorf("cannot make a folder for the analyzer: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
-	tool := filepath.Join(folder, "caulk-vet")
+	tool := filepath.Join(folder, "caulk-vet.exe") // Windows needs the extension, and other systems ignore it
 	build := []string{"build", "-o", tool, vetProgram}
 	out, err := exec.CommandContext(c.Context, "go", "env", "GOMOD", "GOWORK").Output()
 	if own, alone := strings.CutSuffix(string(out), ".mod\n\n"); err == nil && alone {
@@ -56,10 +58,10 @@ func vet(c *command.Call) (err error) {
 		}
 		build = slices.Insert(build, 1, "-mod=mod", "-modfile="+copied+".mod")
 	}
-	if err := goCommand(c.Context, c.Stderr, build...); err != nil {
+	if err := runReporting(c.Context, c.Stderr, "go", build...); err != nil {
 		return fmt.Errorf("cannot build the analyzer (%w): in a module that requires caulk, run go get %s", err, vetProgram)
 	}
-	err = goCommand(c.Context, c.Stdout, append([]string{"vet", "-vettool=" + tool}, packages...)...)
+	err = runReporting(c.Context, c.Stdout, tool, packages...)
 	if _, reported := errors.AsType[*exec.ExitError](err); reported && c.Context.Err() == nil {
 		c.Status = command.StatusViolated
 		return nil
@@ -67,9 +69,9 @@ func vet(c *command.Call) (err error) {
 	return err
 }
 
-// goCommand runs the go command, and writes all its output to reports.
-func goCommand(ctx context.Context, reports io.Writer, args ...string) error {
-	cmd := exec.CommandContext(ctx, "go", args...)
+// runReporting runs a program, and writes all its output to reports.
+func runReporting(ctx context.Context, reports io.Writer, program string, args ...string) error {
+	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Stdout, cmd.Stderr = reports, reports
 	return cmd.Run()
 }

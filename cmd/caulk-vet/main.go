@@ -4,8 +4,12 @@
 //	go run github.com/caulk-go/caulk/cmd/caulk-vet ./...
 //	go vet -vettool=$(which caulk-vet) ./...
 //
-// The first is the second, with the program itself for the tool. The exit
+// The first runs the second, with the program itself for the tool. The exit
 // status is 0 if there is nothing to report.
+//
+// It also notes a model.Counter that is divided, or compared with a constant
+// other than 0. A note does not change the exit status. The second form prints
+// no notes for a package whose result go vet takes from its cache.
 package main
 
 import (
@@ -24,15 +28,10 @@ func main() {
 	args := os.Args[1:]
 	for _, arg := range args {
 		if strings.HasSuffix(arg, ".cfg") || strings.HasPrefix(arg, "-V") || arg == "-flags" || arg == "help" {
-			unitchecker.Main(vet.Analyzer()) // go vet calls; it ends the process
+			unitchecker.Main(vet.Analyzer(), countersAnalyzer()) // go vet calls; it ends the process
 		}
 	}
-	self, err := os.Executable()
-	if err == nil {
-		cmd := exec.Command("go", append([]string{"vet", "-vettool=" + self}, args...)...)
-		cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
-		err = cmd.Run()
-	}
+	err := runGoVet(args)
 	var exit *exec.ExitError
 	switch {
 	case errors.As(err, &exit):
@@ -41,4 +40,23 @@ func main() {
 		fmt.Fprintf(os.Stderr, "caulk-vet: cannot run go vet: %s\n", err)
 		os.Exit(2)
 	}
+}
+
+// runGoVet runs go vet with this program as its tool. The cache of go vet keeps only diagnostics, so the notes must be such. If
+// there was any diagnostic, a silent run without the notes gives the exit status.
+func runGoVet(args []string) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	goVet := func(flag string) *exec.Cmd {
+		return exec.Command("go", append([]string{"vet", "-vettool=" + self, flag}, args...)...)
+	}
+	cmd := goVet("-counters.report")
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	err = cmd.Run()
+	if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != 1 {
+		return err
+	}
+	return goVet("-counters=false").Run()
 }
