@@ -1,11 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
-	"errors"
-	"fmt"
-	"strings"
-
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/output"
@@ -34,8 +29,8 @@ func merge(c *command.Call) error {
 			return err
 		}
 		r := new(explorer.Report)
-		if err := json.Unmarshal(text, r); err != nil {
-			return command.Usagef("%s is not the JSON report of a search with --shard: %s", name, jsonError(err))
+		if err := textfile.Unmarshal(text, r); err != nil {
+			return command.Usagef("%s is not the JSON report of a search with --shard: %s", name, err)
 		}
 		if r.Schema != explorer.Schema || r.Shard.Of == 0 {
 			return command.Usagef("%s is not the JSON report of a search with --shard", name)
@@ -51,16 +46,4 @@ func merge(c *command.Call) error {
 		return c.Err()
 	}
 	return deliverSearch(c, out, all, sys, c.Shell("list", timeouts.Flags(sys)...))
-}
-
-// jsonError describes an error of package json without the names of Go types.
-func jsonError(err error) string {
-	mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err)
-	switch {
-	case !ok:
-		return err.Error()
-	case mismatch.Field == "":
-		return "it is a JSON " + mismatch.Value
-	}
-	return fmt.Sprintf("%q has the wrong type: %s", mismatch.Field[strings.LastIndex(mismatch.Field, ".")+1:], mismatch.Value)
 }

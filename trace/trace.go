@@ -74,11 +74,8 @@ func Read(r io.Reader) (Path, error) {
 	if len(text) == 0 {
 		return Path{}, errors.New("it is empty: replay needs a path file, a report or a JSON list of labels")
 	}
-	if err := json.Unmarshal(data, new(json.RawMessage)); err != nil {
-		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-			err = fmt.Errorf("it is not JSON: line %d: %w", 1+bytes.Count(data[:syntax.Offset-1], []byte("\n")), err)
-		}
-		return Path{}, err
+	if err := textfile.Unmarshal(data, new(json.RawMessage)); err != nil {
+		return Path{}, fmt.Errorf("it is not JSON: %w", err)
 	}
 	switch text[0] {
 	case '[':

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/wholefile"
 )
@@ -115,6 +116,12 @@ func ReadStream(stored io.Reader, name string, kind Kind) ([]byte, error) {
 		return nil, cannotRead(name, errTooLong)
 	}
 	return text, nil
+}
+
+// Decode is Read for the content of a file, as go:embed provides it.
+func Decode(content string, kind Kind) (string, error) {
+	text, err := ReadStream(strings.NewReader(content), "", kind)
+	return string(text), err
 }
 
 func decode(stored io.Reader, name string, kind Kind) (io.Reader, error) {

@@ -3,7 +3,6 @@ package command
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -112,7 +111,7 @@ func (c *Call) ReadConfig(name string) error {
 		return err
 	}
 	var settings map[string]any
-	if err := json.Unmarshal(text, &settings); err != nil {
+	if err := textfile.Unmarshal(text, &settings); err != nil {
 		return fmt.Errorf("%s is not a JSON object: %w", name, err)
 	}
 	for _, key := range slices.Sorted(maps.Keys(settings)) {

@@ -8,8 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"slices"
+	"strconv"
 	"time"
+
+	"github.com/caulk-go/caulk/internal/textfile"
 )
 
 // format is the version of files and words.
@@ -27,37 +31,71 @@ func (p Plan) File(property string) []byte {
 	return append(content, '\n')
 }
 
-// Parse is the inverse of File.
+// Parse is the inverse of File. An error names the line.
 func Parse(content []byte) (Plan, error) {
 	var s stored
-	if err := json.Unmarshal(content, &s); err != nil {
-		return Plan{}, errors.New("it is no plan of a cluster")
+	if err := textfile.Unmarshal(content, &s); err != nil {
+		return Plan{}, fmt.Errorf("it is no plan of a cluster: %w", err)
 	}
-	if s.Format != format {
-		return Plan{}, fmt.Errorf("it has the format %.40q, not %s", s.Format, format)
+	if path, err := s.check(); err != nil {
+		return Plan{}, fmt.Errorf("line %d: %w", textfile.LineOf(content, path...), err)
 	}
-	return s.Plan, s.check()
+	return s.Plan, nil
 }
 
 // Longest is the limit of the times in a plan. It keeps their sums from overflowing.
 const Longest = 10_000 * time.Hour
 
-func (p Plan) check() error {
-	isSpan := func(d time.Duration) bool { return 0 <= d && d <= Longest }
-	if p.Preempt < 0 || !isSpan(p.Jitter) || !isSpan(p.Lag) || !isSpan(p.Focus) || p.Drift < 0 || p.Drift > 500_000 {
-		return errors.New("its noise is out of range")
-	}
-	for i, s := range p.Steps {
-		switch {
-		case s.Kind != Action && !slices.Contains(Faults(), s.Kind):
-			return fmt.Errorf("step %d has the unknown kind %.40q", i+1, s.Kind)
-		case !isSpan(s.At) || !isSpan(s.For) || s.Node < All || s.After < 0:
-			return fmt.Errorf("step %d has a number that is out of range", i+1)
-		case s.After > 0 && !s.Kind.IsLocal(), s.After == 0 && s.Kind == Stall:
-			return fmt.Errorf("step %d has an After that does not fit its kind", i+1)
+// number is a field with its range.
+type number struct {
+	name               string
+	value, least, most int64
+}
+
+func span(name string, d time.Duration) number { return number{name, int64(d), 0, int64(Longest)} }
+
+func atLeast(name string, n, least int) number {
+	return number{name, int64(n), int64(least), math.MaxInt64}
+}
+
+// outOfRange returns the name of the first number that is out of its range, or "".
+func outOfRange(numbers ...number) string {
+	for _, n := range numbers {
+		if n.value < n.least || n.value > n.most {
+			return n.name
 		}
 	}
-	return nil
+	return ""
+}
+
+// check returns the first mistake, and the path to its value in the file.
+func (s stored) check() (path []string, err error) {
+	if s.Format != format {
+		return []string{"Format"}, fmt.Errorf("it has the format %.40q, not %s", s.Format, format)
+	}
+	field := outOfRange(atLeast("Preempt", s.Preempt, 0), span("Jitter", s.Jitter), span("Lag", s.Lag), span("Focus", s.Focus), number{"Drift", s.Drift, 0, 500_000})
+	if field != "" {
+		return []string{field}, fmt.Errorf("its noise is out of range in %q", field)
+	}
+	for i, step := range s.Steps {
+		if field, err := step.check(); err != nil {
+			return []string{"Steps", strconv.Itoa(i), field}, fmt.Errorf("step %d has %w", i+1, err)
+		}
+	}
+	return nil, nil
+}
+
+func (s Step) check() (field string, err error) {
+	field = outOfRange(span("At", s.At), span("For", s.For), atLeast("Node", s.Node, All), atLeast("After", s.After, 0))
+	switch {
+	case s.Kind != Action && !slices.Contains(Faults(), s.Kind):
+		return "Kind", fmt.Errorf("the unknown kind %.40q", s.Kind)
+	case field != "":
+		return field, fmt.Errorf("a number that is out of range in %q", field)
+	case s.After > 0 && !s.Kind.IsLocal(), s.After == 0 && s.Kind == Stall:
+		return "After", errors.New("an After that does not fit its kind")
+	}
+	return "", nil
 }
 
 // dictionary makes words short. A change of it is a change of the format.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -45,6 +46,22 @@ func TestDamagedFilesAreRefused(t *testing.T) {
 		_, err := Parse([]byte(strings.Replace(string(sample.File("p")), change[0], change[1], 1)))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
+		}
+	}
+}
+
+func TestErrorsNameTheLine(t *testing.T) {
+	for _, change := range [][2]string{
+		{"v1", "v9"}, {"stall", "flood"}, {`"At": 1`, `"At": -1`}, {`"Jitter": 1`, `"Jitter": -1`},
+		{`"stall"`, "stall"}, {`"stall"`, "7"}, {`"Jitter": 1`, `"Jitter": 0.1`},
+	} {
+		before, after, _ := strings.Cut(string(sample.File("p")), change[0])
+		want := fmt.Sprintf("line %d: ", 1+strings.Count(before, "\n"))
+		for _, end := range []string{"\n", "\r\n", "\r"} {
+			_, err := Parse([]byte(strings.ReplaceAll(before+change[1]+after, "\n", end)))
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("%s with %q: %v, want %q", change[1], end, err, want)
+			}
 		}
 	}
 }

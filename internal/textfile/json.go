@@ -1,0 +1,75 @@
+package textfile
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// Unmarshal is json.Unmarshal with errors for users: they name the line, and no type of Go.
+func Unmarshal(text []byte, v any) error {
+	if len(bytes.TrimSpace(text)) == 0 {
+		return errors.New("it is empty")
+	}
+	err := json.Unmarshal(text, v)
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return fmt.Errorf("line %d: %w", lineBefore(text, syntax.Offset), err)
+	}
+	mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	switch {
+	case !ok:
+		return err
+	case mismatch.Field == "":
+		return errors.New("it is a JSON " + mismatch.Value)
+	}
+	field := mismatch.Field[strings.LastIndex(mismatch.Field, ".")+1:] // without the names of embedded types
+	return fmt.Errorf("line %d: %q has the wrong type: %s", lineBefore(text, mismatch.Offset), field, mismatch.Value)
+}
+
+// LineOf returns the line of a value in a JSON text, counted from 1. The path to the value consists of keys, whose case does not
+// matter, and of indexes in lists. If the value is missing, the line is that of the last part of the path that exists.
+func LineOf(text []byte, path ...string) int {
+	d := json.NewDecoder(bytes.NewReader(text))
+	opening, _ := d.Token()
+	offset := d.InputOffset()
+	for _, part := range path {
+		if !seek(d, opening, part) {
+			break
+		}
+		opening, _ = d.Token()
+		offset = d.InputOffset()
+	}
+	return lineBefore(text, offset)
+}
+
+// seek skips to a member of the object or list whose opening bracket a decoder has just read.
+func seek(d *json.Decoder, opening json.Token, member string) (found bool) {
+	isObject := opening == json.Delim('{')
+	if !isObject && opening != json.Delim('[') {
+		return false
+	}
+	for index := 0; d.More(); index++ {
+		name := strconv.Itoa(index)
+		if isObject {
+			key, _ := d.Token() // after an error, Decode fails, too
+			name, _ = key.(string)
+		}
+		if strings.EqualFold(name, member) {
+			return true
+		}
+		if d.Decode(new(json.RawMessage)) != nil {
+			break
+		}
+	}
+	return false
+}
+
+// lineBefore returns the line of the byte before an offset. Lines can end in LF, CR LF or CR.
+func lineBefore(text []byte, offset int64) int {
+	before := bytes.TrimRight(text[:min(offset, int64(len(text)))], "\r\n") // a line end belongs to its line
+	count := func(end string) int { return bytes.Count(before, []byte(end)) }
+	return 1 + count("\n") + count("\r") - count("\r\n")
+}
