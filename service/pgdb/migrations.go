@@ -27,11 +27,29 @@ func Migrations(folder string) string {
 }
 
 var (
-	undoFile    = regexp.MustCompile(`(^|\.)down\.sql$|^U\d.*__`)
-	undoSection = regexp.MustCompile(`(?im)^--\s*(\+goose\s+down|\+migrate\s+down|migrate:down)\b|^---- create above / drop below ----`)
+	undoFile    = regexp.MustCompile(`(?i:(^|\.)down\.sql$)|^U\d.*__`)
+	undoSection = sectionMark(`\s*(\+goose\s+down|\+migrate\s+down|migrate:down)\b|-- create above / drop below ----`)
+	upSection   = sectionMark(`\s*(\+goose\s+up|\+migrate\s+up|migrate:up)\b`)
 	goMigration = regexp.MustCompile(`^\d+_.*\.go$`)
 	number      = regexp.MustCompile(`\d+`)
 )
+
+// sectionMark matches a comment at the start of a line. For the server, CR alone also ends a line.
+func sectionMark(comment string) *regexp.Regexp {
+	return regexp.MustCompile(`(?im)(^|\r)[ \t]*--(` + comment + `)`)
+}
+
+// withoutUndo returns a migration without its sections that undo it. One of these can come first.
+func withoutUndo(migration string) string {
+	parts := undoSection.Split(migration, -1)
+	up := parts[0]
+	for _, part := range parts[1:] {
+		if mark := upSection.FindStringIndex(part); mark != nil {
+			up += "\n" + part[mark[0]:]
+		}
+	}
+	return up
+}
 
 func readMigrations(files fs.FS) (string, error) {
 	var names []string
@@ -41,7 +59,7 @@ func readMigrations(files fs.FS) (string, error) {
 			return err
 		case goMigration.MatchString(base) && !strings.HasSuffix(base, "_test.go"):
 			return fmt.Errorf("%s is written in Go: run the migrations in the function of Build instead", name)
-		case strings.HasSuffix(base, ".sql") && !undoFile.MatchString(base):
+		case strings.EqualFold(path.Ext(base), ".sql") && !undoFile.MatchString(base):
 			names = append(names, name)
 		}
 		return nil
@@ -59,8 +77,7 @@ func readMigrations(files fs.FS) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		up := undoSection.Split(string(text), 2)[0]
-		fmt.Fprintf(&script, "%s%s\n%s\n;\n", oracle.FileMark, name, up)
+		fmt.Fprintf(&script, "%s%s\n%s\n;\n", oracle.FileMark, name, withoutUndo(string(text)))
 	}
 	return script.String(), nil
 }

@@ -17,6 +17,10 @@ func TestReadMigrations(t *testing.T) {
 	}{
 		{"golang-migrate", []string{"10_c.up.sql", "c", "2_b.up.sql", "a; b -- no semicolon", "2_b.down.sql", "undo", "README.md", "text"}, "a b c"},
 		{"goose", []string{"1_a.sql", "-- +goose Up\na;\n-- +goose Down\nundo;", "embed.go", "package x"}, "a"},
+		{"CR", []string{"1_a.sql", "-- +goose Up\ra;\r-- +goose Down\rundo;\r"}, "a"},
+		{"indented", []string{"1_a.sql", "\t-- +goose Up\n\ta;\n\t-- +goose Down\n\tundo;"}, "a"},
+		{"down first", []string{"1_a.sql", "-- +migrate Down\nundo;\n-- +migrate Up\na;"}, "a"},
+		{"capitals", []string{"1_a.UP.SQL", "a", "1_a.DOWN.SQL", "undo", "2_b.sql", "b"}, "a b"},
 		{"dbmate", []string{"1_a.sql", "\ufeff-- migrate:up\r\na;\r\n-- migrate:down\r\nundo;"}, "a"},
 		{"PowerShell", []string{"1_a.sql", "\xff\xfea\x00;\x00"}, "a"},
 		{"tern", []string{"1_a.sql", "a;\n---- create above / drop below ----\nundo;"}, "a"},

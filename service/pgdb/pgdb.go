@@ -25,6 +25,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/pgdb/internal/foreign"
 	"github.com/caulk-go/caulk/service/pgdb/internal/oracle"
@@ -61,6 +62,10 @@ type engine struct {
 // New returns a database. The script creates the schema and inserts the initial rows; in it, now() is midnight UTC
 // 2000-01-01. The name is shown in paths. New panics if the script fails, or if PostgreSQL is not installed.
 func New(name, script string) *DB {
+	script, err := textfile.Decode(script, textfile.Script)
+	if err != nil {
+		panic(fmt.Sprintf("pgdb: the script of %s: %v", name, err))
+	}
 	o, err := oracle.New(script)
 	return newDB(name, o, err)
 }

@@ -158,7 +158,7 @@ func TestDumpWithRows(t *testing.T) {
 	const dump = "\\restrict key\nSET statement_timeout = 0;\nSELECT pg_catalog.set_config('search_path', '', false);\n" +
 		"CREATE TABLE public.t (id serial, s text);\n--\n-- Data for Name: t\n--\n\nCOPY public.t (id, s) FROM stdin;\n1\tit's; /* \\\\.\n2\t\\N\n\\.\n\n" +
 		"SELECT pg_catalog.setval('public.t_id_seq', 2, true);\n\\unrestrict key\n"
-	for _, script := range []string{dump, strings.ReplaceAll(dump, "\n", "\r\n")} {
+	for _, script := range []string{dump, strings.ReplaceAll(dump, "\n", "\r\n"), strings.ReplaceAll(dump, "\n", "\r"), "\ufeff" + dump} {
 		got := lastText(pgdb.New("db", script).Config().ConnConfig, nil,
 			[]string{"INSERT INTO t (s) VALUES ('x')", "SELECT string_agg(id || coalesce(s, 'NULL'), ' ' ORDER BY id) FROM t"})
 		if want := `1it's; /* \. 2NULL 3x`; got != want {

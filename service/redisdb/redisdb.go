@@ -52,15 +52,15 @@ const caveat = "not explored: a restart, failover or eviction that loses writes 
 	"pipelines that arrive late beyond a WATCH, a PUBLISH or a blocking command, a SCAN in several steps, and other orders or random choices of elements"
 
 // New returns a server that has executed some commands at midnight UTC 2000-01-01, when a search starts. Their words
-// are separated by spaces; single quotes enclose a word that has some. The name is shown in paths. New panics if a
-// command fails.
+// are separated by spaces; single quotes enclose a word that has some. Blank commands and a byte order mark are skipped, so
+// the commands can be the lines of a file. The name is shown in paths. New panics if a command fails.
 func New(name string, commands ...string) *DB {
 	s := &shared{engine: engine.New()}
 	data := Data{content: engine.Data{Keys: map[engine.Name]engine.Key{}}}
 	start := time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 	for _, command := range commands {
-		args, err := split(command)
-		if err == nil {
+		args, err := split(strings.TrimPrefix(command, "\ufeff"))
+		if err == nil && len(args) > 0 {
 			_, err = s.run(&data, 0, args, start.UnixMilli)
 		}
 		if err != nil {

@@ -291,3 +291,11 @@ func TestRefusals(t *testing.T) {
 		}
 	}
 }
+
+func TestNewTakesLinesOfAFile(t *testing.T) {
+	db := redisdb.New("redis", strings.Split("\ufeffSET a 1\r\n\r\n \t\nINCR a\n", "\n")...)
+	got, err := (&client{dial: db.Dialer(t)}).do("INCR a")
+	if err != nil || got != "3" {
+		t.Errorf("%q, %v", got, err)
+	}
+}

@@ -13,6 +13,19 @@ import (
 // token matches a comment, a literal, a quoted name, a word or a single other character.
 var token = regexp.MustCompile(`(?s)--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|"(?:[^"]|"")*"|` + "`[^`]*`" + `|\[[^\]]*\]|[\pL\w$:@]+|\S`)
 
+// scriptToken is token for a script, whose lines can end in CR alone.
+var scriptToken = regexp.MustCompile(`--[^\r\n]*\r|` + token.String())
+
+// endCommentsAtCR adds LF to the comments of a script that end in CR. SQLite would take all that follows for a part of the comment.
+func endCommentsAtCR(script string) string {
+	return scriptToken.ReplaceAllStringFunc(script, func(word string) string {
+		if strings.HasPrefix(word, "--") && strings.HasSuffix(word, "\r") {
+			return word + "\n"
+		}
+		return word
+	})
+}
+
 // clockFormats contains the SQL functions that read the clock of the test. SQLite's own read the real one.
 var clockFormats = map[string]string{
 	"current_timestamp": time.DateTime,

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/caulk-go/caulk/internal/textfile"
 )
 
 // Result is the result of a statement.
@@ -67,6 +69,13 @@ var (
 )
 
 func newEngine(script string) (*engine, Tables, error) {
+	script, err := textfile.Decode(script, textfile.Script)
+	if err != nil {
+		return nil, nil, err
+	}
+	if before, after, _ := strings.Cut(script, "\x00"); strings.Trim(after, "\x00 \t\r\n") != "" {
+		return nil, nil, fmt.Errorf("line %d has a zero byte, at which SQLite stops reading: remove it", 1+strings.Count(before, "\n"))
+	}
 	e := &engine{dumps: map[string]string{}, now: epoch}
 	conn, err := newDriver(func() time.Time {
 		e.readClock = true
@@ -76,7 +85,7 @@ func newEngine(script string) (*engine, Tables, error) {
 		return nil, nil, err
 	}
 	e.conn = conn.(connection)
-	e.script = translate(script)
+	e.script = translate(endCommentsAtCR(script))
 	if err := e.exec(e.script.sql); err != nil {
 		return nil, nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/service/pgdb/internal/cluster"
 	"github.com/caulk-go/caulk/service/pgdb/internal/sqltext"
@@ -16,16 +15,18 @@ import (
 // FileMark starts a comment that names the file from which the following lines of a script come.
 const FileMark = "-- file: "
 
+// Lines can end in LF, CR LF or CR.
 var (
-	psqlGuard = regexp.MustCompile(`(?m)^\\(un)?restrict .*$`) // pg_dump writes these commands
+	psqlGuard = regexp.MustCompile(`(?m)(^|\r)\\(un)?restrict [^\r\n]*`) // pg_dump writes these commands
 	fileMark  = regexp.MustCompile(`(?m)^` + FileMark + `(.*)$`)
-	endOfRows = regexp.MustCompile(`(?m)^\\\.\r?$`)
+	endOfRows = regexp.MustCompile(`(?m)(?:^|\r)(\\\.)(?:\r|$)`)
+	endOfLine = regexp.MustCompile(`\r\n?|\n|$`)
 )
 
 // runScript runs each statement on its own, as psql does. Some cannot run in a transaction.
 func runScript(conn *cluster.Conn, script string) error {
 	place := ""
-	for rest := psqlGuard.ReplaceAllString(script, ""); ; {
+	for rest := psqlGuard.ReplaceAllString(script, "$1"); ; {
 		var sql string
 		sql, rest = sqltext.Cut(rest)
 		if sql == "" {
@@ -48,12 +49,12 @@ func runScript(conn *cluster.Conn, script string) error {
 
 // runCopy takes the rows from the lines after a COPY, and returns what follows them.
 func runCopy(conn *cluster.Conn, sql, after string) (rest string, err error) {
-	_, lines, _ := strings.Cut(after, "\n")
-	parts := endOfRows.Split(lines, 2)
-	if len(parts) < 2 {
+	lines := after[endOfLine.FindStringIndex(after)[1]:]
+	end := endOfRows.FindStringSubmatchIndex(lines)
+	if end == nil {
 		return "", errors.New(`its rows must follow it, and end with \. on a line of its own`)
 	}
-	return parts[1], conn.Copy(sql, parts[0])
+	return lines[end[3]:], conn.Copy(sql, lines[:end[2]])
 }
 
 func runStatement(conn *cluster.Conn, sql string) error {
