@@ -57,6 +57,9 @@ func controlNotes(t *search.Test, r *search.Result) []string {
 	if _, unused := control.Others(); len(unused) > 0 {
 		lines = append(lines, "warning: Test.Packages names "+strings.Join(unused, ", ")+", where nothing has happened at a lock, a channel or a choice: if it has any, is the import path right?")
 	}
+	if sockets := t.Host.RealSockets(); len(sockets) > 0 {
+		lines = append(lines, "real sockets, whose traffic and failures are outside of the search: "+strings.Join(sockets, ", "))
+	}
 	if r.Orphan != nil {
 		lines = append(lines, "warning: at the end, a goroutine can still wait in "+r.Orphan.Text+r.Orphan.Where())
 	}

@@ -127,7 +127,7 @@ func (test *Test[S]) openHost(t *testing.T) (untyped search.Test, release func()
 	if err := test.check(); err != nil {
 		return untyped, nil, err
 	}
-	code := process.Service{New: func(t testing.TB) any { return test.New(t) }, Packages: test.Packages, Cancels: test.faults().Cancels > 0}
+	code := process.Service{New: func(t testing.TB) any { return test.New(t) }, Packages: test.Packages, Cancels: test.faults().Cancels > 0, Dials: test.Dials}
 	for _, f := range test.Fakes {
 		code.Fakes = append(code.Fakes, &f.any().Fake)
 	}

@@ -51,7 +51,7 @@ type Test[S any] struct {
 	Properties []model.Property // for model.AtEnd, the end is 25 hours after all jobs have ended
 	Options    explorer.Options // the zero value searches all states, up to the first violation
 
-	// Effort limits the work of the test: 1 is about 15 s with PostgreSQL. The flag -caulk.effort overrides it. If the complete
+	// Effort limits the work of the test: 1 is about 10 s with PostgreSQL. The flag -caulk.effort overrides it. If the complete
 	// search does not finish within it, the rest is sampled, and the test passes unless that finds a violation. Its
 	// verdict is then explorer.Incomplete. The result is the same on every machine. 0: the search must be complete.
 	Effort int
@@ -79,6 +79,11 @@ type Test[S any] struct {
 	// Packages are import paths in which, besides the main module, goroutines switch, and the choices of select, maps
 	// and math/rand are explored. Each includes the packages below it.
 	Packages []string
+
+	// Dials are addresses that the service may dial on the real network: "host:port" with an IP address or a name in the hosts
+	// file, or the path of a Unix socket. Datagrams, and listeners of the test's own process, need no entry. Any other dial fails
+	// the test. The service may only send on a real socket: a wait for an answer fails the test, too. Each replay sends again.
+	Dials []string
 }
 
 // Job is a task of the service: a request, a message from a queue, or a cron job. It starts again, at

@@ -19,6 +19,17 @@ type Network = interface {
 	Fake(address string) any
 }
 
+// Router is a Network that leaves some dials to real sockets. It is a separate interface, because the caulk check of every
+// release must recognize Network.
+type Router interface {
+	Network
+
+	// Route reports whether a real socket may connect to an address, and returns the address to use. If not, Dial or Refuse is
+	// called. A dial calls Route before and after it resolves a name. The address is empty for a socket of datagrams that does
+	// not connect, which is opened in any case.
+	Route(network, address string) (to string, isPermitted bool)
+}
+
 // interceptor is what cli/internal/overlay/added/net.go.txt adds.
 type interceptor interface{ CaulkIntercept(*func() Network) }
 
@@ -26,6 +37,12 @@ var intercepts, _ = any((*net.Dialer)(nil)).(interceptor)
 
 // CanIntercept reports whether the program was built by a caulk check that knows Networks.
 func CanIntercept() bool { return intercepts != nil }
+
+// CanRoute reports whether the program was built by a caulk check that knows Routers.
+func CanRoute() bool {
+	_, ok := intercepts.(interface{ CaulkRoutes() })
+	return ok
+}
 
 // Intercept makes package net ask a function for the Network of its caller, which is nil for the real one. A nil function ends
 // that. Intercept does nothing unless the program CanIntercept.

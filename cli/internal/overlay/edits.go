@@ -101,9 +101,12 @@ var edits = []edit{
 	{"time/sleep.go", header(``, `when`), 1, point(`nil`)},
 	{"runtime/time.go", header(``, `timeSleep`), 1, report},
 
-	// The dials of a service lead to its fakes, and no other socket connects. Sorting addresses would connect some.
-	{"net/dial.go", `resolveCtx := ctx`, 1, `if n := CaulkNetwork(); n != nil { return caulkDial(ctx, n, network, address) }; ${0}`},
-	{"net/sock_posix.go", header(``, `socket`), 1, `${0} if n := CaulkNetwork(); n != nil && raddr != nil { return nil, n.Refuse(net, raddr.String()) };`},
+	// The dials of a service lead to its fakes, and only the sockets that it permits connect. Sorting addresses would connect others.
+	// A connect blocks in the kernel, because a goroutine that waits in the poller is refused.
+	{"net/dial.go", `resolveCtx := ctx`, 1, `if n := CaulkNetwork(); n != nil && !caulkRoute(n, network, &address) { return caulkDial(ctx, n, network, address) }; ${0}`},
+	{"net/sock_posix.go", header(``, `socket`), 1, `${0} if err := caulkCheckSocket(net, sotype == syscall.SOCK_DGRAM, raddr); err != nil { return nil, err };`},
+	{"net/fd_unix.go", header(`\(fd \*netFD\)`, `connect`), 1,
+		`${0} if CaulkNetwork() != nil && fd.family != syscall.AF_UNIX { syscall.SetNonblock(fd.pfd.Sysfd, false); defer syscall.SetNonblock(fd.pfd.Sysfd, true) };`},
 	{"net/addrselect.go", header(``, `sortByRFC6724`), 1, `${0} if CaulkNetwork() != nil { return };`},
 	{"net/http/transport.go", header(`\(t \*Transport\)`, `roundTrip`), 1, `${0} if fake := caulkFake(req); fake != nil { return fake.RoundTrip(req) };`},
 

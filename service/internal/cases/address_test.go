@@ -8,11 +8,9 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
@@ -99,32 +97,6 @@ func TestControlledDialMeetsOutage(t *testing.T) {
 	test.Bounds.RareFaults = true
 	if story := expect(t, "no panic", test); !strings.Contains(story, "dial tcp: connect: connection refused") {
 		t.Error("no dial is refused")
-	}
-}
-
-// None of these waits for its socket, so only the dial shows it.
-func TestControlledRealDialsAreRefused(t *testing.T) {
-	requireCheck(t)
-	for name, dial := range map[string]func(server *net.TCPAddr){
-		"Dial":        func(a *net.TCPAddr) { net.Dial("tcp", a.String()) },
-		"DialTimeout": func(a *net.TCPAddr) { net.DialTimeout("udp", a.String(), time.Second) },
-		"DialTCP":     func(a *net.TCPAddr) { net.DialTCP("tcp", nil, a) },
-		"DialUDP":     func(a *net.TCPAddr) { net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(a.AddrPort())) },
-		"Get":         func(a *net.TCPAddr) { http.Get("http://" + a.String()) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			out := childOutput(t, func() {
-				server := httptest.NewServer(http.NotFoundHandler())
-				defer server.Close()
-				holds(t, byURL(newHTTPBank(), func(context.Context, string) error {
-					dial(server.Listener.Addr().(*net.TCPAddr))
-					return nil
-				}))
-			})
-			if !strings.Contains(out, "the service dials") || !strings.Contains(out, "--- FAIL") {
-				t.Errorf("the test is not refused:\n%s", out)
-			}
-		})
 	}
 }
 

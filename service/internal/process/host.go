@@ -31,6 +31,7 @@ type Service struct {
 
 	Packages []string // with switches and choices under caulk check, besides the main module
 	Cancels  bool     // jobs can be cancelled
+	Dials    []string // addresses to which real sockets may connect under caulk check
 }
 
 // Job is the code of a job.
@@ -80,10 +81,12 @@ type Host struct {
 	cautious       int    // so many more inputs are run as if mutexes were set
 	leftovers      leftovers
 	lookout        lookout
+	permitted      []string // Dials, and what their names resolve to
 
 	mu      sync.Mutex // guards the following, the current process and its catalog
 	habits  Habits
 	inexact map[method]bool // were called as Exact, but read the clock
+	sockets map[string]bool // see RealSockets
 	refusal error
 }
 
@@ -103,7 +106,7 @@ type Habits struct {
 // NewHost returns a host, which controls the whole program until Close. limit is the longest time for
 // one step.
 func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
-	h := &Host{Service: s, Limit: limit, name: t.Name(), inexact: map[method]bool{}}
+	h := &Host{Service: s, Limit: limit, name: t.Name(), inexact: map[method]bool{}, sockets: map[string]bool{}}
 	h.Processes.host = h
 	// The first wait for a mutex costs its process, which never releases the mutex. So look out for one
 	// at first, in case it is a package-level variable, unless stack dumps are slow.
@@ -123,6 +126,11 @@ func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
 	h.Runtime.StubResolver(func() { refuseLookup(h) })
 	if !controllable {
 		return h, nil
+	}
+	h.permitted, err = resolveDials(s.Dials)
+	if err != nil {
+		h.Close()
+		return nil, err
 	}
 	h.Control = schedule.NewControl(s.Packages)
 	if err := schedule.SelfTest(h.Runtime); err != nil {

@@ -12,7 +12,8 @@ import (
 	"github.com/caulk-go/caulk/service/internal/fake"
 )
 
-// Under caulk check, all dials of a process come here. They lead to the fakes whose addresses its New has asked for.
+// Under caulk check, all dials of a process come here. They lead to the fakes whose addresses its New has asked for, or to the
+// real sockets of sockets.go.
 
 // listener is a fake with an address.
 type listener struct {
@@ -47,8 +48,10 @@ func Listen(t testing.TB, f *fake.Fake, server any, dial func(ctx context.Contex
 	return address.String()
 }
 
-// network implements bubble.Network for the current process of a host.
+// network implements bubble.Router for the current process of a host.
 type network struct{ host *Host }
+
+var _ bubble.Router = network{}
 
 func (n network) ofCaller() bubble.Network {
 	if !bubble.Inside() {
@@ -86,9 +89,12 @@ func (n network) Dial(ctx context.Context, network, address string) (net.Conn, e
 }
 
 func (n network) Refuse(network, address string) error {
-	cure := "give its client a fake, or the address of one"
-	if _, found := n.find(address); found {
+	cure := "give its client a fake, or the address of one; if it only sends there, add the address to Test.Dials"
+	switch _, found := n.find(address); {
+	case found:
 		cure = "only net.Dial and Dialer.DialContext reach a fake, with tcp"
+	case !bubble.CanRoute():
+		cure = "give its client a fake; UDP and Test.Dials need a newer caulk check, so install the command in the version of go.mod"
 	}
 	err := fmt.Errorf("the service dials %s %q on the real network%s: %s", network, address, bubble.Line(), cure)
 	n.host.Refuse(err)
