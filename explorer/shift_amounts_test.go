@@ -77,9 +77,6 @@ func requireShiftIsRefused(t *testing.T, sys model.System) {
 // Each of these systems violates its property in some term, or ends there. A search with shifts never gets that far.
 func TestShiftsFindConstants(t *testing.T) {
 	t.Parallel()
-	if r := explore(t, tested{}.system(2), explorer.Options{Shift: true}); r.Verdict != explorer.Holds {
-		t.Fatalf("without a constant: %s", r.Verdict)
-	}
 	tests := map[string]termTest{
 		"every 10th":     func(term model.Counter) bool { return term%10 == 0 },
 		"above MaxInt/4": func(term model.Counter) bool { return term > min(1<<40, math.MaxInt/4) },
@@ -102,7 +99,18 @@ func TestShiftsFindConstants(t *testing.T) {
 			t.Run(name+"/"+place, func(t *testing.T) { requireShiftIsRefused(t, at.system(2)) })
 		}
 	}
+	if longtest.Enabled() { // only a search with few states has the budget for these
+		t.Run("1234", func(t *testing.T) { requireShiftIsRefused(t, tested{handler: equals(1234)}.system(0)) })
+		t.Run("12000", func(t *testing.T) { requireShiftIsRefused(t, tested{handler: equals(12_000)}.system(0)) })
+	}
 	t.Run("second counter", func(t *testing.T) { requireShiftIsRefused(t, tested{secondCounter: equals(10_000)}.system(0)) })
+}
+
+func TestShiftsAcceptSystemWithoutConstants(t *testing.T) {
+	longtest.Require(t)
+	if r := explore(t, tested{}.system(2), explorer.Options{Shift: true}); r.Verdict != explorer.Holds {
+		t.Error(r.Verdict)
+	}
 }
 
 // The system has thousands of states, so an equal share of the budget would be a few amounts for each.

@@ -18,7 +18,11 @@ func TestLivelockIsReplayed(t *testing.T) {
 	if r := explore(t, broken, explorer.Options{MaxStates: 2000}); r.Verdict != explorer.Incomplete {
 		t.Errorf("without shifts: %s", r.Verdict)
 	}
-	v := explore(t, broken, explorer.Options{Shift: true, Graph: explorer.LabelGraph}).Violation
+	r, err := explorer.ExploreWithFewShifts(t.Context(), broken, explorer.Options{Graph: explorer.LabelGraph})
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := r.Violation
 	path := trace.Path{Property: v.Property, Steps: v.Path, LoopFrom: v.LoopFrom}
 	bounded := duel(false)
 	bounded.Agents[2] = reluctant{bounded.Agents[2], func(_, body any) bool { return body.(ballot).Number < 1000 }}

@@ -25,10 +25,7 @@ var basicAmounts = [...]int{1, 2, 3, 4, 1_000_000, min(1_000_000_000_000_000, ma
 
 const (
 	// defaultBudget is about half a second. A budget also limits the growth of the table.
-	defaultBudget = 30_000
-
-	// othersDivisor makes the budget of the states without a new input smaller.
-	othersDivisor = 5
+	defaultBudget = 25_000
 
 	// leastAmounts is the number of further amounts that handlers get in spite of the budget.
 	leastAmounts = 12
@@ -79,7 +76,7 @@ func (c *Checker) Check(state *global.State) error {
 	switch {
 	case len(c.inputs) > known:
 		c.novel = append(c.novel, state.Clone())
-	case len(c.others) < c.budget/othersDivisor:
+	case len(c.others) < c.budget:
 		c.others = append(c.others, state.Clone())
 	}
 	return nil
@@ -124,7 +121,7 @@ func (c *Checker) Finish() error {
 	if err := c.compareAll(c.novel, amounts, max(c.budget, leastAmounts*len(c.novel))); err != nil {
 		return err
 	}
-	return c.compareAll(c.others, amounts, c.budget/othersDivisor)
+	return c.compareAll(c.others, amounts, c.budget)
 }
 
 // compareAll makes at most so many comparisons. It tries each amount in all states before it takes the next.
@@ -161,8 +158,12 @@ func furtherAmounts(sizes []int) (amounts []int) {
 	landOn(multiplesOfPowers(10, 1))
 	upTo(128)
 	landOn(multiplesOfPowers(2, 1))
-	landOn(multiplesOfPowers(10, 2, 3, 4, 5, 6, 7, 8, 9, 15, 25))
 	upTo(1024)
+	landOn(multiplesOfPowers(10, 2, 3, 4, 5, 6, 7, 8, 9, 15, 25))
+	upTo(4096)
+	for digits := int64(11); digits < 100; digits++ {
+		landOn(multiplesOfPowers(10, digits))
+	}
 	isListed := map[int]bool{}
 	for _, by := range list {
 		if by > 0 && !isListed[by] && !slices.Contains(basicAmounts[:], by) {

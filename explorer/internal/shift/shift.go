@@ -25,7 +25,7 @@ import (
 // Folder decides which states of a search are folded. It is not safe for concurrent use.
 type Folder struct {
 	Folded int64 // the number of states
-	Budget int   // the comparisons of Checker.Finish in the states with a new input of a handler
+	Budget int   // the comparisons of Checker.Finish in the states with a new input of a handler, and again in the others
 
 	counters *counters
 	lowest   map[string]int // by shape: the lowest least counter of the states so far
