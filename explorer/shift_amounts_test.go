@@ -80,14 +80,13 @@ func TestShiftsFindConstants(t *testing.T) {
 	tests := map[string]termTest{
 		"every 10th":     func(term model.Counter) bool { return term%10 == 0 },
 		"above MaxInt/4": func(term model.Counter) bool { return term > min(1<<40, math.MaxInt/4) },
-		"10000":          equals(10_000),
 	}
 	if longtest.Enabled() {
 		tests["every 997th"] = func(term model.Counter) bool { return term%997 == 0 }
 		tests["every 2500th"] = func(term model.Counter) bool { return term%2500 == 0 }
 		tests["a window"] = func(term model.Counter) bool { return 5000 < term && term < 6000 }
 		tests["a bit"] = func(term model.Counter) bool { return term&(1<<28) != 0 && term < 1<<29 }
-		for _, n := range []model.Counter{100, 777, 4096, 9999, 65535, 50_000, 1_000_000} {
+		for _, n := range []model.Counter{100, 777, 4096, 9999, 10_000, 65535, 50_000, 1_000_000} {
 			tests[fmt.Sprint(n)] = equals(n)
 		}
 	}
