@@ -119,16 +119,11 @@ func (r *reporter) quantities(level int, all bool) map[quantity]int {
 				})
 			}
 		}
-		for i := 0; i < len(f.Net); {
-			copies := 1
-			for i+copies < len(f.Net) && f.Net[i+copies] == f.Net[i] {
-				copies++
+		for _, c := range f.Net {
+			if c.Count() > 1 {
+				q := quantity{agent: -1, message: c.Message()}
+				most[q] = max(most[q], c.Count())
 			}
-			if copies > 1 {
-				q := quantity{agent: -1, message: f.Net[i]}
-				most[q] = max(most[q], copies)
-			}
-			i += copies
 		}
 	})
 	return most

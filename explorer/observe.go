@@ -145,10 +145,10 @@ func (r *retracer) isBeyond(f *global.State) bool {
 }
 
 // workOfCall estimates the work of user code that reads a state, and workOfMoves that of listing and labelling its moves.
-func workOfCall(f *global.State) int { return 400 + 64*len(f.Net) }
+func workOfCall(f *global.State) int { return 400 + 64*f.Net.Total() }
 
 func workOfMoves(sys global.System, f *global.State, moves int) int {
-	each := 64 + len(f.Net)/8
+	each := 64 + f.Net.Total()/8
 	if len(sys.Model.Assumptions) > 0 {
 		each += workOfCall(f)
 	}

@@ -89,7 +89,7 @@ func (c *census) takeSample(found search.Found, levels []int64) {
 				return
 			}
 			c.sample = append(c.sample, slices.Clone(f.Agents))
-			words += len(f.Agents) + len(f.Net) + c.sys.QueuesAt() + len(c.sys.Queues)
+			words += len(f.Agents) + f.Net.Total() + c.sys.QueuesAt() + len(c.sys.Queues)
 			for a, state := range f.Agents {
 				if local := [2]uint32{uint32(a), state}; !seen[local] {
 					seen[local] = true

@@ -155,6 +155,22 @@ func InFlightOf[M any](v View) []Message[M] {
 	return list
 }
 
+// AnyInFlight reports whether a message on the network satisfies a condition, for a system with bodies of type M. It
+// can skip copies, so the condition must depend only on its message. Unlike InFlightOf, it does not get slower when
+// copies pile up in a bag, and caulk reuses its result for states that differ only in their number.
+func AnyInFlight[M any](v View, condition func(m Message[M]) bool) bool {
+	list := v.InFlight
+	if short, ok := v.(interface{ InFlightOnce() []Message[any] }); ok {
+		list = short.InFlightOnce
+	}
+	for _, m := range list() {
+		if condition(Message[M]{m.From, m.To, as[M](m.Body)}) {
+			return true
+		}
+	}
+	return false
+}
+
 // StateOf returns the state of an agent, which must be of type S.
 func StateOf[S any](v View, id ID) S {
 	state := v.State(id)

@@ -261,8 +261,8 @@ func termsAreClose(v model.View) bool {
 	for _, s := range model.StatesOf[Server](v) {
 		used[s.Term] = true
 	}
-	for _, m := range model.InFlightOf[Body](v) {
-		used[m.Body.Term] = true
+	isUsed := func(t Term) bool {
+		return used[t] || model.AnyInFlight(v, func(m model.Message[Body]) bool { return m.Body.Term == t })
 	}
-	return !(used[0] && used[2] || used[1] && used[3])
+	return !(isUsed(0) && isUsed(2) || isUsed(1) && isUsed(3))
 }

@@ -123,6 +123,19 @@ func (v watchedView) ActiveCuts() []model.Cut {
 	return read(v.w, func() []model.Cut { return model.CutsOf(v.View) })
 }
 
+func (v watchedView) InFlightOnce() []model.Message[any] {
+	return read(v.w, func() []model.Message[any] { return InFlightOnce(v.View) })
+}
+
+// InFlightOnce returns the messages that model.AnyInFlight tests in a view. It is for views that wrap another.
+func InFlightOnce(v model.View) (messages []model.Message[any]) {
+	model.AnyInFlight(v, func(m model.Message[any]) bool {
+		messages = append(messages, m)
+		return false
+	})
+	return messages
+}
+
 // read runs caulk's code during a Call.
 func read[T any](w *Watch, f func() T) T {
 	w.reenter()

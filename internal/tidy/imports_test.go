@@ -102,8 +102,8 @@ var importsOnly = map[string][]string{
 	"explorer/internal/stateset":   {},
 	"explorer/internal/checkpoint": {"internal/wholefile"},
 	"internal/memory":              {},
-	"explorer/internal/local":      {"model", "internal/canonical", "internal/call"},
-	"explorer/internal/reduce":     {"model", "explorer/internal/local"},
+	"explorer/internal/local":      {"model", "internal/canonical", "internal/call", "explorer/internal/stateset"},
+	"explorer/internal/reduce":     {"model", "explorer/internal/stateset", "explorer/internal/local"},
 	"explorer/internal/packed":     {"model", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
 	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/wholefile", "internal/textfile", "trace"},

@@ -135,7 +135,7 @@ func (b *base) countLeft(s *space) {
 	count := func(f *global.State, _ int, inconsistent bool) {
 		uncounted--
 		if b.Checker.HasBoundary() || atDepthLimit {
-			b.Spend(400 + 64*len(f.Net)) // for user code
+			b.Spend(400 + 64*f.Net.Total()) // for user code
 		}
 		switch {
 		case inconsistent || b.Sys.Halted(*f):

@@ -78,7 +78,7 @@ func (s *states) each(ranges []stateset.Range, depth int, except map[string]bool
 		s.pool(&own)
 		for i := range own.Len() {
 			s.Unpack(own.At(i), &state)
-			if !s.Spend(32 + len(state.Agents) + 2*len(state.Net) + len(state.Extra)) {
+			if !s.Spend(32 + len(state.Agents) + 2*state.Net.Total() + len(state.Extra)) {
 				return
 			}
 			f(&state, depth, own.At(i)[s.Layout.Words] == 1)

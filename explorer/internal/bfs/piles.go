@@ -1,8 +1,6 @@
 package bfs
 
 import (
-	"slices"
-
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
@@ -18,14 +16,14 @@ const firstPileDepth = 64
 
 // pile returns the number of messages to crashed agents in a state.
 func (r *reduction) pile(f *global.State) (n int) {
-	for _, m := range f.Net {
-		if r.isGone(f, r.sys.Messages[m].To) {
-			n++
+	for _, c := range f.Net {
+		if r.isGone(f, r.sys.Messages[c.Message()].To) {
+			n += c.Count()
 		}
 	}
 	for i, q := range r.sys.Queues {
 		if r.isGone(f, q.To) {
-			n += len(q.Contents[f.Component(r.sys.QueuesAt()+i)].Messages)
+			n += int(q.Contents[f.Component(r.sys.QueuesAt()+i)].Len)
 		}
 	}
 	return n
@@ -90,7 +88,7 @@ func noteEndless(b *base) {
 // withoutPile returns a copy of a state without its messages to crashed agents.
 func (r *reduction) withoutPile(f global.State) global.State {
 	f = f.Clone()
-	f.Net = slices.DeleteFunc(f.Net, func(m uint32) bool { return r.isGone(&f, r.sys.Messages[m].To) })
+	f.Net = f.Net.Without(func(m uint32) bool { return r.isGone(&f, r.sys.Messages[m].To) })
 	r.emptyQueues(&f)
 	return f
 }

@@ -117,13 +117,10 @@ func (r *reduction) equalExceptDead(f, to global.State) bool {
 	case r.Scope == reduce.ToCrashed: // any other message could keep a timer waiting
 		return slices.Equal(f.Agents, to.Agents) && r.withoutPile(f).Equal(to)
 	}
-	left := f.Net
-	for _, m := range to.Net {
-		i, there := slices.BinarySearch(left, m)
-		if !there {
+	for _, c := range to.Net {
+		if f.Net.Count(c.Message()) < c.Count() {
 			return false
 		}
-		left = left[i+1:]
 	}
 	f.Net, to.Net = nil, nil
 	return f.Equal(to)

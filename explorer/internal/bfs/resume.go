@@ -207,6 +207,7 @@ type loader struct {
 	s     *space
 	known func(f *global.State) bool
 	state global.State // the last state
+	net   []uint32     // the messages of the state, as the file lists them
 }
 
 func (l *loader) level() {
@@ -229,7 +230,7 @@ func (l *loader) level() {
 
 // next reads a valid state.
 func (l *loader) next() (ok bool) {
-	for _, list := range []*[]uint32{&l.state.Agents, &l.state.Net, &l.state.Extra} {
+	for _, list := range []*[]uint32{&l.state.Agents, &l.net, &l.state.Extra} {
 		*list = (*list)[:0]
 		for range l.r.Number(1 << 24) {
 			if *list = append(*list, uint32(l.r.Number(1<<32))); l.r.Err != nil {
@@ -237,6 +238,7 @@ func (l *loader) next() (ok bool) {
 			}
 		}
 	}
+	l.state.Net = l.state.Net[:0].AppendList(l.net)
 	if l.r.Err == nil && !(l.known(&l.state) && l.s.CanPack(l.state)) {
 		l.r.Fail(checkpoint.ErrInvalid)
 	}

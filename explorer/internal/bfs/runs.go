@@ -126,7 +126,7 @@ func (r *realRun) follow(moves []global.Move) error {
 	if sys.Model.Network == model.Set || sys.Halted(r.at) {
 		return nil
 	}
-	dead := slices.DeleteFunc(slices.Clone(r.at.Net), func(m uint32) bool { return !r.b.reduction.IsDead(r.at.Agents, m) })
+	dead := slices.Clone(r.at.Net).Without(func(m uint32) bool { return !r.b.reduction.IsDead(r.at.Agents, m) }).List(nil)
 	sys.SortMessages(dead)
 	for _, m := range dead {
 		a := int(sys.Receivers[m])

@@ -32,7 +32,7 @@ func estimateFrom(s *states, oneIn uint64) saving {
 	s.sample(oneIn, func(f *global.State) {
 		states++
 		s.reduction.strip(f)
-		text = f.Append(text[:0])
+		text = f.AppendKey(text[:0])
 		d := digest(text)
 		to[d%uint64(s.Members)] = binary.LittleEndian.AppendUint64(to[d%uint64(s.Members)], d)
 	})

@@ -85,6 +85,6 @@ func isKnown(d stateset.Demand) func(f *global.State) bool {
 				return false
 			}
 		}
-		return len(f.Net) == 0 || int(f.Net[len(f.Net)-1]) < d.Messages
+		return len(f.Net) == 0 || int(f.Net[len(f.Net)-1].Message()) < d.Messages
 	}
 }

@@ -3,6 +3,8 @@ package global
 import (
 	"cmp"
 	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
 // Compare compares system states by their values, not by the numbers of the search: first the
@@ -14,9 +16,9 @@ func (s System) Compare(f, g State) int {
 		}
 	}
 	x, y := slices.Clone(f.Net), slices.Clone(g.Net)
-	s.SortMessages(x)
-	s.SortMessages(y)
-	if c := slices.CompareFunc(x, y, s.CompareMessages); c != 0 {
+	slices.SortFunc(x, s.compareCopies)
+	slices.SortFunc(y, s.compareCopies)
+	if c := s.compareLists(x, y); c != 0 {
 		return c
 	}
 	n := s.ObserverAt()
@@ -31,6 +33,32 @@ func (s System) Compare(f, g State) int {
 	return s.compareQueues(f, g)
 }
 
+// compareCopies compares the messages, and not their numbers of copies.
+func (s System) compareCopies(x, y stateset.Copies) int {
+	return s.CompareMessages(x.Message(), y.Message())
+}
+
+// compareLists compares two lists of messages lexicographically, as if each copy were an element. It changes them.
+func (s System) compareLists(x, y stateset.Network) int {
+	for len(x) > 0 && len(y) > 0 {
+		if c := s.compareCopies(x[0], y[0]); c != 0 {
+			return c
+		}
+		common := min(x[0].Count(), y[0].Count())
+		x, y = skip(x, common), skip(y, common)
+	}
+	return cmp.Compare(len(x), len(y))
+}
+
+// skip removes some copies of the first message of a list, in place.
+func skip(list stateset.Network, copies int) stateset.Network {
+	if list[0].Count() == copies {
+		return list[1:]
+	}
+	list[0] = stateset.CopiesOf(list[0].Message(), list[0].Count()-copies)
+	return list
+}
+
 // compareQueues compares the queues of two states, in order of sender and receiver.
 func (s System) compareQueues(f, g State) int {
 	order := make([]int, len(s.Queues))
@@ -42,7 +70,7 @@ func (s System) compareQueues(f, g State) int {
 		return cmp.Or(cmp.Compare(p.From, q.From), cmp.Compare(p.To, q.To))
 	})
 	for _, q := range order {
-		if c := slices.CompareFunc(s.queued(f, q), s.queued(g, q), s.CompareMessages); c != 0 {
+		if c := s.compareLists(s.appendQueued(nil, f, q), s.appendQueued(nil, g, q)); c != 0 {
 			return c
 		}
 	}

@@ -49,7 +49,7 @@ func (s Environment) LoseSevered(f *State) {
 			f.Extra[at] = 0
 		}
 	}
-	f.Net = slices.DeleteFunc(f.Net, func(m uint32) bool { return s.IsSevered(*f, m) })
+	f.Net = f.Net.Without(func(m uint32) bool { return s.IsSevered(*f, m) })
 }
 
 // appendOwn completes the moves of a state, given those with a message.

@@ -206,8 +206,7 @@ func (s System) take(f *State, m uint32) {
 		f.Extra[at] = s.Queues[q].Contents[f.Extra[at]].Rest
 		return
 	}
-	i, _ := slices.BinarySearch(f.Net, m)
-	f.Net = slices.Delete(f.Net, i, i+1)
+	f.Net = f.Net.Take(m)
 }
 
 // lose removes the messages that a move loses.
@@ -217,7 +216,7 @@ func (s System) lose(f *State, by Move) {
 			f.Extra[at] = 0
 		}
 	}
-	f.Net = slices.DeleteFunc(f.Net, func(m uint32) bool {
+	f.Net = f.Net.Without(func(m uint32) bool {
 		return s.Loses(by.Agent, by.Message, &by.Transition, s.Messages[m].From, s.Messages[m].To)
 	})
 }
@@ -230,11 +229,9 @@ func (s System) send(f *State, m uint32) {
 		f.SetComponent(at, s.Push(q, f.Component(at), m))
 		return
 	}
-	i, there := slices.BinarySearch(f.Net, m)
-	if there && s.Model.Network == model.Set {
-		return
+	if s.Model.Network != model.Set || f.Net.Count(m) == 0 {
+		f.Net = f.Net.Add(m)
 	}
-	f.Net = slices.Insert(f.Net, i, m)
 }
 
 // Halted reports whether an agent is halted.
@@ -250,10 +247,13 @@ func (s System) Halted(f State) bool {
 // deliverable returns the distinct messages that can have moves: on ordered networks, the first of
 // each queue. Those that wait on a cut link have none.
 func (s System) deliverable(f State) []uint32 {
-	heads := slices.Compact(slices.Clone(f.Net))
+	heads := make([]uint32, 0, len(f.Net)+len(s.Queues))
+	for _, c := range f.Net {
+		heads = append(heads, c.Message())
+	}
 	for q := range s.Queues {
-		if messages := s.queued(f, q); len(messages) > 0 {
-			heads = append(heads, messages[0])
+		if content := f.Component(s.QueuesAt() + q); content != 0 {
+			heads = append(heads, s.Queues[q].Contents[content].First)
 		}
 	}
 	if len(s.Queues) > 0 {
@@ -265,22 +265,22 @@ func (s System) deliverable(f State) []uint32 {
 	return heads
 }
 
-// queued returns the messages in a queue, the next one first.
-func (s System) queued(f State, queue int) []uint32 {
-	return s.Queues[queue].Contents[f.Component(s.QueuesAt()+queue)].Messages
+// appendQueued appends the messages in a queue, the next one first.
+func (s System) appendQueued(to stateset.Network, f State, queue int) stateset.Network {
+	return s.Queues[queue].AppendMessages(to, f.Component(s.QueuesAt()+queue))
 }
 
-// InFlight returns all messages in flight, with copies; on ordered networks queue by queue.
-func (s System) InFlight(f State) []uint32 {
-	if !s.Model.Network.Ordered() {
-		return slices.Clone(f.Net)
-	}
-	var all []uint32
+// Network returns a new list of all messages in flight; on ordered networks queue by queue.
+func (s System) Network(f State) stateset.Network {
+	all := slices.Clone(f.Net)
 	for q := range s.Queues {
-		all = append(all, s.queued(f, q)...)
+		all = s.appendQueued(all, f, q)
 	}
 	return all
 }
+
+// InFlight is Network with an element for each copy.
+func (s System) InFlight(f State) []uint32 { return s.Network(f).List(nil) }
 
 // HasDelivery reports whether a message in flight can certainly be delivered, without calling user
 // code.

@@ -6,8 +6,8 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/internal/call"
-
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -24,7 +24,8 @@ type View struct {
 type Reads struct {
 	Agents   []bool // by agent
 	Observer bool
-	Network  bool
+	Network  bool // which messages are in flight
+	Copies   bool // and how many copies of each
 	Cuts     bool
 }
 
@@ -99,26 +100,45 @@ func (v *View) ActiveCuts() []model.Cut {
 // InFlight implements model.View. It returns private copies, sorted by sender and receiver. On
 // ordered networks, each queue keeps its order.
 func (v *View) InFlight() []model.Message[any] {
-	v.Network = true
-	s := v.sys
-	ids := s.InFlight(*v.state)
-	if s.Model.Network.Ordered() {
-		slices.SortStableFunc(ids, func(x, y uint32) int {
-			m, n := &s.Messages[x], &s.Messages[y]
-			return cmp.Or(cmp.Compare(m.From, n.From), cmp.Compare(m.To, n.To))
-		})
-	} else {
-		s.SortMessages(ids)
-	}
-	messages := make([]model.Message[any], len(ids))
-	for i, m := range ids {
-		if i > 0 && ids[i-1] == m { // where messages pile up, decoding each copy is most of a search
-			messages[i] = messages[i-1]
-			continue
+	v.Network, v.Copies = true, true
+	net := v.sortedNetwork()
+	messages := make([]model.Message[any], 0, net.Total())
+	for _, c := range net {
+		m := v.message(c.Message())
+		for range c.Count() {
+			messages = append(messages, m)
 		}
-		e := &s.Messages[m].Envelope
-		body := s.Caller.Body(e.Body)
-		messages[i] = model.Message[any]{From: model.VisibleSender(e.From, body), To: e.To, Body: body}
 	}
 	return messages
+}
+
+// InFlightOnce is for model.AnyInFlight. It is InFlight without adjacent copies.
+func (v *View) InFlightOnce() []model.Message[any] {
+	v.Network = true
+	net := v.sortedNetwork()
+	messages := make([]model.Message[any], len(net))
+	for i, c := range net {
+		messages[i] = v.message(c.Message())
+	}
+	return messages
+}
+
+func (v *View) sortedNetwork() stateset.Network {
+	s := v.sys
+	net := s.Network(*v.state)
+	if !s.Model.Network.Ordered() {
+		slices.SortFunc(net, s.compareCopies)
+		return net
+	}
+	slices.SortStableFunc(net, func(x, y stateset.Copies) int {
+		m, n := &s.Messages[x.Message()], &s.Messages[y.Message()]
+		return cmp.Or(cmp.Compare(m.From, n.From), cmp.Compare(m.To, n.To))
+	})
+	return net
+}
+
+func (v *View) message(number uint32) model.Message[any] {
+	e := &v.sys.Messages[number].Envelope
+	body := v.sys.Caller.Body(e.Body)
+	return model.Message[any]{From: model.VisibleSender(e.From, body), To: e.To, Body: body}
 }

@@ -170,7 +170,7 @@ func (j *Judge[K]) Hit(k, next *K) *property.Hit {
 
 // Learned must be called after new messages were added to the layout.
 func (j *Judge[K]) Learned() {
-	bits := &j.rel.Codec.NetworkBits
+	bits := &j.rel.Codec.MessageBits // the other bits of the network are fixed in a layout
 	for i := range j.results {
 		if !j.checker.Properties[i].ReadsNetwork {
 			continue

@@ -1,10 +1,6 @@
 package local
 
-import (
-	"encoding/binary"
-
-	"github.com/caulk-go/caulk/model"
-)
+import "github.com/caulk-go/caulk/model"
 
 // These functions find the numbers of values, and assign none.
 
@@ -19,14 +15,15 @@ func (o *Observer) Find(bytes string) (state uint32, known bool) {
 	return state, known
 }
 
-// Find returns the number of the content with these messages, if it is known.
-func (q *Queue) Find(messages []uint32) (content uint32, known bool) {
-	var key []byte
+// FindContent returns the number of the content with these messages, which belong to one queue, if it is known.
+func FindContent(t *Table, messages []uint32) (content uint32, known bool) {
 	for _, m := range messages {
-		key = binary.AppendUvarint(key, uint64(m))
+		content, known = t.Pushed(content, m)
+		if !known {
+			return 0, false
+		}
 	}
-	content, known = q.numbers[string(key)]
-	return content, known
+	return content, true
 }
 
 // FindQueue returns the index of the queue from one agent to another, if it is known.

@@ -1,9 +1,7 @@
 package local
 
 import (
-	"encoding/binary"
-	"slices"
-
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -12,15 +10,31 @@ import (
 type Queue struct {
 	From, To model.ID
 	Contents []Content
-
-	numbers map[string]uint32
 }
 
-// Content contains the messages in a queue, the next one first.
+// Content describes the messages in a queue by the first one and the number of the rest. So its size does not depend
+// on their number.
 type Content struct {
-	Messages []uint32
-	Rest     uint32 // the content without the first message
+	Len   uint32 // the number of messages
+	First uint32 // the next message
+	Rest  uint32 // the content without it
+
+	copies uint32 // the number of copies of First at the front
+	behind uint32 // the content without them
 }
+
+// AppendMessages appends the messages of a content, the next one first.
+func (q *Queue) AppendMessages(to stateset.Network, content uint32) stateset.Network {
+	for content != 0 {
+		c := &q.Contents[content]
+		to = append(to, stateset.CopiesOf(c.First, int(c.copies)))
+		content = c.behind
+	}
+	return to
+}
+
+// Messages returns the messages of a content, the next one first, and repeats copies.
+func (q *Queue) Messages(content uint32) []uint32 { return q.AppendMessages(nil, content).List(nil) }
 
 // ends contains the sender and receiver of a queue.
 type ends struct{ from, to model.ID }
@@ -31,7 +45,7 @@ func (t *Table) queueBetween(e ends) int {
 	}
 	q := len(t.Queues)
 	t.queues[e] = q
-	t.Queues = append(t.Queues, Queue{From: e.from, To: e.to, numbers: map[string]uint32{"": 0}, Contents: []Content{{}}})
+	t.Queues = append(t.Queues, Queue{From: e.from, To: e.to, Contents: []Content{{}}})
 	return q
 }
 
@@ -46,28 +60,25 @@ func (t *Table) Push(queue int, content, message uint32) uint32 {
 	if n, known := t.Pushed(content, message); known {
 		return n
 	}
+	// Each content is the result of only one call: that for its last message and the content before it. So this one is new.
+	pushed := Content{Len: 1, First: message, copies: 1}
 	if content != 0 {
-		t.Push(queue, q.Contents[content].Rest, message)
+		old := q.Contents[content]
+		pushed = q.prepended(old.First, t.Push(queue, old.Rest, message))
 	}
-	n := q.numberOf(append(slices.Clone(q.Contents[content].Messages), message))
+	n := uint32(len(q.Contents))
+	q.Contents = append(q.Contents, pushed)
 	t.pushed.add(content, message, n)
 	t.Results++
 	t.Log.addPushed(t, queue, content, message)
 	return n
 }
 
-// numberOf returns the number of a content. It also assigns numbers to all suffixes.
-func (q *Queue) numberOf(messages []uint32) uint32 {
-	var key []byte
-	for _, m := range messages {
-		key = binary.AppendUvarint(key, uint64(m))
+// prepended returns the content that has a message in front of another content, which is not empty.
+func (q *Queue) prepended(message, rest uint32) Content {
+	r := &q.Contents[rest]
+	if r.First == message {
+		return Content{Len: r.Len + 1, First: message, Rest: rest, copies: r.copies + 1, behind: r.behind}
 	}
-	if n, known := q.numbers[string(key)]; known {
-		return n
-	}
-	rest := q.numberOf(messages[1:])
-	n := uint32(len(q.Contents))
-	q.numbers[string(key)] = n
-	q.Contents = append(q.Contents, Content{Messages: messages, Rest: rest})
-	return n
+	return Content{Len: r.Len + 1, First: message, Rest: rest, copies: 1, behind: rest}
 }

@@ -168,7 +168,7 @@ func (r *Relation[K]) deliverable(k *K, net []uint32) []uint32 {
 	}
 	for q, f := range r.Codec.Extra[r.sys.QueuesAt():] {
 		if c := stateset.Get(k, f); c != 0 {
-			net = append(net, r.sys.Queues[q].Contents[c].Messages[0])
+			net = append(net, r.sys.Queues[q].Contents[c].First)
 		}
 	}
 	return net

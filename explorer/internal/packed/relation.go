@@ -253,7 +253,11 @@ func (r *Relation[K]) MaskOf(reads *global.Reads) (mask K) {
 		}
 	}
 	if reads.Network {
-		mask = stateset.Or(&mask, &r.Codec.NetworkBits)
+		present := stateset.AndNot(&r.Codec.NetworkBits, &r.Codec.Counters)
+		mask = stateset.Or(&mask, &present)
+	}
+	if reads.Copies {
+		mask = stateset.Or(&mask, &r.Codec.Counters)
 	}
 	return mask
 }

@@ -225,6 +225,9 @@ type provingView struct {
 // ActiveCuts is for model.CutsOf.
 func (v provingView) ActiveCuts() []model.Cut { return model.CutsOf(v.View) }
 
+// InFlightOnce is for model.AnyInFlight.
+func (v provingView) InFlightOnce() []model.Message[any] { return call.InFlightOnce(v.View) }
+
 // Proves reports whether a part is known to hold. It records the first part that is offered.
 func (v provingView) Proves(offer any, after model.View) bool {
 	e := v.e

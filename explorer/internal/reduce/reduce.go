@@ -48,6 +48,7 @@ import (
 	"sync"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
 // Dead contains the known dead messages. After each operation, the messages that are dead before a
@@ -214,15 +215,16 @@ func (d *Dead) Changed(f func(agent int, s uint32)) {
 }
 
 // Remove removes the dead messages from a network, given the states of the agents.
-func (d *Dead) Remove(agents, net []uint32) []uint32 {
+func (d *Dead) Remove(agents []uint32, net stateset.Network) stateset.Network {
 	dead := make([]Set, 0, 16)
 	for a, state := range agents {
 		dead = append(dead, d.Dead(a, state))
 	}
 	kept, messages := 0, d.table.Messages
-	for _, m := range net { // without a branch, which would be unpredictable
-		net[kept] = m
-		kept += 1 - dead[messages[m].To-1].count(messages[m].Rank)
+	for _, c := range net { // without a branch, which would be unpredictable
+		m := &messages[c.Message()]
+		net[kept] = c
+		kept += 1 - dead[m.To-1].count(m.Rank)
 	}
 	return net[:kept]
 }

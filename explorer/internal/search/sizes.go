@@ -49,16 +49,12 @@ func (z *Sizes) Demand() stateset.Demand {
 // DemandNetwork increases the demand for the network of a state.
 func (z *Sizes) DemandNetwork(f *global.State) {
 	if z.InFlight > 0 { // it stays 0 until all states have been surveyed
-		z.InFlight = max(z.InFlight, len(f.Net))
+		z.InFlight = max(z.InFlight, f.Net.Total())
 	}
-	copies := 0 // additional copies of the current message
-	for i, m := range f.Net {
-		if i == 0 || f.Net[i-1] != m {
-			copies = 0
-			continue
+	for _, c := range f.Net {
+		if m, more := c.Message(), c.Count()-1; more > 0 {
+			z.Copies[m] = max(z.Copies[m], stateset.BitsFor(more))
 		}
-		copies++
-		z.Copies[m] = max(z.Copies[m], stateset.BitsFor(copies))
 	}
 }
 

@@ -98,8 +98,8 @@ func (c *counters) leastIn(f *global.State) int {
 			least = min(least, c.leastOf(item{a, s}))
 		}
 	}
-	for _, m := range c.sys.InFlight(*f) {
-		least = min(least, c.leastOf(item{messages, m}))
+	for _, m := range c.sys.Network(*f) {
+		least = min(least, c.leastOf(item{messages, m.Message()}))
 	}
 	if c.sys.Observer != nil {
 		least = min(least, c.leastOf(item{observer, f.Component(c.sys.ObserverAt())}))
@@ -160,7 +160,7 @@ func (c *counters) shiftAll(f global.State, by int) (_ global.State, err error) 
 		g.Agents[a] = shift(a, s)
 	}
 	for i, m := range g.Net {
-		g.Net[i] = shift(messages, m)
+		g.Net[i] = m.With(shift(messages, m.Message()))
 	}
 	slices.Sort(g.Net)
 	if at := c.sys.ObserverAt(); c.sys.Observer != nil {
@@ -168,7 +168,7 @@ func (c *counters) shiftAll(f global.State, by int) (_ global.State, err error) 
 	}
 	for q := range c.sys.Queues {
 		at, content := c.sys.QueuesAt()+q, uint32(0)
-		for _, m := range c.sys.Queues[q].Contents[f.Component(at)].Messages {
+		for _, m := range c.sys.Queues[q].Messages(f.Component(at)) {
 			content = c.sys.Push(q, content, shift(messages, m))
 		}
 		g.SetComponent(at, content)

@@ -79,8 +79,8 @@ func (f *Folder) shapeOf(state *global.State) (shape string, least int) {
 		}
 		numbers.Agents = append(numbers.Agents, c.nameOf(item{a, s}, by))
 	}
-	for _, m := range c.sys.InFlight(*state) { // a name includes the sender and the receiver, and so the queue
-		numbers.Net = append(numbers.Net, c.nameOf(item{messages, m}, -least))
+	for _, m := range c.sys.Network(*state) { // a name includes the sender and the receiver, and so the queue
+		numbers.Net = append(numbers.Net, m.With(c.nameOf(item{messages, m.Message()}, -least)))
 	}
 	if !c.sys.Model.Network.Ordered() {
 		slices.Sort(numbers.Net)

@@ -1,6 +1,6 @@
 package stateset
 
-import "slices"
+import "math/bits"
 
 // Codec packs states into keys of one size.
 type Codec[K Words] struct {
@@ -8,6 +8,7 @@ type Codec[K Words] struct {
 	MessageBits K // the bits that represent the messages in flight
 	NetworkBits K // MessageBits, the counters of copies, and the queues
 	Counted     K // dense: the bits of messages with a counter
+	Counters    K // dense: the bits of these counters
 
 	messageAt []uint32 // dense: the message of each bit
 }
@@ -26,10 +27,11 @@ func NewCodec[K Words](l *Layout, queues int) *Codec[K] {
 		for m, f := range l.copies {
 			if f.Max > 0 {
 				SetBit(&c.Counted, l.bits[m])
-				c.NetworkBits[f.Word] |= f.Mask()
+				c.Counters[f.Word] |= f.Mask()
 			}
 		}
 	}
+	c.NetworkBits = c.Counters
 	for _, f := range c.Extra[min(queues, len(c.Extra)):] {
 		c.NetworkBits[f.Word] |= f.Mask()
 	}
@@ -71,14 +73,20 @@ func (c *Codec[K]) Unpack(k *K, scratch *State) {
 	for _, f := range c.Extra {
 		scratch.Extra = append(scratch.Extra, Get(k, f))
 	}
-	scratch.Net = c.InFlight(k, scratch.Net)
-	if Intersects(k, &c.Counted) {
-		for _, m := range scratch.Net {
-			for range Get(k, c.copies[m]) {
-				scratch.Net = append(scratch.Net, m)
+	if c.Sparse() {
+		var list [64]uint32 // a sparse layout has no room for more
+		scratch.Net = scratch.Net.AppendList(c.InFlight(k, list[:0]))
+		return
+	}
+	for i := 0; i < len(*k); i++ {
+		for b := (*k)[i] & c.MessageBits[i]; b != 0; b &= b - 1 {
+			m := c.messageAt[i<<6|bits.TrailingZeros64(b)]
+			copies := CopiesOf(m, 1)
+			if c.Counted[i]&b&-b != 0 {
+				copies += Copies(Get(k, c.copies[m]))
 			}
+			scratch.Net = append(scratch.Net, copies)
 		}
-		slices.Sort(scratch.Net)
 	}
 }
 
@@ -97,15 +105,23 @@ func (c *Codec[K]) Pack(s State) (k K, ok bool) {
 		Put(&k, c.Extra[i], v)
 	}
 	if c.Sparse() {
-		if ok = len(s.Net) <= c.MostInFlight(); ok {
-			c.putList(&k, s.Net)
-		}
-		return k, ok
-	}
-	for _, m := range s.Net {
-		if !c.Add(&k, m) {
+		if s.Net.Total() > c.MostInFlight() {
 			return k, false
 		}
+		var list [64]uint32
+		c.putList(&k, s.Net.List(list[:0]))
+		return k, true
+	}
+	for _, copies := range s.Net {
+		m, more := copies.Message(), copies.Count()-1
+		SetBit(&k, c.bits[m])
+		if more == 0 || !c.bag {
+			continue
+		}
+		if uint64(more) > c.copies[m].Max {
+			return k, false
+		}
+		Put(&k, c.copies[m], uint32(more))
 	}
 	return k, true
 }

@@ -2,7 +2,6 @@ package stateset
 
 import (
 	"math/rand/v2"
-	"slices"
 	"testing"
 )
 
@@ -39,14 +38,14 @@ func unpackUndoesPack[K Words](t *testing.T, r *rand.Rand, l *Layout, d Demand) 
 		c.Learn(more.Messages)
 		d = more
 	}
-	scratch := State{Agents: []uint32{1, 2, 3}, Net: []uint32{4, 5, 6}, Extra: []uint32{7}} // contains an old state
+	scratch := State{Agents: []uint32{1, 2, 3}, Net: Network{CopiesOf(4, 2)}, Extra: []uint32{7}} // contains an old state
 	for range 10 {
 		s := randomState(r, d)
 		k, ok := c.Pack(s)
 		if c.Unpack(&k, &scratch); !ok || !scratch.Equal(s) {
 			t.Fatalf("packed (ok is %t) and unpacked, %v is %v, with %+v", ok, s, scratch, d)
 		}
-		if n := CountBits(&k, &c.MessageBits); !l.Sparse() && n != len(slices.Compact(slices.Clone(s.Net))) {
+		if n := CountBits(&k, &c.MessageBits); !l.Sparse() && n != len(s.Net) {
 			t.Fatalf("%d bits say that the messages %v are in flight", n, s.Net)
 		}
 	}
@@ -72,8 +71,8 @@ func randomState(r *rand.Rand, d Demand) (s State) {
 		if width := d.Copies[m]; width > 0 {
 			copies += r.IntN(1 << width)
 		}
-		if r.IntN(3) == 0 && len(s.Net)+copies <= most {
-			s.Net = append(s.Net, slices.Repeat([]uint32{m}, copies)...)
+		if r.IntN(3) == 0 && s.Net.Total()+copies <= most {
+			s.Net = append(s.Net, CopiesOf(m, copies))
 		}
 	}
 	return s
@@ -88,7 +87,7 @@ func TestPackRefusesTooManyCopies(t *testing.T) {
 		}
 		c := NewCodec[[1]uint64](l, 0)
 		for copies := 1; copies <= 1<<width+1; copies++ {
-			_, ok := c.Pack(State{Agents: []uint32{0}, Net: slices.Repeat([]uint32{1}, copies)})
+			_, ok := c.Pack(State{Agents: []uint32{0}, Net: Network{CopiesOf(1, copies)}})
 			if want := copies <= 1<<width; ok != want {
 				t.Errorf("with %d bits for further copies, %d copies are packed: %t", width, copies, ok)
 			}
@@ -111,12 +110,12 @@ func TestPackRefusesTooGreatNumbers(t *testing.T) {
 		state State
 		ok    bool
 	}{
-		{State{Agents: []uint32{agent}, Extra: []uint32{extra}, Net: make([]uint32, inFlight)}, true},
+		{State{Agents: []uint32{agent}, Extra: []uint32{extra}, Net: Network{CopiesOf(0, inFlight)}}, true},
 		{State{Agents: []uint32{agent + 1}}, false},
 		{State{Agents: []uint32{agent}, Extra: []uint32{extra + 1}}, false},
 		{State{Agents: []uint32{agent}, Extra: []uint32{extra, 1}}, false},
 		{State{Agents: []uint32{agent}, Extra: []uint32{extra, 0}}, true}, // equal to a missing component
-		{State{Agents: []uint32{agent}, Net: make([]uint32, inFlight+1)}, false},
+		{State{Agents: []uint32{agent}, Net: Network{CopiesOf(0, inFlight+1)}}, false},
 	} {
 		if _, ok := NewCodec[[1]uint64](l, 1).Pack(tt.state); ok != tt.ok {
 			t.Errorf("%v is packed: %t", tt.state, ok)

@@ -13,7 +13,7 @@ import (
 // State is an unpacked system state.
 type State struct {
 	Agents []uint32 // the number of each agent's local state
-	Net    []uint32 // the messages in flight, ascending, with copies; empty if they are in queues
+	Net    Network  // the messages in flight, ascending; empty if they are in queues
 
 	// Extra contains the other components of a state; see package global. Missing components at the
 	// end are 0.
@@ -47,15 +47,31 @@ func (s *State) SetComponent(i int, v uint32) {
 }
 
 // Key returns a string that identifies the state.
-func (s State) Key() string { return string(s.Append(nil)) }
+func (s State) Key() string { return string(s.AppendKey(nil)) }
 
-// Append appends an encoding of the state, for ReadState.
+// AppendKey appends the Key, whose length does not depend on the number of copies of a message.
+func (s State) AppendKey(b []byte) []byte {
+	b = appendList(b, s.Agents)
+	b = binary.AppendUvarint(b, uint64(len(s.Net)))
+	for _, c := range s.Net {
+		b = binary.AppendUvarint(b, uint64(c.Message()))
+		b = binary.AppendUvarint(b, uint64(c.Count()))
+	}
+	return appendList(b, trim(s.Extra))
+}
+
+// Append appends the encoding of the state in a checkpoint, which repeats copies.
 func (s State) Append(b []byte) []byte {
-	for _, list := range [][]uint32{s.Agents, s.Net, trim(s.Extra)} {
-		b = binary.AppendUvarint(b, uint64(len(list)))
-		for _, v := range list {
-			b = binary.AppendUvarint(b, uint64(v))
-		}
+	var short [64]uint32 // saves an allocation
+	b = appendList(b, s.Agents)
+	b = appendList(b, s.Net.List(short[:0]))
+	return appendList(b, trim(s.Extra))
+}
+
+func appendList(b []byte, list []uint32) []byte {
+	b = binary.AppendUvarint(b, uint64(len(list)))
+	for _, v := range list {
+		b = binary.AppendUvarint(b, uint64(v))
 	}
 	return b
 }

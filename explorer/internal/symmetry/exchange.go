@@ -23,8 +23,8 @@ func (g *tables) canExchange(f *global.State) bool {
 	for a, state := range f.Agents {
 		check(a, state)
 	}
-	for _, m := range f.Net {
-		check(g.messages(), m)
+	for _, c := range f.Net {
+		check(g.messages(), c.Message())
 	}
 	if g.sys.Observer != nil {
 		check(g.observer(), f.Component(g.sys.ObserverAt()))
@@ -45,8 +45,8 @@ func (p *Permuter) exchange(f *global.State, e int) {
 	}
 	f.Agents[two.a], f.Agents[two.b] = f.Agents[two.b], f.Agents[two.a]
 	messages := &p.domains[p.messages()]
-	for i, m := range f.Net {
-		f.Net[i] = messages.imageOf(m, e, n)
+	for i, c := range f.Net {
+		f.Net[i] = c.With(messages.imageOf(c.Message(), e, n))
 	}
 	if len(p.sys.Queues) > 0 || p.sys.Env != nil || p.sys.Observer != nil {
 		f.Extra = append(f.Extra[:0], p.extraImage(f, e)...)
@@ -103,8 +103,8 @@ func (p *Permuter) isFixed(f *global.State, e int, parts *global.Reads) bool {
 	}
 	if parts == nil || parts.Network {
 		messages := &p.domains[p.messages()]
-		for _, m := range f.Net {
-			if p.copies[messages.imageOf(m, e, n)] != p.copies[m] {
+		for _, c := range f.Net {
+			if int(p.copies[messages.imageOf(c.Message(), e, n)]) != c.Count() {
 				return false
 			}
 		}
@@ -151,8 +151,10 @@ func (p *Permuter) sign(signatures []uint64, f *global.State, whole bool) {
 		return
 	}
 	sys, messages := p.sys, p.domains[p.messages()].roles
-	for _, m := range f.Net {
-		add(messages[m])
+	for _, c := range f.Net {
+		for _, r := range messages[c.Message()] {
+			signatures[r.agent] += r.hash * uint64(c.Count())
+		}
 	}
 	if sys.Observer != nil {
 		add(p.domains[p.observer()].roles[f.Component(sys.ObserverAt())])

@@ -121,7 +121,7 @@ func (g *tables) findContent(it item, e int) (image item, known bool) {
 	p, q := g.exchanges[e], &g.sys.Queues[it.domain-g.queues()]
 	queue, known := local.FindQueue(g.sys.Table, p.ofID(q.From), p.ofID(q.To))
 	var messages []uint32
-	for _, m := range q.Contents[it.number].Messages {
+	for _, m := range q.Messages(it.number) {
 		image, found := g.image(g.message(m), e)
 		messages, known = append(messages, image.number), known && found
 	}
@@ -129,7 +129,7 @@ func (g *tables) findContent(it item, e int) (image item, known bool) {
 		return item{}, false
 	}
 	image.domain = g.queues() + queue
-	image.number, known = g.sys.Queues[queue].Find(messages)
+	image.number, known = local.FindContent(g.sys.Table, messages)
 	return image, known
 }
 
@@ -155,8 +155,8 @@ func (g *tables) need(it item) {
 	d.stages[it.number] = isNeeded
 	if it.domain >= g.queues() { // first what describe reads, and what a delivery leaves
 		content := g.sys.Queues[it.domain-g.queues()].Contents[it.number]
-		if len(content.Messages) > 0 {
-			g.need(g.message(content.Messages[0]))
+		if content.Len > 0 {
+			g.need(g.message(content.First))
 			g.need(item{it.domain, content.Rest})
 		}
 	}
@@ -242,7 +242,7 @@ func (g *tables) masked(it item, isMarked func(agent int) bool) uint64 {
 
 // contentRoles returns the roles of the messages in a queue, which depend on their positions.
 func (g *tables) contentRoles(it item) (roles []role) {
-	for position, m := range g.sys.Queues[it.domain-g.queues()].Contents[it.number].Messages {
+	for position, m := range g.sys.Queues[it.domain-g.queues()].Messages(it.number) {
 		for _, r := range g.domains[g.messages()].roles[m] {
 			roles = append(roles, role{r.agent, mix(r.hash, uint64(position)) & otherBits})
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
 // Images calls visit for images of a state or, if next is not nil, of the move from f to next, until it returns
@@ -66,6 +67,7 @@ func (p *Permuter) load(f, other *global.State) {
 func (g *Group) Widen(parts *global.Reads, read global.Reads) (added bool) {
 	added = read.Observer && !parts.Observer || read.Network && !parts.Network || read.Cuts && !parts.Cuts
 	parts.Observer, parts.Network, parts.Cuts = parts.Observer || read.Observer, parts.Network || read.Network, parts.Cuts || read.Cuts
+	parts.Copies = parts.Copies || read.Copies // adds no images: those of the network are told apart by their copies, too
 	for a, isRead := range read.Agents {
 		if !isRead || parts.Agents[a] {
 			continue
@@ -122,8 +124,9 @@ func (p *Permuter) Match(f, next, to *global.State, exact bool, fits func(next g
 	p.split(next, nil)
 	admits := func(position int) bool {
 		a := p.order[position]
-		return p.signatures[a] == p.wanted[a] && !slices.ContainsFunc(to.Net, func(m uint32) bool {
-			return p.horizonOf(p.message(m)) <= position+1 && !slices.Contains(next.Net, m)
+		return p.signatures[a] == p.wanted[a] && !slices.ContainsFunc(to.Net, func(c stateset.Copies) bool {
+			isSame := func(d stateset.Copies) bool { return d.Message() == c.Message() }
+			return p.horizonOf(p.message(c.Message())) <= position+1 && !slices.ContainsFunc(next.Net, isSame)
 		})
 	}
 	exhausted := p.permute(0, admits, func() bool {

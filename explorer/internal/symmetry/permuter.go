@@ -147,8 +147,8 @@ func (p *Permuter) split(f *global.State, parts *global.Reads) {
 	if missing := len(p.sys.Messages) - len(p.copies); missing > 0 {
 		p.copies = append(p.copies, make([]int32, missing)...)
 	}
-	for _, m := range f.Net {
-		p.copies[m]++
+	for _, c := range f.Net {
+		p.copies[c.Message()] = int32(c.Count())
 	}
 	copy(p.previous, p.colours)
 	for i, a := range p.order {
@@ -160,8 +160,8 @@ func (p *Permuter) split(f *global.State, parts *global.Reads) {
 			}
 		}
 	}
-	for _, m := range f.Net {
-		p.copies[m] = 0
+	for _, c := range f.Net {
+		p.copies[c.Message()] = 0
 	}
 }
 
