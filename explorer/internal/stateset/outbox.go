@@ -14,6 +14,7 @@ type Outbox[K Words] struct {
 
 	found   []Successor[K] // not yet in a bucket
 	buckets [Partitions]bucket[K]
+	used    partitionSet     // the buckets that are not empty
 	free    [][]Successor[K] // blocks for the buckets
 	unused  int              // number of free blocks that were not needed since the last Shrink
 	lines   [Partitions]line[K]
@@ -93,6 +94,7 @@ func (o *Outbox[K]) write(b int) {
 		o.addBlock(bucket)
 		n = 0
 	}
+	o.used.add(b)
 	bucket.last = bucket.last[:n+lineLength]
 	*(*line[K])(bucket.last[n:]) = o.lines[b]
 }
@@ -128,6 +130,7 @@ func (o *Outbox[K]) Flush() {
 		}
 		bucket.last = append(bucket.last, o.lines[b][:n]...)
 		o.filled[b] = 0
+		o.used.add(b)
 	}
 }
 
@@ -150,7 +153,7 @@ func (b *bucket[K]) len() int {
 // Len returns the number of flushed successors.
 func (o *Outbox[K]) Len() int {
 	n := 0
-	for i := range o.buckets {
+	for i := range o.used.all {
 		n += o.buckets[i].len()
 	}
 	return n
@@ -159,7 +162,7 @@ func (o *Outbox[K]) Len() int {
 // empty empties all buckets, and keeps their blocks for reuse.
 func (o *Outbox[K]) empty() {
 	o.unused = min(o.unused, len(o.free))
-	for i := range o.buckets {
+	for i := range o.used.all {
 		b := &o.buckets[i]
 		for _, block := range b.full {
 			o.free = append(o.free, block[:0])
@@ -167,6 +170,7 @@ func (o *Outbox[K]) empty() {
 		clear(b.full)
 		b.full, b.last = b.full[:0], b.last[:0]
 	}
+	o.used = partitionSet{}
 }
 
 // Shrink releases the memory that was not needed since the last call. The last levels of a search are
@@ -178,9 +182,9 @@ func (o *Outbox[K]) Shrink() {
 
 // Need returns the number of additional bytes needed for this number of successors.
 func (o *Outbox[K]) Need(successors int64) int64 {
-	blocks := len(o.free)
-	for i := range o.buckets {
-		blocks += len(o.buckets[i].full) + 1
+	blocks := len(o.free) + Partitions
+	for i := range o.used.all {
+		blocks += len(o.buckets[i].full)
 	}
 	var k K
 	size := int64(16 * len(k))

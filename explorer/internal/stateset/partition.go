@@ -15,6 +15,22 @@ const (
 
 func partitionOf(hash uint64) int { return int(hash >> (64 - partitionBits)) }
 
+// partitionSet is a set of partitions. With it, a small batch costs only the few partitions that it touches.
+type partitionSet [Partitions / 64]uint64
+
+func (s *partitionSet) add(p int) { s[p>>6] |= 1 << (p & 63) }
+
+// all yields the partitions in ascending order.
+func (s *partitionSet) all(yield func(p int) bool) {
+	for i, word := range s {
+		for ; word != 0; word &= word - 1 {
+			if !yield(i<<6 | bits.TrailingZeros64(word)) {
+				return
+			}
+		}
+	}
+}
+
 // partition is a set of states in order of insertion. The states are stored in chunks, of which
 // only the first is ever copied. The table contains only their numbers.
 type partition[K Words] struct {

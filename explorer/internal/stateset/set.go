@@ -11,6 +11,7 @@ type Set[K Words] struct {
 	Levels   Levels
 	parts    []partition[K]
 	excluded map[K]struct{}
+	fresh    []Range // a buffer for Insert
 }
 
 // New returns an empty set. It keeps no sleep sets until KeepSleepSets is called.
@@ -24,34 +25,41 @@ func New[K Words]() *Set[K] {
 // partition, and with the index of the goroutine.
 func (s *Set[K]) Insert(from []*Outbox[K], goroutines int, visit func(worker int, fresh Range)) (added int64) {
 	waiting := 0
-	before := make([]uint32, Partitions)
-	for p := range s.parts {
-		before[p] = s.parts[p].states
-		for _, o := range from {
-			waiting += o.buckets[p].len()
+	var used partitionSet
+	for _, o := range from {
+		waiting += o.Len()
+		for p := range o.used.all {
+			used.add(p)
 		}
 	}
 	if waiting < Small {
 		goroutines = 1
 	}
+	fresh := s.fresh[:0]
+	for p := range used.all {
+		fresh = append(fresh, Range{Part: uint32(p), start: s.parts[p].states})
+	}
+	s.fresh = fresh
 	var next atomic.Int32
 	Parallel(goroutines, func(worker int) {
-		for p := int(next.Add(1)) - 1; p < Partitions; p = int(next.Add(1)) - 1 {
+		for i := int(next.Add(1)) - 1; i < len(fresh); i = int(next.Add(1)) - 1 {
+			r := &fresh[i]
 			for _, o := range from {
-				o.buckets[p].each(s.parts[p].insertAll)
+				o.buckets[r.Part].each(s.parts[r.Part].insertAll)
 			}
-			if visit != nil && s.parts[p].states > before[p] {
-				visit(worker, Range{uint32(p), before[p], s.parts[p].states})
+			r.end = s.parts[r.Part].states
+			if visit != nil && r.Len() > 0 {
+				visit(worker, *r)
 			}
 		}
 	})
 	for _, o := range from {
 		o.empty()
 	}
-	for p := range s.parts {
-		if n := s.parts[p].states; n > before[p] {
-			s.Levels.ranges = append(s.Levels.ranges, Range{uint32(p), before[p], n})
-			added += int64(n - before[p])
+	for _, r := range fresh {
+		if r.Len() > 0 {
+			s.Levels.ranges = append(s.Levels.ranges, r)
+			added += int64(r.Len())
 		}
 	}
 	return added
