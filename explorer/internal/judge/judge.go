@@ -24,7 +24,7 @@ type Judge[K stateset.Words] struct {
 	cleared  []results[K] // the same, for states and moves in which its part holds
 	boundary stateset.Memo[K]
 	assumed  stateset.Memo[K]
-	doubts   doubtMemo[K]
+	pairs    clearedPairs
 	at, next global.State // buffers
 }
 
@@ -193,7 +193,7 @@ func (j *Judge[K]) Need(fresh, states int64) (need int64) {
 	for i := range j.results {
 		need += j.results[i].states.Need(fresh, states) + j.cleared[i].states.Need(fresh, states)
 	}
-	return need + j.doubts.Need(fresh, states) + j.checker.Parts.Need(fresh, states)
+	return need + j.checker.Parts.Need(fresh, states)
 }
 
 // stepMemo stores the results of a property for moves, like stateset.Memo for states.

@@ -1,36 +1,18 @@
 package judge
 
 import (
-	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
-// doubtMemo stores the doubts for whole combinations of local states. Many agents have many pairs, each of which costs a lookup in
-// every state. But if each agent has few states, so that combinations recur, one lookup can replace them all.
-type doubtMemo[K stateset.Words] struct {
-	stateset.Memo[K]
-	mask    K   // of the agents at the sites
-	version int // of the parts; 0 if there is no memo
-}
-
-// hasDoubtMemo reports whether doubts are stored in j.doubts. Unless the judge is frozen, it creates or discards that memo.
-func (j *Judge[K]) hasDoubtMemo() bool {
+// usesPairs reports whether j.pairs decides which states have no doubts. Unless the judge is frozen, it renews
+// that table if there are new parts.
+func (j *Judge[K]) usesPairs() bool {
 	parts := &j.checker.Parts
-	switch {
-	case !parts.HasFewCombinations():
-		return false
-	case j.doubts.version == parts.Version:
-		return true
-	case j.Frozen:
-		return false
+	if j.pairs.version != parts.Version && !j.Frozen {
+		j.pairs = newClearedPairs(parts, j.rel.Codec.Agents)
 	}
-	reads := global.Reads{Agents: make([]bool, len(j.rel.Codec.Agents))}
-	for i := range parts.States {
-		reads.Agents[parts.States[i].A], reads.Agents[parts.States[i].B] = true, true
-	}
-	j.doubts = doubtMemo[K]{stateset.NewMemo[K](), j.rel.MaskOf(&reads), parts.Version}
-	return true
+	return j.pairs.version == parts.Version && len(j.pairs.agents) > 0 && !j.pairs.isFull
 }
 
 // Doubt sets, for at most 64 states, the properties whose parts do not hold, as far as this is stored.
@@ -42,11 +24,11 @@ func (j *Judge[K]) Doubt(keys []K, doubts []property.Doubts) {
 	if len(sites) == 0 {
 		return
 	}
-	if j.hasDoubtMemo() {
-		var stored [64]uint8
-		j.doubts.GetAll(keys, stored[:])
+	if j.usesPairs() {
 		for i := range keys {
-			doubts[i] = property.Doubts(stored[i])
+			if !j.pairs.clears(stateset.KeyOf(&keys[i])) {
+				doubts[i] = 0
+			}
 		}
 		return
 	}
@@ -62,13 +44,19 @@ func (j *Judge[K]) Doubt(keys []K, doubts []property.Doubts) {
 
 // doubtsIn returns the properties whose parts do not hold in a state.
 func (j *Judge[K]) doubtsIn(k *K) property.Doubts {
-	if !j.hasDoubtMemo() {
+	if !j.usesPairs() {
 		return j.doubtsAtSites(k)
 	}
-	doubts := property.Doubts(j.doubts.Get(k))
-	if doubts == 0 && !j.Frozen {
-		doubts = j.doubtsAtSites(k)
-		j.doubts.Put(k, &j.doubts.mask, uint8(doubts))
+	if j.pairs.clears(stateset.KeyOf(k)) {
+		return property.NoDoubts
+	}
+	doubts := j.doubtsAtSites(k)
+	switch {
+	case doubts != property.NoDoubts:
+	case j.Frozen:
+		return 0 // so that the state comes again when the table can learn from it
+	default:
+		j.pairs.add(stateset.KeyOf(k))
 	}
 	return doubts
 }

@@ -75,15 +75,6 @@ type Parts struct {
 // Has reports whether a property has a part.
 func (p *Parts) Has(property int) bool { return p.of != nil && p.of[property] != nil }
 
-// HasFewCombinations reports whether there are many sites for states, at which each agent has few known states.
-func (p *Parts) HasFewCombinations() bool {
-	const manySites, fewStates = 6, 8
-	hasMany := func(s Site) bool {
-		return len(p.checker.sys.Agents[s.A].States) > fewStates || len(p.checker.sys.Agents[s.B].States) > fewStates
-	}
-	return len(p.States) >= manySites && !slices.ContainsFunc(p.States, hasMany)
-}
-
 // Need returns the number of additional bytes that the results need for this number of new states.
 func (p *Parts) Need(fresh, states int64) (need int64) {
 	for _, sites := range [][]Site{p.States, p.Changes} {
