@@ -51,6 +51,45 @@ func TestProgressOfAnEndlessSearch(t *testing.T) {
 	}
 }
 
+// A pile of messages is named at the first progress, on each network that counts copies.
+func TestProgressOfAPile(t *testing.T) {
+	nag := model.Of(scripted[int, ticket]{actions: action("nag", func(s int) (int, []model.Message[ticket], bool) {
+		return s, send(2, ticket{7}), true
+	})})
+	for _, network := range []model.Network{model.Bag, model.Fifo, model.TCP} {
+		sys := systemOf(nag, model.Of(scripted[int, ticket]{}))
+		sys.Network = network
+		growing, err := explorer.GrowingAfter(t.Context(), sys, explorer.Options{MaxStates: 200}, time.Second, 2*time.Second)
+		if err != nil || len(growing[0]) != 1 || len(growing[1]) != 0 {
+			t.Fatalf("%s: %q, %v", network, growing, err)
+		}
+		if want := "the number of copies of ticket N=7 from agent 1 to agent 2 keeps growing"; !strings.HasPrefix(growing[0][0], want) {
+			t.Errorf("%s: the warning is %q, want %q", network, growing[0][0], want)
+		}
+	}
+}
+
+// If the pile is at a crashed agent, the progress also says why the reduction does not remove it.
+func TestProgressOfAPileAtACrashedAgent(t *testing.T) {
+	for want, o := range map[string]explorer.Options{
+		"because the boundary reads the messages in flight: let it read only": {MaxStates: 3000},
+		"because of --reduce none": {MaxStates: 3000, NoReduction: true},
+	} {
+		growing, err := explorer.GrowingAfter(t.Context(), crashingElection(t), o, time.Second)
+		if err != nil || !strings.Contains(strings.Join(growing[0], "\n"), want) {
+			t.Errorf("the warnings are %q, %v; want %q", growing, err, want)
+		}
+	}
+}
+
+// crashingElection is infinite, because heartbeats to a crashed server pile up, and its boundary reads them.
+func crashingElection(t *testing.T) model.System {
+	sys := made(t, "election", model.Config{})
+	sys.Crash = []model.ID{1, 2, 3}
+	sys.Budgets = map[model.Budget]int{model.Crashes: 1, model.Partitions: 0}
+	return sys
+}
+
 // A set would make a property of infinite runs hold without any retry.
 func TestRemedyForRetries(t *testing.T) {
 	retry := action("retry", func(s int) (int, []model.Message[ticket], bool) { return s, send(1, ticket{7}), true })

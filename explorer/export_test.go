@@ -71,9 +71,10 @@ func GrowingAfter(ctx context.Context, sys model.System, o Options, times ...tim
 	if err != nil {
 		return nil, err
 	}
+	growing = nil // a slow search has had its own progress
 	show := r.progress()
 	for _, t := range times {
-		show(search.Progress{Elapsed: t})
+		show(search.Progress{Elapsed: t, Frontier: 1})
 	}
 	return growing, nil
 }

@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strconv"
@@ -23,6 +24,11 @@ import (
 const (
 	steady  = 6       // how often in a row a quantity must grow, in steps through the second half of the levels
 	scanned = 1 << 17 // maximum number of states to read in each level
+
+	// A search that has run for this time is long. Before, only piles of messages in a deep search are worth a warning:
+	// counters grow in most finite searches, too, and the levels of a shallow one are too large to read that often.
+	longSearch = 5 * time.Second
+	deepSearch = 64 // levels
 )
 
 // quantity is a number in an agent's state, the length of a list or map in it, or the number of
@@ -33,27 +39,43 @@ type quantity struct {
 	message uint32
 }
 
-// growth returns a sentence for each quantity that keeps growing, in the states of all processes or only in those
-// of this one.
-func (r *reporter) growth(all bool) []string {
+func (q quantity) isCopies() bool { return q.agent < 0 }
+
+// peak is the maximum of a quantity in a level.
+type peak struct {
+	n          int
+	hasCrashed bool // for copies: their receiver has crashed in a state with so many
+}
+
+// growing returns the quantities that keep growing: for the report in the states of all processes, and during the search in
+// those of this one.
+func (r *reporter) growing(isReport bool) map[quantity]peak {
 	if r.Found == nil || r.Cut != nil && r.Cut.Name == "depth" || r.Deepest < 2*steady {
 		return nil
 	}
-	level := func(i int) map[quantity]int { return r.quantities(r.Deepest-1-(steady-i)*(r.Deepest/2/steady), all) }
+	level := func(i int) map[quantity]peak {
+		return r.quantities(r.Deepest-1-(steady-i)*(r.Deepest/2/steady), isReport)
+	}
 	growing := level(0)
 	for i := range steady { // the last level is not complete, and not read
 		next := level(i + 1)
-		for q, n := range growing { //tidy:unordered each one is on its own
-			if growing[q] = next[q]; next[q] <= n {
+		for q, before := range growing { //tidy:unordered each one is on its own
+			growing[q] = next[q]
+			if next[q].n <= before.n {
 				delete(growing, q)
 			}
 		}
 	}
+	return growing
+}
+
+// growthNotes returns a sentence for each growing quantity.
+func (r *reporter) growthNotes(growing map[quantity]peak) []string {
 	var notes []string
-	for q, n := range growing { //tidy:unordered the notes are sorted
+	for q, most := range growing { //tidy:unordered the notes are sorted
 		name := q.name + " of " + r.Sys.Model.NameOf(model.ID(q.agent+1))
 		remedy := ""
-		if q.agent < 0 {
+		if q.isCopies() {
 			remedy = "; limit how often it is sent"
 			if canUseSet(r) {
 				remedy += ", or use --network set, which does not count copies"
@@ -67,10 +89,24 @@ func (r *reporter) growth(all bool) []string {
 			}
 			name += " to " + r.Sys.Model.NameOf(m.To)
 		}
-		notes = append(notes, fmt.Sprintf("%s keeps growing (%d so far): if nothing limits it, the search never ends%s", name, n, remedy))
+		notes = append(notes, fmt.Sprintf("%s keeps growing (%d so far): if nothing limits it, the search never ends%s", name, most.n, remedy))
 	}
 	slices.Sort(notes)
 	return notes
+}
+
+// crashNotes explains why messages to a crashed agent pile up, which the reduction usually prevents; see bfs/piles.go.
+func (r *reporter) crashNotes(growing map[quantity]peak) []string {
+	const kept = "messages pile up at an agent that has crashed for good; the search keeps them because "
+	switch {
+	case !slices.ContainsFunc(slices.Collect(maps.Values(growing)), func(p peak) bool { return p.hasCrashed }):
+		return nil
+	case r.ReduceFrom == 0:
+		return []string{kept + "of --reduce none"}
+	case r.WhyKept != "":
+		return []string{kept + r.WhyKept + ": let it read only the states of agents, limit the copies with System.Boundary, or limit the search with --depth"}
+	}
+	return nil
 }
 
 // canUseSet reports whether to suggest a set. Its messages never leave, so they renew countdowns, keep timers waiting
@@ -83,46 +119,72 @@ func canUseTimersLast(sys *model.System) bool {
 	return !sys.TimersLast && slices.ContainsFunc(sys.Agents, timeouts.HasTimer)
 }
 
-// progress returns a function that calls Options.Progress, or nil. In a long search, it looks for
-// quantities that keep growing after 5, 10, 20 seconds and so on, until it finds some.
+// progress returns a function that calls Options.Progress, or nil. It looks for quantities that keep growing at its
+// first call, and each time the duration has doubled, until it finds some.
 func (r *reporter) progress() func(search.Progress) {
 	if r.opts.Progress == nil {
 		return nil
 	}
-	next := 5 * time.Second
+	var next time.Duration
+	hasWarned := false
 	return func(p search.Progress) {
-		var growing []string
-		if next > 0 && p.Elapsed >= next {
-			next *= 2
-			if growing = r.growth(false); len(growing) > 0 {
-				next = 0
+		var notes []string
+		if !hasWarned && p.Elapsed >= next && p.Frontier > 0 { // without a frontier, the search is over
+			next = 2 * p.Elapsed
+			if p.Elapsed < longSearch {
+				next = min(next, longSearch)
 			}
+			notes = r.warnings(p.Elapsed >= longSearch)
+			hasWarned = len(notes) > 0
 		}
-		r.opts.Progress(Progress{p.States, p.Depth, p.Frontier, p.Memory, p.Elapsed, growing, checkpointError(r.opts.Checkpoint, p.Unsaved)})
+		r.opts.Progress(Progress{p.States, p.Depth, p.Frontier, p.Memory, p.Elapsed, notes, checkpointError(r.opts.Checkpoint, p.Unsaved)})
 	}
 }
 
+// warnings returns Progress.Growing.
+func (r *reporter) warnings(isLong bool) []string {
+	if !isLong && r.Deepest < deepSearch {
+		return nil
+	}
+	growing := r.growing(false)
+	if !isLong && !slices.ContainsFunc(slices.Collect(maps.Keys(growing)), quantity.isCopies) {
+		return nil
+	}
+	return append(r.growthNotes(growing), r.crashNotes(growing)...)
+}
+
 // quantities returns the maximum of each quantity in a level.
-func (r *reporter) quantities(level int, all bool) map[quantity]int {
-	most := map[quantity]int{}
+func (r *reporter) quantities(level int, isReport bool) map[quantity]peak {
+	most := map[quantity]peak{}
 	seen := make([]map[uint32]bool, len(r.Sys.Agents))
 	for a := range seen {
 		seen[a] = map[uint32]bool{}
 	}
-	r.Found.Level(level, scanned, all, func(f *global.State) {
+	r.Found.Level(level, scanned, isReport, func(f *global.State) {
 		for a, state := range f.Agents {
 			if !seen[a][state] {
 				seen[a][state] = true
 				measureLocal(r.Sys, a, state, func(name string, n int) {
 					q := quantity{agent: a, name: name}
-					most[q] = max(most[q], n)
+					most[q] = peak{n: max(most[q].n, n)}
 				})
 			}
 		}
-		for _, c := range f.Net {
-			if c.Count() > 1 {
-				q := quantity{agent: -1, message: c.Message()}
-				most[q] = max(most[q], c.Count())
+		net := f.Net
+		if !isReport && len(r.Sys.Queues) > 0 { // a report does not name the messages in queues
+			queued := r.Sys.InFlight(*f)
+			slices.Sort(queued)
+			net = net.AppendList(queued)
+		}
+		for _, c := range net {
+			q := quantity{agent: -1, message: c.Message()}
+			if c.Count() < 2 || c.Count() < most[q].n {
+				continue
+			}
+			to := r.Sys.Receivers[c.Message()]
+			hasCrashed := r.Sys.Agents[to].States[f.Agents[to]].Crashed
+			if c.Count() > most[q].n || hasCrashed {
+				most[q] = peak{c.Count(), hasCrashed}
 			}
 		}
 	})

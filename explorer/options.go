@@ -115,7 +115,7 @@ type Progress struct {
 	Elapsed  time.Duration
 
 	// Growing says which quantities keep growing, so that the search may never end. It is set at
-	// most once in a search, after some seconds.
+	// most once in a search: after a second if messages pile up, and otherwise after some more.
 	Growing []string
 
 	// Unsaved is the error of the last checkpoint, or nil.

@@ -166,6 +166,7 @@ func (b *base) reduce(s *space) (*space, error) {
 		if r.Active {
 			return b.startOver(s)
 		}
+		b.WhyKept = whyNetworkIsKept(b) // for the progress; the end of the search sets it again
 		return s, nil
 	}
 	isEndless := r.canPile() && hasEndlessPile(&s.states)
@@ -259,10 +260,12 @@ func whyKept(b *base) string {
 	case b.ReduceFrom == 0 || len(b.Sys.Messages) == 0 || !b.Reduced && !isLarge && !isCut:
 		return ""
 	case b.seesNetwork():
-		return networkReader(b) + " reads the messages in flight"
+		return whyNetworkIsKept(b)
 	}
 	return b.reduction.why
 }
+
+func whyNetworkIsKept(b *base) string { return networkReader(b) + " reads the messages in flight" }
 
 // keepPath stores the path to the nearest hit of a property, before it can no longer be computed.
 func (b *base) keepPath(i int) {
