@@ -92,6 +92,10 @@ type trials struct {
 
 // tryWalks suggests random walks if they find a violation, or get further than the search that has a report.
 func (t *trials) tryWalks(searched *explorer.Report, states int64) (advice []explorer.Advice, findsViolation bool) {
+	const longestWalk = 1000 // without --depth
+	if searched.Search == explorer.BFS.String() && searched.Depth > longestWalk+1 && !t.call.IsSet("depth") {
+		return nil, false // the search has expanded every state that a walk can reach
+	}
 	flags := []string{"--search", "random", "--seed", "1"}
 	if !t.call.IsSet("max-states", "max-time") { // walks need a limit
 		flags = append(flags, "--max-states", strconv.FormatInt(searched.States, 10))
