@@ -3,6 +3,8 @@
 package bfs
 
 import (
+	"time"
+
 	"github.com/caulk-go/caulk/explorer/internal/checkpoint"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
@@ -39,8 +41,9 @@ type base struct {
 	packed    int64              // the number of states when the layout was created
 	effort    effort             // of the last batch
 	pace      pace
-	halvings  int // of the size of batches; see checkBatch
-	compared  int // number of calls of handlers that had the same results in all processes
+	trimmed   time.Time // see trim
+	halvings  int       // of the size of batches; see checkBatch
+	compared  int       // number of calls of handlers that had the same results in all processes
 }
 
 func (b *base) search() error {
@@ -97,7 +100,7 @@ func (b *base) grow(old *space) (*space, error) {
 	if err != nil {
 		return old, err
 	}
-	if err := copySpace(next, old, func(*global.State) {}); err != nil {
+	if err := copySpace(next, old, nil); err != nil {
 		return old, err
 	}
 	return next, nil

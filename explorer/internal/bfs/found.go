@@ -108,7 +108,9 @@ func (s *states) Any(f func(state *global.State) bool) bool {
 func (s *states) survey() {
 	s.InFlight = max(1, s.InFlight)
 	var state global.State
-	s.Set.Each(s.Levels.All(), func(k store.Key) {
+	fresh := s.Levels.All()[s.surveyed:]
+	s.surveyed += len(fresh)
+	s.Set.Each(fresh, func(k store.Key) {
 		if n, ok := s.CountInFlight(k); ok {
 			s.InFlight = max(s.InFlight, n)
 			return

@@ -32,7 +32,7 @@ func (s *space) graph(f *global.Fairness) property.Graph {
 		known = nil
 	}
 	for d := range s.depth() {
-		g.take(s.Levels.Level(d), known)
+		g.take(s.Levels.Level(d), nil)
 	}
 	if s.depth() >= 0 {
 		taken, left := s.Levels.Split()

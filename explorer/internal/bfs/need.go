@@ -1,6 +1,8 @@
 package bfs
 
 import (
+	"time"
+
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/internal/memory"
 )
@@ -57,9 +59,11 @@ func (s *space) needBatch() int64 {
 	return need + 4*(size+8)*fresh*s.Inconsistent/max(1, s.States)
 }
 
-// trim collects garbage early, unless the search is small.
+// trim collects garbage early, unless the search is small. Finding out whether there is any takes longer than a level of
+// a narrow search, so it does that at most once in a millisecond.
 func (b *base) trim() {
-	if b.States > leastBatch {
+	if b.States > leastBatch && time.Since(b.trimmed) >= time.Millisecond {
 		memory.Trim()
+		b.trimmed = time.Now()
 	}
 }

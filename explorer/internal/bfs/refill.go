@@ -8,7 +8,7 @@ import (
 )
 
 // copySpace copies all states to an empty space with another layout, after a change to
-// each. The levels stay the same, and so do the states that have been expanded. The order
+// each, which can be nil or remove messages. The old space must have been surveyed. The levels stay the same, and so do the states that have been expanded. The order
 // within a level changes, because it depends on the hash. The old space cannot be searched afterwards.
 //
 // It returns search.ErrCut if an interrupt or the time limit ends it; the report is then made from the old space.
@@ -16,7 +16,12 @@ import (
 func copySpace(to, from *space, change func(*global.State)) error {
 	from.release()
 	sections := from.Levels.Sections()
-	rebuild := func() { to.Levels.Rebuild(from.Levels.Depth(), func(i int) { to.refill(from, sections[i], change) }) }
+	c := &copier{to: to, from: from, change: change, buffers: make([]stateBuffer, len(to.workers))}
+	addAll := func() { to.Levels.Rebuild(from.Levels.Depth(), func(i int) { c.copy(sections[i]) }) }
+	rebuild := addAll
+	if change == nil && to.Symmetry == nil { // no two states can become one
+		rebuild = func() { to.Set.Fill(len(to.workers), addAll) }
+	}
 	if search.Gather(to.Peers, to.keeper != nil)[0] {
 		rebuild()
 	} else if ending := to.Pass(0, rebuild); ending != search.Completed {
@@ -24,32 +29,50 @@ func copySpace(to, from *space, change func(*global.State)) error {
 		return search.ErrCut
 	}
 	deferred := from.deferredStates()
-	for i := range deferred {
+	for i := 0; change != nil && i < len(deferred); i++ {
 		change(&deferred[i])
 	}
 	to.deferAll(deferred)
+	to.surveyed = len(to.Levels.All())
 	return nil
 }
 
 // refilled is the number of states that are copied at a time.
 const refilled = 1 << 16
 
-// refill adds the states in some ranges of another space, after a change to each.
-func (s *space) refill(from *space, ranges []stateset.Range, change func(*global.State)) {
-	for batch := range s.portions(ranges, refilled) {
+// copier copies states from one space to another.
+type copier struct {
+	to, from *space
+	change   func(*global.State) // or nil
+	buffers  []stateBuffer       // by worker
+}
+
+type stateBuffer struct {
+	global.State
+	_ [128]byte // prevents false sharing with the next buffer
+}
+
+// copy adds the states in some ranges to the growing level.
+func (c *copier) copy(ranges []stateset.Range) {
+	to, from := c.to, c.from
+	for batch := range to.portions(ranges, refilled) {
 		const each = 32 // the work for a state
-		if !s.Spend(each * int(s.Sum(int64(stateset.Total(batch))))) {
+		if !to.Spend(each * int(to.Sum(int64(stateset.Total(batch))))) {
 			return
 		}
-		stateset.Share(batch, len(s.workers), func(i int, part []stateset.Range) {
-			from.visit(part, func(f *global.State, inconsistent bool) {
-				change(f)
-				s.workers[i].Put(f, inconsistent)
+		stateset.Share(batch, len(to.workers), func(i int, part []stateset.Range) {
+			f := &c.buffers[i].State
+			from.Set.Each(part, func(k store.Key) {
+				from.Unpack(k, f)
+				if c.change != nil {
+					c.change(f)
+				}
+				to.workers[i].Put(f, from.Set.Excluded(k))
 			})
-			s.workers[i].Out.Flush()
+			to.workers[i].Out.Flush()
 		})
-		s.insert()
-		s.trim()
+		to.insert()
+		to.trim()
 	}
 }
 

@@ -33,6 +33,8 @@ type states struct {
 	// deferred contains states of the last batch that cannot be expanded yet, because a result is
 	// unknown, each followed by its sleep set. Every process has the deferred states of the whole group.
 	deferred stateset.Keys
+
+	surveyed int // the number of ranges of states whose networks the Sizes include
 }
 
 func (b *base) spaceOf(l *stateset.Layout, dead *reduce.Dead) *space {

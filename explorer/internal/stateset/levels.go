@@ -1,5 +1,7 @@
 package stateset
 
+import "slices"
+
 // Range is a range of states of one partition.
 type Range struct {
 	Part       uint32 // the partition, from 0 to Partitions-1
@@ -103,8 +105,11 @@ func (l *Levels) Left() int {
 // Growing returns the growing level.
 func (l *Levels) Growing() []Range { return l.ranges[l.starts[len(l.starts)-1]:] }
 
-// Cut returns the states with indexes in [from, to).
+// Cut returns the states with indexes in [from, to). The result can share its memory with the ranges.
 func Cut(ranges []Range, from, to int) []Range {
+	if from == 0 && to >= Total(ranges) {
+		return slices.Clip(ranges)
+	}
 	var part []Range
 	at := 0
 	for _, r := range ranges {

@@ -128,6 +128,13 @@ func (p *partition[K]) insertAll(found []Successor[K]) {
 	}
 }
 
+// appendAll appends states that are known to be new, and does not enter them into the table.
+func (p *partition[K]) appendAll(found []Successor[K]) {
+	for i := range found {
+		p.append(&found[i])
+	}
+}
+
 // insert inserts a state if it is new.
 func (p *partition[K]) insert(x *Successor[K], h uint64) {
 	if uint64(p.states)*4 >= uint64(len(p.table))*3 {
@@ -208,9 +215,13 @@ func doubled[K Words](chunk []K) []K {
 	return larger
 }
 
-// grow doubles the table.
+// grow replaces the table by one that has room for another state.
 func (p *partition[K]) grow() {
-	p.table = newTable(max(64, 2*len(p.table)))
+	length := 64
+	for uint64(p.states)*4 >= uint64(length)*3 {
+		length *= 2
+	}
+	p.table = newTable(length)
 	mask, number := uint64(len(p.table)-1), numberMask(p.table)
 	for i := range p.states {
 		h := Hash(p.at(i))

@@ -12,6 +12,8 @@ type Set[K Words] struct {
 	parts    []partition[K]
 	excluded map[K]struct{}
 	fresh    []Range // a buffer for Insert
+
+	isFilling bool // see Fill
 }
 
 // New returns an empty set. It keeps no sleep sets until KeepSleepSets is called.
@@ -43,11 +45,15 @@ func (s *Set[K]) Insert(from []*Outbox[K], goroutines int, visit func(worker int
 	var next atomic.Int32
 	Parallel(goroutines, func(worker int) {
 		for i := int(next.Add(1)) - 1; i < len(fresh); i = int(next.Add(1)) - 1 {
-			r := &fresh[i]
+			r, p := &fresh[i], &s.parts[fresh[i].Part]
 			for _, o := range from {
-				o.buckets[r.Part].each(s.parts[r.Part].insertAll)
+				if s.isFilling {
+					o.buckets[r.Part].each(p.appendAll)
+				} else {
+					o.buckets[r.Part].each(p.insertAll)
+				}
 			}
-			r.end = s.parts[r.Part].states
+			r.end = p.states
 			if visit != nil && r.Len() > 0 {
 				visit(worker, *r)
 			}
@@ -63,6 +69,21 @@ func (s *Set[K]) Insert(from []*Outbox[K], goroutines int, visit func(worker int
 		}
 	}
 	return added
+}
+
+// Fill calls add, which must only Insert states that are not in the set, each once. They are not looked up, and the
+// tables are built afterwards, one at a time. That saves a cache miss for each state of a small batch.
+func (s *Set[K]) Fill(goroutines int, add func()) {
+	s.isFilling = true
+	add()
+	s.isFilling = false
+	Parallel(goroutines, func(worker int) {
+		for i := worker; i < Partitions; i += goroutines {
+			if p := &s.parts[i]; p.states > 0 {
+				p.grow()
+			}
+		}
+	})
 }
 
 // Small is the number of states for which more goroutines are not worthwhile.

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 )
 
@@ -56,6 +57,30 @@ func TestSet(t *testing.T) {
 			t.Errorf("with %d outboxes the order is another than with one", outboxes)
 		}
 		checkNumbers(t, s)
+	}
+}
+
+// Fill gives the set that plain insertions give, and later insertions find its states.
+func TestFill(t *testing.T) {
+	type key = [1]uint64
+	var all []Successor[key]
+	for i := range uint64(20_000) {
+		all = append(all, Successor[key]{Key: key{i}})
+	}
+	plain, filled := New[key](), New[key]()
+	add := func(s *Set[key]) {
+		for batch := range slices.Chunk(all, 3000) {
+			insertFrom(s, 2, batch)
+		}
+	}
+	add(plain)
+	filled.Fill(2, func() { add(filled) })
+	if !slices.Equal(filled.Levels.All(), plain.Levels.All()) {
+		t.Error("the states are in other ranges")
+	}
+	checkNumbers(t, filled)
+	if added := insertFrom(filled, 1, append(all, Successor[key]{Key: key{1 << 40}})); added != 1 {
+		t.Errorf("%d states were added, want 1", added)
 	}
 }
 

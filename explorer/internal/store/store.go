@@ -29,6 +29,7 @@ type Store struct {
 type Set interface {
 	Add(k Key) (added bool)
 	Each(ranges []stateset.Range, f func(k Key))
+	Fill(goroutines int, add func())
 	Exclude(k Key)
 	Excluded(k Key) bool
 	Exclusions() int
