@@ -133,3 +133,20 @@ func fallsApart() model.Property {
 		return nil
 	})
 }
+
+// Several workers call handlers while they insert a large batch. That changes no report, even if a handler panics.
+func TestHandlersDuringInsertion(t *testing.T) {
+	longtest.Require(t)
+	const last = 11 // its level has some thousand states
+	breaks := action("count", func(s int) (int, []model.Message[ticket], bool) {
+		if s == last {
+			panic("too far")
+		}
+		return s + 1, nil, true
+	})
+	sys := counters(6, last+2)
+	same(t, sys, explorer.Options{Depth: new(last + 1)}, 1, 2, 3)
+	same(t, sys, explorer.Options{MaxStates: 18_000}, 1, 2, 3)
+	sys.Agents[5] = model.Of(scripted[int, ticket]{actions: breaks})
+	same(t, sys, explorer.Options{}, 1, 2, 3)
+}

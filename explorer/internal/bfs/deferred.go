@@ -10,9 +10,10 @@ import (
 
 // expandDeferred computes everything that the deferred states need, and expands them.
 func (s *space) expandDeferred() error {
-	if err := (&resolver{s: s}).resolve(); err != nil {
+	if err := s.resolver.resolve(); err != nil {
 		return err
 	}
+	s.resolver = resolver{s: s}
 	if !s.Layout.Fits(s.Demand()) {
 		return search.ErrOutgrown
 	}
@@ -91,15 +92,7 @@ func (r *resolver) resolve() error {
 	for r.done < s.deferred.Len() || s.Symmetry.IsBehind() {
 		until := s.Sys.Work() + local.Portion
 		// The processes of a group must pause at the same call.
-		s.Sys.Pause = func() bool { return s.Sys.Work() >= until || s.Members == 1 && s.Interrupted() }
-		err := s.Sys.Caller.Watched(r.resolveRest)
-		s.Sys.Pause = nil
-		if err == local.ErrPaused {
-			err = nil
-		}
-		if r.done < s.deferred.Len() { // otherwise the error is about an image, to which no path is known
-			err = s.Blame(err, r.state, s.depth())
-		}
+		err := r.resolveUntil(func() bool { return s.Sys.Work() >= until || s.Members == 1 && s.Interrupted() })
 		if err := s.compareOutcomes(err, s.depth()); err != nil {
 			return err
 		}
@@ -112,6 +105,21 @@ func (r *resolver) resolve() error {
 		}
 	}
 	return nil
+}
+
+// resolveUntil calls handlers until a function returns true, or all deferred states are resolved.
+func (r *resolver) resolveUntil(pause func() bool) error {
+	s := r.s
+	s.Sys.Pause = pause
+	err := s.Sys.Caller.Watched(r.resolveRest)
+	s.Sys.Pause = nil
+	if err == local.ErrPaused {
+		return nil
+	}
+	if r.done < s.deferred.Len() { // otherwise the error is about an image, to which no path is known
+		return s.Blame(err, r.state, s.depth())
+	}
+	return err
 }
 
 func (r *resolver) resolveRest() error {

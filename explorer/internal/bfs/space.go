@@ -22,6 +22,8 @@ type space struct {
 	// growing level.
 	left, growing int64
 
+	resolver resolver // of the deferred states
+
 	unevaluated [stateset.Partitions]stateset.Keys // new states in which a property must still be evaluated
 }
 
@@ -39,6 +41,7 @@ type states struct {
 
 func (b *base) spaceOf(l *stateset.Layout, dead *reduce.Dead) *space {
 	s := &space{states: states{base: b, Store: store.New(b.Sys, b.Checker, l, dead), deferred: stateset.Keys{Width: 2 * l.Words}}}
+	s.resolver.s = s
 	for range b.Workers {
 		w := s.NewWorker()
 		if b.Symmetry != nil {
@@ -218,21 +221,21 @@ func (s *space) collect(expanded int) error {
 	if expanded > 0 {
 		s.effort = effort{expanded: int64(expanded), deferred: int64(s.deferred.Len())}
 	}
+	var successors int64
 	for _, o := range s.outboxes {
-		s.effort.emitted += int64(o.Len())
+		successors += int64(o.Len())
 	}
-	s.Freeze(true)
-	own.States = s.Insert(len(s.workers), s.checkFresh)
-	s.Freeze(false)
+	s.effort.emitted += successors
+	var failure, err error
+	own.States, failure = s.insertAndCheck(successors)
 	s.effort.fresh += own.States
-	var err error
 	if own.Tally, err = s.mergeResults(); err != nil {
 		return err
 	}
 	own.Left, own.Growing = int64(s.Levels.Left()), int64(stateset.Total(s.Levels.Growing()))
 	own.NetworkRead = s.Checker.NetworkReaders()
 	s.add(search.Gather(s.Peers, own))
-	return nil
+	return failure
 }
 
 // add adds the results of a batch in all processes.

@@ -61,7 +61,10 @@ type worker[K stateset.Words] struct {
 
 func (s *sized[K]) NewWorker() *Worker {
 	c, out := s.checker, s.NewOutbox().(*stateset.Outbox[K])
-	w := &worker[K]{s: s, x: s.judge.NewExpander(out), current: c.NewTally(), answers: make([]property.Answer, len(c.Properties))}
+	w := &worker[K]{s: s, x: s.judge.NewExpander(out), current: c.NewTally()}
+	// The additional capacity prevents false sharing between workers.
+	w.answers = make([]property.Answer, len(c.Properties), len(c.Properties)+128)
+	w.tested = make([]uint64, 0, len(c.Properties)+16)
 	w.own = Worker{Loops: w, Out: out, Tally: c.NewTally()}
 	w.own.Deferred.Width = 2 * s.rel.Codec.Words
 	w.own.Inconsistent.Width = s.rel.Codec.Words
