@@ -41,7 +41,7 @@ func (r *reporter) report() (*Report, error) {
 	if r.Cut != nil && (r.Left > 0 || r.opts.Search == Random || r.isCutInRuns()) {
 		b := Bound{Name: r.Cut.Name, Limit: r.Cut.Limit, Cut: r.Left, OfMachine: r.Cut.Name == "memory" && r.MaxMemory == 0}
 		report.Bounds = append(report.Bounds, b)
-		report.Notes = append(report.Notes, r.growthNotes(r.growing(true))...)
+		report.Notes = append(report.Notes, growthNotes(r, growingQuantities(r, true))...)
 		if b.OfMachine {
 			report.Notes = append(report.Notes, "the memory limit is what this machine or container had left")
 		}

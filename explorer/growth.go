@@ -2,7 +2,6 @@ package explorer
 
 import (
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 	"strconv"
@@ -47,9 +46,9 @@ type peak struct {
 	hasCrashed bool // for copies: their receiver has crashed in a state with so many
 }
 
-// growing returns the quantities that keep growing: for the report in the states of all processes, and during the search in
+// growingQuantities returns the quantities that keep growing: for the report in the states of all processes, and during the search in
 // those of this one.
-func (r *reporter) growing(isReport bool) map[quantity]peak {
+func growingQuantities(r *reporter, isReport bool) map[quantity]peak {
 	if r.Found == nil || r.Cut != nil && r.Cut.Name == "depth" || r.Deepest < 2*steady {
 		return nil
 	}
@@ -70,7 +69,7 @@ func (r *reporter) growing(isReport bool) map[quantity]peak {
 }
 
 // growthNotes returns a sentence for each growing quantity.
-func (r *reporter) growthNotes(growing map[quantity]peak) []string {
+func growthNotes(r *reporter, growing map[quantity]peak) []string {
 	var notes []string
 	for q, most := range growing { //tidy:unordered the notes are sorted
 		name := q.name + " of " + r.Sys.Model.NameOf(model.ID(q.agent+1))
@@ -96,10 +95,14 @@ func (r *reporter) growthNotes(growing map[quantity]peak) []string {
 }
 
 // crashNotes explains why messages to a crashed agent pile up, which the reduction usually prevents; see bfs/piles.go.
-func (r *reporter) crashNotes(growing map[quantity]peak) []string {
+func crashNotes(r *reporter, growing map[quantity]peak) []string {
 	const kept = "messages pile up at an agent that has crashed for good; the search keeps them because "
+	hasCrashed := false
+	for _, most := range growing { //tidy:unordered a disjunction
+		hasCrashed = hasCrashed || most.hasCrashed
+	}
 	switch {
-	case !slices.ContainsFunc(slices.Collect(maps.Values(growing)), func(p peak) bool { return p.hasCrashed }):
+	case !hasCrashed:
 		return nil
 	case r.ReduceFrom == 0:
 		return []string{kept + "of --reduce none"}
@@ -134,7 +137,7 @@ func (r *reporter) progress() func(search.Progress) {
 			if p.Elapsed < longSearch {
 				next = min(next, longSearch)
 			}
-			notes = r.warnings(p.Elapsed >= longSearch)
+			notes = warnings(r, p.Elapsed >= longSearch)
 			hasWarned = len(notes) > 0
 		}
 		r.opts.Progress(Progress{p.States, p.Depth, p.Frontier, p.Memory, p.Elapsed, notes, checkpointError(r.opts.Checkpoint, p.Unsaved)})
@@ -142,15 +145,19 @@ func (r *reporter) progress() func(search.Progress) {
 }
 
 // warnings returns Progress.Growing.
-func (r *reporter) warnings(isLong bool) []string {
+func warnings(r *reporter, isLong bool) []string {
 	if !isLong && r.Deepest < deepSearch {
 		return nil
 	}
-	growing := r.growing(false)
-	if !isLong && !slices.ContainsFunc(slices.Collect(maps.Keys(growing)), quantity.isCopies) {
+	growing := growingQuantities(r, false)
+	hasPile := false
+	for q := range growing { //tidy:unordered a disjunction
+		hasPile = hasPile || q.isCopies()
+	}
+	if !isLong && !hasPile {
 		return nil
 	}
-	return append(r.growthNotes(growing), r.crashNotes(growing)...)
+	return append(growthNotes(r, growing), crashNotes(r, growing)...)
 }
 
 // quantities returns the maximum of each quantity in a level.

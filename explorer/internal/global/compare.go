@@ -16,9 +16,9 @@ func (s System) Compare(f, g State) int {
 		}
 	}
 	x, y := slices.Clone(f.Net), slices.Clone(g.Net)
-	slices.SortFunc(x, s.compareCopies)
-	slices.SortFunc(y, s.compareCopies)
-	if c := s.compareLists(x, y); c != 0 {
+	sortByValue(s, x)
+	sortByValue(s, y)
+	if c := compareLists(s, x, y); c != 0 {
 		return c
 	}
 	n := s.ObserverAt()
@@ -33,15 +33,15 @@ func (s System) Compare(f, g State) int {
 	return s.compareQueues(f, g)
 }
 
-// compareCopies compares the messages, and not their numbers of copies.
-func (s System) compareCopies(x, y stateset.Copies) int {
-	return s.CompareMessages(x.Message(), y.Message())
+// sortByValue sorts messages with CompareMessages.
+func sortByValue(s System, net stateset.Network) {
+	slices.SortFunc(net, func(x, y stateset.Copies) int { return s.CompareMessages(x.Message(), y.Message()) })
 }
 
 // compareLists compares two lists of messages lexicographically, as if each copy were an element. It changes them.
-func (s System) compareLists(x, y stateset.Network) int {
+func compareLists(s System, x, y stateset.Network) int {
 	for len(x) > 0 && len(y) > 0 {
-		if c := s.compareCopies(x[0], y[0]); c != 0 {
+		if c := s.CompareMessages(x[0].Message(), y[0].Message()); c != 0 {
 			return c
 		}
 		common := min(x[0].Count(), y[0].Count())
@@ -70,7 +70,7 @@ func (s System) compareQueues(f, g State) int {
 		return cmp.Or(cmp.Compare(p.From, q.From), cmp.Compare(p.To, q.To))
 	})
 	for _, q := range order {
-		if c := s.compareLists(s.appendQueued(nil, f, q), s.appendQueued(nil, g, q)); c != 0 {
+		if c := compareLists(s, appendQueued(s, nil, f, q), appendQueued(s, nil, g, q)); c != 0 {
 			return c
 		}
 	}

@@ -266,7 +266,7 @@ func (s System) deliverable(f State) []uint32 {
 }
 
 // appendQueued appends the messages in a queue, the next one first.
-func (s System) appendQueued(to stateset.Network, f State, queue int) stateset.Network {
+func appendQueued(s System, to stateset.Network, f State, queue int) stateset.Network {
 	return s.Queues[queue].AppendMessages(to, f.Component(s.QueuesAt()+queue))
 }
 
@@ -274,7 +274,7 @@ func (s System) appendQueued(to stateset.Network, f State, queue int) stateset.N
 func (s System) Network(f State) stateset.Network {
 	all := slices.Clone(f.Net)
 	for q := range s.Queues {
-		all = s.appendQueued(all, f, q)
+		all = appendQueued(s, all, f, q)
 	}
 	return all
 }

@@ -127,7 +127,7 @@ func (v *View) sortedNetwork() stateset.Network {
 	s := v.sys
 	net := s.Network(*v.state)
 	if !s.Model.Network.Ordered() {
-		slices.SortFunc(net, s.compareCopies)
+		sortByValue(s, net)
 		return net
 	}
 	slices.SortStableFunc(net, func(x, y stateset.Copies) int {
