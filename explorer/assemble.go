@@ -25,7 +25,7 @@ func (r *reporter) report() (*Report, error) {
 		Notes:   append([]string{}, r.Notes...),
 		Bounds:  []Bound{},
 
-		Complete: r.Starts != nil && r.Left == 0 && r.Beyond == 0 && r.Panic == nil && r.opts.Search != Random,
+		Complete: r.IsComplete() && r.opts.Search != Random,
 		Reduced:  r.Reduced, WhyKept: r.WhyKept, Endless: r.Endless,
 		States: r.States, Transitions: r.Transitions - r.Discarded, Depth: r.Deepest,
 		Halted: r.Halted, Inconsistent: r.Inconsistent, Terminal: r.Terminal,
@@ -185,7 +185,7 @@ func (r *reporter) verdict(report *Report) Verdict {
 		return Violated
 	case verdicts[Incomplete], !report.Complete:
 		return Incomplete
-	case verdicts[Untested], len(verdicts) == 0, r.isIdle():
+	case verdicts[Untested], len(verdicts) == 0, r.Sys.IsIdle():
 		return Untested
 	}
 	return Holds

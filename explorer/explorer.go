@@ -15,7 +15,9 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/pathsearch"
 	"github.com/caulk-go/caulk/explorer/internal/property"
@@ -44,7 +46,7 @@ var searches = [...]struct {
 }{
 	BFS:    {"bfs", bfs.Explore, true},
 	DFS:    {"dfs", pathsearch.DepthFirst, false},
-	Random: {"random", pathsearch.Random, true},
+	Random: {"random", hunt.Random, false},
 }
 
 func (s Search) String() string { return searches[s].name }
@@ -75,6 +77,9 @@ func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) 
 	}
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
+	}
+	if o.Effort != 0 {
+		return exploreWithEffort(ctx, &sys, o, effort.Unit*search.Work(o.Effort), effort.Schedule())
 	}
 	s, err := prepare(ctx, &sys, o)
 	if err != nil {
@@ -149,8 +154,10 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 }
 
 // search runs the search in the requested order.
-func (r *reporter) search() error {
-	if err := searches[r.opts.Search].run(r.Search); err != nil {
+func (r *reporter) search() error { return r.searchBy(searches[r.opts.Search].run) }
+
+func (r *reporter) searchBy(run func(*search.Search) error) error {
+	if err := run(r.Search); err != nil {
 		return r.handlerError(err)
 	}
 	if err := shortenLassos(r.Search); err != nil {

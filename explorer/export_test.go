@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
@@ -40,6 +41,12 @@ func ExploreReduced(ctx context.Context, sys model.System, o Options, from int64
 	}
 	s.ReduceFrom, s.ReduceAlways = from, true
 	return explore(s, o)
+}
+
+// ExploreWithWork is Explore with an effort of 1, but with another amount of work and another schedule.
+func ExploreWithWork(ctx context.Context, sys model.System, o Options, work int64, schedule []effort.Turn) (*Report, error) {
+	o.Effort, o.HandlerTime, o.Workers = 1, call.DefaultLimit, max(1, o.Workers)
+	return exploreWithEffort(ctx, &sys, o, search.Work(work), schedule)
 }
 
 // WrongGuesses returns how often ExploreReduced starts again, because a removed message was not dead.

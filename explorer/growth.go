@@ -140,7 +140,10 @@ func (r *reporter) progress() func(search.Progress) {
 			notes = warnings(r, p.Elapsed >= longSearch)
 			hasWarned = len(notes) > 0
 		}
-		r.opts.Progress(Progress{p.States, p.Depth, p.Frontier, p.Memory, p.Elapsed, notes, checkpointError(r.opts.Checkpoint, p.Unsaved)})
+		r.opts.Progress(Progress{
+			States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: p.Memory, Elapsed: p.Elapsed,
+			Growing: notes, Unsaved: checkpointError(r.opts.Checkpoint, p.Unsaved),
+		})
 	}
 }
 

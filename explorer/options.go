@@ -1,12 +1,31 @@
 package explorer
 
-import "time"
+import (
+	"time"
+
+	"github.com/caulk-go/caulk/model"
+)
 
 // Options are the options of a search. The zero value searches breadth first, on all cores, up to
 // the first violation.
 type Options struct {
+	// Effort limits the work of the search, and lets caulk choose how to spend it: 1 is about 15 s of CPU time; 0: no limit.
+	// The work is counted and not measured, so the report is the same on every machine.
+	//
+	// A search that soon ends gives the same report as without an effort. Otherwise, caulk also hunts for a violation in several
+	// orders, searches smaller settings, and tries to prove the properties with symmetry and on a set; Report.Effort has the
+	// results. The verdict is Holds only if the system itself is proved, and Incomplete if nothing is decided.
+	//
+	// An effort excludes Search, Shard, Depth, MaxStates, KeepGoing, checkpoints and Group.
+	Effort int `json:",omitempty"`
+
+	// Algorithm has made the system; it can be nil. With it, an effort also tries fewer agents, and lower values of
+	// the parameters with model.Param.IsSize. Without it, the smaller settings only have lower budgets. The system can
+	// have other faults, starts and another network than the algorithm has given it, but must have the same agents and properties.
+	Algorithm *model.Algorithm `json:"-"`
+
 	Search    Search
-	Seed      uint64        // seed of a random search: the same seed gives the same walks
+	Seed      uint64        // seed of a random search or an effort: the same seed gives the same walks
 	Shard     Shard         // of a random search; zero: all walks
 	Workers   int           // number of goroutines; 0: one for each core
 	Depth     *int          // explore paths of at most so many moves; nil: no limit
@@ -113,6 +132,11 @@ type Progress struct {
 	Frontier int64 // number of states not yet explored
 	Memory   int64 // bytes in use
 	Elapsed  time.Duration
+
+	// Step says what a search with an effort is doing, such as "smaller settings"; otherwise it is empty. States, Depth and
+	// Frontier then belong to its current search. Spent is the share of the effort that is used, from 0 to 1.
+	Step  string
+	Spent float64
 
 	// Growing says which quantities keep growing, so that the search may never end. It is set at
 	// most once in a search: after a second if messages pile up, and otherwise after some more.

@@ -288,23 +288,28 @@ func compareClaims(t *testing.T, seed uint64, sys model.System, truth counts) {
 	r := explore(t, sys, o)
 	comparePaths(t, sys, r)
 	for i, p := range sys.Properties {
-		want := explorer.Holds
-		_, violated := truth.Violations[p.Name]
-		_, reached := truth.Sometimes[p.Name]
-		switch {
-		case p.Kind.Liveness():
-			want = g.verdict(p)
-		case violated:
-			want = explorer.Violated
-		case !reached && p.Kind == model.KindSometimes:
-			want = explorer.NotReached
-		case truth.Tested[p.Name] == 0:
-			want = explorer.Untested
-		}
+		want := wholeVerdict(p, truth, g)
 		if got := r.Properties[i].Verdict; got != explorer.Incomplete && got != want {
 			t.Errorf("%s that ends early: %q, %s, is %q; in the whole system it is %q", r.Search, p.Name, p.Kind, got, want)
 		}
 	}
+}
+
+// wholeVerdict returns the verdict on a property after a complete search. g is needed only for infinite runs.
+func wholeVerdict(p model.Property, truth counts, g *runs) explorer.Verdict {
+	_, violated := truth.Violations[p.Name]
+	_, reached := truth.Sometimes[p.Name]
+	switch {
+	case p.Kind.Liveness():
+		return g.verdict(p)
+	case violated:
+		return explorer.Violated
+	case !reached && p.Kind == model.KindSometimes:
+		return explorer.NotReached
+	case truth.Tested[p.Name] == 0:
+		return explorer.Untested
+	}
+	return explorer.Holds
 }
 
 // forgiveLength takes a longer path for a shortest one.

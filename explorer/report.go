@@ -82,6 +82,10 @@ type Report struct {
 	Properties   []PropertyReport `json:"properties"`    // in the order of the system
 	Violation    *Violation       `json:"violation"`
 
+	// Effort is nil without Options.Effort, and if the first search has soon ended. The counts above are those of the search
+	// that has decided the verdict or, if none has, of the deepest search breadth first.
+	Effort *Effort `json:"effort,omitempty"`
+
 	Coverage *Coverage `json:"coverage,omitempty"` // nil without Options.Cover
 	Size     *Size     `json:"size,omitempty"`     // see Options.Explain
 
@@ -103,7 +107,7 @@ type Report struct {
 
 // Bound is a limit that ended the search, or left states unexplored.
 type Bound struct {
-	Name  string `json:"name"`  // depth, boundary, states, time, memory, walks or interrupted
+	Name  string `json:"name"`  // depth, boundary, states, time, memory, walks, effort or interrupted
 	Limit any    `json:"limit"` // in moves, states, seconds or bytes; nil for an interruption
 	Cut   int64  `json:"cut"`   // number of unexplored states
 

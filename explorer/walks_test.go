@@ -58,7 +58,7 @@ func compareWalks(t *testing.T, sys model.System) {
 	}
 }
 
-// Workers go ahead on their own walks, but the report does not depend on their number.
+// The walks do not depend on Options.Workers.
 func TestRandomWalksOfSeveralWorkers(t *testing.T) {
 	sys := made(t, "twophase", model.Config{Params: map[string]int{"managers": 8}})
 	same(t, sys, explorer.Options{Search: explorer.Random, MaxStates: 5000}, 1, 3)

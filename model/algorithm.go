@@ -51,6 +51,11 @@ type Algorithm struct {
 type Param struct {
 	Name, Doc         string
 	Default, Min, Max int // Min and Max are valid values
+
+	// IsSize is the author's claim that the algorithm is correct for every lower valid value if it is for this one, as with a
+	// number of requests or terms. A search with an effort then tries lower values, and a violation there is one of the algorithm.
+	// Do not set it if a lower value can leave too few agents for a quorum, or if 0 means unlimited.
+	IsSize bool
 }
 
 // Config selects the size and the parameters of a system. The zero value selects the defaults.

@@ -101,7 +101,9 @@ type agent struct {
 func (a *agent) Explore(ctx context.Context, o explorer.Options) (*explorer.Report, error) {
 	a.host.Lock()
 	defer a.host.Unlock()
-	result, err := runAs(ctx, a.name, a.test, o)
+	test := a.test
+	test.Effort = cmp.Or(o.Effort, test.Effort)
+	result, err := runAs(ctx, a.name, test, o)
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // effort returns the effort of the flag, or else that of the test.
-func (test *Test[S]) effort() int { return testcall.Effort(test.Effort) }
+func (test *Test[S]) effort() int { return testcall.Effort(cmp.Or(test.Effort, test.Options.Effort)) }
 
 // checkEffort returns an error if the effort or its demand makes no sense.
 func (test *Test[S]) checkEffort() error {

@@ -84,8 +84,8 @@ The writer of abd-all waits for all replicas. After one crash, no write ends.`
 func params(readers int) []model.Param {
 	return []model.Param{
 		{Name: "replicas", Doc: "replicas; the writer and the readers come after them", Default: 3, Min: 1, Max: 9},
-		{Name: "readers", Doc: "readers, each of which reads once", Default: readers, Min: 1, Max: 9},
-		{Name: "writes", Doc: "how often the writer writes", Default: 1, Min: 1, Max: 9},
+		{Name: "readers", Doc: "readers, each of which reads once", Default: readers, Min: 1, Max: 9, IsSize: true},
+		{Name: "writes", Doc: "how often the writer writes", Default: 1, Min: 1, Max: 9, IsSize: true},
 	}
 }
 

@@ -80,7 +80,7 @@ func entry(name, summary, doc, bug string, p protocol, n model.Network, twins ..
 	return model.Algorithm{
 		Name: name, Summary: summary, Doc: doc, Source: source, Bug: bug, Twins: twins,
 		Params: []model.Param{
-			{Name: "data", Doc: "the number of items to send", Default: 3, Min: 1, Max: 9},
+			{Name: "data", Doc: "the number of items to send", Default: 3, Min: 1, Max: 9, IsSize: true},
 			{Name: "resends", Doc: "retransmissions per item; 0: unlimited", Default: 1, Min: 0, Max: 9},
 		},
 		Make: func(c model.Config) model.System {

@@ -40,9 +40,9 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 		Twins:   []string{"cache"},
 		Bug:     bug,
 		Params: []model.Param{
-			{Name: "readers", Doc: "agents that read", Default: 1, Min: 1, Max: 3},
-			{Name: "reads", Doc: "reads per reader", Default: 2, Min: 1, Max: 4},
-			{Name: "writes", Doc: "versions that are written", Default: 2, Min: 1, Max: 4},
+			{Name: "readers", Doc: "agents that read", Default: 1, Min: 1, Max: 3, IsSize: true},
+			{Name: "reads", Doc: "reads per reader", Default: 2, Min: 1, Max: 4, IsSize: true},
+			{Name: "writes", Doc: "versions that are written", Default: 2, Min: 1, Max: 4, IsSize: true},
 		},
 		Make: func(c model.Config) model.System { return system(c, v) },
 	}

@@ -60,7 +60,7 @@ arrives first. The payment is recorded neither in a balance nor as in flight.
 With --network fifo it is chandylamport, and holds.`
 
 func params() []model.Param {
-	return []model.Param{{Name: "payments", Doc: "how often each branch pays another", Default: 2, Min: 0, Max: 9}}
+	return []model.Param{{Name: "payments", Doc: "how often each branch pays another", Default: 2, Min: 0, Max: 9, IsSize: true}}
 }
 
 // Message is a message from one branch to another.

@@ -50,8 +50,8 @@ func leases(name, twin, summary, bug string, drift int) model.Algorithm {
 			{Name: "lease", Doc: "the duration of a lease, in ticks", Default: 2, Min: 1, Max: 100},
 			{Name: "margin", Doc: "the drift that the promises allow for, in ticks", Default: 1, Min: 0, Max: 100},
 			{Name: "drift", Doc: "the ticks that a slow clock loses during a lease or promise", Default: drift, Min: 0, Max: 100},
-			{Name: "terms", Doc: "the last term", Default: 2, Min: 2, Max: 1000},
-			{Name: "rounds", Doc: "heartbeats per term", Default: 1, Min: 1, Max: 1000},
+			{Name: "terms", Doc: "the last term", Default: 2, Min: 2, Max: 1000, IsSize: true},
+			{Name: "rounds", Doc: "heartbeats per term", Default: 1, Min: 1, Max: 1000, IsSize: true},
 		},
 		Make: func(c model.Config) model.System {
 			s := model.System{

@@ -38,7 +38,7 @@ func entry(name, summary, bug string, v Variant, workers int) model.Algorithm {
 		Params: []model.Param{
 			{Name: "servers", Doc: "job servers", Default: 1, Min: 1, Max: 3},
 			{Name: "workers", Doc: "workers", Default: workers, Min: 1, Max: 3},
-			{Name: "transactions", Doc: "transactions that are committed", Default: 2, Min: 1, Max: 4},
+			{Name: "transactions", Doc: "transactions that are committed", Default: 2, Min: 1, Max: 4, IsSize: true},
 		},
 		Make: func(c model.Config) model.System { return system(c, v) },
 	}

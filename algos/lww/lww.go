@@ -39,8 +39,8 @@ func Algorithms() []model.Algorithm {
 }
 
 var (
-	replicas = model.Param{Name: "replicas", Doc: "replicas; the client comes after them", Default: 2, Min: 2, Max: 9}
-	writes   = model.Param{Name: "writes", Doc: "how often the client writes", Default: 3, Min: 1, Max: 9}
+	replicas = model.Param{Name: "replicas", Doc: "replicas; the client comes after them", Default: 2, Min: 2, Max: 9, IsSize: true}
+	writes   = model.Param{Name: "writes", Doc: "how often the client writes", Default: 3, Min: 1, Max: 9, IsSize: true}
 )
 
 const doc = `A replicated register in which the last writer wins. A client writes 1, 2 and so

@@ -17,8 +17,8 @@ func leases(name, twin, summary, bug string, hasMargin bool) model.Algorithm {
 		Params: []model.Param{
 			{Name: "lease", Doc: "the length of a voter's promise, in ticks of its clock", Default: 3, Min: 1, Max: 6},
 			{Name: "drift", Doc: "by how much any two clocks may differ", Default: 1, Min: 0, Max: 3},
-			{Name: "time", Doc: "the time at which clocks stop", Default: 3, Min: 1, Max: 10},
-			{Name: "campaigns", Doc: "campaigns per node", Default: 1, Min: 1, Max: 3},
+			{Name: "time", Doc: "the time at which clocks stop", Default: 3, Min: 1, Max: 10, IsSize: true},
+			{Name: "campaigns", Doc: "campaigns per node", Default: 1, Min: 1, Max: 3, IsSize: true},
 		},
 		Make: func(c model.Config) model.System {
 			l := lease{length: c.Params["lease"], time: c.Params["time"], campaigns: c.Params["campaigns"]}
@@ -47,7 +47,7 @@ func campaigns(name, twin, summary, bug string, hasOracle bool) model.Algorithm 
 		Source:  `Chandra, Hadzilacos and Toueg, "The weakest failure detector for solving consensus" (1996)`,
 		Twins:   []string{twin},
 		Bug:     bug,
-		Params:  []model.Param{{Name: "nodes", Doc: "nodes that may become master", Default: 3, Min: 2, Max: 5}},
+		Params:  []model.Param{{Name: "nodes", Doc: "nodes that may become master", Default: 3, Min: 2, Max: 5, IsSize: true}},
 		Make: func(c model.Config) model.System {
 			nodes := c.Params["nodes"]
 			s := model.System{Properties: []model.Property{

@@ -57,7 +57,7 @@ func entry(name, summary, doc, source string) model.Algorithm {
 	return model.Algorithm{
 		Name: name, Summary: summary, Doc: doc, Source: source,
 		Agents: 2, MinAgents: 2,
-		Params: []model.Param{{Name: "entries", Doc: "how often each process requests the critical section", Default: 2, Min: 1, Max: 9}},
+		Params: []model.Param{{Name: "entries", Doc: "how often each process requests the critical section", Default: 2, Min: 1, Max: 9, IsSize: true}},
 	}
 }
 

@@ -64,7 +64,7 @@ second removes, and the third receives the remove first. With two replicas on
 fifo it holds. Seen in basho/riak_dt, issue 99 and pull request 78.`
 
 func params() []model.Param {
-	return []model.Param{{Name: "operations", Doc: "a replica issues no more operations once it has seen this many", Default: 2, Min: 1, Max: 9}}
+	return []model.Param{{Name: "operations", Doc: "a replica issues no more operations once it has seen this many", Default: 2, Min: 1, Max: 9, IsSize: true}}
 }
 
 // Message carries an operation to another replica.

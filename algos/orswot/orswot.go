@@ -170,8 +170,8 @@ func entry(name, summary, bug string, vector, keys bool) model.Algorithm {
 		Agents:    2,
 		MinAgents: 2,
 		Params: []model.Param{
-			{Name: "updates", Doc: "adds and removes of each replica", Default: 2, Min: 1, Max: 4},
-			{Name: "elements", Doc: "the number of distinct elements", Default: 2, Min: 1, Max: 3},
+			{Name: "updates", Doc: "adds and removes of each replica", Default: 2, Min: 1, Max: 4, IsSize: true},
+			{Name: "elements", Doc: "the number of distinct elements", Default: 2, Min: 1, Max: 3, IsSize: true},
 		},
 		Make: func(c model.Config) model.System {
 			r := replica{c.Params["updates"], c.Params["elements"], vector, keys}

@@ -73,9 +73,9 @@ func entry(name, summary, doc, bug string, r server, calls int, twins ...string)
 		Name: name, Summary: summary, Doc: doc, Bug: bug, Twins: twins,
 		Source: `Lamport, "Paxos Made Simple" (2001), section 3; Arakoon`,
 		Params: []model.Param{
-			{Name: "clients", Doc: "clients; they come after the three servers", Default: 2, Min: 0, Max: 3},
-			{Name: "calls", Doc: "calls of each client, which alternately writes and reads", Default: calls, Min: 1, Max: 9},
-			{Name: "rounds", Doc: "the number of ballots; servers take turns", Default: 2, Min: 1, Max: 1 << 30},
+			{Name: "clients", Doc: "clients; they come after the three servers", Default: 2, Min: 0, Max: 3, IsSize: true},
+			{Name: "calls", Doc: "calls of each client, which alternately writes and reads", Default: calls, Min: 1, Max: 9, IsSize: true},
+			{Name: "rounds", Doc: "the number of ballots; servers take turns", Default: 2, Min: 1, Max: 1 << 30, IsSize: true},
 			{Name: "timer", Doc: "1: timeouts occur", Default: 0, Min: 0, Max: 1},
 			{Name: "keep", Doc: "the length of a server's log; 0: unlimited", Default: 0, Min: 0, Max: 1 << 20},
 		},

@@ -71,7 +71,7 @@ func Algorithms() []model.Algorithm {
 	all := []model.Algorithm{pop, peek, reset}
 	for i := range all {
 		all[i].Source = source
-		all[i].Params = []model.Param{{Name: "values", Doc: "values that are pushed", Default: 2, Min: 1, Max: 5}}
+		all[i].Params = []model.Param{{Name: "values", Doc: "values that are pushed", Default: 2, Min: 1, Max: 5, IsSize: true}}
 	}
 	return former.Fields(all)
 }

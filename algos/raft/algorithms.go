@@ -77,15 +77,15 @@ var deployed = map[string]int{"candidates": 9, "rivals": 9, "terms": 1_000_000, 
 // params lists the parameters, with these defaults.
 func (b bounds) params() []model.Param {
 	list := []model.Param{
-		{Name: "candidates", Doc: "agents 1 to this number can start elections", Default: b.candidates, Min: 1, Max: 9},
-		{Name: "rivals", Doc: "how many of them can start one in the same term; they take turns", Default: b.rivals, Min: 1, Max: 9},
-		{Name: "terms", Doc: "the last term", Default: b.terms, Min: 1, Max: deployed["terms"]},
-		{Name: "entries", Doc: "the maximum length of a log", Default: b.entries, Min: 1, Max: deployed["entries"]},
+		{Name: "candidates", Doc: "agents 1 to this number can start elections", Default: b.candidates, Min: 1, Max: 9, IsSize: true},
+		{Name: "rivals", Doc: "how many of them can start one in the same term; they take turns", Default: b.rivals, Min: 1, Max: 9, IsSize: true},
+		{Name: "terms", Doc: "the last term", Default: b.terms, Min: 1, Max: deployed["terms"], IsSize: true},
+		{Name: "entries", Doc: "the maximum length of a log", Default: b.entries, Min: 1, Max: deployed["entries"], IsSize: true},
 	}
 	if b.removable > 0 {
 		list[3].Min = 2 // a no-op and a change
 		list = append(list, model.Param{
-			Name: "removable", Doc: "agents 1 to this number can be removed from the members and added again", Default: b.removable, Min: 1, Max: 9,
+			Name: "removable", Doc: "agents 1 to this number can be removed from the members and added again", Default: b.removable, Min: 1, Max: 9, IsSize: true,
 		})
 	}
 	return list

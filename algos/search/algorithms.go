@@ -32,8 +32,8 @@ func entry(name, summary, bug string, v Variant) model.Algorithm {
 		Twins:   []string{"search"},
 		Bug:     bug,
 		Params: []model.Param{
-			{Name: "servers", Doc: "index servers", Default: 3, Min: 1, Max: 6},
-			{Name: "results", Doc: "results of each server", Default: 2, Min: 1, Max: 4},
+			{Name: "servers", Doc: "index servers", Default: 3, Min: 1, Max: 6, IsSize: true},
+			{Name: "results", Doc: "results of each server", Default: 2, Min: 1, Max: 4, IsSize: true},
 			{Name: "window", Doc: "the limit on unacknowledged results per server", Default: 1, Min: 1, Max: 4},
 		},
 		Make: func(c model.Config) model.System { return system(c, v) },

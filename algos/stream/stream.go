@@ -35,7 +35,7 @@ func entry(name, summary, bug string, w worker) model.Algorithm {
 	a := model.Algorithm{
 		Name: name, Summary: summary, Doc: doc, Bug: bug, Twins: []string{"stream-gap"},
 		Source: `matrix-org/synapse, pull request 7427, "Fix lost events on replication reconnection" (2020)`,
-		Params: []model.Param{{Name: "events", Doc: "how many events are written", Default: 3, Min: 1, Max: 9}},
+		Params: []model.Param{{Name: "events", Doc: "how many events are written", Default: 3, Min: 1, Max: 9, IsSize: true}},
 		Make: func(c model.Config) model.System {
 			events := c.Params["events"]
 			return model.System{

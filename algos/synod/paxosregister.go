@@ -12,7 +12,7 @@ func paxosregister() model.Algorithm {
 		Doc:     paxosregisterDoc,
 		Source:  madeSimple,
 		Params: []model.Param{
-			{Name: "clients", Doc: "clients; each writes a value, then reads", Default: 2, Min: 1, Max: 4},
+			{Name: "clients", Doc: "clients; each writes a value, then reads", Default: 2, Min: 1, Max: 4, IsSize: true},
 		},
 		Make: func(c model.Config) model.System { return registerSystem(c.Params["clients"]) },
 	}

@@ -14,9 +14,9 @@ func paxossynodAlgorithms() []model.Algorithm {
 			Name: name, Summary: summary, Doc: doc, Bug: bug, Twins: twins,
 			Source: madeSimple + ".2",
 			Params: []model.Param{
-				{Name: "acceptors", Doc: "acceptors; the proposers come after them", Default: 3, Min: 1, Max: 9},
-				{Name: "proposers", Doc: "proposers, each with a value of its own", Default: 2, Min: 1, Max: 9},
-				{Name: "ballots", Doc: "the number of ballots; proposers take turns", Default: ballots, Min: 1, Max: 99},
+				{Name: "acceptors", Doc: "acceptors; the proposers come after them", Default: 3, Min: 1, Max: 9, IsSize: true},
+				{Name: "proposers", Doc: "proposers, each with a value of its own", Default: 2, Min: 1, Max: 9, IsSize: true},
+				{Name: "ballots", Doc: "the number of ballots; proposers take turns", Default: ballots, Min: 1, Max: 99, IsSize: true},
 				{Name: "learn", Doc: "1: proposers learn what is chosen", Default: 0, Min: 0, Max: 1},
 			},
 			Make: r.system,

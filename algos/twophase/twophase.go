@@ -37,7 +37,7 @@ func Algorithm() model.Algorithm {
 		Doc:     doc,
 		Source:  `Gray and Lamport, "Consensus on Transaction Commit" (2006), section 3`,
 		Params: []model.Param{
-			{Name: "managers", Doc: "resource managers; the transaction manager comes after them", Default: 3, Min: 1, Max: 16},
+			{Name: "managers", Doc: "resource managers; the transaction manager comes after them", Default: 3, Min: 1, Max: 16, IsSize: true},
 		},
 		Make: func(c model.Config) model.System { return system(c.Params["managers"]) },
 	}

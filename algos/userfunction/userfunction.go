@@ -183,8 +183,8 @@ func entry(ownClock bool) model.Algorithm {
 		Agents:    2,
 		MinAgents: 2,
 		Params: []model.Param{
-			{Name: "calls", Doc: "calls of the function", Default: 2, Min: 1, Max: 3},
-			{Name: "time", Doc: "the time at which clocks stop", Default: 2, Min: 1, Max: 4},
+			{Name: "calls", Doc: "calls of the function", Default: 2, Min: 1, Max: 3, IsSize: true},
+			{Name: "time", Doc: "the time at which clocks stop", Default: 2, Min: 1, Max: 4, IsSize: true},
 		},
 		Make: func(c model.Config) model.System {
 			n := node{ownClock, c.Params["calls"], c.Params["time"]}

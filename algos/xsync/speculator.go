@@ -227,8 +227,8 @@ func speculator(name, summary, bug string, g Speculation) model.Algorithm {
 		Twins:   []string{"speculator"},
 		Bug:     bug,
 		Params: []model.Param{
-			{Name: "opens", Doc: "how often p opens the file", Default: 2, Min: 1, Max: 3},
-			{Name: "changes", Doc: "how often another client changes the file", Default: 1, Min: 0, Max: 3},
+			{Name: "opens", Doc: "how often p opens the file", Default: 2, Min: 1, Max: 3, IsSize: true},
+			{Name: "changes", Doc: "how often another client changes the file", Default: 1, Min: 0, Max: 3, IsSize: true},
 		},
 		Make: func(c model.Config) model.System {
 			return model.System{

@@ -8,6 +8,7 @@ package call
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
@@ -24,16 +25,29 @@ const DefaultLimit = 10 * time.Second
 // Its errors are *PanicError, *ImpureError, *TimeoutError and *ValueError. After a TimeoutError,
 // the handler can still be running.
 type Caller struct {
+	Usage Usage
+
 	values
 	sys     *model.System
 	limit   time.Duration
 	watch   *Watch          // set during Watched
+	bound   []bool          // by agent, whether its state is model.Bound
 	calls   int             // number of calls of twice
 	last    decoded         // of a flat type
 	buffer  []model.Outcome // for flat types, whose outcomes are encoded before the next call
 	idle    *request        // of the last call that has returned
 	spare   [][]Outcome     // see Recycle
 	encoder encoder
+}
+
+// Usage counts what has been asked of user code. A search estimates its work from it, without a clock.
+type Usage struct {
+	Calls        int64 // of handlers and of the observer
+	LibraryCalls int64 // those of agents whose states are model.Bound
+	Bytes        int64 // the encoded size of their arguments and results
+
+	Evaluations int64 // of properties, the boundary and assumptions
+	BytesRead   int64 // the encoded size of the states that they have read
 }
 
 // decoded is a local state and its value.
@@ -76,6 +90,9 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 	for _, codec := range c.States {
 		caller.flat = append(caller.flat, codec.Flat())
 		caller.exact = append(caller.exact, codec.Exact())
+	}
+	for _, n := range sys.Agents {
+		caller.bound = append(caller.bound, n.StateType().Implements(reflect.TypeFor[model.Bound]()))
 	}
 	caller.flatBody = c.Body.Flat()
 	caller.encoder = encoder{values: &caller.values, sys: sys}

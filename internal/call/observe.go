@@ -42,6 +42,9 @@ func (c *Caller) Observe(memory string, e Event) (string, error) {
 	where := func() Site {
 		return Site{State: canonical.Format(c.Memory(memory)), What: "the observer", Message: c.describe(e)}
 	}
+	const calls = 2 // see observe
+	c.Usage.Calls += calls
+	c.Usage.Bytes += calls * int64(2*len(memory)+len(e.Before)+len(e.After)+sizeOf(e.Sent))
 	return Within(c, func(w *Watch) (string, error) {
 		next, err := c.observe(w, memory, e, where)
 		return next, withSite(err, where)

@@ -102,7 +102,27 @@ type request struct {
 }
 
 func (r *request) send() ([]Outcome, error) {
-	return r.c.callTwice(r.site, r.methods.where, r.methods.call)
+	outcomes, err := r.c.callTwice(r.site, r.methods.where, r.methods.call)
+	bytes := len(r.local)
+	if r.message != nil {
+		bytes += len(r.message.Body)
+	}
+	for i := range outcomes {
+		bytes += len(outcomes[i].Next) + sizeOf(outcomes[i].Sent)
+	}
+	r.c.Usage.Calls++
+	if r.c.bound[r.at.Self-1] {
+		r.c.Usage.LibraryCalls++
+	}
+	r.c.Usage.Bytes += int64(bytes)
+	return outcomes, err
+}
+
+func sizeOf(messages []Envelope) (bytes int) {
+	for _, m := range messages {
+		bytes += len(m.Body)
+	}
+	return bytes
 }
 
 // copy returns a deep copy of a state. If it is not plain, encoding the outcome reports that.

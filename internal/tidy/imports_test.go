@@ -30,6 +30,7 @@ var inward = []string{
 	"internal/renamed",
 	"trace",
 	"internal/timeouts",
+	"internal/smaller",
 	"internal/machine",
 	"internal/walk",
 	"internal/steps",
@@ -58,7 +59,10 @@ var inward = []string{
 	"explorer/internal/search",
 	"explorer/internal/bfs",
 	"explorer/internal/pathsearch",
+	"explorer/internal/hunt",
+	"explorer/internal/effort",
 	"explorer",
+	"internal/efforttext",
 	"internal/servicetest",
 	"internal/recheck",
 	"group",
@@ -107,7 +111,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/packed":     {"model", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
 	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/wholefile", "internal/textfile", "trace"},
-	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/timeouts", "internal/recheck", "explorer"},
+	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/timeouts", "internal/smaller", "internal/recheck", "explorer", "internal/efforttext"},
 	"graphviz": {"model", "internal/printable", "trace", "explorer"},
 }
 

@@ -191,6 +191,8 @@ func (b *base) newSpace(dead *reduce.Dead) (*space, error) {
 		}
 	}
 	b.packed = b.States
+	b.Charge(search.Setup, 1)
+	b.Charge(search.RowByte, int(packed.NeedNew(b.Sys, l.Words)))
 	return b.spaceOf(l, dead), nil
 }
 

@@ -154,5 +154,6 @@ func (r *resolver) resolveState(k store.Key) (err error) {
 		s.Sys.After(r.state, r.moves[r.made]) // assigns numbers to new contents of queues
 	}
 	s.Relation.Learned(&r.state)
+	s.Charge(search.Unpacked, r.state.Size()+len(r.moves))
 	return nil
 }

@@ -12,11 +12,11 @@ import (
 // the handlers do not read the set. They are the calls that would follow anyway, in the same order.
 
 // canOverlap reports whether handlers can be called during the insertion of this number of successors. Nothing must
-// depend on how far they get: no other process, no checkpoint, and no report at the limit on states. With symmetry, the
+// depend on how far they get: no other process, no checkpoint, and no report at the limit on states or work. With symmetry, the
 // next batch depends on the order of evaluations.
 func (s *space) canOverlap(successors int64) bool {
 	return len(s.workers) > 1 && s.deferred.Len() > 0 && successors >= stateset.Small &&
-		s.Members == 1 && s.keeper == nil && s.Symmetry == nil && (s.MaxStates == 0 || s.States+successors < s.MaxStates)
+		s.Members == 1 && s.keeper == nil && s.Symmetry == nil && s.MaxWork == 0 && (s.MaxStates == 0 || s.States+successors < s.MaxStates)
 }
 
 // insertAndCheck inserts the successors, checks the new states with stored results, and returns their number. The error is

@@ -28,6 +28,7 @@ func copySpace(to, from *space, change func(*global.State)) error {
 		to.CutBy(ending)
 		return search.ErrCut
 	}
+	to.Charge(search.Unpacked, int(to.States)*(len(to.Sys.Agents)+to.Layout.Words))
 	deferred := from.deferredStates()
 	for i := 0; change != nil && i < len(deferred); i++ {
 		change(&deferred[i])

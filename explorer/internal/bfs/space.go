@@ -229,6 +229,7 @@ func (s *space) collect(expanded int) error {
 	var failure, err error
 	own.States, failure = s.insertAndCheck(successors)
 	s.effort.fresh += own.States
+	s.chargeBatch(int(own.Transitions), int(successors), int(own.States))
 	if own.Tally, err = s.mergeResults(); err != nil {
 		return err
 	}
@@ -236,6 +237,25 @@ func (s *space) collect(expanded int) error {
 	own.NetworkRead = s.Checker.NetworkReaders()
 	s.add(search.Gather(s.Peers, own))
 	return failure
+}
+
+// chargeBatch counts the work of a batch.
+func (s *space) chargeBatch(moves, successors, fresh int) {
+	if s.Relation.ByList() {
+		s.Charge(search.ListedMove, moves)
+	} else {
+		s.Charge(search.MaskedMove, moves)
+	}
+	s.Charge(search.Word, successors*s.Layout.Words)
+	s.Charge(search.NewState, fresh)
+	if s.Symmetry != nil {
+		s.Charge(search.Permutation, successors*len(s.Sys.Agents))
+	}
+	for i := range s.Checker.Properties {
+		if s.Checker.Properties[i].Kind.Liveness() { // in advance, because they are checked after the search
+			s.Charge(search.RunMove, moves)
+		}
+	}
 }
 
 // add adds the results of a batch in all processes.

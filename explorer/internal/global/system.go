@@ -105,7 +105,7 @@ func (s System) AllMoves(buffer []Move, f State) ([]Move, error) {
 	if s.Halted(f) {
 		return nil, nil
 	}
-	for _, m := range s.deliverable(f) {
+	for _, m := range s.Deliverable(nil, f) {
 		a := int(s.Receivers[m])
 		received, err := s.Receive(a, f.Agents[a], m)
 		if err != nil {
@@ -167,6 +167,12 @@ func affords(f State, spends uint16) bool {
 // After returns the state after a move, which must be one of f's Moves.
 func (s System) After(f State, m Move) State {
 	g := f.Clone()
+	s.Make(&g, m)
+	return g
+}
+
+// Make is After in place.
+func (s System) Make(g *State, m Move) {
 	g.Agents[m.Agent] = m.Next
 	for b := m.Spends; b != 0; b &= b - 1 {
 		g.Extra[bits.TrailingZeros16(b)]--
@@ -174,28 +180,27 @@ func (s System) After(f State, m Move) State {
 	if s.Observer != nil {
 		// The result is unknown only if the moves of a path were put in another order. If the observer
 		// fails there, repeating the path finds that out.
-		if next, err := s.Observer.Observe(f.Extra[s.ObserverAt()], &m.Transition); err == nil {
+		if next, err := s.Observer.Observe(g.Extra[s.ObserverAt()], &m.Transition); err == nil {
 			g.Extra[s.ObserverAt()] = next
 		}
 	}
 	switch m.Fate {
 	case model.Leaves, model.LeavesEnds:
-		s.take(&g, uint32(m.Message))
+		s.take(g, uint32(m.Message))
 	case model.Doubles:
-		s.send(&g, uint32(m.Message))
+		s.send(g, uint32(m.Message))
 	}
 	if m.Fate >= model.Breaks {
-		s.lose(&g, m)
+		s.lose(g, m)
 	}
 	for _, sent := range m.Sent {
-		if s.Env == nil || !s.Env.Loses || !EnvironmentOf(s).IsSevered(f, sent) {
-			s.send(&g, sent)
+		if s.Env == nil || !s.Env.Loses || !EnvironmentOf(s).IsSevered(*g, sent) {
+			s.send(g, sent)
 		}
 	}
 	if s.Env != nil {
-		EnvironmentOf(s).apply(&g, m)
+		EnvironmentOf(s).apply(g, m)
 	}
-	return g
 }
 
 // take removes one copy of a message from the network, or the first message of its queue.
@@ -244,10 +249,10 @@ func (s System) Halted(f State) bool {
 	return false
 }
 
-// deliverable returns the distinct messages that can have moves: on ordered networks, the first of
-// each queue. Those that wait on a cut link have none.
-func (s System) deliverable(f State) []uint32 {
-	heads := make([]uint32, 0, len(f.Net)+len(s.Queues))
+// Deliverable returns the distinct messages that can have moves: on ordered networks, the first of
+// each queue. Those that wait on a cut link have none. It reuses the memory of buffer.
+func (s System) Deliverable(buffer []uint32, f State) []uint32 {
+	heads := slices.Grow(buffer[:0], len(f.Net)+len(s.Queues))
 	for _, c := range f.Net {
 		heads = append(heads, c.Message())
 	}
@@ -285,7 +290,7 @@ func (s System) InFlight(f State) []uint32 { return s.Network(f).List(nil) }
 // HasDelivery reports whether a message in flight can certainly be delivered, without calling user
 // code.
 func (s System) HasDelivery(f State) bool {
-	return slices.ContainsFunc(s.deliverable(f), func(m uint32) bool {
+	return slices.ContainsFunc(s.Deliverable(nil, f), func(m uint32) bool {
 		a := int(s.Receivers[m])
 		return !s.Agents[a].States[f.Agents[a]].Crashed && !s.Model.SlowRestarts && !s.Model.Agents[a].CanRefuse()
 	})

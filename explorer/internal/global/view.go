@@ -45,6 +45,7 @@ func (v *View) Reset(f *State) {
 // condition in errors.
 func (s System) Test(what string, condition func(model.View) bool, f *State) (holds bool, reads Reads, err error) {
 	view := s.View(f)
+	s.Caller.Usage.Evaluations++
 	holds, err = call.Within(s.Caller, func(w *call.Watch) (holds bool, err error) {
 		where := func() call.Site { return call.Site{What: what} }
 		if panicked := w.Call(where, func() { holds = condition(w.View(view)) }); panicked != nil {
@@ -81,14 +82,23 @@ func (v *View) read(id model.ID) int {
 	if err := v.sys.Model.Has(id); err != nil {
 		panic(fmt.Sprintf("it reads agent %d: %s", id, err))
 	}
-	v.Reads.Agents[id-1] = true
-	return int(id) - 1
+	a := int(id) - 1
+	v.Reads.Agents[a] = true
+	v.countRead(v.sys.Agents[a].States[v.state.Agents[a]].Bytes)
+	return a
+}
+
+func (v *View) countRead(encoding string) {
+	v.sys.Caller.Usage.BytesRead += int64(len(encoding))
 }
 
 // Observer implements model.View.
 func (v *View) Observer() any {
 	v.Reads.Observer = true
-	return v.sys.Observer.Value(v.state.Component(v.sys.ObserverAt()))
+	state := v.state.Component(v.sys.ObserverAt())
+	value := v.sys.Observer.Value(state)
+	v.countRead(v.sys.Observer.States[state])
+	return value
 }
 
 // ActiveCuts is for model.CutsOf.
@@ -140,5 +150,7 @@ func (v *View) sortedNetwork() stateset.Network {
 func (v *View) message(number uint32) model.Message[any] {
 	e := &v.sys.Messages[number].Envelope
 	body := v.sys.Caller.Body(e.Body)
+	v.sys.Caller.Usage.Evaluations++ // decoding a message takes about as long
+	v.countRead(e.Body)
 	return model.Message[any]{From: model.VisibleSender(e.From, body), To: e.To, Body: body}
 }

@@ -1,4 +1,4 @@
-// Package pathsearch contains the searches that follow one path at a time: depth first, and at random.
+// Package pathsearch searches depth first, one path of packed states at a time.
 package pathsearch
 
 import (
@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/store"
 )
 
-// pathSearch is the common part of the searches. They end at the first violation, unless KeepGoing is set.
+// pathSearch evaluates the states and moves on the current path. It ends at the first violation.
 type pathSearch struct {
 	*search.Search
 	search.Sizes
@@ -71,39 +71,6 @@ func (s *pathSearch) newStore() error {
 	}
 	s.Store = store.New(s.Sys, s.Checker, l, nil)
 	s.list = s.NewLister()
-	return nil
-}
-
-// grow packs all states and the path again, in a larger layout. Other keys become invalid.
-func (s *pathSearch) grow() error {
-	old := s.Store
-	if err := s.newStore(); err != nil {
-		return err
-	}
-	if err := s.CheckMemory(stateset.NeedNew(s.States, s.Layout.Words)); err != nil {
-		return err
-	}
-	var f global.State
-	repacked := func(k store.Key) store.Key {
-		old.Unpack(k, &f)
-		return s.Pack(f)
-	}
-	states := old.Number()
-	for i := range uint32(states.Len()) {
-		if i%(1<<12) == 0 && s.Interrupted() {
-			return search.ErrCut
-		}
-		k := repacked(states.At(i))
-		s.Set.Add(k)
-		if old.Set.Excluded(states.At(i)) {
-			s.Set.Exclude(k)
-		}
-	}
-	next := stateset.Keys{Width: s.Layout.Words}
-	for i := range s.path.List {
-		next.Append(repacked(s.path.Next.At(i)))
-	}
-	s.path.start, s.path.Next = repacked(s.path.start), next
 	return nil
 }
 

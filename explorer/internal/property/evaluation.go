@@ -42,6 +42,7 @@ func siteOf(p *model.Property) call.Site {
 
 // of evaluates a property in f or, unless g is nil, for the move from f to g. The error is a timeout.
 func (e *evaluation) of(p *model.Property, f, g *global.State) (Answer, error) {
+	e.caller.Usage.Evaluations++
 	e.property = p
 	e.isStep = g != nil
 	e.before.Reset(f)

@@ -187,6 +187,7 @@ func (p *Parts) examine(w *call.Watch, s located) Doubts {
 	doubts := NoDoubts
 	first, second := p.checker.sys.Value(s.A, s.x), p.checker.sys.Value(s.B, s.y)
 	for _, i := range s.properties {
+		p.checker.sys.Caller.Usage.Evaluations++
 		part, holds := p.of[i], false
 		where := func() call.Site { return siteOf(&p.checker.Properties[i].Property) }
 		w.Call(where, func() { holds = part.Holds(model.ID(s.A+1), first, model.ID(s.B+1), second) })

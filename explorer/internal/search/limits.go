@@ -30,7 +30,7 @@ func (s *Search) cut(name string) {
 	s.Cut = &Cut{name, limits[name]}
 }
 
-// Interrupted reports whether the search was cancelled, or has reached its time limit.
+// Interrupted reports whether the search was cancelled, or has reached its limit of time or work.
 func (s *Search) Interrupted() bool {
 	l := &s.limits
 	switch {
@@ -38,6 +38,8 @@ func (s *Search) Interrupted() bool {
 		s.cut("interrupted")
 	case s.MaxTime > 0 && time.Since(l.started) >= s.MaxTime:
 		s.cut("time")
+	case s.MaxWork > 0 && s.Work() >= s.MaxWork:
+		s.cut(OutOfWork)
 	}
 	return s.Cut != nil
 }

@@ -16,6 +16,7 @@ type Options struct {
 	MaxStates int64
 	MaxTime   time.Duration
 	MaxMemory int64
+	MaxWork   Work
 	KeepGoing bool
 	Seed      uint64
 

@@ -28,6 +28,7 @@ type Search struct {
 	Peers
 
 	Earlier time.Duration // the duration of the searches that were resumed
+	counts  [tasks]int64  // see Charge
 	limits  limits
 }
 
@@ -132,6 +133,7 @@ func New(ctx context.Context, sys global.System, checker *property.Checker, o Op
 	s := &Search{Sys: sys, Checker: checker, Options: o, Peers: newPeers(o.Group), Ctx: ctx}
 	s.ShortestHalt, s.Paths = -1, make([]global.Path, len(checker.Properties))
 	s.limits = newLimits(&s.Options)
+	s.Charge(Setup, 1)
 	checker.IsOverdue = func() bool { return isOverdue(s) }
 	return s
 }
@@ -200,6 +202,11 @@ func (s *Search) start() (starts []global.State, err error) {
 		}
 	}
 	return starts, err
+}
+
+// IsComplete reports whether a search that is not random has explored all states.
+func (s *Search) IsComplete() bool {
+	return s.Starts != nil && s.Left == 0 && s.Beyond == 0 && s.Panic == nil
 }
 
 // IsOver reports whether a violation ends the search.

@@ -25,6 +25,16 @@ func (s State) Clone() State {
 	return State{slices.Clone(s.Agents), slices.Clone(s.Net), slices.Clone(s.Extra)}
 }
 
+// Size returns the number of values in the state.
+func (s State) Size() int { return len(s.Agents) + len(s.Net) + len(s.Extra) }
+
+// Set makes s a deep copy of t, and reuses the memory of s.
+func (s *State) Set(t State) {
+	s.Agents = append(s.Agents[:0], t.Agents...)
+	s.Net = append(s.Net[:0], t.Net...)
+	s.Extra = append(s.Extra[:0], t.Extra...)
+}
+
 // Equal reports whether two states are equal.
 func (s State) Equal(t State) bool {
 	return slices.Equal(s.Agents, t.Agents) && slices.Equal(s.Net, t.Net) && slices.Equal(trim(s.Extra), trim(t.Extra))

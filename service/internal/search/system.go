@@ -52,6 +52,7 @@ func (r *round) draw(report *explorer.Report) error {
 	a.expand = func(s *rules.State, yield successorFunc) { r.successors(s, nil, yield) }
 	o := r.options
 	o.Workers = 1
+	o.Effort = 0
 	o.HandlerTime = Endless // the steps of the service have their own limit
 	o.Properties = nil
 	o.Progress = nil

@@ -1,0 +1,129 @@
+package explorer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer/internal/bfs"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/memory"
+	"github.com/caulk-go/caulk/internal/smaller"
+	"github.com/caulk-go/caulk/model"
+)
+
+// maxEffort is about half a year.
+const maxEffort = 1_000_000
+
+// spender runs the searches of an effort, with the user's options.
+type spender struct {
+	ctx      context.Context
+	sys      *model.System
+	opts     Options
+	work     search.Work
+	started  time.Time
+	spent    search.Work // by the searches that are over
+	reported time.Time   // the time of the last call of Options.Progress
+	searches int
+}
+
+// exploreWithEffort is Explore with an amount of work.
+func exploreWithEffort(ctx context.Context, sys *model.System, o Options, work search.Work, schedule []effort.Turn) (*Report, error) {
+	if err := checkEffort(o); err != nil {
+		return nil, err
+	}
+	asked, err := prepare(ctx, sys, o) // it checks the system, and finds the properties by their names
+	if err != nil {
+		return nil, err
+	}
+	x := &spender{ctx: ctx, sys: sys, opts: o, work: work, started: time.Now(), reported: time.Now()}
+	q := effort.Question{System: sys, Work: work, Schedule: schedule, Seed: o.Seed, Symmetry: o.Symmetry, Shift: o.Shift, Search: x.search}
+	for _, p := range asked.Checker.Properties {
+		q.Properties = append(q.Properties, p.Property)
+	}
+	var changed error
+	q.Space, changed = smaller.New(sys, o.Algorithm, smaller.Sizes)
+	answer, err := effort.Spend(q)
+	if err != nil {
+		return nil, err
+	}
+	if changed != nil {
+		answer.Notes = append(answer.Notes, fmt.Sprintf("the smaller settings only have lower budgets, because %s", changed))
+	}
+	return x.report(answer)
+}
+
+func checkEffort(o Options) error {
+	if o.Effort < 0 || o.Effort > maxEffort {
+		return fmt.Errorf("an effort of %d: it must be from 1 to %d", o.Effort, maxEffort)
+	}
+	for _, option := range []struct {
+		isSet bool
+		what  string
+	}{
+		{o.Search != BFS || o.Shard != Shard{}, "an order of search or a shard"},
+		{o.Depth != nil || o.MaxStates > 0, "a limit on the depth or the states"},
+		{o.KeepGoing, "continuing after a violation"},
+		{o.Checkpoint != "" || o.Resume != "", "checkpoints"},
+		{o.Group != nil, "several processes"},
+	} {
+		if option.isSet {
+			return fmt.Errorf("an effort chooses its own searches, and cannot be combined with %s: omit one of the two", option.what)
+		}
+	}
+	return nil
+}
+
+// search implements effort.Question.Search.
+func (x *spender) search(t effort.Task) (*search.Search, error) {
+	o := x.optionsOf(t.Hunt != nil, t.Symmetry)
+	o.Seed, o.Properties = t.Seed, []string{}
+	for _, p := range t.Properties {
+		o.Properties = append(o.Properties, p.Name)
+	}
+	if o.MaxTime > 0 {
+		o.MaxTime = max(1, o.MaxTime-time.Since(x.started))
+	}
+	s, err := prepare(x.ctx, t.System, o)
+	if err != nil {
+		return nil, err
+	}
+	defer s.Enforce()()
+	s.MaxWork = t.Work
+	s.Progress = func(p search.Progress) { x.showProgress(t.Step, s, p) }
+	x.showProgress(t.Step, s, search.Progress{}) // many searches take less than a second
+	run := t.Hunt
+	if run == nil {
+		run = bfs.Explore
+	}
+	err = (&reporter{retracer: retracer{Search: s, opts: o}}).searchBy(run)
+	x.spent += s.Work()
+	x.searches++
+	if err := cmp.Or(err, s.Checker.Err); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// optionsOf returns the options of one search.
+func (x *spender) optionsOf(isHunt, symmetry bool) Options {
+	o := x.opts
+	o.Symmetry = symmetry
+	if isHunt {
+		o.Search, o.Shift = Random, false
+	}
+	return o
+}
+
+func (x *spender) showProgress(step string, s *search.Search, p search.Progress) {
+	if x.opts.Progress == nil || time.Since(x.reported) < time.Second*9/10 {
+		return
+	}
+	x.reported = time.Now()
+	x.opts.Progress(Progress{
+		States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: memory.InUse(), Elapsed: time.Since(x.started),
+		Step: step, Spent: min(1, float64(x.spent+s.Work())/float64(x.work)),
+	})
+}

@@ -1,0 +1,124 @@
+package explorer_test
+
+import (
+	"math/rand/v2"
+	"slices"
+	"sync/atomic"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/internal/longtest"
+	lowering "github.com/caulk-go/caulk/internal/smaller"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Small systems would all be decided by the first search. So it gets too little work here, and then each other step gets its turn.
+// Whatever that claims must be what the reference explorer finds.
+func TestRandomEfforts(t *testing.T) {
+	var c effortClaims
+	n := longtest.Scale[uint64](20, 1000)
+	compareMany(t, n, func(t *testing.T, seed uint64) bool { return c.compare(t, seed) })
+	t.Logf("%d properties were proved on a set; %d violations were found by a hunt, %d on a set and %d in a smaller setting; %d there changed no verdict",
+		c.proved.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load(), c.onlyInSmaller.Load())
+	if n >= 1000 && !weakHash && min(c.proved.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load(), c.onlyInSmaller.Load()) == 0 {
+		t.Error("that is too few to show much")
+	}
+}
+
+// effortClaims counts what the steps have claimed.
+type effortClaims struct{ proved, hunted, onSet, inSmaller, onlyInSmaller atomic.Int64 }
+
+func (c *effortClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
+	sys, small := drawAny(seed)
+	if seed%4 == 1 {
+		sys = drawInEnvironment(seed)
+	}
+	if !explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: small, Workers: 1, CheapLabels: true}).Complete {
+		return false
+	}
+	rng := rand.New(rand.NewPCG(seed, 9))
+	// One property at a time decides the verdict, which a violation of another would hide.
+	if len(sys.Properties) > 0 && rng.IntN(2) == 0 {
+		sys.Properties = sys.Properties[rng.IntN(len(sys.Properties)):][:1]
+	}
+	want, verdict := verdictsOf(sys)
+	for _, step := range []effort.Step{effort.Hunt, effort.OnSet, effort.Shrink} {
+		work := int64(60_000_000)
+		if step == effort.Hunt {
+			work /= 10
+		}
+		first := float64(2_000_000+rng.IntN(3_000_000)) / float64(work)
+		r, err := explorer.ExploreWithWork(t.Context(), sys, explorer.Options{Seed: seed}, work, []effort.Turn{{Step: effort.AsAsked, Share: first}, {Step: step, Share: 1}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		comparePaths(t, sys, r)
+		if r.Verdict != explorer.Incomplete && r.Verdict != verdict {
+			t.Errorf("step %d: the verdict is %q, want %q", step, r.Verdict, verdict)
+		}
+		for _, p := range r.Properties {
+			if p.Verdict != explorer.Incomplete && p.Verdict != want[p.Name] {
+				t.Errorf("step %d: %q, %s, is %q, want %q", step, p.Name, p.Kind, p.Verdict, want[p.Name])
+			}
+		}
+		if r.Effort != nil {
+			c.count(step, r)
+			compareSmaller(t, sys, r.Effort.Smaller)
+		}
+	}
+	return true
+}
+
+func (c *effortClaims) count(step effort.Step, r *explorer.Report) {
+	c.proved.Add(int64(len(r.Effort.OnSet)))
+	if r.Violation != nil {
+		map[effort.Step]*atomic.Int64{effort.Hunt: &c.hunted, effort.OnSet: &c.onSet, effort.Shrink: &c.inSmaller}[step].Add(1)
+	} else if slices.ContainsFunc(r.Effort.Smaller, func(s explorer.SmallerSetting) bool { return len(s.Violated) > 0 }) {
+		c.onlyInSmaller.Add(1)
+	}
+}
+
+// verdictsOf returns the verdicts of the reference explorer: by property, and for the system.
+func verdictsOf(sys model.System) (map[string]explorer.Verdict, explorer.Verdict) {
+	truth := reference(sys)
+	var g *runs
+	if hasLiveness(&sys) {
+		g = runsOf(&sys)
+	}
+	verdicts, some := map[string]explorer.Verdict{}, map[explorer.Verdict]bool{}
+	for _, p := range sys.Properties {
+		verdicts[p.Name] = wholeVerdict(p, truth, g)
+		some[verdicts[p.Name]] = true
+	}
+	switch {
+	case some[explorer.Violated] || some[explorer.NotReached]:
+		return verdicts, explorer.Violated
+	case some[explorer.Untested] || len(verdicts) == 0 || truth.Effects.none():
+		return verdicts, explorer.Untested
+	}
+	return verdicts, explorer.Holds
+}
+
+// compareSmaller checks what holds in the last of some smaller settings.
+func compareSmaller(t *testing.T, sys model.System, settings []explorer.SmallerSetting) {
+	if len(settings) == 0 || len(settings[len(settings)-1].Holds) == 0 {
+		return
+	}
+	last := settings[len(settings)-1]
+	space, _ := lowering.New(&sys, nil, lowering.Sizes)
+	small, err := space.System(last.Lowered)
+	if err != nil {
+		t.Fatal(err)
+	}
+	small.Properties = slices.DeleteFunc(slices.Clone(small.Properties), func(p model.Property) bool { return !slices.Contains(last.Holds, p.Name) })
+	if last.States > 200 { // too many for the reference explorer
+		return
+	}
+	want, _ := verdictsOf(small)
+	for _, name := range last.Holds {
+		if want[name] != explorer.Holds {
+			t.Errorf("with %v, %q is said to hold, but is %q", last.Lowered, name, want[name])
+		}
+	}
+}

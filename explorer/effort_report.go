@@ -1,0 +1,189 @@
+package explorer
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/timeouts"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// Effort describes what a search with Options.Effort has done. Its lists are not nil.
+type Effort struct {
+	Amount int     `json:"amount"` // Options.Effort
+	Spent  float64 `json:"spent"`  // the share of it that was used, from 0 to about 1
+
+	// FoundBy names what has found the violation, for people: "breadth first", "smaller settings", "on a set", or an order of
+	// the hunt. It is empty without a violation.
+	FoundBy string `json:"found_by,omitempty"`
+
+	// Lowered is not nil if the violation is in a smaller size of the system, which model.Param.IsSize declares to be correct, too.
+	// It contains the lower parameters. The rest of the report, with its Setting, is then about System, which is that smaller one.
+	Lowered map[string]int `json:"lowered,omitempty"`
+	System  *model.System  `json:"-"`
+
+	// OnSet contains the properties that hold in the system because they hold for its agents on a set, which can do all that they can
+	// do on its network. If the verdict is Holds and this is not empty, the counts of the report are those on the set.
+	OnSet []string `json:"on_set"`
+
+	// How far the system was searched: every path of up to CompleteDepth moves, and further moves by the hunt.
+	CompleteDepth int   `json:"complete_depth"`
+	SampledMoves  int64 `json:"sampled_moves"`
+	SampledDepth  int   `json:"sampled_depth"`
+
+	// Smaller contains the smaller settings in which a property holds or is violated, in the order of their searches.
+	Smaller []SmallerSetting `json:"smaller"`
+}
+
+// SmallerSetting is the result of a smaller setting. It changes no verdict.
+type SmallerSetting struct {
+	// Lowered contains the values that are lower than in the system, by their names: "agents", that of a parameter, or that of
+	// a budget after "max-".
+	Lowered map[string]int `json:"lowered"`
+	Flags   []string       `json:"flags"` // of the command line, for the whole setting
+	States  int64          `json:"states"`
+
+	Holds    []string `json:"holds"`    // the properties that a complete search has proved; never a sometimes property
+	Violated []string `json:"violated"` // those that are violated here, by a path that is no violation in the system
+}
+
+// report builds the report of an effort.
+func (x *spender) report(a *effort.Answer) (r *Report, err error) {
+	switch {
+	case a.Decisive != nil && x.searches == 1:
+		return x.reportOf(a.Decisive)
+	case a.Decisive != nil:
+		r, err = x.reportOf(a.Decisive)
+	case a.IsProved:
+		r, err = x.reportOfProof(a)
+	default:
+		r, err = x.reportOfSample(a)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.Effort = x.effortOf(a, r)
+	r.Notes = append(r.Notes, a.Notes...)
+	r.Seed, r.Walks = &x.opts.Seed, nil
+	r.Seconds = time.Since(x.started).Seconds()
+	r.StatesPerSecond = float64(r.States) / r.Seconds
+	return r, nil
+}
+
+// reportOf builds the report of one search.
+func (x *spender) reportOf(s *search.Search) (*Report, error) {
+	s.MaxWork, s.Progress = 0, nil
+	o := x.optionsOf(s.Found == nil && s.Walks > 0, x.opts.Symmetry)
+	o.CheapLabels = o.CheapLabels || x.searches > 1
+	r, err := (&reporter{retracer: retracer{Search: s, opts: o}}).report()
+	if err := cmp.Or(err, s.Checker.Err); err != nil {
+		return nil, err
+	}
+	for i := range r.Bounds {
+		switch b := &r.Bounds[i]; b.Name {
+		case search.OutOfWork:
+			b.Limit = x.opts.Effort
+		case "time":
+			b.Limit = x.opts.MaxTime.Seconds()
+		}
+	}
+	return r, nil
+}
+
+// reportOfProof returns the report of the search on a set, with the setting, the witnesses and the diagram of the system.
+func (x *spender) reportOfProof(a *effort.Answer) (*Report, error) {
+	r, err := x.reportOf(a.OnSet)
+	if err != nil {
+		return nil, err
+	}
+	r.Setting = trace.SettingOf(x.sys)
+	r.LabelNodes, r.LabelEdges, r.LabelWipeEdges = nil, nil, nil
+	if r.Diagram != nil {
+		own, err := x.reportOf(a.Widest)
+		if err != nil {
+			return nil, err
+		}
+		r.Diagram = own.Diagram
+	}
+	return r, x.addWitnesses(r, a)
+}
+
+// reportOfSample returns the report of an effort that has not decided the verdict.
+func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
+	r, err := x.reportOf(a.Widest)
+	if err != nil {
+		return nil, err
+	}
+	bound := Bound{Name: search.OutOfWork, Limit: x.opts.Effort, Cut: a.Widest.Left}
+	if a.Cut != nil {
+		bound.Name, bound.Limit = a.Cut.Name, nil
+	}
+	if bound.Name == "time" {
+		bound.Limit = x.opts.MaxTime.Seconds()
+	}
+	r.Bounds = append(slices.DeleteFunc(r.Bounds, func(b Bound) bool { return b.Name != "boundary" }), bound)
+	for i := range r.Properties {
+		p := &r.Properties[i]
+		p.Tested = max(p.Tested, a.Tested[p.Name])
+		if a.Proved[p.Name] {
+			p.Verdict = Holds
+		}
+	}
+	if len(a.Proved) > 0 {
+		proof, err := x.reportOf(a.OnSet)
+		if err != nil {
+			return nil, err
+		}
+		r.Assumptions, r.TimeoutLimit = proof.Assumptions, proof.TimeoutLimit
+	}
+	return r, x.addWitnesses(r, a)
+}
+
+// addWitnesses replaces the results of the sometimes properties that a search of the system has reached.
+func (x *spender) addWitnesses(r *Report, a *effort.Answer) error {
+	for i := range r.Properties {
+		p := &r.Properties[i]
+		if a.Witnesses[p.Name] == nil {
+			continue
+		}
+		other, err := x.reportOf(a.Witnesses[p.Name])
+		if err != nil {
+			return err
+		}
+		reached := other.Properties[slices.IndexFunc(other.Properties, func(q PropertyReport) bool { return q.Name == p.Name })]
+		p.Verdict, p.Witness, p.WitnessStart = reached.Verdict, reached.Witness, reached.WitnessStart
+	}
+	return nil
+}
+
+func (x *spender) effortOf(a *effort.Answer, r *Report) *Effort {
+	e := &Effort{
+		Amount: x.opts.Effort, Spent: math.Ceil(100*float64(a.Spent)/float64(x.work)) / 100,
+		OnSet: []string{}, Smaller: []SmallerSetting{},
+		CompleteDepth: max(0, a.Widest.Deepest-1), SampledMoves: a.Sample.Moves, SampledDepth: a.Sample.Deepest,
+	}
+	if r.Violation != nil {
+		e.FoundBy = a.FoundBy
+	}
+	if len(a.Lowered) > 0 {
+		e.Lowered, e.System = a.Lowered, a.Decisive.Sys.Model
+	}
+	for _, p := range r.Properties {
+		if a.Proved[p.Name] && a.Decisive == nil {
+			e.OnSet = append(e.OnSet, p.Name)
+		}
+	}
+	for _, s := range a.Smaller {
+		setting := SmallerSetting{Lowered: s.Lowered, Flags: timeouts.Flags(s.System), States: s.States, Holds: append([]string{}, s.Holds...), Violated: []string{}}
+		for _, name := range s.Violated {
+			setting.Violated = append(setting.Violated, cmp.Or(name, noPanic))
+		}
+		e.Smaller = append(e.Smaller, setting)
+	}
+	return e
+}

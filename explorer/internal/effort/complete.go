@@ -1,0 +1,85 @@
+package effort
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/hunt"
+	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/model"
+)
+
+func canUseSymmetry(q *Question) bool {
+	return len(q.System.Symmetric) > 0 && !q.Shift && q.System.Portable() == nil
+}
+
+// searchCompletely searches breadth first, with symmetry if the system declares it. The user has not asked for that, so
+// it is no error if the declaration is wrong.
+func (e *effort) searchCompletely(t Task) (*search.Search, error) {
+	isLiveness := func(p model.Property) bool { return p.Kind.Liveness() }
+	if !e.canUseSymmetry || len(t.System.Symmetric) == 0 || slices.ContainsFunc(t.Properties, isLiveness) {
+		return e.run(t)
+	}
+	t.Symmetry = true
+	before := e.Spent
+	s, err := e.run(t)
+	if s != nil {
+		return s, err
+	}
+	e.Spent = before // the error usually comes at once
+	t.Symmetry = false
+	s, err = e.run(t)
+	if s != nil && t.System == e.System {
+		e.canUseSymmetry = false
+		e.note("the effort has not used the symmetry that the system declares, because the search refuses it: --symmetry says why")
+	}
+	return s, err
+}
+
+// searchEach searches another system completely, for as many of some properties as possible. A violation ends a search, so it
+// is passed to found, and the other properties are searched again. It returns the last search, which is nil after an
+// error of user code.
+func (e *effort) searchEach(t Task, found func(s *search.Search, property string, script hunt.Script) error) (*search.Search, error) {
+	for until := e.Spent + t.Work; ; {
+		t.Work = max(1, until-e.Spent)
+		s, err := e.searchCompletely(t)
+		if s == nil {
+			return nil, nil // the user has not asked about this system, which can be one that the agents were not written for
+		}
+		if err != nil {
+			return s, err
+		}
+		if s.Panic != nil {
+			return s, found(s, "", hunt.ScriptOfPanic(s))
+		}
+		i := slices.IndexFunc(s.Checker.Properties, func(p property.Property) bool { return p.Violated() })
+		if i < 0 {
+			return s, nil
+		}
+		if err := found(s, s.Checker.Properties[i].Name, hunt.ScriptOf(s, i)); err != nil {
+			return s, err
+		}
+		t.Properties = slices.Delete(slices.Clone(t.Properties), i, i+1)
+		if len(t.Properties) == 0 {
+			return s, nil
+		}
+	}
+}
+
+func isViolated(s *search.Search) bool {
+	return s.Panic != nil || s.Checker.Any((*property.Property).Violated)
+}
+
+// hasEnded reports whether more work would not change the result of a search breadth first.
+func hasEnded(s *search.Search) bool {
+	return isViolated(s) || s.Cut == nil || s.IsComplete() && !s.Checker.Any((*property.Property).IsUndecided)
+}
+
+// holds reports whether a search breadth first has proved a property that is not a sometimes property.
+func holds(s *search.Search, p *property.Property) bool {
+	return s.IsComplete() && !isViolated(s) && p.Kind != model.KindSometimes && !p.Undecided && p.Tested > 0
+}
+
+func hasReached(s *search.Search, name string) bool {
+	return s.Checker.Any(func(p *property.Property) bool { return p.Name == name && p.Reached() })
+}

@@ -1,0 +1,271 @@
+// Package effort gets the best answer about a system that an amount of work can buy. It only calls other searches, in the
+// order of a Schedule.
+//
+// The system is violated only by a path in the system itself, or in one that its author has declared to be a smaller size
+// of it. It holds only after a complete search: of the system, or of its agents on a set.
+package effort
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/hunt"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/smaller"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Unit is the work of an effort of 1.
+const Unit search.Work = 12_000_000_000
+
+// Question is a system with the means to search it.
+type Question struct {
+	System     *model.System
+	Properties []model.Property // to check
+	Space      *smaller.Space
+	Work       search.Work
+	Schedule   []Turn
+	Seed       uint64
+	Symmetry   bool // the user has asked for it
+	Shift      bool // likewise
+
+	// Search runs a task with the user's other options. It returns the search when it is over.
+	Search func(Task) (*search.Search, error)
+}
+
+// Task is one search.
+type Task struct {
+	Step       string // what it is a part of, for the progress
+	System     *model.System
+	Properties []model.Property
+	Work       search.Work // 0: no limit
+	Symmetry   bool
+	Seed       uint64
+
+	// Hunt is a function of package hunt; nil: search breadth first.
+	Hunt func(*search.Search) error
+}
+
+// Answer is what the work has shown.
+type Answer struct {
+	// Decisive is the search that has found a violation, or has explored the whole system; or nil.
+	Decisive *search.Search
+	FoundBy  string          // the step or the order that has found the violation
+	Lowered  smaller.Setting // not empty if Decisive has searched a smaller size
+
+	// Widest is the last search breadth first of the system.
+	Widest *search.Search
+
+	// OnSet is the complete search of the agents on a set, or nil. Proved contains the properties that hold in the system because of it.
+	// If IsProved is set, it and the witnesses decide all properties.
+	OnSet    *search.Search
+	Proved   map[string]bool
+	IsProved bool
+
+	// Witnesses contains, by the name of a sometimes property, a search of the system that has reached it.
+	Witnesses map[string]*search.Search
+	Tested    map[string]int64 // by property, the most states of the system to which it has applied in one search
+
+	Sample  Sample
+	Smaller []Smaller // in the order of their searches
+	Notes   []string
+	Spent   search.Work
+	Cut     *search.Cut // if the time limit or an interrupt has ended the work
+}
+
+// Sample describes the hunts in the system.
+type Sample struct {
+	Walks, Moves int64
+	Deepest      int
+}
+
+// Step is a way to spend work.
+type Step int
+
+// The steps.
+const (
+	AsAsked    Step = iota // search breadth first; it must come first
+	Hunt                   // look for a violation in the orders of package hunt
+	OnSet                  // search the agents on a set
+	Shrink                 // search smaller settings
+	Completely             // search breadth first, with symmetry if the system declares it
+)
+
+var steps = [...]struct {
+	name string
+	run  func(e *effort, work search.Work) error
+}{
+	AsAsked:    {"breadth first", (*effort).searchAsAsked},
+	Hunt:       {"hunting", (*effort).hunt},
+	OnSet:      {"on a set", (*effort).proveOnSet},
+	Shrink:     {"smaller settings", (*effort).searchSmaller},
+	Completely: {"breadth first", (*effort).searchAgain},
+}
+
+// Turn is a step with the share of the remaining work that it can use. A step that does not apply, or ends early, leaves its work
+// to the later ones.
+type Turn struct {
+	Step  Step
+	Share float64
+}
+
+// Schedule returns the turns of an effort. Most bugs show in a short hunt, so one comes before the attempts at a proof.
+func Schedule() []Turn {
+	return []Turn{{AsAsked, 1.0 / 15}, {Hunt, 1.0 / 7}, {OnSet, 1.0 / 4}, {Shrink, 1.0 / 4}, {Completely, 1.0 / 3}, {Hunt, 1}}
+}
+
+// effort is a question that is being answered.
+type effort struct {
+	Question
+	Answer
+	step  string
+	hunts uint64 // the number so far
+
+	canUseSymmetry bool
+	hasDelivered   bool // a delivery has had an effect in the system
+}
+
+// errDone ends the steps early.
+var errDone = errors.New("the effort has its answer, or no time left")
+
+// Spend answers a question. It returns an error if a search of the system itself does.
+func Spend(q Question) (*Answer, error) {
+	e := &effort{Question: q, canUseSymmetry: canUseSymmetry(&q)}
+	e.Witnesses, e.Tested, e.Proved = map[string]*search.Search{}, map[string]int64{}, map[string]bool{}
+	for _, turn := range q.Schedule {
+		e.step = steps[turn.Step].name
+		err := steps[turn.Step].run(e, max(1, search.Work(turn.Share*float64(e.Work-e.Spent))))
+		if err == errDone {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return &e.Answer, nil
+}
+
+// run runs a task, and counts its work. If the time is over, it returns errDone with the search.
+func (e *effort) run(t Task) (*search.Search, error) {
+	t.Step = e.step
+	s, err := e.Search(t)
+	if err != nil {
+		e.Spent += t.Work
+		return nil, err
+	}
+	e.Spent += s.Work()
+	switch {
+	case s.Cut == nil:
+	case s.Cut.Name == "time" || s.Cut.Name == "interrupted":
+		e.Cut = s.Cut
+		return s, errDone
+	case s.Cut.Name == "memory":
+		e.note("the memory limit has ended a search before its share of the effort, so another machine can get further")
+	}
+	return s, nil
+}
+
+func (e *effort) searchAsAsked(work search.Work) error {
+	s, err := e.run(Task{System: e.System, Properties: e.Properties, Work: work, Symmetry: e.Symmetry})
+	return e.learnBreadthFirst(s, err)
+}
+
+func (e *effort) searchAgain(work search.Work) error {
+	s, err := e.searchCompletely(Task{System: e.System, Properties: e.Properties, Work: work})
+	return e.learnBreadthFirst(s, err)
+}
+
+func (e *effort) learnBreadthFirst(s *search.Search, err error) error {
+	if s == nil {
+		return err
+	}
+	if e.Widest == nil || s.Deepest >= e.Widest.Deepest {
+		e.Widest = s
+	}
+	if hasEnded(s) {
+		e.Decisive, e.FoundBy, e.Cut = s, e.step, nil
+		return errDone
+	}
+	return e.learn(s, e.step, err)
+}
+
+// mostInHunt limits the work of one hunt, because its table of local transitions grows with it.
+const mostInHunt = Unit
+
+func (e *effort) hunt(work search.Work) error {
+	for until := e.Spent + work; e.Spent < until; e.hunts++ {
+		var order string
+		s, err := e.run(Task{
+			System: e.System, Properties: e.Properties, Work: min(until-e.Spent, mostInHunt), Seed: e.Seed<<16 + e.hunts,
+			Hunt: func(s *search.Search) (err error) {
+				order, err = hunt.Hunt(s)
+				return err
+			},
+		})
+		if s == nil {
+			return err
+		}
+		e.Sample = Sample{e.Sample.Walks + s.Walks, e.Sample.Moves + s.Transitions, max(e.Sample.Deepest, s.Deepest)}
+		if err := e.learn(s, order, err); err != nil || s.Cut.Name != search.OutOfWork {
+			return err
+		}
+	}
+	return nil
+}
+
+// learn records what a search of the system has found. ended is the error with which it was returned.
+func (e *effort) learn(s *search.Search, finder string, ended error) error {
+	if isViolated(s) {
+		e.Decisive, e.FoundBy = s, finder
+		return errDone
+	}
+	e.hasDelivered = e.hasDelivered || s.Sys.HasEffectiveDelivery()
+	for i, p := range s.Checker.Properties {
+		e.Tested[p.Name] = max(e.Tested[p.Name], p.Tested)
+		if p.Reached() && e.Witnesses[p.Name] == nil && ended == nil {
+			// A search that only follows the path takes no memory. The entry ends the recursion.
+			e.Witnesses[p.Name] = s
+			ended = e.replaceWitness(p.Name, hunt.ScriptOf(s, i))
+		}
+	}
+	if e.concludeFromSet() {
+		return errDone
+	}
+	return ended
+}
+
+func (e *effort) replaceWitness(name string, script hunt.Script) error {
+	s, err := e.follow(e.System, script)
+	if err == nil && hasReached(s, name) {
+		e.Witnesses[name] = s
+	}
+	return err
+}
+
+// follow makes the moves of a script in a system.
+func (e *effort) follow(sys *model.System, script hunt.Script) (*search.Search, error) {
+	const most = Unit / 100 // a system can have very many starts
+	return e.run(Task{System: sys, Properties: e.propertiesOf(sys), Work: most, Hunt: func(s *search.Search) error { return hunt.Follow(s, script) }})
+}
+
+// confirm makes the moves of a script in the system, and learns from that.
+func (e *effort) confirm(script hunt.Script) error {
+	s, err := e.follow(e.System, script)
+	if s == nil {
+		return err
+	}
+	return e.learn(s, e.step, err)
+}
+
+// propertiesOf returns the properties to check in another system. It can have others, such as one for each agent.
+func (e *effort) propertiesOf(sys *model.System) []model.Property {
+	return slices.DeleteFunc(slices.Clone(sys.Properties), func(p model.Property) bool {
+		return !slices.ContainsFunc(e.Properties, func(q model.Property) bool { return q.Name == p.Name })
+	})
+}
+
+func (e *effort) note(text string) {
+	if !slices.Contains(e.Notes, text) {
+		e.Notes = append(e.Notes, text)
+	}
+}

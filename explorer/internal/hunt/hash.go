@@ -1,0 +1,42 @@
+package hunt
+
+import "github.com/caulk-go/caulk/explorer/internal/global"
+
+// hashOf returns a hash of a state that is the same in every process.
+func hashOf(f *global.State) uint64 {
+	h := mixAll(mixAll(widths, f.Agents), f.Net)
+	for i, n := range f.Extra {
+		if n != 0 { // zeros at the end can be missing
+			h = mix(h, uint64(i)<<32|uint64(n))
+		}
+	}
+	return h
+}
+
+func mix(h, x uint64) uint64 {
+	h = (h ^ x + 1) * 0x9e3779b97f4a7c15
+	h = (h ^ h>>32) * 0xd6e8feb86659fd93
+	return h ^ h>>32
+}
+
+func mixAll[N ~uint32 | ~uint64](h uint64, numbers []N) uint64 {
+	for _, n := range numbers {
+		h = (h ^ h>>29 + uint64(n) + 1) * 0x9e3779b97f4a7c15
+	}
+	return mix(h, uint64(len(numbers)))
+}
+
+// hashSet is a set of hashes. Its zero value is empty.
+type hashSet struct{ all map[uint64]struct{} }
+
+func (s *hashSet) len() int { return len(s.all) }
+
+// add adds a hash, and reports whether it is new.
+func (s *hashSet) add(hash uint64) bool {
+	if s.all == nil {
+		s.all = map[uint64]struct{}{}
+	}
+	before := len(s.all)
+	s.all[hash] = struct{}{}
+	return len(s.all) > before
+}

@@ -1,0 +1,174 @@
+package hunt
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/property"
+)
+
+// shortener removes moves from the path of a property, as long as the rest still leads to the same answer. If the
+// current pass ends, the path stays as short as it is by then.
+type shortener struct {
+	*hunter
+	property int
+
+	// skips says what happens to a move that has become impossible: it is removed, too, or else the attempt fails.
+	skips bool
+}
+
+// removeChunks removes runs of moves of decreasing length, each with the moves that depend on it.
+func (h *hunter) removeChunks(property int) {
+	s := shortener{h, property, true}
+	for size := len(s.moves()) / 2; size > 1; size /= 2 {
+		s.removeEach(size)
+	}
+	for s.removeEach(1) {
+	}
+}
+
+// removeMoves first removes single moves, and then pairs, such as a move and another one that reverses it. Scenarios state
+// the paths of random searches, so its results must not change.
+func (h *hunter) removeMoves(property int) {
+	const paired = 64 // the maximum length for removing pairs, because there are many of them
+	s := shortener{h, property, false}
+	for s.removeEach(1) || len(s.moves()) <= paired && s.removePair() {
+	}
+}
+
+func (s shortener) moves() []global.Move { return s.Paths[s.property].Moves }
+
+// removeEach tries to remove each run of some moves, starting at the end. It reports whether the path is shorter.
+func (s shortener) removeEach(size int) (isShorter bool) {
+	for n := len(s.moves()) - size; n >= 0 && s.Spend(0); n -= size {
+		if s.take(slices.Delete(slices.Clone(s.moves()), n, n+size)) {
+			isShorter = true
+			n = min(n, len(s.moves()))
+		}
+	}
+	return isShorter
+}
+
+// removePair removes two moves, if that is possible.
+func (s shortener) removePair() bool {
+	for n := len(s.moves()) - 1; n >= 0 && s.Spend(0); n-- {
+		rest := slices.Delete(slices.Clone(s.moves()), n, n+1)
+		for m := n - 1; m >= 0; m-- {
+			if s.take(slices.Delete(slices.Clone(rest), m, m+1)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// take replaces the path, if the new moves also lead to a hit.
+func (s shortener) take(moves []global.Move) bool {
+	const each = 400 // the work of a move
+	if !s.Spend(each * len(moves)) {
+		return false
+	}
+	path, at := s.again(global.Path{Start: s.Paths[s.property].Start, Moves: moves})
+	if at == nil {
+		return false
+	}
+	p := &s.Checker.Properties[s.property]
+	s.Paths[s.property], p.Nearest, p.Depth = path, at, len(path.Moves)
+	return true
+}
+
+// again repeats the moves of a path, up to the first hit of the property. The hit is nil if there is none.
+func (s shortener) again(p global.Path) (global.Path, *property.Hit) {
+	panics := s.Checker.Properties[s.property].Nearest.Panics
+	path, f := global.Path{Start: p.Start}, p.Start
+	for rest := p.Moves; ; {
+		var move global.Move
+		var err error
+		if s.skips {
+			move, rest, err = s.firstPossible(&f, rest)
+		} else {
+			move, rest, err = s.first(&f, rest)
+		}
+		switch {
+		case err != nil:
+			return path, nil
+		case s.isHit(&f):
+			return path, &property.Hit{At: f, Panics: panics}
+		case move.Effect == nil || s.judge.isBeyond(&f) || s.skips && s.isInconsistent(&f):
+			return path, nil
+		}
+		path.Moves = append(path.Moves, move)
+		g := s.Sys.After(f, move)
+		if s.isHitBetween(&f, &g) {
+			return path, &property.Hit{At: f, To: &g, Panics: panics}
+		}
+		f = g
+	}
+}
+
+// first returns the first of some moves as a move of a state, and the others. It has no Effect if it is not possible.
+func (s shortener) first(f *global.State, wanted []global.Move) (move global.Move, rest []global.Move, err error) {
+	moves, err := s.Sys.Moves(*f)
+	if err != nil || len(wanted) == 0 {
+		return global.Move{}, nil, err
+	}
+	for _, m := range moves {
+		if m.Name() == wanted[0].Name() {
+			return m, wanted[1:], nil
+		}
+	}
+	return global.Move{}, nil, nil
+}
+
+// firstPossible is first for the first move that leads to another state.
+func (s shortener) firstPossible(f *global.State, wanted []global.Move) (move global.Move, rest []global.Move, err error) {
+	if s.Sys.Halted(*f) {
+		return global.Move{}, nil, nil
+	}
+	sources := s.appendSources(nil, f)
+	for i, w := range wanted {
+		if !slices.Contains(sources, sourceOf(w)) {
+			continue
+		}
+		moves, err := s.movesOf(f, sourceOf(w), func(m global.Move) bool { return m.Name() == w.Name() })
+		if err != nil {
+			return global.Move{}, nil, err
+		}
+		if len(moves) > 0 {
+			return moves[0], wanted[i+1:], nil
+		}
+	}
+	return global.Move{}, nil, nil
+}
+
+// isInconsistent reports whether a state violates any property, so that no search continues from there.
+func (s shortener) isInconsistent(f *global.State) bool {
+	doubts := s.judge.doubtsIn(f)
+	for i := range s.Checker.Properties {
+		if p := &s.Checker.Properties[i]; p.ByState() && p.Forbids(s.judge.ofState(i, f, doubts)) {
+			return true
+		}
+	}
+	return false
+}
+
+// isHit reports whether the property has the answer of its hit in a state.
+func (s shortener) isHit(f *global.State) bool {
+	p := &s.Checker.Properties[s.property]
+	if p.ByMove() || p.ByEnd() && s.Sys.Halted(*f) {
+		return false
+	}
+	if p.ByEnd() {
+		isAtEnd, _ := s.isAtEnd(f) // false after an error
+		if !isAtEnd {
+			return false
+		}
+	}
+	return s.judge.ofState(s.property, f, s.judge.doubtsIn(f)) == p.HitAnswer()
+}
+
+// isHitBetween is isHit for a move from f to g.
+func (s shortener) isHitBetween(f, g *global.State) bool {
+	p := &s.Checker.Properties[s.property]
+	return p.ByMove() && s.judge.isObservable(f, g) && s.judge.ofMove(s.property, f, g) == p.HitAnswer()
+}

@@ -1,0 +1,67 @@
+package search
+
+// Work is an amount of computation. It is counted and not measured, so a search that it limits ends at the same point on
+// every machine and with any number of workers. A unit takes about a nanosecond.
+type Work int64
+
+// OutOfWork is the name of the Cut by Options.MaxWork.
+const OutOfWork = "effort"
+
+// Task is something that a search does many times.
+type Task int
+
+// The tasks.
+const (
+	Setup Task = iota // preparing a search, or a layout
+
+	// Of user code; see call.Usage.
+	handlerCall
+	libraryCall // of an agent whose state is an object in memory
+	handlerByte
+	evaluation
+	byteRead
+
+	// Of a search breadth first.
+	MaskedMove  // a move in a system with masks
+	ListedMove  // a move in any other
+	Word        // of a successor that is inserted
+	Permutation // an agent of a successor, with symmetry
+	NewState
+	RunMove  // a move, for each property of infinite runs
+	Unpacked // a number of a state that is unpacked: to call its handlers, or for another layout
+	RowByte  // of the masks of a new layout
+
+	// Of a hunt.
+	Move   // making a move
+	Number // each number of its state
+	Source // looking up the moves with a message, or those of an agent
+	Draw   // choosing one of them at random
+	Lookup // in a large table
+	tasks
+)
+
+// prices contains the work of each task. They were fitted to the CPU times of the algorithms in algos; "go run ./bench/effort cost"
+// shows how well they still fit.
+var prices = [tasks]Work{
+	Setup: 1_000_000,
+
+	handlerCall: 3000, libraryCall: 100_000, handlerByte: 140, evaluation: 1500, byteRead: 4,
+
+	MaskedMove: 5, ListedMove: 150, Word: 60, Permutation: 70, NewState: 300, RunMove: 50, Unpacked: 80, RowByte: 1,
+
+	Move: 500, Number: 3, Source: 140, Draw: 30, Lookup: 150,
+}
+
+// Charge counts that the search does a task a number of times. It must not be called concurrently.
+func (s *Search) Charge(t Task, times int) { s.counts[t] += int64(times) }
+
+// Work returns the work that the search has done.
+func (s *Search) Work() (total Work) {
+	u := &s.Sys.Caller.Usage
+	s.counts[handlerCall], s.counts[libraryCall], s.counts[handlerByte] = u.Calls, u.LibraryCalls, u.Bytes
+	s.counts[evaluation], s.counts[byteRead] = u.Evaluations, u.BytesRead
+	for t, n := range s.counts {
+		total += prices[t] * Work(n)
+	}
+	return total
+}
