@@ -29,7 +29,7 @@ func searchTime(left time.Duration) time.Duration {
 }
 
 func hasLimit(o explorer.Options) bool {
-	return o.Depth != nil || o.MaxStates > 0 || o.MaxTime > 0 || o.MaxMemory > 0
+	return o.Effort > 0 || o.Depth != nil || o.MaxStates > 0 || o.MaxTime > 0 || o.MaxMemory > 0
 }
 
 // warnOfGrowth returns a function for Options.Progress. It does not use the test's log, which appears only at the end.
@@ -51,5 +51,5 @@ func timeoutMessage(limit time.Duration) string {
 	return fmt.Sprintf(`The search was stopped after %s, before the deadline of go test (-timeout).
 Use fewer agents, requests or faults; for a library, also see live.Settled.
 Is there a counter that grows for ever, or a message that is sent again and again? Make
-the system finite, or bound the search with Depth, MaxStates, MaxTime or MaxMemory in Case.Options.`, limit.Round(time.Millisecond))
+the system finite, or bound the search with Effort, Depth, MaxStates, MaxTime or MaxMemory in Case.Options.`, limit.Round(time.Millisecond))
 }

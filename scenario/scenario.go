@@ -28,6 +28,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
@@ -55,6 +56,15 @@ type Case struct {
 type Want struct {
 	// Verdict can be empty: then every verdict except Untested is accepted, also Violated.
 	Verdict explorer.Verdict
+
+	// NoViolation accepts Holds, and Incomplete if only an effort, a depth or the boundary has limited the search. It is for
+	// a system that is too large to prove; see explorer.Options.Effort.
+	NoViolation bool
+
+	// Proved is a smaller setting in which a complete search must find no violation, however much work that is. It contains the values
+	// that are lower than in the System, by the names that an effort prints: {"agents": 3, "terms": 2, "max-timeouts": 1}.
+	// Agents and parameters need explorer.Options.Algorithm.
+	Proved map[string]int
 
 	// The search.
 	States       int // distinct system states
@@ -151,12 +161,18 @@ func check(t *testing.T, c Case, left time.Duration) string {
 			report, failure = stable, ""
 		}
 	}
+	if failure == "" && err == nil && c.Want.Proved != nil {
+		failure = prove(ctx, c, options)
+	}
 	if limit > 0 && cutByTime(report) {
 		failure = strings.TrimSuffix(timeoutMessage(limit)+"\n"+failure, "\n")
 	}
 	if failure == "" {
 		if report != nil {
 			t.Logf("%s, in %s%s%s", report.Verdict, printable.Plural(report.States, "state"), printable.Assuming(report.Assumptions), timeoutText(report))
+			for _, line := range effortLines(report) {
+				t.Log(printable.Line(line))
+			}
 			for _, note := range report.Notes {
 				t.Logf("Note: %s.", printable.Line(note))
 			}
@@ -195,6 +211,9 @@ func mismatch(w Want, r *explorer.Report, err error) string {
 		return "The case proves nothing, because its verdict is untested: fix the cause, or set Want.Verdict to explorer.Untested."
 	}
 	failure := difference(w, r)
+	if w.NoViolation && !hasNoViolation(r) {
+		failure = errors.Join(failure, fmt.Errorf("Want.NoViolation is set, but the verdict is %s%s", r.Verdict, endedText(r)))
+	}
 	if w.Check != nil {
 		failure = errors.Join(failure, w.Check(r))
 	}
@@ -232,17 +251,23 @@ func describe(r *explorer.Report, sys *model.System) string {
 		for _, b := range r.Bounds {
 			text += fmt.Sprintf("The search ended early (%s), with %s not expanded.\n", b.Name, printable.Plural(b.Cut, "state"))
 		}
+		for _, line := range effortLines(r) {
+			text += line + "\n"
+		}
 		for _, note := range r.Notes {
 			text += "Note: " + note + ".\n"
 		}
 		return text
+	}
+	if r.Effort != nil && r.Effort.System != nil {
+		sys = r.Effort.System
 	}
 	w := walk.Along(sys, v.Start, v.Path)
 	rows := walk.Text(w.Lines(sys, v.Path), v.LoopFrom, 0)
 	if note := w.FaultNote(sys, v.Property, v.LoopFrom); note != "" {
 		rows = append(rows, note)
 	}
-	return fmt.Sprintf("violated: %s: %s%s\n%s\n", v.Property, strings.TrimSpace(v.Reason), timeoutText(r), strings.Join(rows, "\n"))
+	return fmt.Sprintf("violated: %s%s: %s%s\n%s\n", v.Property, efforttext.Smaller(r.Effort), strings.TrimSpace(v.Reason), timeoutText(r), strings.Join(rows, "\n"))
 }
 
 // timeoutText returns the clause to append to a verdict that rests on the budget of timeouts, or "".
@@ -269,7 +294,8 @@ func searchFlags(o explorer.Options) (flags []string) {
 		}
 	}
 	add(o.Search != explorer.BFS, "--search", o.Search)
-	add(o.Search == explorer.Random, "--seed", o.Seed)
+	add(o.Effort > 0, "--effort", o.Effort)
+	add(o.Search == explorer.Random || o.Effort > 0 && o.Seed > 0, "--seed", o.Seed)
 	add(o.Shard.Of > 0, "--shard", o.Shard)
 	add(o.NoReduction, "--reduce", "none")
 	add(len(o.Properties) > 0, "--property", strings.Join(o.Properties, ","))

@@ -1,0 +1,83 @@
+package scenario
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/efforttext"
+	"github.com/caulk-go/caulk/internal/smaller"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// hasNoViolation implements Want.NoViolation.
+func hasNoViolation(r *explorer.Report) bool {
+	return r.Verdict == explorer.Holds || r.Verdict == explorer.Incomplete && endedText(r) == ""
+}
+
+// endedText names the limit that has ended a search, unless it defines what was to be searched.
+func endedText(r *explorer.Report) string {
+	for _, b := range r.Bounds {
+		if !slices.Contains([]string{"effort", "depth", "boundary"}, b.Name) {
+			return ", because the search was ended early (" + b.Name + ")"
+		}
+	}
+	return ""
+}
+
+// prove implements Want.Proved. It returns a description of the failure, or "".
+func prove(ctx context.Context, c Case, o explorer.Options) string {
+	setting := smaller.Setting(c.Want.Proved)
+	space, changed := smaller.New(&c.System, o.Algorithm, smaller.Sizes)
+	if err := space.Check(setting); err != nil {
+		return fmt.Sprint("Want.Proved: ", errors.Join(err, changed))
+	}
+	sys, err := space.System(setting)
+	if err != nil {
+		return fmt.Sprint("Want.Proved: ", err)
+	}
+	// A smaller setting need not reach what the large one must.
+	isSometimes := func(p model.Property) bool { return p.Kind == model.KindSometimes }
+	sys.Properties = slices.DeleteFunc(slices.Clone(sys.Properties), func(p model.Property) bool {
+		return isSometimes(p) || o.Properties != nil && !slices.Contains(o.Properties, p.Name)
+	})
+	complete := explorer.Options{
+		Workers: o.Workers, MaxTime: o.MaxTime, MaxMemory: o.MaxMemory, HandlerTime: o.HandlerTime,
+		Symmetry: o.Symmetry, Shift: o.Shift, CheapLabels: true,
+	}
+	proof, err := explorer.Explore(ctx, sys, complete)
+	switch {
+	case err != nil:
+		return fmt.Sprintf("Want.Proved: the search with %s returned an error: %s", setting, err)
+	case proof.Verdict != explorer.Holds:
+		return fmt.Sprintf("Want.Proved: with %s, the verdict is not holds.\n%s", setting, describe(proof, &sys))
+	}
+	return ""
+}
+
+// effortLines describes what an effort has shown, if it has found no violation.
+func effortLines(r *explorer.Report) (lines []string) {
+	if r.Effort == nil || r.Violation != nil {
+		return nil
+	}
+	for _, p := range r.Properties {
+		line := p.Name + ": " + string(p.Verdict)
+		if text := efforttext.Property(r.Effort, p); text != "" {
+			line += "; " + text
+		}
+		lines = append(lines, line)
+	}
+	if r.Verdict == explorer.Incomplete {
+		lines = append(lines, "This is no proof. Searched: "+efforttext.Extent(r.Effort)+". To search further, raise Options.Effort.")
+	}
+	for _, d := range efforttext.Doubts(r.Effort) {
+		if r.Algo != "" {
+			d.Text += ": " + trace.CommandLine(append([]string{"caulk", "explore"}, d.Flags...)...)
+		}
+		lines = append(lines, d.Text)
+	}
+	return lines
+}
