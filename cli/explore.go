@@ -3,6 +3,8 @@ package cli
 import (
 	"errors"
 	"slices"
+	"strconv"
+	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
@@ -26,17 +28,20 @@ func exploreCommand() *command.Command {
 Exit status:
 
   0  holds: every property holds in every state; or incomplete: no
-     violation up to --depth or the system's own boundary; or untested:
-     no property could have failed, and the last line says why
+     violation up to --depth or the system's own boundary, or with
+     --effort; or untested: no property could have failed, and the last
+     line says why
   1  violated: a property is violated, or a handler panics
   2  bad usage; or a handler is not a pure function, does not return,
      or returns something other than plain values
   3  incomplete: a limit or an interrupt ended the search early
 
+If a search does not end soon, add --effort 1. caulk then divides about 15 s among the complete search, hunts for deep violations, smaller settings, and a proof on a set.
+
 A random search is never complete: it needs a limit, and exits with 3 if it finds no violation.
 
 The first interrupt ends the search with a report, and leaves a second for the other outputs; the second kills the process. With --checkpoint, a search can be resumed later, with other limits, workers and outputs, and gives the same report as an uninterrupted one. --max-memory and --max-time do not limit the drawing of diagrams after the search.`,
-		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), reportFlags()),
+		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), []command.Flag{flags.Effort()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), reportFlags()),
 		Action: explore,
 	}
 }
@@ -56,12 +61,11 @@ func explore(c *command.Call) error {
 	if err != nil && unsaved == nil {
 		return err
 	}
-	advise(c, r, options)
-	listing := commandLine(c, listCommand())
-	if c.IsSet("from") || c.IsSet("resume") && !c.IsSet("algo") { // the flags are not the whole setting
-		listing = c.Shell("list", timeouts.Flags(sys)...)
+	advise(c, sys, r, options)
+	if r.Effort != nil && r.Effort.System != nil {
+		sys = r.Effort.System
 	}
-	err = deliverSearch(c, out, r, sys, listing)
+	err = deliverSearch(c, out, r, sys, commandsFor(c, sys, r))
 	unfinished := slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" })
 	switch file := options.Checkpoint; {
 	case unsaved != nil: // this does not change the exit status
@@ -75,6 +79,25 @@ func explore(c *command.Call) error {
 			file, printable.Plural(states, "state"), c.Shell("explore", "--resume", file, "--checkpoint", file))
 	}
 	return err
+}
+
+// commandsFor returns the commands that the report of explore refers to.
+func commandsFor(c *command.Call, sys *model.System, r *explorer.Report) report.Commands {
+	const more = 4 // times the effort
+	commands := report.Commands{List: commandLine(c, listCommand()), Explore: func(flags ...string) string { return c.Shell("explore", flags...) }}
+	setting := c.Words(flags.System(), []command.Flag{flags.From()}, flags.Faults())
+	if c.IsSet("from") || c.IsSet("resume") && !c.IsSet("algo") { // the flags are not the whole setting
+		setting = timeouts.Flags(sys)
+		commands.List = c.Shell("list", setting...)
+	}
+	setting = append(setting, c.Words([]command.Flag{flags.Shift(), {Name: "property"}})...)
+	switch {
+	case r.Effort != nil:
+		commands.Next = c.Shell("explore", append(setting, "--effort", strconv.Itoa(more*r.Effort.Amount))...)
+	case !c.IsService && command.EndedEarly(r) && r.States >= leastAdvised:
+		commands.Next = c.Shell("explore", append(setting, "--effort", "1")...)
+	}
+	return commands
 }
 
 // search explores a system, and shows the progress on standard error. If the flags have an
@@ -104,7 +127,13 @@ func showProgress(c *command.Call, o *explorer.Options) *terminal.Meter {
 	if c.Bool("quiet") {
 		return meter
 	}
+	const long = 5 * time.Second
+	suggestsEffort := c.Has("effort") && !c.IsService && o.Effort == 0 && o.Search == explorer.BFS && !c.IsSet("resume", "processes", "machines")
 	o.Progress = func(progress explorer.Progress) {
+		if suggestsEffort && progress.Elapsed >= long {
+			suggestsEffort = false
+			meter.Note("Note: this search is large. With --effort 1, caulk gives the best answer that it can get in about 15 s.")
+		}
 		meter.Show(progress.Elapsed, report.Progress(progress))
 		for _, text := range progress.Growing {
 			meter.Note("Note: " + printable.Line(text))

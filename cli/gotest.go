@@ -61,7 +61,7 @@ Exit status:
   3  a limit or an interrupt ended the search before anything was found
 
 With a path file that no longer leads to a violation: 0 if every move is possible, and 125 if one is not.`,
-		Flags:  slices.Concat(flags.System(), flags.Faults(), command.Without(flags.Order(), "keep-going"), flags.Bounds(), testFlags()),
+		Flags:  slices.Concat(flags.System(), flags.Faults(), []command.Flag{flags.Effort()}, command.Without(flags.Order(), "keep-going"), flags.Bounds(), testFlags()),
 		Action: writeTest,
 	}
 }
@@ -121,7 +121,7 @@ func pathToTest(c *command.Call) trace.Path {
 	if name == "" {
 		return trace.Path{}
 	}
-	if words := c.Words(flags.Order(), flags.Bounds()); words != nil {
+	if words := c.Words([]command.Flag{flags.Effort()}, flags.Order(), flags.Bounds()); words != nil {
 		c.Failf("%s: the path is in %s, so there is no search", words[0], name)
 		return trace.Path{}
 	}
@@ -213,7 +213,7 @@ func testOfPath(c *command.Call, sys *model.System, path trace.Path, file *gotes
 func testOfSearch(c *command.Call, sys *model.System, file *gotest.File) (reason string, err error) {
 	options := flags.ReadSearch(c, sys)
 	options.Graph = explorer.LabelGraph // the report then has all unhandled messages, however large the system is
-	if options.Search == explorer.Random {
+	if options.Search == explorer.Random || options.Effort > 0 {
 		options.Graph = explorer.NoGraph
 	}
 	r, err := search(c, sys, options)

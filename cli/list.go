@@ -36,7 +36,7 @@ func list(c *command.Call) error {
 		return err
 	}
 	if v := r.Violation; v != nil && v.Property == report.NoPanic {
-		return deliverSearch(c, out, r, sys, commandLine(c, listCommand()))
+		return deliverSearch(c, out, r, sys, report.Commands{List: commandLine(c, listCommand())})
 	}
 	for _, note := range r.Notes {
 		c.Logf("note: %s", printable.Line(note))

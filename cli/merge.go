@@ -4,6 +4,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/output"
+	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/internal/timeouts"
@@ -45,5 +46,5 @@ func merge(c *command.Call) error {
 	if c.Err() != nil {
 		return c.Err()
 	}
-	return deliverSearch(c, out, all, sys, c.Shell("list", timeouts.Flags(sys)...))
+	return deliverSearch(c, out, all, sys, report.Commands{List: c.Shell("list", timeouts.Flags(sys)...)})
 }

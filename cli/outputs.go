@@ -64,15 +64,15 @@ func graph(c *command.Call) explorer.Graph {
 	return explorer.NoGraph
 }
 
-// deliverSearch writes the outputs of a search. listing is the command that lists the unhandled messages.
-func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *model.System, listing string) error {
+// deliverSearch writes the outputs of a search.
+func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *model.System, commands report.Commands) error {
 	algorithm, err := c.Algorithm(sys.Name)
 	if err != nil {
 		return err
 	}
 	text := func() string {
 		var page terminal.Page
-		report.WriteSearch(&page, r, sys, listing)
+		report.WriteSearch(&page, r, sys, commands)
 		return page.String()
 	}
 	// A search that was interrupted is still drawn, if that takes less time than the watchdog allows.
@@ -102,6 +102,6 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 		if c.IsSet("sequence") && r.Violation == nil {
 			page.Line("There is no violation to draw: %s is not written.", c.String("sequence"))
 		}
-		report.WriteSearch(page, r, sys, listing)
+		report.WriteSearch(page, r, sys, commands)
 	})
 }

@@ -60,6 +60,11 @@ func (c *Call) Arg() string {
 	return c.Args[0]
 }
 
+// Has reports whether the command has a flag.
+func (c *Call) Has(name string) bool {
+	return slices.ContainsFunc(c.command.Flags, func(f Flag) bool { return f.Name == name })
+}
+
 // IsSet reports whether one of the flags is set.
 func (c *Call) IsSet(names ...string) bool { return slices.ContainsFunc(names, c.values.IsSet) }
 

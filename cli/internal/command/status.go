@@ -29,14 +29,19 @@ func StatusOf(r *explorer.Report) int {
 }
 
 // EndedEarly reports whether a limit or an interrupt ended the search. A maximum
-// depth and a boundary do not: they define what is to be explored.
+// depth, a boundary and the effort for agents do not: they define what is to be explored.
 func EndedEarly(r *explorer.Report) bool {
 	for _, b := range r.Bounds {
-		if b.Name != "depth" && b.Name != "boundary" {
+		if b.Name != "depth" && b.Name != "boundary" && !IsSpentEffort(r, b) {
 			return !r.Complete || r.Verdict == explorer.Incomplete // infinite runs are checked after the last state
 		}
 	}
 	return false
+}
+
+// IsSpentEffort reports whether a bound is explorer.Options.Effort. A service has a bound with the same name.
+func IsSpentEffort(r *explorer.Report, b explorer.Bound) bool {
+	return r.Effort != nil && b.Name == "effort"
 }
 
 // UsageError is a mistake on the command line.

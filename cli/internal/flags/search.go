@@ -44,11 +44,16 @@ func Order() []command.Flag {
 	}
 	return []command.Flag{
 		{Name: "search", Category: searchCategory, Value: "ORDER", Doc: strings.Join(help, "; ") + " (default: bfs)"},
-		{Name: "seed", Category: searchCategory, Value: "N", Doc: "seed of a random search: the same seed gives the same walks (default: 0)"},
+		{Name: "seed", Category: searchCategory, Value: "N", Doc: "seed of a random search or an effort: the same seed gives the same walks (default: 0)"},
 		{Name: "shard", Category: searchCategory, Value: "I/N", Doc: "make only part I of N of the random walks; merge combines the reports"},
 		{Name: "reduce", Category: searchCategory, Value: "HOW", Doc: "none: count every state (default: a search of more than 65,536 states removes messages that will be ignored for ever, if that helps; the result is the same)"},
 		{Name: "keep-going", Category: searchCategory, Doc: "continue past a violation"},
 	}
+}
+
+// Effort returns the flag that limits the work of a search.
+func Effort() command.Flag {
+	return command.Flag{Name: "effort", Category: searchCategory, Value: "N", Doc: "get the best answer for this amount of work, of which 1 is about 15 s; the report is the same on every machine (default: search until all is explored)"}
 }
 
 // Symmetry returns the flag for a search with symmetry.
@@ -84,7 +89,7 @@ func Checkpoints() []command.Flag {
 
 const maxWorkers = 1024 // more than any machine can use
 
-// ReadSearch reads Order, Bounds and Checkpoints.
+// ReadSearch reads Effort, Order, Bounds and Checkpoints.
 func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 	o := explorer.Options{
 		KeepGoing:   c.Bool("keep-going"),
@@ -106,13 +111,14 @@ func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 	if c.IsSet("search") {
 		o.Search = explorer.Search(slices.Index(orderNames(), c.String("search")))
 	}
+	readEffort(c, sys, &o)
 	switch random := o.Search == explorer.Random; {
 	case o.Search < 0:
 		c.Failf("--search %s: it must be %s", c.String("search"), printable.Enumerate(orderNames(), "or"))
 	case orders[o.Search].oneWorker && o.Workers > 1:
 		c.Failf("--workers %d: --search %s uses one worker", o.Workers, o.Search)
-	case c.IsSet("seed") && !random:
-		c.Check(command.Hintf("add --search random", "--seed %d: only a random search has a seed", o.Seed))
+	case c.IsSet("seed") && !random && o.Effort == 0:
+		c.Check(command.Hintf("add --search random or --effort", "--seed %d: only a random search has a seed", o.Seed))
 	case c.IsSet("shard") && !random:
 		c.Check(command.Hintf("add --search random, or use --machines", "--shard %s: only a random search has shards", c.String("shard")))
 	case random && o.MaxTime == 0 && o.MaxStates == 0:
@@ -121,6 +127,21 @@ func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 		readFormerReductions(c, &o)
 	}
 	return o
+}
+
+// readEffort reads --effort.
+func readEffort(c *command.Call, sys *model.System, o *explorer.Options) {
+	const most = 1_000_000
+	o.Effort = Number(c, "effort", 1, most, 0)
+	if o.Effort == 0 || c.IsService {
+		return
+	}
+	o.Algorithm, _ = c.Algorithm(sys.Name) // ReadSystem has reported an error
+	for _, name := range []string{"search", "shard", "depth", "max-states", "keep-going", "checkpoint", "resume", "processes", "machines"} {
+		if c.IsSet(name) {
+			c.Check(command.Hintf("omit one of the two", "--effort and --%s: an effort chooses its own searches", name))
+		}
+	}
 }
 
 // shard reads --shard.

@@ -130,7 +130,7 @@ func TestVerdictLine(t *testing.T) {
 	}
 	for _, test := range tests {
 		p := new(terminal.Page)
-		WriteSearch(p, &test.report, &model.System{}, "caulk list")
+		WriteSearch(p, &test.report, &model.System{}, Commands{List: "caulk list"})
 		lines := strings.Split(strings.TrimSuffix(p.String(), "\n"), "\n")
 		said := lines[len(lines)-1]
 		if test.report.Violation != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
@@ -25,16 +26,19 @@ const (
 )
 
 // WriteSearch writes the readable report of a search. The verdict is the last line, where a
-// terminal or tail shows it; a violation also comes first, with its reason. listing
-// is the command that lists the unhandled messages.
-func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, listing string) {
+// terminal or tail shows it; a violation also comes first, with its reason.
+func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, commands Commands) {
 	violated := r.Violation != nil
 	if violated {
 		writeViolation(p, r, sys)
 	}
 	p.Line("%s", p.Paint(terminal.Bold, describe(sys)))
 	if violated && !p.Verbose {
-		p.Line("%s, %s; more with --verbose", plural(r.States, "state"), exploredText(r))
+		how := plural(r.States, "state") + ", " + exploredText(r)
+		if r.Effort != nil {
+			how = foundText(r.Effort)
+		}
+		p.Line("%s; more with --verbose", how)
 		for _, q := range r.Properties {
 			if q.Name != r.Violation.Property && fails(q) {
 				p.Line("%s: %s", printable.Line(q.Name), p.Paint(terminal.Red, string(q.Verdict)))
@@ -49,7 +53,8 @@ func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, listin
 		writeCoverage(p, r.Coverage)
 	}
 	writeSize(p, r)
-	writeNotes(p, r, listing)
+	writeNotes(p, r, commands.List)
+	writeEffort(p, r, commands)
 	if violated {
 		writeBounds(p, r)
 		p.Line("\n%s: %s%s", p.Paint(terminal.Red, string(r.Verdict)), violatedText(r), timeoutText(r))
@@ -157,11 +162,14 @@ func exploredText(r *explorer.Report) string {
 	if r.Walks != nil {
 		text = "seen on " + plural(*r.Walks, "random walk")
 	}
-	if r.Seed != nil {
+	if r.Seed != nil && r.Search == explorer.Random.String() {
 		text += fmt.Sprintf(", seed %d", *r.Seed)
 	}
 	if r.Shard.Of > 0 {
 		text += ", shard " + r.Shard.String()
+	}
+	if r.Effort != nil && r.Verdict == explorer.Holds && len(r.Effort.OnSet) > 0 {
+		text += ", on a set"
 	}
 	text += symmetryText(r.Symmetry)
 	if r.Reduced {
@@ -186,6 +194,9 @@ func writeProperties(p *terminal.Page, r *explorer.Report, properties []model.Pr
 			note = p.Paint(terminal.Yellow, "never tested")
 		case q.Witness != nil:
 			note = "reached after " + plural(len(q.Witness), "move")
+		}
+		if r.Effort != nil {
+			note = cmp.Or(printable.Line(efforttext.Property(r.Effort, q)), note)
 		}
 		names = append(names, printable.Line(q.Name))
 		rows = append(rows, []string{printable.Line(q.Name), q.Kind, p.Paint(verdictColour(q.Verdict), string(q.Verdict)), note})
@@ -293,6 +304,9 @@ func writeMissing(p *terminal.Page, title string, items []string) {
 
 // Progress describes a running search in one line.
 func Progress(p explorer.Progress) string {
+	if p.Step != "" {
+		return fmt.Sprintf("%s: %s of the effort, %s, %s, %s", p.Elapsed.Round(time.Second), percent(p.Spent), p.Step, plural(p.States, "state"), bytesText(p.Memory))
+	}
 	speed := int64(float64(p.States) / p.Elapsed.Seconds())
 	return fmt.Sprintf("%s: %s states, %s/s, depth %d, frontier %s, %s",
 		p.Elapsed.Round(time.Second), grouped(p.States), grouped(speed), p.Depth, grouped(p.Frontier), bytesText(p.Memory))

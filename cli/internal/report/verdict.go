@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/timeouts"
@@ -15,6 +16,9 @@ import (
 // writeBounds writes what ended the search or kept states unexpanded.
 func writeBounds(p *terminal.Page, r *explorer.Report) {
 	for _, b := range r.Bounds {
+		if command.IsSpentEffort(r, b) { // the verdict says so
+			continue
+		}
 		why := ""
 		if b.Name == "memory" && r.States == 1 {
 			why = ": the program itself needs " + bytesText(r.PeakMemoryBytes)
@@ -116,6 +120,8 @@ func reasonText(r *explorer.Report) string {
 		return violatedText(r) + ": " + printable.Line(printable.FirstLine(r.Violation.Reason))
 	case r.Verdict == explorer.Violated:
 		return unreached(r) + ": not reached in any of " + plural(r.States, "state")
+	case r.Verdict == explorer.Incomplete && r.Effort != nil && !command.EndedEarly(r) && r.Effort.Spent >= 1:
+		return fmt.Sprintf("no violation with an effort of %d, which is no proof", r.Effort.Amount)
 	case r.Verdict == explorer.Incomplete && r.Walks != nil:
 		return fmt.Sprintf("no violation on %s through %s, which proves nothing", plural(*r.Walks, "walk"), plural(r.States, "state"))
 	case r.Verdict == explorer.Incomplete && len(r.Bounds) == 1 && r.Bounds[0].Name == boundBoundary:
@@ -126,6 +132,9 @@ func reasonText(r *explorer.Report) string {
 		return printable.Line(r.WhyUntested()) + ", in " + plural(r.States, "state")
 	}
 	text := "every property, " + inAll(r.States)
+	if r.Effort != nil && len(r.Effort.OnSet) > 0 {
+		text += " of these agents on a set, which can do all that they can here"
+	}
 	if r.Halted > 0 {
 		text += ", but with " + unhandledText(r)
 	}
@@ -137,7 +146,7 @@ func violatedText(r *explorer.Report) string {
 	if servicetest.IsSetting(r.Setting) {
 		return printable.Line(r.Violation.Property)
 	}
-	return printable.Line(r.Violation.Property) + ", " + length(r.Violation)
+	return printable.Line(r.Violation.Property) + ", " + length(r.Violation) + printable.Line(efforttext.Smaller(r.Effort))
 }
 
 func inAll(states int64) string {

@@ -1,0 +1,47 @@
+package report
+
+import (
+	"fmt"
+	"math"
+
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/efforttext"
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+// Commands contains the command lines that a report can refer to.
+type Commands struct {
+	List    string                       // lists the unhandled messages
+	Next    string                       // searches with an effort, or with more; empty if that makes no sense
+	Explore func(flags ...string) string // searches another setting; needed only after an effort
+}
+
+// writeEffort writes what an effort has shown besides the table of the properties, and what to try next.
+func writeEffort(p *terminal.Page, r *explorer.Report, commands Commands) {
+	if e := r.Effort; e != nil && r.Verdict == explorer.Incomplete {
+		p.Line("")
+		p.Wrap("Searched in this setting: "+efforttext.Extent(e)+".", 0)
+	}
+	if r.Effort != nil && r.Violation == nil {
+		for _, d := range efforttext.Doubts(r.Effort) {
+			p.Line("")
+			p.Wrap(printable.Line(d.Text)+". To see it:", 0)
+			p.Line("  %s", commands.Explore(d.Flags...))
+		}
+	}
+	switch {
+	case commands.Next == "" || r.Verdict != explorer.Incomplete:
+	case r.Effort == nil:
+		p.Line("\nAn effort also hunts for deep violations, and tries symmetry, a set and smaller settings:\n  %s", commands.Next)
+	default:
+		p.Line("\nTo search further:\n  %s", commands.Next)
+	}
+}
+
+// foundText says what has found the violation of an effort.
+func foundText(e *explorer.Effort) string {
+	return fmt.Sprintf("found with %s of an effort of %d (%s)", percent(e.Spent), e.Amount, e.FoundBy)
+}
+
+func percent(share float64) string { return fmt.Sprintf("%.0f%%", math.Round(100*min(1, share))) }
