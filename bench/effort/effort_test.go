@@ -1,0 +1,43 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/caulk-go/caulk/bench/effort/testdata/fencing"
+	"github.com/caulk-go/caulk/bench/effort/testdata/staleisr"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/scenario"
+)
+
+func TestMistakesCanBePlanted(t *testing.T) {
+	t.Chdir("../..")
+	mistakes, err := subjectsOf("mistakes")
+	if err != nil || len(mistakes) == 0 {
+		t.Fatalf("there are %d mistakes: %v", len(mistakes), err)
+	}
+	for _, m := range mistakes {
+		if _, err := m.plant("."); err != nil {
+			t.Error(err)
+		}
+		if _, _, err := m.system(); err != nil {
+			t.Errorf("%s: %s", m.Name, err)
+		}
+	}
+}
+
+// Breadth first answers none of these in a minute.
+func TestProtocols(t *testing.T) {
+	longtest.Require(t)
+	effort := explorer.Options{Effort: 1}
+	broken := func(name, property string) scenario.Case {
+		return scenario.Case{Name: name, System: protocols()[name], Options: effort, Want: scenario.Want{Verdict: explorer.Violated, Property: property}}
+	}
+	scenario.Run(t, []scenario.Case{
+		broken("fencing", "nothing acknowledged is cut off"),
+		broken("staleisr", "leaders have what was acknowledged"),
+		broken("splitlocks", "somebody decides"),
+		{Name: "fencing fixed", System: fencing.System(true, 3, 2), Options: effort, Want: scenario.Want{Verdict: explorer.Holds}},
+		{Name: "staleisr fixed", System: staleisr.System(true, 3, 1, 2), Options: effort, Want: scenario.Want{Verdict: explorer.Incomplete, NoViolation: true}},
+	})
+}

@@ -1,0 +1,122 @@
+// Command effort measures what an effort of 1 finds, and what it costs. Run it in the root of the repository:
+//
+//	go run ./bench/effort [-seeds N] [-run REGEXP] bugs|mistakes|cost
+//
+// bugs searches broken protocols that are too large for a complete search. mistakes plants each of testdata/mistakes.json
+// in an algorithm, and searches that. cost searches every algorithm with the usual faults, at its default size and with two
+// more servers. Each search runs in a process of its own, whose CPU time and memory are printed.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"log"
+	"os"
+	"os/exec"
+	"regexp"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+func main() {
+	log.SetFlags(0)
+	seeds := flag.Uint64("seeds", 1, "the number of seeds for each system")
+	pattern := flag.String("run", "", "search only the systems whose names match")
+	child := flag.String("child", "", "run one search, which this JSON describes")
+	flag.Parse()
+	var err error
+	if *child != "" {
+		err = runChild(*child)
+	} else {
+		err = measure(flag.Arg(0), *pattern, *seeds)
+	}
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func runChild(description string) error {
+	var s subject
+	if err := json.Unmarshal([]byte(description), &s); err != nil {
+		return err
+	}
+	sys, algorithm, err := s.system()
+	if err != nil {
+		return err
+	}
+	r, err := explorer.Explore(context.Background(), sys, explorer.Options{Effort: 1, Algorithm: algorithm, Seed: s.Seed, CheapLabels: true})
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(os.Stdout).Encode(r)
+}
+
+// measure prints a line for each system of a suite, and how often each step or order was the first to find a violation.
+func measure(suite, pattern string, seeds uint64) error {
+	subjects, err := subjectsOf(suite)
+	if err != nil {
+		return err
+	}
+	selects, err := regexp.Compile(pattern)
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "effort")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	outcomes := map[string]int{}
+	for _, s := range subjects {
+		if !selects.MatchString(s.Name) {
+			continue
+		}
+		program, err := s.program(dir)
+		if err != nil {
+			return err
+		}
+		fmt.Printf("%-36s", s.Name)
+		for s.Seed = range seeds {
+			outcome, cost, err := search(program, s)
+			if err != nil {
+				return err
+			}
+			outcomes[outcome]++
+			fmt.Printf(" | %s, %s", outcome, cost)
+		}
+		fmt.Println()
+	}
+	fmt.Println(printable.Enumerate(printable.Assignments(outcomes), "and"))
+	return nil
+}
+
+// search returns the verdict or what has found the violation, and the cost.
+func search(program string, s subject) (outcome, cost string, err error) {
+	description, err := json.Marshal(s)
+	if err != nil {
+		return "", "", err
+	}
+	cmd := exec.Command(program, "-child", string(description))
+	cmd.Stderr = os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return "", "", err
+	}
+	var r explorer.Report
+	if err := json.Unmarshal(out, &r); err != nil {
+		return "", "", err
+	}
+	switch {
+	case r.Violation == nil:
+		outcome = string(r.Verdict)
+	case r.Effort == nil:
+		outcome = "breadth first"
+	default:
+		outcome = r.Effort.FoundBy
+	}
+	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	return outcome, fmt.Sprintf("%.1f s, %d MB", cpu.Seconds(), r.PeakMemoryBytes/1e6), nil
+}
