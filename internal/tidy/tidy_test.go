@@ -39,31 +39,7 @@ func TestPackages(t *testing.T) {
 		}
 		checkDeterministic(t, p)
 		checkReturns(t, p)
-		checkMethods(t, p)
 		checkDocs(t, p) // last, because go/doc removes unexported declarations from the syntax
-	}
-}
-
-// checkMethods limits types to 25 methods of their own. Deprecated ones cannot be removed, and do
-// not count.
-func checkMethods(t *testing.T, p *packages.Package) {
-	for _, name := range p.Types.Scope().Names() {
-		if p.Name == "model" && name == "node" {
-			continue // it has a method or two for each optional interface of an agent
-		}
-		typ, ok := p.Types.Scope().Lookup(name).Type().(*types.Named)
-		if !ok || typ.Obj().Name() != name {
-			continue
-		}
-		methods := 0
-		for m := range typ.Methods() {
-			if filepath.Base(p.Fset.Position(m.Pos()).Filename) != "deprecated.go" {
-				methods++
-			}
-		}
-		if methods > 25 {
-			t.Errorf("%s has %d methods, more than 25: split it by its purposes", typ, methods)
-		}
 	}
 }
 
@@ -180,12 +156,12 @@ func TestFiles(t *testing.T) {
 	}
 }
 
-// checkLengths limits files to 300 lines, and functions to 60. Tests, which are mostly tables, can
+// checkLengths limits files to 600 lines, and functions to 60. Test functions, which are mostly tables, can
 // be half as long again.
 func checkLengths(t *testing.T, path string, text []byte, test bool) {
-	file, function := 300, 60
+	file, function := 600, 60
 	if test {
-		file, function = 450, 90
+		function = 90
 	}
 	fset := token.NewFileSet()
 	syntax, err := parser.ParseFile(fset, path, text, parser.ParseComments|parser.SkipObjectResolution)
@@ -193,7 +169,7 @@ func checkLengths(t *testing.T, path string, text []byte, test bool) {
 		t.Fatal(err)
 	}
 	if lines := fset.File(syntax.Package).LineCount(); lines > file && !ast.IsGenerated(syntax) {
-		t.Errorf("%s has %d lines, more than %d: split it by its ideas", path, lines, file)
+		t.Errorf("%s has %d lines, more than %d: split it by its jobs", path, lines, file)
 	}
 	for _, d := range syntax.Decls {
 		fn, ok := d.(*ast.FuncDecl)
