@@ -91,13 +91,22 @@ func (w *filters) drawPlan() plan {
 }
 
 func (w *filters) round() error {
+	return w.walk(w.start(w.rng.IntN(len(w.starts))))
+}
+
+// walk draws a plan, and moves a position by it.
+func (w *filters) walk(p *position) error {
 	w.Walks++
 	w.plan, w.active = w.drawPlan(), w.active[:0]
-	p := w.start(w.rng.IntN(len(w.starts)))
-	for w.visit(p) && int(p.trail.length) < w.plan.length {
+	step := 0
+	for ; ; step++ {
+		isOpen := w.visit(p)
+		if !isOpen || step == w.plan.length {
+			break
+		}
 		var move global.Move
 		err := w.at(p, func() (err error) {
-			move, err = w.next(p)
+			move, err = w.next(p, step)
 			return err
 		})
 		if err != nil {
@@ -112,14 +121,13 @@ func (w *filters) round() error {
 		w.advance(p, move, &w.spare)
 	}
 	if w.plan.length >= longWalk {
-		w.usual = (3*w.usual + int(p.trail.length) + 3) / 4
+		w.usual = (3*w.usual + step + 3) / 4
 	}
 	return nil
 }
 
 // next returns the next move of a walk, which has no Effect if there is none.
-func (w *filters) next(p *position) (move global.Move, err error) {
-	step := int(p.trail.length)
+func (w *filters) next(p *position, step int) (move global.Move, err error) {
 	w.sources = w.appendSources(w.sources[:0], &p.State)
 	if step == 0 || w.rng.IntN(phaseLength) == 0 {
 		w.phase = w.rng.Uint64()

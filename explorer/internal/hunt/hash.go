@@ -25,18 +25,3 @@ func mixAll[N ~uint32 | ~uint64](h uint64, numbers []N) uint64 {
 	}
 	return mix(h, uint64(len(numbers)))
 }
-
-// hashSet is a set of hashes. Its zero value is empty.
-type hashSet struct{ all map[uint64]struct{} }
-
-func (s *hashSet) len() int { return len(s.all) }
-
-// add adds a hash, and reports whether it is new.
-func (s *hashSet) add(hash uint64) bool {
-	if s.all == nil {
-		s.all = map[uint64]struct{}{}
-	}
-	before := len(s.all)
-	s.all[hash] = struct{}{}
-	return len(s.all) > before
-}

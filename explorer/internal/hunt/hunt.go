@@ -2,7 +2,7 @@
 // not check properties of infinite runs.
 //
 // No single order of search finds most bugs, so Hunt divides its work among several, each in a file of its own.
-// Random uses only the plainest. Follow repeats a path that was found in another system.
+// Random makes plain walks. Follow repeats a path that was found in another system.
 package hunt
 
 import (
@@ -18,12 +18,13 @@ type order interface {
 	round() error
 }
 
+// BenchmarkOrders has a bug for each order that the others find less often, or never.
 var orders = []struct {
 	name string
 	make func(*hunter) order
 }{
-	{"walks", func(h *hunter) order { return newWalks(h) }},
 	{"filters", func(h *hunter) order { return newFilters(h) }},
+	{"rarity", func(h *hunter) order { return newRarity(h) }},
 	{"novelty", func(h *hunter) order { return newNovelty(h) }},
 }
 

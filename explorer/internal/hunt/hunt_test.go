@@ -15,7 +15,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-func newSearch(t *testing.T, sys model.System) *search.Search {
+func newSearch(t testing.TB, sys model.System) *search.Search {
 	t.Helper()
 	caller, err := call.New(&sys, 0)
 	if err != nil {
@@ -29,13 +29,13 @@ func newSearch(t *testing.T, sys model.System) *search.Search {
 	return search.New(t.Context(), system, checker, search.Options{Workers: 1, MaxWork: 200_000_000})
 }
 
-func systemOf(t *testing.T, name string) model.System {
+func systemOf(t testing.TB, name string, agents int) model.System {
 	t.Helper()
 	algorithm, err := model.FindAlgorithm(algos.All(), name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	sys, err := algorithm.System(model.Config{})
+	sys, err := algorithm.System(model.Config{Agents: agents})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func systemOf(t *testing.T, name string) model.System {
 // The sources of a state together have the moves that global.System.Moves lists, and the judge has the answers of the checker.
 func TestShortcutsAgreeWithThePlainWay(t *testing.T) {
 	for i, algorithm := range algos.All() {
-		sys := systemOf(t, algorithm.Name).WithFaults()
+		sys := systemOf(t, algorithm.Name, 0).WithFaults()
 		if i%2 == 0 && len(sys.Agents) > 1 && len(sys.Agents) < 5 {
 			sys.Budgets[model.Partitions] = 1
 		}
@@ -94,34 +94,14 @@ func compareWithPlain(t *testing.T, name string, h *hunter, f *global.State) (wa
 	return want
 }
 
-func TestEachOrderFindsAndShortens(t *testing.T) {
-	const shortest = 12 // as breadth first finds
-	for _, o := range orders {
-		s := newSearch(t, systemOf(t, "paxossynod-belowpromise"))
-		err := run(s, func(h *hunter) (err error) {
-			for order := o.make(h); err == nil; {
-				err = errors.Join(order.round(), h.poll())
-			}
-			return search.ErrCut
-		}, (*hunter).removeChunks)
-		i := slices.IndexFunc(s.Checker.Properties, func(p property.Property) bool { return p.Violated() })
-		if err != nil || i < 0 {
-			t.Fatalf("%s finds nothing; the error is %v", o.name, err)
-		}
-		if moves := len(s.Paths[i].Moves); moves > shortest+4 {
-			t.Errorf("the path of %s has %d moves", o.name, moves)
-		}
-	}
-}
-
 func TestFollowReportsOnlyWhatHappensHere(t *testing.T) {
-	broken := newSearch(t, systemOf(t, "paxossynod-belowpromise"))
+	broken := newSearch(t, systemOf(t, "paxossynod-belowpromise", 0))
 	if _, err := Hunt(broken); err != nil {
 		t.Fatal(err)
 	}
 	script := ScriptOf(broken, slices.IndexFunc(broken.Checker.Properties, func(p property.Property) bool { return p.Violated() }))
 	for name, want := range map[string]bool{"paxossynod-belowpromise": true, "paxossynod": false} {
-		s := newSearch(t, systemOf(t, name))
+		s := newSearch(t, systemOf(t, name, 0))
 		if err := Follow(s, script); err != nil || s.IsOver() != want {
 			t.Errorf("%s: violated is %t, want %t; the error is %v", name, s.IsOver(), want, err)
 		}

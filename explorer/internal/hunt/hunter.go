@@ -71,6 +71,17 @@ func (h *hunter) start(i int) *position {
 	return &position{h.starts[i].Clone(), &trail{start: int32(i)}}
 }
 
+// positionAfter returns the position at the end of a path that has been visited.
+func (h *hunter) positionAfter(t *trail) *position {
+	path := h.pathOf(t)
+	p := &position{path.Start.Clone(), t}
+	for _, m := range path.Moves {
+		h.Sys.Make(&p.State, m)
+	}
+	h.Charge(search.Lookup, len(path.Moves))
+	return p
+}
+
 func (h *hunter) pathOf(t *trail) global.Path {
 	path := global.Path{Start: h.starts[t.start]}
 	for ; t.before != nil; t = t.before {

@@ -16,8 +16,8 @@ import (
 type novelty struct {
 	*hunter
 	rng    *rand.Rand
-	seen   hashSet            // states, and the features of widthOf
-	queues [widths][]frontier // the states to expand, by their widths
+	seen   map[uint64]struct{} // states, and the features of widthOf
+	queues [widths][]frontier  // the states to expand, by their widths
 
 	next position // a buffer
 	last trail    // of next
@@ -50,7 +50,7 @@ func newNovelty(h *hunter) *novelty {
 func (n *novelty) round() error {
 	for range expansionsInRound {
 		width := slices.IndexFunc(n.queues[:], func(q []frontier) bool { return len(q) > 0 })
-		if width < 0 || n.seen.len() > mostSeen {
+		if width < 0 || len(n.seen) > mostSeen {
 			n.startOver()
 			return nil
 		}
@@ -62,11 +62,12 @@ func (n *novelty) round() error {
 }
 
 func (n *novelty) startOver() {
-	n.seen, n.queues = hashSet{}, [widths][]frontier{}
+	n.seen, n.queues = map[uint64]struct{}{}, [widths][]frontier{}
 	for i := range n.starts {
 		p := n.start(i)
 		n.Charge(search.Move, 1)
-		if n.visit(p) {
+		isOpen := n.visit(p)
+		if isOpen {
 			n.queues[oneAgent] = append(n.queues[oneAgent], frontier{from: p})
 		}
 	}
@@ -100,7 +101,12 @@ func (n *novelty) expand(p *position) error {
 		n.Sys.Make(&next.State, m)
 		n.last = trail{p.trail, m, p.trail.start, p.trail.length + 1}
 		n.judgeMove(&p.State, next)
-		if n.isNew(hashOf(&next.State)) && n.visit(next) {
+		isNew := n.see(hashOf(&next.State))
+		if !isNew {
+			continue
+		}
+		isOpen := n.visit(next)
+		if isOpen {
 			width := n.widthOf(&next.State, &p.State)
 			n.queues[width] = append(n.queues[width], frontier{p, m})
 		}
@@ -111,28 +117,38 @@ func (n *novelty) expand(p *position) error {
 // widthOf returns the width of a new state, and records its features: the local states of each agent, of each pair, and of
 // all. Those that it shares with the state before it are known.
 func (n *novelty) widthOf(f, before *global.State) int {
-	if !n.isNew(mixAll(allAgents, f.Agents)) {
+	width := n.widthIfNew(allAgents, mixAll(allAgents, f.Agents))
+	if width == network {
 		return network
 	}
-	width := allAgents
 	featureOf := func(a int) uint64 { return mix(mix(oneAgent, uint64(a)), uint64(f.Agents[a])) }
 	for a := range f.Agents {
 		if f.Agents[a] == before.Agents[a] {
 			continue
 		}
 		for b := range f.Agents {
-			if b != a && n.isNew(featureOf(a)+featureOf(b)) {
-				width = min(width, twoAgents)
+			if b != a {
+				width = min(width, n.widthIfNew(twoAgents, featureOf(a)+featureOf(b)))
 			}
 		}
-		if n.isNew(featureOf(a)) {
-			width = oneAgent
-		}
+		width = min(width, n.widthIfNew(oneAgent, featureOf(a)))
 	}
 	return width
 }
 
-func (n *novelty) isNew(hash uint64) bool {
+// widthIfNew records a feature. It returns the feature's width if it is new, and otherwise the greatest width.
+func (n *novelty) widthIfNew(width int, feature uint64) int {
+	isNew := n.see(feature)
+	if isNew {
+		return width
+	}
+	return network
+}
+
+// see records the hash of a state or a feature.
+func (n *novelty) see(hash uint64) (isNew bool) {
 	n.Charge(search.Lookup, 1)
-	return n.seen.add(hash)
+	before := len(n.seen)
+	n.seen[hash] = struct{}{}
+	return len(n.seen) > before
 }

@@ -23,7 +23,8 @@ func (h *hunter) removeChunks(property int) {
 	for size := len(s.moves()) / 2; size > 1; size /= 2 {
 		s.removeEach(size)
 	}
-	for s.removeEach(1) {
+	for isShorter := true; isShorter; {
+		isShorter = s.removeEach(1)
 	}
 }
 
@@ -32,7 +33,11 @@ func (h *hunter) removeChunks(property int) {
 func (h *hunter) removeMoves(property int) {
 	const paired = 64 // the maximum length for removing pairs, because there are many of them
 	s := shortener{h, property, false}
-	for s.removeEach(1) || len(s.moves()) <= paired && s.removePair() {
+	for isShorter := true; isShorter; {
+		isShorter = s.removeEach(1)
+		if !isShorter && len(s.moves()) <= paired {
+			isShorter = s.removePair()
+		}
 	}
 }
 

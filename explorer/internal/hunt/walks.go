@@ -35,7 +35,7 @@ func Random(s *search.Search) error {
 	}, (*hunter).removeMoves)
 }
 
-// walks is the order of Random. A round is one walk.
+// walks is the state of Random. A round is one walk.
 type walks struct {
 	*hunter
 	isOpen   map[string]bool // by the encoding of each state so far: the result of visit
@@ -77,7 +77,6 @@ func (w *walks) round() error {
 // enter checks a state if it is new, and returns the moves with which a walk can continue.
 func (w *walks) enter(p *position) (moves []global.Move, err error) {
 	w.key = p.AppendKey(w.key[:0])
-	w.Charge(search.Lookup, 4)
 	isOpen, isKnown := w.isOpen[string(w.key)]
 	depth := int(p.trail.length)
 	if !isKnown {

@@ -1,0 +1,122 @@
+package hunt
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/caulk-go/caulk/bench/effort/testdata/splitlocks"
+	"github.com/caulk-go/caulk/bench/effort/testdata/staleisr"
+	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/model"
+)
+
+// huntBy searches in one order. It returns the number of moves to the violation, or -1.
+func huntBy(t testing.TB, s *search.Search, newOrder func(*hunter) order) int {
+	t.Helper()
+	err := run(s, func(h *hunter) (err error) {
+		for order := newOrder(h); err == nil; {
+			err = cmp.Or(order.round(), h.poll())
+		}
+		return err
+	}, (*hunter).removeChunks)
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := slices.IndexFunc(s.Checker.Properties, func(p property.Property) bool { return p.Violated() })
+	if i < 0 {
+		return -1
+	}
+	return len(s.Paths[i].Moves)
+}
+
+func TestEachOrderFindsAndShortens(t *testing.T) {
+	const shortest = 12 // as breadth first finds
+	for _, o := range orders {
+		moves := huntBy(t, newSearch(t, systemOf(t, "paxossynod-belowpromise", 0)), o.make)
+		if moves < shortest || moves > shortest+4 {
+			t.Errorf("the path of %s has %d moves", o.name, moves)
+		}
+	}
+}
+
+// dial is a combination lock, whose state is the number of right digits in a row. A dial that clicks sends that number.
+type dial struct{ clicks bool }
+
+const digits = 10
+
+func (dial) Fresh(model.ID, []model.ID, int) (int, []model.Message[int])     { return 0, nil }
+func (dial) Receive(n int, _ model.Message[int]) (int, []model.Message[int]) { return n, nil }
+
+func (d dial) Actions() (actions []model.Action[int, int]) {
+	for digit := range digits {
+		actions = append(actions, model.Action[int, int]{Name: fmt.Sprint("dial ", digit), Do: func(n int) (int, []model.Message[int], bool) {
+			switch {
+			case digit != n:
+				return 0, nil, true
+			case d.clicks:
+				return n + 1, []model.Message[int]{{To: 1, Body: n + 1}}, true
+			}
+			return n + 1, nil, true
+		}})
+	}
+	return actions
+}
+
+func (d dial) system() model.System {
+	isClosed := model.Always("closed", func(v model.View) error {
+		if model.StateOf[int](v, 1) == digits {
+			return errors.New("the lock is open")
+		}
+		return nil
+	})
+	return model.System{Agents: []model.Node{model.Of(d)}, Properties: []model.Property{isClosed}}
+}
+
+func TestOrdersThatKeepTheirProgress(t *testing.T) {
+	for d, want := range map[dial][]string{{clicks: false}: {"novelty"}, {clicks: true}: {"rarity", "novelty"}} {
+		var got []string
+		for _, o := range orders {
+			s := newSearch(t, d.system())
+			s.MaxWork = 100_000_000
+			if huntBy(t, s, o.make) >= 0 {
+				got = append(got, o.name)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%+v is opened by %q, want %q", d, got, want)
+		}
+	}
+}
+
+// BenchmarkOrders reports the share of seeds with which each order finds a bug, with about the work that it gets of an effort of 1.
+func BenchmarkOrders(b *testing.B) {
+	for _, bug := range []struct {
+		name string
+		sys  model.System
+	}{
+		{"staleisr", staleisr.System(false, 4, 2, 3)},
+		{"splitlocks", splitlocks.System(false, -1)},
+		{"raft-oldterm", systemOf(b, "raft-oldterm", 5)},
+		{"dial", dial{}.system()},
+	} {
+		for _, o := range orders {
+			b.Run(bug.name+"/"+o.name, func(b *testing.B) {
+				var found, seed uint64
+				for b.Loop() {
+					s := newSearch(b, bug.sys)
+					s.MaxWork = 1_500_000_000
+					s.Seed = seed
+					seed++
+					if huntBy(b, s, o.make) >= 0 {
+						found++
+					}
+				}
+				b.ReportMetric(float64(found)/float64(seed), "found/op")
+			})
+		}
+	}
+}
