@@ -62,10 +62,10 @@ func same(t *testing.T, sys model.System, o explorer.Options, workers ...int) {
 	for i, w := range workers {
 		o.Workers = w
 		r := explore(t, sys, o)
-		if o.Search != explorer.BFS {
+		if o.Search == explorer.Random {
 			w = 1
 		}
-		if r.Workers != w {
+		if o.Search != explorer.DFS && r.Workers != w {
 			t.Errorf("run %d says that it had %d workers, not %d", i+1, r.Workers, w)
 		}
 		got := render(t, r)

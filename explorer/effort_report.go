@@ -88,14 +88,15 @@ func (x *spender) reportOf(s *search.Search) (*Report, error) {
 		switch b := &r.Bounds[i]; b.Name {
 		case search.OutOfWork:
 			b.Limit = x.opts.Effort
-		case "time":
+		case search.OutOfTime:
 			b.Limit = x.opts.MaxTime.Seconds()
 		}
 	}
 	return r, nil
 }
 
-// reportOfProof returns the report of the search on a set, with the setting, the witnesses and the diagram of the system.
+// reportOfProof returns the report of the search on a set, with the setting, the witnesses, the diagram and the coverage
+// of the system.
 func (x *spender) reportOfProof(a *effort.Answer) (*Report, error) {
 	r, err := x.reportOf(a.OnSet)
 	if err != nil {
@@ -103,12 +104,13 @@ func (x *spender) reportOfProof(a *effort.Answer) (*Report, error) {
 	}
 	r.Setting = trace.SettingOf(x.sys)
 	r.LabelNodes, r.LabelEdges, r.LabelWipeEdges = nil, nil, nil
-	if r.Diagram != nil {
+	if r.Diagram != nil || r.Coverage != nil {
 		own, err := x.reportOf(a.Widest)
 		if err != nil {
 			return nil, err
 		}
 		r.Diagram = own.Diagram
+		r.Coverage = own.Coverage
 	}
 	return r, x.addWitnesses(r, a)
 }
@@ -123,7 +125,7 @@ func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
 	if a.Cut != nil {
 		bound.Name, bound.Limit = a.Cut.Name, nil
 	}
-	if bound.Name == "time" {
+	if bound.Name == search.OutOfTime {
 		bound.Limit = x.opts.MaxTime.Seconds()
 	}
 	r.Bounds = append(slices.DeleteFunc(r.Bounds, func(b Bound) bool { return b.Name != "boundary" }), bound)

@@ -59,7 +59,7 @@ func prove(ctx context.Context, c Case, o explorer.Options) string {
 }
 
 // effortLines describes what an effort has shown, if it has found no violation.
-func effortLines(r *explorer.Report) (lines []string) {
+func effortLines(r *explorer.Report, sys *model.System) (lines []string) {
 	if r.Effort == nil || r.Violation != nil {
 		return nil
 	}
@@ -71,7 +71,7 @@ func effortLines(r *explorer.Report) (lines []string) {
 		lines = append(lines, line)
 	}
 	if r.Verdict == explorer.Incomplete {
-		lines = append(lines, "This is no proof. Searched: "+efforttext.Extent(r.Effort)+". To search further, raise Options.Effort.")
+		lines = append(lines, "This is no proof. Searched: "+efforttext.Extent(r.Effort, sys)+". To search further, raise Options.Effort.")
 	}
 	for _, d := range efforttext.Doubts(r.Effort) {
 		if r.Algo != "" {

@@ -63,7 +63,7 @@ type Want struct {
 
 	// Proved is a smaller setting in which a complete search must find no violation, however much work that is. It contains the values
 	// that are lower than in the System, by the names that an effort prints: {"agents": 3, "terms": 2, "max-timeouts": 1}.
-	// Agents and parameters need explorer.Options.Algorithm.
+	// Agents and parameters need explorer.Options.Algorithm. Without a Verdict, Proved implies NoViolation.
 	Proved map[string]int
 
 	// The search.
@@ -170,7 +170,7 @@ func check(t *testing.T, c Case, left time.Duration) string {
 	if failure == "" {
 		if report != nil {
 			t.Logf("%s, in %s%s%s", report.Verdict, printable.Plural(report.States, "state"), printable.Assuming(report.Assumptions), timeoutText(report))
-			for _, line := range effortLines(report) {
+			for _, line := range effortLines(report, &c.System) {
 				t.Log(printable.Line(line))
 			}
 			for _, note := range report.Notes {
@@ -211,8 +211,8 @@ func mismatch(w Want, r *explorer.Report, err error) string {
 		return "The case proves nothing, because its verdict is untested: fix the cause, or set Want.Verdict to explorer.Untested."
 	}
 	failure := difference(w, r)
-	if w.NoViolation && !hasNoViolation(r) {
-		failure = errors.Join(failure, fmt.Errorf("Want.NoViolation is set, but the verdict is %s%s", r.Verdict, endedText(r)))
+	if (w.NoViolation || w.Proved != nil && w.Verdict == "") && !hasNoViolation(r) {
+		failure = errors.Join(failure, fmt.Errorf("the case wants no violation, but the verdict is %s%s", r.Verdict, endedText(r)))
 	}
 	if w.Check != nil {
 		failure = errors.Join(failure, w.Check(r))
@@ -251,7 +251,7 @@ func describe(r *explorer.Report, sys *model.System) string {
 		for _, b := range r.Bounds {
 			text += fmt.Sprintf("The search ended early (%s), with %s not expanded.\n", b.Name, printable.Plural(b.Cut, "state"))
 		}
-		for _, line := range effortLines(r) {
+		for _, line := range effortLines(r, sys) {
 			text += line + "\n"
 		}
 		for _, note := range r.Notes {

@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/smaller"
+	"github.com/caulk-go/caulk/model"
 )
 
 // Property says where a property holds that the effort has not decided, or how it was proved. It returns "" if there is nothing to say.
@@ -41,9 +42,13 @@ func largest(e *explorer.Effort, keep func(explorer.SmallerSetting) bool) []expl
 }
 
 // Extent says how far the setting that was asked for has been searched.
-func Extent(e *explorer.Effort) string {
-	return fmt.Sprintf("all paths of up to %s, and a sample of %s to a depth of %s",
+func Extent(e *explorer.Effort, sys *model.System) string {
+	text := fmt.Sprintf("all paths of up to %s, and a sample of %s to a depth of %s",
 		printable.Plural(int64(e.CompleteDepth), "move"), printable.Plural(e.SampledMoves, "move"), printable.Grouped(int64(e.SampledDepth)))
+	if slices.ContainsFunc(sys.Properties, func(p model.Property) bool { return p.Kind.Liveness() }) {
+		text += "; the sample does not check liveness"
+	}
+	return text
 }
 
 // Doubt is a violation in a smaller setting that changes no verdict.

@@ -1,11 +1,13 @@
 package efforttext
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
 )
 
 var effort = &explorer.Effort{OnSet: []string{"ordered"}, Smaller: []explorer.SmallerSetting{
@@ -36,5 +38,14 @@ func TestDoubts(t *testing.T) {
 	want := []Doubt{{`"live" is violated with agents=2, but that path is no violation here`, []string{"second", "--property", "live"}}}
 	if diff := cmp.Diff(want, Doubts(effort)); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestExtentNamesUncheckedLiveness(t *testing.T) {
+	for kind, want := range map[model.PropertyKind]bool{model.KindAlways: false, model.KindEventually: true} {
+		text := Extent(&explorer.Effort{}, &model.System{Properties: []model.Property{{Kind: kind}}})
+		if strings.Contains(text, "does not check liveness") != want {
+			t.Errorf("with a property of the kind %s: %s", kind, text)
+		}
 	}
 }

@@ -98,7 +98,8 @@ func (s *Space) System(setting Setting) (model.System, error) {
 		}
 	}
 	sys.Budgets = budgets
-	return sys, sys.Check()
+	err := sys.Check()
+	return sys, err
 }
 
 // remake lets the algorithm make a system, and repeats the changes that the user has made to the large one. What the user

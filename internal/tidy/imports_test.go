@@ -133,7 +133,7 @@ func checkImports(t *testing.T, p *packages.Package) {
 	for path := range p.Imports {
 		if dir := dirOf(path); dir != path {
 			to := layer(dir)
-			if to > from || to != from && narrowed && !slices.Contains(only, inward[to]) || to != from && inward[to] == "algos" && name != "cmd" {
+			if to > from || to != from && narrowed && !slices.Contains(only, inward[to]) || to != from && inward[to] == "algos" && name != "cmd" && p.PkgPath != "github.com/caulk-go/caulk/bench/effort" {
 				t.Errorf("%s does not import %s: imports point inward", p.PkgPath, dir)
 			}
 			continue

@@ -118,7 +118,7 @@ func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 	case orders[o.Search].oneWorker && o.Workers > 1:
 		c.Failf("--workers %d: --search %s uses one worker", o.Workers, o.Search)
 	case c.IsSet("seed") && !random && o.Effort == 0:
-		c.Check(command.Hintf("add --search random or --effort", "--seed %d: only a random search has a seed", o.Seed))
+		c.Check(command.Hintf("add --search random or --effort", "--seed %d: only a random search or an effort has a seed", o.Seed))
 	case c.IsSet("shard") && !random:
 		c.Check(command.Hintf("add --search random, or use --machines", "--shard %s: only a random search has shards", c.String("shard")))
 	case random && o.MaxTime == 0 && o.MaxStates == 0:

@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
 )
 
 // Commands contains the command lines that a report can refer to.
@@ -18,10 +19,10 @@ type Commands struct {
 }
 
 // writeEffort writes what an effort has shown besides the table of the properties, and what to try next.
-func writeEffort(p *terminal.Page, r *explorer.Report, commands Commands) {
+func writeEffort(p *terminal.Page, r *explorer.Report, sys *model.System, commands Commands) {
 	if e := r.Effort; e != nil && r.Verdict == explorer.Incomplete {
 		p.Line("")
-		p.Wrap("Searched in this setting: "+efforttext.Extent(e)+".", 0)
+		p.Wrap("Searched in this setting: "+efforttext.Extent(e, sys)+".", 0)
 	}
 	if r.Effort != nil && r.Violation == nil {
 		for _, d := range efforttext.Doubts(r.Effort) {

@@ -54,7 +54,7 @@ func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, comman
 	}
 	writeSize(p, r)
 	writeNotes(p, r, commands.List)
-	writeEffort(p, r, commands)
+	writeEffort(p, r, sys, commands)
 	if violated {
 		writeBounds(p, r)
 		p.Line("\n%s: %s%s", p.Paint(terminal.Red, string(r.Verdict)), violatedText(r), timeoutText(r))
@@ -125,10 +125,11 @@ func length(v *explorer.Violation) string {
 // writeCounts writes the size and the speed of the search.
 func writeCounts(p *terminal.Page, r *explorer.Report) {
 	speed := []string{"on " + plural(r.Workers, "worker"), bytesText(r.PeakMemoryBytes)}
-	if r.Seconds >= 0.1 { // otherwise it would measure the start of the program
+	isOneSearch := r.Effort == nil
+	if isOneSearch && r.Seconds >= 0.1 { // otherwise it would measure the start of the program
 		speed[0] = grouped(int64(r.StatesPerSecond)) + " states/s " + speed[0]
 	}
-	if r.States >= 100_000 { // otherwise the program itself needs more than the states
+	if isOneSearch && r.States >= 100_000 { // otherwise the program itself needs more than the states
 		speed = append(speed, fmt.Sprintf("%.1f bytes/state", r.BytesPerState))
 	}
 	halted := ""

@@ -156,10 +156,10 @@ func (e *effort) run(t Task) (*search.Search, error) {
 	e.Spent += s.Work()
 	switch {
 	case s.Cut == nil:
-	case s.Cut.Name == "time" || s.Cut.Name == "interrupted":
+	case s.Cut.Name == search.OutOfTime || s.Cut.Name == search.Interrupt:
 		e.Cut = s.Cut
 		return s, errDone
-	case s.Cut.Name == "memory":
+	case s.Cut.Name == search.OutOfMemory:
 		e.note("the memory limit has ended a search before its share of the effort, so another machine can get further")
 	}
 	return s, nil
@@ -228,7 +228,8 @@ func (e *effort) learn(s *search.Search, finder string, ended error) error {
 			ended = e.replaceWitness(p.Name, hunt.ScriptOf(s, i))
 		}
 	}
-	if e.concludeFromSet() {
+	e.concludeFromSet()
+	if e.IsProved {
 		return errDone
 	}
 	return ended

@@ -81,16 +81,17 @@ func (e *effort) proveOnSet(work search.Work) error {
 			}
 		}
 	}
-	if e.concludeFromSet() {
+	e.concludeFromSet()
+	if e.IsProved {
 		return errDone
 	}
 	return nil
 }
 
-// concludeFromSet updates Proved, and reports whether all properties are decided now.
-func (e *effort) concludeFromSet() bool {
+// concludeFromSet updates Proved and IsProved.
+func (e *effort) concludeFromSet() {
 	if e.OnSet == nil || !e.hasDelivered {
-		return false
+		return
 	}
 	for i := range e.OnSet.Checker.Properties {
 		if p := &e.OnSet.Checker.Properties[i]; carriesOver(e.OnSet, p) && e.Tested[p.Name] > 0 {
@@ -99,5 +100,4 @@ func (e *effort) concludeFromSet() bool {
 	}
 	isOpen := func(p model.Property) bool { return !e.Proved[p.Name] && e.Witnesses[p.Name] == nil }
 	e.IsProved = !slices.ContainsFunc(e.Properties, isOpen)
-	return e.IsProved
 }

@@ -24,9 +24,17 @@ func newLimits(o *Options) limits {
 	return limits{started: now, reported: now, memory: memory.New(&o.MaxMemory)}
 }
 
+// The names of the cuts that an effort must tell apart. Reports show them.
+const (
+	OutOfWork   = "effort" // Options.MaxWork
+	OutOfTime   = "time"
+	OutOfMemory = "memory"
+	Interrupt   = "interrupted"
+)
+
 // cut records why the search ends early.
 func (s *Search) cut(name string) {
-	limits := map[string]any{"time": s.MaxTime.Seconds(), "states": s.MaxStates, "memory": s.limits.memory.Bytes()}
+	limits := map[string]any{OutOfTime: s.MaxTime.Seconds(), "states": s.MaxStates, OutOfMemory: s.limits.memory.Bytes()}
 	s.Cut = &Cut{name, limits[name]}
 }
 
@@ -35,9 +43,9 @@ func (s *Search) Interrupted() bool {
 	l := &s.limits
 	switch {
 	case s.Ctx.Err() != nil:
-		s.cut("interrupted")
+		s.cut(Interrupt)
 	case s.MaxTime > 0 && time.Since(l.started) >= s.MaxTime:
-		s.cut("time")
+		s.cut(OutOfTime)
 	case s.MaxWork > 0 && s.Work() >= s.MaxWork:
 		s.cut(OutOfWork)
 	}
@@ -97,7 +105,7 @@ func (s *Search) CheckMemory(need int64) error {
 	if s.Allows(need) {
 		return nil
 	}
-	s.cut("memory")
+	s.cut(OutOfMemory)
 	return ErrCut
 }
 

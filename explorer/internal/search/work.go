@@ -4,9 +4,6 @@ package search
 // every machine and with any number of workers. A unit takes about a nanosecond.
 type Work int64
 
-// OutOfWork is the name of the Cut by Options.MaxWork.
-const OutOfWork = "effort"
-
 // Task is something that a search does many times.
 type Task int
 

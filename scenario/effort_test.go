@@ -1,0 +1,53 @@
+package scenario
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
+)
+
+// ticker counts its timeouts for ever.
+type ticker struct{ counter }
+
+func (t ticker) Actions() []model.Action[int, claim] {
+	actions := t.counter.Actions()
+	actions[0].Kind = model.Timer
+	return actions
+}
+
+func TestWantsOfALargeSystem(t *testing.T) {
+	belowFive := model.Always("below five", func(v model.View) error {
+		if model.StateOf[int](v, 1) >= 5 {
+			return errors.New("it has reached five")
+		}
+		return nil
+	})
+	reachesThree := model.Sometimes("three", func(v model.View) bool { return model.StateOf[int](v, 1) == 3 })
+	sys := model.System{Agents: []model.Node{model.Of(ticker{})}, Properties: []model.Property{belowFive, reachesThree}}
+	shallow := explorer.Options{Depth: new(3)}
+	proved := func(name string, value int) Want { return Want{NoViolation: true, Proved: map[string]int{name: value}} }
+	for name, c := range map[string]struct {
+		options explorer.Options
+		want    Want
+		says    string // empty: the case passes
+	}{
+		"no violation up to a depth":     {shallow, Want{NoViolation: true}, ""},
+		"a violation":                    {explorer.Options{Effort: 1}, Want{NoViolation: true}, "the verdict is violated"},
+		"a search that is ended early":   {explorer.Options{MaxStates: 2}, Want{NoViolation: true}, "ended early (states)"},
+		"a setting that holds":           {shallow, proved("max-timeouts", 4), ""},
+		"a sometimes that it misses":     {shallow, proved("max-timeouts", 2), ""},
+		"a setting that is violated":     {shallow, proved("max-timeouts", 5), "with max-timeouts=5, the verdict is not holds"},
+		"a value that cannot be lowered": {shallow, proved("terms", 2), `"terms" cannot be lowered`},
+		"a negative value":               {shallow, proved("max-timeouts", -1), "Want.Proved: "},
+		"only a proof is wanted":         {explorer.Options{Effort: 1}, Want{Proved: map[string]int{"max-timeouts": 2}}, "the verdict is violated"},
+	} {
+		failure := check(t, Case{System: sys, Options: c.options, Want: c.want}, time.Minute)
+		if (failure == "") != (c.says == "") || !strings.Contains(failure, c.says) {
+			t.Errorf("%s: want a failure with %q, got:\n%s", name, c.says, failure)
+		}
+	}
+}
