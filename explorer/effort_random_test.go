@@ -34,13 +34,13 @@ func (c *effortClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	if seed%4 == 1 {
 		sys = drawInEnvironment(seed)
 	}
-	if !explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: small, Workers: 1, CheapLabels: true}).Complete {
-		return false
-	}
 	rng := rand.New(rand.NewPCG(seed, 9))
 	// One property at a time decides the verdict, which a violation of another would hide.
 	if len(sys.Properties) > 0 && rng.IntN(2) == 0 {
 		sys.Properties = sys.Properties[rng.IntN(len(sys.Properties)):][:1]
+	}
+	if !fits(t, sys, small) {
+		return false
 	}
 	want, verdict := verdictsOf(sys)
 	for _, step := range []effort.Step{effort.Hunt, effort.OnSet, effort.Shrink} {
@@ -68,6 +68,11 @@ func (c *effortClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 		}
 	}
 	return true
+}
+
+// fits reports whether a system has at most a number of states for the reference explorer, which leaves nothing out.
+func fits(t *testing.T, sys model.System, states int64) bool {
+	return explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: states, NoReduction: true, Workers: 1, CheapLabels: true}).Complete
 }
 
 func (c *effortClaims) count(step effort.Step, r *explorer.Report) {
@@ -112,7 +117,7 @@ func compareSmaller(t *testing.T, sys model.System, settings []explorer.SmallerS
 		t.Fatal(err)
 	}
 	small.Properties = slices.DeleteFunc(slices.Clone(small.Properties), func(p model.Property) bool { return !slices.Contains(last.Holds, p.Name) })
-	if last.States > 200 { // too many for the reference explorer
+	if !fits(t, small, 200) {
 		return
 	}
 	want, _ := verdictsOf(small)
