@@ -29,8 +29,8 @@ type spender struct {
 	searches int
 }
 
-// exploreWithEffort is Explore with an amount of work.
-func exploreWithEffort(ctx context.Context, sys *model.System, o Options, work search.Work, schedule []effort.Turn) (*Report, error) {
+// exploreWithEffort is Explore with an amount of work. spend is effort.Spend, except in tests that force a step.
+func exploreWithEffort(ctx context.Context, sys *model.System, o Options, work search.Work, spend func(effort.Question) (*effort.Answer, error)) (*Report, error) {
 	if err := checkEffort(o); err != nil {
 		return nil, err
 	}
@@ -39,13 +39,13 @@ func exploreWithEffort(ctx context.Context, sys *model.System, o Options, work s
 		return nil, err
 	}
 	x := &spender{ctx: ctx, sys: sys, opts: o, work: work, started: time.Now(), reported: time.Now()}
-	q := effort.Question{System: sys, Work: work, Schedule: schedule, Seed: o.Seed, Symmetry: o.Symmetry, Shift: o.Shift, Search: x.search}
+	q := effort.Question{System: sys, Work: work, Schedule: effort.Schedule(), Seed: o.Seed, Symmetry: o.Symmetry, Shift: o.Shift, Search: x.search}
 	for _, p := range asked.Checker.Properties {
 		q.Properties = append(q.Properties, p.Property)
 	}
 	var changed error
 	q.Space, changed = smaller.New(sys, o.Algorithm, smaller.Sizes)
-	answer, err := effort.Spend(q)
+	answer, err := spend(q)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"sync/atomic"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/internal/longtest"
 	lowering "github.com/caulk-go/caulk/internal/smaller"
 	"github.com/caulk-go/caulk/model"
@@ -44,15 +46,15 @@ func (c *effortClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	}
 	want, verdict := verdictsOf(sys)
 	for _, step := range []effort.Step{effort.Hunt, effort.OnSet, effort.Shrink} {
-		work := int64(60_000_000)
-		if step == effort.Hunt {
-			work /= 10
+		o := explorer.Options{Seed: seed}
+		work := int64(littleWork)
+		switch step {
+		case effort.Hunt:
+			work /= 12
+		case effort.OnSet: // a property must have been tested in the system
+			o.Depth = new(1)
 		}
-		first := float64(2_000_000+rng.IntN(3_000_000)) / float64(work)
-		r, err := explorer.ExploreWithWork(t.Context(), sys, explorer.Options{Seed: seed}, work, []effort.Turn{{Step: effort.AsAsked, Share: first}, {Step: step, Share: 1}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		r := spend(t, sys, o, work, only(step))
 		comparePaths(t, sys, r)
 		if r.Verdict != explorer.Incomplete && r.Verdict != verdict {
 			t.Errorf("step %d: the verdict is %q, want %q", step, r.Verdict, verdict)
@@ -67,7 +69,43 @@ func (c *effortClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 			compareSmaller(t, sys, r.Effort.Smaller)
 		}
 	}
+	c.compareSteps(t, sys, small)
 	return true
+}
+
+// compareSteps tests the argument for a proof on a set. If a property of moves is proved there, it must have been evaluated for
+// every change of the agents and the observer that the reference explorer finds.
+func (c *effortClaims) compareSteps(t *testing.T, sys model.System, small int64) {
+	describe := func(v model.View) (text string) {
+		for _, id := range sys.Population() {
+			text += fmt.Sprint(canonical.Format(v.State(id)), v.Crashed(id))
+		}
+		if sys.Observer != nil {
+			text += canonical.Format(v.Observer())
+		}
+		return text
+	}
+	withProperty := func(see func(change string)) model.System {
+		sys.Properties = []model.Property{model.EveryStep("p", func(before, after model.View) error {
+			see(describe(before) + " → " + describe(after))
+			return nil
+		})}
+		return sys
+	}
+	if sys.Network == model.Set || !fits(t, withProperty(func(string) {}), small) {
+		return
+	}
+	seen := map[string]bool{}
+	r := spend(t, withProperty(func(change string) { seen[change] = true }), explorer.Options{Depth: new(2)}, littleWork, only(effort.OnSet))
+	if r.Effort == nil || len(r.Effort.OnSet) == 0 {
+		return
+	}
+	c.proved.Add(1)
+	reference(withProperty(func(change string) {
+		if !seen[change] {
+			t.Errorf("the proof on a set has missed %s", change)
+		}
+	}))
 }
 
 // fits reports whether a system has at most a number of states for the reference explorer, which leaves nothing out.

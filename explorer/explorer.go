@@ -79,7 +79,7 @@ func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) 
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
 	if o.Effort != 0 {
-		return exploreWithEffort(ctx, &sys, o, effort.Unit*search.Work(o.Effort), effort.Schedule())
+		return exploreWithEffort(ctx, &sys, o, effort.Unit*search.Work(o.Effort), effort.Spend)
 	}
 	s, err := prepare(ctx, &sys, o)
 	if err != nil {

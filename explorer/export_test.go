@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
@@ -44,9 +45,27 @@ func ExploreReduced(ctx context.Context, sys model.System, o Options, from int64
 }
 
 // ExploreWithWork is Explore with an effort of 1, but with another amount of work and another schedule.
+// Options.Depth limits only the first search.
 func ExploreWithWork(ctx context.Context, sys model.System, o Options, work int64, schedule []effort.Turn) (*Report, error) {
 	o.Effort, o.HandlerTime, o.Workers = 1, call.DefaultLimit, max(1, o.Workers)
-	return exploreWithEffort(ctx, &sys, o, search.Work(work), schedule)
+	depth := o.Depth
+	o.Depth = nil
+	return exploreWithEffort(ctx, &sys, o, search.Work(work), func(q effort.Question) (*effort.Answer, error) {
+		q.Schedule = schedule
+		run := q.Search
+		q.Search = func(t effort.Task) (*search.Search, error) {
+			if depth != nil {
+				t.Hunt = func(s *search.Search) error {
+					s.MaxDepth = depth
+					s.MaxWork = 0
+					depth = nil
+					return bfs.Explore(s)
+				}
+			}
+			return run(t)
+		}
+		return effort.Spend(q)
+	})
 }
 
 // WrongGuesses returns how often ExploreReduced starts again, because a removed message was not dead.
