@@ -207,7 +207,7 @@ func VisibleSender(from ID, body any) ID {
 	return from
 }
 
-// IDSet is a set of agents. It must not be modified: With returns a new set. The order in which
+// IDSet is a set of agents. It must not be modified: With and Without return a new set. The order in which
 // agents were added does not matter. The zero IDSet is empty.
 type IDSet map[ID]bool
 
@@ -216,6 +216,14 @@ func (s IDSet) With(id ID) IDSet {
 	t := make(IDSet, len(s)+1)
 	maps.Copy(t, s)
 	t[id] = true
+	return t
+}
+
+// Without returns the set without an agent, which need not be in it.
+func (s IDSet) Without(id ID) IDSet {
+	t := make(IDSet, len(s))
+	maps.Copy(t, s)
+	delete(t, id)
 	return t
 }
 

@@ -46,7 +46,7 @@ func Begin(s *System, id ID) Outcome {
 // Fresh returns the new agent, before it is started with a value.
 func Fresh(s *System, id ID) Outcome {
 	at := Site{Node: s.Node(id), Self: id, Agents: len(s.Agents)}
-	return at.outcome(Move{}, Local{}, at.Node.Fresh(id, population(at.Agents), 0))
+	return at.outcome(Move{}, Local{}, at.Node.Fresh(id, IDs(at.Agents), 0))
 }
 
 // Start starts an agent with its value in System.Starts; ok is false if it has none. The outcome
@@ -131,7 +131,7 @@ func wipe(at Site, l Local, _ Message[any]) []Outcome {
 		return nil
 	}
 	l.Incarnation = at.nextIncarnation(l)
-	o := at.outcome(Move{Kind: Wipe, From: at.Self, To: at.Self}, l, at.Node.Fresh(at.Self, population(at.Agents), l.Incarnation))
+	o := at.outcome(Move{Kind: Wipe, From: at.Self, To: at.Self}, l, at.Node.Fresh(at.Self, IDs(at.Agents), l.Incarnation))
 	o.Spends = []Budget{Wipes}
 	return []Outcome{o}
 }

@@ -36,7 +36,7 @@ func (at Site) resumed(m Move, l Local, disk any) Outcome {
 	if at.Copy != nil {
 		disk = at.Copy(disk)
 	}
-	return at.outcome(m, l, at.Node.Resume(at.Self, population(at.Agents), l.Incarnation, disk))
+	return at.outcome(m, l, at.Node.Resume(at.Self, IDs(at.Agents), l.Incarnation, disk))
 }
 
 func recovery(at Site, l Local, _ Message[any]) []Outcome {

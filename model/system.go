@@ -128,15 +128,7 @@ func (s *System) Assumed(v View) bool {
 
 // Population returns all agents in order of ID, in a new slice.
 func (s *System) Population() []ID {
-	return population(len(s.Agents))
-}
-
-func population(agents int) []ID {
-	ids := make([]ID, agents)
-	for i := range ids {
-		ids[i] = ID(i + 1)
-	}
-	return ids
+	return IDs(len(s.Agents))
 }
 
 // Node returns the behaviour of an agent, which must exist.

@@ -162,7 +162,7 @@ func (r writer) Actions() []model.Action[Writer, Body] {
 	return []model.Action[Writer, Body]{{Name: "write", Kind: model.Input, Do: func(w Writer) (Writer, []Message, bool) {
 		enabled := !w.Writing && w.Value < r.writes
 		w = Writer{w.Value + 1, true, model.IDSet{}}
-		return w, broadcast(r.replicas, Store{w.Value}), enabled
+		return w, model.ToAll[Body](model.IDs(r.replicas), Store{w.Value}), enabled
 	}}}
 }
 
@@ -215,7 +215,7 @@ func (r reader) Actions() []model.Action[Reader, Body] {
 	return []model.Action[Reader, Body]{{Name: "read by", Kind: model.Input, Do: func(s Reader) (Reader, []Message, bool) {
 		enabled := s.Phase == Idle
 		s.Phase, s.Answers = Asking, model.IDSet{}
-		return s, broadcast(r.replicas, Ask{}), enabled
+		return s, model.ToAll[Body](model.IDs(r.replicas), Ask{}), enabled
 	}}}
 }
 
@@ -232,7 +232,7 @@ func (r reader) Receive(s Reader, m Message) (Reader, []Message) {
 		if r.noWriteBack {
 			return Reader{Phase: Done, Value: s.Value}, nil
 		}
-		return Reader{WritingBack, s.Value, model.IDSet{}}, broadcast(r.replicas, Store{s.Value})
+		return Reader{WritingBack, s.Value, model.IDSet{}}, model.ToAll[Body](model.IDs(r.replicas), Store{s.Value})
 	case Stored:
 		if s.Phase != WritingBack || b.Value != s.Value {
 			return s, nil
@@ -257,12 +257,4 @@ func (reader) Label(s Reader) string {
 		return fmt.Sprint(s.Value)
 	}
 	return "."
-}
-
-func broadcast(replicas int, body Body) []Message {
-	var sent []Message
-	for id := model.ID(1); int(id) <= replicas; id++ {
-		sent = append(sent, Message{To: id, Body: body})
-	}
-	return sent
 }

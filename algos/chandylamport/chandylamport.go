@@ -143,14 +143,12 @@ func (r branch) Receive(b Branch, m Message) (Branch, []Message) {
 // record records the balance, and sends markers before anything else.
 func (r branch) record(b Branch) (Branch, []Message) {
 	b.Recorded, b.Saved, b.Open = true, b.Balance, map[model.ID]int{}
-	var sent []Message
 	for id := model.ID(1); int(id) <= r.branches; id++ {
 		if id != b.Self {
 			b.Open[id] = 0
-			sent = append(sent, Message{To: id, Body: Marker{}})
 		}
 	}
-	return b, sent
+	return b, model.ToOthers[Body](b.Self, model.IDs(r.branches), Marker{})
 }
 
 func (b Branch) complete() bool { return b.Recorded && len(b.Open) == 0 }

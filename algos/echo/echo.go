@@ -92,13 +92,6 @@ func (m Echo) Detail() string { return m.Value }
 // A correct sender broadcasts the first value. The traitor needs only one other to contradict it.
 const value, otherValue = "x", "y"
 
-func toAll(body any) (sent []Message) {
-	for id := model.ID(1); id <= agents; id++ {
-		sent = append(sent, Message{To: id, Body: body})
-	}
-	return sent
-}
-
 // State is the state of a correct agent.
 type State struct {
 	Echoed    []string            // its own echoes, sorted
@@ -112,7 +105,7 @@ type process struct {
 
 func (process) Fresh(self model.ID, _ []model.ID, _ int) (State, []Message) {
 	if self == sender {
-		return State{}, toAll(Initial{value})
+		return State{}, model.ToAll[any](model.IDs(agents), Initial{value})
 	}
 	return State{}, nil
 }
@@ -125,7 +118,7 @@ func (p process) Receive(s State, m Message) (State, []Message) {
 			return s, nil
 		}
 		s.Echoed = slices.Sorted(slices.Values(append(s.Echoed, body.Value)))
-		return s, toAll(Echo(body))
+		return s, model.ToAll[any](model.IDs(agents), Echo(body))
 	case Echo:
 		if s.Delivered != "" || s.Echoes[m.From] != "" {
 			return s, nil

@@ -112,7 +112,7 @@ func (r server) Actions() []model.Action[Server, Body] {
 
 func (r server) beat(s Server) (Server, []model.Message[Body]) {
 	s.Heartbeat.Start()
-	return s, broadcast(r.self, r.servers, Body{Heartbeat, s.Term})
+	return s, model.ToOthers(r.self, model.IDs(r.servers), Body{Heartbeat, s.Term})
 }
 
 func (r server) timeout(s Server) (Server, []model.Message[Body]) {
@@ -125,7 +125,7 @@ func (r server) timeout(s Server) (Server, []model.Message[Body]) {
 		return follow(s, 0), nil
 	case r.preVote:
 		s.Role, s.Leader, s.Heard = PreCandidate, 0, nil
-		return s, broadcast(r.self, r.servers, Body{RequestPreVote, s.Term})
+		return s, model.ToOthers(r.self, model.IDs(r.servers), Body{RequestPreVote, s.Term})
 	}
 	return r.campaign(s)
 }
@@ -133,7 +133,7 @@ func (r server) timeout(s Server) (Server, []model.Message[Body]) {
 func (r server) campaign(s Server) (Server, []model.Message[Body]) {
 	s = Server{Role: Candidate, Term: s.Term.next(), Voted: true}
 	s.Election.Start()
-	return s, broadcast(r.self, r.servers, Body{RequestVote, s.Term})
+	return s, model.ToOthers(r.self, model.IDs(r.servers), Body{RequestVote, s.Term})
 }
 
 func (r server) lead(s Server) (Server, []model.Message[Body]) {
@@ -188,16 +188,6 @@ func (r server) hasMajority(s Server) bool { return 1+len(s.Heard) > r.servers/2
 // Label is the server's role and its term.
 func (server) Label(s Server) string {
 	return fmt.Sprint(map[Role]string{Follower: "F", PreCandidate: "P", Candidate: "C", Leader: "L"}[s.Role], int(s.Term))
-}
-
-// broadcast returns a message to each of the other servers.
-func broadcast[M any](self model.ID, servers int, body M) (sent []model.Message[M]) {
-	for to := model.ID(1); int(to) <= servers; to++ {
-		if to != self {
-			sent = append(sent, model.Message[M]{To: to, Body: body})
-		}
-	}
-	return sent
 }
 
 func oneLeader() model.Property {

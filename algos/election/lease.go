@@ -86,7 +86,7 @@ func (r replica) heartbeat(s Replica) (Replica, []model.Message[Note], bool) {
 	}
 	s.Round, s.Heard, s.Confirmed = s.Round+1, nil, false
 	s.Lease.Start()
-	return s, broadcast(r.self, r.replicas, Note{Heartbeat, s.Term, s.Round}), true
+	return s, model.ToOthers(r.self, model.IDs(r.replicas), Note{Heartbeat, s.Term, s.Round}), true
 }
 
 func (r replica) campaign(s Replica) (Replica, []model.Message[Note], bool) {
@@ -94,7 +94,7 @@ func (r replica) campaign(s Replica) (Replica, []model.Message[Note], bool) {
 		return s, nil, false
 	}
 	s = Replica{Role: Candidate, Term: s.Term + 1, Value: s.Value}
-	return s, broadcast(r.self, r.replicas, Note{Type: RequestVote, Term: s.Term}), true
+	return s, model.ToOthers(r.self, model.IDs(r.replicas), Note{Type: RequestVote, Term: s.Term}), true
 }
 
 func (r replica) Receive(s Replica, m model.Message[Note]) (Replica, []model.Message[Note]) {

@@ -140,11 +140,7 @@ type Given struct {
 type worker struct{ Population }
 
 func (w worker) Fresh(model.ID, []model.ID, int) (Work, []Message) {
-	var sent []Message
-	for _, id := range w.Servers {
-		sent = append(sent, Message{To: id, Body: Hello{}})
-	}
-	return Work{}, sent
+	return Work{}, model.ToAll[Body](w.Servers, Hello{})
 }
 
 func (w worker) Receive(s Work, m Message) (Work, []Message) {

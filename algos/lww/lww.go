@@ -141,12 +141,7 @@ func (r replica) Receive(s Replica, m Message) (Replica, []Message) {
 		s = s.keep(b.N, stamp)
 		s.Acknowledged = b.N
 		sent := []Message{{To: m.From, Body: Written{b.N, stamp}}}
-		for id := model.ID(1); int(id) <= r.replicas; id++ {
-			if id != s.Self {
-				sent = append(sent, Message{To: id, Body: Replicate{b.N, stamp}})
-			}
-		}
-		return s, sent
+		return s, append(sent, model.ToOthers[Body](s.Self, model.IDs(r.replicas), Replicate{b.N, stamp})...)
 	case Replicate:
 		return s.keep(b.N, b.Stamp), nil
 	}

@@ -60,7 +60,7 @@ func (c voter) Actions() []model.Action[Voter, Body] {
 			return v, nil, false
 		}
 		v.Voted, v.Asks = true, true
-		return v, sendTo(v.Others, Ask{}), true
+		return v, model.ToAll[Body](v.Others, Ask{}), true
 	}}}
 }
 
@@ -102,7 +102,7 @@ func (v Voter) countAnswer() (Voter, []Message) {
 		v.Votes = nil
 		return v, nil
 	}
-	sent := sendTo(v.Votes, Release{})
+	sent := model.ToAll[Body](v.Votes, Release{})
 	v.Voted, v.Asks, v.Votes = false, false, nil
 	return v, sent
 }
@@ -125,7 +125,7 @@ type oracle struct{ nodes, changes int }
 
 func (o oracle) Fresh(model.ID, []model.ID, int) (Trust, []Message) {
 	t := Trust{1, 1}
-	return t, o.broadcast(t)
+	return t, model.ToAll[Body](model.IDs(o.nodes), t)
 }
 
 func (o oracle) Receive(t Trust, _ Message) (Trust, []Message) { return t, nil }
@@ -133,16 +133,8 @@ func (o oracle) Receive(t Trust, _ Message) (Trust, []Message) { return t, nil }
 func (o oracle) Actions() []model.Action[Trust, Body] {
 	return []model.Action[Trust, Body]{{Name: "change", Kind: model.Input, Do: func(t Trust) (Trust, []Message, bool) {
 		next := Trust{t.N + 1, model.ID(int(t.Leader)%o.nodes + 1)}
-		return next, o.broadcast(next), t.N <= o.changes
+		return next, model.ToAll[Body](model.IDs(o.nodes), next), t.N <= o.changes
 	}}}
-}
-
-func (o oracle) broadcast(t Trust) []Message {
-	var sent []Message
-	for id := 1; id <= o.nodes; id++ {
-		sent = append(sent, Message{To: model.ID(id), Body: t})
-	}
-	return sent
 }
 
 // Label is the leader.

@@ -88,7 +88,7 @@ func (l lease) campaign(n Node) (Node, []Message, bool) {
 	}
 	n.Voted, n.Promised = true, n.Clock+l.length
 	n.Campaign, n.Asks, n.Asked, n.Votes = n.Campaign+1, true, n.Clock, 1
-	return n, sendTo(n.Others, Ask{n.Campaign}), true
+	return n, model.ToAll[Body](n.Others, Ask{n.Campaign}), true
 }
 
 func (l lease) Receive(n Node, m Message) (Node, []Message) {

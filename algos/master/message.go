@@ -53,12 +53,3 @@ func (Release) Detail() string { return "" }
 
 // Detail is the leader.
 func (m Trust) Detail() string { return fmt.Sprint(m.Leader) }
-
-// sendTo sends a body to each of the nodes.
-func sendTo(nodes []model.ID, body Body) []Message {
-	var sent []Message
-	for _, id := range nodes {
-		sent = append(sent, Message{To: id, Body: body})
-	}
-	return sent
-}

@@ -75,7 +75,7 @@ func (lamport) request(q Queue) (Queue, []Message, bool) {
 	q.Clock++
 	q.Entries--
 	q.Requests = with(q.Requests, q.Self, q.Clock)
-	return q, sendTo(q.Others, Request{q.Clock}), enabled
+	return q, model.ToAll[Body](q.Others, Request{q.Clock}), enabled
 }
 
 // leave is rule 3: the process removes the request from its queue, and sends a release to all others.
@@ -83,7 +83,7 @@ func (lamport) leave(q Queue) (Queue, []Message, bool) {
 	enabled := q.Inside
 	q.Clock++
 	q.Inside = false
-	return q, sendTo(q.Others, Release{q.Clock}), enabled
+	return q, model.ToAll[Body](q.Others, Release{q.Clock}), enabled
 }
 
 func (r lamport) Receive(q Queue, m Message) (Queue, []Message) {
@@ -150,12 +150,4 @@ func with(times map[model.ID]int, id model.ID, time int) map[model.ID]int {
 	times = maps.Clone(times)
 	times[id] = time
 	return times
-}
-
-func sendTo(ids []model.ID, body Body) []Message {
-	var sent []Message
-	for _, id := range ids {
-		sent = append(sent, Message{To: id, Body: body})
-	}
-	return sent
 }

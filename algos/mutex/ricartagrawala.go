@@ -74,13 +74,13 @@ func (ricart) request(a Process) (Process, []Message, bool) {
 	a.Clock++
 	a.Entries--
 	a.Since, a.Awaited = a.Clock, len(a.Others)
-	return a, sendTo(a.Others, Request{a.Since}), enabled
+	return a, model.ToAll[Body](a.Others, Request{a.Since}), enabled
 }
 
 func (ricart) leave(a Process) (Process, []Message, bool) {
 	enabled, waiting := a.Inside, a.Deferred
 	a.Inside, a.Deferred = false, nil
-	return a, sendTo(waiting, Reply{}), enabled
+	return a, model.ToAll[Body](waiting, Reply{}), enabled
 }
 
 func (r ricart) Receive(a Process, m Message) (Process, []Message) {

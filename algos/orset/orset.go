@@ -138,13 +138,7 @@ func (r replica) make(s Set, remove []Tag) (Set, []Message, bool) {
 	s.Made++
 	o := Operation{Tag: Tag{s.Self, s.Made}, After: s.applied(), Remove: remove}
 	s = s.apply(o)
-	var sent []Message
-	for id := model.ID(1); int(id) <= r.replicas; id++ {
-		if id != s.Self {
-			sent = append(sent, Message{To: id, Body: o})
-		}
-	}
-	return s, sent, enabled
+	return s, model.ToOthers(s.Self, model.IDs(r.replicas), o), enabled
 }
 
 // Receive applies an operation, and those that have waited for it.

@@ -111,11 +111,7 @@ func (v replica) Actions() []model.Action[Replica, Update] {
 			r.Updates++
 			u := Update{Dot{r.Self, r.Updates}, delta(r)}
 			r = v.merge(r, u)
-			var sent []Message
-			for _, id := range r.Others {
-				sent = append(sent, Message{To: id, Body: u})
-			}
-			return r, sent, true
+			return r, model.ToAll(r.Others, u), true
 		}})
 	}
 	for _, e := range v.elements() {

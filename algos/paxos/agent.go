@@ -88,12 +88,3 @@ func (a Agent) others() []model.ID {
 func (a Agent) answer(to model.ID, body Body) []Message {
 	return []Message{{To: to, Body: body}}
 }
-
-// broadcast is a message to each of the others.
-func (a Agent) broadcast(body Body) []Message {
-	var sent []Message
-	for _, id := range a.others() {
-		sent = append(sent, Message{To: id, Body: body})
-	}
-	return sent
-}

@@ -46,7 +46,7 @@ func leadOnMajority(a Agent, from model.ID, m Promise) (Agent, []Message) {
 	v := ballot.pick()
 	a = a.remember(m.N, v)
 	a.State = Lead{Value: v, Outstanding: ballot.quorum() - 1}
-	return a, a.broadcast(Accept{N: m.N, Value: v})
+	return a, model.ToAll[Body](a.others(), Accept{N: m.N, Value: v})
 }
 
 // acceptWhenPromised stores the value of the promised round.

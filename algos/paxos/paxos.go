@@ -75,7 +75,7 @@ func (v Variant) Start(a Agent, value string) (Agent, []Message) {
 	}
 	a.N++
 	a.State = Request{Value: value, Ballot: newBallot(a.Self, a.others(), value)}
-	return a, a.broadcast(Prepare{N: a.N})
+	return a, model.ToAll[Body](a.others(), Prepare{N: a.N})
 }
 
 // Receive hands a message to the handler for its kind.

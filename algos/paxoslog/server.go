@@ -112,7 +112,7 @@ func (r server) prepare(s Server) (Server, []Message) {
 	}
 	s = s.join(ballot)
 	s.Ballot, s.Highest, s.Responses = ballot, s.Accepted, model.IDSet{s.Self: true}
-	return s, r.broadcast(s.Self, Prepare{ballot, s.nextSlot()})
+	return s, model.ToOthers[Body](s.Self, model.IDs(r.servers), Prepare{ballot, s.nextSlot()})
 }
 
 // promise promises a ballot that is later than any before (phase 1b).
@@ -160,7 +160,7 @@ func (r server) propose(s Server) (Server, []Message) {
 		return s, nil
 	}
 	s.Accepted, s.Responses = Proposal{s.Ballot, s.Proposed}, model.IDSet{s.Self: true}
-	return s, r.broadcast(s.Self, Accept{s.Ballot, s.nextSlot(), s.Proposed})
+	return s, model.ToOthers[Body](s.Self, model.IDs(r.servers), Accept{s.Ballot, s.nextSlot(), s.Proposed})
 }
 
 // accept accepts a batch for the next slot, unless a later ballot is promised (phase
@@ -185,7 +185,7 @@ func (r server) accepted(s Server, from model.ID, b Accepted) (Server, []Message
 		return s, nil
 	}
 	batch := s.Proposed
-	sent := r.broadcast(s.Self, Chosen{First: s.nextSlot(), Log: []Batch{batch}})
+	sent := model.ToOthers[Body](s.Self, model.IDs(r.servers), Chosen{First: s.nextSlot(), Log: []Batch{batch}})
 	s = r.chosen(s, batch)
 	s.Proposed, s.Responses = nil, nil
 	for _, c := range batch {
@@ -220,19 +220,8 @@ func (r server) Actions() []model.Action[Server, Body] {
 			s, sent := r.prepare(s)
 			return s, sent, true
 		}
-		return s, r.broadcast(s.Self, CatchUp{s.nextSlot()}), true
+		return s, model.ToOthers[Body](s.Self, model.IDs(r.servers), CatchUp{s.nextSlot()}), true
 	}}}
-}
-
-// broadcast sends to all other servers.
-func (r server) broadcast(self model.ID, body Body) []Message {
-	var sent []Message
-	for id := model.ID(1); int(id) <= r.servers; id++ {
-		if id != self {
-			sent = append(sent, Message{To: id, Body: body})
-		}
-	}
-	return sent
 }
 
 // Label is the promised ballot, M for the master or C for a server that wants to become

@@ -156,7 +156,7 @@ func (r server) timeout(s Server) (Server, []Message, bool) {
 	}
 	s = s.enterTerm(s.CurrentTerm + 1)
 	s.State, s.VotedFor, s.VotesGranted = Candidate, s.Self, model.IDSet{s.Self: true}
-	return s, r.broadcast(s, RequestVote{s.CurrentTerm, len(s.Log), lastTerm(s.Log)}), true
+	return s, model.ToOthers[Body](s.Self, r.members(s.Log), RequestVote{s.CurrentTerm, len(s.Log), lastTerm(s.Log)}), true
 }
 
 // requestVote grants at most one vote in a term (5.2), and only to a candidate whose
@@ -196,7 +196,7 @@ func (r server) replicate(s Server) []Message {
 	if len(s.Log) == 0 {
 		return nil
 	}
-	return r.broadcast(s, AppendEntries{s.CurrentTerm, s.Log, s.CommitIndex})
+	return model.ToOthers[Body](s.Self, r.members(s.Log), AppendEntries{s.CurrentTerm, s.Log, s.CommitIndex})
 }
 
 // appendEntries replaces the follower's log from the first conflict on. Without a
@@ -229,17 +229,6 @@ func (r server) appended(s Server, follower model.ID, b Appended) Server {
 		}
 	}
 	return s
-}
-
-// broadcast sends to all other members.
-func (r server) broadcast(s Server, body Body) []Message {
-	var sent []Message
-	for _, id := range r.members(s.Log) {
-		if id != s.Self {
-			sent = append(sent, Message{To: id, Body: body})
-		}
-	}
-	return sent
 }
 
 func lastTerm(log []Entry) int {

@@ -122,12 +122,10 @@ type frontEnd struct {
 
 func (f frontEnd) Fresh(model.ID, []model.ID, int) (Pages, []Message) {
 	p := Pages{Got: map[model.ID]int{}, Open: map[model.ID]int{}}
-	var sent []Message
 	for _, id := range f.servers {
 		p.Open[id] = -1
-		sent = append(sent, Message{To: id, Body: Query{}})
 	}
-	return p, sent
+	return p, model.ToAll[Body](f.servers, Query{})
 }
 
 func (f frontEnd) Receive(p Pages, m Message) (Pages, []Message) {

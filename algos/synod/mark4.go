@@ -118,7 +118,7 @@ func (r mark4) prepare(a Agent, after int) (Agent, []Message) {
 	if r.majority(a.Responses) { // there are no others
 		return r.propose(a)
 	}
-	return a, sendTo(r.acceptors, a.Self, Prepare{a.Ballot})
+	return a, model.ToOthers[Body](a.Self, model.IDs(r.acceptors), Prepare{a.Ballot})
 }
 
 // promise refuses a ballot that is earlier than the promised one (phase 1b).
@@ -157,7 +157,7 @@ func (r mark4) propose(a Agent) (Agent, []Message) {
 	if r.majority(a.Responses) { // there are no others
 		return a.decide(), nil
 	}
-	return a, sendTo(r.acceptors, a.Self, Accept{a.Ballot, a.Value})
+	return a, model.ToOthers[Body](a.Self, model.IDs(r.acceptors), Accept{a.Ballot, a.Value})
 }
 
 // accept accepts a proposal, unless the agent has promised a later ballot (phase 2b).

@@ -152,7 +152,7 @@ func (r mark6) Fresh(self model.ID, population []model.ID, incarnation int) (Rep
 		return s, nil
 	}
 	s.Recovering = true
-	return s, r.stamp(s, sendTo(r.acceptors, self, Recovery{incarnation}))
+	return s, r.stamp(s, model.ToOthers[Body](self, model.IDs(r.acceptors), Recovery{incarnation}))
 }
 
 // Start makes an agent propose a value if it was never wiped.
@@ -206,7 +206,7 @@ func (r mark6) merge(s Replica, crashes CrashVector) Replica {
 	if s.Value != "" { // the responses are votes
 		discard = !r.staleVotes
 	}
-	s.Crashes, s.Responses, s.Recoveries = maps.Clone(s.Crashes), maps.Clone(s.Responses), maps.Clone(s.Recoveries)
+	s.Crashes, s.Recoveries = maps.Clone(s.Crashes), maps.Clone(s.Recoveries)
 	for _, id := range slices.Sorted(maps.Keys(crashes)) {
 		if crashes[id] <= s.Crashes[id] {
 			continue
@@ -214,7 +214,7 @@ func (r mark6) merge(s Replica, crashes CrashVector) Replica {
 		s.Crashes[id] = crashes[id]
 		delete(s.Recoveries, id)
 		if discard {
-			delete(s.Responses, id)
+			s.Responses = s.Responses.Without(id)
 		}
 	}
 	return s

@@ -47,7 +47,7 @@ func (r proposer) prepare(s Proposer) (Proposer, []Message, bool) {
 	next := nextBallot(s.Last, r.number(s.Self), r.proposers)
 	enabled := !s.Learned && next <= r.ballots
 	s = Proposer{Self: s.Self, Last: next, Ballot: next, Responses: model.IDSet{}}
-	return s, sendTo(r.acceptors, s.Self, Prepare{next}), enabled
+	return s, model.ToAll[Body](model.IDs(r.acceptors), Prepare{next}), enabled
 }
 
 func (r proposer) Receive(s Proposer, m Message) (Proposer, []Message) {
@@ -73,7 +73,7 @@ func (r proposer) promised(s Proposer, from model.ID, accepted Proposal) (Propos
 	}
 	s.Value = cmp.Or(s.Highest.Value, r.value(s.Self))
 	s.Highest, s.Responses = Proposal{}, model.IDSet{}
-	return s, sendTo(r.acceptors, s.Self, Accept{s.Ballot, s.Value})
+	return s, model.ToAll[Body](model.IDs(r.acceptors), Accept{s.Ballot, s.Value})
 }
 
 // accepted learns that the value is chosen once a majority has accepted it.

@@ -104,7 +104,7 @@ func (s Server) prepare(value string) (Server, []Message) {
 	}
 	s.Value, s.Ballot = value, (s.Ballot/10+1)*10+int(s.Self)
 	s.Promises = map[model.ID]Proposal{s.Self: s.Accepted}
-	return s, sendTo(servers, s.Self, Prepare{s.Ballot})
+	return s, model.ToOthers[Body](s.Self, model.IDs(servers), Prepare{s.Ballot})
 }
 
 // promised proposes, once a majority has promised, the value of the latest ballot in
@@ -119,7 +119,7 @@ func (s Server) promised(from model.ID, accepted Proposal) (Server, []Message) {
 		s.Value = highest.Value
 	}
 	s.Accepted, s.Accepts = Proposal{s.Ballot, s.Value}, model.IDSet{s.Self: true}
-	return s, sendTo(servers, s.Self, Accept(s.Accepted))
+	return s, model.ToOthers[Body](s.Self, model.IDs(servers), Accept(s.Accepted))
 }
 
 // accepted decides once a majority has accepted, and answers the client whose value is
@@ -130,7 +130,7 @@ func (s Server) accepted(from model.ID) (Server, []Message) {
 		return s, nil
 	}
 	s.Decided = true
-	return s, append(sendTo(servers, s.Self, Chosen(s.Accepted)), Message{To: writer(s.Value), Body: PutOk{}})
+	return s, append(model.ToOthers[Body](s.Self, model.IDs(servers), Chosen(s.Accepted)), Message{To: writer(s.Value), Body: PutOk{}})
 }
 
 // Label is the round, with p while the server proposes, a once it has accepted a

@@ -91,17 +91,6 @@ func latest(proposals ...Proposal) Proposal { return slices.MaxFunc(proposals, P
 // i-th of n proposers has i, i+n, i+2n and so on.
 func nextBallot(after, i, n int) int { return after + 1 + ((i-1-after)%n+n)%n }
 
-// sendTo sends a body to agents 1 to n, except to one.
-func sendTo(n int, except model.ID, body Body) []Message {
-	var sent []Message
-	for id := model.ID(1); int(id) <= n; id++ {
-		if id != except {
-			sent = append(sent, Message{To: id, Body: body})
-		}
-	}
-	return sent
-}
-
 // String is the ballot and the value, 2x; a dash if there is none.
 func (p Proposal) String() string {
 	if p == (Proposal{}) {

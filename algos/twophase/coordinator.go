@@ -48,22 +48,14 @@ func (c coordinator) Actions() []model.Action[Coordinator, Body] {
 func (c coordinator) commit(s Coordinator) (Coordinator, []Message, bool) {
 	enabled := s.Decision == Undecided && len(s.Prepared) == c.managers
 	s.Decision = ToCommit
-	return s, c.broadcast(Commit{}), enabled
+	return s, model.ToAll[Body](model.IDs(c.managers), Commit{}), enabled
 }
 
 // abort decides to abort, however many managers are prepared.
 func (c coordinator) abort(s Coordinator) (Coordinator, []Message, bool) {
 	enabled := s.Decision == Undecided
 	s.Decision = ToAbort
-	return s, c.broadcast(Abort{}), enabled
-}
-
-func (c coordinator) broadcast(body Body) []Message {
-	sent := make([]Message, c.managers)
-	for i := range sent {
-		sent[i] = Message{To: model.ID(i + 1), Body: body}
-	}
-	return sent
+	return s, model.ToAll[Body](model.IDs(c.managers), Abort{}), enabled
 }
 
 // Label is C or A once it has decided; until then I and how many managers it

@@ -83,9 +83,9 @@ func (d disk) Persist(s Coordinator) Coordinator {
 // Restart sends the decision again, or aborts if there was none.
 func (d disk) Restart(_ model.ID, _ []model.ID, _ int, persistent Coordinator) (Coordinator, []Message) {
 	if persistent.Decision == ToCommit {
-		return persistent, d.broadcast(Commit{})
+		return persistent, model.ToAll[Body](model.IDs(d.managers), Commit{})
 	}
-	return Coordinator{Decision: ToAbort}, d.broadcast(Abort{})
+	return Coordinator{Decision: ToAbort}, model.ToAll[Body](model.IDs(d.managers), Abort{})
 }
 
 func (d disk) system(managers int) model.System {

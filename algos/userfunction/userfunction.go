@@ -84,11 +84,7 @@ func (v node) Actions() []model.Action[Node, Entry] {
 			return n, nil, false
 		}
 		e := Entry{len(n.Log), n.Clock}
-		var sent []Message
-		for _, id := range n.Others {
-			sent = append(sent, Message{To: id, Body: e})
-		}
-		return v.execute(n, e), sent, true
+		return v.execute(n, e), model.ToAll(n.Others, e), true
 	}
 	return []model.Action[Node, Entry]{
 		{Name: "tick", Kind: model.Step, Do: tick},

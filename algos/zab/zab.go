@@ -170,28 +170,19 @@ func (server) PowerFailure(disk State) []State {
 	return []State{disk}
 }
 
-func (s State) others(body any) (sent []Message) {
-	for id := model.ID(1); id <= 3; id++ {
-		if id != s.Self {
-			sent = append(sent, Message{To: id, Body: body})
-		}
-	}
-	return sent
-}
-
 // Actions lists the election timeout and a client's write.
 func (server) Actions() []model.Action[State, any] {
 	elect := func(s State) (State, []Message, bool) {
 		s.Accepted++
 		s.Role = Looking
-		return s, s.others(Elect{s.Accepted, s.Epoch, len(s.Log)}), true
+		return s, model.ToOthers[any](s.Self, model.IDs(3), Elect{s.Accepted, s.Epoch, len(s.Log)}), true
 	}
 	write := func(s State) (State, []Message, bool) {
 		if s.Role != Active || len(s.Log) > 0 {
 			return s, nil, false
 		}
 		s.Log = append(s.Log, s.Epoch)
-		return s, s.others(Propose{s.Epoch, len(s.Log) - 1}), true
+		return s, model.ToOthers[any](s.Self, model.IDs(3), Propose{s.Epoch, len(s.Log) - 1}), true
 	}
 	return []model.Action[State, any]{{Name: "elect", Kind: model.Timer, Do: elect}, {Name: "write", Kind: model.Input, Do: write}}
 }

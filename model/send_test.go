@@ -1,0 +1,24 @@
+package model_test
+
+import (
+	"fmt"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+func ExampleToAll() {
+	fmt.Printf("%+v\n", model.ToAll([]model.ID{3, 1}, "commit"))
+	// Output: [{From:0 To:3 Body:commit} {From:0 To:1 Body:commit}]
+}
+
+func ExampleToOthers() {
+	fmt.Printf("%+v\n", model.ToOthers(2, model.IDs(3), "vote"))
+	// Output: [{From:0 To:1 Body:vote} {From:0 To:3 Body:vote}]
+}
+
+func ExampleIDSet_Without() {
+	var none model.IDSet
+	both := none.With(1).With(2)
+	fmt.Println(both.Without(1), both.Without(3), none.Without(1), both)
+	// Output: map[2:true] map[1:true 2:true] map[] map[1:true 2:true]
+}
