@@ -14,6 +14,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos/abd"
 	"github.com/caulk-go/caulk/algos/alternatingbit"
+	"github.com/caulk-go/caulk/algos/benor"
 	"github.com/caulk-go/caulk/algos/cache"
 	"github.com/caulk-go/caulk/algos/chandylamport"
 	"github.com/caulk-go/caulk/algos/echo"
@@ -74,5 +75,6 @@ func All() []model.Algorithm {
 		zab.Algorithms(),
 		election.Algorithms(),
 		echo.Algorithms(),
+		benor.Algorithms(),
 	))
 }

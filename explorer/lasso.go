@@ -87,7 +87,7 @@ func adopt(s, other *search.Search, path global.Path) (global.Path, error) {
 			return own, err
 		}
 		i := slices.IndexFunc(moves, func(n global.Move) bool {
-			return n.Kind == m.Kind && n.Agent == m.Agent && n.Action == m.Action &&
+			return n.Kind == m.Kind && n.Agent == m.Agent && n.Action == m.Action && n.Choice == m.Choice &&
 				(m.Message < 0 || s.Sys.Messages[n.Message].Envelope == other.Sys.Messages[m.Message].Envelope)
 		})
 		if i < 0 {

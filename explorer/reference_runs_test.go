@@ -21,7 +21,7 @@ type runs struct {
 }
 
 // classed is a move by where it leads and the fairness classes that it serves. What changes
-// nothing serves none.
+// nothing serves none, unless it is a choice.
 type classed struct {
 	to      string
 	classes []string
@@ -53,7 +53,7 @@ func runsOf(s *model.System) *runs {
 // classesOf is the classes of a move: once one of a class stays possible for ever, or of a strong
 // one is possible again and again, one of it must be made.
 func classesOf(s *model.System, w world, m moved) []string {
-	if m.next.key(s) == w.key(s) {
+	if m.next.key(s) == w.key(s) && m.Move.Choice == "" {
 		return nil
 	}
 	return classesOfMove(s, m)
@@ -70,6 +70,7 @@ func classesOfMove(s *model.System, m moved) (classes []string) {
 		return []string{fmt.Sprint("recovery ", m.id)}
 	}
 	seen := m.Move
+	seen.Choice = ""
 	if seen.Kind == model.Miss {
 		seen.Kind = model.Deliver
 	}

@@ -116,7 +116,8 @@ func (r *retracer) retraceMove(w *walked, m global.Move) (stepper.State, error) 
 	want := r.Sys.Agents[m.Agent].States[m.Next].Bytes
 	sent := func(e call.Envelope, m uint32) bool { return e == r.Sys.Messages[m].Envelope }
 	for _, made := range choices {
-		if made.Panic == nil && made.Move.Action == m.Action && made.Next.Local(model.ID(m.Agent+1)) == want && slices.EqualFunc(made.Sent, m.Sent, sent) {
+		isSame := made.Panic == nil && made.Move.Action == m.Action && made.Move.Choice == m.Choice
+		if isSame && made.Next.Local(model.ID(m.Agent+1)) == want && slices.EqualFunc(made.Sent, m.Sent, sent) {
 			return made.Next, nil
 		}
 	}

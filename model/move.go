@@ -13,6 +13,10 @@ type Move struct {
 	Action   string // the name of the action, for Act; for an interrupted step, a power failure or a cut, which of several it is
 	From, To ID     // equal if the move concerns only one agent; for a cut its first agent, and for a Tick agent 1
 	Body     any    // of the message, if the move concerns one
+
+	// Choice is the text of what Choose has returned in the step, such as "2, then true", and empty if it was not called. Observers
+	// and fairness classes always see it empty.
+	Choice string
 }
 
 // Name returns the name of the move in path files and reports: its kind, or the name of the action.
@@ -24,7 +28,12 @@ func (m Move) Name() string {
 }
 
 // Label returns the label of the move in diagrams.
-func (m Move) Label() string { return moveKinds[m.Kind].label(m) }
+func (m Move) Label() string {
+	if m.Choice != "" {
+		return moveKinds[m.Kind].label(m) + " chooses " + m.Choice
+	}
+	return moveKinds[m.Kind].label(m)
+}
 
 // Does describes the move, after the name of the agent or the message: "timeout", "crashes for
 // good", "is lost". It is empty for a delivery.

@@ -64,6 +64,7 @@ func (o observer[O]) Start() any              { return o.start }
 
 func (o observer[O]) See(state any, e Event) any {
 	e.Move.From = VisibleSender(e.Move.From, e.Move.Body)
+	e.Move.Choice = ""
 	return o.see(as[O](state), e)
 }
 

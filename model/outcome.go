@@ -3,6 +3,8 @@ package model
 import (
 	"fmt"
 	"slices"
+
+	"github.com/caulk-go/caulk/internal/choice"
 )
 
 // This file contains the functions of the table moveKinds that compute the outcomes of moves.
@@ -74,6 +76,9 @@ func deliver(at Site, l Local, m Message[any]) []Outcome {
 	if !at.Node.Accepts(l.State, m) {
 		return nil
 	}
+	if pool := choice.PoolOf(at.Node); pool != nil {
+		return deliverWithChoices(pool, at, l, m)
+	}
 	return []Outcome{at.outcome(Move{Kind: Deliver, From: m.From, To: m.To, Body: m.Body}, l, at.Node.Receive(l.State, m))}
 }
 
@@ -93,6 +98,9 @@ type lister interface {
 func act(at Site, l Local, _ Message[any]) []Outcome {
 	if n, ok := at.Node.(lister); ok {
 		return n.ListOutcomes(at, l)
+	}
+	if pool := choice.PoolOf(at.Node); pool != nil {
+		return actWithChoices(pool, at, l)
 	}
 	outcomes, actions := at.Buffer[:0], at.actions()
 	for i := range actions {

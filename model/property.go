@@ -236,6 +236,7 @@ type FairnessClass struct {
 // its class if no Fairness has one for it, and nil if the move is not required to happen.
 func (s *System) FairnessClasses(m Move, byDefault any) (classes []FairnessClass) {
 	m.From = VisibleSender(m.From, m.Body)
+	m.Choice = ""
 	if m.Kind == Miss {
 		m.Kind = Deliver // the network does the same in both
 	}

@@ -103,7 +103,7 @@ func (a *agent) step(s tracelog.Step) error {
 	began := time.Now()
 	s.Point, s.At = a.Point, began.UnixMicro()
 	s.Seq++
-	o, err := a.n.machine.Execute(&s, a.state)
+	o, err := a.n.machine.ExecuteNew(&s, a.state)
 	switch {
 	case errors.Is(err, machine.ErrDisabled):
 		return err
@@ -111,6 +111,7 @@ func (a *agent) step(s tracelog.Step) error {
 		return a.stepError(s, err)
 	}
 	s.Before, s.After, s.Sent = a.digest, a.n.machine.Digest(a.Agent, o.After), o.Sent
+	s.Choices = o.Chosen.Indexes
 	a.n.tracer.write(tracelog.Line{Step: &s})
 	a.Point, a.state, a.digest, a.halted = s.Point, o.After, s.After, o.Halted
 	a.n.vitals.stateBytes.Store(int64(len(a.state)))

@@ -84,7 +84,7 @@ func (o *Outcome) canRepeat(p model.Property, from int) (bool, error) {
 		for class := range here { //tidy:unordered only counts
 			pending[class]++
 		}
-		if n < len(o.Made) && !o.Made[n].Next.Equal(o.State(n)) {
+		if n < len(o.Made) && (!o.Made[n].Next.Equal(o.State(n)) || o.Made[n].Move.Choice != "") {
 			if err := o.addClasses(served, o.Made[n]); err != nil {
 				return false, err
 			}
@@ -127,6 +127,7 @@ func (o *Outcome) addClasses(to classes, c stepper.Choice) error {
 		return nil
 	}
 	sys := o.Stepper.System()
+	c.Move.Choice = "" // fairness applies to the step
 	var byDefault any
 	switch {
 	case !c.Fair:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/model"
@@ -16,12 +17,12 @@ import (
 const maxPathLength = 20_000
 
 // move returns the move of the model that a step was.
-func (c *propertyChecker) move(r *record) model.Move {
+func (c *propertyChecker) move(r *record, choice string) model.Move {
 	kind, ok := model.ParseMoveKind(r.Move)
 	if !ok { // begin and start
 		kind = model.Beginning
 	}
-	m := model.Move{Kind: kind, From: r.Agent, To: r.Agent, Action: r.Action}
+	m := model.Move{Kind: kind, From: r.Agent, To: r.Agent, Action: r.Action, Choice: choice}
 	if m.Kind == model.Deliver {
 		m.From, m.Body = r.Message.From, c.Codecs.Body.MustDecode(string(r.Message.Body))
 	}
@@ -63,7 +64,9 @@ func (c *propertyChecker) record(r *record, m model.Move) {
 
 // duplicate inserts the duplication of a message that is delivered again, before its first delivery.
 func (c *propertyChecker) duplicate(delivery trace.Step, m model.Move) {
-	first := slices.IndexFunc(c.steps, func(s trace.Step) bool { return s.Label == delivery.Label && s.Body == delivery.Body })
+	m.Choice = "" // each delivery makes its own
+	label := m.Label()
+	first := slices.IndexFunc(c.steps, func(s trace.Step) bool { return strings.HasPrefix(s.Label, label) && s.Body == delivery.Body })
 	m.Kind = model.Duplicate
 	c.steps = slices.Insert(c.steps, first, trace.Step{Move: m.Name(), Label: m.Label(), From: delivery.From, To: m.To, Body: delivery.Body})
 }

@@ -51,7 +51,7 @@ func (c *propertyChecker) stop(reason string) {
 }
 
 // step applies a durable step and evaluates the properties in the state after it.
-func (c *propertyChecker) step(r *record, after []byte) {
+func (c *propertyChecker) step(r *record, after []byte, choice string) {
 	if c.result.NotJudged != "" {
 		return
 	}
@@ -66,7 +66,7 @@ func (c *propertyChecker) step(r *record, after []byte) {
 	}
 	before := c.view(c.network.clock - 1)
 	changed := !bytes.Equal(c.bytes[r.Agent-1], after)
-	old, move := c.states[r.Agent-1], c.move(r)
+	old, move := c.states[r.Agent-1], c.move(r, choice)
 	c.setState(r.Agent, after)
 	c.record(r, move)
 	if o := c.Sys.Observer; o != nil && o.Sees(r.Agent) {

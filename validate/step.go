@@ -73,7 +73,7 @@ func (c *checker) execute(r *record) error {
 	cur.durable = o.After
 	c.result.Done++
 	c.network.send(r)
-	c.properties.step(r, o.After)
+	c.properties.step(r, o.After, o.Chosen.Text)
 	return nil
 }
 

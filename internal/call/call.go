@@ -22,7 +22,7 @@ const DefaultLimit = 10 * time.Second
 
 // Caller calls the handlers of one system. It is not safe for concurrent use.
 //
-// Its errors are *PanicError, *ImpureError, *TimeoutError and *ValueError. After a TimeoutError,
+// Its errors are *PanicError, *ImpureError, *MisuseError, *TimeoutError and *ValueError. After a TimeoutError,
 // the handler can still be running.
 type Caller struct {
 	Usage Usage
@@ -192,8 +192,8 @@ func (c *Caller) privateLocal(id model.ID, local string) model.Local {
 }
 
 func (o Outcome) equal(p Outcome) bool {
-	return o.Next == p.Next && o.Move.Kind == p.Move.Kind && o.Move.Action == p.Move.Action && o.Fair == p.Fair && o.Timing == p.Timing &&
-		slices.Equal(o.Spends, p.Spends) && slices.Equal(o.Sent, p.Sent)
+	return o.Next == p.Next && o.Move.Kind == p.Move.Kind && o.Move.Action == p.Move.Action && o.Move.Choice == p.Move.Choice &&
+		o.Fair == p.Fair && o.Timing == p.Timing && slices.Equal(o.Spends, p.Spends) && slices.Equal(o.Sent, p.Sent)
 }
 
 func (c *Caller) formatState(id model.ID, local string) string {

@@ -119,6 +119,17 @@ func (e *ImpureError) Error() string {
 	return fmt.Sprintf("%s is not pure: %s\n%s%s", e.Site, e.Why, diff.Lines(e.Changes, "    "), advice)
 }
 
+// MisuseError means that user code breaks a rule of package model, so that there can be no verdict.
+type MisuseError struct {
+	Site
+	Why string // with the cure
+}
+
+func (e *MisuseError) Error() string { return fmt.Sprintf("%s: %s", e.Site, e.Why) }
+
+// misuse is the value of a panic that becomes a MisuseError. Package model cannot import this one.
+type misuse interface{ Misuse() string }
+
 // TimeoutError means that user code did not return in time.
 type TimeoutError struct {
 	Site

@@ -1,6 +1,9 @@
 package call
 
-import "github.com/caulk-go/caulk/model"
+import (
+	"github.com/caulk-go/caulk/internal/choice"
+	"github.com/caulk-go/caulk/model"
+)
 
 // WritesInRestart repeats a call of Outcomes that has succeeded, and reports whether the agent writes
 // to disk while it restarts. If user code panics, this is not known, and the result is true.
@@ -32,6 +35,9 @@ type restartSpy struct {
 	clone  func(state any) any
 	writes bool
 }
+
+// ChoicePool is for choice.PoolOf.
+func (s *restartSpy) ChoicePool() *choice.Pool { return choice.PoolOf(s.Node) }
 
 // Resume works on copies, because Restart can change its argument, and an empty map equals none.
 func (s *restartSpy) Resume(self model.ID, population []model.ID, incarnation int, kept any) model.Result {

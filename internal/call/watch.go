@@ -185,7 +185,7 @@ func Guard[T any](site Site, limit time.Duration, f func() (T, error)) (T, error
 }
 
 // panicOf returns the error for a panic value of user code. Packages of caulk that run inside
-// handlers panic with their own *ImpureError or *ValueError.
+// handlers panic with their own *ImpureError or *ValueError, or with a misuse.
 func panicOf(site Site, p any) *PanicError {
 	e := &PanicError{Site: site, Value: fmt.Sprint(p)}
 	switch own := p.(type) {
@@ -193,6 +193,8 @@ func panicOf(site Site, p any) *PanicError {
 		e.cause = &ImpureError{site, own.Why, own.Changes, own.Advice}
 	case *ValueError:
 		e.cause = &ValueError{site, own.Err}
+	case misuse:
+		e.cause = &MisuseError{site, own.Misuse()}
 	default:
 		e.Stack = userStack()
 	}
@@ -227,5 +229,5 @@ func userStack() string {
 
 func isCaulk(function string) bool {
 	rest, ok := strings.CutPrefix(function, module)
-	return ok && slices.ContainsFunc([]string{"model.", "internal/call.", "live.", "explorer.", "stepper.", "validate."}, func(p string) bool { return strings.HasPrefix(rest, p) })
+	return ok && slices.ContainsFunc([]string{"model.", "internal/call.", "internal/choice.", "live.", "explorer.", "stepper.", "validate."}, func(p string) bool { return strings.HasPrefix(rest, p) })
 }

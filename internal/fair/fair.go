@@ -66,7 +66,7 @@ const MaxStates = 1<<31 - 3
 
 // Move is an edge of the graph.
 type Move struct {
-	To      uint32  // the state itself only if the move changes something that the graph leaves out
+	To      uint32  // the state itself only if the move is a choice, or changes something that the graph leaves out
 	Classes []int32 // the classes that the move serves; empty for moves that never have to happen, such as faults
 
 	// Postponed contains classes that the state postpones. An element with this field is no move: To is the state

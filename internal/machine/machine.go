@@ -13,6 +13,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/choice"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -101,14 +102,23 @@ type Outcome struct {
 	Sent   []tracelog.Sent // with labels
 	Halted bool            // the agent is halted in the next state
 	Timing model.Timing
+	Chosen Chosen
 }
 
-// Execute makes a step, given its agent, move and arguments. before is the agent's state, the
+// Execute makes a step, given its agent, move, arguments and choices. before is the agent's state, the
 // persistent state for a restart, or nil for a new agent.
 //
 // It returns ErrDisabled if the step is not possible, a *PanicError or *TimeoutError of package
 // call, or an error that explains why the model has no such step.
 func (m *Machine) Execute(r *tracelog.Step, before []byte) (Outcome, error) {
+	o, err := m.execute(r, before, recorded(r.Choices))
+	if err != nil {
+		return o, err
+	}
+	return o, checkChoices(r, o.Chosen)
+}
+
+func (m *Machine) execute(r *tracelog.Step, before []byte, order choice.Order) (Outcome, error) {
 	state, err := any(nil), error(nil)
 	if before != nil {
 		if state, err = m.State(r.Agent, before); err != nil {
@@ -116,16 +126,17 @@ func (m *Machine) Execute(r *tracelog.Step, before []byte) (Outcome, error) {
 		}
 	}
 	site := call.Site{Agent: r.Agent, What: r.Move}
-	result, err := call.Guard(site, Limit, func() (model.Result, error) { return m.call(r, state) })
+	made, err := call.Guard(site, Limit, func() (result, error) { return m.callChoosing(r, state, order) })
 	if err != nil {
 		return Outcome{}, err
 	}
-	o, err := m.encode(r.Agent, result)
+	o, err := m.encode(r.Agent, made.Result)
 	if err != nil {
 		return Outcome{}, err
 	}
+	o.Chosen = made.chosen
 	site.What = "Halted"
-	o.Halted, err = call.Guard(site, Limit, func() (bool, error) { return m.Sys.Node(r.Agent).Halted(result.State), nil })
+	o.Halted, err = call.Guard(site, Limit, func() (bool, error) { return m.Sys.Node(r.Agent).Halted(made.State), nil })
 	return o, err
 }
 
@@ -136,13 +147,13 @@ func (m *Machine) Possible(s *tracelog.Step, state []byte) bool {
 	if err != nil {
 		return false
 	}
-	_, err = call.Guard(call.Site{Agent: s.Agent, What: s.Move}, Limit, func() (model.Result, error) { return m.call(s, v) })
+	_, err = call.Guard(call.Site{Agent: s.Agent, What: s.Move}, Limit, func() (result, error) { return m.callChoosing(s, v, choice.InOrder) })
 	return !errors.Is(err, ErrDisabled)
 }
 
 // call calls the handler for a step.
-func (m *Machine) call(s *tracelog.Step, state any) (r model.Result, err error) {
-	node, population, incarnation := m.Sys.Node(s.Agent), m.Sys.Population(), 0
+func (m *Machine) call(node model.Node, s *tracelog.Step, state any) (r model.Result, err error) {
+	population, incarnation := m.Sys.Population(), 0
 	if node.Incarnated() {
 		incarnation = s.Incarnation
 	}
@@ -172,7 +183,7 @@ func (m *Machine) call(s *tracelog.Step, state any) (r model.Result, err error) 
 			return r, fmt.Errorf("its message is not of the algorithm's type: %w", err)
 		}
 		message := model.Message[any]{From: s.Message.From, To: s.Agent, Body: body}
-		if !node.Accepts(state, message) {
+		if !m.Sys.Node(s.Agent).Accepts(state, message) { // unlike node, this one cannot choose
 			return r, fmt.Errorf("the message %w: the agent does not accept it yet", ErrDisabled)
 		}
 		return node.Receive(state, message), nil

@@ -165,11 +165,11 @@ func (w *walk) make(id model.ID, s tracelog.Step, before []byte) bool {
 			return true
 		}
 	}
-	r, err := w.call(&s, state)
+	r, err := w.callChoosing(&s, state, func(_, n int) []int { return w.rng.Perm(n) })
 	if err != nil {
 		return errors.Is(err, ErrDisabled)
 	}
-	o, err := w.encode(id, r)
+	o, err := w.encode(id, r.Result)
 	if err != nil {
 		return false
 	}

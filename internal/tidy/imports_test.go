@@ -12,12 +12,13 @@ import (
 // folder with everything in it.
 var inward = []string{
 	"internal/longtest",
-	"model",
 	"internal/printable",
 	"internal/hostname",
 	"internal/authority",
 	"internal/canonical",
 	"internal/diff",
+	"internal/choice",
+	"model",
 	"internal/heap",
 	"internal/wholefile",
 	"internal/textfile",
@@ -91,6 +92,7 @@ var inward = []string{
 // importsOnly lists the packages of caulk that a package can import, in addition to its own
 // folders.
 var importsOnly = map[string][]string{
+	"model":              {"internal/canonical", "internal/choice"},
 	"algos":              {"model", "linear"},
 	"linear":             {"model", "internal/canonical"},
 	"internal/longtest":  {},
@@ -108,7 +110,7 @@ var importsOnly = map[string][]string{
 	"internal/memory":              {},
 	"explorer/internal/local":      {"model", "internal/canonical", "internal/call", "explorer/internal/stateset"},
 	"explorer/internal/reduce":     {"model", "explorer/internal/stateset", "explorer/internal/local"},
-	"explorer/internal/packed":     {"model", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
+	"explorer/internal/packed":     {"model", "internal/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
 	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/wholefile", "internal/textfile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/timeouts", "internal/smaller", "internal/recheck", "explorer", "internal/efforttext"},

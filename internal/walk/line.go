@@ -38,6 +38,10 @@ func (w Walk) Lines(sys *model.System, path []trace.Step) []Line {
 // labelText returns the label of a step without sender and receiver: Prepare n=1 for
 // {Prepare;1->3;n=1}.
 func labelText(step trace.Step) string {
+	if label, chosen, ok := strings.Cut(step.Label, "} chooses "); ok {
+		step.Label = label + "}"
+		return labelText(step) + ", chooses " + chosen
+	}
 	before, message, _ := strings.Cut(strings.TrimSuffix(step.Label, "}"), "{")
 	if parts := strings.SplitN(message, ";", 3); len(parts) > 1 {
 		return before + strings.Join(slices.Delete(parts, 1, 2), " ")
@@ -62,6 +66,9 @@ func LineOf(sys *model.System, m model.Move) Line {
 		l.Who, l.What = "network", cutText(sys, m)
 	case m.Kind.OfMessage():
 		l.What = strings.TrimSpace(messageText(m.Body) + " " + l.What)
+	}
+	if m.Choice != "" {
+		l.What += ", chooses " + m.Choice
 	}
 	l.Who, l.What = printable.Line(l.Who), printable.Line(l.What)
 	return l

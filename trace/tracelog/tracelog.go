@@ -113,6 +113,9 @@ type Step struct {
 	Value   *string   `json:"value,omitempty"`   // of a start; of a begin, if the agent was started
 	Message *Received `json:"message,omitempty"` // of a deliver
 
+	// Choices contains, for each call of model.Choose in the step, the index of the alternative that it returned.
+	Choices []int `json:"choices,omitempty"`
+
 	// For a restart, Kept is the digest of the state that the node found on its disk, and
 	// Durable is the last step stored there. The steps of that incarnation up to Durable
 	// are durable, even without a Commit. A Commit may include later steps, which did not

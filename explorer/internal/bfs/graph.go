@@ -113,7 +113,7 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 	}
 	known := g.list(k, &g.moves)
 	for j := range g.moves.List {
-		if m := &g.moves.List[j]; m.Leaves {
+		if m := &g.moves.List[j]; m.Leaves || m.Chooses() {
 			moves = append(moves, fair.Move{To: g.number(g.moves.Next.At(j)), Classes: g.fairness.Of(m.Message, m.Agent, m.Transition)})
 		}
 	}
@@ -138,7 +138,8 @@ func (g *graph) Move(i uint32, index int) global.Move {
 	from, to := g.State(i), g.State(edge.To)
 	return g.s.Sys.MoveWhere(from, func(m global.Move) bool {
 		next := g.s.Sys.After(from, m)
-		return slices.Equal(g.fairness.Of(m.Message, m.Agent, &m.Transition), edge.Classes) && !next.Equal(from) && g.s.reduction.reduced(next).Equal(to)
+		isEdge := !next.Equal(from) || m.Chooses()
+		return isEdge && slices.Equal(g.fairness.Of(m.Message, m.Agent, &m.Transition), edge.Classes) && g.s.reduction.reduced(next).Equal(to)
 	})
 }
 

@@ -141,9 +141,10 @@ func (r *realRun) follow(moves []global.Move) error {
 	return nil
 }
 
-// make makes a move, unless it changes nothing: on a set, its dead messages can be in flight already.
+// make makes a move, unless it changes nothing: on a set, its dead messages can be in flight already. A choice stays,
+// because the run can need it to be fair.
 func (r *realRun) make(m global.Move) {
-	if next := r.b.Sys.After(r.at, m); !next.Equal(r.at) {
+	if next := r.b.Sys.After(r.at, m); !next.Equal(r.at) || m.Chooses() {
 		r.moves, r.at = append(r.moves, m), next
 	}
 }

@@ -78,11 +78,11 @@ func (s System) compareQueues(f, g State) int {
 }
 
 // CompareMoves compares moves by kind and agent, and then by action, or by the message's sender and
-// encoding.
+// encoding, and last by choice.
 func (s System) CompareMoves(x, y Move) int {
 	order := cmp.Or(cmp.Compare(x.Kind, y.Kind), cmp.Compare(x.Agent, y.Agent), cmp.Compare(x.Action, y.Action))
 	if order == 0 && x.Message >= 0 {
-		return s.CompareMessages(uint32(x.Message), uint32(y.Message))
+		order = s.CompareMessages(uint32(x.Message), uint32(y.Message))
 	}
-	return order
+	return cmp.Or(order, cmp.Compare(x.Choice, y.Choice))
 }

@@ -11,20 +11,13 @@ import (
 type Labels struct {
 	sys     System
 	agents  []map[uint32]string // by agent and state, for agents without a Label method
-	moves   map[arrow]string
+	moves   map[local.MoveName]string
 	between string // the separator of the agents' labels
-}
-
-// arrow contains what the label of a move depends on.
-type arrow struct {
-	agent, message int
-	kind           model.MoveKind
-	action         string
 }
 
 // NewLabels returns the labels of all known states and moves.
 func NewLabels(s System) *Labels {
-	l := &Labels{sys: s, agents: make([]map[uint32]string, len(s.Agents)), moves: map[arrow]string{}}
+	l := &Labels{sys: s, agents: make([]map[uint32]string, len(s.Agents)), moves: map[local.MoveName]string{}}
 	for a := range s.Agents {
 		l.agents[a] = map[uint32]string{}
 		for i := range s.Agents[a].States {
@@ -70,7 +63,7 @@ func (l *Labels) Move(m Move) string {
 	if m.Effect == nil {
 		m.Effect = &local.Effect{Kind: model.Deliver}
 	}
-	key := arrow{m.Agent, m.Message, m.Kind, m.Action}
+	key := m.Name()
 	label, ok := l.moves[key]
 	if !ok {
 		label = l.sys.modelMove(m).Label()
@@ -82,7 +75,7 @@ func (l *Labels) Move(m Move) string {
 // modelMove converts a move to a model.Move.
 func (s System) modelMove(m Move) model.Move {
 	self := model.ID(m.Agent + 1)
-	move := model.Move{Kind: m.Kind, Action: m.Action, From: self, To: self}
+	move := model.Move{Kind: m.Kind, Action: m.Action, Choice: m.Choice, From: self, To: self}
 	if m.Message >= 0 {
 		e := &s.Messages[m.Message]
 		move.From, move.To, move.Body = e.From, e.To, s.Caller.Body(e.Body)

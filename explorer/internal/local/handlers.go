@@ -37,8 +37,8 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 		if err != nil {
 			return nil, err
 		}
-		if k == model.Deliver {
-			t.HandlerCalls += int64(len(outcomes))
+		if k == model.Deliver && len(outcomes) > 0 {
+			t.HandlerCalls++
 		}
 		if moves, err = t.appendTransitions(moves, agent, state, int(message), outcomes); err != nil {
 			return nil, err
@@ -80,7 +80,7 @@ func IgnoresHere(t *Table, agent int, state, message uint32) bool {
 			continue
 		}
 		outcomes, err := t.Caller.Outcomes(k, model.ID(agent+1), s.Bytes, &t.Messages[message].Envelope)
-		if err != nil || slices.ContainsFunc(outcomes, func(o call.Outcome) bool { return !isIdle(&o, s.Bytes) }) {
+		if err != nil || !areIdle(outcomes, s.Bytes) {
 			return false
 		}
 	}
@@ -138,7 +138,7 @@ func (t *Table) appendTransitions(list []Transition, agent int, before uint32, m
 	hashes := t.Agents[agent].numbers.prefetch(t.Agents[agent].States, outcomes)
 	for i := range outcomes {
 		o := &outcomes[i]
-		t.Last.Action = o.Move.Action
+		t.Last.Action, t.Last.Choice = o.Move.Action, o.Move.Choice
 		next := before
 		if o.Next != t.Agents[agent].States[before].Bytes { // often, nothing changes
 			var err error

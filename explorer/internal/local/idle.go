@@ -14,9 +14,9 @@ func (tr *Transition) IsIdle(state uint32) bool {
 	return tr.Next == state && len(tr.Sent) == 0 && !tr.Fails && tr.Timing.Started == 0 && !tr.Kind.Global()
 }
 
-// isIdle is IsIdle for an outcome in an encoded state.
-func isIdle(o *call.Outcome, state string) bool {
-	return o.Next == state && len(o.Sent) == 0 && o.Timing.Started == 0
+// areIdle is IsIdle for all outcomes in an encoded state.
+func areIdle(outcomes []call.Outcome, state string) bool {
+	return !slices.ContainsFunc(outcomes, func(o call.Outcome) bool { return o.Next != state || len(o.Sent) > 0 || o.Timing.Started != 0 })
 }
 
 // Absorbs is Ignores for infinite runs. Unless the agent has crashed, it must accept the message, so that a run can get
@@ -37,7 +37,7 @@ func Absorbs(t *Table, agent int, state, message uint32) bool {
 		}
 		outcomes, err := t.Caller.Outcomes(k, id, s.Bytes, &t.Messages[message].Envelope)
 		isDelivery := k == model.Deliver
-		if err != nil || isDelivery != (len(outcomes) > 0) || isDelivery && !isIdle(&outcomes[0], s.Bytes) {
+		if err != nil || isDelivery != (len(outcomes) > 0) || !areIdle(outcomes, s.Bytes) {
 			return false
 		}
 	}

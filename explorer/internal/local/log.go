@@ -84,7 +84,7 @@ func (l *Log) digestMoves(t *Table, agent int, moves []Transition) {
 	b := append(l.scratch[:0], l.digest[:]...)
 	b = binary.AppendUvarint(b, uint64(len(moves)))
 	for _, tr := range moves {
-		b = text(text(b, tr.Kind.String()), tr.Action)
+		b = text(text(b, tr.Kind.String()), tr.Action+tr.Choice)
 		b = append(b, byte(tr.Spends))
 		if t.Env != nil { // Needs includes all of Spends, which only then can have more than eight bits
 			b = binary.AppendUvarint(b, uint64(tr.Needs)<<32|uint64(tr.Timing.Started)<<16|uint64(tr.Timing.Stopped))

@@ -109,16 +109,16 @@ type Move struct {
 type MoveName struct {
 	Agent, Message int
 	Kind           model.MoveKind
-	Action         string
+	Action, Choice string
 }
 
 // Move returns the move, without a result.
 func (n MoveName) Move() Move {
-	return Move{n.Agent, n.Message, Transition{Effect: &Effect{Kind: n.Kind, Action: n.Action}}}
+	return Move{n.Agent, n.Message, Transition{Effect: &Effect{Kind: n.Kind, Action: n.Action, Choice: n.Choice}}}
 }
 
 // Name returns what identifies a move in a state.
-func (m Move) Name() MoveName { return MoveName{m.Agent, m.Message, m.Kind, m.Action} }
+func (m Move) Name() MoveName { return MoveName{m.Agent, m.Message, m.Kind, m.Action, m.Choice} }
 
 // Loses reports whether a move loses the messages in flight from one agent to another, in addition
 // to its own message.

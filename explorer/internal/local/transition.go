@@ -30,10 +30,16 @@ type Effect struct {
 	Needs  Needs        `json:",omitzero"` // the conditions of the move
 	Timing model.Timing `json:",omitzero"`
 	Cut    uint32       `json:",omitzero"` // of a partition or its healing: the index of the cut, plus 1
+
+	Choice string `json:",omitzero"` // see model.Move
 }
 
 // IsAssumed reports whether the move happens only if the assumptions of the system hold after it.
 func (e *Effect) IsAssumed() bool { return e.Fault && e.Kind != model.Heal }
+
+// Chooses reports whether the move is an alternative of a step. It serves the step's fairness classes even if it changes
+// nothing, because fairness would otherwise force the step to take another alternative.
+func (e *Effect) Chooses() bool { return e.Choice != "" }
 
 // Arrives reports whether a message reaches its receiver: that handles it, or is down.
 func (e *Effect) Arrives() bool { return e.Kind == model.Deliver || e.Kind == model.Miss }
@@ -50,12 +56,16 @@ func (c effects) get(t *Table, o *call.Outcome, sent []uint32) *Effect {
 		needs = maskOf(t.Conditions, o.Spends)
 		h += uint64(o.Timing.Started)<<8 + uint64(o.Timing.Stopped)<<24
 	}
+	if o.Move.Choice != "" {
+		h += maphash.String(seed, o.Move.Choice) << 1
+	}
 	for _, m := range sent {
 		h = h*0x9e3779b97f4a7c15 + uint64(m)
 	}
 	e := c[h]
-	if e == nil || e.Kind != kind || e.Action != action || e.Spends != spends || e.Needs != needs || e.Timing != o.Timing || !slices.Equal(e.Sent, sent) {
-		e = &Effect{Action: action, Sent: sent, Kind: kind, Spends: spends, Fate: kind.Fate(t.Model.Network), Fault: kind.Fault(), Needs: needs, Timing: o.Timing}
+	if e == nil || e.Kind != kind || e.Action != action || e.Choice != o.Move.Choice ||
+		e.Spends != spends || e.Needs != needs || e.Timing != o.Timing || !slices.Equal(e.Sent, sent) {
+		e = &Effect{Action: action, Choice: o.Move.Choice, Sent: sent, Kind: kind, Spends: spends, Fate: kind.Fate(t.Model.Network), Fault: kind.Fault(), Needs: needs, Timing: o.Timing}
 		c[h] = e
 	}
 	return e

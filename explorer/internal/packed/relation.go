@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/internal/choice"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -67,7 +68,7 @@ func NewRelation[K stateset.Words](sys global.System, l *stateset.Layout, dead *
 		owners: make([]*agent[K], 64*l.Words),
 		bag:    m.Network == model.Bag,
 		fifo:   m.Network.Ordered(),
-		plain:  !m.Lossy && !m.SlowRestarts && len(m.Crash) == 0 && len(sys.Budgets) == 0 && !slices.ContainsFunc(m.Agents, func(n model.Node) bool { return n.CanRefuse() || n.CanInterrupt() }),
+		plain:  !m.Lossy && !m.SlowRestarts && len(m.Crash) == 0 && len(sys.Budgets) == 0 && !slices.ContainsFunc(m.Agents, hasIrregularDeliveries),
 		byList: m.Network.Ordered() || l.Sparse() || len(m.Agents) == 1 || len(m.Assumptions) > 0 || sys.Env != nil,
 		dead:   dead,
 		skips:  dead != nil && dead.Scope == reduce.Covered,
@@ -86,6 +87,11 @@ func NewRelation[K stateset.Words](sys global.System, l *stateset.Layout, dead *
 	r.learnMessages(0)
 	r.Update()
 	return r
+}
+
+// hasIrregularDeliveries reports whether a message to an agent can have no move, or several.
+func hasIrregularDeliveries(n model.Node) bool {
+	return n.CanRefuse() || n.CanInterrupt() || choice.PoolOf(n) != nil
 }
 
 // ByList reports whether moves are made one by one, which is slower.

@@ -2,6 +2,7 @@ package shift
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
@@ -62,11 +63,14 @@ func (t *twins) check(checker *property.Checker) error {
 	if err != nil {
 		return t.refusal("%v", err)
 	}
+	unmatched := slices.Clone(later) // two alternatives of a choice can have the same result, but each needs a shift of its own
 	for _, m := range moves {
-		_, next, err := t.mirror(m, later)
+		shifted, next, err := t.mirror(m, unmatched)
 		if err != nil {
 			return err
 		}
+		i := slices.Index(unmatched, shifted)
+		unmatched = slices.Delete(unmatched, i, i+1)
 		if t.leastIn(&next.low) < t.leastIn(&t.low) {
 			return fmt.Errorf("counters must only grow, but the least one decreases in the move %s of %s; %s", t.describe(m), t.describeAgent(m.Agent), cure)
 		}
@@ -106,7 +110,8 @@ func (t *twins) mirror(m global.Move, later []global.Move) (global.Move, twins, 
 	}
 	t.keepCrashed(&t.high, &want)
 	for _, n := range later {
-		isAlike := n.Kind == m.Kind && n.Agent == m.Agent && n.Action == m.Action && n.Next == want.Agents[m.Agent]
+		// The text of a choice can contain counters.
+		isAlike := n.Kind == m.Kind && n.Agent == m.Agent && n.Action == m.Action && n.Chooses() == m.Chooses() && n.Next == want.Agents[m.Agent]
 		if !isAlike || m.Message >= 0 && t.nameOf(item{messages, uint32(m.Message)}, t.by) != t.nameOf(item{messages, uint32(n.Message)}, 0) {
 			continue
 		}

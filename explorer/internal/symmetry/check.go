@@ -172,7 +172,7 @@ func (g *Group) checkAgent(s situation, e int) error {
 	return nil
 }
 
-// isImage reports whether a transition is the image of one of an agent. The names of actions can differ, because
+// isImage reports whether a transition is the image of one of an agent. Actions and choices can differ, because
 // they can contain IDs. So can the order of the messages, unless they are in the same queue.
 func (g *Group) isImage(agent int, tr, candidate *local.Transition, e int) bool {
 	x, y := tr.Effect, candidate.Effect

@@ -51,7 +51,7 @@ func (g explainer) callError(e int, works, fails situation, err error) error {
 func (g explainer) moveError(e int, s, other situation, tr *local.Transition, images []local.Transition) error {
 	instead := g.formatSituation(other) + " has no such move"
 	for i := range images {
-		if images[i].Kind == tr.Kind && images[i].Action == tr.Action {
+		if images[i].Kind == tr.Kind && images[i].Action == tr.Action && images[i].Choice == tr.Choice {
 			instead = g.formatMove(other, &images[i])
 		}
 	}
@@ -69,6 +69,9 @@ func (g explainer) formatMove(s situation, tr *local.Transition) string {
 	text := g.formatSituation(s)
 	if tr.Kind != model.Deliver {
 		text += " (" + model.Move{Kind: tr.Kind, Action: tr.Action}.Name() + ")"
+	}
+	if tr.Chooses() {
+		text += ", choosing " + tr.Choice + ","
 	}
 	if tr.Fails {
 		return text + " fails"

@@ -1,0 +1,142 @@
+// Package choice calls a handler that makes choices once for each way to make them.
+//
+// The choices of a step form a tree, because an answer can decide what the handler asks next. A handler is a pure function
+// of its arguments and of the answers. So the same answers lead to the same question, and repeated calls can walk the tree
+// depth first: each repeats the answers of the call before, up to the last question that has another alternative.
+package choice
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// These limits turn a loop that chooses until it is content into an error. It would otherwise fill the memory.
+const (
+	mostWays      = 10_000 // of one step
+	mostQuestions = 1_000  // of one call
+)
+
+// Order returns the indexes of the alternatives to try, at least one, for a question that has n of them. depth is the
+// number of earlier questions in the same call.
+type Order func(depth, n int) []int
+
+// InOrder tries all alternatives, from the first to the last.
+func InOrder(_, n int) []int {
+	all := make([]int, n)
+	for i := range all {
+		all[i] = i
+	}
+	return all
+}
+
+// Script answers the questions of a handler.
+type Script struct {
+	order     Order      // nil between steps
+	questions []question // the way through the tree
+	asked     int        // in the current call
+}
+
+type question struct {
+	texts []string // of the alternatives
+	left  []int    // the current answer, and those still to try
+}
+
+// misuse is the value of a panic that is no violation, but a mistake in the model; see package call.
+type misuse string
+
+func (m misuse) Misuse() string { return string(m) }
+
+const impure misuse = "it is not pure: model.Choose gets other alternatives when the call is repeated; sort what comes from a map, and modify no argument"
+
+// Answer returns the index of one of n alternatives, which text describes. The script can be nil.
+func (s *Script) Answer(n int, text func(i int) string) int {
+	switch {
+	case s == nil || s.order == nil:
+		panic(misuse("model.Choose works only in Receive and in the Do of an action, with the Chooser that model.Choosing has given to this agent"))
+	case n == 0:
+		panic("model.Choose has no alternative")
+	case s.asked == mostQuestions:
+		panic(misuse(fmt.Sprintf("it calls model.Choose more than %d times: choose once among the valid values, instead of trying again", mostQuestions)))
+	case s.asked == len(s.questions):
+		texts := make([]string, n)
+		for i := range texts {
+			texts[i] = text(i)
+		}
+		s.questions = append(s.questions, question{texts, s.order(s.asked, n)})
+	}
+	q := s.questions[s.asked]
+	if n != len(q.texts) || text(q.left[0]) != q.texts[q.left[0]] {
+		panic(impure)
+	}
+	s.asked++
+	return q.left[0]
+}
+
+// Answers returns the results of Answer in the current call.
+func (s *Script) Answers() (indexes []int) {
+	for _, q := range s.questions[:s.asked] {
+		indexes = append(indexes, q.left[0])
+	}
+	return indexes
+}
+
+// Text describes the answers of the current call. It is empty if and only if there are none.
+func (s *Script) Text() string {
+	var texts []string
+	for _, q := range s.questions[:s.asked] {
+		texts = append(texts, q.text())
+	}
+	return strings.Join(texts, ", then ")
+}
+
+// text describes the answer. Paths find a move by its text, so alternatives that look alike get their numbers.
+func (q question) text() string {
+	i := q.left[0]
+	if q.texts[i] == "" || slices.Contains(q.texts[:i], q.texts[i]) {
+		return strings.TrimSpace(fmt.Sprintf("%s (alternative %d)", q.texts[i], i+1))
+	}
+	return q.texts[i]
+}
+
+// walk calls step for each way through the tree, until it returns false.
+func (s *Script) walk(order Order, step func() (more bool)) {
+	*s = Script{order: order}
+	defer s.end()
+	for ways := 1; step() && s.advance(); ways++ {
+		if ways == mostWays {
+			panic(misuse(fmt.Sprintf("its choices have more than %d results: offer fewer alternatives", mostWays)))
+		}
+	}
+}
+
+// advance prepares the next way, if there is one.
+func (s *Script) advance() bool {
+	if s.asked < len(s.questions) {
+		panic(impure)
+	}
+	s.asked = 0
+	for last := range slices.Backward(s.questions) {
+		if q := &s.questions[last]; len(q.left) > 1 {
+			q.left = q.left[1:]
+			s.questions = s.questions[:last+1]
+			return true
+		}
+	}
+	return false
+}
+
+// end ends a walk. It adds the answers to a panic of the handler, which has no outcome that could show them.
+func (s *Script) end() {
+	s.order = nil
+	if s.asked == 0 {
+		return
+	}
+	switch p := recover().(type) {
+	case nil:
+	case misuse:
+		panic(p)
+	default:
+		panic(fmt.Sprintf("after choosing %s: %v", s.Text(), p))
+	}
+}

@@ -1,0 +1,39 @@
+package choice
+
+import "sync"
+
+// Pool contains equal agents, each with a Script of its own. A Script changes during a step, and several searches or
+// nodes can share a system, so each step borrows an agent. A Pool is safe for concurrent use.
+type Pool struct{ idle sync.Pool }
+
+type instance struct {
+	agent  any // a model.Node; that package imports this one
+	script Script
+}
+
+// NewPool returns a pool of the agents that create returns.
+func NewPool(create func(s *Script) (agent any)) *Pool {
+	p := &Pool{}
+	p.idle.New = func() any {
+		in := &instance{}
+		in.agent = create(&in.script)
+		return in
+	}
+	return p
+}
+
+// PoolOf returns the pool of a model.Node, or nil if that makes no choices.
+func PoolOf(node any) *Pool {
+	if owner, ok := node.(interface{ ChoicePool() *Pool }); ok {
+		return owner.ChoicePool()
+	}
+	return nil
+}
+
+// Each calls step once for each way to choose that the order includes, until it returns false. Each call must make the same
+// step with the agent, and can then read the answers from the script.
+func (p *Pool) Each(order Order, step func(agent any, s *Script) (more bool)) {
+	in := p.idle.Get().(*instance)
+	in.script.walk(order, func() bool { return step(in.agent, &in.script) })
+	p.idle.Put(in)
+}
