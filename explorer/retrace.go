@@ -172,7 +172,11 @@ func (w *walked) reason(p *property.Property) (string, error) {
 	var failures []stepper.Failure
 	switch p.Kind {
 	case model.KindStep:
-		failures = w.stepper.StepFailures(w.states[len(w.states)-2], last)
+		var before stepper.State
+		if len(w.states) > 1 {
+			before = w.states[len(w.states)-2]
+		}
+		failures = w.stepper.StepFailures(before, last)
 	case model.KindAtEnd:
 		var err error
 		if failures, err = w.stepper.EndFailures(last); err != nil {

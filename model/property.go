@@ -49,6 +49,8 @@ type Property struct {
 	// Applies selects the states in which the property is tested. Nil means all. In other
 	// states, the property holds. For KindStep, it receives the state before the move.
 	Applies func(v View) bool
+
+	checkStart func(v View) error // see AtStart
 }
 
 // Always returns a property that must hold in every reachable state. The check returns nil, or

@@ -46,7 +46,11 @@ func (s *Stepper) Failures(st State) []Failure {
 // only hold sometimes.
 func (s *Stepper) violations(before, after State, of func(k model.PropertyKind) bool) (failures []Failure) {
 	for _, p := range s.sys.Properties {
-		if !of(p.Kind) {
+		isSelected := of(p.Kind)
+		if isSelected && before.IsZero() {
+			p, isSelected = p.AtStart(s.sys)
+		}
+		if !isSelected {
 			continue
 		}
 		_, failure, err := Evaluate(p, s.View(before), s.View(after), s.limit)
@@ -85,7 +89,7 @@ func Evaluate(p model.Property, before, after model.View, limit time.Duration) (
 
 // StepFailures returns the properties of moves that are violated, panic or time out for a move from
 // one state to another, in the system's order. A move that changes neither an agent nor the
-// observer violates none.
+// observer violates none. If before is the zero State, after is a start, which can violate a property from model.Refines.
 func (s *Stepper) StepFailures(before, after State) []Failure {
 	if slices.Equal(before.locals, after.locals) && before.memory == after.memory {
 		return nil

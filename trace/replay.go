@@ -191,9 +191,11 @@ func (o *Outcome) Check() error {
 	at := o.State(n)
 	o.Failures = o.Stepper.Failures(at)
 	consistent := len(o.Failures) == 0
+	var before stepper.State
 	if n > 0 {
-		o.Failures = append(o.Failures, o.Stepper.StepFailures(o.State(n-1), at)...)
+		before = o.State(n - 1)
 	}
+	o.Failures = append(o.Failures, o.Stepper.StepFailures(before, at)...)
 	if !consistent {
 		return nil // a search does not continue there, so it is not an end either
 	}

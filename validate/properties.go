@@ -132,6 +132,9 @@ func (c *propertyChecker) evaluate(before, after model.View, changed bool, r *re
 			if q.Verdict = "holds"; sometimes {
 				q.Verdict = "not reached"
 			}
+			if atStart, ok := p.AtStart(c.Sys); ok {
+				p = atStart
+			}
 		}
 		if c.result.NotJudged != "" || p.Kind == model.KindStep && !changed {
 			continue

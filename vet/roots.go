@@ -15,6 +15,7 @@ var handlers = [...]string{"Fresh", "Receive", "Accepts", "Start", "Halted", "La
 var callbackRoles = map[string]string{
 	"Observe": "the observer", "Always": "the property", "Sometimes": "the property", "EveryStep": "the property",
 	"AtEnd": "the property", "Eventually": "the property", "LeadsTo": "the property", "When": "the property",
+	"Refines": "the mapping",
 }
 
 // agentName returns the name of a type, or of the type that it points to, if that is an agent of the
@@ -70,11 +71,12 @@ func (c *checker) roots() []function {
 	return roots
 }
 
-// inLiteral returns the functions in a literal of an action or an agent.
+// inLiteral returns the functions in a literal of an action, a specification or an agent.
 func (c *checker) inLiteral(lit *ast.CompositeLit) []function {
 	t := c.pass.TypesInfo.TypeOf(lit)
 	action := isModel(t, "Action")
-	if !action && c.agentName(t) == "" {
+	spec := isModel(t, "Spec")
+	if !action && !spec && c.agentName(t) == "" {
 		return nil
 	}
 	var found []function
@@ -88,6 +90,8 @@ func (c *checker) inLiteral(lit *ast.CompositeLit) []function {
 		}
 		if action {
 			what = "the own action"
+		} else if spec {
+			what = "the specification"
 		}
 		found = append(found, c.value(e, what)...)
 	}

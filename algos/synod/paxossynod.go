@@ -9,7 +9,7 @@ import (
 )
 
 func paxossynodAlgorithms() []model.Algorithm {
-	synod := func(name, summary, doc, bug string, ballots int, r acceptor, twins ...string) model.Algorithm {
+	synod := func(name, summary, doc, bug string, ballots int, system func(model.Config) model.System, twins ...string) model.Algorithm {
 		return model.Algorithm{
 			Name: name, Summary: summary, Doc: doc, Bug: bug, Twins: twins,
 			Source: madeSimple + ".2",
@@ -19,18 +19,22 @@ func paxossynodAlgorithms() []model.Algorithm {
 				{Name: "ballots", Doc: "the number of ballots; proposers take turns", Default: ballots, Min: 1, Max: 99, IsSize: true},
 				{Name: "learn", Doc: "1: proposers learn what is chosen", Default: 0, Min: 0, Max: 1},
 			},
-			Make: r.system,
+			Make: system,
 		}
 	}
 	return []model.Algorithm{
 		synod("paxossynod", "single-decree Paxos with separate proposers and acceptors", paxossynodDoc,
-			"", 3, acceptor{}, "paxossynod-belowpromise", "paxossynod-promiseonly", "paxossynod-oneballot"),
+			"", 3, acceptor{}.system, "paxossynod-belowpromise", "paxossynod-promiseonly", "paxossynod-oneballot"),
 		synod("paxossynod-belowpromise", "single-decree Paxos whose acceptors accept in ballots before the promised one", belowPromiseDoc,
-			"an acceptor accepts in a ballot before the promised one: two values are chosen", 2, acceptor{belowPromise: true}, "paxossynod"),
+			"an acceptor accepts in a ballot before the promised one: two values are chosen", 2, acceptor{belowPromise: true}.system, "paxossynod"),
 		synod("paxossynod-promiseonly", "single-decree Paxos whose acceptors do not promise the ballot in which they accept", promiseOnlyDoc,
-			"accepting does not raise the promise: an older proposal replaces a newer one, and two values are chosen", 3, acceptor{promiseOnly: true}, "paxossynod"),
+			"accepting does not raise the promise: an older proposal replaces a newer one, and two values are chosen", 3, acceptor{promiseOnly: true}.system, "paxossynod"),
 		synod("paxossynod-oneballot", "single-decree Paxos whose acceptors keep one ballot number for promised and accepted", oneBallotDoc,
-			"a promise reports the promised ballot instead of the accepted one: an old value wins, and two are chosen", 4, acceptor{oneBallot: true}, "paxossynod"),
+			"a promise reports the promised ballot instead of the accepted one: an old value wins, and two are chosen", 4, acceptor{oneBallot: true}.system, "paxossynod"),
+		synod("paxossynod-spec", "single-decree Paxos as a refinement of the choice of one value", specDoc,
+			"", 3, specified(false), "paxossynod-ownvalue"),
+		synod("paxossynod-ownvalue", "single-decree Paxos whose proposers ignore what the promises report", ownValueDoc,
+			"a proposer ignores the value that a promise reports: a second value is chosen", 2, specified(true), "paxossynod-spec"),
 	}
 }
 
@@ -97,8 +101,16 @@ Seen in efficient/epaxos, issue 20; Pierre Sutra, "On the correctness of
 Egalitarian Paxos", arXiv 1906.10917.`
 
 func (r acceptor) system(c model.Config) model.System {
-	p := proposer{roles{c.Params["acceptors"], c.Params["proposers"]}, c.Params["ballots"], c.Params["learn"] == 1}
-	s := model.System{Network: model.Set, Properties: p.properties(), Bodies: []any{Prepare{}, Promise{}, Accept{}, Accepted{}}}
+	p := proposerOf(c)
+	return r.systemWith(p, p.agreement())
+}
+
+func proposerOf(c model.Config) proposer {
+	return proposer{roles: roles{c.Params["acceptors"], c.Params["proposers"]}, ballots: c.Params["ballots"], learns: c.Params["learn"] == 1}
+}
+
+func (r acceptor) systemWith(p proposer, safety model.Property) model.System {
+	s := model.System{Network: model.Set, Properties: p.properties(safety), Bodies: []any{Prepare{}, Promise{}, Accept{}, Accepted{}}}
 	for range p.acceptors {
 		s.Agents = append(s.Agents, model.Named("acceptor", model.Of(r)))
 	}
@@ -109,7 +121,7 @@ func (r acceptor) system(c model.Config) model.System {
 	return s
 }
 
-func (r proposer) properties() []model.Property {
+func (r proposer) agreement() model.Property {
 	agreement := model.Always("agreement", func(v model.View) error {
 		chosen := r.chosen(v)
 		for _, p := range chosen {
@@ -120,8 +132,12 @@ func (r proposer) properties() []model.Property {
 		return nil
 	})
 	agreement.Doc = "at most one value is chosen"
-	list := []model.Property{agreement, model.Sometimes("chosen", func(v model.View) bool { return len(r.chosen(v)) > 0 })}
-	if r.ballots > 1 && r.proposers > 1 {
+	return agreement
+}
+
+func (r proposer) properties(safety model.Property) []model.Property {
+	list := []model.Property{safety, model.Sometimes("chosen", func(v model.View) bool { return len(r.chosen(v)) > 0 })}
+	if r.ballots > 1 && r.proposers > 1 && !r.insists {
 		list = append(list, model.Sometimes("another's value proposed", func(v model.View) bool {
 			for id, s := range model.StatesOf[Proposer](v) {
 				if s.Value != "" && s.Value != r.value(id) {

@@ -23,6 +23,7 @@ type proposer struct {
 	roles
 	ballots int  // the last ballot
 	learns  bool // it counts who has accepted
+	insists bool // on its own value: the bug of paxossynod-ownvalue
 }
 
 func (proposer) Fresh(self model.ID, _ []model.ID, _ int) (Proposer, []Message) {
@@ -72,6 +73,9 @@ func (r proposer) promised(s Proposer, from model.ID, accepted Proposal) (Propos
 		return s, nil
 	}
 	s.Value = cmp.Or(s.Highest.Value, r.value(s.Self))
+	if r.insists {
+		s.Value = r.value(s.Self)
+	}
 	s.Highest, s.Responses = Proposal{}, model.IDSet{}
 	return s, model.ToAll[Body](model.IDs(r.acceptors), Accept{s.Ballot, s.Value})
 }

@@ -22,8 +22,13 @@ const (
 	ToAbort
 )
 
+func (d Decision) String() string { return [...]string{"Undecided", "ToCommit", "ToAbort"}[d] }
+
 // coordinator is the transaction manager. It counts the prepared resource managers, and decides once.
-type coordinator struct{ managers int }
+type coordinator struct {
+	managers       int
+	trustsMajority bool // the bug of twophase-majority
+}
 
 func (coordinator) Fresh(model.ID, []model.ID, int) (Coordinator, []Message) {
 	return Coordinator{}, nil
@@ -46,7 +51,8 @@ func (c coordinator) Actions() []model.Action[Coordinator, Body] {
 
 // commit decides to commit when all managers are prepared.
 func (c coordinator) commit(s Coordinator) (Coordinator, []Message, bool) {
-	enabled := s.Decision == Undecided && len(s.Prepared) == c.managers
+	isEnough := len(s.Prepared) == c.managers || c.trustsMajority && len(s.Prepared) > c.managers/2
+	enabled := s.Decision == Undecided && isEnough
 	s.Decision = ToCommit
 	return s, model.ToAll[Body](model.IDs(c.managers), Commit{}), enabled
 }

@@ -6,8 +6,10 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Algorithms lists two-phase commit without faults, and then with a disk, followed by its broken twins.
+// Algorithms lists two-phase commit without faults, and then with a disk, followed by its broken twins,
+// and then the same for the refinement of its specification.
 func Algorithms() []model.Algorithm {
+	refining, majority := specified()
 	return []model.Algorithm{
 		Algorithm(),
 		variant("twophase-log", "two-phase commit whose transaction manager restarts, and finds its decision on disk", logDoc, "",
@@ -18,6 +20,8 @@ func Algorithms() []model.Algorithm {
 		variant("twophase-blocking", "two-phase commit whose transaction manager may crash permanently", blockingDoc,
 			"the transaction manager crashes for good: prepared managers wait for ever",
 			disk{logs: true, crashes: true}, "twophase-log"),
+		refining,
+		majority,
 	}
 }
 
@@ -90,7 +94,7 @@ func (d disk) Restart(_ model.ID, _ []model.ID, _ int, persistent Coordinator) (
 
 func (d disk) system(managers int) model.System {
 	d.managers = managers
-	s := system(managers)
+	s := d.coordinator.system(consistent())
 	tm := s.Population()[managers]
 	s.Network = model.Bag
 	s.Agents[managers] = model.Named("coordinator", model.Of(d))

@@ -13,6 +13,10 @@ const (
 	Aborted
 )
 
+func (s Manager) String() string {
+	return [...]string{"Working", "ReadyToCommit", "Committed", "Aborted"}[s]
+}
+
 // manager is a resource manager: it prepares or aborts on its own, and obeys
 // the transaction manager.
 type manager struct{ tm model.ID }

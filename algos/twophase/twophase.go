@@ -39,26 +39,28 @@ func Algorithm() model.Algorithm {
 		Params: []model.Param{
 			{Name: "managers", Doc: "resource managers; the transaction manager comes after them", Default: 3, Min: 1, Max: 16, IsSize: true},
 		},
-		Make: func(c model.Config) model.System { return system(c.Params["managers"]) },
+		Make: func(c model.Config) model.System {
+			return coordinator{managers: c.Params["managers"]}.system(consistent())
+		},
 	}
 }
 
-func system(managers int) model.System {
+func (c coordinator) system(safety model.Property) model.System {
 	s := model.System{
 		Network: model.Set,
 		Properties: []model.Property{
-			consistent(),
+			safety,
 			model.Sometimes("all aborted", all(Aborted)),
 			model.Sometimes("all committed", all(Committed)),
 		},
 		Bodies: []any{Prepared{}, Commit{}, Abort{}},
 	}
-	tm := model.ID(managers + 1)
-	for range managers {
+	tm := model.ID(c.managers + 1)
+	for range c.managers {
 		s.Agents = append(s.Agents, model.Named("manager", model.Of(manager{tm})))
 	}
 	s.Symmetric = [][]model.ID{s.Population()} // so far, the managers
-	s.Agents = append(s.Agents, model.Named("coordinator", model.Of(coordinator{managers})))
+	s.Agents = append(s.Agents, model.Named("coordinator", model.Of(c)))
 	return s
 }
 

@@ -79,6 +79,14 @@ func (e *PanicError) Error() string {
 // err returns the error that a package of caulk panicked with, or e.
 func (e *PanicError) err() error { return cmp.Or(e.cause, error(e)) }
 
+// Misuse returns the *MisuseError that the panic stands for, or nil.
+func (e *PanicError) Misuse() error {
+	if _, ok := e.cause.(*MisuseError); ok {
+		return e.cause
+	}
+	return nil
+}
+
 // Line returns the error in one line, with the position in the user's code.
 func (e *PanicError) Line() string {
 	value, _, _ := strings.Cut(e.Value, "\n")

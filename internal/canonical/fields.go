@@ -52,6 +52,9 @@ func BriefText(v any) string {
 	return formatter{brief: true}.format(reflect.ValueOf(v), true)
 }
 
+// BriefValue is BriefText for a value that can come from an unexported field, without the name of its type.
+func BriefValue(v reflect.Value) string { return formatter{brief: true}.format(v, false) }
+
 // Short returns BriefText, limited to 60 characters. If it is longer, it is cut, and ends with a
 // digest of the value, so that different values have different texts.
 func Short(v any) string {

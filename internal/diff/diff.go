@@ -44,19 +44,32 @@ func Fields(old, new any) []Change {
 			return parts(before, after)
 		}
 	}
-	return compare(reflect.ValueOf(&old).Elem(), reflect.ValueOf(&new).Elem(), "")
+	return differ{}.compare(reflect.ValueOf(&old).Elem(), reflect.ValueOf(&new).Elem(), "")
 }
+
+// Brief is Fields with values in the short form of canonical.Brief, wherever that shows their difference. So constants
+// have their names, and a set is one value.
+func Brief(old, new any) []Change {
+	return differ{isBrief: true}.compare(reflect.ValueOf(&old).Elem(), reflect.ValueOf(&new).Elem(), "")
+}
+
+type differ struct{ isBrief bool }
 
 // maxPath limits the length of paths, because a value can be cyclic.
 const maxPath = 1000
 
 // compare compares two values of the same static type. An element that does not exist is invalid.
-func compare(old, new reflect.Value, at string) (changes []Change) {
+func (d differ) compare(old, new reflect.Value, at string) (changes []Change) {
 	whole := []Change{{at, text(old), text(new)}}
-	switch {
-	case whole[0].Old == whole[0].New:
+	if whole[0].Old == whole[0].New {
 		return nil
-	case !old.IsValid() || !new.IsValid() || len(at) > maxPath:
+	}
+	isSet := false
+	if d.isBrief && briefText(old) != briefText(new) {
+		whole = []Change{{at, briefText(old), briefText(new)}}
+		isSet = old.Kind() == reflect.Map && old.Type().Elem().Kind() == reflect.Bool
+	}
+	if isSet || !old.IsValid() || !new.IsValid() || len(at) > maxPath {
 		return whole
 	}
 	switch old.Kind() {
@@ -64,7 +77,7 @@ func compare(old, new reflect.Value, at string) (changes []Change) {
 		if old.IsNil() || new.IsNil() || old.Elem().Type() != new.Elem().Type() {
 			return whole
 		}
-		changes = compare(old.Elem(), new.Elem(), at)
+		changes = d.compare(old.Elem(), new.Elem(), at)
 		if old.Kind() == reflect.Interface && len(changes) == 1 && changes[0].Field == at {
 			return whole // includes the name of the dynamic type
 		}
@@ -76,7 +89,7 @@ func compare(old, new reflect.Value, at string) (changes []Change) {
 		}
 		for i := range t.NumField() {
 			if f := t.Field(i); f.Name != "_" && !canonical.IsBookkeeping(t, f) {
-				changes = append(changes, compare(old.Field(i), new.Field(i), strings.TrimPrefix(at+"."+f.Name, "."))...)
+				changes = append(changes, d.compare(old.Field(i), new.Field(i), strings.TrimPrefix(at+"."+f.Name, "."))...)
 			}
 		}
 		return changes
@@ -86,19 +99,19 @@ func compare(old, new reflect.Value, at string) (changes []Change) {
 			keys[canonical.FormatValue(key, true)] = key
 		}
 		for _, name := range slices.SortedFunc(maps.Keys(keys), canonical.CompareText) {
-			changes = append(changes, compare(old.MapIndex(keys[name]), new.MapIndex(keys[name]), at+"["+name+"]")...)
+			changes = append(changes, d.compare(old.MapIndex(keys[name]), new.MapIndex(keys[name]), at+"["+name+"]")...)
 		}
 		return changes
 	case reflect.Slice, reflect.Array:
 		if old.Len() > 0 && new.Len() > 0 {
-			return elements(old, new, at)
+			return d.elements(old, new, at)
 		}
 	}
 	return whole
 }
 
 // elements compares two slices or arrays.
-func elements(old, new reflect.Value, at string) (changes []Change) {
+func (d differ) elements(old, new reflect.Value, at string) (changes []Change) {
 	from, n, m := 0, old.Len(), new.Len()
 	for from < min(n, m) && text(old.Index(from)) == text(new.Index(from)) {
 		from++
@@ -113,7 +126,7 @@ func elements(old, new reflect.Value, at string) (changes []Change) {
 		return v.Index(i)
 	}
 	for i := from; i < max(n, m); i++ {
-		changes = append(changes, compare(index(old, i, n), index(new, i, m), fmt.Sprintf("%s[%d]", at, i))...)
+		changes = append(changes, d.compare(index(old, i, n), index(new, i, m), fmt.Sprintf("%s[%d]", at, i))...)
 	}
 	return changes
 }
@@ -128,6 +141,13 @@ func text(v reflect.Value) string {
 		return nothing
 	}
 	return canonical.FormatValue(v, false)
+}
+
+func briefText(v reflect.Value) string {
+	if !v.IsValid() {
+		return nothing
+	}
+	return canonical.BriefValue(v)
 }
 
 // parts compares two Parts. Fields are matched by name; those that exist only in the new value come

@@ -18,6 +18,7 @@ var inward = []string{
 	"internal/canonical",
 	"internal/diff",
 	"internal/choice",
+	"internal/refine",
 	"model",
 	"internal/heap",
 	"internal/wholefile",
@@ -92,7 +93,7 @@ var inward = []string{
 // importsOnly lists the packages of caulk that a package can import, in addition to its own
 // folders.
 var importsOnly = map[string][]string{
-	"model":              {"internal/canonical", "internal/choice"},
+	"model":              {"internal/canonical", "internal/choice", "internal/refine"},
 	"algos":              {"model", "linear"},
 	"linear":             {"model", "internal/canonical"},
 	"internal/longtest":  {},

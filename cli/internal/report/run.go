@@ -210,7 +210,8 @@ func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
 			writeLastMoves(p, sys, v.Path)
 			p.Line("")
 		}
-		p.Line("%s: %s: %s", p.Paint(terminal.Red, string(r.Verdict)), printable.Line(v.Property), printable.Line(v.Reason))
+		writeDetails(p, v.Reason)
+		p.Line("%s: %s: %s", p.Paint(terminal.Red, string(r.Verdict)), printable.Line(v.Property), printable.Line(printable.FirstLine(v.Reason)))
 		p.Wrap(fmt.Sprintf("after step %d of agent %d, incarnation %d: %s", v.Seq, v.Agent, v.Incarnation, v.Place), 2)
 	case r.NotJudged != "":
 		p.Line("%s: a behaviour of the model, in all %s; not all properties were evaluated to the end", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"))

@@ -76,7 +76,7 @@ func writeViolation(p *terminal.Page, r *explorer.Report, sys *model.System) {
 	writePath(p, v, sys)
 }
 
-// writePath writes the path to a violation, and the stack of a panic.
+// writePath writes the path to a violation, and the details of its reason.
 func writePath(p *terminal.Page, v *explorer.Violation, sys *model.System) {
 	if v.Start != nil {
 		p.Line("Where %s:", cmp.Or(printable.Line(startText(sys, v.Start)), "no agent is started"))
@@ -86,13 +86,18 @@ func writePath(p *terminal.Page, v *explorer.Violation, sys *model.System) {
 	} else {
 		writeRun(p, v, sys)
 	}
-	if _, stack, more := strings.Cut(strings.TrimSpace(v.Reason), "\n"); more {
-		p.Line("")
-		for line := range strings.SplitSeq(stack, "\n") {
+	p.Line("")
+	writeDetails(p, v.Reason)
+}
+
+// writeDetails writes what follows the first line of a reason as a paragraph: a stack, or the steps of a specification.
+func writeDetails(p *terminal.Page, reason string) {
+	if _, details, more := strings.Cut(strings.TrimSpace(reason), "\n"); more {
+		for line := range strings.SplitSeq(details, "\n") {
 			p.Line("%s", printable.Line(line))
 		}
+		p.Line("")
 	}
-	p.Line("")
 }
 
 // writeNotes writes the notes of a report, and the number of unhandled messages.

@@ -13,7 +13,7 @@ type Checker struct {
 	Properties []Property
 	Parts      Parts
 
-	// Err is set if the boundary panics, or if user code times out. If a property panics, it is
+	// Err is set if the boundary panics, or if user code times out or misuses package model. If a property panics, it is
 	// violated, and Err is not set.
 	Err error
 
@@ -64,6 +64,22 @@ func (c *Checker) EvaluateStep(i int, f, g *global.State) (a Answer, before, aft
 		return c.orbits.evaluate(i, f, g)
 	}
 	return single{c}.evaluate(i, f, g)
+}
+
+// CheckStarts evaluates what a property of moves requires of the start states, if anything. It records the first violation, and
+// returns it or nil.
+func (c *Checker) CheckStarts(i int, starts []global.State) *Hit {
+	p := &c.Properties[i]
+	atStart, ok := p.AtStart(c.sys.Model)
+	for n := 0; ok && n < len(starts) && c.Err == nil; n++ {
+		var a Answer
+		a, c.Err = newEvaluation(c.sys).of(&atStart, &starts[n], nil)
+		if p.IsHit(a) {
+			p.Nearest = &Hit{At: starts[n].Clone(), Panics: a == Panics}
+			return p.Nearest
+		}
+	}
+	return nil
 }
 
 // single evaluates one state, without its images.

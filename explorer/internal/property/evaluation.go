@@ -40,7 +40,7 @@ func siteOf(p *model.Property) call.Site {
 	return call.Site{What: fmt.Sprintf("the property %q", p.Name)}
 }
 
-// of evaluates a property in f or, unless g is nil, for the move from f to g. The error is a timeout.
+// of evaluates a property in f or, unless g is nil, for the move from f to g. The error is a timeout or a misuse.
 func (e *evaluation) of(p *model.Property, f, g *global.State) (Answer, error) {
 	e.caller.Usage.Evaluations++
 	e.property = p
@@ -58,7 +58,7 @@ func (e *evaluation) under(w *call.Watch) (Answer, error) {
 	}
 	panicked := w.Call(e.where, e.check)
 	if panicked != nil {
-		return Panics, nil
+		return Panics, panicked.Misuse()
 	}
 	return e.answer, nil
 }

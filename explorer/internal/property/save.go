@@ -32,8 +32,9 @@ func (c *Checker) Save() []Saved {
 func (c *Checker) Load(saved []Saved, known func(f *global.State) bool) (ok bool) {
 	isWhole := func(f *global.State) bool { return known(f) && len(f.Extra) >= c.sys.QueuesAt() }
 	for i, s := range saved {
+		_, checksStarts := c.Properties[i].AtStart(c.sys.Model)
 		for _, h := range []*Hit{s.Nearest, s.Growing} {
-			if h != nil && (!isWhole(&h.At) || (h.To != nil) != c.Properties[i].ByMove() || h.To != nil && !isWhole(h.To)) {
+			if h != nil && (!isWhole(&h.At) || (h.To != nil) != c.Properties[i].ByMove() && !checksStarts || h.To != nil && !isWhole(h.To)) {
 				return false
 			}
 		}

@@ -183,7 +183,17 @@ func (s *Search) Begin() ([]global.State, error) {
 		return nil, err
 	}
 	s.Starts = starts
-	return global.Distinct(starts), nil
+	s.checkStarts()
+	return global.Distinct(starts), s.Checker.Err
+}
+
+// checkStarts records the refinements that a start state violates. No order of search has to know about that.
+func (s *Search) checkStarts() {
+	for i := range s.Checker.Properties {
+		if hit := s.Checker.CheckStarts(i, s.Starts); hit != nil {
+			s.Paths[i] = global.Path{Start: hit.At}
+		}
+	}
 }
 
 // start starts the agents. Limits apply only if that is much work, and nothing depends on its completion.
@@ -248,6 +258,7 @@ func (s *Search) Restart() {
 	s.Counts, s.Left = Counts{ShortestHalt: -1}, 0
 	s.Checker.Forget()
 	clear(s.Paths)
+	s.checkStarts()
 	if s.Shift != nil {
 		s.Shift.Forget()
 	}

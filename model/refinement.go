@@ -1,0 +1,74 @@
+package model
+
+import (
+	"reflect"
+
+	"github.com/caulk-go/caulk/internal/refine"
+)
+
+// Spec is a specification: a state machine whose states are plain values of type A. They are compared like the states of
+// agents, so nil and empty are the same.
+type Spec[A any] struct {
+	Starts []A
+
+	// Next calls step for each step that is possible in a state, with a name for reports and the state after it. It must be
+	// a pure function, and must not modify what its argument refers to.
+	Next func(a A, step func(name string, next A))
+}
+
+// Refines returns the property that a system implements a specification (Martín Abadi and Leslie Lamport, "The Existence of
+// Refinement Mappings", 1991). The mapping returns the state of the specification that a state of the system stands for. Each
+// start must map to one of the Starts. Each move, including a fault, must map to one step of the specification, or leave its state as it is.
+//
+// This is a property of safety, of KindStep: a system that never takes a step of the specification satisfies it.
+//
+// The mapping can read the agents and the observer. If it reads the messages in flight or the cuts, a search ends with an
+// error. The test of a service has no agents, and cannot use this property.
+func Refines[A any](name string, spec Spec[A], mapping func(v View) A) Property {
+	if spec.Next == nil || mapping == nil {
+		return EveryStep(name, nil) // System.Check refuses it
+	}
+	var starts []any
+	for _, a := range spec.Starts {
+		starts = append(starts, a)
+	}
+	machine := refine.New(reflect.TypeFor[A](), starts, func(a any, step func(string, any)) {
+		spec.Next(as[A](a), func(name string, next A) { step(name, next) })
+	})
+	return refinement(name, machine, func(v View) any { return mapping(v) })
+}
+
+// A property of KindStep skips the moves that change neither an agent nor the observer. That loses nothing here. The mapping
+// is evaluated at the start and after every other move, and reads only agents and the observer there. After a skipped move it
+// would read the same values, and so have the same result.
+func refinement(name string, spec *refine.Machine, mapping func(v View) any) Property {
+	p := EveryStep(name, func(before, after View) error {
+		if len(before.Population()) == 0 {
+			panic(refine.Misuse("model.Refines needs a system of agents: in the test of a service, use model.EveryStep"))
+		}
+		return spec.CheckStep(mapping(withoutNetwork{before}), mapping(withoutNetwork{after}))
+	})
+	p.checkStart = func(v View) error { return spec.CheckStart(mapping(withoutNetwork{v})) }
+	return p
+}
+
+// AtStart returns what a property from Refines requires of the start states of a system, as an Always property for only
+// these states. ok is false for all other properties, and if the system continues a real run, whose start is past.
+func (p Property) AtStart(s *System) (start Property, ok bool) {
+	if p.checkStart == nil || s.Snapshot != nil && s.Snapshot.From != "" {
+		return Property{}, false
+	}
+	return Always(p.Name, p.checkStart).When(p.Applies), true
+}
+
+// withoutNetwork is the view of a mapping.
+type withoutNetwork struct{ View }
+
+func (withoutNetwork) InFlight() []Message[any] {
+	panic(refine.Misuse("its mapping reads the messages in flight, which model.Refines does not follow: record what was sent in an observer, and map that"))
+}
+
+// ActiveCuts is for CutsOf.
+func (withoutNetwork) ActiveCuts() []Cut {
+	panic(refine.Misuse("its mapping reads the cuts, which model.Refines does not follow: map only the agents and the observer"))
+}
