@@ -51,7 +51,10 @@ func explore(c *command.Call) error {
 	if options.Cover = c.Bool("cover"); options.Cover && c.Bool("quiet") && !c.IsSet("json", "markdown") {
 		c.Failf("--cover: no output shows the coverage; omit --quiet, or add --json or --markdown FILE")
 	}
-	out := output.Open(c, "dot", "svg", "png", "json", "sequence", "junit", "sarif", "markdown", "html")
+	if c.IsSet("itf") && c.IsService {
+		c.Failf("--itf: the states of a service are not values that a file can hold; use --json or --html")
+	}
+	out := output.Open(c, "dot", "svg", "png", "json", "sequence", "junit", "sarif", "markdown", "html", "itf")
 	options.Graph, options.Explain = graph(c), explanation(c)
 	options.CheapLabels = !c.IsSet("json") && !writesDOT(c)
 	out.Protect("checkpoint")

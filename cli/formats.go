@@ -6,8 +6,11 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/itf"
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
 )
 
@@ -52,4 +55,13 @@ func writeSequence(c *command.Call, w io.Writer, chart *sequence.Chart) error {
 	}
 	_, err := io.WriteString(w, render())
 	return err
+}
+
+// writeITF writes the file of --itf.
+func writeITF(w io.Writer, sys *model.System, v *explorer.Violation) error {
+	states, err := itf.Of(sys, v)
+	if err != nil {
+		return err
+	}
+	return output.JSON(w, states)
 }

@@ -44,6 +44,7 @@ func ciFlags() []command.Flag {
 		{Name: "sarif", Category: outputCategory, Value: "FILE", Doc: "the errors as SARIF, at the file and line of the handler in which the path ends"},
 		{Name: "markdown", Category: outputCategory, Value: "FILE", Doc: "the report for a pull request, with the path to the violation as a Mermaid sequence diagram"},
 		{Name: "html", Category: outputCategory, Value: "FILE", Doc: "the report and the path to the violation as an HTML page; step through it in any browser, without a server"},
+		{Name: "itf", Category: outputCategory, Value: "FILE", Doc: "the states on the path to the violation in the Informal Trace Format, which Quint, Apalache and their viewers read"},
 		{Name: "cover", Category: outputCategory, Doc: "list the pairs of state and message that never occurred, and the messages never sent, actions never possible and properties never tested; states count as equal if their labels differ only in digits"},
 	}
 }
@@ -96,11 +97,15 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 	})
 	if r.Violation != nil {
 		contents["sequence"] = func(w io.Writer) error { return writeSequence(c, w, report.Chart(r, sys)) }
+		contents["itf"] = func(w io.Writer) error { return writeITF(w, sys, r.Violation) }
 	}
 	c.Status = command.StatusOf(r)
 	return out.Deliver(r, contents, func(page *terminal.Page) {
 		if c.IsSet("sequence") && r.Violation == nil {
 			page.Line("There is no violation to draw: %s is not written.", c.String("sequence"))
+		}
+		if c.IsSet("itf") && r.Violation == nil {
+			page.Line("There is no violation, and so no path: %s is not written.", c.String("itf"))
 		}
 		report.WriteSearch(page, r, sys, commands)
 	})

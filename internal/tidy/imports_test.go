@@ -79,6 +79,7 @@ var inward = []string{
 	"cli/internal/flags",
 	"cli/internal/output",
 	"cli/internal/report",
+	"cli/internal/itf",
 	"cli",
 	"github.com/caulk-go/caulk", // the root package, which imports only what users need
 	"algos",                     // imports only what importsOnly permits; only programs import it
