@@ -36,7 +36,7 @@ func (c copies) changedFields(s *stepper.Stepper, at stepper.State, made stepper
 			was = "nothing"
 		}
 		if was == f.Text {
-			if c.misses(made.Move, f) {
+			if c.misses(made.Move, f, all) {
 				unchanged = append(unchanged, printable.Line(strings.TrimSpace(f.Name+stays+"(still "+was+")")))
 			}
 			continue
@@ -98,51 +98,3 @@ func typeOf(value string) string {
 }
 
 func isLetter(r rune) bool { return r >= 'A' && r <= 'Z' || r >= 'a' && r <= 'z' }
-
-// copies counts how often agents copy a field of a message to a field of their state, by the names
-// of both. It is negative if a message has also changed the field to another value.
-type copies map[[2]string]int
-
-// copiesOf finds out on a path which fields agents copy.
-func copiesOf(s *stepper.Stepper, at stepper.State, made []stepper.Choice) copies {
-	c := copies{}
-	for _, choice := range made {
-		if choice.Next.IsZero() {
-			break
-		}
-		old := canonical.Brief(s.Present(at, choice.Move.To))
-		for _, f := range canonical.Brief(s.Present(choice.Next, choice.Move.To)) {
-			if was, _ := textOf(old, f.Name); was == f.Text {
-				continue
-			}
-			for _, g := range received(choice.Move) {
-				if g.Text == f.Text {
-					c[[2]string{g.Name, f.Name}]++
-				} else {
-					c[[2]string{g.Name, f.Name}] -= len(made)
-				}
-			}
-		}
-		at = choice.Next
-	}
-	return c
-}
-
-// misses reports whether the agent does not copy a field of a message to this field of its state,
-// although agents do this elsewhere on the path: twice, or once if both fields have the same name.
-func (c copies) misses(m model.Move, f canonical.Field) bool {
-	for _, g := range received(m) {
-		if n := c[[2]string{g.Name, f.Name}]; g.Text != f.Text && (n > 1 || n == 1 && g.Name == f.Name) {
-			return true
-		}
-	}
-	return false
-}
-
-// received returns the fields of the message that a move delivers.
-func received(m model.Move) []canonical.Field {
-	if m.Kind != model.Deliver {
-		return nil
-	}
-	return canonical.Brief(m.Body)
-}
