@@ -30,7 +30,7 @@ FOREIGN = $(filter ./examples/%,$(NESTED))
 OWN = $(filter-out $(FOREIGN),$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
-NIGHTLY := newest cross weakhash installable foreign compared released
+NIGHTLY := newest cross weakhash installable foreign compared quint released
 
 # The tests of service/internal/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
@@ -124,6 +124,12 @@ compared: ## caulk agrees with a real Redis server, and with SPIN and Rumur
 	CAULK_LONG=1 go -C service/redisdb $(TEST) ./internal/engine
 	CAULK_LONG=1 go -C examples/clients $(TEST) ./redis -run OnServer
 	CAULK_LONG=1 go $(TEST) -timeout 30m ./bench/compare
+
+quint: ## Quint's parser loads what --itf writes for every broken algorithm; npm downloads it
+	@command -v npm >/dev/null || .ci/install quint
+	@folder=$$(mktemp -d) && trap 'rm -rf "$$folder"' EXIT && \
+	npm install --prefix "$$folder" --ignore-scripts --no-audit --no-fund @informalsystems/quint@0.30.0 && \
+	go $(TEST) -count=1 -v ./cli/internal/itf -run TestQuint -quint "$$folder"
 
 # Nothing else depends on the runtime, so nothing else is compiled again, not even the command. The GODEBUG is the default of
 # a module that requires Go 1.27.
