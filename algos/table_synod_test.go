@@ -21,5 +21,11 @@ func synodRows() []row {
 
 		{algo: "paxossynod-oneballot", want: violated("agreement", 22), long: true},
 		{algo: "paxossynod-oneballot", params: ballots(3), want: holds(119_865)},
+
+		{algo: "paxossynod-spec", want: holds(119_865), long: true},
+		{algo: "paxossynod-spec", params: ballots(2), want: holds(2_905)},
+		{algo: "paxossynod-spec", params: ballots(1), setting: wipe(1, 1), want: violated("one value is chosen", 8)},
+		{algo: "paxossynod-ownvalue", want: violated("one value is chosen", 14)},
+		{algo: "paxossynod-ownvalue", params: ballots(1), want: holds(53)},
 	}
 }

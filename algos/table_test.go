@@ -48,6 +48,7 @@ func rows() []row {
 		faultRows(),
 		electionRows(),
 		echoRows(),
+		benOrRows(),
 	)
 }
 

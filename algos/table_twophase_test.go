@@ -4,5 +4,8 @@ func twoPhaseRows() []row {
 	return []row{
 		{algo: "twophase", want: holds(288)},
 		{algo: "twophase", params: map[string]int{"managers": 2}, setting: wipe(1, 3), want: violated("consistent", 9)},
+		{algo: "twophase-spec", want: holds(288)},
+		{algo: "twophase-majority", want: violated("transaction commit", 6)},
+		{algo: "twophase-majority", params: map[string]int{"managers": 2}, want: holds(56)},
 	}
 }

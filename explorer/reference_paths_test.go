@@ -134,6 +134,9 @@ func violates(s *model.System, p model.Property, v *explorer.Violation) error {
 	if v.LoopFrom != nil {
 		return fmt.Errorf("it loops from %d", *v.LoopFrom)
 	}
+	if atStart, ok := p.AtStart(s); ok && n == 0 {
+		p = atStart
+	}
 	if p.Kind == model.KindStep {
 		before = states[n-1]
 		if encode(before.agents)+encode(before.memory) == encode(last.agents)+encode(last.memory) {

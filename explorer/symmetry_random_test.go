@@ -49,7 +49,11 @@ func FuzzSymmetry(f *testing.F) {
 
 // compareSymmetric compares one system, to a depth if it is large. It returns what kind of case it was.
 func compareSymmetric(t *testing.T, seed uint64) (cases []string) {
-	g, depth := drawGossips(seed), never
+	return compareGossips(t, seed, drawGossips(seed))
+}
+
+func compareGossips(t *testing.T, seed uint64, g gossips) (cases []string) {
+	depth := never
 	o := explorer.Options{Symmetry: true, KeepGoing: seed%2 == 0, Workers: 1 + int(seed%5)/4}
 	most := int64(100)
 	if seed%50 == 0 {

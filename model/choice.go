@@ -70,21 +70,20 @@ func (n choosing) check(id ID) error {
 }
 
 // alternatives returns the outcomes of a step for each way to make its choices.
-func alternatives(pool *choice.Pool, at Site, step func(at Site) []Outcome) (all []Outcome) {
+func alternatives(pool *choice.Pool, at Site, l Local, m Message[any], step func(Site, Local, Message[any]) []Outcome) (all []Outcome) {
+	checkArguments := pool.Protect(l.State, m.Body)
 	pool.Each(choice.InOrder, func(agent any, s *choice.Script) bool {
 		at.Node = agent.(Node)
-		for _, o := range step(at) {
+		for _, o := range step(at, l, m) {
 			o.Move.Choice = s.Text()
+			o.Next.State = pool.Copy(o.Next.State)
+			o.Sent = pool.Copy(o.Sent).([]Message[any])
 			all = append(all, o)
 		}
+		checkArguments()
 		return true
 	})
 	return all
-}
-
-// deliverWithChoices is deliver for an agent from Choosing.
-func deliverWithChoices(pool *choice.Pool, at Site, l Local, m Message[any]) []Outcome {
-	return alternatives(pool, at, func(at Site) []Outcome { return deliver(at, l, m) })
 }
 
 // actWithChoices is act for an agent from Choosing.
@@ -93,12 +92,12 @@ func actWithChoices(pool *choice.Pool, at Site, l Local) (all []Outcome) {
 		if at.Called != nil {
 			at.Called(i)
 		}
-		all = append(all, alternatives(pool, at, func(at Site) []Outcome {
+		all = append(all, alternatives(pool, at, l, Message[any]{}, func(at Site, l Local, m Message[any]) []Outcome {
 			actions := at.Node.Actions()
 			same := slices.IndexFunc(actions, func(b NodeAction) bool { return b.Name == a.Name })
 			at.Actions = actions[same : same+1]
 			at.Called, at.Buffer = nil, nil
-			return act(at, l, Message[any]{})
+			return act(at, l, m)
 		})...)
 	}
 	return all

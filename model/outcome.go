@@ -77,7 +77,7 @@ func deliver(at Site, l Local, m Message[any]) []Outcome {
 		return nil
 	}
 	if pool := choice.PoolOf(at.Node); pool != nil {
-		return deliverWithChoices(pool, at, l, m)
+		return alternatives(pool, at, l, m, deliver)
 	}
 	return []Outcome{at.outcome(Move{Kind: Deliver, From: m.From, To: m.To, Body: m.Body}, l, at.Node.Receive(l.State, m))}
 }

@@ -42,13 +42,14 @@ func Refines[A any](name string, spec Spec[A], mapping func(v View) A) Property 
 // is evaluated at the start and after every other move, and reads only agents and the observer there. After a skipped move it
 // would read the same values, and so have the same result.
 func refinement(name string, spec *refine.Machine, mapping func(v View) any) Property {
+	mapped := func(v View) refine.State { return spec.Encode(mapping(withoutNetwork{v})) }
 	p := EveryStep(name, func(before, after View) error {
 		if len(before.Population()) == 0 {
 			panic(refine.Misuse("model.Refines needs a system of agents: in the test of a service, use model.EveryStep"))
 		}
-		return spec.CheckStep(mapping(withoutNetwork{before}), mapping(withoutNetwork{after}))
+		return spec.CheckStep(mapped(before), mapped(after))
 	})
-	p.checkStart = func(v View) error { return spec.CheckStart(mapping(withoutNetwork{v})) }
+	p.checkStart = func(v View) error { return spec.CheckStart(mapped(v)) }
 	return p
 }
 

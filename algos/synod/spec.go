@@ -55,6 +55,6 @@ This says more than the invariant of paxossynod: a value also stays chosen.`
 
 const ownValueDoc = `Single-decree Paxos whose proposers always propose their own values.
 
-A promise reports the value that is already chosen, but the proposer ignores it.
-A second value is chosen, for which the specification has no step. With one
-ballot it holds: --param ballots=1.`
+A promise reports an accepted value, but the proposer ignores it. Both values
+are chosen, and the specification has no step for the second. With one ballot
+it holds: --param ballots=1.`

@@ -1,10 +1,18 @@
 package choice
 
-import "sync"
+import (
+	"reflect"
+	"sync"
+
+	"github.com/caulk-go/caulk/internal/canonical"
+)
 
 // Pool contains equal agents, each with a Script of its own. A Script changes during a step, and several searches or
 // nodes can share a system, so each step borrows an agent. A Pool is safe for concurrent use.
-type Pool struct{ idle sync.Pool }
+type Pool struct {
+	idle  sync.Pool
+	codec *canonical.Codec // of any
+}
 
 type instance struct {
 	agent  any // a model.Node; that package imports this one
@@ -13,7 +21,8 @@ type instance struct {
 
 // NewPool returns a pool of the agents that create returns.
 func NewPool(create func(s *Script) (agent any)) *Pool {
-	p := &Pool{}
+	codec, _ := canonical.NewTypes().Codec(reflect.TypeFor[any]()) // an interface type is always plain
+	p := &Pool{codec: codec}
 	p.idle.New = func() any {
 		in := &instance{}
 		in.agent = create(&in.script)

@@ -96,7 +96,7 @@ func (d differ) compare(old, new reflect.Value, at string) (changes []Change) {
 	case reflect.Map:
 		keys := map[string]reflect.Value{}
 		for _, key := range append(old.MapKeys(), new.MapKeys()...) {
-			keys[canonical.FormatValue(key, true)] = key
+			keys[canonical.FormatValue(key, !d.isBrief)] = key
 		}
 		for _, name := range slices.SortedFunc(maps.Keys(keys), canonical.CompareText) {
 			changes = append(changes, d.compare(old.MapIndex(keys[name]), new.MapIndex(keys[name]), at+"["+name+"]")...)

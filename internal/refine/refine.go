@@ -18,22 +18,25 @@ import (
 // value, or if the function of its steps modifies a state.
 type Machine struct {
 	codec    *canonical.Codec
-	notPlain error // instead of the codec
-	starts   []any
+	notPlain error // of the type, or of a start
+	starts   []State
 	next     func(state any, step func(name string, next any))
 
 	// Many moves of a system begin in the same state of its specification, so the steps of each are computed once.
 	lock  sync.Mutex
-	steps map[string][]step // by encoded state
-	bytes int               // their approximate size
+	steps map[State][]step
+	bytes int // their approximate size
 }
 
 // mostBytes limits the remembered steps, because a search does not count them in its estimates of memory.
 const mostBytes = 16 << 20
 
+// State is an encoded state. User code that later modifies the value cannot change it.
+type State string
+
 type step struct {
 	name string
-	to   string // encoded
+	to   State
 }
 
 // Misuse is the value of a panic that is no violation, but a mistake in the model; see package call.
@@ -44,44 +47,49 @@ func (m Misuse) Misuse() string { return string(m) }
 
 // New returns the specification with states of a type. next calls its argument for each step of a state.
 func New(states reflect.Type, starts []any, next func(state any, step func(name string, next any))) *Machine {
-	codec, err := canonical.NewTypes().Codec(states)
-	return &Machine{codec: codec, notPlain: err, starts: starts, next: next, steps: map[string][]step{}}
+	m := &Machine{next: next, steps: map[State][]step{}}
+	m.codec, m.notPlain = canonical.NewTypes().Codec(states)
+	for i := 0; i < len(starts) && m.notPlain == nil; i++ {
+		var encoding []byte
+		encoding, m.notPlain = m.codec.Append(nil, starts[i])
+		m.starts = append(m.starts, State(encoding))
+	}
+	return m
 }
 
 // CheckStart returns an error unless a state is a start. The first line of the error can stand alone.
-func (m *Machine) CheckStart(state any) error {
-	encoded := m.encode(state)
-	if slices.ContainsFunc(m.starts, func(start any) bool { return m.encode(start) == encoded }) {
+func (m *Machine) CheckStart(state State) error {
+	if slices.Contains(m.starts, state) {
 		return nil
 	}
-	starts := list(m.starts, func(start any) string {
-		return fmt.Sprintf("%s (the difference: %s)", canonical.BriefText(start), changes(start, state))
+	starts := list(m.starts, func(start State) string {
+		return fmt.Sprintf("%s (the difference: %s)", m.text(start), m.changes(start, state))
 	})
-	return fmt.Errorf("the start maps to %s, which is no start of the specification\nThe starts of the specification:%s", canonical.BriefText(state), starts)
+	return fmt.Errorf("the start maps to no start of the specification: %s\nThe starts of the specification:%s", m.text(state), starts)
 }
 
 // CheckStep returns an error unless two states are equal, or a step leads from the first to the second. The first line of the
 // error can stand alone.
-func (m *Machine) CheckStep(before, after any) error {
-	from, to := m.encode(before), m.encode(after)
-	if from == to {
+func (m *Machine) CheckStep(before, after State) error {
+	if before == after {
 		return nil
 	}
-	steps := m.stepsOf(from)
-	if slices.ContainsFunc(steps, func(s step) bool { return s.to == to }) {
+	steps := m.stepsOf(before)
+	if slices.ContainsFunc(steps, func(s step) bool { return s.to == after }) {
 		return nil
 	}
-	possible := list(steps, func(s step) string { return fmt.Sprintf("%s (%s)", s.name, changes(before, m.codec.MustDecode(s.to))) })
+	possible := list(steps, func(s step) string { return fmt.Sprintf("%s (%s)", s.name, m.changes(before, s.to)) })
 	return errors.New(strings.Join([]string{
-		"the last move is no step of the specification: " + changes(before, after),
+		"the last move is no step of the specification: " + m.changes(before, after),
 		"The state of the specification",
-		"  before the last move: " + canonical.BriefText(before),
-		"  after the last move:  " + canonical.BriefText(after),
+		"  before the last move: " + m.text(before),
+		"  after the last move:  " + m.text(after),
 		"The steps that the specification allowed instead:" + possible,
 	}, "\n"))
 }
 
-func (m *Machine) encode(state any) string {
+// Encode returns the State for a value.
+func (m *Machine) Encode(state any) State {
 	var encoding []byte
 	err := m.notPlain
 	if err == nil {
@@ -90,11 +98,13 @@ func (m *Machine) encode(state any) string {
 	if err != nil {
 		panic(Misuse("a state of its specification is not a plain value: " + err.Error()))
 	}
-	return string(encoding)
+	return State(encoding)
 }
 
-// stepsOf returns the steps of an encoded state. It does not hold the lock during user code, which may never return.
-func (m *Machine) stepsOf(from string) []step {
+func (m *Machine) decode(s State) any { return m.codec.MustDecode(string(s)) }
+
+// stepsOf returns the steps of a state. It does not hold the lock during user code, which may never return.
+func (m *Machine) stepsOf(from State) []step {
 	m.lock.Lock()
 	steps, isKnown := m.steps[from]
 	m.lock.Unlock()
@@ -103,13 +113,13 @@ func (m *Machine) stepsOf(from string) []step {
 	}
 	const overhead = 48 // bytes of a step or a state, without its texts
 	bytes := overhead + len(from)
-	state := m.codec.MustDecode(from) // the result of a mapping can share memory with an agent
+	state := m.decode(from)
 	m.next(state, func(name string, next any) {
-		to := m.encode(next)
+		to := m.Encode(next)
 		steps = append(steps, step{name, to})
 		bytes += overhead + len(name) + len(to)
 	})
-	if m.encode(state) != from { // later steps would include the changes of earlier ones
+	if m.Encode(state) != from { // later steps would include the changes of earlier ones
 		panic(Misuse("Next of its specification modifies the state passed to it: work on copies (slices.Clone, maps.Clone)"))
 	}
 	m.lock.Lock()
@@ -123,10 +133,19 @@ func (m *Machine) stepsOf(from string) []step {
 	return steps
 }
 
-// changes describes the difference between two states.
-func changes(before, after any) string {
+// text describes a state with all its fields, because a zero can be the constant that matters.
+func (m *Machine) text(s State) string {
 	var texts []string
-	for _, c := range diff.Brief(before, after) {
+	for _, f := range canonical.Brief(m.decode(s)) {
+		texts = append(texts, strings.TrimSpace(f.Name+" "+f.Text))
+	}
+	return strings.Join(texts, ", ")
+}
+
+// changes describes the difference between two states.
+func (m *Machine) changes(before, after State) string {
+	var texts []string
+	for _, c := range diff.Brief(m.decode(before), m.decode(after)) {
 		texts = append(texts, strings.TrimSpace(c.Field+" "+c.Old+" → "+c.New))
 	}
 	if texts == nil {

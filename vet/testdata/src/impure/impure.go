@@ -206,3 +206,13 @@ func system() model.System {
 		})},
 	}
 }
+
+func refinement() model.Property {
+	spec := model.Spec[[]int]{Next: func(a []int, step func(string, []int)) {
+		a[0]++ // want `the specification writes through its argument a`
+		step("add", a)
+	}}
+	return model.Refines("r", spec, func(model.View) []int {
+		return []int{time.Now().Second()} // want `the mapping uses time.Now`
+	})
+}
