@@ -54,6 +54,7 @@ func All() []model.Algorithm {
 		synod.Marks(),
 		paxoslog.Algorithms(),
 		synod.Algorithms(),
+		synod.Refinements(),
 		twophase.Algorithms(),
 		abd.Algorithms(),
 		mutex.Algorithms(),

@@ -141,3 +141,20 @@ func TestRandomChoicesReplay(t *testing.T) {
 		}
 	}
 }
+
+func TestRandomChoicesAndRefinementsWithAnEffort(t *testing.T) {
+	var c effortClaims
+	n := longtest.Scale[uint64](4, 300)
+	compareMany(t, n, func(t *testing.T, seed uint64) bool {
+		sys, _ := drawAny(seed)
+		sys = withChoices(seed, sys)
+		if seed%2 == 1 {
+			sys.Properties = []model.Property{drawSpec(seed, &sys).property()}
+		}
+		return c.compareSystem(t, seed, sys, 60)
+	})
+	t.Logf("%d properties were proved on a set; %d violations were found there, and %d by a hunt", c.proved.Load(), c.onSet.Load(), c.hunted.Load())
+	if n >= 300 && !weakHash && c.proved.Load()+c.onSet.Load()+c.hunted.Load() == 0 {
+		t.Error("that is too few to show much")
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -173,5 +174,24 @@ func TestChoicesWithShifts(t *testing.T) {
 	late := flipper(func(c model.Chooser, s term) term { return term{s.N + 1, model.Choose(c, false, true) && s.N > 1000} })
 	if err := exploreFails(t, late, explorer.Options{Shift: true}); !strings.Contains(err.Error(), "the size of counters matters") {
 		t.Error(err)
+	}
+}
+
+// A violation on a set counts only if the system can follow its path, with the same choices.
+func TestEffortFollowsChoices(t *testing.T) {
+	sys := flipper(func(c model.Chooser, s int) int { return (2*s + model.Choose(c, 0, 1)) % 256 },
+		model.EachAgent("not all heads", func(_ model.ID, s int) error {
+			if s == 255 {
+				return errors.New("eight heads")
+			}
+			return nil
+		}))
+	turns := []effort.Turn{{Step: effort.AsAsked, Share: 0.001}, {Step: effort.OnSet, Share: 1}}
+	r, err := explorer.ExploreWithWork(t.Context(), sys, explorer.Options{}, 1_000_000_000, turns)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := movesOfViolation(r); r.Effort == nil || !slices.Equal(got, slices.Repeat([]string{"flip 1 chooses 1"}, 8)) {
+		t.Errorf("got %q with %+v", got, r.Effort)
 	}
 }

@@ -36,6 +36,10 @@ func (c *effortClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	if seed%4 == 1 {
 		sys = drawInEnvironment(seed)
 	}
+	return c.compareSystem(t, seed, sys, small)
+}
+
+func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System, small int64) (isSmall bool) {
 	rng := rand.New(rand.NewPCG(seed, 9))
 	// One property at a time decides the verdict, which a violation of another would hide.
 	if len(sys.Properties) > 0 && rng.IntN(2) == 0 {

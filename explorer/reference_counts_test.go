@@ -73,6 +73,9 @@ func (r *tally) visit(w world) []moved {
 	r.States++
 	r.Depth = w.moves
 	r.nodes.add(w.label(r.s))
+	if w.moves == 0 {
+		r.judgeStart(r.s, w)
+	}
 	if r.judge(r.s, w) {
 		return nil
 	}
@@ -154,6 +157,19 @@ func (r *counts) judge(s *model.System, w world) (wrong bool) {
 		r.Inconsistent++
 	}
 	return halted || violated
+}
+
+// judgeStart notes the refinements that a start violates.
+func (r *counts) judgeStart(s *model.System, w world) {
+	for _, p := range s.Properties {
+		atStart, ok := p.AtStart(s)
+		if !ok {
+			continue
+		}
+		if _, err, _ := answer(s, atStart, w, w); err != nil {
+			r.fail(s, p, w)
+		}
+	}
 }
 
 func (w world) halted(s *model.System) bool {

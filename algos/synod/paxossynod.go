@@ -8,20 +8,22 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-func paxossynodAlgorithms() []model.Algorithm {
-	synod := func(name, summary, doc, bug string, ballots int, system func(model.Config) model.System, twins ...string) model.Algorithm {
-		return model.Algorithm{
-			Name: name, Summary: summary, Doc: doc, Bug: bug, Twins: twins,
-			Source: madeSimple + ".2",
-			Params: []model.Param{
-				{Name: "acceptors", Doc: "acceptors; the proposers come after them", Default: 3, Min: 1, Max: 9, IsSize: true},
-				{Name: "proposers", Doc: "proposers, each with a value of its own", Default: 2, Min: 1, Max: 9, IsSize: true},
-				{Name: "ballots", Doc: "the number of ballots; proposers take turns", Default: ballots, Min: 1, Max: 99, IsSize: true},
-				{Name: "learn", Doc: "1: proposers learn what is chosen", Default: 0, Min: 0, Max: 1},
-			},
-			Make: system,
-		}
+// synod returns a variant of paxossynod.
+func synod(name, summary, doc, bug string, ballots int, system func(model.Config) model.System, twins ...string) model.Algorithm {
+	return model.Algorithm{
+		Name: name, Summary: summary, Doc: doc, Bug: bug, Twins: twins,
+		Source: madeSimple + ".2",
+		Params: []model.Param{
+			{Name: "acceptors", Doc: "acceptors; the proposers come after them", Default: 3, Min: 1, Max: 9, IsSize: true},
+			{Name: "proposers", Doc: "proposers, each with a value of its own", Default: 2, Min: 1, Max: 9, IsSize: true},
+			{Name: "ballots", Doc: "the number of ballots; proposers take turns", Default: ballots, Min: 1, Max: 99, IsSize: true},
+			{Name: "learn", Doc: "1: proposers learn what is chosen", Default: 0, Min: 0, Max: 1},
+		},
+		Make: system,
 	}
+}
+
+func paxossynodAlgorithms() []model.Algorithm {
 	return []model.Algorithm{
 		synod("paxossynod", "single-decree Paxos with separate proposers and acceptors", paxossynodDoc,
 			"", 3, acceptor{}.system, "paxossynod-belowpromise", "paxossynod-promiseonly", "paxossynod-oneballot"),
@@ -31,10 +33,6 @@ func paxossynodAlgorithms() []model.Algorithm {
 			"accepting does not raise the promise: an older proposal replaces a newer one, and two values are chosen", 3, acceptor{promiseOnly: true}.system, "paxossynod"),
 		synod("paxossynod-oneballot", "single-decree Paxos whose acceptors keep one ballot number for promised and accepted", oneBallotDoc,
 			"a promise reports the promised ballot instead of the accepted one: an old value wins, and two are chosen", 4, acceptor{oneBallot: true}.system, "paxossynod"),
-		synod("paxossynod-spec", "single-decree Paxos as a refinement of the choice of one value", specDoc,
-			"", 3, specified(false), "paxossynod-ownvalue"),
-		synod("paxossynod-ownvalue", "single-decree Paxos whose proposers ignore what the promises report", ownValueDoc,
-			"a proposer ignores the value that a promise reports: a second value is chosen", 2, specified(true), "paxossynod-spec"),
 	}
 }
 

@@ -36,6 +36,16 @@ func (r proposer) values() (all []string) {
 	return all
 }
 
+// Refinements lists paxossynod with its specification, and a broken twin.
+func Refinements() []model.Algorithm {
+	return []model.Algorithm{
+		synod("paxossynod-spec", "single-decree Paxos as a refinement of the choice of one value", specDoc,
+			"", 3, specified(false), "paxossynod-ownvalue"),
+		synod("paxossynod-ownvalue", "single-decree Paxos whose proposers ignore what the promises report", ownValueDoc,
+			"a proposer ignores the value that a promise reports: a second value is chosen", 2, specified(true), "paxossynod-spec"),
+	}
+}
+
 // specified makes paxossynod with its specification in place of the invariant.
 func specified(insists bool) func(c model.Config) model.System {
 	return func(c model.Config) model.System {

@@ -38,7 +38,7 @@ func Marks() []model.Algorithm {
 	return former.Fields(slices.Concat(mark4Algorithms(), mark5Algorithms(), mark6Algorithms()))
 }
 
-// Algorithms lists paxossynod, its variants, and paxosregister.
+// Algorithms lists paxossynod, its broken twins, and paxosregister.
 func Algorithms() []model.Algorithm {
 	return former.Fields(append(paxossynodAlgorithms(), paxosregister()))
 }

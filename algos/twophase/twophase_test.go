@@ -104,12 +104,12 @@ func TestCoordinatorDecidesOnce(t *testing.T) {
 type managers []Manager
 
 func (v managers) Population() []model.ID {
-	s := system(len(v))
+	s := (coordinator{managers: len(v)}).system(consistent())
 	return s.Population()
 }
 
 func (v managers) StateType(id model.ID) reflect.Type {
-	s := system(len(v))
+	s := (coordinator{managers: len(v)}).system(consistent())
 	return s.Node(id).StateType()
 }
 
@@ -130,7 +130,7 @@ func TestProperties(t *testing.T) {
 		{managers{Committed, Committed}, "", "all committed"},
 		{managers{Working, Committed, Aborted, Committed, Aborted}, "manager 3 has aborted while manager 2 has committed", ""},
 	} {
-		for _, p := range system(len(tt.managers)).Properties {
+		for _, p := range (coordinator{managers: len(tt.managers)}).system(consistent()).Properties {
 			err := p.Check(tt.managers)
 			switch {
 			case p.Kind == model.KindSometimes:

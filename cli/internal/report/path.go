@@ -97,6 +97,11 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 		writeMoves(p, sys, o.Steps(), nil, walk.Of(sys, o.Stepper, o.Start, o.Made))
 		p.Line("")
 	}
+	r.Replay.Failures = slices.Clone(o.Failures)
+	for i, f := range o.Failures {
+		writeDetails(p, f.Reason)
+		r.Replay.Failures[i].Reason = printable.FirstLine(f.Reason) // for the last line
+	}
 	if o.Panic != nil && o.Panic.Stack != "" {
 		p.Line("The panic came from\n%s\n", strings.TrimRight(o.Panic.Stack, "\n"))
 	}

@@ -24,12 +24,13 @@ type cue struct {
 	kind   model.MoveKind
 	agent  int
 	action string
+	choice string
 	from   model.ID // of the message; 0 if the system does not tell its senders apart
 	body   string
 }
 
 func cueOf(sys global.System, m global.Move) cue {
-	c := cue{kind: m.Kind, agent: m.Agent, action: m.Action}
+	c := cue{kind: m.Kind, agent: m.Agent, action: m.Action, choice: m.Choice}
 	if m.Message >= 0 {
 		c.from = sys.Messages[m.Message].From
 		c.body = canonical.Format(sys.Caller.Body(sys.Messages[m.Message].Body))
@@ -38,7 +39,7 @@ func cueOf(sys global.System, m global.Move) cue {
 }
 
 func (c cue) names(sys global.System, m global.Move) bool {
-	if m.Kind != c.kind || m.Agent != c.agent || m.Action != c.action {
+	if m.Kind != c.kind || m.Agent != c.agent || m.Action != c.action || m.Choice != c.choice {
 		return false
 	}
 	other := cueOf(sys, m)
