@@ -189,6 +189,8 @@ func isLasso(s *model.System, p model.Property, v *explorer.Violation, states []
 		if w.halted(s) {
 			here = nil
 		}
+		// A choice that changes nothing can serve its class, but a path need not show it.
+		here = slices.DeleteFunc(here, func(m classed) bool { return m.to == w.key(s) && m.postponed == nil })
 		enabled = append(enabled, here)
 	}
 	done := set{}
