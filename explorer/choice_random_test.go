@@ -154,7 +154,7 @@ func TestRandomChoicesAndRefinementsWithAnEffort(t *testing.T) {
 		return c.compareSystem(t, seed, sys, 60)
 	})
 	t.Logf("%d properties were proved on a set; %d violations were found there, and %d by a hunt", c.proved.Load(), c.onSet.Load(), c.hunted.Load())
-	if n >= 300 && !weakHash && c.proved.Load()+c.onSet.Load()+c.hunted.Load() == 0 {
+	if n >= 300 && !weakHash && min(c.proved.Load(), c.onSet.Load(), c.hunted.Load()) == 0 {
 		t.Error("that is too few to show much")
 	}
 }

@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -30,7 +31,7 @@ func drawSpec(seed uint64, sys *model.System) (d drawnSpec) {
 		if sys.Observer != nil {
 			read = append(read, v.Observer())
 		}
-		for _, b := range []byte(encode(read)) {
+		for _, b := range fmt.Append(nil, read) {
 			sum += int(b)
 		}
 		return sum % 4
