@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"math/rand/v2"
+	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
@@ -94,6 +95,9 @@ func (w *walks) enter(p *position) (moves []global.Move, err error) {
 		return nil, err
 	}
 	moves, isTerminal, err := w.movesAt(p)
+	if w.Sys.Model.Network.Ordered() {
+		w.sortByQueue(moves)
+	}
 	if err != nil || isKnown {
 		return moves, err
 	}
@@ -104,4 +108,16 @@ func (w *walks) enter(p *position) (moves []global.Move, err error) {
 		w.judgeEnd(p)
 	}
 	return moves, w.poll()
+}
+
+// sortByQueue puts the moves with messages into the order of their queues. Scenarios state the results of a seed, so the order
+// from which a walk chooses must not change.
+func (w *walks) sortByQueue(moves []global.Move) {
+	queueOf := func(m global.Move) int {
+		if m.Message < 0 {
+			return len(w.Sys.Queues)
+		}
+		return w.Sys.Messages[m.Message].Queue
+	}
+	slices.SortStableFunc(moves, func(a, b global.Move) int { return queueOf(a) - queueOf(b) })
 }
