@@ -104,6 +104,8 @@ type System struct {
 	// not explore them further. It must be a pure function of the View. Nil means no limit.
 	Boundary func(v View) bool
 
+	original *System // see Original
+
 	// Symmetric lists classes of interchangeable agents, for a search with symmetry. Exchanging two agents of a
 	// class, and their IDs in all states and messages, must change nothing in what any agent or the observer does.
 	// caulk checks this. It finds the IDs by their type, ID: so a set of agents cannot be a bit mask or a slice indexed by ID.

@@ -66,6 +66,7 @@ type Space struct {
 type axis struct {
 	name   string
 	values []int // ascending, and all lower than in the system
+	top    int   // the value in the system
 	isSize bool  // it is a parameter with model.Param.IsSize
 }
 
@@ -123,12 +124,15 @@ func (s *Space) addAxesOfAlgorithm(reach Reach) {
 // add adds an axis from least to below a value. The steps grow, because small values matter most.
 func (s *Space) add(name string, least, value int, isSize bool) {
 	const mostOfUnlimited = 8
+	a := axis{name: name, top: value, isSize: isSize}
 	if value == unlimited {
 		value = mostOfUnlimited + 1
 	}
-	a := axis{name: name, isSize: isSize}
 	for n := least; n < value; n += max(1, (n-least)/2) {
-		a.values = append(a.values, n)
+		_, err := s.System(Setting{name: n})
+		if err != errNoCounterpart { // another error can disappear when further values are lowered
+			a.values = append(a.values, n)
+		}
 	}
 	if len(a.values) > 0 {
 		s.axes = append(s.axes, a)
@@ -159,8 +163,12 @@ func (s *Space) Check(setting Setting) error {
 		names = append(names, a.name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(setting)) {
-		if !slices.Contains(names, name) {
-			return fmt.Errorf("%q cannot be lowered: what can is %q", name, names)
+		i := slices.Index(names, name)
+		if i < 0 {
+			return fmt.Errorf("%q cannot be lowered: use one of %q", name, names)
+		}
+		if setting[name] > s.axes[i].top {
+			return fmt.Errorf("%s=%d is more than the system has: use at most %d", name, setting[name], s.axes[i].top)
 		}
 	}
 	return nil

@@ -48,7 +48,7 @@ func spaceOf(t *testing.T, reach Reach, change func(*model.System)) *Space {
 
 func TestSmallerSystemKeepsTheChangesOfTheUser(t *testing.T) {
 	s := spaceOf(t, Sizes, func(sys *model.System) {
-		sys.Network, sys.Wipe = model.Fifo, []model.ID{4, 5}
+		sys.Network, sys.Wipe = model.Fifo, []model.ID{2, 5}
 		sys.Budgets[model.Wipes] = 2
 	})
 	setting := Setting{"servers": 2, "max-wipes": 1, "max-crashes": 2}
@@ -65,6 +65,39 @@ func TestSmallerSystemKeepsTheChangesOfTheUser(t *testing.T) {
 	}
 	if got := s.SizesOf(setting).String(); got != "servers=2" {
 		t.Errorf("the sizes are %q", got)
+	}
+}
+
+func TestFaultsAndStartsStayWithTheirAgents(t *testing.T) {
+	for _, test := range []struct {
+		name   string
+		change func(*model.System)
+		want   error
+	}{
+		{"a wipe of server 3", func(sys *model.System) { sys.Wipe = []model.ID{3} }, errNoCounterpart},
+		{"a start of server 3", func(sys *model.System) { sys.Starts = map[model.ID]string{3: "x"} }, errNoCounterpart},
+		{"a wipe of any agent", func(sys *model.System) { sys.Wipe = sys.Population() }, nil},
+	} {
+		if _, err := spaceOf(t, Sizes, test.change).System(Setting{"servers": 2}); err != test.want {
+			t.Errorf("%s: the error is %v, want %v", test.name, err, test.want)
+		}
+	}
+}
+
+func TestReplacedAgentIsNoticed(t *testing.T) {
+	sys, err := store.System(model.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sys.Agents[0] = model.Named("server", model.Of(struct{ idler }{}))
+	if _, err := New(&sys, store, Sizes); err == nil || !strings.Contains(err.Error(), "the field Agents") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+func TestNoValueCanBeRaised(t *testing.T) {
+	if spaceOf(t, Sizes, func(*model.System) {}).Check(Setting{"max-crashes": 4}) == nil {
+		t.Error("four crashes are accepted in a system with three")
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unsafe"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -25,8 +26,8 @@ func (s *Space) use(algorithm *model.Algorithm) error {
 	if err != nil {
 		return err
 	}
-	if s.sys.Name != made.Name || !maps.Equal(s.sys.Params, made.Params) {
-		return fmt.Errorf("the system does not have the name and the parameters of %s: make it with Algorithm.System", algorithm.Name)
+	if s.sys.Original() == nil || s.sys.Name != made.Name || !maps.Equal(s.sys.Params, made.Params) {
+		return fmt.Errorf("the system was not made by %s with these parameters: make it with Algorithm.System", algorithm.Name)
 	}
 	if field := difference(s.sys, &made); field != "" {
 		return fmt.Errorf("the field %s of the system is not what %s makes", field, algorithm.Name)
@@ -35,25 +36,22 @@ func (s *Space) use(algorithm *model.Algorithm) error {
 	return nil
 }
 
-// difference returns a field in which two systems differ, other than those of a trace.Setting, or "". A smaller system
-// would lack such a change, and could be violated only for that reason. Functions are compared by their code.
-func difference(a, b *model.System) string {
-	code := func(f any) uintptr { return reflect.ValueOf(f).Pointer() }
-	typeOf := reflect.TypeOf
+// difference returns a field that was changed after the algorithm made a system, other than those of a trace.Setting, or "". A smaller
+// system would lack such a change, and could hold or be violated only for that reason. made is a new system of the same size.
+func difference(sys, made *model.System) string {
+	original := sys.Original()
 	for _, field := range []struct {
 		name    string
 		isEqual bool
 	}{
-		{"Agents", slices.EqualFunc(a.Agents, b.Agents, func(x, y model.Node) bool { return x.Role() == y.Role() && x.StateType() == y.StateType() })},
-		{"Properties", slices.EqualFunc(a.Properties, b.Properties, func(x, y model.Property) bool {
-			return x.Name == y.Name && x.Kind == y.Kind && (x.Applies == nil) == (y.Applies == nil)
-		})},
-		{"Assumptions", slices.EqualFunc(a.Assumptions, b.Assumptions, func(x, y model.Assumption) bool { return x.Name == y.Name })},
-		{"Fairness", slices.EqualFunc(a.Fairness, b.Fairness, func(x, y model.Fairness) bool { return x.Strong == y.Strong && code(x.Class) == code(y.Class) })},
-		{"Boundary", code(a.Boundary) == code(b.Boundary)},
-		{"Observer", typeOf(a.Observer) == typeOf(b.Observer)},
-		{"Cuts", reflect.DeepEqual(a.Cuts, b.Cuts)},
-		{"Drift", a.Drift == b.Drift},
+		{"Agents", slices.EqualFunc(sys.Agents, original.Agents, isCopy)},
+		{"Properties", slices.EqualFunc(sys.Properties, original.Properties, isCopy)},
+		{"Assumptions", slices.EqualFunc(sys.Assumptions, original.Assumptions, isCopy)},
+		{"Fairness", slices.EqualFunc(sys.Fairness, original.Fairness, func(x, y model.Fairness) bool { return x.Strong == y.Strong && isCopy(x.Class, y.Class) })},
+		{"Boundary", isCopy(sys.Boundary, original.Boundary)},
+		{"Observer", isCopy(sys.Observer, original.Observer)},
+		{"Cuts", reflect.DeepEqual(sys.Cuts, made.Cuts)},
+		{"Drift", sys.Drift == made.Drift},
 	} {
 		if !field.isEqual {
 			return field.name
@@ -62,7 +60,17 @@ func difference(a, b *model.System) string {
 	return ""
 }
 
-// System returns the system of a setting. It is an error if the algorithm refuses its values, or panics.
+// isCopy reports whether two values without padding have the same bits. Go cannot compare functions, and package reflect does not
+// tell two closures of the same code apart.
+func isCopy[T any](a, b T) bool {
+	bits := func(p *T) string { return unsafe.String((*byte)(unsafe.Pointer(p)), unsafe.Sizeof(*p)) }
+	return bits(&a) == bits(&b)
+}
+
+// errNoCounterpart means that a fault or a start would have to move to another agent, which can have another duty.
+var errNoCounterpart = errors.New("the setting lacks an agent to which you have given a fault or a start")
+
+// System returns the system of a setting. It is an error if the algorithm refuses its values or panics, or errNoCounterpart.
 func (s *Space) System(setting Setting) (model.System, error) {
 	sys := *s.sys
 	config := model.Config{Params: maps.Clone(s.sys.Params)}
@@ -116,6 +124,9 @@ func (s *Space) remake(config model.Config) (sys model.System, err error) {
 	if sys, err = s.algorithm.System(config); err != nil {
 		return sys, err
 	}
+	if !s.hasCounterparts(&sys) {
+		return sys, errNoCounterpart
+	}
 	large, made := s.sys, &s.made
 	keepChange(&sys.Network, large.Network, made.Network)
 	keepChange(&sys.Lossy, large.Lossy, made.Lossy)
@@ -139,7 +150,7 @@ func (s *Space) remake(config model.Config) (sys model.System, err error) {
 	sys.Wipe = s.agentsIn(&sys, large.Wipe, made.Wipe, sys.Wipe)
 	sys.Restart = s.agentsIn(&sys, large.Restart, made.Restart, sys.Restart)
 	sys.Crash = s.agentsIn(&sys, large.Crash, made.Crash, sys.Crash)
-	if !slices.EqualFunc(large.AllStarts(), made.AllStarts(), maps.Equal) {
+	if s.hasOwnStarts() {
 		sys.Starts, sys.OtherStarts = s.startsIn(&sys, large.Starts), nil
 		for _, other := range large.OtherStarts {
 			sys.OtherStarts = append(sys.OtherStarts, s.startsIn(&sys, other))
@@ -154,6 +165,39 @@ func keepChange[T comparable](field *T, value, usual T) {
 	}
 }
 
+// hasCounterparts reports whether a small system has each agent that the user has singled out with a fault or a start. An agent
+// is not singled out if all its peers are in the same list.
+func (s *Space) hasCounterparts(small *model.System) bool {
+	large, made := s.sys, &s.made
+	var lists [][]model.ID
+	for _, l := range []struct{ given, usual []model.ID }{{large.Wipe, made.Wipe}, {large.Restart, made.Restart}, {large.Crash, made.Crash}} {
+		if !slices.Equal(l.given, l.usual) {
+			lists = append(lists, l.given)
+		}
+	}
+	if s.hasOwnStarts() {
+		for _, starts := range large.AllStarts() {
+			lists = append(lists, slices.Sorted(maps.Keys(starts)))
+		}
+	}
+	for _, list := range lists {
+		isLeftOut := func(id model.ID) bool { return !slices.Contains(list, id) }
+		for _, id := range list {
+			all, rank := s.peersOf(large, id)
+			remaining, _ := s.peersOf(small, id)
+			if rank >= len(remaining) && slices.ContainsFunc(all, isLeftOut) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// hasOwnStarts reports whether the user has changed the starts.
+func (s *Space) hasOwnStarts() bool {
+	return !slices.EqualFunc(s.sys.AllStarts(), s.made.AllStarts(), maps.Equal)
+}
+
 // agentsIn returns the agents of a small system that stand for a list of the large one. If that is the algorithm's usual list,
 // it returns the one that the algorithm has made for the small system.
 func (s *Space) agentsIn(small *model.System, list, usual, made []model.ID) (ids []model.ID) {
@@ -161,8 +205,8 @@ func (s *Space) agentsIn(small *model.System, list, usual, made []model.ID) (ids
 		return made
 	}
 	for _, id := range list {
-		if peers, rank := s.peersOf(small, id); len(peers) > 0 {
-			ids = append(ids, peers[min(rank, len(peers)-1)])
+		if peers, rank := s.peersOf(small, id); rank < len(peers) {
+			ids = append(ids, peers[rank])
 		}
 	}
 	slices.Sort(ids)
