@@ -28,6 +28,7 @@ type filters struct {
 	// Of the current walk.
 	plan   plan
 	active []filter
+	stale  staleCopy
 	phase  uint64 // a random number that selects the slow agents and the late messages
 
 	// Buffers.
@@ -52,6 +53,14 @@ type filter struct {
 	from, to model.ID
 	until    int  // the move of the walk at which it ends
 	drops    bool // if the system allows that; otherwise, the messages wait until nothing else can happen
+}
+
+// staleCopy is a duplicated message whose last copy waits until a move of the walk. Most protocols tolerate a copy that arrives at
+// once; see TestStaleCopy.
+type staleCopy struct{ message, until int }
+
+func (c staleCopy) holds(s source, f *global.State) bool {
+	return c.until > 0 && s.message == c.message && f.Net.Count(uint32(c.message)) == 1
 }
 
 const (
@@ -129,6 +138,9 @@ func (w *filters) walk(p *position) error {
 // next returns the next move of a walk, which has no Effect if there is none.
 func (w *filters) next(p *position, step int) (move global.Move, err error) {
 	w.sources = w.appendSources(w.sources[:0], &p.State)
+	if step == 0 || step >= w.stale.until {
+		w.stale = staleCopy{}
+	}
 	if step == 0 || w.rng.IntN(phaseLength) == 0 {
 		w.phase = w.rng.Uint64()
 	}
@@ -140,6 +152,9 @@ func (w *filters) next(p *position, step int) (move global.Move, err error) {
 	}
 	if slices.Contains(w.plan.faultsAt, step) {
 		move, err = w.chooseFault(p)
+	}
+	if move.Effect != nil && move.Kind == model.Duplicate && w.rng.IntN(2) == 0 {
+		w.stale = staleCopy{move.Message, step + w.rng.IntN(w.plan.length-step)}
 	}
 	if err == nil && move.Effect == nil {
 		move, err = w.choose(p)
@@ -235,7 +250,7 @@ func (w *filters) choose(p *position) (global.Move, error) {
 		case f != nil && f.drops:
 			w.held = append(w.held, from)
 			moves, err = w.movesOf(&p.State, from, isLoss)
-		case f != nil || w.isDelayed(from):
+		case f != nil || w.isDelayed(from) || w.stale.holds(from, &p.State):
 			w.held = append(w.held, from)
 		case from.message < 0 && w.rng.Float64() >= w.plan.eagerness:
 			w.later = append(w.later, from)

@@ -92,6 +92,39 @@ func TestOrdersThatKeepTheirProgress(t *testing.T) {
 	}
 }
 
+// relay passes a growing number to itself, but compares only its last four bits. Its state is -1 once it has taken an old copy.
+type relay struct{}
+
+func (relay) Fresh(self model.ID, _ []model.ID, _ int) (int, []model.Message[int]) {
+	return 0, []model.Message[int]{{To: self}}
+}
+
+func (relay) Receive(next int, m model.Message[int]) (int, []model.Message[int]) {
+	switch {
+	case m.Body == next:
+		return next + 1, []model.Message[int]{{To: m.To, Body: next + 1}}
+	case m.Body%16 == next%16:
+		return -1, nil
+	}
+	return next, nil
+}
+
+func TestStaleCopy(t *testing.T) {
+	inOrder := model.EachAgent("in order", func(_ model.ID, next int) error {
+		if next < 0 {
+			return errors.New("it has taken an old copy")
+		}
+		return nil
+	})
+	sys := model.System{
+		Agents:  slices.Repeat([]model.Node{model.Of(relay{})}, 6),
+		Budgets: map[model.Budget]int{model.Duplicates: 1}, Properties: []model.Property{inOrder},
+	}
+	if huntBy(t, newSearch(t, sys), func(h *hunter) order { return newFilters(h) }) < 0 {
+		t.Error("the filters find nothing")
+	}
+}
+
 // BenchmarkOrders reports the share of seeds with which each order finds a bug, with about the work that it gets of an effort of 1.
 func BenchmarkOrders(b *testing.B) {
 	for _, bug := range []struct {
