@@ -49,12 +49,14 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 		return false
 	}
 	want, verdict := verdictsOf(sys)
-	for _, step := range []effort.Step{effort.Hunt, effort.OnSet, effort.Shrink} {
+	for _, step := range []effort.Step{effort.Hunt, effort.OnSet, effort.Shrink, effort.Completely} {
 		o := explorer.Options{Seed: seed}
 		work := int64(littleWork)
 		switch step {
 		case effort.Hunt:
 			work /= 12
+		case effort.Completely: // it is cut at any point
+			work = work/12 + rng.Int64N(work/12)
 		case effort.OnSet: // a property must have been tested in the system
 			o.Depth = new(1)
 		}
@@ -119,7 +121,7 @@ func fits(t *testing.T, sys model.System, states int64) bool {
 
 func (c *effortClaims) count(step effort.Step, r *explorer.Report) {
 	c.proved.Add(int64(len(r.Effort.OnSet)))
-	if r.Violation != nil {
+	if r.Violation != nil && step != effort.Completely {
 		map[effort.Step]*atomic.Int64{effort.Hunt: &c.hunted, effort.OnSet: &c.onSet, effort.Shrink: &c.inSmaller}[step].Add(1)
 	} else if slices.ContainsFunc(r.Effort.Smaller, func(s explorer.SmallerSetting) bool { return len(s.Violated) > 0 }) {
 		c.onlyInSmaller.Add(1)

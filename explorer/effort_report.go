@@ -102,6 +102,7 @@ func (x *spender) reportOfProof(a *effort.Answer) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.Verdict = Holds // also if the set has not reached a sometimes property: the system has
 	r.Setting = trace.SettingOf(x.sys)
 	r.LabelNodes, r.LabelEdges, r.LabelWipeEdges = nil, nil, nil
 	if r.Diagram != nil || r.Coverage != nil {
@@ -123,7 +124,8 @@ func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
 	}
 	bound := Bound{Name: search.OutOfWork, Limit: x.opts.Effort, Cut: a.Widest.Left}
 	if a.Cut != nil {
-		bound.Name, bound.Limit = a.Cut.Name, nil
+		bound.Name, bound.Limit = a.Cut.Name, a.Cut.Limit
+		bound.OfMachine = bound.Name == search.OutOfMemory && x.opts.MaxMemory == 0
 	}
 	if bound.Name == search.OutOfTime {
 		bound.Limit = x.opts.MaxTime.Seconds()

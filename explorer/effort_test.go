@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +16,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/live"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -190,3 +192,82 @@ func TestEffortRefusesOptionsThatChooseASearch(t *testing.T) {
 		}
 	}
 }
+
+// stepping returns an agent with one fair action.
+func stepping(do func(s int) (int, []model.Message[int], bool)) model.Node {
+	return model.Of(scripted[int, int]{actions: []model.Action[int, int]{{Name: "step", Fair: true, Do: do}}})
+}
+
+// remembering is an agent whose state is the last message.
+func remembering() model.Node {
+	return model.Of(scripted[int, int]{receive: func(_ int, m model.Message[int]) (int, []model.Message[int]) { return m.Body, nil }})
+}
+
+// producer sends the numbers from 1 to last to agent 2.
+func producer(last int) model.Node {
+	return stepping(func(s int) (int, []model.Message[int], bool) {
+		return s + 1, []model.Message[int]{{To: 2, Body: s + 1}}, s < last
+	})
+}
+
+var fine = model.Always("fine", func(v model.View) error { return errorIf(floorOf(v) < 0) })
+
+func TestProofWithASometimesThatNoSetReaches(t *testing.T) {
+	isQuiet := model.Sometimes("quiet", func(v model.View) bool { return floorOf(v) > 0 && len(v.InFlight()) == 0 })
+	sys := model.System{Agents: []model.Node{producer(3), remembering()}, Properties: []model.Property{fine, isQuiet}}
+	r := spend(t, sys, explorer.Options{Depth: new(2)}, littleWork, only(effort.OnSet))
+	if r.Verdict != explorer.Holds || len(r.Effort.OnSet) != 1 {
+		t.Errorf("the verdict is %s, with %q proved on a set", r.Verdict, r.Effort.OnSet)
+	}
+}
+
+func TestEffortFindsALoopInAnEndlessSystem(t *testing.T) {
+	flip := stepping(func(s int) (int, []model.Message[int], bool) { return 1 - s, nil, true })
+	mayCount := model.Action[int, int]{Name: "count", Do: func(s int) (int, []model.Message[int], bool) { return s + 1, nil, true }}
+	sys := model.System{
+		Agents:     []model.Node{flip, model.Of(scripted[int, int]{actions: []model.Action[int, int]{mayCount}})},
+		Properties: []model.Property{model.Eventually("two", func(v model.View) bool { return floorOf(v) == 2 })},
+	}
+	if r := spend(t, sys, explorer.Options{}, littleWork, only(effort.Completely)); r.Verdict != explorer.Violated {
+		t.Errorf("the verdict is %s", r.Verdict)
+	}
+}
+
+func TestEffortWithoutMemoryEndsEarly(t *testing.T) {
+	r := explore(t, made(t, "raft", model.Config{Agents: 5}), explorer.Options{Effort: 1, MaxMemory: 1 << 20})
+	if len(r.Bounds) != 1 || r.Bounds[0].Name != "memory" {
+		t.Errorf("the bounds are %+v", r.Bounds)
+	}
+}
+
+// In each of these systems, something other than the number of states or handlers' calls grows. Unless that is counted
+// as work, the search gets much further than the limits here.
+func TestEffortCountsAllWork(t *testing.T) {
+	t.Run("contents of queues", func(t *testing.T) {
+		deaf := model.Of(refusing{})
+		sys := model.System{Network: model.Fifo, Agents: []model.Node{producer(math.MaxInt), deaf}, Properties: []model.Property{fine}}
+		if r := spend(t, sys, explorer.Options{}, littleWork, only(effort.Completely)); r.States > 600 {
+			t.Errorf("the queue has got %d messages", r.States)
+		}
+	})
+	t.Run("histories of objects", func(t *testing.T) {
+		inputs := 0
+		nodes := live.New(live.Adapter[int, int]{
+			New:     func(model.ID, []model.ID) *int { return new(0) },
+			Receive: func(*int, model.Message[int], live.Send[int]) {},
+			Actions: []live.Action[int, int]{{Name: "count", Do: func(n *int, _ live.Send[int]) {
+				*n++
+				inputs++
+			}}},
+		})
+		spend(t, model.System{Agents: nodes.Agents(1)}, explorer.Options{}, littleWork, only(effort.Completely))
+		if inputs > 100_000 {
+			t.Errorf("the objects have got %d inputs", inputs)
+		}
+	})
+}
+
+// refusing is an agent that accepts no message.
+type refusing struct{ scripted[int, int] }
+
+func (refusing) Accepts(int, model.Message[int]) bool { return false }

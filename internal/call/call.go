@@ -50,6 +50,9 @@ type Usage struct {
 	BytesRead   int64 // the encoded size of the states that they have read
 }
 
+// IsBound reports whether the states of an agent are model.Bound.
+func (c *Caller) IsBound(id model.ID) bool { return c.bound[id-1] }
+
 // decoded is a local state and its value.
 type decoded struct {
 	id    model.ID

@@ -111,7 +111,7 @@ func (r *request) send() ([]Outcome, error) {
 		bytes += len(outcomes[i].Next) + sizeOf(outcomes[i].Sent)
 	}
 	r.c.Usage.Calls++
-	if r.c.bound[r.at.Self-1] {
+	if r.c.IsBound(r.at.Self) {
 		r.c.Usage.LibraryCalls++
 	}
 	r.c.Usage.Bytes += int64(bytes)

@@ -22,6 +22,9 @@ func Property(e *explorer.Effort, p explorer.PropertyReport) string {
 	if p.Verdict != explorer.Incomplete {
 		return ""
 	}
+	if p.Kind == model.KindSometimes.String() {
+		return "not reached so far"
+	}
 	settings := largest(e, func(s explorer.SmallerSetting) bool { return slices.Contains(s.Holds, p.Name) })
 	var texts []string
 	for _, s := range settings[:min(len(settings), mostShown)] {

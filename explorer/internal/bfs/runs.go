@@ -18,12 +18,18 @@ type runChecker struct{ *base }
 // shouldCheckLiveness reports whether to check properties of infinite runs. This is not possible if the
 // search ended because of time or memory, and not necessary after another violation.
 func (b runChecker) shouldCheckLiveness() bool {
-	return b.Checker.Any((*property.Property).IsUndecided) && b.Panic == nil && (b.Cut == nil || b.Cut.Name == "depth" || b.Cut.Name == "states" && !b.IsOptional) && !b.IsOver()
+	if !b.Checker.Any((*property.Property).IsUndecided) || b.Panic != nil || b.IsOver() {
+		return false
+	}
+	return b.Cut == nil || b.Cut.Name == "depth" || (b.Cut.Name == "states" || b.Cut.Name == search.OutOfWork) && !b.IsOptional
 }
 
 // checkLiveness checks the properties of infinite runs, as far as the limits allow. It returns the space that
 // contains the states afterwards.
 func (b runChecker) checkLiveness(s *space) (*space, error) {
+	most := b.MaxWork
+	b.MaxWork = 0 // the search has paid for this check in advance
+	defer func() { b.MaxWork = most }()
 	s, isGraph, err := b.closeGraph(s)
 	const each = 40 // the most bytes that package fair needs for a state
 	if !isGraph || b.CheckMemory(each*b.States) != nil {

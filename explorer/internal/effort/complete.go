@@ -1,11 +1,15 @@
 package effort
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -23,7 +27,7 @@ func (e *effort) searchCompletely(t Task) (*search.Search, error) {
 	t.Symmetry = true
 	before := e.Spent
 	s, err := e.run(t)
-	if s != nil {
+	if s != nil || isHang(err) {
 		return s, err
 	}
 	e.Spent = before // the error usually comes at once
@@ -37,14 +41,15 @@ func (e *effort) searchCompletely(t Task) (*search.Search, error) {
 }
 
 // searchEach searches another system completely, for as many of some properties as possible. A violation ends a search, so it
-// is passed to found, and the other properties are searched again. It returns the last search, which is nil after an
-// error of user code.
+// is passed to found, and the other properties are searched again. It returns the last search, or nil and an
+// error of user code. Such an error must not end the effort: the agents need not be written for this system.
 func (e *effort) searchEach(t Task, found func(s *search.Search, property string, script hunt.Script) error) (*search.Search, error) {
 	for until := e.Spent + t.Work; ; {
 		t.Work = max(1, until-e.Spent)
 		s, err := e.searchCompletely(t)
 		if s == nil {
-			return nil, nil // the user has not asked about this system, which can be one that the agents were not written for
+			e.noteFailure(err)
+			return nil, err
 		}
 		if err != nil {
 			return s, err
@@ -64,6 +69,20 @@ func (e *effort) searchEach(t Task, found func(s *search.Search, property string
 			return s, nil
 		}
 	}
+}
+
+// noteFailure notes the first error in the search of another system. Later ones usually have the same cause.
+func (e *effort) noteFailure(err error) {
+	if !e.hasFailed {
+		e.note(fmt.Sprintf("a search of the step %q has failed, which changes no verdict: %s", e.step, printable.FirstLine(err.Error())))
+	}
+	e.hasFailed = true
+}
+
+// isHang reports whether user code has not returned. It keeps a core busy, so the search must not be repeated.
+func isHang(err error) bool {
+	_, ok := errors.AsType[*call.TimeoutError](err)
+	return ok
 }
 
 func isViolated(s *search.Search) bool {

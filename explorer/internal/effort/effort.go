@@ -70,7 +70,7 @@ type Answer struct {
 	Smaller []Smaller // in the order of their searches
 	Notes   []string
 	Spent   search.Work
-	Cut     *search.Cut // if the time limit or an interrupt has ended the work
+	Cut     *search.Cut // if a limit or an interrupt has ended the work
 }
 
 // Sample describes the hunts in the system.
@@ -121,6 +121,8 @@ type effort struct {
 	step  string
 	hunts uint64 // the number so far
 
+	outOfMemory    *search.Cut // of any search
+	hasFailed      bool        // the search of another system has returned an error
 	canUseSymmetry bool
 	hasDelivered   bool // a delivery has had an effect in the system
 }
@@ -142,6 +144,9 @@ func Spend(q Question) (*Answer, error) {
 			return nil, err
 		}
 	}
+	if e.Cut == nil && e.Spent < e.Work {
+		e.Cut = e.outOfMemory
+	}
 	return &e.Answer, nil
 }
 
@@ -160,6 +165,7 @@ func (e *effort) run(t Task) (*search.Search, error) {
 		e.Cut = s.Cut
 		return s, errDone
 	case s.Cut.Name == search.OutOfMemory:
+		e.outOfMemory = s.Cut
 		e.note("the memory limit has ended a search before its share of the effort, so another machine can get further")
 	}
 	return s, nil

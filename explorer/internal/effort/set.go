@@ -70,7 +70,10 @@ func (e *effort) proveOnSet(work search.Work) error {
 	})
 	s, err := e.searchEach(Task{System: onSet(*e.System), Properties: properties, Work: work},
 		func(_ *search.Search, _ string, script hunt.Script) error { return e.confirm(script) })
-	if s == nil || err != nil || !s.IsComplete() {
+	if s == nil {
+		return nil
+	}
+	if err != nil || !s.IsComplete() {
 		return err
 	}
 	e.OnSet = s
@@ -99,5 +102,5 @@ func (e *effort) concludeFromSet() {
 		}
 	}
 	isOpen := func(p model.Property) bool { return !e.Proved[p.Name] && e.Witnesses[p.Name] == nil }
-	e.IsProved = !slices.ContainsFunc(e.Properties, isOpen)
+	e.IsProved = len(e.OnSet.Checker.Properties) == len(e.Properties) && !slices.ContainsFunc(e.Properties, isOpen)
 }

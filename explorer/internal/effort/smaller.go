@@ -30,7 +30,7 @@ func (e *effort) searchSmaller(work search.Work) error {
 			})
 		if s == nil { // it is invalid, like a setting that the algorithm refuses
 			e.Spent = before
-			return 0, true, err
+			return 0, !isHang(err), nil
 		}
 		result.States = s.States
 		for i := range s.Checker.Properties {

@@ -58,7 +58,7 @@ func run(s *search.Search, find func(h *hunter) error, shorten func(h *hunter, p
 	failure := s.Sys.Caller.Watched(func() error {
 		for i := range s.Checker.Properties {
 			if p := &s.Checker.Properties[i]; p.Nearest != nil {
-				s.Pass(0, func() { shorten(h, i) })
+				s.Pass(mostToShorten(s), func() { shorten(h, i) })
 			}
 		}
 		return nil

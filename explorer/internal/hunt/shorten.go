@@ -5,6 +5,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 )
 
 // shortener removes moves from the path of a property, as long as the rest still leads to the same answer. If the
@@ -16,6 +17,19 @@ type shortener struct {
 	// skips says what happens to a move that has become impossible: it is removed, too, or else the attempt fails.
 	skips bool
 }
+
+// mostToShorten returns the limit of the pass that shortens a path. That takes quadratic time, and novelty finds paths of many
+// thousands of moves.
+func mostToShorten(s *search.Search) int64 {
+	const moves = 500_000
+	if s.MaxWork == 0 {
+		return 0
+	}
+	return moves * workOfMove
+}
+
+// workOfMove is in the unit of a pass.
+const workOfMove = 400
 
 // removeChunks removes runs of moves of decreasing length, each with the moves that depend on it.
 func (h *hunter) removeChunks(property int) {
@@ -69,8 +83,7 @@ func (s shortener) removePair() bool {
 
 // take replaces the path, if the new moves also lead to a hit.
 func (s shortener) take(moves []global.Move) bool {
-	const each = 400 // the work of a move
-	if !s.Spend(each * len(moves)) {
+	if !s.Spend(workOfMove * len(moves)) {
 		return false
 	}
 	path, at := s.again(global.Path{Start: s.Paths[s.property].Start, Moves: moves})

@@ -156,6 +156,7 @@ func (t *Table) appendTransitions(list []Transition, agent int, before uint32, m
 		t.bytes += 4*len(tr.Sent) + int(unsafe.Sizeof(tr))
 		list = append(list, tr)
 	}
+	t.countReplays(agent, before, len(outcomes))
 	t.Caller.Recycle(outcomes)
 	return list, nil
 }

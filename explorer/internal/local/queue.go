@@ -70,6 +70,7 @@ func (t *Table) Push(queue int, content, message uint32) uint32 {
 	q.Contents = append(q.Contents, pushed)
 	t.pushed.add(content, message, n)
 	t.Results++
+	t.Contents++
 	t.Log.addPushed(t, queue, content, message)
 	return n
 }

@@ -38,6 +38,8 @@ type Table struct {
 
 	Last         MoveName // of the last call of user code
 	HandlerCalls int64    // number of pairs of state and message for which a handler was called
+	Contents     int64    // the number of contents of all queues
+	Replayed     int64    // see countReplays
 	Results      int      // number of results: for messages, own moves, the observer and queues
 	AnyHalted    bool     // a known state is halted
 
@@ -56,6 +58,7 @@ type Agent struct {
 
 	numbers  index            // of the states
 	labels   []string         // of the states, up to the last whose label is not empty
+	depths   []uint32         // see countReplays
 	ownKinds []model.MoveKind // the kinds of moves without a message
 }
 

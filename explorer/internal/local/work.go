@@ -3,6 +3,8 @@ package local
 import (
 	"errors"
 	"unsafe"
+
+	"github.com/caulk-go/caulk/model"
 )
 
 // One state of a large system can need a million new messages. So a search must be able to check its limits
@@ -41,4 +43,22 @@ func growth[T any](list []T) int64 {
 		return 0
 	}
 	return 2 * int64(cap(list)) * int64(unsafe.Sizeof(list[0]))
+}
+
+// countReplays estimates the inputs that an agent of package live has repeated for some steps from a state: it builds each
+// object from its history. The true number depends on earlier searches with the same agents, so this counts the steps by which
+// this table has first reached the state.
+func (t *Table) countReplays(agent int, state uint32, steps int) {
+	if !t.Caller.IsBound(model.ID(agent + 1)) {
+		return
+	}
+	a := &t.Agents[agent]
+	var depth uint32
+	if int(state) < len(a.depths) {
+		depth = a.depths[state]
+	}
+	for len(a.depths) < len(a.States) {
+		a.depths = append(a.depths, depth+1)
+	}
+	t.Replayed += int64(depth) * int64(steps)
 }

@@ -61,6 +61,9 @@ const (
 // isOverdue reports whether the search must end even in the middle of a batch. If so, Cut is set. The processes of a
 // group must stay in step, so they are never overdue.
 func isOverdue(s *Search) bool {
+	if s.MaxWork > 0 && s.Work() >= s.MaxWork+s.MaxWork/4 {
+		return s.Interrupted()
+	}
 	l := &s.limits
 	mustEnd := s.Ctx.Err() != nil || s.MaxTime > 0 && time.Since(l.started) >= s.MaxTime
 	if !mustEnd || s.Members > 1 {

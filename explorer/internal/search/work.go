@@ -13,10 +13,14 @@ const (
 
 	// Of user code; see call.Usage.
 	handlerCall
-	libraryCall // of an agent whose state is an object in memory
+	libraryCall   // of an agent whose state is an object in memory
+	replayedInput // of such an agent; see local.Table.Replayed
 	handlerByte
 	evaluation
 	byteRead
+
+	queueContent // a new one in the table
+	imageAgent   // an agent of a permuted state in which properties are evaluated
 
 	// Of a search breadth first.
 	MaskedMove  // a move in a system with masks
@@ -42,9 +46,11 @@ const (
 var prices = [tasks]Work{
 	Setup: 1_000_000,
 
-	handlerCall: 3000, libraryCall: 100_000, handlerByte: 140, evaluation: 1500, byteRead: 4,
+	handlerCall: 3000, libraryCall: 80_000, replayedInput: 2000, handlerByte: 140, evaluation: 1500, byteRead: 4,
 
-	MaskedMove: 5, ListedMove: 150, Word: 60, Permutation: 70, NewState: 300, RunMove: 50, Unpacked: 80, RowByte: 1,
+	queueContent: 500, imageAgent: 20,
+
+	MaskedMove: 5, ListedMove: 150, Word: 60, Permutation: 70, NewState: 300, RunMove: 300, Unpacked: 80, RowByte: 1,
 
 	Move: 500, Number: 3, Source: 140, Draw: 30, Lookup: 150,
 }
@@ -55,8 +61,14 @@ func (s *Search) Charge(t Task, times int) { s.counts[t] += int64(times) }
 // Work returns the work that the search has done.
 func (s *Search) Work() (total Work) {
 	u := &s.Sys.Caller.Usage
-	s.counts[handlerCall], s.counts[libraryCall], s.counts[handlerByte] = u.Calls, u.LibraryCalls, u.Bytes
-	s.counts[evaluation], s.counts[byteRead] = u.Evaluations, u.BytesRead
+	s.counts[handlerCall] = u.Calls
+	s.counts[libraryCall] = u.LibraryCalls
+	s.counts[replayedInput] = s.Sys.Replayed
+	s.counts[handlerByte] = u.Bytes
+	s.counts[evaluation] = u.Evaluations
+	s.counts[byteRead] = u.BytesRead
+	s.counts[queueContent] = s.Sys.Contents
+	s.counts[imageAgent] = s.Checker.Images * int64(len(s.Sys.Agents))
 	for t, n := range s.counts {
 		total += prices[t] * Work(n)
 	}
