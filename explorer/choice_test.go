@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
 )
 
 // flipper returns a system whose only agent has the fair action "flip".
@@ -193,5 +194,36 @@ func TestEffortFollowsChoices(t *testing.T) {
 	}
 	if got := movesOfViolation(r); r.Effort == nil || !slices.Equal(got, slices.Repeat([]string{"flip 1 chooses 1"}, 8)) {
 		t.Errorf("got %q with %+v", got, r.Effort)
+	}
+}
+
+// receiverOnSet returns a system whose only agent receives the messages 1 and 2, and has a timer that adds the bit 4.
+func receiverOnSet(receive func(c model.Chooser, s, body int) int, p model.Property) model.System {
+	sys := systemOf(model.Choosing(func(c model.Chooser) model.Node {
+		timer := action("timeout", func(s int) (int, []model.Message[int], bool) { return s | 4, nil, true })
+		timer[0].Kind = model.Timer
+		timer[0].Fair = true
+		return model.Of(scripted[int, int]{
+			fresh:   func(model.ID, int) (int, []model.Message[int]) { return 0, append(send(1, 1), send(1, 2)...) },
+			receive: func(s int, m model.Message[int]) (int, []model.Message[int]) { return receive(c, s, m.Body), nil },
+			actions: timer,
+		})
+	}))
+	sys.Network = model.Set
+	sys.Properties = []model.Property{p}
+	return sys
+}
+
+func TestChoiceThatCannotChangeAnythingServesNoClass(t *testing.T) {
+	sys := receiverOnSet(func(c model.Chooser, s, body int) int { return s | model.Choose(c, body, body) },
+		model.Eventually("all", func(v model.View) bool { return model.StateOf[int](v, 1) == 7 }))
+	sys.Fairness = []model.Fairness{{Class: func(model.Move) string { return "any move" }}}
+	if r := explore(t, sys, explorer.Options{}); r.Verdict != explorer.Holds {
+		t.Errorf("%s with %q", r.Verdict, movesOfViolation(r))
+	}
+	first := trace.Step{Label: "{int;1->1} chooses 1"}
+	o, err := trace.Replay(&sys, trace.Path{Property: "all", Steps: []trace.Step{first, first}, LoopFrom: new(1)})
+	if err != nil || o.Verdict != trace.Fixed {
+		t.Errorf("the replay: %v, %v", o, err)
 	}
 }

@@ -21,7 +21,7 @@ type runs struct {
 }
 
 // classed is a move by where it leads and the fairness classes that it serves. What changes
-// nothing serves none, unless it is a choice.
+// nothing serves none, unless another alternative of its step changes something.
 type classed struct {
 	to      string
 	classes []string
@@ -53,7 +53,11 @@ func runsOf(s *model.System) *runs {
 // classesOf is the classes of a move: once one of a class stays possible for ever, or of a strong
 // one is possible again and again, one of it must be made.
 func classesOf(s *model.System, w world, m moved) []string {
-	if m.next.key(s) == w.key(s) && m.Move.Choice == "" {
+	changesInstead := func(n moved) bool {
+		isSameStep := n.id == m.id && n.Move.Kind == m.Move.Kind && n.Move.Action == m.Move.Action && (m.about == nil || encode(*n.about) == encode(*m.about))
+		return isSameStep && n.next.key(s) != w.key(s)
+	}
+	if m.next.key(s) == w.key(s) && (m.Move.Choice == "" || !slices.ContainsFunc(w.allMoves(s), changesInstead)) {
 		return nil
 	}
 	return classesOfMove(s, m)

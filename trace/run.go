@@ -3,6 +3,7 @@ package trace
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
@@ -84,8 +85,8 @@ func (o *Outcome) canRepeat(p model.Property, from int) (bool, error) {
 		for class := range here { //tidy:unordered only counts
 			pending[class]++
 		}
-		if n < len(o.Made) && (!o.Made[n].Next.Equal(o.State(n)) || o.Made[n].Move.Choice != "") {
-			if err := o.addClasses(served, o.Made[n]); err != nil {
+		if n < len(o.Made) {
+			if err := o.addServed(served, o.State(n), o.Made[n]); err != nil {
 				return false, err
 			}
 		}
@@ -119,6 +120,22 @@ func (o *Outcome) classesIn(st stepper.State) (possible, postponed classes, err 
 		err = cmp.Or(err, o.addClasses(postponed, c))
 	}
 	return possible, postponed, err
+}
+
+// addServed adds the fairness classes of a move if it leads to another state, or another alternative of its step does.
+func (o *Outcome) addServed(to classes, from stepper.State, made stepper.Choice) error {
+	if !made.Next.Equal(from) {
+		return o.addClasses(to, made)
+	}
+	choices, err := o.Stepper.Moves(from)
+	canLeave := slices.ContainsFunc(choices, func(c stepper.Choice) bool {
+		isSameStep := c.Move.Kind == made.Move.Kind && c.Move.To == made.Move.To && c.Move.Action == made.Move.Action && c.Envelope == made.Envelope
+		return isSameStep && !c.Next.Equal(from)
+	})
+	if err != nil || !canLeave {
+		return err
+	}
+	return o.addClasses(to, made)
 }
 
 // addClasses adds the fairness classes of a move.

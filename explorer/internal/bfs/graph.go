@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/explorer/internal/store"
@@ -112,8 +113,14 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 		return moves
 	}
 	known := g.list(k, &g.moves)
+	var choosing map[local.MoveName]bool
 	for j := range g.moves.List {
-		if m := &g.moves.List[j]; m.Leaves || m.Chooses() {
+		m := &g.moves.List[j]
+		isIdleChoice := !m.Leaves && m.Chooses()
+		if isIdleChoice && choosing == nil {
+			choosing = choicesThatLeave(g.moves.List)
+		}
+		if m.Leaves || isIdleChoice && choosing[stepOf(m.Agent, m.Message, m.Effect)] {
 			moves = append(moves, fair.Move{To: g.number(g.moves.Next.At(j)), Classes: g.fairness.Of(m.Message, m.Agent, m.Transition)})
 		}
 	}
@@ -130,15 +137,33 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 	return moves
 }
 
+// choicesThatLeave returns the steps with an alternative that leads to another state. All their alternatives are edges, because
+// fairness would otherwise force that one. A step that cannot change anything serves no class, whether it chooses or not.
+func choicesThatLeave(moves []store.Move) map[local.MoveName]bool {
+	steps := map[local.MoveName]bool{}
+	for _, m := range moves {
+		if m.Leaves && m.Chooses() {
+			steps[stepOf(m.Agent, m.Message, m.Effect)] = true
+		}
+	}
+	return steps
+}
+
+// stepOf returns the name of a move without its choice.
+func stepOf(agent, message int, e *local.Effect) local.MoveName {
+	return local.MoveName{Agent: agent, Message: message, Kind: e.Kind, Action: e.Action}
+}
+
 func (g *graph) State(i uint32) global.State { return g.s.State(g.numbers.At(i)) }
 
 // Move implements shift.Source.
 func (g *graph) Move(i uint32, index int) global.Move {
 	edge := g.Moves(i, nil)[index]
+	choosing := choicesThatLeave(g.moves.List)
 	from, to := g.State(i), g.State(edge.To)
 	return g.s.Sys.MoveWhere(from, func(m global.Move) bool {
 		next := g.s.Sys.After(from, m)
-		isEdge := !next.Equal(from) || m.Chooses()
+		isEdge := !next.Equal(from) || choosing[stepOf(m.Agent, m.Message, m.Effect)]
 		return isEdge && slices.Equal(g.fairness.Of(m.Message, m.Agent, &m.Transition), edge.Classes) && g.s.reduction.reduced(next).Equal(to)
 	})
 }

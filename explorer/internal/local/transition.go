@@ -37,8 +37,7 @@ type Effect struct {
 // IsAssumed reports whether the move happens only if the assumptions of the system hold after it.
 func (e *Effect) IsAssumed() bool { return e.Fault && e.Kind != model.Heal }
 
-// Chooses reports whether the move is an alternative of a step. It serves the step's fairness classes even if it changes
-// nothing, because fairness would otherwise force the step to take another alternative.
+// Chooses reports whether the move is an alternative of a step.
 func (e *Effect) Chooses() bool { return e.Choice != "" }
 
 // Arrives reports whether a message reaches its receiver: that handles it, or is down.
