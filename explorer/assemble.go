@@ -52,6 +52,7 @@ func (r *reporter) report() (*Report, error) {
 	if r.Left == 0 && r.opts.Search != Random && r.Panic == nil && r.worst() < 0 {
 		report.Assumptions = append(report.Assumptions, r.diskAssumptions()...)
 	}
+	r.addRepeatedChoices(report)
 	report.Size = r.size()
 	if r.opts.Cover { // before paths and diagrams add transitions to the tables
 		report.Coverage = r.coverage()

@@ -227,3 +227,28 @@ func TestChoiceThatCannotChangeAnythingServesNoClass(t *testing.T) {
 		t.Errorf("the replay: %v, %v", o, err)
 	}
 }
+
+func TestVerdictNamesRepeatedChoices(t *testing.T) {
+	mayIgnore := func(c model.Chooser, s, body int) int { return s | model.Choose(c, 0, body) }
+	choosesOnce := func(c model.Chooser, s, _ int) int { return max(s, model.Choose(c, 1, 1)) }
+	anything := func(model.View) error { return nil }
+	moves := model.Eventually("moves", func(v model.View) bool { return model.StateOf[int](v, 1) > 0 })
+	for i, c := range []struct {
+		sys                 model.System
+		timersLast, isNamed bool
+	}{
+		{receiverOnSet(mayIgnore, model.AtEnd("end", anything)), false, true},
+		{receiverOnSet(mayIgnore, model.Always("always", anything)), true, true},
+		{receiverOnSet(mayIgnore, moves), true, true},
+		{receiverOnSet(mayIgnore, model.Always("always", anything)), false, false},
+		{receiverOnSet(choosesOnce, model.AtEnd("end", anything)), true, false},
+	} {
+		c.sys.TimersLast = c.timersLast
+		r := explore(t, c.sys, explorer.Options{})
+		isAssumed := strings.Contains(strings.Join(r.Assumptions, " "), "no choice of its receiver")
+		isNoted := strings.Contains(strings.Join(r.Notes, " "), "timers can wait for ever")
+		if isAssumed != c.isNamed || isNoted != (c.isNamed && c.timersLast) {
+			t.Errorf("case %d: assuming %q, with the notes %q", i, r.Assumptions, r.Notes)
+		}
+	}
+}
