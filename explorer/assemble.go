@@ -34,7 +34,7 @@ func (r *reporter) report() (*Report, error) {
 	if r.opts.Search == Random {
 		report.Seed, report.Shard, report.Walks = &r.opts.Seed, r.opts.Shard, &r.Walks
 	}
-	report.Assumptions = assumptionsOf(r.Sys.Model)
+	report.Assumptions = append(assumptionsOf(r.Sys.Model), r.uncheckedStarts()...)
 	if r.Beyond > 0 {
 		report.Bounds = append(report.Bounds, Bound{Name: "boundary", Cut: r.Beyond})
 	}

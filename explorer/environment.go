@@ -1,6 +1,8 @@
 package explorer
 
 import (
+	"fmt"
+
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/printable"
@@ -32,6 +34,19 @@ func assumptionsOf(sys *model.System) (assumptions []string) {
 		assumptions = append(assumptions, "clocks drift by at most "+printable.Plural(int64(sys.Drift), "tick"))
 	case sys.HasCountdowns():
 		assumptions = append(assumptions, "clocks do not drift")
+	}
+	return assumptions
+}
+
+// uncheckedStarts returns an assumption for each refinement whose start lies in a real run, before the search begins.
+func (r *reporter) uncheckedStarts() (assumptions []string) {
+	for i := range r.Checker.Properties {
+		p := &r.Checker.Properties[i]
+		_, hasStart := p.AtStart(&model.System{})
+		_, isChecked := p.AtStart(r.Sys.Model)
+		if hasStart && !isChecked {
+			assumptions = append(assumptions, fmt.Sprintf("the real run satisfies %q up to %s", p.Name, r.Sys.Model.Snapshot.From))
+		}
 	}
 	return assumptions
 }

@@ -200,3 +200,13 @@ func TestMappingThatReusesItsResult(t *testing.T) {
 		t.Error(r.Verdict)
 	}
 }
+
+func TestVerdictNamesAnUncheckedStart(t *testing.T) {
+	for from, want := range map[string]string{"": "", "trace@5": `the real run satisfies "counts" up to trace@5`} {
+		sys := countingUp(0, theCount)
+		sys.Snapshot = &model.Snapshot{Locals: []model.Local{{State: 0}}, From: from}
+		if got := strings.Join(explore(t, sys, explorer.Options{}).Assumptions, ", "); got != want {
+			t.Errorf("from %q: assuming %q, want %q", from, got, want)
+		}
+	}
+}
