@@ -172,6 +172,10 @@ func TestMappingMustNotReadTheNetwork(t *testing.T) {
 		func(v model.View) { v.InFlight() },
 		func(v model.View) { model.AnyInFlight(v, func(model.Message[int]) bool { return true }) },
 		func(v model.View) { model.CutsOf(v) },
+		func(v model.View) {
+			defer func() { _ = recover() }()
+			v.InFlight()
+		},
 	} {
 		for _, at := range []int{0, 3} {
 			sys := countingUp(0, func(v model.View) []int {

@@ -42,7 +42,11 @@ func Refines[A any](name string, spec Spec[A], mapping func(v View) A) Property 
 // is evaluated at the start and after every other move, and reads only agents and the observer there. After a skipped move it
 // would read the same values, and so have the same result.
 func refinement(name string, spec *refine.Machine, mapping func(v View) any) Property {
-	mapped := func(v View) refine.State { return spec.Encode(mapping(withoutNetwork{v})) }
+	mapped := func(v View) refine.State {
+		view := &withoutNetwork{View: v}
+		defer view.refuseMistake() // the mapping may recover
+		return spec.Encode(mapping(view))
+	}
 	p := EveryStep(name, func(before, after View) error {
 		if len(before.Population()) == 0 {
 			panic(refine.Misuse("model.Refines needs a system of agents: in the test of a service, use model.EveryStep"))
@@ -63,13 +67,24 @@ func (p Property) AtStart(s *System) (start Property, ok bool) {
 }
 
 // withoutNetwork is the view of a mapping.
-type withoutNetwork struct{ View }
+type withoutNetwork struct {
+	View
+	mistake refine.Misuse
+}
 
-func (withoutNetwork) InFlight() []Message[any] {
-	panic(refine.Misuse("its mapping reads the messages in flight, which model.Refines does not follow: record what was sent in an observer, and map that"))
+func (v *withoutNetwork) refuseMistake() {
+	if v.mistake != "" {
+		panic(v.mistake)
+	}
+}
+
+func (v *withoutNetwork) InFlight() []Message[any] {
+	v.mistake = "its mapping reads the messages in flight, which model.Refines does not follow: record what was sent in an observer, and map that"
+	panic(v.mistake)
 }
 
 // ActiveCuts is for CutsOf.
-func (withoutNetwork) ActiveCuts() []Cut {
-	panic(refine.Misuse("its mapping reads the cuts, which model.Refines does not follow: map only the agents and the observer"))
+func (v *withoutNetwork) ActiveCuts() []Cut {
+	v.mistake = "its mapping reads the cuts, which model.Refines does not follow: map only the agents and the observer"
+	panic(v.mistake)
 }

@@ -35,6 +35,7 @@ type Script struct {
 	order     Order      // nil between steps
 	questions []question // the way through the tree
 	asked     int        // in the current call
+	mistake   misuse     // that Answer has panicked with; the handler may recover
 }
 
 type question struct {
@@ -57,7 +58,7 @@ func (s *Script) Answer(n int, text func(i int) string) int {
 	case n == 0:
 		panic("model.Choose has no alternative")
 	case s.asked == mostQuestions:
-		panic(misuse(fmt.Sprintf("it calls model.Choose more than %d times: choose once among the valid values, instead of trying again", mostQuestions)))
+		s.refuse(misuse(fmt.Sprintf("it calls model.Choose more than %d times: choose once among the valid values, instead of trying again", mostQuestions)))
 	case s.asked == len(s.questions):
 		texts := make([]string, n)
 		for i := range texts {
@@ -67,10 +68,15 @@ func (s *Script) Answer(n int, text func(i int) string) int {
 	}
 	q := s.questions[s.asked]
 	if n != len(q.texts) || text(q.left[0]) != q.texts[q.left[0]] {
-		panic(impure)
+		s.refuse(impure)
 	}
 	s.asked++
 	return q.left[0]
+}
+
+func (s *Script) refuse(m misuse) {
+	s.mistake = m
+	panic(m)
 }
 
 // Answers returns the results of Answer in the current call.
@@ -103,7 +109,7 @@ func (q question) text() string {
 func (s *Script) walk(order Order, step func() (more bool)) {
 	*s = Script{order: order}
 	defer s.end()
-	for ways := 1; step() && s.advance(); ways++ {
+	for ways := 1; step() && s.mistake == "" && s.advance(); ways++ {
 		if ways == mostWays {
 			panic(misuse(fmt.Sprintf("its choices have more than %d results: offer fewer alternatives", mostWays)))
 		}
@@ -129,6 +135,9 @@ func (s *Script) advance() bool {
 // end ends a walk. It adds the answers to a panic of the handler, which has no outcome that could show them.
 func (s *Script) end() {
 	s.order = nil
+	if s.mistake != "" {
+		panic(s.mistake)
+	}
 	if s.asked == 0 {
 		return
 	}

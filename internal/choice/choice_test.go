@@ -78,6 +78,11 @@ func TestMistakes(t *testing.T) {
 			for choose(s, "again", "done") == "again" {
 			}
 		}},
+		{"it calls model.Choose more than", func(s *choice.Script) {
+			defer func() { _ = recover() }()
+			for choose(s, "again", "done") == "again" {
+			}
+		}},
 		{"its choices have more than", func(s *choice.Script) {
 			for range 14 {
 				choose(s, "a", "b")
