@@ -59,3 +59,12 @@ func TestStartOfRefinement(t *testing.T) {
 		t.Errorf("got %+v", v)
 	}
 }
+
+func TestMisusedRefinementIsNotViolated(t *testing.T) {
+	spec := model.Spec[int]{Next: func(int, func(string, int)) {}}
+	sys := tills(model.Bag, model.Refines("sent", spec, func(v model.View) int { return len(v.InFlight()) }))
+	_, err := Check(sys, exampleRun(t, sys).write(), nil)
+	if err == nil || !strings.Contains(err.Error(), "its mapping reads the messages") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -3,6 +3,7 @@ package validate
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,6 +22,7 @@ type propertyChecker struct {
 	*machine.Machine
 	network *network
 	result  *Report // receives the results
+	misuse  error   // of package model by a property; then there is no verdict
 
 	states []any // by agent; nil before it begins
 	bytes  [][]byte
@@ -145,7 +147,11 @@ func (c *propertyChecker) evaluate(before, after model.View, changed bool, r *re
 			q.Verdict, q.Tested = "not judged", 0
 			continue
 		}
+		misuse, isMisuse := errors.AsType[*call.MisuseError](err)
 		switch {
+		case isMisuse:
+			c.misuse = fmt.Errorf("the property %q: %s", p.Name, misuse.Why)
+			c.stop(c.misuse.Error())
 		case err != nil:
 			c.failed(r, p.Name, err)
 		case failure != nil && !sometimes:

@@ -52,6 +52,8 @@ func Snapshot(sys *model.System, files []string, file string, seq int) (*model.S
 	switch f := c.result.FirstInvalid; {
 	case f != nil:
 		return nil, fmt.Errorf("%s: an earlier step is invalid: %s: %s", name, f.Place, f.Reason)
+	case p.misuse != nil:
+		return nil, p.misuse
 	case p.result.NotJudged != "":
 		return nil, fmt.Errorf("%s: the traces do not contain the whole state: %s", name, p.result.NotJudged)
 	}

@@ -36,13 +36,17 @@ import (
 // Check validates traces of a system: the files that Setting lists. It calls
 // progress from time to time, unless that is nil, with the number of executed steps
 // and of all steps. It returns a one-line error if a file cannot be read, is not a
-// trace, or was written by a build with other types that no model.Layout describes.
+// trace, or was written by a build with other types that no model.Layout describes,
+// and if a property breaks a rule of model.Refines.
 func Check(sys *model.System, files []string, progress func(done, of int)) (*Report, error) {
 	c, err := newChecker(sys, files)
 	if err != nil {
 		return nil, err
 	}
 	c.run(progress)
+	if c.properties.misuse != nil {
+		return nil, c.properties.misuse
+	}
 	return c.report(), nil
 }
 
