@@ -55,7 +55,7 @@ func TestChoicesInTraces(t *testing.T) {
 
 func TestStartOfRefinement(t *testing.T) {
 	sys := tills(model.Bag, countsFrom(1))
-	if v := check(t, sys, exampleRun(t, sys).write()).Violation; v == nil || !strings.Contains(v.Reason, "no start of the specification") {
+	if v := check(t, sys, exampleRun(t, sys).write()).Violation; v == nil || !strings.Contains(v.Reason, "the specification does not allow the start") {
 		t.Errorf("got %+v", v)
 	}
 }

@@ -42,7 +42,7 @@ func refinesCommit(managers int) model.Property {
 		start.Managers[id] = Working
 	}
 	spec := model.Spec[transaction]{Starts: []transaction{start}, Next: transaction.next}
-	p := model.Refines("transaction commit", spec, func(v model.View) transaction {
+	p := model.Refines("commit is atomic", spec, func(v model.View) transaction {
 		return transaction{maps.Collect(model.StatesOf[Manager](v))}
 	})
 	p.Doc = "a manager commits only if all are ready to commit or have committed, and aborts only if none has committed"

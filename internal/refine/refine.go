@@ -65,7 +65,7 @@ func (m *Machine) CheckStart(state State) error {
 	starts := list(m.starts, func(start State) string {
 		return fmt.Sprintf("%s (the difference: %s)", m.text(start), m.changes(start, state))
 	})
-	return fmt.Errorf("the start maps to no start of the specification: %s\nThe starts of the specification:%s", m.text(state), starts)
+	return fmt.Errorf("the specification does not allow the start: %s\nThe starts of the specification:%s", m.text(state), starts)
 }
 
 // CheckStep returns an error unless two states are equal, or a step leads from the first to the second. The first line of the
@@ -80,11 +80,11 @@ func (m *Machine) CheckStep(before, after State) error {
 	}
 	possible := list(steps, func(s step) string { return fmt.Sprintf("%s (%s)", s.name, m.changes(before, s.to)) })
 	return errors.New(strings.Join([]string{
-		"the last move is no step of the specification: " + m.changes(before, after),
+		"the specification does not allow the last move: " + m.changes(before, after),
 		"The state of the specification",
 		"  before the last move: " + m.text(before),
 		"  after the last move:  " + m.text(after),
-		"The steps that the specification allowed instead:" + possible,
+		"The steps that it allows before the last move:" + possible,
 	}, "\n"))
 }
 

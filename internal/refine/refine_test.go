@@ -30,20 +30,20 @@ func TestReasons(t *testing.T) {
 		{m.CheckStart(red), "<nil>"},
 		{m.CheckStep(red, green), "<nil>"},
 		{m.CheckStep(green, green), "<nil>"},
-		{m.CheckStart(green), `the start maps to no start of the specification: Light green, Cars {}
+		{m.CheckStart(green), `the specification does not allow the start: Light green, Cars {}
 The starts of the specification:
   Light red, Cars {} (the difference: Light red → green)`},
-		{m.CheckStep(red, m.Encode(crossing{1, map[int]bool{7: true}})), `the last move is no step of the specification: Light red → green, Cars {} → {7}
+		{m.CheckStep(red, m.Encode(crossing{1, map[int]bool{7: true}})), `the specification does not allow the last move: Light red → green, Cars {} → {7}
 The state of the specification
   before the last move: Light red, Cars {}
   after the last move:  Light green, Cars {7}
-The steps that the specification allowed instead:
+The steps that it allows before the last move:
   switch (Light red → green)`},
-		{m.CheckStep(green, m.Encode(crossing{1, map[int]bool{7: false}})), `the last move is no step of the specification: Cars[7] nothing → false
+		{m.CheckStep(green, m.Encode(crossing{1, map[int]bool{7: false}})), `the specification does not allow the last move: Cars[7] nothing → false
 The state of the specification
   before the last move: Light green, Cars {}
   after the last move:  Light green, Cars {}
-The steps that the specification allowed instead: none`},
+The steps that it allows before the last move: none`},
 	} {
 		if got := fmt.Sprint(c.err); got != c.want {
 			t.Errorf("got\n%s\nwant\n%s", got, c.want)
