@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"math/big"
+	"strings"
 	"testing"
 	"time"
 
@@ -207,4 +208,23 @@ func TestUnordered(t *testing.T) {
 		{Name: "ordered", System: sys(false), Want: scenario.Want{Error: "Body.Term: "}},
 		{Name: "unordered", System: sys(true), Want: scenario.Want{Verdict: explorer.Untested, States: 1 + 1<<10}},
 	})
+}
+
+func TestChoosingIsRefused(t *testing.T) {
+	sys := system(election())
+	agent := sys.Agents[0]
+	sys.Agents[0] = model.Named("server", model.Choosing(func(model.Chooser) model.Node { return agent }))
+	if err := sys.Check(); err == nil || !strings.Contains(err.Error(), "agent 1 cannot use model.Choosing") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestChooseIsRefused(t *testing.T) {
+	sys := with(func(a *adapter) {
+		a.Receive = func(*server, model.Message[letter], live.Send[letter]) { model.Choose(model.Chooser{}, 1, 2) }
+	})
+	_, err := explorer.Explore(t.Context(), sys, explorer.Options{})
+	if err == nil || !strings.Contains(err.Error(), "model.Choose works only") {
+		t.Errorf("got %v", err)
+	}
 }
