@@ -34,7 +34,6 @@ func (r *reporter) report() (*Report, error) {
 	if r.opts.Search == Random {
 		report.Seed, report.Shard, report.Walks = &r.opts.Seed, r.opts.Shard, &r.Walks
 	}
-	report.Assumptions = append(assumptionsOf(r.Sys.Model), r.uncheckedStarts()...)
 	if r.Beyond > 0 {
 		report.Bounds = append(report.Bounds, Bound{Name: "boundary", Cut: r.Beyond})
 	}
@@ -49,10 +48,7 @@ func (r *reporter) report() (*Report, error) {
 	if r.ShortestHalt >= 0 {
 		report.ShortestHalt = &r.ShortestHalt
 	}
-	if r.Left == 0 && r.opts.Search != Random && r.Panic == nil && r.worst() < 0 {
-		report.Assumptions = append(report.Assumptions, r.diskAssumptions()...)
-	}
-	r.addRepeatedChoices(report)
+	r.addAssumptions(report)
 	report.Size = r.size()
 	if r.opts.Cover { // before paths and diagrams add transitions to the tables
 		report.Coverage = r.coverage()
@@ -76,6 +72,15 @@ func (r *reporter) report() (*Report, error) {
 	r.addDeprecated(report)
 	r.addCosts(report)
 	return report, nil
+}
+
+// addAssumptions adds what the verdict rests on.
+func (r *reporter) addAssumptions(report *Report) {
+	report.Assumptions = append(assumptionsOf(r.Sys.Model), r.uncheckedStarts()...)
+	if r.Left == 0 && r.opts.Search != Random && r.Panic == nil && r.worst() < 0 {
+		report.Assumptions = append(report.Assumptions, r.diskAssumptions()...)
+	}
+	r.addRepeatedChoices(report)
 }
 
 // isCutInRuns reports whether a limit has ended the check of infinite runs, which follows the search.
