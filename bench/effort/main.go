@@ -1,6 +1,6 @@
 // Command effort measures what an effort of 1 finds, and what it costs. Run it in the root of the repository:
 //
-//	go run ./bench/effort [-seeds N] [-run REGEXP] bugs|mistakes|cost
+//	go run ./bench/effort [-seeds N] [-effort N] [-run REGEXP] bugs|mistakes|cost
 //
 // bugs searches broken protocols that are too large for a complete search. mistakes plants each of testdata/mistakes.json
 // in an algorithm, and searches that. cost searches every algorithm with the usual faults, at its default size and with two
@@ -24,6 +24,7 @@ import (
 func main() {
 	log.SetFlags(0)
 	seeds := flag.Uint64("seeds", 1, "the number of seeds for each system")
+	effort := flag.Int("effort", 1, "the effort of each search; a higher one shows whether a missed bug can be found at all")
 	pattern := flag.String("run", "", "search only the systems whose names match")
 	child := flag.String("child", "", "run one search, which this JSON describes")
 	flag.Parse()
@@ -31,7 +32,7 @@ func main() {
 	if *child != "" {
 		err = runChild(*child)
 	} else {
-		err = measure(flag.Arg(0), *pattern, *seeds)
+		err = measure(flag.Arg(0), *pattern, *seeds, *effort)
 	}
 	if err != nil {
 		log.Fatal(err)
@@ -47,7 +48,7 @@ func runChild(description string) error {
 	if err != nil {
 		return err
 	}
-	r, err := explorer.Explore(context.Background(), sys, explorer.Options{Effort: 1, Algorithm: algorithm, Seed: s.Seed, CheapLabels: true})
+	r, err := explorer.Explore(context.Background(), sys, explorer.Options{Effort: s.Effort, Algorithm: algorithm, Seed: s.Seed, CheapLabels: true})
 	if err != nil {
 		return err
 	}
@@ -55,7 +56,7 @@ func runChild(description string) error {
 }
 
 // measure prints a line for each system of a suite, and how often each step or order was the first to find a violation.
-func measure(suite, pattern string, seeds uint64) error {
+func measure(suite, pattern string, seeds uint64, effort int) error {
 	subjects, err := subjectsOf(suite)
 	if err != nil {
 		return err
@@ -79,6 +80,7 @@ func measure(suite, pattern string, seeds uint64) error {
 			return err
 		}
 		fmt.Printf("%-36s", s.Name)
+		s.Effort = effort
 		for s.Seed = range seeds {
 			outcome, cost, err := search(program, s)
 			if err != nil {

@@ -26,8 +26,9 @@ import (
 
 // subject is a system to search.
 type subject struct {
-	Name string
-	Seed uint64
+	Name   string
+	Seed   uint64
+	Effort int
 
 	Algo    string // empty for one of protocols
 	Agents  int
