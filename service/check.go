@@ -81,7 +81,7 @@ func (test *Test[S]) checkAll(c checkCall) error {
 	if testing.Verbose() {
 		reached = watchCalls(untyped.Host)
 	}
-	result, err := runAs(c.Context(), "", untyped, test.options(c.T))
+	result, err := test.search(c.T, untyped)
 	if err != nil {
 		return err
 	}

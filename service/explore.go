@@ -41,7 +41,7 @@ func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error
 		return nil, "", err
 	}
 	defer release()
-	result, err := runAs(t.Context(), "", untyped, test.options(t))
+	result, err := test.search(t, untyped)
 	if err != nil {
 		return nil, "", err
 	}
@@ -51,6 +51,19 @@ func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error
 	}
 	return result.Report, text + strings.Join(result.Report.Notes, "\n"), nil
 }
+
+// search searches an open test in go test.
+func (test *Test[S]) search(t *testing.T, untyped search.Test) (*search.Result, error) {
+	result, err := runAs(t.Context(), "", untyped, test.options(t))
+	if err != nil {
+		return nil, err
+	}
+	r := result.Report
+	return result, testcall.AppendTo(workVariable, fmt.Sprintln(t.Name(), r.Verdict, result.Work, r.States, r.Transitions, result.Samples))
+}
+
+// workVariable names a file to which each search appends its counts. It is for bench/bugs.sh, and not for users.
+const workVariable = "CAULK_WORK"
 
 // options returns the options of a search in go test.
 func (test *Test[S]) options(t *testing.T) explorer.Options {

@@ -87,19 +87,24 @@ const SummaryVariable = "CAULK_SUMMARY"
 
 // AddToSummary appends a verdict to the file of SummaryVariable, in Markdown.
 func (c Call) AddToSummary(lines ...string) error {
-	name := os.Getenv(SummaryVariable)
-	if name == "" {
-		return nil
-	}
 	var text strings.Builder
 	for _, line := range append([]string{Package() + "." + c.Name()}, lines...) {
 		fmt.Fprintf(&text, "    %s\n", printable.Line(line)) // a block of code, in which nothing is markup
+	}
+	return AppendTo(SummaryVariable, text.String()+"\n")
+}
+
+// AppendTo appends a text to the file that an environment variable names. It does nothing if the variable is empty.
+func AppendTo(variable, text string) error {
+	name := os.Getenv(variable)
+	if name == "" {
+		return nil
 	}
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666)
 	if err != nil {
 		return wholefile.CannotWrite(name, err)
 	}
-	_, err = file.WriteString(text.String() + "\n") // at once, because packages are tested in parallel
+	_, err = file.WriteString(text) // at once, because packages are tested in parallel
 	if err := cmp.Or(err, file.Close()); err != nil {
 		return wholefile.CannotWrite(name, err)
 	}

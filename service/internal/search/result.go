@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/service/internal/bounds"
+	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/sample"
@@ -20,6 +21,7 @@ import (
 type Result struct {
 	Report *explorer.Report // the counts are those of the last round
 	Path   *Path            // to the violation, or nil
+	Work   history.Work     // up to the violation, before that was shrunk; otherwise all
 
 	Complete []rules.Budget // the largest stages in which the complete search has found no violation
 	Samples  int            // the number of random executions
@@ -86,6 +88,7 @@ func (r reporter) result() (*Result, error) {
 		Clock: r.rules.Clock, Delays: r.rules.Delays, Patience: r.rules.Patience, Refuted: r.refuted, Met: r.met | r.sampler.met, Walked: r.classes.Walked,
 		Concurrent: r.several || len(r.Host.Jobs[0]) > 1, StallFailed: r.stallFailed, Errors: r.jobErrors(), Largest: r.largest(), Orphan: r.orphan,
 	}
+	result.Work = r.Meter.Work
 	report, err := r.report()
 	if err != nil {
 		return nil, err
@@ -93,6 +96,7 @@ func (r reporter) result() (*Result, error) {
 	result.Report = report
 	if e := r.violation; e != nil {
 		result.Path = &Path{e.Rules, e.Moves, e.Last()}
+		result.Work = r.foundAt
 		result.InstantCalls = readsClock(e)
 		result.Met = e.Last().Met
 		result.Patience = patienceOf(e.Moves)

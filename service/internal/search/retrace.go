@@ -34,6 +34,7 @@ func (r retracer) confirm() (*judge.Execution, error) {
 	if n == none {
 		return nil, nil
 	}
+	r.foundAt = r.Meter.Work
 	moves, _ := r.unfold(n)
 	e, err := r.execute(moves, r.graph.vertices[n].Failures[0].Property)
 	if err != nil || e.Violated() == "" {

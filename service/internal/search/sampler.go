@@ -143,6 +143,7 @@ func (p *sampler) record(e *judge.Execution) {
 
 // confirm shrinks a violation, and executes it directly.
 func (p *sampler) confirm(found *judge.Execution) error {
+	p.foundAt = p.Meter.Work
 	small := sample.Shrink(found, p.delays, p.isDoneShrinking(found, shrinkWork))
 	var needed rules.Patience
 	for _, candidate := range []*judge.Execution{small, found} {

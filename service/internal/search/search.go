@@ -100,6 +100,7 @@ type search struct {
 	states   int64          // of all rounds so far, for the progress
 
 	violation *judge.Execution // direct; or nil
+	foundAt   history.Work     // see Result.Work
 	evidence  []evidence       // of each property
 	errors    map[JobError]bool
 	refuted   string // the last property whose violation has disappeared with more patience, or empty

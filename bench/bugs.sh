@@ -1,0 +1,66 @@
+#!/usr/bin/env bash
+# Measures how much counted work the search of a service needs to find known bugs, with an effort of 1:
+#
+#	bench/bugs.sh [GROUP...]
+#
+# SEEDS is the number of seeds; the default is 10. If KEEP names a folder, the test binaries and the single results stay there, and
+# a later run uses the binaries again.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+[ $# -gt 0 ] || set -- planted incidents controlled workers asynq river
+dir=${KEEP:-$(mktemp -d)}
+[ -n "${KEEP:-}" ] || trap 'rm -rf "$dir"' EXIT
+
+# describe sets the package of a group, the command that builds its tests, and the pattern of those with a bug.
+describe() {
+	build="go test"
+	skip='^$'
+	case $1 in
+	planted)
+		package=service/internal/cases
+		run='SlowCallOutlasts|RetriesRaceAfterTwoFaults|ThirdDeliveryRaces|RareCallIsATarget|HoldEndsInTheWork|TargetHasLongOutage'
+		;;
+	incidents) package=examples/incidents run=/broken skip='Heartbeats|WorkerKeepsItsClient|SharedField' ;;
+	controlled) package=examples/incidents run='(Tags|Quotas)/broken' build="go run ./cmd/caulk check" ;;
+	workers) package=examples/incidents/testdata/workers run=Broken skip=Turns ;;
+	asynq) package=examples/clients/redis run=AsynqServer/broken build="go run ./cmd/caulk check" ;;
+	river) package=examples/clients/postgres/worker run=RiverWorker/broken build="go run ./cmd/caulk check" ;;
+	*)
+		echo "there is no group $1" >&2
+		exit 2
+		;;
+	esac
+}
+
+# measure runs a group with each seed. A test fails if it misses its bug, which is a result like any other. The seeds are ten apart,
+# because some tests add small numbers to theirs.
+measure() {
+	for ((i = 0; i < ${SEEDS:-10}; i++)); do
+		(cd "$package" && CAULK_WORK="$dir/$1.work" "$dir/$1.test" -test.run "$run" -test.skip "$skip" -test.timeout 1h \
+			-caulk.effort=1 -caulk.seed=$((10 * i))) >>"$dir/$1.log" 2>&1 || true
+	done
+}
+
+# summarize prints the geometric mean of the work for each test and for the group, in thousands. A miss counts as the whole effort.
+summarize() {
+	awk -v group="$1" '
+		function add(name) {
+			runs[name]++
+			found[name] += $2 == "violated"
+			sum[name] += log($2 == "violated" ? $3 : 15000000)
+		}
+		function show(name) { printf "%-36s found %3d of %3d, work %6.0f\n", name, found[name], runs[name], exp(sum[name] / runs[name]) / 1000 }
+		!($1 in runs) { names[++n] = $1 }
+		{ add($1); add(group) }
+		END { for (i = 1; i <= n; i++) show(names[i]); show(group) }' "$dir/$1.work"
+}
+
+for group; do
+	describe "$group"
+	[ -x "$dir/$group.test" ] || $build -C "$package" -vet=off -c -o "$dir/$group.test" .
+	rm -f "$dir/$group.work" "$dir/$group.log"
+	TIMEFORMAT="$group: %U s user, %S s system"
+	time measure "$group"
+	[ -s "$dir/$group.work" ] || { cat "$dir/$group.log" >&2; exit 1; }
+	summarize "$group"
+done
