@@ -32,7 +32,7 @@ OWN = $(filter-out $(FOREIGN),$(NESTED))
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
 NIGHTLY := newest cross weakhash installable foreign compared quint released
 
-# The tests of service/internal/cases that differ under caulk check.
+# The tests of service/internal/testonly/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
 
 # The newest release of Go that caulk supports. The go command downloads it. All else runs with the release of go.mod.
@@ -100,8 +100,8 @@ nested: ## the quick tests of caulk's other modules
 	$(call eachModule,$(OWN))
 
 controlled: ## caulk's tests that need caulk check
-	go run ./cmd/caulk check -C service/internal/cases -vet=off -run '$(CONTROLLED)' .
-	go run ./cmd/caulk check -vet=off -run Kept ./service/internal/history
+	go run ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
+	go run ./cmd/caulk check -vet=off -run Retained ./service/internal/history
 	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
 
 uses: ## a short example of each use: a library, a service with real clients, a race, a cluster
@@ -136,8 +136,8 @@ quint: ## Quint's parser loads what --itf writes for every broken algorithm; npm
 newest: WITH := env GOTOOLCHAIN=$(NEWEST_GO) GODEBUG=tracebacklabels=1
 newest: ## services, clusters and caulk check with the newest release of Go
 	$(WITH) go $(TEST) ./internal/bubble
-	$(WITH) go -C service/internal/cases $(TEST) .
-	go run -exec '$(WITH)' ./cmd/caulk check -C service/internal/cases -vet=off -run '$(CONTROLLED)' .
+	$(WITH) go -C service/internal/testonly/cases $(TEST) .
+	go run -exec '$(WITH)' ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
 	go run -exec '$(WITH)' ./cmd/caulk check -C examples/races -vet=off .
 	go run -exec '$(WITH)' ./cmd/caulk check -C sim/internal/cases -vet=off .
 

@@ -17,7 +17,7 @@ describe() {
 	skip='^$'
 	case $1 in
 	planted)
-		package=service/internal/cases
+		package=service/internal/testonly/cases
 		run='SlowCallOutlasts|RetriesRaceAfterTwoFaults|ThirdDeliveryRaces|RareCallIsATarget|HoldEndsInTheWork|TargetHasLongOutage'
 		;;
 	incidents) package=examples/incidents run=/broken skip='Heartbeats|WorkerKeepsItsClient|SharedField' ;;

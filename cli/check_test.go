@@ -21,7 +21,7 @@ func TestLeadingFlag(t *testing.T) {
 	}
 }
 
-// The tests that check runs are in service/internal/cases, because their first build takes minutes.
+// The tests that check runs are in service/internal/testonly/cases, because their first build takes minutes.
 func TestCheckRefuses(t *testing.T) {
 	for _, c := range []struct{ args, variable, value, want string }{
 		{"-run X -overlay=my.json ./...", "GOFLAGS", "", "needs -overlay for itself"},

@@ -8,9 +8,9 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/fake"
-	"github.com/caulk-go/caulk/service/internal/reference"
-	"github.com/caulk-go/caulk/service/internal/reference/random"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/reference"
+	"github.com/caulk-go/caulk/service/internal/testonly/reference/random"
 )
 
 // adapter is a random program as a Test.

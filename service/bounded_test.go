@@ -11,10 +11,10 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/history"
-	"github.com/caulk-go/caulk/service/internal/reference"
-	"github.com/caulk-go/caulk/service/internal/reference/random"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/testonly/reference"
+	"github.com/caulk-go/caulk/service/internal/testonly/reference/random"
 )
 
 var errUnfinished = errors.New("not all executions were explored")

@@ -83,7 +83,7 @@ func uncontrolled(t *search.Test, r *search.Result) (list []string) {
 	if t.Host.Control == nil {
 		return applying([]remark{
 			{r.Concurrent, "goroutine switches between two calls, as at mutexes and atomics (caulk check explores them)"},
-			{t.Host.Habits().Identity, "other random numbers, if the service draws any"},
+			{t.Host.Features().Identity, "other random numbers, if the service draws any"},
 		})
 	}
 	if unchecked, _ := t.Host.Control.Others(); len(unchecked) > 0 {

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/service/internal/reference"
-	"github.com/caulk-go/caulk/service/internal/reference/random"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/reference"
+	"github.com/caulk-go/caulk/service/internal/testonly/reference/random"
 )
 
 // TestLockStep makes a random execution of each random service under the rules and in the reference. After each move, both must

@@ -13,8 +13,8 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/service/internal/reference/random"
 	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/testonly/reference/random"
 )
 
 var firstSeed = flag.Uint64("first-seed", 1, "of the random services")

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/process"
-	"github.com/caulk-go/caulk/service/internal/reference"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/reference"
 )
 
 // The rules and the reference cannot run at once. So an execution of the rules is recorded in the words of the

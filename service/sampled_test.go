@@ -9,9 +9,9 @@ import (
 
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/service/internal/reference/random"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/testonly/reference/random"
 )
 
 // TestSampledViolations counts the violations that only random executions find, because they lie beyond the default

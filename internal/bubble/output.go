@@ -19,8 +19,8 @@ type Output struct {
 	own     [2]os.File // what Stdout and Stderr point to, unless they are diverted
 	logger  io.Writer
 	file    *os.File
-	steps   *os.File // see Witness
-	dismiss func()   // ends the witness
+	steps   *os.File // see SetLastSteps
+	dismiss func()   // ends the reporter
 }
 
 func capture(t *testing.T, fatal func(message string)) (*Output, error) {
@@ -37,7 +37,7 @@ func capture(t *testing.T, fatal func(message string)) (*Output, error) {
 		o.removeFiles()
 		return nil, fmt.Errorf("cannot capture the output of the service: %w", err)
 	}
-	o.dismiss = o.startWitness(t.Name())
+	o.dismiss = o.startReporter(t.Name())
 	setStreams(o.file, o.file)
 	log.SetOutput(logWriter{o.file, fatal})
 	return o, nil
@@ -138,26 +138,26 @@ caulk: the program has ended while %s checked a service. If the service has ende
   - "synctest ... from outside bubble": a channel, timer or context outlives its service; make it in New, and use New's t.Context
 The last new steps of a process, and then the last output of the service:`
 
-// Witness records lines that are shown if the program ends unexpectedly, in place of the earlier ones.
-func (o *Output) Witness(lines []byte) {
+// SetLastSteps records lines that are shown if the program ends unexpectedly, in place of the earlier ones.
+func (o *Output) SetLastSteps(lines []byte) {
 	o.steps.WriteAt(append(lines, '\n'), 0) // an empty line ends them
 }
 
-// startWitness starts a process that explains it if this program ends before dismiss is called. Go
+// startReporter starts a process that explains it if this program ends before dismiss is called. Go
 // cannot intercept os.Exit or a panic in another goroutine, and the captured output would be lost.
-// Without a shell, there is no witness.
-func (o *Output) startWitness(test string) (dismiss func()) {
+// Without a shell, there is no reporter.
+func (o *Output) startReporter(test string) (dismiss func()) {
 	const script = `read -r dismissed || { printf '%s\n' "$1"; sed '/^$/q' "$2"; tail -n 5 "$3"; rm -f "$2" "$3"; }`
-	witness := exec.Command("sh", "-c", script, "caulk", fmt.Sprintf(lastWords, test), o.steps.Name(), o.file.Name())
-	witness.Stdout = o.Stderr
-	pipe, err := witness.StdinPipe()
+	reporter := exec.Command("sh", "-c", script, "caulk", fmt.Sprintf(lastWords, test), o.steps.Name(), o.file.Name())
+	reporter.Stdout = o.Stderr
+	pipe, err := reporter.StdinPipe()
 	if err == nil {
-		err = witness.Start()
+		err = reporter.Start()
 	}
 	return func() {
 		if err == nil {
 			fmt.Fprintln(pipe)
-			witness.Wait()
+			reporter.Wait()
 		}
 	}
 }

@@ -52,7 +52,7 @@ func (rt *Runtime) sampleDump() (dump string, err error) {
 		})
 		_, unsettled = Settle()
 		dump = stackDump(true)
-		if unsettled == nil && countRestless() != inSample.Locked {
+		if unsettled == nil && countNotDurablyBlocked() != inSample.Locked {
 			unsettled = fmt.Errorf("caulk cannot read the bubbles of %s: %s", runtime.Version(), otherGo)
 		}
 		mu.Unlock()

@@ -21,7 +21,7 @@ const userModule = "example.org/released"
 
 // userCode matches the folders with code that a user could have written: examples, tests with known
 // verdicts, and their helpers.
-const userCode = `(?:[a-z/]+/)?(?:examples|internal/cases|internal/longtest|internal/reference/threads)\b`
+const userCode = `(?:[a-z/]+/)?(?:examples|internal/(?:testonly/)?(?:cases|reference/threads)|internal/longtest)\b`
 
 var (
 	userFolder     = regexp.MustCompile(`^` + userCode)

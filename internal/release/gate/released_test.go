@@ -49,7 +49,7 @@ var (
 	presentation = regexp.MustCompile(`^(cli|graphviz|sequence|web)$`)
 
 	// controlled matches the packages whose tests also run under caulk check.
-	controlled = regexp.MustCompile(`internal/cases$|^examples/(dials|races|clusters|clients/postgres/(dsn|worker))\b`)
+	controlled = regexp.MustCompile(`internal/(testonly/)?cases$|^examples/(dials|races|clusters|clients/postgres/(dsn|worker))\b`)
 
 	runners = map[string]func(s subject, args ...string) result{"test": goTest, "check": caulkCheck}
 )

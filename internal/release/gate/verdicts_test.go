@@ -31,7 +31,7 @@ func changedVerdicts(before, today map[string]testRun) map[string]testRun {
 	return changed
 }
 
-// loggedVerdict matches what the tests in service/internal/cases log for each search.
+// loggedVerdict matches what the tests in service/internal/testonly/cases log for each search.
 var loggedVerdict = regexp.MustCompile(`\.go:\d+: ((?:holds|incomplete), |violates ".*?": )`)
 
 func verdictsIn(output string) (verdicts []string) {

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/service/internal/bounds"
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 func count(moves []rules.Move, kind rules.Kind) (n int) {

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 // alternate lets two processes take turns, and returns the work and the number of starts. after is called after each turn.
@@ -22,7 +22,7 @@ func alternate(t *testing.T, turns int, keeps bool, after func(h *process.Host))
 	t.Run("", func(t *testing.T) {
 		table := history.New(counter.Rules(t, rules.Faults{}, job, job).Table.Host, false)
 		if keeps {
-			table.KeepProcesses()
+			table.RetainProcesses()
 		}
 		var all [2]*history.Node
 		for i := range all {

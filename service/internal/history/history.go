@@ -68,31 +68,31 @@ type Table struct {
 	// Resolution is the finest with which a remote request has read the clock; 0 if none has.
 	Resolution time.Duration
 
-	charged *Node // the last one
-	habits  process.Habits
-	err     error
-	void    *Node // the result of every step after an error
-	live    cursor
-	kept    *kept                          // or nil; see KeepProcesses
-	lines   []byte                         // memory for witness
-	earlier map[transition]*process.Status // see likely
-	reach   time.Duration                  // of lookAhead
+	charged  *Node // the last one
+	features process.Features
+	err      error
+	void     *Node // the result of every step after an error
+	live     cursor
+	retained *retained                      // or nil; see RetainProcesses
+	lines    []byte                         // memory for recordLastInputs
+	earlier  map[transition]*process.Status // see likely
+	reach    time.Duration                  // of lookAhead
 }
 
 // New returns an empty table. In a direct table, the function of every call runs in its caller's
 // process, and logs are kept.
 func New(h *process.Host, direct bool) *Table {
 	t := &Table{
-		Host:    h,
-		Catalog: process.NewCatalog(direct),
-		Meter:   &Meter{},
-		Size:    1,
-		Logs:    map[*Node][]string{},
-		Stacks:  map[*Node]process.Stacks{},
-		habits:  h.Habits(),
-		void:    &Node{Status: &process.Status{Failure: &process.Failure{Property: process.Refused}}},
-		reach:   time.Minute,
-		earlier: map[transition]*process.Status{},
+		Host:     h,
+		Catalog:  process.NewCatalog(direct),
+		Meter:    &Meter{},
+		Size:     1,
+		Logs:     map[*Node][]string{},
+		Stacks:   map[*Node]process.Stacks{},
+		features: h.Features(),
+		void:     &Node{Status: &process.Status{Failure: &process.Failure{Property: process.Refused}}},
+		reach:    time.Minute,
+		earlier:  map[transition]*process.Status{},
 	}
 	t.void.boot = t.void
 	t.effects = newEffects(t)
@@ -122,13 +122,13 @@ func (t *Table) fail(err error) {
 func (t *Table) Step(n *Node, in process.Input, around ...*fake.Data) *Node {
 	size := t.Size
 	next := t.step(n, in, around)
-	if t.kept != nil { // it has charged what it did
+	if t.retained != nil { // it has charged what it did
 		return next
 	}
 	if t.Size > size && !t.Catalog.Direct {
-		runAhead(t, next)
+		t.runAhead(next)
 	}
-	account{t}.chargeStep(next)
+	t.chargeStep(next)
 	return next
 }
 
@@ -137,7 +137,7 @@ func (*Table) Clock(t time.Duration) time.Duration { return t }
 
 // runAhead lets the goroutines of the live process run on, in the first order. A search will want that later, and would
 // need a replay for each step then.
-func runAhead(t *Table, n *Node) {
+func (t *Table) runAhead(n *Node) {
 	for t.live.at == n && n.Failure == nil && (n.Choice != nil || len(n.Ready) > 0 && !n.Ready[0].Yields) {
 		in := process.Input{Kind: process.Run}
 		if n.Choice != nil {
@@ -186,19 +186,19 @@ func (t *Table) step(n *Node, in process.Input, around []*fake.Data) *Node {
 func (t *Table) try(n *Node) {
 	var status *process.Status
 	var logs []string
-	t.witness(n)
+	t.recordLastInputs(n)
 	expected := t.likely(n)
 	apply := func(p *process.Process) {
 		t.takeLogs()
 		p.Around = n.Around
 		status = p.Apply(n.Input, expected)
 		n.CallTimes = p.CallTimes()
-		if !(keeper{t}).isDebugged() && n.Input.Kind != process.LateEffect {
-			n.quietUntil = process.Timers{Process: p}.QuietUntil()
+		if !t.isDebugged() && n.Input.Kind != process.LateEffect {
+			n.quietUntil = p.QuietUntil()
 		}
 		logs = append(t.live.logs, t.takeLogs()...)
 		if t.Catalog.Direct {
-			t.Stacks[n] = process.Debugging{Process: p}.Stacks()
+			t.Stacks[n] = p.Stacks()
 		}
 	}
 	stuck := t.at(n.Parent, n.Input, apply)
@@ -219,7 +219,7 @@ func (t *Table) try(n *Node) {
 	}
 	t.live.process.Around = n.Around
 	n.sleep.until = n.quietUntil
-	keeper{t}.advanceTo(n)
+	t.recordInput(n)
 	if n.Parent != nil && t.Host.WaitsSlowly() {
 		t.earlier[transition{n.Parent.Status, n.Input}] = status
 	}
@@ -227,7 +227,7 @@ func (t *Table) try(n *Node) {
 		t.Logs[n] = logs
 	}
 	n.Quiet = n.Input.Kind == process.Pass && n.Status == t.Catalog.Later(n.Parent.Status, n.Input.Time)
-	if n.Quiet && n.Mutex == process.NoMutex && !t.Catalog.Direct && t.kept == nil && n.Now-n.Parent.Now >= time.Second/2 {
+	if n.Quiet && n.Mutex == process.NoMutex && !t.Catalog.Direct && t.retained == nil && n.Now-n.Parent.Now >= time.Second/2 {
 		t.lookAhead(n)
 	}
 }
@@ -289,3 +289,39 @@ var SleepsWithMutex = process.Failure{
 }
 
 var stuckStatus = process.Status{Mutex: process.Stuck, Failure: &SleepsWithMutex}
+
+// Guesses are the guesses of engines on which a table rests. It is stale as soon as one turns out to be wrong.
+// With the zero value, no engine guesses.
+type Guesses struct {
+	guessers []fake.Guesser
+	wrong    int // before the table began
+}
+
+// GuessesOf returns what the engines of some fakes guess now.
+func GuessesOf(fakes []*fake.Fake) (g Guesses) {
+	for _, f := range fakes {
+		if f.Guesser != nil {
+			g.guessers = append(g.guessers, f.Guesser)
+		}
+	}
+	g.wrong = g.countWrong()
+	return g
+}
+
+// Any reports whether some engine may guess.
+func (g *Guesses) Any() bool { return len(g.guessers) > 0 }
+
+func (g *Guesses) allow(isAllowed bool) {
+	for _, guesser := range g.guessers {
+		guesser.AllowGuesses(isAllowed)
+	}
+}
+
+func (g *Guesses) areWrong() bool { return g.countWrong() != g.wrong }
+
+func (g *Guesses) countWrong() (n int) {
+	for _, guesser := range g.guessers {
+		n += guesser.WrongGuesses()
+	}
+	return n
+}

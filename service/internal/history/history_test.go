@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 // begin returns a table, and the history in which a job has begun.
@@ -80,7 +80,7 @@ func TestLeaksCostMoreAndMore(t *testing.T) {
 			}
 			return nil
 		})
-		table.Host.ForgetHabits()
+		table.Host.ForgetFeatures()
 		for range 2100 {
 			table.Replay(n)
 		}

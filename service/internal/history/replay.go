@@ -13,8 +13,8 @@ import (
 // at calls a function in a process that has a history, and can take an input. It reports whether the clock got stuck in the
 // function.
 func (t *Table) at(n *Node, next process.Input, f func(p *process.Process)) (stuck bool) {
-	if t.kept != nil && t.err == nil {
-		keeper{t}.switchTo(n, next)
+	if t.retained != nil && t.err == nil {
+		t.switchTo(n, next)
 	}
 	for t.err == nil {
 		if n == nil || t.live.at != n || !t.live.process.Alive() {
@@ -38,7 +38,7 @@ func (t *Table) run(f func()) error {
 	err := t.live.process.Run(f)
 	t.Guesses.allow(false)
 	t.fail(t.Host.Err())
-	if t.Host.Habits() != t.habits || t.Guesses.areWrong() {
+	if t.Host.Features() != t.features || t.Guesses.areWrong() {
 		t.fail(ErrStale)
 	}
 	return err
@@ -56,7 +56,7 @@ type Delays func(n *Node) time.Duration
 
 // replayOnce gives a new process the inputs of a path. delays can be nil.
 func (t *Table) replayOnce(path []*Node, delays Delays, quick bool) deviation {
-	t.live = cursor{process: t.Host.Start(t.Catalog), dozed: t.live.dozed} // its work is counted as if it had
+	t.live = cursor{process: t.Host.Start(t.Catalog), advanced: t.live.advanced} // its work is counted as if it had
 	if len(path) == 0 {
 		return deviation{}
 	}
@@ -111,8 +111,8 @@ func (t *Table) replay(path []*Node, delays Delays, quick bool) deviation {
 
 // Replay runs a history again, alone. If the process behaves differently, the table fails.
 func (t *Table) Replay(n *Node) {
-	account{t}.chargeReplay(n)
-	keeper{t}.clear()
+	t.chargeReplay(n)
+	t.endProcesses()
 	t.restore(n)
 }
 
@@ -126,8 +126,8 @@ func (t *Table) restore(n *Node) {
 			return
 		}
 	}
-	if n != nil && (keeper{t}).isDebugged() {
-		t.kept.onReplay(n)
+	if n != nil && t.isDebugged() {
+		t.retained.onReplay(n)
 	}
 	path := n.Path()
 	d := t.replay(path, nil, true)
@@ -141,7 +141,7 @@ func (t *Table) restore(n *Node) {
 // CountTicks measures Host.TicksPerHour after each input of a history.
 func (t *Table) CountTicks(last *Node) {
 	for n := last; n != nil && t.Host.TicksPerHour == 0; n = n.Parent {
-		stuck := t.at(n, process.Input{Kind: process.Pass}, func(p *process.Process) { process.Timers{Process: p}.CountTicks() })
+		stuck := t.at(n, process.Input{Kind: process.Pass}, func(p *process.Process) { p.CountTicks() })
 		t.live.at = nil
 		if stuck {
 			return
@@ -170,7 +170,7 @@ func (t *Table) investigate(first deviation) {
 		return len(slices.DeleteFunc(slices.Clone(seen), func(other deviation) bool { return other == d })) <= 1
 	}
 	switch {
-	case t.Keeps() && (isUsual(deviation{}) || isUsual(first)): // the exception can be the doing of another process
+	case t.Retains() && (isUsual(deviation{}) || isUsual(first)): // the exception can be the doing of another process
 		t.Host.Processes.Suspect()
 		if isUsual(first) {
 			t.fail(ErrStale)
@@ -179,15 +179,15 @@ func (t *Table) investigate(first deviation) {
 	case isUsual(first) && first.got != nil && (cmp.Or(first.got.Failure, first.got.NewFailure) != nil || t.live.process.Concurrent()):
 		t.fail(ErrStale) // the first run was the exception
 	default:
-		t.fail(nondeterminism(t, first))
+		t.fail(t.nondeterminism(first))
 	}
 }
 
 // Notices reports whether a process behaves differently if time passes between the inputs of a
 // history.
 func (t *Table) Notices(n *Node, delays Delays) bool {
-	account{t}.chargeReplay(n)
-	keeper{t}.clear()
+	t.chargeReplay(n)
+	t.endProcesses()
 	path := n.Path()
 	d := t.replay(path, delays, true)
 	if d.at == nil || t.err != nil {

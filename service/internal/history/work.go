@@ -17,8 +17,8 @@ const (
 	inputWork    Work = 6    // an input
 	clientFactor Work = 8    // for these and a turn, if the process has real clients
 	tickFactor   Work = 8    // for a tick under caulk check, whose hook sees each operation
-	switchWork   Work = 15   // from one kept process to another
-	turnWork     Work = 15   // of a kept process, which dozes or takes one input
+	switchWork   Work = 15   // from one retained process to another
+	turnWork     Work = 15   // of a retained process, which advances its clock or takes one input
 	commandWork  Work = 100  // a command to an engine
 	countedWork  Work = 500  // a command or a property, if an engine counts the work of its server
 	queryWork    Work = 1000 // a property that asks engines
@@ -80,11 +80,8 @@ func (m *Meter) chargeCommand(r *fake.Request, waits bool) {
 	}
 }
 
-// account charges the work of a table to its meter.
-type account struct{ *Table }
-
 // chargeRun counts what a process does, and the ticks while it sleeps.
-func (t account) chargeRun(w Work, sleep time.Duration) {
+func (t *Table) chargeRun(w Work, sleep time.Duration) {
 	if t.Meter.hasClients {
 		w *= clientFactor
 	}
@@ -96,7 +93,7 @@ func (t account) chargeRun(w Work, sleep time.Duration) {
 }
 
 // chargeReplay counts a new process that gets a history, which can be nil.
-func (t account) chargeReplay(n *Node) {
+func (t *Table) chargeReplay(n *Node) {
 	before := t.Meter.Work
 	t.chargeRun(startWork, 0)
 	if n != nil {
@@ -116,17 +113,17 @@ func (m *Meter) chargeLeak() {
 	m.Work += Work(max(m.leaks-free, 0))
 }
 
-// chargeRest counts the inputs that lead from one history to another, in a process that can have dozed.
-func (t account) chargeRest(from, to *Node, dozed time.Duration) {
+// chargeRest counts the inputs that lead from one history to another, in a process whose clock can have advanced.
+func (t *Table) chargeRest(from, to *Node, advanced time.Duration) {
 	var inputs Work
 	for n := to; n != from; n = n.Parent {
 		inputs++
 	}
-	t.chargeRun(inputs*inputWork, to.Now-max(from.Now, dozed))
+	t.chargeRun(inputs*inputWork, to.Now-max(from.Now, advanced))
 }
 
-// chargeSwitch counts that a kept process takes the place of the live one, and gets the rest of a history.
-func (t account) chargeSwitch(live, next cursor, n *Node) {
+// chargeSwitch counts that a retained process takes the place of the live one, and gets the rest of a history.
+func (t *Table) chargeSwitch(live, next cursor, n *Node) {
 	if next.at == nil {
 		t.chargeReplay(n)
 		return
@@ -134,23 +131,23 @@ func (t account) chargeSwitch(live, next cursor, n *Node) {
 	if next.at != live.at {
 		t.Meter.Work += switchWork
 	}
-	t.chargeRest(next.at, n, next.dozed)
+	t.chargeRest(next.at, n, next.advanced)
 }
 
-// chargeInput counts a new input of a kept process, in which that sleeps for some time.
-func (t account) chargeInput(sleep time.Duration) {
+// chargeInput counts a new input of a retained process, in which that sleeps for some time.
+func (t *Table) chargeInput(sleep time.Duration) {
 	t.chargeRun(turnWork+inputWork, sleep)
 }
 
-// chargeDoze counts that a kept process dozes for some time. Its clients have nothing to do.
-func (t account) chargeDoze(sleep time.Duration) {
+// chargeAdvance counts that a retained process advances its clock. Its clients have nothing to do.
+func (t *Table) chargeAdvance(sleep time.Duration) {
 	t.Meter.Work += turnWork
 	t.chargeRun(0, sleep)
 }
 
 // chargeStep counts a history when Step returns it for the first time. That takes a replay, unless it continues the last
 // such history, or only time passes in it. Whether it really did depends on timing, because of lookAhead.
-func (t account) chargeStep(n *Node) {
+func (t *Table) chargeStep(n *Node) {
 	if n.isCharged || n == t.void {
 		return
 	}

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 // run judges the execution in which a counter is 0, 1, 2 and 1 again, with the property that a function makes of a way to read it.

@@ -56,12 +56,12 @@ type Point struct {
 	view     *snapshot
 }
 
-// Witness is told of each property that applies to a state or a move, and whether it is a Sometimes that is reached.
-type Witness func(property int, isReached bool)
+// Observer is told of each property that applies to a state or a move, and whether it is a Sometimes that is reached.
+type Observer func(property int, isReached bool)
 
 // Enter returns the part of a Point that depends on the way to a state. States with the same future have the same
 // verdicts only if this is the same, too.
-func (m *Monitor) Enter(before Point, s *rules.State, saw Witness) (at Point) {
+func (m *Monitor) Enter(before Point, s *rules.State, saw Observer) (at Point) {
 	if !m.followsRuns || s.Failure != nil {
 		return at
 	}
@@ -116,7 +116,7 @@ func (p *Point) fail(property string, err error) {
 }
 
 // Check completes the Point that Enter has returned for a state.
-func (m *Monitor) Check(at Point, s *rules.State, saw Witness) Point {
+func (m *Monitor) Check(at Point, s *rules.State, saw Observer) Point {
 	at.view = m.snapshotOf(s)
 	for _, i := range m.selected {
 		switch p := &m.judge.All[i]; {
@@ -135,7 +135,7 @@ func (m *Monitor) Check(at Point, s *rules.State, saw Witness) Point {
 }
 
 // checkState evaluates a property of the test in a state.
-func (m *Monitor) checkState(at *Point, i int, isEnd bool, saw Witness) {
+func (m *Monitor) checkState(at *Point, i int, isEnd bool, saw Observer) {
 	j := m.judge
 	p := &j.All[i]
 	if p.Kind.Liveness() && isEnd && at.Due[i] == 1 {

@@ -2,7 +2,7 @@
 //
 // Five steps of "skip it if it is done" make 32 histories with the same future, and a job that keeps
 // nothing in memory starts alike after every failure. Memory cannot be inspected to see this. So a round
-// guesses that histories which look alike are a class, and continues only the first of each, its
+// guesses that histories with the same signature are a class, and continues only the first of each, its
 // representative. This makes the process an automaton: the classes are its states, and the inputs that the
 // round has given to their representatives are its edges.
 //
@@ -32,14 +32,14 @@ type Classes struct {
 	probes  bool   // random walks can stand in for all paths
 	Walked  bool   // they have
 	edges   []edge // by the ID of a child of a representative, or of a root
-	known   map[look]*history.Node
+	known   map[signature]*history.Node
 
 	// apart contains the places at which a guess was wrong.
 	apart       map[string]strictness
 	memories    map[memoryStep]int
 	memorySteps []memoryStep    // of each memory from 1 on
-	aged        map[string]bool // places at which look.since counts
-	byStart     bool            // look.start counts
+	aged        map[string]bool // places at which signature.since counts
+	byStart     bool            // signature.start counts
 	refinements int
 
 	// The context of the next calls of merge.
@@ -49,8 +49,8 @@ type Classes struct {
 
 // edge is an input of a class.
 type edge struct {
-	to   *history.Node // the representative of the next class; nil: this is no edge
-	look look
+	to        *history.Node // the representative of the next class; nil: this is no edge
+	signature signature
 
 	// A bit for each level at which the edge was used: as the first input of a fault, and otherwise. They
 	// keep verify from paths with more faults than the test allows.
@@ -70,7 +70,7 @@ func (c *Classes) reset() {
 	c.edges = nil
 	c.memorySteps = nil
 	c.memories = map[memoryStep]int{}
-	c.known = map[look]*history.Node{}
+	c.known = map[signature]*history.Node{}
 }
 
 // InState sets the context for inputs in a state.
@@ -94,7 +94,7 @@ func (c *Classes) Clock(t time.Duration) time.Duration { return c.rules.Clock.Sh
 // Step implements rules.Machine.
 func (c *Classes) Step(n *history.Node, in process.Input, around ...*fake.Data) *history.Node {
 	table := c.rules.Table
-	if in.Kind == process.Boot && !table.Host.Habits().Identity { // nothing in a process depends on these numbers then
+	if in.Kind == process.Boot && !table.Host.Features().Identity { // nothing in a process depends on these numbers then
 		in.Job = c.rules.Jobs[in.Job].Group
 		in.Life = 0
 	}
@@ -108,8 +108,8 @@ func (c *Classes) merge(n *history.Node) *history.Node {
 	}
 	e := &c.edges[n.ID]
 	if e.to == nil {
-		e.look = c.lookOf(n)
-		e.to = c.representative(n, e.look)
+		e.signature = c.signatureOf(n)
+		e.to = c.representative(n, e.signature)
 	}
 	switch {
 	case n.Input.Kind == process.LateEffect: // one evaluation serves all levels
@@ -131,14 +131,14 @@ func (c *Classes) startsFault(n *history.Node) bool {
 	return false
 }
 
-func (c *Classes) representative(n *history.Node, l look) *history.Node {
+func (c *Classes) representative(n *history.Node, sig signature) *history.Node {
 	if !c.enabled {
 		return n
 	}
-	if c.known[l] == nil {
-		c.known[l] = n
+	if c.known[sig] == nil {
+		c.known[sig] = n
 	}
-	return c.known[l]
+	return c.known[sig]
 }
 
 // follow returns the class to which an edge leads from a level, and the lowest level after it. It returns
@@ -156,8 +156,8 @@ func (c *Classes) follow(n *history.Node, level int) (*history.Node, int) {
 }
 
 // MergeStrays makes a call the same stray, however long it has waited before it was abandoned: it drops the quiet inputs at the
-// end of its history. The function runs after their time anyway. With the fine clock, the look after such inputs contains the
-// look before them, so all members of the later class have passed through the earlier one.
+// end of its history. The function runs after their time anyway. With the fine clock, the signature after such inputs contains the
+// signature before them, so all members of the later class have passed through the earlier one.
 func (c *Classes) MergeStrays(before, s *rules.State) {
 	if s.Abandoned == before.Abandoned || !c.enabled || c.rules.Clock != bounds.FineClock {
 		return

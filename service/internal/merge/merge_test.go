@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/service/internal/bounds"
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 // explore makes all executions of some jobs without faults, with classes as the machine.

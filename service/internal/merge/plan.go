@@ -54,7 +54,7 @@ type noticed struct {
 
 // knowledge is what the answers on a path tell about the data.
 type knowledge struct {
-	world *possible   // for all fakes together
+	joint *possible   // for all fakes together
 	fakes []*possible // for each
 }
 
@@ -96,8 +96,8 @@ func (p *planner) step(e *history.Node, from visit, k knowledge) (next visit, af
 	fake := e.Input.Call.Fake
 	after.fakes = slices.Clone(k.fakes)
 	after.fakes[fake], isPossible = p.feasibility.after(k.fakes[fake], e, false)
-	if isPossible && p.feasibility.changes.worlds.areFew() {
-		after.world, isPossible = p.feasibility.after(k.world, e, true)
+	if isPossible && p.feasibility.changes.joint.areFew() {
+		after.joint, isPossible = p.feasibility.after(k.joint, e, true)
 	}
 	return next, after, isPossible
 }

@@ -105,7 +105,7 @@ func (v *verifier) separate(deviant *history.Node) {
 	var places []string
 	var merged *history.Node
 	for i, e := range slices.Backward(v.path[:last]) {
-		places = append(places, v.place(v.edges[e.ID].look))
+		places = append(places, v.place(v.edges[e.ID].signature))
 		merged = e
 		if v.edges[e.ID].to != e && !v.follows(e, v.path[i+1:]) {
 			break
@@ -114,7 +114,7 @@ func (v *verifier) separate(deviant *history.Node) {
 	v.distinguish(merged, slices.Compact(places))
 }
 
-// distinguish makes the cheapest change of looks that can tell a history from its representative, at some
+// distinguish makes the cheapest change of signatures that can tell a history from its representative, at some
 // places.
 func (v *verifier) distinguish(merged *history.Node, places []string) {
 	class := v.edges[merged.ID].to

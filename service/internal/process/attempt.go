@@ -16,20 +16,20 @@ import (
 
 // owner is an attempt at a job, or New, with all goroutines that it starts.
 type owner struct {
-	p         *Process
-	job       int
-	try       int // number of earlier attempts at the job in this process
-	label     bubble.Label
-	goroutine uint64 // that of Do or New; only under caulk check
-	cancel    func()
-	response  any
-	noticed   bool // settle has seen that it has returned
-	open      int  // number of open calls
-	conflicts int  // number of answers with ErrConflict
-	vainCalls int  // see maxVainCalls
-	vainTries int  // see maxVainTries
-	calls     int  // number of calls in the millisecond calledAt
-	calledAt  time.Duration
+	p              *Process
+	job            int
+	try            int // number of earlier attempts at the job in this process
+	label          bubble.Label
+	goroutine      uint64 // that of Do or New; only under caulk check
+	cancel         func()
+	response       any
+	noticed        bool // settle has seen that it has returned
+	open           int  // number of open calls
+	conflicts      int  // number of answers with ErrConflict
+	cancelledCalls int  // see maxCancelledCalls
+	cancelledTries int  // see maxCancelledTries
+	calls          int  // number of calls in the millisecond calledAt
+	calledAt       time.Duration
 }
 
 type ownerKey struct{}
@@ -86,7 +86,7 @@ func (h *Host) Caller(ctx context.Context) string {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.habits.Identity = true
+	h.features.Identity = true
 	return fmt.Sprintf("%s%d.%d", Name(o.p.boot.Job, o.p.boot.Life), o.job+1, o.try)
 }
 
@@ -115,10 +115,10 @@ func (p *Process) start(in Input) {
 	p.status = Status{Now: in.Time, Jobs: make([]Attempt, len(h.Jobs[in.Job]))}
 	p.attempts = make([]*owner, len(p.status.Jobs))
 	p.sleepUntil(in.Time)
-	if h.habits.Identity {
+	if h.features.Identity {
 		p.bubble.Seed(uint64(in.Job+1)<<16 | uint64(in.Life))
 	}
-	threads{p}.control()
+	p.startScheduler()
 	o := &owner{p: p, job: Background}
 	p.ctx, p.cancel = context.WithCancel(context.WithValue(context.Background(), ownerKey{}, o))
 	p.ctx.Done() // makes its channel; if another process did that, cancel would end the program

@@ -23,7 +23,7 @@ type call struct {
 	request   *fake.Request
 	owner     *owner
 	ctx       context.Context
-	goroutine int           // only with the habit EqualCalls
+	goroutine int           // only with the feature EqualCalls
 	done      chan struct{} // closed when the call returns
 	stack     bubble.Stack  // see recordStack
 	conn      Conn          // or nil
@@ -113,7 +113,7 @@ func (p *Process) send(c *call) {
 	c.request.Traits = c.Traits
 	c.done = make(chan struct{})
 	c.madeAt = now()
-	if h.habits.EqualCalls {
+	if h.features.EqualCalls {
 		c.goroutine = bubble.Goroutine()
 	}
 	c.recordStack()
@@ -166,7 +166,7 @@ func (p *Process) collectCalls() {
 	slices.SortFunc(p.fresh, func(a, b *call) int { return cmp.Or(compareCalls(a.Call, b.Call), a.goroutine-b.goroutine) })
 	for i, c := range p.fresh {
 		if i > 0 && p.fresh[i-1].Operation == c.Operation && p.fresh[i-1].Job == c.Job {
-			p.host.habits.EqualCalls = true
+			p.host.features.EqualCalls = true
 		}
 		for p.open.find(c.Call) != nil {
 			c.Call = p.catalog.call(Call{Operation: c.Operation, Job: c.Job, twin: c.twin + 1})
@@ -254,4 +254,78 @@ func (c *call) fail(f fake.Failure, answer *fake.Answer) {
 	if f.Before || !f.After {
 		c.answer = nil
 	}
+}
+
+// The limits of the calls of one owner. A call with a cancelled context is not sent, so the rules cannot park its loop.
+const (
+	maxCalls          = 200     // while no time passes
+	maxCancelledTries = 10_000  // calls with a cancelled context while Do or New runs, and has no other call open
+	maxCancelledCalls = 200_000 // all of them
+)
+
+// count counts a call, and returns a failure if its loop does not end.
+func (o *owner) count(c *call) *Failure {
+	if at := RoundUp(max(now(), o.p.status.Now)); at != o.calledAt {
+		o.calledAt = at
+		o.calls = 0
+	}
+	o.calls++
+	if c.err != nil {
+		o.cancelledCalls++
+	}
+	if c.err != nil && o.open == 0 && o.isRunning() {
+		o.cancelledTries++
+	}
+	switch {
+	case o.calls > maxCalls:
+		return o.endless()
+	case o.cancelledTries > maxCancelledTries:
+		return &Failure{Ends, fmt.Sprintf("%s still tries again after %d calls whose context had ended%s", o.name(), maxCancelledTries, bubble.Line())}
+	case o.cancelledCalls > maxCancelledCalls:
+		return &Failure{Refused, fmt.Sprintf("a goroutine of %s makes more than %d calls whose context has ended%s: let its loop end when its context does",
+			o.name(), maxCancelledCalls, bubble.Line())}
+	}
+	return nil
+}
+
+// isRunning reports whether the owner's Do or New has not returned.
+func (o *owner) isRunning() bool {
+	if o.job == Background {
+		return !o.p.status.Built
+	}
+	return o.p.attempts[o.job] == o && o.p.status.Jobs[o.job].Running
+}
+
+// endless returns the failure of an owner that makes too many calls.
+func (o *owner) endless() *Failure {
+	const manyConflicts = 10
+	if o.conflicts >= manyConflicts {
+		return &Failure{Ends, fmt.Sprintf("%s tries again after %d conflicts, without a pause and without an end%s", o.name(), o.conflicts, bubble.Line())}
+	}
+	return &Failure{Refused, fmt.Sprintf("%s makes more than %d calls without a pause%s: "+
+		"let a loop that waits for an event sleep between its turns, and end when its context does", o.name(), maxCalls, bubble.Line())}
+}
+
+// Stacks contains where calls were made.
+type Stacks map[*Call]bubble.Stack
+
+// recordStack records where a call is made, if anything needs to know. Its Operation cannot tell, because
+// several lines can make the same one.
+func (c *call) recordStack() {
+	p := c.owner.p
+	if p.catalog.Direct || p.host.OnCall != nil {
+		c.stack = bubble.CurrentStack()
+	}
+	if p.host.OnCall != nil {
+		p.host.OnCall(c.Operation, c.stack)
+	}
+}
+
+// Stacks returns the stacks of the open calls, if the catalog is direct. Call it in Run.
+func (p *Process) Stacks() Stacks {
+	stacks := Stacks{}
+	for _, c := range p.open {
+		stacks[c.Call] = c.stack
+	}
+	return stacks
 }

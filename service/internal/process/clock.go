@@ -20,7 +20,7 @@ type clock struct {
 	wake     chan struct{} // a call, the end of a call's context, a return or a failure
 	careful  bool          // goroutines can wait for mutexes
 	sawMutex bool
-	hasWoken bool            // in Doze, so the next Pass has begun
+	hasWoken bool            // in AdvanceClock, so the next Pass has begun
 	expected *Status         // see Apply
 	last     []chan struct{} // see goLast
 }

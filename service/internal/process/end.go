@@ -37,7 +37,7 @@ func (e *ending) count() {
 	}
 }
 
-// end ends the current process. The caller has the lookout's mutex.
+// end ends the current process. The caller has the watchdog's mutex.
 func end(p *Process) {
 	h := p.host
 	e := &ending{p: p, callsLeft: 2 * maxCalls, data: make([]any, len(h.Fakes))}
@@ -52,7 +52,7 @@ func end(p *Process) {
 	}
 	h.Processes.remove(p)
 	if !clean {
-		h.lookout.checkLost()
+		h.watchdog.checkLost()
 		h.leak()
 		h.hasBuiltLeaked = h.hasBuiltLeaked || wasBuilt
 	}
@@ -72,7 +72,7 @@ func (e *ending) run() {
 	open := slices.Concat(p.open, p.fresh)
 	isBusy := len(open) > 0 || slices.ContainsFunc(p.status.Jobs, func(a Attempt) bool { return a.Running })
 	h.mu.Unlock()
-	threads{p}.release()
+	p.releaseThreads()
 	for _, c := range open {
 		close(c.done)
 		e.letRun()
@@ -113,7 +113,7 @@ func (e *ending) run() {
 
 // goOn continues run for the goroutines that have waited for other processes to end.
 func (e *ending) goOn() {
-	threads{e.p}.release()
+	e.p.releaseThreads()
 	e.letRun()
 	e.await(time.Minute)
 }

@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"os"
 	"os/signal"
@@ -61,7 +62,7 @@ type Host struct {
 	// HasUncheckedMemory is set if CheckMemory could not get a new service.
 	HasUncheckedMemory bool
 
-	// Leaks is set if a process has left goroutines behind after its New had returned, up to the last ForgetHabits. Which processes
+	// Leaks is set if a process has left goroutines behind after its New had returned, up to the last ForgetFeatures. Which processes
 	// run later depends on timing.
 	Leaks bool
 
@@ -80,14 +81,14 @@ type Host struct {
 	mutexes        bool   // goroutines have waited for mutexes, so synctest.Wait cannot be used
 	cautious       int    // so many more inputs are run as if mutexes were set
 	leftovers      leftovers
-	lookout        lookout
+	watchdog       watchdog
 	permitted      []string // Dials, and what their names resolve to
 
-	mu      sync.Mutex // guards the following, the current process and its catalog
-	habits  Habits
-	inexact map[method]bool // were called as Exact, but read the clock
-	sockets map[string]bool // see RealSockets
-	refusal error
+	mu       sync.Mutex // guards the following, the current process and its catalog
+	features Features
+	inexact  map[method]bool // were called as Exact, but read the clock
+	sockets  map[string]bool // see RealSockets
+	refusal  error
 }
 
 type method struct {
@@ -95,9 +96,9 @@ type method struct {
 	name string
 }
 
-// Habits is what a service has been seen to do. Each habit changes how processes are run, so what
+// Features are the observed features of a service. Each one changes how processes are run, so what
 // was observed before it is void.
-type Habits struct {
+type Features struct {
 	Identity   bool // it can tell processes apart, by random numbers or by Caller
 	EqualCalls bool // several goroutines make equal calls at once
 	Inexact    int  // number of methods that are wrongly called as Exact
@@ -122,8 +123,8 @@ func NewHost(t *testing.T, s Service, limit time.Duration) (*Host, error) {
 		return nil, err
 	}
 	startSignals()
-	h.lookout.start(h)
-	h.Runtime.StubResolver(func() { refuseLookup(h) })
+	h.watchdog.start(h)
+	h.Runtime.StubResolver(h.refuseLookup)
 	if !controllable {
 		return h, nil
 	}
@@ -151,7 +152,7 @@ var startSignals = sync.OnceFunc(func() {
 
 // refuseLookup refuses a service that resolves a host name. In New, the name is just not found: go-redis resolves its
 // address there even if it has a dialer, and does not need the result.
-func refuseLookup(h *Host) {
+func (h *Host) refuseLookup() {
 	if !h.InNew() {
 		h.Refuse(errors.New("the service resolves a host name on the real network: give its client a fake, or create the client in New"))
 	}
@@ -166,34 +167,34 @@ func (h *Host) WaitsSlowly() bool { return h.mutexes && runtime.NumGoroutine() >
 // Close ends all processes, and gives up the control.
 func (h *Host) Close() {
 	h.Processes.End()
-	h.lookout.close()
+	h.watchdog.close()
 	bubble.Intercept(nil)
 	h.Runtime.Close()
 }
 
-// Habits returns the habits so far.
-func (h *Host) Habits() Habits {
+// Features returns the features so far.
+func (h *Host) Features() Features {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.habits
+	return h.features
 }
 
-// AssumeHabits runs processes as if the service had all habits that matter to a direct catalog. This is
+// AssumeFeatures runs processes as if the service had all features that matter to a direct catalog. This is
 // slower, and changes nothing for a service without them.
-func (h *Host) AssumeHabits() {
+func (h *Host) AssumeFeatures() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.habits.Identity = true
-	h.habits.EqualCalls = true
+	h.features.Identity = true
+	h.features.EqualCalls = true
 }
 
-// ForgetHabits undoes AssumeHabits. The habits that the service has will be seen again.
-func (h *Host) ForgetHabits() {
+// ForgetFeatures undoes AssumeFeatures. The features that the service has will be seen again.
+func (h *Host) ForgetFeatures() {
 	h.Processes.End()
 	h.Runtime.ResetRandom()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.habits = Habits{Inexact: h.habits.Inexact}
+	h.features = Features{Inexact: h.features.Inexact}
 	h.Leaks = h.hasBuiltLeaked
 }
 
@@ -202,7 +203,7 @@ func (h *Host) Distrust(o *Operation) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.inexact[method{o.Fake, o.Method}] = true
-	h.habits.Inexact = len(h.inexact)
+	h.features.Inexact = len(h.inexact)
 }
 
 // Refuse records why the test cannot be checked, unless there is a reason already.
@@ -240,8 +241,8 @@ func (h *Host) logFatal(message string) {
 
 // At runs a function of a fake that has no caller, such as a tick, at a time.
 func (h *Host) At(now time.Duration, f func()) {
-	h.lookout.pause()
-	defer h.lookout.resume()
+	h.watchdog.pause()
+	defer h.watchdog.resume()
 	_, err := h.Runtime.New().Close(func() {
 		time.Sleep(now)
 		f()
@@ -285,3 +286,6 @@ func isExpected(err error) bool {
 	_, isOfSocket := errors.AsType[*net.OpError](err)
 	return isOfSocket
 }
+
+// ExpectMutexes makes all processes wait in the slow way, so that none is lost with ErrAgain.
+func (h *Host) ExpectMutexes() { h.cautious = math.MaxInt }

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 // repeat runs a job in some processes, and ends them.

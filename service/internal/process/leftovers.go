@@ -55,7 +55,7 @@ func (h *Host) newMemory() (m memory, calls string) {
 	p.Run(func() {
 		p.Apply(Input{Kind: Boot, Life: h.Starts}, nil) // each has other random numbers
 		if p.scheduler != nil {
-			threads{p}.release()
+			p.releaseThreads()
 			p.settle()
 			p.collectCalls()
 		}

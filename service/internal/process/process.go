@@ -120,9 +120,9 @@ var ErrAgain = errors.New("the process must be run again")
 func (p *Process) Run(f func()) error {
 	h := p.host
 	careful := h.Control == nil && (h.mutexes || h.cautious > 0)
-	h.lookout.pause()
-	if !p.Alive() { // the lookout has just ended it
-		h.lookout.resume()
+	h.watchdog.pause()
+	if !p.Alive() { // the watchdog has just ended it
+		h.watchdog.resume()
 		return cmp.Or(h.Err(), ErrAgain)
 	}
 	err := h.Processes.do(p, func() {
@@ -132,22 +132,22 @@ func (p *Process) Run(f func()) error {
 		f()
 	})
 	if err != nil {
-		h.lookout.checkLost()
+		h.watchdog.checkLost()
 	}
-	if (schedule.Company{Scheduler: p.scheduler}).NeedsOrphan() {
+	if p.scheduler.NeedsOrphan() {
 		h.Refuse(errEntangled)
 	}
 	isEnded := err == nil && h.Processes.makeRoomFor(p)
 	if isEnded {
 		end(p)
 	}
-	h.lookout.resume()
+	h.watchdog.resume()
 	h.cautious--
 
 	// UsedRandom itself draws numbers. It can wait for a lock that the process holds, so it runs without the host's.
-	identity := h.Habits().Identity || h.Runtime.UsedRandom() || h.Control.Seen().Random
+	identity := h.Features().Identity || h.Runtime.UsedRandom() || h.Control.Seen().Random
 	h.mu.Lock()
-	h.habits.Identity = h.habits.Identity || identity
+	h.features.Identity = h.features.Identity || identity
 	h.mutexes = h.mutexes || p.clock.sawMutex || errors.Is(err, bubble.ErrMutex)
 	serving := p.serving
 	h.mu.Unlock()
@@ -228,7 +228,7 @@ func (p *Process) Apply(in Input, expected *Status) *Status {
 	p.settle()
 	p.catchUp()
 	p.collectCalls()
-	threads{p}.collect()
+	p.collectThreads()
 	if leftovers.awaited {
 		leftovers.observe(p)
 	}

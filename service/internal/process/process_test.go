@@ -10,9 +10,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 // begin runs a job until it blocks.
@@ -64,14 +64,14 @@ func TestProcessEndsWithTrueAnswers(t *testing.T) {
 		sum, err = s.Add(ctx, 3)
 		return err
 	})
-	host.ForgetHabits() // ends the process
+	host.ForgetFeatures() // ends the process
 	if sum != 5 {
 		t.Errorf("the last answer is %d, want 5", sum)
 	}
 }
 
-func TestHabits(t *testing.T) {
-	for want, job := range map[process.Habits]counter.Job{
+func TestFeatures(t *testing.T) {
+	for want, job := range map[process.Features]counter.Job{
 		{}: counter.Increment,
 		{Identity: true}: func(context.Context, *counter.Service) error {
 			_, err := rand.Read(make([]byte, 1))
@@ -86,8 +86,8 @@ func TestHabits(t *testing.T) {
 	} {
 		t.Run("", func(t *testing.T) {
 			host, _ := begin(t, job)
-			if host.Habits() != want {
-				t.Errorf("got %+v, want %+v", host.Habits(), want)
+			if host.Features() != want {
+				t.Errorf("got %+v, want %+v", host.Features(), want)
 			}
 		})
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/bubble"
-	"github.com/caulk-go/caulk/service/internal/schedule"
 )
 
 // One process of a host is alive. Others can be suspended: their goroutines have blocked, and their clocks stand still. They have
@@ -19,13 +18,13 @@ type Processes struct {
 	Alone bool
 
 	host       *Host
-	suspended  []*Process // all of one catalog; the lookout's mutex guards them
+	suspended  []*Process // all of one catalog; the watchdog's mutex guards them
 	suspicions int
 }
 
-// CanKeep reports whether processes can be suspended without a risk to the program. A package-level variable can lead one to a
+// CanRetain reports whether processes can be suspended without a risk to the program. A package-level variable can lead one to a
 // channel of another. That is a fatal error, which only caulk check intercepts.
-func (all *Processes) CanKeep() bool { return bubble.ReportsForeign() && !all.Alone }
+func (all *Processes) CanRetain() bool { return bubble.ReportsForeign() && !all.Alone }
 
 // Suspect records that a process has behaved differently beside others. Go's runtime causes that too, but seldom.
 func (all *Processes) Suspect() {
@@ -38,8 +37,8 @@ func (all *Processes) Suspect() {
 // all if they must be Alone. p can be nil.
 func (all *Processes) Suspend(p *Process) {
 	h := all.host
-	h.lookout.pause()
-	defer h.lookout.resume()
+	h.watchdog.pause()
+	defer h.watchdog.resume()
 	if !p.Alive() {
 		return
 	}
@@ -50,14 +49,14 @@ func (all *Processes) Suspend(p *Process) {
 		all.end()
 		return
 	}
-	all.setAside(p)
+	all.deactivate(p)
 	all.suspended = append(all.suspended, p)
 }
 
 // Resume ends the process that is alive, and makes another one alive again, if that is suspended. p can be nil.
 func (all *Processes) Resume(p *Process) {
-	all.host.lookout.pause()
-	defer all.host.lookout.resume()
+	all.host.watchdog.pause()
+	defer all.host.watchdog.resume()
 	all.endCurrent()
 	all.resume(p)
 }
@@ -65,18 +64,18 @@ func (all *Processes) Resume(p *Process) {
 func (all *Processes) resume(p *Process) {
 	if i := slices.Index(all.suspended, p); i >= 0 {
 		all.suspended = slices.Delete(all.suspended, i, i+1)
-		all.takeUp(p)
+		all.activate(p)
 		p.bubble.Resume()
 	}
 }
 
-// setAside and takeUp change the process that is alive. The goroutines that come and go in between are not its own.
-func (all *Processes) setAside(p *Process) {
+// deactivate and activate change the process that is alive. The goroutines that come and go in between are not its own.
+func (all *Processes) deactivate(p *Process) {
 	all.host.current.Store(nil)
 	p.goroutines -= runtime.NumGoroutine()
 }
 
-func (all *Processes) takeUp(p *Process) {
+func (all *Processes) activate(p *Process) {
 	p.goroutines += runtime.NumGoroutine()
 	all.host.current.Store(p)
 }
@@ -86,8 +85,8 @@ func (all *Processes) End() { all.endExcept(nil) }
 
 // endExcept ends all processes except the suspended ones of a catalog.
 func (all *Processes) endExcept(c *Catalog) {
-	all.host.lookout.pause()
-	defer all.host.lookout.resume()
+	all.host.watchdog.pause()
+	defer all.host.watchdog.resume()
 	all.endCurrent()
 	if len(all.suspended) > 0 && all.suspended[0].catalog != c {
 		all.end()
@@ -96,13 +95,13 @@ func (all *Processes) endExcept(c *Catalog) {
 
 // Abandon forgets all processes without ending them. Their goroutines stay for good.
 func (all *Processes) Abandon() {
-	all.host.lookout.pause()
-	defer all.host.lookout.resume()
+	all.host.watchdog.pause()
+	defer all.host.watchdog.resume()
 	all.host.current.Store(nil)
 	all.suspended = nil
 }
 
-// The callers of the following methods have the lookout's mutex.
+// The callers of the following methods have the watchdog's mutex.
 
 func (all *Processes) end() {
 	all.endCurrent()
@@ -120,7 +119,7 @@ func (all *Processes) endCurrent() {
 
 // makeRoomFor ends the suspended processes if the current one needs what one of them has, and reports whether it does.
 func (all *Processes) makeRoomFor(p *Process) bool {
-	if !(schedule.Company{Scheduler: p.scheduler}).NeedsOthersToEnd() {
+	if !p.scheduler.NeedsOthersToEnd() {
 		return false
 	}
 	_, err := p.bubble.Suspend()
@@ -131,9 +130,9 @@ func (all *Processes) makeRoomFor(p *Process) bool {
 
 func (all *Processes) endOthers(p *Process) {
 	all.Alone = true
-	all.setAside(p)
+	all.deactivate(p)
 	all.end()
-	all.takeUp(p)
+	all.activate(p)
 }
 
 // do runs a function in the current process. If that waits for something outside, such as the call of a package-level singleflight
@@ -141,7 +140,7 @@ func (all *Processes) endOthers(p *Process) {
 func (all *Processes) do(p *Process, f func()) error {
 	err := p.bubble.Do(f)
 	if errors.Is(err, bubble.ErrForeign) && len(all.suspended) > 0 && p.scheduler != nil {
-		schedule.Company{Scheduler: p.scheduler}.Hold(func() { all.endOthers(p) })
+		p.scheduler.Hold(func() { all.endOthers(p) })
 		return p.bubble.GoOn()
 	}
 	return err
@@ -154,5 +153,5 @@ var errEntangled = errors.New("two processes have met in a package-level variabl
 // remove records that the current process has ended, or is lost.
 func (all *Processes) remove(p *Process) {
 	all.host.current.Store(nil)
-	schedule.Company{Scheduler: p.scheduler}.Close()
+	p.scheduler.Close()
 }

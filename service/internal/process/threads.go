@@ -37,11 +37,8 @@ type Choice struct {
 // Text describes an option.
 func (c *Choice) Text(option int) string { return c.Choice.Text(c.Site, option) }
 
-// threads connects a process with its scheduler. Without one, its methods do nothing.
-type threads struct{ *Process }
-
-// control gives the process a scheduler, if the host has a control.
-func (p threads) control() {
+// startScheduler gives the process a scheduler, if the host has a control. Without one, the methods below do nothing.
+func (p *Process) startScheduler() {
 	h := p.host
 	if h.Control == nil {
 		return
@@ -55,7 +52,7 @@ func (p threads) control() {
 }
 
 // failInGoroutine records what would have ended the program.
-func (p threads) failInGoroutine(op string, value any) {
+func (p *Process) failInGoroutine(op string, value any) {
 	p.host.mu.Lock()
 	name := p.owners.with(bubble.CurrentLabel()).name()
 	p.host.mu.Unlock()
@@ -71,8 +68,8 @@ func (p threads) failInGoroutine(op string, value any) {
 	p.failInService(failure)
 }
 
-// release ends the control of the goroutines.
-func (p threads) release() {
+// releaseThreads ends the control of the goroutines.
+func (p *Process) releaseThreads() {
 	if p.scheduler != nil {
 		p.scheduler.Release(p.ending != nil)
 	}
@@ -81,8 +78,8 @@ func (p threads) release() {
 // hasStopped reports whether a goroutine of an owner is ready, or waits for a choice.
 func (o *owner) hasStopped() bool { return o.p.scheduler != nil && o.p.scheduler.HasStopped(o.label) }
 
-// collect adds to the status where goroutines have stopped.
-func (p threads) collect() {
+// collectThreads adds to the status where goroutines have stopped.
+func (p *Process) collectThreads() {
 	if p.scheduler == nil {
 		return
 	}
@@ -114,7 +111,7 @@ func (p threads) collect() {
 	}
 }
 
-func (p threads) thread(stop schedule.Stop) Thread {
+func (p *Process) thread(stop schedule.Stop) Thread {
 	o := p.owners.with(stop.Label)
 	t := Thread{Site: stop.Site, Job: o.job, Number: stop.Number, Yields: stop.Yields}
 	if o.goroutine == stop.ID {

@@ -9,11 +9,10 @@ import (
 	"github.com/caulk-go/caulk/internal/bubble"
 )
 
-// Timers has the methods of a process that look at its timers. Call them in Run.
-type Timers struct{ *Process }
+// Call the methods of this file in Run.
 
 // QuietUntil returns a time before which a Pass changes nothing but the time; 0 if none is known.
-func (p Timers) QuietUntil() time.Duration {
+func (p *Process) QuietUntil() time.Duration {
 	mayStillRun := p.clock.careful && p.clock.expected != nil // see Apply
 	if mayStillRun || p.status.Mutex != NoMutex || p.status.Failure != nil || p.spins {
 		return 0
@@ -25,9 +24,9 @@ func (p Timers) QuietUntil() time.Duration {
 	return at
 }
 
-// Doze makes the first part of a Pass, up to a time. The next input must be a Pass whose limit is not earlier than where this one has
+// AdvanceClock makes the first part of a Pass, up to a time. The next input must be a Pass whose limit is not earlier than where this one has
 // stopped. It returns when the process has woken up, or else what QuietUntil does.
-func (p Timers) Doze(until time.Duration) (next time.Duration, woke bool) {
+func (p *Process) AdvanceClock(until time.Duration) (next time.Duration, woke bool) {
 	p.clock.hasWoken = p.clock.hasWoken || p.Delay(until-now())
 	if p.clock.hasWoken {
 		return now(), true
@@ -39,9 +38,9 @@ func (p Timers) Doze(until time.Duration) (next time.Duration, woke bool) {
 const Never time.Duration = math.MaxInt64
 
 // CountTicks lets the process sleep, and raises Host.TicksPerHour to its rate. The process takes no more inputs afterwards.
-func (p Timers) CountTicks() {
+func (p *Process) CountTicks() {
 	const enough = 500
-	threads(p).release()
+	p.releaseThreads()
 	for d := 4 * time.Second; d < 10*time.Hour && p.status.Mutex == NoMutex; d *= 8 {
 		ticks := p.ticksUntil(now() + d)
 		if ticks > enough {
@@ -52,7 +51,7 @@ func (p Timers) CountTicks() {
 }
 
 // ticksUntil sleeps, and returns how many timers have fired. It gives up if each of them starts a call.
-func (p Timers) ticksUntil(end time.Duration) (ticks int) {
+func (p *Process) ticksUntil(end time.Duration) (ticks int) {
 	for len(p.fresh) < maxOpen {
 		p.unlocked(synctest.Wait)
 		at, count := p.bubble.NextTimers()
@@ -68,7 +67,7 @@ func (p Timers) ticksUntil(end time.Duration) (ticks int) {
 
 // NextWakeUp lets the process sleep until it wakes up, and returns the lines of the waits that have ended meanwhile. The process
 // takes no more inputs afterwards.
-func (p Timers) NextWakeUp(limit time.Duration) (lines []string) {
+func (p *Process) NextWakeUp(limit time.Duration) (lines []string) {
 	lines = bubble.Waits()
 	p.Delay(limit)
 	for _, line := range bubble.Waits() {

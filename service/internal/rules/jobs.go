@@ -66,16 +66,13 @@ func (t *Test) JobOf(process int, c *process.Call) int {
 	return slices.IndexFunc(t.Jobs, func(j JobSpec) bool { return j.Process == process && j.Local == c.Job })
 }
 
-// jobs contains the rules by which attempts begin and end.
-type jobs struct{ execution }
-
-func (x jobs) hasReturned(j int) bool {
+func (x execution) hasReturned(j int) bool {
 	return x.s.Jobs[j].Phase == Running && !x.Attempt(x.s, j).Running
 }
 
-func (x jobs) canBegin(j int) bool { return x.s.Processes[x.Jobs[j].Process].Built }
+func (x execution) canBegin(j int) bool { return x.s.Processes[x.Jobs[j].Process].Built }
 
-func (x jobs) isDue(j int) bool {
+func (x execution) isDue(j int) bool {
 	switch job := &x.s.Jobs[j]; job.Phase {
 	case Unstarted:
 		return !slices.ContainsFunc(x.Jobs[j].After, func(k int) bool { return !x.s.Jobs[k].Succeeded() })
@@ -90,7 +87,7 @@ func (x jobs) isDue(j int) bool {
 }
 
 // anyWaits reports whether a job in a phase could begin.
-func (x jobs) anyWaits(phase Phase) bool {
+func (x execution) anyWaits(phase Phase) bool {
 	for j := range x.s.Jobs {
 		if x.s.Jobs[j].Phase == phase && x.canBegin(j) {
 			return true
@@ -99,16 +96,17 @@ func (x jobs) anyWaits(phase Phase) bool {
 	return false
 }
 
-// What gives up, or counts as stuck, must first have had every chance. So after the longest pause, lost jobs and young messages
-// come first; then final tries, one at a time; then old messages, and the jobs with the longest backoff.
+// The order of retries matters: a job may give up, and a message may count as stuck, only after all other work that could help it has
+// been retried. So after the longest pause, lost jobs and young messages come first; then final tries, one at a time; then old messages,
+// and the jobs with the longest backoff.
 
 // hasSettled reports whether it is time for final tries.
-func (x jobs) hasSettled() bool {
-	return x.s.Pause.Length >= x.Assume.Settle && !x.anyWaits(Lost) && (len(x.s.Messages) == 0 || messages(x).areOld())
+func (x execution) hasSettled() bool {
+	return x.s.Pause.Length >= x.Assume.Settle && !x.anyWaits(Lost) && (len(x.s.Messages) == 0 || x.areMessagesOld())
 }
 
 // haveAllTried reports whether it is time for what comes last.
-func (x jobs) haveAllTried() bool { return x.hasSettled() && !x.anyWaits(Failed) }
+func (x execution) haveAllTried() bool { return x.hasSettled() && !x.anyWaits(Failed) }
 
 // visibleQueue returns one of some queues that has a visible message, or -1.
 func (s *State) visibleQueue(queues uint64) int {
@@ -121,7 +119,7 @@ func (s *State) visibleQueue(queues uint64) int {
 }
 
 // repeats appends the repeats of lost jobs, and the extra tries of failed ones. None of the latter disturbs a final try.
-func (x jobs) repeats(moves []Move) []Move {
+func (x execution) repeats(moves []Move) []Move {
 	isFinal := func(j Job) bool { return j.Phase == Running && j.Owed == Nothing && j.Queues == 0 }
 	for j, spec := range x.Jobs {
 		job := &x.s.Jobs[j]
@@ -133,7 +131,7 @@ func (x jobs) repeats(moves []Move) []Move {
 	return moves
 }
 
-func (x jobs) begin(m Move) {
+func (x execution) beginAttempt(m Move) {
 	job := &x.s.Jobs[m.Job]
 	retry := job.Phase == Lost && x.Attempt(x.s, m.Job).Result != nil && len(x.s.Processes) == len(x.Jobs)
 	if job.Phase == Failed && m.Kind == Repeat {
@@ -142,12 +140,12 @@ func (x jobs) begin(m Move) {
 	}
 	*job = Job{Phase: Running, Queues: job.Queues, Owed: job.Owed, Extra: job.Extra, Setbacks: job.Setbacks, Turns: job.Turns}
 	x.s.endPause()
-	clock(x).tick()
+	x.passMoment()
 	x.input(m.Process, process.Input{Kind: process.Begin, Retry: retry, Job: x.Jobs[m.Job].Local})
 }
 
-// end acknowledges an attempt, and decides whether the job runs again.
-func (x jobs) end(j int) {
+// endAttempt acknowledges an attempt, and decides whether the job runs again.
+func (x execution) endAttempt(j int) {
 	before := x.s.Jobs[j]
 	result := x.Attempt(x.s, j).Result
 	job := &x.s.Jobs[j]
@@ -171,12 +169,12 @@ func (x jobs) end(j int) {
 	default:
 		x.s.Met |= FailureWithoutFault
 	}
-	x.release(j, result.Err == nil && before.Owed != AnyRetry)
+	x.releaseAttempt(j, result.Err == nil && before.Owed != AnyRetry)
 }
 
-// release frees what an attempt has held, and cancels its context if its process has not done so. A message of
+// releaseAttempt frees what an attempt has held, and cancels its context if its process has not done so. A message of
 // an attempt that went well can have been handed on, so it does not return at once.
-func (x jobs) release(j int, wentWell bool) {
+func (x execution) releaseAttempt(j int, wentWell bool) {
 	spec := x.Jobs[j]
 	pause := time.Duration(0)
 	if wentWell {
@@ -191,7 +189,7 @@ func (x jobs) release(j int, wentWell bool) {
 
 func (j *Job) lose() { *j = Job{Phase: Lost, Owed: FinalTry, Queues: j.Queues, Turns: j.Turns} }
 
-func (x jobs) recordWait() {
+func (x execution) recordWait() {
 	for j := range x.s.Jobs {
 		if job := &x.s.Jobs[j]; job.Phase == Lost {
 			job.Waited = max(job.Waited, x.s.Pause.Length)
@@ -200,7 +198,7 @@ func (x jobs) recordWait() {
 }
 
 // backOff delays a job that has had many conflicts in a row.
-func (x jobs) backOff(j int) {
+func (x execution) backOff(j int) {
 	job := &x.s.Jobs[j]
 	earlier := job.Setbacks - x.Assume.Conflicts - 1
 	switch {
@@ -213,7 +211,7 @@ func (x jobs) backOff(j int) {
 }
 
 // endBackoffs makes the jobs due whose pause is over.
-func (x jobs) endBackoffs() {
+func (x execution) endBackoffs() {
 	for j := range x.s.Jobs {
 		job := &x.s.Jobs[j]
 		if job.Backoff <= x.s.Pause.Length && (job.Backoff < x.Assume.Settle || x.haveAllTried()) {
@@ -223,14 +221,14 @@ func (x jobs) endBackoffs() {
 }
 
 // endTurn ends a turn of a worker. One that did not get to its Receive waits before the next.
-func (x jobs) endTurn(j int, before Job) {
+func (x execution) endTurn(j int, before Job) {
 	job := &x.s.Jobs[j]
 	job.Turns++
 	queue := x.s.visibleQueue(job.Queues)
 	switch {
 	case queue < 0:
 	case job.Turns > x.Assume.JobTurns || before.Setbacks >= x.Assume.Deliveries:
-		messages(x).stays(queue)
+		x.failUnhandled(queue)
 	case !before.Received:
 		job.Phase = Due
 		job.Backoff = x.Assume.backoff(before.Setbacks)

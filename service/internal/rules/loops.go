@@ -87,7 +87,7 @@ func (x loops) shorten(span Span) Span {
 
 // usualTurns returns the turns that a loop has before it is parked, if there is no Patience: without a change of data, and in all.
 func (x loops) usualTurns() (idle, busy int) {
-	if (pause{x.execution}).unfinished() >= 0 {
+	if x.unfinishedJob() >= 0 {
 		return x.Assume.JobTurns, x.Assume.JobTurns
 	}
 	return x.Assume.IdleTurns, x.Assume.LoopTurns

@@ -66,22 +66,19 @@ func (s *State) freeMessages(selects func(Message) bool, pause time.Duration) {
 	}
 }
 
-// messages contains the rules by which hidden messages become visible without a tick.
-type messages struct{ execution }
-
-// earliest returns the pause after which a message can return.
-func (x messages) earliest(m Message) time.Duration {
+// earliestReturn returns the pause after which a message can return.
+func (x execution) earliestReturn(m Message) time.Duration {
 	if m.Process >= 0 {
 		return x.Assume.Settle
 	}
 	return min(m.Pause, x.Assume.Settle)
 }
 
-// nextRegular returns the pause after which messages return in the regular way. There must be some.
-func (x messages) nextRegular() time.Duration {
+// nextRegularReturn returns the pause after which messages return in the regular way. There must be some.
+func (x execution) nextRegularReturn() time.Duration {
 	pause := x.Assume.Settle
 	for _, m := range x.s.Messages {
-		pause = min(pause, x.earliest(m))
+		pause = min(pause, x.earliestReturn(m))
 	}
 	return max(pause, x.Assume.backoff(x.s.Returns.Regular))
 }
@@ -91,23 +88,23 @@ func (r *Rules) NextReturn(s *State) time.Duration {
 	if len(s.Messages) == 0 {
 		return 0
 	}
-	return messages{execution{r, s}}.nextRegular()
+	return execution{r, s}.nextRegularReturn()
 }
 
-// areOld reports whether the hidden messages have returned after every shorter pause.
-func (x messages) areOld() bool { return x.s.Returns.Regular >= len(backoffs) }
+// areMessagesOld reports whether the hidden messages have returned after every shorter pause.
+func (x execution) areMessagesOld() bool { return x.s.Returns.Regular >= len(backoffs) }
 
-func (x messages) areDue() bool {
-	return len(x.s.Messages) > 0 && x.s.Pause.Length >= x.nextRegular() && (!x.areOld() || jobs(x).haveAllTried())
+func (x execution) areMessagesDue() bool {
+	return len(x.s.Messages) > 0 && x.s.Pause.Length >= x.nextRegularReturn() && (!x.areMessagesOld() || x.haveAllTried())
 }
 
 // returns appends the regular Return if it is due, and otherwise the early ones.
-func (x messages) returns(moves []Move) []Move {
-	if x.areDue() {
+func (x execution) returns(moves []Move) []Move {
+	if x.areMessagesDue() {
 		return append(moves, Move{Kind: Return, Process: -1, Call: All, Fake: x.s.Messages[0].Fake})
 	}
 	for k, m := range x.s.Messages {
-		if x.s.Pause.Length >= x.earliest(m) && x.s.Returns.Early < x.Assume.ExtraTries+x.s.Used.Total() {
+		if x.s.Pause.Length >= x.earliestReturn(m) && x.s.Returns.Early < x.Assume.ExtraTries+x.s.Used.Total() {
 			moves = append(moves, Move{Kind: Return, Process: -1, Call: k, Fake: m.Fake})
 		}
 	}
@@ -116,28 +113,28 @@ func (x messages) returns(moves []Move) []Move {
 
 // takesNothing reports whether a call is a Receive that takes no message if it gives up. Giving up needs no fault, so it could
 // otherwise lose the same message at every delivery.
-func (x messages) takesNothing(c *process.Call) bool {
+func (x execution) takesNothing(c *process.Call) bool {
 	return c.Traits.Has(fake.Receives) && x.s.Returns.Regular > 0
 }
 
-func (x messages) comeBack(m Move) {
+func (x execution) returnMessages(m Move) {
 	defer x.s.endPause()
 	if m.Call != All {
 		x.s.Returns.Early++
 		if x.s.Returns.Early == x.Assume.ExtraTries+x.s.Used.Total() {
 			x.s.Met |= TriesUsedUp
 		}
-		x.show(x.s.Messages[m.Call])
+		x.showMessage(x.s.Messages[m.Call])
 		return
 	}
 	x.s.Returns.Regular++
 	if x.s.Returns.Regular > x.Assume.Deliveries {
-		x.stays(m.Fake)
+		x.failUnhandled(m.Fake)
 		return
 	}
 	for _, hidden := range slices.Backward(x.s.Messages) {
-		if x.s.Pause.Length >= x.earliest(hidden) {
-			x.show(hidden)
+		if x.s.Pause.Length >= x.earliestReturn(hidden) {
+			x.showMessage(hidden)
 		}
 	}
 	if x.s.Returns.Regular > len(backoffs)+1 && x.Faults.Timeouts > 0 {
@@ -145,7 +142,7 @@ func (x messages) comeBack(m Move) {
 	}
 }
 
-func (x messages) show(m Message) {
+func (x execution) showMessage(m Message) {
 	f := x.Table.Host.Fakes[m.Fake]
 	var o history.Outcome
 	o.Data = x.Table.Catalog.Store.Change(f, x.s.Data[m.Fake], func(data any) bool {
@@ -156,7 +153,7 @@ func (x messages) show(m Message) {
 }
 
 // tickOthers lets each other fake take a step, a different one each time: what a fault has taken down can come back.
-func (x messages) tickOthers() {
+func (x execution) tickOthers() {
 	for k, f := range x.Table.Host.Fakes {
 		if f.Queue != nil {
 			continue
@@ -167,7 +164,7 @@ func (x messages) tickOthers() {
 	}
 }
 
-func (x messages) stays(queue int) {
+func (x execution) failUnhandled(queue int) {
 	reason := fmt.Sprintf("a message stays in %s, however often it is delivered", x.Table.Host.Fakes[queue].Name)
 	for j, job := range x.s.Jobs {
 		if job.Queues>>queue&1 != 0 && job.Result != nil && !errors.Is(job.Result.Err, fake.ErrEmpty) {
@@ -179,7 +176,7 @@ func (x messages) stays(queue int) {
 }
 
 // checkConsumers fails, at the end, if a message is left in a queue that the goroutines of New no longer call.
-func (x messages) checkConsumers() {
+func (x execution) checkConsumers() {
 	var consumed, called uint64
 	for _, p := range x.s.Processes {
 		consumed |= p.Queues

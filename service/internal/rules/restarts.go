@@ -10,11 +10,8 @@ import (
 // A program whose constructor fails exits, and its supervisor starts it again. So a New is repeated as a job is: at once if a
 // fault has hit it, and in a final try if there has been one anywhere else. That comes late enough for every lease to be over.
 
-// restarts contains the rules for a New that fails.
-type restarts struct{ execution }
-
-// failed returns a process whose New has failed, or -1.
-func (x restarts) failed() int {
+// failedNew returns a process whose New has failed, or -1.
+func (x execution) failedNew() int {
 	return slices.IndexFunc(x.s.Processes, func(p Process) bool { return p.NewFailure != nil })
 }
 
@@ -26,8 +23,8 @@ func (p *Process) owe(owed Owed) {
 }
 
 // finishMove starts the processes again whose New has failed in a move, or reports the violation.
-func (x restarts) finishMove() {
-	for i := x.failed(); i >= 0 && x.s.Failure == nil; i = x.failed() {
+func (x execution) finishMove() {
+	for i := x.failedNew(); i >= 0 && x.s.Failure == nil; i = x.failedNew() {
 		x.restart(i)
 	}
 	for i := range x.s.Processes {
@@ -37,7 +34,7 @@ func (x restarts) finishMove() {
 	}
 }
 
-func (x restarts) restart(i int) {
+func (x execution) restart(i int) {
 	p := x.s.Processes[i]
 	if p.Owed == Nothing {
 		x.s.fail(p.NewFailure)
@@ -46,7 +43,7 @@ func (x restarts) restart(i int) {
 	x.s.Restarted = append(slices.Clip(x.s.Restarted), p.Node)
 	x.s.Met |= NewRestarted
 	x.s.endPause()
-	faults(x).kill(i)
+	x.kill(i)
 	if p.Owed == AnyRetry {
 		x.bootAgain(i, 0, FinalTry)
 		return
@@ -59,7 +56,7 @@ func (x restarts) restart(i int) {
 	x.bootAgain(i, x.Assume.Settle, owed)
 }
 
-func (x restarts) bootAgain(i int, delay time.Duration, owed Owed) {
+func (x execution) bootAgain(i int, delay time.Duration, owed Owed) {
 	x.boot(process.Input{Kind: process.Boot, Job: i, Life: x.s.Processes[i].Life + 1, Delay: delay})
 	x.s.Processes[i].owe(owed)
 }

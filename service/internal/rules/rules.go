@@ -80,12 +80,12 @@ func (r *Rules) Start() *State {
 	for _, f := range host.Fakes {
 		x.s.Data = append(x.s.Data, r.Table.Catalog.Store.Start(f))
 	}
-	clock{x}.age()
+	x.age()
 	for i := range host.Jobs {
 		x.s.Processes = append(x.s.Processes, Process{})
 		x.boot(process.Input{Kind: process.Boot, Job: i})
 	}
-	restarts{x}.finishMove()
+	x.finishMove()
 	return x.s
 }
 
@@ -103,12 +103,12 @@ func (r *Rules) Moves(moves []Move, s *State) []Move {
 		return moves
 	}
 	steps := moves[first:]
-	moves = jobs{x}.repeats(moves)
-	moves = messages{x}.returns(moves)
-	moves = pause{x}.waits(moves, steps)
-	moves = strays{x}.landings(moves)
-	moves = conns{x}.lateEffects(moves)
-	return faults{x}.list(moves, steps)
+	moves = x.repeats(moves)
+	moves = x.returns(moves)
+	moves = x.waits(moves, steps)
+	moves = x.landings(moves)
+	moves = x.lateEffects(moves)
+	return x.faults(moves, steps)
 }
 
 // IsOptional reports whether a move is one that the end does not wait for.
@@ -126,9 +126,9 @@ func IsOptional(s *State, m Move) bool {
 
 // Next returns the first move of a state before the end that is not optional.
 func (r *Rules) Next(s *State) Move {
-	calm := *r
-	calm.Budget = Budget{}
-	moves := calm.Moves(nil, s)
+	faultless := *r
+	faultless.Budget = Budget{}
+	moves := faultless.Moves(nil, s)
 	return moves[slices.IndexFunc(moves, func(m Move) bool { return !IsOptional(s, m) })]
 }
 
@@ -149,44 +149,44 @@ func (r *Rules) Apply(s *State, m Move) *State { return r.ApplyInto(&State{}, s,
 func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
 	x := execution{r, s.copyTo(spare)}
 	x.s.Restarted = nil
-	holds{x}.release(m)
+	x.releaseHold(m)
 	possible := true
 	switch m.Kind {
 	case Begin, Repeat:
-		jobs{x}.begin(m)
+		x.beginAttempt(m)
 	case Effect:
 		x.effect(m.Process, s.Call(m).Call)
 	case Answer:
 		if m.Span == Moment {
-			clock{x}.tick()
+			x.passMoment()
 		}
 		x.answer(m.Process, s.Call(m).Call)
 	case GiveUp:
 		x.giveUp(m.Process, s.Call(m).Call)
 	case End:
-		jobs{x}.end(m.Job)
+		x.endAttempt(m.Job)
 	case Run:
 		x.input(m.Process, process.Input{Kind: process.Run, Choice: m.Choice})
 	case Choose:
-		threads{x}.choose(m)
+		x.choose(m)
 	case Wait:
-		possible = pause{x}.wait(m.Span, m.Patience())
+		possible = x.wait(m.Span, m.Patience())
 	case Land:
-		strays{x}.land(s.Stray(m))
+		x.land(s.Stray(m))
 	case Return:
-		messages{x}.comeBack(m)
+		x.returnMessages(m)
 	default:
-		possible = faults{x}.apply(m)
+		possible = x.applyFault(m)
 	}
 	if !possible {
 		return nil
 	}
-	restarts{x}.finishMove()
+	x.finishMove()
 	return x.s
 }
 
 // execution is a state under the rules. Its methods modify the state, except those that list moves. Each other file
-// has a type that embeds it, for its own section of the rules.
+// has the methods for one section of the rules.
 type execution struct {
 	*Rules
 	s *State
@@ -195,4 +195,37 @@ type execution struct {
 // step returns the history that has one more input.
 func (x execution) step(n *history.Node, in process.Input) *history.Node {
 	return x.Machine.Step(n, in, x.s.Data...)
+}
+
+// Assumptions are the numbers in the rules. Package service documents them.
+type Assumptions struct {
+	Settle          time.Duration
+	Forever         time.Duration
+	RequestLifetime time.Duration
+	OutageCalls     int
+	ExtraTries      int
+	Conflicts       int
+	Deliveries      int
+	IdleTurns       int
+	LoopTurns       int
+	JobTurns        int
+}
+
+// Usual returns the default assumptions for a time to settle.
+func Usual(settle time.Duration) Assumptions {
+	return Assumptions{
+		Settle: settle, Forever: 31 * settle, RequestLifetime: 15 * time.Minute,
+		OutageCalls: 50, ExtraTries: 2, Conflicts: 5, Deliveries: 10, IdleTurns: 2, LoopTurns: 10, JobTurns: 100,
+	}
+}
+
+// backoffs are the first pauses of whatever is tried again and again. Later ones last until everything has settled.
+var backoffs = [...]time.Duration{time.Second, time.Minute, time.Hour}
+
+// backoff returns the pause that follows n earlier ones.
+func (a *Assumptions) backoff(n int) time.Duration {
+	if n < len(backoffs) {
+		return min(backoffs[n], a.Settle)
+	}
+	return a.Settle
 }

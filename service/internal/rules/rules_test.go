@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/process"
 	r "github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 type kinds = []r.Kind

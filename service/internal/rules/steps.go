@@ -11,7 +11,7 @@ import (
 // steps appends the possible steps.
 func (x execution) steps(moves []Move) []Move {
 	if i := x.s.Chooser(); i >= 0 {
-		return threads{x}.options(moves, i)
+		return x.options(moves, i)
 	}
 	before := len(moves)
 	for i := range x.s.Processes {
@@ -20,7 +20,7 @@ func (x execution) steps(moves []Move) []Move {
 			switch mark := p.Mark(c.Call); {
 			case mark.Answer != nil:
 				moves = append(moves, Move{Kind: Answer, Process: i, Call: k})
-				if c.Expired && !mark.Parked && !(messages{x}).takesNothing(c.Call) {
+				if c.Expired && !mark.Parked && !x.takesNothing(c.Call) {
 					moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
 				}
 			case c.Expired && (!mark.Parked || c.Late), p.HasLost(c.Call):
@@ -35,15 +35,15 @@ func (x execution) steps(moves []Move) []Move {
 	}
 	for j, spec := range x.Jobs {
 		switch {
-		case jobs{x}.hasReturned(j):
+		case x.hasReturned(j):
 			moves = append(moves, Move{Kind: End, Process: spec.Process, Job: j})
-		case jobs{x}.isDue(j) && jobs{x}.canBegin(j):
+		case x.isDue(j) && x.canBegin(j):
 			moves = append(moves, Move{Kind: Begin, Process: spec.Process, Job: j})
 		}
 	}
-	moves = threads{x}.runs(conns{x}.disconnects(moves), false)
+	moves = x.runs(x.disconnects(moves), false)
 	if len(moves) == before {
-		return threads{x}.runs(moves, true)
+		return x.runs(moves, true)
 	}
 	return moves
 }
@@ -82,9 +82,9 @@ func (x execution) effect(i int, c *process.Call) {
 	o, next := x.outcome(p, c)
 	x.s.setData(c.Fake, o)
 	mark := p.Mark(c)
-	expiredInVain := mark.Parked && p.Open(c).Expired // only because it was parked, so it must not give up now
-	p.setMark(Mark{Call: c, Answer: o.Answer, Begun: o.Answer == nil, Parked: o.Answer != nil && expiredInVain, Held: mark.Held})
-	failures{x}.recover(c)
+	expiredWhileParked := mark.Parked && p.Open(c).Expired // only because it was parked, so it must not give up now
+	p.setMark(Mark{Call: c, Answer: o.Answer, Begun: o.Answer == nil, Parked: o.Answer != nil && expiredWhileParked, Held: mark.Held})
+	x.endOutages(c)
 	if c.Traits.Has(fake.Receives) {
 		x.s.giveMessages(i, c, before)
 	}
@@ -124,10 +124,10 @@ func (x execution) fail(i int, how process.Input) {
 	case next.Open(how.Call).Overdue:
 		mark := p.Mark(how.Call)
 		p.setMark(Mark{Call: how.Call, Answer: mark.Answer, Begun: mark.Begun})
-	case how.Kind == process.GiveUp && messages{x}.takesNothing(how.Call):
+	case how.Kind == process.GiveUp && x.takesNothing(how.Call):
 		p.setMark(Mark{Call: how.Call})
 	default:
-		strays{x}.abandon(i, how.Call)
+		x.abandon(i, how.Call)
 	}
 	x.setNode(i, next)
 }
@@ -135,7 +135,7 @@ func (x execution) fail(i int, how process.Input) {
 // boot starts a process, with a Boot that lacks its time.
 func (x execution) boot(in process.Input) {
 	x.s.Processes[in.Job] = Process{Life: in.Life}
-	clock{x}.tick()
+	x.passMoment()
 	in.Time = x.s.Now
 	x.setNode(in.Job, x.step(nil, in))
 }
@@ -152,7 +152,7 @@ func (x execution) setNode(i int, n *history.Node) {
 	x.s.Processes[i].Node = n
 	x.s.fail(n.Failure)
 	if before != nil {
-		conns{x}.endSessions(i, before, n.Sessions)
+		x.endSessions(i, before, n.Sessions)
 	}
 	for _, c := range n.Calls {
 		switch {

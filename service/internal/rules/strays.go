@@ -22,24 +22,21 @@ func (s *State) Stray(m Move) Stray {
 	return s.Strays[slices.IndexFunc(s.Strays, func(stray Stray) bool { return stray.Number == m.Call })]
 }
 
-// strays contains the rules for strays.
-type strays struct{ execution }
-
 // abandon makes a stray of a call that loses its caller, if it is still on its way, or at a remote server.
-func (x strays) abandon(i int, c *process.Call) {
+func (x execution) abandon(i int, c *process.Call) {
 	p := &x.s.Processes[i]
 	mark := p.Mark(c)
 	switch {
 	case mark.Answer != nil || c.Traits.Has(fake.ReadOnly|fake.Private) || p.HasLost(c) || x.s.Failure != nil:
 	case !mark.Arrived || c.IsRemote():
-		x.add(p.Node, c)
+		x.addStray(p.Node, c)
 	default:
 		x.s.Met |= WaiterDropped
 	}
 	p.setMark(Mark{Call: c})
 }
 
-func (x strays) add(n *history.Node, c *process.Call) {
+func (x execution) addStray(n *history.Node, c *process.Call) {
 	stray := Stray{Node: n, Call: c, Number: x.s.Abandoned}
 	hasRealClient := c.IsRemote() || x.Table.Host.Fakes[c.Fake].IsOverNetwork
 	if hasRealClient && !stray.EndsSession() {
@@ -51,7 +48,7 @@ func (x strays) add(n *history.Node, c *process.Call) {
 }
 
 // untilExpiry returns a time, or the next expiry of a stray if that is earlier.
-func (x strays) untilExpiry(limit time.Duration) time.Duration {
+func (x execution) untilExpiry(limit time.Duration) time.Duration {
 	for _, stray := range x.s.Strays {
 		if stray.Expires > x.s.Now {
 			limit = min(limit, stray.Expires)
@@ -65,7 +62,7 @@ func (s *State) IsLastChance() bool {
 	return slices.ContainsFunc(s.Strays, func(stray Stray) bool { return stray.Expires > 0 && stray.Expires <= s.Now })
 }
 
-func (x strays) dropExpired() {
+func (x execution) dropExpiredStrays() {
 	s := x.s
 	hasExpired := func(stray Stray) bool { return stray.Expires > 0 && stray.Expires+time.Millisecond <= s.Now }
 	if slices.ContainsFunc(s.Strays, hasExpired) {
@@ -87,24 +84,24 @@ func (r *Rules) LateOutcome(s Stray, data *fake.Data, now time.Duration) history
 	return history.Outcome{Effect: next.Effect, Failure: next.Failure}
 }
 
-// changes reports whether a stray changes its fake now, or fails.
-func (x strays) changes(s Stray) bool {
+// changesData reports whether a stray changes its fake now, or fails.
+func (x execution) changesData(s Stray) bool {
 	data := x.s.Data[s.Call.Fake]
 	o := x.LateOutcome(s, data, x.s.Now)
 	return o.Data != data || o.Failure != nil
 }
 
 // landings appends the effects of strays. One that changes nothing is the same as none, and the end of a session is a step.
-func (x strays) landings(moves []Move) []Move {
+func (x execution) landings(moves []Move) []Move {
 	for _, stray := range x.s.Strays {
-		if !stray.EndsSession() && x.changes(stray) {
+		if !stray.EndsSession() && x.changesData(stray) {
 			moves = append(moves, Move{Kind: Land, Process: -1, Call: stray.Number})
 		}
 	}
 	return moves
 }
 
-func (x strays) land(stray Stray) {
+func (x execution) land(stray Stray) {
 	o := x.LateOutcome(stray, x.s.Data[stray.Call.Fake], x.s.Now)
 	x.s.setData(stray.Call.Fake, o)
 	x.s.Strays = slices.DeleteFunc(slices.Clone(x.s.Strays), func(other Stray) bool {

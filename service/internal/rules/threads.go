@@ -31,11 +31,8 @@ func (s *State) Costs(m Move) bool {
 	return m.Kind == Choose && s.Processes[m.Process].Choice.Costs(m.Choice)
 }
 
-// threads contains the rules for goroutines.
-type threads struct{ execution }
-
 // options appends the options of the choice of a process.
-func (x threads) options(moves []Move, i int) []Move {
+func (x execution) options(moves []Move, i int) []Move {
 	canPreempt := x.s.Preempted < x.Preemptions && x.s.Spent() < x.Budget.Together
 	for option := range x.s.Processes[i].Choice.Options() {
 		m := Move{Kind: Choose, Process: i, Choice: option}
@@ -47,7 +44,7 @@ func (x threads) options(moves []Move, i int) []Move {
 }
 
 // runs appends the steps of the ready goroutines that yield, or of the others.
-func (x threads) runs(moves []Move, yields bool) []Move {
+func (x execution) runs(moves []Move, yields bool) []Move {
 	for i, p := range x.s.Processes {
 		for k, t := range p.Ready {
 			if t.Yields == yields {
@@ -58,7 +55,7 @@ func (x threads) runs(moves []Move, yields bool) []Move {
 	return moves
 }
 
-func (x threads) choose(m Move) {
+func (x execution) choose(m Move) {
 	if x.s.Costs(m) {
 		x.s.Preempted++
 	}
@@ -66,7 +63,7 @@ func (x threads) choose(m Move) {
 }
 
 // checkDeadlocks fails, at the end, if goroutines wait for mutexes for good. job still runs, or is -1.
-func (x threads) checkDeadlocks(job int) {
+func (x execution) checkDeadlocks(job int) {
 	for i, p := range x.s.Processes {
 		if p.Deadlocked || p.Locked && len(p.Calls) == 0 && job >= 0 && x.Jobs[job].Process == i {
 			x.s.violate(process.NoPanic, explained("deadlock", p))

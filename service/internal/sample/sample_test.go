@@ -9,10 +9,10 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/bounds"
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/sample"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 // firstViolation samples two jobs that add 1 twice, until the counter reaches 5. That needs a fault, and four are allowed.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/bounds"
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/sample"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 // startsLoop leaves a loop behind that counts each second.

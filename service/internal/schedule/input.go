@@ -128,7 +128,7 @@ func (s *Scheduler) Release(isEnding bool) {
 	s.do(func() {
 		s.isEnding = isEnding
 		s.released = true
-		Company{s}.openGate()
+		s.openGate()
 		for _, t := range slices.Concat(s.choosers, s.ready) {
 			t.resume <- 0
 		}

@@ -19,6 +19,7 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/bubble"
 )
@@ -79,7 +80,7 @@ func (c *Control) Start(p Process) *Scheduler {
 	s.main, s.own = bubble.Self()
 	bubble.Control(s.handle)
 	bubble.Quiet(true)
-	s.do(Company{s}.join)
+	s.do(s.join)
 	return s
 }
 
@@ -94,7 +95,7 @@ func (s *Scheduler) do(f func()) {
 // handle is the hook.
 func (s *Scheduler) handle(e bubble.Event) (uint64, bool) {
 	if e.Op == "foreign" || e.Op == "fatal" {
-		Company{s}.blameOthers(e.Goroutine)
+		s.blameOthers(e.Goroutine)
 	}
 	switch e.Op {
 	case "foreign":
@@ -119,7 +120,7 @@ func (s *Scheduler) decide(e *bubble.Event) (result uint64, chosen, isEndless bo
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for s.isHeld && e.Goroutine != s.main {
-		Company{s}.waitAtGate()
+		s.waitAtGate()
 	}
 	site := c.site(e)
 	switch {
@@ -137,7 +138,7 @@ func (s *Scheduler) decide(e *bubble.Event) (result uint64, chosen, isEndless bo
 		isEndless = s.thread(e).count(e.Now)%endAfter == 0
 	}
 	if site.isOnMutex() && !site.isRules && e.Goroutine != s.main && !isEndless {
-		Company{s}.watchMutex(site, e.Value)
+		s.watchMutex(site, e.Value)
 	}
 	return result, chosen, isEndless
 }
@@ -269,4 +270,47 @@ func (s *Scheduler) wait(t *thread) uint64 {
 	s.control.mu.Lock()
 	t.hasStopped = false
 	return option
+}
+
+// thread is a goroutine.
+type thread struct {
+	bubble.Handle
+	label  bubble.Label
+	number int         // from 1, in the order of their first switch points
+	resume chan uint64 // gets the option of a choice
+	visits map[*Site]visits
+
+	at         *Site   // of its last operation; nil if that was not in the checked packages
+	object     uintptr // of its last operation
+	hasStopped bool    // it is ready, or a chooser
+	choice     Choice  // if it is a chooser
+
+	passed int // sites without a switch, at the time since
+	since  int64
+	spins  bool
+	spunAt *Site // where it has last spun; it is soon taken to spin there again
+}
+
+// visits counts how often a goroutine has been at a site.
+type visits struct {
+	all, times int
+	last       int64 // the time of the last, in milliseconds
+}
+
+// after returns the counts with one more visit.
+func (v visits) after(now int64) visits {
+	now /= int64(time.Millisecond)
+	if now != v.last {
+		v.times++
+	}
+	return visits{v.all + 1, v.times, now}
+}
+
+// count counts a site that the goroutine passes, and returns their number since time has last passed.
+func (t *thread) count(now int64) int {
+	if t.since != now {
+		t.since, t.passed = now, 0
+	}
+	t.passed++
+	return t.passed
 }

@@ -13,33 +13,30 @@ import (
 
 // sharing is the part of a scheduler that looks for such goroutines.
 type sharing struct {
-	mutexes    map[any]int   // how often its goroutines hold or wait for each, in any package; can be too high
-	gate       chan struct{} // nil unless a goroutine waits there
-	hasCompany bool          // another process has existed beside it
-	hasBlamed  bool          // see blameOthers
+	mutexes   map[any]int   // how often its goroutines hold or wait for each, in any package; can be too high
+	gate      chan struct{} // nil unless a goroutine waits there
+	hasOthers bool          // another process has existed beside it
+	hasBlamed bool          // see blameOthers
 
 	isHeld, wasHeld bool // see Hold
 }
 
-// Company has the methods of a scheduler that concern other processes. The exported ones accept a nil Scheduler.
-type Company struct{ *Scheduler }
-
 // join adds a new scheduler to those of its control.
-func (s Company) join() {
+func (s *Scheduler) join() {
 	s.mutexes = map[any]int{}
 	for _, other := range s.control.schedulers {
-		other.hasCompany = true
-		s.hasCompany = true
+		other.hasOthers = true
+		s.hasOthers = true
 	}
-	s.control.schedulers = append(s.control.schedulers, s.Scheduler)
+	s.control.schedulers = append(s.control.schedulers, s)
 }
 
 // blameOthers ends the calling goroutine before a fatal error, if another process can be its cause. If not, a replay has
 // the error again.
-func (s Company) blameOthers(goroutine uint64) {
+func (s *Scheduler) blameOthers(goroutine uint64) {
 	isBlamed := false
 	s.do(func() {
-		isBlamed = s.hasCompany && goroutine != s.main
+		isBlamed = s.hasOthers && goroutine != s.main
 		if isBlamed {
 			s.hasBlamed = true
 			s.waitAtGate()
@@ -52,7 +49,7 @@ func (s Company) blameOthers(goroutine uint64) {
 }
 
 // watchMutex is called just before an operation on a mutex.
-func (s Company) watchMutex(site *Site, mutex any) {
+func (s *Scheduler) watchMutex(site *Site, mutex any) {
 	if site.kind == unlock {
 		s.mutexes[mutex]--
 		if s.mutexes[mutex] <= 0 {
@@ -63,7 +60,7 @@ func (s Company) watchMutex(site *Site, mutex any) {
 	if !s.isEnding && slices.Contains(s.control.orphans, mutex) && !isFree(mutex) {
 		s.control.needsOrphan = true
 	}
-	holds := func(other *Scheduler) bool { return other != s.Scheduler && other.mutexes[mutex] > 0 }
+	holds := func(other *Scheduler) bool { return other != s && other.mutexes[mutex] > 0 }
 	if slices.ContainsFunc(s.control.schedulers, holds) && !isFree(mutex) { // a TryLock can have failed, or an Unlock been no event
 		s.waitAtGate()
 	}
@@ -83,7 +80,7 @@ func isFree(mutex any) bool {
 	return isTaken
 }
 
-func (s Company) waitAtGate() {
+func (s *Scheduler) waitAtGate() {
 	if s.gate == nil {
 		s.gate = make(chan struct{})
 	}
@@ -94,7 +91,7 @@ func (s Company) waitAtGate() {
 	s.control.mu.Lock()
 }
 
-func (s Company) openGate() {
+func (s *Scheduler) openGate() {
 	if s.gate != nil {
 		close(s.gate)
 		s.gate = nil
@@ -102,25 +99,25 @@ func (s Company) openGate() {
 }
 
 // Hold calls a function during which each goroutine stops at the gate before its next operation. The scheduler must not be nil.
-func (s Company) Hold(f func()) {
+func (s *Scheduler) Hold(f func()) {
 	s.do(func() { s.isHeld, s.wasHeld = true, true })
 	defer s.do(func() { s.isHeld = false })
 	f()
 }
 
-// NeedsOthersToEnd reports whether a goroutine waits at the gate, or the process was held. It goes on after Release.
-func (s Company) NeedsOthersToEnd() (needs bool) {
-	if s.Scheduler != nil {
+// NeedsOthersToEnd reports whether a goroutine waits at the gate, or the process was held. It goes on after Release. s can be nil.
+func (s *Scheduler) NeedsOthersToEnd() (needs bool) {
+	if s != nil {
 		s.do(func() { needs = s.gate != nil || s.wasHeld })
 	}
 	return needs
 }
 
-// Close tells the control that the process has ended, or is lost.
-func (s Company) Close() {
-	if s.Scheduler != nil {
+// Close tells the control that the process has ended, or is lost. s can be nil.
+func (s *Scheduler) Close() {
+	if s != nil {
 		s.do(func() {
-			s.control.schedulers = slices.DeleteFunc(s.control.schedulers, func(other *Scheduler) bool { return other == s.Scheduler })
+			s.control.schedulers = slices.DeleteFunc(s.control.schedulers, func(other *Scheduler) bool { return other == s })
 			for mutex := range s.mutexes { //tidy:unordered they go into a set
 				if s.hasBlamed && !isFree(mutex) {
 					s.control.orphans = append(s.control.orphans, mutex)
@@ -130,9 +127,9 @@ func (s Company) Close() {
 	}
 }
 
-// NeedsOrphan reports whether a process has waited for a mutex whose holder was ended because of another process.
-func (s Company) NeedsOrphan() (needs bool) {
-	if s.Scheduler != nil {
+// NeedsOrphan reports whether a process has waited for a mutex whose holder was ended because of another process. s can be nil.
+func (s *Scheduler) NeedsOrphan() (needs bool) {
+	if s != nil {
 		s.do(func() { needs = s.control.needsOrphan })
 	}
 	return needs

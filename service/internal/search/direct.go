@@ -47,8 +47,8 @@ func (t *Test) directMonitor(r *rules.Rules, properties []string, limit time.Dur
 // changes only in the very first run, which a search would forget when it starts over. It also looks for tickers.
 func (t *Test) CheckFirstRun() error {
 	const longest = 100
-	defer t.Host.ForgetHabits()
-	t.Host.AssumeHabits()
+	defer t.Host.ForgetFeatures()
+	t.Host.AssumeFeatures()
 	r := t.directRules()
 	r.Budget = rules.Budget{}
 	s := r.Start()
@@ -98,7 +98,7 @@ func (s *search) execute(moves []rules.Move, property string) (*judge.Execution,
 	}
 	e := follow(keeping{&s.Test}.newTable(true))
 	audit(e)
-	if e.Rules.Table.Keeps() && e.Rules.Table.Err() != nil {
+	if e.Rules.Table.Retains() && e.Rules.Table.Err() != nil {
 		e = follow(s.newTable(true))
 	}
 	return e, s.refusalOf(e)

@@ -80,7 +80,7 @@ func (r *round) expand(n uint32) {
 	}
 }
 
-// saw is the judge.Witness of the graph.
+// saw is the judge.Observer of the graph.
 func (r *round) saw(property int, isReached bool) {
 	r.tested[property]++
 	if isReached && r.reached[property] == none {

@@ -15,7 +15,7 @@ const none = math.MaxUint32
 type graph struct {
 	monitor *judge.Monitor
 	keys    *keyer
-	saw     judge.Witness // is called before a vertex is added
+	saw     judge.Observer // is called before a vertex is added
 
 	numbers   map[string]uint32
 	vertices  []vertex
@@ -30,12 +30,12 @@ type vertex struct {
 	isEnd  bool
 }
 
-func newGraph(m *judge.Monitor, keys *keyer, saw judge.Witness) *graph {
+func newGraph(m *judge.Monitor, keys *keyer, saw judge.Observer) *graph {
 	return &graph{monitor: m, keys: keys, saw: saw, numbers: map[string]uint32{}, violating: none}
 }
 
 // enter returns the key of a successor of a vertex, or of the start, and the part of its Point that is in the key.
-func (g *graph) enter(from uint32, s *rules.State, saw judge.Witness) (key []byte, at judge.Point) {
+func (g *graph) enter(from uint32, s *rules.State, saw judge.Observer) (key []byte, at judge.Point) {
 	if from != none {
 		at = g.vertices[from].Point
 	}

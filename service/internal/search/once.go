@@ -20,10 +20,10 @@ func (t *Test) Once(moves []rules.Move, onReplay func(n *history.Node)) *rules.R
 		Cancels:  max(t.Faults.Cancels, count(moves, func(k rules.Kind) bool { return k == rules.Cancel })),
 	}
 	t.Preemptions = len(moves)
-	t.Host.AssumeHabits()
+	t.Host.AssumeFeatures()
 	t.Host.ExpectMutexes()
 	r := t.directRules()
-	r.Table.KeepForDebugger(onReplay)
+	r.Table.RetainForDebugger(onReplay)
 	return r
 }
 

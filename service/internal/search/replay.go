@@ -16,7 +16,7 @@ import (
 )
 
 // Directly calls a function with the rules without any shortcut, and again whenever the service shows a new
-// habit. An error means that the test cannot be checked.
+// feature. An error means that the test cannot be checked.
 func (t *Test) Directly(f func(r *rules.Rules)) error {
 	for restarts := 0; ; restarts++ {
 		r := t.directRules()

@@ -69,7 +69,7 @@ func (s *search) premises() premises {
 func newRound(s *search) *round {
 	r := &round{search: s, assumed: s.premises(), errors: map[jobResult]rules.Job{}}
 	r.inert = &inert{rules: s.rules, changes: s.changes, known: map[inertKey]inertness{}}
-	anonymous := !s.Host.Habits().Identity && r.assumed.met&rules.CrashChangedData == 0
+	anonymous := !s.Host.Features().Identity && r.assumed.met&rules.CrashChangedData == 0
 	r.keys = keyer{
 		test:      &s.Test.Test,
 		timeless:  s.rules.Clock == bounds.NoClock && s.takes(Merging),

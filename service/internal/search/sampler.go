@@ -89,7 +89,7 @@ func (p *sampler) sampleUntil(work history.Work, count int) {
 func (p *sampler) next() error {
 	o := p.options
 	keeps := keeping{&p.Test}.isWorthwhile()
-	if p.source == nil || p.source.Monitor.Rules.Table.Size > maxHistories || p.source.Monitor.Rules.Table.Keeps() != keeps {
+	if p.source == nil || p.source.Monitor.Rules.Table.Size > maxHistories || p.source.Monitor.Rules.Table.Retains() != keeps {
 		m := p.judge.Monitor(rules.New(p.settlingAfter(p.delays), keeping{&p.Test}.newTable(false)), o.Properties)
 		m.Rules.Patience = p.patience
 		m.MustStop = func(e *judge.Execution) bool { return p.isLate() || o.Depth != nil && len(e.Moves) >= *o.Depth }
@@ -171,7 +171,7 @@ func (p *sampler) confirm(found *judge.Execution) error {
 		p.delays = p.Bounds.Delays
 	case found.Rules.Table.Guesses.Any(): // as in takeFewerShortcuts
 		p.Off |= EngineGuesses
-	case found.Rules.Table.Keeps(): // an audit leaves out the late effects of calls
+	case found.Rules.Table.Retains(): // an audit leaves out the late effects of calls
 		p.Host.Processes.Alone = true
 	default:
 		return errNotDirect

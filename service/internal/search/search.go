@@ -72,7 +72,7 @@ const (
 	Probing                             // for a service that does not read the clock
 	EngineGuesses                       // see fake.Guesser
 	Sampling                            // random executions; only tests of the complete search turn them off
-	Keeping                             // of processes, in single executions
+	Retaining                           // of processes, in single executions
 
 	AllShortcuts = Sampling - 1
 )
@@ -112,7 +112,7 @@ func Run(ctx context.Context, t Test, o explorer.Options) (*Result, error) {
 		t.Off |= AllShortcuts
 	}
 	if o.NoReduction {
-		t.Off |= Keeping
+		t.Off |= Retaining
 	}
 	if t.Bounds.RareFaults { // their arguments count the faults, and those of an outage are not counted
 		t.Off |= Merging | LocalMoves | EagerCalls
@@ -199,7 +199,7 @@ func (s *search) nextStage() bool {
 	return false
 }
 
-// maxRestarts limits how often a search forgets all histories. Each habit of a service costs one, and another for the samples.
+// maxRestarts limits how often a search forgets all histories. Each feature of a service costs one, and another for the samples.
 const maxRestarts = 24
 
 func (t *Test) takes(s Shortcuts) bool { return t.Off&s == 0 }

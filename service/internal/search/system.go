@@ -33,7 +33,7 @@ func (t *Test) LazySystem(host sync.Locker, more func() []rules.Move) model.Syst
 	a.start = sync.OnceFunc(func() {
 		host.Lock()
 		defer host.Unlock()
-		t.Host.AssumeHabits()
+		t.Host.AssumeFeatures()
 		r := t.directRules()
 		a.open(t.directMonitor(r, nil, 0), &keyer{test: &t.Test, lives: true, results: true}, r.Start())
 	})

@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/caulk-go/caulk/internal/steps"
-	"github.com/caulk-go/caulk/service/internal/counter"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 // withoutLines returns the text of a story, with "@" for each line of this file.
