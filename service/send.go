@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 	"sync"
 	"time"
 
@@ -163,28 +162,6 @@ func (f *Fake[D]) OnTime(do func(data *D, now Clock)) *Fake[D] {
 // Show registers a function that returns the data as people should see it, on pages and in diagrams. It returns the fake.
 func (f *Fake[D]) Show(view func(data D) any) *Fake[D] {
 	f.base.Present = func(data any) any { return view(data.(*state[D]).Data) }
-	return f
-}
-
-// Ignore declares that values of the type of engine, or of what it points to, are not memory of the service. They can
-// outlive a process, as caches do, without the test being refused. Ignore returns the fake.
-//
-// The engine of pgdb also has methods through which it guides the search. Ignore registers these; they are not for other fakes.
-func (f *Fake[D]) Ignore(engine any) *Fake[D] {
-	t := reflect.TypeOf(engine)
-	if t.Kind() == reflect.Pointer {
-		t = t.Elem()
-	}
-	f.base.Engines = append(f.base.Engines, t.String())
-	if g, ok := engine.(fake.Guesser); ok {
-		f.base.Guesser = g
-	}
-	if l, ok := engine.(fake.Locker); ok {
-		f.base.Locker = l
-	}
-	if w, ok := engine.(fake.Watcher); ok {
-		f.base.Watcher = w
-	}
 	return f
 }
 

@@ -25,7 +25,7 @@ func (db *DB) Open(t testing.TB) *sql.DB {
 }
 
 // StartWatching reports whether the service can be using Open in place of its own driver. A New without a client so far can call
-// Open later. Package service finds this method and the next through Fake.Ignore.
+// Open later. This method and the next are the Watcher of service.Engine.
 func (e *engine) StartWatching(learned func()) bool {
 	return (e.isOpen.Load() || !e.hasClient.Load()) && e.errors.Start(learned)
 }

@@ -89,6 +89,7 @@ func newDB(name string, o *oracle.Oracle, err error) *DB {
 	}
 	e := &engine{Oracle: o, guess: o.NewGuess(), drivers: foreign.Linked()}
 	db := &DB{Fake: service.NewFake(name, Data{}).Ignore(e).Show(e.show).OnTime((*Data).forgetTime), engine: e}
+	db.Engine(service.Engine{Guesser: e, Locker: e, Watcher: e, Accountant: e})
 	e.errors = foreign.NewErrors(e.drivers, db.warn)
 	db.Caveat(e.caveat()).Failures(e.failures()...)
 	return db

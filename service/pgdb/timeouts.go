@@ -81,6 +81,6 @@ func (e *engine) interrupt(d *Data, name string) {
 	}
 }
 
-// NoticesLocks reports whether a statement has been sent that can find a lock taken, and go on. Package service finds it
-// through Fake.Ignore.
+// NoticesLocks reports whether a statement has been sent that can find a lock taken, and go on. It is the Locker of
+// service.Engine.
 func (e *engine) NoticesLocks() bool { return e.noticesLocks.Load() }

@@ -10,7 +10,8 @@ import (
 )
 
 // A search guesses that nobody reads times and serial numbers: see the oracle's unread.go. Every statement of a job or a
-// property passes a connection, which checks the guess. Package service finds the exported methods through Fake.Ignore.
+// property passes a connection, which checks the guess. The exported methods are the Guesser of service.Engine.
+// Without the guess, TestUnreadColumnsCostNothing fails.
 
 // AllowGuesses says whether the process that runs next may rest on guesses. Paths that users see never do.
 func (e *engine) AllowGuesses(isAllowed bool) { e.mayGuess.Store(isAllowed) }

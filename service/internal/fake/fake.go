@@ -37,45 +37,35 @@ type Fake struct {
 	Age     *Request                       // remote; runs when time has passed; or nil
 	Errors  []error                        // with which its calls can fail, besides ErrReset
 	Engines []string                       // names of types that are not memory of the service
-	Guesser Guesser                        // or nil
-	Locker  Locker                         // or nil
-	Watcher Watcher                        // or nil
+
+	// The parts of its engine. Each can be nil.
+	Guesser    Guesser
+	Locker     Locker
+	Watcher    Watcher
+	Accountant Accountant
 
 	Failures      []Failure // besides the Errors, and those of connections
 	KeepsSessions bool      // it never ends the session of a live client
 	IsOverNetwork bool      // its requests in flight expire, even if they are not Remote
 }
 
-// Guesser is an engine that can leave something out of its data, on the guess that nobody will ask for it. The engines are in
-// other modules, which can be of another version, so these methods must not change.
-type Guesser interface {
-	// AllowGuesses says whether the commands that a process sends from now on may rest on guesses.
-	AllowGuesses(isAllowed bool)
-
-	// WrongGuesses grows, a few times at most, when a process or a property asks for something that has been left out.
-	WrongGuesses() int
-
-	// Largest says what gives the data many values all the same. It can be empty.
-	Largest() string
-}
-
-// Locker is an engine whose sessions hold only what others wait for, unless they ask. Like those of a Guesser, its method
-// must not change.
-type Locker interface {
-	// NoticesLocks reports whether a command has been sent that can find a lock taken without waiting for it.
-	NoticesLocks() bool
-}
-
-// Watcher is an engine that has several kinds of client, and has to watch the service to learn which one it needs. Like those of
-// a Guesser, its methods must not change.
-type Watcher interface {
-	// StartWatching reports whether there is anything to learn. If so, the executions until StopWatching count for nothing. The
-	// engine calls learned, from any goroutine, when it has chosen another client than its first. That happens once at most.
-	StartWatching(learned func()) bool
-
-	// StopWatching returns an error if no client fits the service.
-	StopWatching() error
-}
+// The parts of an engine. service.Engine documents them.
+type (
+	Guesser interface {
+		AllowGuesses(isAllowed bool)
+		WrongGuesses() int
+		Largest() string
+	}
+	Locker  interface{ NoticesLocks() bool }
+	Watcher interface {
+		StartWatching(learned func()) bool
+		StopWatching() error
+	}
+	Accountant interface {
+		OpenAccount()
+		TakeWork() int64
+	}
+)
 
 // HidesLocks reports whether commands can so far only wait for what another session holds.
 func (f *Fake) HidesLocks() bool { return f.Locker != nil && !f.Locker.NoticesLocks() }

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/fake"
@@ -30,31 +31,16 @@ type Meter struct {
 	Work       Work
 	Longest    Work // of the replays so far
 	hasClients bool
-	leaks      int // see chargeLeak
-	accounts   map[*fake.Fake]accountant
-}
-
-// accountant is an engine that counts its own work. It does so without regard to time and to earlier searches. Like those of a
-// fake.Guesser, its methods must not change.
-type accountant interface {
-	// OpenAccount starts the count for a search.
-	OpenAccount()
-
-	// TakeWork returns the work for commands and properties since the last call.
-	TakeWork() int64
+	leaks      int          // see chargeLeak
+	accounts   []*fake.Fake // whose accounts are open
 }
 
 // openAccount prepares for a command to a fake.
 func (m *Meter) openAccount(f *fake.Fake) {
-	a, ok := f.Guesser.(accountant)
-	if !ok || m.accounts[f] != nil {
-		return
+	if f.Accountant != nil && !slices.Contains(m.accounts, f) {
+		m.accounts = append(m.accounts, f)
+		f.Accountant.OpenAccount()
 	}
-	if m.accounts == nil {
-		m.accounts = map[*fake.Fake]accountant{}
-	}
-	m.accounts[f] = a
-	a.OpenAccount()
 }
 
 // ChargeProperty counts a property that reads new data.
@@ -70,7 +56,7 @@ func (m *Meter) ChargeProperty() {
 // chargeCommand counts a command. An engine restores nothing to see that one still has to wait.
 func (m *Meter) chargeCommand(r *fake.Request, waits bool) {
 	m.hasClients = true
-	switch a := m.accounts[r.Fake]; {
+	switch a := r.Fake.Accountant; {
 	case a != nil:
 		m.Work += countedWork + Work(a.TakeWork())
 	case r.Session == "" || waits:

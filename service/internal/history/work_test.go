@@ -8,7 +8,6 @@ import (
 
 // countingEngine owes what a test tells it.
 type countingEngine struct {
-	fake.Guesser
 	owed int64
 }
 
@@ -22,7 +21,7 @@ func (e *countingEngine) TakeWork() int64 {
 
 func TestWorkOfCommands(t *testing.T) {
 	engine := &countingEngine{owed: 1 << 30} // of an earlier search
-	plain, counting := &fake.Fake{}, &fake.Fake{Guesser: engine}
+	plain, counting := &fake.Fake{}, &fake.Fake{Accountant: engine}
 	var m Meter
 	for i, c := range []struct {
 		request fake.Request

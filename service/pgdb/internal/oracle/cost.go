@@ -41,7 +41,7 @@ func (c *change) cost(merges bool) Cost {
 }
 
 // Account counts the work of the server for one search, which pays for each transition once. It is safe for concurrent use.
-// Package service finds OpenAccount and TakeWork through Fake.Ignore.
+// It is the Accountant of service.Engine.
 type Account struct {
 	mu   sync.Mutex
 	paid map[ID]bool // nil before the first search

@@ -1,0 +1,85 @@
+package service
+
+import (
+	"reflect"
+
+	"github.com/caulk-go/caulk/service/internal/fake"
+)
+
+// Engine contains the optional ways in which the engine of a fake, such as a database server, takes part in a search. Each field
+// can be nil, and most fakes need none. A search calls the methods from several goroutines.
+type Engine struct {
+	// Guesser leaves something out of the data, on the guess that nobody will read it. That saves states. It must notice every
+	// read of what it has left out: otherwise the verdict "holds" can be wrong.
+	Guesser interface {
+		// AllowGuesses says whether the commands that a process sends from now on may rest on guesses. At first they must not.
+		AllowGuesses(isAllowed bool)
+
+		// WrongGuesses returns a number that grows when a process or a property reads something that was left out. The search then
+		// starts again, so the number may grow only a few times.
+		WrongGuesses() int
+
+		// Largest says what gives the data many values all the same, for the verdict of a search that is too large. It can be empty.
+		Largest() string
+	}
+
+	// Locker promises that a command can only wait for what another Session holds, until NoticesLocks returns true. The complete
+	// search then ends a session at once when it can no longer commit: see Bounds.DeadSessions.
+	Locker interface {
+		// NoticesLocks reports whether a command has been sent that can find a lock taken without waiting for it.
+		NoticesLocks() bool
+	}
+
+	// Watcher has several kinds of client, and watches a short search before the real one to learn which the service needs.
+	Watcher interface {
+		// StartWatching reports whether there is anything to learn. If so, the executions until StopWatching count for nothing. The
+		// engine calls learned, from any goroutine and once at most, when it has chosen another client than its first.
+		StartWatching(learned func()) bool
+
+		// StopWatching returns an error if no client fits the service. The test is then refused.
+		StopWatching() error
+	}
+
+	// Accountant counts the work of the engine for Test.Effort, in place of a fixed price for each command. The count must depend
+	// neither on the real time nor on earlier searches.
+	Accountant interface {
+		// OpenAccount starts the count for a search.
+		OpenAccount()
+
+		// TakeWork returns the work for commands and properties since the last call. The unit is about a microsecond.
+		TakeWork() int64
+	}
+}
+
+// Engine registers the parts of an engine, in place of any earlier ones. It returns the fake.
+func (f *Fake[D]) Engine(e Engine) *Fake[D] {
+	f.base.Guesser = e.Guesser
+	f.base.Locker = e.Locker
+	f.base.Watcher = e.Watcher
+	f.base.Accountant = e.Accountant
+	return f
+}
+
+// Ignore declares that values of the type of engine, or of what it points to, are not memory of the service. They can
+// outlive a process, as caches do, without the test being refused. Ignore returns the fake.
+//
+// For earlier versions of pgdb, Ignore also registers those parts of an [Engine] whose methods engine has; the Accountant only
+// together with a Guesser. New code calls [Fake.Engine], so that the compiler checks the methods.
+func (f *Fake[D]) Ignore(engine any) *Fake[D] {
+	t := reflect.TypeOf(engine)
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	f.base.Engines = append(f.base.Engines, t.String())
+	if g, ok := engine.(fake.Guesser); ok {
+		f.base.Guesser = g
+		f.base.Accountant, _ = engine.(fake.Accountant)
+	}
+	if l, ok := engine.(fake.Locker); ok {
+		f.base.Locker = l
+	}
+	if w, ok := engine.(fake.Watcher); ok {
+		f.base.Watcher = w
+	}
+	return f
+}
