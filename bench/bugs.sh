@@ -19,6 +19,7 @@ describe() {
 	planted)
 		package=service/internal/testonly/cases
 		run='SlowCallOutlasts|RetriesRaceAfterTwoFaults|ThirdDeliveryRaces|RareCallIsATarget|HoldEndsInTheWork|TargetHasLongOutage'
+		run+='|NarrowWindow|TwoAnswersTogether|RareStatusBesideTime|ReadingsOfTheClockDiffer/broken|SamplesGiveLoopsMoreTurns//broken'
 		;;
 	incidents) package=examples/incidents run=/broken skip='Heartbeats|WorkerKeepsItsClient|SharedField' ;;
 	controlled) package=examples/incidents run='(Tags|Quotas)/broken' build="go run ./cmd/caulk check" ;;

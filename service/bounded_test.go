@@ -9,12 +9,14 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/setup"
 	"github.com/caulk-go/caulk/service/internal/testonly/reference"
 	"github.com/caulk-go/caulk/service/internal/testonly/reference/random"
+	"github.com/caulk-go/caulk/service/internal/verdict"
 )
 
 var errUnfinished = errors.New("not all executions were explored")
@@ -39,12 +41,12 @@ func (o outcome) add(s reference.State, isEnd bool) {
 
 // searched is the result of a search, with the states of its last round.
 type searched struct {
-	*search.Result
+	*verdict.Verdict
 	reached outcome
 }
 
 // search searches the test without some shortcuts, or without random executions.
-func (a *adapter) search(t *testing.T, off search.Shortcuts, maxStates int64) (searched, error) {
+func (a *adapter) search(t *testing.T, off setup.Shortcuts, maxStates int64) (searched, error) {
 	s := searched{reached: newOutcome()}
 	test, release, err := a.open(t)
 	if err != nil {
@@ -52,8 +54,16 @@ func (a *adapter) search(t *testing.T, off search.Shortcuts, maxStates int64) (s
 	}
 	defer release()
 	test.Off = off
-	test.Inspect = func(v model.View, isEnd bool) { s.reached.add(a.read(v), isEnd) }
-	s.Result, err = search.Run(t.Context(), test, explorer.Options{MaxStates: maxStates})
+	result, err := search.Run(t.Context(), test, explorer.Options{MaxStates: maxStates})
+	if err != nil {
+		return s, err
+	}
+	// A property cannot collect these states: it also sees the rounds with wrong guesses, whose states need not be reachable.
+	last := result.Complete.Graph
+	for _, v := range last.Vertices {
+		s.reached.add(a.read(last.Monitor.View(v.Point)), v.IsEnd)
+	}
+	s.Verdict, err = verdict.Of(result)
 	if err == nil && s.Report.Violation == nil && len(s.Report.Bounds) > 0 {
 		err = errUnfinished
 	}
@@ -70,7 +80,9 @@ func (a *adapter) enumerate(t *testing.T, maxStates int) (o outcome, err error) 
 	defer release()
 	for isStale := true; isStale; isStale = errors.Is(err, history.ErrStale) {
 		r := rules.New(test.Test, history.New(test.Host, false))
-		e := enumeration{a, r, test.BoundedMoves(r), maxStates, map[string]bool{}, newOutcome()}
+		bounded := test.Bounds.On(r, bounds.FineClock)
+		moves := func(s *rules.State) []rules.Move { return bounded.Moves(nil, s) }
+		e := enumeration{a, r, moves, maxStates, map[string]bool{}, newOutcome()}
 		e.visit(r.Start(), false)
 		o, err = e.outcome, r.Table.Err()
 		if err == nil && len(e.seen) > maxStates {

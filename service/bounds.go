@@ -46,22 +46,6 @@ type Bounds struct {
 	DeadSessions bool
 }
 
-// boundTable has a row for each field of Bounds: what it leaves out, for verdicts and for the manual.
-var boundTable = []struct {
-	bound              bounds.Bound
-	name, usual, omits string
-}{
-	{bounds.Delays, "Delays", "1 s, 1 min, 1 h, 25 h", "other delays"},
-	{bounds.WakeUps, "WakeUps", "4", "stalls that end at later wake-ups"},
-	{bounds.Holds, "Holds", "false", "one slow call or process"},
-	{bounds.ExtraTries, "ExtraTries", "false", "most extra tries of failed jobs"},
-	{bounds.EarlyReturns, "EarlyReturns", "false", "most early returns of messages"},
-	{bounds.IdleFaults, "IdleFaults", "false", "faults while loops poll or time passes"},
-	{bounds.Together, "Together", "the larger limit", "more faults and preemptions together"},
-	{bounds.RareFaults, "RareFaults", "false", "outages, EOF and errors of servers"},
-	{bounds.DeadSessions, "DeadSessions", "false", "steps while a dead session keeps its locks"},
-}
-
 // Assumptions are the numbers in the rules: they decide what can happen, and when something counts as stuck. A field
 // that is 0 has its default.
 type Assumptions struct {
@@ -116,7 +100,7 @@ func (test *Test[S]) bounds() bounds.Bounds {
 
 // assumptions returns Test.Assume with its defaults.
 func (test *Test[S]) assumptions() rules.Assumptions {
-	own, a := test.Assume, rules.Usual(slices.Max(test.delays()))
+	own, a := rules.Assumptions(test.Assume), rules.Usual(slices.Max(test.delays()))
 	a.Forever = cmp.Or(own.Forever, a.Forever)
 	a.RequestLifetime = cmp.Or(own.RequestLifetime, a.RequestLifetime)
 	a.OutageCalls = cmp.Or(own.OutageCalls, a.OutageCalls)

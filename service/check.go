@@ -1,17 +1,21 @@
 package service
 
 import (
-	"errors"
+	"bytes"
 	"fmt"
-	"strings"
+	"os"
+	"sync"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/steps"
 	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/script"
+	"github.com/caulk-go/caulk/service/internal/setup"
 	"github.com/caulk-go/caulk/service/internal/story"
+	"github.com/caulk-go/caulk/service/internal/verdict"
+	"github.com/caulk-go/caulk/trace"
 )
 
 // Check searches the executions of a test. It fails the test if a property is violated, and shows
@@ -24,130 +28,100 @@ import (
 // under testdata/caulk. The file docs/services/debugging.md describes both.
 func Check[S any](t *testing.T, test Test[S]) {
 	t.Helper()
-	c := checkCall{testcall.Next(t)}
-	test.complete()
+	c := testcall.Next(t)
+	test.addDefaults()
 	test.runCommand(c)
-	run := test.checkAll
-	if testcall.Flag(testcall.PathFlag) != "" {
-		run = test.checkPath
-	}
-	if err := run(c); err != nil {
+	if err := test.checker(t).Check(c); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// checkCall is a call of Check.
-type checkCall struct{ testcall.Call }
-
-// command returns the command that runs only some moves.
-func (c checkCall) command(moves []rules.Move) string { return c.Command(story.Word(moves)) }
-
-// failure is a violation that has been executed directly.
-type failure struct {
-	violation *explorer.Violation
-	moves     []rules.Move
-	story     *steps.Story
-	faults    rules.Faults
-	notes     []string
-	file      string // of a kept path
+func (test *Test[S]) checker(t *testing.T) testcall.Checker[[]rules.Move] {
+	var untyped setup.Test
+	checkFirstRun := sync.OnceValue(untyped.CheckFirstRun)
+	return testcall.Checker[[]rules.Move]{
+		Extension:   ".json",
+		ParseWord:   story.ParseWord,
+		RunPath:     func(moves []rules.Move) (*testcall.Failure, error) { return test.runWithEachClient(t, moves) },
+		ErrLeftPath: errLeftPath,
+		Open: func() (release func(), err error) {
+			untyped, release, err = test.open(t)
+			return release, err
+		},
+		RunKept: func(file string) (*testcall.Failure, string, error) {
+			if err := checkFirstRun(); err != nil {
+				return nil, "", untyped.Explain(err)
+			}
+			return test.runKept(t, &untyped, file)
+		},
+		Search: func() (testcall.Result, error) { return test.searchForCheck(t, untyped) },
+	}
 }
 
-func (f *failure) headline() string {
-	return printable.Lines(f.violation.Property + ": " + f.violation.Reason)
-}
-
-// text returns the headline, the story and the notes, as whole lines.
-func (f *failure) text() string {
-	return f.headline() + "\n" + f.story.Text() + strings.Join(append(f.notes, ""), "\n")
-}
-
-// checkAll tries the kept paths, and then searches.
-func (test *Test[S]) checkAll(c checkCall) error {
-	c.Helper()
-	untyped, release, err := test.open(c.T)
-	if err != nil {
-		return err
-	}
-	defer release()
-	f, err := c.tryKept(untyped, test.Options.Properties, test.adapters())
-	if err != nil {
-		return err
-	}
-	if f != nil {
-		f.notes = []string{"this is the kept path " + f.file + ", so there was no search"}
-		return c.fail(f)
-	}
+func (test *Test[S]) searchForCheck(t *testing.T, untyped setup.Test) (result testcall.Result, err error) {
 	var reached *coverage
 	if testing.Verbose() {
 		reached = watchCalls(untyped.Host)
 	}
-	result, err := test.search(c.T, untyped)
+	v, err := test.search(t, untyped)
 	if err != nil {
-		return err
+		return result, err
 	}
-	r := result.Report
-	if r.Violation != nil {
-		told := story.Tell(result.Path.Rules, result.Path.Moves, test.adapters())
-		return c.fail(&failure{violation: r.Violation, moves: result.Path.Moves, story: told, faults: untyped.Faults, notes: r.Notes})
+	r := v.Report
+	if e := v.Violation; e != nil {
+		result.Failure, err = failureOf(t, untyped.Faults, r.Violation, e.Moves, story.Tell(e.Rules, e.Moves, test.adapters()))
+		result.Failure.Notes = r.Notes
+		return result, err
 	}
-	lines := append([]string{summary(r, test.faults())}, r.Notes...)
-	err = c.AddToSummary(lines...)
-	if !passes(r) {
-		c.Error(strings.Join(append(lines, reached.lines(test.adapters())...), "\n"))
-		return err
+	result.Verdict = append([]string{verdict.Summary(r, untyped.Faults)}, r.Notes...)
+	result.Passes = verdict.Passes(r)
+	if result.Passes {
+		result.Details = []string{verdict.GeneralNote(&untyped)}
 	}
-	lines = append(lines, generalNote(&untyped))
-	c.Log(strings.Join(append(lines, reached.lines(test.adapters())...), "\n"))
-	return err
+	result.Details = append(result.Details, reached.lines(test.adapters())...)
+	return result, nil
 }
 
-// fail fails the test with a story.
-func (c checkCall) fail(f *failure) error {
-	c.Helper()
-	c.Errorf("%sto run only this path (add -%s to keep it, or -artifacts for a page):\n%s", f.text(), testcall.KeepFlag, c.command(f.moves))
-	return errors.Join(c.AddToSummary("violated: "+f.headline()), c.writeFiles(f))
-}
-
-// writeFiles writes what the flags of the test binary ask for.
-func (c checkCall) writeFiles(f *failure) error {
-	c.Helper()
-	if testcall.Flag(testcall.KeepFlag) == "true" && f.file == "" {
-		if err := c.keep(f); err != nil {
-			return err
-		}
-	}
-	f.story.Command = c.command(f.moves)
-	return c.WritePage(f.headline(), f.story, f.text())
-}
-
-// checkPath runs the path of testcall.PathFlag. That is no search, so the test is skipped unless it fails.
-func (test *Test[S]) checkPath(c checkCall) error {
-	c.Helper()
-	moves, isOwn, err := testcall.ParsePath(c.Call, testcall.Flag(testcall.PathFlag), story.ParseWord)
+// runKept executes the path in a file. If that violates nothing, the note can say why.
+func (test *Test[S]) runKept(t *testing.T, untyped *setup.Test, file string) (f *testcall.Failure, note string, err error) {
+	p, err := readPath(file)
 	if err != nil {
-		return err
+		return nil, "", testcall.Unreadable(file, err)
 	}
-	c.Cleanup(func() {
-		if !c.Failed() && !c.Skipped() {
-			c.SkipNow()
-		}
-	})
-	if !isOwn {
-		c.Logf("not checked: the path of -%s belongs to another test, or to another call of Check", testcall.PathFlag)
-		return nil
+	s, err := script.FollowStored(untyped, p.Steps, test.Options.Properties)
+	needsParking := false
+	if err == nil && s.Violation != nil {
+		needsParking, err = script.NeedsParking(untyped, s.Moves, s.Violation.Property)
 	}
-	f, err := test.runWithEachClient(c.T, moves)
-	advice := fmt.Sprintf("to see whether the bug is fixed, run the test without -%s", testcall.PathFlag)
 	switch {
-	case errors.Is(err, errLeftPath):
-		c.Logf("%v; %s", err, advice)
 	case err != nil:
-		return err
-	case f == nil:
-		c.Log("nothing fails on this path; " + advice)
-	default:
-		c.Error(f.headline())
-		return c.writeFiles(f)
+		return nil, "", untyped.Explain(err)
+	case needsParking:
+		note = fmt.Sprintf("the kept path %s has no violation if its loops get more turns", file)
+	case s.Violation != nil:
+		f, err = failureOf(t, untyped.Faults, s.Violation, s.Moves, story.Tell(s.Rules, s.Moves, test.adapters()))
+		return f, "", untyped.Explain(err)
+	case s.Advice != "":
+		note = fmt.Sprintf("the kept path %s is no longer possible: %s", file, s.Advice)
+	case s.Made < len(p.Steps):
+		note = fmt.Sprintf("the kept path %s is no longer possible", file)
 	}
-	return nil
+	return nil, note, nil
+}
+
+func readPath(name string) (trace.Path, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return trace.Path{}, err
+	}
+	defer file.Close()
+	return trace.Read(file)
+}
+
+// failureOf describes a violation that some moves have had in a direct execution. The failure is never nil.
+func failureOf(t *testing.T, faults rules.Faults, v *explorer.Violation, moves []rules.Move, told *steps.Story) (*testcall.Failure, error) {
+	setting := trace.Setting{Algo: testcall.Package() + "." + t.Name(), Agents: 1, Network: "bag", Params: setup.Params(faults)}
+	var file bytes.Buffer
+	err := trace.Write(&file, trace.Path{Setting: &setting, Steps: v.Path, Property: v.Property})
+	return &testcall.Failure{Property: v.Property, Reason: v.Reason, Word: story.Word(moves), File: file.Bytes(), Story: told, StoryText: told.Text()}, err
 }

@@ -21,7 +21,7 @@ import (
 // commandSystem returns a test as the command line sees it.
 func commandSystem(t *testing.T, test Test[int]) *model.System {
 	t.Helper()
-	a, release, err := test.forCommand(checkCall{testcall.Call{T: t}}).Open("./pay.TestPay", 0)
+	a, release, err := test.forCommand(testcall.Call{T: t}).Open("./pay.TestPay", 0)
 	if err != nil {
 		t.Fatal(err)
 	}

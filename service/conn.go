@@ -9,6 +9,7 @@ import (
 	"os"
 	"sync"
 	"syscall"
+	"testing"
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/process"
@@ -250,3 +251,49 @@ func (c *conn) SetWriteDeadline(t time.Time) error {
 
 func (c *conn) LocalAddr() net.Addr  { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)} }
 func (c *conn) RemoteAddr() net.Addr { return c.LocalAddr() }
+
+// UntilWrite is for a server that pushes messages, such as those of a subscription. ctx is that of serve in [NewConn].
+// It sends what serve has appended to out, and returns a context that ends as soon as the client has written more than serve
+// has got, or has closed the connection.
+//
+// When serve has answered all requests, it waits for messages in calls with this context, and returns nil once that has
+// ended. Such a call can be given up after its effect, so it should not change the data.
+func UntilWrite(ctx context.Context) context.Context {
+	c, isServing := ctx.Value(process.ConnKey{}).(server)
+	if !isServing {
+		panic(process.Misuse("calls UntilWrite with a context that is not that of a connection"))
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.sendReplies()
+	if c.idle.Context == nil || c.idle.Err() != nil {
+		c.idle.Context, c.idle.cancel = context.WithCancel(c.ctx)
+	}
+	if len(c.written) > 0 || c.isClosed {
+		c.idle.end()
+	}
+	return c.idle.Context
+}
+
+// idleContext is the last result of UntilWrite, or zero.
+type idleContext struct {
+	context.Context
+	cancel func()
+}
+
+func (i idleContext) end() {
+	if i.cancel != nil {
+		i.cancel()
+	}
+}
+
+// Address returns a host and a port for a fake, for a client that takes no dialer. In the service, net.Dial and
+// net.Dialer then call dial for this address, and open no socket. dial calls Connect, and returns a NewConn.
+// If the fake is an http.RoundTripper, an http.Transport does not dial, but gives it each request for the address.
+//
+// Test.New calls Address with its t. It needs caulk check, and fails the test otherwise. For dials of other
+// addresses, see Test.Dials.
+func Address(t testing.TB, f AnyFake, dial func(ctx context.Context, network, address string) (net.Conn, error)) string {
+	t.Helper()
+	return process.Listen(t, &f.any().Fake, f, dial)
+}

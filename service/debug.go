@@ -8,23 +8,25 @@ import (
 	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/rules"
-	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/script"
+	"github.com/caulk-go/caulk/service/internal/setup"
 	"github.com/caulk-go/caulk/service/internal/story"
 )
 
 // runOnly executes one path, and writes its steps and logs as they happen. Nothing else runs the code of the
 // service, and nothing has a limit of time. If the path violates nothing, the failure is nil.
-func (test *Test[S]) runOnly(t *testing.T, moves []rules.Move) (*failure, error) {
-	test.Options.HandlerTime = search.Endless
+func (test *Test[S]) runOnly(t *testing.T, moves []rules.Move) (*testcall.Failure, error) {
+	test.Options.HandlerTime = setup.Endless
 	untyped, release, err := test.openHost(t)
 	if err != nil {
 		return nil, err
 	}
 	defer release()
 	out := newLiveStory(t.Output(), untyped.Jobs)
-	r := untyped.Once(moves, func(n *history.Node) {
+	r := script.Once(&untyped, moves, func(n *history.Node) {
 		name := story.ProcessName(untyped.Host, n.Path()[0].Input.Job)
 		fmt.Fprintf(out.w, "(%s runs again from New, to get back to an earlier point)\n", name)
 	})
@@ -34,7 +36,7 @@ func (test *Test[S]) runOnly(t *testing.T, moves []rules.Move) (*failure, error)
 	made := 0
 	for made < len(moves) && r.Table.Err() == nil {
 		out.write(&teller.Story, teller.Settled())
-		if !search.Allows(r, teller.State, moves[made]) || !teller.Next() {
+		if !script.Allows(r, teller.State, moves[made]) || !teller.Next() {
 			break
 		}
 		made++
@@ -44,12 +46,12 @@ func (test *Test[S]) runOnly(t *testing.T, moves []rules.Move) (*failure, error)
 	if err := r.Table.Err(); err != nil {
 		return nil, err
 	}
-	v, err := untyped.JudgeOnce(search.Path{Rules: r, Moves: moves[:made]}, test.Options.Properties)
+	v, err := script.JudgeOnce(&untyped, script.Path{Rules: r, Moves: moves[:made]}, test.Options.Properties)
 	switch {
 	case err != nil:
 		return nil, err
 	case v != nil:
-		return &failure{violation: v, moves: moves[:v.Moves], story: told, faults: untyped.Faults}, nil
+		return failureOf(t, untyped.Faults, v, moves[:v.Moves], told)
 	case made < len(moves):
 		return nil, errLeftPath
 	}

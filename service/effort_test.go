@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -16,7 +15,8 @@ import (
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/setup"
+	"github.com/caulk-go/caulk/service/internal/verdict"
 )
 
 // journal is a test whose jobs stamp rows with the time. Two of them are too many for a complete search with little work.
@@ -46,20 +46,20 @@ func withLittleWork(t *testing.T, test Test[int]) (*explorer.Report, string) {
 		t.Fatal(err)
 	}
 	defer release()
-	untyped.Unit = search.EffortUnit / 100
-	result, err := run(t.Context(), untyped, test.Options)
+	untyped.Unit = setup.EffortUnit / 100
+	result, err := run(t.Context(), "", untyped, test.Options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := result.Report
-	return r, strings.Join(append([]string{summary(r, test.faults())}, r.Notes...), "\n")
+	return r, strings.Join(append([]string{verdict.Summary(r, untyped.Faults)}, r.Notes...), "\n")
 }
 
 func TestASampleIsNeverHolds(t *testing.T) {
 	test, _ := journal(2)
 	r, text := withLittleWork(t, test)
-	if r.Verdict != explorer.Incomplete || r.Complete || !passes(r) || strings.Contains(text, "holds") {
-		t.Errorf("%s, complete: %t, passes: %t\n%s", r.Verdict, r.Complete, passes(r), text)
+	if r.Verdict != explorer.Incomplete || r.Complete || !verdict.Passes(r) || strings.Contains(text, "holds") {
+		t.Errorf("%s, complete: %t, passes: %t\n%s", r.Verdict, r.Complete, verdict.Passes(r), text)
 	}
 	want := "no violation with an effort of 1, which is no proof\ncomplete: no fault (except what Test.Bounds leaves out)\nsampled: Faults{Crashes: 1, Timeouts: 1}, in "
 	if !strings.HasPrefix(text, want) {
@@ -114,8 +114,8 @@ func TestASampleThatHasCheckedNothingFails(t *testing.T) {
 	} {
 		test, _ := journal(3)
 		change(&test)
-		if r, text := withLittleWork(t, test); passes(r) || !strings.HasPrefix(text, want) {
-			t.Errorf("passes: %t, with\n%s\nwant %q", passes(r), text, want)
+		if r, text := withLittleWork(t, test); verdict.Passes(r) || !strings.HasPrefix(text, want) {
+			t.Errorf("passes: %t, with\n%s\nwant %q", verdict.Passes(r), text, want)
 		}
 	}
 }
@@ -184,14 +184,14 @@ func TestALargeSearchSaysWhichLineToAdd(t *testing.T) {
 	}
 	defer release()
 	calls := 0
-	untyped.Unit = search.EffortUnit / 100
+	untyped.Unit = setup.EffortUnit / 100
 	untyped.Large = func() { calls++ }
-	result, err := run(t.Context(), untyped, test.Options)
+	result, err := run(t.Context(), "", untyped, test.Options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if notes := strings.Join(result.Report.Notes, "\n"); calls != 1 || passes(result.Report) || !strings.Contains(notes, `"Effort: 1,"`) {
-		t.Errorf("it has said so %d times; passes: %t\n%s", calls, passes(result.Report), notes)
+	if notes := strings.Join(result.Report.Notes, "\n"); calls != 1 || verdict.Passes(result.Report) || !strings.Contains(notes, `"Effort: 1,"`) {
+		t.Errorf("it has said so %d times; passes: %t\n%s", calls, verdict.Passes(result.Report), notes)
 	}
 }
 
@@ -231,27 +231,18 @@ func TestOddNumbersAreRefused(t *testing.T) {
 	}
 }
 
-// The manual has a row for each bound, as verdicts name it, and for each assumption.
-func TestTheManualHasEveryNumber(t *testing.T) {
-	page := func(name string) string {
-		text, err := os.ReadFile("../docs/" + name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
+func TestASlowNewIsNamed(t *testing.T) {
+	test, _ := journal(1)
+	test.Faults = &Faults{}
+	untyped, release, err := test.open(t)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if n := reflect.TypeFor[Bounds]().NumField(); n != len(boundTable) {
-		t.Fatalf("%d bounds, but %d rows", n, len(boundTable))
-	}
-	for i, b := range boundTable {
-		row := fmt.Sprintf("| `%s` | %s | %s |", reflect.TypeFor[Bounds]().Field(i).Name, b.usual, b.omits)
-		if !strings.Contains(row, "`"+b.name+"`") || !strings.Contains(page("verdicts.md"), row) {
-			t.Errorf("the bound %s lacks the row %s", b.name, row)
-		}
-	}
-	for field := range reflect.TypeFor[Assumptions]().Fields() {
-		if !strings.Contains(page("verdicts.md"), "`"+field.Name+"`") {
-			t.Errorf("the assumption %s is not in the manual", field.Name)
-		}
+	defer release()
+	var took time.Duration
+	untyped.SlowStart = time.Nanosecond
+	untyped.Slow = func(d time.Duration) { took = d }
+	if _, err := run(context.Background(), "", untyped, test.Options); err != nil || took == 0 {
+		t.Errorf("the start has taken %v; %v", took, err)
 	}
 }

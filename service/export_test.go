@@ -4,18 +4,18 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/setup"
 )
 
 // ExploreWithout searches a test without some shortcuts.
-func ExploreWithout[S any](t *testing.T, test Test[S], off search.Shortcuts) *explorer.Report {
+func ExploreWithout[S any](t *testing.T, test Test[S], off setup.Shortcuts) *explorer.Report {
 	untyped, release, err := test.open(t)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer release()
 	untyped.Off = off
-	result, err := run(t.Context(), untyped, test.Options)
+	result, err := run(t.Context(), "", untyped, test.Options)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -149,3 +149,18 @@ func (f *Fake[D]) Caller(ctx context.Context) string {
 	}
 	return host.Caller(ctx)
 }
+
+// Show registers a function that returns the data as people should see it, on pages and in diagrams. It returns the fake.
+func (f *Fake[D]) Show(view func(data D) any) *Fake[D] {
+	f.base.Present = func(data any) any { return view(data.(*state[D]).Data) }
+	return f
+}
+
+// hostFor returns the host of the current search, or nil outside of a search.
+func (f *core) hostFor(ctx context.Context) *process.Host {
+	host := f.host.Load()
+	if host == nil && process.InProcess(ctx) {
+		panic(process.Misuse("calls " + f.Name + notListed))
+	}
+	return host
+}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/setup"
 	"github.com/caulk-go/caulk/service/internal/testonly/reference/random"
 )
 
@@ -152,7 +152,7 @@ func compareWithEnumeration(t *testing.T, p random.Program, bounds Bounds, maxSt
 	if err != nil {
 		return err
 	}
-	got, err := a.search(t, search.Sampling, 0)
+	got, err := a.search(t, setup.Sampling, 0)
 	if err == nil {
 		err = a.compareVerdict(got.Report, want)
 	}
@@ -161,16 +161,16 @@ func compareWithEnumeration(t *testing.T, p random.Program, bounds Bounds, maxSt
 	}
 	counts.add(p.Features())
 	counts.add(map[string]bool{
-		"holds": got.Report.Verdict == explorer.Holds, "fails": got.Path != nil, "sets compared": len(want.violated) == 0,
+		"holds": got.Report.Verdict == explorer.Holds, "fails": got.Violation != nil, "sets compared": len(want.violated) == 0,
 		"Holds": bounds.Holds, "ExtraTries": bounds.ExtraTries, "EarlyReturns": bounds.EarlyReturns, "IdleFaults": bounds.IdleFaults,
 	})
 	if len(want.violated) > 0 { // every search ends early
 		return nil
 	}
-	if got.Path != nil {
+	if got.Violation != nil {
 		a = adapt(withoutProperties(p))
 		a.Bounds = bounds
-		got, err = a.search(t, search.Sampling, 0)
+		got, err = a.search(t, setup.Sampling, 0)
 	}
 	if err == nil {
 		err = compareSets(got.reached, want, "the enumeration")
@@ -183,40 +183,40 @@ func compareWithEnumeration(t *testing.T, p random.Program, bounds Bounds, maxSt
 
 type shortcutVariant struct {
 	name string
-	off  search.Shortcuts
+	off  setup.Shortcuts
 }
 
-var probingAlone = shortcutVariant{"with Probing alone", search.AllShortcuts &^ search.Probing}
+var probingAlone = shortcutVariant{"with Probing alone", setup.AllShortcuts &^ setup.Probing}
 
 var shortcutVariants = []shortcutVariant{
-	{"without Merging", search.Merging},
-	{"without Symmetry", search.Symmetry},
-	{"without DeadStrays", search.DeadStrays},
-	{"without LocalMoves", search.LocalMoves},
-	{"without EagerCalls", search.EagerCalls},
+	{"without Merging", setup.Merging},
+	{"without Symmetry", setup.Symmetry},
+	{"without DeadStrays", setup.DeadStrays},
+	{"without LocalMoves", setup.LocalMoves},
+	{"without EagerCalls", setup.EagerCalls},
 	probingAlone,
-	{"without Probing", search.Probing},
-	{"without any shortcut", search.AllShortcuts},
+	{"without Probing", setup.Probing},
+	{"without any shortcut", setup.AllShortcuts},
 }
 
 func compareShortcuts(t *testing.T, p random.Program, bounds Bounds, variants []shortcutVariant, counts tally) error {
 	const maxStates = 12_000
 	a := adapt(withoutProperties(p))
 	a.Bounds = bounds
-	got, err := a.search(t, search.Sampling, maxStates/20)
+	got, err := a.search(t, setup.Sampling, maxStates/20)
 	if err != nil {
 		return err
 	}
-	if got.Path != nil { // it has been executed directly, and has ended the search
+	if got.Violation != nil { // it has been executed directly, and has ended the search
 		return errUnfinished
 	}
 	for _, v := range variants {
-		want, err := a.search(t, v.off|search.Sampling, maxStates)
+		want, err := a.search(t, v.off|setup.Sampling, maxStates)
 		switch {
 		case errors.Is(err, errUnfinished):
 			return nil // the later variants are mostly larger
 		case err != nil:
-		case got.Report.Verdict != want.Report.Verdict || want.Path != nil:
+		case got.Report.Verdict != want.Report.Verdict || want.Violation != nil:
 			err = fmt.Errorf("the verdict is %v, not %v", want.Report.Verdict, got.Report.Verdict)
 		default:
 			err = compareSets(got.reached, want.reached, "that variant")

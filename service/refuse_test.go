@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/verdict"
 	"github.com/caulk-go/caulk/service/testdata/payment"
 )
 
@@ -64,11 +66,11 @@ func TestSummary(t *testing.T) {
 		{explorer.Report{Complete: true, States: 1, Properties: []explorer.PropertyReport{{Name: "job succeeds", Verdict: explorer.NotReached}}},
 			"job succeeds: not reached, in all 1 state"},
 	} {
-		if text := summary(&c.r, Faults{}); text != c.want {
+		if text := verdict.Summary(&c.r, rules.Faults{}); text != c.want {
 			t.Errorf("%q, want %q", text, c.want)
 		}
 	}
-	if text := summary(&explorer.Report{}, Faults{Crashes: 1, Timeouts: 1}); !strings.HasSuffix(text, "; allow fewer faults") {
+	if text := verdict.Summary(&explorer.Report{}, rules.Faults{Crashes: 1, Timeouts: 1}); !strings.HasSuffix(text, "; allow fewer faults") {
 		t.Errorf("with two faults: %q", text)
 	}
 }

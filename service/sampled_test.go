@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/rules"
-	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/setup"
 	"github.com/caulk-go/caulk/service/internal/testonly/reference/random"
 )
 
@@ -51,7 +51,7 @@ func sampleBeyondBounds(t *testing.T, p random.Program, counts tally) error {
 	if err != nil {
 		return err
 	}
-	if found.Path != nil { // a property of the rules, which has ended the search
+	if found.Violation != nil { // a property of the rules, which has ended the search
 		return classify(t, withoutProperties(p), counts)
 	}
 	reached := map[ban]bool{}
@@ -85,16 +85,16 @@ func (b ban) in(p random.Program) random.Program {
 func classify(t *testing.T, p random.Program, counts tally) error {
 	a := adaptWithSites(p)
 	finder := withinBounds
-	found, err := a.search(t, search.Sampling, 0)
-	if err == nil && found.Path == nil {
+	found, err := a.search(t, setup.Sampling, 0)
+	if err == nil && found.Violation == nil {
 		finder = onlySampled
 		found, err = a.search(t, 0, 0)
 	}
-	if err != nil || found.Path == nil {
+	if err != nil || found.Violation == nil {
 		return err
 	}
 	counts[finder]++
-	return a.confirm(t, found.Path.Moves, found.Report.Violation.Property)
+	return a.confirm(t, found.Violation.Moves, found.Report.Violation.Property)
 }
 
 // confirm returns an error unless some moves violate a property in the reference.

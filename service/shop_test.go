@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
-	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/setup"
 )
 
 type purchase struct {
@@ -115,15 +115,15 @@ func TestTwelveCalls(t *testing.T) {
 	}
 }
 
-// A shortcut that saves no states is to be deleted. Without search.Probing, this would take a minute.
+// A shortcut that saves no states is to be deleted. Without setup.Probing, this would take a minute.
 func TestEachShortcutPays(t *testing.T) {
 	longtest.Require(t)
 	test := twelveCalls(service.Faults{Timeouts: 1})
 	all := service.ExploreWithout(t, test, 0)
 	t.Logf("with all: %d states", all.States)
-	for name, off := range map[string]search.Shortcuts{
-		"merging": search.Merging, "symmetry": search.Symmetry, "dead strays": search.DeadStrays,
-		"local moves": search.LocalMoves, "eager calls": search.EagerCalls,
+	for name, off := range map[string]setup.Shortcuts{
+		"merging": setup.Merging, "symmetry": setup.Symmetry, "dead strays": setup.DeadStrays,
+		"local moves": setup.LocalMoves, "eager calls": setup.EagerCalls,
 	} {
 		r := service.ExploreWithout(t, test, off)
 		t.Logf("without %s: %d states", name, r.States)

@@ -26,8 +26,8 @@ func (c Call) KeptFolder() string {
 	return filepath.Join(parts...)
 }
 
-// Keep writes a path file with an extension to the KeptFolder, and says so.
-func (c Call) Keep(content []byte, extension string) error {
+// keep writes a path file with an extension to the KeptFolder, and says so.
+func (c Call) keep(content []byte, extension string) error {
 	c.Helper()
 	name := filepath.Join(c.KeptFolder(), fmt.Sprintf("%.4x%s", sha256.Sum256(content), extension))
 	if err := writeWhole(name, content); err != nil {
@@ -37,8 +37,8 @@ func (c Call) Keep(content []byte, extension string) error {
 	return nil
 }
 
-// Kept returns the names of the files with an extension in the KeptFolder, sorted.
-func (c Call) Kept(extension string) (names []string, err error) {
+// kept returns the names of the files with an extension in the KeptFolder, sorted.
+func (c Call) kept(extension string) (names []string, err error) {
 	entries, err := os.ReadDir(c.KeptFolder())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -51,8 +51,8 @@ func (c Call) Kept(extension string) (names []string, err error) {
 	return names, err
 }
 
-// WritePage writes the page of a failure, and says so, if the test binary has the flag -artifacts.
-func (c Call) WritePage(headline string, story *steps.Story, report string) error {
+// writePage writes the page of a failure, and says so, if the test binary has the flag -artifacts.
+func (c Call) writePage(headline string, story *steps.Story, report string) error {
 	c.Helper()
 	if Flag("test.artifacts") != "true" {
 		return nil
@@ -85,8 +85,8 @@ func writeWhole(name string, content []byte) error {
 // SummaryVariable names a file to which each Check appends its verdict. A flag would fail in the packages without one.
 const SummaryVariable = "CAULK_SUMMARY"
 
-// AddToSummary appends a verdict to the file of SummaryVariable, in Markdown.
-func (c Call) AddToSummary(lines ...string) error {
+// addToSummary appends a verdict to the file of SummaryVariable, in Markdown.
+func (c Call) addToSummary(lines ...string) error {
 	var text strings.Builder
 	for _, line := range append([]string{Package() + "." + c.Name()}, lines...) {
 		fmt.Fprintf(&text, "    %s\n", printable.Line(line)) // a block of code, in which nothing is markup

@@ -1,5 +1,5 @@
-// Package testcall contains what the Check functions of packages service and sim share: the flags of the test binary,
-// the command that runs one path again, kept paths, pages, and the summary.
+// Package testcall contains what the Check functions of packages service and sim share: their steps (check.go), the flags of the
+// test binary, the command that runs one path again, kept paths, pages, and the summary. It does not know what a path is, or how one is found.
 package testcall
 
 import (

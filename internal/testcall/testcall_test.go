@@ -24,13 +24,13 @@ func TestKeptFilesAreFoundByExtension(t *testing.T) {
 	t.Chdir(t.TempDir())
 	c := Next(t)
 	for _, extension := range []string{".a", ".b"} {
-		if err := c.Keep([]byte(extension), extension); err != nil {
+		if err := c.keep([]byte(extension), extension); err != nil {
 			t.Fatal(err)
 		}
 	}
-	names, err := c.Kept(".b")
+	names, err := c.kept(".b")
 	if err != nil || len(names) != 1 {
-		t.Fatalf("Kept returns %q, %v", names, err)
+		t.Fatalf("kept returns %q, %v", names, err)
 	}
 	if content, _ := os.ReadFile(names[0]); string(content) != ".b" {
 		t.Errorf("%s contains %q", names[0], content)

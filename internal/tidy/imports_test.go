@@ -70,7 +70,28 @@ var inward = []string{
 	"group",
 	"graphviz",
 	"scenario",
+	"service/internal/value",
+	"service/internal/schedule",
+	"service/internal/fake",
+	"service/internal/rows",
+	"service/internal/process",
+	"service/internal/history",
+	"service/internal/rules",
+	"service/internal/story",
+	"service/internal/judge",
+	"service/internal/bounds",
+	"service/internal/merge",
+	"service/internal/graph",
+	"service/internal/setup",
+	"service/internal/script",
+	"service/internal/strategy",
+	"service/internal/sample",
+	"service/internal/complete",
+	"service/internal/search",
+	"service/internal/verdict",
+	"service/internal/asagent",
 	"service", // before the command line, whose requirements must not reach its users
+	"service/internal/testonly",
 	"sim",
 	"vet",
 	"web",
@@ -119,6 +140,9 @@ var importsOnly = map[string][]string{
 	"graphviz": {"model", "internal/printable", "trace", "explorer"},
 }
 
+// strategies are the packages that must not import each other, whatever their order.
+var strategies = []string{"service/internal/sample", "service/internal/complete"}
+
 // impure contains packages with IO, clocks, random numbers or shared memory. model and the
 // algorithms must not import them.
 var impure = []string{
@@ -137,6 +161,9 @@ func checkImports(t *testing.T, p *packages.Package) {
 	for path := range p.Imports {
 		if dir := dirOf(path); dir != path {
 			to := layer(dir)
+			if slices.Contains(strategies, name) && slices.Contains(strategies, dir) {
+				t.Errorf("%s does not import %s: only package search connects strategies", p.PkgPath, dir)
+			}
 			if to > from || to != from && narrowed && !slices.Contains(only, inward[to]) || to != from && inward[to] == "algos" && name != "cmd" && p.PkgPath != "github.com/caulk-go/caulk/bench/effort" {
 				t.Errorf("%s does not import %s: imports point inward", p.PkgPath, dir)
 			}
@@ -152,9 +179,15 @@ func checkImports(t *testing.T, p *packages.Package) {
 // dirOf returns the folder of one of caulk's packages. It returns other paths unchanged.
 func dirOf(path string) string { return strings.TrimPrefix(path, module+"/") }
 
-// layer returns the index of a folder in the order, or -1.
+// layer returns the index of a folder in the order, or -1. The longest name that contains the folder counts.
 func layer(dir string) int {
-	return slices.IndexFunc(inward, func(l string) bool { return within(dir, l) })
+	best := -1
+	for i, name := range inward {
+		if within(dir, name) && (best < 0 || len(name) > len(inward[best])) {
+			best = i
+		}
+	}
+	return best
 }
 
 func within(dir, parent string) bool { return dir == parent || strings.HasPrefix(dir, parent+"/") }

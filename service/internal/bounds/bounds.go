@@ -49,8 +49,9 @@ func UsualDelays() []time.Duration {
 type Rules struct {
 	*rules.Rules
 	Bounds
-	Clock   Clock
-	Reached Bound // those that have left out a move
+	Clock    Clock
+	Patience rules.Patience // of each Wait
+	Reached  Bound          // those that have left out a move
 
 	exact bool // the user has chosen the delays, so they do not end at round times
 	all   []rules.Move
@@ -82,7 +83,7 @@ func (b *Rules) Moves(moves []rules.Move, s *rules.State) []rules.Move {
 			moves = b.stalls(moves, m)
 		case m.Kind == rules.Wait:
 			m.Span = b.nextStop(s)
-			moves = append(moves, m)
+			moves = append(moves, m.WithPatience(b.Patience))
 		default:
 			moves = append(moves, m)
 		}

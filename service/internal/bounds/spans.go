@@ -124,9 +124,7 @@ func (b *Rules) variants(s *rules.State, m rules.Move, others []rules.Move) []ru
 	}
 	for _, other := range others {
 		m.Span = other.Span
-		if m.Kind == rules.Wait {
-			m = m.WithPatience(other.Patience())
-		}
+		m = m.WithPatience(other.Patience())
 		if other == m && !slices.Contains(variants, m) {
 			variants = append(variants, m)
 		}

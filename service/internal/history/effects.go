@@ -69,6 +69,11 @@ func (e *effects) Exact(n *Node, c *process.Call, data *fake.Data, now time.Dura
 	return o
 }
 
+// MustWait reports whether the outcome of Exact is that the call has to wait.
+func (e *effects) MustWait(n *Node, c *process.Call, data *fake.Data, now time.Duration) bool {
+	return e.Exact(n, c, data, now).Waits(data)
+}
+
 // Change is the data of a fake before and after a call.
 type Change struct{ Before, After *fake.Data }
 

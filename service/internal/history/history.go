@@ -308,9 +308,6 @@ func GuessesOf(fakes []*fake.Fake) (g Guesses) {
 	return g
 }
 
-// Any reports whether some engine may guess.
-func (g *Guesses) Any() bool { return len(g.guessers) > 0 }
-
 func (g *Guesses) allow(isAllowed bool) {
 	for _, guesser := range g.guessers {
 		guesser.AllowGuesses(isAllowed)

@@ -78,10 +78,13 @@ func (e *Execution) Make(m rules.Move) (possible bool) {
 	return true
 }
 
+// Next returns the first move of the last state that is not optional. That state must not be the end.
+func (e *Execution) Next() rules.Move { return e.Rules.Next(e.Last(), e.MinPatience) }
+
 // Complete makes the next move in each state, up to the end.
 func (e *Execution) Complete() {
 	for e.CanGoOn() && !e.Last().Pause.Over {
-		e.Make(e.Rules.Next(e.Last()))
+		e.Make(e.Next())
 	}
 }
 
@@ -121,5 +124,18 @@ func (e *Execution) saw(property int, isReached bool) {
 	e.Tested[property] = true
 	if isReached && e.Reached[property] == 0 {
 		e.Reached[property] = len(e.States)
+	}
+}
+
+// Audit makes the table of an execution fail if a process that it has retained behaves differently alone.
+func (e *Execution) Audit() {
+	table := e.Rules.Table
+	for k, s := range e.States {
+		for i, p := range s.Processes {
+			isLast := k == len(e.Moves) || e.States[k+1].Processes[i].Life != p.Life
+			if isLast && p.Node != nil && table.Retains() && table.Err() == nil {
+				table.Replay(p.Node)
+			}
+		}
 	}
 }

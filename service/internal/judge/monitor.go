@@ -15,6 +15,9 @@ import (
 type Monitor struct {
 	Rules *rules.Rules
 
+	// MinPatience is the patience of the waits that Execution.Next returns. Strategies give no wait less.
+	MinPatience rules.Patience
+
 	// MustStop ends the executions early. It can be nil.
 	MustStop func(e *Execution) bool
 

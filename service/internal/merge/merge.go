@@ -91,6 +91,11 @@ func (c *Classes) InMove(s *rules.State, m rules.Move) {
 // Clock implements rules.Machine.
 func (c *Classes) Clock(t time.Duration) time.Duration { return c.rules.Clock.Shows(t) }
 
+// MustWait implements rules.Machine.
+func (c *Classes) MustWait(n *history.Node, call *process.Call, data *fake.Data, now time.Duration) bool {
+	return c.rules.Table.MustWait(n, call, data, now)
+}
+
 // Step implements rules.Machine.
 func (c *Classes) Step(n *history.Node, in process.Input, around ...*fake.Data) *history.Node {
 	table := c.rules.Table

@@ -23,9 +23,11 @@ func (p Patience) More() Patience { return 4 * max(p, 1) }
 // Patience returns that of a Wait.
 func (m Move) Patience() Patience { return Patience(m.Choice) }
 
-// WithPatience returns a Wait that has a Patience.
+// WithPatience returns a Wait with a Patience, and any other move unchanged.
 func (m Move) WithPatience(p Patience) Move {
-	m.Choice = int(p)
+	if m.Kind == Wait {
+		m.Choice = int(p)
+	}
 	return m
 }
 
@@ -104,7 +106,7 @@ func (x loops) turnLimits() (idle, busy int) {
 func (x loops) grantTurns() {
 	idle, busy := x.turnLimits()
 	x.s.updateLoops(func(l *Loop) {
-		l.Idle = min(l.Idle, idle-1)
+		l.Idle = min(l.Idle, max(idle-1, 0))
 		l.Turns = min(l.Turns, busy-1)
 	})
 }
@@ -127,7 +129,7 @@ func (x loops) countTurns(before []Process) (isCut bool) {
 			l := p.countTurn(c.Call)
 			anyNew = anyNew || l.Turns <= first
 			x.s.Pause.Polling = !anyNew && (x.s.Pause.Polling || l.Idle > first)
-			if l.Idle <= idle && l.Turns <= busy && !x.Skims {
+			if l.Idle <= idle && l.Turns <= busy {
 				continue
 			}
 			x.s.Met |= LoopParked

@@ -90,3 +90,29 @@ func (s Span) end(from time.Duration) time.Duration {
 	}
 	return (from + s.Length).Truncate(unit) + unit
 }
+
+// Actor is who makes a move: a job or a goroutine of a process, a pending event, or the clock.
+type Actor struct {
+	Kind                 Kind // Begin for all steps
+	Process, Job, Number int
+}
+
+// ActorOf returns who makes a move of a state. Unlike the numbers of a move, an actor means the same in other states.
+func (t *Test) ActorOf(s *State, m Move) Actor {
+	a := Actor{Process: m.Process}
+	switch m.Kind {
+	case Begin, End, LoseAck, Cancel:
+		a.Job = t.Jobs[m.Job].Local
+	case Effect, Answer, GiveUp, Timeout, Error:
+		a.Job = s.Call(m).Job
+		if m.Kind == Effect && !s.IsStep(m) {
+			a.Kind = m.Kind
+		}
+	case Run, Choose:
+		a.Job = s.Thread(m).Job
+		a.Number = s.Thread(m).Number
+	default:
+		a = Actor{m.Kind, m.Process, m.Job, m.Call}
+	}
+	return a
+}

@@ -1,5 +1,5 @@
 // Package rules defines what can happen in a test of a service: which moves are possible in a state, and
-// what they do. It follows docs/services/rules.md. How many of these executions are tried is decided in package search.
+// what they do. It follows docs/services/rules.md. It knows no property, no bound and no strategy: a rule holds whatever it costs.
 package rules
 
 import (
@@ -41,10 +41,13 @@ type Budget struct {
 	Together int // faults of all kinds, and preemptions
 }
 
-// Machine runs processes. A *history.Table is the true one.
+// Machine runs processes. A *history.Table is the true one. Whoever puts a cheaper one in its place must check its answers.
 type Machine interface {
 	// Step returns the history that has one more input.
 	Step(n *history.Node, in process.Input, around ...*fake.Data) *history.Node
+
+	// MustWait reports whether an Exact call, which is open after a history, has to wait on some data at a time.
+	MustWait(n *history.Node, c *process.Call, data *fake.Data, now time.Duration) bool
 
 	// Clock returns what its clock shows at a time.
 	Clock(t time.Duration) time.Duration
@@ -56,16 +59,6 @@ type Rules struct {
 	Table   *history.Table // has the fakes, and the effects of calls
 	Machine Machine
 	Budget  Budget
-
-	// Patience is that of the Wait that Moves lists. Apply takes any.
-	Patience Patience
-
-	// Presumes selects the commands whose effect Moves lists without asking their engine whether they have to wait. That would
-	// cost a command for each open call in each state. Check the chosen move with IsPresumedWrongly. It can be nil.
-	Presumes func(o *process.Operation) bool
-
-	// Skims parks each loop at its first turn. The result is no execution of the test, only a cheap forecast.
-	Skims bool
 }
 
 // New returns the rules of a test, with all its faults, on a table.
@@ -90,7 +83,7 @@ func (r *Rules) Start() *State {
 }
 
 // Moves appends the moves of a state: steps, then pending events and the Wait, then faults. A Wait and a Stall can
-// have any Span, and an Answer can take a Moment.
+// have any Span, a Wait any Patience, and an Answer can take a Moment: the caller chooses these.
 // To see whether calls have to wait, Moves runs their functions.
 func (r *Rules) Moves(moves []Move, s *State) []Move {
 	if s.Failure != nil {
@@ -124,19 +117,19 @@ func IsOptional(s *State, m Move) bool {
 	return m.Kind.IsFault()
 }
 
-// Next returns the first move of a state before the end that is not optional.
-func (r *Rules) Next(s *State) Move {
+// Next returns the first move of a state before the end that is not optional. If that is a Wait, it has the patience p.
+func (r *Rules) Next(s *State, p Patience) Move {
 	faultless := *r
 	faultless.Budget = Budget{}
 	moves := faultless.Moves(nil, s)
-	return moves[slices.IndexFunc(moves, func(m Move) bool { return !IsOptional(s, m) })]
+	return moves[slices.IndexFunc(moves, func(m Move) bool { return !IsOptional(s, m) })].WithPatience(p)
 }
 
 // Allows reports whether a move can be made in a state.
 func (r *Rules) Allows(s *State, m Move) bool {
 	m.Span = Span{}
 	if m.Kind == Wait && m.Patience() >= 0 && m.Patience() <= MaxPatience {
-		m = m.WithPatience(r.Patience)
+		m = m.WithPatience(0)
 	}
 	return slices.Contains(r.Moves(nil, s), m)
 }

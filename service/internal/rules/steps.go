@@ -26,7 +26,7 @@ func (x execution) steps(moves []Move) []Move {
 			case c.Expired && (!mark.Parked || c.Late), p.HasLost(c.Call):
 				moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
 			case c.Late: // see lateEffects
-			case x.presumes(c), !x.mustWait(p, c.Call):
+			case !x.mustWait(p, c.Call):
 				moves = append(moves, Move{Kind: Effect, Process: i, Call: k})
 			case c.Expired:
 				moves = append(moves, Move{Kind: GiveUp, Process: i, Call: k})
@@ -48,15 +48,6 @@ func (x execution) steps(moves []Move) []Move {
 	return moves
 }
 
-func (r *Rules) presumes(c process.Open) bool {
-	return r.Presumes != nil && c.IsRemote() && !c.Late && r.Presumes(c.Operation)
-}
-
-// IsPresumedWrongly reports whether an Effect is not possible, although Moves has listed it. See Rules.Presumes.
-func (r *Rules) IsPresumedWrongly(s *State, m Move) bool {
-	return r.presumes(s.Call(m)) && execution{r, s}.mustWait(&s.Processes[m.Process], s.Call(m).Call)
-}
-
 // outcome returns what an open call would do now, and the history of its process after that. The
 // function of a call that is not Exact can assign to its caller's variables, so running it is an input.
 func (x execution) outcome(p *Process, c *process.Call) (history.Outcome, *history.Node) {
@@ -69,6 +60,9 @@ func (x execution) outcome(p *Process, c *process.Call) (history.Outcome, *histo
 }
 
 func (x execution) mustWait(p *Process, c *process.Call) bool {
+	if c.Traits.Has(fake.Exact) {
+		return x.Machine.MustWait(p.Node, c, x.s.Data[c.Fake], x.s.Now)
+	}
 	o, _ := x.outcome(p, c)
 	return o.Waits(x.s.Data[c.Fake])
 }

@@ -32,7 +32,7 @@ func (x execution) waits(moves, steps []Move) []Move {
 	case len(steps) > 0 && length >= x.longestHold():
 	case length >= x.Assume.Settle && (x.anyWaits(Lost) || x.areMessagesDue()):
 	default:
-		return append(moves, Move{Kind: Wait, Process: -1, Job: -1}.WithPatience(x.Patience))
+		return append(moves, Move{Kind: Wait, Process: -1, Job: -1})
 	}
 	return moves
 }

@@ -40,8 +40,6 @@ func newCorpus() *corpus {
 	return &corpus{known: map[string]*point{}, injections: map[injection]int{}, waiters: map[*process.Operation]bool{}}
 }
 
-func (c *corpus) hasNeverWaited(o *process.Operation) bool { return !c.waiters[o] }
-
 type point struct {
 	*judge.Execution
 	visits int
@@ -49,8 +47,8 @@ type point struct {
 	waits  bool    // time can pass there by any amount
 }
 
-// wear returns how well a point has been tried. One with many ways to go on needs more visits.
-func (p *point) wear() int {
+// weightedVisits returns how well a point has been tried. One with many ways to go on needs more visits.
+func (p *point) weightedVisits() int {
 	if p.waits {
 		return p.visits / len(roundSpans)
 	}
@@ -134,7 +132,7 @@ func (c *corpus) rare(rng *rand.Rand) *judge.Execution {
 	const candidates = 3
 	chosen := c.points[rng.IntN(len(c.points))]
 	for range candidates - 1 {
-		if p := c.points[rng.IntN(len(c.points))]; p.wear() < chosen.wear() {
+		if p := c.points[rng.IntN(len(c.points))]; p.weightedVisits() < chosen.weightedVisits() {
 			chosen = p
 		}
 	}

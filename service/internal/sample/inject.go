@@ -93,7 +93,7 @@ func (x *sample) makeFault(m rules.Move, slow int) bool {
 		if x.rng.IntN(2) == 0 {
 			x.priorities[i] = x.rng.Float64()
 		}
-		if (m.Kind == rules.Hold || m.Kind == rules.Stall) && a.process == slow {
+		if (m.Kind == rules.Hold || m.Kind == rules.Stall) && a.Process == slow {
 			x.priorities[i] /= 8
 		}
 	}

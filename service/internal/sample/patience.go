@@ -1,9 +1,7 @@
 package sample
 
 import (
-	"iter"
 	"math/bits"
-	"slices"
 
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/rules"
@@ -35,20 +33,5 @@ func (p *patients) charge(w history.Work, isPatient bool) {
 	p.credit += w
 	if isPatient {
 		p.credit -= patientShare * w
-	}
-}
-
-// withPatience gives all waits one patience.
-func (s script) withPatience(p rules.Patience) iter.Seq[script] {
-	return func(yield func(script) bool) {
-		other := slices.Clone(s)
-		for i, c := range s {
-			if c.Kind == rules.Wait {
-				other[i].Move = c.WithPatience(p)
-			}
-		}
-		if !slices.Equal(other, s) {
-			yield(other)
-		}
 	}
 }

@@ -1,289 +1,171 @@
-// Package sample makes random executions of a test of a service, and shrinks those with a violation.
+// Package sample makes random executions of a test. They obey its rules and its faults, but no bound, and they never prove anything.
+// It knows nothing of other strategies, or of how the work is divided.
 //
-// A random execution obeys the rules and the faults of the test, but no bound. It takes two shortcuts, which package search
-// controls: an engine can leave out data that nobody seems to read, and processes can be kept alive instead of being replayed.
-//
-// Moves are chosen by priorities, as in PCT (Burckhardt et al., ASPLOS 2010): the actor with the highest one moves, so
-// one job can get far ahead of another, and a few priorities change on the way. The clock is an actor, too. A pending event
-// or a held step with a lower priority therefore waits while time passes. Each execution has its own mix of faults and
-// pending events, as in swarm testing (Groce et al., ISSTA 2012).
+// It takes three shortcuts, after each of which a direct execution confirms a violation: an engine can leave out data that nobody
+// seems to read, delays with too many ticks are left out, and processes can be retained instead of being replayed.
 package sample
 
 import (
-	"math"
+	"cmp"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/script"
+	"github.com/caulk-go/caulk/service/internal/strategy"
 )
 
-// actor is who makes a move: a job or a goroutine of a process, a pending event, or the clock.
-type actor struct {
-	kind                 rules.Kind // Begin for all steps
-	process, job, number int
-}
-
-func actorOf(t *rules.Test, s *rules.State, m rules.Move) actor {
-	a := actor{process: m.Process}
-	switch m.Kind {
-	case rules.Begin, rules.End, rules.LoseAck, rules.Cancel:
-		a.job = t.Jobs[m.Job].Local
-	case rules.Effect, rules.Answer, rules.GiveUp, rules.Timeout, rules.Error:
-		a.job = s.Call(m).Job
-		if m.Kind == rules.Effect && !s.IsStep(m) {
-			a.kind = m.Kind
-		}
-	case rules.Run, rules.Choose:
-		a.job = s.Thread(m).Job
-		a.number = s.Thread(m).Number
-	default:
-		a = actor{m.Kind, m.Process, m.Job, m.Call}
-	}
-	return a
-}
-
-// sample is a random execution.
-type sample struct {
-	*judge.Execution
-	corpus *corpus
-	rng    *rand.Rand
-	calm   rules.Rules // without faults, which are costly to list
-	delays []time.Duration
-
-	horizon    int     // about how many moves an execution has
-	startMoves int     // of finishStarts
-	faults     int     // that are still to come
-	countdown  int     // moves before the next one
-	change     float64 // the probability that a step changes a priority
-	preempt    float64 // the probability of a preemption
-	patience   rules.Patience
-	isEager    bool // it has extra tries and early returns
-	timesHolds bool // see timeHolds
-	isLossy    bool // its requests in flight never arrive
-	isSlow     bool // its answers take a moment
-	mixesLoops bool // its loops take turns in any order, and have as many faults as other code
-	hasRare    bool // its faults can be rare ones
-	outage     int  // how many more calls fail in an outage
-	aim        aim
-	weights    map[rules.Kind]float64
-	actors     []actor
-	priorities []float64 // of the actors
-	list       []rules.Move
-
-	hasTarget   bool
-	awaitsRetry bool // its target was a call of the user's code in the background
-}
-
-// Sampler makes random executions. Each can start where an earlier one has been.
+// Sampler makes the random executions of a search. It implements strategy.Strategy.
 type Sampler struct {
-	Monitor *judge.Monitor
-
-	// Slow is the share of the executions in which answers take time. Such ones have few histories in common.
-	Slow float64
-
-	corpus   *corpus
-	tails    tails
-	patients patients
-	delays   []time.Duration
-	horizon  float64 // the mean number of moves
-	count    int
+	Stats
+	env       *strategy.Env
+	precision strategy.Precision
+	generator *generator // nil after a restart
+	evidence  strategy.Evidence
 }
 
-// New returns a sampler whose spans are often one of some delays.
-func New(m *judge.Monitor, delays []time.Duration) *Sampler {
-	s := &Sampler{Monitor: m, corpus: newCorpus(), delays: delays, horizon: 8}
-	s.tails = tails{test: m.Rules.Test, canEnd: true}
-	return s
+// Stats counts the random executions.
+type Stats struct {
+	Executions int // without the Duplicates
+	Duplicates int // were cut before they had made a new step
+	Moves      int64
+
+	Cut, GivenUp int    // see Ending
+	Unmet        string // a property of the end that did not hold where an execution was given up; can be empty
+	Refusal      string // why an execution could not be completed; empty if all were
 }
 
-// LeaveOut tells the sampler that its rules are those of a test without some long delays. canEnd says that an execution with
-// costly loops can still afford minutes for a skim, and the true end to confirm a violation there.
-func (s *Sampler) LeaveOut(t rules.Test, canEnd bool) {
-	s.tails.test = t
-	s.tails.canEnd = canEnd
-}
+// Started returns the number of all executions.
+func (n *Stats) Started() int { return n.Executions + n.Duplicates }
 
-// Next makes the random execution that a source of random numbers selects.
-func (s *Sampler) Next(rng *rand.Rand) (*judge.Execution, Ending) {
-	began := s.Monitor.Rules.Table.Meter.Work
-	x := s.newSample(rng)
-	isPatient := x.patience > x.Rules.Patience
-	ending := s.tails.execute(x, began)
-	s.patients.charge(s.Monitor.Rules.Table.Meter.Work-began, isPatient)
-	e := x.Execution
-	if ending == Cut {
-		e.CountAsEnded()
+func (n *Stats) add(e *judge.Execution, ending Ending, isNew bool) {
+	n.Moves += int64(len(e.Moves))
+	if ending == Cut && !isNew {
+		n.Duplicates++
+		return
 	}
-	active := 1.0
-	for i, m := range e.Moves {
-		if !e.States[i+1].Pause.Polling && (i < x.startMoves || !s.corpus.followsLibrary(e, i+1)) && m.Kind != rules.Choose {
-			active++
-		}
-	}
-	const longest, recent = 100, 20
-	s.count++
-	s.horizon += (min(max(active-float64(x.startMoves), 1), longest) - s.horizon) / float64(min(s.count, recent))
-	return e, ending
-}
-
-func (s *Sampler) newSample(rng *rand.Rand) *sample {
-	m, c, horizon := s.Monitor, s.corpus, int(s.horizon)
-	x := &sample{Execution: m.Start(), corpus: c, rng: rng, calm: *m.Rules, delays: s.delays, horizon: horizon, weights: map[rules.Kind]float64{}}
-	target := c.targets.next(s.count, rng)
-	x.hasTarget = target != nil
+	n.Executions++
 	switch {
-	case x.hasTarget:
-		x.Execution = target.Fork()
-	case len(c.points) > 0 && rng.IntN(2) == 0:
-		x.Execution = c.rare(rng)
+	case ending == Cut:
+		n.Cut++
+	case ending == GivenUp && e.Violated() == "":
+		n.GivenUp++
+		n.Unmet = cmp.Or(n.Unmet, e.Unmet(e.Point))
 	}
-	if len(x.Moves) > 0 {
-		horizon = max(horizon-len(x.Moves), horizon/3, 1)
-	}
-	x.calm.Budget.Faults = rules.Faults{}
-	most := m.Rules.Faults.Total() - x.Last().Used.Total()
-	x.faults = max(rng.IntN(most+1), rng.IntN(most+1))
-	if s.count == 0 { // or all points and targets would lie behind its faults
-		x.faults = 0
-	}
-	x.countdown = rng.IntN(horizon)
-	x.change = [...]float64{2 / float64(horizon), 6 / float64(horizon), 0.5}[rng.IntN(3)]
-	x.preempt = math.Pow(10, -2*rng.Float64()) / 2
-	x.isEager = rng.IntN(2) == 0
-	x.isLossy = rng.IntN(4) == 0
-	x.timesHolds = rng.IntN(3) > 0
-	x.aim = aim(rng.IntN(int(aims)))
-	x.hasRare = rng.IntN(2) == 0
-	x.outage = x.outageLength()
-	x.mixesLoops = s.count%4 == 3
-	x.patience = max(s.patients.next(), m.Rules.Patience)
-	x.isSlow = rng.Float64() < s.Slow
-	if x.hasTarget {
-		target.hit(x)
-	}
-	if slices.ContainsFunc(x.Last().Processes, isStarting) && rng.IntN(4) > 0 {
-		x.finishStarts()
-	}
-	return x
 }
 
-// goOn makes moves up to a state that a function accepts, and reports whether there is one.
-func (x *sample) goOn(until func() bool) (isReached bool) {
-	for goesOn := true; goesOn && x.CanGoOn(); {
-		if until() {
+// New returns a sampler that has made no execution.
+func New(env *strategy.Env) *Sampler { return &Sampler{env: env, evidence: strategy.NewEvidence()} }
+
+// Restart implements strategy.Strategy. The counts stay.
+func (s *Sampler) Restart(p strategy.Precision) {
+	s.precision = p
+	s.generator = nil
+}
+
+// Run implements strategy.Strategy. It makes whole executions, until the work of the turn is used or one has a violation.
+func (s *Sampler) Run(turn strategy.Turn) (strategy.Outcome, error) {
+	for turn.Used() < turn.Limit {
+		if s.env.IsLate() || s.hasEnough() {
+			return strategy.Outcome{Kind: strategy.Done}, nil
+		}
+		e, err := s.next()
+		switch {
+		case err != nil:
+			return strategy.Outcome{}, err
+		case e.Violated() == process.Refused:
+			s.Refusal = e.Failures[0].Reason
+		case e.Violated() != "":
+			return s.env.ConfirmExecution(e, s.precision)
+		}
+		s.env.ShowProgress(0, 0)
+	}
+	return strategy.Outcome{Kind: strategy.Paused}, nil
+}
+
+// Evidence implements strategy.Strategy.
+func (s *Sampler) Evidence() strategy.Evidence {
+	witnesses := s.evidence.Witnesses
+	for _, i := range slices.Sorted(maps.Keys(witnesses)) {
+		witnesses[i] = script.WithAllDelays(s.env.Test, s.precision.LongestDelay, witnesses[i], &rules.State{})
+	}
+	return s.evidence
+}
+
+// effortSamples is the most random executions for an effort of 1. A test in which they are cheap needs no more.
+const effortSamples = 10_000
+
+// hasEnough reports whether there are as many executions as the effort needs, or as many states as a random search may have.
+func (s *Sampler) hasEnough() bool {
+	o := s.env.Options
+	isRandom := o.Search == explorer.Random
+	if isRandom && o.MaxStates > 0 && s.Moves >= o.MaxStates {
+		return true
+	}
+	return (isRandom || s.env.Effort > 0) && s.Started() >= max(s.env.Effort, 1)*effortSamples
+}
+
+// next makes one random execution, and records it.
+func (s *Sampler) next() (*judge.Execution, error) {
+	s.prepare()
+	o := s.env.Options
+	table := s.generator.monitor.Rules.Table
+	histories := table.Size
+	number := s.Started()*max(o.Shard.Of, 1) + max(o.Shard.Number-1, 0)
+	e, ending := s.generator.next(rand.New(rand.NewPCG(s.env.Seed+o.Seed, uint64(number))))
+	if s.needsAudit(e) {
+		e.Audit()
+	}
+	if err := cmp.Or(table.Err(), s.env.Host.Err()); err != nil {
+		return nil, err
+	}
+	s.evidence.AddExecution(e)
+	s.add(e, ending, table.Size > histories)
+	return e, nil
+}
+
+// maxHistories limits the memory of a table. A new one then takes its place.
+const maxHistories = 100_000
+
+// The shares of the executions in which answers take time.
+const (
+	slowShare     = 0.02
+	fineSlowShare = 0.25 // if microseconds are known to matter
+)
+
+// prepare provides a generator that suits what the search knows now.
+func (s *Sampler) prepare() {
+	env := s.env
+	retains := env.ShouldRetain()
+	if g := s.generator; g == nil || g.monitor.Rules.Table.Size > maxHistories || g.monitor.Rules.Table.Retains() != retains {
+		m := env.NewMonitor(s.precision)
+		if retains {
+			m.Rules.Table.RetainProcesses()
+		}
+		_, delays := env.UpTo(s.precision.LongestDelay)
+		s.generator = newGenerator(m, delays, tails{test: env.Test.Test, canEnd: env.CanAfford(time.Hour)})
+	}
+	s.generator.slowShare = slowShare
+	if env.MicrosecondsMatter {
+		s.generator.slowShare = fineSlowShare
+	}
+}
+
+// auditEvery is how many random executions there are for each that is audited without a reason.
+const auditEvery = 8
+
+// needsAudit reports whether the retained processes of a new execution must be replayed alone.
+func (s *Sampler) needsAudit(e *judge.Execution) bool {
+	for i, states := range e.Reached {
+		known, isReached := s.evidence.Witnesses[i]
+		if states > 0 && (!isReached || states < len(known)) {
 			return true
 		}
-		goesOn = x.injectFault() || x.move()
-		x.corpus.visit(x.Execution, x.rng)
 	}
-	return false
-}
-
-// anyOf returns one of the listed moves that a function accepts. There must be one.
-func (x *sample) anyOf(accepts func(rules.Move) bool) (chosen rules.Move) {
-	n := 0
-	for _, m := range x.list {
-		if !accepts(m) {
-			continue
-		}
-		n++
-		if x.rng.IntN(n) == 0 {
-			chosen = m
-		}
-	}
-	return chosen
-}
-
-// move makes a move of the actor with the highest priority. It reports whether the execution can go on.
-func (x *sample) move() (goesOn bool) {
-	s := x.Last()
-	x.calm.Presumes = nil
-	if !s.HasHolds() && len(s.Outages) == 0 {
-		x.calm.Presumes = x.corpus.hasNeverWaited
-	}
-	x.list = slices.DeleteFunc(x.calm.Moves(x.list[:0], s), func(m rules.Move) bool { return x.leavesOut(s, m) })
-	if len(x.list) == 0 || s.Pause.Over && x.rng.IntN(2) == 0 {
-		return false
-	}
-	if s.Chooser() >= 0 {
-		costs := slices.ContainsFunc(x.list, s.Costs) && x.rng.Float64() < x.preempt
-		return x.Make(x.anyOf(func(m rules.Move) bool { return s.Costs(m) == costs }))
-	}
-	if x.timesHolds && s.HasHolds() {
-		x.timeHolds(s)
-	}
-	first := -1
-	for _, m := range x.list {
-		if i := x.indexOf(actorOf(&x.Rules.Test, s, m)); first < 0 || x.priorities[i] > x.priorities[first] {
-			first = i
-		}
-	}
-	m := x.moveOf(s, x.actors[first])
-	if m.Kind == rules.Effect && x.calm.IsPresumedWrongly(s, m) {
-		x.corpus.waiters[s.Call(m).Operation] = true
-		return x.move()
-	}
-	m = x.inOutage(s, m)
-	if m.Kind == rules.Wait {
-		m.Span = x.waitSpan(s)
-	}
-	if m.Kind == rules.Wait && s.HasLoops() {
-		m = m.WithPatience(x.patience)
-	}
-	if m.Kind == rules.Answer && x.isSlow {
-		m.Span = rules.Moment
-	}
-	if !x.Make(m) { // time cannot pass, so a held step comes first
-		return x.Make(x.Rules.Next(s))
-	}
-	x.changePriorities(m, first)
-	return true
-}
-
-// moveOf returns one of the listed moves of an actor. Mostly, the loops of a process take turns in a fixed order, each with a whole
-// call: their orders rarely matter, and each new one costs replays and commands.
-func (x *sample) moveOf(s *rules.State, a actor) rules.Move {
-	isOwn := func(m rules.Move) bool { return actorOf(&x.Rules.Test, s, m) == a }
-	if a.kind != rules.Begin || a.job != process.Background || x.mixesLoops {
-		return x.anyOf(isOwn)
-	}
-	first := slices.IndexFunc(x.list, isOwn)
-	begun := slices.IndexFunc(x.list, func(m rules.Move) bool {
-		return isOwn(m) && (m.Kind == rules.Answer || m.Kind == rules.Effect && s.Processes[m.Process].Mark(s.Call(m).Call).Begun)
-	})
-	return x.list[max(first, begun)]
-}
-
-// leavesOut reports whether a move is not in the mix of this execution.
-func (x *sample) leavesOut(s *rules.State, m rules.Move) bool {
-	switch {
-	case s.IsInOutage(m):
-		return x.outage == 0
-	case m.Kind == rules.Repeat || m.Kind == rules.Return:
-		return !x.isEager && rules.IsOptional(s, m)
-	}
-	return x.isLossy && rules.IsOptional(s, m)
-}
-
-// changePriorities changes some priorities after the move of an actor.
-func (x *sample) changePriorities(m rules.Move, mover int) {
-	for i := range x.priorities {
-		changes := i == mover && (m.Kind > rules.Wait || x.rng.Float64() < x.change)
-		if changes || m.Kind == rules.Wait && x.rng.IntN(3) == 0 {
-			x.priorities[i] = x.rng.Float64()
-		}
-	}
-}
-
-func (x *sample) indexOf(a actor) int {
-	i := slices.Index(x.actors, a)
-	if i < 0 {
-		i = len(x.actors)
-		x.actors = append(x.actors, a)
-		x.priorities = append(x.priorities, x.rng.Float64())
-	}
-	return i
+	return e.Violated() != "" || s.Started()%auditEvery == 0
 }

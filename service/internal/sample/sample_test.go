@@ -1,4 +1,4 @@
-package sample_test
+package sample
 
 import (
 	"context"
@@ -11,7 +11,7 @@ import (
 	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
-	"github.com/caulk-go/caulk/service/internal/sample"
+	"github.com/caulk-go/caulk/service/internal/script"
 	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
@@ -29,9 +29,9 @@ func firstViolation(t *testing.T, seed uint64) *judge.Execution {
 		return nil
 	})
 	j := judge.New(judge.Test{Host: host, Meter: r.Table.Meter, Jobs: r.Jobs, Properties: []model.Property{small}})
-	s := sample.New(j.Monitor(r, nil), bounds.UsualDelays())
+	s := newGenerator(j.Monitor(r, nil), bounds.UsualDelays(), tails{test: r.Test, canEnd: true})
 	for i := range uint64(200) {
-		if e, _ := s.Next(rand.New(rand.NewPCG(seed, i))); e.Violated() != "" {
+		if e, _ := s.next(rand.New(rand.NewPCG(seed, i))); e.Violated() != "" {
 			return e
 		}
 	}
@@ -43,7 +43,7 @@ func TestShrinkLeavesOneFault(t *testing.T) {
 	for seed := range uint64(10) {
 		t.Run("", func(t *testing.T) {
 			found := firstViolation(t, seed)
-			e := sample.Shrink(found, bounds.UsualDelays(), func() bool { return false })
+			e := script.Shrink(found, bounds.UsualDelays(), func() bool { return false })
 			if e.Violated() != "small" || e.Last().Spent() != 1 {
 				t.Errorf("%q is violated after %v", e.Violated(), e.Moves)
 			}
@@ -60,10 +60,10 @@ func TestLongConstructors(t *testing.T) {
 	}
 	r := counter.RulesWithNew(t, construct, rules.Faults{Crashes: 1}, counter.Increment, counter.Increment)
 	j := judge.New(judge.Test{Host: r.Table.Host, Meter: r.Table.Meter, Jobs: r.Jobs})
-	s := sample.New(j.Monitor(r, nil), bounds.UsualDelays())
+	s := newGenerator(j.Monitor(r, nil), bounds.UsualDelays(), tails{test: r.Test, canEnd: true})
 	crashes := map[bool]int{} // by whether the constructor has returned
 	for i := range uint64(100) {
-		e, _ := s.Next(rand.New(rand.NewPCG(1, i)))
+		e, _ := s.next(rand.New(rand.NewPCG(1, i)))
 		if k := slices.IndexFunc(e.Moves, func(m rules.Move) bool { return m.Kind == rules.Crash }); k >= 0 {
 			crashes[e.States[k].Processes[e.Moves[k].Process].Built]++
 		}

@@ -7,30 +7,30 @@ import (
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
 
-// A worker that takes over the task of a crashed one needs minutes, in which the other loops make hundreds of calls. A skim
+// A worker that takes over the task of a crashed one needs minutes, in which the other loops make hundreds of calls. A forecast
 // parks every loop at once, and stops the clock only a few times after each delay: one turn finds that a task is stuck, the next
-// schedules it, and a third runs it. The rules do not allow that, so a skim shows no violation: it only selects the executions that go on.
+// schedules it, and a third runs it. The assumptions of the test do not allow that, so a forecast shows no violation: it only selects the executions that go on.
 
-// The stops of a skim after each delay.
+// The stops of a forecast after each delay.
 const (
-	skimStops    = 5
-	skimInterval = time.Minute
+	forecastStops    = 5
+	forecastInterval = time.Minute
 )
 
-// passesSkim reports whether an execution in which only loops are left will probably pass. It looks after one delay if the
+// passesForecast reports whether an execution in which only loops are left will probably pass. It looks after one delay if the
 // execution could end now, and otherwise after each.
-func (x *sample) passesSkim(test rules.Test) bool {
-	r := rules.New(test, x.Rules.Table)
-	r.Skims = true
+func (x *sample) passesForecast(test rules.Test) bool {
+	test.Assume.IdleTurns = 0
 	couldEnd := x.CouldEnd(x.Point)
 	rest := x.Fork()
-	rest.Monitor = x.Under(r)
+	rest.Monitor = x.Under(rules.New(test, x.Rules.Table))
+	rest.MinPatience = 0
 	for _, delay := range x.delays {
-		if delay < skimInterval {
+		if delay < forecastInterval {
 			continue
 		}
-		for range skimStops {
-			waitUntil(rest, max(delay, rest.Last().Pause.Length)+skimInterval)
+		for range forecastStops {
+			waitUntil(rest, max(delay, rest.Last().Pause.Length)+forecastInterval)
 			if rest.Violated() != "" || rest.Last().Failure != nil {
 				return false
 			}
@@ -48,7 +48,7 @@ func (x *sample) passesSkim(test rules.Test) bool {
 // waitUntil makes the next moves until the pause has a length, and no step is possible.
 func waitUntil(e *judge.Execution, pause time.Duration) {
 	for goesOn := true; goesOn && e.CanGoOn() && !e.Last().Pause.Over; {
-		m := e.Rules.Next(e.Last())
+		m := e.Next()
 		if m.Kind == rules.Wait && e.Last().Pause.Length >= pause {
 			return
 		}

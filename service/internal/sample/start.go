@@ -16,7 +16,7 @@ func isStarting(p rules.Process) bool { return !p.Built && len(p.Calls) > 0 }
 func (x *sample) finishStarts() {
 	for x.CanGoOn() && x.startMoves < longestWay {
 		s := x.Last()
-		x.list = x.calm.Moves(x.list[:0], s)
+		x.list = x.faultless.Moves(x.list[:0], s)
 		i := slices.IndexFunc(x.list, func(m rules.Move) bool {
 			return m.Process >= 0 && !s.Processes[m.Process].Built && s.IsStep(m) && !s.Costs(m)
 		})

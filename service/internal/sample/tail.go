@@ -14,7 +14,7 @@ import (
 //
 // Nobody knows how long a tail must be: a worker tries again after a second, or cleans up after a day. So their limits are
 // 1, 2, 1, 4, 1, 2, 1, 8 … times the shortest, which gives each length the same work, as in Luby, Sinclair and Zuckerman (1993).
-// Beyond its limit, an execution goes on only if a skim suggests that it will fail.
+// Beyond its limit, an execution goes on only if a forecast suggests that it will fail.
 
 const (
 	maxCuts                   = 20      // the most tails in a row that are left out
@@ -27,14 +27,14 @@ type Ending uint8
 // The endings.
 const (
 	Reached Ending = iota // at the end
-	Cut                   // only loops were left, and the properties of the end held, then or in a skim
+	Cut                   // only loops were left, and the properties of the end held, then or in a forecast
 	GivenUp               // before they held
 )
 
 // tails decides how much of each tail is executed.
 type tails struct {
-	test   rules.Test // with its own assumptions, for skims
-	canEnd bool       // see Sampler.LeaveOut
+	test   rules.Test // with its own assumptions, for forecasts
+	canEnd bool       // the tickers of the service allow minutes for a forecast, and the true end to confirm a violation there
 
 	credit history.Work // the work before tails, less that in them
 	cuts   int          // in a row
@@ -49,8 +49,8 @@ func (x *sample) hasOnlyLoops() bool {
 	return hasWaited && s.HasLoops() && !s.Pause.Over && len(s.Messages) == 0 && !slices.ContainsFunc(s.Jobs, isOpen)
 }
 
-// isCalm reports whether no fault is still to come, or to have its effect.
-func (x *sample) isCalm() bool {
+// areFaultsOver reports whether no fault is still to come, or to have its effect.
+func (x *sample) areFaultsOver() bool {
 	return x.faults == 0 && len(x.Last().Strays) == 0 && !x.Last().HasHolds()
 }
 
@@ -76,7 +76,7 @@ func (t *tails) execute(x *sample, began history.Work) Ending {
 
 func (t *tails) executeTail(x *sample) Ending {
 	meter := x.Rules.Table.Meter
-	isLeftOut := t.credit < 0 && t.cuts < maxCuts && !x.awaitsRetry && x.patience == x.Rules.Patience
+	isLeftOut := t.credit < 0 && t.cuts < maxCuts && !x.awaitsRetry && x.patience == x.MinPatience
 	limit := shortestTail
 	if isLeftOut {
 		t.cuts++
@@ -90,7 +90,7 @@ func (t *tails) executeTail(x *sample) Ending {
 	}
 	began := meter.Work
 	if !x.goOn(func() bool {
-		return x.hasOnlyLoops() && (meter.Work-began > limit || isLeftOut && x.isCalm() && x.CouldEnd(x.Point))
+		return x.hasOnlyLoops() && (meter.Work-began > limit || isLeftOut && x.areFaultsOver() && x.CouldEnd(x.Point))
 	}) {
 		return x.ending()
 	}
@@ -100,18 +100,18 @@ func (t *tails) executeTail(x *sample) Ending {
 	return t.conclude(x)
 }
 
-// conclude skims the rest of an execution, and executes it if it seems to fail.
+// conclude forecasts the rest of an execution, and executes it if it seems to fail.
 func (t *tails) conclude(x *sample) Ending {
 	const tries = 4 // times the work of other executions
 	hasFailed := !x.CouldEnd(x.Point)
 	switch {
 	case !t.canEnd && hasFailed:
 		return GivenUp
-	case !t.canEnd || x.passesSkim(t.test):
+	case !t.canEnd || x.passesForecast(t.test):
 		return Cut
 	}
 	x.faults = 0
-	x.patience = x.Rules.Patience
+	x.patience = x.MinPatience
 	for range tries {
 		x.Execution = x.Fork()
 		isRepaired := x.goOn(func() bool { return hasFailed && x.hasOnlyLoops() && x.CouldEnd(x.Point) })

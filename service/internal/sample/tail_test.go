@@ -1,4 +1,4 @@
-package sample_test
+package sample
 
 import (
 	"context"
@@ -11,7 +11,6 @@ import (
 	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
-	"github.com/caulk-go/caulk/service/internal/sample"
 	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
@@ -38,10 +37,10 @@ func TestTails(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := counter.Rules(t, rules.Faults{}, startsLoop)
 			j := judge.New(judge.Test{Host: r.Table.Host, Meter: r.Table.Meter, Jobs: r.Jobs, Properties: []model.Property{model.AtEnd(name, c.check)}})
-			s := sample.New(j.Monitor(r, nil), bounds.UsualDelays())
+			s := newGenerator(j.Monitor(r, nil), bounds.UsualDelays(), tails{test: r.Test, canEnd: true})
 			ends := 0
 			for i := range uint64(executions) {
-				if e, _ := s.Next(rand.New(rand.NewPCG(0, i))); e.Last().Pause.Over {
+				if e, _ := s.next(rand.New(rand.NewPCG(0, i))); e.Last().Pause.Over {
 					ends++
 				}
 			}
@@ -58,14 +57,14 @@ func TestCostlyTails(t *testing.T) {
 	for name, c := range map[string]struct {
 		from       int
 		canEnd     bool
-		ending     sample.Ending
+		ending     Ending
 		isViolated bool
 		mostTurns  int
 	}{
-		"holds at once":                {0, true, sample.Cut, false, 5},
-		"holds in a skim":              {9, true, sample.Cut, false, 8},
-		"never holds":                  {never, true, sample.Reached, true, never},
-		"never holds, beside a ticker": {never, false, sample.GivenUp, false, 8},
+		"holds at once":                {0, true, Cut, false, 5},
+		"holds in a forecast":          {9, true, Cut, false, 8},
+		"never holds":                  {never, true, Reached, true, never},
+		"never holds, beside a ticker": {never, false, GivenUp, false, 8},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := counter.Rules(t, rules.Faults{}, startsLoop)
@@ -80,14 +79,13 @@ func TestCostlyTails(t *testing.T) {
 				return nil
 			})
 			j := judge.New(judge.Test{Host: r.Table.Host, Meter: r.Table.Meter, Jobs: r.Jobs, Properties: []model.Property{costly, enough}})
-			s := sample.New(j.Monitor(r, nil), bounds.UsualDelays())
-			s.LeaveOut(r.Test, c.canEnd)
-			e, ending := s.Next(rand.New(rand.NewPCG(0, 0)))
+			s := newGenerator(j.Monitor(r, nil), bounds.UsualDelays(), tails{test: r.Test, canEnd: c.canEnd})
+			e, ending := s.next(rand.New(rand.NewPCG(0, 0)))
 			turns := *e.Last().Data[0].Value.(*int)
 			if ending != c.ending || (e.Violated() != "") != c.isViolated || turns > c.mostTurns {
 				t.Errorf("the ending is %d after %d turns, with the violation %q", ending, turns, e.Violated())
 			}
-			if isTested := e.Tested[len(e.Tested)-1]; isTested != (ending != sample.GivenUp) {
+			if isTested := e.Tested[len(e.Tested)-1]; isTested != (ending != GivenUp) {
 				t.Errorf("the property of the end counts as tested: %t", isTested)
 			}
 		})

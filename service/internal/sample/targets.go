@@ -150,9 +150,9 @@ func (n *targets) isFresh() bool {
 	return n.leaf.Execution != nil && !n.leaf.hasHadEach || slices.ContainsFunc(n.branches, (*targets).isFresh)
 }
 
-// wear returns how well a branch will have been tried after one more try, for its share. A small line must not get lost in a large file,
+// weightedVisits returns how well a branch will have been tried after one more try, for its share. A small line must not get lost in a large file,
 // so the size of a file is the geometric mean of its own and that of its smallest line.
-func (n *targets) wear() float64 {
+func (n *targets) weightedVisits() float64 {
 	smallest := n.size
 	for _, b := range n.branches {
 		if len(b.branches) > 0 && b.isFresh() {
@@ -174,7 +174,7 @@ func (n *targets) next(number int, rng *rand.Rand) *target {
 		open := slices.DeleteFunc(slices.Clone(node.branches), func(b *targets) bool { return isEarly && !b.isFresh() })
 		rng.Shuffle(len(open), func(i, k int) { open[i], open[k] = open[k], open[i] })
 		node = slices.MinFunc(open, func(a, b *targets) int {
-			return cmp.Or(cmp.Compare(a.wear(), b.wear()), cmp.Compare(a.stage, b.stage))
+			return cmp.Or(cmp.Compare(a.weightedVisits(), b.weightedVisits()), cmp.Compare(a.stage, b.stage))
 		})
 		node.tries++
 	}

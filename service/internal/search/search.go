@@ -1,14 +1,5 @@
-// Package search decides how many of the executions that package rules defines are tried. It has three strategies:
-// the complete search within bounds (round.go), random executions (sampler.go), and the replay of a path
-// (replay.go). effort.go divides the work between the first two.
-//
-// The complete search goes in stages with more and more faults, so the simplest bug comes first. Each of its shortcuts
-// rests on a guess: that two histories have the same future (package merge), that a call can change nothing (inert.go), that a
-// move commutes with all others (local.go), or that the service does not read the clock (probe.go).
-//
-//   - A violation counts only if a direct execution without any shortcut has it, too (direct.go).
-//   - A round without a violation counts only after its guesses have been checked. Otherwise it is repeated without
-//     the wrong ones. Where a check is a sample, the verdict says so.
+// Package search lets the strategies of a test take turns, and restarts one whose precision has turned out to be too low. It knows how
+// the work is divided (shares.go), but not how a strategy chooses its moves, or what a verdict says.
 package search
 
 import (
@@ -20,258 +11,213 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/memory"
-	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/bounds"
+	"github.com/caulk-go/caulk/service/internal/complete"
+	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/judge"
-	"github.com/caulk-go/caulk/service/internal/merge"
-	"github.com/caulk-go/caulk/service/internal/process"
-	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/sample"
+	"github.com/caulk-go/caulk/service/internal/setup"
+	"github.com/caulk-go/caulk/service/internal/strategy"
 )
 
-// Test is a test without its type.
-type Test struct {
-	rules.Test
-	Host       *process.Host
-	Meter      *history.Meter
-	Properties []model.Property
-	Bounds     bounds.Bounds
-	Timed      bool      // the user has chosen delays, so time matters
-	Off        Shortcuts // those that are not taken
+// Result is the result of a search.
+type Result struct {
+	Env       *strategy.Env
+	Violation *judge.Execution // a direct execution, or nil
+	Work      history.Work     // up to the violation, before that was shrunk; otherwise all
+	Cut       *explorer.Bound  // the limit that has kept the search from being complete, or nil
+	Refuted   string           // the last property whose violation has disappeared with more patience, or empty
 
-	Effort   int           // 0: the search must be complete
-	Unit     history.Work  // of the effort; 0: EffortUnit
-	Complete *rules.Faults // with an effort: the faults with which it must be complete all the same; can be nil
-	Seed     uint64        // of the random executions
-
-	// Large is called once if a search without an effort has had as much work as an effort of 1. It can be nil.
-	Large func()
-
-	// Slow is called once if a process takes longer than SlowStart to start, which no work accounts for. It can be nil.
-	Slow      func(took time.Duration)
-	SlowStart time.Duration
-
-	// Inspect is called for each state of the last round, for tests of the search. It can be nil.
-	Inspect func(v model.View, isEnd bool)
+	Complete complete.Result
+	Samples  sample.Stats
+	Evidence []strategy.Evidence // of each strategy; the first is that of the complete search
 }
 
-// Budget returns how many faults and preemptions the complete search has together.
-func (t *Test) Budget() int { return t.Bounds.Most(&t.Test) }
-
-// Shortcuts is a set of shortcuts.
-type Shortcuts uint16
-
-// The shortcuts.
-const (
-	Merging       Shortcuts = 1 << iota // of histories with the same future
-	Symmetry                            // of processes with the same code
-	DeadStrays                          // are dropped
-	LocalMoves                          // go first
-	EagerCalls                          // count as local moves, if they commute with everything
-	Probing                             // for a service that does not read the clock
-	EngineGuesses                       // see fake.Guesser
-	Sampling                            // random executions; only tests of the complete search turn them off
-	Retaining                           // of processes, in single executions
-
-	AllShortcuts = Sampling - 1
-)
-
-// search is what the rounds of a search and its random executions have learned.
+// search is a search that runs.
 type search struct {
-	Test
-	limits
-	options   explorer.Options
-	reported  time.Time
-	startWork history.Work
-	judge     *judge.Judge
-	sampler   *sampler
-	restarts  int
+	*strategy.Env
+	result   Result
+	stale    int // the restarts after history.ErrStale
+	complete *complete.Search
+	sampler  *sample.Sampler
 
-	rules   *bounds.Rules
-	classes *merge.Classes
-	changes *merge.Changes
-	prober  *prober
+	entries                     []*entry // in the order of their turns
+	completeEntry, samplerEntry *entry
+}
 
-	met      rules.Cases
-	stage    stage
-	complete []rules.Budget // the stages without a violation
-	needed   history.Work   // the least work with which the next can be complete, too
-	states   int64          // of all rounds so far, for the progress
-
-	violation *judge.Execution // direct; or nil
-	foundAt   history.Work     // see Result.Work
-	evidence  []evidence       // of each property
-	errors    map[JobError]bool
-	refuted   string // the last property whose violation has disappeared with more patience, or empty
+// entry is a strategy with all that the search has learned and counted for it.
+type entry struct {
+	strategy.Strategy
+	share     func() history.Work // how much work it should have had by the end of its next turn
+	precision strategy.Precision
+	work      history.Work
+	isDone    bool
 }
 
 // Run searches a test. An error means that the test cannot be checked.
-func Run(ctx context.Context, t Test, o explorer.Options) (*Result, error) {
-	if o.NoReduction || o.Search == explorer.Random { // a random search has no complete round that confirms guesses
-		t.Off |= AllShortcuts
-	}
-	if o.NoReduction {
-		t.Off |= Retaining
-	}
-	if t.Bounds.RareFaults { // their arguments count the faults, and those of an outage are not counted
-		t.Off |= Merging | LocalMoves | EagerCalls
-	}
-	s := &search{Test: t, options: o, judge: t.newJudge(o.HandlerTime), errors: map[JobError]bool{}}
-	s.limits = newLimits(ctx, &s.options)
-	defer s.memory.Enforce()()
-	s.reported = s.began
-	s.evidence = make([]evidence, len(s.judge.All))
-	s.rules = t.Bounds.On(rules.New(t.Test, nil), bounds.NoClock)
-	if !s.takes(Probing) {
-		s.rules.Clock = bounds.FineClock
-	} else if t.Timed {
-		s.rules.Clock = bounds.CoarseClock
-	}
+func Run(ctx context.Context, t setup.Test, o explorer.Options) (*Result, error) {
+	t.Off |= forbiddenShortcuts(&t, o)
+	s := &search{Env: strategy.NewEnv(ctx, &t, o)}
+	defer s.Memory.Enforce()()
 	if err := cmp.Or(s.checkOptions(), t.CheckFirstRun()); err != nil {
 		return nil, err
 	}
-	s.startWork = t.Meter.Work
-	s.sampler = newSampler(s)
-	s.forget()
-	t.Host.AfterInput = s.judge.CheckPurity
-	last, err := s.searchStages()
-	if err != nil {
+	t.Host.AfterInput = s.Judge.CheckPurity
+	s.addStrategies()
+	if err := s.alternate(); err != nil {
 		return nil, err
 	}
-	if s.violation == nil && (s.Effort > 0 || last.cut == nil) {
-		effort{s}.sampleRest()
-	}
-	if o.Search == explorer.Random {
-		last.cut = cmp.Or(s.limitOfSize(int(s.sampler.moves), 1), &explorer.Bound{Name: "walks", Limit: s.sampler.count})
-	}
-	return reporter{last}.result()
+	return s.finish(), nil
 }
 
-func (s *search) checkOptions() error {
-	o := s.options
-	if shard := o.Shard; shard != (explorer.Shard{}) && (o.Search != explorer.Random || shard.Number < 1 || shard.Number > shard.Of) {
-		return fmt.Errorf("shard %s: only a random search has shards, which are numbered from 1 to their total", shard)
+// addStrategies lists the strategies, each with its share of the work and its first precision. The complete search comes first.
+func (s *search) addStrategies() {
+	clock := bounds.NoClock
+	if !s.Takes(setup.Probing) {
+		clock = bounds.FineClock
+	} else if s.Timed {
+		clock = bounds.CoarseClock
 	}
-	var names []string
-	for _, p := range s.judge.All {
-		if !p.IsImplicit {
-			names = append(names, p.Name)
+	s.complete = complete.New(s.Env)
+	s.completeEntry = s.add(s.complete, s.completeShare, clock, s.Assume.Settle)
+	s.sampler = sample.New(s.Env)
+	s.samplerEntry = s.add(s.sampler, s.samplerShare, bounds.FineClock, s.AffordableDelay())
+}
+
+func (s *search) add(way strategy.Strategy, share func() history.Work, clock bounds.Clock, longestDelay time.Duration) *entry {
+	canGuess := slices.ContainsFunc(s.Host.Fakes, func(f *fake.Fake) bool { return f.Guesser != nil })
+	p := strategy.Precision{Clock: clock, LongestDelay: longestDelay, Guesses: canGuess && s.Takes(setup.EngineGuesses)}
+	way.Restart(p)
+	e := &entry{Strategy: way, share: share, precision: p}
+	s.entries = append(s.entries, e)
+	return e
+}
+
+// alternate gives the strategies turns up to a violation. When the complete search is done, each of the others has a last turn.
+func (s *search) alternate() error {
+	defer s.complete.Close()
+	for !s.completeEntry.isDone {
+		for _, e := range s.entries {
+			s.MicrosecondsMatter = s.completeEntry.precision.Clock == bounds.FineClock
+			err := s.giveTurn(e)
+			if err != nil || s.result.Violation != nil {
+				return err
+			}
 		}
+		s.warnIfLarge()
 	}
-	for _, name := range o.Properties {
-		if !s.judge.Has(name) {
-			return fmt.Errorf("the test has no property %q: it has %q", name, names)
+	return nil
+}
+
+// giveTurn runs a strategy until it pauses or ends. This is the only loop in which a strategy starts again. It ends, because each restart
+// raises a precision or counts against setup.MaxStale.
+func (s *search) giveTurn(e *entry) error {
+	turn := strategy.NewTurn(s.Meter, e.work, e.share())
+	defer func() { e.work = turn.Used() }()
+	for !e.isDone {
+		outcome, err := e.Run(turn)
+		switch {
+		case errors.Is(err, history.ErrStale) && s.stale < setup.MaxStale:
+			s.stale++
+			e.Restart(e.precision)
+		case err != nil || outcome.Kind == strategy.Paused:
+			return err
+		case outcome.Kind == strategy.Again:
+		case outcome.Kind == strategy.Done:
+			e.isDone = true
+		case outcome.Kind == strategy.Violated:
+			s.result.Violation = outcome.Execution
+			s.result.Work = outcome.FoundAt
+			return nil
+		default:
+			if err := s.raise(&e.precision, outcome); err != nil {
+				return err
+			}
+			e.Restart(e.precision)
 		}
 	}
 	return nil
 }
 
-// searchStages returns the round with a violation, the one that a limit has ended, or that of the last stage. A random
-// search has no stages, and gets a round that has not begun.
-func (s *search) searchStages() (last *round, err error) {
-	last = newRound(s)
-	for s.nextStage() {
-		last = newRound(s)
-		isFinal, err := last.run()
-		switch {
-		case errors.Is(err, history.ErrStale) && s.restarts < maxRestarts:
-			s.restarts++
-			s.forget()
-		case err != nil || isFinal:
-			return last, err
-		}
+// raise raises a precision after an outcome that shows it to be too low. A false alarm does not tell its cause, so one shortcut after
+// another is given up. If none is left, the test cannot be checked.
+func (s *search) raise(p *strategy.Precision, o strategy.Outcome) error {
+	switch {
+	case o.Kind == strategy.NeedsPatience:
+		p.Patience = o.Patience
+		s.result.Refuted = o.Execution.Violated()
+	case o.Kind == strategy.FalseAlarm && p.LongestDelay < s.Assume.Settle:
+		p.LongestDelay = s.Assume.Settle
+	case p.Clock == bounds.NoClock: // the outcome is NeedsClock, or the probes have missed something
+		p.Clock = bounds.CoarseClock
+		p.LongestDelay = s.AffordableDelay()
+	case p.Clock == bounds.CoarseClock:
+		p.Clock = bounds.FineClock
+	case p.Guesses: // the rules notice whether data changes, even where nobody reads it
+		p.Guesses = false
+	case o.Retained: // an audit leaves out the late effects of calls
+		s.Host.Processes.Alone = true
+	default:
+		return errNotDirect
 	}
-	return last, nil
-}
-
-// nextStage selects the first stage that is not complete, and reports whether there is one.
-func (s *search) nextStage() bool {
-	for _, stage := range (effort{s}).stages() {
-		isComplete := slices.ContainsFunc(s.complete, func(b rules.Budget) bool { return covers(b, stage.Budget) })
-		needsSwitches := stage.Together > s.Faults.Total() && len(s.complete) > 0
-		if !isComplete && (!needsSwitches || s.Host.Control.Seen().Switches) {
-			s.stage = stage
-			s.rules.Budget = stage.Budget
-			return true
-		}
-	}
-	return false
-}
-
-// maxRestarts limits how often a search forgets all histories. Each feature of a service costs one, and another for the samples.
-const maxRestarts = 24
-
-func (t *Test) takes(s Shortcuts) bool { return t.Off&s == 0 }
-
-func (t *Test) newTable(direct bool) *history.Table {
-	table := history.New(t.Host, direct)
-	table.Meter = t.Meter
-	if !direct && t.takes(EngineGuesses) {
-		table.Guesses = history.GuessesOf(t.Host.Fakes)
-	}
-	return table
-}
-
-// forget forgets all histories and data.
-func (s *search) forget() {
-	s.rules.Table = s.newTable(false)
-	s.rules.Table.Delays = s.rules.Delays
-	s.classes = merge.New(s.rules, s.takes(Merging), s.takes(Probing))
-	s.rules.Machine = s.classes
-	s.changes = merge.NewChanges()
-	s.prober = &prober{Test: &s.Test, rules: s.rules, probed: map[*history.Node]bool{}}
-}
-
-// refineClock lets the processes see more of the time.
-func (s *search) refineClock() {
-	if s.rules.Clock == bounds.NoClock {
-		s.useDelays(s.affordableDelays())
-	}
-	s.rules.Clock++
-	s.startOver()
-}
-
-func (s *search) useDelays(delays []time.Duration) {
-	s.rules.Delays = delays
-	s.rules.Test = s.settlingAfter(delays)
-}
-
-// startOver searches from the first stage on.
-func (s *search) startOver() {
-	s.complete = nil
-	s.needed = min(s.needed, effort{s}.searchWork())
-	s.forget()
+	return nil
 }
 
 var errNotDirect = errors.New("the search has found a violation that does not happen when its path is executed directly: " +
 	"the function of a CallExact depends on more than its arguments (use Call), or the service or a property keeps state outside of New and the fakes")
 
-// takeFewerShortcuts reacts to a violation that a direct execution does not have, although no guess was
-// found to be wrong.
-func (s *search) takeFewerShortcuts() error {
-	if len(s.rules.Delays) < len(s.Bounds.Delays) {
-		s.useDelays(s.Bounds.Delays)
-		s.startOver()
-		return nil
+// finish collects the results of the strategies.
+func (s *search) finish() *Result {
+	r := &s.result
+	r.Env = s.Env
+	r.Complete = s.complete.Result()
+	r.Samples = s.sampler.Stats
+	r.Cut = s.complete.Cut()
+	if s.Options.Search == explorer.Random {
+		r.Cut = cmp.Or(s.LimitOfSize(int(r.Samples.Moves), 1), &explorer.Bound{Name: "walks", Limit: r.Samples.Started()})
 	}
-	if s.rules.Clock < bounds.FineClock { // the probes have missed something
-		s.refineClock()
-		return nil
+	if r.Violation == nil {
+		r.Work = s.Meter.Work
 	}
-	if s.rules.Table.Guesses.Any() { // the rules notice whether data changes, even where nobody reads it
-		s.Off |= EngineGuesses
-		s.startOver()
-		return nil
+	for _, e := range s.entries {
+		r.Evidence = append(r.Evidence, e.Evidence())
 	}
-	return errNotDirect
+	return r
 }
 
-// showProgress reports the progress, at most once a second.
-func (s *search) showProgress(depth, frontier int) {
-	if s.options.Progress == nil || time.Since(s.reported) < time.Second {
-		return
+// forbiddenShortcuts returns the shortcuts that some options, or the bounds of a test, do not allow.
+func forbiddenShortcuts(t *setup.Test, o explorer.Options) (off setup.Shortcuts) {
+	if o.NoReduction || o.Search == explorer.Random { // a random search has no complete round that confirms guesses
+		off |= setup.AllShortcuts
 	}
-	s.reported = time.Now()
-	s.options.Progress(explorer.Progress{States: s.states, Depth: depth, Frontier: int64(frontier), Memory: memory.InUse(), Elapsed: time.Since(s.began)})
+	if o.NoReduction {
+		off |= setup.Retaining
+	}
+	if o.Graph != explorer.NoGraph { // an arrow must be one move, of the job that the path names
+		off |= setup.LocalMoves | setup.EagerCalls | setup.Symmetry
+	}
+	if t.Bounds.RareFaults { // their arguments count the faults, and those of an outage are not counted
+		off |= setup.Merging | setup.LocalMoves | setup.EagerCalls
+	}
+	return off
+}
+
+func (s *search) checkOptions() error {
+	o := s.Options
+	if shard := o.Shard; shard != (explorer.Shard{}) && (o.Search != explorer.Random || shard.Number < 1 || shard.Number > shard.Of) {
+		return fmt.Errorf("shard %s: only a random search has shards, which are numbered from 1 to their total", shard)
+	}
+	var names []string
+	for _, p := range s.Judge.All {
+		if !p.IsImplicit {
+			names = append(names, p.Name)
+		}
+	}
+	for _, name := range o.Properties {
+		if !s.Judge.Has(name) {
+			return fmt.Errorf("the test has no property %q: it has %q", name, names)
+		}
+	}
+	return nil
 }

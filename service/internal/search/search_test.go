@@ -13,19 +13,25 @@ import (
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/setup"
 	"github.com/caulk-go/caulk/service/internal/testonly/counter"
+	"github.com/caulk-go/caulk/service/internal/verdict"
 )
 
 // run searches jobs with a property, which is given a way to read the counter.
-func run(t *testing.T, faults rules.Faults, o explorer.Options, property func(value func(model.View) int) model.Property, jobs ...counter.Job) *search.Result {
+func run(t *testing.T, faults rules.Faults, o explorer.Options, property func(value func(model.View) int) model.Property, jobs ...counter.Job) *verdict.Verdict {
 	r := counter.Rules(t, faults, jobs...)
 	host := r.Table.Host
 	p := property(func(v model.View) int { return *v.(*judge.View).Data(host.Fakes[0]).(*int) })
-	result, err := search.Run(t.Context(), search.Test{Test: r.Test, Host: host, Meter: r.Table.Meter, Bounds: bounds.Bounds{Delays: bounds.UsualDelays(), WakeUps: 4}, Properties: []model.Property{p}, Off: search.Sampling}, o)
+	result, err := search.Run(t.Context(), setup.Test{Test: r.Test, Host: host, Meter: r.Table.Meter, Bounds: bounds.Bounds{Delays: bounds.UsualDelays(), WakeUps: 4}, Properties: []model.Property{p}, Unit: setup.EffortUnit, Off: setup.Sampling}, o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return result
+	v, err := verdict.Of(result)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v
 }
 
 func below100(value func(model.View) int) model.Property {
@@ -63,8 +69,8 @@ func TestWrongGuessesAreFound(t *testing.T) {
 				}
 				return nil
 			})
-			if result.Report.Violation == nil || len(result.Complete) != 1 || result.Complete[0].Together != 0 {
-				t.Errorf("%s, complete with %v; want a violation with one fault", result.Report.Verdict, result.Complete)
+			if result.Report.Violation == nil || len(result.Complete.Stages) != 1 || result.Complete.Stages[0].Together != 0 {
+				t.Errorf("%s, complete with %v; want a violation with one fault", result.Report.Verdict, result.Complete.Stages)
 			}
 		})
 	}
@@ -74,8 +80,8 @@ func TestLimitSaysWhatIsComplete(t *testing.T) {
 	result := run(t, rules.Faults{Crashes: 3}, explorer.Options{MaxStates: 30}, below100, func(ctx context.Context, s *counter.Service) error {
 		return counter.Increment(ctx, s)
 	})
-	if result.Report.Verdict != explorer.Incomplete || len(result.Complete) != 1 || result.Complete[0].Together != 1 || !strings.Contains(result.Largest, "; a call of counter (search_test.go:") {
-		t.Errorf("%s, complete with %v, largest %q", result.Report.Verdict, result.Complete, result.Largest)
+	if result.Report.Verdict != explorer.Incomplete || len(result.Complete.Stages) != 1 || result.Complete.Stages[0].Together != 1 || !strings.Contains(result.Complete.Largest, "; a call of counter (search_test.go:") {
+		t.Errorf("%s, complete with %v, largest %q", result.Report.Verdict, result.Complete.Stages, result.Complete.Largest)
 	}
 }
 

@@ -304,3 +304,8 @@ func essence(name string) string {
 	name = errorText.ReplaceAllString(name, " returns an error")
 	return value.Undate(name)
 }
+
+// Duration returns a duration without the units at its end that are zero.
+func Duration(d time.Duration) string {
+	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
+}

@@ -4,14 +4,19 @@ package counter
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
 
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/setup"
 )
 
 // Service is the memory of a process.
@@ -92,3 +97,20 @@ func Walk(t *testing.T, r *rules.Rules, kinds ...rules.Kind) (moves []rules.Move
 
 // Value returns the counter in a state.
 func Value(s *rules.State) int { return *s.Data[0].Value.(*int) }
+
+// Test returns the jobs of Rules as a test with the usual bounds. Its property "small" says that the counter stays below a limit.
+func Test(t *testing.T, limit int, faults rules.Faults, jobs ...Job) *setup.Test {
+	t.Helper()
+	r := Rules(t, faults, jobs...)
+	host := r.Table.Host
+	small := model.Always("small", func(v model.View) error {
+		if *v.(*judge.View).Data(host.Fakes[0]).(*int) >= limit {
+			return errors.New("it is large")
+		}
+		return nil
+	})
+	return &setup.Test{
+		Test: r.Test, Host: host, Meter: r.Table.Meter, Properties: []model.Property{small},
+		Bounds: bounds.Bounds{Delays: bounds.UsualDelays(), WakeUps: 4}, Unit: setup.EffortUnit,
+	}
+}

@@ -1,0 +1,274 @@
+package sample
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/judge"
+	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rules"
+)
+
+// Moves are chosen by priorities, as in PCT (Burckhardt et al., ASPLOS 2010): the actor with the highest one moves, so
+// one job can get far ahead of another, and a few priorities change on the way. The clock is an actor, too. A pending event
+// or a held step with a lower priority therefore waits while time passes. Each execution has its own mix of faults and
+// pending events, as in swarm testing (Groce et al., ISSTA 2012).
+
+// sample is a random execution.
+type sample struct {
+	*judge.Execution
+	corpus    *corpus
+	rng       *rand.Rand
+	faultless rules.Rules // without faults, which are costly to list
+	delays    []time.Duration
+
+	horizon    int     // about how many moves an execution has
+	startMoves int     // of finishStarts
+	faults     int     // that are still to come
+	countdown  int     // moves before the next one
+	change     float64 // the probability that a step changes a priority
+	preempt    float64 // the probability of a preemption
+	patience   rules.Patience
+	isEager    bool // it has extra tries and early returns
+	timesHolds bool // see timeHolds
+	isLossy    bool // its requests in flight never arrive
+	isSlow     bool // its answers take a moment
+	mixesLoops bool // its loops take turns in any order, and have as many faults as other code
+	hasRare    bool // its faults can be rare ones
+	outage     int  // how many more calls fail in an outage
+	aim        aim
+	weights    map[rules.Kind]float64
+	actors     []rules.Actor
+	priorities []float64 // of the actors
+	list       []rules.Move
+
+	hasTarget   bool
+	awaitsRetry bool // its target was a call of the user's code in the background
+}
+
+// generator makes the random executions on one table. Each can start where an earlier one has been.
+type generator struct {
+	monitor *judge.Monitor
+
+	// slowShare is the share of the executions in which answers take time. Such ones have few histories in common.
+	slowShare float64
+
+	corpus   *corpus
+	tails    tails
+	patients patients
+	delays   []time.Duration
+	horizon  float64 // the mean number of moves
+	count    int
+}
+
+// newGenerator returns a generator whose spans are often one of some delays.
+func newGenerator(m *judge.Monitor, delays []time.Duration, t tails) *generator {
+	return &generator{monitor: m, corpus: newCorpus(), tails: t, delays: delays, horizon: 8}
+}
+
+// next makes the random execution that a source of random numbers selects.
+func (s *generator) next(rng *rand.Rand) (*judge.Execution, Ending) {
+	began := s.monitor.Rules.Table.Meter.Work
+	x := s.newSample(rng)
+	isPatient := x.patience > x.MinPatience
+	ending := s.tails.execute(x, began)
+	s.patients.charge(s.monitor.Rules.Table.Meter.Work-began, isPatient)
+	e := x.Execution
+	if ending == Cut {
+		e.CountAsEnded()
+	}
+	active := 1.0
+	for i, m := range e.Moves {
+		if !e.States[i+1].Pause.Polling && (i < x.startMoves || !s.corpus.followsLibrary(e, i+1)) && m.Kind != rules.Choose {
+			active++
+		}
+	}
+	const longest, recent = 100, 20
+	s.count++
+	s.horizon += (min(max(active-float64(x.startMoves), 1), longest) - s.horizon) / float64(min(s.count, recent))
+	return e, ending
+}
+
+func (s *generator) newSample(rng *rand.Rand) *sample {
+	m, c, horizon := s.monitor, s.corpus, int(s.horizon)
+	x := &sample{Execution: m.Start(), corpus: c, rng: rng, faultless: *m.Rules, delays: s.delays, horizon: horizon, weights: map[rules.Kind]float64{}}
+	target := c.targets.next(s.count, rng)
+	x.hasTarget = target != nil
+	switch {
+	case x.hasTarget:
+		x.Execution = target.Fork()
+	case len(c.points) > 0 && rng.IntN(2) == 0:
+		x.Execution = c.rare(rng)
+	}
+	if len(x.Moves) > 0 {
+		horizon = max(horizon-len(x.Moves), horizon/3, 1)
+	}
+	x.faultless.Budget.Faults = rules.Faults{}
+	most := m.Rules.Faults.Total() - x.Last().Used.Total()
+	x.faults = max(rng.IntN(most+1), rng.IntN(most+1))
+	if s.count == 0 { // or all points and targets would lie behind its faults
+		x.faults = 0
+	}
+	x.countdown = rng.IntN(horizon)
+	x.change = [...]float64{2 / float64(horizon), 6 / float64(horizon), 0.5}[rng.IntN(3)]
+	x.preempt = math.Pow(10, -2*rng.Float64()) / 2
+	x.isEager = rng.IntN(2) == 0
+	x.isLossy = rng.IntN(4) == 0
+	x.timesHolds = rng.IntN(3) > 0
+	x.aim = aim(rng.IntN(int(aims)))
+	x.hasRare = rng.IntN(2) == 0
+	x.outage = x.outageLength()
+	x.mixesLoops = s.count%4 == 3
+	x.patience = max(s.patients.next(), m.MinPatience)
+	x.isSlow = rng.Float64() < s.slowShare
+	if x.hasTarget {
+		target.hit(x)
+	}
+	if slices.ContainsFunc(x.Last().Processes, isStarting) && rng.IntN(4) > 0 {
+		x.finishStarts()
+	}
+	return x
+}
+
+// goOn makes moves up to a state that a function accepts, and reports whether there is one.
+func (x *sample) goOn(until func() bool) (isReached bool) {
+	for goesOn := true; goesOn && x.CanGoOn(); {
+		if until() {
+			return true
+		}
+		goesOn = x.injectFault() || x.move()
+		x.corpus.visit(x.Execution, x.rng)
+	}
+	return false
+}
+
+// anyOf returns one of the listed moves that a function accepts. There must be one.
+func (x *sample) anyOf(accepts func(rules.Move) bool) (chosen rules.Move) {
+	n := 0
+	for _, m := range x.list {
+		if !accepts(m) {
+			continue
+		}
+		n++
+		if x.rng.IntN(n) == 0 {
+			chosen = m
+		}
+	}
+	return chosen
+}
+
+// move makes a move of the actor with the highest priority. It reports whether the execution can go on.
+func (x *sample) move() (goesOn bool) {
+	s := x.Last()
+	x.faultless.Machine = x.Rules.Table
+	if !s.HasHolds() && len(s.Outages) == 0 {
+		x.faultless.Machine = optimistic{x.Rules.Table, x.corpus.waiters}
+	}
+	x.list = slices.DeleteFunc(x.faultless.Moves(x.list[:0], s), func(m rules.Move) bool { return x.leavesOut(s, m) })
+	if len(x.list) == 0 || s.Pause.Over && x.rng.IntN(2) == 0 {
+		return false
+	}
+	if s.Chooser() >= 0 {
+		costs := slices.ContainsFunc(x.list, s.Costs) && x.rng.Float64() < x.preempt
+		return x.Make(x.anyOf(func(m rules.Move) bool { return s.Costs(m) == costs }))
+	}
+	if x.timesHolds && s.HasHolds() {
+		x.timeHolds(s)
+	}
+	first := -1
+	for _, m := range x.list {
+		if i := x.indexOf(x.Rules.ActorOf(s, m)); first < 0 || x.priorities[i] > x.priorities[first] {
+			first = i
+		}
+	}
+	m := x.moveOf(s, x.actors[first])
+	if m.Kind == rules.Effect && x.mustWait(s, m) {
+		x.corpus.waiters[s.Call(m).Operation] = true
+		return x.move()
+	}
+	m = x.inOutage(s, m)
+	if m.Kind == rules.Wait {
+		m = m.WithPatience(x.MinPatience)
+		m.Span = x.waitSpan(s)
+	}
+	if m.Kind == rules.Wait && s.HasLoops() {
+		m = m.WithPatience(x.patience)
+	}
+	if m.Kind == rules.Answer && x.isSlow {
+		m.Span = rules.Moment
+	}
+	if !x.Make(m) { // time cannot pass, so a held step comes first
+		return x.Make(x.Next())
+	}
+	x.changePriorities(m, first)
+	return true
+}
+
+// optimistic is a rules.Machine for listing moves. It presumes that a command which has never had to wait need not wait now. To ask its
+// engine would cost a command for each open call in each state. Only the move that is chosen is checked, by mustWait.
+type optimistic struct {
+	*history.Table
+	waiters map[*process.Operation]bool
+}
+
+func (o optimistic) MustWait(n *history.Node, c *process.Call, data *fake.Data, now time.Duration) bool {
+	isPresumed := c.IsRemote() && !n.Open(c).Late && !o.waiters[c.Operation]
+	return !isPresumed && o.Table.MustWait(n, c, data, now)
+}
+
+// mustWait reports whether a listed Effect is that of a command which has to wait after all.
+func (x *sample) mustWait(s *rules.State, m rules.Move) bool {
+	c := s.Call(m).Call
+	return c.IsRemote() && x.Rules.Table.MustWait(s.Processes[m.Process].Node, c, s.Data[c.Fake], s.Now)
+}
+
+func isWait(m rules.Move) bool { return m.Kind == rules.Wait }
+
+// moveOf returns one of the listed moves of an actor. Mostly, the loops of a process take turns in a fixed order, each with a whole
+// call: their orders rarely matter, and each new one costs replays and commands.
+func (x *sample) moveOf(s *rules.State, a rules.Actor) rules.Move {
+	isOwn := func(m rules.Move) bool { return x.Rules.ActorOf(s, m) == a }
+	if a.Kind != rules.Begin || a.Job != process.Background || x.mixesLoops {
+		return x.anyOf(isOwn)
+	}
+	first := slices.IndexFunc(x.list, isOwn)
+	begun := slices.IndexFunc(x.list, func(m rules.Move) bool {
+		return isOwn(m) && (m.Kind == rules.Answer || m.Kind == rules.Effect && s.Processes[m.Process].Mark(s.Call(m).Call).Begun)
+	})
+	return x.list[max(first, begun)]
+}
+
+// leavesOut reports whether a move is not in the mix of this execution.
+func (x *sample) leavesOut(s *rules.State, m rules.Move) bool {
+	switch {
+	case s.IsInOutage(m):
+		return x.outage == 0
+	case m.Kind == rules.Repeat || m.Kind == rules.Return:
+		return !x.isEager && rules.IsOptional(s, m)
+	}
+	return x.isLossy && rules.IsOptional(s, m)
+}
+
+// changePriorities changes some priorities after the move of an actor.
+func (x *sample) changePriorities(m rules.Move, mover int) {
+	for i := range x.priorities {
+		changes := i == mover && (m.Kind > rules.Wait || x.rng.Float64() < x.change)
+		if changes || m.Kind == rules.Wait && x.rng.IntN(3) == 0 {
+			x.priorities[i] = x.rng.Float64()
+		}
+	}
+}
+
+func (x *sample) indexOf(a rules.Actor) int {
+	i := slices.Index(x.actors, a)
+	if i < 0 {
+		i = len(x.actors)
+		x.actors = append(x.actors, a)
+		x.priorities = append(x.priorities, x.rng.Float64())
+	}
+	return i
+}

@@ -1,0 +1,84 @@
+package search
+
+import (
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/setup"
+)
+
+// The complete search and the random executions share the work. The search has a head start, because it finds the
+// shortest path in a small test. From then on the samples keep up with it, and they get what it leaves.
+
+// Amounts of work.
+const (
+	headStart  history.Work = 300_000
+	guardWork  history.Work = 30_000    // the least of the samples after a complete search, and in one turn
+	beyondWork history.Work = 300_000   // the least after it if a bound has made a difference, or a loop was parked
+	chunkWork  history.Work = 1_000_000 // the most samples between two states of the search
+)
+
+// completeRatio is how many times as much work as the samples the complete search gets, at most.
+const completeRatio = 3
+
+// totalWork returns the work of the effort, which is 0 if there is none.
+func (s *search) totalWork() history.Work { return s.Unit * history.Work(s.Effort) }
+
+// completeShare returns the most work for the stages of the complete search that the test does not demand. Without an effort, it demands all.
+func (s *search) completeShare() history.Work {
+	isFirstStage := !s.complete.HasCompletedAStage()
+	switch {
+	case isFirstStage && s.areSamplesCostly() && s.sampler.Cut > 0: // loops poll, so any stage is probably out of reach
+		return s.totalWork() / 15
+	case isFirstStage && s.Budget() > 0, s.areSamplesCostly(): // if this is too little, the stages with faults are out of reach
+		return s.totalWork() / 5
+	}
+	return s.totalWork() * 3 / 5
+}
+
+// areSamplesCostly reports whether even single executions are costly.
+func (s *search) areSamplesCostly() bool {
+	const costly history.Work = 20_000
+	const enough = 20 // the first ones have nothing in common with others
+	return s.samplerEntry.work > costly*history.Work(max(s.sampler.Started(), enough))
+}
+
+// samplerShare returns the work that the random executions should have had by now. 0 leaves their turn out.
+func (s *search) samplerShare() history.Work {
+	o := &s.Options
+	searched := s.completeEntry.work
+	switch {
+	case o.Search == explorer.Random:
+		return max(s.totalWork(), s.Unit)
+	case !s.Takes(setup.Sampling) || o.Depth != nil:
+		return 0
+	case !s.completeEntry.isDone:
+		return s.samplerShareMeanwhile()
+	case s.Effort > 0:
+		return max(s.totalWork()-searched, s.totalWork()/3)
+	case s.complete.Cut() != nil: // the test fails anyway
+		return 0
+	case s.complete.HasLeftOut():
+		return max(beyondWork, searched/completeRatio)
+	}
+	return max(guardWork, searched/completeRatio)
+}
+
+// samplerShareMeanwhile is samplerShare while the complete search goes on.
+func (s *search) samplerShareMeanwhile() history.Work {
+	o := &s.Options
+	wantsStates := o.KeepGoing || o.Graph != explorer.NoGraph || o.Cover // and not just any violation
+	searched, sampled := s.completeEntry.work, s.samplerEntry.work
+	due := max(min(searched/completeRatio, chunkWork), searched/10, s.totalWork()/6) // most samples come later, when a limit of time can do no harm
+	if wantsStates || searched < headStart || due <= sampled+guardWork {
+		return 0
+	}
+	return min(due, sampled+chunkWork)
+}
+
+// warnIfLarge calls setup.Test.Large when its time has come.
+func (s *search) warnIfLarge() {
+	if s.Effort == 0 && !s.completeEntry.isDone && s.completeEntry.work > s.Unit && s.Large != nil {
+		s.Large()
+		s.Large = nil
+	}
+}

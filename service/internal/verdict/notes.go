@@ -1,0 +1,413 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/service/internal/bounds"
+	"github.com/caulk-go/caulk/service/internal/fake"
+	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/schedule"
+	"github.com/caulk-go/caulk/service/internal/setup"
+	"github.com/caulk-go/caulk/service/internal/story"
+	"github.com/caulk-go/caulk/service/internal/strategy"
+	"github.com/caulk-go/caulk/service/internal/value"
+)
+
+// Notes returns what a verdict rests on, and what else its reader must know. It has only what this test has met.
+func (r *Verdict) Notes() []string {
+	t := r.Env.Test
+	lines := searchNotes(t, r)
+	for _, f := range t.Host.Fakes {
+		if f.Warning != "" {
+			lines = append(lines, fmt.Sprintf("warning: %s: %s", f.Name, f.Warning))
+		}
+	}
+	return lines
+}
+
+func searchNotes(t *setup.Test, r *Verdict) []string {
+	report := r.Report
+	switch {
+	case report.Violation != nil:
+		return violationNotes(t, r)
+	case report.Verdict == explorer.Violated, isSampled(report) && !Passes(report): // something was never reached
+		return append(errorNotes(r, true), "If this error is a correct result, return nil from Do.")
+	case !report.Complete && !isSampled(report):
+		return slices.Concat(extent(t, r), refutedNotes(r), []string{sizeNote(t, r)})
+	}
+	lines := slices.Concat(extent(t, r), refutedNotes(r), controlNotes(t, r))
+	if list := assumed(t, r); len(list) > 0 {
+		lines = append(lines, "assumed: "+strings.Join(list, "; "))
+	}
+	if list := unexplored(t, r); len(list) > 0 {
+		lines = append(lines, "not explored, though it can matter here: "+strings.Join(list, "; "))
+	}
+	for _, f := range t.Host.Fakes {
+		if f.Caveat != "" {
+			lines = append(lines, f.Name+": "+f.Caveat)
+		}
+	}
+	for _, name := range r.unread() {
+		lines = append(lines, fmt.Sprintf("the property %q reads no fake, so it has checked nothing", name))
+	}
+	if failures := errorNotes(r, false); len(failures) > 0 {
+		lines = append(lines, "these errors count as correct results; to forbid one, return service.Reject from Do:")
+		lines = append(lines, failures...)
+	}
+	return lines
+}
+
+// boundTable has a row for each field of service.Bounds: what it leaves out, for verdicts and for the manual.
+var boundTable = []struct {
+	bound              bounds.Bound
+	name, usual, omits string
+}{
+	{bounds.Delays, "Delays", "1 s, 1 min, 1 h, 25 h", "other delays"},
+	{bounds.WakeUps, "WakeUps", "4", "stalls that end at later wake-ups"},
+	{bounds.Holds, "Holds", "false", "one slow call or process"},
+	{bounds.ExtraTries, "ExtraTries", "false", "most extra tries of failed jobs"},
+	{bounds.EarlyReturns, "EarlyReturns", "false", "most early returns of messages"},
+	{bounds.IdleFaults, "IdleFaults", "false", "faults while loops poll or time passes"},
+	{bounds.Together, "Together", "the larger limit", "more faults and preemptions together"},
+	{bounds.RareFaults, "RareFaults", "false", "outages, EOF and errors of servers"},
+	{bounds.DeadSessions, "DeadSessions", "false", "steps while a dead session keeps its locks"},
+}
+
+// extent says what was searched completely, and what was only sampled.
+func extent(t *setup.Test, r *Verdict) []string {
+	samples := printable.Plural(int64(r.Samples.Executions), "random execution")
+	if t.Seed != 0 {
+		samples += fmt.Sprintf(" (-%s=%d)", testcall.SeedFlag, t.Seed)
+	}
+	if r.Report.Complete {
+		var beyond []string
+		for _, b := range boundTable {
+			if r.Complete.Reached&b.bound != 0 {
+				beyond = append(beyond, fmt.Sprintf("%s (Bounds.%s)", b.omits, b.name))
+			}
+		}
+		if len(beyond) == 0 {
+			return nil
+		}
+		if r.Samples.Executions == 0 {
+			return []string{"left out: " + strings.Join(beyond, "; ")}
+		}
+		return []string{fmt.Sprintf("only sampled, in %s: %s", samples, strings.Join(beyond, "; "))}
+	}
+	var stages []string
+	for _, b := range r.Complete.Stages {
+		stages = append(stages, stageText(t, b))
+	}
+	complete := "complete: nothing"
+	if len(stages) > 0 {
+		complete = "complete: " + strings.Join(stages, "; ") + " (except what Test.Bounds leaves out)"
+	} else if r.met()&rules.LoopParked != 0 {
+		complete += "; loops that poll multiply the states, so for a complete search make one turn of each a job"
+	}
+	return append([]string{complete, fmt.Sprintf("sampled: %s, in %s", faultsText(t.Faults), samples)}, sampleNotes(t, r)...)
+}
+
+func stageText(t *setup.Test, b rules.Budget) string {
+	var kinds []string
+	for _, k := range []struct {
+		n         int
+		one, many string
+	}{{b.Crashes, "crash", "crashes"}, {b.Timeouts, "timeout", "timeouts"}, {b.Cancels, "cancel", "cancels"}} {
+		switch {
+		case k.n > 0 && b.Together == 1:
+			kinds = append(kinds, k.one)
+		case k.n > 0:
+			kinds = append(kinds, k.many)
+		}
+	}
+	if t.Host.Control.Seen().Switches {
+		kinds = append(kinds, "preemption"+strings.Repeat("s", min(max(b.Together-1, 0), 1)))
+	}
+	if b.Together == 0 || len(kinds) == 0 {
+		return "no fault"
+	}
+	return fmt.Sprint(b.Together, " ", printable.Enumerate(kinds, "or"))
+}
+
+// EffortAdvice is for a search without an effort that is too large.
+const EffortAdvice = "for an answer in about 10 s, add the line \"Effort: 1,\" to the service.Test"
+
+// sizeNote says what to do about a search that a limit has ended.
+func sizeNote(t *setup.Test, r *Verdict) string {
+	text := "what makes it large: " + r.Complete.Largest
+	switch {
+	case r.met()&rules.LoopParked != 0:
+		text += "; a loop polls, so let it give up after a few turns, or try one turn as a job"
+	case r.Complete.Clock != bounds.NoClock && t.Faults.Crashes > 0 && t.Faults.Timeouts > 0:
+		text += "; time matters to the service, so try crashes and timeouts in separate tests"
+	}
+	if len(t.Host.Jobs[0]) > 1 && len(t.Host.Fakes) > 0 {
+		text += "; if the jobs share no memory, remove OneProcess"
+	}
+	if t.Effort == 0 {
+		text += "\n" + EffortAdvice
+	}
+	return text
+}
+
+// remark is a part of a verdict, which not every test needs.
+type remark struct {
+	applies bool
+	text    string
+}
+
+func applying(remarks []remark) (list []string) {
+	for _, r := range remarks {
+		if r.applies {
+			list = append(list, r.text)
+		}
+	}
+	return list
+}
+
+// assumed lists the guesses that were only probed, and the assumptions that have made a difference.
+func assumed(t *setup.Test, r *Verdict) []string {
+	probes := t.Off&setup.Probing == 0
+	return applying([]remark{
+		{r.Complete.Clock == bounds.NoClock && !t.NeverReadsClock(), "the service does not read the clock, because delays changed nothing (Test.ReadsClock drops this)"},
+		{r.Complete.Clock == bounds.CoarseClock && probes, "microseconds make no difference, as in the probes (Test.ReadsClock drops this)"},
+		{r.Complete.Walked, "a process remembers no more than its calls show, as on random paths (Test.ReadsClock tries all)"},
+		{t.Host.LibraryMemory != "", fmt.Sprintf("what a library keeps from earlier replays in %s changes no call, as in the replays", printable.Line(t.Host.LibraryMemory))},
+		{t.Host.HasUncheckedMemory, "New returns nothing that earlier replays have changed"},
+		{r.met()&rules.StrayExpired != 0, fmt.Sprintf("a request on a connection that is gone arrives within %s (Assume.RequestLifetime)", story.Duration(t.Assume.RequestLifetime))},
+		{r.met()&rules.LoopParked != 0, fmt.Sprintf("a loop does nothing new after %s; more turns were only sampled (%s)", turnsText(t, r.patience()), turnFields)},
+		{r.met()&rules.TriesUsedUp != 0, fmt.Sprintf("a failed job or a message is tried early at most %s (Assume.ExtraTries)", printable.Plural(int64(t.Assume.ExtraTries), "time"))},
+		{r.met()&rules.BackedOff != 0, fmt.Sprintf("a job pauses after %d conflicts (Assume.Conflicts)", t.Assume.Conflicts)},
+	})
+}
+
+// unexplored lists what neither the search nor the samples have tried, although this test has come near it.
+func unexplored(t *setup.Test, r *Verdict) []string {
+	keepsSessions := slices.ContainsFunc(t.Host.Fakes, func(f *fake.Fake) bool { return f.KeepsSessions })
+	awaitsRepeats := slices.ContainsFunc(t.Jobs, func(j rules.JobSpec) bool {
+		return slices.ContainsFunc(j.After, func(k int) bool { return !t.Jobs[k].NoRetry })
+	})
+	return append(uncontrolled(t, r), applying([]remark{
+		{len(t.Host.Jobs) > 1, "jobs that share the memory of one process (Test.OneProcess)"},
+		{r.Complete.Clock != bounds.NoClock && t.Faults.Timeouts == 0 && (len(t.Jobs) > 1 || r.Complete.Concurrent), "slow calls and late starts (Faults.Timeouts)"},
+		{r.Complete.LongestDelay < t.Assume.Settle, fmt.Sprintf("delays above %s, also before the end, because a ticker fires too often (let it tick every 10 s or less often)", story.Duration(r.Complete.LongestDelay))},
+		{r.Complete.Clock == bounds.NoClock && t.Host.TicksPerHour > 0, "most probes with delays above a minute, because a ticker makes them slow"},
+		{r.met()&rules.MutexStoppedClock != 0 || r.Complete.StallFailed, "a timer or context that expires while a goroutine waits for a mutex, or while a process has many open calls"},
+		{r.met()&rules.PauseCut != 0, "timers and repeats that come later than a few dozen turns of a loop that starts a goroutine for each call"},
+		{t.Faults.Total() > 0 && awaitsRepeats, "a repeat of a job that comes after the jobs which name it in After"},
+		{r.met()&rules.WaiterDropped != 0, "a call that has waited at its fake, and takes effect after its caller has given up"},
+		{t.Host.HasQueue && t.Faults.Total() > 0, "a request that waits behind another on its connection, and arrives after a reset, a crash, or long after a close"},
+		{keepsSessions, "a server that ends a session, and releases its locks, before the client notices"},
+		{r.met()&rules.StrayDropped != 0, "a command that arrives long after its connection was closed, except in a stall"},
+		{r.Samples.Refusal != "", "some random executions, because " + printable.Line(r.Samples.Refusal)},
+	})...)
+}
+
+// GeneralNote returns what no test explores, whether or not it matters here.
+func GeneralNote(t *setup.Test) string {
+	list := append(neverControlled(t), applying([]remark{
+		{true, "package-level variables that differ between processes or after a crash"},
+		{true, fmt.Sprintf("what happens only after a pause of more than %s (Assume.Settle)", story.Duration(t.Assume.Settle))},
+		{len(t.Host.Jobs) > 1, "clock skew"},
+		{t.Faults.Cancels == 0, "callers that cancel (Faults.Cancels)"},
+	})...)
+	return "never explored: " + strings.Join(list, "; ")
+}
+
+// errorNotes lists some errors with which jobs have ended.
+func errorNotes(r *Verdict, withExpected bool) (lines []string) {
+	const most = 5
+	for _, e := range r.jobErrors() {
+		if withExpected || !e.Expected {
+			lines = append(lines, printable.Line(e.Text))
+		}
+	}
+	if len(lines) > most {
+		return slices.Concat(lines[:most], []string{"…"})
+	}
+	return lines
+}
+
+// fewSamples is the number of random executions below which a verdict warns. A bug that one in a hundred shows is then
+// missed more often than one time in three.
+const fewSamples = 100
+
+// sampleNotes says what makes the random executions of a sampled verdict weaker than their number suggests.
+func sampleNotes(t *setup.Test, r *Verdict) []string {
+	if !isSampled(r.Report) {
+		return nil
+	}
+	cut, givenUp := r.Samples.Cut, r.Samples.GivenUp
+	unmet := ""
+	if r.Samples.Unmet != "" {
+		unmet = fmt.Sprintf(", one with %q", printable.Line(r.Samples.Unmet))
+	}
+	return applying([]remark{
+		{cut > 0, fmt.Sprintf("%d of them reached the end; %d stopped when only loops were left, and the properties of the end held, then or a few turns later", r.Samples.Executions-cut-givenUp, cut)},
+		{givenUp > 0, fmt.Sprintf("warning: %d of them were given up, since their end is too far%s: let loops poll less often and repair sooner, or use model.Always", givenUp, unmet)},
+		{r.Samples.Executions < fewSamples, fmt.Sprintf("warning: so few executions miss most bugs that need a fault at a certain step: try -%s=%d", testcall.EffortFlag, min(10*t.Effort, testcall.MaxEffort))},
+	})
+}
+
+// refutedNotes names a violation that has not counted.
+func refutedNotes(r *Verdict) []string {
+	text := fmt.Sprintf("%q was violated while a loop was held in its call, but not with more turns, so the search began again with those; "+
+		"for loops that are really slow, allow a timeout", r.Refuted)
+	return applying([]remark{{r.Refuted != "", text}})
+}
+
+// turnFields are the assumptions that decide when a loop is parked.
+const turnFields = "Assume.IdleTurns, LoopTurns and JobTurns"
+
+func turnsText(t *setup.Test, p rules.Patience) string {
+	a, factor := t.Assume, int(max(p, 1))
+	return fmt.Sprintf("%d idle or %d busy turns, or %d while a job runs", a.IdleTurns*factor, a.LoopTurns*factor, a.JobTurns*factor)
+}
+
+// controlNotes says what caulk check has explored, and what it has noticed.
+func controlNotes(t *setup.Test, r *Verdict) []string {
+	control := t.Host.Control
+	if control == nil {
+		return nil
+	}
+	lines := []string{fmt.Sprintf("goroutines: every order with at most %s (Test.Preemptions), and the choices of select, maps and math/rand, in %s",
+		printable.Plural(int64(t.Preemptions), "preemption"), strings.Join(control.Packages(), ", "))}
+	if r.Complete.Clock == bounds.NoClock && t.NeverReadsClock() {
+		lines = append(lines, "time: the service never reads the clock")
+	}
+	if _, unused := control.Others(); len(unused) > 0 {
+		lines = append(lines, "warning: Test.Packages names "+strings.Join(unused, ", ")+", where nothing has happened at a lock, a channel or a choice: if it has any, is the import path right?")
+	}
+	if sockets := t.Host.RealSockets(); len(sockets) > 0 {
+		lines = append(lines, "real sockets, whose traffic and failures are outside of the search: "+strings.Join(sockets, ", "))
+	}
+	if r.Complete.Orphan != nil {
+		lines = append(lines, "warning: at the end, a goroutine can still wait in "+r.Complete.Orphan.Text+r.Complete.Orphan.Where())
+	}
+	return lines
+}
+
+// neverControlled lists the choices of the runtime that no search explores.
+func neverControlled(t *setup.Test) []string {
+	if t.Host.Control == nil {
+		return []string{"goroutine switches between two calls, other orders of maps and select, other random numbers (caulk check explores these)"}
+	}
+	return []string{
+		"switches and choices in other packages",
+		"switches at other operations, such as atomic.AddInt32 and Ticker.Stop, and at data races (go test -race finds those)",
+		"other orders of sync.Map.Range, keys that are added during a range, and other random bits",
+	}
+}
+
+// uncontrolled lists those that a search has come near.
+func uncontrolled(t *setup.Test, r *Verdict) (list []string) {
+	if t.Host.Control == nil {
+		return applying([]remark{
+			{r.Complete.Concurrent, "goroutine switches between two calls, as at mutexes and atomics (caulk check explores them)"},
+			{t.Host.Features().Identity, "other random numbers, if the service draws any"},
+		})
+	}
+	if unchecked, _ := t.Host.Control.Others(); len(unchecked) > 0 {
+		const most = 4
+		list = append(list, "switches and choices in other packages, such as "+strings.Join(unchecked[:min(len(unchecked), most)], ", ")+" (Test.Packages adds them)")
+	}
+	seen := t.Host.Control.Seen()
+	if seen.LongLoop {
+		list = append(list, fmt.Sprintf("switches and choices in a loop after its first %d turns, or %d if it sleeps", schedule.MaxVisits, schedule.MaxTimes))
+	}
+	if seen.LargeMap {
+		list = append(list, fmt.Sprintf("most orders of a map with more than %d keys", schedule.AllOrders))
+	}
+	if seen.LargeRange {
+		list = append(list, fmt.Sprintf("random numbers between the ends of a range of more than %d", schedule.AllNumbers))
+	}
+	if seen.Timers {
+		list = append(list, "other orders of timers that fire at the same instant")
+	}
+	return list
+}
+
+// violationNotes names the rules by which a path can differ from what a real clock allows, and the jobs that it lacks.
+func violationNotes(t *setup.Test, r *Verdict) []string {
+	lines := []string{}
+	if r.met()&rules.LoopParked != 0 {
+		lines = append(lines, fmt.Sprintf("note: after %s, a loop was held in its call while time passed, as if that were slow; "+
+			"to give it more turns, raise %s", turnsText(t, r.patience()), turnFields))
+	}
+	if r.met()&rules.PauseCut != 0 {
+		lines = append(lines, "note: a loop starts a goroutine for each call, so only the time of a few dozen of its turns has passed")
+	}
+	if r.Report.Violation.Property == process.Handled && slices.ContainsFunc(r.Violation.Last().Jobs, func(j rules.Job) bool { return j.Queues != 0 }) {
+		lines = append(lines, "note: a worker has a turn only while a message is visible; one that acts on an empty queue must loop in Do")
+	}
+	if r.hasInstantCalls {
+		lines = append(lines, "note: on this path, calls take no time, so the clock reads the same before and after one")
+	}
+	return append(lines, blockedJobs(t.Jobs, r.Violation.Last().Jobs)...)
+}
+
+// blockedJobs returns a note for each job that waits for one which has failed for good.
+func blockedJobs(specs []rules.JobSpec, jobs []rules.Job) (lines []string) {
+	hasFailed := func(k int) bool { return jobs[k].Phase == rules.Done && !jobs[k].Succeeded() && jobs[k].Queues == 0 }
+	for j, spec := range specs {
+		i := slices.IndexFunc(spec.After, hasFailed)
+		if i >= 0 && jobs[j].Phase == rules.Unstarted {
+			lines = append(lines, fmt.Sprintf("note: %s never starts, because %s has not succeeded (Job.After)", spec.Name, specs[spec.After[i]].Name))
+		}
+	}
+	return lines
+}
+
+// met returns the rare rules that the path of the violation has met, or else any execution.
+func (r *Verdict) met() (met rules.Cases) {
+	if r.Violation != nil {
+		return r.Violation.Last().Met
+	}
+	for _, e := range r.Evidence {
+		met |= e.Met
+	}
+	return met
+}
+
+// patience returns the highest patience on the path of the violation, or else that of the complete search.
+func (r *Verdict) patience() (most rules.Patience) {
+	if r.Violation == nil {
+		return r.Complete.Patience
+	}
+	for _, m := range r.Violation.Moves {
+		if m.Kind == rules.Wait {
+			most = max(most, m.Patience())
+		}
+	}
+	return most
+}
+
+// unread returns the properties that were evaluated, but have read nothing.
+func (r *Verdict) unread() (names []string) {
+	for i, p := range r.Env.Judge.All {
+		if p.IsOfTest && !p.HasRead && r.tested(i) > 0 {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+// jobErrors returns the errors with which jobs have ended, sorted.
+func (r *Verdict) jobErrors() []strategy.JobError {
+	seen := map[strategy.JobError]bool{}
+	for _, e := range r.Evidence {
+		maps.Copy(seen, e.Errors)
+	}
+	all := slices.SortedFunc(maps.Keys(seen), func(a, b strategy.JobError) int {
+		return cmp.Or(cmp.Compare(a.Text, b.Text), value.Flags(a.Expected)-value.Flags(b.Expected))
+	})
+	return slices.CompactFunc(all, func(a, b strategy.JobError) bool { return a.Text == b.Text })
+}

@@ -1,0 +1,59 @@
+package verdict
+
+import (
+	"fmt"
+	"os"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/service/internal/bounds"
+	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/sample"
+	"github.com/caulk-go/caulk/service/internal/search"
+	"github.com/caulk-go/caulk/service/internal/setup"
+	"github.com/caulk-go/caulk/service/internal/strategy"
+)
+
+func TestAWeakSampleSaysSo(t *testing.T) {
+	sampled := &explorer.Report{Bounds: []explorer.Bound{{Name: strategy.EffortBound}}}
+	notes := func(samples int, stats sample.Stats) string {
+		stats.Executions = samples
+		return strings.Join(sampleNotes(&setup.Test{Effort: 2}, &Verdict{Report: sampled, Result: &search.Result{Samples: stats}}), "\n")
+	}
+	if text := notes(fewSamples, sample.Stats{}); text != "" {
+		t.Errorf("a good sample has the notes\n%s", text)
+	}
+	text := notes(10, sample.Stats{Cut: 6, GivenUp: 3, Unmet: "paid: no row"})
+	for _, want := range []string{"1 of them reached the end; 6 stopped", "warning: 3 of them were given up", `"paid: no row"`, "warning: so few", "effort=20"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("%q is missing in\n%s", want, text)
+		}
+	}
+}
+
+// The manual has a row for each bound, as verdicts name it, and for each assumption.
+func TestTheManualHasEveryNumber(t *testing.T) {
+	page := func(name string) string {
+		text, err := os.ReadFile("../../../docs/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	if n := reflect.TypeFor[bounds.Bounds]().NumField(); n != len(boundTable) {
+		t.Fatalf("%d bounds, but %d rows", n, len(boundTable))
+	}
+	for i, b := range boundTable {
+		row := fmt.Sprintf("| `%s` | %s | %s |", reflect.TypeFor[bounds.Bounds]().Field(i).Name, b.usual, b.omits)
+		if !strings.Contains(row, "`"+b.name+"`") || !strings.Contains(page("verdicts.md"), row) {
+			t.Errorf("the bound %s lacks the row %s", b.name, row)
+		}
+	}
+	for field := range reflect.TypeFor[rules.Assumptions]().Fields() {
+		if !strings.Contains(page("verdicts.md"), "`"+field.Name+"`") {
+			t.Errorf("the assumption %s is not in the manual", field.Name)
+		}
+	}
+}
