@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -53,7 +54,7 @@ func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error
 func (test *Test[S]) search(t *testing.T, untyped setup.Test) (*verdict.Verdict, error) {
 	result, err := run(t.Context(), "", untyped, test.options(t))
 	if err != nil {
-		return nil, err
+		return nil, cmp.Or(testcall.AppendTo(workVariable, t.Name()+" refused\n"), err)
 	}
 	r := result.Report
 	return result, testcall.AppendTo(workVariable, fmt.Sprintln(t.Name(), r.Verdict, result.Work, r.States, r.Transitions, result.Samples.Executions))

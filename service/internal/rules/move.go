@@ -43,6 +43,8 @@ const (
 	Cancel     // the context of a running attempt ends
 	Disconnect // a server ends a session, and its client does not notice
 	Hold       // time no longer waits for a call, or for a process
+
+	Kinds // their number
 )
 
 // IsOfJob reports whether such a move has a Job.

@@ -2,7 +2,6 @@ package sample
 
 import (
 	"hash/crc32"
-	"math"
 	"math/rand/v2"
 	"slices"
 
@@ -15,11 +14,12 @@ import (
 // A bug that needs three unlikely choices is in almost no random execution. So half of them start from a point that an
 // earlier one has reached, and rare points are preferred, as a fuzzer prefers rare branches. Points count as the same if
 // they agree in the faults, the methods that have changed data, and what each job is doing; times and data would make all differ.
+// Without the corpus, TestRetriesRaceAfterTwoFaults needs more work.
 
 // The limits of a corpus.
 const (
-	maxPoints  = 5_000
-	longestWay = 200 // in moves
+	maxPoints = 5_000
+	maxPrefix = 200 // in moves
 )
 
 // corpus contains an execution up to each point.
@@ -27,37 +27,24 @@ type corpus struct {
 	known  map[string]*point
 	points []*point
 	key    []byte
-	last   *point // of the last state that was visited, or nil
 
-	injections map[injection]int           // how often each has been tried
-	waiters    map[*process.Operation]bool // have had to wait at their fakes
+	waiters map[*process.Operation]bool // have had to wait at their fakes
 
 	targets    targets
 	hasLibrary bool // see notice
 }
 
 func newCorpus() *corpus {
-	return &corpus{known: map[string]*point{}, injections: map[injection]int{}, waiters: map[*process.Operation]bool{}}
+	return &corpus{known: map[string]*point{}, waiters: map[*process.Operation]bool{}}
 }
 
 type point struct {
 	*judge.Execution
 	visits int
-	drawn  float64 // the last number; see draw
-	waits  bool    // time can pass there by any amount
-}
-
-// weightedVisits returns how well a point has been tried. One with many ways to go on needs more visits.
-func (p *point) weightedVisits() int {
-	if p.waits {
-		return p.visits / len(roundSpans)
-	}
-	return p.visits
 }
 
 // visit records the last state of an execution. Now and then, it takes the place of the one that stands for its point.
 func (c *corpus) visit(e *judge.Execution, rng *rand.Rand) {
-	c.last = nil
 	s := e.Last()
 	c.notice(s)
 	if !e.CanGoOn() || s.Pause.Polling || s.Pause.Over || s.Chooser() >= 0 {
@@ -66,7 +53,7 @@ func (c *corpus) visit(e *judge.Execution, rng *rand.Rand) {
 	if mover := lastMover(e); mover >= 0 {
 		c.targets.visit(e, mover, rng)
 	}
-	if len(e.Moves) > longestWay || c.followsLibrary(e, len(e.Moves)) {
+	if len(e.Moves) > maxPrefix || c.followsLibrary(e, len(e.Moves)) {
 		return
 	}
 	if s.Spent() == 0 && slices.ContainsFunc(s.Processes, isStarting) { // their combinations would outnumber the points of the jobs
@@ -75,14 +62,13 @@ func (c *corpus) visit(e *judge.Execution, rng *rand.Rand) {
 	c.key = appendOutline(c.key[:0], e)
 	p := c.known[string(c.key)]
 	if p == nil && len(c.points) < maxPoints {
-		p = &point{drawn: rng.Float64()}
+		p = &point{}
 		c.points = append(c.points, p)
 		c.known[string(c.key)] = p
 	}
 	if p == nil {
 		return
 	}
-	c.last = p
 	p.visits++
 	if p.Execution == nil || rng.IntN(p.visits) == 0 {
 		p.Execution = e.Fork()
@@ -105,26 +91,11 @@ func appendOutline(key []byte, e *judge.Execution) []byte {
 	}
 	for _, p := range s.Processes {
 		for _, c := range p.Calls {
-			key = appendCall(key, c)
+			key = append(value.AppendNumbers(key, c.Job+1, c.Fake), c.Method...)
 		}
 		key = append(key, 0)
 	}
 	return key
-}
-
-// appendCall appends a call without its arguments.
-func appendCall(key []byte, c process.Open) []byte {
-	return append(value.AppendNumbers(key, c.Job+1, c.Fake), c.Method...)
-}
-
-// draw returns a number from 0 up to 1. Those of one point go round by the golden ratio, so they leave no large gap.
-func (c *corpus) draw(rng *rand.Rand) float64 {
-	if c.last == nil {
-		return rng.Float64()
-	}
-	c.last.waits = true
-	_, c.last.drawn = math.Modf(c.last.drawn + math.Phi)
-	return c.last.drawn
 }
 
 // rare returns a copy of an execution up to a point that few have passed. There must be a point.
@@ -132,11 +103,10 @@ func (c *corpus) rare(rng *rand.Rand) *judge.Execution {
 	const candidates = 3
 	chosen := c.points[rng.IntN(len(c.points))]
 	for range candidates - 1 {
-		if p := c.points[rng.IntN(len(c.points))]; p.weightedVisits() < chosen.weightedVisits() {
+		if p := c.points[rng.IntN(len(c.points))]; p.visits < chosen.visits {
 			chosen = p
 		}
 	}
-	c.last = chosen
 	chosen.visits++
 	return chosen.Fork()
 }

@@ -15,36 +15,35 @@ import (
 
 // Moves are chosen by priorities, as in PCT (Burckhardt et al., ASPLOS 2010): the actor with the highest one moves, so
 // one job can get far ahead of another, and a few priorities change on the way. The clock is an actor, too. A pending event
-// or a held step with a lower priority therefore waits while time passes. Each execution has its own mix of faults and
+// or a held step with a lower priority therefore waits while time passes. Each execution has its own mix of
 // pending events, as in swarm testing (Groce et al., ISSTA 2012).
 
-// sample is a random execution.
-type sample struct {
+// execution is a random execution with the choices that it has made at its start.
+type execution struct {
 	*judge.Execution
 	corpus    *corpus
 	rng       *rand.Rand
 	faultless rules.Rules // without faults, which are costly to list
 	delays    []time.Duration
 
-	horizon    int     // about how many moves an execution has
-	startMoves int     // of finishStarts
-	faults     int     // that are still to come
-	countdown  int     // moves before the next one
-	change     float64 // the probability that a step changes a priority
-	preempt    float64 // the probability of a preemption
-	patience   rules.Patience
-	isEager    bool // it has extra tries and early returns
-	timesHolds bool // see timeHolds
-	isLossy    bool // its requests in flight never arrive
-	isSlow     bool // its answers take a moment
-	mixesLoops bool // its loops take turns in any order, and have as many faults as other code
-	hasRare    bool // its faults can be rare ones
-	outage     int  // how many more calls fail in an outage
-	aim        aim
-	weights    map[rules.Kind]float64
-	actors     []rules.Actor
-	priorities []float64 // of the actors
-	list       []rules.Move
+	horizon       int     // about how many moves an execution has
+	startMoves    int     // of finishStarts
+	faults        int     // that are still to come
+	countdown     int     // moves before the next one
+	change        float64 // the probability that a step changes a priority
+	preempt       float64 // the probability of a preemption
+	patience      rules.Patience
+	isEager       bool // it has extra tries and early returns
+	timesHolds    bool // see timeHolds
+	isLossy       bool // its requests in flight never arrive
+	isSlow        bool // its answers take a moment
+	hitsLibraries bool // the calls of libraries have as many faults as other code
+	hasRare       bool // its faults can be rare ones
+	outage        int  // how many more calls fail in an outage
+	aimsAtWrites  bool // see faultAfterWrite
+	actors        []rules.Actor
+	priorities    []float64 // of the actors
+	list          []rules.Move
 
 	hasTarget   bool
 	awaitsRetry bool // its target was a call of the user's code in the background
@@ -59,7 +58,7 @@ type generator struct {
 
 	corpus   *corpus
 	tails    tails
-	patients patients
+	patience patienceBudget
 	delays   []time.Duration
 	horizon  float64 // the mean number of moves
 	count    int
@@ -71,32 +70,32 @@ func newGenerator(m *judge.Monitor, delays []time.Duration, t tails) *generator 
 }
 
 // next makes the random execution that a source of random numbers selects.
-func (s *generator) next(rng *rand.Rand) (*judge.Execution, Ending) {
-	began := s.monitor.Rules.Table.Meter.Work
-	x := s.newSample(rng)
+func (g *generator) next(rng *rand.Rand) (*judge.Execution, Ending) {
+	began := g.monitor.Rules.Table.Meter.Work
+	x := g.newExecution(rng)
 	isPatient := x.patience > x.MinPatience
-	ending := s.tails.execute(x, began)
-	s.patients.charge(s.monitor.Rules.Table.Meter.Work-began, isPatient)
+	ending := g.tails.execute(x, began)
+	g.patience.charge(g.monitor.Rules.Table.Meter.Work-began, isPatient)
 	e := x.Execution
 	if ending == Cut {
 		e.CountAsEnded()
 	}
 	active := 1.0
 	for i, m := range e.Moves {
-		if !e.States[i+1].Pause.Polling && (i < x.startMoves || !s.corpus.followsLibrary(e, i+1)) && m.Kind != rules.Choose {
+		if !e.States[i+1].Pause.Polling && (i < x.startMoves || !g.corpus.followsLibrary(e, i+1)) && m.Kind != rules.Choose {
 			active++
 		}
 	}
 	const longest, recent = 100, 20
-	s.count++
-	s.horizon += (min(max(active-float64(x.startMoves), 1), longest) - s.horizon) / float64(min(s.count, recent))
+	g.count++
+	g.horizon += (min(max(active-float64(x.startMoves), 1), longest) - g.horizon) / float64(min(g.count, recent))
 	return e, ending
 }
 
-func (s *generator) newSample(rng *rand.Rand) *sample {
-	m, c, horizon := s.monitor, s.corpus, int(s.horizon)
-	x := &sample{Execution: m.Start(), corpus: c, rng: rng, faultless: *m.Rules, delays: s.delays, horizon: horizon, weights: map[rules.Kind]float64{}}
-	target := c.targets.next(s.count, rng)
+func (g *generator) newExecution(rng *rand.Rand) *execution {
+	m, c, horizon := g.monitor, g.corpus, int(g.horizon)
+	x := &execution{Execution: m.Start(), corpus: c, rng: rng, faultless: *m.Rules, delays: g.delays, horizon: horizon}
+	target := c.targets.next(g.count, rng)
 	x.hasTarget = target != nil
 	switch {
 	case x.hasTarget:
@@ -110,7 +109,7 @@ func (s *generator) newSample(rng *rand.Rand) *sample {
 	x.faultless.Budget.Faults = rules.Faults{}
 	most := m.Rules.Faults.Total() - x.Last().Used.Total()
 	x.faults = max(rng.IntN(most+1), rng.IntN(most+1))
-	if s.count == 0 { // or all points and targets would lie behind its faults
+	if g.count == 0 { // or all points and targets would lie behind its faults
 		x.faults = 0
 	}
 	x.countdown = rng.IntN(horizon)
@@ -119,12 +118,12 @@ func (s *generator) newSample(rng *rand.Rand) *sample {
 	x.isEager = rng.IntN(2) == 0
 	x.isLossy = rng.IntN(4) == 0
 	x.timesHolds = rng.IntN(3) > 0
-	x.aim = aim(rng.IntN(int(aims)))
+	x.aimsAtWrites = rng.IntN(2) == 0
 	x.hasRare = rng.IntN(2) == 0
 	x.outage = x.outageLength()
-	x.mixesLoops = s.count%4 == 3
-	x.patience = max(s.patients.next(), m.MinPatience)
-	x.isSlow = rng.Float64() < s.slowShare
+	x.hitsLibraries = g.count%4 == 3
+	x.patience = max(g.patience.next(), m.MinPatience)
+	x.isSlow = rng.Float64() < g.slowShare
 	if x.hasTarget {
 		target.hit(x)
 	}
@@ -135,7 +134,7 @@ func (s *generator) newSample(rng *rand.Rand) *sample {
 }
 
 // goOn makes moves up to a state that a function accepts, and reports whether there is one.
-func (x *sample) goOn(until func() bool) (isReached bool) {
+func (x *execution) goOn(until func() bool) (isReached bool) {
 	for goesOn := true; goesOn && x.CanGoOn(); {
 		if until() {
 			return true
@@ -147,7 +146,7 @@ func (x *sample) goOn(until func() bool) (isReached bool) {
 }
 
 // anyOf returns one of the listed moves that a function accepts. There must be one.
-func (x *sample) anyOf(accepts func(rules.Move) bool) (chosen rules.Move) {
+func (x *execution) anyOf(accepts func(rules.Move) bool) (chosen rules.Move) {
 	n := 0
 	for _, m := range x.list {
 		if !accepts(m) {
@@ -162,7 +161,7 @@ func (x *sample) anyOf(accepts func(rules.Move) bool) (chosen rules.Move) {
 }
 
 // move makes a move of the actor with the highest priority. It reports whether the execution can go on.
-func (x *sample) move() (goesOn bool) {
+func (x *execution) move() (goesOn bool) {
 	s := x.Last()
 	x.faultless.Machine = x.Rules.Table
 	if !s.HasHolds() && len(s.Outages) == 0 {
@@ -185,7 +184,7 @@ func (x *sample) move() (goesOn bool) {
 			first = i
 		}
 	}
-	m := x.moveOf(s, x.actors[first])
+	m := x.anyOf(func(m rules.Move) bool { return x.Rules.ActorOf(s, m) == x.actors[first] })
 	if m.Kind == rules.Effect && x.mustWait(s, m) {
 		x.corpus.waiters[s.Call(m).Operation] = true
 		return x.move()
@@ -210,6 +209,7 @@ func (x *sample) move() (goesOn bool) {
 
 // optimistic is a rules.Machine for listing moves. It presumes that a command which has never had to wait need not wait now. To ask its
 // engine would cost a command for each open call in each state. Only the move that is chosen is checked, by mustWait.
+// Without this, TestRiverWorker needs more work.
 type optimistic struct {
 	*history.Table
 	waiters map[*process.Operation]bool
@@ -221,29 +221,15 @@ func (o optimistic) MustWait(n *history.Node, c *process.Call, data *fake.Data, 
 }
 
 // mustWait reports whether a listed Effect is that of a command which has to wait after all.
-func (x *sample) mustWait(s *rules.State, m rules.Move) bool {
+func (x *execution) mustWait(s *rules.State, m rules.Move) bool {
 	c := s.Call(m).Call
 	return c.IsRemote() && x.Rules.Table.MustWait(s.Processes[m.Process].Node, c, s.Data[c.Fake], s.Now)
 }
 
 func isWait(m rules.Move) bool { return m.Kind == rules.Wait }
 
-// moveOf returns one of the listed moves of an actor. Mostly, the loops of a process take turns in a fixed order, each with a whole
-// call: their orders rarely matter, and each new one costs replays and commands.
-func (x *sample) moveOf(s *rules.State, a rules.Actor) rules.Move {
-	isOwn := func(m rules.Move) bool { return x.Rules.ActorOf(s, m) == a }
-	if a.Kind != rules.Begin || a.Job != process.Background || x.mixesLoops {
-		return x.anyOf(isOwn)
-	}
-	first := slices.IndexFunc(x.list, isOwn)
-	begun := slices.IndexFunc(x.list, func(m rules.Move) bool {
-		return isOwn(m) && (m.Kind == rules.Answer || m.Kind == rules.Effect && s.Processes[m.Process].Mark(s.Call(m).Call).Begun)
-	})
-	return x.list[max(first, begun)]
-}
-
 // leavesOut reports whether a move is not in the mix of this execution.
-func (x *sample) leavesOut(s *rules.State, m rules.Move) bool {
+func (x *execution) leavesOut(s *rules.State, m rules.Move) bool {
 	switch {
 	case s.IsInOutage(m):
 		return x.outage == 0
@@ -254,7 +240,7 @@ func (x *sample) leavesOut(s *rules.State, m rules.Move) bool {
 }
 
 // changePriorities changes some priorities after the move of an actor.
-func (x *sample) changePriorities(m rules.Move, mover int) {
+func (x *execution) changePriorities(m rules.Move, mover int) {
 	for i := range x.priorities {
 		changes := i == mover && (m.Kind > rules.Wait || x.rng.Float64() < x.change)
 		if changes || m.Kind == rules.Wait && x.rng.IntN(3) == 0 {
@@ -263,7 +249,7 @@ func (x *sample) changePriorities(m rules.Move, mover int) {
 	}
 }
 
-func (x *sample) indexOf(a rules.Actor) int {
+func (x *execution) indexOf(a rules.Actor) int {
 	i := slices.Index(x.actors, a)
 	if i < 0 {
 		i = len(x.actors)
@@ -271,4 +257,80 @@ func (x *sample) indexOf(a rules.Actor) int {
 		x.priorities = append(x.priorities, x.rng.Float64())
 	}
 	return i
+}
+
+// A constructor can make more calls than the jobs. It would then get most of the faults, and one job would often end before
+// the next process has started. So in most executions, the constructors finish first. Without this, TestLongConstructors fails.
+
+// isStarting reports whether a process is at a call of its constructor.
+func isStarting(p rules.Process) bool { return !p.Built && len(p.Calls) > 0 }
+
+// finishStarts makes the steps of processes whose constructors have not returned, as long as there are any.
+func (x *execution) finishStarts() {
+	for x.CanGoOn() && x.startMoves < maxPrefix {
+		s := x.Last()
+		x.list = x.faultless.Moves(x.list[:0], s)
+		i := slices.IndexFunc(x.list, func(m rules.Move) bool {
+			return m.Process >= 0 && !s.Processes[m.Process].Built && s.IsStep(m) && !s.Costs(m)
+		})
+		if i < 0 || !x.Make(x.list[i]) {
+			return
+		}
+		x.startMoves++
+	}
+}
+
+// A bug often needs a delay within a window, such as after a lease and before a deadline. These are mostly round numbers, and a
+// span ends just after its length. So the spans of random executions are round numbers, the delays of the search, or any.
+// Without the round ones, TestNarrowWindow needs twice as many executions.
+
+var roundSpans = [...]time.Duration{
+	2 * time.Second, 3 * time.Second, 5 * time.Second, 10 * time.Second, 15 * time.Second, 20 * time.Second, 30 * time.Second,
+	2 * time.Minute, 5 * time.Minute, 10 * time.Minute, 15 * time.Minute, 30 * time.Minute,
+}
+
+// waitSpan returns a random span if anything could happen meanwhile. A job that runs will probably wake up soon, and the
+// tickers of other processes would run through a long span in vain.
+func (x *execution) waitSpan(s *rules.State) (span rules.Span) {
+	if len(x.list) > 1 || x.faults > 0 || len(s.Strays)+len(s.Messages) > 0 {
+		span = x.span(s.Pause.Length)
+	}
+	next, _ := slices.BinarySearch(x.delays, s.Pause.Length+1)
+	if span.Length == 0 && next < len(x.delays) && slices.ContainsFunc(s.Jobs, rules.Job.IsRunning) {
+		span.Length = x.delays[next]
+	}
+	return span
+}
+
+// span returns a random span that is longer than a pause.
+func (x *execution) span(pause time.Duration) rules.Span {
+	next, _ := slices.BinarySearch(x.delays, pause+1)
+	later := x.delays[next:]
+	part, u := math.Modf(8 * x.rng.Float64())
+	var d time.Duration
+	switch {
+	case part == 0 || len(later) == 0:
+		return rules.Span{}
+	case part <= 2:
+		return rules.Span{Length: later[int((part-1+u)/2*float64(len(later)))]}
+	case part <= 5:
+		d = roundSpans[int((part-3+u)/3*float64(len(roundSpans)))]
+	case part == 6:
+		d = between(time.Second, time.Hour, u)
+	default:
+		d = between(time.Millisecond, x.Rules.Assume.Settle, u)
+	}
+	return rules.Span{Length: (pause + min(d, x.Rules.Assume.Settle)).Truncate(time.Millisecond), Exact: true}
+}
+
+// between returns the duration at a fraction of a logarithmic scale, rounded to about a tenth of itself.
+func between(shortest, longest time.Duration, fraction float64) time.Duration {
+	d := time.Duration(float64(shortest) * math.Pow(float64(longest/shortest), fraction))
+	unit := time.Millisecond
+	for _, u := range [...]time.Duration{10 * time.Millisecond, 100 * time.Millisecond, time.Second, 10 * time.Second, time.Minute, 10 * time.Minute} {
+		if u <= d/10 {
+			unit = u
+		}
+	}
+	return d.Round(unit)
 }

@@ -132,7 +132,8 @@ func (s *Sampler) next() (*judge.Execution, error) {
 // maxHistories limits the memory of a table. A new one then takes its place.
 const maxHistories = 100_000
 
-// The shares of the executions in which answers take time.
+// The shares of the executions in which answers take time. Without these executions, TestReadingsOfTheClockDiffer fails, and
+// with the lower share alone, it needs six times as many.
 const (
 	slowShare     = 0.02
 	fineSlowShare = 0.25 // if microseconds are known to matter

@@ -82,3 +82,11 @@ func TestASeedRepeats(t *testing.T) {
 		t.Errorf("the seeds 1, 1 and 2 give %v", runs)
 	}
 }
+
+func TestEachFaultHasAWeight(t *testing.T) {
+	for kind := range rules.Kinds {
+		if kind.IsFault() != (faultWeights[kind] > 0) {
+			t.Errorf("kind %d has the weight %v", kind, faultWeights[kind])
+		}
+	}
+}

@@ -17,8 +17,9 @@ import (
 // a few dozen executions may be all that there is time for. Faults at random moves would hardly ever hit that handler.
 //
 // So some executions have a target: they start where an earlier one had a certain call open, and give it the kind of fault that it
-// has had least. Targets are the leaves of a tree: by file and fake, then by line of the user's code, then by method and stage.
+// has had least. Targets are the leaves of a tree: by file and fake, then by line of the user's code, then by method and progress.
 // The fewer targets a branch has, the larger is its share. So a line that makes one call comes before one that enters a library.
+// Without targets, TestRareCallIsATarget fails.
 
 // Until each target has had each kind of fault, two of three executions have one. Afterwards, it is one of eight.
 const (
@@ -26,17 +27,17 @@ const (
 	laterWithEvery    = 8
 )
 
-// stage is how far a call is.
-type stage uint8
+// progress is how far a call is.
+type progress uint8
 
-// The stages, in the order of their first tries.
+// How far a call can be, in the order of their first tries.
 const (
-	answered stage = iota // it has had its effect
+	answered progress = iota // it has had its effect
 	sent
 	begun // it has had a part of it, such as a write without its commit
 )
 
-// targetKinds are the faults at each stage, in the order of their first tries.
+// targetKinds are the faults for each progress, in the order of their first tries.
 var targetKinds = [...][]rules.Kind{
 	answered: {rules.Crash, rules.Error, rules.Hold, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
 	sent:     {rules.Error, rules.Hold, rules.Crash, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
@@ -45,24 +46,24 @@ var targetKinds = [...][]rules.Kind{
 
 // label tells the branches of a node apart. Each level uses some of the fields.
 type label struct {
-	text  string // a file, a line or a method
-	fake  int
-	inJob bool
-	stage stage
+	text     string // a file, a line or a method
+	fake     int
+	inJob    bool
+	progress progress
 }
 
 // labelsOf returns the way from the root to the target of an open call. Constructors have one branch of the root for all their calls.
 func labelsOf(p *rules.Process, c process.Open) []label {
 	file, _, _ := strings.Cut(c.Line, ":")
-	way := []label{{text: file, fake: c.Fake, inJob: c.Job != process.Background}, {text: c.Line}, {text: c.Method, fake: c.Fake, stage: sent}}
+	way := []label{{text: file, fake: c.Fake, inJob: c.Job != process.Background}, {text: c.Line}, {text: c.Method, fake: c.Fake, progress: sent}}
 	if !p.Built {
 		way[0] = label{fake: -1}
 	}
 	switch mark := p.Mark(c.Call); {
 	case mark.Answer != nil:
-		way[2].stage = answered
+		way[2].progress = answered
 	case mark.Begun:
-		way[2].stage = begun
+		way[2].progress = begun
 	}
 	return way
 }
@@ -80,12 +81,12 @@ type targets struct {
 // target is a call in some execution.
 type target struct {
 	*judge.Execution
-	process int
-	call    *process.Call
-	stage   stage
+	process  int
+	call     *process.Call
+	progress progress
 
-	seen       int                 // in states with as few faults as that of the execution
-	kinds      [rules.Hold + 1]int // the tries of each kind of fault
+	seen       int              // in states with as few faults as that of the execution
+	kinds      [rules.Kinds]int // the tries of each kind of fault
 	hasHadEach bool
 }
 
@@ -113,7 +114,7 @@ func (n *targets) visit(e *judge.Execution, mover int, rng *rand.Rand) {
 			t.Execution = e.Fork()
 			t.process = mover
 			t.call = c.Call
-			t.stage = node.stage
+			t.progress = node.progress
 		}
 	}
 }
@@ -150,8 +151,8 @@ func (n *targets) isFresh() bool {
 	return n.leaf.Execution != nil && !n.leaf.hasHadEach || slices.ContainsFunc(n.branches, (*targets).isFresh)
 }
 
-// weightedVisits returns how well a branch will have been tried after one more try, for its share. A small line must not get lost in a large file,
-// so the size of a file is the geometric mean of its own and that of its smallest line.
+// weightedVisits returns the tries of a branch, with the next one, times its size. The branch with the least comes next.
+// A small line must not get lost in a large file, so the size of a file is the geometric mean of its own and that of its smallest line.
 func (n *targets) weightedVisits() float64 {
 	smallest := n.size
 	for _, b := range n.branches {
@@ -174,7 +175,7 @@ func (n *targets) next(number int, rng *rand.Rand) *target {
 		open := slices.DeleteFunc(slices.Clone(node.branches), func(b *targets) bool { return isEarly && !b.isFresh() })
 		rng.Shuffle(len(open), func(i, k int) { open[i], open[k] = open[k], open[i] })
 		node = slices.MinFunc(open, func(a, b *targets) int {
-			return cmp.Or(cmp.Compare(a.weightedVisits(), b.weightedVisits()), cmp.Compare(a.stage, b.stage))
+			return cmp.Or(cmp.Compare(a.weightedVisits(), b.weightedVisits()), cmp.Compare(a.progress, b.progress))
 		})
 		node.tries++
 	}
@@ -183,7 +184,7 @@ func (n *targets) next(number int, rng *rand.Rand) *target {
 
 // hit makes a fault in an execution that has just started at the target. The first try of each kind has nothing else that could hide its
 // consequences: no further fault, no late arrival of the request, no early end of a hold, and no retry that succeeds.
-func (t *target) hit(x *sample) {
+func (t *target) hit(x *execution) {
 	s := x.Last()
 	x.hasRare = true
 	x.listFaults(s, t.process)
@@ -191,7 +192,7 @@ func (t *target) hit(x *sample) {
 		isOfCall := m.Kind == rules.Timeout || m.Kind == rules.Error || m.Kind == rules.Hold && m.Call != rules.All
 		return isOfCall && s.Call(m).Call != t.call
 	})
-	kinds := slices.DeleteFunc(slices.Clone(targetKinds[t.stage]), func(k rules.Kind) bool {
+	kinds := slices.DeleteFunc(slices.Clone(targetKinds[t.progress]), func(k rules.Kind) bool {
 		return !slices.ContainsFunc(x.list, func(m rules.Move) bool { return m.Kind == k })
 	})
 	if len(kinds) == 0 {
@@ -212,10 +213,10 @@ func (t *target) hit(x *sample) {
 	outage := slices.IndexFunc(x.list, func(m rules.Move) bool {
 		return m.Kind == rules.Error && x.Rules.Table.Host.Fakes[t.call.Fake].Failure(m.Choice).Lasts
 	})
-	if isFirst && kind == rules.Error && t.stage == sent && outage >= 0 {
-		x.makeFault(x.list[outage], t.process)
+	if isFirst && kind == rules.Error && t.progress == sent && outage >= 0 {
+		x.makeFault(x.list[outage])
 		x.outage = x.Rules.Assume.OutageCalls
 		return
 	}
-	x.makeFault(x.anyOf(func(m rules.Move) bool { return m.Kind == kind }), t.process)
+	x.makeFault(x.anyOf(func(m rules.Move) bool { return m.Kind == kind }))
 }

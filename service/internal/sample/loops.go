@@ -3,8 +3,10 @@ package sample
 import (
 	"math/bits"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/service/internal/history"
+	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
 
@@ -14,7 +16,7 @@ import (
 //
 // Nobody knows how long a tail must be: a worker tries again after a second, or cleans up after a day. So their limits are
 // 1, 2, 1, 4, 1, 2, 1, 8 … times the shortest, which gives each length the same work, as in Luby, Sinclair and Zuckerman (1993).
-// Beyond its limit, an execution goes on only if a forecast suggests that it will fail.
+// Beyond its limit, an execution goes on only if a forecast suggests that it will fail. TestTails and TestCostlyTails need both.
 
 const (
 	maxCuts                   = 20      // the most tails in a row that are left out
@@ -42,7 +44,7 @@ type tails struct {
 }
 
 // hasOnlyLoops reports whether time has just passed, and only loops are left.
-func (x *sample) hasOnlyLoops() bool {
+func (x *execution) hasOnlyLoops() bool {
 	s := x.Last()
 	isOpen := func(j rules.Job) bool { return j.Phase != rules.Done }
 	hasWaited := len(x.Moves) > 0 && x.Moves[len(x.Moves)-1].Kind == rules.Wait
@@ -50,12 +52,12 @@ func (x *sample) hasOnlyLoops() bool {
 }
 
 // areFaultsOver reports whether no fault is still to come, or to have its effect.
-func (x *sample) areFaultsOver() bool {
+func (x *execution) areFaultsOver() bool {
 	return x.faults == 0 && len(x.Last().Strays) == 0 && !x.Last().HasHolds()
 }
 
 // execute makes the moves of an execution, with or without its tail.
-func (t *tails) execute(x *sample, began history.Work) Ending {
+func (t *tails) execute(x *execution, began history.Work) Ending {
 	meter := x.Rules.Table.Meter
 	if !x.goOn(x.hasOnlyLoops) {
 		return x.ending()
@@ -74,7 +76,7 @@ func (t *tails) execute(x *sample, began history.Work) Ending {
 	return ending
 }
 
-func (t *tails) executeTail(x *sample) Ending {
+func (t *tails) executeTail(x *execution) Ending {
 	meter := x.Rules.Table.Meter
 	isLeftOut := t.credit < 0 && t.cuts < maxCuts && !x.awaitsRetry && x.patience == x.MinPatience
 	limit := shortestTail
@@ -85,7 +87,7 @@ func (t *tails) executeTail(x *sample) Ending {
 		t.count++
 		limit <<= bits.TrailingZeros(t.count)
 	}
-	if x.awaitsRetry { // the worker will try again
+	if x.awaitsRetry { // the worker will try again; without this, TestRiverWorker needs more work
 		limit = max(limit, 2*shortestTail)
 	}
 	began := meter.Work
@@ -101,7 +103,7 @@ func (t *tails) executeTail(x *sample) Ending {
 }
 
 // conclude forecasts the rest of an execution, and executes it if it seems to fail.
-func (t *tails) conclude(x *sample) Ending {
+func (t *tails) conclude(x *execution) Ending {
 	const tries = 4 // times the work of other executions
 	hasFailed := !x.CouldEnd(x.Point)
 	switch {
@@ -125,9 +127,90 @@ func (t *tails) conclude(x *sample) Ending {
 	return x.ending()
 }
 
-func (x *sample) ending() Ending {
+func (x *execution) ending() Ending {
 	if slices.ContainsFunc(x.States, func(s *rules.State) bool { return s.Pause.Over }) {
 		return Reached
 	}
 	return GivenUp
+}
+
+// A worker that takes over the task of a crashed one needs minutes, in which the other loops make hundreds of calls. A forecast
+// parks every loop at once, and stops the clock only a few times after each delay: one turn finds that a task is stuck, the next
+// schedules it, and a third runs it. The assumptions of the test do not allow that, so a forecast shows no violation: it only selects the executions that go on.
+
+// The stops of a forecast after each delay.
+const (
+	forecastStops    = 5
+	forecastInterval = time.Minute
+)
+
+// passesForecast reports whether an execution in which only loops are left will probably pass. It looks after one delay if the
+// execution could end now, and otherwise after each.
+func (x *execution) passesForecast(test rules.Test) bool {
+	test.Assume.IdleTurns = 0
+	couldEnd := x.CouldEnd(x.Point)
+	rest := x.Fork()
+	rest.Monitor = x.Under(rules.New(test, x.Rules.Table))
+	rest.MinPatience = 0
+	for _, delay := range x.delays {
+		if delay < forecastInterval {
+			continue
+		}
+		for range forecastStops {
+			waitUntil(rest, max(delay, rest.Last().Pause.Length)+forecastInterval)
+			if rest.Violated() != "" || rest.Last().Failure != nil {
+				return false
+			}
+			if !couldEnd && rest.CouldEnd(rest.Point) {
+				return true
+			}
+		}
+		if couldEnd {
+			break
+		}
+	}
+	return rest.CouldEnd(rest.Point)
+}
+
+// waitUntil makes the next moves until the pause has a length, and no step is possible.
+func waitUntil(e *judge.Execution, pause time.Duration) {
+	for goesOn := true; goesOn && e.CanGoOn() && !e.Last().Pause.Over; {
+		m := e.Next()
+		if m.Kind == rules.Wait && e.Last().Pause.Length >= pause {
+			return
+		}
+		if m.Kind == rules.Wait {
+			m.Span = rules.Span{Length: pause, Exact: true}
+		}
+		goesOn = e.Make(m)
+	}
+}
+
+// Parking can hide a bug, such as a poll that sends a reminder again and again, but only from minute 10 to 15. So some random
+// executions are patient: they give loops more turns. Without them, TestSamplesGiveLoopsMoreTurns fails.
+
+// patientShare is the part of the work that patient executions get, as its inverse.
+const patientShare = 8
+
+// patienceBudget decides which executions are patient.
+type patienceBudget struct {
+	count  uint
+	credit history.Work // the work of all executions, less patientShare times that of the patient ones
+}
+
+// next returns the patience of the next execution. Each higher one costs four times as much, and is half as frequent.
+func (p *patienceBudget) next() rules.Patience {
+	const least rules.Patience = 16
+	if p.credit <= 0 {
+		return 0
+	}
+	p.count++
+	return min(least<<(2*bits.TrailingZeros(p.count)), rules.MaxPatience)
+}
+
+func (p *patienceBudget) charge(w history.Work, isPatient bool) {
+	p.credit += w
+	if isPatient {
+		p.credit -= patientShare * w
+	}
 }

@@ -1,0 +1,204 @@
+package sample
+
+import (
+	"math"
+	"slices"
+
+	"github.com/caulk-go/caulk/service/internal/judge"
+	"github.com/caulk-go/caulk/service/internal/process"
+	"github.com/caulk-go/caulk/service/internal/rules"
+)
+
+// Half of the random executions have their faults at random moves. That spends most of them on the first calls, which every execution
+// has. The others aim at writes: a process is hit between a change of data and its next step. Without these,
+// TestRetriesRaceAfterTwoFaults needs more work.
+
+// faultWeights are how likely each kind is where it is possible. Some are possible in few states. A kind without
+// a weight is never chosen.
+var faultWeights = map[rules.Kind]float64{
+	rules.Crash: 4, rules.Timeout: 1, rules.Error: 2, rules.LoseAck: 3, rules.Tick: 3,
+	rules.Stall: 2, rules.Cancel: 2, rules.Disconnect: 2, rules.Hold: 2,
+}
+
+// injectFault makes the next fault if its time has come, and it is possible.
+func (x *execution) injectFault() (injected bool) {
+	s := x.Last()
+	if x.faults == 0 || s.Chooser() >= 0 || x.timesHolds && s.HasHolds() {
+		return false
+	}
+	if !x.hitsLibraries && x.corpus.followsLibrary(x.Execution, len(x.Moves)) {
+		return false
+	}
+	choose := x.randomFault
+	if x.aimsAtWrites {
+		choose = x.faultAfterWrite
+	}
+	m, isDue := choose(s)
+	return isDue && x.makeFault(m)
+}
+
+// makeFault makes a fault, and reports whether that was possible.
+func (x *execution) makeFault(m rules.Move) bool {
+	if m.Kind == rules.Stall {
+		m.Span = x.span(0)
+		m.Span.WakeUps = max(x.rng.IntN(8)-4, 0)
+	}
+	if !x.Make(m) {
+		return false
+	}
+	x.faults = max(x.faults-1, 0)
+	x.outage = x.outageLength()
+	x.countdown = x.rng.IntN(x.horizon)
+	if x.rng.IntN(3) == 0 {
+		x.countdown = x.rng.IntN(6)
+	}
+	for i := range x.priorities {
+		if x.rng.IntN(2) == 0 {
+			x.priorities[i] = x.rng.Float64()
+		}
+	}
+	return true
+}
+
+// outageLength returns how many more calls fail if an outage has begun.
+func (x *execution) outageLength() int {
+	return int(math.Pow(float64(x.Rules.Assume.OutageCalls), min(1.3*x.rng.Float64(), 1)))
+}
+
+// inOutage returns a move, or the failure that takes its place while an outage is to go on. Each attempt that it
+// has made fail can be the last: the repeats would mostly do the same.
+func (x *execution) inOutage(s *rules.State, m rules.Move) rules.Move {
+	if len(s.Outages) == 0 || x.outage == 0 {
+		return m
+	}
+	if m.Kind == rules.End && x.rng.IntN(2) == 0 {
+		x.outage = 0
+	}
+	i := slices.IndexFunc(x.list, func(other rules.Move) bool {
+		return s.IsInOutage(other) && other.Process == m.Process && other.Call == m.Call
+	})
+	if i >= 0 && m.Kind == rules.Effect {
+		m = x.list[i]
+	}
+	if s.IsInOutage(m) {
+		x.outage--
+	}
+	return m
+}
+
+// listFaults lists the faults of a process and those of none, or for -1 all. It reports whether there is any.
+func (x *execution) listFaults(s *rules.State, process int) bool {
+	x.list = slices.DeleteFunc(x.Rules.Moves(x.list[:0], s), func(m rules.Move) bool {
+		isForeign := process >= 0 && m.Process >= 0 && m.Process != process
+		isForeign = isForeign || !x.hitsLibraries && !x.hasTarget && (m.Kind == rules.Timeout || m.Kind == rules.Error) && x.corpus.isOfLibrary(s.Call(m))
+		return !m.Kind.IsFault() || isForeign || s.IsInOutage(m) || !x.hasRare && x.Rules.IsRare(s, m)
+	})
+	return len(x.list) > 0
+}
+
+// lastMover returns the process of the last move, or -1.
+func lastMover(e *judge.Execution) int {
+	if len(e.Moves) == 0 {
+		return -1
+	}
+	return e.Moves[len(e.Moves)-1].Process
+}
+
+func (x *execution) randomFault(s *rules.State) (m rules.Move, isDue bool) {
+	x.countdown--
+	if x.countdown >= 0 {
+		return m, false
+	}
+	process := -1
+	if x.rng.IntN(2) == 0 { // the process that has just moved is in the middle of something
+		process = lastMover(x.Execution)
+	}
+	return x.weightedFault(s, process)
+}
+
+func (x *execution) faultAfterWrite(s *rules.State) (m rules.Move, isDue bool) {
+	const movesPerWrite = 8
+	hasWritten := lastMover(x.Execution) >= 0 && !slices.Equal(s.Data, x.States[len(x.Moves)-1].Data)
+	if !hasWritten || x.rng.IntN(2+x.horizon/movesPerWrite/2) > 0 {
+		return m, false
+	}
+	return x.weightedFault(s, lastMover(x.Execution))
+}
+
+// weightedFault returns one of the faults that listFaults lists for a process.
+func (x *execution) weightedFault(s *rules.State, process int) (m rules.Move, isPossible bool) {
+	if !x.listFaults(s, process) {
+		return m, false
+	}
+	chosen, total := rules.Crash, 0.0
+	for kind := rules.Crash; kind < rules.Kinds; kind++ {
+		if !slices.ContainsFunc(x.list, func(m rules.Move) bool { return m.Kind == kind }) {
+			continue
+		}
+		total += faultWeights[kind]
+		if x.rng.Float64()*total <= faultWeights[kind] {
+			chosen = kind
+		}
+	}
+	return x.anyOf(func(m rules.Move) bool { return m.Kind == chosen }), true
+}
+
+// A slow process does harm if it goes on while another is in the middle of the work that it has taken over. That can be a few
+// seconds after a lease of any length, and priorities seldom meet it. So in some executions, a held step comes only when the
+// others have changed data, and now let time pass. Further faults wait for it. Without this, TestHoldEndsInTheWorkOfOthers fails.
+
+// timeHolds removes the held steps from the listed moves, or all others.
+func (x *execution) timeHolds(s *rules.State) {
+	isOther := func(m rules.Move) bool { return !s.IsHeld(m) && !rules.IsOptional(s, m) }
+	if !slices.ContainsFunc(x.list, s.IsHeld) || !slices.ContainsFunc(x.list, isOther) {
+		return
+	}
+	if slices.ContainsFunc(x.list, isWait) && hasWritten(x.Execution) && x.rng.IntN(2) == 0 {
+		x.list = slices.DeleteFunc(x.list, func(m rules.Move) bool { return !s.IsHeld(m) })
+		return
+	}
+	x.list = slices.DeleteFunc(x.list, s.IsHeld)
+}
+
+// hasWritten reports whether data has changed since the last wait or hold.
+func hasWritten(e *judge.Execution) bool {
+	i := len(e.Moves)
+	for i > 0 && e.Moves[i-1].Kind != rules.Wait && e.Moves[i-1].Kind != rules.Hold {
+		i--
+	}
+	return !slices.Equal(e.States[i].Data, e.Last().Data)
+}
+
+// A library's worker makes dozens of calls for each one of the user's handler, which comes last. Faults at random moves would hardly
+// ever hit the handler. So most executions have none in the library's own calls, except at their targets.
+// Without this, TestRiverWorker often misses its bug.
+
+// isOfLibrary reports whether a call in the background has no line in the user's code, or only waits for work.
+func (c *corpus) isOfLibrary(o process.Open) bool {
+	return c.hasLibrary && o.Job == process.Background && (o.Line == "" || c.waiters[o.Operation])
+}
+
+// followsLibrary reports whether a library has just made a step by itself in state i, and has the only open calls.
+func (c *corpus) followsLibrary(e *judge.Execution, i int) bool {
+	if i == 0 {
+		return false
+	}
+	hasCall := func(p rules.Process) bool { return len(p.Calls) > 0 }
+	hasOwnCall := func(p rules.Process) bool {
+		return slices.ContainsFunc(p.Calls, func(o process.Open) bool { return !c.isOfLibrary(o) })
+	}
+	switch m, s := e.Moves[i-1], e.States[i]; m.Kind {
+	case rules.Effect, rules.Answer, rules.GiveUp:
+		return c.isOfLibrary(e.States[i-1].Call(m)) && !hasOwnCall(s.Processes[m.Process])
+	case rules.Wait:
+		return slices.ContainsFunc(s.Processes, hasCall) && !slices.ContainsFunc(s.Processes, hasOwnCall)
+	}
+	return false
+}
+
+// notice records whether the test has a library with calls of its own.
+func (c *corpus) notice(s *rules.State) {
+	for _, p := range s.Processes {
+		c.hasLibrary = c.hasLibrary || slices.ContainsFunc(p.Calls, func(o process.Open) bool { return o.Job == process.Background && o.Line == "" })
+	}
+}
