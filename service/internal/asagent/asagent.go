@@ -69,6 +69,8 @@ type service struct {
 	told  []rules.Move // of the last story, whose spans the system then offers
 }
 
+var _ servicetest.Service = (*service)(nil)
+
 func (a *service) Explore(ctx context.Context, o explorer.Options) (*explorer.Report, error) {
 	a.test.Mutex.Lock()
 	defer a.test.Mutex.Unlock()

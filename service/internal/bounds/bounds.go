@@ -1,5 +1,7 @@
 // Package bounds has every limit by which the complete search of a service leaves out executions. It selects moves of the
 // rules, and chooses their spans.
+//
+// It knows no property, and makes no guess: the verdict names each bound that has left out a move.
 package bounds
 
 import (

@@ -3,6 +3,8 @@
 //
 // Nothing is shared across the boundary. A function gets a private copy of the data, and its result
 // and the data that it leaves are copied again. Only errors cross as they are.
+//
+// The package does not know who makes a call, or when it takes effect.
 package fake
 
 import (

@@ -3,6 +3,8 @@
 // A process is a function of its inputs, so the list of its inputs, its history, stands for all its
 // memory. A Table is the tree of the histories that have been tried. To extend one, it runs a new
 // process with the same inputs, and checks that it behaves as before.
+//
+// The package knows inputs and their work, but no moves and no properties.
 package history
 
 import (

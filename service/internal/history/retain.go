@@ -92,7 +92,7 @@ func (t *Table) recordInput(n *Node) {
 // takeNearest takes the process that needs the fewest inputs to get a history, and can then take one more.
 func (t *Table) takeNearest(n *Node, in process.Input) cursor {
 	for ; n != nil; n, in = n.Parent, n.Input {
-		c := t.takeSuspended(func(c cursor) bool {
+		c := t.takeRetained(func(c cursor) bool {
 			isInTime := c.advanced == 0 || in.Kind == process.Pass && in.Time >= c.advanced
 			return c.at == n && isInTime || t.isDebugged() && c.at.Parent == n && c.at.onlyWaits()
 		})
@@ -118,11 +118,11 @@ func (t *Table) takeReplaced(n *Node, in process.Input) cursor {
 	if n != nil {
 		in = n.boot.Input
 	}
-	return t.takeSuspended(func(c cursor) bool { return c.at.boot.Input.Job == in.Job })
+	return t.takeRetained(func(c cursor) bool { return c.at.boot.Input.Job == in.Job })
 }
 
-// takeSuspended removes a retained process that a function accepts, and returns it; or the zero cursor.
-func (t *Table) takeSuspended(accepts func(cursor) bool) (c cursor) {
+// takeRetained removes a retained process that a function accepts, and returns it; or the zero cursor.
+func (t *Table) takeRetained(accepts func(cursor) bool) (c cursor) {
 	if i := slices.IndexFunc(t.retained.all, accepts); i >= 0 {
 		c = t.retained.all[i]
 		t.retained.all = slices.Delete(t.retained.all, i, i+1)

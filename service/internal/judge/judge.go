@@ -3,6 +3,8 @@
 //
 // Every run of a service comes to an end, or violates "every job ends". So a property of infinite runs needs no search for
 // cycles: it is violated if it is still due at the end. A Point carries that along a path.
+//
+// The package does not know how moves are chosen.
 package judge
 
 import (

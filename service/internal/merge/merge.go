@@ -11,6 +11,8 @@
 // processes only inputs along such paths, and so is one that the round has explored. The work is the
 // sum of the histories of the processes, where a search without merging has their product. If the paths are
 // too many, Verify runs only a sample of them (plan.go). That proves nothing, and the verdict says so.
+//
+// The package knows neither the properties nor the order of the search.
 package merge
 
 import (

@@ -17,8 +17,8 @@ import (
 
 const maxOpen = 12 // calls of one process; their answers have more than 479 million orders
 
-// call is a call whose caller waits.
-type call struct {
+// caller is a goroutine that waits in a call.
+type caller struct {
 	*Call
 	request   *fake.Request
 	owner     *owner
@@ -48,12 +48,12 @@ func (h *Host) Call(ctx context.Context, r *fake.Request) (any, error) {
 }
 
 // await sends a call, and returns it when it has a result, or its process is ending.
-func (h *Host) await(ctx context.Context, r *fake.Request) *call {
+func (h *Host) await(ctx context.Context, r *fake.Request) *caller {
 	defer bubble.Quiet(bubble.Quiet(true))
 	if h.Control != nil {
 		schedule.Touch(ctx.Done()) // it can be that of a suspended process
 	}
-	c := &call{request: r, owner: h.ownerOf(ctx), ctx: ctx, err: ctx.Err()}
+	c := &caller{request: r, owner: h.ownerOf(ctx), ctx: ctx, err: ctx.Err()}
 	if c.owner == nil {
 		c.err = errOutside(r, bubble.Line())
 		h.Refuse(c.err)
@@ -90,7 +90,7 @@ func errOutside(r *fake.Request, line string) error {
 }
 
 // send registers a call and sets its channel, unless its context has ended or the process is ending.
-func (p *Process) send(c *call) {
+func (p *Process) send(c *caller) {
 	h := p.host
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -163,7 +163,7 @@ func (p *Process) operation(r *fake.Request) *Operation {
 // collectCalls adds the new calls to the status. Goroutines can make them in any order, so it sorts
 // them, and equal calls by the age of their goroutines.
 func (p *Process) collectCalls() {
-	slices.SortFunc(p.fresh, func(a, b *call) int { return cmp.Or(compareCalls(a.Call, b.Call), a.goroutine-b.goroutine) })
+	slices.SortFunc(p.fresh, func(a, b *caller) int { return cmp.Or(compareCalls(a.Call, b.Call), a.goroutine-b.goroutine) })
 	for i, c := range p.fresh {
 		if i > 0 && p.fresh[i-1].Operation == c.Operation && p.fresh[i-1].Job == c.Job {
 			p.host.features.EqualCalls = true
@@ -174,7 +174,7 @@ func (p *Process) collectCalls() {
 		p.open = append(p.open, c)
 	}
 	p.fresh = p.fresh[:0]
-	slices.SortFunc(p.open, func(a, b *call) int { return compareCalls(a.Call, b.Call) })
+	slices.SortFunc(p.open, func(a, b *caller) int { return compareCalls(a.Call, b.Call) })
 
 	p.status.Calls = p.status.Calls[:0]
 	for _, c := range p.open {
@@ -195,10 +195,10 @@ func (p *Process) collectCalls() {
 	}
 }
 
-type calls []*call
+type callers []*caller
 
 // find returns a call, or nil.
-func (all calls) find(id *Call) *call {
+func (all callers) find(id *Call) *caller {
 	for _, c := range all {
 		if c.Call == id {
 			return c
@@ -208,7 +208,7 @@ func (all calls) find(id *Call) *call {
 }
 
 // serve runs the function of a call, and keeps its result in the call.
-func (p *Process) serve(c *call, data *fake.Data) (effect fake.Effect) {
+func (p *Process) serve(c *caller, data *fake.Data) (effect fake.Effect) {
 	var failure *Failure
 	p.serving = c
 	p.unlocked(func() {
@@ -225,7 +225,7 @@ func (p *Process) serve(c *call, data *fake.Data) (effect fake.Effect) {
 }
 
 // reply makes a call return.
-func (p *Process) reply(c *call, in Input) {
+func (p *Process) reply(c *caller, in Input) {
 	switch {
 	case in.Kind == GiveUp:
 		c.answer, c.err = nil, cmp.Or(c.ctx.Err(), context.Canceled) // or its client has left
@@ -243,12 +243,12 @@ func (p *Process) reply(c *call, in Input) {
 		p.outages[c.Fake] = c.answer == nil
 	}
 	c.owner.open--
-	p.open = slices.DeleteFunc(p.open, func(other *call) bool { return other == c })
+	p.open = slices.DeleteFunc(p.open, func(other *caller) bool { return other == c })
 	close(c.done)
 }
 
 // fail gives a call the error of a failure. answer is that of an Exact call, if the failure keeps it.
-func (c *call) fail(f fake.Failure, answer *fake.Answer) {
+func (c *caller) fail(f fake.Failure, answer *fake.Answer) {
 	c.err = f.Err
 	c.answer = cmp.Or(answer, c.answer)
 	if f.Before || !f.After {
@@ -264,7 +264,7 @@ const (
 )
 
 // count counts a call, and returns a failure if its loop does not end.
-func (o *owner) count(c *call) *Failure {
+func (o *owner) count(c *caller) *Failure {
 	if at := RoundUp(max(now(), o.p.status.Now)); at != o.calledAt {
 		o.calledAt = at
 		o.calls = 0
@@ -311,7 +311,7 @@ type Stacks map[*Call]bubble.Stack
 
 // recordStack records where a call is made, if anything needs to know. Its Operation cannot tell, because
 // several lines can make the same one.
-func (c *call) recordStack() {
+func (c *caller) recordStack() {
 	p := c.owner.p
 	if p.catalog.Direct || p.host.OnCall != nil {
 		c.stack = bubble.CurrentStack()

@@ -56,7 +56,7 @@ func (p *Handle) TakeTurn() {
 }
 
 // sendAsCaller sends a call in the name of the calling goroutine.
-func (c *call) sendAsCaller() {
+func (c *caller) sendAsCaller() {
 	p := c.owner.p
 	defer bubble.Quiet(bubble.Quiet(true))
 	hasReturned := false
@@ -98,7 +98,7 @@ func IsFirstContact(ctx context.Context, h *Host, f *fake.Fake) bool {
 }
 
 // client returns the zero Client for a call without a connection.
-func (c *call) client() Client {
+func (c *caller) client() Client {
 	if c.conn == nil {
 		return Client{}
 	}
@@ -106,7 +106,7 @@ func (c *call) client() Client {
 }
 
 // deadline returns the earlier of the deadlines of the call's context and of its client, or zero.
-func (c *call) deadline(client Client) time.Time {
+func (c *caller) deadline(client Client) time.Time {
 	own, hasOwn := c.ctx.Deadline()
 	if hasOwn && (client.Deadline.IsZero() || own.Before(client.Deadline)) {
 		return own
@@ -116,7 +116,7 @@ func (c *call) deadline(client Client) time.Time {
 
 // interrupt gives a GiveUp or a TimeOut to the reader of a call's connection, if that is who runs out of time. It
 // reports whether the call stays open. Most clients close the connection at once, and the call then fails as any other does.
-func (c *call) interrupt(in Input) (stays bool) {
+func (c *caller) interrupt(in Input) (stays bool) {
 	client := c.client()
 	isFirst := !client.Deadline.IsZero() && c.deadline(client).Equal(client.Deadline)
 	if !client.IsImpatient && !(in.Kind == TimeOut && isFirst) {

@@ -3,6 +3,8 @@
 // A Process is one instance of the service in a bubble of its own. It takes an Input, runs until all
 // its goroutines have blocked, and returns its Status. Only one process is alive at a time.
 // Others can be suspended; see suspend.go.
+//
+// The package does not know which inputs are possible, or which are tried.
 package process
 
 import (

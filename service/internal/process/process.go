@@ -66,9 +66,9 @@ type Process struct {
 	status     Status
 	owners     owners
 	attempts   []*owner            // the last one at each job
-	fresh      calls               // made since the last status
-	open       calls               // in the order of Status.Calls
-	serving    *call               // the call whose function runs
+	fresh      callers             // made since the last status
+	open       callers             // in the order of Status.Calls
+	serving    *caller             // the call whose function runs
 	sessions   map[int]int         // how many each job has opened
 	outages    map[int]bool        // of each fake; see SeesOutage
 	listeners  map[string]listener // by address

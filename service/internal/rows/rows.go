@@ -1,5 +1,7 @@
 // Package rows treats the data of a fake as a database: its maps are tables, and their entries are
 // rows. It finds and applies writes, and keeps the versions and locks of rows.
+//
+// It does not know when calls happen, or which of them fail.
 package rows
 
 import (

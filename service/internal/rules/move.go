@@ -52,6 +52,11 @@ func (k Kind) IsOfJob() bool {
 	return k == Begin || k == Repeat || k == End || k == LoseAck || k == Cancel
 }
 
+// IsOfCall reports whether such a move always concerns an open call, which State.Call returns.
+func (k Kind) IsOfCall() bool {
+	return k == Effect || k == Answer || k == GiveUp || k == Timeout || k == Error
+}
+
 // IsFault reports whether such a move needs a budget, unless it is in an outage.
 func (k Kind) IsFault() bool { return k >= Crash }
 
@@ -102,15 +107,15 @@ type Actor struct {
 // ActorOf returns who makes a move of a state. Unlike the numbers of a move, an actor means the same in other states.
 func (t *Test) ActorOf(s *State, m Move) Actor {
 	a := Actor{Process: m.Process}
-	switch m.Kind {
-	case Begin, End, LoseAck, Cancel:
+	switch {
+	case m.Kind.IsOfJob() && m.Kind != Repeat:
 		a.Job = t.Jobs[m.Job].Local
-	case Effect, Answer, GiveUp, Timeout, Error:
+	case m.Kind.IsOfCall():
 		a.Job = s.Call(m).Job
 		if m.Kind == Effect && !s.IsStep(m) {
 			a.Kind = m.Kind
 		}
-	case Run, Choose:
+	case m.Kind == Run || m.Kind == Choose:
 		a.Job = s.Thread(m).Job
 		a.Number = s.Thread(m).Number
 	default:

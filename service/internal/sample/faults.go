@@ -20,6 +20,13 @@ var faultWeights = map[rules.Kind]float64{
 	rules.Stall: 2, rules.Cancel: 2, rules.Disconnect: 2, rules.Hold: 2,
 }
 
+// targetKinds are the faults for the call of a target (targets.go), by how far it is, in the order of their first tries.
+var targetKinds = [...][]rules.Kind{
+	answered: {rules.Crash, rules.Error, rules.Hold, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
+	sent:     {rules.Error, rules.Hold, rules.Crash, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
+	begun:    {rules.Hold, rules.Crash, rules.Error, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
+}
+
 // injectFault makes the next fault if its time has come, and it is possible.
 func (x *execution) injectFault() (injected bool) {
 	s := x.Last()
@@ -90,7 +97,7 @@ func (x *execution) inOutage(s *rules.State, m rules.Move) rules.Move {
 func (x *execution) listFaults(s *rules.State, process int) bool {
 	x.list = slices.DeleteFunc(x.Rules.Moves(x.list[:0], s), func(m rules.Move) bool {
 		isForeign := process >= 0 && m.Process >= 0 && m.Process != process
-		isForeign = isForeign || !x.hitsLibraries && !x.hasTarget && (m.Kind == rules.Timeout || m.Kind == rules.Error) && x.corpus.isOfLibrary(s.Call(m))
+		isForeign = isForeign || !x.hitsLibraries && !x.hasTarget && m.Kind.IsOfCall() && x.corpus.isOfLibrary(s.Call(m))
 		return !m.Kind.IsFault() || isForeign || s.IsInOutage(m) || !x.hasRare && x.Rules.IsRare(s, m)
 	})
 	return len(x.list) > 0

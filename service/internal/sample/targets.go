@@ -37,13 +37,6 @@ const (
 	begun // it has had a part of it, such as a write without its commit
 )
 
-// targetKinds are the faults for each progress, in the order of their first tries.
-var targetKinds = [...][]rules.Kind{
-	answered: {rules.Crash, rules.Error, rules.Hold, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
-	sent:     {rules.Error, rules.Hold, rules.Crash, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
-	begun:    {rules.Hold, rules.Crash, rules.Error, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
-}
-
 // label tells the branches of a node apart. Each level uses some of the fields.
 type label struct {
 	text     string // a file, a line or a method
@@ -189,7 +182,7 @@ func (t *target) hit(x *execution) {
 	x.hasRare = true
 	x.listFaults(s, t.process)
 	x.list = slices.DeleteFunc(x.list, func(m rules.Move) bool {
-		isOfCall := m.Kind == rules.Timeout || m.Kind == rules.Error || m.Kind == rules.Hold && m.Call != rules.All
+		isOfCall := m.Kind.IsOfCall() || m.Kind == rules.Hold && m.Call != rules.All
 		return isOfCall && s.Call(m).Call != t.call
 	})
 	kinds := slices.DeleteFunc(slices.Clone(targetKinds[t.progress]), func(k rules.Kind) bool {

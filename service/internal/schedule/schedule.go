@@ -11,6 +11,8 @@
 //
 // Between two switch points, a goroutine without data races does nothing that depends on the others. So these orders cover all
 // executions, as in CHESS (Musuvathi and Qadeer, PLDI 2007).
+//
+// The package offers the choices, but does not know which of them are tried.
 package schedule
 
 import (

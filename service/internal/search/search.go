@@ -85,11 +85,11 @@ func (s *search) addStrategies() {
 	s.samplerEntry = s.add(s.sampler, s.samplerShare, bounds.FineClock, s.AffordableDelay())
 }
 
-func (s *search) add(way strategy.Strategy, share func() history.Work, clock bounds.Clock, longestDelay time.Duration) *entry {
+func (s *search) add(added strategy.Strategy, share func() history.Work, clock bounds.Clock, longestDelay time.Duration) *entry {
 	canGuess := slices.ContainsFunc(s.Host.Fakes, func(f *fake.Fake) bool { return f.Guesser != nil })
 	p := strategy.Precision{Clock: clock, LongestDelay: longestDelay, Guesses: canGuess && s.Takes(setup.EngineGuesses)}
-	way.Restart(p)
-	e := &entry{Strategy: way, share: share, precision: p}
+	added.Restart(p)
+	e := &entry{Strategy: added, share: share, precision: p}
 	s.entries = append(s.entries, e)
 	return e
 }

@@ -1,5 +1,7 @@
 // Package story tells the moves of a service test: as names in path files and diagrams, as a word on a command
 // line, and like the log of an incident, with who calls what, with which result, and who crashes.
+//
+// It does not know how the moves were found.
 package story
 
 import (

@@ -2,6 +2,8 @@
 //
 // Unlike the encoding of agents (internal/canonical), it keeps every difference that ordinary code
 // can observe: nil and empty maps and slices differ, and a time has its zone.
+//
+// It knows nothing of fakes or searches.
 package value
 
 import (
