@@ -8,7 +8,6 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -52,7 +51,7 @@ func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text string) erro
 	for _, q := range r.Properties {
 		s.Cases = append(s.Cases, propertyCase(r, q, text))
 	}
-	if isUnlisted(r) {
+	if subjectIn(r).isUnlisted(r) {
 		s.Cases = append(s.Cases, propertyCase(r, explorer.PropertyReport{Name: r.Violation.Property}, text))
 	}
 	handlers := junitCase{Name: NoPanic}
@@ -100,10 +99,8 @@ func propertyCase(r *explorer.Report, q explorer.PropertyReport, text string) ju
 // returns "" if the property does not fail.
 func failure(r *explorer.Report, q explorer.PropertyReport) (string, []trace.Step) {
 	switch v := r.Violation; {
-	case v != nil && v.Property == q.Name && servicetest.IsSetting(r.Setting):
-		return printable.FirstLine(v.Reason), v.Path
 	case v != nil && v.Property == q.Name:
-		return length(v) + ": " + printable.FirstLine(v.Reason) + timeoutText(r), v.Path
+		return subjectIn(r).reason(r), v.Path
 	case q.Verdict == explorer.Violated:
 		return "violated, farther from the start than another property", nil
 	case q.Verdict == explorer.NotReached:

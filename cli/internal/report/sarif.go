@@ -17,7 +17,6 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -47,7 +46,7 @@ func SARIF(w io.Writer, r *explorer.Report, sys *model.System, algorithm *model.
 	case v == nil:
 	case v.Property == NoPanic:
 		run.add(NoPanic, "a handler does not panic", "error", printable.FirstLine(v.Reason), v.Path)
-	case isUnlisted(r):
+	case subjectIn(r).isUnlisted(r):
 		run.add(v.Property, v.Property, "error", printable.FirstLine(v.Reason), v.Path)
 	}
 	for _, q := range r.Properties {
@@ -101,22 +100,7 @@ func (s *sourceMap) flow(path []trace.Step) (flow []object, last position) {
 		location["message"] = sarifText(strings.TrimSpace(fmt.Sprintf("%d  %s", len(flow)+1, text)))
 		flow = append(flow, object{"location": location})
 	}
-	service := servicetest.Of(s.sys)
-	if service == nil {
-		for _, step := range path {
-			add(s.handler(step), step.Text()+"  "+step.State)
-		}
-		return flow, s.lastHandler(path)
-	}
-	last = position{s.relative(service.Site().File), service.Site().Line}
-	for _, step := range service.Tell(path).Steps {
-		var at position
-		if len(step.Stack) > 0 {
-			at = position{s.relative(step.Stack[0].File), step.Stack[0].Line}
-			last = at
-		}
-		add(at, step.Who+"  "+step.What)
-	}
+	last = subjectOf(s.sys).locate(s, path, add)
 	return flow, last
 }
 
@@ -156,11 +140,7 @@ type sourceMap struct {
 func newSourceMap(sys *model.System, algorithm *model.Algorithm) *sourceMap {
 	s := &sourceMap{sys: sys, algorithm: algorithm}
 	here, _ := os.Getwd()
-	s.root = here
-	if servicetest.Of(sys) != nil { // its test runs in the folder of its package
-		s.root = cmp.Or(folderWith(here, "go.mod"), here)
-	}
-	s.root = cmp.Or(folderWith(here, ".git"), s.root)
+	s.root = cmp.Or(folderWith(here, ".git"), subjectOf(sys).root(here))
 	if info, ok := debug.ReadBuildInfo(); ok {
 		s.module = info.Main.Path
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -57,7 +56,7 @@ func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, comman
 	writeEffort(p, r, sys, commands)
 	if violated {
 		writeBounds(p, r)
-		p.Line("\n%s: %s%s", p.Paint(terminal.Red, string(r.Verdict)), violatedText(r), timeoutText(r))
+		p.Line("\n%s: %s%s", p.Paint(terminal.Red, string(r.Verdict)), subjectIn(r).violated(r), timeoutText(r))
 		return
 	}
 	p.Line("")
@@ -81,11 +80,7 @@ func writePath(p *terminal.Page, v *explorer.Violation, sys *model.System) {
 	if v.Start != nil {
 		p.Line("Where %s:", cmp.Or(printable.Line(startText(sys, v.Start)), "no agent is started"))
 	}
-	if servicetest.Of(sys) != nil {
-		writeStory(p, v, sys)
-	} else {
-		writeRun(p, v, sys)
-	}
+	subjectOf(sys).writePath(p, v, sys)
 	p.Line("")
 	writeDetails(p, v.Reason)
 }
@@ -141,12 +136,7 @@ func writeCounts(p *terminal.Page, r *explorer.Report) {
 	if r.ShortestHalt != nil {
 		halted = "with a halted agent, the nearest after " + plural(*r.ShortestHalt, "move")
 	}
-	deliveries := "from " + grouped(r.HandlerCalls) + " distinct deliveries"
-	if r.HandlerCalls == 1 {
-		deliveries = "from 1 distinct delivery"
-	} else if servicetest.IsSetting(r.Setting) {
-		deliveries = ""
-	}
+	deliveries := subjectIn(r).deliveries(r)
 	var rows [][]string
 	add := func(name, count, note string) {
 		if count != "0" || name == "transitions" {

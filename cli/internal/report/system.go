@@ -9,16 +9,14 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
 
 // describe returns the setting of a system in one line.
-func describe(sys *model.System) string {
-	if servicetest.Of(sys) != nil {
-		return sys.Name + ": a service with " + servicetest.FaultsText(sys.Params)
-	}
+func describe(sys *model.System) string { return subjectOf(sys).describe(sys) }
+
+func (agents) describe(sys *model.System) string {
 	parts := []string{plural(len(sys.Agents), "agent")}
 	parts = append(parts, printable.Assignments(sys.Params)...)
 	if sys.Snapshot != nil && sys.Snapshot.From != "" {

@@ -7,7 +7,6 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/timeouts"
@@ -108,16 +107,13 @@ func verdictText(r *explorer.Report) string {
 	if why := r.WhyUntested(); why != "" {
 		text += "; " + printable.Line(why)
 	}
-	if servicetest.IsSetting(r.Setting) {
-		return text + "; with " + servicetest.FaultsText(r.Params)
-	}
-	return text + "; " + r.Allowed()
+	return text + "; " + subjectIn(r).allowed(r)
 }
 
 func reasonText(r *explorer.Report) string {
 	switch {
 	case r.Violation != nil:
-		return violatedText(r) + ": " + printable.Line(printable.FirstLine(r.Violation.Reason))
+		return subjectIn(r).violated(r) + ": " + printable.Line(printable.FirstLine(r.Violation.Reason))
 	case r.Verdict == explorer.Violated:
 		return unreached(r) + ": not reached in any of " + plural(r.States, "state")
 	case r.Verdict == explorer.Incomplete && r.Effort != nil && !command.EndedEarly(r) && r.Effort.Spent >= 1:
@@ -139,14 +135,6 @@ func reasonText(r *explorer.Report) string {
 		text += ", but with " + unhandledText(r)
 	}
 	return text
-}
-
-// violatedText names the violated property, and the length of the path. A service has steps instead of moves.
-func violatedText(r *explorer.Report) string {
-	if servicetest.IsSetting(r.Setting) {
-		return printable.Line(r.Violation.Property)
-	}
-	return printable.Line(r.Violation.Property) + ", " + length(r.Violation) + printable.Line(efforttext.Smaller(r.Effort))
 }
 
 func inAll(states int64) string {
