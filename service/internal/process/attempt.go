@@ -24,7 +24,7 @@ type owner struct {
 	cancel         func()
 	response       any
 	noticed        bool // settle has seen that it has returned
-	open           int  // number of open callers
+	open           int  // number of open calls
 	conflicts      int  // number of answers with ErrConflict
 	cancelledCalls int  // see maxCancelledCalls
 	cancelledTries int  // see maxCancelledTries
