@@ -98,6 +98,7 @@ func (s *Search) startRound(next stage) {
 	s.resume, s.stop = iter.Pull(func(yield func(struct{}) bool) {
 		r.pause = func() { r.isClosed = r.isClosed || !yield(struct{}{}) }
 		r.outcome, r.err = r.run()
+		s.Host.Processes.End() // a process finds its last goroutines by counting all, so it must not outlive this one
 	})
 }
 

@@ -1,8 +1,11 @@
 package complete
 
 import (
+	"context"
 	"slices"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/service/internal/bounds"
@@ -70,5 +73,26 @@ func TestAHigherPrecisionVoidsTheStages(t *testing.T) {
 	s.Restart(p)
 	if after := s.Result().Stages; len(before) != 1 || len(after) != 0 {
 		t.Errorf("the complete stages are %v with the same precision, and %v with a clock", before, after)
+	}
+}
+
+// A process has ended when the program has as many goroutines as at its start. That of a round must not hide one of the service.
+func TestTheLastProcessLeavesNoGoroutine(t *testing.T) {
+	var sleepers atomic.Int64
+	test := counter.Test(t, 1, rules.Faults{}, func(ctx context.Context, s *counter.Service) error {
+		sleepers.Add(1)
+		go func() {
+			defer sleepers.Add(-1)
+			<-time.After(30 * time.Minute)
+		}()
+		return counter.Increment(ctx, s)
+	})
+	s := New(strategy.NewEnv(t.Context(), test, explorer.Options{}))
+	s.Restart(strategy.Precision{LongestDelay: test.Assume.Settle})
+	runUntil(t, s, never)
+	s.Close()
+	test.Host.Processes.End()
+	if n := sleepers.Load(); n != 0 {
+		t.Errorf("%d goroutines are left", n)
 	}
 }
