@@ -11,7 +11,7 @@ import (
 
 // A search guesses that nobody reads times and serial numbers: see the oracle's unread.go. Every statement of a job or a
 // property passes a connection, which checks the guess. The exported methods are the Guesser of service.Engine.
-// Without the guess, TestUnreadColumnsCostNothing fails.
+// TestUnreadColumnsCostNothing shows what the guess saves.
 
 // AllowGuesses says whether the process that runs next may rest on guesses. Paths that users see never do.
 func (e *engine) AllowGuesses(isAllowed bool) { e.mayGuess.Store(isAllowed) }
