@@ -105,6 +105,8 @@ func chooseClients(ctx context.Context, untyped setup.Test, fakes []AnyFake, opt
 	options.Progress = nil
 	options.MaxTime /= 2
 	options.Checkpoint = ""
+	options.Resume = ""
+	options.Group = nil
 	for {
 		ctx, cancel := context.WithCancel(ctx)
 		untyped.Large = cancel

@@ -1,5 +1,5 @@
-// Package complete tries all executions of a test that are within its bounds. It is the only source of the verdict "holds". It knows
-// nothing of other strategies, or of how the work is divided.
+// Package complete tries all executions of a test that are within its bounds. Package verdict says "holds" only if this search
+// has finished. It knows nothing of other strategies, or of how the work is divided.
 //
 // It goes in stages with more and more faults, so the simplest bug comes first. A round is one search of a stage, breadth first
 // (round.go). Its shortcuts rest on guesses: that two histories have the same future (package merge), that a call can change nothing

@@ -11,7 +11,7 @@ import (
 
 // A process is local if its only step changes no data, and no other move can change or prevent that
 // step: it begins a job, receives an answer, ends an attempt, runs a ready goroutine, or makes a call that is constant. Then
-// only the moves of this process are tried, with its faults.
+// only the moves of this process are tried, with its faults. These must neither read nor change data; for crashes, see below.
 //
 // Nothing is lost. Time waits for the step, so every execution that reaches the end has a move of this
 // process, and one that does not can be extended by the step. Take the first such move to the front. The

@@ -52,7 +52,8 @@ func (m *Monitor) Follow(moves []rules.Move) *Execution {
 // Last returns the state after the moves.
 func (e *Execution) Last() *rules.State { return e.States[len(e.Moves)] }
 
-// Violated returns the first property that the last state violates, or "".
+// Violated returns the first property that the last state violates, or "". It can also be process.Refused, which is
+// no violation, but a reason why the execution cannot be checked.
 func (e *Execution) Violated() string {
 	if len(e.Failures) == 0 {
 		return ""
@@ -60,7 +61,8 @@ func (e *Execution) Violated() string {
 	return e.Failures[0].Property
 }
 
-// CanGoOn reports whether nothing has been violated or has failed, and there is work left.
+// CanGoOn reports whether nothing has been violated or has failed, and there is work left. It does not report the end of the
+// execution, which is Last().Pause.Over.
 func (e *Execution) CanGoOn() bool {
 	isStopped := e.Rules.Table.Meter.Work-e.began >= maxWork || e.MustStop != nil && e.MustStop(e)
 	return e.Violated() == "" && e.Last().Failure == nil && !isStopped

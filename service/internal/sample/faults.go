@@ -20,7 +20,8 @@ var faultWeights = map[rules.Kind]float64{
 	rules.Stall: 2, rules.Cancel: 2, rules.Disconnect: 2, rules.Hold: 2,
 }
 
-// targetKinds are the faults for the call of a target (targets.go), by how far it is, in the order of their first tries.
+// targetKinds are the faults for the call of a target (targets.go), in the order of their first tries. They depend on the
+// progress of the call: it is sent, has begun to take effect, or has an answer that its caller has not yet received.
 var targetKinds = [...][]rules.Kind{
 	answered: {rules.Crash, rules.Error, rules.Hold, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
 	sent:     {rules.Error, rules.Hold, rules.Crash, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},

@@ -6,8 +6,9 @@ import (
 	"github.com/caulk-go/caulk/service/internal/setup"
 )
 
-// The complete search and the random executions share the work. The search has a head start, because it finds the
-// shortest path in a small test. From then on the samples keep up with it, and they get what it leaves.
+// The complete search and the random executions share the work. The complete search has a head start, because it finds the
+// shortest path in a small test. From then on the samples keep up with it, and they get what it leaves. Nothing else limits the sum
+// of the shares, so samplerShare must subtract the work of any further strategy.
 
 // Amounts of work.
 const (
@@ -17,13 +18,14 @@ const (
 	chunkWork  history.Work = 1_000_000 // the most samples between two states of the search
 )
 
-// completeRatio is how many times as much work as the samples the complete search gets, at most.
+// completeRatio is the most that the complete search has had at the end of a test without an effort, as a multiple of the samples' work.
 const completeRatio = 3
 
 // totalWork returns the work of the effort, which is 0 if there is none.
 func (s *search) totalWork() history.Work { return s.Unit * history.Work(s.Effort) }
 
-// completeShare returns the most work for the stages of the complete search that the test does not demand. Without an effort, it demands all.
+// completeShare returns the most work for the stages of the complete search that Test.Complete does not demand.
+// Without an effort, all stages are demanded.
 func (s *search) completeShare() history.Work {
 	isFirstStage := !s.complete.HasCompletedAStage()
 	switch {
@@ -42,7 +44,7 @@ func (s *search) areSamplesCostly() bool {
 	return s.samplerEntry.work > costly*history.Work(max(s.sampler.Started(), enough))
 }
 
-// samplerShare returns the work that the random executions should have had by now. 0 leaves their turn out.
+// samplerShare returns the work that the random executions should have had by now. With 0, the sampler pauses at once.
 func (s *search) samplerShare() history.Work {
 	o := &s.Options
 	searched := s.completeEntry.work

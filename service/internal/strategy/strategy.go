@@ -20,7 +20,8 @@ import (
 // Strategy looks for a violation. It never calls another strategy, and never starts again by itself.
 type Strategy interface {
 	// Run goes on from where the last call has stopped. After the error history.ErrStale, the search calls Restart. Any other error
-	// means that the test cannot be checked.
+	// means that the test cannot be checked. Before Run uses an execution, it must return the error of its table and of the host, if
+	// there is one: after such an error, moves are no longer judged.
 	Run(turn Turn) (Outcome, error)
 
 	// Restart forgets all tables, and whatever rests on another precision. The search also calls it before the first Run.
@@ -32,7 +33,7 @@ type Strategy interface {
 
 // Turn is the work that a call of Run may do. Its amounts include the earlier turns of the strategy.
 type Turn struct {
-	Limit    history.Work
+	Limit    history.Work // the sampler pauses there; the complete search gives up the stages that the test does not demand
 	meter    *history.Meter
 	ofOthers history.Work
 }
@@ -46,8 +47,8 @@ func (t Turn) Used() history.Work { return t.meter.Work - t.ofOthers }
 // Precision is how closely a strategy follows a direct execution. It starts low where that saves work, and only package search raises it.
 type Precision struct {
 	Clock        bounds.Clock   // a strategy that does not simplify time has bounds.FineClock
-	LongestDelay time.Duration  // see setup.Test.UpTo
-	Patience     rules.Patience // the least of any wait
+	LongestDelay time.Duration  // longer delays are left out; see setup.Test.UpTo
+	Patience     rules.Patience // in any wait, loops that poll get at least this before they are parked
 	Guesses      bool           // engines may guess: see fake.Guesser
 }
 
@@ -67,7 +68,7 @@ type Kind uint8
 
 // The kinds of outcomes. After each of the last three, the search raises the precision, and restarts the strategy.
 const (
-	Paused        Kind = iota // the turn is over, and the strategy can go on in another one
+	Paused        Kind = iota // the turn is over, and the strategy can go on if it gets another one; in a small test, it may not
 	Again                     // it has finished a part of its work, or has corrected a guess of its own, and goes on in this turn
 	Done                      // it has nothing more to try, or a limit has ended it for good; it gets no further turn
 	Violated                  // a direct execution violates a property
@@ -81,7 +82,7 @@ type Evidence struct {
 	Met       rules.Cases
 	Errors    map[JobError]bool
 	Tested    map[int]int64        // in how many states or executions each property has applied
-	Witnesses map[int][]rules.Move // a path to each Sometimes property that was reached; it counts if a direct execution agrees
+	Witnesses map[int][]rules.Move // a path to each Sometimes property that was reached; it counts if a direct execution agrees, so see script.WithAllDelays
 }
 
 // JobError is an error that is the result of a job.
