@@ -72,9 +72,9 @@ func (b *base) search() error {
 		b.Checker.CloseLevel(space.Levels.Depth() + 1) // an incomplete level can also contain results
 	}
 	b.restore()
-	if runs := (runChecker{b}); runs.shouldCheckLiveness() {
+	if b.shouldCheckLiveness() {
 		isSaved := b.Cut != nil
-		if space, err = runs.checkLiveness(space); err != nil {
+		if space, err = b.checkLiveness(space); err != nil {
 			return err
 		}
 		if b.Cut != nil && !isSaved {
@@ -109,9 +109,9 @@ func (b *base) grow(old *space) (*space, error) {
 // first returns the initial space, with the start states or the states of a checkpoint.
 func (b *base) first() (*space, error) {
 	if search.Gather(b.Peers, b.Options.Checkpoint.Resume != "")[0] {
-		return resumer{b}.resume()
+		return b.resume()
 	}
-	starts, err := symmetric{b}.begin()
+	starts, err := b.beginWithSymmetry()
 	if err != nil {
 		return nil, err
 	}
@@ -144,7 +144,7 @@ func (b *base) countLeft(s *space) {
 		case inconsistent || b.Sys.Halted(*f):
 		case b.Checker.Beyond(f):
 			b.Beyond++
-		case atDepthLimit && b.isTerminal(f) && symmetric{b}.areImagesTerminal(f):
+		case atDepthLimit && b.isTerminal(f) && b.areImagesTerminal(f):
 			b.Terminal++
 			b.checkEnd(&ends, f)
 		default:

@@ -129,7 +129,7 @@ func (r *resolver) resolveRest() error {
 		}
 		r.made = 0
 	}
-	return symmetric{r.s.base}.check(r.s.LearnedAt)
+	return r.s.checkSymmetry(r.s.LearnedAt)
 }
 
 func (r *resolver) resolveState(k store.Key) (err error) {

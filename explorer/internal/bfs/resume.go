@@ -34,11 +34,8 @@ var errChanged = errors.New("the algorithm has changed since it was written")
 // resumed search, a changed boundary or assumption can cause this.
 type Gap string
 
-// resumer reads a checkpoint.
-type resumer struct{ *base }
-
 // resume returns a space with the states of a checkpoint.
-func (b resumer) resume() (s *space, err error) {
+func (b *base) resume() (s *space, err error) {
 	name := b.Options.Checkpoint.Resume
 	defer func() {
 		if canceled := b.Ctx.Err(); err != nil && canceled != nil {
@@ -71,7 +68,7 @@ func (b resumer) resume() (s *space, err error) {
 }
 
 // open opens a checkpoint of the first process. The others receive it from there.
-func (b resumer) open(name string) (*Header, *checkpoint.Reader, error) {
+func (b *base) open(name string) (*Header, *checkpoint.Reader, error) {
 	var h Header
 	var r *checkpoint.Reader
 	var err error
@@ -93,7 +90,7 @@ type interruptedError struct {
 func (e *interruptedError) Error() string { return "interrupted while " + e.file + " was read" }
 func (e *interruptedError) Unwrap() error { return e.err }
 
-func (b resumer) load(h *Header, r *checkpoint.Reader) (*space, error) {
+func (b *base) load(h *Header, r *checkpoint.Reader) (*space, error) {
 	b.reduction = newReduction(b.Search, h.Schedule == nil) // it continues as it has begun
 	b.reduction.schedule, b.Endless = h.Schedule, h.Endless
 	if h.Cover {
@@ -131,10 +128,10 @@ func (b resumer) load(h *Header, r *checkpoint.Reader) (*space, error) {
 }
 
 // repeat repeats the calls in the log, with the operations of the reduction between them.
-func (b resumer) repeat(r *checkpoint.Reader, events []reduce.Event) error {
+func (b *base) repeat(r *checkpoint.Reader, events []reduce.Event) error {
 	var begun local.Digest
 	r.Bytes(begun[:])
-	if _, err := (symmetric(b)).begin(); err != nil || begun != b.Sys.Log.Start {
+	if _, err := b.beginWithSymmetry(); err != nil || begun != b.Sys.Log.Start {
 		return b.changed(cmp.Or(err, errors.New("an agent's Fresh or Start returns a different result")))
 	}
 	calls := r.Number(math.MaxInt)
@@ -149,11 +146,11 @@ func (b resumer) repeat(r *checkpoint.Reader, events []reduce.Event) error {
 	if err := b.repeatCalls(r, calls); err != nil {
 		return err
 	}
-	return b.Sys.Caller.Watched(func() error { return symmetric(b).check(func(int, uint32) {}) }) // there is no space yet
+	return b.Sys.Caller.Watched(func() error { return b.checkSymmetry(func(int, uint32) {}) }) // there is no space yet
 }
 
 // repeatCalls repeats the calls in the log up to a number, and checks that the results are the same.
-func (b resumer) repeatCalls(r *checkpoint.Reader, until int) error {
+func (b *base) repeatCalls(r *checkpoint.Reader, until int) error {
 	return b.Sys.Caller.Watched(func() error {
 		for b.Sys.Results < until {
 			q := local.Call{Agent: r.Number(math.MaxInt), State: uint32(r.Number(1 << 32)), About: r.Number(math.MaxInt) - 1}
@@ -173,7 +170,7 @@ func (b resumer) repeatCalls(r *checkpoint.Reader, until int) error {
 }
 
 // changed returns the error for user code that returns other results than before.
-func (b resumer) changed(err error) error {
+func (b *base) changed(err error) error {
 	if b.Panic != nil {
 		err, b.Panic = b.Panic.Err, nil // it belongs to the earlier search
 	}
@@ -183,7 +180,7 @@ func (b resumer) changed(err error) error {
 
 // loadStates adds the states to an empty space. The file can come from an untrusted source, so all
 // numbers are checked before they are used as indexes.
-func (b resumer) loadStates(r *checkpoint.Reader, s *space) {
+func (b *base) loadStates(r *checkpoint.Reader, s *space) {
 	l := &loader{Search: b.Search, r: r, s: s, known: isKnown(b.Demand())}
 	levels := r.Number(b.Deepest + 2)
 	if levels < b.Deepest {

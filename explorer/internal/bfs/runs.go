@@ -12,12 +12,9 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// runChecker checks the properties of infinite runs after a search.
-type runChecker struct{ *base }
-
 // shouldCheckLiveness reports whether to check properties of infinite runs. This is not possible if the
 // search ended because of time or memory, and not necessary after another violation.
-func (b runChecker) shouldCheckLiveness() bool {
+func (b *base) shouldCheckLiveness() bool {
 	if !b.Checker.Any((*property.Property).IsUndecided) || b.Panic != nil || b.IsOver() {
 		return false
 	}
@@ -26,7 +23,7 @@ func (b runChecker) shouldCheckLiveness() bool {
 
 // checkLiveness checks the properties of infinite runs, as far as the limits allow. It returns the space that
 // contains the states afterwards.
-func (b runChecker) checkLiveness(s *space) (*space, error) {
+func (b *base) checkLiveness(s *space) (*space, error) {
 	most := b.MaxWork
 	b.MaxWork = 0 // the search has paid for this check in advance
 	defer func() { b.MaxWork = most }()
@@ -49,7 +46,7 @@ func (b runChecker) checkLiveness(s *space) (*space, error) {
 		if l := b.Checker.Properties[i].Lasso; l != nil {
 			err = b.completeLasso(l)
 			if b.reduction.pumps(l.Path) {
-				noteEndless(b.base)
+				noteEndless(b)
 			}
 		}
 	}
@@ -59,7 +56,7 @@ func (b runChecker) checkLiveness(s *space) (*space, error) {
 // closeGraph removes the last dead messages from all states, because the edges of the graph are computed without
 // them. isGraph is false if the states are not those of the reduced system: a limit has kept the search from starting
 // again, or there is no memory.
-func (b runChecker) closeGraph(s *space) (closed *space, isGraph bool, err error) {
+func (b *base) closeGraph(s *space) (closed *space, isGraph bool, err error) {
 	r := b.reduction
 	if !r.Active {
 		return s, true, nil
@@ -87,7 +84,7 @@ func loopOf(l *property.Lasso) int {
 }
 
 // completeLasso turns a fair lasso of the reduced system into one of the system; see reduce.Absorbed.
-func (b runChecker) completeLasso(l *property.Lasso) error {
+func (b *base) completeLasso(l *property.Lasso) error {
 	if b.reduction.Scope != reduce.Absorbed {
 		return nil
 	}
@@ -95,7 +92,7 @@ func (b runChecker) completeLasso(l *property.Lasso) error {
 	isIt := func(start global.State) bool { return b.reduction.reduced(start).Equal(l.Start) }
 	l.Start = b.Starts[slices.IndexFunc(b.Starts, isIt)]
 	loop := l.Moves[loopOf(l):]
-	run := &realRun{b: b.base, at: l.Start}
+	run := &realRun{b: b, at: l.Start}
 	if err := run.follow(l.Moves[:loopOf(l)]); err != nil {
 		return err
 	}

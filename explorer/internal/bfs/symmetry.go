@@ -11,11 +11,8 @@ import (
 // With symmetry, the workers replace each state by its representative before it is stored; see package symmetry.
 // This file finds the states of real paths among their images.
 
-// symmetric contains the steps of a search that do nothing more without symmetry.
-type symmetric struct{ *base }
-
-// begin is Begin, and checks that the start states are symmetric.
-func (b symmetric) begin() ([]global.State, error) {
+// beginWithSymmetry is Begin, and checks that the start states are symmetric if the search uses symmetry.
+func (b *base) beginWithSymmetry() ([]global.State, error) {
 	starts, err := b.Begin()
 	if err == nil && b.Symmetry != nil {
 		err = b.Symmetry.CheckStarts(starts)
@@ -23,8 +20,8 @@ func (b symmetric) begin() ([]global.State, error) {
 	return starts, err
 }
 
-// check checks the new local transitions. See symmetry.Group.Check.
-func (b symmetric) check(learned func(agent int, state uint32)) error {
+// checkSymmetry checks the new local transitions. See symmetry.Group.Check.
+func (b *base) checkSymmetry(learned func(agent int, state uint32)) error {
 	if b.Symmetry == nil {
 		return nil
 	}
@@ -61,7 +58,7 @@ func imagesBefore(s *states, to global.State, ranges []stateset.Range) iter.Seq[
 
 // areImagesTerminal reports whether all images of a state that was not expanded are within the boundary, and have no
 // moves. Nothing has been checked for such a state. Without symmetry, it is true.
-func (b symmetric) areImagesTerminal(f *global.State) bool {
+func (b *base) areImagesTerminal(f *global.State) bool {
 	terminal := true
 	if b.Symmetry != nil {
 		b.Symmetry.NewPermuter().Images(f, nil, nil, nil, func(image, _ *global.State) bool {

@@ -14,7 +14,7 @@ import (
 // as indexes, so that a panic after a resumption is caulk's fault.
 
 // isValid checks the header of a file of this size, after its calls have been repeated.
-func (b resumer) isValid(h *Header, size int64) bool {
+func (b *base) isValid(h *Header, size int64) bool {
 	const century = 100 * 366 * 24 * 60 * 60
 	known := isKnown(b.Demand())
 	isDepth := func(d int) bool { return d >= 0 && d <= h.Deepest }
@@ -41,7 +41,7 @@ func (b resumer) isValid(h *Header, size int64) bool {
 
 // isPath reports whether a path begins in a start state, and consists of known transitions. It updates
 // their numbers for the observer, which change if own moves are computed again; see local.State.Omitted.
-func (b resumer) isPath(p global.Path) bool {
+func (b *base) isPath(p global.Path) bool {
 	if !slices.ContainsFunc(b.Starts, p.Start.Equal) || len(p.Start.Extra) < b.Sys.QueuesAt() {
 		return false
 	}

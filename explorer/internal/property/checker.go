@@ -63,7 +63,7 @@ func (c *Checker) EvaluateStep(i int, f, g *global.State) (a Answer, before, aft
 	if c.orbits != nil {
 		return c.orbits.evaluate(i, f, g)
 	}
-	return single{c}.evaluate(i, f, g)
+	return c.evaluateOne(i, f, g)
 }
 
 // CheckStarts evaluates what a property of moves requires of the start states, if anything. It records the first violation, and
@@ -82,10 +82,8 @@ func (c *Checker) CheckStarts(i int, starts []global.State) *Hit {
 	return nil
 }
 
-// single evaluates one state, without its images.
-type single struct{ *Checker }
-
-func (c single) evaluate(i int, f, g *global.State) (a Answer, before, after global.Reads) {
+// evaluateOne is EvaluateStep for one state, without its images.
+func (c *Checker) evaluateOne(i int, f, g *global.State) (a Answer, before, after global.Reads) {
 	e := c.idle
 	c.idle = nil
 	if e == nil {
@@ -134,10 +132,11 @@ func (c *Checker) test(what string, condition func(model.View) bool, f *global.S
 	if c.orbits != nil {
 		return c.orbits.test(what, condition, f, readsNetwork)
 	}
-	return single{c}.test(what, condition, f, readsNetwork)
+	return c.testOne(what, condition, f, readsNetwork)
 }
 
-func (c single) test(what string, condition func(model.View) bool, f *global.State, readsNetwork *bool) (Answer, global.Reads) {
+// testOne evaluates a condition in one state, without its images.
+func (c *Checker) testOne(what string, condition func(model.View) bool, f *global.State, readsNetwork *bool) (Answer, global.Reads) {
 	holds, reads, err := c.sys.Test(what, condition, f)
 	c.Err = cmp.Or(c.Err, err)
 	*readsNetwork = *readsNetwork || reads.Network
@@ -152,7 +151,7 @@ func (c *Checker) Beyond(f *global.State) bool {
 	if !c.HasBoundary() {
 		return false
 	}
-	a, _ := single{c}.test("the boundary", c.sys.Model.Boundary, f, &c.BoundaryReadsNetwork)
+	a, _ := c.testOne("the boundary", c.sys.Model.Boundary, f, &c.BoundaryReadsNetwork)
 	return a != Holds
 }
 

@@ -16,7 +16,7 @@ import (
 // orbits is the part of a Checker for a search with symmetry.
 type orbits struct {
 	*symmetry.Permuter
-	c             single
+	c             *Checker
 	keepsGoing    bool
 	locating      bool
 	before, after global.Reads // by the last call of answersIn
@@ -27,7 +27,7 @@ type orbits struct {
 func (c *Checker) UseSymmetry(g *symmetry.Group, keepsGoing bool) {
 	c.orbits = nil
 	if g != nil {
-		c.orbits = &orbits{Permuter: g.NewPermuter(), c: single{c}, keepsGoing: keepsGoing}
+		c.orbits = &orbits{Permuter: g.NewPermuter(), c: c, keepsGoing: keepsGoing}
 	}
 }
 
@@ -69,7 +69,7 @@ func (o *orbits) evaluate(i int, f, g *global.State) (a Answer, before, after gl
 		if c.Err != nil { // each further image could take as long
 			return Panics, global.Reads{}, global.Reads{}
 		}
-		return c.evaluate(i, f, g)
+		return c.evaluateOne(i, f, g)
 	})
 	if o.isAbandoned() {
 		return NotApplicable, o.before, o.after
@@ -95,7 +95,7 @@ func (o *orbits) test(what string, condition func(model.View) bool, f *global.St
 	c := o.c
 	all := o.answersIn(f, nil, func(f, _ *global.State) (a Answer, reads, _ global.Reads) {
 		if c.Err == nil {
-			a, reads = c.test(what, condition, f, readsNetwork)
+			a, reads = c.testOne(what, condition, f, readsNetwork)
 		}
 		return a, reads, global.Reads{}
 	})
@@ -123,7 +123,7 @@ func (o *orbits) locate(i int, h *Hit) *Hit {
 	o.locating = false
 	found := *h
 	o.Images(&h.At, h.To, &before, &after, func(f, g *global.State) bool {
-		if a, _, _ := o.c.evaluate(i, f, g); a != want {
+		if a, _, _ := o.c.evaluateOne(i, f, g); a != want {
 			return o.c.Err == nil
 		}
 		found.At = f.Clone()

@@ -18,7 +18,7 @@ func (g *Group) CheckStarts(starts []global.State) error {
 		for _, e := range g.generators {
 			image, known := g.image(g.needed[i], e)
 			if !known {
-				return explainer{g.tables}.startError(g.needed[i], e)
+				return g.startError(g.needed[i], e)
 			}
 			g.need(image)
 		}
@@ -33,7 +33,7 @@ func (g *Group) CheckStarts(starts []global.State) error {
 			p.exchange(&image, e)
 			slices.Sort(image.Net)
 			if !isStart[image.Key()] {
-				return explainer{g.tables}.refusal(e, "the system can start in %s, but not with the two exchanged", global.NewLabels(g.sys).State(f.Agents))
+				return g.refusal(e, "the system can start in %s, but not with the two exchanged", global.NewLabels(g.sys).State(f.Agents))
 			}
 		}
 	}
@@ -97,7 +97,7 @@ func (g *Group) finish() error {
 		}
 		for _, e := range g.generators {
 			if image := g.mustImage(it, e); !g.sys.Agents[image.domain].States[image.number].Halted {
-				return explainer{g.tables}.haltError(it, e)
+				return g.haltError(it, e)
 			}
 		}
 	}
@@ -152,17 +152,17 @@ func (g *Group) checkAgent(s situation, e int) error {
 	other := g.imageOf(s, e)
 	images, err := g.movesIn(other, s)
 	if err != nil {
-		return explainer{g.tables}.callError(e, s, other, err)
+		return g.callError(e, s, other, err)
 	}
 	moves, err := g.movesIn(s, other)
 	if err != nil {
-		return explainer{g.tables}.callError(e, other, s, err)
+		return g.callError(e, other, s, err)
 	}
 	for i := range moves {
 		tr := &moves[i]
 		isImage := func(candidate local.Transition) bool { return g.isImage(s.state.domain, tr, &candidate, e) }
 		if !(i < len(images) && isImage(images[i])) && !slices.ContainsFunc(images, isImage) {
-			return explainer{g.tables}.moveError(e, s, other, tr, images)
+			return g.moveError(e, s, other, tr, images)
 		}
 		g.need(item{s.state.domain, tr.Next})
 		for _, m := range tr.Sent {
@@ -211,7 +211,7 @@ func (g *Group) checkObserver(state, number uint32, e int) error {
 	s := situation{item{m.Agent, before}, m.Message}
 	images, err := g.movesIn(g.imageOf(s, e), s)
 	if err != nil {
-		return explainer{g.tables}.callError(e, s, g.imageOf(s, e), err)
+		return g.callError(e, s, g.imageOf(s, e), err)
 	}
 	fits := false
 	for i := range images {
@@ -220,13 +220,13 @@ func (g *Group) checkObserver(state, number uint32, e int) error {
 		}
 		got, err := o.Observe(g.mustImage(from, e).number, &images[i])
 		if err != nil {
-			return explainer{g.tables}.callError(e, s, g.imageOf(s, e), err)
+			return g.callError(e, s, g.imageOf(s, e), err)
 		}
 		want, known := g.image(to, e)
 		fits = fits || known && got == want.number
 	}
 	if !fits {
-		return explainer{g.tables}.observerError(e, from, to, s, &m.Transition)
+		return g.observerError(e, from, to, s, &m.Transition)
 	}
 	g.need(to)
 	return nil

@@ -14,10 +14,7 @@ import (
 // Cure ends the text of an error about agents that are not interchangeable.
 const Cure = "correct System.Symmetric, or search without symmetry"
 
-// explainer writes the errors.
-type explainer struct{ *tables }
-
-func (g explainer) refusal(e int, format string, args ...any) error {
+func (g *tables) refusal(e int, format string, args ...any) error {
 	if g.unsorted != nil {
 		return fmt.Errorf(`a field with the tag caulk:"sorted" is not in ascending order of IDs: %s; sort it, or remove the tag`, g.format(*g.unsorted))
 	}
@@ -25,21 +22,21 @@ func (g explainer) refusal(e int, format string, args ...any) error {
 	return fmt.Errorf("agents %d and %d are not interchangeable: %s; %s", p.a+1, p.b+1, fmt.Sprintf(format, args...), Cure)
 }
 
-func (g explainer) startError(it item, e int) error {
+func (g *tables) startError(it item, e int) error {
 	return g.refusal(e, "a start state has %s, but none has that with the two exchanged", g.format(it))
 }
 
-func (g explainer) haltError(halted item, e int) error {
+func (g *tables) haltError(halted item, e int) error {
 	return g.refusal(e, "%s is halted, but %s is not", g.format(halted), g.format(g.mustImage(halted, e)))
 }
 
-func (g explainer) observerError(e int, from, to item, s situation, tr *local.Transition) error {
+func (g *tables) observerError(e int, from, to item, s situation, tr *local.Transition) error {
 	return g.refusal(e, "%s goes to %s when %s, but does otherwise with the two exchanged", g.format(from), g.value(to), g.formatMove(s, tr))
 }
 
 // callError returns the error for user code that works in one situation, and fails in its image. A panic is no
 // violation there: if the agents differ, the image can be unreachable.
-func (g explainer) callError(e int, works, fails situation, err error) error {
+func (g *tables) callError(e int, works, fails situation, err error) error {
 	if _, panicked := errors.AsType[*call.PanicError](err); !panicked {
 		return err
 	}
@@ -48,7 +45,7 @@ func (g explainer) callError(e int, works, fails situation, err error) error {
 }
 
 // moveError returns the error for a move without an image. It shows the most similar one.
-func (g explainer) moveError(e int, s, other situation, tr *local.Transition, images []local.Transition) error {
+func (g *tables) moveError(e int, s, other situation, tr *local.Transition, images []local.Transition) error {
 	instead := g.formatSituation(other) + " has no such move"
 	for i := range images {
 		if images[i].Kind == tr.Kind && images[i].Action == tr.Action && images[i].Choice == tr.Choice {
@@ -58,14 +55,14 @@ func (g explainer) moveError(e int, s, other situation, tr *local.Transition, im
 	return g.refusal(e, "%s, but %s", g.formatMove(s, tr), instead)
 }
 
-func (g explainer) formatSituation(s situation) string {
+func (g *tables) formatSituation(s situation) string {
 	if s.message < 0 {
 		return g.format(s.state)
 	}
 	return g.format(s.state) + " with " + g.sys.Caller.FormatMessage(g.sys.Messages[s.message].Envelope)
 }
 
-func (g explainer) formatMove(s situation, tr *local.Transition) string {
+func (g *tables) formatMove(s situation, tr *local.Transition) string {
 	text := g.formatSituation(s)
 	if tr.Kind != model.Deliver {
 		text += " (" + model.Move{Kind: tr.Kind, Action: tr.Action}.Name() + ")"
@@ -87,7 +84,7 @@ func (g explainer) formatMove(s situation, tr *local.Transition) string {
 }
 
 // format describes an item.
-func (g explainer) format(it item) string {
+func (g *tables) format(it item) string {
 	switch {
 	case it.domain < g.messages():
 		return fmt.Sprintf("agent %d in %s", it.domain+1, g.value(it))
@@ -102,7 +99,7 @@ func (g explainer) format(it item) string {
 }
 
 // value formats a state, or the body of a message.
-func (g explainer) value(it item) string {
+func (g *tables) value(it item) string {
 	switch it.domain {
 	case g.messages():
 		return canonical.Format(g.sys.Caller.Body(g.sys.Messages[it.number].Body))
