@@ -234,6 +234,7 @@ func TestEffortFindsALoopInAnEndlessSystem(t *testing.T) {
 }
 
 func TestEffortWithoutMemoryEndsEarly(t *testing.T) {
+	longtest.Require(t)
 	r := explore(t, made(t, "raft", model.Config{Agents: 5}), explorer.Options{Effort: 1, MaxMemory: 1 << 20})
 	if len(r.Bounds) != 1 || r.Bounds[0].Name != "memory" {
 		t.Errorf("the bounds are %+v", r.Bounds)

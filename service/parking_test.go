@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 )
@@ -62,6 +63,7 @@ func TestPatientPathIsRepeated(t *testing.T) {
 }
 
 func TestKeptPathNeedsNoParking(t *testing.T) {
+	longtest.Require(t)
 	dir := t.TempDir()
 	runFailing(t, dir, "leaves 1", true, "-caulk.keep")
 	mustContain(t, runFailing(t, dir, "leaves 0", false, "-test.v"), "has no violation if its loops get more turns")

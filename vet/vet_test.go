@@ -17,5 +17,6 @@ func TestAnalyzer(t *testing.T) {
 
 // Uses of functions in other packages are checked if they belong to the same module.
 func TestAnalyzerOfAModule(t *testing.T) {
+	longtest.Require(t)
 	analysistest.Run(t, filepath.Join(analysistest.TestData(), "module"), vet.Analyzer(), "./agent")
 }
