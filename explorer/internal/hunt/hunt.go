@@ -18,7 +18,7 @@ type order interface {
 	round() error
 }
 
-// BenchmarkOrders has a bug for each order that the others find less often, or never.
+// BenchmarkOrders compares the orders. TestOrdersThatKeepTheirProgress has bugs that walks from the start do not find.
 var orders = []struct {
 	name string
 	make func(*hunter) order
