@@ -17,11 +17,11 @@ import (
 	"github.com/caulk-go/caulk/bench/effort/testdata/splitbrain"
 	"github.com/caulk-go/caulk/bench/effort/testdata/splitlocks"
 	"github.com/caulk-go/caulk/bench/effort/testdata/staleisr"
-	"github.com/caulk-go/caulk/bench/effort/testdata/transfer"
 	"github.com/caulk-go/caulk/bench/effort/testdata/truncation"
 	"github.com/caulk-go/caulk/bench/effort/testdata/viewchange"
-	"github.com/caulk-go/caulk/bench/effort/testdata/zyzzyva"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/scenario/testdata/consensus/transfer"
+	"github.com/caulk-go/caulk/scenario/testdata/consensus/zyzzyva"
 )
 
 // subject is a system to search.
