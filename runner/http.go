@@ -41,7 +41,7 @@ func newClientPort(n *Node) *port {
 	}
 	p := newPort(n, clientRole(), n.c.Clients, credentials)
 	api := &clientAPI{n: n, statuses: make(slots, maxStatuses)}
-	api.admission = &admission{maxState: cmp.Or(n.c.MaxState, defaultMaxState), stateBytes: &n.vitals.stateBytes}
+	api.admission = newAdmission(n.c.MaxState, &n.vitals.stateBytes)
 	p.handler = api.routes()
 	return p
 }

@@ -23,8 +23,7 @@ const (
 
 	// A request up to smallRequest is served whatever the size of the state, so that clients can
 	// read, and replace large values.
-	smallRequest    = 1 << 10
-	defaultMaxState = maxPacket / 2
+	smallRequest = 1 << 10
 
 	maxStatuses = 16 // concurrent answers to /status, each of which has a copy of the state
 )
@@ -116,37 +115,65 @@ func (s slots) take(ctx context.Context) bool {
 
 func (s slots) release() { <-s }
 
-// errFull refuses a large request, because each step and each commit copies the whole state.
+// errFull refuses a large request while the state is above Config.MaxState.
 var errFull = errors.New("the node's state is too large")
 
 // admission limits the requests of HTTP clients that wait for the agent. It is safe for concurrent use.
 type admission struct {
-	maxState   int64
+	maxState   int64 // 0: no limit
 	stateBytes *atomic.Int64
+	requests   slots
 
-	mu              sync.Mutex
-	requests, bytes int
+	bytes atomic.Int64  // of the requests above smallRequest
+	turn  slots         // is held by the large request that is next, so that they enter in order
+	left  chan struct{} // has a token if a large request has left
+}
+
+func newAdmission(maxState int64, stateBytes *atomic.Int64) *admission {
+	return &admission{maxState: maxState, stateBytes: stateBytes, requests: make(slots, maxUnanswered), turn: make(slots, 1), left: make(chan struct{}, 1)}
 }
 
 // enter returns an error, or counts a request of a size until leave.
 func (a *admission) enter(size int) error {
-	a.mu.Lock()
-	defer a.mu.Unlock()
 	large := size > smallRequest
-	switch {
-	case large && a.stateBytes.Load() > a.maxState:
+	if large && a.maxState > 0 && a.stateBytes.Load() > a.maxState {
 		return fmt.Errorf("%w for a request of more than %d bytes: it is above the %d bytes of --max-state", errFull, smallRequest, a.maxState)
-	case a.requests == maxUnanswered, large && a.bytes+size > maxUnansweredBytes:
+	}
+	select {
+	case a.requests <- struct{}{}:
+	default:
 		return ErrBusy
 	}
-	a.requests++
-	a.bytes += size
+	if large && !a.reserve(int64(size)) {
+		a.requests.release()
+		return ErrBusy
+	}
 	return nil
 }
 
+// reserve waits for room for a large request, at most for answerTimeout, and reports whether it has got it.
+func (a *admission) reserve(size int64) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
+	defer cancel()
+	if !a.turn.take(ctx) {
+		return false
+	}
+	defer a.turn.release()
+	for a.bytes.Load()+size > maxUnansweredBytes {
+		select {
+		case <-a.left:
+		case <-ctx.Done():
+			return false
+		}
+	}
+	a.bytes.Add(size)
+	return true
+}
+
 func (a *admission) leave(size int) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.requests--
-	a.bytes -= size
+	a.requests.release()
+	if size > smallRequest {
+		a.bytes.Add(-int64(size))
+		wake(a.left)
+	}
 }

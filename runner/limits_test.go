@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -107,31 +109,39 @@ func TestLargeAndSlowBodies(t *testing.T) {
 	}
 }
 
-func TestAdmission(t *testing.T) {
-	a := admission{maxState: 100, stateBytes: new(atomic.Int64)}
+func TestAdmission(t *testing.T) { synctest.Test(t, testAdmission) }
+
+func testAdmission(t *testing.T) {
+	a := newAdmission(100, new(atomic.Int64))
 	enter := func(times, size int, want error) {
 		t.Helper()
 		for range times {
 			if err := a.enter(size); !errors.Is(err, want) {
-				t.Fatalf("a request of %d bytes, with %d others: %v", size, a.requests, err)
+				t.Fatalf("a request of %d bytes, with %d others: %v", size, len(a.requests), err)
 			}
 		}
 	}
 	enter(2, maxBody, nil)
 	enter(1, smallRequest+1, ErrBusy)
+	time.AfterFunc(answerTimeout/2, func() { a.leave(maxBody) })
+	enter(1, maxBody, nil)
 	enter(maxUnanswered-2, 0, nil)
 	enter(1, 0, ErrBusy)
 	a.leave(maxBody)
 	a.stateBytes.Store(101)
 	enter(1, smallRequest+1, errFull)
 	enter(1, smallRequest, nil)
+
+	a = newAdmission(Config{}.MaxState, new(atomic.Int64))
+	a.stateBytes.Store(1 << 40)
+	enter(1, maxBody, nil)
 }
 
 // Large requests whose clients have hung up count towards the limits.
 func TestAbandonedRequests(t *testing.T) {
 	gone, hangUp := context.WithCancel(t.Context())
 	hangUp()
-	api := clientAPI{admission: &admission{stateBytes: new(atomic.Int64)}}
+	api := clientAPI{admission: newAdmission(0, new(atomic.Int64))}
 	for size, want := range map[int]error{smallRequest: context.Canceled, maxBody: nil} {
 		r := httptest.NewRequestWithContext(gone, "POST", "/put", strings.NewReader(strings.Repeat(" ", size)))
 		if _, err := api.await(r, func(r *http.Request) (any, error) { return nil, r.Context().Err() }); !errors.Is(err, want) {

@@ -70,7 +70,7 @@ type Config struct {
 	AllowHosts []string
 
 	// MaxState is the size of the agent's state, in bytes, above which the port Clients refuses
-	// requests of more than 1 KiB; 0: 8 MiB.
+	// requests of more than 1 KiB; 0: no limit.
 	MaxState int64
 
 	// Incarnation is the number of earlier starts of the agent, as far as the caller knows. It is

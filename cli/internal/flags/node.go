@@ -45,7 +45,7 @@ func Node() []command.Flag {
 		{Name: "tls-ca", Category: accessCategory, Value: "FILE", Doc: "the authorities that sign the certificates of nodes"},
 		{Name: "tls-client-ca", Category: accessCategory, Value: "FILE", Doc: "clients must use TLS, with a certificate of one of these authorities (default: clients use no TLS)"},
 		{Name: "allow-host", Category: accessCategory, Value: "NAME", Repeatable: true, Doc: "a host name that a port on loopback accepts, as from a proxy; repeatable"},
-		{Name: "max-state", Category: accessCategory, Value: "SIZE", Doc: "refuse requests of more than 1 KiB while the agent's state is larger (default: 8MiB)"},
+		{Name: "max-state", Category: accessCategory, Value: "SIZE", Doc: "refuse requests of more than 1 KiB while the agent's state is larger (default: no limit)"},
 	}
 }
 
