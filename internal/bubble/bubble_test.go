@@ -72,6 +72,19 @@ func TestOriginalStreamsAreCapturedInBubbles(t *testing.T) {
 	}
 }
 
+var stderrOfLogger = os.Stderr
+
+func TestStderrIsCapturedWithJSON(t *testing.T) {
+	before := os.Stderr
+	t.Cleanup(func() { os.Stderr = before })
+	os.Stderr = os.Stdout // as go test -json does
+	rt := open(t)
+	rt.New().Close(func() { fmt.Fprintln(stderrOfLogger, "error") })
+	if got := rt.Output.Take(); !slices.Equal(got, []string{"error"}) {
+		t.Errorf("%q is captured", got)
+	}
+}
+
 func TestLeak(t *testing.T) {
 	clean, err := open(t).New().Close(func() { go func() { select {} }() })
 	if clean || err != nil {

@@ -16,15 +16,19 @@ import (
 type Output struct {
 	Stdout, Stderr *os.File // the original streams
 
-	own     [2]os.File // what Stdout and Stderr point to, unless they are diverted
+	own     [3]os.File // what Stdout, Stderr and firstStderr point to, unless they are diverted
 	logger  io.Writer
 	file    *os.File
 	steps   *os.File // see SetLastSteps
 	dismiss func()   // ends the reporter
 }
 
+// firstStderr is the stream that loggers in package-level variables have got. With go test -json, package testing later sets
+// os.Stderr to os.Stdout.
+var firstStderr = os.Stderr
+
 func capture(t *testing.T, fatal func(message string)) (*Output, error) {
-	o := &Output{Stdout: os.Stdout, Stderr: os.Stderr, own: [2]os.File{*os.Stdout, *os.Stderr}}
+	o := &Output{Stdout: os.Stdout, Stderr: os.Stderr, own: [3]os.File{*os.Stdout, *os.Stderr, *firstStderr}}
 	err := useLogger(func() { o.logger = log.Writer() })
 	if err != nil {
 		return nil, err
@@ -89,12 +93,22 @@ func setStreams(stdout, stderr *os.File) {
 // before the test began. So has package testing, whose output must not be captured, and which writes between two runs of a bubble.
 //
 //go:norace
-func (o *Output) divert() { *o.Stdout, *o.Stderr = *o.file, *o.file }
+func (o *Output) divert() {
+	for _, stream := range o.streams() {
+		*stream = *o.file
+	}
+}
 
 // restore undoes divert. Both replace one pointer in each stream, on one processor, so a writer gets the old file or the new one.
 //
 //go:norace
-func (o *Output) restore() { *o.Stdout, *o.Stderr = o.own[0], o.own[1] }
+func (o *Output) restore() {
+	for i, stream := range o.streams() {
+		*stream = o.own[i]
+	}
+}
+
+func (o *Output) streams() [3]*os.File { return [...]*os.File{o.Stdout, o.Stderr, firstStderr} }
 
 // Take returns the lines written since its last call, up to a megabyte.
 func (o *Output) Take() []string {
