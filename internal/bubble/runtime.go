@@ -59,6 +59,7 @@ func Open(t *testing.T, limit time.Duration, fatal func(message string)) (*Runti
 		rt.Close()
 		return nil, err
 	}
+	rt.redirectGenerators()
 	rt.ResetRandom()
 	return rt, nil
 }
