@@ -49,7 +49,7 @@ type Data struct {
 
 const caveat = "not explored: a restart, failover or eviction that loses writes or scripts, open connections that stay read-only for good, " +
 	"errors such as OOM and BUSY, a failed handshake or PING, scripts that another process has loaded, " +
-	"pipelines that arrive late beyond a WATCH, a PUBLISH or a blocking command, a SCAN in several steps, and other orders or random choices of elements"
+	"pipelines that arrive late beyond a WATCH, a PUBLISH or a blocking command, a SCAN in several steps, true sizes in memory, and other orders or random choices of elements"
 
 // New returns a server that has executed some commands at midnight UTC 2000-01-01, when a search starts. Their words
 // are separated by spaces; single quotes enclose a word that has some. Blank commands and a byte order mark are skipped, so

@@ -30,7 +30,7 @@ func TestCommandsAgree(t *testing.T) {
 			// Neighbours in the list have the same type of key.
 			args := expand(rng, all[(from+rng.IntN(20))%len(all)])
 			if rng.IntN(8) == 0 {
-				args = expand(rng, all[rng.IntN(28)])
+				args = expand(rng, all[rng.IntN(29)])
 			}
 			before := p.describe(args)
 			difference, refusal := p.compare(args, expand(rng, "key")[0])
@@ -151,16 +151,21 @@ func (call client) readAll(key string) Key {
 	}
 	full := call("XINFO", "STREAM", key, "FULL", "COUNT", "0")
 	k.Stream = &Stream{LastID: parseID(full.Field("last-generated-id").Text, 0)}
+	k.Stream.Added = full.Field("entries-added").Int()
+	k.Stream.MaxDeleted = parseID(full.Field("max-deleted-entry-id").Text, 0)
 	for _, e := range full.Field("entries").Items {
 		k.Stream.Entries = append(k.Stream.Entries, Entry{parseID(e.Items[0].Text, 0), e.Items[1].Texts()})
 	}
 	for _, info := range full.Field("groups").Items {
-		g := Group{Name: info.Field("name").Text, LastID: parseID(info.Field("last-delivered-id").Text, 0)}
+		g := Group{Name: info.Field("name").Text, LastID: parseID(info.Field("last-delivered-id").Text, 0), Read: unknown}
+		if read := info.Field("entries-read"); !read.Nil {
+			g.Read = read.Int()
+		}
 		for _, p := range info.Field("pending").Items {
 			g.Pending = append(g.Pending, Pending{parseID(p.Items[0].Text, 0), p.Items[1].Text, p.Items[2].Int(), p.Items[3].Int()})
 		}
 		for _, consumer := range info.Field("consumers").Items {
-			g.Consumers = append(g.Consumers, consumer.Field("name").Text)
+			g.Consumers = append(g.Consumers, Consumer{Name: consumer.Field("name").Text})
 		}
 		k.Stream.Groups = append(k.Stream.Groups, g)
 	}
@@ -198,9 +203,12 @@ func normalKey(k Key, now int64) string {
 	}
 	text := fmt.Sprintf("%s%q expires %d", k.Type, items, k.Expires)
 	if k.Stream != nil {
-		text += fmt.Sprint(k.Stream.Entries, k.Stream.LastID)
+		text += fmt.Sprint(k.Stream.Entries, k.Stream.LastID, k.Stream.Added, k.Stream.MaxDeleted)
 		for _, g := range k.Stream.Groups {
-			text += fmt.Sprint(" ", g.Name, "@", g.LastID, g.Consumers)
+			text += fmt.Sprint(" ", g.Name, "@", g.LastID, g.Read)
+			for _, c := range g.Consumers {
+				text += " " + c.Name
+			}
 			for _, p := range g.Pending {
 				p.Delivered = kiloseconds(now - p.Delivered)
 				text += fmt.Sprint(p)
@@ -219,7 +227,7 @@ func normalNumber(text string) string {
 	return fmt.Sprint(n)
 }
 
-// normalReply removes what Redis leaves open: the text after the code of an error, orders, random choices, and the time.
+// normalReply removes what Redis leaves open: the text after the code of an error, orders, random choices, sizes in memory, and the time.
 func normalReply(args []string, v resp.Value) string {
 	if v.Kind == resp.Error {
 		return "-" + strings.Fields(v.Text)[0]
@@ -245,6 +253,12 @@ func normalReply(args []string, v resp.Value) string {
 		for i := 0; len(args) > 3 && i < len(v.Items); i++ {
 			v.Items[i].Items[2] = resp.Int(kiloseconds(v.Items[i].Items[2].Int()))
 		}
+	case "XINFO":
+		for i := 0; args[1] == "CONSUMERS" && i < len(v.Items); i++ {
+			v.Items[i].Items[5] = resp.Int(kiloseconds(v.Items[i].Items[5].Int()))
+		}
+	case "MEMORY":
+		v.Text = fmt.Sprint(v.Int() > 0)
 	case "SPOP", "SRANDMEMBER":
 		v.Text = ""
 		sortItems(v, 1)

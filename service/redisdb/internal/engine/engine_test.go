@@ -83,6 +83,9 @@ func TestTime(t *testing.T) {
 		{99, "XAUTOCLAIM s g d 100 0 JUSTID", "[0-0 [] []]", true},
 		{1, "XAUTOCLAIM s g d 100 0 JUSTID", "[0-0 [1001501-1] []]", true},
 		{5, "XPENDING s g - + 1", "[[1001501-1 d 5 1]]", true},
+		{0, "XINFO CONSUMERS s g", "[[name c pending 0 idle 105] [name d pending 1 idle 5]]", true},
+		{0, "XREADGROUP GROUP g c STREAMS s 0", "[[s []]]", false},
+		{0, "XINFO CONSUMERS s g", "error: refused: XINFO CONSUMERS is not supported after the consumer c has asked for its pending entries and got none", false},
 	} {
 		s.now += step.after
 		got := s.call(strings.Fields(step.command)...).String()
@@ -110,7 +113,7 @@ func TestEqualContentsAreEqualData(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	s := newSession()
 	for _, command := range []string{
-		"OBJECT FREQ k", "SCAN 17", "COPY a b DB 1", "ZADD z 1 a 2 a", "SET k v EX 99999999999", "XADD s MAXLEN ~ 0 * a 1",
+		"OBJECT FREQ k", "MEMORY STATS", "XINFO HELP", "XINFO STREAM s FULL", "SCAN 17", "COPY a b DB 1", "ZADD z 1 a 2 a", "SET k v EX 99999999999", "XADD s MAXLEN ~ 0 * a 1",
 		"XGROUP CREATE s g 0 ENTRIESREAD 1", "EVAL return(math.random()) 0", "EVAL redis.setresp(3) 0", "EVAL return{double=1} 0",
 		"EVAL pcall(function()return(struct)end) 0", "EVAL #!lua 0", "EVAL return({goto=1}) 0", "EVAL return(function(...)return(arg)end)() 0", "ZADD z 0x10 a",
 	} {

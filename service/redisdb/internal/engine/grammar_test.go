@@ -22,6 +22,7 @@ EXPIREAT key at NX|XX|GT|LT?
 EXPIRETIME key
 FLUSHDB
 KEYS pattern
+MEMORY USAGE key SAMPLES+count?
 PERSIST key
 PEXPIRE key ms NX|XX|GT|LT?
 PEXPIREAT key atms NX|XX|GT|LT?
@@ -148,6 +149,8 @@ XGROUP CREATE x group id|$|0 MKSTREAM?
 XGROUP SETID x group id|$|0
 XGROUP DESTROY x group
 XGROUP CREATECONSUMER|DELCONSUMER x group consumer
+XINFO STREAM|GROUPS|GROUPS x
+XINFO CONSUMERS x group
 XLEN x
 XPENDING x group
 XPENDING x group IDLE+idle? from to count consumer?

@@ -11,9 +11,16 @@ import (
 // Group is a consumer group.
 type Group struct {
 	Name      string
-	LastID    ID        // of the last delivered entry
-	Consumers []string  // sorted
-	Pending   []Pending // by ID
+	LastID    ID         // of the last delivered entry
+	Read      int64      // the position of that entry among all that were added, or unknown
+	Consumers []Consumer // by name
+	Pending   []Pending  // by ID
+}
+
+// Consumer is a member of a group.
+type Consumer struct {
+	Name string
+	Seen int64 // the Unix time in milliseconds of its last read or claim, or unknown
 }
 
 // Pending is an entry that is delivered, and not acknowledged.
@@ -42,19 +49,30 @@ func (g *Group) find(id ID) (index int, found bool) {
 	return slices.BinarySearchFunc(g.Pending, id, func(p Pending, id ID) int { return p.ID.compare(id) })
 }
 
-// addConsumer returns the number of new consumers.
-func (g *Group) addConsumer(name string) int64 {
-	i, found := slices.BinarySearch(g.Consumers, name)
-	if found {
-		return 0
+func (g *Group) findConsumer(name string) (index int, found bool) {
+	return slices.BinarySearchFunc(g.Consumers, name, func(c Consumer, name string) int { return cmp.Compare(c.Name, name) })
+}
+
+// see records the time at which a consumer is active, and adds the consumer if it is new.
+func (g *Group) see(name string, now int64) {
+	i, found := g.findConsumer(name)
+	if !found {
+		g.Consumers = slices.Insert(g.Consumers, i, Consumer{Name: name})
 	}
-	g.Consumers = slices.Insert(g.Consumers, i, name)
-	return 1
+	g.Consumers[i].Seen = now
+}
+
+// pendingCounts returns the number of pending entries by consumer.
+func (g *Group) pendingCounts() map[string]int64 {
+	counts := map[string]int64{}
+	for _, p := range g.Pending {
+		counts[p.Consumer]++
+	}
+	return counts
 }
 
 // assign adds or replaces a pending entry.
 func (g *Group) assign(p Pending) {
-	g.addConsumer(p.Consumer)
 	g.remove(p.ID)
 	i, _ := g.find(p.ID)
 	g.Pending = slices.Insert(g.Pending, i, p)
@@ -93,7 +111,7 @@ func xgroup(r *run, args []string) resp.Value {
 	case action == "CREATE" && found:
 		reject("BUSYGROUP Consumer Group name already exists")
 	case action == "CREATE":
-		s.Groups = slices.Insert(s.Groups, i, Group{Name: name, LastID: id})
+		s.Groups = slices.Insert(s.Groups, i, Group{Name: name, LastID: id, Read: unknown})
 		if r.stream(key) == nil {
 			r.addStream(key, s)
 		}
@@ -106,11 +124,16 @@ func xgroup(r *run, args []string) resp.Value {
 		reject("NOGROUP No such consumer group '%s' for key name '%s'", name, key)
 	case action == "SETID":
 		s.Groups[i].LastID = id
+		s.Groups[i].Read = unknown
 	case action == "CREATECONSUMER":
-		return resp.Int(s.Groups[i].addConsumer(argument))
+		if _, exists := s.Groups[i].findConsumer(argument); exists {
+			return resp.Int(0)
+		}
+		s.Groups[i].see(argument, r.now())
+		return resp.Int(1)
 	case action == "DELCONSUMER":
 		g := &s.Groups[i]
-		g.Consumers = slices.DeleteFunc(g.Consumers, func(c string) bool { return c == argument })
+		g.Consumers = slices.DeleteFunc(g.Consumers, func(c Consumer) bool { return c.Name == argument })
 		return resp.Int(g.removeFunc(func(p Pending) bool { return p.Consumer == argument }))
 	default:
 		refuse("XGROUP %s is not supported", action)
@@ -154,14 +177,11 @@ func (r *run) summary(g *Group) resp.Value {
 	if n == 0 {
 		return resp.List(resp.Int(0), resp.Nil(resp.Bulk, r.protocol), resp.Nil(resp.Bulk, r.protocol), resp.Nil(resp.Array, r.protocol))
 	}
-	counts := map[string]int64{}
-	for _, p := range g.Pending {
-		counts[p.Consumer]++
-	}
+	counts := g.pendingCounts()
 	var consumers []resp.Value
-	for _, name := range g.Consumers {
-		if counts[name] > 0 {
-			consumers = append(consumers, resp.Strings(name, itoa(counts[name])))
+	for _, c := range g.Consumers {
+		if counts[c.Name] > 0 {
+			consumers = append(consumers, resp.Strings(c.Name, itoa(counts[c.Name])))
 		}
 	}
 	return resp.List(resp.Int(int64(n)), g.Pending[0].ID.reply(), g.Pending[n-1].ID.reply(), resp.List(consumers...))
@@ -174,14 +194,16 @@ type claim struct {
 	consumer   string
 	idle       int64 // at least
 	justID     bool
-	delivered  func() int64
+	now        Clock
+	age        int64 // the idle time to set
 	deliveries int64 // to set; negative: count
 }
 
 // take gives a pending entry to the consumer of a claim, and returns its part of the reply.
 func (c claim) take(g *Group, p Pending, e Entry) resp.Value {
 	p.Consumer = c.consumer
-	p.Delivered = c.delivered()
+	p.Delivered = c.now() - c.age
+	g.see(c.consumer, c.now())
 	if c.deliveries >= 0 {
 		p.Deliveries = c.deliveries
 	} else if !c.justID {
@@ -197,7 +219,7 @@ func (c claim) take(g *Group, p Pending, e Entry) resp.Value {
 func xclaim(r *run, args []string) resp.Value {
 	s, g := r.group(args[1], args[2], "")
 	w := words(args[3:])
-	c := claim{consumer: w.next(), idle: w.int(), delivered: r.now, deliveries: -1}
+	c := claim{consumer: w.next(), idle: w.int(), now: r.now, deliveries: -1}
 	var ids []ID
 	for len(w) > 0 && strings.IndexAny(w[0], "0123456789") == 0 {
 		ids = append(ids, parseID(w.next(), 0))
@@ -206,8 +228,7 @@ func xclaim(r *run, args []string) resp.Value {
 	for len(w) > 0 {
 		switch {
 		case w.take("IDLE"):
-			idle := max(w.int(), 0)
-			c.delivered = func() int64 { return r.now() - idle }
+			c.age = max(w.int(), 0)
 		case w.take("RETRYCOUNT"):
 			c.deliveries = w.int()
 		case w.take("FORCE"):
@@ -236,7 +257,7 @@ func xclaim(r *run, args []string) resp.Value {
 
 func xautoclaim(r *run, args []string) resp.Value {
 	w := words(args[3:])
-	c := claim{consumer: w.next(), idle: w.int(), delivered: r.now, deliveries: -1}
+	c := claim{consumer: w.next(), idle: w.int(), now: r.now, deliveries: -1}
 	contains := interval(w.next(), "+")
 	count := int64(100)
 	c.justID = w.take("JUSTID")

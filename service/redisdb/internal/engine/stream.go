@@ -20,6 +20,9 @@ type Stream struct {
 	Entries []Entry // by ID
 	LastID  ID      // the largest so far, also of a deleted entry
 	Groups  []Group // by name
+
+	Added      int64 // the number of entries so far
+	MaxDeleted ID    // the largest that XDEL has deleted
 }
 
 // Entry is an entry of a stream.
@@ -61,9 +64,11 @@ func (r *run) addStream(key string, s *Stream) {
 
 // clone returns a copy, with nil for each empty slice.
 func (s *Stream) clone() *Stream {
-	c := &Stream{Entries: append([]Entry(nil), s.Entries...), LastID: s.LastID}
+	c := &Stream{Entries: append([]Entry(nil), s.Entries...), LastID: s.LastID, Added: s.Added, MaxDeleted: s.MaxDeleted}
 	for _, g := range s.Groups {
-		c.Groups = append(c.Groups, Group{g.Name, g.LastID, append([]string(nil), g.Consumers...), append([]Pending(nil), g.Pending...)})
+		g.Consumers = append([]Consumer(nil), g.Consumers...)
+		g.Pending = append([]Pending(nil), g.Pending...)
+		c.Groups = append(c.Groups, g)
 	}
 	return c
 }
@@ -160,6 +165,7 @@ func xadd(r *run, args []string) resp.Value {
 		reject("ERR The ID specified in XADD is equal or smaller than the target stream top item")
 	}
 	s.LastID = id
+	s.Added++
 	s.Entries = append(s.Entries, Entry{id, w})
 	if trim != nil {
 		trim(s)
@@ -211,6 +217,12 @@ func xtrim(r *run, args []string) resp.Value {
 func xdel(r *run, args []string) resp.Value {
 	s := cmp.Or(r.stream(args[1]), &Stream{})
 	ids := parseIDs(args[2:])
+	for _, id := range ids {
+		_, found := s.find(id)
+		if found && id.compare(s.MaxDeleted) > 0 {
+			s.MaxDeleted = id
+		}
+	}
 	before := len(s.Entries)
 	s.Entries = slices.DeleteFunc(s.Entries, func(e Entry) bool { return slices.Contains(ids, e.ID) })
 	return resp.Int(int64(before - len(s.Entries)))

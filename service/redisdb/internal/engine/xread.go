@@ -99,8 +99,8 @@ func xreadgroup(r *run, args []string) resp.Value {
 		var entries []resp.Value
 		for _, e := range s.after(g.LastID, q.count) {
 			entries = append(entries, e.reply())
-			g.LastID = e.ID
-			g.addConsumer(q.consumer)
+			s.advance(g, e.ID)
+			g.see(q.consumer, r.now())
 			if !q.noAck {
 				g.assign(Pending{e.ID, q.consumer, r.now(), 1})
 			}
@@ -114,8 +114,12 @@ func xreadgroup(r *run, args []string) resp.Value {
 
 // redeliver returns the pending entries of a consumer after an ID.
 func (r *run) redeliver(s *Stream, g *Group, q reading, after ID) resp.Value {
-	g.addConsumer(q.consumer)
 	own := slices.DeleteFunc(slices.Clone(g.Pending), func(p Pending) bool { return p.Consumer != q.consumer || p.ID.compare(after) <= 0 })
+	if _, isKnown := g.findConsumer(q.consumer); isKnown && len(own) == 0 {
+		g.see(q.consumer, unknown) // with the time, each empty poll would change the data, and its loop would never be idle
+	} else {
+		g.see(q.consumer, r.now())
+	}
 	entries := resp.List()
 	for _, p := range first(own, q.count) {
 		reply := resp.List(p.ID.reply(), resp.Nil(resp.Array, r.protocol))
