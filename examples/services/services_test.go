@@ -14,7 +14,7 @@ import (
 	"github.com/caulk-go/caulk/service"
 )
 
-var update = flag.Bool("update", false, "rewrite the stories in testdata, which docs/services/recipes.md links to")
+var update = flag.Bool("update", false, "rewrite the stories in testdata, which the manual shows")
 
 // compare wants the first of two tests to be violated for this reason, as testdata tells, and the
 // second, of the mended handler, to hold in every state. Unless they say otherwise, both may have one crash and one timeout.
