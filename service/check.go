@@ -22,6 +22,7 @@ import (
 // the path to the violation. It also fails if a job never succeeds, if a property is never evaluated, or if a message of a
 // Queue can never be handled. Without Test.Effort, it fails if the search is not complete.
 //
+// A test that passes logs a verdict of at most five lines; the flag -caulk.details adds the rest.
 // If the environment variable CAULK_SUMMARY names a file, Check appends its verdict to that.
 //
 // A failure prints a command that runs only its path. Check first tries the paths in the test's folder
@@ -73,9 +74,10 @@ func (test *Test[S]) searchForCheck(t *testing.T, untyped setup.Test) (result te
 		result.Failure.Notes = r.Notes
 		return result, err
 	}
-	result.Verdict = append([]string{verdict.Summary(r, untyped.Faults)}, r.Notes...)
+	result.Verdict = append([]string{v.Headline()}, r.Notes...)
 	result.Passes = verdict.Passes(r)
 	if result.Passes {
+		result.Brief = v.Brief(reached.uncalled())
 		result.Details = []string{verdict.GeneralNote(&untyped)}
 	}
 	result.Details = append(result.Details, reached.lines(test.adapters())...)

@@ -205,9 +205,25 @@ func TestKeptPathComesFirst(t *testing.T) {
 }
 
 func TestGreenRunListsCalls(t *testing.T) {
-	out := runFailing(t, t.TempDir(), "unused", false, "-test.v")
+	out := runFailing(t, t.TempDir(), "unused", false, "-test.v", "-caulk.details")
 	want := `calls reached:\n +payment.go:\d+  orders.Get\n +payment.go:\d+  bank.Charge\n +payment.go:\d+  orders.Put\n +never called: locks\n`
 	if !regexp.MustCompile(want).MatchString(out) {
 		t.Errorf("%s is not in\n%s", want, out)
 	}
+}
+
+func TestGreenRunIsBrief(t *testing.T) {
+	dir := t.TempDir()
+	out := runFailing(t, dir, "unused", false, "-test.v", "-test.artifacts", "-test.outputdir="+dir)
+	want := `holds in all .*\n +assumed: the service ignores the clock.*\n +warning: never called: locks \(see -caulk.details\)\n`
+	if !regexp.MustCompile(want).MatchString(out) || strings.Contains(out, "never explored") {
+		t.Errorf("the verdict is not %s:\n%s", want, out)
+	}
+	_, rest, _ := strings.Cut(out, "to read the whole verdict, open ")
+	name, _, _ := strings.Cut(rest, "\n")
+	page, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	mustContain(t, string(page), "Test.ReadsClock drops this", "never explored", "calls reached")
 }

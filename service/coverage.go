@@ -57,10 +57,8 @@ func (c *coverage) lines(adapters source.Adapters) (lines []string) {
 		return nil
 	}
 	var sites []callSite
-	called := make([]bool, len(c.host.Fakes))
 	width := 0
 	for _, call := range c.calls {
-		called[call.Fake] = true
 		if frames := adapters.Site(call.stack); len(frames) > 0 {
 			method := c.host.Fakes[call.Fake].Name + "." + strings.Join(strings.Fields(call.Method), " ")
 			sites = append(sites, callSite{frames[0], printable.Line(steps.Shorten(method, 80))})
@@ -76,16 +74,23 @@ func (c *coverage) lines(adapters source.Adapters) (lines []string) {
 	if len(lines) > 0 {
 		lines = slices.Insert(slices.Compact(lines), 0, "calls reached:")
 	}
-	var never []string
-	for i, f := range c.host.Fakes {
-		if !called[i] {
-			never = append(never, printable.Line(f.Name))
-		}
-	}
-	if len(never) > 0 {
+	if never := c.uncalled(); len(never) > 0 {
 		lines = append(lines, "never called: "+strings.Join(never, ", "))
 	}
 	return lines
+}
+
+// uncalled returns the names of the fakes without a call. c can be nil.
+func (c *coverage) uncalled() (names []string) {
+	if c == nil {
+		return nil
+	}
+	for i, f := range c.host.Fakes {
+		if !slices.ContainsFunc(c.calls, func(call stackedCall) bool { return call.Fake == i }) {
+			names = append(names, printable.Line(f.Name))
+		}
+	}
+	return names
 }
 
 // fold lists only the first of many sorted sites that have one line and one first word. Some clients write values into their statements.

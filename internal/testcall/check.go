@@ -37,6 +37,9 @@ type Result struct {
 	Passes  bool
 	Verdict []string // lines for the log and the summary
 	Details []string // further lines for the log
+
+	// Brief takes the place of Verdict and Details, unless it is empty or DetailsFlag is set. The page then has all of them.
+	Brief []string
 }
 
 // Failure is a path that violates a property.
@@ -90,18 +93,33 @@ func (k Checker[P]) Check(c Call) error {
 		return k.fail(c, f)
 	}
 	r, err := k.Search()
-	text := strings.Join(slices.Concat(r.Verdict, r.Details), "\n")
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case r.Failure != nil:
+	}
+	if r.Failure != nil {
 		return k.fail(c, r.Failure)
-	case r.Passes:
+	}
+	return c.report(r)
+}
+
+// report prints the result of a search without a failure, and fails the test unless it passes.
+func (c Call) report(r Result) error {
+	c.Helper()
+	whole := strings.Join(slices.Concat(r.Verdict, r.Details), "\n")
+	text, summary := whole, r.Verdict
+	if len(r.Brief) > 0 && Flag(DetailsFlag) != "true" {
+		text, summary = strings.Join(r.Brief, "\n"), r.Brief
+	}
+	if r.Passes {
 		c.Log(text)
-	default:
+	} else {
 		c.Error(text)
 	}
-	return c.addToSummary(r.Verdict...)
+	err := c.addToSummary(summary...)
+	if err != nil || len(r.Brief) == 0 {
+		return err
+	}
+	return c.writePage(r.Brief[0], nil, whole)
 }
 
 // tryKept runs the kept paths, and returns the first failure, or nil.

@@ -51,7 +51,7 @@ func (c Call) kept(extension string) (names []string, err error) {
 	return names, err
 }
 
-// writePage writes the page of a failure, and says so, if the test binary has the flag -artifacts.
+// writePage writes the page of a failure, or without a story that of a verdict, and says so, if the test binary has the flag -artifacts.
 func (c Call) writePage(headline string, story *steps.Story, report string) error {
 	c.Helper()
 	if Flag("test.artifacts") != "true" {
@@ -61,14 +61,18 @@ func (c Call) writePage(headline string, story *steps.Story, report string) erro
 	if err != nil {
 		return err
 	}
-	name := filepath.Join(c.ArtifactDir(), "path.html")
-	if c.Number > 1 {
-		name = filepath.Join(c.ArtifactDir(), fmt.Sprintf("path-%d.html", c.Number))
+	base, purpose := "path", "to step through the path"
+	if story == nil {
+		base, purpose = "verdict", "to read the whole verdict"
 	}
+	if c.Number > 1 {
+		base += fmt.Sprint("-", c.Number)
+	}
+	name := filepath.Join(c.ArtifactDir(), base+".html")
 	if err := writeWhole(name, page); err != nil {
 		return err
 	}
-	c.Log("to step through the path, open " + name)
+	c.Log(purpose + ", open " + name)
 	return nil
 }
 

@@ -20,10 +20,11 @@ import (
 
 // The flags of a test binary.
 const (
-	PathFlag   = "caulk.path"
-	KeepFlag   = "caulk.keep"
-	EffortFlag = "caulk.effort"
-	SeedFlag   = "caulk.seed"
+	PathFlag    = "caulk.path"
+	KeepFlag    = "caulk.keep"
+	EffortFlag  = "caulk.effort"
+	SeedFlag    = "caulk.seed"
+	DetailsFlag = "caulk.details"
 )
 
 // MaxEffort is about half a year.
@@ -35,6 +36,7 @@ var _ = func() bool {
 		flag.Bool(KeepFlag, false, "write the path of a failure to testdata/caulk, where later runs try it first")
 		flag.Int(EffortFlag, 0, "the `amount` of work for each test of a service or a cluster, in place of its Effort: 1 is about 15 s")
 		flag.Uint64(SeedFlag, 0, "the `seed` of random executions")
+		flag.Bool(DetailsFlag, false, "print the whole verdict of a service that passes, and the calls that it has reached")
 	}
 	return true
 }()

@@ -24,13 +24,15 @@ import (
 // Notes returns what a verdict rests on, and what else its reader must know. It has only what this test has met.
 func (r *Verdict) Notes() []string {
 	t := r.Env.Test
-	lines := searchNotes(t, r)
+	return append(searchNotes(t, r), fakeWarnings(t).texts()...)
+}
+
+func fakeWarnings(t *setup.Test) (list remarks) {
 	for _, f := range t.Host.Fakes {
-		if f.Warning != "" {
-			lines = append(lines, fmt.Sprintf("warning: %s: %s", f.Name, f.Warning))
-		}
+		text := f.Name + ": " + f.Warning
+		list = append(list, remark{f.Warning != "", text, "warning: " + text})
 	}
-	return lines
+	return list
 }
 
 func searchNotes(t *setup.Test, r *Verdict) []string {
@@ -41,23 +43,19 @@ func searchNotes(t *setup.Test, r *Verdict) []string {
 	case report.Verdict == explorer.Violated, isSampled(report) && !Passes(report): // something was never reached
 		return append(errorNotes(r, true), "If this error is a correct result, return nil from Do.")
 	case !report.Complete && !isSampled(report):
-		return slices.Concat(extent(t, r), refutedNotes(r), []string{sizeNote(t, r)})
+		return slices.Concat(extent(t, r), refutedNotes(r).texts(), []string{sizeNote(t, r)})
 	}
-	lines := slices.Concat(extent(t, r), refutedNotes(r), controlNotes(t, r))
-	if list := assumed(t, r); len(list) > 0 {
-		lines = append(lines, "assumed: "+strings.Join(list, "; "))
-	}
-	if list := unexplored(t, r); len(list) > 0 {
-		lines = append(lines, "not explored, though it can matter here: "+strings.Join(list, "; "))
-	}
+	lines := slices.Concat(
+		extent(t, r), refutedNotes(r).texts(), controlNotes(t, r).texts(),
+		listLine("assumed: ", assumed(t, r).texts()),
+		listLine("not explored, though it can matter here: ", unexplored(t, r).texts()),
+	)
 	for _, f := range t.Host.Fakes {
 		if f.Caveat != "" {
 			lines = append(lines, f.Name+": "+f.Caveat)
 		}
 	}
-	for _, name := range r.unread() {
-		lines = append(lines, fmt.Sprintf("the property %q reads no fake, so it has checked nothing", name))
-	}
+	lines = append(lines, r.unread().texts()...)
 	if failures := errorNotes(r, false); len(failures) > 0 {
 		lines = append(lines, "these errors count as correct results; to forbid one, return service.Reject from Do:")
 		lines = append(lines, failures...)
@@ -67,52 +65,64 @@ func searchNotes(t *setup.Test, r *Verdict) []string {
 
 // boundTable has a row for each field of service.Bounds: what it leaves out, for verdicts and for the manual.
 var boundTable = []struct {
-	bound              bounds.Bound
-	name, usual, omits string
+	bound                     bounds.Bound
+	name, usual, brief, omits string
 }{
-	{bounds.Delays, "Delays", "1 s, 1 min, 1 h, 25 h", "other delays"},
-	{bounds.WakeUps, "WakeUps", "4", "stalls that end at later wake-ups"},
-	{bounds.Holds, "Holds", "false", "one slow call or process"},
-	{bounds.ExtraTries, "ExtraTries", "false", "most extra tries of failed jobs"},
-	{bounds.EarlyReturns, "EarlyReturns", "false", "most early returns of messages"},
-	{bounds.IdleFaults, "IdleFaults", "false", "faults while loops poll or time passes"},
-	{bounds.Together, "Together", "the larger limit", "more faults and preemptions together"},
-	{bounds.RareFaults, "RareFaults", "false", "outages, EOF and errors of servers"},
-	{bounds.DeadSessions, "DeadSessions", "false", "steps while a dead session keeps its locks"},
+	{bounds.Delays, "Delays", "1 s, 1 min, 1 h, 25 h", "other delays", "other delays"},
+	{bounds.WakeUps, "WakeUps", "4", "longer stalls", "stalls that end at later wake-ups"},
+	{bounds.Holds, "Holds", "false", "one slow call", "one slow call or process"},
+	{bounds.ExtraTries, "ExtraTries", "false", "extra tries", "most extra tries of failed jobs"},
+	{bounds.EarlyReturns, "EarlyReturns", "false", "early redeliveries", "most early returns of messages"},
+	{bounds.IdleFaults, "IdleFaults", "false", "faults while idle", "faults while loops poll or time passes"},
+	{bounds.Together, "Together", "the larger limit", "faults with preemptions", "more faults and preemptions together"},
+	{bounds.RareFaults, "RareFaults", "false", "outages", "outages, EOF and errors of servers"},
+	{bounds.DeadSessions, "DeadSessions", "false", "dead sessions", "steps while a dead session keeps its locks"},
 }
 
 // extent says what was searched completely, and what was only sampled.
 func extent(t *setup.Test, r *Verdict) []string {
-	samples := printable.Plural(int64(r.Samples.Executions), "random execution")
-	if t.Seed != 0 {
-		samples += fmt.Sprintf(" (-%s=%d)", testcall.SeedFlag, t.Seed)
-	}
 	if r.Report.Complete {
-		var beyond []string
-		for _, b := range boundTable {
-			if r.Complete.Reached&b.bound != 0 {
-				beyond = append(beyond, fmt.Sprintf("%s (Bounds.%s)", b.omits, b.name))
-			}
-		}
-		if len(beyond) == 0 {
-			return nil
-		}
-		if r.Samples.Executions == 0 {
-			return []string{"left out: " + strings.Join(beyond, "; ")}
-		}
-		return []string{fmt.Sprintf("only sampled, in %s: %s", samples, strings.Join(beyond, "; "))}
+		return listLine(r.beyondPrefix(), r.reachedBounds().texts())
 	}
-	var stages []string
-	for _, b := range r.Complete.Stages {
-		stages = append(stages, stageText(t, b))
-	}
+	stages := r.completeStages()
 	complete := "complete: nothing"
 	if len(stages) > 0 {
 		complete = "complete: " + strings.Join(stages, "; ") + " (except what Test.Bounds leaves out)"
 	} else if r.met()&rules.LoopParked != 0 {
 		complete += "; loops that poll multiply the states, so for a complete search make one turn of each a job"
 	}
-	return append([]string{complete, fmt.Sprintf("sampled: %s, in %s", faultsText(t.Faults), samples)}, sampleNotes(t, r)...)
+	return append([]string{complete, fmt.Sprintf("sampled: %s, in %s", faultsText(t.Faults), r.samplesText())}, sampleNotes(t, r).texts()...)
+}
+
+func (r *Verdict) samplesText() string {
+	text := printable.Plural(int64(r.Samples.Executions), "random execution")
+	if r.Env.Seed != 0 {
+		text += fmt.Sprintf(" (-%s=%d)", testcall.SeedFlag, r.Env.Seed)
+	}
+	return text
+}
+
+// reachedBounds lists what the bounds have kept from the complete search.
+func (r *Verdict) reachedBounds() (list remarks) {
+	for _, b := range boundTable {
+		list = append(list, remark{r.Complete.Reached&b.bound != 0, b.brief, fmt.Sprintf("%s (Bounds.%s)", b.omits, b.name)})
+	}
+	return list
+}
+
+// beyondPrefix introduces the reachedBounds.
+func (r *Verdict) beyondPrefix() string {
+	if r.Samples.Executions == 0 {
+		return "left out: "
+	}
+	return "only sampled, in " + r.samplesText() + ": "
+}
+
+func (r *Verdict) completeStages() (texts []string) {
+	for _, b := range r.Complete.Stages {
+		texts = append(texts, stageText(r.Env.Test, b))
+	}
+	return texts
 }
 
 func stageText(t *setup.Test, b rules.Budget) string {
@@ -161,11 +171,15 @@ func sizeNote(t *setup.Test, r *Verdict) string {
 // remark is a part of a verdict, which not every test needs.
 type remark struct {
 	applies bool
-	text    string
+	brief   string // a few words for Brief; empty if that leaves it out
+	text    string // for the notes
 }
 
-func applying(remarks []remark) (list []string) {
-	for _, r := range remarks {
+type remarks []remark
+
+// texts returns those of the remarks that apply.
+func (all remarks) texts() (list []string) {
+	for _, r := range all {
 		if r.applies {
 			list = append(list, r.text)
 		}
@@ -173,52 +187,83 @@ func applying(remarks []remark) (list []string) {
 	return list
 }
 
+// briefs returns those of the remarks that apply. Related remarks can share one.
+func (all remarks) briefs() (list []string) {
+	for _, r := range all {
+		if r.applies && r.brief != "" && !slices.Contains(list, r.brief) {
+			list = append(list, r.brief)
+		}
+	}
+	return list
+}
+
 // assumed lists the guesses that were only probed, and the assumptions that have made a difference.
-func assumed(t *setup.Test, r *Verdict) []string {
+func assumed(t *setup.Test, r *Verdict) remarks {
 	probes := t.Off&setup.Probing == 0
-	return applying([]remark{
-		{r.Complete.Clock == bounds.NoClock && !t.NeverReadsClock(), "the service does not read the clock, because delays changed nothing (Test.ReadsClock drops this)"},
-		{r.Complete.Clock == bounds.CoarseClock && probes, "microseconds make no difference, as in the probes (Test.ReadsClock drops this)"},
-		{r.Complete.Walked, "a process remembers no more than its calls show, as on random paths (Test.ReadsClock tries all)"},
-		{t.Host.LibraryMemory != "", fmt.Sprintf("what a library keeps from earlier replays in %s changes no call, as in the replays", printable.Line(t.Host.LibraryMemory))},
-		{t.Host.HasUncheckedMemory, "New returns nothing that earlier replays have changed"},
-		{r.met()&rules.StrayExpired != 0, fmt.Sprintf("a request on a connection that is gone arrives within %s (Assume.RequestLifetime)", story.Duration(t.Assume.RequestLifetime))},
-		{r.met()&rules.LoopParked != 0, fmt.Sprintf("a loop does nothing new after %s; more turns were only sampled (%s)", turnsText(t, r.patience()), turnFields)},
-		{r.met()&rules.TriesUsedUp != 0, fmt.Sprintf("a failed job or a message is tried early at most %s (Assume.ExtraTries)", printable.Plural(int64(t.Assume.ExtraTries), "time"))},
-		{r.met()&rules.BackedOff != 0, fmt.Sprintf("a job pauses after %d conflicts (Assume.Conflicts)", t.Assume.Conflicts)},
-	})
+	return remarks{
+		{r.Complete.Clock == bounds.NoClock && !t.NeverReadsClock(), "the service ignores the clock",
+			"the service does not read the clock, because delays changed nothing (Test.ReadsClock drops this)"},
+		{r.Complete.Clock == bounds.CoarseClock && probes, "microseconds do not matter",
+			"microseconds make no difference, as in the probes (Test.ReadsClock drops this)"},
+		{r.Complete.Walked, "a process has no hidden state",
+			"a process remembers no more than its calls show, as on random paths (Test.ReadsClock tries all)"},
+		{t.Host.LibraryMemory != "", "a library's cache changes no call",
+			fmt.Sprintf("what a library keeps from earlier replays in %s changes no call, as in the replays", printable.Line(t.Host.LibraryMemory))},
+		{t.Host.HasUncheckedMemory, "New returns fresh state",
+			"New returns nothing that earlier replays have changed"},
+		{r.met()&rules.StrayExpired != 0, "requests arrive within " + story.Duration(t.Assume.RequestLifetime),
+			fmt.Sprintf("a request on a connection that is gone arrives within %s (Assume.RequestLifetime)", story.Duration(t.Assume.RequestLifetime))},
+		{r.met()&rules.LoopParked != 0, "loops settle in a few turns",
+			fmt.Sprintf("a loop does nothing new after %s; more turns were only sampled (%s)", turnsText(t, r.patience()), turnFields)},
+		{r.met()&rules.TriesUsedUp != 0, fmt.Sprintf("early retries stop at %d", t.Assume.ExtraTries),
+			fmt.Sprintf("a failed job or a message is tried early at most %s (Assume.ExtraTries)", printable.Plural(int64(t.Assume.ExtraTries), "time"))},
+		{r.met()&rules.BackedOff != 0, fmt.Sprintf("jobs pause after %d conflicts", t.Assume.Conflicts),
+			fmt.Sprintf("a job pauses after %d conflicts (Assume.Conflicts)", t.Assume.Conflicts)},
+	}
 }
 
 // unexplored lists what neither the search nor the samples have tried, although this test has come near it.
-func unexplored(t *setup.Test, r *Verdict) []string {
+func unexplored(t *setup.Test, r *Verdict) remarks {
 	keepsSessions := slices.ContainsFunc(t.Host.Fakes, func(f *fake.Fake) bool { return f.KeepsSessions })
 	awaitsRepeats := slices.ContainsFunc(t.Jobs, func(j rules.JobSpec) bool {
 		return slices.ContainsFunc(j.After, func(k int) bool { return !t.Jobs[k].NoRetry })
 	})
-	return append(uncontrolled(t, r), applying([]remark{
-		{len(t.Host.Jobs) > 1, "jobs that share the memory of one process (Test.OneProcess)"},
-		{r.Complete.Clock != bounds.NoClock && t.Faults.Timeouts == 0 && (len(t.Jobs) > 1 || r.Complete.Concurrent), "slow calls and late starts (Faults.Timeouts)"},
-		{r.Complete.LongestDelay < t.Assume.Settle, fmt.Sprintf("delays above %s, also before the end, because a ticker fires too often (let it tick every 10 s or less often)", story.Duration(r.Complete.LongestDelay))},
-		{r.Complete.Clock == bounds.NoClock && t.Host.TicksPerHour > 0, "most probes with delays above a minute, because a ticker makes them slow"},
-		{r.met()&rules.MutexStoppedClock != 0 || r.Complete.StallFailed, "a timer or context that expires while a goroutine waits for a mutex, or while a process has many open calls"},
-		{r.met()&rules.PauseCut != 0, "timers and repeats that come later than a few dozen turns of a loop that starts a goroutine for each call"},
-		{t.Faults.Total() > 0 && awaitsRepeats, "a repeat of a job that comes after the jobs which name it in After"},
-		{r.met()&rules.WaiterDropped != 0, "a call that has waited at its fake, and takes effect after its caller has given up"},
-		{t.Host.HasQueue && t.Faults.Total() > 0, "a request that waits behind another on its connection, and arrives after a reset, a crash, or long after a close"},
-		{keepsSessions, "a server that ends a session, and releases its locks, before the client notices"},
-		{r.met()&rules.StrayDropped != 0, "a command that arrives long after its connection was closed, except in a stall"},
-		{r.Samples.Refusal != "", "some random executions, because " + printable.Line(r.Samples.Refusal)},
-	})...)
+	return append(uncontrolled(t, r), remarks{
+		{len(t.Host.Jobs) > 1, "shared memory",
+			"jobs that share the memory of one process (Test.OneProcess)"},
+		{r.Complete.Clock != bounds.NoClock && t.Faults.Timeouts == 0 && (len(t.Jobs) > 1 || r.Complete.Concurrent), "slow calls",
+			"slow calls and late starts (Faults.Timeouts)"},
+		{r.Complete.LongestDelay < t.Assume.Settle, "delays above " + story.Duration(r.Complete.LongestDelay),
+			fmt.Sprintf("delays above %s, also before the end, because a ticker fires too often (let it tick every 10 s or less often)", story.Duration(r.Complete.LongestDelay))},
+		{r.Complete.Clock == bounds.NoClock && t.Host.TicksPerHour > 0, "most long delays",
+			"most probes with delays above a minute, because a ticker makes them slow"},
+		{r.met()&rules.MutexStoppedClock != 0 || r.Complete.StallFailed, "some timers",
+			"a timer or context that expires while a goroutine waits for a mutex, or while a process has many open calls"},
+		{r.met()&rules.PauseCut != 0, "some timers",
+			"timers and repeats that come later than a few dozen turns of a loop that starts a goroutine for each call"},
+		{t.Faults.Total() > 0 && awaitsRepeats, "late repeats of jobs",
+			"a repeat of a job that comes after the jobs which name it in After"},
+		{r.met()&rules.WaiterDropped != 0, "some late requests",
+			"a call that has waited at its fake, and takes effect after its caller has given up"},
+		{t.Host.HasQueue && t.Faults.Total() > 0, "some late requests",
+			"a request that waits behind another on its connection, and arrives after a reset, a crash, or long after a close"},
+		{keepsSessions, "lost sessions",
+			"a server that ends a session, and releases its locks, before the client notices"},
+		{r.met()&rules.StrayDropped != 0, "some late requests",
+			"a command that arrives long after its connection was closed, except in a stall"},
+		{r.Samples.Refusal != "", "some refused executions",
+			"some random executions, because " + printable.Line(r.Samples.Refusal)},
+	}...)
 }
 
 // GeneralNote returns what no test explores, whether or not it matters here.
 func GeneralNote(t *setup.Test) string {
-	list := append(neverControlled(t), applying([]remark{
-		{true, "package-level variables that differ between processes or after a crash"},
-		{true, fmt.Sprintf("what happens only after a pause of more than %s (Assume.Settle)", story.Duration(t.Assume.Settle))},
-		{len(t.Host.Jobs) > 1, "clock skew"},
-		{t.Faults.Cancels == 0, "callers that cancel (Faults.Cancels)"},
-	})...)
+	list := append(neverControlled(t), remarks{
+		{true, "", "package-level variables that differ between processes or after a crash"},
+		{true, "", fmt.Sprintf("what happens only after a pause of more than %s (Assume.Settle)", story.Duration(t.Assume.Settle))},
+		{len(t.Host.Jobs) > 1, "", "clock skew"},
+		{t.Faults.Cancels == 0, "", "callers that cancel (Faults.Cancels)"},
+	}.texts()...)
 	return "never explored: " + strings.Join(list, "; ")
 }
 
@@ -241,7 +286,7 @@ func errorNotes(r *Verdict, withExpected bool) (lines []string) {
 const fewSamples = 100
 
 // sampleNotes says what makes the random executions of a sampled verdict weaker than their number suggests.
-func sampleNotes(t *setup.Test, r *Verdict) []string {
+func sampleNotes(t *setup.Test, r *Verdict) remarks {
 	if !isSampled(r.Report) {
 		return nil
 	}
@@ -250,18 +295,19 @@ func sampleNotes(t *setup.Test, r *Verdict) []string {
 	if r.Samples.Unmet != "" {
 		unmet = fmt.Sprintf(", one with %q", printable.Line(r.Samples.Unmet))
 	}
-	return applying([]remark{
-		{cut > 0, fmt.Sprintf("%d of them reached the end; %d stopped when only loops were left, and the properties of the end held, then or a few turns later", r.Samples.Executions-cut-givenUp, cut)},
-		{givenUp > 0, fmt.Sprintf("warning: %d of them were given up, since their end is too far%s: let loops poll less often and repair sooner, or use model.Always", givenUp, unmet)},
-		{r.Samples.Executions < fewSamples, fmt.Sprintf("warning: so few executions miss most bugs that need a fault at a certain step: try -%s=%d", testcall.EffortFlag, min(10*t.Effort, testcall.MaxEffort))},
-	})
+	return remarks{
+		{cut > 0, "", fmt.Sprintf("%d of them reached the end; %d stopped when only loops were left, and the properties of the end held, then or a few turns later", r.Samples.Executions-cut-givenUp, cut)},
+		{givenUp > 0, printable.Plural(int64(givenUp), "execution") + " did not reach the end",
+			fmt.Sprintf("warning: %d of them were given up, since their end is too far%s: let loops poll less often and repair sooner, or use model.Always", givenUp, unmet)},
+		{r.Samples.Executions < fewSamples, "", fmt.Sprintf("warning: so few executions miss most bugs that need a fault at a certain step: try -%s=%d", testcall.EffortFlag, min(10*t.Effort, testcall.MaxEffort))},
+	}
 }
 
 // refutedNotes names a violation that has not counted.
-func refutedNotes(r *Verdict) []string {
+func refutedNotes(r *Verdict) remarks {
 	text := fmt.Sprintf("%q was violated while a loop was held in its call, but not with more turns, so the search began again with those; "+
 		"for loops that are really slow, allow a timeout", r.Refuted)
-	return applying([]remark{{r.Refuted != "", text}})
+	return remarks{{r.Refuted != "", fmt.Sprintf("%q is violated if a loop is slow", r.Refuted), text}}
 }
 
 // turnFields are the assumptions that decide when a loop is parked.
@@ -273,26 +319,25 @@ func turnsText(t *setup.Test, p rules.Patience) string {
 }
 
 // controlNotes says what caulk check has explored, and what it has noticed.
-func controlNotes(t *setup.Test, r *Verdict) []string {
+func controlNotes(t *setup.Test, r *Verdict) remarks {
 	control := t.Host.Control
 	if control == nil {
 		return nil
 	}
-	lines := []string{fmt.Sprintf("goroutines: every order with at most %s (Test.Preemptions), and the choices of select, maps and math/rand, in %s",
-		printable.Plural(int64(t.Preemptions), "preemption"), strings.Join(control.Packages(), ", "))}
-	if r.Complete.Clock == bounds.NoClock && t.NeverReadsClock() {
-		lines = append(lines, "time: the service never reads the clock")
+	_, unused := control.Others()
+	sockets := t.Host.RealSockets()
+	list := remarks{
+		{true, "", fmt.Sprintf("goroutines: every order with at most %s (Test.Preemptions), and the choices of select, maps and math/rand, in %s",
+			printable.Plural(int64(t.Preemptions), "preemption"), strings.Join(control.Packages(), ", "))},
+		{r.Complete.Clock == bounds.NoClock && t.NeverReadsClock(), "", "time: the service never reads the clock"},
+		{len(unused) > 0, "Test.Packages has an unused entry",
+			"warning: Test.Packages names " + strings.Join(unused, ", ") + ", where nothing has happened at a lock, a channel or a choice: if it has any, is the import path right?"},
+		{len(sockets) > 0, "", "real sockets, whose traffic and failures are outside of the search: " + strings.Join(sockets, ", ")},
 	}
-	if _, unused := control.Others(); len(unused) > 0 {
-		lines = append(lines, "warning: Test.Packages names "+strings.Join(unused, ", ")+", where nothing has happened at a lock, a channel or a choice: if it has any, is the import path right?")
+	if o := r.Complete.Orphan; o != nil {
+		list = append(list, remark{true, "a goroutine can leak" + o.Where(), "warning: at the end, a goroutine can still wait in " + o.Text + o.Where()})
 	}
-	if sockets := t.Host.RealSockets(); len(sockets) > 0 {
-		lines = append(lines, "real sockets, whose traffic and failures are outside of the search: "+strings.Join(sockets, ", "))
-	}
-	if r.Complete.Orphan != nil {
-		lines = append(lines, "warning: at the end, a goroutine can still wait in "+r.Complete.Orphan.Text+r.Complete.Orphan.Where())
-	}
-	return lines
+	return list
 }
 
 // neverControlled lists the choices of the runtime that no search explores.
@@ -308,31 +353,23 @@ func neverControlled(t *setup.Test) []string {
 }
 
 // uncontrolled lists those that a search has come near.
-func uncontrolled(t *setup.Test, r *Verdict) (list []string) {
+func uncontrolled(t *setup.Test, r *Verdict) remarks {
 	if t.Host.Control == nil {
-		return applying([]remark{
-			{r.Complete.Concurrent, "goroutine switches between two calls, as at mutexes and atomics (caulk check explores them)"},
-			{t.Host.Features().Identity, "other random numbers, if the service draws any"},
-		})
+		return remarks{
+			{r.Complete.Concurrent, "goroutine switches", "goroutine switches between two calls, as at mutexes and atomics (caulk check explores them)"},
+			{t.Host.Features().Identity, "other random numbers", "other random numbers, if the service draws any"},
+		}
 	}
-	if unchecked, _ := t.Host.Control.Others(); len(unchecked) > 0 {
-		const most = 4
-		list = append(list, "switches and choices in other packages, such as "+strings.Join(unchecked[:min(len(unchecked), most)], ", ")+" (Test.Packages adds them)")
-	}
+	const most = 4
+	unchecked, _ := t.Host.Control.Others()
 	seen := t.Host.Control.Seen()
-	if seen.LongLoop {
-		list = append(list, fmt.Sprintf("switches and choices in a loop after its first %d turns, or %d if it sleeps", schedule.MaxVisits, schedule.MaxTimes))
+	return remarks{
+		{len(unchecked) > 0, "switches in libraries", "switches and choices in other packages, such as " + strings.Join(unchecked[:min(len(unchecked), most)], ", ") + " (Test.Packages adds them)"},
+		{seen.LongLoop, "switches in long loops", fmt.Sprintf("switches and choices in a loop after its first %d turns, or %d if it sleeps", schedule.MaxVisits, schedule.MaxTimes)},
+		{seen.LargeMap, "orders of large maps", fmt.Sprintf("most orders of a map with more than %d keys", schedule.AllOrders)},
+		{seen.LargeRange, "other random numbers", fmt.Sprintf("random numbers between the ends of a range of more than %d", schedule.AllNumbers)},
+		{seen.Timers, "orders of equal timers", "other orders of timers that fire at the same instant"},
 	}
-	if seen.LargeMap {
-		list = append(list, fmt.Sprintf("most orders of a map with more than %d keys", schedule.AllOrders))
-	}
-	if seen.LargeRange {
-		list = append(list, fmt.Sprintf("random numbers between the ends of a range of more than %d", schedule.AllNumbers))
-	}
-	if seen.Timers {
-		list = append(list, "other orders of timers that fire at the same instant")
-	}
-	return list
 }
 
 // violationNotes names the rules by which a path can differ from what a real clock allows, and the jobs that it lacks.
@@ -390,14 +427,15 @@ func (r *Verdict) patience() (most rules.Patience) {
 	return most
 }
 
-// unread returns the properties that were evaluated, but have read nothing.
-func (r *Verdict) unread() (names []string) {
+// unread lists the properties that were evaluated, but have read nothing.
+func (r *Verdict) unread() (list remarks) {
 	for i, p := range r.Env.Judge.All {
 		if p.IsOfTest && !p.HasRead && r.tested(i) > 0 {
-			names = append(names, p.Name)
+			brief := fmt.Sprintf("the property %q reads no fake", p.Name)
+			list = append(list, remark{true, brief, brief + ", so it has checked nothing"})
 		}
 	}
-	return names
+	return list
 }
 
 // jobErrors returns the errors with which jobs have ended, sorted.

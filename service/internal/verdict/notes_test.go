@@ -20,7 +20,7 @@ func TestAWeakSampleSaysSo(t *testing.T) {
 	sampled := &explorer.Report{Bounds: []explorer.Bound{{Name: strategy.EffortBound}}}
 	notes := func(samples int, stats sample.Stats) string {
 		stats.Executions = samples
-		return strings.Join(sampleNotes(&setup.Test{Effort: 2}, &Verdict{Report: sampled, Result: &search.Result{Samples: stats}}), "\n")
+		return strings.Join(sampleNotes(&setup.Test{Effort: 2}, &Verdict{Report: sampled, Result: &search.Result{Samples: stats}}).texts(), "\n")
 	}
 	if text := notes(fewSamples, sample.Stats{}); text != "" {
 		t.Errorf("a good sample has the notes\n%s", text)

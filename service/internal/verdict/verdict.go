@@ -1,5 +1,7 @@
-// Package verdict says what the result of a search means: as an explorer.Report (this file), and in notes on what was assumed and left
-// out (notes.go). It alone decides that a test "holds". It searches nothing, and does not know how a strategy works.
+// Package verdict says what the result of a search means: as an explorer.Report (this file), in notes on what was assumed and left
+// out (notes.go), and in the five lines that a test prints (brief.go).
+//
+// It alone decides that a test "holds". It searches nothing, and does not know how a strategy works.
 package verdict
 
 import (
