@@ -82,6 +82,7 @@ var aspects = []aspect{
 	keptAspect("races", "races", caulkCheck),
 	keptAspect("clusters", "clusters", caulkCheck).needing("sim"),
 	{name: "early-clusters", isCopied: true, observe: keptAspect("", "clusters", caulkCheck).observe},
+	keptAspect("rafts", "rafts", caulkCheck).needing("sim"),
 	keptAspect("overhttp", "overhttp", caulkCheck).needing("sim"),
 }
 
