@@ -28,7 +28,7 @@ func withSocket(handle func(call, *descriptor) (int, syscall.Errno)) handler {
 func socket(c call) (int, syscall.Errno) {
 	family, kind := c.Args[0], c.Args[1]&^(syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC)
 	switch {
-	case family == syscall.AF_INET6: // as on a machine without it
+	case family == syscall.AF_INET6, family == syscall.AF_NETLINK: // as on a machine without it
 		return 0, syscall.EAFNOSUPPORT
 	case family == syscall.AF_UNIX:
 		c.refuse("a Unix domain socket")
