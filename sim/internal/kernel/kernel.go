@@ -43,6 +43,7 @@ type Kernel struct {
 	Trace   Trace
 	Outputs Trace // has entries only if the Trace has
 	Work    int64 // see the costs below
+	IsV1    bool  // see plan.Plan.IsV1
 
 	host  Host
 	noise plan.Noise

@@ -16,8 +16,11 @@ import (
 	"github.com/caulk-go/caulk/internal/textfile"
 )
 
-// format is the version of files and words.
-const format = "caulk/plan/v1"
+// The versions of files and words. See Plan.IsV1.
+const (
+	format   = "caulk/plan/v2"
+	formatV1 = "caulk/plan/v1"
+)
 
 type stored struct {
 	Format   string
@@ -25,9 +28,17 @@ type stored struct {
 	Plan
 }
 
+func (p Plan) stored(property string) stored {
+	if p.IsV1 {
+		p.IsV1 = false
+		return stored{formatV1, property, p}
+	}
+	return stored{format, property, p}
+}
+
 // File returns a plan that violates a property as the content of a file.
 func (p Plan) File(property string) []byte {
-	content, _ := json.MarshalIndent(stored{format, property, p}, "", "\t") // it has only plain values
+	content, _ := json.MarshalIndent(p.stored(property), "", "\t") // it has only plain values
 	return append(content, '\n')
 }
 
@@ -40,6 +51,7 @@ func Parse(content []byte) (Plan, error) {
 	if path, err := s.check(); err != nil {
 		return Plan{}, fmt.Errorf("line %d: %w", textfile.LineOf(content, path...), err)
 	}
+	s.IsV1 = s.Format == formatV1
 	return s.Plan, nil
 }
 
@@ -70,7 +82,7 @@ func outOfRange(numbers ...number) string {
 
 // check returns the first mistake, and the path to its value in the file.
 func (s stored) check() (path []string, err error) {
-	if s.Format != format {
+	if s.Format != format && s.Format != formatV1 {
 		return []string{"Format"}, fmt.Errorf("it has the format %.40q, not %s", s.Format, format)
 	}
 	field := outOfRange(atLeast("Preempt", s.Preempt, 0), span("Jitter", s.Jitter), span("Lag", s.Lag), span("Focus", s.Focus), number{"Drift", s.Drift, 0, 500_000})
@@ -107,7 +119,7 @@ var letters = base64.NewEncoding("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrst
 
 // Word returns a plan as one word for a command line.
 func (p Plan) Word() string {
-	content, _ := json.Marshal(stored{Format: format, Plan: p}) // it has only plain values
+	content, _ := json.Marshal(p.stored("")) // it has only plain values
 	var packed bytes.Buffer
 	w, _ := flate.NewWriterDict(&packed, flate.BestCompression, []byte(dictionary)) // the level is valid
 	w.Write(content)

@@ -18,6 +18,10 @@ type Plan struct {
 
 	// Focus, unless it is 0, makes the execution count the points of each node in a short span from this time on.
 	Focus time.Duration `json:",omitzero"`
+
+	// IsV1 says that the plan has the first format. A plan counts points, and random streams depend on the time, so it is executed
+	// with the points, times and streams of that format. A file or a word has its Format in place of this field.
+	IsV1 bool `json:",omitzero"`
 }
 
 // Noise is the disorder that needs no fault. Without any, goroutines run in turn until they block, all clocks agree, and a
@@ -99,7 +103,7 @@ func (p Plan) Clone() Plan {
 
 // Equal reports whether two plans are the same.
 func (p Plan) Equal(q Plan) bool {
-	return p.Seed == q.Seed && p.Noise == q.Noise && p.MustStart == q.MustStart && p.Focus == q.Focus && slices.Equal(p.Steps, q.Steps)
+	return p.Seed == q.Seed && p.Noise == q.Noise && p.MustStart == q.MustStart && p.Focus == q.Focus && p.IsV1 == q.IsV1 && slices.Equal(p.Steps, q.Steps)
 }
 
 // Shape is what the setup of a test declares.

@@ -34,10 +34,19 @@ func TestFileKeepsAPlan(t *testing.T) {
 	}
 }
 
+func TestAPlanKeepsItsFirstFormat(t *testing.T) {
+	file := strings.Replace(string(sample.File("p")), "v2", "v1", 1)
+	p, err := Parse([]byte(file))
+	again, _ := ParseWord(p.Word())
+	if err != nil || !again.IsV1 || string(again.File("p")) != file {
+		t.Errorf("%+v, %v", again, err)
+	}
+}
+
 func TestDamagedFilesAreRefused(t *testing.T) {
 	for want, change := range map[string][2]string{
 		"no plan":           {"{", "["},
-		"caulk/plan/v9":     {"v1", "v9"},
+		"caulk/plan/v9":     {"v2", "v9"},
 		"unknown kind":      {"stall", "flood"},
 		"out of range":      {`"At": 1`, `"At": -1`},
 		"does not fit":      {`"stall"`, `"reset"`},
@@ -52,7 +61,7 @@ func TestDamagedFilesAreRefused(t *testing.T) {
 
 func TestErrorsNameTheLine(t *testing.T) {
 	for _, change := range [][2]string{
-		{"v1", "v9"}, {"stall", "flood"}, {`"At": 1`, `"At": -1`}, {`"Jitter": 1`, `"Jitter": -1`},
+		{"v2", "v9"}, {"stall", "flood"}, {`"At": 1`, `"At": -1`}, {`"Jitter": 1`, `"Jitter": -1`},
 		{`"stall"`, "stall"}, {`"stall"`, "7"}, {`"Jitter": 1`, `"Jitter": 0.1`},
 	} {
 		before, after, _ := strings.Cut(string(sample.File("p")), change[0])

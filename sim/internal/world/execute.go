@@ -78,6 +78,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e := &execution{Options: o, test: t, plan: p}
 	w := &World{execution: e, covered: map[uint64]bool{}}
 	k := kernel.New(host{e}, p.Seed, p.Noise, t.Sites)
+	k.IsV1 = p.IsV1
 	k.Trace.Records = o.Traces
 	e.kernel = k
 	e.Faults = make([]int, len(plan.Faults()))
