@@ -124,9 +124,11 @@ var sources embed.FS
 var added = map[string]string{
 	"runtime/caulk.go":               "added/runtime.go.txt",
 	"runtime/caulk_nodes.go":         "added/nodes.go.txt",
+	"runtime/caulk_machines.go":      "added/machines.go.txt",
 	"runtime/caulk_syscalls.go":      "added/syscalls.go.txt",
 	"internal/runtime/maps/caulk.go": "added/maps.go.txt",
 	"internal/poll/caulk.go":         "added/poll.go.txt",
+	"syscall/caulk_linux_amd64.go":   "added/timeofday.go.txt",
 	"net/caulk.go":                   "added/net.go.txt",
 	"net/http/caulk.go":              "added/http.go.txt",
 }

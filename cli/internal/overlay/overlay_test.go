@@ -50,7 +50,7 @@ func TestEditsKeepLines(t *testing.T) {
 	edited := 0
 	for name, replacement := range replacements(t, o) {
 		after, _ := os.ReadFile(replacement)
-		if _, err := parser.ParseFile(token.NewFileSet(), name, after, parser.SkipObjectResolution); err != nil {
+		if _, err := parser.ParseFile(token.NewFileSet(), name, after, parser.SkipObjectResolution); err != nil && filepath.Ext(name) == ".go" {
 			t.Error(err)
 		}
 		before, err := os.ReadFile(name)

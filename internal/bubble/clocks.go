@@ -1,0 +1,23 @@
+package bubble
+
+import "runtime"
+
+// Clocks are the clocks of the nodes of a driven bubble. All times are in nanoseconds. The runtime calls the methods also while it
+// runs timers, so they must only compute.
+type Clocks = interface {
+	// Read returns what time.Now shows on a node. local is the bubble's time since 1970, with the drift of the node. wall must not be
+	// negative. If monotonic is 0, the time has no such reading.
+	Read(node *Node, local int64) (wall, monotonic int64)
+
+	// Round returns the span after which a timer fires that is set to a span.
+	Round(span int64) int64
+}
+
+// Fcntl is the request that package os makes in place of that system call.
+const Fcntl = 1 << 21
+
+var setsClocks, _ = any((*runtime.Frames)(nil)).(interface{ CaulkSetClocks(Clocks) })
+
+// SetClocks sets the clocks of the caller's bubble. With TakeSyscalls, its hook then also gets the calls that bypass
+// syscall.Syscall: Fcntl, getpid, getppid, gettid, umask and gettimeofday. A child process is "unsupported".
+func SetClocks(c Clocks) { setsClocks.CaulkSetClocks(c) }
