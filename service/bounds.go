@@ -11,14 +11,16 @@ import (
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
 
-// Bounds are the limits by which the complete search leaves out executions. Random executions do not obey them. A verdict
-// names those that have made a difference. The zero value has the defaults, and each change makes the search much larger.
+// Bounds say which executions the complete search leaves out. Random executions ignore the bounds. A verdict names the
+// bounds that have made a difference to its test. The zero value has the defaults, and lifting a bound makes the search much larger.
+// The file docs/services/rules.md explains the terms.
 type Bounds struct {
 	// Delays are the lengths of stalls, and the times in a pause at which a repeat, a request in flight or a message can come.
 	// nil: a second, a minute, an hour and 25 hours. Test.Delays and Assumptions.Settle are added.
 	Delays []time.Duration
 
-	// WakeUps is at how many of the first wake-ups of processes a stall can end, too; 0: four.
+	// WakeUps adds further lengths of stalls: a stall can also end at each of the first WakeUps timers that wake up a process.
+	// 0 means four.
 	WakeUps int
 
 	// Holds lets a call or a process be slow while everything else goes on. Otherwise, a stall stops everything.
@@ -32,17 +34,17 @@ type Bounds struct {
 	// with several jobs, and later returns come as soon as they are due.
 	EarlyReturns bool
 
-	// IdleFaults has faults and requests in flight also where only time passes, or loops poll in vain.
+	// IdleFaults lets faults happen, and requests in flight arrive, also while only time passes or loops poll and find nothing.
 	IdleFaults bool
 
 	// Together limits the faults and the preemptions of an execution together; 0: the larger of their own limits.
 	Together int
 
-	// RareFaults has the Failures of the fakes, and EOF and outages on connections. It turns most shortcuts off.
+	// RareFaults adds the Failures of the fakes, and EOF and outages on connections. It turns most shortcuts of the search off.
 	RareFaults bool
 
-	// DeadSessions lets others go on while a PostgreSQL session whose connection is gone still holds its locks. Otherwise, one that
-	// can no longer commit ends at once, unless a statement can notice a lock without waiting, as SKIP LOCKED does.
+	// DeadSessions lets other jobs go on while a PostgreSQL session whose connection is gone still holds its locks. Otherwise, such a
+	// session ends as soon as it can no longer commit, unless a statement can notice a lock without waiting, as SKIP LOCKED does.
 	DeadSessions bool
 }
 
@@ -53,20 +55,39 @@ type Assumptions struct {
 	// The default is 25 hours, or the longest of the delays.
 	Settle time.Duration
 
-	// Forever is the pause after which a job that still runs never ends. It is at least twice Settle; the default is 31 times.
+	// Forever is the pause after which a job that still runs violates "every job ends". It must be at least twice Settle.
+	// The default is 31 times Settle.
 	Forever time.Duration
 
 	// RequestLifetime is how long a request of a real client can still arrive after its connection has gone: a Command, or a
 	// call of a fake that is OverNetwork, as httpfake's are. The default is 15 minutes, about as long as Linux retransmits.
 	RequestLifetime time.Duration
 
-	OutageCalls int // that fail in one outage, at most; 50
-	ExtraTries  int // of a failed job after each fault, and early returns of messages beyond one for each fault; 2
-	Conflicts   int // in a row that are retried at once; four more with growing pauses violate "every job ends"; 5
-	Deliveries  int // returns of messages, while no queue shrinks, that are allowed; one more violates "every message is handled"; 10
-	IdleTurns   int // of a loop that changes nothing, before its call is parked while time passes; 2
-	LoopTurns   int // the same for any loop; 10
-	JobTurns    int // instead of both while a job runs; and the most turns of a worker; 100
+	// OutageCalls is the most calls that fail in one outage. The default is 50.
+	OutageCalls int
+
+	// ExtraTries is how often a failed job can try again after each fault, before its final try. It is also how often messages
+	// can return to their queue early, besides once for each fault. The default is 2.
+	ExtraTries int
+
+	// Conflicts is how many conflicts in a row are retried at once. The next four are retried after growing pauses, and one
+	// more violates "every job ends". The default is 5.
+	Conflicts int
+
+	// Deliveries is how often messages may return to their queue while no queue shrinks. One more return violates
+	// "every message is handled". The default is 10.
+	Deliveries int
+
+	// IdleTurns is how many turns a polling loop gets while no data changes. Then the loop is parked: its call stays open while
+	// time passes. The default is 2.
+	IdleTurns int
+
+	// LoopTurns is how many turns a loop gets before it is parked even though data changes. The default is 10.
+	LoopTurns int
+
+	// JobTurns replaces IdleTurns and LoopTurns while a job runs. It also limits the turns of a job that receives from a Queue.
+	// The default is 100.
+	JobTurns int
 }
 
 // delays returns the delays of the complete search, in ascending order. The last is the time to settle.

@@ -23,7 +23,7 @@ import (
 // Queue can never be handled. Without Test.Effort, it fails if the search is not complete.
 //
 // A test that passes logs a verdict of at most five lines; the flag -caulk.details adds the rest.
-// If the environment variable CAULK_SUMMARY names a file, Check appends its verdict to that.
+// If the environment variable CAULK_SUMMARY names a file, Check appends its verdict to that file.
 //
 // A failure prints a command that runs only its path. Check first tries the paths in the test's folder
 // under testdata/caulk. The file docs/services/debugging.md describes both.

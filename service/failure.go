@@ -19,9 +19,12 @@ type Failure struct {
 	// Err is what the call returns. Behind a connection, serve turns it into a reply. Paths show its text.
 	Err error
 
-	// Before alone: the server rejects the call, which has no effect. After alone: the call has had its effect, and returns its
-	// result beside Err, so a reply can break off. Both: the call has had any part of its effect, and will have no more.
-	// Neither: as after a reset, it can also take effect later.
+	// Before and After say whether the failed call has an effect:
+	//
+	//   - Only Before: the server rejects the call, which has no effect.
+	//   - Only After: the call has had its effect, and returns its result beside Err, so that a reply can break off.
+	//   - Both: the call has had none, a part or all of its effect, and will have no more.
+	//   - Neither: as after a reset, the call can also take effect later.
 	Before, After bool
 
 	// Lasts makes it an outage: later calls can fail in the same way at no cost, until one of them takes effect,
@@ -50,8 +53,10 @@ func (f *Fake[D]) Errors(errs ...error) *Fake[D] {
 	return f
 }
 
-// Connect returns the error of a dial, or nil. A dialer calls it before NewConn. It is a call in Test.New until the fake has
-// answered, and in a process whose last call of the fake has met an outage. Otherwise, the first request fails in its place.
+// Connect lets a dial fail: it returns the error of the dial, or nil. A dialer calls it before NewConn.
+//
+// A dial is a step that can fail in two cases: in Test.New, until the fake has answered for the first time, and in a process whose last
+// call of the fake has failed in an outage. Otherwise Connect returns nil at once, and the first request can fail instead.
 func Connect[D any](ctx context.Context, f *Fake[D]) error {
 	host := f.base.hostFor(ctx)
 	if host == nil {

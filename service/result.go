@@ -12,8 +12,8 @@ import (
 
 // Result is what a job has returned to its caller.
 type Result struct {
-	Ended    bool  // it has returned, and is not repeated; false if it was lost in a crash
-	Err      error // of Do; its errors with the same types and text count as the same
+	Ended    bool  // Do has returned, and the job is not repeated; false if the job was lost in a crash
+	Err      error // the error of Do; the search treats errors with the same types and text as equal
 	Response any   // the argument of Respond, or nil
 }
 
@@ -22,7 +22,7 @@ func (r Result) OK() bool { return r.Ended && r.Err == nil }
 
 // ResultOf returns the result of a job in a state of a search, for properties such as "what was
 // acknowledged is stored". Jobs with Times are called "name #1", "name #2" and so on. A worker has the
-// result of its last turn while it rests. ResultOf panics if the test has no such job.
+// result of its last turn while it waits for the next message. ResultOf panics if the test has no such job.
 func ResultOf(v model.View, job string) Result {
 	r := viewOf(v).Result(job)
 	if r == nil {

@@ -27,8 +27,9 @@ type Command[D, A any] struct {
 	Session  *Session // to which it belongs, or nil
 	ReadOnly bool     // Do never changes the data
 
-	// Private says that it matters only to its own connection, as BEGIN does. So it is dropped with its caller, and a kept
-	// path may lack it. If it is also ReadOnly, its answer must not depend on the data or the clock; it then costs few states.
+	// Private says that the command matters only to its own connection, as BEGIN does. So it never takes effect after its caller
+	// has gone, and a kept path may lack it. If the command is also ReadOnly, its answer must not depend on the data or the clock;
+	// it then costs few states.
 	Private bool
 
 	// Do performs one atomic step. It must depend only on the data, the clock, and the fields above, and must not refer
@@ -103,7 +104,7 @@ type Session struct {
 //
 // When the session is closed, or its process crashes, end removes from the data what the session has left. This is a step
 // of its own, which no fault can prevent. Commands of the session that are still on their way arrive before it, or never.
-// end is like the function of a Command. If it changes nothing, no step of another session may alter that.
+// end has the same contract as Command.Do. If end would change nothing, that must stay true whatever other sessions do.
 //
 // While a session holds something and has no open command, the server can end it, at the cost of one of Faults.Timeouts.
 // Its later commands then fail as with a reset connection. See Fake.KeepSessions.
@@ -141,8 +142,8 @@ func (f *Fake[D]) KeepSessions() *Fake[D] {
 	return f
 }
 
-// OverNetwork declares that each call is a request on a connection, as a Command is. One that has lost its caller then takes
-// effect within Assume.RequestLifetime, or never; otherwise at any time. OverNetwork returns the fake.
+// OverNetwork declares that each call is a request on a connection, as a Command is. A call that has lost its caller then takes
+// effect within Assume.RequestLifetime, or never. Without OverNetwork, it can take effect at any later time. OverNetwork returns the fake.
 func (f *Fake[D]) OverNetwork() *Fake[D] {
 	f.base.IsOverNetwork = true
 	return f

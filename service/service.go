@@ -1,23 +1,50 @@
-// Package service checks a service without changes to its code: handlers that call databases,
-// queues or other services. It explores what happens if a process crashes between any two calls, a
-// call times out, a job is delivered twice, or jobs run concurrently.
+// Package service checks handlers and workers that call databases, queues or other services, without changes to their code.
+// It tries a crash between any two calls, calls that fail or time out, repeated requests, and concurrent requests. If a
+// property is violated, the test fails, and prints the steps that lead there.
 //
-// See the example of [Check]. The service calls its dependencies through interfaces. A [Table] can
-// implement such an interface directly; otherwise, write a type that embeds a fake, as shown at
-// [Fake]. The file docs/services/tutorial.md starts with an empty module, and explains the output of a failed
-// test.
+// # Write a test
 //
-// The service is ordinary code, and does not import caulk. It runs thousands of times, in
-// testing/synctest bubbles, with one clock for all processes that starts at midnight UTC 2000-01-01.
-// crypto/rand and math/rand return the same numbers in each replay. The file docs/services/rules.md
-// defines what can happen. Every verdict says how much of that was tried.
+// Call [Check] with a [Test], as in the example of Check. A test has four parts:
 //
-// The service must be deterministic. If caulk sees that it depends on the order of a map, on
-// math/rand/v2, on a package-level variable or on the network, the test fails and says so. The code
-// between two calls of fakes is one atomic step. The command caulk check runs the same tests, and also
-// explores switches of goroutines, orders of maps, and random numbers: see docs/services/races.md.
+//   - New builds the service with its usual constructor.
+//   - Fakes stand in for everything that the service calls.
+//   - Jobs are the requests or messages that it handles: see [Job].
+//   - Properties say what must be true: see [model.Always] and [model.AtEnd]. They read a fake with [Fake.In], and the result
+//     of a job with [ResultOf]. A job can also [Reject] a wrong response.
 //
-// The command line works on such a test: caulk explore --algo ./payment.TestPay.
+// By default, an execution can have one crash and one timeout: see [Faults]. If the search takes too long, set Test.Effort to 1.
+// The file docs/services/tutorial.md starts with an empty module, and docs/verdicts.md says what a green test means.
+//
+// # Choose the fakes
+//
+// To keep a real client, use the package pgdb (PostgreSQL), redisdb, sqldb (SQLite) or httpfake, below this one.
+//
+// To replace an interface, use a [Table], [Queue], [Cache], [Lock], [Objects] or [External], and [Begin] for transactions. For
+// any other interface, write a few methods with [Call] or [Do], as shown at [Fake].
+//
+// # How the service runs
+//
+// The service does not import caulk. It runs thousands of times, in testing/synctest bubbles, on a simulated clock that all its
+// processes share, and that starts at midnight UTC 2000-01-01. crypto/rand and math/rand return the same numbers in each run.
+// The file docs/services/rules.md defines what can happen.
+//
+// The service must be deterministic. If caulk sees that it depends on the order of a map, on math/rand/v2, on a package-level
+// variable or on the network, the test fails and says so.
+//
+// Under go test, the code between two calls of fakes is one atomic step. The command caulk check runs the same tests, and also
+// explores switches of goroutines, orders of maps, and random numbers: see docs/services/races.md. Other commands work on a
+// test, too, such as caulk explore ./payment.TestPay.
+//
+// # For authors of protocol fakes
+//
+// A test needs none of the following names. They are for a fake that speaks a server's protocol to a real client, as pgdb does.
+// The file docs/services/own-fakes.md has an example.
+//
+//   - Connections: [NewConn], [Connect], [Address], [UntilWrite].
+//   - Requests: [Command], [Clock], [ErrContinue], [Fake.OnTime].
+//   - What a server keeps for a client: [Session], [NewSession], [Fake.OnCrash], [Fake.Caller].
+//   - Errors of a server: [Failure], [Fake.Failures].
+//   - Real engines: [Engine], [Fake.Engine], [Fake.Ignore].
 package service
 
 import (
@@ -49,26 +76,30 @@ type Test[S any] struct {
 
 	Faults     *Faults          // nil: one crash and one timeout
 	Properties []model.Property // for model.AtEnd, the end is 25 hours after all jobs have ended
-	Options    explorer.Options // the zero value searches all states, up to the first violation
+
+	// Options can limit the search, with MaxTime, MaxStates and MaxMemory; reaching such a limit fails the test. Its field
+	// Properties selects some properties by name. Most other fields are for searches of agents, and most tests leave Options empty.
+	Options explorer.Options
 
 	// Effort limits the work of the test: 1 is about 10 s with PostgreSQL. The flag -caulk.effort overrides it. If the complete
 	// search does not finish within it, the rest is sampled, and the test passes unless that finds a violation. Its
 	// verdict is then explorer.Incomplete. The result is the same on every machine. 0: the search must be complete.
 	Effort int
 
-	// Complete are faults with which the search must be complete in spite of Effort, however much work that is.
+	// Complete names the faults that must be searched completely even with an Effort, however much work that takes.
 	Complete *Faults
 
 	Bounds Bounds      // what the complete search leaves to random executions
 	Assume Assumptions // the numbers in the rules
 
-	// Delays are tried for stalls and late repeats, besides a second, a minute, an hour and 25 hours.
-	// Add one that is just above a lease or a time to live, if none of those falls into the window
-	// that matters. The longest delay is also the time until the end.
+	// Delays are further lengths of time for which something can be slow, or a repeat can come late. The complete search
+	// tries a second, a minute, an hour and 25 hours by default. If it matters what happens just after a lease of 30 s, add 31 s.
+	// The longest delay is also the time from the last job until the end.
 	Delays []time.Duration
 
-	// ReadsClock explores time in full. Otherwise, it is left out as far as probes show that it makes
-	// no difference to the service, which gives far fewer states. It turns off all other probes, too.
+	// ReadsClock makes the complete search explore time in full, which only small tests can afford. By default, the search leaves
+	// out time if extra runs with delays show that it makes no difference to the service. ReadsClock also turns off the other guess
+	// that docs/verdicts.md describes under "What the search assumes".
 	ReadsClock bool
 
 	// The following fields matter only under caulk check: see docs/services/races.md.
@@ -95,8 +126,8 @@ type Job[S any] struct {
 	NoRetry bool                                 // never start it again, like a request whose client gives up
 	Do      func(ctx context.Context, s S) error // must return; a worker does one turn of its loop
 
-	// After names earlier elements of Test.Jobs. The job starts when these have ended without an
-	// error, and never if they do not. No repeat of them comes later.
+	// After names earlier elements of Test.Jobs. This job starts when the named jobs have succeeded, and never starts if one of
+	// them fails for good. The named jobs are not repeated afterwards.
 	After []string
 }
 
