@@ -135,7 +135,7 @@ func failureOf(f *search.Failure, notes ...string) *testcall.Failure {
 	told := story.Tell(f.Events, f.Shape.Nodes, logsOnPage)
 	return &testcall.Failure{
 		Property: f.Property, Reason: f.Reason, Word: f.Plan.Word(), File: f.Plan.File(f.Property),
-		Story: told, StoryText: story.Text(told), Notes: notes,
+		Story: told, StoryText: story.Text(told), Notes: append(notes, lacksNotes(f.Lacks)...),
 		Abridged: story.Text(story.Tell(f.Events, f.Shape.Nodes, logsInText)) + noiseNote(f.Plan.Noise),
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/testcall"
-	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/kernel"
 )
 
 // Options are the settings of a test. The zero value is useful.
@@ -22,6 +22,19 @@ type Options struct {
 
 	// Without are the faults that never happen.
 	Without Faults
+
+	// With are further faults, which are not in AllFaults: DiskErrors, FullDisks, Zeros, Corruption, Wipes and ClockJumps.
+	With Faults
+
+	// Damaged is how many nodes of an execution can have Corruption or Wipes, each any number of times. The default is 1.
+	Damaged int
+
+	// Skew is how far a wall clock can be ahead or behind with ClockJumps. The default is Duration.
+	Skew time.Duration
+
+	// Date is what the clocks show at the start, for example a day on which the test's certificates are valid. It must be the same in
+	// every run, so do not use time.Now. The default is the beginning of the year 2000, in UTC.
+	Date time.Time
 
 	// Drift is the fraction by which the clock of a node can be fast or slow. The default is 0.01, and the limit 0.5.
 	Drift float64
@@ -45,43 +58,14 @@ type Options struct {
 	Executions int
 }
 
-// Faults is a set of kinds of faults.
-type Faults uint
-
-// The kinds of faults.
-const (
-	Crashes       Faults = 1 << iota // a process ends, and starts again; its machine keeps all that it has written
-	PowerFailures                    // a machine starts again, with any part of what was not synced; its peers are not told
-	Pauses                           // no goroutine of a node runs for a while
-	Stalls                           // one goroutine does not run for a while
-	Partitions                       // some links carry nothing for a while, in both directions or in one
-	Delays                           // some links are slow for a while
-	Losses                           // some links lose packets for a while, and deliver datagrams twice
-	Resets                           // connections break
-	Drifts                           // clocks are fast or slow
-
-	AllFaults = Drifts<<1 - 1
-)
-
-// faultTable has the kinds of steps for each kind of faults, and what a verdict calls them.
-var faultTable = []struct {
-	faults    Faults
-	kinds     []plan.Kind
-	one, many string
-}{
-	{Crashes, []plan.Kind{plan.Crash}, "crash", "crashes"},
-	{PowerFailures, []plan.Kind{plan.Power}, "power failure", "power failures"},
-	{Pauses, []plan.Kind{plan.Pause}, "pause", "pauses"},
-	{Stalls, []plan.Kind{plan.Stall}, "stall", "stalls"},
-	{Partitions, []plan.Kind{plan.Partition, plan.Mute, plan.Deafen}, "partition", "partitions"},
-	{Delays, []plan.Kind{plan.Slow}, "slow link", "slow links"},
-	{Losses, []plan.Kind{plan.Lossy}, "lossy link", "lossy links"},
-	{Resets, []plan.Kind{plan.Reset}, "reset", "resets"},
-}
+// longest is the limit of the spans in the options.
+const longest = 1000 * time.Hour
 
 // complete returns the options with the defaults and the flags, or an error if they make no sense.
 func (o Options) complete() (Options, error) {
-	const longest = 1000 * time.Hour
+	if o.Date.IsZero() {
+		o.Date = kernel.Epoch
+	}
 	o.Duration, o.Recovery = cmp.Or(o.Duration, 10*time.Second), cmp.Or(o.Recovery, time.Minute)
 	o.Drift = cmp.Or(o.Drift, 0.01)
 	o.Effort = testcall.Effort(cmp.Or(o.Effort, 1))
@@ -93,6 +77,8 @@ func (o Options) complete() (Options, error) {
 		return o, fmt.Errorf("the sim.Options have a Duration of %v and a Recovery of %v: each must be between 1ms and 1000h", o.Duration, o.Recovery)
 	case !(0 < o.Drift && o.Drift <= 0.5):
 		return o, fmt.Errorf("the sim.Options have a Drift of %v: it must be between 0 and 0.5", o.Drift)
+	case o.Date.Year() < 1980 || o.Date.Year() > 2150:
+		return o, fmt.Errorf("the sim.Options have a Date in the year %d: it must be between 1980 and 2150", o.Date.Year())
 	case o.Effort < 0 || o.Effort > testcall.MaxEffort:
 		return o, fmt.Errorf("the effort is %d: Options.Effort and -%s must be between 0 and %d", o.Effort, testcall.EffortFlag, testcall.MaxEffort)
 	case o.Executions < 0 || o.Lost < 0:
@@ -102,22 +88,6 @@ func (o Options) complete() (Options, error) {
 	case slices.Contains(o.Packages, ""):
 		return o, fmt.Errorf("the sim.Options have the Packages %q: remove the empty one", o.Packages)
 	}
-	return o, nil
-}
-
-func (o Options) kinds() (kinds []plan.Kind) {
-	for _, row := range faultTable {
-		if o.Without&row.faults == 0 {
-			kinds = append(kinds, row.kinds...)
-		}
-	}
-	return kinds
-}
-
-// drift returns the drift in parts per million.
-func (o Options) drift() int64 {
-	if o.Without&Drifts != 0 {
-		return 0
-	}
-	return int64(o.Drift * 1e6)
+	err := o.completeFaults()
+	return o, err
 }

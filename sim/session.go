@@ -54,6 +54,7 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 		t.Fatal(err)
 	}
 	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, MayExit: o.MayExit, Lost: o.Lost, Sites: kernel.NewSites(o.Packages), Folders: folders(t)}
+	s.test.Damaged, s.test.Date = s.options.Damaged, s.options.Date
 	s.test.Setup = func(w *world.World) { setup(&World{Log: w, world: w}) }
 
 	_ = time.Local.String() // which loads the zone: a node would find no file for it, and the program would remember that
@@ -110,7 +111,7 @@ func (s *session) Execute(p plan.Plan, o world.Options) *world.Result {
 func (s *session) settings() *search.Search {
 	o := s.options
 	return &search.Search{
-		Test: s, Duration: o.Duration, Faults: o.kinds(), Drift: o.drift(), Lost: o.Lost, Seed: testcall.Seed(),
+		Test: s, Duration: o.Duration, Faults: o.kinds(), Drift: o.drift(), Skew: o.Skew, Zeros: o.has(Zeros), Lost: o.Lost, Seed: testcall.Seed(),
 		Work: int64(o.Effort) * search.WorkPerEffort, Executions: o.Executions,
 	}
 }

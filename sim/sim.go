@@ -32,11 +32,15 @@ type Node struct {
 	IP   string // 127.0.1.ID
 	Host string // "node" and the ID; every node can resolve it
 
-	node *world.Node
+	node  *world.Node
+	world *world.World
 }
 
 // IsLost reports whether the node is down for ever. See Options.Lost.
 func (n *Node) IsLost() bool { return n.node.IsLost }
+
+// IsDamaged reports whether the node has had a wipe or a corruption. See Options.Damaged.
+func (n *Node) IsDamaged() bool { return n.node.IsDamaged }
 
 // Node adds a node, and returns it. start runs when the setup has returned, and again after each crash. It must return once the
 // node is up; only then does the node get actions.
@@ -45,7 +49,7 @@ func (n *Node) IsLost() bool { return n.node.IsLost }
 func (w *World) Node(start func(n *Node)) *Node {
 	n := new(Node)
 	added := w.world.AddNode(func() { start(n) })
-	*n = Node{ID: added.ID, IP: added.Host.IP.String(), Host: added.Name, node: added}
+	*n = Node{ID: added.ID, IP: added.Host.IP.String(), Host: added.Name, node: added, world: w.world}
 	w.nodes = append(w.nodes, n)
 	return n
 }
@@ -53,10 +57,10 @@ func (w *World) Node(start func(n *Node)) *Node {
 // Action adds something that a client or an operator does. An execution calls do up to so many times, each in a new goroutine of a
 // node that is up, so a crash of that node ends the call. arg is a positive number that no other call in the execution gets.
 func (w *World) Action(name string, times int, do func(n *Node, arg int)) {
-	w.world.AddAction(name, times, func(node, arg int) { do(w.nodes[node-1], arg) })
+	w.world.AddAction(name, times, false, func(node, arg int) { do(w.nodes[node-1], arg) })
 }
 
-// Eventually adds a property that must become true within Options.Recovery after the last fault. Once all nodes are up or lost, the checks
+// Eventually adds a property that must become true within Options.Recovery after the last fault. Once all nodes are up, lost or stopped, the checks
 // are called in their order, each again and again until it returns nil. They run on a machine of their own, which has no faults.
 func (w *World) Eventually(property string, check func() error) {
 	w.world.AddEventually(property, check)

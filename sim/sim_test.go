@@ -24,13 +24,18 @@ func TestOnlyCaulkCheckRunsACluster(t *testing.T) {
 
 func TestBadOptions(t *testing.T) {
 	for want, o := range map[string]Options{
-		"Duration of 10ns": {Duration: 10},
-		"Recovery of -1s":  {Recovery: -time.Second},
-		"Drift of 5":       {Drift: 5},
-		"Drift of NaN":     {Drift: math.NaN()},
-		"effort is -1":     {Effort: -1},
-		"-1 Executions":    {Executions: -1},
-		"the empty one":    {Packages: []string{""}},
+		"Duration of 10ns":       {Duration: 10},
+		"Recovery of -1s":        {Recovery: -time.Second},
+		"Drift of 5":             {Drift: 5},
+		"Drift of NaN":           {Drift: math.NaN()},
+		"effort is -1":           {Effort: -1},
+		"-1 Executions":          {Executions: -1},
+		"in With and in Without": {With: Wipes, Without: Wipes},
+		"unknown faults":         {With: ^AllFaults},
+		"2 Damaged":              {Damaged: 2},
+		"Skew of 1s":             {Skew: time.Second},
+		"the year 1970":          {Date: time.Unix(1e6, 0)},
+		"the empty one":          {Packages: []string{""}},
 	} {
 		if _, err := o.complete(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: %v, want %q", o, err, want)

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -19,8 +18,8 @@ func neverExplored(o Options) string {
 		lost = "nodes that stay down (Options.Lost); "
 	}
 	return "never explored: " + lost + "switches in a library on its caller's goroutine (Options.Packages); data races; " +
-		"package-level variables that differ between nodes or after a crash; what happens after the last check; corrupt packets and sectors; " +
-		"disks that are full, fail or are replaced; file systems on which a new file needs a sync of its folder; clocks that jump"
+		"package-level variables that differ between nodes or after a crash; what happens after the last check; corrupt packets; " +
+		"data of a failed sync that can still be read after a restart; file systems on which a new file needs a sync of its folder"
 }
 
 // verdict describes a search without a violation. If that does not pass, the first line says why.
@@ -58,6 +57,7 @@ func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 	if r.Varies != "" {
 		lines = append(lines, "warning: "+r.Varies)
 	}
+	lines = append(lines, lacksNotes(r.Lacks)...)
 	if r.Unused != "" {
 		lines = append(lines, "warning: "+r.Unused)
 	}
@@ -97,37 +97,12 @@ func neverReturned(r *search.Report) (lines []string) {
 	return lines
 }
 
-func faultsText(r *search.Report, o Options) string {
-	var counts, without []string
-	for _, row := range faultTable {
-		n := 0
-		for _, kind := range row.kinds {
-			n += r.Faults[slices.Index(plan.Faults(), kind)]
-		}
-		switch {
-		case o.Without&row.faults != 0:
-			without = append(without, row.many)
-		case n == 1:
-			counts = append(counts, "1 "+row.one)
-		default:
-			counts = append(counts, printable.Grouped(int64(n))+" "+row.many)
-		}
+// lacksNotes returns a line with the features of Linux that nodes have asked for in vain, if there are any.
+func lacksNotes(features []string) []string {
+	if len(features) == 0 {
+		return nil
 	}
-	if o.Lost > 0 {
-		counts = append(counts, printable.Plural(int64(r.Lost), "lost node"))
-	}
-	if o.drift() > 0 {
-		counts = append(counts, fmt.Sprintf("clocks that drift by %g%%", float64(o.drift())/1e4))
-	} else {
-		without = append(without, "drift")
-	}
-	if len(counts) == 0 {
-		return "none (Options.Without)"
-	}
-	if len(without) > 0 {
-		return fmt.Sprintf("%s; no %s (Options.Without)", strings.Join(counts, ", "), printable.Enumerate(without, "or"))
-	}
-	return strings.Join(counts, ", ")
+	return []string{"nodes have asked for what the simulated Linux lacks, and have got an error: " + printable.Line(strings.Join(features, ", "))}
 }
 
 func foundNote(r *search.Report) string {

@@ -310,14 +310,11 @@ func TestWhatIsNotSimulatedIsRefused(t *testing.T) {
 	real := must(os.Create(dir + "/real"))
 	defer real.Close()
 	for what, use := range map[string]func(){
-		"a Unix domain socket":      func() { net.Listen("unix", dir+"/socket") },
-		"a pipe or a child process": func() { exec.Command("/bin/true").Output() },
-		"a symbolic link":           func() { os.Symlink("a", "b") },
-		"opened outside":            func() { real.WriteString("x") },
-		"calls syscall.Getrusage":   func() { syscall.Getrusage(0, new(syscall.Rusage)) },
-		"a writable mmap": func() {
-			syscall.Mmap(int(must(os.Create("f")).Fd()), 0, 1, syscall.PROT_WRITE, syscall.MAP_SHARED)
-		},
+		"a Unix domain socket for datagrams": func() { net.ListenPacket("unixgram", dir+"/socket") },
+		"a child process":                    func() { exec.Command("/bin/true").Output() },
+		"opened outside":                     func() { real.WriteString("x") },
+		"a signal":                           func() { syscall.Kill(os.Getpid(), syscall.SIGWINCH) },
+		"calls syscall.Mkfifo":               func() { syscall.Mkfifo(dir+"/fifo", 0o600) },
 	} {
 		refused(t, only(0, 1), alone(func(*sim.World) { use() }), what, "is not simulated", "network_test.go:", "-caulk.path=")
 	}

@@ -6,11 +6,8 @@ package disk
 
 import (
 	"io/fs"
-	"maps"
-	"path"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 )
 
@@ -18,19 +15,25 @@ import (
 type Disk struct {
 	Root *Inode
 
+	// Zeros lets a power failure keep the length of a file without its new bytes, as XFS can, and ext4 with data=writeback.
+	Zeros bool
+
 	inodes  uint64
 	journal []*change // of names, and not yet durable; the oldest first
 	written []*Inode  // have had writes that are not durable
 }
 
-// Inode is a file or a folder.
+// Inode is a file, a folder, a symbolic link or the name of a socket.
 type Inode struct {
 	Number   uint64
 	Mode     fs.FileMode
 	Modified time.Time
+	Links    int    // its names
+	Target   string // of a symbolic link
 
 	disk     *Disk
-	path     string // the last that it has got
+	parent   *Inode // the folder of the last name that it has got
+	name     string
 	creation *change
 
 	names, durableNames map[string]*Inode
@@ -55,7 +58,8 @@ type entry struct {
 // New returns a disk that has some folders, with absolute names, and nothing else.
 func New(folders ...string) *Disk {
 	d := new(Disk)
-	d.Root = d.newInode("/", fs.ModeDir|0o755)
+	d.Root = d.newInode(fs.ModeDir | 0o755)
+	d.Root.parent, d.Root.Links = d.Root, 1
 	for _, name := range folders {
 		at := d.Root
 		for part := range strings.FieldsFuncSeq(name, func(c rune) bool { return c == '/' }) {
@@ -69,147 +73,35 @@ func New(folders ...string) *Disk {
 	return d
 }
 
-func (d *Disk) newInode(path string, mode fs.FileMode) *Inode {
+func (d *Disk) newInode(mode fs.FileMode) *Inode {
 	d.inodes++
-	n := &Inode{Number: d.inodes, Mode: mode, disk: d, path: path}
+	n := &Inode{Number: d.inodes, Mode: mode, disk: d}
 	if mode.IsDir() {
 		n.names, n.durableNames = map[string]*Inode{}, map[string]*Inode{}
 	}
 	return n
 }
 
-// maxName is the limit of the bytes in one element of a name.
-const maxName = 255
-
-// Find returns what has a name, which is relative to a folder and has no "..".
-func (n *Inode) Find(name string) (*Inode, syscall.Errno) {
-	for part := range strings.SplitSeq(name, "/") {
-		switch {
-		case !n.Mode.IsDir():
-			return nil, syscall.ENOTDIR
-		case part == "" || part == ".":
-		case len(part) > maxName:
-			return nil, syscall.ENAMETOOLONG
-		case n.names[part] == nil:
-			return nil, syscall.ENOENT
-		default:
-			n = n.names[part]
-		}
-	}
-	return n, 0
-}
-
-// parent returns the folder in which a name is, and its last element.
-func (n *Inode) parent(name string) (folder *Inode, base string, errno syscall.Errno) {
-	dir, base := path.Split(path.Clean(name))
-	folder, errno = n.Find(dir)
-	switch {
-	case errno != 0:
-	case base == "" || base == ".":
-		errno = syscall.EEXIST
-	case len(base) > maxName:
-		errno = syscall.ENAMETOOLONG
-	}
-	return folder, base, errno
-}
-
-// Names returns the names in a folder, sorted.
-func (n *Inode) Names() []string { return slices.Sorted(maps.Keys(n.names)) }
-
-// Create makes a file or a folder.
-func (n *Inode) Create(name string, mode fs.FileMode) (*Inode, syscall.Errno) {
-	folder, base, errno := n.parent(name)
-	if errno != 0 {
-		return nil, errno
-	}
-	if folder.names[base] != nil {
-		return nil, syscall.EEXIST
-	}
-	made := n.disk.newInode(path.Join(folder.path, base), mode)
-	made.creation = n.disk.change("the creation of "+made.path, entry{folder, base, made})
-	return made, 0
-}
-
-// Link gives a file one more name.
-func (n *Inode) Link(name string, file *Inode) syscall.Errno {
-	folder, base, errno := n.parent(name)
-	switch {
-	case errno != 0:
-		return errno
-	case folder.names[base] != nil:
-		return syscall.EEXIST
-	case file.Mode.IsDir():
-		return syscall.EPERM
-	}
-	n.disk.change("the link "+path.Join(folder.path, base), entry{folder, base, file})
-	return 0
-}
-
-// Remove removes the name of a file, or of an empty folder.
-func (n *Inode) Remove(name string, isFolder bool) syscall.Errno {
-	folder, base, errno := n.parent(name)
-	if errno == 0 {
-		errno = folder.names[base].checkRemoval(isFolder)
-	}
-	if errno == 0 {
-		removed := folder.names[base]
-		n.disk.change("the removal of "+path.Join(folder.path, base), entry{folder, base, nil}).removed = removed
-	}
-	return errno
-}
-
-func (n *Inode) checkRemoval(isFolder bool) syscall.Errno {
-	switch {
-	case n == nil:
-		return syscall.ENOENT
-	case n.Mode.IsDir() && !isFolder:
-		return syscall.EISDIR
-	case !n.Mode.IsDir() && isFolder:
-		return syscall.ENOTDIR
-	case len(n.names) > 0:
-		return syscall.ENOTEMPTY
-	}
-	return 0
-}
-
-// Rename moves a name to one that is relative to another folder, in place of what has that.
-func (n *Inode) Rename(name string, other *Inode, newName string) syscall.Errno {
-	from, oldBase, errno := n.parent(name)
-	if errno != 0 {
-		return errno
-	}
-	to, newBase, errno := other.parent(newName)
-	if errno != 0 {
-		return errno
-	}
-	moved, replaced := from.names[oldBase], to.names[newBase]
-	switch {
-	case moved == nil:
-		return syscall.ENOENT
-	case moved == replaced:
-		return 0
-	case moved.contains(to):
-		return syscall.EINVAL
-	case replaced != nil && replaced.checkRemoval(moved.Mode.IsDir()) != 0:
-		return replaced.checkRemoval(moved.Mode.IsDir())
-	}
-	moved.path = path.Join(to.path, newBase)
-	n.disk.change("the rename of "+path.Join(from.path, oldBase)+" to "+moved.path, entry{from, oldBase, nil}, entry{to, newBase, moved}).removed = replaced
-	return 0
-}
-
-func (n *Inode) contains(other *Inode) bool {
-	return n == other || slices.ContainsFunc(n.Names(), func(name string) bool { return n.names[name].contains(other) })
-}
-
 func (d *Disk) change(text string, entries ...entry) *change {
 	c := &change{text: text, entries: entries}
 	for _, e := range entries {
+		if old := e.folder.names[e.name]; old != nil {
+			old.Links--
+		}
+		e.count()
 		e.applyTo(e.folder.names)
 		e.folder.Modified = time.Now()
 	}
 	d.journal = append(d.journal, c)
 	return c
+}
+
+// count tells an inode of its new name.
+func (e entry) count() {
+	if e.inode != nil {
+		e.inode.Links++
+		e.inode.parent, e.inode.name = e.folder, e.name
+	}
 }
 
 func (e entry) applyTo(names map[string]*Inode) {
@@ -262,3 +154,14 @@ func (n *Inode) BeginSync() (end func()) {
 
 // Sync is a sync that takes no time.
 func (n *Inode) Sync() { n.BeginSync()() }
+
+// Sync makes everything durable.
+func (d *Disk) Sync() {
+	for _, n := range d.written {
+		n.Sync()
+	}
+	for _, c := range d.journal {
+		d.commit(c)
+	}
+	d.journal = nil
+}

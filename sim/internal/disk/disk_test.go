@@ -49,6 +49,7 @@ func TestWhatAPowerFailureKeeps(t *testing.T) {
 	for want, use := range map[string]func(*Inode){
 		"a=xy":           func(r *Inode) { create(r, "a", "xy", true) },
 		"|a=|a=x|a=xy":   func(r *Inode) { create(r, "a", "xy", false) },
+		"a=x|a=x_|a=xy":  func(r *Inode) { r.disk.Zeros = true; create(r, "a", "x", true).WriteAt([]byte("y"), 1) },
 		"|a=|a= b=|b=":   func(r *Inode) { create(r, "a", "", false); create(r, "b", "", false) },
 		"a=12|a=xy":      func(r *Inode) { create(r, "a", "xy", true).WriteAt([]byte("12"), 0) },
 		"|a=x":           func(r *Inode) { create(r, "a", "x", true); r.Remove("a", false) },
@@ -73,30 +74,49 @@ func TestWhatAPowerFailureKeeps(t *testing.T) {
 
 func TestSectorsAreAtomic(t *testing.T) {
 	got := outcomes(func(r *Inode) {
-		create(r, "a", strings.Repeat("o", 2*sector), true).WriteAt([]byte("nnnn"), sector-2)
+		create(r, "a", strings.Repeat("o", 2*Sector), true).WriteAt([]byte("nnnn"), Sector-2)
 	})
 	for i := range got {
-		got[i] = got[i][len("a=")+sector-2:][:4]
+		got[i] = got[i][len("a=")+Sector-2:][:4]
 	}
 	if want := []string{"nnnn", "nnoo", "oonn", "oooo"}; !slices.Equal(got, want) {
 		t.Errorf("it keeps %q", got)
 	}
 }
 
-func TestMirrorFollowsItsFile(t *testing.T) {
-	r := rand.New(rand.NewPCG(1, 0))
-	n := create(New().Root, "a", "", false)
-	n.Mirrors = []Mirror{{Offset: 8, Data: make([]byte, 16)}}
-	for i := range 1000 {
-		if r.IntN(3) == 0 {
-			n.Truncate(r.Int64N(32))
-		} else {
-			n.WriteAt(bytes.Repeat([]byte{byte(i)}, r.IntN(12)), r.Int64N(32))
+func TestAFailedSyncIsNotMadeUpFor(t *testing.T) {
+	d := New()
+	n := create(d.Root, "a", "old", true)
+	n.WriteAt([]byte("new"), 0)
+	n.FailSync(func() uint64 { return 0 })
+	n.Sync()
+	n.WriteAt([]byte("er"), 3)
+	cached := text(n)
+	changed := d.Evict()
+	if cached != "newer" || text(n) != "older" || !slices.Equal(changed, []string{"/a"}) {
+		t.Errorf("it has %q, and then %q; %q have changed", cached, text(n), changed)
+	}
+}
+
+func TestCorruptionChangesOneSectorForGood(t *testing.T) {
+	for seed := range uint64(100) {
+		d := New()
+		n := create(d.Root, "a", strings.Repeat("o", 3*Sector), true)
+		what := d.Corrupt(rand.NewPCG(seed, 0).Uint64)
+		d.LosePower(func() uint64 { return 0 })
+		if changed := len(bytes.Trim(n.Data(), "o")); changed == 0 || changed > Sector || n.Size() != 3*Sector {
+			t.Fatalf("%s: %d of %d bytes have changed", what, changed, n.Size())
 		}
-		want := make([]byte, 16)
-		n.ReadAt(want, 8)
-		if got := n.Mirrors[0].Data; !bytes.Equal(got, want) {
-			t.Fatalf("after %d calls, the mirror is %v, and the file %v", i, got, want)
-		}
+	}
+}
+
+func TestAPowerFailureRestoresLinksAndParents(t *testing.T) {
+	d := New("/a/b")
+	file := create(d.Root, "a/b/f", "x", true)
+	d.Root.Link("g", file)
+	d.Root.Rename("a/b", d.Root, "c")
+	d.LosePower(func() uint64 { return 0 })
+	if found, _ := d.Root.Find("a/b/../b/f", true); found != file || file.Links != 1 || file.Path() != "/a/b/f" {
+		t.Errorf("%s has %d links", file.Path(), file.Links)
 	}
 }

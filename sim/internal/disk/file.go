@@ -2,7 +2,6 @@ package disk
 
 import (
 	"bytes"
-	"slices"
 	"syscall"
 )
 
@@ -14,15 +13,17 @@ type file struct {
 	pending          []write // turn durable into current
 	synced           int     // the writes before those
 	isListed         bool    // in Disk.written
+	isStale          bool    // current has bytes that a failed sync has dropped
+	reserved         int64   // see Reserve
 
-	// Mirrors are kept equal to the content. They are the memory that the file is mapped to.
-	Mirrors []Mirror
+	FailedSyncs int
+	Mirror      Mirror // can be nil
 }
 
-// Mirror is a copy of a part of a file.
-type Mirror struct {
-	Offset int64
-	Data   []byte
+// Mirror is a copy of a file that gets all its changes: the memory that it is mapped to.
+type Mirror interface {
+	Write(p []byte, offset int64)
+	Truncate(size int64)
 }
 
 // content is some bytes, and zeros after them.
@@ -36,6 +37,8 @@ type write struct {
 	offset int64
 	data   []byte
 }
+
+func (c *content) clone() content { return content{bytes.Clone(c.data), c.size} }
 
 func (c *content) apply(w write) {
 	end := w.offset + int64(len(w.data))
@@ -57,14 +60,19 @@ func (n *Inode) Size() int64 { return n.current.size }
 // ReadAt fills a buffer, as far as the file goes.
 func (n *Inode) ReadAt(p []byte, offset int64) int {
 	p = p[:max(0, min(int64(len(p)), n.current.size-offset))]
-	clear(p[n.CopyTo(p, offset):])
+	copied := copy(p, n.current.data[min(offset, int64(len(n.current.data))):])
+	clear(p[copied:])
 	return len(p)
 }
 
-// CopyTo is ReadAt for a buffer of zeros. It touches no more of it than it must, and returns how much.
-func (n *Inode) CopyTo(p []byte, offset int64) int {
-	return copy(p, n.current.data[min(offset, int64(len(n.current.data))):])
-}
+// Data returns a file without the hole at its end. The caller must neither modify nor keep it.
+func (n *Inode) Data() []byte { return n.current.data }
+
+// Allocated returns the offset up to which a write needs no more space.
+func (n *Inode) Allocated() int64 { return max(n.reserved, int64(len(n.current.data))) }
+
+// Reserve allocates space up to an offset.
+func (n *Inode) Reserve(end int64) { n.reserved = max(n.reserved, end) }
 
 // WriteAt writes all of a buffer, and keeps no reference to it.
 func (n *Inode) WriteAt(p []byte, offset int64) syscall.Errno {
@@ -76,10 +84,8 @@ func (n *Inode) WriteAt(p []byte, offset int64) syscall.Errno {
 	}
 	w := write{offset, bytes.Clone(p)}
 	n.add(w)
-	for _, m := range n.Mirrors {
-		if skip := max(0, m.Offset-offset); skip < int64(len(p)) {
-			copy(m.from(offset+skip), w.data[skip:])
-		}
+	if n.Mirror != nil {
+		n.Mirror.Write(w.data, offset)
 	}
 	return 0
 }
@@ -89,21 +95,13 @@ func (n *Inode) Truncate(size int64) {
 	if size == n.current.size {
 		return
 	}
-	for _, m := range n.Mirrors {
-		rest := m.from(size)
-		clear(rest[:max(0, min(int64(len(rest)), int64(len(n.current.data))-max(size, m.Offset)))])
+	if size < n.current.size {
+		n.reserved = min(n.reserved, size)
+	}
+	if n.Mirror != nil {
+		n.Mirror.Truncate(size)
 	}
 	n.add(write{offset: size})
-}
-
-// from returns the part of a mirror from an offset in the file on.
-func (m Mirror) from(offset int64) []byte {
-	return m.Data[min(max(0, offset-m.Offset), int64(len(m.Data))):]
-}
-
-// Unmirror removes the mirror that starts at an address.
-func (n *Inode) Unmirror(start *byte) {
-	n.Mirrors = slices.DeleteFunc(n.Mirrors, func(m Mirror) bool { return &m.Data[0] == start })
 }
 
 func (n *Inode) add(w write) {

@@ -1,17 +1,16 @@
 package disk
 
 import (
-	"bytes"
 	"fmt"
 	"maps"
 	"slices"
 )
 
-// sector is the unit that a disk overwrites atomically. A write that makes a file longer can end anywhere.
-const sector = 512
+// Sector is the unit that a disk overwrites atomically. A write that makes a file longer can end anywhere.
+const Sector = 512
 
 // LosePower keeps what is durable and a random part of the rest, which is then durable, too. If all random numbers are 0, it
-// keeps none of the rest. It returns what is lost, for people.
+// keeps none of the rest. It returns what is lost, for people. No file may have a mirror.
 func (d *Disk) LosePower(random func() uint64) (lost []string) {
 	keeps := survivors(len(d.journal), random)
 	for i, c := range d.journal {
@@ -36,6 +35,8 @@ func (d *Disk) LosePower(random func() uint64) (lost []string) {
 		}
 	}
 	d.written = nil
+	d.Root.walk(func(e entry) { e.inode.Links = 0 })
+	d.Root.walk(entry.count)
 	return lost
 }
 
@@ -71,12 +72,16 @@ func (n *Inode) loseWrites(random func() uint64) (text string) {
 	}
 	switch {
 	case kept < all:
-		text = fmt.Sprintf("%d of the %d bytes that were written to %s and not synced", all-kept, all, n.path)
+		text = fmt.Sprintf("%d of the %d bytes that were written to %s and not synced", all-kept, all, n.Path())
 	case slices.Contains(keeps, false):
-		text = "a change of the length of " + n.path
+		text = "a change of the length of " + n.Path()
 	}
-	n.current = content{bytes.Clone(n.durable.data), n.durable.size}
-	n.pending, n.isListed, n.Mirrors = nil, false, nil
+	if n.disk.Zeros && kept < all && n.durable.size < n.current.size && random()%2 == 0 {
+		n.durable.size = n.current.size
+		text += ", but not its length, so it ends in zeros"
+	}
+	n.current = n.durable.clone()
+	n.pending, n.isListed = nil, false
 	return text
 }
 
@@ -86,7 +91,7 @@ func keepEarlier(pieces []write, keeps []bool) {
 	kept := map[int64]bool{}
 	last := int64(-1) // of these sectors
 	for i, w := range slices.Backward(pieces) {
-		at := w.offset / sector
+		at := w.offset / Sector
 		switch {
 		case w.data == nil:
 			keeps[i] = keeps[i] || at <= last
@@ -100,7 +105,7 @@ func keepEarlier(pieces []write, keeps []bool) {
 // sectors splits writes at the ends of sectors.
 func sectors(writes []write) (pieces []write) {
 	for _, w := range writes {
-		for room := sector - w.offset%sector; int64(len(w.data)) > room; room = sector {
+		for room := Sector - w.offset%Sector; int64(len(w.data)) > room; room = Sector {
 			pieces = append(pieces, write{w.offset, w.data[:room]})
 			w = write{w.offset + room, w.data[room:]}
 		}

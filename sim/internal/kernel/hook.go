@@ -1,8 +1,10 @@
 package kernel
 
 import (
+	"errors"
 	"fmt"
 	"math/bits"
+	"runtime"
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/bubble"
@@ -48,6 +50,9 @@ func (k *Kernel) Hook(e bubble.Event) (result uint64, chosen bool) {
 	if isChecked && !s.IsPart {
 		k.Trace.add(k.now, t.process, s)
 		k.Point(false)
+		if e.Op == "Now" {
+			k.Tick()
+		}
 	}
 	if e.Value != nil {
 		k.locks.use(k, &e)
@@ -76,10 +81,17 @@ func (k *Kernel) abort(op string, value any) {
 		k.host.Exit(p, "os.Exit("+text+")", stack)
 	case op == "fatal":
 		k.host.Fail(p, NoPanic, "fatal error: "+text, stack)
+	case p.MayGiveUp && !isRuntimeError(value):
+		k.host.Exit(p, "panic("+text+")", stack)
 	default:
 		k.host.Fail(p, NoPanic, "panic: "+text, stack)
 	}
 	k.Halt()
+}
+
+func isRuntimeError(value any) bool {
+	err, _ := value.(error)
+	return errors.As(err, new(runtime.Error))
 }
 
 // randomBit returns the index of one of the bits that are set.

@@ -39,6 +39,7 @@ const (
 // Kernel is the scheduler of one execution.
 type Kernel struct {
 	Random
+	Readings
 	Watchdog
 	Trace   Trace
 	Outputs Trace // has entries only if the Trace has
@@ -70,6 +71,9 @@ const (
 type Process struct {
 	Machine int // names the random streams, which go on after a crash
 	IsDead  bool
+
+	// MayGiveUp says that its disk has failed. A call of panic then counts as an exit, unless its value is a runtime.Error.
+	MayGiveUp bool
 
 	node        bubble.Node
 	pausedUntil time.Duration

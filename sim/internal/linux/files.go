@@ -3,6 +3,7 @@
 package linux
 
 import (
+	"cmp"
 	"encoding/binary"
 	"io"
 	"slices"
@@ -10,6 +11,14 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/sim/internal/disk"
+	"github.com/caulk-go/caulk/sim/internal/kernel"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+)
+
+// The random streams of each machine, which are above those of the links.
+const (
+	syncStream  = 1 << 16
+	errorStream = 1 << 18
 )
 
 func withFile(handle func(call, *descriptor) (int, syscall.Errno)) handler {
@@ -21,44 +30,80 @@ func withFile(handle func(call, *descriptor) (int, syscall.Errno)) handler {
 	})
 }
 
-func (d *descriptor) readAt(p []byte, offset int64) (int, syscall.Errno) {
+// withOffset is for the calls whose fourth argument is an offset in a file.
+func withOffset(handle func(call, *descriptor, int64) (int, syscall.Errno)) handler {
+	return withDescriptor(func(c call, d *descriptor) (int, syscall.Errno) {
+		offset := int64(c.Args[3])
+		switch {
+		case offset < 0:
+			return 0, syscall.EINVAL
+		case d.inode == nil:
+			return 0, syscall.ESPIPE
+		}
+		return handle(c, d, offset)
+	})
+}
+
+func (c call) diskError(access plan.Access, f *openFile) syscall.Errno {
+	return c.Host.DiskError(c.process, access, "", f.inode)
+}
+
+// chance returns a random number for the effects of a disk's error.
+func (c call) chance() uint64 { return c.Kernel.Next(errorStream + uint64(c.process.Machine)) }
+
+func (c call) isMisaligned(d *descriptor, p []byte, offset int64) bool {
+	return d.flags&syscall.O_DIRECT != 0 && (offset|int64(len(p)))%disk.Sector != 0 && !c.Kernel.IsV1
+}
+
+func pread(c call, d *descriptor, offset int64) (int, syscall.Errno) {
+	return c.readFile(d, c.Bytes(1), offset)
+}
+
+func preadv(c call, d *descriptor, offset int64) (int, syscall.Errno) {
+	p := c.vector().gather()
+	n, errno := c.readFile(d, p, offset)
+	c.vector().scatter(p[:n])
+	return n, errno
+}
+
+func (c call) readFile(d *descriptor, p []byte, offset int64) (int, syscall.Errno) {
 	switch {
-	case d.flags&syscall.O_ACCMODE == syscall.O_WRONLY:
+	case !d.canRead():
 		return 0, syscall.EBADF
 	case d.inode.Mode.IsDir():
 		return 0, syscall.EISDIR
-	case offset < 0:
+	case offset >= d.inode.Size():
+		return 0, 0
+	case c.isMisaligned(d, p, offset):
 		return 0, syscall.EINVAL
 	}
+	if errno := c.diskError(plan.Read, d.openFile); errno != 0 {
+		return 0, errno
+	}
+	collectStores(d.inode, span{offset, offset + int64(len(p))})
 	return d.inode.ReadAt(p, offset), 0
 }
 
-func pread(c call, d *descriptor) (int, syscall.Errno) {
-	return d.readAt(c.Bytes(1), int64(c.Args[3]))
+func pwrite(c call, d *descriptor, offset int64) (int, syscall.Errno) {
+	return c.writeFile(d, c.Bytes(1), offset)
 }
 
-func pwrite(c call, d *descriptor) (int, syscall.Errno) {
-	if int64(c.Args[3]) < 0 {
-		return 0, syscall.EINVAL
-	}
-	return c.writeFile(d, c.Bytes(1), int64(c.Args[3]))
+func pwritev(c call, d *descriptor, offset int64) (int, syscall.Errno) {
+	return c.writeFile(d, c.vector().gather(), offset)
 }
 
 // atOffset makes writeFile use the offset of the descriptor, and advance it.
 const atOffset = -1
 
-// beginWrite is the point before a change of a file. It returns an error if the descriptor allows none.
-func (c call) beginWrite(d *descriptor) syscall.Errno {
+// beginWrite is the point before a change of a file. It reports whether the descriptor allows one.
+func (c call) beginWrite(d *descriptor) bool {
 	c.point(true)
-	if d.isClosed || d.flags&syscall.O_ACCMODE == syscall.O_RDONLY {
-		return syscall.EBADF
-	}
-	return 0
+	return !d.isClosed && d.canWrite()
 }
 
 func (c call) writeFile(d *descriptor, p []byte, offset int64) (int, syscall.Errno) {
-	if errno := c.beginWrite(d); errno != 0 {
-		return 0, errno
+	if !c.beginWrite(d) {
+		return 0, syscall.EBADF
 	}
 	at := offset
 	switch {
@@ -67,48 +112,122 @@ func (c call) writeFile(d *descriptor, p []byte, offset int64) (int, syscall.Err
 	case offset == atOffset:
 		at = d.offset
 	}
-	if errno := d.inode.WriteAt(p, at); errno != 0 {
+	if c.isMisaligned(d, p, at) {
+		return 0, syscall.EINVAL
+	}
+	n, errno := c.writable(d.openFile, len(p), at)
+	if errno == 0 {
+		errno = d.inode.WriteAt(p[:n], at)
+	}
+	if errno != 0 {
 		return 0, errno
 	}
-	c.Kernel.Output(p)
+	c.Kernel.Output(p[:n])
 	d.inode.Modified = time.Now()
 	if offset == atOffset {
-		d.offset = at + int64(len(p))
+		d.offset = at + int64(n)
 	}
 	if d.flags&syscall.O_DSYNC != 0 { // O_SYNC includes it
-		_, errno := fsync(c, d)
-		return len(p), errno
+		_, errno = fsync(c, d)
 	}
-	return len(p), 0
+	return n, errno
 }
 
-// fsync takes about as long as a message, so other goroutines and faults can come between a write and its sync.
-func fsync(c call, d *descriptor) (int, syscall.Errno) {
-	const stream = 1 << 16 // above those of the links
-	c.point(true)
-	span := time.Millisecond
-	if c.Jitter > 0 {
-		span = span/4 + time.Duration(c.Kernel.Draw(stream+uint64(c.process.Machine))%uint64(c.Jitter))
+// writable returns how many bytes of a write the disk takes. Half of the writes that meet a fault are short. As on Linux, only
+// the next one then returns the error.
+func (c call) writable(f *openFile, length int, offset int64) (int, syscall.Errno) {
+	errno := f.nextError
+	f.nextError = 0
+	if errno != 0 || length == 0 {
+		return 0, errno
 	}
-	end := d.inode.BeginSync()
-	c.Kernel.Sleep(span)
-	if d.isClosed {
-		return 0, syscall.EBADF
+	errno = c.diskError(plan.Write, f)
+	if errno == 0 && offset+int64(length) > f.inode.Allocated() {
+		errno = c.diskError(plan.Grow, f)
+	}
+	switch {
+	case errno == 0:
+		return length, 0
+	case length == 1 || f.flags&syscall.O_DIRECT != 0 || c.chance()%2 == 0:
+		return 0, errno
+	}
+	f.nextError = errno
+	written := 1 + int(c.chance()%uint64(length-1))
+	c.Host.ShortWrite(c.process, written, length)
+	return written, 0
+}
+
+func fsync(c call, d *descriptor) (int, syscall.Errno) { return 0, c.sync(d.openFile, wholeFile) }
+
+// sync makes the writes of a file durable, and the stores into a span of its mappings.
+func (c call) sync(f *openFile, stores span) syscall.Errno {
+	c.point(true)
+	collectStores(f.inode, stores)
+	end := f.inode.BeginSync()
+	c.awaitDisk()
+	if f.owner.IsDead {
+		return syscall.EBADF
+	}
+	if c.diskError(plan.Sync, f) != 0 {
+		f.inode.FailSync(c.chance)
+	}
+	if f.failedSyncs < f.inode.FailedSyncs { // each file that was open at the time reports it once
+		f.failedSyncs = f.inode.FailedSyncs
+		return syscall.EIO
 	}
 	end()
+	return 0
+}
+
+// awaitDisk takes about as long as a message, so other goroutines and faults can come between a write and its sync.
+func (c call) awaitDisk() {
+	wait := time.Millisecond
+	if c.Jitter > 0 {
+		wait = wait/4 + time.Duration(c.Kernel.Draw(syncStream+uint64(c.process.Machine))%uint64(c.Jitter))
+	}
+	c.Kernel.Sleep(wait)
+}
+
+func syncDisk(c call) (int, syscall.Errno) {
+	c.point(true)
+	for _, m := range c.mappings {
+		if m.file != nil && m.file.owner == c.process {
+			collectStores(m.file.inode, wholeFile)
+		}
+	}
+	c.machine.Disk.Sync()
+	c.awaitDisk()
 	return 0, 0
 }
 
+// position returns an offset from the start of a file. It is negative if the arguments are wrong.
+func (f *openFile) position(offset int64, whence int) int64 {
+	switch {
+	case whence == io.SeekStart || f.inode == nil:
+		return offset
+	case whence == io.SeekCurrent:
+		return offset + f.offset
+	case whence == io.SeekEnd:
+		return offset + f.inode.Size()
+	}
+	return -1
+}
+
+// lseek shows no holes, which lseek(2) allows.
 func lseek(c call, d *descriptor) (int, syscall.Errno) {
-	offset := int64(c.Args[1])
-	switch c.Args[2] {
-	case io.SeekStart:
-	case io.SeekCurrent:
-		offset += d.offset
-	case io.SeekEnd:
-		offset += d.inode.Size()
-	default:
-		return 0, syscall.EINVAL
+	const seekData, seekHole = 3, 4
+	offset, whence := int64(c.Args[1]), int(c.Args[2])
+	switch {
+	case d.socket != nil || d.device == console:
+		return 0, syscall.ESPIPE
+	case d.inode == nil:
+		return 0, 0
+	case whence != seekData && whence != seekHole:
+		offset = d.position(offset, whence)
+	case offset < 0 || offset >= d.inode.Size():
+		return 0, syscall.ENXIO
+	case whence == seekHole:
+		offset = d.inode.Size()
 	}
 	if offset < 0 {
 		return 0, syscall.EINVAL
@@ -118,7 +237,10 @@ func lseek(c call, d *descriptor) (int, syscall.Errno) {
 }
 
 func ftruncate(c call, d *descriptor) (int, syscall.Errno) {
-	if errno := c.beginWrite(d); errno != 0 {
+	if !c.beginWrite(d) {
+		return 0, syscall.EINVAL
+	}
+	if errno := c.diskError(plan.Write, d.openFile); errno != 0 {
 		return 0, errno
 	}
 	return 0, resize(d.inode, int64(c.Args[1]))
@@ -128,7 +250,7 @@ func resize(inode *disk.Inode, size int64) syscall.Errno {
 	switch {
 	case inode.Mode.IsDir():
 		return syscall.EISDIR
-	case size < 0:
+	case size < 0 || !inode.Mode.IsRegular():
 		return syscall.EINVAL
 	}
 	inode.Truncate(size)
@@ -137,17 +259,33 @@ func resize(inode *disk.Inode, size int64) syscall.Errno {
 }
 
 func fallocate(c call, d *descriptor) (int, syscall.Errno) {
-	const keepSize = 1
-	switch c.Args[1] {
-	case keepSize:
-		return 0, 0
-	case 0:
-		if errno := c.beginWrite(d); errno != 0 {
+	const keepSize, punchHole = 1, 2
+	mode, s := c.Args[1], span{int64(c.Args[2]), int64(c.Args[2] + c.Args[3])}
+	punches := mode == keepSize|punchHole && !c.Kernel.IsV1
+	switch {
+	case mode > keepSize && !punches:
+		return c.lacks("a mode of fallocate", syscall.EOPNOTSUPP)
+	case (s.start < 0 || s.isEmpty()) && !c.Kernel.IsV1:
+		return 0, syscall.EINVAL
+	}
+	if mode != keepSize && !c.beginWrite(d) {
+		return 0, syscall.EBADF
+	}
+	if punches {
+		collectStores(d.inode, s)
+		s = s.within(span{0, int64(len(d.inode.Data()))})
+		return 0, d.inode.WriteAt(make([]byte, max(0, s.end-s.start)), min(s.start, s.end))
+	}
+	if s.end > d.inode.Allocated() {
+		if errno := c.diskError(plan.Grow, d.openFile); errno != 0 {
 			return 0, errno
 		}
-		return 0, resize(d.inode, max(d.inode.Size(), int64(c.Args[2]+c.Args[3])))
 	}
-	return 0, syscall.EOPNOTSUPP
+	d.inode.Reserve(s.end)
+	if mode == keepSize {
+		return 0, 0
+	}
+	return 0, resize(d.inode, max(d.inode.Size(), s.end))
 }
 
 func fchmod(c call, d *descriptor) (int, syscall.Errno) {
@@ -155,18 +293,16 @@ func fchmod(c call, d *descriptor) (int, syscall.Errno) {
 	return 0, 0
 }
 
-func fstat(c call) (int, syscall.Errno) {
-	s := syscall.Stat_t{Mode: syscall.S_IFIFO | 0o600}
-	if !c.isStandardStream() {
-		switch d := c.descriptor(0); {
-		case d == nil:
-			return 0, syscall.EBADF
-		case d.inode != nil:
-			s = status(d.inode)
-		}
+// list returns the names in a folder. As on ext4, their order is that of a hash, which differs between disks.
+func (c call) list(folder *disk.Inode) []string {
+	names := folder.Names()
+	if !c.Kernel.IsV1 {
+		key := kernel.Mix(c.Seed, uint64(c.process.Machine))
+		slices.SortFunc(names, func(a, b string) int {
+			return cmp.Compare(kernel.Mix(key, kernel.Hash(a)), kernel.Mix(key, kernel.Hash(b)))
+		})
 	}
-	*(*syscall.Stat_t)(c.Pointer(1)) = s
-	return 0, 0
+	return names
 }
 
 // getdents fills a buffer with records of type linux_dirent64. The offset of the descriptor counts names.
@@ -176,48 +312,32 @@ func getdents(c call, d *descriptor) (int, syscall.Errno) {
 		return 0, syscall.ENOTDIR
 	}
 	if d.offset == 0 {
-		d.names = d.inode.Names()
+		if errno := c.diskError(plan.Read, d.openFile); errno != 0 {
+			return 0, errno
+		}
+		d.names = c.list(d.inode)
 	}
 	p, n := c.Bytes(1), 0
 	for ; d.offset < int64(len(d.names)); d.offset++ {
 		name := d.names[d.offset]
 		size := (header + len(name) + 8) &^ 7
-		inode, errno := d.inode.Find(name)
-		if errno != 0 {
+		inode, errno := d.inode.Find(name, false)
+		switch {
+		case errno != 0:
 			continue
-		}
-		if n+size > len(p) {
-			break
+		case size > len(p) && n == 0:
+			return 0, syscall.EINVAL
+		case n+size > len(p):
+			return n, 0
 		}
 		record := p[n : n+size]
 		clear(record)
 		binary.NativeEndian.PutUint64(record, inode.Number)
+		binary.NativeEndian.PutUint64(record[8:], uint64(d.offset+1))
 		binary.NativeEndian.PutUint16(record[16:], uint16(size))
-		record[18] = syscall.DT_REG
-		if inode.Mode.IsDir() {
-			record[18] = syscall.DT_DIR
-		}
+		record[18] = byte(fileTypes[inode.Mode.Type()] >> 12)
 		copy(record[header:], name)
 		n += size
 	}
 	return n, 0
-}
-
-func flock(c call, d *descriptor) (int, syscall.Errno) {
-	d.lock = 0
-	want := int(c.Args[1]) &^ syscall.LOCK_NB
-	if want == syscall.LOCK_UN {
-		return 0, 0
-	}
-	conflicts := func(other *descriptor) bool {
-		return other.inode == d.inode && other.lock != 0 && (want == syscall.LOCK_EX || other.lock == syscall.LOCK_EX)
-	}
-	for slices.ContainsFunc(c.open, conflicts) {
-		if c.Args[1]&syscall.LOCK_NB != 0 {
-			return 0, syscall.EWOULDBLOCK
-		}
-		c.Kernel.Sleep(10 * time.Millisecond)
-	}
-	d.lock = want
-	return 0, 0
 }

@@ -1,30 +1,58 @@
 // Package linux answers the system calls of simulated processes from their network and their disks.
 //
-// It gets every call that a process makes through package syscall or golang.org/x/sys. It makes none of them for real, and refuses
-// those that it does not know. So no process can reach a real socket or file.
+// It gets every call that a process makes through package syscall or golang.org/x/sys, so no process can reach a real socket or
+// file. A call belongs to one of four groups:
+//
+//   - What stores and servers do with files, sockets and memory is simulated.
+//   - A call that only asks or tunes gets a fixed and plausible answer: process.go.
+//   - A feature that a real kernel can lack fails as it would there, and is reported: missing.go.
+//   - Any other call is refused, because an invented answer could make the result wrong.
 package linux
 
 import (
+	"syscall"
 	"time"
 
 	"github.com/caulk-go/caulk/sim/internal/disk"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/network"
+	"github.com/caulk-go/caulk/sim/internal/plan"
 )
 
 // System is the operating system of all machines of an execution.
 type System struct {
 	Kernel   *kernel.Kernel
-	Machines []Machine // by kernel.Process.Machine
-	Folder   string    // the working directory of every process
+	Host     Host
+	Machines []*Machine // by kernel.Process.Machine
+	Folder   string     // the first working directory of every process
 	Jitter   time.Duration
+	Seed     uint64
 
-	Print  func(p *kernel.Process, text []byte) // for the standard streams; must not keep the text
-	Refuse func(what string)                    // ends the execution once the caller blocks
+	state
+}
 
-	// Descriptors are not reused, and any process can use any: a test can call into a node from outside.
-	open     []*descriptor
-	mappings []mapping
+// Host is what a system leaves to its user. Its methods are called in the goroutine that makes a system call.
+type Host interface {
+	// Print gets what is written to the standard streams. It must not keep the text.
+	Print(p *kernel.Process, text []byte)
+
+	// Unsupported ends the execution once the caller blocks.
+	Unsupported(what string)
+
+	// Lacks reports a feature that a call has asked for in vain.
+	Lacks(feature string)
+
+	// Quit ends the process or the execution once the caller blocks.
+	Quit(p *kernel.Process, call string)
+
+	// DiskError returns the error of a fault with which an access to a file fails, or 0. The file has a name, or an inode.
+	DiskError(p *kernel.Process, access plan.Access, name string, inode *disk.Inode) syscall.Errno
+
+	// ShortWrite reports that a write with such an error has still written some of its bytes.
+	ShortWrite(p *kernel.Process, written, length int)
+
+	// IsDiskFull reports whether a fault keeps files from growing at the moment.
+	IsDiskFull(p *kernel.Process) bool
 }
 
 // Machine is a computer.
@@ -34,63 +62,8 @@ type Machine struct {
 	Disk *disk.Disk
 }
 
-// firstDescriptor is above all real ones.
-const firstDescriptor = 1 << 24
-
-// descriptor is an open socket, file or folder, or with neither, /dev/null.
-type descriptor struct {
-	owner    *kernel.Process
-	isClosed bool
-	flags    int
-
-	socket     *network.Socket
-	directions [2]direction // for reads and writes
-	isClosing  bool
-
-	inode  *disk.Inode
-	offset int64
-	names  []string // of a folder, as they were at the first read
-	lock   int      // of flock, or 0
-}
-
-type direction struct {
-	deadline time.Duration // 0: none
-	alarm    time.Duration // the deadline at which the queue will be woken
-	queue    kernel.Queue
-}
-
-// mapping is memory from mmap.
-type mapping struct {
-	data  []byte
-	inode *disk.Inode // or nil
-}
-
 // refuse does not return.
 func (s *System) refuse(what string) {
-	s.Refuse(what)
+	s.Host.Unsupported(what)
 	s.Kernel.Halt()
-}
-
-// Exit closes the descriptors of a process that has ended.
-func (s *System) Exit(p *kernel.Process) {
-	for _, d := range s.open {
-		if d.owner == p {
-			s.close(d)
-		}
-	}
-}
-
-func (s *System) close(d *descriptor) {
-	d.isClosed, d.lock = true, 0
-	if d.socket != nil {
-		d.socket.Close()
-		s.unblock(d)
-	}
-}
-
-func (s *System) unblock(d *descriptor) {
-	d.isClosing = true
-	for i := range d.directions {
-		s.Kernel.Wake(&d.directions[i].queue)
-	}
 }

@@ -12,6 +12,11 @@ import (
 // IsSupported reports whether this package knows the system calls of the program's platform.
 const IsSupported = false
 
+type state struct{}
+
+// Exit does nothing.
+func (s *System) Exit(*kernel.Process) {}
+
 // Call refuses every call.
 func (s *System) Call(*kernel.Process, *bubble.Syscall) { s.refuse("this platform") }
 

@@ -3,22 +3,24 @@
 package linux
 
 import (
+	"cmp"
 	"encoding/binary"
+	"fmt"
 	"net/netip"
 	"strings"
 	"syscall"
-	"time"
+	"unsafe"
 
-	"github.com/caulk-go/caulk/internal/bubble"
-	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/network"
 )
 
 var noAddress netip.AddrPort
 
+const socketFlags = syscall.SOCK_NONBLOCK | syscall.SOCK_CLOEXEC
+
 func withSocket(handle func(call, *descriptor) (int, syscall.Errno)) handler {
 	return withDescriptor(func(c call, d *descriptor) (int, syscall.Errno) {
-		if d.socket == nil {
+		if d.family == 0 {
 			return 0, syscall.ENOTSOCK
 		}
 		return handle(c, d)
@@ -26,40 +28,43 @@ func withSocket(handle func(call, *descriptor) (int, syscall.Errno)) handler {
 }
 
 func socket(c call) (int, syscall.Errno) {
-	family, kind := c.Args[0], c.Args[1]&^(syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC)
+	family, kind, protocol := int(c.Args[0]), c.Args[1]&^socketFlags, c.Args[2]
 	switch {
-	case family == syscall.AF_INET6, family == syscall.AF_NETLINK: // as on a machine without it
-		return 0, syscall.EAFNOSUPPORT
+	case family == syscall.AF_INET6:
+		return c.lacks("IPv6", syscall.EAFNOSUPPORT)
+	case family == syscall.AF_NETLINK:
+		return c.lacks("netlink", syscall.EAFNOSUPPORT)
 	case family == syscall.AF_UNIX:
-		c.refuse("a Unix domain socket")
-	case family != syscall.AF_INET || kind != syscall.SOCK_STREAM && kind != syscall.SOCK_DGRAM:
-		c.refuse("a socket other than TCP and UDP")
-	case c.Args[1]&syscall.SOCK_NONBLOCK == 0:
-		c.refuse("a socket that does not come from package net")
+	case family != syscall.AF_INET:
+		return c.lacks(fmt.Sprint("sockets of family ", family), syscall.EAFNOSUPPORT)
+	case kind == syscall.SOCK_RAW:
+		return c.lacks("raw sockets", syscall.EPERM)
+	case kind != syscall.SOCK_STREAM && kind != syscall.SOCK_DGRAM, protocol != 0 && protocol != syscall.IPPROTO_TCP && protocol != syscall.IPPROTO_UDP:
+		return c.lacks("protocols other than TCP and UDP", syscall.EPROTONOSUPPORT)
 	}
-	return c.addSocket(c.machine.Host.Socket(kind == syscall.SOCK_STREAM), c.process), 0
+	return c.add(c.newSocket(c.machine.Host.Socket(kind == syscall.SOCK_STREAM), family, syscall.O_RDWR, c.Args[1])), 0
 }
 
-func (c call) addSocket(s *network.Socket, owner *kernel.Process) int {
-	d := &descriptor{socket: s, flags: syscall.O_RDWR | syscall.O_NONBLOCK}
+// newSocket returns the open file of a socket. Of the flags, only O_NONBLOCK matters.
+func (c call) newSocket(s *network.Socket, family, access int, flags uintptr) *openFile {
+	f := &openFile{socket: s, family: family, flags: access | int(flags)&syscall.O_NONBLOCK}
 	k := c.Kernel
 	s.OnChange = func() {
-		if s.CanRead() {
-			k.Wake(&d.directions[0].queue)
-		}
-		if s.CanWrite() {
-			k.Wake(&d.directions[1].queue)
+		for _, d := range f.descriptors {
+			if s.CanRead() {
+				k.Wake(&d.directions[reading].queue)
+			}
+			if s.CanWrite() {
+				k.Wake(&d.directions[writing].queue)
+			}
 		}
 	}
-	fd := c.add(d)
-	d.owner = owner
-	return fd
+	return f
 }
 
-// address returns an argument that is a sockaddr_in, or zero if it is nil.
-func (c call) address(arg int) netip.AddrPort {
-	raw := c.Bytes(arg)
-	if len(raw) < 8 {
+// address returns a sockaddr_in, or zero if it is missing.
+func (c call) address(raw []byte) netip.AddrPort {
+	if len(raw) < 8 || binary.NativeEndian.Uint16(raw) != syscall.AF_INET {
 		return noAddress
 	}
 	ip := netip.AddrFrom4([4]byte(raw[4:]))
@@ -69,65 +74,191 @@ func (c call) address(arg int) netip.AddrPort {
 	return netip.AddrPortFrom(ip, binary.BigEndian.Uint16(raw[2:]))
 }
 
-// putAddress sets an argument that is a sockaddr_in, and the next one, which is its length.
-func (c call) putAddress(arg int, a netip.AddrPort) {
-	if c.Args[arg] == 0 {
-		return
+// sockaddr returns one of two addresses, by the family of the socket.
+func (f *openFile) sockaddr(inet netip.AddrPort, unix string) []byte {
+	raw := make([]byte, syscall.SizeofSockaddrInet4)
+	binary.NativeEndian.PutUint16(raw, uint16(f.family))
+	if f.family == syscall.AF_UNIX {
+		return append(raw[:2], unix...)
 	}
-	raw := (*[syscall.SizeofSockaddrInet4]byte)(c.Pointer(arg))[:]
-	clear(raw)
-	binary.NativeEndian.PutUint16(raw, syscall.AF_INET)
-	binary.BigEndian.PutUint16(raw[2:], a.Port())
-	if a.IsValid() {
-		*(*[4]byte)(raw[4:]) = a.Addr().As4()
-	}
-	*(*uint32)(c.Pointer(arg + 1)) = syscall.SizeofSockaddrInet4
+	binary.BigEndian.PutUint16(raw[2:], inet.Port())
+	copy(raw[4:], inet.Addr().AsSlice())
+	return raw
 }
 
-func bind(c call, d *descriptor) (int, syscall.Errno) { return 0, d.socket.Bind(c.address(1)) }
+// putSized fills an argument that is a buffer, and sets the next one, which points to its length.
+func (c call) putSized(arg int, value []byte) {
+	fill((*byte)(c.Pointer(arg)), (*uint32)(c.Pointer(arg+1)), value)
+}
 
-func listen(_ call, d *descriptor) (int, syscall.Errno) {
-	d.socket.Listen()
+func fill(buffer *byte, length *uint32, value []byte) {
+	if buffer != nil {
+		*length = uint32(copy(unsafe.Slice(buffer, *length), value))
+	}
+}
+
+func bind(c call, d *descriptor) (int, syscall.Errno) {
+	if d.family == syscall.AF_UNIX {
+		return 0, c.bindUnix(d)
+	}
+	return 0, d.socket.Bind(c.address(c.Bytes(1)))
+}
+
+func listen(c call, d *descriptor) (int, syscall.Errno) {
+	if !d.socket.IsStream {
+		return 0, syscall.EOPNOTSUPP
+	}
+	d.socket.Listen(int(uint32(c.Args[1])))
 	return 0, 0
 }
 
 func accept(c call, d *descriptor) (int, syscall.Errno) {
 	s, errno := d.socket.Accept()
+	for errno == syscall.EAGAIN && d.blocks(0) {
+		c.Kernel.Wait(&d.directions[reading].queue)
+		s, errno = d.socket.Accept()
+	}
 	if errno != 0 {
 		return 0, errno
 	}
-	c.putAddress(1, s.Remote)
-	return c.addSocket(s, d.owner), 0
+	if c.Trap == syscall.SYS_ACCEPT {
+		c.Args[3] = 0
+	}
+	f := c.newSocket(s, d.family, syscall.O_RDWR, c.Args[3])
+	f.owner, f.unix.local = d.owner, d.unix.local
+	c.putSized(1, f.sockaddr(s.Remote, ""))
+	return c.add(f), 0
 }
 
-func connect(c call, d *descriptor) (int, syscall.Errno) { return 0, d.socket.Connect(c.address(1)) }
+func connect(c call, d *descriptor) (int, syscall.Errno) {
+	if d.family == syscall.AF_UNIX {
+		return 0, c.connectUnix(d)
+	}
+	errno := d.socket.Connect(c.address(c.Bytes(1)))
+	if errno != syscall.EINPROGRESS || !d.blocks(0) {
+		return 0, errno
+	}
+	for !d.socket.CanWrite() && d.blocks(0) {
+		c.Kernel.Wait(&d.directions[writing].queue)
+	}
+	return 0, d.socket.TakeError()
+}
 
 func shutdown(c call, d *descriptor) (int, syscall.Errno) {
 	return 0, d.socket.Shutdown(c.Args[1] != syscall.SHUT_WR, c.Args[1] != syscall.SHUT_RD)
 }
 
-func sendto(c call, d *descriptor) (int, syscall.Errno) { return c.send(d, c.Bytes(1), c.address(4)) }
+func sendto(c call, d *descriptor) (int, syscall.Errno) {
+	return c.send(d, c.Bytes(1), c.address(c.Bytes(4)), c.Args[3])
+}
 
-func (c call) send(d *descriptor, p []byte, to netip.AddrPort) (int, syscall.Errno) {
+// message is the argument of sendmsg and recvmsg. For sendmmsg and recvmmsg, it is the first of several, and has a length. These may
+// pass fewer messages than they get, and here pass one.
+type message struct {
+	syscall.Msghdr
+	length uint32
+}
+
+func (c call) hasMessages() bool { return c.Trap == sysSendmmsg || c.Trap == syscall.SYS_RECVMMSG }
+
+func (c call) message() (m *syscall.Msghdr, parts vector, flags uintptr) {
+	m, flags = (*syscall.Msghdr)(c.Pointer(1)), c.Args[2]
+	if c.hasMessages() {
+		flags = c.Args[3] &^ syscall.MSG_WAITFORONE
+	}
+	return m, unsafe.Slice(m.Iov, m.Iovlen), flags
+}
+
+// passed returns the result of a call that has passed a message of so many bytes.
+func (c call) passed(n int) int {
+	if !c.hasMessages() {
+		return n
+	}
+	(*message)(c.Pointer(1)).length = uint32(n)
+	return 1
+}
+
+func sendmsg(c call, d *descriptor) (int, syscall.Errno) {
+	m, parts, flags := c.message()
+	if m.Controllen > 0 && d.family == syscall.AF_UNIX { // those of IP only tune a packet
+		c.refuse("a control message of a Unix domain socket")
+	}
+	to := noAddress
+	if m.Name != nil {
+		to = c.address(unsafe.Slice(m.Name, m.Namelen))
+	}
+	n, errno := c.send(d, parts.gather(), to, flags)
+	return c.passed(n), errno
+}
+
+func (c call) send(d *descriptor, p []byte, to netip.AddrPort, flags uintptr) (int, syscall.Errno) {
 	c.point(false)
 	if d.isClosed { // by the crash of another process, to which it belongs
 		return 0, syscall.EBADF
 	}
 	c.Kernel.Output(p)
-	return d.socket.Write(p, to)
+	sent := 0
+	for {
+		n, errno := d.socket.Write(p[sent:], to)
+		sent += n
+		switch {
+		case d.blocks(flags) && sent < len(p) && (errno == 0 || errno == syscall.EAGAIN):
+			c.Kernel.Wait(&d.directions[writing].queue)
+		case sent > 0:
+			return sent, 0
+		default:
+			return 0, errno
+		}
+	}
 }
 
 func recvfrom(c call, d *descriptor) (int, syscall.Errno) {
-	if c.Args[3]&^syscall.MSG_DONTWAIT != 0 {
-		c.refuse("a flag of recvfrom")
+	n, from, errno := c.receive(d, c.Bytes(1), c.Args[3])
+	if errno == 0 {
+		c.putSized(4, d.sockaddr(from, d.unix.remote))
 	}
-	n, from, errno := d.socket.Read(c.Bytes(1))
-	c.putAddress(4, from)
 	return n, errno
 }
 
+func recvmsg(c call, d *descriptor) (int, syscall.Errno) {
+	m, parts, flags := c.message()
+	p := parts.gather()
+	size := len(p)
+	if !d.socket.IsStream {
+		p = append(p, 0) // which shows whether the datagram is longer
+	}
+	n, from, errno := c.receive(d, p, flags)
+	if errno != 0 {
+		return 0, errno
+	}
+	parts.scatter(p[:n])
+	fill(m.Name, &m.Namelen, d.sockaddr(from, d.unix.remote))
+	m.Controllen, m.Flags = 0, 0
+	if n > size {
+		m.Flags = syscall.MSG_TRUNC
+	}
+	return c.passed(min(n, size)), 0
+}
+
+func (c call) receive(d *descriptor, p []byte, flags uintptr) (n int, from netip.AddrPort, errno syscall.Errno) {
+	if other := flags &^ (syscall.MSG_DONTWAIT | syscall.MSG_PEEK | syscall.MSG_CMSG_CLOEXEC); other != 0 {
+		c.refuse(fmt.Sprintf("the flag %#x of recv", other))
+	}
+	for {
+		if flags&syscall.MSG_PEEK != 0 {
+			n, from, errno = d.socket.Peek(p)
+		} else {
+			n, from, errno = d.socket.Read(p)
+		}
+		if errno != syscall.EAGAIN || !d.blocks(flags) {
+			return n, cmp.Or(from, d.socket.Remote), errno
+		}
+		c.Kernel.Wait(&d.directions[reading].queue)
+	}
+}
+
 func getsockname(c call, d *descriptor) (int, syscall.Errno) {
-	c.putAddress(1, d.socket.Local)
+	c.putSized(1, d.sockaddr(d.socket.Local, d.unix.local))
 	return 0, 0
 }
 
@@ -135,47 +266,7 @@ func getpeername(c call, d *descriptor) (int, syscall.Errno) {
 	if !d.socket.IsConnected() {
 		return 0, syscall.ENOTCONN
 	}
-	c.putAddress(1, d.socket.Remote)
-	return 0, 0
-}
-
-func (c call) option() [2]uintptr { return [2]uintptr{c.Args[1], c.Args[2]} }
-
-func getsockopt(c call, d *descriptor) (int, syscall.Errno) {
-	value := (*int32)(c.Pointer(3))
-	switch c.option() {
-	case [2]uintptr{syscall.SOL_SOCKET, syscall.SO_ERROR}:
-		*value = int32(d.socket.TakeError())
-	case [2]uintptr{syscall.SOL_SOCKET, syscall.SO_SNDBUF}:
-		*value = int32(d.socket.SendBuffer)
-	case [2]uintptr{syscall.SOL_SOCKET, syscall.SO_RCVBUF}:
-		*value = int32(d.socket.ReceiveBuffer)
-	default:
-		return 0, syscall.ENOPROTOOPT
-	}
-	return 0, 0
-}
-
-// setsockopt ignores the options that only tune a connection.
-func setsockopt(c call, d *descriptor) (int, syscall.Errno) {
-	const smallestBuffer = 2048
-	raw := c.Bytes(3)
-	if len(raw) < 4 {
-		return 0, 0
-	}
-	value := int(int32(binary.NativeEndian.Uint32(raw)))
-	switch c.option() {
-	case [2]uintptr{syscall.SOL_SOCKET, syscall.SO_SNDBUF}:
-		d.socket.SendBuffer = max(value, smallestBuffer)
-	case [2]uintptr{syscall.SOL_SOCKET, syscall.SO_RCVBUF}:
-		d.socket.ReceiveBuffer = max(value, smallestBuffer)
-	case [2]uintptr{syscall.SOL_SOCKET, syscall.SO_KEEPALIVE}:
-		d.socket.SetKeepAlive(network.KeepAlive{IsOn: value != 0, Idle: d.socket.KeepAlive.Idle})
-	case [2]uintptr{syscall.IPPROTO_TCP, syscall.TCP_KEEPIDLE}:
-		d.socket.SetKeepAlive(network.KeepAlive{IsOn: d.socket.KeepAlive.IsOn, Idle: time.Duration(value) * time.Second})
-	case [2]uintptr{syscall.SOL_SOCKET, syscall.SO_LINGER}:
-		d.socket.Abortive = value != 0 && len(raw) == 8 && binary.NativeEndian.Uint32(raw[4:]) == 0
-	}
+	c.putSized(1, d.sockaddr(d.socket.Remote, d.unix.remote))
 	return 0, 0
 }
 
@@ -183,79 +274,12 @@ func lookup(c call) (int, syscall.Errno) {
 	number := func(ip netip.Addr) int { return int(binary.BigEndian.Uint32(ip.AsSlice())) }
 	name := strings.ToLower(strings.TrimSuffix(c.Text(0), "."))
 	if name == "localhost" {
-		return number(netip.AddrFrom4([4]byte{127, 0, 0, 1})), 0
+		return number(network.Localhost), 0
 	}
-	for i := range c.Machines {
-		if m := &c.Machines[i]; m.Name == name || name == "" && m == c.machine {
+	for _, m := range c.Machines {
+		if m.Name == name || name == "" && m == c.machine {
 			return number(m.Host.IP), 0
 		}
 	}
 	return 0, syscall.ENOENT
-}
-
-func pollOpen(_ call, d *descriptor) (int, syscall.Errno) {
-	if d.socket == nil {
-		return 0, syscall.EPERM // as epoll says of files
-	}
-	return 1, 0
-}
-
-func pollUnblock(c call, d *descriptor) (int, syscall.Errno) {
-	c.unblock(d)
-	return 0, 0
-}
-
-func poll(c call) (int, syscall.Errno) {
-	d := c.descriptor(0)
-	if d == nil {
-		return bubble.PollClosing, 0
-	}
-	k, way, isReady := c.Kernel, &d.directions[0], (*network.Socket).CanRead
-	if c.Args[1] == 'w' {
-		way, isReady = &d.directions[1], (*network.Socket).CanWrite
-	}
-	for {
-		switch {
-		case d.isClosing:
-			return bubble.PollClosing, 0
-		case way.deadline != 0 && way.deadline <= k.Now():
-			return bubble.PollTimeout, 0
-		case c.Trap == bubble.PollReset || isReady(d.socket):
-			return bubble.PollReady, 0
-		}
-		way.setAlarm(k)
-		k.Wait(&way.queue)
-	}
-}
-
-// setAlarm wakes the queue at the deadline. Most deadlines are replaced before anything waits, and need no alarm.
-func (way *direction) setAlarm(k *kernel.Kernel) {
-	at := way.deadline
-	if at == 0 || at == way.alarm {
-		return
-	}
-	way.alarm = at
-	k.After(at-k.Now(), func() {
-		if way.deadline == at {
-			k.Wake(&way.queue)
-		}
-	})
-}
-
-func pollDeadline(c call, d *descriptor) (int, syscall.Errno) {
-	const never = 1 << 60
-	var at time.Duration
-	switch span := time.Duration(c.Args[2]); {
-	case span < 0:
-		at = -1
-	case 0 < span && span < never:
-		at = c.Kernel.Now() + c.process.TrueSpan(span)
-	}
-	for i, other := range []uintptr{'w', 'r'} {
-		if c.Args[1] != other {
-			d.directions[i].deadline = at
-			c.Kernel.Wake(&d.directions[i].queue)
-		}
-	}
-	return 0, 0
 }

@@ -20,6 +20,7 @@ type Clock interface {
 type Network struct {
 	Observe func(Message) // can be nil
 	Splits  bool          // a segment can end at any byte of a write that follows other bytes
+	IsV1    bool          // see plan.Plan.IsV1: TCP never gives up, and a reset follows all that was written
 
 	clock  Clock
 	jitter time.Duration
@@ -39,6 +40,7 @@ type Message struct {
 type Link struct {
 	Cut, Lossy, Slow time.Duration
 	Lag              time.Duration // the most that Slow adds
+	IsSevered        bool          // it carries nothing, whatever the time
 }
 
 // New returns a network without hosts. A packet takes a millisecond, or with a jitter, up to that much more than a quarter of it.
@@ -103,7 +105,8 @@ func (net *Network) isLossy(from, to *Host) bool {
 
 // passes reports whether a packet arrives that is due now.
 func (net *Network) passes(from, to *Host, m Message) bool {
-	m.IsLost = to.isOff || net.Link(from.ID, to.ID).Cut > net.clock.Now() || net.isLossy(from, to)
+	l := net.Link(from.ID, to.ID)
+	m.IsLost = to.isOff || l.IsSevered || l.Cut > net.clock.Now() || net.isLossy(from, to)
 	if net.Observe != nil && len(m.Data) > 0 {
 		m.From, m.To = from.ID, to.ID
 		net.Observe(m)
@@ -122,7 +125,7 @@ type Host struct {
 	net      *Network
 	links    []Link // to each host
 	isOff    bool
-	bound    map[port][]*Socket // each with another address
+	bound    map[port][]*Socket // each with another address, unless they share the port
 	streams  []*Socket          // its connections
 	lastPort uint16
 }
@@ -145,9 +148,15 @@ func (h *Host) route(ip netip.Addr) *Host {
 	return nil
 }
 
-// receiver returns the socket that is bound to an address, or nil. The unspecified address stands for any.
-func (h *Host) receiver(to netip.AddrPort, isStream bool) *Socket {
-	for _, s := range h.bound[port{to.Port(), isStream}] {
+// receiver returns the socket that is bound to an address, or nil. The unspecified address stands for any. Among sockets that
+// share a port, that of the sender decides.
+func (h *Host) receiver(to netip.AddrPort, isStream bool, sender uint16) *Socket {
+	bound := h.bound[port{to.Port(), isStream}]
+	for i := range bound {
+		s := bound[(i+int(sender))%len(bound)]
+		if s.SharesPort && s.isDial {
+			continue
+		}
 		if s.Local.Addr().IsUnspecified() || to.Addr().IsUnspecified() || s.Local.Addr() == to.Addr() {
 			return s
 		}

@@ -49,7 +49,7 @@ func connect() connection {
 	a, b := c.AddHost(), c.AddHost()
 	listener := b.Socket(true)
 	listener.Bind(netip.MustParseAddrPort("0.0.0.0:80"))
-	listener.Listen()
+	listener.Listen(8)
 	c.client = a.Socket(true)
 	c.client.Connect(netip.AddrPortFrom(b.IP, 80))
 	c.pass(time.Second)
@@ -59,6 +59,27 @@ func connect() connection {
 
 func write(s *Socket, text string) { s.Write([]byte(text), netip.AddrPort{}) }
 
+var eager = KeepAlive{IsOn: true, Idle: time.Second, Interval: time.Second, Count: 3}
+
+func TestWhenAConnectionGivesUp(t *testing.T) {
+	for want, do := range map[time.Duration]func(c *connection){
+		3 * time.Second:   func(c *connection) { c.client.SetKeepAlive(eager) }, // it has been idle for a second
+		924 * time.Second: func(c *connection) { c.client.SetKeepAlive(eager); write(c.client, "x") },
+		9 * time.Second:   func(c *connection) { c.client.UserTimeout = 9 * time.Second; write(c.client, "x") },
+		127 * time.Second: func(c *connection) { c.client = c.client.host.Socket(true); c.client.Connect(c.server.Local) },
+	} {
+		c := connect()
+		c.server.host.PowerOff()
+		do(&c)
+		c.pass(want - time.Second/2)
+		early := c.client.TakeError()
+		c.pass(2 * time.Second)
+		if late := c.client.TakeError(); early != 0 || late != syscall.ETIMEDOUT {
+			t.Errorf("just before %v, the error is %d, and then %d", want, early, late)
+		}
+	}
+}
+
 func TestWhatTheClientReads(t *testing.T) {
 	powerCycle := func(c connection) { c.server.host.PowerOff(); c.server.host.PowerOn() }
 	for name, test := range map[string]struct {
@@ -66,16 +87,22 @@ func TestWhatTheClientReads(t *testing.T) {
 		text  string
 		errno syscall.Errno
 	}{
-		"close":                {func(c connection) { write(c.server, "bye"); c.server.Close() }, "bye", 0},
-		"close with unread":    {func(c connection) { write(c.client, "x"); c.pass(time.Second); c.server.Close() }, "", syscall.ECONNRESET},
-		"cut":                  {func(c connection) { c.Link(1, 0).Cut = time.Hour; write(c.server, "x") }, "", syscall.EAGAIN},
-		"cut the other way":    {func(c connection) { c.Link(0, 1).Cut = time.Hour; write(c.server, "x") }, "x", syscall.EAGAIN},
-		"healed cut":           {func(c connection) { c.Link(1, 0).Cut = 5 * time.Second; write(c.server, "x"); write(c.server, "y") }, "xy", syscall.EAGAIN},
+		"close":                 {func(c connection) { write(c.server, "bye"); c.server.Close() }, "bye", 0},
+		"close with unread":     {func(c connection) { write(c.client, "x"); c.pass(time.Second); c.server.Close() }, "", syscall.ECONNRESET},
+		"cut":                   {func(c connection) { c.Link(1, 0).Cut = time.Hour; write(c.server, "x") }, "", syscall.EAGAIN},
+		"cut the other way":     {func(c connection) { c.Link(0, 1).Cut = time.Hour; write(c.server, "x") }, "x", syscall.EAGAIN},
+		"healed cut":            {func(c connection) { c.Link(1, 0).Cut = 5 * time.Second; write(c.server, "x"); write(c.server, "y") }, "xy", syscall.EAGAIN},
+		"probes in a short cut": {func(c connection) { c.client.SetKeepAlive(eager); c.Link(1, 0).Cut = 3 * time.Second }, "", syscall.EAGAIN},
+		"peer has given up": {func(c connection) {
+			c.server.SetKeepAlive(eager)
+			c.Link(0, 1).Cut = 9 * time.Second
+			write(c.client, "x")
+		}, "", syscall.ECONNRESET},
 		"reset":                {func(c connection) { write(c.server, "x"); c.client.host.Reset(1) }, "", syscall.ECONNRESET},
 		"power":                {powerCycle, "", syscall.EAGAIN},
 		"power and write":      {func(c connection) { powerCycle(c); write(c.client, "x") }, "", syscall.ECONNRESET},
-		"power and late probe": {func(c connection) { powerCycle(c); c.client.SetKeepAlive(KeepAlive{true, time.Second}) }, "", syscall.ECONNRESET},
-		"power and probe":      {func(c connection) { c.client.KeepAlive = KeepAlive{true, time.Second}; powerCycle(c) }, "", syscall.ECONNRESET},
+		"power and late probe": {func(c connection) { powerCycle(c); c.client.SetKeepAlive(eager) }, "", syscall.ECONNRESET},
+		"power and probe":      {func(c connection) { c.client.SetKeepAlive(eager); powerCycle(c) }, "", syscall.ECONNRESET},
 	} {
 		c := connect()
 		test.do(c)
@@ -106,7 +133,7 @@ func TestLoopbackStaysOnItsHost(t *testing.T) {
 	c := connect()
 	listener := c.server.host.Socket(true)
 	listener.Bind(netip.MustParseAddrPort("127.0.0.1:81"))
-	listener.Listen()
+	listener.Listen(8)
 	for _, test := range []struct {
 		from *Host
 		to   string

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 	"syscall"
+	"time"
 )
 
 // Socket is a TCP or UDP socket. Where a real one would block, it returns EAGAIN.
@@ -14,7 +15,9 @@ type Socket struct {
 
 	SendBuffer, ReceiveBuffer int // in bytes
 	KeepAlive                 KeepAlive
-	Abortive                  bool // Close resets the connection
+	UserTimeout               time.Duration // after which it gives up; 0 stands for the defaults
+	SharesPort                bool          // with others that do
+	Abortive                  bool          // Close resets the connection
 
 	// OnChange is called when CanRead or CanWrite may have become true. It can be nil.
 	OnChange func()
@@ -27,6 +30,9 @@ type Socket struct {
 	stream
 }
 
+// Localhost is the address at which each host reaches itself.
+var Localhost = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+
 type packet struct {
 	from netip.AddrPort
 	data []byte
@@ -35,7 +41,7 @@ type packet struct {
 // Socket returns a new socket.
 func (h *Host) Socket(isStream bool) *Socket {
 	const buffer = 128 << 10
-	return &Socket{IsStream: isStream, SendBuffer: buffer, ReceiveBuffer: buffer, KeepAlive: KeepAlive{Idle: defaultIdle}, host: h}
+	return &Socket{IsStream: isStream, SendBuffer: buffer, ReceiveBuffer: buffer, KeepAlive: defaultKeepAlive, host: h}
 }
 
 func (s *Socket) changed() {
@@ -47,12 +53,14 @@ func (s *Socket) changed() {
 // Bind gives the socket an address. Port 0 stands for a free one.
 func (s *Socket) Bind(a netip.AddrPort) (errno syscall.Errno) {
 	number := a.Port()
-	switch {
+	switch other := s.host.receiver(a, s.IsStream, 0); {
+	case s.Local.IsValid():
+		return syscall.EINVAL
 	case s.host.route(a.Addr()) != s.host:
 		return syscall.EADDRNOTAVAIL
 	case number == 0:
 		number, errno = s.host.freePort(s.IsStream)
-	case s.host.receiver(a, s.IsStream) != nil:
+	case other != nil && !(other.SharesPort && s.SharesPort):
 		return syscall.EADDRINUSE
 	}
 	if errno == 0 {
@@ -73,6 +81,8 @@ func (s *Socket) source(to netip.AddrPort) (netip.AddrPort, syscall.Errno) {
 	switch {
 	case !s.Local.Addr().IsUnspecified():
 		return s.Local, 0
+	case s.host.route(to.Addr()) == s.host && to.Addr() != s.host.IP && !s.host.net.IsV1:
+		return netip.AddrPortFrom(Localhost, s.Local.Port()), 0
 	case s.host.route(to.Addr()) == s.host && !to.Addr().IsUnspecified():
 		return netip.AddrPortFrom(to.Addr(), s.Local.Port()), 0
 	}
@@ -82,11 +92,16 @@ func (s *Socket) source(to netip.AddrPort) (netip.AddrPort, syscall.Errno) {
 // Connect sets the remote address. For TCP it returns EINPROGRESS: the result is that of TakeError once CanWrite is true.
 func (s *Socket) Connect(to netip.AddrPort) syscall.Errno {
 	target := s.host.route(to.Addr())
-	if target == nil {
+	switch {
+	case target == nil:
 		return syscall.ENETUNREACH
+	case s.state == connecting:
+		return syscall.EALREADY
+	case s.state != idle:
+		return syscall.EISCONN
 	}
 	if to.Addr().IsUnspecified() {
-		to = netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), to.Port())
+		to = netip.AddrPortFrom(Localhost, to.Port())
 	}
 	local, errno := s.source(to)
 	if errno != 0 {
@@ -124,8 +139,34 @@ func (s *Socket) Read(p []byte) (n int, from netip.AddrPort, errno syscall.Errno
 	}
 	first := s.inbox[0]
 	s.inbox = s.inbox[1:]
-	s.received -= len(first.data)
+	s.received -= s.host.net.footprint(first)
 	return copy(p, first.data), first.from, 0
+}
+
+// Peek is Read, but leaves the bytes in the socket.
+func (s *Socket) Peek(p []byte) (n int, from netip.AddrPort, errno syscall.Errno) {
+	if len(s.inbox) == 0 {
+		return s.Read(p)
+	}
+	for _, next := range s.readable() {
+		n += copy(p[n:], next.data)
+	}
+	return n, s.inbox[0].from, 0
+}
+
+// Available returns the most bytes that Read can return now.
+func (s *Socket) Available() (n int) {
+	for _, next := range s.readable() {
+		n += len(next.data)
+	}
+	return n
+}
+
+func (s *Socket) readable() []packet {
+	if s.IsStream {
+		return s.inbox
+	}
+	return s.inbox[:min(1, len(s.inbox))]
 }
 
 // Write sends a datagram, or as many bytes as the buffers of a connection take. to matters only for UDP; if it is zero, it is

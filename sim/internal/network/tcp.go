@@ -2,20 +2,24 @@ package network
 
 import (
 	"bytes"
+	"cmp"
 	"syscall"
 	"time"
 )
 
-// A connection is two queues of segments. The first segment of a queue is sent again until it arrives, so a fault of the link
-// delays bytes, and never loses or reorders them.
+// A connection is two queues of segments. The first segment of a queue is sent again until it arrives or the connection gives up,
+// so a fault of the link delays bytes, and never loses or reorders them.
 
 // stream is the state of a TCP socket.
 type stream struct {
-	state   state
-	target  *Host
-	peer    *Socket   // nil until the request to connect has arrived
-	backlog []*Socket // of a listener
-	isDial  bool
+	state      state
+	target     *Host
+	peer       *Socket   // nil until the request to connect has arrived
+	backlog    []*Socket // of a listener
+	maxBacklog int
+	isDial     bool
+	isLocal    bool // see local.go
+	timers
 
 	hasVanished bool // in a power failure
 
@@ -60,11 +64,14 @@ const (
 	maxRetry   = time.Second
 )
 
-// Listen makes a bound socket accept connections.
-func (s *Socket) Listen() { s.state = listening }
+// Listen makes a bound socket accept connections. It ignores requests while more than so many wait for Accept.
+func (s *Socket) Listen(backlog int) { s.state, s.maxBacklog = listening, backlog }
 
 // Accept returns the next connection of a listener.
 func (s *Socket) Accept() (*Socket, syscall.Errno) {
+	if s.state != listening {
+		return nil, syscall.EINVAL
+	}
 	if len(s.backlog) == 0 {
 		return nil, syscall.EAGAIN
 	}
@@ -75,7 +82,12 @@ func (s *Socket) Accept() (*Socket, syscall.Errno) {
 
 // IsConnected reports whether the socket has a peer.
 func (s *Socket) IsConnected() bool {
-	return s.Remote.IsValid() && (!s.IsStream || s.state == established)
+	return s.state == established || !s.IsStream && s.Remote.IsValid()
+}
+
+// HasEnded reports whether a connection receives nothing more, and whether it can send nothing more.
+func (s *Socket) HasEnded() (reads, writes bool) {
+	return s.isAtEnd || s.state == broken, s.isShut || s.state == broken
 }
 
 // TakeError returns why the connection has broken, or a datagram was refused, once.
@@ -88,6 +100,9 @@ func (s *Socket) TakeError() syscall.Errno {
 // Shutdown ends one direction of a connection, or both.
 func (s *Socket) Shutdown(reads, writes bool) syscall.Errno {
 	if s.state != established {
+		return syscall.ENOTCONN
+	}
+	if s.isShut && s.isAtEnd && (s.peer.isShut || s.peer.isClosed) && !s.isLocal && !s.host.net.IsV1 {
 		return syscall.ENOTCONN
 	}
 	if writes && !s.isShut {
@@ -103,6 +118,7 @@ func (s *Socket) open(target *Host) {
 	s.state, s.target, s.isDial = connecting, target, true
 	s.host.addStream(s)
 	s.send(syn, nil)
+	s.giveUpIf(cmp.Or(s.UserTimeout, connectTimeout), func() bool { return s.state == connecting })
 }
 
 func (s *Socket) room() int { return s.SendBuffer + s.peer.ReceiveBuffer - s.unread }
@@ -113,11 +129,16 @@ func (s *Socket) writeStream(p []byte) (int, syscall.Errno) {
 		return 0, s.TakeError()
 	case s.state != established || s.isShut:
 		return 0, syscall.EPIPE
+	case len(p) == 0 && !s.host.net.IsV1:
+		return 0, 0
 	case s.room() <= 0:
 		return 0, syscall.EAGAIN
+	case s.isLocal:
+		return s.writeLocal(p), 0
 	}
 	sent := bytes.Clone(p[:min(len(p), s.room())])
 	s.unread += len(sent)
+	s.watchWindow()
 	if s.isDial {
 		s.host.Requests++
 	}
@@ -144,6 +165,7 @@ func (s *Socket) readStream(p []byte) (n int, errno syscall.Errno) {
 	case n > 0:
 		wasFull := s.peer.room() <= 0
 		s.peer.unread -= n
+		s.peer.consumed += n
 		if wasFull {
 			s.peer.changed()
 		}
@@ -166,6 +188,8 @@ func (s *Socket) closeStream() {
 	s.backlog = nil
 	switch {
 	case s.state == broken:
+	case s.isLocal:
+		s.closeLocal()
 	case s.peer == nil:
 		s.outbox = nil
 	case s.Abortive || len(s.inbox) > 0:
@@ -195,11 +219,51 @@ func (s *Socket) abort() {
 
 // reject breaks the connection, and tells the peer after what is already on its way.
 func (s *Socket) reject() {
-	s.state = broken
+	if !s.host.net.IsV1 {
+		s.dropUnsent()
+	}
+	s.state, s.owesReset = broken, false
 	s.send(rst, nil)
 }
 
+// unsent returns how many bytes do not fit into the buffer of the peer. They are passed on like the others, but on a real network
+// they would still be with the sender.
+func (s *Socket) unsent() int {
+	if s.peer == nil || s.state != established {
+		return 0
+	}
+	return max(0, s.unread-s.peer.ReceiveBuffer)
+}
+
+// dropUnsent takes those bytes back, and the end of the connection if it follows them.
+func (s *Socket) dropUnsent() {
+	left := s.unsent()
+	isEmptied := func(data *[]byte) bool {
+		n := min(left, len(*data))
+		*data = (*data)[:len(*data)-n]
+		left -= n
+		return len(*data) == 0
+	}
+	for left > 0 && len(s.outbox) > 0 {
+		last := len(s.outbox) - 1
+		if isEmptied(&s.outbox[last].data) {
+			s.outbox = s.outbox[:last]
+		}
+	}
+	for left > 0 && len(s.peer.inbox) > 0 {
+		s.peer.isAtEnd = false
+		last := len(s.peer.inbox) - 1
+		if isEmptied(&s.peer.inbox[last].data) {
+			s.peer.inbox = s.peer.inbox[:last]
+		}
+	}
+}
+
 func (s *Socket) send(kind segmentKind, bytes []byte) {
+	if s.isLocal {
+		s.peer.receive(segment{kind: kind, data: bytes})
+		return
+	}
 	net := s.host.net
 	now := net.clock.Now()
 	due := now + net.delay(s.host, s.target)
@@ -220,12 +284,12 @@ func (s *Socket) transmit() {
 			net.clock.After(wait, s.transmit)
 			return
 		}
-		if !net.passes(s.host, s.target, Message{Port: s.Remote.Port(), Sent: first.sent, Data: first.data}) {
-			net.clock.After(min(firstRetry<<min(s.retries, 8), maxRetry), s.transmit)
-			s.retries++
+		if !net.passes(s.host, s.target, Message{Port: s.Remote.Port(), Sent: first.sent, Data: first.data}) || first.kind == syn && s.target.isBusy(s) {
+			s.retry()
 			return
 		}
 		s.retries = 0
+		s.hear()
 		s.outbox = s.outbox[1:]
 		if first.kind == syn {
 			s.target.answer(s)
@@ -235,28 +299,42 @@ func (s *Socket) transmit() {
 	}
 }
 
+// isBusy reports whether a request to connect finds a full backlog.
+func (h *Host) isBusy(client *Socket) bool {
+	listener := h.receiver(client.Remote, true, client.Local.Port())
+	return listener != nil && len(listener.backlog) > listener.maxBacklog && !h.net.IsV1
+}
+
 // answer accepts or refuses a request to connect.
 func (h *Host) answer(client *Socket) {
 	s := h.Socket(true)
 	s.Local, s.Remote = client.Remote, client.Local
 	s.peer, s.target, client.peer = client, client.host, s
 	h.addStream(s)
-	listener := h.receiver(client.Remote, true)
+	listener := h.receiver(client.Remote, true, client.Local.Port())
 	if listener == nil || listener.state != listening {
 		s.isClosed = true
 		s.reject()
 		return
 	}
 	s.state = established
+	s.hear()
+	if !h.net.IsV1 {
+		s.UserTimeout = listener.UserTimeout
+		s.SetKeepAlive(listener.KeepAlive)
+	}
 	s.send(synAck, nil)
 	listener.backlog = append(listener.backlog, s)
 	listener.changed()
 }
 
 func (s *Socket) receive(g segment) {
+	s.hear()
 	switch {
 	case g.kind == rst:
 		s.abort()
+	case s.owesReset:
+		s.reject()
 	case s.state == broken:
 	case s.isClosed && g.kind != fin:
 		s.reject()
@@ -264,6 +342,7 @@ func (s *Socket) receive(g segment) {
 		s.isAtEnd = true
 	case g.kind == synAck:
 		s.state = established
+		s.SetKeepAlive(s.KeepAlive)
 	case len(g.data) > 0:
 		s.inbox = append(s.inbox, packet{data: g.data})
 	}

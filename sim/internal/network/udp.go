@@ -11,15 +11,24 @@ func (net *Network) sendDatagram(s *Socket, d packet, target *Host, to netip.Add
 		if !net.passes(s.host, target, m) {
 			return
 		}
-		switch r := target.receiver(to, false); {
+		switch r := target.receiver(to, false, d.from.Port()); {
 		case r == nil || r.Remote.IsValid() && r.Remote != d.from:
 			net.refuseDatagram(s, target, to)
 		case r.received < r.ReceiveBuffer:
 			r.inbox = append(r.inbox, d)
-			r.received += len(d.data)
+			r.received += net.footprint(d)
 			r.changed()
 		}
 	})
+}
+
+// footprint returns how much of a ReceiveBuffer a datagram takes. Linux doubles the buffer, and counts its own records.
+func (net *Network) footprint(d packet) int {
+	const overhead = 768
+	if net.IsV1 {
+		return len(d.data)
+	}
+	return (len(d.data) + overhead) / 2
 }
 
 // refuseDatagram sends ICMP's "port unreachable". Linux reports it only to a connected socket.

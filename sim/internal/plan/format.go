@@ -85,7 +85,7 @@ func (s stored) check() (path []string, err error) {
 	if s.Format != format && s.Format != formatV1 {
 		return []string{"Format"}, fmt.Errorf("it has the format %.40q, not %s", s.Format, format)
 	}
-	field := outOfRange(atLeast("Preempt", s.Preempt, 0), span("Jitter", s.Jitter), span("Lag", s.Lag), span("Focus", s.Focus), number{"Drift", s.Drift, 0, 500_000})
+	field := outOfRange(atLeast("Preempt", s.Preempt, 0), span("Jitter", s.Jitter), span("Lag", s.Lag), span("Skew", s.Skew), span("Focus", s.Focus), number{"Drift", s.Drift, 0, 500_000})
 	if field != "" {
 		return []string{field}, fmt.Errorf("its noise is out of range in %q", field)
 	}
@@ -98,10 +98,12 @@ func (s stored) check() (path []string, err error) {
 }
 
 func (s Step) check() (field string, err error) {
-	field = outOfRange(span("At", s.At), span("For", s.For), atLeast("Node", s.Node, All), atLeast("After", s.After, 0))
+	field = outOfRange(span("At", s.At), span("For", s.For), atLeast("Node", s.Node, All), atLeast("After", s.After, 0), atLeast("Skip", s.Skip, 0), span("Ahead", s.Ahead.Abs()))
 	switch {
 	case s.Kind != Action && !slices.Contains(Faults(), s.Kind):
 		return "Kind", fmt.Errorf("the unknown kind %.40q", s.Kind)
+	case !slices.Contains(Accesses(), s.Access):
+		return "Access", fmt.Errorf("the unknown access %.40q", s.Access)
 	case field != "":
 		return field, fmt.Errorf("a number that is out of range in %q", field)
 	case s.After > 0 && !s.Kind.IsLocal(), s.After == 0 && s.Kind == Stall:

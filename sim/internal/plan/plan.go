@@ -33,6 +33,8 @@ type Noise struct {
 	Lag     time.Duration `json:",omitzero"` // a quarter of the woken goroutines are late by up to this
 	Splits  bool          `json:",omitzero"` // a short write to a busy connection can arrive in two parts
 	Drift   int64         `json:",omitzero"` // each clock is fast or slow by up to so many parts per million
+	Skew    time.Duration `json:",omitzero"` // each wall clock starts ahead or behind by up to this
+	Zeros   bool          `json:",omitzero"` // a power failure can keep the length of a file without its new bytes
 }
 
 // Step is a fault or an action.
@@ -54,6 +56,13 @@ type Step struct {
 
 	IsFinal  bool `json:",omitzero"` // the node does not start again, if the test allows that
 	LosesAll bool `json:",omitzero"` // a power failure keeps only what is durable
+
+	// A fault of a disk begins with the first access that it fails, after it has let Skip of them pass. If For is 0, it fails only one.
+	Access Access `json:",omitzero"` // that a DiskError fails; "" stands for all
+	Skip   int    `json:",omitzero"`
+
+	Choice uint64        `json:",omitzero"` // the seed of a corruption
+	Ahead  time.Duration `json:",omitzero"` // how far the wall clock is ahead after a Jump; it is behind if this is negative
 }
 
 // The values of Step.Node that are no ID. They still fit when the removal of other steps changes who leads.
@@ -82,18 +91,35 @@ const (
 	Slow      Kind = "slow"      // what the node sends to its Peers is late
 	Lossy     Kind = "lossy"     // what the node sends to its Peers can be lost, or arrive twice
 	Reset     Kind = "reset"     // the connections between the node and its Peers break
+
+	DiskError Kind = "diskerror" // accesses to the disk fail
+	FullDisk  Kind = "fulldisk"  // nothing on the disk can grow
+	Corrupt   Kind = "corrupt"   // a Crash after which a sector has changed
+	Wipe      Kind = "wipe"      // a Crash after which the disk is empty
+	Jump      Kind = "jump"      // the wall clock is set
 )
 
 // Faults returns all kinds except Action.
-func Faults() []Kind {
+func Faults() []Kind { return append(UsualFaults(), DiskError, FullDisk, Corrupt, Wipe, Jump) }
+
+// UsualFaults returns the kinds that a test need not ask for.
+func UsualFaults() []Kind {
 	return []Kind{Crash, Power, Pause, Stall, Partition, Mute, Deafen, Slow, Lossy, Reset}
 }
 
 // IsLocal reports whether a fault happens in a node, and not in the network. It can then wait for a point.
-func (k Kind) IsLocal() bool { return k == Crash || k == Power || k == Pause || k == Stall }
+func (k Kind) IsLocal() bool {
+	return k.Restarts() || k.IsOfDisk() || k == Pause || k == Stall || k == Jump
+}
 
 // Restarts reports whether a fault ends the process of its node.
-func (k Kind) Restarts() bool { return k == Crash || k == Power }
+func (k Kind) Restarts() bool { return k == Crash || k == Power || k.Damages() }
+
+// Damages reports whether a fault destroys what a node has synced.
+func (k Kind) Damages() bool { return k == Corrupt || k == Wipe }
+
+// IsOfDisk reports whether a fault makes accesses to a disk fail.
+func (k Kind) IsOfDisk() bool { return k == DiskError || k == FullDisk }
 
 // Clone returns a copy that shares nothing.
 func (p Plan) Clone() Plan {

@@ -10,6 +10,7 @@ import (
 var sample = Plan{Seed: 7, Noise: Noise{Shuffle: true, Jitter: time.Millisecond}, Steps: []Step{
 	{At: time.Second, Kind: Action, Node: 2, Name: `say "it"`, Arg: 3},
 	{At: 2 * time.Second, Kind: Stall, Node: Previous, For: time.Second, After: 5, AtDisk: true},
+	{At: 3 * time.Second, Kind: DiskError, Node: 1, Access: Sync, Skip: 2},
 }}
 
 func FuzzParse(f *testing.F) {
@@ -48,6 +49,7 @@ func TestDamagedFilesAreRefused(t *testing.T) {
 		"no plan":           {"{", "["},
 		"caulk/plan/v9":     {"v2", "v9"},
 		"unknown kind":      {"stall", "flood"},
+		"unknown access":    {"sync", "spin"},
 		"out of range":      {`"At": 1`, `"At": -1`},
 		"does not fit":      {`"stall"`, `"reset"`},
 		"noise is out of r": {`"Jitter": 1`, `"Jitter": -1`},

@@ -34,14 +34,14 @@ func (p *planner) random() plan.Plan {
 
 func (p *planner) noise() plan.Noise {
 	d := p.search.Duration
-	return plan.Noise{
+	return p.optionalNoise(plan.Noise{
 		Shuffle: p.IntN(4) > 0,
 		Preempt: pick(p, 0, 3, 20, 100),
 		Jitter:  pick(p, 0, 2*time.Millisecond, min(d/500, 20*time.Millisecond)),
 		Lag:     pick(p, 0, min(d/1000, 10*time.Millisecond)),
 		Splits:  p.IntN(4) == 0,
 		Drift:   pick(p, 0, 0, p.search.Drift),
-	}
+	})
 }
 
 // fault returns a fault that has no time and no node yet.
@@ -66,7 +66,7 @@ func (p *planner) fault(kind plan.Kind) plan.Step {
 	if kind == plan.Reset {
 		s.For = 0
 	}
-	return s
+	return p.detail(s)
 }
 
 // losses returns, for half of the plans, the end of nodes after the other faults. That shows what only these nodes have stored.
@@ -122,13 +122,14 @@ func (d *drafter) place(s plan.Step) {
 			s.Node = other.Node
 		}
 	}
-	if s.After > 0 && d.IntN(12) == 0 { // in the first start, which often creates files
+	if (s.After > 0 || s.Kind.IsOfDisk()) && d.IntN(12) == 0 { // in the first start, which often creates files
 		s.At = 0
 	}
 	if s.Kind.Restarts() && d.IntN(6) == 0 {
 		s.Node = plan.All
 	}
 	d.steps = append(d.steps, s)
+	d.steps = append(d.steps, d.aftermath(s)...)
 	if s.Kind.Restarts() && d.IntN(4) == 0 {
 		d.steps = append(d.steps, d.again(s))
 	}

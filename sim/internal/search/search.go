@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/sim/internal/plan"
@@ -27,6 +28,9 @@ type Search struct {
 	Drift    int64 // see plan.Noise
 	Lost     int   // see sim.Options
 	Seed     uint64
+
+	Skew  time.Duration // the most by which a wall clock is wrong
+	Zeros bool          // see plan.Noise
 
 	Work       int64 // unless there are Executions
 	Executions int
@@ -52,7 +56,7 @@ type Report struct {
 
 	Faults, Actions []int // as in world.Result, summed
 	Returns         []int // the same
-	Lost            int   // the same
+	Lost, GaveUp    int   // the same
 	Unstarted       int   // executions with world.Result.IsUnstarted
 	Goals           []int // the executions that have reached each
 	States          int
@@ -62,6 +66,7 @@ type Report struct {
 
 	Failure *Failure // or nil
 	Varies  string   // the first world.Result.Varies
+	Lacks   []string // as in world.Result, of all executions, sorted
 	Unused  string   // why a helper was of no use; can be empty
 }
 
@@ -171,6 +176,8 @@ func (r *Report) add(j job, result *world.Result, plans *planner) {
 		r.Returns[i] += result.Returns[i]
 	}
 	r.Lost += result.Lost
+	r.GaveUp += result.GaveUp
+	r.Lacks = slices.Compact(slices.Sorted(slices.Values(append(r.Lacks, result.Lacks...))))
 	if result.IsUnstarted {
 		r.Unstarted++
 	}

@@ -27,7 +27,7 @@ func (judge toy) Execute(p plan.Plan, _ world.Options) *world.Result {
 }
 
 func newSearch(judge toy, executions int) *Search {
-	return &Search{Test: judge, Duration: 10 * time.Second, Faults: plan.Faults(), Executions: executions}
+	return &Search{Test: judge, Duration: 10 * time.Second, Faults: plan.UsualFaults(), Executions: executions}
 }
 
 // climb marks how many faults of one kind follow each other closely, and fails at the seventh.

@@ -55,6 +55,8 @@ func (s *shrinker) try(change func(*plan.Plan)) bool {
 func (s *shrinker) removeNoise() {
 	s.try(func(p *plan.Plan) { p.Noise = plan.Noise{} })
 	s.try(func(p *plan.Plan) { p.Drift = 0 })
+	s.try(func(p *plan.Plan) { p.Skew = 0 })
+	s.try(func(p *plan.Plan) { p.Zeros = false })
 	s.try(func(p *plan.Plan) { p.Preempt = 0 })
 	s.try(func(p *plan.Plan) { p.Lag = 0 })
 	s.try(func(p *plan.Plan) { p.Jitter = 0 })
@@ -77,6 +79,7 @@ func (s *shrinker) simplifySteps() {
 			s.try(func(p *plan.Plan) { p.Steps[i].After, p.Steps[i].AtDisk = 0, false })
 		}
 		s.try(func(p *plan.Plan) { p.Steps[i].IsFinal = false })
+		s.simplifyOptional(i)
 		if step.Kind == plan.Power {
 			s.try(func(p *plan.Plan) { p.Steps[i].Kind, p.Steps[i].LosesAll = plan.Crash, false })
 		}

@@ -71,7 +71,7 @@ func (p *planner) faultsAt(s plan.Step) (all [][]plan.Step) {
 			continue
 		}
 		s.Kind, s.For = kind, p.span(pick[int64](p, 4, 1000), 2)
-		all = append(all, []plan.Step{s})
+		all = append(all, append([]plan.Step{p.detail(s)}, p.aftermath(s)...))
 		if kind == plan.Crash {
 			all = append(all, []plan.Step{s, p.again(s)})
 		}

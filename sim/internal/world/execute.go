@@ -1,7 +1,6 @@
 package world
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -23,7 +22,8 @@ type Test struct {
 	Setup              func(*World)
 	Duration, Recovery time.Duration
 	MayExit            bool
-	Lost               int
+	Lost, Damaged      int
+	Date               time.Time
 	Sites              *kernel.Sites
 	Folders            []string // that each disk has; the first is the working directory
 }
@@ -48,12 +48,15 @@ type Result struct {
 	WasStuck         bool   // it has taken seconds to notice an endless loop
 
 	Lost    int     // nodes
+	GaveUp  int     // processes, after an error of their disks
 	Faults  []int   // how many have happened, as in plan.Faults
 	Actions []int   // the same, as in the shape
 	Returns []int   // the actions that have returned
 	Goals   []bool  // as in the shape
 	States  []State // in the order of their first visits
 	Points  []int   // by node ID: see plan.Plan.Focus
+
+	Lacks []string // the features of Linux that nodes have asked for in vain
 
 	Varies string // how its outputs differ when it is repeated; set by the search
 
@@ -83,8 +86,8 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e.kernel = k
 	e.Faults = make([]int, len(plan.Faults()))
 	e.network = network.New(k, p.Jitter)
-	e.network.Splits = p.Splits
-	e.system = &linux.System{Kernel: k, Folder: t.Folders[0], Jitter: p.Jitter, Print: e.print, Refuse: e.unsupported}
+	e.network.Splits, e.network.IsV1 = p.Splits, p.IsV1
+	e.system = &linux.System{Kernel: k, Folder: t.Folders[0], Jitter: p.Jitter, Seed: p.Seed, Host: host{e}}
 	if o.Tells {
 		e.network.Observe = e.tellMessage
 	}
@@ -126,6 +129,7 @@ func (w *World) judgeEnd() {
 
 func (w *World) drive() {
 	bubble.TakeSyscalls()
+	bubble.SetClocks(w.kernel)
 	self := w.addMachine("test", nil)
 	self.process = w.kernel.NewProcess(0, 0)
 	self.process.Go(func() {
@@ -141,9 +145,9 @@ func (w *World) drive() {
 	w.kernel.Run()
 }
 
-// begin starts the nodes and the plan.
+// begin starts the nodes, and then the plan.
 func (w *World) begin() {
-	w.phase, w.origin = inPlan, w.kernel.Now()
+	w.phase, w.origin = inPrelude, w.kernel.Now()
 	if w.Shape.Nodes == 0 {
 		w.stopWith("the setup adds no node: call World.Node")
 		return
@@ -158,6 +162,15 @@ func (w *World) begin() {
 		// Nodes that seed a generator with the time must not get the same.
 		w.kernel.After(time.Duration(kernel.Mix(w.plan.Seed, uint64(n.ID))%1000*64+uint64(n.ID)), func() { w.boot(n) })
 	}
+	if len(w.conditions) == 0 {
+		w.beginPlan()
+		return
+	}
+	w.await(w.conditions, "the start", func() { w.kernel.After(0, w.beginPlan) })
+}
+
+func (w *World) beginPlan() {
+	w.phase, w.begun = inPlan, w.kernel.Now()
 	end := w.test.Duration
 	for _, s := range w.plan.Steps {
 		w.schedule(s)
@@ -169,65 +182,18 @@ func (w *World) begin() {
 // finish waits for the end of all faults, and then starts the checks of Eventually.
 func (w *World) finish() {
 	w.armed = nil
+	w.diskFaults = slices.DeleteFunc(w.diskFaults, func(f *diskFault) bool { return !f.hasBegun })
 	switch k := w.kernel; {
 	case w.calm >= k.Now():
 		k.After(w.calm-k.Now()+w.test.Duration/10+1, w.finish) // a node that restarts reads its disk, which can fail
 	case k.IsSpinning():
 		k.After(time.Second, w.finish)
-	case len(w.eventually) == 0 && !slices.ContainsFunc(w.nodes[1:], func(n *Node) bool { return n.isAwaited() && (n.wasUp || w.plan.MustStart) }):
+	case len(w.eventually) == 0 && w.checkOperations() == nil && !slices.ContainsFunc(w.nodes[1:], func(n *Node) bool { return n.isAwaited() && (n.wasUp || w.plan.MustStart) }):
 		w.IsUnstarted = w.checkUp() != nil // one that has never returned may be meant to serve for ever
 		k.Stop()
 	default:
-		w.recover()
+		w.await(w.eventually, "the last fault", k.Stop)
 	}
-}
-
-// NodesStart is the property that the start functions return.
-const NodesStart = "nodes start"
-
-var errNoReturn = errors.New("the check does not return")
-
-// recover runs the checks of Eventually, each until it succeeds.
-func (w *World) recover() {
-	var property string
-	var last error
-	var checker bubble.Thread
-	var since time.Duration // when the last try has begun
-	pause := max(w.test.Recovery/200, 1)
-	w.nodes[0].process.Go(func() {
-		checker = bubble.Running()
-		for _, c := range slices.Concat([]check{{NodesStart, w.checkUp}}, w.eventually) {
-			property, last = c.property, errNoReturn
-			for {
-				since = w.kernel.Now()
-				last = c.do()
-				if last == nil {
-					break
-				}
-				time.Sleep(pause)
-			}
-		}
-		w.kernel.Stop()
-	})
-	w.kernel.After(w.test.Recovery, func() {
-		var stack bubble.Stack
-		if last != errNoReturn && w.kernel.Now()-since > w.test.Recovery/2 {
-			last = fmt.Errorf("%w; the try before it has returned: %v", errNoReturn, last)
-		}
-		if errors.Is(last, errNoReturn) {
-			stack = checker.Stack()
-		}
-		w.violate(0, property, fmt.Sprintf("%v after the last fault: %v", w.test.Recovery, last), stack)
-	})
-}
-
-func (e *execution) checkUp() error {
-	for _, n := range e.nodes[1:] {
-		if n.isAwaited() {
-			return fmt.Errorf("the function of node %d has not returned; if it serves for ever, let it do that in a goroutine", n.ID)
-		}
-	}
-	return nil
 }
 
 // violate ends the execution, unless it has ended.
@@ -257,14 +223,24 @@ func (e *execution) refuse(reason string) {
 	e.kernel.Halt()
 }
 
-func (e *execution) unsupported(what string) {
-	host{e}.Refuse(e.kernel.Current(), what+" is not simulated", bubble.CurrentStack())
-}
-
-// host is the kernel.Host of an execution.
+// host is the kernel.Host and the linux.Host of an execution.
 type host struct{ *execution }
 
 func (h host) Syscall(p *kernel.Process, c *bubble.Syscall) { h.system.Call(p, c) }
+
+func (h host) Print(p *kernel.Process, text []byte) { h.print(p, text) }
+
+func (h host) Quit(p *kernel.Process, call string) { h.Exit(p, call, bubble.CurrentStack()) }
+
+func (h host) Unsupported(what string) {
+	h.Refuse(h.kernel.Current(), what+" is not simulated", bubble.CurrentStack())
+}
+
+func (h host) Lacks(feature string) {
+	if !slices.Contains(h.Result.Lacks, feature) {
+		h.Result.Lacks = append(h.Result.Lacks, feature)
+	}
+}
 
 func (h host) Fail(p *kernel.Process, property, reason string, stack bubble.Stack) {
 	h.violate(p.Machine, property, reason, stack)
@@ -274,9 +250,13 @@ func (h host) Exit(p *kernel.Process, call string, stack bubble.Stack) {
 	switch {
 	case p.Machine == 0:
 		h.violate(p.Machine, kernel.NoPanic, call, stack)
-	case !h.test.MayExit:
+	case !h.test.MayExit && !p.MayGiveUp:
 		h.violate(p.Machine, kernel.NoPanic, call+"; if that is intended, set Options.MayExit", stack)
 	default:
+		if p.MayGiveUp {
+			h.GaveUp++
+			h.calm = max(h.calm, h.kernel.Now()+h.test.Duration/10)
+		}
 		h.tell(story.Event{Kind: story.Action, Node: p.Machine, Text: "calls " + call}, stack)
 		h.crash(h.nodes[p.Machine], plan.Step{Kind: plan.Crash, For: h.test.Duration / 10})
 	}

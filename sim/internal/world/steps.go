@@ -3,7 +3,6 @@ package world
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/bubble"
@@ -58,19 +57,26 @@ func (e *execution) targets(s plan.Step, before []int) []*Node {
 }
 
 func (w *World) act(n *Node, s plan.Step) {
-	if !n.isUp {
+	i := w.actionIndex(s.Name)
+	actor := n
+	switch {
+	case w.actions[i].isOperation:
+		actor = w.nodes[0]
+	case !n.IsUp:
 		return
 	}
-	i := w.actionIndex(s.Name)
 	w.Actions[i]++
-	w.tell(story.Event{Kind: story.Action, Node: n.ID, Text: fmt.Sprintf("%s(%d)", s.Name, s.Arg)}, nil)
-	n.process.Go(func() {
-		w.actions[i](n.ID, s.Arg)
+	w.tell(story.Event{Kind: story.Action, Node: actor.ID, Text: fmt.Sprintf("%s(%d)", s.Name, s.Arg)}, nil)
+	actor.process.Go(func() {
+		w.actions[i].do(n.ID, s.Arg)
 		w.Returns[i]++
 	})
 }
 
 func (e *execution) boot(n *Node) {
+	if n.isStopped || n.IsLost || n.isRunning() {
+		return
+	}
 	if n.process != nil {
 		e.tell(story.Event{Kind: story.Action, Node: n.ID, Text: "starts again"}, nil)
 	}
@@ -78,7 +84,7 @@ func (e *execution) boot(n *Node) {
 	n.process = e.kernel.NewProcess(n.ID, e.drift(n))
 	n.process.Go(func() {
 		n.start()
-		n.isUp, n.wasUp = true, true
+		n.IsUp, n.wasUp = true, true
 	})
 }
 
@@ -92,7 +98,7 @@ const FocusSpan = 10 * time.Millisecond
 
 // Point counts down the faults that wait for a point of a process.
 func (h host) Point(p *kernel.Process, atDisk bool) {
-	if since := h.now() - h.plan.Focus; h.plan.Focus > 0 && h.phase == inPlan && 0 <= since && since < FocusSpan {
+	if since := h.planTime() - h.plan.Focus; h.plan.Focus > 0 && h.phase == inPlan && 0 <= since && since < FocusSpan {
 		h.Points[p.Machine]++
 	}
 	due := -1
@@ -109,11 +115,7 @@ func (h host) Point(p *kernel.Process, atDisk bool) {
 	}
 	s := h.armed[due]
 	h.armed = slices.Delete(h.armed, due, due+1)
-	var stack bubble.Stack
-	if h.Tells {
-		stack = bubble.CurrentStack()
-	}
-	h.fault(h.nodes[s.Node], s, stack)
+	h.fault(h.nodes[s.Node], s, h.stack())
 	if s.Kind == plan.Stall {
 		h.kernel.Sleep(s.For)
 	} else {
@@ -124,16 +126,25 @@ func (h host) Point(p *kernel.Process, atDisk bool) {
 // fault makes a fault. The stack is that of its point, if it has one.
 func (e *execution) fault(n *Node, s plan.Step, stack bubble.Stack) {
 	peers := e.peers(n, s.Peers)
-	if s.Kind.IsLocal() && !n.isRunning() || !s.Kind.IsLocal() && e.Shape.Nodes == 1 {
+	switch {
+	case s.Kind.IsOfDisk():
+		e.diskFaults = append(e.diskFaults, &diskFault{Step: s})
+		return
+	case s.Kind == plan.Jump: // also while the node is down
+	case s.Kind.IsLocal() && !n.isRunning(), !s.Kind.IsLocal() && e.Shape.Nodes == 1, s.Kind.Damages() && !e.mayDamage(n):
 		return
 	}
 	s.IsFinal = s.IsFinal && s.Kind.Restarts() && e.Lost < e.test.Lost
 	until := e.kernel.Now() + s.For
 	e.calm = max(e.calm, until)
-	e.Faults[slices.Index(plan.Faults(), s.Kind)]++
+	if !s.Kind.Damages() { // which counts only if there is something to damage
+		e.count(s)
+	}
 	e.tellFault(n, s, peers, stack)
 	switch s.Kind {
-	case plan.Crash, plan.Power:
+	case plan.Jump:
+		e.kernel.Wall[n.ID] += e.jumpTo(n, s.Ahead)
+	case plan.Crash, plan.Power, plan.Corrupt, plan.Wipe:
 		e.crash(n, s)
 	case plan.Pause:
 		e.kernel.Pause(n.process, s.For)
@@ -158,6 +169,8 @@ func (e *execution) fault(n *Node, s plan.Step, stack bubble.Stack) {
 	}
 }
 
+func (e *execution) count(s plan.Step) { e.Faults[slices.Index(plan.Faults(), s.Kind)]++ }
+
 // peers returns the IDs that a plan.Step.Peers stands for, sorted.
 func (e *execution) peers(n *Node, set uint64) (ids []int) {
 	count := e.Shape.Nodes
@@ -180,21 +193,21 @@ func (e *execution) partition(side []int, until time.Duration) {
 	}
 }
 
-func (e *execution) crash(n *Node, s plan.Step) {
-	const diskStream = 1 << 17 // above those of links and syncs
-	n.isUp = false
-	e.kernel.Kill(n.process)
+// end ends the process of a node, if it has one, in the way of a step.
+func (e *execution) end(n *Node, s plan.Step) {
+	n.IsUp = false
 	if s.Kind == plan.Power {
 		n.Host.PowerOff()
-		random := func() uint64 { return e.kernel.Next(diskStream + uint64(n.ID)) }
-		if s.LosesAll {
-			random = func() uint64 { return 0 }
-		}
-		for _, lost := range n.Disk.LosePower(random) {
-			e.tell(story.Event{Kind: story.Fault, Node: n.ID, Text: "its disk loses " + strings.ReplaceAll(lost, " "+e.system.Folder+"/", " ")}, nil)
-		}
 	}
-	e.system.Exit(n.process)
+	if n.isRunning() {
+		e.kernel.Kill(n.process)
+		e.system.Exit(n.process)
+	}
+	e.changeDisk(n, s)
+}
+
+func (e *execution) crash(n *Node, s plan.Step) {
+	e.end(n, s)
 	if s.IsFinal {
 		n.IsLost = true
 		e.Lost++

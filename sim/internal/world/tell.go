@@ -21,16 +21,22 @@ func (e *execution) tell(event story.Event, stack bubble.Stack) {
 		return
 	}
 	event.At = e.now()
-	var entry string
-	event.Stack, entry = stack.Frames()
-	if (event.Kind == story.Fault || event.Kind == story.Crash) && len(event.Stack) > 0 {
-		event.Text += ", before " + operation(entry)
-	}
+	event.Stack, _ = stack.Frames()
 	e.Events = append(e.Events, event)
 	if e.Live != nil {
 		io.WriteString(e.Live, event.Line())
 	}
 }
+
+// stack returns that of the caller, if the execution is told.
+func (e *execution) stack() bubble.Stack {
+	if !e.Tells {
+		return nil
+	}
+	return bubble.CurrentStack()
+}
+
+func spanText(d time.Duration) string { return d.Round(10 * time.Microsecond).String() }
 
 // operation returns the name of a function for people.
 func operation(function string) string {
@@ -78,7 +84,7 @@ func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.St
 	for _, id := range peers {
 		names = append(names, story.Name(id))
 	}
-	span := s.For.Round(10 * time.Microsecond).String()
+	span := spanText(s.For)
 	if s.IsFinal {
 		span = "ever"
 	}
@@ -88,7 +94,9 @@ func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.St
 		others = printable.Enumerate(names, "and")
 	}
 	switch s.Kind {
-	case plan.Crash:
+	case plan.Jump:
+		event.Text = "its wall clock jumps " + signed(e.jumpTo(n, s.Ahead), "forward", "back")
+	case plan.Crash, plan.Corrupt, plan.Wipe:
 		event.Kind, event.Text = story.Crash, fmt.Sprint("crashes for ", span)
 	case plan.Power:
 		event.Kind, event.Text = story.Crash, fmt.Sprint("loses power for ", span)
@@ -111,6 +119,9 @@ func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.St
 		event.Text = fmt.Sprintf("has a lossy link to %s for %v", others, span)
 	case plan.Reset:
 		event.Text = "loses its connections with " + others
+	}
+	if frames, entry := stack.Frames(); len(frames) > 0 {
+		event.Text += ", before " + operation(entry)
 	}
 	e.tell(event, stack)
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/bubble"
-	"github.com/caulk-go/caulk/sim/internal/disk"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/linux"
 	"github.com/caulk-go/caulk/sim/internal/network"
@@ -19,10 +18,16 @@ import (
 type World struct {
 	*execution
 
-	actions    []func(node, arg int) // as in the shape
+	actions    []action // as in the shape
+	conditions []check
 	eventually []check
 	finally    []check
 	covered    map[uint64]bool
+}
+
+type action struct {
+	do          func(node, arg int)
+	isOperation bool
 }
 
 type check struct {
@@ -32,18 +37,20 @@ type check struct {
 
 // Node is a machine with its program.
 type Node struct {
-	ID     int
-	IsLost bool
+	ID        int
+	IsLost    bool
+	IsUp      bool // start has returned in its present process
+	IsDamaged bool // it has had a wipe or a corruption
 	linux.Machine
 
-	start   func()
-	process *kernel.Process // the last one; nil before the first
-	wasUp   bool            // in any process
-	isUp    bool            // start has returned in that process
+	start     func()
+	process   *kernel.Process // the last one; nil before the first
+	wasUp     bool            // in any process
+	isStopped bool            // by the test
 }
 
-// isAwaited reports whether a node is neither up nor lost.
-func (n *Node) isAwaited() bool { return !n.isUp && !n.IsLost }
+// isAwaited reports whether a node is not up, and is meant to be.
+func (n *Node) isAwaited() bool { return !n.IsUp && !n.IsLost && !n.isStopped }
 
 func (n *Node) isRunning() bool { return n.process != nil && !n.process.IsDead }
 
@@ -59,14 +66,15 @@ func (w *World) AddNode(start func()) *Node {
 
 func (e *execution) addMachine(name string, start func()) *Node {
 	host := e.network.AddHost()
-	n := &Node{ID: host.ID, Machine: linux.Machine{Name: name, Host: host, Disk: disk.New(e.test.Folders...)}, start: start}
+	n := &Node{ID: host.ID, Machine: linux.Machine{Name: name, Host: host, Disk: e.newDisk()}, start: start}
 	e.nodes = append(e.nodes, n)
-	e.system.Machines = append(e.system.Machines, n.Machine)
+	e.system.Machines = append(e.system.Machines, &n.Machine)
+	e.startClock(n)
 	return n
 }
 
-// AddAction adds an action.
-func (w *World) AddAction(name string, times int, do func(node, arg int)) {
+// AddAction adds an action or an operation.
+func (w *World) AddAction(name string, times int, isOperation bool, do func(node, arg int)) {
 	const most = 10_000
 	w.declare("Action")
 	if times < 0 || times > most {
@@ -77,11 +85,17 @@ func (w *World) AddAction(name string, times int, do func(node, arg int)) {
 	}
 	w.Shape.Actions = append(w.Shape.Actions, plan.ActionShape{Name: name, Times: times})
 	w.Actions, w.Returns = append(w.Actions, 0), append(w.Returns, 0)
-	w.actions = append(w.actions, do)
+	w.actions = append(w.actions, action{do, isOperation})
 }
 
 func (e *execution) actionIndex(name string) int {
 	return slices.IndexFunc(e.Shape.Actions, func(a plan.ActionShape) bool { return a.Name == name })
+}
+
+// AddCondition adds a check that is repeated before the first step.
+func (w *World) AddCondition(condition string, do func() error) {
+	w.declare("BeginWhen")
+	w.conditions = append(w.conditions, check{condition, do})
 }
 
 // AddEventually adds a check that is repeated after the last fault.
@@ -169,7 +183,7 @@ func (w *World) Cover(state string) {
 	defer bubble.Quiet(bubble.Quiet(true))
 	w.covered[hash] = true
 	w.kernel.Mark(hash)
-	w.States = append(w.States, State{hash, w.now()})
+	w.States = append(w.States, State{hash, w.planTime()})
 }
 
 // execution is the part of a world that the test does not see. It is the host of its kernel.
@@ -186,19 +200,32 @@ type execution struct {
 
 	phase    phase
 	origin   time.Duration // when the setup has returned
+	begun    time.Duration // when the conditions have held
 	armed    []plan.Step   // wait for a point
 	calm     time.Duration // no fault so far lasts longer
 	previous int           // the node of the last fault
+
+	diskFaults []*diskFault
+	damaged    int // nodes
 }
 
 type phase uint8
 
 const (
-	inSetup phase = iota
+	inSetup   phase = iota
+	inPrelude       // the nodes run, and the plan waits for the conditions
 	inPlan
 	inFinally
 	isOver
 )
 
-// now returns the time as plans count it.
+// now returns the time as stories count it.
 func (e *execution) now() time.Duration { return e.kernel.Now() - e.origin }
+
+// planTime returns the time as plans count it.
+func (e *execution) planTime() time.Duration {
+	if e.phase < inPlan {
+		return 0
+	}
+	return e.kernel.Now() - e.begun
+}

@@ -1,0 +1,156 @@
+package sim
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/search"
+)
+
+// Faults is a set of kinds of faults.
+type Faults uint
+
+// The faults that happen unless they are in Options.Without.
+const (
+	Crashes       Faults = 1 << iota // a process ends, and starts again; its machine keeps all that it has written
+	PowerFailures                    // a machine starts again, with any part of what was not synced; its peers are not told
+	Pauses                           // no goroutine of a node runs for a while
+	Stalls                           // one goroutine does not run for a while
+	Partitions                       // some links carry nothing for a while, in both directions or in one
+	Delays                           // some links are slow for a while
+	Losses                           // some links lose packets for a while, and deliver datagrams twice
+	Resets                           // connections break
+	Drifts                           // clocks are fast or slow
+
+	AllFaults = Drifts<<1 - 1 // those above, and none of those below
+)
+
+// The faults that happen only if they are in Options.With.
+//
+// A process that has got an error by DiskErrors or FullDisks may exit or call panic, and then starts again. A runtime.Error is
+// still a violation.
+const (
+	DiskErrors Faults = Drifts << (1 + iota) // a read, write, sync, open or rename fails, once or for a while; a failed sync loses data
+	FullDisks                                // for a while, no file can grow, and none can be created
+	Zeros                                    // after a power failure, a file can have its new length, but zeros in place of bytes that were not synced
+	Corruption                               // a node starts again, and a sector of a file has changed; see Options.Damaged
+	Wipes                                    // a node starts again with an empty disk; see Options.Damaged
+	ClockJumps                               // wall clocks start apart, and are set forward or back; monotonic clocks are not; see Options.Skew
+)
+
+// faultTable has the kinds of steps for each kind of faults, and what a verdict calls them.
+var faultTable = []struct {
+	faults    Faults
+	kinds     []plan.Kind
+	one, many string
+}{
+	{Crashes, []plan.Kind{plan.Crash}, "crash", "crashes"},
+	{PowerFailures, []plan.Kind{plan.Power}, "power failure", "power failures"},
+	{Pauses, []plan.Kind{plan.Pause}, "pause", "pauses"},
+	{Stalls, []plan.Kind{plan.Stall}, "stall", "stalls"},
+	{Partitions, []plan.Kind{plan.Partition, plan.Mute, plan.Deafen}, "partition", "partitions"},
+	{Delays, []plan.Kind{plan.Slow}, "slow link", "slow links"},
+	{Losses, []plan.Kind{plan.Lossy}, "lossy link", "lossy links"},
+	{Resets, []plan.Kind{plan.Reset}, "reset", "resets"},
+	{DiskErrors, []plan.Kind{plan.DiskError}, "disk error", "disk errors"},
+	{FullDisks, []plan.Kind{plan.FullDisk}, "full disk", "full disks"},
+	{Zeros, nil, "", "zeros at the end of files"},
+	{Corruption, []plan.Kind{plan.Corrupt}, "corrupt sector", "corrupt sectors"},
+	{Wipes, []plan.Kind{plan.Wipe}, "wipe", "wipes"},
+	{ClockJumps, []plan.Kind{plan.Jump}, "clock jump", "clock jumps"},
+}
+
+// completeFaults sets the defaults of the optional faults, or returns an error if their options make no sense.
+func (o *Options) completeFaults() error {
+	switch {
+	case o.With&o.Without != 0:
+		return errors.New("the sim.Options have the same fault in With and in Without: remove it from one")
+	case o.With >= ClockJumps<<1:
+		return errors.New("the sim.Options have unknown faults in With: combine only the constants of package sim")
+	case o.Damaged < 0 || o.Damaged > 0 && !o.has(Corruption|Wipes):
+		return fmt.Errorf("the sim.Options have %d Damaged nodes: that must be positive, and needs Corruption or Wipes in With", o.Damaged)
+	case o.Skew < 0 || o.Skew > longest || o.Skew > 0 && !o.has(ClockJumps):
+		return fmt.Errorf("the sim.Options have a Skew of %v: that must be between 0 and 1000h, and needs ClockJumps in With", o.Skew)
+	}
+	if !o.has(PowerFailures) { // nothing else leaves them
+		o.With &^= Zeros
+	}
+	o.Damaged = cmp.Or(o.Damaged, 1)
+	if o.has(ClockJumps) {
+		o.Skew = cmp.Or(o.Skew, o.Duration)
+	}
+	return nil
+}
+
+// has reports whether any of some faults can happen.
+func (o Options) has(faults Faults) bool { return (AllFaults|o.With)&^o.Without&faults != 0 }
+
+func (o Options) kinds() (kinds []plan.Kind) {
+	for _, row := range faultTable {
+		if o.has(row.faults) {
+			kinds = append(kinds, row.kinds...)
+		}
+	}
+	return kinds
+}
+
+// drift returns the drift in parts per million.
+func (o Options) drift() int64 {
+	if o.Without&Drifts != 0 {
+		return 0
+	}
+	return int64(o.Drift * 1e6)
+}
+
+// faultsText counts the faults of a search, and names those that were off.
+func faultsText(r *search.Report, o Options) string {
+	var counts, without, notWith []string
+	for _, row := range faultTable {
+		n := 0
+		for _, kind := range row.kinds {
+			n += r.Faults[slices.Index(plan.Faults(), kind)]
+		}
+		switch {
+		case !o.has(row.faults) && row.faults&AllFaults == 0:
+			notWith = append(notWith, row.many)
+		case !o.has(row.faults):
+			without = append(without, row.many)
+		case row.kinds == nil:
+			counts = append(counts, row.many)
+		case n == 1:
+			counts = append(counts, "1 "+row.one)
+		default:
+			counts = append(counts, printable.Grouped(int64(n))+" "+row.many)
+		}
+	}
+	if o.has(ClockJumps) {
+		counts = append(counts, fmt.Sprint("wall clocks that are wrong by up to ", o.Skew))
+	}
+	if o.has(DiskErrors | FullDisks) {
+		counts = append(counts, printable.Plural(int64(r.GaveUp), "exit")+" after an error of the disk")
+	}
+	if o.Lost > 0 {
+		counts = append(counts, printable.Plural(int64(r.Lost), "lost node"))
+	}
+	if o.drift() > 0 {
+		counts = append(counts, fmt.Sprintf("clocks that drift by %g%%", float64(o.drift())/1e4))
+	} else {
+		without = append(without, "drift")
+	}
+	if len(counts) == 0 {
+		return "none (Options.Without)" + offText(notWith, "With")
+	}
+	return strings.Join(counts, ", ") + offText(without, "Without") + offText(notWith, "With")
+}
+
+func offText(faults []string, option string) string {
+	if len(faults) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; no %s (Options.%s)", printable.Enumerate(faults, "or"), option)
+}

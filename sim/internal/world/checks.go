@@ -1,0 +1,79 @@
+package world
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/bubble"
+)
+
+// The properties that a world checks.
+const (
+	NodesStart       = "nodes start"
+	OperationsReturn = "operations return"
+)
+
+var errNoReturn = errors.New("the check does not return")
+
+// await runs some checks on the test's machine, after its own, each until it succeeds, and then calls a function there. It is a
+// violation if that takes longer than the test's Recovery. since names the present moment.
+func (w *World) await(checks []check, since string, then func()) {
+	var isDone bool
+	var property string
+	var last error
+	var checker bubble.Thread
+	var tried time.Duration // when the last try has begun
+	pause := max(w.test.Recovery/200, 1)
+	if w.phase == inPrelude { // idle time would be a part of every execution
+		pause = min(pause, w.test.Duration/100)
+	}
+	w.nodes[0].process.Go(func() {
+		checker = bubble.Running()
+		for _, c := range slices.Concat([]check{{OperationsReturn, w.checkOperations}, {NodesStart, w.checkUp}}, checks) {
+			property, last = c.property, errNoReturn
+			for {
+				tried = w.kernel.Now()
+				last = c.do()
+				if last == nil {
+					break
+				}
+				time.Sleep(pause)
+			}
+		}
+		isDone = true
+		then()
+	})
+	w.kernel.After(w.test.Recovery, func() {
+		if isDone {
+			return
+		}
+		var stack bubble.Stack
+		if last != errNoReturn && w.kernel.Now()-tried > w.test.Recovery/2 {
+			last = fmt.Errorf("%w; the try before it has returned: %v", errNoReturn, last)
+		}
+		if errors.Is(last, errNoReturn) {
+			stack = checker.Stack()
+		}
+		w.violate(0, property, fmt.Sprintf("%v after %s: %v", w.test.Recovery, since, last), stack)
+	})
+}
+
+func (w *World) checkOperations() error {
+	for i, a := range w.actions {
+		if a.isOperation && w.Returns[i] < w.Actions[i] {
+			return fmt.Errorf("the operation %q has not returned", w.Shape.Actions[i].Name)
+		}
+	}
+	return nil
+}
+
+func (e *execution) checkUp() error {
+	for _, n := range e.nodes[1:] {
+		if n.isAwaited() {
+			return fmt.Errorf("the function of node %d has not returned; if it serves for ever, let it do that in a goroutine", n.ID)
+		}
+	}
+	return nil
+}
