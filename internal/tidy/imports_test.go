@@ -15,6 +15,7 @@ var inward = []string{
 	"internal/printable",
 	"internal/hostname",
 	"internal/authority",
+	"internal/patch",
 	"internal/canonical",
 	"internal/diff",
 	"internal/choice",
@@ -119,7 +120,7 @@ var importsOnly = map[string][]string{
 	"algos":              {"model", "linear"},
 	"linear":             {"model", "internal/canonical"},
 	"internal/longtest":  {},
-	"internal/canonical": {},
+	"internal/canonical": {"internal/patch"},
 	"internal/printable": {},
 	"internal/fair":      {},
 	"internal/tidy":      {},
@@ -135,7 +136,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/reduce":     {"model", "explorer/internal/stateset", "explorer/internal/local"},
 	"explorer/internal/packed":     {"model", "internal/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
-	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/wholefile", "internal/textfile", "trace"},
+	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/patch", "internal/wholefile", "internal/textfile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/timeouts", "internal/smaller", "internal/recheck", "explorer", "internal/efforttext"},
 	"graphviz": {"model", "internal/printable", "trace", "explorer"},
 }

@@ -1,0 +1,148 @@
+package canonical
+
+import "reflect"
+
+// Normalize returns what [Codec.Decode] gives for the encoding of v, or the error of [Codec.Append]. Unlike that
+// value, the result shares memory with v: its strings, and those slices and maps that contain only booleans, integers
+// and strings. So the size of these costs no time. v is not modified.
+func (c *Codec) Normalize(v any) (any, error) {
+	e := c.types.borrowEncoder(nil)
+	defer c.types.returnEncoder(e)
+	result := c.addressable(v)
+	if e.normalize(c.plan, result, 0) {
+		return result.Interface(), nil
+	}
+	b, err := c.Append(nil, v)
+	if err != nil {
+		return nil, err
+	}
+	return c.Decode(b)
+}
+
+// addressable returns a shallow copy of a value.
+func (c *Codec) addressable(v any) reflect.Value {
+	checkType(c.plan.typ, v)
+	result := reflect.New(c.plan.typ).Elem()
+	if v != nil {
+		result.Set(reflect.ValueOf(v))
+	}
+	return result
+}
+
+// shallowCopy returns an addressable copy of v.
+func shallowCopy(v reflect.Value) reflect.Value {
+	result := reflect.New(v.Type()).Elem()
+	result.Set(v)
+	return result
+}
+
+// isExact reports whether each value of the type is identical to its decoded form, and refers to nothing that can change.
+func (p *plan) isExact() bool {
+	isScalar := p.kind >= reflect.Bool && p.kind <= reflect.Uint64 || p.kind == reflect.String
+	return isScalar || p.least == 0 || p.scalars != nil && !p.skipsFields()
+}
+
+// normalize overwrites v, but nothing that it refers to. It returns false if v is not plain, or so deep that it can be cyclic.
+func (e *encoder) normalize(p *plan, v reflect.Value, depth int) bool {
+	switch {
+	case depth > linearDepth:
+		return false
+	case p.isExact():
+		return true
+	case p.kind == reflect.Struct && len(p.fields) == p.typ.NumField():
+		for i := range p.fields {
+			if f := &p.fields[i]; !e.normalize(f.plan, f.of(v), depth) {
+				return false
+			}
+		}
+		return true
+	case p.kind == reflect.Slice:
+		return e.normalizeSlice(p, v, depth+1)
+	case p.kind == reflect.Map && p.key.isExact():
+		return e.normalizeMap(p, v, depth+1)
+	case p.kind == reflect.Pointer && !v.IsNil():
+		v.Set(shallowCopy(v.Elem()).Addr())
+		return e.normalize(p.elem, v.Elem(), depth+1)
+	case p.kind == reflect.Interface && !v.IsNil():
+		inner := shallowCopy(v.Elem())
+		d, refused := e.types.addDynamic(inner.Type())
+		ok := refused == nil && e.normalize(d.plan, inner, depth+1)
+		v.Set(inner)
+		return ok
+	}
+	e.out = e.out[:0]
+	if e.value(p, v) != nil {
+		return false
+	}
+	v.SetZero()
+	d := decoder{types: e.types, root: p.typ, in: e.out, size: len(e.out), budget: len(e.out), depth: depth}
+	return d.top(p, v) == nil
+}
+
+func (e *encoder) normalizeSlice(p *plan, v reflect.Value, depth int) bool {
+	n := v.Len()
+	switch {
+	case n == 0:
+		v.SetZero()
+	case p.elem.isExact():
+		v.SetCap(n) // so that append copies it
+	default:
+		elements := reflect.MakeSlice(p.typ, n, n)
+		reflect.Copy(elements, v)
+		v.Set(elements)
+		for i := range n {
+			if !e.normalize(p.elem, v.Index(i), depth) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func (e *encoder) normalizeMap(p *plan, v reflect.Value, depth int) bool {
+	if !v.IsNil() && p.elem.isExact() {
+		return true
+	}
+	entries := reflect.MakeMapWithSize(p.typ, v.Len())
+	for key, value := range v.Seq2() {
+		value = shallowCopy(value)
+		if !e.normalize(p.elem, value, depth) {
+			return false
+		}
+		entries.SetMapIndex(key, value)
+	}
+	v.Set(entries)
+	return true
+}
+
+// SizeDifference returns the length of the encoding of v minus that of w. Both must be plain. It skips the fields in which
+// they share their memory.
+func (c *Codec) SizeDifference(v, w any) int {
+	e := c.types.borrowEncoder(nil)
+	defer c.types.returnEncoder(e)
+	return e.sizeDifference(c.plan, c.addressable(v), c.addressable(w))
+}
+
+func (e *encoder) sizeDifference(p *plan, v, w reflect.Value) (difference int) {
+	hasMemory := p.kind == reflect.String || p.kind == reflect.Slice || p.kind == reflect.Map
+	switch {
+	case hasMemory && v.Len() == w.Len() && v.UnsafePointer() == w.UnsafePointer():
+		return 0
+	case len(p.fields) > 0:
+		for i := range p.fields {
+			f := &p.fields[i]
+			difference += e.sizeDifference(f.plan, f.of(v), f.of(w))
+		}
+		return difference
+	}
+	return len(e.plain(p, v)) - len(e.plain(p, w))
+}
+
+// plain returns the encoding of a value that is known to be plain. The next use of the encoder overwrites it.
+func (e *encoder) plain(p *plan, v reflect.Value) []byte {
+	e.out = e.out[:0]
+	if r := e.value(p, v); r != nil {
+		panic(r.report())
+	}
+	return e.out
+}
