@@ -56,6 +56,11 @@ type Param struct {
 	// number of requests or terms. A search with an effort then tries lower values, and a violation there is one of the algorithm.
 	// Do not set it if a lower value can leave too few agents for a quorum, or if 0 means unlimited.
 	IsSize bool
+
+	// IsLocal is the author's claim that agents with different values work together, and have the same types. On a real network,
+	// nodes can then differ in it, and keep their data when it changes. System.Params contains it only if it differs from Default,
+	// so an algorithm can gain such a parameter without a change to its stored settings.
+	IsLocal bool
 }
 
 // Config selects the size and the parameters of a system. The zero value selects the defaults.
@@ -80,7 +85,16 @@ func (a *Algorithm) System(c Config) (System, error) {
 	if c.Agents != 0 && c.Agents != len(s.Agents) {
 		return System{}, fmt.Errorf("%s has %s%s, not %d", a.Name, agents(len(s.Agents)), a.formatParams(c.Params), c.Agents)
 	}
-	s.Name, s.Params = a.Name, c.Params
+	s.Name, s.Params = a.Name, maps.Clone(c.Params)
+	for _, p := range a.Params {
+		if !p.IsLocal {
+			continue
+		}
+		s.algorithm = a
+		if s.Params[p.Name] == p.Default {
+			delete(s.Params, p.Name)
+		}
+	}
 	if s.Starts == nil {
 		s.Starts = maps.Clone(a.Starts)
 	}

@@ -139,6 +139,11 @@ type Action[S, M any] struct {
 	// not possible in this state. It must be a pure function.
 	Do func(s S) (next S, sent []Message[M], enabled bool)
 
+	// Awaits names the progress that a Timer waits for in a state, such as "an answer to request 7". On a real
+	// network, the timer starts again when the result changes. If Awaits is nil, every message from another
+	// agent starts it again. It must be a pure function. A search does not call it.
+	Awaits func(s S) string
+
 	expiry *expiry // nil unless the action comes from Expiry
 }
 

@@ -33,12 +33,23 @@ func Of[S, M any](agent Agent[S, M]) Node {
 				}
 				return untyped(s, sent), true
 			}
-			n.addAction(NodeAction{Name: a.Name, Kind: a.Kind, Fair: a.Fair, Do: do}, a.Do, a.expiry)
+			n.addAction(NodeAction{Name: a.Name, Kind: a.Kind, Fair: a.Fair, Do: do, Awaits: untypedAwaits(a.Awaits)}, a.Do, a.expiry)
 		}
 	}
 	n.findMethods()
 	n.unexpiring = n.withoutExpiry()
 	return n
+}
+
+// untypedAwaits converts an Action.Awaits, which can be nil.
+func untypedAwaits(typed any) func(state any) string {
+	f := reflect.ValueOf(typed)
+	if f.IsNil() {
+		return nil
+	}
+	return func(state any) string {
+		return f.Call([]reflect.Value{valueAs(state, f.Type().In(0))})[0].String()
+	}
 }
 
 // untyped returns the results of a handler, without their timing.

@@ -104,7 +104,8 @@ type System struct {
 	// not explore them further. It must be a pure function of the View. Nil means no limit.
 	Boundary func(v View) bool
 
-	original *System // see Original
+	original  *System    // see Original
+	algorithm *Algorithm // that has made it, if it has local parameters; otherwise nil
 
 	// Symmetric lists classes of interchangeable agents, for a search with symmetry. Exchanging two agents of a
 	// class, and their IDs in all states and messages, must change nothing in what any agent or the observer does.
