@@ -30,7 +30,7 @@ FOREIGN = $(filter ./examples/%,$(NESTED))
 OWN = $(filter-out $(FOREIGN),$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
-NIGHTLY := newest cross weakhash installable foreign compared quint released
+NIGHTLY := newest cross weakhash installable foreign compared quint crowd released
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
@@ -144,6 +144,9 @@ newest: ## services, clusters and caulk check with the newest release of Go
 # The test builds the checkout, which the cache of test results does not notice.
 upgrade: ## the programs and files of every release still work: docs/upgrading.md
 	CAULK_LONG=1 go $(TEST) -count=1 -timeout 30m -run '^TestUpgradeGate$$' ./internal/release/gate
+
+crowd: ## a store loses nothing while 48 clients write and its nodes are killed
+	go $(TEST) -count=1 -v -run TestACrowdWithKills ./runner -kills 20
 
 released: ## the tests of the last two releases still pass, and their nodes work with today's; needs the Git history
 	go $(TEST) -count=1 -timeout 3h -v -run '^(TestRollingUpgrade|TestReleasedTests)$$' ./internal/release/gate -history

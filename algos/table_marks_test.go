@@ -1,6 +1,9 @@
 package algos_test
 
 import (
+	"fmt"
+
+	"github.com/caulk-go/caulk/algos/paxoslog"
 	"github.com/caulk-go/caulk/algos/synod"
 	"github.com/caulk-go/caulk/model"
 )
@@ -17,6 +20,10 @@ func laterMarkRows() []row {
 	oneClient := map[string]int{"clients": 1}
 	twoCalls := map[string]int{"calls": 2}
 	oneCall := map[string]int{"clients": 1, "calls": 1}
+	forward := map[string]int{"forward": 1}
+	short := map[string]int{"bytes": 1}
+	deployed := map[string]int{"forward": 1, "bytes": 1}
+	timed := map[string]int{"forward": 1, "bytes": 1, "timer": 1, "clients": 1, "calls": 2}
 	return []row{
 		{algo: "mark4", setting: two, want: holds(5_483_330), long: true},
 		{algo: "mark4", params: none, setting: both(two, competing), want: holds(3_507)},
@@ -59,6 +66,46 @@ func laterMarkRows() []row {
 		{algo: "mark7-twice", params: oneCall, want: holds(499)},
 		{algo: "mark7-localread", reduced: true, want: violated("linearizable", 14), long: true},
 		{algo: "mark7-localread", params: oneCall, want: holds(499)},
+
+		{algo: "mark7", params: short, reduced: true, want: holds(4_383), long: true},
+		{algo: "mark7-gap", params: short, reduced: true, want: violated("linearizable", 14), long: true},
+		{algo: "mark7-gap", params: oneCall, want: holds(499)},
+		{algo: "mark7", params: forward, setting: everyCallReturns, reduced: true, want: holds(27_569), long: true},
+		{algo: "mark7", setting: everyCallReturns, reduced: true, want: violated("every call returns", 15), long: true},
+		{algo: "mark7-starves", params: forward, reduced: true, want: violated("every call returns", 17), long: true},
+		{algo: "mark7-starves", params: oneCall, want: holds(171)},
+		{algo: "mark7", params: deployed, setting: restarts(1, everybody...), reduced: true, want: holds(43_223), long: true},
+		{algo: "mark7", params: timed, setting: oneTimeout, reduced: true, want: holds(35_020), long: true},
+		{algo: "mark7", params: deployed, setting: notUpgraded(1), reduced: true, want: holds(5_713), long: true},
+		{algo: "mark7", params: deployed, setting: notUpgraded(2, 3), reduced: true, want: holds(6_049), long: true},
+	}
+}
+
+// everyCallReturns adds the property that no client of mark7 needs a timeout on a network that keeps the order.
+func everyCallReturns(s *model.System) {
+	s.Network = model.Fifo
+	s.Properties = append(s.Properties, model.AtEnd("every call returns", func(v model.View) error {
+		for id, c := range model.StatesOf[paxoslog.Client](v) {
+			if c.Waits {
+				return fmt.Errorf("client %d waits", id)
+			}
+		}
+		return nil
+	}))
+}
+
+func oneTimeout(s *model.System) { s.Budgets = map[model.Budget]int{model.Timeouts: 1} }
+
+// notUpgraded gives some agents the defaults of the local parameters.
+func notUpgraded(ids ...model.ID) func(*model.System) {
+	return func(s *model.System) {
+		plain, err := s.WithLocalParams(nil)
+		if err != nil {
+			panic(err)
+		}
+		for _, id := range ids {
+			s.Agents[id-1] = plain.Node(id)
+		}
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"runtime"
 	"slices"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
@@ -19,7 +21,7 @@ func nodeCommand() *command.Command {
 		Usage: "run one agent of an algorithm on a real network",
 		Description: `Runs the same agent code that explore checks, until it is interrupted or terminated; it then finishes and commits its step. Persistent state is on disk before any message that depends on it leaves the node.
 
-Peers connect to --listen, clients send HTTP requests to --clients: GET /status, POST /propose {"value": V}, POST /input {"action": NAME}, POST /put {"key": K, "value": V}, GET /get?key=K, GET /healthz, GET /metrics.
+Peers connect to --listen, clients send HTTP requests to --clients: GET /status, POST /propose {"value": V}, POST /input {"action": NAME}, POST /put {"key": K, "value": V}, GET /get?key=K, GET /healthz, GET /readyz, GET /metrics.
 
 By default a node listens on this machine only. Without TLS, whoever reaches a port can speak as any peer or client: --tls-cert, --tls-key and --tls-ca protect the first port, and --tls-client-ca the second.
 
@@ -54,6 +56,7 @@ func node(c *command.Call) error {
 			_, _ = io.Copy(io.Discard, lifeline) // returns when it is closed
 		}()
 	}
+	defer runtime.KeepAlive(ballast())
 	n, err := runner.Start(config)
 	if err != nil {
 		return agentEnded(c, err)
@@ -68,6 +71,15 @@ func node(c *command.Call) error {
 	case <-n.Ended():
 	}
 	return agentEnded(c, n.Wait())
+}
+
+// ballast returns memory that is never touched, but makes the garbage collector wait longer. With a small heap, it
+// would otherwise run after every few requests. There is none if the user has tuned the collector.
+func ballast() []byte {
+	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
+		return nil
+	}
+	return make([]byte, 32<<20)
 }
 
 // agentEnded sets the exit status if the agent ended the node.

@@ -4,6 +4,7 @@ package cli
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"strings"
@@ -39,6 +40,7 @@ func nodeProcess(program string, c runner.Config, more []string) cluster.Process
 		return &process{err: err}
 	}
 	setting := trace.SettingOf(&c.System)
+	maps.Copy(setting.Params, c.System.LocalParams()) // a node would take a missing one from Deployed
 	args := append([]string{"node"}, setting.Flags()...)
 	args = append(args, "--id", fmt.Sprint(c.Self), "--listen", "fd:3", "--clients", "fd:4", "--lifeline", "--data", c.Data, "--trace", c.Trace,
 		"--incarnation", fmt.Sprint(c.Incarnation), "--epoch", fmt.Sprint(c.Faults.Epoch.UnixMicro()))

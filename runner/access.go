@@ -27,7 +27,8 @@ type TLS struct {
 	CA string
 
 	// ClientCA contains the authorities of the clients. If it is set, the port Config.Clients uses
-	// TLS, and every request except /healthz needs a certificate. Otherwise, that port has no TLS.
+	// TLS, and every request except /healthz and /readyz needs a certificate.
+	// Otherwise, that port has no TLS.
 	ClientCA string
 }
 

@@ -1,10 +1,10 @@
 package runner
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -22,15 +22,16 @@ type agent struct {
 	countdowns *countdowns
 
 	tracelog.Point        // the last step
-	state          []byte // encoded: the state after this step, or the persistent state before a restart
-	digest         string // of state; empty before the first step
+	state          any    // after this step, or the persistent state before a restart
+	digest         string // of state; empty if it is not computed yet
+	encoding       []byte // a buffer: see encoded
 	halted         bool
 	shown          shownState
 
-	committed int       // the last step whose messages can be sent
-	kept      []byte    // the persistent state in the storage
-	out       []message // waits for the next commit
-	answers   []func()  // answer clients after the next commit
+	committed int                 // the last step whose messages can be sent
+	kept      *machine.Persistent // the state in the storage; nil if the agent has none
+	out       []message           // waits for the next commit
+	answers   []func()            // answer clients after the next commit
 }
 
 // begin makes the first step of the agent: it is new, restarts with its persistent state, or has
@@ -46,7 +47,7 @@ func (a *agent) begin(stored record, found bool) (err error) {
 	switch {
 	case restarts:
 		step = tracelog.Step{Move: tracelog.Restart, Kept: n.machine.Digest(a.Agent, stored.kept), Durable: &stored.durable}
-		a.state = stored.kept
+		a.state = n.machine.States[a.Agent-1].MustDecode(string(stored.kept))
 	case !found && a.Incarnation == 0:
 		step = machine.Begin(n.c.System.Starts, a.Agent)
 	}
@@ -59,11 +60,21 @@ func (a *agent) begin(stored record, found bool) (err error) {
 			return err
 		}
 	}
-	n.incarnation, a.kept = a.Incarnation, stored.kept
+	n.incarnation = a.Incarnation
+	if n.node.Persists() {
+		a.kept, err = n.machine.Follow(a.Agent, stored.kept)
+		if err != nil {
+			return err
+		}
+	}
 	if err := n.save(record{a.Incarnation, stored.durable, stored.kept}); err != nil {
 		return err
 	}
-	if err := n.tracer.begin(a.head()); err != nil {
+	head := a.head()
+	if restarts {
+		head.Kept = stored.kept
+	}
+	if err := n.tracer.begin(head); err != nil {
 		return err
 	}
 	return a.step(step) // the first commit of the loop sends its messages
@@ -87,13 +98,27 @@ func (a *agent) firstRecord(step tracelog.Step) (r record, err error) {
 func (a *agent) head() tracelog.Head {
 	m := a.n.machine
 	h := tracelog.Head{
-		Schema: tracelog.Schema, Setting: trace.SettingOf(m.Sys), Point: a.Point, State: a.state,
+		Schema: tracelog.Schema, Setting: trace.SettingOf(m.Sys), Point: a.Point, Local: slices.Sorted(maps.Keys(m.Sys.LocalParams())),
 		States: m.StateTypes[a.Agent-1], Messages: m.Messages, Migrations: m.Migrations(a.Agent), At: time.Now().UnixMicro(),
 	}
-	if a.Seq == 0 {
-		h.State, h.Kept = nil, a.state
+	if a.Seq > 0 {
+		h.State = a.encoded()
 	}
 	return h
+}
+
+// encoded returns the encoding of the state, which the next call overwrites.
+func (a *agent) encoded() []byte {
+	a.encoding = a.n.machine.AppendState(a.encoding[:0], a.Agent, a.state)
+	return a.encoding
+}
+
+// stateDigest returns the digest of the state. It reads the whole state, so a node avoids it if it can.
+func (a *agent) stateDigest() string {
+	if a.digest == "" {
+		a.digest = a.n.machine.Digest(a.Agent, a.encoded())
+	}
+	return a.digest
 }
 
 // step makes one step. Its effects are visible outside only after the next commit. It returns
@@ -103,18 +128,19 @@ func (a *agent) step(s tracelog.Step) error {
 	began := time.Now()
 	s.Point, s.At = a.Point, began.UnixMicro()
 	s.Seq++
-	o, err := a.n.machine.ExecuteNew(&s, a.state)
+	after, o, err := a.n.machine.Advance(&s, a.state)
 	switch {
 	case errors.Is(err, machine.ErrDisabled):
 		return err
 	case err != nil:
 		return a.stepError(s, err)
 	}
-	s.Before, s.After, s.Sent = a.digest, a.n.machine.Digest(a.Agent, o.After), o.Sent
-	s.Choices = o.Chosen.Indexes
-	a.n.tracer.write(tracelog.Line{Step: &s})
-	a.Point, a.state, a.digest, a.halted = s.Point, o.After, s.After, o.Halted
-	a.n.vitals.stateBytes.Store(int64(len(a.state)))
+	s.Before = a.digest
+	a.Point, a.state, a.digest, a.halted = s.Point, after, "", o.Halted
+	if a.n.tracer.writer != nil {
+		s.After, s.Sent, s.Choices = a.stateDigest(), o.Sent, o.Chosen.Indexes
+		a.n.tracer.write(tracelog.Line{Step: &s})
+	}
 	a.countdowns.apply(o.Timing, began)
 	for i, m := range o.Sent {
 		a.out = append(a.out, message{seq: s.Seq, index: i, to: m.To, body: m.Body})
@@ -142,7 +168,7 @@ func (a *agent) stepError(s tracelog.Step, err error) error {
 		text += fmt.Sprintf(" of %s from %d", a.n.machine.FormatBody(s.Message.Body), s.Message.From)
 	}
 	if a.state != nil {
-		text += " in state " + a.n.machine.FormatState(s.Agent, a.state)
+		text += " in state " + a.n.machine.FormatState(s.Agent, a.encoded())
 	}
 	failed := tracelog.Panic{Point: s.Point, Move: s.Move, Action: s.Action, Value: s.Value, Message: s.Message, Reason: err.Error(), At: s.At}
 	failed.Seq-- // the last complete step
@@ -161,20 +187,8 @@ func (a *agent) commit() error {
 		return nil
 	}
 	n.tracer.flush() // first, because the trace must contain every stored step
-	if n.node.Persists() {
-		kept, err := n.machine.Kept(a.Agent, a.state)
-		if err != nil {
-			return err
-		}
-		if !bytes.Equal(kept, a.kept) {
-			began := time.Now()
-			if err := n.save(record{a.Incarnation, a.Point, kept}); err != nil {
-				return err
-			}
-			a.kept = kept
-			n.vitals.commits.Add(1)
-			n.vitals.saving.Add(int64(time.Since(began)))
-		}
+	if err := a.persist(); err != nil {
+		return err
 	}
 	n.tracer.write(tracelog.Line{Commit: &tracelog.Commit{Point: a.Point, At: time.Now().UnixMicro()}})
 	n.tracer.flush()
@@ -193,6 +207,30 @@ func (a *agent) commit() error {
 	return nil
 }
 
+// persist saves what has changed in the persistent state, and publishes the size of the state.
+func (a *agent) persist() error {
+	n := a.n
+	if a.kept == nil {
+		n.vitals.stateBytes.Store(int64(len(a.encoded())))
+		return nil
+	}
+	change, err := a.kept.Update(a.state)
+	if err != nil {
+		return err
+	}
+	n.vitals.stateBytes.Store(int64(a.kept.SizeOf(a.state)))
+	if change == nil {
+		return nil
+	}
+	began := time.Now()
+	if err := n.saveChange(record{incarnation: a.Incarnation, durable: a.Point}, change, a.kept); err != nil {
+		return err
+	}
+	n.vitals.commits.Add(1)
+	n.vitals.saving.Add(int64(time.Since(began)))
+	return nil
+}
+
 // deliver sends a message to an agent, possibly this one, or to a client.
 func (n *Node) deliver(m message) {
 	switch {
@@ -208,5 +246,9 @@ func (n *Node) deliver(m message) {
 
 // delivery returns the event for the arrival of a message.
 func (n *Node) delivery(from model.ID, ref *tracelog.Ref, body []byte) event {
-	return event{step: tracelog.Step{Move: tracelog.Deliver, Message: &tracelog.Received{From: from, Ref: ref, Body: body, Text: n.machine.Label(body)}}}
+	m := &tracelog.Received{From: from, Ref: ref, Body: body}
+	if n.c.Trace != "" {
+		m.Text = n.machine.Label(body)
+	}
+	return event{step: tracelog.Step{Move: tracelog.Deliver, Message: m}}
 }

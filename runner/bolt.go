@@ -28,24 +28,20 @@ var (
 // boltFile is the default storage. Its file is created with the first record, so a file without a
 // record is damaged.
 type boltFile struct {
-	name string
-	open func(name string, flag int, mode os.FileMode) (*os.File, error) // os.OpenFile, except in tests
-	db   *bbolt.DB
+	name    string
+	open    func(name string, flag int, mode os.FileMode) (*os.File, error) // os.OpenFile, except in tests
+	db      *bbolt.DB
+	journal journal
 }
 
 // Load reads the record, if the file exists.
 func (b *boltFile) Load() (record []byte, err error) {
-	// bbolt can panic on a damaged file, or read beyond the end of its mapping.
-	old := debug.SetPanicOnFault(true)
-	defer debug.SetPanicOnFault(old)
 	defer func() {
-		if p := recover(); p != nil {
-			err = damaged(b.name, fmt.Errorf("%v", p))
-		}
 		if err != nil && b.db != nil {
 			b.db.Close() // releases the lock
 		}
 	}()
+	defer b.catchDamage(&err)()
 	if err = checkMetas(b.name); errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
@@ -60,6 +56,24 @@ func (b *boltFile) Load() (record []byte, err error) {
 	case err != nil:
 		return nil, damaged(b.name, err)
 	}
+	return b.read()
+}
+
+// catchDamage returns a function to defer, which turns a panic into an error. bbolt can panic on a damaged file, or read
+// beyond the end of its mapping.
+func (b *boltFile) catchDamage(err *error) func() {
+	old := debug.SetPanicOnFault(true)
+	return func() {
+		debug.SetPanicOnFault(old)
+		if p := recover(); p != nil {
+			*err = damaged(b.name, fmt.Errorf("%v", p))
+		}
+	}
+}
+
+// read returns the record in the open file.
+func (b *boltFile) read() (record []byte, err error) {
+	defer b.catchDamage(&err)()
 	err = b.db.View(func(tx *bbolt.Tx) error {
 		record, err = get(tx.Bucket(bucketName))
 		return err
@@ -82,6 +96,8 @@ func get(bucket *bbolt.Bucket) ([]byte, error) {
 		return nil, missing
 	case owner != nil:
 		return joinFirstRecord(owner, record)
+	case isSummary(record):
+		return readJournal(bucket.Tx(), record)
 	}
 	return bytes.Clone(record), nil
 }
@@ -98,20 +114,34 @@ func (b *boltFile) Save(record []byte) error {
 		_, err := b.Load()
 		return err
 	}
-	if err := put(b.db, record); err != nil {
+	b.journal = journal{}
+	return b.update(putWhole(record))
+}
+
+// update makes one transaction durable.
+func (b *boltFile) update(write func(*bbolt.Tx) error) (err error) {
+	defer b.catchDamage(&err)()
+	if err := b.db.Update(write); err != nil {
 		return fmt.Errorf("cannot write %s: %w; the node stops, and the data saved before is safe", b.name, wholefile.Bare(err))
 	}
 	return nil
 }
 
-func put(db *bbolt.DB, record []byte) error {
-	return db.Update(func(tx *bbolt.Tx) error {
-		b, err := tx.CreateBucketIfNotExists(bucketName)
-		if err != nil {
+func putWhole(record []byte) func(*bbolt.Tx) error {
+	return func(tx *bbolt.Tx) error {
+		if err := errors.Join(dropJournal(tx), putIn(tx, bucketName, recordKey, record)); err != nil {
 			return err
 		}
-		return errors.Join(b.Delete(ownerKey), b.Put(recordKey, record))
-	})
+		return tx.Bucket(bucketName).Delete(ownerKey)
+	}
+}
+
+func putIn(tx *bbolt.Tx, bucket, key, value []byte) error {
+	b, err := tx.CreateBucketIfNotExists(bucket)
+	if err != nil {
+		return err
+	}
+	return b.Put(key, value)
 }
 
 // create writes a temporary file first, so that the final file is always complete.
@@ -124,7 +154,7 @@ func (b *boltFile) create(record []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(put(db, record), db.Close()); err != nil {
+	if err := errors.Join(db.Update(putWhole(record)), db.Close()); err != nil {
 		return err
 	}
 	if err := os.Rename(unfinished, b.name); err != nil {

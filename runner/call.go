@@ -85,12 +85,12 @@ func (n *Node) Ask(ctx context.Context, client int, r model.Request) (model.Answ
 	}
 	id := model.ID(len(n.c.System.Agents) + client)
 	if client == 0 {
-		select {
-		case id = <-n.callers.freeIDs:
-			defer func() { n.callers.freeIDs <- id }()
-		default:
+		free, ok := n.callers.borrowID()
+		if !ok {
 			return model.Answer{}, ErrBusy
 		}
+		defer n.callers.returnID(free)
+		id = free
 		r.Number = n.callers.nextNumber()
 	}
 	body, err := call.Guard(call.Site{Agent: n.c.Self, What: "Ask"}, machine.Limit, func() (any, error) { return n.node.Ask(r), nil })
@@ -149,11 +149,11 @@ func (n *Node) call(ctx context.Context, client model.ID, request any, accept fu
 // population: first those of clients with an ID in Ask, then those in freeIDs, and then those of Call.
 type callers struct {
 	n       *Node
-	freeIDs chan model.ID // IDs for requests of client 0
-	numbers atomic.Int64  // counts the calls of nextNumber
+	numbers atomic.Int64 // counts the calls of nextNumber
 
 	mu      sync.Mutex
 	waiting map[model.ID]*caller
+	freeIDs []model.ID // for requests of client 0
 }
 
 type caller struct {
@@ -167,11 +167,30 @@ const (
 )
 
 func newCallers(n *Node) *callers {
-	c := &callers{n: n, freeIDs: make(chan model.ID, maxUnnamed), waiting: map[model.ID]*caller{}}
+	c := &callers{n: n, waiting: map[model.ID]*caller{}}
 	for i := range maxUnnamed {
-		c.freeIDs <- model.ID(len(n.c.System.Agents) + maxClients*int(n.c.Self) + i + 1)
+		c.returnID(model.ID(len(n.c.System.Agents) + maxClients*int(n.c.Self) + maxUnnamed - i))
 	}
 	return c
+}
+
+// borrowID returns the free ID that was used last. A store keeps an answer for each ID, so few should be in use.
+func (c *callers) borrowID() (id model.ID, ok bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	last := len(c.freeIDs) - 1
+	if last < 0 {
+		return 0, false
+	}
+	id = c.freeIDs[last]
+	c.freeIDs = c.freeIDs[:last]
+	return id, true
+}
+
+func (c *callers) returnID(id model.ID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.freeIDs = append(c.freeIDs, id)
 }
 
 // nextNumber returns a number greater than all earlier ones, also those of earlier incarnations.

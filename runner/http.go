@@ -22,6 +22,7 @@ import (
 //	POST /put     {"key": K, "value": V}    {} when it is done; both are required
 //	GET  /get?key=K                         {"value": V}
 //	GET  /healthz                           {} if the node works; otherwise 503
+//	GET  /readyz                            {} if a request succeeds now; otherwise 503
 //	GET  /metrics                           in Prometheus's text format
 //
 // A put or get can contain the client's ID and the number of the request, {"client": 1, "number":
@@ -32,6 +33,8 @@ import (
 const (
 	answerTimeout = 2 * time.Second
 	maxBody       = 1 << 20
+
+	statusClientGone = 499 // as in nginx, so that the metrics do not show it as an error of the node
 )
 
 func newClientPort(n *Node) *port {
@@ -40,9 +43,7 @@ func newClientPort(n *Node) *port {
 		credentials = nil
 	}
 	p := newPort(n, clientRole(), n.c.Clients, credentials)
-	api := &clientAPI{n: n, statuses: make(slots, maxStatuses)}
-	api.admission = newAdmission(n.c.MaxState, &n.vitals.stateBytes)
-	p.handler = api.routes()
+	p.handler = newClientAPI(n).routes()
 	return p
 }
 
@@ -51,13 +52,19 @@ type clientAPI struct {
 	n         *Node
 	admission *admission
 	statuses  slots
+	stats     *requestStats
+}
+
+func newClientAPI(n *Node) *clientAPI {
+	return &clientAPI{n, newAdmission(n.c.MaxState, &n.vitals.stateBytes), make(slots, maxStatuses), newRequestStats()}
 }
 
 func (c *clientAPI) routes() http.Handler {
 	n := c.n
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+healthPath, monitor{n}.serveHealth)
-	mux.HandleFunc("GET /metrics", monitor{n}.serveMetrics)
+	mux.HandleFunc("GET "+healthPath, monitor{n, c}.serveHealth)
+	mux.Handle("GET "+readyPath, &readiness{n: n, waiting: make(slots, maxProbes)})
+	mux.HandleFunc("GET /metrics", monitor{n, c}.serveMetrics)
 	mux.HandleFunc("GET /status", c.serveStatus)
 	mux.HandleFunc("GET /get", c.serve(c.get))
 	mux.HandleFunc("POST /propose", c.servePost(func(ctx context.Context, in requestBody) error {
@@ -75,7 +82,7 @@ func (c *clientAPI) routes() http.Handler {
 		return err
 	}))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		fail(w, http.StatusNotFound, fmt.Errorf("unknown request %s %.100q: use GET /status, POST /propose, POST /input, POST /put, GET /get, GET /healthz or GET /metrics", r.Method, r.URL.Path))
+		fail(w, http.StatusNotFound, fmt.Errorf("unknown request %s %.100q: use GET /status, POST /propose, POST /input, POST /put, GET /get, GET /healthz, GET /readyz or GET /metrics", r.Method, r.URL.Path))
 	})
 	return mux
 }
@@ -92,7 +99,9 @@ type requestBody struct {
 // serve returns a handler that writes the result of answer as JSON.
 func (c *clientAPI) serve(answer func(r *http.Request) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
+		began := time.Now()
 		v, err := c.await(r, answer)
+		c.stats.record(r.URL.Path, statusOf(err), time.Since(began))
 		if err != nil {
 			fail(w, statusOf(err), err)
 			return
@@ -138,6 +147,10 @@ type badRequest struct{ error }
 
 func statusOf(err error) int {
 	switch {
+	case err == nil:
+		return http.StatusOK
+	case errors.Is(err, context.Canceled):
+		return statusClientGone
 	case errors.As(err, new(badRequest)):
 		return http.StatusBadRequest
 	case errors.Is(err, errors.ErrUnsupported):

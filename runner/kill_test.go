@@ -30,6 +30,7 @@ type childConfig struct {
 	Dir      string
 	Upgraded *upgraded // nil: mark7 as it is
 	Access   access
+	Timer    time.Duration
 }
 
 type access struct {
@@ -60,7 +61,7 @@ func beChild(text string) error {
 	}
 	config := runner.Config{
 		System: sys, Self: c.Self, Peers: c.Peers, Data: filepath.Join(c.Dir, fmt.Sprint(c.Self)),
-		Trace: filepath.Join(c.Dir, "trace"), Timer: 30 * time.Millisecond, Cluster: c.Access.Cluster, TLS: c.Access.TLS,
+		Trace: filepath.Join(c.Dir, "trace"), Timer: c.Timer, Cluster: c.Access.Cluster, TLS: c.Access.TLS,
 		Log: func(line string) { fmt.Fprintf(os.Stderr, "agent %d: %s\n", c.Self, line) },
 	}
 	if c.Upgraded != nil {
@@ -88,6 +89,7 @@ type processes struct {
 	clients map[model.ID]string
 	running map[model.ID]*exec.Cmd
 	access  map[model.ID]access
+	timer   time.Duration
 }
 
 func startProcesses(t *testing.T) *processes {
@@ -102,7 +104,7 @@ func startProcesses(t *testing.T) *processes {
 // newProcesses opens the sockets.
 func newProcesses(t *testing.T) *processes {
 	t.Helper()
-	p := &processes{t, t.TempDir(), map[model.ID][]*os.File{}, map[model.ID]string{}, map[model.ID]string{}, map[model.ID]*exec.Cmd{}, map[model.ID]access{}}
+	p := &processes{t, t.TempDir(), map[model.ID][]*os.File{}, map[model.ID]string{}, map[model.ID]string{}, map[model.ID]*exec.Cmd{}, map[model.ID]access{}, 30 * time.Millisecond}
 	for id := model.ID(1); id <= 3; id++ {
 		for _, addresses := range []map[model.ID]string{p.peers, p.clients} {
 			l := listen(t, "127.0.0.1:0")
@@ -136,7 +138,7 @@ func (p *processes) beginAs(id model.ID, version *upgraded) {
 			peers[other] = address
 		}
 	}
-	text, err := json.Marshal(childConfig{id, peers, p.dir, version, p.access[id]})
+	text, err := json.Marshal(childConfig{id, peers, p.dir, version, p.access[id], p.timer})
 	if err != nil {
 		p.t.Fatal(err)
 	}

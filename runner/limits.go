@@ -26,6 +26,7 @@ const (
 	smallRequest = 1 << 10
 
 	maxStatuses = 16 // concurrent answers to /status, each of which has a copy of the state
+	maxProbes   = 16 // requests that wait for /readyz
 )
 
 // connections limits the connections of a port. If there are too many, one is closed for which the
@@ -113,6 +114,16 @@ func (s slots) take(ctx context.Context) bool {
 	return false
 }
 
+// tryTake takes a slot if one is free.
+func (s slots) tryTake() bool {
+	select {
+	case s <- struct{}{}:
+		return true
+	default:
+		return false
+	}
+}
+
 func (s slots) release() { <-s }
 
 // errFull refuses a large request while the state is above Config.MaxState.
@@ -139,9 +150,7 @@ func (a *admission) enter(size int) error {
 	if large && a.maxState > 0 && a.stateBytes.Load() > a.maxState {
 		return fmt.Errorf("%w for a request of more than %d bytes: it is above the %d bytes of --max-state", errFull, smallRequest, a.maxState)
 	}
-	select {
-	case a.requests <- struct{}{}:
-	default:
+	if !a.requests.tryTake() {
 		return ErrBusy
 	}
 	if large && !a.reserve(int64(size)) {

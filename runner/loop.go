@@ -4,14 +4,20 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-// maxSteps limits the steps in one commit, so that the first does not wait long.
-const maxSteps = 256
+// The steps of one commit are limited in number and time, because their messages wait for the last of them.
+const (
+	maxSteps        = 256
+	batchesPerTimer = 10 // so that other nodes do not take a busy one for dead
+)
 
 // run makes steps until the node ends. It is the only goroutine that uses the agent.
 func (a *agent) run() error {
@@ -24,7 +30,7 @@ func (a *agent) run() error {
 		}
 	}()
 	a.schedule = newSchedule(&n.c)
-	a.schedule.review(a.canAct)
+	a.schedule.review(a.canAct, a.awaits)
 	for {
 		switch worked, err := a.batch(); {
 		case n.killed.Err() != nil:
@@ -33,9 +39,9 @@ func (a *agent) run() error {
 			return err
 		case n.stopping.Err() != nil:
 			n.tracer.write(tracelog.Line{Stop: &tracelog.Stop{Point: a.Point, At: time.Now().UnixMicro()}})
-			return nil
+			return n.bolt.compact()
 		case worked:
-			a.schedule.review(a.canAct)
+			a.schedule.review(a.canAct, a.awaits)
 		case !a.schedule.mayStep:
 			sleep(n.stopping, a.idleTime(), n.inbox.wake)
 		}
@@ -47,6 +53,7 @@ func (a *agent) run() error {
 func (a *agent) batch() (worked bool, err error) {
 	n := a.n
 	defer n.vitals.busySince.Store(nil)
+	deadline := time.Now().Add(a.schedule.shortestTimer() / batchesPerTimer)
 	for i := 0; i < maxSteps && n.stopping.Err() == nil && !a.halted; i++ {
 		n.vitals.begin()
 		did, err := a.next()
@@ -54,7 +61,7 @@ func (a *agent) batch() (worked bool, err error) {
 			return true, err
 		}
 		worked = worked || did
-		if !did || n.c.EachCommits {
+		if !did || n.c.EachCommits || time.Now().After(deadline) {
 			break
 		}
 	}
@@ -67,7 +74,7 @@ func (a *agent) batch() (worked bool, err error) {
 	}
 	a.answers = nil
 	if a.halted {
-		return true, &AgentError{Point: a.Point, Halted: true, Reason: "the agent has halted in state " + n.machine.FormatState(a.Agent, a.state)}
+		return true, &AgentError{Point: a.Point, Halted: true, Reason: "the agent has halted in state " + n.machine.FormatState(a.Agent, a.encoded())}
 	}
 	if w := n.tracer.writer; w != nil && w.Full() {
 		n.tracer.do(func(w *tracelog.Writer) error { return w.Begin(a.head()) })
@@ -92,7 +99,7 @@ func (a *agent) next() (did bool, err error) {
 	if action, ok := a.schedule.expired(); ok {
 		return a.act(action)
 	}
-	if did, err := a.schedule.step(a.digest, a.act); did {
+	if did, err := a.schedule.step(a.stateDigest, a.act); did {
 		return true, err
 	}
 	e, ok := a.n.inbox.pop(a.n.c.System.Network.Ordered(), a.accepts)
@@ -125,6 +132,20 @@ func (a *agent) accepts(s *tracelog.Step) bool {
 
 func (a *agent) canAct(action string) bool {
 	return a.n.machine.Possible(&tracelog.Step{Point: a.Point, Move: tracelog.Act, Action: action}, a.state)
+}
+
+// awaits returns the progress that a timer waits for. ok is false if its action does not say.
+func (a *agent) awaits(action string) (progress string, ok bool) {
+	actions, state := a.n.node.Actions(), a.state
+	awaits := actions[slices.IndexFunc(actions, func(b model.NodeAction) bool { return b.Name == action })].Awaits
+	if awaits == nil {
+		return "", false
+	}
+	progress, err := call.Guard(call.Site{Agent: a.Agent, What: "Awaits"}, machine.Limit, func() (string, error) { return awaits(state), nil })
+	if err != nil {
+		a.n.log.printOnce(thisNode, "%v", err)
+	}
+	return progress, err == nil
 }
 
 // act makes an own action if it is possible.

@@ -29,7 +29,10 @@ const (
 )
 
 // monitor answers the requests of supervisors. They do not wait for the loop, and contain no state.
-type monitor struct{ n *Node }
+type monitor struct {
+	n   *Node
+	api *clientAPI
+}
 
 // serveHealth says whether this node works. It does not depend on peers, because a supervisor would
 // then restart the nodes that remain.
@@ -57,6 +60,8 @@ func (m monitor) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	e.single("commit_seconds_total", "Time of these writes.", time.Duration(n.vitals.saving.Load()).Seconds())
 	e.single("state_bytes", "Size of the agent's state.", float64(n.vitals.stateBytes.Load()))
 	e.single("dropped_messages_total", "Messages to this agent that were dropped from a full queue.", float64(n.inbox.lost()))
+	e.single("waiting_requests", "Requests of clients that wait for the agent.", float64(len(m.api.admission.requests)))
+	m.api.stats.expose(&e)
 	perPeer := func(name, help string, value func(PeerStatus) float64) {
 		e.family(name, help)
 		for _, l := range n.links {
@@ -96,12 +101,19 @@ func (e *exposition) family(name, help string) {
 	if strings.HasSuffix(name, "_total") {
 		kind = "counter"
 	}
+	e.familyOf(kind, name, help)
+}
+
+func (e *exposition) familyOf(kind, name, help string) {
 	e.name = "caulk_" + name
 	e.text = fmt.Appendf(e.text, "# HELP %s %s\n# TYPE %[1]s %[3]s\n", e.name, help, kind)
 }
 
-func (e *exposition) sample(value float64, labels ...string) {
-	e.text = append(e.text, e.name...)
+func (e *exposition) sample(value float64, labels ...string) { e.series("", value, labels...) }
+
+// series adds a sample whose name has a suffix, as those of a histogram do.
+func (e *exposition) series(suffix string, value float64, labels ...string) {
+	e.text = append(e.text, e.name+suffix...)
 	if len(labels) > 0 {
 		e.text = fmt.Appendf(e.text, "{%s}", strings.Join(labels, ","))
 	}

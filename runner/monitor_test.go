@@ -34,7 +34,7 @@ func TestHealth(t *testing.T) {
 	expect("/healthz", 200)
 }
 
-var family = regexp.MustCompile(`^# HELP (\w+) .+\n# TYPE (\w+) (?:counter|gauge)\n((?:\w+(?:\{\w+="(?:[^"\\\n]|\\["\\n])*"(?:,\w+="(?:[^"\\\n]|\\["\\n])*")*\})? [\d.]+\n)+)`)
+var family = regexp.MustCompile(`^# HELP (\w+) .+\n# TYPE (\w+) (?:counter|gauge|histogram)\n((?:\w+(?:\{\w+="(?:[^"\\\n]|\\["\\n])*"(?:,\w+="(?:[^"\\\n]|\\["\\n])*")*\})? [\d.]+\n)+)`)
 
 // The metrics have the text format and the right values, and the manual lists them.
 func TestMetrics(t *testing.T) {

@@ -56,11 +56,27 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	case !known:
 		p.n.log.printOnce(thisNode, "the address of agent %d is unknown: messages to it are lost", to)
 		return nil
-	case len(packet) > maxPacket:
-		p.n.log.printOnce(thisNode, "a message of %d bytes to agent %d is lost: the limit is %d", len(packet), to, maxPacket)
-		return nil
+	case len(packet) <= maxPacket:
+		return p.post(ctx, to, address, packet)
 	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+address, bytes.NewReader(packet))
+	for piece := range piecesOf(packet) {
+		err := p.post(ctx, to, address, piece)
+		if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
+			p.n.log.printOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", maxPacket, to)
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var errRejected = errors.New("the packet is rejected")
+
+// post sends a packet or a piece.
+func (p *peers) post(ctx context.Context, to model.ID, address string, body []byte) error {
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+address, bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -79,6 +95,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 		return err
 	case answer.StatusCode != http.StatusServiceUnavailable:
 		p.n.log.printOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
+		return fmt.Errorf("%w: %.200q", errRejected, reason)
 	}
 	return fmt.Errorf("%.200q", reason)
 }
@@ -86,6 +103,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 // newPeerPort returns the port that receives the packets of other nodes.
 func newPeerPort(n *Node) *port {
 	p := newPort(n, peerRole(), n.c.Listener, n.credentials)
+	pieces := &assembler{n: n, packets: map[model.ID][]byte{}}
 	p.handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		authenticate := anySender
 		if secure, ok := connOf(r).(*mtls.Incoming); ok {
@@ -93,10 +111,10 @@ func newPeerPort(n *Node) *port {
 		}
 		packet, err := io.ReadAll(r.Body)
 		if err == nil {
-			err = n.receive(packet, authenticate)
+			err = pieces.receive(packet, authenticate)
 		}
 		switch {
-		case errors.Is(err, ErrStopped):
+		case errors.Is(err, ErrStopped), errors.Is(err, errMissingPiece):
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		case err != nil:
 			p.refuse(r.RemoteAddr, "a packet", err.Error())

@@ -161,7 +161,7 @@ func (p *port) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (p *port) permit(r *http.Request, stranger bool) error {
 	isHost := func(name string) bool { return hostname.Same(name, r.Host) }
 	switch {
-	case stranger && (r.URL.Path != healthPath || r.ContentLength != 0):
+	case stranger && (r.URL.Path != healthPath && r.URL.Path != readyPath || r.ContentLength != 0):
 		return errors.New("the client has shown no certificate")
 	case r.Header.Get("Origin") != "":
 		return errors.New("requests from web pages are rejected: use another client")

@@ -27,10 +27,25 @@ func (q *queue[T]) take(i int) T {
 	return m
 }
 
-// trim drops the oldest messages while the queue is too long. The newest remains, whatever its size.
+// trim drops the oldest messages while the queue is too long. The newest large message remains, and
+// its size does not count: under load, a snapshot would otherwise never get through.
 func (q *queue[T]) trim() (dropped int) {
-	for ; len(q.waiting) > maxWaiting || len(q.waiting) > 1 && q.bytes > maxWaitingBytes; dropped++ {
-		q.take(0)
+	if len(q.waiting) <= maxWaiting && q.bytes <= maxWaitingBytes {
+		return 0
+	}
+	large, limit := -1, maxWaitingBytes
+	for i, m := range q.waiting {
+		if m.size() > maxWaitingBytes/2 {
+			large, limit = i, maxWaitingBytes+m.size()
+		}
+	}
+	for ; len(q.waiting) > maxWaiting || q.bytes > limit; dropped++ {
+		if large == 0 {
+			q.take(1)
+		} else {
+			q.take(0)
+			large--
+		}
 	}
 	return dropped
 }

@@ -33,8 +33,8 @@ import (
 
 // Config describes the agent to run, and its environment.
 type Config struct {
-	// System is the system of the agent. It must be the same for all nodes. Its faults are those
-	// that can happen in this run; traces contain them.
+	// System is the system of the agent. It must be the same for all nodes, except for local
+	// parameters (see model.Param). Its faults are those that can happen in this run; traces contain them.
 	System model.System
 	Self   model.ID
 
@@ -83,7 +83,8 @@ type Config struct {
 	// Timers contains the durations of timers by the names of their actions; Timer is the duration
 	// of all others; 0: DefaultTimer. A timer expires when its action has been possible for this
 	// duration, and no message from another agent has arrived meanwhile. A random time, up to the
-	// same duration, is added, so that agents do not act simultaneously.
+	// same duration, is added, so that agents do not act simultaneously. With model.Action.Awaits,
+	// only progress starts a timer again.
 	//
 	// Timer is also the duration of a tick. A model.Countdown expires after its ticks, whatever arrives.
 	Timers map[string]time.Duration

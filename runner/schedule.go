@@ -16,7 +16,8 @@ import (
 // schedule decides when the agent makes the own actions that no client requests: timers and steps.
 //
 // The model does not say when a timer expires. Here, it expires when its action has been possible
-// for its duration, and no message from another agent has arrived meanwhile.
+// for its duration, and no message from another agent has arrived meanwhile; or, if the action says
+// what it awaits, that has not changed.
 //
 // The agent makes steps immediately, unless it polls. If it returns to a state in which it has already
 // made a step, it has learned nothing since. The same step then waits, each time twice as long,
@@ -27,6 +28,7 @@ type schedule struct {
 
 	timers   []string             // the actions of kind Timer, except countdowns
 	due      map[string]time.Time // of the running timers
+	awaited  map[string]string    // by timer: the last result of model.Action.Awaits
 	received bool                 // a message from another agent has arrived since the last review
 
 	steps     []string // the actions of kind Step
@@ -54,7 +56,7 @@ func newSchedule(c *Config) *schedule {
 	timers := slices.DeleteFunc(machine.Actions(model.Timer, node), func(name string) bool { return isCountdown(name, node) })
 	return &schedule{
 		c: c, rng: rand.New(rand.NewPCG(c.Faults.Seed, uint64(c.Self))),
-		timers: timers, due: map[string]time.Time{},
+		timers: timers, due: map[string]time.Time{}, awaited: map[string]string{},
 		steps: machine.Actions(model.Step, node), mayStep: true, made: map[ownStep]bool{},
 	}
 }
@@ -87,17 +89,28 @@ func isCountdown(action string, n model.Node) bool {
 func (s *schedule) stateChanged() { s.mayStep, s.inboxNext = true, false }
 
 // review starts the timers whose actions are possible, with random durations, and stops the others.
-func (s *schedule) review(possible func(action string) bool) {
+func (s *schedule) review(possible func(action string) bool, awaits func(action string) (string, bool)) {
 	for _, name := range s.timers {
-		switch _, running := s.due[name]; {
-		case !possible(name):
+		if !possible(name) {
 			delete(s.due, name)
-		case !running || s.received:
+			continue
+		}
+		restarts := s.received
+		if progress, ok := awaits(name); ok {
+			restarts = progress != s.awaited[name]
+			s.awaited[name] = progress
+		}
+		if _, running := s.due[name]; !running || restarts {
 			d := cmp.Or(s.c.Timers[name], s.c.Timer, DefaultTimer)
 			s.due[name] = time.Now().Add(d + time.Duration(s.rng.Int64N(int64(d))))
 		}
 	}
 	s.received = false
+}
+
+// shortestTimer returns the least duration of a timer, of any agent.
+func (s *schedule) shortestTimer() time.Duration {
+	return slices.Min(append(slices.Sorted(maps.Values(s.c.Timers)), cmp.Or(s.c.Timer, DefaultTimer)))
 }
 
 // expired returns an expired timer, and stops it.
@@ -126,7 +139,7 @@ func (s *schedule) idleTime() time.Duration {
 
 // step calls act until it has made a step in a state. It takes the steps in turn, and alternates
 // with the inbox.
-func (s *schedule) step(state string, act func(action string) (did bool, err error)) (did bool, err error) {
+func (s *schedule) step(state func() string, act func(action string) (did bool, err error)) (did bool, err error) {
 	now := time.Now()
 	if s.waiting && !now.Before(s.until) {
 		s.mayStep, s.waiting = true, false
@@ -137,7 +150,7 @@ func (s *schedule) step(state string, act func(action string) (did bool, err err
 	}
 	for i := range s.steps {
 		at := (s.turn + i) % len(s.steps)
-		step := ownStep{s.steps[at], state}
+		step := ownStep{s.steps[at], state()}
 		if s.made[step] && now.Before(s.until) {
 			s.waiting = true
 		} else if did, err = act(step.action); did {

@@ -39,8 +39,9 @@ type shownState struct {
 
 func (a *agent) show() shownState {
 	n := a.n
-	s := shownState{seq: a.Seq, state: n.machine.FormatState(n.c.Self, a.state)}
-	if state, err := n.machine.State(n.c.Self, a.state); err == nil {
+	encoded := a.encoded()
+	s := shownState{seq: a.Seq, state: n.machine.FormatState(n.c.Self, encoded)}
+	if state, err := n.machine.State(n.c.Self, encoded); err == nil {
 		s.label, _ = call.Guard(call.Site{Agent: n.c.Self, What: "Label"}, machine.Limit, func() (string, error) {
 			label, _ := n.node.Label(state)
 			return label, nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -48,7 +49,7 @@ func TestOwnActions(t *testing.T) {
 // Steps that wait together share a commit, unless EachCommits is set.
 func TestGroupCommit(t *testing.T) {
 	for _, each := range []bool{false, true} {
-		s := openShop(t, func(c *Config) { c.EachCommits = each })
+		s := openShop(t, func(c *Config) { c.EachCommits, c.Timer = each, time.Hour })
 		const coins = 40
 		done := make(chan error, coins)
 		for range coins { // all wait before the first step

@@ -5,11 +5,13 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/internal/patch"
 	"github.com/caulk-go/caulk/internal/wholefile"
 )
 
 // Storage stores one record, which must survive the end of the process. The default is a bbolt file
-// in [Config].Data.
+// in [Config].Data, to which the node writes only the changes of a large record.
 //
 // Start calls Load once, and Save before it returns. Then the node calls Save from one goroutine.
 // It sends no message, answer or status that depends on a record before Save has returned nil.
@@ -68,9 +70,31 @@ func (n *Node) save(r record) error {
 	if n.storage == nil {
 		return nil
 	}
-	if known := n.machine.KnownTypes(); n.header == nil || known != n.headerTypes {
-		n.header = lengthAndJSON(header{n.identity(recordFormat, n.c.Self), n.machine.Describe(n.c.Self)})
-		n.headerTypes = known
-	}
+	n.refreshHeader()
 	return n.storage.Save(r.encode(n.header))
+}
+
+// refreshHeader reports whether the header of records has changed.
+func (n *Node) refreshHeader() bool {
+	known := n.machine.KnownTypes()
+	if n.header != nil && known == n.headerTypes {
+		return false
+	}
+	n.header = lengthAndJSON(header{n.identity(recordFormat, n.c.Self), n.machine.Describe(n.c.Self)})
+	n.headerTypes = known
+	return true
+}
+
+// saveChange is save for a record whose state is kept, which differs from the stored one by a change.
+func (n *Node) saveChange(r record, change *patch.Patch, kept *machine.Persistent) error {
+	if n.bolt == nil || change.Size() <= smallState {
+		r.kept = kept.Encode()
+		return n.save(r)
+	}
+	hasNewHeader := n.refreshHeader()
+	if text := change.Append(nil); !hasNewHeader && n.bolt.journal.hasRoom(text, change.Size()) {
+		return n.bolt.savePatch(r, text)
+	}
+	r.kept = kept.Encode()
+	return n.bolt.saveBase(r, r.encode(n.header))
 }

@@ -114,7 +114,7 @@ func TestForeignAndDamagedFiles(t *testing.T) {
 			continue
 		}
 		taken++ // these bytes are not used
-		if kept := s.machine.FormatState(1, n.agent.kept); !strings.Contains(kept, "Total: 5,") {
+		if kept := s.machine.FormatState(1, n.agent.kept.Encode()); !strings.Contains(kept, "Total: 5,") {
 			t.Errorf("damaged at byte %d, it is taken for %s", at, kept)
 		}
 		_ = n.bolt.close()

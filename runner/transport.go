@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -44,8 +45,8 @@ type identity struct {
 	Algo   string         `json:"algo"`
 	Agent  model.ID       `json:"agent"`
 	Agents int            `json:"agents"`
-	Params map[string]int `json:"params"`
-	Types  string         `json:"types"` // fingerprint of the types of the messages, or of the agent's state
+	Params map[string]int `json:"params"` // without the local ones
+	Types  string         `json:"types"`  // fingerprint of the types of the messages, or of the agent's state
 
 	Cluster string `json:"cluster,omitempty"`
 }
@@ -66,7 +67,11 @@ func (n *Node) identity(format string, agent model.ID) identity {
 	if n.c.Cluster != "" {
 		format = named
 	}
-	return identity{format, n.c.System.Name, agent, len(n.c.System.Agents), n.c.System.Params, types, n.c.Cluster}
+	params := maps.Clone(n.c.System.Params)
+	for name := range n.c.System.LocalParams() {
+		delete(params, name)
+	}
+	return identity{format, n.c.System.Name, agent, len(n.c.System.Agents), params, types, n.c.Cluster}
 }
 
 // prefix encodes the identity.
@@ -168,23 +173,14 @@ func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) er
 	if n.stopping.Err() != nil {
 		return ErrStopped
 	}
-	rest, same := bytes.CutPrefix(packet, n.prefix)
-	d := decoder{rest: rest}
-	if !same { // or with another encoding, which is rare
-		if err := n.identity(packetFormat, n.c.Self).check(d.bytes()); err != nil {
-			return err
-		}
-	}
-	from, incarnation, number := model.ID(d.int()), d.int(), d.int()
-	if d.failed || n.c.System.Has(from) != nil || from == n.c.Self {
-		return fmt.Errorf("its sender, agent %d, is invalid", from)
-	}
-	if err := authenticate(from); err != nil {
+	d := decoder{rest: packet}
+	h, err := n.readHead(&d, authenticate)
+	if err != nil {
 		return err
 	}
 	var received []event
 	for len(d.rest) > 0 {
-		ref := tracelog.Ref{Point: tracelog.Point{Agent: from, Incarnation: incarnation, Seq: d.int()}, Index: d.int()}
+		ref := tracelog.Ref{Point: tracelog.Point{Agent: h.from, Incarnation: h.incarnation, Seq: d.int()}, Index: d.int()}
 		body := d.bytes()
 		if d.failed || ref.Seq == 0 {
 			return errors.New("it is damaged")
@@ -192,8 +188,30 @@ func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) er
 		if _, err := n.machine.Codecs.Body.Decode(body); err != nil {
 			return errors.New("it contains a message that is not of the algorithm's type")
 		}
-		received = append(received, n.delivery(from, &ref, bytes.Clone(body)))
+		received = append(received, n.delivery(h.from, &ref, bytes.Clone(body)))
 	}
-	n.inbox.receive(from, incarnation, number, received...)
+	n.inbox.receive(h.from, h.incarnation, h.number, received...)
 	return nil
+}
+
+// packetHead identifies a packet.
+type packetHead struct {
+	from                model.ID
+	incarnation, number int
+}
+
+// readHead reads what precedes the messages of a packet, and checks its receiver and its sender.
+func (n *Node) readHead(d *decoder, authenticate func(from model.ID) error) (h packetHead, err error) {
+	rest, same := bytes.CutPrefix(d.rest, n.prefix)
+	d.rest = rest
+	if !same { // or with another encoding, which is rare
+		if err := n.identity(packetFormat, n.c.Self).check(d.bytes()); err != nil {
+			return h, err
+		}
+	}
+	h = packetHead{model.ID(d.int()), d.int(), d.int()}
+	if d.failed || n.c.System.Has(h.from) != nil || h.from == n.c.Self {
+		return h, fmt.Errorf("its sender, agent %d, is invalid", h.from)
+	}
+	return h, authenticate(h.from)
 }

@@ -67,9 +67,13 @@ func FuzzPacket(f *testing.F) {
 	f.Add(s.packet(2, 1, message{seq: 7, index: 2, body: body}, message{seq: 8, body: body}))
 	f.Add([]byte("\x00\x10\x00\x00\x01\x00"))
 	f.Add([]byte(string(n.prefix) + "\x02\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
+	for piece := range piecesOf(s.packet(2, 1, message{seq: 7, body: body})) {
+		f.Add(piece)
+	}
 	f.Fuzz(func(t *testing.T, packet []byte) {
 		n.inbox = newInbox(&sys)
-		if n.Receive(packet) != nil {
+		port := assembler{n: n, packets: map[model.ID][]byte{}}
+		if port.receive(packet, anySender) != nil {
 			return
 		}
 		for {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 
@@ -19,13 +20,13 @@ import (
 // it, and the files: those in paths, and those of the folders in paths, by agent and
 // age. It skips files without a complete first line: a node leaves such a file when it
 // is killed while it creates it. It returns a one-line error if there is no trace, or
-// if the traces are of different systems.
+// if the traces are of different systems. Local parameters are those of the latest file.
 func Setting(paths []string) (trace.Setting, []string, error) {
 	files, err := listFiles(paths)
 	if err != nil {
 		return trace.Setting{}, nil, err
 	}
-	var setting trace.Setting
+	var latest tracelog.Head
 	var traces []string
 	for _, name := range files {
 		s, err := load(name, 1)
@@ -34,17 +35,27 @@ func Setting(paths []string) (trace.Setting, []string, error) {
 			continue
 		case err != nil:
 			return trace.Setting{}, nil, err
-		case len(traces) == 0:
-			setting = s.head.Setting
-		case !cmp.Equal(s.head.Setting, setting):
+		case len(traces) > 0 && !cmp.Equal(sharedSetting(s.head), sharedSetting(latest)):
 			return trace.Setting{}, nil, fmt.Errorf("%s and %s are of different systems: give the traces of one run", traces[0], name)
+		case len(traces) == 0 || s.head.At > latest.At:
+			latest = s.head
 		}
 		traces = append(traces, name)
 	}
 	if len(traces) == 0 {
 		return trace.Setting{}, nil, fmt.Errorf("%s is not a trace: %w", files[0], errNoHead)
 	}
-	return setting, traces, nil
+	return latest.Setting, traces, nil
+}
+
+// sharedSetting returns the part of a head's setting that all nodes of a run have in common.
+func sharedSetting(h tracelog.Head) trace.Setting {
+	s := h.Setting
+	s.Params = maps.Clone(s.Params)
+	for _, name := range h.Local {
+		delete(s.Params, name)
+	}
+	return s
 }
 
 var errNoHead = errors.New("it is empty, or ends in the middle of its first line")

@@ -32,6 +32,7 @@ type record struct {
 	defect string // why the line cannot be checked; empty for a step
 
 	translation *machine.Translation // of its file
+	machine     *machine.Machine     // with the local parameters of its file
 }
 
 // last returns the seq of the last step.

@@ -32,7 +32,7 @@ func (c *checker) execute(r *record) error {
 	if err != nil {
 		return err
 	}
-	o, err := c.Execute(&r.Step, before)
+	o, err := r.machine.Execute(&r.Step, before)
 	switch {
 	case err != nil:
 		return err
@@ -41,7 +41,7 @@ func (c *checker) execute(r *record) error {
 	case !machine.EqualSent(r.Sent, o.Sent):
 		return &mismatch{"it sends " + c.ListSent(r.Sent), "it sends " + c.ListSent(o.Sent)}
 	}
-	if r.Move == tracelog.Act && slices.Contains(machine.Actions(model.Timer, c.Sys.Node(r.Agent)), r.Action) {
+	if r.Move == tracelog.Act && slices.Contains(machine.Actions(model.Timer, r.machine.Sys.Node(r.Agent)), r.Action) {
 		if err := c.spend(model.Timeouts); err != nil {
 			return err
 		}
@@ -71,6 +71,7 @@ func (c *checker) execute(r *record) error {
 		return nil
 	}
 	cur.durable = o.After
+	cur.machine = r.machine
 	c.result.Done++
 	c.network.send(r)
 	c.properties.step(r, o.After, o.Chosen.Text)
@@ -158,7 +159,7 @@ func (c *checker) diskState(cur *cursor, s *segment, r *record) ([]byte, error) 
 	case cur.durable == nil:
 		return nil, errors.New("its disk has a state, but no step of the agent was durable")
 	}
-	persisted, err := c.Kept(r.Agent, cur.durable)
+	persisted, err := cur.machine.Kept(r.Agent, cur.durable)
 	if err != nil {
 		return nil, err
 	}

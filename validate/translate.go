@@ -13,6 +13,10 @@ func (s *segment) translate(m *machine.Machine) error {
 	if err != nil {
 		return err
 	}
+	local, err := m.WithLocalParams(s.head.Setting.Params)
+	if err != nil {
+		return err
+	}
 	for _, state := range []*[]byte{&s.head.State, &s.head.Kept} {
 		if *state == nil {
 			continue
@@ -25,6 +29,7 @@ func (s *segment) translate(m *machine.Machine) error {
 	for i := range s.steps {
 		r := &s.steps[i]
 		r.translation = t
+		r.machine = local
 		if r.Message != nil {
 			r.Message.Body = r.presentBody(r.Message.Body)
 		}

@@ -66,11 +66,12 @@ type checker struct {
 // cursor is a position in the trace of one agent.
 type cursor struct {
 	segments []*segment
-	index    int    // of the current segment
-	executed int    // number of executed steps of that segment
-	state    []byte // after them, encoded; nil before the first
-	durable  []byte // the state after the last durable step
-	gap      bool   // an earlier part of the trace is missing
+	index    int              // of the current segment
+	executed int              // number of executed steps of that segment
+	state    []byte           // after them, encoded; nil before the first
+	durable  []byte           // the state after the last durable step
+	machine  *machine.Machine // that has made this step
+	gap      bool             // an earlier part of the trace is missing
 }
 
 func newChecker(sys *model.System, files []string) (*checker, error) {

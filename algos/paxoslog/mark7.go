@@ -15,7 +15,7 @@ import (
 // Algorithms lists mark7, followed by its broken twins.
 func Algorithms() []model.Algorithm {
 	a := entry("mark7", "many values: a log of batches, a master, and a linearizable store", mark7Doc,
-		"", server{}, 1, "mark7-twice", "mark7-localread")
+		"", server{}, 1, "mark7-twice", "mark7-localread", "mark7-gap", "mark7-starves")
 
 	twice := entry("mark7-twice", "mark7 whose store does not record which slots it contains", twiceDoc,
 		"a restarted server applies log entries that its store already contains: a value is appended twice",
@@ -25,7 +25,18 @@ func Algorithms() []model.Algorithm {
 	localRead := entry("mark7-localread", "mark7 whose master answers reads from its own store", localReadDoc,
 		"a master that has been replaced answers a read: a later read returns an older value",
 		server{readsLocally: true}, 2, "mark7")
-	return former.Fields([]model.Algorithm{a, twice, localRead})
+	delete(localRead.Deployed, "forward") // its bug needs masters that replace each other
+
+	gap := entry("mark7-gap", "mark7 whose promises leave out the slots that are in no log", gapDoc,
+		"a promise does not bring the store in place of dropped slots: the new master decides them again",
+		server{hidesGap: true}, 1, "mark7")
+	gap.BugFlags = "--param bytes=1"
+
+	starves := entry("mark7-starves", "mark7 whose servers pass a command on only when it arrives", starvesDoc,
+		"a deposed server does not pass its commands to the new master: a client waits for ever",
+		server{forwardsOnce: true}, 1, "mark7")
+	starves.BugFlags = "--param forward=1"
+	return former.Fields([]model.Algorithm{a, twice, localRead, gap, starves})
 }
 
 const mark7Doc = `Mark4 decides one value. Here servers keep a log and decide one slot after the
@@ -47,7 +58,13 @@ calls server 1 or 2. Ballots take turns, and there are --param rounds=2 of them.
 Messages are sent once, so a lossy network needs timeouts: --param timer=1. Then
 a server begins another ballot if its own makes no progress, and otherwise asks
 the others for slots that it has missed. With --param keep=1 a log keeps its
-last slot only; a server that lacks earlier ones receives the store.
+last slot only; a server that lacks earlier ones receives the store. With
+--param bytes=N a log has at most N bytes, or a quarter of the store's size if
+that is more.
+
+Clients of different servers make them depose each other. With --param forward=1
+a server passes commands to the master, and responds when it has learned their
+slot. It begins a ballot only if it knows no master, or after a timeout.
 
 On a real network the servers serve any number of clients and keys: caulk run
 --algo mark7 --clients 4.
@@ -68,6 +85,20 @@ server has become the master and has decided more slots.
 With one call of each client it holds: --param calls=1. A master needs a lease
 to read locally, or else the log.`
 
+const gapDoc = `Mark7 whose promises bring only the slots that are still in the log. With
+--param bytes=1 a server drops a write from its log at once. A new master that
+has missed this slot decides it again, and a read misses the write.
+
+With an unlimited log it holds.`
+
+const starvesDoc = `Mark7 whose servers do not pass their pending commands on when the master
+changes: --param forward=1. Two servers begin a ballot, and the client of the
+one that loses gets no response. On a real network it waits for a timeout.
+
+This variant has the further property "every call returns", and a fifo network.
+Mark7 satisfies it there only with --param forward=1. After faults, or if
+messages overtake each other, a call can need a timeout.`
+
 func entry(name, summary, doc, bug string, r server, calls int, twins ...string) model.Algorithm {
 	return model.Algorithm{
 		Name: name, Summary: summary, Doc: doc, Bug: bug, Twins: twins,
@@ -78,20 +109,28 @@ func entry(name, summary, doc, bug string, r server, calls int, twins ...string)
 			{Name: "rounds", Doc: "the number of ballots; servers take turns", Default: 2, Min: 1, Max: 1 << 30, IsSize: true},
 			{Name: "timer", Doc: "1: timeouts occur", Default: 0, Min: 0, Max: 1},
 			{Name: "keep", Doc: "the length of a server's log; 0: unlimited", Default: 0, Min: 0, Max: 1 << 20},
+			{Name: "bytes", Doc: "the size of a server's log, unless the store is large; 0: unlimited", Default: 0, Min: 0, Max: 1 << 30, IsLocal: true},
+			{Name: "forward", Doc: "1: servers pass commands to the master", Default: 0, Min: 0, Max: 1, IsLocal: true},
 		},
-		Deployed: map[string]int{"clients": 0, "rounds": 1 << 30, "keep": 100, "timer": 1},
+		Deployed: map[string]int{"clients": 0, "rounds": 1 << 30, "keep": 100, "timer": 1, "bytes": 32 << 10, "forward": 1},
 		Make: func(c model.Config) model.System {
+			r := r // systems can be made concurrently
 			r.servers, r.ballots, r.keep, r.timer = servers, c.Params["rounds"], c.Params["keep"], c.Params["timer"] > 0
-			return r.system(c.Params["clients"], c.Params["calls"])
+			r.bytes = c.Params["bytes"]
+			node := model.Of(r)
+			if c.Params["forward"] > 0 {
+				node = model.Of(forwarder{r})
+			}
+			return r.system(node, c.Params["clients"], c.Params["calls"])
 		},
 	}
 }
 
 const servers = 3
 
-func (r server) system(clients, calls int) model.System {
+func (r server) system(node model.Node, clients, calls int) model.System {
 	s := model.System{
-		Agents:     slices.Repeat([]model.Node{model.Named("server", model.Of(r))}, servers),
+		Agents:     slices.Repeat([]model.Node{model.Named("server", node)}, servers),
 		Properties: []model.Property{oneLog()},
 		Bodies:     []any{Request{}, Response{}, Prepare{}, Promise{}, Accept{}, Accepted{}, Chosen{}, CatchUp{}},
 	}
@@ -103,7 +142,11 @@ func (r server) system(clients, calls int) model.System {
 		s.Properties = []model.Property{linearizable(), oneLog()}
 	}
 	if clients > 1 {
-		s.Properties = append(s.Properties, model.Sometimes("two calls in a slot", twoInASlot))
+		s.Properties = append(s.Properties, model.Sometimes("two calls in a slot", r.twoInASlot))
+	}
+	if r.forwardsOnce && clients > 0 {
+		s.Network = model.Fifo
+		s.Properties = append(s.Properties, model.AtEnd("every call returns", noClientWaits))
 	}
 	return s
 }
@@ -147,11 +190,23 @@ func oneLog() model.Property {
 	return p
 }
 
-func twoInASlot(v model.View) bool {
+func (r server) twoInASlot(v model.View) bool {
 	for _, s := range model.StatesOf[Server](v) {
+		if r.bytes > 0 && !s.Master && len(s.Accepted.Batch) > 1 { // it is chosen, but can be too large for a log
+			return true
+		}
 		if slices.ContainsFunc(s.Log, func(b Batch) bool { return len(b) > 1 }) {
 			return true
 		}
 	}
 	return false
+}
+
+func noClientWaits(v model.View) error {
+	for id, c := range model.StatesOf[Client](v) {
+		if c.Waits {
+			return fmt.Errorf("client %d waits for the response to call %d", id, c.Calls)
+		}
+	}
+	return nil
 }

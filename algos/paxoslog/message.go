@@ -77,7 +77,8 @@ type (
 		Accepted Proposal
 	}
 
-	// Accept asks a server to accept a batch for a slot (phase 2a).
+	// Accept asks a server to accept a batch for a slot (phase 2a). With the slot -1 and
+	// no ballot, a follower asks the master to propose the commands.
 	Accept struct {
 		Ballot, Slot int
 		Batch        Batch
@@ -109,8 +110,13 @@ func (m Prepare) Detail() string { return fmt.Sprintf("n=%d", m.Ballot) }
 // Detail is the ballot: n=1.
 func (m Promise) Detail() string { return fmt.Sprintf("n=%d", m.Ballot) }
 
-// Detail is the ballot and the slot: n=1 s=0.
-func (m Accept) Detail() string { return fmt.Sprintf("n=%d s=%d", m.Ballot, m.Slot) }
+// Detail is the ballot and the slot, n=1 s=0, or "forwarded".
+func (m Accept) Detail() string {
+	if m.Slot == anySlot {
+		return "forwarded"
+	}
+	return fmt.Sprintf("n=%d s=%d", m.Ballot, m.Slot)
+}
 
 // Detail is the ballot and the slot: n=1 s=0.
 func (m Accepted) Detail() string { return fmt.Sprintf("n=%d s=%d", m.Ballot, m.Slot) }

@@ -20,22 +20,25 @@ type Server struct {
 
 	// Volatile state.
 	Ballot    int         // the ballot that it conducts; 0 if none
-	Highest   Proposal    // phase 1: the proposal of the latest ballot that a promise reports for the next slot
+	Highest   Proposal    // phase 1: the proposal of the latest ballot that a promise reports for the next slot; see also askForGap
 	Master    bool        // phase 2
 	Proposed  Batch       // the batch that it proposes for the next slot; empty if there is nothing to do
 	Responses model.IDSet // who has promised, or accepted the proposal
-	Pending   Batch       // commands that are not proposed yet
+	Pending   Batch       // commands that are not proposed yet; in a follower that forwards, not executed yet
 }
 
 // server is the behavior of a server.
 type server struct {
 	servers, ballots int
 	keep             int  // the length of the log; 0: unlimited
+	bytes            int  // see trim; 0: unlimited
 	timer            bool // timeouts occur
 
 	// What the broken twins get wrong.
 	forgetsApplied bool // mark7-twice
 	readsLocally   bool // mark7-localread
+	hidesGap       bool // mark7-gap
+	forwardsOnce   bool // mark7-starves
 }
 
 func (server) Fresh(self model.ID, _ []model.ID, _ int) (Server, []Message) {
@@ -125,6 +128,9 @@ func (r server) promise(s Server, from model.ID, b Prepare) (Server, []Message) 
 	if b.Slot > s.nextSlot() {
 		p.Accepted = Proposal{} // the proposer knows what is chosen for that slot
 	}
+	if r.hidesGap {
+		p.Chosen.Store = Store{} // the bug: the proposer takes slots that are in no log for free ones
+	}
 	return s, []Message{{To: from, Body: p}}
 }
 
@@ -205,23 +211,25 @@ func (s Server) join(ballot int) Server {
 	return s
 }
 
-// Actions is the timeout of a server that has received nothing for a while. It begins
-// another ballot if its own, or a command, makes no progress. Otherwise it asks for
-// slots that it may have missed.
+// Actions is the timeout of a server that has received nothing for a while.
 func (r server) Actions() []model.Action[Server, Body] {
 	if !r.timer {
 		return nil
 	}
-	return []model.Action[Server, Body]{{Name: "timeout", Kind: model.Timer, Do: func(s Server) (Server, []Message, bool) {
-		switch {
-		case s.Master && len(s.Responses) == 0:
-			return s, nil, false // there is nothing to do
-		case s.Ballot > 0 || len(s.Pending) > 0:
-			s, sent := r.prepare(s)
-			return s, sent, true
-		}
-		return s, model.ToOthers[Body](s.Self, model.IDs(r.servers), CatchUp{s.nextSlot()}), true
-	}}}
+	return []model.Action[Server, Body]{{Name: "timeout", Kind: model.Timer, Do: r.timeout}}
+}
+
+// timeout begins another ballot if the server's own, or a command, makes no progress.
+// Otherwise it asks for slots that the server may have missed.
+func (r server) timeout(s Server) (Server, []Message, bool) {
+	switch {
+	case s.Master && len(s.Responses) == 0:
+		return s, nil, false // there is nothing to do
+	case s.Ballot > 0 || len(s.Pending) > 0:
+		s, sent := r.prepare(s)
+		return s, sent, true
+	}
+	return s, model.ToOthers[Body](s.Self, model.IDs(r.servers), CatchUp{s.nextSlot()}), true
 }
 
 // Label is the promised ballot, M for the master or C for a server that wants to become

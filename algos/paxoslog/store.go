@@ -16,9 +16,7 @@ type Store struct {
 
 // apply executes the commands of the next slot, except those that were executed before.
 func (s Store) apply(b Batch) Store {
-	values, responses := map[string]string{}, map[model.ID]Response{}
-	maps.Copy(values, s.Values)
-	maps.Copy(responses, s.Responses)
+	values, responses := writable(s.Values), writable(s.Responses)
 	for _, c := range b {
 		if c.Number <= responses[c.Client].Number {
 			continue
@@ -30,6 +28,14 @@ func (s Store) apply(b Batch) Store {
 		responses[c.Client] = Response{c.Number, read}
 	}
 	return Store{s.Applied + 1, values, responses}
+}
+
+// writable returns a copy of a map that is not nil.
+func writable[K comparable, V any](m map[K]V) map[K]V {
+	if m == nil {
+		return map[K]V{}
+	}
+	return maps.Clone(m)
 }
 
 // apply returns the value of the key after the call, and what the call reads.
@@ -51,10 +57,48 @@ func (r server) chosen(s Server, b Batch) Server {
 	s.Log = append(slices.Clone(s.Log), b)
 	s.Store = s.Store.apply(b)
 	s.Accepted, s.Highest = Proposal{}, Proposal{}
+	return r.trim(s)
+}
+
+// trim drops the oldest slots of a log that has too many, or too many bytes. A log can
+// always have a quarter of the size of the store, so that a large store is not sent to a
+// server that has missed little.
+func (r server) trim(s Server) Server {
 	if surplus := len(s.Log) - r.keep; r.keep > 0 && surplus > 0 {
 		s.First, s.Log = s.First+surplus, s.Log[surplus:]
 	}
+	size := 0
+	for _, b := range s.Log {
+		size += b.size()
+	}
+	if r.bytes == 0 || size <= r.bytes {
+		return s
+	}
+	limit := max(r.bytes, s.Store.sizeUpTo(4*size)/4)
+	for size > limit {
+		size -= s.Log[0].size()
+		s.First, s.Log = s.First+1, s.Log[1:]
+	}
 	return s
+}
+
+// size counts the bytes of the operations, keys and values.
+func (b Batch) size() (bytes int) {
+	for _, c := range b {
+		bytes += 1 + len(c.Call.Key) + len(c.Call.Value)
+	}
+	return bytes
+}
+
+// sizeUpTo counts the bytes of the keys and values, up to a limit.
+func (s Store) sizeUpTo(limit int) (bytes int) {
+	for key, value := range s.Values { //tidy:unordered a sum
+		bytes += len(key) + len(value)
+		if bytes >= limit {
+			return limit
+		}
+	}
+	return bytes
 }
 
 // chosenSince returns the message for a server that knows only the slots before this one.

@@ -23,7 +23,7 @@ type bounded struct {
 
 // Actions lists the election timeout and the client requests.
 func (b bounded) Actions() []model.Action[Server, Body] {
-	actions := []model.Action[Server, Body]{{Name: "timeout", Kind: model.Timer, Do: b.timeout}}
+	actions := []model.Action[Server, Body]{{Name: "timeout", Kind: model.Timer, Do: b.timeout, Awaits: awaits}}
 	request := func(name string, do func(Server) (Server, []Message, bool)) {
 		actions = append(actions, model.Action[Server, Body]{Name: name, Kind: model.Input, Do: func(s Server) (Server, []Message, bool) {
 			next, sent, enabled := do(s)

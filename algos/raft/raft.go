@@ -23,6 +23,7 @@
 package raft
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -157,6 +158,16 @@ func (r server) timeout(s Server) (Server, []Message, bool) {
 	s = s.enterTerm(s.CurrentTerm + 1)
 	s.State, s.VotedFor, s.VotesGranted = Candidate, s.Self, model.IDSet{s.Self: true}
 	return s, model.ToOthers[Body](s.Self, r.members(s.Log), RequestVote{s.CurrentTerm, len(s.Log), lastTerm(s.Log)}), true
+}
+
+// awaits changes when a server votes, or takes entries from a leader. Only that restarts
+// its election timer (figure 2), or a candidate that cannot win would delay those that can.
+func awaits(s Server) string {
+	voted := 0
+	if s.VotedFor != 0 {
+		voted = s.CurrentTerm
+	}
+	return fmt.Sprintf("an entry after %d of term %d, with a vote in term %d", len(s.Log), lastTerm(s.Log), voted)
 }
 
 // requestVote grants at most one vote in a term (5.2), and only to a candidate whose

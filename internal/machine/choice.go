@@ -3,7 +3,6 @@ package machine
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/choice"
@@ -21,11 +20,6 @@ type Chosen struct {
 type result struct {
 	model.Result
 	chosen Chosen
-}
-
-// ExecuteNew is Execute for a step that no trace has yet. The handler chooses at random.
-func (m *Machine) ExecuteNew(s *tracelog.Step, before []byte) (Outcome, error) {
-	return m.execute(s, before, func(_, n int) []int { return rand.Perm(n) })
 }
 
 // recorded gives the answers of a trace. Where that has no valid one, it gives the first, and checkChoices fails.

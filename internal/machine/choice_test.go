@@ -29,20 +29,21 @@ func TestChoices(t *testing.T) {
 		t.Fatal(err)
 	}
 	zero := []byte{0}
+	state := m.States[0].MustDecode(string(zero))
 	roll := func(choices ...int) *tracelog.Step {
 		return &tracelog.Step{Point: tracelog.Point{Agent: 1}, Move: tracelog.Act, Action: "roll", Choices: choices}
 	}
-	if !m.Possible(roll(), zero) {
+	if !m.Possible(roll(), state) {
 		t.Error("the first alternative decides whether the action is possible")
 	}
 	seen := map[string]bool{}
 	for range 100 { // nodes have no seed; the chance of 100 equal rolls is 2^-99
-		o, err := m.ExecuteNew(roll(), zero)
+		after, o, err := m.Advance(roll(), state)
 		if err != nil {
 			t.Fatal(err)
 		}
 		seen[o.Chosen.Text] = true
-		if again, err := m.Execute(roll(o.Chosen.Indexes...), zero); err != nil || !bytes.Equal(again.After, o.After) {
+		if again, err := m.Execute(roll(o.Chosen.Indexes...), zero); err != nil || !bytes.Equal(again.After, m.AppendState(nil, 1, after)) {
 			t.Fatalf("%+v is repeated as %+v, %v", o, again, err)
 		}
 	}

@@ -1,6 +1,6 @@
 // Package machine makes the steps that traces contain, by calling the agents' handlers. The runner
-// makes steps with it, and validation repeats them. All states and messages are passed as bytes, so
-// each handler gets private copies in the same form as in a search.
+// makes steps with it, and validation repeats them. Each handler gets its state and message in
+// the same form as in a search.
 package machine
 
 import (
@@ -111,44 +111,50 @@ type Outcome struct {
 // It returns ErrDisabled if the step is not possible, a *PanicError or *TimeoutError of package
 // call, or an error that explains why the model has no such step.
 func (m *Machine) Execute(r *tracelog.Step, before []byte) (Outcome, error) {
-	o, err := m.execute(r, before, recorded(r.Choices))
+	var state any
+	if before != nil {
+		var err error
+		state, err = m.State(r.Agent, before)
+		if err != nil {
+			return Outcome{}, fmt.Errorf("the state before it is not a valid state of agent %d: %w", r.Agent, err)
+		}
+	}
+	after, o, err := m.execute(r, state, recorded(r.Choices))
+	if err != nil {
+		return o, err
+	}
+	o.After, err = m.States[r.Agent-1].Append(slices.Grow(o.After, len(before)), after)
 	if err != nil {
 		return o, err
 	}
 	return o, checkChoices(r, o.Chosen)
 }
 
-func (m *Machine) execute(r *tracelog.Step, before []byte, order choice.Order) (Outcome, error) {
-	state, err := any(nil), error(nil)
-	if before != nil {
-		if state, err = m.State(r.Agent, before); err != nil {
-			return Outcome{}, fmt.Errorf("the state before it is not a valid state of agent %d: %w", r.Agent, err)
-		}
-	}
+// execute returns the next state as the handler has returned it, and the outcome without it.
+func (m *Machine) execute(r *tracelog.Step, state any, order choice.Order) (after any, o Outcome, err error) {
 	site := call.Site{Agent: r.Agent, What: r.Move}
 	made, err := call.Guard(site, Limit, func() (result, error) { return m.callChoosing(r, state, order) })
 	if err != nil {
-		return Outcome{}, err
+		return nil, o, err
 	}
-	o, err := m.encode(r.Agent, made.Result)
-	if err != nil {
-		return Outcome{}, err
+	o = Outcome{Timing: made.Timing, Chosen: made.chosen}
+	o.Sent, err = m.encodeSent(made.Sent)
+	if node := m.Sys.Node(r.Agent); err == nil && node.CanHalt() {
+		site.What = "Halted"
+		o.Halted, err = call.Guard(site, Limit, func() (bool, error) { return node.Halted(made.State), nil })
 	}
-	o.Chosen = made.chosen
-	site.What = "Halted"
-	o.Halted, err = call.Guard(site, Limit, func() (bool, error) { return m.Sys.Node(r.Agent).Halted(made.State), nil })
-	return o, err
+	return made.State, o, err
 }
 
-// Possible reports whether an own action or a delivery is possible in a state. If the handler
-// fails, it returns true, and Execute reports the error.
-func (m *Machine) Possible(s *tracelog.Step, state []byte) bool {
-	v, err := m.State(s.Agent, state)
+// WithLocalParams returns the machine of a node with other local parameters: see model.System.WithLocalParams.
+func (m *Machine) WithLocalParams(params map[string]int) (*Machine, error) {
+	sys, err := m.Sys.WithLocalParams(params)
 	if err != nil {
-		return false
+		return nil, err
 	}
-	_, err = call.Guard(call.Site{Agent: s.Agent, What: s.Move}, Limit, func() (result, error) { return m.callChoosing(s, v, choice.InOrder) })
-	return !errors.Is(err, ErrDisabled)
+	other := *m
+	other.Sys = &sys
+	return &other, nil
 }
 
 // call calls the handler for a step.
@@ -220,18 +226,22 @@ func (m *Machine) encode(id model.ID, r model.Result) (o Outcome, err error) {
 	if o.After, err = m.Codecs.States[id-1].Append(nil, r.State); err != nil {
 		return Outcome{}, err
 	}
-	o.Timing = r.Timing
-	for _, message := range r.Sent {
+	o.Sent, err = m.encodeSent(r.Sent)
+	return o, err
+}
+
+func (m *Machine) encodeSent(messages []model.Message[any]) (sent []tracelog.Sent, err error) {
+	for _, message := range messages {
 		if message.To < 1 {
-			return Outcome{}, fmt.Errorf("it sends %s to %d: set To to the receiver's ID", canonical.Format(message.Body), message.To)
+			return nil, fmt.Errorf("it sends %s to %d: set To to the receiver's ID", canonical.Format(message.Body), message.To)
 		}
 		body, err := m.Codecs.Body.Append(nil, message.Body)
 		if err != nil {
-			return Outcome{}, err
+			return nil, err
 		}
-		o.Sent = append(o.Sent, tracelog.Sent{To: message.To, Body: body, Text: label(message.Body)})
+		sent = append(sent, tracelog.Sent{To: message.To, Body: body, Text: label(message.Body)})
 	}
-	return o, nil
+	return sent, nil
 }
 
 // Kept returns the persistent part of a state, encoded.

@@ -80,15 +80,11 @@ func TestPossible(t *testing.T) {
 		"disabled": {"draw", 0, false},
 		"panics":   {"draw", dry, true},
 	} {
-		state, err := m.Codecs.States[0].Append(nil, depth{N: c.n})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := m.Possible(act(c.action), state); got != c.want {
+		if got := m.Possible(act(c.action), depth{N: c.n}); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
 	}
-	if m.Possible(act("draw"), []byte("?!?")) {
+	if _, err := m.Execute(act("draw"), []byte("?!?")); err == nil {
 		t.Error("bytes that are no state allow an action")
 	}
 }

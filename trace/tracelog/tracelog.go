@@ -78,6 +78,9 @@ type Head struct {
 	// Migrations is the number of the agent's migrations: see model.Upgrade.
 	Migrations int `json:"migrations,omitempty"`
 
+	// Local names the parameters in which the traces of one run can differ: see model.Param.
+	Local []string `json:"local,omitempty"`
+
 	// File is the number of this file among the agent's, and Before is the size of the
 	// previous one in bytes. They show whether a file is missing or was truncated later.
 	// The Writer sets them.
@@ -201,6 +204,8 @@ func First(move string) bool { return move == Begin || move == Wipe || move == R
 // Digest identifies a state. It returns the first 128 bits, in hexadecimal, of the
 // SHA-256 of the fingerprint of its type, a newline, and its canonical encoding.
 func Digest(fingerprint string, encoding []byte) string {
-	sum := sha256.Sum256(append([]byte(fingerprint+"\n"), encoding...))
-	return hex.EncodeToString(sum[:16])
+	h := sha256.New()
+	h.Write([]byte(fingerprint + "\n"))
+	h.Write(encoding)
+	return hex.EncodeToString(h.Sum(nil)[:16])
 }

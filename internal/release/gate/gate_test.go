@@ -67,6 +67,7 @@ var aspects = []aspect{
 	nodesAspect("nodes", ""),
 	nodesAspect("named-nodes", "runner/access.go", "--cluster", "blue"),
 	{name: "named-store", isCopied: true, observe: func(s subject, _ facts) facts { return observeStore(s, "--cluster", "store") }},
+	{name: "journals", needs: "runner/journal.go", store: storeJournals, observe: func(s subject, _ facts) facts { return observeStore(s) }},
 	packetsAspect("packets", "runner/peers.go"),
 	packetsAspect("named-packets", "runner/access.go", "--cluster", "blue"),
 	{name: "monitoring", needs: "runner/monitor.go", observe: observeMonitoring},

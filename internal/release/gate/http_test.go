@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -162,6 +163,9 @@ var metricType = regexp.MustCompile(`(?m)^# TYPE (\w+) (\w+)$`)
 func observeMonitoring(s subject, _ facts) facts {
 	node := s.node(s.sockets(), 0, "mark7", "1h")
 	found := node.answers("GET /healthz")
+	if exists(filepath.Join(s.source, "runner", "requests.go")) {
+		maps.Copy(found, s.node(s.sockets(), 0, "raft", "1h").answers("GET /readyz"))
+	}
 	_, metrics := node.ask("GET /metrics")
 	for _, m := range metricType.FindAllStringSubmatch(metrics, -1) {
 		found[m[1]] = m[2]
@@ -196,11 +200,7 @@ func nodesAspect(name, needs string, flags ...string) aspect {
 // storeNodes stores the data of a store with acknowledged puts, and of Raft after an election.
 func storeNodes(s subject, flags []string) {
 	store := s.nodes("mark7", "300ms", flags...)
-	for k := range storedKeys {
-		if status, answer := store[0].ask(fmt.Sprintf(`POST /put {"key":"k%d","value":"value %[1]d é"}`, k)); status != http.StatusOK {
-			s.t.Fatalf("put: status %d: %s", status, answer)
-		}
-	}
+	store[0].putKeys()
 	raft := s.nodes("raft", "100ms", flags...)
 	polls := time.Tick(100 * time.Millisecond)
 	for start := time.Now(); !slices.ContainsFunc(raft, server.leads); <-polls {
@@ -210,6 +210,28 @@ func storeNodes(s subject, flags []string) {
 	}
 	for _, node := range append(store, raft...) {
 		node.kill()
+	}
+}
+
+// storeJournals stores the data of a store that is large enough for a journal, whose patches have the keys.
+func storeJournals(s subject) {
+	store := s.nodes("mark7", "300ms")
+	store[0].put("large", strings.Repeat("x", 17<<10))
+	store[0].putKeys()
+	for _, node := range store {
+		node.kill()
+	}
+}
+
+func (s server) putKeys() {
+	for k := range storedKeys {
+		s.put(fmt.Sprint("k", k), fmt.Sprintf("value %d é", k))
+	}
+}
+
+func (s server) put(key, value string) {
+	if status, answer := s.ask(fmt.Sprintf(`POST /put {"key":%q,"value":%q}`, key, value)); status != http.StatusOK {
+		s.t.Fatalf("put: status %d: %s", status, answer)
 	}
 }
 

@@ -1,0 +1,132 @@
+package runner
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+
+	"go.etcd.io/bbolt"
+	bolterrors "go.etcd.io/bbolt/errors"
+
+	"github.com/caulk-go/caulk/internal/patch"
+)
+
+// The file can have a large record as a journal: a base, which is a whole record, and a patch of its state for each
+// later commit. Each has a bucket of its own, because bbolt rewrites the neighbours of what it writes.
+//
+// The place of the record then has a summary: a record of journalFormat, with the numbers of the last commit. In place of a
+// state, it has a chain of hashes over the base and all patches, and the ID of its transaction. So no part can be damaged,
+// missing or outdated unnoticed, and an earlier release refuses the file instead of reading the base.
+const journalFormat = "caulk/journal/v1"
+
+var (
+	baseBucket    = []byte("base")
+	patchBucket   = []byte("patches")
+	summaryHeader = lengthAndJSON(identity{Format: journalFormat})
+)
+
+const (
+	// A state up to smallState is always written whole. That costs little more, and earlier releases can read it.
+	smallState = 16 << 10
+
+	// The patches can be as large as the state, plus journalSlack. So new bases at most double what is written.
+	journalSlack = 1 << 20
+)
+
+// journal describes the journal in a file. The zero value means that there is none, or none to continue.
+type journal struct {
+	chain          []byte
+	patches, bytes int
+}
+
+func chained(chain, next []byte) []byte {
+	h := sha256.New()
+	h.Write(chain)
+	h.Write(next)
+	return h.Sum(nil)
+}
+
+// hasRoom reports whether a patch should be added, instead of a new base with a state of this size.
+func (j journal) hasRoom(patch []byte, state int) bool {
+	return j.chain != nil && j.bytes+len(patch) <= state+journalSlack
+}
+
+// saveBase begins a new journal with the encoding of a record.
+func (b *boltFile) saveBase(r record, text []byte) error {
+	b.journal = journal{chain: chained(nil, text[:sha256.Size])}
+	return b.update(func(tx *bbolt.Tx) error {
+		return errors.Join(dropJournal(tx), putIn(tx, baseBucket, recordKey, text), b.journal.summarize(tx, r))
+	})
+}
+
+// savePatch adds a commit to the journal. It does not use the state in r.
+func (b *boltFile) savePatch(r record, patch []byte) error {
+	j := journal{chained(b.journal.chain, patch), b.journal.patches + 1, b.journal.bytes + len(patch)}
+	b.journal = j
+	return b.update(func(tx *bbolt.Tx) error {
+		return errors.Join(putIn(tx, patchBucket, binary.BigEndian.AppendUint64(nil, uint64(j.patches)), patch), j.summarize(tx, r))
+	})
+}
+
+func (j journal) summarize(tx *bbolt.Tx, r record) error {
+	r.kept = j.proof(tx)
+	return putIn(tx, bucketName, recordKey, r.encode(summaryHeader))
+}
+
+func (j journal) proof(tx *bbolt.Tx) []byte { return appendNumbers(bytes.Clone(j.chain), tx.ID()) }
+
+func dropJournal(tx *bbolt.Tx) error {
+	for _, name := range [][]byte{baseBucket, patchBucket} {
+		if err := tx.DeleteBucket(name); err != nil && !errors.Is(err, bolterrors.ErrBucketNotFound) {
+			return err
+		}
+	}
+	return nil
+}
+
+func isSummary(text []byte) bool {
+	return bytes.HasPrefix(text[min(len(text), sha256.Size):], summaryHeader)
+}
+
+// readJournal returns the whole record that a summary stands for.
+func readJournal(tx *bbolt.Tx, summary []byte) ([]byte, error) {
+	_, last, err := decodeRecord(summary)
+	if err != nil {
+		return nil, err
+	}
+	var text []byte
+	if bucket := tx.Bucket(baseBucket); bucket != nil {
+		text = bucket.Get(recordKey)
+	}
+	h, base, err := decodeRecord(text)
+	if err != nil {
+		return nil, err
+	}
+	j := journal{chain: chained(nil, text[:sha256.Size])}
+	var patches [][]byte
+	if bucket := tx.Bucket(patchBucket); bucket != nil {
+		cursor := bucket.Cursor()
+		for key, value := cursor.First(); key != nil; key, value = cursor.Next() {
+			patches = append(patches, value)
+			j.chain = chained(j.chain, value)
+		}
+	}
+	if !bytes.Equal(last.kept, j.proof(tx)) {
+		return nil, errors.New("the checksum of its journal is wrong")
+	}
+	last.kept, err = patch.Apply(base.kept, patches...)
+	return last.encode(lengthAndJSON(h)), err
+}
+
+// compact replaces a journal by a whole record, which earlier releases can read.
+func (b *boltFile) compact() error {
+	if b == nil || b.journal.chain == nil {
+		return nil
+	}
+	text, err := b.read()
+	if err != nil {
+		return err
+	}
+	return b.Save(text)
+}
