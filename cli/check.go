@@ -56,7 +56,7 @@ func check(c *command.Call) error {
 		c.Logf("the first check compiles the standard library and all dependencies again, which can take a few minutes")
 	}
 
-	args := slices.Concat([]string{"test"}, c.Args[:first], []string{"-overlay", o.File}, c.Args[first:])
+	args := slices.Concat([]string{"test"}, c.Args[:first], []string{"-overlay", o.File}, overlay.Flags(env.GOFLAGS, c.Args[first:]))
 	cmd := exec.CommandContext(c.Context, "go", args...)
 	if o.GOROOT != env.GOROOT {
 		cmd = exec.CommandContext(c.Context, filepath.Join(o.GOROOT, "bin", "go"), args...)

@@ -40,7 +40,7 @@ type driver interface {
 var drives, _ = any((*runtime.Frames)(nil)).(driver)
 
 // CanDrive reports whether the program was built by a caulk check that knows nodes.
-func CanDrive() bool { return drives != nil && setsClocks != nil }
+func CanDrive() bool { return drives != nil && setsClocks != nil && runsProcesses != nil }
 
 // Drive calls a function as the driver of a new bubble. It must Kill all nodes before it returns. crypto/rand follows the seed
 // meanwhile, and every sync.Pool starts empty and forgets nothing.

@@ -5,8 +5,8 @@ import "embed"
 // releases are the supported releases of Go, with the edits that each needs besides the common ones. CONTRIBUTING.md says
 // how to support the next.
 var releases = map[string][]edit{
-	"go1.26": {fixedHashKeys("runtime/alg.go")},
-	"go1.27": {fixedHashKeys("internal/runtime/maps/runtime_alg.go")},
+	"go1.26": {fixedHashKeys("runtime/alg.go"), randomHashSeeds("hash/maphash/maphash_runtime.go")},
+	"go1.27": {fixedHashKeys("internal/runtime/maps/runtime_alg.go"), randomHashSeeds("hash/maphash/maphash.go"), {"syscall/syscall_linux_amd64.go", `//go:linkname gettimeofday`, 1, ``}},
 }
 
 // fixedHashKeys makes the hashes of maps the same in every run.
@@ -44,7 +44,7 @@ var edits = []edit{
 	// The state of the control.
 	{"runtime/runtime2.go", `valgrindStackID uintptr`, 1, `${0}; caulk caulkGoroutine`},
 	{"runtime/proc.go", `\tgp\.bubble = nil`, 1, `${0}; gp.caulk = caulkGoroutine{}`},
-	{"runtime/synctest.go", `type synctestBubble struct \{`, 1, `${0} caulk caulkHook; caulkSimulation;`},
+	{"runtime/synctest.go", `type synctestBubble struct \{`, 1, `${0} caulk caulkHook; caulkProcessors int; caulkSimulation;`},
 
 	// What is random becomes repeatable.
 	{"runtime/proc.go", `randomizeScheduler = raceenabled`, 1, `randomizeScheduler = false`},
@@ -52,6 +52,7 @@ var edits = []edit{
 	{"runtime/rand.go", `(?m)^(func legacy_fastrand\w*\(.*\{\n.*)\brand\(\)`, 2, `${1}caulkFastRand()`},
 	{"runtime/rand.go", `return randn\(n\)`, 1, `return uint32(uint64(uint32(caulkFastRand())) * uint64(n) >> 32)`},
 	{"runtime/sema.go", header(``, `internal_sync_nanotime`), 1, `${0} if b := getg().bubble; b != nil && b.caulk != nil { return 1 };`}, // no mutex starves
+	{"runtime/debug.go", header(``, `GOMAXPROCS|NumCPU`), 2, `${0} if gp := getg(); gp.bubble != nil && gp.bubble.caulkProcessors > 0 && gp.m.locks == 0 { return gp.bubble.caulkProcessors };`},
 	{"runtime/time.go", `t\.rand = cheaprand\(\)`, 1, `t.rand = caulkTimers.Add(1)`},
 	{"internal/runtime/maps/map.go", `m\.seed = uintptr\(rand\(\)\)`, 4, `m.seed = 0`},
 	{"math/rand/v2/rand.go", `return runtime_rand\(\)`, 1, `return caulk.CaulkRandom()`},
@@ -130,5 +131,7 @@ var added = map[string]string{
 	"internal/poll/caulk.go":         "added/poll.go.txt",
 	"syscall/caulk_linux_amd64.go":   "added/timeofday.go.txt",
 	"net/caulk.go":                   "added/net.go.txt",
+	"runtime/caulk_processes.go":     "added/processes.go.txt",
+	"sync/atomic/caulk.go":           "added/atomic.go.txt",
 	"net/http/caulk.go":              "added/http.go.txt",
 }

@@ -1,0 +1,75 @@
+package overlay
+
+import (
+	"slices"
+	"strings"
+)
+
+const (
+	// callAtomics makes the compiler call the functions of sync/atomic, which it would replace by instructions. It is only for the
+	// user's own modules: it also slows down package math/bits, and the runtime cannot be compiled with it.
+	callAtomics = "-d=ssa/intrinsics/off"
+
+	// keepSymbols keeps the table in which a test finds its package-level variables.
+	keepSymbols = "-s=false"
+)
+
+// Flags returns the arguments of go test with the flags that the variant needs for the compiler and the linker. The go command
+// uses only the last such flag that matches a package, so they are also added to the user's own, in args or in GOFLAGS.
+func Flags(goflags string, args []string) []string {
+	all := []string{"-gcflags=work=" + callAtomics, "-ldflags=" + keepSymbols}
+	for _, flag := range splitQuoted(goflags) {
+		if name, value, _ := strings.Cut(flag, "="); isToolFlag(name) {
+			all = append(all, extend(name, value)...)
+		}
+	}
+	for i := 0; i < len(args); i++ {
+		name, value, hasValue := strings.Cut(args[i], "=")
+		switch {
+		case name == "-args" || name == "--args" || name == "--":
+			return append(all, args[i:]...)
+		case isToolFlag(name) && hasValue:
+			all = append(all, extend(name, value)...)
+		case isToolFlag(name) && i+1 < len(args):
+			i++
+			all = append(all, extend(name, args[i])...)
+		default:
+			all = append(all, args[i])
+		}
+	}
+	return all
+}
+
+func isToolFlag(name string) bool {
+	return slices.Contains([]string{"-gcflags", "--gcflags", "-ldflags", "--ldflags"}, name)
+}
+
+// extend returns what replaces a flag of the user. Its value is a list of flags, which can follow a pattern of packages and "=".
+func extend(name, value string) []string {
+	value = strings.TrimSpace(value)
+	given := name + "=" + value
+	pattern, flags, _ := strings.Cut(value, "=")
+	switch {
+	case strings.HasSuffix(name, "ldflags"):
+		return []string{given + " " + keepSymbols}
+	case pattern == "all" || pattern == "...":
+		return []string{given, name + "=work=" + flags + " " + callAtomics}
+	case value == "" || value[0] == '-' || pattern == "work" || strings.Contains(strings.Split(pattern, "/")[0], "."):
+		return []string{given + " " + callAtomics}
+	}
+	return []string{given} // it can match the standard library
+}
+
+// splitQuoted splits GOFLAGS as the go command does: a word can be in quotes as a whole, and there are no escapes.
+func splitQuoted(text string) (words []string) {
+	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
+		word := strings.Fields(text)[0]
+		if text[0] == '"' || text[0] == '\'' {
+			word, text, _ = strings.Cut(text[1:], text[:1])
+		} else {
+			text = text[len(word):]
+		}
+		words = append(words, word)
+	}
+	return words
+}
