@@ -13,6 +13,17 @@ import (
 
 // Options are the settings of a test. The zero value is useful.
 type Options struct {
+	// Isolate gives each process its own package-level variables, and initializes them at each start, as in a real process. Set it
+	// in every new test: without it, all nodes and executions share these variables, and a crash does not reset them.
+	//
+	// It applies to all packages outside of the standard library and caulk, and to the registries of the standard library, such as
+	// http.DefaultServeMux and flag.CommandLine. The variables of _test.go files stay shared, and their init functions do not run
+	// again. No node sees what the test or the setup assigns to any other package-level variable: assign that in the node's function.
+	Isolate bool
+
+	// Shared are import paths, each with those below it, whose variables stay shared in spite of Isolate.
+	Shared []string
+
 	// Duration is the simulated time in which faults and actions begin. It should be about ten of the nodes' timeouts. A fault
 	// lasts up to half of it. The default is 10 s.
 	Duration time.Duration
@@ -85,6 +96,8 @@ func (o Options) complete() (Options, error) {
 		return o, fmt.Errorf("the sim.Options have %d Executions and %d Lost: neither may be negative", o.Executions, o.Lost)
 	case o.Lost > 0 && o.Without&Crashes != 0 && o.Without&PowerFailures != 0:
 		return o, errors.New("the sim.Options have Lost nodes, but no fault that can end a node: allow Crashes or PowerFailures")
+	case slices.Contains(o.Shared, ""):
+		return o, fmt.Errorf("the sim.Options have the Shared packages %q: remove the empty one", o.Shared)
 	case slices.Contains(o.Packages, ""):
 		return o, fmt.Errorf("the sim.Options have the Packages %q: remove the empty one", o.Packages)
 	}

@@ -12,12 +12,14 @@ import (
 	_ "time/tzdata" // the disk of a node has no time zones
 
 	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/memory"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/linux"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/search"
+	"github.com/caulk-go/caulk/sim/internal/variables"
 	"github.com/caulk-go/caulk/sim/internal/world"
 )
 
@@ -56,12 +58,29 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, MayExit: o.MayExit, Lost: o.Lost, Sites: kernel.NewSites(o.Packages), Folders: folders(t)}
 	s.test.Damaged, s.test.Date = s.options.Damaged, s.options.Date
 	s.test.Setup = func(w *world.World) { setup(&World{Log: w, world: w}) }
+	s.test.Memory = memoryLimit()
+	if o.Isolate {
+		s.test.Variables, err = variables.Find(o.Shared)
+	}
+	if err != nil {
+		t.Fatalf("cannot check this cluster with Options.Isolate: %v", err)
+	}
 
 	_ = time.Local.String() // which loads the zone: a node would find no file for it, and the program would remember that
 	s.processors = runtime.GOMAXPROCS(1)
 	s.gcPercent = debug.SetGCPercent(100)
 	s.ballast = make([]byte, ballast)
 	return s
+}
+
+// memoryLimit returns the most live heap for this process. The heap can double until the collector next measures it, and the helpers
+// together get half as much as the first process, which executes what is too large for them.
+func memoryLimit() uint64 {
+	share := memory.Available() / 3
+	if os.Getenv(helperVariable) != "" {
+		share /= 2 * int64(min(runtime.GOMAXPROCS(0), maxHelpers))
+	}
+	return uint64(memory.InUse() + ballast + share)
 }
 
 // ballast is memory that is never touched. It makes the garbage collector run less often, but not much less if nodes need a lot.
@@ -102,6 +121,9 @@ func folders(t *testing.T) []string {
 func (s *session) Execute(p plan.Plan, o world.Options) *world.Result {
 	hadFailed := s.Failed()
 	r := s.test.Execute(p, o)
+	if r.LacksMemory {
+		debug.FreeOSMemory() // or the next execution would be blamed, too
+	}
 	if s.Failed() && !hadFailed {
 		r.Refusal = "a node has called t.Error or t.Fatal, which cannot be taken back for the next execution: call World.Fail instead"
 	}
@@ -112,7 +134,7 @@ func (s *session) settings() *search.Search {
 	o := s.options
 	return &search.Search{
 		Test: s, Duration: o.Duration, Faults: o.kinds(), Drift: o.drift(), Skew: o.Skew, Zeros: o.has(Zeros), Lost: o.Lost, Seed: testcall.Seed(),
-		Work: int64(o.Effort) * search.WorkPerEffort, Executions: o.Executions,
+		Work: int64(o.Effort) * search.WorkPerEffort, Executions: o.Executions, IsIsolated: o.Isolate,
 	}
 }
 

@@ -17,8 +17,12 @@ func neverExplored(o Options) string {
 	if o.Lost == 0 {
 		lost = "nodes that stay down (Options.Lost); "
 	}
-	return "never explored: " + lost + "switches in a library on its caller's goroutine (Options.Packages); data races; " +
-		"package-level variables that differ between nodes or after a crash; what happens after the last check; corrupt packets; " +
+	shared := ""
+	if !o.Isolate {
+		shared = "package-level variables that differ between nodes or after a crash (Options.Isolate); "
+	}
+	return "never explored: " + lost + "switches in a library on its caller's goroutine (Options.Packages); functions such as atomic.AddInt32 in libraries; data races; " +
+		shared + "what happens after the last check; corrupt packets; " +
 		"data of a failed sync that can still be read after a restart; file systems on which a new file needs a sync of its folder"
 }
 
@@ -54,6 +58,7 @@ func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 	lines = append(lines, fmt.Sprintf("search: %v of simulated time, %s, %s; %d executions were repeated, and the hash of all traces is %08x",
 		r.Simulated.Round(time.Second), printable.Plural(int64(r.Sweeps), "sweep"), printable.Plural(int64(r.States), "marked state"), r.Repeated, uint32(r.Hash)))
 	lines = append(lines, neverReturned(r)...)
+	lines = append(lines, s.variableWarnings()...)
 	if r.Varies != "" {
 		lines = append(lines, "warning: "+r.Varies)
 	}

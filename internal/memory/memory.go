@@ -108,6 +108,9 @@ func (m *Limit) tellRuntime() {
 	}
 }
 
+// Available returns the number of bytes that this process can still get.
+func Available() int64 { return max(0, available()) }
+
 // InUse returns the number of bytes that the Go runtime uses, without released memory.
 func InUse() int64 {
 	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}

@@ -19,7 +19,7 @@ func procStatus(name string) int64 {
 }
 
 // availableIn returns the number of bytes that this process can still get, according to the files of Linux:
-// from the machine without swapping, from its control groups, and within its address space (ulimit -v).
+// from the machine without swapping, from its control groups, and within its limits (ulimit -v and -d).
 func availableIn(root fs.FS) int64 {
 	left := int64(unlimited)
 	if kB, ok := number(root, "proc/meminfo", "MemAvailable:"); ok {
@@ -29,6 +29,10 @@ func availableIn(root fs.FS) int64 {
 		const arenas = 128 << 20 // the Go runtime reserves addresses in large pieces
 		kB, _ := number(root, "proc/self/status", "VmSize:")
 		left = min(left, limit-kB<<10-arenas)
+	}
+	if limit, ok := number(root, "proc/self/limits", "Max data size"); ok {
+		kB, _ := number(root, "proc/self/status", "VmData:")
+		left = min(left, limit-kB<<10)
 	}
 	groups, _ := fs.ReadFile(root, "proc/self/cgroup")
 	for line := range strings.Lines(string(groups)) {

@@ -113,6 +113,10 @@ func run(t *testing.T, dir, command string, exit int) string {
 	if err != nil {
 		t.Fatalf("%s: %s", command, err)
 	}
+	if strings.HasPrefix(command, "caulk check ") { // readers have installed the command
+		words = append([]string{"go", "run", "./cmd/caulk", "check", "-C", dir, "-vet=off"}, words[2:]...)
+		dir = root
+	}
 	cmd := exec.Command(words[0], words[1:]...)
 	cmd.Dir = dir
 	var errs bytes.Buffer

@@ -98,7 +98,7 @@ func pages(t *testing.T, patterns ...string) []string {
 func check(t *testing.T, page string) {
 	var b strings.Builder
 	rest := read(t, page)
-	if strings.Contains(rest, "-C examples/clusters") && runtime.GOOS != "linux" {
+	if strings.HasPrefix(page, "docs/clusters/") && runtime.GOOS != "linux" {
 		t.Skip("clusters need Linux")
 	}
 	modules := modules{"": root}

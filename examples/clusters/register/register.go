@@ -1,4 +1,4 @@
-// Package register is the first example of docs/clusters/tutorial.md: a server that keeps one value in a file.
+// Package register is the README's example of a cluster: a server that keeps one value in a file.
 package register
 
 import (

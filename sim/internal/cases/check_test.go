@@ -207,7 +207,7 @@ func TestOutputsThatVaryAreNamed(t *testing.T) {
 			lastID++
 			output(w, fmt.Sprintf("%08d", lastID))
 		})).Text, "warning: messages, files or notes differ", "check_test.go:")
-		if text := passes(t, only(0, 5), alone(func(w *sim.World) { output(w, "1") })).Text; strings.Contains(text, "warning") {
+		if text := passes(t, only(0, 5), alone(func(w *sim.World) { output(w, "1") })).Text; strings.Contains(text, "warning: messages") {
 			t.Errorf("nothing varies:\n%s", text)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -22,6 +23,8 @@ func TestWhatEndsAProgramIsAViolation(t *testing.T) {
 		"panic: runtime error: index": func() { _ = os.Args[len(os.Args)] },
 		"os.Exit(3)":                  func() { os.Exit(3) },
 		"last words":                  func() { log.Fatal("last words") },
+		"os.Exit(0)":                  func() { syscall.Exit(0) },
+		"go of nil":                   func() { go (*new(func()))() },
 		"unlock of unlocked mutex":    func() { new(sync.Mutex).Unlock() },
 	} {
 		violates(t, only(0, 1), "no panic", alone(func(*sim.World) { go end() }), text)

@@ -2,34 +2,79 @@ package kernel
 
 import (
 	"errors"
-	"fmt"
 	"math/bits"
 	"runtime"
+	"slices"
 	"strings"
+	"testing"
 
 	"github.com/caulk-go/caulk/internal/bubble"
 )
 
-// Hook is called by the running goroutine before each of its operations.
-func (k *Kernel) Hook(e bubble.Event) (result uint64, chosen bool) {
+// Drive calls a function as the driver of a new bubble. That function must call Run.
+func (k *Kernel) Drive(t *testing.T, seed uint64, drive func()) {
+	p := bubble.Processes{Hook: k.hook, IsFine: !k.IsV1, Memory: k.Memory, Stack: firstStack}
+	if k.Variables != nil {
+		p.Semaphore, p.Frozen = k.semaphore, k.Variables.Code // a goroutine from the program's own initialization would see a node's variables
+	}
+	ignore := func(bubble.Event) (uint64, bool) { return 0, false } // only nodes have events
+	bubble.RunProcesses(p, func() { bubble.Drive(t, seed, ignore, drive) })
+}
+
+// firstStack is enough for most goroutines, with the hook on top. To grow a stack takes longer than most of them run.
+const firstStack = 16 << 10
+
+// hook is called by the running goroutine before each of its operations.
+func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	t := k.current
-	k.progress.Add(1)
+	k.progress++
+	isInitializing := t.process.initializer == t.thread
+	if isInitializing {
+		t.process.variables.Interrupt()
+	}
 	switch e.Op {
 	case "syscall":
 		k.Work += syscallCost
-		k.host.Syscall(t.process, bubble.SyscallOf(&e))
+		k.activity.count++
+		k.host.Syscall(t.process, bubble.SyscallOf(e))
 		k.countEvents(t, 1)
 		return 0, true
-	case "unsupported":
-		k.host.Refuse(t.process, fmt.Sprint(e.Value, " is not simulated"), bubble.CurrentStack())
-		k.Halt()
-	case "panic", "fatal", "exit":
+	case "unsupported", "memory", "panic", "fatal", "exit":
 		k.abort(e.Op, e.Value)
 	}
 
-	s := k.sites.of(&e)
-	isChecked := s.isNamed || s.isLibrary && s.Package == t.home
-	stream := s.hash + uint64(t.process.Machine)
+	s := k.sites.of(e)
+	isChecked := s.isNamed || s.library == t.home
+	if s.isSpecial {
+		return k.special(e, s, isChecked)
+	}
+	if !s.isPart {
+		k.countEvents(t, 1)
+	}
+	if isChecked && !s.isPart && !isInitializing {
+		k.Trace.add(k.now, t.process, s)
+		k.Point(false)
+		if e.Op == "Now" {
+			k.Tick()
+		}
+	}
+	if e.Value != nil {
+		k.locks.use(k, e)
+	}
+	return 0, false
+}
+
+// isSpecial reports whether an operation is no candidate for a point.
+func (all *Sites) isSpecial(op string, o bubble.Origin) bool {
+	if op == "Atomic" { // the compiler reports these in the test's module, and elsewhere only where that has inlined something
+		return !bubble.Scope{Module: all.scope.Module}.Has(o)
+	}
+	return slices.Contains([]string{"Uint64", "IntN", "select", "range", "Gosched"}, op)
+}
+
+// special is the hook for an operation that isSpecial.
+func (k *Kernel) special(e *bubble.Event, s *Site, isChecked bool) (result uint64, chosen bool) {
+	stream := s.hash + uint64(k.current.process.Machine)
 	switch e.Op {
 	case "Uint64":
 		return k.Next(stream), true
@@ -38,24 +83,12 @@ func (k *Kernel) Hook(e bubble.Event) (result uint64, chosen bool) {
 	case "select":
 		return randomBit(e.N, k.Draw(stream)), true
 	case "range":
-		return randomOrder(e.N, k.Draw(stream)), isChecked
-	case "Gosched":
-		k.countEvents(t, 100)
-		k.hold(0)
-		return 0, false
-	}
-	if !s.IsPart {
-		k.countEvents(t, 1)
-	}
-	if isChecked && !s.IsPart {
-		k.Trace.add(k.now, t.process, s)
-		k.Point(false)
-		if e.Op == "Now" {
-			k.Tick()
+		if isChecked || k.IsV1 {
+			return k.randomOrder(e.N, k.Draw(stream)), isChecked
 		}
-	}
-	if e.Value != nil {
-		k.locks.use(k, &e)
+	case "Gosched":
+		k.countEvents(k.current, 100)
+		k.hold(0)
 	}
 	return 0, false
 }
@@ -70,13 +103,19 @@ func (k *Kernel) Point(atDisk bool) {
 	}
 }
 
-// abort takes the place of what would end the program.
+// abort takes the place of what would end the program, or leave the simulation.
 func (k *Kernel) abort(op string, value any) {
 	text := bubble.PanicText(value)
 	p, stack := k.current.process, bubble.CurrentStack()
 	switch {
+	case op == "unsupported" && text == "cgo":
+		k.host.Refuse(p, "cgo is not simulated: set CGO_ENABLED=0, with which many libraries use Go in its place", stack)
+	case op == "unsupported":
+		k.host.Refuse(p, text+" is not simulated", stack)
+	case op == "memory":
+		k.refuseMemory(p, stack)
 	case op == "fatal" && strings.Contains(text, "synctest"): // the runtime has no other sign for these
-		k.host.Refuse(p, "a timer, channel or WaitGroup is left from another execution or test, probably in a package-level variable: make it in the node", stack)
+		k.host.Refuse(p, "a timer, channel or WaitGroup is left from another execution or test, probably in a package-level variable: set Options.Isolate, or make it in the node", stack)
 	case op == "exit":
 		k.host.Exit(p, "os.Exit("+text+")", stack)
 	case op == "fatal":
@@ -103,9 +142,12 @@ func randomBit(set, random uint64) uint64 {
 }
 
 // randomOrder returns an order for a map, as cli/internal/overlay/added/maps.go.txt reads it.
-func randomOrder(keys, random uint64) uint64 {
-	if keys > 8 {
+func (k *Kernel) randomOrder(keys, random uint64) uint64 {
+	switch {
+	case keys <= 8:
+		return random & 0x7777_7777
+	case k.IsV1:
 		return random % 4
 	}
-	return random & 0x7777_7777
+	return random
 }

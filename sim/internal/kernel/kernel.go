@@ -7,11 +7,13 @@ package kernel
 
 import (
 	"container/heap"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/sim/internal/plan"
+	"github.com/caulk-go/caulk/sim/internal/variables"
 )
 
 // Host is what a kernel leaves to its user. Its methods are called in the goroutine that runs.
@@ -46,6 +48,10 @@ type Kernel struct {
 	Work    int64 // see the costs below
 	IsV1    bool  // see plan.Plan.IsV1
 
+	Variables   *variables.Set // of which each process has its own; can be nil
+	Memory      uint64         // the limit of the live heap, in bytes
+	LacksMemory bool           // that limit has ended the execution
+
 	host  Host
 	noise plan.Noise
 	sites *Sites
@@ -55,6 +61,7 @@ type Kernel struct {
 	current   *task
 	ready     []*task
 	locks     locks
+	activity  activity
 	isStopped bool
 	switches  int // since time has last passed
 }
@@ -65,6 +72,9 @@ const (
 	pointCost   = 2
 	switchCost  = 30
 	syscallCost = 20
+
+	initializerCost = 300
+	bytesPerWork    = 2000 // of variables that are put in place
 )
 
 // Process is a run of a program, from a start to a crash.
@@ -79,27 +89,35 @@ type Process struct {
 	pausedUntil time.Duration
 	draws       uint64 // at the time drawnAt
 	drawnAt     time.Duration
+
+	// These are used only with Kernel.Variables.
+	variables   *variables.Copy
+	semaphores  map[*uint32]*uint32
+	initializer bubble.Thread // while it is in Initialize
 }
 
 // task is a goroutine, from when it is woken until it blocks by itself.
 type task struct {
 	thread   bubble.Thread
 	process  *Process
-	home     string // the package of its first function
+	home     int // the package of its first function
 	priority uint64
 	events   int // in this round of a loop
 	rounds   int
 	isHeld   bool // at the end of a round
 }
 
-// New returns a kernel. Its Hook must control the bubble in which Run is called.
+// New returns a kernel.
 func New(host Host, seed uint64, noise plan.Noise, sites *Sites) *Kernel {
-	return &Kernel{Random: newRandom(seed), host: host, noise: noise, sites: sites}
+	return &Kernel{Random: newRandom(seed), host: host, noise: noise, sites: sites, Memory: math.MaxUint64}
 }
 
 // NewProcess returns a process without goroutines. Its clock is fast by some parts per million.
 func (k *Kernel) NewProcess(machine int, drift int64) *Process {
 	p := &Process{Machine: machine, node: bubble.Node{ID: len(k.processes), Drift: drift}}
+	if k.Variables != nil {
+		p.variables, p.semaphores = k.Variables.NewCopy(), map[*uint32]*uint32{}
+	}
 	k.processes = append(k.processes, p)
 	return p
 }
@@ -141,11 +159,14 @@ func (k *Kernel) Run() {
 	}
 	k.admit()
 	k.bury()
+	if k.Variables != nil {
+		k.Variables.Unload()
+	}
 }
 
 // step runs a function that is due, or else a goroutine, or else lets time pass.
 func (k *Kernel) step() {
-	k.progress.Add(1)
+	k.progress++
 	next := k.events.all[0].at
 	if next <= k.now {
 		heap.Pop(&k.events).(event).do()
@@ -177,6 +198,7 @@ func (k *Kernel) admit() {
 			k.Kill(p)
 			continue
 		}
+		k.activity.count++
 		k.wake(&task{thread: thread, process: p, home: k.sites.packageAt(start)})
 	}
 }
@@ -187,7 +209,9 @@ func (k *Kernel) bury() {
 		return
 	}
 	for _, p := range k.ending {
+		k.load(p) // its goroutines can wait at a sync.Cond in its variables
 		bubble.Kill(&p.node)
+		p.variables = nil
 	}
 	k.ending = k.ending[:0]
 	k.ready = slices.DeleteFunc(k.ready, func(t *task) bool { return t.process.IsDead })
@@ -240,6 +264,10 @@ func (k *Kernel) run(t *task) {
 		k.host.Fail(t.process, NoEndlessLoop, "goroutines wake each other without end, and none waits for a message or a timer", t.thread.Stack())
 		return
 	}
+	if !k.checkLimits(t) {
+		return
+	}
+	k.load(t.process)
 	k.Trace.add(k.now, t.process, switchSite)
 	k.running.Store(t)
 	t.thread.Run()

@@ -16,6 +16,7 @@ type locks struct{ all, spare []*lock }
 
 type lock struct {
 	address uintptr
+	owner   *Process // if the mutex is in its own variables; others have another one at that address
 	mutex   mutex
 	holders []claim
 	waiters []claim // the oldest first
@@ -36,16 +37,17 @@ type claim struct {
 // use does the kernel's part of an operation on a mutex, before the real one.
 func (ls *locks) use(k *Kernel, e *bubble.Event) {
 	m := e.Value.(mutex)
-	l := ls.find(e.Object, m)
+	l := ls.find(e.Object, k.ownerOf(e.Object), m)
 	if l.mutex != m { // the first field of an RWMutex, which is used by one of its methods
 		return
 	}
-	l.forgetIfFree()
 	c := claim{k.current, e.Op == "RLock" || e.Op == "TryRLock"}
 	switch e.Op {
 	case "Lock", "RLock":
+		l.forgetIfFree()
 		l.acquire(k, c)
 	case "TryLock", "TryRLock":
+		l.forgetIfFree()
 		if c.fits(l.holders) {
 			l.holders = append(l.holders, c)
 		}
@@ -74,6 +76,9 @@ func (c claim) fits(others []claim) bool {
 
 // release removes a holder, if possible of a process. Any goroutine can unlock a mutex.
 func (l *lock) release(p *Process) {
+	if len(l.holders) == 1 {
+		l.holders = l.holders[:0]
+	}
 	if len(l.holders) > 0 {
 		i := max(0, slices.IndexFunc(l.holders, func(c claim) bool { return c.task.process == p }))
 		l.holders = slices.Delete(l.holders, i, i+1)
@@ -83,7 +88,11 @@ func (l *lock) release(p *Process) {
 // releaseDead unlocks the mutexes of dead processes.
 func (ls *locks) releaseDead(k *Kernel) {
 	isDead := func(c claim) bool { return c.task.process.IsDead }
+	ls.all = slices.DeleteFunc(ls.all, func(l *lock) bool { return l.owner != nil && l.owner.IsDead })
 	for _, l := range slices.Clone(ls.all) {
+		if l.owner != nil { // only its owner uses it, and its memory can have the values of another process
+			continue
+		}
 		before := len(l.holders) + len(l.waiters)
 		l.forgetIfFree()
 		for _, c := range l.holders {
@@ -118,9 +127,9 @@ func (l *lock) unlock(c claim) {
 	}
 }
 
-func (ls *locks) find(address uintptr, m mutex) *lock {
+func (ls *locks) find(address uintptr, owner *Process, m mutex) *lock {
 	for _, l := range slices.Backward(ls.all) {
-		if l.address == address {
+		if l.address == address && l.owner == owner {
 			return l
 		}
 	}
@@ -129,7 +138,7 @@ func (ls *locks) find(address uintptr, m mutex) *lock {
 	}
 	l := ls.spare[len(ls.spare)-1]
 	ls.spare = ls.spare[:len(ls.spare)-1]
-	l.address, l.mutex = address, m
+	l.address, l.owner, l.mutex = address, owner, m
 	ls.all = append(ls.all, l)
 	return l
 }
@@ -138,7 +147,7 @@ func (ls *locks) find(address uintptr, m mutex) *lock {
 func (ls *locks) tidy(l *lock) {
 	if len(l.holders) == 0 && len(l.waiters) == 0 {
 		i := slices.Index(ls.all, l)
-		ls.all = slices.Delete(ls.all, i, i+1)
+		ls.all = append(ls.all[:i], ls.all[i+1:]...)
 		ls.spare = append(ls.spare, l)
 	}
 }

@@ -11,12 +11,17 @@ import (
 // Computing takes no simulated time, so a loop that never blocks would stop the clock. There are three kinds.
 const (
 	// A loop with operations can be waiting for something: for !ready.Load() {}. After each round of so many events, it is held.
-	// For a million events, that takes about as long as the round would, so a long computation is not disturbed. Then it doubles,
-	// up to a second. A loop can thus wait for more than a minute before it counts as endless.
+	// For a million events, that takes about as long as the round would, so a long computation is not disturbed. Then it doubles
+	// every few rounds, up to a second. A loop can thus wait for more than a minute before it counts as endless.
 	roundEvents = 10_000
 	firstHold   = 100 * time.Microsecond
 	shortRounds = 100
-	maxRounds   = 200
+	doubleAfter = 20
+	maxRounds   = 470
+
+	// These are for plans of the first format.
+	doubleAfterV1 = 1
+	maxRoundsV1   = 200
 
 	// Goroutines can wake each other in a circle.
 	maxSwitches = 500_000
@@ -30,13 +35,20 @@ const (
 
 func (k *Kernel) countEvents(t *task, n int) {
 	t.events += n
-	if t.events < roundEvents {
-		return
+	if t.events >= roundEvents {
+		k.endRound(t)
+	}
+}
+
+func (k *Kernel) endRound(t *task) {
+	double, last := doubleAfter, maxRounds
+	if k.IsV1 {
+		double, last = doubleAfterV1, maxRoundsV1
 	}
 	t.events = 0
 	t.rounds++
 	k.Work += roundEvents
-	if t.rounds == maxRounds {
+	if t.rounds == last {
 		k.host.Fail(t.process, NoEndlessLoop, "a goroutine repeats its operations without end, and never blocks", bubble.CurrentStack())
 		k.Halt()
 	}
@@ -44,7 +56,7 @@ func (k *Kernel) countEvents(t *task, n int) {
 		k.spinner = t
 	}
 	t.isHeld = true
-	k.hold(min(firstHold<<min(max(t.rounds-shortRounds, 0), 20), time.Second))
+	k.hold(min(firstHold<<min(max(t.rounds-shortRounds, 0)/double, 20), time.Second))
 	t.isHeld = false
 }
 
@@ -68,7 +80,7 @@ type Watchdog struct {
 
 	// Watch uses these from outside of the bubble.
 	running  atomic.Pointer[task]
-	progress atomic.Int64
+	progress int64 // counts every event, so it is not atomic: there is one processor
 	stuck    atomic.Pointer[bubble.Stack]
 }
 
@@ -89,7 +101,7 @@ func (w *Watchdog) Watch(done <-chan struct{}, used func() time.Duration) {
 			return
 		case <-ticker.C:
 		}
-		if now := w.progress.Load(); now != progress {
+		if now := w.progress; now != progress {
 			progress, since, stacks = now, used(), stackBytes()
 		}
 		if t := w.running.Load(); t != nil && (used()-since > maxSilence || stackBytes() > stacks+maxStacks) {

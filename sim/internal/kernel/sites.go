@@ -16,18 +16,30 @@ import (
 // package. So a consensus library has points without being named, but not its codec or its logger, whose caches make the first
 // execution differ from the others.
 type Sites struct {
-	scope    bubble.Scope
-	byStack  map[uint64]*Site // by a hash of the stack, which is faster to look up
-	packages map[uintptr]string
+	scope   bubble.Scope
+	byStack map[uint64]*Site          // by a hash of the stack, which is faster to look up
+	recent  [1 << recentBits]struct { // a cache of byStack
+		key  uint64
+		site *Site
+	}
+	lines    map[uint64]string // by a hash of the stack
+	numbers  map[string]int
+	packages map[uintptr]int
 
 	Unused []string // the named packages that have had no operation so far
 }
 
+const recentBits = 13
+
 // Site is an operation, with the innermost calls that lead to it.
 type Site struct {
-	bubble.Origin
+	isKnown   bool // enough calls were read to find its origin
+	isPart    bool // see bubble.Origin
 	isNamed   bool
-	isLibrary bool
+	isSpecial bool
+	library   int // the number of its package, or 0 if that is no library
+	line      int
+	place     string // as Entry.Line
 
 	// hash names a random stream. It has no line, so that most edits of the code leave a kept plan intact, and no function, whose
 	// name depends on inlining, and so differs in a build for a debugger.
@@ -37,29 +49,76 @@ type Site struct {
 // NewSites returns the sites of a test that names some packages.
 func NewSites(packages []string) *Sites {
 	scope := bubble.NewScope(packages)
-	return &Sites{scope: scope, byStack: map[uint64]*Site{}, packages: map[uintptr]string{}, Unused: slices.Clone(scope.Named)}
+	return &Sites{scope: scope, byStack: map[uint64]*Site{}, lines: map[uint64]string{}, numbers: map[string]int{}, packages: map[uintptr]int{}, Unused: slices.Clone(scope.Named)}
 }
 
+// of returns the site of an event. The innermost calls determine it in most cases, and there are far fewer of those than of stacks.
 func (all *Sites) of(e *bubble.Event) *Site {
-	var key uint64
-	for _, pc := range &e.Stack {
-		key = (key>>32 ^ key ^ uint64(pc)) * 0x9e3779b97f4a7c15
-	}
-	s := all.byStack[key]
-	if s == nil {
-		o := bubble.OriginOf(e)
-		s = &Site{Origin: o, isNamed: all.scope.Has(o), isLibrary: o.IsLibrary(), hash: Hash(path.Base(o.File) + " " + e.Op)}
-		all.byStack[key] = s
-		all.Unused = slices.DeleteFunc(all.Unused, o.IsIn)
+	s := all.at(e, bubble.Shallow)
+	if !s.isKnown {
+		bubble.Deepen(e)
+		s = all.at(e, len(e.Stack))
 	}
 	return s
 }
 
-// packageAt returns the package of a function.
-func (all *Sites) packageAt(pc uintptr) string {
+func (all *Sites) at(e *bubble.Event, depth int) *Site {
+	key := hashOf(e.Stack[:depth])
+	recent := &all.recent[key>>(64-recentBits)]
+	if recent.key == key {
+		return recent.site
+	}
+	if all.byStack[key] == nil {
+		all.byStack[key] = all.classify(e)
+	}
+	recent.key, recent.site = key, all.byStack[key]
+	return recent.site
+}
+
+func hashOf(stack []uintptr) (key uint64) {
+	for _, pc := range stack {
+		key = (key>>32 ^ key ^ uint64(pc)) * 0x9e3779b97f4a7c15
+	}
+	return key
+}
+
+// innermostLine is bubble.InnermostLine with a cache.
+func (all *Sites) innermostLine() string {
+	key := hashOf(bubble.CurrentStack())
+	line, known := all.lines[key]
+	if !known {
+		line = bubble.InnermostLine()
+		all.lines[key] = line
+	}
+	return line
+}
+
+func (all *Sites) classify(e *bubble.Event) *Site {
+	o := bubble.OriginOf(e)
+	s := &Site{isKnown: o.Package != "", isPart: o.IsPart, line: o.Line, isNamed: all.scope.Has(o), isSpecial: all.isSpecial(e.Op, o), hash: Hash(path.Base(o.File) + " " + e.Op)}
+	if o.IsLibrary() {
+		s.library = all.number(o.Package)
+	}
+	if o.File != "" {
+		s.place = fmt.Sprintf("%s:%d", path.Base(o.File), o.Line)
+	}
+	all.Unused = slices.DeleteFunc(all.Unused, o.IsIn)
+	return s
+}
+
+// number returns a positive number for a package.
+func (all *Sites) number(pkg string) int {
+	if all.numbers[pkg] == 0 {
+		all.numbers[pkg] = len(all.numbers) + 1
+	}
+	return all.numbers[pkg]
+}
+
+// packageAt returns the number of the package of a function.
+func (all *Sites) packageAt(pc uintptr) int {
 	pkg, known := all.packages[pc]
 	if !known {
-		pkg = bubble.PackageOf(runtime.FuncForPC(pc).Name())
+		pkg = all.number(bubble.PackageOf(runtime.FuncForPC(pc).Name()))
 		all.packages[pc] = pkg
 	}
 	return pkg
@@ -83,15 +142,14 @@ type Entry struct {
 var switchSite = new(Site)
 
 func (t *Trace) add(now time.Duration, p *Process, s *Site) {
-	t.Hash = Mix(t.Hash+uint64(now), s.hash+uint64(s.Line)<<8+uint64(p.Machine))
-	if t.Records {
-		e := Entry{At: now, Machine: p.Machine, hash: t.Hash}
-		if s.File != "" {
-			e.Line = fmt.Sprintf("%s:%d", path.Base(s.File), s.Line)
-		}
-		t.Entries = append(t.Entries, e)
+	t.Hash = Mix(t.Hash+uint64(now), s.hash+uint64(s.line)<<8+uint64(p.Machine))
+	if t.Records && len(t.Entries) < maxEntries {
+		t.Entries = append(t.Entries, Entry{now, p.Machine, s.place, t.Hash})
 	}
 }
+
+// maxEntries bounds the time and the memory of a trace. A later difference is noticed, but has no place.
+const maxEntries = 400_000
 
 // Mark adds something that the caller has done to the trace.
 func (k *Kernel) Mark(hash uint64) { k.Trace.mark(k, hash) }
@@ -107,8 +165,8 @@ func (k *Kernel) Output(data []byte) {
 
 func (t *Trace) mark(k *Kernel, hash uint64) {
 	t.add(k.now, k.current.process, &Site{hash: hash})
-	if t.Records {
-		t.Entries[len(t.Entries)-1].Line = bubble.InnermostLine()
+	if t.Records && len(t.Entries) < maxEntries {
+		t.Entries[len(t.Entries)-1].Line = k.sites.innermostLine()
 	}
 }
 

@@ -27,7 +27,7 @@ func greetingOf(r *world.Result) greeting { return greeting{r.Hash, r.Shape} }
 
 // Serve executes the jobs of another process until that ends.
 func (s *Search) Serve(jobs io.Reader, results io.Writer) {
-	r := &runner{test: s.Test}
+	r := s.newRunner()
 	in, out := json.NewDecoder(jobs), json.NewEncoder(results)
 	err := out.Encode(greetingOf(r.run(job{Plan: plan.Plan{Seed: s.Seed}, Repeats: true})))
 	for err == nil {
@@ -160,6 +160,11 @@ func (p *pool) receive(l line) {
 		result := new(world.Result)
 		if len(h.jobs) == 0 || json.Unmarshal(l.text, result) != nil {
 			p.lose(h, "sends what cannot be read")
+			return
+		}
+		if result.LacksMemory {
+			p.lose(h, "has too little memory")
+			h.Close()
 			return
 		}
 		h.jobs[0].result = result

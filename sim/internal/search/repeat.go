@@ -18,6 +18,7 @@ type job struct {
 // runner executes jobs in this process, and notices when a plan does not determine its execution.
 type runner struct {
 	test    Executor
+	causes  string // of an execution that differs
 	warmUps int
 }
 
@@ -45,28 +46,33 @@ func (r *runner) run(j job) *world.Result {
 	}
 	switch {
 	case third.Hash != second.Hash:
-		third.Refusal = difference(second, third)
+		third.Refusal = r.difference(second, third)
 	case first.Property == third.Property && r.warmUps <= maxWarmUps:
 	case j.Repeats:
-		third.Refusal = difference(first, second)
+		third.Refusal = r.difference(first, second)
 	default:
-		third.Refusal = unrepeatable(first)
+		third.Refusal = r.unrepeatable(first)
 	}
 	return third
 }
 
-const usualCauses = "The usual cause is a package-level variable, which all nodes and executions share. Others are a variable outside of the setup, " +
-	"and a range over a map with more than eight keys that are pointers."
+func (s *Search) newRunner() *runner {
+	const others = "a variable outside of the setup, and a range over a map with more than eight keys that are pointers."
+	if s.IsIsolated {
+		return &runner{test: s.Test, causes: "The usual causes are a package-level variable of a _test.go file or of Options.Shared, " + others}
+	}
+	return &runner{test: s.Test, causes: "Set Options.Isolate: the usual cause is a package-level variable, which all nodes and executions share without it. Others are " + others}
+}
 
 // difference says where two executions of one plan part. Their traces must be recorded.
-func difference(a, b *world.Result) string {
+func (r *runner) difference(a, b *world.Result) string {
 	where := place(a.Trace, b.Trace)
-	for _, r := range []*world.Result{a, b} {
-		if r.Fails() && a.Property != b.Property {
-			where += fmt.Sprintf("; only one violates %q (%s)", r.Property, r.Reason)
+	for _, result := range []*world.Result{a, b} {
+		if result.Fails() && a.Property != b.Property {
+			where += fmt.Sprintf("; only one violates %q (%s)", result.Property, result.Reason)
 		}
 	}
-	return "an execution differs when it is repeated" + where + ". " + usualCauses
+	return "an execution differs when it is repeated" + where + ". " + r.causes
 }
 
 // place returns the end of a sentence that says where two traces part.
@@ -82,6 +88,6 @@ func place(a, b kernel.Trace) string {
 	return text
 }
 
-func unrepeatable(r *world.Result) string {
-	return fmt.Sprintf("an execution violates %q (%s), but differs when it is repeated. %s", r.Property, r.Reason, usualCauses)
+func (r *runner) unrepeatable(result *world.Result) string {
+	return fmt.Sprintf("an execution violates %q (%s), but differs when it is repeated. %s", result.Property, result.Reason, r.causes)
 }

@@ -32,6 +32,8 @@ type Search struct {
 	Skew  time.Duration // the most by which a wall clock is wrong
 	Zeros bool          // see plan.Noise
 
+	IsIsolated bool // see sim.Options.Isolate
+
 	Work       int64 // unless there are Executions
 	Executions int
 	Deadline   time.Time // can be zero
@@ -99,7 +101,7 @@ const (
 
 // Run searches. An error is a *Refusal; the report is then that of the executions before.
 func (s *Search) Run() (*Report, error) {
-	r := &runner{test: s.Test}
+	r := s.newRunner()
 	calm := plan.Plan{Seed: s.Seed}
 	first := r.run(job{Plan: calm, Repeats: true})
 	report := &Report{Shape: first.Shape, Faults: make([]int, len(first.Faults)), Actions: make([]int, len(first.Actions)), Goals: make([]int, len(first.Goals))}
@@ -194,7 +196,7 @@ func (r *runner) explain(report *Report, p plan.Plan, result *world.Result, calm
 	if !result.WasStuck {
 		again := r.test.Execute(calm, world.Options{Traces: true})
 		if again.Hash != first.Hash {
-			return &Refusal{calm, difference(first, again)}
+			return &Refusal{calm, r.difference(first, again)}
 		}
 		p = shrink(r.test, p, result)
 	}
@@ -203,7 +205,7 @@ func (r *runner) explain(report *Report, p plan.Plan, result *world.Result, calm
 		return err
 	}
 	if report.Failure == nil {
-		return &Refusal{p, unrepeatable(result)}
+		return &Refusal{p, r.unrepeatable(result)}
 	}
 	report.Failure.Original = original
 	return nil

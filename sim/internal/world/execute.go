@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/sim/internal/network"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/story"
+	"github.com/caulk-go/caulk/sim/internal/variables"
 )
 
 // Test is what all executions share.
@@ -25,6 +26,8 @@ type Test struct {
 	Lost, Damaged      int
 	Date               time.Time
 	Sites              *kernel.Sites
+	Variables          *variables.Set // see kernel.Kernel
+	Memory             uint64
 	Folders            []string // that each disk has; the first is the working directory
 }
 
@@ -45,6 +48,7 @@ type Result struct {
 	Property, Reason string // of a violation
 	Refusal          string // why it could not go on
 	IsUnstarted      bool   // at the end, the function of a node had not returned
+	LacksMemory      bool   // that is the refusal
 	WasStuck         bool   // it has taken seconds to notice an endless loop
 
 	Lost    int     // nodes
@@ -83,6 +87,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	k := kernel.New(host{e}, p.Seed, p.Noise, t.Sites)
 	k.IsV1 = p.IsV1
 	k.Trace.Records = o.Traces
+	k.Variables, k.Memory = t.Variables, t.Memory
 	e.kernel = k
 	e.Faults = make([]int, len(plan.Faults()))
 	e.network = network.New(k, p.Jitter)
@@ -95,7 +100,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	done := make(chan struct{})
 	var watch sync.WaitGroup
 	watch.Go(func() { k.Watch(done, linux.ProcessorTime) })
-	bubble.Drive(t.T, p.Seed, k.Hook, w.drive)
+	k.Drive(t.T, p.Seed, w.drive)
 	close(done)
 	watch.Wait()
 
@@ -105,7 +110,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e.system.Close()
 	r := e.Result
 	r.Trace, r.Hash = k.Trace, kernel.Mix(k.Trace.Hash, kernel.Hash(r.Property))
-	r.Outputs = k.Outputs
+	r.Outputs, r.LacksMemory = k.Outputs, k.LacksMemory
 	r.Work, r.Simulated, r.WasStuck = k.Work+startCost, e.now(), k.WasStuck()
 	return &r
 }
@@ -133,6 +138,7 @@ func (w *World) drive() {
 	self := w.addMachine("test", nil)
 	self.process = w.kernel.NewProcess(0, 0)
 	self.process.Go(func() {
+		w.kernel.Initialize()
 		w.test.Setup(w)
 		w.kernel.After(0, w.begin)
 	})

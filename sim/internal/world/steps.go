@@ -83,6 +83,7 @@ func (e *execution) boot(n *Node) {
 	n.Host.PowerOn()
 	n.process = e.kernel.NewProcess(n.ID, e.drift(n))
 	n.process.Go(func() {
+		e.kernel.Initialize()
 		n.start()
 		n.IsUp, n.wasUp = true, true
 	})

@@ -43,6 +43,7 @@ func operation(function string) string {
 	for prefix, text := range map[string]string{ //tidy:unordered at most one fits
 		"runtime.chansend": "a send", "runtime.selectnbsend": "a send", "runtime.chanrecv": "a receive", "runtime.selectnbrecv": "a receive",
 		"runtime.selectgo": "a select", "runtime.closechan": "the close of a channel", "runtime.chanlen": "the len of a channel",
+		"atomic.caulk": "an atomic operation",
 	} {
 		if strings.HasPrefix(function, prefix) {
 			return text
