@@ -25,6 +25,9 @@ func (c Change) String() string {
 	return c.Field + ": " + c.Old + " → " + c.New
 }
 
+// IsRemoval reports whether the field is an element that only the old value has.
+func (c Change) IsRemoval() bool { return c.New == nothing }
+
 // Lines formats changes, one in each line, after the indent.
 func Lines(changes []Change, indent string) string {
 	var b strings.Builder

@@ -29,11 +29,7 @@ func (t *Teller) addMove(s *rules.State, m rules.Move) {
 	case rules.Return:
 		t.addReturn(s)
 	case rules.Hold:
-		if m.Call != rules.All {
-			step.What = short(step.What, longestCall)
-			step.Stack = t.site(s.Processes[m.Process].Node, s.Call(m).Call)
-		}
-		t.add(step)
+		t.addHold(step, s, m)
 	case rules.Begin, rules.Repeat:
 		if len(s.Processes) < len(s.Jobs) || len(s.Jobs) > 1 && t.waitsAfter(m) {
 			t.add(step)
@@ -43,12 +39,12 @@ func (t *Teller) addMove(s *rules.State, m rules.Move) {
 		if t.State.Jobs[m.Job].Phase == rules.Done {
 			step.What = "ends: " + short(r.Attempt(s, m.Job).Result.Text, longestAnswer)
 		}
-		t.add(step)
+		t.addAs(role{cause: t.latest[m.Process]}, step)
 	case rules.Run, rules.Choose:
 		if m.Kind == rules.Run || s.Preempts(m) || !s.Processes[m.Process].Choice.IsSwitch() {
 			site := s.Thread(m).Origin
 			step.Stack = []steps.Frame{source.Frame(site.Function, site.File, site.Line)}
-			t.add(step)
+			t.addAs(role{kind: action}, step)
 		}
 	case rules.Crash:
 		t.addCrash(step, s, m)
@@ -62,6 +58,18 @@ func (t *Teller) addMove(s *rules.State, m rules.Move) {
 	default:
 		t.add(step)
 	}
+}
+
+func (t *Teller) addHold(step steps.Step, s *rules.State, m rules.Move) {
+	if m.Call == rules.All {
+		step.What = "its process " + step.What
+		t.addAs(role{cause: t.latest[m.Process]}, step)
+		return
+	}
+	c := s.Call(m).Call
+	step.What = short(step.What, longestCall)
+	step.Stack = t.site(s.Processes[m.Process].Node, c)
+	t.addOfCall(openCall{m.Process, c}, role{}, step)
 }
 
 // addReturn adds a step for each fake that a Return has changed.
@@ -118,33 +126,38 @@ func (t *Teller) addCall(step steps.Step, s *rules.State, m rules.Move) {
 		step.What = call + ": " + impatience(s.Call(m), s.Now)
 	}
 	all := t.Story.Steps
-	effect := t.effects[openCall{m.Process, c}]
+	open := openCall{m.Process, c}
+	effect := t.effects[open]
+	isOvertaken := t.latest[m.Process] != t.causes[open] // by another call of its process
+	addFault := func(text string) {
+		all[effect].What += ", but " + printable.Line(text)
+		all[effect].Fault = true
+		t.roles[effect].isCostly = t.roles[effect].isCostly || t.State.Spent() > s.Spent()
+	}
+	addLateAnswer := func(format string) {
+		text := func(number int) string { return fmt.Sprintf(format, number) }
+		t.addOfCall(open, role{kind: lateAnswer, cited: effect + 1, text: text}, step)
+	}
 	switch {
 	case m.Kind == rules.Effect:
 		t.addEffect(step, s, m)
 	case p.Mark(c).Answer == nil || m.Kind == rules.GiveUp:
 		step.What = short(step.What, longestCall)
-		t.add(step)
+		t.addOfCall(open, role{kind: action}, step)
 	case m.Kind == rules.Timeout && t.State.Processes[m.Process].Open(c).Overdue:
-		all[effect].What += ", but the answer is late"
-		all[effect].Fault = true
+		addFault("the answer is late")
 	case m.Kind == rules.Timeout:
-		all[effect].What += ", but the answer is lost"
-		all[effect].Fault = true
+		addFault("the answer is lost")
+	case m.Kind == rules.Error && m.Choice == 0:
+		addFault(failure(t.rules, s, m) + " before the answer")
 	case m.Kind == rules.Error:
-		all[effect].What += ", but " + printable.Line(failure(t.rules, s, m))
-		if m.Choice == 0 {
-			all[effect].What += " before the answer"
-		}
-		all[effect].Fault = true
+		addFault(failure(t.rules, s, m))
 	case m.Span == rules.Moment && effect == len(all)-1:
 		all[effect].What += ", which takes a microsecond"
 	case s.Call(m).Overdue:
-		step.What = "the answer of " + short(c.Text, longestCall) + " reaches the connection only now"
-		t.add(step)
-	case effect < len(all)-1 && (len(p.Jobs) > 1 || len(p.Calls) > 1 || all[effect].Time < t.now() || s.Used.Cancels > 0): // memory, time or the context can have changed
-		step.What = "receives the answer of " + short(c.Text, longestCall) + " only now"
-		t.add(step)
+		addLateAnswer("the answer of step %d reaches the connection only now")
+	case effect < len(all)-1 && (len(p.Jobs) > 1 || isOvertaken || all[effect].Time < t.now() || s.Used.Cancels > 0): // memory, time or the context can have changed
+		addLateAnswer("receives the answer of step %d only now")
 	}
 }
 
@@ -169,23 +182,31 @@ func (t *Teller) addEffect(step steps.Step, s *rules.State, m rules.Move) {
 	t.effects[openCall{m.Process, c.Call}] = len(t.Story.Steps)
 	step.Call = &steps.Call{From: step.Lane, Sent: len(t.Story.Steps)}
 	step.Lane = c.Fake
-	t.add(step)
+	r := role{kind: action}
+	if outcome.Answer != nil {
+		r.subject = c.Text
+	}
+	t.addOfCall(openCall{m.Process, c.Call}, r, step)
 }
 
 func (t *Teller) addLanding(step steps.Step, s *rules.State, stray rules.Stray) {
 	sent := t.abandoned[stray.Number]
-	t.cited = max(t.cited, sent)
 	outcome := t.rules.LateOutcome(stray, s.Data[stray.Call.Fake], s.Now).Effect
-	step.What = fmt.Sprintf("%s (sent before step %d, arrives only now)", t.effectText(request{openCall{-1, stray.Call}, stray.Number}, outcome), sent)
+	effect := t.effectText(request{openCall{-1, stray.Call}, stray.Number}, outcome)
+	r := role{kind: action, cause: sent, cited: sent}
+	r.text = func(number int) string {
+		return fmt.Sprintf("%s (sent before step %d, arrives only now)", effect, number)
+	}
 	from := t.processLane(stray.Node.Path()[0].Input.Job)
 	if stray.EndsSession() {
+		r.text = nil
 		step.Who = t.Story.Lanes[from]
 		step.What = t.connections[stray.Call.Session] + stray.Call.Text + ": the server notices that the connection is gone"
 	}
 	step.Stack = t.site(stray.Node, stray.Call)
 	step.Lane = stray.Call.Fake
 	step.Call = &steps.Call{From: from, Sent: sent - 1}
-	t.add(step)
+	t.addAs(r, step)
 }
 
 // addCrash adds a step for each attempt that is lost, at the call in which it waits.
@@ -210,10 +231,10 @@ func (t *Teller) addCrash(step steps.Step, s *rules.State, m rules.Move) {
 				lost.Stack = t.site(p.Node, c.Call)
 			}
 		}
-		t.add(lost)
+		t.addAs(role{cause: t.latest[m.Process]}, lost)
 	}
 	if len(t.Story.Steps) == before {
-		t.add(step)
+		t.addAs(role{cause: t.latest[m.Process]}, step)
 	}
 }
 
@@ -240,7 +261,8 @@ func (t *Teller) effectText(r request, e fake.Effect) string {
 	case !goesOn:
 	case before.step == last && t.Story.Steps[last].Logs == nil:
 		text = before.call
-		t.Story.Steps = t.Story.Steps[:last]
+		t.causes[r.openCall] = t.roles[last].cause
+		t.removeLast()
 	default:
 		text = "goes on with " + beginning(text)
 	}

@@ -6,7 +6,6 @@ package story
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -28,7 +27,7 @@ func Tell(r *rules.Rules, moves []rules.Move, adapters source.Adapters) *steps.S
 		t.Next()
 	}
 	story := t.End()
-	story.Steps = fold(story.Steps, t.cited)
+	story.Steps = fold(story, t.roles, len(moves) > 0 && moves[len(moves)-1].Kind != rules.Wait)
 	return story
 }
 
@@ -45,12 +44,15 @@ type Teller struct {
 	waited    time.Duration    // the time in the last step, if it is a pause
 	effects   map[openCall]int // the index of the step with a call's effect
 	abandoned []int            // for each stray, the number of the step in which it lost its caller
-	cited     int              // the highest number to which a step refers
 	logged    map[*history.Node]bool
 	presented map[*fake.Data]any
 
 	unfinished  map[request]lastEffect // of the commands that continue
 	connections map[string]string      // see nameConnections
+
+	roles  []role           // of each step
+	causes map[openCall]int // for each open call, the role.cause of its next step
+	latest map[int]int      // for each process, the cause of what it does next; time resets it
 }
 
 type openCall struct {
@@ -63,7 +65,7 @@ func NewTeller(r *rules.Rules, moves []rules.Move, adapters source.Adapters) *Te
 	t := &Teller{
 		rules: r, adapters: adapters, moves: moves,
 		effects: map[openCall]int{}, logged: map[*history.Node]bool{}, presented: map[*fake.Data]any{},
-		unfinished: map[request]lastEffect{},
+		unfinished: map[request]lastEffect{}, causes: map[openCall]int{}, latest: map[int]int{},
 	}
 	host := r.Table.Host
 	for _, f := range host.Fakes {
@@ -73,7 +75,7 @@ func NewTeller(r *rules.Rules, moves []rules.Move, adapters source.Adapters) *Te
 		t.Story.Lanes = append(t.Story.Lanes, printable.Line(ProcessName(host, i)))
 	}
 	t.State = t.rules.Start()
-	t.Story.Start.Data = t.data()
+	t.Story.Start.Data = t.data(t.State)
 	t.addLogs()
 	return t
 }
@@ -87,8 +89,13 @@ func (t *Teller) Next() bool {
 	}
 	t.State = next
 	t.made++
+	told := len(t.roles)
 	t.addTime(s, m)
 	t.addMove(s, m)
+	for i := told; i < len(t.roles); i++ {
+		t.roles[i].isCostly = next.Spent() > s.Spent()
+	}
+	t.passOnCause(s, m)
 	t.addRestarts()
 	t.forgetAbandoned()
 	for len(t.abandoned) < next.Abandoned {
@@ -98,13 +105,32 @@ func (t *Teller) Next() bool {
 	return true
 }
 
+// passOnCause records the cause of the calls that are new since a state.
+func (t *Teller) passOnCause(s *rules.State, m rules.Move) {
+	switch {
+	case m.Kind == rules.Wait || m.Kind == rules.Stall:
+		clear(t.latest)
+	case m.Kind.IsOfCall():
+		t.latest[m.Process] = t.causes[openCall{m.Process, s.Call(m).Call}]
+	case m.Kind != rules.Run && m.Kind != rules.Choose:
+		delete(t.latest, m.Process)
+	}
+	for i, p := range t.State.Processes {
+		for _, c := range p.Calls {
+			if s.Processes[i].Open(c.Call).Call == nil {
+				t.causes[openCall{i, c.Call}] = t.latest[i]
+			}
+		}
+	}
+}
+
 // End completes the story after the last move.
 func (t *Teller) End() *steps.Story {
 	last := len(t.Story.Steps) - 1
 	hasFailed := func(p rules.Process) bool { return cmp.Or(p.Failure, p.NewFailure) != nil }
 	isStuck := t.State.Failure != nil && !slices.ContainsFunc(t.State.Processes, hasFailed)
 	if t.waited > 0 && (t.State.Pause.Over || isStuck) && len(t.Story.Steps[last].Logs) == 0 { // nothing happens in this pause
-		t.Story.Steps = t.Story.Steps[:last]
+		t.removeLast()
 	}
 	for i, p := range t.State.Processes {
 		if f := cmp.Or(p.Failure, p.NewFailure); f != nil && f.Property == process.NoPanic {
@@ -140,54 +166,46 @@ func (t *Teller) clockLane() int { return t.processLane(len(t.State.Processes)) 
 // now hides the microseconds that starts and errors take.
 func (t *Teller) now() time.Duration { return t.State.Now.Truncate(time.Millisecond) }
 
-func (t *Teller) add(s steps.Step) {
+// add adds the step of an event.
+func (t *Teller) add(s steps.Step) { t.addAs(role{}, s) }
+
+func (t *Teller) addAs(r role, s steps.Step) {
+	if r.text != nil {
+		s.What = r.text(r.cited)
+	}
 	s.Who = printable.Line(s.Who)
 	s.What = printable.Line(s.What)
 	s.Moves = t.made
 	s.Time = t.now()
-	s.Data = t.data()
+	s.Data = t.data(t.State)
 	t.Story.Steps = append(t.Story.Steps, s)
+	t.roles = append(t.roles, r)
 	t.waited = 0
 }
 
-func (t *Teller) data() (all []any) {
-	for i, d := range t.State.Data {
+// addOfCall adds a step of an open call.
+func (t *Teller) addOfCall(c openCall, r role, s steps.Step) {
+	r.cause = t.causes[c]
+	t.addAs(r, s)
+	t.causes[c] = len(t.roles)
+}
+
+func (t *Teller) removeLast() steps.Step {
+	last := len(t.roles) - 1
+	s := t.Story.Steps[last]
+	t.Story.Steps = t.Story.Steps[:last]
+	t.roles = t.roles[:last]
+	return s
+}
+
+func (t *Teller) data(s *rules.State) (all []any) {
+	for i, d := range s.Data {
 		if _, known := t.presented[d]; !known {
 			t.presented[d] = t.rules.Table.Host.Fakes[i].Present(d.Value)
 		}
 		all = append(all, t.presented[d])
 	}
 	return all
-}
-
-// addTime adds the time that has passed in a move. A pause is one step, however many waits it has.
-func (t *Teller) addTime(s *rules.State, m rules.Move) {
-	passed := t.State.Now - s.Now
-	if m.Kind == rules.Stall {
-		t.add(steps.Step{Who: clock, What: fmt.Sprint("everything stalls for ", rounded(passed)), Lane: t.clockLane(), Fault: true})
-		return
-	}
-	if passed < time.Millisecond/2 {
-		return
-	}
-	var logs []steps.Log
-	if last := len(t.Story.Steps) - 1; t.waited > 0 && m.Kind == rules.Wait {
-		passed += t.waited
-		logs = t.Story.Steps[last].Logs
-		t.Story.Steps = t.Story.Steps[:last]
-	}
-	t.add(steps.Step{Who: clock, What: fmt.Sprint(rounded(passed), " later"), Lane: t.clockLane(), Logs: logs})
-	if m.Kind == rules.Wait {
-		t.waited = passed
-	}
-}
-
-// rounded hides the milliseconds that the clock adds.
-func rounded(d time.Duration) time.Duration {
-	if d < time.Second {
-		return max(d-1, time.Millisecond).Truncate(time.Millisecond)
-	}
-	return d.Round(50 * time.Millisecond)
 }
 
 // addLogs adds what the processes have written since the last call.
@@ -224,47 +242,4 @@ func (t *Teller) addRestarts() {
 		what := "exits, and starts again: " + short(n.NewFailure.Reason, longestAnswer)
 		t.add(steps.Step{Who: ProcessName(t.rules.Table.Host, i), What: what, Lane: t.processLane(i), Crash: true})
 	}
-}
-
-// fold replaces the repetitions of a block of steps by one step, if there are many. The first steps
-// keep their numbers.
-func fold(all []steps.Step, first int) []steps.Step {
-	const longest, many = 30, 3
-	for i := first; i < len(all); i++ {
-		for length := 1; length <= longest; length++ {
-			n := repetitions(all[i:], length)
-			if n < many {
-				continue
-			}
-			end := i + length*(n+1)
-			last := all[end-1]
-			what := fmt.Sprintf("from step %d on, the same happens %d more times", i+1, n)
-			if passed := last.Time - all[i+length-1].Time; passed > 0 {
-				what += fmt.Sprint(", in ", rounded(passed))
-			}
-			all = slices.Replace(all, i+length, end, steps.Step{Who: "…", What: what, Lane: last.Lane, Moves: last.Moves, Time: last.Time, Data: last.Data})
-			break
-		}
-	}
-	for i, s := range all {
-		if s.Call != nil && s.Call.Sent >= first { // it does not arrive late
-			s.Call.Sent = i
-		}
-	}
-	return all
-}
-
-// repetitions returns how often the first block of some steps is repeated directly after it.
-func repetitions(all []steps.Step, length int) int {
-	end := length
-	for end < len(all) && isRepetition(all[end], all[end-length]) {
-		end++
-	}
-	return end/length - 1
-}
-
-// isRepetition ignores how long a rest is, because delays grow.
-func isRepetition(a, b steps.Step) bool {
-	bothRest := a.Who == clock && !a.Fault && !b.Fault
-	return a.Who == b.Who && (bothRest || a.What == b.What) && a.Site() == b.Site()
 }
