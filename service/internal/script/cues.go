@@ -12,18 +12,32 @@ import (
 // cue is a move, with what identifies it in other states.
 type cue struct {
 	rules.Move
-	actor rules.Actor
+	subject
 
 	// Of a request in flight that lands: the move in which it has lost its caller, and its effect before that.
 	sent   int
 	effect *cue
 }
 
+// subject is what a move is about, in any state.
+type subject struct {
+	actor rules.Actor
+	call  *process.Call // or nil
+}
+
+func subjectOf(r *rules.Rules, s *rules.State, m rules.Move) subject {
+	about := subject{actor: r.ActorOf(s, m)}
+	if m.Kind.IsOfCall() {
+		about.call = s.Call(m).Call
+	}
+	return about
+}
+
 type cues []cue
 
 func cuesOf(e *judge.Execution) (s cues) {
 	for i, m := range e.Moves {
-		c := cue{Move: m, actor: e.Rules.ActorOf(e.States[i], m)}
+		c := cue{Move: m, subject: subjectOf(e.Rules, e.States[i], m)}
 		if m.Kind == rules.Land && !e.States[i].IsStep(m) {
 			c.sent = slices.IndexFunc(e.States, func(s *rules.State) bool { return s.Abandoned > m.Call }) - 1
 			c.effect = effectOf(e, c.sent, e.States[i].Stray(m))
@@ -37,42 +51,54 @@ func cuesOf(e *judge.Execution) (s cues) {
 func effectOf(e *judge.Execution, i int, stray rules.Stray) *cue {
 	s, m := e.States[i], rules.Move{Kind: rules.Effect, Process: e.Moves[i].Process}
 	m.Call = slices.IndexFunc(s.Processes[m.Process].Calls, func(o process.Open) bool { return o.Call == stray.Call })
-	return &cue{Move: m, actor: e.Rules.ActorOf(s, m)}
+	return &cue{Move: m, subject: subjectOf(e.Rules, s, m)}
 }
 
-// play makes the moves of the cues that are possible, and then completes the execution.
-func (s cues) play(m *judge.Monitor) *judge.Execution {
-	e := m.Start()
-	faultless := *m.Rules
-	faultless.Budget.Faults = rules.Faults{}
-	for _, c := range s {
-		r := &faultless
-		if c.Kind.IsFault() {
-			r = m.Rules
-		}
+// play continues an execution with the cues, as far as it can go on, and then completes it. act makes the moves for one cue.
+func (s cues) play(e *judge.Execution, act func(i int, c cue)) {
+	for i, c := range s {
 		if !e.CanGoOn() {
 			break
 		}
-		if move, found := c.find(r, e.Last()); found {
-			e.Make(move)
-		}
+		act(i, c)
 	}
 	e.Complete()
-	return e
 }
 
-// find returns the move of a cue in a state, or the most similar one.
-func (c cue) find(r *rules.Rules, s *rules.State) (move rules.Move, found bool) {
+// find returns the move of a cue after an execution, or the most similar one.
+func (c cue) find(e *judge.Execution) (move rules.Move, found bool) {
+	r, s := *e.Rules, e.Last()
+	if !c.Kind.IsFault() {
+		r.Budget.Faults = rules.Faults{} // listing them is work
+	}
+	best := -1
 	for _, m := range r.Moves(nil, s) {
 		m.Span = c.Span
 		m = m.WithPatience(c.Patience())
-		isSimilar := m.Kind == c.Kind && m.Choice == c.Choice && (m.Process < 0 || r.ActorOf(s, m) == c.actor)
-		if isSimilar && (!found || m == c.Move) {
+		if m.Kind != c.Kind || m.Choice != c.Choice {
+			continue
+		}
+		other := cue{Move: m, subject: subjectOf(&r, s, m)}
+		if likeness := c.likeness(other); likeness > best && (m.Process < 0 || other.actor == c.actor) {
 			move = m
-			found = true
+			best = likeness
 		}
 	}
-	return move, found
+	return move, best >= 0
+}
+
+// likeness ranks the moves of one kind and actor. All loops of a process are one actor, so only their calls tell them apart.
+func (c cue) likeness(other cue) (n int) {
+	switch {
+	case c.call == other.call:
+		n = 4
+	case c.call.Fake == other.call.Fake && c.call.Method == other.call.Method:
+		n = 2
+	}
+	if c.Move == other.Move {
+		n++
+	}
+	return n
 }
 
 // patiently repeats an execution with more patience from one of its moves on, and completes it. The moves after that one keep their
@@ -89,20 +115,16 @@ func withoutOverlaps(e *judge.Execution, from int) *judge.Execution {
 func repeat(e *judge.Execution, from int, p rules.Patience, makeMove func(*judge.Execution, rules.Move)) *judge.Execution {
 	other := e.Under(e.Rules).Follow(e.Moves[:from])
 	other.MinPatience = p
-	for i, c := range cuesOf(e)[from:] {
-		if !other.CanGoOn() {
-			break
-		}
+	cuesOf(e)[from:].play(other, func(i int, c cue) {
 		if c.Kind == rules.Wait {
 			after := e.States[from+i+1]
 			other.MinPatience = max(p, c.Patience())
 			span := rules.Span{Length: after.Pause.Length, Exact: c.Span.Exact || c.Span.Length != after.Pause.Length}
 			catchUp(other, span, after.Now, makeMove)
-		} else if move, found := c.find(e.Rules, other.Last()); found {
+		} else if move, found := c.find(other); found {
 			makeMove(other, move)
 		}
-	}
-	other.Complete()
+	})
 	return other
 }
 
@@ -125,30 +147,16 @@ func catchUp(e *judge.Execution, span rules.Span, until time.Duration, makeMove 
 
 func isWait(m rules.Move) bool { return m.Kind == rules.Wait }
 
-// subject is what a step is about, in any state.
-type subject struct {
-	actor rules.Actor
-	call  *process.Call // or nil
-}
-
 // stepsOf returns the steps of a process that need no preemption, with their subjects.
 func stepsOf(e *judge.Execution, i int) (moves []rules.Move, subjects []subject) {
 	s := e.Last()
 	for _, m := range e.Rules.Moves(nil, s) {
 		if m.Process == i && s.IsStep(m) && !s.Costs(m) && !s.IsHeld(m) {
 			moves = append(moves, m)
-			subjects = append(subjects, subjectOf(e, m))
+			subjects = append(subjects, subjectOf(e.Rules, s, m))
 		}
 	}
 	return moves, subjects
-}
-
-func subjectOf(e *judge.Execution, m rules.Move) subject {
-	about := subject{actor: e.Rules.ActorOf(e.Last(), m)}
-	if m.Kind == rules.Effect || m.Kind == rules.Answer || m.Kind == rules.GiveUp {
-		about.call = e.Last().Call(m).Call
-	}
-	return about
 }
 
 // makeTurn makes a move. After a step, it goes on with those of its process that continue it, or have just become possible.
@@ -157,7 +165,7 @@ func makeTurn(e *judge.Execution, m rules.Move) {
 		e.Make(m)
 		return
 	}
-	own := subjectOf(e, m)
+	own := subjectOf(e.Rules, e.Last(), m)
 	_, others := stepsOf(e, m.Process)
 	others = slices.DeleteFunc(others, func(s subject) bool { return s == own })
 	for goesOn := e.Make(m); goesOn && e.CanGoOn(); {

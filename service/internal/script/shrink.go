@@ -19,7 +19,9 @@ type pass func(cues) iter.Seq[cues]
 func Shrink(e *judge.Execution, delays []time.Duration, mustStop func() bool) *judge.Execution {
 	withPlainSpans := func(s cues) iter.Seq[cues] { return s.withPlainSpans(delays) }
 	withoutPatience := func(s cues) iter.Seq[cues] { return s.withPatience(e.MinPatience) }
-	return improve(e, mustStop, withoutPatience, cues.withoutFaults, cues.withoutActors, withPlainSpans, cues.withoutStrays, cues.withFewerSwitches, cues.withoutDelays, cues.withoutParts)
+	e = withEarlyStall(e, delays, mustStop)
+	return improve(e, mustStop, withoutPatience, cues.withoutFaults, cues.withPlainEnd, cues.withoutActors, cues.withoutTurns,
+		cues.withoutStrays, cues.withoutDelays, withPlainSpans, cues.withFewerSwitches, cues.withoutParts)
 }
 
 // Tidy is Shrink for an execution that is as short as can be: calls arrive, and answers come back, without delay unless the
@@ -29,30 +31,118 @@ func Tidy(e *judge.Execution, mustStop func() bool) *judge.Execution {
 }
 
 func improve(e *judge.Execution, mustStop func() bool, passes ...pass) *judge.Execution {
-	for improved := true; improved; {
-		improved = false
-		for _, pass := range passes {
-			for simpler := firstSimpler(e, pass, mustStop); simpler != nil; simpler = firstSimpler(e, pass, mustStop) {
-				e = simpler
-				improved = true
+	for {
+		before := e
+		for _, variants := range passes {
+			e = variants.apply(e, mustStop)
+		}
+		if e == before {
+			return e
+		}
+	}
+}
+
+// apply tries each variant once. After a success, it goes on at the same place among the variants of the result: those before have
+// just failed, and trying them again would use up the work on a long execution.
+func (variants pass) apply(e *judge.Execution, mustStop func() bool) *judge.Execution {
+	for failed := 0; ; {
+		var simpler *judge.Execution
+		simpler, failed = variants.firstSimpler(e, failed, mustStop)
+		if simpler == nil {
+			return e
+		}
+		e = simpler
+	}
+}
+
+// firstSimpler returns the first variant from an index on that is simpler and has the same violation, and its index; or nil.
+func (variants pass) firstSimpler(e *judge.Execution, from int, mustStop func() bool) (simpler *judge.Execution, index int) {
+	for s := range variants(cuesOf(e)) {
+		if mustStop() {
+			break
+		}
+		if index >= from {
+			other := s.inPlaceOf(e, e.MinPatience)
+			if isSimpler(other, e) {
+				return other, index
 			}
+		}
+		index++
+	}
+	return nil, index
+}
+
+// inPlaceOf plays a variant of an execution, and completes it with a patience.
+//
+// Most variants lose the violation, and their loops would then run to the end of the test. So
+// it stops when it has more steps than the original. With fewer faults, it may have twice as many.
+func (s cues) inPlaceOf(original *judge.Execution, p rules.Patience) *judge.Execution {
+	most := countSteps(original)
+	limited := original.Under(original.Rules)
+	limited.MinPatience = p
+	limited.MustStop = func(e *judge.Execution) bool {
+		n := countSteps(e)
+		isTooLong := n > 2*most || n > most && e.Last().Spent() >= original.Last().Spent()
+		return isTooLong || original.MustStop != nil && original.MustStop(e)
+	}
+	e := limited.Start()
+	s.play(e, func(_ int, c cue) {
+		if m, found := c.find(e); found {
+			e.Make(m)
+		}
+	})
+	e.Monitor = original.Monitor
+	return e
+}
+
+// countSteps returns the number of the moves other than waits.
+func countSteps(e *judge.Execution) int {
+	return count(e.Moves, func(k rules.Kind) bool { return k != rules.Wait })
+}
+
+// hasSlowLoops reports whether loops were parked on the way to a violation that comes before the end. Every execution parks them to get to the end.
+func hasSlowLoops(e *judge.Execution) bool {
+	return e.Last().Met&rules.LoopParked != 0 && e.Last().Pause.Length < e.Rules.Assume.Settle*2
+}
+
+// faultsOf returns the faults and preemptions of an execution. Slow loops are as good as one.
+func faultsOf(e *judge.Execution) int {
+	if hasSlowLoops(e) {
+		return max(e.Last().Spent(), 1)
+	}
+	return e.Last().Spent()
+}
+
+// withEarlyStall replaces the parking of loops by a stall after one of the first writes, if that has the same violation in fewer steps.
+// Both let a lease end, but loops are parked only after many turns, which no pass can leave out.
+func withEarlyStall(e *judge.Execution, delays []time.Duration, mustStop func() bool) *judge.Execution {
+	if !hasSlowLoops(e) || e.Rules.Budget.Timeouts == 0 {
+		return e
+	}
+	const stallPatience = 16 // so that the loops are not parked again
+	stall := cue{Move: rules.Move{Kind: rules.Stall, Process: -1, Span: rules.Span{Length: delays[len(delays)/2]}}}
+	s := cuesOf(e)
+	data := e.States[0].Data
+	tries := 3
+	for i, c := range s {
+		if tries == 0 || mustStop() {
+			break
+		}
+		if c.Kind != rules.Wait || slices.Equal(e.States[i].Data, data) {
+			continue
+		}
+		data = e.States[i].Data
+		tries--
+		other := slices.Concat(s[:i+1], cues{stall}).inPlaceOf(e, max(e.MinPatience, stallPatience))
+		if isSimpler(other, e) {
+			return other
 		}
 	}
 	return e
 }
 
-// firstSimpler returns the first variant of an execution that is simpler, and has the same violation; or nil.
-func firstSimpler(e *judge.Execution, variants pass, mustStop func() bool) *judge.Execution {
-	for s := range variants(cuesOf(e)) {
-		if mustStop() {
-			break
-		}
-		other := s.play(e.Monitor)
-		if other.Violated() == e.Violated() && slices.Compare(complexity(other), complexity(e)) < 0 {
-			return other
-		}
-	}
-	return nil
+func isSimpler(other, e *judge.Execution) bool {
+	return other.Violated() == e.Violated() && slices.Compare(complexity(other), complexity(e)) < 0
 }
 
 // complexity returns the faults, the steps and events, the requests in flight, the delayed moves, the switches between actors,
@@ -83,7 +173,18 @@ func complexity(e *judge.Execution) []int64 {
 			passed += e.States[i+1].Now - e.States[i].Now
 		}
 	}
-	return []int64{int64(e.Last().Spent()), int64(len(s)) - waits, strays, delayed, switches, waits, exact, int64(passed)}
+	return []int64{int64(faultsOf(e)), int64(len(s)) - waits, strays, delayed, switches, waits, exact, int64(passed)}
+}
+
+// withPlainEnd leaves out the cues after a fault, so that the rest of the execution has the usual order.
+func (s cues) withPlainEnd() iter.Seq[cues] {
+	return func(yield func(cues) bool) {
+		for n := range s {
+			if n > 0 && s[n-1].Kind.IsFault() && !yield(s[:n]) {
+				return
+			}
+		}
+	}
 }
 
 func (s cues) withoutFaults() iter.Seq[cues] {
@@ -122,15 +223,20 @@ func (s cues) withoutStrays() iter.Seq[cues] {
 
 // isDelayed reports whether move i is an answer or an end, and others have moved since it has become possible.
 func (s cues) isDelayed(i int) bool {
-	return (s[i].Kind == rules.Answer || s[i].Kind == rules.End) && s[i-1].actor != s[i].actor
+	return (s[i].Kind == rules.Answer || s[i].Kind == rules.End) && !s[i].continues(s[i-1])
 }
 
-// withoutDelays makes a delayed move directly after the one before it of the same actor.
+// continues reports whether an earlier move is of the same actor, and for an answer, of the same call.
+func (c cue) continues(earlier cue) bool {
+	return c.actor == earlier.actor && (c.Kind != rules.Answer || c.call == earlier.call)
+}
+
+// withoutDelays makes a delayed move directly after the one that it continues.
 func (s cues) withoutDelays() iter.Seq[cues] {
 	return func(yield func(cues) bool) {
 		for i, c := range s {
 			k := i
-			for k > 0 && s[k-1].actor != c.actor {
+			for k > 0 && !c.continues(s[k-1]) {
 				k--
 			}
 			if s.isDelayed(i) && !yield(slices.Concat(s[:k], s[i:i+1], s[k:i], s[i+1:])) {
@@ -202,6 +308,25 @@ func (s cues) withoutParts() iter.Seq[cues] {
 		for size := len(s) / 2; size > 0; size /= 2 {
 			for end := len(s); end >= size; end -= size {
 				if !yield(slices.Concat(s[:end-size], s[end:])) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// withoutTurns is withoutParts for parts that begin with a wait, and so consist of whole turns of loops.
+func (s cues) withoutTurns() iter.Seq[cues] {
+	var starts []int
+	for i, c := range s {
+		if c.Kind == rules.Wait {
+			starts = append(starts, i)
+		}
+	}
+	return func(yield func(cues) bool) {
+		for size := len(starts) / 2; size > 0; size /= 2 {
+			for i := 0; i+size < len(starts); i += size {
+				if !yield(slices.Concat(s[:starts[i]], s[starts[i+size]:])) {
 					return
 				}
 			}
