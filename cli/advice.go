@@ -29,7 +29,7 @@ const (
 // explanation returns when a search explains its size: only if an output shows it.
 func explanation(c *command.Call) explorer.Explain {
 	switch {
-	case c.IsService || c.Bool("quiet") && !c.IsSet("json", "markdown", "html", "junit"):
+	case c.Bool("quiet") && !c.IsSet("json", "markdown", "html", "junit"):
 		return explorer.ExplainNever
 	case c.Bool("verbose"):
 		return explorer.ExplainAlways

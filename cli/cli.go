@@ -88,7 +88,7 @@ func endingInOrder(cmd *command.Command) *command.Command {
 func newProgram(path string, std Streams) command.Program {
 	p := command.Program{
 		Name: strings.TrimSuffix(filepath.Base(path), ".exe"), Invocation: invocation(path),
-		Stdin: std.In, Stdout: std.Out, Stderr: std.Err,
+		Stdin: std.In, Stdout: std.Out, Stderr: std.Err, Subject: agentsSubject{},
 	}
 	p.Commands = []*command.Command{
 		algosCommand(),

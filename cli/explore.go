@@ -13,9 +13,9 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
 )
 
 // exploreCommand explores every state of a system.
@@ -46,19 +46,24 @@ The first interrupt ends the search with a report, and leaves a second for the o
 	}
 }
 
-func explore(c *command.Call) error {
+// readExplore reads the flags of explore, and opens its outputs.
+func readExplore(c *command.Call) (*model.System, explorer.Options, *output.Files) {
 	sys, options := flags.ReadResumable(c)
-	if options.Cover = c.Bool("cover"); options.Cover && c.Bool("quiet") && !c.IsSet("json", "markdown") {
+	options.Cover = c.Bool("cover")
+	if options.Cover && c.Bool("quiet") && !c.IsSet("json", "markdown") {
 		c.Failf("--cover: no output shows the coverage; omit --quiet, or add --json or --markdown FILE")
 	}
-	if c.IsSet("itf") && c.IsService {
-		c.Failf("--itf: the states of a service are not values that a file can hold; use --json or --html")
-	}
 	out := output.Open(c, "dot", "svg", "png", "json", "sequence", "junit", "sarif", "markdown", "html", "itf")
-	options.Graph, options.Explain = graph(c), explanation(c)
+	options.Graph = graph(c)
 	options.CheapLabels = !c.IsSet("json") && !writesDOT(c)
 	out.Protect("checkpoint")
 	out.Protect("resume")
+	return sys, options, out
+}
+
+func explore(c *command.Call) error {
+	sys, options, out := readExplore(c)
+	options.Explain = explanation(c)
 	r, err := search(c, sys, options)
 	unsaved, _ := errors.AsType[*explorer.CheckpointError](err) // there is a report, but no checkpoint
 	if err != nil && unsaved == nil {
@@ -73,7 +78,7 @@ func explore(c *command.Call) error {
 	switch file := options.Checkpoint; {
 	case unsaved != nil: // this does not change the exit status
 		c.Logf("%s", unsaved)
-	case file != "" && unfinished && !c.Bool("quiet") && !c.IsService:
+	case file != "" && unfinished && !c.Bool("quiet"):
 		states := r.States
 		if saved, err := explorer.ReadCheckpoint(file); err == nil { // after a lost machine, the report can have fewer
 			states = saved.States
@@ -97,7 +102,7 @@ func commandsFor(c *command.Call, sys *model.System, r *explorer.Report) report.
 	switch {
 	case r.Effort != nil:
 		commands.Next = c.Shell("explore", append(setting, "--effort", strconv.Itoa(more*r.Effort.Amount))...)
-	case !c.IsService && command.EndedEarly(r) && r.States >= leastAdvised:
+	case command.EndedEarly(r) && r.States >= leastAdvised:
 		commands.Next = c.Shell("explore", append(setting, "--effort", "1")...)
 	}
 	return commands
@@ -106,17 +111,40 @@ func commandsFor(c *command.Call, sys *model.System, r *explorer.Report) report.
 // search explores a system, and shows the progress on standard error. If the flags have an
 // error, it returns that instead.
 func search(c *command.Call, sys *model.System, o explorer.Options) (*explorer.Report, error) {
+	if c.Err() != nil {
+		return nil, c.Err()
+	}
+	defer c.Watchdog.Pause()() // a search ends with a report, and perhaps a checkpoint
+	return c.Subject.Search(c, sys, o)
+}
+
+// agentsSubject is the command.Subject of every program that does not run in the test of a service.
+type agentsSubject struct{}
+
+func (agentsSubject) ReadSystem(c *command.Call, base *trace.Setting) *model.System {
+	return flags.ReadAgents(c, base)
+}
+
+func (agentsSubject) CheckEffort(c *command.Call) {
+	for _, name := range []string{"search", "shard", "depth", "max-states", "keep-going", "checkpoint", "resume", "processes", "machines"} {
+		if c.IsSet(name) {
+			c.Check(command.Hintf("omit one of the two", "--effort and --%s: an effort chooses its own searches", name))
+		}
+	}
+}
+
+func (agentsSubject) Search(c *command.Call, sys *model.System, o explorer.Options) (*explorer.Report, error) {
 	const most = 1000
 	processes, machines := flags.Number(c, "processes", 1, most, 0), flags.Number(c, "machines", 1, most, 0)
 	if c.Err() != nil {
 		return nil, c.Err()
 	}
-	defer c.Watchdog.Pause()() // a search ends with a report, and perhaps a checkpoint
-	meter := showProgress(c, &o)
-	defer meter.Clear()
-	if c.IsService {
-		return exploreService(c, servicetest.Of(sys), o)
+	advice := ""
+	if c.Has("effort") && o.Effort == 0 && o.Search == explorer.BFS && !c.IsSet("resume", "processes", "machines") {
+		advice = "With --effort 1, caulk gives the best answer that it can get in about 15 s."
 	}
+	meter := showProgress(c, &o, advice)
+	defer meter.Clear()
 	if processes > 0 || machines > 0 {
 		return exploreTogether(c, sys, o, processes, machines)
 	}
@@ -124,18 +152,17 @@ func search(c *command.Call, sys *model.System, o explorer.Options) (*explorer.R
 }
 
 // showProgress makes a search show its progress on standard error, except with --quiet. The caller
-// clears the meter after the search.
-func showProgress(c *command.Call, o *explorer.Options) *terminal.Meter {
+// clears the meter after the search. The advice is for a search that takes long, and can be empty.
+func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal.Meter {
 	meter := terminal.NewMeter(c.Stderr)
 	if c.Bool("quiet") {
 		return meter
 	}
 	const long = 5 * time.Second
-	suggestsEffort := c.Has("effort") && !c.IsService && o.Effort == 0 && o.Search == explorer.BFS && !c.IsSet("resume", "processes", "machines")
 	o.Progress = func(progress explorer.Progress) {
-		if suggestsEffort && progress.Elapsed >= long {
-			suggestsEffort = false
-			meter.Note("Note: this search is large. With --effort 1, caulk gives the best answer that it can get in about 15 s.")
+		if advice != "" && progress.Elapsed >= long {
+			meter.Note("Note: this search is large. " + advice)
+			advice = ""
 		}
 		meter.Show(progress.Elapsed, report.Progress(progress))
 		for _, text := range progress.Growing {

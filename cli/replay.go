@@ -48,14 +48,14 @@ func replay(c *command.Call) error {
 		return err
 	}
 	sys := flags.ReadSystem(c, path.Setting)
-	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys), Unexplored: flags.UnexploredFaults(c)}
+	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys), Unexplored: c.Unexplored}
 	if err := c.Err(); err != nil {
 		if _, usage := errors.AsType[*command.UsageError](err); path.Setting == nil || usage && c.Words(replayCommand().Flags) != nil {
 			return err
 		}
 		return fmt.Errorf("%s: %s", name, c.Explain(err))
 	}
-	meter := showProgress(c, &options.Search)
+	meter := showProgress(c, &options.Search, "")
 	r, err := recheck.Path(c.Context, sys, path, options)
 	meter.Clear()
 	if err != nil {

@@ -12,9 +12,11 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
+	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
 )
 
 // ConnectTest lets service.Check run the command in TestCommand. It is called by a file that the command line
@@ -35,7 +37,11 @@ func runOnService(test servicetest.Test) int {
 	defer stop()
 	p := newProgram(line[1], Streams{os.Stdin, os.Stdout, os.Stderr})
 	p.Invocation = cmp.Or(os.Getenv(servicetest.InvocationVariable), p.Invocation)
+	p.Subject = serviceSubject{}
 	for _, cmd := range p.Commands {
+		if cmd.Name == "explore" {
+			cmd.Action = exploreService
+		}
 		withService(cmd, line[0], test)
 	}
 	return p.Run(ctx, line[2:])
@@ -55,13 +61,34 @@ func withService(cmd *command.Command, name string, test servicetest.Test) {
 		}
 		defer release()
 		c.Algorithms = []model.Algorithm{algorithm}
-		c.IsService = true
 		return action(c)
 	}
 }
 
-// exploreService searches a service.
-func exploreService(c *command.Call, service servicetest.Service, o explorer.Options) (*explorer.Report, error) {
+// exploreService is the command explore for a service. It gives no advice, because the notes of the report do.
+func exploreService(c *command.Call) error {
+	if c.IsSet("itf") {
+		return command.Usagef("--itf: the states of a service are not values that a file can hold; use --json or --html")
+	}
+	sys, options, out := readExplore(c)
+	r, err := search(c, sys, options)
+	if err != nil {
+		return err
+	}
+	return deliverSearch(c, out, r, sys, report.Commands{})
+}
+
+// serviceSubject is the command.Subject in the test of a service.
+type serviceSubject struct{}
+
+func (serviceSubject) ReadSystem(c *command.Call, base *trace.Setting) *model.System {
+	return flags.ReadService(c, base)
+}
+
+// CheckEffort refuses nothing: the effort of a service is one limit among others.
+func (serviceSubject) CheckEffort(*command.Call) {}
+
+func (serviceSubject) Search(c *command.Call, sys *model.System, o explorer.Options) (*explorer.Report, error) {
 	if c.IsSet("machines") {
 		return nil, command.Usagef("--machines: a service can only be explored by one process")
 	}
@@ -74,9 +101,11 @@ func exploreService(c *command.Call, service servicetest.Service, o explorer.Opt
 	if !c.IsSet("dot", "svg", "png") { // a diagram costs shortcuts
 		o.Graph = explorer.NoGraph
 	}
-	r, err := service.Explore(c.Context, o)
+	meter := showProgress(c, &o, "")
+	defer meter.Clear()
+	r, err := servicetest.Of(sys).Explore(c.Context, o)
 	if r != nil {
-		servicetest.LeftOut(r, flags.UnexploredFaults(c))
+		servicetest.LeftOut(r, c.Unexplored)
 	}
 	return r, err
 }

@@ -8,8 +8,6 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
-	"github.com/caulk-go/caulk/internal/servicetest"
-	"github.com/caulk-go/caulk/internal/steps"
 	"github.com/caulk-go/caulk/internal/viewer"
 	"github.com/caulk-go/caulk/model"
 )
@@ -19,13 +17,10 @@ import (
 // start state. The report must have a diagram of labels, unless it is that of a service. verdict is its
 // verdict in a sentence, and text the readable report. HTML uses the Algorithms, the Flags and the Name of the Config.
 func HTML(ctx context.Context, c Config, sys *model.System, r *explorer.Report, verdict, text string) ([]byte, error) {
-	if service := servicetest.Of(sys); service != nil {
-		var story *steps.Story
-		if r.Violation != nil {
-			story = service.Tell(r.Violation.Path)
-		}
-		return viewer.StoryHTML(sys.Name, verdict, story, text)
-	}
+	return subjectOf(sys).html(ctx, c, sys, r, verdict, text)
+}
+
+func (agentsSubject) html(ctx context.Context, c Config, sys *model.System, r *explorer.Report, verdict, text string) ([]byte, error) {
 	answers, err := record(ctx, c, sys, r, verdict)
 	if err != nil {
 		return nil, err

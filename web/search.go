@@ -1,7 +1,6 @@
 package web
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,8 +10,6 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/canonical"
-	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -85,10 +82,8 @@ func (s *server) resultOf(sys *model.System, r *explorer.Report, to, says, nothi
 		return unhandled(sys, r, nothing)
 	case to == "violation" && r.Verdict == explorer.Untested:
 		nothing = r.WhyUntested()
-	case to == "violation" && r.Verdict == explorer.Holds && servicetest.Of(sys) != nil:
-		return &findAnswer{Says: strings.Join(append([]string{s.notFound(r, nothing) + ", with " + servicetest.FaultsText(r.Params)}, r.Notes...), "; ")}
 	case to == "violation" && r.Verdict != explorer.Violated && exhaustive(r):
-		return &findAnswer{Says: s.notFound(r, nothing) + printable.Assuming(r.Assumptions) + "; " + r.Allowed()}
+		return &findAnswer{Says: s.notFound(r, nothing) + subjectOf(sys).conditions(r)}
 	}
 	return &findAnswer{Says: s.notFound(r, nothing)}
 }
@@ -190,14 +185,12 @@ func labelOf(sys *model.System, v model.View) string {
 	return strings.Join(labels, between)
 }
 
-// searchFor searches for the target of a findRequest. A service finds the violation that go test shows.
+// searchFor searches for the target of a findRequest.
 func searchFor(ctx context.Context, sys model.System, to string) (*explorer.Report, error) {
-	service := servicetest.Of(&sys)
-	if service == nil || to != "violation" {
-		return search(ctx, sys, explorer.Options{})
+	if to == "violation" {
+		return subjectOf(&sys).findViolation(ctx, sys)
 	}
-	r, err := service.Explore(ctx, explorer.Options{MaxStates: maxStates, MaxTime: maxTime / 2})
-	return r, cmp.Or(err, ctx.Err())
+	return search(ctx, sys, explorer.Options{})
 }
 
 // search explores a system. The default limits are those of the page.

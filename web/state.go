@@ -9,7 +9,6 @@ import (
 
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/internal/viewer"
 	"github.com/caulk-go/caulk/internal/walk"
@@ -102,13 +101,7 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 	} else if err := p.describe(a, w); err != nil {
 		return nil, err
 	}
-	if service := servicetest.Of(&p.sys); service != nil {
-		a.Title = p.sys.Name
-		a.Story = viewer.NewStory(service.Tell(p.Steps()), strings.Join(a.Wrong, "; "))
-		a.Sequence = a.Story.Sequence
-	} else {
-		a.Sequence = p.sequence(w, a.Wrong)
-	}
+	subjectOf(&p.sys).addPath(a, p, w)
 	return a, nil
 }
 
@@ -166,12 +159,8 @@ func (p *position) moves(choices []stepper.Choice) []moveAnswer {
 }
 
 func (p *position) move(c stepper.Choice) moveAnswer {
-	line := walk.LineOf(&p.sys, c.Move)
-	m := moveAnswer{Label: c.Label, Body: c.Body, Fault: c.Move.Kind.Fault(), Leads: trace.StepOf(p.Stepper, c).State, Text: line.Who + ": " + line.What}
-	if servicetest.Of(&p.sys) != nil {
-		m.Text = line.What // it names the job
-	}
-	return m
+	text := subjectOf(&p.sys).moveText(walk.LineOf(&p.sys, c.Move))
+	return moveAnswer{Label: c.Label, Body: c.Body, Fault: c.Move.Kind.Fault(), Leads: trace.StepOf(p.Stepper, c).State, Text: text}
 }
 
 func (p *position) agents(effect walk.Effect, failures []stepper.Failure) []agentAnswer {

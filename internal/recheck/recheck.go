@@ -49,8 +49,8 @@ type Result struct {
 // Path replays a path, and searches the system if that proves nothing. It returns the errors of
 // trace.Replay and explorer.Explore.
 func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Result, err error) {
-	if servicetest.Of(sys) != nil {
-		return servicePath(ctx, sys, p, o)
+	if service := servicetest.Of(sys); service != nil {
+		return servicePath(ctx, service, sys, p, o)
 	}
 	if o.LeaveOut {
 		r.Replay, r.Skipped, err = trace.ReplayPossible(sys, p)
@@ -66,7 +66,10 @@ func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Re
 		r.Replay.Doubt = "the path has no moves"
 	}
 	if r.Replay.Doubt != "" {
-		err = r.search(ctx, sys, p.Property, o.Search)
+		explore := func(ctx context.Context, o explorer.Options) (*explorer.Report, error) {
+			return explorer.Explore(ctx, *sys, o)
+		}
+		err = r.search(ctx, explore, sys, p.Property, o.Search)
 		return r, err
 	}
 	if r.Verdict != trace.Fixed || p.Setting != nil || p.Property != "" {
@@ -79,8 +82,10 @@ func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Re
 	return Path(ctx, sys, run, o)
 }
 
+type exploreFunc func(context.Context, explorer.Options) (*explorer.Report, error)
+
 // search decides the verdict by a search for a violation of a property.
-func (r *Result) search(ctx context.Context, sys *model.System, property string, o explorer.Options) (err error) {
+func (r *Result) search(ctx context.Context, explore exploreFunc, sys *model.System, property string, o explorer.Options) (err error) {
 	if o.MaxStates == 0 && o.MaxTime == 0 {
 		o.MaxStates, o.MaxTime = DefaultStates, DefaultTime
 	}
@@ -91,11 +96,7 @@ func (r *Result) search(ctx context.Context, sys *model.System, property string,
 	if named {
 		o.Properties = []string{name}
 	}
-	if service := servicetest.Of(sys); service != nil {
-		r.Search, err = service.Explore(ctx, o)
-	} else {
-		r.Search, err = explorer.Explore(ctx, *sys, o)
-	}
+	r.Search, err = explore(ctx, o)
 	if err != nil {
 		return err
 	}

@@ -14,8 +14,7 @@ import (
 
 // servicePath is Path for a service. Only a search shows that it is fixed: the same calls can now leave work
 // for a timer or a repeat, so a path without a failure need not have reached the error.
-func servicePath(ctx context.Context, sys *model.System, p trace.Path, o Options) (Result, error) {
-	service := servicetest.Of(sys)
+func servicePath(ctx context.Context, service servicetest.Service, sys *model.System, p trace.Path, o Options) (Result, error) {
 	replay, err := service.Replay(p)
 	if err != nil {
 		return Result{}, err
@@ -50,7 +49,7 @@ func servicePath(ctx context.Context, sys *model.System, p trace.Path, o Options
 			move(replay.Made+1), cmp.Or(strings.Join(replay.Possible, "; "), "none"))
 		return r, nil
 	}
-	err = r.search(ctx, sys, p.Property, o.Search)
+	err = r.search(ctx, service.Explore, sys, p.Property, o.Search)
 	if err == nil && r.Verdict == trace.Fixed && len(o.Unexplored) > 0 {
 		r.Verdict = trace.Diverged
 		r.finding += ", but has not explored " + printable.Enumerate(o.Unexplored, "and")

@@ -25,6 +25,8 @@ type Call struct {
 	Args    []string
 	Status  int // the exit status
 
+	Unexplored []string // the flags that ask for faults which the Subject does not have; ReadSystem sets them
+
 	command *Command // nil until it is known
 	values  *urfave.Context
 	err     error

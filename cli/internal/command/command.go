@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -57,11 +58,23 @@ type Program struct {
 	Name           string // begins messages
 	Invocation     string // runs the program again, in a shell
 	Algorithms     []model.Algorithm
-	IsService      bool       // the only algorithm is the test of a service
+	Subject        Subject
 	Commands       []*Command // in the order of the help
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
 	Watchdog       *Watchdog // can be nil
+}
+
+// Subject is the kind of thing that the Algorithms describe: systems of agents, or the test of a service.
+type Subject interface {
+	// ReadSystem makes the system that the flags describe. base has their defaults, and can be nil.
+	ReadSystem(c *Call, base *trace.Setting) *model.System
+
+	// CheckEffort refuses the flags that do not go with --effort.
+	CheckEffort(c *Call)
+
+	// Search explores that system, and shows the progress on standard error.
+	Search(c *Call, sys *model.System, o explorer.Options) (*explorer.Report, error)
 }
 
 // Run calls the command that the arguments name, prints its error, and returns the exit status.

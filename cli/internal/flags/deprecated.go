@@ -42,7 +42,8 @@ func readFormerFaults(c *command.Call, base *trace.Setting) (lost int) {
 	if value(c, "network", model.Bag, model.ParseNetwork).Ordered() {
 		c.Warnf("--network has no effect: a call that has timed out can still take effect after later ones")
 	}
-	for _, flag := range UnexploredFaults(c) {
+	c.Unexplored = unexploredFaults(c)
+	for _, flag := range c.Unexplored {
 		c.Warnf("%s is not explored, so the search cannot show that a property holds: a service has only --max-restarts K, --max-timeouts K and --param cancels=K", flag)
 	}
 	lost = Number(c, "max-drops", 0, math.MaxInt16, 1)
@@ -68,11 +69,8 @@ func inheritFaults(c *command.Call, base *trace.Setting) {
 	}
 }
 
-// UnexploredFaults returns the flags that ask for faults which a service does not have. Call it after ReadSystem.
-func UnexploredFaults(c *command.Call) (flags []string) {
-	if !c.IsService {
-		return nil
-	}
+// unexploredFaults returns the flags that ask for faults which a service does not have.
+func unexploredFaults(c *command.Call) (flags []string) {
 	for _, f := range []struct {
 		flag   string
 		budget model.Budget

@@ -111,7 +111,12 @@ func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 	if c.IsSet("search") {
 		o.Search = explorer.Search(slices.Index(orderNames(), c.String("search")))
 	}
-	readEffort(c, sys, &o)
+	const mostEffort = 1_000_000
+	o.Effort = Number(c, "effort", 1, mostEffort, 0)
+	if o.Effort > 0 {
+		o.Algorithm, _ = c.Algorithm(sys.Name) // ReadSystem has reported an error
+		c.Subject.CheckEffort(c)
+	}
 	switch random := o.Search == explorer.Random; {
 	case o.Search < 0:
 		c.Failf("--search %s: it must be %s", c.String("search"), printable.Enumerate(orderNames(), "or"))
@@ -127,21 +132,6 @@ func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 		readFormerReductions(c, &o)
 	}
 	return o
-}
-
-// readEffort reads --effort.
-func readEffort(c *command.Call, sys *model.System, o *explorer.Options) {
-	const most = 1_000_000
-	o.Effort = Number(c, "effort", 1, most, 0)
-	if o.Effort == 0 || c.IsService {
-		return
-	}
-	o.Algorithm, _ = c.Algorithm(sys.Name) // ReadSystem has reported an error
-	for _, name := range []string{"search", "shard", "depth", "max-states", "keep-going", "checkpoint", "resume", "processes", "machines"} {
-		if c.IsSet(name) {
-			c.Check(command.Hintf("omit one of the two", "--effort and --%s: an effort chooses its own searches", name))
-		}
-	}
 }
 
 // shard reads --shard.

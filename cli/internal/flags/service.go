@@ -12,8 +12,8 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// readService is ReadSystem for a service, whose faults are its parameters.
-func readService(c *command.Call, base *trace.Setting) *model.System {
+// ReadService is ReadSystem for a service, whose faults are its parameters.
+func ReadService(c *command.Call, base *trace.Setting) *model.System {
 	base = cmp.Or(base, &trace.Setting{})
 	algorithm, err := c.Algorithm(c.String("algo"))
 	if !c.Check(err) {

@@ -58,9 +58,11 @@ func Faults() []command.Flag {
 // ReadSystem makes the system that System, From and Faults describe. Defaults come from the trace in
 // --from, or from base or, if that is nil, from the algorithm.
 func ReadSystem(c *command.Call, base *trace.Setting) *model.System {
-	if c.IsService {
-		return readService(c, base)
-	}
+	return c.Subject.ReadSystem(c, base)
+}
+
+// ReadAgents is ReadSystem for a system of agents.
+func ReadAgents(c *command.Call, base *trace.Setting) *model.System {
 	if from := c.String("from"); from != "" {
 		if c.IsSet("start") {
 			c.Failf("--start: with --from, the state of the agents comes from the trace")
