@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/setup"
 )
 
 // Bounds say which executions the complete search leaves out. Random executions ignore the bounds. A verdict names the
@@ -134,12 +135,9 @@ func (test *Test[S]) assumptions() rules.Assumptions {
 	return a
 }
 
-// maxDelay limits the durations of a test. The clock of a bubble ends in 2262.
-const maxDelay = 366 * 24 * time.Hour
-
 // checkNumbers returns an error if a bound or an assumption makes no sense.
 func (test *Test[S]) checkNumbers() error {
-	isOdd := func(d time.Duration) bool { return d < time.Millisecond || d > maxDelay }
+	isOdd := func(d time.Duration) bool { return d < time.Millisecond || d > setup.MaxDelay }
 	a, b := test.Assume, test.Bounds
 	delays := slices.Concat(test.Delays, b.Delays)
 	switch {

@@ -90,7 +90,7 @@ func (test *Test[S]) runKept(t *testing.T, untyped *setup.Test, file string) (f 
 	if err != nil {
 		return nil, "", testcall.Unreadable(file, err)
 	}
-	s, err := script.FollowStored(untyped, p.Steps, test.Options.Properties)
+	s, err := script.FollowStored(untyped, p, test.Options.Properties)
 	needsParking := false
 	if err == nil && s.Violation != nil {
 		needsParking, err = script.NeedsParking(untyped, s.Moves, s.Violation.Property)

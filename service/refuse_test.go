@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/verdict"
 	"github.com/caulk-go/caulk/service/testdata/payment"
@@ -52,6 +53,16 @@ func TestBadTests(t *testing.T) {
 			t.Errorf("the error is %v", err)
 		}
 	})
+}
+
+func TestRefinesIsRefused(t *testing.T) {
+	test, rows := journal(1)
+	spec := model.Spec[int]{Starts: []int{0}, Next: func(n int, step func(string, int)) { step("add", n+1) }}
+	test.Properties = []model.Property{model.Refines("grows", spec, func(v model.View) int { return len(rows.In(v)) })}
+	r, _, err := explore(t, test)
+	if want := "use model.EveryStep"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("the report is %+v and the error %v, want %q", r, err, want)
+	}
 }
 
 func TestSummary(t *testing.T) {

@@ -119,11 +119,7 @@ func (a *service) Replay(p trace.Path) (servicetest.Replay, error) {
 		return replay, a.test.Setup.Explain(err)
 	}
 	properties := slices.DeleteFunc([]string{p.Property}, func(name string) bool { return name == "" })
-	follow := script.FollowStored
-	if replay.Old {
-		follow = script.FollowOld
-	}
-	r, err := follow(&a.test.Setup, p.Steps, properties)
+	r, err := script.FollowStored(&a.test.Setup, p, properties)
 	if err != nil {
 		return replay, a.test.Setup.Explain(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// Package service tests FollowOld, on paths that the release has written.
+// Package service tests judgeOld, on paths that the release has written.
 
 const body = `Message{CallID: {Attempt: {Job: 2, Try: 1}, N: 3}, CallText: {Fake: "db", Name: "Put", Args: "\"a\";1->2"}, Process: 3}`
 

@@ -31,15 +31,18 @@ type Stored struct {
 	Advice    string              // the setting with which it has a violation again, or empty
 }
 
-// FollowStored executes the steps of a file: exactly, and if that violates nothing, tolerantly. It judges some properties, or all if
-// none is given. An error means that the test cannot be checked.
-func FollowStored(t *setup.Test, steps []trace.Step, properties []string) (Stored, error) {
-	s, err := FollowExactly(t, steps)
+// FollowStored executes the path in a file of any release: exactly, and if that violates nothing, tolerantly. It judges some
+// properties, or all if none is given. An error means that the test cannot be checked.
+func FollowStored(t *setup.Test, p trace.Path, properties []string) (Stored, error) {
+	if IsOld(p) {
+		return judgeOld(t, p.Steps, properties)
+	}
+	s, err := FollowExactly(t, p.Steps)
 	if err == nil {
 		err = s.judge(t, s.Path, properties)
 	}
 	if err == nil && s.Violation == nil {
-		err = s.followTolerantly(t, steps, properties)
+		err = s.followTolerantly(t, p.Steps, properties)
 	}
 	if s.Violation != nil {
 		s.Made = min(s.Made, s.Violation.Moves)
@@ -47,8 +50,8 @@ func FollowStored(t *setup.Test, steps []trace.Step, properties []string) (Store
 	return s, err
 }
 
-// FollowOld is FollowStored for a path that IsOld.
-func FollowOld(t *setup.Test, steps []trace.Step, properties []string) (s Stored, err error) {
+// judgeOld is FollowStored for a path that IsOld.
+func judgeOld(t *setup.Test, steps []trace.Step, properties []string) (s Stored, err error) {
 	var old oldPath
 	err = t.Directly(func(r *rules.Rules) {
 		old = followOld(t.Bounds.On(r, bounds.FineClock), steps)
@@ -69,19 +72,29 @@ func FollowExactly(t *setup.Test, steps []trace.Step) (s Stored, err error) {
 		s = Stored{Path: Path{Rules: r}}
 		state := r.Start()
 		for _, step := range steps {
-			name := servicetest.MoveName(step.Label)
-			moves, names := namedMoves(t, r, state, name)
-			i := slices.Index(names, name)
-			if i < 0 {
-				s.Possible = names
+			m, next, others := findNamed(t, r, state, servicetest.MoveName(step.Label))
+			if next == nil {
+				s.Possible = others
 				return
 			}
-			s.Moves = append(s.Moves, moves[i])
+			s.Moves = append(s.Moves, m)
 			s.Made++
-			state = r.Apply(state, moves[i])
+			state = next
 		}
 	})
 	return s, err
+}
+
+// findNamed returns the move of a state that has a name, and the state after it; or else nil and the names of all moves. It stops at
+// the move, because naming a move runs it, and the costly faults come last.
+func findNamed(t *setup.Test, r *rules.Rules, s *rules.State, name string) (_ rules.Move, next *rules.State, names []string) {
+	for m, next := range t.Bounds.On(r, bounds.FineClock).Every(s, story.TimeMoves(s, name)) {
+		names = AppendName(names, r, s, m, next)
+		if names[len(names)-1] == name {
+			return m, next, nil
+		}
+	}
+	return rules.Move{}, nil, names
 }
 
 // judge executes a path with new processes. If it has a violation, it becomes the result.
@@ -176,12 +189,12 @@ func (s *Stored) followTolerantly(t *setup.Test, steps []trace.Step, properties 
 		return nil
 	}
 	unlimited := *t
-	unlimited.Assume.RequestLifetime = setup.Endless
+	unlimited.Assume.RequestLifetime = setup.MaxDelay
 	err = unlimited.Directly(func(r *rules.Rules) { found = reproduce(&unlimited, r, steps, properties) })
 	if found.Moves != nil {
 		hours := found.Took.Truncate(time.Hour) + time.Hour
 		s.Advice = fmt.Sprintf("it needs a request that arrives more than %s after its connection has gone: to allow that, set Assume.RequestLifetime to %s",
-			story.Duration(t.Assume.RequestLifetime), story.Duration(2*hours))
+			story.Duration(t.Assume.RequestLifetime), story.Duration(min(2*hours, setup.MaxDelay)))
 	}
 	return err
 }

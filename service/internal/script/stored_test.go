@@ -30,7 +30,7 @@ func TestFollowStored(t *testing.T) {
 		"with a wait of another release":  {with("queue: makes its hidden messages visible"), 5, true},
 		"with a call that is gone by now": {with("a: counter.Reset"), 3, false},
 	} {
-		s, err := FollowStored(test, c.steps, nil)
+		s, err := FollowStored(test, trace.Path{Steps: c.steps}, nil)
 		if err != nil || s.Made != c.made || (s.Violation != nil) != c.isViolated {
 			t.Errorf("%s: %d steps are made, with the violation %v and the error %v", name, s.Made, s.Violation, err)
 		}

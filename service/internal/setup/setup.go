@@ -69,6 +69,9 @@ func (t *Test) Takes(s Shortcuts) bool { return t.Off&s == 0 }
 // MaxStale limits how often all histories are forgotten after history.ErrStale. Each feature of a service costs one for each strategy.
 const MaxStale = 24
 
+// MaxDelay limits the durations that a test can state. The clock of a bubble ends in 2262.
+const MaxDelay = 366 * 24 * time.Hour
+
 // Endless is a limit of time that nobody reaches at a breakpoint.
 const Endless = 365 * 24 * time.Hour
 
