@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -297,5 +298,32 @@ func TestNewTakesLinesOfAFile(t *testing.T) {
 	got, err := (&client{dial: db.Dialer(t)}).do("INCR a")
 	if err != nil || got != "3" {
 		t.Errorf("%q, %v", got, err)
+	}
+}
+
+func TestStoryShowsWhatExpires(t *testing.T) {
+	db := redisdb.New("redis")
+	test := newTest(db, noFaults, job{Name: "holder", Do: func(_ context.Context, c *client) error {
+		c.do("SET lease 1 EX 15")
+		for range 5 {
+			time.Sleep(4 * time.Second)
+			if reply, _ := c.do("GET lease"); reply == "nil" {
+				return service.Reject("the lease is gone")
+			}
+		}
+		return nil
+	}})
+	_, story := service.Explore(t, test)
+	story = regexp.MustCompile(` +\w+_test.go:\d+`).ReplaceAllString(story, "")
+	want := ` 1  holder  redis.SET lease 1 EX 15: OK
+ 2  clock   4s later
+ 3  holder  redis.GET lease: 1
+ 4  …       8s later, after repeats of step 3 (2 times)
+ 5  clock   4s later
+ 6  redis   the key "lease" has expired
+ 7  holder  redis.GET lease: nil
+`
+	if !strings.HasPrefix(story, want) {
+		t.Errorf("the story is\n%s\nwant\n%s", story, want)
 	}
 }

@@ -177,8 +177,11 @@ func (f *folder) addRepeats(from, to int) {
 		}
 	}
 	if len(rest) < fewest || len(counts) == 0 {
-		for _, i := range rest {
-			f.add(i)
+		for i := from; i < to; i++ {
+			if slices.Contains(rest, i) {
+				f.add(i)
+			}
+			f.numbers[i] = len(f.folded)
 		}
 		return
 	}

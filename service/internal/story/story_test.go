@@ -50,9 +50,25 @@ func TestRepetitionsAreFolded(t *testing.T) {
 	})
 	calls := slices.Repeat([]rules.Kind{rules.Effect, rules.Answer}, 5)
 	moves, _ := counter.Walk(t, r, slices.Concat([]rules.Kind{rules.Begin}, calls, []rules.Kind{rules.End})...)
-	want := " 1  a  counter.Add 0: 0 @\n 2  …  from step 1 on, the same happens 4 more times\n 3  a  ends: ok\n"
+	want := " 1  a  counter.Add 0: 0 @\n 2  …  repeats of step 1 (3 times)\n 3  a  counter.Add 0: 0 @\n 4  a  ends: ok\n"
 	if diff := cmp.Diff(want, withoutLines(Tell(r, moves, nil))); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestReferencesFollowTheFolding(t *testing.T) {
+	r := counter.Rules(t, rules.Faults{Crashes: 1}, func(ctx context.Context, s *counter.Service) error {
+		for range 5 {
+			s.Add(ctx, 0)
+		}
+		return counter.Increment(ctx, s)
+	})
+	calls := slices.Repeat([]rules.Kind{rules.Effect, rules.Answer}, 5)
+	moves, _ := counter.Walk(t, r, slices.Concat([]rules.Kind{rules.Begin}, calls, []rules.Kind{rules.Crash, rules.Land})...)
+	told := Tell(r, moves, nil)
+	last := told.Steps[len(told.Steps)-1]
+	if !told.Steps[3].Crash || last.Call.Sent != 3 || last.What != "counter.Add 1: 1 (sent before step 4, arrives only now)" {
+		t.Errorf("the last call is %+v in\n%s", last.Call, told.Text())
 	}
 }
 
