@@ -88,6 +88,7 @@ func (c cue) find(e *judge.Execution) (move rules.Move, found bool) {
 }
 
 // likeness ranks the moves of one kind and actor. All loops of a process are one actor, so only their calls tell them apart.
+// TestStoryOfCron has such loops.
 func (c cue) likeness(other cue) (n int) {
 	switch {
 	case c.call == other.call:

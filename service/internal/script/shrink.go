@@ -20,7 +20,7 @@ func Shrink(e *judge.Execution, delays []time.Duration, mustStop func() bool) *j
 	withPlainSpans := func(s cues) iter.Seq[cues] { return s.withPlainSpans(delays) }
 	withoutPatience := func(s cues) iter.Seq[cues] { return s.withPatience(e.MinPatience) }
 	e = withEarlyStall(e, delays, mustStop)
-	return improve(e, mustStop, withoutPatience, cues.withoutFaults, cues.withPlainEnd, cues.withoutActors, cues.withoutTurns,
+	return improve(e, mustStop, withoutPatience, cues.withoutFaults, cues.withoutActors,
 		cues.withoutStrays, cues.withoutDelays, withPlainSpans, cues.withFewerSwitches, cues.withoutParts)
 }
 
@@ -62,7 +62,7 @@ func (variants pass) firstSimpler(e *judge.Execution, from int, mustStop func() 
 			break
 		}
 		if index >= from {
-			other := s.inPlaceOf(e, e.MinPatience)
+			other := s.inPlaceOf(e, countSteps(e), e.MinPatience)
 			if isSimpler(other, e) {
 				return other, index
 			}
@@ -74,10 +74,9 @@ func (variants pass) firstSimpler(e *judge.Execution, from int, mustStop func() 
 
 // inPlaceOf plays a variant of an execution, and completes it with a patience.
 //
-// Most variants lose the violation, and their loops would then run to the end of the test. So
-// it stops when it has more steps than the original. With fewer faults, it may have twice as many.
-func (s cues) inPlaceOf(original *judge.Execution, p rules.Patience) *judge.Execution {
-	most := countSteps(original)
+// Most variants lose the violation, and their loops would then run to the end of the test. So it stops after the most steps
+// that are of use. With fewer faults than the original, it may have twice as many.
+func (s cues) inPlaceOf(original *judge.Execution, most int, p rules.Patience) *judge.Execution {
 	limited := original.Under(original.Rules)
 	limited.MinPatience = p
 	limited.MustStop = func(e *judge.Execution) bool {
@@ -113,27 +112,27 @@ func faultsOf(e *judge.Execution) int {
 	return e.Last().Spent()
 }
 
-// withEarlyStall replaces the parking of loops by a stall after one of the first writes, if that has the same violation in fewer steps.
-// Both let a lease end, but loops are parked only after many turns, which no pass can leave out.
+// withEarlyStall replaces the parking of loops by a stall. Both let a lease end, but loops are parked only after many turns, which no
+// pass can leave out. It tries the stall in an execution without faults, at the wake-up after each of its first writes.
+// Without it, TestStoryOfLeader fails.
 func withEarlyStall(e *judge.Execution, delays []time.Duration, mustStop func() bool) *judge.Execution {
 	if !hasSlowLoops(e) || e.Rules.Budget.Timeouts == 0 {
 		return e
 	}
-	const stallPatience = 16 // so that the loops are not parked again
+	const stallPatience = 16        // so that the loops are not parked again
+	most := min(countSteps(e), 150) // longer tries would leave no work for the passes
 	stall := cue{Move: rules.Move{Kind: rules.Stall, Process: -1, Span: rules.Span{Length: delays[len(delays)/2]}}}
-	s := cuesOf(e)
-	data := e.States[0].Data
-	tries := 3
-	for i, c := range s {
-		if tries == 0 || mustStop() {
-			break
-		}
-		if c.Kind != rules.Wait || slices.Equal(e.States[i].Data, data) {
+	plain := e.Start()
+	data := plain.Last().Data
+	for tries := 3; tries > 0 && countSteps(plain) < most && plain.CanGoOn() && !plain.Last().Pause.Over && !mustStop(); {
+		m := plain.Next()
+		plain.Make(m)
+		if m.Kind != rules.Wait || slices.Equal(plain.Last().Data, data) {
 			continue
 		}
-		data = e.States[i].Data
+		data = plain.Last().Data
 		tries--
-		other := slices.Concat(s[:i+1], cues{stall}).inPlaceOf(e, max(e.MinPatience, stallPatience))
+		other := append(cuesOf(plain), stall).inPlaceOf(e, most, max(e.MinPatience, stallPatience))
 		if isSimpler(other, e) {
 			return other
 		}
@@ -174,17 +173,6 @@ func complexity(e *judge.Execution) []int64 {
 		}
 	}
 	return []int64{int64(faultsOf(e)), int64(len(s)) - waits, strays, delayed, switches, waits, exact, int64(passed)}
-}
-
-// withPlainEnd leaves out the cues after a fault, so that the rest of the execution has the usual order.
-func (s cues) withPlainEnd() iter.Seq[cues] {
-	return func(yield func(cues) bool) {
-		for n := range s {
-			if n > 0 && s[n-1].Kind.IsFault() && !yield(s[:n]) {
-				return
-			}
-		}
-	}
 }
 
 func (s cues) withoutFaults() iter.Seq[cues] {
@@ -308,25 +296,6 @@ func (s cues) withoutParts() iter.Seq[cues] {
 		for size := len(s) / 2; size > 0; size /= 2 {
 			for end := len(s); end >= size; end -= size {
 				if !yield(slices.Concat(s[:end-size], s[end:])) {
-					return
-				}
-			}
-		}
-	}
-}
-
-// withoutTurns is withoutParts for parts that begin with a wait, and so consist of whole turns of loops.
-func (s cues) withoutTurns() iter.Seq[cues] {
-	var starts []int
-	for i, c := range s {
-		if c.Kind == rules.Wait {
-			starts = append(starts, i)
-		}
-	}
-	return func(yield func(cues) bool) {
-		for size := len(starts) / 2; size > 0; size /= 2 {
-			for i := 0; i+size < len(starts); i += size {
-				if !yield(slices.Concat(s[:starts[i]], s[starts[i+size]:])) {
 					return
 				}
 			}
