@@ -30,7 +30,7 @@ FOREIGN = $(filter ./examples/%,$(NESTED))
 OWN = $(filter-out $(FOREIGN),$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
-NIGHTLY := newest cross weakhash installable foreign compared quint crowd released
+NIGHTLY := newest cross weakhash installable foreign workers compared quint crowd released
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
@@ -120,6 +120,10 @@ foreign: ## the examples that check the systems of others
 	go run ./cmd/caulk check -C examples/clients -vet=off -run 'AsynqServer|ConstructorTakes' ./redis
 	go run ./cmd/caulk check -C examples/clients/postgres -vet=off ./dsn ./worker
 	go run ./cmd/caulk check -C examples/clusters -vet=off ./...
+
+workers: ## services with background loops: the broken ones are found, and the fixed ones pass
+	go -C examples/incidents/testdata/workers $(TEST) -timeout 20m .
+	CAULK_LONG=1 go -C service/internal/testonly/cases $(TEST) -run Ticks .
 
 compared: ## caulk agrees with a real Redis server, and with SPIN and Rumur
 	CAULK_LONG=1 go -C service/redisdb $(TEST) ./internal/engine

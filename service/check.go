@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/steps"
 	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/service/internal/rules"
@@ -53,7 +54,7 @@ func (test *Test[S]) checker(t *testing.T) testcall.Checker[[]rules.Move] {
 			if err := checkFirstRun(); err != nil {
 				return nil, "", untyped.Explain(err)
 			}
-			return test.runKept(t, &untyped, file)
+			return test.runKeptWithEachCount(t, &untyped, file)
 		},
 		Search: func() (testcall.Result, error) { return test.searchForCheck(t, untyped) },
 	}
@@ -82,6 +83,22 @@ func (test *Test[S]) searchForCheck(t *testing.T, untyped setup.Test) (result te
 	}
 	result.Details = append(result.Details, reached.lines(test.adapters())...)
 	return result, nil
+}
+
+// runKeptWithEachCount is runKept with one processor and with several, because a path does not record how many its search has shown.
+func (test *Test[S]) runKeptWithEachCount(t *testing.T, untyped *setup.Test, file string) (*testcall.Failure, string, error) {
+	f, note, err := test.runKept(t, untyped, file)
+	if f != nil || !bubble.CanSetProcessors() {
+		return f, note, err
+	}
+	host := untyped.Host
+	host.ShowsProcessors = !host.ShowsProcessors
+	other, _, otherErr := test.runKept(t, untyped, file)
+	host.ShowsProcessors = !host.ShowsProcessors
+	if other != nil || err != nil {
+		return other, note, otherErr
+	}
+	return nil, note, nil
 }
 
 // runKept executes the path in a file. If that violates nothing, the note can say why.

@@ -19,12 +19,23 @@ import (
 // runOnly executes one path, and writes its steps and logs as they happen. Nothing else runs the code of the
 // service, and nothing has a limit of time. If the path violates nothing, the failure is nil.
 func (test *Test[S]) runOnly(t *testing.T, moves []rules.Move) (*testcall.Failure, error) {
+	showsProcessors := test.showsProcessors()
+	f, err := test.runOnce(t, moves, showsProcessors)
+	if errors.Is(err, errLeftPath) && showsProcessors { // its search can have shown only one
+		fmt.Fprintln(t.Output(), "(the path runs again, with one processor)")
+		return test.runOnce(t, moves, false)
+	}
+	return f, err
+}
+
+func (test *Test[S]) runOnce(t *testing.T, moves []rules.Move, showsProcessors bool) (*testcall.Failure, error) {
 	test.Options.HandlerTime = setup.Endless
 	untyped, release, err := test.openHost(t)
 	if err != nil {
 		return nil, err
 	}
 	defer release()
+	untyped.Host.ShowsProcessors = showsProcessors
 	out := newLiveStory(t.Output(), untyped.Jobs)
 	r := script.Once(&untyped, moves, func(n *history.Node) {
 		name := story.ProcessName(untyped.Host, n.Path()[0].Input.Job)

@@ -75,6 +75,15 @@ func (test *Test[S]) options(t *testing.T) explorer.Options {
 	return o
 }
 
+// decide searches a test, and returns its verdict without notes.
+func decide(ctx context.Context, test setup.Test, o explorer.Options) (*verdict.Verdict, error) {
+	result, err := search.Run(ctx, test, o)
+	if err != nil {
+		return nil, err
+	}
+	return verdict.Of(result)
+}
+
 // run searches a test, which can have a name on the command line, and returns its verdict with all notes.
 func run(ctx context.Context, name string, test setup.Test, o explorer.Options) (*verdict.Verdict, error) {
 	notes, err := asagent.Prepare(name, &test, &o)
@@ -82,10 +91,10 @@ func run(ctx context.Context, name string, test setup.Test, o explorer.Options) 
 		return nil, err
 	}
 	defer test.Host.Runtime.Obey(ctx, o.MaxTime)()
-	var v *verdict.Verdict
-	result, err := search.Run(ctx, test, o)
-	if err == nil {
-		v, err = verdict.Of(result)
+	v, err := decide(ctx, test, o)
+	if err != nil && test.Host.ShowsProcessors && test.Host.Err() == nil { // its pools can be too large, and the verdict names the one processor
+		test.Host.ShowsProcessors = false
+		v, err = decide(ctx, test, o)
 	}
 	if err == nil {
 		err = asagent.CompleteReport(ctx, name, v)

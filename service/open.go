@@ -145,6 +145,9 @@ func (test *Test[S]) addDefaults() {
 // effort returns the effort of the flag, or else that of the test.
 func (test *Test[S]) effort() int { return testcall.Effort(cmp.Or(test.Effort, test.Options.Effort)) }
 
+// showsProcessors reports whether the service sees several processors. Without an effort, its search might no longer end then.
+func (test *Test[S]) showsProcessors() bool { return test.effort() > 0 && bubble.CanSetProcessors() }
+
 // checkEffort returns an error if the effort or its demand makes no sense.
 func (test *Test[S]) checkEffort() error {
 	all, demanded := test.faults(), *cmp.Or(test.Complete, &Faults{})
@@ -162,6 +165,7 @@ func (test *Test[S]) checkEffort() error {
 func (test *Test[S]) setEffort(untyped *setup.Test, name string) {
 	untyped.Effort = test.effort()
 	untyped.Unit = setup.EffortUnit
+	untyped.Host.ShowsProcessors = test.showsProcessors()
 	untyped.Complete = (*rules.Faults)(test.Complete)
 	untyped.Seed = testcall.Seed()
 	stderr := untyped.Host.Runtime.Output.Stderr // t.Log would show nothing before the test ends

@@ -21,14 +21,15 @@ import (
 type Bubble struct {
 	T *testing.T // valid inside the bubble
 
-	rt     *Runtime
-	number int        // in stack dumps; 0 until it has been suspended, because it is the newest until then
-	timers *timerHeap // nil until NextTimers needs it
-	random *ownRandom // nil unless it has called Seed
-	work   chan func()
-	busy   atomic.Bool
-	ended  atomic.Bool
-	leaked bool // goroutines were left when it ended
+	rt            *Runtime
+	number        int        // in stack dumps; 0 until it has been suspended, because it is the newest until then
+	timers        *timerHeap // nil until NextTimers needs it
+	random        *ownRandom // nil unless it has called Seed
+	work          chan func()
+	busy          atomic.Bool
+	ended         atomic.Bool
+	hasProgressed atomic.Bool // see ReportProgress
+	leaked        bool        // goroutines were left when it ended
 }
 
 // ErrMutex means that a function waits for time to pass, or in synctest.Wait, while another goroutine
@@ -110,12 +111,15 @@ func (b *Bubble) End() (clean bool, err error) {
 	return err == nil && !b.leaked, err
 }
 
+// ReportProgress makes the Runtime's limit for the function that runs in the bubble count from now.
+func (b *Bubble) ReportProgress() { b.hasProgressed.Store(true) }
+
 // watch waits until the bubble is idle or has ended.
 //
 // It yields instead of blocking. On one processor, it therefore runs whenever the bubble cannot, and
 // before the runtime polls the network. So it sees every wait for a socket, however short.
 func (b *Bubble) watch() error {
-	var began, dumped time.Time
+	var began, progressed, dumped time.Time
 	for turns := 0; ; turns++ {
 		runtime.Gosched()
 		if !b.busy.Load() || b.ended.Load() {
@@ -123,6 +127,7 @@ func (b *Bubble) watch() error {
 		}
 		if turns == 0 {
 			began = time.Now()
+			progressed = began
 			dumped = began
 		}
 		if turns%4 < 3 || runnable() > 0 && time.Since(dumped) < dumpInterval() {
@@ -130,15 +135,19 @@ func (b *Bubble) watch() error {
 		}
 		c := takeCensus(b.number)
 		dumped = time.Now()
+		hasProgressed := b.hasProgressed.Swap(false)
+		if hasProgressed {
+			progressed = dumped
+		}
 		switch {
 		case !b.busy.Load() || b.ended.Load():
 		case c.err() != nil:
 			return c.err()
 		case c.active == 0 && c.Locked > 0:
 			return ErrMutex
-		case time.Since(began) > b.rt.limit:
+		case time.Since(progressed) > b.rt.limit:
 			return fmt.Errorf("the service runs for %v without a call%s: end the loop, let its ticker tick less often, or raise Options.HandlerTime", b.rt.limit, c.activeAt)
-		case b.rt.IsOverdue(began):
+		case b.rt.isStopped(began):
 			return fmt.Errorf("the search is stopped while the service runs without a call%s: end the loop, or allow more time", c.activeAt)
 		}
 	}

@@ -51,6 +51,18 @@ func ReportsForeign() bool {
 	return ok
 }
 
+// processorSetter is implemented by the variants of package runtime that can pretend a number of processors.
+type processorSetter interface{ CaulkProcessors(n int) }
+
+// CanSetProcessors reports whether SetProcessors can be used.
+func CanSetProcessors() bool {
+	_, ok := controls.(processorSetter)
+	return ok
+}
+
+// SetProcessors makes runtime.GOMAXPROCS and runtime.NumCPU return n in the caller's bubble. Its goroutines still run one at a time.
+func SetProcessors(n int) { controls.(processorSetter).CaulkProcessors(n) }
+
 // Control makes a hook see the events of the caller's bubble. In it, a goroutine that waits for a mutex does not stop the clock.
 // It and the following functions can be used only if the program is Controllable.
 func Control(hook Hook) { controls.CaulkControl(hook) }

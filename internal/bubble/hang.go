@@ -30,9 +30,13 @@ const grace = time.Second
 
 // IsOverdue reports whether something that began at a time must be given up.
 func (rt *Runtime) IsOverdue(began time.Time) bool {
-	taken := time.Since(began)
+	return time.Since(began) > rt.limit || rt.isStopped(began)
+}
+
+// isStopped reports whether the search must stop, and has waited long enough for something that began at a time.
+func (rt *Runtime) isStopped(began time.Time) bool {
 	search := rt.search.Load()
-	return taken > rt.limit || taken > grace && search != nil && (*search).Err() != nil
+	return time.Since(began) > grace && search != nil && (*search).Err() != nil
 }
 
 // Exit ends the program with an error, for a test that cannot return.

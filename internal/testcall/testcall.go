@@ -118,6 +118,9 @@ func (c Call) Command(word string) string {
 		words = append(words, "-tags", tags)
 	}
 	words = append(words, "-v", "-run", c.Pattern(), fmt.Sprintf("-%s=%s-%s", PathFlag, word, c.ID()))
+	if effort := Effort(0); effort > 0 && bubble.CanSetProcessors() { // it decides how many processors a service sees
+		words = append(words, fmt.Sprintf("-%s=%d", EffortFlag, effort))
+	}
 	return trace.CommandLine(words...)
 }
 

@@ -93,6 +93,10 @@ func (s *Search) Run(turn strategy.Turn) (strategy.Outcome, error) {
 
 func (s *Search) startRound(next stage) {
 	s.rules.Budget = next.Budget
+	s.rules.Table.MaxTickWork = 0
+	if !next.isDemanded { // every later history would repeat such a sleep, so the stage is out of reach
+		s.rules.Table.MaxTickWork = s.turn.Limit / 20
+	}
 	r := s.newRound(next)
 	s.last = r
 	s.resume, s.stop = iter.Pull(func(yield func(struct{}) bool) {

@@ -76,7 +76,8 @@ func (p *prober) notices(l merge.Leaf, poll func() error) bool {
 
 // probes returns the delays with which a history is probed. Every history has a delay before each input that is
 // as long as all faults together can make it. Every edge also has each delay: before itself, before all inputs, and
-// before the start alone, which sets the time of day.
+// before the start alone, which sets the time of day. Code can also react to a slow call only within a window between two delays, so the
+// edges without a fault have the round spans, too (TestWindowOfElapsedTime).
 func (p *prober) probes(l merge.Leaf) (all []history.Delays) {
 	path := append(l.Path(), nil)
 	longest := slices.Max(p.Bounds.Delays)
@@ -92,6 +93,11 @@ func (p *prober) probes(l merge.Leaf) (all []history.Delays) {
 			if n.Input.Data == nil {
 				all = append(all, p.delays([]*history.Node{n}, p.Bounds.Delays[i]))
 			}
+		}
+	}
+	if l.Covers() && p.rules.Budget.Together == 0 && p.Faults.Timeouts > 0 {
+		for _, d := range bounds.RoundSpans() {
+			all = append(all, p.delays(path, d))
 		}
 	}
 	return append(all, p.delays(path, longest))

@@ -218,7 +218,7 @@ func (r *round) poll() error {
 
 // isOutOfWork reports whether the search has used its share of the effort, or could not complete its stage with it.
 func (r *round) isOutOfWork() bool {
-	return !r.stage.isDemanded && max(r.turn.Used(), r.needed) > r.turn.Limit
+	return r.rules.Table.HasCutSleep || !r.stage.isDemanded && max(r.turn.Used(), r.needed) > r.turn.Limit
 }
 
 func (r *round) effortBound() *explorer.Bound {

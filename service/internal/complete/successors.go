@@ -79,7 +79,7 @@ func (r *round) apply(spare, s *rules.State, m rules.Move) *rules.State {
 	r.classes.InMove(s, m)
 	next := r.rules.ApplyInto(spare, s, m)
 	if next == nil {
-		r.StallFailed = true
+		r.StallFailed = r.StallFailed || !r.rules.Table.HasCutSleep
 		return nil
 	}
 	r.classes.InState(next)
@@ -103,11 +103,16 @@ func (r *round) isForced(s *rules.State) bool {
 	}
 	switch m := moves[0]; m.Kind {
 	case rules.Wait: // paths meet at the stops
-		return !r.rules.IsAtStop(s) && slices.Equal(r.rules.Apply(s, m).Data, s.Data)
+		return !r.rules.IsAtStop(s) && r.keepsData(s, m)
 	case rules.Effect, rules.Answer:
-		return slices.Equal(r.rules.Apply(s, m).Data, s.Data)
+		return r.keepsData(s, m)
 	}
 	return false
+}
+
+func (r *round) keepsData(s *rules.State, m rules.Move) bool {
+	next := r.rules.Apply(s, m)
+	return next != nil && slices.Equal(next.Data, s.Data)
 }
 
 // observe records what a move shows.

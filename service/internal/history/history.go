@@ -30,6 +30,7 @@ type Node struct {
 	boot       *Node         // the first of its path
 	quietUntil time.Duration // before this time, a Pass is known to be quiet
 	sleep      sleep
+	extraTicks int // on its whole path; see process.Process.CountExtraTicks
 	isCharged  bool
 }
 
@@ -70,15 +71,20 @@ type Table struct {
 	// Resolution is the finest with which a remote request has read the clock; 0 if none has.
 	Resolution time.Duration
 
-	charged  *Node // the last one
-	features process.Features
-	err      error
-	void     *Node // the result of every step after an error
-	live     cursor
-	retained *retained                      // or nil; see RetainProcesses
-	lines    []byte                         // memory for recordLastInputs
-	earlier  map[transition]*process.Status // see likely
-	reach    time.Duration                  // of lookAhead
+	// MaxTickWork limits the work for the extra ticks of one new step or probe; 0 is no limit. HasCutSleep is set when one has exceeded it.
+	MaxTickWork Work
+	HasCutSleep bool
+
+	passes          map[pass]*Node // nil unless the table shares sleeps
+	charged         *Node          // the last one
+	isLookingInVain bool           // lookAhead has lost a process
+	features        process.Features
+	err             error
+	void            *Node // the result of every step after an error
+	live            cursor
+	retained        *retained                      // or nil; see RetainProcesses
+	lines           []byte                         // memory for recordLastInputs
+	earlier         map[transition]*process.Status // see likely
 }
 
 // New returns an empty table. In a direct table, the function of every call runs in its caller's
@@ -93,7 +99,6 @@ func New(h *process.Host, direct bool) *Table {
 		Stacks:   map[*Node]process.Stacks{},
 		features: h.Features(),
 		void:     &Node{Status: &process.Status{Failure: &process.Failure{Property: process.Refused}}},
-		reach:    time.Minute,
 		earlier:  map[transition]*process.Status{},
 	}
 	t.void.boot = t.void
@@ -159,10 +164,17 @@ func (t *Table) step(n *Node, in process.Input, around []*fake.Data) *Node {
 			return child
 		}
 	}
+	if in.Kind == process.Pass {
+		shared := t.sharedPass(n, in.Time)
+		if shared != nil {
+			return shared
+		}
+	}
 	child := &Node{ID: t.Size, Parent: n, Input: in, Around: around}
 	child.boot = child
 	if n != nil {
 		child.boot = n.boot
+		child.extraTicks = n.extraTicks
 	}
 	if in.Kind == process.Pass && in.Time < n.quietUntil {
 		child.Status = t.Catalog.Later(n.Status, in.Time)
@@ -179,6 +191,13 @@ func (t *Table) step(n *Node, in process.Input, around []*fake.Data) *Node {
 	if t.err != nil {
 		return t.void
 	}
+	if child.Failure == &TooManyTicks {
+		child.ID = t.void.ID
+		return child
+	}
+	if in.Kind == process.Pass {
+		t.sharePass(child)
+	}
 	t.Size++
 	*siblings = append(*siblings, child)
 	return child
@@ -188,12 +207,14 @@ func (t *Table) step(n *Node, in process.Input, around []*fake.Data) *Node {
 func (t *Table) try(n *Node) {
 	var status *process.Status
 	var logs []string
+	var ticks int
+	var isCut bool
 	t.recordLastInputs(n)
 	expected := t.likely(n)
 	apply := func(p *process.Process) {
 		t.takeLogs()
 		p.Around = n.Around
-		status = p.Apply(n.Input, expected)
+		ticks, isCut = t.countTicks(p, func() { status = p.Apply(n.Input, expected) })
 		n.CallTimes = p.CallTimes()
 		if !t.isDebugged() && n.Input.Kind != process.LateEffect {
 			n.quietUntil = p.QuietUntil()
@@ -214,7 +235,13 @@ func (t *Table) try(n *Node) {
 		n.quietUntil = 0
 		return
 	}
+	if isCut {
+		n.Status = &process.Status{Failure: &TooManyTicks}
+		t.live.at = nil
+		return
+	}
 	n.Status = status
+	n.extraTicks += ticks
 	if n.Input.Kind == process.Effect && n.Failure == nil && n.Around != nil {
 		n.Around = slices.Clone(n.Around)
 		n.Around[n.Input.Call.Fake] = n.Effect.Data
@@ -246,33 +273,6 @@ func (t *Table) likely(n *Node) *process.Status {
 		return nil
 	}
 	return t.earlier[transition{n.Parent.Status, n.Input}]
-}
-
-// lookAhead lets the live process sleep on after a quiet Pass, so that longer ones need no replay. How far
-// it looks changes only the speed: tickers make sleeping slow.
-func (t *Table) lookAhead(n *Node) {
-	const quick, farthest = time.Millisecond, 40 * 24 * time.Hour
-	if t.reach == 0 || n.quietUntil >= n.Now+t.reach {
-		return
-	}
-	began := time.Now()
-	p := t.live.process
-	t.live.at = nil
-	until, woke := n.Now, false
-	for leg := time.Minute; !woke && until < n.Now+t.reach && time.Since(began) <= quick; leg *= 32 { // the next process can have a ticker
-		err := t.run(func() { until, woke = p.SleepOn(min(leg, n.Now+t.reach-until)) })
-		if err != nil {
-			t.reach = 0
-			return
-		}
-	}
-	n.quietUntil = until
-	n.Parent.quietUntil = until
-	if time.Since(began) > quick {
-		t.reach = max(t.reach/4, time.Second)
-	} else if until >= n.Now+t.reach {
-		t.reach = min(t.reach*2, farthest)
-	}
 }
 
 func (t *Table) takeLogs() []string {

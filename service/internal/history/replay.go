@@ -70,7 +70,13 @@ func (t *Table) replayOnce(path []*Node, delays Delays, quick bool) deviation {
 // follow gives the live process the inputs of a part of a path, which is not empty.
 func (t *Table) follow(path []*Node, delays Delays, quick bool) (d deviation, err error) {
 	p := t.live.process
-	wakes := func(n *Node) bool { return delays != nil && delays(n) > 0 && p.Delay(delays(n)) }
+	wakes := func(n *Node) (woke bool) {
+		if delays == nil || delays(n) <= 0 {
+			return false
+		}
+		_, isCut := t.countTicks(p, func() { woke = p.Delay(delays(n)) })
+		return woke || isCut
+	}
 	err = t.run(func() {
 		for i, n := range path {
 			if n.Input.Kind == process.Pass && n.Now < n.Parent.quietUntil && i+1 < len(path) && path[i+1].Input.Kind == process.Pass {

@@ -171,11 +171,17 @@ func (t *Table) FirstWakeUp(limit time.Duration, all []*Node) time.Duration {
 // advanceClock extends what is known about the sleep of a history up to a time.
 func (t *Table) advanceClock(n *Node, until time.Duration) {
 	var known sleep
+	var isCut bool
 	t.at(n, process.Input{Kind: process.Pass, Time: until}, func(p *process.Process) {
 		t.takeLogs()
-		known.until, known.wakes = p.AdvanceClock(until)
+		_, isCut = t.countTicks(p, func() { known.until, known.wakes = p.AdvanceClock(until) })
 		t.live.logs = append(t.live.logs, t.takeLogs()...)
 	})
+	if isCut {
+		n.sleep = sleep{}
+		t.live.at = nil
+		return
+	}
 	n.sleep = known
 	if known.wakes {
 		until = known.until

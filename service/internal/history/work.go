@@ -18,6 +18,7 @@ const (
 	inputWork    Work = 6    // an input
 	clientFactor Work = 8    // for these and a turn, if the process has real clients
 	tickFactor   Work = 8    // for a tick under caulk check, whose hook sees each operation
+	countWork    Work = 2    // for counting a tick
 	switchWork   Work = 15   // from one retained process to another
 	turnWork     Work = 15   // of a retained process, which advances its clock or takes one input
 	commandWork  Work = 100  // a command to an engine
@@ -72,10 +73,15 @@ func (t *Table) chargeRun(w Work, sleep time.Duration) {
 		w *= clientFactor
 	}
 	ticks := Work(t.Host.TicksPerHour * max(sleep, 0).Hours())
+	t.Meter.Work += w + ticks*t.tickWork()
+}
+
+// tickWork returns the work of one tick.
+func (t *Table) tickWork() Work {
 	if t.Host.Control != nil {
-		ticks *= tickFactor
+		return tickFactor
 	}
-	t.Meter.Work += w + ticks
+	return 1
 }
 
 // chargeReplay counts a new process that gets a history, which can be nil.
@@ -106,6 +112,7 @@ func (t *Table) chargeRest(from, to *Node, advanced time.Duration) {
 		inputs++
 	}
 	t.chargeRun(inputs*inputWork, to.Now-max(from.Now, advanced))
+	t.Meter.Work += Work(to.extraTicks-from.extraTicks) * t.tickWork()
 }
 
 // chargeSwitch counts that a retained process takes the place of the live one, and gets the rest of a history.
@@ -132,7 +139,7 @@ func (t *Table) chargeAdvance(sleep time.Duration) {
 }
 
 // chargeStep counts a history when Step returns it for the first time. That takes a replay, unless it continues the last
-// such history, or only time passes in it. Whether it really did depends on timing, because of lookAhead.
+// such history, or only time passes in it. Whether it really did depends on timing, because a process can be ended meanwhile.
 func (t *Table) chargeStep(n *Node) {
 	if n.isCharged || n == t.void {
 		return

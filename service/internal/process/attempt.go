@@ -30,6 +30,7 @@ type owner struct {
 	cancelledTries int  // see maxCancelledTries
 	calls          int  // number of calls in the millisecond calledAt
 	calledAt       time.Duration
+	hasBacklog     bool // at the start of that millisecond; see Backlog
 }
 
 type ownerKey struct{}

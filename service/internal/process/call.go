@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"time"
 
@@ -268,6 +269,7 @@ func (o *owner) count(c *caller) *Failure {
 	if at := RoundUp(max(now(), o.p.status.Now)); at != o.calledAt {
 		o.calledAt = at
 		o.calls = 0
+		o.hasBacklog = o.p.atFirstPass > 0 && o.p.countGoroutines() > o.p.atFirstPass+maxOpen
 	}
 	o.calls++
 	if c.err != nil {
@@ -296,11 +298,22 @@ func (o *owner) isRunning() bool {
 	return o.p.attempts[o.job] == o && o.p.status.Jobs[o.job].Running
 }
 
+// Backlog is the failure of a process whose many calls are no endless loop: goroutines have piled up while time passed, and now
+// make theirs.
+var Backlog = Failure{Refused, fmt.Sprintf("goroutines pile up behind a slow call, and then make more than %d calls without a pause: "+
+	"let the loop that starts them skip a turn while the last one runs, or set Test.Effort", maxCalls)}
+
+// countGoroutines returns about how many goroutines the process has.
+func (p *Process) countGoroutines() int { return runtime.NumGoroutine() - p.goroutines }
+
 // endless returns the failure of an owner that makes too many calls.
 func (o *owner) endless() *Failure {
 	const manyConflicts = 10
 	if o.conflicts >= manyConflicts {
 		return &Failure{Ends, fmt.Sprintf("%s tries again after %d conflicts, without a pause and without an end%s", o.name(), o.conflicts, bubble.Line())}
+	}
+	if o.hasBacklog && o.cancelledCalls < maxCalls/2 {
+		return &Backlog
 	}
 	return &Failure{Refused, fmt.Sprintf("%s makes more than %d calls without a pause%s: "+
 		"let a loop that waits for an event sleep between its turns, and end when its context does", o.name(), maxCalls, bubble.Line())}

@@ -23,6 +23,7 @@ type clock struct {
 	hasWoken bool            // in AdvanceClock, so the next Pass has begun
 	expected *Status         // see Apply
 	last     []chan struct{} // see goLast
+	ticks    *tickCount      // nil except in CountExtraTicks
 }
 
 // goLast returns a channel that is closed when all other goroutines have blocked.
@@ -109,40 +110,6 @@ func (p *Process) catchUp() {
 		p.sleepUntil(p.status.Now)
 		p.settle()
 	}
-}
-
-func (p *Process) sleepUntil(t time.Duration) {
-	if p.status.Mutex == NoMutex {
-		p.unlocked(func() { time.Sleep(t - now()) })
-	}
-}
-
-// sleep waits for a duration, or until the process wakes up.
-func (p *Process) sleep(d time.Duration) (woke bool) {
-	if p.status.Mutex != NoMutex {
-		return false
-	}
-	select {
-	case <-p.clock.wake:
-	default:
-	}
-	p.unlocked(func() {
-		limit := time.NewTimer(d)
-		defer limit.Stop()
-		select {
-		case <-p.clock.wake:
-			woke = true
-		case <-limit.C:
-		}
-	})
-	return woke
-}
-
-// SleepOn sleeps for a duration or until the process wakes up, and returns the time then. The process takes no more
-// inputs afterwards.
-func (p *Process) SleepOn(d time.Duration) (until time.Duration, woke bool) {
-	woke = p.Delay(d)
-	return now(), woke
 }
 
 // Delay advances the clock that the service sees, but not Status.Now. It reports whether the process

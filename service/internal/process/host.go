@@ -52,6 +52,10 @@ type Host struct {
 	Limit     time.Duration     // the longest time for one step
 	Starts    int               // the number of processes so far
 
+	// ShowsProcessors lets new processes see several processors, if bubble.CanSetProcessors. Otherwise runtime.GOMAXPROCS returns 1.
+	// A table is void when this changes.
+	ShowsProcessors bool
+
 	// HasQueue is set when a request waits behind a call of its connection. Read it only while no process runs.
 	HasQueue bool
 

@@ -50,17 +50,18 @@ type Process struct {
 	// Around is the data with which the process runs to its end; nil: the initial data.
 	Around []*fake.Data
 
-	host       *Host
-	catalog    *Catalog
-	bubble     *bubble.Bubble
-	boot       Input
-	opening    opening // only while leftovers.awaited
-	goroutines int     // of the program, before the process
-	clock      clock
-	ctx        context.Context
-	cancel     func()
-	service    any
-	scheduler  *schedule.Scheduler // nil except under caulk check
+	host        *Host
+	catalog     *Catalog
+	bubble      *bubble.Bubble
+	boot        Input
+	opening     opening // only while leftovers.awaited
+	goroutines  int     // of the program, before the process
+	atFirstPass int     // its goroutines when a second first passed; 0 before
+	clock       clock
+	ctx         context.Context
+	cancel      func()
+	service     any
+	scheduler   *schedule.Scheduler // nil except under caulk check
 
 	// The host's mutex guards the following fields.
 	status     Status
@@ -211,6 +212,9 @@ func (p *Process) Apply(in Input, expected *Status) *Status {
 		effect, failure := p.Evaluate(in.Call, in.Data, in.Time)
 		return p.catalog.status(&Status{Effect: effect, Failure: failure})
 	case Pass:
+		if p.atFirstPass == 0 && in.Time >= p.boot.Time+time.Second {
+			p.atFirstPass = p.countGoroutines()
+		}
 		p.pass(in.Time)
 	case Run:
 		p.scheduler.Run(in.Choice)

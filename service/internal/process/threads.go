@@ -37,11 +37,17 @@ type Choice struct {
 // Text describes an option.
 func (c *Choice) Text(option int) string { return c.Choice.Text(c.Site, option) }
 
+// Processors is how many a service sees if Host.ShowsProcessors. Two workers of a pool can race, and more multiply the orders.
+const Processors = 2
+
 // startScheduler gives the process a scheduler, if the host has a control. Without one, the methods below do nothing.
 func (p *Process) startScheduler() {
 	h := p.host
 	if h.Control == nil {
 		return
+	}
+	if h.ShowsProcessors {
+		bubble.SetProcessors(Processors)
 	}
 	p.scheduler = h.Control.Start(schedule.Process{
 		Number: p.boot.Life*len(h.Jobs) + p.boot.Job,

@@ -135,7 +135,8 @@ func (r *Rules) Allows(s *State, m Move) bool {
 }
 
 // Apply returns the state after a move. It returns nil if time cannot pass as a Stall, or a Wait beside a held step,
-// wants it: a goroutine waits for a mutex, or a process makes too many calls meanwhile.
+// wants it: a goroutine waits for a mutex, or a process makes too many calls meanwhile. If the table has a MaxTickWork, it also
+// returns nil for any move that exceeds it.
 func (r *Rules) Apply(s *State, m Move) *State { return r.ApplyInto(&State{}, s, m) }
 
 // ApplyInto is Apply, but overwrites a spare state with the result.
@@ -171,7 +172,7 @@ func (r *Rules) ApplyInto(spare, s *State, m Move) *State {
 	default:
 		possible = x.applyFault(m)
 	}
-	if !possible {
+	if !possible || x.s.Failure == &history.TooManyTicks {
 		return nil
 	}
 	x.finishMove()

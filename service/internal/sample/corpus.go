@@ -5,13 +5,14 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/process"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 
-// A bug that needs three unlikely choices is in almost no random execution. So half of them start from a point that an
+// A bug that needs three unlikely choices is in almost no random execution. So many start from a point that an
 // earlier one has reached, and rare points are preferred, as a fuzzer prefers rare branches. Points count as the same if
 // they agree in the faults, the methods that have changed data, and what each job is doing; times and data would make all differ.
 // Without the corpus, TestRetriesRaceAfterTwoFaults needs more work.
@@ -30,12 +31,19 @@ type corpus struct {
 
 	waiters map[*process.Operation]bool // have had to wait at their fakes
 
+	loops      loopCosts
+	races      races
 	targets    targets
 	hasLibrary bool // see notice
 }
 
 func newCorpus() *corpus {
-	return &corpus{known: map[string]*point{}, waiters: map[*process.Operation]bool{}}
+	return &corpus{
+		known:   map[string]*point{},
+		waiters: map[*process.Operation]bool{},
+		loops:   loopCosts{work: map[site]history.Work{}},
+		races:   races{seen: map[pair]int{}},
+	}
 }
 
 type point struct {
@@ -44,16 +52,17 @@ type point struct {
 }
 
 // visit records the last state of an execution. Now and then, it takes the place of the one that stands for its point.
-func (c *corpus) visit(e *judge.Execution, rng *rand.Rand) {
+func (c *corpus) visit(x *execution) {
+	e := x.Execution
 	s := e.Last()
 	c.notice(s)
 	if !e.CanGoOn() || s.Pause.Polling || s.Pause.Over || s.Chooser() >= 0 {
 		return
 	}
 	if mover := lastMover(e); mover >= 0 {
-		c.targets.visit(e, mover, rng)
+		c.targets.visit(x, mover)
 	}
-	if len(e.Moves) > maxPrefix || c.followsLibrary(e, len(e.Moves)) {
+	if x.isLong || len(e.Moves) > maxPrefix || c.followsLibrary(e, len(e.Moves)) {
 		return
 	}
 	if s.Spent() == 0 && slices.ContainsFunc(s.Processes, isStarting) { // their combinations would outnumber the points of the jobs
@@ -70,7 +79,7 @@ func (c *corpus) visit(e *judge.Execution, rng *rand.Rand) {
 		return
 	}
 	p.visits++
-	if p.Execution == nil || rng.IntN(p.visits) == 0 {
+	if p.Execution == nil || x.rng.IntN(p.visits) == 0 {
 		p.Execution = e.Fork()
 	}
 }
@@ -79,8 +88,8 @@ func appendOutline(key []byte, e *judge.Execution) []byte {
 	var writes uint32 // a hash in which their order does not count
 	order := 0        // a few bits in which only that does
 	for i, m := range e.Moves {
-		if s := e.States[i]; m.Kind == rules.Effect && !slices.Equal(s.Data, e.States[i+1].Data) {
-			writes += crc32.ChecksumIEEE([]byte(s.Call(m).Method))
+		if isWrite(e, i) {
+			writes += crc32.ChecksumIEEE([]byte(e.States[i].Call(m).Method))
 			order = (order*2 + m.Process) % 3
 		}
 	}

@@ -24,14 +24,14 @@ var faultWeights = map[rules.Kind]float64{
 // progress of the call: it is sent, has begun to take effect, or has an answer that its caller has not yet received.
 var targetKinds = [...][]rules.Kind{
 	answered: {rules.Crash, rules.Error, rules.Hold, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
-	sent:     {rules.Error, rules.Hold, rules.Crash, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
+	sent:     {rules.Error, rules.Stall, rules.Timeout, rules.Hold, rules.Crash, rules.Cancel, rules.Disconnect},
 	begun:    {rules.Hold, rules.Crash, rules.Error, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
 }
 
 // injectFault makes the next fault if its time has come, and it is possible.
 func (x *execution) injectFault() (injected bool) {
 	s := x.Last()
-	if x.faults == 0 || s.Chooser() >= 0 || x.timesHolds && s.HasHolds() {
+	if x.faults == 0 || s.Chooser() >= 0 || x.withholds && s.HasHolds() {
 		return false
 	}
 	if !x.hitsLibraries && x.corpus.followsLibrary(x.Execution, len(x.Moves)) {
@@ -42,16 +42,39 @@ func (x *execution) injectFault() (injected bool) {
 		choose = x.faultAfterWrite
 	}
 	m, isDue := choose(s)
-	return isDue && x.makeFault(m)
+	if !isDue {
+		return false
+	}
+	if m.Kind == rules.Stall {
+		return x.stall(x.stallSpan(), laggard{process: lastMover(x.Execution)})
+	}
+	return x.makeFault(m)
+}
+
+func (x *execution) stallSpan() rules.Span {
+	span := x.span(0)
+	span.WakeUps = max(x.rng.IntN(8)-4, 0)
+	return span
+}
+
+// stall makes a stall that hits a process or a call, and reports whether that was possible.
+func (x *execution) stall(span rules.Span, hit laggard) bool {
+	m := rules.Move{Kind: rules.Stall, Process: -1, Span: span}
+	isMade := x.makeFault(m)
+	if !isMade && span.WakeUps == 0 { // too many calls have piled up
+		m.Span.WakeUps = 2
+		isMade = x.makeFault(m)
+	}
+	if isMade && hit.process >= 0 {
+		x.lagAfterStall(hit)
+	}
+	return isMade
 }
 
 // makeFault makes a fault, and reports whether that was possible.
 func (x *execution) makeFault(m rules.Move) bool {
-	if m.Kind == rules.Stall {
-		m.Span = x.span(0)
-		m.Span.WakeUps = max(x.rng.IntN(8)-4, 0)
-	}
-	if !x.Make(m) {
+	isMade := x.Make(m)
+	if !isMade {
 		return false
 	}
 	x.faults = max(x.faults-1, 0)
@@ -67,6 +90,9 @@ func (x *execution) makeFault(m rules.Move) bool {
 	}
 	return true
 }
+
+// shortOutage is how many calls an outage needs to outlast the retries of a usual client.
+const shortOutage = 4
 
 // outageLength returns how many more calls fail if an outage has begun.
 func (x *execution) outageLength() int {
@@ -90,6 +116,7 @@ func (x *execution) inOutage(s *rules.State, m rules.Move) rules.Move {
 	}
 	if s.IsInOutage(m) {
 		x.outage--
+		x.isLong = x.isLong || s.Outages[0].Calls > shortOutage
 	}
 	return m
 }
@@ -126,8 +153,7 @@ func (x *execution) randomFault(s *rules.State) (m rules.Move, isDue bool) {
 
 func (x *execution) faultAfterWrite(s *rules.State) (m rules.Move, isDue bool) {
 	const movesPerWrite = 8
-	hasWritten := lastMover(x.Execution) >= 0 && !slices.Equal(s.Data, x.States[len(x.Moves)-1].Data)
-	if !hasWritten || x.rng.IntN(2+x.horizon/movesPerWrite/2) > 0 {
+	if !hasJustWritten(x.Execution) || x.rng.IntN(2+x.horizon/movesPerWrite/2) > 0 {
 		return m, false
 	}
 	return x.weightedFault(s, lastMover(x.Execution))
@@ -151,32 +177,6 @@ func (x *execution) weightedFault(s *rules.State, process int) (m rules.Move, is
 	return x.anyOf(func(m rules.Move) bool { return m.Kind == chosen }), true
 }
 
-// A slow process does harm if it goes on while another is in the middle of the work that it has taken over. That can be a few
-// seconds after a lease of any length, and priorities seldom meet it. So in some executions, a held step comes only when the
-// others have changed data, and now let time pass. Further faults wait for it. Without this, TestHoldEndsInTheWorkOfOthers fails.
-
-// timeHolds removes the held steps from the listed moves, or all others.
-func (x *execution) timeHolds(s *rules.State) {
-	isOther := func(m rules.Move) bool { return !s.IsHeld(m) && !rules.IsOptional(s, m) }
-	if !slices.ContainsFunc(x.list, s.IsHeld) || !slices.ContainsFunc(x.list, isOther) {
-		return
-	}
-	if slices.ContainsFunc(x.list, isWait) && hasWritten(x.Execution) && x.rng.IntN(2) == 0 {
-		x.list = slices.DeleteFunc(x.list, func(m rules.Move) bool { return !s.IsHeld(m) })
-		return
-	}
-	x.list = slices.DeleteFunc(x.list, s.IsHeld)
-}
-
-// hasWritten reports whether data has changed since the last wait or hold.
-func hasWritten(e *judge.Execution) bool {
-	i := len(e.Moves)
-	for i > 0 && e.Moves[i-1].Kind != rules.Wait && e.Moves[i-1].Kind != rules.Hold {
-		i--
-	}
-	return !slices.Equal(e.States[i].Data, e.Last().Data)
-}
-
 // A library's worker makes dozens of calls for each one of the user's handler, which comes last. Faults at random moves would hardly
 // ever hit the handler. So most executions have none in the library's own calls, except at their targets.
 // Without this, TestRiverWorker often misses its bug.
@@ -184,6 +184,11 @@ func hasWritten(e *judge.Execution) bool {
 // isOfLibrary reports whether a call in the background has no line in the user's code, or only waits for work.
 func (c *corpus) isOfLibrary(o process.Open) bool {
 	return c.hasLibrary && o.Job == process.Background && (o.Line == "" || c.waiters[o.Operation])
+}
+
+// isHandler reports whether a library's worker has called the code that makes a call.
+func (c *corpus) isHandler(p *rules.Process, call *process.Call) bool {
+	return c.hasLibrary && p.Built && call.Job == process.Background && !c.isOfLibrary(p.Open(call))
 }
 
 // followsLibrary reports whether a library has just made a step by itself in state i, and has the only open calls.
@@ -204,8 +209,11 @@ func (c *corpus) followsLibrary(e *judge.Execution, i int) bool {
 	return false
 }
 
-// notice records whether the test has a library with calls of its own.
+// notice records whether the test has a library with calls of its own. After a fault, any client has some, to connect again.
 func (c *corpus) notice(s *rules.State) {
+	if s.Used.Total() > 0 {
+		return
+	}
 	for _, p := range s.Processes {
 		c.hasLibrary = c.hasLibrary || slices.ContainsFunc(p.Calls, func(o process.Open) bool { return o.Job == process.Background && o.Line == "" })
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/judge"
@@ -21,10 +22,11 @@ import (
 // execution is a random execution with the choices that it has made at its start.
 type execution struct {
 	*judge.Execution
-	corpus    *corpus
-	rng       *rand.Rand
-	faultless rules.Rules // without faults, which are costly to list
-	delays    []time.Duration
+	corpus     *corpus
+	rng        *rand.Rand
+	faultless  rules.Rules // without faults, which are costly to list
+	delays     []time.Duration
+	isOutdated func() bool
 
 	horizon       int     // about how many moves an execution has
 	startMoves    int     // of finishStarts
@@ -34,7 +36,6 @@ type execution struct {
 	preempt       float64 // the probability of a preemption
 	patience      rules.Patience
 	isEager       bool // it has extra tries and early returns
-	timesHolds    bool // see timeHolds
 	isLossy       bool // its requests in flight never arrive
 	isSlow        bool // its answers take a moment
 	hitsLibraries bool // the calls of libraries have as many faults as other code
@@ -45,8 +46,21 @@ type execution struct {
 	priorities    []float64 // of the actors
 	list          []rules.Move
 
-	hasTarget   bool
-	awaitsRetry bool // its target was a call of the user's code in the background
+	hasTarget bool
+
+	// See late.go.
+	withholds bool
+	release   float64  // the probability that a write releases the late moves
+	laggard   *laggard // or nil
+
+	// See loops.go.
+	allowance   history.Work
+	loopWork    history.Work
+	awaitsRetry bool // a library will call its handler again, which its writes need not show; see TestAsynqServer
+	isHurried   bool
+	isLong      bool // it has had a tail, a long outage or many turns, so it is a costly start for others
+	writes      writes
+	scanned     int // the moves that writes covers
 }
 
 // generator makes the random executions on one table. Each can start where an earlier one has been.
@@ -56,26 +70,70 @@ type generator struct {
 	// slowShare is the share of the executions in which answers take time. Such ones have few histories in common.
 	slowShare float64
 
+	// isOutdated stops an execution, because another generator would make it with far less work.
+	isOutdated func() bool
+
 	corpus   *corpus
 	tails    tails
 	patience patienceBudget
 	delays   []time.Duration
 	horizon  float64 // the mean number of moves
 	count    int
+	spent    [origins]history.Work
 }
 
 // newGenerator returns a generator whose spans are often one of some delays.
 func newGenerator(m *judge.Monitor, delays []time.Duration, t tails) *generator {
-	return &generator{monitor: m, corpus: newCorpus(), tails: t, delays: delays, horizon: 8}
+	return &generator{monitor: m, corpus: newCorpus(), tails: t, delays: delays, horizon: 8, isOutdated: func() bool { return false }}
+}
+
+// origin is where an execution starts.
+type origin uint8
+
+const (
+	anywhere origin = iota // at the start, or at a point of the corpus
+	atTarget
+	atRace
+	origins
+)
+
+// nextOrigin returns the origin that is furthest behind its share of the work. The shares are equal, because nobody knows which will
+// find the bug. They are shares of the work, because a new fault costs ten times as much as a new order.
+func (g *generator) nextOrigin() origin {
+	isPossible := [origins]bool{anywhere: true, atTarget: g.corpus.targets.size > 0, atRace: len(g.corpus.races.open) > 0}
+	next := anywhere
+	for o := range origins {
+		if isPossible[o] && g.spent[o] < g.spent[next] {
+			next = o
+		}
+	}
+	return next
+}
+
+// charge counts the work of an execution. Once each target has had each kind of fault, targets get a third of their share.
+func (g *generator) charge(o origin, w history.Work) {
+	if o == atTarget && !g.corpus.targets.isFresh() {
+		w *= 3
+	}
+	g.spent[o] += w
 }
 
 // next makes the random execution that a source of random numbers selects.
 func (g *generator) next(rng *rand.Rand) (*judge.Execution, Ending) {
-	began := g.monitor.Rules.Table.Meter.Work
-	x := g.newExecution(rng)
+	table := g.monitor.Rules.Table
+	defer func() { table.MaxTickWork = 0 }()
+	began := table.Meter.Work
+	from := g.nextOrigin()
+	x := g.start(from, rng)
 	isPatient := x.patience > x.MinPatience
+	if slices.ContainsFunc(x.Last().Processes, isStarting) && rng.IntN(4) > 0 {
+		x.finishStarts()
+	}
 	ending := g.tails.execute(x, began)
-	g.patience.charge(g.monitor.Rules.Table.Meter.Work-began, isPatient)
+	g.patience.charge(x.work()-began, isPatient)
+	if !isPatient { // those have their own share
+		g.charge(from, x.work()-began+1)
+	}
 	e := x.Execution
 	if ending == Cut {
 		e.CountAsEnded()
@@ -92,20 +150,43 @@ func (g *generator) next(rng *rand.Rand) (*judge.Execution, Ending) {
 	return e, ending
 }
 
-func (g *generator) newExecution(rng *rand.Rand) *execution {
-	m, c, horizon := g.monitor, g.corpus, int(g.horizon)
-	x := &execution{Execution: m.Start(), corpus: c, rng: rng, faultless: *m.Rules, delays: g.delays, horizon: horizon}
-	target := c.targets.next(g.count, rng)
-	x.hasTarget = target != nil
-	switch {
-	case x.hasTarget:
-		x.Execution = target.Fork()
-	case len(c.points) > 0 && rng.IntN(2) == 0:
-		x.Execution = c.rare(rng)
+// start returns an execution that has made the moves of its origin.
+func (g *generator) start(from origin, rng *rand.Rand) *execution {
+	c := g.corpus
+	switch from {
+	case atTarget:
+		target := c.targets.next(rng)
+		x := g.newExecution(target.Fork(), rng)
+		x.hasTarget = true
+		target.hit(x)
+		return x
+	case atRace:
+		race := c.races.take()
+		x := g.newExecution(race.Fork(), rng)
+		x.runRace(race.late)
+		return x
 	}
+	e := g.monitor.Start()
+	if len(c.points) > 0 && rng.IntN(2) == 0 {
+		e = c.rare(rng)
+	}
+	x := g.newExecution(e, rng)
+	patience := g.patience.next(g.count)
+	if patience > x.patience {
+		x.patience = patience
+		x.allowance += shortestTail
+	}
+	return x
+}
+
+// newExecution makes the choices for the rest of an execution.
+func (g *generator) newExecution(e *judge.Execution, rng *rand.Rand) *execution {
+	m, horizon := g.monitor, int(g.horizon)
+	x := &execution{Execution: e, corpus: g.corpus, rng: rng, faultless: *m.Rules, delays: g.delays, horizon: horizon, writes: writes{}}
 	if len(x.Moves) > 0 {
 		horizon = max(horizon-len(x.Moves), horizon/3, 1)
 	}
+	x.isOutdated = g.isOutdated
 	x.faultless.Budget.Faults = rules.Faults{}
 	most := m.Rules.Faults.Total() - x.Last().Used.Total()
 	x.faults = max(rng.IntN(most+1), rng.IntN(most+1))
@@ -117,30 +198,31 @@ func (g *generator) newExecution(rng *rand.Rand) *execution {
 	x.preempt = math.Pow(10, -2*rng.Float64()) / 2
 	x.isEager = rng.IntN(2) == 0
 	x.isLossy = rng.IntN(4) == 0
-	x.timesHolds = rng.IntN(3) > 0
+	x.withholds = rng.IntN(3) > 0
+	x.release = [...]float64{0.1, 0.3, 0.6}[rng.IntN(3)]
 	x.aimsAtWrites = rng.IntN(2) == 0
 	x.hasRare = rng.IntN(2) == 0
-	x.outage = x.outageLength()
 	x.hitsLibraries = g.count%4 == 3
-	x.patience = max(g.patience.next(), m.MinPatience)
+	x.patience = m.MinPatience
 	x.isSlow = rng.Float64() < g.slowShare
-	if x.hasTarget {
-		target.hit(x)
-	}
-	if slices.ContainsFunc(x.Last().Processes, isStarting) && rng.IntN(4) > 0 {
-		x.finishStarts()
-	}
+	x.allowance = drawAllowance(rng)
+	m.Rules.Table.MaxTickWork = x.allowance
 	return x
 }
 
+func (x *execution) work() history.Work { return x.Rules.Table.Meter.Work }
+
 // goOn makes moves up to a state that a function accepts, and reports whether there is one.
 func (x *execution) goOn(until func() bool) (isReached bool) {
-	for goesOn := true; goesOn && x.CanGoOn(); {
+	for goesOn := true; goesOn && x.CanGoOn() && !x.isOutdated(); {
 		if until() {
 			return true
 		}
+		began := x.work()
+		x.Rules.Table.MaxTickWork = x.allowance
 		goesOn = x.injectFault() || x.move()
-		x.corpus.visit(x.Execution, x.rng)
+		x.chargeLoops(x.work() - began)
+		x.corpus.visit(x)
 	}
 	return false
 }
@@ -175,8 +257,12 @@ func (x *execution) move() (goesOn bool) {
 		costs := slices.ContainsFunc(x.list, s.Costs) && x.rng.Float64() < x.preempt
 		return x.Make(x.anyOf(func(m rules.Move) bool { return s.Costs(m) == costs }))
 	}
-	if x.timesHolds && s.HasHolds() {
-		x.timeHolds(s)
+	isReleased := false
+	if x.withholds {
+		isReleased = x.withhold(s)
+	}
+	if x.isHurried && len(x.list) > 1 {
+		x.list = slices.DeleteFunc(x.list, isWait)
 	}
 	first := -1
 	for _, m := range x.list {
@@ -185,6 +271,10 @@ func (x *execution) move() (goesOn bool) {
 		}
 	}
 	m := x.anyOf(func(m rules.Move) bool { return x.Rules.ActorOf(s, m) == x.actors[first] })
+	lags := !isReleased && x.startLag(s, m)
+	if lags {
+		return x.move()
+	}
 	if m.Kind == rules.Effect && x.mustWait(s, m) {
 		x.corpus.waiters[s.Call(m).Operation] = true
 		return x.move()
@@ -204,6 +294,9 @@ func (x *execution) move() (goesOn bool) {
 		return x.Make(x.Next())
 	}
 	x.changePriorities(m, first)
+	if isReleased {
+		x.priorities[first] = highestPriority
+	}
 	return true
 }
 
@@ -238,6 +331,9 @@ func (x *execution) leavesOut(s *rules.State, m rules.Move) bool {
 	}
 	return x.isLossy && rules.IsOptional(s, m)
 }
+
+// highestPriority is above all random ones.
+const highestPriority = 1
 
 // changePriorities changes some priorities after the move of an actor.
 func (x *execution) changePriorities(m rules.Move, mover int) {
@@ -284,15 +380,12 @@ func (x *execution) finishStarts() {
 // span ends just after its length. So the spans of random executions are round numbers, the delays of the search, or any.
 // Without the round ones, TestNarrowWindow needs twice as many executions.
 
-var roundSpans = [...]time.Duration{
-	2 * time.Second, 3 * time.Second, 5 * time.Second, 10 * time.Second, 15 * time.Second, 20 * time.Second, 30 * time.Second,
-	2 * time.Minute, 5 * time.Minute, 10 * time.Minute, 15 * time.Minute, 30 * time.Minute,
-}
+var roundSpans = bounds.RoundSpans()
 
 // waitSpan returns a random span if anything could happen meanwhile. A job that runs will probably wake up soon, and the
 // tickers of other processes would run through a long span in vain.
 func (x *execution) waitSpan(s *rules.State) (span rules.Span) {
-	if len(x.list) > 1 || x.faults > 0 || len(s.Strays)+len(s.Messages) > 0 {
+	if !x.isHurried && (len(x.list) > 1 || x.faults > 0 || len(s.Strays)+len(s.Messages) > 0) {
 		span = x.span(s.Pause.Length)
 	}
 	next, _ := slices.BinarySearch(x.delays, s.Pause.Length+1)

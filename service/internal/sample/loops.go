@@ -1,8 +1,13 @@
 package sample
 
 import (
+	"fmt"
+	"maps"
+	"math"
 	"math/bits"
+	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/service/internal/history"
@@ -11,17 +16,80 @@ import (
 )
 
 // Loops in the background go on when the jobs are done. Their turns up to the end can cost a hundred times as much as the jobs,
-// and are much the same in every execution. So from where an execution would pass if it ended, the rest is its tail, and the tails get
-// about as much work as all that comes before them.
+// and are much the same in every execution. So most executions are short, and a few are long:
 //
-// Nobody knows how long a tail must be: a worker tries again after a second, or cleans up after a day. So their limits are
-// 1, 2, 1, 4, 1, 2, 1, 8 … times the shortest, which gives each length the same work, as in Luby, Sinclair and Zuckerman (1993).
-// Beyond its limit, an execution goes on only if a forecast suggests that it will fail. TestTails and TestCostlyTails need both.
+//   - An execution has an allowance of work for the turns of loops. When that is used up, it hurries: it makes no more faults, and ends
+//     its holds and outages. Most allowances are small.
+//   - An execution is cut where it has become calm: it would pass if it ended, and the loops have done their work.
+//   - The rest is its tail. Some bugs show only there, so tails get a share of the work. Nobody knows how long one must be: a worker tries
+//     again after a second, or cleans up after a day. So their limits are 1, 2, 1, 4, 1, 2, 1, 8 … times the shortest, which gives
+//     each length the same work, as in Luby, Sinclair and Zuckerman (1993).
+//   - Beyond these limits, an execution goes on only if a forecast suggests that it will fail.
+//
+// TestTails, TestCostlyTails and the group "workers" of bench/bugs.sh need these rules.
 
 const (
-	maxCuts                   = 20      // the most tails in a row that are left out
-	shortestTail history.Work = 100_000 // most tails without real clients need less
+	leastAllowance history.Work = 15_000    // a few turns with real clients
+	mostAllowance  history.Work = 3_000_000 // that of an execution which seems to fail
+	shortestTail   history.Work = 100_000   // most tails without real clients need less
+	calmingWork    history.Work = 200_000   // the most for becoming calm, after the jobs
+
+	tailRatio = 7   // the work before tails, as a multiple of that in costly ones; cheap ones get half of the work
+	maxCuts   = 200 // the most tails in a row that are left out
 )
+
+// drawAllowance returns the allowance of an execution, from a Pareto distribution: four times as much is an eighth as likely.
+func drawAllowance(rng *rand.Rand) history.Work {
+	allowance := float64(leastAllowance) / math.Pow(1-rng.Float64(), 2.0/3)
+	return history.Work(min(allowance, float64(mostAllowance)))
+}
+
+// chargeLoops counts the work of the last move against the allowance, if loops run. An outage ends the pause with each
+// failure, so it hides them.
+func (x *execution) chargeLoops(w history.Work) {
+	s := x.Last()
+	if !s.HasLoops() && !(len(s.Outages) > 0 && areJobsDone(s)) {
+		return
+	}
+	x.loopWork += w
+	x.isLong = x.isLong || areJobsDone(s) && slices.ContainsFunc(s.Processes, hasBusyLoop)
+	if x.loopWork > x.allowance {
+		x.hurry()
+	}
+	if i := len(x.Moves) - 1; x.Moves[i].Kind.IsOfCall() {
+		x.corpus.loops.add(siteOf(x.States[i].Call(x.Moves[i]).Call), w)
+	}
+}
+
+// loopCosts counts the work of each call that loops make, for the verdict.
+type loopCosts struct {
+	work      map[site]history.Work
+	costliest site
+}
+
+func (c *loopCosts) add(call site, w history.Work) {
+	c.work[call] += w
+	if c.work[call] > c.work[c.costliest] {
+		c.costliest = call
+	}
+}
+
+// describe returns what the costliest loop does, as in "calls SELECT (poll.go:12)", or "" if there is none.
+func (c *loopCosts) describe() string {
+	if c.costliest == (site{}) {
+		return ""
+	}
+	return fmt.Sprintf("calls %.40s%s", strings.Join(strings.Fields(c.costliest.method), " "), c.costliest.line)
+}
+
+// hurry makes an execution take the shortest way to its end.
+func (x *execution) hurry() {
+	x.isHurried = true
+	x.withholds = false
+	x.faults = 0
+	x.outage = 0
+	x.patience = x.MinPatience
+}
 
 // Ending is how an execution without a violation has stopped.
 type Ending uint8
@@ -38,66 +106,113 @@ type tails struct {
 	test   rules.Test // with its own assumptions, for forecasts
 	canEnd bool       // the tickers of the service allow minutes for a forecast, and the true end to confirm a violation there
 
-	credit history.Work // the work before tails, less that in them
+	credit history.Work // the work before tails, less what they have been charged
 	cuts   int          // in a row
 	count  uint         // of those that were not left out
+
+	// finished contains the writes of executions whose loops have had time to do their work. The first had no fault.
+	finished []writes
+}
+
+// writes is a set of calls that have changed data.
+type writes map[site]bool
+
+// writesSoFar returns the calls that have changed data in an execution. The result grows with it.
+func (x *execution) writesSoFar() writes {
+	for ; x.scanned < len(x.Moves); x.scanned++ {
+		if isWrite(x.Execution, x.scanned) {
+			x.writes[siteOf(x.States[x.scanned].Call(x.Moves[x.scanned]).Call)] = true
+		}
+	}
+	return x.writes
+}
+
+// seemsFinished reports whether an execution has made all writes of the first one, or just those of another that did no more. A test
+// need not have a property of the end that says so. Without this, TestWorkerGetsTimeToRecover fails.
+func (t *tails) seemsFinished(x *execution) bool {
+	if len(t.finished) == 0 {
+		return false
+	}
+	made := x.writesSoFar()
+	for usual := range t.finished[0] { //tidy:unordered any missing one has the same result
+		if !made[usual] {
+			return slices.ContainsFunc(t.finished, func(w writes) bool { return maps.Equal(w, made) })
+		}
+	}
+	return true
+}
+
+func areJobsDone(s *rules.State) bool {
+	return !slices.ContainsFunc(s.Jobs, func(j rules.Job) bool { return j.Phase != rules.Done })
 }
 
 // hasOnlyLoops reports whether time has just passed, and only loops are left.
 func (x *execution) hasOnlyLoops() bool {
 	s := x.Last()
-	isOpen := func(j rules.Job) bool { return j.Phase != rules.Done }
 	hasWaited := len(x.Moves) > 0 && x.Moves[len(x.Moves)-1].Kind == rules.Wait
-	return hasWaited && s.HasLoops() && !s.Pause.Over && len(s.Messages) == 0 && !slices.ContainsFunc(s.Jobs, isOpen)
+	return hasWaited && s.HasLoops() && !s.Pause.Over && len(s.Messages) == 0 && areJobsDone(s)
 }
 
-// areFaultsOver reports whether no fault is still to come, or to have its effect.
-func (x *execution) areFaultsOver() bool {
-	return x.faults == 0 && len(x.Last().Strays) == 0 && !x.Last().HasHolds()
+// hasPolled reports whether a loop has made a whole turn since data last changed. A heartbeat never does, so a few turns count, too.
+func hasPolled(p rules.Process) bool {
+	return slices.ContainsFunc(p.Loops, func(l rules.Loop) bool { return l.Idle > 1 }) || hasBusyLoop(p)
+}
+
+func hasBusyLoop(p rules.Process) bool {
+	return slices.ContainsFunc(p.Loops, func(l rules.Loop) bool { return l.Turns-l.Idle > 3 })
+}
+
+// isCalm reports whether an execution in which only loops are left would pass if it ended, and has nothing more in store.
+func (t *tails) isCalm(x *execution) bool {
+	s := x.Last()
+	isPending := s.HasHolds() || len(s.Strays) > 0 && !x.isLossy || len(s.Outages) > 0 && x.outage > 0
+	return (x.isHurried || !isPending && slices.ContainsFunc(s.Processes, hasPolled)) && t.seemsFinished(x) && x.CouldEnd(x.Point)
+}
+
+// pollUntil is goOn up to a state in which only loops are left, and which a function accepts or which comes after some work.
+func (x *execution) pollUntil(limit history.Work, accepts func(*execution) bool) (isReached bool) {
+	began := x.work()
+	return x.goOn(func() bool { return x.hasOnlyLoops() && (x.work()-began > limit || accepts(x)) })
 }
 
 // execute makes the moves of an execution, with or without its tail.
 func (t *tails) execute(x *execution, began history.Work) Ending {
-	meter := x.Rules.Table.Meter
-	if !x.goOn(x.hasOnlyLoops) {
+	isPolling := x.goOn(x.hasOnlyLoops)
+	if !isPolling {
 		return x.ending()
 	}
-	waiting := meter.Work
-	if !x.goOn(func() bool { return x.hasOnlyLoops() && (x.CouldEnd(x.Point) || meter.Work-waiting > 2*shortestTail) }) {
-		return x.ending()
+	isPolling = x.pollUntil(max(calmingWork, x.allowance), t.isCalm)
+	isCalm := isPolling && t.isCalm(x)
+	if !t.seemsFinished(x) {
+		t.finished = append(t.finished, maps.Clone(x.writesSoFar()))
 	}
-	if !x.CouldEnd(x.Point) {
+	switch {
+	case !isPolling:
+		return x.ending()
+	case !isCalm:
 		return t.conclude(x)
 	}
-	t.credit += meter.Work - began
-	began = meter.Work
+	t.credit += x.work() - began
+	if t.credit <= 0 && t.cuts < maxCuts && !x.awaitsRetry && x.patience == x.MinPatience {
+		t.cuts++
+		return Cut
+	}
+	began = x.work()
 	ending := t.executeTail(x)
-	t.credit -= meter.Work - began
+	cheap := min(x.work()-began, leastAllowance)
+	t.credit -= cheap + tailRatio*(x.work()-began-cheap)
 	return ending
 }
 
 func (t *tails) executeTail(x *execution) Ending {
-	meter := x.Rules.Table.Meter
-	isLeftOut := t.credit < 0 && t.cuts < maxCuts && !x.awaitsRetry && x.patience == x.MinPatience
-	limit := shortestTail
-	if isLeftOut {
-		t.cuts++
-	} else {
-		t.cuts = 0
-		t.count++
-		limit <<= bits.TrailingZeros(t.count)
-	}
-	if x.awaitsRetry { // the worker will try again; without this, TestRiverWorker needs more work
-		limit = max(limit, 2*shortestTail)
-	}
-	began := meter.Work
-	if !x.goOn(func() bool {
-		return x.hasOnlyLoops() && (meter.Work-began > limit || isLeftOut && x.areFaultsOver() && x.CouldEnd(x.Point))
-	}) {
+	t.cuts = 0
+	t.count++
+	limit := shortestTail << bits.TrailingZeros(t.count)
+	x.allowance = x.loopWork + limit
+	x.isLong = true
+	isPolling := x.pollUntil(limit, func(*execution) bool { return false })
+	if !isPolling {
 		return x.ending()
-	}
-	if x.CouldEnd(x.Point) && (isLeftOut || x.Last().Spent() == 0) {
-		return Cut
 	}
 	return t.conclude(x)
 }
@@ -109,11 +224,11 @@ func (t *tails) conclude(x *execution) Ending {
 	switch {
 	case !t.canEnd && hasFailed:
 		return GivenUp
-	case !t.canEnd || x.passesForecast(t.test):
+	case !t.canEnd || !hasFailed && x.Last().Spent() == 0 || x.passesForecast(t.test):
 		return Cut
 	}
-	x.faults = 0
-	x.patience = x.MinPatience
+	x.hurry()
+	x.allowance = mostAllowance
 	for range tries {
 		x.Execution = x.Fork()
 		isRepaired := x.goOn(func() bool { return hasFailed && x.hasOnlyLoops() && x.CouldEnd(x.Point) })
@@ -130,6 +245,9 @@ func (t *tails) conclude(x *execution) Ending {
 func (x *execution) ending() Ending {
 	if slices.ContainsFunc(x.States, func(s *rules.State) bool { return s.Pause.Over }) {
 		return Reached
+	}
+	if x.Violated() == "" && x.Last().HasLoops() && areJobsDone(x.Last()) && len(x.Last().Messages) == 0 && x.CouldEnd(x.Point) {
+		return Cut
 	}
 	return GivenUp
 }
@@ -198,10 +316,10 @@ type patienceBudget struct {
 	credit history.Work // the work of all executions, less patientShare times that of the patient ones
 }
 
-// next returns the patience of the next execution. Each higher one costs four times as much, and is half as frequent.
-func (p *patienceBudget) next() rules.Patience {
+// next returns the patience of the execution that follows some others. Each higher one costs four times as much, and is half as frequent.
+func (p *patienceBudget) next(executions int) rules.Patience {
 	const least rules.Patience = 16
-	if p.credit <= 0 {
+	if p.credit <= 0 || executions < 2*patientShare { // the first ones find most bugs, and must not wait for a costly one
 		return 0
 	}
 	p.count++

@@ -37,6 +37,9 @@ type Stats struct {
 
 	Cut, GivenUp int    // see Ending
 	Unmet        string // a property of the end that did not hold where an execution was given up; can be empty
+	HasCutSleep  bool   // a wait was left out for its ticks
+	HasBacklog   bool   // an execution has ended with process.Backlog
+	Loop         string // what the loop does that has taken most work; empty if there is no loop
 	Refusal      string // why an execution could not be completed; empty if all were
 }
 
@@ -78,6 +81,8 @@ func (s *Sampler) Run(turn strategy.Turn) (strategy.Outcome, error) {
 		switch {
 		case err != nil:
 			return strategy.Outcome{}, err
+		case e.Last().Failure == &process.Backlog:
+			s.HasBacklog = true
 		case e.Violated() == process.Refused:
 			s.Refusal = e.Failures[0].Reason
 		case e.Violated() != "":
@@ -124,7 +129,12 @@ func (s *Sampler) next() (*judge.Execution, error) {
 	if err := cmp.Or(table.Err(), s.env.Host.Err()); err != nil {
 		return nil, err
 	}
+	if e.Violated() == "" && s.generator.isOutdated() { // it has stopped early, and is made again
+		return e, nil
+	}
 	s.evidence.AddExecution(e)
+	s.Loop = s.generator.corpus.loops.describe()
+	s.HasCutSleep = s.HasCutSleep || table.HasCutSleep
 	s.add(e, ending, table.Size > histories)
 	return e, nil
 }
@@ -150,6 +160,7 @@ func (s *Sampler) prepare() {
 		}
 		_, delays := env.UpTo(s.precision.LongestDelay)
 		s.generator = newGenerator(m, delays, tails{test: env.Test.Test, canEnd: env.CanAfford(time.Hour)})
+		s.generator.isOutdated = func() bool { return !retains && env.ShouldRetain() }
 	}
 	s.generator.slowShare = slowShare
 	if env.MicrosecondsMatter {

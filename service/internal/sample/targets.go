@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/judge"
@@ -20,12 +21,6 @@ import (
 // has had least. Targets are the leaves of a tree: by file and fake, then by line of the user's code, then by method and progress.
 // The fewer targets a branch has, the larger is its share. So a line that makes one call comes before one that enters a library.
 // Without targets, TestRareCallIsATarget fails.
-
-// Until each target has had each kind of fault, two of three executions have one. Afterwards, it is one of eight.
-const (
-	earlyWithoutEvery = 3
-	laterWithEvery    = 8
-)
 
 // progress is how far a call is.
 type progress uint8
@@ -83,8 +78,9 @@ type target struct {
 	hasHadEach bool
 }
 
-// visit records the open calls of a process that has just moved. Of the states with the fewest faults, each is as likely to be kept.
-func (n *targets) visit(e *judge.Execution, mover int, rng *rand.Rand) {
+// visit records the open calls of a process that has just moved. Of the states with the fewest faults, each is as likely to be kept,
+// except that a long execution adds only new targets.
+func (n *targets) visit(e *execution, mover int) {
 	s := e.Last()
 	if e.Rules.Left(s).Total() == 0 {
 		return
@@ -99,11 +95,11 @@ func (n *targets) visit(e *judge.Execution, mover int, rng *rand.Rand) {
 		switch {
 		case t.Execution == nil || s.Spent() < t.Last().Spent():
 			t.seen = 0
-		case s.Spent() > t.Last().Spent():
+		case s.Spent() > t.Last().Spent() || e.isLong:
 			continue
 		}
 		t.seen++
-		if rng.IntN(t.seen) == 0 {
+		if e.rng.IntN(t.seen) == 0 {
 			t.Execution = e.Fork()
 			t.process = mover
 			t.call = c.Call
@@ -156,13 +152,9 @@ func (n *targets) weightedVisits() float64 {
 	return float64(n.tries+1) * math.Sqrt(float64(n.size*smallest))
 }
 
-// next returns the target of an execution with some number, or nil.
-func (n *targets) next(number int, rng *rand.Rand) *target {
+// next returns the next target. There must be one.
+func (n *targets) next(rng *rand.Rand) *target {
 	isEarly := n.isFresh()
-	isDue := isEarly && number%earlyWithoutEvery != 0 || number%laterWithEvery == 0
-	if n.size == 0 || !isDue {
-		return nil
-	}
 	node := n
 	for len(node.branches) > 0 {
 		open := slices.DeleteFunc(slices.Clone(node.branches), func(b *targets) bool { return isEarly && !b.isFresh() })
@@ -176,7 +168,8 @@ func (n *targets) next(number int, rng *rand.Rand) *target {
 }
 
 // hit makes a fault in an execution that has just started at the target. The first try of each kind has nothing else that could hide its
-// consequences: no further fault, no late arrival of the request, no early end of a hold, and no retry that succeeds.
+// consequences: no further fault, no early end of a hold or a stall, no retry that succeeds, and no late arrival of the request
+// except after a timeout.
 func (t *target) hit(x *execution) {
 	s := x.Last()
 	x.hasRare = true
@@ -194,22 +187,27 @@ func (t *target) hit(x *execution) {
 	}
 	kind := slices.MinFunc(kinds, func(a, b rules.Kind) int { return t.kinds[a] - t.kinds[b] })
 	isFirst := t.kinds[kind] == 0
-	if isFirst {
-		x.faults = 0
-		x.isLossy = true
-		x.timesHolds = true
-	}
 	t.kinds[kind]++
 	t.hasHadEach = t.hasHadEach || !slices.ContainsFunc(kinds, func(k rules.Kind) bool { return t.kinds[k] == 0 })
-	p := &s.Processes[t.process]
-	x.awaitsRetry = p.Built && t.call.Job == process.Background && !x.corpus.isOfLibrary(p.Open(t.call))
+	span := x.stallSpan()
+	if isFirst {
+		x.faults = 0
+		x.isLossy = kind != rules.Timeout
+		x.withholds = true
+		x.awaitsRetry = x.corpus.isHandler(&s.Processes[t.process], t.call)
+		x.release = 0 // races try each moment
+		span = rules.Span{Length: min(time.Hour, x.Rules.Assume.Settle)}
+	}
 	outage := slices.IndexFunc(x.list, func(m rules.Move) bool {
 		return m.Kind == rules.Error && x.Rules.Table.Host.Fakes[t.call.Fake].Failure(m.Choice).Lasts
 	})
-	if isFirst && kind == rules.Error && t.progress == sent && outage >= 0 {
+	switch {
+	case kind == rules.Stall:
+		x.stall(span, laggard{t.process, t.call})
+	case isFirst && kind == rules.Error && t.progress == sent && outage >= 0:
 		x.makeFault(x.list[outage])
 		x.outage = x.Rules.Assume.OutageCalls
-		return
+	default:
+		x.makeFault(x.anyOf(func(m rules.Move) bool { return m.Kind == kind }))
 	}
-	x.makeFault(x.anyOf(func(m rules.Move) bool { return m.Kind == kind }))
 }

@@ -6,8 +6,9 @@ import (
 	"github.com/caulk-go/caulk/service/internal/setup"
 )
 
-// The complete search and the random executions share the work. The complete search has a head start, because it finds the
-// shortest path in a small test. From then on the samples keep up with it, and they get what it leaves. Nothing else limits the sum
+// The complete search and the random executions share the work. Without an effort, the complete search must finish anyway. It has a head
+// start then, because it finds the shortest path in a small test. With an effort, the samples come first, because they find most
+// bugs sooner (bench/bugs.sh). In the end, they get what the complete search leaves. Nothing else limits the sum
 // of the shares, so samplerShare must subtract the work of any further strategy.
 
 // Amounts of work.
@@ -20,6 +21,9 @@ const (
 
 // completeRatio is the most that the complete search has had at the end of a test without an effort, as a multiple of the samples' work.
 const completeRatio = 3
+
+// sampleRatio is the work of the samples as a multiple of that of the complete search, until they have had a third of the effort.
+const sampleRatio = 5
 
 // totalWork returns the work of the effort, which is 0 if there is none.
 func (s *search) totalWork() history.Work { return s.Unit * history.Work(s.Effort) }
@@ -39,7 +43,10 @@ func (s *search) completeShare() history.Work {
 
 // areSamplesCostly reports whether even single executions are costly.
 func (s *search) areSamplesCostly() bool {
-	const costly history.Work = 20_000
+	costly := history.Work(20_000)
+	if s.sampler.Cut > 0 { // the complete search must take the tails, too
+		costly /= 4
+	}
 	const enough = 20 // the first ones have nothing in common with others
 	return s.samplerEntry.work > costly*history.Work(max(s.sampler.Started(), enough))
 }
@@ -70,7 +77,10 @@ func (s *search) samplerShareMeanwhile() history.Work {
 	o := &s.Options
 	wantsStates := o.KeepGoing || o.Graph != explorer.NoGraph || o.Cover // and not just any violation
 	searched, sampled := s.completeEntry.work, s.samplerEntry.work
-	due := max(min(searched/completeRatio, chunkWork), searched/10, s.totalWork()/6) // most samples come later, when a limit of time can do no harm
+	if s.Effort > 0 && !wantsStates {
+		return min(sampleRatio*searched+guardWork, s.totalWork()/3)
+	}
+	due := max(min(searched/completeRatio, chunkWork), searched/10) // most samples come later, when a limit of time can do no harm
 	if wantsStates || searched < headStart || due <= sampled+guardWork {
 		return 0
 	}

@@ -144,6 +144,7 @@ func NewEnv(ctx context.Context, t *setup.Test, o explorer.Options) *Env {
 func (env *Env) NewMonitor(p Precision) *judge.Monitor {
 	test, _ := env.UpTo(p.LongestDelay)
 	m := env.Judge.Monitor(rules.New(test, env.NewTable(p.Guesses)), env.Options.Properties)
+	m.Rules.Table.ShareSleeps()
 	m.MinPatience = p.Patience
 	depth := env.Options.Depth
 	m.MustStop = func(e *judge.Execution) bool { return env.IsLate() || depth != nil && len(e.Moves) >= *depth }

@@ -29,8 +29,12 @@ func (r *Verdict) Brief(uncalled []string) []string {
 // Headline is Summary, with a warning if the test passes on few executions.
 func (r *Verdict) Headline() string {
 	text := Summary(r.Report, r.Env.Faults)
-	if isSampled(r.Report) && Passes(r.Report) && r.Samples.Executions < fewSamples {
-		text += ": it was enough for only " + printable.Plural(int64(r.Samples.Executions), "random execution")
+	if !isSampled(r.Report) || !Passes(r.Report) || r.Samples.Executions >= fewSamples {
+		return text
+	}
+	text += ": it was enough for only " + printable.Plural(int64(r.Samples.Executions), "random execution")
+	if r.Samples.Loop != "" {
+		text += "; the costliest loop " + printable.Line(r.Samples.Loop)
 	}
 	return text
 }

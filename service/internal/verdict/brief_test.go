@@ -34,7 +34,7 @@ func TestBrief(t *testing.T) {
 	want := `
 no violation with an effort of 1, which is no proof
 complete within Test.Bounds: no fault; sampled: Faults{Crashes: 1, Timeouts: 1}, in 1,200 random executions
-assumed: the service ignores the clock; requests arrive within 15m
+assumed: the service ignores the clock; requests arrive within 15m; one processor
 not explored: some late requests
 -caulk.details explains this verdict`
 	if got := "\n" + strings.Join(v.Brief(nil), "\n"); got != want {
@@ -46,10 +46,11 @@ func TestBriefNamesEverythingInFiveLines(t *testing.T) {
 	v := sampled(t, 19)
 	v.Evidence[0].Met = ^rules.Cases(0)
 	v.Refuted = "small"
+	v.Samples.Loop = "calls Get (poll.go:7)"
 	v.Env.Host.Fakes[0].Warning = "it is\na model"
 	text := strings.Join(v.Brief([]string{"bank"}), "\n")
 	lines := strings.Split(text, "\n")
-	if len(lines) != 5 || !strings.Contains(lines[0], "only 19 random executions") || !strings.Contains(lines[4], "a model") {
+	if len(lines) != 5 || !strings.Contains(lines[0], "only 19 random executions; the costliest loop calls Get (poll.go:7)") || !strings.Contains(lines[4], "a model") {
 		t.Errorf("the verdict is\n%s", text)
 	}
 	for _, r := range slices.Concat(assumed(v.Env.Test, v), unexplored(v.Env.Test, v), refutedNotes(v)) {

@@ -219,6 +219,8 @@ func assumed(t *setup.Test, r *Verdict) remarks {
 			fmt.Sprintf("a failed job or a message is tried early at most %s (Assume.ExtraTries)", printable.Plural(int64(t.Assume.ExtraTries), "time"))},
 		{r.met()&rules.BackedOff != 0, fmt.Sprintf("jobs pause after %d conflicts", t.Assume.Conflicts),
 			fmt.Sprintf("a job pauses after %d conflicts (Assume.Conflicts)", t.Assume.Conflicts)},
+		{!t.Host.ShowsProcessors, "one processor",
+			"one processor, so a pool with runtime.GOMAXPROCS workers has one (caulk check with Test.Effort shows two)"},
 	}
 }
 
@@ -251,6 +253,10 @@ func unexplored(t *setup.Test, r *Verdict) remarks {
 			"a server that ends a session, and releases its locks, before the client notices"},
 		{r.met()&rules.StrayDropped != 0, "some late requests",
 			"a command that arrives long after its connection was closed, except in a stall"},
+		{r.Samples.HasBacklog, "long backlogs of goroutines",
+			"the rest of random executions in which goroutines have piled up behind a slow call, and then make hundreds of calls"},
+		{r.Samples.HasCutSleep, "long waits beside a fast timer",
+			"most long waits during which a loop of the service ticks without making a call (let it tick less often)"},
 		{r.Samples.Refusal != "", "some refused executions",
 			"some random executions, because " + printable.Line(r.Samples.Refusal)},
 	}...)

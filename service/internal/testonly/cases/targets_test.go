@@ -17,7 +17,9 @@ import (
 func meanWalks(t *testing.T, test plain) int64 {
 	t.Helper()
 	const seeds = 3
-	test.New = func(testing.TB) none { return none{} }
+	if test.New == nil {
+		test.New = func(testing.TB) none { return none{} }
+	}
 	var walks int64
 	for seed := range uint64(seeds) {
 		test.Options = explorer.Options{Search: explorer.Random, Seed: seed}
