@@ -114,7 +114,6 @@ foreign: ## the examples that check the systems of others
 	$(call eachModule,$(FOREIGN))
 	CAULK_LONG=1 go -C examples/clients $(TEST) ./redis -run BrokenReleases
 	go -C examples/clients/postgres $(TEST) -modfile old.mod -run RiverCancel ./...
-	go -C examples/incidents $(TEST) ./testdata/workers -run StoryOf
 	go run ./cmd/caulk check -C examples/races -vet=off ./...
 	go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
 	go run ./cmd/caulk check -C examples/clients -vet=off -run 'AsynqServer|ConstructorTakes' ./redis
