@@ -23,6 +23,7 @@ func (l *laggard) makes(s *rules.State, m rules.Move) bool {
 }
 
 // lagAfterStall lets the others use the time of a stall, before the process or the call that it has hit goes on.
+// Without it, Heartbeat of bench/bugs.sh needs more work.
 func (x *execution) lagAfterStall(hit laggard) {
 	if len(x.Last().Processes) > 1 {
 		hit.call = nil
