@@ -68,7 +68,8 @@ func (e *Execution) CanGoOn() bool {
 	return e.Violated() == "" && e.Last().Failure == nil && !isStopped
 }
 
-// Make makes a move of the last state. It reports whether that was possible.
+// Make makes a move that Rules.Moves lists for the last state; it does not check that. It returns false, and changes nothing, if the
+// time of a Wait or a fault cannot pass.
 func (e *Execution) Make(m rules.Move) (possible bool) {
 	e.Rules.Table.Meter.Work += 3 * MoveWork // an execution keeps its states
 	next := e.Rules.Apply(e.Last(), m)

@@ -84,7 +84,7 @@ func (c *Classes) InState(s *rules.State) {
 // InMove sets the context for the inputs of a move.
 func (c *Classes) InMove(s *rules.State, m rules.Move) {
 	c.InState(s)
-	if m.Kind.IsFault() && m.Kind != rules.Crash || s.Costs(m) {
+	if m.Kind.IsFault() && m.Kind.Cost().Crashes == 0 || s.Costs(m) {
 		c.level++
 		c.faulty = s
 	}

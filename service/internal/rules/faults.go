@@ -99,14 +99,8 @@ func (x execution) applyFault(m Move) bool {
 }
 
 func (x execution) spend(m Move) {
-	switch {
-	case x.s.IsInOutage(m):
-	case m.Kind == Crash:
-		x.s.Used.Crashes++
-	case m.Kind == Cancel:
-		x.s.Used.Cancels++
-	default:
-		x.s.Used.Timeouts++
+	if !x.s.IsInOutage(m) {
+		x.s.Used = x.s.Used.Plus(m.Kind.Cost())
 	}
 	x.s.endPause()
 	for i := range x.s.Processes {
@@ -121,7 +115,7 @@ func (x execution) spend(m Move) {
 	}
 }
 
-// hit records that a fault has reached New or the attempts that run in a process. That can be -1.
+// hit records that a fault has reached New or the attempts that run in a process. With -1, it has reached no process.
 func (x execution) hit(process int) {
 	if process >= 0 {
 		x.s.Processes[process].owe(AnyRetry)

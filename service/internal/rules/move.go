@@ -60,6 +60,19 @@ func (k Kind) IsOfCall() bool {
 // IsFault reports whether such a move needs a budget, unless it is in an outage.
 func (k Kind) IsFault() bool { return k >= Crash }
 
+// Cost returns what such a move takes from the budget, unless it is in an outage.
+func (k Kind) Cost() Faults {
+	switch {
+	case k == Crash:
+		return Faults{Crashes: 1}
+	case k == Cancel:
+		return Faults{Cancels: 1}
+	case k.IsFault():
+		return Faults{Timeouts: 1}
+	}
+	return Faults{}
+}
+
 // IsStep reports whether a move of the state is a step.
 func (s *State) IsStep(m Move) bool {
 	switch m.Kind {

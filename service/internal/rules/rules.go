@@ -35,6 +35,11 @@ type Faults struct{ Crashes, Timeouts, Cancels int }
 // Total returns the number of all faults.
 func (f Faults) Total() int { return f.Crashes + f.Timeouts + f.Cancels }
 
+// Plus returns the sum of two counts.
+func (f Faults) Plus(g Faults) Faults {
+	return Faults{f.Crashes + g.Crashes, f.Timeouts + g.Timeouts, f.Cancels + g.Cancels}
+}
+
 // Budget limits the faults of an execution.
 type Budget struct {
 	Faults
@@ -84,7 +89,7 @@ func (r *Rules) Start() *State {
 
 // Moves appends the moves of a state: steps, then pending events and the Wait, then faults. A Wait and a Stall can
 // have any Span, a Wait any Patience, and an Answer can take a Moment: the caller chooses these.
-// To see whether calls have to wait, Moves runs their functions.
+// While a goroutine waits for a choice, its options are the only moves. To see whether calls have to wait, Moves runs their functions.
 func (r *Rules) Moves(moves []Move, s *State) []Move {
 	if s.Failure != nil {
 		return moves

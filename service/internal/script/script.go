@@ -96,9 +96,9 @@ func WithAllDelays(t *setup.Test, longest time.Duration, moves []rules.Move, las
 // runs once, as far as possible. onReplay is called otherwise. The path can have more faults than the test.
 func Once(t *setup.Test, moves []rules.Move, onReplay func(n *history.Node)) *rules.Rules {
 	t.Faults = rules.Faults{
-		Crashes:  max(t.Faults.Crashes, count(moves, func(k rules.Kind) bool { return k == rules.Crash })),
-		Timeouts: max(t.Faults.Timeouts, count(moves, func(k rules.Kind) bool { return k.IsFault() && k != rules.Crash && k != rules.Cancel })),
-		Cancels:  max(t.Faults.Cancels, count(moves, func(k rules.Kind) bool { return k == rules.Cancel })),
+		Crashes:  max(t.Faults.Crashes, count(moves, func(k rules.Kind) bool { return k.Cost().Crashes > 0 })),
+		Timeouts: max(t.Faults.Timeouts, count(moves, func(k rules.Kind) bool { return k.Cost().Timeouts > 0 })),
+		Cancels:  max(t.Faults.Cancels, count(moves, func(k rules.Kind) bool { return k.Cost().Cancels > 0 })),
 	}
 	t.Preemptions = len(moves)
 	t.Host.AssumeFeatures()

@@ -82,7 +82,13 @@ func (s *search) addStrategies() {
 	s.complete = complete.New(s.Env)
 	s.completeEntry = s.add(s.complete, s.completeShare, clock, s.Assume.Settle)
 	s.sampler = sample.New(s.Env)
-	s.samplerEntry = s.add(s.sampler, s.samplerShare, bounds.FineClock, s.AffordableDelay())
+	s.samplerEntry = s.addGenerator(s.sampler)
+}
+
+// addGenerator adds a strategy that makes single executions. All these divide the share of the samples equally.
+func (s *search) addGenerator(g strategy.Generator) *entry {
+	share := func() history.Work { return s.samplerShare() / history.Work(len(s.entries)-1) }
+	return s.add(strategy.NewRunner(s.Env, g), share, bounds.FineClock, s.AffordableDelay())
 }
 
 func (s *search) add(added strategy.Strategy, share func() history.Work, clock bounds.Clock, longestDelay time.Duration) *entry {

@@ -8,8 +8,7 @@ import (
 
 // The complete search and the random executions share the work. Without an effort, the complete search must finish anyway. It has a head
 // start then, because it finds the shortest path in a small test. With an effort, the samples come first, because they find most
-// bugs sooner (bench/bugs.sh). In the end, they get what the complete search leaves. Nothing else limits the sum
-// of the shares, so samplerShare must subtract the work of any further strategy.
+// bugs sooner (bench/bugs.sh). In the end, they get what the complete search leaves.
 
 // Amounts of work.
 const (
@@ -76,7 +75,11 @@ func (s *search) samplerShare() history.Work {
 func (s *search) samplerShareMeanwhile() history.Work {
 	o := &s.Options
 	wantsStates := o.KeepGoing || o.Graph != explorer.NoGraph || o.Cover // and not just any violation
-	searched, sampled := s.completeEntry.work, s.samplerEntry.work
+	searched := s.completeEntry.work
+	var sampled history.Work
+	for _, e := range s.entries[1:] {
+		sampled += e.work
+	}
 	if s.Effort > 0 && !wantsStates {
 		return min(sampleRatio*searched+guardWork, s.totalWork()/3)
 	}

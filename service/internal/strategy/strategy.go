@@ -17,7 +17,8 @@ import (
 	"github.com/caulk-go/caulk/service/internal/setup"
 )
 
-// Strategy looks for a violation. It never calls another strategy, and never starts again by itself.
+// Strategy looks for a violation. It never calls another strategy, and never starts again by itself. One that makes single
+// executions needs only a Generator.
 type Strategy interface {
 	// Run goes on from where the last call has stopped. After the error history.ErrStale, the search calls Restart. Any other error
 	// means that the test cannot be checked. Before Run uses an execution, it must return the error of its table and of the host, if
@@ -126,7 +127,8 @@ func (v *Evidence) AddExecution(e *judge.Execution) {
 type Env struct {
 	*setup.Test
 	Limits
-	Judge *judge.Judge
+	Judge   *judge.Judge
+	LeftOut LeftOut
 
 	// MicrosecondsMatter is set by the search when the complete search needs the fine clock.
 	MicrosecondsMatter bool

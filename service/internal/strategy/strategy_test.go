@@ -9,47 +9,27 @@ import (
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/judge"
 	"github.com/caulk-go/caulk/service/internal/rules"
-	"github.com/caulk-go/caulk/service/internal/script"
 	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
 // uniform is the smallest strategy: in each state, all moves are equally likely.
-type uniform struct {
-	env       *Env
-	rng       *rand.Rand
-	evidence  Evidence
-	precision Precision
-	monitor   *judge.Monitor
-}
+type uniform struct{ rng *rand.Rand }
 
-func (u *uniform) Restart(p Precision) {
-	u.precision = p
-	u.monitor = u.env.NewMonitor(p)
-}
-
-func (u *uniform) Run(turn Turn) (Outcome, error) {
-	for turn.Used() < turn.Limit && !u.env.IsLate() {
-		e := u.monitor.Start()
-		for e.CanGoOn() && !e.Last().Pause.Over {
-			moves := e.Rules.Moves(nil, e.Last())
-			e.Make(moves[u.rng.IntN(len(moves))].WithPatience(u.precision.Patience))
-		}
-		if err := script.Refusal(e); err != nil {
-			return Outcome{}, err
-		}
-		u.evidence.AddExecution(e)
-		if e.Violated() != "" {
-			return u.env.ConfirmExecution(e, u.precision)
+func (u uniform) Next(m *judge.Monitor) *judge.Execution {
+	e := m.Start()
+	for e.CanGoOn() && !e.Last().Pause.Over {
+		moves := e.Rules.Moves(nil, e.Last())
+		isMade := e.Make(moves[u.rng.IntN(len(moves))].WithPatience(m.MinPatience))
+		if !isMade { // time cannot pass now
+			e.Make(e.Next())
 		}
 	}
-	return Outcome{Kind: Paused}, nil
+	return e
 }
-
-func (u *uniform) Evidence() Evidence { return u.evidence }
 
 func TestTheViolationOfAStrategyIsShrunk(t *testing.T) {
 	test := counter.Test(t, 2, rules.Faults{Crashes: 4}, counter.Increment)
-	var s Strategy = &uniform{env: NewEnv(t.Context(), test, explorer.Options{}), rng: rand.New(rand.NewPCG(0, 0)), evidence: NewEvidence()}
+	s := NewRunner(NewEnv(t.Context(), test, explorer.Options{}), uniform{rand.New(rand.NewPCG(0, 0))})
 	s.Restart(Precision{Clock: bounds.FineClock, LongestDelay: test.Assume.Settle})
 	o, err := s.Run(NewTurn(test.Meter, 0, 100_000))
 	if err != nil || o.Kind != Violated {

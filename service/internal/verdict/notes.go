@@ -253,12 +253,12 @@ func unexplored(t *setup.Test, r *Verdict) remarks {
 			"a server that ends a session, and releases its locks, before the client notices"},
 		{r.met()&rules.StrayDropped != 0, "some late requests",
 			"a command that arrives long after its connection was closed, except in a stall"},
-		{r.Samples.HasBacklog, "long backlogs of goroutines",
+		{r.Env.LeftOut.HasBacklog, "long backlogs of goroutines",
 			"the rest of random executions in which goroutines have piled up behind a slow call, and then make hundreds of calls"},
-		{r.Samples.HasCutSleep, "long waits beside a fast timer",
+		{r.Env.LeftOut.HasCutSleep, "long waits beside a fast timer",
 			"most long waits during which a loop of the service ticks without making a call (let it tick less often)"},
-		{r.Samples.Refusal != "", "some refused executions",
-			"some random executions, because " + printable.Line(r.Samples.Refusal)},
+		{r.Env.LeftOut.Refusal != "", "some refused executions",
+			"some random executions, because " + printable.Line(r.Env.LeftOut.Refusal)},
 	}...)
 }
 

@@ -65,8 +65,8 @@ func Of(result *search.Result) (*Verdict, error) {
 	report.BytesPerState = float64(report.PeakMemoryBytes) / float64(report.States)
 	if r.Violation != nil {
 		r.hasInstantCalls = readsClock(r.Violation)
-	} else if r.Samples.Refusal != "" && !report.Complete {
-		return nil, errors.New(r.Samples.Refusal)
+	} else if r.Env.LeftOut.Refusal != "" && !report.Complete {
+		return nil, errors.New(r.Env.LeftOut.Refusal)
 	}
 	return r, env.Host.Err()
 }
