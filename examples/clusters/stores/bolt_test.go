@@ -45,7 +45,7 @@ func store(o bolt.Options, createsAside bool) func(*sim.World) {
 				db, err = bolt.Open("data.db", 0o600, &o)
 			}
 			if err != nil {
-				w.Fail("it opens", "%v", err)
+				panic(err) // a violation, unless the disk has failed
 			}
 			db.View(func(tx *bolt.Tx) error {
 				for _, key := range acknowledged {

@@ -27,7 +27,7 @@ func writeAheadLog(w *sim.World) {
 		var err error
 		log, err = wal.Open("log", nil)
 		if err != nil {
-			w.Fail("it opens", "%v", err)
+			panic(err) // a violation, unless the disk has failed
 		}
 		if last, _ := log.LastIndex(); last < acknowledged {
 			w.Fail("writes are durable", "it has %d of %d", last, acknowledged)
