@@ -65,9 +65,10 @@ func store(o bolt.Options, createsAside bool) func(*sim.World) {
 				}
 				return b.Put(key, make([]byte, 20*arg))
 			})
-			if err == nil {
-				acknowledged = append(acknowledged, key)
+			if err != nil {
+				panic(err) // after a failed sync, the next commit would overwrite pages that the last durable one needs
 			}
+			acknowledged = append(acknowledged, key)
 		})
 	}
 }

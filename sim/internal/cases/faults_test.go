@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -115,6 +116,26 @@ func TestACorrectStoreSurvivesErrorsOfItsDisk(t *testing.T) {
 			t.Errorf("the verdict has%s", none)
 		}
 	}
+}
+
+func TestAShortWriteOverwritesWholeBlocks(t *testing.T) {
+	passes(t, with(sim.DiskErrors, 200), func(w *sim.World) {
+		isShort := w.Sometimes("a short write")
+		var f *os.File
+		w.Node(func(*sim.Node) {
+			f = must(os.Create("f"))
+			must(f.Write(make([]byte, 8192)))
+		})
+		w.Action("overwrite", 5, func(*sim.Node, int) {
+			switch n, _ := syscall.Pwrite(int(f.Fd()), make([]byte, 8192), 0); n {
+			case -1, 8192:
+			case 4096:
+				isShort()
+			default:
+				w.Fail("whole blocks", "it writes %d bytes", n)
+			}
+		})
+	})
 }
 
 func TestHowAProcessMayEndAfterAnErrorOfItsDisk(t *testing.T) {

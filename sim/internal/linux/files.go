@@ -134,8 +134,10 @@ func (c call) writeFile(d *descriptor, p []byte, offset int64) (int, syscall.Err
 }
 
 // writable returns how many bytes of a write the disk takes. Half of the writes that meet a fault are short. As on Linux, only
-// the next one then returns the error.
+// the next one then returns the error. Linux stops between two blocks. A write that makes a file longer can here stop at any byte,
+// because in a longer run, the end of a block would fall anywhere in such a write.
 func (c call) writable(f *openFile, length int, offset int64) (int, syscall.Errno) {
+	const block = 4096
 	errno := f.nextError
 	f.nextError = 0
 	if errno != 0 || length == 0 {
@@ -151,8 +153,15 @@ func (c call) writable(f *openFile, length int, offset int64) (int, syscall.Errn
 	case length == 1 || f.flags&syscall.O_DIRECT != 0 || c.chance()%2 == 0:
 		return 0, errno
 	}
+	end := offset + 1 + int64(c.chance()%uint64(length-1))
+	if end < f.inode.Size() {
+		end -= end % block
+	}
+	if end <= offset {
+		return 0, errno
+	}
+	written := int(end - offset)
 	f.nextError = errno
-	written := 1 + int(c.chance()%uint64(length-1))
 	c.Host.ShortWrite(c.process, written, length)
 	return written, 0
 }
