@@ -98,6 +98,11 @@ func TestWhatTheClientReads(t *testing.T) {
 			c.Link(0, 1).Cut = 9 * time.Second
 			write(c.client, "x")
 		}, "", syscall.ECONNRESET},
+		"power and full window": {func(c connection) {
+			write(c.client, string(make([]byte, 1<<20)))
+			c.pass(time.Second)
+			powerCycle(c)
+		}, "", syscall.ECONNRESET},
 		"reset":                {func(c connection) { write(c.server, "x"); c.client.host.Reset(1) }, "", syscall.ECONNRESET},
 		"power":                {powerCycle, "", syscall.EAGAIN},
 		"power and write":      {func(c connection) { powerCycle(c); write(c.client, "x") }, "", syscall.ECONNRESET},
