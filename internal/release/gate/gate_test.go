@@ -84,6 +84,7 @@ var aspects = []aspect{
 	keptAspect("clusters", "clusters", caulkCheck).needing("sim"),
 	{name: "early-clusters", isCopied: true, observe: keptAspect("", "clusters", caulkCheck).observe},
 	keptAspect("rafts", "rafts", caulkCheck).needing("sim"),
+	keptAspect("faults", "faults", caulkCheck).needing("sim/faults.go"),
 	keptAspect("overhttp", "overhttp", caulkCheck).needing("sim"),
 }
 
