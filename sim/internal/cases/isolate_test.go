@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"flag"
 	"hash/maphash"
 	"os"
 	"runtime"
@@ -115,6 +116,15 @@ func TestVariablesOfTestsStayShared(t *testing.T) {
 		})
 	})
 	contains(t, r.Text, "Options.Shared names example.org/missing,")
+}
+
+func TestProcessesGetTheFlagsOfTheTest(t *testing.T) {
+	check(flag.Set("library", "7"))
+	passes(t, isolated(0, 1), alone(func(w *sim.World) {
+		if *library.Flag != 7 || !flag.Parsed() {
+			w.Fail("flag", "it is %d", *library.Flag)
+		}
+	}))
 }
 
 func TestACrashEmptiesATable(t *testing.T) {

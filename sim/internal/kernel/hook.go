@@ -28,8 +28,7 @@ const firstStack = 16 << 10
 func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	t := k.current
 	k.progress++
-	isInitializing := t.process.initializer == t.thread
-	if isInitializing {
+	if t.process.initializer == t.thread {
 		t.process.variables.Interrupt()
 	}
 	switch e.Op {
@@ -51,7 +50,7 @@ func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	if !s.isPart {
 		k.countEvents(t, 1)
 	}
-	if isChecked && !s.isPart && !isInitializing {
+	if isChecked && !s.isPart && !t.process.isInitializing() {
 		k.Trace.add(k.now, t.process, s)
 		k.Point(false)
 		if e.Op == "Now" {

@@ -7,7 +7,7 @@ import (
 )
 
 // Initialize initializes the packages of the caller's process, if processes have their own variables. It must be the first thing that
-// a process does. Its operations are no points: there are very many, and the process has no other goroutines to speak of.
+// a process does. Meanwhile its operations are no points, and take no time: they would use up the faults that aim at its start.
 func (k *Kernel) Initialize() {
 	p := k.Current()
 	if p.variables == nil {
@@ -20,6 +20,8 @@ func (k *Kernel) Initialize() {
 	k.current.events = 0
 	p.initializer = bubble.Thread{}
 }
+
+func (p *Process) isInitializing() bool { return p.initializer != bubble.Thread{} }
 
 // load puts the variables of a process in place, if it has its own.
 func (k *Kernel) load(p *Process) {

@@ -73,7 +73,7 @@ const (
 	switchCost  = 30
 	syscallCost = 20
 
-	initializerCost = 300
+	initializerCost = 100
 	bytesPerWork    = 2000 // of variables that are put in place
 )
 
@@ -229,7 +229,7 @@ func (k *Kernel) wake(t *task) {
 	if k.noise.Shuffle {
 		t.priority = n
 	}
-	if k.noise.Lag == 0 || n%4 > 0 {
+	if k.noise.Lag == 0 || n%4 > 0 || t.process.isInitializing() {
 		k.ready = append(k.ready, t)
 		return
 	}

@@ -69,6 +69,9 @@ func (c call) boundTo(inode *disk.Inode, text string) *descriptor {
 func (c call) bindUnix(d *descriptor) (errno syscall.Errno) {
 	text, isAbstract := c.unixName()
 	switch {
+	case !d.socket.IsStream && text == "": // a client of systemd's journal tries that in its init function, and does without
+		c.Host.Lacks("Unix datagram sockets")
+		return syscall.EOPNOTSUPP
 	case !d.socket.IsStream: // such a socket can still try to connect, as clients of syslog do
 		c.refuse(unixMessages)
 	case d.unix.isBound:

@@ -5,6 +5,7 @@ import (
 	"debug/elf"
 	"encoding/binary"
 	"errors"
+	"flag"
 	"fmt"
 	"maps"
 	"runtime"
@@ -43,6 +44,7 @@ func Find(shared []string) (*Set, error) {
 		private: newBank(ownedBy(eachProcess, objects, bubble.IsPointer), bubble.IsPointer),
 		ofTests: newBank(ownedBy(theTests, objects, bubble.IsPointer), bubble.IsPointer),
 	}
+	flag.Visit(func(f *flag.Flag) { s.flags = append(s.flags, setting{f.Name, f.Value.String()}) })
 	s.addCode(functions, o)
 	s.Unused, s.isPrivatePackage = slices.Clone(o.unused), o.isPrivate
 	return s, nil

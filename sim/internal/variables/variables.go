@@ -23,11 +23,14 @@ type Set struct {
 	Unused []string     // the entries of the shared packages that match no package of the program
 
 	private *bank
-	ofTests *bank // see initializer.isMixed
+	ofTests *bank     // see initializer.isMixed
+	flags   []setting // of the test binary, which each process gets, too
 	inits   []initializer
 
 	isPrivatePackage func(path string) bool
 }
+
+type setting struct{ name, value string }
 
 // initializer is a function that a process calls at its start.
 type initializer struct {
@@ -64,7 +67,7 @@ func (s *Set) IsPrivate(address uintptr) bool { return s.private.contains(addres
 // Initializers returns the number of functions that Initialize calls.
 func (s *Set) Initializers() int { return len(s.inits) }
 
-// Initialize initializes the private packages. The copy must be loaded, and the caller must be a new goroutine of its process.
+// Initialize initializes the private packages, and sets their flags. The copy must be loaded, and the caller must be a new goroutine of its process.
 func (c *Copy) Initialize() {
 	for i := range c.set.inits {
 		closure := &c.set.inits[i].code // a function value points to the address of its code
@@ -75,7 +78,15 @@ func (c *Copy) Initialize() {
 			call()
 		}
 	}
-	flag.CommandLine.Parse(nil) // testing.Verbose and some loggers insist on it
+	if flag.Parsed() { // the package is shared
+		return
+	}
+	for _, f := range c.set.flags {
+		if flag.Lookup(f.name) != nil {
+			_ = flag.Set(f.name, f.value) // a value that cannot read its own text keeps its default
+		}
+	}
+	_ = flag.CommandLine.Parse(nil) // testing.Verbose and some loggers insist on it
 }
 
 func (c *Copy) callMixed(call func()) {

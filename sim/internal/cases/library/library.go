@@ -53,12 +53,14 @@ var (
 	Cond  = sync.Cond{L: new(sync.Mutex)}
 )
 
+// Flag is the value of -library.
+var Flag = flag.Int("library", 0, "")
+
 // Ticks is incremented ten times a second.
 var Ticks atomic.Int64
 
 // Each of the registries panics at a duplicate.
 func init() {
-	flag.Bool("library", false, "")
 	expvar.NewInt("library")
 	pprof.NewProfile("library")
 	sql.Register("library", struct{ driver.Driver }{})
