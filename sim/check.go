@@ -8,7 +8,6 @@ import (
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/testcall"
-	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/search"
 	"github.com/caulk-go/caulk/sim/internal/story"
@@ -21,7 +20,8 @@ import (
 // Finally is false. It also fails if an action or a goal never happens, if a node uses something that is not simulated, or if an
 // execution differs when it is repeated. Without caulk check, it skips the test. The test must not be parallel.
 //
-// Check first tries the paths in the test's folder under testdata/caulk. To use all cores, it runs the test again in other
+// Check first tries the paths in the test's folder under testdata/caulk, and searches near each whose execution has changed.
+// To use all cores, it runs the test again in other
 // processes, up to this call. If the environment variable CAULK_SUMMARY names a file, it appends its verdict to that.
 func Check(t *testing.T, o Options, setup func(w *World)) {
 	t.Helper()
@@ -101,26 +101,6 @@ func (s *session) runPath(p plan.Plan) (*testcall.Failure, error) {
 	return failureOf(f), err
 }
 
-func (s *session) runKept(file string) (*testcall.Failure, string, error) {
-	p, err := readPlan(file)
-	if err != nil {
-		return nil, "", testcall.Unreadable(file, err)
-	}
-	f, err := search.Replay(s, p, world.Options{})
-	if errors.Is(err, search.ErrMisfit) {
-		return nil, fmt.Sprintf("the kept path %s is no longer possible: %v", file, err), nil
-	}
-	return failureOf(f), "nothing fails on the kept path " + file, err
-}
-
-func readPlan(name string) (plan.Plan, error) {
-	content, err := textfile.Read(name, textfile.Report)
-	if err != nil {
-		return plan.Plan{}, err
-	}
-	return plan.Parse(content)
-}
-
 // The lines of logs after each step of a story. The command of a failure shows all.
 const (
 	logsInText = 2
@@ -132,11 +112,13 @@ func failureOf(f *search.Failure, notes ...string) *testcall.Failure {
 	if f == nil {
 		return nil
 	}
+	kept := f.Plan
+	kept.Trace = f.Result.Trace.Hash
 	told := story.Tell(f.Events, f.Shape.Nodes, logsOnPage)
 	return &testcall.Failure{
-		Property: f.Property, Reason: f.Reason, Word: f.Plan.Word(), File: f.Plan.File(f.Property),
+		Property: f.Property, Reason: f.Reason, Word: f.Plan.Word(), File: kept.File(f.Property),
 		Story: told, StoryText: story.Text(told), Notes: append(notes, lacksNotes(f.Lacks)...),
-		Abridged: story.Text(story.Tell(f.Events, f.Shape.Nodes, logsInText)) + noiseNote(f.Plan.Noise),
+		Abridged: story.Text(story.TellBriefly(f.Events, f.Shape.Nodes, logsInText)) + noiseNote(f.Plan.Noise),
 	}
 }
 

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -152,5 +153,14 @@ func (s *session) search() (*search.Report, error) {
 			fmt.Fprintf(os.Stderr, "%s: no violation in %s so far\n", s.Name(), printable.Plural(int64(r.Executions), "execution"))
 		}
 	}
-	return settings.Run()
+	settings.KeepsSteps = os.Getenv(workVariable) != ""
+	r, err := settings.Run()
+	verdict := "sampled"
+	if r.Failure != nil {
+		verdict = "violated"
+	}
+	return r, cmp.Or(err, testcall.AppendTo(workVariable, fmt.Sprintln(s.Name(), verdict, r.Work, r.Executions)))
 }
+
+// workVariable names a file to which each search appends its counts. It is for bench/bugs.sh, and not for users.
+const workVariable = "CAULK_WORK"

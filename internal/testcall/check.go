@@ -52,6 +52,8 @@ type Failure struct {
 	StoryText string       // the same as whole lines
 	Abridged  string       // takes the place of StoryText in the log, unless it is empty
 	Notes     []string
+
+	IsNew bool // RunKept has found it by a search near the kept path
 }
 
 func (f *Failure) headline() string { return printable.Lines(f.Property + ": " + f.Reason) }
@@ -134,6 +136,8 @@ func (k Checker[P]) tryKept(c Call) (*Failure, error) {
 		switch {
 		case err != nil:
 			return nil, err
+		case f != nil && f.IsNew:
+			return f, nil
 		case f != nil:
 			f.Notes = []string{"this is the kept path " + file + ", so there was no search"}
 			f.File = nil // it is not kept twice

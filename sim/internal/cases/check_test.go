@@ -32,6 +32,8 @@ func TestSubject(t *testing.T) {
 			fmt.Println("hello <b>")
 			counter(map[string]string{"broken": "sync of the file"}[subject])(w)
 		})
+	case "window", "moved window", "closed window", "ignored window":
+		sim.Check(t, only(sim.Crashes, 2000), window(subject))
 	case "chatty":
 		sim.Check(t, sim.Options{Executions: 600}, chat)
 	case "random":
@@ -118,7 +120,7 @@ func TestPathsPagesAndSummary(t *testing.T) {
 		t.Error("the page lacks the story, or has a log as markup")
 	}
 	expect(false, "broken", []string{"-caulk.seed=5"}, "so there was no search")
-	expect(true, "fixed", []string{"-caulk.seed=5"}, "(-caulk.seed=5)", "nothing fails on the kept path")
+	expect(true, "fixed", []string{"-caulk.seed=5"}, "(-caulk.seed=5)", "nothing fails on the kept path", "no violation in 100 executions near it")
 	check(os.WriteFile(must(filepath.Glob(dir + "/testdata/caulk/TestSubject/*.plan"))[0], []byte("{"), 0o600))
 	expect(false, "fixed", nil, "cannot read the kept path", "repair or delete it")
 	contains(t, string(must(os.ReadFile(dir+"/summary"))), "violated: durable", "no violation in 200 executions")

@@ -21,7 +21,7 @@ func outcomes(use func(root *Inode)) []string {
 	for seed := range uint64(400) {
 		d := New()
 		use(d.Root)
-		d.LosePower(rand.NewPCG(seed, 0).Uint64)
+		d.LosePower(rand.NewPCG(seed, 0).Uint64, anything)
 		var files []string
 		for _, name := range d.Root.Names() {
 			files = append(files, name+"="+strings.ReplaceAll(text(d.Root.names[name]), "\x00", "_"))
@@ -103,7 +103,7 @@ func TestCorruptionChangesOneSectorForGood(t *testing.T) {
 		d := New()
 		n := create(d.Root, "a", strings.Repeat("o", 3*Sector), true)
 		what := d.Corrupt(rand.NewPCG(seed, 0).Uint64)
-		d.LosePower(func() uint64 { return 0 })
+		d.LosePower(func() uint64 { return 0 }, anything)
 		if changed := len(bytes.Trim(n.Data(), "o")); changed == 0 || changed > Sector || n.Size() != 3*Sector {
 			t.Fatalf("%s: %d of %d bytes have changed", what, changed, n.Size())
 		}
@@ -115,8 +115,10 @@ func TestAPowerFailureRestoresLinksAndParents(t *testing.T) {
 	file := create(d.Root, "a/b/f", "x", true)
 	d.Root.Link("g", file)
 	d.Root.Rename("a/b", d.Root, "c")
-	d.LosePower(func() uint64 { return 0 })
+	d.LosePower(func() uint64 { return 0 }, anything)
 	if found, _ := d.Root.Find("a/b/../b/f", true); found != file || file.Links != 1 || file.Path() != "/a/b/f" {
 		t.Errorf("%s has %d links", file.Path(), file.Links)
 	}
 }
+
+func anything(string) bool { return true }

@@ -11,10 +11,12 @@ const Sector = 512
 
 // LosePower keeps what is durable and a random part of the rest, which is then durable, too. If all random numbers are 0, it
 // keeps none of the rest. It returns what is lost, for people. No file may have a mirror.
-func (d *Disk) LosePower(random func() uint64) (lost []string) {
+//
+// mayLose can save what would be lost. It gets "name" or "content", and the last element of a name. It changes no random number.
+func (d *Disk) LosePower(random func() uint64, mayLose func(part string) bool) (lost []string) {
 	keeps := survivors(len(d.journal), random)
 	for i, c := range d.journal {
-		if keeps[i] {
+		if keeps[i] || !mayLose("name "+c.entries[len(c.entries)-1].name) {
 			d.commit(c)
 		}
 	}
@@ -30,8 +32,13 @@ func (d *Disk) LosePower(random func() uint64) (lost []string) {
 	}
 	d.journal = nil
 	for _, n := range d.written {
-		if text := n.loseWrites(random); text != "" {
+		whole := n.current
+		switch text := n.loseWrites(random); {
+		case text == "":
+		case mayLose("content " + n.name):
 			lost = append(lost, text)
+		default:
+			n.current, n.durable = whole, whole.clone()
 		}
 	}
 	d.written = nil

@@ -129,6 +129,9 @@ type Trace struct {
 	Hash    uint64
 	Records bool // whether there are Entries
 	Entries []Entry
+
+	Sought uint64
+	HasMet bool // Hash has once been Sought
 }
 
 // Entry is one thing in a trace.
@@ -143,6 +146,9 @@ var switchSite = new(Site)
 
 func (t *Trace) add(now time.Duration, p *Process, s *Site) {
 	t.Hash = Mix(t.Hash+uint64(now), s.hash+uint64(s.line)<<8+uint64(p.Machine))
+	if t.Hash == t.Sought {
+		t.HasMet = true
+	}
 	if t.Records && len(t.Entries) < maxEntries {
 		t.Entries = append(t.Entries, Entry{now, p.Machine, s.place, t.Hash})
 	}

@@ -31,6 +31,7 @@ type Network struct {
 type Message struct {
 	From, To int
 	Port     uint16 // of the receiver
+	FromPort uint16 // of the sender of a segment
 	Sent     time.Duration
 	Data     []byte // must not be modified
 	IsLost   bool   // a segment is sent again later

@@ -284,7 +284,7 @@ func (s *Socket) transmit() {
 			net.clock.After(wait, s.transmit)
 			return
 		}
-		if !net.passes(s.host, s.target, Message{Port: s.Remote.Port(), Sent: first.sent, Data: first.data}) || first.kind == syn && s.target.isBusy(s) {
+		if !net.passes(s.host, s.target, Message{Port: s.Remote.Port(), FromPort: s.Local.Port(), Sent: first.sent, Data: first.data}) || first.kind == syn && s.target.isBusy(s) {
 			s.retry()
 			return
 		}

@@ -121,6 +121,7 @@ var letters = base64.NewEncoding("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrst
 
 // Word returns a plan as one word for a command line.
 func (p Plan) Word() string {
+	p.Trace = 0
 	content, _ := json.Marshal(p.stored("")) // it has only plain values
 	var packed bytes.Buffer
 	w, _ := flate.NewWriterDict(&packed, flate.BestCompression, []byte(dictionary)) // the level is valid

@@ -19,6 +19,12 @@ type Plan struct {
 	// Focus, unless it is 0, makes the execution count the points of each node in a short span from this time on.
 	Focus time.Duration `json:",omitzero"`
 
+	// OnlyLoses, unless it is empty, has all that power failures can lose, as in world.Result.Losses. They keep the rest.
+	OnlyLoses []string `json:",omitempty"`
+
+	// Trace is the hash of the trace up to the violation, in a kept plan; otherwise it is 0. It does not change the execution.
+	Trace uint64 `json:",omitzero,string"`
+
 	// IsV1 says that the plan has the first format. A plan counts points, and random streams depend on the time, so it is executed
 	// with the points, times and streams of that format. A file or a word has its Format in place of this field.
 	IsV1 bool `json:",omitzero"`
@@ -123,13 +129,14 @@ func (k Kind) IsOfDisk() bool { return k == DiskError || k == FullDisk }
 
 // Clone returns a copy that shares nothing.
 func (p Plan) Clone() Plan {
-	p.Steps = slices.Clone(p.Steps)
+	p.Steps, p.OnlyLoses = slices.Clone(p.Steps), slices.Clone(p.OnlyLoses)
 	return p
 }
 
-// Equal reports whether two plans are the same.
+// Equal reports whether two plans describe the same execution.
 func (p Plan) Equal(q Plan) bool {
-	return p.Seed == q.Seed && p.Noise == q.Noise && p.MustStart == q.MustStart && p.Focus == q.Focus && p.IsV1 == q.IsV1 && slices.Equal(p.Steps, q.Steps)
+	return p.Seed == q.Seed && p.Noise == q.Noise && p.MustStart == q.MustStart && p.Focus == q.Focus && p.IsV1 == q.IsV1 &&
+		slices.Equal(p.Steps, q.Steps) && slices.Equal(p.OnlyLoses, q.OnlyLoses)
 }
 
 // Shape is what the setup of a test declares.

@@ -35,6 +35,8 @@ func newPlanner(s *Search, shape plan.Shape) *planner {
 func (p *planner) next() plan.Plan {
 	p.made++
 	switch {
+	case p.search.Near != nil:
+		return p.nearby(*p.search.Near)
 	case p.made%4 == 0 && len(p.swept) > 0:
 		next := p.swept[0]
 		p.swept = p.swept[1:]

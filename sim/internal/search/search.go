@@ -38,6 +38,12 @@ type Search struct {
 	Executions int
 	Deadline   time.Time // can be zero
 
+	// Near, unless it is nil, is a plan of which all executions but the first are variants.
+	Near *plan.Plan
+
+	// KeepsSteps says that a failure is not shrunk.
+	KeepsSteps bool
+
 	// Helpers starts other processes that Serve the same test. It can be nil.
 	Helpers func() []Helper
 
@@ -120,7 +126,7 @@ func (s *Search) Run() (*Report, error) {
 		report.Unused = pool.complaint
 		if result.Fails() {
 			pool.close()
-			return report, r.explain(report, j.Plan, result, calm, first)
+			return report, s.explain(r, report, j.Plan, result, calm, first)
 		}
 		if s.isDone(report) {
 			return report, nil
@@ -191,9 +197,9 @@ func (r *Report) add(j job, result *world.Result, plans *planner) {
 }
 
 // explain shrinks and tells a failure. It first makes sure that the executions so far have left nothing behind that could cause it.
-func (r *runner) explain(report *Report, p plan.Plan, result *world.Result, calm plan.Plan, first *world.Result) (err error) {
+func (s *Search) explain(r *runner, report *Report, p plan.Plan, result *world.Result, calm plan.Plan, first *world.Result) (err error) {
 	original := len(p.Steps)
-	if !result.WasStuck {
+	if !result.WasStuck && !s.KeepsSteps {
 		again := r.test.Execute(calm, world.Options{Traces: true})
 		if again.Hash != first.Hash {
 			return &Refusal{calm, r.difference(first, again)}

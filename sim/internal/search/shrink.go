@@ -17,7 +17,8 @@ type shrinker struct {
 }
 
 func shrink(test Executor, p plan.Plan, result *world.Result) plan.Plan {
-	s := &shrinker{test: test, best: p, result: result, work: WorkPerEffort}
+	const tries = 300 // that a plan of forty steps needs, however slow its executions are
+	s := &shrinker{test: test, best: p, result: result, work: min(max(tries*result.Work, WorkPerEffort), 3*WorkPerEffort)}
 	s.best.Focus = 0
 	for {
 		before := s.best
@@ -28,7 +29,30 @@ func shrink(test Executor, p plan.Plan, result *world.Result) plan.Plan {
 		s.removeSteps()
 		s.simplifySteps()
 		if s.best.Equal(before) {
-			return s.best
+			break
+		}
+	}
+	if !s.result.WasStuck {
+		s.work = WorkPerEffort
+		s.removeLosses()
+	}
+	return s.best
+}
+
+// removeLosses lets power failures keep every file that the violation does not depend on. It comes last, because the names of
+// files can depend on all steps.
+func (s *shrinker) removeLosses() {
+	losses := s.result.Losses
+	if len(losses) == 0 || s.try(func(p *plan.Plan) { p.OnlyLoses = []string{"nothing"} }) { // it only matters that peers are not told
+		return
+	}
+	for size := len(losses); size > 1; {
+		size = (size + 1) / 2
+		for end := len(losses); end > 0; end -= size {
+			fewer := slices.Delete(slices.Clone(losses), max(0, end-size), end)
+			if len(fewer) > 0 && s.try(func(p *plan.Plan) { p.OnlyLoses = fewer }) {
+				losses = fewer
+			}
 		}
 	}
 }

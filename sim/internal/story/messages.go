@@ -11,45 +11,48 @@ import (
 	"github.com/caulk-go/caulk/internal/steps"
 )
 
-// How many messages are followed back from a note, and from the violation.
-const (
-	causesOfNote      = 1
-	causesOfViolation = 4
-)
-
 // recent is how long ago a message can have arrived to count as a cause. It allows for syncs in between.
 const recent = 25 * time.Millisecond
 
-// relevantMessages returns the indexes of the messages that a story shows.
-func relevantMessages(events []Event) map[int]bool {
-	matters := map[int]bool{}
+// relevance is why a story shows a message. A long story leaves out the lower ones.
+type relevance uint8
+
+const (
+	irrelevant relevance = iota
+	nearby               // it comes before a note, or a fault holds it up
+	indirect             // it leads to a direct one
+	direct               // it is the last that the node of the violation has got
+)
+
+// withRelevantMessages removes the messages that a story does not show.
+func withRelevantMessages(events []Event) []Event {
 	unseen := map[int]bool{} // the nodes of faults that have not yet held up a message
 	for i, e := range events {
 		switch {
 		case e.Kind == Note:
-			markCauses(matters, events[:i], e.Node, e.At, causesOfNote)
+			markCauses(events[:i], e.Node, e.At, nearby)
 		case e.Kind == Violation:
-			markCauses(matters, events[:i], e.Node, e.At, causesOfViolation)
+			markCauses(events[:i], e.Node, e.At, direct, indirect, indirect, indirect)
 		case e.Kind == Fault || e.Kind == Crash:
 			unseen[e.Node] = true
 		case e.Kind == Message && e.IsLost && (unseen[e.Node] || unseen[e.From]):
-			matters[i] = true
+			events[i].relevance = nearby
 			unseen[e.Node], unseen[e.From] = false, false
 		}
 	}
-	return matters
+	return slices.DeleteFunc(events, func(e Event) bool { return e.Kind == Message && e.relevance == irrelevant })
 }
 
 // markCauses marks the last message that a node has got before a time, the last that its sender had got, and so on.
-func markCauses(matters map[int]bool, before []Event, node int, at time.Duration, n int) {
+func markCauses(before []Event, node int, at time.Duration, marks ...relevance) {
 	for i, e := range slices.Backward(before) {
-		if n == 0 || e.At < at-recent {
+		if len(marks) == 0 || e.At < at-recent {
 			return
 		}
-		if e.Kind == Message && !e.IsLost && e.Node == node && e.At <= at {
-			matters[i] = true
+		if e.Kind == Message && !e.IsLost && !e.reading.isControl && e.Node == node && e.At <= at {
+			before[i].relevance = max(e.relevance, marks[0])
 			node, at = e.From, e.Sent
-			n--
+			marks = marks[1:]
 		}
 	}
 }

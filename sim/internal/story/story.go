@@ -24,10 +24,14 @@ type Event struct {
 	Stack []steps.Frame
 
 	// Of a message, whose receiver is Node.
-	From   int
-	Sent   time.Duration
-	Data   []byte
-	IsLost bool
+	From           int
+	Port, FromPort uint16
+	Sent           time.Duration
+	Data           []byte
+	IsLost         bool
+
+	reading   reading
+	relevance relevance
 }
 
 // Kind is the kind of an event.
@@ -44,10 +48,16 @@ const (
 	Log
 )
 
+// eachNode is the Node of an event that stands for the same one on all nodes.
+const eachNode = -1
+
 // Name returns what a story calls a node.
 func Name(node int) string {
-	if node == 0 {
+	switch node {
+	case 0:
 		return "test"
+	case eachNode:
+		return "each node"
 	}
 	return fmt.Sprint("node ", node)
 }
@@ -61,6 +71,12 @@ func (e Event) what(width int) string {
 		return printable.Line(e.Text)
 	case e.IsLost:
 		return fmt.Sprintf("misses %s from %s", preview(e.Data, width), Name(e.From))
+	case e.reading.subject != "":
+		text := fmt.Sprintf("gets %s from %s", steps.Shorten(printable.Line(e.reading.subject), 2*width), Name(e.From))
+		if len(e.reading.body) > 0 {
+			text += ": " + preview(e.reading.body, width)
+		}
+		return text
 	}
 	return fmt.Sprintf("gets %s from %s", preview(e.Data, width), Name(e.From))
 }
@@ -88,6 +104,15 @@ func Chain(stack []steps.Frame) string {
 
 // Tell returns the story of some events, with up to so many lines of logs after each step.
 func Tell(events []Event, nodes, logs int) *steps.Story {
+	return tell(withRelevantMessages(readProtocols(events)), nodes, logs)
+}
+
+// TellBriefly is Tell with fewer steps, if there are many. Its result is only for Text.
+func TellBriefly(events []Event, nodes, logs int) *steps.Story {
+	return tell(abridge(withRelevantMessages(readProtocols(events)), nodes), nodes, logs)
+}
+
+func tell(events []Event, nodes, logs int) *steps.Story {
 	s := new(steps.Story)
 	for node := 1; node <= nodes; node++ {
 		s.Lanes = append(s.Lanes, Name(node))
@@ -95,14 +120,10 @@ func Tell(events []Event, nodes, logs int) *steps.Story {
 	s.Lanes = append(s.Lanes, Name(0))
 	lane := func(node int) int { return (node + nodes) % (nodes + 1) }
 
-	matters := relevantMessages(events)
 	last := &s.Start
-	for i, e := range events {
+	for _, e := range events {
 		if e.Kind == Log {
 			last.Logs = append(last.Logs, steps.Log{Who: Name(e.Node), Text: printable.Line(e.Text)})
-			continue
-		}
-		if e.Kind == Message && !matters[i] {
 			continue
 		}
 		step := steps.Step{Who: Name(e.Node), What: e.what(widthInStory), Stack: e.Stack, Lane: lane(e.Node), Time: e.At, Moves: len(s.Steps) + 1}

@@ -51,3 +51,29 @@ func TestPreviewOfHTTPHasNoHeaders(t *testing.T) {
 		}
 	}
 }
+
+func TestALongStoryIsAbridged(t *testing.T) {
+	var events []Event
+	for range 12 {
+		events = append(events, Event{Kind: Action, Node: 1, Text: "put"}, Event{Kind: Message, Node: 1, Data: []byte("ok")}, Event{Kind: Note, Node: 1, Text: "has put"})
+	}
+	events = append(events, Event{Kind: Crash, Node: 1, Text: "crashes"}, Event{Kind: Crash, Node: 2, Text: "crashes"}, Event{Kind: Violation, At: time.Second})
+	brief, whole := TellBriefly(events, 2, 0).Steps, Tell(events, 2, 0).Steps
+	if len(whole) != len(events) || len(brief) != 14 || brief[0].What != "put, then has put" || brief[12].Who != "each node" {
+		t.Errorf("%d steps are abridged to %+v", len(whole), brief)
+	}
+}
+
+// The frames of HTTP/2 have the same content wherever a segment ends.
+func FuzzFrames(f *testing.F) {
+	f.Add([]byte("\x00\x00\x04\x00\x08\x00\x00\x00\x01\x01ab\x00\x00\x00\x01\x01\x2c\x00\x00\x00\x01\xff"), uint(11))
+	f.Fuzz(func(t *testing.T, data []byte, cut uint) {
+		cut %= uint(len(data) + 1)
+		none := func([]byte) map[string]string { return nil }
+		whole, parts := flow{decode: none}, flow{decode: none}
+		want := string(whole.read(data).body)
+		if got := string(parts.read(data[:cut]).body) + string(parts.read(data[cut:]).body); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
+}

@@ -96,7 +96,7 @@ func (e *execution) changeDisk(n *Node, s plan.Step) {
 		if s.LosesAll {
 			random = func() uint64 { return 0 }
 		}
-		for _, lost := range n.Disk.LosePower(random) {
+		for _, lost := range n.Disk.LosePower(random, func(part string) bool { return e.mayLose(n.Name + " " + part) }) {
 			e.tellDisk(n.ID, "loses "+lost, nil)
 		}
 	case plan.Wipe:
@@ -108,6 +108,15 @@ func (e *execution) changeDisk(n *Node, s plan.Step) {
 			e.damage(n, s, "now has "+what)
 		}
 	}
+}
+
+// mayLose reports whether the plan lets a power failure lose something, and notes that if it does.
+func (e *execution) mayLose(loss string) bool {
+	may := len(e.plan.OnlyLoses) == 0 || slices.Contains(e.plan.OnlyLoses, loss)
+	if may && !slices.Contains(e.Losses, loss) {
+		e.Losses = append(e.Losses, loss)
+	}
+	return may
 }
 
 func (e *execution) damage(n *Node, s plan.Step, text string) {

@@ -62,6 +62,10 @@ type Result struct {
 
 	Lacks []string // the features of Linux that nodes have asked for in vain
 
+	// Losses name what power failures have lost, such as "node1 name db" or "node2 content log". They have no folders, whose names can
+	// differ between runs.
+	Losses []string
+
 	Varies string // how its outputs differ when it is repeated; set by the search
 
 	Trace, Outputs kernel.Trace  `json:"-"`
@@ -86,7 +90,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	w := &World{execution: e, covered: map[uint64]bool{}}
 	k := kernel.New(host{e}, p.Seed, p.Noise, t.Sites)
 	k.IsV1 = p.IsV1
-	k.Trace.Records = o.Traces
+	k.Trace.Records, k.Trace.Sought = o.Traces, p.Trace
 	k.Variables, k.Memory = t.Variables, t.Memory
 	e.kernel = k
 	e.Faults = make([]int, len(plan.Faults()))

@@ -62,7 +62,7 @@ func (e *execution) print(p *kernel.Process, text []byte) {
 }
 
 func (e *execution) tellMessage(m network.Message) {
-	e.tell(story.Event{Kind: story.Message, Node: m.To, From: m.From, Sent: m.Sent - e.origin, Data: m.Data, IsLost: m.IsLost}, nil)
+	e.tell(story.Event{Kind: story.Message, Node: m.To, From: m.From, Port: m.Port, FromPort: m.FromPort, Sent: m.Sent - e.origin, Data: m.Data, IsLost: m.IsLost}, nil)
 }
 
 func (e *execution) tellDrift(n *Node) {

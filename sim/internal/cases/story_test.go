@@ -1,0 +1,61 @@
+package cases
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/sim"
+)
+
+func TestAStoryHasOnlyTheLossThatMatters(t *testing.T) {
+	r := violates(t, only(sim.PowerFailures, 100), "durable", func(w *sim.World) {
+		stored := false
+		w.Node(func(*sim.Node) {
+			if value, _ := os.ReadFile("value"); stored && len(value) == 0 {
+				w.Fail("durable", "it is lost")
+			}
+			for i := range 20 {
+				check(os.WriteFile(fmt.Sprint("scratch", i), []byte("x"), 0o600))
+			}
+		})
+		w.Action("put", 1, func(*sim.Node, int) { stored = os.WriteFile("value", []byte("v"), 0o600) == nil })
+	}, " value")
+	if strings.Count(r.Text, "its disk loses") != 1 {
+		t.Error("the story has more than one loss")
+	}
+}
+
+func TestAStoryNamesRequests(t *testing.T) {
+	for _, c := range []struct {
+		isHTTP2                      bool
+		contentType, request, answer string
+	}{
+		{false, "", `gets "POST /a.KV/Put"`, `the answer to POST /a.KV/Put from node 1: "202 Accepted"`},
+		{true, "", "gets POST /a.KV/Put from node 2", "the answer to POST /a.KV/Put (202) from node 1"},
+		{true, "application/grpc", "gets gRPC a.KV/Put from node 2", "the answer to gRPC a.KV/Put (code 14: no leader)"},
+	} {
+		var p http.Protocols
+		p.SetHTTP1(!c.isHTTP2)
+		p.SetUnencryptedHTTP2(c.isHTTP2)
+		handler := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if c.contentType != "" {
+				w.Header().Set("grpc-status", "14")
+				w.Header().Set("grpc-message", "no leader")
+			}
+			w.WriteHeader(http.StatusAccepted)
+		})
+		violates(t, only(0, 1), "told", pair(func(*sim.World) {
+			go (&http.Server{Handler: handler, Protocols: &p}).ListenAndServe()
+		}, func(w *sim.World) {
+			dial().Close()
+			client := http.Client{Transport: &http.Transport{Protocols: &p}}
+			for range 4 { // the story has only the last ones, whose headers refer to the first
+				must(client.Post("http://node1/a.KV/Put", c.contentType, nil)).Body.Close()
+			}
+			w.Fail("told", "the end")
+		}), c.request, c.answer)
+	}
+}
