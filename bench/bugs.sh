@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures how much counted work the search of a service needs to find known bugs, with an effort of 1:
+# Measures how much counted work the search of a service or a cluster needs to find known bugs, with an effort of 1:
 #
 #	bench/bugs.sh [GROUP...]
 #
@@ -15,6 +15,7 @@ dir=${KEEP:-$(mktemp -d)}
 describe() {
 	build="go test"
 	skip='^$'
+	effort=15000000
 	case $1 in
 	planted)
 		package=service/internal/testonly/cases
@@ -26,11 +27,21 @@ describe() {
 	workers) package=examples/incidents/testdata/workers run=Broken skip=Turns ;;
 	asynq) package=examples/clients/redis run=AsynqServer/broken build="go run ./cmd/caulk check" ;;
 	river) package=examples/clients/postgres/worker run=RiverWorker/broken build="go run ./cmd/caulk check" ;;
+	twins) cluster testdata/twins /broken ;;
+	smallraft) cluster smallraft PlantedBugs ;;
+	hraft) cluster hraft '(LostLeader|DifferentCommands)$' ;;
+	etcd) cluster etcd 'UndoneRename$' ;;
+	nats) cluster nats DefaultSync ;;
 	*)
 		echo "there is no group $1" >&2
 		exit 2
 		;;
 	esac
+}
+
+# cluster describes a group in examples/clusters. These run only if they are named.
+cluster() {
+	package=examples/clusters/$1 run=$2 build="go run ./cmd/caulk check" effort=110000000
 }
 
 # measure runs a group with each seed. A test fails if it misses its bug, which is a result like any other. The seeds are ten apart,
@@ -44,11 +55,11 @@ measure() {
 
 # summarize prints the geometric mean of the work for each test and for the group, in thousands. A miss counts as the whole effort.
 summarize() {
-	awk -v group="$1" '
+	awk -v group="$1" -v effort="$effort" '
 		function add(name) {
 			runs[name]++
 			found[name] += $2 == "violated"
-			sum[name] += log($2 == "violated" ? $3 : 15000000)
+			sum[name] += log($2 == "violated" ? $3 : effort)
 		}
 		function show(name) { printf "%-36s found %3d of %3d, work %6.0f\n", name, found[name], runs[name], exp(sum[name] / runs[name]) / 1000 }
 		!($1 in runs) { names[++n] = $1 }
