@@ -19,8 +19,11 @@ LONG = $(filter-out ./bench/compare/ ./internal/release/ ./internal/release/gate
 # Every diagram that `make diagrams` draws: an algorithm, and who is wiped.
 DIAGRAMS := mark0 mark1 mark2 mark2b mark3 mark1/3 mark2/3 mark2b/3 mark3/3
 
-# Every module of the repository, by its folder. Those in testdata are data.
-MODULES = $(patsubst %/go.mod,%,$(shell find . -name go.mod -not -path '*/testdata/*' | sort))
+# The modules that take minutes to compile. Only make systems checks them.
+SYSTEMS := ./examples/clusters/etcd ./examples/clusters/nats
+
+# Every other module of the repository, by its folder. Those in testdata are data.
+MODULES = $(filter-out $(SYSTEMS),$(patsubst %/go.mod,%,$(shell find . -name go.mod -not -path '*/testdata/*' | sort)))
 
 # The modules with code within the main one, such as examples/etcdraft.
 NESTED = $(filter-out . ./tools,$(MODULES))
@@ -30,7 +33,7 @@ FOREIGN = $(filter ./examples/%,$(NESTED))
 OWN = $(filter-out $(FOREIGN),$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
-NIGHTLY := newest cross weakhash installable foreign workers compared quint crowd released
+NIGHTLY := newest cross weakhash installable foreign systems workers compared quint crowd released
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
@@ -123,6 +126,9 @@ foreign: ## the examples that check the systems of others
 workers: ## services with background loops: the broken ones are found, and the fixed ones pass
 	go -C examples/incidents/testdata/workers $(TEST) -timeout 20m .
 	CAULK_LONG=1 go -C service/internal/testonly/cases $(TEST) -run Ticks .
+
+systems: ## etcd and NATS run under sim as they are
+	@for m in $(SYSTEMS); do go -C $$m mod tidy -diff && go run ./cmd/caulk check -C $$m -vet=all . || exit; done
 
 compared: ## caulk agrees with a real Redis server, and with SPIN and Rumur
 	CAULK_LONG=1 go -C service/redisdb $(TEST) ./internal/engine
