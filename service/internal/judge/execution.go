@@ -69,7 +69,7 @@ func (e *Execution) CanGoOn() bool {
 }
 
 // Make makes a move that Rules.Moves lists for the last state; it does not check that. It returns false, and changes nothing, if the
-// time of a Wait or a fault cannot pass.
+// time that the move takes cannot pass; see Rules.Apply.
 func (e *Execution) Make(m rules.Move) (possible bool) {
 	e.Rules.Table.Meter.Work += 3 * MoveWork // an execution keeps its states
 	next := e.Rules.Apply(e.Last(), m)

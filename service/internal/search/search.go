@@ -85,10 +85,9 @@ func (s *search) addStrategies() {
 	s.samplerEntry = s.addGenerator(s.sampler)
 }
 
-// addGenerator adds a strategy that makes single executions. All these divide the share of the samples equally.
+// addGenerator adds a strategy that makes single executions.
 func (s *search) addGenerator(g strategy.Generator) *entry {
-	share := func() history.Work { return s.samplerShare() / history.Work(len(s.entries)-1) }
-	return s.add(strategy.NewRunner(s.Env, g), share, bounds.FineClock, s.AffordableDelay())
+	return s.add(strategy.NewRunner(s.Env, g), s.generatorShare, bounds.FineClock, s.AffordableDelay())
 }
 
 func (s *search) add(added strategy.Strategy, share func() history.Work, clock bounds.Clock, longestDelay time.Duration) *entry {

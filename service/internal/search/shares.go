@@ -50,6 +50,20 @@ func (s *search) areSamplesCostly() bool {
 	return s.samplerEntry.work > costly*history.Work(max(s.sampler.Started(), enough))
 }
 
+// generatorShare divides samplerShare among the strategies that make single executions, and are not done.
+func (s *search) generatorShare() history.Work {
+	share := s.samplerShare()
+	var active history.Work
+	for _, e := range s.entries[1:] {
+		if e.isDone {
+			share -= e.work
+		} else {
+			active++
+		}
+	}
+	return share / max(active, 1)
+}
+
 // samplerShare returns the work that the random executions should have had by now. With 0, the sampler pauses at once.
 func (s *search) samplerShare() history.Work {
 	o := &s.Options
