@@ -102,7 +102,7 @@ func TestBacklogOfGoroutines(t *testing.T) {
 	}
 }
 
-// pool counts twice, with a worker for each processor.
+// pool counts twice, with a worker for each processor. It loses an update if there are two.
 func pool() plain {
 	rows := service.NewTable("rows", map[int]int{0: 0})
 	count := func(ctx context.Context) error {
