@@ -125,7 +125,7 @@ foreign: ## the examples that check the systems of others
 
 workers: ## services with background loops: the broken ones are found, and the fixed ones pass
 	go -C examples/incidents/testdata/workers $(TEST) -timeout 20m .
-	CAULK_LONG=1 go -C service/internal/testonly/cases $(TEST) -run Ticks .
+	CAULK_LONG=1 go -C service/internal/testonly/cases $(TEST) -run 'Ticks|BacklogOf' .
 
 systems: ## etcd and NATS run under sim as they are
 	@for m in $(SYSTEMS); do go -C $$m mod tidy -diff && go run ./cmd/caulk check -C $$m -vet=all . || exit; done

@@ -95,7 +95,7 @@ func (s *Search) startRound(next stage) {
 	s.rules.Budget = next.Budget
 	s.rules.Table.MaxTickWork = 0
 	if !next.isDemanded { // every later history would repeat such a sleep, so the stage is out of reach
-		s.rules.Table.MaxTickWork = s.turn.Limit / 20
+		s.rules.Table.MaxTickWork = s.turn.Limit / 3
 	}
 	r := s.newRound(next)
 	s.last = r

@@ -40,6 +40,7 @@ type round struct {
 	tested      []int64         // of each property
 	reached     []uint32        // of each property: the first vertex, or graph.None
 	errors      map[jobResult]rules.Job
+	hasBacklog  bool // a move was left out for process.Backlog, so the stage is out of reach
 	hasDeadline bool // a call has had one
 }
 
@@ -218,7 +219,7 @@ func (r *round) poll() error {
 
 // isOutOfWork reports whether the search has used its share of the effort, or could not complete its stage with it.
 func (r *round) isOutOfWork() bool {
-	return r.rules.Table.HasCutSleep || !r.stage.isDemanded && max(r.turn.Used(), r.needed) > r.turn.Limit
+	return r.rules.Table.HasCutSleep || r.hasBacklog || !r.stage.isDemanded && max(r.turn.Used(), r.needed) > r.turn.Limit
 }
 
 func (r *round) effortBound() *explorer.Bound {

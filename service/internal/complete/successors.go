@@ -82,6 +82,10 @@ func (r *round) apply(spare, s *rules.State, m rules.Move) *rules.State {
 		r.StallFailed = r.StallFailed || !r.rules.Table.HasCutSleep
 		return nil
 	}
+	if next.Failure == &process.Backlog && !r.stage.isDemanded {
+		r.hasBacklog = true
+		return nil
+	}
 	r.classes.InState(next)
 	r.observe(s, m, next)
 	if r.Takes(setup.DeadStrays) {

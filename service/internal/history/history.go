@@ -30,7 +30,8 @@ type Node struct {
 	boot       *Node         // the first of its path
 	quietUntil time.Duration // before this time, a Pass is known to be quiet
 	sleep      sleep
-	extraTicks int // on its whole path; see process.Process.CountExtraTicks
+	extraTicks int  // on its whole path; see process.Process.CountExtraTicks
+	hasWoken   bool // in its Pass, which can be Quiet all the same; a longer one would have ended here
 	isCharged  bool
 }
 
@@ -216,6 +217,7 @@ func (t *Table) try(n *Node) {
 		p.Around = n.Around
 		ticks, isCut = t.countTicks(p, func() { status = p.Apply(n.Input, expected) })
 		n.CallTimes = p.CallTimes()
+		n.hasWoken = n.Input.Kind == process.Pass && p.HasWoken()
 		if !t.isDebugged() && n.Input.Kind != process.LateEffect {
 			n.quietUntil = p.QuietUntil()
 		}

@@ -26,7 +26,7 @@ func (t *Table) fellAsleep(n *Node) *Node {
 	if t.passes == nil || n.quietUntil == 0 { // its goroutines spin or wait for a mutex, so each Pass can matter
 		return nil
 	}
-	for n.Quiet && n.Parent.quietUntil > 0 {
+	for n.Quiet && !n.hasWoken && n.Parent.quietUntil > 0 {
 		n = n.Parent
 	}
 	return n
@@ -72,7 +72,7 @@ func (t *Table) lookAhead(n *Node) {
 		return
 	}
 	n.quietUntil = until
-	if n.extraTicks == n.Parent.extraTicks {
+	if !n.hasWoken && n.extraTicks == n.Parent.extraTicks {
 		n.Parent.quietUntil = until
 	}
 }

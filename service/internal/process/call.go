@@ -301,7 +301,7 @@ func (o *owner) isRunning() bool {
 // Backlog is the failure of a process whose many calls are no endless loop: goroutines have piled up while time passed, and now
 // make theirs.
 var Backlog = Failure{Refused, fmt.Sprintf("goroutines pile up behind a slow call, and then make more than %d calls without a pause: "+
-	"let the loop that starts them skip a turn while the last one runs, or set Test.Effort", maxCalls)}
+	"let the loop that starts them skip a turn while the last one runs, or use Test.Effort without Test.Complete", maxCalls)}
 
 // countGoroutines returns about how many goroutines the process has.
 func (p *Process) countGoroutines() int { return runtime.NumGoroutine() - p.goroutines }

@@ -17,13 +17,14 @@ func RoundUp(t time.Duration) time.Duration {
 
 // clock is how a process waits: for its goroutines, and for time.
 type clock struct {
-	wake     chan struct{} // a call, the end of a call's context, a return or a failure
-	careful  bool          // goroutines can wait for mutexes
-	sawMutex bool
-	hasWoken bool            // in AdvanceClock, so the next Pass has begun
-	expected *Status         // see Apply
-	last     []chan struct{} // see goLast
-	ticks    *tickCount      // nil except in CountExtraTicks
+	wake       chan struct{} // a call, the end of a call's context, a return or a failure
+	careful    bool          // goroutines can wait for mutexes
+	sawMutex   bool
+	wokeInPass bool            // in the last one
+	hasWoken   bool            // in AdvanceClock, so the next Pass has begun
+	expected   *Status         // see Apply
+	last       []chan struct{} // see goLast
+	ticks      *tickCount      // nil except in CountExtraTicks
 }
 
 // goLast returns a channel that is closed when all other goroutines have blocked.
@@ -97,11 +98,16 @@ func (p *Process) waitUntilBlocked() {
 func (p *Process) pass(limit time.Duration) {
 	woke := p.clock.hasWoken || p.sleep(limit-now())
 	p.clock.hasWoken = false
+	p.clock.wokeInPass = woke
 	if woke {
 		limit = min(limit, RoundUp(now()))
 	}
 	p.status.Now = limit
 }
+
+// HasWoken reports whether the process has woken up in its last input, which must be a Pass. Its status need not show that: a
+// client whose read has timed out can simply read again.
+func (p *Process) HasWoken() bool { return p.clock.wokeInPass || len(p.clock.wake) > 0 }
 
 // catchUp advances the bubble's clock to that of the status. It falls behind while goroutines wait
 // for a mutex.

@@ -34,7 +34,8 @@ type corpus struct {
 	loops      loopCosts
 	races      races
 	targets    targets
-	hasLibrary bool // see notice
+	tickCredit history.Work // see makeNext
+	hasLibrary bool         // see notice
 }
 
 func newCorpus() *corpus {

@@ -130,6 +130,7 @@ func (g *generator) next(rng *rand.Rand) (*judge.Execution, Ending) {
 		x.finishStarts()
 	}
 	ending := g.tails.execute(x, began)
+	g.corpus.tickCredit += x.work() - began
 	g.patience.charge(x.work()-began, isPatient)
 	if !isPatient { // those have their own share
 		g.charge(from, x.work()-began+1)
@@ -290,8 +291,9 @@ func (x *execution) move() (goesOn bool) {
 	if m.Kind == rules.Answer && x.isSlow {
 		m.Span = rules.Moment
 	}
-	if !x.Make(m) { // time cannot pass, so a held step comes first
-		return x.Make(x.Next())
+	isMade := x.Make(m)
+	if !isMade {
+		return x.makeNext()
 	}
 	x.changePriorities(m, first)
 	if isReleased {

@@ -61,6 +61,23 @@ func (x *execution) chargeLoops(w history.Work) {
 	}
 }
 
+// makeNext makes the next move where the time of a chosen one could not pass, and reports whether it has. That is a held step, or
+// else a wait with more ticks than the allowance. The service itself can need such waits, so they get half of the work (TestLongWaitOfTicks).
+func (x *execution) makeNext() bool {
+	m := x.Next()
+	if m.Kind != rules.Wait {
+		return x.Make(m)
+	}
+	if x.corpus.tickCredit < 0 {
+		return false
+	}
+	began := x.work()
+	x.Rules.Table.MaxTickWork = mostAllowance
+	isMade := x.Make(m)
+	x.corpus.tickCredit -= 2 * (x.work() - began)
+	return isMade
+}
+
 // loopCosts counts the work of each call that loops make, for the verdict.
 type loopCosts struct {
 	work      map[site]history.Work

@@ -41,6 +41,9 @@ func searchNotes(t *setup.Test, r *Verdict) []string {
 	case report.Violation != nil:
 		return violationNotes(t, r)
 	case report.Verdict == explorer.Violated, isSampled(report) && !Passes(report): // something was never reached
+		if r.Env.LeftOut.HasCutSleep {
+			return append(errorNotes(r, true), "Some waits were left out, because a loop ticks too often without making a call: let it sleep longer.")
+		}
 		return append(errorNotes(r, true), "If this error is a correct result, return nil from Do.")
 	case !report.Complete && !isSampled(report):
 		return slices.Concat(extent(t, r), refutedNotes(r).texts(), []string{sizeNote(t, r)})

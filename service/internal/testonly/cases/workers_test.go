@@ -78,6 +78,7 @@ func TestTooManyTicks(t *testing.T) {
 
 // Each tick starts a goroutine, and these wait for one connection. A slow call thus leaves thousands behind.
 func TestBacklogOfGoroutines(t *testing.T) {
+	longtest.Require(t)
 	rows := service.NewTable("rows", map[int]int{0: 0})
 	start := func(t testing.TB) none {
 		ctx := t.Context()
@@ -91,14 +92,25 @@ func TestBacklogOfGoroutines(t *testing.T) {
 		})
 		return none{}
 	}
-	r, _ := service.Explore(t, plain{
-		New:     start,
-		Fakes:   fakes{rows},
-		Jobs:    jobs{job("idle", func(context.Context) error { return nil })},
-		Options: explorer.Options{Search: explorer.Random, MaxStates: 2000},
-	})
-	if r.Verdict != explorer.Incomplete {
-		t.Errorf("the verdict is %s", r.Verdict)
+	idle := job("idle", func(context.Context) error { return nil })
+	sampledExcept(t, "goroutines have piled up", plain{New: start, Fakes: fakes{rows}, Jobs: jobs{idle}, Effort: 1})
+}
+
+// After a failed call, the job waits for ten minutes in short sleeps.
+func TestLongWaitOfTicks(t *testing.T) {
+	rows := service.NewTable("rows", map[int]int{})
+	work := func(ctx context.Context) error {
+		err := rows.Put(ctx, 0, 1)
+		if err == nil {
+			return nil
+		}
+		for range 10 * time.Minute / (10 * time.Millisecond) {
+			time.Sleep(10 * time.Millisecond)
+		}
+		return service.Reject("it has waited")
+	}
+	if walks := meanWalks(t, plain{Fakes: fakes{rows}, Faults: &service.Faults{Timeouts: 1}, Jobs: jobs{job("work", work)}}); walks > 5 {
+		t.Errorf("the bug takes %d executions", walks)
 	}
 }
 
