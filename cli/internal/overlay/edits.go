@@ -53,7 +53,9 @@ var edits = []edit{
 	{"runtime/rand.go", `return randn\(n\)`, 1, `return uint32(uint64(uint32(caulkFastRand())) * uint64(n) >> 32)`},
 	{"runtime/sema.go", header(``, `internal_sync_nanotime`), 1, `${0} if b := getg().bubble; b != nil && b.caulk != nil { return 1 };`}, // no mutex starves
 	{"runtime/debug.go", header(``, `GOMAXPROCS|NumCPU`), 2, `${0} if gp := getg(); gp.bubble != nil && gp.bubble.caulkProcessors > 0 && gp.m.locks == 0 { return gp.bubble.caulkProcessors };`},
-	{"runtime/time.go", `t\.rand = cheaprand\(\)`, 1, `t.rand = caulkTimers.Add(1)`},
+	// Timers of one instant fire in the order of their first use. When a timer returns to the heap depends on all others, including those
+	// with which caulk divides a sleep. The plans of clusters rely on the order of these returns, and their sleeps are always the same.
+	{"runtime/time.go", `t\.rand = cheaprand\(\)`, 1, `if t.rand == 0 || getg().bubble.caulkIsDriven { t.rand = caulkTimers.Add(1) }`},
 	{"internal/runtime/maps/map.go", `m\.seed = uintptr\(rand\(\)\)`, 4, `m.seed = 0`},
 	{"math/rand/v2/rand.go", `return runtime_rand\(\)`, 1, `return caulk.CaulkRandom()`},
 	{"os/tempfile.go", `uint32\(runtime_rand\(\)\)`, 1, `uint32(caulk.CaulkFreshRandom())`},
