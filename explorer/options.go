@@ -19,7 +19,7 @@ type Options struct {
 	// An effort excludes Search, Shard, Depth, MaxStates, KeepGoing, checkpoints and Group.
 	Effort int `json:",omitempty"`
 
-	// Algorithm has made the system; it can be nil. With it, an effort also tries fewer agents, and lower values of
+	// Algorithm is the algorithm that has built the system, or nil. With it, an effort also tries fewer agents, and lower values of
 	// the parameters with model.Param.IsSize. Without it, the smaller settings only have lower budgets. The system can
 	// have other faults, starts and another network than the algorithm has given it, but must have the same agents and properties.
 	Algorithm *model.Algorithm `json:"-"`
@@ -46,11 +46,11 @@ type Options struct {
 	// to the loop of an infinite run can be longer, if the system is large; Report.Notes then says so.
 	NoReduction bool
 
-	// StableCounts restricts the reduction to what keeps the counts of every release: it is then off in more systems, and
-	// can be slower. A resumed search ignores it, and continues as it has begun.
+	// StableCounts makes a reduced search (see NoReduction) count the same states in every release. Fewer systems are then
+	// reduced, so a search can be slower. A resumed search ignores this option, and continues as it has begun.
 	StableCounts bool `json:",omitempty"`
 
-	// Symmetry stores one of all states that differ only in the IDs of the agents in System.Symmetric. This changes
+	// Symmetry treats states as one if they differ only in the IDs of the agents in System.Symmetric. This changes
 	// neither verdicts nor the lengths of paths, and sets Report.Symmetry. Explore returns an error if these agents are
 	// not interchangeable. It requires BFS, and no properties of infinite runs.
 	Symmetry bool `json:",omitempty"`
@@ -71,9 +71,9 @@ type Options struct {
 	// Graph requests Report.Diagram.
 	Graph Graph
 
-	// CheapLabels saves the pass over all states that finds their labels, which can take longer than the search, where
-	// it can: if no agent halts, Report.LabelNodes and the other counts of labels are nil without Graph; and after
-	// a search of more than a million transitions and a thousand labels, the diagram shows only a vicinity.
+	// CheapLabels avoids computing the labels of all states, which can take longer than the search. It applies only if no agent halts.
+	// Without Graph, Report.LabelNodes and the other counts of labels are then nil. With Graph, a search of more than a million
+	// transitions and a thousand labels draws only the states near the path to the violation, or near the start.
 	CheapLabels bool `json:",omitempty"`
 
 	// Cover requests Report.Coverage.

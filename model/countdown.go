@@ -94,8 +94,8 @@ func Countdowns(n Node) (expiries []NodeAction) {
 	return expiries
 }
 
-// Due returns what the expiry of element i of Countdowns lists in Outcome.Spends. No system limits it: it
-// counts as exhausted, in Site.Spent, until the countdown is due.
+// Due returns a pseudo-budget that keeps countdown i, an index into Countdowns, from expiring early. The expiry lists this
+// budget in Outcome.Spends, and Site.Spent lists it as exhausted until the countdown is due. No system limits it.
 func Due(i int) Budget { return Budget(-1 - i) }
 
 // begun adds the timing to the first result of a process.

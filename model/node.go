@@ -88,7 +88,7 @@ type NodeAction struct {
 	Do    func(state any) (r Result, enabled bool)
 	Ticks int // the duration of an Expiry; 0 for other actions
 
-	Awaits func(state any) string // nil if that of the Action is
+	Awaits func(state any) string // nil if Action.Awaits is nil
 
 	entry uintptr // of Action.Do
 	due   Budget  // of an Expiry; see Due

@@ -9,7 +9,7 @@ import (
 
 // This file contains the functions of the table moveKinds that compute the outcomes of moves.
 
-// Site is an agent for which outcomes are computed.
+// Site tells MoveKind.Outcomes which agent makes the moves, and which moves to consider. Algorithms do not need it.
 type Site struct {
 	Node    Node
 	Self    ID

@@ -118,7 +118,7 @@ type System struct {
 	Alike [][]ID
 }
 
-// Assumption says what faults leave intact.
+// Assumption is a condition that no fault may break. A search leaves out the faults after which it would be false.
 type Assumption struct {
 	Name  string            // as a sentence: "a majority is up"
 	Holds func(v View) bool // a pure function of the View

@@ -55,7 +55,7 @@ func (n *Node) Propose(ctx context.Context, value string) error {
 	return n.request(ctx, tracelog.Step{Move: tracelog.Start, Value: &value})
 }
 
-// Input makes an own action of kind model.Input. It returns ErrDisabled if the action is not
+// Input lets the agent take the named action, of kind model.Input. It returns ErrDisabled if the action is not
 // possible now.
 func (n *Node) Input(ctx context.Context, action string) error {
 	if !slices.Contains(machine.Actions(model.Input, n.node), action) {
