@@ -53,8 +53,8 @@ var nodeEdits = []edit{
 
 // syscallEdits pass the system calls of a bubble to its hook, on Linux: added/syscalls.go.txt.
 var syscallEdits = []edit{
-	{"syscall/syscall_linux.go", header(``, `Syscall`), 1, simulated(`r, e := caulk.CaulkSyscall(trap, a1, a2, a3, 0, 0, 0); return r, 0, Errno(e)`)},
-	{"syscall/syscall_linux.go", header(``, `(?:Raw)?Syscall6`), 2, simulated(`r, e := caulk.CaulkSyscall(trap, a1, a2, a3, a4, a5, a6); return r, 0, Errno(e)`)},
+	{"syscall/syscall_linux.go", header(``, `Syscall`), 1, simulated(`r, e := caulk.CaulkSyscall(trap, a1, a2, a3, 0, 0, 0); return r, caulk.CaulkSecondResult(a2, a3, e), Errno(e)`)},
+	{"syscall/syscall_linux.go", header(``, `(?:Raw)?Syscall6`), 2, simulated(`r, e := caulk.CaulkSyscall(trap, a1, a2, a3, a4, a5, a6); return r, caulk.CaulkSecondResult(a2, a3, e), Errno(e)`)},
 	{"runtime/cgocall.go", header(``, `cgocall`), 1, `${0} if CaulkSimulates() { CaulkUnsupported("cgo") };`},
 
 	// A goroutine must not be killed while it holds the lock of a standard stream, or of the file in which go test notes the inputs.

@@ -146,8 +146,8 @@ func TestMappingsAgreeWithLinux(t *testing.T) {
 		see(reader[:12], private[:12], must(os.ReadFile("f")))
 		see(faults(func() { reader[0] = 1 }), faults(func() { writer[page] = 1 }))
 		see(syscall.Ftruncate(fd, 4), syscall.Ftruncate(fd, int64(page+2)), syscall.Close(fd), reader[:12], msync(writer))
-		moved, _, errno := syscall.Syscall6(syscall.SYS_MREMAP, uintptr(unsafe.Pointer(&reader[0])), uintptr(2*page), uintptr(9*page), 1, 0, 0)
-		see(errno)
+		moved, second, errno := syscall.Syscall6(syscall.SYS_MREMAP, uintptr(unsafe.Pointer(&reader[0])), uintptr(2*page), uintptr(9*page), 1, 0, 0)
+		see(second, errno)
 		see(syscall.Syscall(syscall.SYS_MUNMAP, moved, uintptr(9*page), 0))
 		writer[page] = 'e'
 		see(syscall.Munmap(writer), syscall.Munmap(private), must(os.ReadFile("f")))
@@ -244,7 +244,7 @@ func TestQuestionsAgreeWithLinux(t *testing.T) {
 		var info syscall.Sysinfo_t
 		var now syscall.Timeval
 		see(syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit), syscall.Sysinfo(&info), syscall.Gettimeofday(&now), syscall.Getrusage(0, new(syscall.Rusage)))
-		see(limit.Cur > 0, info.Totalram > 0, time.Since(time.Unix(now.Unix())).Abs() < time.Hour, time.Now().After(start))
+		see(limit.Cur > 0, info.Totalram > 0, time.Since(time.Unix(now.Unix())).Abs() < time.Hour, time.Since(start) > 0)
 		see(syscall.Getpid() == os.Getpid(), syscall.Kill(os.Getpid(), 0), errorOf(os.Executable()), must(os.Stat(os.DevNull)).Mode())
 		defer syscall.Umask(syscall.Umask(0o077))
 		see(os.Mkdir("d", 0o777), os.Chdir("d"), must(os.Stat("../d")).Mode(), strings.HasSuffix(must(os.Getwd()), "/d"))

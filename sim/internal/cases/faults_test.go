@@ -235,7 +235,7 @@ func TestOnlyWallClocksJump(t *testing.T) {
 		return alone(func(w *sim.World) {
 			start := now()
 			time.Sleep(time.Second)
-			if d := now().Sub(start); d <= least || d > most {
+			if d := now().Sub(start); d < least || d > most {
 				w.Fail("a second passes", "%v have", d)
 			}
 		})
@@ -263,4 +263,17 @@ func TestClocksStartAtTheDate(t *testing.T) {
 	passes(t, o, setup)
 	o.With = sim.ClockJumps
 	violates(t, o, "date", setup, "has a wall clock that is")
+}
+
+func TestOnlyChangesOfTheDiskTakeTime(t *testing.T) {
+	passes(t, only(0, 1), alone(func(w *sim.World) {
+		start := time.Now()
+		must(must(net.Dial("udp", "localhost:1")).Write([]byte("x")))
+		time.Sleep(time.Second / 3)
+		woken := time.Now()
+		check(os.WriteFile("f", nil, 0o600))
+		if woken.Sub(start) != time.Second/3 || !time.Now().After(woken) {
+			w.Fail("exact", "it has slept from %v to %v, and written until %v", start, woken, time.Now())
+		}
+	}))
 }

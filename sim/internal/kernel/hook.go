@@ -53,9 +53,6 @@ func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	if isChecked && !s.isPart && !t.process.isInitializing() {
 		k.Trace.add(k.now, t.process, s)
 		k.Point(false)
-		if e.Op == "Now" {
-			k.Tick()
-		}
 	}
 	if e.Value != nil {
 		k.locks.use(k, e)

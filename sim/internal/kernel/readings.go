@@ -16,8 +16,8 @@ type Readings struct {
 	ticks int64
 }
 
-// Tick advances all clocks by a nanosecond, so that a program never measures that its work has taken no time. Timers are not
-// affected, so those that were due together still race. Only a point may tick: the number of other operations depends on caches.
+// Tick advances all clocks by a nanosecond, so that a program never measures that a change of its disk has taken no time. Timers are
+// not affected, so those that were due together still race. Nothing else ticks, because tests can compare times exactly.
 func (k *Kernel) Tick() {
 	if !k.IsV1 {
 		k.ticks++
@@ -39,13 +39,4 @@ func (k *Kernel) Read(node *bubble.Node, local int64) (wall, monotonic int64) {
 // Monotonic returns what the monotonic clock of the running goroutine shows.
 func (k *Kernel) Monotonic() time.Duration {
 	return time.Since(Epoch) - k.Wall[k.Current().Machine] + uptime
-}
-
-// Round implements bubble.Clocks. It rounds up to microseconds, so that the few ticks between the computation of a deadline and
-// the start of its timer change no time, and thus no random stream.
-func (k *Kernel) Round(span int64) int64 {
-	if k.IsV1 || span <= 0 || span > int64(plan.Longest) {
-		return span
-	}
-	return (span + 999) / 1000 * 1000
 }

@@ -90,7 +90,7 @@ func pollDeadline(c call, d *descriptor) (int, syscall.Errno) {
 	case span < 0:
 		at = -1
 	case 0 < span && span < never:
-		at = c.Kernel.Now() + c.trueSpan(span)
+		at = c.Kernel.Now() + c.process.TrueSpan(span)
 	}
 	for i, other := range []uintptr{'w', 'r'} {
 		if c.Args[1] != other {

@@ -138,13 +138,8 @@ func adjtimex(c call) (int, syscall.Errno) {
 
 func spanAt(p unsafe.Pointer) time.Duration { return time.Duration((*syscall.Timespec)(p).Nano()) }
 
-// trueSpan returns how long a timer of the caller takes.
-func (c call) trueSpan(d time.Duration) time.Duration {
-	return c.process.TrueSpan(time.Duration(c.Kernel.Round(int64(d))))
-}
-
 func (c call) sleep(d time.Duration) (int, syscall.Errno) {
-	c.Kernel.Sleep(c.trueSpan(min(max(d, 1), plan.Longest)))
+	c.Kernel.Sleep(c.process.TrueSpan(min(max(d, 1), plan.Longest)))
 	return 0, 0
 }
 
