@@ -77,9 +77,6 @@ func (o *Options) completeFaults() error {
 	case o.Skew < 0 || o.Skew > longest || o.Skew > 0 && !o.has(ClockJumps):
 		return fmt.Errorf("the sim.Options have a Skew of %v: that must be between 0 and 1000h, and needs ClockJumps in With", o.Skew)
 	}
-	if !o.has(PowerFailures) { // nothing else leaves them
-		o.With &^= Zeros
-	}
 	o.Damaged = cmp.Or(o.Damaged, 1)
 	if o.has(ClockJumps) {
 		o.Skew = cmp.Or(o.Skew, o.Duration)

@@ -13,7 +13,7 @@ func (w *World) BeginWhen(condition string, check func() error) {
 
 // Operation is Action for an operator, who stops and starts nodes, or cuts and heals links. do runs on the test's own machine, so no
 // fault interrupts it, and n can be down. Calls can overlap. The checks of Eventually wait until all have returned, which must happen
-// within Options.Recovery after the last fault.
+// within Options.Recovery after the last fault. The checks then have that time again.
 func (w *World) Operation(name string, times int, do func(n *Node, arg int)) {
 	w.world.AddAction(name, times, true, func(node, arg int) { do(w.nodes[node-1], arg) })
 }

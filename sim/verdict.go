@@ -21,9 +21,13 @@ func neverExplored(o Options) string {
 	if !o.Isolate {
 		shared = "package-level variables that differ between nodes or after a crash (Options.Isolate); "
 	}
+	disk := ""
+	if o.has(DiskErrors) {
+		disk = "errors of close, stat, mkdir and remove; data of a failed sync that can still be read after a restart; "
+	}
 	return "never explored: " + lost + "switches in a library on its caller's goroutine (Options.Packages); functions such as atomic.AddInt32 in libraries; data races; " +
 		shared + "what happens after the last check; corrupt packets; " +
-		"data of a failed sync that can still be read after a restart; file systems on which a new file needs a sync of its folder"
+		disk + "faults at a load or store in a mapped file; file systems on which a new file needs a sync of its folder"
 }
 
 // verdict describes a search without a violation. If that does not pass, the first line says why.

@@ -130,3 +130,43 @@ func TestAnOperationMustReturn(t *testing.T) {
 		w.Operation("wait", 1, func(n *sim.Node, _ int) { awaitUp(n) })
 	}, `"wait" has not returned`)
 }
+
+func TestRecoveryBeginsAfterTheLastOperation(t *testing.T) {
+	o := only(0, 10)
+	recoversAfter := func(span time.Duration) func(*sim.World) {
+		return func(w *sim.World) {
+			isReady := true
+			w.Node(func(*sim.Node) {})
+			w.Operation("upgrade", 1, func(*sim.Node, int) {
+				isReady = false
+				time.Sleep(o.Recovery * 9 / 10)
+				time.AfterFunc(span, func() { isReady = true })
+			})
+			w.Eventually("ready", func() error {
+				if !isReady {
+					return errors.New("it is not")
+				}
+				return nil
+			})
+		}
+	}
+	passes(t, o, recoversAfter(o.Recovery*9/10))
+	violates(t, o, "ready", recoversAfter(o.Recovery*11/10), "after the last operation")
+}
+
+func TestPowerOffCanLeaveZeros(t *testing.T) {
+	o := only(0, 200)
+	o.With = sim.Zeros
+	violates(t, o, "no zeros", func(w *sim.World) {
+		w.Node(func(*sim.Node) {
+			if data, _ := os.ReadFile("f"); string(data) == "\x00" {
+				w.Fail("no zeros", "the file has one")
+			}
+			check(os.WriteFile("f", []byte("x"), 0o600))
+		})
+		w.Operation("power cycle", 1, func(n *sim.Node, _ int) {
+			n.PowerOff()
+			n.Start()
+		})
+	}, "ends in zeros")
+}

@@ -19,6 +19,7 @@ type cache struct {
 	fd         int
 	mappings   int
 	isWritable bool
+	scratch    []byte // for collectStores; as a local variable, it would grow the stack of every goroutine that reads a file
 }
 
 // cacheOf returns the cache of a file, which it makes if there is none.
@@ -74,7 +75,10 @@ func collectStores(inode *disk.Inode, s span) {
 		return
 	}
 	s = s.within(span{0, inode.Size()})
-	stored, known := make([]byte, chunk), make([]byte, chunk)
+	if c.scratch == nil {
+		c.scratch = make([]byte, 2*chunk)
+	}
+	stored, known := c.scratch[:chunk], c.scratch[chunk:]
 	for !s.isEmpty() {
 		at, err := syscall.Seek(c.fd, s.start-s.start%disk.Sector, seekData)
 		if err != nil { // only a hole is left

@@ -198,7 +198,11 @@ func (w *World) finish() {
 		k.After(w.calm-k.Now()+w.test.Duration/10+1, w.finish) // a node that restarts reads its disk, which can fail
 	case k.IsSpinning():
 		k.After(time.Second, w.finish)
-	case len(w.eventually) == 0 && w.checkOperations() == nil && !slices.ContainsFunc(w.nodes[1:], func(n *Node) bool { return n.isAwaited() && (n.wasUp || w.plan.MustStart) }):
+	case w.checkOperations() != nil: // the cluster gets its whole time to recover from them
+		w.await(nil, "the last fault", func() {
+			k.After(0, func() { w.await(w.eventually, "the last operation", k.Stop) })
+		})
+	case len(w.eventually) == 0 && !slices.ContainsFunc(w.nodes[1:], func(n *Node) bool { return n.isAwaited() && (n.wasUp || w.plan.MustStart) }):
 		w.IsUnstarted = w.checkUp() != nil // one that has never returned may be meant to serve for ever
 		k.Stop()
 	default:
