@@ -111,7 +111,7 @@ func lacksNotes(features []string) []string {
 	if len(features) == 0 {
 		return nil
 	}
-	return []string{"nodes have asked for what the simulated Linux lacks, and have got an error: " + printable.Line(strings.Join(features, ", "))}
+	return []string{"nodes have asked for what the simulated Linux lacks: " + printable.Line(strings.Join(features, ", "))}
 }
 
 func foundNote(r *search.Report) string {

@@ -170,7 +170,7 @@ func TestStoresAreDurableAfterTheirMsync(t *testing.T) {
 			})
 			w.Action("count", 5, func(*sim.Node, int) {
 				data[page]++
-				count := data[page]
+				count := must(os.ReadFile("f"))[page] // a read must not make the store a part of every msync
 				msync(data[syncedPage*page:][:page])
 				acknowledged = max(acknowledged, count)
 			})
@@ -255,10 +255,11 @@ func TestTheVerdictNamesWhatLinuxLacks(t *testing.T) {
 	r := passes(t, only(0, 1), alone(func(*sim.World) {
 		os.ReadFile("/proc/meminfo")
 		os.Stderr.Sync()
+		net.InterfaceAddrs()
 		syscall.Setxattr(".", "user.a", nil, 0)
 	}))
-	contains(t, r.Text, "have got an error: /proc, extended attributes")
-	violates(t, only(0, 1), "no panic", alone(func(*sim.World) { must(syscall.InotifyInit()) }), "function not implemented", "have got an error: inotify")
+	contains(t, r.Text, "lacks: /proc, an interface with a private address", "extended attributes")
+	violates(t, only(0, 1), "no panic", alone(func(*sim.World) { must(syscall.InotifyInit()) }), "function not implemented", "lacks: inotify")
 }
 
 func TestAFolderHasAnyOrder(t *testing.T) {

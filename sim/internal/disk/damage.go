@@ -55,7 +55,7 @@ func (d *Disk) Corrupt(random func() uint64) string {
 		return ""
 	}
 	n := files[random()%uint64(len(files))]
-	used := slices.DeleteFunc(sectors([]write{{0, n.current.data}}), func(w write) bool { return !hasData(w.data) })
+	used := slices.DeleteFunc(sectors([]write{{data: n.current.data}}), func(w write) bool { return !hasData(w.data) })
 	w := used[random()%uint64(len(used))]
 	data := bytes.Clone(w.data)
 	what := fmt.Sprintf("bytes %d to %d", w.offset, w.offset+int64(len(data))-1)
@@ -74,7 +74,7 @@ func (d *Disk) Corrupt(random func() uint64) string {
 		what = "garbage in " + what
 	}
 	n.WriteAt(data, w.offset)
-	n.syncData(n.synced + len(n.pending))
+	n.syncData(n.synced+len(n.pending), 0, MaxSize)
 	return what + " of " + n.Path()
 }
 

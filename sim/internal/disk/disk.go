@@ -132,9 +132,9 @@ func (d *Disk) commit(c *change) {
 	}
 }
 
-// BeginSync returns the function that makes a file or a folder durable, as it is now. A sync promises nothing for what is
+// BeginSync returns the function that makes a range of a file, or a folder, durable as it is now. A sync promises nothing for what is
 // written while it runs.
-func (n *Inode) BeginSync() (end func()) {
+func (n *Inode) BeginSync(from, to int64) (end func()) {
 	d := n.disk
 	writes := n.synced + len(n.pending)
 	changes := []*change{n.creation}
@@ -144,7 +144,7 @@ func (n *Inode) BeginSync() (end func()) {
 		}
 	}
 	return func() {
-		n.syncData(writes)
+		n.syncData(writes, from, to)
 		for _, c := range changes {
 			d.commit(c)
 		}
@@ -153,7 +153,7 @@ func (n *Inode) BeginSync() (end func()) {
 }
 
 // Sync is a sync that takes no time.
-func (n *Inode) Sync() { n.BeginSync()() }
+func (n *Inode) Sync() { n.BeginSync(0, MaxSize)() }
 
 // Sync makes everything durable.
 func (d *Disk) Sync() {

@@ -40,6 +40,30 @@ func create(root *Inode, name, content string, syncs bool) *Inode {
 	return n
 }
 
+func TestASyncOfARangeKeepsOnlyThat(t *testing.T) {
+	got := outcomes(func(root *Inode) {
+		n := create(root, "a", "x", false)
+		n.WriteAt([]byte("ab"), Sector)
+		n.WriteAt([]byte("cd"), Sector)
+		n.BeginSync(Sector, 2*Sector)()
+	})
+	rest := strings.Repeat("_", Sector-1) + "cd"
+	if want := []string{"a=_" + rest, "a=x" + rest}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestALostLengthIsTold(t *testing.T) {
+	d := New()
+	n := create(d.Root, "a", "", true)
+	n.Truncate(100)
+	n.WriteAt([]byte("x"), 0)
+	lost := d.LosePower(func() uint64 { return 0 }, anything)
+	if len(lost) != 1 || !strings.HasSuffix(lost[0], "its length is 0, not 100") {
+		t.Errorf("it has lost %q", lost)
+	}
+}
+
 func TestWhatAPowerFailureKeeps(t *testing.T) {
 	replace := func(root *Inode, syncs bool) {
 		create(root, "a", "o", true)

@@ -34,8 +34,9 @@ type content struct {
 
 // write puts data at an offset. Without data, it makes the offset the size.
 type write struct {
-	offset int64
-	data   []byte
+	offset   int64
+	data     []byte
+	isSynced bool // it is pending only because an earlier write is not synced
 }
 
 func (c *content) clone() content { return content{bytes.Clone(c.data), c.size} }
@@ -82,7 +83,7 @@ func (n *Inode) WriteAt(p []byte, offset int64) syscall.Errno {
 	if len(p) == 0 {
 		return 0
 	}
-	w := write{offset, bytes.Clone(p)}
+	w := write{offset: offset, data: bytes.Clone(p)}
 	n.add(w)
 	if n.Mirror != nil {
 		n.Mirror.Write(w.data, offset)
@@ -113,9 +114,15 @@ func (n *Inode) add(w write) {
 	}
 }
 
-// syncData makes so many of the first writes durable.
-func (n *Inode) syncData(writes int) {
-	for ; n.synced < writes && len(n.pending) > 0; n.synced++ {
+// syncData makes durable those of so many first writes that touch a range of bytes, or change the length.
+func (n *Inode) syncData(writes int, from, to int64) {
+	for i := range min(writes-n.synced, len(n.pending)) {
+		w := &n.pending[i]
+		if w.data == nil || w.offset < to && from < w.offset+int64(len(w.data)) {
+			w.isSynced = true
+		}
+	}
+	for ; len(n.pending) > 0 && n.pending[0].isSynced; n.synced++ {
 		n.durable.apply(n.pending[0])
 		n.pending = n.pending[1:]
 	}

@@ -65,9 +65,15 @@ func (n *Inode) loseWrites(random func() uint64) (text string) {
 	keeps := survivors(len(pieces), random)
 	keepEarlier(pieces, keeps)
 	all, kept := 0, 0
+	losesLength := false
 	for i, w := range pieces {
+		if w.isSynced {
+			n.durable.apply(w)
+			continue
+		}
 		all += len(w.data)
 		if !keeps[i] {
+			losesLength = losesLength || w.data == nil
 			continue
 		}
 		isLast := !slices.Contains(keeps[i+1:], true)
@@ -80,12 +86,15 @@ func (n *Inode) loseWrites(random func() uint64) (text string) {
 	switch {
 	case kept < all:
 		text = fmt.Sprintf("%d of the %d bytes that were written to %s and not synced", all-kept, all, n.Path())
-	case slices.Contains(keeps, false):
+	case losesLength:
 		text = "a change of the length of " + n.Path()
 	}
 	if n.disk.Zeros && kept < all && n.durable.size < n.current.size && random()%2 == 0 {
 		n.durable.size = n.current.size
 		text += ", but not its length, so it ends in zeros"
+	}
+	if losesLength && n.durable.size != n.current.size {
+		text += fmt.Sprintf(", so its length is %d, not %d", n.durable.size, n.current.size)
 	}
 	n.current = n.durable.clone()
 	n.pending, n.isListed = nil, false
@@ -93,12 +102,13 @@ func (n *Inode) loseWrites(random func() uint64) (text string) {
 }
 
 // keepEarlier makes each sector one that has existed: with a write, it keeps the earlier ones of its sector, and each earlier change
-// of the length that has cut that off.
+// of the length that has cut that off. It also keeps what is synced.
 func keepEarlier(pieces []write, keeps []bool) {
 	kept := map[int64]bool{}
 	last := int64(-1) // of these sectors
 	for i, w := range slices.Backward(pieces) {
 		at := w.offset / Sector
+		keeps[i] = keeps[i] || w.isSynced
 		switch {
 		case w.data == nil:
 			keeps[i] = keeps[i] || at <= last
@@ -113,8 +123,8 @@ func keepEarlier(pieces []write, keeps []bool) {
 func sectors(writes []write) (pieces []write) {
 	for _, w := range writes {
 		for room := Sector - w.offset%Sector; int64(len(w.data)) > room; room = Sector {
-			pieces = append(pieces, write{w.offset, w.data[:room]})
-			w = write{w.offset + room, w.data[room:]}
+			pieces = append(pieces, write{w.offset, w.data[:room], w.isSynced})
+			w = write{w.offset + room, w.data[room:], w.isSynced}
 		}
 		pieces = append(pieces, w)
 	}

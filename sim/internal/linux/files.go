@@ -168,11 +168,11 @@ func (c call) writable(f *openFile, length int, offset int64) (int, syscall.Errn
 
 func fsync(c call, d *descriptor) (int, syscall.Errno) { return 0, c.sync(d.openFile, wholeFile) }
 
-// sync makes the writes of a file durable, and the stores into a span of its mappings.
-func (c call) sync(f *openFile, stores span) syscall.Errno {
+// sync makes a span of a file durable, with the stores into its mappings.
+func (c call) sync(f *openFile, s span) syscall.Errno {
 	c.point(true)
-	collectStores(f.inode, stores)
-	end := f.inode.BeginSync()
+	collectStores(f.inode, s)
+	end := f.inode.BeginSync(s.start, s.end)
 	c.awaitDisk()
 	if f.owner.IsDead {
 		return syscall.EBADF

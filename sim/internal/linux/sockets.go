@@ -276,8 +276,12 @@ func lookup(c call) (int, syscall.Errno) {
 	if name == "localhost" {
 		return number(network.Localhost), 0
 	}
+	if name == "" { // the caller lists its interfaces, and libraries skip an address in the loopback network
+		c.Host.Lacks("an interface with a private address (configure Node.IP in its place)")
+		return number(c.machine.Host.IP), 0
+	}
 	for _, m := range c.Machines {
-		if m.Name == name || name == "" && m == c.machine {
+		if m.Name == name {
 			return number(m.Host.IP), 0
 		}
 	}
