@@ -19,6 +19,8 @@ type Options struct {
 	// It applies to all packages outside of the standard library and caulk, and to the registries of the standard library, such as
 	// http.DefaultServeMux and flag.CommandLine. The variables of _test.go files stay shared, and their init functions do not run
 	// again. No node sees what the test or the setup assigns to any other package-level variable: assign that in the node's function.
+	//
+	// It also gives each node a second address, 10.0.1.ID, and changes the default of Date.
 	Isolate bool
 
 	// Shared are import paths, each with those below it, whose variables stay shared in spite of Isolate.
@@ -44,7 +46,7 @@ type Options struct {
 	Skew time.Duration
 
 	// Date is what the clocks show at the start, for example a day on which the test's certificates are valid. It must be the same in
-	// every run, so do not use time.Now. The default is the beginning of the year 2000, in UTC.
+	// every run, so do not use time.Now. The default is the beginning of the year 2027 with Isolate, and of 2000 without, in UTC.
 	Date time.Time
 
 	// Drift is the fraction by which the clock of a node can be fast or slow. The default is 0.01, and the limit 0.5.
@@ -75,7 +77,10 @@ const longest = 1000 * time.Hour
 // complete returns the options with the defaults and the flags, or an error if they make no sense.
 func (o Options) complete() (Options, error) {
 	if o.Date.IsZero() {
-		o.Date = kernel.Epoch
+		o.Date = kernel.Epoch // a test that is older than Isolate can rely on it
+		if o.Isolate {
+			o.Date = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+		}
 	}
 	o.Duration, o.Recovery = cmp.Or(o.Duration, 10*time.Second), cmp.Or(o.Recovery, time.Minute)
 	o.Drift = cmp.Or(o.Drift, 0.01)

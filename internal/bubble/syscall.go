@@ -30,6 +30,9 @@ const (
 	Lookup                      // returns the IPv4 address of the host with a name, or of the caller if that is empty
 )
 
+// PrivateHost is the name with which a Lookup asks for a second address of the caller's interface.
+const PrivateHost = "(private)"
+
 // The results of PollReset and PollWait.
 const (
 	PollReady = iota

@@ -258,7 +258,7 @@ func TestTheVerdictNamesWhatLinuxLacks(t *testing.T) {
 		net.InterfaceAddrs()
 		syscall.Setxattr(".", "user.a", nil, 0)
 	}))
-	contains(t, r.Text, "lacks: /proc, an interface with a private address", "extended attributes")
+	contains(t, r.Text, "lacks: /proc, a private address", "extended attributes")
 	violates(t, only(0, 1), "no panic", alone(func(*sim.World) { must(syscall.InotifyInit()) }), "function not implemented", "lacks: inotify")
 }
 
@@ -290,4 +290,21 @@ func TestAResetDropsWhatIsNotSent(t *testing.T) {
 	}
 	passes(t, only(0, 10), answers(4))
 	violates(t, only(0, 10), "whole", answers(3), "131072 bytes", "connection reset")
+}
+
+func TestAnIsolatedNodeHasAPrivateAddressAndARecentDate(t *testing.T) {
+	o := only(0, 1)
+	o.Isolate = true
+	passes(t, o, pair(func(*sim.World) {
+		serve(func(c net.Conn) {
+			fmt.Fprint(c, must(net.InterfaceAddrs()), c.RemoteAddr().(*net.TCPAddr).IP, time.Now().UTC().Year())
+			c.Close()
+		})
+	}, func(w *sim.World) {
+		server := *dial().RemoteAddr().(*net.TCPAddr)
+		server.IP = net.IPv4(10, 0, 1, 1)
+		if got := must(io.ReadAll(must(net.DialTCP("tcp", nil, &server)))); string(got) != "[127.0.1.1/24 10.0.1.1/24] 10.0.1.2 2027" {
+			w.Fail("like a real machine", "the server says %q", got)
+		}
+	}))
 }

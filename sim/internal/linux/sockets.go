@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"unsafe"
 
+	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/sim/internal/network"
 )
 
@@ -273,12 +274,16 @@ func getpeername(c call, d *descriptor) (int, syscall.Errno) {
 func lookup(c call) (int, syscall.Errno) {
 	number := func(ip netip.Addr) int { return int(binary.BigEndian.Uint32(ip.AsSlice())) }
 	name := strings.ToLower(strings.TrimSuffix(c.Text(0), "."))
-	if name == "localhost" {
+	switch host := c.machine.Host; name {
+	case "":
+		return number(host.IP), 0
+	case "localhost":
 		return number(network.Localhost), 0
-	}
-	if name == "" { // the caller lists its interfaces, and libraries skip an address in the loopback network
-		c.Host.Lacks("an interface with a private address (configure Node.IP in its place)")
-		return number(c.machine.Host.IP), 0
+	case bubble.PrivateHost:
+		if !host.Private.IsValid() {
+			return c.lacks("a private address (Options.Isolate adds one)", syscall.ENOENT)
+		}
+		return number(host.Private), 0
 	}
 	for _, m := range c.Machines {
 		if m.Name == name {

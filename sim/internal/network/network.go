@@ -22,6 +22,8 @@ type Network struct {
 	Splits  bool          // a segment can end at any byte of a write that follows other bytes
 	IsV1    bool          // see plan.Plan.IsV1: TCP never gives up, and a reset follows all that was written
 
+	HasPrivate bool // see Host.Private
+
 	clock  Clock
 	jitter time.Duration
 	hosts  []*Host
@@ -51,6 +53,9 @@ func New(clock Clock, jitter time.Duration) *Network { return &Network{clock: cl
 func (net *Network) AddHost() *Host {
 	id := len(net.hosts)
 	h := &Host{ID: id, IP: address(id), net: net, bound: map[port][]*Socket{}, links: make([]Link, id)}
+	if net.HasPrivate {
+		h.Private = netip.AddrFrom4([4]byte{10, 0, 1, h.IP.As4()[3]})
+	}
 	net.hosts = append(net.hosts, h)
 	for _, other := range net.hosts {
 		other.links = append(other.links, Link{})
@@ -117,8 +122,9 @@ func (net *Network) passes(from, to *Host, m Message) bool {
 
 // Host is a machine on the network.
 type Host struct {
-	ID int
-	IP netip.Addr
+	ID      int
+	IP      netip.Addr
+	Private netip.Addr // a second address, for programs that skip those of loopback; can be zero
 
 	// Requests counts its datagrams, and its writes on connections that it has opened.
 	Requests int
@@ -139,7 +145,7 @@ type port struct {
 // route returns the host with an address, or nil. The rest of the loopback network is the sender itself.
 func (h *Host) route(ip netip.Addr) *Host {
 	for _, other := range h.net.hosts {
-		if other.IP == ip {
+		if other.IP == ip || h.net.HasPrivate && other.Private == ip {
 			return other
 		}
 	}

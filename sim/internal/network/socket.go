@@ -81,6 +81,8 @@ func (s *Socket) source(to netip.AddrPort) (netip.AddrPort, syscall.Errno) {
 	switch {
 	case !s.Local.Addr().IsUnspecified():
 		return s.Local, 0
+	case s.host.net.HasPrivate && to.Addr().IsPrivate():
+		return netip.AddrPortFrom(s.host.Private, s.Local.Port()), 0
 	case s.host.route(to.Addr()) == s.host && to.Addr() != s.host.IP && !s.host.net.IsV1:
 		return netip.AddrPortFrom(Localhost, s.Local.Port()), 0
 	case s.host.route(to.Addr()) == s.host && !to.Addr().IsUnspecified():

@@ -96,6 +96,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e.Faults = make([]int, len(plan.Faults()))
 	e.network = network.New(k, p.Jitter)
 	e.network.Splits, e.network.IsV1 = p.Splits, p.IsV1
+	e.network.HasPrivate = t.Variables != nil // a test that is older than Isolate can rely on a single address
 	e.system = &linux.System{Kernel: k, Folder: t.Folders[0], Jitter: p.Jitter, Seed: p.Seed, Host: host{e}}
 	if o.Tells {
 		e.network.Observe = e.tellMessage
