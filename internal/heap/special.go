@@ -126,7 +126,7 @@ func (g *graph) function(value unsafe.Pointer) {
 		receiver := *(*unsafe.Pointer)(unsafe.Add(value, unsafe.Sizeof(uintptr(0))))
 		g.bound = append(g.bound, bound{receiver, slices.Clone(g.path)})
 	case f.captures:
-		g.refuse("is the function " + f.name + " with captured variables, which cannot be read: keep them in a field")
+		g.refuse("is the function " + f.name + " with captured variables, which cannot be read: keep them in a field, and use a method value such as node.collect")
 	}
 }
 
