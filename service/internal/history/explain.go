@@ -22,6 +22,9 @@ func (t *Table) nondeterminism(d deviation) error {
 		}
 	} else if jobs := t.Host.Jobs[d.at.Path()[0].Input.Job]; len(jobs) == 1 && d.at.Parent != nil {
 		who = jobs[0].Name
+		if !d.at.Parent.Jobs[0].Running && d.at.Input.Kind != process.Begin {
+			who = "the process of " + who
+		}
 	}
 	if d.at.Input.Kind == process.Pass {
 		then += t.waitsBefore(d.at)
@@ -29,7 +32,8 @@ func (t *Table) nondeterminism(d deviation) error {
 	cure := "It must not depend on the order of a map, on a select with several ready cases, on math/rand/v2 or on package-level variables; " +
 		"caulk check explores the first three"
 	if t.Host.Control != nil {
-		cure = "It must not depend on package-level variables, such as a mutex or a sync.Once: create them in New"
+		cure = "It must not depend on package-level variables, such as a mutex or a sync.Once: create them in New. " +
+			"If a library keeps a random generator there, as for the jitter of a backoff, configure a backoff without jitter"
 	}
 	return fmt.Errorf("%s is not deterministic: with the same answers it first %s, and then %s. %s", who, first, then, cure)
 }

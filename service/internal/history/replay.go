@@ -155,6 +155,11 @@ func (t *Table) CountTicks(last *Node) {
 	}
 }
 
+// staleError is an ErrStale whose text says what has differed, for the refusal after too many.
+type staleError struct{ error }
+
+func (staleError) Unwrap() error { return ErrStale }
+
 // investigate finds out why a replay has deviated. Go's runtime changes the order of goroutines now and then: mostly in
 // runs that it is known to have disturbed, and in one of thousands of the others. Anything more frequent is the service's own doing.
 func (t *Table) investigate(first deviation) {
@@ -183,7 +188,7 @@ func (t *Table) investigate(first deviation) {
 		}
 	case isUsual(deviation{}): // the replay was the exception
 	case isUsual(first) && first.got != nil && (cmp.Or(first.got.Failure, first.got.NewFailure) != nil || t.live.process.Concurrent()):
-		t.fail(ErrStale) // the first run was the exception
+		t.fail(staleError{t.nondeterminism(first)}) // the first run was the exception
 	default:
 		t.fail(t.nondeterminism(first))
 	}
