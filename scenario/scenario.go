@@ -170,6 +170,9 @@ func check(t *testing.T, c Case, left time.Duration) string {
 	if failure == "" {
 		if report != nil {
 			t.Logf("%s, in %s%s%s", report.Verdict, printable.Plural(report.States, "state"), printable.Assuming(report.Assumptions), timeoutText(report))
+			if report.Reduced {
+				t.Log("The search was reduced: it has left out the messages that their receivers ignore for ever.")
+			}
 			for _, line := range effortLines(report, &c.System) {
 				t.Log(printable.Line(line))
 			}
