@@ -23,6 +23,7 @@ var faultWeights = map[rules.Kind]float64{
 // targetKinds are the faults for the call of a target (targets.go), in the order of their first tries. They depend on the
 // progress of the call: it is sent, has begun to take effect, or has an answer that its caller has not yet received.
 var targetKinds = [...][]rules.Kind{
+	written:  {rules.Crash, rules.Error, rules.Stall, rules.Hold, rules.Timeout, rules.Cancel, rules.Disconnect},
 	answered: {rules.Crash, rules.Error, rules.Hold, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},
 	sent:     {rules.Error, rules.Stall, rules.Timeout, rules.Hold, rules.Crash, rules.Cancel, rules.Disconnect},
 	begun:    {rules.Hold, rules.Crash, rules.Error, rules.Timeout, rules.Stall, rules.Cancel, rules.Disconnect},

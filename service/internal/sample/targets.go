@@ -27,7 +27,8 @@ type progress uint8
 
 // How far a call can be, in the order of their first tries.
 const (
-	answered progress = iota // it has had its effect
+	written  progress = iota // it has changed data, unlike most polls with the same line
+	answered                 // it has had its effect
 	sent
 	begun // it has had a part of it, such as a write without its commit
 )
@@ -41,19 +42,32 @@ type label struct {
 }
 
 // labelsOf returns the way from the root to the target of an open call. Constructors have one branch of the root for all their calls.
-func labelsOf(p *rules.Process, c process.Open) []label {
+func labelsOf(e *judge.Execution, mover int, c process.Open) []label {
+	p := &e.Last().Processes[mover]
 	file, _, _ := strings.Cut(c.Line, ":")
 	way := []label{{text: file, fake: c.Fake, inJob: c.Job != process.Background}, {text: c.Line}, {text: c.Method, fake: c.Fake, progress: sent}}
 	if !p.Built {
 		way[0] = label{fake: -1}
 	}
 	switch mark := p.Mark(c.Call); {
+	case mark.Answer != nil && hasCallWritten(e, mover, c.Call):
+		way[2].progress = written
 	case mark.Answer != nil:
 		way[2].progress = answered
 	case mark.Begun:
 		way[2].progress = begun
 	}
 	return way
+}
+
+// hasCallWritten reports whether the last effect of a call has changed data.
+func hasCallWritten(e *judge.Execution, mover int, c *process.Call) bool {
+	for i, m := range slices.Backward(e.Moves) {
+		if m.Kind == rules.Effect && m.Process == mover && e.States[i].Call(m).Call == c {
+			return isWrite(e, i)
+		}
+	}
+	return false
 }
 
 // targets is a tree of targets, or a part of one.
@@ -90,7 +104,7 @@ func (n *targets) visit(e *execution, mover int) {
 		if c.Traits.Has(fake.Private) {
 			continue
 		}
-		node := n.leafAt(labelsOf(p, c))
+		node := n.leafAt(labelsOf(e.Execution, mover, c))
 		t := &node.leaf
 		switch {
 		case t.Execution == nil || s.Spent() < t.Last().Spent():
