@@ -27,7 +27,7 @@ type progress uint8
 
 // How far a call can be, in the order of their first tries.
 const (
-	written  progress = iota // it has changed data, unlike most polls with the same line
+	written  progress = iota // it has changed data, unlike most polls of its line; without this, Revoke of bench/bugs.sh needs twice the work
 	answered                 // it has had its effect
 	sent
 	begun // it has had a part of it, such as a write without its commit

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -224,4 +225,31 @@ func TestWorkerGetsTimeToRecover(t *testing.T) {
 	if walks > 5 {
 		t.Errorf("the bug takes %d executions", walks)
 	}
+}
+
+// Two tickers fire at the same instants. Their order must not depend on when each has returned to the runtime's heap, because
+// that differs between the first run of a sleep and its replays.
+func TestControlledTimersOfOneInstant(t *testing.T) {
+	if !service.UnderCheck() {
+		t.Skip("needs caulk check")
+	}
+	tick := func(context.Context) error {
+		var order []int
+		for i := range 2 {
+			ticker := time.NewTicker(time.Second)
+			go func() {
+				for turn := range 4 {
+					<-ticker.C
+					order = append(order, i)
+					time.Sleep(time.Duration(1+(turn+i)%2) * time.Millisecond)
+				}
+			}()
+		}
+		time.Sleep(time.Minute)
+		if !slices.Equal(order, slices.Repeat(order[:2], 4)) {
+			return service.Reject("the order is %v", order)
+		}
+		return nil
+	}
+	holds(t, plain{Faults: &service.Faults{}, Preemptions: -1, Jobs: jobs{job("tick", tick)}})
 }
