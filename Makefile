@@ -57,15 +57,15 @@ steps = @printf '%s\n' $(2) | xargs -P $(1) -n 1 .ci/step make
 # eachModule runs the quick tests of some modules. A test of a service uses one core, so two modules run at a time.
 eachModule = @printf '%s\n' $(1) | xargs -P 2 -I {} .ci/step go -C {} $(TEST) -timeout 20m ./...
 
-.PHONY: check static tests nightly $(NIGHTLY) parts fmt vet purity staticcheck modules nested controlled uses upgrade record release race test update pictures clicks bench compare diagrams pages
+.PHONY: check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade record release race test update pictures clicks bench compare diagrams pages
 .NOTPARALLEL: # two cores are soon busy, and output that is mixed is hard to read
 
 check: ## what CI runs, without the README's first command
 	.ci/step go $(TEST) ./...
 	$(call steps,1,static tests)
 
-static: ## the checks that run no test
-	$(call steps,1,fmt vet purity staticcheck modules)
+static: ## the checks that only read the code
+	$(call steps,1,fmt vet rules purity staticcheck modules)
 
 # Each of the first steps mostly uses one core. The last two run alone, because they have tests with real clocks.
 tests: ## the other checks, without the quick tests of the main module
@@ -89,6 +89,9 @@ vet:
 cross: ## all code has the right types on every platform, and the command compiles and links for another one
 	CAULK_LONG=1 go $(TEST) ./internal/tidy
 	GOOS=windows GOARCH=arm64 go build -gcflags='all=-N -l -dwarf=false' -ldflags=-w -o /dev/null ./cmd/caulk
+
+rules: ## the house rules that need the types of all packages: their order, their docs, and determinism
+	CAULK_LONG=1 go $(TEST) -count=1 -run '^TestPackages$$' ./internal/tidy
 
 purity: ## the handlers of all algorithms and examples are pure, by their source
 	go run ./cmd/caulk-vet ./algos/... ./examples/...

@@ -66,6 +66,7 @@ func TestCheckpointsOfReleases(t *testing.T) {
 }
 
 func TestHugeCheckpointsAreRefusedEarly(t *testing.T) {
+	longtest.Require(t)
 	const schema = "caulk/checkpoint/v2\n"
 	sys := counters(1, 1)
 	for _, c := range []struct{ start, header, whole string }{

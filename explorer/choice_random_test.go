@@ -120,6 +120,7 @@ func TestRandomChoicesWithoutDeadMessages(t *testing.T) {
 
 // This also resumes checkpoints, and searches with two processes.
 func TestRandomChoicesWithSymmetry(t *testing.T) {
+	longtest.Require(t)
 	compareMany(t, longtest.Scale[uint64](4, 150), func(t *testing.T, seed uint64) bool {
 		g := drawGossips(seed + 1) // the first is large
 		g.System = withChoices(seed, g.System)

@@ -14,6 +14,7 @@ import (
 // In each of these systems, a message looks dead for long, and matters after all. Wherever the reduction begins, the
 // search finds what it finds without.
 func TestMessagesThatOnlyLookDead(t *testing.T) {
+	longtest.Require(t)
 	for name, sys := range lookDead() {
 		for _, sys.Network = range []model.Network{model.Bag, model.Set, model.Fifo} {
 			whole := explore(t, sys, explorer.Options{NoReduction: true, KeepGoing: true, Workers: 1})

@@ -222,6 +222,7 @@ func TestProofWithASometimesThatNoSetReaches(t *testing.T) {
 }
 
 func TestEffortFindsALoopInAnEndlessSystem(t *testing.T) {
+	longtest.Require(t)
 	flip := stepping(func(s int) (int, []model.Message[int], bool) { return 1 - s, nil, true })
 	mayCount := model.Action[int, int]{Name: "count", Do: func(s int) (int, []model.Message[int], bool) { return s + 1, nil, true }}
 	sys := model.System{

@@ -63,6 +63,7 @@ func TestGrowthWhileThereAreManyStates(t *testing.T) {
 
 // Agents' states to the thousands, without any message.
 func TestGrowthOfStatesAlone(t *testing.T) {
+	longtest.Require(t)
 	n := 3000
 	if !longtest.Enabled() {
 		n = 300

@@ -40,6 +40,7 @@ func TestRandomEnvironmentsBreadthFirst(t *testing.T) {
 
 // A search that is cut and resumed gives the same report.
 func TestRandomEnvironmentsAreResumed(t *testing.T) {
+	longtest.Require(t)
 	for seed := range longtest.Scale[uint64](5, 100) {
 		sys := drawInEnvironment(seed)
 		o := explorer.Options{KeepGoing: true, Depth: new(4), Workers: 1}

@@ -76,6 +76,7 @@ func requireShiftIsRefused(t *testing.T, sys model.System) {
 
 // Each of these systems violates its property in some term, or ends there. A search with shifts never gets that far.
 func TestShiftsFindConstants(t *testing.T) {
+	longtest.Require(t)
 	t.Parallel()
 	tests := map[string]termTest{
 		"every 10th":     func(term model.Counter) bool { return term%10 == 0 },

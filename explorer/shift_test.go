@@ -40,6 +40,7 @@ func TestLivelockIsReplayed(t *testing.T) {
 // The message of the next term is always in flight, and only that of the current term is ever delivered. But it is a new message in
 // each round, so the run is fair.
 func TestMessagesAgeInALivelock(t *testing.T) {
+	longtest.Require(t)
 	sys := systemOf(model.Of(scripted[epoch, model.Counter]{
 		fresh: func(model.ID, int) (epoch, []model.Message[model.Counter]) {
 			return epoch{Term: 1}, append(send(1, model.Counter(1)), send(1, model.Counter(2))...)
@@ -115,6 +116,7 @@ func TestShiftsAreRefused(t *testing.T) {
 // If counters stay close together, they can also be counted modulo a small number. That system is finite, and has the same
 // runs. So a search with shifts must have its verdicts, and finite paths of its lengths.
 func TestRandomShifts(t *testing.T) {
+	longtest.Require(t)
 	t.Parallel()
 	n, seen := longtest.Scale[uint64](20, 500), map[string]uint64{}
 	for seed := range n {

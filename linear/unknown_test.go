@@ -87,6 +87,7 @@ func canHappen(events []event, value string, open map[model.ID]linear.RegisterCa
 }
 
 func TestUnknownOutcomesAgreeWithAllOrders(t *testing.T) {
+	longtest.Require(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	verdicts := map[bool]int{}
 	for range longtest.Scale(500, 5000) {

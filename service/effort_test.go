@@ -102,6 +102,7 @@ func TestADemandedStageIsComplete(t *testing.T) {
 }
 
 func TestASampleThatHasCheckedNothingFails(t *testing.T) {
+	longtest.Require(t)
 	for want, change := range map[string]func(*Test[int]){
 		"job0 succeeds: not reached": func(test *Test[int]) {
 			do := test.Jobs[0].Do
@@ -164,6 +165,7 @@ func setFlag(t *testing.T, name, value string) {
 }
 
 func TestFlagsOfTheEffort(t *testing.T) {
+	longtest.Require(t)
 	test, _ := journal(3)
 	test.Effort = 0
 	setFlag(t, testcall.EffortFlag, "2")
@@ -196,6 +198,7 @@ func TestALargeSearchSaysWhichLineToAdd(t *testing.T) {
 }
 
 func TestSummaryFile(t *testing.T) {
+	longtest.Require(t)
 	name := filepath.Join(t.TempDir(), "summary.md")
 	t.Setenv(testcall.SummaryVariable, name)
 	test, _ := journal(1)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 )
@@ -55,6 +56,7 @@ func TestOutageOutlastsRetries(t *testing.T) {
 
 // A client that tries for ever gets through, and a job that gives up is repeated.
 func TestOutageEnds(t *testing.T) {
+	longtest.Require(t)
 	for _, persists := range []bool{false, true} {
 		l := newLedger()
 		test := l.test(service.Faults{Timeouts: 1}, func(ctx context.Context) error {

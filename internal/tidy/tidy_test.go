@@ -19,6 +19,7 @@ import (
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/packages"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/vet"
 )
 
@@ -29,6 +30,7 @@ const (
 
 // TestPackages checks every package, without its tests, using type information.
 func TestPackages(t *testing.T) {
+	longtest.Require(t) // make rules runs it
 	all, err := packages.Load(&packages.Config{Dir: root, Mode: packages.LoadSyntax}, "./...")
 	if err != nil || packages.PrintErrors(all) > 0 {
 		t.Fatal("the packages cannot be loaded: ", err)
