@@ -73,6 +73,9 @@ func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 	if unused := s.test.Sites.Unused; len(unused) > 0 {
 		lines = append(lines, "warning: Options.Packages names "+printable.Line(strings.Join(unused, ", "))+", where nothing has happened at a lock, a channel or a choice: if it has any, is the import path right?")
 	}
+	if len(missing) > 0 {
+		lines = append(lines, fmt.Sprintf("to see why, run an execution with few faults, with all logs and messages (its clocks start in %d: see Options.Date):", s.options.Date.Year()), s.Command(r.Example.Word()))
+	}
 	return lines, !r.IsLate && len(missing) == 0
 }
 

@@ -171,7 +171,7 @@ func TestAnExecutionThatCrawlsIsRefused(t *testing.T) {
 			syscall.Close(-1)
 			syscall.Close(-1)
 			syscall.Close(-1)
-			time.Sleep(10)
+			time.Sleep(10 * time.Nanosecond)
 		}
 	}), "almost no progress", "isolate_test.go:")
 }

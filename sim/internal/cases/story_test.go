@@ -59,3 +59,11 @@ func TestAStoryNamesRequests(t *testing.T) {
 		}), c.request, c.answer)
 	}
 }
+
+func TestAMissedGoalComesWithAnExecution(t *testing.T) {
+	r, _ := sim.Explore(t, only(sim.AllFaults, 5), func(w *sim.World) {
+		w.Node(func(*sim.Node) {})
+		w.Sometimes("goal")
+	})
+	contains(t, r.Text, "is never reached", "to see why", "-caulk.path=")
+}

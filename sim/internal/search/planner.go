@@ -11,14 +11,15 @@ import (
 	"github.com/caulk-go/caulk/sim/internal/world"
 )
 
-// planner makes the plans of a search. It has three strategies: random.go, sweep.go and guide.go.
+// planner makes the plans of a search. It has four strategies: random.go, rush.go, sweep.go and guide.go.
 type planner struct {
 	*rand.Rand
 	search *Search
 	shape  plan.Shape
 	faults []plan.Kind // that can happen in this shape
 
-	made   int
+	asked  int
+	made   int         // by the strategies other than rushes
 	swept  []plan.Plan // are next in the present sweeps
 	sweeps int
 	guide  guide
@@ -31,12 +32,19 @@ func newPlanner(s *Search, shape plan.Shape) *planner {
 	return p
 }
 
-// next returns the next plan. A quarter are sweeps. If the test marks states, most of the others start from one.
+// next returns the next plan. An eighth have rushes, and a quarter of the rest are sweeps. If the test marks states, most of the others start from one.
 func (p *planner) next() plan.Plan {
+	if p.search.Near != nil {
+		return p.nearby(*p.search.Near)
+	}
+	p.asked++
+	if p.asked%8 == 0 && p.canRush() {
+		own := *p // with its own random numbers, so that a benchmark without rushes has the same other plans
+		own.Rand = rand.New(rand.NewPCG(p.search.Seed, uint64(p.asked)))
+		return own.rushes()
+	}
 	p.made++
 	switch {
-	case p.search.Near != nil:
-		return p.nearby(*p.search.Near)
 	case p.made%4 == 0 && len(p.swept) > 0:
 		next := p.swept[0]
 		p.swept = p.swept[1:]

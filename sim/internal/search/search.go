@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -71,6 +72,9 @@ type Report struct {
 	Sweeps          int
 	Repeated        int  // executions whose traces were compared
 	IsLate          bool // it has ended at the Deadline
+
+	// Example is the first of the plans that have actions, and the fewest faults. If there is none, it is the first plan.
+	Example plan.Plan
 
 	Failure *Failure // or nil
 	Varies  string   // the first world.Result.Varies
@@ -170,6 +174,9 @@ func (r *Report) add(j job, result *world.Result, plans *planner) {
 	r.Hash = r.Hash*31 + result.Hash
 	r.Varies = cmp.Or(r.Varies, result.Varies)
 	r.States, r.Sweeps = len(plans.guide.states), plans.sweeps
+	if r.Executions == 1 || disorder(j.Plan) < disorder(r.Example) {
+		r.Example = j.Plan
+	}
 	if j.Repeats {
 		r.Repeated++
 	}
@@ -194,6 +201,15 @@ func (r *Report) add(j job, result *world.Result, plans *planner) {
 			r.Goals[i]++
 		}
 	}
+}
+
+// disorder returns the number of the faults of a plan, or more than any if it has no action.
+func disorder(p plan.Plan) int {
+	faults := len(slices.DeleteFunc(slices.Clone(p.Steps), func(s plan.Step) bool { return s.Kind == plan.Action }))
+	if faults == len(p.Steps) {
+		return math.MaxInt
+	}
+	return faults
 }
 
 // explain shrinks and tells a failure. It first makes sure that the executions so far have left nothing behind that could cause it.

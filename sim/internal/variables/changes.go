@@ -271,7 +271,7 @@ func rootOf(e ast.Expr) (root *ast.Ident, next string) {
 // resolve returns the package-level name with which an expression begins, or the zero value.
 func (m *module) resolve(pkg string, f file, e ast.Expr) variable {
 	root, next := rootOf(e)
-	//lint:ignore SA1019 the parser's scopes are wrong only for the keys of literals, and package types would need all dependencies
+	// The parser's scopes are wrong only for the keys of literals, and package types would need all dependencies.
 	if root == nil || root.Name == "_" || root.Obj != f.Scope.Lookup(root.Name) {
 		return variable{}
 	}
