@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -77,6 +78,9 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 // memoryLimit returns the most live heap for this process. The heap can double until the collector next measures it, and the helpers
 // together get half as much as the first process, which executes what is too large for them.
 func memoryLimit() uint64 {
+	if limit := debug.SetMemoryLimit(-1); limit < math.MaxInt64 && os.Getenv(helperVariable) == "" {
+		return uint64(max(limit, memory.InUse()+ballast+memory.Available()/3)) // GOMEMLIMIT is a soft limit, so it lowers nothing
+	}
 	share := memory.Available() / 3
 	if os.Getenv(helperVariable) != "" {
 		share /= 2 * int64(min(runtime.GOMAXPROCS(0), maxHelpers))

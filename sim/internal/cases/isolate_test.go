@@ -9,13 +9,13 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 	"unique"
 	_ "unsafe" // for go:linkname
 	"weak"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/sim"
 	"github.com/caulk-go/caulk/sim/internal/cases/library"
 )
@@ -166,11 +166,9 @@ func TestTooMuchMemoryIsRefused(t *testing.T) {
 }
 
 func TestAnExecutionThatCrawlsIsRefused(t *testing.T) {
+	longtest.Require(t)
 	refused(t, only(0, 1), alone(func(*sim.World) {
 		for {
-			syscall.Close(-1)
-			syscall.Close(-1)
-			syscall.Close(-1)
 			time.Sleep(10 * time.Nanosecond)
 		}
 	}), "almost no progress", "isolate_test.go:")

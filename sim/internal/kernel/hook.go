@@ -34,7 +34,6 @@ func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	switch e.Op {
 	case "syscall":
 		k.Work += syscallCost
-		k.activity.count++
 		k.host.Syscall(t.process, bubble.SyscallOf(e))
 		k.countEvents(t, 1)
 		return 0, true
@@ -47,7 +46,7 @@ func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	if s.isSpecial {
 		return k.special(e, s, isChecked)
 	}
-	if !s.isPart {
+	if !s.isPart && (!s.isInTrie || k.IsV1) {
 		k.countEvents(t, 1)
 	}
 	if isChecked && !s.isPart && !t.process.isInitializing() {
@@ -105,7 +104,8 @@ func (k *Kernel) abort(op string, value any) {
 	p, stack := k.current.process, bubble.CurrentStack()
 	switch {
 	case op == "unsupported" && text == "cgo":
-		k.host.Refuse(p, "cgo is not simulated: set CGO_ENABLED=0, with which many libraries use Go in its place", stack)
+		k.host.Refuse(p, "cgo is not simulated: set CGO_ENABLED=0, with which many libraries use Go in its place; "+
+			"if only its init function calls C, add "+callerOfC(stack)+" to Options.Shared", stack)
 	case op == "unsupported":
 		k.host.Refuse(p, text+" is not simulated", stack)
 	case op == "memory":
@@ -127,6 +127,18 @@ func (k *Kernel) abort(op string, value any) {
 func isRuntimeError(value any) bool {
 	err, _ := value.(error)
 	return errors.As(err, new(runtime.Error))
+}
+
+// callerOfC returns the package that has called runtime.cgocall in a stack.
+func callerOfC(stack bubble.Stack) string {
+	frames := runtime.CallersFrames(stack)
+	for f, more := frames.Next(); more; f, more = frames.Next() {
+		if f.Function == "runtime.cgocall" {
+			caller, _ := frames.Next()
+			return bubble.PackageOf(caller.Function)
+		}
+	}
+	return "the package"
 }
 
 // randomBit returns the index of one of the bits that are set.

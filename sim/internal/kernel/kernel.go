@@ -61,7 +61,8 @@ type Kernel struct {
 	current   *task
 	ready     []*task
 	locks     locks
-	activity  activity
+	wakeUps   int
+	second    second
 	isStopped bool
 	switches  int // since time has last passed
 }
@@ -198,7 +199,7 @@ func (k *Kernel) admit() {
 			k.Kill(p)
 			continue
 		}
-		k.activity.count++
+		k.wakeUps++
 		k.wake(&task{thread: thread, process: p, home: k.sites.packageAt(start)})
 	}
 }

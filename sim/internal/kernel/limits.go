@@ -7,24 +7,27 @@ import (
 	"github.com/caulk-go/caulk/internal/bubble"
 )
 
-// maxActivity is the most wake-ups and system calls in one simulated second. A loop that sleeps for nanoseconds, or a storm of
-// messages, lets time pass, but so slowly that its execution would take hours.
-const maxActivity = 3_000_000
+// maxActivity is the most activity in one simulated second. A loop that sleeps for nanoseconds, or a storm of messages, lets time
+// pass, but so slowly that its execution would take hours.
+const maxActivity = 6_000_000
 
-// activity counts the wake-ups and system calls of a simulated second.
-type activity struct {
-	count int
-	until time.Duration
+// activity counts wake-ups, and packets and other events of the clock, which take about three times as long.
+func (k *Kernel) activity() int { return k.wakeUps + 3*k.events.added }
+
+// second is a simulated second, with the activity before it.
+type second struct {
+	before int
+	until  time.Duration
 }
 
 // checkLimits refuses an execution that would exhaust the machine, before a task runs. It reports whether the execution can go on.
 func (k *Kernel) checkLimits(t *task) bool {
-	if k.now >= k.activity.until {
-		k.activity = activity{until: k.now + time.Second}
+	if k.now >= k.second.until {
+		k.second = second{k.activity(), k.now + time.Second}
 	}
 	switch {
-	case k.activity.count > maxActivity && !k.IsV1:
-		k.host.Refuse(t.process, "an execution makes almost no progress, with millions of wake-ups and system calls in one simulated second: "+
+	case k.activity()-k.second.before > maxActivity && !k.IsV1:
+		k.host.Refuse(t.process, "an execution makes almost no progress, with millions of wake-ups or packets in one simulated second: "+
 			"look for a sleep without a unit, or for messages that multiply", t.thread.Stack())
 	case bubble.LiveHeap() > k.Memory:
 		k.refuseMemory(t.process, nil)
@@ -34,6 +37,6 @@ func (k *Kernel) checkLimits(t *task) bool {
 
 func (k *Kernel) refuseMemory(p *Process, stack bubble.Stack) {
 	k.LacksMemory = true
-	k.host.Refuse(p, fmt.Sprintf("an execution needs more than %d MB, which is all that this machine can spare: "+
-		"look for something that grows without end, or make the caches, buffers and files of the nodes smaller", k.Memory>>20), stack)
+	k.host.Refuse(p, fmt.Sprintf("an execution needs more than %d MB of memory: "+
+		"look for something that grows without end, make the caches and files of the nodes smaller, or raise the limit with GOMEMLIMIT", k.Memory>>20), stack)
 }

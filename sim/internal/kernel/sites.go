@@ -35,6 +35,7 @@ const recentBits = 13
 type Site struct {
 	isKnown   bool // enough calls were read to find its origin
 	isPart    bool // see bubble.Origin
+	isInTrie  bool // it is a step within a sync.Map, and the number of those depends on addresses and on a random seed
 	isNamed   bool
 	isSpecial bool
 	library   int // the number of its package, or 0 if that is no library
@@ -96,6 +97,7 @@ func (all *Sites) innermostLine() string {
 func (all *Sites) classify(e *bubble.Event) *Site {
 	o := bubble.OriginOf(e)
 	s := &Site{isKnown: o.Package != "", isPart: o.IsPart, line: o.Line, isNamed: all.scope.Has(o), isSpecial: all.isSpecial(e.Op, o), hash: Hash(path.Base(o.File) + " " + e.Op)}
+	s.isInTrie = o.Package == "internal/sync"
 	if o.IsLibrary() {
 		s.library = all.number(o.Package)
 	}
