@@ -111,9 +111,14 @@ func (g *generator) nextOrigin() origin {
 }
 
 // charge counts the work of an execution. Once each target has had each kind of fault, targets get a third of their share.
+// Before, they get five times their share beside a library's worker, which leaves time for only a few dozen executions (TestRiverWorker).
 func (g *generator) charge(o origin, w history.Work) {
-	if o == atTarget && !g.corpus.targets.isFresh() {
+	switch {
+	case o != atTarget:
+	case !g.corpus.targets.isFresh():
 		w *= 3
+	case g.corpus.hasLibrary:
+		w /= 5
 	}
 	g.spent[o] += w
 }
