@@ -242,7 +242,10 @@ func (p *Process) Apply(in Input, expected *Status) *Status {
 // Evaluate runs the function of an open call at a time, and does not answer the call.
 func (p *Process) Evaluate(call *Call, data *fake.Data, at time.Duration) (fake.Effect, *Failure) {
 	c := *p.open.find(call)
-	p.sleepUntil(at)
+	if at > now() && p.status.Mutex == NoMutex {
+		p.sleepUntil(at)
+		p.waitUntilBlocked() // timers can fire at this very time, and their goroutines must not run during the function
+	}
 	p.status.Failure = nil // the caller has moved on, or has crashed, so what its timers do here never happens
 	effect := p.serve(&c, data)
 	return effect, p.status.Failure

@@ -253,3 +253,20 @@ func TestControlledTimersOfOneInstant(t *testing.T) {
 	}
 	holds(t, plain{Faults: &service.Faults{}, Preemptions: -1, Jobs: jobs{job("tick", tick)}})
 }
+
+// A request in flight lands at the instant at which a timer of its process fires. The timer's call must not run in the middle
+// of the request's function, even if Go's scheduler interrupts that.
+func TestTimerAtLateEffect(t *testing.T) {
+	rows := service.NewTable("rows", map[int]int{0: 0})
+	update := func(ctx context.Context) error {
+		firstStop := time.Now().Truncate(time.Second).Add(1100 * time.Millisecond)
+		time.AfterFunc(time.Until(firstStop), func() { rows.Get(context.WithoutCancel(ctx), 0) })
+		_, err := rows.Update(ctx, 0, func(n *int) error {
+			runtime.Gosched()
+			*n = 1
+			return nil
+		})
+		return err
+	}
+	holds(t, plain{Fakes: fakes{rows}, Faults: &service.Faults{Crashes: 1}, Jobs: jobs{job("update", update)}})
+}
