@@ -2,15 +2,14 @@ package runner
 
 import (
 	"bytes"
-	"encoding/binary"
+	"cmp"
 	"errors"
 	"fmt"
-	"hash/fnv"
-	"io"
 	"os"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"syscall"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -34,7 +33,7 @@ type boltFile struct {
 	journal journal
 }
 
-// Load reads the record, if the file exists.
+// Load reads the record, if the file exists, and makes sure that it is durable.
 func (b *boltFile) Load() (record []byte, err error) {
 	defer func() {
 		if err != nil && b.db != nil {
@@ -42,21 +41,48 @@ func (b *boltFile) Load() (record []byte, err error) {
 		}
 	}()
 	defer b.catchDamage(&err)()
-	if err = checkMetas(b.name); errors.Is(err, os.ErrNotExist) {
+	err = checkFile(b.name)
+	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
+	var file *os.File
+	open := func(name string, flag int, mode os.FileMode) (_ *os.File, err error) {
+		file, err = b.open(name, flag, mode)
+		return file, err
+	}
 	if err == nil {
-		b.db, err = bbolt.Open(b.name, 0o600, &bbolt.Options{Timeout: time.Second, OpenFile: b.open})
+		b.db, err = bbolt.Open(b.name, 0o600, &bbolt.Options{Timeout: time.Second, OpenFile: open})
 	}
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout):
 		return nil, fmt.Errorf("%s is in use by another process: a node's folder is for one process at a time", b.name)
-	case errors.Is(err, os.ErrPermission):
+	case errors.As(err, new(syscall.Errno)): // the file itself can be sound
 		return nil, fmt.Errorf("cannot open %s: %w", b.name, wholefile.Bare(err))
 	case err != nil:
 		return nil, damaged(b.name, err)
 	}
-	return b.read()
+	record, err = b.read()
+	if err != nil {
+		return nil, err
+	}
+	if err := makeDurable(file, b.db.Info().PageSize); err != nil {
+		return nil, fmt.Errorf("cannot write %s: %w", b.name, wholefile.Bare(err))
+	}
+	return record, nil
+}
+
+// makeDurable syncs what an earlier process can have left in the cache: the name of the file, and the meta page of its last
+// commit. The next commit overwrites pages of the one before that. The meta pages are written again, unchanged, because
+// Linux takes a page for clean after its sync has failed.
+func makeDurable(file *os.File, pageSize int) error {
+	metas := make([]byte, 2*pageSize)
+	if _, err := file.ReadAt(metas, 0); err != nil {
+		return err
+	}
+	if _, err := file.WriteAt(metas, 0); err != nil {
+		return err
+	}
+	return cmp.Or(file.Sync(), syncFolder(filepath.Dir(file.Name())))
 }
 
 // catchDamage returns a function to defer, which turns a panic into an error. bbolt can panic on a damaged file, or read
@@ -144,7 +170,7 @@ func putIn(tx *bbolt.Tx, bucket, key, value []byte) error {
 	return b.Put(key, value)
 }
 
-// create writes a temporary file first, so that the final file is always complete.
+// create writes a temporary file first, so that the final file is always complete. Load makes its name durable.
 func (b *boltFile) create(record []byte) error {
 	unfinished := b.name + ".new"
 	if err := os.Remove(unfinished); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -157,10 +183,7 @@ func (b *boltFile) create(record []byte) error {
 	if err := errors.Join(db.Update(putWhole(record)), db.Close()); err != nil {
 		return err
 	}
-	if err := os.Rename(unfinished, b.name); err != nil {
-		return err
-	}
-	return syncFolder(filepath.Dir(b.name))
+	return os.Rename(unfinished, b.name)
 }
 
 func (b *boltFile) close() error {
@@ -176,13 +199,19 @@ func (b *boltFile) close() error {
 // makeFolder creates a folder and its missing parents, for their owner only. It syncs each parent
 // before it creates the next folder, so that a power failure cannot lose a folder in the middle.
 func makeFolder(dir string, sync func(dir string) error) error {
+	above := filepath.Dir(filepath.Clean(dir))
 	switch info, err := os.Stat(dir); {
 	case err == nil && !info.IsDir():
 		return errors.New("it is a file")
-	case err == nil || !errors.Is(err, os.ErrNotExist):
+	case err == nil: // the process that has created it can have ended before the sync
+		err = sync(above)
+		if errors.Is(err, os.ErrPermission) || errors.Is(err, syscall.EINVAL) || errors.Is(err, syscall.EROFS) || errors.Is(err, errors.ErrUnsupported) {
+			return nil // no node has created a folder there
+		}
+		return err
+	case !errors.Is(err, os.ErrNotExist):
 		return err
 	}
-	above := filepath.Dir(dir)
 	if err := makeFolder(above, sync); err != nil {
 		return err
 	}
@@ -202,56 +231,4 @@ func syncFolder(dir string) error {
 		return err
 	}
 	return errors.Join(f.Sync(), f.Close())
-}
-
-// A bbolt file has two meta pages, which commits write alternately. The page with the higher
-// transaction number refers to the current data. If one is damaged, bbolt silently uses the other,
-// and can lose the last commit. This is meant for crashes during a write. But a meta page is far
-// smaller than a sector, which disks write atomically. So the runner treats a damaged meta page as
-// an error, because the agent must not forget what it has promised.
-//
-// The layout is that of bbolt's format version 2, in native byte order. After the header of the
-// page, there are the magic number, version, page size and flags, with 4 bytes each; the root, a
-// sequence, the freelist, the high water mark and the transaction, with 8 bytes each; and the
-// FNV-1a checksum of all these.
-const (
-	metaAt       = 16 // offset in the page
-	metaSize     = 64
-	metaPageSize = 8
-	metaPages    = 40 // the high water mark
-	metaChecksum = 56
-)
-
-// checkMetas returns an error unless both meta pages are valid, and the file has all its pages.
-func checkMetas(name string) error {
-	f, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	info, err := f.Stat()
-	if err != nil {
-		return err
-	}
-	page := int64(0)
-	for number := range int64(2) {
-		var meta [metaSize]byte
-		_, err := f.ReadAt(meta[:], number*page+metaAt)
-		switch {
-		case errors.Is(err, io.EOF):
-			return errors.New("it is truncated")
-		case err != nil:
-			return err
-		}
-		sum := fnv.New64a()
-		sum.Write(meta[:metaChecksum])
-		if sum.Sum64() != binary.NativeEndian.Uint64(meta[metaChecksum:]) {
-			return fmt.Errorf("the checksum of its meta page %d is wrong", number)
-		}
-		page = int64(binary.NativeEndian.Uint32(meta[metaPageSize:]))
-		if uint64(info.Size()/page) < binary.NativeEndian.Uint64(meta[metaPages:]) {
-			return errors.New("it is truncated")
-		}
-	}
-	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -43,7 +44,7 @@ func notebooks() model.System {
 }
 
 // written returns a node that has stored some notes, and has ended.
-func written(t *testing.T, end func(*Node), texts ...string) *Node {
+func written(t testing.TB, end func(*Node), texts ...string) *Node {
 	t.Helper()
 	n, err := Start(Config{System: notebooks(), Self: 1, Data: t.TempDir()})
 	if err != nil {
@@ -74,7 +75,7 @@ func reopened(t *testing.T, file []byte) ([]byte, error) {
 	return n.agent.kept.Encode(), n.bolt.close()
 }
 
-func fileOf(t *testing.T, n *Node) []byte {
+func fileOf(t testing.TB, n *Node) []byte {
 	file, err := os.ReadFile(n.bolt.name)
 	if err != nil {
 		t.Fatal(err)
@@ -116,6 +117,15 @@ func TestADamagedJournalIsRefused(t *testing.T) {
 	for _, text := range []string{"the base", "a patch", "last patch", journalFormat} {
 		damaged[text] = bytes.ReplaceAll(fileOf(t, n), []byte(text), []byte(strings.ToUpper(text)))
 	}
+	for _, free := range []uint64{1, 1 << 30} {
+		file := fileOf(t, n)
+		for page := range slices.Chunk(file, os.Getpagesize()) {
+			if native.Uint16(page[8:]) == freelistPage {
+				native.PutUint64(page[pageHeaderSize:], free)
+			}
+		}
+		damaged[fmt.Sprint("the free page ", free)] = file
+	}
 	db, err := bbolt.Open(n.bolt.name, 0o600, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -139,4 +149,24 @@ func TestADamagedJournalIsRefused(t *testing.T) {
 			t.Errorf("%s: the node starts with %v", name, err)
 		}
 	}
+}
+
+// Whichever byte changes at the start of a page, where its structure is, a node has its whole state or refuses the file.
+func FuzzDamagedFile(f *testing.F) {
+	texts := []string{strings.Repeat("L", smallState)}
+	for i := range 8 { // enough for a branch
+		texts = append(texts, strings.Repeat(fmt.Sprint(i), 1500))
+	}
+	n := written(f, (*Node).Kill, texts...)
+	f.Add(uint8(0), uint8(20), uint8(0))
+	f.Add(uint8(0), uint8(20), uint8(1))
+	f.Fuzz(func(t *testing.T, page, at, flip uint8) {
+		file := fileOf(t, n)
+		file[int(page)*os.Getpagesize()%len(file)+int(at)] ^= flip
+		got, err := reopened(t, file)
+		isRefused := flip != 0 && err != nil && strings.Contains(err.Error(), "is damaged")
+		if !isRefused && !bytes.Equal(got, n.agent.kept.Encode()) {
+			t.Errorf("the node starts with another state, or with %v", err)
+		}
+	})
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/longtest"
 )
 
-// Each new folder is durable in its parent.
+// Each new folder is durable in its parent, and so is the last that exists: a node can have crashed before its sync.
 func TestNewFoldersAreDurable(t *testing.T) {
 	dir := t.TempDir()
 	var synced []string
@@ -24,7 +24,7 @@ func TestNewFoldersAreDurable(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := fmt.Sprint(synced); got != "[[d a/] /a[d b/] /a/b[d c/]]" {
+	if got := fmt.Sprint(synced[1:]); got != "[[d a/] /a[d b/] /a/b[d c/] /a/b[d c/]]" || !strings.HasPrefix(synced[0], filepath.Dir(dir)+"[") {
 		t.Errorf("these were synced: %s", got)
 	}
 	file := filepath.Join(dir, "file")
