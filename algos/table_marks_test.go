@@ -75,7 +75,7 @@ func laterMarkRows() []row {
 		{algo: "mark7-starves", params: forward, reduced: true, want: violated("every call returns", 17), long: true},
 		{algo: "mark7-starves", params: oneCall, want: holds(171)},
 		{algo: "mark7", params: deployed, setting: restarts(1, everybody...), reduced: true, want: holds(43_223), long: true},
-		{algo: "mark7", params: timed, setting: oneTimeout, reduced: true, want: holds(35_020), long: true},
+		{algo: "mark7", params: timed, setting: oneTimeout, reduced: true, want: holds(32_917), long: true},
 		{algo: "mark7", params: deployed, setting: notUpgraded(1), reduced: true, want: holds(5_713), long: true},
 		{algo: "mark7", params: deployed, setting: notUpgraded(2, 3), reduced: true, want: holds(6_049), long: true},
 	}

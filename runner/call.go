@@ -75,7 +75,8 @@ func (n *Node) Status(ctx context.Context) (*Status, error) {
 //
 // A client with an ID from 1 to 1,048,575 numbers its requests 1, 2, 3 and so on, and waits for
 // each answer before the next request. It can repeat a request, also to another node: the request
-// is served only once. For client 0, the node chooses the numbers.
+// is served only once. For client 0, the node chooses the numbers. If such a get has a large answer
+// or is given up, the node then gets the key "caulk/readyz", so that the agent need not keep the answer.
 func (n *Node) Ask(ctx context.Context, client int, r model.Request) (model.Answer, error) {
 	if !n.node.Serves() {
 		return model.Answer{}, fmt.Errorf("agent %d of %s serves no clients: %w", n.c.Self, n.c.System.Name, errors.ErrUnsupported)
@@ -93,7 +94,7 @@ func (n *Node) Ask(ctx context.Context, client int, r model.Request) (model.Answ
 		id = free
 		r.Number = n.callers.nextNumber()
 	}
-	body, err := call.Guard(call.Site{Agent: n.c.Self, What: "Ask"}, machine.Limit, func() (any, error) { return n.node.Ask(r), nil })
+	body, err := n.bodyOf(r)
 	if err != nil {
 		return model.Answer{}, err
 	}
@@ -104,7 +105,28 @@ func (n *Node) Ask(ctx context.Context, client int, r model.Request) (model.Answ
 		return nil
 	})
 	a, _ := answer.(model.Answer) // zero after an error
+	if client == 0 && !r.Put && r.Key != probeKey && (len(a.Value) > largeAnswer || ctx.Err() != nil) {
+		n.displaceAnswer(id)
+	}
 	return a, err
+}
+
+func (n *Node) bodyOf(r model.Request) (any, error) {
+	return call.Guard(call.Site{Agent: n.c.Self, What: "Ask"}, machine.Limit, func() (any, error) { return n.node.Ask(r), nil })
+}
+
+const largeAnswer = 4 << 10
+
+// displaceAnswer reads an unused key as a client, without waiting. A store keeps the last answer to each client,
+// and nobody will ask for this one again. If it fails, the answer stays until the ID is used next.
+func (n *Node) displaceAnswer(client model.ID) {
+	body, err := n.bodyOf(model.Request{Number: n.callers.nextNumber(), Key: probeKey})
+	if err != nil {
+		return
+	}
+	if text, err := n.machine.Body.Append(nil, body); err == nil {
+		n.inbox.request(event{n.delivery(client, nil, text).step, func(error) {}})
+	}
 }
 
 // request passes a step to the loop, and waits until it is durable.

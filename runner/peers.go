@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"time"
 
 	"github.com/caulk-go/caulk/model"
@@ -57,15 +58,23 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 		p.n.log.printOnce(thisNode, "the address of agent %d is unknown: messages to it are lost", to)
 		return nil
 	case len(packet) <= maxPacket:
-		return p.post(ctx, to, address, packet)
-	}
-	for piece := range piecesOf(packet) {
-		err := p.post(ctx, to, address, piece)
-		if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
-			p.n.log.printOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", maxPacket, to)
-			return nil
+		err := p.post(ctx, to, address, packet)
+		if len(packet) > pieceSize && os.IsTimeout(err) { // the link is too slow for it
+			return p.postPieces(ctx, to, address, packet)
 		}
-		if err != nil {
+		return err
+	}
+	err := p.postPieces(ctx, to, address, packet)
+	if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
+		p.n.log.printOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", maxPacket, to)
+		return nil
+	}
+	return err
+}
+
+func (p *peers) postPieces(ctx context.Context, to model.ID, address string, packet []byte) error {
+	for piece := range piecesOf(packet) {
+		if err := p.post(ctx, to, address, piece); err != nil {
 			return err
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// The default transport sends a packet above maxPacket in pieces, each as a request of its own. A piece consists of
+// The default transport sends a packet in pieces if it is above maxPacket, or takes too long as a whole. A piece consists of
 // piecePrefix, which earlier releases refuse; the size of the packet and the offset of the piece; the packet's head,
 // after its length; and the data. So each piece is checked like a packet, and says to which one it belongs.
 const (

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -67,5 +68,24 @@ func TestALargeMessageOutlastsLaterOnes(t *testing.T) {
 	}
 	if len(q.waiting) != maxWaiting || q.waiting[0].seq != 2 || q.waiting[1].seq != 11 {
 		t.Errorf("%d messages remain, first %d and %d", len(q.waiting), q.waiting[0].seq, q.waiting[1].seq)
+	}
+}
+
+// slowLink counts the requests that it carries. Those of more than a piece take too long.
+type slowLink struct{ carried int }
+
+func (l *slowLink) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.ContentLength > 2*pieceSize {
+		return nil, os.ErrDeadlineExceeded
+	}
+	l.carried++
+	return httptest.NewRecorder().Result(), nil
+}
+
+func TestPiecesOnASlowLink(t *testing.T) {
+	var link slowLink
+	p := peers{&Node{c: Config{Peers: map[model.ID]string{2: "localhost"}}}, map[model.ID]*http.Client{2: {Transport: &link}}}
+	if err := p.Send(t.Context(), 2, make([]byte, 3*pieceSize)); err != nil || link.carried != 3 {
+		t.Errorf("%d pieces are sent, with %v", link.carried, err)
 	}
 }

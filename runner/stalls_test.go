@@ -141,3 +141,26 @@ func TestABatchEndsInTime(t *testing.T) {
 		<-n.Ended()
 	})
 }
+
+// Neither the writes nor the reads of a large value stay in the state.
+func TestTheStateIsAsLargeAsItsData(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var w wires
+		n := w.start(t, paxoslog.Algorithms()[0], 1, false)
+		w.start(t, paxoslog.Algorithms()[0], 2, false)
+		value := strings.Repeat("x", 40_000)
+		for _, r := range []model.Request{{Put: true, Value: value}, {}} {
+			for range 8 {
+				go func() {
+					if answer, err := n.Ask(t.Context(), 0, r); err != nil || !r.Put && answer.Value != value {
+						t.Errorf("the answer has %d bytes, %v", len(answer.Value), err)
+					}
+				}()
+			}
+			synctest.Wait()
+		}
+		if size := int(n.vitals.stateBytes.Load()); size < len(value) || size > len(value)+1000 {
+			t.Errorf("the state has %d bytes", size)
+		}
+	})
+}

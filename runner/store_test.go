@@ -70,7 +70,7 @@ func TestALargeStoreIsSent(t *testing.T) {
 var crowdKills = flag.Int("kills", 0, "the number of kills in TestACrowdWithKills")
 
 // 48 clients of all nodes write 1 kB, while nodes with TLS and the default timer are killed at random. Each client reads its
-// key before it overwrites it. The test logs how long the store takes to answer after a kill.
+// key before it overwrites it. The store answers again within 3 s of a kill.
 func TestACrowdWithKills(t *testing.T) {
 	if *crowdKills == 0 {
 		t.Skip("it needs -kills, as in make nightly")
@@ -126,7 +126,11 @@ func TestACrowdWithKills(t *testing.T) {
 		await(100)
 		id := model.ID(1 + random.IntN(3))
 		p.kill(id)
-		t.Logf("a new put is answered %.2f s after the kill of node %d", await(1).Seconds(), id)
+		pause := await(1)
+		t.Logf("a new put is answered %.2f s after the kill of node %d", pause.Seconds(), id)
+		if pause > 6*runner.DefaultTimer {
+			t.Error("that is more than three of the longest timeouts")
+		}
 		p.begin(id)
 	}
 	enough()

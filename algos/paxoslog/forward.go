@@ -73,13 +73,17 @@ func (r forwarder) forward(s Server, commands Batch) []Message {
 // owner returns the server that conducts a ballot.
 func (r server) owner(ballot int) model.ID { return model.ID((ballot-1)%r.servers + 1) }
 
-// askForGap asks the master for the slots before its proposal. It asks only once until it
-// learns a slot, because each answer can be the whole store.
+// gapPatience is the number of timeouts that a follower lets pass while it waits for missed
+// slots. They can come as the whole store, and a ballot of its own would stall the others.
+const gapPatience = 4
+
+// askForGap asks the master for the slots before its proposal, unless the follower already
+// waits for them. Highest.Ballot counts its patience, until a slot or a ballot clears it.
 func (s Server) askForGap(master model.ID) (Server, []Message) {
-	if s.Highest.Ballot == s.Promised {
+	if s.Highest.Ballot > 0 {
 		return s, nil
 	}
-	s.Highest = Proposal{Ballot: s.Promised}
+	s.Highest = Proposal{Ballot: gapPatience}
 	return s, []Message{{To: master, Body: CatchUp{s.nextSlot()}}}
 }
 
@@ -128,6 +132,10 @@ func (r forwarder) Actions() []model.Action[Server, Body] {
 		return nil
 	}
 	return []model.Action[Server, Body]{{Name: "timeout", Kind: model.Timer, Awaits: awaits, Do: func(s Server) (Server, []Message, bool) {
+		if s.Ballot == 0 && s.Highest.Ballot > 0 { // see askForGap
+			s.Highest.Ballot--
+			return s, nil, true
+		}
 		next, sent, enabled := r.timeout(s)
 		next, more := r.settle(s, next)
 		return next, append(sent, more...), enabled

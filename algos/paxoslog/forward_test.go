@@ -102,3 +102,30 @@ func TestTheLogIsBoundedByBytes(t *testing.T) {
 		}
 	}
 }
+
+// A follower that waits for the store neither asks again nor deposes the master, but not for ever.
+func TestAFollowerWaitsForTheStore(t *testing.T) {
+	r := deployed
+	r.timer = true
+	s, sent := r.Receive(Server{Self: 2, Promised: 1, Pending: Batch{{4, 1, appendA}}}, Message{From: 1, Body: Accept{Ballot: 1, Slot: 9}})
+	for i := range gapPatience + 1 {
+		if (len(sent) > 0) != (i == 0) {
+			t.Errorf("after %d timeouts, it sends %v", i, sent)
+		}
+		s, sent, _ = r.Actions()[0].Do(s)
+	}
+	if s.Ballot == 0 {
+		t.Error("it begins no ballot")
+	}
+}
+
+func TestANodeWithoutTimersDeposesTheMaster(t *testing.T) {
+	sys, err := Algorithms()[0].System(model.Config{Params: map[string]int{"clients": 0, "forward": 1}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := sys.Node(2).Receive(Server{Self: 2, Promised: 1}, model.Message[any]{From: 4, Body: Request{1, appendA}})
+	if r.State.(Server).Ballot != 2 {
+		t.Errorf("it sends %v", r.Sent)
+	}
+}

@@ -110,7 +110,7 @@ func entry(name, summary, doc, bug string, r server, calls int, twins ...string)
 			{Name: "timer", Doc: "1: timeouts occur", Default: 0, Min: 0, Max: 1},
 			{Name: "keep", Doc: "the length of a server's log; 0: unlimited", Default: 0, Min: 0, Max: 1 << 20},
 			{Name: "bytes", Doc: "the size of a server's log, unless the store is large; 0: unlimited", Default: 0, Min: 0, Max: 1 << 30, IsLocal: true},
-			{Name: "forward", Doc: "1: servers pass commands to the master", Default: 0, Min: 0, Max: 1, IsLocal: true},
+			{Name: "forward", Doc: "1: servers pass commands to the master; with clients=0, it needs timer=1", Default: 0, Min: 0, Max: 1, IsLocal: true},
 		},
 		Deployed: map[string]int{"clients": 0, "rounds": 1 << 30, "keep": 100, "timer": 1, "bytes": 32 << 10, "forward": 1},
 		Make: func(c model.Config) model.System {
@@ -118,7 +118,8 @@ func entry(name, summary, doc, bug string, r server, calls int, twins ...string)
 			r.servers, r.ballots, r.keep, r.timer = servers, c.Params["rounds"], c.Params["keep"], c.Params["timer"] > 0
 			r.bytes = c.Params["bytes"]
 			node := model.Of(r)
-			if c.Params["forward"] > 0 {
+			// On a real network, only a timeout ends the wait for a master that has failed.
+			if c.Params["forward"] > 0 && (r.timer || c.Params["clients"] > 0) {
 				node = model.Of(forwarder{r})
 			}
 			return r.system(node, c.Params["clients"], c.Params["calls"])

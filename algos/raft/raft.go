@@ -162,6 +162,7 @@ func (r server) timeout(s Server) (Server, []Message, bool) {
 
 // awaits changes when a server votes, or takes entries from a leader. Only that restarts
 // its election timer (figure 2), or a candidate that cannot win would delay those that can.
+// The first refusal after a vote changes it, too, because the new term clears the vote.
 func awaits(s Server) string {
 	voted := 0
 	if s.VotedFor != 0 {

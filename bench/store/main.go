@@ -49,7 +49,7 @@ func comparisons(mark7, etcd store) [][2]trial {
 func main() {
 	caulk := flag.String("caulk", "caulk", "the program caulk")
 	etcd := flag.String("etcd", "etcd", "the program etcd")
-	duration := flag.Duration("time", 4*time.Second, "of each row")
+	duration := flag.Duration("time", 3*time.Second, "of each row")
 	only := flag.String("loads", "", "run only the pairs of rows whose first load contains this text")
 	flag.Parse()
 	fmt.Print("| load | store | puts/s | failed | p50 ms | p99 ms | CPU ms a put |\n|:--|:--|--:|--:|--:|--:|--:|\n")

@@ -124,11 +124,11 @@ func (t *Tracker) part(p *plan, v reflect.Value, i int) (*plan, reflect.Value) {
 
 func (t *Tracker) updateParts(im *image, at int, p *plan, v reflect.Value, n int) {
 	if p.kind == reflect.Slice && n > 0 { // a log or a queue loses its first elements
-		first := slices.IndexFunc(im.parts, func(old image) bool { return t.resembles(&old, p.elem, v.Index(0)) })
+		first := t.find(im.parts, p.elem, v.Index(0))
 		for i := range first {
 			at += im.parts[i].size
 		}
-		im.parts = slices.Delete(im.parts, 0, max(first, 0))
+		im.parts = slices.Delete(im.parts, 0, first)
 	}
 	if n < len(im.parts) {
 		im.parts = slices.Delete(im.parts, n, len(im.parts))
@@ -138,6 +138,16 @@ func (t *Tracker) updateParts(im *image, at int, p *plan, v reflect.Value, n int
 		plan, part := t.part(p, v, i)
 		at = t.update(&im.parts[i], at, plan, part)
 	}
+}
+
+// find returns the index of the first image that resembles v, or 0 if there is none.
+func (t *Tracker) find(images []image, p *plan, v reflect.Value) int {
+	for i := range images {
+		if len(images) == 1 || t.resembles(&images[i], p, v) {
+			return i
+		}
+	}
+	return 0
 }
 
 // resembles reports whether im is the image of v, apart from the entries of maps. Only the size of a patch depends on it.

@@ -2,6 +2,7 @@ package canonical
 
 import (
 	"cmp"
+	"maps"
 	"reflect"
 	"slices"
 	"unsafe"
@@ -11,12 +12,12 @@ import (
 type mapImage struct {
 	sorted []*entryImage
 	byKey  map[string]*entryImage
+	texts  map[string]string // a copy of the map, if it has this type
 }
 
 type entryImage struct {
 	fate  fate
 	key   string // encoded
-	name  string // the key itself, if it is a string
 	image        // of the value
 
 	value reflect.Value // in the present map, if the entry is added or kept
@@ -26,10 +27,9 @@ type entryImage struct {
 type fate int
 
 const (
-	removed fate = iota
+	unseen fate = iota // collect has not got it
 	added
 	kept
-	unchanged // kept, and known to have the same value
 )
 
 func (t *Tracker) updateMap(im *image, at int, p *plan, v reflect.Value) {
@@ -37,50 +37,53 @@ func (t *Tracker) updateMap(im *image, at int, p *plan, v reflect.Value) {
 		im.entries = &mapImage{byKey: map[string]*entryImage{}}
 	}
 	m := im.entries
-	if texts, ok := v.Interface().(map[string]string); !ok || !m.lookUp(texts) {
-		t.collect(m, p, v)
-	}
+	changes, isRestUnchanged := m.changes(v)
+	t.collect(m, p, changes)
 	for i, e := range m.sorted {
-		switch e.fate {
-		case removed:
+		switch {
+		case e.fate == added:
+			t.patch.Insert(e.key)
+			t.update(&e.image, at, p.elem, e.value)
+		case e.fate == kept:
+			t.patch.Copy(at, len(e.key))
+			at = t.update(&e.image, at+len(e.key), p.elem, e.value)
+		case isRestUnchanged:
+			t.patch.Copy(at, len(e.key)+e.size)
+			at += len(e.key) + e.size
+		default:
 			at += len(e.key) + e.size
 			delete(m.byKey, e.key)
 			m.sorted[i] = nil
-		case added:
-			t.patch.Insert(e.key)
-			t.update(&e.image, at, p.elem, e.value)
-		case kept:
-			t.patch.Copy(at, len(e.key))
-			at = t.update(&e.image, at+len(e.key), p.elem, e.value)
-		case unchanged:
-			t.patch.Copy(at, len(e.key)+e.size)
-			at += len(e.key) + e.size
 		}
-		e.fate = removed // unless the next map has it
+		e.fate = unseen
 	}
 	m.sorted = slices.DeleteFunc(m.sorted, func(e *entryImage) bool { return e == nil })
 }
 
-// lookUp is collect for the map of a key-value store, without the cost of reflection. It returns false if there are new keys.
-func (m *mapImage) lookUp(texts map[string]string) bool {
-	if len(texts) > len(m.sorted) {
-		return false
+// changes returns a map with the entries of v that can have changed. If v is the map of a key-value store, and has lost no
+// key, it finds them without the cost of reflection. Otherwise it returns v and false.
+func (m *mapImage) changes(v reflect.Value) (_ reflect.Value, isRestUnchanged bool) {
+	texts, ok := v.Interface().(map[string]string)
+	if !ok {
+		return v, false
 	}
-	found := 0
-	for _, e := range m.sorted {
-		text, ok := texts[e.name]
-		switch {
-		case !ok:
-			continue
-		case len(text) == len(e.text) && unsafe.StringData(text) == unsafe.StringData(e.text):
-			e.fate = unchanged
-		default:
-			e.fate = kept
-			e.value.SetString(text)
+	changed, lost := map[string]string{}, len(m.texts)
+	for key, text := range texts { //tidy:unordered into a map
+		old, known := m.texts[key]
+		if known {
+			lost--
 		}
-		found++
+		if !known || len(text) != len(old) || unsafe.StringData(text) != unsafe.StringData(old) {
+			changed[key] = text
+		}
 	}
-	return found == len(texts)
+	if lost > 0 || len(changed) > 0 {
+		m.texts = maps.Clone(texts) // a clone has the same layout, so the next comparison reads both in order
+	}
+	if lost > 0 {
+		return v, false
+	}
+	return reflect.ValueOf(changed), true
 }
 
 // collect gives the entries of m their fates and values in the map v, and adds those that are new.
@@ -96,9 +99,6 @@ func (t *Tracker) collect(m *mapImage, p *plan, v reflect.Value) {
 			e.fate = kept
 		} else {
 			e = &entryImage{fate: added, key: string(encoded), value: reflect.New(p.elem.typ).Elem()}
-			if p.key.kind == reflect.String {
-				e.name = key.String()
-			}
 			m.byKey[e.key] = e
 			fresh = append(fresh, e)
 		}

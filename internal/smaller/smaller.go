@@ -113,10 +113,12 @@ func (s *Space) addAxesOfAlgorithm(reach Reach) {
 	if reach == Everything && len(s.sys.OtherStarts) == 0 && !maps.Equal(s.sys.Starts, s.made.Starts) {
 		s.add(starts, 2, len(s.sys.Starts), false)
 	}
+	values := s.sys.LocalParams()
+	maps.Copy(values, s.sys.Params)
 	for _, p := range s.algorithm.Params {
 		isAmbiguous := p.Name == agents || p.Name == starts || strings.HasPrefix(p.Name, budgetPrefix)
 		if !isAmbiguous && (p.IsSize || reach == Everything) {
-			s.add(p.Name, p.Min, s.sys.Params[p.Name], p.IsSize)
+			s.add(p.Name, p.Min, values[p.Name], p.IsSize)
 		}
 	}
 }
