@@ -60,6 +60,12 @@ var edits = []edit{
 	{"math/rand/v2/rand.go", `return runtime_rand\(\)`, 1, `return caulk.CaulkRandom()`},
 	{"os/tempfile.go", `uint32\(runtime_rand\(\)\)`, 1, `uint32(caulk.CaulkFreshRandom())`},
 
+	// A select starts its timers in the order of their channels' addresses, which decides between those that are due at once. The
+	// order of their creation takes its place. Its keys are odd, so they differ from all addresses.
+	{"runtime/time.go", `\tisSending +atomic\.Int32`, 1, `${0}; caulkKey uint32`},
+	{"runtime/time.go", `c\.timer = &t\.timer`, 1, `if caulkControls() { t.caulkKey = caulkTimers.Add(1)<<1 | 1 }; ${0}`},
+	{"runtime/select.go", header(`\(c \*hchan\)`, `sortkey`), 1, `${0} if c.timer != nil && c.timer.caulkKey != 0 { return uintptr(c.timer.caulkKey) };`},
+
 	// Time passes while a goroutine waits for a mutex.
 	{"runtime/synctest.go", `gp\.waitreason\.isIdleInSynctest\(\)`, 2, `${0} || bubble.caulk != nil && gp.waitreason.isMutexWait() || caulkWaitsOnNode(gp)`},
 

@@ -292,3 +292,17 @@ func TestEventually(t *testing.T) {
 	violates(t, only(0, 5), "ready", after(35*time.Second), "30s after the last fault: not yet")
 	violates(t, only(0, 5), "nodes start", alone(func(*sim.World) { select {} }), "node 1 has not returned")
 }
+
+func TestTimersThatAreDueAtOnceDoNotDependOnAddresses(t *testing.T) {
+	passes(t, only(0, 1), alone(func(w *sim.World) {
+		for range 20_000 {
+			first, second := time.After(time.Millisecond), time.After(time.Millisecond)
+			garbage = make([]byte, 4000) // so that memory is reused
+			select {
+			case <-first:
+			case <-second:
+				w.Fail("repeats", "the second timer has fired first")
+			}
+		}
+	}))
+}
