@@ -96,6 +96,7 @@ func TestForgedLines(t *testing.T) {
 // If a peer sends too many messages, only its own are dropped. Other peers and clients are served
 // in turn.
 func TestAFlood(t *testing.T) {
+	longtest.RequireOrRace(t)
 	s := newShop(t, func(c *Config) { c.EachCommits = true })
 	friend, flood := s.greet(2), s.greet(3)
 	body, err := s.machine.Codecs.Body.Append(nil, coin(0))

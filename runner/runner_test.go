@@ -197,6 +197,7 @@ func (c *nodes) put(id model.ID, number int, key, value string) {
 }
 
 func TestAStoreOfThreeNodes(t *testing.T) {
+	longtest.RequireOrRace(t)
 	before := runtime.NumGoroutine()
 	c := start(t, system(t, "mark7"), nil)
 	for i := 1; i <= 20; i++ {
