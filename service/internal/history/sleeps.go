@@ -12,7 +12,7 @@ import (
 // executions differ in both, so each would give a loop new histories, and need new replays. A table that shares sleeps returns the same
 // history for all ways of sleeping from one input to the same time. TestSharedSleeps compares that with a table that does not.
 
-// ShareSleeps makes a new table share sleeps. The Parent of what Step returns for a Pass can then be another than the given history.
+// ShareSleeps makes a new table share sleeps. The Parent of what Step returns for a Pass can then differ from the given history.
 func (t *Table) ShareSleeps() { t.passes = map[pass]*Node{} }
 
 // pass is a sleep that has begun after a history, and lasts until a limit.

@@ -37,8 +37,8 @@ type Choice struct {
 // Text describes an option.
 func (c *Choice) Text(option int) string { return c.Choice.Text(c.Site, option) }
 
-// Processors is how many a service sees if Host.ShowsProcessors. Two workers of a pool can race, and more multiply the orders.
-const Processors = 2
+// shownProcessors is how many a service sees if Host.ShowsProcessors. Two workers of a pool can race, and more multiply the orders.
+const shownProcessors = 2
 
 // startScheduler gives the process a scheduler, if the host has a control. Without one, the methods below do nothing.
 func (p *Process) startScheduler() {
@@ -47,7 +47,7 @@ func (p *Process) startScheduler() {
 		return
 	}
 	if h.ShowsProcessors {
-		bubble.SetProcessors(Processors)
+		bubble.SetProcessors(shownProcessors)
 	}
 	p.scheduler = h.Control.Start(schedule.Process{
 		Number: p.boot.Life*len(h.Jobs) + p.boot.Job,

@@ -165,9 +165,12 @@ func areJobsDone(s *rules.State) bool {
 
 // hasOnlyLoops reports whether time has just passed, and only loops are left.
 func (x *execution) hasOnlyLoops() bool {
-	s := x.Last()
 	hasWaited := len(x.Moves) > 0 && x.Moves[len(x.Moves)-1].Kind == rules.Wait
-	return hasWaited && s.HasLoops() && !s.Pause.Over && len(s.Messages) == 0 && areJobsDone(s)
+	return hasWaited && areOnlyLoopsLeft(x.Last())
+}
+
+func areOnlyLoopsLeft(s *rules.State) bool {
+	return s.HasLoops() && !s.Pause.Over && len(s.Messages) == 0 && areJobsDone(s)
 }
 
 // hasPolled reports whether a loop has made a whole turn since data last changed. A heartbeat never does, so a few turns count, too.
@@ -263,7 +266,7 @@ func (x *execution) ending() Ending {
 	if slices.ContainsFunc(x.States, func(s *rules.State) bool { return s.Pause.Over }) {
 		return Reached
 	}
-	if x.Violated() == "" && x.Last().HasLoops() && areJobsDone(x.Last()) && len(x.Last().Messages) == 0 && x.CouldEnd(x.Point) {
+	if x.Violated() == "" && areOnlyLoopsLeft(x.Last()) && x.CouldEnd(x.Point) {
 		return Cut
 	}
 	return GivenUp

@@ -90,15 +90,18 @@ func (s *search) samplerShareMeanwhile() history.Work {
 	o := &s.Options
 	wantsStates := o.KeepGoing || o.Graph != explorer.NoGraph || o.Cover // and not just any violation
 	searched := s.completeEntry.work
+	if wantsStates {
+		return 0
+	}
+	if s.Effort > 0 {
+		return min(sampleRatio*searched+guardWork, s.totalWork()/3)
+	}
 	var sampled history.Work
 	for _, e := range s.entries[1:] {
 		sampled += e.work
 	}
-	if s.Effort > 0 && !wantsStates {
-		return min(sampleRatio*searched+guardWork, s.totalWork()/3)
-	}
 	due := max(min(searched/completeRatio, chunkWork), searched/10) // most samples come later, when a limit of time can do no harm
-	if wantsStates || searched < headStart || due <= sampled+guardWork {
+	if searched < headStart || due <= sampled+guardWork {
 		return 0
 	}
 	return min(due, sampled+chunkWork)

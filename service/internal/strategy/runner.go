@@ -14,7 +14,7 @@ import (
 // Generator is a strategy that makes one execution after another. It only chooses moves, and a Runner does all else.
 type Generator interface {
 	// Next makes an execution, which begins with Start of the monitor or with Fork of an earlier execution. It returns nil if there
-	// is nothing more to try. When the monitor is another than in the last call, earlier executions can no longer be forked.
+	// is nothing more to try. When the monitor differs from that of the last call, earlier executions can no longer be forked.
 	// If m.Rules.Table.Err is not nil after an execution, that does not count, and the next call should make it again.
 	Next(m *judge.Monitor) *judge.Execution
 }
