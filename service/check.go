@@ -95,8 +95,11 @@ func (test *Test[S]) runKeptWithEachCount(t *testing.T, untyped *setup.Test, fil
 	host.ShowsProcessors = !host.ShowsProcessors
 	other, _, otherErr := test.runKept(t, untyped, file)
 	host.ShowsProcessors = !host.ShowsProcessors
-	if other != nil || err != nil {
+	if other != nil || err != nil && otherErr != nil {
 		return other, note, otherErr
+	}
+	if err != nil {
+		note = fmt.Sprintf("the kept path %s could run only with another number of processors: %v", file, err)
 	}
 	return nil, note, nil
 }

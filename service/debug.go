@@ -7,6 +7,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/steps"
 	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/service/internal/history"
@@ -21,9 +22,9 @@ import (
 func (test *Test[S]) runOnly(t *testing.T, moves []rules.Move) (*testcall.Failure, error) {
 	showsProcessors := test.showsProcessors()
 	f, err := test.runOnce(t, moves, showsProcessors)
-	if errors.Is(err, errLeftPath) && showsProcessors { // its search can have shown only one
-		fmt.Fprintln(t.Output(), "(the path runs again, with one processor)")
-		return test.runOnce(t, moves, false)
+	if errors.Is(err, errLeftPath) && bubble.CanSetProcessors() { // a path does not record how many its search has shown
+		fmt.Fprintln(t.Output(), "(the path runs again, with another number of processors)")
+		return test.runOnce(t, moves, !showsProcessors)
 	}
 	return f, err
 }

@@ -92,7 +92,8 @@ func run(ctx context.Context, name string, test setup.Test, o explorer.Options) 
 	}
 	defer test.Host.Runtime.Obey(ctx, o.MaxTime)()
 	v, err := decide(ctx, test, o)
-	if err != nil && test.Host.ShowsProcessors && test.Host.Err() == nil { // its pools can be too large, and the verdict names the one processor
+	if err != nil && test.Host.ShowsProcessors && test.Host.Err() == nil { // its pools can be too large, and the verdict warns of that
+		test.RefusedWithSeveral = err
 		test.Host.ShowsProcessors = false
 		v, err = decide(ctx, test, o)
 	}

@@ -31,6 +31,9 @@ type Test struct {
 	Complete *rules.Faults // with an effort: the faults with which it must be complete all the same; can be nil
 	Seed     uint64        // of the random executions
 
+	// RefusedWithSeveral is why the test could not be checked with several processors, before it got one; or nil.
+	RefusedWithSeveral error
+
 	// Large is called once if a search without an effort has had as much work as an effort of 1. It can be nil.
 	Large func()
 

@@ -312,11 +312,16 @@ func sampleNotes(t *setup.Test, r *Verdict) remarks {
 	}
 }
 
-// refutedNotes names a violation that has not counted.
+// refutedNotes names a violation or a refusal that has not counted.
 func refutedNotes(r *Verdict) remarks {
 	text := fmt.Sprintf("%q was violated while a loop was held in its call, but not with more turns, so the search began again with those; "+
 		"for loops that are really slow, allow a timeout", r.Refuted)
-	return remarks{{r.Refuted != "", fmt.Sprintf("%q is violated if a loop is slow", r.Refuted), text}}
+	refusal := r.Env.RefusedWithSeveral
+	return remarks{
+		{r.Refuted != "", fmt.Sprintf("%q is violated if a loop is slow", r.Refuted), text},
+		{refusal != nil, "the test is refused with two processors",
+			"warning: the search began again with one processor, because with two, " + printable.Line(fmt.Sprint(refusal))},
+	}
 }
 
 // turnFields are the assumptions that decide when a loop is parked.
