@@ -47,14 +47,6 @@ func UsualDelays() []time.Duration {
 	return []time.Duration{time.Second, time.Minute, time.Hour, 25 * time.Hour}
 }
 
-// RoundSpans returns the durations between the usual delays that leases and deadlines often have.
-func RoundSpans() []time.Duration {
-	return []time.Duration{
-		2 * time.Second, 3 * time.Second, 5 * time.Second, 10 * time.Second, 15 * time.Second, 20 * time.Second, 30 * time.Second,
-		2 * time.Minute, 5 * time.Minute, 10 * time.Minute, 15 * time.Minute, 30 * time.Minute,
-	}
-}
-
 // Rules are the rules as the complete search applies them: with fewer moves, and a few spans for each.
 type Rules struct {
 	*rules.Rules

@@ -67,7 +67,7 @@ func (s *Search) Restart(p strategy.Precision) {
 	s.classes = merge.New(s.rules, s.Takes(setup.Merging), s.Takes(setup.Probing))
 	s.rules.Machine = s.classes
 	s.changes = merge.NewChanges()
-	s.prober = &prober{Test: s.Test, rules: s.rules, probed: map[*history.Node]bool{}}
+	s.prober = &prober{Test: s.Test, rules: s.rules, probed: map[*history.Node]bool{}, sites: map[site]bool{}}
 	s.last = s.newRound(stage{}) // for the result of a search without stages
 }
 

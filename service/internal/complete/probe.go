@@ -24,7 +24,8 @@ type prober struct {
 	*setup.Test
 	rules  *bounds.Rules
 	probed map[*history.Node]bool
-	spent  int // ticks, in this round
+	sites  map[site]bool // see windowProbes
+	spent  int           // ticks, in this round
 }
 
 // probe reports whether some history notices the time that the clock of the rules leaves out.
@@ -76,8 +77,7 @@ func (p *prober) notices(l merge.Leaf, poll func() error) bool {
 
 // probes returns the delays with which a history is probed. Every history has a delay before each input that is
 // as long as all faults together can make it. Every edge also has each delay: before itself, before all inputs, and
-// before the start alone, which sets the time of day. Code can also react to a slow call only within a window between two delays, so the
-// edges without a fault have the round spans, too (TestWindowOfElapsedTime).
+// before the start alone, which sets the time of day.
 func (p *prober) probes(l merge.Leaf) (all []history.Delays) {
 	path := append(l.Path(), nil)
 	longest := slices.Max(p.Bounds.Delays)
@@ -95,12 +95,31 @@ func (p *prober) probes(l merge.Leaf) (all []history.Delays) {
 			}
 		}
 	}
-	if l.Covers() && p.rules.Budget.Together == 0 && p.Faults.Timeouts > 0 {
-		for _, d := range bounds.RoundSpans() {
-			all = append(all, p.delays(path, d))
-		}
+	if l.Covers() && p.Faults.Timeouts > 0 {
+		all = append(all, p.windowProbes(path)...)
 	}
 	return append(all, p.delays(path, longest))
+}
+
+// site is an input without its values: what happens to a call in a line of code.
+type site struct {
+	kind         process.Kind
+	line, method string
+}
+
+// windowProbes returns more delays for a path that is the first with some site, because code can react to a slow call only within a
+// window between two usual delays. Each is half as long again as the last, so only a narrower window escapes (TestWindowsOfElapsedTime).
+func (p *prober) windowProbes(path []*history.Node) (all []history.Delays) {
+	known := len(p.sites)
+	for _, n := range path {
+		if n != nil && n.Input.Call != nil {
+			p.sites[site{n.Input.Kind, n.Input.Call.Line, n.Input.Call.Method}] = true
+		}
+	}
+	for d := 10 * time.Millisecond; len(p.sites) > known && d < time.Hour; d += d / 2 {
+		all = append(all, p.delays(path, d-history.Skew)) // delays adds it again
+	}
+	return all
 }
 
 const century = 100 * 365 * 24 * time.Hour // the clock of a bubble ends in 2262

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/caulk-go/caulk/service/internal/bounds"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/judge"
@@ -387,7 +386,10 @@ func (x *execution) finishStarts() {
 // span ends just after its length. So the spans of random executions are round numbers, the delays of the search, or any.
 // Without the round ones, TestNarrowWindow needs twice as many executions.
 
-var roundSpans = bounds.RoundSpans()
+var roundSpans = [...]time.Duration{
+	2 * time.Second, 3 * time.Second, 5 * time.Second, 10 * time.Second, 15 * time.Second, 20 * time.Second, 30 * time.Second,
+	2 * time.Minute, 5 * time.Minute, 10 * time.Minute, 15 * time.Minute, 30 * time.Minute,
+}
 
 // waitSpan returns a random span if anything could happen meanwhile. A job that runs will probably wake up soon, and the
 // tickers of other processes would run through a long span in vain.

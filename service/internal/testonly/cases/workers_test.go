@@ -160,7 +160,7 @@ func TestControlledProcessors(t *testing.T) {
 		}
 		return nil
 	})}
-	holdsExcept(t, "one processor", test)
+	holdsExcept(t, "began again with one processor, because with two, read makes more than 200 calls", test)
 }
 
 // No delay of the complete search lies in the window, and the job has no timer that would show that it reads the clock.
@@ -179,6 +179,28 @@ func TestWindowOfElapsedTime(t *testing.T) {
 	holdsExcept(t, "other delays", test)
 	test.Options.Depth = nil
 	expect(t, "no response is rejected", test)
+}
+
+// The timed call is made only after a fault, and one window lies below the shortest delay.
+func TestWindowsOfElapsedTime(t *testing.T) {
+	for _, from := range []time.Duration{200 * time.Millisecond, 10 * time.Second} {
+		rows := service.NewTable("rows", map[int]int{0: 0})
+		resume := func(ctx context.Context) error {
+			n, err := rows.Get(ctx, 0)
+			if n == 0 {
+				return errors.Join(err, rows.Put(ctx, 0, 1))
+			}
+			began := time.Now()
+			rows.Get(ctx, 1)
+			if took := time.Since(began); took > from && took < 2*from {
+				return service.Reject("it is in the window")
+			}
+			return nil
+		}
+		test := plain{Fakes: fakes{rows}, Jobs: jobs{job("resume", resume)}}
+		test.Options.Depth = new(1000) // no random executions
+		holdsExcept(t, "other delays", test)
+	}
 }
 
 // One goroutine must wait for its only answer while the other makes twelve calls.
