@@ -54,10 +54,16 @@ func extend(name, value string) []string {
 		return []string{given + " " + keepSymbols}
 	case pattern == "all" || pattern == "...":
 		return []string{given, name + "=work=" + flags + " " + callAtomics}
-	case value == "" || value[0] == '-' || pattern == "work" || strings.Contains(strings.Split(pattern, "/")[0], "."):
+	case value == "" || value[0] == '-' || !canMatchRuntime(pattern):
 		return []string{given + " " + callAtomics}
 	}
-	return []string{given} // it can match the standard library
+	return []string{given}
+}
+
+// canMatchRuntime reports whether a pattern can match the runtime, or a package that it relies on.
+func canMatchRuntime(pattern string) bool {
+	first, _, _ := strings.Cut(pattern, "/")
+	return strings.Contains(first, "...") || slices.Contains([]string{"std", "runtime", "internal", "sync", "math"}, first)
 }
 
 // splitQuoted splits GOFLAGS as the go command does: a word can be in quotes as a whole, and there are no escapes.

@@ -15,6 +15,7 @@ func TestFlagsKeepThoseOfTheUser(t *testing.T) {
 		{"", "--gcflags=./...=-m|-gcflags=runtime/...=-l", "--gcflags=./...=-m A|-gcflags=runtime/...=-l"},
 		{"-v '-ldflags=-s -w' -gcflags=-l", ".", "-ldflags=-s -w S|-gcflags=-l A|."},
 		{"", ".|-args|-ldflags=x", ".|-args|-ldflags=x"},
+		{"", "-gcflags=store/...=-N|-gcflags=std=-l", "-gcflags=store/...=-N A|-gcflags=std=-l"},
 		{"", "-ldflags", "-ldflags"},
 	} {
 		got := short.Replace(strings.Join(Flags(c.goflags, strings.Split(c.args, "|")), "|"))
