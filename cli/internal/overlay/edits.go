@@ -131,15 +131,17 @@ var sources embed.FS
 
 // added are the new files, with their sources.
 var added = map[string]string{
-	"runtime/caulk.go":               "added/runtime.go.txt",
-	"runtime/caulk_nodes.go":         "added/nodes.go.txt",
-	"runtime/caulk_machines.go":      "added/machines.go.txt",
-	"runtime/caulk_syscalls.go":      "added/syscalls.go.txt",
-	"internal/runtime/maps/caulk.go": "added/maps.go.txt",
-	"internal/poll/caulk.go":         "added/poll.go.txt",
-	"syscall/caulk_linux_amd64.go":   "added/timeofday.go.txt",
-	"net/caulk.go":                   "added/net.go.txt",
-	"runtime/caulk_processes.go":     "added/processes.go.txt",
-	"sync/atomic/caulk.go":           "added/atomic.go.txt",
-	"net/http/caulk.go":              "added/http.go.txt",
+	"runtime/caulk.go":                    "added/runtime.go.txt",
+	"runtime/caulk_nodes.go":              "added/nodes.go.txt",
+	"runtime/caulk_machines.go":           "added/machines.go.txt",
+	"runtime/caulk_syscalls.go":           "added/syscalls.go.txt",
+	"internal/runtime/maps/caulk.go":      "added/maps.go.txt",
+	"internal/runtime/maps/caulk_keys.go": "added/keys.go.txt",
+	"sync/caulk.go":                       "added/sync.go.txt",
+	"internal/poll/caulk.go":              "added/poll.go.txt",
+	"syscall/caulk_linux_amd64.go":        "added/timeofday.go.txt",
+	"net/caulk.go":                        "added/net.go.txt",
+	"runtime/caulk_processes.go":          "added/processes.go.txt",
+	"sync/atomic/caulk.go":                "added/atomic.go.txt",
+	"net/http/caulk.go":                   "added/http.go.txt",
 }
