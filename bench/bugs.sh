@@ -31,6 +31,8 @@ describe() {
 	smallraft) cluster smallraft PlantedBugs ;;
 	hraft) cluster hraft '(LostLeader|DifferentCommands)$' ;;
 	etcd) cluster etcd 'UndoneRename$' ;;
+	etcd350) cluster etcd350 Member ;;
+	stores) cluster stores 'CreatedInPlace|BoltWithoutSync|WALInPowerFailures|WALOnAFullDisk' ;;
 	nats) cluster nats DefaultSync ;;
 	*)
 		echo "there is no group $1" >&2

@@ -61,7 +61,7 @@ type Options struct {
 
 	// Packages are import paths of libraries, each with those below it, in which goroutines can be preempted, stalled and crashed
 	// at every lock, atomic, channel and read of the clock. That is always so in the test's module, and in a package for the goroutines
-	// that it starts itself.
+	// that it starts itself. With Isolate, about half of the executions also do that wherever any library locks a mutex.
 	Packages []string
 
 	// Effort is the amount of work: 1, the default, is about 15 s of one processor. The flag -caulk.effort replaces it.

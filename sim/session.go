@@ -57,7 +57,7 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 	if err := errors.Join(err, checkSerial(t)); err != nil {
 		t.Fatal(err)
 	}
-	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, MayExit: o.MayExit, Lost: o.Lost, Sites: kernel.NewSites(o.Packages), Folders: folders(t)}
+	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, MayExit: o.MayExit, Lost: o.Lost, Folders: folders(t)}
 	s.test.Damaged, s.test.Date = s.options.Damaged, s.options.Date
 	s.test.Setup = func(w *world.World) { setup(&World{Log: w, world: w}) }
 	s.test.Memory = memoryLimit()
@@ -67,6 +67,7 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 	if err != nil {
 		t.Fatalf("cannot check this cluster with Options.Isolate: %v", err)
 	}
+	s.test.Sites = kernel.NewSites(o.Packages, s.test.Variables)
 
 	_ = time.Local.String() // which loads the zone: a node would find no file for it, and the program would remember that
 	s.processors = runtime.GOMAXPROCS(1)

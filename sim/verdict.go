@@ -17,15 +17,16 @@ func neverExplored(o Options) string {
 	if o.Lost == 0 {
 		lost = "nodes that stay down (Options.Lost); "
 	}
-	shared := ""
+	shared, switches := "", ", except at its mutexes"
 	if !o.Isolate {
+		switches = ""
 		shared = "package-level variables that differ between nodes or after a crash (Options.Isolate); "
 	}
 	disk := ""
 	if o.has(DiskErrors) {
 		disk = "errors of close, stat, mkdir and remove; data of a failed sync that can still be read after a restart; "
 	}
-	return "never explored: " + lost + "switches in a library on its caller's goroutine (Options.Packages); functions such as atomic.AddInt32 in libraries; data races; " +
+	return "never explored: " + lost + "switches in a library on its caller's goroutine" + switches + " (Options.Packages); functions such as atomic.AddInt32 in libraries; data races; " +
 		shared + "what happens after the last check; corrupt packets; " +
 		disk + "faults at a load or store in a mapped file; file systems on which a new file needs a sync of its folder"
 }

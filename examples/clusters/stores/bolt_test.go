@@ -15,12 +15,16 @@ import (
 
 var options = sim.Options{Duration: 200 * time.Millisecond, Executions: 1000}
 
-func TestBolt(t *testing.T) { sim.Check(t, options, store(bolt.Options{}, true)) }
+func TestBolt(t *testing.T) { sim.Check(t, options, store(bolt.Options{}, allCare)) }
 
-func TestBoltWithoutSync(t *testing.T) { requireViolation(t, store(bolt.Options{NoSync: true}, true)) }
+func TestBoltWithoutSync(t *testing.T) {
+	requireViolation(t, store(bolt.Options{NoSync: true}, allCare))
+}
 
 // A power failure while bbolt writes its first pages leaves a file that it cannot open. Its README says so.
-func TestBoltCreatedInPlace(t *testing.T) { requireViolation(t, store(bolt.Options{}, false)) }
+func TestBoltCreatedInPlace(t *testing.T) {
+	requireViolation(t, store(bolt.Options{}, care{syncsAtStart: true}))
+}
 
 func requireViolation(t *testing.T, setup func(*sim.World)) {
 	r, err := sim.Explore(t, options, setup)
@@ -32,17 +36,25 @@ func requireViolation(t *testing.T, setup func(*sim.World)) {
 
 var bucket = []byte("keys")
 
-func store(o bolt.Options, createsAside bool) func(*sim.World) {
+// care is what a program must do itself, so that its database survives power failures.
+type care struct{ createsAside, syncsAtStart bool }
+
+var allCare = care{true, true}
+
+func store(o bolt.Options, c care) func(*sim.World) {
 	return func(w *sim.World) {
 		var db *bolt.DB
 		var acknowledged [][]byte
 		w.Node(func(*sim.Node) {
 			var err error
-			if createsAside {
+			if c.createsAside {
 				err = create("data.db")
 			}
 			if err == nil {
 				db, err = bolt.Open("data.db", 0o600, &o)
+			}
+			if err == nil && c.syncsAtStart {
+				err = db.Sync()
 			}
 			if err != nil {
 				panic(err) // a violation, unless the disk has failed

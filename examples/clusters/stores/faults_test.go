@@ -13,7 +13,7 @@ func TestBoltOnAFailingDisk(t *testing.T) {
 	o := options
 	o.With = sim.DiskErrors | sim.FullDisks | sim.Zeros | sim.ClockJumps
 	o.Executions = 5000
-	sim.Check(t, o, store(bolt.Options{}, true))
+	sim.Check(t, o, store(bolt.Options{}, allCare))
 }
 
 // A short write leaves a part of an entry, as in TestTornWALWithoutSimulation.

@@ -112,19 +112,27 @@ func (e entry) applyTo(names map[string]*Inode) {
 	}
 }
 
-// commit makes a change durable, after those that it builds on: the creation of its folders, earlier ones of its names,
-// and those that have emptied a folder that it removes.
+// buildsOn reports whether an earlier change has created a folder of a change, has changed one of its names, or has emptied a
+// folder that it removes.
+func (c *change) buildsOn(earlier *change) bool {
+	for _, e := range c.entries {
+		touches := func(o entry) bool { return o.folder == c.removed || o.folder == e.folder && o.name == e.name }
+		if earlier == e.folder.creation || slices.ContainsFunc(earlier.entries, touches) {
+			return true
+		}
+	}
+	return false
+}
+
+// commit makes a change durable, after those that it builds on.
 func (d *Disk) commit(c *change) {
 	if c == nil || c.isDurable {
 		return
 	}
 	c.isDurable = true
-	for _, e := range c.entries {
-		d.commit(e.folder.creation)
-		for _, earlier := range d.journal[:slices.Index(d.journal, c)] {
-			if slices.ContainsFunc(earlier.entries, func(o entry) bool { return o.folder == c.removed || o.folder == e.folder && o.name == e.name }) {
-				d.commit(earlier)
-			}
+	for _, earlier := range d.journal[:slices.Index(d.journal, c)] {
+		if c.buildsOn(earlier) {
+			d.commit(earlier)
 		}
 	}
 	for _, e := range c.entries {

@@ -59,8 +59,20 @@ func TestALostLengthIsTold(t *testing.T) {
 	n.Truncate(100)
 	n.WriteAt([]byte("x"), 0)
 	lost := d.LosePower(func() uint64 { return 0 }, anything)
-	if len(lost) != 1 || !strings.HasSuffix(lost[0], "its length is 0, not 100") {
-		t.Errorf("it has lost %q", lost)
+	if len(lost) != 1 || !strings.HasSuffix(lost[0].Text, "its length is 0, not 100") {
+		t.Errorf("it has lost %v", lost)
+	}
+}
+
+func TestALossThatFollowsFromAnotherIsMarked(t *testing.T) {
+	d := New()
+	d.Root.Create("a", 0o600)
+	d.Root.Create("b", 0o600)
+	d.Root.Rename("a", d.Root, "c")
+	lost := d.LosePower(func() uint64 { return 0 }, anything)
+	want := []Loss{{"the creation of /a", false}, {"the creation of /b", false}, {"the rename of /a to /c", true}}
+	if !slices.Equal(lost, want) {
+		t.Errorf("it has lost %v, want %v", lost, want)
 	}
 }
 
@@ -145,4 +157,4 @@ func TestAPowerFailureRestoresLinksAndParents(t *testing.T) {
 	}
 }
 
-func anything(string) bool { return true }
+func anything(_, _ string) bool { return true }

@@ -9,22 +9,26 @@ import (
 // Sector is the unit that a disk overwrites atomically. A write that makes a file longer can end anywhere.
 const Sector = 512
 
+// Loss is something that a power failure has lost.
+type Loss struct {
+	Text    string // for people
+	Follows bool   // it could not have been kept, because it builds on an earlier loss
+}
+
 // LosePower keeps what is durable and a random part of the rest, which is then durable, too. If all random numbers are 0, it
-// keeps none of the rest. It returns what is lost, for people. No file may have a mirror.
+// keeps none of the rest. No file may have a mirror.
 //
-// mayLose can save what would be lost. It gets "name" or "content", and the last element of a name. It changes no random number.
-func (d *Disk) LosePower(random func() uint64, mayLose func(part string) bool) (lost []string) {
+// mayLose can save what would be lost. It gets "name" or "content", and an absolute name. It changes no random number.
+func (d *Disk) LosePower(random func() uint64, mayLose func(part, name string) bool) (lost []Loss) {
 	keeps := survivors(len(d.journal), random)
 	for i, c := range d.journal {
-		if keeps[i] || !mayLose("name "+c.entries[len(c.entries)-1].name) {
+		if keeps[i] || !mayLose("name", c.entries[len(c.entries)-1].path()) {
 			d.commit(c)
 		}
 	}
-	for _, c := range d.journal {
-		if c.isDurable {
-			continue
-		}
-		lost = append(lost, c.text)
+	undone := slices.DeleteFunc(d.journal, func(c *change) bool { return c.isDurable })
+	for i, c := range undone {
+		lost = append(lost, Loss{c.text, slices.ContainsFunc(undone[:i], c.buildsOn)})
 		c.isDurable = true // so that nothing commits it later
 		for _, e := range c.entries {
 			e.folder.names = maps.Clone(e.folder.durableNames)
@@ -35,8 +39,8 @@ func (d *Disk) LosePower(random func() uint64, mayLose func(part string) bool) (
 		whole := n.current
 		switch text := n.loseWrites(random); {
 		case text == "":
-		case mayLose("content " + n.name):
-			lost = append(lost, text)
+		case mayLose("content", n.Path()):
+			lost = append(lost, Loss{Text: text})
 		default:
 			n.current, n.durable = whole, whole.clone()
 		}

@@ -42,7 +42,7 @@ func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	}
 
 	s := k.sites.of(e)
-	isChecked := s.isNamed || s.library == t.home
+	isChecked := s.isNamed || s.library == t.home || s.isOptional && k.noise.Libraries
 	if s.isSpecial {
 		return k.special(e, s, isChecked)
 	}
@@ -51,7 +51,7 @@ func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	}
 	if isChecked && !s.isPart && !t.process.isInitializing() {
 		k.Trace.add(k.now, t.process, s)
-		k.Point(false)
+		k.Point(s.point)
 	}
 	if e.Value != nil {
 		k.locks.use(k, e)
@@ -89,10 +89,10 @@ func (k *Kernel) special(e *bubble.Event, s *Site, isChecked bool) (result uint6
 }
 
 // Point marks a point of the caller, where it can be preempted or have a fault.
-func (k *Kernel) Point(atDisk bool) {
+func (k *Kernel) Point(at Point) {
 	p := k.current.process
 	k.Work += pointCost
-	k.host.Point(p, atDisk)
+	k.host.Point(p, at)
 	if k.noise.Preempt > 0 && k.drawFor(p)%uint64(k.noise.Preempt) == 0 {
 		k.Yield()
 	}

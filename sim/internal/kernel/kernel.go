@@ -19,7 +19,7 @@ import (
 // Host is what a kernel leaves to its user. Its methods are called in the goroutine that runs.
 type Host interface {
 	// Point is called at each point. It can block, and end the process.
-	Point(p *Process, atDisk bool)
+	Point(p *Process, at Point)
 
 	// Syscall answers a system call. It can block.
 	Syscall(p *Process, c *bubble.Syscall)
@@ -30,6 +30,12 @@ type Host interface {
 	// Fail reports what no execution may do, and Refuse what cannot be simulated. They must call Stop. The stack can be empty.
 	Fail(p *Process, property, reason string, stack bubble.Stack)
 	Refuse(p *Process, reason string, stack bubble.Stack)
+}
+
+// Point is what a goroutine is about to do at a point.
+type Point struct {
+	ChangesDisk bool
+	Lock        string // the line, if it locks a mutex
 }
 
 // The properties that a kernel checks.

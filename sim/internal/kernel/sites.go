@@ -8,17 +8,20 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/sim/internal/variables"
 )
 
 // Sites classifies the operations of a test. All its executions share one.
 //
 // An operation is a point if it is in the scope of the test, or if it is in a library and on a goroutine that starts in the same
 // package. So a consensus library has points without being named, but not its codec or its logger, whose caches make the first
-// execution differ from the others.
+// execution differ from the others. If each process has its own variables, every execution fills these caches anew. Some plans then also
+// have points in all libraries: see plan.Noise.
 type Sites struct {
-	scope   bubble.Scope
-	byStack map[uint64]*Site          // by a hash of the stack, which is faster to look up
-	recent  [1 << recentBits]struct { // a cache of byStack
+	scope     bubble.Scope
+	variables *variables.Set            // can be nil
+	byStack   map[uint64]*Site          // by a hash of the stack, which is faster to look up
+	recent    [1 << recentBits]struct { // a cache of byStack
 		key  uint64
 		site *Site
 	}
@@ -33,24 +36,26 @@ const recentBits = 13
 
 // Site is an operation, with the innermost calls that lead to it.
 type Site struct {
-	isKnown   bool // enough calls were read to find its origin
-	isPart    bool // see bubble.Origin
-	isInTrie  bool // it is a step within a sync.Map, and the number of those depends on addresses and on a random seed
-	isNamed   bool
-	isSpecial bool
-	library   int // the number of its package, or 0 if that is no library
-	line      int
-	place     string // as Entry.Line
+	isKnown    bool // enough calls were read to find its origin
+	isPart     bool // see bubble.Origin
+	isInTrie   bool // it is a step within a sync.Map, and the number of those depends on addresses and on a random seed
+	isNamed    bool
+	isSpecial  bool
+	isOptional bool // it is a point with plan.Noise.Libraries
+	point      Point
+	library    int // the number of its package, or 0 if that is no library
+	line       int
+	place      string // as Entry.Line
 
 	// hash names a random stream. It has no line, so that most edits of the code leave a kept plan intact, and no function, whose
 	// name depends on inlining, and so differs in a build for a debugger.
 	hash uint64
 }
 
-// NewSites returns the sites of a test that names some packages.
-func NewSites(packages []string) *Sites {
+// NewSites returns the sites of a test that names some packages. private is nil if processes share all variables.
+func NewSites(packages []string, private *variables.Set) *Sites {
 	scope := bubble.NewScope(packages)
-	return &Sites{scope: scope, byStack: map[uint64]*Site{}, lines: map[uint64]string{}, numbers: map[string]int{}, packages: map[uintptr]int{}, Unused: slices.Clone(scope.Named)}
+	return &Sites{scope: scope, variables: private, byStack: map[uint64]*Site{}, lines: map[uint64]string{}, numbers: map[string]int{}, packages: map[uintptr]int{}, Unused: slices.Clone(scope.Named)}
 }
 
 // of returns the site of an event. The innermost calls determine it in most cases, and there are far fewer of those than of stacks.
@@ -103,6 +108,10 @@ func (all *Sites) classify(e *bubble.Event) *Site {
 	}
 	if o.File != "" {
 		s.place = fmt.Sprintf("%s:%d", path.Base(o.File), o.Line)
+	}
+	if e.Op == "Lock" || e.Op == "RLock" {
+		s.point.Lock = s.place
+		s.isOptional = o.IsLibrary() && all.variables != nil && all.variables.IsPrivatePackage(o.Package)
 	}
 	all.Unused = slices.DeleteFunc(all.Unused, o.IsIn)
 	return s

@@ -41,6 +41,9 @@ type Noise struct {
 	Drift   int64         `json:",omitzero"` // each clock is fast or slow by up to so many parts per million
 	Skew    time.Duration `json:",omitzero"` // each wall clock starts ahead or behind by up to this
 	Zeros   bool          `json:",omitzero"` // a power failure can keep the length of a file without its new bytes
+
+	// Libraries makes it a point when any library locks a mutex, if each process has its own variables of that library.
+	Libraries bool `json:",omitzero"`
 }
 
 // Step is a fault or an action.
@@ -56,9 +59,11 @@ type Step struct {
 	Peers uint64        `json:",omitzero"` // the other end of a link: bit i is the node whose ID is higher by i+1, in a circle
 
 	// After, unless it is 0, makes a fault wait for that point of its node, counted from 1, also across a restart. With
-	// AtDisk, only changes of the disk count.
+	// AtDisk, only changes of the disk count. With AtLock, each line that locks a mutex counts once, so that a few busy lines
+	// do not get most faults.
 	After  int  `json:",omitzero"`
 	AtDisk bool `json:",omitzero"`
+	AtLock bool `json:",omitzero"`
 
 	IsFinal  bool `json:",omitzero"` // the node does not start again, if the test allows that
 	LosesAll bool `json:",omitzero"` // a power failure keeps only what is durable
@@ -69,6 +74,12 @@ type Step struct {
 
 	Choice uint64        `json:",omitzero"` // the seed of a corruption
 	Ahead  time.Duration `json:",omitzero"` // how far the wall clock is ahead after a Jump; it is behind if this is negative
+}
+
+// AtOnce returns the step without its wait for a point.
+func (s Step) AtOnce() Step {
+	s.After, s.AtDisk, s.AtLock = 0, false, false
+	return s
 }
 
 // The values of Step.Node that are no ID. They still fit when the removal of other steps changes who leads.

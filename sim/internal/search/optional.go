@@ -7,7 +7,7 @@ import (
 	"github.com/caulk-go/caulk/sim/internal/plan"
 )
 
-// This file has what the optional faults add to the strategies. Without them, it draws no random number.
+// This file has what the optional faults and Isolate add to the strategies. Without them, it draws no random number.
 
 // detail chooses what only an optional fault has.
 func (p *planner) detail(s plan.Step) plan.Step {
@@ -35,6 +35,9 @@ func (p *planner) skew() time.Duration {
 
 func (p *planner) optionalNoise(n plan.Noise) plan.Noise {
 	n.Zeros = p.search.Zeros
+	if p.search.IsIsolated {
+		n.Libraries = pick(p, false, true)
+	}
 	if p.search.Skew > 0 {
 		n.Skew = pick(p, 0, p.skew())
 	}

@@ -11,37 +11,44 @@ import (
 	"github.com/caulk-go/caulk/sim/internal/world"
 )
 
-// planner makes the plans of a search. It has four strategies: random.go, rush.go, sweep.go and guide.go.
+// planner makes the plans of a search. It has five strategies: random.go, rush.go, start.go, sweep.go and guide.go.
 type planner struct {
 	*rand.Rand
-	search *Search
-	shape  plan.Shape
-	faults []plan.Kind // that can happen in this shape
+	search  *Search
+	shape   plan.Shape
+	faults  []plan.Kind // that can happen in this shape
+	changes int         // the most changes of one disk in an execution without faults and actions
 
 	asked  int
-	made   int         // by the strategies other than rushes
+	made   int         // by the strategies that are not set aside
 	swept  []plan.Plan // are next in the present sweeps
 	sweeps int
 	guide  guide
 }
 
-func newPlanner(s *Search, shape plan.Shape) *planner {
+func newPlanner(s *Search, calm *world.Result) *planner {
+	shape := calm.Shape
 	p := &planner{Rand: rand.New(rand.NewPCG(s.Seed, 0)), search: s, shape: shape, guide: guide{byHash: map[uint64]*state{}}}
 	p.faults = slices.DeleteFunc(slices.Clone(s.Faults), func(k plan.Kind) bool { return shape.Nodes < 2 && !k.IsLocal() })
 	p.shape.Actions = slices.DeleteFunc(slices.Clone(shape.Actions), func(a plan.ActionShape) bool { return a.Times == 0 })
+	for _, n := range calm.Changes {
+		p.changes = max(p.changes, n)
+	}
 	return p
 }
 
-// next returns the next plan. An eighth have rushes, and a quarter of the rest are sweeps. If the test marks states, most of the others start from one.
+// next returns the next plan. A quarter have rushes, an eighth of the early ones interrupt the start, and a quarter of the rest are
+// sweeps. If the test marks states, most of the others start from one.
 func (p *planner) next() plan.Plan {
 	if p.search.Near != nil {
 		return p.nearby(*p.search.Near)
 	}
 	p.asked++
-	if p.asked%8 == 0 && p.canRush() {
-		own := *p // with its own random numbers, so that a benchmark without rushes has the same other plans
-		own.Rand = rand.New(rand.NewPCG(p.search.Seed, uint64(p.asked)))
-		return own.rushes()
+	switch {
+	case p.asked%4 == 0 && p.canRush():
+		return p.aside().rushes()
+	case p.asked%startEvery == 6 && p.canInterruptStart():
+		return p.aside().interruptedStart()
 	}
 	p.made++
 	switch {
@@ -55,6 +62,18 @@ func (p *planner) next() plan.Plan {
 		return p.branch()
 	}
 	return p.random()
+}
+
+// aside returns a planner with its own random numbers, so that a benchmark without one strategy has the same other plans.
+func (p *planner) aside() *planner {
+	own := *p
+	own.Rand = rand.New(rand.NewPCG(p.search.Seed, uint64(p.asked)))
+	return &own
+}
+
+// ends returns the faults that end a process.
+func (p *planner) ends() []plan.Kind {
+	return slices.DeleteFunc(slices.Clone(p.faults), func(k plan.Kind) bool { return !k.Restarts() })
 }
 
 // learn reads the result of a plan.

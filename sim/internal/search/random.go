@@ -97,8 +97,7 @@ func (p *planner) again(first plan.Step) plan.Step {
 		return s
 	}
 	s.At += first.For + p.span(1000, 5)
-	s.After, s.AtDisk = 0, false
-	return s
+	return s.AtOnce()
 }
 
 // drafter gives steps their times and nodes.

@@ -116,7 +116,7 @@ func (s *Search) Run() (*Report, error) {
 	first := r.run(job{Plan: calm, Repeats: true})
 	report := &Report{Shape: first.Shape, Faults: make([]int, len(first.Faults)), Actions: make([]int, len(first.Actions)), Goals: make([]int, len(first.Goals))}
 	report.Returns = make([]int, len(first.Returns))
-	plans := newPlanner(s, first.Shape)
+	plans := newPlanner(s, first)
 	pool := &pool{runner: r, greeting: greetingOf(first)}
 	defer pool.close()
 

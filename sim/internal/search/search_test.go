@@ -78,7 +78,7 @@ func TestPlansKeepTheirContracts(t *testing.T) {
 		if base.Focus == 0 {
 			base = p
 		}
-	}, 600).Run()
+	}, 700).Run()
 	if len(swept) != 100 {
 		t.Errorf("the first sweep has %d plans, want five at each of 20 points", len(swept))
 	}

@@ -81,6 +81,7 @@ func (s *shrinker) removeNoise() {
 	s.try(func(p *plan.Plan) { p.Drift = 0 })
 	s.try(func(p *plan.Plan) { p.Skew = 0 })
 	s.try(func(p *plan.Plan) { p.Zeros = false })
+	s.try(func(p *plan.Plan) { p.Libraries = false })
 	s.try(func(p *plan.Plan) { p.Preempt = 0 })
 	s.try(func(p *plan.Plan) { p.Lag = 0 })
 	s.try(func(p *plan.Plan) { p.Jitter = 0 })
@@ -100,7 +101,7 @@ func (s *shrinker) removeSteps() {
 func (s *shrinker) simplifySteps() {
 	for i, step := range s.best.Steps {
 		if step.After > 0 && step.Kind != plan.Stall {
-			s.try(func(p *plan.Plan) { p.Steps[i].After, p.Steps[i].AtDisk = 0, false })
+			s.try(func(p *plan.Plan) { p.Steps[i] = p.Steps[i].AtOnce() })
 		}
 		s.try(func(p *plan.Plan) { p.Steps[i].IsFinal = false })
 		s.simplifyOptional(i)

@@ -23,6 +23,8 @@ type Event struct {
 	Text  string
 	Stack []steps.Frame
 
+	Follows bool // it is a loss of a disk that follows from an earlier one
+
 	// Of a message, whose receiver is Node.
 	From           int
 	Port, FromPort uint16
@@ -100,6 +102,19 @@ func Chain(stack []steps.Frame) string {
 		return fmt.Sprintf("%v, from %v", stack[0], stack[own])
 	}
 	return stack[0].String()
+}
+
+// InLibrary returns the end of a sentence that names the innermost functions of a stack, or "" if that is the user's own code. The
+// name of a library's file says little, and a mutex is often locked by a small helper.
+func InLibrary(stack []steps.Frame) string {
+	if source.IsUserCode("", stack[0].File) {
+		return ""
+	}
+	text := " in " + stack[0].Function
+	if len(stack) > 1 {
+		text += ", which " + stack[1].Function + " calls"
+	}
+	return text
 }
 
 // Tell returns the story of some events, with up to so many lines of logs after each step.

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -61,6 +62,21 @@ func TestALongStoryIsAbridged(t *testing.T) {
 	brief, whole := TellBriefly(events, 2, 0).Steps, Tell(events, 2, 0).Steps
 	if len(whole) != len(events) || len(brief) != 14 || brief[0].What != "put, then has put" || brief[12].Who != "each node" {
 		t.Errorf("%d steps are abridged to %+v", len(whole), brief)
+	}
+}
+
+func TestRetriesAndFollowingLossesAreAbridged(t *testing.T) {
+	events := []Event{{Kind: Fault, Node: 1, Text: "loses a folder"}}
+	events = append(events, slices.Repeat([]Event{{Kind: Fault, Node: 1, Text: "loses a file in it", Follows: true}}, 20)...)
+	events = append(events, slices.Repeat([]Event{{Kind: Note, Text: "gets"}, {Kind: Log, Node: 1}}, 20)...)
+	events = append(events, Event{Kind: Note, Text: "gives up", Stack: []steps.Frame{{Line: 2}}})
+	var got []string
+	for _, s := range TellBriefly(events, 2, 0).Steps {
+		got = append(got, s.What)
+	}
+	want := []string{"loses a folder", "gets (and 18 more notes from this line)", "gets", "gives up"}
+	if !slices.Equal(got, want) {
+		t.Errorf("the steps are %q, want %q", got, want)
 	}
 }
 

@@ -64,6 +64,9 @@ func (s *Set) Unload() {
 // IsPrivate reports whether an address is in a private variable.
 func (s *Set) IsPrivate(address uintptr) bool { return s.private.contains(address) }
 
+// IsPrivatePackage reports whether the variables of a package are private.
+func (s *Set) IsPrivatePackage(path string) bool { return s.isPrivatePackage(path) }
+
 // Initializers returns the number of functions that Initialize calls.
 func (s *Set) Initializers() int { return len(s.inits) }
 

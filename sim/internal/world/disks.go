@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"path"
 	"slices"
 	"strings"
 	"syscall"
@@ -96,8 +97,8 @@ func (e *execution) changeDisk(n *Node, s plan.Step) {
 		if s.LosesAll {
 			random = func() uint64 { return 0 }
 		}
-		for _, lost := range n.Disk.LosePower(random, func(part string) bool { return e.mayLose(n.Name + " " + part) }) {
-			e.tellDisk(n.ID, "loses "+lost, nil)
+		for _, lost := range n.Disk.LosePower(random, func(part, name string) bool { return e.mayLose(n, part, name) }) {
+			e.tell(story.Event{Kind: story.Fault, Node: n.ID, Text: e.diskText("loses " + lost.Text), Follows: lost.Follows}, nil)
 		}
 	case plan.Wipe:
 		n.Disk = e.newDisk()
@@ -111,7 +112,12 @@ func (e *execution) changeDisk(n *Node, s plan.Step) {
 }
 
 // mayLose reports whether the plan lets a power failure lose something, and notes that if it does.
-func (e *execution) mayLose(loss string) bool {
+func (e *execution) mayLose(n *Node, part, name string) bool {
+	name, isRelative := strings.CutPrefix(name, e.system.Folder+"/")
+	if !isRelative { // the names of temporary folders differ between runs
+		name = path.Base(name)
+	}
+	loss := n.Name + " " + part + " " + name
 	may := len(e.plan.OnlyLoses) == 0 || slices.Contains(e.plan.OnlyLoses, loss)
 	if may && !slices.Contains(e.Losses, loss) {
 		e.Losses = append(e.Losses, loss)
@@ -129,5 +135,10 @@ func (e *execution) damage(n *Node, s plan.Step, text string) {
 }
 
 func (e *execution) tellDisk(node int, text string, stack bubble.Stack) {
-	e.tell(story.Event{Kind: story.Fault, Node: node, Text: "its disk " + strings.ReplaceAll(text, " "+e.system.Folder+"/", " ")}, stack)
+	e.tell(story.Event{Kind: story.Fault, Node: node, Text: e.diskText(text)}, stack)
+}
+
+// diskText returns the text of a step, with names that are relative to the working directory.
+func (e *execution) diskText(text string) string {
+	return "its disk " + strings.ReplaceAll(text, " "+e.system.Folder+"/", " ")
 }

@@ -59,11 +59,11 @@ type Result struct {
 	Goals   []bool  // as in the shape
 	States  []State // in the order of their first visits
 	Points  []int   // by node ID: see plan.Plan.Focus
+	Changes []int   // by node ID: the points of the plan that have changed its disk
 
 	Lacks []string // the features of Linux that nodes have asked for in vain
 
-	// Losses name what power failures have lost, such as "node1 name db" or "node2 content log". They have no folders, whose names can
-	// differ between runs.
+	// Losses name what power failures have lost, such as "node1 name data/db" or "node2 content log".
 	Losses []string
 
 	Varies string // how its outputs differ when it is repeated; set by the search
@@ -168,10 +168,10 @@ func (w *World) begin() {
 		return
 	}
 	w.Points = make([]int, len(w.nodes))
+	w.Changes = make([]int, len(w.nodes))
 	for _, n := range w.nodes[1:] {
 		w.tellDrift(n)
-		// Nodes that seed a generator with the time must not get the same.
-		w.kernel.After(time.Duration(kernel.Mix(w.plan.Seed, uint64(n.ID))%1000*64+uint64(n.ID)), func() { w.boot(n) })
+		w.bootAfter(n, 0)
 	}
 	if len(w.conditions) == 0 {
 		w.beginPlan()

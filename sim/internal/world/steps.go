@@ -26,7 +26,7 @@ func (w *World) schedule(s plan.Step) {
 			case s.Kind == plan.Action:
 				w.act(n, s)
 			case s.After > 0:
-				w.armed = append(w.armed, s)
+				w.armed = append(w.armed, armedFault{Step: s})
 			default:
 				w.fault(n, s, nil)
 			}
@@ -73,6 +73,15 @@ func (w *World) act(n *Node, s plan.Step) {
 	})
 }
 
+// bootAfter starts a node after a span, and some microseconds that differ between nodes. Processes that seed a generator with the
+// time would otherwise get the same random timeouts, and could split every vote.
+func (e *execution) bootAfter(n *Node, d time.Duration) {
+	if n.process == nil || !e.plan.IsV1 {
+		d += time.Duration(kernel.Mix(e.plan.Seed, uint64(n.ID))%1000*64 + uint64(n.ID))
+	}
+	e.kernel.After(d, func() { e.boot(n) })
+}
+
 func (e *execution) boot(n *Node) {
 	if n.isStopped || n.IsLost || n.isRunning() {
 		return
@@ -97,24 +106,45 @@ func (e *execution) drift(n *Node) int64 {
 // FocusSpan is for how long the points after plan.Plan.Focus are counted: a few messages and syncs.
 const FocusSpan = 10 * time.Millisecond
 
+// armedFault is a fault that waits for a point.
+type armedFault struct {
+	plan.Step
+	locks []string // that it has counted
+}
+
+func (f *armedFault) counts(at kernel.Point) bool {
+	if f.AtLock {
+		return at.Lock != "" && !slices.Contains(f.locks, at.Lock)
+	}
+	return at.ChangesDisk || !f.AtDisk
+}
+
 // Point counts down the faults that wait for a point of a process.
-func (h host) Point(p *kernel.Process, atDisk bool) {
+func (h host) Point(p *kernel.Process, at kernel.Point) {
 	if since := h.planTime() - h.plan.Focus; h.plan.Focus > 0 && h.phase == inPlan && 0 <= since && since < FocusSpan {
 		h.Points[p.Machine]++
 	}
+	if at.ChangesDisk && h.phase == inPlan {
+		h.Changes[p.Machine]++
+	}
 	due := -1
 	for i := range h.armed {
-		if s := &h.armed[i]; s.Node == p.Machine && (atDisk || !s.AtDisk) {
-			s.After--
-			if s.After <= 0 {
-				due = i
-			}
+		f := &h.armed[i]
+		if f.Node != p.Machine || !f.counts(at) {
+			continue
+		}
+		if f.AtLock {
+			f.locks = append(f.locks, at.Lock)
+		}
+		f.After--
+		if f.After <= 0 {
+			due = i
 		}
 	}
 	if due < 0 {
 		return
 	}
-	s := h.armed[due]
+	s := h.armed[due].Step
 	h.armed = slices.Delete(h.armed, due, due+1)
 	h.fault(h.nodes[s.Node], s, h.stack())
 	if s.Kind == plan.Stall {
@@ -214,5 +244,5 @@ func (e *execution) crash(n *Node, s plan.Step) {
 		e.Lost++
 		return
 	}
-	e.kernel.After(s.For, func() { e.boot(n) })
+	e.bootAfter(n, s.For)
 }

@@ -122,7 +122,7 @@ func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.St
 		event.Text = "loses its connections with " + others
 	}
 	if frames, entry := stack.Frames(); len(frames) > 0 {
-		event.Text += ", before " + operation(entry)
+		event.Text += ", before " + operation(entry) + story.InLibrary(frames)
 	}
 	e.tell(event, stack)
 }

@@ -75,6 +75,6 @@ func (w *World) stop(n *Node, kind plan.Kind) {
 func (w *World) start(n *Node) {
 	n.isStopped = false
 	if w.phase != inSetup {
-		w.kernel.After(0, func() { w.boot(n) })
+		w.bootAfter(n, 0)
 	}
 }

@@ -201,7 +201,7 @@ type execution struct {
 	phase    phase
 	origin   time.Duration // when the setup has returned
 	begun    time.Duration // when the conditions have held
-	armed    []plan.Step   // wait for a point
+	armed    []armedFault
 	calm     time.Duration // no fault so far lasts longer
 	previous int           // the node of the last fault
 
