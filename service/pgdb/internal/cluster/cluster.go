@@ -56,6 +56,7 @@ const ctypes = "C.UTF-8 en_US.UTF-8 C"
 //   - The backends, because one that is stopped would delay the shutdown.
 //
 // PostgreSQL gets only relative paths, because it interprets commas, quotes and more in them. That of the socket starts in data.
+// It is absolute where that is harmless, because tests find the server with SHOW unix_socket_directories.
 const supervisor = `
 trap '' PIPE
 bin=$1 folder=$2 order=
@@ -73,7 +74,11 @@ if [ "$order" = initdb ] && create; then
 	read -r order
 fi
 if [ "$order" = start ]; then
-	("$bin/postgres" -D data -k .. "$@" & echo $! >pid; wait; : >ended) </dev/null >log 2>&1 &
+	case $folder in
+	[!/]* | *[!A-Za-z0-9/._-]*) socket=.. ;;
+	*) socket=$folder ;;
+	esac
+	("$bin/postgres" -D data -k "$socket" "$@" & echo $! >pid; wait; : >ended) </dev/null >log 2>&1 &
 	backends=
 	while read -r pid; do backends="$backends $pid"; done
 	until [ -s pid ]; do sleep 1; done
