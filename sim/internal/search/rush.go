@@ -58,8 +58,8 @@ func (p *planner) allActions() (names []string) {
 func (p *planner) stallUntil(end plan.Step, action time.Duration) []plan.Step {
 	stall := plan.Step{At: action, Kind: plan.Stall, Node: 1 + p.IntN(p.shape.Nodes)}
 	if p.IntN(3) == 0 {
-		stall.After, stall.AtDisk = int(p.spread(1, 4)), true
-		stall.For = p.span(1000, 100) // enough for an answer
+		stall.After, stall.AtDisk = int(p.spread(1, 2)), true // a write, or its sync
+		stall.For = p.span(1000, 100)                         // enough for an answer
 	} else {
 		stall.After, stall.AtLock = 1+p.IntN(pick(p, 8, 32, 32, 128)), true
 		stall.For = p.span(100, 20) // enough for a periodic flush
