@@ -41,7 +41,7 @@ func (m *Limit) Bytes() int64 { return cmp.Or(*m.limit, m.machine) }
 func (m *Limit) measure(held int64) {
 	m.held = held
 	resident := cmp.Or(procStatus("VmRSS"), held)
-	m.overhead = max(m.overhead, resident-held)
+	m.overhead = max(m.overhead, resident-held, procStatus("RssFile")) // the difference is too small while the runtime holds untouched pages
 	if *m.limit == 0 {
 		m.machine = (resident + max(0, available())) / 16 * 15 // the rest is for the report, and for others
 	}
