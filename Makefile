@@ -33,7 +33,10 @@ FOREIGN = $(filter ./examples/%,$(NESTED))
 OWN = $(filter-out $(FOREIGN),$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
-NIGHTLY := newest cross weakhash installable foreign systems workers compared quint crowd released
+NIGHTLY := references newest cross weakhash installable foreign systems workers compared quint crowd released
+
+# The slowest long tests of explorer and algos. CI runs them only in their quick form, if they have one.
+REFERENCES := ^Test(Table|ReducedRandomSystems|ReducedAgreesWithTheReference|EngineAgreesOnEveryAlgorithm|SymmetryAgreesWithTheReference|Random(Shifts|Choices|Efforts)|ShiftsFindConstants)$$
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
@@ -181,7 +184,10 @@ race: ## the quick tests of what runs in several goroutines, under the race dete
 	go $(TEST) -race -timeout 20m $(CONCURRENT)
 
 test: ## the long tests of the main module
-	CAULK_LONG=1 go $(TEST) -timeout 30m $(LONG)
+	CAULK_LONG=1 go $(TEST) -timeout 30m -skip '$(REFERENCES)' $(LONG)
+
+references: ## the largest settings of the algorithms, and the slowest comparisons of the engine with its reference
+	CAULK_LONG=1 go $(TEST) -timeout 30m -run '$(REFERENCES)' $(LONG)
 
 weakhash: ## the search with a hash that tells almost no two states apart finds the same
 	CAULK_LONG=1 go $(TEST) -tags weakhash -run 'Agree|Golden|Random|Copies' -skip 'Reduced|Matter|^TestReference' ./explorer
