@@ -118,7 +118,7 @@ func failureOf(f *search.Failure, notes ...string) *testcall.Failure {
 	return &testcall.Failure{
 		Property: f.Property, Reason: f.Reason, Word: f.Plan.Word(), File: kept.File(f.Property),
 		Story: told, StoryText: story.Text(told), Notes: append(notes, lacksNotes(f.Lacks)...),
-		Abridged: story.Text(story.TellBriefly(f.Events, f.Shape.Nodes, logsInText)) + noiseNote(f.Plan.Noise),
+		Abridged: story.Text(story.TellBriefly(f.Events, f.Shape.Nodes, logsInText)) + noiseNote(f.Plan.Noise) + raceNote(f.Race),
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/sim/internal/plan"
@@ -27,6 +28,7 @@ func neverExplored(o Options) string {
 		disk = "errors of close, stat, mkdir and remove; data of a failed sync that can still be read after a restart; "
 	}
 	return "never explored: " + lost + "switches in a library on its caller's goroutine" + switches + " (Options.Packages); functions such as atomic.AddInt32 in libraries; data races; " +
+		"a range that gets to a key which is added during it, in a small map or one with pointers as keys; " +
 		shared + "what happens after the last check; corrupt packets; " +
 		disk + "faults at a load or store in a mapped file; file systems on which a new file needs a sync of its folder"
 }
@@ -148,4 +150,18 @@ func noiseNote(n plan.Noise) string {
 		return ""
 	}
 	return "on this path, " + strings.Join(list, "; ") + "\n"
+}
+
+// raceNote returns a line that says where a race is, or "".
+func raceNote(stack bubble.Stack) string {
+	if len(stack) == 0 {
+		return ""
+	}
+	frames, _ := stack.Frames()
+	var lines []string
+	for _, f := range frames[:min(len(frames), 4)] {
+		lines = append(lines, f.String())
+	}
+	line := strings.Join(lines, ", from ")
+	return "the violation also happens if goroutines are preempted only before " + printable.Line(line) + ": look for a race there\n"
 }

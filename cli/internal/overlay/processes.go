@@ -20,8 +20,9 @@ var processEdits = []edit{
 	{"internal/runtime/maps/map.go", header(`\(m \*Map\)`, `PutSlot`), 1, `${0} if CaulkSorts != nil { caulkAssign(typ, key) };`},
 	{"internal/runtime/maps/runtime.go", header(``, `runtime_mapassign`), 1, `${0} if CaulkSorts != nil { caulkAssign(typ, key) };`},
 	{"internal/runtime/maps/runtime_fast64.go", header(``, `runtime_mapassign_fast64ptr`), 1, `${0} if CaulkSorts != nil { caulkAssignPointer(typ, key) };`},
-	{"sync/map.go", `(return )?m\.m\.(Store|LoadOrStore|Swap)\(`, 3, `caulkAssign(key); ${0}`},
-	{"sync/map.go", `m\.m\.Range\(f\)`, 1, `if caulk.CaulkIsIsolated() { m.caulkRange(f); return }; ${0}`},
+	{"sync/map.go", `\tm isync\.HashTrieMap\[any, any\]`, 1, `${0}; caulkHasAddresses bool`},
+	{"sync/map.go", `(return )?m\.m\.(Store|LoadOrStore|Swap)\(`, 3, `m.caulkAssign(key); ${0}`},
+	{"sync/map.go", `m\.m\.Range\(f\)`, 1, `if caulk.CaulkIsIsolated() && m.caulkHasAddresses { m.caulkRange(f); return }; ${0}`},
 
 	// No caller can tell what these caches contain. They need the real collector, with its cleanups, or they would grow for ever.
 	{"unique/handle.go", `(?m)^func Make\[.*\{`, 1, unseen},

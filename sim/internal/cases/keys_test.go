@@ -27,7 +27,15 @@ func TestOrdersDoNotDependOnAddresses(t *testing.T) {
 		"contexts":   orderOfCancellations,
 	} {
 		t.Run(name, func(t *testing.T) {
-			passes(t, isolated(0, 3), alone(func(w *sim.World) { w.Cover(fmt.Sprint(order())) }))
+			orders := map[string]bool{}
+			passes(t, isolated(0, 3), alone(func(w *sim.World) {
+				text := fmt.Sprint(order())
+				orders[text] = true
+				w.Cover(text)
+			}))
+			if len(orders) == 1 && name != "contexts" { // the standard library has no choices
+				t.Error("all executions have the same order")
+			}
 		})
 	}
 }

@@ -2,10 +2,14 @@ package cases
 
 import (
 	"fmt"
+	"net"
 	"net/http"
 	"os"
+	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/sim"
 )
@@ -66,4 +70,44 @@ func TestAMissedGoalComesWithAnExecution(t *testing.T) {
 		w.Sometimes("goal")
 	})
 	contains(t, r.Text, "is never reached", "to see why", "-caulk.path=")
+}
+
+func TestAStoryNamesTheLineOfARace(t *testing.T) {
+	var line int
+	r := violates(t, only(0, 300), "once", alone(func(w *sim.World) {
+		var taken atomic.Bool
+		var winners atomic.Int32
+		for range 2 {
+			go func() {
+				if taken.Load() {
+					return
+				}
+				_, _, line, _ = runtime.Caller(0)
+				taken.Store(true)
+				n := winners.Add(1)
+				if n > 1 {
+					w.Fail("once", "both have won")
+				}
+			}()
+		}
+	}))
+	contains(t, r.Text, fmt.Sprint("preempted only before story_test.go:", line+1))
+}
+
+func TestNobodyGetsAMessageOnAClosedConnection(t *testing.T) {
+	r := violates(t, only(0, 1), "told", func(w *sim.World) {
+		w.Node(func(*sim.Node) {
+			c := must(must(net.Listen("tcp", ":80")).Accept())
+			time.Sleep(10 * time.Millisecond)
+			c.Write([]byte("too late"))
+		})
+		w.Node(func(*sim.Node) {
+			dial().Close()
+			time.Sleep(20 * time.Millisecond)
+			w.Fail("told", "the end")
+		})
+	})
+	if strings.Contains(r.Text, `gets "too late"`) {
+		t.Error("the story says that the message has arrived")
+	}
 }

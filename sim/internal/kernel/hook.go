@@ -96,6 +96,17 @@ func (k *Kernel) Point(at Point) {
 	if k.noise.Preempt > 0 && k.drawFor(p)%uint64(k.noise.Preempt) == 0 {
 		k.Yield()
 	}
+	if k.noise.PreemptAt != "" && k.noise.PreemptAt == k.lineOf(at) {
+		k.Preempted = bubble.CurrentStack()
+		k.yieldToAll()
+	}
+}
+
+func (k *Kernel) lineOf(at Point) string {
+	if at.Line != "" {
+		return at.Line
+	}
+	return k.sites.innermostLine()
 }
 
 // abort takes the place of what would end the program, or leave the simulation.

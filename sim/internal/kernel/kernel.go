@@ -35,7 +35,8 @@ type Host interface {
 // Point is what a goroutine is about to do at a point.
 type Point struct {
 	ChangesDisk bool
-	Lock        string // the line, if it locks a mutex
+	Locks       bool   // a mutex
+	Line        string // as in Entry; empty for a system call
 }
 
 // The properties that a kernel checks.
@@ -57,6 +58,8 @@ type Kernel struct {
 	Variables   *variables.Set // of which each process has its own; can be nil
 	Memory      uint64         // the limit of the live heap, in bytes
 	LacksMemory bool           // that limit has ended the execution
+
+	Preempted bubble.Stack // of the last goroutine at plan.Noise.PreemptAt
 
 	host  Host
 	noise plan.Noise

@@ -45,7 +45,6 @@ type Site struct {
 	point      Point
 	library    int // the number of its package, or 0 if that is no library
 	line       int
-	place      string // as Entry.Line
 
 	// hash names a random stream. It has no line, so that most edits of the code leave a kept plan intact, and no function, whose
 	// name depends on inlining, and so differs in a build for a debugger.
@@ -107,10 +106,10 @@ func (all *Sites) classify(e *bubble.Event) *Site {
 		s.library = all.number(o.Package)
 	}
 	if o.File != "" {
-		s.place = fmt.Sprintf("%s:%d", path.Base(o.File), o.Line)
+		s.point.Line = fmt.Sprintf("%s:%d", path.Base(o.File), o.Line)
 	}
 	if e.Op == "Lock" || e.Op == "RLock" {
-		s.point.Lock = s.place
+		s.point.Locks = true
 		s.isOptional = o.IsLibrary() && all.variables != nil && all.variables.IsPrivatePackage(o.Package)
 	}
 	all.Unused = slices.DeleteFunc(all.Unused, o.IsIn)
@@ -161,7 +160,7 @@ func (t *Trace) add(now time.Duration, p *Process, s *Site) {
 		t.HasMet = true
 	}
 	if t.Records && len(t.Entries) < maxEntries {
-		t.Entries = append(t.Entries, Entry{now, p.Machine, s.place, t.Hash})
+		t.Entries = append(t.Entries, Entry{now, p.Machine, s.point.Line, t.Hash})
 	}
 }
 

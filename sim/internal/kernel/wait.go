@@ -43,6 +43,13 @@ func (k *Kernel) Yield() {
 	k.park()
 }
 
+// yieldToAll lets the other goroutines run until all are blocked.
+func (k *Kernel) yieldToAll() {
+	k.current.priority = 0
+	k.ready = append(k.ready, k.current)
+	k.park()
+}
+
 // Halt blocks the caller for ever.
 func (k *Kernel) Halt() { k.park() }
 

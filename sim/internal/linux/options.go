@@ -86,7 +86,7 @@ func getsockopt(c call, d *descriptor) (int, syscall.Errno) {
 		value = tcpInfo(d)
 	default:
 		if c.Kernel.IsV1 || o.level > syscall.IPPROTO_TCP {
-			return c.lacks(fmt.Sprint("the socket options of level ", o.level), syscall.ENOPROTOOPT)
+			return c.lacks(fmt.Sprint("the socket option ", o.name, " of level ", o.level), syscall.ENOPROTOOPT)
 		}
 	}
 	raw, _ := binary.Append(nil, binary.NativeEndian, value) // each has a fixed size

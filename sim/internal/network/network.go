@@ -112,12 +112,13 @@ func (net *Network) isLossy(from, to *Host) bool {
 // passes reports whether a packet arrives that is due now.
 func (net *Network) passes(from, to *Host, m Message) bool {
 	l := net.Link(from.ID, to.ID)
-	m.IsLost = to.isOff || l.IsSevered || l.Cut > net.clock.Now() || net.isLossy(from, to)
+	isDropped := to.isOff || l.IsSevered || l.Cut > net.clock.Now() || net.isLossy(from, to)
 	if net.Observe != nil && len(m.Data) > 0 {
 		m.From, m.To = from.ID, to.ID
+		m.IsLost = m.IsLost || isDropped
 		net.Observe(m)
 	}
-	return !m.IsLost
+	return !isDropped
 }
 
 // Host is a machine on the network.

@@ -284,7 +284,10 @@ func (s *Socket) transmit() {
 			net.clock.After(wait, s.transmit)
 			return
 		}
-		if !net.passes(s.host, s.target, Message{Port: s.Remote.Port(), FromPort: s.Local.Port(), Sent: first.sent, Data: first.data}) || first.kind == syn && s.target.isBusy(s) {
+		m := Message{Port: s.Remote.Port(), FromPort: s.Local.Port(), Sent: first.sent, Data: first.data}
+		m.IsLost = s.peer != nil && s.peer.isClosed // no process gets it, even if it reaches the host
+		passes := net.passes(s.host, s.target, m)
+		if !passes || first.kind == syn && s.target.isBusy(s) {
 			s.retry()
 			return
 		}

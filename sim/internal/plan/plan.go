@@ -44,6 +44,9 @@ type Noise struct {
 
 	// Libraries makes it a point when any library locks a mutex, if each process has its own variables of that library.
 	Libraries bool `json:",omitzero"`
+
+	// PreemptAt is a line, such as "pay.go:12", before which a goroutine always lets all others run. It is not stored, because lines move.
+	PreemptAt string `json:"-"`
 }
 
 // Step is a fault or an action.

@@ -14,10 +14,10 @@ import (
 // planner makes the plans of a search. It has five strategies: random.go, rush.go, start.go, sweep.go and guide.go.
 type planner struct {
 	*rand.Rand
-	search  *Search
-	shape   plan.Shape
-	faults  []plan.Kind // that can happen in this shape
-	changes int         // the most changes of one disk in an execution without faults and actions
+	search *Search
+	shape  plan.Shape
+	faults []plan.Kind   // that can happen in this shape
+	calm   *world.Result // of the execution without faults and actions
 
 	asked  int
 	made   int         // by the strategies that are not set aside
@@ -28,12 +28,9 @@ type planner struct {
 
 func newPlanner(s *Search, calm *world.Result) *planner {
 	shape := calm.Shape
-	p := &planner{Rand: rand.New(rand.NewPCG(s.Seed, 0)), search: s, shape: shape, guide: guide{byHash: map[uint64]*state{}}}
+	p := &planner{Rand: rand.New(rand.NewPCG(s.Seed, 0)), search: s, shape: shape, calm: calm, guide: guide{byHash: map[uint64]*state{}}}
 	p.faults = slices.DeleteFunc(slices.Clone(s.Faults), func(k plan.Kind) bool { return shape.Nodes < 2 && !k.IsLocal() })
 	p.shape.Actions = slices.DeleteFunc(slices.Clone(shape.Actions), func(a plan.ActionShape) bool { return a.Times == 0 })
-	for _, n := range calm.Changes {
-		p.changes = max(p.changes, n)
-	}
 	return p
 }
 

@@ -59,7 +59,7 @@ func (r *runner) run(j job) *world.Result {
 func (s *Search) newRunner() *runner {
 	if s.IsIsolated {
 		return &runner{test: s.Test, causes: "The usual causes are a package-level variable of a _test.go file or of Options.Shared, " +
-			"a variable outside of the setup, and code that hashes or sorts addresses, such as a range over more than 1,024 keys that are pointers."}
+			"a variable outside of the setup, and code that hashes or sorts addresses, such as a range over hundreds of keys that are pointers."}
 	}
 	return &runner{test: s.Test, causes: "Set Options.Isolate: the usual cause is a package-level variable, which all nodes and executions share without it. " +
 		"Others are a variable outside of the setup, and a range over a map with more than eight keys that are pointers."}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/world"
 )
@@ -86,7 +87,8 @@ type Report struct {
 type Failure struct {
 	Plan plan.Plan
 	*world.Result
-	Original int // the steps before shrinking
+	Original int          // the steps before shrinking
+	Race     bubble.Stack // see findRace
 }
 
 // Refusal is an execution that cannot be simulated, or that differs when it is repeated.
@@ -230,6 +232,9 @@ func (s *Search) explain(r *runner, report *Report, p plan.Plan, result *world.R
 		return &Refusal{p, r.unrepeatable(result)}
 	}
 	report.Failure.Original = original
+	if !s.KeepsSteps {
+		report.Failure.Race = findRace(r.test, report.Failure)
+	}
 	return nil
 }
 

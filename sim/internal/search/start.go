@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/caulk-go/caulk/sim/internal/plan"
@@ -16,15 +17,21 @@ const (
 )
 
 func (p *planner) canInterruptStart() bool {
-	return len(p.ends()) > 0 && p.asked/startEvery < triesPerChange*p.changes
+	return len(p.interruptions()) > 0 && p.asked/startEvery < triesPerChange*p.calm.Changes
 }
 
-// interruptedStart returns a plan with random actions, in which the nodes end at one of the changes that they make to their disks
-// without being asked. All end at the same change, because the others would repair a single node.
+func (p *planner) interruptions() []plan.Kind {
+	return slices.DeleteFunc(slices.Clone(p.faults), func(k plan.Kind) bool { return k != plan.Crash && k != plan.Power && !k.IsOfDisk() })
+}
+
+// interruptedStart returns a plan with random actions, in which the nodes have a fault at one of the changes that they make to their
+// disks without being asked. All have it at the same change, because the others would repair a single node.
 func (p *planner) interruptedStart() plan.Plan {
 	made := p.random()
 	made.Steps = slices.DeleteFunc(made.Steps, func(s plan.Step) bool { return s.Kind != plan.Action })
-	end := plan.Step{Kind: pick(p, p.ends()...), Node: plan.All, After: 1 + p.IntN(p.changes), AtDisk: true, For: p.span(1000, 10)}
-	made.Steps = append(made.Steps, p.detail(end))
+	early := cmp.Or(p.calm.ChangesAtStart, p.calm.Changes)
+	changes := pick(p, early, early, p.calm.Changes) // a start can go on in the background
+	fault := plan.Step{Kind: pick(p, p.interruptions()...), Node: plan.All, After: 1 + p.IntN(changes), AtDisk: true, For: p.span(1000, 10)}
+	made.Steps = append(append(made.Steps, p.detail(fault)), p.aftermath(fault)...)
 	return p.finish(made)
 }

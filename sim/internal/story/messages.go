@@ -76,6 +76,9 @@ func preview(data []byte, width int) string {
 		return `"` + steps.Shorten(strings.Join(strings.Fields(head), " "), width) + `"`
 	}
 	words := slices.DeleteFunc(strings.FieldsFunc(head, isBinary), func(word string) bool { return len(word) < shortestWord })
+	if len(words) == 0 && width == widthInReplay {
+		return fmt.Sprintf("%s (% .32x)", printable.Plural(int64(len(data)), "byte"), data)
+	}
 	if len(words) == 0 || width == widthInDiagram {
 		return printable.Plural(int64(len(data)), "byte")
 	}

@@ -59,7 +59,9 @@ type Result struct {
 	Goals   []bool  // as in the shape
 	States  []State // in the order of their first visits
 	Points  []int   // by node ID: see plan.Plan.Focus
-	Changes []int   // by node ID: the points of the plan that have changed its disk
+
+	// The most points at which one node has changed its disk: in the whole plan, and before its function has first returned.
+	Changes, ChangesAtStart int
 
 	Lacks []string // the features of Linux that nodes have asked for in vain
 
@@ -70,6 +72,7 @@ type Result struct {
 
 	Trace, Outputs kernel.Trace  `json:"-"`
 	Events         []story.Event `json:"-"`
+	Preempted      bubble.Stack  `json:"-"` // see kernel.Kernel
 }
 
 // State is a visit of an abstract state.
@@ -115,7 +118,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e.system.Close()
 	r := e.Result
 	r.Trace, r.Hash = k.Trace, kernel.Mix(k.Trace.Hash, kernel.Hash(r.Property))
-	r.Outputs, r.LacksMemory = k.Outputs, k.LacksMemory
+	r.Outputs, r.LacksMemory, r.Preempted = k.Outputs, k.LacksMemory, k.Preempted
 	r.Work, r.Simulated, r.WasStuck = k.Work+startCost, e.now(), k.WasStuck()
 	return &r
 }
@@ -168,7 +171,6 @@ func (w *World) begin() {
 		return
 	}
 	w.Points = make([]int, len(w.nodes))
-	w.Changes = make([]int, len(w.nodes))
 	for _, n := range w.nodes[1:] {
 		w.tellDrift(n)
 		w.bootAfter(n, 0)

@@ -76,8 +76,14 @@ func (w *World) act(n *Node, s plan.Step) {
 // bootAfter starts a node after a span, and some microseconds that differ between nodes. Processes that seed a generator with the
 // time would otherwise get the same random timeouts, and could split every vote.
 func (e *execution) bootAfter(n *Node, d time.Duration) {
-	if n.process == nil || !e.plan.IsV1 {
-		d += time.Duration(kernel.Mix(e.plan.Seed, uint64(n.ID))%1000*64 + uint64(n.ID))
+	id := uint64(n.ID)
+	own, common := kernel.Mix(e.plan.Seed, id), kernel.Mix(e.plan.Seed, 0)
+	switch {
+	case !e.plan.IsV1:
+		slot := (id*(common|1) + common>>32) % 64                                       // an odd factor gives each ID another one
+		d += time.Duration(slot*1000+250+own%500) * 1e6 / time.Duration(1e6+e.drift(n)) // on its own clock
+	case n.process == nil:
+		d += time.Duration(own%1000*64 + id)
 	}
 	e.kernel.After(d, func() { e.boot(n) })
 }
@@ -114,7 +120,7 @@ type armedFault struct {
 
 func (f *armedFault) counts(at kernel.Point) bool {
 	if f.AtLock {
-		return at.Lock != "" && !slices.Contains(f.locks, at.Lock)
+		return at.Locks && !slices.Contains(f.locks, at.Line)
 	}
 	return at.ChangesDisk || !f.AtDisk
 }
@@ -124,8 +130,13 @@ func (h host) Point(p *kernel.Process, at kernel.Point) {
 	if since := h.planTime() - h.plan.Focus; h.plan.Focus > 0 && h.phase == inPlan && 0 <= since && since < FocusSpan {
 		h.Points[p.Machine]++
 	}
-	if at.ChangesDisk && h.phase == inPlan {
-		h.Changes[p.Machine]++
+	if at.ChangesDisk && h.phase == inPlan && p.Machine > 0 {
+		n := h.nodes[p.Machine]
+		n.changes++
+		h.Changes = max(h.Changes, n.changes)
+		if !n.wasUp {
+			h.ChangesAtStart = max(h.ChangesAtStart, n.changes)
+		}
 	}
 	due := -1
 	for i := range h.armed {
@@ -134,7 +145,7 @@ func (h host) Point(p *kernel.Process, at kernel.Point) {
 			continue
 		}
 		if f.AtLock {
-			f.locks = append(f.locks, at.Lock)
+			f.locks = append(f.locks, at.Line)
 		}
 		f.After--
 		if f.After <= 0 {

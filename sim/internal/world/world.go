@@ -47,6 +47,7 @@ type Node struct {
 	process   *kernel.Process // the last one; nil before the first
 	wasUp     bool            // in any process
 	isStopped bool            // by the test
+	changes   int             // of its disk
 }
 
 // isAwaited reports whether a node is not up, and is meant to be.
