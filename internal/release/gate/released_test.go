@@ -69,9 +69,10 @@ func TestReleasedTests(t *testing.T) {
 			compare := func(runner, dir string) {
 				name := runner + ":" + strings.ReplaceAll(dir, "/", ":")
 				reasons := listed.take(name + " ")
+				hanging := slices.Sorted(maps.Keys(reasons.take("skip ")))
 				t.Run(name, func(t *testing.T) {
 					s := subject{now, t, filepath.Join(user.dir, dir)}
-					for _, problem := range unexplained(s.differences(old, user.dir, runner), reasons) {
+					for _, problem := range unexplained(s.differences(old, user.dir, runner, hanging), reasons) {
 						t.Error(problem)
 					}
 				})
@@ -103,15 +104,15 @@ func (f facts) take(prefix string) facts {
 
 // differences returns the tests of the subject's folder whose verdict differs from that with their
 // release. Only those that do not pass today are run with the release.
-func (s subject) differences(old version, userRoot, runner string) map[string]testRun {
+func (s subject) differences(old version, userRoot, runner string, skipped []string) map[string]testRun {
 	s.importing(s.version, userRoot).prune()
-	today := s.runTests(runner, nil)
+	today := s.runTests(runner, skipped)
 	passed := topLevel(today, "pass")
 	if len(topLevel(today, "fail", "skip")) == 0 {
 		s.t.Logf("%d tests pass", len(passed))
 		return nil
 	}
-	before := s.importing(old, userRoot).runTests(runner, passed)
+	before := s.importing(old, userRoot).runTests(runner, slices.Concat(skipped, passed))
 	s.t.Logf("%d tests pass; these do not pass with the release: %v", len(passed), topLevel(before, "fail", "skip"))
 	return changedVerdicts(before, today)
 }
