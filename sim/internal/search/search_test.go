@@ -142,3 +142,26 @@ func TestOnlyAFewFirstExecutionsMayDiffer(t *testing.T) {
 		}
 	}
 }
+
+func TestShrinkingRemovesActionsThatOnlyAddPoints(t *testing.T) {
+	// Each action is a point, and a crash after the first one is a violation.
+	judge := toy(func(p plan.Plan, r *world.Result) {
+		i := slices.IndexFunc(p.Steps, func(s plan.Step) bool { return s.Kind == plan.Crash })
+		if i < 0 || i+p.Steps[i].After >= len(p.Steps) {
+			return
+		}
+		crash := p.Steps[i]
+		r.Fired = map[time.Duration]time.Duration{crash.At: p.Steps[i+crash.After].At}
+		if i > 0 || crash.After > 1 {
+			r.Property = "durable"
+		}
+	})
+	p := plan.Plan{Steps: []plan.Step{{Kind: plan.Crash, After: 4}}}
+	for i := range time.Duration(4) {
+		p.Steps = append(p.Steps, plan.Step{At: (i + 1) * time.Second, Kind: plan.Action})
+	}
+	shrunk := shrink(judge, p, judge.Execute(p, world.Options{}))
+	if len(shrunk.Steps) != 2 {
+		t.Errorf("it is shrunk to %+v", shrunk.Steps)
+	}
+}

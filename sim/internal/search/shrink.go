@@ -28,6 +28,7 @@ func shrink(test Executor, p plan.Plan, result *world.Result) plan.Plan {
 		s.removeNoise()
 		s.removeSteps()
 		s.simplifySteps()
+		s.removeWaits()
 		if s.best.Equal(before) {
 			break
 		}
@@ -95,6 +96,22 @@ func (s *shrinker) removeSteps() {
 		for end := len(s.best.Steps); end > 0; end -= size {
 			s.try(func(p *plan.Plan) { p.Steps = slices.Delete(p.Steps, max(0, end-size), end) })
 		}
+	}
+}
+
+// removeWaits gives a fault that waits for a point the time of that point instead. The actions that only lead up to its count can then
+// be removed. It goes backwards, because a step moves to a later place.
+func (s *shrinker) removeWaits() {
+	for i, step := range slices.Backward(s.best.Steps) {
+		at := s.result.Fired[step.At]
+		if step.After == 0 || step.Kind == plan.Stall || at < step.At+world.FocusSpan { // a point that comes at once is worth telling
+			continue
+		}
+		s.try(func(p *plan.Plan) {
+			p.Steps[i] = step.AtOnce()
+			p.Steps[i].At = at
+			sortSteps(p.Steps)
+		})
 	}
 }
 

@@ -63,6 +63,9 @@ type Result struct {
 	// The most points at which one node has changed its disk: in the whole plan, and before its function has first returned.
 	Changes, ChangesAtStart int
 
+	// Fired has the times at which faults have got to their points, by the times of their steps.
+	Fired map[time.Duration]time.Duration
+
 	Lacks []string // the features of Linux that nodes have asked for in vain
 
 	// Losses name what power failures have lost, such as "node1 name data/db" or "node2 content log".
@@ -97,6 +100,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	k.Variables, k.Memory = t.Variables, t.Memory
 	e.kernel = k
 	e.Faults = make([]int, len(plan.Faults()))
+	e.Fired = map[time.Duration]time.Duration{}
 	e.network = network.New(k, p.Jitter)
 	e.network.Splits, e.network.IsV1 = p.Splits, p.IsV1
 	e.network.HasPrivate = t.Variables != nil // a test that is older than Isolate can rely on a single address

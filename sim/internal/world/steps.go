@@ -157,6 +157,7 @@ func (h host) Point(p *kernel.Process, at kernel.Point) {
 	}
 	s := h.armed[due].Step
 	h.armed = slices.Delete(h.armed, due, due+1)
+	h.Fired[s.At] = h.planTime()
 	h.fault(h.nodes[s.Node], s, h.stack())
 	if s.Kind == plan.Stall {
 		h.kernel.Sleep(s.For)
