@@ -48,7 +48,7 @@ func TestAFlushBesideAStalledGoroutine(t *testing.T) {
 }
 
 func TestACrashLateInTheFirstStart(t *testing.T) {
-	violates(t, only(sim.AllFaults&^sim.PowerFailures, 800), "it starts again", alone(func(w *sim.World) {
+	violates(t, only(sim.AllFaults&^sim.PowerFailures, 400), "it starts again", alone(func(w *sim.World) {
 		names := must(os.ReadDir("."))
 		if len(names) == 24 {
 			w.Fail("it starts again", "only the last folder is missing")

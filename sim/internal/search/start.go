@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"math/rand/v2"
 	"slices"
 
 	"github.com/caulk-go/caulk/sim/internal/plan"
@@ -29,9 +30,18 @@ func (p *planner) interruptions() []plan.Kind {
 func (p *planner) interruptedStart() plan.Plan {
 	made := p.random()
 	made.Steps = slices.DeleteFunc(made.Steps, func(s plan.Step) bool { return s.Kind != plan.Action })
-	early := cmp.Or(p.calm.ChangesAtStart, p.calm.Changes)
-	changes := pick(p, early, early, p.calm.Changes) // a start can go on in the background
-	fault := plan.Step{Kind: pick(p, p.interruptions()...), Node: plan.All, After: 1 + p.IntN(changes), AtDisk: true, For: p.span(1000, 10)}
+	fault := plan.Step{Kind: pick(p, p.interruptions()...), Node: plan.All, After: p.nextChange(), AtDisk: true, For: p.span(1000, 10)}
 	made.Steps = append(append(made.Steps, p.detail(fault)), p.aftermath(fault)...)
 	return p.finish(made)
+}
+
+// nextChange returns the number of a change. Two of three plans go through those of the node's function, in a random order without
+// repeats. The third takes any, because a start can go on in the background.
+func (p *planner) nextChange() int {
+	turn := p.asked / startEvery
+	if turn%3 == 2 {
+		return 1 + p.IntN(p.calm.Changes)
+	}
+	order := rand.New(rand.NewPCG(p.search.Seed, 1)).Perm(cmp.Or(p.calm.ChangesAtStart, p.calm.Changes))
+	return 1 + order[(turn-turn/3)%len(order)]
 }
