@@ -55,8 +55,8 @@ const ctypes = "C.UTF-8 en_US.UTF-8 C"
 //   - "start", which runs the server.
 //   - The backends, because one that is stopped would delay the shutdown.
 //
-// PostgreSQL gets only relative paths, because it interprets commas, quotes and more in them. That of the socket starts in data.
-// It is absolute where that is harmless, because tests find the server with SHOW unix_socket_directories.
+// PostgreSQL interprets commas, quotes and more in a path, so it gets relative ones; that of the socket starts in data. But if the
+// folder has a plain name, the socket's path is absolute, because tests find the server with SHOW unix_socket_directories.
 const supervisor = `
 trap '' PIPE
 bin=$1 folder=$2 order=
