@@ -24,7 +24,7 @@ func Changed() []string { return ownModule().changed }
 // Unseen returns the private variables to which the package's tests assign outside of a function that has a *sim.Node, sorted.
 func (s *Set) Unseen() (names []string) {
 	for _, v := range ownModule().assigned {
-		if s.isPrivatePackage(v.pkg) {
+		if s.IsPrivatePackage(v.pkg) {
 			names = append(names, v.String())
 		}
 	}

@@ -46,7 +46,7 @@ func Find(shared []string) (*Set, error) {
 	}
 	flag.Visit(func(f *flag.Flag) { s.flags = append(s.flags, setting{f.Name, f.Value.String()}) })
 	s.addCode(functions, o)
-	s.Unused, s.isPrivatePackage = slices.Clone(o.unused), o.isPrivate
+	s.Unused, s.IsPrivatePackage = slices.Clone(o.unused), o.isPrivate
 	return s, nil
 }
 

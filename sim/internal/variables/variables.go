@@ -27,7 +27,8 @@ type Set struct {
 	flags   []setting // of the test binary, which each process gets, too
 	inits   []initializer
 
-	isPrivatePackage func(path string) bool
+	// IsPrivatePackage reports whether the variables of a package are private.
+	IsPrivatePackage func(path string) bool
 }
 
 type setting struct{ name, value string }
@@ -63,9 +64,6 @@ func (s *Set) Unload() {
 
 // IsPrivate reports whether an address is in a private variable.
 func (s *Set) IsPrivate(address uintptr) bool { return s.private.contains(address) }
-
-// IsPrivatePackage reports whether the variables of a package are private.
-func (s *Set) IsPrivatePackage(path string) bool { return s.isPrivatePackage(path) }
 
 // Initializers returns the number of functions that Initialize calls.
 func (s *Set) Initializers() int { return len(s.inits) }
