@@ -46,8 +46,9 @@ type Property struct {
 	// CheckStep is the Check of KindStep, and nil for all other kinds.
 	CheckStep func(before, after View) error
 
-	// Applies selects the states in which the property is tested. Nil means all. In other
-	// states, the property holds. For KindStep, it receives the state before the move.
+	// Applies selects the states in which the property is tested. Nil means all. Another state
+	// cannot violate an invariant, and does not count as reached for KindSometimes. For KindStep,
+	// Applies receives the state before the move.
 	Applies func(v View) bool
 
 	checkStart func(v View) error // see AtStart

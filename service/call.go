@@ -28,9 +28,9 @@ func Do[D any](ctx context.Context, f *Fake[D], name string, do func(*D) error, 
 	return err
 }
 
-// CallExact is a Call for a function do that depends only on the name and the arguments. It then
-// runs only once for each value of the data, which makes a search quicker. If do depends on anything
-// else, or assigns to variables of its caller, the results of the search are wrong.
+// CallExact is a Call for a function do that depends only on the fake's data, the name and the
+// arguments. caulk then runs do only once for each combination of these, which makes a search quicker. If do
+// depends on anything else, or assigns to variables of its caller, the results of the search are wrong.
 func CallExact[D, A any](ctx context.Context, f *Fake[D], name string, do func(*D) (A, error), args ...any) (A, error) {
 	return perform(ctx, f, name, fake.Exact, onData(do), args...)
 }
