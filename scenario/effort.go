@@ -13,9 +13,31 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// hasNoViolation implements Want.NoViolation.
-func hasNoViolation(r *explorer.Report) bool {
-	return r.Verdict == explorer.Holds || r.Verdict == explorer.Incomplete && endedText(r) == ""
+// checkNoViolation implements Want.NoViolation.
+func checkNoViolation(w Want, r *explorer.Report) error {
+	switch {
+	case r.Verdict == explorer.Holds:
+		return nil
+	case r.Verdict != explorer.Incomplete || endedText(r) != "":
+		return fmt.Errorf("the case wants no violation, but the verdict is %s%s", r.Verdict, endedText(r))
+	case w.Proved != nil: // the proof fails if a property is untested
+		return nil
+	case len(r.Properties) == 0:
+		return errors.New("the case checks nothing, because the system has no property: add one to System.Properties")
+	}
+	for _, p := range r.Properties {
+		if p.Kind != model.KindSometimes.String() && !wasTested(r, p) {
+			return fmt.Errorf("the property %q was never tested, because it applied to no state that was searched: "+
+				"check its condition, search further, or name a smaller setting in Want.Proved", p.Name)
+		}
+	}
+	return nil
+}
+
+// wasTested reports whether a property has applied to some state, in the system or in a smaller setting.
+func wasTested(r *explorer.Report, p explorer.PropertyReport) bool {
+	holdsIn := func(s explorer.SmallerSetting) bool { return slices.Contains(s.Holds, p.Name) }
+	return p.Tested > 0 || r.Effort != nil && slices.ContainsFunc(r.Effort.Smaller, holdsIn)
 }
 
 // endedText names the limit that has ended a search, unless it defines what was to be searched.

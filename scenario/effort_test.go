@@ -51,3 +51,44 @@ func TestWantsOfALargeSystem(t *testing.T) {
 		}
 	}
 }
+
+func TestASampleMustTestItsProperties(t *testing.T) {
+	fine := func(model.View) error { return nil }
+	never := func(model.View) bool { return false }
+	always, unreached := model.Always("always", fine), model.Sometimes("unreached", never)
+	nowhere, atEnd := model.Always("nowhere", fine).When(never), model.AtEnd("at the end", fine)
+	twoTimeouts := map[string]int{"max-timeouts": 2}
+	for name, c := range map[string]struct {
+		properties []model.Property
+		proved     map[string]int
+		says       string // empty: the case passes
+	}{
+		"no property":                     {nil, nil, "has no property"},
+		"no property, with a proof":       {nil, twoTimeouts, "the verdict is not holds"},
+		"a condition that is never true":  {[]model.Property{always, nowhere}, nil, `"nowhere" was never tested`},
+		"the same with a proof":           {[]model.Property{always, nowhere}, twoTimeouts, "the verdict is not holds"},
+		"an end that is never reached":    {[]model.Property{atEnd}, nil, `"at the end" was never tested`},
+		"an end that the proof reaches":   {[]model.Property{atEnd}, twoTimeouts, ""},
+		"a sometimes that is not reached": {[]model.Property{always, unreached.When(never)}, nil, ""},
+	} {
+		sys := model.System{Agents: []model.Node{model.Of(ticker{})}, Properties: c.properties}
+		failure := check(t, Case{System: sys, Options: explorer.Options{Depth: new(3)}, Want: Want{NoViolation: true, Proved: c.proved}}, time.Minute)
+		if (failure == "") != (c.says == "") || !strings.Contains(failure, c.says) {
+			t.Errorf("%s: want a failure with %q, got:\n%s", name, c.says, failure)
+		}
+	}
+}
+
+func TestASmallerSettingCanTestAProperty(t *testing.T) {
+	for proved, passes := range map[string]bool{"p": true, "another": false} {
+		r := &explorer.Report{
+			Verdict:    explorer.Incomplete,
+			Properties: []explorer.PropertyReport{{Name: "p", Kind: model.KindAtEnd.String()}},
+			Effort:     &explorer.Effort{Smaller: []explorer.SmallerSetting{{Holds: []string{proved}}}},
+		}
+		err := checkNoViolation(Want{NoViolation: true}, r)
+		if (err == nil) != passes {
+			t.Errorf("%s holds in a smaller setting: the error is %v", proved, err)
+		}
+	}
+}

@@ -58,7 +58,8 @@ type Want struct {
 	Verdict explorer.Verdict
 
 	// NoViolation accepts Holds, and Incomplete if only an effort, a depth or the boundary has limited the search. It is for
-	// a system that is too large to prove; see explorer.Options.Effort.
+	// a system that is too large to prove; see explorer.Options.Effort. The case still fails if there is no property, or if a
+	// property was tested neither in the system nor in a smaller setting. A Sometimes property need not be reached.
 	NoViolation bool
 
 	// Proved is a smaller setting in which a complete search must find no violation, however much work that is. It contains the values
@@ -214,8 +215,8 @@ func mismatch(w Want, r *explorer.Report, err error) string {
 		return "The case proves nothing, because its verdict is untested: fix the cause, or set Want.Verdict to explorer.Untested."
 	}
 	failure := difference(w, r)
-	if (w.NoViolation || w.Proved != nil && w.Verdict == "") && !hasNoViolation(r) {
-		failure = errors.Join(failure, fmt.Errorf("the case wants no violation, but the verdict is %s%s", r.Verdict, endedText(r)))
+	if w.NoViolation || w.Proved != nil && w.Verdict == "" {
+		failure = errors.Join(failure, checkNoViolation(w, r))
 	}
 	if w.Check != nil {
 		failure = errors.Join(failure, w.Check(r))
