@@ -1,12 +1,15 @@
 package verdict
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/service/internal/rules"
+	"github.com/caulk-go/caulk/service/internal/schedule"
 	"github.com/caulk-go/caulk/service/internal/search"
 	"github.com/caulk-go/caulk/service/internal/strategy"
 	"github.com/caulk-go/caulk/service/internal/testonly/counter"
@@ -56,6 +59,27 @@ func TestBriefNamesEverythingInFiveLines(t *testing.T) {
 	for _, r := range slices.Concat(assumed(v.Env.Test, v), unexplored(v.Env.Test, v), refutedNotes(v)) {
 		if r.brief == "" || r.applies && !strings.Contains(text, r.brief) {
 			t.Errorf("the verdict does not name %q", r.text)
+		}
+	}
+}
+
+// Users search the manual for the words of their verdict.
+func TestTheManualExplainsEveryPhrase(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/verdicts.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := sampled(t, 1200)
+	v.Complete.LongestDelay = time.Hour
+	all := slices.Concat(assumed(v.Env.Test, v), unexplored(v.Env.Test, v))
+	v.Env.Host.Control = new(schedule.Control)
+	all = append(all, uncontrolled(v.Env.Test, v)...)
+	for _, b := range boundTable {
+		all = append(all, remark{brief: b.brief})
+	}
+	for _, r := range all {
+		if !strings.Contains(string(page), "`"+r.brief+"`") {
+			t.Errorf("docs/verdicts.md does not explain %q", r.brief)
 		}
 	}
 }

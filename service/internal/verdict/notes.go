@@ -305,7 +305,7 @@ func sampleNotes(t *setup.Test, r *Verdict) remarks {
 		unmet = fmt.Sprintf(", one with %q", printable.Line(r.Samples.Unmet))
 	}
 	return remarks{
-		{cut > 0, "", fmt.Sprintf("%d of them reached the end; %d stopped when only loops were left, and the properties of the end held, then or a few turns later", r.Samples.Executions-cut-givenUp, cut)},
+		{cut > 0, "", fmt.Sprintf("%d of them reached the end; %d stopped when only loops were left, and the AtEnd properties were true, then or a few turns later", r.Samples.Executions-cut-givenUp, cut)},
 		{givenUp > 0, printable.Plural(int64(givenUp), "execution") + " did not reach the end",
 			fmt.Sprintf("warning: %d of them were given up, since their end is too far%s: let loops poll less often and repair sooner, or use model.Always", givenUp, unmet)},
 		{r.Samples.Executions < fewSamples, "", fmt.Sprintf("warning: so few executions miss most bugs that need a fault at a certain step: try -%s=%d", testcall.EffortFlag, min(10*t.Effort, testcall.MaxEffort))},
@@ -314,7 +314,7 @@ func sampleNotes(t *setup.Test, r *Verdict) remarks {
 
 // refutedNotes names a violation or a refusal that has not counted.
 func refutedNotes(r *Verdict) remarks {
-	text := fmt.Sprintf("%q was violated while a loop was held in its call, but not with more turns, so the search began again with those; "+
+	text := fmt.Sprintf("%q was violated while a loop was held in its call, but not with more turns, so the search began again with more turns; "+
 		"for loops that are really slow, allow a timeout", r.Refuted)
 	refusal := r.Env.RefusedWithSeveral
 	return remarks{
