@@ -20,9 +20,9 @@ import (
 // Finally is false. It also fails if an action or a goal never happens, if a node uses something that is not simulated, or if an
 // execution differs when it is repeated. Without caulk check, it skips the test. The test must not be parallel.
 //
-// Check first tries the paths in the test's folder under testdata/caulk, and searches near each whose execution has changed.
-// To use all cores, it runs the test again in other
-// processes, up to this call. If the environment variable CAULK_SUMMARY names a file, it appends its verdict to that.
+// Check first tries the paths in the test's folder under testdata/caulk. If such a path no longer fails, and now runs differently,
+// Check also tries small variations of that path. To use all cores, Check runs the test again in other processes, up to this call.
+// If the environment variable CAULK_SUMMARY names a file, Check appends its verdict to the file.
 func Check(t *testing.T, o Options, setup func(w *World)) {
 	t.Helper()
 	s := open(t, o, setup)

@@ -28,10 +28,12 @@ func call(method, value string) (string, error) {
 func keepsItsValue(w *sim.World) {
 	w.Node(func(*sim.Node) { go http.ListenAndServe(":80", Handler("value")) })
 	stored := false
+	succeeded := w.Sometimes("a value is stored")
 	w.Action("put", 3, func(_ *sim.Node, arg int) {
 		if _, err := call("PUT", fmt.Sprint(arg)); err == nil {
 			w.Note("has stored %d", arg)
 			stored = true
+			succeeded()
 		}
 	})
 	w.Eventually("it answers", func() error {
@@ -75,7 +77,7 @@ func TestWithoutCrashes(t *testing.T) {
 func TestWithCrashes(t *testing.T) {
 	for property, setup := range map[string]func(*sim.World){"no value is lost": keepsItsValue, history.Property: isLinearizable} {
 		t.Run(property, func(t *testing.T) {
-			r, err := sim.Explore(t, sim.Options{}, setup)
+			r, err := sim.Explore(t, sim.Options{Isolate: true}, setup)
 			if err != nil || r.Property != property {
 				t.Fatalf("the bug is not found: %v\n%s", err, r.Text)
 			}
