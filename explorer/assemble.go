@@ -63,6 +63,7 @@ func (r *reporter) report() (*Report, error) {
 		report.Coverage.NeverTested = neverTested(report)
 	}
 	report.Verdict = r.verdict(report)
+	report.Notes = append(report.Notes, r.vacuityNotes(report)...)
 	report.TimeoutLimit = r.timeoutLimit(report)
 	addSymmetry(r, report)
 	addShifts(r, report)

@@ -138,6 +138,9 @@ func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
 			p.Verdict = Holds
 		}
 	}
+	if !a.HasEffect && a.Cut == nil {
+		r.Notes = append(r.Notes, "no message has changed anything so far: check that the agents handle what they receive")
+	}
 	if len(a.Proved) > 0 {
 		proof, err := x.reportOf(a.OnSet)
 		if err != nil {

@@ -65,6 +65,7 @@ type Answer struct {
 	// Witnesses contains, by the name of a sometimes property, a search of the system that has reached it.
 	Witnesses map[string]*search.Search
 	Tested    map[string]int64 // by property, the most states of the system to which it has applied in one search
+	HasEffect bool             // some search of the system was not idle
 
 	Sample  Sample
 	Smaller []Smaller // in the order of their searches
@@ -226,6 +227,7 @@ func (e *effort) learn(s *search.Search, finder string, ended error) error {
 		return errDone
 	}
 	e.hasDelivered = e.hasDelivered || s.Sys.HasEffectiveDelivery()
+	e.HasEffect = e.HasEffect || !s.Sys.IsIdle()
 	for i, p := range s.Checker.Properties {
 		e.Tested[p.Name] = max(e.Tested[p.Name], p.Tested)
 		if p.Reached() && e.Witnesses[p.Name] == nil && ended == nil {
