@@ -13,31 +13,44 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// checkNoViolation implements Want.NoViolation.
-func checkNoViolation(w Want, r *explorer.Report) error {
-	switch {
-	case r.Verdict == explorer.Holds:
-		return nil
-	case r.Verdict != explorer.Incomplete || endedText(r) != "":
-		return fmt.Errorf("the case wants no violation, but the verdict is %s%s", r.Verdict, endedText(r))
-	case w.Proved != nil: // the proof fails if a property is untested
-		return nil
-	case len(r.Properties) == 0:
-		return errors.New("the case checks nothing, because the system has no property: add one to System.Properties")
-	}
-	for _, p := range r.Properties {
-		if p.Kind != model.KindSometimes.String() && !wasTested(r, p) {
-			return fmt.Errorf("the property %q was never tested, because it applied to no state that was searched: "+
-				"check its condition, search further, or name a smaller setting in Want.Proved", p.Name)
-		}
-	}
-	return nil
+// acceptsSample reports whether a case has Want.NoViolation, or implies it.
+func (w Want) acceptsSample() bool { return w.NoViolation || w.Proved != nil && w.Verdict == "" }
+
+// hasNoViolation implements Want.NoViolation.
+func hasNoViolation(r *explorer.Report) bool {
+	return r.Verdict == explorer.Holds || r.Verdict == explorer.Incomplete && endedText(r) == ""
 }
 
-// wasTested reports whether a property has applied to some state, in the system or in a smaller setting.
-func wasTested(r *explorer.Report, p explorer.PropertyReport) bool {
-	holdsIn := func(s explorer.SmallerSetting) bool { return slices.Contains(s.Holds, p.Name) }
-	return p.Tested > 0 || r.Effort != nil && slices.ContainsFunc(r.Effort.Smaller, holdsIn)
+// unchecked describes a property that a sample could not have found violated, and that no smaller setting has proved. proved contains
+// the results of Want.Proved. It returns "" if every property was checked.
+func unchecked(r *explorer.Report, proved []explorer.PropertyReport, properties []model.Property) string {
+	if len(r.Properties) == 0 {
+		return "The case checks nothing, because the system has no property: add one to System.Properties."
+	}
+	for _, p := range r.Properties {
+		if p.Kind == model.KindSometimes.String() || holdsSomewhere(r, proved, p.Name) {
+			continue
+		}
+		if slices.ContainsFunc(properties, func(q model.Property) bool { return q.Name == p.Name && q.Kind.Liveness() }) {
+			return fmt.Sprintf("The property %q was proved in no setting, and a sample does not check liveness: name a smaller setting in Want.Proved.", p.Name)
+		}
+		if p.Tested == 0 {
+			return fmt.Sprintf("The property %q was never tested, because it applied to no state that was searched: "+
+				"check its condition, search further, or name a smaller setting in Want.Proved.", p.Name)
+		}
+	}
+	return ""
+}
+
+// holdsSomewhere reports whether a property holds in the system, in the setting of Want.Proved, or in a smaller setting of the effort.
+func holdsSomewhere(r *explorer.Report, proved []explorer.PropertyReport, name string) bool {
+	for _, p := range slices.Concat(r.Properties, proved) {
+		if p.Name == name && p.Verdict == explorer.Holds {
+			return true
+		}
+	}
+	holdsIn := func(s explorer.SmallerSetting) bool { return slices.Contains(s.Holds, name) }
+	return r.Effort != nil && slices.ContainsFunc(r.Effort.Smaller, holdsIn)
 }
 
 // endedText names the limit that has ended a search, unless it defines what was to be searched.
@@ -50,16 +63,16 @@ func endedText(r *explorer.Report) string {
 	return ""
 }
 
-// prove implements Want.Proved. It returns a description of the failure, or "".
-func prove(ctx context.Context, c Case, o explorer.Options) string {
+// prove implements Want.Proved. It returns the properties that hold, or a description of the failure.
+func prove(ctx context.Context, c Case, o explorer.Options) (proved []explorer.PropertyReport, failure string) {
 	setting := smaller.Setting(c.Want.Proved)
 	space, changed := smaller.New(&c.System, o.Algorithm, smaller.Sizes)
 	if err := space.Check(setting); err != nil {
-		return fmt.Sprint("Want.Proved: ", errors.Join(err, changed))
+		return nil, fmt.Sprint("Want.Proved: ", errors.Join(err, changed))
 	}
 	sys, err := space.System(setting)
 	if err != nil {
-		return fmt.Sprint("Want.Proved: ", err)
+		return nil, fmt.Sprint("Want.Proved: ", err)
 	}
 	// A smaller setting need not reach what the large one must.
 	isSometimes := func(p model.Property) bool { return p.Kind == model.KindSometimes }
@@ -73,11 +86,11 @@ func prove(ctx context.Context, c Case, o explorer.Options) string {
 	proof, err := explorer.Explore(ctx, sys, complete)
 	switch {
 	case err != nil:
-		return fmt.Sprintf("Want.Proved: the search with %s returned an error: %s", setting, err)
+		return nil, fmt.Sprintf("Want.Proved: the search with %s returned an error: %s", setting, err)
 	case proof.Verdict != explorer.Holds:
-		return fmt.Sprintf("Want.Proved: with %s, the verdict is not holds.\n%s", setting, describe(proof, &sys))
+		return nil, fmt.Sprintf("Want.Proved: with %s, the verdict is not holds.\n%s", setting, describe(proof, &sys))
 	}
-	return ""
+	return proof.Properties, ""
 }
 
 // effortLines describes what an effort has shown, if it has found no violation.

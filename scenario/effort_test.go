@@ -16,6 +16,7 @@ type ticker struct{ counter }
 func (t ticker) Actions() []model.Action[int, claim] {
 	actions := t.counter.Actions()
 	actions[0].Kind = model.Timer
+	actions[0].Fair = true
 	return actions
 }
 
@@ -57,6 +58,7 @@ func TestASampleMustTestItsProperties(t *testing.T) {
 	never := func(model.View) bool { return false }
 	always, unreached := model.Always("always", fine), model.Sometimes("unreached", never)
 	nowhere, atEnd := model.Always("nowhere", fine).When(never), model.AtEnd("at the end", fine)
+	ticks := model.Eventually("ticks", func(v model.View) bool { return model.StateOf[int](v, 1) > 0 })
 	twoTimeouts := map[string]int{"max-timeouts": 2}
 	for name, c := range map[string]struct {
 		properties []model.Property
@@ -69,6 +71,8 @@ func TestASampleMustTestItsProperties(t *testing.T) {
 		"the same with a proof":           {[]model.Property{always, nowhere}, twoTimeouts, "the verdict is not holds"},
 		"an end that is never reached":    {[]model.Property{atEnd}, nil, `"at the end" was never tested`},
 		"an end that the proof reaches":   {[]model.Property{atEnd}, twoTimeouts, ""},
+		"liveness without a proof":        {[]model.Property{model.Eventually("never", never)}, nil, "a sample does not check liveness"},
+		"liveness with a proof":           {[]model.Property{ticks}, twoTimeouts, ""},
 		"a sometimes that is not reached": {[]model.Property{always, unreached.When(never)}, nil, ""},
 	} {
 		sys := model.System{Agents: []model.Node{model.Of(ticker{})}, Properties: c.properties}
@@ -79,16 +83,14 @@ func TestASampleMustTestItsProperties(t *testing.T) {
 	}
 }
 
-func TestASmallerSettingCanTestAProperty(t *testing.T) {
-	for proved, passes := range map[string]bool{"p": true, "another": false} {
-		r := &explorer.Report{
-			Verdict:    explorer.Incomplete,
-			Properties: []explorer.PropertyReport{{Name: "p", Kind: model.KindAtEnd.String()}},
-			Effort:     &explorer.Effort{Smaller: []explorer.SmallerSetting{{Holds: []string{proved}}}},
-		}
-		err := checkNoViolation(Want{NoViolation: true}, r)
-		if (err == nil) != passes {
-			t.Errorf("%s holds in a smaller setting: the error is %v", proved, err)
+func TestASmallerSettingChecksOnlyItsOwnProperties(t *testing.T) {
+	for name, passes := range map[string]bool{"p": true, "another": false} {
+		r := &explorer.Report{Properties: []explorer.PropertyReport{{Name: "p", Kind: model.KindAtEnd.String()}}}
+		ofProof := unchecked(r, []explorer.PropertyReport{{Name: name, Verdict: explorer.Holds}}, nil)
+		r.Effort = &explorer.Effort{Smaller: []explorer.SmallerSetting{{Holds: []string{name}}}}
+		ofEffort := unchecked(r, nil, nil)
+		if (ofProof == "") != passes || (ofEffort == "") != passes {
+			t.Errorf("%s holds in a smaller setting: the failures are %q and %q", name, ofProof, ofEffort)
 		}
 	}
 }

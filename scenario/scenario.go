@@ -58,11 +58,13 @@ type Want struct {
 	Verdict explorer.Verdict
 
 	// NoViolation accepts Holds, and Incomplete if only an effort, a depth or the boundary has limited the search. It is for
-	// a system that is too large to prove; see explorer.Options.Effort. The case still fails if there is no property, or if a
-	// property was tested neither in the system nor in a smaller setting. A Sometimes property need not be reached.
+	// a system that is too large to prove; see explorer.Options.Effort. The case still fails if there is no property, if a
+	// property was tested neither in the system nor in a smaller setting, or if a liveness property was proved in no setting.
+	// A Sometimes property need not be reached.
 	NoViolation bool
 
-	// Proved is a smaller setting in which a complete search must find no violation, however much work that is. It contains the values
+	// Proved is a smaller setting in which a complete search must test every property, except Sometimes properties,
+	// and find no violation, however much work that is. It contains the values
 	// that are lower than in the System, by the names that an effort prints: {"agents": 3, "terms": 2, "max-timeouts": 1}.
 	// Agents and parameters need explorer.Options.Algorithm. Without a Verdict, Proved implies NoViolation.
 	Proved map[string]int
@@ -162,8 +164,12 @@ func check(t *testing.T, c Case, left time.Duration) string {
 			report, failure = stable, ""
 		}
 	}
+	var proved []explorer.PropertyReport
 	if failure == "" && err == nil && c.Want.Proved != nil {
-		failure = prove(ctx, c, options)
+		proved, failure = prove(ctx, c, options)
+	}
+	if failure == "" && err == nil && c.Want.acceptsSample() {
+		failure = unchecked(report, proved, c.System.Properties)
 	}
 	if limit > 0 && cutByTime(report) {
 		failure = strings.TrimSuffix(timeoutMessage(limit)+"\n"+failure, "\n")
@@ -171,6 +177,9 @@ func check(t *testing.T, c Case, left time.Duration) string {
 	if failure == "" {
 		if report != nil {
 			t.Logf("%s, in %s%s%s", report.Verdict, printable.Plural(report.States, "state"), printable.Assuming(report.Assumptions), timeoutText(report))
+			if report.Halted > 0 {
+				t.Logf("An agent has halted in %s, and nothing was explored from there. Want.Halted can forbid that.", printable.Plural(report.Halted, "state"))
+			}
 			if report.Reduced {
 				t.Log("The search was reduced: it has left out the messages that their receivers ignore for ever.")
 			}
@@ -215,8 +224,8 @@ func mismatch(w Want, r *explorer.Report, err error) string {
 		return "The case proves nothing, because its verdict is untested: fix the cause, or set Want.Verdict to explorer.Untested."
 	}
 	failure := difference(w, r)
-	if w.NoViolation || w.Proved != nil && w.Verdict == "" {
-		failure = errors.Join(failure, checkNoViolation(w, r))
+	if w.acceptsSample() && !hasNoViolation(r) {
+		failure = errors.Join(failure, fmt.Errorf("the case wants no violation, but the verdict is %s%s", r.Verdict, endedText(r)))
 	}
 	if w.Check != nil {
 		failure = errors.Join(failure, w.Check(r))
