@@ -77,7 +77,7 @@ type Test[S any] struct {
 	Faults     *Faults          // nil: one crash and one timeout
 	Properties []model.Property // for model.AtEnd, the end is 25 hours after all jobs have ended, unless the verdict excludes such delays
 
-	// Options can limit the search, with MaxTime, MaxStates and MaxMemory; reaching such a limit fails the test. Its field
+	// Options can limit the search, with MaxTime, MaxStates and MaxMemory; the test fails if such a limit ends the complete search. Its field
 	// Properties selects some properties by name. Most other fields are for searches of agents, and most tests leave Options empty.
 	Options explorer.Options
 

@@ -21,7 +21,7 @@ func (r *Verdict) Brief(uncalled []string) []string {
 		[]string{r.Headline()},
 		listLine("", r.briefExtent()),
 		listLine("assumed: ", assumed(t, r).briefs()),
-		listLine("not explored: ", r.briefGaps()),
+		listLine("not explored: ", r.gaps().briefs()),
 		[]string{printable.Line(last)},
 	)
 }
@@ -59,7 +59,7 @@ func (r *Verdict) briefExtent() []string {
 	return []string{complete, fmt.Sprintf("sampled: %s, in %s", faultsText(t.Faults), r.samplesText())}
 }
 
-func (r *Verdict) briefGaps() []string {
+func (r *Verdict) gaps() remarks {
 	t := r.Env.Test
 	var withCaveat []string
 	for _, f := range t.Host.Fakes {
@@ -71,7 +71,7 @@ func (r *Verdict) briefGaps() []string {
 		{applies: t.Host.Control.Seen().Switches, brief: "more than " + printable.Plural(int64(t.Preemptions), "preemption")},
 		{applies: len(t.Host.RealSockets()) > 0, brief: "real sockets"},
 		{applies: len(withCaveat) > 0, brief: "some behaviour of " + strings.Join(withCaveat, ", ")},
-	}...).briefs()
+	}...)
 }
 
 func (r *Verdict) briefWarnings(uncalled []string) []string {

@@ -71,7 +71,10 @@ func TestTheManualExplainsEveryPhrase(t *testing.T) {
 	}
 	v := sampled(t, 1200)
 	v.Complete.LongestDelay = time.Hour
-	all := slices.Concat(assumed(v.Env.Test, v), unexplored(v.Env.Test, v))
+	v.Env.Preemptions = 2
+	v.Env.Host.Fakes[0].Name = "db"
+	v.Env.Host.Fakes[0].Caveat = "it is a model"
+	all := slices.Concat(assumed(v.Env.Test, v), v.gaps())
 	v.Env.Host.Control = new(schedule.Control)
 	all = append(all, uncontrolled(v.Env.Test, v)...)
 	for _, b := range boundTable {
