@@ -64,10 +64,12 @@ var aspects = []aspect{
 	{name: "paths", store: storePaths, observe: observePaths},
 	{name: "checkpoints", store: storeCheckpoints, observe: observeCheckpoints},
 	{name: "traces", store: storeTraces, observe: observeTraces},
+	{name: "itf", isCopied: true, observe: observeITF},
 	nodesAspect("nodes", ""),
 	nodesAspect("named-nodes", "runner/access.go", "--cluster", "blue"),
 	{name: "named-store", isCopied: true, observe: func(s subject, _ facts) facts { return observeStore(s, "--cluster", "store") }},
 	{name: "journals", needs: "runner/journal.go", store: storeJournals, observe: func(s subject, _ facts) facts { return observeStore(s) }},
+	{name: "large-store", isCopied: true, observe: observeLargeStore},
 	packetsAspect("packets", "runner/peers.go"),
 	packetsAspect("named-packets", "runner/access.go", "--cluster", "blue"),
 	{name: "monitoring", needs: "runner/monitor.go", observe: observeMonitoring},
@@ -76,6 +78,7 @@ var aspects = []aspect{
 	{name: "service", needs: "service", store: storeService, observe: observeService},
 	{name: "counts", needs: "model/countdown.go", store: storeCounts, observe: observeCounts},
 	{name: "shifted", needs: "model/counter.go", store: storeShifted, observe: observeShifted},
+	{name: "choices", isCopied: true, observe: observeChoices},
 	keptAspect("kept-fakes", "fakes", goTest),
 	keptAspect("kept-pgdb", "pg", goTest),
 	keptAspect("kept-redisdb", "redis", goTest),
@@ -86,6 +89,7 @@ var aspects = []aspect{
 	keptAspect("rafts", "rafts", caulkCheck).needing("sim"),
 	keptAspect("faults", "faults", caulkCheck).needing("sim/faults.go"),
 	keptAspect("overhttp", "overhttp", caulkCheck).needing("sim"),
+	keptAspect("isolated", "isolated", caulkCheck).needing("sim/faults.go"),
 }
 
 // TestUpgradeGate has a subtest for each release and aspect, such as 02006a8/paths.

@@ -255,6 +255,15 @@ func observeStore(s subject, flags ...string) facts {
 	return found
 }
 
+// observeLargeStore is observeStore for values that are too long for a fact.
+func observeLargeStore(s subject, _ facts) facts {
+	found := observeStore(s)
+	for question, value := range found {
+		found[question] = digest(value)
+	}
+	return found
+}
+
 func observeNodes(s subject, flags []string) facts {
 	found := observeStore(s, flags...)
 	// No timer expires, so the states are those on disk. The names of their fields do not count.

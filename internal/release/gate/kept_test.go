@@ -12,7 +12,7 @@ import (
 // Each test there is violated, and needs one kind of move for that. run runs the tests of a folder.
 func keptAspect(name, pkg string, run func(s subject, args ...string) result) aspect {
 	return aspect{
-		name: name, needs: "service/kept.go",
+		name: name, needs: "service/httpfake",
 		store: func(s subject) {
 			user := s.keptUser(pkg)
 			r := run(user, "-vet=off", ".", "-caulk.keep")

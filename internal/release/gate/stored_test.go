@@ -1,9 +1,11 @@
 package gate
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"strings"
 )
@@ -89,3 +91,23 @@ func storeTraces(s subject) {
 func observeTraces(s subject, _ facts) facts {
 	return s.openEach("*", func(dir string) string { return s.fields(s.caulk("validate --json -", dir), "verdict", "steps") })
 }
+
+// observeITF returns whether the search that wrote each stored file still writes the same variables
+// and states. Only other tools read the format.
+func observeITF(s subject, _ facts) facts {
+	settings := map[string]string{"mark2.itf.json": "mark2 --wipe 3", "twophase-blocking.itf.json": "twophase-blocking --faults"}
+	return s.openEach("*.itf.json", func(file string) string {
+		again := filepath.Join(s.t.TempDir(), "again.json")
+		s.mustCaulk("explore --quiet "+settings[filepath.Base(file)], "--itf", again)
+		written := decode[map[string]any](s.t, read(s.t, again))
+		for key, stored := range decode[map[string]any](s.t, read(s.t, file)) {
+			if key != "#meta" && !reflect.DeepEqual(written[key], stored) {
+				return refused + "the search writes other " + key
+			}
+		}
+		return "written again"
+	})
+}
+
+// digest returns a short hash of a text.
+func digest(text string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(text))) }

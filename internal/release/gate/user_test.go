@@ -80,6 +80,9 @@ func observeShifted(s subject, _ facts) facts {
 	return found
 }
 
+// observeChoices runs a test that replays a path whose moves have choices.
+func observeChoices(s subject, _ facts) facts { return s.runGenerated(s.user(), "dice") }
+
 func storeCounts(s subject) {
 	s.user().goCommand("test", "-vet=off", "./counts", "-run", "TestResume", "-store", s.dir)
 }
