@@ -29,9 +29,9 @@ func classicRows() []row {
 		{algo: "abd-nowriteback", want: violated("linearizable", 12), long: true},
 		{algo: "abd-nowriteback", params: param("readers", 1), want: holds(2_498)},
 		{algo: "abd-crashes", want: holds(72_160), long: true},
-		{algo: "abd-crashes", params: param("replicas", 2), want: holds(350)},
+		{algo: "abd-crashes", params: param("replicas", 2), want: untested(350)},
 		{algo: "abd-all", want: violated("every write ends", 6), long: true},
-		{algo: "abd-all", params: param("replicas", 2), want: holds(350)}, // a majority is both
+		{algo: "abd-all", params: param("replicas", 2), want: untested(350)}, // a majority is both, so none can crash
 
 		{algo: "lamportmutex", want: holds(1_403)},
 		{algo: "lamportmutex", agents: 3, params: param("entries", 1), want: holds(706_662), long: true},

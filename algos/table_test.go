@@ -199,6 +199,13 @@ func holds(states int) scenario.Want {
 	return scenario.Want{Verdict: explorer.Holds, States: states, Halted: new(0), Inconsistent: new(0)}
 }
 
+// untested is holds for a setting that has checked too little.
+func untested(states int) scenario.Want {
+	want := holds(states)
+	want.Verdict = explorer.Untested
+	return want
+}
+
 // violated is the expected result for a broken algorithm: the property, and the length of
 // the shortest path.
 func violated(property string, moves int) scenario.Want {

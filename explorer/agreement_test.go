@@ -142,7 +142,9 @@ func countsOf(r *explorer.Report, want counts) counts {
 		Unhandled: map[string]int{}, Sometimes: map[string]int{}, Violations: want.Violations, Tested: map[string]int{}, ReadNetwork: want.ReadNetwork, Effects: want.Effects,
 	}
 	for _, b := range r.Bounds {
-		got.Cut += int(b.Cut)
+		if b.Name != "halt" { // no search expands such states
+			got.Cut += int(b.Cut)
+		}
 	}
 	for _, a := range *r.Unhandled {
 		got.Unhandled[a.AgentState+" "+a.Message] = a.Moves

@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
@@ -14,10 +15,13 @@ import (
 type reporter struct {
 	retracer
 	shown *global.Path // the path to the reported violation, or nil
+
+	hasEffectElsewhere bool // another search of the system was not idle
 }
 
 func (r *reporter) report() (*Report, error) {
 	r.names = global.NewLabels(r.Sys)
+	r.ShareEvidence()
 	report := &Report{
 		Schema:  Schema,
 		Setting: trace.SettingOf(r.Sys.Model),
@@ -45,6 +49,9 @@ func (r *reporter) report() (*Report, error) {
 			report.Notes = append(report.Notes, "the memory limit is what this machine or container had left")
 		}
 	}
+	if r.Checker.Any(func(p *property.Property) bool { return p.AwaitsAtHalt }) {
+		report.Bounds = append(report.Bounds, Bound{Name: boundOfHalt, Cut: r.Halted})
+	}
 	if r.ShortestHalt >= 0 {
 		report.ShortestHalt = &r.ShortestHalt
 	}
@@ -62,8 +69,8 @@ func (r *reporter) report() (*Report, error) {
 	if report.Coverage != nil {
 		report.Coverage.NeverTested = neverTested(report)
 	}
+	report.Unexercised = r.unexercised(report)
 	report.Verdict = r.verdict(report)
-	report.Notes = append(report.Notes, r.vacuityNotes(report)...)
 	report.TimeoutLimit = r.timeoutLimit(report)
 	addSymmetry(r, report)
 	addShifts(r, report)
@@ -75,9 +82,12 @@ func (r *reporter) report() (*Report, error) {
 	return report, nil
 }
 
+// boundOfHalt is the name of a Bound.
+const boundOfHalt = "halt"
+
 // addAssumptions adds what the verdict rests on.
 func (r *reporter) addAssumptions(report *Report) {
-	report.Assumptions = append(assumptionsOf(r.Sys.Model), r.uncheckedStarts()...)
+	report.Assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.uncheckedStarts(), r.absentRoles())
 	if r.Left == 0 && r.opts.Search != Random && r.Panic == nil && r.worst() < 0 {
 		report.Assumptions = append(report.Assumptions, r.diskAssumptions()...)
 	}
@@ -99,8 +109,11 @@ func (r *reporter) addProperties(report *Report) error {
 	worst := r.worst()
 	for i := range r.Checker.Properties {
 		p := &r.Checker.Properties[i]
-		found := PropertyReport{Name: p.Name, Kind: p.Kind.String(), Tested: p.Tested, Verdict: verdictOf(p, report.Complete)}
-		if p.Reached() {
+		found := PropertyReport{Name: p.Name, Kind: p.Kind.String(), Verdict: verdictOf(p, report.Complete), WhyUntested: whyUntested(p)}
+		if found.WhyUntested == "" {
+			found.Tested = p.Tested
+		}
+		if p.Reached() && found.Verdict == Holds {
 			path := r.PathOf(i)
 			steps, _, err := r.retrace(path)
 			if err != nil {
@@ -167,13 +180,15 @@ func verdictOf(p *property.Property, complete bool) Verdict {
 	switch {
 	case p.Violated():
 		return Violated
+	case p.Kind == model.KindSometimes && complete && !p.Reached():
+		return NotReached
+	case p.Looks.IsVacuousForGood():
+		return Untested
 	case p.Reached():
 		return Holds
 	case !complete || p.Undecided:
 		return Incomplete
-	case p.Kind == model.KindSometimes:
-		return NotReached
-	case p.Tested == 0:
+	case !p.IsTested():
 		return Untested
 	}
 	return Holds
@@ -192,7 +207,7 @@ func (r *reporter) verdict(report *Report) Verdict {
 		return Violated
 	case verdicts[Incomplete], !report.Complete:
 		return Incomplete
-	case verdicts[Untested], len(verdicts) == 0, r.Sys.IsIdle():
+	case verdicts[Untested], len(verdicts) == 0, r.isIdle(report), report.Unexercised != nil:
 		return Untested
 	}
 	return Holds

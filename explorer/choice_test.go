@@ -252,3 +252,20 @@ func TestVerdictNamesRepeatedChoices(t *testing.T) {
 		}
 	}
 }
+
+func TestRecoverDoesNotHideAStrayChoice(t *testing.T) {
+	for _, afterwards := range []func(){func() {}, func() { panic("something else") }} {
+		careless := scripted[int, int]{receive: func(int, model.Message[int]) (int, []model.Message[int]) {
+			defer func() {
+				if recover() != nil {
+					afterwards()
+				}
+			}()
+			return model.Choose(model.Chooser{}, 1, 2), nil
+		}}
+		err := exploreFails(t, systemOf(model.Of(careless), sending(1, 1)), explorer.Options{})
+		if !strings.Contains(err.Error(), "model.Choose works only in") {
+			t.Error(err)
+		}
+	}
+}

@@ -9,7 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/internal/memory"
+	"github.com/caulk-go/caulk/internal/pace"
 	"github.com/caulk-go/caulk/internal/smaller"
 	"github.com/caulk-go/caulk/model"
 )
@@ -27,6 +27,9 @@ type spender struct {
 	spent    search.Work // by the searches that are over
 	reported time.Time   // the time of the last call of Options.Progress
 	searches int
+
+	gauge    *pace.Gauge
+	observed time.Time // when the gauge was last told the work
 }
 
 // exploreWithEffort is Explore with an amount of work. spend is effort.Spend, except in tests that force a step.
@@ -39,6 +42,7 @@ func exploreWithEffort(ctx context.Context, sys *model.System, o Options, work s
 		return nil, err
 	}
 	x := &spender{ctx: ctx, sys: sys, opts: o, work: work, started: time.Now(), reported: time.Now()}
+	x.gauge = pace.Start(int64(work), time.Duration(o.Effort)*usualTime, time.Now)
 	q := effort.Question{System: sys, Work: work, Schedule: effort.Schedule(), Seed: o.Seed, Symmetry: o.Symmetry, Shift: o.Shift, Search: x.search}
 	for _, p := range asked.Checker.Properties {
 		q.Properties = append(q.Properties, p.Property)
@@ -93,12 +97,14 @@ func (x *spender) search(t effort.Task) (*search.Search, error) {
 	defer s.Enforce()()
 	s.MaxWork = t.Work
 	s.Progress = func(p search.Progress) { x.showProgress(t.Step, s, p) }
+	s.Sys.Caller.Pulse = func() { x.watchPace(t.Step, s) }
 	x.showProgress(t.Step, s, search.Progress{}) // many searches take less than a second
 	run := t.Hunt
 	if run == nil {
 		run = bfs.Explore
 	}
 	err = (&reporter{retracer: retracer{Search: s, opts: o}}).searchBy(run)
+	s.Sys.Caller.Pulse = nil
 	x.spent += s.Work()
 	x.searches++
 	if err := cmp.Or(err, s.Checker.Err); err != nil {
@@ -115,15 +121,4 @@ func (x *spender) optionsOf(isHunt, symmetry bool) Options {
 		o.Search, o.Shift = Random, false
 	}
 	return o
-}
-
-func (x *spender) showProgress(step string, s *search.Search, p search.Progress) {
-	if x.opts.Progress == nil || time.Since(x.reported) < time.Second*9/10 {
-		return
-	}
-	x.reported = time.Now()
-	x.opts.Progress(Progress{
-		States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: memory.InUse(), Elapsed: time.Since(x.started),
-		Step: step, Spent: min(1, float64(x.spent+s.Work())/float64(x.work)),
-	})
 }

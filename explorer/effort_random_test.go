@@ -28,6 +28,11 @@ func TestRandomEfforts(t *testing.T) {
 	}
 }
 
+// The table of this system has an action with an effect, but its countdown never expires.
+func TestEffortOfASystemThatDoesNothing(t *testing.T) {
+	new(effortClaims).compare(t, 60973)
+}
+
 // effortClaims counts what the steps have claimed.
 type effortClaims struct{ proved, hunted, onSet, inSmaller, onlyInSmaller atomic.Int64 }
 
@@ -143,7 +148,9 @@ func verdictsOf(sys model.System) (map[string]explorer.Verdict, explorer.Verdict
 	switch {
 	case some[explorer.Violated] || some[explorer.NotReached]:
 		return verdicts, explorer.Violated
-	case some[explorer.Untested] || len(verdicts) == 0 || truth.Effects.none():
+	case some[explorer.Incomplete]:
+		return verdicts, explorer.Incomplete
+	case some[explorer.Untested] || len(verdicts) == 0 || truth.Effects.none() || truth.Effects.prevents():
 		return verdicts, explorer.Untested
 	}
 	return verdicts, explorer.Holds

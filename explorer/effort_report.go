@@ -28,7 +28,7 @@ type Effort struct {
 	System  *model.System  `json:"-"`
 
 	// OnSet contains the properties that hold in the system because they hold for its agents on a set, which can do all that they can
-	// do on its network. If the verdict is Holds and this is not empty, the counts of the report are those on the set.
+	// do on its network. A sometimes property is NotReached if they cannot reach it there. If the verdict is Holds and this is not empty, the counts of the report are those on the set.
 	OnSet []string `json:"on_set"`
 
 	// How far the system was searched: every path of up to CompleteDepth moves, and further moves by the hunt.
@@ -77,10 +77,16 @@ func (x *spender) report(a *effort.Answer) (r *Report, err error) {
 
 // reportOf builds the report of one search.
 func (x *spender) reportOf(s *search.Search) (*Report, error) {
+	return x.reportBy(&reporter{retracer: retracer{Search: s}})
+}
+
+func (x *spender) reportBy(rep *reporter) (*Report, error) {
+	s := rep.Search
 	s.MaxWork, s.Progress = 0, nil
 	o := x.optionsOf(s.Found == nil && s.Walks > 0, x.opts.Symmetry)
 	o.CheapLabels = o.CheapLabels || x.searches > 1
-	r, err := (&reporter{retracer: retracer{Search: s, opts: o}}).report()
+	rep.opts = o
+	r, err := rep.report()
 	if err := cmp.Or(err, s.Checker.Err); err != nil {
 		return nil, err
 	}
@@ -103,6 +109,7 @@ func (x *spender) reportOfProof(a *effort.Answer) (*Report, error) {
 		return nil, err
 	}
 	r.Verdict = Holds // also if the set has not reached a sometimes property: the system has
+	r.Unexercised = nil
 	r.Setting = trace.SettingOf(x.sys)
 	r.LabelNodes, r.LabelEdges, r.LabelWipeEdges = nil, nil, nil
 	if r.Diagram != nil || r.Coverage != nil {
@@ -118,7 +125,12 @@ func (x *spender) reportOfProof(a *effort.Answer) (*Report, error) {
 
 // reportOfSample returns the report of an effort that has not decided the verdict.
 func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
-	r, err := x.reportOf(a.Widest)
+	a.Widest.Checker.AddEvidence(a.Evidence)
+	for i := range a.Widest.Checker.Properties {
+		p := &a.Widest.Checker.Properties[i]
+		p.Tested = max(p.Tested, a.Tested[p.Name])
+	}
+	r, err := x.reportBy(&reporter{retracer: retracer{Search: a.Widest}, hasEffectElsewhere: a.HasEffect})
 	if err != nil {
 		return nil, err
 	}
@@ -130,18 +142,17 @@ func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
 	if bound.Name == search.OutOfTime {
 		bound.Limit = x.opts.MaxTime.Seconds()
 	}
-	r.Bounds = append(slices.DeleteFunc(r.Bounds, func(b Bound) bool { return b.Name != "boundary" }), bound)
+	r.Bounds = append(slices.DeleteFunc(r.Bounds, func(b Bound) bool { return b.Name != "boundary" && b.Name != boundOfHalt }), bound)
 	for i := range r.Properties {
 		p := &r.Properties[i]
-		p.Tested = max(p.Tested, a.Tested[p.Name])
-		if a.Proved[p.Name] {
+		switch {
+		case a.Proved[p.Name]:
 			p.Verdict = Holds
+		case a.Refuted[p.Name]:
+			p.Verdict, r.Verdict = NotReached, Violated
 		}
 	}
-	if !a.HasEffect && a.Cut == nil {
-		r.Notes = append(r.Notes, "no message has changed anything so far: check that the agents handle what they receive")
-	}
-	if len(a.Proved) > 0 {
+	if len(a.Proved) > 0 || r.Verdict == Violated {
 		proof, err := x.reportOf(a.OnSet)
 		if err != nil {
 			return nil, err

@@ -29,8 +29,8 @@ func Merge(reports []*Report) (*Report, error) {
 	all := &Report{
 		Schema: Schema, Setting: first.Setting, Search: first.Search, Seed: first.Seed, Walks: new(int64),
 		Verdict: Incomplete, Assumptions: first.Assumptions, Bounds: []Bound{}, Properties: slices.Clone(first.Properties),
-		Reduce: append([]string{}, first.Reduce...),
-		Notes:  []string{"shards can visit the same states, so the number of states is that of the largest shard"},
+		Reduce: append([]string{}, first.Reduce...), Unexercised: slices.Clone(first.Unexercised),
+		Notes: []string{"shards can visit the same states, so the number of states is that of the largest shard"},
 	}
 	for i, r := range reports {
 		if r.Shard.Of != first.Shard.Of || *r.Seed != *first.Seed || !slices.Equal(r.Flags(), first.Flags()) ||
@@ -82,5 +82,9 @@ func (r *Report) add(shard *Report) {
 			*own = p
 		}
 		own.Tested = tested
+		if tested > 0 {
+			own.WhyUntested = ""
+		}
 	}
+	r.Unexercised = slices.DeleteFunc(r.Unexercised, func(gap string) bool { return !slices.Contains(shard.Unexercised, gap) })
 }

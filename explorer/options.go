@@ -142,6 +142,10 @@ type Progress struct {
 	// most once in a search: after a second if messages pile up, and otherwise after some more.
 	Growing []string
 
+	// Slow says how long an effort will take, and what to do, if that is several times its usual time. It is set at most
+	// once, after ten seconds or more. Without Options.Progress, Explore writes it to standard error.
+	Slow string
+
 	// Unsaved is the error of the last checkpoint, or nil.
 	Unsaved error
 }

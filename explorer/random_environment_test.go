@@ -25,7 +25,7 @@ func TestRandomEnvironmentsBreadthFirst(t *testing.T) {
 		sys, depth := drawInEnvironment(1<<32+seed), never
 		o := explorer.Options{KeepGoing: true, Graph: explorer.LabelGraph, MaxStates: 50, Workers: 1}
 		r := explore(t, sys, o)
-		whole = !slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" })
+		whole = !slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" && b.Name != "halt" })
 		if !whole {
 			depth = max(1, r.Depth-1) // the levels that are complete
 			o.MaxStates, o.Depth = 0, &depth

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -205,7 +206,8 @@ func compareVerdicts(t *testing.T, r *explorer.Report, want counts) {
 		verdict := explorer.Holds
 		switch {
 		case isLiveness(p.Kind):
-			if p.Verdict != explorer.Holds && p.Verdict != explorer.Untested || want.Cut == 0 {
+			isExcused := strings.Contains(p.WhyUntested, "false at the start") // that needs no search
+			if p.Verdict != explorer.Holds && p.Verdict != explorer.Untested || want.Cut == 0 || isExcused {
 				continue
 			}
 			verdict = explorer.Incomplete
@@ -229,7 +231,7 @@ func compareVerdicts(t *testing.T, r *explorer.Report, want counts) {
 // compareVerdict compares the verdict on the system with those on its properties.
 func compareVerdict(t *testing.T, r *explorer.Report, want counts) {
 	t.Helper()
-	all := map[explorer.Verdict]bool{explorer.Incomplete: !r.Complete, explorer.Untested: len(r.Properties) == 0 || want.Effects.none()}
+	all := map[explorer.Verdict]bool{explorer.Incomplete: !r.Complete, explorer.Untested: len(r.Properties) == 0 || want.Effects.none() || want.Effects.prevents()}
 	for _, p := range r.Properties {
 		all[p.Verdict] = true
 	}

@@ -31,7 +31,31 @@ type counts struct {
 
 // effects say whether a message was delivered, whether one changed anything, and
 // whether an own action did.
-type effects struct{ delivered, received, acted bool }
+type effects struct {
+	delivered, received, acted bool
+
+	looked, foundNothing set // properties, by what an evaluation has done
+	possible, permitted  set // kinds of faults: without the assumptions, and with them
+}
+
+// prevents says whether the assumptions allow no fault of some kind.
+func (e effects) prevents() bool { return len(e.permitted) < len(e.possible) }
+
+// addFaultKinds adds the kinds of faults among some moves to a set. A fault during a step is of the same kind as one between two steps.
+func addFaultKinds(to set, moves []moved) {
+	for _, m := range moves {
+		switch k := m.Move.Kind; k {
+		case model.Interrupt, model.InterruptAct:
+			to.add(model.Restart.String())
+		case model.PowerInterrupt, model.PowerInterruptAct:
+			to.add(model.PowerFailure.String())
+		default:
+			if k.Fault() && k != model.Heal {
+				to.add(k.String())
+			}
+		}
+	}
+}
 
 // none says whether nothing ever happened that could have violated a property.
 func (e effects) none() bool { return !e.received && (e.delivered || !e.acted) }
@@ -41,6 +65,7 @@ const never = -1
 func newCounts() counts {
 	return counts{
 		ShortestHalt: never, ShortestViolation: never, HaltDepth: never,
+		Effects:   effects{looked: set{}, foundNothing: set{}, possible: set{}, permitted: set{}},
 		Unhandled: map[string]int{}, Sometimes: map[string]int{}, Violations: map[string]int{}, Tested: map[string]int{}, ReadNetwork: map[string]bool{},
 	}
 }
@@ -60,6 +85,11 @@ func reference(s model.System) counts { return referenceTo(s, never) }
 func referenceTo(s model.System, depth int) counts {
 	r := &tally{newCounts(), &s, depth, set{}, set{}, set{}, set{}}
 	traverse(&s, r.visit)
+	for name := range r.Effects.foundNothing {
+		if _, isViolated := r.Violations[name]; !isViolated && !r.Effects.looked[name] {
+			delete(r.Tested, name)
+		}
+	}
 	r.Deliveries = len(r.deliveries)
 	r.LabelNodes, r.LabelEdges, r.LabelWipeEdges = len(r.nodes), len(r.edges), len(r.wipes)
 	r.Edges = slices.Sorted(maps.Keys(r.edges))
@@ -90,6 +120,12 @@ func (r *tally) visit(w world) []moved {
 	} else if w.moves == r.depth {
 		r.Cut++
 		return nil
+	}
+	if len(r.s.Assumptions) > 0 {
+		free := *r.s
+		free.Assumptions = nil
+		addFaultKinds(r.Effects.possible, w.allMoves(&free))
+		addFaultKinds(r.Effects.permitted, all)
 	}
 	for _, m := range all {
 		switch {
@@ -166,7 +202,7 @@ func (r *counts) judgeStart(s *model.System, w world) {
 		if !ok {
 			continue
 		}
-		if _, err, _ := answer(s, atStart, w, w); err != nil {
+		if _, err, _ := answer(s, atStart, w, w, nil); err != nil {
 			r.fail(s, p, w)
 		}
 	}
@@ -187,7 +223,8 @@ func (r *counts) ask(s *model.System, before, w world, which func(model.Property
 		if !which(p) {
 			continue
 		}
-		applies, err, readNetwork := answer(s, p, before, w)
+		var a audit
+		applies, err, readNetwork := answer(s, p, before, w, &a)
 		if readNetwork {
 			r.ReadNetwork[p.Name] = true
 		}
@@ -195,6 +232,12 @@ func (r *counts) ask(s *model.System, before, w world, which func(model.Property
 			continue
 		}
 		r.Tested[p.Name]++
+		if a.reads > 0 {
+			r.Effects.looked.add(p.Name)
+		}
+		if a.foundNothing {
+			r.Effects.foundNothing.add(p.Name)
+		}
 		if p.Kind == model.KindSometimes {
 			if _, noted := r.Sometimes[p.Name]; !noted && err == nil {
 				r.Sometimes[p.Name] = w.moves
@@ -208,13 +251,14 @@ func (r *counts) ask(s *model.System, before, w world, which func(model.Property
 }
 
 // answer is what a property says of a state, or of a move between two.
-func answer(s *model.System, p model.Property, before, w world) (applies bool, err error, readNetwork bool) {
-	v := view{s, before, &readNetwork}
+func answer(s *model.System, p model.Property, before, w world, a *audit) (applies bool, err error, readNetwork bool) {
+	v := view{s, before, &readNetwork, nil}
 	if p.Applies != nil && !p.Applies(v) {
 		return false, nil, readNetwork
 	}
+	v.audit = a
 	if p.Kind == model.KindStep {
-		err = p.CheckStep(v, view{s, w, &readNetwork})
+		err = p.CheckStep(v, view{s, w, &readNetwork, a})
 	} else {
 		err = p.Check(v)
 	}

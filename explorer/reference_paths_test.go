@@ -92,7 +92,7 @@ func witnesses(s *model.System, p model.Property, shown explorer.PropertyReport)
 		return err
 	}
 	last := states[len(states)-1]
-	if applies, missing, _ := answer(s, p, last, last); !applies || missing != nil {
+	if applies, missing, _ := answer(s, p, last, last, nil); !applies || missing != nil {
 		return fmt.Errorf("in %s it applies: %t, and is missing: %v", last.label(s), applies, missing)
 	}
 	return nil
@@ -146,7 +146,7 @@ func violates(s *model.System, p model.Property, v *explorer.Violation) error {
 	if p.Kind == model.KindAtEnd && (last.halted(s) || !last.ends(s, last.allMoves(s))) {
 		return fmt.Errorf("%s is no end", last.label(s))
 	}
-	if applies, fault, _ := answer(s, p, before, last); !applies || fault == nil || fault.Error() != v.Reason {
+	if applies, fault, _ := answer(s, p, before, last, nil); !applies || fault == nil || fault.Error() != v.Reason {
 		return fmt.Errorf("at its end the property applies: %t, and says %v, not %s", applies, fault, v.Reason)
 	}
 	return nil

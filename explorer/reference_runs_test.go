@@ -131,7 +131,7 @@ func lacks(s *model.System, p model.Property, w world) (lacks, due bool) {
 
 // verdict judges a property about runs: it is violated if a fair run may stay among the
 // states that lack it and can be reached while it is due. It is open if a state that was not
-// expanded may lead there. What must hold from some point on is due in all states, and lacking
+// expanded may lead there, or if it is still lacking where an agent halts. What must hold from some point on is due in all states, and lacking
 // again and again.
 func (g *runs) verdict(p model.Property) explorer.Verdict {
 	n := len(g.worlds)
@@ -154,7 +154,11 @@ func (g *runs) verdict(p model.Property) explorer.Verdict {
 		for from := range g.worlds {
 			pending = pending || due[from] && (from == i || reach[from][i])
 		}
-		among[i] = pending && g.expanded[i]
+		halted := g.worlds[i].halted(g.s)
+		among[i] = pending && g.expanded[i] && !halted
+		if halted && pending && lack[i] {
+			verdict = explorer.Incomplete
+		}
 		if !g.expanded[i] && (pending || p.Kind == model.KindLeadsTo) {
 			verdict = explorer.Incomplete
 		}
@@ -162,7 +166,16 @@ func (g *runs) verdict(p model.Property) explorer.Verdict {
 	if g.mayStay(among, lack) {
 		return explorer.Violated
 	}
+	if isExcused(g, p) {
+		return explorer.Untested
+	}
 	return verdict
+}
+
+// isExcused says whether a property is an Eventually that applies to no start.
+func isExcused(g *runs, p model.Property) bool {
+	isDueStart := func(w world) bool { return w.moves == 0 && p.Applies(view{s: g.s, w: w}) }
+	return p.Kind == model.KindEventually && p.Applies != nil && !slices.ContainsFunc(g.worlds, isDueStart)
 }
 
 // mayStay says whether a fair run may stay among some states, and be in one of others again and
@@ -242,7 +255,7 @@ func hasLiveness(s *model.System) bool {
 // compareRuns compares the verdicts about whole runs of a search to no depth.
 func compareRuns(t *testing.T, sys model.System, r *explorer.Report) {
 	t.Helper()
-	if !hasLiveness(&sys) || r.States > 150 || slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" }) {
+	if !hasLiveness(&sys) || r.States > 150 || slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" && b.Name != "halt" }) {
 		return
 	}
 	g := runsOf(&sys)
@@ -255,7 +268,7 @@ func compareRuns(t *testing.T, sys model.System, r *explorer.Report) {
 			continue
 		}
 		got, want := r.Properties[i].Verdict, g.verdict(p)
-		if (want == explorer.Holds || want == explorer.Untested) && !r.Complete {
+		if (want == explorer.Holds || want == explorer.Untested) && !r.Complete && !isExcused(g, p) {
 			want = explorer.Incomplete
 		}
 		if got != want {

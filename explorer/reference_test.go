@@ -227,20 +227,47 @@ func (w world) held(s *model.System) (held []model.Message[any]) {
 type view struct {
 	s           *model.System
 	w           world
-	readNetwork *bool // set when it is; may be nil
+	readNetwork *bool  // set when it is; may be nil
+	audit       *audit // may be nil
+}
+
+// audit contains what package model has said about one evaluation.
+type audit struct {
+	reads        int // that have found something to check
+	foundNothing bool
+}
+
+func (v view) ReadsSoFar() int {
+	if v.audit == nil {
+		return 0
+	}
+	return v.audit.reads
+}
+
+func (v view) FoundNothing(_ any, since int) {
+	if v.audit != nil {
+		*v.audit = audit{since, true}
+	}
+}
+
+func (v view) read() world {
+	if v.audit != nil {
+		v.audit.reads++
+	}
+	return v.w
 }
 
 func (v view) Population() []model.ID             { return v.s.Population() }
 func (v view) StateType(id model.ID) reflect.Type { return v.s.Node(id).StateType() }
-func (v view) State(id model.ID) any              { return v.w.agents[id-1].State }
-func (v view) Crashed(id model.ID) bool           { return v.w.agents[id-1].Crashed }
-func (v view) Observer() any                      { return v.w.memory }
+func (v view) State(id model.ID) any              { return v.read().agents[id-1].State }
+func (v view) Crashed(id model.ID) bool           { return v.read().agents[id-1].Crashed }
+func (v view) Observer() any                      { return v.read().memory }
 
 func (v view) InFlight() []model.Message[any] {
 	if v.readNetwork != nil {
 		*v.readNetwork = true
 	}
-	all := v.w.held(v.s)
+	all := v.read().held(v.s)
 	for i, m := range all {
 		if _, hidden := m.Body.(model.Anonymous); hidden {
 			all[i].From = 0

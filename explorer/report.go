@@ -18,9 +18,9 @@ const (
 	Incomplete Verdict = "incomplete"  // no violation was found, but not everything was explored
 	NotReached Verdict = "not reached" // of a sometimes property, after a complete search
 
-	// Untested means that no violation was possible: the property applied to no state. It is the
-	// verdict for a system with such a property, without properties, or in which no message
-	// ever changed anything.
+	// Untested means that no violation was possible: the property applied to no state, or has found nothing to check. It is the
+	// verdict for a system with such a property, without properties, in which no message
+	// ever changed anything, or whose assumptions prevent every fault of an allowed kind.
 	Untested Verdict = "untested"
 )
 
@@ -45,6 +45,11 @@ type Report struct {
 	Complete    bool     `json:"complete"`              // all states were explored
 	Reduced     bool     `json:"reduced"`               // see Options.NoReduction
 	Bounds      []Bound  `json:"bounds"`
+
+	// Unexercised contains a clause for each part of the setting that a search without a violation has not put to the test: a kind of
+	// fault that the assumptions prevent, a boundary that allows no move, or a sample in which no message has had an effect.
+	// The verdict is then not Holds. It is nil if there is none, and if a limit on states, time or memory has stopped the search.
+	Unexercised []string `json:"unexercised,omitempty"`
 
 	// Symmetry contains the classes of agents that the search has exchanged, or nil; see Options.Symmetry. All counts
 	// of states and transitions then include only one of the states that differ in the IDs of these agents.
@@ -105,9 +110,10 @@ type Report struct {
 	Reduce []string `json:"reduce"`
 }
 
-// Bound is a limit that ended the search, or left states unexplored.
+// Bound is a limit that ended the search, or left states unexplored. The bound "halt" means that a property of infinite
+// runs is still pending where an agent halts, so that the rest of this run is unknown.
 type Bound struct {
-	Name  string `json:"name"`  // depth, boundary, states, time, memory, walks, effort or interrupted
+	Name  string `json:"name"`  // depth, boundary, states, time, memory, walks, effort, halt or interrupted
 	Limit any    `json:"limit"` // in moves, states, seconds or bytes; nil for an interruption
 	Cut   int64  `json:"cut"`   // number of unexplored states
 
@@ -132,6 +138,10 @@ type PropertyReport struct {
 	Verdict Verdict      `json:"verdict"`
 	Tested  int64        `json:"tested_states"` // number of states to which it applied, or of moves for a property of moves
 	Witness []trace.Step `json:"witness"`       // a path to a state in which a sometimes property holds, a shortest one if found breadth first; nil if there is none
+
+	// WhyUntested is a clause that says why Tested is 0, if caulk knows more than that the property did not apply:
+	// "no agent has the type *account; agent 1 has account".
+	WhyUntested string `json:"why_untested,omitempty"`
 
 	// WitnessStart is the start of the witness, if the system has several starts.
 	WitnessStart map[model.ID]string `json:"witness_start,omitzero"`

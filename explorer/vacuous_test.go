@@ -1,6 +1,10 @@
 package explorer_test
 
 import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,56 +13,261 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// riser counts up to its limit. It ignores the message that it can send to itself at the start.
-type riser struct {
-	limit int
-	sends bool
-}
+type (
+	purse   struct{ Coins int }
+	auditor struct{}
+)
 
-func (r riser) Fresh(id model.ID, _ []model.ID, _ int) (int, []model.Message[int]) {
-	if r.sends {
-		return 0, []model.Message[int]{{To: id}}
+func (p purse) String() string { return fmt.Sprint(p.Coins) }
+
+// spending is a system in which agent 1 gets two bills from agent 2, and pays them with its only coin.
+func spending(properties ...model.Property) model.System {
+	payer := scripted[purse, int]{
+		fresh:   func(model.ID, int) (purse, []model.Message[int]) { return purse{1}, nil },
+		receive: func(p purse, _ model.Message[int]) (purse, []model.Message[int]) { return purse{p.Coins - 1}, nil },
 	}
-	return 0, nil
+	sys := systemOf(model.Of(payer), sending(1, 1, 2))
+	sys.Properties = properties
+	return sys
 }
 
-func (riser) Receive(n int, _ model.Message[int]) (int, []model.Message[int]) { return n, nil }
-
-func (r riser) Actions() []model.Action[int, int] {
-	return []model.Action[int, int]{{Name: "rise", Fair: true, Do: func(n int) (int, []model.Message[int], bool) { return n + 1, nil, n < r.limit }}}
+// sending returns an agent that sends some numbers at the start, and never changes.
+func sending(to model.ID, numbers ...int) model.Node {
+	return model.Of(scripted[bool, int]{fresh: func(model.ID, int) (_ bool, sent []model.Message[int]) {
+		for _, n := range numbers {
+			sent = append(sent, send(to, n)...)
+		}
+		return false, sent
+	}})
 }
 
-func TestAPropertyThatCannotFailGetsANote(t *testing.T) {
-	atLeast := func(n int) func(model.View) bool {
-		return func(v model.View) bool { return model.StateOf[int](v, 1) >= n }
+// endless adds an agent that counts for ever, so that no search is complete.
+func endless(sys model.System) model.System {
+	sys.Agents = append(slices.Clone(sys.Agents), model.Of(scripted[int, int]{actions: countTo[int](1 << 30)}))
+	return sys
+}
+
+func coins(v model.View) int { return model.StateOf[purse](v, 1).Coins }
+
+// hasNo reports whether no agent has the type S.
+func hasNo[S any](v model.View) bool {
+	for range model.StatesOf[S](v) {
+		return false
 	}
+	return true
+}
+
+func always(holds func(v model.View) bool) model.Property {
+	return model.Always("p", func(v model.View) error { return errorIf(!holds(v)) })
+}
+
+func TestAPropertyWithNothingToCheckIsUntested(t *testing.T) {
+	const noPointer = "no agent has the type *purse; agent 1 has purse"
+	const noAuditor = "no agent has the type auditor; agent 1 has purse, agent 2 has bool"
+	fails := errors.New("it fails")
+	isPoor := func(v model.View) bool { return coins(v) < 0 }
+	countdown := model.Spec[int]{Starts: []int{1}, Next: func(n int, step func(string, int)) { step("pay", n-1) }}
 	for _, c := range []struct {
+		name     string
 		property model.Property
-		note     string
+		why      string // empty: it holds
 	}{
-		{model.EachAgent("right type", func(model.ID, int) error { return nil }), ""},
-		{model.EachAgent("pointer", func(model.ID, *int) error { return nil }), "none has a state of type *int"},
-		{model.EachPair("pair", func(model.ID, bool, model.ID, bool) error { return nil }), "none has a state of type bool"},
-		{model.EachChange("change", func(model.ID, bool, bool) error { return nil }), "none has a state of type bool"},
-		{model.Eventually("from the start", atLeast(2)).When(atLeast(0)), ""},
-		{model.Eventually("only later", atLeast(9)).When(atLeast(1)), "use LeadsTo"},
+		{"a constant", always(func(model.View) bool { return true }), ""},
+		{"the right type", model.EachAgent("p", func(model.ID, purse) error { return nil }), ""},
+		{"a pointer", model.EachAgent("p", func(model.ID, *purse) error { return fails }), noPointer},
+		{"an interface", model.EachAgent("p", func(model.ID, fmt.Stringer) error { return fails }), "no agent has the type Stringer; agent 1 has purse"},
+		{"another type", model.EachAgent("p", func(model.ID, auditor) error { return fails }), noAuditor},
+		{"a loop", always(hasNo[auditor]), noAuditor},
+		{"a loop behind a condition", always(hasNo[auditor]).When(isPoor), noAuditor},
+		{"a mistaken loop beside a read", always(func(v model.View) bool { return coins(v) < 2 && hasNo[*purse](v) }), noPointer},
+		{"a loop in a condition", always(isPoor).When(func(v model.View) bool { return !hasNo[*purse](v) }), noPointer},
+		{"a loop after a move", model.EveryStep("p", func(_, after model.View) error { return errorIf(!hasNo[auditor](after)) }), noAuditor},
+		{"a loop at the end", model.AtEnd("p", always(hasNo[auditor]).Check), noAuditor},
+		{"a loop in a sometimes", model.Sometimes("p", hasNo[auditor]), noAuditor},
+		{"a loop in a goal", model.LeadsTo("p", isPoor, hasNo[auditor]), noAuditor},
+		{"pairs of one agent", model.EachPair("p", func(model.ID, purse, model.ID, purse) error { return fails }), "only one agent has the type purse"},
+		{"changes", model.EachChange("p", func(model.ID, purse, purse) error { return nil }), ""},
+		{"no change", model.EachChange("p", func(model.ID, bool, bool) error { return fails }), "no move has changed an agent with the type bool"},
+		{"due at the start", model.Eventually("p", isPoor).When(func(v model.View) bool { return coins(v) < 2 }), ""},
+		{"due only later", model.Eventually("p", func(model.View) bool { return false }).When(isPoor), "use LeadsTo"},
+		{"a refinement", model.Refines("p", countdown, coins), ""},
+		{"a constant mapping", model.Refines("p", countdown, func(v model.View) int { return max(1, coins(v)) }), "no move has changed the result of its mapping"},
 	} {
-		sys := model.System{Agents: []model.Node{model.Of(riser{limit: 2})}, Properties: []model.Property{c.property}}
-		r := explore(t, sys, explorer.Options{})
-		notes := strings.Join(r.Notes, "\n")
-		if r.Verdict != explorer.Holds || (notes == "") != (c.note == "") || !strings.Contains(notes, c.note) {
-			t.Errorf("%s is %s with the notes %q, want holds with %q", c.property.Name, r.Verdict, notes, c.note)
+		for _, o := range []explorer.Options{{Workers: 2}, {Search: explorer.DFS}, {Effort: 1}} {
+			r := explore(t, spending(c.property), o)
+			want := explorer.Untested
+			if c.why == "" {
+				want = explorer.Holds
+			}
+			if r.Verdict != want || r.Properties[0].Verdict != want || !strings.Contains(r.WhyUntested(), c.why) {
+				t.Errorf("%s, %+v: %s (%s); want %s (%s)", c.name, o, r.Verdict, r.WhyUntested(), want, c.why)
+			}
 		}
 	}
 }
 
-func TestASampleSaysIfNoMessageHadAnEffect(t *testing.T) {
-	fine := model.Always("fine", func(model.View) error { return nil })
-	for _, sends := range []bool{false, true} {
-		sys := model.System{Agents: []model.Node{model.Of(riser{limit: 1 << 30, sends: sends})}, Properties: []model.Property{fine}}
-		r := spend(t, sys, explorer.Options{}, littleWork, only(effort.Hunt))
-		if r.Verdict != explorer.Incomplete || strings.Contains(strings.Join(r.Notes, "\n"), "no message has changed") != sends {
-			t.Errorf("with an ignored message: %t; the verdict is %s, and the notes are %q", sends, r.Verdict, r.Notes)
+func TestAVerdictNamesARoleThatIsAbsent(t *testing.T) {
+	r := explore(t, spending(always(func(v model.View) bool { return hasNo[auditor](v) && coins(v) < 2 })), explorer.Options{})
+	if r.Verdict != explorer.Holds || !strings.Contains(strings.Join(r.Assumptions, "\n"), "no agent has the type auditor") {
+		t.Errorf("%s, assuming %q", r.Verdict, r.Assumptions)
+	}
+}
+
+func TestAnEffortProvesNoPropertyWithNothingToCheck(t *testing.T) {
+	for _, p := range []model.Property{always(hasNo[auditor]), model.Sometimes("p", hasNo[auditor])} {
+		for _, step := range []effort.Step{effort.Hunt, effort.OnSet, effort.Shrink} {
+			sys := floored(spending(always(func(v model.View) bool { return coins(v) < 2 }), p))
+			sys.Properties[0].Name = "real"
+			r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork/10, only(step))
+			if r.Verdict != explorer.Incomplete || r.Properties[1].Verdict != explorer.Untested {
+				t.Errorf("%s, step %d: the system is %s, and the property %s", p.Kind, step, r.Verdict, r.Properties[1].Verdict)
+			}
+			for _, s := range r.Effort.Smaller {
+				if slices.Contains(s.Holds, "p") {
+					t.Errorf("%s holds with %v", p.Kind, s.Lowered)
+				}
+			}
+		}
+	}
+}
+
+// floored makes a system of spending finite on a set, and gives it a budget that can be lowered.
+func floored(sys model.System) model.System {
+	sys.Agents[0] = model.Of(scripted[purse, int]{
+		fresh: func(model.ID, int) (purse, []model.Message[int]) { return purse{1}, nil },
+		receive: func(p purse, _ model.Message[int]) (purse, []model.Message[int]) {
+			return purse{max(-1, p.Coins-1)}, nil
+		},
+	})
+	sys.Lossy, sys.Budgets = true, map[model.Budget]int{model.Drops: 1}
+	return sys
+}
+
+func TestASetRefutesASometimes(t *testing.T) {
+	inFlight := func(v model.View) bool { return len(v.InFlight()) == 0 }
+	for _, c := range []struct {
+		name    string
+		reached func(v model.View) bool
+		want    explorer.Verdict
+	}{
+		{"out of reach", func(v model.View) bool { return coins(v) == -2 }, explorer.Violated},
+		{"in reach", func(v model.View) bool { return coins(v) == 0 }, explorer.Holds},
+		{"out of reach only on a set", inFlight, explorer.Incomplete},
+	} {
+		sys := floored(spending(always(func(v model.View) bool { return coins(v) < 2 }), model.Sometimes("q", c.reached)))
+		sys.Lossy, sys.Budgets = false, nil
+		r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet))
+		if r.Verdict != c.want {
+			t.Errorf("%s: %s, want %s", c.name, r.Verdict, c.want)
+		}
+	}
+}
+
+func withAssumption(sys model.System, holds func(v model.View) bool) model.System {
+	sys.Crash, sys.Lossy = []model.ID{1}, true
+	sys.Assumptions = []model.Assumption{{Name: "it is so", Holds: holds}}
+	return sys
+}
+
+func TestAssumptionsThatPreventAKindOfFault(t *testing.T) {
+	sys := spending(always(func(v model.View) bool { return coins(v) < 2 }))
+	for _, c := range []struct {
+		holds func(v model.View) bool
+		want  []string
+	}{
+		{func(model.View) bool { return false }, []string{"the assumptions prevent every crash and every drop"}},
+		{func(v model.View) bool { return !v.Crashed(1) }, []string{"the assumptions prevent every crash"}},
+		{func(v model.View) bool { return coins(v) < 1 }, nil},
+	} {
+		small := withAssumption(sys, c.holds)
+		for _, r := range []*explorer.Report{
+			explore(t, small, explorer.Options{Workers: 2}),
+			explore(t, small, explorer.Options{Search: explorer.DFS}),
+		} {
+			if !slices.Equal(r.Unexercised, c.want) || (r.Verdict == explorer.Holds) != (c.want == nil) {
+				t.Errorf("%s: %s, with %q; want %q", r.Search, r.Verdict, r.Unexercised, c.want)
+			}
+		}
+		r := spend(t, endless(small), explorer.Options{}, littleWork/5, only(effort.Hunt))
+		if !slices.Equal(r.Unexercised, c.want) {
+			t.Errorf("a sample has %q, want %q", r.Unexercised, c.want)
+		}
+	}
+}
+
+func TestASetProvesNothingWithoutTheFaults(t *testing.T) {
+	sys := withAssumption(floored(spending(always(func(v model.View) bool { return coins(v) < 2 }))), func(v model.View) bool { return !v.Crashed(1) })
+	if r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet)); r.Verdict == explorer.Holds || r.Unexercised == nil {
+		t.Errorf("%s, with %q", r.Verdict, r.Unexercised)
+	}
+}
+
+// The only crash, and the only change of agent 1, come before the checkpoint.
+func TestACheckpointKeepsTheEvidence(t *testing.T) {
+	step := func(n int) (int, []model.Message[int], bool) { return n + 1, nil, n < 6 }
+	sys := systemOf(model.Of(scripted[int, int]{actions: action("step", step)}))
+	spec := model.Spec[bool]{Starts: []bool{false}, Next: func(_ bool, step func(string, bool)) { step("begin", true) }}
+	sys.Properties = []model.Property{model.Refines("p", spec, func(v model.View) bool { return floorOf(v) > 0 })}
+	sys.Crash = []model.ID{1}
+	sys.Assumptions = []model.Assumption{{Name: "early", Holds: func(v model.View) bool { return floorOf(v) == 0 }}}
+	file := filepath.Join(t.TempDir(), "checkpoint")
+	explore(t, sys, explorer.Options{Depth: new(3), Checkpoint: file})
+	if r := explore(t, sys, explorer.Options{Resume: file}); r.Verdict != explorer.Holds {
+		t.Errorf("%s: %s", r.Verdict, r.WhyUntested())
+	}
+}
+
+func TestASampleThatHasDoneNothing(t *testing.T) {
+	fine := always(func(model.View) bool { return true })
+	ignoring := systemOf(model.Of(scripted[int, int]{}), sending(1, 1))
+	ignoring.Properties = []model.Property{fine}
+	bounded := spending(fine)
+	bounded.Boundary = func(v model.View) bool { return coins(v) > 3 }
+	for _, c := range []struct {
+		sys  model.System
+		want []string
+	}{
+		{endless(spending(fine)), nil},
+		{endless(ignoring), []string{"no message has changed anything so far"}},
+		{bounded, []string{"the boundary allows no move, because it is false at the start"}},
+	} {
+		r := spend(t, c.sys, explorer.Options{}, littleWork/5, only(effort.Hunt))
+		if r.Verdict != explorer.Incomplete || !slices.Equal(r.Unexercised, c.want) {
+			t.Errorf("%s, with %q; want %q", r.Verdict, r.Unexercised, c.want)
+		}
+	}
+}
+
+// Agent 3 has no rule for its message, which can arrive while those to agent 1 are still on their way.
+func TestAHaltDecidesNoPropertyOfRuns(t *testing.T) {
+	hasPaid := func(v model.View) bool { return coins(v) < 1 }
+	hasHalted := func(v model.View) bool { return model.StateOf[int](v, 3) > 0 }
+	for _, c := range []struct {
+		property model.Property
+		want     explorer.Verdict
+	}{
+		{model.Eventually("p", hasPaid), explorer.Incomplete},
+		{model.EventuallyAlways("p", hasPaid), explorer.Incomplete},
+		{model.LeadsTo("p", func(v model.View) bool { return coins(v) == 1 }, hasPaid), explorer.Incomplete},
+		{model.Eventually("p", hasHalted), explorer.Holds},
+		{model.LeadsTo("p", func(v model.View) bool { return coins(v) < 0 }, hasPaid), explorer.Holds},
+	} {
+		sys := spending(c.property)
+		quitter := scripted[int, int]{
+			receive: func(int, model.Message[int]) (int, []model.Message[int]) { return 1, nil },
+			halted:  func(n int) bool { return n > 0 },
+		}
+		sys.Agents = append(sys.Agents, model.Of(quitter), sending(3, 1))
+		r := explore(t, sys, explorer.Options{})
+		hasBound := slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == "halt" })
+		if r.Verdict != c.want || hasBound != (c.want == explorer.Incomplete) {
+			t.Errorf("%s: %s, with the bounds %v; want %s", c.property.Kind, r.Verdict, r.Bounds, c.want)
+		}
+
+		// A run without the halt can still violate the property.
+		sys.Lossy = true
+		if r := explore(t, sys, explorer.Options{}); c.want == explorer.Incomplete && (r.Violation == nil || r.Verdict != explorer.Violated) {
+			t.Errorf("%s: %s with losses, want a violation", c.property.Kind, r.Verdict)
 		}
 	}
 }

@@ -3,7 +3,8 @@ package model
 import "reflect"
 
 // EachAgent returns an Always property that must hold for every agent with a state of type S. An agent that has crashed
-// counts with its last state. The reason is that of the first agent for which the check fails.
+// counts with its last state. The reason is that of the first agent for which the check fails. If the check is never called,
+// the property is untested; so are those of EachPair and EachChange.
 //
 // It means the same as a loop over StatesOf, but a search calls the check only once for each state of an agent, and not
 // for each combination of the states of all.
@@ -39,7 +40,11 @@ func EachPair[S any](name string, check func(a ID, s S, b ID, t S) error) Proper
 		if e.isProved(v, nil) {
 			return nil
 		}
+		audit := auditorOf(v)
+		since := audit.ReadsSoFar()
+		agents := 0
 		for a, s := range StatesOf[S](v) {
+			agents++
 			for b, t := range StatesOf[S](v) {
 				if a == b {
 					continue
@@ -48,6 +53,9 @@ func EachPair[S any](name string, check func(a ID, s S, b ID, t S) error) Proper
 					return err
 				}
 			}
+		}
+		if agents == 1 {
+			audit.FoundNothing(loneAgent{e.stateType}, since)
 		}
 		return nil
 	})
@@ -59,23 +67,29 @@ func EachChange[S any](name string, check func(id ID, before, after S) error) Pr
 	if check == nil {
 		return EveryStep(name, nil)
 	}
-	ifChanged := func(id ID, before, after S) error {
-		if reflect.DeepEqual(before, after) {
-			return nil
-		}
-		return check(id, before, after)
-	}
 	e := &each{stateType: reflect.TypeFor[S](), isChange: true, holds: func(id ID, before any, _ ID, after any) bool {
-		return ifChanged(id, as[S](before), as[S](after)) == nil
+		return reflect.DeepEqual(before, after) || check(id, as[S](before), as[S](after)) == nil
 	}}
 	return EveryStep(name, func(before, after View) error {
 		if e.isProved(before, after) {
 			return nil
 		}
+		audit := auditorOf(before)
+		since := audit.ReadsSoFar()
+		agents, changes := 0, 0
 		for id, s := range StatesOf[S](before) {
-			if err := ifChanged(id, s, StateOf[S](after, id)); err != nil {
+			agents++
+			next := StateOf[S](after, id)
+			if reflect.DeepEqual(s, next) {
+				continue
+			}
+			changes++
+			if err := check(id, s, next); err != nil {
 				return err
 			}
+		}
+		if agents > 0 && changes == 0 {
+			audit.FoundNothing(unchangedAgents{e}, since)
 		}
 		return nil
 	})

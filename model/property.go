@@ -119,7 +119,8 @@ func asCheck(reached func(v View) bool) func(v View) error {
 
 var errNotHere = errors.New("not here")
 
-// When returns the property restricted to states for which applies returns true.
+// When returns the property restricted to states for which applies returns true. For Eventually, any other state counts as
+// success, so the property is untested if it applies to no start; LeadsTo waits for a condition instead.
 func (p Property) When(applies func(v View) bool) Property {
 	if old := p.Applies; old != nil && applies != nil {
 		p.Applies = func(v View) bool { return old(v) && applies(v) }
@@ -186,13 +187,22 @@ func StateOf[S any](v View, id ID) S {
 	return as[S](state)
 }
 
-// StatesOf iterates over the agents with states of type S, in order of ID.
+// StatesOf iterates over the agents with states of exactly the type S, in order of ID. If there is none, a
+// property is untested, unless it reads something else; the verdict then names the type.
 func StatesOf[S any](v View) iter.Seq2[ID, S] {
 	return func(yield func(ID, S) bool) {
+		hasFound := false
 		for _, id := range v.Population() {
-			if v.StateType(id) == reflect.TypeFor[S]() && !yield(id, StateOf[S](v, id)) {
+			if v.StateType(id) != reflect.TypeFor[S]() {
+				continue
+			}
+			hasFound = true
+			if !yield(id, StateOf[S](v, id)) {
 				return
 			}
+		}
+		if !hasFound {
+			reportMissing(v, reflect.TypeFor[S]())
 		}
 	}
 }

@@ -20,7 +20,8 @@ type Spec[A any] struct {
 // Refinement Mappings", 1991). The mapping returns the state of the specification that a state of the system stands for. Each
 // start must map to one of the Starts. Each move, including a fault, must map to one step of the specification, or leave its state as it is.
 //
-// This is a property of safety, of KindStep: a system that never takes a step of the specification satisfies it.
+// This is a property of safety, of KindStep: a run need not take any step of the specification. But if no move at all
+// changes the result of the mapping, the property is untested.
 //
 // The mapping can read the agents and the observer. If it reads the messages in flight or the cuts, a search ends with an
 // error. The test of a service has no agents, and cannot use this property.
@@ -51,7 +52,13 @@ func refinement(name string, spec *refine.Machine, mapping func(v View) any) Pro
 		if len(before.Population()) == 0 {
 			panic(refine.Misuse("model.Refines needs a system of agents: in the test of a service, use model.EveryStep"))
 		}
-		return spec.CheckStep(mapped(before), mapped(after))
+		audit := auditorOf(before)
+		since := audit.ReadsSoFar()
+		from, to := mapped(before), mapped(after)
+		if from == to {
+			audit.FoundNothing(unchangedMapping{}, since)
+		}
+		return spec.CheckStep(from, to)
 	})
 	p.checkStart = func(v View) error { return spec.CheckStart(mapped(v)) }
 	return p
@@ -81,6 +88,13 @@ func (v *withoutNetwork) refuseMistake() {
 func (v *withoutNetwork) InFlight() []Message[any] {
 	v.mistake = "its mapping reads the messages in flight, which model.Refines does not follow: record what was sent in an observer, and map that"
 	panic(v.mistake)
+}
+
+// ReadsSoFar and FoundNothing implement auditor.
+func (v *withoutNetwork) ReadsSoFar() int { return auditorOf(v.View).ReadsSoFar() }
+
+func (v *withoutNetwork) FoundNothing(cause any, since int) {
+	auditorOf(v.View).FoundNothing(cause, since)
 }
 
 // ActiveCuts is for CutsOf.

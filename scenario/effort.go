@@ -1,10 +1,12 @@
 package scenario
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/efforttext"
@@ -21,22 +23,28 @@ func hasNoViolation(r *explorer.Report) bool {
 	return r.Verdict == explorer.Holds || r.Verdict == explorer.Incomplete && endedText(r) == ""
 }
 
-// unchecked describes a property that a sample could not have found violated, and that no smaller setting has proved. proved contains
-// the results of Want.Proved. It returns "" if every property was checked.
+// unchecked describes what a sample could not have found violated, and what no smaller setting has proved. proved contains
+// the results of Want.Proved. It returns "" if everything was checked.
 func unchecked(r *explorer.Report, proved []explorer.PropertyReport, properties []model.Property) string {
 	if len(r.Properties) == 0 {
 		return "The case checks nothing, because the system has no property: add one to System.Properties."
 	}
+	if len(r.Unexercised) > 0 {
+		return "The case has not checked its setting, because " + strings.Join(r.Unexercised, ", and ") + "."
+	}
 	for _, p := range r.Properties {
+		if p.Verdict == explorer.Untested {
+			return fmt.Sprintf("The property %q was never tested, because %s.", p.Name, p.WhyUntested)
+		}
 		if p.Kind == model.KindSometimes.String() || holdsSomewhere(r, proved, p.Name) {
 			continue
 		}
+		if p.Tested == 0 {
+			return fmt.Sprintf("The property %q was never tested, because %s: check the property, search further, "+
+				"or name a smaller setting in Want.Proved.", p.Name, cmp.Or(p.WhyUntested, "it applied to no state that was searched"))
+		}
 		if slices.ContainsFunc(properties, func(q model.Property) bool { return q.Name == p.Name && q.Kind.Liveness() }) {
 			return fmt.Sprintf("The property %q was proved in no setting, and a sample does not check liveness: name a smaller setting in Want.Proved.", p.Name)
-		}
-		if p.Tested == 0 {
-			return fmt.Sprintf("The property %q was never tested, because it applied to no state that was searched: "+
-				"check its condition, search further, or name a smaller setting in Want.Proved.", p.Name)
 		}
 	}
 	return ""
@@ -56,6 +64,9 @@ func holdsSomewhere(r *explorer.Report, proved []explorer.PropertyReport, name s
 // endedText names the limit that has ended a search, unless it defines what was to be searched.
 func endedText(r *explorer.Report) string {
 	for _, b := range r.Bounds {
+		if b.Name == "halt" {
+			return ", because a property of infinite runs is still pending where an agent halts"
+		}
 		if !slices.Contains([]string{"effort", "depth", "boundary"}, b.Name) {
 			return ", because the search was ended early (" + b.Name + ")"
 		}

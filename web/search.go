@@ -158,7 +158,7 @@ func (s *server) notFound(r *explorer.Report, nothing string) string {
 
 // exhaustive reports whether a search explored all states within the system's boundary.
 func exhaustive(r *explorer.Report) bool {
-	return !slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" })
+	return !slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" && b.Name != "halt" })
 }
 
 // notLabelled returns a property that states with a label violate.

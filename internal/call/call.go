@@ -10,9 +10,11 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/choice"
 	"github.com/caulk-go/caulk/internal/diff"
 	"github.com/caulk-go/caulk/model"
 )
@@ -26,9 +28,12 @@ const DefaultLimit = 10 * time.Second
 // the handler can still be running.
 type Caller struct {
 	Usage Usage
+	Pulse func() // if it is not nil, it is called before handlers and properties
 
 	values
 	sys     *model.System
+	nodes   []model.Node // those of the system; see counting
+	repeats atomic.Int64 // of steps with choices, since they were last added to Usage
 	limit   time.Duration
 	watch   *Watch          // set during Watched
 	bound   []bool          // by agent, whether its state is model.Bound
@@ -43,12 +48,28 @@ type Caller struct {
 // Usage counts what has been asked of user code. A search estimates its work from it, without a clock.
 type Usage struct {
 	Calls        int64 // of handlers and of the observer
+	Actions      int64 // those that are tried together in one call
 	LibraryCalls int64 // those of agents whose states are model.Bound
 	Bytes        int64 // the encoded size of their arguments and results
 
 	Evaluations int64 // of properties, the boundary and assumptions
 	BytesRead   int64 // the encoded size of the states that they have read
 }
+
+func (c *Caller) pulse() {
+	if c.Pulse != nil {
+		c.Pulse()
+	}
+}
+
+// counting is an agent with choices, whose calls are counted for one Caller.
+type counting struct {
+	model.Node
+	pool *choice.Pool
+}
+
+// ChoicePool is for choice.PoolOf.
+func (n counting) ChoicePool() *choice.Pool { return n.pool }
 
 // IsBound reports whether the states of an agent are model.Bound.
 func (c *Caller) IsBound(id model.ID) bool { return c.bound[id-1] }
@@ -96,6 +117,10 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 	}
 	for _, n := range sys.Agents {
 		caller.bound = append(caller.bound, n.StateType().Implements(reflect.TypeFor[model.Bound]()))
+		if pool := choice.PoolOf(n); pool != nil {
+			n = counting{n, pool.Counting(&caller.repeats)}
+		}
+		caller.nodes = append(caller.nodes, n)
 	}
 	caller.flatBody = c.Body.Flat()
 	caller.encoder = encoder{values: &caller.values, sys: sys}

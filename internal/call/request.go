@@ -14,7 +14,7 @@ import (
 func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelope, spent ...model.Budget) ([]Outcome, error) {
 	r := c.newRequest()
 	*r = request{c: c, methods: r.methods, kind: k, local: local, message: m, site: Site{Agent: id, What: k.Handler()}}
-	r.at = model.Site{Node: c.sys.Node(id), Self: id, Agents: len(c.sys.Agents), Spent: spent, SlowRestarts: c.sys.SlowRestarts}
+	r.at = model.Site{Node: c.nodes[id-1], Self: id, Agents: len(c.sys.Agents), Spent: spent, SlowRestarts: c.sys.SlowRestarts}
 	if r.flat = c.flat[id-1]; r.flat {
 		r.state = c.privateLocal(id, local)
 	} else if k.Fault() {
@@ -55,6 +55,7 @@ func (r *request) outcomes() ([]Outcome, error) {
 	if r.flat && c.flatBody { // the results of one action cannot be changed by the next
 		r.at.Actions, r.at.Called, r.together = actions, r.methods.called, true
 		r.at.Buffer, c.buffer = c.buffer, nil // a call that takes too long keeps it
+		c.Usage.Actions += int64(len(actions))
 		all, err := r.send()
 		switch err.(type) {
 		case nil:
@@ -107,10 +108,12 @@ func (r *request) send() ([]Outcome, error) {
 	if r.message != nil {
 		bytes += len(r.message.Body)
 	}
+	calls := 1 + r.c.repeats.Swap(0) // a handler with choices is called for each way to make them
+	bytes *= int(calls)
 	for i := range outcomes {
 		bytes += len(outcomes[i].Next) + sizeOf(outcomes[i].Sent)
 	}
-	r.c.Usage.Calls++
+	r.c.Usage.Calls += calls
 	if r.c.IsBound(r.at.Self) {
 		r.c.Usage.LibraryCalls++
 	}
@@ -187,6 +190,7 @@ const (
 // where returns the site for errors. It is called only for errors, because formatting states takes
 // longer than most handlers.
 func (c *Caller) callTwice(site Site, where func() Site, f func() ([]model.Outcome, func() error)) ([]Outcome, error) {
+	c.pulse()
 	if c.watch != nil {
 		return c.callWatched(c.watch, site, where, f)
 	}

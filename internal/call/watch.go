@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/choice"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -79,11 +80,14 @@ func (w *Watch) Call(where func() Site, f func()) (panicked *PanicError) {
 	w.where, w.inside = where, true
 	w.lock.Unlock()
 	finished := false
+	begun := choice.Now()
 	defer func() {
 		p := recover()
 		w.reenter()
 		w.inside = false
 		switch {
+		case choice.HasStrayed(begun) && (finished || p != nil): // f may have recovered, or panicked with something else
+			panicked = panicOf(where(), choice.ErrStray)
 		case finished:
 		case p == nil:
 			w.exit = panicOf(where(), goexitText)
@@ -156,6 +160,7 @@ func (c *Caller) Watched(f func() error) error {
 
 // Within runs f with the current Watch of the Caller, or with a new one.
 func Within[T any](c *Caller, f func(w *Watch) (T, error)) (T, error) {
+	c.pulse()
 	if c.watch != nil {
 		return f(c.watch)
 	}

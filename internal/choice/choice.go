@@ -54,7 +54,8 @@ const impure misuse = "it is not pure: model.Choose gets other alternatives when
 func (s *Script) Answer(n int, text func(i int) string) int {
 	switch {
 	case s == nil || s.order == nil:
-		panic(misuse("model.Choose works only in Receive and in the Do of an action, with the Chooser that model.Choosing has given to this agent"))
+		recordStray()
+		panic(ErrStray)
 	case n == 0:
 		panic("model.Choose has no alternative")
 	case s.asked == mostQuestions:
@@ -105,15 +106,16 @@ func (q question) text() string {
 	return q.texts[i]
 }
 
-// walk calls step for each way through the tree, until it returns false.
-func (s *Script) walk(order Order, step func() (more bool)) {
+// walk calls step for each way through the tree, until it returns false. It returns the number of calls.
+func (s *Script) walk(order Order, step func() (more bool)) (ways int) {
 	*s = Script{order: order}
 	defer s.end()
-	for ways := 1; step() && s.mistake == "" && s.advance(); ways++ {
+	for ways = 1; step() && s.mistake == "" && s.advance(); ways++ {
 		if ways == mostWays {
 			panic(misuse(fmt.Sprintf("its choices have more than %d results: offer fewer alternatives", mostWays)))
 		}
 	}
+	return ways
 }
 
 // advance prepares the next way, if there is one.

@@ -3,6 +3,7 @@ package choice
 import (
 	"reflect"
 	"sync"
+	"sync/atomic"
 
 	"github.com/caulk-go/caulk/internal/canonical"
 )
@@ -10,8 +11,9 @@ import (
 // Pool contains equal agents, each with a Script of its own. A Script changes during a step, and several searches or
 // nodes can share a system, so each step borrows an agent. A Pool is safe for concurrent use.
 type Pool struct {
-	idle  sync.Pool
-	codec *canonical.Codec // of any
+	idle    *sync.Pool
+	codec   *canonical.Codec // of any
+	repeats *atomic.Int64    // see Counting; can be nil
 }
 
 type instance struct {
@@ -22,7 +24,7 @@ type instance struct {
 // NewPool returns a pool of the agents that create returns.
 func NewPool(create func(s *Script) (agent any)) *Pool {
 	codec, _ := canonical.NewTypes().Codec(reflect.TypeFor[any]()) // an interface type is always plain
-	p := &Pool{codec: codec}
+	p := &Pool{idle: &sync.Pool{}, codec: codec}
 	p.idle.New = func() any {
 		in := &instance{}
 		in.agent = create(&in.script)
@@ -39,10 +41,16 @@ func PoolOf(node any) *Pool {
 	return nil
 }
 
+// Counting returns a pool with the same agents, whose Each adds to a counter how often it repeats a step.
+func (p *Pool) Counting(repeats *atomic.Int64) *Pool { return &Pool{p.idle, p.codec, repeats} }
+
 // Each calls step once for each way to choose that the order includes, until it returns false. Each call must make the same
 // step with the agent, and can then read the answers from the script.
 func (p *Pool) Each(order Order, step func(agent any, s *Script) (more bool)) {
 	in := p.idle.Get().(*instance)
-	in.script.walk(order, func() bool { return step(in.agent, &in.script) })
+	ways := in.script.walk(order, func() bool { return step(in.agent, &in.script) })
+	if p.repeats != nil {
+		p.repeats.Add(int64(ways - 1))
+	}
 	p.idle.Put(in)
 }

@@ -20,6 +20,7 @@ import (
 const (
 	boundDepth    = "depth"
 	boundBoundary = "boundary"
+	boundHalt     = "halt"
 	boundWalks    = "walks"
 	NoPanic       = "no panic" // a property of every handler
 )

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
@@ -15,7 +16,7 @@ import (
 // writeBounds writes what ended the search or kept states unexpanded.
 func writeBounds(p *terminal.Page, r *explorer.Report) {
 	for _, b := range r.Bounds {
-		if command.IsSpentEffort(r, b) { // the verdict says so
+		if command.IsSpentEffort(r, b) || b.Name == boundHalt { // the verdict says so
 			continue
 		}
 		why := ""
@@ -114,8 +115,12 @@ func reasonText(r *explorer.Report) string {
 	switch {
 	case r.Violation != nil:
 		return subjectIn(r).violated(r) + ": " + printable.Line(printable.FirstLine(r.Violation.Reason))
+	case r.Verdict == explorer.Violated && !r.Complete:
+		return unreached(r) + ": not reached by these agents on a set, which can do all that they can here"
 	case r.Verdict == explorer.Violated:
 		return unreached(r) + ": not reached in any of " + plural(r.States, "state")
+	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == boundHalt }):
+		return "no violation, but a liveness property is still pending where an agent halts, and the rest of that run is unknown"
 	case r.Verdict == explorer.Incomplete && r.Effort != nil && !command.EndedEarly(r) && r.Effort.Spent >= 1:
 		return fmt.Sprintf("no violation with an effort of %d, which is no proof", r.Effort.Amount)
 	case r.Verdict == explorer.Incomplete && r.Walks != nil:

@@ -107,6 +107,8 @@ func (g *graph) Starts() []uint32       { return g.starts }
 func (g *graph) Classes() []bool        { return g.fairness.Strong }
 func (g *graph) Expanded(i uint32) bool { return g.expanded[i/64]>>(i%64)&1 != 0 }
 
+func (g *graph) IsHalted(i uint32) bool { return g.s.IsHalted(g.numbers.At(i)) }
+
 func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 	k := g.numbers.At(i)
 	if g.s.IsHalted(k) {

@@ -107,6 +107,7 @@ func (b *base) load(h *Header, r *checkpoint.Reader) (*space, error) {
 	}
 	b.Earlier = time.Duration(h.Seconds * float64(time.Second))
 	b.Counts = h.Counts
+	b.Checker.LoadEvidence(h.Evidence)
 	if need := (2*size + 16*h.States) / int64(b.Members); !b.Allows(need) {
 		return nil, fmt.Errorf("its %d states need about %d MB, which is more than the memory limit allows: raise the limit", h.States, need/1e6+1)
 	}

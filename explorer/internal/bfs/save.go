@@ -43,6 +43,8 @@ type Header struct {
 	Endless    bool             `json:"endless,omitempty"`  // see Result
 	search.Counts
 
+	Evidence *property.Evidence `json:"evidence,omitempty"` // nil in the checkpoints of c1c735ed and earlier releases
+
 	// The format v1 had two layouts. Only the first, whose states cannot be read, has these fields.
 	Engine int      `json:"engine,omitempty"`
 	Reduce []string `json:"reduce,omitempty"`
@@ -54,7 +56,7 @@ func (b *base) header() Header {
 		Copies: b.Copies, InFlight: b.InFlight, Paths: b.Paths, Counts: b.Counts,
 		Kept: b.reduction.kept, ReduceAt: b.reduction.due, Reduction: b.reduction.History, Cover: b.reduction.Keep != nil,
 		Schedule: b.reduction.schedule, Endless: b.Endless,
-		Symmetry: b.Classes(),
+		Symmetry: b.Classes(), Evidence: new(b.Checker.Evidence()),
 	}
 }
 
@@ -68,6 +70,7 @@ func (b *base) save(s *space) {
 		return
 	}
 	s.survey() // for the layout of the resumed search
+	b.ShareEvidence()
 	sent := false
 	b.keeper.Save(func(file io.Writer) error {
 		sent = true

@@ -96,7 +96,7 @@ func hasEnded(s *search.Search) bool {
 
 // holds reports whether a search breadth first has proved a property that is not a sometimes property.
 func holds(s *search.Search, p *property.Property) bool {
-	return s.IsComplete() && !isViolated(s) && p.Kind != model.KindSometimes && !p.Undecided && p.Tested > 0
+	return s.IsComplete() && !isViolated(s) && p.Kind != model.KindSometimes && !p.Undecided && p.IsTested()
 }
 
 func hasReached(s *search.Search, name string) bool {

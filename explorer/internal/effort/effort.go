@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
+	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/smaller"
 	"github.com/caulk-go/caulk/model"
@@ -61,11 +62,13 @@ type Answer struct {
 	OnSet    *search.Search
 	Proved   map[string]bool
 	IsProved bool
+	Refuted  map[string]bool // the sometimes properties that the system cannot reach, because the set does not
 
 	// Witnesses contains, by the name of a sometimes property, a search of the system that has reached it.
 	Witnesses map[string]*search.Search
-	Tested    map[string]int64 // by property, the most states of the system to which it has applied in one search
-	HasEffect bool             // some search of the system was not idle
+	Tested    map[string]int64  // by property, the most states of the system to which it has applied in one search
+	HasEffect bool              // some search of the system was not idle
+	Evidence  property.Evidence // of all searches of the system
 
 	Sample  Sample
 	Smaller []Smaller // in the order of their searches
@@ -135,6 +138,7 @@ var errDone = errors.New("the effort has its answer, or no time left")
 func Spend(q Question) (*Answer, error) {
 	e := &effort{Question: q, canUseSymmetry: canUseSymmetry(&q)}
 	e.Witnesses, e.Tested, e.Proved = map[string]*search.Search{}, map[string]int64{}, map[string]bool{}
+	e.Refuted = map[string]bool{}
 	for _, turn := range q.Schedule {
 		e.step = steps[turn.Step].name
 		err := steps[turn.Step].run(e, max(1, search.Work(turn.Share*float64(e.Work-e.Spent))))
@@ -228,9 +232,10 @@ func (e *effort) learn(s *search.Search, finder string, ended error) error {
 	}
 	e.hasDelivered = e.hasDelivered || s.Sys.HasEffectiveDelivery()
 	e.HasEffect = e.HasEffect || !s.Sys.IsIdle()
+	e.Evidence.Add(s.Checker.Evidence())
 	for i, p := range s.Checker.Properties {
 		e.Tested[p.Name] = max(e.Tested[p.Name], p.Tested)
-		if p.Reached() && e.Witnesses[p.Name] == nil && ended == nil {
+		if p.Reached() && p.IsTested() && e.Witnesses[p.Name] == nil && ended == nil {
 			// A search that only follows the path takes no memory. The entry ends the recursion.
 			e.Witnesses[p.Name] = s
 			ended = e.replaceWitness(p.Name, hunt.ScriptOf(s, i))

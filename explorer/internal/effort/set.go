@@ -20,7 +20,8 @@ import (
 //
 // Hence every combination of local states that the system reaches, and every change from one to the next, also occurs on the set. If
 // a property of states or moves that reads nothing else holds there, it holds in the system; and if no handler panics there, none
-// does in the system. isSimulatedBySet and carriesOver list what would break this argument.
+// does in the system. Likewise, the system cannot reach a sometimes property that the set does not. isSimulatedBySet,
+// carriesOver and isRefuted list what would break this argument.
 //
 // Nothing else carries over. The set has more paths, so a violation or a sometimes property counts only if its path is possible in
 // the system, and a property must have been tested in the system. The set has other ends and other fair runs.
@@ -50,6 +51,12 @@ func carriesOver(s *search.Search, p *property.Property) bool {
 	return holds(s, p) && isSafety(p.Property) && !p.ReadsNetwork && !s.Checker.AssumptionReadsNetwork && s.Halted == 0
 }
 
+// isRefuted reports whether the system cannot reach a sometimes property, given the search on a set.
+func isRefuted(s *search.Search, p *property.Property) bool {
+	isWhole := s.IsComplete() && !isViolated(s)
+	return isWhole && p.Kind == model.KindSometimes && !p.Reached() && !p.ReadsNetwork && !s.Checker.AssumptionReadsNetwork
+}
+
 func isSafety(p model.Property) bool { return p.Kind == model.KindAlways || p.Kind == model.KindStep }
 
 // onSet returns the system on a set.
@@ -62,7 +69,10 @@ func onSet(sys model.System) *model.System {
 }
 
 func (e *effort) proveOnSet(work search.Work) error {
-	if e.Shift || !isSimulatedBySet(e.System) || !slices.ContainsFunc(e.Properties, isSafety) {
+	canDecide := func(p model.Property) bool {
+		return isSafety(p) || (p.Kind == model.KindSometimes && e.Witnesses[p.Name] == nil)
+	}
+	if e.Shift || !isSimulatedBySet(e.System) || !slices.ContainsFunc(e.Properties, canDecide) {
 		return nil
 	}
 	properties := slices.DeleteFunc(slices.Clone(e.Properties), func(p model.Property) bool {
@@ -78,6 +88,7 @@ func (e *effort) proveOnSet(work search.Work) error {
 	}
 	e.OnSet = s
 	for i, p := range s.Checker.Properties {
+		e.Refuted[p.Name] = isRefuted(s, &p)
 		if p.Reached() && e.Witnesses[p.Name] == nil {
 			if err := e.confirm(hunt.ScriptOf(s, i)); err != nil {
 				return err
@@ -97,10 +108,14 @@ func (e *effort) concludeFromSet() {
 		return
 	}
 	for i := range e.OnSet.Checker.Properties {
-		if p := &e.OnSet.Checker.Properties[i]; carriesOver(e.OnSet, p) && e.Tested[p.Name] > 0 {
+		p := &e.OnSet.Checker.Properties[i]
+		isTested := e.Tested[p.Name] > 0 && !e.Evidence.Properties[p.Name].IsVacuous()
+		if carriesOver(e.OnSet, p) && isTested {
 			e.Proved[p.Name] = true
 		}
 	}
+	// A fault that is possible only deep in the system can be excluded there, although no search of the system has met it.
+	faults := property.Evidence{Permitted: e.Evidence.Permitted, Excluded: e.Evidence.Excluded | e.OnSet.Checker.Evidence().Excluded}
 	isOpen := func(p model.Property) bool { return !e.Proved[p.Name] && e.Witnesses[p.Name] == nil }
-	e.IsProved = len(e.OnSet.Checker.Properties) == len(e.Properties) && !slices.ContainsFunc(e.Properties, isOpen)
+	e.IsProved = len(e.OnSet.Checker.Properties) == len(e.Properties) && !slices.ContainsFunc(e.Properties, isOpen) && len(faults.Prevented()) == 0
 }

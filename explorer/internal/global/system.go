@@ -91,6 +91,9 @@ func (s System) MovesInto(buffer []Move, f State) ([]Move, error) {
 			if assumed, _, err = s.Test("an assumption", s.Model.Assumed, &next); err != nil {
 				return nil, err
 			}
+			if s.Assumed != nil {
+				s.Assumed(m.Kind, assumed)
+			}
 		}
 		if assumed {
 			moves = append(moves, m)

@@ -15,6 +15,7 @@ import (
 // result applies to all states with the same values there.
 type View struct {
 	Reads
+	Count int // of all reads since the last Reset
 
 	sys   System
 	state *State
@@ -31,13 +32,14 @@ type Reads struct {
 
 // View returns the view of a state.
 func (s System) View(f *State) *View {
-	return &View{Reads{Agents: make([]bool, len(s.Agents))}, s, f}
+	return &View{Reads: Reads{Agents: make([]bool, len(s.Agents))}, sys: s, state: f}
 }
 
 // Reset makes v the view of another state, of which nothing has been read.
 func (v *View) Reset(f *State) {
 	clear(v.Agents)
 	v.Reads = Reads{Agents: v.Agents}
+	v.Count = 0
 	v.state = f
 }
 
@@ -84,6 +86,7 @@ func (v *View) read(id model.ID) int {
 	}
 	a := int(id) - 1
 	v.Reads.Agents[a] = true
+	v.Count++
 	v.countRead(v.sys.Agents[a].States[v.state.Agents[a]].Bytes)
 	return a
 }
@@ -95,6 +98,7 @@ func (v *View) countRead(encoding string) {
 // Observer implements model.View.
 func (v *View) Observer() any {
 	v.Reads.Observer = true
+	v.Count++
 	state := v.state.Component(v.sys.ObserverAt())
 	value := v.sys.Observer.Value(state)
 	v.countRead(v.sys.Observer.States[state])
@@ -104,6 +108,7 @@ func (v *View) Observer() any {
 // ActiveCuts is for model.CutsOf.
 func (v *View) ActiveCuts() []model.Cut {
 	v.Cuts = true
+	v.Count++
 	return EnvironmentOf(v.sys).ActiveCuts(*v.state)
 }
 
@@ -134,6 +139,7 @@ func (v *View) InFlightOnce() []model.Message[any] {
 }
 
 func (v *View) sortedNetwork() stateset.Network {
+	v.Count++
 	s := v.sys
 	net := s.Network(*v.state)
 	if !s.Model.Network.Ordered() {

@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/model"
 )
 
 // judge evaluates properties, the boundary and the assumptions, and remembers the answers. It is package judge for states
@@ -106,19 +107,24 @@ func (j *judge) isObservable(from, to *global.State) bool {
 }
 
 func (j *judge) isBeyond(f *global.State) bool {
-	return j.s.Checker.HasBoundary() && !j.holds(&j.boundary, f, j.s.Checker.Within)
+	return j.s.Checker.HasBoundary() && j.test(&j.boundary, f, j.s.Checker.Within) != property.Holds
 }
 
-func (j *judge) isAssumed(f *global.State) bool { return j.holds(&j.assumed, f, j.s.Checker.Assumed) }
+// isAssumed reports whether the assumptions hold in the state after a fault.
+func (j *judge) isAssumed(fault model.MoveKind, f *global.State) bool {
+	holds := j.test(&j.assumed, f, j.s.Checker.Assumed) == property.Holds
+	j.s.Checker.NoteFault(fault, holds)
+	return holds
+}
 
-func (j *judge) holds(m *memo, f *global.State, evaluate func(*global.State) (property.Answer, global.Reads)) bool {
+func (j *judge) test(m *memo, f *global.State, evaluate func(*global.State) (property.Answer, global.Reads)) property.Answer {
 	a := j.recall(m, f, nil)
 	if a == property.Unknown {
 		var reads global.Reads
 		a, reads = evaluate(f)
 		j.remember(m, f, nil, a, reads, global.Reads{})
 	}
-	return a == property.Holds
+	return a
 }
 
 func (j *judge) recall(m *memo, f, g *global.State) property.Answer {

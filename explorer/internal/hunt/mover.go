@@ -127,5 +127,5 @@ func (x *mover) isAssumed(f *global.State, m global.Move) bool {
 	x.s.Charge(search.Number, f.Size())
 	x.next.Set(*f)
 	x.s.Sys.Make(&x.next, m)
-	return x.judge.isAssumed(&x.next)
+	return x.judge.isAssumed(m.Kind, &x.next)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
+	"github.com/caulk-go/caulk/model"
 )
 
 // Judge evaluates properties, and stores the results. A property is a pure function, so its result
@@ -48,8 +49,11 @@ func New[K stateset.Words](c *property.Checker, rel *packed.Relation[K]) *Judge[
 func (j *Judge[K]) NewExpander(out *stateset.Outbox[K]) *packed.Expander[K] {
 	x := j.rel.NewExpander(out)
 	if j.checker.HasAssumptions() {
-		x.Assumed = func(k *K) (holds, known bool) {
+		x.Assumed = func(fault model.MoveKind, k *K) (holds, known bool) {
 			a := j.test(&j.assumed, k, j.checker.Assumed)
+			if a != property.Unknown {
+				j.checker.NoteFault(fault, a == property.Holds)
+			}
 			return a == property.Holds, a != property.Unknown
 		}
 	}

@@ -15,13 +15,13 @@ func (t *Table) IsIdle() bool {
 
 // HasEffectiveDelivery reports whether a known delivery has an effect on an agent or on the observer.
 func (t *Table) HasEffectiveDelivery() bool {
-	return t.Observer.NoticesDelivery() || t.anyReceived(t.hasEffect)
+	return t.Observer.NoticesDelivery() || t.anyReceived(t.HasEffect)
 }
 
 func (t *Table) hasEffectiveAction() bool {
 	for a := range t.Agents {
 		for i := range t.Agents[a].States {
-			if slices.ContainsFunc(t.Agents[a].States[i].Own, func(tr Transition) bool { return t.hasEffect(uint32(i), &tr) }) {
+			if slices.ContainsFunc(t.Agents[a].States[i].Own, func(tr Transition) bool { return t.HasEffect(uint32(i), &tr) }) {
 				return true
 			}
 		}
@@ -41,9 +41,9 @@ func (t *Table) anyReceived(f func(state uint32, tr *Transition) bool) (found bo
 	return found
 }
 
-// hasEffect reports whether a delivery or an action changes the state or sends a message. A
+// HasEffect reports whether a delivery or an action changes the state or sends a message. A
 // transition with a budget of 0 never happens.
-func (t *Table) hasEffect(state uint32, tr *Transition) bool {
+func (t *Table) HasEffect(state uint32, tr *Transition) bool {
 	if tr.Fault || tr.Kind == model.Recover {
 		return false
 	}

@@ -34,6 +34,9 @@ type Table struct {
 	// Learned, if set, is called with all new transitions. message is -1 for own moves.
 	Learned func(agent int, state uint32, message int, moves []Transition)
 
+	// Assumed, if set, is told whether the assumptions permit a fault of an unpacked state.
+	Assumed func(fault model.MoveKind, holds bool)
+
 	pauser
 
 	Last         MoveName // of the last call of user code

@@ -21,7 +21,7 @@ type Expander[K stateset.Words] struct {
 
 	// Assumed reports whether the assumptions of the system hold in a state after a fault. Without
 	// assumptions, it is nil.
-	Assumed func(next *K) (holds, known bool)
+	Assumed func(fault model.MoveKind, next *K) (holds, known bool)
 
 	r    *Relation[K]
 	all  masks[K] // of the current state

@@ -133,7 +133,10 @@ func (x *Expander[K]) makeListed(k *K, a, message, at int, tr *local.Transition,
 	made.Observable = observed || tr.Next != stateset.Get(k, r.agents[a].Field)
 	if !made.Observable && r.isSilent(tr, tr.Next) {
 		x.list.skipped++
-		return true
+		if x.Assumed != nil && tr.IsAssumed() { // the verdict needs to know whether the fault can happen
+			_, ok = x.Assumed(tr.Kind, &made.Next)
+		}
+		return ok
 	}
 	if uint64(tr.Next) > r.agents[a].Max {
 		return false
@@ -151,7 +154,7 @@ func (x *Expander[K]) makeListed(k *K, a, message, at int, tr *local.Transition,
 		return false
 	}
 	if x.Assumed != nil && tr.IsAssumed() {
-		if holds, known := x.Assumed(&made.Next); !holds {
+		if holds, known := x.Assumed(tr.Kind, &made.Next); !holds {
 			return known
 		}
 	}

@@ -31,6 +31,7 @@ type Checker struct {
 	idle    *evaluation // of the last property that has returned
 	cleared Part        // see EvaluateGiven
 	orbits  *orbits     // nil without symmetry
+	faults  faultLog
 }
 
 // NewChecker returns a checker for the properties with the given names, or for all if names is nil.
@@ -38,6 +39,7 @@ func NewChecker(sys global.System, names []string) (*Checker, error) {
 	chosen, err := choose(sys.Model.Properties, names)
 	c := &Checker{Properties: chosen, sys: sys}
 	c.Parts.checker = c
+	sys.Assumed = c.NoteFault
 	return c, err
 }
 
@@ -94,8 +96,10 @@ func (c *Checker) evaluateOne(i int, f, g *global.State) (a Answer, before, afte
 	a, err := e.of(&p.Property, f, g)
 	if err == nil { // user code that takes too long keeps its evaluation
 		c.idle = e
+		c.note(p, e)
 	}
-	if err == nil && e.offered != nil && !c.Parts.Has(i) {
+	// A property whose part is cleared calls no check. So until one has been called, only plain evaluations tell if any is.
+	if err == nil && e.offered != nil && !c.Parts.Has(i) && p.Looks.HasRead {
 		c.Parts.adopt(i, e.offered)
 	}
 	c.Err = cmp.Or(c.Err, err)
@@ -167,10 +171,10 @@ func (c *Checker) IsInconsistent(f *global.State) bool {
 	return false
 }
 
-// Forget discards all results.
+// Forget discards all results. The evidence remains true.
 func (c *Checker) Forget() {
 	for i := range c.Properties {
 		p := &c.Properties[i]
-		*p = Property{Property: p.Property, Undecided: p.Kind.Liveness(), ReadsNetwork: p.ReadsNetwork}
+		*p = Property{Property: p.Property, Undecided: p.Kind.Liveness(), ReadsNetwork: p.ReadsNetwork, Looks: p.Looks}
 	}
 }

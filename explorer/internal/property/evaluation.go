@@ -2,6 +2,7 @@ package property
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/internal/call"
@@ -22,10 +23,22 @@ type evaluation struct {
 
 	cleared, offered Part // see provingView
 
+	// For the Evidence.
+	findings []finding
+	isInWhen bool // the condition of the property is running, and not its check
+	inVain   int  // the reads that do not count: those of the condition, and those that have found nothing to check
+	hasRead  bool
+
 	// Its methods as functions.
 	where   func() call.Site
 	watched func(w *call.Watch) (Answer, error)
 	check   func()
+}
+
+// finding is a call of FoundNothing.
+type finding struct {
+	cause    cause
+	isOfWhen bool
 }
 
 func newEvaluation(sys global.System) *evaluation {
@@ -47,6 +60,8 @@ func (e *evaluation) of(p *model.Property, f, g *global.State) (Answer, error) {
 	e.isStep = g != nil
 	e.before.Reset(f)
 	e.after.Reset(g)
+	e.findings = e.findings[:0]
+	e.hasRead = false
 	return call.Within(e.caller, e.watched)
 }
 
@@ -54,7 +69,7 @@ func (e *evaluation) of(p *model.Property, f, g *global.State) (Answer, error) {
 func (e *evaluation) under(w *call.Watch) (Answer, error) {
 	if w != e.watch {
 		e.watch = w
-		e.views = [2]model.View{provingView{w.View(e.before), e}, w.View(e.after)}
+		e.views = [2]model.View{provingView{w.View(e.before), e}, provingView{w.View(e.after), e}}
 	}
 	panicked := w.Call(e.where, e.check)
 	if panicked != nil {
@@ -65,20 +80,39 @@ func (e *evaluation) under(w *call.Watch) (Answer, error) {
 
 func (e *evaluation) ask() Answer {
 	p, v := e.property, e.views[0]
+	e.isInWhen = true
 	if p.Applies != nil && !p.Applies(v) {
 		if p.Kind == model.KindLeadsTo && p.Check(v) == nil {
 			return MetElsewhere
 		}
 		return NotApplicable
 	}
+	e.isInWhen = false
+	e.inVain = e.reads()
 	var err error
 	if e.isStep {
 		err = p.CheckStep(v, e.views[1])
 	} else {
 		err = p.Check(v)
 	}
+	e.hasRead = e.reads() > e.inVain
 	if err != nil {
 		return Fails
 	}
 	return Holds
+}
+
+func (e *evaluation) reads() int { return e.before.Count + e.after.Count }
+
+// ReadsSoFar is for package model. It leaves out the reads that were in vain, so that none is subtracted twice.
+func (v provingView) ReadsSoFar() int { return v.e.reads() - v.e.inVain }
+
+// FoundNothing is for package model.
+func (v provingView) FoundNothing(why any, since int) {
+	e := v.e
+	e.inVain += v.ReadsSoFar() - since
+	f := finding{why.(cause), e.isInWhen}
+	if !slices.Contains(e.findings, f) {
+		e.findings = append(e.findings, f)
+	}
 }

@@ -75,18 +75,6 @@ type Parts struct {
 // Has reports whether a property has a part.
 func (p *Parts) Has(property int) bool { return p.of != nil && p.of[property] != nil }
 
-// UnmatchedType returns the type of states that the part of a property checks, if no agent has such states, and otherwise nil.
-func (p *Parts) UnmatchedType(property int) reflect.Type {
-	if !p.Has(property) {
-		return nil
-	}
-	t, _, _ := p.of[property].Shape()
-	if slices.ContainsFunc(p.checker.sys.Model.Agents, func(a model.Node) bool { return a.StateType() == t }) {
-		return nil
-	}
-	return t
-}
-
 // Need returns the number of additional bytes that the results need for this number of new states.
 func (p *Parts) Need(fresh, states int64) (need int64) {
 	for _, sites := range [][]Site{p.States, p.Changes} {
@@ -220,7 +208,7 @@ func (c *Checker) EvaluateGiven(i int, isCleared bool, f, g *global.State) (a An
 	return a, before, after
 }
 
-// provingView is the view of the state in which a property is evaluated, or of the state before the move.
+// provingView is the view of the state in which a property is evaluated, or of a state before or after the move.
 type provingView struct {
 	model.View
 	e *evaluation

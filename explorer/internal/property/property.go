@@ -20,10 +20,13 @@ type Property struct {
 	Depth        int    // the distance of Nearest from the start
 	Lasso        *Lasso // for properties of infinite runs: a violation, or nil
 	Undecided    bool   // for properties of infinite runs: too few states were expanded to prove it
+	AwaitsAtHalt bool   // for properties of infinite runs: it is still pending where an agent halts
 	ReadsNetwork bool   // an evaluation has read the messages in flight
+	Looks        Looks
 
-	settled bool // a sometimes property that was reached, and need not be evaluated again
-	growing *Hit // like Nearest, for the growing level
+	findings []finding // that Looks contains
+	settled  bool      // a sometimes property that was reached, and need not be evaluated again
+	growing  *Hit      // like Nearest, for the growing level
 }
 
 // Hit is a state in which a property is violated or reached, or a move that violates it, from At to
@@ -91,6 +94,9 @@ func (p *Property) Given() Answer {
 func (p *Property) Violated() bool {
 	return p.Nearest != nil && (p.Kind != model.KindSometimes || p.Nearest.Panics) || p.Lasso != nil
 }
+
+// IsTested reports whether the property has applied somewhere, and has had something to check.
+func (p *Property) IsTested() bool { return p.Tested > 0 && !p.Looks.IsVacuous() }
 
 // IsUndecided reports whether the property is about infinite runs, and has no verdict yet.
 func (p *Property) IsUndecided() bool { return p.Undecided && !p.Violated() }

@@ -68,6 +68,7 @@ type Graph interface {
 	fair.Graph
 	State(i uint32) global.State
 	Answer(property int, i uint32) Answer
+	IsHalted(i uint32) bool
 
 	// Path converts steps from a start state to moves.
 	Path(start uint32, steps []fair.Step) (global.Path, error)
@@ -99,32 +100,55 @@ func (c *Checker) CheckRuns(ctx context.Context, graph func(*global.Fairness) Gr
 	return "", nil
 }
 
+// checkRun evaluates one property. A halt ends the run of all agents only because the model has no rule for what follows, so
+// it can neither violate the property nor prove it. The first check takes each halt for a success. If the property then fails
+// without that, only a halt can be the cause.
 func (c *Checker) checkRun(ctx context.Context, i int, g Graph) error {
 	p := &c.Properties[i]
-	var r fair.Result
-	err := c.sys.Caller.Watched(func() (err error) {
-		holds := func(n uint32) bool { return g.Answer(i, n) != Fails }
-		switch p.Kind {
-		case model.KindEventually:
-			r, err = fair.Eventually(ctx, g, holds)
-			return err
-		case model.KindEventuallyAlways:
-			r, err = fair.EventuallyAlways(ctx, g, holds)
-			return err
-		}
-		from := func(n uint32) bool { a := g.Answer(i, n); return a == Holds || a == Fails }
-		met := func(n uint32) bool { a := g.Answer(i, n); return a == Holds || a == MetElsewhere }
-		r, err = fair.LeadsTo(ctx, g, from, met)
-		return err
-	})
+	mayHalt := c.sys.AnyHalted
+	r, err := c.judgeRuns(ctx, i, g, func(n uint32) bool { return mayHalt && g.IsHalted(n) })
 	if err != nil {
 		return err
 	}
-	p.Undecided = r.Verdict == fair.Undecided
 	if r.Verdict == fair.Violated {
+		p.Undecided = false
 		p.Lasso, err = newLasso(c.sys, p, g, r.Lasso)
+		return err
 	}
-	return err
+	if mayHalt {
+		if r, err = c.judgeRuns(ctx, i, g, func(uint32) bool { return false }); err != nil {
+			return err
+		}
+	}
+	p.AwaitsAtHalt = r.Verdict == fair.Violated
+	p.Undecided = r.Verdict != fair.Holds
+	return nil
+}
+
+// judgeRuns checks a property on a graph. The goal counts as reached in the states for which isExcused returns true.
+func (c *Checker) judgeRuns(ctx context.Context, i int, g Graph, isExcused func(n uint32) bool) (r fair.Result, err error) {
+	goal := func(n uint32) bool { return c.Properties[i].Meets(g.Answer(i, n)) || isExcused(n) }
+	err = c.sys.Caller.Watched(func() (err error) {
+		switch c.Properties[i].Kind {
+		case model.KindEventually:
+			r, err = fair.Eventually(ctx, g, goal)
+		case model.KindEventuallyAlways:
+			r, err = fair.EventuallyAlways(ctx, g, goal)
+		default:
+			from := func(n uint32) bool { a := g.Answer(i, n); return a == Holds || a == Fails }
+			r, err = fair.LeadsTo(ctx, g, from, goal)
+		}
+		return err
+	})
+	return r, err
+}
+
+// Meets reports whether an answer means that a state satisfies the goal of a property of infinite runs.
+func (p *Property) Meets(a Answer) bool {
+	if p.Kind == model.KindLeadsTo {
+		return a == Holds || a == MetElsewhere
+	}
+	return a != Fails
 }
 
 // newLasso converts a lasso of package fair.

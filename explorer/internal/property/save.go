@@ -47,3 +47,15 @@ func (c *Checker) Load(saved []Saved, known func(f *global.State) bool) (ok bool
 	}
 	return true
 }
+
+// LoadEvidence restores the evidence of a checkpoint. If that is nil, the states of the checkpoint get the benefit of
+// the doubt: they may have had every fault, and a move that a property compares.
+func (c *Checker) LoadEvidence(saved *Evidence) {
+	if saved == nil {
+		saved = &Evidence{Properties: map[string]Looks{}, Permitted: allFaults}
+		for i := range c.Properties {
+			saved.Properties[c.Properties[i].Name] = Looks{HasRead: c.Properties[i].ByMove()}
+		}
+	}
+	c.AddEvidence(*saved)
+}

@@ -187,12 +187,13 @@ func (s *Search) Begin() ([]global.State, error) {
 	return global.Distinct(starts), s.Checker.Err
 }
 
-// checkStarts records the refinements that a start state violates. No order of search has to know about that.
+// checkStarts records the refinements that a start state violates, and the properties that the start states excuse. No order of search has to know about that.
 func (s *Search) checkStarts() {
 	for i := range s.Checker.Properties {
 		if hit := s.Checker.CheckStarts(i, s.Starts); hit != nil {
 			s.Paths[i] = global.Path{Start: hit.At}
 		}
+		s.Checker.CheckExcuse(i, s.Starts)
 	}
 }
 
@@ -212,6 +213,13 @@ func (s *Search) start() (starts []global.State, err error) {
 		}
 	}
 	return starts, err
+}
+
+// ShareEvidence gives each process the evidence of all.
+func (s *Search) ShareEvidence() {
+	for _, e := range Gather(s.Peers, s.Checker.Evidence()) {
+		s.Checker.AddEvidence(e)
+	}
 }
 
 // IsComplete reports whether a search that is not random has explored all states.

@@ -13,6 +13,7 @@ const (
 
 	// Of user code; see call.Usage.
 	handlerCall
+	action        // one of several in a call
 	libraryCall   // of an agent whose state is an object in memory
 	replayedInput // of such an agent; see local.Table.Replayed
 	handlerByte
@@ -46,7 +47,7 @@ const (
 var prices = [tasks]Work{
 	Setup: 1_000_000,
 
-	handlerCall: 3000, libraryCall: 80_000, replayedInput: 2000, handlerByte: 140, evaluation: 1500, byteRead: 4,
+	handlerCall: 3000, action: 30, libraryCall: 80_000, replayedInput: 2000, handlerByte: 140, evaluation: 1500, byteRead: 4,
 
 	queueContent: 500, imageAgent: 20,
 
@@ -62,6 +63,7 @@ func (s *Search) Charge(t Task, times int) { s.counts[t] += int64(times) }
 func (s *Search) Work() (total Work) {
 	u := &s.Sys.Caller.Usage
 	s.counts[handlerCall] = u.Calls
+	s.counts[action] = u.Actions
 	s.counts[libraryCall] = u.LibraryCalls
 	s.counts[replayedInput] = s.Sys.Replayed
 	s.counts[handlerByte] = u.Bytes

@@ -1,0 +1,183 @@
+package property
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/model"
+)
+
+// A search that finds no violation has shown something only if its properties have looked at the system, and if its faults
+// have happened. This file records both. A stored answer stands for an evaluation that would read the same values, so the
+// evaluations that are really made give all the evidence.
+
+// Evidence is what one or more searches of a system have exercised. It only grows, and does not depend on the order in which it is found.
+type Evidence struct {
+	Properties map[string]Looks `json:"properties"` // by name
+
+	// The kinds of faults of which the assumptions have permitted one, and have excluded one.
+	Permitted FaultSet `json:"permitted"`
+	Excluded  FaultSet `json:"excluded"`
+}
+
+// Looks describes the evaluations of one property.
+type Looks struct {
+	HasRead bool `json:"has_read,omitempty"` // a check has read the system, and not only to find that there is nothing to check
+	Gap     Gap  `json:"gap,omitzero"`       // the most serious that a check has met
+	WhenGap Gap  `json:"when_gap,omitzero"`  // likewise, for the condition under which it applies
+}
+
+// Gap is a reason why a property has found nothing to check.
+type Gap struct {
+	Kind GapKind `json:"kind"`
+	Text string  `json:"text"` // a clause
+}
+
+// GapKind says how serious a Gap is.
+type GapKind int
+
+// The kinds, from the least serious on.
+const (
+	NoGap    GapKind = iota
+	NotYet           // other states can give the property something to check
+	Lasting          // they cannot, but the property can have other parts
+	Mistaken         // the property is not what its author has meant
+)
+
+// cause is what package model passes to FoundNothing.
+type cause interface {
+	Explain(v model.View) (text string, isLasting, isMistake bool)
+}
+
+// or returns the more serious of two gaps.
+func (g Gap) or(other Gap) Gap {
+	if other.Kind > g.Kind || (other.Kind == g.Kind && other.Text < g.Text) {
+		return other
+	}
+	return g
+}
+
+// Or returns what two sets of evaluations show together.
+func (l Looks) Or(other Looks) Looks {
+	return Looks{HasRead: l.HasRead || other.HasRead, Gap: l.Gap.or(other.Gap), WhenGap: l.WhenGap.or(other.WhenGap)}
+}
+
+// IsVacuous reports whether the property has had nothing to check so far. One that never asks for anything is constant on purpose.
+func (l Looks) IsVacuous() bool {
+	return l.Gap.Kind == Mistaken || (l.Gap.Kind != NoGap && !l.HasRead)
+}
+
+// IsVacuousForGood reports whether that is so in all other states, too.
+func (l Looks) IsVacuousForGood() bool { return l.IsVacuous() && l.Gap.Kind != NotYet }
+
+// note adds what an evaluation of a property has found.
+func (c *Checker) note(p *Property, e *evaluation) {
+	p.Looks.HasRead = p.Looks.HasRead || e.hasRead
+	for _, f := range e.findings {
+		if slices.Contains(p.findings, f) { // most evaluations repeat it, and its text takes longer than they do
+			continue
+		}
+		p.findings = append(p.findings, f)
+		text, isLasting, isMistake := f.cause.Explain(e.before)
+		gap := Gap{NotYet, text}
+		switch {
+		case isMistake:
+			gap.Kind = Mistaken
+		case isLasting:
+			gap.Kind = Lasting
+		}
+		if f.isOfWhen {
+			p.Looks.WhenGap = p.Looks.WhenGap.or(gap)
+		} else {
+			p.Looks.Gap = p.Looks.Gap.or(gap)
+		}
+	}
+}
+
+// CheckExcuse records if a property is an Eventually that applies to no start state. Such a state counts as its goal.
+func (c *Checker) CheckExcuse(i int, starts []global.State) {
+	p := &c.Properties[i]
+	if p.Kind != model.KindEventually || p.Applies == nil {
+		return
+	}
+	for n := range starts {
+		a, _, _ := c.evaluateOne(i, &starts[n], nil)
+		if a != NotApplicable || c.Err != nil {
+			return
+		}
+	}
+	p.Looks.Gap = p.Looks.Gap.or(Gap{Mistaken, "its When is false at the start, which Eventually counts as success; use LeadsTo"})
+}
+
+// FaultSet is a set of kinds of faults: a bit for each model.Budget.
+type FaultSet uint32
+
+const allFaults = ^FaultSet(0)
+
+// faultOfMove contains the kind of fault for each kind of move that an assumption can exclude.
+var faultOfMove = [...]model.Budget{
+	model.Wipe:              model.Wipes,
+	model.Restart:           model.Restarts,
+	model.Interrupt:         model.Restarts,
+	model.InterruptAct:      model.Restarts,
+	model.Crash:             model.Crashes,
+	model.Drop:              model.Drops,
+	model.Duplicate:         model.Duplicates,
+	model.Disconnect:        model.Disconnects,
+	model.PowerFailure:      model.PowerFailures,
+	model.PowerInterrupt:    model.PowerFailures,
+	model.PowerInterruptAct: model.PowerFailures,
+	model.Partition:         model.Partitions,
+}
+
+// faultLog contains the FaultSets of Evidence while workers add to them.
+type faultLog struct{ permitted, excluded atomic.Uint32 }
+
+// NoteFault records what the assumptions say about a fault that is possible without them. It can be called concurrently.
+func (c *Checker) NoteFault(k model.MoveKind, isPermitted bool) {
+	set := &c.faults.excluded
+	if isPermitted {
+		set = &c.faults.permitted
+	}
+	bit := uint32(1) << faultOfMove[k]
+	if set.Load()&bit == 0 { // writing each time would make the workers wait for each other
+		set.Or(bit)
+	}
+}
+
+// Prevented returns the kinds of faults that the assumptions have excluded wherever they were possible.
+func (e Evidence) Prevented() []model.Fault {
+	return slices.DeleteFunc(model.Faults(), func(f model.Fault) bool { return (e.Excluded&^e.Permitted)>>f.Budget&1 == 0 })
+}
+
+// Add adds the evidence of another search.
+func (e *Evidence) Add(other Evidence) {
+	if e.Properties == nil {
+		e.Properties = map[string]Looks{}
+	}
+	for name, looks := range other.Properties { //tidy:unordered each property is handled by itself
+		e.Properties[name] = e.Properties[name].Or(looks)
+	}
+	e.Permitted |= other.Permitted
+	e.Excluded |= other.Excluded
+}
+
+// Evidence returns the evidence so far.
+func (c *Checker) Evidence() Evidence {
+	e := Evidence{Properties: map[string]Looks{}, Permitted: FaultSet(c.faults.permitted.Load()), Excluded: FaultSet(c.faults.excluded.Load())}
+	for i := range c.Properties {
+		e.Properties[c.Properties[i].Name] = c.Properties[i].Looks
+	}
+	return e
+}
+
+// AddEvidence adds that of another process, or of another search of the same system.
+func (c *Checker) AddEvidence(e Evidence) {
+	for i := range c.Properties {
+		p := &c.Properties[i]
+		p.Looks = p.Looks.Or(e.Properties[p.Name])
+	}
+	c.faults.permitted.Or(uint32(e.Permitted))
+	c.faults.excluded.Or(uint32(e.Excluded))
+}
