@@ -10,11 +10,11 @@ UPDATES = $(sort $(dir $(shell grep -rl --include='*_test.go' 'flag.*"update"' .
 # packagesWith returns the packages of the main module with a file that matches a pattern.
 packagesWith = $(filter-out $(NESTED:%=%/%),$(sort $(dir $(shell grep -rlE --include='*.go' $(1) . | grep -v /testdata/))))
 
-# The packages that start goroutines, or share what several use: only they can race. The two others do so only in long tests.
-CONCURRENT = $(filter-out ./internal/release/gate/ ./internal/tidy/,$(call packagesWith,'^[[:space:]]+"sync(/atomic)?"$$|go func'))
+# The packages that start goroutines, or share what several use: only they can race. internal/tidy does so only in long tests.
+CONCURRENT = $(filter-out ./internal/tidy/,$(call packagesWith,'^[[:space:]]+"sync(/atomic)?"$$|go func'))
 
-# The packages that have long tests, except those whose long tests are a part of make nightly, or of make upgrade.
-LONG = $(filter-out ./bench/compare/ ./internal/release/ ./internal/release/gate/ ./internal/tidy/,$(call packagesWith,'longtest|CAULK_LONG'))
+# The packages that have long tests, except those whose long tests are a part of make nightly, or of make rules.
+LONG = $(filter-out ./bench/compare/ ./internal/tidy/,$(call packagesWith,'longtest|CAULK_LONG'))
 
 # Every diagram that `make diagrams` draws: an algorithm, and who is wiped.
 DIAGRAMS := mark0 mark1 mark2 mark2b mark3 mark1/3 mark2/3 mark2b/3 mark3/3
@@ -28,9 +28,9 @@ MODULES = $(filter-out $(SYSTEMS),$(patsubst %/go.mod,%,$(shell find . -name go.
 # The modules with code within the main one, such as examples/etcdraft.
 NESTED = $(filter-out . ./tools,$(MODULES))
 
-# The modules that check the systems of others, and those that test caulk itself.
+# The modules that check the systems of others, and those that test caulk itself. tools/browser has no quick test.
 FOREIGN = $(filter ./examples/%,$(NESTED))
-OWN = $(filter-out $(FOREIGN),$(NESTED))
+OWN = $(filter-out $(FOREIGN) ./tools/browser,$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
 NIGHTLY := references newest cross weakhash installable foreign systems workers compared quint crowd released
@@ -60,7 +60,7 @@ steps = @printf '%s\n' $(2) | xargs -P $(1) -n 1 .ci/step make
 # eachModule runs the quick tests of some modules. A test of a service uses one core, so two modules run at a time.
 eachModule = @printf '%s\n' $(1) | xargs -P 2 -I {} .ci/step go -C {} $(TEST) -timeout 20m ./...
 
-.PHONY: check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade record release race test update pictures clicks bench compare diagrams pages
+.PHONY: check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade record release race test browser update pictures clicks bench compare diagrams pages
 .NOTPARALLEL: # two cores are soon busy, and output that is mixed is hard to read
 
 check: ## what CI runs, without the README's first command
@@ -70,10 +70,10 @@ check: ## what CI runs, without the README's first command
 static: ## the checks that only read the code
 	$(call steps,1,fmt vet rules purity staticcheck modules)
 
-# Each of the first steps mostly uses one core. The last two run alone, because they have tests with real clocks.
+# Each of the first steps mostly uses one core. The others run alone, because they have tests with real clocks.
 tests: ## the other checks, without the quick tests of the main module
 	$(call steps,2,upgrade nested controlled uses)
-	$(call steps,1,race test)
+	$(call steps,1,race test browser)
 
 nightly: ## the checks that are too slow for every change
 	$(call steps,1,$(NIGHTLY))
@@ -160,31 +160,34 @@ newest: ## services, clusters and caulk check with the newest release of Go
 
 # The test builds the checkout, which the cache of test results does not notice.
 upgrade: ## the programs and files of every release still work: docs/upgrading.md
-	CAULK_LONG=1 go $(TEST) -count=1 -timeout 30m -run '^TestUpgradeGate$$' ./internal/release/gate
+	CAULK_LONG=1 go -C tools/release $(TEST) -count=1 -timeout 30m -run '^TestUpgradeGate$$' ./gate
 
 crowd: ## a store loses nothing while 48 clients write and its nodes are killed
 	go $(TEST) -count=1 -v -run TestACrowdWithKills ./runner -kills 20
 
 released: ## the tests of the last two releases still pass, and their nodes work with today's; needs the Git history
-	go $(TEST) -count=1 -timeout 3h -v -run '^(TestRollingUpgrade|TestReleasedTests)$$' ./internal/release/gate -history
+	go -C tools/release $(TEST) -count=1 -timeout 3h -v -run '^(TestRollingUpgrade|TestReleasedTests)$$' ./gate -history
 
 installable: ## users can get every module from a tagged copy of this checkout
-	CAULK_LONG=1 go $(TEST) -count=1 -timeout 30m ./internal/release
+	CAULK_LONG=1 go -C tools/release $(TEST) -count=1 -timeout 30m .
 
 record: ## make record RELEASE=v0.2.0 [CHECKOUT=FOLDER]: record a release for make upgrade
 	$(if $(RELEASE),,$(error name the release: make record RELEASE=v0.2.0))
-	go test -count=1 -timeout 30m -run '^TestRecord$$' ./internal/release/gate -release '$(RELEASE)' -checkout '$(abspath $(or $(CHECKOUT),.))'
+	go -C tools/release test -count=1 -timeout 30m -run '^TestRecord$$' ./gate -release '$(RELEASE)' -checkout '$(abspath $(or $(CHECKOUT),.))'
 
 # The record takes the place of the files that were stored for formats without a release.
 release: ## make release RELEASE=v0.2.0: prepare a release, and print its tags
-	@tags=$$(go run ./internal/release/prepare '$(RELEASE)') && $(MAKE) record >&2 && \
-	rm -rf internal/release/gate/testdata/releases/unreleased && echo "$$tags"
+	@tags=$$(go -C tools/release run ./prepare '$(RELEASE)') && $(MAKE) record >&2 && \
+	rm -rf tools/release/gate/testdata/releases/unreleased && echo "$$tags"
 
 race: ## the quick tests of what runs in several goroutines, under the race detector
 	go $(TEST) -race -timeout 20m $(CONCURRENT)
 
 test: ## the long tests of the main module
 	CAULK_LONG=1 go $(TEST) -timeout 30m -skip '$(REFERENCES)' $(LONG)
+
+browser: ## the pages work in Chromium
+	CAULK_LONG=1 go -C tools/browser $(TEST) -timeout 30m .
 
 references: ## the largest settings of the algorithms, and the slowest comparisons of the engine with its reference
 	CAULK_LONG=1 go $(TEST) -timeout 30m -run '$(REFERENCES)' $(LONG)
@@ -197,7 +200,7 @@ update: ## rewrite the golden files; read the diff before committing it
 
 pictures: ## the manual's diagrams, and screenshots of the page, which need chromium
 	CAULK_LONG=1 go test ./internal/readme -update
-	CAULK_LONG=1 go test ./web -count=1 -run TestPictures -screenshots
+	CAULK_LONG=1 go -C tools/browser test -count=1 -run TestPictures -screenshots
 
 clicks: ## an hour of clicks at random on the page: it stays quick, and memory bounded
 	CAULK_LONG=1800 go test ./web -count=1 -v -run TestClicking -timeout 70m

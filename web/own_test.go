@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/chromedp/chromedp"
-
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -109,12 +107,4 @@ func TestNamesOfAgents(t *testing.T) {
 			t.Errorf("%s must contain %q, and no numbered agent: %s", part, want, got)
 		}
 	}
-	t.Run("in a browser", func(t *testing.T) {
-		b := newBrowser(t)
-		b.do(chromedp.Navigate(address))
-		b.until(`document.body.textContent.includes("client → server")`)
-		b.script(`[...document.querySelectorAll("button")].find(b => b.textContent.includes("server: one")).click()`)
-		b.until(`document.body.textContent.includes("server: one changes N of server")`)
-		b.until(`!/agent \d/.test(document.body.innerHTML)`)
-	})
 }

@@ -110,8 +110,8 @@ var inward = []string{
 	"bench",
 	"examples",
 	"internal/readme",
-	"internal/release",
 	"internal/tidy",
+	"tools",
 }
 
 // importsOnly lists the packages of caulk that a package can import, in addition to its own

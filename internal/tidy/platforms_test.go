@@ -19,8 +19,8 @@ import (
 func TestPlatforms(t *testing.T) {
 	longtest.Require(t)
 	config := packages.Config{
-		Mode: packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedTypes | packages.NeedTypesSizes,
-		Dir:  root, Tests: true, Fset: token.NewFileSet(),
+		Mode:  packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedTypes | packages.NeedTypesSizes,
+		Tests: true, Fset: token.NewFileSet(),
 	}
 	var parsed sync.Map // most files are the same for all platforms
 	config.ParseFile = func(fset *token.FileSet, name string, src []byte) (*ast.File, error) {
@@ -35,7 +35,7 @@ func TestPlatforms(t *testing.T) {
 				continue // go test compiles it
 			}
 			config.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS="+system, "GOARCH="+arch)
-			all, err := packages.Load(&config, "./...")
+			all, err := load(config)
 			if err != nil || len(all) == 0 || packages.PrintErrors(all) > 0 {
 				t.Errorf("%s/%s: the packages do not compile: %v", system, arch, err)
 			}

@@ -28,10 +28,24 @@ const (
 	root   = "../.."
 )
 
+// load returns the packages of the main module, and of the modules in tools.
+func load(config packages.Config) ([]*packages.Package, error) {
+	var all []*packages.Package
+	for _, dir := range []string{".", "tools/browser", "tools/release"} {
+		config.Dir = filepath.Join(root, dir)
+		loaded, err := packages.Load(&config, "./...")
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, loaded...)
+	}
+	return all, nil
+}
+
 // TestPackages checks every package, without its tests, using type information.
 func TestPackages(t *testing.T) {
 	longtest.Require(t) // make rules runs it
-	all, err := packages.Load(&packages.Config{Dir: root, Mode: packages.LoadSyntax}, "./...")
+	all, err := load(packages.Config{Mode: packages.LoadSyntax})
 	if err != nil || packages.PrintErrors(all) > 0 {
 		t.Fatal("the packages cannot be loaded: ", err)
 	}
@@ -132,7 +146,9 @@ func TestFiles(t *testing.T) {
 			return err
 		}
 		if d.IsDir() {
-			if _, err := os.Stat(filepath.Join(path, "go.mod")); d.Name() == "testdata" || d.Name() == ".git" || err == nil && path != root {
+			_, err := os.Stat(filepath.Join(path, "go.mod"))
+			isExempt := err == nil && path != root && !strings.HasPrefix(path, filepath.Join(root, "tools"))
+			if isExempt || d.Name() == "testdata" || d.Name() == ".git" {
 				return filepath.SkipDir
 			}
 			return nil

@@ -1,8 +1,8 @@
-// Prepare makes the checkout in the current folder ready for a release, and prints the tags that the release needs.
+// Prepare makes this checkout ready for a release, and prints the tags that the release needs.
 //
 // Usage:
 //
-//	go run ./internal/release/prepare v0.2.0
+//	go -C tools/release run ./prepare v0.2.0
 //
 // It names the version in CHANGELOG.md, and makes every module require the others in this version. It creates no
 // commit and no tag, and can be repeated. make release also records the release for the upgrade gate.
@@ -12,7 +12,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/caulk-go/caulk/internal/release"
+	"github.com/caulk-go/caulk/tools/release"
 )
 
 func main() {
@@ -20,7 +20,7 @@ func main() {
 		fmt.Fprintln(os.Stderr, "name one version, such as v0.2.0")
 		os.Exit(2)
 	}
-	tags, err := release.Prepare(".", os.Args[1])
+	tags, err := release.Prepare("../..", os.Args[1])
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "cannot prepare the release:", err)
 		os.Exit(2)

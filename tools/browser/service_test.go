@@ -1,4 +1,4 @@
-package web_test
+package browser
 
 import (
 	"bufio"
@@ -69,7 +69,7 @@ func shop(t *testing.T, args ...string) *exec.Cmd {
 // shopCommand runs the command line on TestShop, as it does after building the test.
 func shopCommand(t *testing.T, args ...string) *exec.Cmd {
 	cmd := shop(t)
-	line := `["./web.TestShop", "caulk", "` + strings.Join(args, `", "`) + `", "--algo", "./web.TestShop"]`
+	line := `["./browser.TestShop", "caulk", "` + strings.Join(args, `", "`) + `", "--algo", "./browser.TestShop"]`
 	cmd.Env = append(cmd.Env, cli.TestCommand+"="+line, cli.TestReached+"="+filepath.Join(t.TempDir(), "reached"))
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	return cmd

@@ -1,4 +1,6 @@
-package web_test
+// Package browser tests caulk's pages in Chromium. It is a module of its own, so that users of caulk do not
+// get its requirements.
+package browser
 
 import (
 	"context"
@@ -24,7 +26,7 @@ type browser struct {
 }
 
 // newBrowser starts Chromium, in long runs only. These run without the race detector,
-// which would find nothing in a page: TestRequestsAtOnce is for it.
+// which would find nothing in a page: TestRequestsAtOnce in package web is for it.
 func newBrowser(t *testing.T) *browser {
 	t.Helper()
 	longtest.Require(t)

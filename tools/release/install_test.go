@@ -116,9 +116,7 @@ func taggedClone(t *testing.T) string {
 		}
 	}
 	write(t, "## "+scratchVersion+notReleased+"\n", clone.dir, changelog)
-	prepare := filepath.Join(t.TempDir(), "prepare.exe")
-	shell{}.exec(t, "go", "build", "-o", prepare, "./prepare")
-	tags := strings.Fields(clone.exec(t, prepare, scratchVersion))
+	tags := strings.Fields(clone.run(t, "go -C tools/release run ./prepare "+scratchVersion))
 	clone.run(t, "git init")
 	clone.run(t, "git add .")
 	clone.run(t, "git -c user.name=test -c user.email=test@example.org commit --message release")

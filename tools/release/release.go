@@ -130,7 +130,7 @@ const notReleased = " (not yet released)"
 func withRelease(repository fs.FS, version string) ([]byte, error) {
 	log, err := fs.ReadFile(repository, changelog)
 	if err != nil {
-		return nil, fmt.Errorf("%w: run this in the root of the repository", err)
+		return nil, fmt.Errorf("%w: run make release in the root of the repository", err)
 	}
 	headings := heading.FindAllStringSubmatch(string(log), -1)
 	if len(headings) == 0 || headings[0][2] != notReleased && headings[0][1] != version {

@@ -1,4 +1,4 @@
-package web_test
+package browser
 
 import (
 	"context"
@@ -36,7 +36,7 @@ func TestPictures(t *testing.T) {
 	b.do(dark(), chromedp.EmulateViewport(390, 780, chromedp.EmulateScale(1.5)))
 	b.shoot("phone.png")
 
-	page := explored(t, 1, "--algo", "../examples/services.TestStaleCache")
+	page := explored(t, 1, "--algo", "../../examples/services.TestStaleCache")
 	b = newBrowser(t)
 	b.do(chromedp.EmulateViewport(1360, 700, chromedp.EmulateScale(1.5)), chromedp.Navigate(page))
 	b.until("document.querySelector('#source .here') !== null")
@@ -50,7 +50,7 @@ func (b *browser) shoot(name string) {
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join("..", "docs", "pictures", name), picture, 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join("..", "..", "docs", "pictures", name), picture, 0o644); err != nil {
 		b.t.Fatal(err)
 	}
 }

@@ -1,4 +1,4 @@
-package web_test
+package browser
 
 import (
 	"bytes"
@@ -80,14 +80,4 @@ func TestFileWithoutViolation(t *testing.T) {
 	b.says("agent 3 is halted")
 	b.moves(3)
 	b.numbered("1,2,3")
-}
-
-// A diagram of whole states takes no room until it is enlarged, and its pane says so.
-func TestDiagramWithoutLabels(t *testing.T) {
-	b := newBrowser(t)
-	b.do(chromedp.EmulateViewport(1300, 1000), chromedp.Navigate(serveList(t, own(), "--algo", "own")))
-	b.until("document.querySelector('#diagram .here') !== null")
-	b.until("document.querySelector('#folded').checkVisibility() && document.querySelector('#diagram').clientHeight === 0")
-	b.press(".diagram .enlarge")
-	b.until("!document.querySelector('#folded').checkVisibility() && document.querySelector('#diagram svg').checkVisibility({visibilityProperty: true})")
 }

@@ -1,0 +1,55 @@
+package browser
+
+import (
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+// counter is an agent whose states have no labels. It counts to three, and starts with a message to the next agent, if there is one.
+type counter struct{}
+
+type count struct{ N int }
+
+func (counter) Fresh(self model.ID, population []model.ID, _ int) (count, []model.Message[int]) {
+	if int(self) == len(population) {
+		return count{}, nil
+	}
+	return count{}, []model.Message[int]{{To: self + 1, Body: 7}}
+}
+
+func (counter) Receive(c count, _ model.Message[int]) (count, []model.Message[int]) { return c, nil }
+
+func (counter) Actions() []model.Action[count, int] {
+	return []model.Action[count, int]{{Name: "one", Kind: model.Step, Do: func(c count) (count, []model.Message[int], bool) {
+		return count{c.N + 1}, nil, c.N < 3
+	}}}
+}
+
+// own returns a user's list with the algorithm "own".
+func own(agents ...model.Node) []model.Algorithm {
+	return []model.Algorithm{{Name: "own", Make: func(model.Config) model.System { return model.System{Agents: agents} }}}
+}
+
+// A diagram of whole states takes no room until it is enlarged, and its pane says so.
+func TestDiagramWithoutLabels(t *testing.T) {
+	b := newBrowser(t)
+	b.do(chromedp.EmulateViewport(1300, 1000), chromedp.Navigate(serveList(t, own(model.Of(counter{})), "--algo", "own")))
+	b.until("document.querySelector('#diagram .here') !== null")
+	b.until("document.querySelector('#folded').checkVisibility() && document.querySelector('#diagram').clientHeight === 0")
+	b.press(".diagram .enlarge")
+	b.until("!document.querySelector('#folded').checkVisibility() && document.querySelector('#diagram svg').checkVisibility({visibilityProperty: true})")
+}
+
+// Agents that have names are called by them, not by their numbers.
+func TestNamesOfAgents(t *testing.T) {
+	b := newBrowser(t)
+	agent := model.Of(counter{})
+	b.do(chromedp.Navigate(serveList(t, own(model.Named("client", agent), model.Named("server", agent)))))
+	b.until(`document.body.textContent.includes("client → server")`)
+	b.script(`[...document.querySelectorAll("button")].find(b => b.textContent.includes("server: one")).click()`)
+	b.until(`document.body.textContent.includes("server: one changes N of server")`)
+	b.until(`!/agent \d/.test(document.body.innerHTML)`)
+}

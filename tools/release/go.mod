@@ -1,0 +1,14 @@
+// Releases, their records, and the tests of installations and upgrades. Users never get this module.
+module github.com/caulk-go/caulk/tools/release
+
+go 1.26.0
+
+require (
+	github.com/caulk-go/caulk v0.2.0
+	golang.org/x/mod v0.42.0
+	golang.org/x/tools v0.52.0
+)
+
+require golang.org/x/sync v0.25.0 // indirect
+
+replace github.com/caulk-go/caulk => ../..
