@@ -41,41 +41,48 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// All returns a new slice of all algorithms, in the order in which they are shown. Their
+// All returns a new slice of all algorithms, always in the same order. Their
 // names are unique.
 func All() []model.Algorithm {
-	return former.Fields(slices.Concat([]model.Algorithm{
-		paxos.Mark0.Algorithm(),
-		paxos.Mark1.Algorithm(),
-		paxos.Mark2.Algorithm(),
-		paxos.Mark2b.Algorithm(),
-		paxos.Mark3.Algorithm(),
-	},
-		synod.Marks(),
-		paxoslog.Algorithms(),
-		synod.Algorithms(),
-		synod.Refinements(),
-		twophase.Algorithms(),
-		abd.Algorithms(),
-		mutex.Algorithms(),
-		chandylamport.Algorithms(),
-		alternatingbit.Algorithms(),
-		lww.Algorithms(),
-		orset.Algorithms(),
-		raft.Algorithms(),
-		queue.Algorithms(),
-		userfunction.Algorithms(),
-		cache.Algorithms(),
-		master.Algorithms(),
-		orswot.Algorithms(),
-		gearman.Algorithms(),
-		xsync.Algorithms(),
-		search.Algorithms(),
-		rsync.Algorithms(),
-		stream.Algorithms(),
-		zab.Algorithms(),
-		election.Algorithms(),
-		echo.Algorithms(),
-		benor.Algorithms(),
+	marks := []model.Algorithm{paxos.Mark0.Algorithm(), paxos.Mark1.Algorithm(), paxos.Mark2.Algorithm(), paxos.Mark2b.Algorithm(), paxos.Mark3.Algorithm()}
+	return former.Fields(slices.Concat(
+		about(markSeries, marks, synod.Marks(), paxoslog.Algorithms()),
+		about(consensus, synod.Algorithms(), synod.Refinements()),
+		about(transactions, twophase.Algorithms()),
+		about(replication, abd.Algorithms()),
+		about(coordination, mutex.Algorithms(), chandylamport.Algorithms()),
+		about(delivery, alternatingbit.Algorithms()),
+		about(convergence, lww.Algorithms(), orset.Algorithms()),
+		about(consensus, raft.Algorithms()),
+		about(replication, queue.Algorithms(), userfunction.Algorithms(), cache.Algorithms()),
+		about(coordination, master.Algorithms()),
+		about(convergence, orswot.Algorithms()),
+		about(replication, gearman.Algorithms()),
+		about(transactions, xsync.Algorithms()),
+		about(delivery, search.Algorithms(), rsync.Algorithms(), stream.Algorithms()),
+		about(consensus, zab.Algorithms()),
+		about(coordination, election.Algorithms()),
+		about(delivery, echo.Algorithms()),
+		about(consensus, benor.Algorithms()),
 	))
+}
+
+// The subjects.
+const (
+	markSeries   = "The Mark series: Paxos, fixed step by step"
+	consensus    = "Consensus"
+	transactions = "Transactions and speculation"
+	replication  = "Replicated stores and caches"
+	coordination = "Locks, leaders and snapshots"
+	delivery     = "Delivery of messages and data"
+	convergence  = "Replicated data types"
+)
+
+// about joins lists of algorithms, and gives them a subject.
+func about(subject string, lists ...[]model.Algorithm) []model.Algorithm {
+	all := slices.Concat(lists...)
+	for i := range all {
+		all[i].Subject = subject
+	}
+	return all
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/report"
+	"github.com/caulk-go/caulk/cli/internal/terminal"
 )
 
 // algosCommand lists the algorithms.
@@ -11,10 +12,13 @@ func algosCommand() *command.Command {
 		Name:        "algos",
 		Usage:       "list the algorithms, or describe one",
 		ArgsUsage:   "[NAME]",
-		Description: "Lists the algorithms, one per line. With a name, describes that algorithm: its source, parameters, properties, possible faults, the actions of its agents, and its twins, which are variants with one bug more or less.",
+		Description: "Lists the algorithms by subject, with broken twins on the line of their algorithm. With a name, describes that algorithm: its source, parameters, properties, possible faults, the actions of its agents, and its twins, which are variants with one bug more or less.",
+		Flags: []command.Flag{
+			{Name: "all", Category: outputCategory, Doc: "list every algorithm on a line of its own, which begins with its name, without headings"},
+		},
 		Action: func(c *command.Call) error {
 			if len(c.Args) == 0 {
-				return c.Print(report.Algorithms(c.Algorithms))
+				return listAlgorithms(c)
 			}
 			algorithm, err := c.Algorithm(c.Arg())
 			if err != nil {
@@ -27,4 +31,14 @@ func algosCommand() *command.Command {
 			return c.Print(text)
 		},
 	}
+}
+
+func listAlgorithms(c *command.Call) error {
+	page := terminal.NewPage(c.Stdout, false)
+	if c.Bool("all") {
+		report.WriteAlgorithms(page, c.Algorithms)
+	} else {
+		report.WriteCatalogue(page, c.Algorithms)
+	}
+	return c.Print(page.String())
 }

@@ -27,6 +27,20 @@ func checkCommand() *command.Command {
 
 For this, the tests are compiled with a variant of the standard library, which is kept in the user's cache folder. Neither your files nor the toolchain are changed. The first build takes a few minutes.
 
+These flags come after the packages, all of which must have tests of services or clusters:
+
+  -caulk.effort=N    the amount of work for each test, in place of its Effort;
+                     1 is about 15 s
+  -caulk.seed=N      the seed of random executions (default: 0)
+  -caulk.details     print the whole verdict of a service that passes, and the
+                     calls that it has reached
+  -caulk.keep        write the path of a failure to testdata/caulk, where later
+                     runs try it first
+  -caulk.path=PATH   run only this path, as a failed test prints it
+  -artifacts         write a page on which to step through the path of a failure
+
+With -v, a test that passes prints its verdict. If $CAULK_SUMMARY names a file, each test appends its verdict to it, in Markdown.
+
 The output and the exit status are those of go test. The exit status is 2 if the toolchain is not supported.`,
 		Action: check,
 	}

@@ -90,22 +90,17 @@ func newProgram(path string, std Streams) command.Program {
 		Name: strings.TrimSuffix(filepath.Base(path), ".exe"), Invocation: invocation(path),
 		Stdin: std.In, Stdout: std.Out, Stderr: std.Err, Subject: agentsSubject{},
 	}
-	p.Commands = []*command.Command{
-		algosCommand(),
-		exploreCommand(),
-		endingInOrder(checkCommand()),
-		endingInOrder(joinCommand()),
-		mergeCommand(),
-		listCommand(),
-		diffCommand(),
-		replayCommand(),
-		endingInOrder(serveCommand()),
-		endingInOrder(runCommand()),
-		endingInOrder(nodeCommand()),
-		validateCommand(),
-		testCommand(p.Name),
-		endingInOrder(vetCommand()),
+	add := func(group string, commands ...*command.Command) {
+		for _, cmd := range commands {
+			cmd.Group = group
+		}
+		p.Commands = append(p.Commands, commands...)
 	}
+	add("Check an algorithm", exploreCommand(), algosCommand(), endingInOrder(serveCommand()), listCommand(), endingInOrder(vetCommand()))
+	add("Check a service or a cluster", endingInOrder(checkCommand()))
+	add("Follow up on a bug", replayCommand(), testCommand(p.Invocation), diffCommand())
+	add("Run on a real network", endingInOrder(runCommand()), endingInOrder(nodeCommand()), validateCommand())
+	add("Search on several machines", endingInOrder(joinCommand()), mergeCommand())
 	return p
 }
 

@@ -23,10 +23,6 @@ func diffCommand() *command.Command {
 		ArgsUsage: "OLDER NEWER",
 		Description: `Explores both algorithms in the same setting, past violations, and compares the unhandled messages, the pairs of agent state and message that occur in only one of them, and the verdict on each property. If the newer algorithm breaks something, the report shows the shortest path to it. The last line says whether anything broke. Both algorithms must accept all flags.
 
-States are compared by their labels, so agents need a Label method. Without one, states are numbered in order of discovery, which differs between variants.
-
-In the diagram, new errors are red, fixed errors green, other additions blue and other removals gray. Dashed parts exist only in the older algorithm.
-
 Exit status:
 
   0  nothing broke in the explored states
@@ -35,10 +31,14 @@ Exit status:
   2  bad usage
   3  a limit or an interrupt ended the search of the older algorithm, or
      that of the newer one before it broke anything`,
+		Details: `States are compared by their labels, so agents need a Label method. Without one, states are numbered in order of discovery, which differs between variants.
+
+In the diagram, new errors are red, fixed errors green, other additions blue and other removals gray. Dashed parts exist only in the older algorithm.`,
 		Flags: slices.Concat(command.Without(flags.System(), "algo"), flags.Faults(), flags.Bounds(),
 			command.Without(diagramFlags(), "graph", "sequence"), []command.Flag{
 				{Name: "json", Category: outputCategory, Value: "FILE", Doc: "the comparison as JSON"},
 			}, command.Without(reportFlags(), "json", "verbose")),
+		Common: []string{"agents", "param", "network", "faults", "wipe", "svg", "json"},
 		Action: diff,
 	}
 }

@@ -21,9 +21,10 @@ import (
 // exploreCommand explores every state of a system.
 func exploreCommand() *command.Command {
 	return &command.Command{
-		Name:  "explore",
-		Usage: "search every state of a system for a violated property",
-		Description: `Delivers messages in every order, with the faults that the flags allow at every point, and stops at the first state that violates a property. The report shows the path to that state; its last line is the verdict, and after a violation its first line has the reason. If FILE is -, the output goes to standard output and the readable report to standard error.
+		Name:        "explore",
+		Usage:       "search every state of a system for a violated property",
+		Description: `Delivers messages in every order, with the faults that the flags allow at every point, and shows the shortest path to a state that violates a property. The exit status is 0 if there is none, 1 for a violation, 2 for bad usage, and 3 if a limit ended the search early.`,
+		Details: `The last line of the report is the verdict, and after a violation its first line has the reason. If FILE is -, the output goes to standard output and the readable report to standard error.
 
 Exit status:
 
@@ -42,6 +43,12 @@ A random search is never complete: it needs a limit, and exits with 3 if it find
 
 The first interrupt ends the search with a report, and leaves a second for the other outputs; the second kills the process. With --checkpoint, a search can be resumed later, with other limits, workers and outputs, and gives the same report as an uninterrupted one. --max-memory and --max-time do not limit the drawing of diagrams after the search.`,
 		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), []command.Flag{flags.Effort()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), reportFlags()),
+		Common: []string{"algo", "agents", "param", "network", "faults", "wipe", "property", "effort", "svg", "sequence", "html", "json", "verbose"},
+		Examples: []command.Example{
+			{Doc: "search for a violation"},
+			{Doc: "draw it: the states, and the messages that lead there", Flags: "--svg states.svg --sequence path.svg"},
+			{Doc: "allow more faults, and get the best answer in about 15 s", Flags: "--faults --effort 1"},
+		},
 		Action: explore,
 	}
 }

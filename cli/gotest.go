@@ -30,10 +30,10 @@ const testCategory = "The test"
 // testFlags returns the flags for the package and the file of the test.
 func testFlags() []command.Flag {
 	return []command.Flag{
-		{Name: "expr", Category: testCategory, Value: "EXPR", Doc: "the argument of cli.Main in your main function: a Go expression of type []model.Algorithm (default: algos.All(), for the algorithms that come with caulk)"},
-		{Name: "import", Category: testCategory, Value: "PATH", Doc: "import path of the package that the expression uses, or NAME=PATH (default: none, the expression uses the package of the test)"},
+		{Name: "expr", Category: testCategory, Value: "EXPR", Doc: "the argument of cli.Main in your main function: a Go expression of type []model.Algorithm (default: algos.All(), for the algorithms that come with caulk)", Brief: "the argument of cli.Main in your main function"},
+		{Name: "import", Category: testCategory, Value: "PATH", Doc: "import path of the package that the expression uses, or NAME=PATH (default: none, the expression uses the package of the test)", Brief: "import path of the package that the expression uses"},
 		{Name: "package", Category: testCategory, Value: "NAME", Doc: "package clause of the test (default: by the Go files in the folder of --out)"},
-		{Name: "out", Category: testCategory, Value: "FILE", Doc: "where to write the test, such as raft/found_test.go (default: standard output)"},
+		{Name: "out", Category: testCategory, Value: "FILE", Doc: "where to write the test, such as raft/found_test.go (default: standard output)", Brief: "where to write the test (default: standard output)"},
 	}
 }
 
@@ -43,7 +43,7 @@ func testCommand(program string) *command.Command {
 		Name:      "test",
 		Usage:     "write a Go test that replays the path to a violation",
 		ArgsUsage: "[PATH.json]",
-		Description: `Searches as explore does, and writes a test for the nearest violation or, if no property is violated, for each unhandled message. With a path file, as for replay, it writes a test for that path without a search. The test fails as long as the moves lead to the error, and passes once they do not. If moves are no longer possible, it searches as replay --leave-out does, and is skipped if that cannot decide.
+		Description: `Searches as explore does, and writes a test for the nearest violation or, if no property is violated, for each unhandled message. With a path file, as for replay, it writes a test for that path without a search. The test fails as long as the moves lead to the error, and passes once they do not.
 
 The test needs the expression that your main function passes to cli.Main. If that is raft.All(), from another package:
 
@@ -51,7 +51,8 @@ The test needs the expression that your main function passes to cli.Main. If tha
 
 If it is []model.Algorithm{algorithm()}, a function of package main, write the test into the folder of that package:
 
-  ` + program + ` test --algo NAME --expr '[]model.Algorithm{algorithm()}' --out found_test.go
+  ` + program + ` test --algo NAME --expr '[]model.Algorithm{algorithm()}' --out found_test.go`,
+		Details: `If moves are no longer possible, the test searches as replay --leave-out does, and is skipped if that cannot decide.
 
 Exit status:
 
@@ -62,6 +63,7 @@ Exit status:
 
 With a path file that no longer leads to a violation: 0 if every move is possible, and 125 if one is not.`,
 		Flags:  slices.Concat(flags.System(), flags.Faults(), []command.Flag{flags.Effort()}, command.Without(flags.Order(), "keep-going"), flags.Bounds(), testFlags()),
+		Common: []string{"algo", "faults", "out", "expr", "import"},
 		Action: writeTest,
 	}
 }

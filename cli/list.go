@@ -21,6 +21,7 @@ func listCommand() *command.Command {
 
 The exit status is 0 even if messages are unhandled. It is 3 if the search ended early, and 1 if a handler panics.`,
 		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), flags.Bounds(), reportFlags()),
+		Common: []string{"algo", "agents", "param", "network", "faults", "depth", "json", "verbose"},
 		Action: list,
 	}
 }

@@ -21,13 +21,7 @@ func nodeCommand() *command.Command {
 		Usage: "run one agent of an algorithm on a real network",
 		Description: `Runs the same agent code that explore checks, until it is interrupted or terminated; it then finishes and commits its step. Persistent state is on disk before any message that depends on it leaves the node.
 
-Peers connect to --listen, clients send HTTP requests to --clients: GET /status, POST /propose {"value": V}, POST /input {"action": NAME}, POST /put {"key": K, "value": V}, GET /get?key=K, GET /healthz, GET /readyz, GET /metrics.
-
 By default a node listens on this machine only. Without TLS, whoever reaches a port can speak as any peer or client: --tls-cert, --tls-key and --tls-ca protect the first port, and --tls-client-ca the second.
-
-The flags under "The links" disturb the node's own messages, for experiments.
-
---config names a file of JSON with flags by their names, such as {"algo": "mark7", "id": 1, "peer": ["2=10.0.0.2:7000"]}. The command line takes precedence.
 
 Exit status:
 
@@ -37,7 +31,13 @@ Exit status:
   2  bad usage, an unusable folder or certificate, data that cannot be migrated,
      or a disk error
   3  the agent has halted`,
+		Details: `Peers connect to --listen, clients send HTTP requests to --clients: GET /status, POST /propose {"value": V}, POST /input {"action": NAME}, POST /put {"key": K, "value": V}, GET /get?key=K, GET /healthz, GET /readyz, GET /metrics.
+
+The flags under "The links" disturb the node's own messages, for experiments.
+
+--config names a file of JSON with flags by their names, such as {"algo": "mark7", "id": 1, "peer": ["2=10.0.0.2:7000"]}. The command line takes precedence.`,
 		Flags:  slices.Concat(flags.System(), command.Without(flags.Faults(), "faults", "max-partitions", "timers-last", "slow-restarts"), flags.Node(), flags.Links()),
+		Common: []string{"algo", "agents", "id", "listen", "clients", "peer", "data", "trace", "config"},
 		Action: node,
 	}
 }

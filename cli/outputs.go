@@ -21,10 +21,10 @@ const outputCategory = "The output"
 func diagramFlags() []command.Flag {
 	return []command.Flag{
 		{Name: "dot", Category: outputCategory, Value: "FILE", Doc: "the whole state diagram, as Graphviz DOT"},
-		{Name: "svg", Category: outputCategory, Value: "FILE", Doc: "the diagram as SVG; if it is too large to read, only the part around the path to the violation, or around the start"},
+		{Name: "svg", Category: outputCategory, Value: "FILE", Doc: "the diagram as SVG; if it is too large to read, only the part around the path to the violation, or around the start", Brief: "draw the states as SVG; a path to a violation is bold"},
 		{Name: "png", Category: outputCategory, Value: "FILE", Doc: "the same as --svg, as PNG"},
 		{Name: "graph", Category: outputCategory, Value: "labels|states", Doc: "what a node of the diagram stands for (default: labels)"},
-		{Name: "sequence", Category: outputCategory, Value: "FILE", Doc: "the path to the violation as a sequence diagram: PNG for .png, Mermaid for .mmd, text for .txt or a terminal, otherwise SVG"},
+		{Name: "sequence", Category: outputCategory, Value: "FILE", Doc: "the path to the violation as a sequence diagram: PNG for .png, Mermaid for .mmd, text for .txt or a terminal, otherwise SVG", Brief: "draw the path to the violation as a sequence diagram"},
 	}
 }
 
@@ -32,7 +32,7 @@ func diagramFlags() []command.Flag {
 func reportFlags() []command.Flag {
 	return []command.Flag{
 		{Name: "json", Category: outputCategory, Value: "FILE", Doc: "the report as JSON; its violation can be replayed"},
-		{Name: "verbose", Category: outputCategory, Doc: "show all counts, and for each move the changed fields and the messages sent"},
+		{Name: "verbose", Category: outputCategory, Doc: "show all counts, and for each move the changed fields and the messages sent", Brief: "show all counts, and all that each move changes"},
 		{Name: "quiet", Category: outputCategory, Doc: "no readable report, and no progress"},
 	}
 }
@@ -43,7 +43,7 @@ func ciFlags() []command.Flag {
 		{Name: "junit", Category: outputCategory, Value: "FILE", Doc: "the properties as the test cases of a JUnit report"},
 		{Name: "sarif", Category: outputCategory, Value: "FILE", Doc: "the errors as SARIF, at the file and line of the handler in which the path ends"},
 		{Name: "markdown", Category: outputCategory, Value: "FILE", Doc: "the report for a pull request, with the path to the violation as a Mermaid sequence diagram"},
-		{Name: "html", Category: outputCategory, Value: "FILE", Doc: "the report and the path to the violation as an HTML page; step through it in any browser, without a server"},
+		{Name: "html", Category: outputCategory, Value: "FILE", Doc: "the report and the path to the violation as an HTML page; step through it in any browser, without a server", Brief: "a page on which to step through the path in a browser"},
 		{Name: "itf", Category: outputCategory, Value: "FILE", Doc: "the states on the path to the violation in the Informal Trace Format, which Quint, Apalache and their viewers read"},
 		{Name: "cover", Category: outputCategory, Doc: "list the pairs of state and message that never occurred, and the messages never sent, actions never possible and properties never tested; states count as equal if their labels differ only in digits"},
 	}

@@ -23,8 +23,6 @@ func replayCommand() *command.Command {
 		ArgsUsage: "PATH.json",
 		Description: `Reads a path file, a report with a violation (as --json writes it), or a JSON list of labels such as ["{Prepare;1->3;n=1}", "Wipe 3"]; - reads standard input. The file names the system; flags override it, so --algo replays the path on another algorithm. A list of labels names no system: use the flags.
 
-A replay without a failure proves nothing if moves were left out or have other messages, if the path no longer leads to an end, or if its loop can no longer repeat. Then replay searches the system for a violation of the path's property: for at most two million states and one minute, unless --max-states or --max-time is given.
-
 Exit status:
 
   0    fixed: nothing fails on the whole path, or in the search
@@ -34,9 +32,11 @@ Exit status:
   2    bad usage, not a path, or the path's property no longer exists
 
 For git bisect run, add --leave-out: a fix often makes a move impossible, and without that flag the path then diverges on every correct commit.`,
+		Details: `A replay without a failure proves nothing if moves were left out or have other messages, if the path no longer leads to an end, or if its loop can no longer repeat. Then replay searches the system for a violation of the path's property: for at most two million states and one minute, unless --max-states or --max-time is given.`,
 		Flags: slices.Concat(flags.System(), flags.Faults(), []command.Flag{
 			{Name: "leave-out", Category: "The path", Doc: "skip moves that are no longer possible, unless none is possible"},
 		}, command.Without(flags.Bounds(), "property", "depth", "handler-time"), command.Without(reportFlags(), "json")),
+		Common: []string{"algo", "leave-out", "verbose"},
 		Action: replay,
 	}
 }

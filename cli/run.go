@@ -27,8 +27,6 @@ func runCommand() *command.Command {
 		Usage: "run all agents on this machine, with clients and faults, and check the result",
 		Description: `Runs each agent as its own process, connected by TCP, with clients that send requests and the faults that the flags set. Afterwards it checks the nodes' traces against the model, as validate does, and the clients' history for linearizability.
 
---kill kills a node for good, as kill -9 does. --restart kills it and starts it again with its disk, --wipe without it. Some algorithms have other default parameters on a real network: caulk algos NAME lists them.
-
 Exit status:
 
   0  the run is a behaviour of the model, no property fails, and the history is
@@ -37,9 +35,11 @@ Exit status:
   2  bad usage, or a node could not run
   3  interrupted, after a check of the run so far; or an agent has halted; or the
      check is incomplete, for instance because the history is too long`,
+		Details: `--kill kills a node for good, as kill -9 does. --restart kills it and starts it again with its disk, --wipe without it. Some algorithms have other default parameters on a real network: the command algos NAME lists them.`,
 		Flags: slices.Concat(flags.System(), flags.Run(), flags.Links(), []command.Flag{
 			{Name: "history", Category: outputCategory, Value: "FILE", Doc: "an HTML page with the clients' history"},
 		}, reportFlags()),
+		Common: []string{"algo", "agents", "param", "duration", "clients", "faults", "kill", "restart", "drop", "dir", "history"},
 		Action: runCluster,
 	}
 }

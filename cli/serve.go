@@ -30,7 +30,9 @@ The page loads nothing from other servers. It accepts requests only for IP addre
 		Flags: slices.Concat(flags.System(), flags.Faults(), []command.Flag{
 			{Name: "addr", Category: "The page", Value: "HOST:PORT", Doc: "to listen on (default: 127.0.0.1:0, any free port, for this machine only)"},
 		}),
-		Action: serve,
+		Common:   []string{"algo", "agents", "param", "network", "faults", "wipe", "addr"},
+		Examples: []command.Example{{Doc: "choose the moves of a system yourself"}},
+		Action:   serve,
 	}
 }
 

@@ -43,6 +43,9 @@ type Algorithm struct {
 	// the Params and, if they are nil, the Starts of the system.
 	Make func(c Config) System
 
+	// Subject is the heading under which the command line lists the algorithm, such as "Consensus". It can be empty.
+	Subject string
+
 	// Deprecated: Use Bug and BugFlags.
 	Hole, HoleFlags string
 }

@@ -19,7 +19,7 @@ import (
 
 // allSettings returns the arguments of explore for every algorithm, and for some larger systems.
 func allSettings(ctx context.Context, work string) (settings []string, err error) {
-	list, _, err := measure(ctx, work, []string{filepath.Join(work, "caulk"), "algos"})
+	list, _, err := measure(ctx, work, []string{filepath.Join(work, "caulk"), "algos", "--all"})
 	for line := range strings.Lines(list) {
 		name, _, _ := strings.Cut(line, " ")
 		settings = append(settings, name)

@@ -20,23 +20,34 @@ import (
 type Command struct {
 	Name        string
 	Usage       string // one line, for the list of commands; empty: it is not listed
+	Group       string // the heading in that list
 	ArgsUsage   string // the arguments: [NAME] is optional, and NAME... can be repeated
 	Description string
 	Flags       []Flag
 	Action      func(*Call) error
 
+	// A command with many flags names the Common ones. Its help then shows only these, and has topics for
+	// the other flags and for the Details, which continue the Description.
+	Common   []string
+	Details  string
+	Examples []Example
+
 	// Verbatim makes all words after the command its arguments, also flags. They are for another program.
 	Verbatim bool
 }
 
+// Example is a use of a command, for the help. The help puts the flags of a system before the Flags.
+type Example struct{ Doc, Flags string }
+
 // Flag is a flag of a command.
 type Flag struct {
 	Name       string
-	Category   string // the heading in the help
+	Category   string // the heading in the help; its last word is the name of a topic
 	Value      string // the placeholder in the help; empty: the flag takes no value
 	Repeatable bool
 	EnvVars    []string // provide the default
 	Doc        string
+	Brief      string // takes the place of a long Doc in the list of common flags
 
 	// A flag with an optional value has the value Implied if it is given without one. The next argument is
 	// its value only if that starts with Prefix. The help shows neither.

@@ -3,9 +3,13 @@ package command
 import (
 	"fmt"
 	"runtime/debug"
+	"slices"
 	"strings"
 
+	"github.com/kballard/go-shellquote"
+
 	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/model"
 )
 
 const (
@@ -18,19 +22,29 @@ func helpCommand() *Command {
 	return &Command{
 		Name:        helpName,
 		Usage:       "describe a command",
-		ArgsUsage:   "[COMMAND]",
-		Description: "Describe a command.",
-		Action: func(c *Call) error {
-			if c.Arg() == "" {
-				return c.Print(overview(c.Program))
-			}
-			command, err := find(c.Commands, c.Arg())
-			if err != nil {
-				return err
-			}
-			return c.Print(command.manual(c.Invocation))
-		},
+		Group:       "Help",
+		ArgsUsage:   "[COMMAND] [TOPIC]",
+		Description: "Describes a command. The help of a command with many flags shows the common ones, and lists its topics. The topic all shows everything, and the name of a flag shows that flag.",
+		Action:      help,
 	}
+}
+
+func help(c *Call) error {
+	if c.Arg() == "" {
+		return c.Print(overview(c.Program))
+	}
+	command, err := find(c.Commands, c.Arg())
+	if err != nil {
+		return err
+	}
+	if len(c.Args) == 1 {
+		return c.Print(command.summary(c.Program))
+	}
+	text, err := command.topic(c.Program, c.Args[1])
+	if err != nil {
+		return err
+	}
+	return c.Print(text)
 }
 
 // versionCommand is not listed: the documented form is --version.
@@ -64,35 +78,46 @@ func version() string {
 func overview(p Program) string {
 	var b strings.Builder
 	b.WriteString(terminal.Wrap(p.Name+" finds bugs in distributed algorithms: it delivers messages in every order, lets agents and the network fail at every point, and shows the shortest path to a state that violates a property.", 0))
-	b.WriteString("\nCommands:\n")
+	fmt.Fprintf(&b, "\nExamples:\n  %s\n  %s\n", p.example("explore", ""), p.Shell("algos"))
+	group := ""
 	for _, c := range p.Commands {
-		if c.Usage != "" {
-			terminal.Entry(&b, "  ", 24, c.Name+" "+c.ArgsUsage, c.Usage)
+		if c.Usage == "" {
+			continue
 		}
+		if c.Group != group {
+			group = c.Group
+			fmt.Fprintf(&b, "\n%s:\n", group)
+		}
+		terminal.Entry(&b, "  ", 10, c.Name, c.Usage)
 	}
-	example := "NAME"
-	if len(p.Algorithms) > 0 {
-		example = p.Algorithms[0].Name
-	}
-	fmt.Fprintf(&b, "\nExamples:\n  %[1]s algos\n  %[1]s explore --algo %[2]s\n", p.Invocation, example)
 	fmt.Fprintf(&b, "\n%[1]s help COMMAND describes a command; %[1]s --version prints the version.\n\n", p.Invocation)
 	b.WriteString("Exit status: 0 holds, 1 violated, 2 bad usage or input, 3 ended early;\n125 from replay: a move of the path is no longer possible.\n")
 	return b.String()
 }
 
-// manual returns the help of one command.
-func (c *Command) manual(invocation string) string {
-	var b strings.Builder
-	usage := invocation + " " + c.Name
-	if len(c.Flags) > 0 {
-		usage += " [FLAGS]"
+// example returns a command line for the help, with further flags.
+func (p Program) example(command, flags string) string {
+	return p.Shell(command, slices.Concat(exampleSystem(p.Algorithms), strings.Fields(flags))...)
+}
+
+// exampleSystem returns the flags of the system in the examples. A violation shows best what the program
+// does, and a bug that needs flags also shows how to ask for a fault.
+func exampleSystem(all []model.Algorithm) []string {
+	if len(all) == 0 {
+		return []string{"--algo", "NAME"}
 	}
-	fmt.Fprintf(&b, "Usage: %s\n\n%s", strings.TrimSpace(usage+" "+c.ArgsUsage), terminal.Wrap(c.Description, 0))
-	for i, f := range c.Flags {
-		if i == 0 || f.Category != c.Flags[i-1].Category {
-			fmt.Fprintf(&b, "\n%s:\n", f.Category)
-		}
-		terminal.Entry(&b, "  ", 22, "--"+f.Name+" "+f.Value, f.Doc)
+	i := slices.IndexFunc(all, func(a model.Algorithm) bool { return a.Bug != "" && a.BugFlags != "" })
+	if i < 0 {
+		i = max(0, slices.IndexFunc(all, func(a model.Algorithm) bool { return a.Bug != "" }))
 	}
-	return b.String()
+	return append([]string{"--algo", all[i].Name}, BugFlags(&all[i])...)
+}
+
+// BugFlags returns the words of an algorithm's BugFlags.
+func BugFlags(a *model.Algorithm) []string {
+	words, err := shellquote.Split(a.BugFlags)
+	if err != nil { // a quote that is not closed is a part of a value
+		return strings.Fields(a.BugFlags)
+	}
+	return words
 }

@@ -21,7 +21,7 @@ func (c *Call) run(name string, args []string) error {
 		return Usagef("the command must come before %s: %s COMMAND %s", name, c.Invocation, name)
 	}
 	if WantsHelp(args) {
-		name, args = helpName, []string{name}
+		name, args = helpName, c.helpArguments(name, args)
 	}
 	command, err := find(c.Commands, name)
 	if err != nil {
@@ -34,6 +34,20 @@ func (c *Call) run(name string, args []string) error {
 		return err
 	}
 	return command.Action(c)
+}
+
+// helpArguments returns the arguments of help for a command line with a help flag: the command, and the
+// word after that flag if it is a topic.
+func (c *Call) helpArguments(name string, args []string) []string {
+	rest := args[slices.IndexFunc(args, isHelp)+1:]
+	command, err := find(c.Commands, name)
+	if err != nil || len(rest) == 0 {
+		return []string{name}
+	}
+	if _, err := command.topic(c.Program, rest[0]); err != nil {
+		return []string{name}
+	}
+	return []string{name, rest[0]}
 }
 
 // Parse reads the flags and arguments of a command. If it takes no arguments, a single argument is

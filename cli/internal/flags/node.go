@@ -19,7 +19,7 @@ import (
 
 const (
 	nodeCategory   = "The node"
-	accessCategory = "Who is let in"
+	accessCategory = "The access"
 	linkCategory   = "The links"
 )
 
@@ -28,8 +28,8 @@ func Node() []command.Flag {
 	return []command.Flag{
 		{Name: "config", Category: nodeCategory, Value: "FILE", Doc: "with any of these flags, as JSON"},
 		{Name: "id", Category: nodeCategory, Value: "ID", Doc: "of this agent"},
-		{Name: "listen", Category: nodeCategory, Value: "HOST:PORT", Doc: "to listen on for peers, or fd:N for an inherited socket (default: 127.0.0.1:0)"},
-		{Name: "clients", Category: nodeCategory, Value: "HOST:PORT", Doc: "to listen on for clients, or fd:N (default: none)"},
+		{Name: "listen", Category: nodeCategory, Value: "HOST:PORT", Doc: "to listen on for peers, or fd:N for an inherited socket (default: 127.0.0.1:0)", Brief: "to listen on for peers (default: 127.0.0.1:0)"},
+		{Name: "clients", Category: nodeCategory, Value: "HOST:PORT", Doc: "to listen on for clients, or fd:N (default: none)", Brief: "to listen on for clients (default: none)"},
 		{Name: "peer", Category: nodeCategory, Value: "ID=HOST:PORT", Repeatable: true, Doc: "where an agent listens; repeatable"},
 		{Name: "data", Category: nodeCategory, Value: "FOLDER", Doc: "for persistent state"},
 		{Name: "trace", Category: nodeCategory, Value: "FOLDER", Doc: "for the trace, which validate reads"},

@@ -18,13 +18,13 @@ const runCategory = "The run"
 func Run() []command.Flag {
 	return []command.Flag{
 		{Name: "duration", Category: runCategory, Value: "D", Doc: "length of the run (default: 10s)"},
-		{Name: "clients", Category: runCategory, Value: "K", Doc: "clients, each of which sends one request after another (default: 2; 0 if the algorithm takes no requests, or all agents start with a value)"},
+		{Name: "clients", Category: runCategory, Value: "K", Doc: "clients, each of which sends one request after another (default: 2; 0 if the algorithm takes no requests, or all agents start with a value)", Brief: "clients that send requests (default: 2, if any can)"},
 		{Name: "in-process", Category: runCategory, Doc: "run all nodes in this process (always so on Windows)"},
 		{Name: "tls", Category: runCategory, Doc: "use mutual TLS for nodes and clients, with certificates that are made for this run"},
-		{Name: "dir", Category: runCategory, Value: "FOLDER", Doc: "for data and traces (default: a temporary one, which is kept if something is wrong)"},
-		{Name: "faults", Category: runCategory, Doc: "one of each applicable fault, as in explore: an agent with persistent state restarts, one is cut off for a moment, one crashes, and messages are duplicated; --seed selects the agents; flags for single faults take precedence"},
+		{Name: "dir", Category: runCategory, Value: "FOLDER", Doc: "for data and traces (default: a temporary one, which is kept if something is wrong)", Brief: "for data and traces (default: a temporary one)"},
+		{Name: "faults", Category: runCategory, Doc: "one of each applicable fault, as in explore: an agent with persistent state restarts, one is cut off for a moment, one crashes, and messages are duplicated; --seed selects the agents; flags for single faults take precedence", Brief: "inject one of each applicable fault"},
 		{Name: "kill", Category: runCategory, Value: "ID@TIME", Repeatable: true, Doc: "kill a node; repeatable"},
-		{Name: "restart", Category: runCategory, Value: "ID@TIME", Repeatable: true, Implied: restartKilled, Doc: "kill and restart a node, or restart one that --kill has killed; repeatable"},
+		{Name: "restart", Category: runCategory, Value: "ID@TIME", Repeatable: true, Implied: restartKilled, Doc: "kill and restart a node, or restart one that --kill has killed; repeatable", Brief: "kill and restart a node, such as 3@2s; repeatable"},
 		{Name: "wipe", Category: runCategory, Value: "ID@TIME", Repeatable: true, Doc: "kill a node, delete its disk, and restart it; repeatable"},
 		{Name: "pause", Category: runCategory, Value: "ID@FROM..TO", Repeatable: true, Doc: "suspend a node's process, such as 3@1s..2s; repeatable"},
 		Timer(),

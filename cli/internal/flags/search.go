@@ -13,7 +13,10 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-const searchCategory = "The search"
+const (
+	searchCategory = "The search"
+	limitCategory  = "The limits"
+)
 
 // orders describes the values of --search.
 var orders = [...]struct {
@@ -53,7 +56,7 @@ func Order() []command.Flag {
 
 // Effort returns the flag that limits the work of a search.
 func Effort() command.Flag {
-	return command.Flag{Name: "effort", Category: searchCategory, Value: "N", Doc: "get the best answer for this amount of work, of which 1 is about 15 s; the report is the same on every machine (default: search until all is explored)"}
+	return command.Flag{Name: "effort", Category: searchCategory, Value: "N", Doc: "get the best answer for this amount of work, of which 1 is about 15 s; the report is the same on every machine (default: search until all is explored)", Brief: "limit the work of a large search; 1 is about 15 s"}
 }
 
 // Symmetry returns the flag for a search with symmetry.
@@ -70,20 +73,20 @@ func Shift() command.Flag {
 func Bounds() []command.Flag {
 	return []command.Flag{
 		{Name: "property", Category: searchCategory, Value: "NAMES", Doc: "check these only, separated by commas (default: all)"},
-		{Name: "depth", Category: searchCategory, Value: "D", Doc: "explore paths of at most D moves; 0: the start state only"},
-		{Name: "max-states", Category: searchCategory, Value: "N", Doc: "end the search at this number of states"},
-		{Name: "max-time", Category: searchCategory, Value: "D", Doc: "end the search after this time: 30s, 5m, 1h30m"},
-		{Name: "max-memory", Category: searchCategory, Value: "SIZE", Doc: "end the search before the process uses more memory: 500MB, 1.5g, 2Gi (M or MB = 10^6 bytes, Mi or MiB = 2^20; default: what the machine or container can spare)"},
-		{Name: "workers", Category: searchCategory, Value: "W", Doc: "number of goroutines; the result does not depend on it (default: one for each core)"},
-		{Name: "handler-time", Category: searchCategory, Value: "D", Doc: "how long one call of a handler may take (default: 10s)"},
+		{Name: "depth", Category: limitCategory, Value: "D", Doc: "explore paths of at most D moves; 0: the start state only"},
+		{Name: "max-states", Category: limitCategory, Value: "N", Doc: "end the search at this number of states"},
+		{Name: "max-time", Category: limitCategory, Value: "D", Doc: "end the search after this time: 30s, 5m, 1h30m"},
+		{Name: "max-memory", Category: limitCategory, Value: "SIZE", Doc: "end the search before the process uses more memory: 500MB, 1.5g, 2Gi (M or MB = 10^6 bytes, Mi or MiB = 2^20; default: what the machine or container can spare)"},
+		{Name: "workers", Category: limitCategory, Value: "W", Doc: "number of goroutines; the result does not depend on it (default: one for each core)"},
+		{Name: "handler-time", Category: limitCategory, Value: "D", Doc: "how long one call of a handler may take (default: 10s)"},
 	}
 }
 
 // Checkpoints returns the flags to save and to resume a search.
 func Checkpoints() []command.Flag {
 	return []command.Flag{
-		{Name: "checkpoint", Category: searchCategory, Value: "FILE", Doc: "save the search every minute, and when an interrupt or a limit ends it; the file is replaced atomically"},
-		{Name: "resume", Category: searchCategory, Value: "FILE", Doc: "resume the search saved there; without --algo, the file names the system; with it, the flags must match those of the saved search"},
+		{Name: "checkpoint", Category: limitCategory, Value: "FILE", Doc: "save the search every minute, and when an interrupt or a limit ends it; the file is replaced atomically"},
+		{Name: "resume", Category: limitCategory, Value: "FILE", Doc: "resume the search saved there; without --algo, the file names the system; with it, the flags must match those of the saved search"},
 	}
 }
 

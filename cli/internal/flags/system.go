@@ -23,11 +23,11 @@ const (
 // System returns the flags that select the system.
 func System() []command.Flag {
 	return []command.Flag{
-		{Name: "algo", Category: systemCategory, Value: "NAME", Doc: "the algorithm; --algo can be omitted before the name, and the name too if there is only one algorithm"},
+		{Name: "algo", Category: systemCategory, Value: "NAME", Doc: "the algorithm; --algo can be omitted before the name, and the name too if there is only one algorithm", Brief: "the algorithm; the command algos lists them"},
 		{Name: "agents", Category: systemCategory, Value: "N", Doc: "number of agents (default: set by the algorithm)"},
 		{Name: "param", Category: systemCategory, Value: "KEY=VALUE", Repeatable: true, Doc: "a parameter of the algorithm; repeatable"},
 		{Name: "start", Category: systemCategory, Value: "ID=VALUE", Repeatable: true, Doc: "start an agent with a value; repeatable (default: set by the algorithm)"},
-		{Name: "network", Category: systemCategory, Value: "NETWORK", Doc: "bag: each message sent can be delivered once; set: again and again; fifo: in the order of sending, from each sender to each receiver; tcp: as fifo, but lost when either of the two restarts (default: set by the algorithm)"},
+		{Name: "network", Category: systemCategory, Value: "NETWORK", Doc: "bag: each message sent can be delivered once; set: again and again; fifo: in the order of sending, from each sender to each receiver; tcp: as fifo, but lost when either of the two restarts (default: set by the algorithm)", Brief: "bag (any order), set (also repeats), fifo or tcp"},
 	}
 }
 
@@ -39,9 +39,9 @@ func From() command.Flag {
 // Faults returns the flags for faults and their budgets.
 func Faults() []command.Flag {
 	flags := []command.Flag{
-		{Name: "faults", Category: faultCategory, Doc: "one of each applicable fault: a restart of an agent with persistent state, a power failure, a crash, a lost message, a message delivered twice; flags for single faults take precedence"},
+		{Name: "faults", Category: faultCategory, Doc: "one of each applicable fault: a restart of an agent with persistent state, a power failure, a crash, a lost message, a message delivered twice; flags for single faults take precedence", Brief: "allow one of each fault: crash, restart, loss, duplicate"},
 		{Name: "lossy", Category: faultCategory, Doc: "the network may lose messages: on fifo the first of a queue, otherwise any"},
-		{Name: "wipe", Category: faultCategory, Value: command.AgentList, Doc: "agents that may lose their whole state and restart, at any point: 1,3 or all"},
+		{Name: "wipe", Category: faultCategory, Value: command.AgentList, Doc: "agents that may lose their whole state and restart, at any point: 1,3 or all", Brief: "agents that may lose their whole state: 1,3 or all"},
 		{Name: "restart", Category: faultCategory, Value: command.AgentList, Doc: "agents that may restart with their persistent state, at any point"},
 		{Name: "slow-restarts", Category: faultCategory, Doc: "a restart or a power failure takes time: the agent is down for a while, and the others can notice"},
 		{Name: "crash", Category: faultCategory, Value: command.AgentList, Doc: "agents that may crash for good, at any point"},

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
@@ -98,15 +99,6 @@ func namesText(sys *model.System, ids []model.ID) string {
 		names = append(names, printable.Line(sys.NameOf(id)))
 	}
 	return printable.Enumerate(names, "or")
-}
-
-// Algorithms lists algorithms, one per line.
-func Algorithms(all []model.Algorithm) string {
-	var rows [][]string
-	for _, a := range all {
-		rows = append(rows, []string{a.Name, a.Summary})
-	}
-	return strings.Join(append(terminal.Table("ll", rows), ""), "\n")
 }
 
 // Algorithm describes an algorithm. explore is the shell command that explores it.
@@ -224,7 +216,7 @@ func propertyRows(properties []model.Property) [][2]string {
 // exampleFlags returns the flags that reproduce the bug, if there is one, or set a parameter.
 func exampleFlags(a *model.Algorithm) []string {
 	if a.Bug != "" {
-		return strings.Fields(a.BugFlags)
+		return command.BugFlags(a)
 	}
 	if len(a.Params) == 0 {
 		return nil

@@ -67,6 +67,13 @@ func (p *Page) Wrap(text string, indent int) {
 	p.WriteString(wrapAt(min(p.Width, maxProseWidth), text, min(indent, p.Width/2)))
 }
 
+// Entry writes a term, and after it prose that Wrap would write with the indent of the term's width.
+func (p *Page) Entry(term, text string) {
+	rest := Page{display: p.display}
+	rest.Wrap(text, columns(term))
+	p.Line("%s", strings.TrimRight(term+strings.TrimLeft(rest.String(), " "), " \n"))
+}
+
 // The styles of Paint, as SGR codes.
 const (
 	Bold   = "1"
