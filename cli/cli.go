@@ -20,13 +20,11 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"syscall"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // Streams are the standard streams of one run. Each is used from one
@@ -102,17 +100,4 @@ func newProgram(path string, std Streams) command.Program {
 	add("Run on a real network", endingInOrder(runCommand()), endingInOrder(nodeCommand()), validateCommand())
 	add("Search on several machines", endingInOrder(joinCommand()), mergeCommand())
 	return p
-}
-
-// invocation returns the shell command that runs a program with this path again. A program run
-// by "go run" has no lasting path.
-func invocation(path string) string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || !strings.Contains(filepath.ToSlash(path), "/go-build") {
-		return trace.CommandLine(strings.TrimSuffix(path, ".exe"))
-	}
-	if mod, err := os.ReadFile("go.mod"); err == nil && strings.Contains(string(mod), "module "+info.Main.Path+"\n") {
-		return "go run ." + strings.TrimPrefix(info.Path, info.Main.Path)
-	}
-	return "go run " + info.Path
 }

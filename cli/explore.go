@@ -3,7 +3,6 @@ package cli
 import (
 	"errors"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
@@ -13,7 +12,6 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -77,10 +75,11 @@ func explore(c *command.Call) error {
 		return err
 	}
 	advise(c, sys, r, options)
+	lines := commandLinesOf(c, sys)
 	if r.Effort != nil && r.Effort.System != nil {
 		sys = r.Effort.System
 	}
-	err = deliverSearch(c, out, r, sys, commandsFor(c, sys, r))
+	err = deliverSearch(c, out, r, sys, lines)
 	unfinished := slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" })
 	switch file := options.Checkpoint; {
 	case unsaved != nil: // this does not change the exit status
@@ -91,28 +90,9 @@ func explore(c *command.Call) error {
 			states = saved.States
 		}
 		c.Logf("the search is saved in %s, with %s; to resume it:\n  %s",
-			file, printable.Plural(states, "state"), c.Shell("explore", "--resume", file, "--checkpoint", file))
+			file, printable.Plural(states, "state"), lines.resume(file))
 	}
 	return err
-}
-
-// commandsFor returns the commands that the report of explore refers to.
-func commandsFor(c *command.Call, sys *model.System, r *explorer.Report) report.Commands {
-	const more = 4 // times the effort
-	commands := report.Commands{List: commandLine(c, listCommand()), Explore: func(flags ...string) string { return c.Shell("explore", flags...) }}
-	setting := c.Words(flags.System(), []command.Flag{flags.From()}, flags.Faults())
-	if c.IsSet("from") || c.IsSet("resume") && !c.IsSet("algo") { // the flags are not the whole setting
-		setting = timeouts.Flags(sys)
-		commands.List = c.Shell("list", setting...)
-	}
-	setting = append(setting, c.Words([]command.Flag{flags.Shift(), {Name: "property"}})...)
-	switch {
-	case r.Effort != nil:
-		commands.Next = c.Shell("explore", append(setting, "--effort", strconv.Itoa(more*r.Effort.Amount))...)
-	case command.EndedEarly(r) && r.States >= leastAdvised:
-		commands.Next = c.Shell("explore", append(setting, "--effort", "1")...)
-	}
-	return commands
 }
 
 // search explores a system, and shows the progress on standard error. If the flags have an
@@ -178,11 +158,4 @@ func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal
 		meter.Warn(c.Name, progress.Unsaved)
 	}
 	return meter
-}
-
-// commandLine returns the command line that runs another command with the flags of this one, except
-// for output.
-func commandLine(c *command.Call, other *command.Command) string {
-	shared := slices.DeleteFunc(other.Flags, func(f command.Flag) bool { return f.Category == outputCategory })
-	return c.Shell(other.Name, c.Words(shared)...)
 }

@@ -129,7 +129,7 @@ func pathToTest(c *command.Call) trace.Path {
 	}
 	path, err := readPath(c, name)
 	if c.Check(err) && path.Setting != nil && path.Setting.From != "" {
-		c.Check(fmt.Errorf("%s begins in %s, a state of a trace, which a Go test does not have: use %s", name, path.Setting.From, c.Shell("replay")))
+		c.Check(fmt.Errorf("%s begins in %s, a state of a trace, which a Go test does not have: use %s", name, path.Setting.From, c.Shell("replay", name)))
 	}
 	return path
 }
@@ -232,7 +232,7 @@ func testOfSearch(c *command.Call, sys *model.System, file *gotest.File) (reason
 			setting.Starts = v.Start
 		}
 		file.Tests = []gotest.Test{{
-			Subject: v.Property, Reason: v.Property + ": " + v.Reason, Command: commandLine(c, exploreCommand()),
+			Subject: v.Property, Reason: v.Property + ": " + v.Reason, Command: commandLinesOf(c, sys).explore(),
 			Path: trace.Path{Setting: &setting, Property: v.Property, LoopFrom: v.LoopFrom, Steps: v.Path},
 		}}
 		return "", nil
@@ -241,7 +241,7 @@ func testOfSearch(c *command.Call, sys *model.System, file *gotest.File) (reason
 		for _, a := range *r.Unhandled {
 			file.Tests = append(file.Tests, gotest.Test{
 				Subject: a.AgentState + " " + a.Message, Reason: fmt.Sprintf("an agent in %s receives %s and halts", a.AgentState, a.Message),
-				Command: commandLine(c, listCommand()), Path: trace.Path{Setting: &setting, Steps: a.Path},
+				Command: commandLinesOf(c, sys).list(), Path: trace.Path{Setting: &setting, Steps: a.Path},
 			})
 		}
 	}

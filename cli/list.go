@@ -37,7 +37,7 @@ func list(c *command.Call) error {
 		return err
 	}
 	if v := r.Violation; v != nil && v.Property == report.NoPanic {
-		return deliverSearch(c, out, r, sys, report.Commands{List: commandLine(c, listCommand())})
+		return deliverSearch(c, out, r, sys, commandLinesOf(c, sys))
 	}
 	for _, note := range r.Notes {
 		c.Logf("note: %s", printable.Line(note))
@@ -45,5 +45,5 @@ func list(c *command.Call) error {
 	if command.EndedEarly(r) || r.Unhandled == nil && r.Halted > 0 {
 		c.Status = command.StatusEnded
 	}
-	return out.Deliver(r, nil, func(page *terminal.Page) { report.WriteUnhandled(page, r, sys, commandLine(c, exploreCommand())) })
+	return out.Deliver(r, nil, func(page *terminal.Page) { report.WriteUnhandled(page, r, sys, commandLinesOf(c, sys).explore()) })
 }

@@ -4,10 +4,8 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/output"
-	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/textfile"
-	"github.com/caulk-go/caulk/internal/timeouts"
 )
 
 // mergeCommand combines the reports of shards.
@@ -46,5 +44,5 @@ func merge(c *command.Call) error {
 	if c.Err() != nil {
 		return c.Err()
 	}
-	return deliverSearch(c, out, all, sys, report.Commands{List: c.Shell("list", timeouts.Flags(sys)...)})
+	return deliverSearch(c, out, all, sys, commandLinesOf(c, sys))
 }

@@ -66,7 +66,8 @@ func graph(c *command.Call) explorer.Graph {
 }
 
 // deliverSearch writes the outputs of a search.
-func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *model.System, commands report.Commands) error {
+func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *model.System, lines commandLines) error {
+	commands := lines.ofReport(r)
 	algorithm, err := c.Algorithm(sys.Name)
 	if err != nil {
 		return err
@@ -87,8 +88,9 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 		"sarif":    func(w io.Writer) error { return report.SARIF(w, r, sys, algorithm) },
 		"markdown": func(w io.Writer) error { return report.Markdown(w, r, sys, text()) },
 		"html": func(w io.Writer) error {
-			c.Default("algo", sys.Name)
-			html, err := web.HTML(ctx, pageConfig(c), sys, r, report.Verdict(r), text())
+			config := pageConfig(c, lines.flagsOf(sys))
+			config.Command = lines.explore()
+			html, err := web.HTML(ctx, config, sys, r, report.Verdict(r), text())
 			if err == nil {
 				_, err = w.Write(html)
 			}

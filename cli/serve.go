@@ -37,7 +37,7 @@ The page loads nothing from other servers. It accepts requests only for IP addre
 }
 
 func serve(c *command.Call) error {
-	config := pageConfig(c)
+	config := pageConfig(c, c.Words(flags.System(), flags.Faults()))
 	if config.Flags == "" && len(c.Algorithms) > 0 {
 		config.Flags = trace.CommandLine("--algo", c.Algorithms[0].Name)
 	} else if flags.ReadSystem(c, nil); c.Err() != nil {
@@ -65,10 +65,10 @@ func serve(c *command.Call) error {
 	return nil
 }
 
-// pageConfig configures a page that begins with the system in the flags.
-func pageConfig(c *command.Call) web.Config {
+// pageConfig configures a page that begins with the setting of some flags.
+func pageConfig(c *command.Call, setting []string) web.Config {
 	return web.Config{
-		Algorithms: c.Algorithms, Flags: trace.CommandLine(c.Words(flags.System(), flags.Faults())...), Name: c.Invocation,
+		Algorithms: c.Algorithms, Flags: trace.CommandLine(setting...), Name: c.Invocation,
 		System: func(_ context.Context, words []string) (model.System, error) { return systemOfFlags(c.Program, words) },
 		Test: func(sys *model.System, path trace.Path, expr string) ([]byte, error) {
 			return testOfWalk(c, sys, path, expr)

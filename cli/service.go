@@ -12,7 +12,6 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
-	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
@@ -75,7 +74,7 @@ func exploreService(c *command.Call) error {
 	if err != nil {
 		return err
 	}
-	return deliverSearch(c, out, r, sys, report.Commands{})
+	return deliverSearch(c, out, r, sys, commandLinesOf(c, sys))
 }
 
 // serviceSubject is the command.Subject in the test of a service.

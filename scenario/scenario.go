@@ -311,6 +311,8 @@ func searchFlags(o explorer.Options) (flags []string) {
 	add(o.Search == explorer.Random || o.Effort > 0 && o.Seed > 0, "--seed", o.Seed)
 	add(o.Shard.Of > 0, "--shard", o.Shard)
 	add(o.NoReduction, "--reduce", "none")
+	add(o.Symmetry, "--symmetry")
+	add(o.Shift, "--shift")
 	add(len(o.Properties) > 0, "--property", strings.Join(o.Properties, ","))
 	add(o.KeepGoing, "--keep-going")
 	if o.Depth != nil {

@@ -194,17 +194,21 @@ func quote(arg string) string {
 	if arg != "" && strings.Trim(arg, plain) == "" {
 		return arg
 	}
-	isControl := func(r rune) bool { return r < ' ' || r == 0x7f }
-	if !strings.ContainsFunc(arg, isControl) {
+	if printable.Line(arg) == arg {
 		return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 	}
-	// $'...' keeps control characters on one line. bash, zsh, ksh and POSIX 2024 have it.
+	// $'...' keeps what cannot be printed, such as a newline. bash, zsh, ksh and POSIX 2024 have it.
 	var b strings.Builder
-	for _, c := range []byte(arg) {
-		if isControl(rune(c)) || c == '\'' || c == '\\' {
+	for rest := arg; rest != ""; {
+		_, size := utf8.DecodeRuneInString(rest)
+		char := rest[:size]
+		rest = rest[size:]
+		if printable.Line(char) == char && char != "'" && char != `\` {
+			b.WriteString(char)
+			continue
+		}
+		for _, c := range []byte(char) {
 			fmt.Fprintf(&b, `\%03o`, c)
-		} else {
-			b.WriteByte(c)
 		}
 	}
 	return "$'" + b.String() + "'"

@@ -38,7 +38,7 @@ func (s *server) file(ctx context.Context, q fileRequest) (*fileAnswer, error) {
 			return nil, err
 		}
 		if ways != nil {
-			d.Note = strings.TrimSpace(d.Note + " This is the part around the state that the page showed. caulk explore --dot FILE writes the whole diagram.")
+			d.Note = strings.TrimSpace(d.Note + " This is the part around the state that the page showed. The flag --dot of explore writes the whole diagram.")
 		}
 		if q.As == "dot" {
 			err = graphviz.DOT(&b, d)

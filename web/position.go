@@ -3,6 +3,9 @@ package web
 import (
 	"context"
 	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
 
 	"github.com/kballard/go-shellquote"
 
@@ -41,7 +44,7 @@ type position struct {
 
 // system returns the system with all its start states.
 func (s *server) system(ctx context.Context, q pathRequest) (model.System, error) {
-	flags, err := shellquote.Split(q.Flags)
+	flags, err := splitFlags(q.Flags)
 	if err != nil {
 		return model.System{}, fmt.Errorf("the flags cannot be read: %w", err)
 	}
@@ -53,6 +56,21 @@ func (s *server) system(ctx context.Context, q pathRequest) (model.System, error
 		return model.System{}, fmt.Errorf("there is no start state %d: there are %d, numbered from 0", q.Start, n)
 	}
 	return sys, nil
+}
+
+// escapedWord matches what trace.CommandLine makes of a word that cannot be printed.
+var escapedWord = regexp.MustCompile(`\$'[^'\\]*(\\[0-3][0-7]{2}[^'\\]*)+'`)
+
+// splitFlags is the inverse of trace.CommandLine. Package shellquote alone does not know $'...'.
+func splitFlags(line string) ([]string, error) {
+	return shellquote.Split(escapedWord.ReplaceAllStringFunc(line, func(word string) string {
+		inner := strings.ReplaceAll(word[len("$'"):len(word)-1], `"`, `\"`)
+		text, err := strconv.Unquote(`"` + inner + `"`)
+		if err != nil {
+			return word
+		}
+		return shellquote.Join(text)
+	}))
 }
 
 // locate replays the path.

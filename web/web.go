@@ -51,6 +51,9 @@ type Config struct {
 
 	Name string // runs the program, in the commands that the page shows
 	Host string // another host name for which requests are accepted; may be empty
+
+	// Command is the command line that has made the report of HTML. If it is empty, the page shows one that explores the setting.
+	Command string
 }
 
 // ErrNoExpr means that a test needs an expression for the algorithms. The page then asks for one.

@@ -40,7 +40,11 @@ func Clause(limit *int, hasPath bool, way Way) string {
 // Flags returns the flags for the setting of a system. If its timers have no budget, they say so, because that
 // of the algorithm would apply otherwise.
 func Flags(sys *model.System) []string {
-	flags := trace.SettingOf(sys).Flags()
+	setting := trace.SettingOf(sys)
+	if setting.From != "" || len(setting.OtherStarts) > 0 {
+		setting.Starts = nil // they come from the trace or the algorithm, and --start would replace them all
+	}
+	flags := setting.Flags()
 	if _, limited := sys.Budgets[model.Timeouts]; limited || !slices.ContainsFunc(sys.Agents, HasTimer) {
 		return flags
 	}

@@ -30,15 +30,15 @@ function bugButton(a) {
   const button = element("button", { type: "button", class: "bug", title: a.BugFlags }, "Show the bug");
   button.onclick = () => {
     $("setting").close();
-    begin(`--algo ${a.Name} ${a.BugFlags}`.trim(), true);
+    begin(`--algo ${quote(a.Name)} ${a.BugFlags}`.trim(), true);
   };
   return button;
 }
 
 // split separates the algorithm from the other flags.
 function split(flags) {
-  const [, before, algo, after] = flags.match(/^(.*?)--algo[ =](\S+)(.*)$/) || [null, "", "", flags];
-  return { algo, rest: (before + after).trim() };
+  const [, before, algo, after] = flags.match(/^(.*?)--algo[ =]((?:'[^']*'|\\.|[^\s'])+)(.*)$/) || [null, "", "", flags];
+  return { algo: unquote(algo), rest: (before + after).trim() };
 }
 
 // choose opens the dialog with a setting.
@@ -114,7 +114,7 @@ function controls(a) {
       text("--crash", "may crash for good", "1,3 or all"), most("crashes"), most("power-failures", "power failures at most", "none"),
       most("timeouts", "timeouts at most"),
       row("timers expire last", element("input", { type: "checkbox", name: "--timers-last" }), "only when no message can be delivered")]],
-    ["More", [text("", "further flags of explore", "--from TRACE@STEP")]],
+    ["More", [text("", "further flags of explore", "--faults")]],
   ];
 }
 
@@ -124,17 +124,17 @@ const inputs = () => [...$("controls").querySelectorAll("input, select")];
 function fill(flags) {
   for (const i of inputs()) put(i, i.dataset.usual || "");
   const starts = [], rest = [];
-  const words = flags.match(/(?:'[^']*'|[^\s'])+/g) || [];
+  const words = flags.match(/(?:'[^']*'|\\.|[^\s'])+/g) || [];
   while (words.length) {
     const [word, value] = words[0].startsWith("--") && words[0].includes("=") ? words.shift().split(/=(.*)/s) : [words.shift()];
-    const next = () => (value ?? (words.length && !words[0].startsWith("--") ? words.shift() : "")).replaceAll("'", "");
+    const next = () => unquote(value ?? (words.length && !words[0].startsWith("--") ? words.shift() : ""));
     const of = (name) => inputs().find((i) => i.name === name);
     if (word === "--start") starts.push(next());
     else if (of(word)?.type === "checkbox") put(of(word), "on");
     else if (word === "--param") {
       const [key, v] = next().split("=");
       if (of("--param " + key)) put(of("--param " + key), v);
-      else rest.push(word, key + "=" + v);
+      else rest.push(word, quote(key + "=" + v));
     } else if (word.startsWith("--") && of(word)) put(of(word), next());
     else rest.push(value === undefined ? word : word + "=" + value);
   }
@@ -151,20 +151,21 @@ const valueOf = (input) => (input.type === "checkbox" ? (input.checked ? "on" : 
 
 // selectedFlags returns the flags for the values of the controls.
 function selectedFlags() {
-  const flags = ["--algo", chosen.Name];
+  const flags = ["--algo", quote(chosen.Name)];
   for (const i of inputs()) {
     const value = valueOf(i) || (i.name === "--max-timeouts" && i.dataset.usual ? "unlimited" : ""); // the empty field says "any"
     if (value === "" || i.name && value === i.dataset.usual) continue;
     if (i.name === "") flags.push(value);
     else if (i.type === "checkbox") flags.push(i.name);
     else if (i.name === "--start") for (const s of value.split(/\s+(?=\d+=)/)) flags.push(i.name, quote(s));
-    else if (i.name.startsWith("--param ")) flags.push(i.name + "=" + value);
+    else if (i.name.startsWith("--param ")) flags.push("--param", quote(i.name.slice("--param ".length) + "=" + value));
     else flags.push(i.name, quote(value));
   }
   return flags.join(" ");
 }
 
-const quote = (s) => (/^[\w=.,:@%+\/-]+$/.test(s) ? s : `'${s}'`);
+const quote = (s) => (/^[\w=.,:@%+\/-]+$/.test(s) ? s : `'${s.replaceAll("'", "'\\''")}'`);
+const unquote = (word) => word.replace(/'([^']*)'|\\(.)/g, (_, quoted, escaped) => quoted ?? escaped);
 
 $("filter").oninput = list;
 $("filter").onkeydown = (e) => {

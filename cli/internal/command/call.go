@@ -94,21 +94,31 @@ func (c *Call) Default(name, value string) {
 	}
 }
 
-// Words returns those flags of the groups that are set, as words of a command line.
+// Words returns those flags of the groups that are set, as words of a command line that Parse reads
+// as the same values. Only the names of the flags matter.
 func (c *Call) Words(groups ...[]Flag) (words []string) {
-	for _, f := range slices.Concat(groups...) {
-		if f.isBool() && c.IsSet(f.Name) {
+	for _, named := range slices.Concat(groups...) {
+		f := c.command.flag(named.Name)
+		if f == nil {
+			continue
+		}
+		if f.isBool() && c.Bool(f.Name) {
 			words = append(words, "--"+f.Name)
 		}
 		for _, value := range c.Strings(f.Name) {
-			if strings.HasPrefix(value, f.Prefix) {
-				words = append(words, "--"+f.Name, value)
-			} else {
-				words = append(words, "--"+f.Name+"="+value)
-			}
+			words = append(words, f.words(value)...)
 		}
 	}
 	return words
+}
+
+// words returns a flag with a value. They are one word if the value could be read as something else.
+func (f *Flag) words(value string) []string {
+	looksLikeFlag := strings.HasPrefix(value, "-") && value != "-"
+	if looksLikeFlag || !strings.HasPrefix(value, f.Prefix) {
+		return []string{"--" + f.Name + "=" + value}
+	}
+	return []string{"--" + f.Name, value}
 }
 
 // ReadConfig sets the flags that a JSON file contains, unless the command line sets them.

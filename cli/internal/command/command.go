@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -62,6 +63,11 @@ func (f *Flag) isBool() bool { return f.Value == "" && f.Implied == "" }
 // Without removes flags from a list.
 func Without(flags []Flag, names ...string) []Flag {
 	return slices.DeleteFunc(flags, func(f Flag) bool { return slices.Contains(names, f.Name) })
+}
+
+// Only keeps some flags of a list.
+func Only(flags []Flag, names ...string) []Flag {
+	return slices.DeleteFunc(flags, func(f Flag) bool { return !slices.Contains(names, f.Name) })
 }
 
 // Program is what all commands share.
@@ -119,9 +125,9 @@ func (p Program) Print(text string) error {
 	return nil
 }
 
-// Logf writes a line to standard error, after the name of the program.
+// Logf writes a line to standard error, after the name of the program. It replaces what cannot be printed.
 func (p Program) Logf(format string, args ...any) {
-	fmt.Fprintf(p.Stderr, "%s: %s\n", p.Name, fmt.Sprintf(format, args...))
+	fmt.Fprintf(p.Stderr, "%s: %s\n", p.Name, printable.Lines(fmt.Sprintf(format, args...)))
 }
 
 // Algorithm returns the algorithm with a name. The name can be empty if there is only one.

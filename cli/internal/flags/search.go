@@ -90,6 +90,9 @@ func Checkpoints() []command.Flag {
 	}
 }
 
+// MostEffort is the greatest value of --effort.
+const MostEffort = 1_000_000
+
 const maxWorkers = 1024 // more than any machine can use
 
 // ReadSearch reads Effort, Order, Bounds and Checkpoints.
@@ -114,8 +117,7 @@ func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 	if c.IsSet("search") {
 		o.Search = explorer.Search(slices.Index(orderNames(), c.String("search")))
 	}
-	const mostEffort = 1_000_000
-	o.Effort = Number(c, "effort", 1, mostEffort, 0)
+	o.Effort = Number(c, "effort", 1, MostEffort, 0)
 	if o.Effort > 0 {
 		o.Algorithm, _ = c.Algorithm(sys.Name) // ReadSystem has reported an error
 		c.Subject.CheckEffort(c)
@@ -204,5 +206,19 @@ func ReadResumable(c *command.Call) (*model.System, explorer.Options) {
 	o.KeepGoing = o.KeepGoing || defaults.KeepGoing
 	o.Symmetry = c.Bool("symmetry") || defaults.Symmetry
 	o.Shift = c.Bool("shift")
+	inheritSearch(c, sys, defaults)
 	return sys, o
+}
+
+// inheritSearch sets the flags that a saved search implies, so that the commands in a report have them, too.
+func inheritSearch(c *command.Call, sys *model.System, saved explorer.Checkpoint) {
+	if n := len(saved.Properties); n > 0 && n < len(sys.Properties) {
+		c.Default("property", strings.Join(saved.Properties, ","))
+	}
+	if saved.KeepGoing {
+		c.Default("keep-going", "true")
+	}
+	if saved.Symmetry {
+		c.Default("symmetry", "true")
+	}
 }

@@ -24,6 +24,7 @@ export async function ask(what, position, extra, signal) {
   if (answers) {
     const answer = answers[what === "state" ? [what, ...position.path.map((m) => m.Label + " " + m.Body)].join("\n") : what + (extra.Label || "")];
     if (answer) return answer;
+    if (/(^| )--from /.test(position.flags)) throw new Error("this file contains only one path"); // serve reads no trace
     throw new Error("this file contains only one path: " + answers.state.Command.split(" explore ")[0] + " serve " + position.flags + " shows all");
   }
   const response = await fetch("api/" + what, {

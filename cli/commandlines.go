@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/flags"
+	"github.com/caulk-go/caulk/cli/internal/report"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/timeouts"
+	"github.com/caulk-go/caulk/model"
+)
+
+// commandLines makes the commands that the outputs of a search suggest. They repeat the user's own flags where
+// those are enough. They never have the flags of outputs or of other machines, which can be secret.
+type commandLines struct {
+	call    *command.Call
+	sys     *model.System // that was searched
+	setting []string      // its flags
+}
+
+func commandLinesOf(c *command.Call, sys *model.System) commandLines {
+	setting := c.Words(flags.System(), []command.Flag{flags.From()}, flags.Faults())
+	isInFile := len(c.Args) > 0 || c.IsSet("resume") && !c.IsSet("algo") // a path, reports, or a checkpoint
+	if isInFile {
+		setting = timeouts.Flags(sys)
+	}
+	return commandLines{c, sys, setting}
+}
+
+// searchFlags returns the flags that say how to search a system.
+func searchFlags() []command.Flag {
+	return slices.Concat([]command.Flag{flags.Effort()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds())
+}
+
+// resourceFlags names the flags that fit a search to its handlers and its machine, whatever it looks for.
+func resourceFlags() []string { return []string{"max-memory", "workers", "handler-time"} }
+
+// line returns a command with the flags of a setting, those of some flags that the user has set, and more words.
+func (l commandLines) line(name string, setting []string, kept []command.Flag, more ...string) string {
+	return l.call.Shell(name, slices.Concat(setting, l.call.Words(kept), more)...)
+}
+
+// explore returns the command that makes the same search again.
+func (l commandLines) explore() string { return l.line("explore", l.setting, searchFlags()) }
+
+// list returns the command that lists the unhandled messages.
+func (l commandLines) list() string { return l.line("list", l.setting, flags.Bounds()) }
+
+// withEffort returns the command that checks the same properties with an effort, in place of the limits on work.
+func (l commandLines) withEffort(amount int) string {
+	kept := command.Only(searchFlags(), append(resourceFlags(), "property", "seed", "reduce", "symmetry", "shift")...)
+	return l.line("explore", l.setting, kept, "--effort", strconv.Itoa(min(amount, flags.MostEffort)))
+}
+
+// inSetting returns the command that searches another setting. Its flags also select the property.
+func (l commandLines) inSetting(setting ...string) string {
+	return l.line("explore", setting, command.Only(searchFlags(), append(resourceFlags(), "shift")...))
+}
+
+// resume returns the command that continues a saved search. The file has the rest of its flags.
+func (l commandLines) resume(file string) string {
+	kept := command.Only(searchFlags(), "reduce", "workers", "handler-time")
+	return l.line("explore", []string{"--resume", file, "--checkpoint", file}, kept)
+}
+
+// ofReport returns the commands that a report refers to.
+func (l commandLines) ofReport(r *explorer.Report) report.Commands {
+	const more = 4 // times the effort
+	commands := report.Commands{List: l.list(), Explore: l.inSetting}
+	_, ofAgents := l.call.Subject.(agentsSubject) // the notes of a service say how to go on
+	switch {
+	case !ofAgents || !l.call.Has("effort"):
+	case r.Effort != nil:
+		commands.Next = l.withEffort(more * r.Effort.Amount)
+	case command.EndedEarly(r) && r.States >= leastAdvised:
+		commands.Next = l.withEffort(1)
+	}
+	return commands
+}
+
+// flagsOf returns the flags of the system that was searched, or of the smaller one in which an effort has found a violation.
+func (l commandLines) flagsOf(sys *model.System) []string {
+	if sys != l.sys || l.call.IsSet("from") {
+		return timeouts.Flags(sys)
+	}
+	if !slices.Contains(l.setting, "--algo") {
+		return append([]string{"--algo", sys.Name}, l.setting...)
+	}
+	return l.setting
+}
