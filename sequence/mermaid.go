@@ -3,6 +3,8 @@ package sequence
 import (
 	"fmt"
 	"strings"
+
+	"github.com/caulk-go/caulk/internal/printable"
 )
 
 // Mermaid returns the chart as a Mermaid sequence diagram. Each message is in the row of its
@@ -39,12 +41,13 @@ func (c *Chart) Mermaid() string {
 }
 
 func (c *Chart) mermaidRow(b *strings.Builder, indent string, i int, r Row) {
-	text := escapeMermaid(c.label(i))
+	text := c.label(i)
 	if r.State != "" && c.numbered { // a line of source code
-		text += " (" + escapeMermaid(r.State) + ")"
+		text += " (" + r.State + ")"
 	} else if r.State != "" {
-		text += " → " + escapeMermaid(r.State)
+		text += " → " + r.State
 	}
+	text = escapeMermaid(text)
 	for _, a := range c.Sends {
 		if a.Arrives == i {
 			fmt.Fprintf(b, "%sa%d->>a%d: %s\n", indent, a.From, a.To, text)
@@ -58,7 +61,21 @@ func (c *Chart) mermaidRow(b *strings.Builder, indent string, i int, r Row) {
 	fmt.Fprintf(b, "%sNote over a%d: %s\n", indent, r.Agent, text)
 }
 
-// escapeMermaid escapes a text after a colon. Mermaid writes entities with # instead of &.
+// mermaidEntities replaces what Mermaid interprets. It writes entities with # instead of &.
+var mermaidEntities = strings.NewReplacer(
+	"#", "#35;", ";", "#59;", ":", "#58;", // the syntax of a statement
+	"<", "#lt;", ">", "#gt;", "&", "#38;", // HTML
+	"$", "#36;", // a formula
+	"%", "#37;", // a comment or a directive
+	"`", "#96;", // Markdown
+	"\uFB02", "#64258;", "¶", "#182;", // they begin the marks by which Mermaid replaces entities for a while
+)
+
+// escapeMermaid returns the code for a text after a colon. The grammar has no empty text.
 func escapeMermaid(s string) string {
-	return strings.NewReplacer("#", "#35;", ";", "#59;", "\n", " ", "<", "#lt;", ">", "#gt;", ":", "#58;").Replace(s)
+	s = printable.Line(strings.ReplaceAll(s, "\n", " "))
+	if strings.TrimSpace(s) == "" {
+		return "#32;"
+	}
+	return mermaidEntities.Replace(s)
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf16"
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/trace"
@@ -81,8 +82,24 @@ func %[1]s(t *testing.T) {
 	scenario.Replay(t, %[5]s, %[6]s)
 }
 `, name, comment(t.Path.Setting.Algo), comment(t.Reason), comment(t.Command), algorithms,
-		"`\n"+strings.ReplaceAll(path.String(), "`", `\u0060`)+"`")
+		"`\n"+inRawString(path.String())+"`")
 	return err
+}
+
+// inRawString escapes the characters of a JSON text that a raw string of Go cannot contain, or that its reader cannot see.
+func inRawString(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		isVisible := r == '\n' || unicode.IsPrint(r)
+		if isVisible && r != '`' {
+			b.WriteRune(r)
+			continue
+		}
+		for _, unit := range utf16.AppendRune(nil, r) {
+			fmt.Fprintf(&b, `\u%04x`, unit)
+		}
+	}
+	return b.String()
 }
 
 // camel converts words to a part of a name: "no two lead" to NoTwoLead.

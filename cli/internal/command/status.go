@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
 )
 
 // The exit statuses. Scripts and git bisect depend on them.
@@ -70,5 +71,5 @@ func (c *Call) Explain(err error) string {
 	if c.command != nil && c.command.Name != helpName && c.command.Name != versionName {
 		help = c.Shell(c.command.Name, "--help")
 	}
-	return fmt.Sprintf("%s (%s)", usage.text, cmp.Or(usage.hint, "see "+help))
+	return printable.Line(fmt.Sprintf("%s (%s)", usage.text, cmp.Or(usage.hint, "see "+help)))
 }

@@ -47,7 +47,7 @@ type (
 // readable report.
 func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text string) error {
 	text = "\n" + printableLines(text)
-	s := junitSuite{Name: printable.Line(describe(sys)), Time: fmt.Sprintf("%.3f", r.Seconds)}
+	s := junitSuite{Name: describe(sys), Time: fmt.Sprintf("%.3f", r.Seconds)}
 	for _, q := range r.Properties {
 		s.Cases = append(s.Cases, propertyCase(r, q, text))
 	}
@@ -116,13 +116,4 @@ func printableLines(text string) string {
 		lines[i] = printable.Line(strings.ReplaceAll(line, "\t", "    "))
 	}
 	return strings.Join(lines, "\n")
-}
-
-// Markdown writes a summary for a pull request. text is the readable report.
-func Markdown(w io.Writer, r *explorer.Report, sys *model.System, text string) error {
-	_, err := fmt.Fprintf(w, "## caulk: %s %s%s\n\n```\n%s```\n", printable.Line(r.Algo), r.Verdict, timeoutText(r), strings.ReplaceAll(text, "```", "` ` `"))
-	if err == nil && r.Violation != nil {
-		_, err = fmt.Fprintf(w, "\n```mermaid\n%s```\n", Chart(r, sys).Mermaid())
-	}
-	return err
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // describe returns the setting of a system in one line.
-func describe(sys *model.System) string { return subjectOf(sys).describe(sys) }
+func describe(sys *model.System) string { return printable.Line(subjectOf(sys).describe(sys)) }
 
 func (agents) describe(sys *model.System) string {
 	parts := []string{plural(len(sys.Agents), "agent")}
@@ -108,7 +108,7 @@ func Algorithm(a *model.Algorithm, explore string) (string, error) {
 		return "", err
 	}
 	var b strings.Builder
-	b.WriteString(terminal.Wrap(a.Name+": "+a.Summary, 0))
+	b.WriteString(terminal.Wrap(printable.Line(a.Name)+": "+a.Summary, 0))
 	if a.Doc != "" {
 		b.WriteString("\n" + terminal.Wrap(a.Doc, 0))
 	}
@@ -137,7 +137,7 @@ func Algorithm(a *model.Algorithm, explore string) (string, error) {
 	}
 	field("source", a.Source)
 	field("agents", agents)
-	field("starts", startsText(&sys))
+	field("starts", printable.Line(startsText(&sys)))
 	field("network", networkText(&sys))
 	section("parameters", paramRows(a))
 	field("faults", printable.Enumerate(faultTexts(&sys), "and"))
@@ -147,7 +147,7 @@ func Algorithm(a *model.Algorithm, explore string) (string, error) {
 	}
 	section("properties", propertyRows(sys.Properties))
 	field("bug", a.Bug)
-	field("twins", printable.Enumerate(a.Twins, "and"))
+	field("twins", printable.Line(printable.Enumerate(a.Twins, "and")))
 	fmt.Fprintf(&b, "\nTry: %s\n", strings.TrimSpace(explore+" "+trace.CommandLine(exampleFlags(a)...)))
 	return b.String(), nil
 }

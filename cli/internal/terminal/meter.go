@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"time"
+
+	"github.com/caulk-go/caulk/internal/printable"
 )
 
 // Meter shows the progress of a long task on a terminal, by updating one line.
@@ -24,6 +26,7 @@ func (m *Meter) Show(elapsed time.Duration, text string) {
 	if elapsed < quietTime || m.width == 0 {
 		return
 	}
+	text = printable.Line(text)
 	if room := m.width - 1; columns(text) > room {
 		text = string([]rune(text)[:max(0, room)])
 	}
@@ -42,7 +45,7 @@ func (m *Meter) Warn(name string, err error) {
 // Note writes a line that stays.
 func (m *Meter) Note(text string) {
 	m.Clear()
-	fmt.Fprintln(m.w, text)
+	fmt.Fprintln(m.w, printable.Lines(text))
 }
 
 // Clear removes the line from the terminal.

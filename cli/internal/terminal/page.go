@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -53,8 +54,19 @@ type Page struct {
 // NewPage returns an empty page with the width and the colours that a stream can show.
 func NewPage(w io.Writer, verbose bool) *Page { return &Page{display: displayOf(w), Verbose: verbose} }
 
-// Line writes formatted text and a newline.
-func (p *Page) Line(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }
+// Line writes formatted text and a newline. It replaces what cannot be printed, except for newlines,
+// tabs and the styles of Paint, so that no text can control the terminal.
+func (p *Page) Line(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	end := 0
+	if p.colour {
+		for _, at := range style.FindAllStringIndex(text, -1) {
+			p.WriteString(printable.Lines(text[end:at[0]]) + text[at[0]:at[1]])
+			end = at[1]
+		}
+	}
+	p.WriteString(printable.Lines(text[end:]) + "\n")
+}
 
 const maxProseWidth = 100 // longer lines of prose are hard to read
 
@@ -64,7 +76,7 @@ func (p *Page) Wrap(text string, indent int) {
 		p.Line("%*s%s", indent, "", text)
 		return
 	}
-	p.WriteString(wrapAt(min(p.Width, maxProseWidth), text, min(indent, p.Width/2)))
+	p.Line("%s", strings.TrimSuffix(wrapAt(min(p.Width, maxProseWidth), text, min(indent, p.Width/2)), "\n"))
 }
 
 // Entry writes a term, and after it prose that Wrap would write with the indent of the term's width.
@@ -82,6 +94,9 @@ const (
 	Green  = "1;32"
 	Yellow = "1;33"
 )
+
+// style matches the codes that Paint writes.
+var style = regexp.MustCompile("\x1b\\[(" + strings.Join([]string{"0", Bold, Faint, Red, Green, Yellow}, "|") + ")m")
 
 // Paint returns a text in a style, if the page has colours.
 func (p *Page) Paint(colour, text string) string {

@@ -55,7 +55,7 @@ func Table(align string, rows [][]string) []string {
 
 // Entry writes a term and its meaning in two columns, the first of the given width.
 func Entry(b *strings.Builder, indent string, width int, term, meaning string) {
-	term = strings.TrimSpace(term)
+	term = printable.Line(strings.TrimSpace(term))
 	if len(term) > width-2 {
 		fmt.Fprintf(b, "%s%s\n%s%*s", indent, term, indent, width, "")
 	} else {
@@ -64,8 +64,8 @@ func Entry(b *strings.Builder, indent string, width int, term, meaning string) {
 	b.WriteString(strings.TrimLeft(Wrap(meaning, len(indent)+width), " "))
 }
 
-// Wrap is wrapAt for Width columns.
-func Wrap(text string, indent int) string { return wrapAt(Width, text, indent) }
+// Wrap is wrapAt for Width columns. It replaces what cannot be printed.
+func Wrap(text string, indent int) string { return wrapAt(Width, printable.Lines(text), indent) }
 
 // wrapAt breaks text into indented lines of at most width columns. Empty lines separate
 // paragraphs, and lines that are already indented are not broken.
