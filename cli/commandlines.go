@@ -35,7 +35,7 @@ func searchFlags() []command.Flag {
 }
 
 // resourceFlags names the flags that fit a search to its handlers and its machine, whatever it looks for.
-func resourceFlags() []string { return []string{"max-memory", "workers", "handler-time"} }
+func resourceFlags() []string { return []string{"max-memory", "handler-time"} }
 
 // line returns a command with the flags of a setting, those of some flags that the user has set, and more words.
 func (l commandLines) line(name string, setting []string, kept []command.Flag, more ...string) string {
@@ -61,7 +61,7 @@ func (l commandLines) inSetting(setting ...string) string {
 
 // resume returns the command that continues a saved search. The file has the rest of its flags.
 func (l commandLines) resume(file string) string {
-	kept := command.Only(searchFlags(), "reduce", "workers", "handler-time")
+	kept := command.Only(searchFlags(), "reduce", "handler-time")
 	return l.line("explore", []string{"--resume", file, "--checkpoint", file}, kept)
 }
 

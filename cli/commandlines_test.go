@@ -111,11 +111,12 @@ func TestSuggestedCommandsKeepTheSetting(t *testing.T) {
 		valid++
 		lines := commandLinesOf(given.call, given.sys)
 		o := given.options
-		resources := explorer.Options{MaxMemory: o.MaxMemory, Workers: o.Workers, HandlerTime: o.HandlerTime, Shift: o.Shift}
+		resources := explorer.Options{MaxMemory: o.MaxMemory, HandlerTime: o.HandlerTime, Shift: o.Shift}
 		withEffort := resources
 		withEffort.Effort, withEffort.Properties, withEffort.Seed, withEffort.NoReduction, withEffort.Symmetry = flags.MostEffort, o.Properties, o.Seed, o.NoReduction, o.Symmetry
 		listing := resources
 		listing.Shift, listing.Properties, listing.Depth, listing.MaxStates, listing.MaxTime = false, o.Properties, o.Depth, o.MaxStates, o.MaxTime
+		listing.Workers = o.Workers
 		inGo := o
 		inGo.Workers = 0
 		copied := *given.sys // as if it were a smaller one

@@ -127,7 +127,8 @@ func pathToTest(c *command.Call) trace.Path {
 		c.Failf("%s: the path is in %s, so there is no search", words[0], name)
 		return trace.Path{}
 	}
-	path, err := readPath(c, name)
+	path, warnings, err := readPath(c, name)
+	c.WarnOfFile(name, warnings)
 	if c.Check(err) && path.Setting != nil && path.Setting.From != "" {
 		c.Check(fmt.Errorf("%s begins in %s, a state of a trace, which a Go test does not have: use %s", name, path.Setting.From, c.Shell("replay", name)))
 	}

@@ -61,7 +61,7 @@ func algorithmName(c *command.Call, cmd *command.Command) string {
 		saved, _ := explorer.ReadCheckpoint(file)
 		return saved.Setting.Algo
 	case "replay":
-		if path, _ := readPath(c, file); path.Setting != nil {
+		if path, _, _ := readPath(c, file); path.Setting != nil {
 			return path.Setting.Algo
 		}
 	}

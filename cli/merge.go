@@ -34,6 +34,7 @@ func merge(c *command.Call) error {
 		if r.Schema != explorer.Schema || r.Shard.Of == 0 {
 			return command.Usagef("%s is not the JSON report of a search with --shard", name)
 		}
+		c.WarnOfFile(name, textfile.IgnoredKeys[explorer.Report](text))
 		reports = append(reports, r)
 	}
 	all, err := explorer.Merge(reports)

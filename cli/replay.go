@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/recheck"
 	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/trace"
@@ -43,10 +45,11 @@ For git bisect run, add --leave-out: a fix often makes a move impossible, and wi
 
 func replay(c *command.Call) error {
 	name := c.Arg()
-	path, err := readPath(c, name)
+	path, warnings, err := readPath(c, name)
 	if err != nil {
 		return err
 	}
+	c.WarnOfFile(name, warnings)
 	sys := flags.ReadSystem(c, path.Setting)
 	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys), Unexplored: c.Unexplored}
 	if err := c.Err(); err != nil {
@@ -55,7 +58,11 @@ func replay(c *command.Call) error {
 		}
 		return fmt.Errorf("%s: %s", name, c.Explain(err))
 	}
+	began := time.Now()
 	meter := showProgress(c, &options.Search, "")
+	if !c.Bool("quiet") {
+		options.Replayed = replayProgress(meter, began, len(path.Steps))
+	}
 	r, err := recheck.Path(c.Context, sys, path, options)
 	meter.Clear()
 	if err != nil {
@@ -66,14 +73,29 @@ func replay(c *command.Call) error {
 		return nil
 	}
 	page := terminal.NewPage(c.Stdout, c.Bool("verbose"))
+	meter.Show(time.Since(began), "describing "+printable.Plural(int64(len(r.Replay.Made)), "move")) // this calls their handlers again
 	report.WriteReplay(page, sys, r)
+	meter.Clear()
 	return c.Print(page.String())
 }
 
-// readPath reads a path from a file, or from standard input for "-".
-func readPath(c *command.Call, name string) (trace.Path, error) {
+// replayProgress returns a function that shows how many of some moves are replayed.
+func replayProgress(meter *terminal.Meter, began time.Time, moves int) func(done int) {
+	const interval = 200 * time.Millisecond
+	var shown time.Duration
+	return func(done int) {
+		elapsed := time.Since(began)
+		if elapsed < shown+interval {
+			return
+		}
+		shown = elapsed
+		meter.Show(elapsed, fmt.Sprintf("%s: %s of %s replayed", elapsed.Round(time.Second), printable.Grouped(int64(done)), printable.Plural(int64(moves), "move")))
+	}
+}
+
+// readPath reads a path from a file, or from standard input for "-". It also returns warnings about the file.
+func readPath(c *command.Call, name string) (path trace.Path, warnings []string, err error) {
 	var text []byte
-	var err error
 	if name == "-" {
 		name = "standard input"
 		text, err = textfile.ReadStream(c.Stdin, name, textfile.Report)
@@ -81,11 +103,11 @@ func readPath(c *command.Call, name string) (trace.Path, error) {
 		text, err = textfile.Read(name, textfile.Report)
 	}
 	if err != nil {
-		return trace.Path{}, err
+		return path, nil, err
 	}
-	path, err := trace.Read(bytes.NewReader(text))
+	path, err = trace.Read(bytes.NewReader(text))
 	if err != nil {
-		return trace.Path{}, fmt.Errorf("cannot replay %s: %w", name, err)
+		return path, nil, fmt.Errorf("cannot replay %s: %w", name, err)
 	}
-	return path, nil
+	return path, recheck.IgnoredKeys(text), nil
 }

@@ -2,7 +2,9 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
@@ -10,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/trace/tracelog"
 	"github.com/caulk-go/caulk/validate"
 )
 
@@ -29,7 +32,7 @@ Exit status:
 
   0  valid: the traces are a behaviour of the model, and no property fails
   1  invalid: the model has no such step, or a property fails
-  2  bad usage, or no trace`,
+  2  bad usage; no trace, or no step in any; or a line that cannot be read`,
 		Flags:  append([]command.Flag{{Name: "algo", Category: "The system", Value: "NAME", Doc: "check against this algorithm instead of the one that the traces name"}}, reportFlags()...),
 		Action: validateTraces,
 	}
@@ -56,8 +59,39 @@ func validateTraces(c *command.Call) error {
 	if err != nil {
 		return err
 	}
+	if err := unusable(r, files); err != nil {
+		return errors.Join(err, out.Deliver(r, nil, func(*terminal.Page) {}))
+	}
+	warnOfEmptyTraces(c, files)
 	if r.Verdict != validate.Valid {
 		c.Status = command.StatusViolated
 	}
 	return out.Deliver(r, nil, func(page *terminal.Page) { report.WriteValidation(page, r, &sys) })
+}
+
+// unusable returns an error if the traces say nothing about the nodes, for better or worse.
+func unusable(r *validate.Report, files []string) error {
+	switch p := r.FirstInvalid; {
+	case r.Violation != nil:
+	case p != nil && p.Unreadable:
+		return fmt.Errorf("%s: %s; restore the file, or remove the lines from there on", p.Place, p.Reason)
+	case p == nil && r.Steps == 0:
+		return fmt.Errorf("%s has no step, so there is nothing to check: give the traces of a run", files[0])
+	}
+	return nil
+}
+
+// warnOfEmptyTraces names the files in the arguments that are not among the traces.
+func warnOfEmptyTraces(c *command.Call, traces []string) {
+	for _, path := range c.Args {
+		files, _ := tracelog.List(path) // a folder without traces was refused
+		if len(files) == 0 {
+			files = []tracelog.File{{Path: path}}
+		}
+		for _, f := range files {
+			if !slices.Contains(traces, f.Path) {
+				c.Warnf("%s is left out: it is empty, or ends in the middle of its first line", f.Path)
+			}
+		}
+	}
 }

@@ -35,6 +35,11 @@ func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, p
 		t.Errorf("the path cannot be read: %s", err)
 		return
 	}
+	if text, ok := any(path).(string); ok {
+		for _, warning := range recheck.IgnoredKeys([]byte(text)) {
+			t.Logf("warning: the path: %s", warning)
+		}
+	}
 	r, err := replay(algorithms, p)
 	if err != nil {
 		t.Errorf("the path cannot be replayed: %s", printable.Lines(err.Error()))

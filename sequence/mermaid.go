@@ -64,7 +64,7 @@ func (c *Chart) mermaidRow(b *strings.Builder, indent string, i int, r Row) {
 // mermaidEntities replaces what Mermaid interprets. It writes entities with # instead of &.
 var mermaidEntities = strings.NewReplacer(
 	"#", "#35;", ";", "#59;", ":", "#58;", // the syntax of a statement
-	"<", "#lt;", ">", "#gt;", "&", "#38;", // HTML
+	"<", "#lt;", ">", "#gt;", // HTML
 	"$", "#36;", // a formula
 	"%", "#37;", // a comment or a directive
 	"`", "#96;", // Markdown

@@ -9,8 +9,10 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/recheck"
 	"github.com/caulk-go/caulk/internal/steps"
 	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/script"
 	"github.com/caulk-go/caulk/service/internal/setup"
@@ -106,7 +108,7 @@ func (test *Test[S]) runKeptWithEachCount(t *testing.T, untyped *setup.Test, fil
 
 // runKept executes the path in a file. If that violates nothing, the note can say why.
 func (test *Test[S]) runKept(t *testing.T, untyped *setup.Test, file string) (f *testcall.Failure, note string, err error) {
-	p, err := readPath(file)
+	p, err := readPath(t, file)
 	if err != nil {
 		return nil, "", testcall.Unreadable(file, err)
 	}
@@ -131,13 +133,18 @@ func (test *Test[S]) runKept(t *testing.T, untyped *setup.Test, file string) (f 
 	return nil, note, nil
 }
 
-func readPath(name string) (trace.Path, error) {
+func readPath(t *testing.T, name string) (trace.Path, error) {
 	file, err := os.Open(name)
 	if err != nil {
 		return trace.Path{}, err
 	}
 	defer file.Close()
-	return trace.Read(file)
+	text, err := textfile.ReadStream(file, "", textfile.Report)
+	if err != nil {
+		return trace.Path{}, err
+	}
+	testcall.Warn(t, name, recheck.IgnoredKeys(text))
+	return trace.Read(bytes.NewReader(text))
 }
 
 // failureOf describes a violation that some moves have had in a direct execution. The failure is never nil.

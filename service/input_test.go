@@ -28,6 +28,12 @@ func TestKeptPathIsReadLikeOtherInput(t *testing.T) {
 	}
 	mustContain(t, runFailing(t, dir, "payment", true), "so there was no search")
 
+	typed := strings.NewReplacer(`"lossy"`, `"losy"`, `"label":"`, `"label":" `, ` 1","from"`, ` 1 ","from"`).Replace(string(text))
+	if err := os.WriteFile(files[0], []byte(typed), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	mustContain(t, runFailing(t, dir, "payment", true), "so there was no search", `line 1: the key "losy" is unknown`)
+
 	if err := os.Truncate(files[0], 257<<20); err != nil {
 		t.Fatal(err)
 	}

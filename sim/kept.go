@@ -14,7 +14,7 @@ import (
 
 // runKept executes a kept plan. If nothing fails, and that may be only because the code has changed, it searches near the plan.
 func (s *session) runKept(file string) (*testcall.Failure, string, error) {
-	p, err := readPlan(file)
+	p, err := s.readPlan(file)
 	if err != nil {
 		return nil, "", testcall.Unreadable(file, err)
 	}
@@ -59,10 +59,11 @@ func (s *session) searchNear(p plan.Plan, note string) (*testcall.Failure, strin
 	return f, "", nil
 }
 
-func readPlan(name string) (plan.Plan, error) {
+func (s *session) readPlan(name string) (plan.Plan, error) {
 	content, err := textfile.Read(name, textfile.Report)
 	if err != nil {
 		return plan.Plan{}, err
 	}
+	testcall.Warn(s.T, name, plan.IgnoredKeys(content))
 	return plan.Parse(content)
 }

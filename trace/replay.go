@@ -63,7 +63,7 @@ type Outcome struct {
 // that label. It ignores the step's other fields, and the path's setting. It returns an
 // error if the system is invalid, if a handler is not pure or does not return, or if
 // nothing fails but the system does not have the path's property.
-func Replay(sys *model.System, p Path) (Outcome, error) { return replay(sys, p, nil) }
+func Replay(sys *model.System, p Path) (Outcome, error) { return Replayer{}.Replay(sys, p) }
 
 // ReplayPossible replays a path of an algorithm that has changed since: a fix often
 // makes a move impossible. It skips impossible moves and returns their labels in order.
@@ -71,10 +71,23 @@ func Replay(sys *model.System, p Path) (Outcome, error) { return replay(sys, p, 
 // moves. A loop without possible moves is dropped. If moves were skipped and nothing
 // fails, the outcome has a Doubt.
 func ReplayPossible(sys *model.System, p Path) (o Outcome, skipped []string, err error) {
-	o, err = replay(sys, p, &skipped)
+	return Replayer{}.ReplayPossible(sys, p)
+}
+
+// Replayer replays paths with options. The zero value has none.
+type Replayer struct {
+	Progress func(done int) // is called before each step with the number of earlier steps; can be nil
+}
+
+// Replay is like the function of this name.
+func (r Replayer) Replay(sys *model.System, p Path) (Outcome, error) { return r.replay(sys, p, nil) }
+
+// ReplayPossible is like the function of this name.
+func (r Replayer) ReplayPossible(sys *model.System, p Path) (o Outcome, skipped []string, err error) {
+	o, err = r.replay(sys, p, &skipped)
 	if err == nil && o.Verdict == Fixed && len(o.Made) == 0 && len(skipped) > 0 {
 		skipped = nil
-		o, err = Replay(sys, p)
+		o, err = r.Replay(sys, p)
 	}
 	if o.Verdict == Fixed && len(skipped) > 0 {
 		o.Doubt = printable.Plural(int64(len(skipped)), "move") + " had to be left out"
@@ -82,13 +95,13 @@ func ReplayPossible(sys *model.System, p Path) (o Outcome, skipped []string, err
 	return o, skipped, err
 }
 
-func replay(sys *model.System, p Path, skipped *[]string) (Outcome, error) {
+func (r Replayer) replay(sys *model.System, p Path, skipped *[]string) (Outcome, error) {
 	s, err := stepper.New(sys, 0)
 	if err != nil {
 		return Outcome{}, err
 	}
 	o := Outcome{Stepper: s, Length: len(p.Steps)}
-	if err := o.replay(p, skipped); err != nil && !errors.As(err, &o.Panic) {
+	if err := o.replay(p, skipped, r.Progress); err != nil && !errors.As(err, &o.Panic) {
 		return o, err
 	}
 	if len(o.Failures) > 0 || o.Panic != nil {
@@ -102,7 +115,7 @@ func replay(sys *model.System, p Path, skipped *[]string) (Outcome, error) {
 
 // replay makes the moves. It adds the labels of impossible ones to skipped or, if that is nil, stops
 // at the first. A panic of the user's code is an error.
-func (o *Outcome) replay(p Path, skipped *[]string) (err error) {
+func (o *Outcome) replay(p Path, skipped *[]string, progress func(int)) (err error) {
 	if o.Start, err = o.Stepper.Start(); err != nil {
 		return err
 	}
@@ -113,6 +126,9 @@ func (o *Outcome) replay(p Path, skipped *[]string) (err error) {
 	for i, step := range p.Steps {
 		if len(o.Failures) > 0 {
 			return nil
+		}
+		if progress != nil {
+			progress(i)
 		}
 		if p.LoopFrom != nil && *p.LoopFrom == i {
 			loop = len(o.Made)
@@ -262,7 +278,7 @@ func (o Outcome) String() string {
 	case Diverged:
 		text = fmt.Sprintf("diverged at move %d of %d: %s %s", made+1, o.Length, o.Want.Label, o.divergence())
 	}
-	return printable.Line(strings.Join(strings.Fields(text), " "))
+	return printable.Line(printable.Squeeze(text))
 }
 
 func (o Outcome) reason() string {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/internal/printable"
@@ -194,7 +195,8 @@ func quote(arg string) string {
 	if arg != "" && strings.Trim(arg, plain) == "" {
 		return arg
 	}
-	if printable.Line(arg) == arg {
+	isHidden := func(r rune) bool { return !unicode.IsPrint(r) }
+	if !strings.ContainsFunc(arg, isHidden) {
 		return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 	}
 	// $'...' keeps what cannot be printed, such as a newline. bash, zsh, ksh and POSIX 2024 have it.

@@ -3,6 +3,7 @@ package validate_test
 import (
 	"archive/zip"
 	"bytes"
+	"encoding/json"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -102,8 +103,16 @@ func TestChangedTraceOfFirstRelease(t *testing.T) {
 
 func TestTracesAsPeopleSaveThem(t *testing.T) {
 	for name, change := range map[string]func([]byte) []byte{
-		"blank lines": func(b []byte) []byte { return []byte("\n" + strings.ReplaceAll(string(b), "\n", "\r\n \r\n") + " ") },
-		"BOM":         func(b []byte) []byte { return append([]byte("\ufeff"), b...) },
+		"blank lines":     func(b []byte) []byte { return []byte("\n" + strings.ReplaceAll(string(b), "\n", "\r\n \r\n") + " ") },
+		"BOM":             func(b []byte) []byte { return append([]byte("\ufeff"), b...) },
+		"no last newline": bytes.TrimSpace,
+		"indented": func(b []byte) []byte {
+			var indented bytes.Buffer
+			for line := range bytes.Lines(b) {
+				_ = json.Indent(&indented, line, "", "  ") // the line is JSON
+			}
+			return indented.Bytes()
+		},
 		"UTF-16": func(b []byte) []byte {
 			b, _ = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes(b) // ASCII causes no error
 			return b

@@ -104,7 +104,8 @@ func load(name string, lines int) (*segment, error) {
 		return nil, err
 	}
 	defer f.Close()
-	reader := tracelog.NewReader(f)
+	text := &ending{from: f}
+	reader := tracelog.NewReader(text)
 	first, err := reader.Next()
 	switch {
 	case errors.Is(err, io.EOF) || errors.Is(err, tracelog.ErrCut):
@@ -123,12 +124,30 @@ func load(name string, lines int) (*segment, error) {
 		}
 	}
 	s.cut = errors.Is(err, tracelog.ErrCut)
+	if errors.Is(err, io.EOF) && !text.endsLine {
+		s.size++ // an editor can have removed the last newline, which the head of the next file counts
+	}
 	if format, ok := errors.AsType[*tracelog.FormatError](err); ok {
 		s.addDefect(Place{name, format.Line}, "%s", format.Why)
+		s.steps[len(s.steps)-1].unreadable = true
 	} else if err != nil && !s.cut && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
 	return s, nil
+}
+
+// ending is a reader that notes whether the text so far ends in a newline.
+type ending struct {
+	from     io.Reader
+	endsLine bool
+}
+
+func (e *ending) Read(b []byte) (int, error) {
+	n, err := e.from.Read(b)
+	if n > 0 {
+		e.endsLine = b[n-1] == '\n'
+	}
+	return n, err
 }
 
 // hasNoLine reports whether a file that is not text lacks a complete line. After a power failure,

@@ -119,3 +119,27 @@ func TestForgedSenders(t *testing.T) {
 		}
 	}
 }
+
+// The head of a file has the length of the previous one.
+func TestMissingNewlineIsNoGap(t *testing.T) {
+	sys := tills(model.Bag)
+	r := newRun(t, sys)
+	r.tick(1)
+	r.commit(1)
+	r.rotate(1)
+	r.tick(1)
+	files := r.write()
+	want := check(t, sys, files)
+	for _, name := range files {
+		text, err := os.ReadFile(name)
+		if err == nil {
+			err = os.WriteFile(name, bytes.TrimSpace(text), 0o666)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := check(t, sys, files); !slices.Equal(got.Traces, want.Traces) || got.NotJudged != "" {
+		t.Errorf("the traces are %+v, not %+v: %s", got.Traces, want.Traces, got.NotJudged)
+	}
+}

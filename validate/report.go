@@ -71,6 +71,9 @@ type Problem struct {
 	Move     string `json:"move"`     // as recorded; empty if the line cannot be read
 	Reason   string `json:"reason"`   // a sentence
 	Expected string `json:"expected"` // the result in the model; empty if there is none
+
+	// Unreadable means that the line does not have the format of a trace. The file is damaged, and the node may be right.
+	Unreadable bool `json:"unreadable,omitempty"`
 }
 
 // Property is the result for one property.

@@ -31,6 +31,8 @@ type record struct {
 	place  Place
 	defect string // why the line cannot be checked; empty for a step
 
+	unreadable bool // the defect is in the format of the line
+
 	translation *machine.Translation // of its file
 	machine     *machine.Machine     // with the local parameters of its file
 }

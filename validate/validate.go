@@ -128,7 +128,7 @@ func (c *checker) run(progress func(done, of int)) {
 			err = c.execute(r)
 		}
 		if err != nil {
-			c.result.FirstInvalid = &Problem{Place: r.place, Point: r.Point, Move: moveText(&r.Step), Reason: firstLine(err)}
+			c.result.FirstInvalid = &Problem{Place: r.place, Point: r.Point, Move: moveText(&r.Step), Reason: firstLine(err), Unreadable: r.unreadable}
 			if m, ok := errors.AsType[*mismatch](err); ok {
 				c.result.FirstInvalid.Expected = m.expected
 			}

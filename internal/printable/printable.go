@@ -58,6 +58,19 @@ func Enumerate(words []string, conjunction string) string {
 	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
 }
 
+// Squeeze removes the white space around a text, and replaces each run of it within by one space.
+func Squeeze(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// Respaced returns the one name that differs from a typed text only in its spaces, or else the text.
+func Respaced(text string, names []string) string {
+	squeezed := Squeeze(text)
+	alike := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return Squeeze(name) != squeezed })
+	if len(slices.Compact(alike)) != 1 {
+		return text
+	}
+	return alike[0]
+}
+
 // FirstLine returns the first line of a text that is not empty.
 func FirstLine(text string) string {
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")

@@ -29,6 +29,7 @@ const (
 type Options struct {
 	LeaveOut bool             // skip moves that are no longer possible
 	Search   explorer.Options // limits and progress; Path selects the properties
+	Replayed func(moves int)  // the progress of the replay of agents; can be nil
 
 	Unexplored []string // the flags of faults that were asked for, but that a service does not have
 }
@@ -52,10 +53,11 @@ func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Re
 	if service := servicetest.Of(sys); service != nil {
 		return servicePath(ctx, service, sys, p, o)
 	}
+	replayer := trace.Replayer{Progress: o.Replayed}
 	if o.LeaveOut {
-		r.Replay, r.Skipped, err = trace.ReplayPossible(sys, p)
+		r.Replay, r.Skipped, err = replayer.ReplayPossible(sys, p)
 	} else {
-		r.Replay, err = trace.Replay(sys, p)
+		r.Replay, err = replayer.Replay(sys, p)
 	}
 	if err != nil {
 		return r, err

@@ -130,3 +130,15 @@ func TestAnotherMessageWithTheSameLabel(t *testing.T) {
 		}
 	}
 }
+
+func TestReplayReportsItsProgress(t *testing.T) {
+	sys := &model.System{Agents: []model.Node{model.Of(machine{{0, "on", 1}, {1, "halt", 9}})}}
+	p := trace.Path{Steps: []trace.Step{{Label: "on 1"}, {Label: "halt 1"}}}
+	for _, leaveOut := range []bool{false, true} {
+		var seen []int
+		_, err := Path(t.Context(), sys, p, Options{LeaveOut: leaveOut, Replayed: func(moves int) { seen = append(seen, moves) }})
+		if err != nil || !slices.Equal(seen, []int{0, 1}) {
+			t.Errorf("with LeaveOut %t: %v, %v", leaveOut, seen, err)
+		}
+	}
+}

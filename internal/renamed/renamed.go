@@ -6,10 +6,12 @@
 package renamed
 
 import (
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 )
@@ -42,9 +44,14 @@ func labelRules(sys *model.System) []rule {
 	return labels()[family]
 }
 
-// Find is stepper.Find for a label and a body that can be of an earlier release.
+// Find is stepper.Find for a label and a body that can be of an earlier release. If no move has the label, it
+// can also have stray spaces.
 func Find(sys *model.System, choices []stepper.Choice, label, body string) (stepper.Choice, error) {
 	choice, err := stepper.Find(choices, label, body)
+	if errors.Is(err, stepper.ErrNotPossible) {
+		label = printable.Respaced(label, labelsOf(choices))
+		choice, err = stepper.Find(choices, label, body)
+	}
 	if err == nil || labelRules(sys) == nil {
 		return choice, err
 	}
@@ -69,6 +76,13 @@ func Find(sys *model.System, choices []stepper.Choice, label, body string) (step
 		return exact[0], nil
 	}
 	return choice, &stepper.AmbiguousError{Label: label, Bodies: bodies}
+}
+
+func labelsOf(choices []stepper.Choice) (all []string) {
+	for _, c := range choices {
+		all = append(all, c.Label)
+	}
+	return all
 }
 
 // nameOrString matches a quoted string, or the name of a field or a type with the character after it.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/steps"
@@ -152,6 +153,14 @@ func (k Checker[P]) tryKept(c Call) (*Failure, error) {
 // Unreadable returns the error of RunKept for a file that it cannot read.
 func Unreadable(file string, cause error) error {
 	return fmt.Errorf("cannot read the kept path %s: %w; repair or delete it", file, wholefile.Bare(cause))
+}
+
+// Warn logs what RunKept has passed over in a file.
+func Warn(t *testing.T, file string, warnings []string) {
+	t.Helper()
+	for _, text := range warnings {
+		t.Logf("warning: the kept path %s: %s", file, text)
+	}
 }
 
 // checkPath runs the path of PathFlag. That is no search, so the test is skipped unless it fails.

@@ -191,7 +191,11 @@ func TestReaderErrors(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"empty", "", "EOF"},
 		{"cut in the head", first[:10], "it ends in the middle of a line"},
-		{"cut later", first + `{"commit":{"seq":1}}`, "it ends in the middle of a line"},
+		{"cut later", first + `{"commit":{"seq":1}`, "it ends in the middle of a line"},
+		{"only the newline is missing", first + `{"commit":{"seq":1}}`, "EOF"},
+		{"wrong, without a newline", first + `{"commit":{"seq":1}}}`, "line 2: it is not the JSON of a trace: invalid character '}' after top-level value"},
+		{"cut before another line", first + `{"commit":{"seq":1}` + "\n" + `{"stop":{}}`, "line 2: it is not the JSON of a trace: a bracket is not closed"},
+		{"after several lines", first + "{\n\"commit\": {\"x\": \"\\\"{\"}\n}\n{\n}", "line 5: it has 0 of head, step, commit, stop and panic: each line of a trace has one"},
 		{"not JSON", first + "hello\n", "line 2: it is not the JSON of a trace: invalid character 'h' looking for beginning of value"},
 		{"no object", first + "[1]\n", "line 2: it is not a JSON object: each line of a trace is one"},
 		{"no head", `{"commit":{}}` + "\n", "line 1: the first line of a trace must be a head"},

@@ -3,6 +3,7 @@ package command
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -51,6 +52,13 @@ func (c *Call) Warnf(format string, args ...any) {
 	if !slices.Contains(c.warned, text) {
 		c.warned = append(c.warned, text)
 		c.Logf("warning: %s", text)
+	}
+}
+
+// WarnOfFile writes warnings about a file.
+func (c *Call) WarnOfFile(name string, warnings []string) {
+	for _, text := range warnings {
+		c.Warnf("%s: %s", name, text)
 	}
 }
 
@@ -127,10 +135,11 @@ func (c *Call) ReadConfig(name string) error {
 	if err != nil {
 		return err
 	}
-	var settings map[string]any
+	var settings map[string]json.RawMessage
 	if err := textfile.Unmarshal(text, &settings); err != nil {
 		return fmt.Errorf("%s is not a JSON object: %w", name, err)
 	}
+	c.WarnOfFile(name, textfile.IgnoredKeys[any](text))
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
 		flag := c.command.flag(key)
 		if flag == nil || key == "config" {
@@ -139,21 +148,15 @@ func (c *Call) ReadConfig(name string) error {
 		if c.IsSet(key) {
 			continue
 		}
-		values, isList := settings[key].([]any)
+		var values []json.RawMessage
+		isList := json.Unmarshal(settings[key], &values) == nil && values != nil
 		if !isList {
-			values = []any{settings[key]}
+			values = []json.RawMessage{settings[key]}
 		} else if !flag.Repeatable {
 			return fmt.Errorf("%s: %q is a list, but --%s takes one value", name, key, key)
 		}
 		for _, v := range values {
-			text := fmt.Sprint(v)
-			switch v := v.(type) {
-			case float64:
-				text = strconv.FormatFloat(v, 'f', -1, 64)
-			case string, bool:
-			default:
-				text = ""
-			}
+			text := valueText(v)
 			if text == "" {
 				return fmt.Errorf("%s: %q must be a string that is not empty, a number, true or false", name, key)
 			}
@@ -163,4 +166,22 @@ func (c *Call) ReadConfig(name string) error {
 		}
 	}
 	return nil
+}
+
+// valueText returns a JSON value as the value of a flag, or "" if it cannot be one.
+func valueText(raw json.RawMessage) string {
+	var value any
+	if json.Unmarshal(raw, &value) != nil {
+		return ""
+	}
+	switch v := value.(type) {
+	case float64:
+		if _, err := strconv.ParseUint(string(raw), 10, 64); err == nil { // a float64 would round a large seed
+			return string(raw)
+		}
+		return strconv.FormatFloat(v, 'f', -1, 64)
+	case string, bool:
+		return fmt.Sprint(v)
+	}
+	return ""
 }

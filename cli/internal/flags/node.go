@@ -83,6 +83,9 @@ func ReadNode(c *command.Call) (runner.Config, io.Reader) {
 		if _, _, invalid := net.SplitHostPort(address); err == nil && invalid != nil {
 			return command.Usagef("--peer %s=%s is not ID=HOST:PORT", key, address)
 		}
+		if earlier, twice := config.Peers[id]; twice && earlier != address && err == nil {
+			c.Warnf("--peer: agent %d has two addresses, and the last one counts: %s", id, address)
+		}
 		config.Peers[id] = address
 		return err
 	})

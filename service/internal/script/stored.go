@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/bounds"
@@ -34,6 +36,10 @@ type Stored struct {
 // FollowStored executes the path in a file of any release: exactly, and if that violates nothing, tolerantly. It judges some
 // properties, or all if none is given. An error means that the test cannot be checked.
 func FollowStored(t *setup.Test, p trace.Path, properties []string) (Stored, error) {
+	p.Steps = slices.Clone(p.Steps)
+	for i, step := range p.Steps { // findNamed tolerates stray spaces within a name
+		p.Steps[i].Label = strings.TrimRightFunc(step.Label, unicode.IsSpace)
+	}
 	if IsOld(p) {
 		return judgeOld(t, p.Steps, properties)
 	}
@@ -93,6 +99,9 @@ func findNamed(t *setup.Test, r *rules.Rules, s *rules.State, name string) (_ ru
 		if names[len(names)-1] == name {
 			return m, next, nil
 		}
+	}
+	if other := printable.Respaced(name, names); other != name {
+		return findNamed(t, r, s, other)
 	}
 	return rules.Move{}, nil, names
 }
