@@ -61,6 +61,9 @@ func TestChangedTraces(t *testing.T) {
 		{"broken JSON", replacing(`{"step":`, `{"step"`), command.StatusBad, "agent-1.jsonl:2: it is not the JSON of a trace"},
 		{"empty", func(string) string { return "" }, command.StatusOK, "warning: agent-1.jsonl is left out: it is empty"},
 	})
+	if out, _, _ := runLine(t, algos.All(), "caulk validate ."); !strings.Contains(out, " steps; nothing is known of agent 1") {
+		t.Errorf("the verdict does not name the empty trace:\n%s", out)
+	}
 	checkChangedRuns(t, "caulk validate agent-2.jsonl", "agent-2.jsonl", []changedRun{
 		{"only a head", func(text string) string { return strings.SplitAfter(text, "\n")[0] }, command.StatusBad, "agent-2.jsonl has no step"},
 	})

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"strconv"
 	"strings"
 )
@@ -16,7 +17,7 @@ func Unmarshal(text []byte, v any) error {
 	}
 	err := json.Unmarshal(text, v)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return fmt.Errorf("line %d: %w", lineBefore(text, syntax.Offset), err)
+		return fmt.Errorf("line %d: %w%s", lineBefore(text, syntax.Offset), err, cure(text[:min(syntax.Offset, int64(len(text)))]))
 	}
 	mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err)
 	switch {
@@ -27,6 +28,23 @@ func Unmarshal(text []byte, v any) error {
 	}
 	field := mismatch.Field[strings.LastIndex(mismatch.Field, ".")+1:] // without the names of embedded types
 	return fmt.Errorf("line %d: %q has the wrong type: %s", lineBefore(text, mismatch.Offset), field, mismatch.Value)
+}
+
+// cure returns a clause for the usual mistakes of people who write or paste JSON, or "". The text ends with the first wrong byte.
+func cure(text []byte) string {
+	endsIn := func(text []byte, chars string) bool {
+		return len(text) > 0 && strings.IndexByte(chars, text[len(text)-1]) >= 0
+	}
+	switch {
+	case json.NewDecoder(bytes.NewReader(text)).Decode(new(json.RawMessage)) == io.ErrUnexpectedEOF: // no byte is wrong
+	case endsIn(text, "}]") && endsIn(bytes.TrimSpace(text[:len(text)-1]), ","):
+		return "; remove the comma before it"
+	case endsIn(text, "/#"):
+		return "; JSON has no comments"
+	case endsIn(text, "`"):
+		return "; remove the fence of Markdown"
+	}
+	return ""
 }
 
 // LineOf returns the line of a value in a JSON text, counted from 1. The path to the value consists of keys, whose case does not

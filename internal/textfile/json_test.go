@@ -54,3 +54,17 @@ func FuzzLineOf(f *testing.F) {
 		}
 	})
 }
+
+func TestUsualMistakesHaveACure(t *testing.T) {
+	for text, want := range map[string]string{
+		"[1,\n]":           "; remove the comma before it",
+		`{"a": 1, }`:       "; remove the comma before it",
+		"// mine\n{}":      "; JSON has no comments",
+		"```json\n{}\n```": "; remove the fence of Markdown",
+		`{"cut": "a/`:      "unexpected end of JSON input",
+	} {
+		if err := textfile.Unmarshal([]byte(text), new(any)); err == nil || !strings.HasSuffix(err.Error(), want) {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}

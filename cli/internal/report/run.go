@@ -213,9 +213,24 @@ func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
 		writeDetails(p, v.Reason)
 		p.Line("%s: %s: %s", p.Paint(terminal.Red, string(r.Verdict)), printable.Line(v.Property), printable.Line(printable.FirstLine(v.Reason)))
 		p.Wrap(fmt.Sprintf("after step %d of agent %d, incarnation %d: %s", v.Seq, v.Agent, v.Incarnation, v.Place), 2)
-	case r.NotJudged != "":
-		p.Line("%s: a behaviour of the model, in all %s; not all properties were evaluated to the end", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"))
+	case r.NotJudged != "" || len(r.Missing) > 0:
+		p.Line("%s: a behaviour of the model, in all %s%s", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"), uncheckedText(r))
 	default:
 		p.Line("%s: a behaviour of the model, in all %s", p.Paint(terminal.Green, string(r.Verdict)), plural(r.Steps, "step"))
 	}
+}
+
+// uncheckedText returns the clauses that say what a valid verdict does not cover.
+func uncheckedText(r *validate.Report) (text string) {
+	var agents []string
+	for _, id := range r.Missing {
+		agents = append(agents, fmt.Sprint("agent ", id))
+	}
+	if len(agents) > 0 {
+		text = "; nothing is known of " + printable.Enumerate(agents, "and")
+	}
+	if r.NotJudged != "" {
+		text += "; not all properties were evaluated to the end"
+	}
+	return text
 }
