@@ -64,10 +64,11 @@ func (c *Chart) mermaidRow(b *strings.Builder, indent string, i int, r Row) {
 // mermaidEntities replaces what Mermaid interprets. It writes entities with # instead of &.
 var mermaidEntities = strings.NewReplacer(
 	"#", "#35;", ";", "#59;", ":", "#58;", // the syntax of a statement
-	"<", "#lt;", ">", "#gt;", // HTML
+	"<", "#lt;", ">", "#gt;", "&", "#38;", // HTML
 	"$", "#36;", // a formula
 	"%", "#37;", // a comment or a directive
 	"`", "#96;", // Markdown
+	`\`, "#92;", // \n breaks the line
 	"\uFB02", "#64258;", "¶", "#182;", // they begin the marks by which Mermaid replaces entities for a while
 )
 

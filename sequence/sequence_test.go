@@ -52,6 +52,24 @@ func lossy(t *testing.T) *sequence.Chart {
 		"resend 1", "Drop {Datum;1->2;1 b=1}", "{Datum;1->2;1 b=1}", "{Ack;2->1;b=1}")
 }
 
+// Each of these texts means something else to Mermaid.
+func TestMermaidShowsTextAsItIs(t *testing.T) {
+	for text, want := range map[string]string{
+		"$$x$$":        "#36;#36;x#36;#36;",
+		"%%{init}%%":   "#37;#37;{init}#37;#37;",
+		"&lt;":         "#38;lt#59;",
+		`a\n`:          "a#92;n",
+		"\uFB02°amp¶ß": "#64258;°amp#182;ß",
+		"a\rb\nc":      "a\uFFFDb c",
+		"":             "#32;",
+	} {
+		c := &sequence.Chart{Agents: []string{text}}
+		if got := c.Mermaid(); got != "sequenceDiagram\n  participant a1 as "+want+"\n" {
+			t.Errorf("%q: %s", text, got)
+		}
+	}
+}
+
 func TestMermaid(t *testing.T) {
 	for _, tt := range []struct {
 		c    *sequence.Chart
@@ -69,7 +87,7 @@ func TestMermaid(t *testing.T) {
   a1--xa2: Prepare n=1 still on its way
   a1--xa3: Accept n=1 still on its way
   a2--xa1: Accepted n=1 still on its way
-  Note over a1,a3: different #lt;stores#gt; & "values"
+  Note over a1,a3: different #lt;stores#gt; #38; "values"
 `},
 		{lossy(t), `sequenceDiagram
   participant a1 as sender
