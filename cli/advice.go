@@ -90,21 +90,21 @@ func timeForTrials(r *explorer.Report, o explorer.Options) time.Duration {
 // has not passed.
 func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, states int64) (violated, passed []trial) {
 	o.Checkpoint, o.CheapLabels, o.Graph, o.Explain, o.Cover = "", true, explorer.NoGraph, explorer.ExplainNever, false
-	_ = space.Climb(states, func(setting smaller.Setting, sys *model.System, limit int64) (int64, bool, error) { // it fails only at the time limit
+	_ = space.Climb(states, func(setting smaller.Setting, sys *model.System, limit int64) (smaller.Result, error) { // it fails only at the time limit
 		o.MaxStates = limit
 		r, err := explorer.Explore(ctx, *sys, o)
 		if err != nil || ctx.Err() != nil {
-			return 0, true, ctx.Err()
+			return smaller.Result{HasEnded: true}, ctx.Err()
 		}
 		switch {
 		case r.Violation != nil:
 			violated = append(violated, trial{setting, r})
 		case command.EndedEarly(r):
-			return r.States, false, nil
+			return smaller.Result{Cost: r.States, HasEnded: r.Complete}, nil
 		case r.Verdict != explorer.Violated && r.Verdict != explorer.Untested:
 			passed = append(passed, trial{setting, r})
 		}
-		return r.States, true, nil
+		return smaller.Result{Cost: r.States, HasEnded: true}, nil
 	})
 	return violated, passed
 }

@@ -80,7 +80,7 @@ func explore(c *command.Call) error {
 		sys = r.Effort.System
 	}
 	err = deliverSearch(c, out, r, sys, lines)
-	unfinished := slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" })
+	unfinished := slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" && b.Name != "halt" })
 	switch file := options.Checkpoint; {
 	case unsaved != nil: // this does not change the exit status
 		c.Logf("%s", unsaved)
@@ -154,6 +154,9 @@ func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal
 		meter.Show(progress.Elapsed, report.Progress(progress))
 		for _, text := range progress.Growing {
 			meter.Note("Note: " + printable.Line(text))
+		}
+		if progress.Slow != "" {
+			meter.Note("Note: " + progress.Slow)
 		}
 		meter.Warn(c.Name, progress.Unsaved)
 	}

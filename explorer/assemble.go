@@ -38,20 +38,7 @@ func (r *reporter) report() (*Report, error) {
 	if r.opts.Search == Random {
 		report.Seed, report.Shard, report.Walks = &r.opts.Seed, r.opts.Shard, &r.Walks
 	}
-	if r.Beyond > 0 {
-		report.Bounds = append(report.Bounds, Bound{Name: "boundary", Cut: r.Beyond})
-	}
-	if r.Cut != nil && (r.Left > 0 || r.opts.Search == Random || r.isCutInRuns()) {
-		b := Bound{Name: r.Cut.Name, Limit: r.Cut.Limit, Cut: r.Left, OfMachine: r.Cut.Name == "memory" && r.MaxMemory == 0}
-		report.Bounds = append(report.Bounds, b)
-		report.Notes = append(report.Notes, growthNotes(r, growingQuantities(r, true))...)
-		if b.OfMachine {
-			report.Notes = append(report.Notes, "the memory limit is what this machine or container had left")
-		}
-	}
-	if r.Checker.Any(func(p *property.Property) bool { return p.AwaitsAtHalt }) {
-		report.Bounds = append(report.Bounds, Bound{Name: boundOfHalt, Cut: r.Halted})
-	}
+	r.addBounds(report)
 	if r.ShortestHalt >= 0 {
 		report.ShortestHalt = &r.ShortestHalt
 	}
@@ -80,6 +67,24 @@ func (r *reporter) report() (*Report, error) {
 	r.addDeprecated(report)
 	r.addCosts(report)
 	return report, nil
+}
+
+// addBounds adds what has kept the search from a verdict.
+func (r *reporter) addBounds(report *Report) {
+	if r.Beyond > 0 {
+		report.Bounds = append(report.Bounds, Bound{Name: "boundary", Cut: r.Beyond})
+	}
+	if r.Cut != nil && (r.Left > 0 || r.opts.Search == Random || r.isCutInRuns()) {
+		b := Bound{Name: r.Cut.Name, Limit: r.Cut.Limit, Cut: r.Left, OfMachine: r.Cut.Name == "memory" && r.MaxMemory == 0}
+		report.Bounds = append(report.Bounds, b)
+		report.Notes = append(report.Notes, growthNotes(r, growingQuantities(r, true))...)
+		if b.OfMachine {
+			report.Notes = append(report.Notes, "the memory limit is what this machine or container had left")
+		}
+	}
+	if r.Checker.Any(func(p *property.Property) bool { return p.AwaitsAtHalt }) {
+		report.Bounds = append(report.Bounds, Bound{Name: boundOfHalt, Cut: r.Halted})
+	}
 }
 
 // boundOfHalt is the name of a Bound.

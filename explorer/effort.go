@@ -3,12 +3,14 @@ package explorer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/shift"
 	"github.com/caulk-go/caulk/internal/pace"
 	"github.com/caulk-go/caulk/internal/smaller"
 	"github.com/caulk-go/caulk/model"
@@ -27,6 +29,8 @@ type spender struct {
 	spent    search.Work // by the searches that are over
 	reported time.Time   // the time of the last call of Options.Progress
 	searches int
+
+	keepsOrder bool // see shift.Folder
 
 	gauge    *pace.Gauge
 	observed time.Time // when the gauge was last told the work
@@ -94,6 +98,9 @@ func (x *spender) search(t effort.Task) (*search.Search, error) {
 	if err != nil {
 		return nil, err
 	}
+	if s.Shift != nil {
+		s.Shift.KeepsOrder = x.keepsOrder
+	}
 	defer s.Enforce()()
 	s.MaxWork = t.Work
 	s.Progress = func(p search.Progress) { x.showProgress(t.Step, s, p) }
@@ -107,6 +114,10 @@ func (x *spender) search(t effort.Task) (*search.Search, error) {
 	s.Sys.Caller.Pulse = nil
 	x.spent += s.Work()
 	x.searches++
+	if errors.Is(err, shift.ErrOvertaken) {
+		x.keepsOrder = true
+		return x.search(t)
+	}
 	if err := cmp.Or(err, s.Checker.Err); err != nil {
 		return nil, err
 	}

@@ -13,7 +13,7 @@ import (
 
 // One action has a thousand alternatives, of which one is possible.
 func TestAnEffortChargesEveryAlternative(t *testing.T) {
-	const work, leastWorkOfACall = littleWork * 4, 1000
+	const work, leastWorkOfACall = littleWork, 1000
 	digits := []int{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}
 	calls := 0
 	picky := model.Choosing(func(c model.Chooser) model.Node {
@@ -25,7 +25,7 @@ func TestAnEffortChargesEveryAlternative(t *testing.T) {
 	sys := systemOf(picky)
 	sys.Properties = []model.Property{always(func(v model.View) bool { return floorOf(v) >= 0 })}
 	spend(t, sys, explorer.Options{}, work, effort.Schedule())
-	if calls > 4*work/leastWorkOfACall {
+	if calls > work/leastWorkOfACall {
 		t.Errorf("%d calls for a work of %d", calls, work)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// Effort describes what a search with Options.Effort has done. Its lists are not nil.
+// Effort describes what a search with Options.Effort has done. Its lists are not nil unless a field says so.
 type Effort struct {
 	Amount int     `json:"amount"` // Options.Effort
 	Spent  float64 `json:"spent"`  // the share of it that was used, from 0 to about 1
@@ -36,6 +36,13 @@ type Effort struct {
 	SampledMoves  int64 `json:"sampled_moves"`
 	SampledDepth  int   `json:"sampled_depth"`
 
+	// SampledRuns contains, by property of infinite runs, the number of fair runs with which the hunt has tested it. Each begins in a
+	// sampled state in which the goal is pending. It is nil if there were none.
+	SampledRuns map[string]int64 `json:"sampled_runs,omitempty"`
+
+	// Stalls contains at most one for each property of infinite runs. It is nil if there is none, and unless the verdict is Incomplete.
+	Stalls []Stall `json:"stalls,omitempty"`
+
 	// Smaller contains the smaller settings in which a property holds or is violated, in the order of their searches.
 	Smaller []SmallerSetting `json:"smaller"`
 }
@@ -48,8 +55,16 @@ type SmallerSetting struct {
 	Flags   []string       `json:"flags"` // of the command line, for the whole setting
 	States  int64          `json:"states"`
 
-	Holds    []string `json:"holds"`    // the properties that a complete search has proved; never a sometimes property
-	Violated []string `json:"violated"` // those that are violated here, by a path that is no violation in the system
+	Holds []string `json:"holds"` // the properties that a complete search has proved; never a sometimes property
+
+	// Violated contains the properties that are violated here, by a path that is no violation in the system. It leaves out those
+	// that are violated only because the lower budget of timeouts is used up.
+	Violated []string `json:"violated"`
+
+	// What the setting lacks, or nil: the kinds of faults that only the system has, by the names of their budgets, such as "crashes";
+	// and the sometimes properties that were reached only in the system.
+	LacksFaults []string `json:"lacks_faults,omitempty"`
+	Unreached   []string `json:"unreached,omitempty"`
 }
 
 // report builds the report of an effort.
@@ -68,6 +83,11 @@ func (x *spender) report(a *effort.Answer) (r *Report, err error) {
 		return nil, err
 	}
 	r.Effort = x.effortOf(a, r)
+	if r.Verdict == Incomplete {
+		if r.Effort.Stalls, err = x.stallsOf(a, r); err != nil {
+			return nil, err
+		}
+	}
 	r.Notes = append(r.Notes, a.Notes...)
 	r.Seed, r.Walks = &x.opts.Seed, nil
 	r.Seconds = time.Since(x.started).Seconds()
@@ -129,6 +149,7 @@ func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
 	for i := range a.Widest.Checker.Properties {
 		p := &a.Widest.Checker.Properties[i]
 		p.Tested = max(p.Tested, a.Tested[p.Name])
+		p.AwaitsAtHalt = a.AwaitsAtHalt[p.Name]
 	}
 	r, err := x.reportBy(&reporter{retracer: retracer{Search: a.Widest}, hasEffectElsewhere: a.HasEffect})
 	if err != nil {
@@ -185,6 +206,9 @@ func (x *spender) effortOf(a *effort.Answer, r *Report) *Effort {
 		OnSet: []string{}, Smaller: []SmallerSetting{},
 		CompleteDepth: max(0, a.Widest.Deepest-1), SampledMoves: a.Sample.Moves, SampledDepth: a.Sample.Deepest,
 	}
+	if len(a.SampledRuns) > 0 {
+		e.SampledRuns = a.SampledRuns
+	}
 	if r.Violation != nil {
 		e.FoundBy = a.FoundBy
 	}
@@ -201,6 +225,10 @@ func (x *spender) effortOf(a *effort.Answer, r *Report) *Effort {
 		for _, name := range s.Violated {
 			setting.Violated = append(setting.Violated, cmp.Or(name, noPanic))
 		}
+		for _, f := range s.LacksFaults {
+			setting.LacksFaults = append(setting.LacksFaults, f.Budget.String())
+		}
+		setting.Unreached = s.Unreached
 		e.Smaller = append(e.Smaller, setting)
 	}
 	return e

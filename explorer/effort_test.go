@@ -115,7 +115,7 @@ func TestViolationsInSmallerSettings(t *testing.T) {
 		{"too few agents", tower(true, neverAt(func(_, agents int) int { return map[int]int{2: 1, 3: -1}[agents] })), explorer.Incomplete, nil, true},
 		{"an end for lack of timeouts", tower(true, func(top, _ int) model.Property {
 			return model.AtEnd("safe", func(v model.View) error { return errorIf(floorOf(v) < top) })
-		}), explorer.Incomplete, nil, true},
+		}), explorer.Incomplete, nil, false},
 		{"a run that stops for lack of timeouts", tower(true, func(top, _ int) model.Property {
 			return model.Eventually("safe", func(v model.View) bool { return floorOf(v) == top })
 		}), explorer.Violated, nil, false}, // climbing is not fair, so the run can stop anyway

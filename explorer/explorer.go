@@ -23,6 +23,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/shift"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/renamed"
 	"github.com/caulk-go/caulk/model"
@@ -86,6 +87,14 @@ func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) 
 		return nil, err
 	}
 	r, err := explore(s, o)
+	if errors.Is(err, shift.ErrOvertaken) {
+		if o.MaxTime > 0 {
+			o.MaxTime = max(1, o.MaxTime-s.Elapsed())
+		}
+		s, _ = prepare(ctx, &sys, o) // it has succeeded before
+		s.Shift.KeepsOrder = true
+		r, err = explore(s, o)
+	}
 	if !errors.Is(err, bfs.ErrOutdated) {
 		return r, err
 	}

@@ -36,6 +36,8 @@ type quantity struct {
 	agent   int    // -1 for copies
 	name    string // of the field
 	message uint32
+
+	isCounter bool // its type is model.Counter
 }
 
 func (q quantity) isCopies() bool { return q.agent < 0 }
@@ -174,8 +176,8 @@ func (r *reporter) quantities(level int, isReport bool) map[quantity]peak {
 		for a, state := range f.Agents {
 			if !seen[a][state] {
 				seen[a][state] = true
-				measureLocal(r.Sys, a, state, func(name string, n int) {
-					q := quantity{agent: a, name: name}
+				measureLocal(r.Sys, a, state, func(name string, n int, isCounter bool) {
+					q := quantity{agent: a, name: name, isCounter: isCounter}
 					most[q] = peak{n: max(most[q].n, n)}
 				})
 			}
@@ -202,7 +204,7 @@ func (r *reporter) quantities(level int, isReport bool) map[quantity]peak {
 }
 
 // measureLocal calls f for each quantity in a state of an agent.
-func measureLocal(sys global.System, a int, state uint32, f func(name string, n int)) {
+func measureLocal(sys global.System, a int, state uint32, f func(name string, n int, isCounter bool)) {
 	value := sys.Value(a, state)
 	if _, bound := value.(model.Bound); !bound {
 		measure(reflect.ValueOf(value), "the state", f)
@@ -210,21 +212,21 @@ func measureLocal(sys global.System, a int, state uint32, f func(name string, n 
 	}
 	for _, part := range canonical.Brief(sys.Caller.Present(model.ID(a+1), sys.Agents[a].States[state].Bytes)) {
 		if n, err := strconv.Atoi(part.Text); err == nil {
-			f(part.Name, n)
+			f(part.Name, n, false)
 		}
 	}
 }
 
 // measure calls f for each number in a value, and for the length of each list and map, with the
 // name of the field.
-func measure(v reflect.Value, name string, f func(name string, n int)) {
+func measure(v reflect.Value, name string, f func(name string, n int, isCounter bool)) {
 	switch {
 	case v.CanInt():
-		f(name, int(v.Int()))
+		f(name, int(v.Int()), v.Type() == reflect.TypeFor[model.Counter]())
 	case v.CanUint():
-		f(name, int(v.Uint()))
+		f(name, int(v.Uint()), false)
 	case v.Kind() == reflect.Slice, v.Kind() == reflect.Array, v.Kind() == reflect.Map:
-		f("the length of "+name, v.Len())
+		f("the length of "+name, v.Len(), false)
 		for _, element := range v.Seq2() { //tidy:unordered only the maximum matters
 			measure(element, name+"[]", f)
 		}

@@ -59,6 +59,8 @@ type Options struct {
 	// end, and find a livelock, although counters grow for ever. Explore tries several amounts in every state, and returns an error if
 	// the behaviour depends on them. The verdict names the larger ones as an assumption. It requires BFS in one process, the
 	// default fairness, and neither symmetry nor checkpoints.
+	//
+	// With an Effort, a hunt also finds loops in which only the higher counters grow, and lower ones stay, such as the terms in a log.
 	Shift bool `json:",omitempty"`
 
 	// Properties contains the names of the properties to check; nil: all.

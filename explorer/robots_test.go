@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"reflect"
 
+	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -98,6 +99,9 @@ func (unsigned) HidesSender()             {}
 
 // spelt is the body of a message as paths show it.
 func spelt(body any) string {
+	if _, isOfRobot := body.(speech); !isOfRobot {
+		return canonical.Format(body)
+	}
 	kind, hops := body.(speech).said()
 	if r, ok := body.(rumour); ok {
 		return fmt.Sprintf("rumour{kind: %d, hops: %d, about: %d}", kind, hops, r.about)

@@ -32,13 +32,26 @@ func hasLimit(o explorer.Options) bool {
 	return o.Effort > 0 || o.Depth != nil || o.MaxStates > 0 || o.MaxTime > 0 || o.MaxMemory > 0
 }
 
-// warnOfGrowth returns a function for Options.Progress. It does not use the test's log, which appears only at the end.
-func warnOfGrowth(w io.Writer, test string) func(explorer.Progress) {
-	return func(p explorer.Progress) {
+// withWarnings returns the options with a Progress that writes what the user must know before a search ends. It does not use the
+// test's log, which appears only at the end.
+func withWarnings(o explorer.Options, w io.Writer, test string) explorer.Options {
+	own := o.Progress
+	watchesGrowth := own == nil && !hasLimit(o)
+	if !watchesGrowth && o.Effort == 0 {
+		return o
+	}
+	o.Progress = func(p explorer.Progress) {
+		if own != nil {
+			own(p)
+		}
 		for _, note := range p.Growing {
 			fmt.Fprintf(w, "%s: %s.\n", test, printable.Line(note))
 		}
+		if p.Slow != "" {
+			fmt.Fprintf(w, "%s: %s.\n", test, p.Slow)
+		}
 	}
+	return o
 }
 
 func cutByTime(r *explorer.Report) bool {

@@ -61,7 +61,7 @@ func TestSearchTime(t *testing.T) {
 
 func TestWarnOfGrowth(t *testing.T) {
 	var out strings.Builder
-	progress := warnOfGrowth(&out, "TestRetry")
+	progress := withWarnings(explorer.Options{}, &out, "TestRetry").Progress
 	progress(explorer.Progress{States: 1})
 	progress(explorer.Progress{Growing: []string{"N keeps growing"}})
 	if got := out.String(); got != "TestRetry: N keeps growing.\n" {

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/smaller"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -36,28 +37,34 @@ func unchecked(r *explorer.Report, proved []explorer.PropertyReport, properties 
 		if p.Verdict == explorer.Untested {
 			return fmt.Sprintf("The property %q was never tested, because %s.", p.Name, p.WhyUntested)
 		}
-		if p.Kind == model.KindSometimes.String() || holdsSomewhere(r, proved, p.Name) {
+		isLiveness := slices.ContainsFunc(properties, func(q model.Property) bool { return q.Name == p.Name && q.Kind.Liveness() })
+		if p.Kind == model.KindSometimes.String() || holdsSomewhere(r, proved, p.Name, isLiveness) {
 			continue
 		}
 		if p.Tested == 0 {
 			return fmt.Sprintf("The property %q was never tested, because %s: check the property, search further, "+
 				"or name a smaller setting in Want.Proved.", p.Name, cmp.Or(p.WhyUntested, "it applied to no state that was searched"))
 		}
-		if slices.ContainsFunc(properties, func(q model.Property) bool { return q.Name == p.Name && q.Kind.Liveness() }) {
-			return fmt.Sprintf("The property %q was proved in no setting, and a sample does not check liveness: name a smaller setting in Want.Proved.", p.Name)
+		if isLiveness {
+			return fmt.Sprintf("The liveness property %q was proved in no setting, or only without the faults and without a sample of fair runs: "+
+				"name a smaller setting in Want.Proved.", p.Name)
 		}
 	}
 	return ""
 }
 
 // holdsSomewhere reports whether a property holds in the system, in the setting of Want.Proved, or in a smaller setting of the effort.
-func holdsSomewhere(r *explorer.Report, proved []explorer.PropertyReport, name string) bool {
+// Most systems get stuck only after a fault. So for liveness, a smaller setting must have each kind of fault, unless the system was sampled.
+func holdsSomewhere(r *explorer.Report, proved []explorer.PropertyReport, name string, isLiveness bool) bool {
 	for _, p := range slices.Concat(r.Properties, proved) {
 		if p.Name == name && p.Verdict == explorer.Holds {
 			return true
 		}
 	}
-	holdsIn := func(s explorer.SmallerSetting) bool { return slices.Contains(s.Holds, name) }
+	holdsIn := func(s explorer.SmallerSetting) bool {
+		isTooSmall := isLiveness && len(s.LacksFaults) > 0 && r.Effort.SampledRuns[name] == 0
+		return slices.Contains(s.Holds, name) && !isTooSmall
+	}
 	return r.Effort != nil && slices.ContainsFunc(r.Effort.Smaller, holdsIn)
 }
 
@@ -117,7 +124,11 @@ func effortLines(r *explorer.Report, sys *model.System) (lines []string) {
 		lines = append(lines, line)
 	}
 	if r.Verdict == explorer.Incomplete {
-		lines = append(lines, "This is no proof. Searched: "+efforttext.Extent(r.Effort, sys)+". To search further, raise Options.Effort.")
+		lines = append(lines, "This is no proof. Searched: "+efforttext.Extent(r.Effort)+efforttext.Runs(r.Effort, r.Properties)+". To search further, raise Options.Effort.")
+	}
+	for _, s := range r.Effort.Stalls {
+		before, after := efforttext.Stall(s)
+		lines = slices.Concat(lines, []string{before}, walk.Text(walk.Along(sys, s.Start, s.Path).Lines(sys, s.Path), nil, 0), after)
 	}
 	for _, d := range efforttext.Doubts(r.Effort) {
 		if r.Algo != "" {

@@ -71,7 +71,7 @@ func TestASampleMustTestItsProperties(t *testing.T) {
 		"the same with a proof":           {[]model.Property{always, nowhere}, twoTimeouts, "the verdict is not holds"},
 		"an end that is never reached":    {[]model.Property{atEnd}, nil, `"at the end" was never tested`},
 		"an end that the proof reaches":   {[]model.Property{atEnd}, twoTimeouts, ""},
-		"liveness without a proof":        {[]model.Property{model.Eventually("never", never)}, nil, "a sample does not check liveness"},
+		"liveness without a proof":        {[]model.Property{model.Eventually("never", never)}, nil, "was proved in no setting"},
 		"liveness with a proof":           {[]model.Property{ticks}, twoTimeouts, ""},
 		"a sometimes that is not reached": {[]model.Property{always, unreached.When(never)}, nil, ""},
 	} {

@@ -58,10 +58,19 @@ type Want struct {
 	Verdict explorer.Verdict
 
 	// NoViolation accepts Holds, and Incomplete if only an effort, a depth or the boundary has limited the search. It is for
-	// a system that is too large to prove; see explorer.Options.Effort. The case still fails if there is no property, if a
-	// property was tested neither in the system nor in a smaller setting, or if a liveness property was proved in no setting.
-	// A Sometimes property need not be reached.
+	// a system that is too large to prove; see explorer.Options.Effort. The case still fails if it has checked too little:
+	//
+	//   - there is no property, or a property was tested neither in the system nor in a smaller setting;
+	//   - a liveness property was proved in no setting, or is still pending where an agent halts;
+	//   - a liveness property was proved only without some kind of fault, and no fair run was sampled;
+	//   - the search has not exercised its setting; see explorer.Report.Unexercised.
+	//
+	// It also fails if a stall is suspected. A Sometimes property need not be reached, unless caulk has proved that it cannot be.
 	NoViolation bool
+
+	// AcceptStalls lets NoViolation pass although an effort suspects a stall; see explorer.Stall. It is for a system that
+	// needs more than about 100,000 moves to reach a goal.
+	AcceptStalls bool
 
 	// Proved is a smaller setting in which a complete search must test every property, except Sometimes properties,
 	// and find no violation, however much work that is. It contains the values
@@ -121,7 +130,7 @@ type Want struct {
 // If Options.MaxTime is not set, a search can use nine tenths of the time left before the deadline
 // of go test, and less in the last half minute. If it is stopped then, the case fails, whatever it
 // expects. If a search has no limit of its own, and something in its states keeps growing, Run says so on
-// standard error after some seconds.
+// standard error after some seconds. It does the same if an effort will take several times its usual time.
 func Run(t *testing.T, cases []Case) {
 	t.Helper()
 	for _, c := range cases {
@@ -141,11 +150,8 @@ func Run(t *testing.T, cases []Case) {
 // check returns a description of the failure, or "". left is the time until the deadline of go test,
 // which applies if the case has no MaxTime; 0: no deadline.
 func check(t *testing.T, c Case, left time.Duration) string {
-	options := c.Options
+	options := withWarnings(c.Options, os.Stderr, t.Name())
 	options.CheapLabels = options.CheapLabels || !c.Want.readsLabels()
-	if options.Progress == nil && !hasLimit(options) {
-		options.Progress = warnOfGrowth(os.Stderr, t.Name())
-	}
 	ctx := t.Context()
 	var limit time.Duration
 	if options.MaxTime == 0 && left > 0 {
@@ -227,6 +233,9 @@ func mismatch(w Want, r *explorer.Report, err error) string {
 	if w.acceptsSample() && !hasNoViolation(r) {
 		failure = errors.Join(failure, fmt.Errorf("the case wants no violation, but the verdict is %s%s", r.Verdict, endedText(r)))
 	}
+	if w.acceptsSample() && !w.AcceptStalls && r.Effort != nil && len(r.Effort.Stalls) > 0 {
+		failure = errors.Join(failure, errors.New("the case wants no violation, but a stall is suspected: fix it or, if the goal is only far away, set Want.AcceptStalls"))
+	}
 	if w.Check != nil {
 		failure = errors.Join(failure, w.Check(r))
 	}
@@ -246,6 +255,7 @@ func (w Want) isEmpty() bool {
 	if len(w.Properties) == 0 {
 		w.Properties = nil
 	}
+	w.AcceptStalls = false
 	return reflect.ValueOf(w).IsZero()
 }
 

@@ -9,15 +9,15 @@ import (
 )
 
 // leadsBack reports whether the moves from a state on can be repeated: they lead back to it, or to a state that only has
-// larger counters, or more messages to crashed agents. Those must not matter to the moves, nor to the property.
+// some larger counters, or more messages to crashed agents. Those must not matter to the moves, nor to the property.
 func (o *Outcome) leadsBack(p model.Property, from int) (bool, error) {
 	first, last := o.State(from), o.State(len(o.Made))
-	if growth := o.growth(from); growth > 0 {
+	if growth, grows := o.growth(from); grows {
 		repeats, err := o.repeatsShifted(p, from, growth)
 		if !repeats {
 			return false, err
 		}
-		first, _ = stepper.Shifted(o.Stepper, first, growth)
+		first = stepper.MapCounters(o.Stepper, first, growth.Apply)
 	}
 	if first.Equal(last) {
 		return true, nil

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -25,15 +26,41 @@ func Property(e *explorer.Effort, p explorer.PropertyReport) string {
 	if p.Kind == model.KindSometimes.String() {
 		return "not reached so far"
 	}
-	settings := largest(e, func(s explorer.SmallerSetting) bool { return slices.Contains(s.Holds, p.Name) })
 	var texts []string
-	for _, s := range settings[:min(len(settings), mostShown)] {
-		texts = append(texts, "with "+smaller.Setting(s.Lowered).String())
+	for _, s := range proofs(e, p.Name, mostShown) {
+		texts = append(texts, "with "+smaller.Setting(s.Lowered).String()+lacking(s))
 	}
 	if len(texts) == 0 {
 		return ""
 	}
 	return "holds " + strings.Join(texts, "; and ")
+}
+
+// proofs returns at most a number of the largest settings in which a property holds. Those that lack least come first.
+func proofs(e *explorer.Effort, property string, most int) []explorer.SmallerSetting {
+	settings := largest(e, func(s explorer.SmallerSetting) bool { return slices.Contains(s.Holds, property) })
+	lacks := func(s explorer.SmallerSetting) int { return len(s.LacksFaults) + len(s.Unreached) }
+	slices.SortStableFunc(settings, func(a, b explorer.SmallerSetting) int { return cmp.Compare(lacks(a), lacks(b)) })
+	return settings[:min(len(settings), most)]
+}
+
+// lacking returns a remark in brackets about what a setting lacks, or "".
+func lacking(s explorer.SmallerSetting) string {
+	var parts []string
+	if len(s.LacksFaults) > 0 {
+		parts = append(parts, "no "+printable.Enumerate(s.LacksFaults, "or"))
+	}
+	if len(s.Unreached) > 0 {
+		var names []string
+		for _, name := range s.Unreached {
+			names = append(names, strconv.Quote(name))
+		}
+		parts = append(parts, "never "+printable.Enumerate(names, "or"))
+	}
+	if parts == nil {
+		return ""
+	}
+	return " (" + strings.Join(parts, ", ") + ")"
 }
 
 // largest returns the largest of some smaller settings, those with the most states first.
@@ -45,13 +72,52 @@ func largest(e *explorer.Effort, keep func(explorer.SmallerSetting) bool) []expl
 }
 
 // Extent says how far the setting that was asked for has been searched.
-func Extent(e *explorer.Effort, sys *model.System) string {
-	text := fmt.Sprintf("all paths of up to %s, and a sample of %s to a depth of %s",
+func Extent(e *explorer.Effort) string {
+	return fmt.Sprintf("all paths of up to %s, and a sample of %s to a depth of %s",
 		printable.Plural(int64(e.CompleteDepth), "move"), printable.Plural(e.SampledMoves, "move"), printable.Grouped(int64(e.SampledDepth)))
-	if slices.ContainsFunc(sys.Properties, func(p model.Property) bool { return p.Kind.Liveness() }) {
-		text += "; the sample does not check liveness"
+}
+
+// Runs returns a clause for the verdict about the properties of infinite runs that a sample has not decided, or "". The effort can be nil.
+func Runs(e *explorer.Effort, properties []explorer.PropertyReport) string {
+	isOpen := func(p explorer.PropertyReport) bool { return p.Verdict == explorer.Incomplete && isLiveness(p.Kind) }
+	if e == nil || !slices.ContainsFunc(properties, isOpen) {
+		return ""
+	}
+	var runs int64
+	for _, p := range properties {
+		runs += e.SampledRuns[p.Name]
+	}
+	text := "; liveness was sampled in " + printable.Plural(runs, "fair run")
+	for _, s := range e.Stalls {
+		text += fmt.Sprintf(", and %q seems to stall", s.Property)
 	}
 	return text
+}
+
+func isLiveness(kind string) bool {
+	return slices.ContainsFunc([]model.PropertyKind{model.KindEventually, model.KindLeadsTo, model.KindEventuallyAlways},
+		func(k model.PropertyKind) bool { return k.String() == kind })
+}
+
+// Stall returns the sentences that stand before and after the path of a stall.
+func Stall(s explorer.Stall) (before string, after []string) {
+	const mostNamed = 6
+	some := func(names []string) string {
+		if len(names) > mostNamed {
+			names = append(slices.Clone(names[:mostNamed]), fmt.Sprintf("%d more", len(names)-mostNamed))
+		}
+		return printable.Enumerate(names, "and")
+	}
+	before = fmt.Sprintf("Suspected stall of %q: no fair run has made progress from the start.", s.Property)
+	if len(s.Path) > 0 {
+		before = fmt.Sprintf("Suspected stall of %q: progress was last possible before move %d of this path.", s.Property, len(s.Path))
+	}
+	after = append(after, fmt.Sprintf("Several fair runs from there, of up to %s, have all missed the goal. That is no proof, because they have closed no loop.",
+		printable.Plural(int64(s.Moves), "move")), "What repeats: "+some(s.Repeats)+".")
+	if len(s.Growing) > 0 {
+		after = append(after, "What keeps growing: "+some(s.Growing)+". If only differences of such a number matter, give it the type model.Counter, and search with shifts.")
+	}
+	return before, after
 }
 
 // Doubt is a violation in a smaller setting that changes no verdict.

@@ -114,6 +114,8 @@ func judge(r *explorer.Report, named bool) (trace.Verdict, string) {
 	switch v := r.Violation; {
 	case v != nil:
 		return trace.StillFails, fmt.Sprintf("finds another path, of %s: %s: %s", printable.Plural(int64(v.Moves), "move"), v.Property, printable.FirstLine(v.Reason))
+	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == "halt" }):
+		return trace.Diverged, "finds an agent that halts while the property is still pending"
 	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" }):
 		return trace.Diverged, "ended early, after " + states
 	case !named && r.Halted > 0:

@@ -2,41 +2,57 @@ package smaller
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/caulk-go/caulk/model"
 )
 
-// Search searches a smaller system within a limit. It returns what that has cost, in the unit of the limit, and whether
-// the search has ended by itself. An error ends the climb.
-type Search func(setting Setting, sys *model.System, limit int64) (cost int64, hasEnded bool, err error)
+// Search searches a smaller system within a limit. An error ends the climb.
+type Search func(setting Setting, sys *model.System, limit int64) (Result, error)
+
+// Result describes the search of a setting.
+type Result struct {
+	Cost     int64 // in the unit of the limit
+	HasEnded bool  // by itself
+	Lacks    int   // the number of things that happen in the system, but not in this setting
+}
+
+// Invalid is the result of a setting that cannot be searched.
+var Invalid = Result{Cost: 1, HasEnded: true, Lacks: math.MaxInt}
 
 // Climb searches the smallest setting, and then raises one value at a time, until a total cost is spent or every further
 // step is too large. It never searches the system itself.
 //
-// It always takes the step that multiplies the cost least. One expensive step, such as one more agent, would otherwise use
+// It first takes the steps after which the setting lacks less, because a proof without crashes says little about a system with them.
+// Otherwise, it takes the step that multiplies the cost least. One expensive step, such as one more agent, would otherwise use
 // up what several others need together. To save searches, it assumes that a step costs the same factor as the last one on its axis,
 // until that step is the next to be taken.
 func (s *Space) Climb(total int64, search Search) error {
 	c := &climb{Space: s, search: search, left: total, most: total / searchesAtLimit, at: make([]int, len(s.axes))}
-	cost, fits, err := c.try(c.at)
+	current, err := c.try(c.at)
 	var steps []*step
 	for i := range s.axes {
 		steps = append(steps, &step{axis: i})
 	}
-	for fits && err == nil && len(steps) > 0 && c.left > 0 {
+	for current.HasEnded && err == nil && len(steps) > 0 && c.left > 0 {
 		next := slices.MinFunc(steps, func(a, b *step) int { return cmp.Compare(a.factor, b.factor) })
 		to := slices.Clone(c.at)
 		to[next.axis]++
 		isOpen := true
-		if next.cost == 0 {
-			next.cost, isOpen, err = c.try(to)
-			next.factor = float64(next.cost) / float64(cost)
+		if next.result.Cost == 0 {
+			next.result, err = c.try(to)
+			isOpen = next.result.HasEnded
+			next.factor = float64(next.result.Cost) / float64(current.Cost)
+			if next.result.Lacks < current.Lacks {
+				next.factor = -1 / next.factor
+			}
 		} else {
-			c.at, cost = to, next.cost
+			c.at, current = to, next.result
+			next.factor = max(0, next.factor)
 			isOpen = c.at[next.axis] < len(s.axes[next.axis].values)
 			for _, other := range steps {
-				other.cost = 0
+				other.result = Result{}
 			}
 		}
 		if !isOpen {
@@ -59,13 +75,12 @@ type climb struct {
 // step raises a value of the current setting.
 type step struct {
 	axis   int
-	cost   int64   // of the setting after the step; 0 if that is not yet searched
-	factor float64 // by which it multiplies the cost, as last measured; 0 at first
+	result Result  // of the setting after the step; zero if that is not yet searched
+	factor float64 // by which it multiplies the cost, as last measured; 0 at first, and negative if the setting then lacks less
 }
 
-// try searches a setting, and reports whether it is small enough. The cost is at least 1. An invalid setting costs no more, so
-// the climb passes it.
-func (c *climb) try(at []int) (cost int64, fits bool, err error) {
+// try searches a setting. The cost is at least 1. An invalid setting costs no more, so the climb passes it.
+func (c *climb) try(at []int) (Result, error) {
 	setting := Setting{}
 	for i, a := range c.axes {
 		if at[i] < len(a.values) {
@@ -73,13 +88,14 @@ func (c *climb) try(at []int) (cost int64, fits bool, err error) {
 		}
 	}
 	if len(setting) == 0 {
-		return 1, false, nil
+		return Result{Cost: 1}, nil
 	}
 	sys, err := c.System(setting)
 	if err != nil {
-		return 1, true, nil
+		return Invalid, nil
 	}
-	cost, fits, err = c.search(setting, &sys, max(1, min(c.left, c.most)))
-	c.left -= cost
-	return max(1, cost), fits, err
+	r, err := c.search(setting, &sys, max(1, min(c.left, c.most)))
+	c.left -= r.Cost
+	r.Cost = max(1, r.Cost)
+	return r, err
 }

@@ -22,6 +22,7 @@ const (
 	agents       = "agents"
 	starts       = "starts"
 	budgetPrefix = "max-"
+	timeoutsName = budgetPrefix + "timeouts"
 )
 
 // String returns the values in the order of their names: "agents=3 max-timeouts=1".
@@ -145,6 +146,19 @@ func (s *Space) add(name string, least, value int, isSize bool) {
 func canSpend(sys *model.System, b model.Budget) bool {
 	isAllowed := func(f model.Fault) bool { return f.Budget == b && f.Allowed(sys) }
 	return slices.ContainsFunc(model.Faults(), isAllowed) || b == model.Timeouts && slices.ContainsFunc(sys.Agents, timeouts.HasTimer)
+}
+
+// WithAllTimeouts returns the settings that do not lower the budget of timeouts.
+func (s *Space) WithAllTimeouts() *Space {
+	fewer := *s
+	fewer.axes = slices.DeleteFunc(slices.Clone(s.axes), func(a axis) bool { return a.name == timeoutsName })
+	return &fewer
+}
+
+// LowersTimeouts reports whether a setting has a lower budget of timeouts.
+func (s Setting) LowersTimeouts() bool {
+	_, isLowered := s[timeoutsName]
+	return isLowered
 }
 
 // SizesOf returns the part of a setting that lowers parameters with model.Param.IsSize.

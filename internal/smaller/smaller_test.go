@@ -129,7 +129,7 @@ func TestClimbTakesCheapStepsFirst(t *testing.T) {
 	var fit []Setting
 	var spent int64
 	const total = 3 * 10_000
-	err := spaceOf(t, Sizes, func(*model.System) {}).Climb(total, func(setting Setting, sys *model.System, limit int64) (int64, bool, error) {
+	err := spaceOf(t, Sizes, func(*model.System) {}).Climb(total, func(setting Setting, sys *model.System, limit int64) (Result, error) {
 		cost := int64(1+sys.Budgets[model.Crashes]) << sys.Params["calls"]
 		for range sys.Params["servers"] {
 			cost *= 10
@@ -138,7 +138,7 @@ func TestClimbTakesCheapStepsFirst(t *testing.T) {
 			fit = append(fit, setting)
 		}
 		spent += min(cost, limit)
-		return min(cost, limit), cost <= limit, nil
+		return Result{Cost: min(cost, limit), HasEnded: cost <= limit}, nil
 	})
 	largest := Largest(fit, func(s Setting) Setting { return s })
 	if err != nil || spent > total || !slices.ContainsFunc(largest, func(s Setting) bool { return s.String() == "servers=2" }) {
@@ -146,14 +146,33 @@ func TestClimbTakesCheapStepsFirst(t *testing.T) {
 	}
 }
 
+// A crash costs more than any other step, and so would come last.
+func TestClimbFirstAddsWhatASettingLacks(t *testing.T) {
+	var fit []Setting
+	err := spaceOf(t, Sizes, func(*model.System) {}).Climb(3*400, func(setting Setting, sys *model.System, limit int64) (Result, error) {
+		r := Result{Cost: int64(sys.Params["servers"] * sys.Params["calls"]), Lacks: 1}
+		if sys.Budgets[model.Crashes] > 0 {
+			r = Result{Cost: 100 * r.Cost}
+		}
+		r.HasEnded = r.Cost <= limit
+		if r.HasEnded && r.Lacks == 0 {
+			fit = append(fit, setting)
+		}
+		return r, nil
+	})
+	if err != nil || len(fit) == 0 {
+		t.Errorf("no setting with a crash was searched; the error is %v", err)
+	}
+}
+
 func TestClimbNeverSearchesTheSystem(t *testing.T) {
 	searches := 0
-	err := spaceOf(t, Sizes, func(*model.System) {}).Climb(1000, func(setting Setting, _ *model.System, _ int64) (int64, bool, error) {
+	err := spaceOf(t, Sizes, func(*model.System) {}).Climb(1000, func(setting Setting, _ *model.System, _ int64) (Result, error) {
 		searches++
 		if len(setting) == 0 {
 			t.Error("nothing is lowered")
 		}
-		return 1, true, nil
+		return Result{Cost: 1, HasEnded: true}, nil
 	})
 	if err != nil || searches < 5 {
 		t.Errorf("there were %d searches, and the error %v", searches, err)

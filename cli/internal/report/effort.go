@@ -22,7 +22,10 @@ type Commands struct {
 func writeEffort(p *terminal.Page, r *explorer.Report, sys *model.System, commands Commands) {
 	if e := r.Effort; e != nil && r.Verdict == explorer.Incomplete {
 		p.Line("")
-		p.Wrap("Searched in this setting: "+efforttext.Extent(e, sys)+".", 0)
+		p.Wrap("Searched in this setting: "+efforttext.Extent(e)+".", 0)
+		for _, s := range e.Stalls {
+			writeStall(p, s, sys)
+		}
 	}
 	if r.Effort != nil && r.Violation == nil {
 		for _, d := range efforttext.Doubts(r.Effort) {
@@ -37,6 +40,19 @@ func writeEffort(p *terminal.Page, r *explorer.Report, sys *model.System, comman
 		p.Line("\nAn effort also hunts for deep violations, and tries symmetry, a set and smaller settings:\n  %s", commands.Next)
 	default:
 		p.Line("\nTo search further:\n  %s", commands.Next)
+	}
+}
+
+func writeStall(p *terminal.Page, s explorer.Stall, sys *model.System) {
+	before, after := efforttext.Stall(s)
+	p.Line("")
+	p.Wrap(printable.Line(before), 0)
+	p.Line("")
+	if len(s.Path) > 0 {
+		writePath(p, &explorer.Violation{Moves: len(s.Path), Path: s.Path, Start: s.Start}, sys)
+	}
+	for _, text := range after {
+		p.Wrap(printable.Line(text), 0)
 	}
 }
 

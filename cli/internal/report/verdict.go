@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/timeouts"
@@ -122,7 +123,7 @@ func reasonText(r *explorer.Report) string {
 	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == boundHalt }):
 		return "no violation, but a liveness property is still pending where an agent halts, and the rest of that run is unknown"
 	case r.Verdict == explorer.Incomplete && r.Effort != nil && !command.EndedEarly(r) && r.Effort.Spent >= 1:
-		return fmt.Sprintf("no violation with an effort of %d, which is no proof", r.Effort.Amount)
+		return fmt.Sprintf("no violation with an effort of %d, which is no proof", r.Effort.Amount) + printable.Line(efforttext.Runs(r.Effort, r.Properties))
 	case r.Verdict == explorer.Incomplete && r.Walks != nil:
 		return fmt.Sprintf("no violation on %s through %s, which proves nothing", plural(*r.Walks, "walk"), plural(r.States, "state"))
 	case r.Verdict == explorer.Incomplete && len(r.Bounds) == 1 && r.Bounds[0].Name == boundBoundary:

@@ -70,6 +70,11 @@ type Answer struct {
 	HasEffect bool              // some search of the system was not idle
 	Evidence  property.Evidence // of all searches of the system
 
+	// By property of infinite runs: the fair runs of all hunts, a hunt that suspects a stall, and whether it was pending at a halt.
+	SampledRuns  map[string]int64
+	Stalls       map[string]*search.Search
+	AwaitsAtHalt map[string]bool
+
 	Sample  Sample
 	Smaller []Smaller // in the order of their searches
 	Notes   []string
@@ -129,6 +134,8 @@ type effort struct {
 	hasFailed      bool        // the search of another system has returned an error
 	canUseSymmetry bool
 	hasDelivered   bool // a delivery has had an effect in the system
+
+	hasLoweredTimeouts bool // in a smaller setting
 }
 
 // errDone ends the steps early.
@@ -139,6 +146,7 @@ func Spend(q Question) (*Answer, error) {
 	e := &effort{Question: q, canUseSymmetry: canUseSymmetry(&q)}
 	e.Witnesses, e.Tested, e.Proved = map[string]*search.Search{}, map[string]int64{}, map[string]bool{}
 	e.Refuted = map[string]bool{}
+	e.SampledRuns, e.Stalls, e.AwaitsAtHalt = map[string]int64{}, map[string]*search.Search{}, map[string]bool{}
 	for _, turn := range q.Schedule {
 		e.step = steps[turn.Step].name
 		err := steps[turn.Step].run(e, max(1, search.Work(turn.Share*float64(e.Work-e.Spent))))
@@ -209,7 +217,7 @@ func (e *effort) hunt(work search.Work) error {
 		s, err := e.run(Task{
 			System: e.System, Properties: e.Properties, Work: min(until-e.Spent, mostInHunt), Seed: e.Seed<<16 + e.hunts,
 			Hunt: func(s *search.Search) (err error) {
-				order, err = hunt.Hunt(s)
+				order, err = hunt.Hunt(s, hunt.Options{Shift: e.Shift, Suspected: e.suspected()})
 				return err
 			},
 		})
@@ -224,6 +232,15 @@ func (e *effort) hunt(work search.Work) error {
 	return nil
 }
 
+// suspected returns the properties that have a stall.
+func (e *effort) suspected() map[string]bool {
+	names := map[string]bool{}
+	for _, p := range e.Properties {
+		names[p.Name] = e.Stalls[p.Name] != nil
+	}
+	return names
+}
+
 // learn records what a search of the system has found. ended is the error with which it was returned.
 func (e *effort) learn(s *search.Search, finder string, ended error) error {
 	if isViolated(s) {
@@ -235,6 +252,13 @@ func (e *effort) learn(s *search.Search, finder string, ended error) error {
 	e.Evidence.Add(s.Checker.Evidence())
 	for i, p := range s.Checker.Properties {
 		e.Tested[p.Name] = max(e.Tested[p.Name], p.Tested)
+		e.AwaitsAtHalt[p.Name] = e.AwaitsAtHalt[p.Name] || p.AwaitsAtHalt
+		if p.SampledRuns > 0 {
+			e.SampledRuns[p.Name] += p.SampledRuns
+		}
+		if p.Stall != nil {
+			e.Stalls[p.Name] = s
+		}
 		if p.Reached() && p.IsTested() && e.Witnesses[p.Name] == nil && ended == nil {
 			// A search that only follows the path takes no memory. The entry ends the recursion.
 			e.Witnesses[p.Name] = s
@@ -259,7 +283,7 @@ func (e *effort) replaceWitness(name string, script hunt.Script) error {
 // follow makes the moves of a script in a system.
 func (e *effort) follow(sys *model.System, script hunt.Script) (*search.Search, error) {
 	const most = Unit / 100 // a system can have very many starts
-	return e.run(Task{System: sys, Properties: e.propertiesOf(sys), Work: most, Hunt: func(s *search.Search) error { return hunt.Follow(s, script) }})
+	return e.run(Task{System: sys, Properties: sameIn(sys, e.Properties), Work: most, Hunt: func(s *search.Search) error { return hunt.Follow(s, script, e.Shift) }})
 }
 
 // confirm makes the moves of a script in the system, and learns from that.
@@ -271,10 +295,10 @@ func (e *effort) confirm(script hunt.Script) error {
 	return e.learn(s, e.step, err)
 }
 
-// propertiesOf returns the properties to check in another system. It can have others, such as one for each agent.
-func (e *effort) propertiesOf(sys *model.System) []model.Property {
+// sameIn returns the properties of another system with the same names. It can have others, such as one for each agent.
+func sameIn(sys *model.System, properties []model.Property) []model.Property {
 	return slices.DeleteFunc(slices.Clone(sys.Properties), func(p model.Property) bool {
-		return !slices.ContainsFunc(e.Properties, func(q model.Property) bool { return q.Name == p.Name })
+		return !slices.ContainsFunc(properties, func(q model.Property) bool { return q.Name == p.Name })
 	})
 }
 

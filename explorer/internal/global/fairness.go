@@ -26,16 +26,8 @@ type Fairness struct {
 func NewFairness(s System) (*Fairness, error) {
 	return call.Within(s.Caller, func(w *call.Watch) (*Fairness, error) {
 		f := &Fairness{numbers: map[model.FairnessClass]int32{}}
-		for m := range s.Messages {
-			var byDefault any = m
-			if s.Model.Network.Ordered() {
-				byDefault = s.Messages[m].Queue
-			}
-			classes, err := f.classes(s, w, local.MoveName{Message: m}.Move(), byDefault)
-			if err != nil {
-				return nil, err
-			}
-			f.messages = append(f.messages, classes)
+		if err := f.addMessages(s, w); err != nil {
+			return nil, err
 		}
 		for a := range s.Agents {
 			f.own = append(f.own, map[string][]int32{})
@@ -63,6 +55,30 @@ func NewFairness(s System) (*Fairness, error) {
 		f.tick, err = f.classes(s, w, local.MoveName{Message: -1, Kind: model.Tick}.Move(), model.Tick)
 		return f, err
 	})
+}
+
+// Learn adds the classes of the messages that were found since the last call.
+func (f *Fairness) Learn(s System) error {
+	if len(f.messages) == len(s.Messages) {
+		return nil
+	}
+	_, err := call.Within(s.Caller, func(w *call.Watch) (struct{}, error) { return struct{}{}, f.addMessages(s, w) })
+	return err
+}
+
+func (f *Fairness) addMessages(s System, w *call.Watch) error {
+	for m := len(f.messages); m < len(s.Messages); m++ {
+		var byDefault any = m
+		if s.Model.Network.Ordered() {
+			byDefault = s.Messages[m].Queue
+		}
+		classes, err := f.classes(s, w, local.MoveName{Message: m}.Move(), byDefault)
+		if err != nil {
+			return err
+		}
+		f.messages = append(f.messages, classes)
+	}
+	return nil
 }
 
 // actionsOf returns the actions that an agent declares, and then, sorted, the other names that its moves

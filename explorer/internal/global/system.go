@@ -229,6 +229,17 @@ func (s System) lose(f *State, by Move) {
 	})
 }
 
+// DropUndeliverable removes the messages to agents that have crashed for good.
+func (s System) DropUndeliverable(f *State) {
+	hasCrashed := func(id model.ID) bool { return s.Agents[id-1].States[f.Agents[id-1]].Crashed }
+	for i, q := range s.Queues {
+		if at := s.QueuesAt() + i; at < len(f.Extra) && hasCrashed(q.To) {
+			f.Extra[at] = 0
+		}
+	}
+	f.Net = f.Net.Without(func(m uint32) bool { return hasCrashed(s.Messages[m].To) })
+}
+
 // send adds a message to the network.
 func (s System) send(f *State, m uint32) {
 	if s.Model.Network.Ordered() {

@@ -47,6 +47,8 @@ type plan struct {
 	hasLateMail   bool    // in each phase, a sixth of the messages
 }
 
+var eagernesses = [...]float64{0.03, 0.2, 1}
+
 // filter selects messages by their kind, sender and receiver. A zero value stands for any.
 type filter struct {
 	kind     string
@@ -93,7 +95,7 @@ func (w *filters) drawPlan() plan {
 			p.faultsAt = append(p.faultsAt, w.rng.IntN(p.span))
 		}
 	}
-	p.eagerness = [...]float64{0.03, 0.2, 1}[w.rng.IntN(3)]
+	p.eagerness = eagernesses[w.rng.IntN(len(eagernesses))]
 	p.hasSlowAgents = w.rng.IntN(2) == 0
 	p.hasLateMail = w.rng.IntN(2) == 0
 	return p
@@ -131,6 +133,9 @@ func (w *filters) walk(p *position) error {
 	}
 	if w.plan.length >= longWalk {
 		w.usual = (3*w.usual + step + 3) / 4
+	}
+	if w.runs != nil && step < w.plan.length {
+		return w.runs.judgeLast(p)
 	}
 	return nil
 }

@@ -8,8 +8,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/stepper"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // Script is a path in terms that depend neither on a search nor on the setting of its system.
@@ -68,17 +66,48 @@ func cuesOf(sys global.System, moves []global.Move) (cues []cue) {
 }
 
 // Follow makes those moves of a script that are possible, from each start, and evaluates the properties on the way. So whatever it finds
-// is true of this system, wherever the script comes from. A lasso counts only if all of it is possible, and is a fair run.
-func Follow(s *search.Search, script Script) error {
-	return run(s, func(h *hunter) error {
+// is true of this system, wherever the script comes from. A lasso counts only if all of it is possible, and is a fair run. Otherwise,
+// some fair runs continue from its path. They suspect no stall.
+func Follow(s *search.Search, script Script, shifts bool) error {
+	return run(s, func(h *hunter) (err error) {
+		if script.lasso != nil {
+			if h.runs, err = newFairRuns(h, Options{Shift: shifts}); err != nil {
+				return err
+			}
+		}
 		for i := range h.starts {
 			h.Walks++
-			if err := h.follow(h.start(i), script); err != nil {
+			p := h.start(i)
+			if err := h.follow(p, script); err != nil {
+				return err
+			}
+			if err := h.continueFrom(p.trail, script.property); err != nil {
 				return err
 			}
 		}
 		return nil
-	}, (*hunter).removeChunks)
+	}, (*hunter).shortenPath)
+}
+
+// continueFrom samples fair runs for a property, from the states of a path.
+func (h *hunter) continueFrom(path *trail, name string) error {
+	const samples = 16
+	if h.runs == nil {
+		return nil
+	}
+	for _, g := range h.runs.goals {
+		g.isSuspected = true
+		for n := 0; n < samples && g.Name == name; n++ {
+			h.runs.rounds++
+			if err := h.runs.sample(g, path); err != nil {
+				return err
+			}
+			if err := h.poll(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 func (h *hunter) follow(p *position, script Script) error {
@@ -120,16 +149,7 @@ func (h *hunter) checkLasso(p *position, script Script) {
 	}
 	lasso := *script.lasso
 	lasso.Path = h.pathOf(p.trail)
-	steps := trace.Path{Property: script.property, LoopFrom: lasso.From}
-	labels := global.NewLabels(h.Sys)
-	for _, m := range lasso.Moves {
-		steps.Steps = append(steps.Steps, labels.Step(m))
-	}
-	sys := h.Sys.Model.At(slices.IndexFunc(h.Starts, lasso.Start.Equal))
-	sys.Properties = []model.Property{h.Checker.Properties[i].Property}
-	o, err := trace.Replay(&sys, steps)
-	isOfProperty := func(f stepper.Failure) bool { return f.Property == script.property }
-	if err == nil && len(o.Made) == len(lasso.Moves) && slices.ContainsFunc(o.Failures, isOfProperty) {
+	if h.replays(&h.Checker.Properties[i], &lasso) {
 		h.Checker.Properties[i].Lasso = &lasso
 	}
 }

@@ -4,7 +4,7 @@ import "github.com/caulk-go/caulk/explorer/internal/global"
 
 // hashOf returns a hash of a state that is the same in every process.
 func hashOf(f *global.State) uint64 {
-	h := mixAll(mixAll(widths, f.Agents), f.Net)
+	h := mixAll(mixAll(0, f.Agents), f.Net)
 	for i, n := range f.Extra {
 		if n != 0 { // zeros at the end can be missing
 			h = mix(h, uint64(i)<<32|uint64(n))

@@ -1,5 +1,4 @@
-// Package hunt looks for violations in systems that are too large for a complete search. It proves nothing, and does
-// not check properties of infinite runs.
+// Package hunt looks for violations in systems that are too large for a complete search. It proves nothing.
 //
 // No single order of search finds most bugs, so Hunt divides its work among several, each in a file of its own.
 // Random makes plain walks. Follow repeats a path that was found in another system.
@@ -18,28 +17,42 @@ type order interface {
 	round() error
 }
 
-// BenchmarkOrders compares the orders. TestOrdersThatKeepTheirProgress has bugs that walks from the start do not find.
-var orders = []struct {
+// namedOrder is an order with its name in reports.
+type namedOrder struct {
 	name string
 	make func(*hunter) order
-}{
+}
+
+// orders contains those of every hunt. BenchmarkOrders compares them.
+var orders = []namedOrder{
 	{"filters", func(h *hunter) order { return newFilters(h) }},
 	{"rarity", func(h *hunter) order { return newRarity(h) }},
-	{"novelty", func(h *hunter) order { return newNovelty(h) }},
+}
+
+// Options say how to look for violations of properties of infinite runs.
+type Options struct {
+	Shift     bool            // a loop can lead back to its first state with larger counters
+	Suspected map[string]bool // the properties for which no stall is wanted
 }
 
 // Hunt searches until it finds a violation, or until MaxWork or another limit ends it. The orders take turns, so that each does
 // the same amount of work. last is the name of the order that had the last turn, and so has found the violation if there is one.
-func Hunt(s *search.Search) (last string, err error) {
+func Hunt(s *search.Search, o Options) (last string, err error) {
 	type turn struct {
 		order
 		name string
 		work search.Work
 	}
-	err = run(s, func(h *hunter) error {
+	err = run(s, func(h *hunter) (err error) {
 		var turns []*turn
 		for _, o := range orders {
 			turns = append(turns, &turn{order: o.make(h), name: o.name})
+		}
+		if h.runs, err = newFairRuns(h, o); err != nil {
+			return err
+		}
+		if h.runs != nil {
+			turns = append(turns, &turn{order: h.runs, name: "fair runs"})
 		}
 		for {
 			t := slices.MinFunc(turns, func(a, b *turn) int { return cmp.Compare(a.work, b.work) })
@@ -51,6 +64,6 @@ func Hunt(s *search.Search) (last string, err error) {
 			}
 			t.work += h.Work() - before
 		}
-	}, (*hunter).removeChunks)
+	}, (*hunter).shortenPath)
 	return last, err
 }

@@ -96,13 +96,13 @@ func compareWithPlain(t *testing.T, name string, h *hunter, f *global.State) (wa
 
 func TestFollowReportsOnlyWhatHappensHere(t *testing.T) {
 	broken := newSearch(t, systemOf(t, "paxossynod-belowpromise", 0))
-	if _, err := Hunt(broken); err != nil {
+	if _, err := Hunt(broken, Options{}); err != nil {
 		t.Fatal(err)
 	}
 	script := ScriptOf(broken, slices.IndexFunc(broken.Checker.Properties, func(p property.Property) bool { return p.Violated() }))
 	for name, want := range map[string]bool{"paxossynod-belowpromise": true, "paxossynod": false} {
 		s := newSearch(t, systemOf(t, name, 0))
-		if err := Follow(s, script); err != nil || s.IsOver() != want {
+		if err := Follow(s, script, false); err != nil || s.IsOver() != want {
 			t.Errorf("%s: violated is %t, want %t; the error is %v", name, s.IsOver(), want, err)
 		}
 	}

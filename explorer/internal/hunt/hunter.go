@@ -18,6 +18,7 @@ type hunter struct {
 	*mover
 	judge  *judge
 	starts []global.State // without duplicates
+	runs   *fairRuns      // nil if properties of infinite runs are not checked
 
 	calling *position // the state for which user code is being called, or nil
 	polls   int

@@ -22,7 +22,7 @@ func huntBy(t testing.TB, s *search.Search, newOrder func(*hunter) order) int {
 			err = cmp.Or(order.round(), h.poll())
 		}
 		return err
-	}, (*hunter).removeChunks)
+	}, (*hunter).shortenPath)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,8 +43,8 @@ func TestEachOrderFindsAndShortens(t *testing.T) {
 	}
 }
 
-// dial is a combination lock, whose state is the number of right digits in a row. A dial that clicks sends that number.
-type dial struct{ clicks bool }
+// dial is a combination lock, whose state is the number of right digits in a row. It sends that number.
+type dial struct{}
 
 const digits = 10
 
@@ -54,13 +54,10 @@ func (dial) Receive(n int, _ model.Message[int]) (int, []model.Message[int]) { r
 func (d dial) Actions() (actions []model.Action[int, int]) {
 	for digit := range digits {
 		actions = append(actions, model.Action[int, int]{Name: fmt.Sprint("dial ", digit), Do: func(n int) (int, []model.Message[int], bool) {
-			switch {
-			case digit != n:
+			if digit != n {
 				return 0, nil, true
-			case d.clicks:
-				return n + 1, []model.Message[int]{{To: 1, Body: n + 1}}, true
 			}
-			return n + 1, nil, true
+			return n + 1, []model.Message[int]{{To: 1, Body: n + 1}}, true
 		}})
 	}
 	return actions
@@ -76,19 +73,17 @@ func (d dial) system() model.System {
 	return model.System{Agents: []model.Node{model.Of(d)}, Properties: []model.Property{isClosed}}
 }
 
-func TestOrdersThatKeepTheirProgress(t *testing.T) {
-	for d, want := range map[dial][]string{{clicks: false}: {"novelty"}, {clicks: true}: {"rarity", "novelty"}} {
-		var got []string
-		for _, o := range orders {
-			s := newSearch(t, d.system())
-			s.MaxWork = 100_000_000
-			if huntBy(t, s, o.make) >= 0 {
-				got = append(got, o.name)
-			}
+func TestRarityKeepsItsProgress(t *testing.T) {
+	var got []string
+	for _, o := range orders {
+		s := newSearch(t, dial{}.system())
+		s.MaxWork = 100_000_000
+		if huntBy(t, s, o.make) >= 0 {
+			got = append(got, o.name)
 		}
-		if !slices.Equal(got, want) {
-			t.Errorf("%+v is opened by %q, want %q", d, got, want)
-		}
+	}
+	if !slices.Equal(got, []string{"rarity"}) {
+		t.Errorf("the lock is opened by %q", got)
 	}
 }
 
@@ -134,7 +129,6 @@ func BenchmarkOrders(b *testing.B) {
 		{"staleisr", staleisr.System(false, 4, 2, 3)},
 		{"splitlocks", splitlocks.System(false, -1)},
 		{"raft-oldterm", systemOf(b, "raft-oldterm", 5)},
-		{"dial", dial{}.system()},
 	} {
 		for _, o := range orders {
 			b.Run(bug.name+"/"+o.name, func(b *testing.B) {

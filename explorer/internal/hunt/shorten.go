@@ -18,8 +18,8 @@ type shortener struct {
 	skips bool
 }
 
-// mostToShorten returns the limit of the pass that shortens a path. That takes quadratic time, and novelty finds paths of many
-// thousands of moves.
+// mostToShorten returns the limit of the pass that shortens a path. That takes quadratic time, and a path can have
+// a thousand moves.
 func mostToShorten(s *search.Search) int64 {
 	const moves = 500_000
 	if s.MaxWork == 0 {
@@ -31,14 +31,24 @@ func mostToShorten(s *search.Search) int64 {
 // workOfMove is in the unit of a pass.
 const workOfMove = 400
 
+// shortenable is a list of moves that has some result.
+type shortenable interface {
+	moves() []global.Move
+
+	// take replaces the moves by a shorter list, if the new ones have the result, too.
+	take(moves []global.Move) bool
+	canContinue() bool
+}
+
+func (h *hunter) shortenPath(property int) { removeChunks(shortener{h, property, true}) }
+
 // removeChunks removes runs of moves of decreasing length, each with the moves that depend on it.
-func (h *hunter) removeChunks(property int) {
-	s := shortener{h, property, true}
+func removeChunks(s shortenable) {
 	for size := len(s.moves()) / 2; size > 1; size /= 2 {
-		s.removeEach(size)
+		removeEach(s, size)
 	}
 	for isShorter := true; isShorter; {
-		isShorter = s.removeEach(1)
+		isShorter = removeEach(s, 1)
 	}
 }
 
@@ -48,7 +58,7 @@ func (h *hunter) removeMoves(property int) {
 	const paired = 64 // the maximum length for removing pairs, because there are many of them
 	s := shortener{h, property, false}
 	for isShorter := true; isShorter; {
-		isShorter = s.removeEach(1)
+		isShorter = removeEach(s, 1)
 		if !isShorter && len(s.moves()) <= paired {
 			isShorter = s.removePair()
 		}
@@ -56,10 +66,11 @@ func (h *hunter) removeMoves(property int) {
 }
 
 func (s shortener) moves() []global.Move { return s.Paths[s.property].Moves }
+func (s shortener) canContinue() bool    { return s.Spend(0) }
 
 // removeEach tries to remove each run of some moves, starting at the end. It reports whether the path is shorter.
-func (s shortener) removeEach(size int) (isShorter bool) {
-	for n := len(s.moves()) - size; n >= 0 && s.Spend(0); n -= size {
+func removeEach(s shortenable, size int) (isShorter bool) {
+	for n := len(s.moves()) - size; n >= 0 && s.canContinue(); n -= size {
 		if s.take(slices.Delete(slices.Clone(s.moves()), n, n+size)) {
 			isShorter = true
 			n = min(n, len(s.moves()))
@@ -138,17 +149,17 @@ func (s shortener) first(f *global.State, wanted []global.Move) (move global.Mov
 	return global.Move{}, nil, nil
 }
 
-// firstPossible is first for the first move that leads to another state.
-func (s shortener) firstPossible(f *global.State, wanted []global.Move) (move global.Move, rest []global.Move, err error) {
-	if s.Sys.Halted(*f) {
+// firstPossible is shortener.first for the first move that leads to another state.
+func (h *hunter) firstPossible(f *global.State, wanted []global.Move) (move global.Move, rest []global.Move, err error) {
+	if h.Sys.Halted(*f) {
 		return global.Move{}, nil, nil
 	}
-	sources := s.appendSources(nil, f)
+	sources := h.appendSources(nil, f)
 	for i, w := range wanted {
 		if !slices.Contains(sources, sourceOf(w)) {
 			continue
 		}
-		moves, err := s.movesOf(f, sourceOf(w), func(m global.Move) bool { return m.Name() == w.Name() })
+		moves, err := h.movesOf(f, sourceOf(w), func(m global.Move) bool { return m.Name() == w.Name() })
 		if err != nil {
 			return global.Move{}, nil, err
 		}

@@ -21,6 +21,8 @@ type Property struct {
 	Lasso        *Lasso // for properties of infinite runs: a violation, or nil
 	Undecided    bool   // for properties of infinite runs: too few states were expanded to prove it
 	AwaitsAtHalt bool   // for properties of infinite runs: it is still pending where an agent halts
+	Stall        *Stall // for properties of infinite runs: a suspicion of a hunt, or nil
+	SampledRuns  int64  // for properties of infinite runs: the fair runs of a hunt
 	ReadsNetwork bool   // an evaluation has read the messages in flight
 	Looks        Looks
 

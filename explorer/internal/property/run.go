@@ -63,6 +63,16 @@ func lasting(cuts []model.Cut) string {
 	return "the partitions " + printable.Enumerate(names, "and") + " last"
 }
 
+// Stall is a path after which long fair runs have not reached the goal of a property, although no loop was found.
+type Stall struct {
+	global.Path
+
+	// Of the longest run.
+	Moves  int
+	Later  []global.State // some of its states, in order
+	Recent []global.Move  // its last moves
+}
+
 // Graph is the graph of the known states.
 type Graph interface {
 	fair.Graph
@@ -112,7 +122,7 @@ func (c *Checker) checkRun(ctx context.Context, i int, g Graph) error {
 	}
 	if r.Verdict == fair.Violated {
 		p.Undecided = false
-		p.Lasso, err = newLasso(c.sys, p, g, r.Lasso)
+		p.Lasso, err = lassoOf(c.sys, p, g, r.Lasso)
 		return err
 	}
 	if mayHalt {
@@ -151,16 +161,22 @@ func (p *Property) Meets(a Answer) bool {
 	return a != Fails
 }
 
-// newLasso converts a lasso of package fair.
-func newLasso(sys global.System, p *Property, g Graph, found fair.Lasso) (*Lasso, error) {
+// lassoOf converts a lasso of package fair.
+func lassoOf(sys global.System, p *Property, g Graph, found fair.Lasso) (*Lasso, error) {
 	path, err := g.Path(found.Start, slices.Concat(found.Prefix, found.Loop))
 	if err != nil {
 		return nil, err
 	}
-	l := &Lasso{Path: path, kind: p.Kind, Due: found.Due, custom: len(sys.Model.Fairness) > 0}
+	var from *int
 	if len(found.Loop) > 0 {
-		l.From = new(len(found.Prefix))
+		from = new(len(found.Prefix))
 	}
+	return NewLasso(sys, p, path, from, found.Due), nil
+}
+
+// NewLasso returns the lasso of a property, with the arguments as its fields.
+func NewLasso(sys global.System, p *Property, path global.Path, from *int, due int) *Lasso {
+	l := &Lasso{Path: path, From: from, Due: due, kind: p.Kind, custom: len(sys.Model.Fairness) > 0}
 	l.cuts = global.EnvironmentOf(sys).ActiveCuts(sys.End(path)) // a loop has no partition, whose budget would not return, and so no healing
-	return l, nil
+	return l
 }

@@ -122,7 +122,7 @@ func (s *Search) Allows(need int64) bool {
 func (s *Search) WithinLimits(portion int, f func() error) error {
 	s.Sys.Pause = func() bool {
 		if s.Sys.Work() < s.limits.checked+portion {
-			return false
+			return s.MaxWork > 0 && s.Starts != nil && s.Interrupted() // one call with many choices can be much work
 		}
 		s.limits.checked = s.Sys.Work()
 		return s.Interrupted() || s.CheckMemory(s.Sys.Need()) != nil

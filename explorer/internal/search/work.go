@@ -34,11 +34,13 @@ const (
 	RowByte  // of the masks of a new layout
 
 	// Of a hunt.
-	Move   // making a move
-	Number // each number of its state
-	Source // looking up the moves with a message, or those of an agent
-	Draw   // choosing one of them at random
-	Lookup // in a large table
+	Move         // making a move
+	Number       // each number of its state
+	Source       // looking up the moves with a message, or those of an agent
+	Draw         // choosing one of them at random
+	Lookup       // in a large table
+	Renumbering  // each number of a state whose counters are compared with those of another
+	ReplayedMove // a move of a lasso that package trace confirms
 	tasks
 )
 
@@ -53,7 +55,7 @@ var prices = [tasks]Work{
 
 	MaskedMove: 5, ListedMove: 150, Word: 60, Permutation: 70, NewState: 300, RunMove: 300, Unpacked: 80, RowByte: 1,
 
-	Move: 500, Number: 3, Source: 140, Draw: 30, Lookup: 150,
+	Move: 500, Number: 3, Source: 140, Draw: 30, Lookup: 150, Renumbering: 200, ReplayedMove: 300_000,
 }
 
 // Charge counts that the search does a task a number of times. It must not be called concurrently.

@@ -36,6 +36,7 @@ const (
 
 // Checker tests whether the shifts of states behave like them. It adds these shifts to the table.
 type Checker struct {
+	folder     *Folder
 	counters   *counters
 	properties *property.Checker
 	reduced    Reducer
@@ -58,7 +59,7 @@ type input struct {
 
 // Checker returns a Checker without states. If spend returns false, it skips comparisons, and the search must not give a verdict.
 func (f *Folder) Checker(properties *property.Checker, reduced Reducer, spend func(work int) bool) *Checker {
-	return &Checker{counters: f.counters, properties: properties, reduced: reduced, spend: spend, budget: f.Budget, inputs: map[input]bool{}}
+	return &Checker{folder: f, counters: f.counters, properties: properties, reduced: reduced, spend: spend, budget: f.Budget, inputs: map[input]bool{}}
 }
 
 // Check returns an error unless an expanded state behaves like its shifts by the basic amounts. It keeps what Finish needs.

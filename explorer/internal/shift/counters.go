@@ -45,24 +45,29 @@ func newCounters(sys global.System) *counters {
 	}
 }
 
-// valueOf returns a shifted message, or a shifted state as the body of an envelope, and the least counter before the shift.
-func (c *counters) valueOf(it item, by int) (e call.Envelope, least int) {
+// mapped returns a message, or a state as the body of an envelope, in which each counter is replaced by the result of f.
+func (c *counters) mapped(it item, f func(counter int) int) (e call.Envelope) {
 	switch it.domain {
 	case messages:
 		e = c.sys.Messages[it.number].Envelope
-		e.Body, least = c.shifter.Body(e.Body, by)
+		e.Body = c.shifter.Body(e.Body, f)
 	case observer:
-		e.Body, least = c.shifter.Memory(c.sys.Observer.States[it.number], by)
+		e.Body = c.shifter.Memory(c.sys.Observer.States[it.number], f)
 	default:
-		e.Body, least = c.shifter.Local(model.ID(it.domain+1), c.sys.Agents[it.domain].States[it.number].Bytes, by)
+		e.Body = c.shifter.Local(model.ID(it.domain+1), c.sys.Agents[it.domain].States[it.number].Bytes, f)
 	}
-	return e, least
+	return e
+}
+
+// valueOf is mapped for a shift.
+func (c *counters) valueOf(it item, by int) call.Envelope {
+	return c.mapped(it, func(counter int) int { return counter + by })
 }
 
 func (c *counters) leastOf(it item) int {
 	least, known := c.least[it]
 	if !known {
-		_, least = c.valueOf(it, 0)
+		least = slices.Min(append(c.countersIn(it), call.NoCounter))
 		c.least[it] = least
 	}
 	return least
@@ -79,15 +84,12 @@ func (c *counters) sizes() []int {
 	return slices.Sorted(maps.Keys(all))
 }
 
-func (c *counters) countersIn(it item) []int {
-	value, _ := c.valueOf(it, 0)
-	switch it.domain {
-	case messages:
-		return c.shifter.InBody(value.Body)
-	case observer:
-		return c.shifter.InMemory(value.Body)
-	}
-	return c.shifter.InLocal(model.ID(it.domain+1), value.Body)
+func (c *counters) countersIn(it item) (all []int) {
+	c.mapped(it, func(counter int) int {
+		all = append(all, counter)
+		return counter
+	})
+	return all
 }
 
 // leastIn returns the least counter of a state, except for crashed agents; or call.NoCounter.
@@ -117,7 +119,7 @@ func (c *counters) nameOf(it item, by int) uint32 {
 	if known {
 		return name
 	}
-	value, _ := c.valueOf(it, by)
+	value := c.valueOf(it, by)
 	name, known = c.named[value]
 	if !known {
 		name = uint32(len(c.named))
@@ -133,7 +135,7 @@ func (c *counters) numberOf(it item, by int) (number uint32, err error) {
 	if known {
 		return number, nil
 	}
-	switch value, _ := c.valueOf(it, by); it.domain {
+	switch value := c.valueOf(it, by); it.domain {
 	case messages:
 		number, err = local.InternMessage(c.sys.Table, value)
 	case observer:
@@ -176,12 +178,11 @@ func (c *counters) shiftAll(f global.State, by int) (_ global.State, err error) 
 	return g, err
 }
 
-// keepCrashed gives the agents that have crashed in a state the same local states in another, and reports whether that changes it.
-func (c *counters) keepCrashed(from, to *global.State) (changed bool) {
+// keepCrashed gives the agents that have crashed in a state the same local states in another.
+func (c *counters) keepCrashed(from, to *global.State) {
 	for a, s := range from.Agents {
-		if c.hasCrashed(from, a) && to.Agents[a] != s {
-			to.Agents[a], changed = s, true
+		if c.hasCrashed(from, a) {
+			to.Agents[a] = s
 		}
 	}
-	return changed
 }

@@ -11,6 +11,10 @@
 // expanded, at no greater distance. Unlike an orbit of permutations, the shifts have no end, so a Checker can only try some
 // of them. A verdict names the rest as an assumption.
 //
+// A property can compare the counter of a crashed agent with the others, as "one leader in a term" does. The others must then not
+// overtake it in a shift. With KeepsOrder, a crashed agent stays behind only if all its counters are below the least of the others, and is otherwise
+// shifted with them. That folds fewer states, and so is only for a search that has failed without it.
+//
 // The least counter must never decrease. So no state in which it is positive leads to one in which it is not, and those
 // need no check: 0 can have a meaning of its own.
 package shift
@@ -26,6 +30,8 @@ import (
 type Folder struct {
 	Folded int64 // the number of states
 	Budget int   // the comparisons of Checker.Finish in the states with a new input of a handler, and again in the others
+
+	KeepsOrder bool // see the package comment
 
 	counters *counters
 	lowest   map[string]int // by shape: the lowest least counter of the states so far
@@ -63,6 +69,15 @@ func (f *Folder) Fold(state *global.State) bool {
 // isShiftable reports whether a state with this least counter has shifts.
 func isShiftable(least int) bool { return least > 0 && least != call.NoCounter }
 
+// staysBehind reports whether the shifts of a state with a least counter leave an agent as it is.
+func (f *Folder) staysBehind(state *global.State, agent, least int) bool {
+	if !f.counters.hasCrashed(state, agent) {
+		return false
+	}
+	isAhead := func(counter int) bool { return counter >= least }
+	return !f.KeepsOrder || !slices.ContainsFunc(f.counters.countersIn(item{agent, state.Agents[agent]}), isAhead)
+}
+
 // shapeOf returns a text that is equal for two states if and only if one is a shift of the other, and the least counter. It is
 // empty if the state has no shifts.
 func (f *Folder) shapeOf(state *global.State) (shape string, least int) {
@@ -73,11 +88,11 @@ func (f *Folder) shapeOf(state *global.State) (shape string, least int) {
 	}
 	numbers := global.State{Extra: slices.Clone(state.Extra[:c.sys.ObserverAt()])}
 	for a, s := range state.Agents {
-		by := -least
-		if c.hasCrashed(state, a) {
-			by = 0
+		by, mark := -least, uint32(0)
+		if f.staysBehind(state, a, least) {
+			by, mark = 0, 1
 		}
-		numbers.Agents = append(numbers.Agents, c.nameOf(item{a, s}, by))
+		numbers.Agents = append(numbers.Agents, 2*c.nameOf(item{a, s}, by)+mark)
 	}
 	for _, m := range c.sys.Network(*state) { // a name includes the sender and the receiver, and so the queue
 		numbers.Net = append(numbers.Net, m.With(c.nameOf(item{messages, m.Message()}, -least)))

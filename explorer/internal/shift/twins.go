@@ -1,6 +1,7 @@
 package shift
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -36,11 +37,24 @@ func (c *Checker) compare(state *global.State, by int) error {
 	if err := t.check(c.properties); err != nil {
 		return err
 	}
-	if !t.keepCrashed(state, &t.high) {
+	least, hasChanged := t.leastIn(state), false
+	for a, s := range state.Agents { // they have crashed before the counters grew
+		if c.folder.staysBehind(state, a, least) && t.high.Agents[a] != s {
+			t.high.Agents[a], hasChanged = s, true
+		}
+	}
+	if !hasChanged {
 		return nil
 	}
-	return t.check(c.properties) // they have crashed before the counters grew
+	err = t.check(c.properties)
+	if err != nil && !c.folder.KeepsOrder && c.properties.Err == nil {
+		return ErrOvertaken
+	}
+	return err
 }
+
+// ErrOvertaken means that the counters of crashed agents matter. The search must be repeated with Folder.KeepsOrder.
+var ErrOvertaken = errors.New("a shift has overtaken a crashed agent")
 
 func (t *twins) check(checker *property.Checker) error {
 	if err := t.compareProperties(checker, nil, nil); err != nil {

@@ -1,0 +1,129 @@
+package hunt
+
+import (
+	"math/rand/v2"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/shift"
+)
+
+// fairRuns looks for violations of properties of infinite runs. It is the idea of MaceMC (Killian et al., "Life, Death, and the
+// Critical Transition", NSDI 2007): faults lead into a state, and fair moves alone must then reach the goal. If they do not, it looks
+// for a fair loop or an end, which is a violation. Without one, it can only suspect a stall.
+//
+// A round is one walk of filters, and a fair run from a state of that walk.
+type fairRuns struct {
+	*hunter
+	walker   *filters
+	rng      *rand.Rand
+	fairness *global.Fairness
+	comparer *shift.Comparer // nil without Options.Shift
+
+	goals  []*goal
+	rounds int
+}
+
+// goal is a property of infinite runs.
+type goal struct {
+	*property.Property
+	index       int  // in the checker
+	isSuspected bool // it has a stall, and needs no other
+
+	// patience is the number of fair moves after which a run counts as stuck. It grows if a longer run reaches the goal after all.
+	patience int
+}
+
+// leastPatience is for a small system. A larger one needs more moves for each round of messages.
+const leastPatience = 256
+
+// newFairRuns returns nil if there is no property of infinite runs.
+func newFairRuns(h *hunter, o Options) (*fairRuns, error) {
+	r := &fairRuns{hunter: h, walker: newFilters(h), rng: rand.New(rand.NewPCG(h.Seed, 3))}
+	for i := range h.Checker.Properties {
+		if p := &h.Checker.Properties[i]; p.Kind.Liveness() {
+			agents := len(h.Sys.Agents)
+			r.goals = append(r.goals, &goal{Property: p, index: i, isSuspected: o.Suspected[p.Name], patience: leastPatience + 8*agents*agents})
+		}
+	}
+	if r.goals == nil {
+		return nil, nil
+	}
+	r.walker.rng = rand.New(rand.NewPCG(h.Seed, 4))
+	if o.Shift {
+		r.comparer = shift.NewComparer(h.Sys)
+	}
+	var err error
+	r.fairness, err = global.NewFairness(h.Sys)
+	return r, err
+}
+
+func (r *fairRuns) round() error {
+	p := r.start(r.rng.IntN(len(r.starts)))
+	if err := r.walker.walk(p); err != nil || r.IsOver() {
+		return err
+	}
+	r.rounds++
+	return r.sample(r.goals[r.rounds%len(r.goals)], p.trail)
+}
+
+// sample makes a fair run from a state of a path in which the goal is pending, if there is one.
+func (r *fairRuns) sample(g *goal, path *trail) error {
+	t, err := r.follow(g, path.start, r.pathOf(path).Moves)
+	if err != nil || len(t.pending) == 0 {
+		return err
+	}
+	// The end of a walk has seen all its faults. But a walk often gets past a state in which the system could have stuck, by an
+	// input or a fault that a fair run need not have.
+	moves := r.pathOf(t.at.trail).Moves
+	if !t.isPending() || r.rng.IntN(2) == 0 {
+		moves = moves[:t.pending[r.rng.IntN(len(t.pending))]]
+		if t, err = r.follow(g, path.start, moves); err != nil {
+			return err
+		}
+	}
+	g.SampledRuns++
+	s := r.anySchedule()
+	lasso, err := t.closeWith(s, g.patience)
+	if _, isRandom := s.(*lottery); isRandom && lasso == nil && err == nil && t.isPending() {
+		lasso, err = t.closeWith(r.newRotation(), g.patience)
+	}
+	switch {
+	case err != nil:
+		return err
+	case lasso != nil:
+		return r.report(t, lasso)
+	case t.isPending() && !g.isSuspected:
+		return r.suspect(g, path.start, moves)
+	}
+	return nil
+}
+
+// judgeLast judges the properties of infinite runs at a position from which a walk cannot continue.
+func (r *fairRuns) judgeLast(p *position) error {
+	for _, g := range r.goals {
+		if r.IsOver() || g.Meets(r.judge.ofState(g.index, &p.State, r.judge.doubtsIn(&p.State))) {
+			continue
+		}
+		t, err := r.follow(g, p.trail.start, r.pathOf(p.trail).Moves)
+		if err != nil {
+			return err
+		}
+		lasso, err := t.closeWith(r.newRotation(), 1)
+		if lasso != nil {
+			err = r.report(t, lasso)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// regardless runs f although the work of the search is used up, because the result of f is worth more than the rest of a hunt.
+func (r *fairRuns) regardless(f func() error) error {
+	most := r.MaxWork
+	r.MaxWork = 0
+	defer func() { r.MaxWork = most }()
+	return f()
+}
