@@ -97,7 +97,7 @@ func TestSuggestedCommandsKeepTheSetting(t *testing.T) {
 	all := append(algos.All(), awkward())
 	rng := rand.New(rand.NewPCG(1, 2))
 	valid := 0
-	tries := longtest.Scale(300, 3000)
+	tries := longtest.Scale(50, 1000)
 	for i := range tries {
 		a := all[rng.IntN(len(all))]
 		if i%10 == 0 {

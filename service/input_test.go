@@ -40,6 +40,19 @@ func TestKeptPathIsReadLikeOtherInput(t *testing.T) {
 	mustContain(t, runFailing(t, dir, "payment", true), "cannot read the kept path", "larger than 256 MiB")
 }
 
+func TestControlCharactersAreNotInVerdicts(t *testing.T) {
+	if os.Getenv(failingVariable) == "control" {
+		test := pay(true, 1, service.Faults{})
+		test.Properties = []model.Property{model.Sometimes("clear\x1b[2J", func(model.View) bool { return false })}
+		service.Check(t, test)
+		return
+	}
+	out := runFailing(t, t.TempDir(), "control", true, "-test.run=^"+t.Name()+"$")
+	if !strings.Contains(out, "[2J") || strings.Contains(out, "\x1b") {
+		t.Errorf("the output is %q", out)
+	}
+}
+
 func TestControlCharactersAreNotPrinted(t *testing.T) {
 	if os.Getenv(failingVariable) == "control" {
 		test := pay(true, 1, service.Faults{})

@@ -61,7 +61,7 @@ func (f *Failure) headline() string { return printable.Lines(f.Property + ": " +
 
 // text returns the headline, a story and the notes, as whole lines.
 func (f *Failure) text(story string) string {
-	return f.headline() + "\n" + story + strings.Join(append(slices.Clip(f.Notes), ""), "\n")
+	return f.headline() + "\n" + story + printable.Lines(strings.Join(append(slices.Clip(f.Notes), ""), "\n"))
 }
 
 // Describe returns the message with which a failure fails a test.
@@ -114,9 +114,9 @@ func (c Call) report(r Result) error {
 		text, summary = strings.Join(r.Brief, "\n"), r.Brief
 	}
 	if r.Passes {
-		c.Log(text)
+		c.Log(printable.Lines(text))
 	} else {
-		c.Error(text)
+		c.Error(printable.Lines(text))
 	}
 	err := c.addToSummary(summary...)
 	if err != nil || len(r.Brief) == 0 {
@@ -144,7 +144,7 @@ func (k Checker[P]) tryKept(c Call) (*Failure, error) {
 			f.File = nil // it is not kept twice
 			return f, nil
 		case note != "":
-			c.Log(note)
+			c.Log(printable.Lines(note))
 		}
 	}
 	return nil, nil
