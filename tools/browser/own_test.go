@@ -53,3 +53,13 @@ func TestNamesOfAgents(t *testing.T) {
 	b.until(`document.body.textContent.includes("server: one changes N of server")`)
 	b.until(`!/agent \d/.test(document.body.innerHTML)`)
 }
+
+func TestDialogQuotesNames(t *testing.T) {
+	list := own(model.Of(counter{}), model.Of(counter{}))
+	list[0].Name = "it's mine"
+	b := newBrowser(t)
+	b.do(chromedp.Navigate(serveList(t, list)))
+	b.until(`document.getElementById("algo").textContent === "it's mine"`)
+	b.script(`document.getElementById("choose").click(); document.querySelector('[name="--wipe"]').value = "1"; document.getElementById("begin").click()`)
+	b.until(`document.getElementById("flags").textContent === "--wipe 1" && document.getElementById("algo").textContent === "it's mine"`)
+}
