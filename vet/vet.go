@@ -11,6 +11,10 @@
 // structures. It finds writes through an argument only in the handler itself. It skips
 // functions with the line //caulk:impure in their comment, which are impure on purpose,
 // for instance in a test.
+//
+// It also reports where a pointer or an error in a state or a message is compared by its
+// address, as errors.Is does, unless the package lists the constant in a literal of []any,
+// such as model.System.Values.
 package vet
 
 import (
@@ -75,6 +79,9 @@ func run(pass *analysis.Pass) (any, error) {
 	c.exportFacts()
 	for _, r := range c.roots() {
 		c.check(r)
+	}
+	if imports {
+		c.checkComparisons()
 	}
 	return nil, nil
 }

@@ -12,7 +12,7 @@ import (
 
 func TestAnalyzer(t *testing.T) {
 	longtest.Require(t)
-	analysistest.Run(t, analysistest.TestData(), vet.Analyzer(), "impure", "pure")
+	analysistest.Run(t, analysistest.TestData(), vet.Analyzer(), "impure", "pure", "compares")
 }
 
 // Uses of functions in other packages are checked if they belong to the same module.

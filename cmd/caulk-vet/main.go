@@ -7,6 +7,9 @@
 // The first runs the second, with the program itself for the tool. The exit
 // status is 0 if there is nothing to report.
 //
+// It reports where a pointer or an error in a state or a message is compared by
+// its address, unless the package lists the constant in the system's Values.
+//
 // It also notes a model.Counter that is divided, or compared with a constant
 // other than 0. A note does not change the exit status. The second form prints
 // no notes for a package whose result go vet takes from its cache.
