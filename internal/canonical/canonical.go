@@ -29,6 +29,9 @@
 // A struct that uses memory but has nothing to encode is one byte 0, so that short input cannot
 // make the decoder allocate much memory. A tag is the name of the dynamic type with its package
 // paths, and the same in every process; see [Types] for types that share a name.
+//
+// Go compares pointers by their addresses, so user code can tell a decoded value from its original. [Identities]
+// keeps the pointers that serve as constants, such as sentinel errors, and [Settle] reports other such differences.
 package canonical
 
 import (
@@ -40,6 +43,7 @@ import (
 type Codec struct {
 	types *Types
 	plan  *plan
+	ids   *Identities // nil: every pointer is decoded as a copy
 }
 
 // Type returns the static type of the values.
@@ -54,9 +58,12 @@ func (c *Codec) Flat() bool { return c.plan.flat() }
 //
 // The error is a *[NotPlainError]; Append then returns the original dst. If several parts of v are
 // not plain, the choice of the reported one is deterministic.
-func (c *Codec) Append(dst []byte, v any) ([]byte, error) {
+func (c *Codec) Append(dst []byte, v any) ([]byte, error) { return c.append(dst, v, false) }
+
+func (c *Codec) append(dst []byte, v any, isQuiet bool) ([]byte, error) {
 	e := c.types.borrowEncoder(dst)
 	defer c.types.returnEncoder(e)
+	e.ids, e.isQuiet = c.ids, isQuiet
 	if r := e.top(c.plan, v); r != nil {
 		return dst, r.at(rootName(c.plan.typ)).report()
 	}
@@ -64,7 +71,7 @@ func (c *Codec) Append(dst []byte, v any) ([]byte, error) {
 }
 
 // Decode decodes a value. The result shares no memory with b or the encoded value, nor its parts
-// with each other. Slices have no spare capacity, and empty ones are nil. Empty maps are not nil,
+// with each other, apart from the constants of its [Identities]. Slices have no spare capacity, and empty ones are nil. Empty maps are not nil,
 // because handlers clone their maps and write to the clone: maps.Clone(nil) is nil, and the write
 // would panic.
 //
@@ -73,10 +80,17 @@ func (c *Codec) Append(dst []byte, v any) ([]byte, error) {
 // factor that depends only on the types. It also returns an error if the dynamic type of an
 // interface value has been neither encoded nor registered with these [Types].
 func (c *Codec) Decode(b []byte) (any, error) {
-	d := decoder{types: c.types, root: c.plan.typ, in: b, size: len(b), budget: len(b)}
+	return c.decode(b, c.ids != nil && c.ids.inTrial.Load())
+}
+
+func (c *Codec) decode(b []byte, inTrial bool) (any, error) {
+	d := decoder{types: c.types, ids: c.ids, root: c.plan.typ, in: b, size: len(b), budget: len(b), inTrial: inTrial}
 	v := reflect.New(c.plan.typ).Elem()
 	if err := d.top(c.plan, v); err != nil {
 		return nil, err
+	}
+	if d.inTrial && c.ids.takeStale() {
+		return c.Decode(b)
 	}
 	return v.Interface(), nil
 }
@@ -90,9 +104,40 @@ func (c *Codec) MustDecode(encoding string) any {
 	return v
 }
 
+// Copy returns the value that decoding gives for the encoding of v, or the error of [Codec.Append]. It shares nothing with v but
+// constants, even in a trial, so it can be modified.
+func (c *Codec) Copy(v any) (any, error) {
+	b, err := c.Append(nil, v)
+	if err != nil {
+		return nil, err
+	}
+	return c.decode(b, false)
+}
+
+// CopyAround is [Codec.Copy], but the result has the same pointers as v, apart from those that a constant cannot be. hasErrors
+// reports whether one of them is an error.
+func (c *Codec) CopyAround(v any) (_ any, hasErrors bool, err error) {
+	ids := NewIdentities()
+	kept := c.With(ids)
+	b, err := kept.Append(nil, v)
+	if err != nil {
+		return nil, false, err
+	}
+	for _, s := range ids.takeSeen() {
+		ids.learn(s, 0)
+		hasErrors = hasErrors || s.codec.plan.isError
+	}
+	if ids.HasConstants() {
+		v, err = kept.Copy(v)
+	} else {
+		v, err = kept.Decode(b)
+	}
+	return v, hasErrors, err
+}
+
 // IsEncoding reports whether v has this encoding.
 func (c *Codec) IsEncoding(encoding string, v any) bool {
-	b, err := c.Append(nil, v)
+	b, err := c.append(nil, v, true)
 	return err == nil && string(b) == encoding
 }
 

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"unsafe"
 )
 
 // decoder decodes one value. The values passed to its methods are zero, and can be set without
 // restriction.
 type decoder struct {
 	types *Types
+	ids   *Identities // can be nil
 	root  reflect.Type
 	in    []byte // the remaining bytes
 	size  int    // the total number of bytes
@@ -22,6 +24,8 @@ type decoder struct {
 	depth  int
 	inKey  bool  // inside a map key, where the values of interfaces must also be valid keys
 	err    error // the first error; after it, no values are decoded
+
+	inTrial bool // of ids
 }
 
 // fail records the error for invalid bytes, if it is the first.
@@ -80,17 +84,50 @@ func (d *decoder) value(p *plan, v reflect.Value) {
 	case reflect.Map:
 		d.mapping(p, v)
 	case reflect.Pointer:
-		if d.flag() && d.claim(1, p.elem.least) && d.enter() {
-			defer d.leave()
-			v.Set(reflect.New(p.elem.typ))
-			d.value(p.elem, v.Elem())
-		}
+		d.pointer(p, v)
 	case reflect.Interface:
 		d.interfaceValue(v)
 	case reflect.String:
 		v.SetString(string(d.take(d.length())))
 	default:
 		d.scalar(p, v)
+	}
+}
+
+func (d *decoder) pointer(p *plan, v reflect.Value) {
+	isMarked := d.ids != nil && d.ids.isMarked && len(d.in) > 0 && d.in[0] == toConstant
+	if isMarked {
+		d.byte()
+	} else if !d.flag() {
+		return
+	}
+	if !d.claim(1, p.elem.least) || !d.enter() {
+		return
+	}
+	defer d.leave()
+	v.Set(reflect.New(p.elem.typ))
+	before := d.in
+	d.value(p.elem, v.Elem())
+	if d.ids == nil || d.err != nil {
+		return
+	}
+	encoding := before[:len(before)-len(d.in)]
+	copied := sighting{Codec{types: d.types, plan: p.elem}, v.UnsafePointer()}
+	var at unsafe.Pointer
+	switch {
+	case isMarked:
+		at = d.ids.resolve(copied, encoding, d.length())
+	case !d.ids.isMarked && d.ids.HasConstants():
+		at = d.ids.resolve(copied, encoding, 0)
+	}
+	if at == nil && d.ids.watches(p.elem) {
+		d.ids.countCopy()
+		if d.inTrial {
+			at = d.ids.share(copied, encoding)
+		}
+	}
+	if at != nil {
+		v.Set(reflect.NewAt(p.elem.typ, at))
 	}
 }
 
@@ -133,7 +170,23 @@ func (d *decoder) slice(p *plan, v reflect.Value) {
 		defer d.leave()
 	}
 	v.Set(reflect.MakeSlice(p.typ, n, n))
+	if d.inTrial && p.elem.least > 0 && d.ids.sharesElements(p.elem.typ) {
+		d.sharedElements(p, v)
+		return
+	}
 	d.elements(p, v, n)
+}
+
+// sharedElements decodes the elements of a slice to which pointers can point.
+func (d *decoder) sharedElements(p *plan, v reflect.Value) {
+	before, bounds := d.in, []int{0}
+	for i := range v.Len() {
+		d.value(p.elem, v.Index(i))
+		bounds = append(bounds, len(before)-len(d.in))
+	}
+	if d.err == nil {
+		d.ids.shareSlice(v, before[:len(before)-len(d.in)], bounds)
+	}
 }
 
 func (d *decoder) interfaceValue(v reflect.Value) {

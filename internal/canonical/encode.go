@@ -15,6 +15,10 @@ type encoder struct {
 	out   []byte
 	ancestors
 	inKey bool // inside a map key, where pointers are not allowed
+
+	ids        *Identities // can be nil
+	isQuiet    bool        // it does not record the pointers that are no constants
+	isAbnormal bool        // while it was quiet, it has met a nil map, or a slice with spare capacity
 }
 
 func (ts *Types) borrowEncoder(dst []byte) *encoder {
@@ -28,6 +32,7 @@ func (ts *Types) borrowEncoder(dst []byte) *encoder {
 
 func (ts *Types) returnEncoder(e *encoder) {
 	e.out, e.inKey = nil, false
+	e.ids, e.isAbnormal = nil, false
 	ts.encoders.Put(e)
 }
 
@@ -173,6 +178,9 @@ func (e *encoder) fields(p *plan, v reflect.Value) *refusal {
 
 func (e *encoder) slice(p *plan, v reflect.Value) *refusal {
 	n := v.Len()
+	if e.isQuiet && v.Cap() > n {
+		e.isAbnormal = true
+	}
 	e.out = binary.AppendUvarint(e.out, uint64(n))
 	if n == 0 || p.elem.least == 0 || p.bytes {
 		return e.elements(p, v, n)
@@ -205,13 +213,29 @@ func (e *encoder) pointer(p *plan, v reflect.Value) *refusal {
 		e.out = append(e.out, 0)
 		return nil
 	}
-	e.out = append(e.out, 1)
+	e.out = append(e.out, toCopy)
 	if r := e.enter(v); r != nil {
 		return r
 	}
 	defer e.leave()
-	return e.value(p.elem, v.Elem()).at(dereference)
+	start := len(e.out)
+	if r := e.value(p.elem, v.Elem()); r != nil || e.ids == nil {
+		return r.at(dereference)
+	}
+	target := sighting{Codec{types: e.types, plan: p.elem}, v.UnsafePointer()}
+	index, isConstant := e.ids.indexOf(target, e.out[start:], e.isQuiet)
+	if isConstant && e.ids.isMarked {
+		e.out[start-1] = toConstant
+		e.out = binary.AppendUvarint(e.out, uint64(index))
+	}
+	return nil
 }
+
+// The first byte of a pointer that is not nil.
+const (
+	toCopy     = 1
+	toConstant = 2
+)
 
 // interfaceValue encodes the value in an interface.
 func (e *encoder) interfaceValue(v reflect.Value) (r *refusal) {

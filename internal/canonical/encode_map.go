@@ -49,6 +49,7 @@ func (e *encoder) mapping(p *plan, v reflect.Value) *refusal {
 	n := v.Len()
 	e.out = binary.AppendUvarint(e.out, uint64(n))
 	if n == 0 {
+		e.isAbnormal = e.isAbnormal || v.IsNil()
 		return nil
 	}
 	if r := e.enter(v); r != nil {

@@ -8,6 +8,7 @@ import "reflect"
 func (c *Codec) Normalize(v any) (any, error) {
 	e := c.types.borrowEncoder(nil)
 	defer c.types.returnEncoder(e)
+	e.ids = c.ids
 	result := c.addressable(v)
 	if e.normalize(c.plan, result, 0) {
 		return result.Interface(), nil
@@ -61,8 +62,7 @@ func (e *encoder) normalize(p *plan, v reflect.Value, depth int) bool {
 	case p.kind == reflect.Map && p.key.isExact():
 		return e.normalizeMap(p, v, depth+1)
 	case p.kind == reflect.Pointer && !v.IsNil():
-		v.Set(shallowCopy(v.Elem()).Addr())
-		return e.normalize(p.elem, v.Elem(), depth+1)
+		return e.normalizePointer(p, v, depth+1)
 	case p.kind == reflect.Interface && !v.IsNil():
 		inner := shallowCopy(v.Elem())
 		d, refused := e.types.addDynamic(inner.Type())
@@ -75,8 +75,23 @@ func (e *encoder) normalize(p *plan, v reflect.Value, depth int) bool {
 		return false
 	}
 	v.SetZero()
-	d := decoder{types: e.types, root: p.typ, in: e.out, size: len(e.out), budget: len(e.out), depth: depth}
+	d := decoder{types: e.types, ids: e.ids, root: p.typ, in: e.out, size: len(e.out), budget: len(e.out), depth: depth}
 	return d.top(p, v) == nil
+}
+
+func (e *encoder) normalizePointer(p *plan, v reflect.Value, depth int) bool {
+	hasConstants := e.ids != nil && e.ids.HasConstants()
+	if hasConstants && e.ids.isConstant(v) {
+		return true
+	}
+	v.Set(shallowCopy(v.Elem()).Addr())
+	if !e.normalize(p.elem, v.Elem(), depth) {
+		return false
+	}
+	if hasConstants && !e.ids.isMarked {
+		v.Set(e.ids.constantLike(v))
+	}
+	return true
 }
 
 func (e *encoder) normalizeSlice(p *plan, v reflect.Value, depth int) bool {

@@ -24,6 +24,8 @@ type plan struct {
 	pad bool
 	// bytes is set if the elements are single bytes, which are copied together.
 	bytes bool
+	// isError is set if a pointer to the type is an error.
+	isError bool
 	// scalars is set for structs and arrays that contain nothing else. They are encoded without
 	// reflection, which takes most of the time if every state of an agent is new.
 	scalars []scalar
@@ -151,7 +153,7 @@ func (c *compiler) plan(t reflect.Type) (*plan, *refusal) {
 	if r := refuseType(t); r != nil {
 		return nil, r
 	}
-	p := &plan{typ: t, kind: t.Kind()}
+	p := &plan{typ: t, kind: t.Kind(), isError: reflect.PointerTo(t).Implements(reflect.TypeFor[error]())}
 	c.built[t] = p
 	switch p.kind {
 	case reflect.Struct:

@@ -48,6 +48,16 @@ func (c *Codec) Integers(encoding string, t reflect.Type) (all []int) {
 	return all
 }
 
+// Unmarked returns an encoding as it would be without [Identities].
+func (c *Codec) Unmarked(encoding string) string {
+	if c.ids == nil || !c.ids.HasConstants() {
+		return encoding
+	}
+	r := replacer{types: c.types, in: encoding, keepsOrder: true, dropsMarks: true}
+	r.value(c.plan)
+	return string(r.out)
+}
+
 // replacer copies an encoding without decoding it.
 type replacer struct {
 	types *Types
@@ -57,6 +67,7 @@ type replacer struct {
 	out   []byte
 
 	keepsOrder bool // of sorted fields
+	dropsMarks bool // of constants
 
 	replaced []int // the old numbers so far, except those in maps and sorted slices, whose order can change
 	unsorted bool
@@ -85,13 +96,27 @@ func (r *replacer) value(p *plan) {
 	case reflect.Map:
 		r.mapping(p, r.copyNumber())
 	case reflect.Pointer:
-		r.elements(p.elem, r.copyNumber())
+		r.pointer(p)
 	case reflect.Interface:
 		if tag := r.copy(r.copyNumber()); tag != "" {
 			r.value(r.types.dynamic.Load().byTag[tag].plan)
 		}
 	default:
 		r.integer(p)
+	}
+}
+
+func (r *replacer) pointer(p *plan) {
+	start := len(r.out)
+	flag := r.copyNumber()
+	r.elements(p.elem, min(flag, 1))
+	if flag != toConstant {
+		return
+	}
+	end := len(r.out)
+	r.copyNumber()
+	if r.dropsMarks {
+		r.out[start], r.out = toCopy, r.out[:end]
 	}
 }
 

@@ -243,6 +243,11 @@ func (s *Schema) SameEncoding(other *Schema) bool {
 	return !s.HasInterfaces() && same(0, 0)
 }
 
+// HasPointers reports whether the values can contain pointers, also in the known types of interfaces.
+func (s *Schema) HasPointers() bool {
+	return slices.ContainsFunc(s.Shapes, func(described shape) bool { return described.Kind == "ptr" })
+}
+
 // HasInterfaces reports whether the encodings can contain the names of types.
 func (s *Schema) HasInterfaces() bool {
 	return slices.ContainsFunc(s.Shapes, func(described shape) bool { return described.Kind == "interface" })
