@@ -55,12 +55,12 @@ func (r *retracer) retrace(path global.Path) ([]trace.Step, *walked, error) {
 			return nil, nil, fmt.Errorf("interrupted while a path of %s was repeated for the report: %w", printable.Plural(int64(len(path.Moves)), "move"), context.Canceled)
 		}
 		step := r.step(w, m)
-		next, err := r.retraceMove(w, m)
+		made, err := r.retraceMove(w, m)
 		if err != nil {
 			return nil, nil, &HandlerError{err, append(steps, step), r.Sys.Model}
 		}
-		w.states = append(w.states, next)
-		step.State = r.stateLabel(next)
+		w.states = append(w.states, made.Next)
+		step.Body, step.State = made.Body, r.stateLabel(made.Next)
 		steps = append(steps, step)
 	}
 	return steps, w, nil
@@ -108,20 +108,20 @@ func (r *retracer) checkStart(again stepper.State, f global.State) error {
 
 const differently = "it behaves differently when the path is repeated"
 
-func (r *retracer) retraceMove(w *walked, m global.Move) (stepper.State, error) {
+func (r *retracer) retraceMove(w *walked, m global.Move) (stepper.Choice, error) {
 	choices, err := r.makeAgain(w, m)
 	if err != nil {
-		return stepper.State{}, err
+		return stepper.Choice{}, err
 	}
 	want := r.Sys.Agents[m.Agent].States[m.Next].Bytes
 	sent := func(e call.Envelope, m uint32) bool { return e == r.Sys.Messages[m].Envelope }
 	for _, made := range choices {
 		isSame := made.Panic == nil && made.Move.Action == m.Action && made.Move.Choice == m.Choice
 		if isSame && made.Next.Local(model.ID(m.Agent+1)) == want && slices.EqualFunc(made.Sent, m.Sent, sent) {
-			return made.Next, nil
+			return made, nil
 		}
 	}
-	return stepper.State{}, r.impure(w, m)
+	return stepper.Choice{}, r.impure(w, m)
 }
 
 // retracePanic checks that the handler panics again in the last state of the path.

@@ -140,8 +140,9 @@ func (State[N]) Of() string { return reflect.TypeFor[N]().Name() }
 type Nodes[N, M any] struct {
 	adapter    Adapter[N, M]
 	bodies     *canonical.Codec
-	walker     *heap.Walker // computes identities
-	unfiltered *heap.Walker // without Ignore, to find fields that must not be ignored
+	sentinels  *canonical.Identities // of bodies
+	walker     *heap.Walker          // computes identities
+	unfiltered *heap.Walker          // without Ignore, to find fields that must not be ignored
 	checks     checks
 
 	running  sync.Mutex // held while library code runs
@@ -157,9 +158,13 @@ type Nodes[N, M any] struct {
 func New[N, M any](a Adapter[N, M]) *Nodes[N, M] {
 	a.Ignore, a.Actions, a.Loop.Steps = slices.Clone(a.Ignore), slices.Clone(a.Actions), slices.Clone(a.Loop.Steps)
 	bodies, _ := canonical.NewTypes().Codec(reflect.TypeFor[M]()) // after an error, the search rejects the type
+	// Sentinel errors keep their identity. Other pointers do not, because a library may modify a message that it has received.
+	sentinels := canonical.NewIdentities()
+	sentinels.WatchOnlyErrors(true)
 	return &Nodes[N, M]{
 		adapter:    a,
-		bodies:     bodies,
+		bodies:     bodies.With(sentinels),
+		sentinels:  sentinels,
 		walker:     heap.New(append([]string{writeCountName}, a.Ignore...)...),
 		unfiltered: heap.New(writeCountName),
 		table:      map[State[N]]*entry[N]{},

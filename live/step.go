@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/internal/diff"
 	"github.com/caulk-go/caulk/model"
 )
@@ -26,7 +27,7 @@ func (n *Nodes[N, M]) step(s State[N], in input) (State[N], []model.Message[M]) 
 	if in.cause != begins {
 		e = n.find(s)
 	}
-	next, object, sent := n.tryStep(e, in)
+	next, object, sent := n.settledStep(e, in)
 	if n.adapter.Writes != nil && in.writes == 0 {
 		n.steps[[2]State[N]{s, next}] = written{in, n.writes}
 	}
@@ -40,6 +41,21 @@ func (n *Nodes[N, M]) step(s State[N], in input) (State[N], []model.Message[M]) 
 		n.failNondeterministic(n.read(n.table[before]), object)
 	}
 	return next, n.messages(sent)
+}
+
+// settledStep is tryStep, but discovers the sentinel errors that the step sends.
+func (n *Nodes[N, M]) settledStep(e *entry[N], in input) (next State[N], object *N, sent []envelope) {
+	type result struct {
+		next   State[N]
+		object *N
+		sent   []envelope
+	}
+	try := func() (r result) {
+		r.next, r.object, r.sent = n.tryStep(e, in)
+		return r
+	}
+	r, _ := canonical.Settle(n.sentinels, try, func(_, _ result) canonical.Agreement { return canonical.Same }) // step compares the results
+	return r.next, r.object, r.sent
 }
 
 // tryStep makes a step with a new object.

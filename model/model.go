@@ -31,6 +31,10 @@ type Message[M any] struct {
 // checks this. A method may append to slices in its arguments, but must not modify anything else
 // that they refer to: use slices.Clone and maps.Clone. An empty slice arrives as nil, and an empty map as an empty map.
 //
+// The arguments are copies. A pointer that outlives the calls, such as a sentinel error, is a constant: it arrives
+// as itself, so errors.Is and == work. If a result depends on the address of another pointer, or on the
+// location of a time, a search ends with an error.
+//
 // The other interfaces in this file are optional. System.Check reports methods that have the
 // name of an optional method but another signature.
 type Agent[S, M any] interface {

@@ -55,7 +55,7 @@ func refinement(name string, spec *refine.Machine, mapping func(v View) any) Pro
 		audit := auditorOf(before)
 		since := audit.ReadsSoFar()
 		from, to := mapped(before), mapped(after)
-		if from == to {
+		if from.Equal(to) {
 			audit.FoundNothing(unchangedMapping{}, since)
 		}
 		return spec.CheckStep(from, to)

@@ -82,7 +82,8 @@ type System struct {
 
 	// Values contains a value of each type that an interface in a state or message can
 	// contain, for agents that run on a real network. It is needed only for types that appear
-	// late in a run; caulk finds the others. The explorer does not use it.
+	// late in a run; caulk finds the others. The same goes for constants that handlers compare by
+	// their address, such as sentinel errors. The explorer does not use it.
 	Values []any
 
 	// Snapshot is the start state, instead of Starts. It can be nil.

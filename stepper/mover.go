@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/call"
-	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -139,7 +138,7 @@ func (s mover) assumed(next State) (bool, error) {
 	if len(s.sys.Assumptions) == 0 {
 		return true, nil
 	}
-	return test("an assumption", s.sys.Assumed, s.View(next), s.limit)
+	return s.test("an assumption", s.sys.Assumed, next)
 }
 
 // after returns the state after a move.
@@ -173,7 +172,7 @@ func (s mover) choice(move model.Move, m *call.Envelope) (Choice, error) {
 	c := Choice{Move: move}
 	if m != nil {
 		c.Envelope = *m
-		c.Body = canonical.Format(s.call.Body(m.Body))
+		c.Body = s.bodyText(s.st, *m)
 	}
 	site := call.Site{Agent: move.From, Message: c.Body, What: "Kind or Detail of a message"}
 	label, err := call.Guard(site, s.limit, func() (string, error) { return move.Label(), nil })

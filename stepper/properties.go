@@ -53,7 +53,7 @@ func (s *Stepper) violations(before, after State, of func(k model.PropertyKind) 
 		if !isSelected {
 			continue
 		}
-		_, failure, err := Evaluate(p, s.View(before), s.View(after), s.limit)
+		_, failure, err := s.evaluate(p, s.View(before), s.View(after))
 		switch {
 		case err != nil:
 			failures = append(failures, Failure{Property: p.Name, Reason: inOneLine(err)})
@@ -85,6 +85,13 @@ func Evaluate(p model.Property, before, after model.View, limit time.Duration) (
 		return r, nil
 	})
 	return r.applies, r.failure, err
+}
+
+// evaluate is Evaluate, but also returns an error if the property can tell the copies in the views from their originals.
+func (s *Stepper) evaluate(p model.Property, before, after model.View) (applies bool, failure, err error) {
+	return s.call.Prober.Evaluate(fmt.Sprintf("the property %q", p.Name), before, after, func(before, after model.View) (bool, error, error) {
+		return Evaluate(p, before, after, s.limit)
+	})
 }
 
 // StepFailures returns the properties of moves that are violated, panic or time out for a move from
@@ -127,7 +134,7 @@ func (s *Stepper) Satisfies(st State, property string) (applies, holds bool, err
 	case s.sys.Properties[i].Kind == model.KindStep:
 		return false, false, fmt.Errorf("the property %q is about moves, not states", property)
 	}
-	applies, failure, err := Evaluate(s.sys.Properties[i], nil, s.View(st), s.limit)
+	applies, failure, err := s.evaluate(s.sys.Properties[i], nil, s.View(st))
 	return applies, failure == nil && err == nil, err
 }
 
@@ -137,11 +144,15 @@ func (s *Stepper) Within(st State) (bool, error) {
 	if s.sys.Boundary == nil {
 		return true, nil
 	}
-	return test("the boundary", s.sys.Boundary, s.View(st), s.limit)
+	return s.test("the boundary", s.sys.Boundary, st)
 }
 
-func test(what string, condition func(model.View) bool, v model.View, limit time.Duration) (bool, error) {
-	return call.Guard(call.Site{What: what}, limit, func() (bool, error) { return condition(v), nil })
+func (s *Stepper) test(what string, condition func(model.View) bool, st State) (bool, error) {
+	holds, _, err := s.call.Prober.Evaluate(what, nil, s.View(st), func(_, v model.View) (bool, error, error) {
+		holds, err := call.Guard(call.Site{What: what}, s.limit, func() (bool, error) { return condition(v), nil })
+		return holds, nil, err
+	})
+	return holds, err
 }
 
 func inOneLine(err error) string {

@@ -29,6 +29,7 @@ type State struct {
 type posted struct {
 	call.Envelope
 	sender model.ID // also if the envelope does not contain it; it is not a part of the state
+	order  int      // higher if it was sent later; not a part of the state either
 }
 
 func equalPosted(a, b posted) bool { return a.Envelope == b.Envelope }
@@ -70,7 +71,27 @@ func (st State) Sender(e call.Envelope) model.ID {
 	return e.From
 }
 
-// Local returns a private copy of an agent's state.
+// bodyText returns the complete text of a message in flight. Messages that differ only in their constants, such as two
+// sentinel errors with the same text, look alike. Paths find a message by its text, so all but the first get their numbers.
+func (s *Stepper) bodyText(st State, e call.Envelope) string {
+	text := canonical.Format(s.call.Body(e.Body))
+	if !s.call.HasConstants() || s.sys.Network.Ordered() {
+		return text
+	}
+	content, order := s.call.UnmarkedBody(e.Body), st.network[st.indexOf(e)].order
+	earlier := map[string]bool{}
+	for _, m := range st.network {
+		if m.order < order && compareEnds(m.Envelope, e) == 0 && s.call.UnmarkedBody(m.Body) == content {
+			earlier[m.Body] = true
+		}
+	}
+	if len(earlier) == 0 {
+		return text
+	}
+	return fmt.Sprintf("%s (number %d with this text)", text, len(earlier)+1)
+}
+
+// Local returns a copy of an agent's state. It is private, apart from constants such as sentinel errors.
 func (s *Stepper) Local(st State, id model.ID) model.Local {
 	return s.call.Local(id, st.Local(id))
 }
@@ -135,8 +156,12 @@ func decode(c *call.Caller, envelopes []call.Envelope) []model.Message[any] {
 // send returns the network with the messages that an agent sends.
 func send(kind model.Network, network []posted, sender model.ID, sent []call.Envelope) []posted {
 	all := slices.Clone(network)
-	for _, e := range sent {
-		all = append(all, posted{e, sender})
+	last := 0
+	for _, m := range network {
+		last = max(last, m.order)
+	}
+	for i, e := range sent {
+		all = append(all, posted{e, sender, last + 1 + i})
 	}
 	slices.SortStableFunc(all, func(a, b posted) int {
 		order := compareEnds(a.Envelope, b.Envelope)

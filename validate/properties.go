@@ -20,6 +20,7 @@ import (
 // properties after each.
 type propertyChecker struct {
 	*machine.Machine
+	prober  *call.Prober
 	network *network
 	result  *Report // receives the results
 	misuse  error   // of package model by a property; then there is no verdict
@@ -44,7 +45,7 @@ func newPropertyChecker(m *machine.Machine, n *network, r *Report) *propertyChec
 	for _, p := range m.Sys.Properties {
 		r.Properties = append(r.Properties, Property{Name: p.Name, Kind: p.Kind.String(), Verdict: "not judged"})
 	}
-	return &propertyChecker{Machine: m, network: n, result: r, skipped: map[int]bool{}, states: make([]any, len(m.Sys.Agents)), bytes: make([][]byte, len(m.Sys.Agents))}
+	return &propertyChecker{Machine: m, prober: m.Prober(), network: n, result: r, skipped: map[int]bool{}, states: make([]any, len(m.Sys.Agents)), bytes: make([][]byte, len(m.Sys.Agents))}
 }
 
 // stop ends the evaluation of properties. The first reason is reported.
@@ -141,7 +142,9 @@ func (c *propertyChecker) evaluate(before, after model.View, changed bool, r *re
 		if c.result.NotJudged != "" || p.Kind == model.KindStep && !changed {
 			continue
 		}
-		applies, failure, err := stepper.Evaluate(p, before, after, machine.Limit)
+		applies, failure, err := c.prober.Evaluate(p.Name, before, after, func(before, after model.View) (bool, error, error) {
+			return stepper.Evaluate(p, before, after, machine.Limit)
+		})
 		if c.askedForCuts {
 			c.askedForCuts, c.skipped[i] = false, true
 			q.Verdict, q.Tested = "not judged", 0
@@ -251,12 +254,11 @@ func (c *propertyChecker) observe(r *record, e model.Event) {
 	}
 }
 
-// setMemory stores a copy of the observer's memory in its normal form, as a search does.
+// setMemory stores a copy of the observer's memory in its normal form, as a search does. It keeps the pointers,
+// because the observer can have constants that no agent has.
 func (c *propertyChecker) setMemory(r *record, memory any) {
-	b, err := c.Codecs.Memory.Append(nil, memory)
-	if err == nil {
-		c.memory, err = c.Codecs.Memory.Decode(b)
-	}
+	var err error
+	c.memory, _, err = c.Codecs.Memory.CopyAround(memory)
 	if err != nil {
 		c.violated(r, noPanic, "the observer returns an invalid value: "+err.Error())
 		c.stop("the observer returns an invalid value")

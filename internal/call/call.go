@@ -27,12 +27,13 @@ const DefaultLimit = 10 * time.Second
 // Its errors are *PanicError, *ImpureError, *MisuseError, *TimeoutError and *ValueError. After a TimeoutError,
 // the handler can still be running.
 type Caller struct {
-	Usage Usage
-	Pulse func() // if it is not nil, it is called before handlers and properties
+	Usage  Usage
+	Prober *Prober // for the properties and conditions that read its values
+	Pulse  func()  // if it is not nil, it is called before handlers and properties
 
 	values
 	sys     *model.System
-	nodes   []model.Node // those of the system; see counting
+	nodes   []model.Node // those of the system; see OwnNodes
 	repeats atomic.Int64 // of steps with choices, since they were last added to Usage
 	limit   time.Duration
 	watch   *Watch          // set during Watched
@@ -62,14 +63,14 @@ func (c *Caller) pulse() {
 	}
 }
 
-// counting is an agent with choices, whose calls are counted for one Caller.
-type counting struct {
+// pooled is an agent with choices, and with another pool than that of the system.
+type pooled struct {
 	model.Node
 	pool *choice.Pool
 }
 
 // ChoicePool is for choice.PoolOf.
-func (n counting) ChoicePool() *choice.Pool { return n.pool }
+func (n pooled) ChoicePool() *choice.Pool { return n.pool }
 
 // IsBound reports whether the states of an agent are model.Bound.
 func (c *Caller) IsBound(id model.ID) bool { return c.bound[id-1] }
@@ -110,18 +111,21 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 	if err != nil {
 		return nil, err
 	}
-	caller := &Caller{sys: sys, limit: cmp.Or(max(limit, 0), DefaultLimit), values: values{states: c.States, body: c.Body, memory: c.Memory}}
+	ids := canonical.NewIdentities()
+	c = c.With(ids)
+	caller := &Caller{sys: sys, limit: cmp.Or(max(limit, 0), DefaultLimit), values: values{states: c.States, body: c.Body, memory: c.Memory, ids: ids}}
 	for _, codec := range c.States {
 		caller.flat = append(caller.flat, codec.Flat())
 		caller.exact = append(caller.exact, codec.Exact())
 	}
-	for _, n := range sys.Agents {
+	for _, n := range OwnNodes(sys, ids) {
 		caller.bound = append(caller.bound, n.StateType().Implements(reflect.TypeFor[model.Bound]()))
 		if pool := choice.PoolOf(n); pool != nil {
-			n = counting{n, pool.Counting(&caller.repeats)}
+			n = pooled{n, pool.Counting(&caller.repeats)}
 		}
 		caller.nodes = append(caller.nodes, n)
 	}
+	caller.Prober = NewProber(c, ids)
 	caller.flatBody = c.Body.Flat()
 	caller.encoder = encoder{values: &caller.values, sys: sys}
 	return caller, nil
@@ -153,9 +157,10 @@ func NewCodecs(sys *model.System, bodies, states, memory *canonical.Types) (c Co
 	return c, nil
 }
 
-// Begin creates an agent as in one of the system's AllStarts, or as in its Snapshot.
-func (c *Caller) Begin(start int, id model.ID) (Outcome, error) {
+// begin is Begin without the discovery of constants.
+func (c *Caller) begin(start int, id model.ID) (Outcome, error) {
 	sys := c.sys.At(start)
+	sys.Agents = c.nodes
 	at := Site{Agent: id, What: "Fresh"}
 	if sys.Snapshot != nil {
 		at.What = "the snapshot"

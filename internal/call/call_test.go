@@ -141,7 +141,7 @@ func TestCopiesArePrivateAndUniform(t *testing.T) {
 		t.Error(err)
 	}
 	seen = append(seen, c.Local(1, o.Next).State.(both), c.Body(o.Sent[0].Body).(both))
-	if len(seen) != 2*2+2+2+2 {
+	if len(seen) != 2*(2*2+2+2)+2 { // the calls are repeated because of the pointer
 		t.Fatalf("%d values were seen", len(seen))
 	}
 	arrays := map[*int]bool{}
@@ -151,8 +151,8 @@ func TestCopiesArePrivateAndUniform(t *testing.T) {
 		}
 		arrays[&v.Full[0]] = true
 	}
-	// Label and Halted share one copy.
-	if len(arrays) != len(seen)-1 {
+	// Label and Halted share one copy, in both of their calls.
+	if len(arrays) != len(seen)-2 {
 		t.Errorf("%d of %d values share an array", len(seen)-len(arrays), len(seen))
 	}
 }

@@ -26,12 +26,15 @@ func (c *Caller) ObserverStart() (string, error) {
 	if c.sys.Snapshot != nil {
 		start = c.sys.Snapshot.Memory
 	}
+	c.ids.Hold(c.memory, start)
 	b, err := c.memory.Append(nil, start)
 	if err != nil {
 		return "", &ValueError{Site{What: "the observer"}, fmt.Errorf("its first state: %w", err)}
 	}
 	return string(b), nil
 }
+
+func equal[T comparable](a, b T) bool { return a == b }
 
 // Observe returns the state of the observer after a move. It is unchanged if the observer does not
 // observe the agent, or if the agent starts from a Snapshot.
@@ -46,7 +49,7 @@ func (c *Caller) Observe(memory string, e Event) (string, error) {
 	c.Usage.Calls += calls
 	c.Usage.Bytes += calls * int64(2*len(memory)+len(e.Before)+len(e.After)+sizeOf(e.Sent))
 	return Within(c, func(w *Watch) (string, error) {
-		next, err := c.observe(w, memory, e, where)
+		next, err := settle(c, where, equal[string], func() (string, error) { return c.observe(w, memory, e, where) })
 		return next, withSite(err, where)
 	})
 }

@@ -8,10 +8,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Outcomes returns the moves of one kind that are possible for an agent in a local state, in a
-// fixed order. m is the message if the kind is OfMessage, and nil otherwise. Moves that need an
-// exhausted budget are omitted, without a call of the handler.
-func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelope, spent ...model.Budget) ([]Outcome, error) {
+// outcomes is Outcomes without the discovery of constants.
+func (c *Caller) outcomes(k model.MoveKind, id model.ID, local string, m *Envelope, spent ...model.Budget) ([]Outcome, error) {
 	r := c.newRequest()
 	*r = request{c: c, methods: r.methods, kind: k, local: local, message: m, site: Site{Agent: id, What: k.Handler()}}
 	r.at = model.Site{Node: c.nodes[id-1], Self: id, Agents: len(c.sys.Agents), Spent: spent, SlowRestarts: c.sys.SlowRestarts}
@@ -130,12 +128,11 @@ func sizeOf(messages []Envelope) (bytes int) {
 
 // copy returns a deep copy of a state. If it is not plain, encoding the outcome reports that.
 func (r *request) copy(state any) any {
-	codec := r.c.states[r.at.Self-1]
-	encoding, err := codec.Append(nil, state)
+	copied, err := r.c.states[r.at.Self-1].Copy(state)
 	if err != nil {
 		return state
 	}
-	return codec.MustDecode(string(encoding))
+	return copied
 }
 
 // where formats the values only when an error needs them.

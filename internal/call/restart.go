@@ -13,12 +13,12 @@ func WritesInRestart(c *Caller, k model.MoveKind, id model.ID, local string, m *
 			writes = true
 		}
 	}()
-	node := &restartSpy{Node: c.sys.Node(id), clone: func(state any) any {
-		b, err := c.states[id-1].Append(nil, state)
+	node := &restartSpy{Node: c.nodes[id-1], clone: func(state any) any {
+		copied, err := c.states[id-1].Copy(state)
 		if err != nil {
 			panic(err)
 		}
-		return c.states[id-1].MustDecode(string(b))
+		return copied
 	}}
 	var message model.Message[any]
 	if m != nil {

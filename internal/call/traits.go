@@ -20,6 +20,18 @@ func (c *Caller) Traits(id model.ID, local string) (Traits, error) {
 	if l, _ := splitLocal(local); !l.Crashed && !l.Down && !node.CanHalt() && !node.CanLabel() {
 		return Traits{}, nil // without decoding the state
 	}
+	if c.flat[id-1] {
+		return c.traits(id, local)
+	}
+	where := func() Site { return c.siteOfTraits(id, local) }
+	return settle(c, where, equal[Traits], func() (Traits, error) { return c.traits(id, local) })
+}
+
+func (c *Caller) siteOfTraits(id model.ID, local string) Site {
+	return Site{Agent: id, State: c.formatState(id, local), What: "Label or Halted"}
+}
+
+func (c *Caller) traits(id model.ID, local string) (Traits, error) {
 	if c.watch != nil {
 		return c.callTraits(c.watch, id, local)
 	}
@@ -27,10 +39,8 @@ func (c *Caller) Traits(id model.ID, local string) (Traits, error) {
 }
 
 func (c *Caller) callTraits(w *Watch, id model.ID, local string) (Traits, error) {
-	node, l := c.sys.Node(id), c.privateLocal(id, local)
-	where := func() Site {
-		return Site{Agent: id, State: c.formatState(id, local), What: "Label or Halted"}
-	}
+	node, l := c.nodes[id-1], c.privateLocal(id, local)
+	where := func() Site { return c.siteOfTraits(id, local) }
 	t := Traits{Crashed: l.Crashed, Down: l.Down}
 	panicked := w.Call(where, func() {
 		t.Halted = node.Halted(l.State)

@@ -12,8 +12,9 @@ import (
 type values struct {
 	states []*canonical.Codec // by agent
 	body   *canonical.Codec
-	memory *canonical.Codec // for the observer, or nil
-	flat   []bool           // by agent: its states are Flat, so they need not be decoded for each call
+	memory *canonical.Codec      // for the observer, or nil
+	ids    *canonical.Identities // of the codecs
+	flat   []bool                // by agent: its states are Flat, so they need not be decoded for each call
 
 	exact    []*canonical.ExactEncoder // by agent; can be nil
 	flatBody bool
@@ -74,3 +75,21 @@ func (c *values) Memory(memory string) any { return c.memory.MustDecode(memory) 
 
 // SameMemory reports whether a decoded state of the observer is unchanged.
 func (c *values) SameMemory(memory string, state any) bool { return c.memory.IsEncoding(memory, state) }
+
+// HasConstants reports whether encodings can have marks: see canonical.NewIdentities.
+func (c *values) HasConstants() bool { return c.ids.HasConstants() }
+
+// UnmarkedLocal returns the encoding of a local state's content. The digests in checkpoints are of this one, as in all releases.
+func (c *values) UnmarkedLocal(id model.ID, local string) string {
+	if !c.HasConstants() {
+		return local
+	}
+	_, state := splitLocal(local)
+	return local[:len(local)-len(state)] + c.states[id-1].Unmarked(state)
+}
+
+// UnmarkedBody is UnmarkedLocal for the body of an envelope.
+func (c *values) UnmarkedBody(body string) string { return c.body.Unmarked(body) }
+
+// UnmarkedMemory is UnmarkedLocal for a state of the observer.
+func (c *values) UnmarkedMemory(memory string) string { return c.memory.Unmarked(memory) }

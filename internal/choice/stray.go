@@ -34,6 +34,9 @@ func HasStrayed(since Mark) bool {
 	return ok && last.(Mark) > since
 }
 
+// recordStray changes no result of a handler, because the call that gets here is refused.
+//
+//caulk:impure
 func recordStray() { lastStrays.Store(goroutine(), Mark(strays.Add(1))) }
 
 // goroutine returns the number of the calling goroutine. Its stack begins with "goroutine 7 [running]".

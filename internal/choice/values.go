@@ -16,9 +16,9 @@ func (p *Pool) Protect(arguments ...any) (check func()) {
 
 // Copy returns a value that shares no memory with a result. If that is not plain, it is returned, and package call reports it.
 func (p *Pool) Copy(result any) any {
-	encoding, err := p.codec.Append(nil, result)
+	copied, err := p.codec.Copy(result)
 	if err != nil {
 		return result
 	}
-	return p.codec.MustDecode(string(encoding))
+	return copied
 }

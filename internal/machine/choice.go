@@ -41,7 +41,7 @@ func checkChoices(s *tracelog.Step, made Chosen) error {
 
 // callChoosing calls the handler for a step, with the first choices of an order that make the step possible.
 func (m *Machine) callChoosing(s *tracelog.Step, state any, order choice.Order) (r result, err error) {
-	node := m.Sys.Node(s.Agent)
+	node := m.nodes[s.Agent-1]
 	pool := choice.PoolOf(node)
 	if pool == nil || s.Move != tracelog.Deliver && s.Move != tracelog.Act {
 		r.Result, err = m.call(node, s, state)

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -28,8 +29,10 @@ type Machine struct {
 	Messages   string
 	StateTypes []string
 
-	bodies, states *canonical.Types // of the codecs
-	upgrades       []model.Upgrade  // by agent
+	bodies, states *canonical.Types      // of the codecs
+	ids            *canonical.Identities // of the codecs
+	nodes          []model.Node          // by agent; see call.OwnNodes
+	upgrades       []model.Upgrade       // by agent
 }
 
 // Limit is the time limit for a handler.
@@ -152,9 +155,15 @@ func (m *Machine) WithLocalParams(params map[string]int) (*Machine, error) {
 	if err != nil {
 		return nil, err
 	}
+	if maps.Equal(sys.LocalParams(), m.Sys.LocalParams()) {
+		return m, nil
+	}
 	other := *m
-	other.Sys = &sys
-	return &other, nil
+	other.Sys, other.nodes = &sys, call.OwnNodes(&sys, nil)
+	if m.ids.HasConstants() { // its agents are new, and so are the pointers in their configuration
+		err = other.discoverConstants()
+	}
+	return &other, err
 }
 
 // call calls the handler for a step.
@@ -217,7 +226,7 @@ func (m *Machine) started(id model.ID, fresh model.Result, value string) (r mode
 	if err != nil {
 		return r, err
 	}
-	r = m.Sys.Node(id).Start(m.States[id-1].MustDecode(string(o.After)), value)
+	r = m.nodes[id-1].Start(m.States[id-1].MustDecode(string(o.After)), value)
 	r.Sent, r.Timing = slices.Concat(fresh.Sent, r.Sent), fresh.Timing.Then(r.Timing)
 	return r, nil
 }

@@ -120,7 +120,7 @@ func (m *Machine) apply(id model.ID, migration model.Migration, e encoded) (enco
 	}
 	argument := reflect.Zero(from.Type())
 	if old != nil {
-		argument = reflect.ValueOf(from.MustDecode(string(text)))
+		argument = reflect.ValueOf(from.With(m.ids).MustDecode(string(text)))
 	}
 	text, err = guard(id, "Convert", func() ([]byte, error) {
 		results := convert.Call([]reflect.Value{argument})

@@ -21,7 +21,7 @@ import (
 // A value in an interface can be decoded only if its type is known. The possible types cannot be
 // listed, so New makes some thousand random moves, and records the types that occur. These moves
 // are always the same, and include faults that the system does not permit. Rarer types must be
-// listed in the system's Values or, for messages, in its Bodies.
+// listed in the system's Values or, for messages, in its Bodies. The same goes for constants, such as sentinel errors.
 func New(sys *model.System) (*Machine, error) {
 	if err := sys.Portable(); err != nil {
 		return nil, err
@@ -31,7 +31,7 @@ func New(sys *model.System) (*Machine, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Machine{Sys: sys, Codecs: codecs, bodies: bodies, states: states}
+	m := &Machine{Sys: sys, Codecs: codecs, bodies: bodies, states: states, nodes: call.OwnNodes(sys, nil)}
 	for _, id := range sys.Population() {
 		u, err := upgradeOf(sys, id)
 		if err != nil {
@@ -51,7 +51,7 @@ func New(sys *model.System) (*Machine, error) {
 			}
 		}
 	}
-	m.discoverTypes()
+	m.discoverTypes() // without constants, so that the fingerprints are those of earlier releases
 	if m.Messages, err = fingerprint(bodies, m.Body.Type()); err != nil {
 		return nil, err
 	}
@@ -61,6 +61,9 @@ func New(sys *model.System) (*Machine, error) {
 			return nil, err
 		}
 		m.StateTypes = append(m.StateTypes, print)
+	}
+	if err := m.discoverConstants(); err != nil {
+		return nil, err
 	}
 	return m, nil
 }
@@ -91,21 +94,33 @@ func (m *Machine) discoverTypes() {
 	if !hasInterfaces(m.Body) && !slices.ContainsFunc(m.States, hasInterfaces) {
 		return
 	}
+	_ = m.walkAll(nil) // only the discovery of constants can fail
+}
+
+// walkAll makes the walks. Unless ids is nil, they discover its constants, and the error is the first refusal.
+func (m *Machine) walkAll(ids *canonical.Identities) (refusal error) {
 	starts := m.Sys.AllStarts()
 	for i := range walks {
-		w := walk{Machine: m, rng: rand.New(rand.NewPCG(uint64(i), 0)), states: make([][]byte, len(m.Sys.Agents))}
+		source := rand.NewPCG(uint64(i), 0)
+		w := walk{Machine: m, source: source, rng: rand.New(source), states: make([][]byte, len(m.Sys.Agents)), discovered: ids}
 		w.run(starts[i%len(starts)])
+		refusal = cmp.Or(refusal, w.refusal)
 	}
+	return refusal
 }
 
 // walk is a random run of the system.
 type walk struct {
 	*Machine
+	source   *rand.PCG // of rng
 	rng      *rand.Rand
 	states   [][]byte        // by agent
 	network  []tracelog.Step // the deliveries of the messages in flight
 	ends     int             // number of wipes and restarts
 	requests int             // number of clients' requests
+
+	discovered *canonical.Identities // nil if it only looks for types
+	refusal    error                 // for the first handler that can tell a copy from its original
 }
 
 func (w *walk) run(starts map[model.ID]string) {
@@ -138,9 +153,13 @@ func (w *walk) move() (ok bool) {
 		return err == nil && w.make(id, tracelog.Step{Move: tracelog.Restart}, kept)
 	case n == 2 && node.Serves():
 		w.requests++
-		body, err := w.Body.Append(nil, node.Ask(model.Request{Number: w.requests, Put: w.rng.IntN(2) == 0, Key: "k", Value: "v"}))
+		request := model.Request{Number: w.requests, Put: w.rng.IntN(2) == 0, Key: "k", Value: "v"}
+		asked, err := w.settle(call.Site{Agent: id, What: "Ask"}, func() (o Outcome, err error) {
+			o.After, err = w.Body.Append(nil, node.Ask(request))
+			return o, err
+		})
 		client := model.ID(len(w.states) + 1 + w.rng.IntN(2))
-		return err == nil && w.make(id, tracelog.Step{Move: tracelog.Deliver, Message: &tracelog.Received{From: client, Body: body}}, state)
+		return err == nil && w.make(id, tracelog.Step{Move: tracelog.Deliver, Message: &tracelog.Received{From: client, Body: asked.After}}, state)
 	case n == 3 && node.CanStart():
 		return w.make(id, tracelog.Step{Move: tracelog.Start, Value: new("v")}, state)
 	case n < 8 && len(node.Actions()) > 0:
@@ -159,19 +178,22 @@ func (w *walk) move() (ok bool) {
 // make makes a step, if it is possible, and records its results.
 func (w *walk) make(id model.ID, s tracelog.Step, before []byte) bool {
 	s.Agent, s.Incarnation = id, w.ends
-	var state any
-	if before != nil {
-		if state = w.States[id-1].MustDecode(string(before)); w.Sys.Node(id).Halted(state) {
-			return true
+	o, err := w.settle(call.Site{Agent: id, What: "the move " + s.Move, Action: s.Action}, func() (Outcome, error) {
+		var state any
+		if before != nil {
+			state = w.States[id-1].MustDecode(string(before))
+			if w.Sys.Node(id).Halted(state) {
+				return Outcome{}, ErrDisabled
+			}
 		}
-	}
-	r, err := w.callChoosing(&s, state, func(_, n int) []int { return w.rng.Perm(n) })
+		r, err := w.callChoosing(&s, state, func(_, n int) []int { return w.rng.Perm(n) })
+		if err != nil {
+			return Outcome{}, err
+		}
+		return w.encode(id, r.Result)
+	})
 	if err != nil {
 		return errors.Is(err, ErrDisabled)
-	}
-	o, err := w.encode(id, r.Result)
-	if err != nil {
-		return false
 	}
 	w.states[id-1] = o.After
 	for _, m := range o.Sent {

@@ -24,15 +24,21 @@ type Machine struct {
 
 	// Many moves of a system begin in the same state of its specification, so the steps of each are computed once.
 	lock  sync.Mutex
-	steps map[State][]step
-	bytes int // their approximate size
+	steps map[string][]step // by encoding
+	bytes int               // their approximate size
 }
 
 // mostBytes limits the remembered steps, because a search does not count them in its estimates of memory.
 const mostBytes = 16 << 20
 
 // State is an encoded state. User code that later modifies the value cannot change it.
-type State string
+type State struct {
+	encoding string
+	value    any // for its pointers, which can be constants; only from Encode
+}
+
+// Equal reports whether two states have the same content.
+func (s State) Equal(other State) bool { return s.encoding == other.encoding }
 
 type step struct {
 	name string
@@ -47,19 +53,19 @@ func (m Misuse) Misuse() string { return string(m) }
 
 // New returns the specification with states of a type. next calls its argument for each step of a state.
 func New(states reflect.Type, starts []any, next func(state any, step func(name string, next any))) *Machine {
-	m := &Machine{next: next, steps: map[State][]step{}}
+	m := &Machine{next: next, steps: map[string][]step{}}
 	m.codec, m.notPlain = canonical.NewTypes().Codec(states)
 	for i := 0; i < len(starts) && m.notPlain == nil; i++ {
 		var encoding []byte
 		encoding, m.notPlain = m.codec.Append(nil, starts[i])
-		m.starts = append(m.starts, State(encoding))
+		m.starts = append(m.starts, State{encoding: string(encoding)})
 	}
 	return m
 }
 
 // CheckStart returns an error unless a state is a start. The first line of the error can stand alone.
 func (m *Machine) CheckStart(state State) error {
-	if slices.Contains(m.starts, state) {
+	if slices.ContainsFunc(m.starts, state.Equal) {
 		return nil
 	}
 	starts := list(m.starts, func(start State) string {
@@ -71,11 +77,11 @@ func (m *Machine) CheckStart(state State) error {
 // CheckStep returns an error unless two states are equal, or a step leads from the first to the second. The first line of the
 // error can stand alone.
 func (m *Machine) CheckStep(before, after State) error {
-	if before == after {
+	if before.Equal(after) {
 		return nil
 	}
 	steps := m.stepsOf(before)
-	if slices.ContainsFunc(steps, func(s step) bool { return s.to == after }) {
+	if slices.ContainsFunc(steps, func(s step) bool { return s.to.Equal(after) }) {
 		return nil
 	}
 	possible := list(steps, func(s step) string { return fmt.Sprintf("%s (%s)", s.name, m.changes(before, s.to)) })
@@ -98,29 +104,42 @@ func (m *Machine) Encode(state any) State {
 	if err != nil {
 		panic(Misuse("a state of its specification is not a plain value: " + err.Error()))
 	}
-	return State(encoding)
+	return State{string(encoding), state}
 }
 
-func (m *Machine) decode(s State) any { return m.codec.MustDecode(string(s)) }
+func (m *Machine) decode(s State) any { return m.codec.MustDecode(s.encoding) }
+
+// argument returns a copy of a state for user code. It keeps the pointers, so that they still equal the constants
+// that they were. hasErrors reports whether one is an error.
+func (m *Machine) argument(s State) (_ any, hasErrors bool) {
+	if !m.codec.Flat() && m.codec.IsEncoding(s.encoding, s.value) {
+		copied, hasErrors, _ := m.codec.CopyAround(s.value) // it has an encoding
+		return copied, hasErrors
+	}
+	return m.decode(s), false
+}
 
 // stepsOf returns the steps of a state. It does not hold the lock during user code, which may never return.
 func (m *Machine) stepsOf(from State) []step {
 	m.lock.Lock()
-	steps, isKnown := m.steps[from]
+	steps, isKnown := m.steps[from.encoding]
 	m.lock.Unlock()
 	if isKnown {
 		return steps
 	}
 	const overhead = 48 // bytes of a step or a state, without its texts
-	bytes := overhead + len(from)
-	state := m.decode(from)
+	bytes := overhead + len(from.encoding)
+	state, hasErrors := m.argument(from)
 	m.next(state, func(name string, next any) {
-		to := m.Encode(next)
-		steps = append(steps, step{name, to})
+		to := m.Encode(next).encoding
+		steps = append(steps, step{name, State{encoding: to}})
 		bytes += overhead + len(name) + len(to)
 	})
-	if m.Encode(state) != from { // later steps would include the changes of earlier ones
+	if !m.Encode(state).Equal(from) { // later steps would include the changes of earlier ones
 		panic(Misuse("Next of its specification modifies the state passed to it: work on copies (slices.Clone, maps.Clone)"))
+	}
+	if hasErrors { // another error with the same text can have other steps
+		return steps
 	}
 	m.lock.Lock()
 	defer m.lock.Unlock()
@@ -128,7 +147,7 @@ func (m *Machine) stepsOf(from State) []step {
 		clear(m.steps)
 		m.bytes = 0
 	}
-	m.steps[from] = steps
+	m.steps[from.encoding] = steps
 	m.bytes += bytes
 	return steps
 }

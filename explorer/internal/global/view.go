@@ -48,14 +48,27 @@ func (v *View) Reset(f *State) {
 func (s System) Test(what string, condition func(model.View) bool, f *State) (holds bool, reads Reads, err error) {
 	view := s.View(f)
 	s.Caller.Usage.Evaluations++
-	holds, err = call.Within(s.Caller, func(w *call.Watch) (holds bool, err error) {
+	holds, err = s.test(what, condition, view)
+	if err != nil || !s.Caller.Prober.IsDue(what, false) {
+		return holds, view.Reads, err
+	}
+	usage := s.Caller.Usage // the probe does not count as work
+	err = s.Caller.Prober.Check(func() call.Site { return call.Site{What: what} }, nil, func() (bool, error) {
+		again, err := s.test(what, func(v model.View) bool { return condition(s.Caller.Prober.View(v)) }, s.View(f))
+		return again == holds, err
+	})
+	s.Caller.Usage = usage
+	return holds, view.Reads, err
+}
+
+func (s System) test(what string, condition func(model.View) bool, view *View) (bool, error) {
+	return call.Within(s.Caller, func(w *call.Watch) (holds bool, err error) {
 		where := func() call.Site { return call.Site{What: what} }
 		if panicked := w.Call(where, func() { holds = condition(w.View(view)) }); panicked != nil {
 			return false, panicked
 		}
 		return holds, nil
 	})
-	return holds, view.Reads, err
 }
 
 // Population implements model.View.

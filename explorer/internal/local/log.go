@@ -64,7 +64,7 @@ func (l *Log) add(t *Table, agent int, state uint32, message int, moves []Transi
 
 func (l *Log) addObserved(t *Table, state, transition, next uint32) {
 	if l != nil {
-		l.digestText(t.Observer.States[next])
+		l.digestText(t.Caller.UnmarkedMemory(t.Observer.States[next]))
 		l.Calls = append(l.Calls, Call{len(t.Agents), state, int(transition), 0, Digest(l.digest[:])})
 	}
 }
@@ -90,7 +90,7 @@ func (l *Log) digestMoves(t *Table, agent int, moves []Transition) {
 			b = binary.AppendUvarint(b, uint64(tr.Needs)<<32|uint64(tr.Timing.Started)<<16|uint64(tr.Timing.Stopped))
 		}
 		next := &t.Agents[agent].States[tr.Next]
-		b = text(b, next.Bytes)
+		b = text(b, t.Caller.UnmarkedLocal(model.ID(agent+1), next.Bytes))
 		b = append(b, 0)
 		if next.Halted {
 			b[len(b)-1] = 1
@@ -99,7 +99,7 @@ func (l *Log) digestMoves(t *Table, agent int, moves []Transition) {
 		for _, m := range tr.Sent {
 			e := &t.Messages[m].Envelope
 			b = binary.AppendUvarint(b, uint64(e.To))
-			b = text(b, e.Body)
+			b = text(b, t.Caller.UnmarkedBody(e.Body))
 		}
 	}
 	l.digest = sha256.Sum256(b)

@@ -63,7 +63,7 @@ func (t *Table) start(i int) (s Start, err error) {
 		if s.Observer, err = t.Observer.start(begun); err != nil {
 			return s, err
 		}
-		t.Log.digestText(t.Observer.States[s.Observer])
+		t.Log.digestText(t.Caller.UnmarkedMemory(t.Observer.States[s.Observer]))
 	}
 	return s, nil
 }

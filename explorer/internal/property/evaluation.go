@@ -12,6 +12,7 @@ import (
 // evaluation calls the functions of a property. It is used again and again, because its allocations take
 // longer than most properties.
 type evaluation struct {
+	sys           global.System
 	caller        *call.Caller
 	before, after *global.View
 	watch         *call.Watch
@@ -22,6 +23,9 @@ type evaluation struct {
 	answer   Answer
 
 	cleared, offered Part // see provingView
+
+	probe   *evaluation // that repeats this one; see checkCopies
+	isProbe bool
 
 	// For the Evidence.
 	findings []finding
@@ -42,7 +46,7 @@ type finding struct {
 }
 
 func newEvaluation(sys global.System) *evaluation {
-	e := &evaluation{caller: sys.Caller, before: sys.View(nil), after: sys.View(nil)}
+	e := &evaluation{sys: sys, caller: sys.Caller, before: sys.View(nil), after: sys.View(nil)}
 	e.where = func() call.Site { return siteOf(e.property) }
 	e.watched = e.under
 	e.check = func() { e.answer = e.ask() }
@@ -56,20 +60,56 @@ func siteOf(p *model.Property) call.Site {
 // of evaluates a property in f or, unless g is nil, for the move from f to g. The error is a timeout or a misuse.
 func (e *evaluation) of(p *model.Property, f, g *global.State) (Answer, error) {
 	e.caller.Usage.Evaluations++
+	e.reset(p, f, g)
+	a, err := call.Within(e.caller, e.watched)
+	if err == nil && e.caller.Prober.IsDue(p.Name, isDecisive(p, a)) {
+		err = e.checkCopies(a, f, g)
+	}
+	return a, err
+}
+
+func (e *evaluation) reset(p *model.Property, f, g *global.State) {
 	e.property = p
 	e.isStep = g != nil
 	e.before.Reset(f)
 	e.after.Reset(g)
 	e.findings = e.findings[:0]
 	e.hasRead = false
-	return call.Within(e.caller, e.watched)
+}
+
+// isDecisive reports whether one such answer decides the verdict of a property.
+func isDecisive(p *model.Property, a Answer) bool {
+	if p.Kind == model.KindSometimes {
+		return a == Holds || a == Panics
+	}
+	return a == Panics || a == Fails && !p.Kind.Liveness()
+}
+
+// checkCopies returns an error if the property has its answer only because it reads copies. This does not count as work.
+func (e *evaluation) checkCopies(a Answer, f, g *global.State) error {
+	if e.probe == nil {
+		e.probe = newEvaluation(e.sys)
+		e.probe.isProbe = true
+	}
+	usage := e.caller.Usage
+	defer func() { e.caller.Usage = usage }()
+	return e.caller.Prober.Check(e.where, nil, func() (bool, error) {
+		e.probe.reset(e.property, f, g)
+		e.probe.cleared = e.cleared
+		again, err := call.Within(e.caller, e.probe.watched)
+		return again == a, err
+	})
 }
 
 // under discards the value of a panic, which the report computes again.
 func (e *evaluation) under(w *call.Watch) (Answer, error) {
 	if w != e.watch {
 		e.watch = w
-		e.views = [2]model.View{provingView{w.View(e.before), e}, provingView{w.View(e.after), e}}
+		before, after := w.View(e.before), w.View(e.after)
+		if e.isProbe {
+			before, after = e.caller.Prober.View(before), e.caller.Prober.View(after)
+		}
+		e.views = [2]model.View{provingView{before, e}, provingView{after, e}}
 	}
 	panicked := w.Call(e.where, e.check)
 	if panicked != nil {

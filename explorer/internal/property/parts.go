@@ -147,7 +147,11 @@ func (p *Parts) Examine(s *Site, x, y uint32) Doubts {
 	images := p.imagesOf(located{s, x, y})
 	doubts, err := call.Within(p.checker.sys.Caller, func(w *call.Watch) (doubts Doubts, _ error) {
 		for _, l := range images {
-			doubts |= p.examine(w, l)
+			found, err := p.examine(w, l)
+			if err != nil {
+				return 0, err
+			}
+			doubts |= found
 		}
 		return doubts, nil
 	})
@@ -183,19 +187,33 @@ func (p *Parts) imagesOf(l located) (images []located) {
 	return images
 }
 
-func (p *Parts) examine(w *call.Watch, s located) Doubts {
-	doubts := NoDoubts
+func (p *Parts) examine(w *call.Watch, s located) (Doubts, error) {
+	doubts, caller := NoDoubts, p.checker.sys.Caller
+	a, b := model.ID(s.A+1), model.ID(s.B+1)
 	first, second := p.checker.sys.Value(s.A, s.x), p.checker.sys.Value(s.B, s.y)
 	for _, i := range s.properties {
-		p.checker.sys.Caller.Usage.Evaluations++
-		part, holds := p.of[i], false
-		where := func() call.Site { return siteOf(&p.checker.Properties[i].Property) }
-		w.Call(where, func() { holds = part.Holds(model.ID(s.A+1), first, model.ID(s.B+1), second) })
-		if !holds {
+		caller.Usage.Evaluations++
+		part, property := p.of[i], &p.checker.Properties[i].Property
+		where := func() call.Site { return siteOf(property) }
+		holds := func(x, y any) (holds bool) {
+			w.Call(where, func() { holds = part.Holds(a, x, b, y) })
+			return holds
+		}
+		if !holds(first, second) { // the property is then evaluated as a whole
 			doubts |= doubtOf(i)
+			continue
+		}
+		if !caller.Prober.IsDue(property.Name, false) {
+			continue
+		}
+		err := caller.Prober.Check(where, nil, func() (bool, error) {
+			return holds(caller.Prober.State(a, first), caller.Prober.State(b, second)), nil
+		})
+		if err != nil {
+			return 0, err
 		}
 	}
-	return doubts
+	return doubts, nil
 }
 
 // EvaluateGiven is EvaluateStep. If isCleared is set, the part of the property must hold there.
