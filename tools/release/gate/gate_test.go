@@ -41,8 +41,7 @@ type facts map[string]string
 
 // aspect is something that users rely on.
 type aspect struct {
-	name  string
-	needs string // a package that early releases do not have; can be empty
+	name string
 
 	// store writes files to the folder of the subject. It can be nil.
 	store func(s subject)
@@ -65,38 +64,38 @@ var aspects = []aspect{
 	{name: "checkpoints", store: storeCheckpoints, observe: observeCheckpoints},
 	{name: "traces", store: storeTraces, observe: observeTraces},
 	{name: "itf", isCopied: true, observe: observeITF},
-	nodesAspect("nodes", ""),
-	nodesAspect("named-nodes", "runner/access.go", "--cluster", "blue"),
+	nodesAspect("nodes"),
+	nodesAspect("named-nodes", "--cluster", "blue"),
 	{name: "named-store", isCopied: true, observe: func(s subject, _ facts) facts { return observeStore(s, "--cluster", "store") }},
-	{name: "journals", needs: "runner/journal.go", store: storeJournals, observe: func(s subject, _ facts) facts { return observeStore(s) }},
+	{name: "journals", store: storeJournals, observe: func(s subject, _ facts) facts { return observeStore(s) }},
 	{name: "large-store", isCopied: true, observe: observeLargeStore},
-	packetsAspect("packets", "runner/peers.go"),
-	packetsAspect("named-packets", "runner/access.go", "--cluster", "blue"),
-	{name: "monitoring", needs: "runner/monitor.go", observe: observeMonitoring},
+	packetsAspect("packets"),
+	packetsAspect("named-packets", "--cluster", "blue"),
+	{name: "monitoring", observe: observeMonitoring},
 	{name: "tests", store: storeTests, observe: observeTests},
-	{name: "live", needs: "live", store: storeLive, observe: observeLive},
-	{name: "service", needs: "service", store: storeService, observe: observeService},
-	{name: "counts", needs: "model/countdown.go", store: storeCounts, observe: observeCounts},
-	{name: "shifted", needs: "model/counter.go", store: storeShifted, observe: observeShifted},
+	{name: "live", store: storeLive, observe: observeLive},
+	{name: "service", store: storeService, observe: observeService},
+	{name: "counts", store: storeCounts, observe: observeCounts},
+	{name: "shifted", store: storeShifted, observe: observeShifted},
 	{name: "choices", isCopied: true, observe: observeChoices},
 	keptAspect("kept-fakes", "fakes", goTest),
 	keptAspect("kept-pgdb", "pg", goTest),
 	keptAspect("kept-redisdb", "redis", goTest),
 	keptAspect("kept-sqldb", "sqlite", goTest),
 	keptAspect("races", "races", caulkCheck),
-	keptAspect("clusters", "clusters", caulkCheck).needing("sim"),
+	keptAspect("clusters", "clusters", caulkCheck),
 	{name: "early-clusters", isCopied: true, observe: keptAspect("", "clusters", caulkCheck).observe},
-	keptAspect("rafts", "rafts", caulkCheck).needing("sim"),
-	keptAspect("faults", "faults", caulkCheck).needing("sim/faults.go"),
-	keptAspect("overhttp", "overhttp", caulkCheck).needing("sim"),
-	keptAspect("isolated", "isolated", caulkCheck).needing("sim/faults.go"),
+	keptAspect("rafts", "rafts", caulkCheck),
+	keptAspect("faults", "faults", caulkCheck),
+	keptAspect("overhttp", "overhttp", caulkCheck),
+	keptAspect("isolated", "isolated", caulkCheck),
 }
 
 // TestUpgradeGate has a subtest for each release and aspect, such as 02006a8/paths.
 func TestUpgradeGate(t *testing.T) {
 	longtest.Require(t)
 	v := newVersion(t, *checkout)
-	withoutFiles := map[string]facts{} // these observations are the same for every release
+	observed := map[string]facts{} // by aspect and stored files, which are often the same in several releases
 	for _, record := range glob(t, releases, "*") {
 		t.Run(filepath.Base(record), func(t *testing.T) {
 			if filepath.Base(record) != unreleased {
@@ -106,14 +105,11 @@ func TestUpgradeGate(t *testing.T) {
 				name := strings.TrimSuffix(filepath.Base(file), ".txt")
 				a := aspects[slices.IndexFunc(aspects, func(a aspect) bool { return a.name == name })]
 				t.Run(name, func(t *testing.T) {
-					found := withoutFiles[name]
-					if found == nil {
-						found = a.observe(v.in(t, a.folder(record)), a.recorded(t))
+					key := name + " " + folderDigest(t, a.folder(record))
+					if observed[key] == nil {
+						observed[key] = a.observe(v.in(t, a.folder(record)), a.recorded(t))
 					}
-					if a.folder(record) == "" {
-						withoutFiles[name] = found
-					}
-					report(t, record, name, readFacts(t, file).changes(found))
+					report(t, record, name, readFacts(t, file).changes(observed[key]))
 				})
 			}
 		})
@@ -131,7 +127,8 @@ func TestRecord(t *testing.T) {
 	t.Run("api", func(t *testing.T) { v.in(t, "").recordAPI(record) })
 	for _, a := range aspects {
 		file := filepath.Join(record, "facts", a.name+".txt")
-		if exists(file) || !exists(filepath.Join(v.source, a.needs)) || a.isCopied && !exists(a.folder(record)) {
+		isAbsent := a.isCopied && !exists(a.folder(record))
+		if isAbsent || exists(file) {
 			continue
 		}
 		t.Run(a.name, func(t *testing.T) {
@@ -149,11 +146,6 @@ func TestRecord(t *testing.T) {
 	}
 }
 
-func (a aspect) needing(pkg string) aspect {
-	a.needs = pkg
-	return a
-}
-
 // recorded returns the aspect's facts of all releases.
 func (a aspect) recorded(t *testing.T) facts {
 	all := facts{}
@@ -169,6 +161,21 @@ func (a aspect) folder(record string) string {
 		return ""
 	}
 	return filepath.Join(record, a.name)
+}
+
+// folderDigest returns a hash of the names and contents of the files below a folder, or "" for no folder.
+func folderDigest(t *testing.T, dir string) string {
+	if dir == "" {
+		return ""
+	}
+	files := facts{}
+	check(t, fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			files[name] = digest(read(t, filepath.Join(dir, name)))
+		}
+		return err
+	}))
+	return digest(files.String())
 }
 
 // report fails the test unless the changes are exactly the exceptions for an aspect of a release.

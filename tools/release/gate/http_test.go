@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -163,9 +162,7 @@ var metricType = regexp.MustCompile(`(?m)^# TYPE (\w+) (\w+)$`)
 func observeMonitoring(s subject, _ facts) facts {
 	node := s.node(s.sockets(), 0, "mark7", "1h")
 	found := node.answers("GET /healthz")
-	if exists(filepath.Join(s.source, "runner", "requests.go")) {
-		maps.Copy(found, s.node(s.sockets(), 0, "raft", "1h").answers("GET /readyz"))
-	}
+	maps.Copy(found, s.node(s.sockets(), 0, "raft", "1h").answers("GET /readyz"))
 	_, metrics := node.ask("GET /metrics")
 	for _, m := range metricType.FindAllStringSubmatch(metrics, -1) {
 		found[m[1]] = m[2]
@@ -189,9 +186,9 @@ func (s server) answers(requests ...string) facts {
 const storedKeys = 10
 
 // nodesAspect is the data of nodes that have some further flags.
-func nodesAspect(name, needs string, flags ...string) aspect {
+func nodesAspect(name string, flags ...string) aspect {
 	return aspect{
-		name: name, needs: needs,
+		name:    name,
 		store:   func(s subject) { storeNodes(s, flags) },
 		observe: func(s subject, _ facts) facts { return observeNodes(s, flags) },
 	}

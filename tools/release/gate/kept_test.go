@@ -12,7 +12,7 @@ import (
 // Each test there is violated, and needs one kind of move for that. run runs the tests of a folder.
 func keptAspect(name, pkg string, run func(s subject, args ...string) result) aspect {
 	return aspect{
-		name: name, needs: "service/httpfake",
+		name: name,
 		store: func(s subject) {
 			user := s.keptUser(pkg)
 			r := run(user, "-vet=off", ".", "-caulk.keep")
@@ -20,10 +20,11 @@ func keptAspect(name, pkg string, run func(s subject, args ...string) result) as
 				s.t.Fatalf("no path is kept:\n%s%s", r.stdout, r.stderr)
 			}
 			check(s.t, os.CopyFS(s.dir, os.DirFS(user.keptFolder())))
+			check(s.t, os.RemoveAll(user.keptFolder()))
 		},
 		observe: func(s subject, _ facts) facts {
 			user := s.keptUser(pkg)
-			check(s.t, os.CopyFS(user.keptFolder(), os.DirFS(s.dir)))
+			s.lend(user.keptFolder())
 			return s.keptFailures(run(user, "-vet=off", "-json", "."))
 		},
 	}
@@ -37,12 +38,7 @@ func caulkCheck(s subject, args ...string) result { return s.caulk("check", args
 
 // keptUser returns the version in a package of a copy of testdata/kept, which can import all its modules.
 func (s subject) keptUser(pkg string) subject {
-	u := s.in(s.t, "testdata/kept")
-	args := []string{"work", "init", "."}
-	for _, dir := range s.modules() {
-		args = append(args, filepath.Join(s.source, dir))
-	}
-	u.goCommand(args...)
+	u := s.workspace("kept", s.modules()...)
 	u.dir = filepath.Join(u.dir, pkg)
 	return u
 }

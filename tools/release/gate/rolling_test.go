@@ -15,10 +15,10 @@ import (
 
 // packetsAspect records a packet that agent 1 of a store sends to agent 2. Later versions must send
 // the same, and accept it. So nodes can be upgraded one at a time.
-func packetsAspect(name, needs string, flags ...string) aspect {
+func packetsAspect(name string, flags ...string) aspect {
 	const file = "packet"
 	return aspect{
-		name: name, needs: needs,
+		name: name,
 		store: func(s subject) {
 			packet := s.in(s.t, "").firstPacket(flags)
 			check(s.t, os.WriteFile(filepath.Join(s.dir, file), packet, 0o644))
@@ -122,7 +122,7 @@ func upgradeNodes(t *testing.T, old, now subject) {
 		restart(i, now)
 		put(i)
 	}
-	restart(0, old) // data without a name can go back
+	restart(0, old) // a node can go back
 	nodes[1].kill()
 	for k := 1; k <= puts; k++ {
 		_, answer := nodes[2*(k%2)].ask(fmt.Sprint("GET /get?key=k", k))
@@ -134,19 +134,5 @@ func upgradeNodes(t *testing.T, old, now subject) {
 	nodes[2].kill()
 	if r := now.caulk("validate trace"); r.status != 0 {
 		t.Errorf("the traces are %s", r.refusal())
-	}
-
-	// A release that does not know names must refuse what has one.
-	if exists(filepath.Join(old.source, "runner", "access.go")) {
-		return
-	}
-	named := now.in(t, "")
-	packet := named.firstPacket([]string{"--cluster", "blue"})
-	restart(1, old)
-	if status, answer := (server{t: t, url: "http://" + sockets.peers[1]}).ask("POST / " + string(packet)); !strings.Contains(answer, "its format is") {
-		t.Errorf("a packet with a name is answered by %d %s", status, answer)
-	}
-	if r := old.caulk("node mark7 --id 1 --lifeline --data", filepath.Join(named.dir, "mark7", "data-1")); !strings.Contains(r.stderr, "use a later one") {
-		t.Errorf("for data with a name, the release is %s", r.refusal())
 	}
 }

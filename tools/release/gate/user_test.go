@@ -2,25 +2,19 @@ package gate
 
 import (
 	"maps"
-	"os"
 	"path/filepath"
 	"strings"
 )
 
 // user returns the version in a copy of testdata/user, a module that imports it. The programs there
 // stand for those of users: stored files belong to them, so they never change.
-func (s subject) user() subject {
-	u := s.in(s.t, "testdata/user")
-	u.goCommand("mod", "init", "example.org/user")
-	u.goCommand("work", "init", ".", s.source)
-	return u
-}
+func (s subject) user() subject { return s.workspace("user", ".") }
 
 // runGenerated runs the stored tests, which caulk test has generated, in a package of the user's
 // module. It returns where each fails.
 func (s subject) runGenerated(user subject, pkg string) facts {
 	dir := filepath.Join(user.dir, pkg)
-	check(s.t, os.CopyFS(dir, os.DirFS(s.dir)))
+	s.lend(dir)
 	r := user.run("go", "-C", dir, "test", "-vet=off")
 	tests := strings.Split(r.stdout, "--- FAIL: ")[1:]
 	if len(tests) == 0 {
@@ -90,9 +84,9 @@ func storeCounts(s subject) {
 // observeCounts runs scenarios that state counts.
 func observeCounts(s subject, _ facts) facts {
 	user := s.user()
-	check(s.t, os.CopyFS(filepath.Join(user.dir, "counts"), os.DirFS(s.dir)))
+	s.lend(filepath.Join(user.dir, "counts"))
 	found := facts{}
-	for name, test := range s.tests(goTest(user, "-vet=off", "-json", "./counts")) {
+	for name, test := range s.tests(goTest(user, "-vet=off", "-count=1", "-json", "./counts")) {
 		found[name] = "passes"
 		if test.action != "pass" {
 			found[name] = refused + test.action

@@ -17,12 +17,14 @@ import (
 type version struct {
 	source string                 // the folder of the repository
 	build  func() (string, error) // builds its command line once, and returns the file
+	work   string                 // a folder that lasts as long as the version
 }
 
 func newVersion(t *testing.T, source string) version {
 	source = absolute(t, source)
-	file := filepath.Join(t.TempDir(), "caulk.exe")
-	return version{source, sync.OnceValues(func() (string, error) {
+	work := t.TempDir()
+	file := filepath.Join(work, "caulk.exe")
+	return version{source: source, work: work, build: sync.OnceValues(func() (string, error) {
 		out, err := exec.Command("go", "-C", source, "build", "-o", file, "./cmd/caulk").CombinedOutput()
 		if err != nil {
 			return "", fmt.Errorf("building the command: %w\n%s", err, out)
@@ -45,6 +47,34 @@ func (v version) in(t *testing.T, original string) subject {
 		check(t, os.CopyFS(s.dir, os.DirFS(original)))
 	}
 	return s
+}
+
+// workspace returns the version in its copy of a module in testdata, which imports some of its modules.
+// All tests share the copy, because the go command would compile the module again in another folder.
+func (s subject) workspace(name string, modules ...string) subject {
+	s.dir = filepath.Join(s.work, name)
+	if exists(s.dir) {
+		return s
+	}
+	check(s.t, os.CopyFS(s.dir, os.DirFS(filepath.Join("testdata", name))))
+	args := []string{"work", "init", "."}
+	for _, dir := range modules {
+		args = append(args, filepath.Join(s.source, dir))
+	}
+	s.goCommand(args...)
+	return s
+}
+
+// lend copies the subject's files into a folder of a workspace, until the test ends.
+func (s subject) lend(dir string) {
+	check(s.t, os.CopyFS(dir, os.DirFS(s.dir)))
+	entries, err := os.ReadDir(s.dir)
+	check(s.t, err)
+	s.t.Cleanup(func() {
+		for _, e := range entries {
+			check(s.t, os.RemoveAll(filepath.Join(dir, e.Name())))
+		}
+	})
 }
 
 // program returns the file of the command line.
