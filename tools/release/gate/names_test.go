@@ -22,7 +22,7 @@ func observeCommands(s subject, recorded facts) facts {
 	found := facts{}
 	for _, c := range commandInHelp.FindAllStringSubmatch(s.mustCaulk("--help").stdout, -1) {
 		found[c[1]] = accepted
-		for _, f := range flagInHelp.FindAllStringSubmatch(s.mustCaulk(c[1]+" --help").stdout, -1) {
+		for _, f := range flagInHelp.FindAllStringSubmatch(s.mustCaulk(c[1]+" --help all").stdout, -1) {
 			if f[2] != "" {
 				found[c[1]+" "+f[1]+" VALUE"] = accepted
 			}
@@ -30,6 +30,9 @@ func observeCommands(s subject, recorded facts) facts {
 				found[c[1]+" "+f[1]] = accepted
 			}
 		}
+	}
+	if len(found) < len(recorded)/2 {
+		s.t.Errorf("the help has only %d of %d commands and flags, so the next record would lack the new ones", len(found), len(recorded))
 	}
 	for usage := range recorded {
 		if found[usage] != "" {
@@ -51,7 +54,7 @@ func observeCommands(s subject, recorded facts) facts {
 
 func (s subject) algorithms() []string {
 	var names []string
-	for _, line := range lines(s.mustCaulk("algos").stdout) {
+	for _, line := range lines(s.mustCaulk("algos --all").stdout) {
 		names = append(names, strings.Fields(line)[0])
 	}
 	return names
