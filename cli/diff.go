@@ -12,7 +12,6 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // diffCommand compares two algorithms.
@@ -23,6 +22,8 @@ func diffCommand() *command.Command {
 		ArgsUsage: "OLDER NEWER",
 		Description: `Explores both algorithms in the same setting, past violations, and compares the unhandled messages, the pairs of agent state and message that occur in only one of them, and the verdict on each property. If the newer algorithm breaks something, the report shows the shortest path to it. The last line says whether anything broke. Both algorithms must accept all flags.
 
+With --effort, it answers whether a bug of OLDER is fixed: it proves NEWER in small settings in which OLDER still fails. For one algorithm with two values of a parameter, name it twice, and add --newer-param.
+
 Exit status:
 
   0  nothing broke in the explored states
@@ -30,15 +31,17 @@ Exit status:
      or panic
   2  bad usage
   3  a limit or an interrupt ended the search of the older algorithm, or
-     that of the newer one before it broke anything`,
+     that of the newer one before it broke anything; with --effort, also
+     if the older one has no violation`,
 		Details: `States are compared by their labels, so agents need a Label method. Without one, states are numbered in order of discovery, which differs between variants.
 
 In the diagram, new errors are red, fixed errors green, other additions blue and other removals gray. Dashed parts exist only in the older algorithm.`,
-		Flags: slices.Concat(command.Without(flags.System(), "algo"), flags.Faults(), flags.Bounds(),
+		Flags: slices.Concat(command.Without(flags.System(), "algo"), []command.Flag{flags.NewerParam()}, flags.Faults(),
+			[]command.Flag{flags.Effort(), flags.Shift()}, command.Only(flags.Order(), "seed"), flags.Bounds(),
 			command.Without(diagramFlags(), "graph", "sequence"), []command.Flag{
 				{Name: "json", Category: outputCategory, Value: "FILE", Doc: "the comparison as JSON"},
 			}, command.Without(reportFlags(), "json", "verbose")),
-		Common: []string{"agents", "param", "network", "faults", "wipe", "svg", "json"},
+		Common: []string{"agents", "param", "newer-param", "faults", "wipe", "effort", "svg", "json"},
 		Action: diff,
 	}
 }
@@ -47,8 +50,15 @@ func diff(c *command.Call) (err error) {
 	var variants [2]report.Variant
 	var options explorer.Options // the same for both, but checked against each
 	for i, name := range c.Args {
-		variants[i].System = flags.ReadSystemOf(c, name, trace.Setting{})
+		variants[i].System = flags.ReadVariant(c, name, i == 1)
 		options = flags.ReadSearch(c, variants[i].System)
+	}
+	options.Shift = c.Bool("shift")
+	if options.Effort > 0 {
+		return diffTwins(c, variants[0].System, variants[1].System, options)
+	}
+	if options.Shift {
+		c.Check(command.Hintf("add --effort", "--shift: a comparison of all states cannot fold them"))
 	}
 	options.KeepGoing, options.Cover, options.NoReduction = true, true, true
 	options.Graph = explorer.LabelGraph // the report then has all unhandled messages, however large the system is

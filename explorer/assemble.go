@@ -92,7 +92,7 @@ const boundOfHalt = "halt"
 
 // addAssumptions adds what the verdict rests on.
 func (r *reporter) addAssumptions(report *Report) {
-	report.Assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.uncheckedStarts(), r.absentRoles())
+	report.Assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.absentRoles())
 	if r.Left == 0 && r.opts.Search != Random && r.Panic == nil && r.worst() < 0 {
 		report.Assumptions = append(report.Assumptions, r.diskAssumptions()...)
 	}

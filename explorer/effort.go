@@ -25,6 +25,8 @@ type spender struct {
 	sys      *model.System
 	opts     Options
 	work     search.Work
+	question effort.Question
+	changed  error // why the smaller settings only have lower budgets, or nil
 	started  time.Time
 	spent    search.Work // by the searches that are over
 	reported time.Time   // the time of the last call of Options.Progress
@@ -38,6 +40,18 @@ type spender struct {
 
 // exploreWithEffort is Explore with an amount of work. spend is effort.Spend, except in tests that force a step.
 func exploreWithEffort(ctx context.Context, sys *model.System, o Options, work search.Work, spend func(effort.Question) (*effort.Answer, error)) (*Report, error) {
+	x, err := newSpender(ctx, sys, o, work)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := spend(x.question)
+	if err != nil {
+		return nil, err
+	}
+	return x.report(answer)
+}
+
+func newSpender(ctx context.Context, sys *model.System, o Options, work search.Work) (*spender, error) {
 	if err := checkEffort(o); err != nil {
 		return nil, err
 	}
@@ -45,22 +59,21 @@ func exploreWithEffort(ctx context.Context, sys *model.System, o Options, work s
 	if err != nil {
 		return nil, err
 	}
-	x := &spender{ctx: ctx, sys: sys, opts: o, work: work, started: time.Now(), reported: time.Now()}
-	x.gauge = pace.Start(int64(work), time.Duration(o.Effort)*usualTime, time.Now)
-	q := effort.Question{System: sys, Work: work, Schedule: effort.Schedule(), Seed: o.Seed, Symmetry: o.Symmetry, Shift: o.Shift, Search: x.search}
+	x := &spender{ctx: ctx, sys: sys, opts: o, work: work}
+	q := &x.question
+	*q = effort.Question{System: sys, Work: work, Schedule: effort.Schedule(), Seed: o.Seed, Symmetry: o.Symmetry, Shift: o.Shift, Search: x.search}
 	for _, p := range asked.Checker.Properties {
 		q.Properties = append(q.Properties, p.Property)
 	}
-	var changed error
-	q.Space, changed = smaller.New(sys, o.Algorithm, smaller.Sizes)
-	answer, err := spend(q)
-	if err != nil {
-		return nil, err
-	}
-	if changed != nil {
-		answer.Notes = append(answer.Notes, fmt.Sprintf("the smaller settings only have lower budgets, because %s", changed))
-	}
-	return x.report(answer)
+	q.Space, x.changed = smaller.New(sys, o.Algorithm, smaller.Sizes)
+	x.begin()
+	return x, nil
+}
+
+// begin starts the clocks, and the count of the work.
+func (x *spender) begin() {
+	x.started, x.reported, x.spent = time.Now(), time.Now(), 0
+	x.gauge = pace.Start(int64(x.work), time.Duration(x.opts.Effort)*usualTime, time.Now)
 }
 
 func checkEffort(o Options) error {

@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -89,6 +90,9 @@ func (x *spender) report(a *effort.Answer) (r *Report, err error) {
 		}
 	}
 	r.Notes = append(r.Notes, a.Notes...)
+	if x.changed != nil {
+		r.Notes = append(r.Notes, fmt.Sprintf("the smaller settings only have lower budgets, because %s", x.changed))
+	}
 	r.Seed, r.Walks = &x.opts.Seed, nil
 	r.Seconds = time.Since(x.started).Seconds()
 	r.StatesPerSecond = float64(r.States) / r.Seconds

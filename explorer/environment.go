@@ -38,6 +38,16 @@ func assumptionsOf(sys *model.System) (assumptions []string) {
 	return assumptions
 }
 
+// assumedStops returns what the properties assume about infinite runs.
+func (r *reporter) assumedStops() (assumptions []string) {
+	for i := range r.Checker.Properties {
+		if p := &r.Checker.Properties[i]; p.Stop != nil && p.Stop.Name != "" {
+			assumptions = append(assumptions, fmt.Sprintf("%s (for %q)", p.Stop.Name, p.Name))
+		}
+	}
+	return assumptions
+}
+
 // uncheckedStarts returns an assumption for each refinement whose start lies in a real run, before the search begins.
 func (r *reporter) uncheckedStarts() (assumptions []string) {
 	for i := range r.Checker.Properties {

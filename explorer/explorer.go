@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
@@ -73,12 +74,7 @@ const (
 //
 // Explore can be called from several goroutines, if the agents permit that.
 func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) {
-	if o.HandlerTime <= 0 {
-		o.HandlerTime = call.DefaultLimit
-	}
-	if o.Workers <= 0 {
-		o.Workers = runtime.GOMAXPROCS(0)
-	}
+	o = withImplied(&sys, o.withDefaults())
 	if o.Effort != 0 {
 		return exploreWithEffort(ctx, &sys, o, effort.Unit*search.Work(o.Effort), effort.Spend)
 	}
@@ -104,6 +100,28 @@ func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) 
 		r.Notes = append(r.Notes, "the checkpoint is from an earlier version of caulk, and its states cannot be used: its setting was searched again from the start")
 	}
 	return r, err
+}
+
+func (o Options) withDefaults() Options {
+	if o.HandlerTime <= 0 {
+		o.HandlerTime = call.DefaultLimit
+	}
+	if o.Workers <= 0 {
+		o.Workers = runtime.GOMAXPROCS(0)
+	}
+	return o
+}
+
+// withImplied adds the properties that others imply, to a system and to the names that the options select.
+func withImplied(sys *model.System, o Options) Options {
+	sys.Properties = sys.AllProperties()
+	for _, p := range sys.Properties {
+		isImplied := func(name string) bool { return p.Stop != nil && strings.HasPrefix(p.Name, name+": ") }
+		if slices.ContainsFunc(o.Properties, isImplied) && !slices.Contains(o.Properties, p.Name) {
+			o.Properties = append(slices.Clone(o.Properties), p.Name)
+		}
+	}
+	return o
 }
 
 // prepare creates the search for the options.
@@ -141,7 +159,7 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 	if err != nil {
 		return nil, err
 	}
-	folder, err := folderOf(system, o)
+	folder, err := folderOf(system, checker, o)
 	if err != nil {
 		return nil, err
 	}

@@ -115,3 +115,8 @@ func ExploreWithFewShifts(ctx context.Context, sys model.System, o Options) (*Re
 	s.Shift.Budget = 0
 	return explore(s, o)
 }
+
+// ExploreTwinsWithWork is ExploreTwins with another amount of work.
+func ExploreTwinsWithWork(ctx context.Context, broken, fixed Twin, work int64) (*TwinsReport, error) {
+	return exploreTwins(ctx, broken, fixed, Options{Effort: 1, Workers: 1}.withDefaults(), search.Work(work))
+}

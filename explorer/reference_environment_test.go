@@ -122,7 +122,7 @@ func (w world) isEarly(s *model.System, id model.ID, o model.Outcome) bool {
 func (w world) classedMoves(s *model.System) (all []moved, moves []classed) {
 	all, postponed := w.movesAndPostponed(s)
 	for _, m := range all {
-		moves = append(moves, classed{to: m.next.key(s), classes: classesOf(s, w, m)})
+		moves = append(moves, classed{to: m.next.key(s), classes: classesOf(s, w, m), made: &m})
 	}
 	for _, m := range postponed {
 		moves = append(moves, classed{to: w.key(s), postponed: classesOfMove(s, m)})

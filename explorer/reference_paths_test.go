@@ -195,6 +195,9 @@ func isLasso(s *model.System, p model.Property, v *explorer.Violation, states []
 	}
 	done := set{}
 	for i, m := range moves[from:] {
+		if p.Stop.Includes(m.Move, view{s: s, w: states[from+i]}, view{s: s, w: m.next}) {
+			return fmt.Errorf("move %d must stop", from+i+1)
+		}
 		done.addAll(classesOf(s, states[from+i], m))
 	}
 	if owed := owes(enabled, done); len(owed) > 0 {

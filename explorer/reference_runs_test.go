@@ -18,6 +18,13 @@ type runs struct {
 	numbers  map[string]int // by key
 	expanded []bool         // its moves are known
 	moves    [][]classed
+
+	stop *model.Stop // no loop has its moves; can be nil
+}
+
+// stops says whether a move of a state is in no loop.
+func (g *runs) stops(from int, m classed) bool {
+	return m.made != nil && g.stop.Includes(m.made.Move, view{s: g.s, w: g.worlds[from]}, view{s: g.s, w: m.made.next})
 }
 
 // classed is a move by where it leads and the fairness classes that it serves. What changes
@@ -25,6 +32,8 @@ type runs struct {
 type classed struct {
 	to      string
 	classes []string
+
+	made *moved // nil if the classes are postponed
 
 	postponed []string // instead of a move: the classes of a timer that waits for messages
 }
@@ -107,7 +116,9 @@ func (g *runs) closure(within []bool) [][]bool {
 	for i := range reach {
 		reach[i] = make([]bool, len(g.worlds))
 		for _, m := range g.moves[i] {
-			reach[i][g.numbers[m.to]] = within[i] && within[g.numbers[m.to]]
+			if !g.stops(i, m) {
+				reach[i][g.numbers[m.to]] = within[i] && within[g.numbers[m.to]]
+			}
 		}
 	}
 	for k := range reach {
@@ -163,8 +174,14 @@ func (g *runs) verdict(p model.Property) explorer.Verdict {
 			verdict = explorer.Incomplete
 		}
 	}
-	if g.mayStay(among, lack) {
+	loops := *g
+	loops.stop = p.Stop
+	if loops.mayStay(among, lack) {
 		return explorer.Violated
+	}
+	isWhole := !slices.Contains(g.expanded, false)
+	if verdict != explorer.Incomplete && p.Stop != nil && isWhole && !loops.mayStay(g.expanded, g.expanded) {
+		return explorer.Untested
 	}
 	if isExcused(g, p) {
 		return explorer.Untested
@@ -201,7 +218,7 @@ func (g *runs) mayStay(among, visiting []bool) bool {
 			seen[j], visits = true, visits || visiting[j]
 			moves = append(moves, g.moves[j])
 			for _, m := range g.moves[j] {
-				if component[g.numbers[m.to]] {
+				if component[g.numbers[m.to]] && !g.stops(j, m) {
 					done.addAll(m.classes)
 				}
 			}

@@ -14,7 +14,7 @@ import (
 )
 
 // folderOf returns the folder of a search. It is nil without Options.Shift.
-func folderOf(sys global.System, o Options) (*shift.Folder, error) {
+func folderOf(sys global.System, checker *property.Checker, o Options) (*shift.Folder, error) {
 	switch {
 	case !o.Shift:
 		return nil, nil
@@ -24,6 +24,8 @@ func folderOf(sys global.System, o Options) (*shift.Folder, error) {
 		return nil, errors.New("a search with shifts can use neither symmetry nor checkpoints")
 	case len(sys.Model.Fairness) > 0:
 		return nil, errors.New("the classes of the system's own fairness can depend on counters: use the default fairness, or search without shifts")
+	case checker.Any(func(p *property.Property) bool { return p.Stop != nil }):
+		return nil, errors.New("which moves must stop, or are fair steps of a specification, can depend on counters: search without shifts")
 	case sys.Model.Portable() != nil:
 		return nil, errors.New("the states of these agents are objects in memory, in which counters cannot be shifted: search without shifts")
 	}

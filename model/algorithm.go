@@ -98,6 +98,7 @@ func (a *Algorithm) System(c Config) (System, error) {
 			delete(s.Params, p.Name)
 		}
 	}
+	s.Properties = s.AllProperties()
 	if s.Starts == nil {
 		s.Starts = maps.Clone(a.Starts)
 	}

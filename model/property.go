@@ -51,7 +51,11 @@ type Property struct {
 	// Applies receives the state before the move.
 	Applies func(v View) bool
 
-	checkStart func(v View) error // see AtStart
+	// Stop is nil, except for some properties of infinite runs; see AssumingStop.
+	Stop *Stop
+
+	checkStart func(v View) error          // see AtStart
+	implied    func(p Property) []Property // see System.AllProperties
 }
 
 // Always returns a property that must hold in every reachable state. The check returns nil, or
@@ -215,6 +219,10 @@ func checkProperties(properties []Property) error {
 			return errors.New("a property needs a name")
 		case p.Kind == KindStep && p.CheckStep == nil, p.Kind != KindStep && p.Check == nil:
 			return fmt.Errorf("property %q has no check", p.Name)
+		case p.Stop != nil && !p.Kind.Liveness():
+			return fmt.Errorf("property %q is not about infinite runs, so it cannot assume that moves stop", p.Name)
+		case p.Stop != nil && p.Stop.Moves == nil:
+			return fmt.Errorf("the assumption of property %q needs a name and a function", p.Name)
 		case seen[p.Name]:
 			return fmt.Errorf("two properties are called %q", p.Name)
 		}

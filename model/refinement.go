@@ -2,6 +2,7 @@ package model
 
 import (
 	"reflect"
+	"slices"
 
 	"github.com/caulk-go/caulk/internal/refine"
 )
@@ -14,6 +15,10 @@ type Spec[A any] struct {
 	// Next calls step for each step that is possible in a state, with a name for reports and the state after it. It must be
 	// a pure function, and must not modify what its argument refers to.
 	Next func(a A, step func(name string, next A))
+
+	// Fair contains the names of the steps that are weakly fair (WF in TLA+): one with the name must be taken if, from some point on, one is
+	// always possible. For StronglyFair (SF), it is enough that one is possible again and again. A step that changes nothing does not count.
+	Fair, StronglyFair []string
 }
 
 // Refines returns the property that a system implements a specification (Martín Abadi and Leslie Lamport, "The Existence of
@@ -22,6 +27,9 @@ type Spec[A any] struct {
 //
 // This is a property of safety, of KindStep: a run need not take any step of the specification. But if no move at all
 // changes the result of the mapping, the property is untested.
+//
+// Each fair step of the specification implies another property, of infinite runs: every fair run of the system is fair to that step. Its
+// name is like "scheduling: lend is fair". It is untested if the step is never possible. See System.AllProperties.
 //
 // The mapping can read the agents and the observer. If it reads the messages in flight or the cuts, a search ends with an
 // error. The test of a service has no agents, and cannot use this property.
@@ -36,18 +44,45 @@ func Refines[A any](name string, spec Spec[A], mapping func(v View) A) Property 
 	machine := refine.New(reflect.TypeFor[A](), starts, func(a any, step func(string, any)) {
 		spec.Next(as[A](a), func(name string, next A) { step(name, next) })
 	})
-	return refinement(name, machine, func(v View) any { return mapping(v) })
+	mapped := func(v View) refine.State {
+		view := &withoutNetwork{View: v}
+		defer view.refuseMistake() // the mapping may recover
+		return machine.Encode(mapping(view))
+	}
+	p := refinement(name, machine, mapped)
+	weak, strong := slices.Clone(spec.Fair), slices.Clone(spec.StronglyFair)
+	if len(weak)+len(strong) > 0 {
+		p.implied = func(p Property) (implied []Property) {
+			for i, step := range slices.Concat(weak, strong) {
+				implied = append(implied, fairnessOf(p, machine, mapped, step, i >= len(weak)))
+			}
+			return implied
+		}
+	}
+	return p
+}
+
+// fairnessOf returns the property that every fair run is fair to a step of the specification of a refinement. A run that takes the step
+// again and again is. Any other run must get to a state in which the step is not possible, again and again; or, with strong fairness, stay in such states.
+func fairnessOf(refinement Property, spec *refine.Machine, mapped func(v View) refine.State, step string, isStrong bool) Property {
+	isPossible := func(v View) bool {
+		return (refinement.Applies == nil || refinement.Applies(v)) && spec.IsPossible(step, mapped(v))
+	}
+	isImpossible := func(v View) bool { return !isPossible(v) }
+	p := LeadsTo(refinement.Name+": "+step+" is fair", isPossible, isImpossible)
+	p.Doc = "The specification's step " + step + " is taken if it stays possible."
+	if isStrong {
+		p = EventuallyAlways(refinement.Name+": "+step+" is strongly fair", isImpossible).When(isPossible)
+		p.Doc = "The specification's step " + step + " is taken if it is possible again and again."
+	}
+	p.Stop = &Stop{Moves: func(_ Move, before, after View) bool { return spec.IsTaken(step, mapped(before), mapped(after)) }}
+	return p
 }
 
 // A property of KindStep skips the moves that change neither an agent nor the observer. That loses nothing here. The mapping
 // is evaluated at the start and after every other move, and reads only agents and the observer there. After a skipped move it
 // would read the same values, and so have the same result.
-func refinement(name string, spec *refine.Machine, mapping func(v View) any) Property {
-	mapped := func(v View) refine.State {
-		view := &withoutNetwork{View: v}
-		defer view.refuseMistake() // the mapping may recover
-		return spec.Encode(mapping(view))
-	}
+func refinement(name string, spec *refine.Machine, mapped func(v View) refine.State) Property {
 	p := EveryStep(name, func(before, after View) error {
 		if len(before.Population()) == 0 {
 			panic(refine.Misuse("model.Refines needs a system of agents: in the test of a service, use model.EveryStep"))

@@ -1,8 +1,10 @@
 package scenario
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"testing"
 	"time"
@@ -26,6 +28,18 @@ func timeLeft(t *testing.T) time.Duration {
 // searchTime returns the share of the time left that a search gets. A short search has a quick report.
 func searchTime(left time.Duration) time.Duration {
 	return left - max(left/10, min(left/2, reportTime))
+}
+
+// limited returns the context and the options for a search. left is the time until the deadline of go test; 0: there is none. It applies
+// if the options have no MaxTime, and limit is then their new MaxTime.
+func limited(t *testing.T, o explorer.Options, left time.Duration) (_ context.Context, _ explorer.Options, limit time.Duration, _ context.CancelFunc) {
+	o = withWarnings(o, os.Stderr, t.Name())
+	if o.MaxTime > 0 || left == 0 {
+		return t.Context(), o, 0, func() {}
+	}
+	o.MaxTime = searchTime(left)
+	ctx, cancel := context.WithTimeout(t.Context(), (o.MaxTime+left)/2) // what follows a search may overrun MaxTime by a fifth
+	return ctx, o, o.MaxTime, cancel
 }
 
 func hasLimit(o explorer.Options) bool {

@@ -18,10 +18,8 @@
 package scenario
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"os"
 	"reflect"
 	"strings"
 	"testing"
@@ -150,17 +148,10 @@ func Run(t *testing.T, cases []Case) {
 // check returns a description of the failure, or "". left is the time until the deadline of go test,
 // which applies if the case has no MaxTime; 0: no deadline.
 func check(t *testing.T, c Case, left time.Duration) string {
-	options := withWarnings(c.Options, os.Stderr, t.Name())
+	c.System.Properties = c.System.AllProperties()
+	ctx, options, limit, cancel := limited(t, c.Options, left)
+	defer cancel()
 	options.CheapLabels = options.CheapLabels || !c.Want.readsLabels()
-	ctx := t.Context()
-	var limit time.Duration
-	if options.MaxTime == 0 && left > 0 {
-		limit = searchTime(left)
-		options.MaxTime = limit
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, (limit+left)/2) // what follows a search may overrun MaxTime by a fifth
-		defer cancel()
-	}
 	report, err := explorer.Explore(ctx, c.System, options)
 	failure := mismatch(c.Want.current(&c.System, report), report, err)
 	if failure != "" && canDifferWhenStable(c, report) {
@@ -182,23 +173,28 @@ func check(t *testing.T, c Case, left time.Duration) string {
 	}
 	if failure == "" {
 		if report != nil {
-			t.Logf("%s, in %s%s%s", report.Verdict, printable.Plural(report.States, "state"), printable.Assuming(report.Assumptions), timeoutText(report))
-			if report.Halted > 0 {
-				t.Logf("An agent has halted in %s, and nothing was explored from there. Want.Halted can forbid that.", printable.Plural(report.Halted, "state"))
-			}
-			if report.Reduced {
-				t.Log("The search was reduced: it has left out the messages that their receivers ignore for ever.")
-			}
-			for _, line := range effortLines(report, &c.System) {
-				t.Log(printable.Line(line))
-			}
-			for _, note := range report.Notes {
-				t.Logf("Note: %s.", printable.Line(note))
-			}
+			logResult(t, report, &c.System)
 		}
 		return ""
 	}
 	return printable.Lines(describe(report, &c.System) + failure + "\n" + advice(&c.System, c.Options))
+}
+
+// logResult logs what a report without a failure has shown.
+func logResult(t *testing.T, report *explorer.Report, sys *model.System) {
+	t.Logf("%s, in %s%s%s", report.Verdict, printable.Plural(report.States, "state"), printable.Assuming(report.Assumptions), timeoutText(report))
+	if report.Halted > 0 {
+		t.Logf("An agent has halted in %s, and nothing was explored from there. Want.Halted can forbid that.", printable.Plural(report.Halted, "state"))
+	}
+	if report.Reduced {
+		t.Log("The search was reduced: it has left out the messages that their receivers ignore for ever.")
+	}
+	for _, line := range effortLines(report, sys) {
+		t.Log(printable.Line(line))
+	}
+	for _, note := range report.Notes {
+		t.Logf("Note: %s.", printable.Line(note))
+	}
 }
 
 // advice explains how to reproduce the failure on the command line. It is empty for a system

@@ -96,7 +96,9 @@ func (r Replayer) ReplayPossible(sys *model.System, p Path) (o Outcome, skipped 
 }
 
 func (r Replayer) replay(sys *model.System, p Path, skipped *[]string) (Outcome, error) {
-	s, err := stepper.New(sys, 0)
+	whole := *sys
+	whole.Properties = sys.AllProperties()
+	s, err := stepper.New(&whole, 0)
 	if err != nil {
 		return Outcome{}, err
 	}

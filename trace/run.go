@@ -73,6 +73,9 @@ func (o *Outcome) canRepeat(p model.Property, from int) (bool, error) {
 	if closed, err := o.leadsBack(p, from); !closed {
 		return false, err
 	}
+	if stops, err := o.mustStop(p, from); stops || err != nil {
+		return false, err
+	}
 	possible, pending, served := classes{}, map[model.FairnessClass]int{}, classes{}
 	states := max(1, len(o.Made)-from)
 	for n := from; n < from+states; n++ {
@@ -97,6 +100,18 @@ func (o *Outcome) canRepeat(p model.Property, from int) (bool, error) {
 		}
 	}
 	return true, nil
+}
+
+// mustStop reports whether a property assumes that one of the moves from a state on stops.
+func (o *Outcome) mustStop(p model.Property, from int) (bool, error) {
+	return call.Guard(call.Site{What: "the assumption of the property"}, call.DefaultLimit, func() (bool, error) {
+		for n := from; n < len(o.Made); n++ {
+			if p.Stop.Includes(o.Made[n].Move, o.Stepper.View(o.State(n)), o.Stepper.View(o.State(n+1))) {
+				return true, nil
+			}
+		}
+		return false, nil
+	})
 }
 
 // classes is a set of fairness classes.

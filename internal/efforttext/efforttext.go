@@ -152,3 +152,26 @@ func Smaller(e *explorer.Effort) string {
 	}
 	return ", in the smaller setting " + smaller.Setting(e.Lowered).String()
 }
+
+// Twins says in one line whether a bug is fixed.
+func Twins(r *explorer.TwinsReport) string {
+	v := r.Broken.Violation
+	if v == nil {
+		return "nothing is known about a fix, because no path to a violation of the broken twin was found"
+	}
+	name := strconv.Quote(v.Property)
+	switch still := r.Fixed.Violation; {
+	case still != nil && still.Property == v.Property:
+		return name + " is not fixed: the fixed twin fails after " + printable.Plural(int64(still.Moves), "move")
+	case r.Fixed.Verdict == explorer.Violated:
+		return "the fixed twin violates another property than " + name
+	case r.Proof == nil:
+		return name + " is not proved to be fixed: no setting in which the broken twin fails was searched completely"
+	}
+	where := "in the whole setting"
+	if len(r.Proof.Lowered) > 0 {
+		where = "with " + smaller.Setting(r.Proof.Lowered).String()
+	}
+	return fmt.Sprintf("%s is fixed: holds %s, where the broken twin fails after %s%s",
+		name, where, printable.Plural(int64(r.Proof.BrokenMoves), "move"), printable.Assuming(r.Proof.Assumptions))
+}

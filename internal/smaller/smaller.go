@@ -148,6 +148,27 @@ func canSpend(sys *model.System, b model.Budget) bool {
 	return slices.ContainsFunc(model.Faults(), isAllowed) || b == model.Timeouts && slices.ContainsFunc(sys.Agents, timeouts.HasTimer)
 }
 
+// Axis is a value that can be lowered.
+type Axis struct {
+	Name       string
+	Least, Top int // Top is the value in the system; math.MaxInt for a budget that it does not have
+	IsBudget   bool
+}
+
+// Axes returns the values that can be lowered: first the agents and the parameters, then the budgets of faults, and last that of timeouts.
+func (s *Space) Axes() (axes []Axis) {
+	var last []Axis
+	for _, a := range s.axes {
+		axis := Axis{a.name, a.values[0], a.top, strings.HasPrefix(a.name, budgetPrefix)}
+		if a.name == timeoutsName {
+			last = append(last, axis)
+		} else {
+			axes = append(axes, axis)
+		}
+	}
+	return append(axes, last...)
+}
+
 // WithAllTimeouts returns the settings that do not lower the budget of timeouts.
 func (s *Space) WithAllTimeouts() *Space {
 	fewer := *s

@@ -76,12 +76,25 @@ func ReadAgents(c *command.Call, base *trace.Setting) *model.System {
 		base, traced.From = &traced, from
 	}
 	base = cmp.Or(base, &trace.Setting{})
-	return ReadSystemOf(c, cmp.Or(c.String("algo"), base.Algo), *base)
+	return readSystemOf(c, cmp.Or(c.String("algo"), base.Algo), *base)
 }
 
-// ReadSystemOf is ReadSystem for a named algorithm.
-func ReadSystemOf(c *command.Call, name string, base trace.Setting) *model.System {
-	sys, err := baseSystem(c, name, base)
+// NewerParam returns the flag for the parameters of the second of two algorithms.
+func NewerParam() command.Flag {
+	return command.Flag{Name: "newer-param", Category: systemCategory, Value: "KEY=VALUE", Repeatable: true, Doc: "a parameter of only the newer algorithm; repeatable"}
+}
+
+// ReadVariant is ReadSystem for one of two named algorithms.
+func ReadVariant(c *command.Call, name string, isNewer bool) *model.System {
+	if isNewer {
+		return readSystemOf(c, name, trace.Setting{}, "newer-param")
+	}
+	return readSystemOf(c, name, trace.Setting{})
+}
+
+// readSystemOf is ReadSystem for a named algorithm. The values of the overriding flags replace those of --param.
+func readSystemOf(c *command.Call, name string, base trace.Setting, overriding ...string) *model.System {
+	sys, err := baseSystem(c, name, base, overriding)
 	if !c.Check(err) {
 		return &sys
 	}
@@ -98,12 +111,12 @@ func ReadSystemOf(c *command.Call, name string, base trace.Setting) *model.Syste
 }
 
 // baseSystem makes the system of a setting, with --agents and --param.
-func baseSystem(c *command.Call, name string, base trace.Setting) (sys model.System, err error) {
+func baseSystem(c *command.Call, name string, base trace.Setting, overriding []string) (sys model.System, err error) {
 	algorithm, err := c.Algorithm(name)
 	if err != nil {
 		return sys, err
 	}
-	config := config(c, base, algorithm)
+	config := config(c, base, algorithm, overriding...)
 	if c.Err() != nil {
 		return sys, c.Err()
 	}
@@ -125,21 +138,23 @@ func baseSystem(c *command.Call, name string, base trace.Setting) (sys model.Sys
 	return sys, nil
 }
 
-func config(c *command.Call, base trace.Setting, algorithm *model.Algorithm) model.Config {
+func config(c *command.Call, base trace.Setting, algorithm *model.Algorithm, overriding ...string) model.Config {
 	if c.IsSet("param") && algorithm.Agents == 0 {
 		base.Agents = 0 // the new parameters determine the number
 	}
 	config := model.Config{Agents: Number(c, "agents", 1, math.MaxInt32, base.Agents), Params: map[string]int{}}
 	maps.Copy(config.Params, base.Params)
-	given := map[string]bool{}
-	eachPair(c, "param", "KEY=VALUE", nil, func(key, value string) error {
-		n, err := wholeNumber(value, math.MinInt32, math.MaxInt32)
-		if err == nil && given[key] {
-			return fmt.Errorf("%s is given twice", key)
-		}
-		config.Params[key], given[key] = int(n), true
-		return err
-	})
+	for _, flag := range append([]string{"param"}, overriding...) {
+		given := map[string]bool{}
+		eachPair(c, flag, "KEY=VALUE", nil, func(key, value string) error {
+			n, err := wholeNumber(value, math.MinInt32, math.MaxInt32)
+			if err == nil && given[key] {
+				return fmt.Errorf("%s is given twice", key)
+			}
+			config.Params[key], given[key] = int(n), true
+			return err
+		})
+	}
 	return config
 }
 

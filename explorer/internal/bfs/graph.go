@@ -114,18 +114,9 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 	if g.s.IsHalted(k) {
 		return moves
 	}
-	known := g.list(k, &g.moves)
-	var choosing map[local.MoveName]bool
-	for j := range g.moves.List {
-		m := &g.moves.List[j]
-		isIdleChoice := !m.Leaves && m.Chooses()
-		if isIdleChoice && choosing == nil {
-			choosing = choicesThatLeave(g.moves.List)
-		}
-		if m.Leaves || isIdleChoice && choosing[stepOf(m.Agent, m.Message, m.Effect)] {
-			moves = append(moves, fair.Move{To: g.number(g.moves.Next.At(j)), Classes: g.fairness.Of(m.Message, m.Agent, m.Transition)})
-		}
-	}
+	known := g.eachEdge(k, func(m *store.Move, next store.Key) {
+		moves = append(moves, fair.Move{To: g.number(next), Classes: g.fairness.Of(m.Message, m.Agent, m.Transition)})
+	})
 	if !known && g.Expanded(i) && !g.isTerminal(k) { // the layout can lack room for moves that are not possible
 		panic(Gap("a move of an expanded state is unknown"))
 	}
@@ -137,6 +128,30 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 		}
 	}
 	return moves
+}
+
+// eachEdge calls f for each move of a state that is an edge, and reports whether all moves are known.
+func (g *graph) eachEdge(k store.Key, f func(m *store.Move, next store.Key)) (known bool) {
+	known = g.list(k, &g.moves)
+	var choosing map[local.MoveName]bool
+	for j := range g.moves.List {
+		m := &g.moves.List[j]
+		isIdleChoice := !m.Leaves && m.Chooses()
+		if isIdleChoice && choosing == nil {
+			choosing = choicesThatLeave(g.moves.List)
+		}
+		if m.Leaves || isIdleChoice && choosing[stepOf(m.Agent, m.Message, m.Effect)] {
+			f(m, g.moves.Next.At(j))
+		}
+	}
+	return known
+}
+
+func (g *graph) Made(i uint32) (made []global.Move) {
+	g.eachEdge(g.numbers.At(i), func(m *store.Move, _ store.Key) {
+		made = append(made, global.Move{Agent: m.Agent, Message: m.Message, Transition: *m.Transition})
+	})
+	return made
 }
 
 // choicesThatLeave returns the steps with an alternative that leads to another state. All their alternatives are edges, because

@@ -63,8 +63,9 @@ func newReduction(s *search.Search, stable bool) *reduction {
 
 func needsOf(c *property.Checker) reduce.Needs {
 	return reduce.Needs{
-		Runs: c.Any(func(p *property.Property) bool { return p.Kind.Liveness() }),
-		Ends: c.Any((*property.Property).ByEnd),
+		Runs:  c.Any(func(p *property.Property) bool { return p.Kind.Liveness() }),
+		Ends:  c.Any((*property.Property).ByEnd),
+		Stops: c.Any(func(p *property.Property) bool { return p.Stop != nil }),
 	}
 }
 

@@ -30,6 +30,9 @@ type Question struct {
 	Symmetry   bool // the user has asked for it
 	Shift      bool // likewise
 
+	// Hints are paths that can lead to a violation. They are followed after the search AsAsked.
+	Hints []hunt.Script
+
 	// Search runs a task with the user's other options. It returns the search when it is over.
 	Search func(Task) (*search.Search, error)
 }
@@ -141,12 +144,17 @@ type effort struct {
 // errDone ends the steps early.
 var errDone = errors.New("the effort has its answer, or no time left")
 
-// Spend answers a question. It returns an error if a search of the system itself does.
-func Spend(q Question) (*Answer, error) {
+func newEffort(q Question) *effort {
 	e := &effort{Question: q, canUseSymmetry: canUseSymmetry(&q)}
 	e.Witnesses, e.Tested, e.Proved = map[string]*search.Search{}, map[string]int64{}, map[string]bool{}
 	e.Refuted = map[string]bool{}
 	e.SampledRuns, e.Stalls, e.AwaitsAtHalt = map[string]int64{}, map[string]*search.Search{}, map[string]bool{}
+	return e
+}
+
+// Spend answers a question. It returns an error if a search of the system itself does.
+func Spend(q Question) (*Answer, error) {
+	e := newEffort(q)
 	for _, turn := range q.Schedule {
 		e.step = steps[turn.Step].name
 		err := steps[turn.Step].run(e, max(1, search.Work(turn.Share*float64(e.Work-e.Spent))))
@@ -186,7 +194,12 @@ func (e *effort) run(t Task) (*search.Search, error) {
 
 func (e *effort) searchAsAsked(work search.Work) error {
 	s, err := e.run(Task{System: e.System, Properties: e.Properties, Work: work, Symmetry: e.Symmetry})
-	return e.learnBreadthFirst(s, err)
+	err = e.learnBreadthFirst(s, err)
+	for i := 0; i < len(e.Hints) && err == nil; i++ {
+		e.step = "a path of the other twin"
+		err = e.confirm(e.Hints[i])
+	}
+	return err
 }
 
 func (e *effort) searchAgain(work search.Work) error {

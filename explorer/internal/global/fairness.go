@@ -107,7 +107,7 @@ func (f *Fairness) classes(s System, w *call.Watch, m Move, byDefault any) (numb
 	var classes []model.FairnessClass
 	var move model.Move
 	if len(s.Model.Fairness) > 0 {
-		move = s.modelMove(m)
+		move = s.ModelMove(m)
 	}
 	where := func() call.Site { return call.Site{What: "the fairness class of " + move.Name()} }
 	if panicked := w.Call(where, func() { classes = s.Model.FairnessClasses(move, byDefault) }); panicked != nil {

@@ -66,14 +66,14 @@ func (l *Labels) Move(m Move) string {
 	key := m.Name()
 	label, ok := l.moves[key]
 	if !ok {
-		label = l.sys.modelMove(m).Label()
+		label = l.sys.ModelMove(m).Label()
 		l.moves[key] = label
 	}
 	return label
 }
 
-// modelMove converts a move to a model.Move.
-func (s System) modelMove(m Move) model.Move {
+// ModelMove converts a move to a model.Move.
+func (s System) ModelMove(m Move) model.Move {
 	self := model.ID(m.Agent + 1)
 	move := model.Move{Kind: m.Kind, Action: m.Action, Choice: m.Choice, From: self, To: self}
 	if m.Message >= 0 {
@@ -85,7 +85,7 @@ func (s System) modelMove(m Move) model.Move {
 
 // Step converts a move to a step of a path, without the label of the next state.
 func (l *Labels) Step(m Move) trace.Step {
-	move := l.sys.modelMove(m)
+	move := l.sys.ModelMove(m)
 	step := trace.Step{Move: move.Name(), Label: l.Move(m), From: move.From, To: move.To}
 	if m.Message >= 0 {
 		step.Body = canonical.Format(move.Body)

@@ -130,7 +130,7 @@ func (t *trial) graphOf(nodes []*visited, isOutgrown func(global.Move) bool, tar
 			next.Set(node.State)
 			t.step(&next, m)
 			to, isInside := target(n, &next)
-			if !isInside {
+			if !isInside || t.Checker.MustStop(t.goal.index, &node.State, m) {
 				to = len(nodes)
 			}
 			edges = append(edges, fair.Move{To: uint32(to), Classes: classesOf(m)})

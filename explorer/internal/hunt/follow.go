@@ -17,6 +17,9 @@ type Script struct {
 	lasso    *property.Lasso // nil for a finite path
 }
 
+// Len returns the number of moves.
+func (s Script) Len() int { return len(s.cues) }
+
 // cue names a move.
 type cue struct {
 	kind   model.MoveKind

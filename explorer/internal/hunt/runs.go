@@ -28,7 +28,7 @@ type fairRuns struct {
 type goal struct {
 	*property.Property
 	index       int  // in the checker
-	isSuspected bool // it has a stall, and needs no other
+	isSuspected bool // it has a stall already, or assumes that moves stop which its fair runs can make
 
 	// patience is the number of fair moves after which a run counts as stuck. It grows if a longer run reaches the goal after all.
 	patience int
@@ -43,7 +43,7 @@ func newFairRuns(h *hunter, o Options) (*fairRuns, error) {
 	for i := range h.Checker.Properties {
 		if p := &h.Checker.Properties[i]; p.Kind.Liveness() {
 			agents := len(h.Sys.Agents)
-			r.goals = append(r.goals, &goal{Property: p, index: i, isSuspected: o.Suspected[p.Name], patience: leastPatience + 8*agents*agents})
+			r.goals = append(r.goals, &goal{Property: p, index: i, isSuspected: o.Suspected[p.Name] || p.Stop != nil, patience: leastPatience + 8*agents*agents})
 		}
 	}
 	if r.goals == nil {

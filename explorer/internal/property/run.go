@@ -1,6 +1,7 @@
 package property
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -80,6 +81,9 @@ type Graph interface {
 	Answer(property int, i uint32) Answer
 	IsHalted(i uint32) bool
 
+	// Made returns the moves of the system for the result of Moves, except for postponed classes, which come last.
+	Made(i uint32) []global.Move
+
 	// Path converts steps from a start state to moves.
 	Path(start uint32, steps []fair.Step) (global.Path, error)
 }
@@ -100,7 +104,7 @@ func (c *Checker) CheckRuns(ctx context.Context, graph func(*global.Fairness) Gr
 			}
 			g = graph(fairness)
 		}
-		if g.States() > fair.MaxStates {
+		if g.States() > fair.MaxStates || (p.Stop != nil && g.States() > fair.MaxStates/2-1) {
 			return fmt.Sprintf("properties of infinite runs are not evaluated: the limit is %d states", fair.MaxStates), nil
 		}
 		if err := c.checkRun(ctx, i, g); err != nil {
@@ -132,25 +136,35 @@ func (c *Checker) checkRun(ctx context.Context, i int, g Graph) error {
 	}
 	p.AwaitsAtHalt = r.Verdict == fair.Violated
 	p.Undecided = r.Verdict != fair.Holds
-	return nil
+	if p.Undecided {
+		return nil
+	}
+	return c.checkStopCanHold(ctx, i, g)
 }
 
 // judgeRuns checks a property on a graph. The goal counts as reached in the states for which isExcused returns true.
 func (c *Checker) judgeRuns(ctx context.Context, i int, g Graph, isExcused func(n uint32) bool) (r fair.Result, err error) {
-	goal := func(n uint32) bool { return c.Properties[i].Meets(g.Answer(i, n)) || isExcused(n) }
+	p := &c.Properties[i]
+	var runs fair.Graph = g
+	goal := func(n uint32) bool { return p.Meets(g.Answer(i, n)) || isExcused(n) }
+	from := func(n uint32) bool { a := g.Answer(i, n); return a == Holds || a == Fails }
+	if p.Stop != nil {
+		stopping := c.stopping(i, g)
+		runs, goal, from = stopping, stopping.Lift(goal, true), stopping.Lift(from, false)
+		defer func() { r.Lasso = stopping.Lower(r.Lasso) }()
+	}
 	err = c.sys.Caller.Watched(func() (err error) {
-		switch c.Properties[i].Kind {
+		switch p.Kind {
 		case model.KindEventually:
-			r, err = fair.Eventually(ctx, g, goal)
+			r, err = fair.Eventually(ctx, runs, goal)
 		case model.KindEventuallyAlways:
-			r, err = fair.EventuallyAlways(ctx, g, goal)
+			r, err = fair.EventuallyAlways(ctx, runs, goal)
 		default:
-			from := func(n uint32) bool { a := g.Answer(i, n); return a == Holds || a == Fails }
-			r, err = fair.LeadsTo(ctx, g, from, goal)
+			r, err = fair.LeadsTo(ctx, runs, from, goal)
 		}
 		return err
 	})
-	return r, err
+	return r, cmp.Or(err, c.Err)
 }
 
 // Meets reports whether an answer means that a state satisfies the goal of a property of infinite runs.
@@ -163,9 +177,13 @@ func (p *Property) Meets(a Answer) bool {
 
 // lassoOf converts a lasso of package fair.
 func lassoOf(sys global.System, p *Property, g Graph, found fair.Lasso) (*Lasso, error) {
-	path, err := g.Path(found.Start, slices.Concat(found.Prefix, found.Loop))
+	steps := slices.Concat(found.Prefix, found.Loop)
+	path, err := g.Path(found.Start, steps)
 	if err != nil {
 		return nil, err
+	}
+	if p.Stop != nil {
+		path = exactPath(g, found.Start, steps)
 	}
 	var from *int
 	if len(found.Loop) > 0 {

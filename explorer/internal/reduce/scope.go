@@ -44,8 +44,9 @@ const (
 
 // Needs describes the properties of a search.
 type Needs struct {
-	Runs bool // one is about infinite runs
-	Ends bool // one must hold at the end
+	Runs  bool // one is about infinite runs
+	Ends  bool // one must hold at the end
+	Stops bool // one has a model.Stop
 }
 
 // ScopeOf returns the widest scope that preserves the verdicts of a system, and the lengths of the shortest finite paths.
@@ -64,6 +65,8 @@ func ScopeOf(sys *model.System, needs Needs) (scope Scope, why string) {
 		why = "they decide where the system has reached an end"
 	case needs.Runs && len(sys.Fairness) > 0:
 		why = "the system's own fairness can depend on them"
+	case needs.Stops:
+		why = "a property assumes that some moves stop, which can be theirs"
 	case needs.Runs:
 		return Absorbed, ""
 	default:

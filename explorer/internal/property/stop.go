@@ -1,0 +1,79 @@
+package property
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/fair"
+)
+
+// This file contains what is special about properties with a model.Stop.
+
+// MustStop reports whether a property assumes that a move from f stops. If user code fails, Err is set.
+func (c *Checker) MustStop(i int, f *global.State, m global.Move) bool {
+	p := &c.Properties[i]
+	if p.Stop == nil || c.Err != nil {
+		return false
+	}
+	c.sys.Caller.Usage.Evaluations++
+	next := c.sys.After(*f, m)
+	before, after, move := c.sys.View(f), c.sys.View(&next), c.sys.ModelMove(m)
+	stops, err := call.Within(c.sys.Caller, func(w *call.Watch) (stops bool, _ error) {
+		where := func() call.Site { return call.Site{What: fmt.Sprintf("the assumption of the property %q", p.Name)} }
+		if panicked := w.Call(where, func() { stops = p.Stop.Includes(move, w.View(before), w.View(after)) }); panicked != nil {
+			return false, panicked
+		}
+		return stops, nil
+	})
+	if err == nil && (before.Network || after.Network) {
+		err = fmt.Errorf("the assumption of the property %q reads the messages in flight: let it read only the move and the agents", p.Name)
+	}
+	c.Err = cmp.Or(c.Err, err)
+	return stops
+}
+
+// stopping returns a graph with only the runs that a property with a Stop is about.
+func (c *Checker) stopping(i int, g Graph) fair.Stopping {
+	var (
+		last  = -1 // the state whose moves are listed
+		state global.State
+		moves []global.Move
+	)
+	return fair.NewStopping(g, func(from uint32, move int) bool {
+		if int(from) != last {
+			last, state, moves = int(from), g.State(from), g.Made(from)
+		}
+		return c.MustStop(i, &state, moves[move])
+	})
+}
+
+// checkStopCanHold records if no fair run satisfies what a property assumes. It then holds, whatever its goal is.
+func (c *Checker) checkStopCanHold(ctx context.Context, i int, g Graph) error {
+	p := &c.Properties[i]
+	if p.Stop == nil || p.Stop.Name == "" {
+		return nil
+	}
+	var r fair.Result
+	err := c.sys.Caller.Watched(func() (err error) {
+		runs := c.stopping(i, g)
+		r, err = fair.Eventually(ctx, runs, runs.Lift(func(uint32) bool { return false }, true))
+		return err
+	})
+	if err == nil && r.Verdict == fair.Holds {
+		p.Looks.Gap = p.Looks.Gap.or(Gap{Mistaken, "no fair run satisfies its assumption that " + p.Stop.Name})
+	}
+	return err
+}
+
+// exactPath is Graph.Path. Of two moves with the same classes and the same result, only one may have to stop.
+func exactPath(g Graph, at uint32, steps []fair.Step) global.Path {
+	path := global.Path{Start: g.State(at)}
+	for _, step := range steps {
+		path.Moves = append(path.Moves, g.Made(at)[step.Move])
+		at = step.To
+	}
+	return path
+}

@@ -1,0 +1,76 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/efforttext"
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+// Twins are a system with a bug, and the same system with its fix. They can come from two algorithms, or from one with different parameters.
+type Twins struct {
+	Name          string // of the subtest; empty: that of the fixed twin
+	Broken, Fixed explorer.Twin
+	Options       explorer.Options // Effort is that of each twin; 0 means 1
+
+	Property     string // that the broken twin must violate; empty: any
+	MustProve    bool   // fail if the fix is proved in no setting in which the broken twin fails
+	AcceptStalls bool   // as in a Want, for the fixed twin
+}
+
+// RunTwins runs each pair as a parallel subtest, as Run does; see explorer.ExploreTwins. The broken twin must have a violation, and the
+// fixed twin must pass Want.NoViolation. With -v, a line says where the fix is proved:
+//
+//	"no stale read" is fixed: holds with agents=3 max-timeouts=4, where the broken twin fails after 16 moves
+func RunTwins(t *testing.T, pairs []Twins) {
+	t.Helper()
+	for _, pair := range pairs {
+		t.Run(cmp.Or(pair.Name, pair.Fixed.System.Name), func(t *testing.T) {
+			t.Parallel()
+			if failure := checkTwins(t, pair, timeLeft(t)); failure != "" {
+				t.Error(printable.Lines(failure))
+			}
+		})
+	}
+}
+
+// checkTwins is check for twins.
+func checkTwins(t *testing.T, pair Twins, left time.Duration) string {
+	pair.Options.Effort = cmp.Or(pair.Options.Effort, 1)
+	pair.Options.CheapLabels = true
+	ctx, options, limit, cancel := limited(t, pair.Options, left)
+	defer cancel()
+	r, err := explorer.ExploreTwins(ctx, pair.Broken, pair.Fixed, options)
+	if err != nil {
+		return "the search returned an error: " + err.Error()
+	}
+	if limit > 0 && (cutByTime(r.Broken) || cutByTime(r.Fixed)) {
+		return timeoutMessage(limit)
+	}
+	v := r.Broken.Violation
+	if v == nil {
+		return describe(r.Broken, &pair.Broken.System) + "The broken twin must have a violation with a path: raise Options.Effort, or check that it has the bug."
+	}
+	if pair.Property != "" && v.Property != pair.Property {
+		return describe(r.Broken, &pair.Broken.System) + fmt.Sprintf("The broken twin violates %q, want %q.", v.Property, pair.Property)
+	}
+	var proved []explorer.PropertyReport
+	if r.Proof != nil {
+		proved = []explorer.PropertyReport{{Name: v.Property, Verdict: explorer.Holds}}
+	}
+	failure := mismatch(Want{NoViolation: true, AcceptStalls: pair.AcceptStalls}, r.Fixed, nil)
+	failure = cmp.Or(failure, unchecked(r.Fixed, proved, pair.Fixed.System.AllProperties()))
+	if failure == "" && pair.MustProve && r.Proof == nil {
+		failure = efforttext.Twins(r) + "\nRaise Options.Effort, or give each twin its Algorithm, with IsSize for the parameters that can be lower."
+	}
+	if failure != "" {
+		return describe(r.Fixed, &pair.Fixed.System) + "The fixed twin: " + failure + "\n" + advice(&pair.Fixed.System, pair.Options)
+	}
+	t.Log(printable.Line(efforttext.Twins(r)))
+	logResult(t, r.Fixed, &pair.Fixed.System)
+	return ""
+}
