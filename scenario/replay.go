@@ -53,7 +53,7 @@ func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, p
 	sys := o.Stepper.System()
 	switch {
 	case o.Verdict == trace.StillFails:
-		rows := walk.Text(walk.Of(sys, o.Stepper, o.Start, o.Made).Lines(sys, o.Steps()), p.LoopFrom, 0)
+		rows := walk.Text(walk.OfReplay(sys, o).Lines(sys, o.Steps()), p.LoopFrom, 0)
 		t.Errorf("%s\n%s", text, strings.Join(rows, "\n"))
 	case o.Verdict == trace.Diverged:
 		t.Skipf("the path cannot be followed any more: it %s", text)

@@ -281,7 +281,7 @@ func describe(r *explorer.Report, sys *model.System) string {
 	if r.Effort != nil && r.Effort.System != nil {
 		sys = r.Effort.System
 	}
-	w := walk.Along(sys, v.Start, v.Path)
+	w := walk.Along(sys, v.Start, v.Path).Explaining(v.Property)
 	rows := walk.Text(w.Lines(sys, v.Path), v.LoopFrom, 0)
 	if note := w.FaultNote(sys, v.Property, v.LoopFrom); note != "" {
 		rows = append(rows, note)

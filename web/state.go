@@ -77,7 +77,14 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := walk.Of(&p.sys, p.Stepper, p.Start, p.Made)
+	replay := p.Outcome
+	if !p.at.IsZero() {
+		replay.Failures, err = p.failures()
+		if err != nil {
+			return nil, err
+		}
+	}
+	w := walk.OfReplay(&p.sys, replay)
 	a := &stateAnswer{
 		Title:   strings.TrimSpace(fmt.Sprintf("%s, %d agents, on a %s", p.sys.Name, len(p.sys.Agents), p.sys.Network)),
 		Command: s.Name + " explore " + trace.CommandLine(timeouts.Flags(&p.sys)...),
@@ -98,19 +105,15 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 	if p.at.IsZero() {
 		last := p.Made[len(p.Made)-1]
 		a.Wrong = []string{fmt.Sprintf("%s panics: %v", last.Panic.Site, last.Panic.Value)}
-	} else if err := p.describe(a, w); err != nil {
-		return nil, err
+	} else {
+		p.describe(a, w, replay.Failures)
 	}
 	subjectOf(&p.sys).addPath(a, p, w)
 	return a, nil
 }
 
 // describe adds the state and its failures to the answer.
-func (p *position) describe(a *stateAnswer, w walk.Walk) error {
-	failures, err := p.failures()
-	if err != nil {
-		return err
-	}
+func (p *position) describe(a *stateAnswer, w walk.Walk, failures []stepper.Failure) {
 	for _, f := range failures {
 		a.Wrong = append(a.Wrong, f.String())
 	}
@@ -125,7 +128,6 @@ func (p *position) describe(a *stateAnswer, w walk.Walk) error {
 		a.Observer = fields(p.Stepper.Memory(effect.Before), p.Stepper.Memory(p.at))
 	}
 	a.Properties = p.properties(failures)
-	return nil
 }
 
 // sequence returns the path as a sequence diagram, or "" if it is too long.

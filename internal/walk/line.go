@@ -20,6 +20,9 @@ type Line struct {
 	Changes []string // in the agent's state, "Role Follower → Candidate", the most important first
 	Sent    int      // the number of the move that sent the message, from 1; 0: none, or the start
 	Fault   bool
+
+	// Essential names the first Changes, which are never hidden: the violated property depends on them, or a fault has erased them.
+	Essential []string
 }
 
 // Lines describes all moves of the path. It describes in less detail those that the walk could not

@@ -3,6 +3,7 @@ package walk
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -36,9 +37,9 @@ const Loop = "repeats for ever:"
 // lateAfter is the number of moves after which an arriving message is late.
 const lateAfter = 3
 
-// Note returns the last column for move i of a path, counted from 0: one or two changes, … if there
+// Note returns the last column for move i of a path, counted from 0: the essential changes, or else one or two, … if there
 // are more, and the move that sent the message if it is late. It is only longer than width if cuts
-// is not set, and then for the first change or for a field that was not updated.
+// is not set, and then for the first change, an essential one, or a field that was not updated.
 func (l Line) Note(i, width int, cuts bool) string {
 	sent := ""
 	if l.Sent > 0 && i-l.Sent >= lateAfter {
@@ -53,6 +54,9 @@ func (l Line) Note(i, width int, cuts bool) string {
 			return ", …"
 		}
 		return ""
+	}
+	if n := len(l.Essential); n > 1 {
+		return l.essentials(width, cuts, rest(n)) + sent
 	}
 	text := l.Changes[0]
 	if cuts {
@@ -72,6 +76,20 @@ func (l Line) Note(i, width int, cuts bool) string {
 		return text + sent
 	}
 	return text + rest(1) + sent
+}
+
+// essentials returns the essential changes, and an ending. If cuts is set, those for which there is no room are only named.
+func (l Line) essentials(width int, cuts bool, ending string) string {
+	n := len(l.Essential)
+	for whole := n; whole > 0; whole-- {
+		text := strings.Join(slices.Concat(l.Changes[:whole], l.Essential[whole:]), ", ") + ending
+		if !cuts || columns(text) <= width {
+			return text
+		}
+	}
+	names := ", " + strings.Join(l.Essential[1:], ", ") + ending
+	first := cut(l.Changes[0], max(width-columns(names), width/2))
+	return first + cut(names, width-columns(first))
 }
 
 // cut returns the beginning of a change, without the old value, if it is too long.

@@ -19,6 +19,7 @@ import (
 type Effect struct {
 	Agent    model.ID      // the agent that moves, or is affected by a fault
 	Idle     bool          // no agent is affected, for example because a message is lost
+	Message  Sent          // that the move concerns; zero if there is none
 	Changes  []diff.Change // in its state
 	Sends    []Sent        // the messages that it sends; on a set, only new ones
 	Restarts []string      // the countdowns that begin again, if the state stays as it was
@@ -26,8 +27,9 @@ type Effect struct {
 	Panics   bool
 	Before   stepper.State // the state before the move
 
-	line Line
-	kind model.MoveKind
+	line   Line
+	fields fields
+	kind   model.MoveKind
 }
 
 // Sent is a message in the form that users see.
@@ -35,6 +37,7 @@ type Sent struct {
 	Label, Body string
 	From, To    model.ID
 	Text        string // the label without sender and receiver
+	SaysMore    bool   // Text has content that Label lacks
 }
 
 // Walk is a repeated path. The zero Walk has no start state.
@@ -43,6 +46,10 @@ type Walk struct {
 	Start   string   // its label
 	Effects []Effect // of the moves that could be repeated: all, if the path is from a report
 	Arrows  []Arrow  // all messages, in order of sending
+
+	sys     *model.System // with its properties, which that of the stepper can lack
+	stepper *stepper.Stepper
+	end     stepper.State // zero if there is no start, or the last handler panics
 }
 
 // Along repeats a path from one of the start states. If there is only one, from can be nil.
@@ -56,9 +63,18 @@ func Along(sys *model.System, from map[model.ID]string, path []trace.Step) Walk 
 	return Of(sys, o.Stepper, o.Start, o.Made)
 }
 
+// OfReplay describes the moves of a replay, Explaining its first failure.
+func OfReplay(sys *model.System, o trace.Outcome) Walk {
+	w := Of(sys, o.Stepper, o.Start, o.Made)
+	if len(o.Failures) == 0 {
+		return w
+	}
+	return w.Explaining(o.Failures[0].Property)
+}
+
 // Of describes moves that a stepper has made.
 func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepper.Choice) Walk {
-	w := Walk{Begun: !start.IsZero()}
+	w := Walk{Begun: !start.IsZero(), sys: sys, stepper: s}
 	messages := arrows{network: sys.Network, open: map[Sent][]int{}}
 	if w.Begun {
 		w.Start = s.Label(start)
@@ -72,18 +88,26 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 		id := choice.Move.To
 		line := LineOf(sys, choice.Move)
 		line.Sent = messages.apply(choice.Move, i)
+		var message Sent
+		if m := choice.Move; m.Kind.OfMessage() {
+			message = SentOf(model.Message[any]{From: m.From, To: m.To, Body: m.Body})
+		}
 		if choice.Next.IsZero() {
 			line.Changes = []string{"panics"}
-			w.Effects = append(w.Effects, Effect{Agent: id, Panics: true, Before: at, line: line})
+			w.Effects = append(w.Effects, Effect{Agent: id, Message: message, Panics: true, Before: at, line: line})
+			at = choice.Next
 			break
 		}
 		sends, restarts := sent(s, at, choice), restarted(sys, at, choice)
-		line.Changes = copies.changedFields(s, at, choice)
+		changed := copies.changedFields(s, start, at, choice)
+		changed.describe(&line, func(string) bool { return false })
 		if len(line.Changes) == 0 {
 			line.Changes = describeUnchanged(sys, choice.Move, sends, restarts, at.Local(id) != choice.Next.Local(id))
 		}
 		w.Effects = append(w.Effects, Effect{
 			line:     line,
+			fields:   changed,
+			Message:  message,
 			kind:     choice.Move.Kind,
 			Before:   at,
 			Agent:    id,
@@ -97,7 +121,7 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 		messages.cut(s.Cuts(choice.Next))
 		at = choice.Next
 	}
-	w.Arrows = messages.all
+	w.Arrows, w.end = messages.all, at
 	return w
 }
 
@@ -138,9 +162,10 @@ func sent(s *stepper.Stepper, before stepper.State, choice stepper.Choice) (list
 // SentOf returns a message in the form that users see. If its Kind or Detail panics, it has a
 // default label.
 func SentOf(m model.Message[any]) (f Sent) {
-	f = Sent{fmt.Sprintf("{a message;%d->%d}", m.From, m.To), canonical.Format(m.Body), m.From, m.To, messageText(m.Body)}
+	f = Sent{fmt.Sprintf("{a message;%d->%d}", m.From, m.To), canonical.Format(m.Body), m.From, m.To, messageText(m.Body), true}
 	// The search reports this panic when the message is delivered.
 	defer func() { _ = recover() }()
 	f.Label = model.Move{Kind: model.Deliver, From: m.From, To: m.To, Body: m.Body}.Label()
+	f.SaysMore = f.Text != model.MessageLabel(m.Body)
 	return f
 }

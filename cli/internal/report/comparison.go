@@ -44,7 +44,7 @@ func WriteComparison(p *terminal.Page, c *explorer.Comparison, older, newer Vari
 	}
 	if v := newer.Report.Violation; v != nil && breaks(c, v.Property) {
 		p.Line("\n%s %s", p.Paint(terminal.Red, "newly violated:"), p.Paint(terminal.Bold, fmt.Sprintf("%s, %s:", printable.Line(v.Property), length(v))))
-		writeMoves(p, newer.System, v.Path, v.LoopFrom, walk.Along(newer.System, v.Start, v.Path))
+		writeMoves(p, newer.System, v.Path, v.LoopFrom, walk.Along(newer.System, v.Start, v.Path).Explaining(v.Property))
 	}
 	p.Line("")
 	for _, v := range []Variant{older, newer} {

@@ -19,7 +19,7 @@ import (
 
 // writeRun writes the moves of a violation, and what to know about their faults.
 func writeRun(p *terminal.Page, v *explorer.Violation, sys *model.System) {
-	w := walk.Along(sys, v.Start, v.Path)
+	w := walk.Along(sys, v.Start, v.Path).Explaining(v.Property)
 	writeMoves(p, sys, v.Path, v.LoopFrom, w)
 	if note := w.FaultNote(sys, v.Property, v.LoopFrom); note != "" {
 		p.Line("")
@@ -56,6 +56,9 @@ func writeEveryChange(p *terminal.Page, steps []trace.Step, loopFrom *int, w wal
 		}
 		p.Line("%3d  %s", i+1, strings.TrimSpace(p.Paint(terminal.Bold, printable.Line(s.Text()))+"  "+printable.Line(s.State)))
 		if i < len(w.Effects) {
+			if m := w.Effects[i].Message; m.SaysMore {
+				p.Line("       message: %s", printable.Line(m.Text))
+			}
 			for _, text := range effects(w.Effects[i]) {
 				p.Line("       %s", printable.Line(text))
 			}
@@ -72,7 +75,11 @@ func effects(e walk.Effect) (texts []string) {
 		texts = append(texts, walk.RestartText(name))
 	}
 	for _, m := range e.Sends {
-		texts = append(texts, "sends "+m.Label)
+		text := "sends " + m.Label
+		if m.SaysMore {
+			text += ": " + m.Text
+		}
+		texts = append(texts, text)
 	}
 	for _, c := range e.Observes {
 		texts = append(texts, "observer: "+c.String())
@@ -94,7 +101,7 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 		p.Line("%s", r.Story)
 	}
 	if len(o.Made) > 0 {
-		writeMoves(p, sys, o.Steps(), nil, walk.Of(sys, o.Stepper, o.Start, o.Made))
+		writeMoves(p, sys, o.Steps(), nil, walk.OfReplay(sys, o))
 		p.Line("")
 	}
 	r.Replay.Failures = slices.Clone(o.Failures)
@@ -166,7 +173,7 @@ func WriteUnhandled(p *terminal.Page, r *explorer.Report, sys *model.System, exp
 // Chart returns the sequence diagram of the path to the violation.
 func Chart(r *explorer.Report, sys *model.System) *sequence.Chart {
 	v := r.Violation
-	chart := sequence.New(sys, v.Path, walk.Along(sys, v.Start, v.Path))
+	chart := sequence.New(sys, v.Path, walk.Along(sys, v.Start, v.Path).Explaining(v.Property))
 	chart.End = Verdict(r)
 	chart.LoopFrom = v.LoopFrom
 	return chart
