@@ -12,9 +12,13 @@ import (
 
 func TestMistakesCanBePlanted(t *testing.T) {
 	t.Chdir("../..")
-	mistakes, err := subjectsOf("mistakes")
-	if err != nil || len(mistakes) == 0 {
-		t.Fatalf("there are %d mistakes: %v", len(mistakes), err)
+	var mistakes []subject
+	for _, suite := range []string{"mistakes", "stalls"} {
+		some, err := subjectsOf(suite)
+		if err != nil || len(some) == 0 {
+			t.Fatalf("%s has %d mistakes: %v", suite, len(some), err)
+		}
+		mistakes = append(mistakes, some...)
 	}
 	for _, m := range mistakes {
 		if _, err := m.plant("."); err != nil {

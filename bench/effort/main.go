@@ -1,9 +1,9 @@
 // Command effort measures what an effort of 1 finds, and what it costs. Run it in the root of the repository:
 //
-//	go run ./bench/effort [-seeds N] [-effort N] [-run REGEXP] bugs|mistakes|cost
+//	go run ./bench/effort [-seeds N] [-effort N] [-run REGEXP] bugs|mistakes|stalls|cost
 //
 // bugs searches broken protocols that are too large for a complete search. mistakes plants each of testdata/mistakes.json
-// in an algorithm, and searches that. cost searches every algorithm with the usual faults, at its default size and with two
+// in an algorithm, and searches that. stalls does the same with mistakes that only break liveness. cost searches every algorithm with the usual faults, at its default size and with two
 // more servers. Each search runs in a process of its own, whose CPU time and memory are printed.
 package main
 
@@ -112,6 +112,8 @@ func search(program string, s subject) (outcome, cost string, err error) {
 		return "", "", err
 	}
 	switch {
+	case r.Effort != nil && len(r.Effort.Stalls) > 0:
+		outcome = "suspected"
 	case r.Violation == nil:
 		outcome = string(r.Verdict)
 	case r.Effort == nil:

@@ -56,8 +56,6 @@ func protocols() map[string]model.System {
 	}
 }
 
-const mistakesFile = "bench/effort/testdata/mistakes.json"
-
 func subjectsOf(suite string) (all []subject, err error) {
 	switch suite {
 	case "bugs":
@@ -65,8 +63,8 @@ func subjectsOf(suite string) (all []subject, err error) {
 			all = append(all, subject{Name: name})
 		}
 		return append(all, subject{Name: "raft-oldterm", Algo: "raft-oldterm", Agents: 5}, subject{Name: "raft-reconfig", Algo: "raft-reconfig"}), nil
-	case "mistakes":
-		text, err := os.ReadFile(mistakesFile)
+	case "mistakes", "stalls":
+		text, err := os.ReadFile("bench/effort/testdata/" + suite + ".json")
 		if err != nil {
 			return nil, err
 		}
@@ -78,7 +76,7 @@ func subjectsOf(suite string) (all []subject, err error) {
 		}
 		return all, nil
 	}
-	return nil, errors.New("name a suite: bugs, mistakes or cost")
+	return nil, errors.New("name a suite: bugs, mistakes, stalls or cost")
 }
 
 // sizesOf returns an algorithm at its default size, and with two more servers if it has such a setting.
@@ -147,7 +145,7 @@ func (s subject) plant(root string) (string, error) {
 		return "", err
 	}
 	if n := strings.Count(string(source), s.Old); n != 1 {
-		return "", fmt.Errorf("%s: %s has the text to replace %d times: correct %s", s.Name, s.File, n, mistakesFile)
+		return "", fmt.Errorf("%s: %s has the text to replace %d times: correct the mistake in bench/effort/testdata", s.Name, s.File, n)
 	}
 	return strings.Replace(string(source), s.Old, s.New, 1), nil
 }
