@@ -58,6 +58,7 @@ func (r *reporter) report() (*Report, error) {
 	}
 	report.Unexercised = r.unexercised(report)
 	report.Verdict = r.verdict(report)
+	report.Notes = append(report.Notes, r.weakProofs(report)...)
 	report.TimeoutLimit = r.timeoutLimit(report)
 	addSymmetry(r, report)
 	addShifts(r, report)
@@ -92,7 +93,7 @@ const boundOfHalt = "halt"
 
 // addAssumptions adds what the verdict rests on.
 func (r *reporter) addAssumptions(report *Report) {
-	report.Assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.absentRoles())
+	report.Assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.absentRoles(), r.skippedMoves(), r.forcedActions())
 	if r.Left == 0 && r.opts.Search != Random && r.Panic == nil && r.worst() < 0 {
 		report.Assumptions = append(report.Assumptions, r.diskAssumptions()...)
 	}

@@ -3,12 +3,15 @@ package explorer
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
 )
 
 // WhyUntested returns the reason for the verdict Untested, without a full stop. It also names
@@ -100,4 +103,63 @@ func (r *reporter) absentRoles() (assumptions []string) {
 		}
 	}
 	return assumptions
+}
+
+// weakProofs returns a note for each property that holds for a reason which its author may not expect. It is true, and can be meant so.
+func (r *reporter) weakProofs(report *Report) (notes []string) {
+	if report.Verdict != Holds {
+		return nil
+	}
+	for i := range r.Checker.Properties {
+		p := &r.Checker.Properties[i]
+		if !p.Looks.HasRead || p.Looks.HasLookedAhead {
+			continue
+		}
+		switch p.Kind {
+		case model.KindStep:
+			notes = append(notes, fmt.Sprintf("%q never reads the state after a move", p.Name))
+		case model.KindEventually:
+			notes = append(notes, fmt.Sprintf("%q is true at the start, so no run had to reach it: if it must become true again, use EventuallyAlways or LeadsTo", p.Name))
+		case model.KindLeadsTo:
+			notes = append(notes, fmt.Sprintf("the goal of %q is already met wherever it is due, so no run had to reach it", p.Name))
+		}
+	}
+	if r.Sys.Observer != nil && len(r.Sys.Observer.States) == 1 {
+		notes = append(notes, "the observer has never recorded anything")
+	}
+	return notes
+}
+
+// skippedMoves returns an assumption for each property of moves that reads the messages in flight. It is not evaluated for a move that changes only those.
+func (r *reporter) skippedMoves() (assumptions []string) {
+	for i := range r.Checker.Properties {
+		if p := &r.Checker.Properties[i]; p.ByMove() && p.ReadsNetwork {
+			assumptions = append(assumptions, fmt.Sprintf("%q need not hold for a move that changes only the messages in flight", p.Name))
+		}
+	}
+	return assumptions
+}
+
+// forcedActions returns an assumption if the system's own fairness demands actions that are not declared Fair, such as the inputs of clients.
+func (r *reporter) forcedActions() []string {
+	if len(r.Sys.Model.Fairness) == 0 || !r.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() }) {
+		return nil
+	}
+	fairness, err := global.NewFairness(r.Sys)
+	if err != nil { // the check of the property has reported it, or was never made
+		return nil
+	}
+	var names []string
+	for agent, node := range r.Sys.Model.Agents {
+		for _, a := range node.Actions() {
+			step := &local.Transition{Effect: &local.Effect{Kind: model.Act, Action: a.Name}}
+			if name := strconv.Quote(a.Name); !a.Fair && len(fairness.Of(-1, agent, step)) > 0 && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []string{"fair runs cannot leave out " + printable.Enumerate(names, "or")}
 }

@@ -85,6 +85,10 @@ func TestAPropertyWithNothingToCheckIsUntested(t *testing.T) {
 		{"a loop at the end", model.AtEnd("p", always(hasNo[auditor]).Check), noAuditor},
 		{"a loop in a sometimes", model.Sometimes("p", hasNo[auditor]), noAuditor},
 		{"a loop in a goal", model.LeadsTo("p", isPoor, hasNo[auditor]), noAuditor},
+		{"a panic that is recovered", model.Always("p", func(v model.View) error {
+			defer func() { _ = recover() }()
+			return errorIf(model.StateOf[*purse](v, 1).Coins < 0)
+		}), "it reads agent 1 as *purse, but that has purse"},
 		{"pairs of one agent", model.EachPair("p", func(model.ID, purse, model.ID, purse) error { return fails }), "only one agent has the type purse"},
 		{"changes", model.EachChange("p", func(model.ID, purse, purse) error { return nil }), ""},
 		{"no change", model.EachChange("p", func(model.ID, bool, bool) error { return fails }), "no move has changed an agent with the type bool"},
@@ -110,6 +114,38 @@ func TestAVerdictNamesARoleThatIsAbsent(t *testing.T) {
 	r := explore(t, spending(always(func(v model.View) bool { return hasNo[auditor](v) && coins(v) < 2 })), explorer.Options{})
 	if r.Verdict != explorer.Holds || !strings.Contains(strings.Join(r.Assumptions, "\n"), "no agent has the type auditor") {
 		t.Errorf("%s, assuming %q", r.Verdict, r.Assumptions)
+	}
+}
+
+func TestAReportSaysWhyAProofIsWeak(t *testing.T) {
+	below := func(n int) func(v model.View) bool { return func(v model.View) bool { return coins(v) < n } }
+	with := func(p model.Property, change func(s *model.System)) model.System {
+		sys := spending(p)
+		change(&sys)
+		return sys
+	}
+	for says, sys := range map[string]model.System{
+		"": spending(model.Eventually("p", below(0)), model.LeadsTo("q", below(1), below(0)),
+			model.EveryStep("r", func(_, after model.View) error { return errorIf(coins(after) > 0) })),
+		"is true at the start":           spending(model.Eventually("p", below(2))),
+		"already met wherever it is due": spending(model.LeadsTo("p", below(0), below(1))),
+		"never reads the state after":    spending(model.EveryStep("p", func(before, _ model.View) error { return errorIf(coins(before) > 1) })),
+		"changes only the messages in flight": spending(model.EveryStep("p", func(_, after model.View) error {
+			return errorIf(len(after.InFlight()) > 1)
+		})),
+		"the observer has never recorded": with(always(below(2)), func(s *model.System) {
+			s.Observer = model.Observe(0, func(n int, _ model.Event) int { return n })
+		}),
+		`cannot leave out "count"`: with(model.Eventually("p", below(0)), func(s *model.System) {
+			s.Agents = append(s.Agents, model.Of(scripted[int, int]{actions: countTo[int](1)}))
+			s.Fairness = []model.Fairness{{Class: model.Move.Label}}
+		}),
+	} {
+		r := explore(t, sys, explorer.Options{})
+		said := strings.Join(slices.Concat(r.Notes, r.Assumptions), "\n")
+		if r.Verdict != explorer.Holds || (said == "") != (says == "") || !strings.Contains(said, says) {
+			t.Errorf("%s, with %q; want %q", r.Verdict, said, says)
+		}
 	}
 }
 

@@ -81,6 +81,18 @@ func nameBeside(t reflect.Type, others ...reflect.Type) string {
 
 var packageName = regexp.MustCompile(`[^\s\[\](),*]+\.`)
 
+// misreadAgent is the cause of a panic of StateOf.
+type misreadAgent struct {
+	agent  ID
+	wanted reflect.Type
+}
+
+// Explain is as for missingType.
+func (w misreadAgent) Explain(v View) (text string, isLasting, isMistake bool) {
+	actual := v.StateType(w.agent)
+	return fmt.Sprintf("it reads agent %d as %s, but that has %s", w.agent, nameBeside(w.wanted, actual), nameBeside(actual, w.wanted)), true, true
+}
+
 // loneAgent is the cause of a check of pairs that is never called.
 type loneAgent struct{ wanted reflect.Type }
 
@@ -94,7 +106,7 @@ type unchangedAgents struct{ *each }
 
 // Explain is as for missingType.
 func (u unchangedAgents) Explain(View) (text string, isLasting, isMistake bool) {
-	return fmt.Sprintf("no move has changed an agent with the type %s", nameBeside(u.stateType)), false, false
+	return fmt.Sprintf("no move has changed an agent with the type %s; if that is what you claim, use EveryStep", nameBeside(u.stateType)), false, false
 }
 
 // unchangedMapping is the cause of a refinement that compares a move with no step of its specification.

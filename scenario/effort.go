@@ -33,6 +33,9 @@ func unchecked(r *explorer.Report, proved []explorer.PropertyReport, properties 
 	if len(r.Unexercised) > 0 {
 		return "The case has not checked its setting, because " + strings.Join(r.Unexercised, ", and ") + "."
 	}
+	if r.States > 0 && r.Transitions == 0 && r.Verdict == explorer.Incomplete && r.Effort == nil && proved == nil {
+		return "The case has checked only the start, because its search has made no move: raise Options.Depth."
+	}
 	for _, p := range r.Properties {
 		if p.Verdict == explorer.Untested {
 			return fmt.Sprintf("The property %q was never tested, because %s.", p.Name, p.WhyUntested)

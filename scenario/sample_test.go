@@ -37,6 +37,15 @@ func TestNoViolationNeedsACheck(t *testing.T) {
 	}
 }
 
+func TestNoViolationNeedsAMove(t *testing.T) {
+	fine := model.EachAgent("fine", func(model.ID, int) error { return nil })
+	sys := model.System{Agents: []model.Node{model.Of(ticker{})}, Properties: []model.Property{fine}}
+	failure := check(t, Case{System: sys, Options: explorer.Options{Depth: new(0)}, Want: Want{NoViolation: true}}, time.Minute)
+	if !strings.Contains(failure, "has made no move") {
+		t.Errorf("the failure is %q", failure)
+	}
+}
+
 func TestASampleOfLiveness(t *testing.T) {
 	live := []model.Property{model.Eventually("p", func(model.View) bool { return true })}
 	sample := func(runs int64, lacks []string, stalls ...explorer.Stall) *explorer.Report {

@@ -26,6 +26,10 @@ type Looks struct {
 	HasRead bool `json:"has_read,omitempty"` // a check has read the system, and not only to find that there is nothing to check
 	Gap     Gap  `json:"gap,omitzero"`       // the most serious that a check has met
 	WhenGap Gap  `json:"when_gap,omitzero"`  // likewise, for the condition under which it applies
+
+	// HasLookedAhead reports that a result has depended on more than the state in which the property applied: a property of
+	// moves has read the state after one, or the goal of an Eventually or a LeadsTo was not yet met.
+	HasLookedAhead bool `json:"has_looked_ahead,omitempty"`
 }
 
 // Gap is a reason why a property has found nothing to check.
@@ -60,7 +64,10 @@ func (g Gap) or(other Gap) Gap {
 
 // Or returns what two sets of evaluations show together.
 func (l Looks) Or(other Looks) Looks {
-	return Looks{HasRead: l.HasRead || other.HasRead, Gap: l.Gap.or(other.Gap), WhenGap: l.WhenGap.or(other.WhenGap)}
+	return Looks{
+		HasRead: l.HasRead || other.HasRead, Gap: l.Gap.or(other.Gap), WhenGap: l.WhenGap.or(other.WhenGap),
+		HasLookedAhead: l.HasLookedAhead || other.HasLookedAhead,
+	}
 }
 
 // IsVacuous reports whether the property has had nothing to check so far. One that never asks for anything is constant on purpose.
@@ -74,6 +81,8 @@ func (l Looks) IsVacuousForGood() bool { return l.IsVacuous() && l.Gap.Kind != N
 // note adds what an evaluation of a property has found.
 func (c *Checker) note(p *Property, e *evaluation) {
 	p.Looks.HasRead = p.Looks.HasRead || e.hasRead
+	isPending := p.Kind == model.KindLeadsTo && e.answer == Fails
+	p.Looks.HasLookedAhead = p.Looks.HasLookedAhead || isPending || e.after.Count > 0
 	for _, f := range e.findings {
 		if slices.Contains(p.findings, f) { // most evaluations repeat it, and its text takes longer than they do
 			continue
@@ -95,19 +104,24 @@ func (c *Checker) note(p *Property, e *evaluation) {
 	}
 }
 
-// CheckExcuse records if a property is an Eventually that applies to no start state. Such a state counts as its goal.
-func (c *Checker) CheckExcuse(i int, starts []global.State) {
+// NoteStarts records whether a property is an Eventually whose goal is pending in a start state. A state to which it does not apply counts as its goal.
+func (c *Checker) NoteStarts(i int, starts []global.State) {
 	p := &c.Properties[i]
-	if p.Kind != model.KindEventually || p.Applies == nil {
+	if p.Kind != model.KindEventually {
 		return
 	}
+	hasApplied := false
 	for n := range starts {
 		a, _, _ := c.evaluateOne(i, &starts[n], nil)
-		if a != NotApplicable || c.Err != nil {
+		if a == Fails || c.Err != nil {
+			p.Looks.HasLookedAhead = true
 			return
 		}
+		hasApplied = hasApplied || a.Applies()
 	}
-	p.Looks.Gap = p.Looks.Gap.or(Gap{Mistaken, "its When is false at the start, which Eventually counts as success; use LeadsTo"})
+	if !hasApplied {
+		p.Looks.Gap = p.Looks.Gap.or(Gap{Mistaken, "its When is false at the start, which Eventually counts as success; use LeadsTo"})
+	}
 }
 
 // FaultSet is a set of kinds of faults: a bit for each model.Budget.

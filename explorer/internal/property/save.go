@@ -54,7 +54,7 @@ func (c *Checker) LoadEvidence(saved *Evidence) {
 	if saved == nil {
 		saved = &Evidence{Properties: map[string]Looks{}, Permitted: allFaults}
 		for i := range c.Properties {
-			saved.Properties[c.Properties[i].Name] = Looks{HasRead: c.Properties[i].ByMove()}
+			saved.Properties[c.Properties[i].Name] = Looks{HasRead: c.Properties[i].ByMove(), HasLookedAhead: true}
 		}
 	}
 	c.AddEvidence(*saved)

@@ -187,13 +187,13 @@ func (s *Search) Begin() ([]global.State, error) {
 	return global.Distinct(starts), s.Checker.Err
 }
 
-// checkStarts records the refinements that a start state violates, and the properties that the start states excuse. No order of search has to know about that.
+// checkStarts records the refinements that a start state violates, and what the start states mean for other properties. No order of search has to know about that.
 func (s *Search) checkStarts() {
 	for i := range s.Checker.Properties {
 		if hit := s.Checker.CheckStarts(i, s.Starts); hit != nil {
 			s.Paths[i] = global.Path{Start: hit.At}
 		}
-		s.Checker.CheckExcuse(i, s.Starts)
+		s.Checker.NoteStarts(i, s.Starts)
 	}
 }
 
