@@ -243,6 +243,56 @@ func TestKeptErrorIsNoViolation(t *testing.T) {
 	}
 }
 
+// restarting is an agent that starts with a value, and replaces it in its restart.
+type restarting struct {
+	scripted[any, any]
+	restart func(kept any) any
+}
+
+func (restarting) Persist(s any) any { return s }
+
+func (a restarting) Restart(_ model.ID, _ []model.ID, _ int, kept any) (any, []model.Message[any]) {
+	return a.restart(kept), nil
+}
+
+func TestCopiesInRestart(t *testing.T) {
+	restartsOnce := func(first func() any, restart func(kept any) any) model.System {
+		fresh := func(model.ID, int) (any, []model.Message[any]) { return first(), nil }
+		sys := systemOf(model.Of(restarting{scripted[any, any]{fresh: fresh}, restart}))
+		sys.Restart, sys.Budgets = []model.ID{1}, map[model.Budget]int{model.Restarts: 1}
+		sys.Properties = []model.Property{neverHas(func(v any) bool { return v == true })}
+		return sys
+	}
+	sentinel := restartsOnce(func() any { return io.EOF }, func(kept any) any { return kept == io.EOF })
+	if r := explore(t, sentinel, explorer.Options{}); r.Violation == nil {
+		t.Errorf("with a sentinel, the verdict is %s", r.Verdict)
+	}
+	twice := func() any {
+		p := &tint{"new"}
+		return [2]*tint{p, p}
+	}
+	aliased := restartsOnce(twice, func(kept any) any { return kept.([2]*tint)[0] == kept.([2]*tint)[1] })
+	if err := exploreFails(t, aliased, explorer.Options{}); !strings.Contains(err.Error(), "whether two pointers") {
+		t.Error(err)
+	}
+	inPlace := restartsOnce(func() any { return &tint{"new"} }, func(kept any) any {
+		kept.(*tint).Name += " again"
+		return kept
+	})
+	if r := explore(t, inPlace, explorer.Options{}); r.States != 2 {
+		t.Errorf("if Restart modifies its own copy, there are %d states", r.States)
+	}
+}
+
+func TestConstantInASnapshot(t *testing.T) {
+	sys := systemOf(keeper())
+	sys.Snapshot = &model.Snapshot{Locals: []model.Local{{}}, InFlight: []model.Message[any]{{From: 1, To: 1, Body: redTint}}}
+	sys.Properties = []model.Property{neverHas(func(v any) bool { return v == redTint })}
+	if r := explore(t, sys, explorer.Options{}); r.Violation == nil {
+		t.Errorf("the verdict is %s", r.Verdict)
+	}
+}
+
 // Calls beyond those that are checked for purity discover constants, too.
 func TestLateConstant(t *testing.T) {
 	longtest.Require(t)

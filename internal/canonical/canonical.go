@@ -80,10 +80,7 @@ func (c *Codec) append(dst []byte, v any, isQuiet bool) ([]byte, error) {
 // factor that depends only on the types. It also returns an error if the dynamic type of an
 // interface value has been neither encoded nor registered with these [Types].
 func (c *Codec) Decode(b []byte) (any, error) {
-	return c.decode(b, c.ids != nil && c.ids.inTrial.Load())
-}
-
-func (c *Codec) decode(b []byte, inTrial bool) (any, error) {
+	inTrial := c.ids != nil && c.ids.inTrial.Load()
 	d := decoder{types: c.types, ids: c.ids, root: c.plan.typ, in: b, size: len(b), budget: len(b), inTrial: inTrial}
 	v := reflect.New(c.plan.typ).Elem()
 	if err := d.top(c.plan, v); err != nil {
@@ -111,7 +108,10 @@ func (c *Codec) Copy(v any) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.decode(b, false)
+	if c.ids != nil && c.ids.inTrial.Load() {
+		defer c.ids.shareApart()()
+	}
+	return c.Decode(b)
 }
 
 // CopyAround is [Codec.Copy], but the result has the same pointers as v, apart from those that a constant cannot be. hasErrors

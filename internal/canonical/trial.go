@@ -20,13 +20,22 @@ import (
 
 // trial is a call of user code whose arguments share all that they can.
 type trial struct {
-	round, rounds int // a round takes one of the suspects that have the same content
+	sharing
+	rounds  int  // how many are needed
+	isStale bool // a decoded pointer could be the address of an element that was decoded after it
 
+	difference *Difference // between the arguments and plain copies; the first of the highest kind
+}
+
+// sharing contains the objects that a trial has decoded.
+type sharing struct {
+	round    int // the index of the suspect that is taken for each content
 	pointers map[content]unsafe.Pointer
 	slices   map[content]reflect.Value
-	isStale  bool // a decoded pointer could be the address of an element that was decoded after it
+}
 
-	difference *Difference // the first between the arguments and plain copies, or the last one that is a suspect
+func newSharing(round int) sharing {
+	return sharing{round, map[content]unsafe.Pointer{}, map[content]reflect.Value{}}
 }
 
 // A Difference says how the arguments of a trial differed from copies. Its text has the cause and the cure.
@@ -136,6 +145,23 @@ func (ids *Identities) shareSlice(v reflect.Value, encoding []byte, bounds []int
 	}
 }
 
+// shareApart lets the values that are decoded share their parts only with each other, until the result is called.
+func (ids *Identities) shareApart() (end func()) {
+	ids.mu.Lock()
+	defer ids.mu.Unlock()
+	t := ids.trial
+	if t == nil {
+		return func() {}
+	}
+	outer := t.sharing
+	t.sharing = newSharing(mostSuspects) // a round without suspects
+	return func() {
+		ids.mu.Lock()
+		defer ids.mu.Unlock()
+		t.sharing = outer
+	}
+}
+
 // takeStale reports whether the last value must be decoded again.
 func (ids *Identities) takeStale() (isStale bool) {
 	ids.mu.Lock()
@@ -173,7 +199,7 @@ func (ids *Identities) shareTime(copied time.Time) time.Time {
 
 // try calls f in a round of a trial.
 func (ids *Identities) try(round int, f func()) *trial {
-	t := &trial{round: round, rounds: 1, pointers: map[content]unsafe.Pointer{}, slices: map[content]reflect.Value{}}
+	t := &trial{sharing: newSharing(round), rounds: 1}
 	ids.setTrial(t)
 	defer ids.setTrial(nil)
 	f()
