@@ -141,7 +141,7 @@ func TestCopiesArePrivateAndUniform(t *testing.T) {
 		t.Error(err)
 	}
 	seen = append(seen, c.Local(1, o.Next).State.(both), c.Body(o.Sent[0].Body).(both))
-	if len(seen) != 2*(2*2+2+2)+2 { // the calls are repeated because of the pointer
+	if len(seen) != 3*2+3+2*2+2 { // each call is repeated once more because of the pointer
 		t.Fatalf("%d values were seen", len(seen))
 	}
 	arrays := map[*int]bool{}

@@ -50,11 +50,15 @@ type attempt[T any] struct {
 	err   error
 }
 
-// settle is canonical.Settle for a function of the Caller. Repeated calls count neither as Usage nor for the check of purity.
+// settle is canonical.Settle for a function of the Caller. Only the first call counts as Usage, and needs the check of purity.
 func settle[T any](c *Caller, where func() Site, equal func(a, b T) bool, f func() (T, error)) (T, error) {
-	usage, calls := c.Usage, c.calls
+	isFirst := true
 	once := func() attempt[T] {
-		c.Usage, c.calls = usage, calls
+		if !isFirst {
+			defer func(usage Usage, calls int) { c.Usage, c.calls = usage, calls }(c.Usage, c.calls)
+			c.calls = alwaysChecked
+		}
+		isFirst = false
 		value, err := f()
 		return attempt[T]{value, err}
 	}

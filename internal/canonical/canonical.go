@@ -58,12 +58,10 @@ func (c *Codec) Flat() bool { return c.plan.flat() }
 //
 // The error is a *[NotPlainError]; Append then returns the original dst. If several parts of v are
 // not plain, the choice of the reported one is deterministic.
-func (c *Codec) Append(dst []byte, v any) ([]byte, error) { return c.append(dst, v, false) }
-
-func (c *Codec) append(dst []byte, v any, isQuiet bool) ([]byte, error) {
+func (c *Codec) Append(dst []byte, v any) ([]byte, error) {
 	e := c.types.borrowEncoder(dst)
 	defer c.types.returnEncoder(e)
-	e.ids, e.isQuiet = c.ids, isQuiet
+	e.ids = c.ids
 	if r := e.top(c.plan, v); r != nil {
 		return dst, r.at(rootName(c.plan.typ)).report()
 	}
@@ -137,8 +135,9 @@ func (c *Codec) CopyAround(v any) (_ any, hasErrors bool, err error) {
 
 // IsEncoding reports whether v has this encoding.
 func (c *Codec) IsEncoding(encoding string, v any) bool {
-	b, err := c.append(nil, v, true)
-	return err == nil && string(b) == encoding
+	e := c.types.borrowQuietEncoder(c.ids)
+	defer c.types.returnEncoder(e)
+	return e.top(c.plan, v) == nil && string(e.out) == encoding
 }
 
 // checkType panics unless v is a value of the static type t.

@@ -195,16 +195,10 @@ func (ids *Identities) takeSeen() []sighting {
 
 // inspect encodes the target of a pointer, and records nothing. isNormal is false if a decoded copy has other maps or slices.
 func (ids *Identities) inspect(s sighting) (_ content, isNormal, isPlain bool) {
-	e := ids.quietEncoder(s)
+	e := s.codec.types.borrowQuietEncoder(ids)
 	defer s.codec.types.returnEncoder(e)
 	refused := e.value(s.codec.plan, s.target())
 	return content{s.codec.plan.typ, string(e.out)}, !e.isAbnormal, refused == nil
-}
-
-func (ids *Identities) quietEncoder(s sighting) *encoder {
-	e := s.codec.types.borrowEncoder(nil)
-	e.ids, e.isQuiet = ids, true
-	return e
 }
 
 // learn records that a pointer outlives the calls of user code, and reports whether that is new. since is the value of
@@ -369,7 +363,7 @@ func (ids *Identities) resolve(copied sighting, encoding []byte, index int) unsa
 
 // hasContent reports whether user code has left the target of a pointer as it was.
 func (ids *Identities) hasContent(s sighting, want content) bool {
-	e := ids.quietEncoder(s)
+	e := s.codec.types.borrowQuietEncoder(ids)
 	defer s.codec.types.returnEncoder(e)
 	return e.value(s.codec.plan, s.target()) == nil && string(e.out) == want.encoding
 }

@@ -86,7 +86,7 @@ func (d *decoder) value(p *plan, v reflect.Value) {
 	case reflect.Pointer:
 		d.pointer(p, v)
 	case reflect.Interface:
-		d.interfaceValue(v)
+		d.interfaceValue(p, v)
 	case reflect.String:
 		v.SetString(string(d.take(d.length())))
 	default:
@@ -189,7 +189,7 @@ func (d *decoder) sharedElements(p *plan, v reflect.Value) {
 	}
 }
 
-func (d *decoder) interfaceValue(v reflect.Value) {
+func (d *decoder) interfaceValue(face *plan, v reflect.Value) {
 	tag := d.take(d.length())
 	if len(tag) == 0 {
 		return
@@ -200,7 +200,7 @@ func (d *decoder) interfaceValue(v reflect.Value) {
 		return
 	}
 	switch p := dynamic.plan; {
-	case !p.typ.Implements(v.Type()):
+	case !dynamic.implements(face):
 		d.fail("%s cannot be in an interface %s", article(baseName(p.typ)), baseName(v.Type()))
 	case d.inKey && (!p.typ.Comparable() || refuseKey(p.typ) != nil):
 		d.fail("%s cannot be a map key", article(baseName(p.typ)))

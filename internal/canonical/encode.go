@@ -18,6 +18,7 @@ type encoder struct {
 
 	ids        *Identities // can be nil
 	isQuiet    bool        // it does not record the pointers that are no constants
+	spare      []byte      // the memory for the output while it is quiet
 	isAbnormal bool        // while it was quiet, it has met a nil map, or a slice with spare capacity
 }
 
@@ -30,9 +31,20 @@ func (ts *Types) borrowEncoder(dst []byte) *encoder {
 	return e
 }
 
+// borrowQuietEncoder returns an encoder that records nothing in ids. Its output is valid only until it is returned.
+func (ts *Types) borrowQuietEncoder(ids *Identities) *encoder {
+	e := ts.borrowEncoder(nil)
+	e.out, e.ids, e.isQuiet = e.spare[:0], ids, true
+	return e
+}
+
 func (ts *Types) returnEncoder(e *encoder) {
+	if e.isQuiet {
+		e.spare = e.out
+	}
 	e.out, e.inKey = nil, false
-	e.ids, e.isAbnormal = nil, false
+	e.ids = nil
+	e.isQuiet, e.isAbnormal = false, false
 	ts.encoders.Put(e)
 }
 

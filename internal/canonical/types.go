@@ -40,6 +40,19 @@ type knownTypes struct {
 type dynamicType struct {
 	tag  string
 	plan *plan
+	fits atomic.Pointer[plan] // an interface that it is known to implement
+}
+
+// implements remembers its last success, because reflect takes longer for this test than the decoder does for a small value.
+func (d *dynamicType) implements(face *plan) bool {
+	if d.fits.Load() == face {
+		return true
+	}
+	ok := d.plan.typ.Implements(face.typ)
+	if ok {
+		d.fits.Store(face)
+	}
+	return ok
 }
 
 // NewTypes returns empty Types.
