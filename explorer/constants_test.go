@@ -330,7 +330,7 @@ func TestCarriedPointersAddNoStates(t *testing.T) {
 			}),
 		})
 	}
-	failing := model.Of(scripted[error, any]{actions: action("fail", func(error) (error, []model.Message[any], bool) {
+	failing := model.Of(scripted[any, any]{actions: action("fail", func(any) (any, []model.Message[any], bool) {
 		return fmt.Errorf("again: %w", errors.Join(errors.New("new"), io.EOF)), nil, true
 	})})
 	perInstance := model.Choosing(func(c model.Chooser) model.Node {
