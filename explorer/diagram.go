@@ -150,7 +150,7 @@ func (r *drawer) diagram(report *Report, o *observation) *Diagram {
 		}
 	}
 	var d *Diagram
-	if r.opts.Graph == StateGraph {
+	if r.opts.Graph != LabelGraph {
 		d = r.stateDiagram(states, report.Violation)
 	} else {
 		d = r.labelDiagram(o, report.Violation)
@@ -212,7 +212,7 @@ func failureOf(report *Report) string {
 // whyPartial returns why a diagram cannot show all states, or "" if it can.
 func (r *drawer) whyPartial(o *observation) string {
 	const each = 500 // approximate number of bytes of a state or a move in a diagram of states
-	states := r.opts.Graph == StateGraph
+	states := r.opts.Graph != LabelGraph
 	switch {
 	case r.Found == nil && r.opts.Search == Random:
 		return "a random search does not keep its states"

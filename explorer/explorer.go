@@ -61,6 +61,9 @@ const (
 	NoGraph    Graph = iota
 	LabelGraph       // a node for each label
 	StateGraph       // a node for each system state
+
+	// DefaultGraph is the picture that explains the result best.
+	DefaultGraph
 )
 
 // Explore searches the reachable states of the system, and returns a report. It stops at the first

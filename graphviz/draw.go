@@ -10,19 +10,8 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz/internal/layout"
 	"github.com/caulk-go/caulk/graphviz/internal/raster"
+	"github.com/caulk-go/caulk/internal/digraph"
 )
-
-// SVG and PNG limit the nodes, the edges and the size in pixels, so that the diagram is readable on
-// a screen.
-const (
-	maxNodes   = 40
-	maxEdges   = 60
-	pageWidth  = 1400
-	pageHeight = 900
-)
-
-// maxPathNodes limits the time for the layout of a path, which can be longer than a page.
-const maxPathNodes = 1000
 
 // SVG draws the diagram as an SVG element, which can be a file or a part of an HTML page. The
 // output is deterministic.
@@ -37,7 +26,7 @@ const maxPathNodes = 1000
 // hundredths of a second. SVG returns the error of the context or the writer, and writes to w only
 // after the drawing is complete. It is safe for concurrent use.
 func SVG(ctx context.Context, w io.Writer, d *explorer.Diagram) error {
-	return pictureOf(d).draw(ctx, w, false)
+	return drawSVG(ctx, w, digraph.Fit(d))
 }
 
 // PNG draws the diagram as a PNG picture, at 144 pixels per inch, or fewer if it would exceed 16
@@ -45,13 +34,17 @@ func SVG(ctx context.Context, w io.Writer, d *explorer.Diagram) error {
 // and Cyrillic ones are shown as empty boxes, and pixels can differ between processors because of
 // rounding.
 func PNG(ctx context.Context, w io.Writer, d *explorer.Diagram) error {
-	return pictureOf(d).draw(ctx, w, true)
+	return drawPNG(ctx, w, digraph.Fit(d))
 }
 
 // WholeSVG draws like SVG, but always the complete diagram, with an arrow for each move. With several
 // hundred nodes, it takes seconds.
 func WholeSVG(ctx context.Context, w io.Writer, d *explorer.Diagram) error {
-	_, svg, err := pictureOf(d).render(ctx, acrossPage)
+	return drawSVG(ctx, w, digraph.Whole(d))
+}
+
+func drawSVG(ctx context.Context, w io.Writer, drawing digraph.Drawing) error {
+	_, svg, err := render(ctx, drawing)
 	if err != nil {
 		return err
 	}
@@ -59,53 +52,28 @@ func WholeSVG(ctx context.Context, w io.Writer, d *explorer.Diagram) error {
 	return err
 }
 
-// draw writes the result of fit as SVG or PNG.
-func (p *picture) draw(ctx context.Context, w io.Writer, asPNG bool) error {
-	dot, drawn, err := p.mergeArrows().fit(ctx)
+func drawPNG(ctx context.Context, w io.Writer, drawing digraph.Drawing) error {
+	dot, _, err := render(ctx, drawing)
 	if err != nil {
 		return err
 	}
-	if !asPNG {
-		_, err = w.Write(drawn)
+	shapes, err := layout.Render(ctx, dot, "json")
+	if err != nil {
 		return err
 	}
-	if drawn, err = layout.Render(ctx, dot, "json"); err != nil {
-		return err
-	}
-	return raster.PNG(w, drawn)
+	return raster.PNG(w, shapes)
 }
 
-// fit lays out as much of the picture as fits on a page. It returns DOT and SVG.
-func (p *picture) fit(ctx context.Context) (dot, svg []byte, err error) {
-	least := max(1, min(len(p.focus()), maxPathNodes)) // the minimum number of nodes
-	if p.compared {
-		least = min(least, maxNodes) // the edges of its path are not marked
-	}
-	part := p.part(max(least, maxNodes), maxEdges)
-	for last := len(part.Nodes) <= least; ; {
-		dot, svg, err = part.render(ctx, acrossPage)
-		width, height := measure(svg)
-		if err == nil && width > pageWidth && (height <= pageHeight || last) {
-			dot, svg, err = part.render(ctx, downPage)
-			width, height = measure(svg)
-		}
-		if err != nil || last || width <= pageWidth && height <= pageHeight {
-			return dot, svg, err
-		}
-		nodes := max(least, len(part.Nodes)*3/4)
-		last = nodes == least
-		part = p.part(nodes, maxEdges)
-	}
-}
-
-// render lays out the complete picture.
-func (p *picture) render(ctx context.Context, to direction) (dot, svg []byte, err error) {
-	var source bytes.Buffer
-	if err := p.write(&source, to); err != nil {
-		return nil, nil, err
-	}
-	svg, err = layout.Render(ctx, source.Bytes(), "svg")
-	return source.Bytes(), cleanSVG(svg), err
+// render returns the DOT that a drawing settles on, and its SVG.
+func render(ctx context.Context, drawing digraph.Drawing) (dot, svg []byte, err error) {
+	err = drawing(func(candidate []byte) (width, height int, err error) {
+		dot = candidate
+		svg, err = layout.Render(ctx, dot, "svg")
+		svg = cleanSVG(svg)
+		width, height = measure(svg)
+		return width, height, err
+	})
+	return dot, svg, err
 }
 
 var measures = regexp.MustCompile(`<svg width="(\d+)(?:pt)?" height="(\d+)(?:pt)?"`)

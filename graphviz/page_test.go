@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/digraph"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -60,12 +61,12 @@ func TestDrawingsOfWhatIsLarge(t *testing.T) {
 
 func checkPage(t *testing.T, name string, d *explorer.Diagram) {
 	t.Helper()
-	_, svg, err := pictureOf(d).mergeArrows().fit(t.Context())
+	_, svg, err := render(t.Context(), digraph.Fit(d))
 	if err != nil {
 		t.Errorf("%s: %v", name, err)
 		return
 	}
-	if width, height := measure(svg); width < 20 || width > pageWidth || height < 20 || height > pageHeight {
+	if width, height := measure(svg); width < 20 || width > 1400 || height < 20 || height > 900 {
 		t.Errorf("%s: the drawing has %d by %d pixels", name, width, height)
 	}
 	drawn := bytes.Count(svg, []byte(`class="node"`))
@@ -88,7 +89,7 @@ func checkPage(t *testing.T, name string, d *explorer.Diagram) {
 func TestTextsFit(t *testing.T) {
 	text := strings.Repeat("e", 100)
 	d := &explorer.Diagram{Nodes: []explorer.Node{{Name: text, Label: text}}}
-	_, svg, err := pictureOf(d).render(t.Context(), acrossPage)
+	_, svg, err := render(t.Context(), digraph.Whole(d))
 	if err != nil {
 		t.Fatal(err)
 	}

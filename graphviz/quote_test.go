@@ -12,6 +12,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz/internal/layout"
+	"github.com/caulk-go/caulk/internal/digraph"
 )
 
 // awkward contains strings that DOT or Graphviz could misinterpret.
@@ -24,21 +25,11 @@ var awkward = []string{
 	"ä", "✓", "日本", "e\u0301", "\u00a0", "\u200b", "\u202e", "\u2028", "\U0001f600", "\ufeff", "\ufffd",
 }
 
-func TestVisible(t *testing.T) {
-	for s, want := range map[string]string{
-		"R1I0":    "R1I0",
-		`a\b`:     `a\b`,
-		"a\nb":    "a\nb",
-		`"a"`:     `"a"`,
-		"a\tb":    `"a\tb"`,
-		`"a\tb"`:  `"\"a\\tb\""`,
-		"\xff":    `"\xff"`,
-		"a\u00a0": `"a\u00a0"`,
-	} {
-		if got := visible(s); got != want {
-			t.Errorf("visible(%q) = %s, want %s", s, got, want)
-		}
-	}
+// quote returns the DOT of a node with a name.
+func quote(name string) string {
+	var b strings.Builder
+	_ = DOT(&b, &explorer.Diagram{Nodes: []explorer.Node{{Name: name}}})
+	return b.String()
 }
 
 func TestAwkwardNamesStayApart(t *testing.T) {
@@ -122,7 +113,7 @@ func checkDrawing(t *testing.T, names []string) {
 func shown(texts ...string) []string {
 	var lines []string
 	for _, s := range texts {
-		for line := range strings.SplitSeq(visible(s), "\n") {
+		for line := range strings.SplitSeq(digraph.Visible(s), "\n") {
 			if line != "" { // empty lines are omitted
 				lines = append(lines, line)
 			}

@@ -37,6 +37,7 @@ var inward = []string{
 	"internal/smaller",
 	"internal/machine",
 	"internal/walk",
+	"internal/figure",
 	"internal/steps",
 	"internal/chart",
 	"internal/viewer",
@@ -70,6 +71,7 @@ var inward = []string{
 	"internal/servicetest",
 	"internal/recheck",
 	"group",
+	"internal/digraph",
 	"graphviz",
 	"scenario",
 	"service/internal/value",
@@ -139,8 +141,10 @@ var importsOnly = map[string][]string{
 	"explorer/internal/packed":     {"model", "internal/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
 	"runner":   {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/patch", "internal/wholefile", "internal/textfile", "trace"},
-	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/timeouts", "internal/smaller", "internal/recheck", "explorer", "internal/efforttext"},
-	"graphviz": {"model", "internal/printable", "trace", "explorer"},
+	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/timeouts", "internal/smaller", "internal/recheck", "explorer", "internal/efforttext", "internal/digraph"},
+	"graphviz": {"explorer", "internal/digraph"},
+
+	"internal/digraph": {"model", "internal/printable", "internal/figure", "explorer"},
 }
 
 // strategies are the packages that must not import each other, whatever their order.

@@ -1,4 +1,4 @@
-package graphviz
+package digraph
 
 import (
 	"regexp"
@@ -12,7 +12,7 @@ import (
 )
 
 // quote returns a DOT string that can be the name or the label of a node. Different strings have
-// different results. The label looks like s, except for invisible characters; see visible. The
+// different results. The label looks like s, except for invisible characters; see Visible. The
 // result is one line.
 //
 // In labels, but not in names, Graphviz interprets backslash escapes (\n, \N) and entities such as
@@ -26,15 +26,15 @@ var (
 )
 
 // escape is quote without the quotation marks.
-func escape(s string) string { return entity.ReplaceAllString(special.Replace(visible(s)), "&amp;$1") }
+func escape(s string) string { return entity.ReplaceAllString(special.Replace(Visible(s)), "&amp;$1") }
 
-// visible returns s, or a quoted Go string if s contains invisible characters or invalid UTF-8. It
+// Visible returns s, or a quoted Go string if s contains invisible characters or invalid UTF-8. It
 // also quotes strings that look like such a result, so different strings never look the same.
-func visible(s string) string {
+func Visible(s string) string {
 	if hasInvisible(s) {
 		return strconv.Quote(s)
 	}
-	if inner, err := strconv.Unquote(s); err == nil && strconv.Quote(inner) == s && visible(inner) != inner {
+	if inner, err := strconv.Unquote(s); err == nil && strconv.Quote(inner) == s && Visible(inner) != inner {
 		return strconv.Quote(s)
 	}
 	return s
