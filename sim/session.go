@@ -33,6 +33,7 @@ type session struct {
 
 	processors int // before
 	gcPercent  int
+	softLimit  int64
 	ballast    []byte
 }
 
@@ -60,7 +61,6 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, MayExit: o.MayExit, Lost: o.Lost, Folders: folders(t)}
 	s.test.Damaged, s.test.Date = s.options.Damaged, s.options.Date
 	s.test.Setup = func(w *world.World) { setup(&World{Log: w, world: w}) }
-	s.test.Memory = memoryLimit()
 	if o.Isolate {
 		s.test.Variables, err = variables.Find(o.Shared)
 	}
@@ -70,23 +70,30 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 	s.test.Sites = kernel.NewSites(o.Packages, s.test.Variables)
 
 	_ = time.Local.String() // which loads the zone: a node would find no file for it, and the program would remember that
+	s.limitMemory()
 	s.processors = runtime.GOMAXPROCS(1)
 	s.gcPercent = debug.SetGCPercent(100)
 	s.ballast = make([]byte, ballast)
 	return s
 }
 
-// memoryLimit returns the most live heap for this process. The heap can double until the collector next measures it, and the helpers
-// together get half as much as the first process, which executes what is too large for them.
-func memoryLimit() uint64 {
-	if limit := debug.SetMemoryLimit(-1); limit < math.MaxInt64 && os.Getenv(helperVariable) == "" {
-		return uint64(max(limit, memory.InUse()+ballast+memory.Available()/3)) // GOMEMLIMIT is a soft limit, so it lowers nothing
-	}
-	share := memory.Available() / 3
+// limitMemory sets the most live heap of an execution. The first process can use nearly all memory that is left, so its collector must
+// run before the heap has doubled. The helpers together get a sixth, and leave to the first process what is too large for them.
+func (s *session) limitMemory() {
+	s.softLimit = debug.SetMemoryLimit(-1)
+	used, left := memory.InUse()+ballast, memory.Available()
 	if os.Getenv(helperVariable) != "" {
-		share /= 2 * int64(min(runtime.GOMAXPROCS(0), maxHelpers))
+		helpers := int64(min(runtime.GOMAXPROCS(0), maxHelpers))
+		s.test.Memory = uint64(used + left/6/helpers)
+		return
 	}
-	return uint64(memory.InUse() + ballast + share)
+	live := used + left/8*7
+	if s.softLimit == math.MaxInt64 {
+		debug.SetMemoryLimit(used + left/16*15)
+	} else {
+		live = max(live, s.softLimit) // GOMEMLIMIT is a soft limit, so it lowers nothing
+	}
+	s.test.Memory = uint64(live)
 }
 
 // ballast is memory that is never touched. It makes the garbage collector run less often, but not much less if nodes need a lot.
@@ -95,6 +102,7 @@ const ballast = 32 << 20
 func (s *session) close() {
 	runtime.GOMAXPROCS(s.processors)
 	debug.SetGCPercent(s.gcPercent)
+	debug.SetMemoryLimit(s.softLimit)
 }
 
 // checkSerial returns an error if a test is parallel. Only Setenv can tell.

@@ -5,4 +5,4 @@ package memory
 import "os"
 
 // available returns the number of bytes that this process can still get.
-func available() int64 { return availableIn(os.DirFS("/")) }
+func available() int64 { return availableIn(os.DirFS("/"), 0) }

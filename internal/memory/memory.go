@@ -4,6 +4,7 @@ package memory
 import (
 	"cmp"
 	"math"
+	"os"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
@@ -108,8 +109,12 @@ func (m *Limit) tellRuntime() {
 	}
 }
 
-// Available returns the number of bytes that this process can still get.
-func Available() int64 { return max(0, available()) }
+// Available returns the number of bytes by which InUse can still grow on Linux, if the heap fills the gaps that it has.
+func Available() int64 {
+	released := []metrics.Sample{{Name: "/memory/classes/heap/released:bytes"}}
+	metrics.Read(released)
+	return max(0, availableIn(os.DirFS("/"), int64(released[0].Value.Uint64())))
+}
 
 // InUse returns the number of bytes that the Go runtime uses, without released memory.
 func InUse() int64 {

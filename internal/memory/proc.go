@@ -20,7 +20,8 @@ func procStatus(name string) int64 {
 
 // availableIn returns the number of bytes that this process can still get, according to the files of Linux:
 // from the machine without swapping, from its control groups, and within its limits (ulimit -v and -d).
-func availableIn(root fs.FS) int64 {
+// These limits also count memory that the process has released but keeps mapped. reusable is how much of it the caller can use.
+func availableIn(root fs.FS, reusable int64) int64 {
 	left := int64(unlimited)
 	if kB, ok := number(root, "proc/meminfo", "MemAvailable:"); ok {
 		left = kB << 10
@@ -28,11 +29,11 @@ func availableIn(root fs.FS) int64 {
 	if limit, ok := number(root, "proc/self/limits", "Max address space"); ok {
 		const arenas = 128 << 20 // the Go runtime reserves addresses in large pieces
 		kB, _ := number(root, "proc/self/status", "VmSize:")
-		left = min(left, limit-kB<<10-arenas)
+		left = min(left, limit-kB<<10-arenas+reusable)
 	}
 	if limit, ok := number(root, "proc/self/limits", "Max data size"); ok {
 		kB, _ := number(root, "proc/self/status", "VmData:")
-		left = min(left, limit-kB<<10)
+		left = min(left, limit-kB<<10+reusable)
 	}
 	groups, _ := fs.ReadFile(root, "proc/self/cgroup")
 	for line := range strings.Lines(string(groups)) {

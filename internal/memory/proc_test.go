@@ -44,8 +44,21 @@ func TestAvailable(t *testing.T) {
 		for name, text := range c.files {
 			root[name] = &fstest.MapFile{Data: []byte(text)}
 		}
-		if got := availableIn(root); got != c.want {
+		if got := availableIn(root, 0); got != c.want {
 			t.Errorf("%s: %d bytes are available, not %d", c.name, got, c.want)
+		}
+	}
+}
+
+func TestReleasedMemoryCountsOnlyForAddresses(t *testing.T) {
+	root := fstest.MapFS{
+		"proc/meminfo":     {Data: []byte("MemAvailable: 4000 kB\n")},
+		"proc/self/limits": {Data: []byte("Max data size   2048   unlimited   bytes\n")},
+		"proc/self/status": {Data: []byte("VmData:\t  1 kB\n")},
+	}
+	for reusable, want := range map[int64]int64{0: 1024, 500: 1524, 1 << 30: 4000 << 10} {
+		if got := availableIn(root, reusable); got != want {
+			t.Errorf("with %d released bytes, %d are available, not %d", reusable, got, want)
 		}
 	}
 }
