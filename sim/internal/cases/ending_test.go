@@ -15,7 +15,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/sim"
+	"github.com/caulk-go/caulk/sim/internal/cases/library"
 )
 
 func TestWhatEndsAProgramIsAViolation(t *testing.T) {
@@ -117,6 +119,80 @@ func TestEndlessLoops(t *testing.T) {
 	} {
 		violates(t, only(0, 1), "no endless loop", func(w *sim.World) { w.Node(func(*sim.Node) { go loop() }) }, text, "ending_test.go:")
 	}
+}
+
+func TestEndlessLoopsOfAtomicFunctions(t *testing.T) {
+	longtest.Require(t)
+	var flag int32
+	for text, loop := range map[string]func(){
+		"never blocks": func() {
+			for atomic.LoadInt32(&flag) == 0 {
+			}
+		},
+		"computes or recurses": func() {
+			for !library.IsSet(&flag) {
+			}
+		},
+	} {
+		violates(t, only(0, 1), "no endless loop", func(w *sim.World) { w.Node(func(*sim.Node) { go loop() }) }, text, "ending_test.go:")
+	}
+}
+
+func TestAComputationWithAtomicFunctionsTakesLittleTime(t *testing.T) {
+	passes(t, only(0, 1), alone(func(w *sim.World) {
+		start := time.Now()
+		var n int64
+		for atomic.AddInt64(&n, 1) < 5_000_000 {
+		}
+		if d := time.Since(start); d > time.Second {
+			w.Fail("quick", "it takes %v", d)
+		}
+	}))
+}
+
+func TestLoopThatWaitsWithAtomicFunctions(t *testing.T) {
+	passes(t, only(0, 1), alone(func(*sim.World) {
+		var done int32
+		time.AfterFunc(20*time.Millisecond, func() { atomic.StoreInt32(&done, 1) })
+		for atomic.LoadInt32(&done) == 0 {
+		}
+	}))
+}
+
+func TestARaceAfterAComputationWithAtomicFunctions(t *testing.T) {
+	violates(t, only(0, 200), "both count", alone(func(w *sim.World) {
+		var scanned, n int32
+		var wg sync.WaitGroup
+		for range 2 {
+			wg.Go(func() {
+				for range 10_000 { // a whole round, so both go on at the same time
+					atomic.AddInt32(&scanned, 1)
+				}
+				atomic.StoreInt32(&n, atomic.LoadInt32(&n)+1)
+			})
+		}
+		wg.Wait()
+		if n != 2 {
+			w.Fail("both count", "the sum is %d", n)
+		}
+	}))
+}
+
+// No goroutine makes many calls. But their preemptions would add up to too many switches, or to too much time.
+func TestPreemptionsAtAtomicFunctionsReachNoLimit(t *testing.T) {
+	longtest.Require(t)
+	passes(t, only(0, 12), alone(func(*sim.World) {
+		var n int64
+		for range 4000 {
+			var wg sync.WaitGroup
+			wg.Go(func() {
+				for range 500 {
+					atomic.AddInt64(&n, 1)
+				}
+			})
+			wg.Wait()
+		}
+	}))
 }
 
 func TestLoopThatWaitsIsNotEndless(t *testing.T) {

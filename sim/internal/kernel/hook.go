@@ -27,7 +27,9 @@ const firstStack = 16 << 10
 // hook is called by the running goroutine before each of its operations.
 func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	t := k.current
-	k.progress++
+	if e.Op != "Atomic" { // see countAtomic
+		k.progress++
+	}
 	if t.process.initializer == t.thread {
 		t.process.variables.Interrupt()
 	}
@@ -46,10 +48,15 @@ func (k *Kernel) hook(e *bubble.Event) (result uint64, chosen bool) {
 	if s.isSpecial {
 		return k.special(e, s, isChecked)
 	}
-	if !s.isPart && (!s.isInTrie || k.IsV1) {
+	isPoint := isChecked && !s.isPart && !t.process.isInitializing()
+	switch {
+	case e.Op == "Atomic":
+		isFrequent := k.countAtomic(t, s)
+		isPoint = isPoint && !isFrequent
+	case !s.isPart && (!s.isInTrie || k.IsV1):
 		k.countEvents(t, 1)
 	}
-	if isChecked && !s.isPart && !t.process.isInitializing() {
+	if isPoint {
 		k.Trace.add(k.now, t.process, s)
 		k.Point(s.point)
 	}
@@ -94,7 +101,7 @@ func (k *Kernel) Point(at Point) {
 	k.Work += pointCost
 	k.host.Point(p, at)
 	if k.noise.Preempt > 0 && k.drawFor(p)%uint64(k.noise.Preempt) == 0 {
-		k.Yield()
+		k.preempt(at)
 	}
 	if k.noise.PreemptAt != "" && k.noise.PreemptAt == k.lineOf(at) {
 		k.Preempted = bubble.CurrentStack()

@@ -15,9 +15,12 @@ func (k *Kernel) Initialize() {
 	}
 	k.Work += initializerCost * int64(k.Variables.Initializers())
 	p.initializer = bubble.Running()
-	k.current.events = -maxRounds * roundEvents // their number depends on the caches of the standard library, so it must take no time
+	// Their number depends on the caches of the standard library, so it must take no time.
+	k.current.loop.operations.events = -operationSchedule.maxRounds * roundEvents
+	k.current.loop.atomics.events = -atomicSchedule.maxRounds * roundEvents
 	p.variables.Initialize()
-	k.current.events = 0
+	k.current.loop.operations.events = 0
+	k.current.loop.atomics.events = 0
 	p.initializer = bubble.Thread{}
 }
 

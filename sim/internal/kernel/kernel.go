@@ -36,6 +36,7 @@ type Host interface {
 type Point struct {
 	ChangesDisk bool
 	Locks       bool   // a mutex
+	IsAtomic    bool   // it calls a function of sync/atomic
 	Line        string // as in Entry; empty for a system call
 }
 
@@ -54,6 +55,7 @@ type Kernel struct {
 	Outputs Trace // has entries only if the Trace has
 	Work    int64 // see the costs below
 	IsV1    bool  // see plan.Plan.IsV1
+	IsV2    bool  // see plan.Plan.IsV2
 
 	Variables   *variables.Set // of which each process has its own; can be nil
 	Memory      uint64         // the limit of the live heap, in bytes
@@ -73,7 +75,7 @@ type Kernel struct {
 	wakeUps   int
 	second    second
 	isStopped bool
-	switches  int // since time has last passed
+	switches  int // since time has last passed, without preemptions
 }
 
 // The costs of things in Kernel.Work, in about 100 ns. They include what nodes typically do in between. Operations that are
@@ -97,7 +99,8 @@ type Process struct {
 
 	node        bubble.Node
 	pausedUntil time.Duration
-	draws       uint64 // at the time drawnAt
+	onTimeUntil time.Duration // see preempt
+	draws       uint64        // at the time drawnAt
 	drawnAt     time.Duration
 
 	// These are used only with Kernel.Variables.
@@ -112,9 +115,7 @@ type task struct {
 	process  *Process
 	home     int // the package of its first function
 	priority uint64
-	events   int // in this round of a loop
-	rounds   int
-	isHeld   bool // at the end of a round
+	loop     loop
 }
 
 // New returns a kernel.
@@ -230,24 +231,28 @@ func (k *Kernel) bury() {
 
 // wake makes a task ready. Random priorities at each wake-up order concurrent steps more evenly than a random choice at each
 // switch does: Yuan, Yang and Gu, "Partial Order Aware Concurrency Sampling", CAV 2018.
-func (k *Kernel) wake(t *task) {
+func (k *Kernel) wake(t *task) { k.wakeWithin(t, k.noise.Lag) }
+
+// wakeWithin is wake with a limit of the time by which the task can be late. It reports whether the task is late.
+func (k *Kernel) wakeWithin(t *task, lag time.Duration) (isLate bool) {
 	if t.process.IsDead {
-		return
+		return false
 	}
 	n := k.drawFor(t.process)
 	t.priority = 1
 	if k.noise.Shuffle {
 		t.priority = n
 	}
-	if k.noise.Lag == 0 || n%4 > 0 || t.process.isInitializing() {
+	if lag == 0 || n%4 > 0 || t.process.isInitializing() {
 		k.ready = append(k.ready, t)
-		return
+		return false
 	}
-	k.After(time.Duration(n>>8)%k.noise.Lag, func() {
+	k.After(time.Duration(n>>8)%lag, func() {
 		if !t.process.IsDead {
 			k.ready = append(k.ready, t)
 		}
 	})
+	return true
 }
 
 // takeReady returns the first of the tasks with the highest priority that can run, or nil.

@@ -11,17 +11,12 @@ import (
 // Computing takes no simulated time, so a loop that never blocks would stop the clock. There are three kinds.
 const (
 	// A loop with operations can be waiting for something: for !ready.Load() {}. After each round of so many events, it is held.
-	// For a million events, that takes about as long as the round would, so a long computation is not disturbed. Then it doubles
-	// every few rounds, up to a second. A loop can thus wait for more than a minute before it counts as endless.
+	// At first, a hold takes about as long as the round would, so a long computation is not disturbed. See schedule for the rest.
 	roundEvents = 10_000
 	firstHold   = 100 * time.Microsecond
-	shortRounds = 100
-	doubleAfter = 20
-	maxRounds   = 470
 
-	// These are for plans of the first format.
-	doubleAfterV1 = 1
-	maxRoundsV1   = 200
+	// After so many rounds, an execution does not end before the loop does.
+	suspectRounds = 100
 
 	// Goroutines can wake each other in a circle.
 	maxSwitches = 500_000
@@ -33,36 +28,108 @@ const (
 	maxStacks = 200 << 20
 )
 
+// schedule says how the holds of a loop grow: after some rounds they begin to double, up to a second. With each schedule, a loop can
+// wait for more than a minute before it counts as endless.
+type schedule struct {
+	shortRounds int
+	doubleAfter int // rounds
+	maxRounds   int
+}
+
+var (
+	operationSchedule   = schedule{shortRounds: 100, doubleAfter: 20, maxRounds: 470}
+	operationScheduleV1 = schedule{shortRounds: 100, doubleAfter: 1, maxRounds: 200}
+
+	// A function of sync/atomic is a single instruction, and ordinary computations call one for each byte or element.
+	atomicSchedule = schedule{shortRounds: 2000, doubleAfter: 2000, maxRounds: 22_000}
+)
+
+const (
+	// frequentCalls is the number of calls after which a line that calls a function of sync/atomic is no point any more, until its
+	// goroutine blocks. A point with its preemptions costs as much as dozens of calls, so a scan would use up the effort.
+	frequentCalls = 1000
+
+	// atomicRoundCost is the Kernel.Work of a round of such calls.
+	atomicRoundCost = roundEvents / 3
+)
+
+// loop is what a goroutine has done since it has last blocked.
+type loop struct {
+	operations  counter
+	atomics     counter     // the calls of functions of sync/atomic
+	callsOfLine map[int]int // of those, from when the goroutine has made frequentCalls in all
+	isHeld      bool        // at the end of a round
+}
+
+// counter counts the events of a loop.
+type counter struct {
+	events int // in this round
+	rounds int
+}
+
+// countEvents counts operations of the running goroutine. It can block.
 func (k *Kernel) countEvents(t *task, n int) {
-	t.events += n
-	if t.events >= roundEvents {
-		k.endRound(t)
+	c := &t.loop.operations
+	c.events += n
+	if c.events < roundEvents {
+		return
+	}
+	k.Work += roundEvents
+	if k.IsV1 {
+		k.endRound(t, c, operationScheduleV1)
+	} else {
+		k.endRound(t, c, operationSchedule)
 	}
 }
 
-func (k *Kernel) endRound(t *task) {
-	double, last := doubleAfter, maxRounds
-	if k.IsV1 {
-		double, last = doubleAfterV1, maxRoundsV1
+// countAtomic counts a call of a function of sync/atomic, and reports whether its line has too many to be a point. It can block.
+//
+// Only a call that is counted is progress for Watch. A loop around one that a library makes would otherwise never be noticed.
+func (k *Kernel) countAtomic(t *task, s *Site) (isFrequent bool) {
+	k.progress++
+	if k.IsV2 {
+		k.countEvents(t, 1)
+		return false
 	}
-	t.events = 0
-	t.rounds++
-	k.Work += roundEvents
-	if t.rounds == last {
+	l := &t.loop
+	l.atomics.events++
+	switch {
+	case l.atomics.events == roundEvents:
+		k.Work += atomicRoundCost
+		k.endRound(t, &l.atomics, atomicSchedule)
+	case l.atomics.events == frequentCalls && l.callsOfLine == nil:
+		l.callsOfLine = map[int]int{}
+	}
+	if l.callsOfLine == nil {
+		return false
+	}
+	if l.callsOfLine[s.line] == frequentCalls {
+		return true
+	}
+	l.callsOfLine[s.line]++
+	return false
+}
+
+func (k *Kernel) endRound(t *task, c *counter, s schedule) {
+	c.events = 0
+	c.rounds++
+	if c.rounds == s.maxRounds {
 		k.host.Fail(t.process, NoEndlessLoop, "a goroutine repeats its operations without end, and never blocks", bubble.CurrentStack())
+		k.wasLong = s == atomicSchedule
 		k.Halt()
 	}
-	if t.rounds >= shortRounds {
+	if c.rounds >= suspectRounds {
 		k.spinner = t
 	}
-	t.isHeld = true
-	k.hold(min(firstHold<<min(max(t.rounds-shortRounds, 0)/double, 20), time.Second))
-	t.isHeld = false
+	doublings := max(c.rounds-s.shortRounds, 0) / s.doubleAfter
+	t.loop.isHeld = true
+	k.hold(min(firstHold<<min(doublings, 20), time.Second))
+	t.loop.isHeld = false
 }
 
 // IsSpinning reports whether a goroutine is in a loop that may turn out to be endless.
 func (w *Watchdog) IsSpinning() bool {
-	return w.spinner != nil && w.spinner.isHeld && !w.spinner.process.IsDead
+	return w.spinner != nil && w.spinner.loop.isHeld && !w.spinner.process.IsDead
 }
 
 // within names the innermost function of a stack. The compiler gives an empty loop no line.
@@ -77,6 +144,7 @@ func within(stack bubble.Stack) string {
 // Watchdog knows the loops of an execution.
 type Watchdog struct {
 	spinner *task // the last one that was far into a loop
+	wasLong bool  // a loop has reached a limit that takes seconds to reach
 
 	// Watch uses these from outside of the bubble.
 	running  atomic.Pointer[task]
@@ -84,8 +152,8 @@ type Watchdog struct {
 	stuck    atomic.Pointer[bubble.Stack]
 }
 
-// WasStuck reports whether Watch has ended a goroutine. To execute that again takes as long.
-func (w *Watchdog) WasStuck() bool { return w.stuck.Load() != nil }
+// WasStuck reports whether it has taken seconds to notice an endless loop. To execute that again takes as long.
+func (w *Watchdog) WasStuck() bool { return w.wasLong || w.stuck.Load() != nil }
 
 // Watch ends a goroutine that computes without end, and makes Kernel.Run report it. It returns when
 // done is closed. used returns the processor time of the program, so that neither a busy machine nor a debugger counts.

@@ -102,6 +102,7 @@ func (all *Sites) classify(e *bubble.Event) *Site {
 	o := bubble.OriginOf(e)
 	s := &Site{isKnown: o.Package != "", isPart: o.IsPart, line: o.Line, isNamed: all.scope.Has(o), isSpecial: all.isSpecial(e.Op, o), hash: Hash(path.Base(o.File) + " " + e.Op)}
 	s.isInTrie = o.Package == "internal/sync"
+	s.point.IsAtomic = e.Op == "Atomic"
 	if o.IsLibrary() {
 		s.library = all.number(o.Package)
 	}

@@ -12,7 +12,7 @@ type Queue struct{ tasks []*task }
 // Wait blocks the caller until the next Wake of a queue.
 func (k *Kernel) Wait(q *Queue) {
 	q.tasks = append(q.tasks, k.current)
-	k.current.events, k.current.rounds = 0, 0
+	k.current.loop = loop{}
 	k.park()
 }
 
@@ -26,7 +26,7 @@ func (k *Kernel) Wake(q *Queue) {
 
 // Sleep blocks the caller for a span.
 func (k *Kernel) Sleep(d time.Duration) {
-	k.current.events, k.current.rounds = 0, 0
+	k.current.loop = loop{}
 	k.hold(d)
 }
 
@@ -40,6 +40,24 @@ func (k *Kernel) hold(d time.Duration) {
 // Yield lets other goroutines run first.
 func (k *Kernel) Yield() {
 	k.wake(k.current)
+	k.park()
+}
+
+// preempt is Yield for a goroutine at a point.
+//
+// Functions of sync/atomic can be so frequent that being late at a part of them would stop a process for minutes. So they make it
+// late for at most a tenth of the time.
+func (k *Kernel) preempt(at Point) {
+	k.switches-- // more points must not bring an execution closer to maxSwitches
+	p, lag := k.current.process, k.noise.Lag
+	isLimited := at.IsAtomic && !k.IsV2
+	if isLimited && k.now < p.onTimeUntil {
+		lag = 0
+	}
+	isLate := k.wakeWithin(k.current, lag)
+	if isLimited && isLate {
+		p.onTimeUntil = k.now + 10*lag
+	}
 	k.park()
 }
 

@@ -16,9 +16,10 @@ import (
 	"github.com/caulk-go/caulk/internal/textfile"
 )
 
-// The versions of files and words. See Plan.IsV1.
+// The versions of files and words. See Plan.IsV1 and Plan.IsV2.
 const (
-	format   = "caulk/plan/v2"
+	format   = "caulk/plan/v3"
+	formatV2 = "caulk/plan/v2"
 	formatV1 = "caulk/plan/v1"
 )
 
@@ -29,11 +30,15 @@ type stored struct {
 }
 
 func (p Plan) stored(property string) stored {
-	if p.IsV1 {
-		p.IsV1 = false
-		return stored{formatV1, property, p}
+	version := format
+	switch {
+	case p.IsV1:
+		version = formatV1
+	case p.IsV2:
+		version = formatV2
 	}
-	return stored{format, property, p}
+	p.IsV1, p.IsV2 = false, false
+	return stored{version, property, p}
 }
 
 // File returns a plan that violates a property as the content of a file.
@@ -52,6 +57,7 @@ func Parse(content []byte) (Plan, error) {
 		return Plan{}, fmt.Errorf("line %d: %w", textfile.LineOf(content, path...), err)
 	}
 	s.IsV1 = s.Format == formatV1
+	s.IsV2 = s.Format == formatV2
 	return s.Plan, nil
 }
 
@@ -82,7 +88,7 @@ func outOfRange(numbers ...number) string {
 
 // check returns the first mistake, and the path to its value in the file.
 func (s stored) check() (path []string, err error) {
-	if s.Format != format && s.Format != formatV1 {
+	if !slices.Contains([]string{format, formatV2, formatV1}, s.Format) {
 		return []string{"Format"}, fmt.Errorf("it has the format %.40q, not %s", s.Format, format)
 	}
 	field := outOfRange(atLeast("Preempt", s.Preempt, 0), span("Jitter", s.Jitter), span("Lag", s.Lag), span("Skew", s.Skew), span("Focus", s.Focus), number{"Drift", s.Drift, 0, 500_000})

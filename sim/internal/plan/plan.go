@@ -28,6 +28,10 @@ type Plan struct {
 	// IsV1 says that the plan has the first format. A plan counts points, and random streams depend on the time, so it is executed
 	// with the points, times and streams of that format. A file or a word has its Format in place of this field.
 	IsV1 bool `json:",omitzero"`
+
+	// IsV2 says the same of the second format. In it, each call of a function of sync/atomic is a point, and counts like any other
+	// operation towards the time that a loop takes, and towards its limit.
+	IsV2 bool `json:",omitzero"`
 }
 
 // Noise is the disorder that needs no fault. Without any, goroutines run in turn until they block, all clocks agree, and a
@@ -149,7 +153,7 @@ func (p Plan) Clone() Plan {
 
 // Equal reports whether two plans describe the same execution.
 func (p Plan) Equal(q Plan) bool {
-	return p.Seed == q.Seed && p.Noise == q.Noise && p.MustStart == q.MustStart && p.Focus == q.Focus && p.IsV1 == q.IsV1 &&
+	return p.Seed == q.Seed && p.Noise == q.Noise && p.MustStart == q.MustStart && p.Focus == q.Focus && p.IsV1 == q.IsV1 && p.IsV2 == q.IsV2 &&
 		slices.Equal(p.Steps, q.Steps) && slices.Equal(p.OnlyLoses, q.OnlyLoses)
 }
 

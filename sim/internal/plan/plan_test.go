@@ -35,19 +35,22 @@ func TestFileKeepsAPlan(t *testing.T) {
 	}
 }
 
-func TestAPlanKeepsItsFirstFormat(t *testing.T) {
-	file := strings.Replace(string(sample.File("p")), "v2", "v1", 1)
-	p, err := Parse([]byte(file))
-	again, _ := ParseWord(p.Word())
-	if err != nil || !again.IsV1 || string(again.File("p")) != file {
-		t.Errorf("%+v, %v", again, err)
+func TestAPlanKeepsItsFormat(t *testing.T) {
+	for _, version := range []string{"v1", "v2", "v3"} {
+		file := strings.Replace(string(sample.File("p")), "v3", version, 1)
+		p, err := Parse([]byte(file))
+		again, _ := ParseWord(p.Word())
+		hasVersion := again.IsV1 == (version == "v1") && again.IsV2 == (version == "v2")
+		if err != nil || !hasVersion || string(again.File("p")) != file {
+			t.Errorf("%s: %+v, %v", version, again, err)
+		}
 	}
 }
 
 func TestDamagedFilesAreRefused(t *testing.T) {
 	for want, change := range map[string][2]string{
 		"no plan":           {"{", "["},
-		"caulk/plan/v9":     {"v2", "v9"},
+		"caulk/plan/v9":     {"v3", "v9"},
 		"unknown kind":      {"stall", "flood"},
 		"unknown access":    {"sync", "spin"},
 		"out of range":      {`"At": 1`, `"At": -1`},
@@ -63,7 +66,7 @@ func TestDamagedFilesAreRefused(t *testing.T) {
 
 func TestErrorsNameTheLine(t *testing.T) {
 	for _, change := range [][2]string{
-		{"v2", "v9"}, {"stall", "flood"}, {`"At": 1`, `"At": -1`}, {`"Jitter": 1`, `"Jitter": -1`},
+		{"v3", "v9"}, {"stall", "flood"}, {`"At": 1`, `"At": -1`}, {`"Jitter": 1`, `"Jitter": -1`},
 		{`"stall"`, "stall"}, {`"stall"`, "7"}, {`"Jitter": 1`, `"Jitter": 0.1`},
 	} {
 		before, after, _ := strings.Cut(string(sample.File("p")), change[0])

@@ -95,7 +95,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e := &execution{Options: o, test: t, plan: p}
 	w := &World{execution: e, covered: map[uint64]bool{}}
 	k := kernel.New(host{e}, p.Seed, p.Noise, t.Sites)
-	k.IsV1 = p.IsV1
+	k.IsV1, k.IsV2 = p.IsV1, p.IsV2
 	k.Trace.Records, k.Trace.Sought = o.Traces, p.Trace
 	k.Variables, k.Memory = t.Variables, t.Memory
 	e.kernel = k

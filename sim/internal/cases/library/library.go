@@ -59,6 +59,9 @@ var Flag = flag.Int("library", 0, "")
 // Ticks is incremented ten times a second.
 var Ticks atomic.Int64
 
+// IsSet is inlined into its callers, with the function of sync/atomic.
+func IsSet(flag *int32) bool { return atomic.LoadInt32(flag) != 0 }
+
 // Each of the registries panics at a duplicate.
 func init() {
 	expvar.NewInt("library")
