@@ -34,6 +34,8 @@ func TestSubject(t *testing.T) {
 		})
 	case "window", "moved window", "closed window", "ignored window":
 		sim.Check(t, only(sim.Crashes, 2000), window(subject))
+	case "scan":
+		sim.Check(t, only(0, 1), alone(timeAScan))
 	case "chatty":
 		sim.Check(t, sim.Options{Executions: 600}, chat)
 	case "random":

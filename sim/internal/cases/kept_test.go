@@ -1,8 +1,11 @@
 package cases
 
 import (
+	"os"
+	"path/filepath"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/sim"
 )
@@ -38,5 +41,25 @@ func TestAKeptPlanSurvivesAChange(t *testing.T) {
 	} {
 		output, _ := runSubject(t, dir, subject, "-test.cpu=1")
 		contains(t, output, texts...)
+	}
+}
+
+// timeAScan fails with the time that a loop of atomic calls takes.
+func timeAScan(w *sim.World) {
+	start := time.Now()
+	var n int64
+	for atomic.AddInt64(&n, 1) < 1_500_000 {
+	}
+	w.Fail("took", "%v", time.Since(start).Round(time.Millisecond))
+}
+
+func TestAKeptPlanHasTheTimesOfItsFormat(t *testing.T) {
+	for format, took := range map[string]string{"v1": "0s", "v2": "20ms", "v3": "15ms"} {
+		dir := t.TempDir()
+		folder := filepath.Join(dir, "testdata", "caulk", "TestSubject")
+		check(os.MkdirAll(folder, 0o700))
+		check(os.WriteFile(filepath.Join(folder, "scan.plan"), []byte(`{"Format": "caulk/plan/`+format+`", "Seed": 1}`), 0o600))
+		output, _ := runSubject(t, dir, "scan")
+		contains(t, output, "took: "+took, "this is the kept path")
 	}
 }
