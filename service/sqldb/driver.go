@@ -51,6 +51,7 @@ type transaction struct {
 	level    sql.IsolationLevel
 	readOnly bool
 	broken   bool // a statement got no answer
+	hasBegun bool // it has sent a statement
 }
 
 func (c *conn) Close() error              { return nil }
@@ -151,6 +152,10 @@ func (c *conn) call(ctx context.Context, query string, args []driver.NamedValue,
 		s.tx = t.id
 		s.level = t.level
 		s.readOnly = t.readOnly
+		if reads && t.hasBegun {
+			c.db.overlaps.noteLaterQuery(s)
+		}
+		t.hasBegun = true
 		if c.db.Caller(ctx) == "" || ctx.Done() == nil {
 			ctx = t.ctx // the statement has no context of its own
 		}
@@ -160,7 +165,9 @@ func (c *conn) call(ctx context.Context, query string, args []driver.NamedValue,
 		call = service.Call
 	}
 	r, err := call(ctx, c.db.Fake, name, func(d *Data) (Result, error) {
+		committed := d.Tables
 		r, err := d.execute(c.db.engine, s)
+		c.db.overlaps.noteEffect(s, committed, d.Open[s.tx].Writes, err)
 		return r, markAnswer(err)
 	}, s)
 	lost, err := unmarkAnswer(err)

@@ -22,12 +22,15 @@
 // As in SQLite, there is one write lock for the whole database, so two transactions never write at
 // the same time. A database with row locks allows this. So the search finds neither deadlocks
 // between rows, nor errors that occur only if a transaction reads after its own first write and
-// before another writer commits, such as some lost updates. The verdict says so.
+// before another writer commits, such as some lost updates. If transactions of a test can overlap, its verdict warns of this.
 //
 // Transactions are read committed, the default of PostgreSQL, Oracle and SQL Server, so the search
 // finds lost updates and write skew. With sql.LevelSerializable, or after [DB.Serializable], a
 // transaction reads from a snapshot. As in SQLite, it fails with service.ErrConflict if it writes
 // after others have committed. Other isolation levels return an error.
+//
+// This is no faithful fake of MySQL, whose default level reads from a snapshot, except in statements that lock.
+// The search misses the bugs that these stale reads cause.
 //
 // # SQL
 //
@@ -55,8 +58,9 @@ import (
 // DB is a database.
 type DB struct {
 	*service.Fake[Data]
-	engine *engine
-	level  sql.IsolationLevel // of transactions with the default level
+	engine   *engine
+	overlaps *overlaps
+	level    sql.IsolationLevel // of transactions with the default level
 }
 
 const caveat = "this verdict is SQLite's: its single write lock hides lost updates and deadlocks that a database with row locks can have; " +
@@ -83,7 +87,8 @@ func New(name, script string) *DB {
 		panic(fmt.Sprintf("sqldb: the script of %s: %v", name, err))
 	}
 	f := service.NewFake(name, Data{Tables: tables}).OnCrash((*Data).crash).Caveat(caveat).Failures(failures()...)
-	return &DB{f, engine, sql.LevelReadCommitted}
+	o := &overlaps{warn: func() { f.Warn(overlapWarning) }, transactions: map[string]*observations{}}
+	return &DB{f, engine, o, sql.LevelReadCommitted}
 }
 
 // Serializable makes serializable the default isolation level of transactions, and returns the
