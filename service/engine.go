@@ -102,6 +102,7 @@ func chooseClients(ctx context.Context, untyped setup.Test, fakes []AnyFake, opt
 	untyped.Meter = &history.Meter{} // it leaves no trace in the work of the search
 	untyped.Complete = nil
 	untyped.Slow = nil
+	untyped.SlowEffort = nil
 	options.Progress = nil
 	options.MaxTime /= 2
 	options.Checkpoint = ""

@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/pace"
 	"github.com/caulk-go/caulk/internal/source"
 	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/service/internal/history"
@@ -174,5 +175,10 @@ func (test *Test[S]) setEffort(untyped *setup.Test, name string) {
 	untyped.Slow = func(took time.Duration) {
 		fmt.Fprintf(stderr, "%s: New computes for %v, and runs thousands of times: find the cause with -cpuprofile, "+
 			"such as a key or a hash, and compute it outside of New\n", name, took.Round(time.Millisecond))
+	}
+	untyped.SlowEffort = func(effort int, estimate, usual time.Duration) {
+		fmt.Fprintf(stderr, "%s: at this pace, an effort of %d takes about %s instead of %s, because the service, its clients or its timers compute much, "+
+			"or the machine is busy; find the cause with -cpuprofile, and replace a costly client by a small fake; %s\n",
+			name, effort, pace.Words(estimate), pace.Words(usual), bubble.ServerAdvice)
 	}
 }

@@ -9,6 +9,9 @@ import (
 	"unsafe"
 )
 
+// ServerAdvice ends the messages that a real server in the test of a service can cause.
+const ServerAdvice = "to check a real server, such as a broker, together with its clients, use package sim"
+
 // Blocked counts the blocked goroutines of a bubble.
 type Blocked struct {
 	Locked  int // wait for a mutex
@@ -74,9 +77,9 @@ func (c *census) add(g goroutine) {
 	case isDurable && g.is("chan send", "sync.Cond", "sync.WaitGroup", "coroutine", "synctest."):
 	case g.is("IO wait"):
 		c.refused = fmt.Errorf("the service uses the network or other real IO%s, which caulk can neither repeat nor make fail: "+
-			"replace the server by a fake; for HTTP, give the client an http.RoundTripper that calls one", g.line())
+			"replace the server by a fake; for HTTP, give the client an http.RoundTripper that calls one; %s", g.line(), ServerAdvice)
 	case g.is("select", "chan ", "sync.WaitGroup"):
-		c.foreign = fmt.Errorf("%w%s: make it in New, and use the t.Context of New's argument, not that of the test", ErrForeign, g.line())
+		c.foreign = fmt.Errorf("%w%s: make it in New, and use the t.Context of New's argument, not that of the test; %s", ErrForeign, g.line(), ServerAdvice)
 	default:
 		c.refused = unknownRuntime(g.state)
 	}

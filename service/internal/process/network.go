@@ -89,7 +89,7 @@ func (n network) Dial(ctx context.Context, network, address string) (net.Conn, e
 }
 
 func (n network) Refuse(network, address string) error {
-	cure := "give its client a fake, or the address of one; if it only sends there, add the address to Test.Dials"
+	cure := "give its client a fake, or the address of one; if it only sends there, add the address to Test.Dials; " + bubble.ServerAdvice
 	switch _, found := n.find(address); {
 	case found:
 		cure = "only net.Dial and Dialer.DialContext reach a fake, with tcp"

@@ -63,7 +63,11 @@ func Run(ctx context.Context, t setup.Test, o explorer.Options) (*Result, error)
 	if err := cmp.Or(s.checkOptions(), t.CheckFirstRun()); err != nil {
 		return nil, err
 	}
-	t.Host.AfterInput = s.Judge.CheckPurity
+	watchPace := s.paceWatcher(time.Now)
+	t.Host.AfterInput = func() {
+		s.Judge.CheckPurity()
+		watchPace()
+	}
 	s.addStrategies()
 	if err := s.alternate(); err != nil {
 		return nil, err

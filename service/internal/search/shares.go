@@ -1,7 +1,10 @@
 package search
 
 import (
+	"time"
+
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/pace"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/setup"
 )
@@ -112,5 +115,22 @@ func (s *search) warnIfLarge() {
 	if s.Effort == 0 && !s.completeEntry.isDone && s.completeEntry.work > s.Unit && s.Large != nil {
 		s.Large()
 		s.Large = nil
+	}
+}
+
+// paceWatcher returns a function to call often from now on. It calls setup.Test.SlowEffort if the work takes far longer than its
+// price says. No count can see what a service computes between two calls, as when a client signs its requests.
+func (s *search) paceWatcher(now func() time.Time) func() {
+	if s.Effort == 0 || s.SlowEffort == nil {
+		return func() {}
+	}
+	usual := time.Duration(s.Effort) * setup.UsualTime
+	gauge := pace.Start(int64(s.totalWork()), usual, now)
+	before := s.Meter.Work
+	return func() {
+		estimate, isSlow := gauge.Observe(int64(s.Meter.Work - before))
+		if isSlow {
+			s.SlowEffort(s.Effort, estimate, usual)
+		}
 	}
 }

@@ -40,10 +40,16 @@ type Test struct {
 	// Slow is called once if a process takes longer than SlowStart to start, which no work accounts for. It can be nil.
 	Slow      func(took time.Duration)
 	SlowStart time.Duration
+
+	// SlowEffort is called at most once in a search, if the effort will take several times as long as usual. It can be nil.
+	SlowEffort func(effort int, estimate, usual time.Duration)
 }
 
 // EffortUnit is the work of an effort of 1.
 const EffortUnit history.Work = 15_000_000
+
+// UsualTime is how long an effort of 1 takes for a service that computes little between its calls.
+const UsualTime = 10 * time.Second
 
 // Budget returns how many faults and preemptions the complete search has together.
 func (t *Test) Budget() int { return t.Bounds.Most(&t.Test) }
