@@ -6,6 +6,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/source"
@@ -46,6 +47,25 @@ func (rt *Runtime) Exit(err error) {
 	o.dismiss()
 	o.removeFiles()
 	os.Exit(2)
+}
+
+// LimitCleanups makes the program end with an error if the cleanups of the test take longer than the Runtime's limit. They can
+// wait for a mutex that a goroutine of a bubble has left locked. Any goroutine can call it; the first error counts.
+func (rt *Runtime) LimitCleanups(err error) { rt.beforeCleanups.CompareAndSwap(nil, &err) }
+
+// watchCleanups does what LimitCleanups promises. The goroutine of the test calls it, and later runs the cleanups. Nothing can run after the
+// last one, but the goroutine ends then.
+func (rt *Runtime) watchCleanups(err error) {
+	header, _, _ := strings.Cut(stackDump(false), " [")
+	name := rt.t.Name()
+	rt.t.Cleanup(func() {
+		time.AfterFunc(rt.limit, func() {
+			if strings.Contains(stackDump(true), "\n"+header+" [") {
+				fmt.Fprintf(os.Stderr, "caulk: a cleanup of %s does not return, after the test was refused: %v\n", name, err)
+				os.Exit(2)
+			}
+		})
+	})
 }
 
 // Waiter is a goroutine that waits for a mutex. It stays equal for as long as it waits.

@@ -27,6 +27,8 @@ type Runtime struct {
 	gcPercent  int
 	resolver   *net.Resolver // the one to restore, or nil
 	last       *Bubble       // has run last
+
+	beforeCleanups atomic.Pointer[error] // see LimitCleanups
 }
 
 // gcPercent makes the garbage collector, which shares the one processor, run less often.
@@ -79,6 +81,9 @@ func allowSeed(t *testing.T) (err error) {
 func (rt *Runtime) Close() {
 	if err := rt.Output.release(); err != nil {
 		rt.t.Log(err)
+	}
+	if err := rt.beforeCleanups.Load(); err != nil {
+		rt.watchCleanups(*err)
 	}
 	if rt.resolver != nil {
 		setResolver(rt.resolver)

@@ -122,7 +122,9 @@ var edits = []edit{
 	// What would end the test binary.
 	{"runtime/panic.go", `\tpreprintpanics\(&p\)`, 1, `caulkFail("panic", e); ${0}`},
 	{"runtime/panic.go", header(``, `sync_fatal|internal_sync_fatal`), 2, `${0} caulkFail("fatal", s);`},
-	{"runtime/sema.go", `println\("semaphore wake of synctest`, 2, `CaulkPoint("foreign", nil); ${0}`}, // as caulkFatal does for channels
+	{"runtime/sema.go", `println\("semaphore wake of synctest`, 2, `caulkForeign(); ${0}`}, // as caulkFatal does for channels
+	// A WaitGroup that a bubble is not allowed to use stays as it was, so that its owners can go on.
+	{"sync/waitgroup.go", `if state != 0 && state&waitGroupBubbleFlag == 0 \{`, 1, `${0} wg.state.And(^uint64(waitGroupBubbleFlag)); synctest.Disassociate(wg);`},
 	{"os/proc.go", header(``, `Exit`), 1, `${0} caulk.CaulkExit(code);`},
 }
 

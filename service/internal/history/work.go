@@ -27,6 +27,9 @@ const (
 	sessionWork  Work = 3000 // one in a session, which the engine must restore with its data, unless it counts that itself
 )
 
+// operationsPerWork is how many operations of a tick cost one unit under caulk check.
+const operationsPerWork = 2
+
 // Meter counts the work of the tables of one test.
 type Meter struct {
 	Work       Work
@@ -76,10 +79,11 @@ func (t *Table) chargeRun(w Work, sleep time.Duration) {
 	t.Meter.Work += w + ticks*t.tickWork()
 }
 
-// tickWork returns the work of one tick.
+// tickWork returns the work of one tick. In most, a goroutine only looks at something. But a client and a server that both run in
+// the process exchange whole requests.
 func (t *Table) tickWork() Work {
 	if t.Host.Control != nil {
-		return tickFactor
+		return max(tickFactor, Work(t.Host.OperationsPerTick/operationsPerWork))
 	}
 	return 1
 }

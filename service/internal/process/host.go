@@ -62,6 +62,9 @@ type Host struct {
 	// TicksPerHour is how often timers fire while a process sleeps; 0 if that is rare. See CountTicks.
 	TicksPerHour float64
 
+	// OperationsPerTick is how many operations the hook of caulk check sees for each of these ticks; otherwise 0.
+	OperationsPerTick int
+
 	// LibraryMemory is a field in which a library keeps something from earlier processes, or empty. See CheckMemory.
 	LibraryMemory string
 

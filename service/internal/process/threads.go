@@ -54,7 +54,18 @@ func (p *Process) startScheduler() {
 		Shared: len(p.attempts) > 1 || h.Cancels,
 		Wake:   p.clock.wakeUp,
 		Fail:   p.failInGoroutine,
+
+		RefuseForeign: p.refuseForeign,
 	})
+}
+
+// refuseForeign refuses a service whose calling goroutine shares something with goroutines outside of its process.
+func (p *Process) refuseForeign() {
+	err := fmt.Errorf("the service uses a channel or WaitGroup that belongs to goroutines outside of it, or to an earlier replay%s: "+
+		"make it in New, with all that uses it; %s", bubble.Line(), bubble.ServerAdvice)
+	p.host.Refuse(err)
+	p.host.Runtime.LimitCleanups(err)
+	p.clock.wakeUp()
 }
 
 // failInGoroutine records what would have ended the program.

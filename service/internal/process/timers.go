@@ -42,8 +42,10 @@ func (p *Process) CountTicks() {
 	const enough = 500
 	p.releaseThreads()
 	for d := 4 * time.Second; d < 10*time.Hour && p.status.Mutex == NoMutex; d *= 8 {
+		before := p.scheduler.Operations()
 		ticks := p.ticksUntil(now() + d)
 		if ticks > enough {
+			p.host.OperationsPerTick = (p.scheduler.Operations() - before) / ticks
 			p.host.TicksPerHour = max(p.host.TicksPerHour, float64(ticks)/d.Hours())
 			return
 		}

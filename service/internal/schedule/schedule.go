@@ -47,6 +47,9 @@ type Process struct {
 
 	Wake func()                     // is called when a goroutine stops
 	Fail func(op string, value any) // is called in place of a panic, a fatal error or an exit
+
+	// RefuseForeign is called by a goroutine that is about to use a channel or a WaitGroup of goroutines outside of the process.
+	RefuseForeign func()
 }
 
 // Scheduler controls the goroutines of one process.
@@ -58,21 +61,22 @@ type Scheduler struct {
 
 	// The control's mutex guards the following fields.
 	sharing
-	threads  map[uint64]*thread
-	ready    []*thread // the oldest first
-	turn     uint64    // the goroutine that has the turn, or 0
-	choosers []*thread // wait for a choice: the oldest first, but the one with the turn last
-	visits   map[*Site]int
-	locks    locks
-	random   *rand.PCG
-	draws    uint64 // from large ranges
-	named    int    // threads that have a number
-	heldBack bool   // one of the present choosers without the turn has been preempted
-	hasTimer bool
-	hasRead  bool   // the clock
-	leader   uint64 // the goroutine of New, or of the last attempt
-	released bool
-	isEnding bool
+	threads    map[uint64]*thread
+	ready      []*thread // the oldest first
+	turn       uint64    // the goroutine that has the turn, or 0
+	choosers   []*thread // wait for a choice: the oldest first, but the one with the turn last
+	visits     map[*Site]int
+	locks      locks
+	random     *rand.PCG
+	operations int    // see Operations
+	draws      uint64 // from large ranges
+	named      int    // threads that have a number
+	heldBack   bool   // one of the present choosers without the turn has been preempted
+	hasTimer   bool
+	hasRead    bool   // the clock
+	leader     uint64 // the goroutine of New, or of the last attempt
+	released   bool
+	isEnding   bool
 }
 
 // Start makes a new scheduler control the bubble of the caller, which must be its main goroutine. That becomes
@@ -98,6 +102,9 @@ func (s *Scheduler) do(f func()) {
 func (s *Scheduler) handle(e bubble.Event) (uint64, bool) {
 	if e.Op == "foreign" || e.Op == "fatal" {
 		s.blameOthers(e.Goroutine)
+	}
+	if isForeign(&e) && e.Goroutine != s.main {
+		s.refuseForeign(e.Op)
 	}
 	switch e.Op {
 	case "foreign":
@@ -125,6 +132,9 @@ func (s *Scheduler) decide(e *bubble.Event) (result uint64, chosen, isEndless bo
 		s.waitAtGate()
 	}
 	site := c.site(e)
+	if e.Goroutine != s.main {
+		s.operations++
+	}
 	switch {
 	case site.kind == clock || site.kind == timer:
 		s.seeClock(site)
@@ -143,6 +153,14 @@ func (s *Scheduler) decide(e *bubble.Event) (result uint64, chosen, isEndless bo
 		s.watchMutex(site, e.Value)
 	}
 	return result, chosen, isEndless
+}
+
+// Operations returns how many operations the goroutines of the service have made, in any package. s can be nil.
+func (s *Scheduler) Operations() (n int) {
+	if s != nil {
+		s.do(func() { n = s.operations })
+	}
+	return n
 }
 
 func (s *Scheduler) seeClock(site *Site) {

@@ -3,6 +3,7 @@ package schedule
 import (
 	"runtime"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/bubble"
 )
@@ -46,6 +47,25 @@ func (s *Scheduler) blameOthers(goroutine uint64) {
 		bubble.Quiet(false) // its deferred functions can panic
 		runtime.Goexit()
 	}
+}
+
+// isForeign reports whether an event announces the fatal error of a goroutine that uses something from outside of its bubble.
+func isForeign(e *bubble.Event) bool {
+	text, _ := e.Value.(string)
+	return e.Op == "foreign" || e.Op == "fatal" && strings.Contains(text, "synctest") // the runtime has no other sign for these
+}
+
+// refuseForeign ends the calling goroutine before such an error, which is no bug of the service. If the goroutine only blocked, it
+// would keep the mutexes of whatever it has called, and replays and the cleanups of the test would wait for them.
+func (s *Scheduler) refuseForeign(op string) {
+	isReleased := false
+	s.do(func() { isReleased = s.released })
+	if isReleased && op == "fatal" { // nothing judges the process any more
+		return
+	}
+	s.RefuseForeign()
+	bubble.Quiet(false) // its deferred functions can panic
+	runtime.Goexit()
 }
 
 // watchMutex is called just before an operation on a mutex.
