@@ -167,7 +167,8 @@ func (c *conn) call(ctx context.Context, query string, args []driver.NamedValue,
 	r, err := call(ctx, c.db.Fake, name, func(d *Data) (Result, error) {
 		committed := d.Tables
 		r, err := d.execute(c.db.engine, s)
-		c.db.overlaps.noteEffect(s, committed, d.Open[s.tx].Writes, err)
+		writes := d.Open[s.tx].Writes || !d.Tables.equal(committed)
+		c.db.overlaps.noteEffect(s, writes, err)
 		return r, markAnswer(err)
 	}, s)
 	lost, err := unmarkAnswer(err)

@@ -87,7 +87,7 @@ func New(name, script string) *DB {
 		panic(fmt.Sprintf("sqldb: the script of %s: %v", name, err))
 	}
 	f := service.NewFake(name, Data{Tables: tables}).OnCrash((*Data).crash).Caveat(caveat).Failures(failures()...)
-	o := &overlaps{warn: func() { f.Warn(overlapWarning) }, transactions: map[string]*observations{}}
+	o := newOverlaps(func() { f.Warn(overlapWarning) })
 	return &DB{f, engine, o, sql.LevelReadCommitted}
 }
 
