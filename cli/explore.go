@@ -59,7 +59,7 @@ func readExplore(c *command.Call) (*model.System, explorer.Options, *output.File
 		c.Failf("--cover: no output shows the coverage; omit --quiet, or add --json or --markdown FILE")
 	}
 	out := output.Open(c, "dot", "svg", "png", "json", "sequence", "junit", "sarif", "markdown", "html", "itf")
-	options.Graph = graph(c)
+	options.Graph = graphFor(c, sys)
 	options.CheapLabels = !c.IsSet("json") && !writesDOT(c)
 	out.Protect("checkpoint")
 	out.Protect("resume")

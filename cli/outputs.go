@@ -4,6 +4,8 @@ import (
 	"context"
 	"io"
 	"maps"
+	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/output"
@@ -11,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
+	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/web"
 )
@@ -21,9 +24,9 @@ const outputCategory = "The output"
 func diagramFlags() []command.Flag {
 	return []command.Flag{
 		{Name: "dot", Category: outputCategory, Value: "FILE", Doc: "the whole state diagram, as Graphviz DOT"},
-		{Name: "svg", Category: outputCategory, Value: "FILE", Doc: "the diagram as SVG; if it is too large to read, only the part around the path to the violation, or around the start", Brief: "draw the states as SVG; a path to a violation is bold"},
+		{Name: "svg", Category: outputCategory, Value: "FILE", Doc: "the diagram as SVG; see --graph", Brief: "draw the path to a violation, or the roles, as SVG"},
 		{Name: "png", Category: outputCategory, Value: "FILE", Doc: "the same as --svg, as PNG"},
-		{Name: "graph", Category: outputCategory, Value: "labels|states", Doc: "what a node of the diagram stands for (default: labels)"},
+		{Name: "graph", Category: outputCategory, Value: "path|roles|labels|states", Doc: "what the diagram shows (default: the path to a violation, or else the roles; for --dot, labels)"},
 		{Name: "sequence", Category: outputCategory, Value: "FILE", Doc: "the path to the violation as a sequence diagram: PNG for .png, Mermaid for .mmd, text for .txt or a terminal, otherwise SVG", Brief: "draw the path to the violation as a sequence diagram"},
 	}
 }
@@ -53,16 +56,44 @@ func ciFlags() []command.Flag {
 func graph(c *command.Call) explorer.Graph {
 	drawn := c.IsSet("dot", "svg", "png")
 	switch name := c.String("graph"); {
-	case name != "" && name != "labels" && name != "states":
-		c.Failf("--graph %s: it must be labels or states", name)
+	case !slices.Contains([]string{"", "path", "roles", "labels", "states"}, name):
+		c.Failf("--graph %s: it must be path, roles, labels or states", name)
 	case name != "" && !drawn:
 		c.Failf("--graph %s: there is no diagram; add --dot, --svg or --png FILE", name)
 	case name == "states":
 		return explorer.StateGraph
-	case drawn || c.IsSet("html"):
+	case name == "roles":
+		return explorer.RoleGraph
+	case name == "path", name == "" && c.IsSet("svg", "png", "html"):
+		return explorer.DefaultGraph
+	case drawn:
 		return explorer.LabelGraph
 	}
 	return explorer.NoGraph
+}
+
+// graphFor is graph for a system. A service has no agents whose states or phases could be drawn.
+func graphFor(c *command.Call, sys *model.System) explorer.Graph {
+	g := graph(c)
+	isOfAgents := g == explorer.DefaultGraph || g == explorer.RoleGraph
+	if !isOfAgents || servicetest.Of(sys) == nil {
+		return g
+	}
+	if c.IsSet("graph") {
+		c.Warnf("--graph: a service has no agents to draw, so the diagram shows its labels")
+	}
+	return explorer.LabelGraph
+}
+
+// diagramOf returns the diagram for a file. Without --graph, DOT is the graph of labels, which programs read.
+func diagramOf(c *command.Call, r *explorer.Report, isDOT bool) *explorer.Diagram {
+	d := *report.Diagram(r)
+	if isDOT && c.String("graph") == "" {
+		d.Figures = nil
+	} else if c.String("graph") != "states" {
+		d.Note = strings.TrimSpace(d.Note + " A box stands for all states with its label, so a chain of arrows need not be a path.")
+	}
+	return &d
 }
 
 // deliverSearch writes the outputs of a search.
@@ -80,9 +111,9 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 	// A search that was interrupted is still drawn, if that takes less time than the watchdog allows.
 	ctx := context.Background()
 	contents := stateDiagrams(c,
-		func(w io.Writer) error { return graphviz.DOT(w, report.Diagram(r)) },
-		func(w io.Writer) error { return graphviz.SVG(ctx, w, report.Diagram(r)) },
-		func(w io.Writer) error { return graphviz.PNG(ctx, w, report.Diagram(r)) })
+		func(w io.Writer) error { return graphviz.DOT(w, diagramOf(c, r, true)) },
+		func(w io.Writer) error { return graphviz.SVG(ctx, w, diagramOf(c, r, false)) },
+		func(w io.Writer) error { return graphviz.PNG(ctx, w, diagramOf(c, r, false)) })
 	maps.Copy(contents, output.Contents{
 		"junit":    func(w io.Writer) error { return report.JUnit(w, r, sys, text()) },
 		"sarif":    func(w io.Writer) error { return report.SARIF(w, r, sys, algorithm) },

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/figure"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -19,6 +20,10 @@ type Diagram struct {
 	// moves that stay in their node.
 	Path    []PathMove
 	Failure string // which property fails, and why; empty if none does
+
+	// Figures contains the pictures of DefaultGraph and RoleGraph. Package graphviz draws the first one in place of the
+	// nodes and edges. Their content is internal.
+	Figures []figure.Figure `json:"-"`
 }
 
 // Node is a label or, in a diagram of states, a system state. Labels are sorted by Name, and states

@@ -62,8 +62,11 @@ const (
 	LabelGraph       // a node for each label
 	StateGraph       // a node for each system state
 
-	// DefaultGraph is the picture that explains the result best.
+	// DefaultGraph is the path to the violation, with a box for each of its states. Without a violation, it is RoleGraph, or
+	// LabelGraph if an agent halts. Unless Options.CheapLabels applies, the nodes and edges of the Diagram are those of LabelGraph.
 	DefaultGraph
+	// RoleGraph is a state machine for each role, with a box for each phase. Nodes and edges are as with DefaultGraph.
+	RoleGraph
 )
 
 // Explore searches the reachable states of the system, and returns a report. It stops at the first

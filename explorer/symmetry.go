@@ -44,9 +44,9 @@ func addSymmetry(r *reporter, report *Report) {
 	}
 }
 
-// addDrawings adds the data about labels, and the diagram. The labels of representatives are only some of the system's, so a
+// addGraph adds the data about labels, and the graph of labels or states. The labels of representatives are only some of the system's, so a
 // search with symmetry or shifts has no such data, and its diagram is computed again from the start.
-func addDrawings(r *reporter, report *Report) error {
+func addGraph(r *reporter, report *Report) error {
 	d := &drawer{&r.retracer, r.shown}
 	if r.Symmetry == nil && !r.HasFolded() {
 		return d.addLabels(report)

@@ -1,6 +1,9 @@
 // Package graphviz draws the diagrams of package explorer as DOT, SVG and PNG. It needs no dot
 // binary.
 //
+// The pictures of explorer.DefaultGraph and explorer.RoleGraph lead down the page, are drawn whole, and have a legend.
+// The rest of this documentation is about the graphs of labels and states.
+//
 // Diagrams are read from left to right. A box is a label of the system or, in a diagram of states,
 // a state with its messages in flight. An arrow is a move. The output is deterministic.
 //

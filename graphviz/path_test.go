@@ -29,11 +29,12 @@ func TestPathsOfAllAlgorithms(t *testing.T) {
 				t.Skipf("the search has ten million states: run it with %s=2", longtest.Variable)
 			}
 			sys := systemWithBug(t, a)
-			r := search(t, sys, explorer.LabelGraph)
+			r := search(t, sys, explorer.DefaultGraph)
 			if r.Violation == nil && r.Halted > 0 {
 				return // the bug is an unhandled message
 			}
 			checkPath(t, r)
+			checkFigure(t, sys, r)
 			if r.States < 100 {
 				checkPath(t, search(t, sys, explorer.StateGraph))
 			}
@@ -102,7 +103,9 @@ func checkPath(t *testing.T, r *explorer.Report) {
 	}
 	type edge struct{ from, to, label string }
 	edges := map[string]edge{}
-	source, drawn := dot(t, r.Diagram), textOf(svg(t, r.Diagram))
+	graph := *r.Diagram
+	graph.Figures = nil
+	source, drawn := dot(t, &graph), textOf(svg(t, &graph))
 	for line := range strings.Lines(source) {
 		if strings.Contains(line, "xlabel") {
 			m := numberedEdge.FindStringSubmatch(line)

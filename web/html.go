@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -15,7 +16,7 @@ import (
 
 // HTML returns the page as one file that needs no server and no network. It shows the path to
 // the violation in a report; without a violation, the path to the nearest halted agent, or the
-// start state. The report must have a diagram of labels, unless it is that of a service. verdict is its
+// start state. The report must have the default diagram or one of labels, unless it is that of a service. verdict is its
 // verdict in a sentence, and text the readable report. HTML uses the Algorithms, the Flags, the Name and the Command of the Config.
 func HTML(ctx context.Context, c Config, sys *model.System, r *explorer.Report, verdict, text string) ([]byte, error) {
 	return subjectOf(sys).html(ctx, c, sys, r, verdict, text)
@@ -69,6 +70,9 @@ func record(ctx context.Context, c Config, sys *model.System, r *explorer.Report
 		a.Starts = nil
 		a.Command = cmp.Or(c.Command, a.Command)
 		answers[key], ways[a.Label] = a, way{More: path}
+		if len(r.Diagram.Figures) > 0 {
+			ways[fmt.Sprintf("s%d", n)] = way{More: path} // the name of its box
+		}
 		if n == len(p.Made) {
 			a.Moves = []moveAnswer{}
 			break

@@ -18,6 +18,10 @@ import (
 
 // Write writes the complete diagram; see graphviz.DOT.
 func Write(w io.Writer, d *explorer.Diagram) error {
+	if len(d.Figures) > 0 {
+		_, err := w.Write(sourceOf(&d.Figures[0]))
+		return err
+	}
 	return withPath(d).write(w, acrossPage)
 }
 
@@ -28,7 +32,15 @@ type File struct {
 }
 
 // Files returns all pictures that a diagram contains, the default one first.
-func Files(d *explorer.Diagram) []File { return []File{{"states", d}} }
+func Files(d *explorer.Diagram) (files []File) {
+	if len(d.Figures) == 0 {
+		return []File{{"states", d}}
+	}
+	for i, f := range d.Figures {
+		files = append(files, File{f.Name, &explorer.Diagram{Figures: d.Figures[i : i+1]}})
+	}
+	return files
+}
 
 // picture is a diagram, or a comparison of two diagrams.
 type picture struct {

@@ -25,7 +25,12 @@ type Layout func(dot []byte) (width, height int, err error)
 type Drawing func(Layout) error
 
 // Fit returns the drawing of as much of a diagram as fits on a page; see graphviz.SVG.
-func Fit(d *explorer.Diagram) Drawing { return pictureOf(d).mergeArrows().fit }
+func Fit(d *explorer.Diagram) Drawing {
+	if len(d.Figures) > 0 {
+		return Whole(d)
+	}
+	return pictureOf(d).mergeArrows().fit
+}
 
 // FitDiff is Fit for a comparison.
 func FitDiff(older, newer *explorer.Diagram) Drawing { return overlay(older, newer).mergeArrows().fit }
@@ -33,6 +38,10 @@ func FitDiff(older, newer *explorer.Diagram) Drawing { return overlay(older, new
 // Whole returns the drawing of a complete diagram, with an arrow for each move.
 func Whole(d *explorer.Diagram) Drawing {
 	return func(layout Layout) error {
+		if len(d.Figures) > 0 {
+			_, _, err := layout(sourceOf(&d.Figures[0]))
+			return err
+		}
 		_, _, err := layout(pictureOf(d).source(acrossPage))
 		return err
 	}

@@ -1,0 +1,44 @@
+// Package figure decides what the pictures of a path and of the roles show. Package digraph writes them as DOT.
+package figure
+
+// Figure is a picture of boxes and arrows. All its texts are plain.
+type Figure struct {
+	Name    string // for a file: "path" or "roles"
+	Caption string
+	Legend  string
+	Boxes   []Box
+	Arrows  []Arrow
+}
+
+// Box is a state of a path, or a phase of a role.
+type Box struct {
+	Name    string // unique; in a path, s0, s1 and so on, by the number of moves
+	Title   string
+	Cells   []Cell
+	IsWrong bool
+}
+
+// Cell is an agent in a state of a path, or the moves that stay in a phase.
+type Cell struct {
+	Name      string
+	Lines     []string
+	IsChanged bool
+}
+
+// Arrow leads from one box to another, by their indexes.
+type Arrow struct {
+	From, To int
+	Lines    []string
+	Style    Style
+}
+
+// Style is the meaning of an arrow's look.
+type Style int
+
+// The styles.
+const (
+	Plain  Style = iota
+	Fault        // a fault
+	Marked       // a move of a loop or, between phases, of the violation
+	Wrong        // the move that violates a property
+)
