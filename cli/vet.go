@@ -23,7 +23,9 @@ func vetCommand() *command.Command {
 		ArgsUsage: "[PACKAGE...]",
 		Description: `Checks the methods, actions, observers and properties of agents, and what they call in the same module. Reports what a pure function must not do: read the clock, use random numbers, do IO, share memory, start goroutines, use channels, write to package variables or through an argument, or depend on the order of a map. Each report says what to do instead. A function with the line //caulk:impure in its comment is not checked. Packages are named as for go vet (default: ./...).
 
-It also notes a model.Counter that is divided, or compared with a constant other than 0, because --shift assumes that neither happens. A note does not change the exit status.
+It also reports where a pointer or an error in a state or a message is compared by its address, as errors.Is does, unless the package lists that constant in the Values of its system.
+
+It notes a model.Counter that is divided, or compared with a constant other than 0, because --shift assumes that neither happens. A note does not change the exit status.
 
 The command needs Go: it builds ` + vetProgram + ` in the version of caulk that the current module requires, and runs it through go vet. For an editor or a script: go vet -vettool=$(which caulk-vet), which prints no notes for a package that is in the cache of go vet.
 

@@ -24,30 +24,6 @@ func (c *Codec) AppendReplaced(dst []byte, encoding string, t reflect.Type, f fu
 	return r.out, !r.unsorted
 }
 
-// AppendShifted is [Codec.AppendReplaced] for a function that adds the same amount to each number. So the order of
-// sorted fields stays as it is. least is the least of the old numbers, or math.MaxInt if there are none.
-func (c *Codec) AppendShifted(dst []byte, encoding string, t reflect.Type, by int) (_ []byte, least int) {
-	least = math.MaxInt
-	add := func(n int) int {
-		least = min(least, n)
-		return n + by
-	}
-	r := replacer{types: c.types, typ: t, f: add, in: encoding, out: dst, keepsOrder: true}
-	r.value(c.plan)
-	return r.out, least
-}
-
-// Integers returns the integers of a type in an encoding.
-func (c *Codec) Integers(encoding string, t reflect.Type) (all []int) {
-	collect := func(n int) int {
-		all = append(all, n)
-		return n
-	}
-	r := replacer{types: c.types, typ: t, f: collect, in: encoding, keepsOrder: true}
-	r.value(c.plan)
-	return all
-}
-
 // Unmarked returns an encoding as it would be without [Identities].
 func (c *Codec) Unmarked(encoding string) string {
 	if c.ids == nil || !c.ids.HasConstants() {

@@ -98,7 +98,7 @@ func TestReplacedSlicesStaySorted(t *testing.T) {
 	}
 }
 
-func TestShiftedKeepsTheOrderOfSortedFields(t *testing.T) {
+func TestRenumberedKeepsTheOrderOfSortedFields(t *testing.T) {
 	type term int
 	type all struct {
 		Log  []term `caulk:"sorted"` // by a number of another type
@@ -106,8 +106,8 @@ func TestShiftedKeepsTheOrderOfSortedFields(t *testing.T) {
 	}
 	with := func(by term) all { return all{[]term{by + 70, by + 3}, map[term]int{by + 63: 1, by + 130: 2}} }
 	c := codecOf(t, NewTypes(), reflect.TypeFor[all]())
-	got, least := c.AppendShifted(nil, string(encode(t, c, with(0))), reflect.TypeFor[term](), 64)
-	if want := encode(t, c, with(64)); string(got) != string(want) || least != 3 {
-		t.Errorf("got %x and %d, want %x and 3", got, least, want)
+	got := c.AppendRenumbered(nil, string(encode(t, c, with(0))), reflect.TypeFor[term](), func(n int) int { return n + 64 })
+	if want := encode(t, c, with(64)); string(got) != string(want) {
+		t.Errorf("got %x, want %x", got, want)
 	}
 }
