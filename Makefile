@@ -60,7 +60,7 @@ steps = @printf '%s\n' $(2) | xargs -P $(1) -n 1 .ci/step make
 # eachModule runs the quick tests of some modules. A test of a service uses one core, so two modules run at a time.
 eachModule = @printf '%s\n' $(1) | xargs -P 2 -I {} .ci/step go -C {} $(TEST) -timeout 20m ./...
 
-.PHONY: check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade record release race test browser update pictures clicks bench compare diagrams pages
+.PHONY: check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade require record release race test browser update pictures clicks bench compare diagrams pages
 .NOTPARALLEL: # two cores are soon busy, and output that is mixed is hard to read
 
 check: ## what CI runs, without the README's first command
@@ -168,8 +168,11 @@ crowd: ## a store loses nothing while 48 clients write and its nodes are killed
 released: ## the tests of the last two releases still pass, and their nodes work with today's; needs the Git history
 	go -C tools/release $(TEST) -count=1 -timeout 3h -v -run '^(TestRollingUpgrade|TestReleasedTests)$$' ./gate -history
 
-installable: ## users can get every module from a tagged copy of this checkout
-	CAULK_LONG=1 go -C tools/release $(TEST) -count=1 -timeout 30m .
+installable: ## users can get every module at a commit, and from a release; needs the Git history
+	CAULK_LONG=1 go -C tools/release $(TEST) -count=1 -timeout 1h -v -run '^TestInstall' .
+
+require: ## make require [COMMIT=main]: let the modules require each other at a commit of main
+	go -C tools/release run ./require '$(or $(COMMIT),main)'
 
 record: ## make record RELEASE=v0.2.0 [CHECKOUT=FOLDER]: record a release for make upgrade
 	$(if $(RELEASE),,$(error name the release: make record RELEASE=v0.2.0))

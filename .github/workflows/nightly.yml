@@ -32,7 +32,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # make released takes the releases from the history
+          fetch-depth: 0 # make released and make installable take commits from the history
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod

@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/service/sqldb
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.2.0
+	github.com/caulk-go/caulk v0.0.0-20261228050034-39239a45b2f9
 	modernc.org/sqlite v1.64.0
 )
 

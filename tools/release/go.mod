@@ -4,7 +4,7 @@ module github.com/caulk-go/caulk/tools/release
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.2.0
+	github.com/caulk-go/caulk v0.0.0-20261228050034-39239a45b2f9
 	golang.org/x/mod v0.42.0
 	golang.org/x/tools v0.52.0
 )

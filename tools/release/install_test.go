@@ -20,38 +20,76 @@ import (
 // scratchVersion is later than any that a go.mod requires, so the test needs Prepare to change them.
 const scratchVersion = "v1.999.0"
 
-// TestInstall does what users do after a release, with a tagged copy of this checkout. The go command gets caulk from
-// the copy, and all other modules from the module cache, so it asks no server for caulk.
-func TestInstall(t *testing.T) {
+// maxSize limits the bytes of the files in a module, which every user downloads and keeps.
+const maxSize = 12_000_000
+
+// source is a place from which the go command gets caulk.
+type source struct {
+	env     []string
+	query   string // what users write after the @
+	version string // how the version of the main module ends
+}
+
+// TestInstallCommit does what users do between releases, with a bare clone whose newest commit has the files of this
+// checkout. The go command gets caulk from the clone, and all other modules from the module cache, so it asks no server.
+func TestInstallCommit(t *testing.T) {
 	longtest.Require(t)
-	dirs, err := Published(root)
-	check(t, err)
-	for _, dir := range dirs {
-		shell{dir: filepath.Join(root, dir)}.run(t, "go mod download")
+	first := heading.FindStringSubmatch(read(t, root, changelog))
+	if first[2] != notReleased && (shell{dir: root}).run(t, "git tag --list "+first[1]) == "" {
+		t.Skip("the modules require a release that is prepared, and has no tags yet")
 	}
+	dirs := downloadRequirements(t)
+	clone := bareClone(t)
+	hash := clone.run(t, "git rev-parse HEAD")[:12]
+	from := source{slices.Concat(userEnv(t.TempDir()), fromGit(t, clone.dir)), hash, hash}
+	for _, dir := range dirs {
+		t.Run(moduleName(dir), func(t *testing.T) {
+			if dir == "." {
+				firstTest(t, from, dir)
+				return
+			}
+			defer func() {
+				if t.Failed() {
+					t.Log("if the module passes its tests in the checkout, it requires a commit that is missing or too old: run make require")
+				}
+			}()
+			// The user gets the main module at the required commit. That suffices if the module passes all its tests.
+			user := firstTest(t, from, dir)
+			packages := path.Join(Module, dir, "...")
+			user.run(t, "go get -t "+packages+"@"+hash)
+			if user.caulkVersion(t) != requiredVersion(t, dir) {
+				t.Fatalf("the tests would run with caulk %s, which the module does not require", user.caulkVersion(t))
+			}
+			user.run(t, "go test -vet=off -timeout 30m "+packages)
+		})
+	}
+	t.Run("command", func(t *testing.T) { installCommand(t, from) })
+}
+
+// TestInstallRelease does what users do after a release, with a tagged copy of this checkout, by Git and from a proxy.
+func TestInstallRelease(t *testing.T) {
+	longtest.Require(t)
+	dirs := downloadRequirements(t)
 	clone := taggedClone(t)
-	downloads := fileURL(filepath.Join(shell{}.run(t, "go env GOMODCACHE"), "cache", "download"))
 	cache := t.TempDir()
-	for _, source := range []struct {
+	for _, way := range []struct {
 		name string
 		env  []string
 	}{
-		{"git", []string{"GOPROXY=" + downloads, "GONOPROXY=" + Module,
-			"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url." + fileURL(clone) + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + Module}},
-		{"proxy", []string{"GOPROXY=" + proxy(t, clone, dirs) + "," + downloads, "GONOPROXY=none"}},
+		{"git", fromGit(t, clone)},
+		{"proxy", []string{"GOPROXY=" + proxy(t, clone, dirs) + "," + downloads(t), "GONOPROXY=none"}},
 	} {
-		t.Run(source.name, func(t *testing.T) {
-			env := slices.Concat(plainGit, source.env, []string{
-				"GOMODCACHE=" + cache, "GOSUMDB=off", "GOWORK=off",
-				// -trimpath lets the build cache serve any folder. No other build shares it, so it is not optimized.
-				`GOFLAGS=-modcacherw -trimpath "-gcflags=all=-N -l -dwarf=false" -ldflags=-w`,
-			})
+		t.Run(way.name, func(t *testing.T) {
+			from := source{slices.Concat(userEnv(cache), way.env), "latest", scratchVersion}
 			for _, dir := range dirs {
-				name := path.Base(path.Join(Module, dir))
-				t.Run(name, func(t *testing.T) { firstTest(t, newShell(t, name, env), path.Join(Module, dir)) })
+				t.Run(moduleName(dir), func(t *testing.T) {
+					if got := firstTest(t, from, dir).caulkVersion(t); got != scratchVersion {
+						t.Errorf("the module comes with caulk %s, want %s", got, scratchVersion)
+					}
+				})
 			}
-			t.Run("command", func(t *testing.T) { installCommand(t, env) })
-			t.Run("own module", func(t *testing.T) { testInOwnModule(t, newShell(t, "payment", env)) })
+			t.Run("command", func(t *testing.T) { installCommand(t, from) })
+			t.Run("own module", func(t *testing.T) { testInOwnModule(t, newShell(t, "payment", from.env)) })
 		})
 		// Unpacking the other modules takes long, so they stay.
 		check(t, os.RemoveAll(filepath.Join(cache, path.Dir(Module))))
@@ -59,22 +97,84 @@ func TestInstall(t *testing.T) {
 	}
 }
 
-// firstTest gets a module into an empty one, and runs a test that uses it.
-func firstTest(t *testing.T, user shell, modulePath string) {
-	user.run(t, "go mod init example.org/user")
-	user.run(t, "go get "+modulePath+"@latest")
-	if got := user.run(t, "go list -m -f {{.Version}} "+Module); got != scratchVersion {
-		t.Errorf("%s comes with caulk %s, want %s", modulePath, got, scratchVersion)
+// downloadRequirements puts all that the published modules need into the module cache, and returns their folders.
+func downloadRequirements(t *testing.T) []string {
+	dirs, err := Published(root)
+	check(t, err)
+	for _, dir := range dirs {
+		shell{dir: filepath.Join(root, dir)}.run(t, "go mod download")
 	}
-	user.mustPass(t)
+	return dirs
 }
 
-func installCommand(t *testing.T, env []string) {
+// downloads returns the URL of the module cache as a proxy.
+func downloads(t *testing.T) string {
+	return fileURL(filepath.Join(shell{}.run(t, "go env GOMODCACHE"), "cache", "download"))
+}
+
+// userEnv returns the environment of a user whose module cache is in a folder.
+func userEnv(cache string) []string {
+	return append(plainGit(), "GOMODCACHE="+cache, "GOSUMDB=off", "GOWORK=off",
+		// -trimpath lets the build cache serve any folder. No other build shares it, so it is not optimized.
+		`GOFLAGS=-modcacherw -trimpath "-gcflags=all=-N -l -dwarf=false" -ldflags=-w`)
+}
+
+// fromGit returns the environment in which the go command takes caulk from a repository in a folder.
+func fromGit(t *testing.T, dir string) []string {
+	return []string{"GOPROXY=" + downloads(t), "GONOPROXY=" + Module,
+		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url." + fileURL(dir) + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + Module}
+}
+
+func moduleName(dir string) string { return path.Base(path.Join(Module, dir)) }
+
+// requiredVersion returns the version of the main module that the module in a folder requires.
+func requiredVersion(t *testing.T, dir string) string {
+	return shell{dir: filepath.Join(root, dir)}.caulkVersion(t)
+}
+
+// caulkVersion returns the version of the main module with which the shell's module is built.
+func (s shell) caulkVersion(t *testing.T) string {
+	return s.run(t, "go list -m -f {{.Version}} "+Module)
+}
+
+// firstTest gets the module of a folder into an empty one, runs a test that uses it, and returns the user's module.
+func firstTest(t *testing.T, from source, dir string) shell {
+	modulePath := path.Join(Module, dir)
+	user := newShell(t, moduleName(dir), from.env)
+	user.run(t, "go mod init example.org/user")
+	user.run(t, "go get "+modulePath+"@"+from.query)
+	if got := user.run(t, "go list -m -f {{.Version}} "+modulePath); !strings.HasSuffix(got, from.version) {
+		t.Errorf("%s has the version %s, want %s", modulePath, got, from.version)
+	}
+	if strings.Contains(user.run(t, "go mod graph"), "chromedp") {
+		t.Error("users inherit chromedp, which only tools/browser may require")
+	}
+	size := sizeOf(t, user.run(t, "go list -m -f {{.Dir}} "+modulePath))
+	t.Logf("%s has %d bytes", modulePath, size)
+	if size > maxSize {
+		t.Errorf("the limit is %d bytes: move large test data into a module in tools", maxSize)
+	}
+	user.mustPass(t)
+	return user
+}
+
+// sizeOf returns the bytes of all files below a folder.
+func sizeOf(t *testing.T, dir string) (size int) {
+	check(t, filepath.WalkDir(dir, func(file string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			size += len(read(t, file))
+		}
+		return err
+	}))
+	return size
+}
+
+func installCommand(t *testing.T, from source) {
 	bin := t.TempDir()
-	user := shell{bin, append(env, "GOBIN="+bin)}
-	user.run(t, "go install "+Module+"/cmd/caulk@latest")
-	if got := user.run(t, "./caulk --version"); !strings.HasPrefix(got, "caulk "+scratchVersion+" ") {
-		t.Errorf("the installed program is %s, want version %s", got, scratchVersion)
+	user := shell{bin, append(slices.Clip(from.env), "GOBIN="+bin)}
+	user.run(t, "go install "+Module+"/cmd/caulk@"+from.query)
+	if got := user.run(t, "./caulk --version"); !strings.Contains(got, from.version+" ") {
+		t.Errorf("the installed program is %s, want version %s", got, from.version)
 	}
 }
 
@@ -98,12 +198,33 @@ func testInOwnModule(t *testing.T, app shell) {
 	}
 }
 
-// plainGit ignores the user's settings of Git, and keeps it from the network.
-var plainGit = []string{"GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_CONFIG_NOSYSTEM=1", "GIT_ALLOW_PROTOCOL=file"}
+// plainGit returns an environment that replaces the user's settings of Git, and keeps it from the network.
+func plainGit() []string {
+	return []string{
+		"GIT_CONFIG_GLOBAL=" + os.DevNull, "GIT_CONFIG_NOSYSTEM=1", "GIT_ALLOW_PROTOCOL=file",
+		"GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.org", "GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.org",
+	}
+}
+
+// bareClone returns a repository with the history of this checkout, and one more commit with its changes.
+func bareClone(t *testing.T) shell {
+	source, err := filepath.Abs(root)
+	check(t, err)
+	if (shell{dir: source}).run(t, "git rev-parse --is-shallow-repository") == "true" {
+		t.Fatal("the required commit is in the history: run git fetch --unshallow")
+	}
+	clone := shell{t.TempDir(), plainGit()}
+	clone.run(t, "git init --bare --initial-branch main")
+	clone.exec(t, "git", "fetch", source, "HEAD:main")
+	checkout := shell{source, append(plainGit(), "GIT_DIR="+clone.dir, "GIT_WORK_TREE="+source)}
+	checkout.run(t, "git add --all")
+	checkout.run(t, "git commit --allow-empty --message changes")
+	return clone
+}
 
 // taggedClone returns a new repository in which the files of this checkout are released.
 func taggedClone(t *testing.T) string {
-	clone := shell{t.TempDir(), plainGit}
+	clone := shell{t.TempDir(), plainGit()}
 	entries, err := os.ReadDir(root)
 	check(t, err)
 	for _, e := range entries {
@@ -119,7 +240,7 @@ func taggedClone(t *testing.T) string {
 	tags := strings.Fields(clone.run(t, "go -C tools/release run ./prepare "+scratchVersion))
 	clone.run(t, "git init")
 	clone.run(t, "git add .")
-	clone.run(t, "git -c user.name=test -c user.email=test@example.org commit --message release")
+	clone.run(t, "git commit --message release")
 	for _, tag := range tags {
 		clone.run(t, "git tag "+tag)
 	}

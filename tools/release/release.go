@@ -1,13 +1,15 @@
-// Package release prepares a release of caulk. Its tests check that users can install one.
+// Package release prepares a release of caulk. Its tests check that users can install a release, and a commit.
 //
 // The modules of the repository find each other by replace directives, which the go command ignores in a module that
-// it has downloaded. There, only the required version counts, so it must be that of the same release.
+// it has downloaded. There, only the required version counts, so it must exist and suffice. A release requires
+// itself. Between releases, the modules require an earlier commit, since no commit can contain its own hash.
 package release
 
 import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -30,7 +32,7 @@ const changelog = "CHANGELOG.md"
 // Prepare makes the repository in a folder ready to be released as a version, and returns the tags that publish its
 // modules. If it refuses the version or a file, it changes nothing.
 func Prepare(root, version string) (tags []string, err error) {
-	if version != semver.Canonical(version) || module.Check(Module, version) != nil {
+	if !isVersion(version) {
 		return nil, fmt.Errorf("%q is not a version of the form v0.2.0 or v1.2.3", version)
 	}
 	repository := os.DirFS(root)
@@ -38,44 +40,46 @@ func Prepare(root, version string) (tags []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	names, err := modFiles(repository)
+	files, err := requiring(repository, version)
 	if err != nil {
 		return nil, err
 	}
-	contents := [][]byte{log}
-	for _, name := range names {
-		content, err := withRequirements(repository, name, version)
-		if err != nil {
-			return nil, err
-		}
-		contents = append(contents, content)
+	files[changelog] = log
+	dirs, err := Published(root)
+	if err != nil {
+		return nil, err
 	}
-	for i, name := range append([]string{changelog}, names...) {
-		if err := wholefile.Write(filepath.Join(root, name), contents[i]); err != nil {
-			return nil, wholefile.CannotWrite(name, err)
-		}
-	}
-	for _, dir := range published(names) {
+	for _, dir := range dirs {
 		tags = append(tags, path.Join(dir, version))
 	}
-	return tags, nil
+	return tags, writeAll(root, files)
+}
+
+func isVersion(version string) bool {
+	return version == semver.Canonical(version) && module.Check(Module, version) == nil
+}
+
+// writeAll replaces files below a folder, given their new contents by name.
+func writeAll(root string, files map[string][]byte) error {
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if err := wholefile.Write(filepath.Join(root, name), files[name]); err != nil {
+			return wholefile.CannotWrite(name, err)
+		}
+	}
+	return nil
 }
 
 // Published returns the folders of the modules that users import, with "." first.
-func Published(root string) ([]string, error) {
+func Published(root string) (dirs []string, err error) {
 	names, err := modFiles(os.DirFS(root))
-	return published(names), err
-}
-
-func published(modFiles []string) (dirs []string) {
 	isPrivate := func(name string) bool { return name == "examples" || name == "internal" || name == "tools" }
-	for _, name := range modFiles {
+	for _, name := range names {
 		if path.Base(name) == "go.mod" && !slices.ContainsFunc(strings.Split(name, "/"), isPrivate) {
 			dirs = append(dirs, path.Dir(name))
 		}
 	}
 	slices.Sort(dirs)
-	return dirs
+	return dirs, err
 }
 
 // modFiles returns the names of all go.mod files, and of their variants for the flag -modfile.
@@ -103,6 +107,22 @@ func parseModFile(repository fs.FS, name string) (*modfile.File, error) {
 }
 
 func isOwn(modulePath string) bool { return strings.HasPrefix(modulePath+"/", Module+"/") }
+
+// requiring returns the contents, by name, with which all go.mod files require the repository's modules in a version.
+func requiring(repository fs.FS, version string) (map[string][]byte, error) {
+	names, err := modFiles(repository)
+	if err != nil {
+		return nil, err
+	}
+	files := map[string][]byte{}
+	for _, name := range names {
+		files[name], err = withRequirements(repository, name, version)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return files, nil
+}
 
 // withRequirements returns a go.mod file that requires the repository's other modules in a version.
 func withRequirements(repository fs.FS, name, version string) ([]byte, error) {

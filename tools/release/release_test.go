@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"golang.org/x/mod/module"
 )
 
 const root = "../.."
@@ -25,12 +27,14 @@ func read(t *testing.T, elements ...string) string {
 	return string(content)
 }
 
-// A release requires itself. Until the next one is prepared, the modules can go on requiring it.
+// The modules require a version that exists without a new tag: a commit, or the last release.
 func TestRequirements(t *testing.T) {
-	headings := heading.FindAllStringSubmatch(read(t, root, changelog), 2)
-	allowed := []string{headings[0][1]}
-	if headings[0][2] == notReleased {
-		allowed = append(allowed, headings[1][1])
+	released := ""
+	for _, h := range heading.FindAllStringSubmatch(read(t, root, changelog), -1) {
+		if h[2] != notReleased {
+			released = h[1]
+			break
+		}
 	}
 	names, err := modFiles(os.DirFS(root))
 	check(t, err)
@@ -38,8 +42,9 @@ func TestRequirements(t *testing.T) {
 		file, err := parseModFile(os.DirFS(root), name)
 		check(t, err)
 		for _, r := range file.Require {
-			if isOwn(r.Mod.Path) && !slices.Contains(allowed, r.Mod.Version) {
-				t.Errorf("%s requires %s, but %s begins with %s", name, r.Mod, changelog, allowed[0])
+			exists := module.IsPseudoVersion(r.Mod.Version) || r.Mod.Version == released
+			if isOwn(r.Mod.Path) && !exists {
+				t.Errorf("%s requires %s, which is neither a commit nor the last release: run make require", name, r.Mod)
 			}
 		}
 	}

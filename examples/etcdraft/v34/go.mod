@@ -3,8 +3,8 @@ module github.com/caulk-go/caulk/examples/etcdraft/v34
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.2.0
-	github.com/caulk-go/caulk/examples/etcdraft v0.2.0
+	github.com/caulk-go/caulk v0.0.0-20261228050034-39239a45b2f9
+	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20261228050034-39239a45b2f9
 	go.etcd.io/etcd v0.5.0-alpha.5.0.20200910180754-dd1b699fc489
 )
 

@@ -3,8 +3,8 @@ module github.com/caulk-go/caulk/examples/etcdraft/v35
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.2.0
-	github.com/caulk-go/caulk/examples/etcdraft v0.2.0
+	github.com/caulk-go/caulk v0.0.0-20261228050034-39239a45b2f9
+	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20261228050034-39239a45b2f9
 	go.etcd.io/etcd/raft/v3 v3.5.36
 )
 
