@@ -65,7 +65,10 @@ func TestReleasedTests(t *testing.T) {
 			old := newVersion(t, sourceOf(t, release))
 			user := now.in(t, old.source)
 			check(t, os.CopyFS(filepath.Join(user.dir, "examples", "dials"), os.DirFS("testdata/dials")))
-			listed := readFacts(t, filepath.Join(releases, release, "verdicts.txt"))
+			listed := facts{}
+			if file := filepath.Join(releases, release, "verdicts.txt"); exists(file) {
+				listed = readFacts(t, file)
+			}
 			compare := func(runner, dir string) {
 				name := runner + ":" + strings.ReplaceAll(dir, "/", ":")
 				reasons := listed.take(name + " ")
