@@ -53,14 +53,18 @@ func TestInstallCommit(t *testing.T) {
 					t.Log("if the module passes its tests in the checkout, it requires a commit that is missing or too old: run make require")
 				}
 			}()
-			// The user gets the main module at the required commit. That suffices if the module passes all its tests.
+			// The user gets the main module at the required commit. That suffices if the module passes its tests.
 			user := firstTest(t, from, dir)
 			packages := path.Join(Module, dir, "...")
 			user.run(t, "go get -t "+packages+"@"+hash)
 			if user.caulkVersion(t) != requiredVersion(t, dir) {
 				t.Fatalf("the tests would run with caulk %s, which the module does not require", user.caulkVersion(t))
 			}
-			user.run(t, "go test -vet=off -timeout 30m "+packages)
+			// Examples print lines of their own code, which paths leave out if that code is in a dependency.
+			tested := slices.DeleteFunc(strings.Fields(user.run(t, "go list "+packages)), func(pkg string) bool {
+				return strings.Contains(pkg, "/examples/")
+			})
+			user.run(t, "go test -vet=off -timeout 30m "+strings.Join(tested, " "))
 		})
 	}
 	t.Run("command", func(t *testing.T) { installCommand(t, from) })

@@ -8,7 +8,8 @@ type Words interface {
 	[1]uint64 | [2]uint64 | [3]uint64 | [4]uint64 | [6]uint64 | [8]uint64 | [16]uint64 | [32]uint64 | [64]uint64
 }
 
-// Sizes lists the sizes of Words, ascending.
+// Sizes lists the sizes of Words, ascending. Each costs about a CPU second in the first build. Without one, its states
+// would take the next size, with 4% more instructions and 10% more memory at least, and up to twice the time and memory.
 var Sizes = [...]int{1, 2, 3, 4, 6, 8, 16, 32, 64}
 
 // Hash returns a hash in which each bit depends on all bits of the key. It is the same in every
