@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/ava-labs/avalanchego v1.14.2
-	github.com/caulk-go/caulk v0.0.0-20261228050034-39239a45b2f9
+	github.com/caulk-go/caulk v0.0.0-20261228054252-8741e0cb2f9c
 )
 
 require (

@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/service/sqldb
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20261228050034-39239a45b2f9
+	github.com/caulk-go/caulk v0.0.0-20261228054252-8741e0cb2f9c
 	modernc.org/sqlite v1.64.0
 )
 

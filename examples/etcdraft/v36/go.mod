@@ -3,8 +3,8 @@ module github.com/caulk-go/caulk/examples/etcdraft/v36
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20261228050034-39239a45b2f9
-	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20261228050034-39239a45b2f9
+	github.com/caulk-go/caulk v0.0.0-20261228054252-8741e0cb2f9c
+	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20261228054252-8741e0cb2f9c
 	go.etcd.io/raft/v3 v3.6.0
 )
 
