@@ -119,7 +119,8 @@ func (s Spec[S, C, R]) Check(h History[C, R]) error {
 			what = fmt.Sprintf("why client %d gets %s from %v", c.Client, canonical.Format(c.Result), c.What)
 		}
 	}
-	return fmt.Errorf("no order of these calls explains %s: %s", what, strings.Join(all, ", "))
+	err := fmt.Errorf("no order of these calls explains %s: %s", what, strings.Join(all, ", "))
+	return &violation[S, C, R]{err, s, times}
 }
 
 // checkAnswered decides a history that is too hard, if the calls without an answer need not have had an effect.
@@ -143,6 +144,12 @@ func (c Call[C, R]) String() string {
 
 // explains reports whether the calls are linearizable. It counts down the steps that are left, and gives up below 0.
 func (s Spec[S, C, R]) explains(calls []porcupine.Operation, left *int) bool {
+	isExplained := porcupine.CheckOperations(s.model(left), calls)
+	return isExplained && *left >= 0
+}
+
+// model returns the specification for porcupine. No call fits once the steps that are left are used up.
+func (s Spec[S, C, R]) model(left *int) porcupine.Model {
 	step := func(state, input, output any) (fits bool, after any) {
 		*left--
 		if *left < 0 {
@@ -159,8 +166,7 @@ func (s Spec[S, C, R]) explains(calls []porcupine.Operation, left *int) bool {
 			return returned && s.Unknown(got.v)
 		})
 	}
-	isExplained := porcupine.CheckOperations(m, calls)
-	return isExplained && *left >= 0
+	return m
 }
 
 // withUnknown returns a model in which the calls with some outputs can have their effect or none.

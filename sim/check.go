@@ -101,11 +101,8 @@ func (s *session) runPath(p plan.Plan) (*testcall.Failure, error) {
 	return failureOf(f), err
 }
 
-// The lines of logs after each step of a story. The command of a failure shows all.
-const (
-	logsInText = 2
-	logsOnPage = 100
-)
+// logsInText is the most lines of logs after a step in a text. The command of a failure and its page show all.
+const logsInText = 2
 
 // failureOf tells a failure, which can be nil.
 func failureOf(f *search.Failure, notes ...string) *testcall.Failure {
@@ -114,7 +111,7 @@ func failureOf(f *search.Failure, notes ...string) *testcall.Failure {
 	}
 	kept := f.Plan
 	kept.Trace = f.Result.Trace.Hash
-	told := story.Tell(f.Events, f.Shape.Nodes, logsOnPage)
+	told := story.Tell(f.Events, f.Shape.Nodes, logsInText)
 	return &testcall.Failure{
 		Property: f.Property, Reason: f.Reason, Word: f.Plan.Word(), File: kept.File(f.Property),
 		Story: told, StoryText: story.Text(told), Notes: append(notes, lacksNotes(f.Lacks)...),

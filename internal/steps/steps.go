@@ -25,7 +25,8 @@ type Story struct {
 	Start Step     // only its Logs and Data
 	Steps []Step
 
-	Command string // runs only this path; can be empty
+	Command  string    // runs only this path; can be empty
+	Timeline *Timeline // of a cluster; otherwise nil
 }
 
 // Step is something that happens.

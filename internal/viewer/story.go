@@ -15,7 +15,7 @@ type Story struct {
 	Fakes    []string
 	Data     [][]Table                 // each value of a fake, once
 	Sources  map[string]map[int]string // the lines around those of the steps, by file and number
-	Sequence string                    // as SVG
+	Sequence string                    // as SVG; empty in the story of a cluster
 	Command  string
 }
 
@@ -31,9 +31,12 @@ type step struct {
 // NewStory returns a story with its data as tables, and its source code, as far as that can be read. wrong is the
 // violation at its end; it can be empty.
 func NewStory(told *steps.Story, wrong string) *Story {
-	drawn := chart.OfStory(told)
-	drawn.End = wrong
-	s := &Story{Fakes: told.Lanes[:len(told.Start.Data)], Sources: map[string]map[int]string{}, Sequence: drawn.SVG(), Command: told.Command}
+	s := &Story{Fakes: told.Lanes[:len(told.Start.Data)], Sources: map[string]map[int]string{}, Command: told.Command}
+	if told.Timeline == nil {
+		drawn := chart.OfStory(told)
+		drawn.End = wrong
+		s.Sequence = drawn.SVG()
+	}
 	known := map[string]int{}
 	files := map[string][]string{}
 	for _, from := range append([]steps.Step{told.Start}, told.Steps...) {
@@ -85,6 +88,9 @@ func StoryHTML(test, verdict string, told *steps.Story, report string) ([]byte, 
 	answers := map[string]any{"test": test, "verdict": verdict}
 	if told != nil {
 		answers["story"] = NewStory(told, verdict)
+	}
+	if told != nil && told.Timeline != nil {
+		return timelineHTML(answers, told, report)
 	}
 	return HTML("storyfile.js", answers, report)
 }

@@ -34,11 +34,18 @@ func read(files fs.FS, name string) string {
 }
 
 // HTML returns the page as one file that needs no server and no network. It runs a script, which can be among more
-// files. answers are those of a server, by the keys in kit.js. The report is also shown where scripts are not allowed.
+// files; their style sheets follow that of the page. answers are those of a server, by the keys in kit.js. The report is also shown where scripts are not allowed.
 func HTML(script string, answers map[string]any, report string, more ...fs.FS) ([]byte, error) {
 	data, err := json.Marshal(answers) // < is escaped, so that no text ends the element
 	if err != nil {
 		return nil, err
+	}
+	style := read(Files(), "style.css")
+	for _, files := range more {
+		sheets, _ := fs.Glob(files, "*.css") // the pattern is valid
+		for _, name := range sheets {
+			style += read(files, name)
+		}
 	}
 	// A script in a data URL can import others only by the names in an import map.
 	scripts := map[string]string{}
@@ -58,7 +65,7 @@ func HTML(script string, answers map[string]any, report string, more ...fs.FS) (
 	return []byte(strings.NewReplacer(
 		`<meta charset="utf-8">`, `<meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline' data:; style-src 'unsafe-inline'; img-src data:">`,
-		`<link rel="stylesheet" href="style.css">`, "<style>\n"+read(Files(), "style.css")+"</style>",
+		`<link rel="stylesheet" href="style.css">`, "<style>\n"+style+"</style>",
 		`<script type="module" src="app.js"></script>`, `<script type="importmap">`+string(imports)+`</script>
 <script type="module">import "`+script+`";</script>`,
 		"</header>", `<button popovertarget="report">Report</button>

@@ -14,7 +14,7 @@ export function showStory(s) {
   $("path").replaceChildren(...story.Steps.map(stepItem));
   $("command").textContent = story.Command;
   $("same").textContent = story.Command ? "To run only this path:" : "";
-  showSequence(story.Sequence);
+  if (story.Sequence) showSequence(story.Sequence);
   select(story.Steps.length - 1);
 }
 
@@ -30,7 +30,8 @@ function stepItem(step, i) {
   return element("li", {}, button, ...(step.Logs || []).map(log));
 }
 
-function select(n) {
+// select selects a step, and sends the event "step" with its number to the document.
+export function select(n) {
   selected = Math.max(0, Math.min(n, story.Steps.length - 1));
   const items = [...$("path").children];
   items.forEach((item, i) => (item.firstChild.ariaCurrent = i === selected ? "step" : null));
@@ -40,7 +41,8 @@ function select(n) {
   $("next").disabled = selected === items.length - 1;
   showSource(0);
   showData();
-  markRow(selected);
+  if (story.Sequence) markRow(selected);
+  document.dispatchEvent(new CustomEvent("step", { detail: selected }));
 }
 
 // showSource shows a frame of the step's stack. A step without a line keeps that of its job's last call in view.
@@ -55,7 +57,7 @@ function showSource(depth) {
   const frame = stack[depth];
   const lines = frame ? story.Sources[frame.File] : {};
   if (!frame || lines[frame.Line] === undefined) {
-    $("source").replaceChildren(element("li", { class: "none" }, frame ? frame.File + " could not be read" : "This step is at no line of the service."));
+    $("source").replaceChildren(element("li", { class: "none" }, frame ? frame.File + " could not be read" : "This step is at no line of your code."));
     return;
   }
   let first = frame.Line;

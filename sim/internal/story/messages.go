@@ -24,10 +24,11 @@ const (
 	direct               // it is the last that the node of the violation has got
 )
 
-// withRelevantMessages removes the messages that a story does not show.
+// withRelevantMessages removes the messages that a story does not show. Each other event remembers its index.
 func withRelevantMessages(events []Event) []Event {
 	unseen := map[int]bool{} // the nodes of faults that have not yet held up a message
 	for i, e := range events {
+		events[i].index = i
 		switch {
 		case e.Kind == Note:
 			markCauses(events[:i], e.Node, e.At, nearby)
@@ -57,11 +58,10 @@ func markCauses(before []Event, node int, at time.Duration, marks ...relevance) 
 	}
 }
 
-// How much of a message is shown: in a replay, in a story, and in a diagram, which has a lane for each node.
+// How much of a message is shown: in a replay, and in a story.
 const (
-	widthInReplay  = 400
-	widthInStory   = 60
-	widthInDiagram = 22
+	widthInReplay = 400
+	widthInStory  = 60
 )
 
 // httpHead matches the first line of a request or a response of HTTP/1, and its headers, which would crowd out the body.
@@ -79,7 +79,7 @@ func preview(data []byte, width int) string {
 	if len(words) == 0 && width == widthInReplay {
 		return fmt.Sprintf("%s (% .32x)", printable.Plural(int64(len(data)), "byte"), data)
 	}
-	if len(words) == 0 || width == widthInDiagram {
+	if len(words) == 0 {
 		return printable.Plural(int64(len(data)), "byte")
 	}
 	return fmt.Sprintf("%d bytes (%s)", len(data), steps.Shorten(strings.Join(words, " "), width))

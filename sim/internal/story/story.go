@@ -25,6 +25,10 @@ type Event struct {
 
 	Follows bool // it is a loss of a disk that follows from an earlier one
 
+	Span    Span     // that it begins or ends
+	With    []int    // the other nodes on which the span begins
+	History *History // of Calls
+
 	// Of a message, whose receiver is Node.
 	From           int
 	Port, FromPort uint16
@@ -32,6 +36,7 @@ type Event struct {
 	Data           []byte
 	IsLost         bool
 
+	index     int // among all events
 	reading   reading
 	relevance relevance
 }
@@ -48,7 +53,16 @@ const (
 	Violation
 	Message
 	Log
+
+	// Only a timeline shows these.
+	End
+	Calls
 )
+
+// withoutHidden removes the events that are neither steps nor logs.
+func withoutHidden(events []Event) []Event {
+	return slices.DeleteFunc(events, func(e Event) bool { return e.Kind == End || e.Kind == Calls })
+}
 
 // eachNode is the Node of an event that stands for the same one on all nodes.
 const eachNode = -1
@@ -117,15 +131,23 @@ func InLibrary(stack []steps.Frame) string {
 	return text
 }
 
-// Tell returns the story of some events, with up to so many lines of logs after each step.
+// Tell returns the story of some events, with up to so many lines of logs after each step. Its timeline has all logs.
 func Tell(events []Event, nodes, logs int) *steps.Story {
-	return tell(withRelevantMessages(readProtocols(events)), nodes, logs)
+	events = withRelevantMessages(readProtocols(events))
+	timeline := draw(events, nodes)
+	s := tell(withoutHidden(events), nodes, logs)
+	s.Timeline = timeline
+	return s
 }
 
 // TellBriefly is Tell with fewer steps, if there are many. Its result is only for Text.
 func TellBriefly(events []Event, nodes, logs int) *steps.Story {
-	return tell(abridge(withRelevantMessages(readProtocols(events)), nodes), nodes, logs)
+	events = withoutHidden(withRelevantMessages(readProtocols(events)))
+	return tell(abridge(events, nodes), nodes, logs)
 }
+
+// laneOf returns the lane of a node. That of the test is the last.
+func laneOf(node, nodes int) int { return (node + nodes) % (nodes + 1) }
 
 func tell(events []Event, nodes, logs int) *steps.Story {
 	s := new(steps.Story)
@@ -133,7 +155,6 @@ func tell(events []Event, nodes, logs int) *steps.Story {
 		s.Lanes = append(s.Lanes, Name(node))
 	}
 	s.Lanes = append(s.Lanes, Name(0))
-	lane := func(node int) int { return (node + nodes) % (nodes + 1) }
 
 	last := &s.Start
 	for _, e := range events {
@@ -141,15 +162,10 @@ func tell(events []Event, nodes, logs int) *steps.Story {
 			last.Logs = append(last.Logs, steps.Log{Who: Name(e.Node), Text: printable.Line(e.Text)})
 			continue
 		}
-		step := steps.Step{Who: Name(e.Node), What: e.what(widthInStory), Stack: e.Stack, Lane: lane(e.Node), Time: e.At, Moves: len(s.Steps) + 1}
-		step.Fault, step.Crash = e.Kind == Fault || e.Kind == Crash, e.Kind == Crash
-		step.Label = steps.Shorten(step.What, widthInDiagram+2)
-		switch {
-		case e.Kind == Violation:
-			step.What, step.Label = "violates "+steps.Shorten(step.What, 160), "violates a property"
-		case e.Kind == Message && !e.IsLost:
-			step.Label = preview(e.Data, widthInDiagram)
-			step.Call = &steps.Call{From: lane(e.From), Sent: firstAfter(s.Steps, e.Sent)}
+		step := steps.Step{Who: Name(e.Node), What: e.what(widthInStory), Stack: e.Stack, Time: e.At}
+		step.Fault = e.Kind == Fault || e.Kind == Crash
+		if e.Kind == Violation {
+			step.What = "violates " + steps.Shorten(step.What, 160)
 		}
 		last.Logs = steps.Abridge(last.Logs, 0, logs)
 		s.Steps = append(s.Steps, step)
@@ -157,14 +173,6 @@ func tell(events []Event, nodes, logs int) *steps.Story {
 	}
 	last.Logs = steps.Abridge(last.Logs, 0, logs)
 	return s
-}
-
-func firstAfter(all []steps.Step, at time.Duration) int {
-	i := len(all)
-	for i > 0 && all[i-1].Time > at {
-		i--
-	}
-	return i
 }
 
 // Text returns a story as lines, with the time of each step, and the stack of its last.

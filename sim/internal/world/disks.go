@@ -47,7 +47,8 @@ func (h host) DiskError(p *kernel.Process, access plan.Access, name string, inod
 			if inode != nil {
 				name = inode.Path()
 			}
-			h.tellDisk(f.Node, f.describe(access, name), h.stack())
+			text := h.diskText(f.describe(access, name))
+			h.tell(story.Event{Kind: story.Fault, Node: f.Node, Text: text, Span: spanOf(f.Step)}, h.stack())
 		}
 		p.MayGiveUp = true
 		if f.Kind == plan.FullDisk {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/steps"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/story"
@@ -66,10 +67,12 @@ func (w *World) act(n *Node, s plan.Step) {
 		return
 	}
 	w.Actions[i]++
-	w.tell(story.Event{Kind: story.Action, Node: actor.ID, Text: fmt.Sprintf("%s(%d)", s.Name, s.Arg)}, nil)
+	call := story.Span{Kind: steps.CallBar, ID: len(w.Events)}
+	w.tell(story.Event{Kind: story.Action, Node: actor.ID, Text: fmt.Sprintf("%s(%d)", s.Name, s.Arg), Span: call}, nil)
 	actor.process.Go(func() {
 		w.actions[i].do(n.ID, s.Arg)
 		w.Returns[i]++
+		w.tellEnd(actor.ID, call)
 	})
 }
 
@@ -92,6 +95,7 @@ func (e *execution) boot(n *Node) {
 	if n.isStopped || n.IsLost || n.isRunning() {
 		return
 	}
+	e.tellEnd(n.ID, down)
 	if n.process != nil {
 		e.tell(story.Event{Kind: story.Action, Node: n.ID, Text: "starts again"}, nil)
 	}
@@ -250,6 +254,7 @@ func (e *execution) end(n *Node, s plan.Step) {
 }
 
 func (e *execution) crash(n *Node, s plan.Step) {
+	e.tellDown()
 	e.end(n, s)
 	if s.IsFinal {
 		n.IsLost = true

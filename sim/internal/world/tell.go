@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/steps"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/network"
 	"github.com/caulk-go/caulk/sim/internal/plan"
@@ -26,6 +27,38 @@ func (e *execution) tell(event story.Event, stack bubble.Stack) {
 	if e.Live != nil {
 		io.WriteString(e.Live, event.Line())
 	}
+}
+
+// tellEnd records the end of a span. It has no point, so a goroutine of a node can call it.
+func (e *execution) tellEnd(node int, span story.Span) {
+	if e.Tells && !e.Fails() {
+		e.Events = append(e.Events, story.Event{Kind: story.End, At: e.now(), Node: node, Span: span})
+	}
+}
+
+// down is the span in which a node has no process.
+var down = story.Span{Kind: steps.DownBar}
+
+// tellDown makes the last event the reason why its node is down.
+func (e *execution) tellDown() {
+	if e.Tells && !e.Fails() {
+		e.Events[len(e.Events)-1].Span = down
+	}
+}
+
+// spanOf returns what lasts of a fault.
+func spanOf(s plan.Step) story.Span {
+	switch {
+	case s.Kind.Restarts(): // see tellDown
+		return story.Span{}
+	case s.For == 0, s.Kind == plan.Jump, s.Kind == plan.Reset:
+		return story.Span{}
+	case s.Kind.IsOfDisk():
+		return story.Span{Kind: steps.DiskBar, For: s.For}
+	case s.Kind.IsLocal():
+		return story.Span{Kind: steps.PausedBar, For: s.For}
+	}
+	return story.Span{Kind: steps.NetworkBar, For: s.For}
 }
 
 // stack returns that of the caller, if the execution is told.
@@ -89,7 +122,7 @@ func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.St
 	if s.IsFinal {
 		span = "ever"
 	}
-	event := story.Event{Kind: story.Fault, Node: n.ID}
+	event := story.Event{Kind: story.Fault, Node: n.ID, Span: spanOf(s)}
 	others := "nobody"
 	if len(names) > 0 {
 		others = printable.Enumerate(names, "and")
@@ -109,6 +142,7 @@ func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.St
 		event.Text = fmt.Sprint("is cut off for ", span)
 		if len(peers) > 0 {
 			event.Text += ", together with " + others
+			event.With = peers
 		}
 	case plan.Mute:
 		event.Text = fmt.Sprintf("cannot send to %s for %v", others, span)

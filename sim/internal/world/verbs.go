@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/steps"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/story"
@@ -13,25 +14,25 @@ import (
 
 // Stop ends the process of a node, and keeps it down.
 func (w *World) Stop(n *Node) {
-	w.command(n, "is stopped", func() { w.stop(n, plan.Crash) })
+	w.command(n, "is stopped", down, func() { w.stop(n, plan.Crash) })
 }
 
 // PowerOff is Stop for the whole machine.
 func (w *World) PowerOff(n *Node) {
-	w.command(n, "is powered off", func() { w.stop(n, plan.Power) })
+	w.command(n, "is powered off", down, func() { w.stop(n, plan.Power) })
 }
 
 // Start undoes Stop and PowerOff.
 func (w *World) Start(n *Node) {
 	w.checkCurrent()
 	if n.isStopped {
-		w.command(n, "is started", func() { w.start(n) })
+		w.command(n, "is started", story.Span{}, func() { w.start(n) })
 	}
 }
 
 // Restart is Stop and Start.
 func (w *World) Restart(n *Node) {
-	w.command(n, "is restarted", func() {
+	w.command(n, "is restarted", down, func() {
 		w.stop(n, plan.Crash)
 		w.start(n)
 	})
@@ -44,15 +45,23 @@ func (w *World) Sever(a, b *Node, isSevered bool) {
 	if a == b || out.IsSevered == isSevered {
 		return
 	}
-	text := "is connected again with "
+	text, span := "is connected again with ", story.Span{}
 	if isSevered {
-		text = "is cut off from "
+		text, span = "is cut off from ", cutFrom(b)
 	}
-	w.command(a, text+story.Name(b.ID), func() { out.IsSevered, in.IsSevered = isSevered, isSevered })
+	w.command(a, text+story.Name(b.ID), span, func() {
+		out.IsSevered, in.IsSevered = isSevered, isSevered
+		if !isSevered { // either node can have made the cut
+			w.tellEnd(a.ID, cutFrom(b))
+			w.tellEnd(b.ID, cutFrom(a))
+		}
+	})
 }
 
-// command tells and executes a verb. It does not return if that ends the process of the caller.
-func (w *World) command(n *Node, text string, do func()) {
+func cutFrom(other *Node) story.Span { return story.Span{Kind: steps.NetworkBar, ID: other.ID} }
+
+// command tells and executes a verb, which can begin a span. It does not return if that ends the process of the caller.
+func (w *World) command(n *Node, text string, span story.Span, do func()) {
 	w.checkCurrent()
 	if w.phase == inFinally {
 		w.stopWith(fmt.Sprintf("%s %s in a check of Finally, which can only look at variables", story.Name(n.ID), text))
@@ -60,7 +69,7 @@ func (w *World) command(n *Node, text string, do func()) {
 	}
 	defer bubble.Quiet(bubble.Quiet(true))
 	w.kernel.Mark(kernel.Mix(kernel.Hash(text), uint64(n.ID)))
-	w.tell(story.Event{Kind: story.Action, Node: n.ID, Text: text}, w.stack())
+	w.tell(story.Event{Kind: story.Action, Node: n.ID, Text: text, Span: span}, w.stack())
 	do()
 	if w.kernel.Current().IsDead {
 		w.kernel.Halt()

@@ -164,6 +164,16 @@ func (w *World) Note(text string) {
 	}
 }
 
+// LastEvent returns the index of the last event of the story, or -1.
+func (w *World) LastEvent() int { return len(w.Events) - 1 }
+
+// TellHistory adds a history to the story, if the execution is told. Only then does it call the function.
+func (w *World) TellHistory(history func() *story.History) {
+	if w.Tells {
+		w.Events = append(w.Events, story.Event{Kind: story.Calls, History: history()})
+	}
+}
+
 // Write adds to the log of the caller's node.
 func (w *World) Write(text []byte) (int, error) {
 	if w.Tells && w.phase < inFinally {
