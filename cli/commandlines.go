@@ -69,9 +69,9 @@ func (l commandLines) resume(file string) string {
 func (l commandLines) ofReport(r *explorer.Report) report.Commands {
 	const more = 4 // times the effort
 	commands := report.Commands{List: l.list(), Explore: l.inSetting}
-	_, ofAgents := l.call.Subject.(agentsSubject) // the notes of a service say how to go on
+	_, ofService := l.call.Subject.(serviceSubject) // the notes of a service say how to go on
 	switch {
-	case !ofAgents || !l.call.Has("effort"):
+	case ofService || !l.call.Has("effort"):
 	case r.Effort != nil:
 		commands.Next = l.withEffort(more * r.Effort.Amount)
 	case command.EndedEarly(r) && r.States >= leastAdvised:

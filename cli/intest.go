@@ -18,7 +18,7 @@ import (
 	"github.com/caulk-go/caulk/internal/servicetest"
 )
 
-// The systems of package service are made by Go tests. This file starts such a test, and service.go runs the
+// The systems of packages service and scenario are made by Go tests. This file starts such a test, and service.go runs the
 // command in it. See package servicetest.
 
 // Environment variables for the test binary.
@@ -106,7 +106,7 @@ func runInTest(c *command.Call, cmd *command.Command, pkg, test string) error {
 	case run.ProcessState == nil:
 		return err
 	case missing != nil:
-		return cmp.Or(c.Context.Err(), fmt.Errorf("%s of %s does not call service.Check", test, pkg))
+		return cmp.Or(c.Context.Err(), fmt.Errorf("%s of %s does not call service.Check, and has no such case of scenario.Run", test, pkg))
 	case len(running) > 0 || !run.ProcessState.Exited(): // its status is no verdict
 		return fmt.Errorf("%s of %s has ended without a result: %s", test, pkg, run.ProcessState)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -18,7 +19,7 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// ConnectTest lets service.Check run the command in TestCommand. It is called by a file that the command line
+// ConnectTest lets service.Check and scenario.Run run the command in TestCommand. It is called by a file that the command line
 // adds to the tests that it builds; other programs do not need it.
 func ConnectTest() {
 	servicetest.Command = runOnService //tidy:unordered it is set once, before any test
@@ -37,8 +38,13 @@ func runOnService(test servicetest.Test) int {
 	p := newProgram(line[1], Streams{os.Stdin, os.Stdout, os.Stderr})
 	p.Invocation = cmp.Or(os.Getenv(servicetest.InvocationVariable), p.Invocation)
 	p.Subject = serviceSubject{}
+	if test.Scenario != nil {
+		setting := test.Scenario.Setting
+		setting.Algo = line[0]
+		p.Subject = scenarioSubject{defaults: &setting}
+	}
 	for _, cmd := range p.Commands {
-		if cmd.Name == "explore" {
+		if cmd.Name == "explore" && test.Scenario == nil {
 			cmd.Action = exploreService
 		}
 		withService(cmd, line[0], test)
@@ -46,11 +52,11 @@ func runOnService(test servicetest.Test) int {
 	return p.Run(ctx, line[2:])
 }
 
-// withService makes the service of a test the only algorithm of a command.
+// withService makes the service or the scenario of a test the only algorithm of a command.
 func withService(cmd *command.Command, name string, test servicetest.Test) {
 	action := cmd.Action
 	cmd.Action = func(c *command.Call) error {
-		if pkg, wanted, _ := servicetest.SplitName(name); wanted != test.Name {
+		if pkg, wanted, _ := servicetest.SplitName(name); strings.ReplaceAll(wanted, " ", "_") != test.Name {
 			c.Warnf("only %s.%s is checked: to check another subtest, name it", pkg, test.Name)
 		}
 		handlerTime, _ := time.ParseDuration(c.String("handler-time")) // the command reports a bad value
@@ -60,6 +66,9 @@ func withService(cmd *command.Command, name string, test servicetest.Test) {
 		}
 		defer release()
 		c.Algorithms = []model.Algorithm{algorithm}
+		if test.Scenario != nil {
+			useScenario(c, test.Scenario)
+		}
 		return action(c)
 	}
 }

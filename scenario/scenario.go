@@ -11,9 +11,10 @@
 //		}})
 //	}
 //
-// A failed case prints the violation and its path, and the differences from the expected report. If
-// the System has a Name, it also prints a command that shows the same violation, for a program that
-// passes the algorithm to cli.Main. If a search would not end before the deadline of go test, it is
+// A failed case prints the violation and its path, and the differences from the expected report. It
+// also prints commands that draw the case, or open it in a browser: caulk explore, serve and replay take
+// ./pkg.TestName/case in place of an algorithm. With -v, an expected violation prints its path, too. With -artifacts,
+// each case writes its report, and for a violation the path and a page. If a search would not end before the deadline of go test, it is
 // stopped, and the case fails.
 package scenario
 
@@ -137,9 +138,11 @@ func Run(t *testing.T, cases []Case) {
 			name = strings.Join(trace.SettingOf(&c.System).Flags()[1:], " ")
 		}
 		t.Run(name, func(t *testing.T) {
+			t.Helper()
+			runCommand(t, "", c.System, c.Options)
 			t.Parallel()
 			if failure := check(t, c, timeLeft(t)); failure != "" {
-				t.Error(failure)
+				t.Error(strings.TrimRight(failure, "\n") + "\n" + commands(nameOf(t)))
 			}
 		})
 	}
@@ -148,6 +151,7 @@ func Run(t *testing.T, cases []Case) {
 // check returns a description of the failure, or "". left is the time until the deadline of go test,
 // which applies if the case has no MaxTime; 0: no deadline.
 func check(t *testing.T, c Case, left time.Duration) string {
+	t.Helper()
 	c.System.Properties = c.System.AllProperties()
 	ctx, options, limit, cancel := limited(t, c.Options, left)
 	defer cancel()
@@ -171,6 +175,7 @@ func check(t *testing.T, c Case, left time.Duration) string {
 	if limit > 0 && cutByTime(report) {
 		failure = strings.TrimSuffix(timeoutMessage(limit)+"\n"+failure, "\n")
 	}
+	keepArtifacts(t, nameOf(t), &c.System, report, failure)
 	if failure == "" {
 		if report != nil {
 			logResult(t, report, &c.System)
@@ -182,6 +187,10 @@ func check(t *testing.T, c Case, left time.Duration) string {
 
 // logResult logs what a report without a failure has shown.
 func logResult(t *testing.T, report *explorer.Report, sys *model.System) {
+	t.Helper()
+	if report.Violation != nil && testing.Verbose() {
+		t.Log(printable.Lines(strings.TrimSpace(describe(report, sys))))
+	}
 	t.Logf("%s, in %s%s%s", report.Verdict, printable.Plural(report.States, "state"), printable.Assuming(report.Assumptions), timeoutText(report))
 	if report.Halted > 0 {
 		t.Logf("An agent has halted in %s, and nothing was explored from there. Want.Halted can forbid that.", printable.Plural(report.Halted, "state"))

@@ -3,12 +3,14 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/servicetest"
 )
 
 // Twins are a system with a bug, and the same system with its fix. They can come from two algorithms, or from one with different parameters.
@@ -30,6 +32,8 @@ func RunTwins(t *testing.T, pairs []Twins) {
 	t.Helper()
 	for _, pair := range pairs {
 		t.Run(cmp.Or(pair.Name, pair.Fixed.System.Name), func(t *testing.T) {
+			t.Helper()
+			pair.runCommand(t)
 			t.Parallel()
 			if failure := checkTwins(t, pair, timeLeft(t)); failure != "" {
 				t.Error(printable.Lines(failure))
@@ -38,8 +42,24 @@ func RunTwins(t *testing.T, pairs []Twins) {
 	}
 }
 
+// brokenVariant follows the name of a pair, to name its broken twin on the command line. The name alone means the fixed twin.
+const brokenVariant = "/broken"
+
+// runCommand is the function runCommand for the twin that the command line names.
+func (pair Twins) runCommand(t *testing.T) {
+	t.Helper()
+	twin, variant := pair.Fixed, ""
+	if strings.HasSuffix(servicetest.Wanted(), t.Name()+brokenVariant) {
+		twin, variant = pair.Broken, brokenVariant
+	}
+	pair.Options.Effort = cmp.Or(pair.Options.Effort, 1)
+	pair.Options.Algorithm = twin.Algorithm
+	runCommand(t, variant, twin.System, pair.Options)
+}
+
 // checkTwins is check for twins.
 func checkTwins(t *testing.T, pair Twins, left time.Duration) string {
+	t.Helper()
 	pair.Options.Effort = cmp.Or(pair.Options.Effort, 1)
 	pair.Options.CheapLabels = true
 	ctx, options, limit, cancel := limited(t, pair.Options, left)
@@ -52,11 +72,12 @@ func checkTwins(t *testing.T, pair Twins, left time.Duration) string {
 		return timeoutMessage(limit)
 	}
 	v := r.Broken.Violation
+	toBroken := "\n" + commands(nameOf(t)+brokenVariant)
 	if v == nil {
-		return describe(r.Broken, &pair.Broken.System) + "The broken twin must have a violation with a path: raise Options.Effort, or check that it has the bug."
+		return describe(r.Broken, &pair.Broken.System) + "The broken twin must have a violation with a path: raise Options.Effort, or check that it has the bug." + toBroken
 	}
 	if pair.Property != "" && v.Property != pair.Property {
-		return describe(r.Broken, &pair.Broken.System) + fmt.Sprintf("The broken twin violates %q, want %q.", v.Property, pair.Property)
+		return describe(r.Broken, &pair.Broken.System) + fmt.Sprintf("The broken twin violates %q, want %q.", v.Property, pair.Property) + toBroken
 	}
 	var proved []explorer.PropertyReport
 	if r.Proof != nil {
@@ -67,8 +88,9 @@ func checkTwins(t *testing.T, pair Twins, left time.Duration) string {
 	if failure == "" && pair.MustProve && r.Proof == nil {
 		failure = efforttext.Twins(r) + "\nRaise Options.Effort, or give each twin its Algorithm, with IsSize for the parameters that can be lower."
 	}
+	keepArtifacts(t, nameOf(t), &pair.Fixed.System, r.Fixed, failure)
 	if failure != "" {
-		return describe(r.Fixed, &pair.Fixed.System) + "The fixed twin: " + failure + "\n" + advice(&pair.Fixed.System, pair.Options)
+		return describe(r.Fixed, &pair.Fixed.System) + "The fixed twin: " + failure + "\n" + commands(nameOf(t))
 	}
 	t.Log(printable.Line(efforttext.Twins(r)))
 	logResult(t, r.Fixed, &pair.Fixed.System)

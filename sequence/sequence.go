@@ -7,11 +7,8 @@ package sequence
 
 import (
 	"fmt"
-	"slices"
-	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/internal/chart"
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -83,9 +80,6 @@ type Row struct {
 // Arrow is a message, with the rows in which it is sent and arrives.
 type Arrow = walk.Arrow
 
-// longestLabel is the maximum length of state labels in a chart.
-const longestLabel = 40
-
 // New returns the chart of a path, given its steps and the walk along them, which can end early.
 //
 // Characters in labels that cannot be printed are replaced.
@@ -95,27 +89,10 @@ func New(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
 			return c
 		}
 	}
-	c := &Chart{Start: printable.Line(w.Start), Sends: w.Arrows}
-	for _, id := range sys.Population() {
-		c.Agents = append(c.Agents, printable.Line(sys.NameOf(id)))
-	}
-	lines := w.Lines(sys, steps)
-	long := slices.ContainsFunc(steps, func(s trace.Step) bool { return utf8.RuneCountInString(s.State) > longestLabel })
-	if long {
-		c.Start = ""
-	}
-	for i, step := range steps {
-		kind, known := model.ParseMoveKind(step.Move)
-		if !known {
-			kind = model.Act
-		}
-		row := Row{Agent: step.To, Label: lines[i].What, State: printable.Line(step.State), Fault: kind.Fault()}
-		if long {
-			row.State = lines[i].Note(i, longestLabel, true)
-		}
-		row.Breaks = kind.Fate(sys.Network) >= model.Ends
-		row.Gone = row.Breaks && kind.Handler() == ""
-		c.Rows = append(c.Rows, row)
+	drawn := chart.OfWalk(sys, steps, w)
+	c := &Chart{Agents: drawn.Agents, Start: drawn.Start, Sends: drawn.Sends}
+	for _, r := range drawn.Rows {
+		c.Rows = append(c.Rows, Row(r))
 	}
 	return c
 }

@@ -1,8 +1,8 @@
-// Package servicetest connects package service with the command line, so that neither imports the other.
+// Package servicetest connects packages service and scenario with the command line, so that neither imports the other.
 //
 // For "caulk explore ./payment.TestPay", the command builds the tests of that package with one more
-// file, which calls cli.ConnectTest, and runs that test. When the test calls service.Check, the command
-// line runs there, with the service as its only algorithm.
+// file, which calls cli.ConnectTest, and runs that test. When the test calls service.Check or runs a case, the command
+// line runs there, with the service or the system as its only algorithm.
 package servicetest
 
 import (
@@ -29,13 +29,21 @@ const (
 // until cli.ConnectTest sets it.
 var Command func(Test) (status int)
 
-// Test is a running Go test that checks a service.
+// Test is a running Go test that checks a service or a scenario.
 type Test struct {
-	Name string // as in testing.T
+	Name     string    // as in testing.T
+	Scenario *Scenario // nil for a service
 
 	// Open returns the service as an algorithm with a name. The service controls the standard streams until
 	// release is called. handlerTime limits one step; if it is 0, the test's own limit applies.
 	Open func(name string, handlerTime time.Duration) (a model.Algorithm, release func(), err error)
+}
+
+// Scenario has the defaults of the command line for a case of package scenario.
+type Scenario struct {
+	Setting    trace.Setting
+	Flags      []string // of the search
+	Properties []string // those that the case checks; nil: all
 }
 
 // The parameters of the algorithm: the fields of service.Faults.

@@ -7,14 +7,13 @@ import (
 	"fmt"
 	"hash/crc32"
 	"regexp"
-	"runtime/debug"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/source"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -110,11 +109,11 @@ func (c Call) Pattern() string {
 
 // Command returns the command that runs only the path with a word.
 func (c Call) Command(word string) string {
-	words := []string{"go", "test", Package()}
+	words := []string{"go", "test", source.TestPackage()}
 	if controllable, err := bubble.Controllable(); controllable || err != nil {
 		words[0], words[1] = "caulk", "check"
 	}
-	if tags := buildTags(); tags != "" {
+	if tags := source.BuildTags(); tags != "" {
 		words = append(words, "-tags", tags)
 	}
 	words = append(words, "-v", "-run", c.Pattern(), fmt.Sprintf("-%s=%s-%s", PathFlag, word, c.ID()))
@@ -124,24 +123,5 @@ func (c Call) Command(word string) string {
 	return trace.CommandLine(words...)
 }
 
-// Package returns the import path of the test's package, which works in each folder of its module.
-func Package() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || info.Path == "" || strings.HasPrefix(info.Path, "command-line-arguments") {
-		return "."
-	}
-	return strings.TrimSuffix(info.Path, ".test")
-}
-
-// buildTags returns the user's build tags, without the one that the caulk command adds.
-func buildTags() string {
-	var tags []string
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, s := range info.Settings {
-			if s.Key == "-tags" {
-				tags = strings.Split(s.Value, ",")
-			}
-		}
-	}
-	return strings.Join(slices.DeleteFunc(tags, func(tag string) bool { return tag == "caulk" }), ",")
-}
+// Package returns the import path of the test's package.
+func Package() string { return source.TestPackage() }

@@ -16,13 +16,13 @@ func (w Walk) FaultNote(sys *model.System, property string, loopFrom *int) strin
 		return ""
 	}
 	for i, e := range w.Effects {
-		budget, ok := endless[e.kind]
+		budget, ok := endless[e.Move.Kind]
 		if ok && loopFrom != nil && i >= *loopFrom {
 			return fmt.Sprintf("Note: this loop has %s without end. To let them end, try --max-%[1]s 2, or System.Budgets.", budget)
 		}
 	}
 	for _, e := range w.Effects {
-		if e.kind == model.Crash {
+		if e.Move.Kind == model.Crash {
 			return fmt.Sprintf("Note: %s never comes back. If it is needed, allow restarts in place of crashes, or let the property ask View.Crashed.",
 				printable.Line(sys.NameOf(e.Agent)))
 		}

@@ -17,6 +17,7 @@ import (
 
 // Effect is the effect of a move.
 type Effect struct {
+	Move     model.Move
 	Agent    model.ID      // the agent that moves, or is affected by a fault
 	Idle     bool          // no agent is affected, for example because a message is lost
 	Message  Sent          // that the move concerns; zero if there is none
@@ -29,7 +30,6 @@ type Effect struct {
 
 	line   Line
 	fields fields
-	kind   model.MoveKind
 }
 
 // Sent is a message in the form that users see.
@@ -94,7 +94,7 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 		}
 		if choice.Next.IsZero() {
 			line.Changes = []string{"panics"}
-			w.Effects = append(w.Effects, Effect{Agent: id, Message: message, Panics: true, Before: at, line: line})
+			w.Effects = append(w.Effects, Effect{Move: choice.Move, Agent: id, Message: message, Panics: true, Before: at, line: line})
 			at = choice.Next
 			break
 		}
@@ -108,7 +108,7 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 			line:     line,
 			fields:   changed,
 			Message:  message,
-			kind:     choice.Move.Kind,
+			Move:     choice.Move,
 			Before:   at,
 			Agent:    id,
 			Idle:     choice.Move.Kind.Handler() == "",
@@ -123,6 +123,18 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 	}
 	w.Arrows, w.end = messages.all, at
 	return w
+}
+
+// Fields returns the fields of an agent after some moves. A move whose handler panics changes nothing. Without a start state, there are none.
+func (w Walk) Fields(moves int, id model.ID) []canonical.Field {
+	at := w.end
+	if n := len(w.Effects); moves < n || n > 0 && at.IsZero() {
+		at = w.Effects[min(moves, n-1)].Before
+	}
+	if at.IsZero() {
+		return nil
+	}
+	return canonical.Brief(w.stepper.Present(at, id))
 }
 
 // restarted returns the names of the countdowns that a move starts, if it leaves the state of its agent as it was.

@@ -1,0 +1,29 @@
+package source
+
+import (
+	"runtime/debug"
+	"slices"
+	"strings"
+)
+
+// TestPackage returns the import path of the test's package, which works in each folder of its module.
+func TestPackage() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok || info.Path == "" || strings.HasPrefix(info.Path, "command-line-arguments") {
+		return "."
+	}
+	return strings.TrimSuffix(info.Path, ".test")
+}
+
+// BuildTags returns the user's build tags, without the one that the caulk command adds.
+func BuildTags() string {
+	var tags []string
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, s := range info.Settings {
+			if s.Key == "-tags" {
+				tags = strings.Split(s.Value, ",")
+			}
+		}
+	}
+	return strings.Join(slices.DeleteFunc(tags, func(tag string) bool { return tag == "caulk" }), ",")
+}

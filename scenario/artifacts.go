@@ -1,0 +1,81 @@
+package scenario
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"flag"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// wantsArtifacts reports whether go test has the flag -artifacts.
+func wantsArtifacts() bool {
+	f := flag.Lookup("test.artifacts")
+	return f != nil && f.Value.String() == "true"
+}
+
+// keepArtifacts writes the files of a report when the test ends, so that their names follow its failure. It does nothing
+// without -artifacts, or without a report. name is that of the system for the caulk command, and failure can be empty.
+func keepArtifacts(t *testing.T, name string, sys *model.System, r *explorer.Report, failure string) {
+	t.Helper()
+	if r == nil || !wantsArtifacts() {
+		return
+	}
+	t.Cleanup(func() {
+		t.Helper()
+		dir := t.ArtifactDir()
+		files, err := artifacts(dir, name, sys, r, failure)
+		names := slices.Sorted(maps.Keys(files))
+		for _, file := range names {
+			if cause := wholefile.Write(filepath.Join(dir, file), files[file]); cause != nil {
+				err = errors.Join(err, wholefile.CannotWrite(filepath.Join(dir, file), cause))
+			}
+		}
+		if err != nil {
+			t.Error(printable.Lines(err.Error()))
+			return
+		}
+		t.Logf("The folder %s has %s.", dir, printable.Enumerate(names, "and"))
+	})
+}
+
+// artifacts returns the contents of the files for a folder, by their names.
+func artifacts(dir, name string, sys *model.System, r *explorer.Report, failure string) (map[string][]byte, error) {
+	text := printable.Lines(describe(r, sys) + failure)
+	named := *r
+	named.Algo = name
+	report, err := json.MarshalIndent(&named, "", "  ")
+	if err != nil {
+		return nil, err
+	}
+	files := map[string][]byte{"report.json": append(report, '\n'), "report.txt": []byte(strings.TrimSpace(text) + "\n")}
+	v := r.Violation
+	if v == nil {
+		return files, nil
+	}
+	if r.Effort != nil && r.Effort.System != nil {
+		sys = r.Effort.System
+	}
+	setting := trace.SettingOf(sys)
+	setting.Algo = name
+	if v.Start != nil {
+		setting.Starts, setting.OtherStarts = v.Start, nil
+	}
+	var path bytes.Buffer
+	if err := trace.Write(&path, trace.Path{Setting: &setting, Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}); err != nil {
+		return files, err
+	}
+	files["path.json"] = path.Bytes()
+	files["path.html"], err = page(name, sys, v, shell("replay", filepath.Join(dir, "path.json")), text)
+	return files, err
+}

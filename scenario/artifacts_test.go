@@ -1,0 +1,40 @@
+package scenario
+
+import (
+	"bytes"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+func TestArtifactsOpenAgain(t *testing.T) {
+	const name = "example.org/m.TestElect/<b>two"
+	sys := elect(2)
+	r, err := explorer.Explore(t.Context(), sys, explorer.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := artifacts("out", name, &sys, r, "</pre><b>")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range []string{"path.json", "report.json"} {
+		path, err := trace.Read(bytes.NewReader(files[file]))
+		if err != nil {
+			t.Fatal(err)
+		}
+		again, err := replay([]model.Algorithm{algorithmOf(name, sys, nil)}, path)
+		if err != nil || again.Verdict != trace.StillFails {
+			t.Errorf("%s: the verdict is %s, and the error %v", file, again.Verdict, err)
+		}
+	}
+	html := files["path.html"]
+	if bytes.Contains(html, []byte("<b>two")) || bytes.Contains(html, []byte("</pre><b>")) {
+		t.Error("the page has the user's text as markup")
+	}
+	if !bytes.Contains(html, []byte("claims = append(claims")) {
+		t.Error("the page lacks the source of the action")
+	}
+}

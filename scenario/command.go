@@ -1,0 +1,67 @@
+package scenario
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/smaller"
+	"github.com/caulk-go/caulk/internal/source"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// runCommand runs the caulk command on a system and exits, if that command has started this program. variant follows the
+// name of the test, and can be empty.
+func runCommand(t *testing.T, variant string, sys model.System, o explorer.Options) {
+	t.Helper()
+	if servicetest.Wanted() == "" {
+		return
+	}
+	setting := trace.SettingOf(&sys)
+	setting.From = "" // the system already has that state
+	t.Fatal(servicetest.Run(servicetest.Test{
+		Name:     t.Name() + variant,
+		Scenario: &servicetest.Scenario{Setting: setting, Flags: searchFlags(o), Properties: o.Properties},
+		Open: func(name string, _ time.Duration) (model.Algorithm, func(), error) {
+			return algorithmOf(name, sys, o.Algorithm), func() {}, nil
+		},
+	}))
+}
+
+// algorithmOf returns an algorithm that makes a system. It has other sizes only if maker, which can be nil, has made the system.
+func algorithmOf(name string, sys model.System, maker *model.Algorithm) model.Algorithm {
+	if _, changed := smaller.New(&sys, maker, smaller.Sizes); maker != nil && changed == nil {
+		a := *maker
+		a.Name, a.Twins = name, nil
+		return a
+	}
+	a := model.Algorithm{Name: name, Make: func(model.Config) model.System { return sys }}
+	for _, param := range slices.Sorted(maps.Keys(sys.Params)) {
+		value := sys.Params[param]
+		a.Params = append(a.Params, model.Param{Name: param, Default: value, Min: value, Max: value})
+	}
+	return a
+}
+
+// nameOf returns the name under which the caulk command finds a test.
+func nameOf(t *testing.T) string { return source.TestPackage() + "." + t.Name() }
+
+// shell returns a line that runs the caulk command with the build tags of this test.
+func shell(words ...string) string {
+	line := trace.CommandLine(append([]string{"caulk"}, words...)...)
+	if tags := source.BuildTags(); tags != "" {
+		return "GOFLAGS=" + trace.CommandLine("-tags="+tags) + " " + line
+	}
+	return line
+}
+
+// commands returns the lines that end the failure of a test with a name.
+func commands(name string) string {
+	return fmt.Sprintf("To draw it, or to step through it in a browser (after go install github.com/caulk-go/caulk/cmd/caulk@latest):\n    %s\n    %s",
+		shell("explore", name, "--svg", "states.svg"), shell("serve", name))
+}
