@@ -52,7 +52,7 @@ func algorithmName(c *command.Call, cmd *command.Command) string {
 	if c.IsSet("algo") || cmd.Name == "test" {
 		return cmp.Or(c.String("algo"), c.Arg())
 	}
-	file := cmp.Or(c.String("resume"), c.Arg())
+	file := cmp.Or(c.String("resume"), c.String("path"), c.Arg())
 	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || file == "-" { // a pipe can be read only once
 		return ""
 	}
@@ -60,7 +60,7 @@ func algorithmName(c *command.Call, cmd *command.Command) string {
 	case "explore":
 		saved, _ := explorer.ReadCheckpoint(file)
 		return saved.Setting.Algo
-	case "replay":
+	case "replay", "serve":
 		if path, _, _ := readPath(c, file); path.Setting != nil {
 			return path.Setting.Algo
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
+	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/internal/printable"
@@ -37,8 +38,8 @@ For git bisect run, add --leave-out: a fix often makes a move impossible, and wi
 		Details: `A replay without a failure proves nothing if moves were left out or have other messages, if the path no longer leads to an end, or if its loop can no longer repeat. Then replay searches the system for a violation of the path's property: for at most two million states and one minute, unless --max-states or --max-time is given.`,
 		Flags: slices.Concat(flags.System(), flags.Faults(), []command.Flag{
 			{Name: "leave-out", Category: "The path", Doc: "skip moves that are no longer possible, unless none is possible"},
-		}, command.Without(flags.Bounds(), "property", "depth", "handler-time"), command.Without(reportFlags(), "json")),
-		Common: []string{"algo", "leave-out", "verbose"},
+		}, command.Without(flags.Bounds(), "property", "depth", "handler-time"), replayOutputs(), command.Without(reportFlags(), "json")),
+		Common: []string{"algo", "leave-out", "svg", "html", "verbose"},
 		Action: replay,
 	}
 }
@@ -52,6 +53,7 @@ func replay(c *command.Call) error {
 	c.WarnOfFile(name, warnings)
 	sys := flags.ReadSystem(c, path.Setting)
 	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys), Unexplored: c.Unexplored}
+	out := output.Open(c, "dot", "svg", "png", "sequence", "html")
 	if err := c.Err(); err != nil {
 		if _, usage := errors.AsType[*command.UsageError](err); path.Setting == nil || usage && c.Words(replayCommand().Flags) != nil {
 			return err
@@ -69,14 +71,16 @@ func replay(c *command.Call) error {
 		return err
 	}
 	c.Status = map[trace.Verdict]int{trace.Fixed: command.StatusOK, trace.StillFails: command.StatusViolated, trace.Diverged: command.StatusDiverged}[r.Verdict]
-	if c.Bool("quiet") {
-		return nil
-	}
-	page := terminal.NewPage(c.Stdout, c.Bool("verbose"))
-	meter.Show(time.Since(began), "describing "+printable.Plural(int64(len(r.Replay.Made)), "move")) // this calls their handlers again
-	report.WriteReplay(page, sys, r)
-	meter.Clear()
-	return c.Print(page.String())
+	pictures, err := replayPictures(c, sys, path, r, func() string {
+		var page terminal.Page
+		report.WriteReplay(&page, sys, r)
+		return page.String()
+	})
+	return errors.Join(err, out.Deliver(nil, pictures, func(page *terminal.Page) {
+		meter.Show(time.Since(began), "describing "+printable.Plural(int64(len(r.Replay.Made)), "move")) // this calls their handlers again
+		report.WriteReplay(page, sys, r)
+		meter.Clear()
+	}))
 }
 
 // replayProgress returns a function that shows how many of some moves are replayed.

@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/internal/gotest"
+	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/internal/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -28,9 +29,11 @@ func serveCommand() *command.Command {
 
 The page loads nothing from other servers. It accepts requests only for IP addresses, localhost, and the host of --addr. An interrupt stops the server, with exit status 0.`,
 		Flags: slices.Concat(flags.System(), flags.Faults(), []command.Flag{
+			{Name: "path", Category: "The page", Value: "FILE", Doc: "open a path file, or the violation in a report; it names the system, and flags override that; --path can be omitted", Brief: "open a path file, or a report with a violation"},
 			{Name: "addr", Category: "The page", Value: "HOST:PORT", Doc: "to listen on (default: 127.0.0.1:0, any free port, for this machine only)"},
 		}),
-		Common:   []string{"algo", "agents", "param", "network", "faults", "wipe", "addr"},
+		Common:   []string{"algo", "agents", "param", "network", "faults", "wipe", "path", "addr"},
+		FileFlag: "path",
 		Examples: []command.Example{{Doc: "choose the moves of a system yourself"}},
 		Action:   serve,
 	}
@@ -38,7 +41,13 @@ The page loads nothing from other servers. It accepts requests only for IP addre
 
 func serve(c *command.Call) error {
 	config := pageConfig(c, c.Words(flags.System(), flags.Faults()))
-	if config.Flags == "" && len(c.Algorithms) > 0 {
+	if c.IsSet("path") {
+		var err error
+		config, err = savedConfig(c, c.String("path"))
+		if err != nil {
+			return err
+		}
+	} else if config.Flags == "" && len(c.Algorithms) > 0 {
 		config.Flags = trace.CommandLine("--algo", c.Algorithms[0].Name)
 	} else if flags.ReadSystem(c, nil); c.Err() != nil {
 		return c.Err()
@@ -63,6 +72,30 @@ func serve(c *command.Call) error {
 		return err
 	}
 	return nil
+}
+
+// savedConfig configures a page that begins at the end of the path in a file.
+func savedConfig(c *command.Call, name string) (web.Config, error) {
+	path, warnings, err := readPath(c, name)
+	if err != nil {
+		return web.Config{}, err
+	}
+	c.WarnOfFile(name, warnings)
+	sys := flags.ReadSystem(c, path.Setting)
+	if c.Err() != nil {
+		return web.Config{}, fmt.Errorf("%s: %s", name, c.Explain(c.Err()))
+	}
+	setting := timeouts.Flags(sys)
+	config := pageConfig(c, setting)
+	config.Path = &path
+	ofFlags := config.System
+	config.System = func(ctx context.Context, words []string) (model.System, error) {
+		if slices.Equal(words, setting) { // flags cannot say all that a file can, such as that no agent restarts
+			return *sys, nil
+		}
+		return ofFlags(ctx, words)
+	}
+	return config, nil
 }
 
 // pageConfig configures a page that begins with the setting of some flags.

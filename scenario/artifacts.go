@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/digraph"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/wholefile"
 	"github.com/caulk-go/caulk/model"
@@ -49,6 +50,29 @@ func keepArtifacts(t *testing.T, name string, sys *model.System, r *explorer.Rep
 	})
 }
 
+// withDiagrams returns options that ask for the diagrams that keepArtifacts writes.
+func withDiagrams(o explorer.Options) explorer.Options {
+	if wantsArtifacts() && o.Graph == explorer.NoGraph {
+		o.Graph = explorer.DefaultGraph
+	}
+	return o
+}
+
+// addDiagrams adds a DOT file for each picture of a diagram, which can be nil.
+func addDiagrams(files map[string][]byte, d *explorer.Diagram) error {
+	if d == nil {
+		return nil
+	}
+	for _, f := range digraph.Files(d) {
+		var dot bytes.Buffer
+		if err := digraph.Write(&dot, f.Diagram); err != nil {
+			return err
+		}
+		files[f.Name+".dot"] = dot.Bytes()
+	}
+	return nil
+}
+
 // artifacts returns the contents of the files for a folder, by their names.
 func artifacts(dir, name string, sys *model.System, r *explorer.Report, failure string) (map[string][]byte, error) {
 	text := printable.Lines(describe(r, sys) + failure)
@@ -59,6 +83,9 @@ func artifacts(dir, name string, sys *model.System, r *explorer.Report, failure 
 		return nil, err
 	}
 	files := map[string][]byte{"report.json": append(report, '\n'), "report.txt": []byte(strings.TrimSpace(text) + "\n")}
+	if err := addDiagrams(files, r.Diagram); err != nil {
+		return files, err
+	}
 	v := r.Violation
 	if v == nil {
 		return files, nil

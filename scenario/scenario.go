@@ -14,7 +14,7 @@
 // A failed case prints the violation and its path, and the differences from the expected report. It
 // also prints commands that draw the case, or open it in a browser: caulk explore, serve and replay take
 // ./pkg.TestName/case in place of an algorithm. With -v, an expected violation prints its path, too. With -artifacts,
-// each case writes its report, and for a violation the path and a page. If a search would not end before the deadline of go test, it is
+// each case writes its report and its diagrams as DOT, and for a violation the path and a page. If a search would not end before the deadline of go test, it is
 // stopped, and the case fails.
 package scenario
 
@@ -153,7 +153,7 @@ func Run(t *testing.T, cases []Case) {
 func check(t *testing.T, c Case, left time.Duration) string {
 	t.Helper()
 	c.System.Properties = c.System.AllProperties()
-	ctx, options, limit, cancel := limited(t, c.Options, left)
+	ctx, options, limit, cancel := limited(t, withDiagrams(c.Options), left)
 	defer cancel()
 	options.CheapLabels = options.CheapLabels || !c.Want.readsLabels()
 	report, err := explorer.Explore(ctx, c.System, options)

@@ -37,7 +37,7 @@ func (s *server) catalogue() map[string]any {
 		}
 		list = append(list, entry)
 	}
-	return map[string]any{"algorithms": list, "flags": s.Flags}
+	return map[string]any{"algorithms": list, "flags": s.Flags, "saved": s.Path != nil}
 }
 
 // doc returns the Doc of an algorithm. The list omits them, because they would double its size.

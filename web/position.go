@@ -75,8 +75,8 @@ func splitFlags(line string) ([]string, error) {
 
 // locate replays the path.
 func (s *server) locate(ctx context.Context, q pathRequest) (*position, error) {
-	if len(q.Path) > maxMoves {
-		return nil, fmt.Errorf("the path has %d moves: the page takes up to %d", len(q.Path), maxMoves)
+	if len(q.Path) > s.mostMoves() {
+		return nil, fmt.Errorf("the path has %d moves: the page takes up to %d", len(q.Path), s.mostMoves())
 	}
 	sys, err := s.system(ctx, q)
 	if err != nil {

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +20,7 @@ import (
 // to a halted agent; to a terminal state; or to a label. Or it asks for random moves from here.
 type findRequest struct {
 	pathRequest
-	To    string // violation, end, label or random
+	To    string // violation, end, label, random or saved
 	Label string
 }
 
@@ -33,6 +34,7 @@ type findAnswer struct {
 // found is a path that the page can show.
 type found struct {
 	Name  string // what it leads to; may be empty
+	Flags string `json:",omitempty"` // of its setting, if that is a smaller one
 	Start int
 	Path  []move
 	Run   *run
@@ -41,6 +43,9 @@ type found struct {
 func (s *server) find(ctx context.Context, q findRequest) (*findAnswer, error) {
 	if q.To == "random" {
 		return s.randomWalk(ctx, q.pathRequest)
+	}
+	if q.To == "saved" {
+		return s.saved(ctx)
 	}
 	sys, err := s.system(ctx, q.pathRequest)
 	if err != nil {
@@ -62,8 +67,36 @@ func (s *server) find(ctx context.Context, q findRequest) (*findAnswer, error) {
 	if err != nil {
 		return nil, err
 	}
+	_, ofAgents := subjectOf(&sys).(agentsSubject) // the search of a service has its own effort
+	if q.To == "violation" && ofAgents && r.Violation == nil && !exhaustive(r) {
+		return s.findWithEffort(ctx, sys)
+	}
 	a := s.resultOf(&sys, r, q.To, says, nothing)
 	a.Caveat = caveatOf(r)
+	return a, nil
+}
+
+// findWithEffort searches for a violation in a system that is too large for the short search.
+func (s *server) findWithEffort(ctx context.Context, sys model.System) (*findAnswer, error) {
+	algorithm, _ := model.FindAlgorithm(s.Algorithms, sys.Name) // without it, the smaller settings only have lower budgets
+	r, err := explorer.Explore(ctx, sys, explorer.Options{
+		Effort: 1, Algorithm: algorithm, CheapLabels: true, HandlerTime: handlerTime, MaxTime: maxFindTime * 2 / 3,
+	})
+	if err := cmp.Or(err, ctx.Err()); err != nil {
+		return nil, err
+	}
+	a := &findAnswer{Caveat: caveatOf(r)}
+	switch {
+	case r.Violation == nil && r.Verdict == explorer.Incomplete:
+		a.Says = "nothing was found with an effort of 1, the limit of this page; that is no proof: use " + s.Name + " explore"
+	case r.Effort != nil && r.Effort.System != nil && r.Violation != nil:
+		a.found, a.Says = foundOf(r.Effort.System, r.Violation), "a violation in a smaller setting"
+		a.Flags = trace.CommandLine(timeouts.Flags(r.Effort.System)...)
+	case r.Violation != nil:
+		a.found, a.Says = foundOf(&sys, r.Violation), "a violation"
+	default:
+		a.Says = fmt.Sprintf("with an effort of 1, the verdict is %s%s", r.Verdict, subjectOf(&sys).conditions(r))
+	}
 	return a, nil
 }
 

@@ -32,9 +32,10 @@ type (
 		Moves      []moveAnswer
 		Path       []moveAnswer
 		Properties []propertyAnswer
-		Wrong      []string      // failures
-		Sequence   string        // as SVG
-		Story      *viewer.Story `json:",omitempty"` // of a service
+		Wrong      []string       // failures
+		Sequence   string         // as SVG
+		Story      *viewer.Story  `json:",omitempty"` // of a service
+		Handler    *handlerAnswer `json:",omitempty"` // of the last move of an agent
 	}
 	agentAnswer struct {
 		ID             int

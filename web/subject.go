@@ -47,6 +47,7 @@ func (agentsSubject) conditions(r *explorer.Report) string {
 
 func (agentsSubject) addPath(a *stateAnswer, p *position, w walk.Walk) {
 	a.Sequence = p.sequence(w, a.Wrong)
+	a.Handler = p.handler()
 }
 
 func (agentsSubject) moveText(l walk.Line) string { return l.Who + ": " + l.What }

@@ -52,6 +52,9 @@ type Config struct {
 	Name string // runs the program, in the commands that the page shows
 	Host string // another host name for which requests are accepted; may be empty
 
+	// Path is a path in the setting of Flags, at whose end the page opens. It can be nil.
+	Path *trace.Path
+
 	// Command is the command line that has made the report of HTML. If it is empty, the page shows one that explores the setting.
 	Command string
 }
@@ -66,6 +69,7 @@ const (
 	maxDrawnMoves = 200     // moves of a sequence diagram
 	maxStates     = 500_000 // of a search
 	maxTime       = 20 * time.Second
+	maxFindTime   = 2 * time.Minute // of a search that can go on with an effort
 	handlerTime   = 2 * time.Second // of one call of the user's code
 )
 
@@ -79,7 +83,8 @@ func Handler(c Config) http.Handler {
 	mux.HandleFunc("GET /api/algorithms", s.algorithms)
 	mux.HandleFunc("GET /api/doc/{name}", s.doc)
 	mux.HandleFunc("POST /api/state", answer(s.state))
-	mux.HandleFunc("POST /api/find", answer(s.find))
+	mux.HandleFunc("POST /api/find", answerWithin(maxFindTime, s.find))
+	mux.HandleFunc("POST /api/history", answer(s.history))
 	mux.HandleFunc("POST /api/diagram", answer(s.diagram))
 	mux.HandleFunc("POST /api/file", answer(s.file))
 	return s.protect(mux)
@@ -112,6 +117,11 @@ func (s *server) isOwnHost(host string) bool {
 // answer returns a handler that decodes a JSON request, calls f, and encodes the answer. The
 // page shows errors, which are one line.
 func answer[Q, A any](f func(context.Context, Q) (A, error)) http.HandlerFunc {
+	return answerWithin(maxTime, f)
+}
+
+// answerWithin is answer with a time limit of its own.
+func answerWithin[Q, A any](limit time.Duration, f func(context.Context, Q) (A, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if !strings.HasPrefix(r.Header.Get("Content-Type"), "application/json") {
 			http.Error(w, "the request must be application/json", http.StatusUnsupportedMediaType)
@@ -122,7 +132,7 @@ func answer[Q, A any](f func(context.Context, Q) (A, error)) http.HandlerFunc {
 			writeError(w, fmt.Errorf("the request cannot be read: %w", err))
 			return
 		}
-		ctx, cancel := context.WithTimeout(r.Context(), maxTime)
+		ctx, cancel := context.WithTimeout(r.Context(), limit)
 		defer cancel()
 		a, err := f(ctx, q)
 		if err != nil {
@@ -136,7 +146,7 @@ func answer[Q, A any](f func(context.Context, Q) (A, error)) http.HandlerFunc {
 func writeError(w http.ResponseWriter, err error) {
 	status := http.StatusUnprocessableEntity
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
-		status, err = http.StatusServiceUnavailable, fmt.Errorf("it took longer than %s", maxTime)
+		status, err = http.StatusServiceUnavailable, errors.New("it took longer than this page waits")
 	}
 	writeJSON(w, status, map[string]any{"error": err.Error(), "noExpr": errors.Is(err, ErrNoExpr)})
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// longestLabel is the maximum length of state labels in a chart.
-const longestLabel = 40
+// longestState is the maximum length of state labels in a chart.
+const longestState = 40
 
 // OfWalk returns the chart of a path of agents, given its steps and the walk along them, which can end early.
 func OfWalk(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
@@ -20,7 +20,7 @@ func OfWalk(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
 		c.Agents = append(c.Agents, printable.Line(sys.NameOf(id)))
 	}
 	lines := w.Lines(sys, steps)
-	long := slices.ContainsFunc(steps, func(s trace.Step) bool { return utf8.RuneCountInString(s.State) > longestLabel })
+	long := slices.ContainsFunc(steps, func(s trace.Step) bool { return utf8.RuneCountInString(s.State) > longestState })
 	if long {
 		c.Start = ""
 	}
@@ -31,7 +31,7 @@ func OfWalk(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
 		}
 		row := Row{Agent: step.To, Label: lines[i].What, State: printable.Line(step.State), Fault: kind.Fault()}
 		if long {
-			row.State = lines[i].Note(i, longestLabel, true)
+			row.State = lines[i].Note(i, longestState, true)
 		}
 		row.Breaks = kind.Fate(sys.Network) >= model.Ends
 		row.Gone = row.Breaks && kind.Handler() == ""

@@ -2,6 +2,7 @@ package command
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -20,6 +21,10 @@ type argument struct {
 // setArguments compares the arguments with the command's ArgsUsage. If the command takes none, a single
 // argument is the value of --algo.
 func (c *Call) setArguments(arguments []argument) error {
+	if i := slices.IndexFunc(arguments, c.isForFileFlag); i >= 0 {
+		c.Default(c.command.FileFlag, arguments[i].text)
+		arguments = slices.Delete(arguments, i, i+1)
+	}
 	names := strings.Fields(c.command.ArgsUsage)
 	required := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name[0] == '[' })
 	if len(arguments) < len(required) {
@@ -49,6 +54,17 @@ func (c *Call) setArguments(arguments []argument) error {
 		}
 	}
 	return nil
+}
+
+func (c *Call) isForFileFlag(a argument) bool {
+	if c.command.FileFlag == "" || c.IsSet(c.command.FileFlag) || c.isAlgorithm(a) {
+		return false
+	}
+	info, err := os.Stat(a.text)
+	if err != nil { // the command then says that the file is missing
+		return strings.HasSuffix(a.text, ".json")
+	}
+	return !info.IsDir()
 }
 
 func (c *Call) isAlgorithm(a argument) bool {

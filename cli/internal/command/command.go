@@ -33,6 +33,9 @@ type Command struct {
 	Details  string
 	Examples []Example
 
+	// FileFlag is the flag that an argument sets if it names a file, and no algorithm. It can be empty.
+	FileFlag string
+
 	// Verbatim makes all words after the command its arguments, also flags. They are for another program.
 	Verbatim bool
 }

@@ -1,9 +1,10 @@
 // The page of caulk serve. Its only state is the position that it shows, which its address
 // contains; everything else comes from the server.
-import { $, answers, ask, element } from "./kit.js";
+import { $, answers, ask, element, get } from "./kit.js";
 import { link, readLink } from "./link.js";
 import { keys, lastMove, show } from "./show.js";
 import { isLarge, showDiagram, showSequence } from "./drawings.js";
+import { showDetails } from "./details.js";
 import { selectedStep } from "./story.js";
 import { about, choose, load } from "./setting.js";
 
@@ -57,6 +58,7 @@ async function go(next, says, caveat) {
   const wrong = state.Wrong || [];
   say(withCaveat(wrong.join("; ") || says || (state.Story ? "" : lastMove(state)), caveat), wrong.length > 0);
   if (!state.Story) {
+    showDetails(state, { ...position, run: null, path: fullPath.map(named) });
     showSequence(state.Sequence);
     showDiagram(position, state, go, find);
   }
@@ -82,7 +84,7 @@ async function find(to, label) {
   return visit(a, a.Says);
 }
 
-const visit = (found, says) => go({ ...position, start: found.Start, path: found.Path, run: found.Run }, says, found.Caveat);
+const visit = (found, says) => go({ flags: found.Flags || position.flags, start: found.Start, path: found.Path, run: found.Run }, says, found.Caveat);
 
 // play repeats the moves that were undone, or all from the start, one after another. It stops
 // at the next call, or when the user does something else.
@@ -184,6 +186,7 @@ if (!(await fromAddress())) {
   await go({ flags, start: 0, path: [] });
   if (problem) say(problem, true);
   if (answers) await find("violation");
+  else if (!problem && (await get("algorithms")).saved) await find("saved");
   if (answers && !fullPath.length) {
     $("violation").hidden = $("play").hidden = true;
     $("report").showPopover();

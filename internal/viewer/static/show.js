@@ -69,15 +69,16 @@ function showAgents(state) {
   const cards = (state.Agents || []).map((a) =>
     element("article", { class: (a.Moved ? "moved " : "") + (a.Wrong ? "wrong" : ""), "aria-label": a.Name },
       element("h3", {}, String(a.ID), " ", element("span", {}, a.Kind), " ", element("code", {}, a.Label), a.Crashed ? " crashed" : ""),
-      element("dl", {}, ...a.Fields.map(field))));
-  if (state.Observer) cards.push(element("article", { class: "observer", "aria-label": "observer" }, element("h3", {}, element("span", {}, "Observer")), element("dl", {}, ...state.Observer.map(field))));
+      element("dl", {}, ...a.Fields.map((f) => field(f, a.ID)))));
+  if (state.Observer) cards.push(element("article", { class: "observer", "aria-label": "observer" }, element("h3", {}, element("span", {}, "Observer")), element("dl", {}, ...state.Observer.map((f) => field(f)))));
   $("agents").replaceChildren(...cards);
 }
 
-// field returns a name and a value, after the crossed-out old value.
-function field(f) {
+// field returns a name and a value, after the crossed-out old value. The field of an agent is a button for details.js.
+function field(f, agent) {
   const value = element("dd", {}, f.Was ? element("del", {}, f.Was) : "", f.Was ? " " : "", element(f.Changed ? "ins" : "span", {}, f.Value));
-  return element("div", { class: f.Changed && "changed" }, f.Name ? element("dt", {}, f.Name) : "", value);
+  const button = agent && { role: "button", tabindex: 0, title: "show its value at each step", "data-agent": agent, "data-field": f.Name };
+  return element("div", { class: f.Changed && "changed", ...button }, f.Name ? element("dt", {}, f.Name) : "", value);
 }
 
 function showNetwork(messages) {

@@ -1,0 +1,93 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/output"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/graphviz"
+	"github.com/caulk-go/caulk/internal/recheck"
+	"github.com/caulk-go/caulk/internal/timeouts"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/sequence"
+	"github.com/caulk-go/caulk/trace"
+	"github.com/caulk-go/caulk/web"
+)
+
+// replayOutputs returns the flags of replay for pictures and the page.
+func replayOutputs() []command.Flag {
+	return slices.Concat([]command.Flag{
+		{Name: "dot", Category: outputCategory, Value: "FILE", Doc: "the states of the path, as Graphviz DOT"},
+		{Name: "svg", Category: outputCategory, Value: "FILE", Doc: "the states of the path, as SVG"},
+		{Name: "png", Category: outputCategory, Value: "FILE", Doc: "the same as --svg, as PNG"},
+	}, command.Only(diagramFlags(), "sequence"), command.Only(ciFlags(), "html"))
+}
+
+// replayPictures returns the contents of replayOutputs. They show the violation that the search has found, or else the moves
+// of the path that are still possible. text returns the readable report.
+func replayPictures(c *command.Call, sys *model.System, path trace.Path, r recheck.Result, text func() string) (output.Contents, error) {
+	if !c.IsSet("dot", "svg", "png", "sequence", "html") {
+		return nil, nil
+	}
+	if r.Search != nil && r.Search.Violation != nil {
+		v := r.Search.Violation
+		path = trace.Path{Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}
+		if v.Start != nil {
+			one := *sys
+			one.Starts, one.OtherStarts = v.Start, nil
+			sys = &one
+		}
+	}
+	o, err := trace.Replay(sys, path)
+	if c.Bool("leave-out") {
+		o, _, err = trace.ReplayPossible(sys, path)
+	}
+	if err != nil {
+		return nil, err
+	}
+	shown := &explorer.Violation{Path: o.Steps()}
+	fails := o.Verdict == trace.StillFails
+	if fails && len(o.Made) == len(path.Steps) {
+		shown.Property, shown.LoopFrom = path.Property, path.LoopFrom
+	}
+	diagram := pathDiagram(o)
+	ctx := context.Background()
+	contents := stateDiagrams(c,
+		func(w io.Writer) error { return graphviz.DOT(w, diagram) },
+		func(w io.Writer) error { return graphviz.SVG(ctx, w, diagram) },
+		func(w io.Writer) error { return graphviz.PNG(ctx, w, diagram) })
+	contents["sequence"] = func(w io.Writer) error {
+		chart := sequence.New(sys, shown.Path, walk.OfReplay(sys, o))
+		chart.End, chart.Fine, chart.LoopFrom = r.String(), !fails, shown.LoopFrom
+		return writeSequence(c, w, chart)
+	}
+	contents["html"] = func(w io.Writer) error {
+		report := &explorer.Report{Setting: trace.SettingOf(sys), Violation: shown, Diagram: diagram}
+		html, err := web.HTML(ctx, pageConfig(c, timeouts.Flags(sys)), sys, report, r.String(), text())
+		if err == nil {
+			_, err = w.Write(html)
+		}
+		return err
+	}
+	return contents, nil
+}
+
+// pathDiagram returns a diagram with a box for each state of a replay.
+func pathDiagram(o trace.Outcome) *explorer.Diagram {
+	d := &explorer.Diagram{Starts: []int{0}, Note: o.String()}
+	for n, label := range o.Labels() {
+		d.Nodes = append(d.Nodes, explorer.Node{Name: fmt.Sprint("s", n), Label: label, OnPath: true})
+		if n > 0 {
+			d.Edges = append(d.Edges, explorer.Edge{From: n - 1, To: n, Label: o.Made[n-1].Label, Kind: o.Made[n-1].Move.Kind, OnPath: true})
+		}
+	}
+	if n := len(d.Nodes); n > 0 {
+		d.Nodes[n-1].Inconsistent = o.Verdict == trace.StillFails
+	}
+	return d
+}

@@ -1,0 +1,57 @@
+package web
+
+import (
+	"context"
+
+	"github.com/caulk-go/caulk/internal/source"
+	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+)
+
+// historyRequest asks for the value of an agent's field at the start, and after each move of the path.
+type historyRequest struct {
+	pathRequest
+	Agent model.ID
+	Field string
+}
+
+func (s *server) history(ctx context.Context, q historyRequest) ([]string, error) {
+	p, err := s.locate(ctx, q.pathRequest)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.sys.Has(q.Agent); err != nil {
+		return nil, err
+	}
+	w := walk.Of(&p.sys, p.Stepper, p.Start, p.Made)
+	values := make([]string, len(p.Made)+1)
+	for n := range values {
+		for _, f := range w.Fields(n, q.Agent) {
+			if f.Name == q.Field {
+				values[n] = f.Text
+			}
+		}
+	}
+	return values, nil
+}
+
+// handlerAnswer is the source code of a handler.
+type handlerAnswer struct {
+	steps.Frame
+	First int      // the number of the first line
+	Lines []string // none if the file cannot be read
+}
+
+// handler returns the function that has made the last move, or nil.
+func (p *position) handler() *handlerAnswer {
+	if len(p.Made) == 0 {
+		return nil
+	}
+	frame, ok := source.Handler(&p.sys, p.Made[len(p.Made)-1].Move)
+	if !ok {
+		return nil
+	}
+	lines, first := source.Function(frame)
+	return &handlerAnswer{frame, first, lines}
+}
