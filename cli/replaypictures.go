@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"slices"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
+	"github.com/caulk-go/caulk/internal/figure"
 	"github.com/caulk-go/caulk/internal/recheck"
 	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
@@ -55,7 +55,11 @@ func replayPictures(c *command.Call, sys *model.System, path trace.Path, r reche
 	if fails && len(o.Made) == len(path.Steps) {
 		shown.Property, shown.LoopFrom = path.Property, path.LoopFrom
 	}
-	diagram := pathDiagram(o)
+	violated := shown.Property
+	if len(o.Failures) > 0 {
+		violated = o.Failures[0].Property
+	}
+	diagram := &explorer.Diagram{Figures: []figure.Figure{figure.OfReplay(sys, o, violated, shown.LoopFrom)}}
 	ctx := context.Background()
 	contents := stateDiagrams(c,
 		func(w io.Writer) error { return graphviz.DOT(w, diagram) },
@@ -75,19 +79,4 @@ func replayPictures(c *command.Call, sys *model.System, path trace.Path, r reche
 		return err
 	}
 	return contents, nil
-}
-
-// pathDiagram returns a diagram with a box for each state of a replay.
-func pathDiagram(o trace.Outcome) *explorer.Diagram {
-	d := &explorer.Diagram{Starts: []int{0}, Note: o.String()}
-	for n, label := range o.Labels() {
-		d.Nodes = append(d.Nodes, explorer.Node{Name: fmt.Sprint("s", n), Label: label, OnPath: true})
-		if n > 0 {
-			d.Edges = append(d.Edges, explorer.Edge{From: n - 1, To: n, Label: o.Made[n-1].Label, Kind: o.Made[n-1].Move.Kind, OnPath: true})
-		}
-	}
-	if n := len(d.Nodes); n > 0 {
-		d.Nodes[n-1].Inconsistent = o.Verdict == trace.StillFails
-	}
-	return d
 }
