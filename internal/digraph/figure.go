@@ -32,6 +32,7 @@ func sourceOf(f *figure.Figure) []byte {
 	for _, b := range f.Boxes {
 		nodes = append(nodes, s.add(quote(b.Name), attributes{"label": table(b, widths)}))
 	}
+	rows := rowsOf(f)
 	for _, arrow := range f.Arrows {
 		label := ""
 		for _, line := range wrapped(arrow.Lines, arrowWidth) {
@@ -42,9 +43,22 @@ func sourceOf(f *figure.Figure) []byte {
 		if arrow.Style == figure.Marked || arrow.Style == figure.Wrong {
 			a["penwidth"] = bold
 		}
+		if arrow.To%rows == 0 && arrow.To > 0 { // the box begins a column
+			a["constraint"] = "false"
+		}
 		a.set(s.Edge(nodes[arrow.From], nodes[arrow.To]).AttributesMap)
 	}
 	return []byte(s.text())
+}
+
+// rowsOf returns the number of boxes in a column. A long path has several columns, so that it fits on a screen.
+func rowsOf(f *figure.Figure) int {
+	const maxRows, maxColumns = 12, 3
+	if f.Name != figure.PathName {
+		return max(1, len(f.Boxes))
+	}
+	columns := min(len(f.Arrows)/maxRows+1, maxColumns)
+	return len(f.Arrows)/columns + 1
 }
 
 // widthsOf returns the width of each agent's cells in points, so that they form a column.

@@ -3,12 +3,18 @@ package figure
 
 // Figure is a picture of boxes and arrows. All its texts are plain.
 type Figure struct {
-	Name    string // for a file: "path" or "roles"
+	Name    string // PathName or RolesName
 	Caption string
 	Legend  string
 	Boxes   []Box
 	Arrows  []Arrow
 }
+
+// The names of the figures, and of their files.
+const (
+	PathName  = "path"
+	RolesName = "roles"
+)
 
 // Box is a state of a path, or a phase of a role.
 type Box struct {

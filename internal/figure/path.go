@@ -22,7 +22,7 @@ const (
 // OfReplay returns the picture of a replayed path, with a box for each state. property is the one that the path
 // violates, or "". If loopFrom is not nil, the moves from this index repeat for ever. The caller sets the Caption.
 func OfReplay(sys *model.System, o trace.Outcome, property string, loopFrom *int) Figure {
-	f := Figure{Name: "path", Legend: "A box is one state, with a cell for each agent. Yellow: changed by the move. Orange arrow: a fault. Red: the violation."}
+	f := Figure{Name: PathName, Legend: "A box is one state, with a cell for each agent. Yellow: changed by the move. Orange arrow: a fault. Red: the violation."}
 	if o.Start.IsZero() {
 		return f
 	}

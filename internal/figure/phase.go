@@ -22,6 +22,7 @@ const (
 var (
 	digits    = regexp.MustCompile(`\d+`)
 	typeName  = regexp.MustCompile(`^[\pL_][\pL\d_. ]*`)
+	isData    = regexp.MustCompile(`[^\pL_. -]|^[^\pL]*$`) // and not a name
 	phaseName = regexp.MustCompile(`(?i)(phase|role|state|status|stage|step|mode)$`)
 )
 
@@ -40,7 +41,11 @@ func candidates(node model.Node, state any) (phases map[string]string) {
 		if !isName(text) {
 			text = strings.TrimSpace(f.Name + " " + text)
 		}
-		phases[strings.TrimSpace("guessed from the field "+f.Name)] = text
+		source := "guessed from the field " + f.Name
+		if f.Name == "" {
+			source = "from the whole state"
+		}
+		phases[source] = text
 	}
 	if p, ok := state.(interface{ Phase() string }); ok {
 		phases[byMethod] = p.Phase()
@@ -79,10 +84,13 @@ func (s sources) best() (best string) {
 		}
 		score := 1
 		switch {
-		case source == byLabel:
+		case slices.ContainsFunc(values, isData.MatchString):
+		case strings.HasSuffix(values[1], " true"):
+			score = 2
+		case source == byLabel: // it often abbreviates a field
 			score = 3
-		case !slices.ContainsFunc(values, digits.MatchString):
-			score = 2 // names and flags are better than numbers
+		default:
+			score = 4
 		}
 		if phaseName.MatchString(source) {
 			score += 2

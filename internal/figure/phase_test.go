@@ -16,8 +16,8 @@ func TestBestSource(t *testing.T) {
 		{"Constant", 1, "on%c", ""},
 		{"Step", maxPhases + 1, "at%c", ""},
 		{"Count", 3, "Count %d", "Count"},
-		{"Light", 2, "colour%c", "Light"},
 		{byLabel, 2, "%c", byLabel},
+		{"Light", 2, "colour%c", "Light"},
 		{"Role", 3, "role%c", "Role"},
 		{byMethod, 1, "%c", byMethod},
 	} {

@@ -37,7 +37,7 @@ type rule struct {
 
 // OfRoles returns a state machine for each role. The agents are those of the system, in order.
 func OfRoles(sys *model.System, agents []Agent) Figure {
-	f := Figure{Name: "roles", Legend: "A box is a phase of a role, and stands for many states. It lists the moves that stay in the phase. " +
+	f := Figure{Name: RolesName, Legend: "A box is a phase of a role, and stands for many states. It lists the moves that stay in the phase. " +
 		"Ignored messages are left out. Orange arrow: only faults. Blue arrows and numbers in brackets: the moves of a violation."}
 	members := map[string][]int{}
 	for a, node := range sys.Agents {
