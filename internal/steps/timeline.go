@@ -56,7 +56,7 @@ const (
 	CallBar    BarKind = "call"   // an action runs
 	DownBar    BarKind = "down"   // the node has no process
 	PausedBar  BarKind = "paused" // its process or one of its goroutines does not run
-	NetworkBar BarKind = "network"
+	NetworkBar BarKind = "link"   // "network" is the class of another part of the page
 	DiskBar    BarKind = "disk"
 )
 

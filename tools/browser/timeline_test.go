@@ -56,7 +56,8 @@ func TestTimeline(t *testing.T) {
 
 	// The bar of the crash reaches from its step to the restart, and no label covers another.
 	b.until(`Math.abs(box('.bar.down').left - box('.dot[data-step="3"]').left - 4) < 1 && Math.abs(box('.bar.down').right - box('.dot[data-step="4"]').left - 4) < 1`)
-	b.until(`all('[aria-label="node 2"] .bar.network.open').length === 1 && all('.arrow').length === 1`)
+	b.until(`all('[aria-label="node 2"] .bar.link.open').length === 1 && all('.arrow').length === 1`)
+	b.until(`all('.bar, .wash, .label, .dot, .key').every((e) => e.checkVisibility())`) // no rule for another part of the page hides one
 	b.until(`all('.label').map((l) => l.getBoundingClientRect()).every((r, i, rs) =>
 		rs.slice(i + 1).every((s) => r.right <= s.left || s.right <= r.left || r.bottom <= s.top || s.bottom <= r.top))`)
 

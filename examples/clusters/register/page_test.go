@@ -79,7 +79,7 @@ func TestThePageHasBarsAndCalls(t *testing.T) {
 	for _, b := range data.Timeline.Bars {
 		got += fmt.Sprint(", ", b.Kind, " ", (b.End - data.Timeline.Marks[b.Step].At).Round(time.Millisecond))
 	}
-	if want := "[{write(7) 7  0 1} {read()  7 7 8}], network 2s, down 1s"; got != want {
+	if want := "[{write(7) 7  0 1} {read()  7 7 8}], link 2s, down 1s"; got != want {
 		t.Errorf("the timeline has %q, want %q", got, want)
 	}
 }

@@ -12,7 +12,7 @@ const margin = 14; // around the axis
 const lastLabel = 210; // after it
 const narrowest = 7; // a unit of the axis
 
-const legend = { call: "an action runs", down: "down", paused: "paused", network: "network fault", disk: "disk fault" };
+const legend = { call: "an action runs", down: "down", paused: "paused", link: "network fault", disk: "disk fault" };
 
 let selected = 0;
 
