@@ -118,6 +118,7 @@ var samples = []string{
 	"diff mark2 mark3 --wipe 3",
 	"run --algo mark7 --in-process --duration 2s --timer 50ms --clients 1 --dir ran",
 	"validate ran/trace",
+	"diff mark2 mark3 --wipe 3 --effort 1",
 }
 
 // observeReports returns the exit status of each sample, and the fields in the reports of each
