@@ -1,7 +1,6 @@
 package efforttext
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -41,11 +40,12 @@ func TestDoubts(t *testing.T) {
 	}
 }
 
-func TestExtentNamesUncheckedLiveness(t *testing.T) {
-	for kind, want := range map[model.PropertyKind]bool{model.KindAlways: false, model.KindEventually: true} {
-		text := Extent(&explorer.Effort{}, &model.System{Properties: []model.Property{{Kind: kind}}})
-		if strings.Contains(text, "does not check liveness") != want {
-			t.Errorf("with a property of the kind %s: %s", kind, text)
+func TestRunsCountsTheSampleOfLiveness(t *testing.T) {
+	sampled := &explorer.Effort{SampledRuns: map[string]int64{"p": 3}}
+	for kind, want := range map[model.PropertyKind]string{model.KindAlways: "", model.KindEventually: "; liveness was sampled in 3 fair runs"} {
+		got := Runs(sampled, []explorer.PropertyReport{{Name: "p", Kind: kind.String(), Verdict: explorer.Incomplete}})
+		if got != want {
+			t.Errorf("with a property of the kind %s: %q, want %q", kind, got, want)
 		}
 	}
 }

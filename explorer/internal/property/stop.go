@@ -46,7 +46,8 @@ func (c *Checker) stopping(i int, g Graph) fair.Stopping {
 		if int(from) != last {
 			last, state, moves = int(from), g.State(from), g.Made(from)
 		}
-		return c.MustStop(i, &state, moves[move])
+		isMove := move < len(moves) // the moves are followed by an element for each postponed timer, even if it has no class
+		return isMove && c.MustStop(i, &state, moves[move])
 	})
 }
 
