@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/service/sqldb
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20261228054252-8741e0cb2f9c
+	github.com/caulk-go/caulk v0.0.0-20261228063857-45c0b7851077
 	modernc.org/sqlite v1.64.0
 )
 
