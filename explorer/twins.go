@@ -5,12 +5,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/timeouts"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
 )
 
 // Twin is a system with or without a bug.
@@ -36,6 +38,9 @@ type Proof struct {
 	States      int64          `json:"states"`
 	Assumptions []string       `json:"assumptions,omitempty"`
 	BrokenMoves int            `json:"broken_moves"` // the length of a path to the violation of the broken twin; it need not be the shortest
+
+	// Caveats names what else than a fix can have removed the violation: another setting, or a halt. Its wording can change.
+	Caveats []string `json:"caveats,omitempty"`
 }
 
 // ExploreTwins answers whether a bug is fixed. It looks for a violation of the broken twin, and for small settings in which the same property
@@ -84,7 +89,46 @@ func exploreTwins(ctx context.Context, broken, fixed Twin, o Options, work searc
 		return nil, err
 	}
 	ofFixed.begin()
-	return r, ofFixed.searchFixed(r, failures, name)
+	if err := ofFixed.searchFixed(r, failures, name); err != nil {
+		return r, err
+	}
+	if r.Proof != nil {
+		r.Proof.Caveats = append(r.Proof.Caveats, differences(broken, fixed)...)
+	}
+	return r, nil
+}
+
+// differences returns a caveat if the twins have other sizes, starts, networks or faults.
+func differences(broken, fixed Twin) []string {
+	before, after := broken.setting(), fixed.setting()
+	if before == after {
+		return nil
+	}
+	return []string{fmt.Sprintf("the settings differ: the broken twin has %s, and the fixed twin has %s", before, after)}
+}
+
+// setting returns the flags of a twin, without those that can choose the fix: its name, and the parameters that are no sizes.
+func (t Twin) setting() string {
+	s := trace.SettingOf(&t.System)
+	sizes := map[string]int{}
+	if t.Algorithm != nil {
+		for _, p := range t.Algorithm.Params {
+			if p.IsSize {
+				sizes[p.Name] = s.Params[p.Name]
+			}
+		}
+	}
+	s.Params = sizes
+	return strings.Join(s.Flags()[2:], " ") // the first two are --algo and its value
+}
+
+// proofOf returns the proof that a report is.
+func proofOf(r *Report, sys *model.System, lowered map[string]int, brokenMoves int) *Proof {
+	p := &Proof{Lowered: lowered, Flags: timeouts.Flags(sys), States: r.States, Assumptions: r.Assumptions, BrokenMoves: brokenMoves}
+	if r.Halted > 0 {
+		p.Caveats = []string{"an agent of the fixed twin halts, and nothing was explored from there"}
+	}
+	return p
 }
 
 // searchFixed adds the results for the fixed twin.
@@ -111,13 +155,13 @@ func (x *spender) searchFixed(r *TwinsReport, failures []effort.Failure, name st
 	isProvedWhole := r.Fixed.Verdict == Holds || r.Fixed.Unexercised == nil && slices.ContainsFunc(r.Fixed.Properties, holds)
 	switch {
 	case isProvedWhole && len(failures[0].Lowered) == 0:
-		r.Proof = &Proof{map[string]int{}, timeouts.Flags(x.sys), r.Fixed.States, r.Fixed.Assumptions, failures[0].Moves}
+		r.Proof = proofOf(r.Fixed, x.sys, map[string]int{}, failures[0].Moves)
 	case proof != nil:
 		small, err := x.reportOf(cmp.Or(proof.Answer.Decisive, proof.Answer.OnSet))
 		if err != nil {
 			return err
 		}
-		r.Proof = &Proof{proof.Lowered, timeouts.Flags(proof.System), small.States, small.Assumptions, proof.Moves}
+		r.Proof = proofOf(small, proof.System, proof.Lowered, proof.Moves)
 	}
 	return nil
 }

@@ -20,7 +20,7 @@ type Twins struct {
 	Options       explorer.Options // Effort is that of each twin; 0 means 1
 
 	Property     string // that the broken twin must violate; empty: any
-	MustProve    bool   // fail if the fix is proved in no setting in which the broken twin fails
+	MustProve    bool   // fail if the fix is proved in no setting in which the broken twin fails, or if the proof has Caveats
 	AcceptStalls bool   // as in a Want, for the fixed twin
 }
 
@@ -87,6 +87,9 @@ func checkTwins(t *testing.T, pair Twins, left time.Duration) string {
 	failure = cmp.Or(failure, unchecked(r.Fixed, proved, pair.Fixed.System.AllProperties()))
 	if failure == "" && pair.MustProve && r.Proof == nil {
 		failure = efforttext.Twins(r) + "\nRaise Options.Effort, or give each twin its Algorithm, with IsSize for the parameters that can be lower."
+	}
+	if failure == "" && pair.MustProve && len(r.Proof.Caveats) > 0 {
+		failure = efforttext.Twins(r) + "\nGive both twins the same setting, and let no agent of the fixed twin halt."
 	}
 	keepArtifacts(t, nameOf(t), &pair.Fixed.System, r.Fixed, failure)
 	if failure != "" {

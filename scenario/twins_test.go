@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -35,5 +36,21 @@ func TestRunTwins(t *testing.T) {
 		if failure := checkTwins(t, pair, time.Minute); !strings.Contains(failure, says) {
 			t.Errorf("want a failure with %q, got:\n%s", says, failure)
 		}
+	}
+}
+
+// The same code has no violation with fewer timeouts, but that is no fix.
+func TestAnotherSettingIsNoFix(t *testing.T) {
+	fewer := upTo(2)
+	fewer.System.Budgets[model.Timeouts] = 1
+	r, err := explorer.ExploreTwins(t.Context(), upTo(2), fewer, explorer.Options{Effort: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if line := efforttext.Twins(r); !strings.Contains(line, "the settings differ") {
+		t.Errorf("the line does not name the difference: %s", line)
+	}
+	if failure := checkTwins(t, Twins{Broken: upTo(2), Fixed: fewer, MustProve: true}, time.Minute); failure == "" {
+		t.Error("MustProve accepts another setting as a fix")
 	}
 }

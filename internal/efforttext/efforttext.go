@@ -172,6 +172,10 @@ func Twins(r *explorer.TwinsReport) string {
 	if len(r.Proof.Lowered) > 0 {
 		where = "with " + smaller.Setting(r.Proof.Lowered).String()
 	}
-	return fmt.Sprintf("%s is fixed: holds %s, where the broken twin fails after %s%s",
-		name, where, printable.Plural(int64(r.Proof.BrokenMoves), "move"), printable.Assuming(r.Proof.Assumptions))
+	proof := fmt.Sprintf("holds %s, where the broken twin fails after %s%s",
+		where, printable.Plural(int64(r.Proof.BrokenMoves), "move"), printable.Assuming(r.Proof.Assumptions))
+	if len(r.Proof.Caveats) > 0 {
+		return name + " may be fixed: " + proof + "; but " + printable.Line(printable.Enumerate(r.Proof.Caveats, "and"))
+	}
+	return name + " is fixed: " + proof
 }
