@@ -49,7 +49,7 @@ func TestFile(t *testing.T) {
 	b.moves(4)
 	b.numbered("1,2,3,4")
 	b.until(`document.getElementById('diagram').textContent.includes('"consistent" is violated')`)
-	b.until("document.querySelector('#diagram .here title').textContent === 'L1I0I0'")
+	b.until("document.querySelector('#diagram .here title').textContent === 's4'")
 	b.until("[...document.querySelectorAll('#path small')].every((s) => s.scrollWidth <= s.clientWidth)") // nothing is cut off
 	b.press("#path li:nth-child(2) button")
 	b.label("R1I0P1")
@@ -64,8 +64,8 @@ func TestFile(t *testing.T) {
 	b.until("document.querySelector('#sequence .flying') !== null")
 	b.moves(4)
 	b.says("agents 2 and 3 are idle at n=0 with different stores")
-	b.script("[...document.querySelectorAll('#diagram .node')].find((n) => n.querySelector('title').textContent === 'I1I0P1').dispatchEvent(new MouseEvent('click'))")
-	b.says("this file contains only one path: caulk serve --algo mark2 --wipe 3 shows all")
+	b.script("[...document.querySelectorAll('#diagram .node')].find((n) => n.querySelector('title').textContent === 's2').dispatchEvent(new MouseEvent('click'))")
+	b.moves(2)
 	b.script("document.querySelector('#choose').click()")
 	b.until("document.querySelector('#described summary').checkVisibility() && !document.querySelector('#begin').checkVisibility()")
 }
@@ -80,4 +80,6 @@ func TestFileWithoutViolation(t *testing.T) {
 	b.says("agent 3 is halted")
 	b.moves(3)
 	b.numbered("1,2,3")
+	b.script("[...document.querySelectorAll('#diagram .node:not(.passed)')].at(-1).dispatchEvent(new MouseEvent('click'))")
+	b.says("this file contains only one path: caulk serve --algo mark1 shows all")
 }

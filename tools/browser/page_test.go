@@ -16,7 +16,7 @@ func (b *browser) moves(n int) {
 // numbered waits for the diagram to highlight the moves with these numbers.
 func (b *browser) numbered(want string) {
 	b.t.Helper()
-	b.until("[...document.querySelectorAll('#diagram .edge.passed text')].map((t) => parseInt(t.textContent)).sort().join() === '" + want + "'")
+	b.until("[...document.querySelectorAll('#diagram .edge.passed text')].map((t) => parseInt(t.textContent)).filter(Number.isInteger).sort().join() === '" + want + "'")
 }
 
 // Moves by mouse and by key, undo, the violation, a link, and the diagram.

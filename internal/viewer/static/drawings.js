@@ -112,13 +112,17 @@ function fill(d, position, go, find) {
 
 // mark highlights the current state and the path in the diagram.
 function mark(state) {
-  const passed = [state.Begins, ...state.Path.map((m) => m.Leads)];
+  const titles = [...$("diagram").querySelectorAll(".node title")].map((title) => title.textContent);
+  const isPath = titles.length > 0 && titles.every((title) => /^s\d+$/.test(title)); // box sN is the state after N moves
+  const labels = [state.Begins, ...state.Path.map((m) => m.Leads)];
+  const passed = isPath ? labels.map((_, n) => "s" + n) : labels;
+  const here = isPath ? passed.at(-1) : state.Label;
   const made = (text) => Number(/^\s*(\d+)\. /.exec(text.textContent)?.[1]) <= state.Path.length; // a file also shows later moves
   for (const node of $("diagram").querySelectorAll(".node")) {
     const label = node.querySelector("title").textContent;
-    node.classList.toggle("here", label === state.Label);
+    node.classList.toggle("here", label === here);
     node.classList.toggle("passed", passed.includes(label));
-    node.ariaCurrent = label === state.Label ? "true" : null;
+    node.ariaCurrent = label === here ? "true" : null;
   }
   for (const edge of $("diagram").querySelectorAll(".edge")) {
     edge.classList.toggle("passed", [...edge.querySelectorAll("text")].some(made));
