@@ -13,8 +13,8 @@ import (
 	"github.com/caulk-go/caulk/internal/longtest"
 )
 
-// A drawing that is asked for is there, has the size of a screen unless its path is longer, and leaves the
-// exit status as it is. Package graphviz draws every algorithm in its quick tests.
+// A drawing that is asked for is there, and leaves the exit status as it is. The graph of labels has the size of a screen
+// unless its path is longer; the default picture grows with its path. Package graphviz draws every algorithm in its quick tests.
 func TestDrawingsLeaveTheStatus(t *testing.T) {
 	quick := []string{"raft", "alternatingbit-nobit"}
 	for _, a := range algos.All() {
@@ -22,20 +22,26 @@ func TestDrawingsLeaveTheStatus(t *testing.T) {
 			continue
 		}
 		states := fmt.Sprint(longtest.Scale(300, 30_000))
-		file := filepath.Join(t.TempDir(), "drawing.svg")
 		search := []string{"caulk", "explore", "--algo", a.Name, "--max-states", states, "--quiet"}
 		var errs bytes.Buffer
 		status := func(args ...string) int {
 			return cli.Run(t.Context(), algos.All(), slices.Concat(search, args), cli.Streams{Out: &errs, Err: &errs})
 		}
-		if without, with := status(), status("--svg", file); with != without || errs.Len() > 0 {
-			t.Errorf("%s: status %d, and %d with a drawing; it says %q", a.Name, without, with, &errs)
+		without := status()
+		draw := func(args ...string) []byte {
+			file := filepath.Join(t.TempDir(), "drawing.svg")
+			with := status(append(args, "--svg", file)...)
+			if with != without || errs.Len() > 0 {
+				t.Errorf("%s: status %d, and %d with a drawing; it says %q", a.Name, without, with, &errs)
+			}
+			svg, err := os.ReadFile(file)
+			if err != nil || !bytes.HasPrefix(svg, []byte("<svg ")) {
+				t.Errorf("%s %v: there is no drawing: %v", a.Name, args, err)
+			}
+			return svg
 		}
-		svg, err := os.ReadFile(file)
-		if err != nil {
-			t.Error(err)
-			continue
-		}
+		draw()
+		svg := draw("--graph", "labels")
 		width, height := 0, 0
 		pages := 1
 		if a.Name == "election-noprevote" { // a drawing has every move of the path, and these are 74
