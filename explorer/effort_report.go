@@ -177,7 +177,8 @@ func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
 			p.Verdict, r.Verdict = NotReached, Violated
 		}
 	}
-	if len(a.Proved) > 0 || r.Verdict == Violated {
+	restsOnSet := a.OnSet != nil && (len(a.Proved) > 0 || r.Verdict == Violated)
+	if restsOnSet {
 		proof, err := x.reportOf(a.OnSet)
 		if err != nil {
 			return nil, err
