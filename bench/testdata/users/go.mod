@@ -1,0 +1,25 @@
+module github.com/caulk-go/caulk/bench/testdata/users
+
+go 1.26.0
+
+require (
+	github.com/caulk-go/caulk v0.0.0-20261228063857-45c0b7851077
+	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20261228063857-45c0b7851077
+	github.com/caulk-go/caulk/examples/etcdraft/v36 v36.0.0
+	github.com/google/pprof v0.0.0-20261016150608-1facf8f91b50
+)
+
+require (
+	github.com/anishathalye/porcupine v1.3.1 // indirect
+	github.com/emicklei/dot v1.11.0 // indirect
+	github.com/gogo/protobuf v1.3.2 // indirect
+	github.com/golang/protobuf v1.5.4 // indirect
+	go.etcd.io/raft/v3 v3.6.0 // indirect
+	google.golang.org/protobuf v1.33.0 // indirect
+)
+
+replace (
+	github.com/caulk-go/caulk => ../../..
+	github.com/caulk-go/caulk/examples/etcdraft => ../../../examples/etcdraft
+	github.com/caulk-go/caulk/examples/etcdraft/v36 => ../../../examples/etcdraft/v36
+)

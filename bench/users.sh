@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# Measures searches of models like those that users write, beside those of an earlier commit.
+#
+#   bench/users.sh                        beside the release c1c735ed: some minutes
+#   BEFORE=main bench/users.sh -run txn   beside another commit
+#   bench/users.sh -h                     what else can be set
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+dir=$(mktemp -d)
+trap 'rm -rf "$dir"' EXIT
+
+# The earlier commit gets today's models.
+mkdir -p "$dir/source"
+git archive "${BEFORE:-c1c735ed}" | tar -x -C "$dir/source"
+rm -rf "$dir/source/bench/testdata/users"
+mkdir -p "$dir/source/bench/testdata"
+cp -R bench/testdata/users "$dir/source/bench/testdata/"
+
+go -C "$dir/source/bench/testdata/users" build -mod=mod -trimpath -o "$dir/before" .
+go -C bench/testdata/users build -trimpath -o "$dir/now" .
+"$dir/now" -before "$dir/before" "$@"
