@@ -220,6 +220,7 @@ func measureLocal(sys global.System, a int, state uint32, f func(name string, n 
 // measure calls f for each number in a value, and for the length of each list and map, with the
 // name of the field.
 func measure(v reflect.Value, name string, f func(name string, n int, isCounter bool)) {
+	v = canonical.AsGoMap(v)
 	switch {
 	case v.CanInt():
 		f(name, int(v.Int()), v.Type() == reflect.TypeFor[model.Counter]())

@@ -167,11 +167,11 @@ func (c *census) split(agent int, states []uint32) {
 
 // add adds a field. If it has no name and is a struct, it adds the fields of that.
 func (s splitState) add(name string, v reflect.Value) {
-	if inner := reflect.Indirect(v); name == "" && inner.Kind() == reflect.Struct && inner.Type() != reflect.TypeFor[time.Time]() {
+	if inner := canonical.AsGoMap(reflect.Indirect(v)); name == "" && inner.Kind() == reflect.Struct && inner.Type() != reflect.TypeFor[time.Time]() {
 		for field, value := range inner.Fields() {
 			switch {
 			case canonical.IsBookkeeping(inner.Type(), field):
-			case field.Anonymous && value.Kind() == reflect.Struct:
+			case field.Anonymous && canonical.AsGoMap(value).Kind() == reflect.Struct:
 				s.add("", value)
 			default:
 				s.add(field.Name, value)

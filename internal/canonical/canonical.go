@@ -9,6 +9,7 @@
 // Deep equality is defined as follows:
 //
 //   - nil and empty slices are equal, nil and empty maps are equal, and -0 equals +0;
+//   - a model.Map is a map with the same entries, also in fingerprints and schemas;
 //   - pointers are compared by what they point to, and nil differs from all others;
 //   - a time.Time is compared as an instant, without its location;
 //   - interface values are compared by dynamic type and value, and nil differs from

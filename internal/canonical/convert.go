@@ -68,6 +68,8 @@ func (ts *Types) assign(t tree, p *plan, v reflect.Value) *LossError {
 		return ts.assignFields(t, p, v)
 	case t.isZero():
 		return nil
+	case p.goMap != nil:
+		return ts.assignSharedMap(t, p, v)
 	case p.kind == reflect.Map:
 		return ts.assignEntries(t, p, v)
 	case p.kind == reflect.Interface:

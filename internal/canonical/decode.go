@@ -312,6 +312,10 @@ func (d *decoder) float(single bool) (f float64) {
 }
 
 func (d *decoder) mapping(p *plan, v reflect.Value) {
+	if p.goMap != nil {
+		d.sharedMap(p, v)
+		return
+	}
 	n := d.length()
 	if n == 0 {
 		v.Set(reflect.MakeMap(p.typ))

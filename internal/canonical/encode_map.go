@@ -46,6 +46,9 @@ func (p *plan) giveBackEntries(s *mapScratch, n int) {
 }
 
 func (e *encoder) mapping(p *plan, v reflect.Value) *refusal {
+	if p.goMap != nil {
+		return e.mapping(p.goMap, AsGoMap(v))
+	}
 	n := v.Len()
 	e.out = binary.AppendUvarint(e.out, uint64(n))
 	if n == 0 {

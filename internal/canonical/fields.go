@@ -73,7 +73,7 @@ func appendBrief(list []Field, v reflect.Value, name string) []Field {
 	if v.Kind() == reflect.Pointer && !v.IsNil() && v.Elem().Kind() == reflect.Struct && len(list) == 0 {
 		v = v.Elem()
 	}
-	if v.Kind() != reflect.Struct || v.Type() == instantType || f.writeString(v) {
+	if v.Kind() != reflect.Struct || v.Type() == instantType || isSharedMap(v.Type()) || f.writeString(v) {
 		f.out = nil
 		f.value(v, name == "")
 		return append(list, Field{Name: name, Text: string(f.out)})
@@ -81,7 +81,7 @@ func appendBrief(list []Field, v reflect.Value, name string) []Field {
 	for field, value := range v.Fields() {
 		switch {
 		case field.Name == "_" || IsBookkeeping(v.Type(), field):
-		case field.Anonymous && field.Type.Kind() == reflect.Struct:
+		case field.Anonymous && field.Type.Kind() == reflect.Struct && !isSharedMap(field.Type):
 			list = appendBrief(list, value, name)
 		case field.Anonymous && value.Kind() == reflect.Pointer && value.Elem().Kind() == reflect.Struct:
 			list = appendBrief(list, value.Elem(), name)

@@ -71,10 +71,11 @@ func (f *formatter) text(s string) { f.out = append(f.out, s...) }
 
 // value writes v, with the name of its type if named is set. v can come from an unexported field.
 func (f *formatter) value(v reflect.Value, named bool) {
+	if f.brief && f.writeString(v) {
+		return
+	}
+	v = AsGoMap(v)
 	if f.brief {
-		if f.writeString(v) {
-			return
-		}
 		named = named && v.Kind() == reflect.Struct
 	}
 	switch v.Kind() {

@@ -4,7 +4,7 @@ import "reflect"
 
 // Normalize returns what [Codec.Decode] gives for the encoding of v, or the error of [Codec.Append]. Unlike that
 // value, the result shares memory with v: its strings, and those slices and maps that contain only booleans, integers
-// and strings. So the size of these costs no time. v is not modified.
+// and strings, and the entries of a model.Map that were decoded or normalized before. So the size of these costs no time. v is not modified.
 func (c *Codec) Normalize(v any) (any, error) {
 	e := c.types.borrowEncoder(nil)
 	defer c.types.returnEncoder(e)
@@ -115,6 +115,9 @@ func (e *encoder) normalizeSlice(p *plan, v reflect.Value, depth int) bool {
 }
 
 func (e *encoder) normalizeMap(p *plan, v reflect.Value, depth int) bool {
+	if p.goMap != nil {
+		return e.normalizeSharedMap(p, v, depth)
+	}
 	if !v.IsNil() && p.elem.isExact() {
 		return true
 	}
@@ -128,29 +131,6 @@ func (e *encoder) normalizeMap(p *plan, v reflect.Value, depth int) bool {
 	}
 	v.Set(entries)
 	return true
-}
-
-// SizeDifference returns the length of the encoding of v minus that of w. Both must be plain. It skips the fields in which
-// they share their memory.
-func (c *Codec) SizeDifference(v, w any) int {
-	e := c.types.borrowEncoder(nil)
-	defer c.types.returnEncoder(e)
-	return e.sizeDifference(c.plan, c.addressable(v), c.addressable(w))
-}
-
-func (e *encoder) sizeDifference(p *plan, v, w reflect.Value) (difference int) {
-	hasMemory := p.kind == reflect.String || p.kind == reflect.Slice || p.kind == reflect.Map
-	switch {
-	case hasMemory && v.Len() == w.Len() && v.UnsafePointer() == w.UnsafePointer():
-		return 0
-	case len(p.fields) > 0:
-		for i := range p.fields {
-			f := &p.fields[i]
-			difference += e.sizeDifference(f.plan, f.of(v), f.of(w))
-		}
-		return difference
-	}
-	return len(e.plain(p, v)) - len(e.plain(p, w))
 }
 
 // plain returns the encoding of a value that is known to be plain. The next use of the encoder overwrites it.

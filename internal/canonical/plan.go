@@ -15,6 +15,7 @@ type plan struct {
 	elem   *plan   // of an array, slice, map or pointer
 	fields []field // of a struct, without the blank ones
 	count  int     // the length of an array
+	goMap  *plan   // of a shared map: the Go map with the same encoding
 
 	// least is the minimum length of an encoding. It is 0 only for types that use no memory
 	// (struct{}, [0]T); see pad.
@@ -155,6 +156,9 @@ func (c *compiler) plan(t reflect.Type) (*plan, *refusal) {
 	}
 	p := &plan{typ: t, kind: t.Kind(), isError: reflect.PointerTo(t).Implements(reflect.TypeFor[error]())}
 	c.built[t] = p
+	if isSharedMap(t) {
+		return p, c.sharedMap(p)
+	}
 	switch p.kind {
 	case reflect.Struct:
 		return p, c.structure(p)

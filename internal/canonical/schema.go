@@ -1,6 +1,7 @@
 package canonical
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -60,6 +61,7 @@ func (c *Codec) Schema() *Schema {
 }
 
 func (s *Schema) add(p *plan, indexes map[*plan]int) int {
+	p = cmp.Or(p.goMap, p)
 	if i, ok := indexes[p]; ok {
 		return i
 	}

@@ -1,21 +1,25 @@
 package canonical
 
 import (
+	"bytes"
 	"encoding/binary"
 	"reflect"
 	"slices"
+	"unsafe"
 
 	"github.com/caulk-go/caulk/internal/patch"
 )
 
 // A Tracker follows a value that changes, and describes each encoding as a patch of the previous one. It compares
 // every part with an image of its own, so it also notices changes in place. An unchanged string is compared by its
-// address, so the time depends on the number of parts, and not on their size. It is not safe for concurrent use.
+// address, so the time depends on the number of parts, and not on their size. A model.Map cannot change in place, so only
+// its new entries are compared. A Tracker is not safe for concurrent use.
 type Tracker struct {
 	codec   *Codec
 	encoder encoder
 	root    image
-	patch   *patch.Patch // that Update builds
+	patch   *patch.Patch      // that Update builds
+	sized   map[string]*image // for SizeDifference: those of shared maps, by their paths
 }
 
 // image is the encoding of a value, as a tree: the head, then the text, the parts or the entries.
@@ -25,10 +29,14 @@ type image struct {
 	text    string // of a string
 	parts   []image
 	entries *mapImage
+	shared  *sharedImage
+	copied  reflect.Value // of a slice for which isCopied is true
 }
 
 // Tracker returns a tracker whose previous encoding is empty.
-func (c *Codec) Tracker() *Tracker { return &Tracker{codec: c, encoder: encoder{types: c.types}} }
+func (c *Codec) Tracker() *Tracker {
+	return &Tracker{codec: c, encoder: encoder{types: c.types}, sized: map[string]*image{}}
+}
 
 // Size returns the length of the last encoding.
 func (t *Tracker) Size() int { return t.root.size }
@@ -54,6 +62,13 @@ func (t *Tracker) update(im *image, at int, p *plan, v reflect.Value) int {
 		t.patch.Copy(at, im.size)
 		return end
 	}
+	if p.isCopied() {
+		if im.copied.IsValid() && bytes.Equal(memoryOf(im.copied), memoryOf(v)) {
+			t.patch.Copy(at, im.size)
+			return end
+		}
+		im.copied = reflect.AppendSlice(reflect.Zero(p.typ), v)
+	}
 	head, parts := t.divide(p, v)
 	if im.head == string(head) {
 		t.patch.Copy(at, len(head))
@@ -64,11 +79,13 @@ func (t *Tracker) update(im *image, at int, p *plan, v reflect.Value) int {
 			im.parts = nil
 		}
 	}
-	switch p.kind {
-	case reflect.String:
+	switch {
+	case p.kind == reflect.String:
 		im.text = v.String()
 		t.patch.Insert(im.text)
-	case reflect.Map:
+	case p.goMap != nil:
+		t.updateSharedMap(im, inner, p, v)
+	case p.kind == reflect.Map:
 		t.updateMap(im, inner, p, v)
 	default:
 		t.updateParts(im, inner, p, v, parts)
@@ -77,11 +94,24 @@ func (t *Tracker) update(im *image, at int, p *plan, v reflect.Value) int {
 	return end
 }
 
+// isCopied reports whether a type is a slice whose content is equal if its memory is, such as the commands in a slot of a log.
+// To compare that with a copy takes much less time than to visit the parts.
+func (p *plan) isCopied() bool {
+	return p.kind == reflect.Slice && p.elem.isDivided() && p.elem.isExact()
+}
+
+func memoryOf(slice reflect.Value) []byte {
+	return unsafe.Slice((*byte)(slice.UnsafePointer()), slice.Len()*int(slice.Type().Elem().Size()))
+}
+
 // divide returns the head of a value, which the next call overwrites, and the number of its parts.
 func (t *Tracker) divide(p *plan, v reflect.Value) (head []byte, parts int) {
 	e := &t.encoder
 	e.out = e.out[:0]
 	switch {
+	case p.goMap != nil:
+		e.out = binary.AppendUvarint(e.out, uint64(treeOf(v).Weight()))
+		return e.out, 0
 	case p.kind == reflect.String, p.kind == reflect.Map:
 		e.out = binary.AppendUvarint(e.out, uint64(v.Len()))
 		return e.out, 0

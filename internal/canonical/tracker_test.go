@@ -31,7 +31,7 @@ func TestShortcutsAgreeWithTheEncoding(t *testing.T) {
 			if err != nil || !reflect.DeepEqual(got, decode(t, c, want)) || !reflect.DeepEqual(v, twin.value(typ)) {
 				t.Fatalf("%#v is normalized to %#v, %v", v, got, err)
 			}
-			if round > 0 && c.SizeDifference(v, decode(t, c, before)) != len(want)-len(before) {
+			if round > 0 && tracker.SizeDifference(v, decode(t, c, before)) != len(want)-len(before) {
 				t.Fatalf("the difference of the sizes of %x and %x is wrong", want, before)
 			}
 			after := before

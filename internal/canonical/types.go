@@ -1,6 +1,7 @@
 package canonical
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -161,6 +162,7 @@ type describer struct {
 }
 
 func (d *describer) describe(p *plan) {
+	p = cmp.Or(p.goMap, p)
 	if n, again := d.met[p]; again {
 		fmt.Fprintf(d.w, "#%d\n", n)
 		return

@@ -67,11 +67,12 @@ func (d differ) compare(old, new reflect.Value, at string) (changes []Change) {
 	if whole[0].Old == whole[0].New {
 		return nil
 	}
-	isSet := false
-	if d.isBrief && briefText(old) != briefText(new) {
+	isBrief := d.isBrief && briefText(old) != briefText(new)
+	if isBrief {
 		whole = []Change{{at, briefText(old), briefText(new)}}
-		isSet = old.Kind() == reflect.Map && old.Type().Elem().Kind() == reflect.Bool
 	}
+	old, new = canonical.AsGoMap(old), canonical.AsGoMap(new)
+	isSet := isBrief && old.Kind() == reflect.Map && old.Type().Elem().Kind() == reflect.Bool
 	if isSet || !old.IsValid() || !new.IsValid() || len(at) > maxPath {
 		return whole
 	}

@@ -82,5 +82,5 @@ func (p *Persistent) Encode() []byte {
 
 // SizeOf returns the length of the encoding of the whole state that Update has got last.
 func (p *Persistent) SizeOf(state any) int {
-	return p.tracker.Size() + p.m.States[p.id-1].SizeDifference(state, p.value)
+	return p.tracker.Size() + p.tracker.SizeDifference(state, p.value)
 }

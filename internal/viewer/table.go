@@ -122,12 +122,12 @@ func members(v reflect.Value) (all []member) {
 	return all
 }
 
-// indirect follows interfaces, and pointers without a String method.
+// indirect follows interfaces, and pointers without a String method. It turns a model.Map into a Go map.
 func indirect(v reflect.Value) reflect.Value {
 	for (v.Kind() == reflect.Interface || v.Kind() == reflect.Pointer && !isAtom(v.Type())) && !v.IsNil() {
 		v = v.Elem()
 	}
-	return v
+	return canonical.AsGoMap(v)
 }
 
 // isAtom reports whether the values of a type are shown as one text.

@@ -19,6 +19,7 @@ type object = map[string]any
 
 // value returns the expression for a plain value, which can come from an unexported field.
 func value(v reflect.Value) any {
+	v = canonical.AsGoMap(v)
 	switch kind := v.Kind(); {
 	case kind == reflect.Bool:
 		return v.Bool()
