@@ -67,6 +67,11 @@ func (r *reporter) report() (*Report, error) {
 	}
 	r.addDeprecated(report)
 	r.addCosts(report)
+	if report.Verdict == Holds {
+		if err := r.checkStartsAgain(); err != nil {
+			return nil, err
+		}
+	}
 	return report, nil
 }
 

@@ -68,6 +68,27 @@ func TestAHuntClosesALoopInWhichOldCountersStay(t *testing.T) {
 	}
 }
 
+// The loop can go on for ever, but it is not fair any more when the gap is wide.
+func TestAWideGapEnablesAFairAction(t *testing.T) {
+	for _, gap := range []model.Counter{50, 200} {
+		tick := func(b bidder) (bidder, []model.Message[bid], bool) {
+			return bidder{b.Term + 1, b.Old, false}, nil, !b.HasWon
+		}
+		win := func(b bidder) (bidder, []model.Message[bid], bool) {
+			return bidder{b.Term, b.Old, true}, nil, b.Term-b.Old >= gap
+		}
+		sys := bidding(1, model.Bag, keepsBidding)
+		sys.TimersLast = false
+		sys.Agents[0] = printed(scripted[bidder, bid]{
+			fresh:   func(model.ID, int) (bidder, []model.Message[bid]) { return bidder{Term: 2, Old: 1}, nil },
+			actions: []model.Action[bidder, bid]{{Name: "tick", Fair: true, Do: tick}, {Name: "win", Fair: true, Do: win}},
+		})
+		if r := hunted(t, sys, explorer.Options{Shift: true}); r.Verdict != explorer.Incomplete || r.Effort.Stalls != nil {
+			t.Errorf("with a gap of %d: %s, with %+v", gap, r.Verdict, r.Effort.Stalls)
+		}
+	}
+}
+
 func TestASearchNamesTheFieldThatPreventsFolding(t *testing.T) {
 	plain := countingTo(-1)
 	for want, sys := range map[string]model.System{

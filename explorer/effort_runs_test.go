@@ -111,6 +111,28 @@ func TestSlowProgressIsNoStall(t *testing.T) {
 	}
 }
 
+// A random run needs 2^24 attempts to make all steps without an abort. Strong fairness demands that one succeeds.
+func TestAnUnlikelySequenceIsNoStall(t *testing.T) {
+	longtest.Require(t)
+	type retry struct{ Attempt, Step int }
+	const steps = 24
+	actions := []model.Action[retry, int]{{Name: "abort", Fair: true, Do: func(r retry) (retry, []model.Message[int], bool) {
+		return retry{r.Attempt + 1, 0}, nil, r.Step < steps
+	}}}
+	for i := range steps {
+		actions = append(actions, model.Action[retry, int]{Name: fmt.Sprint("step ", i), Fair: true, Do: func(r retry) (retry, []model.Message[int], bool) {
+			return retry{r.Attempt, i + 1}, nil, r.Step == i
+		}})
+	}
+	sys := systemOf(printed(scripted[retry, int]{actions: actions}))
+	sys.Fairness = []model.Fairness{{Strong: true, Class: model.Move.Label}}
+	sys.Properties = []model.Property{model.Eventually("done", func(v model.View) bool { return model.StateOf[retry](v, 1).Step == steps })}
+	r := hunted(t, sys, explorer.Options{})
+	if r.Verdict != explorer.Incomplete || r.Effort.Stalls != nil {
+		t.Errorf("%s, with %+v", r.Verdict, r.Effort.Stalls)
+	}
+}
+
 // An input makes the agent skip its goal.
 func TestAStallIsSuspected(t *testing.T) {
 	longtest.Require(t)

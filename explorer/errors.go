@@ -70,6 +70,24 @@ func (r *reporter) checkValues() error {
 	return &call.ImpureError{Site: site, Why: "it modifies the state that it reads", Changes: diff.Fields(was, is)}
 }
 
+// checkStartsAgain returns an error if a property that held at the start fails there now. It then remembers what it has seen, as in a variable of
+// its closure, and the search has asked it in another order than any run would.
+func (r *reporter) checkStartsAgain() error {
+	for n := range r.Starts {
+		for i := range r.Checker.Properties {
+			p := &r.Checker.Properties[i]
+			if p.Kind != model.KindAlways {
+				continue
+			}
+			if answer, _ := r.Checker.Evaluate(i, &r.Starts[n]); p.Forbids(answer) {
+				site := call.Site{What: fmt.Sprintf("the property %q", p.Name), State: r.names.State(r.Starts[n].Agents)}
+				return &call.ImpureError{Site: site, Why: "it holds before the search, and fails after it; to compare two states, use EveryStep or an observer"}
+			}
+		}
+	}
+	return nil
+}
+
 // CheckpointError reports that the last checkpoint could not be written. The report of the search is
 // valid, and the previous checkpoint is unchanged.
 type CheckpointError struct {

@@ -27,3 +27,19 @@ func TestPropertyThatChangesItsMind(t *testing.T) {
 		t.Errorf("the error is %v", err)
 	}
 }
+
+// The search never asks the property about a state twice, so it would not see the way back.
+func TestPropertyThatRemembers(t *testing.T) {
+	highest := 0
+	flip := action("flip", func(n int) (int, []model.Message[int], bool) { return 1 - n, nil, true })
+	sys := systemOf(model.Of(scripted[int, int]{actions: flip}))
+	sys.Properties = []model.Property{model.Always("grows", func(v model.View) error {
+		highest = max(highest, floorOf(v))
+		return errorIf(floorOf(v) < highest)
+	})}
+	_, err := explorer.Explore(t.Context(), sys, explorer.Options{})
+	var impure *call.ImpureError
+	if !errors.As(err, &impure) || !strings.Contains(err.Error(), "use EveryStep") {
+		t.Errorf("the error is %v", err)
+	}
+}

@@ -60,6 +60,37 @@ func TestAPropertyCanAssumeThatMovesStop(t *testing.T) {
 	}
 }
 
+// A run can stay at the start, and so satisfy the assumption. But none that becomes due does.
+func TestAnAssumptionThatExcludesEveryDueRun(t *testing.T) {
+	const start, goal = 5, 9
+	ask := func(n int) (int, []model.Message[int], bool) { return 0, nil, n == start }
+	flip := func(n int) (int, []model.Message[int], bool) { return 1 - n, nil, n < 2 }
+	sys := systemOf(model.Of(scripted[int, int]{
+		fresh:   func(model.ID, int) (int, []model.Message[int]) { return start, nil },
+		actions: []model.Action[int, int]{{Name: "ask", Do: ask}, {Name: "flip", Fair: true, Do: flip}},
+	}))
+	is := func(n int) func(model.View) bool { return func(v model.View) bool { return floorOf(v) == n } }
+	sys.Properties = []model.Property{model.LeadsTo("p", is(0), is(goal)).AssumingStop("flips stop", func(m model.Move) bool { return m.Action == "flip" })}
+	r := explore(t, sys, explorer.Options{})
+	if r.Verdict != explorer.Untested || !strings.Contains(r.WhyUntested(), "no fair run in which it is due") {
+		t.Errorf("%s: %s", r.Verdict, r.WhyUntested())
+	}
+}
+
+// The graph has an element for a timer that waits for the messages, although it is no move.
+func TestAnAssumptionBesideAPostponedTimer(t *testing.T) {
+	sys := systemOf(sending(2, 1), model.Of(scripted[int, int]{
+		receive: func(int, model.Message[int]) (int, []model.Message[int]) { return 1, nil },
+		actions: []model.Action[int, int]{{Name: "expire", Kind: model.Timer, Do: func(int) (int, []model.Message[int], bool) { return 2, nil, true }}},
+	}))
+	sys.TimersLast = true
+	hasExpired := func(v model.View) bool { return model.StateOf[int](v, 2) == 2 }
+	sys.Properties = []model.Property{model.Eventually("p", hasExpired).AssumingStop("losses stop", func(m model.Move) bool { return m.Kind == model.Drop })}
+	if r := explore(t, sys, explorer.Options{}); r.Verdict != explorer.Violated {
+		t.Errorf("the verdict is %s", r.Verdict)
+	}
+}
+
 // The reference explorer leaves the moves that stop out of its loops.
 func TestRandomStops(t *testing.T) {
 	compareMany(t, longtest.Scale[uint64](30, 1000), func(t *testing.T, seed uint64) bool {

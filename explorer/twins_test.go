@@ -55,6 +55,25 @@ func TestAFixIsProvedWhereTheBugWas(t *testing.T) {
 	}
 }
 
+func TestAHugeSizeIsLoweredAtOnce(t *testing.T) {
+	twin := func(falls bool) explorer.Twin {
+		floors := model.Param{Name: "floors", Default: 1 << 30, Min: 1, Max: 1 << 30, IsSize: true}
+		algorithm := &model.Algorithm{Name: "tower", Params: []model.Param{floors}, Make: func(c model.Config) model.System {
+			sys := systemOf(model.Of(scripted[int, int]{actions: countTo[int](c.Params["floors"])}))
+			sys.Properties = []model.Property{model.Always("stands", func(v model.View) error { return errorIf(floorOf(v) == 3 && falls) })}
+			return sys
+		}}
+		sys, err := algorithm.System(model.Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return explorer.Twin{System: sys, Algorithm: algorithm}
+	}
+	if r := exploreTwins(t, twin(true), twin(false)); r.Proof == nil || r.Proof.Lowered["floors"] != 3 {
+		t.Errorf("the proof is %+v, want one with 3 floors", r.Proof)
+	}
+}
+
 // With three agents, the algorithm itself fails. That setting says nothing about the bug.
 func TestAFixIsNotProvedWhereBothTwinsFail(t *testing.T) {
 	r := exploreTwins(t, climbers(t, three), climbers(t, func(agents int) int { return map[int]int{3: 3}[agents] }))

@@ -54,10 +54,14 @@ func whyUntested(p *property.Property) string {
 	return ""
 }
 
+// hasSearchedAsAsked reports whether no limit has ended the search, except one that defines what was to be searched.
+func (r *reporter) hasSearchedAsAsked() bool {
+	return r.Cut == nil || r.Cut.Name == "depth" || r.Cut.Name == "walks" || r.Cut.Name == search.OutOfWork
+}
+
 // unexercised returns Report.Unexercised.
 func (r *reporter) unexercised(report *Report) (gaps []string) {
-	wasStopped := r.Cut != nil && r.Cut.Name != "depth" && r.Cut.Name != "walks" && r.Cut.Name != search.OutOfWork
-	if report.Violation != nil || wasStopped && !report.Complete {
+	if report.Violation != nil || (!report.Complete && !r.hasSearchedAsAsked()) {
 		return nil
 	}
 	var prevented []string
@@ -105,29 +109,41 @@ func (r *reporter) absentRoles() (assumptions []string) {
 	return assumptions
 }
 
-// weakProofs returns a note for each property that holds for a reason which its author may not expect. It is true, and can be meant so.
+// weakProofs returns a note for each property that has no violation for a reason which its author may not expect. It can be meant so.
 func (r *reporter) weakProofs(report *Report) (notes []string) {
-	if report.Verdict != Holds {
+	if report.Verdict != Holds && (report.Verdict != Incomplete || !r.hasSearchedAsAsked()) {
 		return nil
 	}
 	for i := range r.Checker.Properties {
-		p := &r.Checker.Properties[i]
-		if !p.Looks.HasRead || p.Looks.HasLookedAhead {
-			continue
-		}
-		switch p.Kind {
-		case model.KindStep:
-			notes = append(notes, fmt.Sprintf("%q never reads the state after a move", p.Name))
-		case model.KindEventually:
-			notes = append(notes, fmt.Sprintf("%q is true at the start, so no run had to reach it: if it must become true again, use EventuallyAlways or LeadsTo", p.Name))
-		case model.KindLeadsTo:
-			notes = append(notes, fmt.Sprintf("the goal of %q is already met wherever it is due, so no run had to reach it", p.Name))
+		if p := &r.Checker.Properties[i]; p.Looks.HasRead {
+			if note := weakness(p, report.Properties[i].Verdict == Holds); note != "" {
+				notes = append(notes, note)
+			}
 		}
 	}
 	if r.Sys.Observer != nil && len(r.Sys.Observer.States) == 1 {
 		notes = append(notes, "the observer has never recorded anything")
 	}
 	return notes
+}
+
+// weakness returns the note of weakProofs for a property, or "".
+func weakness(p *property.Property, holds bool) string {
+	// With Stop and without a name, it is the fairness of a step of a specification, whose goal is that When becomes false.
+	needsGoal := p.Kind.Liveness() && p.Kind != model.KindLeadsTo && (p.Stop == nil || p.Stop.Name != "")
+	switch {
+	case holds && needsGoal && !p.Looks.HasMetGoal:
+		return fmt.Sprintf("the goal of %q is met in no state to which it applies: it holds only because its When becomes false", p.Name)
+	case p.Looks.HasLookedAhead:
+		return ""
+	case p.Kind == model.KindStep:
+		return fmt.Sprintf("%q never reads the state after a move", p.Name)
+	case holds && p.Kind == model.KindEventually:
+		return fmt.Sprintf("%q is true at the start, so no run had to reach it: if it must become true again, use EventuallyAlways or LeadsTo", p.Name)
+	case holds && p.Kind == model.KindLeadsTo:
+		return fmt.Sprintf("the goal of %q is already met wherever it is due, so no run had to reach it", p.Name)
+	}
+	return ""
 }
 
 // skippedMoves returns an assumption for each property of moves that reads the messages in flight. It is not evaluated for a move that changes only those.

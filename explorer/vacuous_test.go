@@ -128,6 +128,7 @@ func TestAReportSaysWhyAProofIsWeak(t *testing.T) {
 		"": spending(model.Eventually("p", below(0)), model.LeadsTo("q", below(1), below(0)),
 			model.EveryStep("r", func(_, after model.View) error { return errorIf(coins(after) > 0) })),
 		"is true at the start":           spending(model.Eventually("p", below(2))),
+		"because its When becomes false": spending(model.EventuallyAlways("p", below(-5)).When(func(v model.View) bool { return coins(v) == 1 })),
 		"already met wherever it is due": spending(model.LeadsTo("p", below(0), below(1))),
 		"never reads the state after":    spending(model.EveryStep("p", func(before, _ model.View) error { return errorIf(coins(before) > 1) })),
 		"changes only the messages in flight": spending(model.EveryStep("p", func(_, after model.View) error {
@@ -145,6 +146,15 @@ func TestAReportSaysWhyAProofIsWeak(t *testing.T) {
 		said := strings.Join(slices.Concat(r.Notes, r.Assumptions), "\n")
 		if r.Verdict != explorer.Holds || (said == "") != (says == "") || !strings.Contains(said, says) {
 			t.Errorf("%s, with %q; want %q", r.Verdict, said, says)
+		}
+	}
+}
+
+func TestASampleSaysWhyACheckIsWeak(t *testing.T) {
+	sys := endless(spending(model.EveryStep("p", func(before, _ model.View) error { return errorIf(coins(before) > 1) })))
+	for _, r := range []*explorer.Report{explore(t, sys, explorer.Options{Depth: new(5)}), hunted(t, sys, explorer.Options{})} {
+		if said := strings.Join(r.Notes, "\n"); r.Verdict != explorer.Incomplete || !strings.Contains(said, "never reads the state after") {
+			t.Errorf("%s, with the notes %q", r.Verdict, said)
 		}
 	}
 }

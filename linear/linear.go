@@ -16,6 +16,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/caulk-go/caulk/internal/audit"
 	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/model"
 )
@@ -87,10 +88,26 @@ type Spec[S, C, R any] struct {
 }
 
 // Property returns the property that the observer's state, a History, is linearizable. A call that
-// has not returned may or may not have taken effect. With very many overlapping calls, the check
-// takes long.
+// has not returned may or may not have taken effect. If no call ever returns, the property is untested.
+// With very many overlapping calls, the check takes long.
 func Property[S, C, R any](name string, spec Spec[S, C, R]) model.Property {
-	return model.Always(name, func(v model.View) error { return spec.Check(model.ObserverOf[History[C, R]](v)) })
+	return model.Always(name, func(v model.View) error {
+		auditor := audit.Of(v)
+		since := auditor.ReadsSoFar()
+		h := model.ObserverOf[History[C, R]](v)
+		if !slices.ContainsFunc(h.Calls, func(c Call[C, R]) bool { return c.Returned }) {
+			auditor.FoundNothing(noResult{}, since)
+		}
+		return spec.Check(h)
+	})
+}
+
+// noResult is the cause of a history that any object would explain.
+type noResult struct{}
+
+// Explain is for package audit.
+func (noResult) Explain(model.View) (text string, isLasting, isMistake bool) {
+	return "no call in the history has returned; the observer must pass the same client to Invoke and to Return", false, false
 }
 
 // Check returns nil if the history is linearizable, and otherwise an error that describes it.

@@ -1,6 +1,7 @@
 package linear_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -41,5 +42,26 @@ func TestInterchangeableClients(t *testing.T) {
 	// Of the six pairs of steps, (1, 2) and (2, 2) each have calls that overlap, and calls that do not.
 	if r.Verdict != explorer.Holds || r.States != 8 {
 		t.Errorf("%s in %d states", r.Verdict, r.States)
+	}
+}
+
+// The observer records each result for a client that has made no call, so even a wrong one would pass.
+func TestAHistoryWithoutResultsIsUntested(t *testing.T) {
+	sys := model.System{
+		Agents:     []model.Node{model.Of(reader{})},
+		Properties: []model.Property{linear.Property("linearizable", linear.Register(""))},
+		Observer: model.Observe(history{}, func(h history, e model.Event) history {
+			if e.Before == 0 {
+				return h.Invoke(e.Agent, linear.Read[string]())
+			}
+			return h.Return(e.Agent+1, "never written")
+		}),
+	}
+	r, err := explorer.Explore(t.Context(), sys, explorer.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r.Verdict != explorer.Untested || !strings.Contains(r.WhyUntested(), "no call in the history has returned") {
+		t.Errorf("%s: %s", r.Verdict, r.WhyUntested())
 	}
 }

@@ -1,6 +1,10 @@
 package model
 
-import "reflect"
+import (
+	"reflect"
+
+	"github.com/caulk-go/caulk/internal/audit"
+)
 
 // EachAgent returns an Always property that must hold for every agent with a state of type S. An agent that has crashed
 // counts with its last state. The reason is that of the first agent for which the check fails. If the check is never called,
@@ -40,8 +44,8 @@ func EachPair[S any](name string, check func(a ID, s S, b ID, t S) error) Proper
 		if e.isProved(v, nil) {
 			return nil
 		}
-		audit := auditorOf(v)
-		since := audit.ReadsSoFar()
+		auditor := audit.Of(v)
+		since := auditor.ReadsSoFar()
 		agents := 0
 		for a, s := range StatesOf[S](v) {
 			agents++
@@ -55,7 +59,7 @@ func EachPair[S any](name string, check func(a ID, s S, b ID, t S) error) Proper
 			}
 		}
 		if agents == 1 {
-			audit.FoundNothing(loneAgent{e.stateType}, since)
+			auditor.FoundNothing(loneAgent{e.stateType}, since)
 		}
 		return nil
 	})
@@ -74,8 +78,8 @@ func EachChange[S any](name string, check func(id ID, before, after S) error) Pr
 		if e.isProved(before, after) {
 			return nil
 		}
-		audit := auditorOf(before)
-		since := audit.ReadsSoFar()
+		auditor := audit.Of(before)
+		since := auditor.ReadsSoFar()
 		agents, changes := 0, 0
 		for id, s := range StatesOf[S](before) {
 			agents++
@@ -89,7 +93,7 @@ func EachChange[S any](name string, check func(id ID, before, after S) error) Pr
 			}
 		}
 		if agents > 0 && changes == 0 {
-			audit.FoundNothing(unchangedAgents{e}, since)
+			auditor.FoundNothing(unchangedAgents{e}, since)
 		}
 		return nil
 	})

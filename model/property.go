@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"iter"
 	"reflect"
+
+	"github.com/caulk-go/caulk/internal/audit"
 )
 
 // PropertyKind defines where a property must hold.
@@ -186,8 +188,8 @@ func StateOf[S any](v View, id ID) S {
 		return s
 	}
 	if t := v.StateType(id); t != reflect.TypeFor[S]() {
-		audit := auditorOf(v) // the property may recover
-		audit.FoundNothing(misreadAgent{id, reflect.TypeFor[S]()}, audit.ReadsSoFar())
+		auditor := audit.Of(v) // the property may recover
+		auditor.FoundNothing(misreadAgent{id, reflect.TypeFor[S]()}, auditor.ReadsSoFar())
 		panic(fmt.Sprintf("it reads the state of agent %d as %s, but it is %s: StatesOf returns only the agents of one type", id, typeName(reflect.TypeFor[S]()), typeName(t)))
 	}
 	return as[S](state)

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/audit"
 	"github.com/caulk-go/caulk/internal/refine"
 )
 
@@ -87,11 +88,11 @@ func refinement(name string, spec *refine.Machine, mapped func(v View) refine.St
 		if len(before.Population()) == 0 {
 			panic(refine.Misuse("model.Refines needs a system of agents: in the test of a service, use model.EveryStep"))
 		}
-		audit := auditorOf(before)
-		since := audit.ReadsSoFar()
+		auditor := audit.Of(before)
+		since := auditor.ReadsSoFar()
 		from, to := mapped(before), mapped(after)
 		if from.Equal(to) {
-			audit.FoundNothing(unchangedMapping{}, since)
+			auditor.FoundNothing(unchangedMapping{}, since)
 		}
 		return spec.CheckStep(from, to)
 	})
@@ -125,11 +126,11 @@ func (v *withoutNetwork) InFlight() []Message[any] {
 	panic(v.mistake)
 }
 
-// ReadsSoFar and FoundNothing implement auditor.
-func (v *withoutNetwork) ReadsSoFar() int { return auditorOf(v.View).ReadsSoFar() }
+// ReadsSoFar and FoundNothing implement audit.Auditor.
+func (v *withoutNetwork) ReadsSoFar() int { return audit.Of(v.View).ReadsSoFar() }
 
 func (v *withoutNetwork) FoundNothing(cause any, since int) {
-	auditorOf(v.View).FoundNothing(cause, since)
+	audit.Of(v.View).FoundNothing(cause, since)
 }
 
 // ActiveCuts is for CutsOf.

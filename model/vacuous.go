@@ -6,40 +6,18 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/caulk-go/caulk/internal/audit"
 )
 
-// A property can be true only because it has nothing to check: its loop finds no agent, or what it compares never changes.
-// The functions that make such loops and comparisons tell their View when that happens, so that a search can call the property untested.
-
-// auditor is the View of a search; see Evidence in explorer/internal/property.
-type auditor interface {
-	// ReadsSoFar returns how often the current evaluation has read the system.
-	ReadsSoFar() int
-
-	// FoundNothing records that the reads since an earlier result of ReadsSoFar have only shown that there is nothing to
-	// check. The cause is comparable, and has a method Explain.
-	FoundNothing(cause any, since int)
-}
-
-// auditorOf returns the auditor of a view, or one that records nothing.
-func auditorOf(v View) auditor {
-	if a, ok := v.(auditor); ok {
-		return a
-	}
-	return noAuditor{}
-}
-
-type noAuditor struct{}
-
-func (noAuditor) ReadsSoFar() int       { return 0 }
-func (noAuditor) FoundNothing(any, int) {}
+// This file contains the causes that package model passes to an audit.Auditor.
 
 // missingType is the cause of a loop without iterations.
 type missingType struct{ wanted reflect.Type }
 
 // reportMissing records that no agent has states of a type.
 func reportMissing(v View, wanted reflect.Type) {
-	a := auditorOf(v)
+	a := audit.Of(v)
 	a.FoundNothing(missingType{wanted}, a.ReadsSoFar())
 }
 

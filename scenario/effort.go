@@ -30,6 +30,12 @@ func unchecked(r *explorer.Report, proved []explorer.PropertyReport, properties 
 	if len(r.Properties) == 0 {
 		return "The case checks nothing, because the system has no property: add one to System.Properties."
 	}
+	canFail := func(p explorer.PropertyReport) bool {
+		return p.Kind != model.KindSometimes.String() || p.Verdict != explorer.Incomplete
+	}
+	if !slices.ContainsFunc(r.Properties, canFail) {
+		return "The case checks nothing, because its only properties are of the kind Sometimes, and the sample has reached none of them."
+	}
 	if len(r.Unexercised) > 0 {
 		return "The case has not checked its setting, because " + strings.Join(r.Unexercised, ", and ") + "."
 	}

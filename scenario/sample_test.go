@@ -46,6 +46,17 @@ func TestNoViolationNeedsAMove(t *testing.T) {
 	}
 }
 
+func TestNoViolationNeedsAPropertyThatCanFail(t *testing.T) {
+	for floor, says := range map[int]string{2: "", 100: "has reached none of them"} {
+		reached := model.Sometimes("there", func(v model.View) bool { return model.StateOf[int](v, 1) == floor })
+		sys := model.System{Agents: []model.Node{model.Of(ticker{})}, Properties: []model.Property{reached}}
+		failure := check(t, Case{System: sys, Options: explorer.Options{Depth: new(5)}, Want: Want{NoViolation: true}}, time.Minute)
+		if (failure == "") != (says == "") || !strings.Contains(failure, says) {
+			t.Errorf("with the goal %d, the failure is %q", floor, failure)
+		}
+	}
+}
+
 func TestASampleOfLiveness(t *testing.T) {
 	live := []model.Property{model.Eventually("p", func(model.View) bool { return true })}
 	sample := func(runs int64, lacks []string, stalls ...explorer.Stall) *explorer.Report {

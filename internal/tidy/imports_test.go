@@ -20,6 +20,7 @@ var inward = []string{
 	"internal/diff",
 	"internal/choice",
 	"internal/refine",
+	"internal/audit",
 	"model",
 	"internal/heap",
 	"internal/wholefile",
@@ -119,9 +120,9 @@ var inward = []string{
 // importsOnly lists the packages of caulk that a package can import, in addition to its own
 // folders.
 var importsOnly = map[string][]string{
-	"model":              {"internal/canonical", "internal/choice", "internal/refine"},
+	"model":              {"internal/audit", "internal/canonical", "internal/choice", "internal/refine"},
 	"algos":              {"model", "linear"},
-	"linear":             {"model", "internal/canonical"},
+	"linear":             {"model", "internal/audit", "internal/canonical"},
 	"internal/longtest":  {},
 	"internal/canonical": {"internal/patch"},
 	"internal/printable": {},

@@ -77,13 +77,15 @@ func (t *twins) lower(from Failure, axis smaller.Axis, limit search.Work) (_ Fai
 	if !isLowered {
 		current = axis.Top
 	}
-	if axis.IsBudget && current > from.Moves+1 { // the path cannot spend more
+	if current > from.Moves+1 { // the path cannot spend more of a budget, and hardly needs more of anything else
 		for value := axis.Least; value <= from.Moves; value++ {
 			if next, fails, err := t.try(with(value), from.Script, 0); fails || err != nil {
 				return next, fails, err
 			}
 		}
-		return Failure{}, false, nil
+		if axis.IsBudget {
+			return Failure{}, false, nil
+		}
 	}
 	for value := current - 1; value >= axis.Least; value-- {
 		if t.isValid(with(value)) { // an algorithm can refuse some values, such as even ones

@@ -17,7 +17,7 @@ func (r *fairRuns) anySchedule() schedule {
 	if r.rng.IntN(2) == 0 {
 		return r.newRotation()
 	}
-	return &lottery{fairRuns: r, eagerness: eagernesses[r.rng.IntN(len(eagernesses))]}
+	return r.newLottery(r.rng.IntN(len(eagernesses)))
 }
 
 // fairMovesOf returns the moves of a source that have a fairness class.
@@ -33,6 +33,11 @@ type lottery struct {
 	*fairRuns
 	eagerness      float64 // as in a plan
 	sources, later []source
+}
+
+// newLottery returns the lottery with a number. Consecutive ones differ in their eagerness.
+func (r *fairRuns) newLottery(number int) *lottery {
+	return &lottery{fairRuns: r, eagerness: eagernesses[number%len(eagernesses)]}
 }
 
 func (l *lottery) next(f *global.State) (global.Move, error) {
@@ -55,6 +60,55 @@ func (l *lottery) next(f *global.State) (global.Move, error) {
 		}
 	}
 	return global.Move{}, nil
+}
+
+// seniority makes a move of the class that has waited longest. A lottery can need exponentially many moves for a sequence of steps
+// that another move keeps undoing, although strong fairness demands it.
+type seniority struct {
+	*fairRuns
+	since   map[int32]int // by class: the time of its last move or, before that, when it was first possible
+	time    int
+	sources []source
+}
+
+func (s *seniority) next(f *global.State) (global.Move, error) {
+	s.time++
+	var oldest []global.Move
+	least := s.time
+	s.sources = s.appendSources(s.sources[:0], f)
+	for _, from := range s.sources {
+		moves, err := s.fairMovesOf(f, from)
+		if err != nil {
+			return global.Move{}, err
+		}
+		for _, m := range moves {
+			switch since := s.waitsSince(m); {
+			case since < least:
+				least, oldest = since, append(oldest[:0], m)
+			case since == least:
+				oldest = append(oldest, m)
+			}
+		}
+	}
+	if len(oldest) == 0 {
+		return global.Move{}, nil
+	}
+	m := s.walker.anyOf(oldest)
+	for _, class := range s.fairness.Of(m.Message, m.Agent, &m.Transition) {
+		s.since[class] = s.time
+	}
+	return m, nil
+}
+
+func (s *seniority) waitsSince(m global.Move) int {
+	least := s.time
+	for _, class := range s.fairness.Of(m.Message, m.Agent, &m.Transition) {
+		if _, isKnown := s.since[class]; !isKnown {
+			s.since[class] = s.time
+		}
+		least = min(least, s.since[class])
+	}
+	return least
 }
 
 // rotation delivers all messages, lets the next agents act, and begins again. A random run of many agents hardly ever returns to a

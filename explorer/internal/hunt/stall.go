@@ -25,13 +25,16 @@ func (r *fairRuns) suspect(g *goal, start int32, moves []global.Move) error {
 			return s.err
 		}
 		// The first long run is short. Most false suspicions end there, and then nothing was shortened in vain.
-		stall, err := s.runFor(longRuns[0], eagernesses[0])
+		stall, err := s.runFor(longRuns[0], r.newLottery(0))
 		if stall == nil {
 			return err
 		}
 		removeChunks(s)
+		if s.err == nil {
+			stall, s.err = s.runFor(longRuns[0], &seniority{fairRuns: r, since: map[int32]int{}})
+		}
 		for i := 0; i < len(longRuns) && s.err == nil && stall != nil; i++ {
-			stall, s.err = s.runFor(longRuns[i], eagernesses[i%len(eagernesses)])
+			stall, s.err = s.runFor(longRuns[i], r.newLottery(i))
 		}
 		if s.err == nil && stall != nil && r.isOpenAlong(start, s.best) {
 			g.Stall, g.isSuspected = stall, true
@@ -65,7 +68,7 @@ func (s *stallShortener) take(moves []global.Move) bool {
 		made = s.pathOf(t.at.trail).Moves
 		t.forgets = true
 		var hasStopped bool
-		hasStopped, s.err = t.proceed(&lottery{fairRuns: s.fairRuns, eagerness: eagernesses[i%len(eagernesses)]}, s.goal.patience)
+		hasStopped, s.err = t.proceed(s.newLottery(i), s.goal.patience)
 		if s.err != nil || hasStopped || !t.isPending() {
 			return false
 		}
@@ -75,7 +78,7 @@ func (s *stallShortener) take(moves []global.Move) bool {
 }
 
 // runFor makes a fair run for an amount of work. It returns the stall if the goal is still pending then, and otherwise nil.
-func (s *stallShortener) runFor(work search.Work, eagerness float64) (*property.Stall, error) {
+func (s *stallShortener) runFor(work search.Work, run schedule) (*property.Stall, error) {
 	const (
 		leastLength = 8    // times the patience, however much work that is
 		mostRecent  = 1000 // moves that show what repeats
@@ -86,7 +89,6 @@ func (s *stallShortener) runFor(work search.Work, eagerness float64) (*property.
 	}
 	t.forgets = true
 	stall := &property.Stall{Path: s.pathOf(t.at.trail)}
-	run := &lottery{fairRuns: s.fairRuns, eagerness: eagerness}
 	for until := s.Work() + work; s.Work() < until || stall.Moves < leastLength*s.goal.patience; {
 		hasStopped, err := t.proceed(run, max(s.goal.patience, stall.Moves/4))
 		stall.Moves = t.length() - len(stall.Path.Moves)

@@ -30,6 +30,9 @@ type Looks struct {
 	// HasLookedAhead reports that a result has depended on more than the state in which the property applied: a property of
 	// moves has read the state after one, or the goal of an Eventually or a LeadsTo was not yet met.
 	HasLookedAhead bool `json:"has_looked_ahead,omitempty"`
+
+	// HasMetGoal reports that the check of a property of infinite runs has been true in a state to which the property applies.
+	HasMetGoal bool `json:"has_met_goal,omitempty"`
 }
 
 // Gap is a reason why a property has found nothing to check.
@@ -49,7 +52,7 @@ const (
 	Mistaken         // the property is not what its author has meant
 )
 
-// cause is what package model passes to FoundNothing.
+// cause is what a property passes to the FoundNothing of an audit.Auditor.
 type cause interface {
 	Explain(v model.View) (text string, isLasting, isMistake bool)
 }
@@ -66,7 +69,7 @@ func (g Gap) or(other Gap) Gap {
 func (l Looks) Or(other Looks) Looks {
 	return Looks{
 		HasRead: l.HasRead || other.HasRead, Gap: l.Gap.or(other.Gap), WhenGap: l.WhenGap.or(other.WhenGap),
-		HasLookedAhead: l.HasLookedAhead || other.HasLookedAhead,
+		HasLookedAhead: l.HasLookedAhead || other.HasLookedAhead, HasMetGoal: l.HasMetGoal || other.HasMetGoal,
 	}
 }
 
@@ -83,6 +86,7 @@ func (c *Checker) note(p *Property, e *evaluation) {
 	p.Looks.HasRead = p.Looks.HasRead || e.hasRead
 	isPending := p.Kind == model.KindLeadsTo && e.answer == Fails
 	p.Looks.HasLookedAhead = p.Looks.HasLookedAhead || isPending || e.after.Count > 0
+	p.Looks.HasMetGoal = p.Looks.HasMetGoal || (p.Kind.Liveness() && e.answer == Holds)
 	for _, f := range e.findings {
 		if slices.Contains(p.findings, f) { // most evaluations repeat it, and its text takes longer than they do
 			continue

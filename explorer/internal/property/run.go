@@ -120,7 +120,8 @@ func (c *Checker) CheckRuns(ctx context.Context, graph func(*global.Fairness) Gr
 func (c *Checker) checkRun(ctx context.Context, i int, g Graph) error {
 	p := &c.Properties[i]
 	mayHalt := c.sys.AnyHalted
-	r, err := c.judgeRuns(ctx, i, g, func(n uint32) bool { return mayHalt && g.IsHalted(n) })
+	isMet := func(n uint32) bool { return p.Meets(g.Answer(i, n)) }
+	r, err := c.judgeRuns(ctx, i, g, func(n uint32) bool { return isMet(n) || (mayHalt && g.IsHalted(n)) })
 	if err != nil {
 		return err
 	}
@@ -130,7 +131,7 @@ func (c *Checker) checkRun(ctx context.Context, i int, g Graph) error {
 		return err
 	}
 	if mayHalt {
-		if r, err = c.judgeRuns(ctx, i, g, func(uint32) bool { return false }); err != nil {
+		if r, err = c.judgeRuns(ctx, i, g, isMet); err != nil {
 			return err
 		}
 	}
@@ -142,11 +143,10 @@ func (c *Checker) checkRun(ctx context.Context, i int, g Graph) error {
 	return c.checkStopCanHold(ctx, i, g)
 }
 
-// judgeRuns checks a property on a graph. The goal counts as reached in the states for which isExcused returns true.
-func (c *Checker) judgeRuns(ctx context.Context, i int, g Graph, isExcused func(n uint32) bool) (r fair.Result, err error) {
+// judgeRuns checks a property on a graph, as if its goal were met in just the states for which goal returns true.
+func (c *Checker) judgeRuns(ctx context.Context, i int, g Graph, goal func(n uint32) bool) (r fair.Result, err error) {
 	p := &c.Properties[i]
 	var runs fair.Graph = g
-	goal := func(n uint32) bool { return p.Meets(g.Answer(i, n)) || isExcused(n) }
 	from := func(n uint32) bool { a := g.Answer(i, n); return a == Holds || a == Fails }
 	if p.Stop != nil {
 		stopping := c.stopping(i, g)

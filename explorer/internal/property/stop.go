@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/fair"
+	"github.com/caulk-go/caulk/model"
 )
 
 // This file contains what is special about properties with a model.Stop.
@@ -51,22 +52,22 @@ func (c *Checker) stopping(i int, g Graph) fair.Stopping {
 	})
 }
 
-// checkStopCanHold records if no fair run satisfies what a property assumes. It then holds, whatever its goal is.
+// checkStopCanHold records if no fair run satisfies what a property assumes, or none in which a LeadsTo is due. It then holds, whatever its goal is.
 func (c *Checker) checkStopCanHold(ctx context.Context, i int, g Graph) error {
 	p := &c.Properties[i]
-	if p.Stop == nil || p.Stop.Name == "" {
+	if p.Stop == nil || p.Stop.Name == "" || p.Tested == 0 {
 		return nil
 	}
-	var r fair.Result
-	err := c.sys.Caller.Watched(func() (err error) {
-		runs := c.stopping(i, g)
-		r, err = fair.Eventually(ctx, runs, runs.Lift(func(uint32) bool { return false }, true))
+	r, err := c.judgeRuns(ctx, i, g, func(uint32) bool { return false })
+	if err != nil || r.Verdict != fair.Holds {
 		return err
-	})
-	if err == nil && r.Verdict == fair.Holds {
-		p.Looks.Gap = p.Looks.Gap.or(Gap{Mistaken, "no fair run satisfies its assumption that " + p.Stop.Name})
 	}
-	return err
+	runs := "no fair run"
+	if p.Kind == model.KindLeadsTo {
+		runs += " in which it is due"
+	}
+	p.Looks.Gap = p.Looks.Gap.or(Gap{Mistaken, runs + " satisfies its assumption that " + p.Stop.Name})
+	return nil
 }
 
 // exactPath is Graph.Path. Of two moves with the same classes and the same result, only one may have to stop.

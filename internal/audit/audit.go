@@ -1,0 +1,34 @@
+// Package audit lets a property tell a search that it has found nothing to check.
+//
+// A property can be true only because its loop finds no agent, or because what it compares never changes. The functions that
+// make such loops and comparisons say so to their View, and the search then calls the property untested. See Evidence in
+// explorer/internal/property.
+package audit
+
+// Auditor is the model.View of a search.
+type Auditor interface {
+	// ReadsSoFar returns how often the current evaluation has read the system.
+	ReadsSoFar() int
+
+	// FoundNothing records that the reads since an earlier result of ReadsSoFar have only shown that there is nothing to
+	// check. The cause is comparable, and has this method:
+	//
+	//	Explain(v model.View) (text string, isLasting, isMistake bool)
+	//
+	// The text is a clause. isLasting reports that the cause is the same in all states, and isMistake that the property
+	// cannot be what its author has meant.
+	FoundNothing(cause any, since int)
+}
+
+// Of returns a view as an Auditor. If it is none, the result records nothing.
+func Of(view any) Auditor {
+	if a, ok := view.(Auditor); ok {
+		return a
+	}
+	return none{}
+}
+
+type none struct{}
+
+func (none) ReadsSoFar() int       { return 0 }
+func (none) FoundNothing(any, int) {}
