@@ -16,6 +16,7 @@ var inward = []string{
 	"internal/hostname",
 	"internal/authority",
 	"internal/patch",
+	"internal/treap",
 	"internal/canonical",
 	"internal/diff",
 	"internal/choice",
@@ -120,11 +121,12 @@ var inward = []string{
 // importsOnly lists the packages of caulk that a package can import, in addition to its own
 // folders.
 var importsOnly = map[string][]string{
-	"model":              {"internal/audit", "internal/canonical", "internal/choice", "internal/refine"},
+	"model":              {"internal/audit", "internal/canonical", "internal/choice", "internal/refine", "internal/treap"},
 	"algos":              {"model", "linear"},
 	"linear":             {"model", "internal/audit", "internal/canonical"},
 	"internal/longtest":  {},
-	"internal/canonical": {"internal/patch"},
+	"internal/canonical": {"internal/patch", "internal/treap"},
+	"internal/treap":     {},
 	"internal/printable": {},
 	"internal/fair":      {},
 	"internal/pace":      {},
