@@ -2,7 +2,7 @@
 # Runs caulk, SPIN and rumur side by side on the same system and prints a table
 # in Markdown. README.md explains the table, and -h lists the flags.
 #
-#   bench/compare.sh [-managers 9] [-rumur-managers 8] [-rounds 3] [-tools caulk,spin,rumur] [-algorithms] [-symmetry]
+#   bench/compare.sh [-managers 9] [-rumur-managers 8] [-rounds 3] [-tools caulk,spin,rumur] [-algorithms] [-symmetry] [-protocols]
 #
 # INSTALL=1 first installs the Debian packages it needs; this requires root.
 set -euo pipefail
@@ -17,5 +17,5 @@ fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 # -buildvcs=auto, so that the table can name the commit whatever GOFLAGS says.
-go build -buildvcs=auto -o "$work" ../cmd/caulk ./compare
+go build -buildvcs=auto -o "$work" ../cmd/caulk ./compare ./compare/dining
 "$work/compare" "$work" "$@"

@@ -99,16 +99,20 @@ func readCaulk(dir, _ string) (counts, error) {
 }
 
 func buildSpin(ctx context.Context, dir string, m model) ([]string, error) {
+	return []string{"./pan", "-m10000", fmt.Sprintf("-w%d", spinHashBits(m.value))}, compileSpin(ctx, dir, m, "-DSAFETY")
+}
+
+// compileSpin makes the program pan in a folder, with further flags for gcc.
+func compileSpin(ctx context.Context, dir string, m model, flags ...string) error {
 	source, err := m.file(".pml")
 	if err != nil {
-		return nil, err
+		return err
 	}
 	// In the models for SPIN constants are macros, in capitals.
 	define := fmt.Sprintf("-D%s=%d", strings.ToUpper(m.constant), m.value)
-	err = commands(ctx, dir,
+	return commands(ctx, dir,
 		[]string{"spin", define, "-a", source},
-		[]string{"gcc", "-O3", "-march=native", "-DSAFETY", "-DMEMLIM=18000", "-DNOREDUCE", "-o", "pan", "pan.c"})
-	return []string{"./pan", "-m10000", fmt.Sprintf("-w%d", spinHashBits(m.value))}, err
+		append([]string{"gcc", "-O3", "-march=native", "-DMEMLIM=18000", "-DNOREDUCE", "-o", "pan", "pan.c"}, flags...))
 }
 
 // spinHashBits returns the size of SPIN's hash table, as a power of two, with two to seven
@@ -127,6 +131,9 @@ func spinHashBits(managers int) int {
 func readSpin(_, output string) (counts, error) {
 	if !strings.Contains(output, "errors: 0") {
 		return counts{}, errors.New("SPIN does not say that there are no errors")
+	}
+	if strings.Contains(output, "max search depth too small") {
+		return counts{}, errors.New("SPIN has cut its search at a depth")
 	}
 	return found(output, `(\S+) states, stored`, `(\S+) transitions `)
 }

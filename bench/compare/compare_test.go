@@ -43,6 +43,19 @@ func TestCheckers(t *testing.T) {
 			t.Errorf("%v\n%s", err, &table)
 		}
 	})
+	t.Run("protocols", func(t *testing.T) {
+		if missing := absent([]string{"spin", "gcc"}); missing != nil {
+			t.Skipf("%s is not installed", strings.Join(missing, " and "))
+		}
+		work := filepath.Dir(command)
+		if err := commands(t.Context(), ".", []string{"go", "build", "-o", work, "./compare/dining"}); err != nil {
+			t.Fatal(err)
+		}
+		err := compareProtocols(t.Context(), &table, work, []protocol{lamportMutex(2), dining(3)}, 1)
+		if err != nil || !strings.Contains(table.String(), "with liveness | 642 | SPIN |") {
+			t.Errorf("%v\n%s", err, &table)
+		}
+	})
 	for _, c := range checkers(command) {
 		for _, m := range []struct {
 			model

@@ -35,6 +35,7 @@ type settings struct {
 	tools         []string
 	algorithms    bool // also compare all algorithms with and without the reduction
 	symmetry      bool // instead, compare caulk and rumur with symmetry
+	protocols     bool // instead, compare caulk and SPIN on ordered channels
 }
 
 func main() {
@@ -55,6 +56,12 @@ func main() {
 	}
 	if s.symmetry {
 		if err := compareSymmetry(ctx, os.Stdout, work, symmetricSystems(), s.rounds); err != nil {
+			fail(1, cmp.Or(ctx.Err(), err))
+		}
+		return
+	}
+	if s.protocols {
+		if err := compareProtocols(ctx, os.Stdout, work, []protocol{lamportMutex(3), dining(6)}, s.rounds); err != nil {
 			fail(1, cmp.Or(ctx.Err(), err))
 		}
 		return
@@ -93,6 +100,7 @@ func parse(args []string) (settings, error) {
 	flags.StringVar(&tools, "tools", "caulk,spin,rumur", "who takes part: a `list`")
 	flags.BoolVar(&s.algorithms, "algorithms", false, "also run all algorithms, by default and with --reduce none")
 	flags.BoolVar(&s.symmetry, "symmetry", false, "instead, run caulk and rumur with their reductions by symmetry")
+	flags.BoolVar(&s.protocols, "protocols", false, "instead, run caulk and SPIN on ordered channels: with a crash, and with a liveness property")
 	if err := flags.Parse(args); err != nil {
 		return s, err
 	}
