@@ -46,7 +46,7 @@ func (r *reporter) choosesAgain(id model.ID) (again bool) {
 		states[i].Received(func(message uint32, moves []local.Transition) {
 			for _, first := range moves {
 				if isChoice(first) {
-					later, _ := r.Sys.Known(agent, first.Next, message)
+					later, _ := r.Sys.Known(first.Next, message)
 					again = again || slices.ContainsFunc(later, func(tr local.Transition) bool { return isChoice(tr) && !tr.IsIdle(first.Next) })
 				}
 			}

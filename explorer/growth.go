@@ -58,7 +58,7 @@ func growingQuantities(r *reporter, isReport bool) map[quantity]peak {
 		return r.quantities(r.Deepest-1-(steady-i)*(r.Deepest/2/steady), isReport)
 	}
 	growing := level(0)
-	for i := range steady { // the last level is not complete, and not read
+	for i := 0; i < steady && len(growing) > 0; i++ { // the last level is not complete, and not read
 		next := level(i + 1)
 		for q, before := range growing { //tidy:unordered each one is on its own
 			growing[q] = next[q]
@@ -168,9 +168,9 @@ func warnings(r *reporter, isLong bool) []string {
 // quantities returns the maximum of each quantity in a level.
 func (r *reporter) quantities(level int, isReport bool) map[quantity]peak {
 	most := map[quantity]peak{}
-	seen := make([]map[uint32]bool, len(r.Sys.Agents))
+	seen := make([][]bool, len(r.Sys.Agents))
 	for a := range seen {
-		seen[a] = map[uint32]bool{}
+		seen[a] = make([]bool, len(r.Sys.Agents[a].States))
 	}
 	r.Found.Level(level, scanned, isReport, func(f *global.State) {
 		for a, state := range f.Agents {

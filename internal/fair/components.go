@@ -2,6 +2,7 @@ package fair
 
 import (
 	"math"
+	"runtime"
 	"slices"
 )
 
@@ -122,6 +123,11 @@ func (c *check) expand(i uint32, moves []Move) {
 	c.work = append(c.work, i)
 	bottom := len(c.work)
 	c.more.remove(i)
+	var sum uint32
+	for n := range moves { // in this loop, the cache misses overlap
+		sum += c.mark[moves[n].To]
+	}
+	runtime.KeepAlive(sum)
 	for _, m := range moves {
 		switch {
 		case !c.admit(m.To):

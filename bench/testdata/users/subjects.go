@@ -31,6 +31,7 @@ var subjects = []subject{
 	{"txn", own(txn.Algorithm, params{"fixed": 1}), million},
 	{"dbft", own(dbft.Algorithm, params{"fixed": 1}), million},
 	{"prevote", own(prevote.Algorithm, params{"fixed": 1, "plainlog": 1}), explorer.Options{MaxStates: 1_000_000, Shift: true}},
+	{"election", own(prevote.Algorithm, params{"fixed": 1}), million},
 	{"raft", raftWithRestarts, million},
 	{"mark7", included("mark7", model.Config{}), explorer.Options{MaxStates: 1_000_000, NoReduction: true}},
 	{"ewd998", func() (model.System, error) { return allowConcurrency(ewd998.System()), nil }, million},

@@ -133,6 +133,10 @@ func (b *base) first() (*space, error) {
 // for that, the remaining states all count.
 func (b *base) countLeft(s *space) {
 	atDepthLimit := b.Cut != nil && b.Cut.Name == "depth"
+	if !atDepthLimit && !b.Checker.HasBoundary() {
+		b.Left += int64(s.deferred.Len()) + s.Sum(s.countUnexpanded())
+		return
+	}
 	ends := b.Checker.NewTally()
 	uncounted := int64(s.deferred.Len()) + s.Sum(int64(s.Levels.Left()+stateset.Total(s.Levels.Growing())))
 	count := func(f *global.State, _ int, inconsistent bool) {

@@ -34,6 +34,25 @@ func (s *states) Unexpanded(f func(state *global.State, depth int, inconsistent 
 	s.each(s.Levels.Growing(), s.depth()+1, nil, f)
 }
 
+// countUnexpanded returns the number of states of this process that are not taken, and neither inconsistent nor halted.
+func (s *states) countUnexpanded() int64 {
+	ranges := s.Levels.Growing()
+	if s.depth() >= 0 {
+		_, left := s.Levels.Split()
+		ranges = slices.Concat(left, ranges)
+	}
+	n := int64(stateset.Total(ranges))
+	if s.Set.Exclusions() == 0 && !s.Sys.AnyHalted {
+		return n
+	}
+	s.Set.Each(ranges, func(k store.Key) {
+		if s.Set.Excluded(k) || s.IsHalted(k) {
+			n--
+		}
+	})
+	return n
+}
+
 // Level implements search.Found.
 func (s *states) Level(d, most int, all bool, f func(state *global.State)) {
 	if all {
@@ -64,10 +83,11 @@ func (s *states) LevelSizes() []int64 {
 // each calls f for the states in the ranges of all processes, except those in a set, until a pass ends.
 func (s *states) each(ranges []stateset.Range, depth int, except map[string]bool, f func(state *global.State, depth int, inconsistent bool)) {
 	var state global.State
+	own := stateset.Keys{Width: s.Layout.Words + 1} // the last word is 1 if the state is inconsistent
 	for portion := range s.portions(ranges, sentAtOnce) {
-		own := stateset.Keys{Width: s.Layout.Words + 1} // the last word is 1 if the state is inconsistent
+		own.Words = own.Words[:0]
 		s.Set.Each(portion, func(k store.Key) {
-			if except[string(k.Bytes())] {
+			if len(except) > 0 && except[string(k.Bytes())] {
 				return
 			}
 			own.Words = append(append(own.Words, k...), 0)
@@ -153,5 +173,7 @@ func (s *states) Packing() (words int, sparse bool) { return s.Layout.Words, s.L
 // release releases the memory that is needed only for searching.
 func (s *space) release() {
 	s.workers, s.outboxes = nil, nil
+	s.rest = stateset.Keys{}
+	clear(s.unevaluated[:])
 	s.Release()
 }

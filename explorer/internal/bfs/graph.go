@@ -1,50 +1,52 @@
 package bfs
 
 import (
+	"context"
+	"runtime"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/explorer/internal/store"
 	"github.com/caulk-go/caulk/internal/fair"
+	"github.com/caulk-go/caulk/model"
 )
 
-// graph is the graph of the known states. Its edges are computed from the packed states; it stores
-// only one bit for each state.
+// graph is the graph of the known states. Its edges are computed from the packed states: those that the check will probably
+// need in advance, by all workers (see edges.go), and the others when they are needed.
 type graph struct {
-	s        *space
-	numbers  store.Numbers
+	edger
 	expanded []uint64 // a bit for each state whose moves are known
-	list     store.Lister
-	moves    store.Moves  // a buffer
-	state    global.State // a buffer
-	fairness *global.Fairness
 	starts   []uint32
+	stored   edgeTable
+	buffer   []edge
+
+	answers  []uint8 // by state, the stored results of one property
+	answered int     // that property, or -1
 }
 
-func (s *space) graph(f *global.Fairness) property.Graph {
-	g := &graph{s: s, fairness: f, numbers: s.Number(), list: s.NewLister()}
-	g.expanded = make([]uint64, g.numbers.Len()/64+1)
-	// In an incomplete level, the successors of sleeping moves can be missing.
-	known := g.knowsSuccessors
-	if s.Cut == nil || s.Cut.Name == "depth" {
-		known = nil
-	}
-	for d := range s.depth() {
-		g.take(s.Levels.Level(d), nil)
-	}
-	if s.depth() >= 0 {
-		taken, left := s.Levels.Split()
-		g.take(taken, known)
-		for i := range s.deferred.Len() { // taken, but not expanded
-			n := g.number(s.deferred.At(i))
-			g.expanded[n/64] &^= 1 << (n % 64)
+// status is what is known about a state while the graph is built.
+type status uint8
+
+const (
+	isTaken    status = 1 << iota // its moves are known, unless it is doubtful
+	isDoubtful                    // the search may not have found all its successors
+	isPending                     // the goal of some property is not met
+)
+
+func (s *space) graph(ctx context.Context, f *global.Fairness) property.Graph {
+	g := &graph{edger: newEdger(s, s.Number(), f), answered: -1}
+	statuses := g.survey()
+	g.markPending(statuses)
+	g.stored.fill(ctx, &g.edger, statuses)
+	g.expanded = make([]uint64, len(statuses)/64+1)
+	for n, st := range statuses {
+		const work = 100
+		if st&isTaken != 0 && (st&isDoubtful == 0 || s.Spend(work) && g.knowsSuccessors(uint32(n))) {
+			g.expanded[n/64] |= 1 << (n % 64)
 		}
-		g.take(left, g.isTerminal)
 	}
-	g.take(s.Levels.Growing(), g.isTerminal)
 	s.Set.Each(s.Levels.Level(0), func(k store.Key) { g.starts = append(g.starts, g.number(k)) })
 	if s.HasFolded() {
 		return s.Shift.Graph(g, f, s.reduction.reduced, s.Spend)
@@ -52,45 +54,111 @@ func (s *space) graph(f *global.Fairness) property.Graph {
 	return g
 }
 
-// take marks states whose moves are known. It skips inconsistent states, states outside the
+// survey returns the status of each state, apart from isPending.
+func (g *graph) survey() []status {
+	s, statuses := g.s, make([]status, g.numbers.Len())
+	for d := range s.depth() {
+		g.take(statuses, s.Levels.Level(d), isTaken, nil)
+	}
+	if s.depth() >= 0 {
+		last := isTaken
+		if s.Cut != nil && s.Cut.Name != "depth" { // in an incomplete level, the successors of sleeping moves can be missing
+			last |= isDoubtful
+		}
+		taken, left := s.Levels.Split()
+		g.take(statuses, taken, last, nil)
+		for i := range s.deferred.Len() { // taken, but not expanded
+			statuses[g.number(s.deferred.At(i))] = 0
+		}
+		g.take(statuses, left, isTaken, g.isTerminal)
+	}
+	g.take(statuses, s.Levels.Growing(), isTaken, g.isTerminal)
+	return statuses
+}
+
+// take gives states a status. It skips inconsistent states, states outside the
 // boundary, and states for which only returns false, if it is not nil. If the pass ends, it skips the rest: the
 // context of the check has then ended, too.
-func (g *graph) take(ranges []stateset.Range, only func(k store.Key) bool) {
-	g.s.Set.Each(ranges, func(k store.Key) {
-		const work = 100
-		if !g.s.Spend(work) || g.s.Set.Excluded(k) || !g.s.IsHalted(k) && (g.s.Within(k) != property.Holds || only != nil && !only(k)) {
-			return
+func (g *graph) take(statuses []status, ranges []stateset.Range, st status, only func(k store.Key) bool) {
+	s := g.s
+	isSelective := s.Set.Exclusions() > 0 || s.Sys.AnyHalted || s.Checker.HasBoundary()
+	statusOf := func(k store.Key) status {
+		switch {
+		case isSelective && s.Set.Excluded(k):
+			return 0
+		case isSelective && s.IsHalted(k):
+			return isTaken
+		case isSelective && s.Within(k) != property.Holds, only != nil && !only(k):
+			return 0
 		}
-		n := g.number(k)
-		g.expanded[n/64] |= 1 << (n % 64)
+		return st
+	}
+	for i, r := range ranges {
+		n := g.numbers.First(r)
+		s.Set.Each(ranges[i:i+1], func(k store.Key) {
+			const work = 100
+			if s.Spend(work) {
+				statuses[n] = statusOf(k)
+			}
+			n++
+		})
+	}
+}
+
+// markPending marks the states in which a run can wait for the goal of a property. The check needs no edges of other states,
+// except on the path to a violation.
+func (g *graph) markPending(statuses []status) {
+	for i, p := range slices.Backward(g.s.Checker.Properties) { // so the answers of the first are kept
+		if !p.Kind.Liveness() || p.Violated() {
+			continue
+		}
+		g.recall(i)
+		for n, a := range g.answers {
+			if p.Kind == model.KindEventuallyAlways || !p.Meets(property.Answer(a)) {
+				statuses[n] |= isPending
+			}
+		}
+	}
+}
+
+// recall sets the answers to those of a property. In the order of the states, that takes a fraction of the time.
+func (g *graph) recall(i int) {
+	if g.answers == nil {
+		g.answers = make([]uint8, g.numbers.Len())
+	}
+	g.answered = i
+	g.s.Freeze(true)
+	defer g.s.Freeze(false)
+	stateset.Divide(stateset.Partitions, g.goroutines(), func(_, p int) {
+		states := g.numbers.Part(p)
+		g.s.Recall(i, states, g.answers[g.numbers.First(states):])
 	})
 }
 
 func (g *graph) number(k store.Key) uint32 {
 	n, found := g.numbers.Find(k)
 	if !found {
-		panic(Gap("an expanded state has a successor that was not found"))
+		panic(errNoSuccessor)
 	}
 	return n
 }
 
+const errNoSuccessor = Gap("an expanded state has a successor that was not found")
+
 // knowsSuccessors reports whether all successors of a state are in the set.
-func (g *graph) knowsSuccessors(k store.Key) bool {
-	if !g.list(k, &g.moves) {
-		return false
-	}
-	for i := range g.moves.List {
-		if _, found := g.numbers.Find(g.moves.Next.At(i)); !found {
-			return false
-		}
-	}
-	return true
+func (g *graph) knowsSuccessors(n uint32) bool {
+	var known bool
+	g.buffer, known = g.edgesOf(n, g.buffer[:0])
+	return known && !slices.ContainsFunc(g.buffer, edge.isMissing)
 }
 
 // isTerminal reports whether a state that was not expanded has no moves. At the depth limit, it
 // calls handlers if necessary, like countLeft.
 func (g *graph) isTerminal(k store.Key) bool {
-	known := g.list(k, &g.moves)
+	if g.lister.HasDelivery(k) {
+		return false
+	}
+	known := g.lister.List(k, &g.moves)
 	if known || len(g.moves.List) > 0 {
 		return len(g.moves.List) == 0
 	}
@@ -110,65 +178,53 @@ func (g *graph) Expanded(i uint32) bool { return g.expanded[i/64]>>(i%64)&1 != 0
 func (g *graph) IsHalted(i uint32) bool { return g.s.IsHalted(g.numbers.At(i)) }
 
 func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
-	k := g.numbers.At(i)
-	if g.s.IsHalted(k) {
-		return moves
+	var isStored bool
+	g.buffer, isStored = g.stored.get(g.numbers, i, g.buffer[:0])
+	if !isStored {
+		g.compute(i)
 	}
-	known := g.eachEdge(k, func(m *store.Move, next store.Key) {
-		moves = append(moves, fair.Move{To: g.number(next), Classes: g.fairness.Of(m.Message, m.Agent, m.Transition)})
-	})
-	if !known && g.Expanded(i) && !g.isTerminal(k) { // the layout can lack room for moves that are not possible
-		panic(Gap("a move of an expanded state is unknown"))
-	}
-	isBusy := func(m store.Move) bool { return m.Arrives() && m.Leaves }
-	if g.s.Sys.Model.TimersLast && slices.ContainsFunc(g.moves.List, isBusy) {
-		g.s.Unpack(k, &g.state)
-		for _, m := range global.EnvironmentOf(g.s.Sys).Postponed(g.state) {
-			moves = append(moves, fair.Move{To: i, Postponed: g.fairness.Of(m.Message, m.Agent, &m.Transition)})
+	for _, e := range g.buffer {
+		m := fair.Move{To: e.to}
+		if e.isPostponed {
+			m.Postponed = g.fairness.Sets[e.set]
+		} else {
+			m.Classes = g.fairness.Sets[e.set]
 		}
+		moves = append(moves, m)
 	}
+	g.warm(g.buffer)
 	return moves
 }
 
-// eachEdge calls f for each move of a state that is an edge, and reports whether all moves are known.
-func (g *graph) eachEdge(k store.Key, f func(m *store.Move, next store.Key)) (known bool) {
-	known = g.list(k, &g.moves)
-	var choosing map[local.MoveName]bool
-	for j := range g.moves.List {
-		m := &g.moves.List[j]
-		isIdleChoice := !m.Leaves && m.Chooses()
-		if isIdleChoice && choosing == nil {
-			choosing = choicesThatLeave(g.moves.List)
-		}
-		if m.Leaves || isIdleChoice && choosing[stepOf(m.Agent, m.Message, m.Effect)] {
-			f(m, g.moves.Next.At(j))
+// warm reads what the check will probably read next for the targets of edges. Here, the cache misses overlap.
+func (g *graph) warm(edges []edge) {
+	var sum uint32
+	for _, e := range edges {
+		sum += uint32(g.answers[e.to])
+		if g.Expanded(e.to) {
+			sum += g.stored.end(g.numbers, e.to)
 		}
 	}
-	return known
+	runtime.KeepAlive(sum)
+}
+
+// compute sets g.buffer to the edges of a state.
+func (g *graph) compute(i uint32) {
+	var known bool
+	g.buffer, known = g.edgesOf(i, g.buffer[:0])
+	if slices.ContainsFunc(g.buffer, edge.isMissing) {
+		panic(errNoSuccessor)
+	}
+	if !known && g.Expanded(i) && !g.isTerminal(g.numbers.At(i)) { // the layout can lack room for moves that are not possible
+		panic(Gap("a move of an expanded state is unknown"))
+	}
 }
 
 func (g *graph) Made(i uint32) (made []global.Move) {
 	g.eachEdge(g.numbers.At(i), func(m *store.Move, _ store.Key) {
-		made = append(made, global.Move{Agent: m.Agent, Message: m.Message, Transition: *m.Transition})
+		made = append(made, global.Move{Agent: m.Agent, Message: m.Message, Transition: m.Transition})
 	})
 	return made
-}
-
-// choicesThatLeave returns the steps with an alternative that leads to another state. All their alternatives are edges, because
-// fairness would otherwise force that one. A step that cannot change anything serves no class, whether it chooses or not.
-func choicesThatLeave(moves []store.Move) map[local.MoveName]bool {
-	steps := map[local.MoveName]bool{}
-	for _, m := range moves {
-		if m.Leaves && m.Chooses() {
-			steps[stepOf(m.Agent, m.Message, m.Effect)] = true
-		}
-	}
-	return steps
-}
-
-// stepOf returns the name of a move without its choice.
-func stepOf(agent, message int, e *local.Effect) local.MoveName {
-	return local.MoveName{Agent: agent, Message: message, Kind: e.Kind, Action: e.Action}
 }
 
 func (g *graph) State(i uint32) global.State { return g.s.State(g.numbers.At(i)) }
@@ -176,6 +232,7 @@ func (g *graph) State(i uint32) global.State { return g.s.State(g.numbers.At(i))
 // Move implements shift.Source.
 func (g *graph) Move(i uint32, index int) global.Move {
 	edge := g.Moves(i, nil)[index]
+	g.lister.List(g.numbers.At(i), &g.moves)
 	choosing := choicesThatLeave(g.moves.List)
 	from, to := g.State(i), g.State(edge.To)
 	return g.s.Sys.MoveWhere(from, func(m global.Move) bool {
@@ -195,5 +252,11 @@ func (g *graph) Path(at uint32, steps []fair.Step) (global.Path, error) {
 }
 
 func (g *graph) Answer(i int, n uint32) property.Answer {
+	if g.answered != i {
+		g.recall(i)
+	}
+	if a := property.Answer(g.answers[n]); a != property.Unknown {
+		return a
+	}
 	return g.s.Evaluate(i, g.numbers.At(n))
 }

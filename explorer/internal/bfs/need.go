@@ -48,7 +48,7 @@ func (s *space) needBatch() int64 {
 	fresh := batch.fresh + deferred.fresh
 	need := s.Need(fresh, s.States)
 	need += 6 * batch.deferred * size // the lists of the workers and the space, which are copied when they grow
-	need += 3 * size * fresh          // the states in which properties must be evaluated, likewise
+	need += 3 * (size + 8) * fresh    // the states in which properties must be evaluated, likewise
 	for i, w := range s.workers {
 		emitted := batch.emitted / int64(len(s.workers))
 		if i == 0 { // it expands small batches and the deferred states

@@ -27,21 +27,20 @@ func (s *space) mergeResults() (total property.Tally, err error) {
 }
 
 func (s *space) evaluateRest() error {
-	rest := stateset.Keys{Width: s.Layout.Words}
+	rest := &s.rest
+	rest.Width, rest.Words = s.UnevaluatedWidth(len(s.Checker.Properties)), rest.Words[:0]
 	for i := range s.unevaluated {
 		rest.Append(s.unevaluated[i].Words)
+		s.unevaluated[i].Words = s.unevaluated[i].Words[:0]
 	}
 	if rest.Len() == 0 {
 		return nil
 	}
-	clear(s.unevaluated[:])
 	if len(s.Sys.Agents) == 1 {
 		rest.Sort() // see expand
 	}
 	return s.Sys.Caller.Watched(func() error {
-		for i := range rest.Len() {
-			s.workers[0].Check(rest.At(i))
-		}
+		s.workers[0].Check(*rest)
 		return nil
 	})
 }

@@ -14,9 +14,13 @@ import (
 // It returns search.ErrCut if an interrupt or the time limit ends it; the report is then made from the old space.
 // That does not happen if there is a checkpoint to write, which needs the new one, and takes as long.
 func copySpace(to, from *space, change func(*global.State)) error {
+	to.Inherit(from.Legacy())
 	from.release()
 	sections := from.Levels.Sections()
 	c := &copier{to: to, from: from, change: change, buffers: make([]stateBuffer, len(to.workers))}
+	if change == nil {
+		c.converter, c.converts = stateset.NewConverter(from.Layout, to.Layout)
+	}
 	addAll := func() { to.Levels.Rebuild(from.Levels.Depth(), func(i int) { c.copy(sections[i]) }) }
 	rebuild := addAll
 	if change == nil && to.Symmetry == nil { // no two states can become one
@@ -46,6 +50,9 @@ type copier struct {
 	to, from *space
 	change   func(*global.State) // or nil
 	buffers  []stateBuffer       // by worker
+
+	converter stateset.Converter
+	converts  bool // the states need not be unpacked
 }
 
 type stateBuffer struct {
@@ -64,6 +71,10 @@ func (c *copier) copy(ranges []stateset.Range) {
 		stateset.Share(batch, len(to.workers), func(i int, part []stateset.Range) {
 			f := &c.buffers[i].State
 			from.Set.Each(part, func(k store.Key) {
+				if c.converts {
+					to.workers[i].PutConverted(c.converter, k, from.Set.Excluded(k))
+					return
+				}
 				from.Unpack(k, f)
 				if c.change != nil {
 					c.change(f)

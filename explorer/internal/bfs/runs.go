@@ -21,6 +21,9 @@ func (b *base) shouldCheckLiveness() bool {
 	return b.Cut == nil || b.Cut.Name == "depth" || (b.Cut.Name == "states" || b.Cut.Name == search.OutOfWork) && !b.IsOptional
 }
 
+// fairBytes is the most bytes that package fair needs for a state.
+const fairBytes = 40
+
 // checkLiveness checks the properties of infinite runs, as far as the limits allow. It returns the space that
 // contains the states afterwards.
 func (b *base) checkLiveness(s *space) (*space, error) {
@@ -28,14 +31,17 @@ func (b *base) checkLiveness(s *space) (*space, error) {
 	b.MaxWork = 0 // the search has paid for this check in advance
 	defer func() { b.MaxWork = most }()
 	s, isGraph, err := b.closeGraph(s)
-	const each = 40 // the most bytes that package fair needs for a state
-	if !isGraph || b.CheckMemory(each*b.States) != nil {
+	if !isGraph || b.CheckMemory(fairBytes*b.States) != nil {
 		return s, err
 	}
 	ctx, cancel := b.Deadline()
 	defer cancel()
+	s.workers, s.outboxes = nil, nil
+	s.ReleaseOutboxes()
+	b.trim()
 	var note string
-	b.Pass(0, func() { note, err = b.Checker.CheckRuns(ctx, s.graph) })
+	graph := func(f *global.Fairness) property.Graph { return s.graph(ctx, f) }
+	b.Pass(0, func() { note, err = b.Checker.CheckRuns(ctx, graph) })
 	if err != nil && errors.Is(err, ctx.Err()) && b.Interrupted() {
 		err = nil
 	}

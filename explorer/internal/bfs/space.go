@@ -25,6 +25,7 @@ type space struct {
 	resolver resolver // of the deferred states
 
 	unevaluated [stateset.Partitions]stateset.Keys // new states in which a property must still be evaluated
+	rest        stateset.Keys                      // a buffer for all of them
 }
 
 // states contains the states that were found.

@@ -53,7 +53,10 @@ func (b *base) isPath(p global.Path) bool {
 		}
 		known := b.Sys.Agents[m.Agent].States[at.Agents[m.Agent]].Own
 		if m.Message != -1 {
-			known, _ = b.Sys.Known(m.Agent, at.Agents[m.Agent], uint32(m.Message))
+			if int(b.Sys.Receivers[m.Message]) != m.Agent {
+				return false
+			}
+			known, _ = b.Sys.Known(at.Agents[m.Agent], uint32(m.Message))
 		} else {
 			for _, g := range global.EnvironmentOf(b.Sys).GlobalMoves(at, false) {
 				known = append(slices.Clip(known), g.Transition)

@@ -91,10 +91,17 @@ func (s Environment) GlobalMoves(f State, busy bool) []Move {
 
 // Postponed returns the timers and the tick that are possible in an expanded state as soon as no message can be
 // delivered. It calls no user code.
-func (s Environment) Postponed(f State) []Move {
-	moves := slices.DeleteFunc(s.GlobalMoves(f, false), func(m Move) bool { return m.Fault })
+func (s Environment) Postponed(f State) []Move { return s.PostponedInto(nil, f) }
+
+// PostponedInto is like Postponed, but reuses the memory of buffer.
+func (s Environment) PostponedInto(buffer []Move, f State) []Move {
+	slots, exhausted := s.slots(f), s.exhausted(f)
+	moves := slices.DeleteFunc(s.Env.AppendMoves(buffer[:0], slots, false), func(m Move) bool { return m.Fault })
+	for i := range moves {
+		moves[i].Next = f.Agents[moves[i].Agent]
+	}
 	for a, state := range f.Agents {
-		unmet := s.Env.Unmet(s.exhausted(f), s.slots(f), a, false)
+		unmet := s.Env.Unmet(exhausted, slots, a, false)
 		for _, tr := range s.Agents[a].States[state].Own {
 			if !tr.Fault && tr.Needs&s.Env.Timer != 0 && tr.Needs&unmet == 0 {
 				moves = append(moves, Move{Agent: a, Message: -1, Transition: tr})

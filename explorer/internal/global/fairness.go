@@ -1,6 +1,7 @@
 package global
 
 import (
+	"encoding/binary"
 	"maps"
 	"slices"
 
@@ -13,11 +14,15 @@ import (
 type Fairness struct {
 	Strong []bool // by class
 
-	messages [][]int32            // by message, the classes of its delivery
-	own      []map[string][]int32 // by agent and own action
-	recovery [][]int32            // by agent
-	tick     []int32
+	// Sets contains the distinct lists of classes that moves have. The first is empty.
+	Sets [][]int32
+
+	messages []int32            // by message, the set of its delivery
+	own      []map[string]int32 // by agent and own action
+	recovery []int32            // by agent
+	tick     int32
 	numbers  map[model.FairnessClass]int32
+	sets     map[string]int32 // by the bytes of their classes
 }
 
 // NewFairness returns the fairness classes of all moves found so far. A move without a class in
@@ -25,12 +30,12 @@ type Fairness struct {
 // networks, each action that is Fair, the recovery of each agent, and the tick.
 func NewFairness(s System) (*Fairness, error) {
 	return call.Within(s.Caller, func(w *call.Watch) (*Fairness, error) {
-		f := &Fairness{numbers: map[model.FairnessClass]int32{}}
+		f := &Fairness{Sets: [][]int32{nil}, numbers: map[model.FairnessClass]int32{}, sets: map[string]int32{"": 0}}
 		if err := f.addMessages(s, w); err != nil {
 			return nil, err
 		}
 		for a := range s.Agents {
-			f.own = append(f.own, map[string][]int32{})
+			f.own = append(f.own, map[string]int32{})
 			for _, action := range s.actionsOf(a) {
 				m := local.MoveName{Agent: a, Message: -1, Kind: model.Act, Action: action.Name}.Move()
 				var byDefault any
@@ -44,7 +49,7 @@ func NewFairness(s System) (*Fairness, error) {
 				f.own[a][action.Name] = classes
 			}
 			if s.Model.SlowRestarts {
-				f.recovery = append(f.recovery, []int32{int32(len(f.Strong))})
+				f.recovery = append(f.recovery, f.setOf([]int32{int32(len(f.Strong))}))
 				f.Strong = append(f.Strong, false)
 			}
 		}
@@ -102,8 +107,8 @@ func (s System) actionsOf(agent int) []model.NodeAction {
 	return actions
 }
 
-// classes returns the numbers of the classes of a move.
-func (f *Fairness) classes(s System, w *call.Watch, m Move, byDefault any) (numbers []int32, err error) {
+// classes returns the set of the classes of a move.
+func (f *Fairness) classes(s System, w *call.Watch, m Move, byDefault any) (set int32, err error) {
 	var classes []model.FairnessClass
 	var move model.Move
 	if len(s.Model.Fairness) > 0 {
@@ -111,8 +116,9 @@ func (f *Fairness) classes(s System, w *call.Watch, m Move, byDefault any) (numb
 	}
 	where := func() call.Site { return call.Site{What: "the fairness class of " + move.Name()} }
 	if panicked := w.Call(where, func() { classes = s.Model.FairnessClasses(move, byDefault) }); panicked != nil {
-		return nil, panicked
+		return 0, panicked
 	}
+	var numbers []int32
 	for _, class := range classes {
 		n, known := f.numbers[class]
 		if !known {
@@ -122,14 +128,34 @@ func (f *Fairness) classes(s System, w *call.Watch, m Move, byDefault any) (numb
 		}
 		numbers = append(numbers, n)
 	}
-	return numbers, nil
+	return f.setOf(numbers), nil
+}
+
+// setOf returns the index of a list of classes in Sets.
+func (f *Fairness) setOf(classes []int32) int32 {
+	var key []byte
+	for _, class := range classes {
+		key = binary.AppendUvarint(key, uint64(class))
+	}
+	set, known := f.sets[string(key)]
+	if !known {
+		set = int32(len(f.Sets))
+		f.sets[string(key)] = set
+		f.Sets = append(f.Sets, slices.Clip(classes))
+	}
+	return set
 }
 
 // Of returns the classes of a move.
 func (f *Fairness) Of(message, agent int, tr *local.Transition) []int32 {
+	return f.Sets[f.SetOf(message, agent, tr)]
+}
+
+// SetOf returns the index of the classes of a move in Sets.
+func (f *Fairness) SetOf(message, agent int, tr *local.Transition) int32 {
 	switch {
 	case tr.Fault:
-		return nil
+		return 0
 	case message >= 0:
 		return f.messages[message]
 	case tr.Kind == model.Tick:

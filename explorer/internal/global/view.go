@@ -153,6 +153,9 @@ func (v *View) InFlightOnce() []model.Message[any] {
 
 func (v *View) sortedNetwork() stateset.Network {
 	v.Count++
+	if v.state.UnpackNet != nil {
+		v.state.UnpackNet()
+	}
 	s := v.sys
 	net := s.Network(*v.state)
 	if !s.Model.Network.Ordered() {

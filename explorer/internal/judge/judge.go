@@ -2,8 +2,6 @@
 package judge
 
 import (
-	"slices"
-
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/property"
@@ -26,7 +24,28 @@ type Judge[K stateset.Words] struct {
 	boundary stateset.Memo[K]
 	assumed  stateset.Memo[K]
 	pairs    clearedPairs
-	at, next global.State // buffers
+	at, next lazyState[K]
+}
+
+// lazyState is a buffer for a state whose network is unpacked only if it is read.
+type lazyState[K stateset.Words] struct {
+	key   K
+	state global.State
+}
+
+// unpack returns a state for an evaluation.
+func (j *Judge[K]) unpack(k *K, to *lazyState[K]) *global.State {
+	if j.checker.UsesSymmetry() { // its images need all of it
+		j.rel.Codec.Unpack(k, &to.state)
+		to.state.UnpackNet = nil
+		return &to.state
+	}
+	if to.state.UnpackNet == nil {
+		to.state.UnpackNet = func() { j.rel.Codec.UnpackNet(&to.key, &to.state) }
+	}
+	to.key = *k
+	j.rel.Codec.UnpackFields(k, &to.state)
+	return &to.state
 }
 
 // results contains the results of a property: for states, or for moves.
@@ -75,28 +94,33 @@ func (j *Judge[K]) Recall(i int, keys []K, doubts []property.Doubts, answers []u
 	}
 }
 
-// EvaluateAll sets the answers of all properties for a state. It returns false if one is Unknown.
-func (j *Judge[K]) EvaluateAll(k *K, answers []property.Answer) bool {
-	once := !j.Frozen && j.isOneAgent()
-	if once {
-		j.rel.Codec.Unpack(k, &j.at)
+// Warm reads what evaluating a property in at most 64 states will read. It changes no result.
+func (j *Judge[K]) Warm(i int, keys []K) {
+	var locals [64]property.Locals
+	for s := 0; j.checker.Parts.Has(i) && s < len(j.checker.Parts.States); s++ {
+		site := &j.checker.Parts.States[s]
+		site.Warm(j.localsAt(site, keys, locals[:0]))
 	}
-	doubts := property.Doubts(0)
-	if !once {
-		doubts = j.doubtsIn(k)
-	}
-	for i := range answers {
-		p := &j.checker.Properties[i]
-		answers[i] = p.Given()
+	j.results[i].states.Warm(keys)
+	j.cleared[i].states.Warm(keys)
+}
+
+// Complete replaces the answers for a state that are Unknown. The judge must not be frozen.
+func (j *Judge[K]) Complete(k *K, answers []property.Answer) {
+	once := j.isOneAgent()
+	doubts, knowsDoubts := property.Doubts(0), once
+	for i, a := range answers {
 		switch {
-		case answers[i] != property.Unknown:
-		case once && !p.Kind.Liveness(): // those are needed again, for the graph
-			answers[i], _ = j.checker.Evaluate(i, &j.at)
+		case a != property.Unknown:
+		case once && !j.checker.Properties[i].Kind.Liveness(): // those are needed again, for the graph
+			answers[i], _ = j.checker.Evaluate(i, j.unpack(k, &j.at))
 		default:
+			if !knowsDoubts && j.checker.Parts.Has(i) {
+				doubts, knowsDoubts = j.doubtsIn(k), true
+			}
 			answers[i] = j.evaluate(i, k, doubts)
 		}
 	}
-	return !slices.Contains(answers, property.Unknown)
 }
 
 // isOneAgent reports whether a state is nothing but the state of one agent. A stored result would then
@@ -141,8 +165,7 @@ func (j *Judge[K]) test(memo *stateset.Memo[K], k *K, evaluate func(f *global.St
 	if a := property.Answer(memo.Get(k)); a != property.Unknown || j.Frozen {
 		return a
 	}
-	j.rel.Codec.Unpack(k, &j.at)
-	a, reads := evaluate(&j.at)
+	a, reads := evaluate(j.unpack(k, &j.at))
 	mask := j.rel.MaskOf(&reads)
 	memo.Put(k, &mask, uint8(a))
 	return a
@@ -155,9 +178,7 @@ func (j *Judge[K]) Step(i int, k, next *K) property.Answer {
 	if a := steps.get(k, next); a != property.Unknown || j.Frozen {
 		return a
 	}
-	j.rel.Codec.Unpack(k, &j.at)
-	j.rel.Codec.Unpack(next, &j.next)
-	a, before, after := j.checker.EvaluateGiven(i, isCleared, &j.at, &j.next)
+	a, before, after := j.checker.EvaluateGiven(i, isCleared, j.unpack(k, &j.at), j.unpack(next, &j.next))
 	steps.put(k, next, j.rel.MaskOf(&before), j.rel.MaskOf(&after), a)
 	return a
 }

@@ -34,12 +34,17 @@ func (j *Judge[K]) Doubt(keys []K, doubts []property.Doubts) {
 	}
 	var locals [64]property.Locals
 	for s := range sites {
-		a, b := j.rel.Codec.Agents[sites[s].A], j.rel.Codec.Agents[sites[s].B]
-		for i := range keys {
-			locals[i] = property.LocalsOf(stateset.Get(&keys[i], a), stateset.Get(&keys[i], b))
-		}
-		sites[s].RecallAll(locals[:len(keys)], doubts)
+		sites[s].RecallAll(j.localsAt(&sites[s], keys, locals[:0]), doubts)
 	}
+}
+
+// localsAt appends the local states at a site in several states.
+func (j *Judge[K]) localsAt(s *property.Site, keys []K, locals []property.Locals) []property.Locals {
+	a, b := j.rel.Codec.Agents[s.A], j.rel.Codec.Agents[s.B]
+	for i := range keys {
+		locals = append(locals, property.LocalsOf(stateset.Get(&keys[i], a), stateset.Get(&keys[i], b)))
+	}
+	return locals
 }
 
 // doubtsIn returns the properties whose parts do not hold in a state.

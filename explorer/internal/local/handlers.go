@@ -12,7 +12,7 @@ import (
 // Receive returns the possible moves with a message for an agent in a state: deliveries, and faults
 // of the network.
 func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) {
-	if moves, known := t.Known(agent, state, message); known {
+	if moves, known := t.Known(state, message); known {
 		return moves, nil
 	}
 	if t.IsPaused() {
@@ -52,6 +52,7 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 	i, _ := slices.BinarySearch(in.known, message)
 	in.known, in.received = slices.Insert(in.known, i, message), slices.Insert(in.received, i, moves)
 	in.since = slices.Insert(in.since, i, uint32(t.Results))
+	t.received.add(state, message, moves)
 	t.record(agent, state, int(message), moves)
 	return moves, nil
 }
@@ -72,7 +73,7 @@ func IgnoresHere(t *Table, agent int, state, message uint32) bool {
 	if s.Halted {
 		return true // nothing can happen
 	}
-	if moves, known := t.Known(agent, state, message); known {
+	if moves, known := t.Known(state, message); known {
 		return !slices.ContainsFunc(moves, func(tr Transition) bool { return !tr.IsIdle(state) })
 	}
 	for _, k := range t.messageKinds {
@@ -222,6 +223,7 @@ func (t *Table) learn(e call.Envelope) (uint32, error) {
 	m := Message{Envelope: e, Label: label, Rank: len(to.Messages)}
 	if t.Model.Network.Ordered() {
 		m.Queue = t.queueBetween(ends{e.From, e.To})
+		t.QueueOf = append(t.QueueOf, int32(m.Queue))
 	}
 	t.messages[e] = n
 	t.bytes += len(e.Body)

@@ -26,7 +26,7 @@ func Absorbs(t *Table, agent int, state, message uint32) bool {
 	if s.Halted || s.Crashed {
 		return true
 	}
-	if moves, known := t.Known(agent, state, message); known {
+	if moves, known := t.Known(state, message); known {
 		return slices.ContainsFunc(moves, func(tr Transition) bool { return tr.Kind == model.Deliver }) &&
 			!slices.ContainsFunc(moves, func(tr Transition) bool { return !tr.IsIdle(state) || tr.Fate >= model.Breaks })
 	}

@@ -12,10 +12,10 @@ type Observer struct {
 
 	table   *Table
 	numbers map[string]uint32
-	values  []any  // decoded, for properties; nil until it is read
-	seen    []seen // the observed transitions, by Number
-	next    pairs  // by state and transition
-	sees    []bool // by agent: whether it is observed
+	values  []any         // decoded, for properties; nil until it is read
+	seen    []seen        // the observed transitions, by Number
+	next    pairs[uint32] // by state and transition
+	sees    []bool        // by agent: whether it is observed
 
 	noticesDelivery bool
 }

@@ -19,6 +19,7 @@ type Table struct {
 	Agents    []Agent
 	Messages  []Message
 	Receivers []int32        // by message, the index of its receiver, which is read far more often than the rest
+	QueueOf   []int32        // by message, on ordered networks: its Queue, likewise
 	Budgets   []model.Budget // the limited budgets
 	Fixed     int            // the number of Budgets and of the slots of Env
 	Observer  *Observer      // or nil
@@ -51,7 +52,8 @@ type Table struct {
 	messageKinds []model.MoveKind // the kinds of moves with a message, in order
 	messages     map[call.Envelope]uint32
 	queues       map[ends]int
-	pushed       pairs // by content of a queue and message
+	pushed       pairs[uint32]       // by content of a queue and message
+	received     pairs[[]Transition] // by state of the receiver and message; see Known
 }
 
 // Agent contains what is known about an agent.
@@ -167,24 +169,10 @@ func NewTable(sys *model.System, caller *call.Caller) *Table {
 	return t
 }
 
-// Known returns the moves with a message for an agent in a state, if they are known.
-func (t *Table) Known(agent int, state, message uint32) ([]Transition, bool) {
-	s := t.Agents[agent].States[state].inbox
-	if s == nil {
-		return nil, false
-	}
-	// A binary search without branches, because it is called for each message when moves are
-	// listed.
-	i, n := 0, len(s.known)
-	for n > 1 {
-		half := n / 2
-		i += half &^ int((int64(message)-int64(s.known[i+half]))>>63)
-		n -= half
-	}
-	if s.known[i] != message {
-		return nil, false
-	}
-	return s.received[i], true
+// Known returns the moves with a message for its receiver in a state, if they are known. It is called for each message when
+// moves are listed. So it has an index of its own, which takes one cache miss, where the state's inbox would take four.
+func (t *Table) Known(state, message uint32) ([]Transition, bool) {
+	return t.received.get(state, message)
 }
 
 // Received calls f for each message whose moves are known, in ascending order.

@@ -31,7 +31,7 @@ func (t *Table) Work() int { return t.Results + len(t.Messages) + t.bytes/256 }
 
 // Need estimates the bytes that the next portion of work needs to move full slices.
 func (t *Table) Need() int64 {
-	need := growth(t.Messages) + growth(t.Queues)
+	need := growth(t.Messages) + growth(t.Queues) + t.received.need()
 	for a := range t.Agents {
 		need += growth(t.Agents[a].States)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
 )
@@ -65,9 +66,8 @@ func (x *Expander[K]) findDead(k *K) {
 		x.dead = r.deadIn(k)
 		return
 	}
-	l.dead, l.to = 0, append(l.to[:0], make([]uint64, len(r.agents))...)
+	l.dead = 0
 	for i, m := range l.net {
-		l.to[r.sys.Receivers[m]] |= 1 << i
 		if x.isDead(k, m) {
 			l.dead |= 1 << i
 		}
@@ -76,9 +76,13 @@ func (x *Expander[K]) findDead(k *K) {
 
 // isDead reports whether a message is dead in a state.
 func (x *Expander[K]) isDead(k *K, m uint32) bool {
-	e := &x.r.sys.Messages[m]
-	a := int(e.To - 1)
-	return x.r.dead.Dead(a, stateset.Get(k, x.r.agents[a].Field)).Has(e.Rank)
+	r := x.r
+	a := int(r.sys.Receivers[m])
+	state := stateset.Get(k, r.agents[a].Field)
+	if r.dead.Scope == reduce.ToCrashed && !r.sys.Agents[a].States[state].Crashed { // unlike the dead messages, this is in the cache
+		return false
+	}
+	return r.dead.Dead(a, state).Has(r.sys.Messages[m].Rank)
 }
 
 // sendsDead reports whether a move of the current state puts a dead message on the network.
@@ -87,15 +91,6 @@ func (x *Expander[K]) sendsDead(k *K, tr *local.Transition) bool {
 	return slices.ContainsFunc(tr.Sent, func(m uint32) bool {
 		return x.isDead(k, m) && !(env != nil && env.Loses && x.isSevered(m))
 	})
-}
-
-// emptyQueuesTo removes all messages to an agent from an ordered network.
-func emptyQueuesTo[K stateset.Words](r *Relation[K], k *K, a int) {
-	for i, f := range r.Codec.Extra[r.sys.QueuesAt():] {
-		if r.sys.Queues[i].To == model.ID(a+1) {
-			stateset.Put(k, f, 0)
-		}
-	}
 }
 
 // isSilent reports whether a reduced search can skip a move unless it changes the observer, because

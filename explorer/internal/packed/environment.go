@@ -17,99 +17,69 @@ type surroundings struct {
 	global      []local.Move
 	sent        []uint32
 	effect      local.Effect // of the current move, without the messages that a cut loses
-	transition  local.Transition
 	state       global.State
 }
 
 // listInEnvironment is listMoves for a system with an environment. The deliveries come first, because they
 // decide whether timers can expire.
-func (x *Expander[K]) listInEnvironment(k *K, f func(*Made[K])) (ok bool) {
-	r, s := x.r, &x.around
+func (x *Expander[K]) listInEnvironment(k *K) (ok bool) {
+	r, l, s := x.r, &x.list, &x.around
 	s.slots = s.slots[:0]
 	for _, field := range slotFields(r) {
 		s.slots = append(s.slots, stateset.Get(k, field))
 	}
-	busy, ok := x.listUnsevered(k, f)
-	if !ok {
+	if !x.listReceived(k) {
 		return false
-	}
-	exhausted := local.Needs(0)
-	for budget := range r.sys.Budgets {
-		if !r.affords(k, 1<<budget) {
-			exhausted |= 1 << budget
-		}
 	}
 	for a := range r.agents {
 		known := &r.sys.Agents[a].States[stateset.Get(k, r.agents[a].Field)]
-		unmet := r.sys.Env.Unmet(exhausted, s.slots, a, busy)
+		unmet := r.sys.Env.Unmet(local.Needs(l.exhausted), s.slots, a, l.busy)
 		if !known.OwnKnown || known.Omitted&^unmet != 0 {
 			return false
 		}
 		for i := range known.Own {
-			if known.Own[i].Needs&unmet == 0 && !x.makeListed(k, a, -1, -1, &known.Own[i], f) {
+			if known.Own[i].Needs&unmet == 0 && !x.makeListed(k, a, -1, -1, &known.Own[i]) {
 				return false
 			}
 		}
 	}
-	s.global = r.sys.Env.AppendMoves(s.global[:0], s.slots, busy)
-	for _, m := range s.global {
-		if !r.affords(k, m.Spends) {
-			continue
-		}
-		tr := new(m.Transition) // f can keep it
-		tr.Next = stateset.Get(k, r.agents[m.Agent].Field)
-		if !x.makeListed(k, m.Agent, -1, -1, tr, f) {
+	s.global = r.sys.Env.AppendMoves(s.global[:0], s.slots, l.busy)
+	for i := range s.global {
+		m := &s.global[i]
+		m.Next = stateset.Get(k, r.agents[m.Agent].Field)
+		if m.Spends&l.exhausted == 0 && !x.makeListed(k, m.Agent, -1, -1, &m.Transition) {
 			return false
 		}
 	}
 	return true
 }
 
-// listUnsevered makes the moves with the messages whose links are up. busy reports whether a delivery leads to
-// another state.
-func (x *Expander[K]) listUnsevered(k *K, f func(*Made[K])) (busy, ok bool) {
-	r, l := x.r, &x.list
-	noting := func(m *Made[K]) {
-		busy = busy || m.Arrives() && m.Leaves
-		f(m)
-	}
-	l.net = r.deliverable(k, l.net[:0])
-	if r.dead != nil {
-		x.findDead(k)
-	}
-	for i, m := range l.net {
-		if i > 0 && l.net[i-1] == m || x.isSevered(m) {
-			continue
-		}
-		a := int(r.sys.Receivers[m])
-		moves, known := r.sys.Known(a, stateset.Get(k, r.agents[a].Field), m)
-		if !known || !x.makeNamed(k, a, int(m), i, -1, moves, noting) {
-			return false, false
-		}
-	}
-	return busy, true
-}
-
 // deliverInEnvironment is deliver for a system with an environment. It also changes the slots.
 func (x *Expander[K]) deliverInEnvironment(k *K, made *Made[K], at int) (ok bool) {
-	r, s, tr := x.r, &x.around, made.Transition
-	if r.sys.Env.Loses && slices.ContainsFunc(tr.Sent, x.isSevered) {
-		s.sent = slices.DeleteFunc(append(s.sent[:0], tr.Sent...), x.isSevered)
-		s.effect, s.transition = *tr.Effect, *tr
-		s.effect.Sent, s.transition.Effect = s.sent, &s.effect
-		made.Transition = &s.transition
+	r, s, effect := x.r, &x.around, made.Effect
+	if len(s.slots) == 0 {
+		return x.deliver(k, made, at)
+	}
+	if r.sys.Env.Loses && slices.ContainsFunc(effect.Sent, x.isSevered) {
+		s.sent = slices.DeleteFunc(append(s.sent[:0], effect.Sent...), x.isSevered)
+		s.effect = *effect
+		s.effect.Sent = s.sent
+		made.Effect = &s.effect
 	}
 	ok = x.deliver(k, made, at)
-	made.Transition = tr
+	made.Effect = effect
 	if !ok {
 		return false
 	}
+	if !effect.Kind.Global() && effect.Timing == (model.Timing{}) {
+		return true
+	}
 	s.next = append(s.next[:0], s.slots...)
-	r.sys.Env.Apply(s.next, made.Agent, tr.Effect)
+	r.sys.Env.Apply(s.next, made.Agent, effect)
 	for i, field := range slotFields(r) {
 		stateset.Put(&made.Next, field, s.next[i])
 	}
-	if tr.Kind == model.Partition && r.sys.Env.Loses {
+	if effect.Kind == model.Partition && r.sys.Env.Loses {
 		r.Codec.Unpack(&made.Next, &s.state)
 		global.EnvironmentOf(r.sys).LoseSevered(&s.state)
 		made.Next, ok = r.Codec.Pack(s.state)
@@ -119,6 +89,9 @@ func (x *Expander[K]) deliverInEnvironment(k *K, made *Made[K], at int) (ok bool
 
 // isSevered reports whether the link of a message is cut in the current state.
 func (x *Expander[K]) isSevered(m uint32) bool {
+	if len(x.around.slots) == 0 || x.around.slots[0] == 0 { // the active cuts come first
+		return false
+	}
 	e := &x.r.sys.Messages[m]
 	return x.r.sys.Env.Severs(x.around.slots, e.From, e.To)
 }

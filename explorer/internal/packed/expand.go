@@ -15,6 +15,9 @@ type Expander[K stateset.Words] struct {
 	// Sleep sets must be empty then.
 	Step func(k, next *K)
 
+	// Sleepless says that nobody reads the sleep sets of successors, so they need not be computed.
+	Sleepless bool
+
 	// Ends requests IsEnd, which reports whether the last expanded state is an end: no move other
 	// than a fault leads to another state.
 	Ends, IsEnd bool
@@ -30,13 +33,21 @@ type Expander[K stateset.Words] struct {
 	made Made[K] // the current move of Moves
 
 	around surroundings
+	warmer warmer
 
 	_ [128]byte // prevents false sharing with the next expander
 }
 
 // NewExpander returns an expander that adds successors to an outbox.
 func (r *Relation[K]) NewExpander(out *stateset.Outbox[K]) *Expander[K] {
-	return &Expander[K]{Out: out, r: r}
+	x := &Expander[K]{Out: out, r: r}
+	const padding = 16 // prevents false sharing with the next expander
+	x.list.to = make([]uint64, len(r.agents), len(r.agents)+padding)
+	x.list.wakes = x.list.to
+	if r.sys.Observer != nil {
+		x.list.wakes = make([]uint64, len(r.agents), len(r.agents)+padding)
+	}
+	return x
 }
 
 // Expand emits the successors of a state, except those of sleeping moves, and returns the number of

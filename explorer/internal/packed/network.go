@@ -24,9 +24,9 @@ func (x *Expander[K]) deliver(k *K, made *Made[K], at int) (ok bool) {
 		if r.dead != nil && int(made.Transition.Next) >= len(agent.dead) {
 			return false // it was found after the last Update
 		}
-		ok = r.deliverDense(&made.Next, agent, uint32(made.Message), made.Transition)
+		ok = r.deliverDense(&made.Next, agent, uint32(made.Message), &made.Transition)
 		if ok && r.dead != nil {
-			x.removeDead(&made.Next, agent, made.Transition)
+			x.removeDead(&made.Next, agent, &made.Transition)
 		}
 		return ok
 	}
@@ -54,7 +54,7 @@ func (r *Relation[K]) deliverDense(next *K, agent *agent[K], message uint32, tr 
 // deliverSparse is deliver for sparse layouts. In a reduced search, it also removes the messages that
 // are dead before or after the move, as the masks do.
 func (x *Expander[K]) deliverSparse(k *K, made *Made[K], at int) (ok bool) {
-	r, l, next, tr := x.r, &x.list, &made.Next, made.Transition
+	r, l, next, tr := x.r, &x.list, &made.Next, &made.Transition
 	gone := l.dead // bit i belongs to l.net[i]
 	if tr.Fate.Takes() {
 		gone |= 1 << at
@@ -92,40 +92,63 @@ func (x *Expander[K]) deliverSparse(k *K, made *Made[K], at int) (ok bool) {
 	return ok
 }
 
+// findQueues sets the fields of the queues. The layout has none for those that are found later.
+func (r *Relation[K]) findQueues() {
+	r.queues = r.Codec.Extra[min(r.sys.QueuesAt(), len(r.Codec.Extra)):]
+	for i, f := range r.queues {
+		q := &r.sys.Queues[i]
+		r.agents[q.From-1].queuesFrom[f.Word] |= f.Mask()
+		r.agents[q.To-1].queuesTo[f.Word] |= f.Mask()
+	}
+}
+
 // deliverQueued is deliver for ordered networks. It returns false if the new content of a queue is
 // unknown.
 func (x *Expander[K]) deliverQueued(made *Made[K]) (ok bool) {
-	r, next, a, message, tr := x.r, &made.Next, made.Agent, made.Message, made.Transition
-	if tr.Fate.Takes() {
-		q := r.sys.Messages[message].Queue
-		f := r.Codec.Extra[r.sys.QueuesAt()+q]
+	r, next := x.r, &made.Next
+	if made.Fate.Takes() {
+		q := r.sys.QueueOf[made.Message]
+		f := r.queues[q]
 		stateset.Put(next, f, r.sys.Queues[q].Contents[stateset.Get(next, f)].Rest)
 	}
-	if tr.Fate >= model.Breaks {
+	if made.Fate >= model.Breaks {
 		var awake K
 		made.sleep = awake // the move does not commute with those of others
-		for i, f := range r.Codec.Extra[r.sys.QueuesAt():] {
-			if q := &r.sys.Queues[i]; r.sys.Loses(a, message, tr, q.From, q.To) {
-				stateset.Put(next, f, 0)
-			}
-		}
+		r.loseQueued(made)
 	}
-	if r.dead != nil && tr.Kind == model.Crash && r.dead.IsGone(a, tr.Next) {
-		emptyQueuesTo(r, next, a)
+	if r.dead != nil && made.Kind == model.Crash && r.dead.IsGone(made.Agent, made.Transition.Next) {
+		*next = stateset.AndNot(next, &r.agents[made.Agent].queuesTo)
 	}
-	for _, m := range tr.Sent {
+	for _, m := range made.Sent {
 		if r.dead != nil && x.isDead(next, m) {
 			continue
 		}
-		i := r.sys.QueuesAt() + r.sys.Messages[m].Queue
-		if i >= len(r.Codec.Extra) {
+		q := int(r.sys.QueueOf[m])
+		if q >= len(r.queues) {
 			return false
 		}
-		content, known := r.sys.Pushed(stateset.Get(next, r.Codec.Extra[i]), m)
-		if !known || uint64(content) > r.Codec.Extra[i].Max {
+		f := r.queues[q]
+		content, known := r.sys.Pushed(stateset.Get(next, f), m)
+		if !known || uint64(content) > f.Max {
 			return false
 		}
-		stateset.Put(next, r.Codec.Extra[i], content)
+		stateset.Put(next, f, content)
 	}
 	return true
+}
+
+// loseQueued empties the queues for which model.Fate.Loses is true.
+func (r *Relation[K]) loseQueued(made *Made[K]) {
+	own := &r.agents[made.Agent]
+	peer := own
+	if made.Fate == model.Breaks {
+		peer = &r.agents[r.sys.Messages[made.Message].From-1]
+	}
+	for i := 0; i < len(made.Next); i++ {
+		lost := own.queuesTo[i]&peer.queuesFrom[i] | own.queuesFrom[i]&peer.queuesTo[i]
+		if made.Fate == model.BreaksAll {
+			lost = own.queuesTo[i] | own.queuesFrom[i]
+		}
+		made.Next[i] &^= lost
+	}
 }

@@ -24,7 +24,8 @@ type Relation[K stateset.Words] struct {
 	Codec       *stateset.Codec[K]
 	sys         global.System
 	agents      []agent[K]
-	owners      []*agent[K] // by bit: the agent of a field, or the receiver of a message
+	owners      []*agent[K]      // by bit: the agent of a field, or the receiver of a message
+	queues      []stateset.Field // of an ordered network
 	bag         bool
 	fifo        bool
 	plain       bool         // each message in flight has exactly one move, and no move needs a budget
@@ -47,14 +48,18 @@ type localState struct {
 // agent contains the position of an agent's state in a key, and its moves.
 type agent[K stateset.Words] struct {
 	stateset.Field
-	rows      []row[K] // by state; empty if byList is set
-	dead      []K      // by state: its dead messages, with their counters; empty unless they are removed from a dense layout
-	fieldMask K        // the bits of the field
-	inbox     K        // the bits of the messages to this agent
-	toSelf    K        // the messages of the agent to itself, with their counters
-	moveBits  K        // the identifiers of its moves in sleep sets: the bits of inbox, and of the field for own moves
-	wakes     K        // the identifiers of the moves that do not commute with its own
-	earlier   K        // the identifiers of the moves of the agents before it
+	rows       []row[K] // by state; empty if byList is set
+	dead       []K      // by state: its dead messages, with their counters; empty unless they are removed from a dense layout
+	fieldMask  K        // the bits of the field
+	inbox      K        // the bits of the messages to this agent
+	toSelf     K        // the messages of the agent to itself, with their counters
+	moveBits   K        // the identifiers of its moves in sleep sets: the bits of inbox, and of the field for own moves
+	wakes      K        // the identifiers of the moves that do not commute with its own
+	queuesTo   K        // the fields of the queues to this agent
+	queuesFrom K        // and from it
+	earlier    K        // the identifiers of the moves of the agents before it
+
+	canCrash, canRefuse bool
 }
 
 // NewRelation returns the relation for a layout. If dead is not nil, successors do not contain dead
@@ -79,10 +84,13 @@ func NewRelation[K stateset.Words](sys global.System, l *stateset.Layout, dead *
 		agent.Field = l.Agents[a]
 		agent.fieldMask[agent.Word] = agent.Mask()
 		agent.moveBits = agent.fieldMask
+		agent.canCrash = m.Snapshot != nil || slices.Contains(m.Crash, model.ID(a+1))
+		agent.canRefuse = m.Agents[a].CanRefuse()
 		for i := range agent.Width() {
 			r.owners[agent.Bit(i)] = agent
 		}
 	}
+	r.findQueues()
 	r.nameMoves()
 	r.learnMessages(0)
 	r.Update()
@@ -96,6 +104,9 @@ func hasIrregularDeliveries(n model.Node) bool {
 
 // ByList reports whether moves are made one by one, which is slower.
 func (r *Relation[K]) ByList() bool { return r.byList }
+
+// QueuesAt returns the index of the first queue in the extra components.
+func (r *Relation[K]) QueuesAt() int { return r.sys.QueuesAt() }
 
 // MovesSleep reports whether moves of different agents commute, so that sleep sets are sound. On a
 // set that loses messages, they do not: after a message is sent again and then lost, it is not in
@@ -212,6 +223,16 @@ func (r *Relation[K]) affords(k *K, spends uint16) bool {
 		}
 	}
 	return true
+}
+
+// exhausted returns the budgets of which nothing is left.
+func (r *Relation[K]) exhausted(k *K) (budgets uint16) {
+	for b := range r.sys.Budgets {
+		if stateset.Get(k, r.Codec.Extra[b]) == 0 {
+			budgets |= 1 << b
+		}
+	}
+	return budgets
 }
 
 // spend reduces the budgets that a move needs. ok is false if one is exhausted.

@@ -48,7 +48,7 @@ func (r *Relation[K]) nameMoves() {
 	}
 	var k K
 	if r.named = r.Codec.MostInFlight(); r.fifo {
-		r.named = max(0, min(len(r.Codec.Extra)-r.sys.QueuesAt(), 64*len(k)))
+		r.named = min(len(r.queues), 64*len(k))
 	}
 	r.ownMoveBits = (64*len(k) - r.named) / len(r.agents)
 	for a := range r.agents {
@@ -58,13 +58,16 @@ func (r *Relation[K]) nameMoves() {
 			stateset.SetBit(&r.agents[a].moveBits, r.nameOfOwn(a, i))
 		}
 	}
+	for q := 0; r.fifo && q < r.named; q++ {
+		stateset.SetBit(&r.agents[r.sys.Queues[q].To-1].moveBits, q)
+	}
 }
 
 // nameOf returns the bit that identifies a message, given by its index in the list of those in
 // flight; -1 for none.
 func (r *Relation[K]) nameOf(i int, m uint32) int {
 	if r.fifo {
-		i = r.sys.Messages[m].Queue
+		i = int(r.sys.QueueOf[m])
 	}
 	if i >= r.named {
 		return -1
@@ -80,30 +83,35 @@ func (r *Relation[K]) nameOfOwn(a, i int) int {
 	return r.named + a*r.ownMoveBits + i
 }
 
-// prepareSleep sets l.wakes for the messages in l.net.
-func (x *Expander[K]) prepareSleep() {
+// sortByReceiver sets x.list.to and x.list.wakes for the messages of a sparse layout.
+func (x *Expander[K]) sortByReceiver() {
 	r, l := x.r, &x.list
-	l.wakes = l.wakes[:0]
-	for a := range r.agents {
-		l.wakes = append(l.wakes, r.agents[a].wakes)
-	}
-	var seen K // the observed moves
+	clear(l.to)
 	for i, m := range l.net {
-		name := r.nameOf(i, m)
-		if name < 0 {
-			continue
-		}
-		a := int(r.sys.Receivers[m])
-		if stateset.SetBit(&l.wakes[a], name); r.sys.Observer.Sees(a) {
-			stateset.SetBit(&seen, name)
-		}
+		l.to[r.sys.Receivers[m]] |= 1 << (i & 63)
 	}
 	if r.sys.Observer == nil {
-		return
+		return // l.wakes is l.to
 	}
-	for a := range l.wakes {
+	var seen uint64 // the observed moves
+	for a, messages := range l.to {
 		if r.sys.Observer.Sees(a) {
-			l.wakes[a] = stateset.Or(&l.wakes[a], &seen)
+			seen |= messages
 		}
 	}
+	for a, messages := range l.to {
+		l.wakes[a] = messages
+		if r.sys.Observer.Sees(a) {
+			l.wakes[a] = seen
+		}
+	}
+}
+
+// setSleep sets the sleep set of the state after a listed move.
+func (x *Expander[K]) setSleep(made *Made[K]) {
+	l, wakes := &x.list, &x.r.agents[made.Agent].wakes
+	for i := 0; i < len(made.sleep); i++ {
+		made.sleep[i] = l.asleep[i] &^ (*wakes)[i]
+	}
+	made.sleep[0] &^= l.wakes[made.Agent]
 }

@@ -15,7 +15,7 @@ type pathSearch struct {
 	*search.Search
 	search.Sizes
 	*store.Store
-	list     store.Lister
+	list     func(k store.Key, moves *store.Moves) (known bool)
 	learning *global.State // the state for which the search calls user code
 
 	path  *path
@@ -70,7 +70,7 @@ func (s *pathSearch) newStore() error {
 		return err
 	}
 	s.Store = store.New(s.Sys, s.Checker, l, nil)
-	s.list = s.NewLister()
+	s.list = s.NewLister().List
 	return nil
 }
 
@@ -126,7 +126,7 @@ func (s *pathSearch) record(i int, a property.Answer, k, next store.Key) {
 func (s *pathSearch) unpackPath() global.Path {
 	path := global.Path{Start: s.State(s.path.start)}
 	for _, m := range s.path.List[:s.depth] {
-		path.Moves = append(path.Moves, global.Move{Agent: m.Agent, Message: m.Message, Transition: *m.Transition})
+		path.Moves = append(path.Moves, global.Move{Agent: m.Agent, Message: m.Message, Transition: m.Transition})
 	}
 	return path
 }

@@ -116,6 +116,9 @@ func (c *Checker) NetworkReaders() []*bool {
 	return readers
 }
 
+// UsesSymmetry reports whether evaluations include the images of a state.
+func (c *Checker) UsesSymmetry() bool { return c.orbits != nil }
+
 // HasAssumptions reports whether the system has assumptions.
 func (c *Checker) HasAssumptions() bool { return len(c.sys.Model.Assumptions) > 0 }
 

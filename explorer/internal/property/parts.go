@@ -93,6 +93,9 @@ func (s *Site) Recall(l Locals) Doubts {
 	return Doubts(s.doubts.Get(&l))
 }
 
+// Warm makes Recall faster for at most 64 Locals.
+func (s *Site) Warm(all []Locals) { s.doubts.Warm(all) }
+
 // RecallAll adds the stored results for at most 64 Locals to their doubts.
 func (s *Site) RecallAll(all []Locals, doubts []Doubts) {
 	var stored [64]uint8

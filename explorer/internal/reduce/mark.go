@@ -71,7 +71,7 @@ func (d *Dead) reacts(p place, rank int) bool {
 	if d.Keep != nil && d.keep()(p.agent, p.state, m) {
 		return true
 	}
-	if _, known := d.table.Known(p.agent, p.state, m); !known {
+	if _, known := d.table.Known(p.state, m); !known {
 		if d.calls >= leastCalls+d.table.HandlerCalls {
 			return true // possibly not, but finding out would take too long
 		}

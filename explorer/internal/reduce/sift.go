@@ -21,7 +21,7 @@ const Patience = 6
 // when the table had fewer than so many results.
 func (d *Dead) sift(before int) {
 	for _, m := range d.received {
-		moves, _ := d.table.Known(m.agent, m.state, d.number(m))
+		moves, _ := d.table.Known(m.state, d.number(m))
 		if slices.ContainsFunc(moves, func(tr local.Transition) bool { return !tr.IsIdle(m.state) }) {
 			var one Set
 			one.add(m.rank)

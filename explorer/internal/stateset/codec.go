@@ -66,18 +66,32 @@ func (c *Codec[K]) MessageMask(m uint32) (mask K) {
 
 // Unpack unpacks a state, and reuses the slices of scratch.
 func (c *Codec[K]) Unpack(k *K, scratch *State) {
-	scratch.Agents, scratch.Net, scratch.Extra = scratch.Agents[:0], scratch.Net[:0], scratch.Extra[:0]
-	for _, f := range c.Agents {
-		scratch.Agents = append(scratch.Agents, Get(k, f))
+	c.UnpackFields(k, scratch)
+	c.UnpackNet(k, scratch)
+}
+
+// UnpackFields is Unpack for all but State.Net.
+func (c *Codec[K]) UnpackFields(k *K, scratch *State) {
+	scratch.Agents = getAll(k, c.Agents, scratch.Agents[:0])
+	scratch.Extra = getAll(k, c.Extra, scratch.Extra[:0])
+}
+
+func getAll[K Words](k *K, fields []Field, numbers []uint32) []uint32 {
+	for _, f := range fields {
+		numbers = append(numbers, Get(k, f))
 	}
-	for _, f := range c.Extra {
-		scratch.Extra = append(scratch.Extra, Get(k, f))
-	}
+	return numbers
+}
+
+// UnpackNet is Unpack for State.Net.
+func (c *Codec[K]) UnpackNet(k *K, scratch *State) {
+	scratch.Net = scratch.Net[:0]
 	if c.Sparse() {
 		var list [64]uint32 // a sparse layout has no room for more
 		scratch.Net = scratch.Net.AppendList(c.InFlight(k, list[:0]))
 		return
 	}
+	net := scratch.Net
 	for i := 0; i < len(*k); i++ {
 		for b := (*k)[i] & c.MessageBits[i]; b != 0; b &= b - 1 {
 			m := c.messageAt[i<<6|bits.TrailingZeros64(b)]
@@ -85,9 +99,10 @@ func (c *Codec[K]) Unpack(k *K, scratch *State) {
 			if c.Counted[i]&b&-b != 0 {
 				copies += Copies(Get(k, c.copies[m]))
 			}
-			scratch.Net = append(scratch.Net, copies)
+			net = append(net, copies)
 		}
 	}
+	scratch.Net = net
 }
 
 // Pack packs a state. ok is false if the layout is too small.

@@ -20,6 +20,15 @@ func WordsOf[K Words](key Key) (k *K) {
 	return (*K)(unsafe.Pointer(&key[0]))
 }
 
+// SliceOf returns the keys of a list, which share its memory.
+func SliceOf[K Words](keys Keys) []K {
+	if len(keys.Words) == 0 {
+		return nil
+	}
+	k := WordsOf[K](keys.Words)
+	return unsafe.Slice(k, len(keys.Words)/len(*k))
+}
+
 // Get returns the number in a field.
 func (k Key) Get(f Field) uint32 { return uint32(k[f.Word] >> (f.Shift & 63) & f.Max) }
 
@@ -37,6 +46,9 @@ func (l *Keys) Len() int { return len(l.Words) / l.Width }
 
 // At returns a key, which shares its memory with the list.
 func (l *Keys) At(i int) Key { return l.Words[i*l.Width : (i+1)*l.Width] }
+
+// Slice returns the keys with indexes in [from, to), which share their memory with the list.
+func (l *Keys) Slice(from, to int) Keys { return Keys{l.Width, l.Words[from*l.Width : to*l.Width]} }
 
 // Append appends copies of keys, or of a part of one.
 func (l *Keys) Append(words []uint64) { l.Words = append(l.Words, words...) }

@@ -1,42 +1,69 @@
 package stateset
 
+import (
+	"runtime"
+	"slices"
+)
+
 // Memo stores small results for states. It compares only those bits of a key that were read to
 // compute any of the results, so a result also applies to all other keys with the same values of
 // these bits. A result of 0 means that there is none.
 type Memo[K Words] struct {
-	mask    K
-	entries []entry[K] // open addressing, linear probing
-	used    int
-}
+	mask K
 
-type entry[K Words] struct {
-	key    K
-	answer uint8
+	// Most properties read only the agents, which come first in a key. So an entry has only the words up to the last that
+	// was read, and then one for the result.
+	words   int
+	entries []uint64 // open addressing, linear probing
+	slots   int
+	used    int
 }
 
 // NewMemo returns an empty memo.
 func NewMemo[K Words]() Memo[K] {
-	return Memo[K]{entries: make([]entry[K], 64)}
+	const slots = 64
+	return Memo[K]{words: 1, entries: make([]uint64, 2*slots), slots: slots}
+}
+
+// width returns m.words, but the compiler knows it for keys of one word.
+func (m *Memo[K]) width() int {
+	if len(m.mask) == 1 {
+		return 1
+	}
+	return m.words
 }
 
 // Get returns the result for a key, or 0.
-func (m *Memo[K]) Get(k *K) uint8 {
-	key := m.masked(k)
-	return m.entries[m.slot(&key)].answer
+func (m *Memo[K]) Get(k *K) uint8 { return uint8(m.entries[m.find(k)+m.width()]) }
+
+// cachedWords is the size of a table that stays in the cache.
+const cachedWords = 1 << 13
+
+// Warm reads the entries for at most 64 keys. Its last loop is so short
+// that the processor waits for many cache misses at once.
+func (m *Memo[K]) Warm(keys []K) {
+	if len(m.entries) <= cachedWords {
+		return
+	}
+	var homes [64]int
+	for i := range keys {
+		homes[i] = m.home(&keys[i]) * (m.width() + 1)
+	}
+	var sum uint64
+	for _, at := range homes[:len(keys)] {
+		sum += m.entries[at]
+	}
+	runtime.KeepAlive(sum)
 }
 
-// GetAll is Get for several keys. Its first loop has no branches, so the processor waits for several
-// cache misses at once.
+// GetAll is Get for at most 64 keys. Its first loop has no branches that depend on the entries.
 func (m *Memo[K]) GetAll(keys []K, answers []uint8) {
-	last := uint64(len(m.entries) - 1)
+	m.Warm(keys)
+	width := m.width()
 	for i := range keys {
-		key := m.masked(&keys[i])
-		e := &m.entries[Hash(&key)&last]
-		answer := e.answer
-		if differences(&e.key, &key) != 0 {
-			answer = 0
-		}
-		answers[i] = answer
+		at := m.home(&keys[i]) * (width + 1)
+		d := m.differences(at, &keys[i])
+		answers[i] = uint8(m.entries[at+width] & ((d|-d)>>63 - 1))
 	}
 	for i := range keys {
 		if answers[i] == 0 {
@@ -48,54 +75,141 @@ func (m *Memo[K]) GetAll(keys []K, answers []uint8) {
 // Put stores the result for a key. read contains the bits that were read.
 func (m *Memo[K]) Put(k, read *K, answer uint8) {
 	m.Read(read)
-	// While the table fits into the cache, fewer collisions are worth the memory.
-	if n := len(m.entries); m.used*4 >= n*3 || m.used*3 >= n && n*len(*k) < 1<<16 {
-		m.grow()
-	}
-	key := m.masked(k)
-	e := &m.entries[m.slot(&key)]
-	if e.answer == 0 {
+	m.reserve(1)
+	at := m.find(k)
+	if m.entries[at+m.width()] == 0 {
 		m.used++
 	}
-	*e = entry[K]{key, answer}
+	m.set(at, k, answer)
 }
 
 // Read adds bits to those that are compared. Earlier results remain correct, because they do not
 // depend on these bits, but then apply only to keys in which these bits are 0.
-func (m *Memo[K]) Read(bits *K) { m.mask = Or(&m.mask, bits) }
-
-func (m *Memo[K]) masked(k *K) K {
-	key := *k
-	for i := 0; i < len(key); i++ {
-		key[i] &= m.mask[i]
-	}
-	return key
-}
-
-// slot returns the index of a masked key, or the free index for it.
-func (m *Memo[K]) slot(key *K) int {
-	mask := len(m.entries) - 1
-	slot := int(Hash(key)) & mask
-	for m.entries[slot].answer != 0 && m.entries[slot].key != *key {
-		slot = (slot + 1) & mask
-	}
-	return slot
-}
-
-func (m *Memo[K]) grow() {
-	old := m.entries
-	m.entries = make([]entry[K], 2*len(old))
-	for i := range old {
-		if old[i].answer != 0 {
-			m.entries[m.slot(&old[i].key)] = old[i]
+func (m *Memo[K]) Read(bits *K) {
+	words := m.words
+	for i := 0; i < len(m.mask); i++ {
+		m.mask[i] |= (*bits)[i]
+		if m.mask[i] != 0 {
+			words = max(words, i+1)
 		}
+	}
+	if words > m.words {
+		m.rebuild(words, m.slots)
+	}
+}
+
+// home returns the first slot at which a key can be.
+func (m *Memo[K]) home(k *K) int {
+	h := (*k)[0] & m.mask[0]
+	for i := 1; i < m.width(); i++ {
+		h = mix(h) ^ (*k)[i]&m.mask[i]
+	}
+	return int(mix(h)&hashMask) & (m.slots - 1)
+}
+
+// differences returns 0 if the entry at an index has a key.
+func (m *Memo[K]) differences(at int, k *K) uint64 {
+	d := m.entries[at] ^ (*k)[0]&m.mask[0]
+	for i := 1; i < m.width(); i++ {
+		d |= m.entries[at+i] ^ (*k)[i]&m.mask[i]
+	}
+	return d
+}
+
+// find returns the index of the entry for a key, which can be free.
+func (m *Memo[K]) find(k *K) (at int) {
+	width := m.width()
+	for slot := m.home(k); ; slot = (slot + 1) & (m.slots - 1) {
+		at = slot * (width + 1)
+		if m.entries[at+width] == 0 || m.differences(at, k) == 0 {
+			return at
+		}
+	}
+}
+
+func (m *Memo[K]) set(at int, k *K, answer uint8) {
+	for i := range m.width() {
+		m.entries[at+i] = (*k)[i] & m.mask[i]
+	}
+	m.entries[at+m.width()] = uint64(answer)
+}
+
+// reserve makes room for more results.
+func (m *Memo[K]) reserve(more int) {
+	used, slots := m.used+more, m.slots
+	// While the table fits into the cache, fewer collisions are worth the memory.
+	for used*4 > slots*3 || used*3 > slots && slots*m.words < 1<<16 {
+		slots *= 2
+	}
+	if slots > m.slots {
+		m.rebuild(m.words, slots)
+	}
+}
+
+func (m *Memo[K]) rebuild(words, slots int) {
+	old, width := m.entries, m.words
+	m.words, m.slots, m.entries = words, slots, make([]uint64, slots*(words+1))
+	var k K
+	for at := 0; at < len(old); at += width + 1 {
+		if old[at+width] == 0 {
+			continue
+		}
+		for i := range width {
+			k[i] = old[at+i]
+		}
+		m.set(m.find(&k), &k, uint8(old[at+width]))
 	}
 }
 
 // Need returns the number of additional bytes needed if the memo grows in proportion to the number
 // of states, from states by fresh, and by some more results.
 func (m *Memo[K]) Need(fresh, states int64) int64 {
-	var k K
 	used := int64(m.used) + int64(m.used)*fresh/max(1, states) + min(fresh, 1<<10)
-	return int64(8*len(k)+8) * tableNeed(len(m.entries), used)
+	return int64(8*m.words+8) * tableNeed(m.slots, used)
+}
+
+// Results is the content of a Memo, for keys of any size.
+type Results struct {
+	Len     int
+	Mask    Key
+	Entries Keys // each is the first words of a key, and then its result or 0
+}
+
+// Results returns the content, which shares the memory of the memo.
+func (m *Memo[K]) Results() Results {
+	return Results{m.used, KeyOf(&m.mask), Keys{Width: m.words + 1, Words: m.entries}}
+}
+
+// Inherit adds the results of a memo for a smaller layout. They must not depend on the network, whose queues
+// are the extra components from an index on.
+func (m *Memo[K]) Inherit(old Results, from, to *Layout, queuesAt int) {
+	var c Converter
+	var mask K
+	fields := slices.Concat(to.Agents, to.Extra)
+	for i, f := range slices.Concat(from.Agents, from.Extra[:queuesAt]) {
+		// A field without bits has only been 0, and so the mask cannot say whether it was read.
+		if old.Mask[f.Word]&f.Mask() != 0 || f.Max == 0 {
+			mask[fields[i].Word] |= fields[i].Mask()
+			c.add(f, fields[i])
+		}
+	}
+	m.Read(&mask)
+	m.reserve(old.Len)
+	var keys []K
+	var answers []uint8
+	for i := range old.Entries.Len() {
+		if entry := old.Entries.At(i); entry[len(entry)-1] != 0 {
+			var k K
+			keys, answers = append(keys, k), append(answers, uint8(entry[len(entry)-1]))
+			c.Convert(KeyOf(&keys[len(keys)-1]), entry)
+		}
+		if len(keys) < 64 && i+1 < old.Entries.Len() {
+			continue
+		}
+		m.Warm(keys)
+		for n := range keys {
+			m.Put(&keys[n], &mask, answers[n])
+		}
+		keys, answers = keys[:0], answers[:0]
+	}
 }

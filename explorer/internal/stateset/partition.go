@@ -3,6 +3,7 @@ package stateset
 import (
 	"math"
 	"math/bits"
+	"runtime"
 )
 
 // The top bits of a state's hash determine its partition. Only one goroutine at a time uses a
@@ -92,39 +93,85 @@ func (p *partition[K]) intersect(state uint32, sleep *K) {
 	}
 }
 
+// group is the number of keys whose cache misses overlap.
+const group = 32
+
 // insertAll inserts new states in order.
 //
-// Each lookup is a cache miss, and its result is unpredictable, so separate insertions would wait
-// for one miss after another. Therefore a group of lookups is done first, in loops without
-// branches, so that the processor waits for all misses at once. insert handles the states that are
-// not at their first position.
+// Each lookup is a cache miss in the table and, for a known state, another in the states. Its result is
+// unpredictable, so separate insertions would wait for one miss after another. Therefore a group of lookups is done first, in loops
+// without branches, so that the processor waits for all misses at once.
 func (p *partition[K]) insertAll(found []Successor[K]) {
-	const group = 16
 	var hashes [group]uint64
 	var numbers [group]uint32
-	for len(found) >= group && p.states > 0 {
+	var others [group]uint8
+	for len(found) > 0 {
+		some := found[:min(group, len(found))]
+		found = found[len(some):]
+		if p.states == 0 {
+			p.insert(&some[0], Hash(&some[0].Key))
+		}
 		mask, number := uint64(len(p.table)-1), numberMask(p.table)
-		for i := range hashes {
-			hashes[i] = Hash(&found[i].Key)
-			numbers[i] = p.table[hashes[i]&mask] & number
+		var sum uint64
+		for i := range some {
+			sum += some[i].Key[0]
 		}
-		var fresh [group]bool
-		for i, n := range numbers {
-			// If the entry is free, compare with any state: the key is not in the set, so it
-			// differs from all. The index is max(n, 1)-1, for which the compiler would branch.
-			fresh[i] = differences(p.at(n-uint32(-uint64(n)>>63)), &found[i].Key) != 0
+		for i := range some {
+			hashes[i] = Hash(&some[i].Key)
 		}
-		for i := range fresh {
-			if fresh[i] {
-				p.insert(&found[i], hashes[i])
-			} else if p.sleeps {
-				p.intersect(numbers[i]-1, &found[i].Sleep)
-			}
+		for i := range some {
+			numbers[i] = p.table[hashes[i]&mask]
 		}
-		found = found[group:]
+		for i := range some {
+			numbers[i] = candidate(p.table, hashes[i], numbers[i], number)
+		}
+		for _, n := range numbers[:len(some)] {
+			sum += (*p.at(n))[0]
+		}
+		runtime.KeepAlive(sum) // or the compiler would remove these reads
+		n := 0
+		for i := range some {
+			others[n%group] = uint8(i)
+			d := differences(p.at(numbers[i]), &some[i].Key)
+			n += int((d | -d) >> 63)
+		}
+		if p.sleeps {
+			p.intersectAll(some, numbers[:], others[:n])
+		}
+		for _, i := range others[:n] {
+			p.insert(&some[i], hashes[i])
+		}
 	}
-	for i := range found {
-		p.insert(&found[i], Hash(&found[i].Key))
+}
+
+// candidate returns the number of the state that has probably a hash, without a branch. It reads the first three slots, of which e is the
+// first. If none has the tag, it returns 0: that state is in the cache, and a comparison with it is as valid as any.
+func candidate(table []uint32, h uint64, e, number uint32) uint32 {
+	tag, mask := tagOf(h)&^number, uint64(len(table)-1)
+	// With the tag, an entry becomes its number minus 1. Free entries and other tags give more than all numbers.
+	least := min((e^tag)-1, (table[(h+1)&mask]^tag)-1, (table[(h+2)&mask]^tag)-1)
+	isNumber := uint32((int64(least) - int64(number)) >> 63)
+	return least & isNumber
+}
+
+// intersectAll calls intersect for the successors whose indexes are not among the others, which are ascending.
+func (p *partition[K]) intersectAll(some []Successor[K], numbers []uint32, others []uint8) {
+	var sets [group]*K
+	var indexes [group]uint8
+	shift, n := chunkShift(len(some[0].Key)), 0
+	for i := range some {
+		if len(others) > 0 && int(others[0]) == i {
+			others = others[1:]
+		} else if state := numbers[i]; state >= p.growing && p.sleep[state>>shift] != nil {
+			sets[n], indexes[n] = &p.sleep[state>>shift][state&(1<<shift-1)], uint8(i)
+			n++
+		}
+	}
+	for j, set := range sets[:n] { // here, the cache misses overlap
+		sleep := &some[indexes[j]].Sleep
+		for i := 0; i < len(*set); i++ {
+			(*set)[i] &= (*sleep)[i]
+		}
 	}
 }
 
@@ -162,8 +209,10 @@ func (p *partition[K]) find(k *K, h uint64) (n uint32, found bool) {
 		return 0, false
 	}
 	mask, number := uint64(len(p.table)-1), numberMask(p.table)
+	tag := tagOf(h) &^ number
 	for slot := h & mask; p.table[slot] != 0; slot = (slot + 1) & mask {
-		if n := p.table[slot]&number - 1; *p.at(n) == *k {
+		e := p.table[slot]
+		if n := e&number - 1; e&^number == tag && *p.at(n) == *k {
 			return n, true
 		}
 	}

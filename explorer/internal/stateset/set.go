@@ -1,7 +1,6 @@
 package stateset
 
 import (
-	"slices"
 	"sync"
 	"sync/atomic"
 )
@@ -42,21 +41,18 @@ func (s *Set[K]) Insert(from []*Outbox[K], goroutines int, visit func(worker int
 		fresh = append(fresh, Range{Part: uint32(p), start: s.parts[p].states})
 	}
 	s.fresh = fresh
-	var next atomic.Int32
-	Parallel(goroutines, func(worker int) {
-		for i := int(next.Add(1)) - 1; i < len(fresh); i = int(next.Add(1)) - 1 {
-			r, p := &fresh[i], &s.parts[fresh[i].Part]
-			for _, o := range from {
-				if s.isFilling {
-					o.buckets[r.Part].each(p.appendAll)
-				} else {
-					o.buckets[r.Part].each(p.insertAll)
-				}
+	Divide(len(fresh), goroutines, func(worker, i int) {
+		r, p := &fresh[i], &s.parts[fresh[i].Part]
+		for _, o := range from {
+			if s.isFilling {
+				o.buckets[r.Part].each(p.appendAll)
+			} else {
+				o.buckets[r.Part].each(p.insertAll)
 			}
-			r.end = p.states
-			if visit != nil && r.Len() > 0 {
-				visit(worker, *r)
-			}
+		}
+		r.end = p.states
+		if visit != nil && r.Len() > 0 {
+			visit(worker, *r)
 		}
 	})
 	for _, o := range from {
@@ -100,6 +96,16 @@ func Parallel(goroutines int, f func(i int)) {
 		wg.Go(func() { f(i) })
 	}
 	wg.Wait()
+}
+
+// Divide calls f for the numbers below n, in several goroutines, each of which takes the next number when it is free.
+func Divide(n, goroutines int, f func(worker, i int)) {
+	var next atomic.Int32
+	Parallel(goroutines, func(worker int) {
+		for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
+			f(worker, i)
+		}
+	})
 }
 
 // Share divides states into contiguous parts, one for each goroutine, and calls f for them in parallel.
@@ -160,6 +166,9 @@ func (s *Set[K]) KeepSleepSets(keep bool) {
 	}
 }
 
+// KeepsSleepSets returns the last argument of KeepSleepSets.
+func (s *Set[K]) KeepsSleepSets() bool { return s.parts[0].sleeps }
+
 // ReleaseSleepSets releases the sleep sets of the states in the ranges.
 func (s *Set[K]) ReleaseSleepSets(ranges []Range) {
 	var k K
@@ -199,39 +208,6 @@ func (s *Set[K]) Release() {
 	for i := range s.parts {
 		s.parts[i].table = nil
 	}
-}
-
-// Numbers assigns numbers from 0 to the states of a set. The set must not change afterwards.
-type Numbers[K Words] struct {
-	s     *Set[K]
-	first [Partitions + 1]uint32 // the number of the first state of each partition
-}
-
-// Number returns the numbers of the states.
-func (s *Set[K]) Number() *Numbers[K] {
-	n := &Numbers[K]{s: s}
-	for p := range s.parts {
-		n.first[p+1] = n.first[p] + s.parts[p].states
-	}
-	return n
-}
-
-// Len returns the number of states.
-func (n *Numbers[K]) Len() int { return int(n.first[Partitions]) }
-
-// Find returns the number of a state, if it is in the set.
-func (n *Numbers[K]) Find(key Key) (number uint32, found bool) {
-	k := WordsOf[K](key)
-	h := Hash(k)
-	p := partitionOf(h)
-	i, found := n.s.parts[p].find(k, h)
-	return n.first[p] + i, found
-}
-
-// At returns the state with a number.
-func (n *Numbers[K]) At(i uint32) Key {
-	p, _ := slices.BinarySearch(n.first[1:], i+1) // the first partition that ends after i
-	return KeyOf(n.s.parts[p].at(i - n.first[p]))
 }
 
 // Add adds a state to a set whose levels are not used. It returns false if the state is already in the set.

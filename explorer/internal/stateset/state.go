@@ -18,11 +18,15 @@ type State struct {
 	// Extra contains the other components of a state; see package global. Missing components at the
 	// end are 0.
 	Extra []uint32
+
+	// UnpackNet is nil, except in a state that only a property reads. Net is then missing until it is called, because
+	// that takes longer than most properties, and few need it.
+	UnpackNet func() `json:"-"`
 }
 
 // Clone returns a deep copy of the state.
 func (s State) Clone() State {
-	return State{slices.Clone(s.Agents), slices.Clone(s.Net), slices.Clone(s.Extra)}
+	return State{Agents: slices.Clone(s.Agents), Net: slices.Clone(s.Net), Extra: slices.Clone(s.Extra)}
 }
 
 // Size returns the number of values in the state.

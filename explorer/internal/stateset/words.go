@@ -68,6 +68,17 @@ func differences[K Words](k, l *K) uint64 {
 	return d
 }
 
+// Differ reports whether two keys differ.
+func Differ[K Words](k, l *K) bool { return differences(k, l) != 0 }
+
+// Copy copies a key. A key that is then changed word by word must not be copied as a whole, because a load that is wider
+// than the last store has to wait for it.
+func Copy[K Words](to, from *K) {
+	for i := 0; i < len(*to); i++ {
+		(*to)[i] = (*from)[i]
+	}
+}
+
 // Or returns the bits of either key.
 func Or[K Words](k, l *K) (union K) {
 	for i := 0; i < len(*k); i++ {

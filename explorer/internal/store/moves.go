@@ -8,7 +8,7 @@ import (
 
 // Move is a move of a packed state.
 type Move struct {
-	*local.Transition
+	local.Transition
 	Agent, Message int  // the message of the move, or -1
 	Observable     bool // the state of an agent or the observer changes
 	Leaves         bool // see packed.Made
@@ -33,22 +33,45 @@ func (m *Moves) Append(from *Moves, i int) {
 	m.Next.Append(from.Next.At(i))
 }
 
-// Lister replaces moves by those of a state; see packed.Expander.Moves. Each goroutine needs its own.
-type Lister func(k Key, moves *Moves) (known bool)
+// Lister lists the moves of packed states. Each goroutine needs its own.
+type Lister interface {
+	// List replaces moves by those of a state; see packed.Expander.Moves.
+	List(k Key, moves *Moves) (known bool)
+
+	// Warm makes List faster for the next states, of which there must be at most packed.Warmed.
+	Warm(keys stateset.Keys)
+
+	// HasDelivery reports whether a state certainly has a move with a message. It is much faster than List.
+	HasDelivery(k Key) bool
+}
+
+type lister[K stateset.Words] struct {
+	x     *packed.Expander[K]
+	moves *Moves
+	add   func(m *packed.Made[K])
+}
 
 func (s *sized[K]) NewLister() Lister {
-	x := s.judge.NewExpander(nil)
-	return func(key Key, moves *Moves) bool {
-		k := stateset.WordsOf[K](key)
-		moves.Next.Width = len(*k)
-		moves.Truncate(0)
-		return x.Moves(k, func(m *packed.Made[K]) {
-			moves.List = append(moves.List, Move{m.Transition, m.Agent, m.Message, m.Observable, m.Leaves})
-			if len(*k) == 1 {
-				moves.Next.Words = append(moves.Next.Words, m.Next[0])
-			} else {
-				moves.Next.Append(stateset.KeyOf(&m.Next))
-			}
-		})
+	l := &lister[K]{x: s.judge.NewExpander(nil)}
+	l.add = func(m *packed.Made[K]) {
+		l.moves.List = append(l.moves.List, Move{m.Transition, m.Agent, m.Message, m.Observable, m.Leaves})
+		words := l.moves.Next.Words
+		for i := 0; i < len(m.Next); i++ { // faster than a call of memmove
+			words = append(words, m.Next[i])
+		}
+		l.moves.Next.Words = words
 	}
+	return l
 }
+
+func (l *lister[K]) List(key Key, moves *Moves) (known bool) {
+	k := stateset.WordsOf[K](key)
+	moves.Next.Width = len(*k)
+	moves.Truncate(0)
+	l.moves = moves
+	return l.x.Moves(k, l.add)
+}
+
+func (l *lister[K]) Warm(keys stateset.Keys) { l.x.Warm(stateset.SliceOf[K](keys)) }
+
+func (l *lister[K]) HasDelivery(k Key) bool { return l.x.HasDelivery(stateset.WordsOf[K](k)) }

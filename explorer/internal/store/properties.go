@@ -1,40 +1,99 @@
 package store
 
 import (
+	"cmp"
 	"math/bits"
+	"slices"
+	"unsafe"
 
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 )
 
+// group is the number of states whose stored results are looked up together.
+const group = 64
+
+// UnevaluatedWidth returns the number of words of a state in which a property must still be evaluated: its key, followed by a byte for
+// the answer of each property.
+func (s *Store) UnevaluatedWidth(properties int) int { return s.Layout.Words + (properties+7)/8 }
+
+// answersOf returns the answers of an unevaluated state, which share its memory.
+func (w *worker[K]) answersOf(unevaluated Key) []property.Answer {
+	var k K
+	return unsafe.Slice((*property.Answer)(unsafe.Pointer(&unevaluated[len(k)])), len(w.answers))
+}
+
 func (w *worker[K]) CheckAll(fresh stateset.Range, unevaluated *stateset.Keys) {
-	const group = 64
 	w.s.set.EachRun([]stateset.Range{fresh}, func(run, _ []K) {
 		for first := 0; first < len(run); first += group {
 			keys := run[first:min(first+group, len(run))]
 			for b := w.countUsual(keys); b != 0; b &= b - 1 {
-				k := &keys[bits.TrailingZeros64(b)]
-				if w.s.judge.EvaluateAll(k, w.answers) {
-					w.countState(k)
-				} else {
-					unevaluated.Append(stateset.KeyOf(k))
-				}
+				n := bits.TrailingZeros64(b)
+				w.countUnusual(&keys[n], n, unevaluated)
 			}
 		}
 	})
 }
 
-func (w *worker[K]) Check(key Key) {
-	k := stateset.WordsOf[K](key)
-	w.s.judge.EvaluateAll(k, w.answers)
-	w.countState(k)
+// countUnusual counts the state with an index in the last call of countUsual, or appends it to unevaluated.
+func (w *worker[K]) countUnusual(k *K, n int, unevaluated *stateset.Keys) {
+	for i := range w.answers {
+		w.answers[i] = cmp.Or(w.s.checker.Properties[i].Given(), property.Answer(w.recalled[i][n]))
+	}
+	if !slices.Contains(w.answers, property.Unknown) {
+		w.countState(k)
+		return
+	}
+	at := len(unevaluated.Words)
+	unevaluated.Append(stateset.KeyOf(k))
+	for range (len(w.answers) + 7) / 8 {
+		unevaluated.Words = append(unevaluated.Words, 0)
+	}
+	copy(w.answersOf(unevaluated.Words[at:]), w.answers)
+}
+
+func (w *worker[K]) Check(unevaluated stateset.Keys) {
+	keys := make([]K, warmed)
+	for first := 0; first < unevaluated.Len(); first += warmed {
+		some := unevaluated.Slice(first, min(first+warmed, unevaluated.Len()))
+		for n := range some.Len() {
+			keys[n] = *stateset.WordsOf[K](some.At(n))
+		}
+		w.warm(keys[:some.Len()], some)
+		for n := range some.Len() {
+			copy(w.answers, w.answersOf(some.At(n)))
+			w.s.judge.Complete(&keys[n], w.answers)
+			w.countState(&keys[n])
+		}
+	}
+}
+
+// warmed is the number of states whose evaluations share their cache misses.
+const warmed = 32
+
+// warm reads what the missing evaluations in some states will read.
+func (w *worker[K]) warm(keys []K, unevaluated stateset.Keys) {
+	for i := range w.answers {
+		for n := range keys {
+			if w.answersOf(unevaluated.At(n))[i] == property.Unknown {
+				w.s.judge.Warm(i, keys)
+				break
+			}
+		}
+	}
+	var states [warmed]uint32
+	for a := 0; w.s.sys.IsLarge() && a < len(w.s.sys.Agents); a++ {
+		for n := range keys {
+			states[n] = stateset.Get(&keys[n], w.s.rel.Codec.Agents[a])
+		}
+		w.s.sys.WarmValues(a, states[:len(keys)])
+	}
 }
 
 // countUsual counts those of at most 64 states that are not halted, and whose stored results need nothing
 // but counting. It returns a bit for each of the others.
 func (w *worker[K]) countUsual(keys []K) (others uint64) {
-	var answers [64]uint8
-	var doubts [64]property.Doubts
+	var doubts [group]property.Doubts
 	w.s.judge.Doubt(keys, doubts[:])
 	w.tested = w.tested[:0]
 	for i := range w.s.checker.Properties {
@@ -43,6 +102,7 @@ func (w *worker[K]) countUsual(keys []K) (others uint64) {
 		case property.Holds:
 			tested = 1<<len(keys) - 1
 		case property.Unknown:
+			answers := &w.recalled[i]
 			w.s.judge.Recall(i, keys, doubts[:], answers[:])
 			notable := p.Notable()
 			for j, a := range answers[:len(keys)] {

@@ -1,6 +1,8 @@
 package store
 
 import (
+	"slices"
+
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/judge"
 	"github.com/caulk-go/caulk/explorer/internal/packed"
@@ -73,6 +75,27 @@ func (s *sized[K]) Step(i int, k, next Key) property.Answer {
 
 func (s *sized[K]) Within(k Key) property.Answer { return s.judge.Within(stateset.WordsOf[K](k)) }
 
+func (s *sized[K]) Legacy() judge.Legacy { return s.judge.Legacy() }
+
+func (s *sized[K]) Inherit(l judge.Legacy) { s.judge.Inherit(l) }
+
+func (s *sized[K]) Recall(i int, states stateset.Range, answers []uint8) {
+	var doubts [group]property.Doubts
+	s.set.EachRun([]stateset.Range{states}, func(run, _ []K) {
+		for keys := range slices.Chunk(run, group) {
+			if s.checker.Parts.Has(i) {
+				s.judge.Doubt(keys, doubts[:])
+			}
+			s.judge.Recall(i, keys, doubts[:], answers)
+			answers = answers[len(keys):]
+		}
+	})
+}
+
+func (s *sized[K]) UnpackFields(k Key, f *global.State) {
+	s.rel.Codec.UnpackFields(stateset.WordsOf[K](k), f)
+}
+
 func (s *sized[K]) LearnedAt(agent int, state uint32) { packed.LearnedAt(s.rel, agent, state) }
 
 func (s *sized[K]) Update() {
@@ -94,6 +117,11 @@ func (s *sized[K]) Number() Numbers { return s.set.Number() }
 
 func (s *sized[K]) Need(fresh, states int64) int64 {
 	return s.set.Need(fresh) + s.judge.Need(fresh, states)
+}
+
+func (s *sized[K]) ReleaseOutboxes() {
+	s.outboxes = nil
+	s.set.KeepSleepSets(false)
 }
 
 func (s *sized[K]) Release() {

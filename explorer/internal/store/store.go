@@ -8,6 +8,7 @@ package store
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/judge"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
@@ -42,7 +43,11 @@ type Set interface {
 type Numbers interface {
 	Len() int
 	Find(k Key) (number uint32, found bool)
+	FindAll(keys stateset.Keys, numbers []uint32) []uint32
 	At(i uint32) Key
+	First(r stateset.Range) uint32
+	Part(p int) stateset.Range
+	Locate(i uint32) (p int, index uint32)
 }
 
 // Outbox is a stateset.Outbox.
@@ -82,6 +87,14 @@ type Sized interface {
 	Evaluate(property int, k Key) property.Answer
 	Step(property int, k, next Key) property.Answer
 	Within(k Key) property.Answer
+	Legacy() judge.Legacy
+	Inherit(l judge.Legacy)
+
+	// Recall sets the stored result of a property for each state in a range. The store must be frozen.
+	Recall(property int, states stateset.Range, answers []uint8)
+
+	// UnpackFields is Unpack without the messages that are not in queues.
+	UnpackFields(k Key, f *global.State)
 
 	// LearnedAt records that an agent's state has new transitions, for Update.
 	LearnedAt(agent int, state uint32)
@@ -99,6 +112,9 @@ type Sized interface {
 
 	// Need estimates the additional bytes for fresh states, if the search has this number of states.
 	Need(fresh, states int64) int64
+
+	// ReleaseOutboxes releases the memory of all outboxes. No state can be added afterwards.
+	ReleaseOutboxes()
 
 	// Release releases the memory that is needed only to add states and to evaluate properties.
 	Release()

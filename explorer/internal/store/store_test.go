@@ -45,7 +45,7 @@ func followLastAgent(t *testing.T, sys global.System, s *Store) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	at, list := starts[0], s.NewLister()
+	at, list := starts[0], s.NewLister().List
 	var got Moves
 	for range 3 {
 		k := s.Pack(at)

@@ -32,11 +32,14 @@ type Loops interface {
 	// CheckAll counts new states. It appends those for which a result is missing to unevaluated instead.
 	CheckAll(fresh stateset.Range, unevaluated *stateset.Keys)
 
-	// Check counts a new state. The store must not be frozen.
-	Check(k Key)
+	// Check counts the states that CheckAll has left; see Store.UnevaluatedWidth. The store must not be frozen.
+	Check(unevaluated stateset.Keys)
 
 	// Put adds a state to the outbox.
 	Put(f *global.State, inconsistent bool)
+
+	// PutConverted is Put for a key of another layout.
+	PutConverted(c stateset.Converter, k Key, inconsistent bool)
 
 	// Represent makes the outbox store, for each state, what f makes of it. That must fit into the layout, but its
 	// messages can be in any order.
@@ -53,8 +56,9 @@ type worker[K stateset.Words] struct {
 	missing   bool           // a result for the current state is missing
 	current   property.Tally // for the current state, which can still be deferred
 
-	answers []property.Answer // a buffer; by property
-	tested  []uint64          // a buffer; by property, a bit for each state to which it applies
+	answers  []property.Answer // a buffer; by property
+	recalled [][group]uint8    // a buffer; by property, the stored answers for a group of states
+	tested   []uint64          // a buffer; by property, a bit for each state to which it applies
 
 	_ [128]byte // prevents false sharing with the next worker
 }
@@ -64,6 +68,7 @@ func (s *sized[K]) NewWorker() *Worker {
 	w := &worker[K]{s: s, x: s.judge.NewExpander(out), current: c.NewTally()}
 	// The additional capacity prevents false sharing between workers.
 	w.answers = make([]property.Answer, len(c.Properties), len(c.Properties)+128)
+	w.recalled = make([][group]uint8, len(c.Properties), len(c.Properties)+2)
 	w.tested = make([]uint64, 0, len(c.Properties)+16)
 	w.own = Worker{Loops: w, Out: out, Tally: c.NewTally()}
 	w.own.Deferred.Width = 2 * s.rel.Codec.Words
@@ -77,11 +82,21 @@ func (s *sized[K]) NewWorker() *Worker {
 
 func (w *worker[K]) Put(f *global.State, inconsistent bool) {
 	k := w.s.pack(*f)
+	w.put(&k, inconsistent)
+}
+
+func (w *worker[K]) PutConverted(c stateset.Converter, from Key, inconsistent bool) {
+	var k K
+	c.Convert(stateset.KeyOf(&k), from)
+	w.put(&k, inconsistent)
+}
+
+func (w *worker[K]) put(k *K, inconsistent bool) {
 	var awake K
-	w.x.Out.Emit(&k, &awake)
+	w.x.Out.Emit(k, &awake)
 	w.x.Out.ScatterIfFull()
 	if inconsistent {
-		w.exclude(k)
+		w.exclude(*k)
 	}
 }
 
@@ -107,16 +122,19 @@ func (w *worker[K]) Represent(f func(state *global.State) (changed bool)) {
 }
 
 func (w *worker[K]) Expand(deferred Key) {
-	w.selective = w.s.isSelective()
+	w.prepare()
 	w.expand(stateset.WordsOf[K](deferred), stateset.WordsOf[K](deferred[len(deferred)/2:]))
 	w.x.Out.ScatterIfFull()
 }
 
 func (w *worker[K]) ExpandAll(ranges []stateset.Range) {
-	w.selective = w.s.isSelective()
+	w.prepare()
 	w.s.set.EachRun(ranges, func(keys, sleep []K) {
 		var none K
 		for i := range keys {
+			if i%packed.Warmed == 0 && w.s.rel.ByList() {
+				w.x.Warm(keys[i:min(i+packed.Warmed, len(keys))])
+			}
 			if sleep != nil {
 				w.expand(&keys[i], &sleep[i])
 			} else {
@@ -155,8 +173,11 @@ func (w *worker[K]) expand(k, sleep *K) {
 	}
 }
 
-func (s *sized[K]) isSelective() bool {
-	return s.set.Exclusions() > 0 || s.sys.AnyHalted || s.checker.HasBoundary()
+// prepare reads what does not change during a batch.
+func (w *worker[K]) prepare() {
+	s := w.s
+	w.selective = s.set.Exclusions() > 0 || s.sys.AnyHalted || s.checker.HasBoundary()
+	w.x.Sleepless = !s.set.KeepsSleepSets()
 }
 
 // admit reports whether a state is to be expanded: it is consistent, no agent is halted, and it is
