@@ -218,7 +218,7 @@ func TestMapOnANode(t *testing.T) {
 		if p != nil {
 			stored = must(patch.Apply(stored, p.Append(nil)))
 		}
-		if !bytes.Equal(stored, want) {
+		if !bytes.Equal(stored, want) || !bytes.Equal(must(patch.Apply(nil, tracker.Whole().Append(nil))), want) {
 			t.Fatalf("%v is stored as %v", l, must(codec.Decode(stored)))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
+	"github.com/caulk-go/caulk/internal/machine"
 	"github.com/caulk-go/caulk/internal/patch"
 )
 
@@ -38,7 +39,11 @@ const (
 type journal struct {
 	chain          []byte
 	patches, bytes int
+	last           record     // the numbers of the last commit
+	next           *successor // nil unless one is being written
 }
+
+func newJournal(base []byte) journal { return journal{chain: chained(nil, base[:sha256.Size])} }
 
 func chained(chain, next []byte) []byte {
 	h := sha256.New()
@@ -47,37 +52,78 @@ func chained(chain, next []byte) []byte {
 	return h.Sum(nil)
 }
 
-// hasRoom reports whether a patch should be added, instead of a new base with a state of this size.
-func (j journal) hasRoom(patch []byte, state int) bool {
-	return j.chain != nil && j.bytes+len(patch) <= state+journalSlack
+// add adds a patch to the chain, and returns its key.
+func (j *journal) add(patch []byte) (key []byte) {
+	j.chain = chained(j.chain, patch)
+	j.patches++
+	return binary.BigEndian.AppendUint64(nil, uint64(j.patches))
+}
+
+// saveChange is save for a record whose state is kept, which differs from the stored one by a change.
+func (n *Node) saveChange(r record, change *patch.Patch, kept *machine.Persistent) error {
+	b, size := n.bolt, change.Size()
+	if b == nil || size <= smallState {
+		r.kept = kept.Encode()
+		return n.save(r)
+	}
+	hasNewHeader := n.refreshHeader()
+	canContinue := !hasNewHeader && b.journal.chain != nil
+	isFull := b.journal.bytes+change.Length() > size+journalSlack
+	if size <= partSize && (isFull || !canContinue) {
+		r.kept = kept.Encode()
+		return b.saveBase(r, r.encode(n.header))
+	}
+	if isMostlyNew := change.Length() > size/2+partSize; isMostlyNew || !canContinue {
+		return b.saveAtOnce(r, newSuccessor(r.encode(n.header), kept.Whole()))
+	}
+	if err := b.savePatch(r, change.Append(nil)); err != nil {
+		return err
+	}
+	if b.journal.next == nil && b.journal.bytes > size+journalSlack {
+		b.journal.next = newSuccessor(r.encode(n.header), kept.Whole())
+	}
+	return nil
 }
 
 // saveBase begins a new journal with the encoding of a record.
 func (b *boltFile) saveBase(r record, text []byte) error {
-	b.journal = journal{chain: chained(nil, text[:sha256.Size])}
+	b.journal = newJournal(text)
 	return b.update(func(tx *bbolt.Tx) error {
 		return errors.Join(dropJournal(tx), putIn(tx, baseBucket, recordKey, text), b.journal.summarize(tx, r))
 	})
 }
 
-// savePatch adds a commit to the journal. It does not use the state in r.
+// savePatch adds a commit to the journal, and a part to its successor. It does not use the state in r.
 func (b *boltFile) savePatch(r record, patch []byte) error {
-	j := journal{chained(b.journal.chain, patch), b.journal.patches + 1, b.journal.bytes + len(patch)}
-	b.journal = j
-	return b.update(func(tx *bbolt.Tx) error {
-		return errors.Join(putIn(tx, patchBucket, binary.BigEndian.AppendUint64(nil, uint64(j.patches)), patch), j.summarize(tx, r))
+	return b.update(func(tx *bbolt.Tx) (err error) {
+		j := &b.journal
+		switch {
+		case j.next == nil:
+		case j.next.isComplete():
+			err = b.succeed(tx)
+		default:
+			j.next.later = append(j.next.later, patch)
+			err = j.next.write(tx, partSize+2*len(patch)) // it must gain on the commits
+		}
+		j.bytes += len(patch)
+		return errors.Join(err, putIn(tx, patchBucket, j.add(patch), patch), j.summarize(tx, r))
 	})
 }
 
-func (j journal) summarize(tx *bbolt.Tx, r record) error {
+func (j *journal) summarize(tx *bbolt.Tx, r record) error {
 	r.kept = j.proof(tx)
+	j.last = r
 	return putIn(tx, bucketName, recordKey, r.encode(summaryHeader))
 }
 
-func (j journal) proof(tx *bbolt.Tx) []byte { return appendNumbers(bytes.Clone(j.chain), tx.ID()) }
+func (j *journal) proof(tx *bbolt.Tx) []byte { return appendNumbers(bytes.Clone(j.chain), tx.ID()) }
 
 func dropJournal(tx *bbolt.Tx) error {
-	for _, name := range [][]byte{baseBucket, patchBucket} {
+	return dropBuckets(tx, baseBucket, patchBucket, successorBucket)
+}
+
+func dropBuckets(tx *bbolt.Tx, names ...[]byte) error {
+	for _, name := range names {
 		if err := tx.DeleteBucket(name); err != nil && !errors.Is(err, bolterrors.ErrBucketNotFound) {
 			return err
 		}
@@ -103,13 +149,13 @@ func readJournal(tx *bbolt.Tx, summary []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	j := journal{chain: chained(nil, text[:sha256.Size])}
+	j := newJournal(text)
 	var patches [][]byte
 	if bucket := tx.Bucket(patchBucket); bucket != nil {
 		cursor := bucket.Cursor()
 		for key, value := cursor.First(); key != nil; key, value = cursor.Next() {
 			patches = append(patches, value)
-			j.chain = chained(j.chain, value)
+			j.add(value)
 		}
 	}
 	if !bytes.Equal(last.kept, j.proof(tx)) {

@@ -5,8 +5,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/caulk-go/caulk/internal/machine"
-	"github.com/caulk-go/caulk/internal/patch"
 	"github.com/caulk-go/caulk/internal/wholefile"
 )
 
@@ -85,16 +83,3 @@ func (n *Node) refreshHeader() bool {
 	return true
 }
 
-// saveChange is save for a record whose state is kept, which differs from the stored one by a change.
-func (n *Node) saveChange(r record, change *patch.Patch, kept *machine.Persistent) error {
-	if n.bolt == nil || change.Size() <= smallState {
-		r.kept = kept.Encode()
-		return n.save(r)
-	}
-	hasNewHeader := n.refreshHeader()
-	if text := change.Append(nil); !hasNewHeader && n.bolt.journal.hasRoom(text, change.Size()) {
-		return n.bolt.savePatch(r, text)
-	}
-	r.kept = kept.Encode()
-	return n.bolt.saveBase(r, r.encode(n.header))
-}

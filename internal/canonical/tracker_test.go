@@ -42,6 +42,9 @@ func TestShortcutsAgreeWithTheEncoding(t *testing.T) {
 			if err != nil || !bytes.Equal(after, want) || (p == nil) != bytes.Equal(before, want) {
 				t.Fatalf("%v: %x is patched to %x, %v, and not to %x", typ, before, after, err, want)
 			}
+			if whole, err := patch.Apply(nil, tracker.Whole().Append(nil)); err != nil || !bytes.Equal(whole, want) {
+				t.Fatalf("%v: the whole encoding is %x, %v, and not %x", typ, whole, err, want)
+			}
 			before = after
 		}
 	}

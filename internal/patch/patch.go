@@ -8,6 +8,7 @@ package patch
 import (
 	"encoding/binary"
 	"errors"
+	"slices"
 	"sort"
 )
 
@@ -51,6 +52,23 @@ func (p *Patch) Insert(literal string) {
 // Size returns the length of the result.
 func (p *Patch) Size() int { return p.size }
 
+// Length returns the length of the patch's own encoding.
+func (p *Patch) Length() (length int) {
+	var buffer [2 * binary.MaxVarintLen64]byte
+	for _, o := range p.ops {
+		length += len(o.appendHead(buffer[:0])) + len(o.literal)
+	}
+	return length
+}
+
+// Extension returns the patch that turns the first bytes of the result, up to from, into those up to to. p must copy nothing.
+func (p *Patch) Extension(from, to int) *Patch {
+	extension := &Patch{}
+	extension.Copy(0, from)
+	extension.include(*p, from, to)
+	return extension
+}
+
 // Keeps reports whether the patch only copies the whole of a source with this length.
 func (p *Patch) Keeps(length int) bool {
 	return p.size == length && (length == 0 || p.ops[0] == op{end: length})
@@ -58,15 +76,20 @@ func (p *Patch) Keeps(length int) bool {
 
 // Append appends the encoding of the patch to dst.
 func (p *Patch) Append(dst []byte) []byte {
+	dst = slices.Grow(dst, p.Length())
 	for _, o := range p.ops {
-		twice := 2 * uint64(o.end-o.start)
-		if o.literal == "" {
-			dst = binary.AppendUvarint(binary.AppendUvarint(dst, twice+1), uint64(o.from))
-		} else {
-			dst = append(binary.AppendUvarint(dst, twice), o.literal...)
-		}
+		dst = append(o.appendHead(dst), o.literal...)
 	}
 	return dst
+}
+
+// appendHead appends the encoding of an operation, without its literal.
+func (o op) appendHead(dst []byte) []byte {
+	twice := 2 * uint64(o.end-o.start)
+	if o.literal == "" {
+		return binary.AppendUvarint(binary.AppendUvarint(dst, twice+1), uint64(o.from))
+	}
+	return binary.AppendUvarint(dst, twice)
 }
 
 var errInvalid = errors.New("a patch does not fit what it changes")
