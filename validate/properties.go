@@ -58,6 +58,11 @@ func (c *propertyChecker) step(r *record, after []byte, choice string) {
 	if c.result.NotJudged != "" {
 		return
 	}
+	after, err := c.Adopt(r.Agent, after, r.machine) // properties read the types of the system
+	if err != nil {
+		c.stop(fmt.Sprintf("agent %d has run with other parameters, and its state does not fit this system: %v", r.Agent, err))
+		return
+	}
 	// In the model, an agent receives its start value when it begins.
 	if !c.begun && (r.Move == tracelog.Begin || r.Move == tracelog.Start && r.Seq == 2 && r.Incarnation == 0) {
 		c.begins = append(c.begins, r)

@@ -37,7 +37,7 @@ func (c *checker) execute(r *record) error {
 	case err != nil:
 		return err
 	case !r.translation.Matches(r.After, o.After):
-		return &mismatch{"the state after it is different", c.FormatState(r.Agent, o.After)}
+		return &mismatch{"the state after it is different", r.machine.FormatState(r.Agent, o.After)}
 	case !machine.EqualSent(r.Sent, o.Sent):
 		return &mismatch{"it sends " + c.ListSent(r.Sent), "it sends " + c.ListSent(o.Sent)}
 	}
@@ -107,11 +107,11 @@ func (c *checker) stateBefore(cur *cursor, s *segment, r *record) ([]byte, error
 	}
 	for _, h := range s.later {
 		if h.Seq == r.Seq-1 && !bytes.Equal(h.State, state) {
-			return nil, &mismatch{"the state in the head of the file is not the one after the previous step", c.FormatState(r.Agent, state)}
+			return nil, &mismatch{"the state in the head of the file is not the one after the previous step", r.machine.FormatState(r.Agent, state)}
 		}
 	}
 	if !r.translation.Matches(r.Before, state) {
-		return nil, &mismatch{"the state before it is not the one after the previous step", c.FormatState(r.Agent, state)}
+		return nil, &mismatch{"the state before it is not the one after the previous step", r.machine.FormatState(r.Agent, state)}
 	}
 	return state, nil
 }
@@ -160,11 +160,14 @@ func (c *checker) diskState(cur *cursor, s *segment, r *record) ([]byte, error) 
 		return nil, errors.New("its disk has a state, but no step of the agent was durable")
 	}
 	persisted, err := cur.machine.Kept(r.Agent, cur.durable)
+	if err == nil {
+		persisted, err = r.machine.Adopt(r.Agent, persisted, cur.machine)
+	}
 	if err != nil {
 		return nil, err
 	}
 	if !bytes.Equal(found, persisted) {
-		return nil, &mismatch{fmt.Sprintf("the state on its disk is not the one that its last durable step, %d, persisted", r.Durable.Seq), c.FormatState(r.Agent, persisted)}
+		return nil, &mismatch{fmt.Sprintf("the state on its disk is not the one that its last durable step, %d, persisted", r.Durable.Seq), r.machine.FormatState(r.Agent, persisted)}
 	}
 	return found, nil
 }

@@ -9,11 +9,11 @@ import (
 // translate converts the states and messages of one file, which an earlier build can have written,
 // to their present encodings. A step whose message cannot be converted becomes a defect.
 func (s *segment) translate(m *machine.Machine) error {
-	t, err := m.Translate(&s.head)
+	local, err := m.WithLocalParams(s.head.Setting.Params)
 	if err != nil {
 		return err
 	}
-	local, err := m.WithLocalParams(s.head.Setting.Params)
+	t, err := local.Translate(&s.head)
 	if err != nil {
 		return err
 	}

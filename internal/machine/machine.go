@@ -158,12 +158,29 @@ func (m *Machine) WithLocalParams(params map[string]int) (*Machine, error) {
 	if maps.Equal(sys.LocalParams(), m.Sys.LocalParams()) {
 		return m, nil
 	}
+	hasSameType := func(a, b model.Node) bool { return a.StateType() == b.StateType() }
+	if !slices.EqualFunc(sys.Agents, m.Sys.Agents, hasSameType) {
+		return New(&sys)
+	}
 	other := *m
 	other.Sys, other.nodes = &sys, call.OwnNodes(&sys, nil)
 	if m.ids.HasConstants() { // its agents are new, and so are the pointers in their configuration
 		err = other.discoverConstants()
 	}
 	return &other, err
+}
+
+// Adopt returns the encoding of a state that a machine with other local parameters has made. If the types differ,
+// it keeps the fields that both have.
+func (m *Machine) Adopt(id model.ID, state []byte, from *Machine) ([]byte, error) {
+	if from.StateTypes[id-1] == m.StateTypes[id-1] {
+		return state, nil
+	}
+	v, err := m.States[id-1].Convert(from.States[id-1].SchemaWithin(m.States[id-1]), state)
+	if err != nil {
+		return nil, err
+	}
+	return m.States[id-1].Append([]byte{}, v)
 }
 
 // call calls the handler for a step.
