@@ -24,6 +24,9 @@ func laterMarkRows() []row {
 	short := map[string]int{"bytes": 1}
 	deployed := map[string]int{"forward": 1, "bytes": 1}
 	timed := map[string]int{"forward": 1, "bytes": 1, "timer": 1, "clients": 1, "calls": 2}
+	large := map[string]int{"forward": 1, "large": 1, "keep": 1}
+	largeTimed := map[string]int{"forward": 1, "large": 1, "keep": 1, "clients": 1, "calls": 2, "timer": 1}
+	largeRounds := map[string]int{"forward": 1, "large": 1, "keep": 1, "clients": 1, "calls": 3, "rounds": 9}
 	return []row{
 		{algo: "mark4", setting: two, want: holds(5_483_330), long: true},
 		{algo: "mark4", params: none, setting: both(two, competing), want: holds(3_507)},
@@ -78,6 +81,16 @@ func laterMarkRows() []row {
 		{algo: "mark7", params: timed, setting: oneTimeout, reduced: true, want: holds(32_917), long: true},
 		{algo: "mark7", params: deployed, setting: notUpgraded(1), reduced: true, want: holds(5_713), long: true},
 		{algo: "mark7", params: deployed, setting: notUpgraded(2, 3), reduced: true, want: holds(6_049), long: true},
+
+		{algo: "mark7", params: large, reduced: true, want: holds(1_395_537), long: true},
+		{algo: "mark7", params: large, setting: both(ordered, fetching), want: holds(75_849), long: true},
+		{algo: "mark7", params: largeRounds, setting: everyCallReturns, reduced: true, want: holds(254_463), long: true},
+		{algo: "mark7", params: large, setting: both(ordered, restarts(1, everybody...)), reduced: true, want: holds(644_137), long: true},
+		{algo: "mark7", params: largeTimed, setting: both(ordered, oneTimeout), reduced: true, want: holds(377_707), long: true},
+		{algo: "mark7", params: large, setting: both(ordered, notUpgraded(1)), want: holds(49_913), long: true},
+		{algo: "mark7", params: large, setting: both(ordered, notUpgraded(2, 3)), want: holds(40_123), long: true},
+		{algo: "mark7", params: large, setting: both(ordered, withLocalParams(forward, 2)), want: holds(24_695), long: true},
+		{algo: "mark7", params: large, setting: both(ordered, withLocalParams(forward, 1, 3)), want: holds(45_478), long: true},
 	}
 }
 
@@ -94,17 +107,28 @@ func everyCallReturns(s *model.System) {
 	}))
 }
 
+// fetching adds the property that a server of mark7 sometimes needs more than one piece.
+func fetching(s *model.System) {
+	s.Properties = append(s.Properties, model.Sometimes("a piece is fetched", func(v model.View) bool {
+		return model.AnyInFlight(v, func(m paxoslog.Message) bool { return m.Body.Detail() == "fetch" })
+	}))
+}
+
+func ordered(s *model.System) { s.Network = model.Fifo }
+
 func oneTimeout(s *model.System) { s.Budgets = map[model.Budget]int{model.Timeouts: 1} }
 
 // notUpgraded gives some agents the defaults of the local parameters.
-func notUpgraded(ids ...model.ID) func(*model.System) {
+func notUpgraded(ids ...model.ID) func(*model.System) { return withLocalParams(nil, ids...) }
+
+func withLocalParams(params map[string]int, ids ...model.ID) func(*model.System) {
 	return func(s *model.System) {
-		plain, err := s.WithLocalParams(nil)
+		other, err := s.WithLocalParams(params)
 		if err != nil {
 			panic(err)
 		}
 		for _, id := range ids {
-			s.Agents[id-1] = plain.Node(id)
+			s.Agents[id-1] = other.Node(id)
 		}
 	}
 }

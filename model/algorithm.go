@@ -36,6 +36,10 @@ type Algorithm struct {
 	// keep the model finite are not wanted.
 	Deployed map[string]int
 
+	// CommandDefaults contains further such defaults, which only the commands node and run use. It is for a new parameter
+	// that changes the type of the states, on which programs that use Deployed can rely.
+	CommandDefaults map[string]int
+
 	// Starts is the default for System.Starts, unless Make sets them.
 	Starts map[ID]string
 
@@ -60,7 +64,8 @@ type Param struct {
 	// Do not set it if a lower value can leave too few agents for a quorum, or if 0 means unlimited.
 	IsSize bool
 
-	// IsLocal is the author's claim that agents with different values work together, and have the same types. On a real network,
+	// IsLocal is the author's claim that agents with different values work together: their messages have the same types, and
+	// their persistent states the same fields. On a real network,
 	// nodes can then differ in it, and keep their data when it changes. System.Params contains it only if it differs from Default,
 	// so an algorithm can gain such a parameter without a change to its stored settings.
 	IsLocal bool

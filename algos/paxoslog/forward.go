@@ -131,15 +131,17 @@ func (r forwarder) Actions() []model.Action[Server, Body] {
 	if !r.timer {
 		return nil
 	}
-	return []model.Action[Server, Body]{{Name: "timeout", Kind: model.Timer, Awaits: awaits, Do: func(s Server) (Server, []Message, bool) {
-		if s.Ballot == 0 && s.Highest.Ballot > 0 { // see askForGap
-			s.Highest.Ballot--
-			return s, nil, true
-		}
-		next, sent, enabled := r.timeout(s)
-		next, more := r.settle(s, next)
-		return next, append(sent, more...), enabled
-	}}}
+	return []model.Action[Server, Body]{{Name: "timeout", Kind: model.Timer, Awaits: awaits, Do: r.timeout}}
+}
+
+func (r forwarder) timeout(s Server) (Server, []Message, bool) {
+	if s.Ballot == 0 && s.Highest.Ballot > 0 { // see askForGap
+		s.Highest.Ballot--
+		return s, nil, true
+	}
+	next, sent, enabled := r.server.timeout(s)
+	next, more := r.settle(s, next)
+	return next, append(sent, more...), enabled
 }
 
 // awaits names the progress that a server waits for. It is no progress if a client gives

@@ -16,6 +16,10 @@ import (
 func Algorithms() []model.Algorithm {
 	a := entry("mark7", "many values: a log of batches, a master, and a linearizable store", mark7Doc,
 		"", server{}, 1, "mark7-twice", "mark7-localread", "mark7-gap", "mark7-starves")
+	a.Params = append(a.Params, model.Param{
+		Name: "large", Doc: "for large stores: the bytes of a piece in which a store is sent; 0: off", Default: 0, Min: 0, Max: 1 << 30, IsLocal: true,
+	})
+	a.CommandDefaults = map[string]int{"large": 1 << 20}
 
 	twice := entry("mark7-twice", "mark7 whose store does not record which slots it contains", twiceDoc,
 		"a restarted server applies log entries that its store already contains: a value is appended twice",
@@ -65,6 +69,12 @@ that is more.
 Clients of different servers make them depose each other. With --param forward=1
 a server passes commands to the master, and responds when it has learned their
 slot. It begins a ballot only if it knows no master, or after a timeout.
+
+With --param large=N a server keeps its store in a model.Map, and sends it in
+pieces of N bytes while it goes on changing. It answers reads from its store,
+once a command that it has made after their arrival is executed. It forwards
+only to a master that is large, too. With --param large=1 --param keep=1 a
+search sees the pieces.
 
 On a real network the servers serve any number of clients and keys: caulk run
 --algo mark7 --clients 4.
@@ -117,22 +127,26 @@ func entry(name, summary, doc, bug string, r server, calls int, twins ...string)
 			r := r // systems can be made concurrently
 			r.servers, r.ballots, r.keep, r.timer = servers, c.Params["rounds"], c.Params["keep"], c.Params["timer"] > 0
 			r.bytes = c.Params["bytes"]
-			node := model.Of(r)
 			// On a real network, only a timeout ends the wait for a master that has failed.
-			if c.Params["forward"] > 0 && (r.timer || c.Params["clients"] > 0) {
+			forwards := c.Params["forward"] > 0 && (r.timer || c.Params["clients"] > 0)
+			node, properties := model.Of(r), []model.Property{oneLog()}
+			switch {
+			case c.Params["large"] > 0:
+				node, properties = model.Of(newLarge(r, c.Params["large"], forwards)), largeProperties()
+			case forwards:
 				node = model.Of(forwarder{r})
 			}
-			return r.system(node, c.Params["clients"], c.Params["calls"])
+			return r.system(node, properties, c.Params["clients"], c.Params["calls"])
 		},
 	}
 }
 
 const servers = 3
 
-func (r server) system(node model.Node, clients, calls int) model.System {
+func (r server) system(node model.Node, properties []model.Property, clients, calls int) model.System {
 	s := model.System{
 		Agents:     slices.Repeat([]model.Node{model.Named("server", node)}, servers),
-		Properties: []model.Property{oneLog()},
+		Properties: properties,
 		Bodies:     []any{Request{}, Response{}, Prepare{}, Promise{}, Accept{}, Accepted{}, Chosen{}, CatchUp{}},
 	}
 	for range clients {
@@ -140,7 +154,7 @@ func (r server) system(node model.Node, clients, calls int) model.System {
 	}
 	if clients > 0 {
 		s.Observer = model.Observe(History{}, recordCalls, s.Population()[servers:]...)
-		s.Properties = []model.Property{linearizable(), oneLog()}
+		s.Properties = append([]model.Property{linearizable()}, properties...)
 	}
 	if clients > 1 {
 		s.Properties = append(s.Properties, model.Sometimes("two calls in a slot", r.twoInASlot))
@@ -179,20 +193,22 @@ func linearizable() model.Property {
 }
 
 func oneLog() model.Property {
-	p := model.EachPair("one log", func(i model.ID, a Server, j model.ID, b Server) error {
-		for slot := max(a.First, b.First); slot < min(a.nextSlot(), b.nextSlot()); slot++ {
-			if !slices.Equal(a.Log[slot-a.First], b.Log[slot-b.First]) {
-				return fmt.Errorf("servers %d and %d have different batches in slot %d", i, j, slot)
-			}
-		}
-		return nil
-	})
+	p := model.EachPair("one log", haveOneLog)
 	p.Doc = "no two servers have different batches in the same slot"
 	return p
 }
 
+func haveOneLog(i model.ID, a Server, j model.ID, b Server) error {
+	for slot := max(a.First, b.First); slot < min(a.nextSlot(), b.nextSlot()); slot++ {
+		if !slices.Equal(a.Log[slot-a.First], b.Log[slot-b.First]) {
+			return fmt.Errorf("servers %d and %d have different batches in slot %d", i, j, slot)
+		}
+	}
+	return nil
+}
+
 func (r server) twoInASlot(v model.View) bool {
-	for _, s := range model.StatesOf[Server](v) {
+	for _, s := range serversOf(v) {
 		if r.bytes > 0 && !s.Master && len(s.Accepted.Batch) > 1 { // it is chosen, but can be too large for a log
 			return true
 		}

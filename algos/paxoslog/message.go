@@ -107,13 +107,21 @@ func (m Response) Detail() string { return fmt.Sprintf("r=%d %q", m.Number, m.Va
 // Detail is the ballot: n=1.
 func (m Prepare) Detail() string { return fmt.Sprintf("n=%d", m.Ballot) }
 
-// Detail is the ballot: n=1.
-func (m Promise) Detail() string { return fmt.Sprintf("n=%d", m.Ballot) }
+// Detail is the ballot, n=1, or "piece".
+func (m Promise) Detail() string {
+	if m.Ballot == pieceBallot {
+		return "piece"
+	}
+	return fmt.Sprintf("n=%d", m.Ballot)
+}
 
-// Detail is the ballot and the slot, n=1 s=0, or "forwarded".
+// Detail is the ballot and the slot, n=1 s=0, or "forwarded", or "fetch".
 func (m Accept) Detail() string {
-	if m.Slot == anySlot {
+	switch m.Slot {
+	case anySlot:
 		return "forwarded"
+	case fetchSlot:
+		return "fetch"
 	}
 	return fmt.Sprintf("n=%d s=%d", m.Ballot, m.Slot)
 }

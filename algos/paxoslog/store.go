@@ -57,13 +57,13 @@ func (r server) chosen(s Server, b Batch) Server {
 	s.Log = append(slices.Clone(s.Log), b)
 	s.Store = s.Store.apply(b)
 	s.Accepted, s.Highest = Proposal{}, Proposal{}
-	return r.trim(s)
+	return r.trim(s, s.Store.sizeUpTo)
 }
 
 // trim drops the oldest slots of a log that has too many, or too many bytes. A log can
 // always have a quarter of the size of the store, so that a large store is not sent to a
-// server that has missed little.
-func (r server) trim(s Server) Server {
+// server that has missed little. storeSize returns that size, or at least the limit.
+func (r server) trim(s Server, storeSize func(limit int) int) Server {
 	if surplus := len(s.Log) - r.keep; r.keep > 0 && surplus > 0 {
 		s.First, s.Log = s.First+surplus, s.Log[surplus:]
 	}
@@ -74,7 +74,7 @@ func (r server) trim(s Server) Server {
 	if r.bytes == 0 || size <= r.bytes {
 		return s
 	}
-	limit := max(r.bytes, s.Store.sizeUpTo(4*size)/4)
+	limit := max(r.bytes, storeSize(4*size)/4)
 	for size > limit {
 		size -= s.Log[0].size()
 		s.First, s.Log = s.First+1, s.Log[1:]

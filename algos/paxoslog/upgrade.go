@@ -21,6 +21,13 @@ func (server) Upgrade() model.Upgrade {
 	}
 }
 
+// Upgrade implements model.Upgrader. One release has stored a Server with only its fingerprint.
+func (r large) Upgrade() model.Upgrade {
+	u := r.paxos.Upgrade()
+	u.Layouts = append(u.Layouts, model.Layout{Fingerprint: "3f519a1d041a85af", Value: Server{}})
+	return u
+}
+
 func presentBody(old any) any {
 	if d, ok := old.(firstDecided); ok {
 		return Chosen{First: d.Slot, Log: []Batch{d.Batch}}

@@ -125,7 +125,7 @@ func deployedSystem(c *command.Call) *model.System {
 	if !c.Check(err) {
 		return &model.System{}
 	}
-	sys := ReadSystem(c, &trace.Setting{Params: algorithm.Deployed})
+	sys := ReadSystem(c, &trace.Setting{Params: NodeDefaults(algorithm)})
 	if c.Err() != nil {
 		return sys
 	}

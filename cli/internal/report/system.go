@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
@@ -197,7 +198,7 @@ func paramRows(a *model.Algorithm) [][2]string {
 	var rows [][2]string
 	for _, q := range a.Params {
 		text := fmt.Sprintf("%s (%d to %d", q.Doc, q.Min, q.Max)
-		if v, ok := a.Deployed[q.Name]; ok {
+		if v, ok := flags.NodeDefaults(a)[q.Name]; ok {
 			text += fmt.Sprintf("; on a network %d", v)
 		}
 		rows = append(rows, [2]string{fmt.Sprintf("%s=%d", q.Name, q.Default), text + ")"})
