@@ -22,7 +22,7 @@ func TestALocalParameterChangesTheTypeOfStates(t *testing.T) {
 	if err != nil || large.Node(1).StateType() == plain.Node(1).StateType() {
 		t.Fatal("the types are equal, or", err)
 	}
-	large.Restart, large.Lossy = plain.Restart, true
+	large.Restart, large.Wipe, large.Lossy = plain.Restart, plain.Wipe, true
 	c := start(t, plain, nil)
 	puts := 0
 	value := func(n int) string { return strings.Repeat(fmt.Sprint(n), 100) }

@@ -82,4 +82,3 @@ func (n *Node) refreshHeader() bool {
 	n.headerTypes = known
 	return true
 }
-
