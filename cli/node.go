@@ -29,7 +29,7 @@ Exit status:
   1  the agent's code misbehaves: the output shows its state and message, and the
      trace has the steps before
   2  bad usage, an unusable folder or certificate, data that cannot be migrated,
-     or a disk error
+     a disk error, or lost data that a peer has noticed
   3  the agent has halted`,
 		Details: `Peers connect to --listen, clients send HTTP requests to --clients: GET /status, POST /propose {"value": V}, POST /input {"action": NAME}, POST /put {"key": K, "value": V}, GET /get?key=K, GET /healthz, GET /readyz, GET /metrics.
 

@@ -244,8 +244,8 @@ func TestNameInData(t *testing.T) {
 			t.Fatalf("start %d: %v", i, err)
 		}
 		total, err := n.Call(t.Context(), coin(1))
-		if err != nil || total != coin(n.incarnation+1) {
-			t.Errorf("start %d: the total is %v in incarnation %d: %v", i, total, n.incarnation, err)
+		if err != nil || total != coin(n.roster.incarnation()+1) {
+			t.Errorf("start %d: the total is %v in incarnation %d: %v", i, total, n.roster.incarnation(), err)
 		}
 		n.Stop()
 		if err := n.Wait(); err != nil || !bytes.Contains(n.header, []byte(c.format)) {

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/internal/patch"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -28,7 +30,13 @@ type agent struct {
 	halted         bool
 	shown          shownState
 
+	probes, persists pacer
+	owesProbes       bool // the timers were not probed after the last step
+	isPersistImpure  bool
+
 	committed int                 // the last step whose messages can be sent
+	durable   tracelog.Point      // the last step in the storage
+	keptBytes int                 // the size of its state
 	kept      *machine.Persistent // the state in the storage; nil if the agent has none
 	out       []message           // waits for the next commit
 	answers   []func()            // answer clients after the next commit
@@ -39,9 +47,9 @@ type agent struct {
 //
 // The incarnation is stored before any message contains it, so it is never used twice. A new agent
 // is stored in the state after its first step.
-func (a *agent) begin(stored record, found bool) (err error) {
+func (a *agent) begin(stored record, found bool, override int) (err error) {
 	n := a.n
-	a.Incarnation, a.countdowns = n.c.Incarnation, newCountdowns(&n.c)
+	a.Incarnation, a.countdowns = override, newCountdowns(&n.c)
 	step := tracelog.Step{Move: tracelog.Wipe}
 	restarts := n.node.Persists() && stored.kept != nil
 	switch {
@@ -54,13 +62,24 @@ func (a *agent) begin(stored record, found bool) (err error) {
 	if found {
 		a.Incarnation = max(a.Incarnation, stored.incarnation+1)
 	}
+	before, refutation := n.roster.own()
+	own := a.newStamp(stored, found, override)
+	n.roster.setOwn(own)
+	if err := n.lossError(); err != nil {
+		return err
+	}
+	isExcused := refutation != stamp{} || override > stored.incarnation+1
+	if restarts && override > before.override && isExcused {
+		n.uncheckedWipe("can have lost data, and goes on with an old state")
+	}
+	n.checkStart(step.Move, max(1, own.incarnation-own.override))
 	if !found || n.node.Persists() && !restarts { // an earlier version can have had no persistent state
 		stored, err = a.firstRecord(step)
 		if err != nil {
 			return err
 		}
 	}
-	n.incarnation = a.Incarnation
+	a.durable, a.keptBytes = stored.durable, len(stored.kept)
 	if n.node.Persists() {
 		a.kept, err = n.machine.Follow(a.Agent, stored.kept)
 		if err != nil {
@@ -70,6 +89,7 @@ func (a *agent) begin(stored record, found bool) (err error) {
 	if err := n.save(record{a.Incarnation, stored.durable, stored.kept}); err != nil {
 		return err
 	}
+	n.roster.saved(positionOf(a.durable))
 	head := a.head()
 	if restarts {
 		head.Kept = stored.kept
@@ -128,7 +148,11 @@ func (a *agent) step(s tracelog.Step) error {
 	began := time.Now()
 	s.Point, s.At = a.Point, began.UnixMicro()
 	s.Seq++
-	after, o, err := a.n.machine.Advance(&s, a.state)
+	before := a.state
+	if s.Move == tracelog.Act {
+		before, _ = a.copyOfState()
+	}
+	after, o, err := a.n.machine.Advance(&s, before)
 	switch {
 	case errors.Is(err, machine.ErrDisabled):
 		return err
@@ -152,7 +176,7 @@ func (a *agent) step(s tracelog.Step) error {
 type AgentError struct {
 	tracelog.Point        // the step
 	Halted         bool   // if false, its code has panicked or violates the rules of model.Agent
-	Reason         string // one line, with the state, the message and the file of the trace
+	Reason         string // one line, with the beginnings of the state and the message, and the file of the trace
 	Stack          string // of a panic, or empty
 }
 
@@ -165,10 +189,10 @@ func (e *AgentError) Error() string {
 func (a *agent) stepError(s tracelog.Step, err error) error {
 	text := cmp.Or(s.Action, s.Move)
 	if s.Message != nil {
-		text += fmt.Sprintf(" of %s from %d", a.n.machine.FormatBody(s.Message.Body), s.Message.From)
+		text += fmt.Sprintf(" of %s from %d", abridge(a.n.machine.Body.MustDecode(string(s.Message.Body))), s.Message.From)
 	}
 	if a.state != nil {
-		text += " in state " + a.n.machine.FormatState(s.Agent, a.encoded())
+		text += " in state " + abridge(a.state)
 	}
 	failed := tracelog.Panic{Point: s.Point, Move: s.Move, Action: s.Action, Value: s.Value, Message: s.Message, Reason: err.Error(), At: s.At}
 	failed.Seq-- // the last complete step
@@ -176,7 +200,18 @@ func (a *agent) stepError(s tracelog.Step, err error) error {
 	if panicked, ok := errors.AsType[*call.PanicError](err); ok {
 		failed.Reason, failed.Stack, how = panicked.Value, panicked.Stack, " panics: "
 	}
-	return &AgentError{Point: s.Point, Reason: text + how + failed.Reason + a.n.tracer.panicked(failed), Stack: failed.Stack}
+	return &AgentError{Point: s.Point, Reason: text + how + cut(failed.Reason) + a.n.tracer.panicked(failed), Stack: failed.Stack}
+}
+
+// abridge returns a state or a message for an error, which goes into a log.
+func abridge(v any) string { return cut(canonical.Abridge(v, true)) }
+
+func cut(text string) string {
+	const most = 2000 // characters
+	if short := fmt.Sprintf("%.*s", most, text); len(short) < len(text) {
+		return short + "…"
+	}
+	return text
 }
 
 // commit makes all steps durable, and then sends their messages. It writes to the storage only if
@@ -184,10 +219,13 @@ func (a *agent) stepError(s tracelog.Step, err error) error {
 func (a *agent) commit() error {
 	n := a.n
 	if a.Seq == a.committed {
-		return nil
+		return a.saveRoster()
 	}
 	n.tracer.flush() // first, because the trace must contain every stored step
 	if err := a.persist(); err != nil {
+		return err
+	}
+	if err := a.saveRoster(); err != nil {
 		return err
 	}
 	n.tracer.write(tracelog.Line{Commit: &tracelog.Commit{Point: a.Point, At: time.Now().UnixMicro()}})
@@ -214,11 +252,13 @@ func (a *agent) persist() error {
 		n.vitals.stateBytes.Store(int64(len(a.encoded())))
 		return nil
 	}
-	change, err := a.kept.Update(a.state)
+	state, done := a.stateToPersist()
+	change, err := a.kept.Update(state)
+	done()
 	if err != nil {
 		return err
 	}
-	n.vitals.stateBytes.Store(int64(a.kept.SizeOf(a.state)))
+	n.vitals.stateBytes.Store(int64(a.kept.SizeOf(state)))
 	if change == nil {
 		return nil
 	}
@@ -226,22 +266,42 @@ func (a *agent) persist() error {
 	if err := n.saveChange(record{incarnation: a.Incarnation, durable: a.Point}, change, a.kept); err != nil {
 		return err
 	}
+	a.durable, a.keptBytes = a.Point, change.Size()
+	n.roster.saved(positionOf(a.durable))
 	n.vitals.commits.Add(1)
 	n.vitals.saving.Add(int64(time.Since(began)))
 	return nil
+}
+
+// saveRoster saves the roster with an unchanged state, if a peer has started since it was last saved.
+func (a *agent) saveRoster() error {
+	r := record{incarnation: a.Incarnation, durable: a.durable}
+	switch {
+	case !a.n.roster.isUnsaved.Load():
+		return nil
+	case a.kept == nil:
+		return a.n.save(r)
+	}
+	var same patch.Patch
+	same.Copy(0, a.keptBytes)
+	return a.n.saveChange(r, &same, a.kept)
 }
 
 // deliver sends a message to an agent, possibly this one, or to a client.
 func (n *Node) deliver(m message) {
 	switch {
 	case m.to == n.c.Self:
-		ref := tracelog.Ref{Point: tracelog.Point{Agent: m.to, Incarnation: n.incarnation, Seq: m.seq}, Index: m.index}
-		n.inbox.receive(m.to, 0, 0, n.delivery(m.to, &ref, m.body))
+		ref := tracelog.Ref{Point: tracelog.Point{Agent: m.to, Incarnation: n.agent.Incarnation, Seq: m.seq}, Index: m.index}
+		n.enqueue(packetHead{from: m.to}, n.delivery(m.to, &ref, m.body))
 	case n.c.System.Has(m.to) == nil:
-		n.links[slices.IndexFunc(n.links, func(l *link) bool { return l.to == m.to })].deliver(m)
+		n.linkTo(m.to).deliver(m)
 	default:
-		n.callers.answer(m.to, m.body)
+		n.routeAnswer(m)
 	}
+}
+
+func (n *Node) linkTo(peer model.ID) *link {
+	return n.links[slices.IndexFunc(n.links, func(l *link) bool { return l.to == peer })]
 }
 
 // delivery returns the event for the arrival of a message.

@@ -21,6 +21,7 @@ import (
 var (
 	bucketName = []byte("caulk")
 	recordKey  = []byte("record")
+	rosterKey  = []byte(rosterFormat)
 	ownerKey   = []byte("identity") // only in firstFormat
 )
 
@@ -31,6 +32,10 @@ type boltFile struct {
 	open    func(name string, flag int, mode os.FileMode) (*os.File, error) // os.OpenFile, except in tests
 	db      *bbolt.DB
 	journal journal
+
+	// The roster changes with most commits, so it is not in the record, whose header is a part of a journal's base.
+	roster    []byte        // as Load has found it
+	newRoster func() []byte // for each transaction
 }
 
 // Load reads the record, if the file exists, and makes sure that it is durable.
@@ -102,6 +107,9 @@ func (b *boltFile) read() (record []byte, err error) {
 	defer b.catchDamage(&err)()
 	err = b.db.View(func(tx *bbolt.Tx) error {
 		record, err = get(tx.Bucket(bucketName))
+		if err == nil {
+			b.roster = bytes.Clone(tx.Bucket(bucketName).Get(rosterKey))
+		}
 		return err
 	})
 	if err != nil {
@@ -147,10 +155,16 @@ func (b *boltFile) Save(record []byte) error {
 // update makes one transaction durable.
 func (b *boltFile) update(write func(*bbolt.Tx) error) (err error) {
 	defer b.catchDamage(&err)()
-	if err := b.db.Update(write); err != nil {
+	if err := b.db.Update(b.withRoster(write)); err != nil {
 		return fmt.Errorf("cannot write %s: %w; the node stops, and the data saved before is safe", b.name, wholefile.Bare(err))
 	}
 	return nil
+}
+
+func (b *boltFile) withRoster(write func(*bbolt.Tx) error) func(*bbolt.Tx) error {
+	return func(tx *bbolt.Tx) error {
+		return errors.Join(write(tx), putIn(tx, bucketName, rosterKey, b.newRoster()))
+	}
 }
 
 func putWhole(record []byte) func(*bbolt.Tx) error {
@@ -180,7 +194,7 @@ func (b *boltFile) create(record []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(db.Update(putWhole(record)), db.Close()); err != nil {
+	if err := errors.Join(db.Update(b.withRoster(putWhole(record))), db.Close()); err != nil {
 		return err
 	}
 	return os.Rename(unfinished, b.name)

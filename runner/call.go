@@ -7,8 +7,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"sync"
-	"sync/atomic"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/machine"
@@ -24,7 +23,8 @@ var (
 	ErrReplaced = errors.New("the client has sent another request meanwhile")  // it may or may not be served
 	ErrDisabled = errors.New("is not possible now")                            // of Input
 
-	errClient = badRequest{fmt.Errorf("set both the client, 1 to %d, and the number of the request, at least 1, or neither", maxClients-1)}
+	errNumberUsed = fmt.Errorf("%w, with this number or a higher one: give each request a higher number than the last, or use another client ID", ErrReplaced)
+	errClient     = badRequest{fmt.Errorf("set both the client, 1 to %d, and the number of the request, at least 1, or neither", maxClients-1)}
 )
 
 // Call sends the agent a message from a new client, and returns the first message that the agent
@@ -67,7 +67,7 @@ func (n *Node) Input(ctx context.Context, action string) error {
 // Status returns the node's status.
 func (n *Node) Status(ctx context.Context) (*Status, error) {
 	status := make(chan *Status, 1)
-	return submit(ctx, n, event{done: func(error) { status <- n.agent.status() }}, status)
+	return submit(ctx, n, tracelog.Step{}, func() { status <- n.agent.status() }, status)
 }
 
 // Ask sends a request to an agent that is a model.Server, such as a key-value store, and returns
@@ -75,7 +75,8 @@ func (n *Node) Status(ctx context.Context) (*Status, error) {
 //
 // A client with an ID from 1 to 1,048,575 numbers its requests 1, 2, 3 and so on, and waits for
 // each answer before the next request. It can repeat a request, also to another node: the request
-// is served only once. For client 0, the node chooses the numbers. If such a get has a large answer
+// is served only once. A number that is lower than the last, or the same with another request, gives ErrReplaced,
+// if this process or the agent knows that. For client 0, the node chooses the numbers. If such a get has a large answer
 // or is given up, the node then gets the key "caulk/readyz", so that the agent need not keep the answer.
 func (n *Node) Ask(ctx context.Context, client int, r model.Request) (model.Answer, error) {
 	if !n.node.Serves() {
@@ -84,30 +85,52 @@ func (n *Node) Ask(ctx context.Context, client int, r model.Request) (model.Answ
 	if client < 0 || client >= maxClients || r.Number < 0 || r.Number > math.MaxInt32 || (client > 0) != (r.Number > 0) {
 		return model.Answer{}, errClient
 	}
-	id := model.ID(len(n.c.System.Agents) + client)
-	if client == 0 {
-		free, ok := n.callers.borrowID()
-		if !ok {
-			return model.Answer{}, ErrBusy
-		}
-		defer n.callers.returnID(free)
-		id = free
-		r.Number = n.callers.nextNumber()
+	if client > 0 {
+		return n.askNamed(ctx, model.ID(len(n.c.System.Agents)+client), r)
 	}
+	slot, ok := n.callers.borrowSlot()
+	if !ok {
+		return model.Answer{}, ErrBusy
+	}
+	defer n.callers.returnSlot(slot)
+	id := n.callers.idOf(-slot)
+	r.Number = n.callers.nextNumber()
+	a, err := n.ask(ctx, id, r, func(number int) bool { return number == r.Number })
+	if !r.Put && r.Key != probeKey && (len(a.Value) > largeAnswer || ctx.Err() != nil) {
+		n.displaceAnswer(id)
+	}
+	return a, err
+}
+
+// askNamed is Ask for a client that chooses its numbers.
+func (n *Node) askNamed(ctx context.Context, id model.ID, r model.Request) (model.Answer, error) {
+	undo, ok := n.callers.useNumber(id, r)
+	if !ok {
+		return model.Answer{}, errNumberUsed
+	}
+	a, err := n.ask(ctx, id, r, func(number int) bool { return number >= r.Number })
+	if errors.Is(err, ErrBusy) {
+		undo()
+	}
+	if err == nil && a.Number > r.Number { // the agent knows a request that has not come through this process
+		return model.Answer{}, errNumberUsed
+	}
+	return a, err
+}
+
+// ask sends a request, and waits for an answer whose number it accepts.
+func (n *Node) ask(ctx context.Context, id model.ID, r model.Request, accepts func(number int) bool) (model.Answer, error) {
 	body, err := n.bodyOf(r)
 	if err != nil {
 		return model.Answer{}, err
 	}
 	answer, err := n.call(ctx, id, body, func(reply any) any {
-		if a, answers := n.node.Answer(reply); answers && a.Number == r.Number {
+		if a, answers := n.node.Answer(reply); answers && accepts(a.Number) {
 			return a
 		}
 		return nil
 	})
 	a, _ := answer.(model.Answer) // zero after an error
-	if client == 0 && !r.Put && r.Key != probeKey && (len(a.Value) > largeAnswer || ctx.Err() != nil) {
-		n.displaceAnswer(id)
-	}
 	return a, err
 }
 
@@ -125,24 +148,41 @@ func (n *Node) displaceAnswer(client model.ID) {
 		return
 	}
 	if text, err := n.machine.Body.Append(nil, body); err == nil {
-		n.inbox.request(event{n.delivery(client, nil, text).step, func(error) {}})
+		n.callers.enter(client, &caller{func(reply any) any { return reply }, make(chan any, 1)}) // its answer is no loss
+		n.inbox.request(event{step: n.delivery(client, nil, text).step, done: func(error) {}})
 	}
 }
 
 // request passes a step to the loop, and waits until it is durable.
 func (n *Node) request(ctx context.Context, step tracelog.Step) error {
-	done := make(chan error, 1)
-	return cmp.Or(submit(ctx, n, event{step, func(err error) { done <- err }}, done))
+	durable := make(chan struct{})
+	_, err := submit(ctx, n, step, func() { close(durable) }, durable)
+	return err
 }
 
-// submit passes a client's event to the loop, and waits for its result. It returns an error if the
-// node or the context ends first.
-func submit[T any](ctx context.Context, n *Node, e event, result <-chan T) (v T, err error) {
+// latestKey is the key of a context's value for event.latest.
+type latestKey struct{}
+
+// submit passes a client's step to the loop, which calls durable after it, and waits for a result. It returns an error
+// if the step is refused, or the node or the context ends first.
+func submit[T any](ctx context.Context, n *Node, step tracelog.Step, durable func(), result <-chan T) (v T, err error) {
+	refused := make(chan error, 1)
+	e := event{step: step, done: func(err error) {
+		if err != nil {
+			refused <- err
+			return
+		}
+		durable()
+	}}
+	if !n.node.CanRefuse() { // otherwise a long wait is no sign of load
+		e.latest, _ = ctx.Value(latestKey{}).(time.Time)
+	}
 	if !n.inbox.request(e) {
 		return v, ErrBusy
 	}
 	select {
 	case v = <-result:
+	case err = <-refused:
 	case <-n.stopping.Done():
 		err = ErrStopped
 	case <-ctx.Done():
@@ -160,99 +200,9 @@ func (n *Node) call(ctx context.Context, client model.ID, request any, accept fu
 	c := &caller{accept, make(chan any, 1)}
 	n.callers.enter(client, c)
 	defer n.callers.leave(client, c)
-	reply, err := submit(ctx, n, event{n.delivery(client, nil, text).step, func(error) {}}, c.reply)
+	reply, err := submit(ctx, n, n.delivery(client, nil, text).step, func() {}, c.reply)
 	if reply == nil {
 		err = cmp.Or(err, ErrReplaced)
 	}
 	return reply, err
-}
-
-// callers contains the clients that wait for a reply. The IDs of clients are outside the
-// population: first those of clients with an ID in Ask, then those in freeIDs, and then those of Call.
-type callers struct {
-	n       *Node
-	numbers atomic.Int64 // counts the calls of nextNumber
-
-	mu      sync.Mutex
-	waiting map[model.ID]*caller
-	freeIDs []model.ID // for requests of client 0
-}
-
-type caller struct {
-	accept func(reply any) any // returns nil if the reply belongs to another request
-	reply  chan any            // buffered; closed if the client has sent another request
-}
-
-const (
-	maxClients = 1 << 20
-	maxUnnamed = 256 // number of concurrent requests of client 0
-)
-
-func newCallers(n *Node) *callers {
-	c := &callers{n: n, waiting: map[model.ID]*caller{}}
-	for i := range maxUnnamed {
-		c.returnID(model.ID(len(n.c.System.Agents) + maxClients*int(n.c.Self) + maxUnnamed - i))
-	}
-	return c
-}
-
-// borrowID returns the free ID that was used last. A store keeps an answer for each ID, so few should be in use.
-func (c *callers) borrowID() (id model.ID, ok bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	last := len(c.freeIDs) - 1
-	if last < 0 {
-		return 0, false
-	}
-	id = c.freeIDs[last]
-	c.freeIDs = c.freeIDs[:last]
-	return id, true
-}
-
-func (c *callers) returnID(id model.ID) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.freeIDs = append(c.freeIDs, id)
-}
-
-// nextNumber returns a number greater than all earlier ones, also those of earlier incarnations.
-func (c *callers) nextNumber() int { return c.n.incarnation<<32 + int(c.numbers.Add(1)) }
-
-func (c *callers) newID() model.ID { return model.ID(1<<40+c.nextNumber()<<10) + c.n.c.Self }
-
-func (c *callers) enter(id model.ID, w *caller) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if old := c.waiting[id]; old != nil {
-		close(old.reply)
-	}
-	c.waiting[id] = w
-}
-
-func (c *callers) leave(id model.ID, w *caller) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.waiting[id] == w {
-		delete(c.waiting, id)
-	}
-}
-
-// answer passes a reply of the agent to a client, if it waits for one.
-func (c *callers) answer(id model.ID, text []byte) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	w := c.waiting[id]
-	if w == nil {
-		return
-	}
-	reply, err := call.Guard(call.Site{Agent: c.n.c.Self, What: "Answer"}, machine.Limit, func() (any, error) {
-		return w.accept(c.n.machine.Body.MustDecode(string(text))), nil
-	})
-	switch {
-	case err != nil:
-		c.n.log.printOnce(thisNode, "%v", err)
-	case reply != nil:
-		w.reply <- reply // does not block, because each caller gets only one reply
-		delete(c.waiting, id)
-	}
 }

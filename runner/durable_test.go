@@ -179,6 +179,7 @@ func failing(t *testing.T, spoil func(*os.File)) error {
 	c := s.c
 	c.Listener, c.Clients = nil, nil
 	again := &Node{c: c, machine: s.machine, node: s.node}
+	again.roster = newRoster(&again.c)
 	r, found, err := again.openStorage()
 	if err != nil {
 		t.Fatal(err)

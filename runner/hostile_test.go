@@ -122,7 +122,7 @@ func TestAFlood(t *testing.T) {
 			}
 		}
 	}()
-	until(t, "the flood is above the dam", func() bool { return s.inbox.lost() > 0 })
+	until(t, "the flood is above the dam", func() bool { return s.vitals.dropped.Load() > 0 })
 	for seq := 1; seq <= 20; seq++ {
 		if _, err := friend.Write(s.coin(2, seq, 7)); err != nil {
 			t.Fatal(err)

@@ -28,10 +28,11 @@ import (
 // A put or get can contain the client's ID and the number of the request, {"client": 1, "number":
 // 7} or ?client=1&number=7, as described at Node.Ask. The client can then repeat a request without
 // a response, also to another node: it is served only once. 504 means that the request timed out:
-// it may or may not be served, also later.
+// it may or may not be served, also later. 409 means that the number was used for another request.
 
 const (
 	answerTimeout = 2 * time.Second
+	queueTimeout  = answerTimeout * 3 / 4 // a request that the agent has not got by then is refused
 	maxBody       = 1 << 20
 
 	statusClientGone = 499 // as in nginx, so that the metrics do not show it as an error of the node
@@ -112,15 +113,16 @@ func (c *clientAPI) serve(answer func(r *http.Request) (any, error)) http.Handle
 
 // await calls answer within the limits of requests.
 func (c *clientAPI) await(r *http.Request, answer func(r *http.Request) (any, error)) (any, error) {
-	size := int(r.ContentLength) + len(r.URL.RawQuery)
-	if err := c.admission.enter(size); err != nil {
+	size := r.ContentLength + int64(len(r.URL.RawQuery))
+	leave, err := c.admission.enter(size, r.URL.Path == "/get")
+	if err != nil {
 		if errors.Is(err, errFull) {
 			c.n.log.printOnce(thisNode, "%v", err)
 		}
 		return nil, err
 	}
-	defer c.admission.leave(size)
-	ctx := r.Context()
+	defer leave()
+	ctx := context.WithValue(r.Context(), latestKey{}, time.Now().Add(queueTimeout))
 	if size > smallRequest { // the agent gets it also if the client hangs up, so it must still count
 		ctx = context.WithoutCancel(ctx)
 	}
@@ -206,5 +208,8 @@ func (c *clientAPI) get(r *http.Request) (any, error) {
 		return nil, badRequest{errors.New("the key is missing: use /get?key=K")}
 	}
 	answer, err := c.n.Ask(r.Context(), numbers[0], model.Request{Number: numbers[1], Key: query.Get("key")})
+	if err == nil {
+		c.admission.answered(len(answer.Value))
+	}
 	return map[string]string{"value": answer.Value}, err
 }

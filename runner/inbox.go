@@ -2,6 +2,7 @@ package runner
 
 import (
 	"sync"
+	"time"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
@@ -12,10 +13,15 @@ import (
 type event struct {
 	step tracelog.Step // has no move if it is a request for the status
 
-	// done is called by the loop when the step is durable, or with ErrDisabled. It is nil for
+	// done is called by the loop when the step is durable, or with ErrDisabled or ErrBusy. It is nil for
 	// messages of agents.
 	done func(err error)
+
+	// After latest, a request is refused with ErrBusy, because its answer would come too late. Zero means never.
+	latest time.Time
 }
+
+func (e event) isOverdue() bool { return !e.latest.IsZero() && time.Now().After(e.latest) }
 
 func (e event) size() int {
 	switch {
@@ -36,7 +42,6 @@ type inbox struct {
 	mu      sync.Mutex
 	senders []sender // index i-1 is agent i; the last is for all clients
 	turn    int      // the next queue to read
-	dropped int
 
 	wake chan struct{} // has a token if there are new events
 }
@@ -52,28 +57,42 @@ func newInbox(sys *model.System) *inbox {
 
 // receive adds the messages of a packet, unless a newer packet has arrived. Messages of the agent
 // to itself have number 0, and are always accepted. A node that has lost its disk can use an
-// incarnation again, but the numbers of its packets always grow.
-func (b *inbox) receive(from model.ID, incarnation, number int, events ...event) {
+// incarnation again, but the numbers of its packets always grow. dropped counts the messages that are lost.
+func (b *inbox) receive(from model.ID, incarnation, number int, events ...event) (isNew bool, dropped int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s := &b.senders[from-1]
 	if number > 0 && incarnation <= s.incarnation && number <= s.number {
-		return
+		if number < s.number {
+			dropped = len(events)
+		}
+		return false, dropped
 	}
 	s.incarnation, s.number = incarnation, number
 	for _, e := range events {
 		s.insert(len(s.waiting), e)
-		b.dropped += s.trim()
+		dropped += s.trim()
 	}
 	wake(b.wake)
+	return true, dropped
 }
 
-// request adds a client's request. It returns false if the queue is full.
+// clear removes the messages of a sender.
+func (b *inbox) clear(from model.ID) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.senders[from-1].queue = queue[event]{}
+}
+
+// request adds a client's request. It returns false if the queue is full, or too slow for the request.
 func (b *inbox) request(e event) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	clients := &b.senders[len(b.senders)-1]
 	if len(clients.waiting) >= maxRequests || clients.bytes > maxWaitingBytes {
+		return false
+	}
+	if !e.latest.IsZero() && len(clients.waiting) > 0 && clients.waiting[0].isOverdue() {
 		return false
 	}
 	clients.insert(len(clients.waiting), e)
@@ -99,10 +118,4 @@ func (b *inbox) pop(ordered bool, accepts func(*tracelog.Step) bool) (e event, o
 		}
 	}
 	return event{}, false
-}
-
-func (b *inbox) lost() int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.dropped
 }

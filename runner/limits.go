@@ -21,6 +21,9 @@ const (
 	// nodes into one message.
 	maxUnansweredBytes = 2 << 20
 
+	// maxReadingBytes limits the answers that are being prepared. With more, all would be late, and delay small puts.
+	maxReadingBytes = 8 << 20
+
 	// A request up to smallRequest is served whatever the size of the state, so that clients can
 	// read, and replace large values.
 	smallRequest = 1 << 10
@@ -134,41 +137,69 @@ type admission struct {
 	maxState   int64 // 0: no limit
 	stateBytes *atomic.Int64
 	requests   slots
+	large      *allowance // for the requests above smallRequest
 
-	bytes atomic.Int64  // of the requests above smallRequest
-	turn  slots         // is held by the large request that is next, so that they enter in order
-	left  chan struct{} // has a token if a large request has left
+	reading    *allowance
+	answerSize atomic.Int64 // the recent maximum, which a get is expected to need
 }
 
 func newAdmission(maxState int64, stateBytes *atomic.Int64) *admission {
-	return &admission{maxState: maxState, stateBytes: stateBytes, requests: make(slots, maxUnanswered), turn: make(slots, 1), left: make(chan struct{}, 1)}
+	return &admission{
+		maxState: maxState, stateBytes: stateBytes, requests: make(slots, maxUnanswered),
+		large: newAllowance(maxUnansweredBytes), reading: newAllowance(maxReadingBytes),
+	}
 }
 
-// enter returns an error, or counts a request of a size until leave.
-func (a *admission) enter(size int) error {
-	large := size > smallRequest
-	if large && a.maxState > 0 && a.stateBytes.Load() > a.maxState {
-		return fmt.Errorf("%w for a request of more than %d bytes: it is above the %d bytes of --max-state", errFull, smallRequest, a.maxState)
+// enter returns an error, or counts a request of a size until leave is called.
+func (a *admission) enter(size int64, isGet bool) (leave func(), err error) {
+	isLarge := size > smallRequest
+	if isLarge && !isGet && a.maxState > 0 && a.stateBytes.Load() > a.maxState {
+		return nil, fmt.Errorf("%w for a request of more than %d bytes: it is above the %d bytes of --max-state", errFull, smallRequest, a.maxState)
 	}
 	if !a.requests.tryTake() {
-		return ErrBusy
+		return nil, ErrBusy
 	}
-	if large && !a.reserve(int64(size)) {
+	room := a.large
+	if isGet && !isLarge {
+		room, size = a.reading, a.answerSize.Load()
+	}
+	if !room.reserve(size) {
 		a.requests.release()
-		return ErrBusy
+		return nil, ErrBusy
 	}
-	return nil
+	return func() {
+		a.requests.release()
+		room.release(size)
+	}, nil
 }
 
-// reserve waits for room for a large request, at most for answerTimeout, and reports whether it has got it.
-func (a *admission) reserve(size int64) bool {
+// answered records the size of the answer to a get. A large one is forgotten after some dozen small ones.
+func (a *admission) answered(size int) { a.answerSize.Store(max(int64(size), a.answerSize.Load()*7/8)) }
+
+// allowance is a semaphore of bytes. It is safe for concurrent use.
+type allowance struct {
+	limit int64
+	bytes atomic.Int64
+	turn  slots         // is held by the request that is next, so that they enter in order
+	left  chan struct{} // has a token if a request has left
+}
+
+func newAllowance(limit int64) *allowance {
+	return &allowance{limit: limit, turn: make(slots, 1), left: make(chan struct{}, 1)}
+}
+
+// reserve waits for room, at most for answerTimeout, and reports whether it has got it. A size above the limit needs all room.
+func (a *allowance) reserve(size int64) bool {
+	if size <= smallRequest {
+		return true
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
 	if !a.turn.take(ctx) {
 		return false
 	}
 	defer a.turn.release()
-	for a.bytes.Load()+size > maxUnansweredBytes {
+	for a.bytes.Load()+min(size, a.limit) > a.limit {
 		select {
 		case <-a.left:
 		case <-ctx.Done():
@@ -179,10 +210,9 @@ func (a *admission) reserve(size int64) bool {
 	return true
 }
 
-func (a *admission) leave(size int) {
-	a.requests.release()
+func (a *allowance) release(size int64) {
 	if size > smallRequest {
-		a.bytes.Add(-int64(size))
+		a.bytes.Add(-size)
 		wake(a.left)
 	}
 }

@@ -113,21 +113,25 @@ func TestAdmission(t *testing.T) { synctest.Test(t, testAdmission) }
 
 func testAdmission(t *testing.T) {
 	a := newAdmission(100, new(atomic.Int64))
-	enter := func(times, size int, want error) {
+	var leaves []func()
+	isGet := false
+	enter := func(times int, size int64, want error) {
 		t.Helper()
 		for range times {
-			if err := a.enter(size); !errors.Is(err, want) {
+			leave, err := a.enter(size, isGet)
+			if !errors.Is(err, want) {
 				t.Fatalf("a request of %d bytes, with %d others: %v", size, len(a.requests), err)
 			}
+			leaves = append(leaves, leave)
 		}
 	}
 	enter(2, maxBody, nil)
 	enter(1, smallRequest+1, ErrBusy)
-	time.AfterFunc(answerTimeout/2, func() { a.leave(maxBody) })
+	time.AfterFunc(answerTimeout/2, leaves[0])
 	enter(1, maxBody, nil)
 	enter(maxUnanswered-2, 0, nil)
 	enter(1, 0, ErrBusy)
-	a.leave(maxBody)
+	leaves[1]()
 	a.stateBytes.Store(101)
 	enter(1, smallRequest+1, errFull)
 	enter(1, smallRequest, nil)
@@ -135,6 +139,16 @@ func testAdmission(t *testing.T) {
 	a = newAdmission(Config{}.MaxState, new(atomic.Int64))
 	a.stateBytes.Store(1 << 40)
 	enter(1, maxBody, nil)
+
+	// Large answers limit the gets, but not the puts. Any key can be read, also from a full store.
+	a = newAdmission(100, a.stateBytes)
+	a.answered(maxBody)
+	isGet = true
+	enter(maxReadingBytes/maxBody, 5, nil)
+	enter(1, 5, ErrBusy)
+	enter(1, maxHeader, nil)
+	isGet = false
+	enter(1, 5, nil)
 }
 
 // Large requests whose clients have hung up count towards the limits.

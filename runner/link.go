@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -13,20 +14,25 @@ const (
 	minPause   = 20 * time.Millisecond // after an error of the transport; doubles with each further error
 	maxPause   = time.Second
 	drainTime  = 200 * time.Millisecond // a stopped node sends waiting messages for at most this time
+	greetTime  = 500 * time.Millisecond // a new process waits for at most this time for what its peers know of it
 	packetSize = 1 << 20                // the maximum size of a packet with several messages
 )
 
 // link queues the messages to one agent until the transport accepts them. It also injects the
 // faults, so that they work with every transport.
 type link struct {
-	n    *Node
-	to   model.ID
-	wake chan struct{}
+	n       *Node
+	to      model.ID
+	prefix  []byte // the identity of the receiver
+	wake    chan struct{}
+	greeted chan struct{} // is closed after the first attempt
 
 	mu             sync.Mutex
 	faults         injector
-	queue[message] // sorted by due
+	queue[message]                // sorted by due
+	answers        queue[message] // to clients; they are apart, so that they displace no messages
 	dropped        int
+	owesGreeting   bool
 	busy           bool // the transport is sending a packet
 	failing        bool // the last call of Send returned an error
 	connected      bool // see PeerStatus
@@ -43,7 +49,10 @@ type message struct {
 func (m message) size() int { return len(m.body) }
 
 func newLink(n *Node, to model.ID) *link {
-	return &link{n: n, to: to, faults: newInjector(&n.c, to), wake: make(chan struct{}, 1)}
+	return &link{
+		n: n, to: to, prefix: n.identity(packetFormat, to).prefix(), faults: newInjector(&n.c, to),
+		wake: make(chan struct{}, 1), greeted: make(chan struct{}),
+	}
 }
 
 // deliver queues a message. Call notify afterwards.
@@ -57,49 +66,87 @@ func (l *link) deliver(m message) {
 		}
 		l.insert(at, m)
 	}
-	l.dropped += l.trim()
+	if dropped := l.trim(); dropped > 0 {
+		l.dropped += dropped
+		l.n.logDrop("messages to agent %d are dropped: too many wait for it", l.to)
+	}
+}
+
+// deliverAnswer queues a message to a client that can wait at the peer. Call notify afterwards.
+func (l *link) deliverAnswer(m message) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.answers.insert(len(l.answers.waiting), message{index: int(m.to), body: m.body})
+	l.n.dropAnswers(l.answers.trim(), "too many wait for another node")
+}
+
+// clear removes the queued messages.
+func (l *link) clear() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.dropped += len(l.waiting)
+	l.queue = queue[message]{}
 }
 
 // notify starts the transmission of queued messages. It never blocks.
 func (l *link) notify() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.waiting) > 0 {
+	if len(l.waiting)+len(l.answers.waiting) > 0 {
 		wake(l.wake)
 	}
 }
 
 // run sends one packet after another, and repeats each until the transport accepts it.
 func (l *link) run(ctx context.Context) {
-	prefix := appendNumbers(l.n.identity(packetFormat, l.to).prefix(), int(l.n.c.Self), l.n.incarnation)
+	greeted := sync.OnceFunc(func() { close(l.greeted) })
 	greetAfter := minPause
 	// Numbers start with the time, because an agent without a disk restarts with incarnation 0.
 	for number := int(time.Now().UnixNano()); ctx.Err() == nil; number++ {
-		empty := appendNumbers(slices.Clip(prefix), number)
-		packet, wait := l.next(empty)
-		if packet == nil {
+		p, wait := l.next(number)
+		if p.isEmpty() {
 			if l.needsGreeting() {
-				l.greet(ctx, empty)
+				l.greet(ctx, p.text)
 				wait = min(wait, greetAfter)
 				greetAfter = min(2*greetAfter, maxPause)
 			}
+			greeted()
 			sleep(ctx, wait, l.wake)
 			continue
 		}
 		pause := minPause
-		for ctx.Err() == nil && !l.sent(l.n.transport.Send(ctx, l.to, packet)) {
+		for ctx.Err() == nil && !l.sent(&p, l.n.transport.Send(ctx, l.to, p.text)) {
 			sleep(ctx, pause, nil)
 			pause = min(2*pause, maxPause)
 		}
 	}
 }
 
+// awaitGreetings lets the peers that run say whether this node has lost data, before it answers anybody.
+func (n *Node) awaitGreetings() {
+	ctx, cancel := context.WithTimeout(n.stopping, greetTime)
+	defer cancel()
+	for _, l := range n.links {
+		if n.c.Peers[l.to] != "" {
+			sleep(ctx, greetTime, l.greeted)
+		}
+	}
+}
+
+// mustGreet makes the link send the stamps soon, even if it has no messages.
+func (l *link) mustGreet() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.owesGreeting = true
+	wake(l.wake)
+}
+
 // needsGreeting reports whether the agent has an address at which it has not answered. A Transport of
-// the user gets only packets with messages.
+// the user gets a packet without messages only after mustGreet.
 func (l *link) needsGreeting() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return !l.connected && l.n.c.Peers[l.to] != ""
+	return l.owesGreeting || !l.connected && l.n.c.Peers[l.to] != ""
 }
 
 // greet sends a packet without messages, so that the status and the log of an idle node show
@@ -109,38 +156,74 @@ func (l *link) greet(ctx context.Context, empty []byte) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.connected = err == nil
+	l.owesGreeting = l.owesGreeting && err != nil
 }
 
-// next appends the messages that are due to a packet. If there are none, it returns nil and the
-// time to wait.
-func (l *link) next(packet []byte) ([]byte, time.Duration) {
+// packet is a packet that the link sends. Its answers come after its messages.
+type packet struct {
+	text              []byte
+	messages, answers int
+	answersAt         int // their offset in the text
+}
+
+func (p packet) isEmpty() bool { return p.messages+p.answers == 0 }
+
+func (p packet) hasRoom(m message) bool { return p.isEmpty() || len(p.text)+len(m.body) < packetSize }
+
+// next returns a packet with the messages that are due. If there are none, it also returns the time to wait.
+func (l *link) next(number int) (p packet, wait time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	stamps, isOld := l.n.roster.tell(l.to)
+	p.text = slices.Clip(l.prefix)
+	if !isOld || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
+		p.text = withField(l.prefix, stampsField, stamps)
+	}
+	p.text = appendNumbers(p.text, int(l.n.c.Self), l.n.roster.incarnation(), number)
 	now, wait := time.Now(), time.Hour // or until notify
-	for len(l.waiting) > 0 && (!l.busy || len(packet)+len(l.waiting[0].body) < packetSize) {
-		if wait = l.waiting[0].due.Sub(now); wait > 0 {
+	for len(l.waiting) > 0 && p.hasRoom(l.waiting[0]) {
+		if left := l.waiting[0].due.Sub(now); left > 0 {
+			wait = left
 			break
 		}
-		packet, l.busy = appendMessage(packet, l.take(0)), true
+		p.text = appendMessage(p.text, l.take(0))
+		p.messages++
 	}
-	if !l.busy {
-		return nil, wait
+	if isOld {
+		l.n.dropAnswers(len(l.answers.waiting), "its client can be at a node of an earlier caulk: upgrade that node")
+		l.answers = queue[message]{}
 	}
-	return packet, 0
+	p.answersAt = len(p.text)
+	for len(l.answers.waiting) > 0 && p.hasRoom(l.answers.waiting[0]) {
+		p.text = appendMessage(p.text, l.answers.take(0))
+		p.answers++
+	}
+	l.busy = !p.isEmpty()
+	return p, wait
 }
 
 // sent records the result of sending a packet, and reports whether to continue with the next one.
-func (l *link) sent(err error) bool {
+func (l *link) sent(p *packet, err error) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.failing = err != nil
-	l.connected = err == nil && (l.n.c.Transport != nil || l.n.c.Peers[l.to] != "")
-	if l.failing && l.n.c.System.Network == model.TCP { // with the connection, all messages are lost
-		l.waiting, l.bytes, l.busy = nil, 0, false
+	l.failing, l.connected, l.busy = err != nil, err == nil, false
+	if err == nil {
 		return true
 	}
-	l.busy = l.failing
-	return !l.failing
+	// Answers are sent only once: they soon come too late, and a node of an earlier release refuses them for ever.
+	l.n.dropAnswers(p.answers, "the node of its client cannot be reached")
+	p.text, p.answers = p.text[:p.answersAt], 0
+	switch {
+	case errors.Is(err, errLost):
+		l.dropped += p.messages
+	case l.n.c.System.Network == model.TCP && p.messages > 0:
+		l.dropped += p.messages + len(l.waiting)
+		l.queue = queue[message]{}
+		l.n.logDrop("messages to agent %d are dropped with the connection", l.to)
+	default:
+		l.busy = p.messages > 0
+	}
+	return !l.busy
 }
 
 // sleep waits for a duration, or until ctx or wake ends it.
@@ -164,5 +247,5 @@ func (n *Node) drain() {
 func (l *link) isSending() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return (l.busy || len(l.waiting) > 0) && !l.failing
+	return (l.busy || len(l.waiting)+len(l.answers.waiting) > 0) && !l.failing
 }

@@ -29,8 +29,9 @@ func (a *agent) run() error {
 			panic(p)
 		}
 	}()
+	n.awaitGreetings()
 	a.schedule = newSchedule(&n.c)
-	a.schedule.review(a.canAct, a.awaits)
+	a.reviewTimers()
 	for {
 		switch worked, err := a.batch(); {
 		case n.killed.Err() != nil:
@@ -40,8 +41,8 @@ func (a *agent) run() error {
 		case n.stopping.Err() != nil:
 			n.tracer.write(tracelog.Line{Stop: &tracelog.Stop{Point: a.Point, At: time.Now().UnixMicro()}})
 			return n.bolt.compact()
-		case worked:
-			a.schedule.review(a.canAct, a.awaits)
+		case worked, a.owesProbes && a.probes.isReady():
+			a.reviewTimers()
 		case !a.schedule.mayStep:
 			sleep(n.stopping, a.idleTime(), n.inbox.wake)
 		}
@@ -74,7 +75,7 @@ func (a *agent) batch() (worked bool, err error) {
 	}
 	a.answers = nil
 	if a.halted {
-		return true, &AgentError{Point: a.Point, Halted: true, Reason: "the agent has halted in state " + n.machine.FormatState(a.Agent, a.encoded())}
+		return true, &AgentError{Point: a.Point, Halted: true, Reason: "the agent has halted in state " + abridge(a.state)}
 	}
 	if w := n.tracer.writer; w != nil && w.Full() {
 		n.tracer.do(func(w *tracelog.Writer) error { return w.Begin(a.head()) })
@@ -84,14 +85,21 @@ func (a *agent) batch() (worked bool, err error) {
 
 // idleTime returns the time until a countdown, a timer or a pause ends.
 func (a *agent) idleTime() time.Duration {
+	d := a.schedule.idleTime()
 	if _, left, running := a.countdowns.next(); running {
-		return min(left, a.schedule.idleTime())
+		d = min(d, left)
 	}
-	return a.schedule.idleTime()
+	if a.owesProbes {
+		d = min(d, time.Until(a.probes.until))
+	}
+	return d
 }
 
 // next makes one step. It prefers expired countdowns and timers to own actions, and these to events in the inbox.
 func (a *agent) next() (did bool, err error) {
+	if a.n.roster.isRefuted.Load() {
+		return true, a.remedyLoss()
+	}
 	if action, left, running := a.countdowns.next(); running && left <= 0 {
 		a.schedule.stateChanged()
 		return a.act(action)
@@ -105,6 +113,10 @@ func (a *agent) next() (did bool, err error) {
 	e, ok := a.n.inbox.pop(a.n.c.System.Network.Ordered(), a.accepts)
 	if !ok {
 		return false, nil
+	}
+	if e.isOverdue() {
+		e.done(ErrBusy)
+		return true, nil
 	}
 	a.schedule.stateChanged()
 	if e.done == nil {
@@ -127,11 +139,7 @@ func (a *agent) next() (did bool, err error) {
 // actions, because step does.
 func (a *agent) accepts(s *tracelog.Step) bool {
 	s.Agent = a.Agent
-	return s.Message == nil || !a.n.node.CanRefuse() || a.n.machine.Possible(s, a.state)
-}
-
-func (a *agent) canAct(action string) bool {
-	return a.n.machine.Possible(&tracelog.Step{Point: a.Point, Move: tracelog.Act, Action: action}, a.state)
+	return s.Message == nil || !a.n.node.CanRefuse() || a.n.machine.Accepts(s, a.state)
 }
 
 // awaits returns the progress that a timer waits for. ok is false if its action does not say.

@@ -17,6 +17,8 @@ type vitals struct {
 	steps, commits atomic.Int64
 	saving         atomic.Int64 // the total time of the commits, in nanoseconds
 	stateBytes     atomic.Int64
+	dropped        atomic.Int64              // see Status
+	droppedAnswers atomic.Int64              // see Status
 	busySince      atomic.Pointer[time.Time] // the start of the current step or commit; nil if the loop waits
 }
 
@@ -54,12 +56,14 @@ func (m monitor) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	var e exposition
 	e.family("node_info", "The identity of the node.")
 	e.sample(1, label("algo", n.c.System.Name), label("agent", fmt.Sprint(n.c.Self)), label("cluster", n.c.Cluster))
-	e.single("incarnation", "Earlier starts of the agent.", float64(n.incarnation))
+	e.single("incarnation", "Earlier starts of the agent.", float64(n.roster.incarnation()))
 	e.single("steps_total", "Steps that are committed.", float64(n.vitals.steps.Load()))
 	e.single("commits_total", "Writes of the persistent state.", float64(n.vitals.commits.Load()))
 	e.single("commit_seconds_total", "Time of these writes.", time.Duration(n.vitals.saving.Load()).Seconds())
 	e.single("state_bytes", "Size of the agent's state.", float64(n.vitals.stateBytes.Load()))
-	e.single("dropped_messages_total", "Messages to this agent that were dropped from a full queue.", float64(n.inbox.lost()))
+	e.single("dropped_messages_total", "Messages to this agent that were dropped.", float64(n.vitals.dropped.Load()))
+	e.single("dropped_answers_total", "Messages to clients that were dropped.", float64(n.vitals.droppedAnswers.Load()))
+	n.unchecked.expose(&e)
 	e.single("waiting_requests", "Requests of clients that wait for the agent.", float64(len(m.api.admission.requests)))
 	m.api.stats.expose(&e)
 	perPeer := func(name, help string, value func(PeerStatus) float64) {

@@ -16,7 +16,7 @@ import (
 )
 
 // peers is the default transport. It sends each packet as an HTTP request, and the other node
-// answers when it has accepted the packet.
+// answers with its stamps when it has accepted the packet.
 type peers struct {
 	n       *Node
 	clients map[model.ID]*http.Client // one for each agent, because TLS binds a connection to it
@@ -55,8 +55,8 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	address, known := p.n.c.Peers[to]
 	switch {
 	case !known:
-		p.n.log.printOnce(thisNode, "the address of agent %d is unknown: messages to it are lost", to)
-		return nil
+		p.n.logDrop("the address of agent %d is unknown: messages to it are lost", to)
+		return errLost
 	case len(packet) <= maxPacket:
 		err := p.post(ctx, to, address, packet)
 		if len(packet) > pieceSize && os.IsTimeout(err) { // the link is too slow for it
@@ -67,7 +67,8 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	err := p.postPieces(ctx, to, address, packet)
 	if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
 		p.n.log.printOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", maxPacket, to)
-		return nil
+		p.n.checkLoss("messages were lost")
+		return errLost
 	}
 	return err
 }
@@ -81,7 +82,10 @@ func (p *peers) postPieces(ctx context.Context, to model.ID, address string, pac
 	return nil
 }
 
-var errRejected = errors.New("the packet is rejected")
+var (
+	errRejected = errors.New("the packet is rejected")
+	errLost     = errors.New("the packet is lost") // it is not sent again
+)
 
 // post sends a packet or a piece.
 func (p *peers) post(ctx context.Context, to model.ID, address string, body []byte) error {
@@ -100,8 +104,11 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 	defer answer.Body.Close()
 	reason, err := io.ReadAll(io.LimitReader(answer.Body, maxReason))
 	switch {
-	case err != nil || answer.StatusCode == http.StatusOK:
+	case err != nil:
 		return err
+	case answer.StatusCode == http.StatusOK:
+		p.n.hear(to, reason)
+		return nil
 	case answer.StatusCode != http.StatusServiceUnavailable:
 		p.n.log.printOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
 		return fmt.Errorf("%w: %.200q", errRejected, reason)
@@ -118,9 +125,10 @@ func newPeerPort(n *Node) *port {
 		if secure, ok := connOf(r).(*mtls.Incoming); ok {
 			authenticate = secure.Names
 		}
+		var from model.ID
 		packet, err := io.ReadAll(r.Body)
 		if err == nil {
-			err = pieces.receive(packet, authenticate)
+			from, err = pieces.receive(packet, authenticate)
 		}
 		switch {
 		case errors.Is(err, ErrStopped), errors.Is(err, errMissingPiece):
@@ -128,6 +136,9 @@ func newPeerPort(n *Node) *port {
 		case err != nil:
 			p.refuse(r.RemoteAddr, "a packet", err.Error())
 			http.Error(w, err.Error(), http.StatusBadRequest)
+		default:
+			stamps, _ := n.roster.tell(from)
+			_, _ = w.Write(stamps) // after an error, the sender repeats the packet
 		}
 	})
 	return p

@@ -48,7 +48,7 @@ type assembler struct {
 }
 
 // receive is Node.receive for a packet or a piece.
-func (a *assembler) receive(body []byte, authenticate func(from model.ID) error) error {
+func (a *assembler) receive(body []byte, authenticate func(from model.ID) error) (model.ID, error) {
 	rest, isPiece := bytes.CutPrefix(body, piecePrefix)
 	if !isPiece {
 		return a.n.receive(body, authenticate)
@@ -57,7 +57,7 @@ func (a *assembler) receive(body []byte, authenticate func(from model.ID) error)
 	size, at, head := d.int(), d.int(), d.bytes()
 	h, err := a.n.readHead(&decoder{rest: head}, authenticate)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -66,12 +66,12 @@ func (a *assembler) receive(body []byte, authenticate func(from model.ID) error)
 	case at == 0:
 		packet = nil
 	case at != len(packet) || !bytes.HasPrefix(packet, head):
-		return errMissingPiece
+		return 0, errMissingPiece
 	}
 	packet = append(packet, d.rest...)
 	if len(packet) < size {
 		a.packets[h.from] = packet
-		return nil
+		return h.from, nil
 	}
 	delete(a.packets, h.from)
 	return a.n.receive(packet, authenticate)

@@ -27,14 +27,14 @@ func TestPieces(t *testing.T) {
 	old, next := pieces(1), pieces(2)
 	a := assembler{n: n, packets: map[model.ID][]byte{}}
 	stranger := errors.New("a stranger")
-	if err := a.receive(old[0], func(model.ID) error { return stranger }); !errors.Is(err, stranger) || len(a.packets) > 0 {
+	if _, err := a.receive(old[0], func(model.ID) error { return stranger }); !errors.Is(err, stranger) || len(a.packets) > 0 {
 		t.Errorf("the piece of a stranger gives %v", err)
 	}
 	for i, c := range []struct {
 		piece []byte
 		want  error
 	}{{old[1], errMissingPiece}, {old[0], nil}, {next[0], nil}, {old[1], errMissingPiece}, {next[2], errMissingPiece}, {next[1], nil}, {next[2], nil}} {
-		if err := a.receive(c.piece, anySender); !errors.Is(err, c.want) {
+		if _, err := a.receive(c.piece, anySender); !errors.Is(err, c.want) {
 			t.Errorf("piece %d gives %v", i, err)
 		}
 	}
@@ -51,7 +51,7 @@ func TestPiecesForAnEarlierRelease(t *testing.T) {
 	}))
 	defer earlier.Close()
 	s := newShop(t, func(c *Config) { c.Peers = map[model.ID]string{2: earlier.Listener.Addr().String()} })
-	if err := s.transport.Send(t.Context(), 2, make([]byte, maxPacket+1)); err != nil || s.logged("upgrade it") != 1 {
+	if err := s.transport.Send(t.Context(), 2, make([]byte, maxPacket+1)); !errors.Is(err, errLost) || s.logged("upgrade it") != 1 {
 		t.Errorf("it returns %v, and logs the cure %d times", err, s.logged("upgrade it"))
 	}
 }
@@ -84,7 +84,7 @@ func (l *slowLink) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func TestPiecesOnASlowLink(t *testing.T) {
 	var link slowLink
-	p := peers{&Node{c: Config{Peers: map[model.ID]string{2: "localhost"}}}, map[model.ID]*http.Client{2: {Transport: &link}}}
+	p := peers{&Node{c: Config{Peers: map[model.ID]string{2: "localhost"}}, roster: newRoster(&Config{System: tills(t), Self: 1})}, map[model.ID]*http.Client{2: {Transport: &link}}}
 	if err := p.Send(t.Context(), 2, make([]byte, 3*pieceSize)); err != nil || link.carried != 3 {
 		t.Errorf("%d pieces are sent, with %v", link.carried, err)
 	}

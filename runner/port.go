@@ -39,15 +39,16 @@ type portRole struct {
 	label, name string // in metrics, and in the log
 	who         mtls.Role
 	maxBody     int64
+	maxHeader   int
 	exposed     string // what anybody can do without TLS, and the cure
 }
 
 func peerRole() portRole {
-	return portRole{"peers", "the port for agents", mtls.Peers, maxPacket, "send messages as any agent: use --tls-cert, --tls-key and --tls-ca"}
+	return portRole{"peers", "the port for agents", mtls.Peers, maxPacket, smallHeader, "send messages as any agent: use --tls-cert, --tls-key and --tls-ca"}
 }
 
 func clientRole() portRole {
-	return portRole{"clients", "the client port", mtls.Clients, maxBody, "send requests, and read the whole state: use --tls-client-ca"}
+	return portRole{"clients", "the client port", mtls.Clients, maxBody, maxHeader, "send requests, and read the whole state: use --tls-client-ca"}
 }
 
 const (
@@ -69,6 +70,9 @@ func newPort(n *Node, role portRole, l net.Listener, credentials *mtls.Credentia
 	case role.who == mtls.Peers:
 		p.listener = peerListener{l, n.log}
 	}
+	if role.maxHeader > smallHeader {
+		p.listener = headerListener{p.listener, make(slots, maxLargeHeaders)}
+	}
 	if tcp != nil && !loopback && credentials == nil {
 		p.log.printf("warning: %s listens at %s without TLS, so whoever reaches it can %s", role.name, tcp, role.exposed)
 	}
@@ -83,7 +87,7 @@ func (p *port) start() {
 			return context.WithValue(ctx, connKey{}, conn)
 		},
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: answerTimeout + 10*time.Second,
-		IdleTimeout: time.Hour, MaxHeaderBytes: 1 << 14, ErrorLog: log.New(p, "", 0),
+		IdleTimeout: time.Hour, MaxHeaderBytes: p.role.maxHeader, ErrorLog: log.New(p, "", 0),
 	}
 	p.serving.Go(func() {
 		if err := p.server.Serve(p.listener); !errors.Is(err, http.ErrServerClosed) {
@@ -94,7 +98,7 @@ func (p *port) start() {
 
 type connKey struct{}
 
-// connOf returns the connection of a request. With TLS, it is an *mtls.Incoming.
+// connOf returns the connection of a request. With TLS, that of a peer is an *mtls.Incoming.
 func connOf(r *http.Request) net.Conn { return r.Context().Value(connKey{}).(net.Conn) }
 
 // Write writes an error of the server to the log of the node.
@@ -122,7 +126,12 @@ func (p *port) refuse(from, what, reason string) {
 // ServeHTTP reads the complete request, and passes it to the handler.
 func (p *port) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	conn := connOf(r)
-	secure, hasTLS := conn.(*mtls.Incoming)
+	inner := conn
+	if limited, ok := conn.(*headerConn); ok {
+		defer limited.beginRequest()()
+		inner = limited.Conn
+	}
+	secure, hasTLS := inner.(*mtls.Incoming)
 	stranger := hasTLS && !secure.Certified()
 	if stranger {
 		w.Header().Set("Connection", "close") // so that it never displaces the connection of a client

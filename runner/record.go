@@ -27,6 +27,7 @@ const (
 type header struct {
 	identity
 	machine.Description
+	Roster []byte `json:"caulk/roster/v1,omitempty"` // see rosterFormat
 }
 
 // record is the content of a Storage.
@@ -105,6 +106,14 @@ func (n *Node) readRecord(name string, text []byte) (record, error) {
 	h, r, err := decodeRecord(text)
 	if err != nil {
 		return r, damaged(name, err)
+	}
+	if n.bolt != nil {
+		h.Roster = n.bolt.roster
+	}
+	if h.Roster != nil {
+		if err := n.roster.load(h.Roster); err != nil {
+			return r, damaged(name, err)
+		}
 	}
 	outdated := h.Format == secondFormat || h.Format == firstFormat
 	if !outdated && h.Format != recordFormat && h.Format != namedRecordFormat {

@@ -70,12 +70,20 @@ type Config struct {
 	AllowHosts []string
 
 	// MaxState is the size of the agent's state, in bytes, above which the port Clients refuses
-	// requests of more than 1 KiB; 0: no limit.
+	// requests of more than 1 KiB, except gets; 0: no limit.
 	MaxState int64
 
 	// Incarnation is the number of earlier starts of the agent, as far as the caller knows. It is
 	// used if the storage was lost: if it is greater than 0, the agent starts as after a wipe.
+	//
+	// Peers notice a storage that was emptied or replaced by an old copy. Unless System allows a wipe of
+	// the agent, its node then ends with an error. An Incarnation that is greater than all earlier
+	// values of this field overrides that, at the caller's risk.
 	Incarnation int
+
+	// Explore is the command line that checks System. If a fault happens that System does not allow, the log and
+	// the status show it, with the flags for this fault. Empty: "explore", with the flags of the whole system.
+	Explore string
 
 	// Trace is the folder for the trace; empty: none.
 	Trace string
@@ -124,9 +132,10 @@ type Node struct {
 	callers *callers
 	ports   []*port
 
-	agent       *agent // used only by the loop
-	incarnation int
-	vitals      vitals
+	agent     *agent // used only by the loop
+	roster    *roster
+	vitals    vitals
+	unchecked unchecked
 
 	stop, kill context.CancelFunc
 	stopping   context.Context // done when the node must stop
@@ -137,7 +146,7 @@ type Node struct {
 
 // Start starts a node. It returns a one-line error, and closes the listeners, if the config is
 // invalid, a folder or a file of TLS cannot be used, the storage fails, or its record belongs to
-// another agent or cluster. It migrates the record of an earlier version of the agent, or refuses it:
+// another agent or cluster, or is known to be outdated. It migrates the record of an earlier version of the agent, or refuses it:
 // see [model.Upgrader].
 func Start(c Config) (*Node, error) {
 	n, err := open(c)
@@ -167,6 +176,8 @@ func open(c Config) (*Node, error) {
 		return nil, err
 	}
 	n.prefix = n.identity(packetFormat, c.Self).prefix()
+	n.roster = newRoster(&n.c)
+	n.unchecked.faults = map[model.Budget]string{}
 	n.callers = newCallers(n)
 	n.killed, n.kill = context.WithCancel(context.Background())
 	n.stopping, n.stop = context.WithCancel(n.killed)
@@ -178,7 +189,7 @@ func open(c Config) (*Node, error) {
 	}
 	stored, found, err := n.openStorage()
 	if err == nil {
-		err = n.agent.begin(stored, found)
+		err = n.agent.begin(stored, found, c.Incarnation)
 	}
 	if err != nil {
 		n.tracer.close()
@@ -264,8 +275,8 @@ func (n *Node) Stop() { n.stop() }
 func (n *Node) Kill() { n.kill() }
 
 // Wait waits until the node has ended and has released all its resources. It returns nil if the
-// node was stopped or killed. Otherwise, it returns a one-line error: the storage has failed, or an
-// [*AgentError].
+// node was stopped or killed. Otherwise, it returns a one-line error: the storage has failed, a peer
+// has shown that it has lost data (see [Config].Incarnation), or an [*AgentError].
 func (n *Node) Wait() error {
 	<-n.ended
 	return n.err

@@ -88,6 +88,11 @@ func isCountdown(action string, n model.Node) bool {
 
 func (s *schedule) stateChanged() { s.mayStep, s.inboxNext = true, false }
 
+func (s *schedule) isRunning(timer string) bool {
+	_, ok := s.due[timer]
+	return ok
+}
+
 // review starts the timers whose actions are possible, with random durations, and stops the others.
 func (s *schedule) review(possible func(action string) bool, awaits func(action string) (string, bool)) {
 	for _, name := range s.timers {
@@ -100,7 +105,7 @@ func (s *schedule) review(possible func(action string) bool, awaits func(action 
 			restarts = progress != s.awaited[name]
 			s.awaited[name] = progress
 		}
-		if _, running := s.due[name]; !running || restarts {
+		if !s.isRunning(name) || restarts {
 			d := cmp.Or(s.c.Timers[name], s.c.Timer, DefaultTimer)
 			s.due[name] = time.Now().Add(d + time.Duration(s.rng.Int64N(int64(d))))
 		}

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/canonical"
 	"github.com/caulk-go/caulk/internal/machine"
 	"github.com/caulk-go/caulk/model"
 )
@@ -16,10 +17,16 @@ type Status struct {
 	Label       string       `json:"label"` // of the state; empty if the agent has no labels
 	State       string       `json:"state"` // the complete state, as text
 	Commits     int          `json:"commits"`
-	Dropped     int          `json:"dropped"` // messages to this agent that were dropped because its queue was full
+	Dropped     int          `json:"dropped"` // messages to this agent that were dropped, for example because its queue was full
 	Injected    Injected     `json:"injected"`
 	Peers       []PeerStatus `json:"peers"`
 	Cluster     string       `json:"cluster,omitempty"`
+
+	// DroppedAnswers counts the messages to clients that were dropped, mostly because the client no longer waited.
+	DroppedAnswers int `json:"dropped_answers,omitempty"`
+
+	// Unchecked has a sentence for each kind of fault that has happened to this process, although the system does not allow it.
+	Unchecked []string `json:"unchecked,omitempty"`
 }
 
 // PeerStatus describes a node's connection to another agent.
@@ -27,7 +34,7 @@ type PeerStatus struct {
 	Agent     model.ID `json:"agent"`
 	Connected bool     `json:"connected"` // it has accepted the last packet; false before the first
 	Waiting   int      `json:"waiting"`   // messages in the queue
-	Dropped   int      `json:"dropped"`   // messages that were dropped because the queue was full
+	Dropped   int      `json:"dropped"`   // messages that were dropped, for example because the queue was full
 }
 
 // shownState is the state after a step, as text. It is kept, so that many requests for the status
@@ -39,14 +46,12 @@ type shownState struct {
 
 func (a *agent) show() shownState {
 	n := a.n
-	encoded := a.encoded()
-	s := shownState{seq: a.Seq, state: n.machine.FormatState(n.c.Self, encoded)}
-	if state, err := n.machine.State(n.c.Self, encoded); err == nil {
-		s.label, _ = call.Guard(call.Site{Agent: n.c.Self, What: "Label"}, machine.Limit, func() (string, error) {
-			label, _ := n.node.Label(state)
-			return label, nil
-		})
-	}
+	s := shownState{seq: a.Seq, state: canonical.Format(a.state)}
+	state, _ := a.copyOfState()
+	s.label, _ = call.Guard(call.Site{Agent: n.c.Self, What: "Label"}, machine.Limit, func() (string, error) {
+		label, _ := n.node.Label(state)
+		return label, nil
+	})
 	return s
 }
 
@@ -56,9 +61,10 @@ func (a *agent) status() *Status {
 		a.shown = a.show()
 	}
 	s := &Status{
-		Algo: n.c.System.Name, Agent: n.c.Self, Cluster: n.c.Cluster, Incarnation: n.incarnation, Steps: a.Seq,
+		Algo: n.c.System.Name, Agent: n.c.Self, Cluster: n.c.Cluster, Incarnation: a.Incarnation, Steps: a.Seq,
 		Label: a.shown.label, State: a.shown.state, Commits: int(n.vitals.commits.Load()),
-		Dropped: n.inbox.lost(), Peers: []PeerStatus{},
+		Dropped: int(n.vitals.dropped.Load()), Peers: []PeerStatus{},
+		DroppedAnswers: int(n.vitals.droppedAnswers.Load()), Unchecked: n.unchecked.list(),
 	}
 	for _, l := range n.links {
 		peer, injected := l.status()

@@ -53,7 +53,7 @@ func TestGroupCommit(t *testing.T) {
 		const coins = 40
 		done := make(chan error, coins)
 		for range coins { // all wait before the first step
-			if !s.inbox.request(event{tracelog.Step{Move: tracelog.Act, Action: "drop in"}, func(err error) { done <- err }}) {
+			if !s.inbox.request(event{step: tracelog.Step{Move: tracelog.Act, Action: "drop in"}, done: func(err error) { done <- err }}) {
 				t.Fatal("the inbox is full")
 			}
 		}

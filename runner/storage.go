@@ -44,7 +44,7 @@ func (n *Node) openStorage() (r record, found bool, err error) {
 			return r, false, fmt.Errorf("cannot use the folder %s: %w", n.c.Data, wholefile.Bare(err))
 		}
 		name = filepath.Join(n.c.Data, DiskName)
-		n.bolt = &boltFile{name: name, open: os.OpenFile}
+		n.bolt = &boltFile{name: name, open: os.OpenFile, newRoster: n.roster.encode}
 		n.storage = n.bolt
 	case n.node.Persists():
 		return r, false, fmt.Errorf("agent %d has persistent state: set Data to a folder, or set Storage", n.c.Self)
@@ -69,7 +69,10 @@ func (n *Node) save(r record) error {
 		return nil
 	}
 	n.refreshHeader()
-	return n.storage.Save(r.encode(n.header))
+	if n.bolt != nil {
+		return n.storage.Save(r.encode(n.header))
+	}
+	return n.storage.Save(r.encode(withField(n.header, rosterFormat, n.roster.encode())))
 }
 
 // refreshHeader reports whether the header of records has changed.
@@ -78,7 +81,7 @@ func (n *Node) refreshHeader() bool {
 	if n.header != nil && known == n.headerTypes {
 		return false
 	}
-	n.header = lengthAndJSON(header{n.identity(recordFormat, n.c.Self), n.machine.Describe(n.c.Self)})
+	n.header = lengthAndJSON(header{identity: n.identity(recordFormat, n.c.Self), Description: n.machine.Describe(n.c.Self)})
 	n.headerTypes = known
 	return true
 }

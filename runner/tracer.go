@@ -2,9 +2,11 @@ package runner
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 
 	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -50,6 +52,16 @@ func (t *tracer) begin(h tracelog.Head) error {
 		return traceError(t.dir, err)
 	}
 	return nil
+}
+
+// abandon ends the trace of an incarnation that should not have begun. If nothing of it has left the node, it removes
+// the file, which would contradict the trace of the earlier incarnation with this number.
+func (t *tracer) abandon(id model.ID, isUnseen bool) {
+	t.close()
+	if t.writer != nil && isUnseen {
+		_ = os.Remove(filepath.Join(t.dir, tracelog.Name(id, 0))) // otherwise validate reports it
+	}
+	t.writer = nil
 }
 
 // panicked writes the last line of a trace. It returns a text for the error message, or "".

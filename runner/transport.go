@@ -115,6 +115,9 @@ func (i identity) sameNode(other identity) error {
 	return nil
 }
 
+// maxNumber is the greatest number in a packet or a record.
+const maxNumber = 1 << 62
+
 // decoder reads from the start of rest. After invalid data, it sets failed and returns zeros.
 type decoder struct {
 	rest   []byte
@@ -123,7 +126,7 @@ type decoder struct {
 
 func (d *decoder) int() int {
 	v, size := binary.Uvarint(d.rest)
-	if size <= 0 || v > 1<<62 {
+	if size <= 0 || v > maxNumber {
 		d.rest, d.failed = nil, true
 		return 0
 	}
@@ -144,7 +147,8 @@ func (d *decoder) bytes() []byte {
 
 // After the identity of the receiver, a packet contains the ID and incarnation of the sender, the
 // number of the packet, which always grows, and the messages. Each message consists of the number
-// of the step that sent it, its index in this step, and its body.
+// of the step that sent it, its index in this step, and its body. An answer to a client has 0 and the
+// client's ID in place of these numbers, which earlier releases refuse.
 
 // appendNumbers appends non-negative numbers.
 func appendNumbers(dst []byte, numbers ...int) []byte {
@@ -164,52 +168,106 @@ func appendMessage(packet []byte, m message) []byte {
 // It returns [ErrStopped] if the node has ended: the sender should try again later. Any other error
 // says in one line why the packet is invalid; none of its messages is accepted. The transport
 // should return errors to the sender, as the result of Send.
-func (n *Node) Receive(packet []byte) error { return n.receive(packet, anySender) }
+func (n *Node) Receive(packet []byte) error {
+	_, err := n.receive(packet, anySender)
+	return err
+}
 
 func anySender(model.ID) error { return nil }
 
-// receive is Receive for a packet whose sender must pass authenticate.
-func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) error {
+// receive is Receive for a packet whose sender must pass authenticate. It returns this sender.
+func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) (model.ID, error) {
 	if n.stopping.Err() != nil {
-		return ErrStopped
+		return 0, ErrStopped
 	}
 	d := decoder{rest: packet}
 	h, err := n.readHead(&d, authenticate)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	var received []event
+	received, answers, err := n.readMessages(&d, h)
+	if err != nil {
+		return 0, err
+	}
+	remedy := n.hear(h.from, h.stamps)
+	count := len(received) + len(answers)
+	if remedy != noRemedy && count > 0 && n.c.Transport != nil { // HTTP has the stamps in its response
+		n.linkTo(h.from).mustGreet()
+	}
+	if remedy == wipeAgent || remedy == retire {
+		n.vitals.dropped.Add(int64(count))
+		return h.from, nil
+	}
+	if n.enqueue(h, received...) {
+		for _, m := range answers {
+			n.passAnswer(m)
+		}
+	}
+	return h.from, nil
+}
+
+// hear is roster.hear, with its consequences for this node.
+func (n *Node) hear(peer model.ID, stamps []byte) remedy {
+	remedy := n.roster.hear(peer, stamps)
+	if remedy == wipeAgent || remedy == retire {
+		n.log.printOnce(thisNode, "messages from agent %d are dropped: they come from a start of it that lacks data which it has had; see its log", peer)
+	}
+	if n.roster.isRefuted.Load() || n.roster.isUnsaved.Load() {
+		wake(n.inbox.wake)
+	}
+	return remedy
+}
+
+// enqueue passes the messages of a packet to the inbox. It returns false if the packet is a repetition, or late.
+func (n *Node) enqueue(h packetHead, events ...event) bool {
+	isNew, dropped := n.inbox.receive(h.from, h.incarnation, h.number, events...)
+	n.vitals.dropped.Add(int64(dropped))
+	switch {
+	case dropped > 0 && isNew:
+		n.logDrop("messages from agent %d are dropped: too many wait for this node", h.from)
+	case dropped > 0:
+		n.logDrop("messages from agent %d are dropped: a later packet has overtaken them", h.from)
+	}
+	return isNew
+}
+
+// readMessages reads the rest of a packet: the messages to the agent, and the answers to clients.
+func (n *Node) readMessages(d *decoder, h packetHead) (received []event, answers []message, err error) {
 	for len(d.rest) > 0 {
-		ref := tracelog.Ref{Point: tracelog.Point{Agent: h.from, Incarnation: h.incarnation, Seq: d.int()}, Index: d.int()}
-		body := d.bytes()
-		if d.failed || ref.Seq == 0 {
-			return errors.New("it is damaged")
+		m := message{seq: d.int(), index: d.int(), body: bytes.Clone(d.bytes())}
+		isAnswer := m.seq == 0
+		if d.failed || isAnswer && m.index <= len(n.c.System.Agents) {
+			return nil, nil, errors.New("it is damaged")
 		}
-		if _, err := n.machine.Codecs.Body.Decode(body); err != nil {
-			return errors.New("it contains a message that is not of the algorithm's type")
+		if _, err := n.machine.Codecs.Body.Decode(m.body); err != nil {
+			return nil, nil, errors.New("it contains a message that is not of the algorithm's type")
 		}
-		received = append(received, n.delivery(h.from, &ref, bytes.Clone(body)))
+		if isAnswer {
+			answers = append(answers, message{to: model.ID(m.index), body: m.body})
+			continue
+		}
+		ref := tracelog.Ref{Point: tracelog.Point{Agent: h.from, Incarnation: h.incarnation, Seq: m.seq}, Index: m.index}
+		received = append(received, n.delivery(h.from, &ref, m.body))
 	}
-	n.inbox.receive(h.from, h.incarnation, h.number, received...)
-	return nil
+	return received, answers, nil
 }
 
 // packetHead identifies a packet.
 type packetHead struct {
 	from                model.ID
 	incarnation, number int
+	stamps              []byte // nil from an earlier release
 }
 
 // readHead reads what precedes the messages of a packet, and checks its receiver and its sender.
 func (n *Node) readHead(d *decoder, authenticate func(from model.ID) error) (h packetHead, err error) {
-	rest, same := bytes.CutPrefix(d.rest, n.prefix)
-	d.rest = rest
-	if !same { // or with another encoding, which is rare
-		if err := n.identity(packetFormat, n.c.Self).check(d.bytes()); err != nil {
+	receiver, stamps := cutField(d.bytes(), stampsField)
+	if !bytes.Equal(receiver, (&decoder{rest: n.prefix}).bytes()) { // it can have another encoding, which is rare
+		if err := n.identity(packetFormat, n.c.Self).check(receiver); err != nil {
 			return h, err
 		}
 	}
-	h = packetHead{model.ID(d.int()), d.int(), d.int()}
+	h = packetHead{model.ID(d.int()), d.int(), d.int(), stamps}
 	if d.failed || n.c.System.Has(h.from) != nil || h.from == n.c.Self {
 		return h, fmt.Errorf("its sender, agent %d, is invalid", h.from)
 	}

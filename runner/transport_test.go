@@ -37,11 +37,11 @@ func TestMessagesArriveAsTheyWereSent(t *testing.T) {
 		if random.IntN(10) > 0 && i < 999 {
 			continue
 		}
-		packet, _ := link.next(appendNumbers(nodes[1].identity(packetFormat, 2).prefix(), 1, 0, i+1))
-		if err := nodes[1].Receive(packet); err != nil {
+		packet, _ := link.next(i + 1)
+		if err := nodes[1].Receive(packet.text); err != nil {
 			t.Fatal(err)
 		}
-		link.sent(nil)
+		link.sent(&packet, nil)
 	}
 	for i, want := range sent {
 		e, _ := nodes[1].inbox.pop(true, all)
@@ -65,6 +65,8 @@ func FuzzPacket(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(s.packet(2, 1, message{seq: 7, index: 2, body: body}, message{seq: 8, body: body}))
+	stamps := appendStamps(nil, stamp{folder: 1, run: 1}, stamp{folder: 2, run: 2})
+	f.Add(appendMessage(appendNumbers(withField(n.prefix, stampsField, stamps), 2, 0, 1), message{index: 9, body: body}))
 	f.Add([]byte("\x00\x10\x00\x00\x01\x00"))
 	f.Add([]byte(string(n.prefix) + "\x02\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
 	for piece := range piecesOf(s.packet(2, 1, message{seq: 7, body: body})) {
@@ -73,7 +75,7 @@ func FuzzPacket(f *testing.F) {
 	f.Fuzz(func(t *testing.T, packet []byte) {
 		n.inbox = newInbox(&sys)
 		port := assembler{n: n, packets: map[model.ID][]byte{}}
-		if port.receive(packet, anySender) != nil {
+		if _, err := port.receive(packet, anySender); err != nil {
 			return
 		}
 		for {
@@ -118,9 +120,9 @@ func TestTheInboxTakesTurns(t *testing.T) {
 		t.Error("there is room for any number of requests")
 	}
 	huge := event{step: tracelog.Step{Message: &tracelog.Received{Body: make([]byte, maxWaitingBytes+1)}}}
-	b.receive(2, 0, 1, huge, huge)
-	if b.lost() != 1 || len(b.senders[1].waiting) != 1 {
-		t.Errorf("of two huge messages %d are dropped, and %d are left", b.lost(), len(b.senders[1].waiting))
+	_, dropped := b.receive(2, 0, 1, huge, huge)
+	if dropped != 1 || len(b.senders[1].waiting) != 1 {
+		t.Errorf("of two huge messages %d are dropped, and %d are left", dropped, len(b.senders[1].waiting))
 	}
 }
 

@@ -20,6 +20,9 @@ type encoder struct {
 	isQuiet    bool        // it does not record the pointers that are no constants
 	spare      []byte      // the memory for the output while it is quiet
 	isAbnormal bool        // while it was quiet, it has met a nil map, or a slice with spare capacity
+
+	detaches bool // normalize copies all slices and Go maps; see Codec.Detach
+	parts    int  // that normalize has copied
 }
 
 func (ts *Types) borrowEncoder(dst []byte) *encoder {

@@ -6,19 +6,39 @@ import "reflect"
 // value, the result shares memory with v: its strings, and those slices and maps that contain only booleans, integers
 // and strings, and the entries of a model.Map that were decoded or normalized before. So the size of these costs no time. v is not modified.
 func (c *Codec) Normalize(v any) (any, error) {
+	v, _, err := c.normalize(v, false)
+	return v, err
+}
+
+// Detach returns a copy of a result of [Codec.Normalize] or [Codec.Decode], which can be modified without changing v. It
+// shares only strings, constants and the entries of each model.Map. parts counts the copied entries and elements, as a
+// measure of the cost.
+func (c *Codec) Detach(v any) (_ any, parts int) {
+	v, parts, err := c.normalize(v, true)
+	if err != nil {
+		panic(err) // impossible: v was normalized before
+	}
+	return v, parts
+}
+
+func (c *Codec) normalize(v any, detaches bool) (_ any, parts int, err error) {
 	e := c.types.borrowEncoder(nil)
 	defer c.types.returnEncoder(e)
-	e.ids = c.ids
+	e.ids, e.detaches, e.parts = c.ids, detaches, 0
 	result := c.addressable(v)
 	if e.normalize(c.plan, result, 0) {
-		return result.Interface(), nil
+		return result.Interface(), e.parts, nil
 	}
 	b, err := c.Append(nil, v)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
-	return c.Decode(b)
+	v, err = c.Decode(b)
+	return v, len(b) / bytesPerPart, err
 }
+
+// bytesPerPart is how many bytes cost about as much to copy as an entry of a map.
+const bytesPerPart = 16
 
 // addressable returns a shallow copy of a value.
 func (c *Codec) addressable(v any) reflect.Value {
@@ -75,6 +95,7 @@ func (e *encoder) normalize(p *plan, v reflect.Value, depth int) bool {
 		return false
 	}
 	v.SetZero()
+	e.parts += len(e.out) / bytesPerPart
 	d := decoder{types: e.types, ids: e.ids, root: p.typ, in: e.out, size: len(e.out), budget: len(e.out), depth: depth}
 	return d.top(p, v) == nil
 }
@@ -99,12 +120,17 @@ func (e *encoder) normalizeSlice(p *plan, v reflect.Value, depth int) bool {
 	switch {
 	case n == 0:
 		v.SetZero()
-	case p.elem.isExact():
+	case p.elem.isExact() && !e.detaches:
 		v.SetCap(n) // so that append copies it
 	default:
 		elements := reflect.MakeSlice(p.typ, n, n)
 		reflect.Copy(elements, v)
 		v.Set(elements)
+		if p.elem.isExact() {
+			e.parts += n * int(p.elem.typ.Size()) / (bytesPerPart * bytesPerPart) // it is a single move of memory
+			return true
+		}
+		e.parts += n
 		for i := range n {
 			if !e.normalize(p.elem, v.Index(i), depth) {
 				return false
@@ -118,12 +144,15 @@ func (e *encoder) normalizeMap(p *plan, v reflect.Value, depth int) bool {
 	if p.goMap != nil {
 		return e.normalizeSharedMap(p, v, depth)
 	}
-	if !v.IsNil() && p.elem.isExact() {
+	if !v.IsNil() && p.elem.isExact() && !e.detaches {
 		return true
 	}
+	e.parts += v.Len()
 	entries := reflect.MakeMapWithSize(p.typ, v.Len())
-	for key, value := range v.Seq2() {
-		value = shallowCopy(value)
+	key, value := reflect.New(p.key.typ).Elem(), reflect.New(p.elem.typ).Elem()
+	for entry := v.MapRange(); entry.Next(); {
+		key.SetIterKey(entry)
+		value.SetIterValue(entry)
 		if !e.normalize(p.elem, value, depth) {
 			return false
 		}

@@ -26,7 +26,20 @@ func (m *Machine) Advance(s *tracelog.Step, before any) (after any, o Outcome, e
 	return after, o, err
 }
 
-// Possible reports whether an own action or a delivery is possible in a state. If the handler
+// Accepts reports whether an agent accepts the message of a step in a state. It does not call Receive. If the agent's code
+// fails, it returns true, and Advance reports the error.
+func (m *Machine) Accepts(s *tracelog.Step, state any) bool {
+	accepts, err := call.Guard(call.Site{Agent: s.Agent, What: s.Move}, Limit, func() (bool, error) {
+		body, err := m.Body.Decode(s.Message.Body)
+		if err != nil {
+			return false, err
+		}
+		return m.Sys.Node(s.Agent).Accepts(state, model.Message[any]{From: s.Message.From, To: s.Agent, Body: body}), nil
+	})
+	return accepts || err != nil
+}
+
+// Possible reports whether an own action is possible in a state, by calling its handler. If that
 // fails, it returns true, and Advance reports the error.
 func (m *Machine) Possible(s *tracelog.Step, state any) bool {
 	_, err := call.Guard(call.Site{Agent: s.Agent, What: s.Move}, Limit, func() (result, error) { return m.callChoosing(s, state, choice.InOrder) })

@@ -143,7 +143,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/reduce":     {"model", "explorer/internal/stateset", "explorer/internal/local"},
 	"explorer/internal/packed":     {"model", "internal/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
-	"runner": {"model", "internal/printable", "internal/hostname", "internal/call", "internal/machine", "internal/patch", "internal/wholefile", "internal/textfile", "trace"},
+	"runner": {"model", "internal/printable", "internal/hostname", "internal/call", "internal/canonical", "internal/machine", "internal/patch", "internal/wholefile", "internal/textfile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/renamed", "internal/timeouts", "internal/smaller", "internal/recheck", "explorer", "internal/efforttext", "internal/digraph",
 		"internal/servicetest", "internal/source", "internal/steps", "internal/chart", "internal/viewer", "internal/wholefile", "internal/digraph"},
 	"graphviz": {"explorer", "internal/digraph"},

@@ -33,7 +33,7 @@ func Node() []command.Flag {
 		{Name: "peer", Category: nodeCategory, Value: "ID=HOST:PORT", Repeatable: true, Doc: "where an agent listens; repeatable"},
 		{Name: "data", Category: nodeCategory, Value: "FOLDER", Doc: "for persistent state"},
 		{Name: "trace", Category: nodeCategory, Value: "FOLDER", Doc: "for the trace, which validate reads"},
-		{Name: "incarnation", Category: nodeCategory, Value: "N", Doc: "how often the agent has started before, if its disk was lost (default: 0)"},
+		{Name: "incarnation", Category: nodeCategory, Value: "N", Doc: "how often the agent has started before, if its disk was lost; a higher number than before lets a node take part although it has lost data, which can be unsafe (default: 0)"},
 		Timer(),
 		{Name: "lifeline", Category: nodeCategory, Implied: "true", Prefix: "fd:", Doc: "stop when standard input is closed, for instance because the parent process has died"},
 		{Name: "epoch", Category: nodeCategory, Value: "MICROSECONDS", Doc: "since 1970: the time 0 of --partition (default: now)"},
@@ -93,6 +93,7 @@ func ReadNode(c *command.Call) (runner.Config, io.Reader) {
 		c.Failf("--data is missing: the folder for persistent state")
 	}
 	config.Incarnation = Number(c, "incarnation", 0, 1<<30, 0)
+	config.Explore = trace.CommandLine(append([]string{c.Name, "explore"}, c.Words(System())...)...) // without the parameters for a deployment
 	config.Timer, config.Timers = timers(c)
 	config.Faults = links(c, sys)
 	config.Faults.Epoch = time.UnixMicro(Number(c, "epoch", 0, 1<<60, time.Now().UnixMicro()))

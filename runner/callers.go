@@ -1,0 +1,189 @@
+package runner
+
+import (
+	"hash/maphash"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/model"
+)
+
+// callers contains the clients that wait for a reply. The IDs of named clients, which have an ID in Ask, follow
+// the population. The node chooses those of all others: see idOf.
+type callers struct {
+	n       *Node
+	numbers atomic.Int64 // counts the calls of nextNumber
+	skipped int          // the numbers that a restarted node leaves out
+	seed    maphash.Seed
+
+	mu        sync.Mutex
+	waiting   map[model.ID]*caller
+	freeSlots []int                  // for requests of client 0
+	last      map[model.ID]numberUse // of named clients
+}
+
+type caller struct {
+	accept func(reply any) any // returns nil if the reply belongs to another request
+	reply  chan any            // buffered; closed if the client has sent another request
+}
+
+// numberUse is the number and the hash of a request.
+type numberUse struct {
+	number int
+	hash   uint64
+}
+
+const (
+	maxClients = 1 << 20
+	maxUnnamed = 256 // number of concurrent requests of client 0
+
+	// An ID that a node chooses is firstChosenID, plus a number of serialBits, followed by its agent in agentBits.
+	firstChosenID = 1 << 40
+	serialBits    = 51
+	agentBits     = 10
+)
+
+func newCallers(n *Node) *callers {
+	c := &callers{n: n, skipped: rand.IntN(1 << 30), seed: maphash.MakeSeed(), waiting: map[model.ID]*caller{}, last: map[model.ID]numberUse{}}
+	for i := range maxUnnamed {
+		c.returnSlot(maxUnnamed - i)
+	}
+	return c
+}
+
+// borrowSlot returns the free slot that was used last. A store keeps an answer for the ID of each, so few should be in use.
+func (c *callers) borrowSlot() (slot int, ok bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	last := len(c.freeSlots) - 1
+	if last < 0 {
+		return 0, false
+	}
+	slot = c.freeSlots[last]
+	c.freeSlots = c.freeSlots[:last]
+	return slot, true
+}
+
+func (c *callers) returnSlot(slot int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.freeSlots = append(c.freeSlots, slot)
+}
+
+// nextNumber returns a number greater than all earlier ones, also those of earlier incarnations. A backup can repeat an
+// incarnation unnoticed, so the numbers after a restart begin at random.
+func (c *callers) nextNumber() int {
+	number := int(c.numbers.Add(1))
+	if incarnation := c.n.roster.incarnation(); incarnation > 0 {
+		number += incarnation<<32 + c.skipped
+	}
+	return number
+}
+
+// idOf returns the ID for a result of nextNumber, or for a negated slot. It depends on the identity of the storage,
+// so that a node which has lost that gets no answers that were meant for its earlier clients.
+func (c *callers) idOf(serial int) model.ID {
+	own, _ := c.n.roster.own()
+	serial = (own.folder + serial) & (1<<serialBits - 1)
+	return model.ID(firstChosenID+serial<<agentBits) + c.n.c.Self
+}
+
+func (c *callers) newID() model.ID { return c.idOf(c.nextNumber()) }
+
+// useNumber records the request of a named client, unless its number was used for another one. undo is for a request
+// that is not served.
+func (c *callers) useNumber(id model.ID, r model.Request) (undo func(), ok bool) {
+	use := numberUse{r.Number, maphash.Comparable(c.seed, r)}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	last := c.last[id]
+	if use != last && use.number <= last.number {
+		return nil, false
+	}
+	c.last[id] = use
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if c.last[id] == use {
+			c.last[id] = last
+		}
+	}, true
+}
+
+func (c *callers) enter(id model.ID, w *caller) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if old := c.waiting[id]; old != nil {
+		close(old.reply)
+	}
+	c.waiting[id] = w
+}
+
+func (c *callers) leave(id model.ID, w *caller) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.waiting[id] == w {
+		delete(c.waiting, id)
+	}
+}
+
+func (c *callers) waits(id model.ID) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.waiting[id] != nil
+}
+
+// answer passes a message to a client, and reports whether one waits.
+func (c *callers) answer(m message) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	w := c.waiting[m.to]
+	if w == nil {
+		return false
+	}
+	reply, err := call.Guard(call.Site{Agent: c.n.c.Self, What: "Answer"}, machine.Limit, func() (any, error) {
+		return w.accept(c.n.machine.Body.MustDecode(string(m.body))), nil
+	})
+	switch {
+	case err != nil:
+		c.n.log.printOnce(thisNode, "%v", err)
+	case reply != nil:
+		w.reply <- reply // does not block, because each caller gets only one reply
+		delete(c.waiting, m.to)
+	}
+	return true
+}
+
+// routeAnswer passes a message of the agent to the node at which its client waits.
+func (n *Node) routeAnswer(m message) {
+	home := m.to & (1<<agentBits - 1)
+	isChosen := m.to >= firstChosenID && m.to <= maxNumber && n.c.System.Has(home) == nil
+	isNamed := int(m.to) < len(n.c.System.Agents)+maxClients
+	switch {
+	case isChosen && home != n.c.Self:
+		n.linkTo(home).deliverAnswer(m)
+	case isNamed && len(n.links) > 0 && !n.callers.waits(m.to): // it can be at any node
+		for _, l := range n.links {
+			l.deliverAnswer(m)
+		}
+	default:
+		n.passAnswer(m)
+	}
+}
+
+// passAnswer passes a message to a client of this node.
+func (n *Node) passAnswer(m message) {
+	if !n.callers.answer(m) {
+		n.dropAnswers(1, "no client waits for it at this node")
+	}
+}
+
+func (n *Node) dropAnswers(count int, why string) {
+	if count > 0 {
+		n.vitals.droppedAnswers.Add(int64(count))
+		n.log.printOnce(thisNode, "a message to a client is dropped: %s", why)
+	}
+}

@@ -1,0 +1,203 @@
+package runner
+
+import (
+	"errors"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+// relay passes a request on to agent 1, which answers the client with the key. It takes its time for the key "slow",
+// and panics for one that begins with "!".
+type relay struct{}
+
+type relayed struct {
+	Client  model.ID
+	Request model.Request
+}
+
+func (relay) Fresh(model.ID, []model.ID, int) (string, []model.Message[relayed]) { return "", nil }
+
+func (relay) Receive(_ string, m model.Message[relayed]) (string, []model.Message[relayed]) {
+	key := m.Body.Request.Key
+	if m.Body.Client == 0 {
+		m.Body.Client = m.From
+	}
+	switch {
+	case m.To > 1:
+		return key, []model.Message[relayed]{{To: m.To - 1, Body: m.Body}}
+	case key == "slow":
+		<-time.After(answerTimeout / 20)
+	case strings.HasPrefix(key, "!"):
+		panic(key)
+	}
+	return key, []model.Message[relayed]{{To: m.Body.Client, Body: m.Body}}
+}
+
+func (relay) Ask(r model.Request) relayed { return relayed{Request: r} }
+
+func (relay) Answer(m relayed) (model.Answer, bool) {
+	return model.Answer{Number: m.Request.Number, Value: m.Request.Key}, true
+}
+
+func relays() model.System {
+	return model.System{Agents: slices.Repeat([]model.Node{model.Of(relay{})}, 3)}
+}
+
+func TestAnotherAgentAnswers(t *testing.T) {
+	inRack(t, relays(), func(r *rack) {
+		r.expect(3, "k", "k")
+		if reply, err := r.nodes[3].Load().Call(r.t.Context(), relayed{}); err != nil || r.log.String() != "" {
+			r.t.Errorf("a call gives %v, %v\n%s", reply, err, &r.log)
+		}
+		if value, err := r.ask(3, 7, model.Request{Number: 1, Key: "k"}); value != "k" || err != nil {
+			r.t.Errorf("a named client gets %q, %v", value, err)
+		}
+	})
+}
+
+func TestDropsAreCountedAndLogged(t *testing.T) {
+	inRack(t, relays(), func(r *rack) {
+		n := r.nodes[1].Load()
+		if err := n.Send(r.t.Context(), relayed{Client: 1 << 30}); err != nil {
+			r.t.Fatal(err)
+		}
+		body, err := n.machine.Body.Append(nil, relayed{})
+		if err != nil {
+			r.t.Fatal(err)
+		}
+		for _, number := range []int{2, 2, 1} {
+			if err := n.Receive((&shop{Node: n}).packet(2, number, slices.Repeat([]message{{seq: 1, body: body}}, 2-number)...)); err != nil {
+				r.t.Fatal(err)
+			}
+		}
+		s, err := n.Status(r.t.Context())
+		log := r.log.String()
+		isLogged := strings.Contains(log, "no client waits") && strings.Contains(log, "has overtaken them")
+		if err != nil || s.DroppedAnswers != 1 || s.Dropped != 1 || len(s.Unchecked) != 1 || !isLogged {
+			r.t.Errorf("the status is %+v, %v\n%s", s, err, log)
+		}
+	})
+}
+
+// A node of an earlier release refuses a packet with answers. Its messages must still get through.
+func TestAnswersAreSentOnce(t *testing.T) {
+	n, err := open(Config{System: relays(), Self: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	l := newLink(n, 2)
+	l.deliver(message{seq: 1, body: []byte("message")})
+	l.deliverAnswer(message{to: 9, body: []byte("answer")})
+	p, _ := l.next(1)
+	if !strings.HasSuffix(string(p.text), "answer") || l.sent(&p, errRejected) || !strings.HasSuffix(string(p.text), "message") {
+		t.Errorf("it repeats %q", p.text)
+	}
+	n.roster.hear(2, nil)
+	l.deliverAnswer(message{to: 9})
+	if p, _ := l.next(2); !p.isEmpty() || n.vitals.droppedAnswers.Load() != 2 {
+		t.Errorf("a node that is known to be old gets %+v", p)
+	}
+}
+
+func TestAReusedNumberIsRefused(t *testing.T) {
+	inRack(t, storeSystem(t), func(r *rack) {
+		for i, c := range []struct {
+			node    model.ID
+			request model.Request
+			want    error
+		}{
+			{1, model.Request{Number: 2, Put: true, Value: "a"}, nil},
+			{1, model.Request{Number: 2, Put: true, Value: "a"}, nil},
+			{1, model.Request{Number: 2, Put: true, Value: "b"}, ErrReplaced},
+			{1, model.Request{Number: 2}, ErrReplaced},
+			{1, model.Request{Number: 1, Put: true, Value: "b"}, ErrReplaced},
+			{2, model.Request{Number: 1, Put: true, Value: "b"}, ErrReplaced},
+			{2, model.Request{Number: 2, Put: true, Value: "a"}, nil},
+		} {
+			if _, err := r.ask(c.node, 7, c.request); !errors.Is(err, c.want) {
+				r.t.Errorf("request %d gives %v", i, err)
+			}
+		}
+		r.expect(3, "", "a")
+	})
+}
+
+// A slow agent serves what it can in time. The other requests never reach it.
+func TestOverloadIsRefused(t *testing.T) {
+	inRack(t, relays(), func(r *rack) {
+		n := r.nodes[1].Load()
+		routes, statuses := newClientAPI(n).routes(), make(chan int)
+		for range 50 {
+			go func() {
+				answer := httptest.NewRecorder()
+				routes.ServeHTTP(answer, httptest.NewRequest("GET", "/get?key=slow", nil))
+				statuses <- answer.Code
+			}()
+		}
+		counts := map[int]int{}
+		for range 50 {
+			counts[<-statuses]++
+		}
+		synctest.Wait()
+		served := counts[http.StatusOK]
+		if served < 10 || served+counts[http.StatusServiceUnavailable] != 50 || int(n.vitals.steps.Load()) != 1+served {
+			r.t.Errorf("the statuses are %v, after %d steps", counts, n.vitals.steps.Load())
+		}
+	})
+}
+
+func TestTheErrorOfAStepIsShort(t *testing.T) {
+	inRack(t, relays(), func(r *rack) {
+		long := strings.Repeat("x", 100_000)
+		r.expect(1, long, long)
+		_, _ = r.ask(1, 0, model.Request{Key: "!" + long})
+		if err := r.nodes[1].Load().Wait(); err == nil || len(err.Error()) > 3000 || !strings.Contains(err.Error(), "panics: !xxx") {
+			r.t.Errorf("the node ends with %.4000v", err)
+		}
+	})
+}
+
+// The longest key that fits into a put can be read, more often than there are slots for large headers.
+func TestALongKeyCanBeRead(t *testing.T) {
+	s := newShop(t, func(c *Config) { c.System, c.Trace, c.MaxState = relays(), "", 1 })
+	keys := append(slices.Repeat([]string{strings.Repeat("k", 2*smallHeader)}, maxLargeHeaders+1), strings.Repeat("/", maxBody))
+	for _, key := range keys {
+		if status, answer := s.ask("GET", "/get?key="+url.QueryEscape(key), nil); status != http.StatusOK || answer["value"] != key {
+			t.Fatalf("a key of %d bytes gives %d %.100v", len(key), status, answer)
+		}
+	}
+}
+
+// endless is a connection whose header never ends.
+type endless struct{ net.Conn }
+
+func (endless) Read(b []byte) (int, error) { return len(b), nil }
+func (endless) Close() error               { return nil }
+
+func TestLargeHeadersAreLimited(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		large, buffer := make(slots, 1), make([]byte, smallHeader)
+		first, second := &headerConn{Conn: endless{}, large: large}, &headerConn{Conn: endless{}, large: large}
+		for i, c := range []struct {
+			conn *headerConn
+			want error
+		}{{first, nil}, {first, nil}, {second, nil}, {second, ErrBusy}} {
+			if _, err := c.conn.Read(buffer); !errors.Is(err, c.want) {
+				t.Errorf("read %d gives %v", i, err)
+			}
+		}
+		first.Close()
+		if _, err := second.Read(buffer); err != nil {
+			t.Errorf("after the first connection has ended, a read gives %v", err)
+		}
+	})
+}

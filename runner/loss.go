@@ -1,0 +1,119 @@
+package runner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+// remedy is what becomes of a node that has lost data. Only the node itself decides that, so a late packet cannot end
+// a sound one. Until it has, its peers drop the messages that would break the model.
+type remedy int
+
+const (
+	noRemedy  remedy = iota // nothing is lost
+	carryOn                 // it already behaves as after a wipe
+	wipeAgent               // it must begin again, with a fresh state and a new incarnation
+	retire                  // the system allows no wipe, so it takes no part
+)
+
+func mayBeWiped(sys *model.System, id model.ID) bool {
+	limit, isLimited := sys.Budgets[model.Wipes]
+	return slices.Contains(sys.Wipe, id) && (!isLimited || limit > 0)
+}
+
+// remedyFor returns the remedy for an agent whose stamp does not continue an earlier one.
+func remedyFor(sys *model.System, id model.ID, now, earlier stamp) remedy {
+	node := sys.Node(id)
+	_, hasStartValue := sys.Starts[id]
+	hasOldState := node.Persists() && !now.isEmptied(earlier)
+	switch {
+	case !mayBeWiped(sys, id) && node.Persists():
+		return retire
+	case !mayBeWiped(sys, id): // it has lost no more than in any restart
+		return carryOn
+	case hasOldState || hasStartValue || node.Incarnated():
+		return wipeAgent
+	}
+	return carryOn
+}
+
+// newStamp returns the stamp of a run that begins with a record, or with none.
+func (a *agent) newStamp(stored record, found bool, override int) stamp {
+	s, _ := a.n.roster.own()
+	if !found || s.folder == 0 || override > s.override { // the identity also keeps the IDs of clients apart
+		s.folder, s.adopted = randomID(), 0
+		if found {
+			s.adopted = a.Incarnation
+		}
+	}
+	s.override, s.run, s.incarnation = max(s.override, override), randomID(), a.Incarnation
+	s.resumed = positionOf(stored.durable)
+	s.durable = s.resumed
+	return s
+}
+
+// lossError returns an error if a peer has shown that this node has lost data, and it must not go on.
+func (n *Node) lossError() error {
+	own, known := n.roster.own()
+	if known == (stamp{}) || remedyFor(&n.c.System, n.c.Self, own, known) != retire {
+		return nil
+	}
+	return fmt.Errorf("%s. It could break what it has promised, and the system allows no wipe of it, so it takes no part: "+
+		"start it with its latest data; or, to accept that risk, with --incarnation %d, but read \"A lost disk\" in the manual first",
+		n.describeLoss(own, known), own.excuse(known))
+}
+
+func (n *Node) describeLoss(own, known stamp) string {
+	what := "is an old copy of"
+	if own.isEmptied(known) {
+		what = "is not"
+	}
+	return fmt.Sprintf("agent %d has lost data: %s %s the one with which a peer has seen its incarnation %d",
+		n.c.Self, cmp.Or(n.c.Data, "its storage"), what, known.incarnation)
+}
+
+// remedyLoss handles a refutation of this node's stamp.
+func (a *agent) remedyLoss() error {
+	n := a.n
+	own, known := n.roster.own()
+	isUnseen := a.committed == 0 // nothing of this incarnation has left the node
+	if err := n.lossError(); err != nil {
+		n.tracer.abandon(a.Agent, isUnseen)
+		return cmp.Or(a.saveRefutation(), err)
+	}
+	isAllowed := mayBeWiped(&n.c.System, a.Agent)
+	if isAllowed {
+		n.log.printf("%s; the system allows that, so it goes on as after a wipe", n.describeLoss(own, known))
+	} else {
+		n.uncheckedWipe("has lost its state")
+	}
+	mustWipe := remedyFor(&n.c.System, a.Agent, own, known) == wipeAgent
+	if mustWipe || isAllowed && isUnseen {
+		n.tracer.abandon(a.Agent, isUnseen)
+		return a.wipe(own.excuse(known))
+	}
+	own.override = own.excuse(known)
+	n.roster.setOwn(own)
+	n.roster.isUnsaved.Store(true)
+	return nil
+}
+
+// saveRefutation stores the roster with the last committed state, so that the node also refuses while its peers are down.
+func (a *agent) saveRefutation() error {
+	return a.n.save(record{a.Incarnation, a.durable, a.kept.Encode()})
+}
+
+// wipe begins a new incarnation with a fresh state.
+func (a *agent) wipe(incarnation int) error {
+	n := a.n
+	for _, l := range n.links { // before the stamp changes, because a packet names one incarnation
+		l.clear()
+	}
+	n.inbox.clear(a.Agent)
+	*a = agent{n: n, answers: a.answers, schedule: newSchedule(&n.c)}
+	a.Agent = n.c.Self
+	return a.begin(record{}, false, incarnation)
+}

@@ -1,0 +1,493 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/caulk-go/caulk/algos/paxoslog"
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/validate"
+)
+
+// memory is a Storage. A copy of it is a backup.
+type memory struct{ record []byte }
+
+func (m *memory) Load() ([]byte, error) { return m.record, nil }
+
+func (m *memory) Save(record []byte) error {
+	m.record = record
+	return nil
+}
+
+// lines is a log.
+type lines struct {
+	mu  sync.Mutex
+	all []string
+}
+
+func (l *lines) add(line string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.all = append(l.all, line)
+}
+
+func (l *lines) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return strings.Join(l.all, "\n")
+}
+
+// rack contains three nodes in memory, for a bubble of synctest.
+type rack struct {
+	t     *testing.T
+	sys   model.System
+	nodes wires
+	disks [4]memory
+	log   lines
+}
+
+// Send implements Transport. Packets to a node that has ended are lost, so that it learns nothing when it returns.
+func (r *rack) Send(ctx context.Context, to model.ID, packet []byte) error {
+	if err := r.nodes.Send(ctx, to, packet); !errors.Is(err, ErrStopped) {
+		return err
+	}
+	return nil
+}
+
+func storeSystem(t *testing.T) model.System {
+	mark7 := paxoslog.Algorithms()[0]
+	sys, err := mark7.System(model.Config{Params: mark7.Deployed})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sys.Restart = sys.Population()
+	return sys
+}
+
+func inRack(t *testing.T, sys model.System, test func(r *rack)) {
+	synctest.Test(t, func(t *testing.T) {
+		r := &rack{t: t, sys: sys}
+		defer r.kill(sys.Population()...)
+		r.start(sys.Population()...)
+		test(r)
+	})
+}
+
+func (r *rack) tryStart(id model.ID, incarnation int) error {
+	n, err := Start(Config{System: r.sys, Self: id, Transport: r, Storage: &r.disks[id], Incarnation: incarnation, Log: r.log.add})
+	r.nodes[id].Store(n)
+	return err
+}
+
+func (r *rack) start(ids ...model.ID) {
+	r.t.Helper()
+	for _, id := range ids {
+		if err := r.tryStart(id, 0); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+}
+
+func (r *rack) kill(ids ...model.ID) {
+	synctest.Wait()
+	for _, id := range ids {
+		if n := r.nodes[id].Swap(nil); n != nil {
+			n.Kill()
+			<-n.Ended()
+		}
+	}
+}
+
+// replace starts a node again with another disk.
+func (r *rack) replace(id model.ID, disk memory, incarnation int) {
+	r.t.Helper()
+	r.kill(id)
+	r.disks[id] = disk
+	if err := r.tryStart(id, incarnation); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *rack) ask(id model.ID, client int, request model.Request) (string, error) {
+	ctx, cancel := context.WithTimeout(r.t.Context(), 10*time.Second)
+	defer cancel()
+	answer, err := r.nodes[id].Load().Ask(ctx, client, request)
+	return answer.Value, err
+}
+
+func (r *rack) put(id model.ID, key, value string) {
+	r.t.Helper()
+	if _, err := r.ask(id, 0, model.Request{Put: true, Key: key, Value: value}); err != nil {
+		r.t.Fatalf("a put to node %d: %v\n%s", id, err, &r.log)
+	}
+}
+
+func (r *rack) expect(id model.ID, key, want string) {
+	r.t.Helper()
+	if value, err := r.ask(id, 0, model.Request{Key: key}); value != want || err != nil {
+		r.t.Errorf("node %d reads %q, %v, and not %q", id, value, err, want)
+	}
+}
+
+// idle lets all nodes send to each other.
+func (r *rack) idle() { sleep(r.t.Context(), 4*DefaultTimer, nil) }
+
+// expectRetired checks that a node ends without an answer, and does not start again while its peers are down.
+func (r *rack) expectRetired(id model.ID, want string) {
+	r.t.Helper()
+	if value, err := r.ask(id, 0, model.Request{Key: "k"}); !errors.Is(err, ErrStopped) {
+		r.t.Fatalf("node %d answers %q, %v", id, value, err)
+	}
+	if err := r.nodes[id].Load().Wait(); err == nil || !strings.Contains(err.Error(), want) {
+		r.t.Errorf("node %d ends with %v", id, err)
+	}
+	if err := r.tryStart(id, 0); err == nil || !strings.Contains(err.Error(), "has lost data") {
+		r.t.Errorf("its next start gives %v", err)
+	}
+}
+
+func TestAnEmptiedDiskIsNoticed(t *testing.T) {
+	inRack(t, storeSystem(t), func(r *rack) {
+		r.put(3, "secret", "of another key")
+		r.put(1, "k", "v")
+		r.expect(3, "secret", "of another key")
+		r.replace(3, memory{}, 0)
+		r.expectRetired(3, "--incarnation 1,")
+		r.expect(1, "k", "v")
+
+		r.replace(3, r.disks[3], 1)
+		r.expect(3, "k", "v")
+		r.replace(3, r.disks[3], 1) // the flag can stay
+		r.expect(3, "k", "v")
+		r.replace(3, memory{}, 1) // but it excuses no second loss
+		r.expectRetired(3, "--incarnation 3,")
+	})
+}
+
+// The peer that has missed a put would form a majority with the node that has forgotten it.
+func TestAPeerRemembersAfterItsRestart(t *testing.T) {
+	inRack(t, storeSystem(t), func(r *rack) {
+		r.put(1, "k", "old")
+		r.idle()
+		r.kill(3)
+		r.put(1, "k", "new")
+		r.kill(1)
+		r.replace(2, memory{}, 0)
+		r.start(3)
+		if value, err := r.ask(3, 0, model.Request{Key: "k"}); err == nil {
+			r.t.Errorf("node 3 reads %q", value)
+		}
+		r.expectRetired(2, "is not the one")
+		r.start(1)
+		r.expect(3, "k", "new")
+	})
+}
+
+// The manual's procedure: a put without the node brings both others up to date, so what it has forgotten no longer counts.
+func TestALostDiskIsReplaced(t *testing.T) {
+	for _, hasBackup := range []bool{false, true} {
+		inRack(t, storeSystem(t), func(r *rack) {
+			r.put(1, "k", "old")
+			r.kill(3)
+			var disk memory
+			if hasBackup {
+				disk = r.disks[2]
+			}
+			r.put(1, "k", "new")
+			r.kill(2)
+			r.start(3)
+			r.put(1, "any", "")
+			r.kill(1)
+			r.replace(2, disk, 1)
+			r.expect(2, "k", "new")
+			r.expect(3, "k", "new")
+		})
+	}
+}
+
+func TestABackupIsNoticed(t *testing.T) {
+	for name, afterBackup := range map[string]func(r *rack){
+		"the node has gone on":      func(r *rack) { r.put(3, "k", "new") },
+		"it has only started again": func(r *rack) { r.replace(3, r.disks[3], 0) },
+		"it has started again, twice": func(r *rack) {
+			r.replace(3, r.disks[3], 0)
+			r.replace(3, r.disks[3], 0)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inRack(t, storeSystem(t), func(r *rack) {
+				r.put(1, "k", "old")
+				synctest.Wait()
+				backup := r.disks[3]
+				afterBackup(r)
+				r.idle()
+				r.replace(3, backup, 0)
+				r.expectRetired(3, "is an old copy")
+			})
+		})
+	}
+}
+
+// The requests of a node get no answers that were meant for its earlier ones, even if it repeats an incarnation.
+func TestAnOverrideGetsNoOldAnswer(t *testing.T) {
+	inRack(t, storeSystem(t), func(r *rack) {
+		r.put(1, "k", "v")
+		synctest.Wait()
+		backup := r.disks[3]
+		r.replace(3, r.disks[3], 0)
+		r.expect(3, "k", "v")
+		for i, disk := range []memory{backup, {}} {
+			r.replace(3, disk, 1+i)
+			r.expect(3, "unused", "")
+			r.put(3, "a", fmt.Sprint(i))
+			r.expect(1, "a", fmt.Sprint(i))
+			r.replace(3, r.disks[3], 0)
+			r.expect(3, "k", "v")
+		}
+	})
+}
+
+// Nobody can tell two emptied nodes from new ones, until the third returns.
+func TestTwoEmptiedDisks(t *testing.T) {
+	inRack(t, storeSystem(t), func(r *rack) {
+		r.put(1, "k", "v")
+		r.kill(1, 2, 3)
+		r.replace(2, memory{}, 0)
+		r.replace(3, memory{}, 0)
+		r.expect(2, "k", "")
+		r.start(1)
+		if value, err := r.ask(1, 0, model.Request{Key: "k"}); err == nil {
+			r.t.Errorf("node 1 reads %q", value)
+		}
+		r.expectRetired(2, "is not the one")
+		r.expectRetired(3, "is not the one")
+	})
+}
+
+// An earlier release removes the roster from the record of a Storage.
+func TestADowngradeIsNoLoss(t *testing.T) {
+	inRack(t, storeSystem(t), func(r *rack) {
+		r.put(3, "k", "v")
+		r.kill(3)
+		h, stored, err := decodeRecord(r.disks[3].record)
+		if err != nil || h.Roster == nil {
+			r.t.Fatalf("the record has no roster: %v", err)
+		}
+		h.Roster = nil
+		r.replace(3, memory{stored.encode(lengthAndJSON(h))}, 0)
+		r.expect(3, "k", "v")
+	})
+}
+
+// herald tells agent 1 its incarnation when it begins. Agent 1 keeps what it is told.
+type herald struct{}
+
+func (herald) AsksIncarnation() {}
+
+func (herald) Fresh(self model.ID, _ []model.ID, incarnation int) ([]int, []model.Message[int]) {
+	if self == 1 {
+		return nil, nil
+	}
+	return nil, []model.Message[int]{{To: 1, Body: incarnation}}
+}
+
+func (herald) Receive(s []int, m model.Message[int]) ([]int, []model.Message[int]) {
+	return append(s, m.Body), nil
+}
+
+func TestAnAllowedWipeGetsANewIncarnation(t *testing.T) {
+	sys := model.System{Agents: []model.Node{model.Of(herald{}), model.Of(herald{})}, Wipe: []model.ID{2}}
+	inRack(t, sys, func(r *rack) {
+		for _, disk := range []memory{{}, {}} {
+			r.replace(2, disk, 0)
+		}
+		synctest.Wait()
+		r.replace(2, r.disks[2], 0)
+		synctest.Wait()
+		status, err := r.nodes[1].Load().Status(r.t.Context())
+		if err != nil || !strings.HasSuffix(status.State, "{0, 1, 2, 3}") || strings.Contains(r.log.String(), "warning") {
+			r.t.Errorf("agent 1 has the status %+v, %v\n%s", status, err, &r.log)
+		}
+	})
+}
+
+// room contains nodes with folders and HTTP.
+type room struct {
+	t     *testing.T
+	sys   model.System
+	dir   string
+	peers map[model.ID]string
+	nodes [4]*Node
+}
+
+func newRoom(t *testing.T, sys model.System) *room {
+	r := &room{t: t, sys: sys, dir: t.TempDir(), peers: map[model.ID]string{}}
+	var listeners []net.Listener
+	for _, id := range sys.Population() {
+		listeners = append(listeners, listener(t))
+		r.peers[id] = listeners[id-1].Addr().String()
+	}
+	for _, id := range sys.Population() {
+		r.serve(id, listeners[id-1])
+	}
+	t.Cleanup(func() { r.stop(sys.Population()...) })
+	return r
+}
+
+func (r *room) data(id model.ID) string { return filepath.Join(r.dir, fmt.Sprint(id)) }
+
+func (r *room) serve(id model.ID, l net.Listener) {
+	n, err := Start(Config{System: r.sys, Self: id, Peers: r.peers, Listener: l, Data: r.data(id), Trace: filepath.Join(r.dir, "trace"), Timer: 100 * time.Millisecond})
+	r.check(err)
+	r.nodes[id] = n
+}
+
+func (r *room) start(ids ...model.ID) {
+	for _, id := range ids {
+		l, err := net.Listen("tcp", r.peers[id])
+		r.check(err)
+		r.serve(id, l)
+	}
+}
+
+func (r *room) stop(ids ...model.ID) {
+	for _, id := range ids {
+		r.nodes[id].Stop()
+		<-r.nodes[id].Ended()
+	}
+}
+
+func (r *room) check(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+// copyData replaces a folder by the copy of another.
+func (r *room) copyData(to, from string) {
+	r.check(os.RemoveAll(to))
+	r.check(os.CopyFS(to, os.DirFS(from)))
+}
+
+// ask puts a value, or gets it if it is empty.
+func (r *room) ask(id model.ID, value string) string {
+	r.t.Helper()
+	ctx, cancel := context.WithTimeout(r.t.Context(), 20*time.Second)
+	defer cancel()
+	answer, err := r.nodes[id].Ask(ctx, 0, model.Request{Put: value != "", Value: value})
+	r.check(err)
+	return answer.Value
+}
+
+// The procedures of the manual work, with a state that needs a journal.
+func TestBackUpAndRestore(t *testing.T) {
+	longtest.RequireOrRace(t)
+	r := newRoom(t, storeSystem(t))
+	all, value := []model.ID{1, 2, 3}, strings.Repeat("v", 2*smallState)
+	expect := func(procedure string) {
+		for _, id := range all {
+			if got := r.ask(id, ""); got != value {
+				t.Errorf("after %s, node %d reads %.20q", procedure, id, got)
+			}
+		}
+	}
+	r.ask(3, value)
+	r.stop(3)
+	r.copyData(r.data(3)+".moved", r.data(3))
+	r.copyData(r.data(3), r.data(3)+".moved")
+	r.start(3)
+	expect("a move")
+
+	r.stop(all...)
+	for _, id := range all {
+		r.copyData(r.data(id)+".backup", r.data(id))
+	}
+	r.start(all...)
+	r.ask(3, "later")
+	r.stop(3)
+	r.copyData(r.data(3), r.data(3)+".backup")
+	r.start(3)
+	if err := r.nodes[3].Wait(); err == nil || !strings.Contains(err.Error(), "is an old copy") {
+		t.Errorf("a node that is restored alone ends with %v", err)
+	}
+	r.stop(all...)
+	for _, id := range all {
+		r.copyData(r.data(id), r.data(id)+".backup")
+	}
+	r.start(all...)
+	expect("a restore of all nodes")
+}
+
+// With HTTP, a node learns of its wipe before its first step is seen, so the traces are those of the model.
+func TestAnAllowedWipeHasAValidTrace(t *testing.T) {
+	longtest.RequireOrRace(t)
+	sys := tills(t)
+	r := newRoom(t, sys)
+	r.check(r.nodes[2].Input(t.Context(), "drop in"))
+	until(t, "agent 3 has the coin", func() bool { return r.nodes[3].vitals.commits.Load() > 0 })
+	r.stop(2)
+	r.check(os.RemoveAll(r.data(2)))
+	r.start(2)
+	until(t, "agent 2 has a new incarnation", func() bool {
+		status, err := r.nodes[2].Status(t.Context())
+		return err == nil && status.Incarnation == 1
+	})
+	r.stop(1, 2, 3)
+	_, files, err := validate.Setting([]string{filepath.Join(r.dir, "trace")})
+	r.check(err)
+	report, err := validate.Check(&sys, files, nil)
+	r.check(err)
+	if report.Verdict != validate.Valid {
+		t.Errorf("the traces are %s: %+v", report.Verdict, report.FirstInvalid)
+	}
+}
+
+func TestUncheckedFaultsAreReported(t *testing.T) {
+	lossy := Faults{Drop: 0.1}
+	for want, c := range map[string]Config{
+		"":                             {System: tills(t), Faults: lossy},
+		"--restart 1 --max-restarts 1": {System: notebooks()},
+		"--restart 1 --max-restarts 2": {System: model.System{Agents: notebooks().Agents, Restart: []model.ID{1}, Budgets: map[model.Budget]int{model.Restarts: 1}}},
+		"--wipe 1,2 --max-wipes 1":     {System: model.System{Agents: slices.Repeat([]model.Node{model.Of(herald{})}, 2), Wipe: []model.ID{2}}},
+		"--lossy --max-drops 1":        {System: model.System{Agents: notebooks().Agents, Restart: []model.ID{1}, Network: model.Fifo}},
+		"--max-disconnects 1":          {System: model.System{Agents: notebooks().Agents, Restart: []model.ID{1}, Network: model.TCP}, Faults: lossy},
+		"--max-duplicates 1":           {System: tills(t), Faults: Faults{Duplicate: 0.1}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var log lines
+			var status *Status
+			var metrics exposition
+			c.Self, c.Storage, c.Explore, c.Log = 1, new(memory), "explore it", log.add
+			for range 3 {
+				n, err := Start(c)
+				if err != nil {
+					t.Fatal(err)
+				}
+				status, _ = n.Status(t.Context())
+				metrics = exposition{}
+				n.unchecked.expose(&metrics)
+				n.Kill()
+				<-n.Ended()
+			}
+			count := min(1, len(want))
+			says := func(text string) bool {
+				return strings.HasSuffix(text, "check it with explore it "+want) == (want != "")
+			}
+			if len(status.Unchecked) != count || !says(strings.Join(status.Unchecked, "")) || !says(log.String()) || strings.Count(string(metrics.text), "} 1") != count {
+				t.Errorf("for %q, the status has %q, the log %q, and the metrics %s", want, status.Unchecked, &log, metrics.text)
+			}
+		})
+	}
+}
