@@ -14,8 +14,9 @@ import (
 // Explaining returns the walk to a violation of a property, in which each line begins with the fields that the property
 // depends on. A property that the system does not have changes nothing.
 //
-// A property depends on a field if its result at the end of the walk changes when only this field gets another value
-// from the path. So a field is missed if it matters only together with another one.
+// A property depends on a field if its result at the end of the walk changes when this field gets another value
+// from the path, or gets back its first value together with other fields. If the property reads the observer, it also depends
+// on the fields whose changes the observer notices.
 func (w Walk) Explaining(property string) Walk {
 	if w.end.IsZero() {
 		return w
@@ -53,31 +54,131 @@ func (w Walk) decidingFields(p model.Property) map[field]bool {
 	if last >= 0 {
 		before = s.View(w.Effects[last].Before)
 	}
-	actual := evaluate(p, before, end)
-	found, trials := map[field]bool{}, map[field]int{}
+	readsObserver := false
+	first := end
+	first.Memory = func() any {
+		readsObserver = true
+		return end.Memory()
+	}
+	q := &question{property: p, before: before, end: end, actual: evaluate(p, before, first), found: map[field]bool{}}
+	if q.actual.isStuck {
+		return nil
+	}
+	w.findSingle(q)
+	w.findJoint(q)
+	if readsObserver {
+		w.findObserved(q)
+	}
+	return q.found
+}
+
+// question is the search for the fields that a property depends on.
+type question struct {
+	property model.Property
+	before   model.View // the state before the last move
+	end      stepper.View
+	actual   result
+	found    map[field]bool
+	isStuck  bool // user code has not returned, so no more is called
+}
+
+// differs reports whether the property has another result in a variant of the last state.
+func (q *question) differs(variant model.View) bool {
+	if q.isStuck {
+		return false
+	}
+	r := evaluate(q.property, q.before, variant)
+	q.isStuck = r.isStuck
+	return !r.isStuck && r != q.actual
+}
+
+// findSingle finds the fields that change the result on their own.
+func (w Walk) findSingle(q *question) {
+	s, trials := w.stepper, map[field]int{}
 	after := w.end
 	for _, e := range slices.Backward(w.Effects) {
 		for _, c := range e.fields.changes {
-			f := field{end.StateType(e.Agent), c.name}
-			if found[f] || trials[f] == maxTrials {
+			f := field{q.end.StateType(e.Agent), c.name}
+			if q.found[f] || trials[f] == maxTrials {
 				continue
 			}
 			trials[f]++
 			values := []any{s.Local(e.Before, e.Agent).State, s.Local(after, e.Agent).State}
-			for _, other := range variants(end, f, values) {
-				result := evaluate(p, before, other)
-				if result.isStuck {
-					return found
-				}
-				if result != actual {
-					found[f] = true
-					break
-				}
-			}
+			q.found[f] = slices.ContainsFunc(variants(q.end, f, values), q.differs)
 		}
 		after = e.Before
 	}
-	return found
+}
+
+// findJoint finds fields of which each suffices for the violation. It resets one field after the other, until the result changes.
+func (w Walk) findJoint(q *question) {
+	var fields, reset []field
+	for _, e := range w.Effects {
+		for _, c := range e.fields.changes {
+			if f := (field{q.end.StateType(e.Agent), c.name}); !q.found[f] && !slices.Contains(fields, f) {
+				fields = append(fields, f)
+			}
+		}
+	}
+	for _, f := range fields {
+		all := append(slices.Clone(reset), f)
+		if !q.differs(w.withReset(q.end, all)) {
+			reset = all
+			continue
+		}
+		q.found[f] = true
+		for i, other := range reset {
+			if !q.differs(w.withReset(q.end, slices.Concat(all[:i], all[i+1:]))) && !q.isStuck {
+				q.found[other] = true
+			}
+		}
+	}
+}
+
+// withReset returns a view in which some fields of all agents have their values of the start.
+func (w Walk) withReset(v stepper.View, fields []field) stepper.View {
+	for _, id := range v.Population() {
+		state, first := v.Local(id).State, w.stepper.Local(w.Effects[0].Before, id).State
+		for _, f := range fields {
+			if f.state == v.StateType(id) {
+				state = canonical.With(state, first, f.name)
+			}
+		}
+		v = withState(v, id, state)
+	}
+	return v
+}
+
+// findObserved finds the fields without whose change the observer would remember something else.
+func (w Walk) findObserved(q *question) {
+	s, trials := w.stepper, map[field]int{}
+	after := w.end
+	for _, e := range slices.Backward(w.Effects) {
+		next := after
+		after = e.Before
+		// remembered returns the observer's next state if the move leaves some fields as they were.
+		remembered := func(unchanged ...string) string {
+			event := model.Event{Move: e.Move, Agent: e.Agent, Before: s.Local(e.Before, e.Agent).State, After: s.Local(next, e.Agent).State, Sent: s.Messages(e.envelopes)}
+			for _, name := range unchanged {
+				event.After = canonical.With(event.After, event.Before, name)
+			}
+			memory := s.Memory(e.Before)
+			text, err := call.Guard(call.Site{What: "the observer"}, call.DefaultLimit, func() (string, error) {
+				return canonical.Format(w.sys.Observer.See(memory, event)), nil
+			})
+			_, isStuck := errors.AsType[*call.TimeoutError](err)
+			q.isStuck = q.isStuck || isStuck
+			return text
+		}
+		for _, c := range e.fields.changes {
+			f := field{q.end.StateType(e.Agent), c.name}
+			if len(e.Observes) == 0 || q.found[f] || trials[f] == maxTrials || q.isStuck {
+				continue
+			}
+			trials[f]++
+			q.found[f] = remembered() != remembered(c.name)
+		}
+	}
 }
 
 // variants returns the views in which one agent has a field from one of some states.
@@ -87,19 +188,23 @@ func variants(v stepper.View, f field, states []any) (views []model.View) {
 			continue
 		}
 		for _, from := range states {
-			changed := v.Local(id)
-			changed.State = canonical.With(changed.State, from, f.name)
-			other := v
-			other.Local = func(of model.ID) model.Local {
-				if of == id {
-					return changed
-				}
-				return v.Local(of)
-			}
-			views = append(views, other)
+			views = append(views, withState(v, id, canonical.With(v.Local(id).State, from, f.name)))
 		}
 	}
 	return views
+}
+
+// withState returns a view in which an agent has another state.
+func withState(v stepper.View, id model.ID, state any) stepper.View {
+	changed, other := v.Local(id), v
+	changed.State = state
+	other.Local = func(of model.ID) model.Local {
+		if of == id {
+			return changed
+		}
+		return v.Local(of)
+	}
+	return other
 }
 
 // result is all that can be seen of the evaluation of a property.

@@ -2,6 +2,7 @@ package walk_test
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -87,6 +88,34 @@ func TestLinesBeginWithTheDecidingFields(t *testing.T) {
 	} {
 		if got := lines[1].Note(1, c.width, c.cuts); got != c.want {
 			t.Errorf("in %d columns, the restart shows %s, want %s", c.width, got, c.want)
+		}
+	}
+}
+
+func TestFieldsThatDecideIndirectly(t *testing.T) {
+	fails := func(is bool) error {
+		if is {
+			return errors.New("it fails")
+		}
+		return nil
+	}
+	sys := model.System{
+		Agents:   []model.Node{model.Of(keeper{})},
+		Observer: model.Observe(0, func(_ int, e model.Event) int { return len(e.After.(ledger).Acked) }),
+		Properties: []model.Property{
+			model.Always("Parts Acked", func(v model.View) error {
+				l := model.StateOf[ledger](v, 1)
+				return fails(len(l.Parts) > 0 || len(l.Acked) > 0)
+			}),
+			model.Always("Acked", func(v model.View) error { return fails(model.ObserverOf[int](v) > 0) }),
+			model.Always("Entries", func(v model.View) error { return fails(model.StateOf[ledger](v, 1).Entries > 0) }),
+		},
+	}
+	path := []trace.Step{{Label: "open 1"}}
+	for _, p := range sys.Properties {
+		got := walk.Along(&sys, nil, path).Explaining(p.Name).Lines(&sys, path)[0].Essential
+		if want := strings.Fields(p.Name); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
+			t.Errorf("the deciding fields are %q, want %q", got, want)
 		}
 	}
 }

@@ -28,8 +28,9 @@ type Effect struct {
 	Panics   bool
 	Before   stepper.State // the state before the move
 
-	line   Line
-	fields fields
+	line      Line
+	fields    fields
+	envelopes []call.Envelope // all that the move sends
 }
 
 // Sent is a message in the form that users see.
@@ -105,17 +106,18 @@ func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepp
 			line.Changes = describeUnchanged(sys, choice.Move, sends, restarts, at.Local(id) != choice.Next.Local(id))
 		}
 		w.Effects = append(w.Effects, Effect{
-			line:     line,
-			fields:   changed,
-			Message:  message,
-			Move:     choice.Move,
-			Before:   at,
-			Agent:    id,
-			Idle:     choice.Move.Kind.Handler() == "",
-			Changes:  diff.Fields(s.Present(at, id), s.Present(choice.Next, id)),
-			Sends:    sends,
-			Restarts: restarts,
-			Observes: diff.Fields(s.Memory(at), s.Memory(choice.Next)),
+			line:      line,
+			fields:    changed,
+			envelopes: choice.Sent,
+			Message:   message,
+			Move:      choice.Move,
+			Before:    at,
+			Agent:     id,
+			Idle:      choice.Move.Kind.Handler() == "",
+			Changes:   diff.Fields(s.Present(at, id), s.Present(choice.Next, id)),
+			Sends:     sends,
+			Restarts:  restarts,
+			Observes:  diff.Fields(s.Memory(at), s.Memory(choice.Next)),
 		})
 		messages.send(sends, i)
 		messages.cut(s.Cuts(choice.Next))
