@@ -60,7 +60,7 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 	}
 	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, MayExit: o.MayExit, Lost: o.Lost, Folders: folders(t)}
 	s.test.Damaged, s.test.Date = s.options.Damaged, s.options.Date
-	s.test.Setup = func(w *world.World) { setup(&World{Log: w, world: w}) }
+	s.test.Setup = func(w *world.World) { setup(&World{Log: w, world: w, ref: world.RefTo(w)}) }
 	if o.Isolate {
 		s.test.Variables, err = variables.Find(o.Shared)
 	}

@@ -23,7 +23,10 @@ type World struct {
 
 	world *world.World
 	nodes []*Node
+	ref   // for package history
 }
+
+type ref = world.Ref
 
 // Node is a machine with a disk, a clock and an address. It runs one process, which consists of all goroutines that its start
 // function and its actions start.

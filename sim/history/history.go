@@ -22,7 +22,7 @@ const Property = "linearizable"
 // History records the calls of one execution on one object. C is the type of calls, and R of their results; both must be plain values.
 type History[C, R any] struct {
 	world *sim.World
-	inner *world.World // nil if the test has replaced World.Log; the page then has the calls only as notes
+	inner *world.World
 	calls linear.History[C, R]
 	drawn []steps.ClientCall // of each call, the events of its notes
 }
@@ -30,12 +30,11 @@ type History[C, R any] struct {
 // New returns an empty history, which is compared with a specification at the end of the execution. Call it in the setup.
 // The default of spec.MaxSteps is a million.
 func New[S, C, R any](w *sim.World, spec linear.Spec[S, C, R]) *History[C, R] {
-	h := &History[C, R]{world: w}
-	h.inner, _ = w.Log.(*world.World) // package sim exports no other way to it
+	h := &History[C, R]{world: w, inner: world.Behind(w)}
 	spec.MaxSteps = cmp.Or(spec.MaxSteps, 1_000_000)
 	w.Finally(Property, func() error {
 		err := spec.Check(h.calls)
-		if err != nil && h.inner != nil {
+		if err != nil {
 			h.inner.TellHistory(func() *story.History { return h.draw(err) })
 		}
 		return err
@@ -50,21 +49,14 @@ func (h *History[C, R]) Invoke(call C) (returns func(result R)) {
 	h.calls = h.calls.Invoke(client, call)
 	h.drawn = append(h.drawn, steps.ClientCall{End: -1})
 	h.world.Note("client %d calls %v", client, call)
-	h.drawn[client-1].Begin = h.lastEvent()
+	h.drawn[client-1].Begin = h.inner.LastEvent()
 	return func(result R) {
 		h.calls = h.calls.Return(client, result)
 		h.world.Note("client %d gets %s", client, canonical.Format(result))
 		if h.drawn[client-1].End < 0 { // only the first result counts
-			h.drawn[client-1].End = h.lastEvent()
+			h.drawn[client-1].End = h.inner.LastEvent()
 		}
 	}
-}
-
-func (h *History[C, R]) lastEvent() int {
-	if h.inner == nil {
-		return -1
-	}
-	return h.inner.LastEvent()
 }
 
 // ordered is the error of linear.Spec.Check, unless the history is undecided.
