@@ -2,7 +2,6 @@ package service
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"sync"
 	"time"
@@ -21,20 +20,7 @@ func (test *Test[S]) runCommand(t testcall.Call) {
 	if os.Getenv(servicetest.CommandVariable) == "" {
 		return
 	}
-	mark := func(text string) {
-		if err := os.WriteFile(os.Getenv(servicetest.ReachedVariable), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	mark("running")
-	status := 2
-	if servicetest.Command != nil {
-		status = servicetest.Command(test.forCommand(t))
-	} else {
-		fmt.Fprintln(os.Stderr, "caulk: this command is older than the caulk in go.mod: install that version of github.com/caulk-go/caulk/cmd/caulk")
-	}
-	mark("")
-	os.Exit(status)
+	t.Fatal(servicetest.Run(test.forCommand(t)))
 }
 
 func (test *Test[S]) forCommand(t testcall.Call) servicetest.Test {
