@@ -36,7 +36,7 @@ OWN = $(filter-out $(FOREIGN) ./tools/browser,$(NESTED))
 NIGHTLY := references newest cross weakhash installable foreign systems workers compared quint crowd released
 
 # The slowest long tests of explorer and algos. CI runs them only in their quick form, if they have one.
-REFERENCES := ^Test(Table|ReducedRandomSystems|ReducedAgreesWithTheReference|EngineAgreesOnEveryAlgorithm|SymmetryAgreesWithTheReference|Random(Shifts|Choices|Efforts|HuntsOfRuns|LoopsWithGrowth|Stops)|HuntsRaiseNoAlarmAboutRuns|ShiftsFindConstants)$$
+REFERENCES := ^Test(Table|ReducedRandomSystems|ReducedAgreesWithTheReference|EngineAgreesOnEveryAlgorithm|SymmetryAgreesWithTheReference|Random(Shifts|Choices|Efforts|HuntsOfRuns|LoopsWithGrowth|Stops)|HuntsRaiseNoAlarmAboutRuns|ShiftsFindConstants|PathsOfAllAlgorithms|DrawingsOfLabelsLeaveTheStatus)$$
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment

@@ -113,7 +113,7 @@ func (agentsSubject) ReadSystem(c *command.Call, base *trace.Setting) *model.Sys
 }
 
 func (agentsSubject) CheckEffort(c *command.Call) {
-	for _, name := range []string{"search", "shard", "depth", "max-states", "keep-going", "checkpoint", "resume", "processes", "machines"} {
+	for _, name := range notWithEffort() {
 		if c.IsSet(name) {
 			c.Check(command.Hintf("omit one of the two", "--effort and --%s: an effort chooses its own searches", name))
 		}

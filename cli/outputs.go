@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
+	"github.com/caulk-go/caulk/internal/digraph"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/web"
@@ -91,7 +92,7 @@ func diagramOf(c *command.Call, r *explorer.Report, isDOT bool) *explorer.Diagra
 	if isDOT && c.String("graph") == "" {
 		d.Figures = nil
 	} else if c.String("graph") != "states" {
-		d.Note = strings.TrimSpace(d.Note + " A box stands for all states with its label, so a chain of arrows need not be a path.")
+		d.Note = strings.TrimSpace(d.Note + " " + digraph.LabelsNote)
 	}
 	return &d
 }

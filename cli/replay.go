@@ -53,6 +53,7 @@ func replay(c *command.Call) error {
 	c.WarnOfFile(name, warnings)
 	sys := flags.ReadSystem(c, path.Setting)
 	options := recheck.Options{LeaveOut: c.Bool("leave-out"), Search: flags.ReadSearch(c, sys), Unexplored: c.Unexplored}
+	checkReplayGraph(c)
 	out := output.Open(c, "dot", "svg", "png", "sequence", "html")
 	if err := c.Err(); err != nil {
 		if _, usage := errors.AsType[*command.UsageError](err); path.Setting == nil || usage && c.Words(replayCommand().Flags) != nil {

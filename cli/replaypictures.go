@@ -25,7 +25,17 @@ func replayOutputs() []command.Flag {
 		{Name: "dot", Category: outputCategory, Value: "FILE", Doc: "the states of the path, as Graphviz DOT"},
 		{Name: "svg", Category: outputCategory, Value: "FILE", Doc: "the states of the path, as SVG"},
 		{Name: "png", Category: outputCategory, Value: "FILE", Doc: "the same as --svg, as PNG"},
+		{Name: "graph", Category: outputCategory, Value: "path|roles", Doc: "what the diagram shows: each state of the path (default), or its moves as a state machine for each role"},
 	}, command.Only(diagramFlags(), "sequence"), command.Only(ciFlags(), "html"))
+}
+
+// checkReplayGraph checks the flag --graph of replay.
+func checkReplayGraph(c *command.Call) {
+	g := graph(c)
+	isOfSearch := g == explorer.LabelGraph || g == explorer.StateGraph
+	if isOfSearch && c.IsSet("graph") {
+		c.Failf("--graph %s: a replay has only one path; use path or roles, or draw all states with explore", c.String("graph"))
+	}
 }
 
 // replayPictures returns the contents of replayOutputs. They show the violation that the search has found, or else the moves
@@ -59,7 +69,12 @@ func replayPictures(c *command.Call, sys *model.System, path trace.Path, r reche
 	if len(o.Failures) > 0 {
 		violated = o.Failures[0].Property
 	}
-	diagram := &explorer.Diagram{Figures: []figure.Figure{figure.OfReplay(sys, o, violated, shown.LoopFrom)}}
+	picture := figure.OfReplay(sys, o, violated, shown.LoopFrom)
+	if c.String("graph") == figure.RolesName {
+		picture = figure.RolesOfReplay(sys, o)
+	}
+	picture.Caption = r.String()
+	diagram := &explorer.Diagram{Figures: []figure.Figure{picture}}
 	ctx := context.Background()
 	contents := stateDiagrams(c,
 		func(w io.Writer) error { return graphviz.DOT(w, diagram) },

@@ -181,7 +181,7 @@ func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search,
 		KeepGoing: o.KeepGoing, Seed: o.Seed, FirstWalk: max(0, o.Shard.Number-1), WalkStride: max(1, o.Shard.Of), ReduceFrom: reduceFrom,
 		ReduceAlways: o.Shift, StableCounts: o.StableCounts && !o.Shift, Shift: folder,
 		Checkpoint: search.Checkpoint{Write: o.Checkpoint, Resume: o.Resume, Every: o.CheckpointEvery},
-		Group:      o.Group, Symmetry: group,
+		Group:      o.Group, Symmetry: group, Made: madeFor(sys, o),
 		Cover: o.Cover, Uncovered: func() reduce.Filter { return newKinds(system).isNew },
 	}), nil
 }

@@ -2,11 +2,9 @@ package explorer
 
 import (
 	"cmp"
-	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/figure"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -22,7 +20,7 @@ func addDrawings(r *reporter, report *Report) error {
 	showsHalts := graph == DefaultGraph && report.Violation == nil && r.Halted > 0
 	var figures []figure.Figure
 	if !showsHalts {
-		figures = r.figures(report) // before a graph adds transitions to the tables
+		figures = r.figures(report)
 	}
 	labels := *r
 	labels.opts.Graph = LabelGraph
@@ -39,16 +37,29 @@ func addDrawings(r *reporter, report *Report) error {
 
 func (r *reporter) isWithoutLabels() bool { return r.opts.CheapLabels && r.Halted == 0 }
 
+// madeFor returns search.Options.Made.
+func madeFor(sys *model.System, o Options) global.Made {
+	if o.Graph < DefaultGraph {
+		return nil
+	}
+	return global.NewMade(len(sys.Agents))
+}
+
 // figures returns Diagram.Figures.
 func (r *reporter) figures(report *Report) []figure.Figure {
-	sys := r.Sys.Model
+	sys, v := r.Sys.Model, report.Violation
+	showsPath := v != nil && r.opts.Graph != RoleGraph
+	work := int64(0)
+	if showsPath { // most callers then draw only the path
+		work = observedWork
+	}
+	ending := r.Pass(work, r.addFoundMoves)
 	roles := figure.OfRoles(sys, r.knownAgents())
 	roles.Caption = failureOf(report)
-	if !report.Complete {
-		roles.Legend += " The search has not seen all states, so moves can be missing."
+	if !report.Complete || ending != search.Completed {
+		roles.Legend += " Not all states were visited, so moves can be missing."
 	}
-	v := report.Violation
-	if v == nil || r.opts.Graph == RoleGraph {
+	if !showsPath {
 		return []figure.Figure{roles}
 	}
 	one := *sys
@@ -62,7 +73,25 @@ func (r *reporter) figures(report *Report) []figure.Figure {
 	return []figure.Figure{path, roles}
 }
 
-// knownAgents returns the local states and transitions of the search, with the moves of the violation.
+// addFoundMoves adds the moves of the expanded states to Made. The breadth-first search does not record them, to stay fast.
+func (r *reporter) addFoundMoves() {
+	if r.Found == nil {
+		return
+	}
+	var moves []global.Move
+	r.Found.Expanded(func(f *global.State, _ int, isInconsistent bool) {
+		if isInconsistent || r.isBeyond(f) {
+			return
+		}
+		moves, _ = r.Sys.MovesInto(moves, *f) // after an error, the search has made no move either
+		r.Spend(workOfMoves(r.Sys, f, len(moves)))
+		for _, m := range moves {
+			r.Made.Add(f, m)
+		}
+	})
+}
+
+// knownAgents returns the local states and the moves of the search, with the moves of the violation.
 func (r *reporter) knownAgents() []figure.Agent {
 	var kinds []string
 	for _, m := range r.Sys.Messages {
@@ -72,26 +101,21 @@ func (r *reporter) knownAgents() []figure.Agent {
 	agents := make([]figure.Agent, len(r.Sys.Agents))
 	for a := range agents {
 		states := r.Sys.Agents[a].States
-		agents[a].States = len(states)
 		agents[a].Local = func(state int) model.Local { return r.Sys.Caller.Local(model.ID(a+1), states[state].Bytes) }
 		for _, start := range r.Starts {
 			agents[a].Starts = append(agents[a].Starts, int(start.Agents[a]))
 		}
-		agents[a].Transitions = func(yield func(figure.Transition)) {
-			for state := range states {
-				add := func(message int, moves []local.Transition) {
-					for _, t := range moves {
-						if r.isPossible(t) {
-							yield(transitionOf(state, global.Move{Message: message, Transition: t}, kinds, 0))
-						}
-					}
+		agents[a].Transitions = func(yield func(figure.Transition) bool) {
+			for from, m := range r.Made.Of(a) {
+				if !yield(transitionOf(int(from), m, kinds, 0)) {
+					return
 				}
-				add(-1, states[state].Own)
-				states[state].Received(func(m uint32, moves []local.Transition) { add(int(m), moves) })
 			}
 			for i := range len(path) - 1 {
-				if m := r.shown.Moves[i]; m.Agent == a && m.Kind.Handler() != "" {
-					yield(transitionOf(int(path[i].Agents[a]), m, kinds, i+1))
+				m := r.shown.Moves[i]
+				isOwn := m.Agent == a && m.Kind.Handler() != ""
+				if isOwn && !yield(transitionOf(int(path[i].Agents[a]), m, kinds, i+1)) {
+					return
 				}
 			}
 		}
@@ -99,21 +123,13 @@ func (r *reporter) knownAgents() []figure.Agent {
 	return agents
 }
 
-// isPossible reports whether the budgets of the system ever permit a transition.
-func (r *reporter) isPossible(t local.Transition) bool {
-	isEmpty := func(b model.Budget) bool { return r.Sys.Model.Budgets[b] == 0 }
-	return !t.Fails && !slices.ContainsFunc(local.Needs(t.Spends).Of(r.Sys.Budgets), isEmpty)
-}
-
 // transitionOf describes a move from a local state. kinds contains the kind of each message.
 func transitionOf(state int, m global.Move, kinds []string, step int) figure.Transition {
-	t := figure.Transition{From: state, To: int(m.Next), Trigger: strings.ToLower(m.Kind.String()), IsFault: m.Fault, Step: step}
-	switch m.Kind {
-	case model.Deliver:
-		t.Trigger = "on " + kinds[m.Message]
-	case model.Act:
-		t.Trigger = m.Action
+	message := ""
+	if m.Message >= 0 {
+		message = kinds[m.Message]
 	}
+	t := figure.Transition{From: state, To: int(m.Next), Trigger: figure.Trigger(m.Kind, message, m.Action), IsFault: m.Fault, Step: step}
 	for _, sent := range m.Sent {
 		t.Sends = append(t.Sends, kinds[sent])
 	}

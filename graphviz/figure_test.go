@@ -22,6 +22,9 @@ var figureArrow = regexp.MustCompile(`(?m)^\t"(s\d+)" -> "(s\d+)" `)
 func checkFigure(t *testing.T, sys model.System, r *explorer.Report) {
 	t.Helper()
 	v := r.Violation
+	if v == nil {
+		t.Fatalf("the verdict is %s, without a path", r.Verdict)
+	}
 	if v.Start != nil {
 		sys.Starts, sys.OtherStarts = v.Start, nil
 	}
@@ -29,7 +32,11 @@ func checkFigure(t *testing.T, sys model.System, r *explorer.Report) {
 	if err != nil || o.Verdict != trace.StillFails || len(o.Made) != v.Moves {
 		t.Fatalf("the path does not replay: %v, %v", o, err)
 	}
-	source, drawn := dot(t, r.Diagram), textOf(svg(t, r.Diagram))
+	picture := svg(t, r.Diagram)
+	source, drawn := dot(t, r.Diagram), textOf(picture)
+	checkSize(t, picture, v.Moves)
+	checkMarks(t, r.Diagram.Figures[1], o)
+	checkMarks(t, figure.RolesOfReplay(&sys, o), o)
 	arrows := figureArrow.FindAllStringSubmatch(source, -1)
 	if len(arrows) != v.Moves {
 		t.Fatalf("%d arrows for %d moves", len(arrows), v.Moves)
@@ -46,6 +53,51 @@ func checkFigure(t *testing.T, sys model.System, r *explorer.Report) {
 	red := slices.DeleteFunc(strings.Split(source, "\n"), func(line string) bool { return !strings.Contains(line, "firebrick") })
 	if len(red) != 1 || !strings.Contains(red[0], fmt.Sprintf(`"s%d" [`, v.Moves)) {
 		t.Errorf("red are %q, want the last box or the last arrow", red)
+	}
+}
+
+// checkSize checks that a picture fits on a screen. A path of more than 18 moves can be higher, by about a line for each move and each state.
+func checkSize(t *testing.T, picture string, moves int) {
+	t.Helper()
+	var width, height int
+	if _, err := fmt.Sscanf(picture, `<svg width="%d" height="%d"`, &width, &height); err != nil {
+		t.Fatal(err)
+	}
+	if width > 1400 || height > 900+48*max(0, moves-18) {
+		t.Errorf("the picture of %d moves has %d by %d pixels", moves, width, height)
+	}
+}
+
+var stepNumbers = regexp.MustCompile(` \[([\d, ]+)\]$`)
+
+// checkMarks checks that the roles mark each move of an agent on the path, once.
+func checkMarks(t *testing.T, roles figure.Figure, o trace.Outcome) {
+	t.Helper()
+	var got, want []string
+	collect := func(lines []string, isMarked bool) {
+		for _, line := range lines {
+			if m := stepNumbers.FindStringSubmatch(line); m != nil && isMarked {
+				got = append(got, strings.Split(m[1], ", ")...)
+			}
+		}
+	}
+	for _, a := range roles.Arrows {
+		collect(a.Lines, a.Style == figure.Marked)
+	}
+	for _, b := range roles.Boxes {
+		for _, c := range b.Cells {
+			collect(c.Lines, c.IsMarked)
+		}
+	}
+	for i, made := range o.Made {
+		if made.Move.Kind.Handler() != "" && !made.Next.IsZero() {
+			want = append(want, fmt.Sprint(i+1))
+		}
+	}
+	slices.Sort(got)
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
+		t.Errorf("the roles mark the moves %v, want %v", got, want)
 	}
 }
 
@@ -69,7 +121,7 @@ func TestRolesAreSmall(t *testing.T) {
 	for _, name := range []string{"raft", "twophase", "mark7"} {
 		var sizes []int
 		for _, b := range rolesOf(t, name).Boxes {
-			if strings.HasPrefix(b.Name, "role") {
+			if b.IsHeading {
 				sizes = append(sizes, 0)
 			} else {
 				sizes[len(sizes)-1]++
@@ -102,14 +154,41 @@ func TestRolesOfRaft(t *testing.T) {
 
 func TestTextOfFiguresStaysText(t *testing.T) {
 	for _, text := range []string{`</td><b>x</b>`, `"]; x [`, `a\N\G\`, "&lt;&", "]]>", "a>;", "'"} {
-		cells := []figure.Cell{{Name: text, Lines: []string{text, ""}}}
-		f := figure.Figure{
-			Caption: text,
-			Boxes:   []figure.Box{{Name: "s0", Title: text, Cells: cells}},
-			Arrows:  []figure.Arrow{{Lines: []string{text}}},
+		cells := []figure.Cell{{Name: text, Lines: []string{text}}}
+		for _, c := range []struct {
+			name        string
+			boxes, want int
+		}{{figure.RolesName, 1, 4}, {figure.PathName, 1, 5}, {figure.PathName, 25, 77}} {
+			f := figure.Figure{Name: c.name, Caption: text, Arrows: []figure.Arrow{{Lines: []string{text}}}}
+			for i := range c.boxes {
+				f.Boxes = append(f.Boxes, figure.Box{Name: fmt.Sprint("s", i), Title: text, Cells: cells})
+			}
+			got := strings.ReplaceAll(textOf(svg(t, &explorer.Diagram{Figures: []figure.Figure{f}})), ":", "") // it follows names
+			if got != strings.Repeat(squeeze(text), c.want) {
+				t.Errorf("in the %s, %d times %q is drawn as %q", c.name, c.want, text, got)
+			}
 		}
-		if got := textOf(svg(t, &explorer.Diagram{Figures: []figure.Figure{f}})); got != strings.Repeat(squeeze(text), 5) {
-			t.Errorf("five times %q is drawn as %q", text, got)
+	}
+}
+
+// Many agents, long values and many roles do not make a picture wider than a screen.
+func TestWideFiguresFit(t *testing.T) {
+	long := strings.Repeat("Field: {1: 23, 4: 56} ", 20)
+	path, roles := figure.Figure{Name: figure.PathName, Caption: long}, figure.Figure{Name: figure.RolesName}
+	for i := range 6 {
+		cells := slices.Repeat([]figure.Cell{{Name: "participant 12", Lines: []string{long, long}}}, 11)
+		path.Boxes = append(path.Boxes, figure.Box{Name: fmt.Sprint("s", i), Title: "after", Cells: cells})
+		roles.Boxes = append(roles.Boxes, figure.Box{Name: fmt.Sprint("role", i), Title: strings.Repeat("W", 40), IsHeading: true}, figure.Box{Name: fmt.Sprint("phase", i)})
+		roles.Arrows = append(roles.Arrows, figure.Arrow{From: 2 * i, To: 2*i + 1, Lines: []string{"start"}})
+		if i > 0 {
+			path.Arrows = append(path.Arrows, figure.Arrow{From: i - 1, To: i, Lines: []string{long, long}})
+		}
+	}
+	for _, f := range []figure.Figure{path, roles} {
+		picture := svg(t, &explorer.Diagram{Figures: []figure.Figure{f}})
+		checkSize(t, picture, len(f.Arrows))
+		if words := squeeze(f.Arrows[0].Lines[0]); strings.Count(textOf(picture), words) < len(f.Arrows) {
+			t.Errorf("arrows of the %s lack their words", f.Name)
 		}
 	}
 }

@@ -16,9 +16,23 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// The diagram of every violated algorithm has every move of the path, with its number, and names the
-// property. Quick runs test a move that stays in its box, and a loop.
+// The default picture of every violated algorithm is its path.
+func TestFiguresOfAllAlgorithms(t *testing.T) {
+	eachViolation(t, explorer.Options{Graph: explorer.DefaultGraph, CheapLabels: true}, checkFigure)
+}
+
+// The graphs of labels and states have every move of the path, with its number, and name the property.
 func TestPathsOfAllAlgorithms(t *testing.T) {
+	eachViolation(t, explorer.Options{Graph: explorer.LabelGraph}, func(t *testing.T, sys model.System, r *explorer.Report) {
+		checkPath(t, r)
+		if r.States < 100 {
+			checkPath(t, search(t, sys, explorer.StateGraph))
+		}
+	})
+}
+
+// eachViolation checks the report of every violated algorithm. Quick runs test a move that stays in its box, and a loop.
+func eachViolation(t *testing.T, o explorer.Options, check func(*testing.T, model.System, *explorer.Report)) {
 	for _, a := range algos.All() {
 		quick := a.Name == "mark2" || a.Name == "stenning-silent"
 		if a.Bug == "" || !quick && !longtest.Enabled() {
@@ -29,15 +43,14 @@ func TestPathsOfAllAlgorithms(t *testing.T) {
 				t.Skipf("the search has ten million states: run it with %s=2", longtest.Variable)
 			}
 			sys := systemWithBug(t, a)
-			r := search(t, sys, explorer.DefaultGraph)
+			r, err := explorer.Explore(t.Context(), sys, o)
+			if err != nil {
+				t.Fatal(err)
+			}
 			if r.Violation == nil && r.Halted > 0 {
 				return // the bug is an unhandled message
 			}
-			checkPath(t, r)
-			checkFigure(t, sys, r)
-			if r.States < 100 {
-				checkPath(t, search(t, sys, explorer.StateGraph))
-			}
+			check(t, sys, r)
 		})
 	}
 }
@@ -103,9 +116,7 @@ func checkPath(t *testing.T, r *explorer.Report) {
 	}
 	type edge struct{ from, to, label string }
 	edges := map[string]edge{}
-	graph := *r.Diagram
-	graph.Figures = nil
-	source, drawn := dot(t, &graph), textOf(svg(t, &graph))
+	source, drawn := dot(t, r.Diagram), textOf(svg(t, r.Diagram))
 	for line := range strings.Lines(source) {
 		if strings.Contains(line, "xlabel") {
 			m := numberedEdge.FindStringSubmatch(line)

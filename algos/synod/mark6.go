@@ -251,6 +251,14 @@ func (r mark6) stamp(s Replica, sent []Message) []model.Message[Stamped] {
 	return stamped
 }
 
+// Phase is that of the Agent, unless it is recovering.
+func (s Replica) Phase() string {
+	if s.Recovering {
+		return "recovering"
+	}
+	return s.Agent.Phase()
+}
+
 // Label is that of mark4, or ? for an agent that is recovering, and a ' for each wipe.
 func (mark6) Label(s Replica) string {
 	label := s.label()

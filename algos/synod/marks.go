@@ -29,6 +29,11 @@ type Agent struct {
 	Decided string // empty if it knows of no chosen value
 }
 
+// Phase is the letter of the label as a word, for the diagram of roles.
+func (a Agent) Phase() string {
+	return map[byte]string{'I': "idle", 'R': "requesting promises", 'L': "leading", 'P': "promised", 'A': "accepted", 'D': "decided"}[a.label()[0]]
+}
+
 // label is a letter for what the agent is doing, and the ballot: I idle, R requesting
 // promises, L leading, P promised, A accepted; or D and the decided value.
 func (a Agent) label() string {

@@ -19,11 +19,14 @@ import (
 // Write writes the complete diagram; see graphviz.DOT.
 func Write(w io.Writer, d *explorer.Diagram) error {
 	if len(d.Figures) > 0 {
-		_, err := w.Write(sourceOf(&d.Figures[0]))
+		_, err := w.Write(sourceOf(&d.Figures[0], lookOf(&d.Figures[0])))
 		return err
 	}
 	return withPath(d).write(w, acrossPage)
 }
+
+// LabelsNote belongs in the caption of a graph of labels.
+const LabelsNote = "A box stands for all states with its label, so a chain of arrows need not be a path."
 
 // File is a diagram with a name for its file, without an extension.
 type File struct {
@@ -116,7 +119,7 @@ func (p *picture) write(w io.Writer, to direction) error {
 	// the widths of Times, which is narrower.
 	graph := attributes{"rankdir": string(to), "nodesep": "0.2", "ranksep": "0.35"}
 	if p.Failure != "" || p.Note != "" {
-		maps.Copy(graph, attributes{"label": caption(p.Failure, p.Note), "labelloc": "t", "labeljust": "l", "fontname": "Helvetica", "fontsize": "12"})
+		maps.Copy(graph, attributes{"label": caption(captionWidth, p.Failure, p.Note), "labelloc": "t", "labeljust": "l", "fontname": "Helvetica", "fontsize": "12"})
 	}
 	s.add("graph", graph)
 	s.add("node", attributes{

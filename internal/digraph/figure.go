@@ -1,8 +1,9 @@
 package digraph
 
 import (
-	"fmt"
 	"html"
+	"maps"
+	"strconv"
 	"strings"
 
 	"github.com/emicklei/dot"
@@ -10,95 +11,121 @@ import (
 	"github.com/caulk-go/caulk/internal/figure"
 )
 
-// The maximum numbers of characters in a line.
-const (
-	cellWidth  = 28 // of an agent
-	arrowWidth = 64
-)
+// lineWidth is the maximum number of characters in a line of the roles.
+const lineWidth = 48
 
 var arrowColours = [...]string{figure.Plain: "black", figure.Fault: "darkorange3", figure.Marked: "dodgerblue3", figure.Wrong: "firebrick"}
 
-// sourceOf returns the DOT of a figure. It leads down the page, where there is room for the words of arrows.
-func sourceOf(f *figure.Figure) []byte {
+// look is what differs between the DOT of a path and that of the roles.
+type look interface {
+	graph() attributes
+	font() int
+	box(i int) (label string)
+	arrow(a figure.Arrow) (lines []string, more attributes)
+	below() (pairs [][2]int)
+}
+
+// lookOf returns the look of a figure. It leads down the page, where there is room for the words of arrows.
+func lookOf(f *figure.Figure) look {
+	if f.Name == figure.PathName {
+		return columnOf(f)
+	}
+	return roles{Figure: f}
+}
+
+// drawingOf returns the drawing of a figure. Roles that are too wide for a page are put into rows.
+func drawingOf(f *figure.Figure) Drawing {
+	return func(layout Layout) error {
+		width, _, err := layout(sourceOf(f, lookOf(f)))
+		for across := 2; across > 0 && err == nil && width > pageWidth && f.Name == figure.RolesName; across-- {
+			width, _, err = layout(sourceOf(f, roles{f, across}))
+		}
+		return err
+	}
+}
+
+// sourceOf returns the DOT of a figure.
+func sourceOf(f *figure.Figure, look look) []byte {
+	font := strconv.Itoa(look.font())
 	s := &sheet{Graph: dot.NewGraph(dot.Directed)}
 	s.ID("caulk")
-	s.add("graph", attributes{
-		"label": caption(f.Caption, f.Legend), "labelloc": "t", "labeljust": "l", "fontname": "Helvetica", "fontsize": "12", "nodesep": "0.4", "ranksep": "0.2",
-	})
-	s.add("node", attributes{"shape": "plain", "fontname": "Helvetica", "fontsize": "11"})
-	s.add("edge", attributes{"fontname": "Helvetica", "fontsize": "11", "arrowsize": "0.7"})
-	widths := widthsOf(f)
+	graph := attributes{"labelloc": "t", "labeljust": "l", "fontname": "Helvetica", "fontsize": "12"}
+	maps.Copy(graph, look.graph())
+	s.add("graph", graph)
+	s.add("node", attributes{"shape": "plain", "fontname": "Helvetica", "fontsize": font})
+	s.add("edge", attributes{"fontname": "Helvetica", "fontsize": font, "arrowsize": "0.6"})
 	var nodes []dot.Node
-	for _, b := range f.Boxes {
-		nodes = append(nodes, s.add(quote(b.Name), attributes{"label": table(b, widths)}))
+	for i, b := range f.Boxes {
+		nodes = append(nodes, s.add(quote(b.Name), attributes{"label": look.box(i)}))
 	}
-	rows := rowsOf(f)
 	for _, arrow := range f.Arrows {
+		lines, a := look.arrow(arrow)
 		label := ""
-		for _, line := range wrapped(arrow.Lines, arrowWidth) {
+		for _, line := range lines {
 			label += "  " + escape(line) + `\l`
 		}
 		colour := arrowColours[arrow.Style]
-		a := attributes{"label": `"` + label + `"`, "color": colour, "fontcolor": colour}
+		maps.Copy(a, attributes{"label": `"` + label + `"`, "color": colour, "fontcolor": colour})
 		if arrow.Style == figure.Marked || arrow.Style == figure.Wrong {
-			a["penwidth"] = bold
-		}
-		if arrow.To%rows == 0 && arrow.To > 0 { // the box begins a column
-			a["constraint"] = "false"
+			a["penwidth"] = "2"
 		}
 		a.set(s.Edge(nodes[arrow.From], nodes[arrow.To]).AttributesMap)
+	}
+	for _, pair := range look.below() {
+		attributes{"style": "invis", "weight": "0"}.set(s.Edge(nodes[pair[0]], nodes[pair[1]]).AttributesMap)
 	}
 	return []byte(s.text())
 }
 
-// rowsOf returns the number of boxes in a column. A long path has several columns, so that it fits on a screen.
-func rowsOf(f *figure.Figure) int {
-	const maxRows, maxColumns = 12, 3
-	if f.Name != figure.PathName {
-		return max(1, len(f.Boxes))
-	}
-	columns := min(len(f.Arrows)/maxRows+1, maxColumns)
-	return len(f.Arrows)/columns + 1
+// roles is the look of state machines.
+type roles struct {
+	*figure.Figure
+	across int // the number of roles in a row; 0: all
 }
 
-// widthsOf returns the width of each agent's cells in points, so that they form a column.
-func widthsOf(f *figure.Figure) map[string]int {
-	const letter, padding = 6, 14
-	widths := map[string]int{}
-	for _, b := range f.Boxes {
-		for _, c := range b.Cells {
-			for _, line := range append(wrapped(c.Lines, cellWidth), c.Name) {
-				widths[c.Name] = max(widths[c.Name], letter*len([]rune(line))+padding)
+func (r roles) graph() attributes {
+	return attributes{"label": caption(captionWidth, r.Caption, r.Legend), "nodesep": "0.3", "ranksep": "0.2"}
+}
+
+// below returns pairs of boxes of which the second must be lower: each box of a row of roles, and the headings of the next
+// row. The attribute pack would do the same, but Graphviz then loses the labels of some arrows.
+func (r roles) below() (pairs [][2]int) {
+	var above, row []int
+	headings := 0
+	for i, b := range r.Boxes {
+		if b.IsHeading && r.across > 0 {
+			if headings%r.across == 0 {
+				above, row = row, nil
+			}
+			headings++
+			for _, higher := range above {
+				pairs = append(pairs, [2]int{higher, i})
 			}
 		}
+		row = append(row, i)
 	}
-	return widths
+	return pairs
 }
 
-// table returns the label of a box. Agents are beside its title, and the moves of a phase below it.
-func table(b figure.Box, widths map[string]int) string {
-	fill, ink, border := "gray92", "black", "gray40"
-	if b.IsWrong {
-		fill, ink, border = "firebrick", "white", "firebrick"
-	}
-	text := fmt.Sprintf(`<<table border="0" cellborder="1" cellspacing="0" cellpadding="4" color="%s"><tr><td width="70" bgcolor="%s"><font color="%s">%s</font></td>`,
-		border, fill, ink, markup(wrapped([]string{b.Title}, arrowWidth)))
+func (roles) font() int { return 11 }
+
+// box returns the label of a phase, with its moves below its title.
+func (r roles) box(i int) string {
+	b := r.Boxes[i]
+	text := `<<table border="0" cellborder="1" cellspacing="0" cellpadding="4" color="gray40">`
+	text += `<tr><td width="70" bgcolor="gray92">` + markup(wrapped([]string{b.Title}, lineWidth)) + `</td></tr>`
 	for _, c := range b.Cells {
-		if c.Name == "" {
-			text += `</tr><tr><td align="left" balign="left">` + markup(wrapped(c.Lines, arrowWidth)) + `</td>`
-			continue
+		ink := arrowColours[figure.Plain]
+		if c.IsMarked {
+			ink = arrowColours[figure.Marked]
 		}
-		fill = "white"
-		switch {
-		case c.IsChanged:
-			fill = "lightgoldenrod1"
-		case b.IsWrong:
-			fill = "mistyrose"
-		}
-		text += fmt.Sprintf(`<td width="%d" valign="top" bgcolor="%s"><font color="gray35">%s</font><br/>%s</td>`,
-			widths[c.Name], fill, markup([]string{c.Name}), markup(wrapped(c.Lines, cellWidth)))
+		text += `<tr><td align="left" balign="left"><font color="` + ink + `">` + markup(wrapped(c.Lines, lineWidth)) + `</font></td></tr>`
 	}
-	return text + "</tr></table>>"
+	return text + "</table>>"
+}
+
+func (roles) arrow(a figure.Arrow) ([]string, attributes) {
+	return wrapped(a.Lines, lineWidth), attributes{}
 }
 
 func wrapped(texts []string, width int) (lines []string) {

@@ -37,11 +37,10 @@ func FitDiff(older, newer *explorer.Diagram) Drawing { return overlay(older, new
 
 // Whole returns the drawing of a complete diagram, with an arrow for each move.
 func Whole(d *explorer.Diagram) Drawing {
+	if len(d.Figures) > 0 {
+		return drawingOf(&d.Figures[0])
+	}
 	return func(layout Layout) error {
-		if len(d.Figures) > 0 {
-			_, _, err := layout(sourceOf(&d.Figures[0]))
-			return err
-		}
 		_, _, err := layout(pictureOf(d).source(acrossPage))
 		return err
 	}

@@ -60,11 +60,14 @@ func nodeLabel(n *explorer.Node) string {
 	return `"` + label + `"`
 }
 
+// captionWidth is the usual number of characters in a line of a caption.
+const captionWidth = 90
+
 // caption returns paragraphs as a DOT string with left-aligned lines. It omits empty ones.
-func caption(paragraphs ...string) string {
+func caption(width int, paragraphs ...string) string {
 	label := ""
 	for _, text := range paragraphs {
-		for line := range strings.Lines(wrapText(text, 90)) {
+		for line := range strings.Lines(wrapText(text, width)) {
 			label += escape(strings.TrimSuffix(line, "\n")) + `\l`
 		}
 	}

@@ -1,6 +1,8 @@
 // Package figure decides what the pictures of a path and of the roles show. Package digraph writes them as DOT.
 package figure
 
+import "slices"
+
 // Figure is a picture of boxes and arrows. All its texts are plain.
 type Figure struct {
 	Name    string // PathName or RolesName
@@ -8,6 +10,11 @@ type Figure struct {
 	Legend  string
 	Boxes   []Box
 	Arrows  []Arrow
+}
+
+// has reports whether an arrow has a style.
+func (f *Figure) has(style Style) bool {
+	return slices.ContainsFunc(f.Arrows, func(a Arrow) bool { return a.Style == style })
 }
 
 // The names of the figures, and of their files.
@@ -22,19 +29,22 @@ type Box struct {
 	Title   string
 	Cells   []Cell
 	IsWrong bool
+
+	IsHeading bool // it names a role, whose phases follow
 }
 
 // Cell is an agent in a state of a path, or the moves that stay in a phase.
 type Cell struct {
 	Name      string
-	Lines     []string
-	IsChanged bool
+	Lines     []string // of an agent, the most important first
+	IsChanged bool     // by the move to this state
+	IsMarked  bool     // these are moves of the violation
 }
 
 // Arrow leads from one box to another, by their indexes.
 type Arrow struct {
 	From, To int
-	Lines    []string
+	Lines    []string // in a path: the move, and then its changes, the most important first
 	Style    Style
 }
 

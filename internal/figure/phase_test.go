@@ -1,31 +1,63 @@
 package figure
 
 import (
-	"fmt"
+	"slices"
 	"testing"
+
+	"github.com/caulk-go/caulk/model"
 )
 
-func TestBestSource(t *testing.T) {
-	all := sources{}
-	for _, tt := range []struct {
-		source string
-		values int
-		format string
-		want   string
-	}{
-		{"Constant", 1, "on%c", ""},
-		{"Step", maxPhases + 1, "at%c", ""},
-		{"Count", 3, "Count %d", "Count"},
-		{byLabel, 2, "%c", byLabel},
-		{"Light", 2, "colour%c", "Light"},
-		{"Role", 3, "role%c", "Role"},
-		{byMethod, 1, "%c", byMethod},
-	} {
-		for i := range tt.values {
-			all.add(map[string]string{tt.source: fmt.Sprintf(tt.format, 'a'+i)})
-		}
-		if got := all.best(); got != tt.want {
-			t.Errorf("with %s, the source is %q, want %q", tt.source, got, tt.want)
-		}
+type idler[S any] struct{}
+
+func (idler[S]) Fresh(model.ID, []model.ID, int) (s S, _ []model.Message[int]) { return s, nil }
+func (idler[S]) Receive(s S, _ model.Message[int]) (S, []model.Message[int])   { return s, nil }
+
+// checkPhases checks the source and the boxes of an agent that passes through some states.
+func checkPhases[S any](t *testing.T, states []S, want ...string) {
+	t.Helper()
+	var moves []Transition
+	for i := range len(states) - 1 {
+		moves = append(moves, Transition{From: i, To: i + 1, Trigger: "next"})
 	}
+	agent := Agent{
+		Starts:      []int{0},
+		Local:       func(state int) model.Local { return model.Local{State: states[state]} },
+		Transitions: slices.Values(moves),
+	}
+	f := OfRoles(&model.System{Agents: []model.Node{model.Of(idler[S]{})}}, []Agent{agent})
+	got := f.Boxes[0].Cells[0].Lines
+	for _, b := range f.Boxes[1:] {
+		got = append(got, b.Title)
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the phases of %v are %q, want %q", states, got, want)
+	}
+}
+
+type account struct {
+	Term, Holder int
+	Waits        bool
+	Value, Light string
+	Step         int
+}
+
+type phased struct{ Role string }
+
+func (phased) Phase() string { return "own" }
+
+func TestPhases(t *testing.T) {
+	const field = "phases guessed from the field "
+	checkPhases(t, []account{{}, {}}, "phases not found: no field has few values", "running")
+	checkPhases(t, []account{{Term: 1}, {Term: 2}}, field+"Term", "Term = 1", "Term = 2")
+	checkPhases(t, []account{{}, {Term: 1, Holder: 3}, {Term: 2, Holder: 4}, {Term: 2}}, field+"Holder", "Holder = 0", "Holder ≠ 0")
+	checkPhases(t, []account{{Value: "x"}, {Holder: 1, Value: "y", Waits: true}}, field+"Waits", "Waits", "not Waits")
+	checkPhases(t, []account{{Light: "red"}, {Light: "green", Waits: true}}, field+"Light", "green", "red")
+	checkPhases(t, []account{{Light: "red"}, {Light: "green", Step: 1}}, field+"Step", "Step = 0", "Step = 1")
+	checkPhases(t, []phased{{"follower"}, {"leader"}}, "phases from the method Phase", "own")
+
+	var many []account
+	for step := range maxPhases + 1 {
+		many = append(many, account{Step: step})
+	}
+	checkPhases(t, many, field+"Step", "Step = 0", "Step ≠ 0")
 }

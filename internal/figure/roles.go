@@ -3,19 +3,21 @@ package figure
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
 )
 
 // Agent is what a search knows about an agent. Its states have numbers from 0.
 type Agent struct {
-	States      int
 	Local       func(state int) model.Local
 	Starts      []int
-	Transitions func(yield func(Transition))
+	Transitions iter.Seq[Transition] // those that the search has made, in any order
 }
 
 // Transition is a move of an agent.
@@ -37,8 +39,7 @@ type rule struct {
 
 // OfRoles returns a state machine for each role. The agents are those of the system, in order.
 func OfRoles(sys *model.System, agents []Agent) Figure {
-	f := Figure{Name: RolesName, Legend: "A box is a phase of a role, and stands for many states. It lists the moves that stay in the phase. " +
-		"Ignored messages are left out. Orange arrow: only faults. Blue arrows and numbers in brackets: the moves of a violation."}
+	f := Figure{Name: RolesName}
 	members := map[string][]int{}
 	for a, node := range sys.Agents {
 		role := cmp.Or(node.Role(), model.StateName(node))
@@ -47,44 +48,75 @@ func OfRoles(sys *model.System, agents []Agent) Figure {
 	for _, role := range slices.Sorted(maps.Keys(members)) {
 		f.addRole(sys, role, members[role], agents)
 	}
+	f.Legend = "A box is a phase, and lists the moves that stay in it. Ignored messages are left out."
+	if f.has(Fault) {
+		f.Legend += " Orange: only faults."
+	}
+	if slices.ContainsFunc(agents, Agent.isOnPath) {
+		f.Legend += " Blue: the moves of the violation, with their numbers."
+	}
 	return f
 }
 
-// phasesOf returns the phase of each state of some agents, and its source.
-func phasesOf(sys *model.System, members []int, agents []Agent) (phases map[int][]string, source string) {
-	all := sources{}
-	for _, a := range members {
-		for state := range agents[a].States {
-			if l := agents[a].Local(state); outage(l) == "" {
-				all.add(candidates(sys.Agents[a], l.State))
+// RolesOfReplay returns the state machines that the moves of one path make.
+func RolesOfReplay(sys *model.System, o trace.Outcome) Figure {
+	if o.Start.IsZero() {
+		return Figure{Name: RolesName}
+	}
+	agents := make([]Agent, len(sys.Agents))
+	for a, id := range sys.Population() {
+		var moves []Transition
+		last := 0 // a state has the number of the moves before it
+		for i, made := range o.Made {
+			m := made.Move
+			if m.To != id || m.Kind.Handler() == "" || made.Next.IsZero() {
+				continue
 			}
+			t := Transition{From: last, To: i + 1, Trigger: Trigger(m.Kind, model.MessageKind(m.Body), m.Action), IsFault: m.Kind.Fault(), Step: i + 1}
+			for _, sent := range o.Stepper.Messages(made.Sent) {
+				t.Sends = append(t.Sends, model.MessageKind(sent.Body))
+			}
+			moves = append(moves, t)
+			last = t.To
+		}
+		agents[a] = Agent{Local: func(state int) model.Local { return o.Stepper.Local(o.State(state), id) }, Starts: []int{0}, Transitions: slices.Values(moves)}
+	}
+	f := OfRoles(sys, agents)
+	f.Legend = "Only the moves of one path are drawn, with their numbers. A box is a phase, and lists the moves that stay in it."
+	return f
+}
+
+// Trigger returns Transition.Trigger for a move, given the kind of its message or the name of its action.
+func Trigger(kind model.MoveKind, message, action string) string {
+	switch kind {
+	case model.Deliver:
+		return "on " + message
+	case model.Act:
+		return action
+	}
+	return strings.ToLower(kind.String())
+}
+
+// isOnPath reports whether the agent makes a move of the violation.
+func (a Agent) isOnPath() bool {
+	for t := range a.Transitions {
+		if t.Step > 0 {
+			return true
 		}
 	}
-	source = all.best()
-	phases = map[int][]string{}
-	for _, a := range members {
-		for state := range agents[a].States {
-			l := agents[a].Local(state)
-			phases[a] = append(phases[a], cmp.Or(outage(l), candidates(sys.Agents[a], l.State)[source], "running"))
-		}
-	}
-	return phases, source
+	return false
 }
 
 func (f *Figure) addRole(sys *model.System, role string, members []int, agents []Agent) {
-	phases, source := phasesOf(sys, members, agents)
+	phases := phasesOf(sys, members, agents)
 	rules := map[[2]string]map[string]*rule{}
 	starts, used := map[string]bool{}, map[string]bool{}
 	for _, a := range members {
 		for _, state := range agents[a].Starts {
-			starts[phases[a][state]] = true
+			starts[phases.of(a, state)] = true
 		}
-		agents[a].Transitions(func(t Transition) {
-			ends := [2]string{phases[a][t.From], phases[a][t.To]}
-			isIdle := t.From == t.To && len(t.Sends) == 0
-			if isIdle && t.Step == 0 {
-				return
-			}
+		for t := range agents[a].Transitions {
+			ends := [2]string{phases.of(a, t.From), phases.of(a, t.To)}
 			used[ends[0]], used[ends[1]] = true, true
 			if rules[ends] == nil {
 				rules[ends] = map[string]*rule{}
@@ -93,12 +125,12 @@ func (f *Figure) addRole(sys *model.System, role string, members []int, agents [
 				rules[ends][t.Trigger] = &rule{sends: map[string]int{}, isFault: t.IsFault}
 			}
 			rules[ends][t.Trigger].add(t)
-		})
+		}
 	}
 	maps.Copy(used, starts)
 	head := len(f.Boxes)
-	about := Cell{Lines: []string{"phases " + cmp.Or(source, "not found: no field has few values")}}
-	f.Boxes = append(f.Boxes, Box{Name: fmt.Sprintf("role%d", head), Title: "role " + role, Cells: []Cell{about}})
+	about := Cell{Lines: []string{"phases " + phases.source.text}}
+	f.Boxes = append(f.Boxes, Box{Name: fmt.Sprintf("role%d", head), Title: "role " + role, Cells: []Cell{about}, IsHeading: true})
 	names := slices.Sorted(maps.Keys(used))
 	for i, from := range names {
 		box := Box{Name: fmt.Sprintf("phase%d", head+1+i), Title: from}
@@ -106,11 +138,11 @@ func (f *Figure) addRole(sys *model.System, role string, members []int, agents [
 			f.Arrows = append(f.Arrows, Arrow{From: head, To: head + 1 + i, Lines: []string{"start"}})
 		}
 		for j, to := range names {
-			lines, style := describe(rules[[2]string{from, to}])
-			switch {
+			marked, others, style := describe(rules[[2]string{from, to}])
+			switch lines := slices.Concat(marked, others); {
 			case len(lines) == 0:
 			case i == j:
-				box.Cells = []Cell{{Lines: lines}}
+				box.Cells = slices.DeleteFunc([]Cell{{Lines: marked, IsMarked: true}, {Lines: others}}, func(c Cell) bool { return c.Lines == nil })
 			default:
 				f.Arrows = append(f.Arrows, Arrow{From: head + 1 + i, To: head + 1 + j, Lines: lines, Style: style})
 			}
@@ -129,26 +161,40 @@ func (r *rule) add(t Transition) {
 	}
 }
 
-// describe returns a line for each trigger between two phases, and the style of their arrow.
-func describe(rules map[string]*rule) (lines []string, style Style) {
+// sendsText returns what all transitions send, and then what only some do.
+func (r *rule) sendsText() (text string) {
+	var all, some []string
+	for _, kind := range slices.Sorted(maps.Keys(r.sends)) {
+		if r.sends[kind] == r.count {
+			all = append(all, kind)
+		} else {
+			some = append(some, kind)
+		}
+	}
+	if len(all) > 0 {
+		text += ", sends " + printable.Enumerate(all, "and")
+	}
+	if len(some) > 0 {
+		text += ", may send " + printable.Enumerate(some, "or")
+	}
+	return text
+}
+
+// describe returns a line for each trigger between two phases, those of the violation apart, and the style of their arrow.
+func describe(rules map[string]*rule) (marked, others []string, style Style) {
 	style = Fault
 	for _, trigger := range slices.Sorted(maps.Keys(rules)) {
-		r, line := rules[trigger], trigger
-		for _, kind := range slices.Sorted(maps.Keys(r.sends)) {
-			if r.sends[kind] == r.count {
-				line += ", sends " + kind
-			} else {
-				line += ", may send " + kind
-			}
-		}
+		r := rules[trigger]
+		line := trigger + r.sendsText()
 		if len(r.steps) > 0 {
-			line += " " + strings.ReplaceAll(fmt.Sprint(slices.Sorted(slices.Values(r.steps))), " ", ", ")
+			marked = append(marked, line+" "+strings.ReplaceAll(fmt.Sprint(slices.Sorted(slices.Values(r.steps))), " ", ", "))
 			style = Marked
+			continue
 		}
 		if !r.isFault && style == Fault {
 			style = Plain
 		}
-		lines = append(lines, line)
+		others = append(others, line)
 	}
-	return lines, style
+	return marked, others, style
 }

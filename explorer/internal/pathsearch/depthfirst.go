@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
+	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/store"
 )
@@ -77,6 +78,7 @@ func (d *depthFirstSearch) search() error {
 			continue
 		}
 		d.Transitions++
+		d.recordMove(top.List[top.made])
 		if !top.List[top.made].Leaves {
 			top.made++
 			continue
@@ -146,4 +148,12 @@ func (d *depthFirstSearch) enter(k store.Key) error {
 		return search.ErrCut
 	}
 	return nil
+}
+
+// recordMove adds a move of the last state on the stack to Made.
+func (d *depthFirstSearch) recordMove(m store.Move) {
+	if d.Made != nil {
+		from := d.State(d.path.at(d.depth - 1))
+		d.Made.Add(&from, global.Move{Agent: m.Agent, Message: m.Message, Transition: m.Transition})
+	}
 }

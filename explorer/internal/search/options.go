@@ -3,6 +3,7 @@ package search
 import (
 	"time"
 
+	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/shift"
 	"github.com/caulk-go/caulk/explorer/internal/symmetry"
@@ -31,6 +32,9 @@ type Options struct {
 	Checkpoint   Checkpoint
 	Progress     func(Progress)
 	Group        Group // nil: one process
+
+	// Made receives the moves of a search that does not keep its states. It can be nil.
+	Made global.Made
 
 	// If Cover is set, the reduction keeps the messages that the result of Uncovered selects.
 	Cover     bool
