@@ -26,8 +26,8 @@ func wantsArtifacts() bool {
 }
 
 // keepArtifacts writes the files of a report when the test ends, so that their names follow its failure. It does nothing
-// without -artifacts, or without a report. name is that of the system for the caulk command, and failure can be empty.
-func keepArtifacts(t *testing.T, name string, sys *model.System, r *explorer.Report, failure string) {
+// without -artifacts, or without a report. The names of the files begin with prefix. name is that of the system for the caulk command, and failure can be empty.
+func keepArtifacts(t *testing.T, prefix, name string, sys *model.System, r *explorer.Report, failure string) {
 	t.Helper()
 	if r == nil || !wantsArtifacts() {
 		return
@@ -35,11 +35,12 @@ func keepArtifacts(t *testing.T, name string, sys *model.System, r *explorer.Rep
 	t.Cleanup(func() {
 		t.Helper()
 		dir := t.ArtifactDir()
-		files, err := artifacts(dir, name, sys, r, failure)
-		names := slices.Sorted(maps.Keys(files))
-		for _, file := range names {
-			if cause := wholefile.Write(filepath.Join(dir, file), files[file]); cause != nil {
-				err = errors.Join(err, wholefile.CannotWrite(filepath.Join(dir, file), cause))
+		files, err := artifacts(filepath.Join(dir, prefix+pathFile), name, sys, r, failure)
+		var names []string
+		for _, file := range slices.Sorted(maps.Keys(files)) {
+			names = append(names, prefix+file)
+			if cause := wholefile.Write(filepath.Join(dir, prefix+file), files[file]); cause != nil {
+				err = errors.Join(err, wholefile.CannotWrite(filepath.Join(dir, prefix+file), cause))
 			}
 		}
 		if err != nil {
@@ -73,8 +74,10 @@ func addDiagrams(files map[string][]byte, d *explorer.Diagram) error {
 	return nil
 }
 
-// artifacts returns the contents of the files for a folder, by their names.
-func artifacts(dir, name string, sys *model.System, r *explorer.Report, failure string) (map[string][]byte, error) {
+const pathFile = "path.json"
+
+// artifacts returns the contents of the files, by their names. stored is where the file with the path will be.
+func artifacts(stored, name string, sys *model.System, r *explorer.Report, failure string) (map[string][]byte, error) {
 	text := printable.Lines(describe(r, sys) + failure)
 	named := *r
 	named.Algo = name
@@ -102,7 +105,7 @@ func artifacts(dir, name string, sys *model.System, r *explorer.Report, failure 
 	if err := trace.Write(&path, trace.Path{Setting: &setting, Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}); err != nil {
 		return files, err
 	}
-	files["path.json"] = path.Bytes()
-	files["path.html"], err = page(name, sys, v, shell("replay", filepath.Join(dir, "path.json")), text)
+	files[pathFile] = path.Bytes()
+	files["path.html"], err = page(name, sys, v, shell("replay", stored), text)
 	return files, err
 }

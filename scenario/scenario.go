@@ -175,7 +175,7 @@ func check(t *testing.T, c Case, left time.Duration) string {
 	if limit > 0 && cutByTime(report) {
 		failure = strings.TrimSuffix(timeoutMessage(limit)+"\n"+failure, "\n")
 	}
-	keepArtifacts(t, nameOf(t), &c.System, report, failure)
+	keepArtifacts(t, "", nameOf(t), &c.System, report, failure)
 	if failure == "" {
 		if report != nil {
 			logResult(t, report, &c.System)

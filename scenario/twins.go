@@ -25,7 +25,7 @@ type Twins struct {
 }
 
 // RunTwins runs each pair as a parallel subtest, as Run does; see explorer.ExploreTwins. The broken twin must have a violation, and the
-// fixed twin must pass Want.NoViolation. With -v, a line says where the fix is proved:
+// fixed twin must pass Want.NoViolation. With -artifacts, the names of the broken twin's files begin with "broken-". With -v, a line says where the fix is proved:
 //
 //	"no stale read" is fixed: holds with agents=3 max-timeouts=4, where the broken twin fails after 16 moves
 func RunTwins(t *testing.T, pairs []Twins) {
@@ -62,7 +62,7 @@ func checkTwins(t *testing.T, pair Twins, left time.Duration) string {
 	t.Helper()
 	pair.Options.Effort = cmp.Or(pair.Options.Effort, 1)
 	pair.Options.CheapLabels = true
-	ctx, options, limit, cancel := limited(t, pair.Options, left)
+	ctx, options, limit, cancel := limited(t, withDiagrams(pair.Options), left)
 	defer cancel()
 	r, err := explorer.ExploreTwins(ctx, pair.Broken, pair.Fixed, options)
 	if err != nil {
@@ -72,18 +72,22 @@ func checkTwins(t *testing.T, pair Twins, left time.Duration) string {
 		return timeoutMessage(limit)
 	}
 	v := r.Broken.Violation
-	toBroken := "\n" + commands(nameOf(t)+brokenVariant)
-	if v == nil {
-		return describe(r.Broken, &pair.Broken.System) + "The broken twin must have a violation with a path: raise Options.Effort, or check that it has the bug." + toBroken
+	failure := ""
+	switch {
+	case v == nil:
+		failure = "The broken twin must have a violation with a path: raise Options.Effort, or check that it has the bug."
+	case pair.Property != "" && v.Property != pair.Property:
+		failure = fmt.Sprintf("The broken twin violates %q, want %q.", v.Property, pair.Property)
 	}
-	if pair.Property != "" && v.Property != pair.Property {
-		return describe(r.Broken, &pair.Broken.System) + fmt.Sprintf("The broken twin violates %q, want %q.", v.Property, pair.Property) + toBroken
+	keepArtifacts(t, "broken-", nameOf(t)+brokenVariant, &pair.Broken.System, r.Broken, failure)
+	if failure != "" {
+		return describe(r.Broken, &pair.Broken.System) + failure + "\n" + commands(nameOf(t)+brokenVariant)
 	}
 	var proved []explorer.PropertyReport
 	if r.Proof != nil {
 		proved = []explorer.PropertyReport{{Name: v.Property, Verdict: explorer.Holds}}
 	}
-	failure := mismatch(Want{NoViolation: true, AcceptStalls: pair.AcceptStalls}, r.Fixed, nil)
+	failure = mismatch(Want{NoViolation: true, AcceptStalls: pair.AcceptStalls}, r.Fixed, nil)
 	failure = cmp.Or(failure, unchecked(r.Fixed, proved, pair.Fixed.System.AllProperties()))
 	if failure == "" && pair.MustProve && r.Proof == nil {
 		failure = efforttext.Twins(r) + "\nRaise Options.Effort, or give each twin its Algorithm, with IsSize for the parameters that can be lower."
@@ -91,7 +95,7 @@ func checkTwins(t *testing.T, pair Twins, left time.Duration) string {
 	if failure == "" && pair.MustProve && len(r.Proof.Caveats) > 0 {
 		failure = efforttext.Twins(r) + "\nGive both twins the same setting, and let no agent of the fixed twin halt."
 	}
-	keepArtifacts(t, nameOf(t), &pair.Fixed.System, r.Fixed, failure)
+	keepArtifacts(t, "", nameOf(t), &pair.Fixed.System, r.Fixed, failure)
 	if failure != "" {
 		return describe(r.Fixed, &pair.Fixed.System) + "The fixed twin: " + failure + "\n" + commands(nameOf(t))
 	}
