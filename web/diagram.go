@@ -10,15 +10,18 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
+	"github.com/caulk-go/caulk/internal/digraph"
+	"github.com/caulk-go/caulk/internal/figure"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
 )
 
-// diagramRequest asks for the diagram of labels. If it is too large to read, the answer is the
+// diagramRequest asks for a diagram. If that of labels is too large to read, the answer is the
 // part around the current state.
 type diagramRequest struct {
 	pathRequest
-	Part bool // the whole diagram is known to be too large
+	Graph string // path, roles or labels; empty: labels
+	Part  bool   // the whole diagram of labels is known to be too large
 }
 
 type diagramAnswer struct {
@@ -47,7 +50,7 @@ func (s *server) diagram(ctx context.Context, q diagramRequest) (*diagramAnswer,
 	if err != nil {
 		return nil, err
 	}
-	d, ways, err := p.diagram(ctx, q.Part)
+	d, ways, err := p.diagram(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -58,8 +61,55 @@ func (s *server) diagram(ctx context.Context, q diagramRequest) (*diagramAnswer,
 	return &diagramAnswer{SVG: b.String(), Part: ways != nil, Ways: ways}, nil
 }
 
-// diagram returns the result of labels, with the path to the position and its failures.
-func (p *position) diagram(ctx context.Context, tooLarge bool) (*explorer.Diagram, map[string]way, error) {
+// diagram returns the requested diagram. If that is a part of the labels, it also returns the ways to them.
+func (p *position) diagram(ctx context.Context, q diagramRequest) (*explorer.Diagram, map[string]way, error) {
+	switch q.Graph {
+	case "", "labels":
+		return p.labelsWithPath(ctx, q.Part)
+	case figure.PathName:
+		d, err := p.pathDiagram()
+		return d, nil, err
+	case figure.RolesName:
+		r, err := search(ctx, p.all, diagramSearch(explorer.RoleGraph))
+		if err != nil {
+			return nil, nil, err
+		}
+		return r.Diagram, nil, nil
+	}
+	return nil, nil, fmt.Errorf("field Graph must be path, roles or labels, not %q", q.Graph)
+}
+
+// diagramSearch returns the options of a search for a diagram, which is short because the user waits for it.
+func diagramSearch(graph explorer.Graph) explorer.Options {
+	return explorer.Options{MaxStates: 20_000, MaxTime: 3 * time.Second, Graph: graph, KeepGoing: true, CheapLabels: graph == explorer.RoleGraph}
+}
+
+// pathDiagram returns the picture of the path to the position.
+func (p *position) pathDiagram() (*explorer.Diagram, error) {
+	var (
+		property string
+		loopFrom *int
+	)
+	if !p.at.IsZero() {
+		failures, err := p.failures()
+		if err != nil {
+			return nil, err
+		}
+		if len(failures) > 0 {
+			property = failures[0].Property
+		}
+	}
+	if p.run != nil && p.run.Property == property {
+		loopFrom = p.run.LoopFrom
+	}
+	f := figure.OfReplay(&p.sys, p.Outcome, property, loopFrom)
+	var err error
+	f.Caption, err = p.caption()
+	return &explorer.Diagram{Figures: []figure.Figure{f}}, err
+}
+
+// labelsWithPath returns the result of labels, with the path to the position and its failures.
+func (p *position) labelsWithPath(ctx context.Context, tooLarge bool) (*explorer.Diagram, map[string]way, error) {
 	d, ways, err := p.labels(ctx, tooLarge)
 	if err != nil {
 		return nil, nil, err
@@ -67,8 +117,9 @@ func (p *position) diagram(ctx context.Context, tooLarge bool) (*explorer.Diagra
 	d.MarkPath(p.Stepper.Label(p.Start), p.Steps())
 	if earlier := len(d.Path) - maxDiagramMoves; earlier > 0 {
 		clear(d.Path[:earlier]) // the others keep their numbers
-		d.Note = fmt.Sprintf("Only the last %d moves are numbered.", maxDiagramMoves)
+		d.Note = fmt.Sprintf("Only the last %d moves are numbered. ", maxDiagramMoves)
 	}
+	d.Note += digraph.LabelsNote
 	d.Failure, err = p.caption()
 	return d, ways, err
 }
@@ -95,7 +146,7 @@ func (p *position) labels(ctx context.Context, tooLarge bool) (*explorer.Diagram
 	if tooLarge {
 		return p.surroundings()
 	}
-	r, err := search(ctx, p.all, explorer.Options{MaxStates: 20_000, MaxTime: 3 * time.Second, Graph: explorer.LabelGraph, KeepGoing: true})
+	r, err := search(ctx, p.all, diagramSearch(explorer.LabelGraph))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/caulk-go/caulk/graphviz"
 	"github.com/caulk-go/caulk/trace"
@@ -33,12 +32,12 @@ func (s *server) file(ctx context.Context, q fileRequest) (*fileAnswer, error) {
 		source, err := s.Test(&p.sys, p.path(), q.Expr)
 		return &fileAnswer{"found_test.go", "text/plain", string(source)}, err
 	case "dot", "svg":
-		d, ways, err := p.diagram(ctx, q.Part)
+		d, ways, err := p.diagram(ctx, q.diagramRequest)
 		if err != nil {
 			return nil, err
 		}
 		if ways != nil {
-			d.Note = strings.TrimSpace(d.Note + " This is the part around the state that the page showed. The flag --dot of explore writes the whole diagram.")
+			d.Note = "This is the part around the state that the page showed. The flag --dot of explore writes the whole diagram. " + d.Note
 		}
 		if q.As == "dot" {
 			err = graphviz.DOT(&b, d)

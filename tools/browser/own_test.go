@@ -37,7 +37,8 @@ func own(agents ...model.Node) []model.Algorithm {
 func TestDiagramWithoutLabels(t *testing.T) {
 	b := newBrowser(t)
 	b.do(chromedp.EmulateViewport(1300, 1000), chromedp.Navigate(serveList(t, own(model.Of(counter{})), "--algo", "own")))
-	b.until("document.querySelector('#diagram .here') !== null")
+	b.until("document.querySelector('#diagram .here')?.checkVisibility({visibilityProperty: true})") // the path has a cell for each agent
+	b.graph("labels")
 	b.until("document.querySelector('#folded').checkVisibility() && document.querySelector('#diagram').clientHeight === 0")
 	b.press(".diagram .enlarge")
 	b.until("!document.querySelector('#folded').checkVisibility() && document.querySelector('#diagram svg').checkVisibility({visibilityProperty: true})")

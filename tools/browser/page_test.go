@@ -19,6 +19,12 @@ func (b *browser) numbered(want string) {
 	b.until("[...document.querySelectorAll('#diagram .edge.passed text')].map((t) => parseInt(t.textContent)).filter(Number.isInteger).sort().join() === '" + want + "'")
 }
 
+// graph chooses what the diagram shows.
+func (b *browser) graph(name string) {
+	b.t.Helper()
+	b.script("{ const g = document.getElementById('graph'); g.value = '" + name + "'; g.dispatchEvent(new Event('change')); }")
+}
+
 // Moves by mouse and by key, undo, the violation, a link, and the diagram.
 func TestPage(t *testing.T) {
 	address := serve(t, "--algo", "mark2", "--wipe", "3")
@@ -30,6 +36,10 @@ func TestPage(t *testing.T) {
 	b.moves(1)
 	b.until("document.querySelector('.moved .changed ins') !== null") // the difference is highlighted
 	b.until("document.querySelector('#sequence svg .arrow') !== null")
+	b.until("document.querySelector('#diagram .here title')?.textContent === 's1'")
+	b.graph("roles")
+	b.until("document.getElementById('diagram').textContent.includes('on Prepare, sends Promise')")
+	b.graph("labels")
 	b.until("document.querySelector('#diagram .here title')?.textContent === document.getElementById('label').textContent")
 	b.do(chromedp.KeyEvent("1"))
 	b.moves(2)
@@ -61,7 +71,14 @@ func TestPage(t *testing.T) {
 	b.script("history.back()")
 	b.label("L1I0I0")
 
-	// A node of the diagram leads to its label, and is then in sight.
+	// The default diagram is the path, and a box leads to its state.
+	b.until("document.querySelector('#diagram .here title')?.textContent === 's4' && document.querySelector('#diagram .here [fill=firebrick]') !== null")
+	b.until("[...document.querySelectorAll('#diagram text[textLength]')].every((t) => t.textLength.baseVal.value > 3 * t.textContent.length)") // none is crushed
+	b.script("document.querySelectorAll('#diagram .node')[1].dispatchEvent(new MouseEvent('click'))")
+	b.moves(1)
+
+	// A node of the diagram of labels leads to its label, and is then in sight.
+	b.graph("labels")
 	const node = "[...document.querySelectorAll('#diagram .node')].find((n) => n.querySelector('title').textContent === 'I1I1I1')"
 	b.until(node + " !== undefined")
 	b.script(node + ".dispatchEvent(new MouseEvent('click'))")

@@ -25,7 +25,7 @@ func TestPictures(t *testing.T) {
 	b.label("R1I0I0")
 	b.do(chromedp.Click("#violation"))
 	b.label("L1I0I0")
-	b.until("document.querySelector('#diagram .here title')?.textContent === 'L1I0I0'")
+	b.until("document.querySelector('#diagram .here title')?.textContent === 's4'")
 	b.shoot("violation.png")
 
 	b.script("document.getElementById('choose').click(); [...document.querySelectorAll('#algorithms button')].find((b) => b.firstChild.textContent === 'raft-forgetsvote').click()")

@@ -30,6 +30,9 @@ func forgetfulCluster(t *testing.T) string {
 		{Kind: steps.ViolationMark, Lane: 2},
 	} {
 		m.At = time.Duration(i) * time.Second
+		if i == 4 { // at the time of the restart
+			m.At = 3 * time.Second
+		}
 		line.Marks = append(line.Marks, m)
 		story.Steps = append(story.Steps, steps.Step{Who: story.Lanes[m.Lane], What: fmt.Sprint(m.Kind, " ", markup), Time: m.At})
 	}

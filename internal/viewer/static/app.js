@@ -3,7 +3,7 @@
 import { $, answers, ask, element, get } from "./kit.js";
 import { link, readLink } from "./link.js";
 import { keys, lastMove, show } from "./show.js";
-import { isLarge, showDiagram, showSequence } from "./drawings.js";
+import { diagramRequest, showDiagram, showSequence } from "./drawings.js";
 import { showDetails } from "./details.js";
 import { selectedStep } from "./story.js";
 import { about, choose, load } from "./setting.js";
@@ -116,7 +116,7 @@ function keep(name, type, content) {
 async function download(what, expression) {
   if (what === "sequence") return keep("path.svg", "image/svg+xml", state.Sequence);
   try {
-    const f = await ask("file", position, { As: what, Expr: expression || "", Part: isLarge(position) });
+    const f = await ask("file", position, { As: what, Expr: expression || "", ...diagramRequest(position) });
     keep(f.Name, f.Type, f.Content);
   } catch (e) {
     const answer = e.noExpr && prompt(e.message, "[]model.Algorithm{algorithm()}");

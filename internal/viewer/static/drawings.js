@@ -1,10 +1,11 @@
-// The sequence diagram and the diagram of labels, scaled to their boxes and scrolled to the
+// The sequence diagram and the diagram of states, scaled to their boxes and scrolled to the
 // current state.
-import { $, ask, reveal } from "./kit.js";
+import { $, answers, ask, reveal } from "./kit.js";
 import { link } from "./link.js";
 
 const cache = new Map(); // of diagrams
 const cacheSize = 40;
+const shortPath = 6; // moves, which leave room for the diagram below them
 const large = new Set(); // settings whose diagram is too large to be drawn whole
 let drawn = null; // the diagram on the page
 let pending = null; // cancels the current request
@@ -46,9 +47,10 @@ export function markRow(n) {
   $("sequence").scrollBy(0, Math.min(0, band.getBoundingClientRect().top - $("sequence").firstChild.getBoundingClientRect().bottom));
 }
 
-// showDiagram draws the diagram of labels or, if it is too large, the part around a position. A
-// click on a label goes there: by the way in the server's answer, or by find.
+// showDiagram draws the diagram that the user has chosen. Of a large diagram of labels, that is the part around a position.
+// A click on a state goes there: by the way in the server's answer, or by find.
 export async function showDiagram(position, state, go, find) {
+  $("graph").onchange = () => showDiagram(position, state, go, find);
   if (pending) pending.abort();
   const { signal } = (pending = new AbortController());
   $("drawn").textContent = "";
@@ -58,7 +60,8 @@ export async function showDiagram(position, state, go, find) {
     if (d !== drawn) fill(d, position, go, find);
     drawn = d;
     $("drawn").textContent = d.Part ? "around this state" : "";
-    place(d);
+    $("diagram").parentElement.classList.toggle("labels", shown() === "labels");
+    place(d.Part || (shown() !== "labels" && state.Path.length > shortPath));
     mark(state);
   } catch (e) {
     if (signal.aborted) return;
@@ -67,24 +70,31 @@ export async function showDiagram(position, state, go, find) {
   }
 }
 
-// place puts a whole diagram below the path. A part is a flat strip, and belongs to a large system, whose paths
-// need their column.
-function place(d) {
-  const [above, section] = [$(d.Part ? "sequence" : "path").parentElement, $("diagram").parentElement];
+// place puts the diagram below the path, unless the path needs its column: it is long, or belongs to a large system.
+function place(needsColumn) {
+  const [above, section] = [$(needsColumn ? "sequence" : "path").parentElement, $("diagram").parentElement];
   if (above.nextElementSibling !== section) above.after(section);
 }
 
 const diagramKey = (position) => position.flags + " " + position.start;
 
-// isLarge reports whether the whole diagram is known to be too large.
-export const isLarge = (position) => large.has(diagramKey(position));
+// diagramRequest returns what a request needs to say about the diagram.
+export const diagramRequest = (position) => ({ Graph: $("graph").value, Part: large.has(diagramKey(position)) });
+
+// shown returns the kind of the diagram on the page. A file has only one, and its boxes tell which.
+function shown() {
+  if (!answers) return $("graph").value;
+  const titles = [...$("diagram").querySelectorAll(".node title")].map((title) => title.textContent);
+  if (titles.every((title) => /^s\d+$/.test(title))) return "path";
+  return titles.every((title) => /^(role|phase)\d+$/.test(title)) ? "roles" : "labels";
+}
 
 // diagramOf returns a diagram from the cache or from the server.
 async function diagramOf(position, signal) {
-  const key = link(position);
+  const key = $("graph").value + ($("graph").value === "roles" ? position.flags : link(position));
   if (cache.has(key)) return cache.get(key);
   $("drawn").textContent = "drawing …";
-  const d = await ask("diagram", position, { Part: isLarge(position) }, signal);
+  const d = await ask("diagram", position, diagramRequest(position), signal);
   if (d.Part) large.add(diagramKey(position));
   cache.set(key, d);
   while (cache.size > cacheSize) cache.delete(cache.keys().next().value);
@@ -95,14 +105,10 @@ function fill(d, position, go, find) {
   $("diagram").innerHTML = d.SVG;
   for (const node of $("diagram").querySelectorAll(".node")) {
     const label = node.querySelector("title").textContent;
-    const way = d.Ways && d.Ways[label];
+    const way = d.Ways?.[label] || (shown() === "path" && { Keep: Number(label.slice(1)) }); // box sN is the state after N moves
     const visit = () => (way ? go({ ...position, run: null, path: [...position.path.slice(0, way.Keep), ...(way.More || [])] }) : find("label", label));
-    const box = node.querySelector("polygon");
-    for (const text of box ? node.querySelectorAll("text") : []) { // a font of this machine may be wider than the one that it was drawn for
-      const room = box.getBBox().width - 6;
-      if (text.getComputedTextLength() > room) text.setAttribute("textLength", room);
-      text.setAttribute("lengthAdjust", "spacingAndGlyphs");
-    }
+    squeeze(node);
+    if (shown() === "roles") continue;
     node.setAttribute("tabindex", "0");
     node.setAttribute("role", "button");
     node.onclick = visit;
@@ -110,18 +116,29 @@ function fill(d, position, go, find) {
   }
 }
 
+// squeeze keeps the texts of a node within their cells: a font of this machine may be wider than the one that they were drawn for.
+function squeeze(node) {
+  let cell = null;
+  for (const part of node.children) {
+    if (part.tagName === "polygon") cell = part.getBBox();
+    if (part.tagName !== "text" || !cell) continue;
+    const room = part.getAttribute("text-anchor") === "start" ? cell.x + cell.width - part.getAttribute("x") - 3 : cell.width - 6;
+    if (room <= 0 || part.getComputedTextLength() <= room) continue;
+    part.setAttribute("textLength", room);
+    part.setAttribute("lengthAdjust", "spacingAndGlyphs");
+  }
+}
+
 // mark highlights the current state and the path in the diagram.
 function mark(state) {
-  const titles = [...$("diagram").querySelectorAll(".node title")].map((title) => title.textContent);
-  const isPath = titles.length > 0 && titles.every((title) => /^s\d+$/.test(title)); // box sN is the state after N moves
+  const isPath = shown() === "path";
   const labels = [state.Begins, ...state.Path.map((m) => m.Leads)];
-  const passed = isPath ? labels.map((_, n) => "s" + n) : labels;
-  const here = isPath ? passed.at(-1) : state.Label;
+  const here = isPath ? "s" + state.Path.length : state.Label;
   const made = (text) => Number(/^\s*(\d+)\. /.exec(text.textContent)?.[1]) <= state.Path.length; // a file also shows later moves
   for (const node of $("diagram").querySelectorAll(".node")) {
     const label = node.querySelector("title").textContent;
     node.classList.toggle("here", label === here);
-    node.classList.toggle("passed", passed.includes(label));
+    node.classList.toggle("passed", !isPath && labels.includes(label));
     node.ariaCurrent = label === here ? "true" : null;
   }
   for (const edge of $("diagram").querySelectorAll(".edge")) {
@@ -146,8 +163,11 @@ function fit(box) {
   if (!here) return;
   const [a, b] = [here.getBoundingClientRect(), box.getBoundingClientRect()];
   const failed = $("status").classList.contains("bad"); // then the path matters more than what follows
-  box.scrollBy(failed ? a.right + 40 - b.right : a.left + a.width / 2 - b.left - b.width / 2, a.top + a.height / 2 - b.top - b.height / 2);
+  const across = failed ? a.right + 40 - b.right : a.left + a.width / 2 - b.left - b.width / 2;
+  box.scrollBy(shown() === "path" ? 0 : across, a.top + a.height / 2 - b.top - b.height / 2);
 }
+
+$("graph").hidden = Boolean(answers);
 
 const resized = new ResizeObserver((boxes) => boxes.forEach((b) => fit(b.target)));
 for (const id of ["sequence", "diagram"]) resized.observe($(id), { box: "border-box" });

@@ -4,6 +4,7 @@ import { markRow, showSequence } from "./drawings.js";
 
 let story = null;
 let selected = 0; // the number of the step; 0 is the start
+let watched = null; // the row that the user has clicked: { fake, table, key }
 
 // showStory fills the page, and selects the last step.
 export function showStory(s) {
@@ -15,6 +16,7 @@ export function showStory(s) {
   $("command").textContent = story.Command;
   $("same").textContent = story.Command ? "To run only this path:" : "";
   if (story.Sequence) showSequence(story.Sequence);
+  watched = null;
   select(story.Steps.length - 1);
 }
 
@@ -77,11 +79,36 @@ function showData() {
   $("data").replaceChildren(...story.Fakes.map((name, f) => {
     const [old, now] = [story.Data[before.Data[f]], story.Data[after.Data[f]]];
     const gone = old.filter((t) => !now.some((other) => other.Name === t.Name)).map((t) => ({ ...t, Rows: [] }));
-    const tables = [...now, ...gone].map((t) => table(t, old.find((other) => other.Name === t.Name)));
+    const tables = [...now, ...gone].map((t) => table(f, t, old.find((other) => other.Name === t.Name)));
     return element("article", { class: old !== now && "moved", "aria-label": name }, element("h3", {}, name), element("div", {}, ...tables));
   }));
   const change = $("data").querySelector("ins, del");
   if (change) reveal($("data"), change.closest("table").offsetHeight < $("data").clientHeight ? change.closest("table") : change.closest("tr"));
+}
+
+// watchable returns a row of a table. A click on it shows its value at each step.
+function watchable(row, ...cells) {
+  const isWatched = () => JSON.stringify(row) === JSON.stringify(watched);
+  const e = element("tr", { role: "button", tabindex: 0, title: "show its value at each step", "aria-pressed": String(isWatched()) }, ...cells);
+  e.onclick = () => {
+    watched = isWatched() ? null : row;
+    for (const other of $("data").querySelectorAll("[aria-pressed]")) other.ariaPressed = String(other === e && Boolean(watched));
+    showValues();
+  };
+  e.onkeydown = (event) => { if (event.key === "Enter") e.onclick(); };
+  return e;
+}
+
+function showValues() {
+  for (const old of $("path").querySelectorAll(".value")) old.remove();
+  if (!watched) return;
+  const { fake, table, key } = watched;
+  const rows = story.Steps.map((step) => keyed(story.Data[step.Data[fake]].find((t) => t.Name === table)).get(key));
+  const values = rows.map((row) => (row ? row.slice(1).join(", ") || "present" : "nothing"));
+  const title = `${story.Fakes[fake]}: ${rows.find(Boolean)[0].trim()} `;
+  $("path").querySelectorAll("li > button").forEach((step, n) => {
+    step.append(element("small", { class: "value" }, title, element(n > 0 && values[n] !== values[n - 1] ? "ins" : "code", {}, values[n])));
+  });
 }
 
 // keyed returns the rows of a table by their first cells, with a count for equal ones.
@@ -96,11 +123,11 @@ function keyed(t) {
 }
 
 // table returns a table in which new, changed and removed cells are marked.
-function table(t, old) {
+function table(fake, t, old) {
   const [was, is] = [keyed(old), keyed(t)];
   const columns = t.Columns || (old && old.Columns) || [""];
   const cell = (of, row, name, i) => row[of.Columns && of !== t ? of.Columns.indexOf(name) : i] ?? "";
-  const rows = [...new Set([...is.keys(), ...was.keys()])].map((key) => element("tr", {}, ...columns.map((name, i) => {
+  const rows = [...new Set([...is.keys(), ...was.keys()])].map((key) => watchable({ fake, table: t.Name, key }, ...columns.map((name, i) => {
     const [a, b] = [was.has(key) ? cell(old, was.get(key), name, i) : "", is.has(key) ? cell(t, is.get(key), name, i) : ""];
     return a === b ? element("td", {}, b) : element("td", {}, a && element("del", {}, a), a && b && " ", b && element("ins", {}, b));
   })));

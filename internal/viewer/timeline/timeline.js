@@ -23,15 +23,18 @@ export function showTimeline(timeline, lanes, steps) {
   let zoom = 1;
   const redraw = () => {
     const names = 64;
-    const unit = zoom * Math.max(narrowest, (box.clientWidth - names - 2 * margin - lastLabel) / (axis.length || 1));
-    const scale = { step: (i) => margin + unit * axis.steps[i], time: (at) => margin + unit * axis.times.get(at) };
+    const whole = Math.max(1, box.clientWidth - names - 2 * margin - lastLabel) / (axis.length || 1); // the unit that shows all
+    const usual = Math.max(narrowest, whole);
+    zoom = Math.max(whole / usual, Math.min(zoom, 64));
+    const unit = zoom * usual;
+    const scale = { step: (i) => margin + unit * axis.steps[i], time: (at) => margin + unit * axis.times.get(at), end: (bar) => margin + unit * axis.end(bar) };
     draw(box, { timeline, lanes, steps, scale, axis, width: Math.floor(2 * margin + unit * axis.length + lastLabel) });
     markSelected();
   };
   const zoomButton = (name, factor) => {
     const button = element("button", {}, name);
     button.onclick = () => {
-      zoom = Math.max(1, Math.min(zoom * factor, 64));
+      zoom *= factor;
       redraw();
     };
     return button;
@@ -112,7 +115,7 @@ function stepItems({ timeline, steps, scale }, lane) {
     const text = m.Lane === lane ? steps[step].What : "is cut off, together with " + steps[step].Who;
     const isVital = m.Kind === "fault" || m.Kind === "violation" || (bar && bar.Kind !== "call");
     return [{
-      step, kind: `${m.Kind} ${bar?.Kind ?? ""}`, from: scale.step(step), to: bar && scale.time(bar.End), isOpen: bar?.IsOpen, isVital,
+      step, kind: `${m.Kind} ${bar?.Kind ?? ""}`, from: scale.step(step), to: bar && scale.end(bar), isOpen: bar?.IsOpen, isVital,
       rank: isVital ? 0 : ["note", "action"].indexOf(m.Kind) + 1 || 3,
       content: [element("i", {}, String(step + 1)), text],
     }];
@@ -153,7 +156,7 @@ function placeLabels(track, items, { width }) {
 // washes colour a whole lane while it has a fault.
 function washes({ timeline, scale }, lane) {
   return timeline.Bars.filter((b) => b.Lane === lane && b.Kind !== "call").map((b) =>
-    element("span", { class: "wash " + b.Kind, style: `left:${scale.step(b.Step)}px;width:${scale.time(b.End) - scale.step(b.Step)}px` }));
+    element("span", { class: "wash " + b.Kind, style: `left:${scale.step(b.Step)}px;width:${scale.end(b) - scale.step(b.Step)}px` }));
 }
 
 function dots({ timeline, steps, scale }, lane) {
