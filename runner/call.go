@@ -109,11 +109,12 @@ func (n *Node) askNamed(ctx context.Context, id model.ID, r model.Request) (mode
 		return model.Answer{}, errNumberUsed
 	}
 	a, err := n.ask(ctx, id, r, func(number int) bool { return number >= r.Number })
+	if a.Number > r.Number { // the agent knows a request that has not come through this process
+		undo()
+		return model.Answer{}, errNumberUsed
+	}
 	if errors.Is(err, ErrBusy) {
 		undo()
-	}
-	if err == nil && a.Number > r.Number { // the agent knows a request that has not come through this process
-		return model.Answer{}, errNumberUsed
 	}
 	return a, err
 }

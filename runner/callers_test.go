@@ -109,7 +109,7 @@ func TestAnswersAreSentOnce(t *testing.T) {
 }
 
 func TestAReusedNumberIsRefused(t *testing.T) {
-	inRack(t, storeSystem(t), func(r *rack) {
+	inRack(t, largeStoreSystem(t), func(r *rack) {
 		for i, c := range []struct {
 			node    model.ID
 			request model.Request
@@ -122,6 +122,8 @@ func TestAReusedNumberIsRefused(t *testing.T) {
 			{1, model.Request{Number: 1, Put: true, Value: "b"}, ErrReplaced},
 			{2, model.Request{Number: 1, Put: true, Value: "b"}, ErrReplaced},
 			{2, model.Request{Number: 2, Put: true, Value: "a"}, nil},
+			{3, model.Request{Number: 2, Put: true, Value: "b"}, ErrReplaced},
+			{3, model.Request{Number: 2, Put: true, Value: "a"}, nil}, // the refused request does not count
 		} {
 			if _, err := r.ask(c.node, 7, c.request); !errors.Is(err, c.want) {
 				r.t.Errorf("request %d gives %v", i, err)

@@ -55,7 +55,7 @@ func (a *agent) batch() (worked bool, err error) {
 	n := a.n
 	defer n.vitals.busySince.Store(nil)
 	deadline := time.Now().Add(a.schedule.shortestTimer() / batchesPerTimer)
-	for i := 0; i < maxSteps && n.stopping.Err() == nil && !a.halted; i++ {
+	for i := 0; i < maxSteps && n.stopping.Err() == nil && !a.halted && !n.roster.isRefuted.Load(); i++ {
 		n.vitals.begin()
 		did, err := a.next()
 		if err != nil {
@@ -67,6 +67,12 @@ func (a *agent) batch() (worked bool, err error) {
 		}
 	}
 	n.vitals.begin()
+	if n.roster.isRefuted.Load() { // before the commit, because the packet that has shown it can have caused a step
+		worked = true
+		if err := a.remedyLoss(); err != nil {
+			return true, err
+		}
+	}
 	if err := a.commit(); err != nil || n.killed.Err() != nil {
 		return true, err
 	}
@@ -97,9 +103,6 @@ func (a *agent) idleTime() time.Duration {
 
 // next makes one step. It prefers expired countdowns and timers to own actions, and these to events in the inbox.
 func (a *agent) next() (did bool, err error) {
-	if a.n.roster.isRefuted.Load() {
-		return true, a.remedyLoss()
-	}
 	if action, left, running := a.countdowns.next(); running && left <= 0 {
 		a.schedule.stateChanged()
 		return a.act(action)

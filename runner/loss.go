@@ -15,26 +15,38 @@ type remedy int
 const (
 	noRemedy  remedy = iota // nothing is lost
 	carryOn                 // it already behaves as after a wipe
+	renumber                // its loss is excused, but it repeats an incarnation that its agent relies on
 	wipeAgent               // it must begin again, with a fresh state and a new incarnation
 	retire                  // the system allows no wipe, so it takes no part
 )
+
+func (r remedy) dropsMessages() bool { return r > carryOn }
 
 func mayBeWiped(sys *model.System, id model.ID) bool {
 	limit, isLimited := sys.Budgets[model.Wipes]
 	return slices.Contains(sys.Wipe, id) && (!isLimited || limit > 0)
 }
 
-// remedyFor returns the remedy for an agent whose stamp does not continue an earlier one.
+// remedyFor returns the remedy for an agent that has a stamp now, and has had an earlier one.
 func remedyFor(sys *model.System, id model.ID, now, earlier stamp) remedy {
 	node := sys.Node(id)
+	if now.continues(earlier) {
+		isRepeated := earlier.folder != 0 && now.run != earlier.run && now.incarnation <= earlier.incarnation
+		if isRepeated && node.Incarnated() {
+			return renumber
+		}
+		return noRemedy
+	}
 	_, hasStartValue := sys.Starts[id]
 	hasOldState := node.Persists() && !now.isEmptied(earlier)
-	switch {
-	case !mayBeWiped(sys, id) && node.Persists():
+	switch isAllowed := mayBeWiped(sys, id); {
+	case !isAllowed && node.Persists():
 		return retire
-	case !mayBeWiped(sys, id): // it has lost no more than in any restart
+	case node.Incarnated():
+		return wipeAgent
+	case !isAllowed: // it has lost no more than in any restart
 		return carryOn
-	case hasOldState || hasStartValue || node.Incarnated():
+	case hasOldState || hasStartValue:
 		return wipeAgent
 	}
 	return carryOn
@@ -58,7 +70,8 @@ func (a *agent) newStamp(stored record, found bool, override int) stamp {
 // lossError returns an error if a peer has shown that this node has lost data, and it must not go on.
 func (n *Node) lossError() error {
 	own, known := n.roster.own()
-	if known == (stamp{}) || remedyFor(&n.c.System, n.c.Self, own, known) != retire {
+	isExcused := known == stamp{} || own.override > known.override
+	if isExcused || !n.node.Persists() || mayBeWiped(&n.c.System, n.c.Self) {
 		return nil
 	}
 	return fmt.Errorf("%s. It could break what it has promised, and the system allows no wipe of it, so it takes no part: "+
@@ -82,18 +95,23 @@ func (a *agent) remedyLoss() error {
 	isUnseen := a.committed == 0 // nothing of this incarnation has left the node
 	if err := n.lossError(); err != nil {
 		n.tracer.abandon(a.Agent, isUnseen)
-		return cmp.Or(a.saveRefutation(), err)
+		return cmp.Or(n.save(a.stored()), err) // with the refutation, so that it also refuses while its peers are down
 	}
-	isAllowed := mayBeWiped(&n.c.System, a.Agent)
-	if isAllowed {
+	remedy, isAllowed := remedyFor(&n.c.System, a.Agent, own, known), mayBeWiped(&n.c.System, a.Agent)
+	switch {
+	case remedy == renumber:
+		n.log.printf("a peer has seen incarnation %d of agent %d, so it goes on with incarnation %d", known.incarnation, a.Agent, own.excuse(known))
+	case isAllowed:
 		n.log.printf("%s; the system allows that, so it goes on as after a wipe", n.describeLoss(own, known))
-	} else {
+	default:
 		n.uncheckedWipe("has lost its state")
 	}
-	mustWipe := remedyFor(&n.c.System, a.Agent, own, known) == wipeAgent
-	if mustWipe || isAllowed && isUnseen {
-		n.tracer.abandon(a.Agent, isUnseen)
-		return a.wipe(own.excuse(known))
+	hasState := a.kept != nil && (!isUnseen || own.resumed != position{})
+	switch {
+	case remedy == renumber && hasState:
+		return a.beginAgain(a.stored(), true, own.excuse(known))
+	case remedy != carryOn, isAllowed && isUnseen:
+		return a.beginAgain(record{}, false, own.excuse(known))
 	}
 	own.override = own.excuse(known)
 	n.roster.setOwn(own)
@@ -101,19 +119,18 @@ func (a *agent) remedyLoss() error {
 	return nil
 }
 
-// saveRefutation stores the roster with the last committed state, so that the node also refuses while its peers are down.
-func (a *agent) saveRefutation() error {
-	return a.n.save(record{a.Incarnation, a.durable, a.kept.Encode()})
-}
+// stored returns the last record of an agent with persistent state.
+func (a *agent) stored() record { return record{a.Incarnation, a.durable, a.kept.Encode()} }
 
-// wipe begins a new incarnation with a fresh state.
-func (a *agent) wipe(incarnation int) error {
+// beginAgain begins a new incarnation with a record, or with a fresh state.
+func (a *agent) beginAgain(stored record, found bool, incarnation int) error {
 	n := a.n
+	n.tracer.abandon(a.Agent, a.committed == 0)
 	for _, l := range n.links { // before the stamp changes, because a packet names one incarnation
 		l.clear()
 	}
 	n.inbox.clear(a.Agent)
 	*a = agent{n: n, answers: a.answers, schedule: newSchedule(&n.c)}
 	a.Agent = n.c.Self
-	return a.begin(record{}, false, incarnation)
+	return a.begin(stored, found, incarnation)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"path/filepath"
@@ -65,9 +66,19 @@ func (r *rack) Send(ctx context.Context, to model.ID, packet []byte) error {
 	return nil
 }
 
-func storeSystem(t *testing.T) model.System {
+func storeSystem(t *testing.T) model.System { return storeWith(t, nil) }
+
+// largeStoreSystem is the store of caulk node.
+func largeStoreSystem(t *testing.T) model.System {
+	return storeWith(t, paxoslog.Algorithms()[0].CommandDefaults)
+}
+
+func storeWith(t *testing.T, more map[string]int) model.System {
+	longtest.Require(t) // each start of such a node explores the system for its types
 	mark7 := paxoslog.Algorithms()[0]
-	sys, err := mark7.System(model.Config{Params: mark7.Deployed})
+	params := maps.Clone(mark7.Deployed)
+	maps.Copy(params, more)
+	sys, err := mark7.System(model.Config{Params: params})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,6 +168,33 @@ func (r *rack) expectRetired(id model.ID, want string) {
 	}
 }
 
+// A node retires with an empty disk, and with a backup. Its peer takes none of its messages.
+func TestLostDataRetiresANode(t *testing.T) {
+	sys := tills(t)
+	sys.Wipe = nil
+	for _, hasBackup := range []bool{false, true} {
+		inRack(t, sys, func(r *rack) {
+			var disk memory
+			if hasBackup {
+				disk = r.disks[1]
+			}
+			dropIn := func() {
+				if err := r.nodes[1].Load().Input(r.t.Context(), "drop in"); err != nil {
+					r.t.Fatal(err)
+				}
+				synctest.Wait()
+			}
+			dropIn()
+			r.replace(1, disk, 0)
+			dropIn() // without HTTP, only the answer to its first packet tells it
+			r.expectRetired(1, "has lost data")
+			if total := r.nodes[2].Load().vitals.commits.Load(); total != 1 {
+				r.t.Errorf("agent 2 has taken %d coins", total)
+			}
+		})
+	}
+}
+
 func TestAnEmptiedDiskIsNoticed(t *testing.T) {
 	inRack(t, storeSystem(t), func(r *rack) {
 		r.put(3, "secret", "of another key")
@@ -197,7 +235,7 @@ func TestAPeerRemembersAfterItsRestart(t *testing.T) {
 // The manual's procedure: a put without the node brings both others up to date, so what it has forgotten no longer counts.
 func TestALostDiskIsReplaced(t *testing.T) {
 	for _, hasBackup := range []bool{false, true} {
-		inRack(t, storeSystem(t), func(r *rack) {
+		inRack(t, largeStoreSystem(t), func(r *rack) {
 			r.put(1, "k", "old")
 			r.kill(3)
 			var disk memory
@@ -306,6 +344,28 @@ func (herald) Receive(s []int, m model.Message[int]) ([]int, []model.Message[int
 	return append(s, m.Body), nil
 }
 
+// An override that is too low does not let an agent repeat an incarnation.
+func TestAnOverrideIsRaised(t *testing.T) {
+	inRack(t, largeStoreSystem(t), func(r *rack) {
+		r.put(1, "k", "v")
+		synctest.Wait()
+		backup := r.disks[3]
+		for i, disk := range []memory{backup, {}} {
+			for range 3 {
+				r.replace(3, r.disks[3], 0)
+				r.expect(3, "k", "v")
+			}
+			own, _ := r.nodes[3].Load().roster.own()
+			r.replace(3, disk, own.override+1)
+			r.idle()
+			r.expect(3, "k", "v")
+			if now := r.nodes[3].Load().roster.incarnation(); now <= own.incarnation {
+				r.t.Errorf("with disk %d, incarnation %d follows %d", i, now, own.incarnation)
+			}
+		}
+	})
+}
+
 func TestAnAllowedWipeGetsANewIncarnation(t *testing.T) {
 	sys := model.System{Agents: []model.Node{model.Of(herald{}), model.Of(herald{})}, Wipe: []model.ID{2}}
 	inRack(t, sys, func(r *rack) {
@@ -393,8 +453,7 @@ func (r *room) ask(id model.ID, value string) string {
 
 // The procedures of the manual work, with a state that needs a journal.
 func TestBackUpAndRestore(t *testing.T) {
-	longtest.RequireOrRace(t)
-	r := newRoom(t, storeSystem(t))
+	r := newRoom(t, largeStoreSystem(t))
 	all, value := []model.ID{1, 2, 3}, strings.Repeat("v", 2*smallState)
 	expect := func(procedure string) {
 		for _, id := range all {

@@ -16,7 +16,7 @@ const rosterFormat = "caulk/roster/v1"
 type roster struct {
 	c *Config
 
-	isRefuted atomic.Bool // the own stamp does not continue refutation
+	isRefuted atomic.Bool // a peer has shown that this node needs a remedy
 	isUnsaved atomic.Bool // the next commit must save the roster, even if the state is unchanged
 
 	mu         sync.Mutex
@@ -77,14 +77,15 @@ func (r *roster) hear(peer model.ID, stamps []byte) remedy {
 	if d.failed {
 		return noRemedy
 	}
-	if !r.stamps[r.c.Self-1].continues(ours) && ours.override >= r.refutation.override {
+	isWrong := remedyFor(&r.c.System, r.c.Self, r.stamps[r.c.Self-1], ours) != noRemedy
+	if isWrong && ours.override >= r.refutation.override {
 		r.refutation = ours
 		r.isRefuted.Store(true)
 	}
 	known := &r.stamps[peer-1]
-	switch {
-	case !theirs.continues(*known):
-		return remedyFor(&r.c.System, peer, theirs, *known)
+	switch remedy := remedyFor(&r.c.System, peer, theirs, *known); {
+	case remedy != noRemedy:
+		return remedy
 	case theirs.run != known.run || theirs.override > known.override:
 		*known = theirs
 		r.isUnsaved.Store(true)

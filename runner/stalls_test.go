@@ -92,6 +92,27 @@ func TestABusyMasterThatTakesNoCommands(t *testing.T) {
 	})
 }
 
+// The store of caulk node does not wait for a timeout if its master is of an earlier release.
+func TestNoForwardToAnOldMaster(t *testing.T) {
+	large := largeStoreSystem(t)
+	plain, err := large.WithLocalParams(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	inRack(t, plain, func(r *rack) {
+		r.sys = large
+		r.replace(2, r.disks[2], 0)
+		began := time.Now()
+		for _, id := range []model.ID{1, 2, 3, 2, 1, 2} {
+			r.put(id, "k", "v")
+			synctest.Wait()
+		}
+		if took := time.Since(began); took > 0 {
+			r.t.Errorf("the puts wait for %s", took)
+		}
+	})
+}
+
 // A candidate of Raft that cannot win does not put off the election of one that can.
 func TestARefusedVoteRestartsNoTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -194,7 +194,7 @@ func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) (m
 	if remedy != noRemedy && count > 0 && n.c.Transport != nil { // HTTP has the stamps in its response
 		n.linkTo(h.from).mustGreet()
 	}
-	if remedy == wipeAgent || remedy == retire {
+	if remedy.dropsMessages() {
 		n.vitals.dropped.Add(int64(count))
 		return h.from, nil
 	}
@@ -209,7 +209,7 @@ func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) (m
 // hear is roster.hear, with its consequences for this node.
 func (n *Node) hear(peer model.ID, stamps []byte) remedy {
 	remedy := n.roster.hear(peer, stamps)
-	if remedy == wipeAgent || remedy == retire {
+	if remedy.dropsMessages() {
 		n.log.printOnce(thisNode, "messages from agent %d are dropped: they come from a start of it that lacks data which it has had; see its log", peer)
 	}
 	if n.roster.isRefuted.Load() || n.roster.isUnsaved.Load() {

@@ -3,6 +3,7 @@ package nodes
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net"
@@ -24,6 +25,9 @@ const badDisks = sim.DiskErrors | sim.FullDisks
 func TestStore(t *testing.T)               { check(t, badDisks, 100, store) }
 func TestStoreWithCorruption(t *testing.T) { check(t, sim.Corruption, 100, store) }
 
+// The peers notice a wipe, and the node returns as the manual says.
+func TestStoreWithWipes(t *testing.T) { check(t, sim.Wipes, 50, largeStore) }
+
 // No majority hides what a single node forgets.
 func TestOneNode(t *testing.T)               { check(t, badDisks, 3000, oneNode) }
 func TestOneNodeWithCorruption(t *testing.T) { check(t, sim.Corruption, 3000, oneNode) }
@@ -42,13 +46,24 @@ func check(t *testing.T, with sim.Faults, executions int, setup func(*cluster)) 
 		if with == sim.Corruption {
 			c.refuses = w.Sometimes("a node refuses its file")
 		}
+		if with == sim.Wipes {
+			c.retires = w.Sometimes("a node that has lost its disk takes no part")
+			c.returns = w.Sometimes("it returns with --incarnation")
+		}
 		setup(c)
 	})
 }
 
-func store(c *cluster) {
+func store(c *cluster) { runStore(c, 0) }
+
+// largeStore is the store of caulk node, with pieces so small that it needs several.
+func largeStore(c *cluster) { runStore(c, 64) }
+
+func runStore(c *cluster, large int) {
 	mark7 := paxoslog.Algorithms()[0]
-	sys, err := mark7.System(model.Config{Params: mark7.Deployed})
+	params := maps.Clone(mark7.Deployed)
+	params["large"] = large
+	sys, err := mark7.System(model.Config{Params: params})
 	if err != nil {
 		panic(err)
 	}
@@ -63,6 +78,11 @@ type cluster struct {
 	nodes     [4]*runner.Node // by ID; nil if the node has refused its file
 	hasFailed [4]bool         // by ID: a write has failed
 	keys      [3]*history.History[model.Request, string]
+
+	retires, returns func()  // nil if a wipe is not noticed
+	hasMet           [4]bool // by ID: the node has stored the identities of its peers
+	asked, served    int     // the number of the last request, and the highest that has succeeded
+	overrides        int     // the last value of --incarnation, which is mostly too low
 }
 
 func (c *cluster) run(sys model.System) {
@@ -106,19 +126,56 @@ func (c *cluster) start(config runner.Config) {
 	if err != nil {
 		panic(err)
 	}
+	end := func(err error) {
+		if c.retires == nil || !strings.Contains(err.Error(), "has lost data") {
+			exit(err)
+		}
+		c.replace(config)
+	}
 	n, err := runner.Start(config)
 	switch {
 	case err == nil:
-		go func() { exit(n.Wait()) }()
+		go func() { end(n.Wait()) }()
+		go c.awaitPeers(n)
 	case c.refuses != nil && strings.Contains(err.Error(), "is damaged"):
 		c.Note("refuses: %v", err)
 		c.refuses()
 	case c.hasFailed[config.Self] && strings.Contains(err.Error(), "the checksum of its meta page"):
 		c.Note("refuses: %v", err) // a known limit: a write that ends within the first 80 bytes of this page looks like corruption
 	default:
-		exit(err)
+		go end(err)
 	}
 	c.nodes[config.Self] = n
+}
+
+// awaitPeers records when a node has reached all its peers.
+func (c *cluster) awaitPeers(n *runner.Node) {
+	for hasReached := false; c.retires != nil; time.Sleep(20 * time.Millisecond) {
+		status, err := n.Status(context.Background())
+		if err != nil {
+			return
+		}
+		if hasReached { // the status comes after a commit
+			c.hasMet[status.Agent] = true
+			return
+		}
+		hasReached = status.Peers[0].Connected && status.Peers[1].Connected
+	}
+}
+
+func (c *cluster) haveMet() bool { return c.hasMet == [4]bool{1: true, 2: true, 3: true} }
+
+// replace does what an operator does after a lost disk: it waits for a request that succeeds without the node.
+func (c *cluster) replace(config runner.Config) {
+	c.retires()
+	c.nodes[config.Self] = nil
+	for last := c.asked; c.haveMet() && c.served <= last; { // before they have met, there is nothing to lose
+		time.Sleep(50 * time.Millisecond)
+	}
+	c.returns()
+	c.overrides++
+	config.Incarnation = c.overrides
+	c.start(config)
 }
 
 // ask puts a value, or gets one if it is empty. Most values of key 0 are large, so a file changes between whole records and a journal.
@@ -127,6 +184,11 @@ func (c *cluster) ask(id, key int, value string) error {
 	if n == nil {
 		return nil
 	}
+	if c.retires != nil && !c.haveMet() {
+		return errors.New("a wipe cannot be noticed before the nodes have met")
+	}
+	c.asked++
+	number := c.asked
 	r := model.Request{Put: value != "", Key: fmt.Sprint(key), Value: value}
 	returns := c.keys[key].Invoke(r)
 	padding := strings.Repeat(".", 17<<10)
@@ -137,6 +199,7 @@ func (c *cluster) ask(id, key int, value string) error {
 	defer cancel()
 	answer, err := n.Ask(ctx, 0, r)
 	if err == nil {
+		c.served = max(c.served, number)
 		returns(strings.TrimSuffix(answer.Value, padding))
 	}
 	return err
