@@ -38,6 +38,7 @@ package canonical
 import (
 	"fmt"
 	"reflect"
+	"unsafe"
 )
 
 // A Codec encodes and decodes the values of one type. It is safe for concurrent use.
@@ -52,6 +53,9 @@ func (c *Codec) Type() reflect.Type { return c.plan.typ }
 
 // Flat reports whether a copy of a value shares nothing with it that could be modified.
 func (c *Codec) Flat() bool { return c.plan.flat() }
+
+// HasIdentities reports whether a value can contain a pointer or a time, whose copy can behave unlike the original.
+func (c *Codec) HasIdentities() bool { return c.plan.hasIdentities }
 
 // Append appends the encoding of v to dst. If c.Type() is an interface type, v can be nil or of any
 // type that implements it; otherwise, v must be exactly of this type, or Append panics. v is
@@ -78,22 +82,25 @@ func (c *Codec) Append(dst []byte, v any) ([]byte, error) {
 // does not write, including trailing bytes. Its time and memory are limited by len(b) times a
 // factor that depends only on the types. It also returns an error if the dynamic type of an
 // interface value has been neither encoded nor registered with these [Types].
-func (c *Codec) Decode(b []byte) (any, error) {
+func (c *Codec) Decode(b []byte) (any, error) { return c.decode(b, false) }
+
+func (c *Codec) decode(b []byte, isKept bool) (any, error) {
 	inTrial := c.ids != nil && c.ids.inTrial.Load()
-	d := decoder{types: c.types, ids: c.ids, root: c.plan.typ, in: b, size: len(b), budget: len(b), inTrial: inTrial}
+	d := decoder{types: c.types, ids: c.ids, root: c.plan.typ, in: b, size: len(b), budget: len(b), inTrial: inTrial, isKept: isKept}
 	v := reflect.New(c.plan.typ).Elem()
 	if err := d.top(c.plan, v); err != nil {
 		return nil, err
 	}
 	if d.inTrial && c.ids.takeStale() {
-		return c.Decode(b)
+		return c.decode(b, isKept)
 	}
-	return v.Interface(), nil
+	return c.plan.box(v), nil
 }
 
 // MustDecode is Decode for an encoding that this program has made. It panics on an error.
 func (c *Codec) MustDecode(encoding string) any {
-	v, err := c.Decode([]byte(encoding))
+	isOfSearch := c.ids != nil && c.ids.isMarked // which keeps all its encodings
+	v, err := c.decode(unsafe.Slice(unsafe.StringData(encoding), len(encoding)), isOfSearch)
 	if err != nil {
 		panic("these bytes were never encoded: " + err.Error())
 	}

@@ -26,6 +26,7 @@ type decoder struct {
 	err    error // the first error; after it, no values are decoded
 
 	inTrial bool // of ids
+	isKept  bool // the bytes never change and stay in memory anyway, so strings can share them
 }
 
 // fail records the error for invalid bytes, if it is the first.
@@ -74,6 +75,10 @@ func (d *decoder) value(p *plan, v reflect.Value) {
 	if d.err != nil {
 		return
 	}
+	if p.parts != nil {
+		d.scalars(p.parts, addressOf(v))
+		return
+	}
 	switch p.kind {
 	case reflect.Struct:
 		d.fields(p, v)
@@ -87,11 +92,22 @@ func (d *decoder) value(p *plan, v reflect.Value) {
 		d.pointer(p, v)
 	case reflect.Interface:
 		d.interfaceValue(p, v)
-	case reflect.String:
-		v.SetString(string(d.take(d.length())))
+	case reflect.Float32, reflect.Float64:
+		v.SetFloat(d.float(p.kind == reflect.Float32))
+	case reflect.Complex64, reflect.Complex128:
+		re := d.float(p.kind == reflect.Complex64)
+		v.SetComplex(complex(re, d.float(p.kind == reflect.Complex64)))
 	default:
-		d.scalar(p, v)
+		panic("canonical: a plan for " + p.typ.String())
 	}
+}
+
+func (d *decoder) string() string {
+	b := d.take(d.length())
+	if d.isKept && len(b) > 0 {
+		return unsafe.String(&b[0], len(b))
+	}
+	return string(b)
 }
 
 func (d *decoder) pointer(p *plan, v reflect.Value) {
@@ -136,9 +152,12 @@ func (d *decoder) fields(p *plan, v reflect.Value) {
 		d.instant(v)
 		return
 	}
-	for i := range p.fields {
-		f := &p.fields[i]
-		d.value(f.plan, f.of(v))
+	for _, s := range p.segments {
+		if s.field == nil {
+			d.scalars(s.scalars, addressOf(v))
+		} else {
+			d.value(s.field.plan, s.field.of(v))
+		}
 	}
 	if p.pad && d.byte() != 0 {
 		d.fail("an empty struct is not 0")
@@ -169,7 +188,9 @@ func (d *decoder) slice(p *plan, v reflect.Value) {
 		}
 		defer d.leave()
 	}
-	v.Set(reflect.MakeSlice(p.typ, n, n))
+	v.Grow(n) // unlike MakeSlice, it allocates no header
+	v.SetCap(n)
+	v.SetLen(n)
 	if d.inTrial && p.elem.least > 0 && d.ids.sharesElements(p.elem.typ) {
 		d.sharedElements(p, v)
 		return
@@ -208,7 +229,11 @@ func (d *decoder) interfaceValue(face *plan, v reflect.Value) {
 		defer d.leave()
 		concrete := reflect.New(p.typ).Elem()
 		d.value(p, concrete)
-		v.Set(concrete)
+		if face.typ.NumMethod() == 0 {
+			*(*any)(addressOf(v)) = p.box(concrete)
+		} else {
+			v.Set(concrete)
+		}
 	}
 }
 
@@ -240,6 +265,11 @@ func (d *decoder) length() int {
 }
 
 func (d *decoder) uvarint() uint64 {
+	if len(d.in) > 0 && d.in[0] < 0x80 {
+		x := d.in[0]
+		d.in = d.in[1:]
+		return uint64(x)
+	}
 	x, n := binary.Uvarint(d.in)
 	switch {
 	case n <= 0:
@@ -265,36 +295,6 @@ func (d *decoder) flag() bool {
 		d.fail("a byte is neither 0 nor 1")
 	}
 	return b == 1
-}
-
-func (d *decoder) scalar(p *plan, v reflect.Value) {
-	switch p.kind {
-	case reflect.Bool:
-		v.SetBool(d.flag())
-	case reflect.Int8:
-		v.SetInt(int64(int8(d.byte())))
-	case reflect.Uint8:
-		v.SetUint(uint64(d.byte()))
-	case reflect.Int, reflect.Int16, reflect.Int32, reflect.Int64:
-		i := d.varint()
-		if v.OverflowInt(i) {
-			d.fail("a number does not fit its type")
-		}
-		v.SetInt(i)
-	case reflect.Uint, reflect.Uint16, reflect.Uint32, reflect.Uint64:
-		u := d.uvarint()
-		if v.OverflowUint(u) {
-			d.fail("a number does not fit its type")
-		}
-		v.SetUint(u)
-	case reflect.Float32, reflect.Float64:
-		v.SetFloat(d.float(p.kind == reflect.Float32))
-	case reflect.Complex64, reflect.Complex128:
-		re := d.float(p.kind == reflect.Complex64)
-		v.SetComplex(complex(re, d.float(p.kind == reflect.Complex64)))
-	default:
-		panic("canonical: a plan for " + p.typ.String())
-	}
 }
 
 func (d *decoder) float(single bool) (f float64) {
@@ -329,6 +329,9 @@ func (d *decoder) mapping(p *plan, v reflect.Value) {
 		return
 	}
 	defer d.leave()
+	if d.intMap(p, v, n) {
+		return
+	}
 	v.Set(reflect.MakeMapWithSize(p.typ, n))
 	// Maps copy their entries, so these variables can be reused.
 	key, elem := reflect.New(p.key.typ).Elem(), reflect.New(p.elem.typ).Elem()
@@ -340,15 +343,20 @@ func (d *decoder) mapping(p *plan, v reflect.Value) {
 		d.inKey = true
 		d.value(p.key, key)
 		d.inKey = false
-		encoded := before[:len(before)-len(d.in)]
-		// Each map has only one encoding, so its keys must be sorted.
-		if i > 0 && bytes.Compare(last, encoded) >= 0 {
-			d.fail("the keys of a map are not in order")
-		}
-		last = encoded
+		last = d.checkOrder(last, before, i)
 		if d.value(p.elem, elem); d.err != nil {
 			return
 		}
 		v.SetMapIndex(key, elem)
 	}
+}
+
+// checkOrder returns the encoding of key i of a map, which has been read since the remaining bytes were before. last is that of the previous key.
+func (d *decoder) checkOrder(last, before []byte, i int) (encoded []byte) {
+	encoded = before[:len(before)-len(d.in)]
+	// Each map has only one encoding, so its keys must be sorted.
+	if i > 0 && bytes.Compare(last, encoded) >= 0 {
+		d.fail("the keys of a map are not in order")
+	}
+	return encoded
 }

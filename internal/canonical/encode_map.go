@@ -55,6 +55,9 @@ func (e *encoder) mapping(p *plan, v reflect.Value) *refusal {
 		e.isAbnormal = e.isAbnormal || v.IsNil()
 		return nil
 	}
+	if e.intMap(p, v) {
+		return nil
+	}
 	if r := e.enter(v); r != nil {
 		return r
 	}

@@ -13,6 +13,9 @@ type ExactEncoder struct {
 	parts   []scalar
 	scratch reflect.Value
 	at      unsafe.Pointer // of scratch
+
+	typ        reflect.Type
+	isIndirect bool
 }
 
 // Exact returns a new ExactEncoder, or nil if the type has other parts, or very many.
@@ -22,15 +25,16 @@ func (c *Codec) Exact() *ExactEncoder {
 		return nil
 	}
 	p := reflect.New(c.plan.typ)
-	return &ExactEncoder{joinBytes(parts), p.Elem(), p.UnsafePointer()}
+	return &ExactEncoder{joinBytes(parts), p.Elem(), p.UnsafePointer(), c.plan.typ, c.plan.isIndirect()}
 }
 
 // Append appends the encoding of v to dst. v must be of the codec's type.
 func (x *ExactEncoder) Append(dst []byte, v any) []byte {
+	if x.isIndirect && reflect.TypeOf(v) == x.typ {
+		return appendScalarsAt(dst, x.parts, unbox(v))
+	}
 	x.scratch.Set(reflect.ValueOf(v))
-	e := encoder{out: dst}
-	e.scalars(x.parts, x.at)
-	return e.out
+	return appendScalarsAt(dst, x.parts, x.at)
 }
 
 // skipsFields reports whether a flat type has fields that are not encoded.

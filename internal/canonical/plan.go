@@ -27,19 +27,16 @@ type plan struct {
 	bytes bool
 	// isError is set if a pointer to the type is an error.
 	isError bool
-	// scalars is set for structs and arrays that contain nothing else. They are encoded without
-	// reflection, which takes most of the time if every state of an agent is new.
-	scalars []scalar
+	// hasIdentities is set if a value can contain a pointer or a time.
+	hasIdentities bool
+
+	// See scalars.go.
+	scalars  []scalar  // of a struct or an array that contains nothing else
+	parts    []scalar  // the same, but also for a scalar itself
+	segments []segment // of a struct
 
 	scratch sync.Pool // of *reflect.Value: see borrow
 	entries sync.Pool // of *mapScratch
-}
-
-// scalar is a number, string or boolean inside a struct or array.
-type scalar struct {
-	offset uintptr
-	kind   reflect.Kind
-	run    int // after joinBytes: it stands for so many adjacent scalars of one byte each; 0 for all other kinds
 }
 
 type field struct {
@@ -60,7 +57,7 @@ func (f *field) of(v reflect.Value) reflect.Value {
 
 // unrestricted makes an unexported field of an addressable struct readable and writable.
 func unrestricted(v reflect.Value) reflect.Value {
-	return reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem()
+	return reflect.NewAt(v.Type(), addressOf(v)).Elem()
 }
 
 func (p *plan) flat() bool {
@@ -73,53 +70,6 @@ func (p *plan) flat() bool {
 		return false
 	}
 	return true
-}
-
-// appendScalars appends the parts of a value at an offset. ok is false if there are too many, or if
-// one of them needs reflection.
-func (p *plan) appendScalars(list []scalar, at uintptr) (_ []scalar, ok bool) {
-	const most = 64
-	switch p.kind {
-	case reflect.Struct:
-		ok = p.typ != instantType && !p.pad
-		for i := 0; ok && i < len(p.fields); i++ {
-			f := &p.fields[i]
-			list, ok = f.plan.appendScalars(list, at+p.typ.Field(f.index).Offset)
-		}
-		return list, ok
-	case reflect.Array:
-		ok = p.count <= most
-		for i := 0; ok && i < p.count; i++ {
-			list, ok = p.elem.appendScalars(list, at+uintptr(i)*p.elem.typ.Size())
-		}
-		return list, ok
-	case reflect.Bool, reflect.String, reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64,
-		reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
-		return append(list, scalar{offset: at, kind: p.kind}), len(list) < most
-	}
-	return list, false
-}
-
-func (p *plan) setScalars() {
-	if list, ok := p.appendScalars(nil, 0); ok {
-		p.scalars = joinBytes(list)
-	}
-}
-
-// joinBytes joins adjacent scalars of one byte, which are their own encoding.
-func joinBytes(list []scalar) (joined []scalar) {
-	for _, s := range list {
-		if s.kind == reflect.Bool || s.kind == reflect.Int8 || s.kind == reflect.Uint8 {
-			s.run = 1
-		}
-		last := len(joined) - 1
-		if s.run > 0 && last >= 0 && joined[last].run > 0 && joined[last].offset+uintptr(joined[last].run) == s.offset {
-			joined[last].run++
-		} else {
-			joined = append(joined, s)
-		}
-	}
-	return joined
 }
 
 // borrow returns an addressable value of the plan's type, which the caller can overwrite.
@@ -183,6 +133,43 @@ func (c *compiler) plan(t reflect.Type) (*plan, *refusal) {
 	}
 }
 
+// finish completes the new plans. While a recursive type is compiled, a plan can contain another that still lacks fields, as that of T does in
+// type S struct{ List []T } with type T struct{ Inner S }. Whether T has a pad is decided then, and must stay so, because stored encodings have it.
+func (c *compiler) finish() {
+	for _, p := range c.built { //tidy:unordered each plan is handled by itself
+		p.least = p.leastLength()
+		p.hasIdentities = p.findIdentities(map[*plan]bool{})
+		p.setScalars()
+	}
+}
+
+func (p *plan) leastLength() (least int) {
+	switch {
+	case p.kind == reflect.Array:
+		return p.count * p.elem.leastLength()
+	case p.kind != reflect.Struct || p.typ == instantType:
+		return p.least
+	case p.pad:
+		least = 1
+	}
+	for _, f := range p.fields {
+		least += f.plan.leastLength()
+	}
+	return least
+}
+
+func (p *plan) findIdentities(met map[*plan]bool) bool {
+	if p == nil || met[p] {
+		return false
+	}
+	met[p] = true
+	if p.kind == reflect.Pointer || p.kind == reflect.Interface || p.typ == instantType {
+		return true
+	}
+	inField := slices.ContainsFunc(p.fields, func(f field) bool { return f.plan.findIdentities(met) })
+	return inField || p.key.findIdentities(met) || p.elem.findIdentities(met)
+}
+
 func (c *compiler) element(p *plan, segment string) (r *refusal) {
 	p.elem, r = c.plan(p.typ.Elem())
 	return r.at(segment)
@@ -193,11 +180,8 @@ func (c *compiler) array(p *plan) *refusal {
 	if r := c.element(p, element); r != nil {
 		return r
 	}
-	// A type cannot contain itself as an array element or a struct field, so the element's plan is
-	// complete, and least is known.
 	p.least = p.count * p.elem.least
 	p.bytes = p.elem.kind == reflect.Uint8
-	p.setScalars()
 	return nil
 }
 
@@ -232,6 +216,5 @@ func (c *compiler) structure(p *plan) *refusal {
 	if p.least == 0 && p.typ.Size() > 0 {
 		p.pad, p.least = true, 1
 	}
-	p.setScalars()
 	return nil
 }

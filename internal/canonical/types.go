@@ -106,6 +106,7 @@ func (ts *Types) planOf(t reflect.Type) (*plan, *refusal) {
 	c := compiler{known: ts.plans, built: map[reflect.Type]*plan{}}
 	p, r := c.plan(t)
 	if r == nil {
+		c.finish()
 		maps.Copy(ts.plans, c.built)
 	}
 	return p, r
