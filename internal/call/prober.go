@@ -35,6 +35,23 @@ func (p *Prober) IsDue(name string, isViolation bool) bool {
 	return isViolation || n <= alwaysChecked || n%probedOneIn == 0
 }
 
+// CanTell reports whether user code that has read some parts of a state can have seen a copy. agents has an element for each agent. Otherwise,
+// a probe would give it the same values again.
+func (p *Prober) CanTell(agents []bool, observer, network bool) bool {
+	if !p.ids.HasCopies() {
+		return false
+	}
+	for a, isRead := range agents {
+		if isRead && p.CanTellAgent(model.ID(a+1)) {
+			return true
+		}
+	}
+	return observer && p.codecs.Memory != nil && p.codecs.Memory.HasIdentities() || network && p.codecs.Body.HasIdentities()
+}
+
+// CanTellAgent is CanTell for the state of one agent.
+func (p *Prober) CanTellAgent(id model.ID) bool { return p.codecs.States[id-1].HasIdentities() }
+
 // Check returns a *MisuseError if user code can tell copies from their originals. isSame must call it again, with
 // values from View or State, and report whether it returns what it did before. first is the error of that call.
 func (p *Prober) Check(where func() Site, first error, isSame func() (bool, error)) error {

@@ -30,7 +30,7 @@ var subjects = []subject{
 	{"lease", own(lease.Algorithm, params{"fixed": 1}), million},
 	{"txn", own(txn.Algorithm, params{"fixed": 1}), million},
 	{"dbft", own(dbft.Algorithm, params{"fixed": 1}), million},
-	{"prevote", own(prevote.Algorithm, params{"fixed": 1, "plainlog": 1}), explorer.Options{MaxStates: 1_000_000, Shift: true}},
+	{"prevote", own(prevote.Algorithm, params{"fixed": 1, "plainlog": 1}), explorer.Options{MaxStates: 1_000_000, Shift: true, Properties: []string{"a leader"}}},
 	{"election", own(prevote.Algorithm, params{"fixed": 1}), million},
 	{"raft", raftWithRestarts, million},
 	{"mark7", included("mark7", model.Config{}), explorer.Options{MaxStates: 1_000_000, NoReduction: true}},

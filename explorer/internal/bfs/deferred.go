@@ -84,6 +84,7 @@ type resolver struct {
 	state global.State  // the next one
 	moves []global.Move // its moves
 	made  int           // how many of them have been made
+	next  global.State  // a buffer
 }
 
 // resolve works in portions, and checks the limits between them.
@@ -151,7 +152,8 @@ func (r *resolver) resolveState(k store.Key) (err error) {
 		if s.Sys.IsPaused() {
 			return local.ErrPaused
 		}
-		s.Sys.After(r.state, r.moves[r.made]) // assigns numbers to new contents of queues
+		r.next.Set(r.state)
+		s.Sys.Make(&r.next, r.moves[r.made]) // assigns numbers to new contents of queues
 	}
 	s.Relation.Learned(&r.state)
 	s.Charge(search.Unpacked, r.state.Size()+len(r.moves))

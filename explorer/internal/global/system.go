@@ -108,7 +108,8 @@ func (s System) AllMoves(buffer []Move, f State) ([]Move, error) {
 	if s.Halted(f) {
 		return nil, nil
 	}
-	for _, m := range s.Deliverable(nil, f) {
+	var heads [32]uint32 // saves an allocation
+	for _, m := range s.Deliverable(heads[:0], f) {
 		a := int(s.Receivers[m])
 		received, err := s.Receive(a, f.Agents[a], m)
 		if err != nil {

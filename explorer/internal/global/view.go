@@ -43,13 +43,18 @@ func (v *View) Reset(f *State) {
 	v.state = f
 }
 
+// HasReadCopies reports whether a value that was read can behave unlike its original; see call.Prober.
+func (v *View) HasReadCopies() bool {
+	return v.sys.Caller.Prober.CanTell(v.Agents, v.Reads.Observer, v.Network)
+}
+
 // Test evaluates a condition of the user in a state, and returns what it has read. what names the
 // condition in errors.
 func (s System) Test(what string, condition func(model.View) bool, f *State) (holds bool, reads Reads, err error) {
 	view := s.View(f)
 	s.Caller.Usage.Evaluations++
 	holds, err = s.test(what, condition, view)
-	if err != nil || !s.Caller.Prober.IsDue(what, false) {
+	if err != nil || !view.HasReadCopies() || !s.Caller.Prober.IsDue(what, false) {
 		return holds, view.Reads, err
 	}
 	usage := s.Caller.Usage // the probe does not count as work

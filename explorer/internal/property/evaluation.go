@@ -62,7 +62,8 @@ func (e *evaluation) of(p *model.Property, f, g *global.State) (Answer, error) {
 	e.caller.Usage.Evaluations++
 	e.reset(p, f, g)
 	a, err := call.Within(e.caller, e.watched)
-	if err == nil && e.caller.Prober.IsDue(p.Name, isDecisive(p, a)) {
+	hasReadCopies := err == nil && (e.before.HasReadCopies() || e.after.HasReadCopies())
+	if hasReadCopies && e.caller.Prober.IsDue(p.Name, isDecisive(p, a)) {
 		err = e.checkCopies(a, f, g)
 	}
 	return a, err

@@ -206,7 +206,7 @@ func (p *Parts) examine(w *call.Watch, s located) (Doubts, error) {
 			doubts |= doubtOf(i)
 			continue
 		}
-		if !caller.Prober.IsDue(property.Name, false) {
+		if !caller.Prober.CanTellAgent(a) || !caller.Prober.IsDue(property.Name, false) {
 			continue
 		}
 		err := caller.Prober.Check(where, nil, func() (bool, error) {

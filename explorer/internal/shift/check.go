@@ -46,6 +46,10 @@ type Checker struct {
 	inputs map[input]bool // of the states so far
 	novel  []global.State // the states that have added to the inputs
 	others []global.State // as many as the budget can reach
+
+	// Buffers.
+	moves []global.Move
+	got   []property.Answer
 }
 
 // input is what a handler is called with. Inputs that are shifts of each other are equal.
@@ -67,13 +71,14 @@ func (c *Checker) Check(state *global.State) error {
 	if !isShiftable(c.counters.leastIn(state)) || !c.spend(len(basicAmounts)*comparisonWork) {
 		return nil
 	}
+	want := c.behaviourOf(state)
 	for _, by := range basicAmounts {
-		if err := c.compare(state, by); err != nil {
+		if err := c.compare(state, want, by); err != nil {
 			return err
 		}
 	}
 	known := len(c.inputs)
-	c.addInputs(state)
+	c.addInputs(state, want.moves)
 	switch {
 	case len(c.inputs) > known:
 		c.novel = append(c.novel, state.Clone())
@@ -84,7 +89,7 @@ func (c *Checker) Check(state *global.State) error {
 }
 
 // addInputs includes the calls that give no move in this state, because they could give one in a shift.
-func (c *Checker) addInputs(state *global.State) {
+func (c *Checker) addInputs(state *global.State, moves []global.Move) {
 	sys := c.counters.sys
 	inFlight := sys.InFlight(*state)
 	add := func(agent, message int, kind model.MoveKind) {
@@ -107,10 +112,6 @@ func (c *Checker) addInputs(state *global.State) {
 	for _, m := range inFlight {
 		add(int(sys.Receivers[m]), int(m), 0)
 	}
-	if sys.Halted(*state) || c.properties.Beyond(state) || c.properties.IsInconsistent(state) {
-		return
-	}
-	moves, _ := sys.Moves(*state) // compare has reported the error
 	for _, m := range moves {
 		add(m.Agent, m.Message, m.Kind)
 	}
@@ -127,11 +128,23 @@ func (c *Checker) Finish() error {
 
 // compareAll makes at most so many comparisons. It tries each amount in all states before it takes the next.
 func (c *Checker) compareAll(states []global.State, amounts []int, most int) error {
+	const mostKept = 1 << 12 // limits the memory
+	var kept []*behaviour
 	for n := range min(len(states)*len(amounts), most) {
 		if !c.spend(comparisonWork) {
 			return nil
 		}
-		if err := c.compare(&states[n%len(states)], amounts[n/len(states)]); err != nil {
+		i := n % len(states)
+		var want *behaviour
+		if i < len(kept) {
+			want = kept[i]
+		} else {
+			want = c.behaviourOf(&states[i])
+		}
+		if i == len(kept) && i < mostKept {
+			kept = append(kept, want)
+		}
+		if err := c.compare(&states[i], want, amounts[n/len(states)]); err != nil {
 			return err
 		}
 	}

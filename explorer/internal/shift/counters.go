@@ -12,14 +12,18 @@ import (
 
 // item is a value that has a number in the table.
 type item struct {
-	domain int // the index of an agent, for its states; or messages, or observer
+	domain int // the index of an agent, for its states; or messages, or observer; in counters.numbers also a queue
 	number uint32
 }
 
 const (
 	messages = -1
 	observer = -2
+	queues   = -3 // the contents of the first queue; the other queues follow downwards
 )
+
+// key returns a number for the item, because maps of structs take several times as long.
+func (it item) key() uint64 { return uint64(it.domain)<<32 | uint64(it.number) }
 
 // shifted is an item with an amount that is added to its counters.
 type shifted struct {
@@ -33,15 +37,15 @@ type counters struct {
 	shifter call.Shifter
 
 	least   map[item]int
-	names   map[shifted]uint32       // see nameOf
-	named   map[call.Envelope]uint32 // by value; that of a state is the body
-	numbers map[shifted]uint32       // in the table
+	names   map[shifted]uint32        // see nameOf
+	named   map[call.Envelope]uint32  // by value; that of a state is the body
+	numbers map[int]map[uint64]uint32 // in the table, by amount and key
 }
 
 func newCounters(sys global.System) *counters {
 	return &counters{
 		sys: sys, shifter: call.ShifterOf(sys.Caller),
-		least: map[item]int{}, names: map[shifted]uint32{}, named: map[call.Envelope]uint32{}, numbers: map[shifted]uint32{},
+		least: map[item]int{}, names: map[shifted]uint32{}, named: map[call.Envelope]uint32{}, numbers: map[int]map[uint64]uint32{},
 	}
 }
 
@@ -130,34 +134,61 @@ func (c *counters) nameOf(it item, by int) uint32 {
 }
 
 // numberOf adds a shifted value to the table. That calls user code, for its label.
-func (c *counters) numberOf(it item, by int) (number uint32, err error) {
-	number, known := c.numbers[shifted{it, by}]
-	if known {
-		return number, nil
+func (c *counters) numberOf(it item, by int) (uint32, error) {
+	return c.lookUp(c.numbersFor(by), it, by)
+}
+
+func (c *counters) numbersFor(by int) map[uint64]uint32 {
+	numbers := c.numbers[by]
+	if numbers == nil {
+		numbers = map[uint64]uint32{}
+		c.numbers[by] = numbers
 	}
-	switch value := c.valueOf(it, by); it.domain {
-	case messages:
-		number, err = local.InternMessage(c.sys.Table, value)
-	case observer:
-		number = c.sys.Observer.Intern(value.Body)
+	return numbers
+}
+
+// lookUp is numberOf with the result of numbersFor.
+func (c *counters) lookUp(numbers map[uint64]uint32, it item, by int) (number uint32, err error) {
+	number, known := numbers[it.key()]
+	switch {
+	case known:
+		return number, nil
+	case it.domain <= queues:
+		number, err = c.shiftContent(queues-it.domain, it.number, by)
+	case it.domain == messages:
+		number, err = local.InternMessage(c.sys.Table, c.valueOf(it, by))
+	case it.domain == observer:
+		number = c.sys.Observer.Intern(c.valueOf(it, by).Body)
 	default:
-		number, err = local.InternState(c.sys.Table, it.domain, value.Body)
+		number, err = local.InternState(c.sys.Table, it.domain, c.valueOf(it, by).Body)
 	}
 	if err == nil {
-		c.numbers[shifted{it, by}] = number
+		numbers[it.key()] = number
 	}
 	return number, err
 }
 
-// shiftAll returns a state in which all counters are shifted, also those of crashed agents.
-func (c *counters) shiftAll(f global.State, by int) (_ global.State, err error) {
+func (c *counters) shiftContent(queue int, content uint32, by int) (shifted uint32, _ error) {
+	for _, m := range c.sys.Queues[queue].Messages(content) {
+		m, err := c.numberOf(item{messages, m}, by)
+		if err != nil {
+			return 0, err
+		}
+		shifted = c.sys.Push(queue, shifted, m)
+	}
+	return shifted, nil
+}
+
+// shiftAll sets g to a state in which all counters of f are shifted, also those of crashed agents.
+func (c *counters) shiftAll(g, f *global.State, by int) (err error) {
+	numbers := c.numbersFor(by)
 	shift := func(domain int, number uint32) uint32 {
 		if err == nil {
-			number, err = c.numberOf(item{domain, number}, by)
+			number, err = c.lookUp(numbers, item{domain, number}, by)
 		}
 		return number
 	}
-	g := f.Clone()
+	g.Set(*f)
 	for a, s := range g.Agents {
 		g.Agents[a] = shift(a, s)
 	}
@@ -169,13 +200,11 @@ func (c *counters) shiftAll(f global.State, by int) (_ global.State, err error) 
 		g.SetComponent(at, shift(observer, f.Component(at)))
 	}
 	for q := range c.sys.Queues {
-		at, content := c.sys.QueuesAt()+q, uint32(0)
-		for _, m := range c.sys.Queues[q].Messages(f.Component(at)) {
-			content = c.sys.Push(q, content, shift(messages, m))
+		if at := c.sys.QueuesAt() + q; f.Component(at) != 0 {
+			g.Extra[at] = shift(queues-q, f.Extra[at])
 		}
-		g.SetComponent(at, content)
 	}
-	return g, err
+	return err
 }
 
 // keepCrashed gives the agents that have crashed in a state the same local states in another.

@@ -105,18 +105,21 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 func (g *graph) Path(start uint32, steps []fair.Step) (global.Path, error) {
 	path := global.Path{Start: g.State(start)}
 	at := g.onto[start]
-	t := twins{g.counters, g.reduced, g.State(at), path.Start, g.least[start] - g.least[at]}
+	t := twins{counters: g.counters, reduced: g.reduced, low: g.State(at), high: path.Start, by: g.least[start] - g.least[at]}
 	for _, step := range steps {
 		later, err := t.sys.Moves(t.high)
 		if err != nil {
 			return path, t.refusal("%v", err)
 		}
-		m, next, err := t.mirror(g.Move(at, step.Move), later)
+		m := g.Move(at, step.Move)
+		after := t.sys.After(t.low, m)
+		shifted, err := t.mirror(m, &after, later)
 		if err != nil {
 			return path, err
 		}
-		path.Moves = append(path.Moves, m)
-		at, t = step.To, next
+		path.Moves = append(path.Moves, later[shifted])
+		at = step.To
+		t.low, t.high = t.reduced(after), t.reduced(t.got.Clone())
 		t.by += t.leastIn(&t.low) - g.least[at]
 		t.low = g.State(at)
 		if !isShiftable(g.least[at]) {

@@ -25,16 +25,65 @@ type twins struct {
 	reduced   Reducer
 	low, high global.State
 	by        int
+
+	want, got global.State // buffers
 }
 
-// compare returns an error unless a shift of a state behaves like it. It adds the shift to the table.
-func (c *Checker) compare(state *global.State, by int) error {
-	high, err := c.counters.shiftAll(*state, by)
-	t := twins{c.counters, c.reduced, *state, high, by}
-	if err != nil {
+// behaviour is what a state does. It is compared with that of many shifts, and so is computed only once.
+type behaviour struct {
+	answers  []property.Answer // by property; Unknown for those that are not compared in states
+	isBeyond bool
+	isEnd    bool // the search has not made its moves
+	moves    []global.Move
+	err      error // of the moves
+	steps    []step
+}
+
+// step is the result of a move.
+type step struct {
+	after     global.State
+	decreases bool              // the least counter does
+	answers   []property.Answer // likewise, for properties of moves
+}
+
+// behaviourOf returns the behaviour of a state.
+func (c *Checker) behaviourOf(state *global.State) *behaviour {
+	sys := c.counters.sys
+	b := &behaviour{answers: c.answers(nil, state, nil), isBeyond: c.properties.Beyond(state)}
+	b.isEnd = b.isBeyond || c.properties.IsInconsistent(state)
+	if b.isEnd {
+		return b
+	}
+	b.moves, b.err = sys.Moves(*state)
+	least := c.counters.leastIn(state)
+	for _, m := range b.moves {
+		after := sys.After(*state, m)
+		next := c.reduced(after)
+		b.steps = append(b.steps, step{after, c.counters.leastIn(&next) < least, c.answers(nil, state, &next)})
+	}
+	return b
+}
+
+// answers returns the results of the properties of a state or, unless next is nil, those of its move to next. It reuses the memory of buffer.
+func (c *Checker) answers(buffer []property.Answer, state, next *global.State) []property.Answer {
+	answers := buffer[:0]
+	for i := range c.properties.Properties {
+		a := property.Unknown
+		if p := &c.properties.Properties[i]; p.ByMove() == (next != nil) && !p.Reached() {
+			a, _, _ = c.properties.EvaluateStep(i, state, next)
+		}
+		answers = append(answers, a)
+	}
+	return answers
+}
+
+// compare returns an error unless a shift of a state has its behaviour. It adds the shift to the table.
+func (c *Checker) compare(state *global.State, want *behaviour, by int) error {
+	t := twins{counters: c.counters, reduced: c.reduced, low: *state, by: by}
+	if err := c.counters.shiftAll(&t.high, state, by); err != nil {
 		return t.refusal("%v", err)
 	}
-	if err := t.check(c.properties); err != nil {
+	if err := c.check(&t, want); err != nil {
 		return err
 	}
 	least, hasChanged := t.leastIn(state), false
@@ -46,7 +95,7 @@ func (c *Checker) compare(state *global.State, by int) error {
 	if !hasChanged {
 		return nil
 	}
-	err = t.check(c.properties)
+	err := c.check(&t, want)
 	if err != nil && !c.folder.KeepsOrder && c.properties.Err == nil {
 		return ErrOvertaken
 	}
@@ -56,84 +105,86 @@ func (c *Checker) compare(state *global.State, by int) error {
 // ErrOvertaken means that the counters of crashed agents matter. The search must be repeated with Folder.KeepsOrder.
 var ErrOvertaken = errors.New("a shift has overtaken a crashed agent")
 
-func (t *twins) check(checker *property.Checker) error {
-	if err := t.compareProperties(checker, nil, nil); err != nil {
+// check returns an error unless t.high has the behaviour of t.low.
+func (c *Checker) check(t *twins, want *behaviour) error {
+	if err := c.compareProperties(t, want.answers, nil); err != nil {
 		return err
 	}
-	isBeyond := checker.Beyond(&t.low)
 	switch {
 	case t.sys.Halted(t.low) != t.sys.Halted(t.high):
 		return t.refusal("Halted has another result")
-	case isBeyond != checker.Beyond(&t.high):
+	case want.isBeyond != c.properties.Beyond(&t.high):
 		return t.refusal("the boundary has another result")
-	case isBeyond || checker.IsInconsistent(&t.low):
-		return nil
+	case want.isEnd || want.err != nil:
+		return want.err
 	}
-	moves, err := t.sys.Moves(t.low)
-	if err != nil {
-		return err
-	}
-	later, err := t.sys.Moves(t.high)
+	unmatched, err := t.sys.MovesInto(c.moves, t.high)
 	if err != nil {
 		return t.refusal("%v", err)
 	}
-	unmatched := slices.Clone(later) // two alternatives of a choice can have the same result, but each needs a shift of its own
-	for _, m := range moves {
-		shifted, next, err := t.mirror(m, unmatched)
+	c.moves = unmatched
+	later := len(unmatched)
+	for i, m := range want.moves {
+		shifted, err := t.mirror(m, &want.steps[i].after, unmatched)
 		if err != nil {
 			return err
 		}
-		i := slices.Index(unmatched, shifted)
-		unmatched = slices.Delete(unmatched, i, i+1)
-		if t.leastIn(&next.low) < t.leastIn(&t.low) {
+		unmatched = slices.Delete(unmatched, shifted, shifted+1) // two alternatives of a choice can have the same result, but each needs a shift of its own
+		if want.steps[i].decreases {
 			return fmt.Errorf("counters must only grow, but the least one decreases in the move %s of %s; %s", t.describe(m), t.describeAgent(m.Agent), cure)
 		}
-		if err := t.compareProperties(checker, &next.low, &next.high); err != nil {
+		if !c.properties.Any((*property.Property).ByMove) {
+			continue
+		}
+		if err := c.compareProperties(t, want.steps[i].answers, new(t.reduced(t.got))); err != nil {
 			return err
 		}
 	}
-	if len(later) != len(moves) {
-		return t.refusal("there are %d moves instead of %d", len(later), len(moves))
+	if later != len(want.moves) {
+		return t.refusal("there are %d moves instead of %d", later, len(want.moves))
 	}
-	return nil
+	return c.properties.Err
 }
 
-// compareProperties compares the properties of the twins or, unless low is nil, those of their moves to low and high.
-func (t *twins) compareProperties(checker *property.Checker, low, high *global.State) error {
-	for i := range checker.Properties {
-		p := &checker.Properties[i]
-		if p.ByMove() != (low != nil) || p.Reached() {
-			continue
-		}
-		want, _, _ := checker.EvaluateStep(i, &t.low, low)
-		got, _, _ := checker.EvaluateStep(i, &t.high, high)
-		if got != want {
-			return t.refusal("the property %q has another result", p.Name)
+// compareProperties compares the results of properties with those in t.high or, unless next is nil, those of its move to next.
+func (c *Checker) compareProperties(t *twins, want []property.Answer, next *global.State) error {
+	c.got = c.answers(c.got, &t.high, next)
+	for i := range want {
+		if c.got[i] != want[i] {
+			return t.refusal("the property %q has another result", c.properties.Properties[i].Name)
 		}
 	}
-	return checker.Err
+	return c.properties.Err
 }
 
-// mirror returns the move of t.high that is the shift of a move of t.low, and the states after both. later contains the
-// moves of t.high.
-func (t *twins) mirror(m global.Move, later []global.Move) (global.Move, twins, error) {
-	after := t.sys.After(t.low, m)
-	want, err := t.shiftAll(after, t.by)
-	if err != nil {
-		return m, twins{}, t.refusal("%v", err)
+// mirror returns the index of the move of t.high that is the shift of a move of t.low, and sets t.got to the state after it. after is the
+// state after the move of t.low, and later contains the moves of t.high.
+func (t *twins) mirror(m global.Move, after *global.State, later []global.Move) (int, error) {
+	if err := t.shiftAll(&t.want, after, t.by); err != nil {
+		return 0, t.refusal("%v", err)
 	}
-	t.keepCrashed(&t.high, &want)
-	for _, n := range later {
+	t.keepCrashed(&t.high, &t.want)
+	message := m.Message
+	if message >= 0 {
+		shifted, err := t.numberOf(item{messages, uint32(message)}, t.by)
+		if err != nil {
+			return 0, t.refusal("%v", err)
+		}
+		message = int(shifted)
+	}
+	for i, n := range later {
 		// The text of a choice can contain counters.
-		isAlike := n.Kind == m.Kind && n.Agent == m.Agent && n.Action == m.Action && n.Chooses() == m.Chooses() && n.Next == want.Agents[m.Agent]
-		if !isAlike || m.Message >= 0 && t.nameOf(item{messages, uint32(m.Message)}, t.by) != t.nameOf(item{messages, uint32(n.Message)}, 0) {
+		isAlike := n.Kind == m.Kind && n.Agent == m.Agent && n.Action == m.Action && n.Chooses() == m.Chooses() && n.Next == t.want.Agents[m.Agent]
+		if !isAlike || n.Message != message {
 			continue
 		}
-		if t.sys.After(t.high, n).Equal(want) {
-			return n, twins{t.counters, t.reduced, t.reduced(after), t.reduced(want), t.by}, nil
+		t.got.Set(t.high)
+		t.sys.Make(&t.got, n)
+		if t.got.Equal(t.want) {
+			return i, nil
 		}
 	}
-	return m, twins{}, t.refusal("the move %s of %s is not possible, or has another result", t.describe(m), t.describeAgent(m.Agent))
+	return 0, t.refusal("the move %s of %s is not possible, or has another result", t.describe(m), t.describeAgent(m.Agent))
 }
 
 func (t *twins) describe(m global.Move) string { return global.NewLabels(t.sys).Move(m) }
