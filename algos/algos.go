@@ -42,7 +42,7 @@ import (
 )
 
 // All returns a new slice of all algorithms, always in the same order. Their
-// names are unique.
+// names are unique. Their systems permit concurrent calls; see model.System.Concurrent.
 func All() []model.Algorithm {
 	marks := []model.Algorithm{paxos.Mark0.Algorithm(), paxos.Mark1.Algorithm(), paxos.Mark2.Algorithm(), paxos.Mark2b.Algorithm(), paxos.Mark3.Algorithm()}
 	return former.Fields(slices.Concat(
@@ -83,6 +83,16 @@ func about(subject string, lists ...[]model.Algorithm) []model.Algorithm {
 	all := slices.Concat(lists...)
 	for i := range all {
 		all[i].Subject = subject
+		all[i].Make = concurrent(all[i].Make)
 	}
 	return all
+}
+
+// concurrent returns a Make whose systems permit concurrent calls.
+func concurrent(build func(model.Config) model.System) func(model.Config) model.System {
+	return func(c model.Config) model.System {
+		sys := build(c)
+		sys.Concurrent = sys.Code()
+		return sys
+	}
 }

@@ -105,6 +105,11 @@ type System struct {
 	// not explore them further. It must be a pure function of the View. Nil means no limit.
 	Boundary func(v View) bool
 
+	// Concurrent contains the agents and properties that a search may call from several goroutines at once, so that it can use
+	// all cores for them. Set it last, to the result of Code, if your code changes nothing that its calls share, such as a cache
+	// without a lock. It does not cover an agent or a property that is added or replaced later. The verdict does not depend on it.
+	Concurrent *System
+
 	original  *System    // see Original
 	algorithm *Algorithm // that has made it, if it has local parameters; otherwise nil
 

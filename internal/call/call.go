@@ -113,11 +113,7 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 	}
 	ids := canonical.NewIdentities()
 	c = c.With(ids)
-	caller := &Caller{sys: sys, limit: cmp.Or(max(limit, 0), DefaultLimit), values: values{states: c.States, body: c.Body, memory: c.Memory, ids: ids}}
-	for _, codec := range c.States {
-		caller.flat = append(caller.flat, codec.Flat())
-		caller.exact = append(caller.exact, codec.Exact())
-	}
+	caller := &Caller{sys: sys, limit: cmp.Or(max(limit, 0), DefaultLimit), values: newValues(c, ids)}
 	for _, n := range OwnNodes(sys, ids) {
 		caller.bound = append(caller.bound, n.StateType().Implements(reflect.TypeFor[model.Bound]()))
 		if pool := choice.PoolOf(n); pool != nil {
@@ -126,7 +122,6 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 		caller.nodes = append(caller.nodes, n)
 	}
 	caller.Prober = NewProber(c, ids)
-	caller.flatBody = c.Body.Flat()
 	caller.encoder = encoder{values: &caller.values, sys: sys}
 	return caller, nil
 }

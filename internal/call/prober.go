@@ -50,7 +50,9 @@ func (p *Prober) CanTell(agents []bool, observer, network bool) bool {
 }
 
 // CanTellAgent is CanTell for the state of one agent.
-func (p *Prober) CanTellAgent(id model.ID) bool { return p.codecs.States[id-1].HasIdentities() }
+func (p *Prober) CanTellAgent(id model.ID) bool {
+	return p.ids.HasCopies() && p.codecs.States[id-1].HasIdentities()
+}
 
 // Check returns a *MisuseError if user code can tell copies from their originals. isSame must call it again, with
 // values from View or State, and report whether it returns what it did before. first is the error of that call.

@@ -125,6 +125,18 @@ func newIdentities(isMarked bool) *Identities {
 // can serve for ever.
 func (ids *Identities) Fixed() *Identities { return &Identities{table: ids.table} }
 
+// Fork returns Identities with the same constants, for another goroutine. They must not be used with [Settle]: see [Identities.TakeDoubt].
+func (ids *Identities) Fork() *Identities { return &Identities{table: ids.table, isRecording: true} }
+
+// TakeDoubt reports whether a value that was encoded or decoded since its last call would make [Settle] repeat a call.
+func (ids *Identities) TakeDoubt() bool {
+	if ids.events.Swap(0) == 0 {
+		return false
+	}
+	ids.takeSeen()
+	return true
+}
+
 // With returns a codec for the same type that keeps the constants of ids. If c is nil, so is the result.
 func (c *Codec) With(ids *Identities) *Codec {
 	if c == nil {

@@ -5,7 +5,6 @@ import (
 	"math"
 	"reflect"
 	"strconv"
-	"unsafe"
 )
 
 // encoder encodes one value. All values passed to its methods can be read without restriction, and
@@ -54,6 +53,8 @@ func (ts *Types) returnEncoder(e *encoder) {
 func (e *encoder) top(p *plan, v any) *refusal {
 	checkType(p.typ, v)
 	switch {
+	case p.isIndirect(): // it need not be copied to be addressable
+		return e.value(p, reflect.NewAt(p.typ, unbox(v)).Elem())
 	case p.kind != reflect.Interface:
 		return e.copied(p, reflect.ValueOf(v))
 	case v == nil:
@@ -77,7 +78,7 @@ func (e *encoder) copied(p *plan, v reflect.Value) *refusal {
 
 func (e *encoder) value(p *plan, v reflect.Value) *refusal {
 	if p.scalars != nil {
-		e.scalars(p.scalars, v.Addr().UnsafePointer())
+		e.out = appendScalarsAt(e.out, p.scalars, addressOf(v))
 		return nil
 	}
 	switch p.kind {
@@ -123,38 +124,6 @@ func (e *encoder) value(p *plan, v reflect.Value) *refusal {
 	return nil
 }
 
-// scalars encodes the parts of the struct or array at an address, as value does.
-func (e *encoder) scalars(parts []scalar, at unsafe.Pointer) {
-	out := e.out
-	for _, s := range parts {
-		p := unsafe.Add(at, s.offset)
-		switch s.kind {
-		case reflect.Bool, reflect.Int8, reflect.Uint8:
-			out = append(out, unsafe.Slice((*byte)(p), s.run)...)
-		case reflect.Int:
-			out = binary.AppendVarint(out, int64(*(*int)(p)))
-		case reflect.Int16:
-			out = binary.AppendVarint(out, int64(*(*int16)(p)))
-		case reflect.Int32:
-			out = binary.AppendVarint(out, int64(*(*int32)(p)))
-		case reflect.Int64:
-			out = binary.AppendVarint(out, *(*int64)(p))
-		case reflect.Uint:
-			out = binary.AppendUvarint(out, uint64(*(*uint)(p)))
-		case reflect.Uint16:
-			out = binary.AppendUvarint(out, uint64(*(*uint16)(p)))
-		case reflect.Uint32:
-			out = binary.AppendUvarint(out, uint64(*(*uint32)(p)))
-		case reflect.Uint64:
-			out = binary.AppendUvarint(out, *(*uint64)(p))
-		case reflect.String:
-			text := *(*string)(p)
-			out = append(binary.AppendUvarint(out, uint64(len(text))), text...)
-		}
-	}
-	e.out = out
-}
-
 func (e *encoder) string(s string) {
 	e.out = binary.AppendUvarint(e.out, uint64(len(s)))
 	e.out = append(e.out, s...)
@@ -179,10 +148,11 @@ func (e *encoder) fields(p *plan, v reflect.Value) *refusal {
 		e.instant(v)
 		return nil
 	}
-	for i := range p.fields {
-		f := &p.fields[i]
-		if r := e.value(f.plan, f.of(v)); r != nil {
-			return r.at("." + f.name)
+	for _, s := range p.segments {
+		if s.field == nil {
+			e.out = appendScalarsAt(e.out, s.scalars, addressOf(v))
+		} else if r := e.value(s.field.plan, s.field.of(v)); r != nil {
+			return r.at("." + s.field.name)
 		}
 	}
 	if p.pad {

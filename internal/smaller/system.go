@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unsafe"
 
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -44,12 +44,12 @@ func difference(sys, made *model.System) string {
 		name    string
 		isEqual bool
 	}{
-		{"Agents", slices.EqualFunc(sys.Agents, original.Agents, isCopy)},
-		{"Properties", slices.EqualFunc(sys.Properties, original.Properties, isCopy)},
-		{"Assumptions", slices.EqualFunc(sys.Assumptions, original.Assumptions, isCopy)},
-		{"Fairness", slices.EqualFunc(sys.Fairness, original.Fairness, func(x, y model.Fairness) bool { return x.Strong == y.Strong && isCopy(x.Class, y.Class) })},
-		{"Boundary", isCopy(sys.Boundary, original.Boundary)},
-		{"Observer", isCopy(sys.Observer, original.Observer)},
+		{"Agents", slices.EqualFunc(sys.Agents, original.Agents, call.IsCopy)},
+		{"Properties", slices.EqualFunc(sys.Properties, original.Properties, call.IsCopy)},
+		{"Assumptions", slices.EqualFunc(sys.Assumptions, original.Assumptions, call.IsCopy)},
+		{"Fairness", slices.EqualFunc(sys.Fairness, original.Fairness, func(x, y model.Fairness) bool { return x.Strong == y.Strong && call.IsCopy(x.Class, y.Class) })},
+		{"Boundary", call.IsCopy(sys.Boundary, original.Boundary)},
+		{"Observer", call.IsCopy(sys.Observer, original.Observer)},
 		{"Cuts", reflect.DeepEqual(sys.Cuts, made.Cuts)},
 		{"Drift", sys.Drift == made.Drift},
 	} {
@@ -58,13 +58,6 @@ func difference(sys, made *model.System) string {
 		}
 	}
 	return ""
-}
-
-// isCopy reports whether two values without padding have the same bits. Go cannot compare functions, and package reflect does not
-// tell two closures of the same code apart.
-func isCopy[T any](a, b T) bool {
-	bits := func(p *T) string { return unsafe.String((*byte)(unsafe.Pointer(p)), unsafe.Sizeof(*p)) }
-	return bits(&a) == bits(&b)
 }
 
 // errNoCounterpart means that a fault or a start would have to move to another agent, which can have another duty.

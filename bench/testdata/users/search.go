@@ -5,9 +5,9 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"regexp"
 	"runtime/pprof"
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/google/pprof/profile"
@@ -52,22 +52,28 @@ func search(s subject, workers int, scale float64, profilePath string) (result, 
 	return result{States: r.States, Transitions: r.Transitions, Verdict: fmt.Sprint(r.Verdict), Peak: r.PeakMemoryBytes, Serial: serialShare(p)}, nil
 }
 
-// serialShare returns the share of the samples that belong neither to a worker nor to the garbage collector's own goroutines.
-// Unlike a ratio of wall times, it does not depend on other work on the machine.
+// serialShare returns the share of the samples in which caulk runs, but not a worker. Unlike a ratio of wall times, it does not
+// depend on other work on the machine.
 func serialShare(p *profile.Profile) float64 {
 	var all, serial int64
 	for _, s := range p.Sample {
 		all += s.Value[0]
-		if !slices.ContainsFunc(s.Location, isParallel) {
+		if isIn(s, ofCaulk) && !isIn(s, ofWorker) {
 			serial += s.Value[0]
 		}
 	}
 	return float64(serial) / float64(max(all, 1))
 }
 
-func isParallel(l *profile.Location) bool {
-	return slices.ContainsFunc(l.Line, func(line profile.Line) bool {
-		name := line.Function.Name
-		return name == "sync.(*WaitGroup).Go.func1" || name == "runtime.gcBgMarkWorker" || strings.Contains(name, ".inParallel")
+var (
+	ofCaulk = regexp.MustCompile(`caulk-go`)
+
+	// User code that a worker calls runs on yet another goroutine, which has one of the last two functions.
+	ofWorker = regexp.MustCompile(`^sync\.\(\*WaitGroup\)\.Go|stateset\.\(\*Filling\[.*\.Run|local\.\(\*Table\)\.callOnFork`)
+)
+
+func isIn(s *profile.Sample, function *regexp.Regexp) bool {
+	return slices.ContainsFunc(s.Location, func(l *profile.Location) bool {
+		return slices.ContainsFunc(l.Line, func(line profile.Line) bool { return function.MatchString(line.Function.Name) })
 	})
 }

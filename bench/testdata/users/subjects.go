@@ -50,7 +50,7 @@ func own(a model.Algorithm, p params) func() (model.System, error) {
 // allowConcurrency sets a field that earlier releases do not have.
 func allowConcurrency(sys model.System) model.System {
 	if f := reflect.ValueOf(&sys).Elem().FieldByName("Concurrent"); f.IsValid() && !*serial {
-		f.SetBool(true)
+		f.Set(reflect.ValueOf(&sys).MethodByName("Code").Call(nil)[0])
 	}
 	return sys
 }

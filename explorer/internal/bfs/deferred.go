@@ -1,10 +1,13 @@
 package bfs
 
 import (
+	"cmp"
+
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/explorer/internal/store"
 )
 
@@ -23,26 +26,9 @@ func (s *space) expandDeferred() error {
 	s.Update()
 	again := s.deferred
 	s.deferred.Words = nil
-	w := s.workers[0]
-	err := s.Sys.Caller.Watched(func() error {
-		for i := range again.Len() {
-			if !s.owns(again.At(i)) {
-				continue
-			}
-			w.Expand(again.At(i))
-			if s.Checker.Err != nil {
-				return s.Checker.Err
-			}
-			if s.Checker.Abandoned { // the moves of this state can be wrong, so nothing is collected
-				return search.ErrCut
-			}
-		}
-		return nil
-	})
-	if err != nil {
+	if err := s.expandAgain(again); err != nil {
 		return err
 	}
-	w.Out.Flush()
 	s.deferred.Words = again.Words[:0]
 	s.poolDeferred()
 	if s.deferred.Len() > 0 {
@@ -51,6 +37,39 @@ func (s *space) expandDeferred() error {
 		}
 	}
 	return s.collect(0)
+}
+
+// expandAgain expands the states that were deferred. Unless that can need user code, all workers do it.
+func (s *space) expandAgain(states stateset.Keys) error {
+	c := s.Checker
+	if !c.HasBoundary() && !c.HasAssumptions() && !c.Any((*property.Property).ByMove) && !c.Any((*property.Property).ByEnd) {
+		n := states.Len()
+		parts := min(len(s.workers), n/stateset.Small+1)
+		s.Freeze(true)
+		defer s.Freeze(false)
+		errs := make([]error, parts)
+		stateset.Parallel(parts, func(i int) { errs[i] = s.expandOwned(s.workers[i], states.Slice(n*i/parts, n*(i+1)/parts)) })
+		return cmp.Or(errs...)
+	}
+	return s.Sys.Caller.Watched(func() error { return s.expandOwned(s.workers[0], states) })
+}
+
+// expandOwned lets a worker expand those of the deferred states that this process stores.
+func (s *space) expandOwned(w *store.Worker, states stateset.Keys) error {
+	for i := range states.Len() {
+		if !s.owns(states.At(i)) {
+			continue
+		}
+		w.Expand(states.At(i))
+		if s.Checker.Err != nil {
+			return s.Checker.Err
+		}
+		if s.Checker.Abandoned { // the moves of this state can be wrong, so nothing is collected
+			return search.ErrCut
+		}
+	}
+	w.Out.Flush()
+	return nil
 }
 
 // poolDeferred collects the states that the workers of all processes have deferred.
@@ -81,6 +100,7 @@ func (s *space) demandSuccessors() error {
 type resolver struct {
 	s     *space
 	done  int           // the number of states that need nothing more
+	ahead int           // see callAhead
 	state global.State  // the next one
 	moves []global.Move // its moves
 	made  int           // how many of them have been made
@@ -125,6 +145,7 @@ func (r *resolver) resolveUntil(pause func() bool) error {
 
 func (r *resolver) resolveRest() error {
 	for n := r.s.deferred.Len(); r.done < n; r.done++ {
+		r.callAhead()
 		if err := r.resolveState(r.s.deferred.At(r.done)); err != nil {
 			return err
 		}

@@ -173,7 +173,6 @@ func (s *states) Packing() (words int, sparse bool) { return s.Layout.Words, s.L
 // release releases the memory that is needed only for searching.
 func (s *space) release() {
 	s.workers, s.outboxes = nil, nil
-	s.rest = stateset.Keys{}
 	clear(s.unevaluated[:])
 	s.Release()
 }

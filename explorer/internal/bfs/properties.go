@@ -27,23 +27,45 @@ func (s *space) mergeResults() (total property.Tally, err error) {
 }
 
 func (s *space) evaluateRest() error {
-	rest := &s.rest
-	rest.Width, rest.Words = s.UnevaluatedWidth(len(s.Checker.Properties)), rest.Words[:0]
-	for i := range s.unevaluated {
-		rest.Append(s.unevaluated[i].Words)
-		s.unevaluated[i].Words = s.unevaluated[i].Words[:0]
+	lists, words := s.unevaluated[:], 0
+	for i := range lists {
+		words += len(lists[i].Words)
 	}
-	if rest.Len() == 0 {
+	if words == 0 {
 		return nil
 	}
+	defer func() {
+		for i := range lists {
+			lists[i].Words = lists[i].Words[:0]
+		}
+	}()
+	if words >= leastInParallel*lists[0].Width {
+		hasEvaluated, err := s.EvaluateInParallel(lists, len(s.workers))
+		if err != nil {
+			return err
+		}
+		if hasEvaluated {
+			stateset.Divide(len(lists), len(s.workers), func(worker, i int) { s.workers[worker].CheckEvaluated(&lists[i]) })
+		}
+	}
 	if len(s.Sys.Agents) == 1 {
-		rest.Sort() // see expand
+		for i := 1; i < len(lists); i++ {
+			lists[0].Take(&lists[i])
+		}
+		lists[0].Sort() // see expand
 	}
 	return s.Sys.Caller.Watched(func() error {
-		s.workers[0].Check(*rest)
+		for i := range lists {
+			if len(lists[i].Words) > 0 {
+				s.workers[0].Check(lists[i])
+			}
+		}
 		return nil
 	})
 }
+
+// leastInParallel is the number of unevaluated states for which goroutines are worthwhile.
+const leastInParallel = 1 << 8
 
 // takeInconsistent returns the inconsistent states that the workers have found since the last call.
 func (s *space) takeInconsistent() stateset.Keys {

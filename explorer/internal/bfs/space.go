@@ -25,7 +25,6 @@ type space struct {
 	resolver resolver // of the deferred states
 
 	unevaluated [stateset.Partitions]stateset.Keys // new states in which a property must still be evaluated
-	rest        stateset.Keys                      // a buffer for all of them
 }
 
 // states contains the states that were found.
@@ -43,6 +42,9 @@ type states struct {
 func (b *base) spaceOf(l *stateset.Layout, dead *reduce.Dead) *space {
 	s := &space{states: states{base: b, Store: store.New(b.Sys, b.Checker, l, dead), deferred: stateset.Keys{Width: 2 * l.Words}}}
 	s.resolver.s = s
+	for i := range s.unevaluated {
+		s.unevaluated[i].Width = s.UnevaluatedWidth(len(b.Checker.Properties))
+	}
 	for range b.Workers {
 		w := s.NewWorker()
 		if b.Symmetry != nil {

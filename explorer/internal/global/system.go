@@ -135,6 +135,26 @@ func (s System) AllMoves(buffer []Move, f State) ([]Move, error) {
 	return s.possible(f, list)
 }
 
+// AppendUnknown appends the inputs for which AllMoves will call handlers, in that order. It only reads.
+func (s System) AppendUnknown(inputs []local.Input, f State) []local.Input {
+	if s.Halted(f) {
+		return inputs
+	}
+	var heads [32]uint32 // saves an allocation
+	for _, m := range s.Deliverable(heads[:0], f) {
+		a := s.Receivers[m]
+		if _, known := s.Known(f.Agents[a], m); !known {
+			inputs = append(inputs, local.Input{Agent: a, State: f.Agents[a], Message: int32(m)})
+		}
+	}
+	for a, state := range f.Agents {
+		if !s.Agents[a].States[state].OwnKnown {
+			inputs = append(inputs, local.Input{Agent: int32(a), State: state, Message: -1})
+		}
+	}
+	return inputs
+}
+
 // possible returns the moves that the budgets permit, and computes the observer's reactions to
 // them.
 func (s System) possible(f State, list []Move) ([]Move, error) {

@@ -118,7 +118,7 @@ func (v *View) Observer() any {
 	v.Reads.Observer = true
 	v.Count++
 	state := v.state.Component(v.sys.ObserverAt())
-	value := v.sys.Observer.Value(state)
+	value := v.sys.ObserverValue(state)
 	v.countRead(v.sys.Observer.States[state])
 	return value
 }

@@ -17,6 +17,7 @@ type Judge[K stateset.Words] struct {
 	// use it then.
 	Frozen bool
 
+	sys      global.System
 	checker  *property.Checker
 	rel      *packed.Relation[K]
 	results  []results[K] // by property
@@ -55,8 +56,8 @@ type results[K stateset.Words] struct {
 }
 
 // New returns a judge without results.
-func New[K stateset.Words](c *property.Checker, rel *packed.Relation[K]) *Judge[K] {
-	j := &Judge[K]{checker: c, rel: rel, boundary: stateset.NewMemo[K](), assumed: stateset.NewMemo[K]()}
+func New[K stateset.Words](sys global.System, c *property.Checker, rel *packed.Relation[K]) *Judge[K] {
+	j := &Judge[K]{sys: sys, checker: c, rel: rel, boundary: stateset.NewMemo[K](), assumed: stateset.NewMemo[K]()}
 	for range c.Properties {
 		j.results = append(j.results, results[K]{states: stateset.NewMemo[K]()})
 		j.cleared = append(j.cleared, results[K]{states: stateset.NewMemo[K]()})
@@ -99,7 +100,7 @@ func (j *Judge[K]) Warm(i int, keys []K) {
 	var locals [64]property.Locals
 	for s := 0; j.checker.Parts.Has(i) && s < len(j.checker.Parts.States); s++ {
 		site := &j.checker.Parts.States[s]
-		site.Warm(j.localsAt(site, keys, locals[:0]))
+		site.Memo().Warm(j.localsAt(site, keys, locals[:0]))
 	}
 	j.results[i].states.Warm(keys)
 	j.cleared[i].states.Warm(keys)

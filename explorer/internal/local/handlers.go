@@ -19,12 +19,9 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 		return nil, ErrPaused
 	}
 	var moves []Transition
-	for _, k := range t.messageKinds {
-		if !k.Concerns(t.Model, model.ID(agent+1)) {
-			continue
-		}
+	for _, k := range t.Agents[agent].messageKinds {
 		t.Last = MoveName{Agent: agent, Message: int(message), Kind: k}
-		outcomes, err := t.Caller.Outcomes(k, model.ID(agent+1), t.Agents[agent].States[state].Bytes, &t.Messages[message].Envelope)
+		outcomes, err := t.outcomes(k, Input{int32(agent), state, int32(message)}, nil)
 		if err != nil && k.Fault() {
 			budget := model.Restarts
 			if k == model.PowerInterrupt {
@@ -76,8 +73,8 @@ func IgnoresHere(t *Table, agent int, state, message uint32) bool {
 	if moves, known := t.Known(state, message); known {
 		return !slices.ContainsFunc(moves, func(tr Transition) bool { return !tr.IsIdle(state) })
 	}
-	for _, k := range t.messageKinds {
-		if k.Handler() == "" || !k.Concerns(t.Model, model.ID(agent+1)) {
+	for _, k := range t.Agents[agent].messageKinds {
+		if k.Handler() == "" {
 			continue
 		}
 		outcomes, err := t.Caller.Outcomes(k, model.ID(agent+1), s.Bytes, &t.Messages[message].Envelope)
@@ -119,7 +116,7 @@ func (t *Table) callActions(agent int, state uint32, omitted Needs) ([]Transitio
 	t.Caller.Reuse(model.ID(agent+1), t.Agents[agent].States[state].Bytes, t.Agents[agent].States[state].value)
 	for _, k := range t.Agents[agent].ownKinds {
 		t.Last = MoveName{Agent: agent, Message: -1, Kind: k}
-		outcomes, err := t.Caller.Outcomes(k, model.ID(agent+1), t.Agents[agent].States[state].Bytes, nil, spent...)
+		outcomes, err := t.outcomes(k, Input{int32(agent), state, -1}, spent)
 		if err != nil {
 			return nil, err
 		}
@@ -133,7 +130,7 @@ func (t *Table) callActions(agent int, state uint32, omitted Needs) ([]Transitio
 	return own, nil
 }
 
-// appendTransitions converts outcomes to transitions, and recycles them. message is -1 for own moves.
+// appendTransitions converts outcomes to transitions. message is -1 for own moves.
 func (t *Table) appendTransitions(list []Transition, agent int, before uint32, message int, outcomes []call.Outcome) ([]Transition, error) {
 	list = slices.Grow(list, len(outcomes))
 	hashes := t.Agents[agent].numbers.prefetch(t.Agents[agent].States, outcomes)
@@ -158,7 +155,6 @@ func (t *Table) appendTransitions(list []Transition, agent int, before uint32, m
 		list = append(list, tr)
 	}
 	t.countReplays(agent, before, len(outcomes))
-	t.Caller.Recycle(outcomes)
 	return list, nil
 }
 

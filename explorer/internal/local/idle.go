@@ -31,8 +31,8 @@ func Absorbs(t *Table, agent int, state, message uint32) bool {
 			!slices.ContainsFunc(moves, func(tr Transition) bool { return !tr.IsIdle(state) || tr.Fate >= model.Breaks })
 	}
 	id := model.ID(agent + 1)
-	for _, k := range t.messageKinds {
-		if k.Handler() == "" || !k.Concerns(t.Model, id) {
+	for _, k := range t.Agents[agent].messageKinds {
+		if k.Handler() == "" {
 			continue
 		}
 		outcomes, err := t.Caller.Outcomes(k, id, s.Bytes, &t.Messages[message].Envelope)
@@ -47,8 +47,8 @@ func Absorbs(t *Table, agent int, state, message uint32) bool {
 // SeesFaults reports whether the observer can see the network lose or duplicate a message to an agent, or break
 // the connection.
 func SeesFaults(t *Table, agent int) bool {
-	return t.Observer.Sees(agent) && slices.ContainsFunc(t.messageKinds, func(k model.MoveKind) bool {
-		return k.Fault() && k.Handler() == "" && k.Concerns(t.Model, model.ID(agent+1))
+	return t.Observer.Sees(agent) && slices.ContainsFunc(t.Agents[agent].messageKinds, func(k model.MoveKind) bool {
+		return k.Fault() && k.Handler() == ""
 	})
 }
 

@@ -17,6 +17,7 @@ type Observer struct {
 	next    pairs[uint32] // by state and transition
 	sees    []bool        // by agent: whether it is observed
 
+	decoded         int // see Table.DecodeAll
 	noticesDelivery bool
 }
 
@@ -108,10 +109,7 @@ func (o *Observer) ReactsHere(agent int, state, message uint32, from int) bool {
 	t := o.table
 	bytes := t.Agents[agent].States[state].Bytes
 	e := call.Event{Agent: model.ID(agent + 1), Message: &t.Messages[message].Envelope, Before: bytes, After: bytes}
-	for _, e.Kind = range t.messageKinds {
-		if !e.Kind.Concerns(t.Model, e.Agent) {
-			continue
-		}
+	for _, e.Kind = range t.Agents[agent].messageKinds {
 		for _, before := range o.States[from:] {
 			if after, err := t.Caller.Observe(before, e); err != nil || after != before {
 				return true

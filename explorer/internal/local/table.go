@@ -49,7 +49,9 @@ type Table struct {
 
 	bytes        int // the approximate size of all states, bodies and transitions
 	effects      effects
-	messageKinds []model.MoveKind // the kinds of moves with a message, in order
+	ahead        ahead
+	lastOutcomes []call.Outcome // see outcomes
+	isFork       bool
 	messages     map[call.Envelope]uint32
 	queues       map[ends]int
 	pushed       pairs[uint32]       // by content of a queue and message
@@ -65,6 +67,9 @@ type Agent struct {
 	labels   []string         // of the states, up to the last whose label is not empty
 	depths   []uint32         // see countReplays
 	ownKinds []model.MoveKind // the kinds of moves without a message
+
+	messageKinds []model.MoveKind // and with one, in order
+	decoded      int              // see DecodeAll
 }
 
 // Label returns the label of a state that is Named.
@@ -154,15 +159,15 @@ func NewTable(sys *model.System, caller *call.Caller) *Table {
 	if sys.Observer != nil {
 		t.Observer = newObserver(t)
 	}
-	for _, k := range model.MoveKinds() {
-		if k.OfMessage() {
-			t.messageKinds = append(t.messageKinds, k)
-		}
-	}
 	for i := range t.Agents {
+		a := &t.Agents[i]
 		for _, k := range model.MoveKinds() {
-			if !k.OfMessage() && k.Concerns(sys, model.ID(i+1)) {
-				t.Agents[i].ownKinds = append(t.Agents[i].ownKinds, k)
+			switch {
+			case !k.Concerns(sys, model.ID(i+1)):
+			case k.OfMessage():
+				a.messageKinds = append(a.messageKinds, k)
+			default:
+				a.ownKinds = append(a.ownKinds, k)
 			}
 		}
 	}

@@ -4,16 +4,49 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
 )
 
 // Value returns the decoded state of an agent, which all readers share.
 func (t *Table) Value(agent int, state uint32) any {
 	s := &t.Agents[agent].States[state]
-	if s.value == nil {
-		s.value = t.Caller.Local(model.ID(agent+1), s.Bytes).State
+	if s.value != nil {
+		return s.value
 	}
-	return s.value
+	value := t.Caller.Local(model.ID(agent+1), s.Bytes).State
+	if !t.isFork {
+		s.value = value
+	}
+	return value
+}
+
+// ObserverValue is Value for the observer. If the system has none, it panics; a property that calls it then fails.
+func (t *Table) ObserverValue(state uint32) any {
+	if o := t.Observer; t.isFork && o != nil && o.values[state] == nil {
+		return t.Caller.Memory(o.States[state])
+	}
+	return t.Observer.Value(state)
+}
+
+// DecodeAll decodes all states of some agents, and perhaps of the observer, on several goroutines. A fork shares only the values that are decoded.
+func (t *Table) DecodeAll(agents []bool, observer bool, goroutines int) {
+	const share = 64
+	for a, isWanted := range agents {
+		if !isWanted {
+			continue
+		}
+		from, to := t.Agents[a].decoded, len(t.Agents[a].States)
+		t.Agents[a].decoded = to
+		stateset.Divide((to-from+share-1)/share, goroutines, func(_, n int) {
+			for s := from + n*share; s < min(to, from+(n+1)*share); s++ {
+				t.Value(a, uint32(s))
+			}
+		})
+	}
+	for o := t.Observer; observer && o != nil && o.decoded < len(o.States); o.decoded++ {
+		o.Value(uint32(o.decoded))
+	}
 }
 
 // Modified finds a shared value that a reader has changed. If it belongs to the observer, agent is

@@ -79,8 +79,8 @@ func (x *Expander[K]) isDead(k *K, m uint32) bool {
 	r := x.r
 	a := int(r.sys.Receivers[m])
 	state := stateset.Get(k, r.agents[a].Field)
-	if r.dead.Scope == reduce.ToCrashed && !r.sys.Agents[a].States[state].Crashed { // unlike the dead messages, this is in the cache
-		return false
+	if r.dead.Scope == reduce.ToCrashed { // unlike the dead messages, the state is in the cache
+		return r.dead.IsGone(a, state)
 	}
 	return r.dead.Dead(a, state).Has(r.sys.Messages[m].Rank)
 }

@@ -289,6 +289,19 @@ func (r *Relation[K]) MaskOf(reads *global.Reads) (mask K) {
 	return mask
 }
 
+// ReadsOf returns the agents whose fields are in a mask, and whether that of the observer is.
+func (r *Relation[K]) ReadsOf(mask *K) global.Reads {
+	reads := global.Reads{Agents: make([]bool, len(r.agents))}
+	for a := range r.agents {
+		reads.Agents[a] = r.agents[a].Max == 0 || stateset.Intersects(mask, &r.agents[a].fieldMask)
+	}
+	if r.sys.Observer != nil {
+		f := r.Codec.Extra[r.sys.ObserverAt()]
+		reads.Observer = f.Max == 0 || stateset.Get(mask, f) != 0
+	}
+	return reads
+}
+
 // Near returns a function that reports whether a state differs from another one in at most one
 // agent.
 func (r *Relation[K]) Near(other stateset.Key) func(k stateset.Key) bool {

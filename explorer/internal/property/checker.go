@@ -98,13 +98,18 @@ func (c *Checker) evaluateOne(i int, f, g *global.State) (a Answer, before, afte
 		c.idle = e
 		c.note(p, e)
 	}
-	// A property whose part is cleared calls no check. So until one has been called, only plain evaluations tell if any is.
-	if err == nil && e.offered != nil && !c.Parts.Has(i) && p.Looks.HasRead {
+	if err == nil && c.offersPart(i, e) {
 		c.Parts.adopt(i, e.offered)
 	}
 	c.Err = cmp.Or(c.Err, err)
 	p.ReadsNetwork = p.ReadsNetwork || e.before.Network || e.after.Network
 	return a, e.before.Reads, e.after.Reads
+}
+
+// offersPart reports whether an evaluation has shown a new part of a property. A property whose part is cleared calls no check. So until
+// one has been called, only plain evaluations tell if any is.
+func (c *Checker) offersPart(i int, e *evaluation) bool {
+	return e.offered != nil && !c.Parts.Has(i) && c.Properties[i].Looks.HasRead
 }
 
 // NetworkReaders returns the flags that record who has read the messages in flight, in a fixed order.

@@ -59,14 +59,18 @@ func siteOf(p *model.Property) call.Site {
 
 // of evaluates a property in f or, unless g is nil, for the move from f to g. The error is a timeout or a misuse.
 func (e *evaluation) of(p *model.Property, f, g *global.State) (Answer, error) {
-	e.caller.Usage.Evaluations++
-	e.reset(p, f, g)
-	a, err := call.Within(e.caller, e.watched)
+	a, err := e.unprobed(p, f, g)
 	hasReadCopies := err == nil && (e.before.HasReadCopies() || e.after.HasReadCopies())
 	if hasReadCopies && e.caller.Prober.IsDue(p.Name, isDecisive(p, a)) {
 		err = e.checkCopies(a, f, g)
 	}
 	return a, err
+}
+
+func (e *evaluation) unprobed(p *model.Property, f, g *global.State) (Answer, error) {
+	e.caller.Usage.Evaluations++
+	e.reset(p, f, g)
+	return call.Within(e.caller, e.watched)
 }
 
 func (e *evaluation) reset(p *model.Property, f, g *global.State) {

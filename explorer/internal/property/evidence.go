@@ -81,12 +81,19 @@ func (l Looks) IsVacuous() bool {
 // IsVacuousForGood reports whether that is so in all other states, too.
 func (l Looks) IsVacuousForGood() bool { return l.IsVacuous() && l.Gap.Kind != NotYet }
 
+// addTo returns looks with those of the evaluation, apart from its findings.
+func (e *evaluation) addTo(l Looks) Looks {
+	kind := e.property.Kind
+	isPending := kind == model.KindLeadsTo && e.answer == Fails
+	l.HasRead = l.HasRead || e.hasRead
+	l.HasLookedAhead = l.HasLookedAhead || isPending || e.after.Count > 0
+	l.HasMetGoal = l.HasMetGoal || (kind.Liveness() && e.answer == Holds)
+	return l
+}
+
 // note adds what an evaluation of a property has found.
 func (c *Checker) note(p *Property, e *evaluation) {
-	p.Looks.HasRead = p.Looks.HasRead || e.hasRead
-	isPending := p.Kind == model.KindLeadsTo && e.answer == Fails
-	p.Looks.HasLookedAhead = p.Looks.HasLookedAhead || isPending || e.after.Count > 0
-	p.Looks.HasMetGoal = p.Looks.HasMetGoal || (p.Kind.Liveness() && e.answer == Holds)
+	p.Looks = e.addTo(p.Looks)
 	for _, f := range e.findings {
 		if slices.Contains(p.findings, f) { // most evaluations repeat it, and its text takes longer than they do
 			continue

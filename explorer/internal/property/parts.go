@@ -93,8 +93,8 @@ func (s *Site) Recall(l Locals) Doubts {
 	return Doubts(s.doubts.Get(&l))
 }
 
-// Warm makes Recall faster for at most 64 Locals.
-func (s *Site) Warm(all []Locals) { s.doubts.Warm(all) }
+// Memo returns the stored results.
+func (s *Site) Memo() *stateset.Memo[Locals] { return &s.doubts }
 
 // RecallAll adds the stored results for at most 64 Locals to their doubts.
 func (s *Site) RecallAll(all []Locals, doubts []Doubts) {
@@ -150,7 +150,7 @@ func (p *Parts) Examine(s *Site, x, y uint32) Doubts {
 	images := p.imagesOf(located{s, x, y})
 	doubts, err := call.Within(p.checker.sys.Caller, func(w *call.Watch) (doubts Doubts, _ error) {
 		for _, l := range images {
-			found, err := p.examine(w, l)
+			found, err := p.examine(p.checker.sys, w, l)
 			if err != nil {
 				return 0, err
 			}
@@ -190,10 +190,10 @@ func (p *Parts) imagesOf(l located) (images []located) {
 	return images
 }
 
-func (p *Parts) examine(w *call.Watch, s located) (Doubts, error) {
-	doubts, caller := NoDoubts, p.checker.sys.Caller
+func (p *Parts) examine(sys global.System, w *call.Watch, s located) (Doubts, error) {
+	doubts, caller := NoDoubts, sys.Caller
 	a, b := model.ID(s.A+1), model.ID(s.B+1)
-	first, second := p.checker.sys.Value(s.A, s.x), p.checker.sys.Value(s.B, s.y)
+	first, second := sys.Value(s.A, s.x), sys.Value(s.B, s.y)
 	for _, i := range s.properties {
 		caller.Usage.Evaluations++
 		part, property := p.of[i], &p.checker.Properties[i].Property

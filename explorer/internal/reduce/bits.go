@@ -28,6 +28,17 @@ func (s *Set) add(rank int) bool {
 	return true
 }
 
+// addRange adds the messages with ranks in [from, to).
+func (s *Set) addRange(from, to int) {
+	if missing := (to+63)>>6 - len(*s); missing > 0 {
+		*s = append(*s, make(Set, missing)...)
+	}
+	for rank := from; rank < to; rank = rank&^63 + 64 {
+		n := min(64-rank&63, to-rank)
+		(*s)[rank>>6] |= (1<<n - 1) << (rank & 63)
+	}
+}
+
 // addAll adds the messages of another set. It returns false if all were in the set already.
 func (s *Set) addAll(other Set) (grown bool) {
 	for i, word := range other {

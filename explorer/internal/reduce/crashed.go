@@ -20,9 +20,7 @@ func (d *Dead) markGone() {
 	for a := range d.marked {
 		m, known := &d.marked[a], &d.table.Agents[a]
 		mark := func(s uint32, from int) {
-			for rank := from; rank < len(known.Messages); rank++ {
-				d.at(place{a, s}).dead.add(rank)
-			}
+			d.at(place{a, s}).dead.addRange(from, len(known.Messages))
 			d.changed[place{a, s}] = true
 		}
 		for i := 0; m.messages < len(known.Messages) && i < len(m.gone); i++ {

@@ -52,6 +52,11 @@ func (s *Search) Interrupted() bool {
 	return s.Cut != nil
 }
 
+// IsLate reports whether the search was cancelled, or has reached its limit of time. It is safe for concurrent use.
+func (s *Search) IsLate() bool {
+	return s.Ctx.Err() != nil || s.MaxTime > 0 && time.Since(s.limits.started) >= s.MaxTime
+}
+
 // The time that a search has to complete its batch after an interrupt or the time limit.
 const (
 	grace       = 400 * time.Millisecond
@@ -65,8 +70,7 @@ func isOverdue(s *Search) bool {
 		return s.Interrupted()
 	}
 	l := &s.limits
-	mustEnd := s.Ctx.Err() != nil || s.MaxTime > 0 && time.Since(l.started) >= s.MaxTime
-	if !mustEnd || s.Members > 1 {
+	if !s.IsLate() || s.Members > 1 {
 		return false
 	}
 	if l.noticed.IsZero() {

@@ -100,12 +100,30 @@ func Parallel(goroutines int, f func(i int)) {
 
 // Divide calls f for the numbers below n, in several goroutines, each of which takes the next number when it is free.
 func Divide(n, goroutines int, f func(worker, i int)) {
-	var next atomic.Int32
-	Parallel(goroutines, func(worker int) {
-		for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
+	numbers := NewCounter(n)
+	Parallel(max(1, min(n, goroutines)), func(worker int) {
+		for i := range numbers.All {
 			f(worker, i)
 		}
 	})
+}
+
+// Counter hands out the numbers below a limit to several goroutines.
+type Counter struct {
+	next  atomic.Int64
+	limit int
+}
+
+// NewCounter returns a counter for the numbers below a limit.
+func NewCounter(limit int) *Counter { return &Counter{limit: limit} }
+
+// All yields numbers that nobody else gets.
+func (c *Counter) All(yield func(i int) bool) {
+	for {
+		if i := int(c.next.Add(1)) - 1; i >= c.limit || !yield(i) {
+			return
+		}
+	}
 }
 
 // Share divides states into contiguous parts, one for each goroutine, and calls f for them in parallel.

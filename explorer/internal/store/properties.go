@@ -18,9 +18,9 @@ const group = 64
 func (s *Store) UnevaluatedWidth(properties int) int { return s.Layout.Words + (properties+7)/8 }
 
 // answersOf returns the answers of an unevaluated state, which share its memory.
-func (w *worker[K]) answersOf(unevaluated Key) []property.Answer {
+func (s *sized[K]) answersOf(unevaluated Key) []property.Answer {
 	var k K
-	return unsafe.Slice((*property.Answer)(unsafe.Pointer(&unevaluated[len(k)])), len(w.answers))
+	return unsafe.Slice((*property.Answer)(unsafe.Pointer(&unevaluated[len(k)])), len(s.checker.Properties))
 }
 
 func (w *worker[K]) CheckAll(fresh stateset.Range, unevaluated *stateset.Keys) {
@@ -45,15 +45,18 @@ func (w *worker[K]) countUnusual(k *K, n int, unevaluated *stateset.Keys) {
 		return
 	}
 	at := len(unevaluated.Words)
+	if cap(unevaluated.Words)-at < len(*k)+len(w.answers) {
+		unevaluated.Words = slices.Grow(unevaluated.Words, at+len(*k)+len(w.answers)) // append alone would copy four times as much
+	}
 	unevaluated.Append(stateset.KeyOf(k))
 	for range (len(w.answers) + 7) / 8 {
 		unevaluated.Words = append(unevaluated.Words, 0)
 	}
-	copy(w.answersOf(unevaluated.Words[at:]), w.answers)
+	copy(w.s.answersOf(unevaluated.Words[at:]), w.answers)
 }
 
 func (w *worker[K]) Check(unevaluated stateset.Keys) {
-	keys := make([]K, warmed)
+	keys := w.keys[:]
 	for first := 0; first < unevaluated.Len(); first += warmed {
 		some := unevaluated.Slice(first, min(first+warmed, unevaluated.Len()))
 		for n := range some.Len() {
@@ -61,11 +64,61 @@ func (w *worker[K]) Check(unevaluated stateset.Keys) {
 		}
 		w.warm(keys[:some.Len()], some)
 		for n := range some.Len() {
-			copy(w.answers, w.answersOf(some.At(n)))
+			copy(w.answers, w.s.answersOf(some.At(n)))
 			w.s.judge.Complete(&keys[n], w.answers)
 			w.countState(&keys[n])
 		}
 	}
+}
+
+func (w *worker[K]) CheckEvaluated(unevaluated *stateset.Keys) {
+	rest := unevaluated.Words[:0]
+	for n := range unevaluated.Len() {
+		state := unevaluated.At(n)
+		copy(w.answers, w.s.answersOf(state))
+		if slices.Contains(w.answers, property.Unknown) {
+			rest = append(rest, state...)
+		} else {
+			w.countState(stateset.WordsOf[K](state))
+		}
+	}
+	unevaluated.Words = rest
+}
+
+func (s *sized[K]) EvaluateInParallel(unevaluated []stateset.Keys, goroutines int) (hasEvaluated bool, err error) {
+	for i := range s.checker.Properties {
+		if !s.judge.IsBusy(i) {
+			continue
+		}
+		hasEvaluated = true
+		for lists := unevaluated; len(lists) > 0; {
+			n := s.gather(i, lists)
+			s.results = append(s.results[:0], make([]uint8, len(s.keys))...)
+			if err := s.judge.CompleteAll(i, s.keys, s.results, goroutines); err != nil {
+				return true, err
+			}
+			for j, a := range s.answers {
+				*a = property.Answer(s.results[j])
+			}
+			lists = lists[n:]
+		}
+	}
+	return hasEvaluated, nil
+}
+
+// gather sets s.keys and s.answers to the states of the first lists in which a property is Unknown, and returns the number of these lists.
+func (s *sized[K]) gather(i int, lists []stateset.Keys) (n int) {
+	const enough = 1 << 14
+	s.keys, s.answers = s.keys[:0], s.answers[:0]
+	for ; n < len(lists) && len(s.keys) < enough; n++ {
+		for j := range lists[n].Len() {
+			state := lists[n].At(j)
+			if a := &s.answersOf(state)[i]; *a == property.Unknown {
+				s.keys, s.answers = append(s.keys, *stateset.WordsOf[K](state)), append(s.answers, a)
+			}
+		}
+	}
+	return n
 }
 
 // warmed is the number of states whose evaluations share their cache misses.
@@ -75,7 +128,7 @@ const warmed = 32
 func (w *worker[K]) warm(keys []K, unevaluated stateset.Keys) {
 	for i := range w.answers {
 		for n := range keys {
-			if w.answersOf(unevaluated.At(n))[i] == property.Unknown {
+			if w.s.answersOf(unevaluated.At(n))[i] == property.Unknown {
 				w.s.judge.Warm(i, keys)
 				break
 			}

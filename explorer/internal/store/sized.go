@@ -19,11 +19,16 @@ type sized[K stateset.Words] struct {
 	rel      *packed.Relation[K]
 	judge    *judge.Judge[K]
 	outboxes []*stateset.Outbox[K]
+
+	// Buffers of EvaluateInParallel.
+	keys    []K
+	answers []*property.Answer
+	results []uint8
 }
 
 func newSized[K stateset.Words](sys global.System, c *property.Checker, l *stateset.Layout, dead *reduce.Dead) *Store {
 	s := &sized[K]{sys: sys, checker: c, set: stateset.New[K](), rel: packed.NewRelation[K](sys, l, dead)}
-	s.judge = judge.New(c, s.rel)
+	s.judge = judge.New(sys, c, s.rel)
 	return &Store{Sized: s, Layout: l, Levels: &s.set.Levels, Set: s.set, Relation: s.rel}
 }
 
@@ -126,5 +131,6 @@ func (s *sized[K]) ReleaseOutboxes() {
 
 func (s *sized[K]) Release() {
 	s.judge, s.outboxes = nil, nil
+	s.keys, s.answers = nil, nil
 	s.set.Release()
 }

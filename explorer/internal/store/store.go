@@ -90,6 +90,10 @@ type Sized interface {
 	Legacy() judge.Legacy
 	Inherit(l judge.Legacy)
 
+	// EvaluateInParallel sets most answers of the states that Loops.CheckAll has left, for the properties that permit and
+	// need it. The error is that of user code which does not return.
+	EvaluateInParallel(unevaluated []stateset.Keys, goroutines int) (hasEvaluated bool, err error)
+
 	// Recall sets the stored result of a property for each state in a range. The store must be frozen.
 	Recall(property int, states stateset.Range, answers []uint8)
 

@@ -35,6 +35,9 @@ type Loops interface {
 	// Check counts the states that CheckAll has left; see Store.UnevaluatedWidth. The store must not be frozen.
 	Check(unevaluated stateset.Keys)
 
+	// CheckEvaluated counts those of these states that have all answers, and removes them.
+	CheckEvaluated(unevaluated *stateset.Keys)
+
 	// Put adds a state to the outbox.
 	Put(f *global.State, inconsistent bool)
 
@@ -58,6 +61,7 @@ type worker[K stateset.Words] struct {
 
 	answers  []property.Answer // a buffer; by property
 	recalled [][group]uint8    // a buffer; by property, the stored answers for a group of states
+	keys     [warmed]K         // a buffer
 	tested   []uint64          // a buffer; by property, a bit for each state to which it applies
 
 	_ [128]byte // prevents false sharing with the next worker
