@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/figure"
 	"github.com/caulk-go/caulk/model"
@@ -37,6 +38,9 @@ func addDrawings(r *reporter, report *Report) error {
 
 func (r *reporter) isWithoutLabels() bool { return r.opts.CheapLabels && r.Halted == 0 }
 
+// rolesWork limits the pass that collects the moves for the roles to some seconds, because it has only one goroutine.
+const rolesWork = 10 * observedWork
+
 // madeFor returns search.Options.Made.
 func madeFor(sys *model.System, o Options) global.Made {
 	if o.Graph < DefaultGraph {
@@ -49,11 +53,14 @@ func madeFor(sys *model.System, o Options) global.Made {
 func (r *reporter) figures(report *Report) []figure.Figure {
 	sys, v := r.Sys.Model, report.Violation
 	showsPath := v != nil && r.opts.Graph != RoleGraph
-	work := int64(0)
+	work := int64(rolesWork)
 	if showsPath { // most callers then draw only the path
 		work = observedWork
 	}
 	ending := r.Pass(work, r.addFoundMoves)
+	if ending != search.Completed {
+		r.addCertainMoves()
+	}
 	roles := figure.OfRoles(sys, r.knownAgents())
 	roles.Caption = failureOf(report)
 	if !report.Complete || ending != search.Completed {
@@ -89,6 +96,27 @@ func (r *reporter) addFoundMoves() {
 			r.Made.Add(f, m)
 		}
 	})
+}
+
+// addCertainMoves adds the local transitions that nothing can prevent. The search has computed them for a state that it
+// expanded, so it has made them. They show what happens far from the start, where a pass that has ended early has not been.
+func (r *reporter) addCertainMoves() {
+	at := &global.State{Agents: make([]uint32, len(r.Sys.Agents))}
+	for a := range r.Sys.Agents {
+		add := func(message int, moves []local.Transition) {
+			for _, t := range moves {
+				if !t.Fault && t.Spends == 0 && t.Needs == 0 {
+					r.Made.Add(at, global.Move{Agent: a, Message: message, Transition: t})
+				}
+			}
+		}
+		for i := range r.Sys.Agents[a].States {
+			state := &r.Sys.Agents[a].States[i]
+			at.Agents[a] = uint32(i)
+			add(-1, state.Own)
+			state.Received(func(m uint32, moves []local.Transition) { add(int(m), moves) })
+		}
+	}
 }
 
 // knownAgents returns the local states and the moves of the search, with the moves of the violation.

@@ -193,6 +193,18 @@ func TestWideFiguresFit(t *testing.T) {
 	}
 }
 
+// A cell that is cut still shows what the move has changed.
+func TestChangesAreNotCut(t *testing.T) {
+	f := figure.Figure{Name: figure.PathName}
+	for i := range 30 {
+		lines := append(slices.Repeat([]string{"Constant: 123456789"}, 20), fmt.Sprint("Count: ", i, "!"))
+		f.Boxes = append(f.Boxes, figure.Box{Name: fmt.Sprint("s", i), Cells: []figure.Cell{{Name: "agent", Lines: lines, IsChanged: i > 0}}})
+	}
+	if source := dot(t, &explorer.Diagram{Figures: []figure.Figure{f}}); !strings.Contains(source, "Count: 7!") || strings.Contains(source, "Count: 0!") {
+		t.Errorf("want the count only where it has changed:\n%s", source)
+	}
+}
+
 func TestFigureOfAPanic(t *testing.T) {
 	sys := model.System{Agents: []model.Node{model.Of(fuse{})}}
 	checkFigure(t, sys, search(t, sys, explorer.DefaultGraph))

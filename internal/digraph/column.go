@@ -147,11 +147,30 @@ func (c *column) texts(box int) (texts [][]string) {
 	for i, cell := range c.Boxes[box].Cells {
 		if c.isStacked {
 			texts = append(texts, stacked(cell))
-		} else {
-			texts = append(texts, clipped(runOn(cell.Name+":", cell.Lines), c.widths[i%maxCells], lines))
+			continue
 		}
+		width := c.widths[i%maxCells]
+		text := clipped(runOn(cell.Name+":", cell.Lines), width, lines)
+		isCut := strings.HasSuffix(text[len(text)-1], "…")
+		if isCut && cell.IsChanged && box > 0 { // or it could look as it did before
+			text = clipped(runOn(cell.Name+":", newFirst(cell.Lines, c.Boxes[box-1].Cells[i].Lines)), width, lines)
+		}
+		texts = append(texts, text)
 	}
 	return texts
+}
+
+// newFirst returns the lines of a cell, beginning with those that it did not have before.
+func newFirst(lines, before []string) []string {
+	var changed, same []string
+	for _, line := range lines {
+		if slices.Contains(before, line) {
+			same = append(same, line)
+		} else {
+			changed = append(changed, line)
+		}
+	}
+	return append(changed, same...)
 }
 
 // clipped returns the first lines of a text, and marks it if there are more. It keeps each part whole if that is possible.
@@ -206,7 +225,7 @@ func (c *column) cell(b figure.Box, n int, lines []string) string {
 	case b.Cells[n].IsChanged:
 		fill, ink = "lightgoldenrod1", "black"
 	case b.IsWrong:
-		fill, ink = "mistyrose", "black"
+		ink = "black"
 	}
 	align := "left"
 	if c.isStacked {
