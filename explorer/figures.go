@@ -63,8 +63,10 @@ func (r *reporter) figures(report *Report) []figure.Figure {
 	}
 	roles := figure.OfRoles(sys, r.knownAgents())
 	roles.Caption = failureOf(report)
-	if !report.Complete || ending != search.Completed {
-		roles.Legend += " Not all states were visited, so moves can be missing."
+	if !report.Complete {
+		roles.Note = "The search has not seen all states, so moves can be missing."
+	} else if ending != search.Completed {
+		roles.Note = "Faults and timeouts that happen only far from the start can be missing."
 	}
 	if !showsPath {
 		return []figure.Figure{roles}

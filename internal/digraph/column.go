@@ -196,7 +196,7 @@ func clipped(parts []string, width, most int) []string {
 }
 
 func (c *column) graph() attributes {
-	return attributes{"label": caption(max(captionWidth, c.width()/7), c.Caption, c.Legend), "ranksep": "0.02"}
+	return attributes{"label": caption(max(captionWidth, c.width()/7), c.Caption, c.Legend, c.Note), "ranksep": "0.02"}
 }
 
 // box returns the label of a state, with the agents beside its title.

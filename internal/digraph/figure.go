@@ -84,7 +84,7 @@ type roles struct {
 }
 
 func (r roles) graph() attributes {
-	return attributes{"label": caption(captionWidth, r.Caption, r.Legend), "nodesep": "0.3", "ranksep": "0.2"}
+	return attributes{"label": caption(captionWidth, r.Caption, r.Legend, r.Note), "nodesep": "0.3", "ranksep": "0.2"}
 }
 
 // below returns pairs of boxes of which the second must be lower: each box of a row of roles, and the headings of the next

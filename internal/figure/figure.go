@@ -8,6 +8,7 @@ type Figure struct {
 	Name    string // PathName or RolesName
 	Caption string
 	Legend  string
+	Note    string // what is missing; can be empty
 	Boxes   []Box
 	Arrows  []Arrow
 }
