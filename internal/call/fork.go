@@ -87,6 +87,9 @@ type Ahead struct {
 	isValid, isAbandoned bool
 }
 
+// Outcomes returns the outcomes, which must only be read.
+func (a *Ahead) Outcomes() []Outcome { return a.outcomes }
+
 // Forget makes the result invalid, but keeps its memory.
 func (a *Ahead) Forget() { a.isValid = false }
 

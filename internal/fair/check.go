@@ -59,6 +59,7 @@ func (c *check) run() (Result, error) {
 // evaluate evaluates every component that a run can reach while the property is due, and reports
 // whether one violates it.
 func (c *check) evaluate() bool {
+	c.classify()
 	if c.from == nil {
 		for _, i := range c.graph.Starts() {
 			if c.admit(i) {

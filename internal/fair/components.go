@@ -8,13 +8,14 @@ import (
 
 // Special values of a mark. The mark of a visited state is the index, from 1, of the earliest state
 // that it leads back to. The mark of a state in a complete component is the number of this
-// component, which counts down from the largest other value. With fewer than 2^31 - 1 states, these
+// component, which counts down from the largest other value. With at most MaxStates states, these
 // ranges are disjoint.
 const (
-	unseen  uint32 = 0
-	outside uint32 = math.MaxUint32     // the property is met, or the state is not expanded
-	waiting uint32 = math.MaxUint32 - 1 // inside, but not yet visited
-	divided uint32 = math.MaxUint32 - 2 // inside, in a component that was divided
+	unseen     uint32 = 0                  // expanded, and the property is not met
+	outside    uint32 = math.MaxUint32     // the property is met
+	unexpanded uint32 = math.MaxUint32 - 1 // and the property is not met
+	waiting    uint32 = math.MaxUint32 - 2 // inside, but not yet visited
+	divided    uint32 = math.MaxUint32 - 3 // inside, in a component that was divided
 )
 
 // components finds the strongly connected components among the states that are inside: reachable
@@ -44,19 +45,28 @@ type frame struct {
 }
 
 // inside reports, after the search, whether a state belongs to a component.
-func (c *components) inside(i uint32) bool { return c.mark[i] != unseen && c.mark[i] != outside }
+func (c *components) inside(i uint32) bool { return c.mark[i] != unseen && c.mark[i] < unexpanded }
 
-// admit reports whether a state is inside and not yet visited.
-func (c *check) admit(i uint32) bool {
-	if c.mark[i] == unseen {
-		switch {
+// classify sets the first marks. In the order of the states, that takes a fraction of the time that the search would wait for each.
+func (c *check) classify() {
+	for n := 0; n < len(c.mark) && c.err == nil; n++ {
+		c.poll()
+		switch i := uint32(n); {
 		case c.met(i):
 			c.mark[i] = outside
 		case !c.graph.Expanded(i):
-			c.mark[i], c.unknown = outside, true
-		default:
-			c.mark[i] = waiting
+			c.mark[i] = unexpanded
 		}
+	}
+}
+
+// admit reports whether a state is inside and not yet visited.
+func (c *check) admit(i uint32) bool {
+	switch c.mark[i] {
+	case unseen:
+		c.mark[i] = waiting
+	case unexpanded:
+		c.unknown = true
 	}
 	return c.mark[i] == waiting
 }

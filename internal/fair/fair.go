@@ -134,7 +134,7 @@ type Step struct {
 }
 
 // Eventually checks whether every fair run visits a state for which met returns true. The start
-// counts. met is called at most once for each state that a run can reach before.
+// counts. met is called once for each state.
 //
 // The moves of a state are computed once, a second time if its component has several states, more
 // often if strong classes divide the component, and again on the path to a violation. If memory is

@@ -114,7 +114,7 @@ func algorithm() model.Algorithm {
 		Name: "dining", Summary: "philosophers on a ring, who never starve",
 		Agents: 3, MinAgents: 3,
 		Make: func(c model.Config) model.System {
-			return model.System{
+			sys := model.System{
 				Agents:  slices.Repeat([]model.Node{model.Of(philosopher{})}, c.Agents),
 				Network: model.Fifo,
 				Properties: []model.Property{
@@ -122,6 +122,8 @@ func algorithm() model.Algorithm {
 					model.LeadsTo("the first eats", firstIs(hungry), firstIs(eating)),
 				},
 			}
+			sys.Concurrent = sys.Code()
+			return sys
 		},
 	}
 }

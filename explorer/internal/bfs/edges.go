@@ -54,14 +54,6 @@ func (t *edgeTable) get(numbers store.Numbers, n uint32, edges []edge) (_ []edge
 	return edges, true
 }
 
-// end returns the element of ends for a state, or notStored.
-func (t *edgeTable) end(numbers store.Numbers, n uint32) uint32 {
-	if p, i := numbers.Locate(n); int(i) < len(t.parts[p].ends) {
-		return t.parts[p].ends[i]
-	}
-	return notStored
-}
-
 func (t *edgeTable) appendEdge(words []uint32, e edge) []uint32 {
 	code := (uint64(e.set)<<t.targetBits | uint64(e.to)) << 1
 	if e.isPostponed {

@@ -127,27 +127,47 @@ func (s *states) Any(f func(state *global.State) bool) bool {
 // survey computes how large the next layout must be for the networks of all states.
 func (s *states) survey() {
 	s.InFlight = max(1, s.InFlight)
-	var state global.State
 	fresh := s.Levels.All()[s.surveyed:]
 	s.surveyed += len(fresh)
-	s.Set.Each(fresh, func(k store.Key) {
-		if n, ok := s.CountInFlight(k); ok {
-			s.InFlight = max(s.InFlight, n)
-			return
-		}
-		s.Unpack(k, &state)
-		s.DemandNetwork(&state)
+	parts := inParallel(s, fresh, func(part []stateset.Range) search.Sizes {
+		sizes := search.NewSizes(s.Sys)
+		sizes.InFlight = 1
+		var state global.State
+		s.Set.Each(part, func(k store.Key) {
+			if n, ok := s.CountInFlight(k); ok {
+				sizes.InFlight = max(sizes.InFlight, n)
+				return
+			}
+			s.Unpack(k, &state)
+			sizes.DemandNetwork(&state)
+		})
+		return sizes
 	})
+	for _, part := range parts {
+		s.demand(part.Copies, part.InFlight)
+	}
 	type demand struct {
 		Copies   map[uint32]int
 		InFlight int
 	}
 	for _, d := range search.Gather(s.Peers, demand{s.Copies, s.InFlight}) {
-		s.InFlight = max(s.InFlight, d.InFlight)
-		for m, bits := range d.Copies { //tidy:unordered a maximum
-			s.Copies[m] = max(s.Copies[m], bits)
-		}
+		s.demand(d.Copies, d.InFlight)
 	}
+}
+
+// demand increases the Sizes.
+func (s *states) demand(copies map[uint32]int, inFlight int) {
+	s.InFlight = max(s.InFlight, inFlight)
+	for m, bits := range copies { //tidy:unordered a maximum
+		s.Copies[m] = max(s.Copies[m], bits)
+	}
+}
+
+// inParallel divides some states among the workers, and returns the results of f for the parts, in order. Some can be zero.
+func inParallel[T any](s *states, ranges []stateset.Range, f func(part []stateset.Range) T) []T {
+	results := make([]T, s.Workers)
+	stateset.Share(ranges, s.Workers, func(i int, part []stateset.Range) { results[i] = f(part) })
+	return results
 }
 
 // visit calls f for the states in the ranges, in order. The state is valid until f returns.

@@ -2,7 +2,6 @@ package bfs
 
 import (
 	"context"
-	"runtime"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -192,20 +191,7 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 		}
 		moves = append(moves, m)
 	}
-	g.warm(g.buffer)
 	return moves
-}
-
-// warm reads what the check will probably read next for the targets of edges. Here, the cache misses overlap.
-func (g *graph) warm(edges []edge) {
-	var sum uint32
-	for _, e := range edges {
-		sum += uint32(g.answers[e.to])
-		if g.Expanded(e.to) {
-			sum += g.stored.end(g.numbers, e.to)
-		}
-	}
-	runtime.KeepAlive(sum)
 }
 
 // compute sets g.buffer to the edges of a state.

@@ -4,6 +4,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -40,17 +41,23 @@ func hasEndlessPile(s *states) bool {
 	beats := func(pile int, f *global.State, than largest) bool {
 		return pile > than.Pile || pile == than.Pile && pile > 0 && s.Sys.Compare(*f, than.State) < 0
 	}
-	var own, best largest
-	s.visit(s.Levels.Growing(), func(f *global.State, _ bool) {
-		if pile := s.reduction.pile(f); beats(pile, f, own) {
-			own = largest{f.Clone(), pile}
+	largestOf := func(all []largest) (best largest) {
+		for _, l := range all {
+			if beats(l.Pile, &l.State, best) {
+				best = l
+			}
 		}
-	})
-	for _, l := range search.Gather(s.Peers, own) {
-		if beats(l.Pile, &l.State, best) {
-			best = l
-		}
+		return best
 	}
+	own := largestOf(inParallel(s, s.Levels.Growing(), func(part []stateset.Range) (best largest) {
+		s.visit(part, func(f *global.State, _ bool) {
+			if pile := s.reduction.pile(f); beats(pile, f, best) {
+				best = largest{f.Clone(), pile}
+			}
+		})
+		return best
+	}))
+	best := largestOf(search.Gather(s.Peers, own))
 	return best.Pile > 0 && s.reduction.pumps(s.PathTo(best.State, s.depth()+1))
 }
 

@@ -3,6 +3,7 @@ package bfs
 import (
 	"encoding/binary"
 	"hash/fnv"
+	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
@@ -26,23 +27,19 @@ func estimate(s *states) saving {
 }
 
 func estimateFrom(s *states, oneIn uint64) saving {
-	states := int64(0)
-	to := make([][]byte, s.Members) // digests of the remaining states; each process counts some of them
-	var text []byte
-	s.sample(oneIn, func(f *global.State) {
-		states++
-		s.reduction.strip(f)
-		text = f.AppendKey(text[:0])
-		d := digest(text)
+	sample := s.sample(oneIn)
+	to := make([][]byte, s.Members) // each process counts some of the digests
+	for _, d := range sample {
 		to[d%uint64(s.Members)] = binary.LittleEndian.AppendUint64(to[d%uint64(s.Members)], d)
-	})
-	seen := map[uint64]struct{}{}
+	}
+	var own []uint64
 	for _, part := range s.Exchange(to) {
 		for ; len(part) > 0; part = part[8:] {
-			seen[binary.LittleEndian.Uint64(part)] = struct{}{}
+			own = append(own, binary.LittleEndian.Uint64(part))
 		}
 	}
-	return saving{s.Sum(states), s.Sum(int64(len(seen)))}
+	slices.Sort(own)
+	return saving{s.Sum(int64(len(sample))), s.Sum(int64(len(slices.Compact(own))))}
 }
 
 func digest(text []byte) uint64 {
@@ -51,10 +48,10 @@ func digest(text []byte) uint64 {
 	return h.Sum64()
 }
 
-// sample calls f for the states of one in so many combinations of the agents' states.
+// sample returns a digest of what remains without dead messages, for the states of one in so many combinations of the agents' states.
 // It selects states by value, not by number, so that the choice does not
 // depend on the order in which they were found.
-func (s *states) sample(oneIn uint64, f func(state *global.State)) {
+func (s *states) sample(oneIn uint64) []uint64 {
 	digests := make([][]uint64, len(s.Sys.Agents)) // by agent and state
 	for a := range s.Sys.Agents {
 		for i := range s.Sys.Agents[a].States {
@@ -63,15 +60,21 @@ func (s *states) sample(oneIn uint64, f func(state *global.State)) {
 			digests[a] = append(digests[a], stateset.Hash(&d))
 		}
 	}
-	var state global.State
-	s.Set.Each(s.Levels.All(), func(k store.Key) {
-		sum := uint64(0)
-		for a, field := range s.Layout.Agents {
-			sum += digests[a][k.Get(field)]
-		}
-		if sum>>32%oneIn == 0 {
-			s.Unpack(k, &state)
-			f(&state)
-		}
-	})
+	return slices.Concat(inParallel(s, s.Levels.All(), func(part []stateset.Range) (sample []uint64) {
+		var state global.State
+		var text []byte
+		s.Set.Each(part, func(k store.Key) {
+			sum := uint64(0)
+			for a, field := range s.Layout.Agents {
+				sum += digests[a][k.Get(field)]
+			}
+			if sum>>32%oneIn == 0 {
+				s.Unpack(k, &state)
+				s.reduction.strip(&state)
+				text = state.AppendKey(text[:0])
+				sample = append(sample, digest(text))
+			}
+		})
+		return sample
+	})...)
 }

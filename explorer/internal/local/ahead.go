@@ -43,6 +43,7 @@ type aheadCall struct {
 	kind   model.MoveKind
 	turn   call.Turn
 	result call.Ahead
+	found  []found // by outcome
 }
 
 // CallAhead calls the handlers for inputs whose moves are unknown, on several goroutines. That saves time if the table then
@@ -104,6 +105,8 @@ func (t *Table) callOnFork(fork *call.Caller, c *aheadCall) {
 	id, state := model.ID(c.Agent+1), &t.Agents[c.Agent].States[c.State]
 	fork.Reuse(id, state.Bytes, state.value)
 	fork.CallAhead(&c.result, c.turn, c.kind, id, state.Bytes, t.envelopeOf(c.Input))
+	a := &t.Agents[c.Agent]
+	c.found = a.numbers.findAll(c.found[:0], a.States, c.result.Outcomes())
 }
 
 func (t *Table) envelopeOf(in Input) *call.Envelope {
@@ -113,20 +116,21 @@ func (t *Table) envelopeOf(in Input) *call.Envelope {
 	return &t.Messages[in.Message].Envelope
 }
 
-// outcomes returns the outcomes of one kind for an input. They are valid until the next call.
-func (t *Table) outcomes(k model.MoveKind, in Input, spent []model.Budget) ([]call.Outcome, error) {
-	h := &t.ahead
+// outcomes returns the outcomes of one kind for an input, with what the index knew of their next states. Both are valid until the next call.
+func (t *Table) outcomes(k model.MoveKind, in Input, spent []model.Budget) ([]call.Outcome, []found, error) {
+	h, a := &t.ahead, &t.Agents[in.Agent]
 	if h.next < len(h.calls) && h.calls[h.next].Input == in && h.calls[h.next].kind == k && len(spent) == 0 {
+		c := &h.calls[h.next]
 		h.next++
-		if outcomes, ok, err := t.Caller.Take(&h.calls[h.next-1].result); ok {
-			return outcomes, err
+		if outcomes, ok, err := t.Caller.Take(&c.result); ok {
+			return outcomes, c.found, err
 		}
 	}
 	t.Caller.Recycle(t.lastOutcomes)
-	var err error
 	t.lastOutcomes = nil // a call that takes too long keeps them
-	t.lastOutcomes, err = t.Caller.Outcomes(k, model.ID(in.Agent+1), t.Agents[in.Agent].States[in.State].Bytes, t.envelopeOf(in), spent...)
-	return t.lastOutcomes, err
+	outcomes, err := t.Caller.Outcomes(k, model.ID(in.Agent+1), a.States[in.State].Bytes, t.envelopeOf(in), spent...)
+	t.lastOutcomes, t.lastFound = outcomes, a.numbers.findAll(t.lastFound[:0], a.States, outcomes)
+	return outcomes, t.lastFound, err
 }
 
 // Fork returns a table with which another goroutine can evaluate properties, as long as this one does not change.

@@ -21,7 +21,7 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 	var moves []Transition
 	for _, k := range t.Agents[agent].messageKinds {
 		t.Last = MoveName{Agent: agent, Message: int(message), Kind: k}
-		outcomes, err := t.outcomes(k, Input{int32(agent), state, int32(message)}, nil)
+		outcomes, found, err := t.outcomes(k, Input{int32(agent), state, int32(message)}, nil)
 		if err != nil && k.Fault() {
 			budget := model.Restarts
 			if k == model.PowerInterrupt {
@@ -37,7 +37,7 @@ func (t *Table) Receive(agent int, state, message uint32) ([]Transition, error) 
 		if k == model.Deliver && len(outcomes) > 0 {
 			t.HandlerCalls++
 		}
-		if moves, err = t.appendTransitions(moves, agent, state, int(message), outcomes); err != nil {
+		if moves, err = t.appendTransitions(moves, agent, state, int(message), outcomes, found); err != nil {
 			return nil, err
 		}
 	}
@@ -116,11 +116,11 @@ func (t *Table) callActions(agent int, state uint32, omitted Needs) ([]Transitio
 	t.Caller.Reuse(model.ID(agent+1), t.Agents[agent].States[state].Bytes, t.Agents[agent].States[state].value)
 	for _, k := range t.Agents[agent].ownKinds {
 		t.Last = MoveName{Agent: agent, Message: -1, Kind: k}
-		outcomes, err := t.outcomes(k, Input{int32(agent), state, -1}, spent)
+		outcomes, found, err := t.outcomes(k, Input{int32(agent), state, -1}, spent)
 		if err != nil {
 			return nil, err
 		}
-		if own, err = t.appendTransitions(own, agent, state, -1, outcomes); err != nil {
+		if own, err = t.appendTransitions(own, agent, state, -1, outcomes, found); err != nil {
 			return nil, err
 		}
 	}
@@ -131,16 +131,15 @@ func (t *Table) callActions(agent int, state uint32, omitted Needs) ([]Transitio
 }
 
 // appendTransitions converts outcomes to transitions. message is -1 for own moves.
-func (t *Table) appendTransitions(list []Transition, agent int, before uint32, message int, outcomes []call.Outcome) ([]Transition, error) {
+func (t *Table) appendTransitions(list []Transition, agent int, before uint32, message int, outcomes []call.Outcome, found []found) ([]Transition, error) {
 	list = slices.Grow(list, len(outcomes))
-	hashes := t.Agents[agent].numbers.prefetch(t.Agents[agent].States, outcomes)
 	for i := range outcomes {
 		o := &outcomes[i]
 		t.Last.Action, t.Last.Choice = o.Move.Action, o.Move.Choice
-		next := before
-		if o.Next != t.Agents[agent].States[before].Bytes { // often, nothing changes
+		next := found[i].state - 1
+		if found[i].state == 0 {
 			var err error
-			if next, err = t.state(agent, o, hashes[i]); err != nil {
+			if next, err = t.state(agent, o, found[i].hash); err != nil {
 				return nil, err
 			}
 		}

@@ -2,6 +2,7 @@ package local
 
 import (
 	"hash/maphash"
+	"runtime"
 
 	"github.com/caulk-go/caulk/internal/call"
 )
@@ -13,8 +14,6 @@ var seed = maphash.MakeSeed()
 // pointers for the garbage collector to follow. Its zero value is empty.
 type index struct {
 	entries []indexEntry // open addressing, linear probing; at most half of them are used
-	hashes  []uint32     // the result of prefetch
-	read    byte         // keeps the compiler from removing prefetch
 }
 
 type indexEntry struct {
@@ -37,25 +36,34 @@ func (x *index) find(states []State, bytes string, hash uint32) (state uint32, f
 	return 0, false
 }
 
-// prefetch returns the hashes of the next states of outcomes, which are valid until its next call, and reads
-// what find will probably read for them. A lookup is three cache misses in a row. These loops have no branches
+// found is the result of looking up an encoding. Without a state, it can have been added since.
+type found = indexEntry
+
+// findAll appends the results for the next states of outcomes. A lookup is three cache misses in a row. The first loops have no branches
 // that depend on them, so the processor waits for several at once.
-func (x *index) prefetch(states []State, outcomes []call.Outcome) (hashes []uint32) {
-	x.hashes = x.hashes[:0]
+func (x *index) findAll(results []found, states []State, outcomes []call.Outcome) []found {
 	for i := range outcomes {
-		x.hashes = append(x.hashes, hashOf(outcomes[i].Next))
+		results = append(results, found{hash: hashOf(outcomes[i].Next)})
 	}
 	const cached = 1 << 12 // so few states stay in the cache
-	if len(states) < cached || len(outcomes) < 2 {
-		return x.hashes
+	if len(states) >= cached && len(outcomes) > 1 {
+		for i := range results {
+			n := x.entries[results[i].hash&uint32(len(x.entries)-1)].state
+			results[i].state = n - uint32(-uint64(n)>>63) // max(n, 1)-1
+		}
+		var sum byte
+		for _, r := range results {
+			sum += states[r.state].Bytes[0]
+		}
+		runtime.KeepAlive(sum) // or the compiler would remove the reads
 	}
-	var read byte
-	for _, hash := range x.hashes {
-		n := x.entries[hash&uint32(len(x.entries)-1)].state
-		read += states[n-uint32(-uint64(n)>>63)].Bytes[0] // the index is max(n, 1)-1
+	for i := range results {
+		results[i].state = 0
+		if state, known := x.find(states, outcomes[i].Next, results[i].hash); known {
+			results[i].state = state + 1
+		}
 	}
-	x.read = read
-	return x.hashes
+	return results
 }
 
 // add adds the next state. They are numbered from 0.

@@ -51,6 +51,7 @@ type Table struct {
 	effects      effects
 	ahead        ahead
 	lastOutcomes []call.Outcome // see outcomes
+	lastFound    []found
 	isFork       bool
 	messages     map[call.Envelope]uint32
 	queues       map[ends]int

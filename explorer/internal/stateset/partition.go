@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 	"runtime"
+	"slices"
 )
 
 // The top bits of a state's hash determine its partition. Only one goroutine at a time uses a
@@ -104,39 +105,40 @@ const group = 32
 func (p *partition[K]) insertAll(found []Successor[K]) {
 	var hashes [group]uint64
 	var numbers [group]uint32
-	var others [group]uint8
-	for len(found) > 0 {
-		some := found[:min(group, len(found))]
-		found = found[len(some):]
-		if p.states == 0 {
-			p.insert(&some[0], Hash(&some[0].Key))
-		}
-		mask, number := uint64(len(p.table)-1), numberMask(p.table)
+	var known, others [group]uint8 // indexes
+	if p.states == 0 && len(found) > 0 {
+		p.insert(&found[0], Hash(&found[0].Key))
+	}
+	for some := range slices.Chunk(found, group) {
+		table := p.table
+		mask, number := uint64(len(table)-1), numberMask(table)
 		var sum uint64
-		for i := range some {
+		for i := 0; len(some[0].Key) > 1 && i < len(some); i++ { // small ones are adjacent enough for the processor
 			sum += some[i].Key[0]
 		}
 		for i := range some {
 			hashes[i] = Hash(&some[i].Key)
 		}
 		for i := range some {
-			numbers[i] = p.table[hashes[i]&mask]
+			numbers[i] = table[hashes[i]&mask]
 		}
 		for i := range some {
-			numbers[i] = candidate(p.table, hashes[i], numbers[i], number)
+			numbers[i] = candidate(table, hashes[i], numbers[i], number)
 		}
-		for _, n := range numbers[:len(some)] {
-			sum += (*p.at(n))[0]
+		for i := 0; len(some[0].Key) > 1 && i < len(some); i++ { // for small ones, the next loop is short enough
+			sum += (*p.at(numbers[i]))[0]
 		}
 		runtime.KeepAlive(sum) // or the compiler would remove these reads
-		n := 0
-		for i := range some {
-			others[n%group] = uint8(i)
+		var n uint             // of the others
+		for i := range uint(len(some)) {
+			known[(i-n)%group], others[n%group] = uint8(i), uint8(i)
 			d := differences(p.at(numbers[i]), &some[i].Key)
-			n += int((d | -d) >> 63)
+			n += uint((d | -d) >> 63)
 		}
 		if p.sleeps {
-			p.intersectAll(some, numbers[:], others[:n])
+			for _, i := range known[:uint(len(some))-n] {
+				p.intersect(numbers[i], &some[i].Sleep)
+			}
 		}
 		for _, i := range others[:n] {
 			p.insert(&some[i], hashes[i])
@@ -152,27 +154,6 @@ func candidate(table []uint32, h uint64, e, number uint32) uint32 {
 	least := min((e^tag)-1, (table[(h+1)&mask]^tag)-1, (table[(h+2)&mask]^tag)-1)
 	isNumber := uint32((int64(least) - int64(number)) >> 63)
 	return least & isNumber
-}
-
-// intersectAll calls intersect for the successors whose indexes are not among the others, which are ascending.
-func (p *partition[K]) intersectAll(some []Successor[K], numbers []uint32, others []uint8) {
-	var sets [group]*K
-	var indexes [group]uint8
-	shift, n := chunkShift(len(some[0].Key)), 0
-	for i := range some {
-		if len(others) > 0 && int(others[0]) == i {
-			others = others[1:]
-		} else if state := numbers[i]; state >= p.growing && p.sleep[state>>shift] != nil {
-			sets[n], indexes[n] = &p.sleep[state>>shift][state&(1<<shift-1)], uint8(i)
-			n++
-		}
-	}
-	for j, set := range sets[:n] { // here, the cache misses overlap
-		sleep := &some[indexes[j]].Sleep
-		for i := 0; i < len(*set); i++ {
-			(*set)[i] &= (*sleep)[i]
-		}
-	}
 }
 
 // appendAll appends states that are known to be new, and does not enter them into the table.
