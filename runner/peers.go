@@ -26,6 +26,9 @@ const (
 	packetTimeout = 5 * time.Second
 	maxPacket     = 16 << 20
 	maxReason     = 1 << 10
+
+	// stampsPrefix begins a response. Any text is a valid stamp, so another server at a wrong address could end the node.
+	stampsPrefix = "caulk stamps\n"
 )
 
 func newPeers(n *Node) *peers {
@@ -107,7 +110,11 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 	case err != nil:
 		return err
 	case answer.StatusCode == http.StatusOK:
-		p.n.hear(to, reason)
+		stamps, isNode := bytes.CutPrefix(reason, []byte(stampsPrefix))
+		if !isNode {
+			stamps = nil
+		}
+		p.n.hear(to, stamps)
 		return nil
 	case answer.StatusCode != http.StatusServiceUnavailable:
 		p.n.log.printOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
@@ -138,7 +145,7 @@ func newPeerPort(n *Node) *port {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 		default:
 			stamps, _ := n.roster.tell(from)
-			_, _ = w.Write(stamps) // after an error, the sender repeats the packet
+			_, _ = w.Write(append([]byte(stampsPrefix), stamps...)) // after an error, the sender repeats the packet
 		}
 	})
 	return p

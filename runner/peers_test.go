@@ -3,6 +3,8 @@ package runner
 import (
 	"io"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -51,5 +53,20 @@ func TestOtherProtocolsAreLogged(t *testing.T) {
 	s.post(s.identity("caulk/packet/v9", 1).prefix())
 	if s.logged(`its format is "caulk/packet/v9"`) != 1 {
 		t.Error("a later protocol is not logged")
+	}
+}
+
+// The response of a server that is no node says nothing about this node's data.
+func TestAnotherServerAtTheAddress(t *testing.T) {
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, "<html>Welcome to this web server.</html>") // an error means that the node has ended
+	}))
+	defer other.Close()
+	s := newShop(t, func(c *Config) {
+		c.System.Wipe, c.Peers = nil, map[model.ID]string{2: other.Listener.Addr().String()}
+	})
+	<-s.linkTo(2).greeted
+	if _, err := s.Status(t.Context()); err != nil || s.roster.isRefuted.Load() {
+		t.Errorf("the node takes it for a peer, and its status gives %v", err)
 	}
 }
