@@ -176,6 +176,18 @@ func TestATransferGoesOnWithAnotherSender(t *testing.T) {
 	}
 }
 
+// Some entries are as after 9 slots already, so a last piece after 7 slots would give a store that never existed.
+func TestAPieceOfASenderThatIsBehindIsIgnored(t *testing.T) {
+	for applied, adopted := range map[int]int{7: 0, 9: 9} {
+		c := newCluster(t, 300)
+		c.states[3] = largeServer{Self: 3, Transfer: transfer{largeStore{Applied: 9}, position{Slot: 5}, gapPatience}}
+		c.deliver(Message{From: 2, To: 3, Body: piece{position{Slot: 5}, position{Slot: applied}, Store{Applied: applied}}.body()})
+		if got := c.server(3).nextSlot(); got != adopted {
+			t.Errorf("after a piece with %d slots, the server has %d", applied, got)
+		}
+	}
+}
+
 // A server that was large before gets a piece at first, which it ignores.
 func TestAPlainServerGetsTheWholeStore(t *testing.T) {
 	c := newCluster(t, 300)
