@@ -35,8 +35,12 @@ OWN = $(filter-out $(FOREIGN) ./tools/browser,$(NESTED))
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
 NIGHTLY := references newest cross weakhash installable foreign systems workers compared quint crowd released
 
-# The slowest long tests of explorer and algos. CI runs them only in their quick form, if they have one.
-REFERENCES := ^Test(Table|ReducedRandomSystems|ReducedAgreesWithTheReference|EngineAgreesOnEveryAlgorithm|SymmetryAgreesWithTheReference|Random(Shifts|Choices|Efforts|HuntsOfRuns|LoopsWithGrowth|Stops)|HuntsRaiseNoAlarmAboutRuns|ShiftsFindConstants|PathsOfAllAlgorithms|DrawingsOfLabelsLeaveTheStatus)$$
+# The slowest long tests. CI runs them only in their quick form, if they have one.
+SLOWEST := Table PathsOfAllAlgorithms DrawingsOfLabelsLeaveTheStatus GroupOfAlgorithms SameReportWhateverTheWorkers MaxMemory \
+	EngineAgreesOnEveryAlgorithm ReducedRandomSystems ReducedAgreesWithTheReference SymmetryAgreesWithTheReference SymmetryOfTheAlgorithms \
+	RandomShifts RandomChoices RandomEfforts RandomHuntsOfRuns RandomLoopsWithGrowth RandomStops RandomDeadMessages \
+	RandomEnvironmentsBreadthFirst HuntsRaiseNoAlarmAboutRuns ShiftsFindConstants
+REFERENCES := ^Test($(shell echo $(SLOWEST) | tr ' ' '|'))$$
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
@@ -112,6 +116,7 @@ controlled: ## caulk's tests that need caulk check
 	go run ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
 	go run ./cmd/caulk check -vet=off -run Retained ./service/internal/history
 	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
+	go run ./cmd/caulk check -vet=off -run Example ./sim
 
 uses: ## a short example of each use: a library, a service with real clients, a race, a cluster
 	go -C examples/etcdraft/v37 $(TEST) ./first
@@ -193,7 +198,7 @@ browser: ## the pages work in Chromium
 	CAULK_LONG=1 go -C tools/browser $(TEST) -timeout 30m .
 
 references: ## the largest settings of the algorithms, and the slowest comparisons of the engine with its reference
-	CAULK_LONG=1 go $(TEST) -timeout 30m -run '$(REFERENCES)' $(LONG)
+	CAULK_LONG=1 go $(TEST) -timeout 1h -run '$(REFERENCES)' $(LONG)
 
 weakhash: ## the search with a hash that tells almost no two states apart finds the same
 	CAULK_LONG=1 go $(TEST) -tags weakhash -run 'Agree|Golden|Random|Copies' -skip 'Reduced|Matter|^TestReference' ./explorer

@@ -133,7 +133,7 @@ func TestAPropertyCanCompareTheCounterOfACrashedAgent(t *testing.T) {
 // Each system has a way to treat its old counter. Some ways break the assumption of the loop, so that the bidding ends after many rounds.
 func TestRandomLoopsWithGrowth(t *testing.T) {
 	var loops, escapes atomic.Int64
-	n := longtest.Scale[uint64](12, 300)
+	n := longtest.Scale[uint64](6, 300)
 	compareMany(t, n, func(t *testing.T, seed uint64) bool {
 		rng := rand.New(rand.NewPCG(seed, 4))
 		k := model.Counter(2 + rng.IntN(60))

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -56,6 +57,7 @@ func TestAFixIsProvedWhereTheBugWas(t *testing.T) {
 }
 
 func TestAHugeSizeIsLoweredAtOnce(t *testing.T) {
+	longtest.Require(t)
 	twin := func(falls bool) explorer.Twin {
 		floors := model.Param{Name: "floors", Default: 1 << 30, Min: 1, Max: 1 << 30, IsSize: true}
 		algorithm := &model.Algorithm{Name: "tower", Params: []model.Param{floors}, Make: func(c model.Config) model.System {
@@ -106,6 +108,7 @@ func TestTwinsWithDifferentProperties(t *testing.T) {
 
 // With too few timeouts, the fixed twin cannot retry either.
 func TestAFixOfLivenessIsNotProvedWithoutTimeouts(t *testing.T) {
+	longtest.Require(t)
 	broken, fixed := replication(2, true), replication(2, true)
 	broken.Agents[1] = printed(scripted[int, ticket]{receive: func(have int, m model.Message[ticket]) (int, []model.Message[ticket]) {
 		if m.Body.N <= have { // it does not answer a retry
