@@ -119,9 +119,7 @@ func appendScalarsAt(out []byte, parts []scalar, at unsafe.Pointer) []byte {
 		p := unsafe.Add(at, s.offset)
 		switch s.kind {
 		case reflect.Bool, reflect.Uint8:
-			for _, b := range unsafe.Slice((*byte)(p), s.run) { // most runs are too short for a call of memmove
-				out = append(out, b)
-			}
+			out = append(out, unsafe.Slice((*byte)(p), s.run)...)
 		case reflect.Int:
 			out = binary.AppendVarint(out, int64(*(*int)(p)))
 		case reflect.Int16:
