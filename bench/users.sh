@@ -17,6 +17,6 @@ rm -rf "$dir/source/bench/testdata/users"
 mkdir -p "$dir/source/bench/testdata"
 cp -R bench/testdata/users "$dir/source/bench/testdata/"
 
-go -C "$dir/source/bench/testdata/users" build -mod=mod -trimpath -o "$dir/before" .
-go -C bench/testdata/users build -trimpath -o "$dir/now" .
+go -C "$dir/source/bench/testdata/users" build -mod=mod -o "$dir/before" .
+go -C bench/testdata/users build -o "$dir/now" .
 "$dir/now" -before "$dir/before" "$@"
