@@ -23,6 +23,7 @@ type callers struct {
 	waiting   map[model.ID]*caller
 	freeSlots []int                  // for requests of client 0
 	last      map[model.ID]numberUse // of named clients
+	open      map[model.ID]int       // of named clients: the number of the last request, until the agent answers it
 }
 
 type caller struct {
@@ -47,7 +48,8 @@ const (
 )
 
 func newCallers(n *Node) *callers {
-	c := &callers{n: n, skipped: rand.IntN(1 << 30), seed: maphash.MakeSeed(), waiting: map[model.ID]*caller{}, last: map[model.ID]numberUse{}}
+	c := &callers{n: n, skipped: rand.IntN(1 << 30), seed: maphash.MakeSeed(), waiting: map[model.ID]*caller{}}
+	c.last, c.open = map[model.ID]numberUse{}, map[model.ID]int{}
 	for i := range maxUnnamed {
 		c.returnSlot(maxUnnamed - i)
 	}
@@ -104,11 +106,13 @@ func (c *callers) useNumber(id model.ID, r model.Request) (undo func(), ok bool)
 		return nil, false
 	}
 	c.last[id] = use
+	c.open[id] = r.Number
 	return func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if c.last[id] == use {
 			c.last[id] = last
+			delete(c.open, id)
 		}
 	}, true
 }
@@ -136,6 +140,25 @@ func (c *callers) waits(id model.ID) bool {
 	return c.waiting[id] != nil
 }
 
+// settles reports whether a message is the first answer to a request that has come through this process. Its client may have
+// given up, and have sent another request with the same number to another node.
+func (c *callers) settles(m message) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	number, isOpen := c.open[m.to]
+	if !isOpen {
+		return false
+	}
+	isIt, _ := call.Guard(call.Site{Agent: c.n.c.Self, What: "Answer"}, machine.Limit, func() (bool, error) { // answer logs an error
+		a, answers := c.n.node.Answer(c.n.machine.Body.MustDecode(string(m.body)))
+		return answers && a.Number == number, nil
+	})
+	if isIt {
+		delete(c.open, m.to)
+	}
+	return isIt
+}
+
 // answer passes a message to a client, and reports whether one waits.
 func (c *callers) answer(m message) bool {
 	c.mu.Lock()
@@ -153,6 +176,7 @@ func (c *callers) answer(m message) bool {
 	case reply != nil:
 		w.reply <- reply // does not block, because each caller gets only one reply
 		delete(c.waiting, m.to)
+		delete(c.open, m.to)
 	}
 	return true
 }
@@ -162,10 +186,14 @@ func (n *Node) routeAnswer(m message) {
 	home := m.to & (1<<agentBits - 1)
 	isChosen := m.to >= firstChosenID && m.to <= maxNumber && n.c.System.Has(home) == nil
 	isNamed := int(m.to) < len(n.c.System.Agents)+maxClients
+	isForHere := isNamed && n.callers.waits(m.to)
+	if isNamed && !isForHere {
+		isForHere = n.callers.settles(m)
+	}
 	switch {
 	case isChosen && home != n.c.Self:
 		n.linkTo(home).deliverAnswer(m)
-	case isNamed && len(n.links) > 0 && !n.callers.waits(m.to): // it can be at any node
+	case isNamed && len(n.links) > 0 && !isForHere: // it can be at any node
 		for _, l := range n.links {
 			l.deliverAnswer(m)
 		}

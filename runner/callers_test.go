@@ -134,6 +134,22 @@ func TestAReusedNumberIsRefused(t *testing.T) {
 }
 
 // A slow agent serves what it can in time. The other requests never reach it.
+// The client gives up at a master without a majority, and uses the number again at another node.
+func TestAnAbandonedRequestAnswersNoOther(t *testing.T) {
+	inRack(t, largeStoreSystem(t), func(r *rack) {
+		r.put(1, "secret", "s")
+		r.put(1, "k", "v")
+		r.kill(2, 3)
+		if value, err := r.ask(1, 7, model.Request{Number: 1, Key: "secret"}); err == nil {
+			r.t.Fatalf("a node without a majority reads %q", value)
+		}
+		r.start(2)
+		if value, err := r.ask(2, 7, model.Request{Number: 1, Key: "k"}); value != "v" {
+			r.t.Errorf("the client reads %q, with the error %v", value, err)
+		}
+	})
+}
+
 func TestOverloadIsRefused(t *testing.T) {
 	inRack(t, relays(), func(r *rack) {
 		n := r.nodes[1].Load()

@@ -297,6 +297,23 @@ func TestAnOverrideGetsNoOldAnswer(t *testing.T) {
 }
 
 // Nobody can tell two emptied nodes from new ones, until the third returns.
+// Node 3 has met node 2 only while the volumes of both were not mounted.
+func TestAWrongFolderRetiresNoPeer(t *testing.T) {
+	inRack(t, storeSystem(t), func(r *rack) {
+		r.put(1, "k", "v")
+		r.idle()
+		r.kill(1, 2, 3)
+		mounted := r.disks[2]
+		r.replace(2, memory{}, 0)
+		r.replace(3, memory{}, 0)
+		r.expect(2, "k", "")
+		r.replace(2, mounted, 0)
+		r.idle()
+		r.start(1)
+		r.expect(2, "k", "v")
+	})
+}
+
 func TestTwoEmptiedDisks(t *testing.T) {
 	inRack(t, storeSystem(t), func(r *rack) {
 		r.put(1, "k", "v")

@@ -77,13 +77,17 @@ func (r *roster) hear(peer model.ID, stamps []byte) remedy {
 	if d.failed {
 		return noRemedy
 	}
+	known := &r.stamps[peer-1]
+	remedy := remedyFor(&r.c.System, peer, theirs, *known)
+	if remedy == retire { // it runs from a wrong folder, which can also have a wrong stamp of this node
+		return remedy
+	}
 	isWrong := remedyFor(&r.c.System, r.c.Self, r.stamps[r.c.Self-1], ours) != noRemedy
 	if isWrong && ours.override >= r.refutation.override {
 		r.refutation = ours
 		r.isRefuted.Store(true)
 	}
-	known := &r.stamps[peer-1]
-	switch remedy := remedyFor(&r.c.System, peer, theirs, *known); {
+	switch {
 	case remedy != noRemedy:
 		return remedy
 	case theirs.run != known.run || theirs.override > known.override:
