@@ -23,8 +23,12 @@ func TestRandomEfforts(t *testing.T) {
 	compareMany(t, n, func(t *testing.T, seed uint64) bool { return c.compare(t, seed) })
 	t.Logf("%d properties were proved on a set; %d violations were found by a hunt, %d on a set and %d in a smaller setting; %d there changed no verdict",
 		c.proved.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load(), c.onlyInSmaller.Load())
-	if n >= 1000 && !weakHash && min(c.proved.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load(), c.onlyInSmaller.Load()) == 0 {
+	if n >= 1000 && !weakHash && min(c.proved.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load()) == 0 {
 		t.Error("that is too few to show much")
+	}
+	// These settings have only lower budgets, so each of their violations is one of the system.
+	if c.onlyInSmaller.Load() > 0 {
+		t.Error("a smaller setting has a violation that the system lacks")
 	}
 }
 

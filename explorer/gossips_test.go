@@ -100,7 +100,7 @@ func (g *gossip) has(f flaw, s mind) bool {
 }
 
 func (g *gossip) Fresh(self model.ID, _ []model.ID, _ int) (mind, []model.Message[speech]) {
-	s := mind{self: self, left: 1}
+	s := mind{self: self, left: 1, heard: model.IDSet{}} // not nil, or the reference explorer would take its first copy for a change
 	if g.flaw == startsOtherwise && self == g.culprit {
 		s.at = 1
 	}

@@ -107,7 +107,7 @@ type System struct {
 
 	// Concurrent contains the agents and properties that a search may call from several goroutines at once, so that it can use
 	// all cores for them. Set it last, to the result of Code, if your code changes nothing that its calls share, such as a cache
-	// without a lock. It does not cover an agent or a property that is added or replaced later. The verdict does not depend on it.
+	// without a lock. It does not cover an agent or a property that is added or replaced later. The report of a complete search does not depend on it.
 	Concurrent *System
 
 	original  *System    // see Original

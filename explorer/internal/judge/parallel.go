@@ -60,6 +60,10 @@ func (j *Judge[K]) evaluateAll(i int, isCleared bool, keys []K, answers []uint8,
 	}
 	reads := j.rel.ReadsOf(memo.Mask())
 	j.sys.DecodeAll(reads.Agents, reads.Observer, goroutines)
+	if j.sys.Caller.Prober.CanTell(reads.Agents, reads.Observer, reads.Network) { // forks cannot probe
+		recallAll(memo, keys, answers, goroutines)
+		return nil
+	}
 	return fill(j.checker, memo, keys, answers, goroutines, func(fork *property.Fork, keys []K) (warm func([]int), compute func(int) uint8) {
 		var state lazyState[K]
 		var locals []uint32

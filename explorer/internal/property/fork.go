@@ -47,10 +47,12 @@ func (f *Fork) Evaluate(i int, isCleared bool, state *global.State) (Answer, *gl
 	if isCleared {
 		e.cleared = c.Parts.of[i]
 	}
+	usage := f.sys.Caller.Usage
 	a, err := e.unprobed(&p.Property, state, nil)
 	isNewFinding := func(x finding) bool { return !slices.Contains(p.findings, x) }
-	hasNews := e.addTo(p.Looks) != p.Looks || slices.ContainsFunc(e.findings, isNewFinding) || e.before.Network && !p.ReadsNetwork
+	hasNews := e.addTo(p.Looks) != p.Looks || slices.ContainsFunc(e.findings, isNewFinding) || (e.before.Network && !p.ReadsNetwork)
 	if err != nil || hasNews || c.offersPart(i, e) || e.before.HasReadCopies() {
+		f.sys.Caller.Usage = usage // the evaluation of the checker counts
 		return Unknown, nil
 	}
 	return a, &e.before.Reads
