@@ -27,7 +27,7 @@ func (e effort) scaled(states int64) effort {
 // checkBatch returns search.ErrCut if there is no memory for the next batch. The estimate can be gigabytes
 // too high, so it tries smaller batches first.
 func (s *space) checkBatch() error {
-	const mostHalvings = 6
+	const mostHalvings = 8
 	for ; s.halvings < mostHalvings; s.halvings += 2 {
 		if s.Allows(s.needBatch()) {
 			return nil
