@@ -13,7 +13,7 @@
 //     of a job with [ResultOf]. A job can also [Reject] a wrong response.
 //
 // By default, an execution can have one crash and one timeout: see [Faults]. If the search takes too long, set Test.Effort to 1.
-// The file docs/services/tutorial.md starts with an empty module, and docs/verdicts.md says what a green test means.
+// The file docs/services/tutorial.md starts with an empty module, and docs/services/verdicts.md says what a green test means.
 //
 // # Choose the fakes
 //
@@ -99,7 +99,7 @@ type Test[S any] struct {
 
 	// ReadsClock makes the complete search explore time in full, which only small tests can afford. By default, the search leaves
 	// out time if extra runs with delays show that it makes no difference to the service. ReadsClock also turns off the other guess
-	// that docs/verdicts.md describes under "What the search assumes".
+	// that docs/services/gaps.md describes under "What the search assumes".
 	ReadsClock bool
 
 	// The following fields matter only under caulk check: see docs/services/races.md.

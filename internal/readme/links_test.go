@@ -11,10 +11,10 @@ import (
 	"testing"
 )
 
-// TestMapOfTheEngine checks that ARCHITECTURE.md contains every package of the engine, and that the
+// TestMapOfTheEngine checks that explorer/README.md contains every package of the engine, and that the
 // files named there exist.
 func TestMapOfTheEngine(t *testing.T) {
-	text := read(t, "ARCHITECTURE.md")
+	text := read(t, "explorer/README.md")
 	_, section, _ := strings.Cut(text, "## The packages of the engine")
 	section, _, _ = strings.Cut(section, "\n## ")
 	entries, err := os.ReadDir(filepath.Join(root, "explorer/internal"))
@@ -23,11 +23,11 @@ func TestMapOfTheEngine(t *testing.T) {
 	}
 	for _, e := range entries {
 		if !strings.Contains(section, "`"+e.Name()+"`") {
-			t.Errorf("ARCHITECTURE.md does not say what explorer/internal/%s is for", e.Name())
+			t.Errorf("explorer/README.md does not say what explorer/internal/%s is for", e.Name())
 		}
 		for _, m := range regexp.MustCompile("`("+e.Name()+"/[a-z]+\\.go)`").FindAllStringSubmatch(text, -1) {
 			if _, err := os.Stat(filepath.Join(root, "explorer/internal", m[1])); err != nil {
-				t.Errorf("ARCHITECTURE.md names explorer/internal/%s, which is not there", m[1])
+				t.Errorf("explorer/README.md names explorer/internal/%s, which is not there", m[1])
 			}
 		}
 	}
@@ -54,7 +54,7 @@ func anchors(t *testing.T, page string) []string {
 
 // TestLinks checks every link from a page to a file or a heading.
 func TestLinks(t *testing.T) {
-	for _, page := range pages(t, "*.md", "docs/*.md", "docs/*/*.md", "bench/*.md", "skills/*/*.md", "examples/*/README.md") {
+	for _, page := range pages(t, "*.md", "docs/*.md", "docs/*/*.md", "*/README.md", "skills/*/*.md", "examples/*/README.md") {
 		for _, m := range link.FindAllStringSubmatch(prose(t, page), -1) {
 			target, anchor := page, m[2]
 			if m[1] != "" {
@@ -71,7 +71,7 @@ func TestLinks(t *testing.T) {
 
 // TestIndex checks that the index of the manual leads to every page, except those that only another page introduces.
 func TestIndex(t *testing.T) {
-	linked := []string{"docs/README.md", "docs/upgrading-f13cef4.md"}
+	linked := []string{"docs/README.md"}
 	for _, m := range link.FindAllStringSubmatch(prose(t, "docs/README.md"), -1) {
 		linked = append(linked, path.Join("docs", m[1]))
 	}

@@ -65,7 +65,7 @@ func TestBriefNamesEverythingInFiveLines(t *testing.T) {
 
 // Users search the manual for the words of their verdict.
 func TestTheManualExplainsEveryPhrase(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/verdicts.md")
+	page, err := os.ReadFile("../../../docs/services/verdicts.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +82,7 @@ func TestTheManualExplainsEveryPhrase(t *testing.T) {
 	}
 	for _, r := range all {
 		if !strings.Contains(string(page), "`"+r.brief+"`") {
-			t.Errorf("docs/verdicts.md does not explain %q", r.brief)
+			t.Errorf("docs/services/verdicts.md does not explain %q", r.brief)
 		}
 	}
 }
