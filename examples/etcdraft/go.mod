@@ -2,7 +2,7 @@ module github.com/caulk-go/caulk/examples/etcdraft
 
 go 1.26.0
 
-require github.com/caulk-go/caulk v0.0.0-20261228063857-45c0b7851077
+require github.com/caulk-go/caulk v0.0.0-20261228095038-aaf2380e15ba
 
 require github.com/emicklei/dot v1.11.0 // indirect
 

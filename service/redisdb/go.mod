@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/alicebob/miniredis/v2 v2.41.0
-	github.com/caulk-go/caulk v0.0.0-20261228063857-45c0b7851077
+	github.com/caulk-go/caulk v0.0.0-20261228095038-aaf2380e15ba
 	github.com/yuin/gopher-lua v1.1.1
 )
 

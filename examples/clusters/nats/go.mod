@@ -3,7 +3,7 @@ module github.com/caulk-go/caulk/examples/clusters/nats
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20261228063857-45c0b7851077
+	github.com/caulk-go/caulk v0.0.0-20261228095038-aaf2380e15ba
 	github.com/nats-io/nats-server/v2 v2.15.3
 	github.com/nats-io/nats.go v1.56.0
 )

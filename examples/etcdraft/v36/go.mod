@@ -3,8 +3,8 @@ module github.com/caulk-go/caulk/examples/etcdraft/v36
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20261228063857-45c0b7851077
-	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20261228063857-45c0b7851077
+	github.com/caulk-go/caulk v0.0.0-20261228095038-aaf2380e15ba
+	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20261228095038-aaf2380e15ba
 	go.etcd.io/raft/v3 v3.6.0
 )
 
