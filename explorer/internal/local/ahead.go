@@ -2,6 +2,7 @@ package local
 
 import (
 	"slices"
+	"sync/atomic"
 
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/internal/call"
@@ -46,6 +47,9 @@ type aheadCall struct {
 	found  []found // by outcome
 }
 
+// mostSentAhead limits the messages in the results of CallAhead, whose memory no estimate of the search includes.
+const mostSentAhead = 1 << 16
+
 // CallAhead calls the handlers for inputs whose moves are unknown, on several goroutines. That saves time if the table then
 // needs them in this order, and changes nothing else. The calls end early if isOver returns true, which must be safe for
 // concurrent use.
@@ -57,15 +61,24 @@ func (t *Table) CallAhead(inputs []Input, goroutines int, isOver func() bool) {
 	}
 	const share = 16 // calls that a worker takes at a time
 	shares := stateset.NewCounter((len(h.calls) + share - 1) / share)
+	var sent atomic.Int64
 	stateset.Parallel(goroutines, func(worker int) {
 		var current *aheadCall
 		fork := h.forks[worker]
 		callAll := func() error {
 			for n := range shares.All {
+				if sent.Load() > mostSentAhead {
+					break
+				}
+				messages := 0
 				for i := n * share; i < min((n+1)*share, len(h.calls)) && !isOver(); i++ {
 					current = &h.calls[i]
 					t.callOnFork(fork, current)
+					for _, o := range current.result.Outcomes() {
+						messages += len(o.Sent)
+					}
 				}
+				sent.Add(int64(messages))
 			}
 			return nil
 		}
