@@ -112,7 +112,11 @@ func (s soaked) options(sys model.System, seed uint64, most time.Duration) clust
 	}
 	if draw.IntN(2) == 0 {
 		from := upTo(o.Duration)
-		o.Faults.Partitions = []runner.Partition{{Groups: [][]model.ID{all[:1], all[1:]}, From: from, To: from + upTo(o.Duration) + 1}}
+		to := from + upTo(o.Duration) + 1
+		if draw.IntN(4) == 0 { // on a slow disk, the nodes can take longer to start than a short partition lasts
+			to = time.Hour
+		}
+		o.Faults.Partitions = []runner.Partition{{Groups: [][]model.ID{all[:1], all[1:]}, From: from, To: to}}
 	}
 	o.System = sys
 	return o

@@ -56,14 +56,22 @@ type rack struct {
 	nodes wires
 	disks [4]memory
 	log   lines
+
+	starting sync.Mutex // a node can send before it is in nodes, and the reply must not go to its predecessor
 }
 
 // Send implements Transport. Packets to a node that has ended are lost, so that it learns nothing when it returns.
 func (r *rack) Send(ctx context.Context, to model.ID, packet []byte) error {
+	r.awaitStart()
 	if err := r.nodes.Send(ctx, to, packet); !errors.Is(err, ErrStopped) {
 		return err
 	}
 	return nil
+}
+
+func (r *rack) awaitStart() {
+	r.starting.Lock()
+	defer r.starting.Unlock()
 }
 
 func storeSystem(t *testing.T) model.System { return storeWith(t, nil) }
@@ -96,6 +104,8 @@ func inRack(t *testing.T, sys model.System, test func(r *rack)) {
 }
 
 func (r *rack) tryStart(id model.ID, incarnation int) error {
+	r.starting.Lock()
+	defer r.starting.Unlock()
 	n, err := Start(Config{System: r.sys, Self: id, Transport: r, Storage: &r.disks[id], Incarnation: incarnation, Log: r.log.add})
 	r.nodes[id].Store(n)
 	return err
@@ -387,6 +397,7 @@ func TestAnAllowedWipeGetsANewIncarnation(t *testing.T) {
 	sys := model.System{Agents: []model.Node{model.Of(herald{}), model.Of(herald{})}, Wipe: []model.ID{2}}
 	inRack(t, sys, func(r *rack) {
 		for _, disk := range []memory{{}, {}} {
+			synctest.Wait() // until agent 1 has heard of this incarnation
 			r.replace(2, disk, 0)
 		}
 		synctest.Wait()
