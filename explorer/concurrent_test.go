@@ -132,6 +132,34 @@ func TestPermissionChangesNoReport(t *testing.T) {
 	}
 }
 
+// A worker cannot decide a property that reads pointers. An evaluation that the search repeats would use up an effort sooner.
+func TestPermissionRepeatsNoEvaluation(t *testing.T) {
+	longtest.Require(t)
+	type marked struct {
+		N    int
+		Mark *int
+	}
+	count := action("count", func(s marked) (marked, []model.Message[int], bool) {
+		return marked{s.N + 1, new(s.N)}, nil, s.N < 24
+	})
+	var evaluations atomic.Int64
+	sys := systemOf(slices.Repeat([]model.Node{printed(scripted[marked, int]{actions: count})}, 3)...)
+	sys.Properties = []model.Property{model.Always("positive", func(v model.View) error {
+		evaluations.Add(1)
+		sum := 0
+		for _, s := range model.StatesOf[marked](v) {
+			sum += s.N
+		}
+		return errorIf(sum < 0)
+	})}
+	explore(t, sys, explorer.Options{})
+	without := evaluations.Swap(0)
+	explore(t, permitted(sys), explorer.Options{})
+	if with := evaluations.Load(); with != without {
+		t.Errorf("%d evaluations with the permission, and %d without", with, without)
+	}
+}
+
 // What goes wrong on a worker is reported as if the search had made the call.
 func TestFailuresOnWorkers(t *testing.T) {
 	longtest.Require(t)
