@@ -149,10 +149,12 @@ func (c *callers) settles(m message) bool {
 	if !isOpen {
 		return false
 	}
-	isIt, _ := call.Guard(call.Site{Agent: c.n.c.Self, What: "Answer"}, machine.Limit, func() (bool, error) { // answer logs an error
-		a, answers := c.n.node.Answer(c.n.machine.Body.MustDecode(string(m.body)))
-		return answers && a.Number == number, nil
-	})
+	isIt := c.offer(m, func(reply any) any {
+		if a, answers := c.n.node.Answer(reply); answers && a.Number == number {
+			return a
+		}
+		return nil
+	}) != nil
 	if isIt {
 		delete(c.open, m.to)
 	}
@@ -167,18 +169,24 @@ func (c *callers) answer(m message) bool {
 	if w == nil {
 		return false
 	}
-	reply, err := call.Guard(call.Site{Agent: c.n.c.Self, What: "Answer"}, machine.Limit, func() (any, error) {
-		return w.accept(c.n.machine.Body.MustDecode(string(m.body))), nil
-	})
-	switch {
-	case err != nil:
-		c.n.log.printOnce(thisNode, "%v", err)
-	case reply != nil:
+	if reply := c.offer(m, w.accept); reply != nil {
 		w.reply <- reply // does not block, because each caller gets only one reply
 		delete(c.waiting, m.to)
 		delete(c.open, m.to)
 	}
 	return true
+}
+
+// offer returns what accept makes of the body of a message. If the agent's code fails in it, offer logs that, and returns nil.
+func (c *callers) offer(m message, accept func(reply any) any) any {
+	reply, err := call.Guard(call.Site{Agent: c.n.c.Self, What: "Answer"}, machine.Limit, func() (any, error) {
+		return accept(c.n.machine.Body.MustDecode(string(m.body))), nil
+	})
+	if err != nil {
+		c.n.log.printOnce(thisNode, "%v", err)
+		return nil
+	}
+	return reply
 }
 
 // routeAnswer passes a message of the agent to the node at which its client waits.
