@@ -10,11 +10,11 @@ UPDATES = $(sort $(dir $(shell grep -rl --include='*_test.go' 'flag.*"update"' .
 # packagesWith returns the packages of the main module with a file that matches a pattern.
 packagesWith = $(filter-out $(NESTED:%=%/%),$(sort $(dir $(shell grep -rlE --include='*.go' $(1) . | grep -v /testdata/))))
 
-# The packages that start goroutines, or share what several use: only they can race. internal/tidy does so only in long tests.
-CONCURRENT = $(filter-out ./internal/tidy/,$(call packagesWith,'^[[:space:]]+"sync(/atomic)?"$$|go func'))
+# The packages that start goroutines, or share what several use: only they can race. internal/checks/tidy does so only in long tests.
+CONCURRENT = $(filter-out ./internal/checks/tidy/,$(call packagesWith,'^[[:space:]]+"sync(/atomic)?"$$|go func'))
 
 # The packages that have long tests, except those whose long tests are a part of make nightly, or of make rules.
-LONG = $(filter-out ./bench/compare/ ./internal/tidy/,$(call packagesWith,'longtest|CAULK_LONG'))
+LONG = $(filter-out ./bench/compare/ ./internal/checks/tidy/,$(call packagesWith,'longtest|CAULK_LONG'))
 
 # Every diagram that `make diagrams` draws: an algorithm, and who is wiped.
 DIAGRAMS := mark0 mark1 mark2 mark2b mark3 mark1/3 mark2/3 mark2b/3 mark3/3
@@ -94,11 +94,11 @@ vet:
 
 # Each platform compiles every dependency again, so the build is for one that differs most, and nothing is optimized.
 cross: ## all code has the right types on every platform, and the command compiles and links for another one
-	CAULK_LONG=1 go $(TEST) ./internal/tidy
+	CAULK_LONG=1 go $(TEST) ./internal/checks/tidy
 	GOOS=windows GOARCH=arm64 go build -gcflags='all=-N -l -dwarf=false' -ldflags=-w -o /dev/null ./cmd/caulk
 
 rules: ## the house rules that need the types of all packages: their order, their docs, and determinism
-	CAULK_LONG=1 go $(TEST) -count=1 -run '^TestPackages$$' ./internal/tidy
+	CAULK_LONG=1 go $(TEST) -count=1 -run '^TestPackages$$' ./internal/checks/tidy
 
 purity: ## the handlers of all algorithms and examples are pure, by their source
 	go run ./cmd/caulk-vet ./algos/... ./examples/...
@@ -157,7 +157,7 @@ quint: ## Quint's parser loads what --itf writes for every broken algorithm; npm
 # a module that requires Go 1.27.
 newest: WITH := env GOTOOLCHAIN=$(NEWEST_GO) GODEBUG=tracebacklabels=1
 newest: ## services, clusters and caulk check with the newest release of Go
-	$(WITH) go $(TEST) ./internal/bubble
+	$(WITH) go $(TEST) ./internal/harness/bubble
 	$(WITH) go -C service/internal/testonly/cases $(TEST) .
 	go run -exec '$(WITH)' ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
 	go run -exec '$(WITH)' ./cmd/caulk check -C examples/races -vet=off .
@@ -207,7 +207,7 @@ update: ## rewrite the golden files; read the diff before committing it
 	CAULK_LONG=1 go test $(UPDATES) -update
 
 pictures: ## the manual's diagrams, and screenshots of the page, which need chromium
-	CAULK_LONG=1 go test ./internal/readme -update
+	CAULK_LONG=1 go test ./internal/checks/readme -update
 	CAULK_LONG=1 go -C tools/browser test -count=1 -run TestPictures -screenshots
 
 clicks: ## an hour of clicks at random on the page: it stays quick, and memory bounded

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/algos"
-	"github.com/caulk-go/caulk/internal/authority"
+	"github.com/caulk-go/caulk/internal/sys/authority"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
 )

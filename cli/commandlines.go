@@ -8,7 +8,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/timeouts"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 )
 

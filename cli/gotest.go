@@ -14,13 +14,13 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
+	"github.com/caulk-go/caulk/cli/internal/gotest"
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/gotest"
+	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/renamed"
-	"github.com/caulk-go/caulk/internal/timeouts"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

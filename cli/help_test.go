@@ -11,7 +11,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/cli/internal/command"
-	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/model"
 )
 

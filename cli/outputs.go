@@ -13,8 +13,8 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
-	"github.com/caulk-go/caulk/internal/digraph"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/show/digraph"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/web"
 )

@@ -12,8 +12,8 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/recheck"
 	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/trace"
 )

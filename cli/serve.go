@@ -12,9 +12,9 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
-	"github.com/caulk-go/caulk/internal/gotest"
-	"github.com/caulk-go/caulk/internal/timeouts"
-	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/cli/internal/gotest"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/web"

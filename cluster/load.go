@@ -16,7 +16,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
 )

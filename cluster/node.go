@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/authority"
+	"github.com/caulk-go/caulk/internal/sys/authority"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
 )

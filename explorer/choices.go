@@ -5,7 +5,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
-	"github.com/caulk-go/caulk/internal/choice"
+	"github.com/caulk-go/caulk/internal/agent/choice"
 	"github.com/caulk-go/caulk/model"
 )
 

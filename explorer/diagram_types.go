@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/figure"
+	"github.com/caulk-go/caulk/internal/show/figure"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/shift"
-	"github.com/caulk-go/caulk/internal/pace"
-	"github.com/caulk-go/caulk/internal/smaller"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/internal/sys/pace"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/internal/memory"
-	"github.com/caulk-go/caulk/internal/pace"
+	"github.com/caulk-go/caulk/internal/sys/memory"
+	"github.com/caulk-go/caulk/internal/sys/pace"
 )
 
 // usualTime is how long an effort of 1 takes with handlers that need microseconds.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
-	"github.com/caulk-go/caulk/internal/canonical"
+	lowering "github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/longtest"
-	lowering "github.com/caulk-go/caulk/internal/smaller"
+	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
 

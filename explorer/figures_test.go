@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/figure"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/show/figure"
 	"github.com/caulk-go/caulk/model"
 )
 

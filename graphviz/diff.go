@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/digraph"
+	"github.com/caulk-go/caulk/internal/show/digraph"
 )
 
 // DiffDOT writes a comparison of two diagrams as one digraph, for example of an algorithm before

@@ -20,7 +20,7 @@ import (
 	"io"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/digraph"
+	"github.com/caulk-go/caulk/internal/show/digraph"
 )
 
 // DOT writes the diagram as a digraph, one statement in each line: the start states, the other

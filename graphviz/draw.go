@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz/internal/layout"
 	"github.com/caulk-go/caulk/graphviz/internal/raster"
-	"github.com/caulk-go/caulk/internal/digraph"
+	"github.com/caulk-go/caulk/internal/show/digraph"
 )
 
 // SVG draws the diagram as an SVG element, which can be a file or a part of an HTML page. The

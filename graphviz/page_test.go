@@ -8,8 +8,8 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/digraph"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/show/digraph"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz/internal/layout"
-	"github.com/caulk-go/caulk/internal/digraph"
+	"github.com/caulk-go/caulk/internal/show/digraph"
 )
 
 // awkward contains strings that DOT or Graphviz could misinterpret.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/values/canonical"
 )
 
 // violation is the error of Spec.Check for a history that no order explains.

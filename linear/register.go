@@ -1,6 +1,6 @@
 package linear
 
-import "github.com/caulk-go/caulk/internal/canonical"
+import "github.com/caulk-go/caulk/internal/values/canonical"
 
 // RegisterCall is a call of a register: a read, or a write of a value.
 type RegisterCall[V any] struct {

@@ -37,8 +37,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/caulk-go/caulk/internal/canonical"
-	"github.com/caulk-go/caulk/internal/heap"
+	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/values/heap"
 	"github.com/caulk-go/caulk/model"
 )
 

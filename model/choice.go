@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/canonical"
-	"github.com/caulk-go/caulk/internal/choice"
+	"github.com/caulk-go/caulk/internal/agent/choice"
+	"github.com/caulk-go/caulk/internal/values/canonical"
 )
 
 // Chooser lets the handlers of an agent call Choose. It comes from Choosing, and belongs in a field of the agent, not in

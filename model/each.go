@@ -3,7 +3,7 @@ package model
 import (
 	"reflect"
 
-	"github.com/caulk-go/caulk/internal/audit"
+	"github.com/caulk-go/caulk/internal/agent/audit"
 )
 
 // EachAgent returns an Always property that must hold for every agent with a state of type S. An agent that has crashed

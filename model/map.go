@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/caulk-go/caulk/internal/treap"
+	"github.com/caulk-go/caulk/internal/values/treap"
 )
 
 // Map is an immutable map. With and Without return a new Map that shares its unchanged parts with the old one, so a handler

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/canonical"
-	"github.com/caulk-go/caulk/internal/diff"
-	"github.com/caulk-go/caulk/internal/patch"
+	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/values/diff"
+	"github.com/caulk-go/caulk/internal/values/patch"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/caulk-go/caulk/internal/choice"
+	"github.com/caulk-go/caulk/internal/agent/choice"
 )
 
 // This file contains the functions of the table moveKinds that compute the outcomes of moves.

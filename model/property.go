@@ -6,7 +6,7 @@ import (
 	"iter"
 	"reflect"
 
-	"github.com/caulk-go/caulk/internal/audit"
+	"github.com/caulk-go/caulk/internal/agent/audit"
 )
 
 // PropertyKind defines where a property must hold.

@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/caulk-go/caulk/internal/audit"
-	"github.com/caulk-go/caulk/internal/refine"
+	"github.com/caulk-go/caulk/internal/agent/audit"
+	"github.com/caulk-go/caulk/internal/agent/refine"
 )
 
 // Spec is a specification: a state machine whose states are plain values of type A. They are compared like the states of

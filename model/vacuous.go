@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/audit"
+	"github.com/caulk-go/caulk/internal/agent/audit"
 )
 
 // This file contains the causes that package model passes to an audit.Auditor.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"regexp"
 
-	"github.com/caulk-go/caulk/internal/hostname"
+	"github.com/caulk-go/caulk/internal/sys/hostname"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 )

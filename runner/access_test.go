@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/authority"
+	"github.com/caulk-go/caulk/internal/sys/authority"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 )

@@ -15,7 +15,7 @@ import (
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
-	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/internal/sys/wholefile"
 )
 
 var (

@@ -9,8 +9,8 @@ import (
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 
-	"github.com/caulk-go/caulk/internal/machine"
-	"github.com/caulk-go/caulk/internal/patch"
+	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/values/patch"
 )
 
 // The file can have a large record as a journal: a base, which is a whole record, and a patch of its state for each

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/authority"
+	"github.com/caulk-go/caulk/internal/sys/authority"
 )
 
 // A supervisor gets answers while the disk hangs.

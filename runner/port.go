@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/hostname"
+	"github.com/caulk-go/caulk/internal/sys/hostname"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 )
 

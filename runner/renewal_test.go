@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/authority"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/sys/authority"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
 )

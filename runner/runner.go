@@ -25,7 +25,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/trace/tracelog"

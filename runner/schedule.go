@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"github.com/caulk-go/caulk/internal/patch"
+	"github.com/caulk-go/caulk/internal/values/patch"
 )
 
 // To write a large base in one transaction takes seconds, and several times its size in memory. So a node writes the journal

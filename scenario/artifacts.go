@@ -12,9 +12,9 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/digraph"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/internal/show/digraph"
+	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/servicetest"
-	"github.com/caulk-go/caulk/internal/smaller"
-	"github.com/caulk-go/caulk/internal/source"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

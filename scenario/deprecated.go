@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/renamed"
+	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -2,12 +2,12 @@ package scenario
 
 import (
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/chart"
+	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/source"
-	"github.com/caulk-go/caulk/internal/steps"
-	"github.com/caulk-go/caulk/internal/viewer"
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/show/chart"
+	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/show/viewer"
+	"github.com/caulk-go/caulk/internal/show/walk"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -27,10 +27,10 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/timeouts"
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/show/efforttext"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/show/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/efforttext"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/show/efforttext"
 )
 
 // Twins are a system with a bug, and the same system with its fix. They can come from two algorithms, or from one with different parameters.

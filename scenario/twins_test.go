@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/efforttext"
+	"github.com/caulk-go/caulk/internal/show/efforttext"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/image/font/gofont/gomonobold"
 	"golang.org/x/image/font/opentype"
 
-	"github.com/caulk-go/caulk/internal/chart"
+	"github.com/caulk-go/caulk/internal/show/chart"
 )
 
 // maxPixels limits the memory for the picture of a long path.

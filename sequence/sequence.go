@@ -8,8 +8,8 @@ package sequence
 import (
 	"fmt"
 
-	"github.com/caulk-go/caulk/internal/chart"
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/show/chart"
+	"github.com/caulk-go/caulk/internal/show/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

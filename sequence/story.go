@@ -1,8 +1,8 @@
 package sequence
 
 import (
-	"github.com/caulk-go/caulk/internal/chart"
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/chart"
+	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

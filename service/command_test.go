@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/recheck"
+	"github.com/caulk-go/caulk/internal/harness/recheck"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/servicetest"
-	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

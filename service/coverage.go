@@ -8,10 +8,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
+	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/source"
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
 )
 
 func TestStatementsWithValuesAreFolded(t *testing.T) {

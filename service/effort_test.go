@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/setup"
 	"github.com/caulk-go/caulk/service/internal/verdict"

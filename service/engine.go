@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/rules"

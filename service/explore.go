@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/service/internal/asagent"
 	"github.com/caulk-go/caulk/service/internal/search"
 	"github.com/caulk-go/caulk/service/internal/setup"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/search"
 	"github.com/caulk-go/caulk/sim/internal/story"

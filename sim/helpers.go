@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/sim/internal/search"
 )
 

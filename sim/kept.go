@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/search"

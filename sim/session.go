@@ -13,10 +13,10 @@ import (
 	"time"
 	_ "time/tzdata" // the disk of a node has no time zones
 
-	"github.com/caulk-go/caulk/internal/bubble"
-	"github.com/caulk-go/caulk/internal/memory"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/internal/sys/memory"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/linux"
 	"github.com/caulk-go/caulk/sim/internal/plan"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // The tests that execute clusters are in internal/cases.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/testcall"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/search"
 )

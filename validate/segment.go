@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 

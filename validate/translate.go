@@ -3,7 +3,7 @@ package validate
 import (
 	"fmt"
 
-	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/internal/agent/machine"
 )
 
 // translate converts the states and messages of one file, which an earlier build can have written,

@@ -27,7 +27,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/machine"
+	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/trace/tracelog"

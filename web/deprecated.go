@@ -3,7 +3,7 @@ package web
 import (
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/diff"
+	"github.com/caulk-go/caulk/internal/values/diff"
 )
 
 // The page does not read these fields of the answers. They are for programs that were written for

@@ -10,8 +10,8 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
-	"github.com/caulk-go/caulk/internal/digraph"
-	"github.com/caulk-go/caulk/internal/figure"
+	"github.com/caulk-go/caulk/internal/show/digraph"
+	"github.com/caulk-go/caulk/internal/show/figure"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -3,9 +3,9 @@ package web
 import (
 	"context"
 
-	"github.com/caulk-go/caulk/internal/source"
-	"github.com/caulk-go/caulk/internal/steps"
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/harness/source"
+	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/show/walk"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/graphviz"
-	"github.com/caulk-go/caulk/internal/viewer"
+	"github.com/caulk-go/caulk/internal/show/viewer"
 	"github.com/caulk-go/caulk/model"
 )
 

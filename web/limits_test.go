@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/internal/viewer"
+	"github.com/caulk-go/caulk/internal/show/viewer"
 )
 
 // The limits that the page keeps to.

@@ -8,9 +8,9 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
-	"github.com/caulk-go/caulk/internal/steps"
-	"github.com/caulk-go/caulk/internal/viewer"
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/show/viewer"
+	"github.com/caulk-go/caulk/internal/show/walk"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -18,8 +18,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/hostname"
-	"github.com/caulk-go/caulk/internal/viewer"
+	"github.com/caulk-go/caulk/internal/show/viewer"
+	"github.com/caulk-go/caulk/internal/sys/hostname"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -14,7 +14,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/internal/sys/wholefile"
 )
 
 // Kind is a kind of input. It determines the size limit.

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/caulk-go/caulk/internal/canonical"
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/linear"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sim"

@@ -9,8 +9,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/caulk-go/caulk/internal/steps"
-	"github.com/caulk-go/caulk/internal/viewer"
+	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/show/viewer"
 )
 
 // forgetfulCluster returns the page of a cluster that loses a write in a crash. Each text of its user has markup.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
-	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
 	"github.com/caulk-go/caulk/trace"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/renamed"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
-	"github.com/caulk-go/caulk/internal/timeouts"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/validate"

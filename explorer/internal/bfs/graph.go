@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/fair"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/explorer/internal/store"
-	"github.com/caulk-go/caulk/internal/fair"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
-	"github.com/caulk-go/caulk/internal/memory"
+	"github.com/caulk-go/caulk/internal/sys/memory"
 )
 
 // These functions estimate how much additional memory the next step needs, in bytes. The estimates

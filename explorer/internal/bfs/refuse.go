@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/internal/renamed"
-	"github.com/caulk-go/caulk/internal/timeouts"
+	"github.com/caulk-go/caulk/internal/agent/renamed"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/trace"
 )
 

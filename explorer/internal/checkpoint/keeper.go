@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/wholefile"
+	"github.com/caulk-go/caulk/internal/sys/wholefile"
 )
 
 // Keeper writes checkpoints during a search. Each replaces the previous one. A nil Keeper writes

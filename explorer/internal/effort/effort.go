@@ -12,7 +12,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/internal/smaller"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/model"
 )
 

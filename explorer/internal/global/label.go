@@ -2,7 +2,7 @@ package global
 
 import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
-	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -3,10 +3,10 @@ package hunt
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/fair"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/internal/call"
-	"github.com/caulk-go/caulk/internal/fair"
+	"github.com/caulk-go/caulk/internal/agent/call"
 	"github.com/caulk-go/caulk/model"
 )
 

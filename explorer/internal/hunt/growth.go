@@ -3,9 +3,9 @@ package hunt
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/fair"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/internal/fair"
 	"github.com/caulk-go/caulk/model"
 )
 

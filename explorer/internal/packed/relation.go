@@ -14,7 +14,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
-	"github.com/caulk-go/caulk/internal/choice"
+	"github.com/caulk-go/caulk/internal/agent/choice"
 	"github.com/caulk-go/caulk/model"
 )
 

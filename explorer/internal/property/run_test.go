@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/explorer/internal/fair"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
-	"github.com/caulk-go/caulk/internal/call"
-	"github.com/caulk-go/caulk/internal/fair"
+	"github.com/caulk-go/caulk/internal/agent/call"
 	"github.com/caulk-go/caulk/model"
 )
 

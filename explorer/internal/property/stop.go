@@ -5,9 +5,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/caulk-go/caulk/explorer/internal/fair"
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/internal/call"
-	"github.com/caulk-go/caulk/internal/fair"
+	"github.com/caulk-go/caulk/internal/agent/call"
 	"github.com/caulk-go/caulk/model"
 )
 

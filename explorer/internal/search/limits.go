@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
-	"github.com/caulk-go/caulk/internal/memory"
+	"github.com/caulk-go/caulk/internal/sys/memory"
 )
 
 // limits contains the limits of a search.

@@ -3,11 +3,11 @@ package shift
 import (
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/fair"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
-	"github.com/caulk-go/caulk/internal/call"
-	"github.com/caulk-go/caulk/internal/fair"
+	"github.com/caulk-go/caulk/internal/agent/call"
 )
 
 // For properties of infinite runs, a move to a folded state leads to the state onto which it is folded. A cycle is then a run of the

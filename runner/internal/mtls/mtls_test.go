@@ -14,7 +14,7 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"github.com/caulk-go/caulk/internal/authority"
+	"github.com/caulk-go/caulk/internal/sys/authority"
 	"github.com/caulk-go/caulk/model"
 )
 

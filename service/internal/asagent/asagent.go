@@ -12,10 +12,10 @@ import (
 	"sync"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/source"
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/servicetest"
-	"github.com/caulk-go/caulk/internal/source"
-	"github.com/caulk-go/caulk/internal/steps"
-	"github.com/caulk-go/caulk/internal/testcall"
+	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/script"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
-	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/process"

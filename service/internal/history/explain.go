@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/diff"
+	"github.com/caulk-go/caulk/internal/values/diff"
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 

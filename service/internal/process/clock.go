@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // RoundUp returns the next whole millisecond after a time. The clock stops only there, so that equal

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/canonical"
-	"github.com/caulk-go/caulk/internal/diff"
-	"github.com/caulk-go/caulk/internal/heap"
-	"github.com/caulk-go/caulk/internal/source"
+	"github.com/caulk-go/caulk/internal/harness/source"
+	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/values/diff"
+	"github.com/caulk-go/caulk/internal/values/heap"
 )
 
 // Memory can outlive a process, such as a map that every New receives. In the types of the user's module, that is a mistake

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/service/internal/fake"
 )
 

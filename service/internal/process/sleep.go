@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // A tick is a timer that fires without waking its process up. Host.TicksPerHour predicts the ticks of loops that always run. Other loops

@@ -5,7 +5,7 @@ import (
 	"runtime"
 	"slices"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // One process of a host is alive. Others can be suspended: their goroutines have blocked, and their clocks stand still. They have

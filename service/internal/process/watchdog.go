@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // Between two inputs, a goroutine of a process can hold a mutex: it waits in a call, or has stopped at a switch point. The

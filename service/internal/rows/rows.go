@@ -9,7 +9,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 

@@ -3,7 +3,7 @@ package schedule
 import (
 	"slices"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // Stop is a goroutine that has stopped before an operation.

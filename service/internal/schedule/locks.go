@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // lock is a mutex that a goroutine holds, or waits for.

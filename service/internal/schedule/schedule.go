@@ -23,7 +23,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // The limits of loops. A site counts as another one if it is reached through other calls.

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // SelfTest returns an error unless each kind of operation is reported from its true origin, and obeys its choice.

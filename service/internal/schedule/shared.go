@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // Several processes can exist at a time, of which all but one are suspended. Package-level variables can lead a goroutine to what

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/caulk-go/caulk/internal/bubble"
-	"github.com/caulk-go/caulk/internal/source"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
+	"github.com/caulk-go/caulk/internal/harness/source"
 )
 
 // Control is what the schedulers of all processes of a test share.
@@ -152,7 +152,7 @@ func (c *Control) site(e *bubble.Event) *Site {
 	}
 	s.isChecked = c.scope.Has(s.Origin)
 	c.unused = slices.DeleteFunc(c.unused, s.IsIn)
-	isInternal := s.IsIn("github.com/caulk-go/caulk/service/internal") || s.IsIn("github.com/caulk-go/caulk/internal/bubble")
+	isInternal := s.IsIn("github.com/caulk-go/caulk/service/internal") || s.IsIn("github.com/caulk-go/caulk/internal/harness/bubble")
 	s.isRules = isInternal && !source.IsUserCode(s.Function, s.File)
 	s.reads = e.Op == "RLock"
 	s.logs = s.IsIn("log") || s.IsIn("github.com/caulk-go/caulk/service/httpfake") || strings.HasPrefix(s.Function, "net/http.(*conn).")

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/pace"
+	"github.com/caulk-go/caulk/internal/sys/pace"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/setup"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/service/internal/value"
 )
 

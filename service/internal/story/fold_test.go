@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
 )
 
 // folded folds a story of calls, which are separated by commas. "." is a second, and "slow" an hour with parked loops. A call that starts

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/source"
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"

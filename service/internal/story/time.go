@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/diff"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/values/diff"
 	"github.com/caulk-go/caulk/service/internal/rules"
 )
 

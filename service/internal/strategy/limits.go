@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/memory"
+	"github.com/caulk-go/caulk/internal/sys/memory"
 )
 
 // The names of bounds in reports.

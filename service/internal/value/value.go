@@ -1,6 +1,6 @@
 // Package value copies, compares and prints the values that cross the boundary of a call.
 //
-// Unlike the encoding of agents (internal/canonical), it keeps every difference that ordinary code
+// Unlike the encoding of agents (internal/values/canonical), it keeps every difference that ordinary code
 // can observe: nil and empty maps and slices differ, and a time has its zone.
 //
 // It knows nothing of fakes or searches.
@@ -14,7 +14,7 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/caulk-go/caulk/internal/canonical"
+	"github.com/caulk-go/caulk/internal/values/canonical"
 )
 
 var (

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/testcall"
 )
 
 // Brief returns the verdict of a test that passes in at most five lines. It names in a few words each assumption, gap and warning that

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // Drive calls a function as the driver of a new bubble. That function must call Run.

@@ -3,7 +3,7 @@ package kernel
 import (
 	"unsafe"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // Initialize initializes the packages of the caller's process, if processes have their own variables. It must be the first thing that

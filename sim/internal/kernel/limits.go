@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // maxActivity is the most activity in one simulated second. A loop that sleeps for nanoseconds, or a storm of messages, lets time

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // Goroutines wait for mutexes here, and lock the real one only when it is free. So the kernel knows who holds each, and can

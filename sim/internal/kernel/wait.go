@@ -3,7 +3,7 @@ package kernel
 import (
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // Queue contains goroutines that wait for something. The zero value is empty.

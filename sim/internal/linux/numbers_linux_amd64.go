@@ -4,7 +4,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 const processor = "x86_64"

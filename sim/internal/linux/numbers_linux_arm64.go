@@ -1,6 +1,6 @@
 package linux
 
-import "github.com/caulk-go/caulk/internal/bubble"
+import "github.com/caulk-go/caulk/internal/harness/bubble"
 
 const processor = "aarch64"
 

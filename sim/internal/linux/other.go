@@ -5,7 +5,7 @@ package linux
 import (
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 )
 

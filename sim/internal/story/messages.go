@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
 )
 
 // recent is how long ago a message can have arrived to count as a cause. It allows for syncs in between.

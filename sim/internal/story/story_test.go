@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
 )
 
 func TestStoryLeavesOutWhatDoesNotMatter(t *testing.T) {

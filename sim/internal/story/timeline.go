@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
 )
 
 // Span is something that lasts on a node. An event begins it, and it ends after a time, or with an End that has the same Kind and ID.

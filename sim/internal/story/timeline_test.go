@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
 )
 
 func TestBarsEndWithWhatTheyShow(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // This file reads the source of the test's module, for warnings. It knows no types, so it can miss a change through an alias.

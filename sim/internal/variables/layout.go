@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 )
 
 // Find returns the private variables of the running test. shared are import paths, each with those below it.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/bubble"
-	"github.com/caulk-go/caulk/internal/source"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
+	"github.com/caulk-go/caulk/internal/harness/source"
 )
 
 // owner says to whom static data belongs.

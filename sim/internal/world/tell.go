@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/steps"
+	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/network"
 	"github.com/caulk-go/caulk/sim/internal/plan"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/bubble"
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/linux"
 	"github.com/caulk-go/caulk/sim/internal/network"

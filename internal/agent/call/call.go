@@ -1,0 +1,229 @@
+// Package call calls the handlers of a system's agents safely. Each handler gets private copies. It
+// is called twice (the first 10,000 calls, then one in 16), to check that it is a pure function.
+// Panics and timeouts become errors.
+//
+// Results are canonical encodings, which are equal if and only if the values are.
+package call
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/caulk-go/caulk/internal/agent/choice"
+	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/values/diff"
+	"github.com/caulk-go/caulk/model"
+)
+
+// DefaultLimit is the default time limit for a handler.
+const DefaultLimit = 10 * time.Second
+
+// Caller calls the handlers of one system. It is not safe for concurrent use.
+//
+// Its errors are *PanicError, *ImpureError, *MisuseError, *TimeoutError and *ValueError. After a TimeoutError,
+// the handler can still be running.
+type Caller struct {
+	Usage  Usage
+	Prober *Prober // for the properties and conditions that read its values
+	Pulse  func()  // if it is not nil, it is called before handlers and properties
+
+	values
+	sys     *model.System
+	nodes   []model.Node // those of the system; see OwnNodes
+	repeats atomic.Int64 // of steps with choices, since they were last added to Usage
+	limit   time.Duration
+	watch   *Watch          // set during Watched
+	bound   []bool          // by agent, whether its state is model.Bound
+	calls   int             // number of calls of twice
+	last    decoded         // of a flat type
+	buffer  []model.Outcome // for flat types, whose outcomes are encoded before the next call
+	idle    *request        // of the last call that has returned
+	spare   [][]Outcome     // see Recycle
+	encoder encoder
+}
+
+// Usage counts what has been asked of user code. A search estimates its work from it, without a clock.
+type Usage struct {
+	Calls        int64 // of handlers and of the observer
+	Actions      int64 // those that are tried together in one call
+	LibraryCalls int64 // those of agents whose states are model.Bound
+	Bytes        int64 // the encoded size of their arguments and results
+
+	Evaluations int64 // of properties, the boundary and assumptions
+	BytesRead   int64 // the encoded size of the states that they have read
+}
+
+func (c *Caller) pulse() {
+	if c.Pulse != nil {
+		c.Pulse()
+	}
+}
+
+// pooled is an agent with choices, and with another pool than that of the system.
+type pooled struct {
+	model.Node
+	pool *choice.Pool
+}
+
+// ChoicePool is for choice.PoolOf.
+func (n pooled) ChoicePool() *choice.Pool { return n.pool }
+
+// IsBound reports whether the states of an agent are model.Bound.
+func (c *Caller) IsBound(id model.ID) bool { return c.bound[id-1] }
+
+// decoded is a local state and its value.
+type decoded struct {
+	id    model.ID
+	local string
+	value model.Local
+}
+
+// Envelope is a message with an encoded body. Two messages are equal if and only if their envelopes
+// are.
+type Envelope struct {
+	From, To model.ID // From is the result of model.System.DistinctSender
+	Body     string
+}
+
+// Outcome is a possible move of an agent, with its result.
+type Outcome struct {
+	Move   model.Move
+	Next   string     // the agent's next model.Local, encoded; the outcomes of one call share its memory
+	Sent   []Envelope // in the order of sending
+	Spends []model.Budget
+	Fair   bool
+	Timing model.Timing
+	Value  any // the State of Next, if it is known without decoding and cannot be modified; otherwise nil
+}
+
+// New returns a Caller. It returns an error if the system fails its Check, or if a type is not
+// plain. A limit of 0 means DefaultLimit.
+func New(sys *model.System, limit time.Duration) (*Caller, error) {
+	if err := sys.Check(); err != nil {
+		return nil, err
+	}
+	types := canonical.NewTypes()
+	c, err := NewCodecs(sys, types, types, types)
+	if err != nil {
+		return nil, err
+	}
+	ids := canonical.NewIdentities()
+	c = c.With(ids)
+	caller := &Caller{sys: sys, limit: cmp.Or(max(limit, 0), DefaultLimit), values: newValues(c, ids)}
+	for _, n := range OwnNodes(sys, ids) {
+		caller.bound = append(caller.bound, n.StateType().Implements(reflect.TypeFor[model.Bound]()))
+		if pool := choice.PoolOf(n); pool != nil {
+			n = pooled{n, pool.Counting(&caller.repeats)}
+		}
+		caller.nodes = append(caller.nodes, n)
+	}
+	caller.Prober = NewProber(c, ids)
+	caller.encoder = encoder{values: &caller.values, sys: sys}
+	return caller, nil
+}
+
+// Codecs contains the codecs of a system.
+type Codecs struct {
+	Body   *canonical.Codec   // for messages
+	States []*canonical.Codec // for states; index i-1 is agent i
+	Memory *canonical.Codec   // for states of the observer, or nil
+}
+
+// NewCodecs returns the codecs of a system. It returns an error if a type is not plain.
+func NewCodecs(sys *model.System, bodies, states, memory *canonical.Types) (c Codecs, err error) {
+	if c.Body, err = bodies.Codec(sys.Agents[0].BodyType()); err != nil {
+		return c, fmt.Errorf("the messages: %w", err)
+	}
+	c.States = make([]*canonical.Codec, len(sys.Agents))
+	for i, n := range sys.Agents {
+		if c.States[i], err = states.Codec(n.StateType()); err != nil {
+			return c, fmt.Errorf("the state of agent %d: %w", i+1, err)
+		}
+	}
+	if sys.Observer != nil {
+		if c.Memory, err = memory.Codec(sys.Observer.StateType()); err != nil {
+			return c, fmt.Errorf("the state of the observer: %w", err)
+		}
+	}
+	return c, nil
+}
+
+// begin is Begin without the discovery of constants.
+func (c *Caller) begin(start int, id model.ID) (Outcome, error) {
+	sys := c.sys.At(start)
+	sys.Agents = c.nodes
+	at := Site{Agent: id, What: "Fresh"}
+	if sys.Snapshot != nil {
+		at.What = "the snapshot"
+		var o [1]Outcome
+		err := c.encoder.encodeAll(o[:], &at, []model.Outcome{model.Resumed(&sys, id)})
+		return o[0], err
+	}
+	fresh, err := c.callTwice(at, at.itself, func() ([]model.Outcome, func() error) {
+		return []model.Outcome{model.Fresh(&sys, id)}, nil
+	})
+	if err != nil {
+		return Outcome{}, err
+	}
+	o := fresh[0]
+	if _, starts := sys.Starts[id]; !starts {
+		return o, nil
+	}
+	site := Site{Agent: id, What: "Start"}
+	where := func() Site { return Site{Agent: id, State: c.formatState(id, o.Next), What: "Start"} }
+	started, err := c.callTwice(site, where, func() ([]model.Outcome, func() error) {
+		l := c.Local(id, o.Next)
+		unchanged := func() error { return c.unchanged(site, o.Next, l, nil, model.Message[any]{}) }
+		started, _ := model.Start(&sys, id, l)
+		return []model.Outcome{started}, unchanged
+	})
+	if err != nil {
+		return Outcome{}, err
+	}
+	return Outcome{Next: started[0].Next, Sent: append(o.Sent, started[0].Sent...), Timing: o.Timing.Then(started[0].Timing)}, nil
+}
+
+// unchanged returns an error if a handler has changed its arguments.
+func (c *Caller) unchanged(site Site, local string, l model.Local, m *Envelope, message model.Message[any]) error {
+	if !c.Same(site.Agent, local, l.State) {
+		return &ImpureError{Site: site, Why: "it modifies the state passed to it", Changes: diff.Fields(c.Local(site.Agent, local).State, l.State)}
+	}
+	if m != nil && !c.body.IsEncoding(m.Body, message.Body) {
+		return &ImpureError{Site: site, Why: "it modifies the message passed to it", Changes: diff.Fields(c.Body(m.Body), message.Body)}
+	}
+	return nil
+}
+
+// Reuse passes the decoded State of a local state, or nil, so that the next call need not decode it
+// again. It is used only if handlers cannot modify it.
+func (c *Caller) Reuse(id model.ID, local string, state any) {
+	if state != nil && c.flat[id-1] {
+		l, _ := splitLocal(local)
+		l.State = state
+		c.last = decoded{id, local, l}
+	}
+}
+
+// privateLocal is Local, but calls of several handlers share a state that they cannot modify.
+func (c *Caller) privateLocal(id model.ID, local string) model.Local {
+	if !c.flat[id-1] {
+		return c.Local(id, local)
+	}
+	if c.last.id != id || c.last.local != local {
+		c.last = decoded{id, local, c.Local(id, local)}
+	}
+	return c.last.value
+}
+
+func (o Outcome) equal(p Outcome) bool {
+	return o.Next == p.Next && o.Move.Kind == p.Move.Kind && o.Move.Action == p.Move.Action && o.Move.Choice == p.Move.Choice &&
+		o.Fair == p.Fair && o.Timing == p.Timing && slices.Equal(o.Spends, p.Spends) && slices.Equal(o.Sent, p.Sent)
+}
+
+func (c *Caller) formatState(id model.ID, local string) string {
+	return canonical.Format(c.Present(id, local))
+}

@@ -1,0 +1,146 @@
+// Package recheck decides whether the error at the end of a stored path has been fixed.
+//
+// A replay without a failure is evidence only if it has repeated the whole path. Otherwise a message may
+// merely have a new name, or the error may come one move later. Then a search of the path's setting decides.
+package recheck
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/agent/renamed"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// The limits of a search that has neither. A system with a short path to an error can be infinite.
+const (
+	DefaultStates = 2_000_000
+	DefaultTime   = time.Minute
+)
+
+// Options are the options of Path.
+type Options struct {
+	LeaveOut bool             // skip moves that are no longer possible
+	Search   explorer.Options // limits and progress; Path selects the properties
+	Replayed func(moves int)  // the progress of the replay of agents; can be nil
+
+	Unexplored []string // the flags of faults that were asked for, but that a service does not have
+}
+
+// Result is the verdict on a path, with its evidence.
+type Result struct {
+	Verdict trace.Verdict // Diverged: nothing is known
+	Replay  trace.Outcome
+	Skipped []string         // the labels of the moves that were left out
+	Search  *explorer.Report // nil if the replay has decided
+	Story   string           // the steps of a service, whose Replay has only a Doubt
+
+	TimeoutLimit *int // as in explorer.Report
+
+	finding string // of the search, or of the replay of a service
+}
+
+// Path replays a path, and searches the system if that proves nothing. It returns the errors of
+// trace.Replay and explorer.Explore.
+func Path(ctx context.Context, sys *model.System, p trace.Path, o Options) (r Result, err error) {
+	if service := servicetest.Of(sys); service != nil {
+		return servicePath(ctx, service, sys, p, o)
+	}
+	replayer := trace.Replayer{Progress: o.Replayed}
+	if o.LeaveOut {
+		r.Replay, r.Skipped, err = replayer.ReplayPossible(sys, p)
+	} else {
+		r.Replay, err = replayer.Replay(sys, p)
+	}
+	if err != nil {
+		return r, err
+	}
+	r.Verdict = r.Replay.Verdict
+	r.TimeoutLimit = timeoutLimit(sys, p, r.Replay)
+	if r.Verdict == trace.Fixed && len(p.Steps) == 0 && p.Property == "" { // such as what a script has made of no violation
+		r.Replay.Doubt = "the path has no moves"
+	}
+	if r.Replay.Doubt != "" {
+		explore := func(ctx context.Context, o explorer.Options) (*explorer.Report, error) {
+			return explorer.Explore(ctx, *sys, o)
+		}
+		err = r.search(ctx, explore, sys, p.Property, o.Search)
+		return r, err
+	}
+	if r.Verdict != trace.Fixed || p.Setting != nil || p.Property != "" {
+		return r, nil
+	}
+	run, found, err := findRun(sys, r.Replay)
+	if err != nil || !found {
+		return r, err
+	}
+	return Path(ctx, sys, run, o)
+}
+
+type exploreFunc func(context.Context, explorer.Options) (*explorer.Report, error)
+
+// search decides the verdict by a search for a violation of a property.
+func (r *Result) search(ctx context.Context, explore exploreFunc, sys *model.System, property string, o explorer.Options) (err error) {
+	if o.MaxStates == 0 && o.MaxTime == 0 {
+		o.MaxStates, o.MaxTime = DefaultStates, DefaultTime
+	}
+	o.CheapLabels = true
+	// Only the path's property: another bug of the algorithm does not bring this one back.
+	name := renamed.Property(sys, property)
+	named := slices.ContainsFunc(sys.Properties, func(q model.Property) bool { return q.Name == name })
+	if named {
+		o.Properties = []string{name}
+	}
+	r.Search, err = explore(ctx, o)
+	if err != nil {
+		return err
+	}
+	r.TimeoutLimit = r.Search.TimeoutLimit
+	r.Verdict, r.finding = judge(r.Search, named && len(r.Search.Properties) > 0) // a service does not list "no panic"
+	return nil
+}
+
+// judge returns what a search shows. named reports whether it was for one property. Otherwise the path
+// may have led to a panic, to a halted agent, or to any violation.
+func judge(r *explorer.Report, named bool) (trace.Verdict, string) {
+	states := printable.Plural(r.States, "state")
+	switch v := r.Violation; {
+	case v != nil:
+		return trace.StillFails, fmt.Sprintf("finds another path, of %s: %s: %s", printable.Plural(int64(v.Moves), "move"), v.Property, printable.FirstLine(v.Reason))
+	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == "halt" }):
+		return trace.Diverged, "finds an agent that halts while the property is still pending"
+	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" }):
+		return trace.Diverged, "ended early, after " + states
+	case !named && r.Halted > 0:
+		return trace.Diverged, "finds agents that halt, perhaps for another reason"
+	case named && r.Properties[0].Tested == 0:
+		return trace.Diverged, "never tested " + r.Properties[0].Name
+	case !r.Complete:
+		return trace.Fixed, "finds no violation in the " + states + " within the boundary" + printable.Assuming(r.Assumptions)
+	case named && r.Verdict != explorer.Holds:
+		return trace.Diverged, "proves nothing: " + cmp.Or(r.WhyUntested(), string(r.Verdict))
+	}
+	return trace.Fixed, "finds no violation in any of " + states + printable.Assuming(r.Assumptions)
+}
+
+// String describes the result in one line, which begins with the verdict.
+func (r Result) String() string {
+	if r.Search == nil && r.finding != "" {
+		return printable.Line(r.Verdict.String() + " " + r.finding)
+	}
+	if r.Search == nil {
+		return r.Replay.String()
+	}
+	text := fmt.Sprintf("%s: %s, and a search %s", r.Verdict, r.Replay.Doubt, r.finding)
+	if r.Verdict == trace.Diverged {
+		text += "; it is not known whether the error is fixed"
+	}
+	return printable.Line(text)
+}

@@ -1,0 +1,226 @@
+package walk
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+
+	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/stepper"
+)
+
+// Explaining returns the walk to a violation of a property, in which each line begins with the fields that the property
+// depends on. A property that the system does not have changes nothing.
+//
+// A property depends on a field if its result at the end of the walk changes when this field gets another value
+// from the path, or gets back its first value together with other fields. If the property reads the observer, it also depends
+// on the fields whose changes the observer notices.
+func (w Walk) Explaining(property string) Walk {
+	if w.end.IsZero() {
+		return w
+	}
+	properties := w.sys.AllProperties()
+	i := slices.IndexFunc(properties, func(p model.Property) bool { return p.Name == property })
+	if i < 0 {
+		return w
+	}
+	found := w.decidingFields(properties[i])
+	w.Effects = slices.Clone(w.Effects)
+	for i, e := range w.Effects {
+		if len(e.fields.changes) > 0 {
+			state := w.sys.Node(e.Agent).StateType()
+			e.fields.describe(&w.Effects[i].line, func(name string) bool { return found[field{state, name}] })
+		}
+	}
+	return w
+}
+
+// field is a field of all agents with one type of state.
+type field struct {
+	state reflect.Type
+	name  string
+}
+
+// maxTrials limits the moves whose values are tried for a field, because a path can have millions.
+const maxTrials = 16
+
+// decidingFields returns the fields that the walk changes, and that a property depends on.
+func (w Walk) decidingFields(p model.Property) map[field]bool {
+	s, last := w.stepper, len(w.Effects)-1
+	end := s.View(w.end).(stepper.View)
+	before := s.View(w.end)
+	if last >= 0 {
+		before = s.View(w.Effects[last].Before)
+	}
+	readsObserver := false
+	first := end
+	first.Memory = func() any {
+		readsObserver = true
+		return end.Memory()
+	}
+	q := &question{property: p, before: before, end: end, actual: evaluate(p, before, first), found: map[field]bool{}}
+	if q.actual.isStuck {
+		return nil
+	}
+	w.findSingle(q)
+	w.findJoint(q)
+	if readsObserver {
+		w.findObserved(q)
+	}
+	return q.found
+}
+
+// question is the search for the fields that a property depends on.
+type question struct {
+	property model.Property
+	before   model.View // the state before the last move
+	end      stepper.View
+	actual   result
+	found    map[field]bool
+	isStuck  bool // user code has not returned, so no more is called
+}
+
+// differs reports whether the property has another result in a variant of the last state.
+func (q *question) differs(variant model.View) bool {
+	if q.isStuck {
+		return false
+	}
+	r := evaluate(q.property, q.before, variant)
+	q.isStuck = r.isStuck
+	return !r.isStuck && r != q.actual
+}
+
+// findSingle finds the fields that change the result on their own.
+func (w Walk) findSingle(q *question) {
+	s, trials := w.stepper, map[field]int{}
+	after := w.end
+	for _, e := range slices.Backward(w.Effects) {
+		for _, c := range e.fields.changes {
+			f := field{q.end.StateType(e.Agent), c.name}
+			if q.found[f] || trials[f] == maxTrials {
+				continue
+			}
+			trials[f]++
+			values := []any{s.Local(e.Before, e.Agent).State, s.Local(after, e.Agent).State}
+			q.found[f] = slices.ContainsFunc(variants(q.end, f, values), q.differs)
+		}
+		after = e.Before
+	}
+}
+
+// findJoint finds fields of which each suffices for the violation. It resets one field after the other, until the result changes.
+func (w Walk) findJoint(q *question) {
+	var fields, reset []field
+	for _, e := range w.Effects {
+		for _, c := range e.fields.changes {
+			if f := (field{q.end.StateType(e.Agent), c.name}); !q.found[f] && !slices.Contains(fields, f) {
+				fields = append(fields, f)
+			}
+		}
+	}
+	for _, f := range fields {
+		all := append(slices.Clone(reset), f)
+		if !q.differs(w.withReset(q.end, all)) {
+			reset = all
+			continue
+		}
+		q.found[f] = true
+		for i, other := range reset {
+			if !q.differs(w.withReset(q.end, slices.Concat(all[:i], all[i+1:]))) && !q.isStuck {
+				q.found[other] = true
+			}
+		}
+	}
+}
+
+// withReset returns a view in which some fields of all agents have their values of the start.
+func (w Walk) withReset(v stepper.View, fields []field) stepper.View {
+	for _, id := range v.Population() {
+		state, first := v.Local(id).State, w.stepper.Local(w.Effects[0].Before, id).State
+		for _, f := range fields {
+			if f.state == v.StateType(id) {
+				state = canonical.With(state, first, f.name)
+			}
+		}
+		v = withState(v, id, state)
+	}
+	return v
+}
+
+// findObserved finds the fields without whose change the observer would remember something else.
+func (w Walk) findObserved(q *question) {
+	s, trials := w.stepper, map[field]int{}
+	after := w.end
+	for _, e := range slices.Backward(w.Effects) {
+		next := after
+		after = e.Before
+		// remembered returns the observer's next state if the move leaves some fields as they were.
+		remembered := func(unchanged ...string) string {
+			event := model.Event{Move: e.Move, Agent: e.Agent, Before: s.Local(e.Before, e.Agent).State, After: s.Local(next, e.Agent).State, Sent: s.Messages(e.envelopes)}
+			for _, name := range unchanged {
+				event.After = canonical.With(event.After, event.Before, name)
+			}
+			memory := s.Memory(e.Before)
+			text, err := call.Guard(call.Site{What: "the observer"}, call.DefaultLimit, func() (string, error) {
+				return canonical.Format(w.sys.Observer.See(memory, event)), nil
+			})
+			_, isStuck := errors.AsType[*call.TimeoutError](err)
+			q.isStuck = q.isStuck || isStuck
+			return text
+		}
+		for _, c := range e.fields.changes {
+			f := field{q.end.StateType(e.Agent), c.name}
+			if len(e.Observes) == 0 || q.found[f] || trials[f] == maxTrials || q.isStuck {
+				continue
+			}
+			trials[f]++
+			q.found[f] = remembered() != remembered(c.name)
+		}
+	}
+}
+
+// variants returns the views in which one agent has a field from one of some states.
+func variants(v stepper.View, f field, states []any) (views []model.View) {
+	for _, id := range v.Population() {
+		if v.StateType(id) != f.state {
+			continue
+		}
+		for _, from := range states {
+			views = append(views, withState(v, id, canonical.With(v.Local(id).State, from, f.name)))
+		}
+	}
+	return views
+}
+
+// withState returns a view in which an agent has another state.
+func withState(v stepper.View, id model.ID, state any) stepper.View {
+	changed, other := v.Local(id), v
+	changed.State = state
+	other.Local = func(of model.ID) model.Local {
+		if of == id {
+			return changed
+		}
+		return v.Local(of)
+	}
+	return other
+}
+
+// result is all that can be seen of the evaluation of a property.
+type result struct {
+	applies, fails bool
+	reason         string
+	panics         bool // a state that no run reaches can cause this, and isStuck
+	isStuck        bool
+}
+
+func evaluate(p model.Property, before, after model.View) result {
+	applies, failure, err := stepper.Evaluate(p, before, after, call.DefaultLimit)
+	_, panics := errors.AsType[*call.PanicError](err)
+	r := result{applies: applies, fails: failure != nil, panics: panics, isStuck: err != nil && !panics}
+	if failure != nil {
+		r.reason = failure.Error()
+	}
+	return r
+}

@@ -1,0 +1,197 @@
+package walk
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// Line describes a move, in the same words wherever a path is shown.
+type Line struct {
+	Who     string   // "client 2 → server": sender and receiver; or the agent that moves, or is affected by a fault
+	What    string   // "Write token 1", "timeout", "is wiped, forgets all"
+	Changes []string // in the agent's state, "Role Follower → Candidate", the most important first
+	Sent    int      // the number of the move that sent the message, from 1; 0: none, or the start
+	Fault   bool
+
+	// Essential names the first Changes, which are never hidden: the violated property depends on them, or a fault has erased them.
+	Essential []string
+}
+
+// Lines describes all moves of the path. It describes in less detail those that the walk could not
+// make.
+func (w Walk) Lines(sys *model.System, path []trace.Step) []Line {
+	var lines []Line
+	for _, e := range w.Effects {
+		lines = append(lines, e.line)
+	}
+	for _, step := range path[min(len(lines), len(path)):] {
+		lines = append(lines, Line{Who: printable.Line(participants(sys, step.From, step.To)), What: printable.Line(labelText(step))})
+	}
+	return lines
+}
+
+// labelText returns the label of a step without sender and receiver: Prepare n=1 for
+// {Prepare;1->3;n=1}.
+func labelText(step trace.Step) string {
+	if label, chosen, ok := strings.Cut(step.Label, "} chooses "); ok {
+		step.Label = label + "}"
+		return labelText(step) + ", chooses " + chosen
+	}
+	before, message, _ := strings.Cut(strings.TrimSuffix(step.Label, "}"), "{")
+	if parts := strings.SplitN(message, ";", 3); len(parts) > 1 {
+		return before + strings.Join(slices.Delete(parts, 1, 2), " ")
+	}
+	return strings.TrimSuffix(step.Label, fmt.Sprintf(" %d", step.To))
+}
+
+func participants(sys *model.System, from, to model.ID) string {
+	if from == to {
+		return sys.NameOf(to)
+	}
+	return sys.NameOf(from) + " → " + sys.NameOf(to)
+}
+
+// LineOf returns who does what in a move, without its changes.
+func LineOf(sys *model.System, m model.Move) Line {
+	l := Line{Who: participants(sys, m.From, m.To), What: m.Does(), Fault: m.Kind.Fault()}
+	switch {
+	case m.Kind == model.Tick:
+		l.Who = "time"
+	case m.Kind.Global():
+		l.Who, l.What = "network", cutText(sys, m)
+	case m.Kind.OfMessage():
+		l.What = strings.TrimSpace(messageText(m.Body) + " " + l.What)
+	}
+	if m.Choice != "" {
+		l.What += ", chooses " + m.Choice
+	}
+	l.Who, l.What = printable.Line(l.Who), printable.Line(l.What)
+	return l
+}
+
+// cutText describes a partition or its healing: "cut between server 1 and server 2".
+func cutText(sys *model.System, m model.Move) string {
+	cuts := sys.AllCuts()
+	i := slices.IndexFunc(cuts, func(c model.Cut) bool { return c.String() == m.Action })
+	if i < 0 {
+		return m.Label()
+	}
+	side := func(ids []model.ID) string {
+		var names []string
+		for _, id := range ids {
+			names = append(names, sys.NameOf(id))
+		}
+		if len(names) == 1 {
+			return names[0]
+		}
+		return "{" + strings.Join(names, ", ") + "}"
+	}
+	verb, where := "cut", " between %s and %s"
+	if m.Kind == model.Heal {
+		verb = "healed"
+	}
+	if cuts[i].OneWay {
+		where = " from %s to %s"
+	}
+	return verb + fmt.Sprintf(where, side(cuts[i].From), side(cuts[i].To))
+}
+
+// describeUnchanged describes the effect of a move that changes no field that is shown. hidden
+// reports whether it changes others.
+func describeUnchanged(sys *model.System, m model.Move, sends []Sent, restarts []string, hidden bool) []string {
+	var texts []string
+	for _, s := range sends {
+		if !slices.Contains(texts, s.Text) {
+			texts = append(texts, s.Text)
+		}
+	}
+	switch {
+	case m.Kind.Fault() || m.Kind.Global() || m.Kind == model.Miss || m.Kind == model.Recover && len(sends) == 0:
+		return nil
+	case len(sends) > 0 && m.Kind.OfMessage() && sends[0].To == m.From:
+		texts[0] = "answers " + texts[0]
+	case len(sends) == 1:
+		texts[0] = "sends " + texts[0] + " to " + printable.Line(sys.NameOf(sends[0].To))
+	case len(sends) > 0:
+		texts[0] = "sends " + texts[0]
+	case len(restarts) > 0:
+		for _, name := range restarts {
+			texts = append(texts, RestartText(name))
+		}
+	case hidden:
+		return []string{"changes fields that are not shown"}
+	case m.Kind.OfMessage():
+		return []string{"is ignored"}
+	default:
+		return []string{"changes nothing"}
+	}
+	return texts
+}
+
+// messageText returns the kind and detail of a message. If it has no Detail method, its fields are
+// added, except one that repeats the kind. If there are more than three, zero fields are omitted. A body
+// without fields, such as a string, is shown with its content.
+func messageText(body any) (text string) {
+	defer func() { // Kind and Detail are user code, and can panic
+		if recover() != nil {
+			text = canonical.Format(body)
+		}
+	}()
+	text = model.MessageLabel(body)
+	kind := model.MessageKind(body)
+	if _, detailed := body.(model.Detailer); detailed || text != kind {
+		return text
+	}
+	omitted := []string{kind, strconv.Quote(kind)}
+	fields := canonical.Brief(body)
+	if len(fields) == 1 && fields[0].Name == "" {
+		return contentText(kind, body)
+	}
+	if len(fields) > 3 {
+		omitted = append(omitted, "0", `""`, "false", "[]", "{}")
+	}
+	for _, f := range fields {
+		if f.Name != "" && !slices.Contains(omitted, f.Text) {
+			text += " " + f.Name + " " + f.Text
+		}
+	}
+	return text
+}
+
+// contentText returns the text of a body that is no struct. It leaves out the names of predeclared types,
+// and content that the kind repeats.
+func contentText(kind string, body any) string {
+	v := reflect.ValueOf(body)
+	if !v.IsValid() {
+		return kind
+	}
+	if _, named := body.(model.Kinder); named && v.Kind() != reflect.String && v.Kind() != reflect.Slice {
+		return kind // a constant with a name
+	}
+	content := canonical.BriefText(body)
+	switch {
+	case v.Kind() == reflect.String:
+		content = strconv.Quote(v.String())
+	case v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8:
+		content = strconv.Quote(string(v.Bytes()))
+	}
+	if content == strconv.Quote(kind) {
+		return kind
+	}
+	const longest = 60
+	if runes := []rune(content); len(runes) > longest {
+		content = string(runes[:longest-1]) + "…"
+	}
+	if v.Type().PkgPath() == "" || strings.HasPrefix(content, kind) {
+		return content
+	}
+	return kind + " " + content
+}
