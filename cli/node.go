@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/signal"
 	"runtime"
 	"slices"
+	"syscall"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/flags"
@@ -47,6 +49,8 @@ func node(c *command.Call) error {
 	if c.Err() != nil {
 		return c.Err()
 	}
+	// If the reader of the log has died, the next line would kill the node before it has completed its trace.
+	signal.Ignore(syscall.SIGPIPE)
 	config.Log = func(line string) { c.Logf("%s", line) }
 	ctx, cancel := context.WithCancel(c.Context)
 	defer cancel()

@@ -41,6 +41,21 @@ func TestNodesEndWithTheirRun(t *testing.T) {
 	until(t, "all nodes have stopped", all(`{"stop":`))
 }
 
+// The run reads the log of its nodes, so after its death they write to a broken pipe.
+func TestNodeOutlivesTheReaderOfItsLog(t *testing.T) {
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Close()
+	r.Close()
+	node := exec.CommandContext(t.Context(), "caulk", "node", "twophase", "--id", "1", "--data", t.TempDir(), "--lifeline")
+	node.Stderr = w
+	if err := node.Run(); err != nil {
+		t.Errorf("the node has not stopped in good order: %v", err)
+	}
+}
+
 // The lifeline of the first release is a pipe that the node inherits.
 func TestInheritedLifeline(t *testing.T) {
 	if runtime.GOOS == "windows" {
