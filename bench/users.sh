@@ -13,10 +13,9 @@ trap 'rm -rf "$dir"' EXIT
 # The earlier commit gets today's models.
 mkdir -p "$dir/source"
 git archive "${BEFORE:-c1c735ed}" | tar -x -C "$dir/source"
-rm -rf "$dir/source/bench/testdata/users"
-mkdir -p "$dir/source/bench/testdata"
-cp -R bench/testdata/users "$dir/source/bench/testdata/"
+rm -rf "$dir/source/bench/users"
+cp -R bench/users "$dir/source/bench/"
 
-go -C "$dir/source/bench/testdata/users" build -mod=mod -o "$dir/before" .
-go -C bench/testdata/users build -o "$dir/now" .
+go -C "$dir/source/bench/users" build -mod=mod -o "$dir/before" .
+go -C bench/users build -o "$dir/now" .
 "$dir/now" -before "$dir/before" "$@"

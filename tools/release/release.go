@@ -72,7 +72,9 @@ func writeAll(root string, files map[string][]byte) error {
 // Published returns the folders of the modules that users import, with "." first.
 func Published(root string) (dirs []string, err error) {
 	names, err := modFiles(os.DirFS(root))
-	isPrivate := func(name string) bool { return name == "examples" || name == "internal" || name == "tools" }
+	isPrivate := func(name string) bool {
+		return slices.Contains([]string{"bench", "examples", "internal", "tools"}, name)
+	}
 	for _, name := range names {
 		if path.Base(name) == "go.mod" && !slices.ContainsFunc(strings.Split(name, "/"), isPrivate) {
 			dirs = append(dirs, path.Dir(name))

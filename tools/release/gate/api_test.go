@@ -24,7 +24,7 @@ func (s subject) modules() []string {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && slices.Contains([]string{".git", "examples", "internal", "testdata", "tools"}, d.Name()):
+		case d.IsDir() && slices.Contains([]string{".git", "bench", "examples", "internal", "testdata", "tools"}, d.Name()):
 			return fs.SkipDir
 		case d.Name() == "go.mod":
 			dirs = append(dirs, path.Dir(name))

@@ -1,10 +1,10 @@
-module github.com/caulk-go/caulk/bench/testdata/users
+module github.com/caulk-go/caulk/bench/users
 
 go 1.26.0
 
 require (
-	github.com/caulk-go/caulk v0.0.0-20261228063857-45c0b7851077
-	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20261228063857-45c0b7851077
+	github.com/caulk-go/caulk v0.0.0-20261228095038-aaf2380e15ba
+	github.com/caulk-go/caulk/examples/etcdraft v0.0.0-20261228095038-aaf2380e15ba
 	github.com/caulk-go/caulk/examples/etcdraft/v36 v36.0.0
 	github.com/google/pprof v0.0.0-20261016150608-1facf8f91b50
 )
@@ -19,7 +19,7 @@ require (
 )
 
 replace (
-	github.com/caulk-go/caulk => ../../..
-	github.com/caulk-go/caulk/examples/etcdraft => ../../../examples/etcdraft
-	github.com/caulk-go/caulk/examples/etcdraft/v36 => ../../../examples/etcdraft/v36
+	github.com/caulk-go/caulk => ../..
+	github.com/caulk-go/caulk/examples/etcdraft => ../../examples/etcdraft
+	github.com/caulk-go/caulk/examples/etcdraft/v36 => ../../examples/etcdraft/v36
 )
