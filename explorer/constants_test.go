@@ -446,3 +446,42 @@ func TestConstantsOutliveTheSearch(t *testing.T) {
 		t.Errorf("the replay: %v, %v", o, err)
 	}
 }
+
+func TestASpecificationConfusesNoSentinels(t *testing.T) {
+	type slots [2]error
+	just := func(s slots) func() slots { return func() slots { return s } }
+	fresh := func() slots { return slots{errors.New("clash")} }
+	wrapping := func(err error) func() slots { return func() slots { return slots{fmt.Errorf("put: %w", err)} } }
+	one, other, both := slots{errClash}, slots{errOtherOne}, slots{errClash, errOtherOne}
+	for name, c := range map[string]struct {
+		start, specStart slots
+		next, specNext   func() slots
+		isRefused        bool
+	}{
+		"the same":           {next: just(one), specNext: just(one)},
+		"both":               {next: just(both), specNext: just(both)},
+		"new errors":         {next: fresh, specNext: fresh},
+		"a new error":        {next: fresh, specNext: just(one)},
+		"the same, wrapped":  {next: wrapping(errClash), specNext: wrapping(errClash)},
+		"the other":          {next: just(other), specNext: just(one), isRefused: true},
+		"exchanged":          {next: just(slots{errOtherOne, errClash}), specNext: just(both), isRefused: true},
+		"the other, wrapped": {next: wrapping(errOtherOne), specNext: wrapping(errClash), isRefused: true},
+		"at the start":       {start: other, specStart: one, next: just(both), specNext: just(both), isRefused: true},
+		"without a step":     {start: one, specStart: one, next: just(other), specNext: just(both), isRefused: true},
+	} {
+		sys := systemOf(model.Of(scripted[slots, int]{
+			fresh:   func(model.ID, int) (slots, []model.Message[int]) { return c.start, nil },
+			actions: action("fail", func(slots) (slots, []model.Message[int], bool) { return c.next(), nil, true }),
+		}))
+		spec := model.Spec[slots]{Starts: []slots{c.specStart}, Next: func(_ slots, step func(string, slots)) { step("fail", c.specNext()) }}
+		sys.Properties = []model.Property{model.Refines("errors", spec, func(v model.View) slots { return model.StateOf[slots](v, 1) })}
+		r, err := explorer.Explore(t.Context(), sys, explorer.Options{})
+		if c.isRefused {
+			if err == nil || !strings.Contains(err.Error(), "different sentinel errors") {
+				t.Errorf("%s: the error is %v", name, err)
+			}
+		} else if err != nil || r.Verdict != explorer.Holds {
+			t.Errorf("%s: it does not hold; the error is %v", name, err)
+		}
+	}
+}

@@ -84,6 +84,11 @@ func fairnessOf(refinement Property, spec *refine.Machine, mapped func(v View) r
 // is evaluated at the start and after every other move, and reads only agents and the observer there. After a skipped move it
 // would read the same values, and so have the same result.
 func refinement(name string, spec *refine.Machine, mapped func(v View) refine.State) Property {
+	needsConfirmation := func(v View, s refine.State) bool {
+		c, isCopier := v.(copier)
+		return isCopier && spec.HasErrors(s) && c.Copy() != nil
+	}
+	withCopy := func(v View, s refine.State) refine.Mapped { return refine.Mapped{s, mapped(v.(copier).Copy())} }
 	p := EveryStep(name, func(before, after View) error {
 		if len(before.Population()) == 0 {
 			panic(refine.Misuse("model.Refines needs a system of agents: in the test of a service, use model.EveryStep"))
@@ -91,13 +96,30 @@ func refinement(name string, spec *refine.Machine, mapped func(v View) refine.St
 		auditor := audit.Of(before)
 		since := auditor.ReadsSoFar()
 		from, to := mapped(before), mapped(after)
+		err := spec.CheckStep(from, to)
+		if err == nil && needsConfirmation(after, to) {
+			spec.ConfirmStep(withCopy(before, from), withCopy(after, to))
+		}
 		if from.Equal(to) {
 			auditor.FoundNothing(unchangedMapping{}, since)
 		}
-		return spec.CheckStep(from, to)
+		return err
 	})
-	p.checkStart = func(v View) error { return spec.CheckStart(mapped(v)) }
+	p.checkStart = func(v View) error {
+		start := mapped(v)
+		err := spec.CheckStart(start)
+		if err == nil && needsConfirmation(v, start) {
+			spec.ConfirmStart(withCopy(v, start))
+		}
+		return err
+	}
 	return p
+}
+
+// copier is the View of a search.
+type copier interface {
+	// Copy returns a view whose values share only constants with those of this one, or nil if that is not possible now.
+	Copy() View
 }
 
 // AtStart returns what a property from Refines requires of the start states of a system, as an Always property for only

@@ -152,6 +152,14 @@ func (e *evaluation) reads() int { return e.before.Count + e.after.Count }
 // ReadsSoFar is for package model. It leaves out the reads that were in vain, so that none is subtracted twice.
 func (v provingView) ReadsSoFar() int { return v.e.reads() - v.e.inVain }
 
+// Copy is for model.Refines. In a probe, copies share their pointers on purpose.
+func (v provingView) Copy() model.View {
+	if v.e.isProbe {
+		return nil
+	}
+	return v.e.caller.Prober.View(v.View)
+}
+
 // FoundNothing is for package model.
 func (v provingView) FoundNothing(why any, since int) {
 	e := v.e

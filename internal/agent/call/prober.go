@@ -97,7 +97,7 @@ func recode(c *canonical.Codec, v any) any {
 	return c.MustDecode(string(b))
 }
 
-// View returns a view for Check.
+// View returns a view that copies each value, as Check needs it.
 func (p *Prober) View(v model.View) model.View { return probedView{v, p} }
 
 type probedView struct {

@@ -34,7 +34,7 @@ const mostBytes = 16 << 20
 // State is an encoded state. User code that later modifies the value cannot change it.
 type State struct {
 	encoding string
-	value    any // for its pointers, which can be constants; only from Encode
+	value    any // for its pointers, which can be constants; nil in a remembered step
 }
 
 // Equal reports whether two states have the same content.
@@ -58,7 +58,11 @@ func New(states reflect.Type, starts []any, next func(state any, step func(name 
 	for i := 0; i < len(starts) && m.notPlain == nil; i++ {
 		var encoding []byte
 		encoding, m.notPlain = m.codec.Append(nil, starts[i])
-		m.starts = append(m.starts, State{encoding: string(encoding)})
+		start := State{encoding: string(encoding)}
+		if m.notPlain == nil {
+			start.value, _, _ = m.codec.CopyAround(starts[i]) // it has an encoding
+		}
+		m.starts = append(m.starts, start)
 	}
 	return m
 }

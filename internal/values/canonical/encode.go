@@ -19,6 +19,7 @@ type encoder struct {
 	isQuiet    bool        // it does not record the pointers that are no constants
 	spare      []byte      // the memory for the output while it is quiet
 	isAbnormal bool        // while it was quiet, it has met a nil map, or a slice with spare capacity
+	hasErrors  bool        // a pointer was an error
 
 	detaches bool // normalize copies all slices and Go maps; see Codec.Detach
 	parts    int  // that normalize has copied
@@ -47,6 +48,7 @@ func (ts *Types) returnEncoder(e *encoder) {
 	e.out, e.inKey = nil, false
 	e.ids = nil
 	e.isQuiet, e.isAbnormal = false, false
+	e.hasErrors = false
 	ts.encoders.Put(e)
 }
 
@@ -199,6 +201,7 @@ func (e *encoder) pointer(p *plan, v reflect.Value) *refusal {
 		return nil
 	}
 	e.out = append(e.out, toCopy)
+	e.hasErrors = e.hasErrors || p.elem.isError
 	if r := e.enter(v); r != nil {
 		return r
 	}
