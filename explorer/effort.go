@@ -65,6 +65,10 @@ func newSpender(ctx context.Context, sys *model.System, o Options, work search.W
 	for _, p := range asked.Checker.Properties {
 		q.Properties = append(q.Properties, p.Property)
 	}
+	if asked.Sys.Caller.PermitsOtherCallers(q.Properties) {
+		q.Start = x.start
+		q.Spare = o.Workers - 1
+	}
 	q.Space, x.changed = smaller.New(sys, o.Algorithm, smaller.Sizes)
 	x.begin()
 	return x, nil
@@ -99,6 +103,31 @@ func checkEffort(o Options) error {
 
 // search implements effort.Question.Search.
 func (x *spender) search(t effort.Task) (*search.Search, error) {
+	r, err := x.prepare(x.ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	s := r.Search
+	defer s.Enforce()()
+	s.Progress = func(p search.Progress) { x.showProgress(t.Step, s, p) }
+	s.Sys.Caller.Pulse = func() { x.watchPace(t.Step, s) }
+	x.showProgress(t.Step, s, search.Progress{}) // many searches take less than a second
+	run := t.Hunt
+	if run == nil {
+		run = bfs.Explore
+	}
+	err = r.searchBy(run)
+	s.Sys.Caller.Pulse = nil
+	finished, err := x.finish(s, err)
+	if errors.Is(err, shift.ErrOvertaken) {
+		x.keepsOrder = true
+		return x.search(t)
+	}
+	return finished, err
+}
+
+// prepare creates the search for a task.
+func (x *spender) prepare(ctx context.Context, t effort.Task) (*reporter, error) {
 	o := x.optionsOf(t.Hunt != nil, t.Symmetry)
 	o.Seed, o.Properties = t.Seed, []string{}
 	for _, p := range t.Properties {
@@ -107,30 +136,21 @@ func (x *spender) search(t effort.Task) (*search.Search, error) {
 	if o.MaxTime > 0 {
 		o.MaxTime = max(1, o.MaxTime-time.Since(x.started))
 	}
-	s, err := prepare(x.ctx, t.System, o)
+	s, err := prepare(ctx, t.System, o)
 	if err != nil {
 		return nil, err
 	}
 	if s.Shift != nil {
 		s.Shift.KeepsOrder = x.keepsOrder
 	}
-	defer s.Enforce()()
 	s.MaxWork = t.Work
-	s.Progress = func(p search.Progress) { x.showProgress(t.Step, s, p) }
-	s.Sys.Caller.Pulse = func() { x.watchPace(t.Step, s) }
-	x.showProgress(t.Step, s, search.Progress{}) // many searches take less than a second
-	run := t.Hunt
-	if run == nil {
-		run = bfs.Explore
-	}
-	err = (&reporter{retracer: retracer{Search: s, opts: o}}).searchBy(run)
-	s.Sys.Caller.Pulse = nil
+	return &reporter{retracer: retracer{Search: s, opts: o}}, nil
+}
+
+// finish counts a search that has ended with an error or nil, and returns the results of effort.Question.Search.
+func (x *spender) finish(s *search.Search, err error) (*search.Search, error) {
 	x.spent += s.Work()
 	x.searches++
-	if errors.Is(err, shift.ErrOvertaken) {
-		x.keepsOrder = true
-		return x.search(t)
-	}
 	if err := cmp.Or(err, s.Checker.Err); err != nil {
 		return nil, err
 	}

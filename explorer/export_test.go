@@ -68,6 +68,16 @@ func ExploreWithWork(ctx context.Context, sys model.System, o Options, work int6
 	})
 }
 
+// ExploreInHunts spends the work of some hunts on them alone.
+func ExploreInHunts(ctx context.Context, sys model.System, o Options, hunts int, each search.Work) (*Report, error) {
+	o.Effort = 1
+	return exploreWithEffort(ctx, &sys, o.withDefaults(), search.Work(hunts)*each, func(q effort.Question) (*effort.Answer, error) {
+		q.Schedule = []effort.Turn{{Step: effort.AsAsked, Share: 0}, {Step: effort.Hunt, Share: 1}}
+		q.MostInHunt = each
+		return effort.Spend(q)
+	})
+}
+
 // WrongGuesses returns how often ExploreReduced starts again, because a removed message was not dead.
 func WrongGuesses(ctx context.Context, sys model.System, o Options, from int64) (int, error) {
 	o.HandlerTime, o.Workers = call.DefaultLimit, 1

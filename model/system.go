@@ -105,9 +105,9 @@ type System struct {
 	// not explore them further. It must be a pure function of the View. Nil means no limit.
 	Boundary func(v View) bool
 
-	// Concurrent contains the agents and properties that a search may call from several goroutines at once, so that it can use
-	// all cores for them. Set it last, to the result of Code, if your code changes nothing that its calls share, such as a cache
-	// without a lock. It does not cover an agent or a property that is added or replaced later. The report of a complete search does not depend on it.
+	// Concurrent contains the code that a search may call from several goroutines at once, so that it can use
+	// all cores for it. Set it last, to the result of Code, if your code changes nothing that its calls share, such as a cache
+	// without a lock. It does not cover code that is added or replaced later. The report of a complete search does not depend on it.
 	Concurrent *System
 
 	original  *System    // see Original

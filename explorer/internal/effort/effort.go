@@ -35,6 +35,13 @@ type Question struct {
 
 	// Search runs a task with the user's other options. It returns the search when it is over.
 	Search func(Task) (*search.Search, error)
+
+	// Start is Search in the background, for at most Spare hunts in System at a time.
+	Start func(Task) Running
+	Spare int
+
+	// MostInHunt limits the work of one hunt, because its table of local transitions grows with it; 0: a Unit.
+	MostInHunt search.Work
 }
 
 // Task is one search.
@@ -175,6 +182,11 @@ func Spend(q Question) (*Answer, error) {
 func (e *effort) run(t Task) (*search.Search, error) {
 	t.Step = e.step
 	s, err := e.Search(t)
+	return e.count(t, s, err)
+}
+
+// count is the part of run that follows the search.
+func (e *effort) count(t Task, s *search.Search, err error) (*search.Search, error) {
 	if err != nil {
 		e.Spent += t.Work
 		return nil, err
@@ -219,39 +231,6 @@ func (e *effort) learnBreadthFirst(s *search.Search, err error) error {
 		return errDone
 	}
 	return e.learn(s, e.step, err)
-}
-
-// mostInHunt limits the work of one hunt, because its table of local transitions grows with it.
-const mostInHunt = Unit
-
-func (e *effort) hunt(work search.Work) error {
-	for until := e.Spent + work; e.Spent < until; e.hunts++ {
-		var order string
-		s, err := e.run(Task{
-			System: e.System, Properties: e.Properties, Work: min(until-e.Spent, mostInHunt), Seed: e.Seed<<16 + e.hunts,
-			Hunt: func(s *search.Search) (err error) {
-				order, err = hunt.Hunt(s, hunt.Options{Shift: e.Shift, Suspected: e.suspected()})
-				return err
-			},
-		})
-		if s == nil {
-			return err
-		}
-		e.Sample = Sample{e.Sample.Walks + s.Walks, e.Sample.Moves + s.Transitions, max(e.Sample.Deepest, s.Deepest)}
-		if err := e.learn(s, order, err); err != nil || s.Cut.Name != search.OutOfWork {
-			return err
-		}
-	}
-	return nil
-}
-
-// suspected returns the properties that have a stall.
-func (e *effort) suspected() map[string]bool {
-	names := map[string]bool{}
-	for _, p := range e.Properties {
-		names[p.Name] = e.Stalls[p.Name] != nil
-	}
-	return names
 }
 
 // learn records what a search of the system has found. ended is the error with which it was returned.

@@ -158,6 +158,7 @@ func (e *effort) spendOn(sys *model.System, work search.Work, schedule []Turn) (
 	q := e.Question
 	q.System, q.Properties, q.Work, q.Schedule, q.Hints = sys, sameIn(sys, e.Properties), work, schedule, nil
 	q.Symmetry = false // the declared symmetry is used where it works
+	q.Spare = 0        // the permission for concurrent calls is that of e.System
 	a, err := Spend(q)
 	if err != nil {
 		e.Spent += work

@@ -23,16 +23,40 @@ func IsCopy[T any](a, b T) bool {
 
 // IsConcurrent reports whether a system permits concurrent calls of a property.
 func IsConcurrent(sys *model.System, p *model.Property) bool {
-	return sys.Concurrent != nil && slices.ContainsFunc(sys.Concurrent.Properties, func(q model.Property) bool { return IsCopy(*p, q) })
+	return sys.Concurrent != nil && hasCopies(sys.Concurrent.Properties, *p)
 }
 
 // CanCallAhead reports whether forks can call the handlers of an agent. They cannot discover constants, nor share the
 // instances of an agent with choices, or the objects of a library.
 func (c *Caller) CanCallAhead(id model.ID) bool {
 	node := c.sys.Node(id)
-	isIt := func(n model.Node) bool { return IsCopy(n, node) }
-	isPermitted := c.sys.Concurrent != nil && slices.ContainsFunc(c.sys.Concurrent.Agents, isIt)
+	isPermitted := c.sys.Concurrent != nil && hasCopies(c.sys.Concurrent.Agents, node)
 	return isPermitted && !c.IsBound(id) && choice.PoolOf(node) == nil && !c.ids.HasCopies()
+}
+
+// PermitsOtherCallers reports whether several searches of the system, for some of its properties, can run at the same time.
+func (c *Caller) PermitsOtherCallers(properties []model.Property) bool {
+	sys, code := c.sys, c.sys.Concurrent
+	if code == nil || slices.Contains(c.bound, true) {
+		return false
+	}
+	isSameClass := func(a, b model.Fairness) bool { return IsCopy(a.Class, b.Class) }
+	return hasCopies(code.Agents, sys.Agents...) &&
+		hasCopies(code.Properties, properties...) &&
+		hasCopies(code.Assumptions, sys.Assumptions...) &&
+		slices.EqualFunc(code.Fairness, sys.Fairness, isSameClass) &&
+		IsCopy(code.Observer, sys.Observer) &&
+		IsCopy(code.Boundary, sys.Boundary)
+}
+
+// hasCopies reports whether a list contains a copy of each value.
+func hasCopies[T any](list []T, values ...T) bool {
+	for _, v := range values {
+		if !slices.ContainsFunc(list, func(element T) bool { return IsCopy(element, v) }) {
+			return false
+		}
+	}
+	return true
 }
 
 // Fork returns a Caller for another goroutine. It has no Pulse. Use it only for properties, without probes, and for CallAhead.
