@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/advice"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/internal/sys/memory"
@@ -83,7 +84,7 @@ func (r *reporter) addBounds(report *Report) {
 	if r.Cut != nil && (r.Left > 0 || r.opts.Search == Random || r.isCutInRuns()) {
 		b := Bound{Name: r.Cut.Name, Limit: r.Cut.Limit, Cut: r.Left, OfMachine: r.Cut.Name == "memory" && r.MaxMemory == 0}
 		report.Bounds = append(report.Bounds, b)
-		report.Notes = append(report.Notes, growthNotes(r, growingQuantities(r, true))...)
+		report.Notes = append(report.Notes, advice.Growth(r.Search)...)
 		if b.OfMachine {
 			report.Notes = append(report.Notes, "the memory limit is what this machine or container had left")
 		}

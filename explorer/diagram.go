@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/drawing"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
@@ -22,14 +22,32 @@ const (
 	cheapNodes          = 1000 // see Options.CheapLabels
 )
 
-// drawer adds labels and diagrams to a report.
-type drawer struct {
-	*retracer
-	shown *global.Path // the path to the reported violation, or nil
+func (r *reporter) source() drawing.Source {
+	return drawing.Source{Search: r.Search, Names: r.names, Shown: r.shown}
+}
+
+// addGraph adds the data about labels, and the graph of labels or states. The labels of representatives are only some of the system's, so a
+// search with symmetry or shifts has no such data, and its diagram is computed again from the start.
+func addGraph(r *reporter, report *Report) error {
+	if r.Symmetry == nil && !r.HasFolded() {
+		return r.addLabels(report)
+	}
+	if r.opts.Graph == NoGraph {
+		return nil
+	}
+	report.Diagram = r.diagram(report, nil)
+	report.Diagram.Failure = failureOf(report)
+	if report.Diagram.Note != "" && r.Starts != nil {
+		report.Diagram.Note = "Only some states are drawn: a search with symmetry does not keep all."
+		if r.HasFolded() {
+			report.Diagram.Note = "Only some states are drawn: the counters grow for ever."
+		}
+	}
+	return nil
 }
 
 // addLabels adds the data about labels, if they are requested or cheap, and the diagram.
-func (r *drawer) addLabels(report *Report) error {
+func (r *reporter) addLabels(report *Report) error {
 	if r.isFrugal() && r.opts.Graph == NoGraph {
 		if r.Found != nil {
 			report.Unhandled = &[]Unhandled{}
@@ -37,7 +55,7 @@ func (r *drawer) addLabels(report *Report) error {
 		return nil
 	}
 	o := r.observeFound()
-	if o != nil && !o.short {
+	if o != nil && !o.IsDiscarded {
 		if err := r.addObservation(report, o); err != nil {
 			return err
 		}
@@ -50,10 +68,10 @@ func (r *drawer) addLabels(report *Report) error {
 }
 
 // isFrugal reports whether Options.CheapLabels applies.
-func (r *drawer) isFrugal() bool { return r.opts.CheapLabels && r.Halted == 0 }
+func (r *reporter) isFrugal() bool { return r.opts.CheapLabels && r.Halted == 0 }
 
 // observeFound returns the labels of the states that the search has found, or nil if they are not worth a pass.
-func (r *drawer) observeFound() *observation {
+func (r *reporter) observeFound() *drawing.Labels {
 	switch {
 	case r.Found == nil:
 		return nil
@@ -67,28 +85,37 @@ func (r *drawer) observeFound() *observation {
 	return r.observe(r.Found, 0)
 }
 
+// observe collects the labels of some states, with at most some work; 0: any.
+func (r *reporter) observe(states drawing.Visited, work int64) *drawing.Labels {
+	limits := drawing.Limits{Work: work, IsDrawn: r.opts.Graph == LabelGraph}
+	if r.isFrugal() && r.Transitions > observedTransitions {
+		limits.Nodes = cheapNodes
+	}
+	return r.source().Labels(states, limits)
+}
+
 // hasEndedEarly reports whether a limit or an interrupt has left states unexplored. A depth does not: it defines them.
 func (r *retracer) hasEndedEarly() bool { return r.Cut != nil && r.Cut.Name != "depth" && r.Left > 0 }
 
 // isUsable reports whether a pass has seen all that the report can be expected to contain. If the search has ended
 // early, so can a pass that was requested: both go level by level.
-func (r *drawer) isUsable(ending search.Ending) bool {
+func (r *reporter) isUsable(ending search.Ending) bool {
 	return ending == search.Completed || r.opts.Graph == LabelGraph && r.hasEndedEarly()
 }
 
 // addObservation adds the data about labels, as far as they are known.
-func (r *drawer) addObservation(report *Report, o *observation) (err error) {
-	if o.ending == search.Completed {
+func (r *reporter) addObservation(report *Report, o *drawing.Labels) (err error) {
+	if o.Ending == search.Completed {
 		wipes := 0
-		for e := range o.edges {
-			if e.kind == model.Wipe {
+		for e := range o.Edges {
+			if e.Kind == model.Wipe {
 				wipes++
 			}
 		}
-		nodes, edges := len(o.nodes), len(o.edges)
+		nodes, edges := len(o.Nodes), len(o.Edges)
 		report.LabelNodes, report.LabelEdges, report.LabelWipeEdges = &nodes, &edges, &wipes
 	}
-	ending := o.ending
+	ending := o.Ending
 	if r.isUsable(ending) {
 		var unhandled []Unhandled
 		ending = max(ending, r.Pass(0, func() { unhandled, err = r.unhandledPaths(o) }))
@@ -103,45 +130,44 @@ func (r *drawer) addObservation(report *Report, o *observation) (err error) {
 }
 
 // unhandledPaths returns the unhandled messages with their paths, until the current pass ends.
-func (r *drawer) unhandledPaths(o *observation) ([]Unhandled, error) {
+func (r *reporter) unhandledPaths(o *drawing.Labels) ([]Unhandled, error) {
 	unhandled := []Unhandled{}
 	levels := r.Found.LevelSizes()
-	for _, pair := range o.unhandled() {
-		h := o.halts[pair]
+	for _, h := range o.Halts() {
 		work := int64(0)
-		for _, states := range levels[:h.depth] { // PathTo reads them all
+		for _, states := range levels[:h.Depth] { // PathTo reads them all
 			work += states + workOfRetracing
 		}
 		if !r.Spend(int(min(work, math.MaxInt32))) {
 			break
 		}
-		path := r.Found.PathTo(h.before, h.depth)
-		path.Moves = append(path.Moves, h.fatal)
+		path := r.Found.PathTo(h.Before, h.Depth)
+		path.Moves = append(path.Moves, h.Fatal)
 		steps, _, err := r.retrace(path)
 		if err != nil {
 			return nil, err
 		}
-		unhandled = append(unhandled, Unhandled{AgentState: pair.AgentState, Message: pair.Message, Moves: len(steps), Path: steps})
+		unhandled = append(unhandled, Unhandled{AgentState: h.AgentState, Message: h.Message, Moves: len(steps), Path: steps})
 	}
 	return unhandled, nil
 }
 
 // diagram returns the diagram for Options.Graph. If it cannot contain all states, it contains a
 // vicinity. The observation is nil if labels were not collected.
-func (r *drawer) diagram(report *Report, o *observation) *Diagram {
+func (r *reporter) diagram(report *Report, o *drawing.Labels) *Diagram {
 	if r.Starts == nil {
 		return &Diagram{Note: "The diagram is empty: there is no start state."}
 	}
-	var states visited = r.Found
+	var states drawing.Visited = r.Found
 	note := ""
 	if len(report.Bounds) > 0 {
 		note = "The search ended early: the diagram may be incomplete."
 	}
 	if why := r.whyPartial(o); why != "" {
-		near := r.vicinity()
+		near := r.source().Vicinity(r.opts.Depth)
 		states, o = near, r.observe(near, 0)
 		switch {
-		case near.whole:
+		case near.IsWhole:
 			note = ""
 		case r.shown != nil:
 			note = "Only the surroundings of the path to the violation are drawn: " + why + "."
@@ -160,29 +186,16 @@ func (r *drawer) diagram(report *Report, o *observation) *Diagram {
 }
 
 // labelDiagram returns the diagram of labels, with the path to the violation, if there is one.
-func (r *drawer) labelDiagram(o *observation, v *Violation) *Diagram {
+func (r *reporter) labelDiagram(o *drawing.Labels, v *Violation) *Diagram {
 	var names []string
-	for _, st := range r.pathStates() {
-		names = append(names, o.node(st.State).Name)
+	for _, st := range r.source().PathStates() {
+		names = append(names, o.NodeOf(st.State).Name)
 	}
-	d := o.diagram()
+	d := r.sortedLabels(o)
 	if names != nil {
 		d.markPath(names, v.Path)
 	}
 	return d
-}
-
-// pathStates returns the states on the path to the violation, or nil. The search may not have seen
-// all of them, because the report can show the moves in another order.
-func (r *drawer) pathStates() []drawnState {
-	if r.shown == nil {
-		return nil
-	}
-	states := []drawnState{{State: r.shown.Start}}
-	for i, m := range r.shown.Moves {
-		states = append(states, drawnState{State: r.Sys.After(states[i].State, m), depth: i + 1})
-	}
-	return states
 }
 
 // failureOf returns Diagram.Failure.
@@ -210,7 +223,7 @@ func failureOf(report *Report) string {
 }
 
 // whyPartial returns why a diagram cannot show all states, or "" if it can.
-func (r *drawer) whyPartial(o *observation) string {
+func (r *reporter) whyPartial(o *drawing.Labels) string {
 	const each = 500 // approximate number of bytes of a state or a move in a diagram of states
 	states := r.opts.Graph != LabelGraph
 	switch {
@@ -222,32 +235,32 @@ func (r *drawer) whyPartial(o *observation) string {
 		return "a search with symmetry does not keep all states"
 	case states && (r.States > MaxDrawnStates || r.Reduced):
 		return fmt.Sprintf("there are more than %d states", MaxDrawnStates)
-	case !states && o != nil && o.many:
+	case !states && o != nil && o.AreTooMany:
 		return fmt.Sprintf("there are more than %d labels", cheapNodes)
-	case states && !r.Allows(each*(r.States+r.Transitions)), !states && (o == nil || o.short):
+	case states && !r.Allows(each*(r.States+r.Transitions)), !states && (o == nil || o.IsDiscarded):
 		return "the memory limit does not allow more"
-	case !states && !r.isUsable(o.ending):
-		return fmt.Sprintf("%s has left no time for more", o.ending)
+	case !states && !r.isUsable(o.Ending):
+		return fmt.Sprintf("%s has left no time for more", o.Ending)
 	}
 	return ""
 }
 
-// diagram returns the diagram of labels, sorted.
-func (o *observation) diagram() *Diagram {
+// sortedLabels returns the diagram of labels, without a path.
+func (r *reporter) sortedLabels(o *drawing.Labels) *Diagram {
 	d := &Diagram{}
-	for _, n := range o.nodes {
-		d.Nodes = append(d.Nodes, *n)
+	for _, n := range o.Nodes {
+		d.Nodes = append(d.Nodes, Node{Name: n.Name, Label: n.Name, Halted: n.Halted, Inconsistent: n.Inconsistent, Terminal: n.Terminal})
 	}
 	slices.SortFunc(d.Nodes, func(a, b Node) int { return cmp.Compare(a.Name, b.Name) })
 	index := map[string]int{}
 	for i, n := range d.Nodes {
 		index[n.Name] = i
 	}
-	for e := range o.edges { //tidy:unordered sorted below
-		d.Edges = append(d.Edges, Edge{From: index[e.from.Name], To: index[e.to.Name], Label: e.label, Kind: e.kind})
+	for e := range o.Edges { //tidy:unordered sorted below
+		d.Edges = append(d.Edges, Edge{From: index[e.From.Name], To: index[e.To.Name], Label: e.Label, Kind: e.Kind})
 	}
-	for _, f := range o.r.Starts {
-		if i, found := index[o.r.names.State(f.Agents)]; found && !slices.Contains(d.Starts, i) {
+	for _, f := range r.Starts {
+		if i, found := index[r.names.State(f.Agents)]; found && !slices.Contains(d.Starts, i) {
 			d.Starts = append(d.Starts, i)
 		}
 	}

@@ -70,11 +70,11 @@ func (r *retracer) expiredTimers() map[string]bool {
 	expired := map[string]bool{}
 	var moves []global.Move
 	visit := func(f *global.State, _ int, inconsistent bool) {
-		if inconsistent || !r.hasOtherTimer(f, expired) || r.isBeyond(f) {
+		if inconsistent || !r.hasOtherTimer(f, expired) || r.IsBeyond(f) {
 			return
 		}
 		moves, _ = r.Sys.MovesInto(moves, *f) // an error means that the search ended before this state
-		r.Spend(workOfMoves(r.Sys, f, len(moves)))
+		r.SpendOnMoves(f, len(moves))
 		for _, m := range moves {
 			if m.Needs&r.Sys.Env.Timer != 0 {
 				expired[m.Action] = true

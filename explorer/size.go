@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/explorer/internal/advice"
 )
 
 // Explain says when a report explains the size of the search.
@@ -69,49 +69,20 @@ func (r *reporter) size() *Size {
 	if r.Left > 0 && len(complete) > 0 {
 		complete = complete[:len(complete)-1]
 	}
-	c := newCensus(r.Sys, r.Found, complete)
-	size.Agents, size.Fields, size.Messages = largest(c.agents()), largest(c.fields()), largest(c.messages())
-	size.FieldsSampled = !c.isWhole
+	c := advice.NewCensus(r.Sys, r.Found, complete)
+	size.Agents, size.Fields, size.Messages = largest(c.Agents()), largest(c.Fields()), largest(c.Messages())
+	size.FieldsSampled = !c.IsWhole()
 	return size
 }
 
 // largest returns the parts with the most values. Equal ones stay in order.
-func largest(all []Variety) []Variety {
-	all = slices.DeleteFunc(all, func(v Variety) bool { return v.Values < 2 })
-	slices.SortStableFunc(all, func(v, w Variety) int { return cmp.Compare(w.Values, v.Values) })
-	return append([]Variety{}, all[:min(len(all), maxVarieties)]...)
-}
-
-func (c *census) agents() (all []Variety) {
-	for a := range c.sys.Agents {
-		all = append(all, Variety{c.sys.Model.NameOf(model.ID(a + 1)), len(c.sys.Agents[a].States)})
-	}
-	if o := c.sys.Observer; o != nil {
-		all = append(all, Variety{"the observer", len(o.States)})
-	}
-	return all
-}
-
-func (c *census) fields() (all []Variety) {
-	for _, t := range c.types {
-		for _, name := range t.fields {
-			most := 0
-			for _, a := range t.agents {
-				values := map[uint64]bool{}
-				for _, l := range c.locals[a] { //tidy:unordered it fills a set
-					values[l[name]] = true
-				}
-				most = max(most, len(values))
-			}
-			all = append(all, Variety{t.nameOf(name), most})
+func largest(parts []advice.Variety) []Variety {
+	var all []Variety
+	for _, part := range parts {
+		if part.Values > 1 {
+			all = append(all, Variety(part))
 		}
 	}
-	return all
-}
-
-func (c *census) messages() (all []Variety) {
-	for _, k := range c.kinds {
-		all = append(all, Variety{k.name, len(k.messages)})
-	}
-	return all
+	slices.SortStableFunc(all, func(v, w Variety) int { return cmp.Compare(w.Values, v.Values) })
+	return append([]Variety{}, all[:min(len(all), maxVarieties)]...)
 }

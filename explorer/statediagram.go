@@ -1,10 +1,9 @@
 package explorer
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/drawing"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/model"
 )
@@ -12,37 +11,10 @@ import (
 // MaxDrawnStates is the maximum number of states in a complete diagram of states.
 const MaxDrawnStates = 10_000
 
-// drawnState is a state for a diagram.
-type drawnState struct {
-	global.State
-	depth         int
-	expanded, bad bool
-}
-
-// drawnStates returns the visited states and those of the path, sorted by distance.
-func (r *drawer) drawnStates(all visited) []drawnState {
-	var states []drawnState
-	all.Expanded(func(f *global.State, depth int, bad bool) {
-		states = append(states, drawnState{f.Clone(), depth, !bad && !r.Sys.Halted(*f) && !r.Checker.Beyond(f), bad})
-	})
-	all.Unexpanded(func(f *global.State, depth int, bad bool) {
-		states = append(states, drawnState{f.Clone(), depth, false, bad})
-	})
-	for _, st := range r.pathStates() {
-		if !slices.ContainsFunc(states, func(known drawnState) bool { return known.Equal(st.State) }) {
-			states = append(states, st)
-		}
-	}
-	slices.SortFunc(states, func(a, b drawnState) int {
-		return cmp.Or(cmp.Compare(a.depth, b.depth), r.Sys.Compare(a.State, b.State))
-	})
-	return states
-}
-
 // stateDiagram returns a diagram with a node for each system state, and the path to the violation,
 // if there is one.
-func (r *drawer) stateDiagram(all visited, v *Violation) *Diagram {
-	states := r.drawnStates(all)
+func (r *reporter) stateDiagram(all drawing.Visited, v *Violation) *Diagram {
+	states := r.source().Sorted(all)
 	index := map[string]int{}
 	for i, st := range states {
 		index[st.Key()] = i
@@ -57,7 +29,7 @@ func (r *drawer) stateDiagram(all visited, v *Violation) *Diagram {
 		d.Nodes = append(d.Nodes, r.stateNode(i, st))
 	}
 	for i, st := range states {
-		if !st.expanded {
+		if !st.IsExpanded {
 			continue
 		}
 		moves, _ := r.Sys.Moves(st.State) // an error means that the search ended before this state
@@ -71,7 +43,7 @@ func (r *drawer) stateDiagram(all visited, v *Violation) *Diagram {
 	}
 	d.sortEdges()
 	var names []string
-	for _, st := range r.pathStates() {
+	for _, st := range r.source().PathStates() {
 		names = append(names, d.Nodes[index[st.Key()]].Name)
 	}
 	if names != nil {
@@ -80,12 +52,12 @@ func (r *drawer) stateDiagram(all visited, v *Violation) *Diagram {
 	return d
 }
 
-func (r *drawer) stateNode(i int, st drawnState) Node {
+func (r *reporter) stateNode(i int, st drawing.State) Node {
 	n := Node{
 		Name:         fmt.Sprintf("s%d", i),
 		Label:        r.names.State(st.Agents),
 		Halted:       r.Sys.Halted(st.State),
-		Inconsistent: st.bad,
+		Inconsistent: st.IsInconsistent,
 	}
 	net := r.Sys.InFlight(st.State)
 	if !r.Sys.Model.Network.Ordered() {

@@ -43,24 +43,3 @@ func addSymmetry(r *reporter, report *Report) {
 		report.Notes = append(report.Notes, "the search used no symmetry: the interchangeable agents all differ in their faults, starts or cuts, or in whether they are observed")
 	}
 }
-
-// addGraph adds the data about labels, and the graph of labels or states. The labels of representatives are only some of the system's, so a
-// search with symmetry or shifts has no such data, and its diagram is computed again from the start.
-func addGraph(r *reporter, report *Report) error {
-	d := &drawer{&r.retracer, r.shown}
-	if r.Symmetry == nil && !r.HasFolded() {
-		return d.addLabels(report)
-	}
-	if r.opts.Graph == NoGraph {
-		return nil
-	}
-	report.Diagram = d.diagram(report, nil)
-	report.Diagram.Failure = failureOf(report)
-	if report.Diagram.Note != "" && r.Starts != nil {
-		report.Diagram.Note = "Only some states are drawn: a search with symmetry does not keep all."
-		if r.HasFolded() {
-			report.Diagram.Note = "Only some states are drawn: the counters grow for ever."
-		}
-	}
-	return nil
-}

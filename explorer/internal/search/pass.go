@@ -3,6 +3,8 @@ package search
 import (
 	"slices"
 	"time"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
 )
 
 // A report can need another pass over all states or local transitions, for labels or coverage. That can take
@@ -88,3 +90,24 @@ func (s *Search) Overdue() Ending {
 	}
 	return slices.Max(Gather(s.Peers, own))
 }
+
+// IsBeyond reports, in a pass, whether a state that the search has taken to expand is outside the boundary.
+func (s *Search) IsBeyond(f *global.State) bool {
+	if s.Beyond == 0 {
+		return false
+	}
+	s.Spend(workOfCall(f))
+	return s.Checker.Beyond(f)
+}
+
+// SpendOnMoves is Spend for listing and labelling the moves of a state.
+func (s *Search) SpendOnMoves(f *global.State, moves int) {
+	each := 64 + f.Net.Total()/8
+	if len(s.Sys.Model.Assumptions) > 0 {
+		each += workOfCall(f)
+	}
+	s.Spend(moves * each)
+}
+
+// workOfCall estimates the work of user code that reads a state.
+func workOfCall(f *global.State) int { return 400 + 64*f.Net.Total() }

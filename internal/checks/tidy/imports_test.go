@@ -68,6 +68,8 @@ var inward = []string{
 	"explorer/internal/pathsearch",
 	"explorer/internal/hunt",
 	"explorer/internal/effort",
+	"explorer/internal/advice",
+	"explorer/internal/drawing",
 	"explorer",
 	"internal/show/efforttext",
 	"internal/servicetest",

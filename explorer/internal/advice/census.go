@@ -1,4 +1,4 @@
-package explorer
+package advice
 
 import (
 	"hash/fnv"
@@ -22,8 +22,8 @@ const (
 	localExtra   = 32      // what a local state counts in addition, which limits their number
 )
 
-// census contains the beginning of a search, with its local states split into fields.
-type census struct {
+// Census contains the beginning of a search, with its local states split into fields.
+type Census struct {
 	sys    global.System
 	sample [][]uint32 // the local states in all states of the first levels
 
@@ -55,9 +55,9 @@ type messageKind struct {
 	messages []uint32
 }
 
-// newCensus reads the first levels of a search. levels contains the sizes of those that are complete.
-func newCensus(sys global.System, found search.Found, levels []int64) *census {
-	c := &census{sys: sys}
+// NewCensus reads the first levels of a search. levels contains the sizes of those that are complete.
+func NewCensus(sys global.System, found search.Found, levels []int64) *Census {
+	c := &Census{sys: sys}
 	c.takeSample(found, levels)
 	for a, states := range c.chooseLocals() {
 		c.split(a, states)
@@ -74,7 +74,7 @@ func newCensus(sys global.System, found search.Found, levels []int64) *census {
 }
 
 // takeSample takes whole levels, because a part of a level would depend on the order of discovery.
-func (c *census) takeSample(found search.Found, levels []int64) {
+func (c *Census) takeSample(found search.Found, levels []int64) {
 	words, bytes := 0, 0
 	seen := map[[2]uint32]bool{}
 	fits := func() bool { return words <= sampleWords && bytes <= localBytes }
@@ -104,13 +104,13 @@ func (c *census) takeSample(found search.Found, levels []int64) {
 	}
 }
 
-func (c *census) cost(agent int, state uint32) int {
+func (c *Census) cost(agent int, state uint32) int {
 	return len(c.sys.Agents[agent].States[state].Bytes) + localExtra
 }
 
 // chooseLocals returns the local states to split, by agent: all if they fit, otherwise those of the sample.
 // Without a sample, it returns the first.
-func (c *census) chooseLocals() [][]uint32 {
+func (c *Census) chooseLocals() [][]uint32 {
 	first := make([][]uint32, len(c.sys.Agents))
 	left := localBytes
 	for a := range first {
@@ -135,7 +135,7 @@ func (c *census) chooseLocals() [][]uint32 {
 }
 
 // split adds the next agent, with some of its local states.
-func (c *census) split(agent int, states []uint32) {
+func (c *Census) split(agent int, states []uint32) {
 	id, name := model.ID(agent+1), model.StateName(c.sys.Model.Agents[agent])
 	i := slices.IndexFunc(c.types, func(t stateType) bool { return t.name == name })
 	if i < 0 {
@@ -186,4 +186,50 @@ func hashOf(text string) uint64 {
 	f := fnv.New64a()
 	f.Write([]byte(text))
 	return f.Sum64()
+}
+
+// Variety is the number of distinct values of a part of the states.
+type Variety struct {
+	Name   string
+	Values int
+}
+
+// IsWhole reports whether Fields counts all local states.
+func (c *Census) IsWhole() bool { return c.isWhole }
+
+// Agents counts the local states of each agent, and of the observer.
+func (c *Census) Agents() (all []Variety) {
+	for a := range c.sys.Agents {
+		all = append(all, Variety{c.sys.Model.NameOf(model.ID(a + 1)), len(c.sys.Agents[a].States)})
+	}
+	if o := c.sys.Observer; o != nil {
+		all = append(all, Variety{"the observer", len(o.States)})
+	}
+	return all
+}
+
+// Fields counts the values of each field, in the agent that has the most.
+func (c *Census) Fields() (all []Variety) {
+	for _, t := range c.types {
+		for _, name := range t.fields {
+			most := 0
+			for _, a := range t.agents {
+				values := map[uint64]bool{}
+				for _, l := range c.locals[a] { //tidy:unordered it fills a set
+					values[l[name]] = true
+				}
+				most = max(most, len(values))
+			}
+			all = append(all, Variety{t.nameOf(name), most})
+		}
+	}
+	return all
+}
+
+// Messages counts the messages of each kind.
+func (c *Census) Messages() (all []Variety) {
+	for _, k := range c.kinds {
+		all = append(all, Variety{k.name, len(k.messages)})
+	}
+	return all
 }

@@ -1,4 +1,5 @@
-package explorer
+// Package advice explains why a search is large or endless, or why a run does not reach its goal. No verdict depends on it.
+package advice
 
 import (
 	"fmt"
@@ -6,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
@@ -24,9 +24,8 @@ const (
 	steady  = 6       // how often in a row a quantity must grow, in steps through the second half of the levels
 	scanned = 1 << 17 // maximum number of states to read in each level
 
-	// A search that has run for this time is long. Before, only piles of messages in a deep search are worth a warning:
+	// Until a search has run for long, only piles of messages in a deep search are worth a warning:
 	// counters grow in most finite searches, too, and the levels of a shallow one are too large to read that often.
-	longSearch = 5 * time.Second
 	deepSearch = 64 // levels
 )
 
@@ -48,14 +47,17 @@ type peak struct {
 	hasCrashed bool // for copies: their receiver has crashed in a state with so many
 }
 
+// Growth returns a sentence for each quantity that was still growing when a limit ended a search.
+func Growth(s *search.Search) []string { return growthNotes(s, growingQuantities(s, true)) }
+
 // growingQuantities returns the quantities that keep growing: for the report in the states of all processes, and during the search in
 // those of this one.
-func growingQuantities(r *reporter, isReport bool) map[quantity]peak {
-	if r.Found == nil || r.Cut != nil && r.Cut.Name == "depth" || r.Deepest < 2*steady {
+func growingQuantities(s *search.Search, isReport bool) map[quantity]peak {
+	if s.Found == nil || s.Cut != nil && s.Cut.Name == "depth" || s.Deepest < 2*steady {
 		return nil
 	}
 	level := func(i int) map[quantity]peak {
-		return r.quantities(r.Deepest-1-(steady-i)*(r.Deepest/2/steady), isReport)
+		return quantities(s, s.Deepest-1-(steady-i)*(s.Deepest/2/steady), isReport)
 	}
 	growing := level(0)
 	for i := 0; i < steady && len(growing) > 0; i++ { // the last level is not complete, and not read
@@ -71,24 +73,24 @@ func growingQuantities(r *reporter, isReport bool) map[quantity]peak {
 }
 
 // growthNotes returns a sentence for each growing quantity.
-func growthNotes(r *reporter, growing map[quantity]peak) []string {
+func growthNotes(s *search.Search, growing map[quantity]peak) []string {
 	var notes []string
 	for q, most := range growing { //tidy:unordered the notes are sorted
-		name := q.name + " of " + r.Sys.Model.NameOf(model.ID(q.agent+1))
+		name := q.name + " of " + s.Sys.Model.NameOf(model.ID(q.agent+1))
 		remedy := ""
 		if q.isCopies() {
 			remedy = "; limit how often it is sent"
-			if canUseSet(r) {
+			if canUseSet(s) {
 				remedy += ", or use --network set, which does not count copies"
-			} else if canUseTimersLast(r.Sys.Model) {
+			} else if canUseTimersLast(s.Sys.Model) {
 				remedy += ", or use --timers-last if a timer sends it"
 			}
-			m := &r.Sys.Messages[q.message]
+			m := &s.Sys.Messages[q.message]
 			name = "the number of copies of " + m.Label
 			if m.From != 0 { // its sender is known
-				name += " from " + r.Sys.Model.NameOf(m.From)
+				name += " from " + s.Sys.Model.NameOf(m.From)
 			}
-			name += " to " + r.Sys.Model.NameOf(m.To)
+			name += " to " + s.Sys.Model.NameOf(m.To)
 		}
 		notes = append(notes, fmt.Sprintf("%s keeps growing (%d so far): if nothing limits it, the search never ends%s", name, most.n, remedy))
 	}
@@ -97,7 +99,7 @@ func growthNotes(r *reporter, growing map[quantity]peak) []string {
 }
 
 // crashNotes explains why messages to a crashed agent pile up, which the reduction usually prevents; see bfs/piles.go.
-func crashNotes(r *reporter, growing map[quantity]peak) []string {
+func crashNotes(s *search.Search, growing map[quantity]peak) []string {
 	const kept = "messages pile up at an agent that has crashed for good; the search keeps them because "
 	hasCrashed := false
 	for _, most := range growing { //tidy:unordered a disjunction
@@ -106,55 +108,30 @@ func crashNotes(r *reporter, growing map[quantity]peak) []string {
 	switch {
 	case !hasCrashed:
 		return nil
-	case r.ReduceFrom == 0:
+	case s.ReduceFrom == 0:
 		return []string{kept + "of --reduce none"}
-	case r.WhyKept != "":
-		return []string{kept + r.WhyKept + ": let it read only the states of agents, limit the copies with System.Boundary, or limit the search with --depth"}
+	case s.WhyKept != "":
+		return []string{kept + s.WhyKept + ": let it read only the states of agents, limit the copies with System.Boundary, or limit the search with --depth"}
 	}
 	return nil
 }
 
 // canUseSet reports whether to suggest a set. Its messages never leave, so they renew countdowns, keep timers waiting
 // and keep runs going where real ones cannot.
-func canUseSet(r *reporter) bool {
-	return r.Sys.Env == nil && !r.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() || p.ByEnd() })
+func canUseSet(s *search.Search) bool {
+	return s.Sys.Env == nil && !s.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() || p.ByEnd() })
 }
 
 func canUseTimersLast(sys *model.System) bool {
 	return !sys.TimersLast && slices.ContainsFunc(sys.Agents, timeouts.HasTimer)
 }
 
-// progress returns a function that calls Options.Progress, or nil. It looks for quantities that keep growing at its
-// first call, and each time the duration has doubled, until it finds some.
-func (r *reporter) progress() func(search.Progress) {
-	if r.opts.Progress == nil {
+// Warnings returns a sentence for each quantity that keeps growing in a search that is still running.
+func Warnings(s *search.Search, isLong bool) []string {
+	if !isLong && s.Deepest < deepSearch {
 		return nil
 	}
-	var next time.Duration
-	hasWarned := false
-	return func(p search.Progress) {
-		var notes []string
-		if !hasWarned && p.Elapsed >= next && p.Frontier > 0 { // without a frontier, the search is over
-			next = 2 * p.Elapsed
-			if p.Elapsed < longSearch {
-				next = min(next, longSearch)
-			}
-			notes = warnings(r, p.Elapsed >= longSearch)
-			hasWarned = len(notes) > 0
-		}
-		r.opts.Progress(Progress{
-			States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: p.Memory, Elapsed: p.Elapsed,
-			Growing: notes, Unsaved: checkpointError(r.opts.Checkpoint, p.Unsaved),
-		})
-	}
-}
-
-// warnings returns Progress.Growing.
-func warnings(r *reporter, isLong bool) []string {
-	if !isLong && r.Deepest < deepSearch {
-		return nil
-	}
-	growing := growingQuantities(r, false)
+	growing := growingQuantities(s, false)
 	hasPile := false
 	for q := range growing { //tidy:unordered a disjunction
 		hasPile = hasPile || q.isCopies()
@@ -162,29 +139,29 @@ func warnings(r *reporter, isLong bool) []string {
 	if !isLong && !hasPile {
 		return nil
 	}
-	return append(growthNotes(r, growing), crashNotes(r, growing)...)
+	return append(growthNotes(s, growing), crashNotes(s, growing)...)
 }
 
 // quantities returns the maximum of each quantity in a level.
-func (r *reporter) quantities(level int, isReport bool) map[quantity]peak {
+func quantities(s *search.Search, level int, isReport bool) map[quantity]peak {
 	most := map[quantity]peak{}
-	seen := make([][]bool, len(r.Sys.Agents))
+	seen := make([][]bool, len(s.Sys.Agents))
 	for a := range seen {
-		seen[a] = make([]bool, len(r.Sys.Agents[a].States))
+		seen[a] = make([]bool, len(s.Sys.Agents[a].States))
 	}
-	r.Found.Level(level, scanned, isReport, func(f *global.State) {
+	s.Found.Level(level, scanned, isReport, func(f *global.State) {
 		for a, state := range f.Agents {
 			if !seen[a][state] {
 				seen[a][state] = true
-				measureLocal(r.Sys, a, state, func(name string, n int, isCounter bool) {
+				measureLocal(s.Sys, a, state, func(name string, n int, isCounter bool) {
 					q := quantity{agent: a, name: name, isCounter: isCounter}
 					most[q] = peak{n: max(most[q].n, n)}
 				})
 			}
 		}
 		net := f.Net
-		if !isReport && len(r.Sys.Queues) > 0 { // a report does not name the messages in queues
-			queued := r.Sys.InFlight(*f)
+		if !isReport && len(s.Sys.Queues) > 0 { // a report does not name the messages in queues
+			queued := s.Sys.InFlight(*f)
 			slices.Sort(queued)
 			net = net.AppendList(queued)
 		}
@@ -193,8 +170,8 @@ func (r *reporter) quantities(level int, isReport bool) map[quantity]peak {
 			if c.Count() < 2 || c.Count() < most[q].n {
 				continue
 			}
-			to := r.Sys.Receivers[c.Message()]
-			hasCrashed := r.Sys.Agents[to].States[f.Agents[to]].Crashed
+			to := s.Sys.Receivers[c.Message()]
+			hasCrashed := s.Sys.Agents[to].States[f.Agents[to]].Crashed
 			if c.Count() > most[q].n || hasCrashed {
 				most[q] = peak{c.Count(), hasCrashed}
 			}
