@@ -60,6 +60,7 @@ func open(t *testing.T, o Options, setup func(*World)) *session {
 	}
 	s.test = world.Test{T: t, Duration: s.options.Duration, Recovery: s.options.Recovery, MayExit: o.MayExit, Lost: o.Lost, Folders: folders(t)}
 	s.test.Damaged, s.test.Date = s.options.Damaged, s.options.Date
+	s.test.Home = filepath.Clean(os.Getenv("HOME"))
 	s.test.Setup = func(w *world.World) { setup(&World{Log: w, world: w, ref: world.RefTo(w)}) }
 	if o.Isolate {
 		s.test.Variables, err = variables.Find(o.Shared)
@@ -148,7 +149,7 @@ func (s *session) settings() *search.Search {
 	o := s.options
 	return &search.Search{
 		Test: s, Duration: o.Duration, Faults: o.kinds(), Drift: o.drift(), Skew: o.Skew, Zeros: o.has(Zeros), Lost: o.Lost, Seed: testcall.Seed(),
-		Work: int64(o.Effort) * search.WorkPerEffort, Executions: o.Executions, IsIsolated: o.Isolate,
+		Work: int64(o.Effort) * search.WorkPerEffort, Executions: o.Executions, IsIsolated: o.Isolate, LostNames: o.has(LostNames),
 	}
 }
 

@@ -25,12 +25,16 @@ func neverExplored(o Options) string {
 	}
 	disk := ""
 	if o.has(DiskErrors) {
-		disk = "errors of close, stat, mkdir and remove; data of a failed sync that can still be read after a restart; "
+		disk = "EIO from close, stat, mkdir and remove; data of a failed sync that can still be read after a restart; "
+	}
+	names := ""
+	if !o.has(LostNames) {
+		names = "; file systems on which a new file needs a sync of its folder (LostNames in Options.With)"
 	}
 	return "never explored: " + lost + "switches in a library on its caller's goroutine" + switches + " (Options.Packages); functions such as atomic.AddInt32 in libraries; data races; " +
 		"a range that gets to a key which is added during it, in a small map or one with pointers as keys; " +
 		shared + "what happens after the last check; corrupt packets; " +
-		disk + "faults at a load or store in a mapped file; file systems on which a new file needs a sync of its folder"
+		disk + "faults at a load or store in a mapped file; a suspend, which stops the monotonic clock" + names
 }
 
 // verdict describes a search without a violation. If that does not pass, the first line says why.

@@ -27,5 +27,8 @@ func TestOlderCallsAgreeWithLinux(t *testing.T) {
 		}
 		see(withNumber(syscall.SYS_ACCESS, "g", 0), withNumber(syscall.SYS_OPEN, "d", syscall.O_RDWR), withPointer(syscall.SYS_READLINK, "s", new(byte)))
 		see(withNumber(syscall.SYS_UNLINK, "f", 0), withNumber(syscall.SYS_RMDIR, "d", 0), must(os.ReadDir(".")))
+		timeout := syscall.Timeval{Usec: 1500}
+		ready, _, errno := syscall.Syscall6(syscall.SYS_SELECT, 0, 0, 0, 0, uintptr(unsafe.Pointer(&timeout)), 0)
+		see(ready, errno, timeout)
 	})
 }

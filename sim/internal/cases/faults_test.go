@@ -98,6 +98,7 @@ func TestMistakesThatOnlyAnOptionalFaultShows(t *testing.T) {
 		{"takes an error for an empty file", sim.DiskErrors, "its disk fails to"},
 		{"leaves half a line", sim.DiskErrors, "its disk takes only"},
 		{"leaves half a line", sim.FullDisks, "has no space for ledger"},
+		{"repeats a sync", sim.FullDisks, "its disk loses what a failed sync has not written to ledger"},
 		{"expects no zeros", sim.Zeros, "ends in zeros"},
 	} {
 		t.Run(test.mistake, func(t *testing.T) {

@@ -4,11 +4,12 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"syscall"
 )
 
 // FailSync is a sync that writes only a random part of what is pending. As on Linux, the rest counts as written, so no later sync
 // makes it durable, but it can be read until Evict: Rebello and others, "Can Applications Recover from fsync Failures?", ATC 2020.
-func (n *Inode) FailSync(random func() uint64) {
+func (n *Inode) FailSync(errno syscall.Errno, random func() uint64) {
 	pieces := sectors(n.pending)
 	keeps := survivors(len(pieces), random)
 	keepEarlier(pieces, keeps)
@@ -19,9 +20,9 @@ func (n *Inode) FailSync(random func() uint64) {
 			n.isStale = true
 		}
 	}
-	n.synced += len(n.pending)
 	n.pending = nil
 	n.FailedSyncs++
+	n.SyncError = errno
 }
 
 // Evict forgets what failed syncs have not written, and returns the names of the files that change. No file may have a mirror.
@@ -74,7 +75,7 @@ func (d *Disk) Corrupt(random func() uint64) string {
 		what = "garbage in " + what
 	}
 	n.WriteAt(data, w.offset)
-	n.syncData(n.synced+len(n.pending), 0, MaxSize)
+	n.syncData(n.writes, 0, MaxSize)
 	return what + " of " + n.Path()
 }
 

@@ -1,7 +1,8 @@
 // Package disk is a file system in memory that can lose power. Its errors are those of Linux.
 //
 // The content of a file is durable after its Sync, and the names in a folder after that of the folder. As on ext4, XFS and
-// Btrfs, a Sync also makes the creation of its file or folder durable. Of the rest, a power failure keeps any part.
+// Btrfs, a Sync also makes the creation of its file or folder durable, unless Disk.LostNames is set. Of the rest, a power failure
+// keeps any part.
 package disk
 
 import (
@@ -17,6 +18,12 @@ type Disk struct {
 
 	// Zeros lets a power failure keep the length of a file without its new bytes, as XFS can, and ext4 with data=writeback.
 	Zeros bool
+
+	// LostNames makes a new name durable only by a sync of its folder, which is all that POSIX promises.
+	LostNames bool
+
+	// SyncsWholeWrites makes a sync of a range cover all of each write that touches the range. Plans before version 3 need that.
+	SyncsWholeWrites bool
 
 	inodes  uint64
 	journal []*change // of names, and not yet durable; the oldest first
@@ -55,7 +62,7 @@ type entry struct {
 	inode  *Inode
 }
 
-// New returns a disk that has some folders, with absolute names, and nothing else.
+// New returns a disk that has some folders, with absolute names, and nothing else. It leaves out a name that is not valid.
 func New(folders ...string) *Disk {
 	d := new(Disk)
 	d.Root = d.newInode(fs.ModeDir | 0o755)
@@ -64,7 +71,10 @@ func New(folders ...string) *Disk {
 		at := d.Root
 		for part := range strings.FieldsFuncSeq(name, func(c rune) bool { return c == '/' }) {
 			if at.names[part] == nil {
-				made, _ := at.Create(part, fs.ModeDir|0o755) // at is a folder, and the name is free
+				made, errno := at.Create(part, fs.ModeDir|0o755)
+				if errno != 0 {
+					break
+				}
 				made.Sync()
 			}
 			at = at.names[part]
@@ -112,12 +122,16 @@ func (e entry) applyTo(names map[string]*Inode) {
 	}
 }
 
-// buildsOn reports whether an earlier change has created a folder of a change, has changed one of its names, or has emptied a
-// folder that it removes.
+// buildsOn reports whether an earlier change has created a folder of a change, or shares a name with it.
 func (c *change) buildsOn(earlier *change) bool {
+	return c.sharesName(earlier) || slices.ContainsFunc(c.entries, func(e entry) bool { return earlier == e.folder.creation })
+}
+
+// sharesName reports whether an earlier change has changed one of the names of a change, or has emptied a folder that it removes.
+func (c *change) sharesName(earlier *change) bool {
 	for _, e := range c.entries {
 		touches := func(o entry) bool { return o.folder == c.removed || o.folder == e.folder && o.name == e.name }
-		if earlier == e.folder.creation || slices.ContainsFunc(earlier.entries, touches) {
+		if slices.ContainsFunc(earlier.entries, touches) {
 			return true
 		}
 	}
@@ -125,14 +139,17 @@ func (c *change) buildsOn(earlier *change) bool {
 }
 
 // commit makes a change durable, after those that it builds on.
-func (d *Disk) commit(c *change) {
+func (d *Disk) commit(c *change) { d.commitAfter(c, (*change).buildsOn) }
+
+// commitAfter makes a change durable, after the earlier changes that it needs.
+func (d *Disk) commitAfter(c *change, needs func(c, earlier *change) bool) {
 	if c == nil || c.isDurable {
 		return
 	}
 	c.isDurable = true
 	for _, earlier := range d.journal[:slices.Index(d.journal, c)] {
-		if c.buildsOn(earlier) {
-			d.commit(earlier)
+		if needs(c, earlier) {
+			d.commitAfter(earlier, needs)
 		}
 	}
 	for _, e := range c.entries {
@@ -144,8 +161,13 @@ func (d *Disk) commit(c *change) {
 // written while it runs.
 func (n *Inode) BeginSync(from, to int64) (end func()) {
 	d := n.disk
-	writes := n.synced + len(n.pending)
+	writes := n.writes
 	changes := []*change{n.creation}
+	needs := (*change).buildsOn
+	if d.LostNames {
+		changes = nil
+		needs = (*change).sharesName
+	}
 	for _, c := range d.journal {
 		if slices.ContainsFunc(c.entries, func(e entry) bool { return e.folder == n }) {
 			changes = append(changes, c)
@@ -154,7 +176,7 @@ func (n *Inode) BeginSync(from, to int64) (end func()) {
 	return func() {
 		n.syncData(writes, from, to)
 		for _, c := range changes {
-			d.commit(c)
+			d.commitAfter(c, needs)
 		}
 		d.journal = slices.DeleteFunc(d.journal, func(c *change) bool { return c.isDurable })
 	}

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 )
 
@@ -50,6 +51,47 @@ func TestASyncOfARangeKeepsOnlyThat(t *testing.T) {
 	rest := strings.Repeat("_", Sector-1) + "cd"
 	if want := []string{"a=_" + rest, "a=x" + rest}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestASyncOfARangeSplitsAWrite(t *testing.T) {
+	for isWhole, want := range map[bool][]string{false: {"nnn", "nno", "onn", "ono"}, true: {"nnn"}} {
+		got := outcomes(func(root *Inode) {
+			root.disk.SyncsWholeWrites = isWhole
+			n := create(root, "a", strings.Repeat("o", 3*Sector), true)
+			n.WriteAt(bytes.Repeat([]byte("n"), 3*Sector), 0)
+			n.BeginSync(Sector, 2*Sector)()
+		})
+		for i, file := range got {
+			got[i] = string([]byte{file[Sector], file[2*Sector], file[3*Sector]})
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("the sectors are %q, want %q", got, want)
+		}
+	}
+}
+
+func TestWhatIsCutOffBeforeASyncStaysAway(t *testing.T) {
+	got := outcomes(func(root *Inode) {
+		n := create(root, "a", "xyz", false)
+		n.Truncate(1)
+		n.BeginSync(Sector, 2*Sector)()
+	})
+	if want := []string{"a=_", "a=x"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestWithoutZerosAnAppendCanHaveAHoleButNotAtItsEnd(t *testing.T) {
+	got := strings.Join(outcomes(func(root *Inode) { create(root, "a", strings.Repeat("x", Sector+1), false) }), "|") + "|"
+	if !strings.Contains(got, "_x") || strings.Contains(got, "_|") {
+		t.Errorf("it keeps %q", got)
+	}
+}
+
+func TestNewLeavesOutAnInvalidFolder(t *testing.T) {
+	if got := New("/"+strings.Repeat("x", 300)+"/a", "/b").Root.Names(); !slices.Equal(got, []string{"b"}) {
+		t.Errorf("it has %q", got)
 	}
 }
 
@@ -124,7 +166,7 @@ func TestAFailedSyncIsNotMadeUpFor(t *testing.T) {
 	d := New()
 	n := create(d.Root, "a", "old", true)
 	n.WriteAt([]byte("new"), 0)
-	n.FailSync(func() uint64 { return 0 })
+	n.FailSync(syscall.EIO, func() uint64 { return 0 })
 	n.Sync()
 	n.WriteAt([]byte("er"), 3)
 	cached := text(n)

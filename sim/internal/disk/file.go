@@ -11,13 +11,14 @@ const MaxSize = 1 << 30
 type file struct {
 	current, durable content
 	pending          []write // turn durable into current
-	synced           int     // the writes before those
+	writes           int     // so far
 	isListed         bool    // in Disk.written
 	isStale          bool    // current has bytes that a failed sync has dropped
 	reserved         int64   // see Reserve
 
 	FailedSyncs int
-	Mirror      Mirror // can be nil
+	SyncError   syscall.Errno // of the last failed sync
+	Mirror      Mirror        // can be nil
 }
 
 // Mirror is a copy of a file that gets all its changes: the memory that it is mapped to.
@@ -36,7 +37,8 @@ type content struct {
 type write struct {
 	offset   int64
 	data     []byte
-	isSynced bool // it is pending only because an earlier write is not synced
+	number   int  // of the earlier writes to its file
+	isSynced bool // with Disk.SyncsWholeWrites: it is pending only because an earlier write is not synced
 }
 
 func (c *content) clone() content { return content{bytes.Clone(c.data), c.size} }
@@ -106,6 +108,8 @@ func (n *Inode) Truncate(size int64) {
 }
 
 func (n *Inode) add(w write) {
+	w.number = n.writes
+	n.writes++
 	n.current.apply(w)
 	n.pending = append(n.pending, w)
 	if !n.isListed {
@@ -114,15 +118,61 @@ func (n *Inode) add(w write) {
 	}
 }
 
-// syncData makes durable those of so many first writes that touch a range of bytes, or change the length.
+// NeedsSpace reports whether a sync would write data beyond what is durable or reserved.
+func (n *Inode) NeedsSpace() bool {
+	return len(n.pending) > 0 && int64(len(n.current.data)) > max(n.reserved, int64(len(n.durable.data)))
+}
+
+// syncData makes durable what so many first writes have done to a range of bytes, and to the length. The range must consist of
+// whole sectors.
 func (n *Inode) syncData(writes int, from, to int64) {
-	for i := range min(writes-n.synced, len(n.pending)) {
-		w := &n.pending[i]
-		if w.data == nil || w.offset < to && from < w.offset+int64(len(w.data)) {
-			w.isSynced = true
+	if n.disk.SyncsWholeWrites {
+		n.syncWholeWrites(writes, from, to)
+		return
+	}
+	var left []write
+	for _, w := range n.pending {
+		switch {
+		case w.number >= writes:
+			left = append(left, w)
+		case w.data == nil:
+			n.durable.apply(w)
+			left = appendParts(nil, 0, w.offset, left...) // what is cut off must not come back
+		default:
+			for _, part := range appendParts(nil, from, to, w) {
+				n.durable.apply(part)
+			}
+			left = appendParts(left, 0, from, w)
+			left = appendParts(left, to, MaxSize, w)
 		}
 	}
-	for ; len(n.pending) > 0 && n.pending[0].isSynced; n.synced++ {
+	n.pending = left
+}
+
+// appendParts appends the parts of some writes of data that lie in a range of bytes.
+func appendParts(parts []write, from, to int64, writes ...write) []write {
+	for _, w := range writes {
+		start := max(from, w.offset)
+		end := min(to, w.offset+int64(len(w.data)))
+		if start < end {
+			parts = append(parts, write{offset: start, data: w.data[start-w.offset : end-w.offset], number: w.number})
+		}
+	}
+	return parts
+}
+
+// syncWholeWrites is syncData with Disk.SyncsWholeWrites.
+func (n *Inode) syncWholeWrites(writes int, from, to int64) {
+	for i, w := range n.pending {
+		if w.number >= writes {
+			break
+		}
+		touches := w.offset < to && from < w.offset+int64(len(w.data))
+		if w.data == nil || touches {
+			n.pending[i].isSynced = true
+		}
+	}
+	for len(n.pending) > 0 && n.pending[0].isSynced {
 		n.durable.apply(n.pending[0])
 		n.pending = n.pending[1:]
 	}

@@ -127,8 +127,8 @@ func keepEarlier(pieces []write, keeps []bool) {
 func sectors(writes []write) (pieces []write) {
 	for _, w := range writes {
 		for room := Sector - w.offset%Sector; int64(len(w.data)) > room; room = Sector {
-			pieces = append(pieces, write{w.offset, w.data[:room], w.isSynced})
-			w = write{w.offset + room, w.data[room:], w.isSynced}
+			pieces = append(pieces, write{w.offset, w.data[:room], w.number, w.isSynced})
+			w = write{w.offset + room, w.data[room:], w.number, w.isSynced}
 		}
 		pieces = append(pieces, w)
 	}

@@ -123,9 +123,13 @@ func New(host Host, seed uint64, noise plan.Noise, sites *Sites) *Kernel {
 	return &Kernel{Random: newRandom(seed), host: host, noise: noise, sites: sites, Memory: math.MaxUint64}
 }
 
+// IsBeforeV3 reports whether the plan has one of the first two formats, whose system calls keep the answers that they had then.
+func (k *Kernel) IsBeforeV3() bool { return k.IsV1 || k.IsV2 }
+
 // NewProcess returns a process without goroutines. Its clock is fast by some parts per million.
 func (k *Kernel) NewProcess(machine int, drift int64) *Process {
 	p := &Process{Machine: machine, node: bubble.Node{ID: len(k.processes), Drift: drift}}
+	k.powerOn(machine, drift)
 	if k.Variables != nil {
 		p.variables, p.semaphores = k.Variables.NewCopy(), map[*uint32]*uint32{}
 	}

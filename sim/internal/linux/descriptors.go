@@ -13,13 +13,11 @@ import (
 	"github.com/caulk-go/caulk/sim/internal/network"
 )
 
-// firstDescriptor is above all real ones.
-const firstDescriptor = 1 << 24
-
 // descriptor is a number for an open file.
 type descriptor struct {
 	*openFile
-	isClosed bool
+	isClosed   bool
+	isReleased bool // a call has closed it, and not the end of its process
 
 	directions [2]direction // for reads and writes
 	isClosing  bool
@@ -62,35 +60,6 @@ var devices = map[string]device{
 func (f *openFile) canRead() bool  { return f.flags&syscall.O_ACCMODE != syscall.O_WRONLY }
 func (f *openFile) canWrite() bool { return f.flags&syscall.O_ACCMODE != syscall.O_RDONLY }
 
-// add returns a new descriptor. A file without an owner gets the caller.
-func (c call) add(f *openFile) int {
-	if f.owner == nil {
-		f.owner = c.process
-	}
-	d := &descriptor{openFile: f}
-	f.descriptors = append(f.descriptors, d)
-	c.open = append(c.open, d)
-	return firstDescriptor + len(c.open) - 1
-}
-
-func isStandardStream(fd int32) bool { return 0 <= fd && fd <= 2 }
-func isReal(fd int32) bool           { return 2 < fd && fd < firstDescriptor }
-
-// descriptor returns an argument that is an open descriptor, or nil.
-func (c call) descriptor(arg int) *descriptor { return c.numbered(int32(c.Args[arg])) }
-
-func (c call) numbered(fd int32) *descriptor {
-	switch i := int(fd) - firstDescriptor; {
-	case isStandardStream(fd):
-		return &descriptor{openFile: &openFile{device: console, flags: syscall.O_RDWR}}
-	case isReal(fd):
-		c.Host.Unsupported("a file or socket that was opened outside of sim.Check") // the caller goes on, to release its lock
-	case 0 <= i && i < len(c.open) && !c.open[i].isClosed:
-		return c.open[i]
-	}
-	return nil
-}
-
 func withDescriptor(handle func(call, *descriptor) (int, syscall.Errno)) handler {
 	return func(c call) (int, syscall.Errno) {
 		d := c.descriptor(0)
@@ -106,6 +75,7 @@ func closeDescriptor(c call, d *descriptor) (int, syscall.Errno) {
 		c.Host.Unsupported("the close of a standard stream")
 	}
 	c.close(d)
+	d.isReleased = true
 	return 0, 0
 }
 
@@ -130,7 +100,7 @@ func dup3(c call, _ *descriptor) (int, syscall.Errno) {
 
 // fcntlOfOS lets os.NewFile wrap a real descriptor. Only its use is refused.
 func fcntlOfOS(c call) (int, syscall.Errno) {
-	if isReal(int32(c.Args[0])) {
+	if c.isReal(int32(c.Args[0])) {
 		return 0, syscall.EBADF
 	}
 	return withDescriptor(fcntl)(c)

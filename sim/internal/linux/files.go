@@ -21,6 +21,9 @@ const (
 	errorStream = 1 << 18
 )
 
+// block is the unit in which Linux writes a file to the disk.
+const block = 4096
+
 func withFile(handle func(call, *descriptor) (int, syscall.Errno)) handler {
 	return withDescriptor(func(c call, d *descriptor) (int, syscall.Errno) {
 		if d.inode == nil {
@@ -128,7 +131,7 @@ func (c call) writeFile(d *descriptor, p []byte, offset int64) (int, syscall.Err
 		d.offset = at + int64(n)
 	}
 	if d.flags&syscall.O_DSYNC != 0 { // O_SYNC includes it
-		_, errno = fsync(c, d)
+		errno = c.syncWrite(d.openFile, span{at, at + int64(n)})
 	}
 	return n, errno
 }
@@ -137,7 +140,6 @@ func (c call) writeFile(d *descriptor, p []byte, offset int64) (int, syscall.Err
 // the next one then returns the error. Linux stops between two blocks. A write that makes a file longer can here stop at any byte,
 // because in a longer run, the end of a block would fall anywhere in such a write.
 func (c call) writable(f *openFile, length int, offset int64) (int, syscall.Errno) {
-	const block = 4096
 	errno := f.nextError
 	f.nextError = 0
 	if errno != 0 || length == 0 {
@@ -150,6 +152,8 @@ func (c call) writable(f *openFile, length int, offset int64) (int, syscall.Errn
 	switch {
 	case errno == 0:
 		return length, 0
+	case errno == syscall.EROFS:
+		return 0, errno
 	case length == 1 || f.flags&syscall.O_DIRECT != 0 || c.chance()%2 == 0:
 		return 0, errno
 	}
@@ -164,49 +168,6 @@ func (c call) writable(f *openFile, length int, offset int64) (int, syscall.Errn
 	f.nextError = errno
 	c.Host.ShortWrite(c.process, written, length)
 	return written, 0
-}
-
-func fsync(c call, d *descriptor) (int, syscall.Errno) { return 0, c.sync(d.openFile, wholeFile) }
-
-// sync makes a span of a file durable, with the stores into its mappings.
-func (c call) sync(f *openFile, s span) syscall.Errno {
-	c.point(true)
-	collectStores(f.inode, s)
-	end := f.inode.BeginSync(s.start, s.end)
-	c.awaitDisk()
-	if f.owner.IsDead {
-		return syscall.EBADF
-	}
-	if c.diskError(plan.Sync, f) != 0 {
-		f.inode.FailSync(c.chance)
-	}
-	if f.failedSyncs < f.inode.FailedSyncs { // each file that was open at the time reports it once
-		f.failedSyncs = f.inode.FailedSyncs
-		return syscall.EIO
-	}
-	end()
-	return 0
-}
-
-// awaitDisk takes about as long as a message, so other goroutines and faults can come between a write and its sync.
-func (c call) awaitDisk() {
-	wait := time.Millisecond
-	if c.Jitter > 0 {
-		wait = wait/4 + time.Duration(c.Kernel.Draw(syncStream+uint64(c.process.Machine))%uint64(c.Jitter))
-	}
-	c.Kernel.Sleep(wait)
-}
-
-func syncDisk(c call) (int, syscall.Errno) {
-	c.point(true)
-	for _, m := range c.mappings {
-		if m.file != nil && m.file.owner == c.process {
-			collectStores(m.file.inode, wholeFile)
-		}
-	}
-	c.machine.Disk.Sync()
-	c.awaitDisk()
-	return 0, 0
 }
 
 // position returns an offset from the start of a file. It is negative if the arguments are wrong.
@@ -280,6 +241,9 @@ func fallocate(c call, d *descriptor) (int, syscall.Errno) {
 	if mode != keepSize && !c.beginWrite(d) {
 		return 0, syscall.EBADF
 	}
+	if errno := c.diskError(plan.Change, d.openFile); errno != 0 {
+		return 0, errno
+	}
 	if punches {
 		collectStores(d.inode, s)
 		s = s.within(span{0, int64(len(d.inode.Data()))})
@@ -319,6 +283,9 @@ func getdents(c call, d *descriptor) (int, syscall.Errno) {
 	const header = 19
 	if !d.inode.Mode.IsDir() {
 		return 0, syscall.ENOTDIR
+	}
+	if d.inode.Links == 0 && !c.Kernel.IsBeforeV3() {
+		return 0, syscall.ENOENT
 	}
 	if d.offset == 0 {
 		if errno := c.diskError(plan.Read, d.openFile); errno != 0 {

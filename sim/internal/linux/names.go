@@ -106,10 +106,18 @@ func withInode(flagsArg int, handle func(call, *disk.Inode) (int, syscall.Errno)
 	}
 }
 
-// checkSpace returns an error if a name is new, and the disk is full.
+// checkChange returns an error if the disk is read-only.
+func (c call) checkChange(n name) syscall.Errno {
+	return c.Host.DiskError(c.process, plan.Change, n.text, nil)
+}
+
+// checkSpace returns an error if a name is new, and the disk is read-only or full.
 func (c call) checkSpace(n name) syscall.Errno {
 	if _, errno := n.folder.Find(n.text, false); errno != syscall.ENOENT {
 		return 0
+	}
+	if errno := c.checkChange(n); errno != 0 {
+		return errno
 	}
 	return c.Host.DiskError(c.process, plan.Grow, n.text, nil)
 }
@@ -159,8 +167,11 @@ func openat(c call, n name) (int, syscall.Errno) {
 		errno = syscall.ELOOP
 	case inode.Mode.Type() == fs.ModeSocket:
 		errno = syscall.ENXIO
-	case flags&syscall.O_TRUNC != 0:
-		errno = resize(inode, 0)
+	case flags&(syscall.O_ACCMODE|syscall.O_TRUNC) != syscall.O_RDONLY:
+		errno = c.checkChange(n)
+		if errno == 0 && flags&syscall.O_TRUNC != 0 {
+			errno = resize(inode, 0)
+		}
 	}
 	if errno != 0 {
 		return 0, errno
@@ -176,6 +187,9 @@ func mkdirat(c call, n name) (int, syscall.Errno) {
 
 func unlinkat(c call, n name) (int, syscall.Errno) {
 	c.point(true)
+	if errno := c.checkChange(n); errno != 0 {
+		return 0, errno
+	}
 	return 0, n.folder.Remove(n.text, c.Args[2]&atRemoveFolder != 0)
 }
 
@@ -196,7 +210,22 @@ func renameat(c call, from name) (int, syscall.Errno) {
 	if errno := c.Host.DiskError(c.process, plan.Rename, from.text, nil); errno != 0 {
 		return 0, errno
 	}
+	if errno := c.checkRename(from, to); errno != 0 {
+		return 0, errno
+	}
 	return 0, from.folder.Rename(from.text, to.folder, to.text)
+}
+
+// checkRename returns the errors of a rename that plans before version 3 do not have.
+func (c call) checkRename(from, to name) syscall.Errno {
+	moved, errno := from.folder.Find(from.text, false)
+	switch {
+	case errno != 0 || c.Kernel.IsBeforeV3():
+		return 0
+	case !moved.Mode.IsDir() && strings.HasSuffix(to.text, "/"):
+		return syscall.ENOTDIR
+	}
+	return c.Host.DiskError(c.process, plan.Grow, to.text, nil) // a copy-on-write file system needs space even to replace a name
 }
 
 func linkat(c call, from name) (int, syscall.Errno) {
@@ -243,7 +272,11 @@ func readlinkat(c call, n name) (int, syscall.Errno) {
 
 func truncate(c call) (int, syscall.Errno) {
 	c.point(true)
-	inode, errno := c.find(c.named(c.Text(0)), true)
+	n := c.named(c.Text(0))
+	inode, errno := c.find(n, true)
+	if errno == 0 {
+		errno = c.checkChange(n)
+	}
 	if errno != 0 {
 		return 0, errno
 	}

@@ -76,6 +76,8 @@ func olderCall(c *bubble.Syscall) handler {
 		return missingCall(syscall.SYS_EVENTFD2)
 	case syscall.SYS_POLL:
 		return poll
+	case syscall.SYS_SELECT:
+		return selectCall
 	case syscall.SYS_TIME:
 		return seconds
 	}
@@ -84,6 +86,16 @@ func olderCall(c *bubble.Syscall) handler {
 
 func poll(c call) (int, syscall.Errno) {
 	return c.pollFor(time.Duration(int32(c.Args[2])) * time.Millisecond), 0
+}
+
+func selectCall(c call) (int, syscall.Errno) {
+	timeout := noTimeout
+	if c.Args[4] != 0 {
+		timeout = time.Duration((*syscall.Timeval)(c.Pointer(4)).Nano())
+	}
+	ready, left, errno := c.selectFor(timeout)
+	put(c, 4, syscall.NsecToTimeval(int64(left)))
+	return ready, errno
 }
 
 func seconds(c call) (int, syscall.Errno) {

@@ -5,6 +5,7 @@ package linux
 import (
 	"encoding/binary"
 	"fmt"
+	"math"
 	"syscall"
 	"time"
 )
@@ -13,6 +14,12 @@ import (
 type option struct{ level, name uintptr }
 
 const soReusePort, tcpUserTimeout = 15, 18
+
+// The limits of keep-alive.
+const (
+	longestKeepAlive = 32767 * time.Second
+	mostProbes       = 127
+)
 
 // setsockopt only stores the options that merely tune a connection.
 func setsockopt(c call, d *descriptor) (int, syscall.Errno) {
@@ -33,6 +40,8 @@ func setsockopt(c call, d *descriptor) (int, syscall.Errno) {
 		s.Abortive = value != 0 && len(raw) == 8 && binary.NativeEndian.Uint32(raw[4:]) == 0
 	case option{syscall.SOL_SOCKET, soReusePort}:
 		s.SharesPort = value != 0 && !c.Kernel.IsV1
+	case option{syscall.SOL_SOCKET, syscall.SO_REUSEADDR}:
+		s.ReusesAddress = value != 0 && !s.IsStream && !c.Kernel.IsBeforeV3()
 	case option{syscall.IPPROTO_TCP, tcpUserTimeout}:
 		s.UserTimeout = time.Duration(max(value, 0)) * time.Millisecond
 	case option{syscall.SOL_SOCKET, syscall.SO_KEEPALIVE}:
@@ -48,7 +57,10 @@ func setsockopt(c call, d *descriptor) (int, syscall.Errno) {
 			c.refuse("the timeout of a blocking socket")
 		}
 	}
+	isTooLarge := max(keepAlive.Idle, keepAlive.Interval) > longestKeepAlive || keepAlive.Count > mostProbes
 	switch {
+	case isTooLarge && !c.Kernel.IsBeforeV3():
+		return 0, syscall.EINVAL
 	case keepAlive.Idle <= 0 || keepAlive.Interval <= 0 || keepAlive.Count <= 0:
 		return 0, syscall.EINVAL
 	case o.level == syscall.IPPROTO_UDP && !c.Kernel.IsV1:
@@ -66,13 +78,16 @@ func setsockopt(c call, d *descriptor) (int, syscall.Errno) {
 func getsockopt(c call, d *descriptor) (int, syscall.Errno) {
 	o, s := option{c.Args[1], c.Args[2]}, d.socket
 	var value any = d.options[o]
+	if o == (option{syscall.SOL_SOCKET, syscall.SO_ACCEPTCONN}) && s.IsListening() && !c.Kernel.IsBeforeV3() {
+		value = int32(1)
+	}
 	switch o {
 	case option{syscall.SOL_SOCKET, syscall.SO_ERROR}:
 		value = int32(s.TakeError())
 	case option{syscall.SOL_SOCKET, syscall.SO_SNDBUF}:
-		value = int32(s.SendBuffer)
+		value = c.shownBuffer(d, o, s.SendBuffer)
 	case option{syscall.SOL_SOCKET, syscall.SO_RCVBUF}:
-		value = int32(s.ReceiveBuffer)
+		value = c.shownBuffer(d, o, s.ReceiveBuffer)
 	case option{syscall.SOL_SOCKET, syscall.SO_DOMAIN}:
 		value = int32(d.family)
 	case option{syscall.SOL_SOCKET, syscall.SO_TYPE}:
@@ -92,6 +107,14 @@ func getsockopt(c call, d *descriptor) (int, syscall.Errno) {
 	raw, _ := binary.Append(nil, binary.NativeEndian, value) // each has a fixed size
 	c.putSized(3, raw)
 	return 0, 0
+}
+
+// shownBuffer returns the size of a buffer as getsockopt shows it. Linux doubles a size that a program has set.
+func (c call) shownBuffer(d *descriptor, o option, size int) int32 {
+	if _, isSet := d.options[o]; isSet && !c.Kernel.IsBeforeV3() {
+		size = min(2*size, math.MaxInt32)
+	}
+	return int32(size)
 }
 
 // tcpInfo returns a struct tcp_info that has only the state.

@@ -131,28 +131,41 @@ func (c call) pollFor(timeout time.Duration) (ready int) {
 	}
 }
 
+// The events of poll(2).
+const (
+	pollIn         = 1
+	pollUrgent     = 2
+	pollOut        = 4
+	pollError      = 8
+	pollHangUp     = 0x10
+	pollInvalid    = 0x20
+	pollReadHangUp = 0x2000
+)
+
 func (c call) readiness(fd int32, wanted int16) (events int16) {
-	const in, out, hangUp, invalid, readHangUp = 1, 4, 0x10, 0x20, 0x2000
 	d := c.numbered(fd)
 	switch {
 	case fd < 0:
 		return 0
 	case d == nil:
-		return invalid
+		return pollInvalid
 	case d.socket == nil:
-		return wanted & (in | out)
+		return wanted & (pollIn | pollOut)
 	}
 	if d.socket.CanRead() {
-		events |= in
+		events |= pollIn
 	}
 	if d.socket.CanWrite() {
-		events |= out
+		events |= pollOut
 	}
 	switch reads, writes := d.socket.HasEnded(); {
 	case reads && writes:
-		events |= readHangUp | hangUp
+		events |= pollReadHangUp | pollHangUp
 	case reads:
-		events |= readHangUp
+		events |= pollReadHangUp
 	}
-	return events & (wanted | hangUp)
+	if d.socket.HasError() && !c.Kernel.IsBeforeV3() {
+		events |= pollError
+	}
+	return events & (wanted | pollHangUp | pollError)
 }

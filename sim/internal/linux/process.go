@@ -78,14 +78,17 @@ func getrlimit(c call) (int, syscall.Errno) {
 	return 0, 0
 }
 
+// usedTime returns the processor time of a process that is nearly idle.
+func (c call) usedTime() time.Duration { return c.Kernel.Now() / 100 }
+
 func getrusage(c call) (int, syscall.Errno) {
-	put(c, 1, syscall.Rusage{Utime: syscall.NsecToTimeval(int64(c.Kernel.Now() / 100)), Maxrss: 64 << 10})
+	put(c, 1, syscall.Rusage{Utime: syscall.NsecToTimeval(int64(c.usedTime())), Maxrss: 64 << 10})
 	return 0, 0
 }
 
 func times(c call) (int, syscall.Errno) {
 	const tick = 10 * time.Millisecond
-	put(c, 0, syscall.Tms{Utime: int64(c.Kernel.Now() / 100 / tick)})
+	put(c, 0, syscall.Tms{Utime: int64(c.usedTime() / tick)})
 	return int(c.Kernel.Monotonic() / tick), 0
 }
 
@@ -101,9 +104,14 @@ func (c call) fillRandom(p []byte) int {
 // clock returns the nanoseconds on the clock whose ID is the first argument.
 func (c call) clock() int64 {
 	const realtime, realtimeCoarse, realtimeAlarm, tai = 0, 5, 8, 11
+	const processTime, threadTime = 2, 3
 	switch c.Args[0] {
 	case realtime, realtimeCoarse, realtimeAlarm, tai:
 		return time.Now().UnixNano()
+	case processTime, threadTime:
+		if !c.Kernel.IsBeforeV3() {
+			return int64(c.usedTime())
+		}
 	}
 	return int64(c.Kernel.Monotonic())
 }

@@ -17,6 +17,7 @@ type Socket struct {
 	KeepAlive                 KeepAlive
 	UserTimeout               time.Duration // after which it gives up; 0 stands for the defaults
 	SharesPort                bool          // with others that do
+	ReusesAddress             bool          // a UDP socket takes over the address of others that have this, too
 	Abortive                  bool          // Close resets the connection
 
 	// OnChange is called when CanRead or CanWrite may have become true. It can be nil.
@@ -60,7 +61,7 @@ func (s *Socket) Bind(a netip.AddrPort) (errno syscall.Errno) {
 		return syscall.EADDRNOTAVAIL
 	case number == 0:
 		number, errno = s.host.freePort(s.IsStream)
-	case other != nil && !(other.SharesPort && s.SharesPort):
+	case other != nil && !s.canJoin(other):
 		return syscall.EADDRINUSE
 	}
 	if errno == 0 {
@@ -69,6 +70,13 @@ func (s *Socket) Bind(a netip.AddrPort) (errno syscall.Errno) {
 		s.host.bound[p] = append(s.host.bound[p], s)
 	}
 	return errno
+}
+
+// canJoin reports whether the socket can be bound to the address of another.
+func (s *Socket) canJoin(other *Socket) bool {
+	bothShare := s.SharesPort && other.SharesPort
+	bothReuse := s.ReusesAddress && other.ReusesAddress
+	return bothShare || bothReuse
 }
 
 // source binds the socket if it has no address yet, and returns the one from which it sends to another.

@@ -67,6 +67,9 @@ const (
 // Listen makes a bound socket accept connections. It ignores requests while more than so many wait for Accept.
 func (s *Socket) Listen(backlog int) { s.state, s.maxBacklog = listening, backlog }
 
+// IsListening reports whether Listen has been called.
+func (s *Socket) IsListening() bool { return s.state == listening }
+
 // Accept returns the next connection of a listener.
 func (s *Socket) Accept() (*Socket, syscall.Errno) {
 	if s.state != listening {
@@ -89,6 +92,9 @@ func (s *Socket) IsConnected() bool {
 func (s *Socket) HasEnded() (reads, writes bool) {
 	return s.isAtEnd || s.state == broken, s.isShut || s.state == broken
 }
+
+// HasError reports whether TakeError would return an error.
+func (s *Socket) HasError() bool { return s.errno != 0 }
 
 // TakeError returns why the connection has broken, or a datagram was refused, once.
 func (s *Socket) TakeError() syscall.Errno {

@@ -112,6 +112,8 @@ func (s Step) check() (field string, err error) {
 		return "Access", fmt.Errorf("the unknown access %.40q", s.Access)
 	case field != "":
 		return field, fmt.Errorf("a number that is out of range in %q", field)
+	case s.IsReadOnly && s.Kind != DiskError, s.IsReadOnly && s.Access != "":
+		return "IsReadOnly", errors.New("IsReadOnly, which fits only a diskerror without an Access")
 	case s.AtDisk && s.AtLock:
 		return "AtLock", errors.New("both AtDisk and AtLock")
 	case s.After > 0 && !s.Kind.IsLocal(), s.After == 0 && s.Kind == Stall:

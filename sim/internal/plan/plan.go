@@ -30,7 +30,8 @@ type Plan struct {
 	IsV1 bool `json:",omitzero"`
 
 	// IsV2 says the same of the second format. In it, each call of a function of sync/atomic is a point, and counts like any other
-	// operation towards the time that a loop takes, and towards its limit.
+	// operation towards the time that a loop takes, and towards its limit. Both formats also have a less exact Linux: see
+	// kernel.Kernel.IsBeforeV3.
 	IsV2 bool `json:",omitzero"`
 }
 
@@ -45,6 +46,9 @@ type Noise struct {
 	Drift   int64         `json:",omitzero"` // each clock is fast or slow by up to so many parts per million
 	Skew    time.Duration `json:",omitzero"` // each wall clock starts ahead or behind by up to this
 	Zeros   bool          `json:",omitzero"` // a power failure can keep the length of a file without its new bytes
+
+	// LostNames lets a power failure lose a synced file or folder until the folder that contains it is synced.
+	LostNames bool `json:",omitzero"`
 
 	// Libraries makes it a point when any library locks a mutex, if each process has its own variables of that library.
 	Libraries bool `json:",omitzero"`
@@ -78,6 +82,8 @@ type Step struct {
 	// A fault of a disk begins with the first access that it fails, after it has let Skip of them pass. If For is 0, it fails only one.
 	Access Access `json:",omitzero"` // that a DiskError fails; "" stands for all
 	Skip   int    `json:",omitzero"`
+
+	IsReadOnly bool `json:",omitzero"` // a DiskError fails all changes, with EROFS; it has no Access
 
 	Choice uint64        `json:",omitzero"` // the seed of a corruption
 	Ahead  time.Duration `json:",omitzero"` // how far the wall clock is ahead after a Jump; it is behind if this is negative

@@ -52,6 +52,7 @@ func TestDamagedFilesAreRefused(t *testing.T) {
 		"no plan":           {"{", "["},
 		"caulk/plan/v9":     {"v3", "v9"},
 		"unknown kind":      {"stall", "flood"},
+		"fits only a disk":  {`"Skip": 2`, `"IsReadOnly": true`},
 		"unknown access":    {"sync", "spin"},
 		"out of range":      {`"At": 1`, `"At": -1`},
 		"does not fit":      {`"stall"`, `"reset"`},

@@ -13,13 +13,16 @@ import (
 func (p *planner) detail(s plan.Step) plan.Step {
 	switch s.Kind {
 	case plan.DiskError:
-		s.For = pick(p, 0, 0, s.For) // one error is the hardest to handle: the next call succeeds
+		s.IsReadOnly = p.IntN(5) == 0
+		if !s.IsReadOnly {
+			s.For = pick(p, 0, 0, s.For) // one error is the hardest to handle: the next call succeeds
+		}
 	case plan.Corrupt:
 		s.Choice = p.Uint64() >> 32
 	case plan.Jump:
 		s.For, s.Ahead = 0, pick[time.Duration](p, -1, 1)*p.skew()
 	}
-	if s.Kind == plan.DiskError && s.After == 0 {
+	if s.Kind == plan.DiskError && s.After == 0 && !s.IsReadOnly {
 		s.Access = pick(p, plan.Accesses()...)
 	}
 	if s.Kind.IsOfDisk() && s.After == 0 { // reads and most opens are no points
@@ -35,6 +38,7 @@ func (p *planner) skew() time.Duration {
 
 func (p *planner) optionalNoise(n plan.Noise) plan.Noise {
 	n.Zeros = p.search.Zeros
+	n.LostNames = p.search.LostNames
 	if p.search.IsIsolated {
 		n.Libraries = pick(p, false, true)
 	}
@@ -61,7 +65,10 @@ func (p *planner) aftermath(s plan.Step) []plan.Step {
 func (s *shrinker) simplifyOptional(i int) {
 	switch kind := s.best.Steps[i].Kind; {
 	case kind == plan.DiskError:
-		s.try(func(p *plan.Plan) { p.Steps[i].For = 0 })
+		s.try(func(p *plan.Plan) {
+			p.Steps[i].For = 0
+			p.Steps[i].IsReadOnly = false
+		})
 	case kind.Damages():
 		s.try(func(p *plan.Plan) { p.Steps[i].Kind, p.Steps[i].Choice = plan.Crash, 0 })
 	}

@@ -31,8 +31,9 @@ type Search struct {
 	Lost     int   // see sim.Options
 	Seed     uint64
 
-	Skew  time.Duration // the most by which a wall clock is wrong
-	Zeros bool          // see plan.Noise
+	Skew      time.Duration // the most by which a wall clock is wrong
+	Zeros     bool          // see plan.Noise
+	LostNames bool          // see plan.Noise
 
 	IsIsolated bool // see sim.Options.Isolate
 

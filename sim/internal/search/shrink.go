@@ -82,6 +82,7 @@ func (s *shrinker) removeNoise() {
 	s.try(func(p *plan.Plan) { p.Drift = 0 })
 	s.try(func(p *plan.Plan) { p.Skew = 0 })
 	s.try(func(p *plan.Plan) { p.Zeros = false })
+	s.try(func(p *plan.Plan) { p.LostNames = false })
 	s.try(func(p *plan.Plan) { p.Libraries = false })
 	s.try(func(p *plan.Plan) { p.Preempt = 0 })
 	s.try(func(p *plan.Plan) { p.Lag = 0 })

@@ -26,7 +26,13 @@ type diskFault struct {
 }
 
 func (e *execution) newDisk() *disk.Disk {
-	d := disk.New(e.test.Folders...)
+	folders := e.test.Folders
+	if path.IsAbs(e.test.Home) && !e.kernel.IsBeforeV3() {
+		folders = append(slices.Clip(folders), e.test.Home)
+	}
+	d := disk.New(folders...)
+	d.SyncsWholeWrites = e.kernel.IsBeforeV3()
+	d.LostNames = e.plan.LostNames
 	d.Zeros = e.plan.Zeros
 	return d
 }
@@ -51,8 +57,11 @@ func (h host) DiskError(p *kernel.Process, access plan.Access, name string, inod
 			h.tell(story.Event{Kind: story.Fault, Node: f.Node, Text: text, Span: spanOf(f.Step)}, h.stack())
 		}
 		p.MayGiveUp = true
-		if f.Kind == plan.FullDisk {
+		switch {
+		case f.Kind == plan.FullDisk:
 			return syscall.ENOSPC
+		case f.IsReadOnly:
+			return syscall.EROFS
 		}
 		return syscall.EIO
 	}
@@ -63,6 +72,8 @@ func (f *diskFault) describe(access plan.Access, name string) string {
 	switch {
 	case f.Kind == plan.FullDisk:
 		return fmt.Sprintf("is full for %s, and has no space for %s", spanText(f.For), name)
+	case f.IsReadOnly:
+		return fmt.Sprintf("is read-only for %s, and refuses to %s %s", spanText(f.For), access, name)
 	case f.For == 0:
 		return fmt.Sprintf("fails to %s %s", access, name)
 	}

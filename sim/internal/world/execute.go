@@ -29,6 +29,7 @@ type Test struct {
 	Variables          *variables.Set // see kernel.Kernel
 	Memory             uint64
 	Folders            []string // that each disk has; the first is the working directory
+	Home               string   // one more folder, unless it is empty
 }
 
 // Options say what an execution records. They do not change it.

@@ -245,10 +245,11 @@ func (e *execution) end(n *Node, s plan.Step) {
 	n.IsUp = false
 	if s.Kind == plan.Power {
 		n.Host.PowerOff()
+		e.kernel.PowerOff(n.ID)
 	}
 	if n.isRunning() {
 		e.kernel.Kill(n.process)
-		e.system.Exit(n.process)
+		e.system.Exit(n.process, s.Kind != plan.Power)
 	}
 	e.changeDisk(n, s)
 }

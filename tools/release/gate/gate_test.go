@@ -87,6 +87,7 @@ var aspects = []aspect{
 	{name: "early-clusters", isCopied: true, observe: keptAspect("", "clusters", caulkCheck).observe},
 	keptAspect("rafts", "rafts", caulkCheck),
 	keptAspect("faults", "faults", caulkCheck),
+	keptAspect("disks", "disks", caulkCheck),
 	keptAspect("overhttp", "overhttp", caulkCheck),
 	keptAspect("isolated", "isolated", caulkCheck),
 }

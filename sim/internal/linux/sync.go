@@ -1,0 +1,92 @@
+//go:build linux && (amd64 || arm64)
+
+package linux
+
+import (
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/caulk-go/caulk/sim/internal/disk"
+	"github.com/caulk-go/caulk/sim/internal/kernel"
+	"github.com/caulk-go/caulk/sim/internal/plan"
+)
+
+func fsync(c call, d *descriptor) (int, syscall.Errno) { return 0, c.sync(d.openFile, wholeFile) }
+
+// sync makes a span of a file durable, with the stores into its mappings.
+func (c call) sync(f *openFile, s span) syscall.Errno {
+	c.point(true)
+	collectStores(f.inode, s)
+	end := f.inode.BeginSync(s.start, s.end)
+	c.awaitDisk()
+	if f.owner.IsDead {
+		return syscall.EBADF
+	}
+	errno := c.diskError(plan.Sync, f)
+	if errno == 0 && f.inode.NeedsSpace() && !c.Kernel.IsBeforeV3() { // NFS and thin volumes look for space only now
+		errno = c.diskError(plan.Grow, f)
+	}
+	if errno != 0 {
+		f.inode.FailSync(errno, c.chance)
+	}
+	if f.failedSyncs < f.inode.FailedSyncs { // each file that was open at the time reports it once
+		f.failedSyncs = f.inode.FailedSyncs
+		return f.inode.SyncError
+	}
+	end()
+	return 0
+}
+
+// awaitDisk takes about as long as a message, so other goroutines and faults can come between a write and its sync.
+func (c call) awaitDisk() {
+	wait := time.Millisecond
+	if c.Jitter > 0 {
+		wait = wait/4 + time.Duration(c.Kernel.Draw(syncStream+uint64(c.process.Machine))%uint64(c.Jitter))
+	}
+	c.Kernel.Sleep(wait)
+}
+
+func syncDisk(c call) (int, syscall.Errno) {
+	c.point(true)
+	for _, m := range c.mappings {
+		if m.file != nil && m.file.owner == c.process {
+			collectStores(m.file.inode, wholeFile)
+		}
+	}
+	c.machine.Disk.Sync()
+	c.awaitDisk()
+	return 0, 0
+}
+
+// syncedWrite is a write with O_DSYNC that waits for the disk.
+type syncedWrite struct {
+	process *kernel.Process
+	inode   *disk.Inode
+	blocks  span
+}
+
+// syncWrite is the second half of a write with O_DSYNC. Linux writes back the blocks that the write has touched, and no others.
+func (c call) syncWrite(f *openFile, written span) syscall.Errno {
+	switch {
+	case c.Kernel.IsBeforeV3():
+		return c.sync(f, wholeFile)
+	case written.isEmpty():
+		return 0
+	}
+	w := &syncedWrite{c.process, f.inode, span{written.start - written.start%block, roundUp(written.end, block)}}
+	c.syncing = append(c.syncing, w)
+	errno := c.sync(f, w.blocks)
+	c.syncing = slices.DeleteFunc(c.syncing, func(other *syncedWrite) bool { return other == w })
+	return errno
+}
+
+// finishWrites syncs the writes with O_DSYNC in which a process has crashed. No signal interrupts that sync on Linux, so the next
+// process may rely on what it reads.
+func (s *System) finishWrites(p *kernel.Process) {
+	for _, w := range s.syncing {
+		if w.process == p {
+			w.inode.BeginSync(w.blocks.start, w.blocks.end)()
+		}
+	}
+}
