@@ -140,7 +140,7 @@ workers: ## services with background loops: the broken ones are found, and the f
 
 systems: ## etcd and NATS run under sim as they are
 	@for m in $(SYSTEMS); do go -C $$m mod tidy -diff && go run ./cmd/caulk check -C $$m -vet=all . || exit; done
-	CAULK_LONG=1 go run ./cmd/caulk check -C sim/internal/cases -vet=off -run 'Crawls|AtomicFunctions|NearItsEnd' .
+	CAULK_LONG=1 go run ./cmd/caulk check -C sim/internal/cases -vet=off -run 'Crawls|AtomicFunctions|NearItsEnd|WithoutCgo' .
 
 compared: ## caulk agrees with a real Redis server, and with SPIN and Rumur
 	CAULK_LONG=1 go -C service/redisdb $(TEST) ./internal/engine

@@ -15,6 +15,7 @@ import (
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/overlay"
+	"github.com/caulk-go/caulk/cli/internal/userbuild"
 )
 
 func checkCommand() *command.Command {
@@ -40,6 +41,8 @@ These flags come after the packages, all of which must have tests of services or
   -artifacts         write a page on which to step through the path of a failure
 
 With -v, a test that passes prints its verdict. If $CAULK_SUMMARY names a file, each test appends its verdict to it, in Markdown.
+
+A test of a cluster that calls C runs again without cgo, unless $CGO_ENABLED is set. A warning names each module whose version only caulk has raised.
 
 The output and the exit status are those of go test. The exit status is 2 if the toolchain is not supported.`,
 		Action: check,
@@ -70,24 +73,59 @@ func check(c *command.Call) error {
 		c.Logf("the first check compiles the standard library and all dependencies again, which can take a few minutes")
 	}
 
-	args := slices.Concat([]string{"test"}, c.Args[:first], []string{"-overlay", o.File}, overlay.Flags(env.GOFLAGS, c.Args[first:]))
-	cmd := exec.CommandContext(c.Context, "go", args...)
+	run := checkRun{Call: c, chdir: c.Args[:first], args: c.Args[first:], overlay: o.File, goflags: env.GOFLAGS}
 	if o.GOROOT != env.GOROOT {
-		cmd = exec.CommandContext(c.Context, filepath.Join(o.GOROOT, "bin", "go"), args...)
-		cmd.Env = append(cmd.Environ(), "GOROOT="+o.GOROOT, "GOTOOLCHAIN=local")
+		run.goroot = o.GOROOT
 	}
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = c.Stdin, c.Stdout, c.Stderr
+	if err := run.testWithRetry(); err != nil {
+		return err
+	}
+	run.warnOfRaisedModules()
+	return c.Context.Err()
+}
+
+// checkRun is a call of caulk check whose overlay is ready.
+type checkRun struct {
+	*command.Call
+	chdir, args []string // the words of -C, and the others
+	overlay     string
+	goflags     string
+	goroot      string // if the overlay needs another one than the user's
+}
+
+// test runs go test with further environment variables, and raises the status of the call to that of go test.
+func (r checkRun) test(args []string, env ...string) error {
+	program := "go"
+	if r.goroot != "" {
+		program = filepath.Join(r.goroot, "bin", "go")
+		env = append(env, "GOROOT="+r.goroot, "GOTOOLCHAIN=local")
+	}
+	args = slices.Concat([]string{"test"}, r.chdir, []string{"-overlay", r.overlay}, overlay.Flags(r.goflags, args))
+	cmd := exec.CommandContext(r.Context, program, args...)
+	cmd.Env = append(cmd.Environ(), env...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = r.Stdin, r.Stdout, r.Stderr
 	cmd.Cancel = func() error { return interrupt(cmd.Process) }
 	cmd.WaitDelay = 5 * time.Second
-	err = cmd.Run()
-	if c.Context.Err() != nil {
-		return c.Context.Err()
+	err := cmd.Run()
+	if r.Context.Err() != nil {
+		return r.Context.Err()
 	}
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Exited() {
-		c.Status = exit.ExitCode()
+		r.Status = max(r.Status, exit.ExitCode())
 		return nil
 	}
 	return err
+}
+
+// warnOfRaisedModules names the modules of which the tests have checked another version than the user would build.
+func (r checkRun) warnOfRaisedModules() {
+	raised, err := userbuild.Raised(r.Context, r.chdir, userbuild.Parse(r.args))
+	if err != nil && r.Status == 0 && r.Context.Err() == nil { // a broken module has already failed go test
+		r.Logf("warning: cannot tell whether caulk has raised the versions of your modules: %v; run go mod download", err)
+	}
+	for _, m := range raised {
+		r.Logf("warning: only caulk has raised %[1]s from %[2]s to %[3]s; to test your own version, run: go mod edit -replace %[1]s=%[1]s@%[2]s && go mod tidy", m.Path, m.From, m.To)
+	}
 }
 
 // interrupt interrupts go test and its children. It would only wait for them, because it expects that a terminal has

@@ -19,6 +19,7 @@ import (
 // It fails the test with a story if a node calls World.Fail, panics, exits or loops without end, or if a property of Eventually or
 // Finally is false. It also fails if an action or a goal never happens, if a node uses something that is not simulated, or if an
 // execution differs when it is repeated. Without caulk check, it skips the test. The test must not be parallel.
+// If a node calls C and CGO_ENABLED is not set, Check skips the test, and caulk check runs it again without cgo.
 //
 // Check first tries the paths in the test's folder under testdata/caulk. If such a path no longer fails, and now runs differently,
 // Check also tries small variations of that path. To use all cores, Check runs the test again in other processes, up to this call.
@@ -30,7 +31,9 @@ func Check(t *testing.T, o Options, setup func(w *World)) {
 	if s.serve() {
 		return
 	}
+	s.confirmRetry()
 	if err := s.checker().Check(s.Call); err != nil {
+		s.skipForRetry(err)
 		t.Fatal(s.explain(err))
 	}
 }

@@ -45,6 +45,7 @@ var inward = []string{
 	"internal/show/viewer",
 	"internal/harness/source",
 	"internal/harness/bubble",
+	"internal/harness/nocgo",
 	"internal/harness/testcall",
 	"sequence",
 	"validate",

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"hash/crc32"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
+	"github.com/caulk-go/caulk/internal/harness/nocgo"
 	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -119,6 +121,9 @@ func (c Call) Command(word string) string {
 	words = append(words, "-v", "-run", c.Pattern(), fmt.Sprintf("-%s=%s-%s", PathFlag, word, c.ID()))
 	if effort := Effort(0); effort > 0 && bubble.CanSetProcessors() { // it decides how many processors a service sees
 		words = append(words, fmt.Sprintf("-%s=%d", EffortFlag, effort))
+	}
+	if os.Getenv(nocgo.Retried) != "" { // with cgo, the path would run other code
+		return "CGO_ENABLED=0 " + trace.CommandLine(words...)
 	}
 	return trace.CommandLine(words...)
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"os/user"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -40,6 +41,11 @@ func TestSubject(t *testing.T) {
 		sim.Check(t, sim.Options{Executions: 600}, chat)
 	case "random":
 		sim.Check(t, only(0, 1), alone(func(w *sim.World) { w.Fail("drawn", "%d.", drawer()()) }))
+	case "cgo":
+		sim.Check(t, only(0, 1), alone(func(w *sim.World) {
+			user.Lookup("nobody")
+			w.Fail("in Go", "the lookup has returned")
+		}))
 	case "parallel":
 		t.Parallel()
 		sim.Check(t, sim.Options{}, chat)

@@ -122,6 +122,7 @@ func (k *Kernel) abort(op string, value any) {
 	p, stack := k.current.process, bubble.CurrentStack()
 	switch {
 	case op == "unsupported" && text == "cgo":
+		k.CallsC = true
 		k.host.Refuse(p, "cgo is not simulated: set CGO_ENABLED=0, with which many libraries use Go in its place; "+
 			"if only its init function calls C, add "+callerOfC(stack)+" to Options.Shared", stack)
 	case op == "unsupported":

@@ -61,6 +61,8 @@ type Kernel struct {
 	Memory      uint64         // the limit of the live heap, in bytes
 	LacksMemory bool           // that limit has ended the execution
 
+	CallsC bool // a call of C has ended the execution
+
 	Preempted bubble.Stack // of the last goroutine at plan.Noise.PreemptAt
 
 	host  Host

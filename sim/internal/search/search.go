@@ -96,6 +96,7 @@ type Failure struct {
 type Refusal struct {
 	Plan   plan.Plan
 	Reason string
+	CallsC bool // that is the reason
 }
 
 func (r *Refusal) Error() string { return r.Reason }
@@ -163,9 +164,9 @@ func (s *Search) isDone(r *Report) bool {
 func refusalOf(p plan.Plan, r *world.Result, shape plan.Shape) error {
 	switch {
 	case r.Refusal != "":
-		return &Refusal{p, r.Refusal}
+		return &Refusal{p, r.Refusal, r.CallsC}
 	case !r.Fails() && !r.Shape.Equal(shape):
-		return &Refusal{p, "the setup declares other nodes, actions, checks or goals than in the first execution: it must always declare the same"}
+		return &Refusal{Plan: p, Reason: "the setup declares other nodes, actions, checks or goals than in the first execution: it must always declare the same"}
 	}
 	return nil
 }
@@ -221,7 +222,7 @@ func (s *Search) explain(r *runner, report *Report, p plan.Plan, result *world.R
 	if !result.WasStuck && !s.KeepsSteps {
 		again := r.test.Execute(calm, world.Options{Traces: true})
 		if again.Hash != first.Hash {
-			return &Refusal{calm, r.difference(first, again)}
+			return &Refusal{Plan: calm, Reason: r.difference(first, again)}
 		}
 		p = shrink(r.test, p, result)
 	}
@@ -230,7 +231,7 @@ func (s *Search) explain(r *runner, report *Report, p plan.Plan, result *world.R
 		return err
 	}
 	if report.Failure == nil {
-		return &Refusal{p, r.unrepeatable(result)}
+		return &Refusal{Plan: p, Reason: r.unrepeatable(result)}
 	}
 	report.Failure.Original = original
 	if !s.KeepsSteps {
@@ -248,7 +249,7 @@ func Replay(test Executor, p plan.Plan, o world.Options) (*Failure, error) {
 	result := test.Execute(p, o)
 	switch misfit := p.Fits(result.Shape); {
 	case result.Refusal != "":
-		return nil, &Refusal{p, result.Refusal}
+		return nil, &Refusal{p, result.Refusal, result.CallsC}
 	case result.Fails():
 		return &Failure{Plan: p, Result: result, Original: len(p.Steps)}, nil
 	case misfit != nil:

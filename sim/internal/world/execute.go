@@ -50,6 +50,7 @@ type Result struct {
 	Refusal          string // why it could not go on
 	IsUnstarted      bool   // at the end, the function of a node had not returned
 	LacksMemory      bool   // that is the refusal
+	CallsC           bool   // the same
 	WasStuck         bool   // it has taken seconds to notice an endless loop
 
 	Lost    int     // nodes
@@ -124,6 +125,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	r := e.Result
 	r.Trace, r.Hash = k.Trace, kernel.Mix(k.Trace.Hash, kernel.Hash(r.Property))
 	r.Outputs, r.LacksMemory, r.Preempted = k.Outputs, k.LacksMemory, k.Preempted
+	r.CallsC = k.CallsC
 	r.Work, r.Simulated, r.WasStuck = k.Work+startCost, e.now(), k.WasStuck()
 	return &r
 }
