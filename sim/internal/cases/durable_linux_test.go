@@ -48,27 +48,19 @@ func TestASynchronousWriteSyncsOnlyItsBlocks(t *testing.T) {
 	violates(t, o, "durable", keeps(store, has(4096, 8193)), "not synced")
 }
 
-func TestOnlyAPowerFailureInterruptsASynchronousWrite(t *testing.T) {
-	appends := func(mayBeTorn bool) func(*sim.World) {
-		return func(w *sim.World) {
-			seen := 0
-			w.Node(func(*sim.Node) {
-				data, _ := os.ReadFile("f")
-				count := bytes.Count(data, []byte("x"))
-				if count < seen {
-					w.Fail("durable", "%d of %d bytes are left", count, seen)
-				}
-				if count%4096 != 0 && !mayBeTorn {
-					w.Fail("whole", "it has %d bytes", count)
-				}
-				seen = count
-				must(must(os.OpenFile("f", os.O_CREATE|os.O_APPEND|os.O_WRONLY|os.O_SYNC, 0o600)).Write(bytes.Repeat([]byte("x"), 4096)))
-			})
-		}
-	}
-	o := only(sim.Crashes|sim.PowerFailures, 300)
-	passes(t, o, appends(true))
-	violates(t, o, "whole", appends(false), "loses power")
+func TestAnInterruptedSynchronousWriteLeavesNoHole(t *testing.T) {
+	passes(t, only(sim.Crashes|sim.PowerFailures, 300), func(w *sim.World) {
+		var stored []byte
+		w.Node(func(*sim.Node) {
+			data, _ := os.ReadFile("f")
+			if !bytes.HasPrefix(data, stored) {
+				w.Fail("durable", "the first %d bytes have changed", len(stored))
+			}
+			record := bytes.Repeat([]byte("x"), 4096)
+			must(must(os.OpenFile("f", os.O_CREATE|os.O_APPEND|os.O_WRONLY|os.O_SYNC, 0o600)).Write(record))
+			stored = append(data, record...)
+		})
+	})
 }
 
 func TestLostNames(t *testing.T) {

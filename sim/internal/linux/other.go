@@ -15,7 +15,7 @@ const IsSupported = false
 type state struct{}
 
 // Exit does nothing.
-func (s *System) Exit(*kernel.Process, bool) {}
+func (s *System) Exit(*kernel.Process) {}
 
 // Call refuses every call.
 func (s *System) Call(*kernel.Process, *bubble.Syscall) { s.refuse("this platform") }

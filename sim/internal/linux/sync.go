@@ -59,11 +59,11 @@ func syncDisk(c call) (int, syscall.Errno) {
 	return 0, 0
 }
 
-// syncedWrite is a write with O_DSYNC that waits for the disk.
+// syncedWrite is a write with O_DSYNC that has not returned.
 type syncedWrite struct {
 	process *kernel.Process
 	inode   *disk.Inode
-	blocks  span
+	finish  func() // makes it durable
 }
 
 // syncWrite is the second half of a write with O_DSYNC. Linux writes back the blocks that the write has touched, and no others.
@@ -74,19 +74,23 @@ func (c call) syncWrite(f *openFile, written span) syscall.Errno {
 	case written.isEmpty():
 		return 0
 	}
-	w := &syncedWrite{c.process, f.inode, span{written.start - written.start%block, roundUp(written.end, block)}}
+	c.finishInterrupted(f.inode)
+	blocks := span{written.start - written.start%block, roundUp(written.end, block)}
+	w := &syncedWrite{c.process, f.inode, f.inode.BeginSync(blocks.start, blocks.end)}
 	c.syncing = append(c.syncing, w)
-	errno := c.sync(f, w.blocks)
+	errno := c.sync(f, blocks)
 	c.syncing = slices.DeleteFunc(c.syncing, func(other *syncedWrite) bool { return other == w })
 	return errno
 }
 
-// finishWrites syncs the writes with O_DSYNC in which a process has crashed. No signal interrupts that sync on Linux, so the next
-// process may rely on what it reads.
-func (s *System) finishWrites(p *kernel.Process) {
+// finishInterrupted syncs the writes with O_DSYNC to a file in which earlier processes have crashed. They were already on their way
+// to the disk, so a log that uses only such writes must not get a hole before a later record.
+func (s *System) finishInterrupted(inode *disk.Inode) {
+	isInterrupted := func(w *syncedWrite) bool { return w.inode == inode && w.process.IsDead }
 	for _, w := range s.syncing {
-		if w.process == p {
-			w.inode.BeginSync(w.blocks.start, w.blocks.end)()
+		if isInterrupted(w) {
+			w.finish()
 		}
 	}
+	s.syncing = slices.DeleteFunc(s.syncing, isInterrupted)
 }

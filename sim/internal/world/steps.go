@@ -249,7 +249,7 @@ func (e *execution) end(n *Node, s plan.Step) {
 	}
 	if n.isRunning() {
 		e.kernel.Kill(n.process)
-		e.system.Exit(n.process, s.Kind != plan.Power)
+		e.system.Exit(n.process)
 	}
 	e.changeDisk(n, s)
 }
