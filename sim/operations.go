@@ -15,7 +15,9 @@ func (w *World) BeginWhen(condition string, check func() error) {
 // fault interrupts it, and n can be down. Calls can overlap. The checks of Eventually wait until all have returned, which must happen
 // within Options.Recovery after the last fault. The checks then have that time again.
 func (w *World) Operation(name string, times int, do func(n *Node, arg int)) {
-	w.world.AddAction(name, times, true, func(node, arg int) { do(w.nodes[node-1], arg) })
+	a := w.action(do)
+	a.IsOperation = true
+	w.world.AddAction(name, times, a)
 }
 
 // IsUp reports whether the node runs, and its start function has returned.

@@ -4,6 +4,8 @@
 // which. Check tries many executions with random faults and actions, and shrinks one that fails to a short story that always repeats.
 // It samples: a test that passes is no proof.
 //
+// Start adds the nodes, and package workload has ready actions and checks for stores, logs and replicas.
+//
 // The tests need caulk check in place of go test, and Linux. The file docs/clusters/tutorial.md is the manual.
 package sim
 
@@ -60,11 +62,16 @@ func (w *World) Node(start func(n *Node)) *Node {
 // Action adds something that a client or an operator does. An execution calls do up to so many times, each in a new goroutine of a
 // node that is up, so a crash of that node ends the call. arg is a positive number that no other call in the execution gets.
 func (w *World) Action(name string, times int, do func(n *Node, arg int)) {
-	w.world.AddAction(name, times, false, func(node, arg int) { do(w.nodes[node-1], arg) })
+	w.world.AddAction(name, times, w.action(do))
+}
+
+func (w *World) action(do func(*Node, int)) world.Action {
+	return world.Action{Do: func(node, arg int) { do(w.nodes[node-1], arg) }}
 }
 
 // Eventually adds a property that must become true within Options.Recovery after the last fault. Once all nodes are up, lost or stopped, the checks
 // are called in their order, each again and again until it returns nil. They run on a machine of their own, which has no faults.
+// To call the server of a node, use Servers.On.
 func (w *World) Eventually(property string, check func() error) {
 	w.world.AddEventually(property, check)
 }
@@ -74,7 +81,13 @@ func (w *World) Eventually(property string, check func() error) {
 func (w *World) Finally(property string, check func() error) { w.world.AddFinally(property, check) }
 
 // Sometimes demands that some execution calls the function that it returns. That shows that the test gets to what it is about.
-func (w *World) Sometimes(goal string) (reached func()) { return w.world.AddGoal(goal) }
+func (w *World) Sometimes(goal string) (reached func()) {
+	reach := w.world.AddGoal(goal)
+	return func() {
+		reach()
+		w.Cover("goal " + goal)
+	}
+}
 
 // Fail reports that a property is violated, and ends the execution. The arguments after the property are those of fmt.Sprintf. It
 // does not return, except in a check of Finally.

@@ -53,6 +53,7 @@ func (s *session) verdict(r *search.Report) (lines []string, passes bool) {
 		lines = []string{fmt.Sprintf("no violation in %s, which is no proof", executions)}
 	}
 	lines = append(lines, "faults: "+faultsText(r, s.options))
+	lines = append(lines, trustNotes(r.Trusted, s.options)...)
 	var actions, goals []string
 	for i, a := range r.Shape.Actions {
 		actions = append(actions, fmt.Sprintf("%s %s", printable.Line(a.Name), printable.Plural(int64(r.Actions[i]), "time")))

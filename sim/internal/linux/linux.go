@@ -42,6 +42,9 @@ type Host interface {
 	// Lacks reports a feature that a call has asked for in vain.
 	Lacks(feature string)
 
+	// Resolves reports the name of a file that a call is about to use.
+	Resolves(p *kernel.Process, name string)
+
 	// Quit ends the process or the execution once the caller blocks.
 	Quit(p *kernel.Process, call string)
 

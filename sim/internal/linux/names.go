@@ -51,6 +51,7 @@ func (c call) named(text string) name {
 	if text != "" && !path.IsAbs(text) && c.own().folder == nil {
 		text = c.Folder + "/" + text
 	}
+	c.Host.Resolves(c.process, text)
 	return name{cmp.Or(c.own().folder, c.machine.Disk.Root), text}
 }
 

@@ -60,6 +60,7 @@ const WorkPerEffort = 110_000_000
 // Report is what a search has done.
 type Report struct {
 	Shape      plan.Shape
+	Trusted    []world.Trust
 	Executions int
 	Work       int64
 	Simulated  time.Duration
@@ -120,6 +121,7 @@ func (s *Search) Run() (*Report, error) {
 	first := r.run(job{Plan: calm, Repeats: true})
 	report := &Report{Shape: first.Shape, Faults: make([]int, len(first.Faults)), Actions: make([]int, len(first.Actions)), Goals: make([]int, len(first.Goals))}
 	report.Returns = make([]int, len(first.Returns))
+	report.Trusted = first.Trusted
 	plans := newPlanner(s, first)
 	pool := &pool{runner: r, greeting: greetingOf(first)}
 	defer pool.close()

@@ -15,6 +15,11 @@ const (
 	OperationsReturn = "operations return"
 )
 
+// Unmet is an error of a repeated check that has several properties. It names the one that does not hold yet.
+type Unmet struct{ Property, Reason string }
+
+func (u *Unmet) Error() string { return u.Reason }
+
 var errNoReturn = errors.New("the check does not return")
 
 // await runs some checks on the test's machine, after its own, each until it succeeds, and then calls a function there. It is a
@@ -54,7 +59,10 @@ func (w *World) await(checks []check, since string, then func()) {
 			last = fmt.Errorf("%w; the try before it has returned: %v", errNoReturn, last)
 		}
 		if errors.Is(last, errNoReturn) {
-			stack = checker.Stack()
+			stack = w.blockedAt(checker)
+		}
+		if unmet, ok := errors.AsType[*Unmet](last); ok {
+			property = unmet.Property
 		}
 		w.violate(0, property, fmt.Sprintf("%v after %s: %v", w.test.Recovery, since, last), stack)
 	})
@@ -62,7 +70,7 @@ func (w *World) await(checks []check, since string, then func()) {
 
 func (w *World) checkOperations() error {
 	for i, a := range w.actions {
-		if a.isOperation && w.Returns[i] < w.Actions[i] {
+		if a.IsOperation && w.Returns[i] < w.Actions[i] {
 			return fmt.Errorf("the operation %q has not returned", w.Shape.Actions[i].Name)
 		}
 	}

@@ -4,13 +4,20 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/sim/internal/kernel"
+	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/story"
 )
 
-// startClock sets the wall clock of a new machine. That of the test is always right.
-func (e *execution) startClock(n *Node) {
-	e.kernel.Wall[n.ID] = e.test.Date.Sub(kernel.Epoch)
-	if skew := e.plan.Skew; skew > 0 && n.ID > 0 {
+// startClock sets the wall clock of a new machine.
+func (e *execution) startClock(n *Node) { e.kernel.Wall[n.ID] = e.test.Date.Sub(kernel.Epoch) }
+
+// skewClocks sets the wall clocks of the nodes apart. That of the test is always right.
+func (e *execution) skewClocks() {
+	skew := e.plan.Skew
+	for _, n := range e.nodes[1:] {
+		if skew <= 0 || n.isSpared(plan.Jump) {
+			continue
+		}
 		ahead := time.Duration(kernel.Mix(e.plan.Seed+2, uint64(n.ID))%uint64(2*skew+1)) - skew
 		e.kernel.Wall[n.ID] += ahead
 		e.tell(story.Event{Kind: story.Fault, Node: n.ID, Text: "has a wall clock that is " + signed(ahead, "ahead", "behind")}, nil)

@@ -77,6 +77,7 @@ type Result struct {
 
 	Trace, Outputs kernel.Trace  `json:"-"`
 	Events         []story.Event `json:"-"`
+	Trusted        []Trust       `json:"-"`
 	Preempted      bubble.Stack  `json:"-"` // see kernel.Kernel
 }
 
@@ -178,6 +179,7 @@ func (w *World) begin() {
 		return
 	}
 	w.Points = make([]int, len(w.nodes))
+	w.skewClocks()
 	for _, n := range w.nodes[1:] {
 		w.tellDrift(n)
 		w.bootAfter(n, 0)
@@ -240,8 +242,8 @@ func (e *execution) stopWith(refusal string) {
 	e.kernel.Stop()
 }
 
-// refuse ends the execution from the running goroutine, and does not return.
-func (e *execution) refuse(reason string) {
+// Refuse ends the execution from the running goroutine, and does not return.
+func (e *execution) Refuse(reason string) {
 	bubble.Quiet(true)
 	host{e}.Refuse(e.kernel.Current(), reason, bubble.CurrentStack())
 	e.kernel.Halt()

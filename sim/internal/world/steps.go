@@ -1,12 +1,10 @@
 package world
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
-	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/sim/internal/kernel"
 	"github.com/caulk-go/caulk/sim/internal/plan"
 	"github.com/caulk-go/caulk/sim/internal/story"
@@ -26,6 +24,8 @@ func (w *World) schedule(s plan.Step) {
 			switch {
 			case s.Kind == plan.Action:
 				w.act(n, s)
+			case n.isSpared(s.Kind):
+				continue
 			case s.After > 0:
 				w.armed = append(w.armed, armedFault{Step: s})
 			default:
@@ -55,25 +55,6 @@ func (e *execution) targets(s plan.Step, before []int) []*Node {
 		}
 	}
 	return []*Node{busiest}
-}
-
-func (w *World) act(n *Node, s plan.Step) {
-	i := w.actionIndex(s.Name)
-	actor := n
-	switch {
-	case w.actions[i].isOperation:
-		actor = w.nodes[0]
-	case !n.IsUp:
-		return
-	}
-	w.Actions[i]++
-	call := story.Span{Kind: steps.CallBar, ID: len(w.Events)}
-	w.tell(story.Event{Kind: story.Action, Node: actor.ID, Text: fmt.Sprintf("%s(%d)", s.Name, s.Arg), Span: call}, nil)
-	actor.process.Go(func() {
-		w.actions[i].do(n.ID, s.Arg)
-		w.Returns[i]++
-		w.tellEnd(actor.ID, call)
-	})
 }
 
 // bootAfter starts a node after a span, and some microseconds that differ between nodes. Processes that seed a generator with the
@@ -110,6 +91,9 @@ func (e *execution) boot(n *Node) {
 
 // drift returns how fast the clock of a node is. The extremes are what a lease must allow for.
 func (e *execution) drift(n *Node) int64 {
+	if n.trust != nil && !n.trust.Drifts {
+		return 0
+	}
 	return e.plan.Drift * (int64(kernel.Mix(e.plan.Seed+1, uint64(n.ID))%3) - 1)
 }
 
@@ -131,6 +115,9 @@ func (f *armedFault) counts(at kernel.Point) bool {
 
 // Point counts down the faults that wait for a point of a process.
 func (h host) Point(p *kernel.Process, at kernel.Point) {
+	if h.nodes[p.Machine].isFaultless() { // sweeps would waste their plans on these points
+		return
+	}
 	if since := h.planTime() - h.plan.Focus; h.plan.Focus > 0 && h.phase == inPlan && 0 <= since && since < FocusSpan {
 		h.Points[p.Machine]++
 	}
@@ -181,7 +168,7 @@ func (e *execution) fault(n *Node, s plan.Step, stack bubble.Stack) {
 	case s.Kind.IsLocal() && !n.isRunning(), !s.Kind.IsLocal() && e.Shape.Nodes == 1, s.Kind.Damages() && !e.mayDamage(n):
 		return
 	}
-	s.IsFinal = s.IsFinal && s.Kind.Restarts() && e.Lost < e.test.Lost
+	s.IsFinal = s.IsFinal && s.Kind.Restarts() && e.Lost < e.test.Lost && n.trust == nil
 	until := e.kernel.Now() + s.For
 	e.calm = max(e.calm, until)
 	if !s.Kind.Damages() { // which counts only if there is something to damage
@@ -251,6 +238,7 @@ func (e *execution) end(n *Node, s plan.Step) {
 		e.kernel.Kill(n.process)
 		e.system.Exit(n.process)
 	}
+	e.endActivity(n)
 	e.changeDisk(n, s)
 }
 

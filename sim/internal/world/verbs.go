@@ -77,6 +77,9 @@ func (w *World) command(n *Node, text string, span story.Span, do func()) {
 }
 
 func (w *World) stop(n *Node, kind plan.Kind) {
+	if n.exclusive != nil && w.kernel.Current() == n.process { // a shutdown has got to its end, so it is no deadlock
+		w.Returns[w.actionIndex(n.exclusive.Name)]++
+	}
 	n.isStopped = true
 	w.end(n, plan.Step{Kind: kind})
 }

@@ -3,7 +3,6 @@ package world
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
@@ -18,16 +17,11 @@ import (
 type World struct {
 	*execution
 
-	actions    []action // as in the shape
+	actions    []Action // as in the shape
 	conditions []check
 	eventually []check
 	finally    []check
 	covered    map[uint64]bool
-}
-
-type action struct {
-	do          func(node, arg int)
-	isOperation bool
 }
 
 type check struct {
@@ -48,10 +42,15 @@ type Node struct {
 	wasUp     bool            // in any process
 	isStopped bool            // by the test
 	changes   int             // of its disk
+	trust     *Trust          // or nil
+	activity
 }
 
 // isAwaited reports whether a node is not up, and is meant to be.
-func (n *Node) isAwaited() bool { return !n.IsUp && !n.IsLost && !n.isStopped }
+func (n *Node) isAwaited() bool { return !n.IsUp && !n.StaysDown() }
+
+// StaysDown reports whether a node is lost or stopped.
+func (n *Node) StaysDown() bool { return n.IsLost || n.isStopped }
 
 func (n *Node) isRunning() bool { return n.process != nil && !n.process.IsDead }
 
@@ -59,7 +58,7 @@ func (n *Node) isRunning() bool { return n.process != nil && !n.process.IsDead }
 func (w *World) AddNode(start func()) *Node {
 	w.declare("Node")
 	if w.Shape.Nodes == plan.MaxNodes {
-		w.refuse(fmt.Sprintf("a test can have at most %d nodes", plan.MaxNodes))
+		w.Refuse(fmt.Sprintf("a test can have at most %d nodes", plan.MaxNodes))
 	}
 	w.Shape.Nodes++
 	return w.addMachine(fmt.Sprint("node", w.Shape.Nodes), start)
@@ -72,25 +71,6 @@ func (e *execution) addMachine(name string, start func()) *Node {
 	e.system.Machines = append(e.system.Machines, &n.Machine)
 	e.startClock(n)
 	return n
-}
-
-// AddAction adds an action or an operation.
-func (w *World) AddAction(name string, times int, isOperation bool, do func(node, arg int)) {
-	const most = 10_000
-	w.declare("Action")
-	if times < 0 || times > most {
-		w.refuse(fmt.Sprintf("the action %q can happen %d times: that must be between 0 and %d", name, times, most))
-	}
-	if w.actionIndex(name) >= 0 {
-		w.refuse(fmt.Sprintf("two actions have the name %q: rename one", name))
-	}
-	w.Shape.Actions = append(w.Shape.Actions, plan.ActionShape{Name: name, Times: times})
-	w.Actions, w.Returns = append(w.Actions, 0), append(w.Returns, 0)
-	w.actions = append(w.actions, action{do, isOperation})
-}
-
-func (e *execution) actionIndex(name string) int {
-	return slices.IndexFunc(e.Shape.Actions, func(a plan.ActionShape) bool { return a.Name == name })
 }
 
 // AddCondition adds a check that is repeated before the first step.
@@ -112,23 +92,20 @@ func (w *World) AddFinally(property string, do func() error) {
 	w.finally = append(w.finally, check{property, do})
 }
 
-// AddGoal adds something that some execution must reach, and returns the function that says so.
+// AddGoal adds something that some execution must reach, and returns the function that says so. That marks no state.
 func (w *World) AddGoal(name string) (reach func()) {
 	w.declare("Sometimes")
 	i := len(w.Goals)
 	w.Shape.Goals = append(w.Shape.Goals, name)
 	w.Goals = append(w.Goals, false)
-	return func() {
-		w.Goals[i] = true
-		w.Cover("goal " + name)
-	}
+	return func() { w.Goals[i] = true }
 }
 
 // declare refuses a declaration that comes too late.
 func (w *World) declare(method string) {
 	w.checkCurrent()
 	if w.phase != inSetup {
-		w.refuse("World." + method + " is called after the setup has returned: call it in the function that sim.Check gets")
+		w.Refuse("World." + method + " is called after the setup has returned: call it in the function that sim.Check gets")
 	}
 }
 
@@ -149,6 +126,15 @@ func (w *World) Fail(property, reason string) {
 	bubble.Quiet(true)
 	w.violate(w.kernel.Current().Machine, property, reason, bubble.CurrentStack())
 	w.kernel.Halt()
+}
+
+// FailStart ends the caller, whose node cannot start. It does not return.
+func (w *World) FailStart(err error) {
+	p := w.kernel.Current()
+	if p.MayGiveUp {
+		panic(err) // which the kernel takes for an exit
+	}
+	w.Fail(NodesStart, fmt.Sprintf("node %d cannot start: %v", p.Machine, err))
 }
 
 // Note adds a step to the story.
@@ -218,6 +204,8 @@ type execution struct {
 
 	diskFaults []*diskFault
 	damaged    int // nodes
+
+	hasToldWrongDisk bool // see host.Resolves
 }
 
 type phase uint8
