@@ -116,7 +116,7 @@ controlled: ## caulk's tests that need caulk check
 	go run ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
 	go run ./cmd/caulk check -vet=off -run Retained ./service/internal/history
 	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
-	go run ./cmd/caulk check -vet=off -run Example ./sim
+	go run ./cmd/caulk check -vet=off -run Example ./sim ./sim/workload
 
 uses: ## a short example of each use: a library, a service with real clients, a race, a cluster
 	go -C examples/etcdraft/v37 $(TEST) ./first
@@ -140,7 +140,7 @@ workers: ## services with background loops: the broken ones are found, and the f
 
 systems: ## etcd and NATS run under sim as they are
 	@for m in $(SYSTEMS); do go -C $$m mod tidy -diff && go run ./cmd/caulk check -C $$m -vet=all . || exit; done
-	CAULK_LONG=1 go run ./cmd/caulk check -C sim/internal/cases -vet=off -run 'Crawls|AtomicFunctions|NearItsEnd|WithoutCgo' .
+	CAULK_LONG=1 go run ./cmd/caulk check -C sim/internal/cases -vet=off -run 'Crawls|AtomicFunctions|NearItsEnd|WorkloadsRaise|WithoutCgo' .
 
 compared: ## caulk agrees with a real Redis server, and with SPIN and Rumur
 	CAULK_LONG=1 go -C service/redisdb $(TEST) ./internal/engine

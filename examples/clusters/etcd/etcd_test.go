@@ -3,9 +3,7 @@ package etcd
 
 import (
 	"context"
-	"fmt"
 	"net/url"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +12,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 
 	"github.com/caulk-go/caulk/sim"
+	"github.com/caulk-go/caulk/sim/workload"
 )
 
 var options = sim.Options{Isolate: true}
@@ -45,55 +44,47 @@ func config(n *sim.Node) *embed.Config {
 	return c
 }
 
-// call sends one request to a member.
-func call(n *sim.Node, op clientv3.Op) (clientv3.OpResponse, error) {
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{n.Host + ":2379"}})
-	if err != nil {
-		return clientv3.OpResponse{}, err
+// start starts a member, and returns a client of it.
+func start(c *embed.Config) (*clientv3.Client, error) {
+	if _, err := embed.StartEtcd(c); err != nil {
+		return nil, err
 	}
-	defer client.Close()
+	return clientv3.NewFromURL(c.Name + ":2379")
+}
+
+// call sends one request. It returns the value if that is a get.
+func call(client *clientv3.Client, op clientv3.Op) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
-	return client.Do(ctx, op)
+	r, err := client.Do(ctx, op)
+	if err != nil || !op.IsGet() || r.Get().Count == 0 {
+		return "", err
+	}
+	return string(r.Get().Kvs[0].Value), nil
 }
 
 func cluster(w *sim.World, adjust func(*embed.Config)) {
-	var members []*sim.Node
-	for range 3 {
-		members = append(members, w.Node(func(n *sim.Node) {
-			c := config(n)
-			adjust(c)
-			if _, err := embed.StartEtcd(c); err != nil {
-				panic(err)
-			}
-		}))
-	}
-
-	var acknowledged []string
-	w.Action("put", 12, func(n *sim.Node, arg int) {
-		key := fmt.Sprint("k", arg)
-		if _, err := call(n, clientv3.OpPut(key, "v")); err == nil {
-			w.Note("has put %s", key)
-			acknowledged = append(acknowledged, key)
-		}
+	members := sim.Start(w, 3, func(n *sim.Node) (*clientv3.Client, error) {
+		c := config(n)
+		adjust(c)
+		return start(c)
 	})
-
-	readAll := func() error {
-		for _, n := range members {
-			missing := slices.Clone(acknowledged) // before the read: a put can still be running
-			r, err := call(n, clientv3.OpGet("k", clientv3.WithPrefix()))
-			if err != nil {
-				return fmt.Errorf("%s: %w", n.Host, err)
-			}
-			for _, kv := range r.Get().Kvs {
-				missing = slices.DeleteFunc(missing, func(key string) bool { return key == string(kv.Key) })
-			}
-			if len(missing) > 0 {
-				w.Fail("no put is lost", "%s lacks %v", n.Host, missing)
-			}
-		}
-		return nil
-	}
-	w.BeginWhen("the cluster has formed", readAll)
-	w.Eventually("all members answer", readAll)
+	w.BeginWhen("the cluster has formed", func() error {
+		return members.Each(func(_ *sim.Node, c *clientv3.Client) error {
+			_, err := call(c, clientv3.OpGet("x"))
+			return err
+		})
+	})
+	workload.KV[*clientv3.Client]{
+		Get: func(c *clientv3.Client, key string) (string, error) { return call(c, clientv3.OpGet(key)) },
+		Put: func(c *clientv3.Client, key, value string) error {
+			_, err := call(c, clientv3.OpPut(key, value))
+			return err
+		},
+		Delete: func(c *clientv3.Client, key string) error {
+			_, err := call(c, clientv3.OpDelete(key))
+			return err
+		},
+		Linearizable: true,
+	}.AddTo(members)
 }

@@ -3,7 +3,6 @@ package gossip
 
 import (
 	"fmt"
-	"maps"
 	"sync"
 	"testing"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/caulk-go/caulk/sim"
+	"github.com/caulk-go/caulk/sim/workload"
 )
 
 // tag is the metadata of a member.
@@ -22,48 +22,53 @@ func (*tag) GetBroadcasts(_, _ int) [][]byte { return nil }
 func (*tag) LocalState(bool) []byte          { return nil }
 func (*tag) MergeRemoteState([]byte, bool)   {}
 
+var hosts = []string{"127.0.1.1", "127.0.1.2", "127.0.1.3"}
+
 func TestMemberlist(t *testing.T) {
 	sim.Check(t, sim.Options{Duration: 15 * time.Second, Recovery: 3 * time.Minute, Executions: 1000}, func(w *sim.World) {
-		hosts := []string{"127.0.1.1", "127.0.1.2", "127.0.1.3"}
-		var lists [3]*memberlist.Memberlist
 		var tags [3]tag
-		for i := range hosts {
-			w.Node(func(n *sim.Node) {
-				c := memberlist.DefaultLANConfig()
-				c.BindAddr, c.LogOutput, c.Delegate, c.EnableCompression = n.IP, w.Log, &tags[i], false
-				list, err := memberlist.Create(c)
-				if err != nil {
-					panic(err)
-				}
-				lists[i] = list
-				go func() { // memberlist does not heal a partition after its members have declared each other dead
-					for ; ; time.Sleep(5 * time.Second) {
-						if list.NumMembers() < len(hosts) {
-							list.Join(hosts)
-						}
-					}
-				}()
-			})
-		}
-		var updating [3]sync.Mutex // of two concurrent calls of UpdateNode, the one with the older tag can win
-		w.Action("update", 8, func(n *sim.Node, arg int) {
-			updating[n.ID-1].Lock()
-			defer updating[n.ID-1].Unlock()
-			tags[n.ID-1].text = fmt.Sprint(arg)
-			lists[n.ID-1].UpdateNode(time.Second)
-		})
-		w.Eventually("all know the tags of all", func() error {
-			want := map[string]string{"node1": tags[0].text, "node2": tags[1].text, "node3": tags[2].text}
-			for i, list := range lists {
-				got := map[string]string{}
-				for _, member := range list.Members() {
-					got[member.Name] = string(member.Meta)
-				}
-				if !maps.Equal(got, want) {
-					return fmt.Errorf("node %d sees %v, not %v", i+1, got, want)
-				}
-			}
-			return nil
-		})
+		members := sim.Start(w, 3, func(n *sim.Node) (*member, error) { return startMember(n, &tags[n.ID-1]) })
+		workload.Replicas[*member]{Change: (*member).setTag, State: (*member).tags, Times: 8}.AddTo(members)
 	})
+}
+
+type member struct {
+	list     *memberlist.Memberlist
+	tag      *tag
+	updating sync.Mutex // of two concurrent calls of UpdateNode, the one with the older tag can win
+}
+
+func startMember(n *sim.Node, t *tag) (*member, error) {
+	c := memberlist.DefaultLANConfig()
+	c.BindAddr, c.Delegate, c.EnableCompression = n.IP, t, false
+	list, err := memberlist.Create(c)
+	if err != nil {
+		return nil, err
+	}
+	go func() { // memberlist does not heal a partition after its members have declared each other dead
+		for ; ; time.Sleep(5 * time.Second) {
+			if list.NumMembers() < len(hosts) {
+				list.Join(hosts)
+			}
+		}
+	}()
+	return &member{list: list, tag: t}, nil
+}
+
+func (m *member) setTag(arg int) error {
+	m.updating.Lock()
+	defer m.updating.Unlock()
+	m.tag.text = fmt.Sprint(arg)
+	return m.list.UpdateNode(time.Second)
+}
+
+func (m *member) tags() (string, error) {
+	tags := map[string]string{}
+	for _, other := range m.list.Members() {
+		tags[other.Name] = string(other.Meta)
+	}
+	if len(tags) < len(hosts) || tags[m.list.LocalNode().Name] != m.tag.text {
+		return "", fmt.Errorf("it has the tag %q, and sees %v", m.tag.text, tags)
+	}
+	return fmt.Sprint(tags), nil
 }

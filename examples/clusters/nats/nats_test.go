@@ -2,7 +2,7 @@
 package nats
 
 import (
-	"fmt"
+	"errors"
 	"testing"
 	"time"
 
@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/caulk-go/caulk/sim"
+	"github.com/caulk-go/caulk/sim/workload"
 )
 
 // An election begins after four to nine seconds.
@@ -22,25 +23,24 @@ func TestSyncAlways(t *testing.T) {
 // By default, a server acknowledges a message at once, and syncs every two minutes.
 func TestDefaultSyncLosesMessages(t *testing.T) {
 	r, err := sim.Explore(t, options, func(w *sim.World) { cluster(w, false) })
-	if err != nil || r.Property != durable {
+	if err != nil || r.Property != "no entry is lost" {
 		t.Fatalf("the loss is not found: %v\n%s", err, r.Text)
 	}
 	t.Log(r.Text)
 }
 
-const durable = "acknowledged messages can be read"
-
-func start(n *sim.Node, syncAlways bool) {
+func start(n *sim.Node, syncAlways bool) error {
 	s, err := server.NewServer(&server.Options{
 		ServerName: n.Host, Host: n.IP, JetStream: true, StoreDir: "data", SyncAlways: syncAlways,
 		Cluster: server.ClusterOpts{Name: "test", Host: n.IP, Port: 6222},
 		Routes:  server.RoutesFromStr("nats://node1:6222,nats://node2:6222,nats://node3:6222"),
 	})
 	if err != nil {
-		panic(err)
+		return err
 	}
 	s.ConfigureLogger()
 	s.Start()
+	return nil
 }
 
 // with calls a function with a new connection to a server.
@@ -58,41 +58,42 @@ func with(host string, do func(nats.JetStreamContext) error) error {
 }
 
 func cluster(w *sim.World, syncAlways bool) {
-	for range 3 {
-		w.Node(func(n *sim.Node) { start(n, syncAlways) })
-	}
+	hosts := sim.Start(w, 3, func(n *sim.Node) (string, error) { return n.Host, start(n, syncAlways) })
 	w.BeginWhen("the stream exists", func() error {
 		return with("node1", func(js nats.JetStreamContext) error {
 			_, err := js.AddStream(&nats.StreamConfig{Name: "orders", Replicas: 3})
 			return err
 		})
 	})
+	workload.Log[string]{Append: publish, Read: messages, Ordered: true, Unique: true, Times: 15}.AddTo(hosts)
+}
 
-	var acknowledged []nats.RawStreamMsg
-	w.Action("publish", 15, func(n *sim.Node, arg int) {
-		with(n.Host, func(js nats.JetStreamContext) error {
-			data := fmt.Append(nil, arg)
-			ack, err := js.Publish("orders", data)
-			if err == nil {
-				w.Note("has published %s as message %d", data, ack.Sequence)
-				acknowledged = append(acknowledged, nats.RawStreamMsg{Sequence: ack.Sequence, Data: data})
-			}
+func publish(host, entry string) error {
+	return with(host, func(js nats.JetStreamContext) error {
+		_, err := js.Publish("orders", []byte(entry))
+		return err
+	})
+}
+
+func messages(host string) (entries []string, err error) {
+	err = with(host, func(js nats.JetStreamContext) error {
+		info, err := js.StreamInfo("orders")
+		if err != nil {
 			return err
-		})
-	})
-
-	w.Eventually(durable, func() error {
-		return with("node1", func(js nats.JetStreamContext) error {
-			for _, want := range acknowledged {
-				got, err := js.GetMsg("orders", want.Sequence)
-				if err != nil {
-					return fmt.Errorf("message %d: %w", want.Sequence, err)
-				}
-				if string(got.Data) != string(want.Data) {
-					w.Fail(durable, "message %d is %s, not %s", want.Sequence, got.Data, want.Data)
-				}
+		}
+		for i := range info.State.LastSeq {
+			m, err := js.GetMsg("orders", i+1)
+			switch {
+			case err == nil:
+				entries = append(entries, string(m.Data))
+			case !errors.Is(err, nats.ErrMsgNotFound):
+				return err
 			}
-			return nil
-		})
+		}
+		return nil
 	})
+	if errors.Is(err, nats.ErrStreamNotFound) { // a power failure can lose the whole stream
+		return nil, nil
+	}
+	return entries, err
 }

@@ -3,7 +3,6 @@ package stores
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"testing"
 	"time"
@@ -11,6 +10,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 
 	"github.com/caulk-go/caulk/sim"
+	"github.com/caulk-go/caulk/sim/workload"
 )
 
 var options = sim.Options{Duration: 200 * time.Millisecond, Executions: 1000}
@@ -43,45 +43,54 @@ var allCare = care{true, true}
 
 func store(o bolt.Options, c care) func(*sim.World) {
 	return func(w *sim.World) {
-		var db *bolt.DB
-		var acknowledged [][]byte
-		w.Node(func(*sim.Node) {
-			var err error
-			if c.createsAside {
-				err = create("data.db")
-			}
-			if err == nil {
-				db, err = bolt.Open("data.db", 0o600, &o)
-			}
-			if err == nil && c.syncsAtStart {
-				err = db.Sync()
-			}
-			if err != nil {
-				panic(err) // a violation, unless the disk has failed
-			}
-			db.View(func(tx *bolt.Tx) error {
-				for _, key := range acknowledged {
-					if b := tx.Bucket(bucket); b == nil || b.Get(key) == nil {
-						w.Fail("commits are durable", "the key %s is lost", key)
-					}
-				}
-				return nil
-			})
-		})
-		w.Action("put", 20, func(_ *sim.Node, arg int) {
-			key := fmt.Append(nil, arg)
-			err := db.Update(func(tx *bolt.Tx) error {
-				b, err := tx.CreateBucketIfNotExists(bucket)
-				if err != nil {
-					return err
-				}
-				return b.Put(key, make([]byte, 20*arg))
-			})
-			if err != nil {
-				panic(err) // after a failed sync, the next commit would overwrite pages that the last durable one needs
-			}
-			acknowledged = append(acknowledged, key)
-		})
+		servers := sim.Start(w, 1, func(*sim.Node) (*bolt.DB, error) { return open(o, c) })
+		workload.KV[*bolt.DB]{Put: put, Get: get, Delete: remove, Times: 20, Padding: 3000}.AddTo(servers)
+	}
+}
+
+func open(o bolt.Options, c care) (*bolt.DB, error) {
+	if c.createsAside {
+		if err := create("data.db"); err != nil {
+			return nil, err
+		}
+	}
+	db, err := bolt.Open("data.db", 0o600, &o)
+	if err == nil && c.syncsAtStart {
+		err = db.Sync()
+	}
+	return db, err
+}
+
+func get(db *bolt.DB, key string) (value string, err error) {
+	err = db.View(func(tx *bolt.Tx) error {
+		if b := tx.Bucket(bucket); b != nil {
+			value = string(b.Get([]byte(key)))
+		}
+		return nil
+	})
+	return value, err
+}
+
+func put(db *bolt.DB, key, value string) error {
+	mustUpdate(db, func(b *bolt.Bucket) error { return b.Put([]byte(key), []byte(value)) })
+	return nil
+}
+
+func remove(db *bolt.DB, key string) error {
+	mustUpdate(db, func(b *bolt.Bucket) error { return b.Delete([]byte(key)) })
+	return nil
+}
+
+func mustUpdate(db *bolt.DB, change func(*bolt.Bucket) error) {
+	err := db.Update(func(tx *bolt.Tx) error {
+		b, err := tx.CreateBucketIfNotExists(bucket)
+		if err != nil {
+			return err
+		}
+		return change(b)
+	})
+	if err != nil {
+		panic(err) // after a failed sync, the next commit would overwrite pages that the last durable one needs
 	}
 }
 

@@ -2,7 +2,6 @@ package stores
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"github.com/tidwall/wal"
 
 	"github.com/caulk-go/caulk/sim"
+	"github.com/caulk-go/caulk/sim/workload"
 )
 
 func TestWALInCrashes(t *testing.T) {
@@ -21,24 +21,36 @@ func TestWALInCrashes(t *testing.T) {
 func TestWALInPowerFailures(t *testing.T) { requireViolation(t, writeAheadLog) }
 
 func writeAheadLog(w *sim.World) {
-	var log *wal.Log
-	var acknowledged uint64
-	w.Node(func(*sim.Node) {
-		var err error
-		log, err = wal.Open("log", nil)
-		if err != nil {
-			panic(err) // a violation, unless the disk has failed
-		}
-		if last, _ := log.LastIndex(); last < acknowledged {
-			w.Fail("writes are durable", "it has %d of %d", last, acknowledged)
-		}
-	})
-	w.Action("write", 20, func(_ *sim.Node, arg int) {
-		last, _ := log.LastIndex()
-		if log.Write(last+1, fmt.Append(nil, "entry ", arg)) == nil {
-			acknowledged = max(acknowledged, last+1)
-		}
-	})
+	servers := sim.Start(w, 1, func(*sim.Node) (*wal.Log, error) { return wal.Open("log", nil) })
+	workload.Log[*wal.Log]{
+		Append: func(log *wal.Log, entry string) error {
+			last, err := log.LastIndex()
+			if err != nil {
+				return err
+			}
+			err = log.Write(last+1, []byte(entry))
+			if errors.Is(err, wal.ErrOutOfOrder) { // another append has taken the index
+				return workload.ErrRejected
+			}
+			if err != nil {
+				panic(err) // the log must not be used after a failed write
+			}
+			return nil
+		},
+		Read: func(log *wal.Log) (entries []string, err error) {
+			last, err := log.LastIndex()
+			for i := range last {
+				entry, err := log.Read(i + 1)
+				if err != nil {
+					return nil, err
+				}
+				entries = append(entries, string(entry))
+			}
+			return entries, err
+		},
+		Ordered: true,
+		Unique:  true,
+	}.AddTo(servers)
 }
 
 // The same without caulk: the log cannot be opened if only a part of its last write is on the disk.

@@ -4,4 +4,6 @@ go 1.26.0
 
 require github.com/caulk-go/caulk v0.0.0-20261228095038-aaf2380e15ba
 
+require github.com/anishathalye/porcupine v1.3.1 // indirect
+
 replace github.com/caulk-go/caulk => ../../..
