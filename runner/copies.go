@@ -11,10 +11,11 @@ import (
 // next state. But the node also calls handlers whose result it discards: an own action that can be impossible, the
 // probe of a timer, and Persist. These get a copy of the state, which shares its strings and each model.Map.
 
-// A copy of up to smallCopy parts costs little. After a larger one, a pacer pauses for about ten times its duration.
+// A copy of up to smallCopy parts costs little. After a larger one, a pacer pauses for a time for each part.
 const (
-	smallCopy    = 1 << 10
-	pausePerPart = time.Microsecond
+	smallCopy      = 1 << 10
+	pauseOfProbes  = 4 * time.Microsecond   // about ten times the copy; it delays the start of a timer
+	pauseOfPersist = 100 * time.Microsecond // it delays nothing, and this copy is also compared
 )
 
 // pacer keeps the copies of a large state from taking the time of its steps.
@@ -23,7 +24,7 @@ type pacer struct{ until time.Time }
 func (p *pacer) isReady() bool { return !time.Now().Before(p.until) }
 
 // copied starts the pause after a copy, and reports whether there is one.
-func (p *pacer) copied(parts int) (isLarge bool) {
+func (p *pacer) copied(parts int, pausePerPart time.Duration) (isLarge bool) {
 	if parts > smallCopy {
 		p.until = time.Now().Add(time.Duration(parts) * pausePerPart)
 	}
@@ -46,7 +47,7 @@ func (a *agent) reviewTimers() {
 
 func (a *agent) canAct(action string) bool {
 	state, parts := a.copyOfState()
-	a.probes.copied(parts)
+	a.probes.copied(parts, pauseOfProbes)
 	return a.n.machine.Possible(&tracelog.Step{Point: a.Point, Move: tracelog.Act, Action: action}, state)
 }
 
@@ -58,7 +59,8 @@ func (a *agent) stateToPersist() (state any, done func()) {
 	}
 	state, parts := a.copyOfState()
 	return state, func() {
-		if a.persists.copied(parts) && !a.isPersistImpure {
+		isLarge := a.persists.copied(parts, pauseOfPersist)
+		if isLarge && !a.isPersistImpure {
 			a.isPersistImpure = !reflect.DeepEqual(state, a.state)
 		}
 	}

@@ -1,6 +1,9 @@
 package canonical
 
-import "reflect"
+import (
+	"maps"
+	"reflect"
+)
 
 // Normalize returns what [Codec.Decode] gives for the encoding of v, or the error of [Codec.Append]. Unlike that
 // value, the result shares memory with v: its strings, and those slices and maps that contain only booleans, integers
@@ -148,6 +151,10 @@ func (e *encoder) normalizeMap(p *plan, v reflect.Value, depth int) bool {
 		return true
 	}
 	e.parts += v.Len()
+	if texts, ok := v.Interface().(map[string]string); ok && texts != nil { // the map of a store, without the cost of reflection
+		v.Set(reflect.ValueOf(maps.Clone(texts)))
+		return true
+	}
 	entries := reflect.MakeMapWithSize(p.typ, v.Len())
 	key, value := reflect.New(p.key.typ).Elem(), reflect.New(p.elem.typ).Elem()
 	for entry := v.MapRange(); entry.Next(); {
