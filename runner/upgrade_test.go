@@ -247,3 +247,46 @@ func TestChangedAgentReadsDataOfReleases(t *testing.T) {
 		wantState(t, c, "{Open: false, Sales: 2}")
 	}
 }
+
+// These types contain themselves inside a struct or an array.
+type (
+	outer struct {
+		Before int
+		List   []struct{ Outer outer }
+		After  int
+	}
+	pairs struct {
+		Pairs [][2]pairs
+		N     int
+	}
+	bare struct {
+		List []struct{ Bare bare }
+		N    int
+	}
+	tagged struct {
+		Tags  []string
+		List  []struct{ Tagged tagged }
+		Pairs [][2]tagged
+		N     int
+	}
+)
+
+// A node opens all records of such types that c1c735ed could open. That release left out the inner fields of some values, and
+// then refused its own record, which must not be read as another value now.
+func TestDataOfTypesThatContainThemselves(t *testing.T) {
+	dir := storedBy(t, "c1c735ed")
+	stored := func(name string, sys model.System) runner.Config {
+		return runner.Config{System: sys, Data: filepath.Join(dir, name)}
+	}
+	leaf := func(n string) string { return "{Tags: [], List: [], Pairs: [], N: " + n + "}" }
+	for range 2 {
+		wantState(t, stored("flat", migrated[outer]()), "{Before: 1, List: [], After: 2}")
+		wantState(t, stored("padded", migrated[bare]()), "{List: [{Bare: {List: [{Bare: {List: [], N: 0}}], N: 2}}], N: 1}")
+		wantState(t, stored("nested", migrated[tagged]()), `{Tags: ["a"], List: [{Tagged: `+leaf("2")+"}], Pairs: [["+leaf("3")+", "+leaf("4")+"]], N: 1}")
+	}
+	for _, c := range []runner.Config{stored("cut-struct", migrated[outer]()), stored("cut-array", migrated[pairs]())} {
+		if state, err := startOnce(t, c); err == nil || !strings.Contains(err.Error(), "truncated") {
+			t.Errorf("%s gives %s, %v", c.Data, state, err)
+		}
+	}
+}
