@@ -55,6 +55,18 @@ func run(t *testing.T, o cluster.Options) *cluster.Report {
 	return r
 }
 
+// runUntil repeats a run, each time twice as long, until something has happened in it. On a busy machine, a short run can end first.
+func runUntil(t *testing.T, hasHappened func(*cluster.Report) bool, o cluster.Options) *cluster.Report {
+	t.Helper()
+	for {
+		r := run(t, o)
+		if hasHappened(r) || o.Duration > 10*time.Second {
+			return r
+		}
+		o.Duration *= 2
+	}
+}
+
 // If a node cannot start, the run ends with a one-line error, and the other nodes are stopped.
 func TestANodeThatCannotBegin(t *testing.T) {
 	dir := t.TempDir()
@@ -171,6 +183,7 @@ func nothingLeft(t *testing.T, goroutines, files int) {
 
 // A node in this process cannot be paused. It must not be restarted instead.
 func TestPauseWithoutPauser(t *testing.T) {
+	t.Parallel()
 	r := run(t, cluster.Options{
 		System: deployed(t, "mark5", nil), Duration: 200 * time.Millisecond,
 		Events: []cluster.Event{{Kind: cluster.Pause, Agent: 3, At: 50 * time.Millisecond}, {Kind: cluster.Resume, Agent: 3, At: 100 * time.Millisecond}},
@@ -182,7 +195,9 @@ func TestPauseWithoutPauser(t *testing.T) {
 
 // A node that has ended is not killed again.
 func TestKillsAreCountedOnce(t *testing.T) {
-	r := run(t, cluster.Options{
+	t.Parallel()
+	hasKill := func(r *cluster.Report) bool { return r.Injected["kill"] > 0 }
+	r := runUntil(t, hasKill, cluster.Options{
 		System: deployed(t, "mark5", nil), Duration: 200 * time.Millisecond,
 		Events: []cluster.Event{{Kind: cluster.Kill, Agent: 3, At: 50 * time.Millisecond}, {Kind: cluster.Kill, Agent: 3, At: 100 * time.Millisecond}},
 	})
@@ -210,6 +225,7 @@ func rivals(t *testing.T, name string) *cluster.Report {
 // The traces of a run show that an acceptor accepts below its promise; the moves are a path that
 // can be replayed. The correct variant passes.
 func TestABrokenTwinIsCaughtByItsTraces(t *testing.T) {
+	t.Parallel()
 	longtest.Require(t)
 	if r := rivals(t, "mark4"); r.Verdict != string(validate.Valid) {
 		t.Errorf("mark4 is %s: %+v %+v", r.Verdict, r.Trace.FirstInvalid, r.Validation.Violation)
@@ -231,6 +247,7 @@ func TestABrokenTwinIsCaughtByItsTraces(t *testing.T) {
 // Agents that forget their votes vote twice: if the model says that a wipe breaks an algorithm,
 // wiped agents decide again.
 func TestAmnesiaIsCaughtByTheTraces(t *testing.T) {
+	t.Parallel()
 	longtest.Require(t)
 	sys := deployed(t, "mark4", map[model.ID]string{1: "x"})
 	sys.Wipe = sys.Population()
@@ -262,6 +279,7 @@ func TestAmnesiaIsCaughtByTheTraces(t *testing.T) {
 // valid. Nodes 1 and 2, each with one client, are connected only through node 3, so an old leader
 // does not notice the new one. Client 2 mostly reads.
 func TestStaleReadsAreCaughtByTheHistory(t *testing.T) {
+	t.Parallel()
 	longtest.Require(t)
 	asked := func(name string, duration time.Duration, seed uint64) *cluster.Report {
 		r := run(t, cluster.Options{
@@ -294,7 +312,9 @@ func TestStaleReadsAreCaughtByTheHistory(t *testing.T) {
 
 // An agent that halts ends its node. The verdict is then neither a violation nor valid.
 func TestAgentsThatHalt(t *testing.T) {
-	r := run(t, cluster.Options{System: deployed(t, "mark0", map[model.ID]string{1: "x"}), Duration: 200 * time.Millisecond})
+	t.Parallel()
+	haveEnded := func(r *cluster.Report) bool { return len(r.Failures) >= 2 }
+	r := runUntil(t, haveEnded, cluster.Options{System: deployed(t, "mark0", map[model.ID]string{1: "x"}), Duration: 200 * time.Millisecond})
 	if r.Verdict != cluster.Halted || len(r.Failures) != 2 {
 		t.Fatalf("the verdict is %s, with failures %+v", r.Verdict, r.Failures)
 	}
@@ -318,8 +338,10 @@ func (grenade) Start(s int, value string) (int, []model.Message[int]) {
 }
 
 func TestAnAgentThatPanics(t *testing.T) {
+	t.Parallel()
 	sys := model.System{Name: "grenade", Agents: []model.Node{model.Of(grenade{})}, Lossy: true}
-	r := run(t, cluster.Options{System: sys, Duration: 400 * time.Millisecond, Clients: 1})
+	hasEnded := func(r *cluster.Report) bool { return len(r.Failures) > 0 }
+	r := runUntil(t, hasEnded, cluster.Options{System: sys, Duration: 400 * time.Millisecond, Clients: 1})
 	if r.Verdict != cluster.Failed || len(r.Failures) != 1 {
 		t.Fatalf("the verdict is %s, with failures %+v", r.Verdict, r.Failures)
 	}

@@ -23,6 +23,7 @@ type soaked struct {
 	algo   string
 	events []cluster.EventKind
 	most   time.Duration // of one run: most algorithms decide soon, and then do little
+	atOnce int
 }
 
 // atOnce is the number of concurrent runs, which mostly wait.
@@ -32,40 +33,46 @@ const atOnce = 4
 // is left behind.
 func TestSoak(t *testing.T) {
 	longtest.Require(t)
+	goroutines, files := counted(t)
+	var all sync.WaitGroup
 	for _, s := range []soaked{
-		{"mark4", nil, 300 * time.Millisecond},
-		{"mark5", []cluster.EventKind{cluster.Restart}, 300 * time.Millisecond},
-		{"mark6", []cluster.EventKind{cluster.Wipe}, 300 * time.Millisecond},
-		{"mark7", []cluster.EventKind{cluster.Restart}, 3 * time.Second},
+		{"mark4", nil, 300 * time.Millisecond, 2},
+		{"mark5", []cluster.EventKind{cluster.Restart}, 300 * time.Millisecond, 2},
+		{"mark6", []cluster.EventKind{cluster.Wipe}, 300 * time.Millisecond, 2},
 	} {
-		t.Run(s.algo, func(t *testing.T) {
-			goroutines, files := counted(t)
-			long := longtest.Scale(500*time.Millisecond, 10*time.Second)
-			sys := permitDuplicates(deployed(t, s.algo, nil))
-			sum := soak{t: t, verdicts: map[string]int{}, injected: map[string]int{}}
-			var seeds atomic.Uint64
-			var all sync.WaitGroup
-			began := time.Now()
-			goesOn := func() bool { // a busy machine needs more time until everything has happened
-				lasted := time.Since(began)
-				return lasted < long || lasted < long+2*time.Minute && sum.missing(s) != nil
-			}
-			for range atOnce {
-				all.Go(func() {
-					for goesOn() {
-						seed := seeds.Add(1)
-						sum.add(seed, s.options(sys, seed, min(s.most, long)))
-					}
-				})
-			}
-			all.Wait()
-			nothingLeft(t, goroutines, files)
-			t.Logf("%d runs: %v; %d steps, %d messages received, %d of %d requests answered, injected %v; no goroutine and no open file is left",
-				sum.runs, sum.verdicts, sum.steps, sum.messages, sum.answered, sum.asked, sum.injected)
-			if missing := sum.missing(s); missing != nil {
-				t.Errorf("what should have happened and did not: %v", missing)
+		all.Go(func() { t.Run(s.algo, s.repeat) })
+	}
+	all.Wait()
+	// The store runs alone, because its ballots time out while other runs take the processors.
+	t.Run("mark7", soaked{"mark7", []cluster.EventKind{cluster.Restart}, 3 * time.Second, atOnce}.repeat)
+	nothingLeft(t, goroutines, files)
+}
+
+// repeat makes runs until all faults have happened.
+func (s soaked) repeat(t *testing.T) {
+	long := longtest.Scale(500*time.Millisecond, 10*time.Second)
+	sys := permitDuplicates(deployed(t, s.algo, nil))
+	sum := soak{t: t, verdicts: map[string]int{}, injected: map[string]int{}}
+	var seeds atomic.Uint64
+	var all sync.WaitGroup
+	began := time.Now()
+	goesOn := func() bool { // a busy machine needs more time until everything has happened
+		lasted := time.Since(began)
+		return lasted < long || lasted < long+5*time.Minute && sum.missing(s) != nil
+	}
+	for range s.atOnce {
+		all.Go(func() {
+			for goesOn() {
+				seed := seeds.Add(1)
+				sum.add(seed, s.options(sys, seed, min(s.most, long)))
 			}
 		})
+	}
+	all.Wait()
+	t.Logf("%d runs: %v; %d steps, %d messages received, %d of %d requests answered, injected %v",
+		sum.runs, sum.verdicts, sum.steps, sum.messages, sum.answered, sum.asked, sum.injected)
+	if missing := sum.missing(s); missing != nil {
+		t.Errorf("what should have happened and did not: %v", missing)
 	}
 }
 
@@ -81,6 +88,9 @@ func (s *soak) missing(of soaked) (list []string) {
 		if s.injected[k] == 0 {
 			list = append(list, k)
 		}
+	}
+	if s.answered < 20 {
+		list = append(list, "20 answers")
 	}
 	if s.messages < 1000 {
 		list = append(list, "1000 messages")
