@@ -24,6 +24,7 @@ func laterMarkRows() []row {
 	short := map[string]int{"bytes": 1}
 	deployed := map[string]int{"forward": 1, "bytes": 1}
 	timed := map[string]int{"forward": 1, "bytes": 1, "timer": 1, "clients": 1, "calls": 2}
+	strict := map[string]int{"forward": 2, "bytes": 1}
 	large := map[string]int{"forward": 1, "large": 1, "keep": 1}
 	largeTimed := map[string]int{"forward": 1, "large": 1, "keep": 1, "clients": 1, "calls": 2, "timer": 1}
 	largeRounds := map[string]int{"forward": 1, "large": 1, "keep": 1, "clients": 1, "calls": 3, "rounds": 9}
@@ -81,6 +82,10 @@ func laterMarkRows() []row {
 		{algo: "mark7", params: timed, setting: oneTimeout, reduced: true, want: holds(32_917), long: true},
 		{algo: "mark7", params: deployed, setting: notUpgraded(1), reduced: true, want: holds(5_713), long: true},
 		{algo: "mark7", params: deployed, setting: notUpgraded(2, 3), reduced: true, want: holds(6_049), long: true},
+
+		{algo: "mark7", params: strict, setting: everyCallReturns, reduced: true, want: holds(18_857), long: true},
+		{algo: "mark7", params: strict, setting: both(ordered, restarts(1, everybody...)), reduced: true, want: holds(73_143), long: true},
+		{algo: "mark7", params: strict, setting: notUpgraded(1), reduced: true, want: holds(6_851), long: true},
 
 		{algo: "mark7", params: large, reduced: true, want: holds(1_395_537), long: true},
 		{algo: "mark7", params: large, setting: both(ordered, fetching), want: holds(75_849), long: true},

@@ -39,7 +39,7 @@ type agent struct {
 	keptBytes int                 // the size of its state
 	kept      *machine.Persistent // the state in the storage; nil if the agent has none
 	out       []message           // waits for the next commit
-	answers   []func()            // answer clients after the next commit
+	answers   []func(error)       // answer clients after the next commit
 }
 
 // begin makes the first step of the agent: it is new, restarts with its persistent state, or has

@@ -108,8 +108,8 @@ func (n *Node) askNamed(ctx context.Context, id model.ID, r model.Request) (mode
 	if !ok {
 		return model.Answer{}, errNumberUsed
 	}
-	a, err := n.ask(ctx, id, r, func(number int) bool { return number >= r.Number })
-	if a.Number > r.Number { // the agent knows a request that has not come through this process
+	a, err := n.ask(ctx, id, r, func(number int) bool { return number >= r.Number || number == -r.Number })
+	if err == nil && a.Number != r.Number { // the agent knows a request that has not come through this process
 		undo()
 		return model.Answer{}, errNumberUsed
 	}

@@ -1,7 +1,8 @@
 package runner
 
 import (
-	"hash/maphash"
+	"fmt"
+	"hash/fnv"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -17,13 +18,11 @@ type callers struct {
 	n       *Node
 	numbers atomic.Int64 // counts the calls of nextNumber
 	skipped int          // the numbers that a restarted node leaves out
-	seed    maphash.Seed
 
 	mu        sync.Mutex
 	waiting   map[model.ID]*caller
 	freeSlots []int                  // for requests of client 0
 	last      map[model.ID]numberUse // of named clients
-	open      map[model.ID]int       // of named clients: the number of the last request, until the agent answers it
 }
 
 type caller struct {
@@ -32,9 +31,13 @@ type caller struct {
 }
 
 // numberUse is the number and the hash of a request.
-type numberUse struct {
-	number int
-	hash   uint64
+type numberUse struct{ number, hash int }
+
+// useOf returns the same hash in every process. It is positive.
+func useOf(r model.Request) numberUse {
+	h := fnv.New64a()
+	fmt.Fprintln(h, r.Number, r.Put, len(r.Key), r.Key, r.Value)
+	return numberUse{r.Number, 1 + int(h.Sum64()%maxNumber)}
 }
 
 const (
@@ -48,8 +51,7 @@ const (
 )
 
 func newCallers(n *Node) *callers {
-	c := &callers{n: n, skipped: rand.IntN(1 << 30), seed: maphash.MakeSeed(), waiting: map[model.ID]*caller{}}
-	c.last, c.open = map[model.ID]numberUse{}, map[model.ID]int{}
+	c := &callers{n: n, skipped: rand.IntN(1 << 30), waiting: map[model.ID]*caller{}, last: map[model.ID]numberUse{}}
 	for i := range maxUnnamed {
 		c.returnSlot(maxUnnamed - i)
 	}
@@ -98,7 +100,7 @@ func (c *callers) newID() model.ID { return c.idOf(c.nextNumber()) }
 // useNumber records the request of a named client, unless its number was used for another one. undo is for a request
 // that is not served.
 func (c *callers) useNumber(id model.ID, r model.Request) (undo func(), ok bool) {
-	use := numberUse{r.Number, maphash.Comparable(c.seed, r)}
+	use := useOf(r)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	last := c.last[id]
@@ -106,13 +108,11 @@ func (c *callers) useNumber(id model.ID, r model.Request) (undo func(), ok bool)
 		return nil, false
 	}
 	c.last[id] = use
-	c.open[id] = r.Number
 	return func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if c.last[id] == use {
 			c.last[id] = last
-			delete(c.open, id)
 		}
 	}, true
 }
@@ -134,31 +134,22 @@ func (c *callers) leave(id model.ID, w *caller) {
 	}
 }
 
-func (c *callers) waits(id model.ID) bool {
+// requestOf returns the hash of a named client's last request to this process, unless a message answers a later one. The client
+// may have given up here, and have used the number for another request elsewhere, which must not get this answer.
+func (c *callers) requestOf(m message) (hash int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.waiting[id] != nil
-}
-
-// settles reports whether a message is the first answer to a request that has come through this process. Its client may have
-// given up, and have sent another request with the same number to another node.
-func (c *callers) settles(m message) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	number, isOpen := c.open[m.to]
-	if !isOpen {
-		return false
+	last, isKnown := c.last[m.to]
+	if !isKnown {
+		return 0
 	}
-	isIt := c.offer(m, func(reply any) any {
-		if a, answers := c.n.node.Answer(reply); answers && a.Number == number {
-			return a
+	hash, _ = c.offer(m, func(reply any) any {
+		if a, answers := c.n.node.Answer(reply); answers && max(a.Number, -a.Number) <= last.number {
+			return last.hash
 		}
 		return nil
-	}) != nil
-	if isIt {
-		delete(c.open, m.to)
-	}
-	return isIt
+	}).(int)
+	return hash
 }
 
 // answer passes a message to a client, and reports whether one waits.
@@ -166,13 +157,13 @@ func (c *callers) answer(m message) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	w := c.waiting[m.to]
-	if w == nil {
+	isForAnother := m.request != 0 && m.request != c.last[m.to].hash
+	if w == nil || isForAnother {
 		return false
 	}
 	if reply := c.offer(m, w.accept); reply != nil {
 		w.reply <- reply // does not block, because each caller gets only one reply
 		delete(c.waiting, m.to)
-		delete(c.open, m.to)
 	}
 	return true
 }
@@ -194,26 +185,28 @@ func (n *Node) routeAnswer(m message) {
 	home := m.to & (1<<agentBits - 1)
 	isChosen := m.to >= firstChosenID && m.to <= maxNumber && n.c.System.Has(home) == nil
 	isNamed := int(m.to) < len(n.c.System.Agents)+maxClients
-	isForHere := isNamed && n.callers.waits(m.to)
-	if isNamed && !isForHere {
-		isForHere = n.callers.settles(m)
+	if n.callers.answer(m) {
+		return
 	}
 	switch {
 	case isChosen && home != n.c.Self:
 		n.linkTo(home).deliverAnswer(m)
-	case isNamed && len(n.links) > 0 && !isForHere: // it can be at any node
+	case isNamed && len(n.links) > 0: // it can be at any node
+		m.request = n.callers.requestOf(m)
 		for _, l := range n.links {
 			l.deliverAnswer(m)
 		}
 	default:
-		n.passAnswer(m)
+		n.dropAnswers(1, noClient)
 	}
 }
+
+const noClient = "no client waits for it at this node"
 
 // passAnswer passes a message to a client of this node.
 func (n *Node) passAnswer(m message) {
 	if !n.callers.answer(m) {
-		n.dropAnswers(1, "no client waits for it at this node")
+		n.dropAnswers(1, noClient)
 	}
 }
 

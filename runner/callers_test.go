@@ -109,7 +109,7 @@ func TestAnswersAreSentOnce(t *testing.T) {
 }
 
 func TestAReusedNumberIsRefused(t *testing.T) {
-	inRack(t, largeStoreSystem(t), func(r *rack) {
+	withEachStore(t, func(r *rack) {
 		for i, c := range []struct {
 			node    model.ID
 			request model.Request
@@ -133,7 +133,6 @@ func TestAReusedNumberIsRefused(t *testing.T) {
 	})
 }
 
-// A slow agent serves what it can in time. The other requests never reach it.
 // The client gives up at a master without a majority, and uses the number again at another node.
 func TestAnAbandonedRequestAnswersNoOther(t *testing.T) {
 	inRack(t, largeStoreSystem(t), func(r *rack) {
@@ -150,6 +149,25 @@ func TestAnAbandonedRequestAnswersNoOther(t *testing.T) {
 	})
 }
 
+// The client repeats a request, so the agent answers twice. The second answer must not reach another request with this number.
+func TestARepeatedAnswerAnswersNoOther(t *testing.T) {
+	inRack(t, relays(), func(r *rack) {
+		slow := model.Request{Number: 1, Key: "slow"}
+		go func() { _, _ = r.ask(1, 7, slow) }() // it is replaced
+		synctest.Wait()
+		if value, err := r.ask(1, 7, slow); value != "slow" {
+			r.t.Fatalf("the repetition gives %q, %v", value, err)
+		}
+		if value, err := r.ask(2, 7, slow); value != "slow" {
+			r.t.Fatalf("at another node, it gives %q, %v", value, err)
+		}
+		if value, _ := r.ask(3, 7, model.Request{Number: 1, Key: "k"}); value == "slow" {
+			r.t.Error("the client gets the value of another key")
+		}
+	})
+}
+
+// A slow agent serves what it can in time. The other requests never reach it.
 func TestOverloadIsRefused(t *testing.T) {
 	inRack(t, relays(), func(r *rack) {
 		n := r.nodes[1].Load()

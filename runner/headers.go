@@ -42,7 +42,12 @@ type headerConn struct {
 // Read waits for a slot before it goes on with a large header.
 func (c *headerConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
-	if c.count(n) && !(c.large.take(context.Background()) && c.keepSlot()) {
+	needsSlot := c.count(n)
+	if !needsSlot {
+		return n, err
+	}
+	hasSlot := c.large.take(context.Background()) && c.keepSlot()
+	if !hasSlot {
 		return 0, &net.OpError{Op: "read", Err: ErrBusy} // the server closes the connection
 	}
 	return n, err

@@ -188,6 +188,7 @@ func (p *processes) asked(ctx context.Context, id model.ID, method, path string,
 // are valid.
 func TestKillsLoseNothing(t *testing.T) {
 	longtest.Require(t)
+	t.Parallel()
 	kills := longtest.Scale(10, 200)
 	p := startProcesses(t)
 	ctx, stop := context.WithTimeout(t.Context(), 5*time.Minute)

@@ -44,6 +44,7 @@ type message struct {
 	to         model.ID
 	body       []byte
 	due        time.Time // the link does not send it earlier
+	request    int       // of an answer: the hash of the only request that can take it; 0: any
 }
 
 func (m message) size() int { return len(m.body) }
@@ -76,7 +77,7 @@ func (l *link) deliver(m message) {
 func (l *link) deliverAnswer(m message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.answers.insert(len(l.answers.waiting), message{index: int(m.to), body: m.body})
+	l.answers.insert(len(l.answers.waiting), message{index: int(m.to), body: m.body, request: m.request})
 	l.n.dropAnswers(l.answers.trim(), "too many wait for another node")
 }
 

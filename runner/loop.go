@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"runtime/debug"
@@ -76,10 +77,7 @@ func (a *agent) batch() (worked bool, err error) {
 	if err := a.commit(); err != nil || n.killed.Err() != nil {
 		return true, err
 	}
-	for _, answer := range a.answers {
-		answer()
-	}
-	a.answers = nil
+	a.answer(nil)
 	if a.halted {
 		return true, &AgentError{Point: a.Point, Halted: true, Reason: "the agent has halted in state " + abridge(a.state)}
 	}
@@ -87,6 +85,14 @@ func (a *agent) batch() (worked bool, err error) {
 		n.tracer.do(func(w *tracelog.Writer) error { return w.Begin(a.head()) })
 	}
 	return worked, nil
+}
+
+// answer answers the requests of a batch. An error means that their steps have no effect.
+func (a *agent) answer(err error) {
+	for _, answer := range a.answers {
+		answer(err)
+	}
+	a.answers = nil
 }
 
 // idleTime returns the time until a countdown, a timer or a pause ends.
@@ -134,7 +140,7 @@ func (a *agent) next() (did bool, err error) {
 	if errors.Is(err, machine.ErrDisabled) {
 		disabled, err = fmt.Errorf("%q %w", e.step.Action, ErrDisabled), nil
 	}
-	a.answers = append(a.answers, func() { e.done(disabled) })
+	a.answers = append(a.answers, func(discarded error) { e.done(cmp.Or(discarded, disabled)) })
 	return true, err
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/model"
 )
@@ -27,6 +28,11 @@ func mayBeWiped(sys *model.System, id model.ID) bool {
 	return slices.Contains(sys.Wipe, id) && (!isLimited || limit > 0)
 }
 
+// needsItsData reports whether an agent must not go on after it has lost data.
+func needsItsData(sys *model.System, id model.ID) bool {
+	return sys.Node(id).Persists() && !mayBeWiped(sys, id)
+}
+
 // remedyFor returns the remedy for an agent that has a stamp now, and has had an earlier one.
 func remedyFor(sys *model.System, id model.ID, now, earlier stamp) remedy {
 	node := sys.Node(id)
@@ -39,12 +45,12 @@ func remedyFor(sys *model.System, id model.ID, now, earlier stamp) remedy {
 	}
 	_, hasStartValue := sys.Starts[id]
 	hasOldState := node.Persists() && !now.isEmptied(earlier)
-	switch isAllowed := mayBeWiped(sys, id); {
-	case !isAllowed && node.Persists():
+	switch {
+	case needsItsData(sys, id):
 		return retire
 	case node.Incarnated():
 		return wipeAgent
-	case !isAllowed: // it has lost no more than in any restart
+	case !mayBeWiped(sys, id): // it has lost no more than in any restart
 		return carryOn
 	case hasOldState || hasStartValue:
 		return wipeAgent
@@ -71,7 +77,7 @@ func (a *agent) newStamp(stored record, found bool, override int) stamp {
 func (n *Node) lossError() error {
 	own, known := n.roster.own()
 	isExcused := known == stamp{} || own.override > known.override
-	if isExcused || !n.node.Persists() || mayBeWiped(&n.c.System, n.c.Self) {
+	if isExcused || !needsItsData(&n.c.System, n.c.Self) {
 		return nil
 	}
 	return fmt.Errorf("%s. It could break what it has promised, and the system allows no wipe of it, so it takes no part: "+
@@ -86,6 +92,18 @@ func (n *Node) describeLoss(own, known stamp) string {
 	}
 	return fmt.Sprintf("agent %d has lost data: %s %s the one with which a peer has seen its incarnation %d",
 		n.c.Self, cmp.Or(n.c.Data, "its storage"), what, known.incarnation)
+}
+
+// confirmTime lets the nodes of a cluster start one after another without a warning.
+const confirmTime = 5 * time.Second
+
+// warnIfUnconfirmed names the peers that could know of a loss. The node cannot wait for them, because a first start
+// without all peers looks the same.
+func (n *Node) warnIfUnconfirmed() {
+	sleep(n.stopping, confirmTime, nil)
+	if peers := n.roster.unconfirmedPeers(); len(peers) > 0 && n.stopping.Err() == nil {
+		n.log.printf("warning: the agents %v have not confirmed the data of this node yet: if it was emptied or restored, the node can give wrong answers; see \"unconfirmed\" in its status", peers)
+	}
 }
 
 // remedyLoss handles a refutation of this node's stamp.
@@ -130,7 +148,8 @@ func (a *agent) beginAgain(stored record, found bool, incarnation int) error {
 		l.clear()
 	}
 	n.inbox.clear(a.Agent)
-	*a = agent{n: n, answers: a.answers, schedule: newSchedule(&n.c)}
+	a.answer(ErrBusy) // the steps since the last commit are discarded
+	*a = agent{n: n, schedule: newSchedule(&n.c)}
 	a.Agent = n.c.Self
 	return a.begin(stored, found, incarnation)
 }

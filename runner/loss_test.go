@@ -4,179 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/caulk-go/caulk/algos/paxoslog"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/validate"
 )
-
-// memory is a Storage. A copy of it is a backup.
-type memory struct{ record []byte }
-
-func (m *memory) Load() ([]byte, error) { return m.record, nil }
-
-func (m *memory) Save(record []byte) error {
-	m.record = record
-	return nil
-}
-
-// lines is a log.
-type lines struct {
-	mu  sync.Mutex
-	all []string
-}
-
-func (l *lines) add(line string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.all = append(l.all, line)
-}
-
-func (l *lines) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return strings.Join(l.all, "\n")
-}
-
-// rack contains three nodes in memory, for a bubble of synctest.
-type rack struct {
-	t     *testing.T
-	sys   model.System
-	nodes wires
-	disks [4]memory
-	log   lines
-
-	starting sync.Mutex // a node can send before it is in nodes, and the reply must not go to its predecessor
-}
-
-// Send implements Transport. Packets to a node that has ended are lost, so that it learns nothing when it returns.
-func (r *rack) Send(ctx context.Context, to model.ID, packet []byte) error {
-	r.awaitStart()
-	if err := r.nodes.Send(ctx, to, packet); !errors.Is(err, ErrStopped) {
-		return err
-	}
-	return nil
-}
-
-func (r *rack) awaitStart() {
-	r.starting.Lock()
-	defer r.starting.Unlock()
-}
-
-func storeSystem(t *testing.T) model.System { return storeWith(t, nil) }
-
-// largeStoreSystem is the store of caulk node.
-func largeStoreSystem(t *testing.T) model.System {
-	return storeWith(t, paxoslog.Algorithms()[0].CommandDefaults)
-}
-
-func storeWith(t *testing.T, more map[string]int) model.System {
-	longtest.Require(t) // each start of such a node explores the system for its types
-	mark7 := paxoslog.Algorithms()[0]
-	params := maps.Clone(mark7.Deployed)
-	maps.Copy(params, more)
-	sys, err := mark7.System(model.Config{Params: params})
-	if err != nil {
-		t.Fatal(err)
-	}
-	sys.Restart = sys.Population()
-	return sys
-}
-
-func inRack(t *testing.T, sys model.System, test func(r *rack)) {
-	synctest.Test(t, func(t *testing.T) {
-		r := &rack{t: t, sys: sys}
-		defer r.kill(sys.Population()...)
-		r.start(sys.Population()...)
-		test(r)
-	})
-}
-
-func (r *rack) tryStart(id model.ID, incarnation int) error {
-	r.starting.Lock()
-	defer r.starting.Unlock()
-	n, err := Start(Config{System: r.sys, Self: id, Transport: r, Storage: &r.disks[id], Incarnation: incarnation, Log: r.log.add})
-	r.nodes[id].Store(n)
-	return err
-}
-
-func (r *rack) start(ids ...model.ID) {
-	r.t.Helper()
-	for _, id := range ids {
-		if err := r.tryStart(id, 0); err != nil {
-			r.t.Fatal(err)
-		}
-	}
-}
-
-func (r *rack) kill(ids ...model.ID) {
-	synctest.Wait()
-	for _, id := range ids {
-		if n := r.nodes[id].Swap(nil); n != nil {
-			n.Kill()
-			<-n.Ended()
-		}
-	}
-}
-
-// replace starts a node again with another disk.
-func (r *rack) replace(id model.ID, disk memory, incarnation int) {
-	r.t.Helper()
-	r.kill(id)
-	r.disks[id] = disk
-	if err := r.tryStart(id, incarnation); err != nil {
-		r.t.Fatal(err)
-	}
-}
-
-func (r *rack) ask(id model.ID, client int, request model.Request) (string, error) {
-	ctx, cancel := context.WithTimeout(r.t.Context(), 10*time.Second)
-	defer cancel()
-	answer, err := r.nodes[id].Load().Ask(ctx, client, request)
-	return answer.Value, err
-}
-
-func (r *rack) put(id model.ID, key, value string) {
-	r.t.Helper()
-	if _, err := r.ask(id, 0, model.Request{Put: true, Key: key, Value: value}); err != nil {
-		r.t.Fatalf("a put to node %d: %v\n%s", id, err, &r.log)
-	}
-}
-
-func (r *rack) expect(id model.ID, key, want string) {
-	r.t.Helper()
-	if value, err := r.ask(id, 0, model.Request{Key: key}); value != want || err != nil {
-		r.t.Errorf("node %d reads %q, %v, and not %q", id, value, err, want)
-	}
-}
-
-// idle lets all nodes send to each other.
-func (r *rack) idle() { sleep(r.t.Context(), 4*DefaultTimer, nil) }
-
-// expectRetired checks that a node ends without an answer, and does not start again while its peers are down.
-func (r *rack) expectRetired(id model.ID, want string) {
-	r.t.Helper()
-	if value, err := r.ask(id, 0, model.Request{Key: "k"}); !errors.Is(err, ErrStopped) {
-		r.t.Fatalf("node %d answers %q, %v", id, value, err)
-	}
-	if err := r.nodes[id].Load().Wait(); err == nil || !strings.Contains(err.Error(), want) {
-		r.t.Errorf("node %d ends with %v", id, err)
-	}
-	if err := r.tryStart(id, 0); err == nil || !strings.Contains(err.Error(), "has lost data") {
-		r.t.Errorf("its next start gives %v", err)
-	}
-}
 
 // A node retires with an empty disk, and with a backup. Its peer takes none of its messages.
 func TestLostDataRetiresANode(t *testing.T) {
@@ -306,7 +146,6 @@ func TestAnOverrideGetsNoOldAnswer(t *testing.T) {
 	})
 }
 
-// Nobody can tell two emptied nodes from new ones, until the third returns.
 // Node 3 has met node 2 only while the volumes of both were not mounted.
 func TestAWrongFolderRetiresNoPeer(t *testing.T) {
 	inRack(t, storeSystem(t), func(r *rack) {
@@ -324,6 +163,7 @@ func TestAWrongFolderRetiresNoPeer(t *testing.T) {
 	})
 }
 
+// Nobody can tell two emptied nodes from new ones, until the third returns.
 func TestTwoEmptiedDisks(t *testing.T) {
 	inRack(t, storeSystem(t), func(r *rack) {
 		r.put(1, "k", "v")
@@ -337,6 +177,28 @@ func TestTwoEmptiedDisks(t *testing.T) {
 		}
 		r.expectRetired(2, "is not the one")
 		r.expectRetired(3, "is not the one")
+	})
+}
+
+// A node says which peers could still know of a loss. A peer that has only seen an earlier start does not count.
+func TestUnconfirmedPeersAreNamed(t *testing.T) {
+	inRack(t, storeSystem(t), func(r *rack) {
+		expect := func(warnings int, peers ...model.ID) {
+			r.t.Helper()
+			sleep(r.t.Context(), 2*confirmTime, nil)
+			s, err := r.nodes[2].Load().Status(r.t.Context())
+			if err != nil || !slices.Equal(s.Unconfirmed, peers) || strings.Count(r.log.String(), "have not confirmed") != warnings {
+				r.t.Errorf("the status is %+v, %v\n%s", s, err, &r.log)
+			}
+		}
+		expect(0)
+		late, _ := r.nodes[1].Load().roster.tell(2)
+		r.kill(1)
+		r.replace(2, r.disks[2], 0)
+		r.nodes[2].Load().hear(1, late)
+		expect(1, 1)
+		r.start(1)
+		expect(1)
 	})
 }
 
@@ -389,6 +251,25 @@ func TestAnOverrideIsRaised(t *testing.T) {
 			if now := r.nodes[3].Load().roster.incarnation(); now <= own.incarnation {
 				r.t.Errorf("with disk %d, incarnation %d follows %d", i, now, own.incarnation)
 			}
+		}
+	})
+}
+
+type incarnatedNotebook struct{ slowNotebook }
+
+func (incarnatedNotebook) AsksIncarnation() {}
+
+// A node learns during a step that it repeats an incarnation. It begins again with its stored state, which lacks this step.
+func TestADiscardedStepIsNotAcknowledged(t *testing.T) {
+	inRack(t, model.System{Agents: slices.Repeat([]model.Node{model.Of(incarnatedNotebook{})}, 2)}, func(r *rack) {
+		r.replace(1, r.disks[1], 1)
+		n, result := r.nodes[1].Load(), make(chan error)
+		go func() { result <- n.Send(r.t.Context(), "a") }()
+		synctest.Wait()
+		peer, _ := r.nodes[2].Load().roster.own()
+		n.hear(2, appendStamps(nil, peer, stamp{folder: 1, run: 1, incarnation: 5}))
+		if err := <-result; !errors.Is(err, ErrBusy) {
+			r.t.Errorf("the request gives %v\n%s", err, &r.log)
 		}
 	})
 }

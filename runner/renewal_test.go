@@ -25,6 +25,7 @@ import (
 // the manual describes it. Node 1 never restarts meanwhile.
 func TestRenewalUnderLoad(t *testing.T) {
 	longtest.Require(t)
+	t.Parallel()
 	old, next := authority.New(), authority.New()
 	p := newProcesses(t)
 	for id := model.ID(1); id <= 3; id++ {
@@ -70,6 +71,7 @@ func TestRenewalUnderLoad(t *testing.T) {
 // A running store gets TLS and a name, one node after another. It answers after each restart.
 func TestMoveNodeByNode(t *testing.T) {
 	longtest.Require(t)
+	t.Parallel()
 	a := authority.New()
 	p := startProcesses(t)
 	w := startWriters(p)

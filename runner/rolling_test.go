@@ -22,6 +22,7 @@ import (
 // its migration. No acknowledged put is lost, and each state is converted exactly once.
 func TestRollingUpgradeLosesNothing(t *testing.T) {
 	longtest.Require(t)
+	t.Parallel()
 	p := startProcesses(t)
 	ctx, stop := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer stop()

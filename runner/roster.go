@@ -2,6 +2,7 @@ package runner
 
 import (
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -19,14 +20,25 @@ type roster struct {
 	isRefuted atomic.Bool // a peer has shown that this node needs a remedy
 	isUnsaved atomic.Bool // the next commit must save the roster, even if the state is unchanged
 
-	mu         sync.Mutex
-	stamps     []stamp // index i-1 is agent i; of a peer, the last that was accepted
-	refutation stamp   // of this node, as a peer knows it; zero unless isRefuted
-	isOld      []bool  // by index: the peer runs a release without stamps
+	mu          sync.Mutex
+	stamps      []stamp    // index i-1 is agent i; of a peer, the last that was accepted
+	refutation  stamp      // of this node, as a peer knows it; zero unless isRefuted
+	isOld       []bool     // by index: the peer runs a release without stamps
+	unconfirmed []model.ID // see Status
 }
 
 func newRoster(c *Config) *roster {
-	return &roster{c: c, stamps: make([]stamp, len(c.System.Agents)), isOld: make([]bool, len(c.System.Agents))}
+	r := &roster{c: c, stamps: make([]stamp, len(c.System.Agents)), isOld: make([]bool, len(c.System.Agents))}
+	if needsItsData(&c.System, c.Self) {
+		r.unconfirmed = slices.DeleteFunc(c.System.Population(), func(id model.ID) bool { return id == c.Self })
+	}
+	return r
+}
+
+func (r *roster) unconfirmedPeers() []model.ID {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.unconfirmed)
 }
 
 // own returns the stamp of this node, and the one that refutes it, if any.
@@ -82,7 +94,11 @@ func (r *roster) hear(peer model.ID, stamps []byte) remedy {
 	if remedy == retire { // it runs from a wrong folder, which can also have a wrong stamp of this node
 		return remedy
 	}
-	isWrong := remedyFor(&r.c.System, r.c.Self, r.stamps[r.c.Self-1], ours) != noRemedy
+	own := r.stamps[r.c.Self-1]
+	if ours.run == own.run {
+		r.unconfirmed = slices.DeleteFunc(r.unconfirmed, func(id model.ID) bool { return id == peer })
+	}
+	isWrong := remedyFor(&r.c.System, r.c.Self, own, ours) != noRemedy
 	if isWrong && ours.override >= r.refutation.override {
 		r.refutation = ours
 		r.isRefuted.Store(true)

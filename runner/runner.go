@@ -128,7 +128,7 @@ type Node struct {
 
 	inbox   *inbox
 	links   []*link        // to the other agents, in order of ID
-	sending sync.WaitGroup // the goroutines of the links, and that which watches the TLS files
+	sending sync.WaitGroup // the goroutines of the links, and those that watch the TLS files and the roster
 	callers *callers
 	ports   []*port
 
@@ -170,7 +170,12 @@ func open(c Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &Node{c: c, machine: m, node: c.System.Node(c.Self), log: newLogger(c.Log), inbox: newInbox(&c.System), ended: make(chan struct{})}
+	return openWith(c, m)
+}
+
+// openWith is open for a valid config, with the machine of its system.
+func openWith(c Config, m *machine.Machine) (n *Node, err error) {
+	n = &Node{c: c, machine: m, node: c.System.Node(c.Self), log: newLogger(c.Log), inbox: newInbox(&c.System), ended: make(chan struct{})}
 	n.credentials, err = c.TLS.load(c.Self)
 	if err != nil {
 		return nil, err
@@ -217,7 +222,8 @@ func (c *Config) Check() error {
 
 // serve starts the node's goroutines.
 func (n *Node) serve() {
-	if n.transport = n.c.Transport; n.transport == nil {
+	n.transport = n.c.Transport
+	if n.transport == nil {
 		n.transport = newPeers(n)
 	}
 	for _, id := range n.c.System.Population() {
@@ -227,6 +233,7 @@ func (n *Node) serve() {
 			n.sending.Go(func() { l.run(n.killed) })
 		}
 	}
+	n.sending.Go(n.warnIfUnconfirmed)
 	if n.c.Listener != nil {
 		n.ports = append(n.ports, newPeerPort(n))
 	}

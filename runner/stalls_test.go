@@ -47,6 +47,7 @@ func (w *wires) start(t *testing.T, a model.Algorithm, id model.ID, isPlain bool
 
 // A store without a majority is healthy but not ready, and its metrics show the timeouts. It becomes ready without a client.
 func TestAnOperatorSeesAStall(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var w wires
 		routes := newClientAPI(w.start(t, paxoslog.Algorithms()[0], 1, false)).routes()
@@ -73,10 +74,13 @@ func TestAnOperatorSeesAStall(t *testing.T) {
 
 // A master of an earlier release ignores forwarded commands. Its messages must not put off the follower's timeout.
 func TestABusyMasterThatTakesNoCommands(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var w wires
 		master := w.start(t, paxoslog.Algorithms()[0], 1, true)
-		follower := w.start(t, paxoslog.Algorithms()[0], 2, false)
+		mark7 := paxoslog.Algorithms()[0]
+		mark7.Deployed["forward"] = 1 // a strict follower needs no timeout
+		follower := w.start(t, mark7, 2, false)
 		ctx, cancel := context.WithTimeout(t.Context(), answerTimeout)
 		defer cancel()
 		go func() {
@@ -92,16 +96,16 @@ func TestABusyMasterThatTakesNoCommands(t *testing.T) {
 	})
 }
 
-// The store of caulk node does not wait for a timeout if its master is of an earlier release.
+// The store does not wait for a timeout if its master is of an earlier release.
 func TestNoForwardToAnOldMaster(t *testing.T) {
-	large := largeStoreSystem(t)
-	plain, err := large.WithLocalParams(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	inRack(t, plain, func(r *rack) {
-		r.sys = large
-		r.replace(2, r.disks[2], 0)
+	withEachStore(t, func(r *rack) {
+		plain, err := r.machine.Sys.WithLocalParams(nil)
+		if err != nil {
+			r.t.Fatal(err)
+		}
+		r.use(plain)
+		r.replace(1, r.disks[1], 0)
+		r.replace(3, r.disks[3], 0)
 		began := time.Now()
 		for _, id := range []model.ID{1, 2, 3, 2, 1, 2} {
 			r.put(id, "k", "v")
@@ -115,6 +119,7 @@ func TestNoForwardToAnOldMaster(t *testing.T) {
 
 // A candidate of Raft that cannot win does not put off the election of one that can.
 func TestARefusedVoteRestartsNoTimer(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		n := new(wires).start(t, raft.Algorithms()[0], 1, false)
 		if err := (&readiness{n: n}).probe(); err != nil {
@@ -165,6 +170,7 @@ func TestABatchEndsInTime(t *testing.T) {
 
 // Neither the writes nor the reads of a large value stay in the state.
 func TestTheStateIsAsLargeAsItsData(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var w wires
 		n := w.start(t, paxoslog.Algorithms()[0], 1, false)

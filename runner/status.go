@@ -27,6 +27,10 @@ type Status struct {
 
 	// Unchecked has a sentence for each kind of fault that has happened to this process, although the system does not allow it.
 	Unchecked []string `json:"unchecked,omitempty"`
+
+	// Unconfirmed lists the peers that have not yet accepted the data with which this process has started. One of them can know that
+	// it has lost data. The list is empty if the agent has no persistent state, or if the system allows a wipe of it.
+	Unconfirmed []model.ID `json:"unconfirmed,omitempty"`
 }
 
 // PeerStatus describes a node's connection to another agent.
@@ -64,7 +68,7 @@ func (a *agent) status() *Status {
 		Algo: n.c.System.Name, Agent: n.c.Self, Cluster: n.c.Cluster, Incarnation: a.Incarnation, Steps: a.Seq,
 		Label: a.shown.label, State: a.shown.state, Commits: int(n.vitals.commits.Load()),
 		Dropped: int(n.vitals.dropped.Load()), Peers: []PeerStatus{},
-		DroppedAnswers: int(n.vitals.droppedAnswers.Load()), Unchecked: n.unchecked.list(),
+		DroppedAnswers: int(n.vitals.droppedAnswers.Load()), Unchecked: n.unchecked.list(), Unconfirmed: n.roster.unconfirmedPeers(),
 	}
 	for _, l := range n.links {
 		peer, injected := l.status()

@@ -147,8 +147,8 @@ func (d *decoder) bytes() []byte {
 
 // After the identity of the receiver, a packet contains the ID and incarnation of the sender, the
 // number of the packet, which always grows, and the messages. Each message consists of the number
-// of the step that sent it, its index in this step, and its body. An answer to a client has 0 and the
-// client's ID in place of these numbers, which earlier releases refuse.
+// of the step that sent it, its index in this step, and its body. An answer to a client has 0, the
+// client's ID and message.request in place of these numbers, which earlier releases refuse.
 
 // appendNumbers appends non-negative numbers.
 func appendNumbers(dst []byte, numbers ...int) []byte {
@@ -159,7 +159,11 @@ func appendNumbers(dst []byte, numbers ...int) []byte {
 }
 
 func appendMessage(packet []byte, m message) []byte {
-	return append(appendNumbers(packet, m.seq, m.index, len(m.body)), m.body...)
+	packet = appendNumbers(packet, m.seq, m.index)
+	if m.seq == 0 {
+		packet = appendNumbers(packet, m.request)
+	}
+	return append(appendNumbers(packet, len(m.body)), m.body...)
 }
 
 // Receive accepts a packet from another node's Transport. It does not block, does not keep the
@@ -210,7 +214,7 @@ func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) (m
 func (n *Node) hear(peer model.ID, stamps []byte) remedy {
 	remedy := n.roster.hear(peer, stamps)
 	if remedy.dropsMessages() {
-		n.log.printOnce(thisNode, "messages from agent %d are dropped: they come from a start of it that lacks data which it has had; see its log", peer)
+		n.log.printOnce(thisNode, "messages from agent %d are dropped: it has sent them before a restart, or it has lost data, which its log then says", peer)
 	}
 	if n.roster.isRefuted.Load() || n.roster.isUnsaved.Load() {
 		wake(n.inbox.wake)
@@ -234,16 +238,22 @@ func (n *Node) enqueue(h packetHead, events ...event) bool {
 // readMessages reads the rest of a packet: the messages to the agent, and the answers to clients.
 func (n *Node) readMessages(d *decoder, h packetHead) (received []event, answers []message, err error) {
 	for len(d.rest) > 0 {
-		m := message{seq: d.int(), index: d.int(), body: bytes.Clone(d.bytes())}
+		m := message{seq: d.int(), index: d.int()}
 		isAnswer := m.seq == 0
-		if d.failed || isAnswer && m.index <= len(n.c.System.Agents) {
+		if isAnswer {
+			m.to = model.ID(m.index)
+			m.request = d.int()
+		}
+		m.body = bytes.Clone(d.bytes())
+		lacksClient := isAnswer && m.index <= len(n.c.System.Agents)
+		if d.failed || lacksClient {
 			return nil, nil, errors.New("it is damaged")
 		}
 		if _, err := n.machine.Codecs.Body.Decode(m.body); err != nil {
 			return nil, nil, errors.New("it contains a message that is not of the algorithm's type")
 		}
 		if isAnswer {
-			answers = append(answers, message{to: model.ID(m.index), body: m.body})
+			answers = append(answers, m)
 			continue
 		}
 		ref := tracelog.Ref{Point: tracelog.Point{Agent: h.from, Incarnation: h.incarnation, Seq: m.seq}, Index: m.index}

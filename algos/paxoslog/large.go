@@ -72,14 +72,21 @@ func (large) Restart(self model.ID, _ []model.ID, incarnation int, s largeServer
 }
 
 func (r large) Receive(s largeServer, m Message) (largeServer, []Message) {
+	if isProbe(m) {
+		return s, nil
+	}
 	next, sent := r.handle(s, m)
 	next, responses := r.serve(next)
 	sent = append(sent, responses...)
 	if next.nextSlot() >= next.Transfer.Store.Applied { // it has caught up, in this way or another
 		next.Transfer = transfer{}
 	}
-	// It does not take over when it promises a ballot, so that the other server gets its turn.
-	if _, isRequest := m.Body.(Request); isRequest || next.nextSlot() > s.nextSlot() {
+	// It does not take over when it promises a ballot, so that the other server gets its turn. That ends with a slot
+	// of this master, which a server that was down can have learned from the third one already.
+	_, isRequest := m.Body.(Request)
+	_, isChosen := m.Body.(Chosen)
+	endsTurn := isChosen && m.From == r.paxos.owner(next.Promised) && !next.Large[m.From]
+	if isRequest || endsTurn || next.nextSlot() > s.nextSlot() {
 		return r.takeOver(next, sent)
 	}
 	return next, sent

@@ -1,7 +1,6 @@
 package paxoslog
 
 import (
-	"math"
 	"slices"
 
 	"github.com/caulk-go/caulk/model"
@@ -63,15 +62,11 @@ func (r large) serve(s largeServer) (_ largeServer, sent []Message) {
 	return s, append(sent, more...)
 }
 
-// responseTo returns the response to a call that is done. A greater number tells the client that it has
-// used this one before, for another call.
+// responseTo returns the response to a call that is done.
 func (s largeStore) responseTo(c Command) Response {
-	last, digest := s.Responses.Get(c.Client), s.Responses.Get(-c.Client)
 	switch {
-	case last.Number > c.Number:
-		return last // with its value, because the client can be waiting for just this response
-	case digest.Number == c.Number && digest.Value != c.Call.digest():
-		return Response{Number: math.MaxInt}
+	case c.reusesNumber(s.Responses.Get(c.Client), s.Responses.Get(-c.Client)):
+		return c.refusal()
 	case c.Call.Op == Read:
 		return Response{c.Number, s.Values.Get(c.Call.Key)}
 	}

@@ -61,7 +61,7 @@ func haveOneStore(i model.ID, a Server, j model.ID, b Server) error {
 	return nil
 }
 
-// withoutDigests returns the responses, without the entries that only large servers write.
+// withoutDigests returns the responses, without the entries that only strict and large servers write.
 func (s Store) withoutDigests() map[model.ID]Response {
 	responses := maps.Clone(s.Responses)
 	maps.DeleteFunc(responses, func(client model.ID, _ Response) bool { return client < 0 })

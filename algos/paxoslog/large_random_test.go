@@ -12,7 +12,7 @@ import (
 )
 
 // A search of mark7 has one key and few slots. These runs have many, so that a store changes while its pieces are sent.
-// Servers restart as any of the three kinds, and clients repeat their calls at any server, or abandon them.
+// Servers restart as any kind, and clients repeat their calls at any server, or abandon them.
 func TestRandomRunsOfMixedClusters(t *testing.T) {
 	changedPieces := 0
 	for seed := range uint64(longtest.Scale(4, 60)) {
@@ -114,11 +114,11 @@ func (r *run) check(m Message) {
 }
 
 func (r *run) checkResponse(c *openCall, response Response) {
-	if !c.waits || response.Number < c.Number {
+	if !c.waits || max(response.Number, -response.Number) < c.Number {
 		return
 	}
 	c.waits = false
-	if response.Number > c.Number {
+	if response.Number != c.Number {
 		r.t.Fatalf("%s: %v gets %v", r.name, c.Request, response)
 	}
 	if c.Call.Op == Append {

@@ -1,8 +1,6 @@
 package paxoslog
 
 import (
-	"fmt"
-	"hash/crc32"
 	"maps"
 
 	"github.com/caulk-go/caulk/model"
@@ -15,7 +13,7 @@ type largeStore struct {
 	Values  model.Map[string, string]
 
 	// Responses also has the digest of each client's last call, under the negated ID of the client.
-	// A Store keeps these entries, but does not update them: so each has the number of its call.
+	// A server that is not strict keeps these entries, but does not update them: so each has the number of its call.
 	Responses model.Map[model.ID, Response]
 
 	Bytes int // the size of all entries
@@ -32,18 +30,13 @@ func (s largeStore) apply(b Batch) largeStore {
 			s = s.withValue(c.Call.Key, value)
 		}
 		s = s.withResponse(c.Client, Response{c.Number, read})
-		s = s.withResponse(-c.Client, Response{c.Number, c.Call.digest()})
+		s = s.withResponse(-c.Client, c.digest())
 	}
 	s.Applied++
 	return s
 }
 
 func (s largeStore) hasExecuted(c Command) bool { return s.Responses.Get(c.Client).Number >= c.Number }
-
-// digest tells a call from another one with the same number. Nodes store it, so it must not change.
-func (c Call) digest() string {
-	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(fmt.Appendf(nil, "%d %d %s%s", c.Op, len(c.Key), c.Key, c.Value)))
-}
 
 func valueSize(key, value string) int { return 1 + len(key) + len(value) }
 

@@ -3,7 +3,6 @@ package paxoslog
 import (
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -16,6 +15,7 @@ const (
 	kindPlain = iota
 	kindForwarder
 	kindLarge
+	kindStrict
 )
 
 // cluster is three servers of any kinds, which begin as large ones.
@@ -32,6 +32,7 @@ type cluster struct {
 func newCluster(t *testing.T, piece int) *cluster {
 	r := server{servers: servers, ballots: 1 << 30, keep: 4, timer: true}
 	c := &cluster{t: t, kinds: []model.Node{model.Of(r), model.Of(forwarder{r}), model.Of(newLarge(r, piece, true))}}
+	c.kinds = append(c.kinds, model.Of(newStrict(r)))
 	for _, id := range model.IDs(servers) {
 		c.nodes[id] = c.kinds[kindLarge]
 		c.record(id, c.nodes[id].Fresh(id, nil, 0))
@@ -237,7 +238,14 @@ func TestABarrierOfAnEarlierIncarnationDoesNotCount(t *testing.T) {
 }
 
 func TestANumberThatIsUsedAgain(t *testing.T) {
+	for _, kind := range []int{kindLarge, kindStrict} {
+		t.Run(fmt.Sprint(kind), func(t *testing.T) { useANumberAgain(t, kind) })
+	}
+}
+
+func useANumberAgain(t *testing.T, kind int) {
 	c := newCluster(t, 300)
+	c.restart(2, kind)
 	put := Call{Put, "k", "v"}
 	c.call(1, 2, put)
 	for _, row := range []struct {
@@ -246,11 +254,11 @@ func TestANumberThatIsUsedAgain(t *testing.T) {
 		want   int
 	}{
 		{2, put, 2},
-		{1, put, 2},
-		{1, Call{Key: "k"}, 2},
-		{2, Call{Put, "k", "w"}, math.MaxInt},
-		{2, Call{Put, "kv", ""}, math.MaxInt},
-		{2, Call{Key: "k"}, math.MaxInt},
+		{1, put, -1},
+		{1, Call{Key: "k"}, -1},
+		{2, Call{Put, "k", "w"}, -2},
+		{2, Call{Put, "kv", ""}, -2},
+		{2, Call{Key: "k"}, -2},
 	} {
 		if got, _ := c.call(2, row.number, row.call); got != (Response{Number: row.want}) {
 			t.Errorf("%+v gets %v", row, got)
@@ -267,6 +275,40 @@ func TestOnlyALargeMasterGetsForwardedCommands(t *testing.T) {
 		_, all := c.call(2, 2, appendB)
 		if isLarge := kind == kindLarge; slices.ContainsFunc(all, isForward) != isLarge || c.server(1).Master != isLarge {
 			t.Errorf("with a master of kind %d, the messages are %v", kind, all)
+		}
+	}
+}
+
+func TestAStrictServerWaitsForNoTimeout(t *testing.T) {
+	for kind, staysMaster := range map[int]bool{kindPlain: false, kindStrict: true, kindLarge: true} {
+		c := newCluster(t, 300)
+		c.restart(1, kind)
+		c.restart(2, kindStrict)
+		c.call(1, 1, appendA)
+		_, all := c.call(2, 2, appendB)
+		if s := c.server(1); s.Master != staysMaster || s.nextSlot() != 2 {
+			t.Errorf("with a master of kind %d, the messages are %v", kind, all)
+		}
+	}
+}
+
+// In a rolling upgrade, a server comes back with an old ballot, and learns of the present one only after its client has called.
+func TestAnOutdatedBallotWaitsForNoTimeout(t *testing.T) {
+	for _, kind := range []int{kindLarge, kindStrict} {
+		c := newCluster(t, 300)
+		c.restart(1, kindPlain)
+		c.restart(2, kindPlain)
+		c.down = 3
+		c.call(2, 1, appendA)
+		_, queued := c.call(1, 2, appendB)
+		c.down = 0
+		c.restart(3, kind)
+		c.timeout(3)
+		c.drain(c.deliver) // it gets the slots
+		c.deliver(Message{From: caller, To: 3, Body: Request{3, appendA}})
+		c.network = append(c.network, slices.DeleteFunc(queued, func(m Message) bool { return m.To != 3 })...)
+		if all := c.drain(c.deliver); !slices.ContainsFunc(all, func(m Message) bool { return m.To == caller }) {
+			t.Errorf("a server of kind %d does not respond: %v", kind, all)
 		}
 	}
 }

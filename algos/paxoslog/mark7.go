@@ -19,6 +19,7 @@ func Algorithms() []model.Algorithm {
 	a.Params = append(a.Params, model.Param{
 		Name: "large", Doc: "for large stores: the bytes of a piece in which a store is sent; 0: off", Default: 0, Min: 0, Max: 1 << 30, IsLocal: true,
 	})
+	a.Deployed["forward"] = 2
 	a.CommandDefaults = map[string]int{"large": 1 << 20}
 
 	twice := entry("mark7-twice", "mark7 whose store does not record which slots it contains", twiceDoc,
@@ -70,6 +71,10 @@ Clients of different servers make them depose each other. With --param forward=1
 a server passes commands to the master, and responds when it has learned their
 slot. It begins a ballot only if it knows no master, or after a timeout.
 
+With --param forward=2 a server is strict. It keeps a digest of each client's
+last call, and refuses another call with its number. If the master is neither
+strict nor large, it begins a ballot without waiting for a timeout.
+
 With --param large=N a server keeps its store in a model.Map, and sends it in
 pieces of N bytes while it goes on changing. It answers reads from its store,
 once a command that it has made after their arrival is executed. It forwards
@@ -120,7 +125,7 @@ func entry(name, summary, doc, bug string, r server, calls int, twins ...string)
 			{Name: "timer", Doc: "1: timeouts occur", Default: 0, Min: 0, Max: 1},
 			{Name: "keep", Doc: "the length of a server's log; 0: unlimited", Default: 0, Min: 0, Max: 1 << 20},
 			{Name: "bytes", Doc: "the size of a server's log, unless the store is large; 0: unlimited", Default: 0, Min: 0, Max: 1 << 30, IsLocal: true},
-			{Name: "forward", Doc: "1: servers pass commands to the master; with clients=0, it needs timer=1", Default: 0, Min: 0, Max: 1, IsLocal: true},
+			{Name: "forward", Doc: "1: servers pass commands to the master; 2: strictly; with clients=0, it needs timer=1", Default: 0, Min: 0, Max: 2, IsLocal: true},
 		},
 		Deployed: map[string]int{"clients": 0, "rounds": 1 << 30, "keep": 100, "timer": 1, "bytes": 32 << 10, "forward": 1},
 		Make: func(c model.Config) model.System {
@@ -133,6 +138,8 @@ func entry(name, summary, doc, bug string, r server, calls int, twins ...string)
 			switch {
 			case c.Params["large"] > 0:
 				node, properties = model.Of(newLarge(r, c.Params["large"], forwards)), largeProperties()
+			case forwards && c.Params["forward"] > 1:
+				node = model.Of(newStrict(r))
 			case forwards:
 				node = model.Of(forwarder{r})
 			}

@@ -24,7 +24,7 @@ type Server struct {
 	Master    bool        // phase 2
 	Proposed  Batch       // the batch that it proposes for the next slot; empty if there is nothing to do
 	Responses model.IDSet // who has promised, or accepted the proposal
-	Pending   Batch       // commands that are not proposed yet; in a follower that forwards, not executed yet
+	Pending   Batch       // commands that are not proposed yet; in a follower that forwards, not executed yet; see also withoutCalls
 }
 
 // server is the behavior of a server.
@@ -33,6 +33,7 @@ type server struct {
 	keep             int  // the length of the log; 0: unlimited
 	bytes            int  // see trim; 0: unlimited
 	timer            bool // timeouts occur
+	keepsDigests     bool // see strict
 
 	// What the broken twins get wrong.
 	forgetsApplied bool // mark7-twice
@@ -59,7 +60,7 @@ func (r server) Restart(self model.ID, _ []model.ID, _ int, persistent Server) (
 	s := persistent
 	s.Self = self
 	for s.Store.Applied < s.nextSlot() {
-		s.Store = s.Store.apply(s.Log[s.Store.Applied-s.First])
+		s.Store = r.apply(s.Store, s.Log[s.Store.Applied-s.First])
 	}
 	return s, nil
 }

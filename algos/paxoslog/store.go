@@ -11,11 +11,11 @@ import (
 type Store struct {
 	Applied   int                   // the number of slots
 	Values    map[string]string     // by key
-	Responses map[model.ID]Response // the response to the last call of each client
+	Responses map[model.ID]Response // the response to the last call of each client; under its negated ID, there can be a digest of the call
 }
 
 // apply executes the commands of the next slot, except those that were executed before.
-func (s Store) apply(b Batch) Store {
+func (r server) apply(s Store, b Batch) Store {
 	values, responses := writable(s.Values), writable(s.Responses)
 	for _, c := range b {
 		if c.Number <= responses[c.Client].Number {
@@ -26,6 +26,9 @@ func (s Store) apply(b Batch) Store {
 			values[c.Call.Key] = value
 		}
 		responses[c.Client] = Response{c.Number, read}
+		if r.keepsDigests {
+			responses[-c.Client] = c.digest()
+		}
 	}
 	return Store{s.Applied + 1, values, responses}
 }
@@ -55,7 +58,7 @@ func (s Server) nextSlot() int { return s.First + len(s.Log) }
 // chosen appends the batch of the next slot to the log, and applies it.
 func (r server) chosen(s Server, b Batch) Server {
 	s.Log = append(slices.Clone(s.Log), b)
-	s.Store = s.Store.apply(b)
+	s.Store = r.apply(s.Store, b)
 	s.Accepted, s.Highest = Proposal{}, Proposal{}
 	return r.trim(s, s.Store.sizeUpTo)
 }
