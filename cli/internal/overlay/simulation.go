@@ -31,6 +31,7 @@ var nodeEdits = []edit{
 	{"runtime/select.go", `fatal(\("[a-z ]+ synctest channel)`, 1, `caulkFatal${1}`},
 
 	// Nothing depends on the garbage collector, the machine, or other tests.
+	{"runtime/select.go", `// lock all the channels involved in the select`, 1, `caulkOrderTies(scases, lockorder) ${0}`},
 	{"runtime/mgc.go", `if poolcleanup != nil`, 1, `${0} && !caulkKeepsPools.Load()`},
 	{"runtime/debug.go", header(``, `GOMAXPROCS|NumCPU`), 2, `${0} if CaulkOnNode() { return 1 };`},
 	{"math/rand/rand.go", header(``, `globalRand`), 1, onNode(`caulkRand.readPos = 0; return caulkRand`)},

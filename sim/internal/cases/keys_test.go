@@ -1,9 +1,12 @@
 package cases
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
+	"reflect"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -117,4 +120,38 @@ func TestARangeOverPointersSeesChanges(t *testing.T) {
 	if len(first) < 10 {
 		t.Errorf("only %v come first", first)
 	}
+}
+
+// franz-go waits for two contexts, which can be the same.
+func TestSelectWithOneChannelInTwoCases(t *testing.T) {
+	passes(t, only(0, 1), alone(func(w *sim.World) {
+		cases := []int{selectTwice(0), selectTwice(1), selectTwice(2), selectTwice(3)}
+		if slices.Min(cases) != slices.Max(cases) {
+			w.Fail("addresses do not matter", "the selects of one instant take the cases %v", cases)
+		}
+	}))
+	passes(t, only(0, 30), func(w *sim.World) {
+		goals := []func(){w.Sometimes("the first case"), w.Sometimes("the second case")}
+		w.Node(func(*sim.Node) { goals[selectTwice(0)]() })
+	})
+}
+
+// selectTwice returns the case that wakes a select. The address of its channel has a rank among four.
+func selectTwice(rank int) int {
+	c := []chan int{make(chan int), make(chan int), make(chan int), make(chan int)}
+	slices.SortFunc(c, func(a, b chan int) int {
+		return cmp.Compare(reflect.ValueOf(a).Pointer(), reflect.ValueOf(b).Pointer())
+	})
+	c[0], c[rank] = c[rank], c[0]
+	go func() { close(c[0]) }()
+	select {
+	case <-c[0]:
+		return 0
+	case <-c[0]:
+		return 1
+	case <-c[1]:
+	case <-c[2]:
+	case <-c[3]:
+	}
+	return -1
 }
