@@ -20,7 +20,7 @@ LONG = $(filter-out ./bench/compare/ ./internal/checks/tidy/,$(call packagesWith
 DIAGRAMS := mark0 mark1 mark2 mark2b mark3 mark1/3 mark2/3 mark2b/3 mark3/3
 
 # The modules that take minutes to compile. Only make systems checks them.
-SYSTEMS := ./examples/clusters/etcd ./examples/clusters/etcd350 ./examples/clusters/nats
+SYSTEMS := ./examples/clusters/brokers ./examples/clusters/etcd ./examples/clusters/etcd350 ./examples/clusters/nats
 
 # Every other module of the repository, by its folder. Those in testdata are data.
 MODULES = $(filter-out $(SYSTEMS),$(patsubst %/go.mod,%,$(shell find . -name go.mod -not -path '*/testdata/*' | sort)))
@@ -138,8 +138,8 @@ workers: ## services with background loops: the broken ones are found, and the f
 	go -C examples/incidents/testdata/workers $(TEST) -timeout 20m .
 	CAULK_LONG=1 go -C service/internal/testonly/cases $(TEST) -run 'Ticks|BacklogOf' .
 
-systems: ## etcd and NATS run under sim as they are
-	@for m in $(SYSTEMS); do go -C $$m mod tidy -diff && go run ./cmd/caulk check -C $$m -vet=all . || exit; done
+systems: ## etcd, NATS and the brokers run under sim as they are
+	@for m in $(SYSTEMS); do go -C $$m mod tidy -diff && go run ./cmd/caulk check -C $$m -vet=all ./... || exit; done
 	CAULK_LONG=1 go run ./cmd/caulk check -C sim/internal/cases -vet=off -run 'Crawls|AtomicFunctions|NearItsEnd|WorkloadsRaise|WithoutCgo' .
 
 compared: ## caulk agrees with a real Redis server, and with SPIN and Rumur
