@@ -3,8 +3,11 @@ package canonical
 //lint:file-ignore U1000 fields are there to be encoded, not to be read
 
 import (
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 )
 
@@ -81,8 +84,23 @@ func TestFingerprint(t *testing.T) {
 
 // Fingerprints must not change, because files and other processes contain them.
 func TestFingerprintStays(t *testing.T) {
-	got, err := NewTypes().Fingerprint(reflect.TypeFor[server]())
-	if want := "2ad7c73593dc4acbc3b0bd3eb3a45a5c49b4a15cd80fcdb04c02a1a3ed66feca"; err != nil || got != want {
+	types, typ := NewTypes(), reflect.TypeFor[server]()
+	c, err := types.Codec(typ)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var description strings.Builder
+	d := describer{w: &description, name: types.name, met: map[*plan]int{}}
+	d.describe(c.plan)
+	hash := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
+
+	// The name of a type contains the path of its package, and the releases had this type under another path.
+	released := strings.ReplaceAll(description.String(), typ.PkgPath(), "github.com/caulk-go/caulk/internal/canonical")
+	if want := "2ad7c73593dc4acbc3b0bd3eb3a45a5c49b4a15cd80fcdb04c02a1a3ed66feca"; hash(released) != want {
+		t.Errorf("the hash of this description is not %s:\n%s", want, released)
+	}
+	got, err := types.Fingerprint(typ)
+	if want := hash(description.String()); err != nil || got != want {
 		t.Errorf("got %s, %v, want %s", got, err, want)
 	}
 }

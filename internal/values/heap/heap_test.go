@@ -327,7 +327,7 @@ func TestWhatCannotBeSeen(t *testing.T) {
 		want string
 	}{
 		"channel":          {full, "part is a channel that contains values"},
-		"closure":          {func() { n++ }, "part is the function github.com/caulk-go/caulk/internal/heap_test.TestWhatCannotBeSeen.func1 with captured variables"},
+		"closure":          {func() { n++ }, "part is the function github.com/caulk-go/caulk/internal/values/heap_test.TestWhatCannotBeSeen.func1 with captured variables"},
 		"value receiver":   {counter.get, ""},
 		"bound value":      {counter{}.get, "with captured variables"},
 		"lonely receiver":  {lonely.up, "part is a method of an object that nothing else points to"},
