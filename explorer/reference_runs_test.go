@@ -180,13 +180,31 @@ func (g *runs) verdict(p model.Property) explorer.Verdict {
 		return explorer.Violated
 	}
 	isWhole := !slices.Contains(g.expanded, false)
-	if verdict != explorer.Incomplete && p.Stop != nil && isWhole && !loops.mayStay(g.expanded, g.expanded) {
+	if verdict != explorer.Incomplete && p.Stop != nil && isWhole && !loops.mayStay(g.concerned(p), g.expanded) {
 		return explorer.Untested
 	}
 	if isExcused(g, p) {
 		return explorer.Untested
 	}
 	return verdict
+}
+
+// concerned returns the states in which a run that a property is about can end up: for a LeadsTo, those that follow its condition.
+func (g *runs) concerned(p model.Property) []bool {
+	if p.Kind != model.KindLeadsTo {
+		return g.expanded
+	}
+	reach := g.closure(g.expanded)
+	states := make([]bool, len(g.worlds))
+	for from, w := range g.worlds {
+		if p.Applies != nil && !p.Applies(view{s: g.s, w: w}) {
+			continue
+		}
+		for i := range states {
+			states[i] = states[i] || i == from || reach[from][i]
+		}
+	}
+	return states
 }
 
 // isExcused says whether a property is an Eventually that applies to no start.
