@@ -25,8 +25,8 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/reduce"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/shift"
-	"github.com/caulk-go/caulk/internal/agent/call"
 	"github.com/caulk-go/caulk/internal/agent/renamed"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 

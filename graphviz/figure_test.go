@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/show/figure"
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 )
 
 // checks controls checks that would be too slow for every step.

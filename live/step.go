@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/internal/values/diff"
 	"github.com/caulk-go/caulk/model"

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
 	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 

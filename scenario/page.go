@@ -7,7 +7,7 @@ import (
 	"github.com/caulk-go/caulk/internal/show/chart"
 	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/internal/show/viewer"
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"fmt"
 
 	"github.com/caulk-go/caulk/internal/show/chart"
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -12,7 +12,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
 	"github.com/caulk-go/caulk/stepper"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/harness/testcall"

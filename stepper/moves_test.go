@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 )

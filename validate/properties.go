@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
 	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/show/steps"
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/internal/show/viewer"
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 

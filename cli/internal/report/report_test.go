@@ -8,8 +8,8 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/show/walk"
 	"github.com/caulk-go/caulk/internal/values/diff"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

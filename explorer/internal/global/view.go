@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"hash/maphash"
 	"runtime"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 )
 
 // seed differs between processes. Only the speed of lookups depends on it.

@@ -1,6 +1,6 @@
 package local
 
-import "github.com/caulk-go/caulk/internal/agent/call"
+import "github.com/caulk-go/caulk/internal/call"
 
 // These functions assign numbers to values that no handler has returned. The Log does not record them.
 

@@ -15,7 +15,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 )
 
 // Search is one search of a system. It can be used only once.

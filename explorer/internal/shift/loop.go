@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 )
 
 // In ordinary Raft no state is a shift of another, because the log keeps its old terms while the current term grows. But a later state

@@ -23,7 +23,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 )
 
 // Folder decides which states of a search are folded. It is not safe for concurrent use.

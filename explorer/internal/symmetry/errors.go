@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/local"
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )

@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 )
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
 	"github.com/caulk-go/caulk/internal/agent/choice"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace/tracelog"

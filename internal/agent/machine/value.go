@@ -4,8 +4,8 @@ import (
 	"errors"
 	"math/rand/v2"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
 	"github.com/caulk-go/caulk/internal/agent/choice"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/internal/values/patch"
 	"github.com/caulk-go/caulk/model"

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/show/steps"
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 

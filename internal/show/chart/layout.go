@@ -3,7 +3,7 @@ package chart
 import (
 	"strconv"
 
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 )
 
 // The colours are visible on light and dark backgrounds. Text has the colour of its environment.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/show/walk"
 	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/fake"

@@ -14,7 +14,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/fake"
 	"github.com/caulk-go/caulk/service/internal/history"

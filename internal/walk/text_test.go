@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 

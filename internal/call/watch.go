@@ -234,5 +234,5 @@ func userStack() string {
 
 func isCaulk(function string) bool {
 	rest, ok := strings.CutPrefix(function, module)
-	return ok && slices.ContainsFunc([]string{"model.", "internal/agent/call.", "internal/agent/choice.", "internal/agent/refine.", "live.", "explorer.", "stepper.", "validate."}, func(p string) bool { return strings.HasPrefix(rest, p) })
+	return ok && slices.ContainsFunc([]string{"model.", "internal/call.", "internal/agent/choice.", "internal/agent/refine.", "live.", "explorer.", "stepper.", "validate."}, func(p string) bool { return strings.HasPrefix(rest, p) })
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )

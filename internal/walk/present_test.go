@@ -6,7 +6,7 @@ import (
 
 	"github.com/caulk-go/caulk/trace"
 
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 )

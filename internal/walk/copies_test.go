@@ -7,7 +7,7 @@ import (
 
 	"github.com/caulk-go/caulk/bench/effort/testdata/staleisr"
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/internal/show/walk"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/stepper"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/agent/call"
+	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -84,7 +84,7 @@ func TestPanicsSayWithWhatAndWhere(t *testing.T) {
 // innermost first.
 func checkStack(t *testing.T, stack string, inClosure bool) {
 	t.Helper()
-	frame := regexp.MustCompile(`^    (github\.com/caulk-go/caulk/internal/agent/call_test\.\S+) \(call/(panic|agents)_test\.go:\d+\)$`)
+	frame := regexp.MustCompile(`^    (github\.com/caulk-go/caulk/internal/call_test\.\S+) \(call/(panic|agents)_test\.go:\d+\)$`)
 	var functions []string
 	for line := range strings.Lines(stack) {
 		m := frame.FindStringSubmatch(strings.TrimSuffix(line, "\n"))
