@@ -26,6 +26,7 @@ var ErrDown = world.ErrDown
 // and must return the server once the node is up.
 //
 // An error of start is a violation, unless the process has got an error by DiskErrors or FullDisks. The node then starts again.
+// Options.Lost never takes the last of these nodes.
 func Start[S any](w *World, count int, start func(n *Node) (S, error)) *Servers[S] {
 	if count < 1 {
 		w.world.Refuse(fmt.Sprintf("sim.Start is called for %d nodes: it needs at least one", count))
@@ -39,6 +40,11 @@ func Start[S any](w *World, count int, start func(n *Node) (S, error)) *Servers[
 			}
 			s.present[n] = server
 		}))
+	}
+	group := make([]*world.Node, count)
+	for i, n := range s.nodes {
+		group[i] = n.node
+		n.node.Group = group
 	}
 	return s
 }

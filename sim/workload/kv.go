@@ -58,7 +58,7 @@ func (kv KV[S]) AddTo(servers *sim.Servers[S]) {
 	}
 	s.addGet()
 	s.world.AddEventually(readsSucceed, s.readAll)
-	s.world.AddEventually(writesSucceed, func() error {
+	s.world.AddProbe(writesSucceed, func() error {
 		return s.probe(func(server S, value string) error { return s.put(server, value, value) })
 	})
 	if kv.Linearizable {
@@ -117,12 +117,17 @@ func (s *store[S]) beginWrite(key, value string) *call {
 	r := s.register(key)
 	write := s.begin(value)
 	r.writes = append(r.writes, write)
+	r.isChecked = false
 	return write
 }
 
 func (s *store[S]) put(server S, key, value string) error {
 	write := s.beginWrite(key, value)
-	return s.finish(write, s.Put(server, key, value))
+	err := s.finish(write, s.Put(server, key, value))
+	if write.isRejected && write.isSeen {
+		s.world.Fail(noValueIsInvented, s.register(key).writeText(write)+" is rejected, although a get has returned its value")
+	}
+	return err
 }
 
 // addGet adds gets during the faults. Even if they may be stale, they fill caches and start repairs.
@@ -160,11 +165,15 @@ func (s *store[S]) get(n *sim.Node, server S, r *register) (*call, error) {
 	return read, nil
 }
 
-// readAll takes one key at a time, because a node can reject only some keys.
+// readAll takes one key at a time, because a node can reject only some keys. A retry goes on with the key that has failed,
+// because a store with a rate limit never answers all gets in a row.
 func (s *store[S]) readAll() error {
 	s.register(sharedKey(0)) // nodes must also answer in an execution without actions
 	for _, key := range s.keys() {
 		r := s.registers[key]
+		if r.isChecked {
+			continue
+		}
 		err := s.readEach(func(n *sim.Node, server S) error {
 			read, err := s.get(n, server, r)
 			if err != nil {
@@ -178,6 +187,7 @@ func (s *store[S]) readAll() error {
 		if err != nil {
 			return err
 		}
+		r.isChecked = true
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 //
 // After the faults, it reads on each node, appends one more entry, and reads again. Its properties are:
 //
-//   - "no entry is lost": each node eventually returns all acknowledged entries.
+//   - "no entry is lost": each node eventually returns all acknowledged entries, and all that another read has returned.
 //   - "no entry is invented": a read returns only what has been appended.
 //   - "reads succeed" and "writes succeed": each node answers or rejects a read, and some node acknowledges an append.
 type Log[S any] struct {
@@ -48,8 +48,8 @@ func (l Log[S]) AddTo(servers *sim.Servers[S]) {
 	// have got to its end, and so sees what they have handled twice.
 	readAll := func() error { return s.readEach(s.read) }
 	s.world.AddEventually(readsSucceed, readAll)
-	s.world.AddEventually(writesSucceed, func() error { return s.probe(s.appendLast) })
-	s.world.AddEventually(readsSucceed, readAll)
+	s.world.AddProbe(writesSucceed, func() error { return s.probe(s.appendLast) })
+	s.world.AddProbe(readsSucceed, readAll)
 }
 
 const (
@@ -102,6 +102,9 @@ func (s *sequence[S]) read(n *sim.Node, server S) error {
 		if write.end != never && !slices.Contains(v.entries, write) {
 			return &world.Unmet{Property: noEntryIsLost, Reason: write.value + " is missing, although it was acknowledged"}
 		}
+		if write.isSeen && !slices.Contains(v.entries, write) {
+			return &world.Unmet{Property: noEntryIsLost, Reason: write.value + " is missing, although another read has returned it"}
+		}
 	}
 	return nil
 }
@@ -117,6 +120,7 @@ func (s *sequence[S]) viewOf(node int, entries []string) view {
 			s.world.Fail(noEntryIsInvented, fmt.Sprintf("node %d has %s, although that append was rejected", node, entry))
 		case !slices.Contains(v.entries, s.appends[i]):
 			v.entries = append(v.entries, s.appends[i])
+			s.appends[i].isSeen = true
 		case s.Unique:
 			s.world.Fail(noEntryComesTwice, fmt.Sprintf("node %d has %s twice", node, entry))
 		}

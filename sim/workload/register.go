@@ -14,12 +14,14 @@ type register struct {
 	key    string
 	writes []*call // in the order of their beginnings
 	reads  []*call // that have succeeded, in the order of their ends
+
+	isChecked bool // all nodes have returned a right value after the faults, and after the last write
 }
 
 // newRegister returns a register whose first write stands for the empty store.
 func newRegister(key string) *register { return &register{key: key, writes: []*call{{}}} }
 
-// checkWritten returns an error unless some write has the value of a read.
+// checkWritten returns an error unless some write has the value of a read, and marks that write as seen.
 func (r *register) checkWritten(read *call) error {
 	i := slices.IndexFunc(r.writes, func(write *call) bool { return write.value == read.value })
 	switch {
@@ -28,6 +30,7 @@ func (r *register) checkWritten(read *call) error {
 	case r.writes[i].isRejected:
 		return fmt.Errorf("%s, although that put was rejected", r.readText(read))
 	}
+	r.writes[i].isSeen = true
 	return nil
 }
 

@@ -11,6 +11,8 @@ import (
 // Replicas is the workload of nodes that must agree in the end, such as the members of a gossip protocol or the copies of a CRDT.
 //
 // After the faults, each node must eventually return its state ("reads succeed"), and all states must be equal ("replicas converge").
+// Some node must then acknowledge one more change ("writes succeed"), and the states must become equal again.
+//
 // It does not check what they agree on, so all replicas can lose a change; KV and Log notice that. The test fails unless some
 // execution ends in another state than the one before its first change.
 type Replicas[S any] struct {
@@ -32,7 +34,9 @@ func (r Replicas[S]) AddTo(servers *sim.Servers[S]) {
 		c.world.Refuse("a workload.Replicas needs Change, State and at least two nodes")
 	}
 	var before *string // the first state that a change has found
+	highest := 0       // of the arguments
 	c.addWrite("change", c.times, strconv.Itoa, func(server S, arg int) error {
+		highest = max(highest, arg)
 		if before == nil {
 			state, err := r.State(server)
 			if err == nil {
@@ -42,7 +46,7 @@ func (r Replicas[S]) AddTo(servers *sim.Servers[S]) {
 		return r.Change(server, arg)
 	})
 	changed := c.world.AddGoal("the replicas agree on a changed state")
-	c.world.AddEventually(readsSucceed, func() error {
+	converge := func() error {
 		var all []replica
 		err := servers.Each(func(n *sim.Node, server S) error {
 			state, err := r.State(server)
@@ -59,7 +63,12 @@ func (r Replicas[S]) AddTo(servers *sim.Servers[S]) {
 			changed()
 		}
 		return nil
+	}
+	c.world.AddEventually(readsSucceed, converge)
+	c.world.AddProbe(writesSucceed, func() error {
+		return c.probe(func(server S, _ string) error { return r.Change(server, highest+c.probes) })
 	})
+	c.world.AddProbe(readsSucceed, converge)
 }
 
 type replica struct {

@@ -8,7 +8,7 @@
 //   - ErrRejected: the write must never take effect;
 //   - any other error, or none because the node has crashed: the write can take effect at any later time, or never.
 //
-// The checks are those of sim.World.Eventually: they are retried, and leave out the nodes that are lost or stopped. A test fails if no
+// The checks begin when all writes have returned. As with sim.World.Eventually, they are retried, and leave out the nodes that are lost or stopped. A test fails if no
 // execution of its whole search has an acknowledged write. The file docs/clusters/workloads.md is the manual.
 package workload
 
@@ -39,6 +39,7 @@ type call struct {
 	value      string // that is written or read; "" is no value
 	begin, end int    // end is never, unless the call has succeeded
 	isRejected bool
+	isSeen     bool // a read has returned the value of this write
 }
 
 const never = math.MaxInt
@@ -83,7 +84,7 @@ func (c *client[S]) addWrite(name string, times int, operands func(arg int) stri
 	acknowledged := c.world.AddGoal(name + " is acknowledged")
 	label := func(arg int) string { return name + "(" + operands(arg) + ")" }
 	c.servers.Action(name, times, func(_ *sim.Node, server S, arg int) {
-		err := write(server, arg)
+		err := c.world.Awaited(label(arg), func() error { return write(server, arg) }) // a late acknowledgement counts, too
 		if err != nil {
 			c.world.Note(fmt.Sprintf("%s fails: %v", label(arg), err))
 			return

@@ -196,8 +196,12 @@ func TestLogComparesTheOrderOfNodes(t *testing.T) {
 			Ordered: true,
 			Append: func(_ int, entry string) error {
 				logs[0] = append(logs[0], entry)
+				if time.Since(start) >= 2*time.Second { // the last append
+					logs[1] = append(logs[1], entry)
+					return nil
+				}
 				logs[1] = slices.Insert(logs[1], 0, entry)
-				time.Sleep(time.Until(start.Add(2 * time.Second))) // all appends overlap
+				time.Sleep(time.Until(start.Add(2 * time.Second))) // these appends overlap
 				return nil
 			},
 			Read: func(i int) ([]string, error) { return logs[i], nil },
@@ -208,7 +212,6 @@ func TestLogComparesTheOrderOfNodes(t *testing.T) {
 func TestWorkloadsThatCheckNothing(t *testing.T) {
 	for text, load := range map[string]mirrorWorkload{
 		`"delete is acknowledged" is never`: workload.KV[*mirror]{Put: (*mirror).put, Get: (*mirror).get, Delete: func(*mirror, string) error { return errTimeout }},
-		`"change is acknowledged" is never`: workload.Replicas[*mirror]{Change: func(*mirror, int) error { return errTimeout }, State: (*mirror).state},
 		`a changed state" is never`:         workload.Replicas[*mirror]{Change: (*mirror).change, State: func(*mirror) (string, error) { return "fine", nil }},
 		"needs Put and Get":                 workload.KV[*mirror]{},
 		"needs Append and Read":             workload.Log[*mirror]{},

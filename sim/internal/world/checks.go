@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
+	"github.com/caulk-go/caulk/sim/internal/kernel"
 )
 
 // The properties that a world checks.
@@ -74,7 +75,28 @@ func (w *World) checkOperations() error {
 			return fmt.Errorf("the operation %q has not returned", w.Shape.Actions[i].Name)
 		}
 	}
+	for _, c := range w.awaited {
+		if !c.hasReturned && !c.process.IsDead {
+			return fmt.Errorf("%s has not returned; give it a timeout if it can block for ever", c.text)
+		}
+	}
 	return nil
+}
+
+// awaitedCall is a call of Awaited.
+type awaitedCall struct {
+	text        string
+	process     *kernel.Process
+	hasReturned bool
+}
+
+// Awaited calls a function in an action. The checks of Eventually wait until it has returned, or its process has ended.
+func (w *World) Awaited(text string, do func() error) error {
+	c := &awaitedCall{text: text, process: w.kernel.Current()}
+	w.awaited = append(w.awaited, c)
+	err := do()
+	c.hasReturned = true
+	return err
 }
 
 func (e *execution) checkUp() error {

@@ -157,6 +157,13 @@ func (h host) Point(p *kernel.Process, at kernel.Point) {
 	}
 }
 
+// mayBeLost reports whether a node can stay down for good. The last one of a group cannot, because its checks need a node to run on.
+func (n *Node) mayBeLost() bool {
+	isLeft := func(other *Node) bool { return other != n && !other.StaysDown() }
+	isLast := n.Group != nil && !slices.ContainsFunc(n.Group, isLeft)
+	return n.trust == nil && !isLast
+}
+
 // fault makes a fault. The stack is that of its point, if it has one.
 func (e *execution) fault(n *Node, s plan.Step, stack bubble.Stack) {
 	peers := e.peers(n, s.Peers)
@@ -168,7 +175,7 @@ func (e *execution) fault(n *Node, s plan.Step, stack bubble.Stack) {
 	case s.Kind.IsLocal() && !n.isRunning(), !s.Kind.IsLocal() && e.Shape.Nodes == 1, s.Kind.Damages() && !e.mayDamage(n):
 		return
 	}
-	s.IsFinal = s.IsFinal && s.Kind.Restarts() && e.Lost < e.test.Lost && n.trust == nil
+	s.IsFinal = s.IsFinal && s.Kind.Restarts() && e.Lost < e.test.Lost && n.mayBeLost()
 	until := e.kernel.Now() + s.For
 	e.calm = max(e.calm, until)
 	if !s.Kind.Damages() { // which counts only if there is something to damage

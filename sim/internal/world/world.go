@@ -3,6 +3,7 @@ package world
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
@@ -22,6 +23,9 @@ type World struct {
 	eventually []check
 	finally    []check
 	covered    map[uint64]bool
+
+	probes  int // the number of checks at the end of eventually that come from AddProbe
+	awaited []*awaitedCall
 }
 
 type check struct {
@@ -44,6 +48,8 @@ type Node struct {
 	changes   int             // of its disk
 	trust     *Trust          // or nil
 	activity
+
+	Group []*Node // the nodes of its sim.Servers, or nil
 }
 
 // isAwaited reports whether a node is not up, and is meant to be.
@@ -83,7 +89,16 @@ func (w *World) AddCondition(condition string, do func() error) {
 func (w *World) AddEventually(property string, do func() error) {
 	w.declare("Eventually")
 	w.Shape.HasEventually = true
+	w.eventually = slices.Insert(w.eventually, len(w.eventually)-w.probes, check{property, do})
+}
+
+// AddProbe is AddEventually for a check that writes, or depends on one that does. It comes after all other checks, because a write
+// can repair what they would find.
+func (w *World) AddProbe(property string, do func() error) {
+	w.declare("Eventually")
+	w.Shape.HasEventually = true
 	w.eventually = append(w.eventually, check{property, do})
+	w.probes++
 }
 
 // AddFinally adds a check for the end.

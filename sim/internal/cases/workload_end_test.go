@@ -1,0 +1,127 @@
+package cases
+
+import (
+	"fmt"
+	"maps"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/sim"
+	"github.com/caulk-go/caulk/sim/workload"
+)
+
+// These tests are about what a workload must wait for, and remember, before it ends an execution.
+
+// indexed starts nodes whose servers are their indexes.
+func indexed(w *sim.World, count int) *sim.Servers[int] {
+	return sim.Start(w, count, func(n *sim.Node) (int, error) { return n.ID - 1, nil })
+}
+
+// inMap returns the workload of a correct store.
+func inMap(values map[string]string) workload.KV[int] {
+	return workload.KV[int]{
+		Put: func(_ int, key, value string) error {
+			values[key] = value
+			return nil
+		},
+		Get: func(_ int, key string) (string, error) { return values[key], nil },
+	}
+}
+
+func TestALateAcknowledgementCounts(t *testing.T) {
+	o := only(0, 20)
+	o.Recovery = time.Minute
+	violates(t, o, "no write is lost", func(w *sim.World) {
+		kv := inMap(nil)
+		kv.Put = func(int, string, string) error {
+			time.Sleep(30 * time.Second)
+			return nil
+		}
+		kv.AddTo(indexed(w, 1))
+	})
+}
+
+func TestAReadValueMustNotBeRejected(t *testing.T) {
+	violates(t, only(0, 100), "no value is invented", func(w *sim.World) {
+		values := map[string]string{}
+		kv := inMap(values)
+		kv.Put = func(_ int, key, value string) error {
+			values[key] = value
+			if key != "x" {
+				return nil
+			}
+			time.Sleep(time.Second)
+			delete(values, key)
+			return workload.ErrRejected
+		}
+		kv.AddTo(indexed(w, 1))
+	}, "although a get has returned its value")
+}
+
+func TestLogsMustNotFork(t *testing.T) {
+	violates(t, only(0, 20), "no entry is lost", func(w *sim.World) {
+		var logs [2][]string
+		workload.Log[int]{
+			Append: func(_ int, entry string) error {
+				logs[1] = append(logs[1], entry)
+				if len(logs[1]) == 2 {
+					return errTimeout
+				}
+				logs[0] = append(logs[0], entry)
+				return nil
+			},
+			Read: func(i int) ([]string, error) { return logs[i], nil },
+		}.AddTo(indexed(w, 2))
+	}, "although another read has returned it")
+}
+
+func TestTheLastWriteHidesNoDivergence(t *testing.T) {
+	violates(t, only(0, 50), "replicas converge", func(w *sim.World) {
+		copies := [2]map[string]string{{}, {}}
+		kv := inMap(copies[0])
+		kv.Put = func(_ int, key, value string) error {
+			copies[0][key] = value
+			if key != "x" {
+				copies[1] = maps.Clone(copies[0])
+			}
+			return nil
+		}
+		nodes := indexed(w, 2)
+		kv.AddTo(nodes)
+		workload.Replicas[int]{
+			Change: func(i, arg int) error { return kv.Put(i, "changed", fmt.Sprint(arg)) },
+			State:  func(i int) (string, error) { return fmt.Sprint(copies[i]), nil },
+		}.AddTo(nodes)
+	})
+}
+
+func TestReplicasMustAcceptAChange(t *testing.T) {
+	load := workload.Replicas[*mirror]{Change: func(*mirror, int) error { return errTimeout }, State: (*mirror).state}
+	violates(t, only(0, 20), "writes succeed", onMirrors(load, ""))
+}
+
+func TestTheOnlyClientIsNotLost(t *testing.T) {
+	o := only(sim.Crashes, 100)
+	o.Lost = 1
+	passes(t, o, func(w *sim.World) {
+		indexed(w, 2)
+		inMap(map[string]string{}).AddTo(indexed(w, 1))
+	})
+}
+
+func TestARateLimitIsNoViolation(t *testing.T) {
+	o := only(0, 20)
+	o.Recovery = time.Minute
+	passes(t, o, func(w *sim.World) {
+		values, gets := map[string]string{}, 0
+		kv := inMap(values)
+		kv.Get = func(_ int, key string) (string, error) {
+			gets++
+			if gets%3 == 0 {
+				return "", errTimeout
+			}
+			return values[key], nil
+		}
+		kv.AddTo(indexed(w, 1))
+	})
+}
