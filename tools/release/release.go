@@ -108,7 +108,12 @@ func parseModFile(repository fs.FS, name string) (*modfile.File, error) {
 	return modfile.Parse(name, content, nil)
 }
 
-func isOwn(modulePath string) bool { return strings.HasPrefix(modulePath+"/", Module+"/") }
+// isOwn reports whether a module has the versions of this repository. One like examples/etcdraft/v36 cannot have them, because Go
+// takes the end of its path for a major version. Only a replace line finds such a module.
+func isOwn(modulePath string) bool {
+	_, major, _ := module.SplitPathVersion(modulePath)
+	return strings.HasPrefix(modulePath+"/", Module+"/") && major == ""
+}
 
 // requiring returns the contents, by name, with which all go.mod files require the repository's modules in a version.
 func requiring(repository fs.FS, version string) (map[string][]byte, error) {
