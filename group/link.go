@@ -90,7 +90,10 @@ func (l *link) serve(listen, join, secret string) error {
 	if err := free.Close(); err != nil {
 		return err
 	}
-	host, _, _ := net.SplitHostPort(listen)
+	host, port, _ := net.SplitHostPort(listen)
+	if port == "0" || port == "" { // another socket can have taken the port that was free, even one of this server
+		address.Port = server.RANDOM_PORT
+	}
 	l.server, err = server.NewServer(embedded(l.id, host, address.Port, join, secret))
 	if err != nil {
 		return err
