@@ -3,8 +3,8 @@ package main
 import (
 	"testing"
 
-	"github.com/caulk-go/caulk/bench/effort/testdata/fencing"
-	"github.com/caulk-go/caulk/bench/effort/testdata/staleisr"
+	"github.com/caulk-go/caulk/examples/protocols/fencing"
+	"github.com/caulk-go/caulk/examples/protocols/staleisr"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/scenario"

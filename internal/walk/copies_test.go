@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/caulk-go/caulk/bench/effort/testdata/staleisr"
+	"github.com/caulk-go/caulk/examples/protocols/staleisr"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/stepper"

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/caulk-go/caulk/bench/effort/testdata/splitlocks"
-	"github.com/caulk-go/caulk/bench/effort/testdata/staleisr"
+	"github.com/caulk-go/caulk/examples/protocols/splitlocks"
+	"github.com/caulk-go/caulk/examples/protocols/staleisr"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/model"

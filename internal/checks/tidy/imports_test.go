@@ -114,8 +114,8 @@ var inward = []string{
 	"github.com/caulk-go/caulk", // the root package, which imports only what users need
 	"algos",                     // imports only what importsOnly permits; only programs import it
 	"cmd",
-	"bench",
 	"examples",
+	"bench",
 	"internal/checks/readme",
 	"internal/checks/tidy",
 	"tools",
