@@ -26,9 +26,7 @@ func (t *Table) nondeterminism(d deviation) error {
 			who = "the process of " + who
 		}
 	}
-	if d.at.Input.Kind == process.Pass {
-		then += t.waitsBefore(d.at)
-	}
+	then += t.waitsBefore(d.at)
 	cure := "It must not depend on the order of a map, on a select with several ready cases, on math/rand/v2 or on package-level variables; " +
 		"caulk check explores the first three"
 	if t.Host.Control != nil {
@@ -40,11 +38,16 @@ func (t *Table) nondeterminism(d deviation) error {
 
 // waitsBefore names the waits that time ends after the parent of a history. They can be long or short by chance.
 func (t *Table) waitsBefore(n *Node) string {
-	var lines []string
-	if t.replay(n.Parent.Path(), nil, false).at == nil {
-		p := t.live.process
-		t.run(func() { lines = p.NextWakeUp(n.Input.Time - n.Parent.Now + time.Hour) })
+	if n.Input.Kind != process.Pass {
+		return ""
 	}
+	earlier := t.replay(n.Parent.Path(), nil, false).at
+	if earlier != nil { // this time, the wait has ended even sooner
+		return t.waitsBefore(earlier)
+	}
+	var lines []string
+	p := t.live.process
+	t.run(func() { lines = p.NextWakeUp(n.Input.Time - n.Parent.Now + time.Hour) })
 	if len(lines) == 0 {
 		return ""
 	}
