@@ -117,7 +117,7 @@ func (s *store[S]) beginWrite(key, value string) *call {
 	r := s.register(key)
 	write := s.begin(value)
 	r.writes = append(r.writes, write)
-	r.isChecked = false
+	r.rightReads = streak{}
 	return write
 }
 
@@ -171,25 +171,25 @@ func (s *store[S]) readAll() error {
 	s.register(sharedKey(0)) // nodes must also answer in an execution without actions
 	for _, key := range s.keys() {
 		r := s.registers[key]
-		if r.isChecked {
-			continue
-		}
-		err := s.readEach(func(n *sim.Node, server S) error {
-			read, err := s.get(n, server, r)
-			if err != nil {
-				return err
-			}
-			if err := r.checkFresh(read); err != nil {
-				return &world.Unmet{Property: noWriteIsLost, Reason: err.Error()}
-			}
-			return nil
-		})
+		err := r.rightReads.complete(s.world, func() error { return s.readKey(r) })
 		if err != nil {
 			return err
 		}
-		r.isChecked = true
 	}
 	return nil
+}
+
+func (s *store[S]) readKey(r *register) error {
+	return s.readEach(func(n *sim.Node, server S) error {
+		read, err := s.get(n, server, r)
+		if err != nil {
+			return err
+		}
+		if err := r.checkFresh(read); err != nil {
+			return &world.Unmet{Property: noWriteIsLost, Reason: err.Error()}
+		}
+		return nil
+	})
 }
 
 func (s *store[S]) checkOrder() error {

@@ -47,9 +47,9 @@ func (l Log[S]) AddTo(servers *sim.Servers[S]) {
 	// The first read comes before the last append, which could repair a replica. The second one waits until the consumers of a queue
 	// have got to its end, and so sees what they have handled twice.
 	readAll := func() error { return s.readEach(s.read) }
-	s.world.AddEventually(readsSucceed, readAll)
+	s.world.AddEventually(readsSucceed, confirmed(s.world, readAll))
 	s.world.AddProbe(writesSucceed, func() error { return s.probe(s.appendLast) })
-	s.world.AddProbe(readsSucceed, readAll)
+	s.world.AddProbe(readsSucceed, confirmed(s.world, readAll))
 }
 
 const (

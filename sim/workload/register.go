@@ -15,7 +15,7 @@ type register struct {
 	writes []*call // in the order of their beginnings
 	reads  []*call // that have succeeded, in the order of their ends
 
-	isChecked bool // all nodes have returned a right value after the faults, and after the last write
+	rightReads streak // on all nodes, after the faults and after the last write
 }
 
 // newRegister returns a register whose first write stands for the empty store.

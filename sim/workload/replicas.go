@@ -64,11 +64,11 @@ func (r Replicas[S]) AddTo(servers *sim.Servers[S]) {
 		}
 		return nil
 	}
-	c.world.AddEventually(readsSucceed, converge)
+	c.world.AddEventually(readsSucceed, confirmed(c.world, converge))
 	c.world.AddProbe(writesSucceed, func() error {
 		return c.probe(func(server S, _ string) error { return r.Change(server, highest+c.probes) })
 	})
-	c.world.AddProbe(readsSucceed, converge)
+	c.world.AddProbe(readsSucceed, confirmed(c.world, converge))
 }
 
 type replica struct {

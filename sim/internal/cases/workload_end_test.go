@@ -3,6 +3,7 @@ package cases
 import (
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -124,4 +125,80 @@ func TestARateLimitIsNoViolation(t *testing.T) {
 		}
 		kv.AddTo(indexed(w, 1))
 	})
+}
+
+// behindABalancer returns workloads whose reads choose one of five replicas at random. One of those lags by some time.
+func behindABalancer(lag time.Duration) map[string]func(*sim.World) {
+	return map[string]func(*sim.World){
+		"no write is lost": func(w *sim.World) {
+			fresh, stale := map[string]string{}, map[string]string{}
+			workload.KV[int]{
+				Put: func(_ int, key, value string) error {
+					fresh[key] = value
+					time.AfterFunc(lag, func() { stale[key] = fresh[key] })
+					return nil
+				},
+				Get: func(_ int, key string) (string, error) { return rarely(stale, fresh)[key], nil },
+			}.AddTo(indexed(w, 1))
+		},
+		"no entry is lost": func(w *sim.World) {
+			var fresh, stale []string
+			workload.Log[int]{
+				Append: func(_ int, entry string) error {
+					fresh = append(fresh, entry)
+					time.AfterFunc(lag, func() { stale = fresh })
+					return nil
+				},
+				Read: func(int) ([]string, error) { return rarely(stale, fresh), nil },
+			}.AddTo(indexed(w, 1))
+		},
+		"replicas converge": func(w *sim.World) {
+			var fresh, stale int
+			workload.Replicas[int]{
+				Change: func(int, int) error {
+					fresh++
+					time.AfterFunc(lag, func() { stale = fresh })
+					return nil
+				},
+				State: func(int) (string, error) { return fmt.Sprint(rarely(stale, fresh)), nil },
+			}.AddTo(indexed(w, 2))
+		},
+	}
+}
+
+func rarely[T any](rare, usual T) T {
+	if rand.N(5) == 0 {
+		return rare
+	}
+	return usual
+}
+
+func TestALuckyReadHidesNoEmptyReplica(t *testing.T) {
+	o := only(0, 200)
+	o.Recovery = time.Minute
+	for property, setup := range behindABalancer(time.Hour) {
+		t.Run(property+"/broken", func(t *testing.T) { violates(t, o, property, setup) })
+	}
+	for property, setup := range behindABalancer(10 * time.Second) {
+		t.Run(property+"/slow", func(t *testing.T) { passes(t, o, setup) })
+	}
+}
+
+func TestSlowReadsDoNotUseUpTheRecovery(t *testing.T) {
+	o := only(0, 20)
+	o.Recovery = time.Minute
+	readingFor := func(d time.Duration) func(*sim.World) {
+		return func(w *sim.World) {
+			values := map[string]string{}
+			kv := inMap(values)
+			kv.Times = 40
+			kv.Get = func(_ int, key string) (string, error) {
+				time.Sleep(d)
+				return values[key], nil
+			}
+			kv.AddTo(indexed(w, 3))
+		}
+	}
+	t.Run("seconds", func(t *testing.T) { passes(t, o, readingFor(5*time.Second)) })
+	t.Run("an hour", func(t *testing.T) { violates(t, o, "reads succeed", readingFor(time.Hour), "does not return") })
 }

@@ -40,7 +40,7 @@ func (w *World) await(checks []check, since string, then func()) {
 		for _, c := range slices.Concat([]check{{OperationsReturn, w.checkOperations}, {NodesStart, w.checkUp}}, checks) {
 			property, last = c.property, errNoReturn
 			for {
-				tried = w.kernel.Now()
+				tried = w.timed()
 				last = c.do()
 				if last == nil {
 					break
@@ -51,12 +51,12 @@ func (w *World) await(checks []check, since string, then func()) {
 		isDone = true
 		then()
 	})
-	w.kernel.After(w.test.Recovery, func() {
+	w.atTimed(w.timed()+w.test.Recovery, func() {
 		if isDone {
 			return
 		}
 		var stack bubble.Stack
-		if last != errNoReturn && w.kernel.Now()-tried > w.test.Recovery/2 {
+		if last != errNoReturn && w.timed()-tried > w.test.Recovery/2 {
 			last = fmt.Errorf("%w; the try before it has returned: %v", errNoReturn, last)
 		}
 		if errors.Is(last, errNoReturn) {
@@ -66,6 +66,31 @@ func (w *World) await(checks []check, since string, then func()) {
 			property = unmet.Property
 		}
 		w.violate(0, property, fmt.Sprintf("%v after %s: %v", w.test.Recovery, since, last), stack)
+	})
+}
+
+// Untimed calls a part of a check. If the part succeeds, its time does not count towards the Recovery: the cluster is not to blame
+// for the number of reads that a workload makes.
+func (w *World) Untimed(part func() error) error {
+	begin := w.kernel.Now()
+	err := part()
+	if err == nil {
+		w.untimed += w.kernel.Now() - begin
+	}
+	return err
+}
+
+// timed is the clock that measures the Recovery.
+func (w *World) timed() time.Duration { return w.kernel.Now() - w.untimed }
+
+// atTimed calls a function when timed has reached a deadline.
+func (w *World) atTimed(deadline time.Duration, f func()) {
+	w.kernel.After(deadline-w.timed(), func() {
+		if w.timed() < deadline {
+			w.atTimed(deadline, f)
+			return
+		}
+		f()
 	})
 }
 

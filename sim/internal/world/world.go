@@ -26,6 +26,7 @@ type World struct {
 
 	probes  int // the number of checks at the end of eventually that come from AddProbe
 	awaited []*awaitedCall
+	untimed time.Duration // the sum for all calls of Untimed
 }
 
 type check struct {
