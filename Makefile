@@ -33,7 +33,7 @@ FOREIGN = $(filter ./examples/%,$(NESTED))
 OWN = $(filter-out $(FOREIGN) ./tools/browser,$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
-NIGHTLY := references newest cross weakhash installable foreign systems workers compared quint crowd released
+NIGHTLY := references newest cross weakhash installable foreign systems workers bugs compared quint crowd released
 
 # The slowest long tests. CI runs them only in their quick form, if they have one.
 SLOWEST := Table PathsOfAllAlgorithms DrawingsOfLabelsLeaveTheStatus GroupOfAlgorithms SameReportWhateverTheWorkers MaxMemory \
@@ -44,6 +44,7 @@ REFERENCES := ^Test($(shell echo $(SLOWEST) | tr ' ' '|'))$$
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
 CONTROLLED := Controlled|Switch|MapOrder|UnseededRandom|TwoReadyCases|WithMutex|LeakedMutex|TestExit|OwnGoroutine|TestPayment
+CONTROLLED_TESTS := 53
 
 # The newest release of Go that caulk supports. The go command downloads it. All else runs with the release of go.mod.
 NEWEST_GO := go1.27.5
@@ -98,7 +99,7 @@ cross: ## all code has the right types on every platform, and the command compil
 	GOOS=windows GOARCH=arm64 go build -gcflags='all=-N -l -dwarf=false' -ldflags=-w -o /dev/null ./cmd/caulk
 
 rules: ## the house rules that need the types of all packages: their order, their docs, and determinism
-	CAULK_LONG=1 go $(TEST) -count=1 -run '^TestPackages$$' ./internal/checks/tidy
+	CAULK_LONG=1 .ci/atleast 1 go $(TEST) -count=1 -run '^TestPackages$$' ./internal/checks/tidy
 
 purity: ## the handlers of all algorithms and examples are pure, by their source
 	go run ./cmd/caulk-vet ./algos/... ./examples/...
@@ -113,45 +114,47 @@ nested: ## the quick tests of caulk's other modules
 	$(call eachModule,$(OWN))
 
 controlled: ## caulk's tests that need caulk check
-	go run ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
-	go run ./cmd/caulk check -vet=off -run Retained ./service/internal/history
+	.ci/atleast $(CONTROLLED_TESTS) go run ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
+	.ci/atleast 5 go run ./cmd/caulk check -vet=off -run Retained ./service/internal/history
 	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
-	go run ./cmd/caulk check -vet=off -run Example ./sim ./sim/workload
+	.ci/atleast 2 go run ./cmd/caulk check -vet=off -run Example ./sim ./sim/workload
 
 uses: ## a short example of each use: a library, a service with real clients, a race, a cluster
 	go -C examples/etcdraft/v37 $(TEST) ./first
 	go -C examples/checkout $(TEST) ./...
-	go run ./cmd/caulk check -C examples/races -vet=off -run Puddle .
+	.ci/atleast 1 go run ./cmd/caulk check -C examples/races -vet=off -run Puddle .
 	go run ./cmd/caulk check -C examples/clusters -vet=off ./register
 
 foreign: ## the examples that check the systems of others
 	$(call eachModule,$(FOREIGN))
-	CAULK_LONG=1 go -C examples/clients $(TEST) ./redis -run BrokenReleases
-	go -C examples/clients/postgres $(TEST) -modfile old.mod -run RiverCancel ./...
+	CAULK_LONG=1 .ci/atleast 1 go -C examples/clients $(TEST) ./redis -run BrokenReleases
+	.ci/atleast 1 go -C examples/clients/postgres $(TEST) -modfile old.mod -run RiverCancel ./...
 	go run ./cmd/caulk check -C examples/races -vet=off ./...
-	go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
-	go run ./cmd/caulk check -C examples/clients -vet=off -run 'AsynqServer|ConstructorTakes' ./redis
+	.ci/atleast 3 go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
+	.ci/atleast 2 go run ./cmd/caulk check -C examples/clients -vet=off -run 'AsynqServer|ConstructorTakes' ./redis
 	go run ./cmd/caulk check -C examples/clients/postgres -vet=off ./dsn ./worker
 	go run ./cmd/caulk check -C examples/clusters -vet=off ./...
 
-workers: ## services with background loops: the broken ones are found, and the fixed ones pass
-	go -C examples/incidents/testdata/workers $(TEST) -timeout 20m .
-	CAULK_LONG=1 go -C service/internal/testonly/cases $(TEST) -run 'Ticks|BacklogOf' .
+workers: ## services whose timers fire very often
+	CAULK_LONG=1 .ci/atleast 5 go -C service/internal/testonly/cases $(TEST) -run 'Ticks|BacklogOf' .
 
 systems: ## etcd, NATS and the brokers run under sim as they are
 	@for m in $(SYSTEMS); do go -C $$m mod tidy -diff && go run ./cmd/caulk check -C $$m -vet=all ./... || exit; done
-	CAULK_LONG=1 go run ./cmd/caulk check -C sim/internal/cases -vet=off -run 'Crawls|AtomicFunctions|NearItsEnd|WorkloadsRaise|WithoutCgo' .
+	CAULK_LONG=1 .ci/atleast 9 go run ./cmd/caulk check -C sim/internal/cases -vet=off -run 'Crawls|AtomicFunctions|NearItsEnd|WorkloadsRaise|WithoutCgo' .
+
+bugs: ## the searches of services and clusters find each known bug as often as bench/bugs.txt demands
+	bench/bugs.sh
 
 compared: ## caulk agrees with a real Redis server, and with SPIN and Rumur
 	CAULK_LONG=1 go -C service/redisdb $(TEST) ./internal/engine
-	CAULK_LONG=1 go -C examples/clients $(TEST) ./redis -run OnServer
+	CAULK_LONG=1 .ci/atleast 9 go -C examples/clients $(TEST) ./redis -run OnServer
 	CAULK_LONG=1 go $(TEST) -timeout 30m ./bench/compare
 
 quint: ## Quint's parser loads what --itf writes for every broken algorithm; npm downloads it
 	@command -v npm >/dev/null || .ci/install quint
 	@folder=$$(mktemp -d) && trap 'rm -rf "$$folder"' EXIT && \
 	npm install --prefix "$$folder" --ignore-scripts --no-audit --no-fund @informalsystems/quint@0.30.0 && \
-	go $(TEST) -count=1 -v ./cli/internal/itf -run TestQuint -quint "$$folder"
+	.ci/atleast 1 go $(TEST) -count=1 ./cli/internal/itf -run TestQuint -quint "$$folder"
 
 # Nothing else depends on the runtime, so nothing else is compiled again, not even the command. The GODEBUG is the default of
 # a module that requires Go 1.27.
@@ -159,29 +162,29 @@ newest: WITH := env GOTOOLCHAIN=$(NEWEST_GO) GODEBUG=tracebacklabels=1
 newest: ## services, clusters and caulk check with the newest release of Go
 	$(WITH) go $(TEST) ./internal/harness/bubble
 	$(WITH) go -C service/internal/testonly/cases $(TEST) .
-	go run -exec '$(WITH)' ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
+	.ci/atleast $(CONTROLLED_TESTS) go run -exec '$(WITH)' ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
 	go run -exec '$(WITH)' ./cmd/caulk check -C examples/races -vet=off .
 	go run -exec '$(WITH)' ./cmd/caulk check -C sim/internal/cases -vet=off .
 
 # The test builds the checkout, which the cache of test results does not notice.
 upgrade: ## the programs and files of every release still work: docs/upgrading.md
-	CAULK_LONG=1 go -C tools/release $(TEST) -count=1 -timeout 30m -run '^TestUpgradeGate$$' ./gate
+	CAULK_LONG=1 .ci/atleast 1 go -C tools/release $(TEST) -count=1 -timeout 30m -run '^TestUpgradeGate$$' ./gate
 
 crowd: ## a store loses nothing while 48 clients write and its nodes are killed
-	go $(TEST) -count=1 -v -run TestACrowdWithKills ./runner -kills 20
+	.ci/atleast 1 go $(TEST) -count=1 -run TestACrowdWithKills ./runner -kills 20
 
 released: ## the tests of the last two releases still pass, and their nodes work with today's; needs the Git history
-	go -C tools/release $(TEST) -count=1 -timeout 3h -v -run '^(TestRollingUpgrade|TestReleasedTests)$$' ./gate -history
+	.ci/atleast 2 go -C tools/release $(TEST) -count=1 -timeout 3h -run '^(TestRollingUpgrade|TestReleasedTests)$$' ./gate -history
 
 installable: ## users can get every module at a commit, and from a release; needs the Git history
-	CAULK_LONG=1 go -C tools/release $(TEST) -count=1 -timeout 1h -v -run '^TestInstall' .
+	CAULK_LONG=1 .ci/atleast 2 go -C tools/release $(TEST) -count=1 -timeout 1h -run '^TestInstall' .
 
 require: ## make require [COMMIT=main]: let the modules require each other at a commit of main
 	go -C tools/release run ./require '$(or $(COMMIT),main)'
 
 record: ## make record RELEASE=v0.2.0 [CHECKOUT=FOLDER]: record a release for make upgrade
 	$(if $(RELEASE),,$(error name the release: make record RELEASE=v0.2.0))
-	go -C tools/release test -count=1 -timeout 30m -run '^TestRecord$$' ./gate -release '$(RELEASE)' -checkout '$(abspath $(or $(CHECKOUT),.))'
+	.ci/atleast 1 go -C tools/release test -count=1 -timeout 30m -run '^TestRecord$$' ./gate -release '$(RELEASE)' -checkout '$(abspath $(or $(CHECKOUT),.))'
 
 # The record takes the place of the files that were stored for formats without a release.
 release: ## make release RELEASE=v0.2.0: prepare a release, and print its tags
@@ -198,20 +201,20 @@ browser: ## the pages work in Chromium
 	CAULK_LONG=1 go -C tools/browser $(TEST) -timeout 30m .
 
 references: ## the largest settings of the algorithms, and the slowest comparisons of the engine with its reference
-	CAULK_LONG=1 go $(TEST) -timeout 1h -run '$(REFERENCES)' $(LONG)
+	CAULK_LONG=1 .ci/atleast $(words $(SLOWEST)) go $(TEST) -timeout 1h -run '$(REFERENCES)' $(LONG)
 
 weakhash: ## the search with a hash that tells almost no two states apart finds the same
-	CAULK_LONG=1 go $(TEST) -tags weakhash -run 'Agree|Golden|Random|Copies' -skip 'Reduced|Matter|^TestReference' ./explorer
+	CAULK_LONG=1 .ci/atleast 38 go $(TEST) -tags weakhash -run 'Agree|Golden|Random|Copies' -skip 'Reduced|Matter|^TestReference' ./explorer
 
 update: ## rewrite the golden files; read the diff before committing it
 	CAULK_LONG=1 go test $(UPDATES) -update
 
 pictures: ## the manual's diagrams, and screenshots of the page, which need chromium
 	CAULK_LONG=1 go test ./internal/checks/readme -update
-	CAULK_LONG=1 go -C tools/browser test -count=1 -run TestPictures -screenshots
+	CAULK_LONG=1 .ci/atleast 1 go -C tools/browser test -count=1 -run TestPictures -screenshots
 
 clicks: ## an hour of clicks at random on the page: it stays quick, and memory bounded
-	CAULK_LONG=1800 go test ./web -count=1 -v -run TestClicking -timeout 70m
+	CAULK_LONG=1800 .ci/atleast 1 go test ./web -count=1 -run TestClicking -timeout 70m
 
 bench: ## states/s and bytes/state; make bench > new.txt
 	@go test -run '^$$' -bench . -benchmem -count 6 ./...
