@@ -94,6 +94,7 @@ func awkward() model.Algorithm {
 }
 
 func TestSuggestedCommandsKeepTheSetting(t *testing.T) {
+	longtest.Require(t)
 	all := append(algos.All(), awkward())
 	rng := rand.New(rand.NewPCG(1, 2))
 	valid := 0

@@ -11,10 +11,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/caulk-go/caulk/internal/longtest"
 )
 
 // Nodes do not outlive the run that they belong to, however it dies.
 func TestNodesEndWithTheirRun(t *testing.T) {
+	longtest.Require(t)
 	dir := t.TempDir()
 	run := exec.Command("caulk", "run", "--algo", "mark7", "--duration", "1h", "--timer", "50ms", "--dir", dir, "--quiet")
 	if err := run.Start(); err != nil {

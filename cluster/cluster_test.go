@@ -183,6 +183,7 @@ func nothingLeft(t *testing.T, goroutines, files int) {
 
 // A node in this process cannot be paused. It must not be restarted instead.
 func TestPauseWithoutPauser(t *testing.T) {
+	longtest.RequireOrRace(t)
 	t.Parallel()
 	r := run(t, cluster.Options{
 		System: deployed(t, "mark5", nil), Duration: 200 * time.Millisecond,
@@ -195,6 +196,7 @@ func TestPauseWithoutPauser(t *testing.T) {
 
 // A node that has ended is not killed again.
 func TestKillsAreCountedOnce(t *testing.T) {
+	longtest.RequireOrRace(t)
 	t.Parallel()
 	hasKill := func(r *cluster.Report) bool { return r.Injected["kill"] > 0 }
 	r := runUntil(t, hasKill, cluster.Options{
@@ -312,6 +314,7 @@ func TestStaleReadsAreCaughtByTheHistory(t *testing.T) {
 
 // An agent that halts ends its node. The verdict is then neither a violation nor valid.
 func TestAgentsThatHalt(t *testing.T) {
+	longtest.RequireOrRace(t)
 	t.Parallel()
 	haveEnded := func(r *cluster.Report) bool { return len(r.Failures) >= 2 }
 	r := runUntil(t, haveEnded, cluster.Options{System: deployed(t, "mark0", map[model.ID]string{1: "x"}), Duration: 200 * time.Millisecond})

@@ -58,6 +58,7 @@ func seal(data []byte) []byte {
 }
 
 func TestCheckpointsThatAreDamaged(t *testing.T) {
+	longtest.Require(t)
 	sys := wiped(t, "mark3", 1)
 	good := checkpointOf(t, sys, explorer.Options{MaxStates: 20})
 	if err := resumeFrom(t, good, sys, explorer.Options{}); err != nil {

@@ -164,6 +164,7 @@ func (h hookedHopper) Receive(s hops, m model.Message[token]) (hops, []model.Mes
 // An interrupt comes at any time, also while handlers or properties are asked;
 // from where the search then is, it goes on.
 func TestResumeAfterAnInterrupt(t *testing.T) {
+	longtest.RequireOrRace(t)
 	for name, sys := range hooked(func() {}) {
 		t.Run(name, func(t *testing.T) {
 			if name == "peers" {

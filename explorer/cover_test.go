@@ -69,6 +69,7 @@ func delivered(t *testing.T, sys model.System) map[explorer.Pair]bool {
 }
 
 func TestCoverageMeetsWhatIsDelivered(t *testing.T) {
+	longtest.Require(t)
 	for name, sys := range map[string]model.System{
 		"mark1":        systemFor(t, paxos.Mark1.Algorithm()),
 		"mark3 wipe 3": systemFor(t, paxos.Mark3.Algorithm(), 3),

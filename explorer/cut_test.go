@@ -35,6 +35,7 @@ func TestViolationInALevelThatIsCut(t *testing.T) {
 
 // A witness too.
 func TestWitnessInALevelThatIsCut(t *testing.T) {
+	longtest.Require(t)
 	sys := counters(2, 9)
 	sys.Properties = []model.Property{model.Sometimes("far", func(v model.View) bool { return model.StateOf[int](v, 1) == 5 })}
 	for states := int64(2); states < 100; states++ {
@@ -64,6 +65,7 @@ func TestResumeWithTooLittleMemory(t *testing.T) {
 // Wherever a search is cut, what it says of a property is what the whole search
 // says, or nothing; and where all was seen after all, it says so.
 func TestVerdictsOfSearchesThatAreCut(t *testing.T) {
+	longtest.Require(t)
 	seeds := longtest.Scale[uint64](40, 200)
 	said, early := 0, 0
 	for seed := range seeds {

@@ -58,6 +58,7 @@ func bidding(agents int, network model.Network, react func(b bidder, got model.C
 func keepsBidding(b bidder, _ model.Counter) bidder { return b }
 
 func TestAHuntClosesALoopInWhichOldCountersStay(t *testing.T) {
+	longtest.Require(t)
 	sys := bidding(3, model.Bag, keepsBidding)
 	r := hunted(t, sys, explorer.Options{Shift: true})
 	if r.Violation == nil || !strings.Contains(r.Violation.Reason, "counters that grow") || len(r.Assumptions) < 2 {
@@ -70,6 +71,7 @@ func TestAHuntClosesALoopInWhichOldCountersStay(t *testing.T) {
 
 // The loop can go on for ever, but it is not fair any more when the gap is wide.
 func TestAWideGapEnablesAFairAction(t *testing.T) {
+	longtest.Require(t)
 	for _, gap := range []model.Counter{50, 200} {
 		tick := func(b bidder) (bidder, []model.Message[bid], bool) {
 			return bidder{b.Term + 1, b.Old, false}, nil, !b.HasWon

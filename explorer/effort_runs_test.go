@@ -163,6 +163,7 @@ func TestAHuntNoticesAGoalThatIsPendingAtAHalt(t *testing.T) {
 }
 
 func TestSmallerSettingsOfLiveness(t *testing.T) {
+	longtest.Require(t)
 	// With a lower budget of timeouts, the leader cannot retry. That is no bug.
 	sys := replication(2, true)
 	sys.Budgets[model.Drops] = 3

@@ -121,6 +121,7 @@ func made(t testing.TB, name string, c model.Config) model.System {
 }
 
 func TestReferenceAgreesWithTheMarks(t *testing.T) {
+	longtest.Require(t)
 	for _, f := range readFacts(t).Cases {
 		t.Run(f.name(), func(t *testing.T) {
 			s := f.system(t)

@@ -231,6 +231,7 @@ func TestGroupReduces(t *testing.T) {
 
 // A limit ends the search in all processes, with the same report.
 func TestGroupWithLimit(t *testing.T) {
+	longtest.RequireOrRace(t)
 	for seed := range longtest.Scale[uint64](30, 200) {
 		sys := draw(seed)
 		addFeatures(seed, &sys)

@@ -111,6 +111,7 @@ func isNever(name string, is func(v model.View) bool) model.Property {
 // A property fails in one of 24 states of an orbit. Whichever is the representative, most are two or three exchanges
 // away from it.
 func TestSymmetryWithAPropertyOfOneImage(t *testing.T) {
+	longtest.Require(t)
 	for _, to := range permutations(4, [][]model.ID{{1, 2, 3, 4}}) {
 		is := countsAre(int(to[1]-1), int(to[2]-1), int(to[3]-1), int(to[4]-1))
 		step := model.EveryStep("step", func(_, after model.View) error { return isNever("", is).Check(after) })

@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -27,6 +28,7 @@ func properties(first func(v model.View)) []model.Property {
 
 // The time limit is for one call of a property, however many there are.
 func TestSlowProperties(t *testing.T) {
+	longtest.RequireOrRace(t)
 	for _, o := range append(searches(), explorer.Options{Search: explorer.Random}) {
 		synctest.Test(t, func(t *testing.T) {
 			sys := counters(2, 12)

@@ -47,6 +47,7 @@ func three(int) int { return 3 }
 func none(int) int  { return 0 }
 
 func TestAFixIsProvedWhereTheBugWas(t *testing.T) {
+	longtest.Require(t)
 	r := exploreTwins(t, climbers(t, three), climbers(t, none))
 	if r.Fixed.Verdict != explorer.Incomplete || r.Proof == nil {
 		t.Fatalf("the fixed twin is %s, with the proof %+v", r.Fixed.Verdict, r.Proof)
@@ -78,6 +79,7 @@ func TestAHugeSizeIsLoweredAtOnce(t *testing.T) {
 
 // With three agents, the algorithm itself fails. That setting says nothing about the bug.
 func TestAFixIsNotProvedWhereBothTwinsFail(t *testing.T) {
+	longtest.Require(t)
 	r := exploreTwins(t, climbers(t, three), climbers(t, func(agents int) int { return map[int]int{3: 3}[agents] }))
 	if r.Fixed.Verdict != explorer.Incomplete || r.Proof == nil || r.Proof.Lowered["agents"] != 4 {
 		t.Errorf("the fixed twin is %s, with the proof %+v", r.Fixed.Verdict, r.Proof)
@@ -92,6 +94,7 @@ func TestAFixThatOnlyMovesTheBug(t *testing.T) {
 }
 
 func TestTwinsWithoutABug(t *testing.T) {
+	longtest.Require(t)
 	if r := exploreTwins(t, climbers(t, none), climbers(t, none)); r.Broken.Violation != nil || r.Fixed != nil || r.Proof != nil {
 		t.Errorf("%+v", r)
 	}

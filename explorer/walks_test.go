@@ -33,6 +33,7 @@ func TestBoundaryThatPanics(t *testing.T) {
 
 // A walk comes to the same states again and again, and counts each once.
 func TestRandomWalksCountStates(t *testing.T) {
+	longtest.Require(t)
 	for _, sys := range []model.System{wiped(t, "mark1", 2), wiped(t, "mark2", 3), made(t, "mark3", model.Config{})} {
 		compareWalks(t, sys)
 	}
@@ -60,6 +61,7 @@ func compareWalks(t *testing.T, sys model.System) {
 
 // The walks do not depend on Options.Workers.
 func TestRandomWalksOfSeveralWorkers(t *testing.T) {
+	longtest.RequireOrRace(t)
 	sys := made(t, "twophase", model.Config{Params: map[string]int{"managers": 8}})
 	same(t, sys, explorer.Options{Search: explorer.Random, MaxStates: 5000}, 1, 3)
 	for seed := range longtest.Scale[uint64](10, 100) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/show/figure"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -118,6 +119,7 @@ func rolesOf(t *testing.T, name string) figure.Figure {
 }
 
 func TestRolesAreSmall(t *testing.T) {
+	longtest.Require(t)
 	for _, name := range []string{"raft", "twophase", "mark7"} {
 		var sizes []int
 		for _, b := range rolesOf(t, name).Boxes {

@@ -170,6 +170,7 @@ func TestPathInOneBox(t *testing.T) {
 }
 
 func TestPathLongerThanAPage(t *testing.T) {
+	longtest.Require(t)
 	d := ring(70)
 	d.Starts, d.Failure = []int{0}, `"short" is violated`
 	v := &explorer.Violation{Property: "short", Moves: 50}

@@ -227,6 +227,7 @@ func forward(client net.Conn, address string, limit int64) {
 
 // An error of user code in one process ends the search, and is not retried.
 func TestFailure(t *testing.T) {
+	longtest.RequireOrRace(t)
 	_, err := explore(t, 2, "", example(t), explorer.Options{Properties: []string{"nothing"}})
 	if err == nil || !strings.Contains(err.Error(), `there is no property "nothing"`) {
 		t.Errorf("the error is %v", err)
@@ -262,6 +263,7 @@ func TestMemoryOfOneMachine(t *testing.T) {
 
 // One process can resume a search of several.
 func TestResume(t *testing.T) {
+	longtest.RequireOrRace(t)
 	sys := example(t)
 	want, err := explorer.Explore(t.Context(), sys, explorer.Options{NoReduction: true})
 	if err != nil {

@@ -41,6 +41,7 @@ func TestUnsignedMessagesAreIgnored(t *testing.T) {
 }
 
 func TestErrorsHidePasswords(t *testing.T) {
+	longtest.RequireOrRace(t)
 	s := startServer(t, &server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, Username: "ann", Password: "other", NoSigs: true}, nil)
 	for _, credentials := range []string{"ann:sesame", "sesame", "ann:sesame%zz", "ann:sesame/x"} {
 		_, err := connect("", "", "nats://"+credentials+"@"+s.Addr().String(), &Options{})

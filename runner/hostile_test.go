@@ -20,6 +20,7 @@ func changed(s *shop, change func(*identity)) []byte {
 
 // Invalid packets are rejected, and logged once. Others are not affected.
 func TestHostilePeers(t *testing.T) {
+	longtest.RequireOrRace(t)
 	s := newShop(t, nil)
 	friend := s.greet(3)
 	for seq, c := range []struct {

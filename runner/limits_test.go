@@ -86,6 +86,7 @@ func TestClientsThatDoNotRead(t *testing.T) {
 
 // Only some large bodies are read at once. Small requests do not wait for them.
 func TestLargeAndSlowBodies(t *testing.T) {
+	longtest.RequireOrRace(t)
 	t.Parallel()
 	s := newShop(t, nil)
 	p := s.ports[1]

@@ -11,6 +11,7 @@ import (
 
 	"github.com/caulk-go/caulk/algos/paxoslog"
 	"github.com/caulk-go/caulk/algos/raft"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -47,6 +48,7 @@ func (w *wires) start(t *testing.T, a model.Algorithm, id model.ID, isPlain bool
 
 // A store without a majority is healthy but not ready, and its metrics show the timeouts. It becomes ready without a client.
 func TestAnOperatorSeesAStall(t *testing.T) {
+	longtest.RequireOrRace(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var w wires
@@ -74,6 +76,7 @@ func TestAnOperatorSeesAStall(t *testing.T) {
 
 // A master of an earlier release ignores forwarded commands. Its messages must not put off the follower's timeout.
 func TestABusyMasterThatTakesNoCommands(t *testing.T) {
+	longtest.RequireOrRace(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var w wires
@@ -170,6 +173,7 @@ func TestABatchEndsInTime(t *testing.T) {
 
 // Neither the writes nor the reads of a large value stay in the state.
 func TestTheStateIsAsLargeAsItsData(t *testing.T) {
+	longtest.Require(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var w wires

@@ -235,6 +235,7 @@ func TestOddNumbersAreRefused(t *testing.T) {
 }
 
 func TestASlowNewIsNamed(t *testing.T) {
+	longtest.Require(t)
 	test, _ := journal(1)
 	test.Faults = &Faults{}
 	untyped, release, err := test.open(t)

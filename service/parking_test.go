@@ -50,6 +50,7 @@ func isZero(n int) bool     { return n == 0 }
 func isPositive(n int) bool { return n > 0 }
 
 func TestPatientPathIsRepeated(t *testing.T) {
+	longtest.Require(t)
 	dir := t.TempDir()
 	searched := runFailing(t, dir, "counts to 0", true, "-caulk.keep")
 	kept := runFailing(t, dir, "counts to 0", true)
@@ -70,6 +71,7 @@ func TestKeptPathNeedsNoParking(t *testing.T) {
 }
 
 func TestSampledVerdictNamesFalseAlarm(t *testing.T) {
+	longtest.Require(t)
 	test := countdown(0, model.AtEnd, isZero)
 	test.Faults = nil
 	test.Effort = 1

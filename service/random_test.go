@@ -21,6 +21,7 @@ var firstSeed = flag.Uint64("first-seed", 1, "of the random services")
 
 // TestRandomServices compares the complete search with a plain enumeration of all that lies within its bounds.
 func TestRandomServices(t *testing.T) {
+	longtest.RequireOrRace(t)
 	services := longtest.Scale(8, 200)
 	counts := tally{}
 	compareRandom(t, services, random.Small, func(seed uint64, p random.Program) error {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 	"time"
+
+	"github.com/caulk-go/caulk/internal/longtest"
 )
 
 // The clock of a replay cannot advance while a goroutine waits for a mutex.
@@ -11,6 +13,7 @@ import (
 // These replays leave goroutines behind, which slow down all later replays with mutexes. So this file
 // comes after traps_test.go.
 func TestMutexStopsClock(t *testing.T) {
+	longtest.RequireOrRace(t)
 	lockedCall := func(ctx context.Context, d *desk) error {
 		d.mu.Lock()
 		defer d.mu.Unlock()

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 )
@@ -21,6 +22,7 @@ var large = flag.Bool("large", false, "also run the cases with several workers a
 
 // A case is called HANDLER-wWORKERS-fCRASHES TIMEOUTS, such as twelve-w2-f11.
 func TestScale(t *testing.T) {
+	longtest.Require(t)
 	for _, h := range handlers {
 		for workers := 1; workers <= 3; workers++ {
 			for n := range 3 {

@@ -40,6 +40,7 @@ func (d dns) DeleteBefore(ctx context.Context, plan int) error {
 }
 
 func TestEmptyRecord(t *testing.T) {
+	longtest.Require(t)
 	compare(t, "the endpoint has no address", func(mended bool) service.Test[Enactor] {
 		dns := dns{service.NewFake("dns", zone{map[int]string{1: "10.0.0.1", 2: "10.0.0.2", 3: "10.0.0.3"}, 1})}
 		enact := func(plan int) service.Job[Enactor] {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 )
@@ -161,6 +162,7 @@ func shipping(start Shop, jobs ...service.Job[Shipping]) service.Test[Shipping] 
 }
 
 func TestDualWrite(t *testing.T) {
+	longtest.Require(t)
 	compare(t, "o1 was shipped, and there are 0 events", func(mended bool) service.Test[Shipping] {
 		return shipping(Shop{}, job("ship o1", 1, mended,
 			func(ctx context.Context, s Shipping) error { return s.ShipSilently(ctx, "o1") },
@@ -169,6 +171,7 @@ func TestDualWrite(t *testing.T) {
 }
 
 func TestOutbox(t *testing.T) {
+	longtest.Require(t)
 	compare(t, "o1 was shipped, and there are 0 events", func(mended bool) service.Test[Shipping] {
 		start := Shop{Shipped: map[string]bool{"o1": true}, Outbox: map[string]string{"o1": "shipped"}}
 		return shipping(start, job("relay", 2, mended,
@@ -178,6 +181,7 @@ func TestOutbox(t *testing.T) {
 }
 
 func TestRacingDeduplication(t *testing.T) {
+	longtest.Require(t)
 	compare(t, "10 were deposited, and the balance is 20", func(mended bool) service.Test[Deposits] {
 		db := database[Ledger]{service.NewFake("db", Ledger{})}
 		m := Deposit{"m1", "ann", 10}
@@ -220,6 +224,7 @@ func (s store) WriteFenced(ctx context.Context, token int) error {
 }
 
 func TestLeaseThatRanOut(t *testing.T) {
+	longtest.Require(t)
 	compare(t, "the write with token 1 came after that with token 2", func(mended bool) service.Test[Reports] {
 		locks, store := service.NewLock("locks"), store{service.NewFake("store", []int(nil))}
 		return service.Test[Reports]{
@@ -307,6 +312,7 @@ func TestLostAcknowledgement(t *testing.T) {
 }
 
 func TestWriteSkew(t *testing.T) {
+	longtest.Require(t)
 	compare(t, "nobody is on call", func(mended bool) service.Test[Doctors] {
 		db := database[Rota]{service.NewFake("db", Rota{map[string]bool{"ann": true, "bob": true}})}
 		leave := func(doctor string) service.Job[Doctors] {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -172,6 +173,7 @@ func TestHandlersThatNeverReturn(t *testing.T) {
 
 // The limit also applies to the second call, and to Label and Halted.
 func TestEveryCallHasALimit(t *testing.T) {
+	longtest.RequireOrRace(t)
 	block := make(chan struct{})
 	t.Cleanup(func() { close(block) })
 	var calls atomic.Int32

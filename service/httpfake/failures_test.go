@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/httpfake"
@@ -178,6 +179,7 @@ func TestPathShowsTheEndOfALongBody(t *testing.T) {
 }
 
 func TestRequestLifetime(t *testing.T) {
+	longtest.RequireOrRace(t)
 	for _, c := range []struct {
 		lifetime, tooLate time.Duration
 		want              explorer.Verdict

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/httpfake"
@@ -57,6 +58,7 @@ func newTest[D any](s *httpfake.Server[D], do func(context.Context, *http.Client
 
 // Each client repeats its request after one kind of fault.
 func TestFaults(t *testing.T) {
+	longtest.RequireOrRace(t)
 	isTimeout := func(_ int, err error) bool {
 		e, ok := errors.AsType[net.Error](err)
 		return ok && e.Timeout()

@@ -12,6 +12,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/caulk-go/caulk/internal/longtest"
 )
 
 func installed(t *testing.T) (tc Toolchain) {
@@ -68,6 +70,7 @@ func TestEditsKeepLines(t *testing.T) {
 }
 
 func TestCacheIsReusedAndRepaired(t *testing.T) {
+	longtest.Require(t)
 	tc, cache := installed(t), t.TempDir()
 	first, _ := Prepare(tc, cache)
 	again, err := Prepare(tc, cache)
@@ -85,6 +88,7 @@ func TestCacheIsReusedAndRepaired(t *testing.T) {
 }
 
 func TestDownloadedToolchainGetsAnotherName(t *testing.T) {
+	longtest.Require(t)
 	if runtime.GOOS == "windows" {
 		t.Skip("symbolic links need a privilege")
 	}

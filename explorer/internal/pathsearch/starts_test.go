@@ -10,12 +10,14 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
 // The time for start states is linear in their number. When each was compared with all others, this
 // test took minutes.
 func TestManyStarts(t *testing.T) {
+	longtest.Require(t)
 	const many = 50_000
 	sys := &model.System{Agents: []model.Node{model.Of(idler{})}}
 	caller, err := call.New(sys, call.DefaultLimit)

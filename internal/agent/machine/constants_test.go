@@ -74,6 +74,7 @@ func must[T any](v T, err error) T {
 
 // Each machine stands for a process: one sends, one receives, and one restarts from the disk.
 func TestConstantsInOtherProcesses(t *testing.T) {
+	longtest.Require(t)
 	wrapped := func(value string) []error {
 		if value == "rare" {
 			return []error{fmt.Errorf("read: %w", errRare)}
