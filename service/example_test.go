@@ -21,17 +21,18 @@ type Payments struct {
 		Put(ctx context.Context, id string, o Order) error
 	}
 	Bank interface {
-		Charge(ctx context.Context, amount int) error
+		Charge(ctx context.Context, key string, amount int) error
 	}
 }
 
-// Pay charges twice if the process crashes before it calls Put.
+// Pay uses the order's ID as an idempotency key. Without a key, it would charge twice if the
+// process crashes before it calls Put.
 func (p Payments) Pay(ctx context.Context, id string) error {
 	o, err := p.Orders.Get(ctx, id)
 	if err != nil || o.Paid {
 		return err
 	}
-	if err := p.Bank.Charge(ctx, o.Amount); err != nil {
+	if err := p.Bank.Charge(ctx, id, o.Amount); err != nil {
 		return err
 	}
 	o.Paid = true
@@ -41,13 +42,12 @@ func (p Payments) Pay(ctx context.Context, id string) error {
 // Bank is a fake with the method that the service calls.
 type Bank struct{ service.External[int] }
 
-func (b Bank) Charge(ctx context.Context, amount int) error {
-	_, err := b.Request(ctx, "Charge", "", amount)
+func (b Bank) Charge(ctx context.Context, key string, amount int) error {
+	_, err := b.Request(ctx, "Charge", key, amount)
 	return err
 }
 
-func ExampleCheck() {
-	var t *testing.T // the parameter of a test
+func testPay(t *testing.T) {
 	orders := service.NewTable("orders", map[string]Order{"o1": {Amount: 10}})
 	bank := Bank{service.NewExternal[int]("bank")}
 	service.Check(t, service.Test[Payments]{
@@ -62,3 +62,6 @@ func ExampleCheck() {
 		})},
 	})
 }
+
+// In your own package, call the function TestPay.
+func ExampleCheck() { _ = testPay }
