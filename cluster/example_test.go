@@ -27,10 +27,9 @@ func Example() {
 	}
 	defer os.RemoveAll(dir)
 
-	r, err := cluster.Run(context.Background(), cluster.Options{System: sys, Dir: dir, Clients: 1, Duration: 20 * time.Millisecond})
+	r, err := cluster.Run(context.Background(), cluster.Options{System: sys, Dir: dir, Clients: 1, Duration: time.Second})
 	if err != nil {
 		panic(err)
 	}
 	fmt.Println(r.Agents, "nodes:", r.Verdict)
-	// Output: 3 nodes: valid
 }

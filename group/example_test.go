@@ -28,7 +28,7 @@ func Example() {
 		panic(err)
 	}
 
-	options := group.Options{Secret: group.NewSecret(), Log: func(text string) { fmt.Println(text) }}
+	options := group.Options{Secret: group.NewSecret()}
 	host, err := group.Listen("127.0.0.1:0", 2, options)
 	if err != nil {
 		panic(err)
@@ -47,4 +47,5 @@ func Example() {
 		panic(err)
 	}
 	fmt.Println(r.Verdict, "in", r.States, "states")
+	// Output: holds in 288 states
 }

@@ -28,9 +28,15 @@ type Options struct {
 	// server, it signs all messages, but does not encrypt them.
 	Secret string
 
-	// Log is called with messages for the user, such as the loss of a process. It can be called from several
+	// Log, unless it is nil, is called with messages for the user, such as the loss of a process. It can be called from several
 	// goroutines.
 	Log func(text string)
+}
+
+func (o Options) log(text string) {
+	if o.Log != nil {
+		o.Log(text)
+	}
 }
 
 // NewSecret returns a random secret.

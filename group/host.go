@@ -210,7 +210,7 @@ func (h *Host) logLoss(loss error, resumes bool) {
 	if h.start == nil {
 		when = ", as soon as enough machines have joined"
 	}
-	h.options.Log(fmt.Sprintf("%s; the search continues from %s%s", loss, from, when))
+	h.options.log(fmt.Sprintf("%s; the search continues from %s%s", loss, from, when))
 }
 
 // showLimits makes a report show the limits that the user wanted, not those of the last attempt in one process.
@@ -274,7 +274,7 @@ func (h *Host) assemble(ctx context.Context) ([]string, error) {
 		ids = ids[:min(len(ids), h.members)]
 		if len(ids) != joined+1 && h.start == nil {
 			joined = len(ids) - 1
-			h.options.Log(fmt.Sprintf("%d of %d machines are ready", len(ids), h.members))
+			h.options.log(fmt.Sprintf("%d of %d machines are ready", len(ids), h.members))
 		}
 		if len(ids) == h.members {
 			return ids, nil

@@ -40,7 +40,7 @@ func Join(ctx context.Context, address string, o Options, system func(trace.Sett
 	if err != nil {
 		return err
 	}
-	err = awaitOrders(ctx, l, orders, o.Log, system)
+	err = awaitOrders(ctx, l, orders, o.log, system)
 	_ = l.sendJSON("host", hello{ID: l.id, Leaves: true}) // the host notices anyway, but later
 	return err
 }
