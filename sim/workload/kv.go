@@ -18,7 +18,8 @@ import (
 //   - "no write is lost": after the faults, each node eventually returns for each key the result of a write that is not replaced.
 //     A write is replaced if it was acknowledged before another acknowledged write of its key began.
 //   - "no value is invented": a get returns only what has been put for its key.
-//   - "reads succeed" and "writes succeed": after the faults, each node answers or rejects a get, and some node acknowledges a put.
+//   - "reads succeed" and "writes succeed": after the faults, each node answers or rejects a get, and some node acknowledges a put of
+//     a new key, and of each key that is overwritten.
 type KV[S any] struct {
 	// Put sets the value of a key.
 	Put func(server S, key, value string) error
@@ -58,9 +59,9 @@ func (kv KV[S]) AddTo(servers *sim.Servers[S]) {
 	}
 	s.addGet()
 	s.world.AddEventually(readsSucceed, s.readAll)
-	s.world.AddProbe(writesSucceed, func() error {
-		return s.probe(func(server S, value string) error { return s.put(server, value, value) })
-	})
+	for _, key := range []string{"new", "x", "y"} { // a fault can leave a single key locked
+		s.world.AddProbe(writesSucceed, func() error { return s.putLast(key) })
+	}
 	if kv.Linearizable {
 		s.world.AddFinally(linearizable, s.checkOrder)
 	}
@@ -128,6 +129,14 @@ func (s *store[S]) put(server S, key, value string) error {
 		s.world.Fail(noValueIsInvented, s.register(key).writeText(write)+" is rejected, although a get has returned its value")
 	}
 	return err
+}
+
+func (s *store[S]) putLast(key string) error {
+	err := s.probe(func(server S, value string) error { return s.put(server, key, value) })
+	if err != nil {
+		return fmt.Errorf("put(%s): %w", key, err)
+	}
+	return nil
 }
 
 // addGet adds gets during the faults. Even if they may be stale, they fill caches and start repairs.

@@ -202,3 +202,36 @@ func TestSlowReadsDoNotUseUpTheRecovery(t *testing.T) {
 	t.Run("seconds", func(t *testing.T) { passes(t, o, readingFor(5*time.Second)) })
 	t.Run("an hour", func(t *testing.T) { violates(t, o, "reads succeed", readingFor(time.Hour), "does not return") })
 }
+
+func TestAKeyMustNotStayLocked(t *testing.T) {
+	violates(t, only(sim.Crashes, 300), "writes succeed", func(w *sim.World) {
+		values, locked := map[string]string{}, map[string]bool{}
+		kv := inMap(values)
+		kv.Put = func(_ int, key, value string) error {
+			if locked[key] {
+				return workload.ErrRejected
+			}
+			locked[key] = true
+			time.Sleep(100 * time.Millisecond)
+			values[key] = value
+			locked[key] = false
+			return nil
+		}
+		kv.AddTo(indexed(w, 1))
+	}, "crashes")
+}
+
+func TestTheLastWriteHasItsOwnRecovery(t *testing.T) {
+	o := only(0, 20)
+	o.Recovery = time.Minute
+	passes(t, o, func(w *sim.World) {
+		var visible []string
+		workload.Log[int]{
+			Append: func(_ int, entry string) error {
+				time.AfterFunc(50*time.Second, func() { visible = append(visible, entry) })
+				return nil
+			},
+			Read: func(int) ([]string, error) { return visible, nil },
+		}.AddTo(indexed(w, 1))
+	})
+}

@@ -31,13 +31,18 @@ func (w *World) await(checks []check, since string, then func()) {
 	var last error
 	var checker bubble.Thread
 	var tried time.Duration // when the last try has begun
+	begin := w.timed()
 	pause := max(w.test.Recovery/200, 1)
 	if w.phase == inPrelude { // idle time would be a part of every execution
 		pause = min(pause, w.test.Duration/100)
 	}
 	w.nodes[0].process.Go(func() {
 		checker = bubble.Running()
-		for _, c := range slices.Concat([]check{{OperationsReturn, w.checkOperations}, {NodesStart, w.checkUp}}, checks) {
+		own := []check{{property: OperationsReturn, do: w.checkOperations}, {property: NodesStart, do: w.checkUp}}
+		for _, c := range slices.Concat(own, checks) {
+			if c.isProbe { // a late write has as much time as the others to arrive
+				w.untimed += w.timed() - begin
+			}
 			property, last = c.property, errNoReturn
 			for {
 				tried = w.timed()
@@ -51,7 +56,7 @@ func (w *World) await(checks []check, since string, then func()) {
 		isDone = true
 		then()
 	})
-	w.atTimed(w.timed()+w.test.Recovery, func() {
+	w.atTimed(begin+w.test.Recovery, func() {
 		if isDone {
 			return
 		}

@@ -26,12 +26,13 @@ type World struct {
 
 	probes  int // the number of checks at the end of eventually that come from AddProbe
 	awaited []*awaitedCall
-	untimed time.Duration // the sum for all calls of Untimed
+	untimed time.Duration // the time that does not count towards the Recovery
 }
 
 type check struct {
 	property string
 	do       func() error
+	isProbe  bool
 }
 
 // Node is a machine with its program.
@@ -83,29 +84,29 @@ func (e *execution) addMachine(name string, start func()) *Node {
 // AddCondition adds a check that is repeated before the first step.
 func (w *World) AddCondition(condition string, do func() error) {
 	w.declare("BeginWhen")
-	w.conditions = append(w.conditions, check{condition, do})
+	w.conditions = append(w.conditions, check{property: condition, do: do})
 }
 
 // AddEventually adds a check that is repeated after the last fault.
 func (w *World) AddEventually(property string, do func() error) {
 	w.declare("Eventually")
 	w.Shape.HasEventually = true
-	w.eventually = slices.Insert(w.eventually, len(w.eventually)-w.probes, check{property, do})
+	w.eventually = slices.Insert(w.eventually, len(w.eventually)-w.probes, check{property: property, do: do})
 }
 
 // AddProbe is AddEventually for a check that writes, or depends on one that does. It comes after all other checks, because a write
-// can repair what they would find.
+// can repair what they would find. It has the whole Recovery for itself.
 func (w *World) AddProbe(property string, do func() error) {
 	w.declare("Eventually")
 	w.Shape.HasEventually = true
-	w.eventually = append(w.eventually, check{property, do})
+	w.eventually = append(w.eventually, check{property: property, do: do, isProbe: true})
 	w.probes++
 }
 
 // AddFinally adds a check for the end.
 func (w *World) AddFinally(property string, do func() error) {
 	w.declare("Finally")
-	w.finally = append(w.finally, check{property, do})
+	w.finally = append(w.finally, check{property: property, do: do})
 }
 
 // AddGoal adds something that some execution must reach, and returns the function that says so. That marks no state.
