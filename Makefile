@@ -39,7 +39,8 @@ NIGHTLY := references newest cross weakhash installable foreign systems workers 
 SLOWEST := Table PathsOfAllAlgorithms DrawingsOfLabelsLeaveTheStatus GroupOfAlgorithms SameReportWhateverTheWorkers MaxMemory \
 	EngineAgreesOnEveryAlgorithm ReducedRandomSystems ReducedAgreesWithTheReference SymmetryAgreesWithTheReference SymmetryOfTheAlgorithms \
 	RandomShifts RandomChoices RandomEfforts RandomHuntsOfRuns RandomLoopsWithGrowth RandomStops RandomDeadMessages \
-	RandomEnvironmentsBreadthFirst HuntsRaiseNoAlarmAboutRuns ShiftsFindConstants
+	RandomEnvironmentsBreadthFirst HuntsRaiseNoAlarmAboutRuns ShiftsFindConstants RandomSystems RandomRefinements \
+	Soak Protocols DrawingsLeaveTheStatus DrawingsOfAllAlgorithms FiguresOfAllAlgorithms SampledViolations
 REFERENCES := ^Test($(shell echo $(SLOWEST) | tr ' ' '|'))$$
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
