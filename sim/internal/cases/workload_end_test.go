@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -48,7 +49,7 @@ func TestAReadValueMustNotBeRejected(t *testing.T) {
 		kv := inMap(values)
 		kv.Put = func(_ int, key, value string) error {
 			values[key] = value
-			if key != "x" {
+			if key != "x" || strings.HasPrefix(value, "last") {
 				return nil
 			}
 			time.Sleep(time.Second)

@@ -9,6 +9,7 @@ import (
 )
 
 // A node creates its files only once, in a tiny part of an execution, and must be able to start again from each half-made state.
+// TestACrashLateInTheFirstStart fails without these plans.
 
 const (
 	startEvery = 8

@@ -8,7 +8,7 @@ import (
 )
 
 // A sweep executes a small plan, and then that plan with one more fault at each point that follows one of its actions. It finds the
-// bugs whose window is one line wide.
+// bugs whose window is one line wide. TestAShortWriteOverwritesWholeBlocks fails without sweeps.
 
 // maxSweep is the most plans of a sweep. Beyond it, they are a sample.
 const maxSweep = 100
