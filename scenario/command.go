@@ -62,6 +62,6 @@ func shell(words ...string) string {
 
 // commands returns the lines that end the failure of a test with a name.
 func commands(name string) string {
-	return fmt.Sprintf("To draw it, or to step through it in a browser (after go install github.com/caulk-go/caulk/cmd/caulk@latest):\n    %s\n    %s",
+	return fmt.Sprintf("To draw it, or to step through it in a browser (after go install github.com/caulk-go/caulk/cmd/caulk@main):\n    %s\n    %s",
 		shell("explore", name, "--svg", "states.svg"), shell("serve", name))
 }
