@@ -6,7 +6,7 @@ import (
 )
 
 // Most results are needed only while the search is near the states for which they were computed, so a new layout begins without them.
-// But the check of infinite runs returns to all states.
+// But the check of infinite runs returns to all states: without their results, the model "election" of bench/users takes 1.3 times as long.
 
 // Legacy contains the results that a judge passes to that of the next layout.
 type Legacy struct {

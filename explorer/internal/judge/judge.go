@@ -95,17 +95,6 @@ func (j *Judge[K]) Recall(i int, keys []K, doubts []property.Doubts, answers []u
 	}
 }
 
-// Warm reads what evaluating a property in at most 64 states will read. It changes no result.
-func (j *Judge[K]) Warm(i int, keys []K) {
-	var locals [64]property.Locals
-	for s := 0; j.checker.Parts.Has(i) && s < len(j.checker.Parts.States); s++ {
-		site := &j.checker.Parts.States[s]
-		site.Memo().Warm(j.localsAt(site, keys, locals[:0]))
-	}
-	j.results[i].states.Warm(keys)
-	j.cleared[i].states.Warm(keys)
-}
-
 // Complete replaces the answers for a state that are Unknown. The judge must not be frozen.
 func (j *Judge[K]) Complete(k *K, answers []property.Answer) {
 	once := j.isOneAgent()

@@ -64,19 +64,9 @@ func (j *Judge[K]) evaluateAll(i int, isCleared bool, keys []K, answers []uint8,
 		recallAll(memo, keys, answers, goroutines)
 		return nil
 	}
-	return fill(j.checker, memo, keys, answers, goroutines, func(fork *property.Fork, keys []K) (warm func([]int), compute func(int) uint8) {
+	return fill(j.checker, memo, keys, answers, goroutines, func(fork *property.Fork, keys []K) func(int) uint8 {
 		var state lazyState[K]
-		var locals []uint32
-		warm = func(indexes []int) {
-			for a := 0; a < len(reads.Agents) && j.sys.IsLarge(); a++ {
-				locals = locals[:0]
-				for n := 0; reads.Agents[a] && n < len(indexes); n++ {
-					locals = append(locals, stateset.Get(&keys[indexes[n]], j.rel.Codec.Agents[a]))
-				}
-				j.sys.WarmValues(a, locals)
-			}
-		}
-		return warm, func(n int) uint8 {
+		return func(n int) uint8 {
 			a, read := fork.Evaluate(i, isCleared, j.unpack(&keys[n], &state))
 			if a == property.Unknown || !j.compares(memo, read) {
 				return 0
@@ -135,17 +125,8 @@ func (j *Judge[K]) examineAt(site *property.Site, locals []property.Locals, doub
 	if !j.checker.CanForkAt(site) { // the new values have copies
 		return nil
 	}
-	return fill(j.checker, site.Memo(), locals, doubts, goroutines, func(fork *property.Fork, locals []property.Locals) (warm func([]int), compute func(int) uint8) {
-		var first, second []uint32
-		warm = func(indexes []int) {
-			first, second = first[:0], second[:0]
-			for _, n := range indexes {
-				first, second = append(first, uint32(locals[n][0]>>32)), append(second, uint32(locals[n][0]))
-			}
-			j.sys.WarmValues(site.A, first)
-			j.sys.WarmValues(site.B, second)
-		}
-		return warm, func(n int) uint8 { return uint8(fork.Examine(site, locals[n])) }
+	return fill(j.checker, site.Memo(), locals, doubts, goroutines, func(fork *property.Fork, locals []property.Locals) func(int) uint8 {
+		return func(n int) uint8 { return uint8(fork.Examine(site, locals[n])) }
 	})
 }
 
@@ -159,8 +140,8 @@ func recallAll[K stateset.Words](memo *stateset.Memo[K], keys []K, results []uin
 	})
 }
 
-// worker returns the arguments of stateset.Filling.Run for one goroutine.
-type worker[K stateset.Words] func(fork *property.Fork, keys []K) (warm func(indexes []int), compute func(i int) uint8)
+// worker returns the function for stateset.Filling.Run for one goroutine.
+type worker[K stateset.Words] func(fork *property.Fork, keys []K) (compute func(i int) uint8)
 
 // fill sets the results for some keys, and adds them to a memo.
 func fill[K stateset.Words](c *property.Checker, memo *stateset.Memo[K], keys []K, results []uint8, goroutines int, w worker[K]) error {
@@ -171,8 +152,8 @@ func fill[K stateset.Words](c *property.Checker, memo *stateset.Memo[K], keys []
 		filling := memo.Fill(keys[:n])
 		stateset.Parallel(len(forks), func(i int) {
 			forks[i] = c.Fork()
-			warm, compute := w(forks[i], keys[:n])
-			errs[i] = forks[i].Watched(func() { filling.Run(results, warm, compute) })
+			compute := w(forks[i], keys[:n])
+			errs[i] = forks[i].Watched(func() { filling.Run(results, compute) })
 		})
 		filling.End()
 		if err := cmp.Or(errs...); err != nil {

@@ -2,7 +2,6 @@ package local
 
 import (
 	"hash/maphash"
-	"runtime"
 
 	"github.com/caulk-go/caulk/internal/call"
 )
@@ -39,29 +38,14 @@ func (x *index) find(states []State, bytes string, hash uint32) (state uint32, f
 // found is the result of looking up an encoding. Without a state, it can have been added since.
 type found = indexEntry
 
-// findAll appends the results for the next states of outcomes. A lookup is three cache misses in a row. The first loops have no branches
-// that depend on them, so the processor waits for several at once.
+// findAll appends the results for the next states of outcomes.
 func (x *index) findAll(results []found, states []State, outcomes []call.Outcome) []found {
 	for i := range outcomes {
-		results = append(results, found{hash: hashOf(outcomes[i].Next)})
-	}
-	const cached = 1 << 12 // so few states stay in the cache
-	if len(states) >= cached && len(outcomes) > 1 {
-		for i := range results {
-			n := x.entries[results[i].hash&uint32(len(x.entries)-1)].state
-			results[i].state = n - uint32(-uint64(n)>>63) // max(n, 1)-1
+		r := found{hash: hashOf(outcomes[i].Next)}
+		if state, known := x.find(states, outcomes[i].Next, r.hash); known {
+			r.state = state + 1
 		}
-		var sum byte
-		for _, r := range results {
-			sum += states[r.state].Bytes[0]
-		}
-		runtime.KeepAlive(sum) // or the compiler would remove the reads
-	}
-	for i := range results {
-		results[i].state = 0
-		if state, known := x.find(states, outcomes[i].Next, results[i].hash); known {
-			results[i].state = state + 1
-		}
+		results = append(results, r)
 	}
 	return results
 }

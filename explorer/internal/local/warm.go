@@ -3,13 +3,13 @@ package local
 import (
 	"runtime"
 	"slices"
-	"unsafe"
 )
 
 // These functions read parts of a table that will soon be needed. Their loops are short, and no branch depends on what they
 // read, so the processor waits for many cache misses at once. That takes a tenth of the time of waiting for each.
 
-// cachedResults is the number of results up to which warming gains nothing. With several times as many, it saves a fifth of a search.
+// cachedResults is the number of results up to which warming gains nothing. With several times as many, it saves a fifth of a search
+// on an AMD EPYC, but nothing on an older Xeon.
 const cachedResults = 1 << 15
 
 // IsLarge reports whether warming the table is worthwhile.
@@ -43,20 +43,3 @@ func (t *Table) Warm(states, messages []uint32) {
 	}
 	runtime.KeepAlive(sum) // or the compiler would remove the reads
 }
-
-// WarmValues reads the results of Value for states of an agent, as far as they are decoded.
-func (t *Table) WarmValues(agent int, states []uint32) {
-	all, sum := t.Agents[agent].States, 0
-	for _, s := range states {
-		sum += len(all[s].Bytes) + int(uintptr(addressOf(&all[s].value)))
-	}
-	for _, s := range states {
-		if p := addressOf(&all[s].value); p != nil {
-			sum += int(*(*byte)(p))
-		}
-	}
-	runtime.KeepAlive(sum)
-}
-
-// addressOf returns the pointer in an interface. It is nil, or the first byte there can be read.
-func addressOf(v *any) unsafe.Pointer { return (*[2]unsafe.Pointer)(unsafe.Pointer(v))[1] }

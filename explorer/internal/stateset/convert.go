@@ -1,6 +1,7 @@
 package stateset
 
-// Converter packs keys again for a larger layout, without unpacking them: it moves runs of bits.
+// Converter packs keys again for a larger layout, without unpacking them: it moves runs of bits. Without it, the model "dbft" of
+// bench/users takes 1.2 times as long.
 type Converter []run
 
 // run is a sequence of bits that are adjacent in both layouts.

@@ -1,7 +1,6 @@
 package stateset
 
 import (
-	"runtime"
 	"slices"
 )
 
@@ -36,29 +35,8 @@ func (m *Memo[K]) width() int {
 // Get returns the result for a key, or 0.
 func (m *Memo[K]) Get(k *K) uint8 { return uint8(m.entries[m.find(k)+m.width()]) }
 
-// cachedWords is the size of a table that stays in the cache.
-const cachedWords = 1 << 13
-
-// Warm reads the entries for at most 64 keys. Its last loop is so short
-// that the processor waits for many cache misses at once.
-func (m *Memo[K]) Warm(keys []K) {
-	if len(m.entries) <= cachedWords {
-		return
-	}
-	var homes [64]int
-	for i := range keys {
-		homes[i] = m.home(&keys[i]) * (m.width() + 1)
-	}
-	var sum uint64
-	for _, at := range homes[:len(keys)] {
-		sum += m.entries[at]
-	}
-	runtime.KeepAlive(sum)
-}
-
 // GetAll is Get for at most 64 keys. Its first loop has no branches that depend on the entries.
 func (m *Memo[K]) GetAll(keys []K, answers []uint8) {
-	m.Warm(keys)
 	width := m.width()
 	for i := range keys {
 		at := m.home(&keys[i]) * (width + 1)
@@ -195,21 +173,11 @@ func (m *Memo[K]) Inherit(old Results, from, to *Layout, queuesAt int) {
 	}
 	m.Read(&mask)
 	m.reserve(old.Len)
-	var keys []K
-	var answers []uint8
 	for i := range old.Entries.Len() {
 		if entry := old.Entries.At(i); entry[len(entry)-1] != 0 {
 			var k K
-			keys, answers = append(keys, k), append(answers, uint8(entry[len(entry)-1]))
-			c.Convert(KeyOf(&keys[len(keys)-1]), entry)
+			c.Convert(KeyOf(&k), entry)
+			m.Put(&k, &mask, uint8(entry[len(entry)-1]))
 		}
-		if len(keys) < 64 && i+1 < old.Entries.Len() {
-			continue
-		}
-		m.Warm(keys)
-		for n := range keys {
-			m.Put(&keys[n], &mask, answers[n])
-		}
-		keys, answers = keys[:0], answers[:0]
 	}
 }

@@ -1,9 +1,6 @@
 package stateset
 
-import (
-	"bytes"
-	"slices"
-)
+import "bytes"
 
 // shards is the number of ranges into which a Filling divides the slots of a memo. It does not depend on the number of goroutines, so
 // neither do the keys for which a result is computed.
@@ -35,43 +32,31 @@ func (m *Memo[K]) Fill(keys []K) *Filling[K] {
 	return f
 }
 
-// Run sets the results for the keys of the shards that no other goroutine has taken. warm announces the indexes of the next
-// keys. If a key has no result, compute is called with its index. It must read only bits that the memo compares, or
-// return 0, which stores nothing. A few results can stay 0 even so.
-func (f *Filling[K]) Run(results []uint8, warm func(indexes []int), compute func(i int) uint8) {
+// Run sets the results for the keys of the shards that no other goroutine has taken. If a key has no result, compute is called
+// with its index. It must read only bits that the memo compares, or return 0, which stores nothing. A few results can stay 0 even so.
+func (f *Filling[K]) Run(results []uint8, compute func(i int) uint8) {
 	m := f.memo
-	var indexes []int
-	var keys []K
 	for shard := range f.next.All {
-		indexes = indexes[:0]
+		added := 0
+		end := (shard + 1) * (m.slots / shards) * (m.width() + 1)
 		for i := 0; ; i++ {
 			n := bytes.IndexByte(f.shards[i:], uint8(shard))
 			if n < 0 {
 				break
 			}
 			i += n
-			indexes = append(indexes, i)
-		}
-		added, end := 0, (shard+1)*(m.slots/shards)*(m.width()+1)
-		for some := range slices.Chunk(indexes, group) {
-			keys = keys[:0]
-			for _, i := range some {
-				keys = append(keys, f.keys[i])
+			at, isInShard := m.findBefore(&f.keys[i], end)
+			if !isInShard {
+				continue
 			}
-			m.Warm(keys)
-			warm(some)
-			for n, i := range some {
-				at, isInShard := m.findBefore(&keys[n], end)
-				if !isInShard {
-					continue
-				}
-				if results[i] = uint8(m.entries[at+m.width()]); results[i] != 0 {
-					continue
-				}
-				if results[i] = compute(i); results[i] != 0 {
-					m.set(at, &keys[n], results[i])
-					added++
-				}
+			results[i] = uint8(m.entries[at+m.width()])
+			if results[i] != 0 {
+				continue
+			}
+			results[i] = compute(i)
+			if results[i] != 0 {
+				m.set(at, &f.keys[i], results[i])
+				added++
 			}
 		}
 		f.added[shard] = added

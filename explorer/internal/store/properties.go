@@ -56,18 +56,12 @@ func (w *worker[K]) countUnusual(k *K, n int, unevaluated *stateset.Keys) {
 }
 
 func (w *worker[K]) Check(unevaluated stateset.Keys) {
-	keys := w.keys[:]
-	for first := 0; first < unevaluated.Len(); first += warmed {
-		some := unevaluated.Slice(first, min(first+warmed, unevaluated.Len()))
-		for n := range some.Len() {
-			keys[n] = *stateset.WordsOf[K](some.At(n))
-		}
-		w.warm(keys[:some.Len()], some)
-		for n := range some.Len() {
-			copy(w.answers, w.s.answersOf(some.At(n)))
-			w.s.judge.Complete(&keys[n], w.answers)
-			w.countState(&keys[n])
-		}
+	for n := range unevaluated.Len() {
+		entry := unevaluated.At(n)
+		k := stateset.WordsOf[K](entry)
+		copy(w.answers, w.s.answersOf(entry))
+		w.s.judge.Complete(k, w.answers)
+		w.countState(k)
 	}
 }
 
@@ -119,28 +113,6 @@ func (s *sized[K]) gather(i int, lists []stateset.Keys) (n int) {
 		}
 	}
 	return n
-}
-
-// warmed is the number of states whose evaluations share their cache misses.
-const warmed = 32
-
-// warm reads what the missing evaluations in some states will read.
-func (w *worker[K]) warm(keys []K, unevaluated stateset.Keys) {
-	for i := range w.answers {
-		for n := range keys {
-			if w.s.answersOf(unevaluated.At(n))[i] == property.Unknown {
-				w.s.judge.Warm(i, keys)
-				break
-			}
-		}
-	}
-	var states [warmed]uint32
-	for a := 0; w.s.sys.IsLarge() && a < len(w.s.sys.Agents); a++ {
-		for n := range keys {
-			states[n] = stateset.Get(&keys[n], w.s.rel.Codec.Agents[a])
-		}
-		w.s.sys.WarmValues(a, states[:len(keys)])
-	}
 }
 
 // countUsual counts those of at most 64 states that are not halted, and whose stored results need nothing

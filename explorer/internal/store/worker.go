@@ -61,7 +61,6 @@ type worker[K stateset.Words] struct {
 
 	answers  []property.Answer // a buffer; by property
 	recalled [][group]uint8    // a buffer; by property, the stored answers for a group of states
-	keys     [warmed]K         // a buffer
 	tested   []uint64          // a buffer; by property, a bit for each state to which it applies
 
 	_ [128]byte // prevents false sharing with the next worker
