@@ -92,6 +92,10 @@ var aspects = []aspect{
 	keptAspect("isolated", "isolated", caulkCheck),
 }
 
+func aspectNamed(name string) aspect {
+	return aspects[slices.IndexFunc(aspects, func(a aspect) bool { return a.name == name })]
+}
+
 // TestUpgradeGate has a subtest for each release and aspect, such as 02006a8/paths.
 func TestUpgradeGate(t *testing.T) {
 	longtest.Require(t)
@@ -104,7 +108,7 @@ func TestUpgradeGate(t *testing.T) {
 			}
 			for _, file := range glob(t, record, "facts/*.txt") {
 				name := strings.TrimSuffix(filepath.Base(file), ".txt")
-				a := aspects[slices.IndexFunc(aspects, func(a aspect) bool { return a.name == name })]
+				a := aspectNamed(name)
 				t.Run(name, func(t *testing.T) {
 					key := name + " " + folderDigest(t, a.folder(record))
 					if observed[key] == nil {
