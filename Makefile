@@ -10,8 +10,8 @@ UPDATES = $(sort $(dir $(shell grep -rl --include='*_test.go' 'flag.*"update"' .
 # packagesWith returns the packages of the main module with a file that matches a pattern.
 packagesWith = $(filter-out $(NESTED:%=%/%),$(sort $(dir $(shell grep -rlE --include='*.go' $(1) . | grep -v /testdata/))))
 
-# The packages that start goroutines, or share what several use: only they can race. internal/checks/tidy does so only in long tests.
-CONCURRENT = $(filter-out ./internal/checks/tidy/,$(call packagesWith,'^[[:space:]]+"sync(/atomic)?"$$|go func'))
+# The packages that start goroutines, share what several use, or have a test for the race detector. internal/checks/tidy has goroutines only in long tests.
+CONCURRENT = $(filter-out ./internal/checks/tidy/,$(call packagesWith,'^[[:space:]]+"sync(/atomic)?"$$|go func|RequireOrRace'))
 
 # The packages that have long tests, except those whose long tests are a part of make nightly, or of make rules.
 LONG = $(filter-out ./bench/compare/ ./internal/checks/tidy/,$(call packagesWith,'longtest|CAULK_LONG'))
@@ -28,19 +28,20 @@ MODULES = $(filter-out $(SYSTEMS),$(patsubst %/go.mod,%,$(shell find . -name go.
 # The modules with code within the main one, such as examples/etcdraft.
 NESTED = $(filter-out . ./tools,$(MODULES))
 
-# The modules that check the systems of others, and those that test caulk itself. tools/browser has no quick test.
+# The modules that check the systems of others, and those that test caulk itself. tools/browser and service/pgdb have their own targets.
 FOREIGN = $(filter ./examples/%,$(NESTED))
-OWN = $(filter-out $(FOREIGN) ./tools/browser,$(NESTED))
+OWN = $(filter-out $(FOREIGN) ./tools/browser ./service/pgdb,$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
-NIGHTLY := references newest cross weakhash installable foreign systems workers bugs compared quint crowd released
+NIGHTLY := references race postgres newest cross weakhash installable foreign systems workers bugs compared quint crowd released
 
 # The slowest long tests. CI runs them only in their quick form, if they have one.
 SLOWEST := Table PathsOfAllAlgorithms DrawingsOfLabelsLeaveTheStatus GroupOfAlgorithms SameReportWhateverTheWorkers MaxMemory \
 	EngineAgreesOnEveryAlgorithm ReducedRandomSystems ReducedAgreesWithTheReference SymmetryAgreesWithTheReference SymmetryOfTheAlgorithms \
 	RandomShifts RandomChoices RandomEfforts RandomHuntsOfRuns RandomLoopsWithGrowth RandomStops RandomDeadMessages \
 	RandomEnvironmentsBreadthFirst HuntsRaiseNoAlarmAboutRuns ShiftsFindConstants RandomSystems RandomRefinements \
-	Soak Protocols DrawingsLeaveTheStatus DrawingsOfAllAlgorithms FiguresOfAllAlgorithms SampledViolations
+	Soak Protocols DrawingsLeaveTheStatus DrawingsOfAllAlgorithms FiguresOfAllAlgorithms SampledViolations \
+	EveryAlgorithmRuns Shortcuts SparseAgreesWithTheReference
 REFERENCES := ^Test($(shell echo $(SLOWEST) | tr ' ' '|'))$$
 
 # The tests of service/internal/testonly/cases that differ under caulk check.
@@ -66,7 +67,7 @@ steps = @printf '%s\n' $(2) | xargs -P $(1) -n 1 .ci/step make
 # eachModule runs the quick tests of some modules. A test of a service uses one core, so two modules run at a time.
 eachModule = @printf '%s\n' $(1) | xargs -P 2 -I {} .ci/step go -C {} $(TEST) -timeout 20m ./...
 
-.PHONY: check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade require record release race test browser update pictures clicks bench compare diagrams pages
+.PHONY: check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade require record release parallel test browser update pictures clicks bench compare diagrams pages
 .NOTPARALLEL: # two cores are soon busy, and output that is mixed is hard to read
 
 check: ## what CI runs, without the README's first command
@@ -79,7 +80,7 @@ static: ## the checks that only read the code
 # Each of the first steps mostly uses one core. The others run alone, because they have tests with real clocks.
 tests: ## the other checks, without the quick tests of the main module
 	$(call steps,2,upgrade nested controlled uses)
-	$(call steps,1,race test browser)
+	$(call steps,1,parallel test browser)
 
 nightly: ## the checks that are too slow for every change
 	$(call steps,1,$(NIGHTLY))
@@ -113,6 +114,9 @@ modules: ## every go.mod and go.sum lists what is used, and nothing else
 
 nested: ## the quick tests of caulk's other modules
 	$(call eachModule,$(OWN))
+
+postgres: ## the quick tests of the backend for PostgreSQL
+	$(call eachModule,./service/pgdb)
 
 controlled: ## caulk's tests that need caulk check
 	.ci/atleast $(CONTROLLED_TESTS) go run ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
@@ -174,8 +178,8 @@ upgrade: ## the programs and files of every release still work: docs/upgrading.m
 crowd: ## a store loses nothing while 48 clients write and its nodes are killed
 	.ci/atleast 1 go $(TEST) -count=1 -run TestACrowdWithKills ./runner -kills 20
 
-released: ## the tests of the last two releases still pass, and their nodes work with today's; needs the Git history
-	.ci/atleast 2 go -C tools/release $(TEST) -count=1 -timeout 3h -run '^(TestRollingUpgrade|TestReleasedTests)$$' ./gate -history
+released: ## the tests of the last two releases still pass, and their nodes and backends work with today's; needs the Git history
+	.ci/atleast 3 go -C tools/release $(TEST) -count=1 -timeout 3h -run '^(TestRollingUpgrade|TestReleasedBackends|TestReleasedTests)$$' ./gate -history
 
 installable: ## users can get every module at a commit, and from a release; needs the Git history
 	CAULK_LONG=1 .ci/atleast 2 go -C tools/release $(TEST) -count=1 -timeout 1h -run '^TestInstall' .
@@ -191,6 +195,9 @@ record: ## make record RELEASE=v0.2.0 [CHECKOUT=FOLDER]: record a release for ma
 release: ## make release RELEASE=v0.2.0: prepare a release, and print its tags
 	@tags=$$(go -C tools/release run ./prepare '$(RELEASE)') && $(MAKE) record >&2 && \
 	rm -rf tools/release/gate/testdata/releases/unreleased && echo "$$tags"
+
+parallel: ## the workers of a search, under the race detector
+	.ci/atleast 8 go $(TEST) -race -run 'Workers|Concurrent|HuntsOverlap|LargeLevels' ./explorer
 
 race: ## the quick tests of what runs in several goroutines, under the race detector
 	go $(TEST) -race -timeout 20m $(CONCURRENT)

@@ -11,7 +11,7 @@ import (
 
 // All algorithms permit concurrent calls. Run this with the race detector after you add one.
 func TestConcurrentCalls(t *testing.T) {
-	longtest.Require(t)
+	longtest.RequireOrRace(t)
 	for _, a := range algos.All() {
 		sys, err := a.System(model.Config{})
 		if err != nil || sys.Concurrent == nil {

@@ -99,7 +99,7 @@ func watching[T any](o *overlaps) func(T) {
 }
 
 func TestOnlyPermittedCodeIsConcurrent(t *testing.T) {
-	longtest.Require(t)
+	longtest.RequireOrRace(t)
 	for _, c := range []struct {
 		name                 string
 		change               func(sys, other *model.System)
@@ -162,7 +162,7 @@ func TestPermissionRepeatsNoEvaluation(t *testing.T) {
 
 // What goes wrong on a worker is reported as if the search had made the call.
 func TestFailuresOnWorkers(t *testing.T) {
-	longtest.Require(t)
+	longtest.RequireOrRace(t)
 	isLate := func(s score) bool { return s.N == 4 && slices.Contains(slices.Collect(maps.Values(s.From)), 13) }
 	when := func(f func(s score)) func(score) {
 		return func(s score) {

@@ -110,7 +110,7 @@ func TestSameReportWhateverTheWorkers(t *testing.T) {
 // With so many states several workers really share a batch, and a partition's
 // owner is whoever comes first.
 func TestSameReportOfLargeLevels(t *testing.T) {
-	longtest.Require(t)
+	longtest.RequireOrRace(t)
 	sys := made(t, "twophase", model.Config{Params: map[string]int{"managers": 6}})
 	if r := explore(t, sys, explorer.Options{}); r.States != 50816 {
 		t.Fatalf("%d states, not 6^6 + 4^6 + 2^6", r.States)

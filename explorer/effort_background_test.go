@@ -44,7 +44,7 @@ func TestHuntsOverlapOnlyIfAllCodeIsPermitted(t *testing.T) {
 }
 
 func TestHuntsInTheBackgroundChangeNoReport(t *testing.T) {
-	longtest.Require(t)
+	longtest.RequireOrRace(t)
 	correct := scorers(ignore, ignore)
 	correct.Properties = correct.Properties[:1]
 
