@@ -8,7 +8,7 @@ trap 'rm -rf "$dir"' EXIT
 go test -c -o "$dir/test" ./services
 TIMEFORMAT='%U s user, %S s system'
 for name; do
-	{ time "$dir/test" -large -test.v -test.timeout 5m -test.run "TestScale/^$name\$" >"$dir/output" || true; } 2>"$dir/time"
+	{ time CAULK_LONG=1 "$dir/test" -large -test.v -test.timeout 5m -test.run "TestScale/^$name\$" >"$dir/output" || true; } 2>"$dir/time"
 	result=$(grep -oE '[a-z]+, [0-9]+ states, [0-9]+ MB' "$dir/output") || { cat "$dir/output" >&2; exit 1; }
 	printf '%-16s %s, %s\n' "$name" "$result" "$(cat "$dir/time")"
 done
