@@ -122,7 +122,7 @@ controlled: ## caulk's tests that need caulk check
 	.ci/atleast $(CONTROLLED_TESTS) go run ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
 	.ci/atleast 5 go run ./cmd/caulk check -vet=off -run Retained ./service/internal/history
 	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
-	.ci/atleast 2 go run ./cmd/caulk check -vet=off -run Example ./sim ./sim/workload
+	.ci/atleast 4 go run ./cmd/caulk check -vet=off -run Example ./sim ./sim/history ./sim/workload
 
 uses: ## a short example of each use: a library, a service with real clients, a race, a cluster
 	go -C examples/etcdraft/v37 $(TEST) ./first
