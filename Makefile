@@ -115,8 +115,8 @@ modules: ## every go.mod and go.sum lists what is used, and nothing else
 nested: ## the quick tests of caulk's other modules
 	$(call eachModule,$(OWN))
 
-postgres: ## the quick tests of the backend for PostgreSQL
-	$(call eachModule,./service/pgdb)
+postgres: ## the tests of the backend for PostgreSQL
+	CAULK_LONG=1 go -C service/pgdb $(TEST) -timeout 20m ./...
 
 controlled: ## caulk's tests that need caulk check
 	.ci/atleast $(CONTROLLED_TESTS) go run ./cmd/caulk check -C service/internal/testonly/cases -vet=off -run '$(CONTROLLED)' .
@@ -133,12 +133,13 @@ uses: ## a short example of each use: a library, a service with real clients, a 
 foreign: ## the examples that check the systems of others
 	$(call eachModule,$(FOREIGN))
 	CAULK_LONG=1 .ci/atleast 1 go -C examples/clients $(TEST) ./redis -run BrokenReleases
+	CAULK_LONG=1 .ci/atleast 2 go -C examples/etcdraft/v37 $(TEST) -run 'PlantedBugs|SnapshotDuringChange' .
 	.ci/atleast 1 go -C examples/clients/postgres $(TEST) -modfile old.mod -run RiverCancel ./...
 	go run ./cmd/caulk check -C examples/races -vet=off ./...
 	.ci/atleast 3 go run ./cmd/caulk check -C examples/incidents -vet=off -run 'Tags|Quotas|Jitter' .
 	.ci/atleast 2 go run ./cmd/caulk check -C examples/clients -vet=off -run 'AsynqServer|ConstructorTakes' ./redis
 	go run ./cmd/caulk check -C examples/clients/postgres -vet=off ./dsn ./worker
-	go run ./cmd/caulk check -C examples/clusters -vet=off ./...
+	CAULK_LONG=1 go run ./cmd/caulk check -C examples/clusters -vet=off ./...
 
 workers: ## services whose timers fire very often
 	CAULK_LONG=1 .ci/atleast 5 go -C service/internal/testonly/cases $(TEST) -run 'Ticks|BacklogOf' .
