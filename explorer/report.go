@@ -46,6 +46,9 @@ type Report struct {
 	Reduced     bool     `json:"reduced"`               // see Options.NoReduction
 	Bounds      []Bound  `json:"bounds"`
 
+	// Caveats contains the reasons to doubt a search without a violation. It is nil if there is none.
+	Caveats []Caveat `json:"caveats,omitempty"`
+
 	// Unexercised contains a clause for each part of the setting that a search without a violation has not put to the test: a kind of
 	// fault that the assumptions prevent, a boundary that allows no move, or a sample in which no message has had an effect.
 	// The verdict is then not Holds. It is nil if there is none, and if a limit on states, time or memory has stopped the search.
