@@ -116,6 +116,9 @@ func (a *agent) remedyLoss() error {
 		return cmp.Or(n.save(a.stored()), err) // with the refutation, so that it also refuses while its peers are down
 	}
 	remedy, isAllowed := remedyFor(&n.c.System, a.Agent, own, known), mayBeWiped(&n.c.System, a.Agent)
+	if remedy == wipeAgent && a.kept != nil && !own.isBlank() && own.folder != known.folder {
+		return fmt.Errorf("a peer knows agent %d with other data: stop that peer if it is of an earlier cluster, and otherwise start this node with an empty folder", a.Agent)
+	}
 	switch {
 	case remedy == renumber:
 		n.log.printf("a peer has seen incarnation %d of agent %d, so it goes on with incarnation %d", known.incarnation, a.Agent, own.excuse(known))

@@ -46,6 +46,11 @@ func (s stamp) continues(earlier stamp) bool {
 // isEmptied reports whether a node has begun again with nothing, and not with an old copy of its data.
 func (s stamp) isEmptied(earlier stamp) bool { return s.folder != earlier.folder && s.adopted == 0 }
 
+// isBlank reports whether the storage has only the state in which the agent begins.
+func (s stamp) isBlank() bool {
+	return s.durable[1] <= 1 && (s.resumed == position{} || s.durable[0] == 0)
+}
+
 // excuse returns the lowest override with which s continues an earlier stamp, and repeats no incarnation.
 func (s stamp) excuse(earlier stamp) int {
 	return 1 + max(s.incarnation, s.override, earlier.incarnation, earlier.override)
