@@ -3,6 +3,7 @@ package explorer_test
 import (
 	"errors"
 	"fmt"
+	"iter"
 	"math/rand/v2"
 	"testing"
 
@@ -48,7 +49,16 @@ func drawParts(r *rand.Rand, sys *model.System) (all []model.Property) {
 			model.EachAgent(name, func(id model.ID, s mood) error { return forbid(id, s, s) }),
 			model.EachPair(name, func(a model.ID, s mood, _ model.ID, t mood) error { return forbid(a, s, t) }),
 			model.EachChange(name, forbid),
-		}[r.IntN(3)]
+			model.AllAgents(name, func(id model.ID, s mood) []bool { return []bool{s.at == x, id == who} }, func(all iter.Seq2[model.ID, []bool]) error {
+				sum := 0
+				for id, is := range all {
+					if is[0] && !is[1] {
+						sum += int(id)
+					}
+				}
+				return errorIf(sum == y+1)
+			}),
+		}[r.IntN(4)]
 		inner, is := p, drawFact(r, sys)
 		switch wrap := r.IntN(8); {
 		case wrap == 0:
@@ -107,5 +117,57 @@ func TestPartThatPanics(t *testing.T) {
 	sys.Properties[0].Check = func(v model.View) error { return p.Check(struct{ model.View }{v}) }
 	if diff := cmp.Diff(render(t, explore(t, sys, explorer.Options{})), render(t, r)); diff != "" || r.Violation == nil || r.Violation.Moves != 3 {
 		t.Errorf("%s (-loop +part):\n%s", r.Verdict, diff)
+	}
+}
+
+func TestProjectionsAreRemembered(t *testing.T) {
+	const agents, states, classes = 4, 8, 2
+	counter := model.Of(scripted[int, ticket]{actions: countTo[ticket](states - 1)})
+	sys := systemOf(counter, counter, counter, counter, model.Of(scripted[bool, ticket]{}))
+	sys.Symmetric = [][]model.ID{{1, 2, 3, 4}}
+	for _, o := range []explorer.Options{{}, {Search: explorer.DFS}, {Symmetry: true}, {Search: explorer.Random, MaxStates: 4000}} {
+		calls := 0
+		sys.Properties = []model.Property{model.AllAgents("p", func(_ model.ID, s int) int { return s % classes }, func(all iter.Seq2[model.ID, int]) error {
+			calls++
+			for range all {
+			}
+			return nil
+		})}
+		r := explore(t, sys, o)
+		const combinations = classes * classes * classes * classes // one more call comes before the search knows the projection
+		if r.Violation != nil || r.Properties[0].Tested < 330 || calls > combinations+1 {
+			t.Errorf("%+v: %d calls, and %+v", o, calls, r.Properties[0])
+		}
+	}
+}
+
+// In each case, only the last state of the agent violates the property, and its projection looks like those of the others.
+func TestProjectionsThatLookAlike(t *testing.T) {
+	failed, alike := errors.New("failed"), errors.New("failed")
+	for name, p := range map[string]model.Property{
+		"nil and empty": model.AllAgents("p", func(_ model.ID, s int) []int { return [][]int{nil, nil, {}}[s] },
+			anyOf(func(list []int) bool { return list != nil })),
+		"two errors": model.AllAgents("p", func(_ model.ID, s int) error { return []error{alike, alike, failed}[s] },
+			anyOf(func(err error) bool { return err == failed })),
+		"a panic": model.AllAgents("p", func(_ model.ID, s int) int { return []int{0, 0}[s] },
+			anyOf(func(int) bool { return false })),
+	} {
+		sys := systemOf(model.Of(scripted[int, ticket]{actions: countTo[ticket](2)}), model.Of(scripted[bool, ticket]{}))
+		sys.Properties = []model.Property{p}
+		if r := explore(t, sys, explorer.Options{}); r.Violation == nil || r.Violation.Moves != 2 {
+			t.Errorf("%s: the verdict is %s", name, r.Verdict)
+		}
+	}
+}
+
+// anyOf returns a check that fails if some projection is bad.
+func anyOf[P any](isBad func(P) bool) func(iter.Seq2[model.ID, P]) error {
+	return func(all iter.Seq2[model.ID, P]) error {
+		for _, p := range all {
+			if isBad(p) {
+				return errorIf(true)
+			}
+		}
+		return nil
 	}
 }

@@ -18,7 +18,7 @@ func EachAgent[S any](name string, check func(id ID, s S) error) Property {
 	}
 	e := &each{stateType: reflect.TypeFor[S](), holds: func(id ID, s any, _ ID, _ any) bool { return check(id, as[S](s)) == nil }}
 	return Always(name, func(v View) error {
-		if e.isProved(v, nil) {
+		if isProved(e, v, nil) {
 			return nil
 		}
 		for id, s := range StatesOf[S](v) {
@@ -41,7 +41,7 @@ func EachPair[S any](name string, check func(a ID, s S, b ID, t S) error) Proper
 		return check(a, s, b, t) == nil && check(b, t, a, s) == nil
 	}}
 	return Always(name, func(v View) error {
-		if e.isProved(v, nil) {
+		if isProved(e, v, nil) {
 			return nil
 		}
 		auditor := audit.Of(v)
@@ -75,7 +75,7 @@ func EachChange[S any](name string, check func(id ID, before, after S) error) Pr
 		return reflect.DeepEqual(before, after) || check(id, as[S](before), as[S](after)) == nil
 	}}
 	return EveryStep(name, func(before, after View) error {
-		if e.isProved(before, after) {
+		if isProved(e, before, after) {
 			return nil
 		}
 		auditor := audit.Of(before)
@@ -115,10 +115,10 @@ func (e *each) Shape() (stateType reflect.Type, isPair, isChange bool) {
 
 func (e *each) Holds(a ID, x any, b ID, y any) bool { return e.holds(a, x, b, y) }
 
-// isProved reports whether a view knows that the check holds in its state or, unless after is nil, for the move to after.
-func (e *each) isProved(v, after View) bool {
+// isProved reports whether a view knows that a check holds in its state or, unless after is nil, for the move to after.
+func isProved(check any, v, after View) bool {
 	prover, ok := v.(interface {
 		Proves(part any, after View) bool
 	})
-	return ok && prover.Proves(e, after)
+	return ok && prover.Proves(check, after)
 }

@@ -15,7 +15,7 @@ var handlers = [...]string{"Fresh", "Receive", "Accepts", "Start", "Halted", "La
 var callbackRoles = map[string]string{
 	"Observe": "the observer", "Always": "the property", "Sometimes": "the property", "EveryStep": "the property",
 	"AtEnd": "the property", "Eventually": "the property", "LeadsTo": "the property", "When": "the property",
-	"Refines": "the mapping",
+	"AllAgents": "the property", "Refines": "the mapping",
 }
 
 // agentName returns the name of a type, or of the type that it points to, if that is an agent of the

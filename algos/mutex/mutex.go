@@ -6,6 +6,7 @@ package mutex
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/caulk-go/caulk/model"
@@ -63,13 +64,14 @@ func entry(name, summary, doc, source string) model.Algorithm {
 
 // system returns a system of identical processes.
 func system[S process](c model.Config, node model.Node, n model.Network) model.System {
-	exclusion := model.Always("mutual exclusion", func(v model.View) error {
+	isInside := func(_ model.ID, p S) bool { return p.inside() }
+	exclusion := model.AllAgents("mutual exclusion", isInside, func(all iter.Seq2[model.ID, bool]) error {
 		var first model.ID
-		for id, p := range model.StatesOf[S](v) {
+		for id, inside := range all {
 			switch {
-			case p.inside() && first != 0:
+			case inside && first != 0:
 				return fmt.Errorf("processes %d and %d are in the critical section", first, id)
-			case p.inside():
+			case inside:
 				first = id
 			}
 		}

@@ -2,6 +2,7 @@ package synod
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 
@@ -120,17 +121,25 @@ func (r acceptor) systemWith(p proposer, safety model.Property) model.System {
 }
 
 func (r proposer) agreement() model.Property {
-	agreement := model.Always("agreement", func(v model.View) error {
-		chosen := r.chosen(v)
-		for _, p := range chosen {
-			if first := chosen[0]; p.Value != first.Value {
-				return fmt.Errorf("%q is chosen in ballot %d, and %q in ballot %d", first.Value, first.Ballot, p.Value, p.Ballot)
-			}
-		}
-		return nil
+	votesOf := func(_ model.ID, s Acceptor) map[Proposal]bool { return s.Votes }
+	agreement := model.AllAgents("agreement", votesOf, func(votes iter.Seq2[model.ID, map[Proposal]bool]) error {
+		return agree(r.withMajority(votes))
 	})
+	if r.learns {
+		agreement = model.Always("agreement", func(v model.View) error { return agree(r.chosen(v)) })
+	}
 	agreement.Doc = "at most one value is chosen"
 	return agreement
+}
+
+// agree returns an error unless all chosen proposals have one value.
+func agree(chosen []Proposal) error {
+	for _, p := range chosen {
+		if first := chosen[0]; p.Value != first.Value {
+			return fmt.Errorf("%q is chosen in ballot %d, and %q in ballot %d", first.Value, first.Ballot, p.Value, p.Ballot)
+		}
+	}
+	return nil
 }
 
 func (r proposer) properties(safety model.Property) []model.Property {
@@ -148,22 +157,36 @@ func (r proposer) properties(safety model.Property) []model.Property {
 	return list
 }
 
+// withMajority lists, by ballot, the proposals that a majority has accepted.
+func (r proposer) withMajority(votes iter.Seq2[model.ID, map[Proposal]bool]) []Proposal {
+	counts := map[Proposal]int{}
+	for _, ofAcceptor := range votes {
+		for p := range ofAcceptor { //tidy:unordered a sum for each
+			counts[p]++
+		}
+	}
+	maps.DeleteFunc(counts, func(_ Proposal, n int) bool { return n <= r.acceptors/2 })
+	return slices.SortedFunc(maps.Keys(counts), Proposal.compare)
+}
+
 // chosen lists, by ballot, the proposals that a majority has accepted and those that a
 // proposer has learned to be chosen.
 func (r proposer) chosen(v model.View) []Proposal {
-	votes := map[Proposal]int{}
-	for _, s := range model.StatesOf[Acceptor](v) {
-		for p := range s.Votes { //tidy:unordered a sum for each
-			votes[p]++
-		}
-	}
-	maps.DeleteFunc(votes, func(_ Proposal, n int) bool { return n <= r.acceptors/2 })
-	if r.learns { // otherwise the property does not depend on the proposers
-		for _, s := range model.StatesOf[Proposer](v) {
-			if s.Learned {
-				votes[Proposal{s.Ballot, s.Value}]++
+	chosen := r.withMajority(func(yield func(model.ID, map[Proposal]bool) bool) {
+		for id, s := range model.StatesOf[Acceptor](v) {
+			if !yield(id, s.Votes) {
+				return
 			}
 		}
+	})
+	if !r.learns { // the property then does not depend on the proposers
+		return chosen
 	}
-	return slices.SortedFunc(maps.Keys(votes), Proposal.compare)
+	for _, s := range model.StatesOf[Proposer](v) {
+		if s.Learned {
+			chosen = append(chosen, Proposal{s.Ballot, s.Value})
+		}
+	}
+	slices.SortFunc(chosen, Proposal.compare)
+	return slices.Compact(chosen)
 }

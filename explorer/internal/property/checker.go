@@ -29,9 +29,12 @@ type Checker struct {
 
 	sys     global.System
 	idle    *evaluation // of the last property that has returned
-	cleared Part        // see EvaluateGiven
+	cleared any         // see EvaluateGiven
 	orbits  *orbits     // nil without symmetry
 	faults  faultLog
+
+	projections  []*Projection // by property, or nil
+	hasProjected []bool        // by property: it has offered a projector, which can be of no use
 }
 
 // NewChecker returns a checker for the properties with the given names, or for all if names is nil.
@@ -39,6 +42,8 @@ func NewChecker(sys global.System, names []string) (*Checker, error) {
 	chosen, err := choose(sys.Model.Properties, names)
 	c := &Checker{Properties: chosen, sys: sys}
 	c.Parts.checker = c
+	c.projections = make([]*Projection, len(chosen))
+	c.hasProjected = make([]bool, len(chosen))
 	sys.Assumed = c.NoteFault
 	return c, err
 }
@@ -86,13 +91,22 @@ func (c *Checker) CheckStarts(i int, starts []global.State) *Hit {
 
 // evaluateOne is EvaluateStep for one state, without its images.
 func (c *Checker) evaluateOne(i int, f, g *global.State) (a Answer, before, after global.Reads) {
+	if p := c.projections[i]; p != nil && c.cleared == nil && p.Holds(f.Agents) {
+		a, before = c.evaluateProjected(i, f)
+		return a, before, global.Reads{}
+	}
+	return c.evaluateWith(i, c.cleared, f, g)
+}
+
+// evaluateWith calls the property. cleared is a Part or a projector that is known to hold, or nil.
+func (c *Checker) evaluateWith(i int, cleared any, f, g *global.State) (a Answer, before, after global.Reads) {
 	e := c.idle
 	c.idle = nil
 	if e == nil {
 		e = newEvaluation(c.sys)
 	}
 	p := &c.Properties[i]
-	e.cleared, e.offered = c.cleared, nil
+	e.given(cleared)
 	a, err := e.of(&p.Property, f, g)
 	if err == nil { // user code that takes too long keeps its evaluation
 		c.idle = e
@@ -100,6 +114,10 @@ func (c *Checker) evaluateOne(i int, f, g *global.State) (a Answer, before, afte
 	}
 	if err == nil && c.offersPart(i, e) {
 		c.Parts.adopt(i, e.offered)
+	}
+	if err == nil && c.offersProjection(i, e) {
+		c.projections[i] = newProjection(c, &p.Property, e.projector)
+		c.hasProjected[i] = true
 	}
 	c.Err = cmp.Or(c.Err, err)
 	p.ReadsNetwork = p.ReadsNetwork || e.before.Network || e.after.Network

@@ -22,7 +22,10 @@ type evaluation struct {
 	isStep   bool
 	answer   Answer
 
-	cleared, offered Part // see provingView
+	// See provingView.
+	cleared   any
+	offered   Part
+	projector projector
 
 	probe   *evaluation // that repeats this one; see checkCopies
 	isProbe bool
@@ -65,6 +68,13 @@ func (e *evaluation) of(p *model.Property, f, g *global.State) (Answer, error) {
 		err = e.checkCopies(a, f, g)
 	}
 	return a, err
+}
+
+// given sets the Part or the projector that is known to hold in the next evaluation, or nil.
+func (e *evaluation) given(cleared any) {
+	e.cleared = cleared
+	e.offered = nil
+	e.projector = nil
 }
 
 func (e *evaluation) unprobed(p *model.Property, f, g *global.State) (Answer, error) {

@@ -43,17 +43,33 @@ func (c *Checker) Join(f *Fork) { c.sys.Caller.Usage.Add(f.sys.Caller.Usage) }
 func (f *Fork) Evaluate(i int, isCleared bool, state *global.State) (Answer, *global.Reads) {
 	c, e := f.checker, f.e
 	p := &c.Properties[i]
-	e.cleared, e.offered = nil, nil
-	if isCleared {
-		e.cleared = c.Parts.of[i]
+	projection := c.projections[i]
+	e.given(nil)
+	switch {
+	case isCleared:
+		e.given(c.Parts.of[i])
+	case projection != nil:
+		if holds, _ := projection.recall(state.Agents); !holds {
+			return Unknown, nil
+		}
+		if projection.alone != Unknown {
+			e.before.Reset(state)
+			projection.addReads(&e.before.Reads)
+			return projection.alone, &e.before.Reads
+		}
+		e.given(projection.projector)
 	}
 	usage := f.sys.Caller.Usage
 	a, err := e.unprobed(&p.Property, state, nil)
 	isNewFinding := func(x finding) bool { return !slices.Contains(p.findings, x) }
 	hasNews := e.addTo(p.Looks) != p.Looks || slices.ContainsFunc(e.findings, isNewFinding) || (e.before.Network && !p.ReadsNetwork)
-	if err != nil || hasNews || c.offersPart(i, e) || e.before.HasReadCopies() {
+	hasNews = hasNews || c.offersPart(i, e) || c.offersProjection(i, e)
+	if err != nil || hasNews || e.before.HasReadCopies() {
 		f.sys.Caller.Usage = usage // the evaluation of the checker counts
 		return Unknown, nil
+	}
+	if projection != nil && !isCleared {
+		projection.addReads(&e.before.Reads)
 	}
 	return a, &e.before.Reads
 }

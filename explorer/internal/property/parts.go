@@ -219,10 +219,14 @@ func (p *Parts) examine(sys global.System, w *call.Watch, s located) (Doubts, er
 	return doubts, nil
 }
 
-// EvaluateGiven is EvaluateStep. If isCleared is set, the part of the property must hold there.
+// EvaluateGiven is EvaluateStep. If isCleared is set, the part of the property must hold there or, if it has none, the check
+// of its projection.
 func (c *Checker) EvaluateGiven(i int, isCleared bool, f, g *global.State) (a Answer, before, after global.Reads) {
-	if isCleared {
+	switch {
+	case isCleared && c.Parts.Has(i):
 		c.cleared = c.Parts.of[i]
+	case isCleared:
+		c.cleared = c.projections[i].projector
 	}
 	a, before, after = c.EvaluateStep(i, f, g)
 	c.cleared = nil
@@ -244,12 +248,15 @@ func (v provingView) InFlightOnce() []model.Message[any] { return call.InFlightO
 // Proves reports whether a part is known to hold. It records the first part that is offered.
 func (v provingView) Proves(offer any, after model.View) bool {
 	e := v.e
-	part, isPart := offer.(Part)
-	if !isPart || e.isStep != (after != nil) || e.isStep && after != e.views[1] {
+	isOtherMove := e.isStep && after != e.views[1]
+	if e.isStep != (after != nil) || isOtherMove {
 		return false
 	}
-	if e.offered == nil {
+	if part, ok := offer.(Part); ok && e.offered == nil {
 		e.offered = part
 	}
-	return part == e.cleared
+	if p, ok := offer.(projector); ok && e.projector == nil {
+		e.projector = p
+	}
+	return offer == e.cleared
 }
