@@ -55,7 +55,12 @@ func (s subject) recordAPI(record string) {
 	s.t.Setenv("GOFLAGS", `-trimpath "-gcflags=all=-N -l -dwarf=false"`)
 	check(s.t, os.MkdirAll(filepath.Join(record, "api"), 0o755))
 	for _, dir := range s.modules() {
-		if file := filepath.Join(record, "api", apiFile(dir)); !exists(file) {
+		hasSameAPI := func(other string) bool {
+			known := filepath.Join(other, "api", apiFile(dir))
+			return exists(known) && s.apidiff(dir, known) == ""
+		}
+		file := filepath.Join(record, "api", apiFile(dir))
+		if !exists(file) && !slices.ContainsFunc(otherRecords(s.t, record), hasSameAPI) {
 			whole := filepath.Join(s.dir, apiFile(dir))
 			s.apidiff(dir, "-w", whole)
 			check(s.t, os.WriteFile(file, s.withoutInternal(whole), 0o644))
@@ -83,7 +88,7 @@ func (s subject) withoutInternal(file string) []byte {
 func (s subject) apiChanges(record string) []string {
 	var changes []string
 	dirs := s.modules()
-	for _, file := range glob(s.t, record, "api/*.zip") {
+	for _, file := range matches(s.t, record, "api/*.zip") {
 		i := slices.IndexFunc(dirs, func(dir string) bool { return apiFile(dir) == filepath.Base(file) })
 		if i < 0 {
 			changes = append(changes, "the module of "+filepath.Base(file)+": removed")

@@ -4,7 +4,7 @@
 // Each folder of testdata/releases is the record of a release: its Go API, files that it has
 // stored, and facts that were observed by using it. The gate makes the same observations with this
 // checkout. Every recorded fact must still be true, unless the release's exceptions.txt lists the
-// difference. The gate needs no Git history.
+// difference. A record can leave out what an earlier one has. The gate needs no Git history.
 package gate
 
 import (
@@ -49,6 +49,9 @@ type aspect struct {
 	// isCopied is true if the files are copied into a record by hand. Other records lack the aspect.
 	isCopied bool
 
+	// isList is true if each entry of the folder can be observed without the others.
+	isList bool
+
 	// observe returns the facts of a version. Deprecated names are in no list or help text, so it
 	// also asks the recorded questions.
 	observe func(s subject, recorded facts) facts
@@ -60,24 +63,30 @@ var aspects = []aspect{
 	{name: "reports", observe: observeReports},
 	{name: "types", observe: observeTypes},
 	{name: "routes", observe: observeRoutes},
-	{name: "paths", store: storePaths, observe: observePaths},
-	{name: "checkpoints", store: storeCheckpoints, observe: observeCheckpoints},
-	{name: "traces", store: storeTraces, observe: observeTraces},
+	{name: "paths", isList: true, store: storePaths, observe: observePaths},
+	{name: "checkpoints", isList: true, store: storeCheckpoints, observe: observeCheckpoints},
+	{name: "traces", isList: true, store: storeTraces, observe: observeTraces},
 	{name: "itf", isCopied: true, observe: observeITF},
+	{name: "shards", isCopied: true, observe: observeShards},
 	nodesAspect("nodes"),
 	nodesAspect("named-nodes", "--cluster", "blue"),
 	{name: "named-store", isCopied: true, observe: func(s subject, _ facts) facts { return observeStore(s, "--cluster", "store") }},
 	{name: "journals", store: storeJournals, observe: func(s subject, _ facts) facts { return observeStore(s) }},
 	{name: "large-store", isCopied: true, observe: observeLargeStore},
+	{name: "journal-in-parts", isCopied: true, observe: observePackedStore},
+	{name: "journal-after-parts", isCopied: true, observe: observePackedStore},
+	{name: "backup", isCopied: true, observe: observeBackup},
+	{name: "lost-disk", isCopied: true, observe: observeLostDisk},
 	packetsAspect("packets"),
 	packetsAspect("named-packets", "--cluster", "blue"),
 	{name: "monitoring", observe: observeMonitoring},
-	{name: "tests", store: storeTests, observe: observeTests},
+	{name: "tests", isList: true, store: storeTests, observe: observeTests},
 	{name: "live", store: storeLive, observe: observeLive},
 	{name: "service", store: storeService, observe: observeService},
 	{name: "counts", store: storeCounts, observe: observeCounts},
 	{name: "shifted", store: storeShifted, observe: observeShifted},
 	{name: "choices", isCopied: true, observe: observeChoices},
+	{name: "stock", isCopied: true, observe: observeStock},
 	keptAspect("kept-fakes", "fakes", goTest),
 	keptAspect("kept-pgdb", "pg", goTest),
 	keptAspect("kept-redisdb", "redis", goTest),
@@ -90,6 +99,7 @@ var aspects = []aspect{
 	keptAspect("disks", "disks", caulkCheck),
 	keptAspect("overhttp", "overhttp", caulkCheck),
 	keptAspect("isolated", "isolated", caulkCheck),
+	keptAspect("workloads", "workloads", caulkCheck),
 }
 
 func aspectNamed(name string) aspect {
@@ -106,7 +116,7 @@ func TestUpgradeGate(t *testing.T) {
 			if filepath.Base(record) != unreleased {
 				t.Run("api", func(t *testing.T) { report(t, record, "api", v.in(t, "").apiChanges(record)) })
 			}
-			for _, file := range glob(t, record, "facts/*.txt") {
+			for _, file := range matches(t, record, "facts/*.txt") {
 				name := strings.TrimSuffix(filepath.Base(file), ".txt")
 				a := aspectNamed(name)
 				t.Run(name, func(t *testing.T) {
@@ -121,7 +131,7 @@ func TestUpgradeGate(t *testing.T) {
 	}
 }
 
-// TestRecord records a release. It adds what the record lacks, and replaces nothing.
+// TestRecord records a release. It adds what neither this record nor another one has, and replaces nothing.
 func TestRecord(t *testing.T) {
 	if *toRecord == "" {
 		t.Skip("make record RELEASE=NAME records a release")
@@ -142,11 +152,20 @@ func TestRecord(t *testing.T) {
 				a.store(s)
 				check(t, os.CopyFS(a.folder(record), os.DirFS(s.dir)))
 			}
+			hasFiles := a.folder(record) != ""
+			if hasFiles && !a.dropKnownFiles(t, record) {
+				return
+			}
 			found := a.observe(v.in(t, a.folder(record)), nil)
 			if len(found) == 0 || strings.Contains(found.String(), refused) {
 				t.Fatalf("the release itself does not work:\n%s", found)
 			}
-			check(t, os.WriteFile(file, []byte(found.String()), 0o644))
+			if !hasFiles {
+				a.dropKnownFacts(t, record, found)
+			}
+			if len(found) > 0 {
+				check(t, os.WriteFile(file, []byte(found.String()), 0o644))
+			}
 		})
 	}
 }

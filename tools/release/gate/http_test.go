@@ -104,6 +104,12 @@ func (s subject) sockets() *sockets {
 
 // node starts the node of agent i+1, with its data in ALGORITHM/data-ID.
 func (s subject) node(at *sockets, i int, algorithm, timer string, flags ...string) server {
+	node := s.start(s.nodeCommand(at, i, algorithm, timer, flags...))
+	node.url = "http://" + at.clients[i]
+	return node
+}
+
+func (s subject) nodeCommand(at *sockets, i int, algorithm, timer string, flags ...string) *exec.Cmd {
 	words := fmt.Sprintf("node --algo %s --id %d --data %[1]s/data-%[2]d --timer %s --listen fd:3 --clients fd:4", algorithm, i+1, timer)
 	for peer, address := range at.peers {
 		if peer != i {
@@ -112,9 +118,7 @@ func (s subject) node(at *sockets, i int, algorithm, timer string, flags ...stri
 	}
 	process := s.command(s.program(), append(strings.Fields(words), flags...)...)
 	process.ExtraFiles = at.files[i]
-	node := s.start(process)
-	node.url = "http://" + at.clients[i]
-	return node
+	return process
 }
 
 // nodes starts all nodes of a cluster.

@@ -12,7 +12,8 @@ import (
 // Each test there is violated, and needs one kind of move for that. run runs the tests of a folder.
 func keptAspect(name, pkg string, run func(s subject, args ...string) result) aspect {
 	return aspect{
-		name: name,
+		name:   name,
+		isList: true,
 		store: func(s subject) {
 			user := s.keptUser(pkg)
 			r := run(user, "-vet=off", ".", "-caulk.keep")

@@ -92,6 +92,16 @@ func observeTraces(s subject, _ facts) facts {
 	return s.openEach("*", func(dir string) string { return s.fields(s.caulk("validate --json -", dir), "verdict", "steps") })
 }
 
+// observeShards merges the stored reports of the shards of one search.
+func observeShards(s subject, _ facts) facts {
+	r := s.mustCaulk("merge --quiet --json -", glob(s.t, s.dir, "*.json")...)
+	report := decode[struct {
+		Verdict string
+		Walks   int
+	}](s.t, r.stdout)
+	return facts{"merged": fmt.Sprintf("verdict %s, walks %d", report.Verdict, report.Walks)}
+}
+
 // observeITF returns whether the search that wrote each stored file still writes the same variables
 // and states. Only other tools read the format.
 func observeITF(s subject, _ facts) facts {

@@ -85,8 +85,23 @@ func storeCounts(s subject) {
 func observeCounts(s subject, _ facts) facts {
 	user := s.user()
 	s.lend(filepath.Join(user.dir, "counts"))
+	return user.passingTests("./counts")
+}
+
+// observeStock runs tests that open files whose states have a model.Map and sentinel errors. It also
+// replays the artifact of a scenario, which names its case.
+func observeStock(s subject, _ facts) facts {
+	user := s.keptUser("stock")
+	s.lend(filepath.Join(user.dir, "testdata"))
+	found := user.passingTests(".")
+	found["the artifact"] = user.caulk("replay testdata/artifacts/path.json").failure()
+	return found
+}
+
+// passingTests runs the tests of a package, which must all pass.
+func (s subject) passingTests(pkg string) facts {
 	found := facts{}
-	for name, test := range s.tests(goTest(user, "-vet=off", "-count=1", "-json", "./counts")) {
+	for name, test := range s.tests(goTest(s, "-vet=off", "-count=1", "-json", pkg)) {
 		found[name] = "passes"
 		if test.action != "pass" {
 			found[name] = refused + test.action
