@@ -58,8 +58,11 @@ func (b *base) resume() (s *space, err error) {
 		return nil, ErrOutdated
 	}
 	s, err = b.load(h, r)
+	hasOtherEncoding := h.Evidence == nil // the release that added it also told constants from copies
 	switch {
-	case isFormer && errors.Is(err, errChanged): // the change can be caulk's own
+	case hasOtherEncoding && errors.Is(err, errChanged): // the change can be caulk's own
+		err = ErrOutdated
+	case hasOtherEncoding && b.Ctx.Err() == nil && b.Sys.HasCopyOfConstant(): // one of its numbers stands for two values
 		err = ErrOutdated
 	case isFormer && err == nil && b.Reduced: // its properties have counted merged states
 		err = s.recount()

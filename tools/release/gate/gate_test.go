@@ -86,6 +86,7 @@ var aspects = []aspect{
 	{name: "counts", store: storeCounts, observe: observeCounts},
 	{name: "shifted", store: storeShifted, observe: observeShifted},
 	{name: "choices", isCopied: true, observe: observeChoices},
+	{name: "carry", isCopied: true, observe: observeCarry},
 	{name: "stock", isCopied: true, observe: observeStock},
 	keptAspect("kept-fakes", "fakes", goTest),
 	keptAspect("kept-pgdb", "pg", goTest),

@@ -88,6 +88,13 @@ func observeCounts(s subject, _ facts) facts {
 	return user.passingTests("./counts")
 }
 
+// observeCarry resumes checkpoints whose states have constants.
+func observeCarry(s subject, _ facts) facts {
+	user := s.user()
+	s.lend(filepath.Join(user.dir, "carry"))
+	return user.passingTests("./carry")
+}
+
 // observeStock runs tests that open files whose states have a model.Map and sentinel errors. It also
 // replays the artifact of a scenario, which names its case.
 func observeStock(s subject, _ facts) facts {
