@@ -11,12 +11,13 @@ import (
 // among them, but a real node knows only those that it has met in some random moves, or that the system's Values list.
 type comparisons struct {
 	*carried
+	origins      origins
 	listed       []ast.Expr // the elements of all literals of []any, which is the type of Values
 	initializers map[*types.Var]ast.Expr
 }
 
 func (c *checker) checkComparisons() {
-	k := comparisons{carried: c.findCarried(), initializers: map[*types.Var]ast.Expr{}}
+	k := comparisons{carried: c.findCarried(), origins: c.findOrigins(), initializers: map[*types.Var]ast.Expr{}}
 	for _, init := range c.pass.TypesInfo.InitOrder {
 		k.initializers[init.Lhs[0]] = init.Rhs
 	}
@@ -67,14 +68,17 @@ func (k comparisons) compare(at ast.Node, x, y ast.Expr) {
 	if !k.has(x) {
 		x, y = y, x
 	}
-	if k.has(x) && k.isAddress(y) && !k.isListed(y) {
+	if !k.has(x) || !k.isAddress(y) || k.isListed(y) {
+		return
+	}
+	if !k.origins.walksThrough(x, y) && !k.origins.walksThrough(y, x) {
 		k.report(at, x, y)
 	}
 }
 
 // search checks the search for an element in a slice or a map.
 func (k comparisons) search(at ast.Node, container, element ast.Expr) {
-	if !k.isAddress(element) || k.isListed(element) {
+	if !k.isAddress(element) || k.isListed(element) || k.origins.walksThrough(element, container) {
 		return
 	}
 	if k.has(element) {

@@ -127,3 +127,53 @@ func see(n int, e model.Event) int {
 	}
 	return n
 }
+
+type entry struct{ Next *entry }
+
+type list struct {
+	Head, Tail *entry
+	All        []*entry
+}
+
+var sentinel = &entry{}
+
+func (l list) last() *entry {
+	e := l.Head
+	for e.Next != nil {
+		e = e.Next
+	}
+	return e
+}
+
+func length(head *entry) (n int) {
+	for e := head; e != nil; e = e.Next {
+		if e != head {
+			n++
+		}
+	}
+	return n
+}
+
+// A variable that walks through a copy has the addresses of that copy.
+var walks = model.EachAgent("walks", func(_ model.ID, l list) error {
+	for e := l.Head; e != nil; e = e.Next {
+		_ = e != l.Head
+		_ = l.Head.Next == e
+		_ = e == l.last()
+		_ = e == l.Tail   // want `e is .* compared with l.Tail`
+		_ = e == sentinel // want `compared with sentinel`
+	}
+	first := l.All[length(l.Head)]
+	for _, e := range l.All {
+		_ = e == first
+	}
+	_ = slices.Index(l.All, first)
+	_ = slices.Index(l.All, l.Head) // want `compared with l.All`
+	_ = l.All[0] == l.All[1]        // want `compared with l.All\[1\]`
+	either := l.Head
+	if either == nil {
+		either = sentinel
+	}
+	_ = either == l.Head // want `compared with l.Head`
+	return nil
+})
