@@ -21,6 +21,9 @@ import (
 // execution differs when it is repeated. Without caulk check, it skips the test. The test must not be parallel.
 // If a node calls C and CGO_ENABLED is not set, Check skips the test, and caulk check runs it again without cgo.
 //
+// Check names a violation on standard error at once, and then shrinks its path. If the timeout of the test is near, it reports the
+// simplest path so far.
+//
 // Check first tries the paths in the test's folder under testdata/caulk. If such a path no longer fails, and now runs differently,
 // Check also tries small variations of that path. To use all cores, Check runs the test again in other processes, up to this call.
 // If the environment variable CAULK_SUMMARY names a file, Check appends its verdict to the file.
@@ -32,6 +35,7 @@ func Check(t *testing.T, o Options, setup func(w *World)) {
 		return
 	}
 	s.confirmRetry()
+	s.found = s.announce
 	if err := s.checker().Check(s.Call); err != nil {
 		s.skipForRetry(err)
 		t.Fatal(s.explain(err))

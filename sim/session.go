@@ -31,6 +31,8 @@ type session struct {
 	options Options
 	test    world.Test
 
+	found func(property, reason string) // see search.Search; can be nil
+
 	processors int // before
 	gcPercent  int
 	softLimit  int64
@@ -135,7 +137,9 @@ func folders(t *testing.T) []string {
 // Execute implements search.Executor.
 func (s *session) Execute(p plan.Plan, o world.Options) *world.Result {
 	hadFailed := s.Failed()
+	began := time.Now()
 	r := s.test.Execute(p, o)
+	r.Took = time.Since(began)
 	if r.LacksMemory {
 		debug.FreeOSMemory() // or the next execution would be blamed, too
 	}
@@ -147,18 +151,25 @@ func (s *session) Execute(p plan.Plan, o world.Options) *world.Result {
 
 func (s *session) settings() *search.Search {
 	o := s.options
-	return &search.Search{
+	settings := &search.Search{
 		Test: s, Duration: o.Duration, Faults: o.kinds(), Drift: o.drift(), Skew: o.Skew, Zeros: o.has(Zeros), Lost: o.Lost, Seed: testcall.Seed(),
 		Work: int64(o.Effort) * search.WorkPerEffort, Executions: o.Executions, IsIsolated: o.Isolate, LostNames: o.has(LostNames),
+		Found: s.found,
 	}
+	if deadline, ok := s.Deadline(); ok {
+		settings.Deadline = deadline.Add(-time.Until(deadline) / 10)
+	}
+	return settings
+}
+
+// announce tells a violation before its story is ready. It does not use the test's log, which is lost if the test is ended.
+func (s *session) announce(property, reason string) {
+	fmt.Fprintf(os.Stderr, "%s: found a violation, and will now shrink its path: %s\n", s.Name(), printable.Line(property+": "+printable.FirstLine(reason)))
 }
 
 func (s *session) search() (*search.Report, error) {
 	settings := s.settings()
 	settings.Helpers = s.startHelpers
-	if deadline, ok := s.Deadline(); ok {
-		settings.Deadline = deadline.Add(-time.Until(deadline) / 10)
-	}
 	const quiet = time.Minute
 	last := time.Now()
 	settings.Progress = func(r *search.Report) {

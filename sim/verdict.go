@@ -130,6 +130,9 @@ func foundNote(r *search.Report) string {
 	if left := len(r.Failure.Plan.Steps); left < r.Failure.Original {
 		text += fmt.Sprintf("; its %d faults and actions were shrunk to %d", r.Failure.Original, left)
 	}
+	if r.Failure.IsLate {
+		text += "; shrinking was stopped before the test's timeout, so a longer -timeout can give a simpler path"
+	}
 	return text
 }
 

@@ -13,8 +13,8 @@ import (
 
 // findRace returns a stack such that the violation also happens if goroutines are preempted only at its line, or nil. It tries the rare
 // lines first: a race at a busy line would have been noticed long ago.
-func findRace(test Executor, f *Failure) bubble.Stack {
-	if f.Plan.Preempt == 0 || f.WasStuck {
+func findRace(test Executor, f *Failure, clock *timer) bubble.Stack {
+	if f.Plan.Preempt == 0 || f.WasStuck || !clock.allows() {
 		return nil
 	}
 	visits := map[string]int{}
@@ -33,11 +33,12 @@ func findRace(test Executor, f *Failure) bubble.Stack {
 		for _, line := range append([]string{""}, lines...) { // if no preemption is needed, no line is to blame
 			p.PreemptAt = line
 			r := test.Execute(p, world.Options{})
+			clock.observe(r)
 			work -= r.Work
 			switch {
 			case r.Property == f.Property:
 				return r.Preempted
-			case work <= 0 || r.WasStuck:
+			case work <= 0 || r.WasStuck || !clock.allows():
 				return nil
 			}
 		}

@@ -39,7 +39,7 @@ type Search struct {
 
 	Work       int64 // unless there are Executions
 	Executions int
-	Deadline   time.Time // can be zero
+	Deadline   time.Time // also ends the shrinking of a failure; can be zero
 
 	// Near, unless it is nil, is a plan of which all executions but the first are variants.
 	Near *plan.Plan
@@ -52,6 +52,9 @@ type Search struct {
 
 	// Progress is called after each execution. It can be nil.
 	Progress func(*Report)
+
+	// Found is called with a violation before it is shrunk, which can take long. It can be nil.
+	Found func(property, reason string)
 }
 
 // WorkPerEffort takes about 15 s of processor time.
@@ -91,6 +94,7 @@ type Failure struct {
 	*world.Result
 	Original int          // the steps before shrinking
 	Race     bubble.Stack // see findRace
+	IsLate   bool         // the Deadline has ended the shrinking
 }
 
 // Refusal is an execution that cannot be simulated, or that differs when it is repeated.
@@ -135,6 +139,9 @@ func (s *Search) Run() (*Report, error) {
 		report.add(j, result, plans)
 		report.Unused = pool.complaint
 		if result.Fails() {
+			if s.Found != nil {
+				s.Found(result.Property, result.Reason)
+			}
 			pool.close()
 			return report, s.explain(r, report, j.Plan, result, calm, first)
 		}
@@ -221,12 +228,13 @@ func disorder(p plan.Plan) int {
 // explain shrinks and tells a failure. It first makes sure that the executions so far have left nothing behind that could cause it.
 func (s *Search) explain(r *runner, report *Report, p plan.Plan, result *world.Result, calm plan.Plan, first *world.Result) (err error) {
 	original := len(p.Steps)
+	clock := &timer{deadline: s.Deadline, slowest: result.Took}
 	if !result.WasStuck && !s.KeepsSteps {
 		again := r.test.Execute(calm, world.Options{Traces: true})
 		if again.Hash != first.Hash {
 			return &Refusal{Plan: calm, Reason: r.difference(first, again)}
 		}
-		p = shrink(r.test, p, result)
+		p = shrink(r.test, p, result, clock)
 	}
 	report.Failure, err = Replay(r.test, p, world.Options{})
 	if err != nil {
@@ -236,8 +244,9 @@ func (s *Search) explain(r *runner, report *Report, p plan.Plan, result *world.R
 		return &Refusal{Plan: p, Reason: r.unrepeatable(result)}
 	}
 	report.Failure.Original = original
+	report.Failure.IsLate = clock.isLate
 	if !s.KeepsSteps {
-		report.Failure.Race = findRace(r.test, report.Failure)
+		report.Failure.Race = findRace(r.test, report.Failure, clock)
 	}
 	return nil
 }

@@ -160,8 +160,54 @@ func TestShrinkingRemovesActionsThatOnlyAddPoints(t *testing.T) {
 	for i := range time.Duration(4) {
 		p.Steps = append(p.Steps, plan.Step{At: (i + 1) * time.Second, Kind: plan.Action})
 	}
-	shrunk := shrink(judge, p, judge.Execute(p, world.Options{}))
+	shrunk := shrink(judge, p, judge.Execute(p, world.Options{}), new(timer))
 	if len(shrunk.Steps) != 2 {
 		t.Errorf("it is shrunk to %+v", shrunk.Steps)
+	}
+}
+
+func TestAViolationIsToldBeforeItIsShrunk(t *testing.T) {
+	var events []string
+	s := newSearch(func(p plan.Plan, r *world.Result) {
+		climb(p, r)
+		if r.Fails() {
+			events = append(events, "fails")
+		}
+	}, 1500)
+	s.Found = func(property, _ string) { events = append(events, property) }
+	s.Run()
+	if i := slices.Index(events, "low"); i != 2 || len(events) < 10 {
+		t.Errorf("the violation is told as event %d of %d, want it after its execution and one repeat", i, len(events))
+	}
+}
+
+func TestShrinkingEndsInTime(t *testing.T) {
+	search := func(took func(failures int) time.Duration) *Failure {
+		failures := 0
+		s := newSearch(func(p plan.Plan, r *world.Result) {
+			climb(p, r)
+			if r.Fails() {
+				failures++
+				r.Took = took(failures)
+			}
+		}, 1500)
+		s.Deadline = time.Now().Add(2 * time.Hour)
+		r, err := s.Run()
+		if err != nil || r.Failure == nil {
+			t.Fatalf("the violation is lost: %v", err)
+		}
+		return r.Failure
+	}
+	whole := search(func(int) time.Duration { return time.Second })
+	none := search(func(int) time.Duration { return time.Hour })
+	part := search(func(failures int) time.Duration { return time.Duration(failures/5) * time.Hour })
+	if whole.IsLate || len(whole.Plan.Steps) != 7 {
+		t.Errorf("with enough time, %d steps are left, and IsLate is %t", len(whole.Plan.Steps), whole.IsLate)
+	}
+	if !none.IsLate || len(none.Plan.Steps) != none.Original {
+		t.Errorf("without time, %d of %d steps are left, and IsLate is %t", len(none.Plan.Steps), none.Original, none.IsLate)
+	}
+	if !part.IsLate || part.Plan.Equal(none.Plan) || part.Plan.Equal(whole.Plan) {
+		t.Errorf("with some time, IsLate is %t, and the plan is %+v", part.IsLate, part.Plan)
 	}
 }

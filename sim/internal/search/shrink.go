@@ -14,11 +14,12 @@ type shrinker struct {
 	best   plan.Plan
 	result *world.Result
 	work   int64 // that is left
+	clock  *timer
 }
 
-func shrink(test Executor, p plan.Plan, result *world.Result) plan.Plan {
+func shrink(test Executor, p plan.Plan, result *world.Result, clock *timer) plan.Plan {
 	const tries = 300 // that a plan of forty steps needs, however slow its executions are
-	s := &shrinker{test: test, best: p, result: result, work: min(max(tries*result.Work, WorkPerEffort), 3*WorkPerEffort)}
+	s := &shrinker{test: test, best: p, result: result, clock: clock, work: min(max(tries*result.Work, WorkPerEffort), 3*WorkPerEffort)}
 	s.best.Focus = 0
 	for {
 		before := s.best
@@ -62,10 +63,11 @@ func (s *shrinker) removeLosses() {
 func (s *shrinker) try(change func(*plan.Plan)) bool {
 	p := s.best.Clone()
 	change(&p)
-	if s.work <= 0 || p.Equal(s.best) {
+	if s.work <= 0 || p.Equal(s.best) || !s.clock.allows() {
 		return false
 	}
 	result := s.test.Execute(p, world.Options{})
+	s.clock.observe(result)
 	s.work -= result.Work
 	if result.WasStuck {
 		s.work = 0

@@ -45,6 +45,7 @@ type Result struct {
 	Hash      uint64 // of its trace
 	Work      int64
 	Simulated time.Duration
+	Took      time.Duration // real time; set by package sim
 
 	Property, Reason string // of a violation
 	Refusal          string // why it could not go on
