@@ -2,15 +2,10 @@ package cli
 
 import (
 	"cmp"
-	"context"
-	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/testbinary"
@@ -18,8 +13,8 @@ import (
 	"github.com/caulk-go/caulk/internal/servicetest"
 )
 
-// The systems of packages service and scenario are made by Go tests. This file starts such a test, and service.go runs the
-// command in it. See package servicetest.
+// The systems of packages service and scenario are made by Go tests. This file builds such a test, cases.go starts it,
+// and service.go runs the command in it. See package servicetest.
 
 // Environment variables for the test binary.
 const (
@@ -40,10 +35,16 @@ func forwardToTests(cmd *command.Command) {
 		case "explore", "list", "replay", "serve":
 			return runInTest(c, cmd, pkg, test)
 		case "test":
-			return fmt.Errorf("%s is a Go test, which fails until the service is correct: run it with go test", name)
+			return fmt.Errorf("%s is a Go test already: run it with go test; for tests of single paths of agents, %s", name, mainAdvice(cmd))
 		}
-		return fmt.Errorf("%s is a Go test: only explore, list, replay and serve work on a service", name)
+		return fmt.Errorf("%s is a Go test, on which only explore, list, replay and serve work; for agents, %s", name, mainAdvice(cmd))
 	}
+}
+
+// mainAdvice says how to get a command for one's own agents.
+func mainAdvice(cmd *command.Command) string {
+	return "write a model.Algorithm that makes their system, and a program with func main() { os.Exit(cli.Main([]model.Algorithm{algorithm})) }, " +
+		"and then use go run . " + cmd.Name + " with the name of the algorithm"
 }
 
 // algorithmName returns the algorithm in the flags, or else in the file that the command reads. The command
@@ -75,10 +76,6 @@ func runInTest(c *command.Call, cmd *command.Command, pkg, test string) error {
 	if err != nil {
 		return err
 	}
-	line, err := json.Marshal(append([]string{pkg + "." + test, c.Name}, absoluteWords(c, cmd, here)...))
-	if err != nil {
-		return err
-	}
 	temp, err := os.MkdirTemp(absoluteFile(here, os.TempDir()), "caulk")
 	if err != nil {
 		return err
@@ -88,37 +85,11 @@ func runInTest(c *command.Call, cmd *command.Command, pkg, test string) error {
 	if err != nil {
 		return fmt.Errorf("cannot build the tests of %s: %w", pkg, err)
 	}
-	parts := strings.Split(test, "/")
-	for i, part := range parts {
-		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
-	}
-	if lacksTest(c.Context, program, dir, parts[0]) {
+	p := &testProgram{call: c, pkg: pkg, test: test, file: program, dir: dir, temp: temp}
+	if p.lacksFunction() {
 		return fmt.Errorf("there is no test %s in %s", test, pkg)
 	}
-	reached := filepath.Join(temp, "reached")
-	run := exec.CommandContext(c.Context, program, "-test.run", strings.Join(parts, "/"), "-test.timeout", "0")
-	run.Dir = dir
-	run.Env = append(run.Environ(), TestCommand+"="+string(line), TestReached+"="+reached, servicetest.InvocationVariable+"="+c.Invocation)
-	run.Stdin, run.Stdout, run.Stderr = c.Stdin, c.Stdout, c.Stderr
-	run.Cancel = func() error { return run.Process.Signal(os.Interrupt) }
-	err = run.Run()
-	switch running, missing := os.ReadFile(reached); {
-	case run.ProcessState == nil:
-		return err
-	case missing != nil:
-		return cmp.Or(c.Context.Err(), fmt.Errorf("%s of %s does not call service.Check, and has no such case of scenario.Run", test, pkg))
-	case len(running) > 0 || !run.ProcessState.Exited(): // its status is no verdict
-		return fmt.Errorf("%s of %s has ended without a result: %s", test, pkg, run.ProcessState)
-	}
-	c.Status = run.ProcessState.ExitCode()
-	return nil
-}
-
-func lacksTest(ctx context.Context, program, dir, pattern string) bool {
-	list := exec.CommandContext(ctx, program, "-test.list", pattern)
-	list.Dir = dir
-	names, err := list.Output()
-	return err == nil && len(names) == 0
+	return p.runNamed(append([]string{c.Name}, absoluteWords(c, cmd, here)...), !c.IsSet("algo"))
 }
 
 // absoluteWords returns the command line with absolute file names, because a test runs in the folder of its

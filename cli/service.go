@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"strings"
 	"syscall"
 	"time"
 
@@ -56,7 +55,7 @@ func runOnService(test servicetest.Test) int {
 func withService(cmd *command.Command, name string, test servicetest.Test) {
 	action := cmd.Action
 	cmd.Action = func(c *command.Call) error {
-		if pkg, wanted, _ := servicetest.SplitName(name); strings.ReplaceAll(wanted, " ", "_") != test.Name {
+		if pkg, wanted, _ := servicetest.SplitName(name); servicetest.TestName(wanted) != test.Name {
 			c.Warnf("only %s.%s is checked: to check another subtest, name it", pkg, test.Name)
 		}
 		handlerTime, _ := time.ParseDuration(c.String("handler-time")) // the command reports a bad value

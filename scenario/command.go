@@ -15,13 +15,26 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// runCommand runs the caulk command on a system and exits, if that command has started this program. variant follows the
-// name of the test, and can be empty.
-func runCommand(t *testing.T, variant string, sys model.System, o explorer.Options) {
+// selected reports whether the caulk command has started this program, and which of some variants of a case it names; "" is
+// the case itself. If the command names another case, selected skips the test.
+func selected(t *testing.T, variants ...string) (variant string, isCommand bool) {
 	t.Helper()
 	if servicetest.Wanted() == "" {
-		return
+		return "", false
 	}
+	variant, isWanted, err := servicetest.Select(servicetest.Case{Name: t.Name(), Variants: variants})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !isWanted {
+		t.SkipNow()
+	}
+	return variant, true
+}
+
+// runCommand runs the caulk command on a system and exits. variant follows the name of the test, and can be empty.
+func runCommand(t *testing.T, variant string, sys model.System, o explorer.Options) {
+	t.Helper()
 	setting := trace.SettingOf(&sys)
 	setting.From = "" // the system already has that state
 	t.Fatal(servicetest.Run(servicetest.Test{

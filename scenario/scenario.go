@@ -139,7 +139,9 @@ func Run(t *testing.T, cases []Case) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Helper()
-			runCommand(t, "", c.System, c.Options)
+			if _, isCommand := selected(t); isCommand {
+				runCommand(t, "", c.System, c.Options)
+			}
 			t.Parallel()
 			if failure := check(t, c, timeLeft(t)); failure != "" {
 				t.Error(strings.TrimRight(failure, "\n") + "\n" + commands(nameOf(t)))

@@ -3,13 +3,11 @@ package scenario
 import (
 	"cmp"
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/efforttext"
 )
 
@@ -48,9 +46,13 @@ const brokenVariant = "/broken"
 // runCommand is the function runCommand for the twin that the command line names.
 func (pair Twins) runCommand(t *testing.T) {
 	t.Helper()
-	twin, variant := pair.Fixed, ""
-	if strings.HasSuffix(servicetest.Wanted(), t.Name()+brokenVariant) {
-		twin, variant = pair.Broken, brokenVariant
+	variant, isCommand := selected(t, brokenVariant)
+	if !isCommand {
+		return
+	}
+	twin := pair.Fixed
+	if variant == brokenVariant {
+		twin = pair.Broken
 	}
 	pair.Options.Effort = cmp.Or(pair.Options.Effort, 1)
 	pair.Options.Algorithm = twin.Algorithm

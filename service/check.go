@@ -34,7 +34,9 @@ func Check[S any](t *testing.T, test Test[S]) {
 	t.Helper()
 	c := testcall.Next(t)
 	test.addDefaults()
-	test.runCommand(c)
+	if test.runCommand(c) {
+		return // it can be for a subtest that follows
+	}
 	if err := test.checker(t).Check(c); err != nil {
 		t.Fatal(err)
 	}

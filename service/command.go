@@ -15,12 +15,20 @@ import (
 	"github.com/caulk-go/caulk/service/internal/asagent"
 )
 
-// runCommand runs the caulk command on the test and exits, if that command has started this program.
-func (test *Test[S]) runCommand(t testcall.Call) {
+// runCommand runs the caulk command on the test and exits, if that command has started this program. It reports
+// whether the command is for another test, so that this one must not be searched.
+func (test *Test[S]) runCommand(t testcall.Call) (isForAnother bool) {
 	if os.Getenv(servicetest.CommandVariable) == "" {
-		return
+		return false
 	}
-	t.Fatal(servicetest.Run(test.forCommand(t)))
+	_, isWanted, err := servicetest.Select(servicetest.Case{Name: t.Name(), IsService: true})
+	if isWanted {
+		err = servicetest.Run(test.forCommand(t))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return true
 }
 
 func (test *Test[S]) forCommand(t testcall.Call) servicetest.Test {

@@ -33,7 +33,9 @@ func Explore[S any](t *testing.T, test Test[S]) (r *explorer.Report, story strin
 
 func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error) {
 	test.addDefaults()
-	test.runCommand(testcall.Call{T: t})
+	if test.runCommand(testcall.Call{T: t}) {
+		t.SkipNow()
+	}
 	untyped, release, err := test.open(t)
 	if err != nil {
 		return nil, "", err

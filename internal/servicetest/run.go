@@ -21,6 +21,7 @@ func Run(test Test) error {
 	if err := os.WriteFile(reached, []byte("running"), 0o600); err != nil {
 		return err
 	}
+	os.Stdout = stdout()
 	status := 2
 	if Command != nil {
 		status = Command(test)

@@ -23,6 +23,8 @@ const (
 	CommandVariable    = "CAULK_COMMAND"    // a JSON list: the name of the test, and the command line
 	InvocationVariable = "CAULK_INVOCATION" // how a shell runs the command again
 	ReachedVariable    = "CAULK_REACHED"    // a file that the test creates; it is empty once the command has ended
+	CaseVariable       = "CAULK_CASE"       // the exact name of the case that runs the command; see Select
+	CasesVariable      = "CAULK_CASES"      // a file in which the other cases list themselves
 )
 
 // Command runs the command line of CommandVariable on a test, and returns the exit status. It is nil

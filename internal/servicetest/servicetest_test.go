@@ -16,3 +16,31 @@ func TestSplitName(t *testing.T) {
 		}
 	}
 }
+
+func TestTestName(t *testing.T) {
+	for _, name := range []string{"two words", "a\tb\nc\u00a0d\u200be\u3000f\u0085g", "\x1b[31m\xff", "it's \\ \"é\"", "a/b"} {
+		t.Run(name, func(t *testing.T) {
+			if got := TestName("TestTestName/" + name); got != t.Name() || TestName(got) != got {
+				t.Errorf("the name is %q, but package testing has %q", got, t.Name())
+			}
+		})
+	}
+}
+
+func TestAnEarlierCommandGetsNoCaseAboveItsName(t *testing.T) {
+	t.Setenv(CommandVariable, `["./p.TestA/b c/broken"]`)
+	for _, c := range []struct {
+		Case
+		variant  string
+		isWanted bool
+	}{
+		{Case{Name: "TestA/b_c"}, "", false},
+		{Case{Name: "TestA/b_c", Variants: []string{"/broken"}}, "/broken", true},
+		{Case{Name: "TestA/b_c/broken/more"}, "", true},
+		{Case{Name: "TestA/b_c/broken#01"}, "", false},
+	} {
+		if variant, isWanted, err := Select(c.Case); variant != c.variant || isWanted != c.isWanted || err != nil {
+			t.Errorf("%v: got %q, %t, %v", c.Case, variant, isWanted, err)
+		}
+	}
+}
