@@ -103,6 +103,7 @@ func chooseClients(ctx context.Context, untyped setup.Test, fakes []AnyFake, opt
 	untyped.Complete = nil
 	untyped.Slow = nil
 	untyped.SlowEffort = nil
+	untyped.SlowShrinking = nil
 	options.Progress = nil
 	options.MaxTime /= 2
 	options.Checkpoint = ""

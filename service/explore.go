@@ -68,13 +68,21 @@ const workVariable = "CAULK_WORK"
 // options returns the options of a search in go test.
 func (test *Test[S]) options(t *testing.T) explorer.Options {
 	o := test.Options
-	if deadline, ok := t.Deadline(); ok && o.MaxTime == 0 {
-		o.MaxTime = max(time.Until(deadline)*9/10, time.Second)
+	if deadline, ok := t.Deadline(); ok {
+		o.MaxTime = timeBefore(time.Until(deadline), o.MaxTime)
 	}
 	if o.Progress == nil && testing.Verbose() {
 		o.Progress = logProgress(t)
 	}
 	return o
+}
+
+// timeBefore returns the MaxTime of a search that must report before the time of go test is over. own is that of the test, or 0.
+func timeBefore(left, own time.Duration) time.Duration {
+	if own != 0 && own < left {
+		return own
+	}
+	return max(left*9/10, time.Second)
 }
 
 // decide searches a test, and returns its verdict without notes.

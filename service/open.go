@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/sys/pace"
 	"github.com/caulk-go/caulk/service/internal/history"
 	"github.com/caulk-go/caulk/service/internal/process"
@@ -180,5 +181,9 @@ func (test *Test[S]) setEffort(untyped *setup.Test, name string) {
 		fmt.Fprintf(stderr, "%s: at this pace, an effort of %d takes about %s instead of %s, because the service, its clients or its timers compute much, "+
 			"or the machine is busy; find the cause with -cpuprofile, and replace a costly client by a small fake; %s\n",
 			name, effort, pace.Words(estimate), pace.Words(usual), bubble.ServerAdvice)
+	}
+	untyped.QuickShrinking = time.Second
+	untyped.SlowShrinking = func(property, reason string) {
+		fmt.Fprintf(stderr, "%s: found a violation, and will now shrink and confirm its path: %s\n", name, printable.Line(property+": "+printable.FirstLine(reason)))
 	}
 }

@@ -43,6 +43,11 @@ type Test struct {
 
 	// SlowEffort is called at most once in a search, if the effort will take several times as long as usual. It can be nil.
 	SlowEffort func(effort int, estimate, usual time.Duration)
+
+	// SlowShrinking is called once if the path of a violation has been shrunk for longer than QuickShrinking, or if a limit of time
+	// ends that. A direct execution can still refute the violation. It can be nil.
+	SlowShrinking  func(property, reason string)
+	QuickShrinking time.Duration
 }
 
 // EffortUnit is the work of an effort of 1.

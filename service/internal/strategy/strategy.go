@@ -203,8 +203,19 @@ func (env *Env) checkParking(e *judge.Execution, p Precision, foundAt history.Wo
 	return Outcome{Kind: Violated, Execution: e, FoundAt: foundAt}, err
 }
 
-// stopAfter returns a function that reports whether the shrinking of an execution, which begins now, must end.
+// stopAfter returns a function that reports whether the shrinking of an execution, which begins now, must end. It tells the
+// violation if that takes long, because the test can be ended before its report.
 func (env *Env) stopAfter(work history.Work, e *judge.Execution) func() bool {
 	limit := env.Meter.Work + work
-	return func() bool { return env.Meter.Work > limit || env.IsLate() || e.Rules.Table.Err() != nil }
+	began := time.Now()
+	tell := env.SlowShrinking
+	return func() bool {
+		isLate := env.IsLate()
+		isSlow := isLate || time.Since(began) > env.QuickShrinking
+		if isSlow && tell != nil {
+			tell(e.Violated(), e.Failures[0].Reason)
+			tell = nil
+		}
+		return env.Meter.Work > limit || isLate || e.Rules.Table.Err() != nil
+	}
 }
