@@ -33,8 +33,11 @@ func (a Arrow) Fate() string {
 type arrows struct {
 	network model.Network
 	all     []Arrow
-	open    map[Sent][]int
+	open    map[link]map[Sent][]int
 }
+
+// link is a sender and a receiver. A fault loses all messages on a link or none, so a move need not look at each message.
+type link struct{ from, to model.ID }
 
 func (f *arrows) send(sent []Sent, move int) {
 	for _, m := range sent {
@@ -43,7 +46,11 @@ func (f *arrows) send(sent []Sent, move int) {
 }
 
 func (f *arrows) add(m Sent, a Arrow) {
-	f.open[m] = append(f.open[m], len(f.all))
+	on := link{m.From, m.To}
+	if f.open[on] == nil {
+		f.open[on] = map[Sent][]int{}
+	}
+	f.open[on][m] = append(f.open[on][m], len(f.all))
 	f.all = append(f.all, a)
 }
 
@@ -52,8 +59,9 @@ func (f *arrows) add(m Sent, a Arrow) {
 func (f *arrows) apply(m model.Move, move int) (sentIn int) {
 	fate := m.Kind.Fate(f.network)
 	key := SentOf(model.Message[any]{From: m.From, To: m.To, Body: m.Body})
-	if m.Kind.OfMessage() && len(f.open[key]) > 0 {
-		at := f.open[key][0]
+	open := f.open[link{m.From, m.To}]
+	if m.Kind.OfMessage() && len(open[key]) > 0 {
+		at := open[key][0]
 		a := &f.all[at]
 		sentIn = a.Sent + 1
 		end := &a.Arrives
@@ -65,7 +73,7 @@ func (f *arrows) apply(m model.Move, move int) (sentIn int) {
 			f.add(key, *a)
 		case fate != model.Stays && fate != model.Ends:
 			*end = move
-			f.open[key] = f.open[key][1:]
+			open[key] = open[key][1:]
 		case fate == model.Stays: // it can arrive several times; each time is an arrow
 			if a.Arrives >= 0 {
 				f.all = append(f.all, *a)
@@ -89,11 +97,15 @@ func (f *arrows) cut(cuts []model.Cut) {
 
 // lose records the loss of all messages on some links.
 func (f *arrows) lose(on func(from, to model.ID) bool) {
-	maps.DeleteFunc(f.open, func(sent Sent, open []int) bool {
-		lost := on(sent.From, sent.To)
-		for _, at := range open {
-			f.all[at].Gone = f.all[at].Gone || lost
+	maps.DeleteFunc(f.open, func(l link, messages map[Sent][]int) bool {
+		if !on(l.from, l.to) {
+			return false
 		}
-		return lost
+		for _, open := range messages { //tidy:unordered each is marked
+			for _, at := range open {
+				f.all[at].Gone = true
+			}
+		}
+		return true
 	})
 }

@@ -76,7 +76,7 @@ func OfReplay(sys *model.System, o trace.Outcome) Walk {
 // Of describes moves that a stepper has made.
 func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepper.Choice) Walk {
 	w := Walk{Begun: !start.IsZero(), sys: sys, stepper: s}
-	messages := arrows{network: sys.Network, open: map[Sent][]int{}}
+	messages := arrows{network: sys.Network, open: map[link]map[Sent][]int{}}
 	if w.Begun {
 		w.Start = s.Label(start)
 		for _, m := range s.Network(start) {
