@@ -82,7 +82,7 @@ func Read(r io.Reader) (Path, error) {
 		steps, err := readSteps(data, true)
 		return Path{Steps: steps}, err
 	case '{':
-		return readObject(data)
+		return readObject(data, false)
 	}
 	return Path{}, errors.New("it is neither a path file nor a report (JSON objects) nor a JSON list of labels")
 }
@@ -104,7 +104,8 @@ type violation struct {
 	NoPath   string              `json:"no_path"` // why a report of traces has no path
 }
 
-func readObject(data []byte) (Path, error) {
+// readObject reads a path file or a report. isInRun says that it is the "validation" in the report of a run.
+func readObject(data []byte, isInRun bool) (Path, error) {
 	var f struct {
 		Schema string `json:"schema"`
 		Setting
@@ -120,10 +121,13 @@ func readObject(data []byte) (Path, error) {
 	v, s := f.violation, f.Setting
 	switch f.Schema {
 	case runSchema:
+		if isInRun {
+			return Path{}, errors.New(`its "validation" is the report of another run: caulk writes no such file, so check that it is the right one`)
+		}
 		if len(f.Validation) == 0 || f.Validation[0] != '{' {
 			return Path{}, errors.New(`it is the report of a run without a "validation"`)
 		}
-		return readObject(f.Validation)
+		return readObject(f.Validation, true)
 	case reportSchema, validateSchema:
 		switch {
 		case f.Violation == nil:

@@ -222,6 +222,8 @@ func TestReadErrors(t *testing.T) {
 		{"a list of nothing", `[null]`, "step 1 of its path has no label"},
 		{"a report without a violation", `{"schema":"caulk/report/v1","verdict":"holds","violation":null}`, `it is a report without a violation (verdict "holds"): there is no path to replay`},
 		{"a report without a path", `{"schema":"caulk/report/v1","violation":{}}`, `it is a report whose violation has no "path"`},
+		{"runs in runs", strings.Repeat(`{"schema":"caulk/run/v1","validation":`, 200) + pathFile + strings.Repeat("}", 200),
+			`its "validation" is the report of another run: caulk writes no such file, so check that it is the right one`},
 		{"deeper than sense", strings.Repeat("[", 1e5), "it is not JSON: line 1: invalid character '[' exceeded max depth"},
 	}
 	for _, c := range cases {
