@@ -98,16 +98,31 @@ func Read(name string, kind Kind) ([]byte, error) {
 
 // ReadStream is Read for an open file, or for a stream such as standard input. The name is for errors, and can be empty.
 func ReadStream(stored io.Reader, name string, kind Kind) ([]byte, error) {
-	var from io.Reader
-	var err error
-	if f, isFile := stored.(*os.File); isFile {
-		from, err = newFile(f, name, kind)
-	} else {
-		from, err = decode(stored, name, kind)
+	switch stored := stored.(type) {
+	case *bytes.Reader, *strings.Reader:
+		return readSized(stored, name, kind)
+	case *os.File:
+		if info, err := stored.Stat(); err != nil || info.Mode().IsRegular() {
+			file, err := newFile(stored, name, kind)
+			if err != nil {
+				return nil, err
+			}
+			return readText(file, name, kind)
+		}
 	}
+	return readUnsized(stored, name, kind)
+}
+
+// readSized is ReadStream for bytes that are known to end.
+func readSized(stored io.Reader, name string, kind Kind) ([]byte, error) {
+	from, err := decode(stored, name, kind)
 	if err != nil {
 		return nil, err
 	}
+	return readText(from, name, kind)
+}
+
+func readText(from io.Reader, name string, kind Kind) ([]byte, error) {
 	text, err := io.ReadAll(from)
 	if err != nil {
 		return nil, err
