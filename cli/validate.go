@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
@@ -12,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/trace/tracelog"
 	"github.com/caulk-go/caulk/validate"
 )
@@ -44,6 +48,7 @@ func validateTraces(c *command.Call) error {
 	if !c.Check(err) {
 		return c.Err()
 	}
+	warnOfFilesLeftOut(c, files)
 	setting.Algo = cmp.Or(c.String("algo"), setting.Algo)
 	sys, err := c.System(setting)
 	if err != nil {
@@ -59,10 +64,12 @@ func validateTraces(c *command.Call) error {
 	if err != nil {
 		return err
 	}
+	for _, text := range r.Warnings {
+		c.Warnf("%s", text)
+	}
 	if err := unusable(r, files); err != nil {
 		return errors.Join(err, out.Deliver(r, nil, func(*terminal.Page) {}))
 	}
-	warnOfEmptyTraces(c, files)
 	if r.Verdict != validate.Valid {
 		c.Status = command.StatusViolated
 	}
@@ -81,16 +88,32 @@ func unusable(r *validate.Report, files []string) error {
 	return nil
 }
 
-// warnOfEmptyTraces names the files in the arguments that are not among the traces.
-func warnOfEmptyTraces(c *command.Call, traces []string) {
+// warnOfFilesLeftOut names the files that are not among the traces, although they are arguments, or look like traces in a folder that is one.
+func warnOfFilesLeftOut(c *command.Call, traces []string) {
+	const empty = "%s is left out: it is empty, or ends in the middle of its first line"
 	for _, path := range c.Args {
-		files, _ := tracelog.List(path) // a folder without traces was refused
-		if len(files) == 0 {
-			files = []tracelog.File{{Path: path}}
+		entries, err := os.ReadDir(path)
+		if err != nil && !slices.Contains(traces, path) {
+			c.Warnf(empty, path)
 		}
-		for _, f := range files {
-			if !slices.Contains(traces, f.Path) {
-				c.Warnf("%s is left out: it is empty, or ends in the middle of its first line", f.Path)
+		for _, e := range entries {
+			file := filepath.Join(path, e.Name())
+			plain := textfile.PlainName(e.Name())
+			looksLikeTrace := strings.HasPrefix(plain, "agent-") || strings.HasSuffix(plain, ".jsonl")
+			if e.IsDir() || textfile.IsHidden(plain) || !looksLikeTrace || slices.Contains(traces, file) {
+				continue
+			}
+			_, hasNameOfTrace := tracelog.ParseName(plain)
+			twin := slices.IndexFunc(traces, func(other string) bool {
+				return filepath.Dir(other) == filepath.Dir(file) && textfile.PlainName(filepath.Base(other)) == plain
+			})
+			switch {
+			case !hasNameOfTrace:
+				c.Warnf("%s is left out: the names of traces are agent-1.jsonl and so on; to read it, rename it", file)
+			case twin >= 0:
+				c.Warnf("%s is left out, because %s is read in its place: remove one of them", file, traces[twin])
+			default:
+				c.Warnf(empty, file)
 			}
 		}
 	}

@@ -162,3 +162,41 @@ func TestZeros(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesThatHaveChangedOnTheWay(t *testing.T) {
+	whole, err := checkFolder(firstTraces(t, "xsync", nil))
+	if err != nil || whole.Warnings != nil {
+		t.Fatalf("got %+v, %v", whole, err)
+	}
+	for _, name := range []string{"Agent-1.jsonl", "AGENT-1.JSONL", "agent-1.jsonl.txt", "agent-1.jsonl.TXT"} {
+		dir := firstTraces(t, "xsync", nil)
+		if err := os.Rename(filepath.Join(dir, "agent-1.jsonl"), filepath.Join(dir, name)); err != nil {
+			t.Fatal(err)
+		}
+		for _, other := range []string{"._agent-2.jsonl", "agent-2.jsonl.txt"} { // the file with the right name wins
+			if err := os.WriteFile(filepath.Join(dir, other), []byte("no trace\n"), 0o666); err != nil {
+				t.Fatal(err)
+			}
+		}
+		wantValid(t, dir, whole.Steps)
+	}
+}
+
+func TestUnknownAndRepeatedKeysGetWarnings(t *testing.T) {
+	dir := firstTraces(t, "xsync", func(text []byte) []byte {
+		text = bytes.Replace(text, []byte(`"setting":{`), []byte(`"setting":{"netwrok":"fifo",`), 1)
+		return bytes.ReplaceAll(text, []byte(`{"step":{`), []byte(`{"step":{"seq":99,`))
+	})
+	r, err := checkFolder(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(dir, "agent-1.jsonl")
+	want := []string{
+		file + `: line 1: the key "netwrok" is unknown, and is ignored: check its spelling`,
+		file + `: line 2: the key "seq" is there twice, and its last value counts: remove one`,
+	}
+	if r.Verdict != validate.Valid || !slices.Equal(r.Warnings, want) {
+		t.Errorf("%s, with the warnings %q, want %q", r.Verdict, r.Warnings, want)
+	}
+}

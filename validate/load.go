@@ -6,7 +6,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"slices"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -18,8 +17,8 @@ import (
 
 // Setting returns the setting of the system that traces are of, as their heads name
 // it, and the files: those in paths, and those of the folders in paths, by agent and
-// age. It skips files without a complete first line: a node leaves such a file when it
-// is killed while it creates it. It returns a one-line error if there is no trace, or
+// age. In a folder, a name can have another letter case, or a further ".txt". Setting skips
+// files without a complete first line: a node leaves such a file when it is killed while it creates it. It returns a one-line error if there is no trace, or
 // if the traces are of different systems. Local parameters are those of the latest file.
 func Setting(paths []string) (trace.Setting, []string, error) {
 	files, err := listFiles(paths)
@@ -60,36 +59,6 @@ func sharedSetting(h tracelog.Head) trace.Setting {
 
 var errNoHead = errors.New("it is empty, or ends in the middle of its first line")
 
-func listFiles(paths []string) ([]string, error) {
-	var names []string
-	for _, path := range paths {
-		info, err := os.Stat(path)
-		if err != nil {
-			return nil, cannotRead(path, err)
-		}
-		if !info.IsDir() {
-			names = append(names, path)
-			continue
-		}
-		files, err := tracelog.List(path)
-		if err != nil {
-			return nil, cannotRead(path, err)
-		}
-		if len(files) == 0 {
-			return nil, fmt.Errorf("%s has no traces: their names are agent-1.jsonl and so on", path)
-		}
-		for _, f := range files {
-			names = append(names, f.Path)
-		}
-	}
-	for i, name := range names {
-		if slices.Contains(names[:i], name) {
-			return nil, fmt.Errorf("%s is given twice", name)
-		}
-	}
-	return names, nil
-}
-
 func cannotRead(path string, err error) error {
 	return fmt.Errorf("cannot read %s: %w", path, wholefile.Bare(err))
 }
@@ -115,7 +84,7 @@ func load(name string, lines int) (*segment, error) {
 	case err != nil:
 		return nil, err
 	}
-	file, named := tracelog.ParseName(name)
+	file, named := parseName(name)
 	s := &segment{head: *first.Head, number: first.Head.File, size: f.Size, rotated: named && file.Rotation > 0}
 	for err == nil && reader.Number() < lines {
 		var line tracelog.Line
@@ -123,6 +92,7 @@ func load(name string, lines int) (*segment, error) {
 			s.add(line, Place{name, reader.Number()})
 		}
 	}
+	s.warnings = reader.Warnings()
 	s.cut = errors.Is(err, tracelog.ErrCut)
 	if errors.Is(err, io.EOF) && !text.endsLine {
 		s.size++ // an editor can have removed the last newline, which the head of the next file counts

@@ -44,6 +44,9 @@ type Report struct {
 	NotJudged  string     `json:"not_judged,omitempty"`
 	Properties []Property `json:"properties"` // in the system's order
 	Violation  *Violation `json:"violation"`  // the first; nil if there is none
+
+	// Warnings name the keys in the files that are unknown or repeated, each with its file and line.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Trace summarizes the trace of one agent.

@@ -23,6 +23,8 @@ type segment struct {
 	number  int   // of the last file, as in its head
 	size    int64 // of that file, in bytes
 	rotated bool  // that file was renamed, so there was a newer one
+
+	warnings []string // about the keys in the first file
 }
 
 // record is a step, or a line that cannot be checked as one.

@@ -89,6 +89,9 @@ func newChecker(sys *model.System, files []string) (*checker, error) {
 		if err != nil {
 			return nil, err
 		}
+		for _, text := range s.warnings {
+			c.result.Warnings = append(c.result.Warnings, name+": "+text)
+		}
 		if err := sys.Has(s.head.Agent); err != nil {
 			return nil, fmt.Errorf("%s: it is of agent %d: %w", name, s.head.Agent, err)
 		}

@@ -15,20 +15,34 @@ const mostWarnings = 10
 // a key that T lacks, and a key that an object has twice. Each warning has one line, and names the line of the key. Where T
 // has an interface, or a type that decodes itself, all keys are known.
 func IgnoredKeys[T any](text []byte) []string {
-	k := keyChecker{text: text, decoder: json.NewDecoder(bytes.NewReader(text)), fields: map[reflect.Type]map[string]reflect.Type{}, warned: map[string]bool{}}
-	k.decoder.UseNumber()
-	if json.Valid(text) { // Unmarshal reports what is not; this also limits the depth
-		_ = k.value(reflect.TypeFor[T]())
-	}
+	var k keyChecker
+	k.check(reflect.TypeFor[T](), text, 1)
 	return k.warnings
 }
 
+// keyChecker collects the warnings about one file.
 type keyChecker struct {
-	text     []byte
-	decoder  *json.Decoder
-	fields   map[reflect.Type]map[string]reflect.Type // of structs, by their keys in lower case
-	warned   map[string]bool
-	warnings []string
+	text      []byte
+	firstLine int // of the text
+	decoder   *json.Decoder
+	fields    map[reflect.Type]map[string]reflect.Type // of structs, by their keys in lower case
+	warned    map[string]bool
+	warnings  []string
+}
+
+// check checks a text that begins in a line of the file.
+func (k *keyChecker) check(t reflect.Type, text []byte, line int) {
+	if k.fields == nil {
+		k.fields = map[reflect.Type]map[string]reflect.Type{}
+		k.warned = map[string]bool{}
+	}
+	k.text = text
+	k.firstLine = line
+	k.decoder = json.NewDecoder(bytes.NewReader(text))
+	k.decoder.UseNumber()
+	if json.Valid(text) { // Unmarshal reports what is not; this also limits the depth
+		_ = k.value(t)
+	}
 }
 
 // value checks the next value.
@@ -95,7 +109,7 @@ func (k *keyChecker) warn(format, key string) {
 		return
 	}
 	k.warned[text] = true
-	k.warnings = append(k.warnings, fmt.Sprintf("line %d: %s", lineBefore(k.text, k.decoder.InputOffset()), text))
+	k.warnings = append(k.warnings, fmt.Sprintf("line %d: %s", k.firstLine-1+lineBefore(k.text, k.decoder.InputOffset()), text))
 }
 
 // fieldsOf returns the types of the fields of a struct, by their keys in lower case.

@@ -57,6 +57,7 @@ func readMigrations(files fs.FS) (string, error) {
 		switch base := path.Base(name); {
 		case err != nil || entry.IsDir():
 			return err
+		case strings.HasPrefix(base, "._"): // macOS keeps the attributes of a file there
 		case goMigration.MatchString(base) && !strings.HasSuffix(base, "_test.go"):
 			return fmt.Errorf("%s is written in Go: run the migrations in the function of Build instead", name)
 		case strings.EqualFold(path.Ext(base), ".sql") && !undoFile.MatchString(base):

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/caulk-go/caulk/internal/textfile"
 )
 
 // ErrCut is the error for a file that ends in the middle of a line, after all complete
@@ -29,6 +31,7 @@ type Reader struct {
 	number int  // of the line that Next returned last
 	read   int  // lines
 	begun  bool // the head has been read
+	keys   textfile.LineKeys[Line]
 }
 
 // NewReader returns a reader for a trace from its beginning. It buffers.
@@ -36,6 +39,10 @@ func NewReader(r io.Reader) *Reader { return &Reader{in: bufio.NewReaderSize(r, 
 
 // Number returns the number of the line that Next returned last, counted from 1.
 func (r *Reader) Number() int { return r.number }
+
+// Warnings returns a sentence, which begins with the number of a line, for each key in the lines so far that is unknown, or that an
+// object has twice. There are at most ten.
+func (r *Reader) Warnings() []string { return r.keys.Warnings() }
 
 // Next returns the next line that is not blank. If a tool has spread its JSON over several lines, Number
 // is that of the first. Next checks that the first line, and no other, is a Head
@@ -57,6 +64,7 @@ func (r *Reader) Next() (Line, error) {
 		}
 		line, err = parse(text)
 	}
+	r.keys.Check(text, r.number)
 	switch {
 	case err != nil:
 	case !r.begun && line.Head == nil:

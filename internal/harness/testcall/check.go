@@ -135,6 +135,8 @@ func (k Checker[P]) tryKept(c Call) (*Failure, error) {
 	for _, file := range files {
 		f, note, err := k.RunKept(file)
 		switch {
+		case errors.Is(err, errUnreadable) && !strings.HasSuffix(file, k.Extension): // it may not be meant as a path
+			c.Logf("warning: %v", err)
 		case err != nil:
 			return nil, err
 		case f != nil && f.IsNew:
@@ -152,8 +154,10 @@ func (k Checker[P]) tryKept(c Call) (*Failure, error) {
 
 // Unreadable returns the error of RunKept for a file that it cannot read.
 func Unreadable(file string, cause error) error {
-	return fmt.Errorf("cannot read the kept path %s: %w; repair or delete it", file, wholefile.Bare(cause))
+	return fmt.Errorf("%w %s: %w; repair or delete it", errUnreadable, file, wholefile.Bare(cause))
 }
+
+var errUnreadable = errors.New("cannot read the kept path")
 
 // Warn logs what RunKept has passed over in a file.
 func Warn(t *testing.T, file string, warnings []string) {

@@ -15,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/internal/show/viewer"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
+	"github.com/caulk-go/caulk/internal/textfile"
 )
 
 // KeptFolder returns the folder with the path files of a test, as go test -fuzz has one.
@@ -37,15 +38,22 @@ func (c Call) keep(content []byte, extension string) error {
 	return nil
 }
 
-// kept returns the names of the files with an extension in the KeptFolder, sorted.
+// kept returns the names of the files with an extension in the KeptFolder, sorted. Letter case and a further ".txt" do not matter. It warns
+// of files that have the extension elsewhere in their names.
 func (c Call) kept(extension string) (names []string, err error) {
+	c.Helper()
 	entries, err := os.ReadDir(c.KeptFolder())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	for _, entry := range entries {
-		if !entry.IsDir() && strings.HasSuffix(entry.Name(), extension) {
-			names = append(names, filepath.Join(c.KeptFolder(), entry.Name()))
+		name := filepath.Join(c.KeptFolder(), entry.Name())
+		switch plain := textfile.PlainName(entry.Name()); {
+		case entry.IsDir() || strings.HasPrefix(plain, "._"): // macOS keeps the attributes of a file there
+		case strings.HasSuffix(plain, extension):
+			names = append(names, name)
+		case strings.Contains(plain, extension) && !textfile.IsHidden(plain):
+			c.Logf("warning: %s is left out: to make it a kept path, let its name end in %s", printable.Line(name), extension)
 		}
 	}
 	return names, err

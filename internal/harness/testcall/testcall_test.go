@@ -2,6 +2,8 @@ package testcall
 
 import (
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -34,5 +36,33 @@ func TestKeptFilesAreFoundByExtension(t *testing.T) {
 	}
 	if content, _ := os.ReadFile(names[0]); string(content) != ".b" {
 		t.Errorf("%s contains %q", names[0], content)
+	}
+}
+
+func TestKeptFilesWhoseNamesHaveChanged(t *testing.T) {
+	t.Chdir(t.TempDir())
+	c := Next(t)
+	for _, name := range []string{"._a.plan", "B.PLAN", "c.plan.txt", "d.Plan.TXT", "e.plan.bak", "notes.txt", "broken.plan.txt"} {
+		if err := writeWhole(filepath.Join(c.KeptFolder(), name), nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var tried []string
+	k := Checker[int]{Extension: ".plan", RunKept: func(file string) (*Failure, string, error) {
+		tried = append(tried, filepath.Base(file))
+		if strings.HasPrefix(filepath.Base(file), "broken") {
+			return nil, "", Unreadable(file, os.ErrInvalid)
+		}
+		return nil, "", nil
+	}}
+	_, err := k.tryKept(c)
+	if want := []string{"B.PLAN", "broken.plan.txt", "c.plan.txt", "d.Plan.TXT"}; err != nil || !slices.Equal(tried, want) {
+		t.Errorf("it has tried %q, want %q; the error is %v", tried, want, err)
+	}
+	if err := writeWhole(filepath.Join(c.KeptFolder(), "broken.plan"), nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := k.tryKept(c); err == nil {
+		t.Error("an unreadable file with the name of a kept path is no error")
 	}
 }
