@@ -111,3 +111,26 @@ func TestNobodyGetsAMessageOnAClosedConnection(t *testing.T) {
 		t.Error("the story says that the message has arrived")
 	}
 }
+
+// One power failure can tear the header, so the story needs no second one.
+func TestOnePowerFailureIsEnough(t *testing.T) {
+	const length = 100
+	for files := 1; files <= 3; files++ {
+		r, err := sim.Explore(t, sim.Options{Isolate: true}, func(w *sim.World) {
+			w.Node(func(*sim.Node) {
+				header, _ := os.ReadFile("f0")
+				if len(header) > 0 && len(header) < length {
+					w.Fail("it starts", "the header is torn")
+				}
+				for i := range files {
+					if i > 0 || len(header) == 0 {
+						os.WriteFile(fmt.Sprint("f", i), make([]byte, length), 0o600)
+					}
+				}
+			})
+		})
+		if count := strings.Count(r.Text, "loses power"); err != nil || count != 1 {
+			t.Errorf("with %d files, there are %d power failures: %v\n%s", files, count, err, r.Text)
+		}
+	}
+}

@@ -31,6 +31,9 @@ func shrink(test Executor, p plan.Plan, result *world.Result, clock *timer) plan
 		s.simplifySteps()
 		s.removeWaits()
 		if s.best.Equal(before) {
+			s.removePowerFailure()
+		}
+		if s.best.Equal(before) {
 			break
 		}
 	}
@@ -39,6 +42,32 @@ func shrink(test Executor, p plan.Plan, result *world.Result, clock *timer) plan
 		s.removeLosses()
 	}
 	return s.best
+}
+
+// removePowerFailure removes one of several power failures, with other seeds. What a disk loses is random, so an earlier
+// failure can matter only because it has used up some random numbers.
+func (s *shrinker) removePowerFailure() {
+	const seeds = 16
+	var failures []int
+	for i, step := range s.best.Steps {
+		if step.Kind == plan.Power {
+			failures = append(failures, i)
+		}
+	}
+	if len(failures) < 2 {
+		return
+	}
+	for seed := range uint64(seeds) {
+		for _, i := range failures {
+			isRemoved := s.try(func(p *plan.Plan) {
+				p.Steps = slices.Delete(p.Steps, i, i+1)
+				p.Seed += 1 + seed
+			})
+			if isRemoved {
+				return
+			}
+		}
+	}
 }
 
 // removeLosses lets power failures keep every file that the violation does not depend on. It comes last, because the names of
