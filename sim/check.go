@@ -35,7 +35,7 @@ func Check(t *testing.T, o Options, setup func(w *World)) {
 		return
 	}
 	s.confirmRetry()
-	s.found = s.announce
+	s.announces = true
 	if err := s.checker().Check(s.Call); err != nil {
 		s.skipForRetry(err)
 		t.Fatal(s.explain(err))

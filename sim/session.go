@@ -31,7 +31,7 @@ type session struct {
 	options Options
 	test    world.Test
 
-	found func(property, reason string) // see search.Search; can be nil
+	announces bool // a violation fails the test, so it is told before its story is ready
 
 	processors int // before
 	gcPercent  int
@@ -154,7 +154,10 @@ func (s *session) settings() *search.Search {
 	settings := &search.Search{
 		Test: s, Duration: o.Duration, Faults: o.kinds(), Drift: o.drift(), Skew: o.Skew, Zeros: o.has(Zeros), Lost: o.Lost, Seed: testcall.Seed(),
 		Work: int64(o.Effort) * search.WorkPerEffort, Executions: o.Executions, IsIsolated: o.Isolate, LostNames: o.has(LostNames),
-		Found: s.found,
+	}
+	if s.announces {
+		settings.Found = s.announce
+		settings.Late = s.announcePath
 	}
 	if deadline, ok := s.Deadline(); ok {
 		settings.Deadline = deadline.Add(-time.Until(deadline) / 10)
@@ -165,6 +168,10 @@ func (s *session) settings() *search.Search {
 // announce tells a violation before its story is ready. It does not use the test's log, which is lost if the test is ended.
 func (s *session) announce(property, reason string) {
 	fmt.Fprintf(os.Stderr, "%s: found a violation, and will now shrink its path: %s\n", s.Name(), printable.Line(property+": "+printable.FirstLine(reason)))
+}
+
+func (s *session) announcePath(p plan.Plan) {
+	fmt.Fprintf(os.Stderr, "%s: the test's timeout is near; to run the simplest path so far:\n%s\n", s.Name(), s.Command(p.Word()))
 }
 
 func (s *session) search() (*search.Report, error) {

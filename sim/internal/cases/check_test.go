@@ -109,7 +109,7 @@ func TestPathsPagesAndSummary(t *testing.T) {
 		contains(t, output, texts...)
 		return output
 	}
-	found := expect(false, "broken", nil, "durable: reads", "| hello <b>", "caulk check github.com/caulk-go/caulk/sim/internal/cases -v -run")
+	found := expect(false, "broken", nil, "found a violation, and will now shrink its path: durable", "durable: reads", "| hello <b>", "caulk check github.com/caulk-go/caulk/sim/internal/cases -v -run")
 	path := regexp.MustCompile(`-caulk\.path=\S+`).FindString(found)
 	expect(true, "fixed", nil, "no violation in 200 executions, which is no proof", " crashes, ", "add ", "never explored")
 	expect(true, "fixed", []string{path}, "nothing fails on this path", "SKIP")

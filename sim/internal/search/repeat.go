@@ -20,6 +20,7 @@ type runner struct {
 	test    Executor
 	causes  string // of an execution that differs
 	warmUps int
+	found   func(*world.Result) // is called with a violation before it is repeated; can be nil
 }
 
 // maxWarmUps is how often an execution can differ from its two repeats. Libraries initialize things at their first use, but
@@ -29,6 +30,9 @@ const maxWarmUps = 10
 // run returns the result of a job, or one with a refusal.
 func (r *runner) run(j job) *world.Result {
 	first := r.test.Execute(j.Plan, world.Options{Traces: j.Repeats})
+	if first.Refusal == "" && first.Fails() && r.found != nil {
+		r.found(first)
+	}
 	if first.Refusal != "" || first.WasStuck || !j.Repeats && !first.Fails() {
 		return first
 	}

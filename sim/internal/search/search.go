@@ -53,8 +53,11 @@ type Search struct {
 	// Progress is called after each execution. It can be nil.
 	Progress func(*Report)
 
-	// Found is called with a violation before it is shrunk, which can take long. It can be nil.
+	// Found is called once with a violation before it is shrunk, which can take long. It can be nil.
 	Found func(property, reason string)
+
+	// Late is called with the simplest failing plan so far, if the Deadline may leave no time to tell it. It can be nil.
+	Late func(plan.Plan)
 }
 
 // WorkPerEffort takes about 15 s of processor time.
@@ -121,6 +124,8 @@ const (
 // Run searches. An error is a *Refusal; the report is then that of the executions before.
 func (s *Search) Run() (*Report, error) {
 	r := s.newRunner()
+	found := s.foundOnce()
+	r.found = found
 	calm := plan.Plan{Seed: s.Seed}
 	first := r.run(job{Plan: calm, Repeats: true})
 	report := &Report{Shape: first.Shape, Faults: make([]int, len(first.Faults)), Actions: make([]int, len(first.Actions)), Goals: make([]int, len(first.Goals))}
@@ -139,9 +144,7 @@ func (s *Search) Run() (*Report, error) {
 		report.add(j, result, plans)
 		report.Unused = pool.complaint
 		if result.Fails() {
-			if s.Found != nil {
-				s.Found(result.Property, result.Reason)
-			}
+			found(result)
 			pool.close()
 			return report, s.explain(r, report, j.Plan, result, calm, first)
 		}
@@ -151,10 +154,24 @@ func (s *Search) Run() (*Report, error) {
 		if s.Helpers != nil && report.Work >= helpAfter && report.Work-result.Work < helpAfter {
 			pool.enlist(s.Helpers())
 		}
+		if len(pool.helpers) > 0 {
+			r.found = nil // this process now also executes plans ahead of their turn, which may never count
+		}
 		for ; len(pool.jobs) < lookahead && (s.Executions == 0 || made < s.Executions); made++ {
 			next := plans.next()
 			next.MustStart = !first.IsUnstarted
 			pool.add(job{Plan: next, Repeats: made < firstRepeats || made%repeatEvery == 0})
+		}
+	}
+}
+
+// foundOnce returns a function that passes its first result to Found.
+func (s *Search) foundOnce() func(*world.Result) {
+	tell := s.Found
+	return func(r *world.Result) {
+		if tell != nil {
+			tell(r.Property, r.Reason)
+			tell = nil
 		}
 	}
 }
@@ -235,6 +252,9 @@ func (s *Search) explain(r *runner, report *Report, p plan.Plan, result *world.R
 			return &Refusal{Plan: calm, Reason: r.difference(first, again)}
 		}
 		p = shrink(r.test, p, result, clock)
+	}
+	if clock.isLate && s.Late != nil {
+		s.Late(p)
 	}
 	report.Failure, err = Replay(r.test, p, world.Options{})
 	if err != nil {

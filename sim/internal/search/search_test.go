@@ -176,8 +176,8 @@ func TestAViolationIsToldBeforeItIsShrunk(t *testing.T) {
 	}, 1500)
 	s.Found = func(property, _ string) { events = append(events, property) }
 	s.Run()
-	if i := slices.Index(events, "low"); i != 2 || len(events) < 10 {
-		t.Errorf("the violation is told as event %d of %d, want it after its execution and one repeat", i, len(events))
+	if i := slices.Index(events, "low"); i != 1 || slices.Contains(events[2:], "low") || len(events) < 10 {
+		t.Errorf("the violation is told as event %d of %d, want it once, after its first execution", i, len(events))
 	}
 }
 
@@ -192,9 +192,14 @@ func TestShrinkingEndsInTime(t *testing.T) {
 			}
 		}, 1500)
 		s.Deadline = time.Now().Add(2 * time.Hour)
+		var told plan.Plan
+		s.Late = func(p plan.Plan) { told = p }
 		r, err := s.Run()
 		if err != nil || r.Failure == nil {
 			t.Fatalf("the violation is lost: %v", err)
+		}
+		if told.Equal(r.Failure.Plan) != r.Failure.IsLate {
+			t.Errorf("IsLate is %t, and Late has got %+v", r.Failure.IsLate, told)
 		}
 		return r.Failure
 	}
