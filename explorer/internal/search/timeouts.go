@@ -48,14 +48,23 @@ func (s *Search) DisablesTimer(f *global.State, matters func(agent int, action s
 		return false
 	}
 	for a, state := range f.Agents {
-		local := &s.Sys.Agents[a].States[state]
-		if local.Omitted>>budget&1 != 0 { // its timers are unknown
+		if s.HasTimer(a, state, matters) {
 			return true
 		}
-		for _, tr := range local.Own {
-			if tr.Spends>>budget&1 != 0 && !tr.Fault && matters(a, tr.Action) {
-				return true
-			}
+	}
+	return false
+}
+
+// HasTimer reports whether a timer that matters can expire in an expanded local state, if the budget of timeouts permits it.
+func (s *Search) HasTimer(agent int, state uint32, matters func(agent int, action string) bool) bool {
+	budget := slices.Index(s.Sys.Budgets, model.Timeouts)
+	local := &s.Sys.Agents[agent].States[state]
+	if local.Omitted>>budget&1 != 0 { // its timers are unknown
+		return true
+	}
+	for _, tr := range local.Own {
+		if tr.Spends>>budget&1 != 0 && !tr.Fault && matters(agent, tr.Action) {
+			return true
 		}
 	}
 	return false

@@ -41,6 +41,12 @@ const (
 	Lookup       // in a large table
 	Renumbering  // each number of a state whose counters are compared with those of another
 	ReplayedMove // a move of a lasso that package trace confirms
+
+	// Of a symbolic search.
+	DiagramNode  // finding or storing one
+	DiagramEdge  // reading or writing one
+	CachedResult // looking for one
+	Comparison   // of the values of two edges
 	tasks
 )
 
@@ -56,6 +62,8 @@ var prices = [tasks]Work{
 	MaskedMove: 5, ListedMove: 150, Word: 60, Permutation: 70, NewState: 300, RunMove: 300, Unpacked: 80, RowByte: 1,
 
 	Move: 500, Number: 3, Source: 140, Draw: 30, Lookup: 150, Renumbering: 200, ReplayedMove: 300_000,
+
+	DiagramNode: 150, DiagramEdge: 4, CachedResult: 30, Comparison: 4,
 }
 
 // Charge counts that the search does a task a number of times. It must not be called concurrently.

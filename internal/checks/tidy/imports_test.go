@@ -67,6 +67,7 @@ var inward = []string{
 	"explorer/internal/search",
 	"explorer/internal/bfs",
 	"explorer/internal/pathsearch",
+	"explorer/internal/symbolic",
 	"explorer/internal/hunt",
 	"explorer/internal/effort",
 	"explorer/internal/advice",

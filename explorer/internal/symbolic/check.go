@@ -1,0 +1,258 @@
+package symbolic
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/model"
+)
+
+// A property is a pure function of what it reads. So it is evaluated once for each combination that these levels have in the reached
+// states. A covered state has the same agents and the same observer as one that is kept, so it adds no combination.
+
+// errViolated ends the search at the suspect of its space.
+var errViolated = errors.New("a property is violated")
+
+// errReadsNetwork ends the evaluations of a property that the search does not cover.
+var errReadsNetwork = errors.New("a property reads the messages in flight")
+
+// suspect is a reached state that violates or reaches a property, or in which a move does.
+type suspect struct {
+	property string // empty for a panic of a handler
+	state    global.State
+	message  int         // that the move needs, or noMessage
+	move     *local.Move // or nil
+}
+
+// isCheckDue reports whether the states so far are to be checked. Without that, a violation would be noticed only at the end, which
+// a broken system often lacks. The work grows fourfold between two checks, so that most of it goes into the search.
+func (s *space) isCheckDue() bool { return s.panicked != nil || s.Work() >= s.nextCheck }
+
+// check stops with errViolated if a property of safety is violated in some reached states, or by a move so far.
+func (s *space) check(root node) {
+	s.States = int64(min(s.count(root), 1<<62))
+	if in := s.panicked; in != nil {
+		s.fail(suspect{state: s.stateWith(root, *in, 0), message: in.message})
+	}
+	c := checking{space: s, root: root}
+	for i := range s.Checker.Properties {
+		p := &s.Checker.Properties[i]
+		switch p.Kind {
+		case model.KindStep:
+			s.checkChanges(root, i)
+		case model.KindAlways:
+			if f := c.find(i); f != nil {
+				s.fail(suspect{property: p.Name, state: *f, message: noMessage})
+			}
+		}
+	}
+	s.changes = s.changes[:0]
+	s.meter.poll()
+	s.nextCheck = 4 * s.Work()
+}
+
+func (s *space) fail(found suspect) {
+	s.suspect = found
+	stopAt(errViolated)
+}
+
+// checkChanges checks the new changes of agents for a property that is an EachChange.
+func (s *space) checkChanges(root node, i int) {
+	for _, m := range s.changes {
+		if !s.doubtsAt(&s.Checker.Parts.Changes[m.Agent], m.from, m.Next).Clears(i) {
+			before := s.stateWith(root, input{m.Agent, m.from, m.Message}, m.Spends)
+			s.fail(suspect{s.Checker.Properties[i].Name, before, m.Message, &m.Move})
+		}
+	}
+}
+
+func (s *space) doubtsAt(site *property.Site, x, y uint32) property.Doubts {
+	if doubts := site.Recall(property.LocalsOf(x, y)); doubts != 0 {
+		return doubts
+	}
+	doubts := s.Checker.Parts.Examine(site, x, y)
+	stopAt(s.Checker.Err)
+	s.meter.countCall()
+	return doubts
+}
+
+// stateWith returns a reached state in which an input occurs, and in which some budgets are left.
+func (s *space) stateWith(root node, in input, budgets uint16) global.State {
+	return s.stateOf(s.diagram.find(root, func(at int, value uint32) bool {
+		switch lv := s.levels[at]; lv.kind {
+		case ofAgent:
+			return lv.index != in.agent || value == in.state
+		case ofLink:
+			isOther := in.message == noMessage || lv.link != linkOf(s.Sys, uint32(in.message))
+			return isOther || s.contents.has(value, uint32(in.message))
+		case ofBudget:
+			return budgets>>lv.index&1 == 0 || value > 0
+		}
+		return true
+	}))
+}
+
+// checking evaluates properties of states in one set of states.
+type checking struct {
+	*space
+	root node
+
+	// doubtful contains, by property, a state in which its part may not hold, or nil. It is that of a version of the parts.
+	doubtful []*global.State
+	version  int
+}
+
+// find returns a state that violates an invariant, or that reaches a sometimes property; or nil.
+func (c *checking) find(i int) *global.State {
+	p := &c.Checker.Properties[i]
+	known := c.shortcutOf(i)
+	doubtful := c.doubtfulState(i)
+	if doubtful != nil {
+		if answer, _ := c.evaluate(i, false, doubtful); p.IsHit(answer) {
+			return doubtful
+		}
+	}
+	isCleared := known != noShortcut && doubtful == nil
+
+	// The levels that matter are not known in advance. So begin with none, and start again whenever an evaluation reads another.
+	var read selection
+	isRead := func(at int) bool { return slices.Contains(read.levels, at) }
+	f := c.starts[0].Clone()
+	for known == c.shortcutOf(i) {
+		var hit *global.State
+		var unread []int
+		isDone := c.combinations(c.root, read, func(values []uint32) bool {
+			c.setAll(&f, read, values)
+			answer, levels := c.evaluate(i, isCleared, &f)
+			unread = slices.DeleteFunc(levels, isRead)
+			if len(unread) == 0 && p.IsHit(answer) {
+				hit = c.stateWithValues(read, values)
+			}
+			return hit == nil && len(unread) == 0 && known == c.shortcutOf(i)
+		})
+		if isDone || hit != nil {
+			return hit
+		}
+		read.levels = append(read.levels, unread...)
+		slices.Sort(read.levels)
+	}
+	return c.find(i)
+}
+
+func (c *checking) setAll(f *global.State, s selection, values []uint32) {
+	for n, at := range s.levels {
+		c.set(f, at, values[n])
+	}
+}
+
+// evaluate returns the answer of a property, and the levels that it has read.
+func (c *checking) evaluate(i int, isCleared bool, f *global.State) (answer property.Answer, levels []int) {
+	answer, reads, _ := c.Checker.EvaluateGiven(i, isCleared, f, nil)
+	stopAt(c.Checker.Err)
+	c.meter.countCall()
+	if reads.Network {
+		stopAt(errReadsNetwork)
+	}
+	for a, isRead := range reads.Agents {
+		if isRead {
+			levels = append(levels, c.agentLevel[a])
+		}
+	}
+	if reads.Observer && c.Sys.Observer != nil {
+		levels = append(levels, len(c.levels)-1)
+	}
+	return answer, levels
+}
+
+// A shortcut is a check that a property has offered so far. If it holds in all states, the property need not read the agents for it.
+type shortcut int
+
+const (
+	noShortcut shortcut = iota
+	byPart
+	byProjection
+)
+
+// shortcutOf returns the shortcut that Checker.EvaluateGiven takes.
+func (c *checking) shortcutOf(i int) shortcut {
+	switch {
+	case c.Checker.Parts.Has(i):
+		return byPart
+	case c.Checker.Projection(i) != nil:
+		return byProjection
+	}
+	return noShortcut
+}
+
+// doubtfulState returns a state in which the shortcut of a property may not hold, or nil.
+func (c *checking) doubtfulState(i int) *global.State {
+	switch c.shortcutOf(i) {
+	case byPart:
+		c.examineSites()
+		return c.doubtful[i]
+	case byProjection:
+		return c.examineProjection(c.Checker.Projection(i))
+	}
+	return nil
+}
+
+// examineSites updates c.doubtful. All properties share the sites, so each pair of agents is projected only once.
+func (c *checking) examineSites() {
+	parts := &c.Checker.Parts
+	if c.version == parts.Version {
+		return
+	}
+	c.version = parts.Version
+	c.doubtful = make([]*global.State, len(c.Checker.Properties))
+	for n := range parts.States {
+		site := &parts.States[n]
+		agents := c.selectionOf([]int{site.A, site.B})
+		first := slices.Index(agents.levels, c.agentLevel[site.A])
+		second := slices.Index(agents.levels, c.agentLevel[site.B])
+		c.combinations(c.root, agents, func(states []uint32) bool {
+			doubts := c.doubtsAt(site, states[first], states[second])
+			for i := 0; doubts != property.NoDoubts && i < len(c.doubtful); i++ {
+				if c.doubtful[i] == nil && !doubts.Clears(i) {
+					c.doubtful[i] = c.stateWithValues(agents, states)
+				}
+			}
+			return true
+		})
+	}
+}
+
+func (c *checking) examineProjection(p *property.Projection) (doubtful *global.State) {
+	classes := c.selectionOf(p.Agents)
+	classes.classOf = func(at int, state uint32) uint32 { return p.Class(c.levels[at].index, state) }
+	f := c.starts[0].Clone()
+	c.combinations(c.root, classes, func(states []uint32) bool {
+		c.setAll(&f, classes, states)
+		holds := p.Holds(f.Agents)
+		stopAt(c.Checker.Err)
+		if !holds {
+			doubtful = c.stateWithValues(classes, states)
+		}
+		return doubtful == nil
+	})
+	return doubtful
+}
+
+func (c *checking) selectionOf(agents []int) (s selection) {
+	for _, a := range agents {
+		s.levels = append(s.levels, c.agentLevel[a])
+	}
+	slices.Sort(s.levels)
+	s.levels = slices.Compact(s.levels)
+	return s
+}
+
+// stateWithValues returns a reached state with one of the combinations of a selection.
+func (c *checking) stateWithValues(s selection, values []uint32) *global.State {
+	return new(c.stateOf(c.diagram.find(c.root, func(at int, value uint32) bool {
+		n := slices.Index(s.levels, at)
+		return n < 0 || s.class(at, value) == values[n]
+	})))
+}

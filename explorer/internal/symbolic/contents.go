@@ -1,0 +1,64 @@
+package symbolic
+
+import (
+	"encoding/binary"
+	"slices"
+)
+
+// content is the number of a sorted list of messages, which can have copies. It is the value of a link. 0 is the empty list.
+type content = uint32
+
+// contents numbers lists of messages.
+type contents struct {
+	lists   [][]uint32
+	numbers map[string]content
+	key     []byte
+
+	// sketches has a bit for each message of a list. Messages can share a bit, so it only shows quickly that a list is not within another.
+	sketches []uint64
+}
+
+func newContents() *contents {
+	c := &contents{numbers: map[string]content{}}
+	c.of(nil)
+	return c
+}
+
+// of returns the number of a list, which it sorts and can keep.
+func (c *contents) of(messages []uint32) content {
+	slices.Sort(messages)
+	c.key = c.key[:0]
+	var sketch uint64
+	for _, m := range messages {
+		c.key = binary.AppendUvarint(c.key, uint64(m))
+		sketch |= 1 << (mix(uint64(m)) >> 58)
+	}
+	if n, isKnown := c.numbers[string(c.key)]; isKnown {
+		return n
+	}
+	n := content(len(c.lists))
+	c.numbers[string(c.key)] = n
+	c.lists = append(c.lists, messages)
+	c.sketches = append(c.sketches, sketch)
+	return n
+}
+
+// has reports whether a content has a message.
+func (c *contents) has(v content, message uint32) bool {
+	_, isThere := slices.BinarySearch(c.lists[v], message)
+	return isThere
+}
+
+// isBelow reports whether w has all messages of v, with as many copies, and more.
+func (c *contents) isBelow(v, w content) bool {
+	if v == w || c.sketches[v]&^c.sketches[w] != 0 {
+		return false
+	}
+	missing := c.lists[v]
+	for _, m := range c.lists[w] {
+		if len(missing) > 0 && missing[0] == m {
+			missing = missing[1:]
+		}
+	}
+	return len(missing) == 0
+}

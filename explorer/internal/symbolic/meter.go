@@ -1,0 +1,94 @@
+package symbolic
+
+import (
+	"math"
+	"unsafe"
+
+	"github.com/caulk-go/caulk/explorer/internal/search"
+)
+
+// The operations on diagrams are deep recursions, and the inner loops of the search. So they return no errors: whatever ends the
+// search panics with a stop, which Explore recovers.
+
+// stop is the value of such a panic.
+type stop struct{ err error }
+
+// must returns a result, or ends the search with an error.
+func must[T any](result T, err error) T {
+	stopAt(err)
+	return result
+}
+
+func stopAt(err error) {
+	if err != nil {
+		panic(stop{err})
+	}
+}
+
+// untilStop calls f, and returns the error with which that has stopped, or nil.
+func untilStop(f func()) (err error) {
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case stop:
+			err = p.err
+		default:
+			panic(p)
+		}
+	}()
+	f()
+	return nil
+}
+
+// meter counts the work on diagrams, and ends the search at its limits.
+type meter struct {
+	search *search.Search // nil in tests of a diagram alone
+
+	// Since the last call of poll.
+	nodes, edges, lookups, comparisons int
+}
+
+// countVisit counts that a node or a list is read or written.
+func (m *meter) countVisit(edges int) {
+	const ofHeader = 4      // in edges
+	const between = 1 << 16 // about a millisecond
+	m.edges += ofHeader + edges
+	if m.edges >= between {
+		m.poll()
+	}
+}
+
+// countCall counts a call of user code. It can be slow, so an interrupt is noticed at once.
+func (m *meter) countCall() {
+	m.countVisit(0)
+	if m.search.IsLate() {
+		m.poll()
+	}
+}
+
+// poll charges the work so far, checks the limits and shows the progress.
+func (m *meter) poll() {
+	s := m.search
+	if s == nil {
+		return
+	}
+	s.Charge(search.DiagramNode, m.nodes)
+	s.Charge(search.DiagramEdge, m.edges)
+	s.Charge(search.CachedResult, m.lookups)
+	s.Charge(search.Comparison, m.comparisons)
+	*m = meter{search: s}
+	stopAt(s.CheckLimits(0, 0))
+	stopAt(s.CheckMemory(s.Sys.Need()))
+}
+
+// allocate returns a new slice, or ends the search if there is no memory for it, or if a node could not be an index in it.
+func allocate[T any](m *meter, length int) []T {
+	if m.search != nil {
+		need := int64(length) * int64(unsafe.Sizeof(*new(T)))
+		if length > math.MaxInt32 {
+			need = math.MaxInt64 / 2
+		}
+		stopAt(m.search.CheckMemory(need))
+	}
+	return make([]T, length)
+}

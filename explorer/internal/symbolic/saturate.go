@@ -1,0 +1,237 @@
+package symbolic
+
+import (
+	"container/heap"
+	"errors"
+	"slices"
+)
+
+// A node is saturated if the moves of the agents at its level and below lead to no vector that it does not cover. The search builds
+// only such nodes, from the bottom up. So the saturated node at the top is the set of all reachable states.
+
+// place is what the search knows about a local state.
+type place struct {
+	moves []uint32 // indexes in space.moves: first without a message, and then by the rank of the message
+
+	// depth estimates the longest path to the state. The shallowest place is taken first, so most have all their arrivals by then.
+	depth uint32
+
+	// These belong to the current call of saturate for the agent. There is only one, because calls lead only downwards.
+	reached  node      // the vectors below the agent's level that occur with this state
+	arrivals []arrival // still to be added
+}
+
+// arrival stands for the vectors after a chain of edits.
+type arrival struct {
+	rest   chain
+	before node
+}
+
+// saturation is a call of saturate.
+type saturation struct {
+	level, agent int
+	states       []uint32 // those that are reached
+	waiting      queue    // those with arrivals
+}
+
+var errHalted = errors.New("an agent halts")
+
+// begin returns the saturated node for the values of a start state, from a level on.
+func (s *space) begin(at int, vector []uint32) node {
+	if at == len(vector) {
+		return end
+	}
+	base := len(s.stack)
+	s.push(vector[at], s.begin(at+1, vector))
+	if s.levels[at].kind == ofAgent {
+		return s.saturate(at, base)
+	}
+	return s.pop(base)
+}
+
+// fire returns the vectors of a saturated node after a chain of edits, and saturates them again.
+//
+// That is needless below the last agent that the chain wakes. Each move of such an agent was possible before the edits, too, and
+// commutes with them: it can only add to the links that they use. So its result is the edited form of a vector that the node covers.
+func (s *space) fire(at int, n node, c chain) node {
+	if c == 0 {
+		return n
+	}
+	if result, ok := s.recall(opFire, uint32(n), uint32(c)); ok {
+		return node(result)
+	}
+	first := s.edits[c]
+	base := len(s.stack)
+	for _, e := range s.edges(n) {
+		if first.level != at {
+			s.push(e.value, s.fire(at+1, e.child, c))
+		} else if value := s.edited(c, e.value); value != impossible {
+			s.push(value, s.fire(at+1, e.child, first.next))
+		}
+	}
+	var result node
+	switch {
+	case s.popIfSame(base, n):
+		result = n
+	case s.levels[at].kind != ofAgent:
+		result = s.popAny(at, base)
+	case at <= first.wakes:
+		result = s.saturate(at, base)
+	default:
+		result = s.pop(base)
+	}
+	s.remember(opFire, uint32(n), uint32(c), uint32(result))
+	return result
+}
+
+// saturate is pop for edges at the level of an agent, whose children are saturated. It makes the agent's moves until they add nothing.
+func (s *space) saturate(at, base int) node {
+	w := &s.saturations[s.levels[at].index]
+	for _, e := range s.stack[base:] {
+		s.arrive(w, e.value, arrival{before: e.child}, 0)
+	}
+	s.stack = s.stack[:base]
+	for len(w.waiting) > 0 {
+		s.collectIfDue()
+		state := w.waiting.pop()
+		if s.addArrivals(w, state) {
+			s.expand(w, state)
+		}
+		if at == 0 && s.isCheckDue() {
+			s.check(s.reachedBy(w))
+		}
+	}
+	result := s.reachedBy(w)
+	for _, state := range w.states {
+		s.places[w.agent][state].reached = empty
+	}
+	w.states = w.states[:0]
+	return result
+}
+
+// arrive notes that some vectors occur with a local state.
+func (s *space) arrive(w *saturation, state uint32, a arrival, depth uint32) {
+	s.places[w.agent] = extended(s.places[w.agent], state)
+	p := &s.places[w.agent][state]
+	p.depth = max(p.depth, depth)
+	if len(p.arrivals) == 0 {
+		w.waiting.push(p.depth, state)
+	}
+	i := slices.IndexFunc(p.arrivals, func(other arrival) bool { return other.rest == a.rest })
+	if i < 0 {
+		p.arrivals = append(p.arrivals, a)
+		return
+	}
+	p.arrivals[i].before = s.union(w.level+1, p.arrivals[i].before, a.before)
+}
+
+// addArrivals adds those of a local state, and reports whether any vector is new.
+func (s *space) addArrivals(w *saturation, state uint32) bool {
+	p := &s.places[w.agent][state]
+	before := p.reached
+	hasGrown := false
+	for _, a := range p.arrivals {
+		after := s.fire(w.level+1, a.before, a.rest)
+		all := s.union(w.level+1, p.reached, after)
+		hasGrown = hasGrown || all != p.reached
+		p.reached = all
+	}
+	p.arrivals = p.arrivals[:0]
+	if before == empty && hasGrown {
+		w.states = append(w.states, state)
+	}
+	return hasGrown
+}
+
+// expand makes all moves of an agent in a local state.
+func (s *space) expand(w *saturation, state uint32) {
+	reached := s.places[w.agent][state].reached
+	for _, message := range s.contents.lists[s.deliverable(w.level+1, reached, w.agent)] {
+		s.makeAll(w, reached, s.movesOf(input{w.agent, state, int(message)}))
+	}
+	s.makeAll(w, reached, s.movesOf(input{w.agent, state, noMessage}))
+}
+
+func (s *space) makeAll(w *saturation, reached node, moves []move) {
+	s.meter.lookups++
+	for i := range moves {
+		m := &moves[i]
+		if m.Next != m.from && !m.hasHappened && s.canAfford(w, reached, m) {
+			m.hasHappened = true
+			s.changes = append(s.changes, m)
+			if s.Sys.Agents[w.agent].States[m.Next].Halted { // the others must make no move from there
+				stopAt(errHalted)
+			}
+		}
+		depth := uint32(0)
+		if m.Next != m.from && !m.Fault { // faults mostly lead back
+			depth = s.places[w.agent][m.from].depth + 1
+		}
+		s.arrive(w, m.Next, arrival{m.rest, s.fire(w.level+1, reached, m.take)}, depth)
+	}
+}
+
+// canAfford reports whether the budgets permit a move in some vector that has its message.
+func (s *space) canAfford(w *saturation, reached node, m *move) bool {
+	if m.Spends == 0 {
+		return true
+	}
+	return s.fire(w.level+1, s.fire(w.level+1, reached, m.take), s.spendingOf(m.Move)) != empty
+}
+
+// reachedBy returns the node with all that a saturation has reached so far.
+func (s *space) reachedBy(w *saturation) node {
+	base := len(s.stack)
+	slices.Sort(w.states)
+	for _, state := range w.states {
+		s.push(state, s.places[w.agent][state].reached)
+	}
+	return s.pop(base)
+}
+
+// collectIfDue frees the nodes that are no longer needed, if they have become many. That empties the cache, so it is seldom done.
+//
+// It is called only between two turns of saturate. Every node that an unfinished call still needs is then on the stack, or is
+// part of a place: fire is given a part of an arrival, and no other operation leads to saturate.
+func (s *space) collectIfDue() {
+	if s.nodes < s.nextCollection {
+		return
+	}
+	var roots []node
+	for _, places := range s.places {
+		for i := range places {
+			roots = append(roots, places[i].reached)
+			for _, a := range places[i].arrivals {
+				roots = append(roots, a.before)
+			}
+		}
+	}
+	s.collect(roots)
+	s.nextCollection = max(s.nextCollection, 4*s.nodes)
+}
+
+// queue is a heap of local states, each after its depth.
+type queue []uint64
+
+func (q *queue) push(depth, state uint32) {
+	*q = append(*q, uint64(depth)<<32|uint64(state))
+	heap.Fix(q, len(*q)-1)
+}
+
+func (q *queue) pop() (state uint32) {
+	state = uint32((*q)[0])
+	heap.Pop(q)
+	return state
+}
+
+// These implement heap.Interface. No element passes through Push and Pop, because each would be allocated.
+
+func (q *queue) Len() int           { return len(*q) }
+func (q *queue) Less(i, j int) bool { return (*q)[i] < (*q)[j] }
+func (q *queue) Swap(i, j int)      { (*q)[i], (*q)[j] = (*q)[j], (*q)[i] }
+func (q *queue) Push(any)           {}
+
+func (q *queue) Pop() any {
+	*q = (*q)[:len(*q)-1]
+	return nil
+}

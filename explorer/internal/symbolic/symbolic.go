@@ -1,0 +1,262 @@
+// Package symbolic proves properties of safety for sets of states at once. It computes all reachable states as a decision diagram,
+// by saturation (Ciardo, Lüttgen and Siminiceanu, TACAS 2001), and learns the local transitions on the way, as LTSmin does.
+// README.md explains it with an example.
+//
+// It only proves. A violation that it meets is a Hint, which another search must confirm.
+package symbolic
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Options are for tests. The zero value is the fastest.
+type Options struct {
+	// KeepsCovered also keeps the states that another covers with more messages or budget. The number of states is then that
+	// of an explicit search.
+	KeepsCovered bool
+
+	// FirstCollection is the number of nodes at which those that are no longer needed are first freed; 0: some millions.
+	FirstCollection int
+}
+
+// Ending says why a search has ended.
+type Ending int
+
+// The endings.
+const (
+	Unfinished Ending = iota // at a limit, which is the search's Cut
+	Proved                   // no invariant and no EachChange is violated, no handler panics, and no agent halts
+	Violated                 // a property is, or user code panics
+	Halted                   // an agent halts
+	Uncovered                // see Covers
+)
+
+// Result is the result of a search.
+type Result struct {
+	Ending   Ending
+	Property string // the one that is Violated; empty for a panic of a handler or of the observer
+
+	// Hints contains the path to the violation or, after a proof, those to the sometimes properties; as far as they were found.
+	Hints [][]global.Move
+
+	// After a proof: the sometimes properties that no state reaches, and whether the budget has ever kept a timer from expiring.
+	Unreachable    []string
+	DisablesTimers bool
+}
+
+// Covers reports whether Explore can decide a search, as far as is known. Its agents must have started.
+func Covers(s *search.Search) bool {
+	sys := s.Sys.Model
+	switch {
+	case sys.Network.Ordered(): // no queue covers another, so a diagram is hardly smaller than a list of the states
+		return false
+	case s.Sys.Env != nil || len(sys.Assumptions) > 0 || sys.Boundary != nil: // a move then depends on other agents
+		return false
+	}
+	for i := range s.Checker.Properties {
+		p := &s.Checker.Properties[i]
+		isInvariant := p.Kind == model.KindAlways && !p.ReadsNetwork
+		isOfChanges := p.Kind == model.KindStep && s.Checker.IsEachChange(i, &s.Starts[0])
+		if !isInvariant && !isOfChanges && p.Kind != model.KindSometimes {
+			return false
+		}
+	}
+	return true
+}
+
+// Explore searches a system. Of the search's own result, it sets only the Cut, and the States that are reached and not covered.
+// The error is one of user code, other than a panic.
+func Explore(s *search.Search, o Options) (r Result, err error) {
+	s.Left = 1 // no report of an explicit search is to be made from it
+	starts, err := s.Begin()
+	if s.Panic != nil {
+		return Result{Ending: Violated}, nil
+	}
+	if err != nil {
+		return r, s.Finish(err)
+	}
+	if !Covers(s) {
+		return Result{Ending: Uncovered}, s.Checker.Err
+	}
+	err = s.Sys.Caller.Watched(func() error {
+		return untilStop(func() { explore(s, starts, o, &r) })
+	})
+	return r, s.Finish(err)
+}
+
+// explore sets the result step by step, so that a limit loses nothing that is known.
+func explore(se *search.Search, starts []global.State, o Options, r *Result) {
+	known := routes{se.Sys, map[route]bool{}}
+	var s *space
+	err := errNewRoute
+	for err == errNewRoute { // the table keeps all local transitions
+		s = newSpace(se, starts, known, o)
+		err = untilStop(s.reach)
+	}
+	_, isPanic := errors.AsType[*call.PanicError](err)
+	switch {
+	case err == nil:
+		r.DisablesTimers = s.disablesTimers()
+		r.Ending = Proved
+		s.decideSometimes(r)
+	case err == errViolated:
+		r.Ending, r.Property = Violated, s.suspect.property
+		s.addHint(r, s.suspect)
+	case isPanic:
+		r.Ending = Violated
+	case err == errHalted:
+		r.Ending = Halted
+	case err == errReadsNetwork:
+		r.Ending = Uncovered
+	default:
+		stopAt(err)
+	}
+}
+
+// space is the search with one layout.
+type space struct {
+	*search.Search
+	*diagram
+	*layout
+	options   Options
+	routes    routes
+	starts    []global.State
+	exhausted local.Needs // the budgets that are 0 from the start
+
+	contents    *contents
+	edits       []edit // by chain, its first
+	chains      map[edit]chain
+	moves       [][]move
+	places      [][]place    // by agent and local state
+	saturations []saturation // by agent
+	root        node         // all reachable states, at the end
+
+	changes  []*move // that have changed their agent since the last check
+	panicked *input  // or nil
+	suspect  suspect
+
+	nextCheck      search.Work
+	nextCollection int
+}
+
+func newSpace(se *search.Search, starts []global.State, known routes, o Options) *space {
+	s := &space{Search: se, options: o, routes: known, starts: starts, contents: newContents()}
+	for i, b := range s.Sys.Budgets {
+		if s.Sys.Model.Budgets[b] == 0 {
+			s.exhausted |= 1 << i
+		}
+	}
+	s.layout = newLayout(known, known.order(s.beginners()))
+	below := make([]func(v, w uint32) bool, len(s.levels)+1)
+	for at, lv := range s.levels {
+		switch {
+		case o.KeepsCovered:
+		case lv.kind == ofLink:
+			below[at] = s.contents.isBelow
+		case lv.kind == ofBudget:
+			below[at] = cmp.Less[uint32]
+		}
+	}
+	s.diagram = newDiagram(below, &meter{search: se})
+	s.edits = []edit{{}}
+	s.moves = make([][]move, firstMoves)
+	s.chains = map[edit]chain{}
+	s.places = make([][]place, len(s.Sys.Agents))
+	for a, at := range s.agentLevel {
+		s.saturations = append(s.saturations, saturation{level: at, agent: a})
+	}
+	s.nextCollection = cmp.Or(o.FirstCollection, 1<<22)
+	return s
+}
+
+// beginners reports, by agent, whether it sends a message at the start, or can do so without receiving one.
+func (s *space) beginners() []bool {
+	begins := make([]bool, len(s.Sys.Agents))
+	start := s.starts[0]
+	for _, m := range s.Sys.InFlight(start) {
+		if from := s.Sys.Messages[m].From; from != 0 {
+			begins[from-1] = true
+		}
+	}
+	sends := func(tr local.Transition) bool { return !tr.Fault && len(tr.Sent) > 0 }
+	for a, state := range start.Agents {
+		own, err := s.Sys.OwnMoves(a, state, s.exhausted)
+		if _, isPanic := errors.AsType[*call.PanicError](err); !isPanic { // the search meets that again
+			stopAt(err)
+		}
+		begins[a] = begins[a] || slices.ContainsFunc(own, sends)
+	}
+	return begins
+}
+
+// reach computes all reachable states, and checks them.
+func (s *space) reach() {
+	var vectors [][]uint32
+	for _, f := range s.starts {
+		if s.Sys.Halted(f) {
+			stopAt(errHalted)
+		}
+		vectors = append(vectors, s.vectorOf(f))
+	}
+	// The first level is that of an agent. Saturating it once for all starts lets them share the work.
+	for _, vector := range vectors {
+		s.push(vector[0], s.begin(1, vector))
+	}
+	s.root = s.saturate(0, 0)
+	s.check(s.root)
+}
+
+// decideSometimes looks for the sometimes properties in all states.
+func (s *space) decideSometimes(r *Result) {
+	c := checking{space: s, root: s.root}
+	for i := range s.Checker.Properties {
+		p := &s.Checker.Properties[i]
+		if p.Kind != model.KindSometimes {
+			continue
+		}
+		var reached *global.State
+		err := untilStop(func() { reached = c.find(i) })
+		switch {
+		case err == errReadsNetwork:
+		case err != nil:
+			stopAt(err)
+		case reached == nil:
+			r.Unreachable = append(r.Unreachable, p.Name)
+		default:
+			s.addHint(r, suspect{state: *reached, message: noMessage})
+		}
+	}
+}
+
+func (s *space) addHint(r *Result, goal suspect) {
+	if moves, isFound := s.pathTo(goal); isFound {
+		r.Hints = append(r.Hints, moves)
+	}
+}
+
+// disablesTimers reports whether the budget keeps a timer from expiring in a state that is kept. If not, each timer can expire in
+// a state that covers any other, so more timeouts would add nothing.
+func (s *space) disablesTimers() bool {
+	budget := slices.Index(s.Sys.Budgets, model.Timeouts)
+	if budget < 0 {
+		return false
+	}
+	budgetLevel := slices.Index(s.levels, level{kind: ofBudget, index: budget})
+	for a, at := range s.agentLevel {
+		isFree := s.combinations(s.root, selection{levels: []int{at, budgetLevel}}, func(values []uint32) bool {
+			return values[1] > 0 || !s.HasTimer(a, values[0], search.AnyTimer)
+		})
+		if !isFree {
+			return true
+		}
+	}
+	return false
+}
