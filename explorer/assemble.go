@@ -59,7 +59,6 @@ func (r *reporter) report() (*Report, error) {
 	}
 	report.Unexercised = r.unexercised(report)
 	report.Verdict = r.verdict(report)
-	report.Notes = append(report.Notes, r.weakProofs(report)...)
 	report.TimeoutLimit = r.timeoutLimit(report)
 	addSymmetry(r, report)
 	addShifts(r, report)
@@ -99,7 +98,7 @@ const boundOfHalt = "halt"
 
 // addAssumptions adds what the verdict rests on.
 func (r *reporter) addAssumptions(report *Report) {
-	report.Assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.absentRoles(), r.skippedMoves(), r.forcedActions())
+	report.Assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions())
 	if r.Left == 0 && r.opts.Search != Random && r.Panic == nil && r.worst() < 0 {
 		report.Assumptions = append(report.Assumptions, r.diskAssumptions()...)
 	}
@@ -122,7 +121,7 @@ func (r *reporter) addProperties(report *Report) error {
 	for i := range r.Checker.Properties {
 		p := &r.Checker.Properties[i]
 		found := PropertyReport{Name: p.Name, Kind: p.Kind.String(), Verdict: verdictOf(p, report.Complete), WhyUntested: whyUntested(p)}
-		if found.WhyUntested == "" {
+		if found.WhyUntested == "" || p.IsTested() {
 			found.Tested = p.Tested
 		}
 		if p.Reached() && found.Verdict == Holds {
@@ -194,7 +193,7 @@ func verdictOf(p *property.Property, complete bool) Verdict {
 		return Violated
 	case p.Kind == model.KindSometimes && complete && !p.Reached():
 		return NotReached
-	case p.Looks.IsVacuousForGood():
+	case p.Looks.IsMistaken():
 		return Untested
 	case p.Reached():
 		return Holds
@@ -219,7 +218,7 @@ func (r *reporter) verdict(report *Report) Verdict {
 		return Violated
 	case verdicts[Incomplete], !report.Complete:
 		return Incomplete
-	case verdicts[Untested], len(verdicts) == 0, r.isIdle(report), report.Unexercised != nil:
+	case verdicts[Untested], len(verdicts) == 0, r.isIdle(report), r.Checker.Evidence().PreventsAll():
 		return Untested
 	}
 	return Holds

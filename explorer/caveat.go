@@ -18,15 +18,31 @@ type CaveatKind string
 
 // The kinds of caveats. docs/verdicts.md says what to do about each.
 const (
-	CaveatNoChange       CaveatKind = "no-change"       // no move has changed what an EachChange or a Refines looks at
-	CaveatAbsentRole     CaveatKind = "absent-role"     // a property looks for agents of a type that this setting lacks
-	CaveatSkippedAgent   CaveatKind = "skipped-agent"   // a property skips an agent whose type embeds the type that it looks for
+	// About a property.
+	CaveatIdleProperty CaveatKind = "idle-property" // nothing has happened that it compares, as with an EachChange of agents that never change
+	CaveatAbsentRole   CaveatKind = "absent-role"   // it looks for agents of a type that this setting lacks
+	CaveatSkippedAgent CaveatKind = "skipped-agent" // it skips an agent whose type embeds the type that it looks for
+	CaveatTrivial      CaveatKind = "trivial"       // no run had to reach its goal, or it never reads the state after a move
+	CaveatUnmetStop    CaveatKind = "unmet-stop"    // from some reachable state, no fair run meets its AssumingStop
+
+	// About the system.
 	CaveatPreventedFault CaveatKind = "prevented-fault" // the assumptions prevent one of several allowed kinds of faults
-	CaveatIdleMessages   CaveatKind = "idle-messages"   // no message of a sample has changed anything
-	CaveatIdleTimer      CaveatKind = "idle-timer"      // a timer is set and may expire, but never does
-	CaveatUnmetStop      CaveatKind = "unmet-stop"      // from some reachable state, no fair run meets an AssumingStop
-	CaveatStall          CaveatKind = "stall"           // an effort suspects a stall; see Stall
+	CaveatIdleTimer      CaveatKind = "idle-timer"      // a timer that is allowed to expire never does
+	CaveatIdleObserver   CaveatKind = "idle-observer"   // the observer has recorded nothing
+	CaveatHalt           CaveatKind = "halt"            // an agent halts, and nothing was explored from there
 	CaveatPlainGo        CaveatKind = "plain-go"        // runs as plain Go differ from those of the search, whose handlers get copies
+
+	// About a sample.
+	CaveatIdleMessages     CaveatKind = "idle-messages"     // no message has changed anything
+	CaveatUnreached        CaveatKind = "unreached"         // a Sometimes property was not reached
+	CaveatUnprovedLiveness CaveatKind = "unproved-liveness" // a property of infinite runs was sampled, but proved in no setting
+	CaveatStall            CaveatKind = "stall"             // an effort suspects a stall; see Stall
+	CaveatSmallerViolation CaveatKind = "smaller-violation" // a property is violated only in a smaller setting
+
+	// About a fixed twin; see ExploreTwins.
+	CaveatOtherSetting CaveatKind = "other-setting" // its setting differs from that of the broken twin
+	CaveatLostActivity CaveatKind = "lost-activity" // an action or a kind of message of the broken twin no longer occurs
+	CaveatLostAgents   CaveatKind = "lost-agents"   // the property no longer looks at some agents
 )
 
 // addCaveat adds a caveat, unless the report has it. The name of the property can be empty.
@@ -34,5 +50,20 @@ func (r *Report) addCaveat(kind CaveatKind, property, format string, args ...any
 	c := Caveat{Kind: kind, Property: property, Text: fmt.Sprintf(format, args...)}
 	if !slices.Contains(r.Caveats, c) {
 		r.Caveats = append(r.Caveats, c)
+	}
+}
+
+// mergeCaveats combines the caveats of a report with those of another shard. Most say that something has never happened, which
+// must be so in both. The others say that something has.
+func (r *Report) mergeCaveats(shard *Report) {
+	isOfEvent := func(c Caveat) bool { return c.Kind == CaveatHalt || c.Kind == CaveatPlainGo }
+	r.Caveats = slices.DeleteFunc(r.Caveats, func(c Caveat) bool { return !isOfEvent(c) && !slices.Contains(shard.Caveats, c) })
+	for _, c := range shard.Caveats {
+		if isOfEvent(c) && !slices.Contains(r.Caveats, c) {
+			r.Caveats = append(r.Caveats, c)
+		}
+	}
+	if r.Violation != nil || len(r.Caveats) == 0 {
+		r.Caveats = nil
 	}
 }

@@ -69,7 +69,17 @@ type SmallerSetting struct {
 }
 
 // report builds the report of an effort.
-func (x *spender) report(a *effort.Answer) (r *Report, err error) {
+func (x *spender) report(a *effort.Answer) (*Report, error) {
+	r, err := x.results(a)
+	if err != nil {
+		return nil, err
+	}
+	r.addCaveats(x.sys, a.AllEvidence)
+	return r, nil
+}
+
+// results returns the report of an effort, without its caveats.
+func (x *spender) results(a *effort.Answer) (r *Report, err error) {
 	switch {
 	case a.Decisive != nil && x.searches == 1:
 		return x.reportOf(a.Decisive)
@@ -149,13 +159,13 @@ func (x *spender) reportOfProof(a *effort.Answer) (*Report, error) {
 
 // reportOfSample returns the report of an effort that has not decided the verdict.
 func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
-	a.Widest.Checker.AddEvidence(a.Evidence)
+	a.Widest.Checker.AddEvidence(a.Evidence.Evidence)
 	for i := range a.Widest.Checker.Properties {
 		p := &a.Widest.Checker.Properties[i]
 		p.Tested = max(p.Tested, a.Tested[p.Name])
 		p.AwaitsAtHalt = a.AwaitsAtHalt[p.Name]
 	}
-	r, err := x.reportBy(&reporter{retracer: retracer{Search: a.Widest}, hasEffectElsewhere: a.HasEffect})
+	r, err := x.reportBy(&reporter{retracer: retracer{Search: a.Widest}, hasEffectElsewhere: a.Evidence.HasEffect})
 	if err != nil {
 		return nil, err
 	}

@@ -228,6 +228,7 @@ func explore(s *search.Search, o Options) (r *Report, err error) {
 	if r, err = rep.report(); err != nil || s.Checker.Err != nil {
 		return nil, cmp.Or(err, s.Checker.Err)
 	}
+	r.addCaveats(s.Sys.Model, s.Evidence)
 	if s.Cut == nil {
 		return r, nil
 	}

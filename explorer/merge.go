@@ -29,7 +29,7 @@ func Merge(reports []*Report) (*Report, error) {
 	all := &Report{
 		Schema: Schema, Setting: first.Setting, Search: first.Search, Seed: first.Seed, Walks: new(int64),
 		Verdict: Incomplete, Assumptions: first.Assumptions, Bounds: []Bound{}, Properties: slices.Clone(first.Properties),
-		Reduce: append([]string{}, first.Reduce...), Unexercised: slices.Clone(first.Unexercised),
+		Reduce: append([]string{}, first.Reduce...), Unexercised: slices.Clone(first.Unexercised), Caveats: slices.Clone(first.Caveats),
 		Notes: []string{"shards can visit the same states, so the number of states is that of the largest shard"},
 	}
 	for i, r := range reports {
@@ -82,9 +82,10 @@ func (r *Report) add(shard *Report) {
 			*own = p
 		}
 		own.Tested = tested
-		if tested > 0 {
+		if p.Tested > 0 && p.WhyUntested == "" {
 			own.WhyUntested = ""
 		}
 	}
 	r.Unexercised = slices.DeleteFunc(r.Unexercised, func(gap string) bool { return !slices.Contains(shard.Unexercised, gap) })
+	r.mergeCaveats(shard)
 }

@@ -2,6 +2,7 @@ package explorer_test
 
 import (
 	"fmt"
+	"maps"
 	"runtime"
 	"slices"
 	"strings"
@@ -246,6 +247,31 @@ func compareVerdict(t *testing.T, r *explorer.Report, want counts) {
 	}
 	if r.Verdict != verdict || (r.Violation != nil) != all[explorer.Violated] {
 		t.Errorf("the system is %q, want %q; a violation is shown: %t", r.Verdict, verdict, r.Violation != nil)
+	}
+	if r.Complete && r.Verdict != explorer.Violated {
+		compareCaveats(t, r, want)
+	}
+}
+
+// compareCaveats compares those caveats of a complete search that the reference knows.
+func compareCaveats(t *testing.T, r *explorer.Report, want counts) {
+	t.Helper()
+	got, wanted := set{}, maps.Clone(want.Effects.caveatsOfAll)
+	for _, c := range r.Caveats {
+		switch c.Kind {
+		case explorer.CaveatIdleProperty, explorer.CaveatAbsentRole:
+			if want.Effects.foundNothing[c.Property] && !want.Effects.looked[c.Property] || c.Kind == explorer.CaveatIdleProperty {
+				got.add("nothing " + c.Property)
+			}
+		case explorer.CaveatPreventedFault, explorer.CaveatIdleTimer, explorer.CaveatHalt:
+			got.add(string(c.Kind))
+		}
+	}
+	if want.Halted > 0 {
+		wanted.add("halt")
+	}
+	if !maps.Equal(got, wanted) {
+		t.Errorf("the caveats are %v, want %v", r.Caveats, wanted)
 	}
 }
 

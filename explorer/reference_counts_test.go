@@ -35,11 +35,39 @@ type effects struct {
 	delivered, received, acted bool
 
 	looked, foundNothing set // properties, by what an evaluation has done
+	actions              set // see actionOf
+	caveatsOfAll         set // see caveats
 	possible, permitted  set // kinds of faults: without the assumptions, and with them
 }
 
-// prevents says whether the assumptions allow no fault of some kind.
-func (e effects) prevents() bool { return len(e.permitted) < len(e.possible) }
+// prevents says whether the assumptions allow no fault at all, although one is possible.
+func (e effects) prevents() bool { return len(e.permitted) == 0 && len(e.possible) > 0 }
+
+// caveats returns those of a complete search without a violation that follow from the effects, as "kind property".
+func (e effects) caveats(s *model.System) set {
+	all := set{}
+	for name := range e.foundNothing {
+		if !e.looked[name] {
+			all.add("nothing " + name)
+		}
+	}
+	if len(e.permitted) > 0 && len(e.permitted) < len(e.possible) {
+		all.add("prevented-fault")
+	}
+	limit, isLimited := s.Budgets[model.Timeouts]
+	for _, node := range s.Agents {
+		for _, a := range node.Actions() {
+			if a.Kind == model.Timer && !e.actions[actionOf(node, a.Name)] && (!isLimited || limit > 0) {
+				all.add("idle-timer")
+			}
+		}
+	}
+	return all
+}
+
+func actionOf(n model.Node, name string) string {
+	return n.StateType().String() + " " + n.Role() + " " + name
+}
 
 // addFaultKinds adds the kinds of faults among some moves to a set. A fault during a step is of the same kind as one between two steps.
 func addFaultKinds(to set, moves []moved) {
@@ -65,7 +93,7 @@ const never = -1
 func newCounts() counts {
 	return counts{
 		ShortestHalt: never, ShortestViolation: never, HaltDepth: never,
-		Effects:   effects{looked: set{}, foundNothing: set{}, possible: set{}, permitted: set{}},
+		Effects:   effects{actions: set{}, looked: set{}, foundNothing: set{}, possible: set{}, permitted: set{}},
 		Unhandled: map[string]int{}, Sometimes: map[string]int{}, Violations: map[string]int{}, Tested: map[string]int{}, ReadNetwork: map[string]bool{},
 	}
 }
@@ -85,11 +113,7 @@ func reference(s model.System) counts { return referenceTo(s, never) }
 func referenceTo(s model.System, depth int) counts {
 	r := &tally{newCounts(), &s, depth, set{}, set{}, set{}, set{}}
 	traverse(&s, r.visit)
-	for name := range r.Effects.foundNothing {
-		if _, isViolated := r.Violations[name]; !isViolated && !r.Effects.looked[name] {
-			delete(r.Tested, name)
-		}
-	}
+	r.Effects.caveatsOfAll = r.Effects.caveats(&s)
 	r.Deliveries = len(r.deliveries)
 	r.LabelNodes, r.LabelEdges, r.LabelWipeEdges = len(r.nodes), len(r.edges), len(r.wipes)
 	r.Edges = slices.Sorted(maps.Keys(r.edges))
@@ -130,6 +154,7 @@ func (r *tally) visit(w world) []moved {
 	for _, m := range all {
 		switch {
 		case m.Move.Kind == model.Act:
+			r.Effects.actions.add(actionOf(r.s.Node(m.id), m.Move.Action))
 			r.Effects.acted = r.Effects.acted || len(m.Sent) > 0 || encode(w.agents) != encode(m.next.agents)
 		case m.Move.Kind == model.Deliver && w.moves != r.depth:
 			r.Effects.delivered, r.Effects.received = true, r.Effects.received || !unnoticed(w, m)

@@ -189,6 +189,19 @@ func (g *runs) verdict(p model.Property) explorer.Verdict {
 	return verdict
 }
 
+// cannotStop says whether, from some state that lacks the goal of a property, no fair run satisfies its assumption.
+func (g *runs) cannotStop(p model.Property) bool {
+	loops := *g
+	loops.stop = p.Stop
+	for from, after := range g.closure(g.expanded) {
+		after[from] = true
+		if lack, _ := lacks(g.s, p, g.worlds[from]); lack && !loops.mayStay(after, g.expanded) {
+			return true
+		}
+	}
+	return false
+}
+
 // concerned returns the states in which a run that a property is about can end up: for a LeadsTo, those that follow its condition.
 func (g *runs) concerned(p model.Property) []bool {
 	if p.Kind != model.KindLeadsTo {
@@ -308,6 +321,12 @@ func compareRuns(t *testing.T, sys model.System, r *explorer.Report) {
 		}
 		if got != want {
 			t.Errorf("%s: %s, %q (%s, bounds %v) is %s; it should be %s", r.Search, p.Kind, p.Name, r.Verdict, r.Bounds, got, want)
+		}
+		const mostForStops = 60 // the reference takes the fourth power
+		if p.Stop != nil && p.Stop.Name != "" && r.Verdict == explorer.Holds && len(g.worlds) <= mostForStops {
+			if has := hasCaveat(r, explorer.CaveatUnmetStop, p.Name); has != g.cannotStop(p) {
+				t.Errorf("%q has a caveat about its assumption: %t; the reference says otherwise", p.Name, has)
+			}
 		}
 	}
 }

@@ -250,6 +250,8 @@ func (v view) FoundNothing(_ any, since int) {
 	}
 }
 
+func (v view) LoopsOver(reflect.Type) {}
+
 func (v view) read() world {
 	if v.audit != nil {
 		v.audit.reads++

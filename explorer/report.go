@@ -18,9 +18,9 @@ const (
 	Incomplete Verdict = "incomplete"  // no violation was found, but not everything was explored
 	NotReached Verdict = "not reached" // of a sometimes property, after a complete search
 
-	// Untested means that no violation was possible: the property applied to no state, or has found nothing to check. It is the
-	// verdict for a system with such a property, without properties, in which no message
-	// ever changed anything, or whose assumptions prevent every fault of an allowed kind.
+	// Untested means that the test cannot be what its author has meant: a property applied to no state, or loops over a type that differs
+	// from that of an agent by a pointer. It is the verdict for a system with such a property, without properties, in which no message
+	// ever changed anything, or whose assumptions prevent every allowed fault. Lesser doubts are caveats; see Caveat.
 	Untested Verdict = "untested"
 )
 
@@ -51,7 +51,7 @@ type Report struct {
 
 	// Unexercised contains a clause for each part of the setting that a search without a violation has not put to the test: a kind of
 	// fault that the assumptions prevent, a boundary that allows no move, or a sample in which no message has had an effect.
-	// The verdict is then not Holds. It is nil if there is none, and if a limit on states, time or memory has stopped the search.
+	// A clause that a correct system can cause is also the beginning of a caveat. It is nil if there is none, and if a limit on states, time or memory has stopped the search.
 	Unexercised []string `json:"unexercised,omitempty"`
 
 	// Symmetry contains the classes of agents that the search has exchanged, or nil; see Options.Symmetry. All counts
@@ -142,8 +142,8 @@ type PropertyReport struct {
 	Tested  int64        `json:"tested_states"` // number of states to which it applied, or of moves for a property of moves
 	Witness []trace.Step `json:"witness"`       // a path to a state in which a sometimes property holds, a shortest one if found breadth first; nil if there is none
 
-	// WhyUntested is a clause that says why Tested is 0, if caulk knows more than that the property did not apply:
-	// "no agent has the type *account; agent 1 has account".
+	// WhyUntested is a clause that says why the property has had nothing to check, if caulk knows more than that it did not apply:
+	// "no agent has the type *account; agent 1 has account". Unless Tested is 0, a correct system can cause that, and it is only a caveat.
 	WhyUntested string `json:"why_untested,omitempty"`
 
 	// WitnessStart is the start of the witness, if the system has several starts.

@@ -39,7 +39,19 @@ func (r *Report) WhyUntested() string {
 	return strings.Join(reasons, "; ")
 }
 
-const idleText = "no message ever changed anything"
+const (
+	idleText       = "no message ever changed anything"
+	idleSampleText = "no message has changed anything so far"
+)
+
+// preventedText returns a clause that names the kinds of faults which the assumptions prevent.
+func preventedText(e property.Evidence) string {
+	var prevented []string
+	for _, f := range e.Prevented() {
+		prevented = append(prevented, "every "+f.Noun)
+	}
+	return "the assumptions prevent " + printable.Enumerate(prevented, "and")
+}
 
 // whyUntested returns PropertyReport.WhyUntested.
 func whyUntested(p *property.Property) string {
@@ -64,19 +76,15 @@ func (r *reporter) unexercised(report *Report) (gaps []string) {
 	if report.Violation != nil || (!report.Complete && !r.hasSearchedAsAsked()) {
 		return nil
 	}
-	var prevented []string
-	for _, f := range r.Checker.Evidence().Prevented() {
-		prevented = append(prevented, "every "+f.Noun)
-	}
-	if prevented != nil {
-		gaps = append(gaps, "the assumptions prevent "+printable.Enumerate(prevented, "and"))
+	if e := r.Checker.Evidence(); len(e.Prevented()) > 0 {
+		gaps = append(gaps, preventedText(e))
 	}
 	isShallow := r.Cut != nil && r.Cut.Name == "depth"
 	switch {
 	case r.Beyond > 0 && r.Transitions == 0:
 		gaps = append(gaps, "the boundary allows no move, because it is false at the start")
 	case !report.Complete && !isShallow && r.isIdle(report):
-		gaps = append(gaps, "no message has changed anything so far")
+		gaps = append(gaps, idleSampleText)
 	}
 	return gaps
 }
@@ -95,55 +103,6 @@ func (r *reporter) isIdle(report *Report) bool {
 		moves, _ = r.Sys.MovesInto(moves, *f) // the search has made this call without an error
 		return slices.ContainsFunc(moves, func(m global.Move) bool { return r.Sys.HasEffect(f.Agents[m.Agent], &m.Transition) })
 	})
-}
-
-// absentRoles returns an assumption for each property that has checked something, but has also looked for agents in vain. The
-// system can lack them on purpose.
-func (r *reporter) absentRoles() (assumptions []string) {
-	for i := range r.Checker.Properties {
-		p := &r.Checker.Properties[i]
-		if p.Looks.Gap.Kind == property.Lasting && p.IsTested() && !p.Violated() {
-			assumptions = append(assumptions, fmt.Sprintf("a part of %q is meant to check nothing here (%s)", p.Name, p.Looks.Gap.Text))
-		}
-	}
-	return assumptions
-}
-
-// weakProofs returns a note for each property that has no violation for a reason which its author may not expect. It can be meant so.
-func (r *reporter) weakProofs(report *Report) (notes []string) {
-	if report.Verdict != Holds && (report.Verdict != Incomplete || !r.hasSearchedAsAsked()) {
-		return nil
-	}
-	for i := range r.Checker.Properties {
-		if p := &r.Checker.Properties[i]; p.Looks.HasRead {
-			if note := weakness(p, report.Properties[i].Verdict == Holds); note != "" {
-				notes = append(notes, note)
-			}
-		}
-	}
-	if r.Sys.Observer != nil && len(r.Sys.Observer.States) == 1 {
-		notes = append(notes, "the observer has never recorded anything")
-	}
-	return notes
-}
-
-// weakness returns the note of weakProofs for a property, or "".
-func weakness(p *property.Property, holds bool) string {
-	// With Stop and without a name, it is the fairness of a step of a specification, whose goal is that When becomes false.
-	needsGoal := p.Kind.Liveness() && p.Kind != model.KindLeadsTo && (p.Stop == nil || p.Stop.Name != "")
-	switch {
-	case holds && needsGoal && !p.Looks.HasMetGoal:
-		return fmt.Sprintf("the goal of %q is met in no state to which it applies: it holds only because its When becomes false", p.Name)
-	case p.Looks.HasLookedAhead:
-		return ""
-	case p.Kind == model.KindStep:
-		return fmt.Sprintf("%q never reads the state after a move", p.Name)
-	case holds && p.Kind == model.KindEventually:
-		return fmt.Sprintf("%q is true at the start, so no run had to reach it: if it must become true again, use EventuallyAlways or LeadsTo", p.Name)
-	case holds && p.Kind == model.KindLeadsTo:
-		return fmt.Sprintf("the goal of %q is already met wherever it is due, so no run had to reach it", p.Name)
-	}
-	return ""
 }
 
 // skippedMoves returns an assumption for each property of moves that reads the messages in flight. It is not evaluated for a move that changes only those.

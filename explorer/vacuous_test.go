@@ -61,7 +61,8 @@ func always(holds func(v model.View) bool) model.Property {
 	return model.Always("p", func(v model.View) error { return errorIf(!holds(v)) })
 }
 
-func TestAPropertyWithNothingToCheckIsUntested(t *testing.T) {
+// A mistake is untested. What a correct system can cause, too, is a caveat.
+func TestAPropertyWithNothingToCheck(t *testing.T) {
 	const noPointer = "no agent has the type *purse; agent 1 has purse"
 	const noAuditor = "no agent has the type auditor; agent 1 has purse, agent 2 has bool"
 	fails := errors.New("it fails")
@@ -70,38 +71,42 @@ func TestAPropertyWithNothingToCheckIsUntested(t *testing.T) {
 	for _, c := range []struct {
 		name     string
 		property model.Property
-		why      string // empty: it holds
+		why      string // empty: it has checked something
+		caveat   explorer.CaveatKind
 	}{
-		{"a constant", always(func(model.View) bool { return true }), ""},
-		{"the right type", model.EachAgent("p", func(model.ID, purse) error { return nil }), ""},
-		{"a pointer", model.EachAgent("p", func(model.ID, *purse) error { return fails }), noPointer},
-		{"an interface", model.EachAgent("p", func(model.ID, fmt.Stringer) error { return fails }), "no agent has the type Stringer; agent 1 has purse"},
-		{"another type", model.EachAgent("p", func(model.ID, auditor) error { return fails }), noAuditor},
-		{"a loop", always(hasNo[auditor]), noAuditor},
-		{"a loop behind a condition", always(hasNo[auditor]).When(isPoor), noAuditor},
-		{"a mistaken loop beside a read", always(func(v model.View) bool { return coins(v) < 2 && hasNo[*purse](v) }), noPointer},
-		{"a loop in a condition", always(isPoor).When(func(v model.View) bool { return !hasNo[*purse](v) }), noPointer},
-		{"a loop after a move", model.EveryStep("p", func(_, after model.View) error { return errorIf(!hasNo[auditor](after)) }), noAuditor},
-		{"a loop at the end", model.AtEnd("p", always(hasNo[auditor]).Check), noAuditor},
-		{"a loop in a sometimes", model.Sometimes("p", hasNo[auditor]), noAuditor},
-		{"a loop in a goal", model.LeadsTo("p", isPoor, hasNo[auditor]), noAuditor},
+		{"a constant", always(func(model.View) bool { return true }), "", ""},
+		{"the right type", model.EachAgent("p", func(model.ID, purse) error { return nil }), "", ""},
+		{"a pointer", model.EachAgent("p", func(model.ID, *purse) error { return fails }), noPointer, ""},
+		{"an interface", model.EachAgent("p", func(model.ID, fmt.Stringer) error { return fails }), "no agent has the type Stringer; agent 1 has purse", ""},
+		{"another type", model.EachAgent("p", func(model.ID, auditor) error { return fails }), noAuditor, explorer.CaveatAbsentRole},
+		{"a loop", always(hasNo[auditor]), noAuditor, explorer.CaveatAbsentRole},
+		{"a loop behind a condition", always(hasNo[auditor]).When(isPoor), noAuditor, explorer.CaveatAbsentRole},
+		{"a mistaken loop beside a read", always(func(v model.View) bool { return coins(v) < 2 && hasNo[*purse](v) }), noPointer, ""},
+		{"a loop in a condition", always(isPoor).When(func(v model.View) bool { return !hasNo[*purse](v) }), noPointer, ""},
+		{"a loop after a move", model.EveryStep("p", func(_, after model.View) error { return errorIf(!hasNo[auditor](after)) }), noAuditor, explorer.CaveatAbsentRole},
+		{"a loop at the end", model.AtEnd("p", always(hasNo[auditor]).Check), noAuditor, explorer.CaveatAbsentRole},
+		{"a loop in a sometimes", model.Sometimes("p", hasNo[auditor]), noAuditor, explorer.CaveatAbsentRole},
+		{"a loop in a goal", model.LeadsTo("p", isPoor, hasNo[auditor]), noAuditor, explorer.CaveatAbsentRole},
 		{"a panic that is recovered", model.Always("p", func(v model.View) error {
 			defer func() { _ = recover() }()
 			return errorIf(model.StateOf[*purse](v, 1).Coins < 0)
-		}), "it reads agent 1 as *purse, but that has purse"},
-		{"pairs of one agent", model.EachPair("p", func(model.ID, purse, model.ID, purse) error { return fails }), "only one agent has the type purse"},
-		{"changes", model.EachChange("p", func(model.ID, purse, purse) error { return nil }), ""},
-		{"no change", model.EachChange("p", func(model.ID, bool, bool) error { return fails }), "no move has changed an agent with the type bool"},
-		{"due at the start", model.Eventually("p", isPoor).When(func(v model.View) bool { return coins(v) < 2 }), ""},
-		{"due only later", model.Eventually("p", func(model.View) bool { return false }).When(isPoor), "use LeadsTo"},
-		{"a refinement", model.Refines("p", countdown, coins), ""},
-		{"a constant mapping", model.Refines("p", countdown, func(v model.View) int { return max(1, coins(v)) }), "no move has changed the result of its mapping"},
+		}), "it reads agent 1 as *purse, but that has purse", ""},
+		{"pairs of one agent", model.EachPair("p", func(model.ID, purse, model.ID, purse) error { return fails }), "only one agent has the type purse", explorer.CaveatAbsentRole},
+		{"changes", model.EachChange("p", func(model.ID, purse, purse) error { return nil }), "", ""},
+		{"no change", model.EachChange("p", func(model.ID, bool, bool) error { return fails }), "no move has changed an agent with the type bool", explorer.CaveatIdleProperty},
+		{"due at the start", model.Eventually("p", isPoor).When(func(v model.View) bool { return coins(v) < 2 }), "", ""},
+		{"due only later", model.Eventually("p", func(model.View) bool { return false }).When(isPoor), "use LeadsTo", ""},
+		{"a refinement", model.Refines("p", countdown, coins), "", ""},
+		{"a constant mapping", model.Refines("p", countdown, func(v model.View) int { return max(1, coins(v)) }), "no move has changed the result of its mapping", explorer.CaveatIdleProperty},
 	} {
 		for _, o := range []explorer.Options{{Workers: 2}, {Search: explorer.DFS}, {Effort: 1}} {
 			r := explore(t, spending(c.property), o)
 			want := explorer.Untested
-			if c.why == "" {
+			if c.why == "" || c.caveat != "" {
 				want = explorer.Holds
+			}
+			if c.caveat != "" && !hasCaveat(r, c.caveat, "p") || c.why == "" && r.Caveats != nil {
+				t.Errorf("%s: the caveats are %v, want %q", c.name, r.Caveats, c.caveat)
 			}
 			if r.Verdict != want || r.Properties[0].Verdict != want || !strings.Contains(r.WhyUntested(), c.why) {
 				t.Errorf("%s, %+v: %s (%s); want %s (%s)", c.name, o, r.Verdict, r.WhyUntested(), want, c.why)
@@ -115,6 +120,7 @@ func TestAVerdictNamesARoleThatIsAbsent(t *testing.T) {
 	if r.Verdict != explorer.Holds || !strings.Contains(strings.Join(r.Assumptions, "\n"), "no agent has the type auditor") {
 		t.Errorf("%s, assuming %q", r.Verdict, r.Assumptions)
 	}
+	wantCaveats(t, r, explorer.CaveatAbsentRole)
 }
 
 func TestAReportSaysWhyAProofIsWeak(t *testing.T) {
@@ -147,6 +153,9 @@ func TestAReportSaysWhyAProofIsWeak(t *testing.T) {
 		if r.Verdict != explorer.Holds || (said == "") != (says == "") || !strings.Contains(said, says) {
 			t.Errorf("%s, with %q; want %q", r.Verdict, said, says)
 		}
+		if len(r.Caveats) != len(r.Notes) || r.Caveats != nil && r.Caveats[0].Text != r.Notes[0] {
+			t.Errorf("the notes are %q, but the caveats %v", r.Notes, r.Caveats)
+		}
 	}
 }
 
@@ -159,8 +168,8 @@ func TestASampleSaysWhyACheckIsWeak(t *testing.T) {
 	}
 }
 
-func TestAnEffortProvesNoPropertyWithNothingToCheck(t *testing.T) {
-	for _, p := range []model.Property{always(hasNo[auditor]), model.Sometimes("p", hasNo[auditor])} {
+func TestAnEffortProvesNoMistakenProperty(t *testing.T) {
+	for _, p := range []model.Property{always(hasNo[*purse]), model.Sometimes("p", hasNo[*purse])} {
 		for _, step := range []effort.Step{effort.Hunt, effort.OnSet, effort.Shrink} {
 			sys := floored(spending(always(func(v model.View) bool { return coins(v) < 2 }), p))
 			sys.Properties[0].Name = "real"
@@ -173,6 +182,15 @@ func TestAnEffortProvesNoPropertyWithNothingToCheck(t *testing.T) {
 					t.Errorf("%s holds with %v", p.Kind, s.Lowered)
 				}
 			}
+		}
+	}
+}
+
+func TestAnEffortNamesAnAbsentRole(t *testing.T) {
+	for step, want := range map[effort.Step]explorer.Verdict{effort.Hunt: explorer.Incomplete, effort.OnSet: explorer.Holds, effort.Shrink: explorer.Incomplete} {
+		r := spend(t, floored(spending(always(hasNo[auditor]))), explorer.Options{Depth: new(1)}, littleWork/2, only(step))
+		if r.Verdict != want || !hasCaveat(r, explorer.CaveatAbsentRole, "p") || len(r.Effort.Smaller) > 0 {
+			t.Errorf("step %d: %s, with %v and the smaller settings %v", step, r.Verdict, r.Caveats, r.Effort.Smaller)
 		}
 	}
 }
@@ -218,31 +236,38 @@ func withAssumption(sys model.System, holds func(v model.View) bool) model.Syste
 func TestAssumptionsThatPreventAKindOfFault(t *testing.T) {
 	sys := spending(always(func(v model.View) bool { return coins(v) < 2 }))
 	for _, c := range []struct {
-		holds func(v model.View) bool
-		want  []string
+		holds   func(v model.View) bool
+		want    []string
+		verdict explorer.Verdict
+		caveats []explorer.CaveatKind
 	}{
-		{func(model.View) bool { return false }, []string{"the assumptions prevent every crash and every drop"}},
-		{func(v model.View) bool { return !v.Crashed(1) }, []string{"the assumptions prevent every crash"}},
-		{func(v model.View) bool { return coins(v) < 1 }, nil},
+		{func(model.View) bool { return false }, []string{"the assumptions prevent every crash and every drop"}, explorer.Untested, nil},
+		{func(v model.View) bool { return !v.Crashed(1) }, []string{"the assumptions prevent every crash"}, explorer.Holds, []explorer.CaveatKind{explorer.CaveatPreventedFault}},
+		{func(v model.View) bool { return coins(v) < 1 }, nil, explorer.Holds, nil},
 	} {
 		small := withAssumption(sys, c.holds)
 		for _, r := range []*explorer.Report{
 			explore(t, small, explorer.Options{Workers: 2}),
 			explore(t, small, explorer.Options{Search: explorer.DFS}),
 		} {
-			if !slices.Equal(r.Unexercised, c.want) || (r.Verdict == explorer.Holds) != (c.want == nil) {
+			if !slices.Equal(r.Unexercised, c.want) || r.Verdict != c.verdict {
 				t.Errorf("%s: %s, with %q; want %q", r.Search, r.Verdict, r.Unexercised, c.want)
 			}
+			wantCaveats(t, r, c.caveats...)
 		}
 		r := spend(t, endless(small), explorer.Options{}, littleWork/5, only(effort.Hunt))
 		if !slices.Equal(r.Unexercised, c.want) {
 			t.Errorf("a sample has %q, want %q", r.Unexercised, c.want)
 		}
+		wantCaveats(t, r, c.caveats...)
 	}
 }
 
 func TestASetProvesNothingWithoutTheFaults(t *testing.T) {
 	sys := withAssumption(floored(spending(always(func(v model.View) bool { return coins(v) < 2 }))), func(v model.View) bool { return !v.Crashed(1) })
+	wantCaveats(t, spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet)), explorer.CaveatPreventedFault)
+
+	sys.Lossy, sys.Budgets = false, nil
 	if r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet)); r.Verdict == explorer.Holds || r.Unexercised == nil {
 		t.Errorf("%s, with %q", r.Verdict, r.Unexercised)
 	}
@@ -258,7 +283,7 @@ func TestACheckpointKeepsTheEvidence(t *testing.T) {
 	sys.Assumptions = []model.Assumption{{Name: "early", Holds: func(v model.View) bool { return floorOf(v) == 0 }}}
 	file := filepath.Join(t.TempDir(), "checkpoint")
 	explore(t, sys, explorer.Options{Depth: new(3), Checkpoint: file})
-	if r := explore(t, sys, explorer.Options{Resume: file}); r.Verdict != explorer.Holds {
+	if r := explore(t, sys, explorer.Options{Resume: file}); r.Verdict != explorer.Holds || r.Caveats != nil {
 		t.Errorf("%s: %s", r.Verdict, r.WhyUntested())
 	}
 }

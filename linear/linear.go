@@ -88,7 +88,7 @@ type Spec[S, C, R any] struct {
 }
 
 // Property returns the property that the observer's state, a History, is linearizable. A call that
-// has not returned may or may not have taken effect. If no call ever returns, the property is untested.
+// has not returned may or may not have taken effect. If no call ever returns, the report has a caveat.
 // With very many overlapping calls, the check takes long.
 func Property[S, C, R any](name string, spec Spec[S, C, R]) model.Property {
 	return model.Always(name, func(v model.View) error {

@@ -46,7 +46,7 @@ func TestInterchangeableClients(t *testing.T) {
 }
 
 // The observer records each result for a client that has made no call, so even a wrong one would pass.
-func TestAHistoryWithoutResultsIsUntested(t *testing.T) {
+func TestAHistoryWithoutResultsHasACaveat(t *testing.T) {
 	sys := model.System{
 		Agents:     []model.Node{model.Of(reader{})},
 		Properties: []model.Property{linear.Property("linearizable", linear.Register(""))},
@@ -61,7 +61,7 @@ func TestAHistoryWithoutResultsIsUntested(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.Verdict != explorer.Untested || !strings.Contains(r.WhyUntested(), "no call in the history has returned") {
-		t.Errorf("%s: %s", r.Verdict, r.WhyUntested())
+	if len(r.Caveats) != 1 || r.Caveats[0].Kind != explorer.CaveatIdleProperty || !strings.Contains(r.Caveats[0].Text, "no call in the history has returned") {
+		t.Errorf("%s, with %v", r.Verdict, r.Caveats)
 	}
 }

@@ -195,10 +195,11 @@ func StateOf[S any](v View, id ID) S {
 	return as[S](state)
 }
 
-// StatesOf iterates over the agents with states of exactly the type S, in order of ID. If there is none, a
-// property is untested, unless it reads something else; the verdict then names the type.
+// StatesOf iterates over the agents with states of exactly the type S, in order of ID. If there is none, or if it skips an
+// agent whose type embeds S, the report has a caveat. If S is a pointer to the type of an agent, or an interface of it, the property is untested.
 func StatesOf[S any](v View) iter.Seq2[ID, S] {
 	return func(yield func(ID, S) bool) {
+		audit.Of(v).LoopsOver(reflect.TypeFor[S]())
 		hasFound := false
 		for _, id := range v.Population() {
 			if v.StateType(id) != reflect.TypeFor[S]() {

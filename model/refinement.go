@@ -27,7 +27,7 @@ type Spec[A any] struct {
 // start must map to one of the Starts. Each move, including a fault, must map to one step of the specification, or leave its state as it is.
 //
 // This is a property of safety, of KindStep: a run need not take any step of the specification. But if no move at all
-// changes the result of the mapping, the property is untested.
+// changes the result of the mapping, the report has a caveat.
 //
 // Each fair step of the specification implies another property, of infinite runs: every fair run of the system is fair to that step. Its
 // name is like "scheduling: lend is fair". It is untested if the step is never possible. See System.AllProperties.
@@ -148,8 +148,10 @@ func (v *withoutNetwork) InFlight() []Message[any] {
 	panic(v.mistake)
 }
 
-// ReadsSoFar and FoundNothing implement audit.Auditor.
+// ReadsSoFar, LoopsOver and FoundNothing implement audit.Auditor.
 func (v *withoutNetwork) ReadsSoFar() int { return audit.Of(v.View).ReadsSoFar() }
+
+func (v *withoutNetwork) LoopsOver(t reflect.Type) { audit.Of(v.View).LoopsOver(t) }
 
 func (v *withoutNetwork) FoundNothing(cause any, since int) {
 	audit.Of(v.View).FoundNothing(cause, since)

@@ -84,7 +84,7 @@ type unchangedAgents struct{ *each }
 
 // Explain is as for missingType.
 func (u unchangedAgents) Explain(View) (text string, isLasting, isMistake bool) {
-	return fmt.Sprintf("no move has changed an agent with the type %s; if that is what you claim, use EveryStep", nameBeside(u.stateType)), false, false
+	return fmt.Sprintf("no move has changed an agent with the type %s", nameBeside(u.stateType)), false, false
 }
 
 // unchangedMapping is the cause of a refinement that compares a move with no step of its specification.

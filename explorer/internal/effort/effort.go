@@ -10,7 +10,6 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
-	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/model"
@@ -76,9 +75,8 @@ type Answer struct {
 
 	// Witnesses contains, by the name of a sometimes property, a search of the system that has reached it.
 	Witnesses map[string]*search.Search
-	Tested    map[string]int64  // by property, the most states of the system to which it has applied in one search
-	HasEffect bool              // some search of the system was not idle
-	Evidence  property.Evidence // of all searches of the system
+	Tested    map[string]int64 // by property, the most states of the system to which it has applied in one search
+	Evidence  search.Evidence  // of all searches of the system
 
 	// By property of infinite runs: the fair runs of all hunts, a hunt that suspects a stall, and whether it was pending at a halt.
 	SampledRuns  map[string]int64
@@ -90,6 +88,14 @@ type Answer struct {
 	Notes   []string
 	Spent   search.Work
 	Cut     *search.Cut // if a limit or an interrupt has ended the work
+}
+
+// AllEvidence returns the evidence on which the answer rests.
+func (a *Answer) AllEvidence() search.Evidence {
+	if a.Decisive != nil {
+		return a.Decisive.Evidence()
+	}
+	return a.Evidence
 }
 
 // Sample describes the hunts in the system.
@@ -240,8 +246,7 @@ func (e *effort) learn(s *search.Search, finder string, ended error) error {
 		return errDone
 	}
 	e.hasDelivered = e.hasDelivered || s.Sys.HasEffectiveDelivery()
-	e.HasEffect = e.HasEffect || !s.Sys.IsIdle()
-	e.Evidence.Add(s.Checker.Evidence())
+	e.Evidence.Add(s.Evidence())
 	for i, p := range s.Checker.Properties {
 		e.Tested[p.Name] = max(e.Tested[p.Name], p.Tested)
 		e.AwaitsAtHalt[p.Name] = e.AwaitsAtHalt[p.Name] || p.AwaitsAtHalt

@@ -109,7 +109,7 @@ func (e *effort) concludeFromSet() {
 	}
 	for i := range e.OnSet.Checker.Properties {
 		p := &e.OnSet.Checker.Properties[i]
-		isTested := e.Tested[p.Name] > 0 && !e.Evidence.Properties[p.Name].IsVacuous()
+		isTested := e.Tested[p.Name] > 0 && !e.Evidence.Properties[p.Name].IsMistaken()
 		if carriesOver(e.OnSet, p) && isTested {
 			e.Proved[p.Name] = true
 		}
@@ -117,5 +117,8 @@ func (e *effort) concludeFromSet() {
 	// A fault that is possible only deep in the system can be excluded there, although no search of the system has met it.
 	faults := property.Evidence{Permitted: e.Evidence.Permitted, Excluded: e.Evidence.Excluded | e.OnSet.Checker.Evidence().Excluded}
 	isOpen := func(p model.Property) bool { return !e.Proved[p.Name] && e.Witnesses[p.Name] == nil }
-	e.IsProved = len(e.OnSet.Checker.Properties) == len(e.Properties) && !slices.ContainsFunc(e.Properties, isOpen) && len(faults.Prevented()) == 0
+	e.IsProved = len(e.OnSet.Checker.Properties) == len(e.Properties) && !slices.ContainsFunc(e.Properties, isOpen) && !faults.PreventsAll()
+	if e.IsProved {
+		e.Evidence.Excluded = faults.Excluded
+	}
 }

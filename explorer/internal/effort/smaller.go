@@ -73,7 +73,7 @@ func (e *effort) describe(result *Smaller, s *search.Search) {
 	result.States = s.States
 	for i := range s.Checker.Properties {
 		p := &s.Checker.Properties[i]
-		if holds(s, p) {
+		if holds(s, p) && !p.Looks.IsVacuous() {
 			result.Holds = append(result.Holds, p.Name)
 		}
 		if e.Witnesses[p.Name] != nil && !p.Reached() {

@@ -160,7 +160,7 @@ func (s System) AppendUnknown(inputs []local.Input, f State) []local.Input {
 func (s System) possible(f State, list []Move) ([]Move, error) {
 	possible := list[:0]
 	for _, m := range list {
-		if !affords(f, m.Spends) {
+		if !Affords(f, m.Spends) {
 			continue
 		}
 		if m.Fails {
@@ -178,8 +178,8 @@ func (s System) possible(f State, list []Move) ([]Move, error) {
 	return possible, nil
 }
 
-// affords reports whether the budgets permit a move.
-func affords(f State, spends uint16) bool {
+// Affords reports whether the budgets permit a move.
+func Affords(f State, spends uint16) bool {
 	for b := spends; b != 0; b &= b - 1 {
 		if f.Component(bits.TrailingZeros16(b)) == 0 {
 			return false

@@ -115,6 +115,7 @@ func (h *hunter) movesAt(p *position) (moves []global.Move, isTerminal bool, err
 func (h *hunter) advance(p *position, m global.Move, spare *global.State) {
 	spare.Set(p.State)
 	h.Made.Add(spare, m)
+	h.NoteMove(m)
 	h.Sys.Make(&p.State, m)
 	p.trail = p.trail.then(m)
 	h.judgeMove(spare, p)

@@ -150,10 +150,12 @@ func (d *depthFirstSearch) enter(k store.Key) error {
 	return nil
 }
 
-// recordMove adds a move of the last state on the stack to Made.
+// recordMove records a move of the last state on the stack, for the evidence and in Made.
 func (d *depthFirstSearch) recordMove(m store.Move) {
+	move := global.Move{Agent: m.Agent, Message: m.Message, Transition: m.Transition}
+	d.NoteMove(move)
 	if d.Made != nil {
 		from := d.State(d.path.at(d.depth - 1))
-		d.Made.Add(&from, global.Move{Agent: m.Agent, Message: m.Message, Transition: m.Transition})
+		d.Made.Add(&from, move)
 	}
 }

@@ -201,6 +201,6 @@ func (c *Checker) IsInconsistent(f *global.State) bool {
 func (c *Checker) Forget() {
 	for i := range c.Properties {
 		p := &c.Properties[i]
-		*p = Property{Property: p.Property, Undecided: p.Kind.Liveness(), ReadsNetwork: p.ReadsNetwork, Looks: p.Looks}
+		*p = Property{Property: p.Property, Undecided: p.Kind.Liveness(), ReadsNetwork: p.ReadsNetwork, Looks: p.Looks, loops: p.loops}
 	}
 }

@@ -2,6 +2,7 @@ package property
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -32,6 +33,7 @@ type evaluation struct {
 
 	// For the Evidence.
 	findings []finding
+	loops    []reflect.Type
 	isInWhen bool // the condition of the property is running, and not its check
 	inVain   int  // the reads that do not count: those of the condition, and those that have found nothing to check
 	hasRead  bool
@@ -89,6 +91,7 @@ func (e *evaluation) reset(p *model.Property, f, g *global.State) {
 	e.before.Reset(f)
 	e.after.Reset(g)
 	e.findings = e.findings[:0]
+	e.loops = e.loops[:0]
 	e.hasRead = false
 }
 
@@ -168,6 +171,13 @@ func (v provingView) Copy() model.View {
 		return nil
 	}
 	return v.e.caller.Prober.View(v.View)
+}
+
+// LoopsOver is for package model.
+func (v provingView) LoopsOver(t reflect.Type) {
+	if !slices.Contains(v.e.loops, t) {
+		v.e.loops = append(v.e.loops, t)
+	}
 }
 
 // FoundNothing is for package model.

@@ -1,6 +1,7 @@
 package property
 
 import (
+	"reflect"
 	"slices"
 	"sync/atomic"
 
@@ -15,6 +16,9 @@ import (
 // Evidence is what one or more searches of a system have exercised. It only grows, and does not depend on the order in which it is found.
 type Evidence struct {
 	Properties map[string]Looks `json:"properties"` // by name
+
+	// Loops contains, by the name of a property, the sorted names of the types of states over which it has looped.
+	Loops map[string][]string `json:"loops,omitempty"`
 
 	// The kinds of faults of which the assumptions have permitted one, and have excluded one.
 	Permitted FaultSet `json:"permitted"`
@@ -33,6 +37,9 @@ type Looks struct {
 
 	// HasMetGoal reports that the check of a property of infinite runs has been true in a state to which the property applies.
 	HasMetGoal bool `json:"has_met_goal,omitempty"`
+
+	// CannotStop reports that from some state in which the goal is not met, no fair run satisfies the property's model.Stop.
+	CannotStop bool `json:"cannot_stop,omitempty"`
 }
 
 // Gap is a reason why a property has found nothing to check.
@@ -70,6 +77,7 @@ func (l Looks) Or(other Looks) Looks {
 	return Looks{
 		HasRead: l.HasRead || other.HasRead, Gap: l.Gap.or(other.Gap), WhenGap: l.WhenGap.or(other.WhenGap),
 		HasLookedAhead: l.HasLookedAhead || other.HasLookedAhead, HasMetGoal: l.HasMetGoal || other.HasMetGoal,
+		CannotStop: l.CannotStop || other.CannotStop,
 	}
 }
 
@@ -78,8 +86,18 @@ func (l Looks) IsVacuous() bool {
 	return l.Gap.Kind == Mistaken || (l.Gap.Kind != NoGap && !l.HasRead)
 }
 
-// IsVacuousForGood reports whether that is so in all other states, too.
-func (l Looks) IsVacuousForGood() bool { return l.IsVacuous() && l.Gap.Kind != NotYet }
+// IsMistaken reports whether the property cannot be what its author has meant.
+func (l Looks) IsMistaken() bool { return l.Gap.Kind == Mistaken }
+
+// lacksLoop reports whether the evidence of a property has no loop over a type.
+func (p *Property) lacksLoop(t reflect.Type) bool { return !slices.Contains(p.loops, t.String()) }
+
+// union returns a new sorted list with the names of two lists.
+func union(a, b []string) []string {
+	all := slices.Concat(a, b)
+	slices.Sort(all)
+	return slices.Compact(all)
+}
 
 // addTo returns looks with those of the evaluation, apart from its findings.
 func (e *evaluation) addTo(l Looks) Looks {
@@ -94,6 +112,11 @@ func (e *evaluation) addTo(l Looks) Looks {
 // note adds what an evaluation of a property has found.
 func (c *Checker) note(p *Property, e *evaluation) {
 	p.Looks = e.addTo(p.Looks)
+	for _, t := range e.loops {
+		if p.lacksLoop(t) {
+			p.loops = union(p.loops, []string{t.String()})
+		}
+	}
 	for _, f := range e.findings {
 		if slices.Contains(p.findings, f) { // most evaluations repeat it, and its text takes longer than they do
 			continue
@@ -176,13 +199,17 @@ func (e Evidence) Prevented() []model.Fault {
 	return slices.DeleteFunc(model.Faults(), func(f model.Fault) bool { return (e.Excluded&^e.Permitted)>>f.Budget&1 == 0 })
 }
 
+// PreventsAll reports whether the assumptions have excluded every fault, of any kind, that was possible without them.
+func (e Evidence) PreventsAll() bool { return e.Excluded != 0 && e.Permitted == 0 }
+
 // Add adds the evidence of another search.
 func (e *Evidence) Add(other Evidence) {
 	if e.Properties == nil {
-		e.Properties = map[string]Looks{}
+		e.Properties, e.Loops = map[string]Looks{}, map[string][]string{}
 	}
 	for name, looks := range other.Properties { //tidy:unordered each property is handled by itself
 		e.Properties[name] = e.Properties[name].Or(looks)
+		e.Loops[name] = union(e.Loops[name], other.Loops[name])
 	}
 	e.Permitted |= other.Permitted
 	e.Excluded |= other.Excluded
@@ -190,9 +217,16 @@ func (e *Evidence) Add(other Evidence) {
 
 // Evidence returns the evidence so far.
 func (c *Checker) Evidence() Evidence {
-	e := Evidence{Properties: map[string]Looks{}, Permitted: FaultSet(c.faults.permitted.Load()), Excluded: FaultSet(c.faults.excluded.Load())}
+	e := Evidence{
+		Properties: map[string]Looks{}, Loops: map[string][]string{},
+		Permitted: FaultSet(c.faults.permitted.Load()), Excluded: FaultSet(c.faults.excluded.Load()),
+	}
 	for i := range c.Properties {
-		e.Properties[c.Properties[i].Name] = c.Properties[i].Looks
+		p := &c.Properties[i]
+		e.Properties[p.Name] = p.Looks
+		if p.loops != nil {
+			e.Loops[p.Name] = p.loops
+		}
 	}
 	return e
 }
@@ -202,6 +236,7 @@ func (c *Checker) AddEvidence(e Evidence) {
 	for i := range c.Properties {
 		p := &c.Properties[i]
 		p.Looks = p.Looks.Or(e.Properties[p.Name])
+		p.loops = union(p.loops, e.Loops[p.Name])
 	}
 	c.faults.permitted.Or(uint32(e.Permitted))
 	c.faults.excluded.Or(uint32(e.Excluded))

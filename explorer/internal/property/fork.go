@@ -62,8 +62,8 @@ func (f *Fork) Evaluate(i int, isCleared bool, state *global.State) (Answer, *gl
 	usage := f.sys.Caller.Usage
 	a, err := e.unprobed(&p.Property, state, nil)
 	isNewFinding := func(x finding) bool { return !slices.Contains(p.findings, x) }
-	hasNews := e.addTo(p.Looks) != p.Looks || slices.ContainsFunc(e.findings, isNewFinding) || (e.before.Network && !p.ReadsNetwork)
-	hasNews = hasNews || c.offersPart(i, e) || c.offersProjection(i, e)
+	hasEvidence := e.addTo(p.Looks) != p.Looks || slices.ContainsFunc(e.findings, isNewFinding) || slices.ContainsFunc(e.loops, p.lacksLoop)
+	hasNews := hasEvidence || (e.before.Network && !p.ReadsNetwork) || c.offersPart(i, e) || c.offersProjection(i, e)
 	if err != nil || hasNews || e.before.HasReadCopies() {
 		f.sys.Caller.Usage = usage // the evaluation of the checker counts
 		return Unknown, nil

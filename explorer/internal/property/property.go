@@ -27,6 +27,7 @@ type Property struct {
 	Looks        Looks
 
 	findings []finding // that Looks contains
+	loops    []string  // see Evidence.Loops
 	settled  bool      // a sometimes property that was reached, and need not be evaluated again
 	growing  *Hit      // like Nearest, for the growing level
 }
@@ -97,8 +98,8 @@ func (p *Property) Violated() bool {
 	return p.Nearest != nil && (p.Kind != model.KindSometimes || p.Nearest.Panics) || p.Lasso != nil
 }
 
-// IsTested reports whether the property has applied somewhere, and has had something to check.
-func (p *Property) IsTested() bool { return p.Tested > 0 && !p.Looks.IsVacuous() }
+// IsTested reports whether the property has applied somewhere, and can be what its author has meant.
+func (p *Property) IsTested() bool { return p.Tested > 0 && !p.Looks.IsMistaken() }
 
 // IsUndecided reports whether the property is about infinite runs, and has no verdict yet.
 func (p *Property) IsUndecided() bool { return p.Undecided && !p.Violated() }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/fair"
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -52,18 +53,36 @@ func (c *Checker) stopping(i int, g Graph) fair.Stopping {
 	})
 }
 
-// checkStopCanHold records if no fair run satisfies what a property assumes, or none in which a LeadsTo is due. It then holds, whatever its goal is.
+// checkStopCanHold records from where no fair run satisfies what a property assumes. It holds for the runs from there, whatever its
+// goal is. That is a mistake if it concerns all starts or, for a LeadsTo, all states in which it is due.
 func (c *Checker) checkStopCanHold(ctx context.Context, i int, g Graph) error {
 	p := &c.Properties[i]
 	if p.Stop == nil || p.Stop.Name == "" || p.Tested == 0 {
 		return nil
 	}
-	r, err := c.judgeRuns(ctx, i, g, func(uint32) bool { return false })
-	if err != nil || r.Verdict != fair.Holds {
+	var canStop func(n uint32) bool
+	err := c.sys.Caller.Watched(func() (err error) {
+		canStop, err = c.stopping(i, g).CanStop(ctx)
+		return err
+	})
+	if err := cmp.Or(err, c.Err); err != nil {
 		return err
 	}
+	isLeadsTo := p.Kind == model.KindLeadsTo
+	hasRun := !isLeadsTo && slices.ContainsFunc(g.Starts(), canStop)
+	for n := range uint32(g.States()) {
+		a := g.Answer(i, n)
+		if !canStop(n) {
+			p.Looks.CannotStop = p.Looks.CannotStop || !p.Meets(a)
+		} else if isLeadsTo && (a == Holds || a == Fails || !g.Expanded(n)) {
+			hasRun = true
+		}
+	}
+	if hasRun {
+		return nil
+	}
 	runs := "no fair run"
-	if p.Kind == model.KindLeadsTo {
+	if isLeadsTo {
 		runs += " in which it is due"
 	}
 	p.Looks.Gap = p.Looks.Gap.or(Gap{Mistaken, runs + " satisfies its assumption that " + p.Stop.Name})

@@ -30,6 +30,7 @@ type Search struct {
 	Earlier time.Duration // the duration of the searches that were resumed
 	counts  [tasks]int64  // see Charge
 	limits  limits
+	made    map[step]bool // see NoteMove
 }
 
 // Result is the result of a search. The results for properties are in its Checker.

@@ -1,9 +1,11 @@
 // Package audit lets a property tell a search that it has found nothing to check.
 //
 // A property can be true only because its loop finds no agent, or because what it compares never changes. The functions that
-// make such loops and comparisons say so to their View, and the search then calls the property untested. See Evidence in
+// make such loops and comparisons say so to their View, and the report then has a caveat, or calls the property untested. See Evidence in
 // explorer/internal/property.
 package audit
+
+import "reflect"
 
 // Auditor is the model.View of a search.
 type Auditor interface {
@@ -18,6 +20,9 @@ type Auditor interface {
 	// The text is a clause. isLasting reports that the cause is the same in all states, and isMistake that the property
 	// cannot be what its author has meant.
 	FoundNothing(cause any, since int)
+
+	// LoopsOver records a loop over the agents with states of a type.
+	LoopsOver(t reflect.Type)
 }
 
 // Of returns a view as an Auditor. If it is none, the result records nothing.
@@ -30,5 +35,6 @@ func Of(view any) Auditor {
 
 type none struct{}
 
-func (none) ReadsSoFar() int       { return 0 }
-func (none) FoundNothing(any, int) {}
+func (none) ReadsSoFar() int        { return 0 }
+func (none) FoundNothing(any, int)  {}
+func (none) LoopsOver(reflect.Type) {}
