@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // Twin is a system with or without a bug.
@@ -39,13 +38,15 @@ type Proof struct {
 	Assumptions []string       `json:"assumptions,omitempty"`
 	BrokenMoves int            `json:"broken_moves"` // the length of a path to the violation of the broken twin; it need not be the shortest
 
-	// Caveats names what else than a fix can have removed the violation: another setting, or a halt. Its wording can change.
+	// Caveats names what else than a fix can have removed the violation: another setting, a halt, or a sometimes property that only the
+	// broken twin reaches. Its wording can change. The report of the fixed twin has these as caveats, too, and also those that a real fix can cause.
 	Caveats []string `json:"caveats,omitempty"`
 }
 
 // ExploreTwins answers whether a bug is fixed. It looks for a violation of the broken twin, and for small settings in which the same property
 // is still violated. It searches the fixed twin completely for this property in the smallest of them, and then in larger ones. With the rest of
-// the work, it searches the fixed twin's whole setting, for all properties.
+// the work, it searches the fixed twin's whole setting, for all properties. If that proves the property in a still larger setting, it tries the
+// broken twin there. At last it compares what the twins do in the setting of the proof, which can take half an effort more.
 //
 // Each twin gets the effort of the options, which must be at least 1. Options.Algorithm is not used. The errors are those of Explore. It is
 // also an error if the fixed twin lacks the violated property.
@@ -89,53 +90,23 @@ func exploreTwins(ctx context.Context, broken, fixed Twin, o Options, work searc
 		return nil, err
 	}
 	ofFixed.begin()
-	if err := ofFixed.searchFixed(r, failures, name); err != nil {
-		return r, err
-	}
-	if r.Proof != nil {
-		r.Proof.Caveats = append(r.Proof.Caveats, differences(broken, fixed)...)
-	}
-	return r, nil
+	c := &comparison{TwinsReport: r, broken: ofBroken, fixed: ofFixed, property: name}
+	return r, c.checkFix(found, failures)
 }
 
-// differences returns a caveat if the twins have other sizes, starts, networks or faults.
-func differences(broken, fixed Twin) []string {
-	before, after := broken.setting(), fixed.setting()
-	if before == after {
-		return nil
-	}
-	return []string{fmt.Sprintf("the settings differ: the broken twin has %s, and the fixed twin has %s", before, after)}
+// comparison checks a fixed twin, once the broken twin has failed.
+type comparison struct {
+	*TwinsReport
+	broken, fixed *spender
+	property      string // that the broken twin violates; "" for a panic
 }
 
-// setting returns the flags of a twin, without those that can choose the fix: its name, and the parameters that are no sizes.
-func (t Twin) setting() string {
-	s := trace.SettingOf(&t.System)
-	sizes := map[string]int{}
-	if t.Algorithm != nil {
-		for _, p := range t.Algorithm.Params {
-			if p.IsSize {
-				sizes[p.Name] = s.Params[p.Name]
-			}
-		}
-	}
-	s.Params = sizes
-	return strings.Join(s.Flags()[2:], " ") // the first two are --algo and its value
-}
-
-// proofOf returns the proof that a report is.
-func proofOf(r *Report, sys *model.System, lowered map[string]int, brokenMoves int) *Proof {
-	p := &Proof{Lowered: lowered, Flags: timeouts.Flags(sys), States: r.States, Assumptions: r.Assumptions, BrokenMoves: brokenMoves}
-	if r.Halted > 0 {
-		p.Caveats = []string{"an agent of the fixed twin halts, and nothing was explored from there"}
-	}
-	return p
-}
-
-// searchFixed adds the results for the fixed twin.
-func (x *spender) searchFixed(r *TwinsReport, failures []effort.Failure, name string) error {
+// checkFix adds the results for the fixed twin. found is the answer about the broken twin.
+func (c *comparison) checkFix(found *effort.Answer, failures []effort.Failure) error {
+	x := c.fixed
 	q := x.question
 	q.Work = x.work * 2 / 3
-	proof, doubts, err := effort.Prove(q, failures, name)
+	proof, doubts, err := effort.Prove(q, failures, c.property)
 	if err != nil {
 		return err
 	}
@@ -147,21 +118,55 @@ func (x *spender) searchFixed(r *TwinsReport, failures []effort.Failure, name st
 		return err
 	}
 	whole.Spent += before
-	r.Fixed, err = x.report(whole)
-	if err != nil || r.Fixed.Verdict == Violated {
+	c.Fixed, err = x.report(whole)
+	if err != nil || c.Fixed.Verdict == Violated {
 		return err
 	}
-	holds := func(p PropertyReport) bool { return p.Name == name && p.Verdict == Holds }
-	isProvedWhole := r.Fixed.Verdict == Holds || r.Fixed.Unexercised == nil && slices.ContainsFunc(r.Fixed.Properties, holds)
-	switch {
-	case isProvedWhole && len(failures[0].Lowered) == 0:
-		r.Proof = proofOf(r.Fixed, x.sys, map[string]int{}, failures[0].Moves)
-	case proof != nil:
-		small, err := x.reportOf(cmp.Or(proof.Answer.Decisive, proof.Answer.OnSet))
+	evidence := whole.AllEvidence()
+	holds := func(p PropertyReport) bool { return p.Name == c.property && p.Verdict == Holds }
+	isProvedWhole := c.Fixed.Verdict == Holds || !evidence.PreventsAll() && slices.ContainsFunc(c.Fixed.Properties, holds)
+	if isProvedWhole && len(failures[0].Lowered) == 0 {
+		c.setProof(c.Fixed, x.sys, failures[0])
+	} else {
+		proof, err = effort.Widen(c.broken.question, x.question, proof, whole.Smaller, failures, c.property)
+		if err == nil && proof != nil {
+			evidence.Add(proof.Answer.AllEvidence())
+			err = c.setSmallProof(proof)
+		}
 		if err != nil {
 			return err
 		}
-		r.Proof = proofOf(small, proof.System, proof.Lowered, proof.Moves)
+	}
+	if err := c.doubtSettings(failures[0]); err != nil || c.Proof == nil {
+		return err
+	}
+	c.doubtAgents(found.Decisive.Checker.Evidence().Loops[c.property], evidence.Loops[c.property])
+	return c.doubtLosses()
+}
+
+// setProof sets the proof that the report of a setting is.
+func (c *comparison) setProof(r *Report, sys *model.System, f effort.Failure) {
+	c.Proof = &Proof{Lowered: map[string]int{}, Flags: timeouts.Flags(sys), States: r.States, Assumptions: r.Assumptions, BrokenMoves: f.Moves}
+	maps.Copy(c.Proof.Lowered, f.Lowered)
+	c.Fixed.Caveats = slices.DeleteFunc(c.Fixed.Caveats, func(d Caveat) bool { return d.Kind == CaveatUnprovedLiveness && d.Property == c.property })
+	if r.Halted > 0 {
+		c.doubtFix(CaveatHalt, "", "an agent of the fixed twin halts, and nothing was explored from there", haltCure)
+	}
+}
+
+// setSmallProof is setProof for a smaller setting. The report of the fixed twin gets the caveats that the property has there.
+func (c *comparison) setSmallProof(proof *effort.Proof) error {
+	small, err := c.fixed.reportOf(cmp.Or(proof.Answer.Decisive, proof.Answer.OnSet))
+	if err != nil {
+		return err
+	}
+	c.setProof(small, proof.System, proof.Failure)
+	small.addCaveats(proof.System, proof.Answer.AllEvidence)
+	for _, d := range small.Caveats {
+		isKnown := slices.ContainsFunc(c.Fixed.Caveats, func(known Caveat) bool { return known.Kind == d.Kind && known.Property == d.Property })
+		if d.Property != "" && d.Property == c.property && !isKnown {
+			c.Fixed.addCaveat(d.Kind, d.Property, "%s%s", whereText(proof.Lowered), d.Text)
+		}
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func TestAFixIsProvedWhereTheBugWas(t *testing.T) {
 	}
 }
 
-func TestAHugeSizeIsLoweredAtOnce(t *testing.T) {
+func TestAFixIsProvedInTheLargestSettingThatWasSearched(t *testing.T) {
 	longtest.Require(t)
 	twin := func(falls bool) explorer.Twin {
 		floors := model.Param{Name: "floors", Default: 1 << 30, Min: 1, Max: 1 << 30, IsSize: true}
@@ -72,8 +72,14 @@ func TestAHugeSizeIsLoweredAtOnce(t *testing.T) {
 		}
 		return explorer.Twin{System: sys, Algorithm: algorithm}
 	}
-	if r := exploreTwins(t, twin(true), twin(false)); r.Proof == nil || r.Proof.Lowered["floors"] != 3 {
-		t.Errorf("the proof is %+v, want one with 3 floors", r.Proof)
+	r := exploreTwins(t, twin(true), twin(false))
+	most := 0
+	for _, s := range r.Fixed.Effort.Smaller {
+		most = max(most, s.Lowered["floors"])
+	}
+	// The broken twin is lowered to 3 floors, and the effort on the whole fixed twin proves more.
+	if r.Proof == nil || r.Proof.Lowered["floors"] != most || most <= 3 || r.Proof.BrokenMoves != 3 {
+		t.Errorf("the proof is %+v, want one with %d floors", r.Proof, most)
 	}
 }
 

@@ -1,6 +1,7 @@
 package effort
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -205,8 +206,44 @@ func Prove(fixed Question, failures []Failure, name string) (proof *Proof, doubt
 	return proof, doubts, nil
 }
 
-// isProved reports whether a search has proved all its properties, and with all faults.
+// Widen returns a proof in the largest setting in which the broken twin fails: among those that the effort on the whole fixed twin
+// has proved, and that of a known proof, which can be nil. It has a third of each twin's work.
+func Widen(broken, fixed Question, known *Proof, proved []Smaller, failures []Failure, name string) (*Proof, error) {
+	proved = slices.DeleteFunc(slices.Clone(proved), func(s Smaller) bool {
+		isProof := slices.Contains(s.Holds, name) || name == "" && s.Holds != nil
+		isLarger := known == nil || s.Lowered.Includes(known.Lowered) && !known.Lowered.Includes(s.Lowered)
+		return !isProof || !isLarger
+	})
+	slices.SortStableFunc(proved, func(a, b Smaller) int { return cmp.Compare(b.States, a.States) })
+	t := &twins{only(broken, name), only(fixed, name), name}
+	fixed.Work /= 3
+	for _, s := range proved {
+		left := broken.Work/3 - t.broken.Spent
+		failure, fails, err := t.tryAll(s.Lowered, failures, max(0, left/2))
+		if err != nil {
+			return known, hang(err)
+		}
+		if fails {
+			// The effort keeps no search of a smaller setting, and the report needs one.
+			proof, _, err := Prove(fixed, []Failure{failure}, name)
+			return cmp.Or(proof, known), err
+		}
+	}
+	return known, nil
+}
+
+// tryAll is try with the scripts of some failures, from the last to the first, and then with a search.
+func (t *twins) tryAll(setting smaller.Setting, failures []Failure, work search.Work) (_ Failure, fails bool, err error) {
+	for _, f := range slices.Backward(failures[1:]) {
+		if found, fails, err := t.try(setting, f.Script, 0); fails || err != nil {
+			return found, fails, err
+		}
+	}
+	return t.try(setting, failures[0].Script, work)
+}
+
+// isProved reports whether a search has proved all its properties, and not only without faults.
 func isProved(s *search.Search) bool {
 	isOpen := func(p *property.Property) bool { return !holds(s, p) }
-	return s.IsComplete() && !s.Checker.Any(isOpen) && len(s.Checker.Evidence().Prevented()) == 0
+	return s.IsComplete() && !s.Checker.Any(isOpen) && !s.Checker.Evidence().PreventsAll()
 }

@@ -1,0 +1,145 @@
+package explorer_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
+)
+
+// When a primary acknowledges a write.
+const (
+	atOnce = iota
+	afterBackup
+	notAtAll
+)
+
+type (
+	putMessage    struct{}
+	copyMessage   struct{}
+	copiedMessage struct{}
+	okMessage     struct{}
+
+	isAcknowledged bool
+	isBackedUp     bool
+)
+
+// backedUp is a client, a primary and a backup. The last two can crash.
+func backedUp(mode int) model.System {
+	type message = model.Message[any]
+	client := scripted[isAcknowledged, any]{
+		fresh:   func(model.ID, int) (isAcknowledged, []message) { return false, send[any](2, putMessage{}) },
+		receive: func(isAcknowledged, message) (isAcknowledged, []message) { return true, nil },
+	}
+	primary := scripted[struct{}, any]{receive: func(s struct{}, m message) (_ struct{}, sent []message) {
+		_, isPut := m.Body.(putMessage)
+		if isPut {
+			sent = send[any](3, copyMessage{})
+		}
+		if mode != notAtAll && isPut == (mode == atOnce) {
+			sent = append(sent, send[any](1, okMessage{})...)
+		}
+		return s, sent
+	}}
+	backup := scripted[isBackedUp, any]{receive: func(isBackedUp, message) (isBackedUp, []message) { return true, send[any](2, copiedMessage{}) }}
+	sys := systemOf(model.Of(client), model.Of(primary), model.Of(backup))
+	sys.Crash = []model.ID{2, 3}
+	sys.Properties = []model.Property{model.Always("durable", func(v model.View) error {
+		isLost := false
+		for _, has := range model.StatesOf[isBackedUp](v) {
+			isLost = isLost || !bool(has)
+		}
+		return errorIf(isLost && v.Crashed(2) && acknowledged(v))
+	})}
+	return sys
+}
+
+func acknowledged(v model.View) bool { return bool(model.StateOf[isAcknowledged](v, 1)) }
+
+func survives(id model.ID) []model.Assumption {
+	return []model.Assumption{{Name: "one server is up", Holds: func(v model.View) bool { return !v.Crashed(id) }}}
+}
+
+func TestWhatElseThanAFixRemovesAViolation(t *testing.T) {
+	type renamed struct{ Has bool }
+	other := []explorer.CaveatKind{explorer.CaveatOtherSetting}
+	for name, c := range map[string]struct {
+		mode   int
+		change func(broken, fixed *model.System)
+		want   []explorer.CaveatKind
+		says   string // in Proof.Caveats
+	}{
+		"a real fix":       {mode: afterBackup},
+		"no answer at all": {mode: notAtAll, want: []explorer.CaveatKind{explorer.CaveatLostActivity}},
+		"another type": {atOnce, func(_, fixed *model.System) {
+			fixed.Agents[2] = model.Of(scripted[renamed, any]{receive: func(renamed, model.Message[any]) (renamed, []model.Message[any]) {
+				return renamed{true}, send[any](2, copiedMessage{})
+			}})
+		}, []explorer.CaveatKind{explorer.CaveatAbsentRole, explorer.CaveatLostAgents}, ""},
+		"an assumption": {atOnce, func(_, fixed *model.System) { fixed.Assumptions = survives(2) }, other, "no assumptions"},
+		"an assumption with the same name": {atOnce, func(broken, fixed *model.System) {
+			broken.Assumptions, fixed.Assumptions = survives(3), survives(2)
+		}, other, "exclude the path"},
+		"the same assumption": {mode: afterBackup, change: func(broken, fixed *model.System) {
+			broken.Assumptions, fixed.Assumptions = survives(3), survives(3)
+		}},
+		"other starts": {afterBackup, func(broken, _ *model.System) { broken.OtherStarts = []map[model.ID]string{{1: "x"}} }, other, "no other starts"},
+		"fairness": {afterBackup, func(_, fixed *model.System) {
+			fixed.Fairness = []model.Fairness{{Class: model.Move.Label}}
+		}, other, "no rules of fairness"},
+		"drift": {afterBackup, func(broken, fixed *model.System) {
+			type leased struct{ Lease model.Countdown }
+			expiry := model.Expiry[leased, any]("expire", 1, func(s *leased) *model.Countdown { return &s.Lease }, nil)
+			clock := model.Of(scripted[leased, any]{actions: []model.Action[leased, any]{expiry}})
+			broken.Agents, fixed.Agents, broken.Drift = append(broken.Agents, clock), append(fixed.Agents, clock), 1
+		}, []explorer.CaveatKind{explorer.CaveatIdleTimer, explorer.CaveatOtherSetting}, "a drift of 1"},
+		"cuts": {afterBackup, func(broken, fixed *model.System) {
+			broken.Budgets, fixed.Budgets = map[model.Budget]int{model.Partitions: 1}, map[model.Budget]int{model.Partitions: 1}
+			fixed.Cuts = broken.AllCuts()[:1]
+		}, other, "the cuts"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			broken, fixed := backedUp(atOnce), backedUp(c.mode)
+			if c.change != nil {
+				c.change(&broken, &fixed)
+			}
+			r := exploreTwins(t, explorer.Twin{System: broken}, explorer.Twin{System: fixed})
+			if r.Proof == nil {
+				t.Fatalf("there is no proof: %+v", r.Fixed)
+			}
+			wantCaveats(t, r.Fixed, c.want...)
+			if said := strings.Join(r.Proof.Caveats, "\n"); (said == "") != (c.says == "") || !strings.Contains(said, c.says) {
+				t.Errorf("the proof has the caveats %q, want %q", said, c.says)
+			}
+		})
+	}
+}
+
+// The whole setting is too large to show that the fixed twin never answers.
+func TestAFixMustReachWhatTheBrokenTwinReaches(t *testing.T) {
+	twin := func(mode int) explorer.Twin {
+		floors := model.Param{Name: "floors", Default: 1 << 30, Max: 1 << 30, IsSize: true}
+		algorithm := &model.Algorithm{Name: "backup", Params: []model.Param{floors}, Make: func(c model.Config) model.System {
+			sys := backedUp(mode)
+			sys.Agents = append(sys.Agents, model.Of(scripted[int, any]{actions: countTo[any](c.Params["floors"])}))
+			sys.Properties = append(sys.Properties, model.Sometimes("acknowledged", acknowledged))
+			return sys
+		}}
+		sys, err := algorithm.System(model.Config{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return explorer.Twin{System: sys, Algorithm: algorithm}
+	}
+	for mode, want := range map[int][]string{afterBackup: nil, notAtAll: {`only the broken twin reaches "acknowledged"`}} {
+		r, err := explorer.ExploreTwinsWithWork(t.Context(), twin(atOnce), twin(mode), 2*littleWork)
+		if err != nil || r.Proof == nil {
+			t.Fatalf("there is no proof; the error is %v", err)
+		}
+		if !slices.EqualFunc(r.Proof.Caveats, want, strings.HasSuffix) || hasCaveat(r.Fixed, explorer.CaveatUnreached, "acknowledged") != (want != nil) {
+			t.Errorf("the proof has the caveats %q, and the report %v; want %q", r.Proof.Caveats, r.Fixed.Caveats, want)
+		}
+	}
+}
