@@ -18,8 +18,6 @@ import (
 
 // After a search that a limit has ended, the command suggests smaller settings. It suggests only what it has tried, because a
 // setting that looks small near the start can be infinite. Together, the trials visit no more states than the search.
-//
-// Advice changes no verdict. So unlike an effort, it lowers any parameter, also one that may switch a fix off.
 
 const (
 	leastAdvised = 1000      // a smaller search is not worth trials
@@ -57,7 +55,7 @@ func advise(c *command.Call, sys *model.System, r *explorer.Report, o explorer.O
 	if err != nil {
 		return
 	}
-	space, _ := smaller.New(sys, algorithm, smaller.Everything) // the flags change nothing that it would refuse
+	space, _ := smaller.New(sys, algorithm, smaller.Starts) // the flags change nothing that it would refuse
 	ctx, cancel := context.WithTimeout(c.Context, timeForTrials(r, o))
 	defer cancel()
 	debug.FreeOSMemory() // the states of the search would count for the memory limit of the trials
@@ -97,6 +95,7 @@ func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, s
 			return smaller.Result{HasEnded: true}, ctx.Err()
 		}
 		switch {
+		case r.Violation != nil && r.TimeoutLimit != nil && setting.LowersTimeouts(): // the trial's own limit has stopped a timer
 		case r.Violation != nil:
 			violated = append(violated, trial{setting, r})
 		case command.EndedEarly(r):

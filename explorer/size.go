@@ -23,6 +23,10 @@ type Size struct {
 	// It is empty if the search was not breadth first.
 	Levels []int64 `json:"levels"`
 
+	// Parts contains the parts of a system state that have more than one value, the greatest Factor first. It is about the complete levels
+	// that have at most 65,536 states together.
+	Parts []Part `json:"parts"`
+
 	// Up to five parts of the states with more than one value, those with the most values first.
 	Agents   []Variety `json:"agents"`   // the local states of an agent, or of the observer
 	Fields   []Variety `json:"fields"`   // the values of a field such as "Server.Log", in the agent that has the most
@@ -34,6 +38,13 @@ type Size struct {
 	// Advice contains other searches that short trials have shown to be worth it, the best first. Only the
 	// command line makes such trials: Explore leaves the list empty.
 	Advice []Advice `json:"advice"`
+}
+
+// Part says how much a part of the system states adds to their number.
+type Part struct {
+	Name   string  `json:"name"`   // agents, messages in flight, budgets, cuts, countdowns or observer
+	Values int     `json:"values"` // the distinct ones, such as combinations of local states
+	Factor float64 `json:"factor"` // the states, divided by their number if those that differ only in this part were one
 }
 
 // Variety is the number of distinct values of a part of the states.
@@ -61,7 +72,7 @@ func (r *reporter) size() *Size {
 	if r.opts.Explain == ExplainNever || r.opts.Explain == ExplainAtLimit && !isAtLimit {
 		return nil
 	}
-	size := &Size{Levels: []int64{}, Advice: []Advice{}}
+	size := &Size{Levels: []int64{}, Parts: []Part{}, Advice: []Advice{}}
 	if r.Found != nil {
 		size.Levels = r.Found.LevelSizes()
 	}
@@ -71,6 +82,10 @@ func (r *reporter) size() *Size {
 	}
 	c := advice.NewCensus(r.Sys, r.Found, complete)
 	size.Agents, size.Fields, size.Messages = largest(c.Agents()), largest(c.Fields()), largest(c.Messages())
+	for _, part := range c.Parts() {
+		size.Parts = append(size.Parts, Part(part))
+	}
+	slices.SortStableFunc(size.Parts, func(p, q Part) int { return cmp.Compare(q.Factor, p.Factor) })
 	size.FieldsSampled = !c.IsWhole()
 	return size
 }

@@ -56,6 +56,7 @@ func TestSizeCounts(t *testing.T) {
 	got := explore(t, sys, explorer.Options{Explain: explorer.ExplainAlways}).Size
 	want := &explorer.Size{
 		Levels:   []int64{1, 6, 30, 120, 360, 720, 720}, // the ordered selections from six votes
+		Parts:    []explorer.Part{{Name: "agents", Values: 1957, Factor: 1957.0 / 64}, {Name: "messages in flight", Values: 64, Factor: 1}},
 		Agents:   []explorer.Variety{{Name: "agent 1", Values: 1957}},
 		Fields:   []explorer.Variety{{Name: "tallyState.Heard", Values: 1957}, {Name: "tallyState.Votes", Values: 7}},
 		Messages: []explorer.Variety{{Name: "ballotPaper", Values: 6}},
@@ -86,5 +87,21 @@ func TestWhenTheSizeIsExplained(t *testing.T) {
 		if r := explore(t, counters(5, 2), c.options); (r.Size != nil) != c.want {
 			t.Errorf("with %+v, the size is %+v", c.options, r.Size)
 		}
+	}
+}
+
+// Every cut can come in every state of the agents, and blocks nothing.
+func TestSizeNamesTheCuts(t *testing.T) {
+	sys := systemOf(slices.Repeat([]model.Node{model.Of(scripted[int, int]{actions: countTo[int](1)})}, 2)...)
+	sys.Budgets = map[model.Budget]int{model.Partitions: 1}
+	cuts := len(sys.AllCuts())
+	states := float64(cuts + 2) // for each state of the agents: before the partition, with each cut, and after it has healed
+	want := []explorer.Part{
+		{Name: "agents", Values: 4, Factor: 4},
+		{Name: "cuts", Values: cuts + 1, Factor: states / 2},
+		{Name: "budgets", Values: 2, Factor: states / (states - 1)},
+	}
+	if got := explore(t, sys, explorer.Options{Explain: explorer.ExplainAlways}).Size.Parts; !slices.Equal(got, want) {
+		t.Errorf("the parts are %v, want %v", got, want)
 	}
 }

@@ -27,6 +27,7 @@ func writeSize(p *terminal.Page, r *explorer.Report) {
 			rows = append(rows, []string{name, text})
 		}
 	}
+	add("parts of a state", partsText(size.Parts))
 	add("local states", varietiesText(size.Agents))
 	add(fields, varietiesText(size.Fields))
 	add("distinct messages", varietiesText(size.Messages))
@@ -42,6 +43,14 @@ func writeSize(p *terminal.Page, r *explorer.Report) {
 	for i, a := range size.Advice {
 		p.Line("  %d. %s", i+1, printable.Line(a.Text))
 	}
+}
+
+func partsText(parts []explorer.Part) string {
+	var texts []string
+	for _, part := range parts {
+		texts = append(texts, fmt.Sprintf("%s: %s (×%s)", part.Name, grouped(part.Values), factorText(part.Factor)))
+	}
+	return strings.Join(texts, "; ")
 }
 
 func varietiesText(list []explorer.Variety) string {

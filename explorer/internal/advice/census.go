@@ -2,6 +2,7 @@ package advice
 
 import (
 	"hash/fnv"
+	"hash/maphash"
 	"maps"
 	"reflect"
 	"slices"
@@ -25,7 +26,8 @@ const (
 // Census contains the beginning of a search, with its local states split into fields.
 type Census struct {
 	sys    global.System
-	sample [][]uint32 // the local states in all states of the first levels
+	sample [][]uint32   // the local states in all states of the first levels
+	parts  []partHashes // of these states
 
 	locals  []map[uint32]splitState // by agent and local state
 	isWhole bool                    // locals contains every local state
@@ -77,6 +79,7 @@ func NewCensus(sys global.System, found search.Found, levels []int64) *Census {
 func (c *Census) takeSample(found search.Found, levels []int64) {
 	words, bytes := 0, 0
 	seen := map[[2]uint32]bool{}
+	seed := maphash.MakeSeed()
 	fits := func() bool { return words <= sampleWords && bytes <= localBytes }
 	for depth, states := range levels {
 		before := len(c.sample)
@@ -89,6 +92,7 @@ func (c *Census) takeSample(found search.Found, levels []int64) {
 				return
 			}
 			c.sample = append(c.sample, slices.Clone(f.Agents))
+			c.parts = append(c.parts, splitParts(c.sys, f, seed))
 			words += len(f.Agents) + f.Net.Total() + c.sys.QueuesAt() + len(c.sys.Queues)
 			for a, state := range f.Agents {
 				if local := [2]uint32{uint32(a), state}; !seen[local] {
@@ -98,7 +102,7 @@ func (c *Census) takeSample(found search.Found, levels []int64) {
 			}
 		})
 		if !fits() {
-			c.sample = c.sample[:before]
+			c.sample, c.parts = c.sample[:before], c.parts[:before]
 			return
 		}
 	}

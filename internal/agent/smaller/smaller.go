@@ -76,8 +76,8 @@ type Reach int
 
 // The reaches.
 const (
-	Sizes      Reach = iota // nothing
-	Everything              // all parameters, and the number of agents that are started
+	Sizes  Reach = iota // nothing
+	Starts              // the number of agents that are started
 )
 
 // unlimited is the value of a budget that the system does not have.
@@ -111,14 +111,14 @@ func (s *Space) addAxesOfAlgorithm(reach Reach) {
 	if s.algorithm.Agents > 0 {
 		s.add(agents, max(1, s.algorithm.MinAgents), len(s.sys.Agents), false)
 	}
-	if reach == Everything && len(s.sys.OtherStarts) == 0 && !maps.Equal(s.sys.Starts, s.made.Starts) {
+	if reach == Starts && len(s.sys.OtherStarts) == 0 && !maps.Equal(s.sys.Starts, s.made.Starts) {
 		s.add(starts, 2, len(s.sys.Starts), false)
 	}
 	values := s.sys.LocalParams()
 	maps.Copy(values, s.sys.Params)
 	for _, p := range s.algorithm.Params {
 		isAmbiguous := p.Name == agents || p.Name == starts || strings.HasPrefix(p.Name, budgetPrefix)
-		if !isAmbiguous && (p.IsSize || reach == Everything) {
+		if !isAmbiguous && p.IsSize {
 			s.add(p.Name, p.Min, values[p.Name], p.IsSize)
 		}
 	}

@@ -103,11 +103,10 @@ func TestNoValueCanBeRaised(t *testing.T) {
 
 func TestOnlySizesAreLowered(t *testing.T) {
 	unchanged := func(*model.System) {}
-	if spaceOf(t, Sizes, unchanged).Check(Setting{"fixed": 0}) == nil {
-		t.Error("a parameter that is no size can be lowered")
-	}
-	if err := spaceOf(t, Everything, unchanged).Check(Setting{"fixed": 0}); err != nil {
-		t.Error(err)
+	for _, reach := range []Reach{Sizes, Starts} {
+		if spaceOf(t, reach, unchanged).Check(Setting{"fixed": 0}) == nil {
+			t.Error("a parameter that is no size can be lowered")
+		}
 	}
 }
 
