@@ -121,6 +121,7 @@ func smallReference(s model.System, capped bool) (want findingsOfReference, isSm
 	})
 	slices.Sort(r.ViolatingLabels)
 	r.ViolatingLabels = slices.Compact(r.ViolatingLabels)
+	r.Effects.caveatsOfAll = r.Effects.caveats(&s)
 	return findingsOfReference{r.counts, g}, r.States <= most
 }
 
