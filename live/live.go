@@ -84,6 +84,8 @@ type Adapter[N, M any] struct {
 
 	// Ignore names types and fields that do not influence the behaviour of the object: "Logger", or
 	// "raft.logger" for the field logger of a struct raft.
+	//
+	// If New seeds the shared generator of math/rand, that counts as a part of the object, unless "math/rand" is named here.
 	Ignore []string
 
 	// Unordered permits the object to send the messages to one receiver in random order, for
@@ -144,6 +146,7 @@ type Nodes[N, M any] struct {
 	walker     *heap.Walker          // computes identities
 	unfiltered *heap.Walker          // without Ignore, to find fields that must not be ignored
 	checks     checks
+	generator  sharedGenerator
 
 	running  sync.Mutex // held while library code runs
 	table    map[State[N]]*entry[N]
@@ -157,6 +160,8 @@ type Nodes[N, M any] struct {
 // New returns agents for an adapter. Do not share them between systems.
 func New[N, M any](a Adapter[N, M]) *Nodes[N, M] {
 	a.Ignore, a.Actions, a.Loop.Steps = slices.Clone(a.Ignore), slices.Clone(a.Actions), slices.Clone(a.Loop.Steps)
+	generator := sharedGenerator{isIgnored: slices.Contains(a.Ignore, sharedGeneratorName)}
+	a.Ignore = slices.DeleteFunc(a.Ignore, func(name string) bool { return name == sharedGeneratorName })
 	bodies, _ := canonical.NewTypes().Codec(reflect.TypeFor[M]()) // after an error, the search rejects the type
 	// Sentinel errors keep their identity. Other pointers do not, because a library may modify a message that it has received.
 	sentinels := canonical.NewIdentities()
@@ -165,6 +170,7 @@ func New[N, M any](a Adapter[N, M]) *Nodes[N, M] {
 		adapter:    a,
 		bodies:     bodies.With(sentinels),
 		sentinels:  sentinels,
+		generator:  generator,
 		walker:     heap.New(append([]string{writeCountName}, a.Ignore...)...),
 		unfiltered: heap.New(writeCountName),
 		table:      map[State[N]]*entry[N]{},

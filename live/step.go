@@ -26,8 +26,11 @@ func (n *Nodes[N, M]) step(s State[N], in input) (State[N], []model.Message[M]) 
 	var e *entry[N] // nil for a new object
 	if in.cause != begins {
 		e = n.find(s)
+	} else {
+		n.testSeeding(in)
 	}
-	next, object, sent := n.settledStep(e, in)
+	r := n.settledStep(e, in)
+	next := r.next
 	if n.adapter.Writes != nil && in.writes == 0 {
 		n.steps[[2]State[N]{s, next}] = written{in, n.writes}
 	}
@@ -36,37 +39,40 @@ func (n *Nodes[N, M]) step(s State[N], in input) (State[N], []model.Message[M]) 
 	switch {
 	case !known:
 		n.outcomes[t] = next
-		n.remember(next, object, e, in)
+		n.remember(r, e, in)
 	case before != next:
-		n.failNondeterministic(n.read(n.table[before]), object)
+		n.failNondeterministic(n.read(n.table[before]), r.object)
 	}
-	return next, n.messages(sent)
+	return next, n.messages(r.sent)
+}
+
+// result is the result of a step.
+type result[N any] struct {
+	next     State[N]
+	object   *N
+	sent     []envelope
+	position position
 }
 
 // settledStep is tryStep, but discovers the sentinel errors that the step sends.
-func (n *Nodes[N, M]) settledStep(e *entry[N], in input) (next State[N], object *N, sent []envelope) {
-	type result struct {
-		next   State[N]
-		object *N
-		sent   []envelope
-	}
-	try := func() (r result) {
-		r.next, r.object, r.sent = n.tryStep(e, in)
-		return r
-	}
-	r, _ := canonical.Settle(n.sentinels, try, func(_, _ result) canonical.Agreement { return canonical.Same }) // step compares the results
-	return r.next, r.object, r.sent
+func (n *Nodes[N, M]) settledStep(e *entry[N], in input) result[N] {
+	try := func() result[N] { return n.tryStep(e, in) }
+	r, _ := canonical.Settle(n.sentinels, try, func(_, _ result[N]) canonical.Agreement { return canonical.Same }) // step compares the results
+	return r
 }
 
 // tryStep makes a step with a new object.
-func (n *Nodes[N, M]) tryStep(e *entry[N], in input) (next State[N], object *N, sent []envelope) {
+func (n *Nodes[N, M]) tryStep(e *entry[N], in input) result[N] {
+	var object *N
+	var sent []envelope
 	if e != nil {
 		object = n.replay(e)
 	}
 	// A body is encoded immediately, because it can be a part of the object, which changes later.
 	send := func(to model.ID, body M) { sent = append(sent, envelope{to, n.encode(body)}) }
 	n.checks.goroutines(func() { object = n.apply(object, in, send) })
-	next = State[N]{ID: n.identify(object)}
+	at := n.positionAfter(e)
+	next := State[N]{ID: n.generator.toggle(n.identify(object), at)}
 	switch in.cause {
 	case loops:
 		next.Step = (in.index + 1) % len(n.adapter.Loop.Steps)
@@ -78,7 +84,7 @@ func (n *Nodes[N, M]) tryStep(e *entry[N], in input) (next State[N], object *N, 
 	} else {
 		slices.SortStableFunc(sent, func(a, b envelope) int { return cmp.Compare(a.to, b.to) })
 	}
-	return next, object, sent
+	return result[N]{next, object, sent, at}
 }
 
 // dispatch calls the adapter's function for an input, and returns the resulting object.
@@ -137,18 +143,18 @@ func (n *Nodes[N, M]) decode(b string) M {
 
 // remember adds the result of a step to the table. If another history has led to the same identity,
 // it compares their next steps.
-func (n *Nodes[N, M]) remember(s State[N], object *N, parent *entry[N], in input) {
+func (n *Nodes[N, M]) remember(step result[N], parent *entry[N], in input) {
 	if parent != nil {
 		parent.inputs = append(parent.inputs, in)
 		for _, r := range parent.alternatives {
 			n.compare(parent, r, in)
 		}
 	}
-	e := &entry[N]{state: s, parent: parent, input: in}
-	first, known := n.table[s]
+	e := &entry[N]{state: step.next, parent: parent, input: in, position: step.position}
+	first, known := n.table[e.state]
 	if !known {
-		n.table[s] = e
-		n.keep(e, object)
+		n.table[e.state] = e
+		n.keep(e, step.object)
 		return
 	}
 	if len(first.alternatives) < maxAlternatives && n.checks.canCompare() {
@@ -170,19 +176,22 @@ func (n *Nodes[N, M]) compare(e, other *entry[N], in input) {
 		return
 	}
 	n.checks.comparisons++
-	a, first, sentFirst := n.tryStep(e, in)
-	b, second, sentSecond := n.tryStep(other, in)
-	if slices.Equal(sentFirst, sentSecond) && (a == b || n.walker.SameValues(first, second)) {
+	a, b := n.tryStep(e, in), n.tryStep(other, in)
+	if slices.Equal(a.sent, b.sent) && (a.next == b.next || n.walker.SameValues(a.object, b.object)) {
 		return
 	}
-	changes := n.walker.Diff(first, second)
+	changes := n.walker.Diff(a.object, b.object)
 	if len(changes) == 0 {
-		changes = diff.Fields(n.messages(sentFirst), n.messages(sentSecond))
+		changes = diff.Fields(n.messages(a.sent), n.messages(b.sent))
 	}
 	hidden := diff.Lines(n.unfiltered.Diff(n.replay(e), n.replay(other)), "    ")
+	advice := "Something that Ignore excludes makes a difference. Before the step, these fields differed:\n" + strings.TrimSuffix(hidden, "\n")
+	if e.position != other.position {
+		advice = strings.TrimSuffix(differentDrawsAdvice+"\n"+hidden, "\n")
+	}
 	n.fail(&call.ImpureError{
 		Why:     "two objects with the same identity behave differently: their next states or messages differ",
 		Changes: changes,
-		Advice:  "Something that Ignore excludes makes a difference. Before the step, these fields differed:\n" + strings.TrimSuffix(hidden, "\n"),
+		Advice:  advice,
 	})
 }

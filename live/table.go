@@ -42,6 +42,7 @@ type entry[N any] struct {
 	state        State[N]
 	parent       *entry[N] // nil for a new object
 	input        input
+	position     position
 	alternatives []*entry[N] // other histories that lead to the same identity
 	inputs       []input     // all inputs that were tried in this state
 
@@ -91,7 +92,7 @@ func (n *Nodes[N, M]) read(e *entry[N]) *N {
 	}
 	e.reads++
 	if e.reads == 2 || e.reads == 16 || e.reads%256 == 0 {
-		if id, err := n.identity(e.object); err != nil || id != e.state.ID {
+		if id, err := n.identity(e.object); err != nil || id != n.digestOf(e) {
 			n.fail(&call.ImpureError{
 				Why:     "a property, an observer, When, Label or Show has modified an object that it must only read",
 				Changes: n.walker.Diff(n.replay(e), e.object),
@@ -129,7 +130,11 @@ func (n *Nodes[N, M]) fail(err *call.ImpureError) {
 }
 
 func (n *Nodes[N, M]) failNondeterministic(first, second *N) {
-	n.fail(&call.ImpureError{Why: "the same inputs lead to a different object", Changes: n.walker.Diff(first, second), Advice: nondeterminismAdvice})
+	err := &call.ImpureError{Why: "the same inputs lead to a different object", Changes: n.walker.Diff(first, second), Advice: nondeterminismAdvice}
+	if n.generator.isSeeded && len(err.Changes) == 0 {
+		err.Advice = disturbedGeneratorAdvice
+	}
+	n.fail(err)
 }
 
 const nondeterminismAdvice = `An object must not depend on random numbers, clocks or package variables.
@@ -149,7 +154,7 @@ func (n *Nodes[N, M]) panicIfFailed() {
 // as before.
 func (n *Nodes[N, M]) replay(e *entry[N]) *N {
 	object := n.build(e)
-	if id, err := n.identity(object); err != nil || id != e.state.ID {
+	if id, err := n.identity(object); err != nil || id != n.digestOf(e) {
 		first := e.object
 		if first == nil {
 			first = n.build(e)
