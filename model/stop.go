@@ -18,8 +18,8 @@ type Stop struct {
 //	converges.AssumingStop("nobody writes from some time on", func(m model.Move) bool { return m.Action == "write" })
 //
 // moves must be a pure function. It is called for faults, too, and sees no Choice. The verdict names the assumption. If no fair run
-// satisfies it, as when the action is Fair and always possible, the property is untested. A search with such a property cannot use shifts, and a
-// hunt suspects no stall of it.
+// satisfies it, as when the action is Fair and always possible, the property is untested. A search with such a property cannot use shifts. A
+// hunt suspects a stall of it only if the moves stop by themselves in its fair runs.
 func (p Property) AssumingStop(name string, moves func(m Move) bool) Property {
 	earlier := p.Stop
 	p.Stop = &Stop{Name: name}

@@ -38,7 +38,7 @@ func (t *trial) growingLoop() (*lasso, error) {
 			for _, v := range found.states[1:] {
 				found.loop = append(found.loop, v.trail.move)
 			}
-			repeats, err := t.repeats(found, 1)
+			repeats, err := t.repeats(found, 1, 0)
 			if err != nil {
 				return nil, err
 			}
@@ -75,12 +75,14 @@ func (t *trial) isFair(l *lasso) (bool, error) {
 	return result.Verdict == fair.Violated, err
 }
 
-// repeats reports whether a loop with growth can really be made for a number of further rounds, in which the goal has the same results.
-func (t *trial) repeats(l *lasso, rounds int) (bool, error) {
+// repeats reports whether a loop with growth can really be made for a number of further rounds, in which the goal has the same results. It
+// makes more rounds until it has done an amount of work.
+func (t *trial) repeats(l *lasso, rounds int, work search.Work) (bool, error) {
 	last := l.states[len(l.loop)]
 	p := &position{last.Clone(), last.trail}
 	var next global.State
-	for round := 1; round <= rounds; round++ {
+	until := t.Work() + work
+	for round := 1; round <= rounds || t.Work() < until; round++ {
 		for n, like := range l.loop {
 			want := &l.states[n+1]
 			moves, err := t.edgesAt(p)
@@ -100,6 +102,12 @@ func (t *trial) repeats(l *lasso, rounds int) (bool, error) {
 				return false, nil
 			}
 			p = &position{next.Clone(), p.trail.then(moves[i])}
+			if round <= rounds {
+				continue
+			}
+			if err := t.poll(); err != nil {
+				return false, err
+			}
 		}
 	}
 	return true, nil

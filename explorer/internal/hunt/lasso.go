@@ -14,8 +14,7 @@ import (
 // This file confirms and shortens the lassos of trials.
 
 const (
-	// testedRounds is the number of rounds for which a loop with growth is really made, each with a wider gap to the counters
-	// that stay. The replay adds one far round.
+	// testedRounds is the least number of rounds for which a loop with growth is really made. The replay adds one far round.
 	testedRounds = 64
 
 	mostToShortenRun search.Work = 1_500_000_000
@@ -45,7 +44,7 @@ func (r *fairRuns) report(t *trial, found *lasso) error {
 // confirm returns a lasso as a violation, or nil if it is none. It can find a violation of another property on the way.
 func (t *trial) confirm(l *lasso) (*property.Lasso, error) {
 	if l.growth.By > 0 {
-		repeats, err := t.repeats(l, testedRounds)
+		repeats, err := t.repeats(l, testedRounds, t.workToConfirm(l))
 		if !repeats {
 			return nil, err
 		}
@@ -65,6 +64,16 @@ func (t *trial) confirm(l *lasso) (*property.Lasso, error) {
 		return nil, nil
 	}
 	return violation, nil
+}
+
+// workToConfirm returns for how long a loop with growth must be repeated. If some counters stay, each round widens the gap to them, and an
+// agent can wait for any gap: a writer flushes when it is 100 ahead. So such a loop must miss the goal for about as long as the longest run of a stall. That
+// run is the loop itself, because a random one would leave a livelock that needs its moves in one order.
+func (t *trial) workToConfirm(l *lasso) search.Work {
+	if t.comparer.Lags(&l.states[0].State, l.growth) {
+		return t.confirmingWork
+	}
+	return 0
 }
 
 // isOpenAlong evaluates all properties on a path, and reports whether a search could make it.

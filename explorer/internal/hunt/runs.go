@@ -5,7 +5,9 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/shift"
+	"github.com/caulk-go/caulk/model"
 )
 
 // fairRuns looks for violations of properties of infinite runs. It is the idea of MaceMC (Killian et al., "Life, Death, and the
@@ -22,32 +24,40 @@ type fairRuns struct {
 
 	goals  []*goal
 	rounds int
+
+	confirmingWork search.Work // for a loop in which counters lag
 }
 
 // goal is a property of infinite runs.
 type goal struct {
 	*property.Property
 	index       int  // in the checker
-	isSuspected bool // it has a stall already, or assumes that moves stop which its fair runs can make
+	isSuspected bool // it has a stall already
 
 	// patience is the number of fair moves after which a run counts as stuck. It grows if a longer run reaches the goal after all.
 	patience int
 }
 
-// leastPatience is for a small system. A larger one needs more moves for each round of messages.
-const leastPatience = 256
+// firstPatience is higher for a large system, which needs more moves for each round of messages.
+func (r *fairRuns) firstPatience() int {
+	agents := len(r.Sys.Agents)
+	return 256 + 8*agents*agents
+}
 
 // newFairRuns returns nil if there is no property of infinite runs.
 func newFairRuns(h *hunter, o Options) (*fairRuns, error) {
 	r := &fairRuns{hunter: h, walker: newFilters(h), rng: rand.New(rand.NewPCG(h.Seed, 3))}
 	for i := range h.Checker.Properties {
 		if p := &h.Checker.Properties[i]; p.Kind.Liveness() {
-			agents := len(h.Sys.Agents)
-			r.goals = append(r.goals, &goal{Property: p, index: i, isSuspected: o.Suspected[p.Name] || p.Stop != nil, patience: leastPatience + 8*agents*agents})
+			r.goals = append(r.goals, &goal{Property: p, index: i, isSuspected: o.Suspected[p.Name], patience: r.firstPatience()})
 		}
 	}
 	if r.goals == nil {
 		return nil, nil
+	}
+	r.confirmingWork = longRuns[len(longRuns)-1]
+	if h.MaxWork > 0 { // it stays in proportion to a very short hunt
+		r.confirmingWork = min(r.confirmingWork, 4*h.MaxWork)
 	}
 	r.walker.rng = rand.New(rand.NewPCG(h.Seed, 4))
 	if o.Shift {
@@ -95,6 +105,36 @@ func (r *fairRuns) sample(g *goal, path *trail) error {
 		return r.report(t, lasso)
 	case t.isPending() && !g.isSuspected:
 		return r.suspect(g, path.start, moves)
+	case g.Kind == model.KindEventuallyAlways && !t.isPending():
+		return t.watchForRelapse()
+	}
+	return nil
+}
+
+// watchForRelapse continues some of the runs whose goal has held for so long that it counts as reached. If the goal is lost again, that
+// was too short, and later runs are more patient. One run in 8 is watched for 4 times the first patience, one in 64 for 16 times, and one in 512 for 64 times,
+// beginning with the eighth. Together, that is about as much work as the runs themselves.
+func (t *trial) watchForRelapse() error {
+	const oneIn, longer, levels = 8, 4, 3
+	most := t.firstPatience()
+	for n, level := t.goal.SampledRuns-oneIn, 0; n%oneIn == 0 && level < levels; n, level = n/oneIn, level+1 {
+		most *= longer
+	}
+	if most == t.firstPatience() {
+		return nil
+	}
+	t.forgets = true
+	s := t.newLottery(int(t.goal.SampledRuns / oneIn))
+	for t.metFor < most && !t.isOver {
+		heldFor := t.metFor
+		hasStopped, err := t.makeNext(s)
+		if hasStopped || err != nil {
+			return err
+		}
+		if t.metFor == 0 {
+			t.goal.patience = max(t.goal.patience, 4*heldFor)
+			return nil
+		}
 	}
 	return nil
 }

@@ -61,12 +61,11 @@ func (s *stallShortener) take(moves []global.Move) bool {
 	var made []global.Move
 	for i := range probes {
 		var t *trial
-		t, s.err = s.follow(s.goal, s.start, moves)
+		t, s.err = s.probeAfter(moves)
 		if s.err != nil {
 			return false
 		}
 		made = s.pathOf(t.at.trail).Moves
-		t.forgets = true
 		var hasStopped bool
 		hasStopped, s.err = t.proceed(s.newLottery(i), s.goal.patience)
 		if s.err != nil || hasStopped || !t.isPending() {
@@ -77,17 +76,27 @@ func (s *stallShortener) take(moves []global.Move) bool {
 	return true
 }
 
+// probeAfter returns a trial that only asks whether the system is stuck after some moves.
+//
+// If the goal assumes that some moves stop, a run is stuck only if it does without them. A schedule cannot leave them out, because its
+// run could then be unfair. So they get half of the patience to end by themselves, and a later one counts like the goal.
+func (s *stallShortener) probeAfter(moves []global.Move) (*trial, error) {
+	t, err := s.follow(s.goal, s.start, moves)
+	t.forgets = true
+	t.stopsAfter = t.length() + s.goal.patience/2
+	return t, err
+}
+
 // runFor makes a fair run for an amount of work. It returns the stall if the goal is still pending then, and otherwise nil.
 func (s *stallShortener) runFor(work search.Work, run schedule) (*property.Stall, error) {
 	const (
 		leastLength = 8    // times the patience, however much work that is
 		mostRecent  = 1000 // moves that show what repeats
 	)
-	t, err := s.follow(s.goal, s.start, s.best)
+	t, err := s.probeAfter(s.best)
 	if err != nil {
 		return nil, err
 	}
-	t.forgets = true
 	stall := &property.Stall{Path: s.pathOf(t.at.trail)}
 	for until := s.Work() + work; s.Work() < until || stall.Moves < leastLength*s.goal.patience; {
 		hasStopped, err := t.proceed(run, max(s.goal.patience, stall.Moves/4))

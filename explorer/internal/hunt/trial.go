@@ -28,6 +28,9 @@ type trial struct {
 	// The states since the goal is due, for loops. A trial that only asks whether the goal is reached forgets them.
 	recent  []visited
 	forgets bool
+
+	// stopsAfter is the length from which on a move that the goal assumes to stop ends the trial: the property is not about that run. 0: none does.
+	stopsAfter int
 }
 
 // visited is a state of a trial.
@@ -131,20 +134,27 @@ func (t *trial) enter() {
 // proceed makes at most a number of moves of a schedule, as long as the goal is pending. It reports whether no fair move is left.
 func (t *trial) proceed(s schedule, most int) (hasStopped bool, err error) {
 	for n := 0; n < most && t.isPending(); n++ {
-		var move global.Move
-		err := t.hunter.at(t.at, func() (err error) {
-			move, err = s.next(&t.at.State)
-			return err
-		})
-		if err != nil || move.Effect == nil {
-			return err == nil, err
-		}
-		t.make(move)
-		if err := t.poll(); err != nil {
-			return false, err
+		if hasStopped, err = t.makeNext(s); hasStopped || err != nil {
+			return hasStopped, err
 		}
 	}
 	return false, nil
+}
+
+// makeNext makes the next move of a schedule, or reports that there is none.
+func (t *trial) makeNext(s schedule) (hasStopped bool, err error) {
+	var move global.Move
+	err = t.hunter.at(t.at, func() (err error) {
+		move, err = s.next(&t.at.State)
+		return err
+	})
+	if err != nil || move.Effect == nil {
+		return err == nil, err
+	}
+	isExcused := t.stopsAfter > 0 && t.length() >= t.stopsAfter && t.Checker.MustStop(t.goal.index, &t.at.State, move)
+	t.make(move)
+	t.isOver = t.isOver || isExcused
+	return false, t.poll()
 }
 
 // closeWith continues a trial whose goal is pending with at most a number of moves, and returns the first violation that it finds, or nil.

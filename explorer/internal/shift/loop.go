@@ -116,3 +116,10 @@ func (c *Comparer) valuesOf(f *global.State, g call.Growth) (values []call.Envel
 func (c *Comparer) Grows(message uint32, g call.Growth) bool {
 	return slices.ContainsFunc(c.counters.countersIn(item{messages, message}), func(counter int) bool { return counter >= g.From })
 }
+
+// Lags reports whether a growth leaves a counter of a state as it is.
+func (c *Comparer) Lags(f *global.State, g call.Growth) bool {
+	return slices.ContainsFunc(c.itemsOf(f), func(it item) bool {
+		return slices.ContainsFunc(c.counters.countersIn(it), func(counter int) bool { return counter < g.From })
+	})
+}
