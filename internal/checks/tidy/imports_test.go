@@ -19,6 +19,7 @@ var inward = []string{
 	"internal/values/treap",
 	"internal/values/canonical",
 	"internal/values/diff",
+	"internal/values/clone",
 	"internal/agent/choice",
 	"internal/agent/refine",
 	"internal/agent/audit",
