@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 	"unique"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -201,11 +200,6 @@ func TestLostIdentitiesAreRefused(t *testing.T) {
 			func() any { return unusual },
 			func(v any) bool { return v == unusual },
 			"the address of &settings{Limits: map[]}",
-		},
-		"a time zone": {
-			func() any { return time.Date(2020, 1, 1, 9, 0, 0, 0, time.FixedZone("east", 3600)) },
-			func(v any) bool { return v.(time.Time).Hour() == 9 },
-			"the location of the time 2020-01-01T08:00:00Z",
 		},
 	} {
 		for place, sys := range comparers(c.body, c.matches) {

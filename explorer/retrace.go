@@ -114,10 +114,13 @@ func (r *retracer) retraceMove(w *walked, m global.Move) (stepper.Choice, error)
 		return stepper.Choice{}, err
 	}
 	want := r.Sys.Agents[m.Agent].States[m.Next].Bytes
-	sent := func(e call.Envelope, m uint32) bool { return e == r.Sys.Messages[m].Envelope }
+	var sent []call.Envelope
+	for _, message := range m.Sent {
+		sent = append(sent, r.Sys.Messages[message].Envelope)
+	}
 	for _, made := range choices {
 		isSame := made.Panic == nil && made.Move.Action == m.Action && made.Move.Choice == m.Choice
-		if isSame && made.Next.Local(model.ID(m.Agent+1)) == want && slices.EqualFunc(made.Sent, m.Sent, sent) {
+		if isSame && made.Next.Local(model.ID(m.Agent+1)) == want && call.IsSameSending(made.Sent, sent) {
 			return made, nil
 		}
 	}

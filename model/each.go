@@ -66,14 +66,16 @@ func EachPair[S any](name string, check func(a ID, s S, b ID, t S) error) Proper
 }
 
 // EachChange returns an EveryStep property that must hold whenever the state of an agent changes, if it is of type S. Wipes
-// and restarts count, too. A search calls the check only once for each change.
+// and restarts count, too. States are compared as a search does it: nil equals empty, and two sentinel errors with the same text
+// differ. A search calls the check only once for each change.
 func EachChange[S any](name string, check func(id ID, before, after S) error) Property {
 	if check == nil {
 		return EveryStep(name, nil)
 	}
 	e := &each{stateType: reflect.TypeFor[S](), isChange: true, holds: func(id ID, before any, _ ID, after any) bool {
-		return reflect.DeepEqual(before, after) || check(id, as[S](before), as[S](after)) == nil
+		return check(id, as[S](before), as[S](after)) == nil
 	}}
+	isSame := sameStates(e.stateType)
 	return EveryStep(name, func(before, after View) error {
 		if isProved(e, before, after) {
 			return nil
@@ -84,7 +86,7 @@ func EachChange[S any](name string, check func(id ID, before, after S) error) Pr
 		for id, s := range StatesOf[S](before) {
 			agents++
 			next := StateOf[S](after, id)
-			if reflect.DeepEqual(s, next) {
+			if isSame(before, id, s, next) {
 				continue
 			}
 			changes++

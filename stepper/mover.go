@@ -87,7 +87,7 @@ func (s mover) agentMoves(k model.MoveKind, id model.ID, m *call.Envelope) ([]Ch
 		return nil, nil
 	}
 	exhausted := s.env.spent(s.st, id, s.busy)
-	outcomes, err := s.call.Outcomes(k, id, s.st.Local(id), m, exhausted...)
+	outcomes, err := s.outcomes(k, id, m, exhausted)
 	if panicked, ok := errors.AsType[*call.PanicError](err); ok {
 		move := model.Move{Kind: k, Action: panicked.Action, From: id, To: id}
 		if m != nil {
@@ -133,6 +133,14 @@ func (s mover) agentMoves(k model.MoveKind, id model.ID, m *call.Envelope) ([]Ch
 	return choices, nil
 }
 
+// outcomes calls the handlers of an agent.
+func (s mover) outcomes(k model.MoveKind, id model.ID, m *call.Envelope, spent []model.Budget) ([]call.Outcome, error) {
+	if s.plain == nil {
+		return s.call.Outcomes(k, id, s.st.Local(id), m, spent...)
+	}
+	return s.plain.Outcomes(k, id, s.st.Local(id), s.originalState(s.st, id), m, s.originalInFlight(s.st, m), spent...)
+}
+
 // assumed reports whether the assumptions of the system hold in a state.
 func (s mover) assumed(next State) (bool, error) {
 	if len(s.sys.Assumptions) == 0 {
@@ -145,6 +153,7 @@ func (s mover) assumed(next State) (bool, error) {
 func (s mover) after(k model.MoveKind, id model.ID, m *call.Envelope, o call.Outcome) (State, error) {
 	next := State{locals: slices.Clone(s.st.locals), left: maps.Clone(s.st.left), cuts: s.st.cuts, elapsed: s.env.timed(s.st.elapsed, id, o.Timing)}
 	next.locals[id-1] = o.Next
+	next.originals = s.st.originals.withState(s.Stepper, id, o)
 	fate, network := k.Fate(s.sys.Network), slices.Clone(s.st.network)
 	if fate.Takes() {
 		i := s.st.indexOf(*m)
@@ -153,7 +162,7 @@ func (s mover) after(k model.MoveKind, id model.ID, m *call.Envelope, o call.Out
 		network = append(network, s.st.network[s.st.indexOf(*m)])
 	}
 	network = slices.DeleteFunc(network, func(m posted) bool { return fate.Loses(o.Move, m.From, m.To) })
-	next.network = send(s.sys.Network, network, id, o.Sent)
+	next.network = send(s.sys.Network, network, id, o)
 	next.network = s.env.loseSevered(next)
 	for _, b := range o.Spends {
 		if _, limited := next.left[b]; limited {
@@ -161,8 +170,8 @@ func (s mover) after(k model.MoveKind, id model.ID, m *call.Envelope, o call.Out
 		}
 	}
 	e := call.Event{Kind: k, Action: o.Move.Action, Agent: id, Message: m, Before: s.st.Local(id), After: o.Next, Sent: o.Sent}
-	memory, err := s.observe(s.st.memory, e)
-	next.memory = memory
+	memory, original, err := s.observe(s.st, e, o.Originals)
+	next.memory, next.originals.memory = memory, original
 	return next, err
 }
 
@@ -175,7 +184,7 @@ func (s mover) choice(move model.Move, m *call.Envelope) (Choice, error) {
 		c.Body = s.bodyText(s.st, *m)
 	}
 	site := call.Site{Agent: move.From, Message: c.Body, What: "Kind or Detail of a message"}
-	label, err := call.Guard(site, s.limit, func() (string, error) { return move.Label(), nil })
+	label, err := call.GuardWithin(s.call, site, s.limit, func() (string, error) { return move.Label(), nil })
 	if err != nil {
 		return Choice{}, err
 	}

@@ -53,7 +53,7 @@ func (s *Stepper) violations(before, after State, of func(k model.PropertyKind) 
 		if !isSelected {
 			continue
 		}
-		_, failure, err := s.evaluate(p, s.View(before), s.View(after))
+		_, failure, err := s.evaluate(p, before, after)
 		switch {
 		case err != nil:
 			failures = append(failures, Failure{Property: p.Name, Reason: inOneLine(err)})
@@ -67,31 +67,51 @@ func (s *Stepper) violations(before, after State, of func(k model.PropertyKind) 
 // Evaluate evaluates a property in a state, or of a move between two states. failure is nil if the
 // property does not apply there. It returns an error if the property panics or times out.
 func Evaluate(p model.Property, before, after model.View, limit time.Duration) (applies bool, failure, err error) {
-	type result struct {
-		applies bool
-		failure error
-	}
-	r, err := call.Guard(call.Site{What: "the property"}, limit, func() (r result, _ error) {
-		step := p.Kind == model.KindStep
-		if !step {
-			before = after
-		}
-		switch r.applies = p.Applies == nil || p.Applies(before); {
-		case step && r.applies:
-			r.failure = p.CheckStep(before, after)
-		case r.applies, p.Kind == model.KindLeadsTo:
-			r.failure = p.Check(after)
-		}
-		return r, nil
-	})
+	r, err := call.Guard(call.Site{What: "the property"}, limit, func() (evaluation, error) { return evaluate(p, before, after), nil })
 	return r.applies, r.failure, err
 }
 
-// evaluate is Evaluate, but also returns an error if the property can tell the copies in the views from their originals.
-func (s *Stepper) evaluate(p model.Property, before, after model.View) (applies bool, failure, err error) {
-	return s.call.Prober.Evaluate(fmt.Sprintf("the property %q", p.Name), before, after, func(before, after model.View) (bool, error, error) {
-		return Evaluate(p, before, after, s.limit)
+// evaluation is the result of a property.
+type evaluation struct {
+	applies bool
+	failure error
+}
+
+func evaluate(p model.Property, before, after model.View) (r evaluation) {
+	step := p.Kind == model.KindStep
+	if !step {
+		before = after
+	}
+	r.applies = p.Applies == nil || p.Applies(before)
+	switch {
+	case step && r.applies:
+		r.failure = p.CheckStep(before, after)
+	case r.applies, p.Kind == model.KindLeadsTo:
+		r.failure = p.Check(after)
+	}
+	return r
+}
+
+// evaluate is Evaluate for states.
+func (s *Stepper) evaluate(p model.Property, before, after State) (applies bool, failure, err error) {
+	return s.read(fmt.Sprintf("the property %q", p.Name), before, after, func(before, after model.View) (bool, error, error) {
+		r, err := call.GuardWithin(s.call, call.Site{What: "the property"}, s.limit, func() (evaluation, error) {
+			return evaluate(p, s.call.Comparing(before), after), nil
+		})
+		return r.applies, r.failure, err
 	})
+}
+
+// read gives the views of two states to a property or a condition. It also returns an error if that can tell copies from their originals.
+func (s *Stepper) read(what string, before, after State, f func(before, after model.View) (bool, error, error)) (applies bool, failure, err error) {
+	if s.plain != nil {
+		applies, failure, err = f(s.View(before), s.View(after))
+		panicked, isPanic := errors.AsType[*call.PanicError](err)
+		if !isPanic || !call.IsWriteToNilMap(panicked.Value) {
+			return applies, failure, err
+		}
+	}
+	return s.call.Prober.Evaluate(what, s.viewOfCopies(before), s.viewOfCopies(after), f)
 }
 
 // StepFailures returns the properties of moves that are violated, panic or time out for a move from
@@ -134,7 +154,7 @@ func (s *Stepper) Satisfies(st State, property string) (applies, holds bool, err
 	case s.sys.Properties[i].Kind == model.KindStep:
 		return false, false, fmt.Errorf("the property %q is about moves, not states", property)
 	}
-	applies, failure, err := s.evaluate(s.sys.Properties[i], nil, s.View(st))
+	applies, failure, err := s.evaluate(s.sys.Properties[i], State{}, st)
 	return applies, failure == nil && err == nil, err
 }
 
@@ -148,8 +168,8 @@ func (s *Stepper) Within(st State) (bool, error) {
 }
 
 func (s *Stepper) test(what string, condition func(model.View) bool, st State) (bool, error) {
-	holds, _, err := s.call.Prober.Evaluate(what, nil, s.View(st), func(_, v model.View) (bool, error, error) {
-		holds, err := call.Guard(call.Site{What: what}, s.limit, func() (bool, error) { return condition(v), nil })
+	holds, _, err := s.read(what, State{}, st, func(_, v model.View) (bool, error, error) {
+		holds, err := call.GuardWithin(s.call, call.Site{What: what}, s.limit, func() (bool, error) { return condition(v), nil })
 		return holds, nil, err
 	})
 	return holds, err

@@ -21,7 +21,8 @@ func Shifted(s *Stepper, st State, by int) (shifted State, least int) {
 // MapCounters is Shifted with a function that returns the new value of each counter. It must never reverse the order of two counters.
 func MapCounters(s *Stepper, st State, f func(counter int) int) State {
 	shifter := call.ShifterOf(s.call)
-	st.locals, st.network = slices.Clone(st.locals), slices.Clone(st.network)
+	st = st.withoutOriginals()
+	st.locals = slices.Clone(st.locals)
 	for i, local := range st.locals {
 		if id := model.ID(i + 1); !s.Local(st, id).Crashed {
 			st.locals[i] = shifter.Local(id, local, f)
@@ -30,7 +31,7 @@ func MapCounters(s *Stepper, st State, f func(counter int) int) State {
 	for i, m := range st.network {
 		st.network[i].Body = shifter.Body(m.Body, f)
 	}
-	st.network = send(s.sys.Network, st.network, 0, nil) // sorts them again
+	st.network = send(s.sys.Network, st.network, 0, call.Outcome{}) // sorts them again
 	if s.sys.Observer != nil {
 		st.memory = shifter.Memory(st.memory, f)
 	}

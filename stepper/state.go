@@ -23,6 +23,8 @@ type State struct {
 	memory  string               // the encoded state of the observer, or ""
 	cuts    []int                // the indexes of the active cuts, ascending
 	elapsed map[countdown]int    // the ticks since each running countdown was started
+
+	originals originals // not a part of the state
 }
 
 // posted is a message in flight. Equal messages are in the order of sending.
@@ -30,6 +32,8 @@ type posted struct {
 	call.Envelope
 	sender model.ID // also if the envelope does not contain it; it is not a part of the state
 	order  int      // higher if it was sent later; not a part of the state either
+
+	original any // of its body; see originals
 }
 
 func equalPosted(a, b posted) bool { return a.Envelope == b.Envelope }
@@ -154,14 +158,18 @@ func decode(c *call.Caller, envelopes []call.Envelope) []model.Message[any] {
 }
 
 // send returns the network with the messages that an agent sends.
-func send(kind model.Network, network []posted, sender model.ID, sent []call.Envelope) []posted {
+func send(kind model.Network, network []posted, sender model.ID, step call.Outcome) []posted {
 	all := slices.Clone(network)
 	last := 0
 	for _, m := range network {
 		last = max(last, m.order)
 	}
-	for i, e := range sent {
-		all = append(all, posted{e, sender, last + 1 + i})
+	for i, e := range step.Sent {
+		m := posted{Envelope: e, sender: sender, order: last + 1 + i}
+		if step.Originals != nil {
+			m.original = step.Originals.Bodies[i]
+		}
+		all = append(all, m)
 	}
 	slices.SortStableFunc(all, func(a, b posted) int {
 		order := compareEnds(a.Envelope, b.Envelope)
@@ -211,6 +219,11 @@ func compareEnds(a, b call.Envelope) int {
 	return cmp.Or(cmp.Compare(a.To, b.To), cmp.Compare(a.From, b.From))
 }
 
+// compareSenders sorts by sender and receiver.
+func compareSenders(a, b posted) int {
+	return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
+}
+
 // View implements model.View by functions that return the parts of a system state.
 type View struct {
 	Sys     *model.System
@@ -221,8 +234,15 @@ type View struct {
 }
 
 // View returns a state in the form that properties read. The values that it returns are private
-// copies.
+// copies or, as plain Go, originals that must not be modified.
 func (s *Stepper) View(st State) model.View {
+	if s.plain != nil {
+		return s.plainView(st)
+	}
+	return s.viewOfCopies(st)
+}
+
+func (s *Stepper) viewOfCopies(st State) View {
 	read := make([]*model.Local, len(st.locals))
 	local := func(id model.ID) model.Local {
 		if read[id-1] == nil {
@@ -231,11 +251,8 @@ func (s *Stepper) View(st State) model.View {
 		return *read[id-1]
 	}
 	network := func() []model.Message[any] {
-		sorted := st.Envelopes()
-		slices.SortStableFunc(sorted, func(a, b call.Envelope) int {
-			return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
-		})
-		return decode(s.call, sorted)
+		sorted := State{network: slices.SortedStableFunc(slices.Values(st.network), compareSenders)}
+		return decode(s.call, sorted.Envelopes())
 	}
 	return View{s.sys, local, func() any { return s.Memory(st) }, network, func() []model.Cut { return s.Cuts(st) }}
 }

@@ -22,6 +22,7 @@ type Stepper struct {
 	call  *call.Caller
 	limit time.Duration
 	env   *environment
+	plain *call.Plain // nil unless it is from AsPlainGo
 }
 
 // New returns a Stepper for a system, which must not be modified afterwards. It returns a one-line
@@ -51,35 +52,60 @@ func (s *Stepper) Start() (State, error) { return s.StartAt(0) }
 // this is an error: a *call.PanicError.
 func (s *Stepper) StartAt(number int) (st State, err error) {
 	st.left = s.sys.Budgets
-	if s.sys.Observer != nil {
-		if st.memory, err = s.call.ObserverStart(); err != nil {
-			return State{}, err
-		}
+	begin := s.call.Begin
+	if s.plain != nil {
+		begin = s.plain.Begin
+	}
+	memory, original, err := s.observerStart()
+	if err != nil {
+		return State{}, err
 	}
 	var begun []call.Outcome
 	for _, id := range s.sys.Population() {
-		o, err := s.call.Begin(number, id)
+		o, err := begin(number, id)
 		if err != nil {
 			return State{}, err
 		}
 		begun = append(begun, o)
 		st.locals = append(st.locals, o.Next)
-		st.network = send(s.sys.Network, st.network, id, o.Sent)
+		st.network = send(s.sys.Network, st.network, id, o)
+		st.originals = st.originals.withState(s, id, o)
 		st.elapsed = s.env.timed(st.elapsed, id, o.Timing)
 	}
+	st.memory, st.originals.memory = memory, original
 	for i, o := range begun {
 		e := call.Event{Kind: model.Beginning, Agent: model.ID(i + 1), After: o.Next, Sent: o.Sent}
-		if st.memory, err = s.observe(st.memory, e); err != nil {
+		if st.memory, st.originals.memory, err = s.observe(st, e, o.Originals); err != nil {
 			return State{}, err
 		}
 	}
 	return st, nil
 }
 
-// observe returns the state of the observer after a move, or "" without an observer.
-func (s *Stepper) observe(memory string, e call.Event) (string, error) {
-	if s.sys.Observer == nil {
-		return "", nil
+// observerStart returns the first state of the observer, or "" without one, and as plain Go its original.
+func (s *Stepper) observerStart() (memory string, original any, err error) {
+	switch {
+	case s.sys.Observer == nil:
+		return "", nil, nil
+	case s.plain != nil:
+		return s.plain.ObserverStart()
 	}
-	return s.call.Observe(memory, e)
+	memory, err = s.call.ObserverStart()
+	return memory, nil, err
+}
+
+// observe is observerStart for the state after a move from st, whose results have some originals.
+func (s *Stepper) observe(st State, e call.Event, after *call.Originals) (memory string, original any, err error) {
+	switch {
+	case s.sys.Observer == nil:
+		return "", nil, nil
+	case s.plain == nil:
+		memory, err = s.call.Observe(st.memory, e)
+		return memory, nil, err
+	}
+	var before any
+	if e.Kind != model.Beginning {
+		before = s.originalState(st, e.Agent)
+	}
+	return s.plain.Observe(st.memory, s.originalMemory(st), e, before, s.originalInFlight(st, e.Message), after)
 }

@@ -59,8 +59,10 @@ type Outcome struct {
 // if it is about whole runs: if the run can continue for ever without what is due. The
 // run then repeats the path's loop, or stays in the last state if there is none.
 //
+// If a step is marked AsPlainGo, the whole path is replayed as plain Go. A path without steps is tried in both ways.
+//
 // Replay finds the move of a step by its label, and by its body if several messages have
-// that label. It ignores the step's other fields, and the path's setting. It returns an
+// that label. It ignores the step's remaining fields, and the path's setting. It returns an
 // error if the system is invalid, if a handler is not pure or does not return, or if
 // nothing fails but the system does not have the path's property.
 func Replay(sys *model.System, p Path) (Outcome, error) { return Replayer{}.Replay(sys, p) }
@@ -102,6 +104,20 @@ func (r Replayer) replay(sys *model.System, p Path, skipped *[]string) (Outcome,
 	if err != nil {
 		return Outcome{}, err
 	}
+	if slices.ContainsFunc(p.Steps, func(step Step) bool { return step.AsPlainGo }) {
+		s = s.AsPlainGo()
+	}
+	o, err := r.replayWith(s, p, skipped)
+	if err != nil || len(p.Steps) > 0 || o.Verdict != Fixed {
+		return o, err
+	}
+	if plain, err := r.replayWith(s.AsPlainGo(), p, skipped); err == nil && plain.Verdict == StillFails {
+		return plain, nil
+	}
+	return o, nil
+}
+
+func (r Replayer) replayWith(s *stepper.Stepper, p Path, skipped *[]string) (Outcome, error) {
 	o := Outcome{Stepper: s, Length: len(p.Steps)}
 	if err := o.replay(p, skipped, r.Progress); err != nil && !errors.As(err, &o.Panic) {
 		return o, err
@@ -275,6 +291,9 @@ func (o Outcome) String() string {
 		where := "at the start"
 		if made > 0 {
 			where = fmt.Sprintf("at move %d of %d, %s", made, o.Length, Step{Label: o.Made[made-1].Label, From: o.Made[made-1].Move.From}.Text())
+		}
+		if o.Stepper != nil && o.Stepper.IsPlainGo() {
+			where = "as plain Go " + where
 		}
 		text = fmt.Sprintf("still fails %s: %s", where, o.reason())
 	case Diverged:

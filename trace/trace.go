@@ -28,6 +28,9 @@ type Step struct {
 	To    model.ID `json:"to"`             // the agent that the move is about
 	Body  string   `json:"body,omitempty"` // the whole message; it distinguishes messages with the same label
 	State string   `json:"state"`          // the label of the system state after the move; empty if the handler panics
+
+	// AsPlainGo marks the moves of a path that needs values as handlers have returned them, and not copies: see stepper.Stepper.AsPlainGo.
+	AsPlainGo bool `json:"as_plain_go,omitempty"`
 }
 
 // Text returns the label with the sender of the message, also if the label has none because the message
@@ -41,7 +44,7 @@ func (s Step) Text() string {
 
 // StepOf returns a move of a stepper as a step of a path.
 func StepOf(s *stepper.Stepper, c stepper.Choice) Step {
-	step := Step{Move: c.Move.Name(), Label: c.Label, From: c.Move.From, To: c.Move.To, Body: c.Body}
+	step := Step{Move: c.Move.Name(), Label: c.Label, From: c.Move.From, To: c.Move.To, Body: c.Body, AsPlainGo: s.IsPlainGo()}
 	if !c.Next.IsZero() {
 		step.State = s.Label(c.Next)
 	}

@@ -98,6 +98,8 @@ type Outcome struct {
 	Fair   bool
 	Timing model.Timing
 	Value  any // the State of Next, if it is known without decoding and cannot be modified; otherwise nil
+
+	Originals *Originals // nil unless the outcome is from Plain
 }
 
 // New returns a Caller. It returns an error if the system fails its Check, or if a type is not
@@ -221,7 +223,7 @@ func (c *Caller) privateLocal(id model.ID, local string) model.Local {
 
 func (o Outcome) equal(p Outcome) bool {
 	return o.Next == p.Next && o.Move.Kind == p.Move.Kind && o.Move.Action == p.Move.Action && o.Move.Choice == p.Move.Choice &&
-		o.Fair == p.Fair && o.Timing == p.Timing && slices.Equal(o.Spends, p.Spends) && slices.Equal(o.Sent, p.Sent)
+		o.Fair == p.Fair && o.Timing == p.Timing && slices.Equal(o.Spends, p.Spends) && IsSameSending(o.Sent, p.Sent)
 }
 
 func (c *Caller) formatState(id model.ID, local string) string {

@@ -90,9 +90,9 @@ func TestHandlersThatAnswerDifferently(t *testing.T) {
 			again + "    [0].To: 1 → 2\n"},
 		{"more messages", func(s desk, _ model.Message[note]) (desk, sent) { return s, slices.Repeat(to(1, "x"), calls) },
 			again + "    [1]: nothing → {From: 1, To: 1, Body: note{Text: \"x\", Lines: [], Index: map[], Next: nil}}\n"},
-		{"another order", func(s desk, _ model.Message[note]) (desk, sent) {
-			return s, slices.Concat(to(model.ID(calls), "x"), to(model.ID(3-calls), "x"))
-		}, again + "    [0].To: 1 → 2\n    [1].To: 2 → 1\n"},
+		{"another order for one receiver", func(s desk, _ model.Message[note]) (desk, sent) {
+			return s, slices.Concat(to(2, fmt.Sprint(calls)), to(2, fmt.Sprint(3-calls)))
+		}, again + "    [0].Body.Text: \"1\" → \"2\"\n    [1].Body.Text: \"2\" → \"1\"\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			calls = 0
@@ -106,6 +106,17 @@ func TestHandlersThatAnswerDifferently(t *testing.T) {
 				t.Errorf("the handler was called %d times", calls)
 			}
 		})
+	}
+}
+
+func TestTheOrderOfReceiversDoesNotCount(t *testing.T) {
+	first := model.ID(1)
+	_, err := delivers(t, alone(t, clerk(func(s desk, _ model.Message[note]) (desk, sent) {
+		first = 3 - first
+		return s, sent{{To: first}, {To: 3 - first}}
+	})))
+	if err != nil {
+		t.Error(err)
 	}
 }
 

@@ -46,6 +46,13 @@ func (c *values) Local(id model.ID, local string) model.Local {
 	return l
 }
 
+// WithState is Local with a State that is known already.
+func WithState(local string, state any) model.Local {
+	l, _ := splitLocal(local)
+	l.State = state
+	return l
+}
+
 // Same reports whether a decoded state is unchanged.
 func (c *values) Same(id model.ID, local string, state any) bool {
 	_, encoding := splitLocal(local)

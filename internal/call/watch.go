@@ -181,12 +181,24 @@ const goexitText = "runtime.Goexit was called"
 // Guard returns the results of f, which calls user code, or a *PanicError or *TimeoutError. After a
 // timeout, f can still be running, so it must not change shared data. For many calls, use Watched.
 func Guard[T any](site Site, limit time.Duration, f func() (T, error)) (T, error) {
-	return runWatched(limit, func(w *Watch) (result T, err error) {
+	return runWatched(limit, guarded(site, f))
+}
+
+// GuardWithin is Guard with the current Watch of a Caller, if it has one.
+func GuardWithin[T any](c *Caller, site Site, limit time.Duration, f func() (T, error)) (T, error) {
+	if c.watch == nil {
+		return Guard(site, limit, f)
+	}
+	return guarded(site, f)(c.watch)
+}
+
+func guarded[T any](site Site, f func() (T, error)) func(*Watch) (T, error) {
+	return func(w *Watch) (result T, err error) {
 		if panicked := w.Call(site.itself, func() { result, err = f() }); panicked != nil {
 			err = panicked.err()
 		}
 		return result, err
-	})
+	}
 }
 
 // panicOf returns the error for a panic value of user code. Packages of caulk that run inside

@@ -5,6 +5,7 @@ package machine
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -293,7 +294,12 @@ func (m *Machine) ListSent(sent []tracelog.Sent) string {
 	return strings.Join(texts, ", ")
 }
 
-// EqualSent reports whether receivers and bodies are equal, in order.
+// EqualSent reports whether each receiver gets the same bodies in the same order. The order between receivers does not count.
 func EqualSent(a, b []tracelog.Sent) bool {
-	return slices.EqualFunc(a, b, func(x, y tracelog.Sent) bool { return x.To == y.To && bytes.Equal(x.Body, y.Body) })
+	isSame := func(x, y tracelog.Sent) bool { return x.To == y.To && bytes.Equal(x.Body, y.Body) }
+	return slices.EqualFunc(a, b, isSame) || slices.EqualFunc(byReceiver(a), byReceiver(b), isSame)
+}
+
+func byReceiver(sent []tracelog.Sent) []tracelog.Sent {
+	return slices.SortedStableFunc(slices.Values(sent), func(x, y tracelog.Sent) int { return cmp.Compare(x.To, y.To) })
 }

@@ -54,7 +54,7 @@ func (c *Codec) Type() reflect.Type { return c.plan.typ }
 // Flat reports whether a copy of a value shares nothing with it that could be modified.
 func (c *Codec) Flat() bool { return c.plan.flat() }
 
-// HasIdentities reports whether a value can contain a pointer or a time, whose copy can behave unlike the original.
+// HasIdentities reports whether a value can contain a pointer, whose copy can behave unlike the original.
 func (c *Codec) HasIdentities() bool { return c.plan.hasIdentities }
 
 // Append appends the encoding of v to dst. If c.Type() is an interface type, v can be nil or of any
@@ -146,6 +146,13 @@ func (c *Codec) IsEncoding(encoding string, v any) bool {
 	e := c.types.borrowQuietEncoder(c.ids)
 	defer c.types.returnEncoder(e)
 	return e.top(c.plan, v) == nil && string(e.out) == encoding
+}
+
+// Equal reports whether two values are plain, and have the same encoding.
+func (c *Codec) Equal(a, b any) bool {
+	e := c.types.borrowQuietEncoder(c.ids)
+	defer c.types.returnEncoder(e)
+	return e.top(c.plan, a) == nil && c.IsEncoding(string(e.out), b)
 }
 
 // checkType panics unless v is a value of the static type t.

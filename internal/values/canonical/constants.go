@@ -5,7 +5,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 	"unsafe"
 )
 
@@ -42,7 +41,7 @@ type Identities struct {
 	trial *trial     // nil, unless copies are shared
 }
 
-// table is what is known about the pointers and times of a system.
+// table is what is known about the pointers of a system.
 type table struct {
 	isMarked  bool // the encodings say which pointers are constants
 	hasCopies atomic.Bool
@@ -52,11 +51,10 @@ type table struct {
 	byAddress map[address][]*constant // several, if user code overwrites what it has returned
 	byName    map[name]*constant
 	byType    map[reflect.Type][]*constant
-	learned   []*constant             // in the order of their discovery
-	suspects  map[content][]suspect   // pointers that outlive the calls, but are decoded as copies
-	demoted   map[address]bool        // can only become suspects
-	targets   map[reflect.Type]bool   // the types to which copies have pointed
-	times     map[time.Time]time.Time // by the decoded time, an original that differs from it
+	learned   []*constant           // in the order of their discovery
+	suspects  map[content][]suspect // pointers that outlive the calls, but are decoded as copies
+	demoted   map[address]bool      // can only become suspects
+	targets   map[reflect.Type]bool // the types to which copies have pointed
 }
 
 // address is a pointer. Its type is that of the target.
@@ -116,7 +114,7 @@ func NewStoredIdentities() *Identities { return newIdentities(false) }
 func newIdentities(isMarked bool) *Identities {
 	t := &table{
 		isMarked: isMarked, byAddress: map[address][]*constant{}, byName: map[name]*constant{}, byType: map[reflect.Type][]*constant{},
-		suspects: map[content][]suspect{}, demoted: map[address]bool{}, targets: map[reflect.Type]bool{}, times: map[time.Time]time.Time{},
+		suspects: map[content][]suspect{}, demoted: map[address]bool{}, targets: map[reflect.Type]bool{},
 	}
 	return &Identities{table: t, isRecording: true}
 }
@@ -394,8 +392,8 @@ func (t *table) constantLike(v reflect.Value) reflect.Value {
 	return v
 }
 
-// isConstant reports whether decoding gives this pointer for some encoding.
-func (t *table) isConstant(v reflect.Value) bool {
+// IsConstant reports whether decoding gives this pointer for some encoding.
+func (t *table) IsConstant(v reflect.Value) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return len(t.byAddress[address{v.Type().Elem(), v.UnsafePointer()}]) > 0

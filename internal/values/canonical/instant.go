@@ -15,9 +15,6 @@ func (e *encoder) instant(v reflect.Value) {
 	t := *v.Addr().Interface().(*time.Time)
 	e.out = binary.AppendVarint(e.out, t.Unix())
 	e.out = binary.AppendUvarint(e.out, uint64(t.Nanosecond()))
-	if copied := t.Round(0).UTC(); t != copied && e.ids != nil {
-		e.ids.recordTime(copied, t)
-	}
 }
 
 func (d *decoder) instant(v reflect.Value) {
@@ -25,9 +22,6 @@ func (d *decoder) instant(v reflect.Value) {
 	t := time.Unix(seconds, int64(nanoseconds%1e9)).UTC()
 	if nanoseconds >= 1e9 || t.Unix() != seconds {
 		d.fail("invalid time")
-	}
-	if d.ids != nil && d.ids.isMarked {
-		t = d.ids.shareTime(t)
 	}
 	*v.Addr().Interface().(*time.Time) = t
 }

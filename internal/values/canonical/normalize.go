@@ -105,7 +105,7 @@ func (e *encoder) normalize(p *plan, v reflect.Value, depth int) bool {
 
 func (e *encoder) normalizePointer(p *plan, v reflect.Value, depth int) bool {
 	hasConstants := e.ids != nil && e.ids.HasConstants()
-	if hasConstants && e.ids.isConstant(v) {
+	if hasConstants && e.ids.IsConstant(v) {
 		return true
 	}
 	v.Set(shallowCopy(v.Elem()).Addr())

@@ -27,7 +27,7 @@ type plan struct {
 	bytes bool
 	// isError is set if a pointer to the type is an error.
 	isError bool
-	// hasIdentities is set if a value can contain a pointer or a time.
+	// hasIdentities is set if a value can contain a pointer.
 	hasIdentities bool
 
 	// See scalars.go.
@@ -163,7 +163,7 @@ func (p *plan) findIdentities(met map[*plan]bool) bool {
 		return false
 	}
 	met[p] = true
-	if p.kind == reflect.Pointer || p.kind == reflect.Interface || p.typ == instantType {
+	if p.kind == reflect.Pointer || p.kind == reflect.Interface {
 		return true
 	}
 	inField := slices.ContainsFunc(p.fields, func(f field) bool { return f.plan.findIdentities(met) })

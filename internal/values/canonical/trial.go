@@ -2,19 +2,17 @@ package canonical
 
 import (
 	"reflect"
-	"time"
 	"unsafe"
 )
 
-// A copy can differ from its original in three ways that its encoding does not show:
+// The pointers of a copy can differ from those of its original in two ways that its encoding does not show:
 //
 //   - Two pointers that were equal, or a pointer and the address of an element of a slice, are no longer equal.
 //   - A suspect, which outlives the calls of user code but is not kept as a constant, is no longer equal to its original.
-//   - A time has lost its location and its monotonic clock reading.
 //
 // Encoding these differences would make more states of every system that has them, and most systems never look at them. So user
 // code is tried with arguments that have the opposite extreme: whatever has the same content is one object, which is a
-// suspect if there is one, and a time is as it was encoded. Each comparison that could have been true with the originals is
+// suspect if there is one. Each comparison that could have been true with the originals is
 // false with the copies, and true in a trial. If the results are the same, the comparisons are taken to make no difference. That
 // misses only code whose result needs one of them to be true and another to be false.
 
@@ -48,16 +46,11 @@ type differenceKind int
 
 const (
 	shared    differenceKind = iota // two pointers were equal
-	located                         // a time had its location
 	suspected                       // a pointer was a suspect
 )
 
 func (d *Difference) String() string {
-	switch d.kind {
-	case located:
-		return "its result depends on the location of the time " + d.value + ", but states and messages keep only the instant: " +
-			"use times in UTC, and compare them with Equal"
-	case suspected:
+	if d.kind == suspected {
 		return "its result depends on the address of " + d.value + ", which states and messages cannot keep: " +
 			"compare a name or a number instead, or give each such constant a content of its own, without a nil map"
 	}
@@ -170,31 +163,6 @@ func (ids *Identities) takeStale() (isStale bool) {
 		isStale, t.isStale = t.isStale, false
 	}
 	return isStale
-}
-
-// recordTime records a time that differs from its copy.
-func (ids *Identities) recordTime(copied, original time.Time) {
-	ids.mu.Lock()
-	defer ids.mu.Unlock()
-	if _, ok := ids.times[copied]; !ok && ids.isRecording && ids.isMarked {
-		ids.times[copied] = original
-	}
-}
-
-// shareTime returns the time that decoding gives for a copy.
-func (ids *Identities) shareTime(copied time.Time) time.Time {
-	ids.mu.Lock()
-	defer ids.mu.Unlock()
-	original, ok := ids.times[copied]
-	if !ok {
-		return copied
-	}
-	ids.countCopy()
-	if ids.trial == nil {
-		return copied
-	}
-	ids.trial.note(located, reflect.ValueOf(copied))
-	return original
 }
 
 // try calls f in a round of a trial.
