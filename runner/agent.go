@@ -47,9 +47,14 @@ type agent struct {
 //
 // The incarnation is stored before any message contains it, so it is never used twice. A new agent
 // is stored in the state after its first step.
-func (a *agent) begin(stored record, found bool, override int) (err error) {
+func (a *agent) begin(stored record, found bool, override int) error {
 	n := a.n
-	a.Incarnation, a.countdowns = override, newCountdowns(&n.c)
+	before, refusal := n.roster.own()
+	own, err := n.proposeStamp(stored, found, override)
+	if err != nil {
+		return err
+	}
+	a.Incarnation, a.countdowns = own.Incarnation, newCountdowns(&n.c)
 	step := tracelog.Step{Move: tracelog.Wipe}
 	restarts := n.node.Persists() && stored.kept != nil
 	switch {
@@ -59,20 +64,11 @@ func (a *agent) begin(stored record, found bool, override int) (err error) {
 	case !found && a.Incarnation == 0:
 		step = machine.Begin(n.c.System.Starts, a.Agent)
 	}
-	if found {
-		a.Incarnation = max(a.Incarnation, stored.incarnation+1)
-	}
-	before, refutation := n.roster.own()
-	own := a.newStamp(stored, found, override)
-	n.roster.setOwn(own)
-	if err := n.lossError(); err != nil {
-		return err
-	}
-	isExcused := refutation != stamp{} || override > stored.incarnation+1
-	if restarts && override > before.override && isExcused {
+	isExcused := refusal != stamp{} || override > stored.incarnation+1
+	if restarts && override > before.Override && isExcused {
 		n.uncheckedWipe("can have lost data, and goes on with an old state")
 	}
-	n.checkStart(step.Move, max(1, own.incarnation-own.override))
+	n.checkStart(step.Move, max(1, own.Incarnation-own.Override))
 	if !found || n.node.Persists() && !restarts { // an earlier version can have had no persistent state
 		stored, err = a.firstRecord(step)
 		if err != nil {

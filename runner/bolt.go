@@ -200,6 +200,23 @@ func (b *boltFile) create(record []byte) error {
 	return os.Rename(unfinished, b.name)
 }
 
+// setAside copies the file, before the node replaces its state. It returns the name of the copy.
+func (b *boltFile) setAside(number int) (name string, err error) {
+	name = fmt.Sprintf("%s.before-%d", b.name, number)
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err == nil {
+		err = b.db.View(func(tx *bbolt.Tx) error {
+			_, err := tx.WriteTo(file)
+			return err
+		})
+		err = errors.Join(err, file.Sync(), file.Close(), syncFolder(filepath.Dir(name)))
+	}
+	if err != nil {
+		return "", fmt.Errorf("cannot write %s: %w; the node stops, and its data is unchanged", name, wholefile.Bare(err))
+	}
+	return name, nil
+}
+
 func (b *boltFile) close() error {
 	if b == nil || b.db == nil {
 		return nil

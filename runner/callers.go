@@ -87,11 +87,11 @@ func (c *callers) nextNumber() int {
 	return number
 }
 
-// idOf returns the ID for a result of nextNumber, or for a negated slot. It depends on the identity of the storage,
-// so that a node which has lost that gets no answers that were meant for its earlier clients.
+// idOf returns the ID for a result of nextNumber, or for a negated slot. It depends on the identity of the storage and its override,
+// so that a node which has lost data gets no answers that were meant for its earlier clients.
 func (c *callers) idOf(serial int) model.ID {
 	own, _ := c.n.roster.own()
-	serial = (own.folder + serial) & (1<<serialBits - 1)
+	serial = (own.Folder*(2*own.Override+1) + serial) & (1<<serialBits - 1)
 	return model.ID(firstChosenID+serial<<agentBits) + c.n.c.Self
 }
 

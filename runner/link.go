@@ -142,12 +142,16 @@ func (l *link) mustGreet() {
 	wake(l.wake)
 }
 
-// needsGreeting reports whether the agent has an address at which it has not answered. A Transport of
-// the user gets a packet without messages only after mustGreet.
+// needsGreeting reports whether the agent has an address at which it has not answered, or disagrees with this node
+// about a stamp. A Transport of the user gets a packet without messages only in the second case.
 func (l *link) needsGreeting() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.owesGreeting || !l.connected && l.n.c.Peers[l.to] != ""
+	isOwed := l.owesGreeting || l.n.roster.isDisputed(l.to)
+	if l.n.c.Transport != nil {
+		return isOwed
+	}
+	return l.n.c.Peers[l.to] != "" && (isOwed || !l.connected)
 }
 
 // greet sends a packet without messages, so that the status and the log of an idle node show
@@ -181,6 +185,10 @@ func (l *link) next(number int) (p packet, wait time.Duration) {
 		p.text = withField(l.prefix, stampsField, stamps)
 	}
 	p.text = appendNumbers(p.text, int(l.n.c.Self), l.n.roster.incarnation(), number)
+	if l.n.waitError() != nil { // the node takes no part
+		l.busy = false
+		return p, waitPause
+	}
 	now, wait := time.Now(), time.Hour // or until notify
 	for len(l.waiting) > 0 && p.hasRoom(l.waiting[0]) {
 		if left := l.waiting[0].due.Sub(now); left > 0 {

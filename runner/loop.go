@@ -34,6 +34,7 @@ func (a *agent) run() error {
 	a.schedule = newSchedule(&n.c)
 	a.reviewTimers()
 	for {
+		a.awaitAccusers()
 		switch worked, err := a.batch(); {
 		case n.killed.Err() != nil:
 			return nil
@@ -56,7 +57,7 @@ func (a *agent) batch() (worked bool, err error) {
 	n := a.n
 	defer n.vitals.busySince.Store(nil)
 	deadline := time.Now().Add(a.schedule.shortestTimer() / batchesPerTimer)
-	for i := 0; i < maxSteps && n.stopping.Err() == nil && !a.halted && !n.roster.isRefuted.Load(); i++ {
+	for i := 0; i < maxSteps && a.mayStep(); i++ {
 		n.vitals.begin()
 		did, err := a.next()
 		if err != nil {
@@ -68,7 +69,7 @@ func (a *agent) batch() (worked bool, err error) {
 		}
 	}
 	n.vitals.begin()
-	if n.roster.isRefuted.Load() { // before the commit, because the packet that has shown it can have caused a step
+	if n.roster.isAccused.Load() { // before the commit, because the packet that has shown it can have caused a step
 		worked = true
 		if err := a.remedyLoss(); err != nil {
 			return true, err
@@ -85,6 +86,11 @@ func (a *agent) batch() (worked bool, err error) {
 		n.tracer.do(func(w *tracelog.Writer) error { return w.Begin(a.head()) })
 	}
 	return worked, nil
+}
+
+func (a *agent) mayStep() bool {
+	n := a.n
+	return n.stopping.Err() == nil && !a.halted && !n.roster.isAccused.Load() && n.waitError() == nil
 }
 
 // answer answers the requests of a batch. An error means that their steps have no effect.

@@ -2,96 +2,80 @@ package runner
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/continuity"
 )
 
-// remedy is what becomes of a node that has lost data. Only the node itself decides that, so a late packet cannot end
-// a sound one. Until it has, its peers drop the messages that would break the model.
-type remedy int
+// This file carries out what package continuity decides about a node that can have lost data.
 
-const (
-	noRemedy  remedy = iota // nothing is lost
-	carryOn                 // it already behaves as after a wipe
-	renumber                // its loss is excused, but it repeats an incarnation that its agent relies on
-	wipeAgent               // it must begin again, with a fresh state and a new incarnation
-	retire                  // the system allows no wipe, so it takes no part
-)
-
-func (r remedy) dropsMessages() bool { return r > carryOn }
-
-func mayBeWiped(sys *model.System, id model.ID) bool {
+func traitsOf(sys *model.System, id model.ID) continuity.Agent {
 	limit, isLimited := sys.Budgets[model.Wipes]
-	return slices.Contains(sys.Wipe, id) && (!isLimited || limit > 0)
-}
-
-// needsItsData reports whether an agent must not go on after it has lost data.
-func needsItsData(sys *model.System, id model.ID) bool {
-	return sys.Node(id).Persists() && !mayBeWiped(sys, id)
-}
-
-// remedyFor returns the remedy for an agent that has a stamp now, and has had an earlier one.
-func remedyFor(sys *model.System, id model.ID, now, earlier stamp) remedy {
-	node := sys.Node(id)
-	if now.continues(earlier) {
-		isRepeated := earlier.folder != 0 && now.run != earlier.run && now.incarnation <= earlier.incarnation
-		if isRepeated && node.Incarnated() {
-			return renumber
-		}
-		return noRemedy
-	}
 	_, hasStartValue := sys.Starts[id]
-	hasOldState := node.Persists() && !now.isEmptied(earlier)
-	switch {
-	case needsItsData(sys, id):
-		return retire
-	case node.Incarnated():
-		return wipeAgent
-	case !mayBeWiped(sys, id): // it has lost no more than in any restart
-		return carryOn
-	case hasOldState || hasStartValue:
-		return wipeAgent
+	return continuity.Agent{
+		Persists: sys.Node(id).Persists(), MayBeWiped: slices.Contains(sys.Wipe, id) && (!isLimited || limit > 0),
+		IsIncarnated: sys.Node(id).Incarnated(), HasStartValue: hasStartValue,
 	}
-	return carryOn
 }
 
-// newStamp returns the stamp of a run that begins with a record, or with none.
-func (a *agent) newStamp(stored record, found bool, override int) stamp {
-	s, _ := a.n.roster.own()
-	if !found || s.folder == 0 || override > s.override { // the identity also keeps the IDs of clients apart
-		s.folder, s.adopted = randomID(), 0
-		if found {
-			s.adopted = a.Incarnation
-		}
+// proposeStamp gives the roster the stamp of a run that begins with a record, or with none. It returns an error if the node
+// has stored a refusal that still counts.
+func (n *Node) proposeStamp(stored record, found bool, override int) (stamp, error) {
+	before, refusal := n.roster.own()
+	own := before.Begin(continuity.Start{
+		HasRecord: found, Incarnation: stored.incarnation, Durable: positionOf(stored.durable),
+		Override: override, Folder: randomID(), Run: randomID(),
+	})
+	if traitsOf(&n.c.System, n.c.Self).Refuses(own, refusal) {
+		return own, n.lossError(own, refusal, 0)
 	}
-	s.override, s.run, s.incarnation = max(s.override, override), randomID(), a.Incarnation
-	s.resumed = positionOf(stored.durable)
-	s.durable = s.resumed
-	return s
+	if own.Override > refusal.Override {
+		refusal = stamp{}
+	}
+	n.roster.propose(own, refusal)
+	return own, nil
 }
 
-// lossError returns an error if a peer has shown that this node has lost data, and it must not go on.
-func (n *Node) lossError() error {
-	own, known := n.roster.own()
-	isExcused := known == stamp{} || own.override > known.override
-	if isExcused || !needsItsData(&n.c.System, n.c.Self) {
-		return nil
+// logIncarnation says what Config.Incarnation does to a start.
+func (n *Node) logIncarnation() {
+	const advice = "remove the flag before the next start: after a restore of the cluster, it would excuse an empty folder"
+	stored, _ := n.roster.own()
+	switch given := n.c.Incarnation; {
+	case given > stored.Override:
+		n.log.printf("--incarnation %d is used: peers that have not seen this number accept %s, whatever it has lost; %s", given, n.dataName(), advice)
+	case given > 0:
+		n.log.printf("--incarnation %d excuses nothing, because %s has used the number %d; %s", given, n.dataName(), stored.Override, advice)
+	}
+}
+
+func (n *Node) dataName() string { return cmp.Or(n.c.Data, "its storage") }
+
+// lossError is the error of a node that must not go on.
+func (n *Node) lossError(own, known stamp, witness model.ID) error {
+	otherCause := "A copy of this folder that has run beside the cluster has the same effect"
+	if own.Folder != known.Folder {
+		otherCause = "If the cluster is new, that peer is of an earlier one: stop it, and start this node again, with an empty folder if it refuses"
 	}
 	return fmt.Errorf("%s. It could break what it has promised, and the system allows no wipe of it, so it takes no part: "+
-		"start it with its latest data; or, to accept that risk, with --incarnation %d, but read \"A lost disk\" in the manual first",
-		n.describeLoss(own, known), own.excuse(known))
+		"start it with its latest data; or, to accept that risk, with --incarnation %d, but read \"A lost disk\" in the manual first. "+
+		"If the agent recovers by itself, add it to System.Wipe (--wipe). %s",
+		n.describeLoss(own, known, witness), own.Excuse(known), otherCause)
 }
 
-func (n *Node) describeLoss(own, known stamp) string {
+func (n *Node) describeLoss(own, known stamp, witness model.ID) string {
 	what := "is an old copy of"
-	if own.isEmptied(known) {
+	if own.IsEmptied(known) {
 		what = "is not"
 	}
-	return fmt.Sprintf("agent %d has lost data: %s %s the one with which a peer has seen its incarnation %d",
-		n.c.Self, cmp.Or(n.c.Data, "its storage"), what, known.incarnation)
+	peer := "a peer"
+	if witness != 0 {
+		peer = fmt.Sprint("agent ", witness)
+	}
+	return fmt.Sprintf("agent %d has lost data: %s %s the one with which %s has seen its incarnation %d", n.c.Self, n.dataName(), what, peer, known.Incarnation)
 }
 
 // confirmTime lets the nodes of a cluster start one after another without a warning.
@@ -106,38 +90,139 @@ func (n *Node) warnIfUnconfirmed() {
 	}
 }
 
-// remedyLoss handles a refutation of this node's stamp.
+// hear is roster.hear, with its consequences for this node.
+func (n *Node) hear(peer model.ID, stamps []byte) (d continuity.Decision, isNews bool) {
+	d, isNews = n.roster.hear(peer, stamps)
+	if d.IsStranger {
+		n.log.printOnce(thisNode, "agent %d is ignored: it and this node know each other with other folders, so one of them is of an earlier cluster, or has a wrong folder", peer)
+	}
+	n.checkWipes()
+	if !d.IsAgreed || n.roster.isUnsaved.Load() {
+		wake(n.inbox.wake)
+	}
+	return d, isNews
+}
+
+// admit is hear for a packet with a number of messages. It reports whether the agent gets them.
+func (n *Node) admit(h packetHead, messages int) bool {
+	d, isNews := n.hear(h.from, h.stamps)
+	isRestart := isNews && d.IsAgreed && n.c.Transport == nil // the greeting shows whether the peer still has its address
+	isDispute := !d.IsAgreed && (isNews || messages > 0)
+	for _, l := range n.links {
+		if l.to == h.from && (isRestart || isDispute) {
+			l.mustGreet()
+		}
+	}
+	isOtherCause := d.IsStranger || d.Remedy >= continuity.Wait // these have lines of their own
+	if !d.Delivers && messages > 0 && !isOtherCause {
+		n.log.printOnce(thisNode, "messages from agent %d are dropped: it has sent them before a restart, or it has lost data, which its log then says", h.from)
+	}
+	return d.Delivers
+}
+
+// waitPause is how often a node that waits looks whether its accusers have gone.
+const waitPause = 100 * time.Millisecond
+
+// waitError returns an error while the node serves nothing, because it cannot tell whether an accuser is right.
+func (n *Node) waitError() error {
+	accusers := n.roster.accusers()
+	if len(accusers) == 0 {
+		return nil
+	}
+	return accusedError{accusers[0]}
+}
+
+// accusedError counts as ErrBusy, because the request is not served.
+type accusedError struct{ accuser model.ID }
+
+func (e accusedError) Error() string {
+	return fmt.Sprintf("agent %d knows this node with another folder, so this node serves nothing while that one runs. "+
+		"If it is of an earlier cluster, stop it. Otherwise this node has lost data: read \"A lost disk\" in the manual", e.accuser)
+}
+
+func (accusedError) Unwrap() error { return ErrBusy }
+
+// awaitAccusers makes no step while a peer accuses the node. It refuses all requests, except those for the status.
+func (a *agent) awaitAccusers() {
+	n := a.n
+	err := n.waitError()
+	if err == nil {
+		return
+	}
+	n.log.printf("warning: %v", err)
+	for err != nil && n.stopping.Err() == nil && !n.roster.isAccused.Load() {
+		e, ok := n.inbox.popRequest()
+		switch {
+		case !ok:
+			sleep(n.stopping, waitPause, n.inbox.wake)
+		case e.step.Move == "":
+			e.done(nil)
+		default:
+			e.done(err)
+		}
+		err = n.waitError()
+	}
+	if err == nil {
+		n.log.printf("no peer accuses this node any more, so it goes on")
+	}
+}
+
+// remedyLoss handles an accusation.
 func (a *agent) remedyLoss() error {
 	n := a.n
-	own, known := n.roster.own()
 	isUnseen := a.committed == 0 // nothing of this incarnation has left the node
-	if err := n.lossError(); err != nil {
-		n.tracer.abandon(a.Agent, isUnseen)
-		return cmp.Or(n.save(a.stored()), err) // with the refutation, so that it also refuses while its peers are down
-	}
-	remedy, isAllowed := remedyFor(&n.c.System, a.Agent, own, known), mayBeWiped(&n.c.System, a.Agent)
-	if remedy == wipeAgent && a.kept != nil && !own.isBlank() && own.folder != known.folder {
-		return fmt.Errorf("a peer knows agent %d with other data: stop that peer if it is of an earlier cluster, and otherwise start this node with an empty folder", a.Agent)
+	c := n.roster.takeAccusation(isUnseen)
+	own, known, excuse := c.Own, c.Ours, c.Own.Excuse(c.Ours)
+	loss := n.describeLoss(own, known, c.peer)
+	switch c.remedy {
+	case continuity.None, continuity.Wait:
+		return nil
+	case continuity.End:
+		return a.retire(stamp{}, n.lossError(own, known, c.peer))
+	case continuity.Refuse:
+		return a.retire(known, n.lossError(own, known, c.peer))
+	case continuity.Renumber:
+		n.log.printf("a peer has seen incarnation %d of agent %d, so it goes on with incarnation %d", known.Incarnation, a.Agent, excuse)
+		if hasState := a.kept != nil && (!isUnseen || own.Resumed != continuity.Position{}); hasState {
+			return a.beginAgain(a.stored(), true, excuse)
+		}
+		return a.beginAgain(record{}, false, excuse)
+	case continuity.SetAside:
+		if n.bolt == nil {
+			return a.retire(known, errors.New(loss+". The system allows a wipe of it, but a node discards no data: start it with an empty storage"))
+		}
+		name, err := n.bolt.setAside(excuse)
+		if err != nil {
+			return err
+		}
+		loss += ", and its state is now in " + name
 	}
 	switch {
-	case remedy == renumber:
-		n.log.printf("a peer has seen incarnation %d of agent %d, so it goes on with incarnation %d", known.incarnation, a.Agent, own.excuse(known))
-	case isAllowed:
-		n.log.printf("%s; the system allows that, so it goes on as after a wipe", n.describeLoss(own, known))
-	default:
+	case !c.Self.MayBeWiped:
 		n.uncheckedWipe("has lost its state")
+	case n.checkWipes():
+		n.log.printf("%s; the system allows that, so it goes on as after a wipe", loss)
+	default:
+		n.log.printf("%s; it goes on as after a wipe, although the system allows no more of them", loss)
 	}
-	hasState := a.kept != nil && (!isUnseen || own.resumed != position{})
-	switch {
-	case remedy == renumber && hasState:
-		return a.beginAgain(a.stored(), true, own.excuse(known))
-	case remedy != carryOn, isAllowed && isUnseen:
-		return a.beginAgain(record{}, false, own.excuse(known))
+	if c.remedy != continuity.CarryOn {
+		return a.beginAgain(record{}, false, excuse)
 	}
-	own.override = own.excuse(known)
-	n.roster.setOwn(own)
-	n.roster.isUnsaved.Store(true)
+	own.Override = excuse
+	n.roster.propose(own, stamp{})
+	if err := a.saveRoster(); err != nil {
+		return err
+	}
+	n.roster.saved(own.Durable)
 	return nil
+}
+
+// retire returns the error with which the node ends. With a refusal, it also refuses to start while its peers are down.
+func (a *agent) retire(refusal stamp, err error) error {
+	own, _ := a.n.roster.own()
+	a.n.tracer.abandon(a.Agent, a.committed == 0)
+	a.n.roster.propose(own, refusal)
+	return cmp.Or(a.n.save(a.stored()), err)
 }
 
 // stored returns the last record of an agent with persistent state.

@@ -37,7 +37,14 @@ func TestLostDataRetiresANode(t *testing.T) {
 			dropIn()
 			r.replace(1, disk, 0)
 			dropIn() // without HTTP, only the answer to its first packet tells it
-			r.expectRetired(1, "has lost data")
+			if hasBackup {
+				r.expectRetired(1, "has lost data")
+			} else { // it has written to the new disk, and its peer could be a stranger
+				r.expectEnded(1, "has lost data")
+				r.start(1)
+				dropIn()
+				r.expectWaiting(1, 2)
+			}
 			if total := r.nodes[2].Load().vitals.commits.Load(); total != 1 {
 				r.t.Errorf("agent 2 has taken %d coins", total)
 			}
@@ -51,6 +58,7 @@ func TestAnEmptiedDiskIsNoticed(t *testing.T) {
 		r.put(1, "k", "v")
 		r.expect(3, "secret", "of another key")
 		r.replace(3, memory{}, 0)
+		r.put(1, "k", "v") // its packets tell node 3
 		r.expectRetired(3, "--incarnation 1,")
 		r.expect(1, "k", "v")
 
@@ -59,6 +67,7 @@ func TestAnEmptiedDiskIsNoticed(t *testing.T) {
 		r.replace(3, r.disks[3], 1) // the flag can stay
 		r.expect(3, "k", "v")
 		r.replace(3, memory{}, 1) // but it excuses no second loss
+		r.put(1, "k", "v")
 		r.expectRetired(3, "--incarnation 3,")
 	})
 }
@@ -163,7 +172,7 @@ func TestAWrongFolderRetiresNoPeer(t *testing.T) {
 	})
 }
 
-// Nobody can tell two emptied nodes from new ones, until the third returns.
+// Nobody can tell two emptied nodes from new ones, nor the third from a stranger. They serve nothing while it runs.
 func TestTwoEmptiedDisks(t *testing.T) {
 	inRack(t, storeSystem(t), func(r *rack) {
 		r.put(1, "k", "v")
@@ -175,8 +184,8 @@ func TestTwoEmptiedDisks(t *testing.T) {
 		if value, err := r.ask(1, 0, model.Request{Key: "k"}); err == nil {
 			r.t.Errorf("node 1 reads %q", value)
 		}
-		r.expectRetired(2, "is not the one")
-		r.expectRetired(3, "is not the one")
+		r.expectWaiting(2, 1)
+		r.expectWaiting(3, 1)
 	})
 }
 
@@ -245,11 +254,11 @@ func TestAnOverrideIsRaised(t *testing.T) {
 				r.expect(3, "k", "v")
 			}
 			own, _ := r.nodes[3].Load().roster.own()
-			r.replace(3, disk, own.override+1)
+			r.replace(3, disk, own.Override+1)
 			r.idle()
 			r.expect(3, "k", "v")
-			if now := r.nodes[3].Load().roster.incarnation(); now <= own.incarnation {
-				r.t.Errorf("with disk %d, incarnation %d follows %d", i, now, own.incarnation)
+			if now := r.nodes[3].Load().roster.incarnation(); now <= own.Incarnation {
+				r.t.Errorf("with disk %d, incarnation %d follows %d", i, now, own.Incarnation)
 			}
 		}
 	})
@@ -267,7 +276,7 @@ func TestADiscardedStepIsNotAcknowledged(t *testing.T) {
 		go func() { result <- n.Send(r.t.Context(), "a") }()
 		synctest.Wait()
 		peer, _ := r.nodes[2].Load().roster.own()
-		n.hear(2, appendStamps(nil, peer, stamp{folder: 1, run: 1, incarnation: 5}))
+		n.hear(2, appendStamps(nil, peer, stamp{Folder: 1, Run: 1, Incarnation: 5}))
 		if err := <-result; !errors.Is(err, ErrBusy) {
 			r.t.Errorf("the request gives %v\n%s", err, &r.log)
 		}

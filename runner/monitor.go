@@ -64,6 +64,8 @@ func (m monitor) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	e.single("dropped_messages_total", "Messages to this agent that were dropped.", float64(n.vitals.dropped.Load()))
 	e.single("dropped_answers_total", "Messages to clients that were dropped.", float64(n.vitals.droppedAnswers.Load()))
 	n.unchecked.expose(&e)
+	e.single("unconfirmed_peers", "Peers that have not accepted the data of this node since its start.", float64(len(n.roster.unconfirmedPeers())))
+	e.single("accusing_peers", "Peers that know this node with other data, so that it serves nothing.", float64(len(n.roster.accusers())))
 	e.single("waiting_requests", "Requests of clients that wait for the agent.", float64(len(m.api.admission.requests)))
 	m.api.stats.expose(&e)
 	perPeer := func(name, help string, value func(PeerStatus) float64) {

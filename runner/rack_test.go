@@ -3,7 +3,9 @@ package runner
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -14,6 +16,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // memory is a Storage. A copy of it is a backup.
@@ -181,13 +184,36 @@ func (r *rack) idle() { sleep(r.t.Context(), 4*DefaultTimer, nil) }
 // expectRetired checks that a node ends without an answer, and does not start again while its peers are down.
 func (r *rack) expectRetired(id model.ID, want string) {
 	r.t.Helper()
+	r.expectEnded(id, want)
+	if err := r.tryStart(id, 0); err == nil || !strings.Contains(err.Error(), "has lost data") {
+		r.t.Errorf("its next start gives %v", err)
+	}
+}
+
+func (r *rack) expectEnded(id model.ID, want string) {
+	r.t.Helper()
 	if value, err := r.ask(id, 0, model.Request{Key: "k"}); !errors.Is(err, ErrStopped) {
 		r.t.Fatalf("node %d answers %q, %v", id, value, err)
 	}
 	if err := r.nodes[id].Load().Wait(); err == nil || !strings.Contains(err.Error(), want) {
 		r.t.Errorf("node %d ends with %v", id, err)
 	}
-	if err := r.tryStart(id, 0); err == nil || !strings.Contains(err.Error(), "has lost data") {
-		r.t.Errorf("its next start gives %v", err)
+}
+
+// expectWaiting checks that a node serves nothing for a long time, and names its accuser.
+func (r *rack) expectWaiting(id, accuser model.ID) {
+	r.t.Helper()
+	n, name := r.nodes[id].Load(), fmt.Sprintf("agent %d knows this node with another folder", accuser)
+	for range 30 {
+		sleep(r.t.Context(), disputeTime/4, nil)
+		err := n.request(r.t.Context(), tracelog.Step{Move: tracelog.Act})
+		if !errors.Is(err, ErrBusy) || !strings.Contains(err.Error(), name) {
+			r.t.Fatalf("a request to node %d gives %v\n%s", id, err, &r.log)
+		}
+	}
+	s, err := n.Status(r.t.Context())
+	isReady := (&readiness{n: n}).probe() == nil
+	if err != nil || !slices.Equal(s.Accusers, []model.ID{accuser}) || isReady || !strings.Contains(r.log.String(), name) {
+		r.t.Errorf("node %d has the status %+v, %v, and is ready: %t\n%s", id, s, err, isReady, &r.log)
 	}
 }

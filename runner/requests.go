@@ -60,6 +60,9 @@ func (r *readiness) check() error {
 
 // probe reads a key of a store. The requests of other agents need only a commit, so it waits for one.
 func (r *readiness) probe() (err error) {
+	if err := r.n.waitError(); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
 	defer cancel()
 	if r.n.node.Serves() {

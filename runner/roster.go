@@ -5,31 +5,55 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/continuity"
 )
 
 // rosterFormat names a stored roster: it is a key in the file of the default storage, and otherwise a field in the header of
-// a record. Earlier releases ignore both. The value has a checksum, the agent, the number of agents, and the stamps.
+// a record. Earlier releases ignore both. The value has a checksum, the agent, the number of agents, the refusal, and the stamps.
 const rosterFormat = "caulk/roster/v1"
+
+// disputeTime is how long a packet keeps a dispute alive. Both nodes greet each other meanwhile, at least every maxPause,
+// so a dispute ends only if they agree, or if one has gone.
+const disputeTime = 3 * maxPause
 
 // roster contains the stamps of this node and its peers. It is safe for concurrent use.
 type roster struct {
 	c *Config
 
-	isRefuted atomic.Bool // a peer has shown that this node needs a remedy
+	isAccused atomic.Bool // the loop must apply a remedy
 	isUnsaved atomic.Bool // the next commit must save the roster, even if the state is unchanged
 
 	mu          sync.Mutex
-	stamps      []stamp    // index i-1 is agent i; of a peer, the last that was accepted
-	refutation  stamp      // of this node, as a peer knows it; zero unless isRefuted
-	isOld       []bool     // by index: the peer runs a release without stamps
+	stamps      []stamp // index i-1 is agent i; of a peer, the last that was accepted
+	next        stamp   // of this node, until it is durable; no peer may hear it before that
+	refusal     stamp   // of this node, as a peer knows it; it is stored, and ends each start without an override
+	accusation  accusation
+	contacts    []contact  // by index
 	unconfirmed []model.ID // see Status
 }
 
+// accusation is a meeting that needs a remedy.
+type accusation struct {
+	continuity.Meeting
+	peer   model.ID // 0 if it comes from the stored refusal
+	remedy continuity.Remedy
+}
+
+// contact is what a process remembers of the last packets of a peer.
+type contact struct {
+	isOld    bool      // the peer runs a release without stamps
+	disputed time.Time // when the two last disagreed; zero if they have agreed since
+	accused  time.Time // the same for an accusation that makes this node wait
+}
+
+func isRecent(t time.Time) bool { return !t.IsZero() && time.Since(t) < disputeTime }
+
 func newRoster(c *Config) *roster {
-	r := &roster{c: c, stamps: make([]stamp, len(c.System.Agents)), isOld: make([]bool, len(c.System.Agents))}
-	if needsItsData(&c.System, c.Self) {
+	r := &roster{c: c, stamps: make([]stamp, len(c.System.Agents)), contacts: make([]contact, len(c.System.Agents))}
+	if traitsOf(&c.System, c.Self).NeedsItsData() {
 		r.unconfirmed = slices.DeleteFunc(c.System.Population(), func(id model.ID) bool { return id == c.Self })
 	}
 	return r
@@ -41,78 +65,143 @@ func (r *roster) unconfirmedPeers() []model.ID {
 	return slices.Clone(r.unconfirmed)
 }
 
-// own returns the stamp of this node, and the one that refutes it, if any.
-func (r *roster) own() (own, refutation stamp) {
+// accusers returns the peers because of which this node serves nothing.
+func (r *roster) accusers() (peers []model.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.stamps[r.c.Self-1], r.refutation
+	for i, c := range r.contacts {
+		if isRecent(c.accused) {
+			peers = append(peers, model.ID(i+1))
+		}
+	}
+	return peers
+}
+
+func (r *roster) isDisputed(peer model.ID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return isRecent(r.contacts[peer-1].disputed)
+}
+
+// own returns the stamp of this node, and its refusal, if any.
+func (r *roster) own() (own, refusal stamp) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.stamps[r.c.Self-1], r.refusal
 }
 
 func (r *roster) incarnation() int {
 	own, _ := r.own()
-	return own.incarnation
+	return own.Incarnation
 }
 
-// setOwn replaces the stamp of this node. Only an override ends a refutation, because a node that runs from a backup
-// moves on, and would soon seem to be up to date.
-func (r *roster) setOwn(s stamp) {
+// wipes returns the number of wipes of all agents, as far as this node knows.
+func (r *roster) wipes() (count int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.stamps[r.c.Self-1] = s
-	if s.override > r.refutation.override {
-		r.refutation = stamp{}
+	for _, s := range r.stamps {
+		count += s.Wipes
 	}
-	r.isRefuted.Store(r.refutation != stamp{})
+	return count
 }
 
-// saved records that the steps up to a position are durable.
-func (r *roster) saved(p position) {
+// propose sets the stamp of this node and its refusal for the next write. The stamp takes effect with saved.
+func (r *roster) propose(own, refusal stamp) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.stamps[r.c.Self-1].durable = p
+	r.next, r.refusal = own, refusal
+	r.isUnsaved.Store(true)
+}
+
+// saved records that the roster and the steps up to a position are durable.
+func (r *roster) saved(p continuity.Position) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.next.Durable = p
+	r.stamps[r.c.Self-1] = r.next
 }
 
 // tell returns the stamps for a peer, and whether it runs a release without them.
 func (r *roster) tell(peer model.ID) (stamps []byte, isOld bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return appendStamps(nil, r.stamps[r.c.Self-1], r.stamps[peer-1]), r.isOld[peer-1]
+	return appendStamps(nil, r.stamps[r.c.Self-1], r.stamps[peer-1]), r.contacts[peer-1].isOld
 }
 
-// hear takes what tell has returned in a peer, or nothing. If the peer has lost data, it returns what must become of it.
-func (r *roster) hear(peer model.ID, stamps []byte) remedy {
-	d := decoder{rest: stamps}
-	theirs, ours := d.stamp(), d.stamp()
+// hear takes what tell has returned in a peer, or nothing. isNews is true if the peer has begun a run, or a dispute.
+func (r *roster) hear(peer model.ID, text []byte) (d continuity.Decision, isNews bool) {
+	packet := decoder{rest: text}
+	stamps := packet.stamps(2)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.isOld[peer-1] = d.failed
-	if d.failed {
-		return noRemedy
+	contact := &r.contacts[peer-1]
+	contact.isOld = packet.failed
+	if contact.isOld {
+		return continuity.Decision{Delivers: true, IsAgreed: true}, false
 	}
-	known := &r.stamps[peer-1]
-	remedy := remedyFor(&r.c.System, peer, theirs, *known)
-	if remedy == retire { // it runs from a wrong folder, which can also have a wrong stamp of this node
-		return remedy
-	}
-	own := r.stamps[r.c.Self-1]
-	if ours.run == own.run {
-		r.unconfirmed = slices.DeleteFunc(r.unconfirmed, func(id model.ID) bool { return id == peer })
-	}
-	isWrong := remedyFor(&r.c.System, r.c.Self, own, ours) != noRemedy
-	if isWrong && ours.override >= r.refutation.override {
-		r.refutation = ours
-		r.isRefuted.Store(true)
-	}
-	switch {
-	case remedy != noRemedy:
-		return remedy
-	case theirs.run != known.run || theirs.override > known.override:
-		*known = theirs
+	m := r.meeting(stamps[1])
+	m.Peer, m.Known, m.Theirs = traitsOf(&r.c.System, peer), r.stamps[peer-1], stamps[0]
+	d = m.Decide()
+	r.stamps[peer-1] = d.Known
+	r.stamps[r.c.Self-1].Wipes, r.next.Wipes = d.Wipes, d.Wipes
+	isNews = d.Known.Run != m.Known.Run
+	// A later position of the peer is saved with the first state that can depend on it.
+	if isNews || d.Known.Override != m.Known.Override {
 		r.isUnsaved.Store(true)
-	case known.durable.isBefore(theirs.durable): // it is saved with the first state that can depend on it
-		known.durable = theirs.durable
 	}
-	return noRemedy
+	if d.IsAgreed {
+		contact.disputed, contact.accused = time.Time{}, time.Time{}
+		if m.Ours.Run == m.Own.Run {
+			r.unconfirmed = slices.DeleteFunc(r.unconfirmed, func(id model.ID) bool { return id == peer })
+		}
+		return d, isNews
+	}
+	isNews = !isRecent(contact.disputed)
+	contact.disputed = time.Now()
+	r.accuse(accusation{m, peer, d.Remedy})
+	return d, isNews
+}
+
+// meeting returns this node's side of a meeting with a peer that knows it with a stamp.
+func (r *roster) meeting(ours stamp) continuity.Meeting {
+	own := r.stamps[r.c.Self-1]
+	isPeer := func(s stamp) bool { return s != stamp{} && s != own }
+	return continuity.Meeting{Self: traitsOf(&r.c.System, r.c.Self), Own: own, Ours: ours, IsAlone: !slices.ContainsFunc(r.stamps, isPeer)}
+}
+
+// accuse keeps the gravest accusation for the loop. The others come again, because their disputes go on.
+func (r *roster) accuse(a accusation) {
+	switch {
+	case a.remedy == continuity.None:
+	case a.remedy == continuity.Wait && a.peer != 0:
+		r.contacts[a.peer-1].accused = time.Now()
+	case a.remedy > r.accusation.remedy, a.remedy == r.accusation.remedy && a.Ours.Override >= r.accusation.Ours.Override:
+		r.accusation = a
+		r.isAccused.Store(true)
+	}
+}
+
+// reopen turns the stored refusal into an accusation. It is for a node whose system has come to allow a wipe.
+func (r *roster) reopen() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	m := r.meeting(r.refusal)
+	r.accuse(accusation{m, 0, m.Decide().Remedy})
+}
+
+// takeAccusation decides the accusation again, because the node can have written since it arrived.
+func (r *roster) takeAccusation(isUnseen bool) accusation {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	a := r.accusation
+	r.accusation = accusation{}
+	r.isAccused.Store(false)
+	a.Own, a.IsUnseen = r.stamps[r.c.Self-1], isUnseen
+	a.remedy = a.Decide().Remedy
+	if a.remedy == continuity.Wait && a.peer != 0 {
+		r.accuse(a)
+	}
+	return a
 }
 
 // encode returns the roster for a storage.
@@ -120,7 +209,9 @@ func (r *roster) encode() []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.isUnsaved.Store(false)
-	return seal(appendNumbers(nil, int(r.c.Self), len(r.stamps)), appendStamps(nil, r.refutation), appendStamps(nil, r.stamps...))
+	stamps := append([]stamp{r.refusal}, r.stamps...)
+	stamps[r.c.Self] = r.next
+	return seal(appendNumbers(nil, int(r.c.Self), len(r.stamps)), appendStamps(nil, stamps...))
 }
 
 // load is the inverse of encode. It ignores the roster of data that migrates to another ID or number of agents.
@@ -130,12 +221,10 @@ func (r *roster) load(text []byte) error {
 	if err != nil || d.int() != int(r.c.Self) || d.int() != len(r.stamps) {
 		return err
 	}
-	r.refutation = d.stamp()
-	for i := range r.stamps {
-		r.stamps[i] = d.stamp()
-	}
+	stamps := d.stamps(1 + len(r.stamps))
 	if d.failed {
 		return errors.New("it is truncated")
 	}
+	r.refusal, r.stamps = stamps[0], stamps[1:]
 	return nil
 }

@@ -77,8 +77,9 @@ type Config struct {
 	// used if the storage was lost: if it is greater than 0, the agent starts as after a wipe.
 	//
 	// Peers notice a storage that was emptied or replaced by an old copy. Unless System allows a wipe of
-	// the agent, its node then ends with an error. An Incarnation that is greater than all earlier
-	// values of this field overrides that, at the caller's risk.
+	// the agent, its node then ends with an error. If the node cannot rule out that the peer is of an earlier
+	// cluster, it serves nothing while that peer runs: see Status.Accusers. An Incarnation that is greater
+	// than all earlier values of this field overrides both, at the caller's risk. Set it for one start only.
 	Incarnation int
 
 	// Explore is the command line that checks System. If a fault happens that System does not allow, the log and
@@ -194,12 +195,14 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 	}
 	stored, found, err := n.openStorage()
 	if err == nil {
+		n.logIncarnation()
 		err = n.agent.begin(stored, found, c.Incarnation)
 	}
 	if err != nil {
 		n.tracer.close()
 		return nil, errors.Join(err, n.bolt.close())
 	}
+	n.roster.reopen()
 	return n, nil
 }
 

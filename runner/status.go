@@ -31,6 +31,10 @@ type Status struct {
 	// Unconfirmed lists the peers that have not yet accepted the data with which this process has started. One of them can know that
 	// it has lost data. The list is empty if the agent has no persistent state, or if the system allows a wipe of it.
 	Unconfirmed []model.ID `json:"unconfirmed,omitempty"`
+
+	// Accusers lists the running peers that know this node with another storage. Either it has lost data, or they are of an
+	// earlier cluster. Meanwhile, it makes no step, and all requests except that for the status give ErrBusy.
+	Accusers []model.ID `json:"accusers,omitempty"`
 }
 
 // PeerStatus describes a node's connection to another agent.
@@ -69,6 +73,7 @@ func (a *agent) status() *Status {
 		Label: a.shown.label, State: a.shown.state, Commits: int(n.vitals.commits.Load()),
 		Dropped: int(n.vitals.dropped.Load()), Peers: []PeerStatus{},
 		DroppedAnswers: int(n.vitals.droppedAnswers.Load()), Unchecked: n.unchecked.list(), Unconfirmed: n.roster.unconfirmedPeers(),
+		Accusers: n.roster.accusers(),
 	}
 	for _, l := range n.links {
 		peer, injected := l.status()

@@ -1,6 +1,10 @@
 package runner
 
 import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -50,22 +54,186 @@ func (r *rack) count(id model.ID) error { return r.nodes[id].Load().Send(r.t.Con
 func (r *rack) expectState(id model.ID, want string) {
 	r.t.Helper()
 	if s, err := r.nodes[id].Load().Status(r.t.Context()); err != nil || s.State != want {
-		r.t.Errorf("node %d has the status %+v, %v, and not the state %s\n%s", id, s, err, &r.log)
+		r.t.Errorf("node %d has the status %+v, %v, and not the state %s\n%s", id, s, err, want, &r.log)
 	}
 }
 
+func (r *rack) mustCount(id model.ID) {
+	r.t.Helper()
+	if err := r.count(id); err != nil {
+		r.t.Fatalf("node %d: %v\n%s", id, err, &r.log)
+	}
+}
+
+func tallies(count int, agent model.Node) model.System {
+	return model.System{Agents: slices.Repeat([]model.Node{agent}, count), Restart: model.IDs(count)}
+}
+
 func TestAStrangerErasesNothing(t *testing.T) {
-	agent := model.Of(incarnatedTally{})
-	inRack(t, model.System{Agents: []model.Node{agent, agent}, Wipe: model.IDs(2)}, func(r *rack) {
+	sys := tallies(2, model.Of(incarnatedTally{}))
+	sys.Wipe = model.IDs(2)
+	inRack(t, sys, func(r *rack) {
 		earlier := r.endCluster()
 		r.start(1)
-		if err := r.count(1); err != nil {
-			r.t.Fatal(err)
-		}
+		r.mustCount(1)
 		r.replace(2, earlier[2], 0)
-		synctest.Wait()
+		r.expectWaiting(1, 2)
 		r.kill(1, 2)
 		r.start(1)
 		r.expectState(1, "1")
 	})
+}
+
+// An override of the stranger changes nothing, and the real node 3 is not locked out.
+func TestNodesThatKnowTheirPeerIgnoreAStranger(t *testing.T) {
+	for _, override := range []int{0, 5} {
+		inRack(t, tallies(3, model.Of(tally{})), func(r *rack) {
+			earlier := r.endCluster()
+			r.start(1, 2, 3)
+			r.replace(3, r.disks[3], 0)
+			r.kill(3)
+			sound := r.disks[3]
+			r.replace(3, earlier[3], override)
+			r.idle()
+			r.mustCount(1)
+			r.replace(3, sound, 0)
+			r.replace(1, r.disks[1], 0)
+			r.idle()
+			r.mustCount(1)
+			r.mustCount(3)
+			if !strings.Contains(r.log.String(), "agent 3 is ignored") {
+				r.t.Errorf("the log is\n%s", &r.log)
+			}
+		})
+	}
+}
+
+func TestNodesWaitUntilAStrangerHasGone(t *testing.T) {
+	inRack(t, tallies(3, model.Of(tally{})), func(r *rack) {
+		earlier := r.endCluster()
+		r.start(1, 2)
+		r.replace(1, r.disks[1], 0)
+		r.replace(2, r.disks[2], 0)
+		r.replace(3, earlier[3], 0)
+		r.expectWaiting(1, 3)
+		r.expectWaiting(2, 3)
+		r.kill(3)
+		sleep(r.t.Context(), disputeTime+waitPause, nil)
+		r.mustCount(1)
+		r.replace(2, r.disks[2], 0)
+		r.replace(3, memory{}, 0)
+		r.idle()
+		r.mustCount(2)
+		r.mustCount(3)
+	})
+}
+
+// A new folder with data looks like a replaced disk to its node, until that has met a peer.
+func TestANodeWithDataStoresNoRefusal(t *testing.T) {
+	inRack(t, tallies(2, model.Of(tally{})), func(r *rack) {
+		earlier := r.endCluster()
+		r.start(1)
+		r.mustCount(1)
+		r.replace(2, earlier[2], 0)
+		if err := r.nodes[1].Load().Wait(); err == nil || !strings.Contains(err.Error(), "agent 2 has seen") || !strings.Contains(err.Error(), "System.Wipe") {
+			r.t.Errorf("node 1 ends with %v", err)
+		}
+		r.start(1)
+		r.expectWaiting(1, 2)
+		r.replace(2, memory{}, 0)
+		r.idle()
+		r.mustCount(1)
+		r.expectState(1, "2")
+	})
+}
+
+// The node cannot set the state aside, as it does in a folder.
+func TestAnOldCopyInAStorageIsKept(t *testing.T) {
+	sys := tallies(2, model.Of(tally{}))
+	sys.Wipe = model.IDs(2)
+	inRack(t, sys, func(r *rack) {
+		r.mustCount(1)
+		synctest.Wait()
+		backup := r.disks[1]
+		r.replace(1, backup, 0)
+		r.replace(1, backup, 0)
+		if err := r.nodes[1].Load().Wait(); err == nil || !strings.Contains(err.Error(), "start it with an empty storage") {
+			r.t.Errorf("node 1 ends with %v", err)
+		}
+		r.kill(2)
+		r.replace(1, r.disks[1], 7)
+		r.expectState(1, "1")
+	})
+}
+
+func TestAnOldCopyIsSetAside(t *testing.T) {
+	sys := tallies(2, model.Of(tally{}))
+	sys.Wipe = model.IDs(2)
+	r := newRoom(t, sys)
+	stateIs := func(want string) func() bool {
+		return func() bool {
+			s, err := r.nodes[1].Status(t.Context())
+			return err == nil && s.State == want
+		}
+	}
+	r.check(r.nodes[1].Send(t.Context(), "count"))
+	r.stop(1)
+	r.copyData(r.data(1)+".backup", r.data(1))
+	r.start(1)
+	until(t, "node 1 has greeted its peer", stateIs("1"))
+	r.stop(1)
+	r.copyData(r.data(1), r.data(1)+".backup")
+	r.start(1)
+	until(t, "node 1 has a fresh state", stateIs("0"))
+	r.stop(1, 2)
+	file := filepath.Join(r.data(1), DiskName)
+	r.check(os.Rename(file+".before-2", file))
+	r.start(1)
+	until(t, "node 1 has its old state", stateIs("1"))
+}
+
+func TestWipesBeyondTheLimitAreReported(t *testing.T) {
+	for _, hasFlag := range []bool{false, true} {
+		sys := tallies(3, model.Of(tally{}))
+		sys.Wipe, sys.Budgets = []model.ID{2, 3}, map[model.Budget]int{model.Wipes: 2}
+		inRack(t, sys, func(r *rack) {
+			r.idle()
+			for i, id := range []model.ID{2, 3, 2} {
+				r.replace(id, memory{}, 10*(i+1)*int(oneIf(hasFlag)))
+				r.idle()
+				r.replace(1, r.disks[1], 0) // so that all talk
+				r.replace(5-id, r.disks[5-id], 0)
+				r.idle()
+				isReported := strings.Contains(r.log.String(), "--wipe 2,3 --max-wipes 3")
+				if isReported != (i == 2) {
+					r.t.Errorf("after wipe %d, the log is\n%s", i+1, &r.log)
+				}
+			}
+		})
+	}
+}
+
+func TestEachUseOfAnOverrideIsLogged(t *testing.T) {
+	inRack(t, tallies(1, model.Of(tally{})), func(r *rack) {
+		r.replace(1, memory{}, 3)
+		r.replace(1, r.disks[1], 3)
+		r.replace(1, memory{}, 3)
+		log := r.log.String()
+		if strings.Count(log, "--incarnation 3 is used") != 2 || strings.Count(log, "--incarnation 3 excuses nothing") != 1 {
+			r.t.Errorf("the log is\n%s", log)
+		}
+	})
+}
+
+// Release df836cc7 writes no counts of wipes.
+func TestARosterWithoutWipesKeepsItsRefusal(t *testing.T) {
+	c := &Config{System: tallies(2, model.Of(tally{})), Self: 1}
+	r := newRoster(c)
+	if err := r.load(seal(appendNumbers(nil, 1, 2, 7, 0, 0, 8, 3, 2, 1, 3, 5, 11, 0, 0, 12, 0, 0, 0, 0, 1, 21, 0, 0, 22, 0, 0, 0, 0, 1))); err != nil {
+		t.Fatal(err)
+	}
+	own, refusal := r.own()
+	if own.Run != 12 || r.stamps[1].Folder != 21 || refusal.Durable.Seq != 5 || !traitsOf(&c.System, 1).Refuses(own, refusal) {
+		t.Errorf("the stamps are %+v, and the refusal is %+v", r.stamps, refusal)
+	}
 }

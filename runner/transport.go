@@ -193,12 +193,8 @@ func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) (m
 	if err != nil {
 		return 0, err
 	}
-	remedy := n.hear(h.from, h.stamps)
 	count := len(received) + len(answers)
-	if remedy != noRemedy && count > 0 && n.c.Transport != nil { // HTTP has the stamps in its response
-		n.linkTo(h.from).mustGreet()
-	}
-	if remedy.dropsMessages() {
+	if !n.admit(h, count) {
 		n.vitals.dropped.Add(int64(count))
 		return h.from, nil
 	}
@@ -208,18 +204,6 @@ func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) (m
 		}
 	}
 	return h.from, nil
-}
-
-// hear is roster.hear, with its consequences for this node.
-func (n *Node) hear(peer model.ID, stamps []byte) remedy {
-	remedy := n.roster.hear(peer, stamps)
-	if remedy.dropsMessages() {
-		n.log.printOnce(thisNode, "messages from agent %d are dropped: it has sent them before a restart, or it has lost data, which its log then says", peer)
-	}
-	if n.roster.isRefuted.Load() || n.roster.isUnsaved.Load() {
-		wake(n.inbox.wake)
-	}
-	return remedy
 }
 
 // enqueue passes the messages of a packet to the inbox. It returns false if the packet is a repetition, or late.

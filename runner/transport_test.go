@@ -65,7 +65,7 @@ func FuzzPacket(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(s.packet(2, 1, message{seq: 7, index: 2, body: body}, message{seq: 8, body: body}))
-	stamps := appendStamps(nil, stamp{folder: 1, run: 1}, stamp{folder: 2, run: 2})
+	stamps := appendStamps(nil, stamp{Folder: 1, Run: 1}, stamp{Folder: 2, Run: 2})
 	f.Add(appendMessage(appendNumbers(withField(n.prefix, stampsField, stamps), 2, 0, 1), message{index: 9, body: body}))
 	f.Add([]byte("\x00\x10\x00\x00\x01\x00"))
 	f.Add([]byte(string(n.prefix) + "\x02\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))

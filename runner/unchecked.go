@@ -56,6 +56,20 @@ func (n *Node) uncheckedWipe(what string) {
 	n.uncheckedFault(model.Wipes, "wipe", n.c.System.Wipe, 1, what)
 }
 
+// checkWipes reports whether the wipes of all agents are within the limit of the system. Its peers count them for a node.
+func (n *Node) checkWipes() (isAllowed bool) {
+	sys := &n.c.System
+	limit, isLimited := sys.Budgets[model.Wipes]
+	if !isLimited || !traitsOf(sys, n.c.Self).MayBeWiped {
+		return true
+	}
+	count := n.roster.wipes()
+	if count > limit {
+		n.uncheckedFault(model.Wipes, "wipe", sys.Wipe, count, fmt.Sprintf("knows of %d wipes, more than the limit of %d", count, limit))
+	}
+	return count <= limit
+}
+
 // uncheckedFault reports that this agent has had a number of faults, which the flag allows to a list of agents.
 func (n *Node) uncheckedFault(fault model.Budget, flag string, allowed []model.ID, times int, what string) {
 	agents := fmt.Sprint(n.c.Self)
