@@ -44,10 +44,14 @@ const (
 	maxClients = 1 << 20
 	maxUnnamed = 256 // number of concurrent requests of client 0
 
-	// An ID that a node chooses is firstChosenID, plus a number of serialBits, followed by its agent in agentBits.
-	firstChosenID = 1 << 40
-	serialBits    = 51
+	// An ID that a node chooses has, from its lowest bit: the node's agent, the low part of a serial number, the bits 1 and 0,
+	// and the high part, to which firstChosenID is added. So if an agent keeps only 32 bits of it, the rest is positive,
+	// is no other kind of ID, and still names the node.
 	agentBits     = 10
+	lowBits       = 20
+	highBits      = 29
+	chosenBit     = 1 << (agentBits + lowBits)
+	firstChosenID = 1 << 40
 )
 
 func newCallers(n *Node) *callers {
@@ -91,8 +95,36 @@ func (c *callers) nextNumber() int {
 // so that a node which has lost data gets no answers that were meant for its earlier clients.
 func (c *callers) idOf(serial int) model.ID {
 	own, _ := c.n.roster.own()
-	serial = (own.Folder*(2*own.Override+1) + serial) & (1<<serialBits - 1)
-	return model.ID(firstChosenID+serial<<agentBits) + c.n.c.Self
+	serial += own.Folder * (2*own.Override + 1)
+	low, high := serial&(1<<lowBits-1), serial>>lowBits&(1<<highBits-1)
+	return model.ID(firstChosenID+high<<32+chosenBit+low<<agentBits) + c.n.c.Self
+}
+
+// isNarrowed reports whether an ID can be the low 32 bits of a result of idOf.
+func isNarrowed(id model.ID) bool { return id >= chosenBit && id < 2*chosenBit }
+
+// widen returns the only waiting client that has a narrowed ID as its low bits, or else that ID.
+func (c *callers) widen(id model.ID) model.ID {
+	var matches []model.ID
+	for waiting := range c.waiting { //tidy:unordered only a single match counts
+		if uint32(waiting) == uint32(id) {
+			matches = append(matches, waiting)
+		}
+	}
+	if len(matches) != 1 {
+		return id
+	}
+	return matches[0]
+}
+
+// homeOf returns the agent whose node has chosen the ID of a client, if any has.
+func homeOf(sys *model.System, client model.ID) (home model.ID, ok bool) {
+	isWide := client >= firstChosenID && client <= maxNumber
+	home = client & (1<<agentBits - 1)
+	if !isWide && !isNarrowed(client) { // releases up to c1c735ed gave each node a range after the named clients
+		home = (client - model.ID(len(sys.Agents))) / maxClients
+	}
+	return home, sys.Has(home) == nil
 }
 
 func (c *callers) newID() model.ID { return c.idOf(c.nextNumber()) }
@@ -156,6 +188,9 @@ func (c *callers) requestOf(m message) (hash int) {
 func (c *callers) answer(m message) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if isNarrowed(m.to) {
+		m.to = c.widen(m.to)
+	}
 	w := c.waiting[m.to]
 	isForAnother := m.request != 0 && m.request != c.last[m.to].hash
 	if w == nil || isForAnother {
@@ -182,8 +217,7 @@ func (c *callers) offer(m message, accept func(reply any) any) any {
 
 // routeAnswer passes a message of the agent to the node at which its client waits.
 func (n *Node) routeAnswer(m message) {
-	home := m.to & (1<<agentBits - 1)
-	isChosen := m.to >= firstChosenID && m.to <= maxNumber && n.c.System.Has(home) == nil
+	home, isChosen := homeOf(&n.c.System, m.to)
 	isNamed := int(m.to) < len(n.c.System.Agents)+maxClients
 	if n.callers.answer(m) {
 		return
@@ -196,17 +230,18 @@ func (n *Node) routeAnswer(m message) {
 		for _, l := range n.links {
 			l.deliverAnswer(m)
 		}
+	case isChosen, isNamed:
+		n.vitals.droppedAnswers.Add(1) // see passAnswer
 	default:
-		n.dropAnswers(1, noClient)
+		n.dropAnswers(1, "no client waits for it, and no node gives a client such an ID")
 	}
 }
 
-const noClient = "no client waits for it at this node"
-
-// passAnswer passes a message to a client of this node.
+// passAnswer passes a message to a client of this node. If the client has given up, has waited at an earlier process, or waits
+// at another node, nothing is lost, so the log does not say so.
 func (n *Node) passAnswer(m message) {
 	if !n.callers.answer(m) {
-		n.dropAnswers(1, noClient)
+		n.vitals.droppedAnswers.Add(1)
 	}
 }
 

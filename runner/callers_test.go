@@ -64,6 +64,56 @@ func TestAnotherAgentAnswers(t *testing.T) {
 	})
 }
 
+// narrowRelay is a relay that keeps the ID of a client in 32 bits, as a field of a protocol buffer would.
+type narrowRelay struct{ relay }
+
+func (r narrowRelay) Receive(s string, m model.Message[relayed]) (string, []model.Message[relayed]) {
+	m.From = model.ID(int32(m.From))
+	return r.relay.Receive(s, m)
+}
+
+func TestAnIDIn32BitsIsAnswered(t *testing.T) {
+	inRack(t, model.System{Agents: slices.Repeat([]model.Node{model.Of(narrowRelay{})}, 3)}, func(r *rack) {
+		for _, id := range []model.ID{1, 3} {
+			r.expect(id, "k", "k")
+			if _, err := r.nodes[id].Load().Call(r.t.Context(), relayed{}); err != nil {
+				r.t.Errorf("a call of node %d gives %v", id, err)
+			}
+		}
+	})
+}
+
+func TestAnAmbiguousIDIsNotAnswered(t *testing.T) {
+	n, err := open(Config{System: relays(), Self: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	first, second := n.callers.idOf(1), n.callers.idOf(1+1<<lowBits)
+	for _, id := range []model.ID{first, second} {
+		n.callers.enter(id, &caller{})
+	}
+	if first == second || int32(first) != int32(second) || n.callers.answer(message{to: model.ID(int32(first))}) {
+		t.Errorf("the clients %d and %d get an answer to their low bits", first, second)
+	}
+}
+
+// After a restart or an upgrade, an agent can answer the clients of the earlier process.
+func TestAnAnswerToAClientThatHasGoneIsNoLoss(t *testing.T) {
+	inRack(t, relays(), func(r *rack) {
+		n := r.nodes[1].Load()
+		const ofC1c735ed = 3 + maxClients + 1
+		for _, client := range []model.ID{n.callers.newID(), r.nodes[2].Load().callers.newID(), ofC1c735ed, 10} {
+			if err := n.Send(r.t.Context(), relayed{Client: client}); err != nil {
+				r.t.Fatal(err)
+			}
+		}
+		synctest.Wait()
+		if log := r.log.String(); log != "" || n.vitals.droppedAnswers.Load() != 2 {
+			r.t.Errorf("%d answers are counted, and the log is %q", n.vitals.droppedAnswers.Load(), log)
+		}
+	})
+}
+
 func TestDropsAreCountedAndLogged(t *testing.T) {
 	inRack(t, relays(), func(r *rack) {
 		n := r.nodes[1].Load()
