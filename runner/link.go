@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"errors"
+	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -15,6 +16,7 @@ const (
 	maxPause   = time.Second
 	drainTime  = 200 * time.Millisecond // a stopped node sends waiting messages for at most this time
 	greetTime  = 500 * time.Millisecond // a new process waits for at most this time for what its peers know of it
+	outageTime = 3 * time.Second        // a peer that cannot be reached for longer is named in the log
 	packetSize = 1 << 20                // the maximum size of a packet with several messages
 )
 
@@ -26,6 +28,10 @@ type link struct {
 	prefix  []byte // the identity of the receiver
 	wake    chan struct{}
 	greeted chan struct{} // is closed after the first attempt
+
+	// Only run uses these.
+	unreachedSince time.Time // the first of the attempts that have failed in a row
+	isReported     bool      // the log has them
 
 	mu             sync.Mutex
 	faults         injector
@@ -116,11 +122,33 @@ func (l *link) run(ctx context.Context) {
 			continue
 		}
 		pause := minPause
-		for ctx.Err() == nil && !l.sent(&p, l.n.transport.Send(ctx, l.to, p.text)) {
+		for ctx.Err() == nil && !l.sent(&p, l.send(ctx, p.text)) {
 			sleep(ctx, pause, nil)
 			pause = min(2*pause, maxPause)
 		}
 	}
+}
+
+// send passes a packet to the transport, and logs each outage of the peer's address that is longer than a restart.
+func (l *link) send(ctx context.Context, packet []byte) error {
+	began := time.Now()
+	err := l.n.transport.Send(ctx, l.to, packet)
+	address := l.n.c.Peers[l.to]
+	failure, isUnreached := errors.AsType[*url.Error](err)
+	switch {
+	case address == "", ctx.Err() != nil:
+	case !isUnreached:
+		if l.isReported {
+			l.n.log.printf("agent %d at %s can be reached again", l.to, address)
+		}
+		l.unreachedSince, l.isReported = time.Time{}, false
+	case l.unreachedSince.IsZero():
+		l.unreachedSince = began
+	case !l.isReported && time.Since(l.unreachedSince) > outageTime:
+		l.n.log.printf("agent %d cannot be reached at %s: %.200v; start it, or give this node its new address", l.to, address, failure.Err)
+		l.isReported = true
+	}
+	return err
 }
 
 // awaitGreetings lets the peers that run say whether this node has lost data, before it answers anybody.
@@ -157,7 +185,7 @@ func (l *link) needsGreeting() bool {
 // greet sends a packet without messages, so that the status and the log of an idle node show
 // whether the other one runs, and accepts this one.
 func (l *link) greet(ctx context.Context, empty []byte) {
-	err := l.n.transport.Send(ctx, l.to, empty)
+	err := l.send(ctx, empty)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.connected = err == nil

@@ -1,12 +1,17 @@
 package runner
 
 import (
+	"context"
+	"errors"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/caulk-go/caulk/model"
 )
@@ -34,6 +39,51 @@ func TestConnected(t *testing.T) {
 	if err := third.Wait(); err != nil {
 		t.Error(err)
 	}
+}
+
+// outage is a Transport that fails as HTTP does, until a time.
+type outage struct{ end time.Time }
+
+func (o outage) Send(context.Context, model.ID, []byte) error {
+	if time.Now().Before(o.end) {
+		return &url.Error{Err: errors.New("connection refused")}
+	}
+	return nil
+}
+
+func TestAnUnreachablePeerIsNamed(t *testing.T) {
+	const named = "agent 2 cannot be reached at old:7000: connection refused; start it, or give this node its new address\nagent 2 at old:7000 can be reached again"
+	for duration, want := range map[time.Duration]string{outageTime / 2: "", 10 * outageTime: named} {
+		synctest.Test(t, func(t *testing.T) {
+			var log lines
+			n, err := open(Config{System: relays(), Self: 1, Peers: map[model.ID]string{2: "old:7000"}, Log: log.add})
+			if err != nil {
+				t.Fatal(err)
+			}
+			n.transport = outage{time.Now().Add(duration)}
+			ctx, cancel := context.WithTimeout(t.Context(), 2*duration+maxPause)
+			defer cancel()
+			newLink(n, 2).run(ctx)
+			if log.String() != want {
+				t.Errorf("after an outage of %v, the log is %q", duration, &log)
+			}
+		})
+	}
+}
+
+// A node that has no message for a peer notices that this has moved, because it greets each new run.
+func TestAnIdleNodeNoticesAMove(t *testing.T) {
+	r := newRoom(t, model.System{Agents: relays().Agents[:2]})
+	link := r.nodes[1].linkTo(2)
+	isConnected := func() bool {
+		peer, _ := link.status()
+		return peer.Connected
+	}
+	until(t, "node 1 is connected", isConnected)
+	moved := listener(t)
+	r.stop(2)
+	r.serve(2, moved)
+	until(t, "node 1 is not connected", func() bool { return !isConnected() })
 }
 
 func TestOtherProtocolsAreLogged(t *testing.T) {
