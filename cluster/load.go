@@ -176,7 +176,7 @@ func (c *cluster) send(ctx context.Context, n *node, path string, fields map[str
 func (c *cluster) status(n *node) (s *runner.Status) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	c.send(ctx, n, "/status", nil, &s)
+	c.send(ctx, n, "/status?state=none", nil, &s)
 	return s
 }
 

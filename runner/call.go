@@ -64,12 +64,6 @@ func (n *Node) Input(ctx context.Context, action string) error {
 	return n.request(ctx, tracelog.Step{Move: tracelog.Act, Action: action})
 }
 
-// Status returns the node's status.
-func (n *Node) Status(ctx context.Context) (*Status, error) {
-	status := make(chan *Status, 1)
-	return submit(ctx, n, tracelog.Step{}, func() { status <- n.agent.status() }, status)
-}
-
 // Ask sends a request to an agent that is a model.Server, such as a key-value store, and returns
 // the answer.
 //

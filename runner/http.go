@@ -17,6 +17,7 @@ import (
 // The HTTP port for clients. All responses except the metrics are JSON; errors are {"error": "..."}.
 //
 //	GET  /status                            Status
+//	GET  /status?state=none                 the same without the state, which can be large
 //	POST /propose {"value": V}              {} when Start with this value is durable
 //	POST /input   {"action": NAME}          {} when the own action is durable; 409 if it is not possible now
 //	POST /put     {"key": K, "value": V}    {} when it is done; both are required
@@ -141,7 +142,18 @@ func (c *clientAPI) serveStatus(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer c.statuses.release()
-	c.serve(func(r *http.Request) (any, error) { return c.n.Status(r.Context()) })(w, r)
+	c.serve(c.status)(w, r)
+}
+
+func (c *clientAPI) status(r *http.Request) (any, error) {
+	if r.URL.Query().Get("state") != "none" {
+		return c.n.Status(r.Context())
+	}
+	s, err := c.n.status(r.Context(), false)
+	return struct {
+		*Status
+		State string `json:"state,omitempty"` // hides the field of Status
+	}{Status: s}, err
 }
 
 // badRequest is an error in the request.

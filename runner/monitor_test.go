@@ -51,7 +51,7 @@ func TestMetrics(t *testing.T) {
 	_, text := send(t, &http.Transport{}, s.clients+"/metrics", "", nil)
 	for _, want := range []string{
 		`caulk_node_info{algo="a \"till\" \\",agent="1",cluster="blue"} 1`, "caulk_steps_total 3", "caulk_commits_total 2", "# TYPE caulk_commits_total counter",
-		`caulk_peer_connected{peer="3"} 0`, `caulk_rejected_total{port="clients"} 1`, `caulk_rejected_total{port="peers"} 0`,
+		"caulk_unconfirmed_peers 0", "caulk_accusing_peers 0", `caulk_peer_connected{peer="3"} 0`, `caulk_rejected_total{port="clients"} 1`, `caulk_rejected_total{port="peers"} 0`,
 	} {
 		if !strings.Contains(text, "\n"+want+"\n") {
 			t.Errorf("there is no line %s in\n%s", want, text)

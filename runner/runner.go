@@ -138,6 +138,8 @@ type Node struct {
 	vitals    vitals
 	unchecked unchecked
 
+	formatting sync.Mutex // one state at a time, because its text needs several times its memory
+
 	stop, kill context.CancelFunc
 	stopping   context.Context // done when the node must stop
 	killed     context.Context // done when it must not commit or send anything

@@ -1,10 +1,14 @@
 package runner
 
 import (
+	"context"
+	"sync"
+
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // Status describes a node. It contains only durable information. Its JSON names are a contract:
@@ -45,16 +49,17 @@ type PeerStatus struct {
 	Dropped   int      `json:"dropped"`   // messages that were dropped, for example because the queue was full
 }
 
-// shownState is the state after a step, as text. It is kept, so that many requests for the status
+// shownState is what the status shows of the state after a step. It is kept, so that many requests for the status
 // delay the loop no longer than one.
 type shownState struct {
-	seq          int
-	label, state string
+	seq   int
+	label string
+	text  func() string // nil until a request needs it
 }
 
 func (a *agent) show() shownState {
 	n := a.n
-	s := shownState{seq: a.Seq, state: canonical.Format(a.state)}
+	s := shownState{seq: a.Seq}
 	state, _ := a.copyOfState()
 	s.label, _ = call.Guard(call.Site{Agent: n.c.Self, What: "Label"}, machine.Limit, func() (string, error) {
 		label, _ := n.node.Label(state)
@@ -63,6 +68,43 @@ func (a *agent) show() shownState {
 	return s
 }
 
+// stateText returns a function that formats a copy of the shown state. That can take seconds, so the loop does not call it.
+func (a *agent) stateText() func() string {
+	if a.shown.text == nil {
+		formatting := &a.n.formatting
+		state, _ := a.copyOfState()
+		a.shown.text = sync.OnceValue(func() string {
+			formatting.Lock()
+			defer formatting.Unlock()
+			return canonical.Format(state)
+		})
+	}
+	return a.shown.text
+}
+
+// Status returns the node's status. To format a large state takes long, also beyond the end of ctx, but the agent goes on meanwhile.
+func (n *Node) Status(ctx context.Context) (*Status, error) { return n.status(ctx, true) }
+
+func (n *Node) status(ctx context.Context, hasState bool) (*Status, error) {
+	type result struct {
+		status *Status
+		state  func() string
+	}
+	results := make(chan result, 1)
+	r, err := submit(ctx, n, tracelog.Step{}, func() {
+		r := result{status: n.agent.status()}
+		if hasState {
+			r.state = n.agent.stateText()
+		}
+		results <- r
+	}, results)
+	if err == nil && hasState {
+		r.status.State = r.state()
+	}
+	return r.status, err
+}
+
+// status returns the status without the state.
 func (a *agent) status() *Status {
 	n := a.n
 	if a.shown.seq != a.Seq {
@@ -70,7 +112,7 @@ func (a *agent) status() *Status {
 	}
 	s := &Status{
 		Algo: n.c.System.Name, Agent: n.c.Self, Cluster: n.c.Cluster, Incarnation: a.Incarnation, Steps: a.Seq,
-		Label: a.shown.label, State: a.shown.state, Commits: int(n.vitals.commits.Load()),
+		Label: a.shown.label, Commits: int(n.vitals.commits.Load()),
 		Dropped: int(n.vitals.dropped.Load()), Peers: []PeerStatus{},
 		DroppedAnswers: int(n.vitals.droppedAnswers.Load()), Unchecked: n.unchecked.list(), Unconfirmed: n.roster.unconfirmedPeers(),
 		Accusers: n.roster.accusers(),
