@@ -100,17 +100,6 @@ func (b *inbox) request(e event) bool {
 	return true
 }
 
-// popRequest removes the next request of a client.
-func (b *inbox) popRequest() (e event, ok bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	clients := &b.senders[len(b.senders)-1]
-	if len(clients.waiting) == 0 {
-		return event{}, false
-	}
-	return clients.take(0), true
-}
-
 // pop removes the next event that the agent accepts, taking the senders in turn. On an ordered
 // network, a message that is not accepted delays the messages behind it. Clients are not ordered.
 func (b *inbox) pop(ordered bool, accepts func(*tracelog.Step) bool) (e event, ok bool) {

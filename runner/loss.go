@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // This file carries out what package continuity decides about a node that can have lost data.
@@ -42,7 +43,7 @@ func (n *Node) proposeStamp(stored record, found bool, override int) (stamp, err
 
 // logIncarnation says what Config.Incarnation does to a start.
 func (n *Node) logIncarnation() {
-	const advice = "remove the flag before the next start: after a restore of the cluster, it would excuse an empty folder"
+	const advice = "give the flag for one start only: after a restore of the cluster, it would excuse an empty folder"
 	stored, _ := n.roster.own()
 	switch given := n.c.Incarnation; {
 	case given > stored.Override:
@@ -56,14 +57,15 @@ func (n *Node) dataName() string { return cmp.Or(n.c.Data, "its storage") }
 
 // lossError is the error of a node that must not go on.
 func (n *Node) lossError(own, known stamp, witness model.ID) error {
-	otherCause := "A copy of this folder that has run beside the cluster has the same effect"
-	if own.Folder != known.Folder {
-		otherCause = "If the cluster is new, that peer is of an earlier one: stop it, and start this node again, with an empty folder if it refuses"
+	loss, ifStranger := n.describeLoss(own, known, witness), ""
+	if own.Folder == known.Folder {
+		loss += ", or a copy of it has run beside the cluster"
+	} else {
+		ifStranger = ". If the cluster is new, that peer is of an earlier one: stop it, and start this node again, with an empty folder if it refuses"
 	}
 	return fmt.Errorf("%s. It could break what it has promised, and the system allows no wipe of it, so it takes no part: "+
 		"start it with its latest data; or, to accept that risk, with --incarnation %d, but read \"A lost disk\" in the manual first. "+
-		"If the agent recovers by itself, add it to System.Wipe (--wipe). %s",
-		n.describeLoss(own, known, witness), own.Excuse(known), otherCause)
+		"If the agent recovers by itself, add it to System.Wipe (--wipe)%s", loss, own.Excuse(known), ifStranger)
 }
 
 func (n *Node) describeLoss(own, known stamp, witness model.ID) string {
@@ -150,8 +152,9 @@ func (a *agent) awaitAccusers() {
 		return
 	}
 	n.log.printf("warning: %v", err)
+	isRequest := func(s *tracelog.Step) bool { return s.Message == nil || s.Message.Ref == nil }
 	for err != nil && n.stopping.Err() == nil && !n.roster.isAccused.Load() {
-		e, ok := n.inbox.popRequest()
+		e, ok := n.inbox.pop(false, isRequest)
 		switch {
 		case !ok:
 			sleep(n.stopping, waitPause, n.inbox.wake)
@@ -189,7 +192,7 @@ func (a *agent) remedyLoss() error {
 		return a.beginAgain(record{}, false, excuse)
 	case continuity.SetAside:
 		if n.bolt == nil {
-			return a.retire(known, errors.New(loss+". The system allows a wipe of it, but a node discards no data: start it with an empty storage"))
+			return a.retire(stamp{}, errors.New(loss+". The system allows a wipe of it, but a node discards no data: start it with an empty storage"))
 		}
 		name, err := n.bolt.setAside(excuse)
 		if err != nil {

@@ -38,7 +38,7 @@ type roster struct {
 // accusation is a meeting that needs a remedy.
 type accusation struct {
 	continuity.Meeting
-	peer   model.ID // 0 if it comes from the stored refusal
+	peer   model.ID
 	remedy continuity.Remedy
 }
 
@@ -139,8 +139,12 @@ func (r *roster) hear(peer model.ID, text []byte) (d continuity.Decision, isNews
 	if contact.isOld {
 		return continuity.Decision{Delivers: true, IsAgreed: true}, false
 	}
-	m := r.meeting(stamps[1])
-	m.Peer, m.Known, m.Theirs = traitsOf(&r.c.System, peer), r.stamps[peer-1], stamps[0]
+	own := r.stamps[r.c.Self-1]
+	isPeer := func(s stamp) bool { return s != stamp{} && s != own }
+	m := continuity.Meeting{
+		Self: traitsOf(&r.c.System, r.c.Self), Peer: traitsOf(&r.c.System, peer), IsAlone: !slices.ContainsFunc(r.stamps, isPeer),
+		Own: own, Known: r.stamps[peer-1], Theirs: stamps[0], Ours: stamps[1],
+	}
 	d = m.Decide()
 	r.stamps[peer-1] = d.Known
 	r.stamps[r.c.Self-1].Wipes, r.next.Wipes = d.Wipes, d.Wipes
@@ -162,31 +166,16 @@ func (r *roster) hear(peer model.ID, text []byte) (d continuity.Decision, isNews
 	return d, isNews
 }
 
-// meeting returns this node's side of a meeting with a peer that knows it with a stamp.
-func (r *roster) meeting(ours stamp) continuity.Meeting {
-	own := r.stamps[r.c.Self-1]
-	isPeer := func(s stamp) bool { return s != stamp{} && s != own }
-	return continuity.Meeting{Self: traitsOf(&r.c.System, r.c.Self), Own: own, Ours: ours, IsAlone: !slices.ContainsFunc(r.stamps, isPeer)}
-}
-
 // accuse keeps the gravest accusation for the loop. The others come again, because their disputes go on.
 func (r *roster) accuse(a accusation) {
 	switch {
 	case a.remedy == continuity.None:
-	case a.remedy == continuity.Wait && a.peer != 0:
+	case a.remedy == continuity.Wait:
 		r.contacts[a.peer-1].accused = time.Now()
 	case a.remedy > r.accusation.remedy, a.remedy == r.accusation.remedy && a.Ours.Override >= r.accusation.Ours.Override:
 		r.accusation = a
 		r.isAccused.Store(true)
 	}
-}
-
-// reopen turns the stored refusal into an accusation. It is for a node whose system has come to allow a wipe.
-func (r *roster) reopen() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	m := r.meeting(r.refusal)
-	r.accuse(accusation{m, 0, m.Decide().Remedy})
 }
 
 // takeAccusation decides the accusation again, because the node can have written since it arrived.
@@ -198,7 +187,7 @@ func (r *roster) takeAccusation(isUnseen bool) accusation {
 	r.isAccused.Store(false)
 	a.Own, a.IsUnseen = r.stamps[r.c.Self-1], isUnseen
 	a.remedy = a.Decide().Remedy
-	if a.remedy == continuity.Wait && a.peer != 0 {
+	if a.remedy == continuity.Wait {
 		r.accuse(a)
 	}
 	return a

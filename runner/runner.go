@@ -204,7 +204,6 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 		n.tracer.close()
 		return nil, errors.Join(err, n.bolt.close())
 	}
-	n.roster.reopen()
 	return n, nil
 }
 
