@@ -1,0 +1,82 @@
+package continuity
+
+import (
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/scenario"
+)
+
+const (
+	needsData            = "needs its data"
+	needsDataIncarnated  = "needs its data and its incarnation"
+	mayBeWiped           = "may be wiped"
+	mayBeWipedIncarnated = "may be wiped and needs its incarnation"
+)
+
+func agents() map[string]Agent {
+	return map[string]Agent{
+		needsData:            {Persists: true},
+		needsDataIncarnated:  {Persists: true, IsIncarnated: true},
+		mayBeWiped:           {Persists: true, MayBeWiped: true},
+		mayBeWipedIncarnated: {Persists: true, MayBeWiped: true, IsIncarnated: true},
+	}
+}
+
+// prove checks the runner's protocol in a setting, for the named kinds of agent, or for all.
+func prove(t *testing.T, name string, s setting, kinds ...string) {
+	if kinds == nil {
+		kinds = slices.Sorted(maps.Keys(agents()))
+	}
+	var cases []scenario.Case
+	for _, kind := range kinds {
+		s.protocol, s.agent = runnersProtocol(), agents()[kind]
+		cases = append(cases, scenario.Case{
+			Name: name + ", " + kind, System: s.system(),
+			Options: explorer.Options{Symmetry: true, MaxMemory: 2 << 30}, Want: scenario.Want{Verdict: explorer.Holds},
+		})
+	}
+	scenario.Run(t, cases)
+}
+
+func TestTwoNodes(t *testing.T) {
+	s := setting{nodes: 2, actions: 2, hasData: true, hasEarlyNews: true}
+	if !longtest.Enabled() {
+		prove(t, "with data", s, needsData)
+		return
+	}
+	prove(t, "with data", s)
+}
+
+func TestThreeNodesAndThreeActions(t *testing.T) {
+	longtest.Require(t)
+	prove(t, "with data", setting{nodes: 3, actions: 3, hasData: true})
+}
+
+// The nodes begin with nothing, and one of them writes at any time.
+func TestNewClustersAndLatePackets(t *testing.T) {
+	longtest.Require(t)
+	prove(t, "a new cluster", setting{nodes: 3, actions: 2, writes: 1}, needsData, mayBeWipedIncarnated)
+	prove(t, "a late packet", setting{nodes: 2, actions: 2, delays: 1, hasData: true})
+}
+
+func TestBrokenTwin(t *testing.T) {
+	violates := func(name, kind, property, reason string, path ...string) scenario.Case {
+		s := setting{protocol: brokenTwin(), agent: agents()[kind], nodes: 3, actions: 3, hasData: true}
+		return scenario.Case{
+			Name: name, System: s.system(), Options: explorer.Options{Symmetry: true, Properties: []string{property}},
+			Want: scenario.Want{Verdict: explorer.Violated, Property: property, Reason: reason, Path: path},
+		}
+	}
+	scenario.Run(t, []scenario.Case{
+		violates("a stranger erases a sound node", mayBeWipedIncarnated, keepsData, "node 1 has discarded what it has written",
+			"stranger 4 chooses 2", "{command;4->2}", `send 2 chooses "stranger", then 1`, "{packet;2->1}"),
+		violates("a stranger locks out a sound node", needsData, isNotLockedOut, "node 2 has lost nothing, and has ended",
+			"stranger with a new disk 4 chooses 1", "{command;4->1}", `send 1 chooses "stranger", then 2`, "{packet;1->2}"),
+		violates("a stranger takes the place of a peer", needsData, keepsStrangers, "node 2 takes a stranger for node 1",
+			"stranger with a new disk 4 chooses 1", "{command;4->1}"),
+	})
+}
