@@ -33,7 +33,7 @@ func Node() []command.Flag {
 		{Name: "peer", Category: nodeCategory, Value: "ID=HOST:PORT", Repeatable: true, Doc: "where an agent listens; repeatable"},
 		{Name: "data", Category: nodeCategory, Value: "FOLDER", Doc: "for persistent state"},
 		{Name: "trace", Category: nodeCategory, Value: "FOLDER", Doc: "for the trace, which validate reads"},
-		{Name: "incarnation", Category: nodeCategory, Value: "N", Doc: "how often the agent has started before, if its disk was lost; a higher number than before lets a node take part although it has lost data, which can be unsafe (default: 0)"},
+		{Name: "incarnation", Category: nodeCategory, Value: "N", Doc: "how often the agent has started before, if its disk was lost; a higher number than before lets a node take part although it has lost data, which can be unsafe; give it for one start only (default: 0)"},
 		Timer(),
 		{Name: "lifeline", Category: nodeCategory, Implied: "true", Prefix: "fd:", Doc: "stop when standard input is closed, for instance because the parent process has died"},
 		{Name: "epoch", Category: nodeCategory, Value: "MICROSECONDS", Doc: "since 1970: the time 0 of --partition (default: now)"},
