@@ -40,6 +40,12 @@ func (l *Limits) LimitOfTime() *explorer.Bound {
 // IsLate reports whether there is a LimitOfTime.
 func (l *Limits) IsLate() bool { return l.LimitOfTime() != nil }
 
+// hasUsedHalf reports whether half of the time that was left at some moment is over.
+func (l *Limits) hasUsedHalf(since time.Time) bool {
+	left := l.Options.MaxTime - since.Sub(l.Began)
+	return l.Options.MaxTime > 0 && time.Since(since) > left/2
+}
+
 // LimitOfSize returns the bound of a search that has too many states, or nil. Only some of its steps measure the memory.
 func (l *Limits) LimitOfSize(states, step int) *explorer.Bound {
 	const every, bytesToGrow = 64, 256 // for each state, when the tables double

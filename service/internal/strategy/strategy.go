@@ -210,7 +210,7 @@ func (env *Env) stopAfter(work history.Work, e *judge.Execution) func() bool {
 	began := time.Now()
 	tell := env.SlowShrinking
 	return func() bool {
-		isLate := env.IsLate()
+		isLate := env.IsLate() || env.hasUsedHalf(began) // the rest is for the direct execution, which can be slow
 		isSlow := isLate || time.Since(began) > env.QuickShrinking
 		if isSlow && tell != nil {
 			tell(e.Violated(), e.Failures[0].Reason)
