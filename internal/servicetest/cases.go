@@ -80,7 +80,7 @@ func passOver(c Case) error {
 		return err
 	}
 	stdout()
-	os.Stdout = null
+	os.Stdout = null //tidy:unordered package testing has no other way to be quiet
 	file, err := os.OpenFile(os.Getenv(CasesVariable), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return err

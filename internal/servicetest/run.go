@@ -21,7 +21,7 @@ func Run(test Test) error {
 	if err := os.WriteFile(reached, []byte("running"), 0o600); err != nil {
 		return err
 	}
-	os.Stdout = stdout()
+	os.Stdout = stdout() //tidy:unordered it undoes passOver
 	status := 2
 	if Command != nil {
 		status = Command(test)
