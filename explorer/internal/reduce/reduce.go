@@ -73,8 +73,9 @@ type Dead struct {
 	pending  []edge
 	changed  map[place]bool // places whose dead messages have changed; see Changed
 
-	received []message // whose moves have become known since the last Sift
-	suspects []message // ignored, and too recently for Sift
+	received []message   // whose moves have become known since the last Sift
+	suspects []message   // ignored, and too recently for Sift
+	watched  []watchList // by agent
 
 	calls, observerCalls int64 // number of calls made to find dead messages
 
@@ -108,7 +109,7 @@ type state struct {
 	next, before []uint32 // connected by local transitions, without the state itself
 	dead         Set
 	wanted       Set // some state reachable from this one reacts to them
-	heeded       Set // some state from which this one is reachable is known to react to them
+	heeded       Set // some state from which this one is reachable is known to react to them; by their indexes in a watchList
 	removed      Set // messages that were dead while the search removed dead messages
 }
 
@@ -134,7 +135,7 @@ type edge struct {
 // stable, it treats crashed agents like all others, and does not support Sift.
 func New(t *local.Table, scope Scope, stable bool) *Dead {
 	n := len(t.Agents)
-	return &Dead{Scope: scope, table: t, stable: stable, marked: make([]marked, n), agents: make([][]state, n), explored: make([]int, n), changed: map[place]bool{}}
+	return &Dead{Scope: scope, table: t, stable: stable, marked: make([]marked, n), watched: make([]watchList, n), agents: make([][]state, n), explored: make([]int, n), changed: map[place]bool{}}
 }
 
 // Do performs the operation of an event, now. It calls user code, and returns an error if that takes too long.

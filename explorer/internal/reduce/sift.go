@@ -23,10 +23,9 @@ func (d *Dead) sift(before int) {
 	for _, m := range d.received {
 		moves, _ := d.table.Known(m.state, d.number(m))
 		if slices.ContainsFunc(moves, func(tr local.Transition) bool { return !tr.IsIdle(m.state) }) {
-			var one Set
-			one.add(m.rank)
-			d.markHeeded(m.place, one)
+			d.noteReaction(m)
 		} else {
+			d.watch(m)
 			d.suspects = append(d.suspects, m)
 		}
 	}
@@ -38,7 +37,7 @@ func (d *Dead) sift(before int) {
 		if at.dead.Has(m.rank) || at.wanted.Has(m.rank) {
 			return true
 		}
-		isDue := at.heeded.Has(m.rank) || local.KnownSince(d.table, m.agent, m.state, d.number(m)) < before
+		isDue := d.looksLate(m) || local.KnownSince(d.table, m.agent, m.state, d.number(m)) < before
 		if isDue {
 			due = append(due, m)
 		}
@@ -57,14 +56,3 @@ func (d *Dead) HasSuspects() bool { return len(d.suspects) > 0 }
 
 // number returns the number of a message in the table.
 func (d *Dead) number(m message) uint32 { return d.table.Agents[m.agent].Messages[m.rank] }
-
-// markHeeded adds messages to those that are heeded in a state, and in all states reachable from it.
-func (d *Dead) markHeeded(p place, messages Set) {
-	for todo := []uint32{p.state}; len(todo) > 0; {
-		p.state = todo[len(todo)-1]
-		todo = todo[:len(todo)-1]
-		if at := d.at(p); at.heeded.addAll(messages) {
-			todo = append(todo, at.next...)
-		}
-	}
-}
