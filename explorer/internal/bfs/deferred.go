@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/explorer/internal/store"
+	"github.com/caulk-go/caulk/model"
 )
 
 // expandDeferred computes everything that the deferred states need, and expands them.
@@ -170,6 +171,9 @@ func (r *resolver) resolveState(k store.Key) (err error) {
 		}
 	}
 	for ; len(s.Sys.Queues) > 0 && r.made < len(r.moves); r.made++ {
+		if m := &r.moves[r.made]; len(m.Sent) == 0 && m.Fate != model.Doubles {
+			continue // the rest of a queue has a number already
+		}
 		if s.Sys.IsPaused() {
 			return local.ErrPaused
 		}

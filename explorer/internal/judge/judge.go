@@ -17,15 +17,16 @@ type Judge[K stateset.Words] struct {
 	// use it then.
 	Frozen bool
 
-	sys      global.System
-	checker  *property.Checker
-	rel      *packed.Relation[K]
-	results  []results[K] // by property
-	cleared  []results[K] // the same, for states and moves in which its part holds
-	boundary stateset.Memo[K]
-	assumed  stateset.Memo[K]
-	pairs    clearedPairs
-	at, next lazyState[K]
+	sys       global.System
+	checker   *property.Checker
+	rel       *packed.Relation[K]
+	results   []results[K]       // by property
+	cleared   []results[K]       // the same, for states and moves in which its part holds
+	byClasses []stateset.Memo[K] // by property; see classes.go
+	boundary  stateset.Memo[K]
+	assumed   stateset.Memo[K]
+	pairs     clearedPairs
+	at, next  lazyState[K]
 }
 
 // lazyState is a buffer for a state whose network is unpacked only if it is read.
@@ -60,6 +61,7 @@ func New[K stateset.Words](sys global.System, c *property.Checker, rel *packed.R
 	j := &Judge[K]{sys: sys, checker: c, rel: rel, boundary: stateset.NewMemo[K](), assumed: stateset.NewMemo[K]()}
 	for range c.Properties {
 		j.results = append(j.results, results[K]{states: stateset.NewMemo[K]()})
+		j.byClasses = append(j.byClasses, stateset.NewMemo[K]())
 		j.cleared = append(j.cleared, results[K]{states: stateset.NewMemo[K]()})
 	}
 	return j
@@ -83,6 +85,10 @@ func (j *Judge[K]) NewExpander(out *stateset.Outbox[K]) *packed.Expander[K] {
 // Recall sets the stored results of a property for several states: each is a property.Answer. doubts is the
 // result of Doubt.
 func (j *Judge[K]) Recall(i int, keys []K, doubts []property.Doubts, answers []uint8) {
+	if p := j.projectionOf(i); p != nil {
+		j.recallByClasses(i, p, keys, answers)
+		return
+	}
 	if !j.checker.Parts.Has(i) {
 		j.results[i].states.GetAll(keys, answers)
 		return
@@ -129,6 +135,9 @@ func (j *Judge[K]) Evaluate(i int, k *K) property.Answer {
 }
 
 func (j *Judge[K]) evaluate(i int, k *K, doubts property.Doubts) property.Answer {
+	if a := j.evaluateByClasses(i, k); a != property.Unknown {
+		return a
+	}
 	isCleared := j.checker.Parts.Has(i) && doubts.Clears(i)
 	return j.test(&j.resultsOf(i, isCleared).states, k, func(f *global.State) (property.Answer, global.Reads) {
 		a, reads, _ := j.checker.EvaluateGiven(i, isCleared, f, nil)
@@ -206,7 +215,7 @@ func (j *Judge[K]) Learned() {
 // Need returns the number of additional bytes that the results need for this number of new states.
 func (j *Judge[K]) Need(fresh, states int64) (need int64) {
 	for i := range j.results {
-		need += j.results[i].states.Need(fresh, states) + j.cleared[i].states.Need(fresh, states)
+		need += j.results[i].states.Need(fresh, states) + j.cleared[i].states.Need(fresh, states) + j.byClasses[i].Need(fresh, states)
 	}
 	return need + j.checker.Parts.Need(fresh, states)
 }

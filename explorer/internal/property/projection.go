@@ -91,6 +91,17 @@ func (p *Projection) Class(agent int, state uint32) uint32 {
 	return p.classes[agent][state] - 1
 }
 
+// KnownClass is Class, if that needs no user code. It only reads.
+func (p *Projection) KnownClass(agent int, state uint32) (class uint32, isKnown bool) {
+	if int(state) >= len(p.classes[agent]) || p.classes[agent][state] == 0 {
+		return 0, false
+	}
+	return p.classes[agent][state] - 1, true
+}
+
+// Alone returns the answer of the whole property wherever the check holds, or Unknown if that can depend on more.
+func (p *Projection) Alone() Answer { return p.alone }
+
 // classify leaves a state alone in its class if it has no plain projection.
 func (p *Projection) classify(agent int, state uint32) uint32 {
 	id := model.ID(agent + 1)
@@ -143,10 +154,11 @@ func (p *Projection) call(f func()) bool {
 // appendKey appends the classes of the local states of all agents, if they are known.
 func (p *Projection) appendKey(key []byte, locals []uint32) (_ []byte, isKnown bool) {
 	for _, a := range p.Agents {
-		if int(locals[a]) >= len(p.classes[a]) || p.classes[a][locals[a]] == 0 {
+		class, isKnown := p.KnownClass(a, locals[a])
+		if !isKnown {
 			return nil, false
 		}
-		key = binary.AppendUvarint(key, uint64(p.classes[a][locals[a]]))
+		key = binary.AppendUvarint(key, uint64(class))
 	}
 	return key, true
 }
