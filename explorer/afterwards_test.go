@@ -116,7 +116,7 @@ func violatedAfter(moves int, then func()) model.System {
 
 func TestAnInterruptEndsALongPath(t *testing.T) {
 	longtest.Require(t)
-	for moves, want := range map[int]string{1000: "", 20_000: "interrupted while a path of 20,000 moves was repeated"} {
+	for moves, want := range map[int]string{1000: "", 20_000: `interrupted while a path of 20,000 moves was repeated for the report: context canceled; "low" is violated`} {
 		ctx, cancel := context.WithCancel(t.Context())
 		r, err := explorer.Explore(ctx, violatedAfter(moves, cancel), explorer.Options{Search: explorer.DFS})
 		switch {

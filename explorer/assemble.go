@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/advice"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/sys/memory"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -49,10 +50,10 @@ func (r *reporter) report() (*Report, error) {
 		report.Coverage = r.coverage()
 	}
 	if err := r.addProperties(report); err != nil {
-		return nil, err
+		return nil, r.keepingViolation(err)
 	}
 	if err := r.addPanic(report); err != nil {
-		return nil, err
+		return nil, r.keepingViolation(err)
 	}
 	if report.Coverage != nil {
 		report.Coverage.NeverTested = neverTested(report)
@@ -84,6 +85,7 @@ func (r *reporter) addBounds(report *Report) {
 		b := Bound{Name: r.Cut.Name, Limit: r.Cut.Limit, Cut: r.Left, OfMachine: r.Cut.Name == "memory" && r.MaxMemory == 0}
 		report.Bounds = append(report.Bounds, b)
 		report.Notes = append(report.Notes, advice.Growth(r.Search)...)
+		report.Endless = report.Endless || r.IsEndless()
 		if b.OfMachine {
 			report.Notes = append(report.Notes, "the memory limit is what this machine or container had left")
 		}
@@ -225,7 +227,7 @@ func (r *reporter) verdict(report *Report) Verdict {
 }
 
 // noPanic is the property that a panicking handler violates.
-const noPanic = "no panic"
+const noPanic = search.NoPanic
 
 // addPanic reports the panic of a handler as the violation, if there is no other.
 func (r *reporter) addPanic(report *Report) error {

@@ -15,7 +15,11 @@ const usualTime = 15 * time.Second
 
 func (x *spender) showProgress(step string, s *search.Search, p search.Progress) {
 	x.watchPace(step, s)
-	if x.opts.Progress == nil || time.Since(x.reported) < time.Second*9/10 {
+	if s.Sys.Model != x.sys { // a violation in another system means nothing yet
+		p.Violated = ""
+	}
+	isDue := p.Violated != "" || time.Since(x.reported) >= time.Second*9/10
+	if x.opts.Progress == nil || !isDue {
 		return
 	}
 	x.reported = time.Now()
@@ -25,7 +29,20 @@ func (x *spender) showProgress(step string, s *search.Search, p search.Progress)
 func (x *spender) progress(step string, s *search.Search, p search.Progress) Progress {
 	return Progress{
 		States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: memory.InUse(), Elapsed: time.Since(x.started),
-		Step: step, Spent: min(1, float64(x.spent+s.Work())/float64(x.work)),
+		Step: step, Spent: min(1, float64(x.spent+s.Work())/float64(x.work)), Violated: p.Violated,
+	}
+}
+
+// progressOfReport returns the search.Options.Progress for the report of a search. It only names a violation, whose path
+// can take long to repeat.
+func (x *spender) progressOfReport(s *search.Search) func(search.Progress) {
+	if x.opts.Progress == nil {
+		return nil
+	}
+	return func(p search.Progress) {
+		if p.Violated != "" {
+			x.opts.Progress(x.progress("the report", s, p))
+		}
 	}
 }
 

@@ -116,7 +116,7 @@ func (x *spender) reportOf(s *search.Search) (*Report, error) {
 
 func (x *spender) reportBy(rep *reporter) (*Report, error) {
 	s := rep.Search
-	s.MaxWork, s.Progress = 0, nil
+	s.MaxWork, s.Progress = 0, x.progressOfReport(s)
 	o := x.optionsOf(s.Found == nil && s.Walks > 0, x.opts.Symmetry)
 	o.CheapLabels = o.CheapLabels || x.searches > 1
 	rep.opts = o

@@ -222,8 +222,12 @@ func explore(s *search.Search, o Options) (r *Report, err error) {
 	}
 	rep := &reporter{retracer: retracer{Search: s, opts: o}}
 	s.Progress = rep.progress()
+	attempt := attemptIfEndless(s, o)
 	if err := rep.search(); err != nil {
 		return nil, err
+	}
+	if r := attempt.report(); r != nil {
+		return r, checkpointError(o.Checkpoint, s.Unsaved)
 	}
 	if r, err = rep.report(); err != nil || s.Checker.Err != nil {
 		return nil, cmp.Or(err, s.Checker.Err)

@@ -38,6 +38,9 @@ type Options struct {
 	// so only one search at a time can have a MaxMemory.
 	MaxMemory int64
 
+	// IfEndless says what to do if messages pile up for ever.
+	IfEndless IfEndless `json:",omitempty"`
+
 	KeepGoing bool // continue after a violation; violating states are counted, but not explored further
 
 	// NoReduction counts every state. Otherwise, a search of more than 65,536 states can remove
@@ -140,9 +143,13 @@ type Progress struct {
 	Step  string
 	Spent float64
 
-	// Growing says which quantities keep growing, so that the search may never end. It is set at
-	// most once in a search: after a second if messages pile up, and otherwise after some more.
+	// Growing says what keeps growing, so that the search may never end. It is set once when the search has found a loop
+	// in which messages pile up. Before that, it can be set once for a suspicion, such as a growing field.
 	Growing []string
+
+	// Violated names a property that has been found violated, while the search still completes its level, shortens the
+	// path or builds the report. It is set at most once for each search of the system.
+	Violated string
 
 	// Slow says how long an effort will take, and what to do, if that is several times its usual time. It is set at most
 	// once, after ten seconds or more. Without Options.Progress, Explore writes it to standard error.

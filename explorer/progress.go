@@ -1,6 +1,9 @@
 package explorer
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/advice"
@@ -10,27 +13,53 @@ import (
 // longSearch is the time after which any growing quantity is worth a warning.
 const longSearch = 5 * time.Second
 
-// progress returns a function that calls Options.Progress, or nil. It looks for quantities that keep growing at its
-// first call, and each time the duration has doubled, until it finds some.
+// progress returns a function that calls Options.Progress, or nil.
 func (r *reporter) progress() func(search.Progress) {
 	if r.opts.Progress == nil {
 		return nil
 	}
-	var next time.Duration
-	hasWarned := false
+	w := &growthWatch{s: r.Search}
 	return func(p search.Progress) {
-		var notes []string
-		if !hasWarned && p.Elapsed >= next && p.Frontier > 0 { // without a frontier, the search is over
-			next = 2 * p.Elapsed
-			if p.Elapsed < longSearch {
-				next = min(next, longSearch)
-			}
-			notes = advice.Warnings(r.Search, p.Elapsed >= longSearch)
-			hasWarned = len(notes) > 0
-		}
 		r.opts.Progress(Progress{
 			States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: p.Memory, Elapsed: p.Elapsed,
-			Growing: notes, Unsaved: checkpointError(r.opts.Checkpoint, p.Unsaved),
+			Growing: w.warnings(p), Violated: p.Violated, Unsaved: checkpointError(r.opts.Checkpoint, p.Unsaved),
 		})
 	}
+}
+
+// growthWatch computes Progress.Growing.
+type growthWatch struct {
+	s            *search.Search
+	next         time.Duration // when to look for growing quantities again
+	hasSuspected bool
+	hasNamedPile bool
+}
+
+// warnings names a pile as soon as the search has one. Until then, it looks for quantities that keep growing at its
+// first call, and each time the duration has doubled, until it finds some.
+func (w *growthWatch) warnings(p search.Progress) []string {
+	switch {
+	case w.hasNamedPile || w.s.Violated() != "" && !w.s.KeepGoing:
+		return nil
+	case w.s.Pile != nil:
+		w.hasNamedPile = true
+		return advice.Pile(w.s)
+	case w.hasSuspected || p.Elapsed < w.next || p.Frontier == 0: // without a frontier, the search is over
+		return nil
+	}
+	w.next = 2 * p.Elapsed
+	if p.Elapsed < longSearch {
+		w.next = min(w.next, longSearch)
+	}
+	notes := advice.Warnings(w.s, p.Elapsed >= longSearch)
+	w.hasSuspected = len(notes) > 0
+	return notes
+}
+
+// keepingViolation adds the violated property to the error of a report that was interrupted.
+func (r *reporter) keepingViolation(err error) error {
+	if name := r.Violated(); name != "" && errors.Is(err, context.Canceled) {
+		return fmt.Errorf("%w; %q is violated", err, name)
+	}
+	return err
 }

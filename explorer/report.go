@@ -62,8 +62,8 @@ type Report struct {
 	// empty if there is none, and if the search was neither large nor reduced, and no limit but the depth has ended it.
 	WhyKept string `json:"why_kept,omitempty"`
 
-	// Endless reports that the search has seen messages to a crashed agent pile up for ever, so that it could not be complete
-	// with Options.NoReduction or StableCounts.
+	// Endless reports that the search has seen messages pile up for ever, so that it could not be complete with Options.NoReduction
+	// or StableCounts. Unless their receiver has crashed, it could not be complete at all, and Notes names them; see IfEndless.
 	Endless bool `json:"endless,omitempty"`
 
 	// TimeoutLimit is the system's budget of timeouts if the verdict rests on it, and otherwise nil. Either
@@ -90,7 +90,7 @@ type Report struct {
 	Properties   []PropertyReport `json:"properties"`    // in the order of the system
 	Violation    *Violation       `json:"violation"`
 
-	// Effort is nil without Options.Effort, and if the first search has soon ended. The counts above are those of the search
+	// Effort is nil if the first search has soon ended, and without Options.Effort unless the search was endless. The counts above are those of the search
 	// that has decided the verdict or, if none has, of the deepest search breadth first.
 	Effort *Effort `json:"effort,omitempty"`
 
@@ -116,7 +116,7 @@ type Report struct {
 // Bound is a limit that ended the search, or left states unexplored. The bound "halt" means that a property of infinite
 // runs is still pending where an agent halts, so that the rest of this run is unknown.
 type Bound struct {
-	Name  string `json:"name"`  // depth, boundary, states, time, memory, walks, effort, halt or interrupted
+	Name  string `json:"name"`  // depth, boundary, states, time, memory, walks, effort, halt, endless or interrupted
 	Limit any    `json:"limit"` // in moves, states, seconds or bytes; nil for an interruption
 	Cut   int64  `json:"cut"`   // number of unexplored states
 

@@ -18,14 +18,14 @@ type replica struct {
 func TestMeasureNamesEachQuantity(t *testing.T) {
 	most := map[string]int{}
 	var counters []string
-	state := replica{Term: 3, Log: []struct{ Index uint8 }{{7}, {4}}}
+	state := replica{Term: 3, Log: []struct{ Index uint8 }{{7}, {4}}, Name: "east"}
 	measure(reflect.ValueOf(state), "the state", func(name string, n int, isCounter bool) {
 		most[name] = max(most[name], n)
 		if isCounter {
 			counters = append(counters, name)
 		}
 	})
-	if d := cmp.Diff(map[string]int{"Term": 3, "the length of Log": 2, "Log[].Index": 7}, most); d != "" {
+	if d := cmp.Diff(map[string]int{"Term": 3, "the length of Log": 2, "Log[].Index": 7, "the length of Name": 4}, most); d != "" {
 		t.Error(d)
 	}
 	if d := cmp.Diff([]string{"Term"}, counters); d != "" {

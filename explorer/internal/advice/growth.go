@@ -2,26 +2,24 @@
 package advice
 
 import (
+	"cmp"
 	"fmt"
-	"reflect"
+	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/caulk-go/caulk/explorer/internal/global"
-	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
-	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
 
-// An infinite system usually has a counter without a limit, or a message that is sent again and
-// again. If a limit ends a search, the report names the quantities that were still growing. So does
-// the progress of a long search.
+// An infinite system usually has a counter without a limit, or a message that is sent again and again. Where the search has found no
+// loop that shows this (see pile.go), the quantities that grow from level to level are suspects. If a limit ends a search, the report names
+// them. So does the progress of a long search.
 
 const (
-	steady  = 6       // how often in a row a quantity must grow, in steps through the second half of the levels
+	steady  = 6       // how often in a row a quantity must grow
 	scanned = 1 << 17 // maximum number of states to read in each level
 
 	// Until a search has run for long, only piles of messages in a deep search are worth a warning:
@@ -29,17 +27,26 @@ const (
 	deepSearch = 64 // levels
 )
 
-// quantity is a number in an agent's state, the length of a list or map in it, or the number of
-// copies of a message on the network.
+// holder is the part of a state that has a quantity.
+type holder int
+
+// The holders. If several have growing fields, only the first is named: the others usually copy its values.
+const (
+	inAgent holder = iota
+	inMessage
+	inObserver
+	inNetwork // the number of copies of a message
+)
+
+// quantity is a number in a value, the length of a list, map or string in it, or the number of copies of a message.
 type quantity struct {
-	agent   int    // -1 for copies
+	holder  holder
 	name    string // of the field
-	message uint32
+	agent   int    // inAgent
+	message uint32 // inNetwork
 
 	isCounter bool // its type is model.Counter
 }
-
-func (q quantity) isCopies() bool { return q.agent < 0 }
 
 // peak is the maximum of a quantity in a level.
 type peak struct {
@@ -47,21 +54,74 @@ type peak struct {
 	hasCrashed bool // for copies: their receiver has crashed in a state with so many
 }
 
-// Growth returns a sentence for each quantity that was still growing when a limit ended a search.
-func Growth(s *search.Search) []string { return growthNotes(s, growingQuantities(s, true)) }
+// peaks contains the peak of each quantity that occurs.
+type peaks map[quantity]peak
 
-// growingQuantities returns the quantities that keep growing: for the report in the states of all processes, and during the search in
-// those of this one.
-func growingQuantities(s *search.Search, isReport bool) map[quantity]peak {
-	if s.Found == nil || s.Cut != nil && s.Cut.Name == "depth" || s.Deepest < 2*steady {
+// of returns the quantities of a holder, in no order.
+func (p peaks) of(h holder) []quantity {
+	return slices.DeleteFunc(slices.Collect(maps.Keys(p)), func(q quantity) bool { return q.holder != h }) //tidy:unordered the callers sort
+}
+
+// Growth returns sentences about what was still growing when a limit ended a search. It can set the search's Pile.
+func Growth(s *search.Search) []string {
+	if s.Found != nil && s.Cut.IsCounted() { // its last level does not depend on when the search has looked
+		s.Pile = cmp.Or(s.Found.FindPile(), s.Pile)
+	}
+	growing := growingQuantities(s, true)
+	if s.Pile != nil {
+		return append(Pile(s), fieldNotes(s, growing)...)
+	}
+	return append(copyNotes(s, growing), fieldNotes(s, growing)...)
+}
+
+// Warnings returns sentences about what keeps growing in a search that is still running, and has no Pile.
+func Warnings(s *search.Search, isLong bool) []string {
+	if !isLong && s.Deepest < deepSearch {
 		return nil
 	}
-	level := func(i int) map[quantity]peak {
-		return quantities(s, s.Deepest-1-(steady-i)*(s.Deepest/2/steady), isReport)
+	growing := growingQuantities(s, false)
+	if isLong && len(growing) == 0 { // a wide search has few levels, and a counter can need several for each step
+		growing = growingInSteps(s, (s.Deepest-1)/steady, false)
 	}
-	growing := level(0)
+	piles := growing.of(inNetwork)
+	if !isLong && len(piles) == 0 {
+		return nil
+	}
+	notes := append(copyNotes(s, growing), fieldNotes(s, growing)...)
+	if slices.ContainsFunc(piles, func(q quantity) bool { return growing[q].hasCrashed }) {
+		notes = append(notes, whyKeptAtCrashed(s)...)
+	}
+	return notes
+}
+
+// growingQuantities returns the quantities that keep growing in the second half of the levels.
+func growingQuantities(s *search.Search, isReport bool) peaks {
+	return growingInSteps(s, s.Deepest/2/steady, isReport)
+}
+
+// growingInSteps returns the quantities that grow in each of the last steps of so many levels: for the report in the states of
+// all processes, and during the search in those of this one.
+func growingInSteps(s *search.Search, step int, isReport bool) peaks {
+	if s.Found == nil || s.Cut != nil && s.Cut.Name == "depth" || step < 1 {
+		return nil
+	}
+	growing := growingOf(s, step, isReport, inAgent, inNetwork)
+	if len(growing.of(inAgent)) == 0 {
+		maps.Copy(growing, growingOf(s, step, isReport, inMessage, inObserver))
+	}
+	return growing
+}
+
+// growingOf is growingInSteps for some holders.
+func growingOf(s *search.Search, step int, isReport bool, holders ...holder) peaks {
+	g := newGauge(s.Sys)
+	level := func(i int, holders []holder) peaks {
+		return g.peaksIn(s, s.Deepest-1-(steady-i)*step, isReport, holders)
+	}
+	growing := level(0, holders)
 	for i := 0; i < steady && len(growing) > 0; i++ { // the last level is not complete, and not read
-		next := level(i + 1)
+		holders = slices.DeleteFunc(holders, func(h holder) bool { return len(growing.of(h)) == 0 })
+		next := level(i+1, holders)
 		for q, before := range growing { //tidy:unordered each one is on its own
 			growing[q] = next[q]
 			if next[q].n <= before.n {
@@ -72,147 +132,55 @@ func growingQuantities(s *search.Search, isReport bool) map[quantity]peak {
 	return growing
 }
 
-// growthNotes returns a sentence for each growing quantity.
-func growthNotes(s *search.Search, growing map[quantity]peak) []string {
-	var notes []string
-	for q, most := range growing { //tidy:unordered the notes are sorted
-		name := q.name + " of " + s.Sys.Model.NameOf(model.ID(q.agent+1))
-		remedy := ""
-		if q.isCopies() {
-			remedy = "; limit how often it is sent"
-			if canUseSet(s) {
-				remedy += ", or use --network set, which does not count copies"
-			} else if canUseTimersLast(s.Sys.Model) {
-				remedy += ", or use --timers-last if a timer sends it"
-			}
-			m := &s.Sys.Messages[q.message]
-			name = "the number of copies of " + m.Label
-			if m.From != 0 { // its sender is known
-				name += " from " + s.Sys.Model.NameOf(m.From)
-			}
-			name += " to " + s.Sys.Model.NameOf(m.To)
-		}
-		notes = append(notes, fmt.Sprintf("%s keeps growing (%d so far): if nothing limits it, the search never ends%s", name, most.n, remedy))
+// copyNotes returns a sentence for each message whose copies keep growing.
+func copyNotes(s *search.Search, growing peaks) (notes []string) {
+	cure := "limit how often it is sent" + otherCure(s, slices.ContainsFunc(s.Sys.Model.Agents, timeouts.HasTimer))
+	for _, q := range growing.of(inNetwork) {
+		notes = append(notes, fmt.Sprintf("the number of copies of %s keeps growing (%d so far): %s; %s", messageName(s.Sys, q.message), growing[q].n, suspicion, cure))
 	}
 	slices.Sort(notes)
 	return notes
 }
 
-// crashNotes explains why messages to a crashed agent pile up, which the reduction usually prevents; see bfs/piles.go.
-func crashNotes(s *search.Search, growing map[quantity]peak) []string {
-	const kept = "messages pile up at an agent that has crashed for good; the search keeps them because "
-	hasCrashed := false
-	for _, most := range growing { //tidy:unordered a disjunction
-		hasCrashed = hasCrashed || most.hasCrashed
+// fieldNotes returns one sentence for all fields that keep growing, or none.
+func fieldNotes(s *search.Search, growing peaks) []string {
+	const mostNamed = 3
+	var fields []quantity
+	for h := inAgent; h < inNetwork && len(fields) == 0; h++ {
+		fields = growing.of(h)
 	}
-	switch {
-	case !hasCrashed:
-		return nil
-	case s.ReduceFrom == 0:
-		return []string{kept + "of --reduce none"}
-	case s.WhyKept != "":
-		return []string{kept + s.WhyKept + ": let it read only the states of agents, limit the copies with System.Boundary, or limit the search with --depth"}
-	}
-	return nil
-}
-
-// canUseSet reports whether to suggest a set. Its messages never leave, so they renew countdowns, keep timers waiting
-// and keep runs going where real ones cannot.
-func canUseSet(s *search.Search) bool {
-	return s.Sys.Env == nil && !s.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() || p.ByEnd() })
-}
-
-func canUseTimersLast(sys *model.System) bool {
-	return !sys.TimersLast && slices.ContainsFunc(sys.Agents, timeouts.HasTimer)
-}
-
-// Warnings returns a sentence for each quantity that keeps growing in a search that is still running.
-func Warnings(s *search.Search, isLong bool) []string {
-	if !isLong && s.Deepest < deepSearch {
+	if len(fields) == 0 {
 		return nil
 	}
-	growing := growingQuantities(s, false)
-	hasPile := false
-	for q := range growing { //tidy:unordered a disjunction
-		hasPile = hasPile || q.isCopies()
+	slices.SortFunc(fields, func(a, b quantity) int { return a.agent - b.agent })
+	owners, most := map[string][]string{}, map[string]int{}
+	for _, q := range fields {
+		owners[q.name] = append(owners[q.name], q.owner(s.Sys.Model))
+		most[q.name] = max(most[q.name], growing[q].n)
 	}
-	if !isLong && !hasPile {
-		return nil
+	names := slices.SortedFunc(maps.Keys(owners), func(a, b string) int { return cmp.Or(most[b]-most[a], strings.Compare(a, b)) })
+	var texts []string
+	for _, name := range names {
+		owner := printable.Enumerate(atMost(owners[name], mostNamed, "others"), "and")
+		if n := len(owners[name]); fields[0].holder == inAgent && n == len(s.Sys.Agents) && n > 1 {
+			owner = "every agent"
+		}
+		texts = append(texts, name+" of "+owner)
 	}
-	return append(growthNotes(s, growing), crashNotes(s, growing)...)
+	also := ""
+	if len(texts) > 1 {
+		also = ", like " + printable.Enumerate(atMost(texts[1:], mostNamed, "other fields"), "and")
+	}
+	return []string{fmt.Sprintf("%s keeps growing (%d so far)%s: %s", texts[0], most[names[0]], also, suspicion)}
 }
 
-// quantities returns the maximum of each quantity in a level.
-func quantities(s *search.Search, level int, isReport bool) map[quantity]peak {
-	most := map[quantity]peak{}
-	seen := make([][]bool, len(s.Sys.Agents))
-	for a := range seen {
-		seen[a] = make([]bool, len(s.Sys.Agents[a].States))
+// owner names what has a field.
+func (q quantity) owner(sys *model.System) string {
+	switch q.holder {
+	case inMessage:
+		return "a message"
+	case inObserver:
+		return "the observer"
 	}
-	s.Found.Level(level, scanned, isReport, func(f *global.State) {
-		for a, state := range f.Agents {
-			if !seen[a][state] {
-				seen[a][state] = true
-				measureLocal(s.Sys, a, state, func(name string, n int, isCounter bool) {
-					q := quantity{agent: a, name: name, isCounter: isCounter}
-					most[q] = peak{n: max(most[q].n, n)}
-				})
-			}
-		}
-		net := f.Net
-		if !isReport && len(s.Sys.Queues) > 0 { // a report does not name the messages in queues
-			queued := s.Sys.InFlight(*f)
-			slices.Sort(queued)
-			net = net.AppendList(queued)
-		}
-		for _, c := range net {
-			q := quantity{agent: -1, message: c.Message()}
-			if c.Count() < 2 || c.Count() < most[q].n {
-				continue
-			}
-			to := s.Sys.Receivers[c.Message()]
-			hasCrashed := s.Sys.Agents[to].States[f.Agents[to]].Crashed
-			if c.Count() > most[q].n || hasCrashed {
-				most[q] = peak{c.Count(), hasCrashed}
-			}
-		}
-	})
-	return most
-}
-
-// measureLocal calls f for each quantity in a state of an agent.
-func measureLocal(sys global.System, a int, state uint32, f func(name string, n int, isCounter bool)) {
-	value := sys.Value(a, state)
-	if _, bound := value.(model.Bound); !bound {
-		measure(reflect.ValueOf(value), "the state", f)
-		return
-	}
-	for _, part := range canonical.Brief(sys.Caller.Present(model.ID(a+1), sys.Agents[a].States[state].Bytes)) {
-		if n, err := strconv.Atoi(part.Text); err == nil {
-			f(part.Name, n, false)
-		}
-	}
-}
-
-// measure calls f for each number in a value, and for the length of each list and map, with the
-// name of the field.
-func measure(v reflect.Value, name string, f func(name string, n int, isCounter bool)) {
-	v = canonical.AsGoMap(v)
-	switch {
-	case v.CanInt():
-		f(name, int(v.Int()), v.Type() == reflect.TypeFor[model.Counter]())
-	case v.CanUint():
-		f(name, int(v.Uint()), false)
-	case v.Kind() == reflect.Slice, v.Kind() == reflect.Array, v.Kind() == reflect.Map:
-		f("the length of "+name, v.Len(), false)
-		for _, element := range v.Seq2() { //tidy:unordered only the maximum matters
-			measure(element, name+"[]", f)
-		}
-	case v.Kind() == reflect.Pointer, v.Kind() == reflect.Interface:
-		measure(v.Elem(), name, f)
-	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			measure(v.Field(i), strings.TrimPrefix(name+"."+v.Type().Field(i).Name, "the state."), f)
-		}
-	}
+	return sys.NameOf(model.ID(q.agent + 1))
 }

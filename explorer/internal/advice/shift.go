@@ -17,8 +17,8 @@ func ObstacleToShifts(s *search.Search) string { return cmp.Or(plainGrowth(s), c
 // plainGrowth names the fields that keep growing and are no counters, or returns "".
 func plainGrowth(s *search.Search) string {
 	var fields []string
-	for q := range growingQuantities(s, true) { //tidy:unordered the names are sorted
-		if !q.isCopies() && !q.isCounter {
+	for _, q := range growingQuantities(s, true).of(inAgent) {
+		if !q.isCounter {
 			fields = append(fields, q.name+" of "+s.Sys.Model.NameOf(model.ID(q.agent+1)))
 		}
 	}

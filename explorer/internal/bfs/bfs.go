@@ -41,6 +41,7 @@ type base struct {
 	packed    int64              // the number of states when the layout was created
 	effort    effort             // of the last batch
 	pace      pace
+	lookout   lookout
 	trimmed   time.Time // see trim
 	halvings  int       // of the size of batches; see checkBatch
 	compared  int       // number of calls of handlers that had the same results in all processes

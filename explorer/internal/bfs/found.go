@@ -62,6 +62,30 @@ func (s *states) Level(d, most int, all bool, f func(state *global.State)) {
 	s.visit(stateset.Cut(s.Levels.Level(d), 0, most), func(state *global.State, _ bool) { f(state) })
 }
 
+// LocalsAt implements search.Found. It unpacks no state, so it can read a whole level many times faster than the search has found it.
+func (s *states) LocalsAt(d int, all bool) [][]bool {
+	occurs := make([][]bool, len(s.Sys.Agents))
+	for a := range occurs {
+		occurs[a] = make([]bool, len(s.Sys.Agents[a].States))
+	}
+	s.Set.Each(s.Levels.Level(d), func(k store.Key) {
+		for a, field := range s.Layout.Agents {
+			occurs[a][k.Get(field)] = true
+		}
+	})
+	if !all {
+		return occurs
+	}
+	for _, other := range search.Gather(s.Peers, occurs) {
+		for a := range other {
+			for state := range min(len(other[a]), len(occurs[a])) {
+				occurs[a][state] = occurs[a][state] || other[a][state]
+			}
+		}
+	}
+	return occurs
+}
+
 // LevelSizes implements search.Found.
 func (s *states) LevelSizes() []int64 {
 	own := make([]int64, s.depth()+2)

@@ -23,6 +23,7 @@ func (s *states) PathTo(to global.State, depth int) global.Path {
 	moves := make([]global.Move, depth)
 	for d := depth - 1; d >= 0; d-- {
 		to, moves[d] = s.before(to, d)
+		s.ShowProgress()
 	}
 	for _, start := range s.Starts {
 		if s.reduction.equalExceptDead(start, to) {
@@ -41,10 +42,19 @@ type predecessor struct {
 }
 
 // before returns a predecessor of a state in a level, and the move from it.
-func (s *states) before(to global.State, level int) (best global.State, move global.Move) {
+func (s *states) before(to global.State, level int) (global.State, global.Move) {
 	if !s.CanPack(to) {
 		panic(Gap("a state is missing"))
 	}
+	best, move, found := s.findBefore(to, level)
+	if !found {
+		panic(Gap("a state has no predecessor"))
+	}
+	return best, move
+}
+
+// findBefore is before for a state that the layout can pack. It reports whether there is a predecessor.
+func (s *states) findBefore(to global.State, level int) (best global.State, move global.Move, found bool) {
 	var own predecessor
 	for f := range s.near(to, s.Levels.Level(level)) {
 		if s.Checker.Beyond(&f) {
@@ -63,7 +73,6 @@ func (s *states) before(to global.State, level int) (best global.State, move glo
 			}
 		}
 	}
-	found := false
 	for _, p := range search.Gather(s.Peers, own) {
 		if !p.Found {
 			continue
@@ -73,10 +82,7 @@ func (s *states) before(to global.State, level int) (best global.State, move glo
 			best, move, found = p.State, m, true
 		}
 	}
-	if !found {
-		panic(Gap("a state has no predecessor"))
-	}
-	return best, move
+	return best, move, found
 }
 
 // near yields the consistent states in the ranges that differ from a state in at most one agent. With symmetry,

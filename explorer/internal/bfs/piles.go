@@ -34,10 +34,18 @@ func (r *reduction) pile(f *global.State) (n int) {
 // the system is infinite only because of piles, this is so from some depth on: the path then has more
 // moves that add to the pile than there are states without it.
 func hasEndlessPile(s *states) bool {
-	type largest struct {
-		State global.State
-		Pile  int
-	}
+	best := largestIn(s, s.Levels.Growing(), s.reduction.pile)
+	return best.Pile > 0 && s.reduction.pumps(s.PathTo(best.State, s.depth()+1))
+}
+
+// largest is a state with the size of its pile.
+type largest struct {
+	State global.State
+	Pile  int
+}
+
+// largestIn returns the least of the states with the largest pile, in the ranges of all processes.
+func largestIn(s *states, ranges []stateset.Range, size func(*global.State) int) largest {
 	beats := func(pile int, f *global.State, than largest) bool {
 		return pile > than.Pile || pile == than.Pile && pile > 0 && s.Sys.Compare(*f, than.State) < 0
 	}
@@ -49,16 +57,15 @@ func hasEndlessPile(s *states) bool {
 		}
 		return best
 	}
-	own := largestOf(inParallel(s, s.Levels.Growing(), func(part []stateset.Range) (best largest) {
+	own := largestOf(inParallel(s, ranges, func(part []stateset.Range) (best largest) {
 		s.visit(part, func(f *global.State, _ bool) {
-			if pile := s.reduction.pile(f); beats(pile, f, best) {
+			if pile := size(f); beats(pile, f, best) {
 				best = largest{f.Clone(), pile}
 			}
 		})
 		return best
 	}))
-	best := largestOf(search.Gather(s.Peers, own))
-	return best.Pile > 0 && s.reduction.pumps(s.PathTo(best.State, s.depth()+1))
+	return largestOf(search.Gather(s.Peers, own))
 }
 
 // pumps reports whether some moves of a path lead back to the same state, but with a larger pile. They can be repeated

@@ -33,6 +33,7 @@ func copySpace(to, from *space, change func(*global.State)) error {
 		return search.ErrCut
 	}
 	to.Charge(search.Unpacked, int(to.States)*(len(to.Sys.Agents)+to.Layout.Words))
+	to.Charge(search.CopiedLevel, narrowLevels(to.depth()))
 	deferred := from.deferredStates()
 	for i := 0; change != nil && i < len(deferred); i++ {
 		change(&deferred[i])

@@ -56,6 +56,7 @@ func (b *base) startOver(old *space) (*space, error) {
 	before := slices.Clone(b.Checker.Properties)
 	made := b.Transitions
 	b.Restart()
+	b.lookout = lookout{}
 	if r.schedule != nil {
 		b.Transitions, b.Discarded = made, made
 	}

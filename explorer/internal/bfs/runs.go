@@ -18,7 +18,10 @@ func (b *base) shouldCheckLiveness() bool {
 	if !b.Checker.Any((*property.Property).IsUndecided) || b.Panic != nil || b.IsOver() {
 		return false
 	}
-	return b.Cut == nil || b.Cut.Name == "depth" || (b.Cut.Name == "states" || b.Cut.Name == search.OutOfWork) && !b.IsOptional
+	if b.Cut == nil || b.Cut.Name == "depth" {
+		return true
+	}
+	return (b.Cut.IsCounted() || b.Cut.Name == search.EndlessPile) && !b.IsOptional
 }
 
 // fairBytes is the most bytes that package fair needs for a state.

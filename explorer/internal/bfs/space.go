@@ -112,6 +112,9 @@ func (s *space) betweenBatches() error {
 		s.Cut = &search.Cut{Name: "depth", Limit: *d}
 		return search.ErrCut
 	}
+	if err := s.CheckEndless(); err != nil {
+		return err
+	}
 	s.trim()
 	if err := s.checkBatch(); err != nil {
 		return err
@@ -179,7 +182,16 @@ func (s *space) nextLevel() (more bool, err error) {
 		o.Shrink()
 	}
 	s.left, s.growing = s.growing, 0
+	s.Charge(search.Level, min(1, narrowLevels(found)))
+	s.watchPiles()
 	return true, nil
+}
+
+// narrowLevels returns how many levels up to a depth count as work of their own. Each level has a fixed cost, which
+// matters only in a deep search with few states in each. The prices of the other tasks include that of a usual depth.
+func narrowLevels(depth int) int {
+	const usualDepth = 256
+	return max(0, depth-usualDepth)
 }
 
 // usesSleepSets reports whether sleep sets are sound; see package packed. A representative has other moves than the

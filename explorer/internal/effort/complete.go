@@ -1,6 +1,7 @@
 package effort
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -51,17 +52,15 @@ func (e *effort) searchEach(t Task, found func(s *search.Search, property string
 			e.noteFailure(err)
 			return nil, err
 		}
-		if err != nil {
-			return s, err
-		}
+		// A violation counts even if the time is over.
 		if s.Panic != nil {
-			return s, found(s, "", hunt.ScriptOfPanic(s))
+			return s, cmp.Or(found(s, "", hunt.ScriptOfPanic(s)), err)
 		}
 		i := slices.IndexFunc(s.Checker.Properties, func(p property.Property) bool { return p.Violated() })
 		if i < 0 {
-			return s, nil
+			return s, err
 		}
-		if err := found(s, s.Checker.Properties[i].Name, hunt.ScriptOf(s, i)); err != nil {
+		if err := cmp.Or(found(s, s.Checker.Properties[i].Name, hunt.ScriptOf(s, i)), err); err != nil {
 			return s, err
 		}
 		t.Properties = slices.Delete(slices.Clone(t.Properties), i, i+1)

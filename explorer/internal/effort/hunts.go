@@ -66,6 +66,10 @@ func (e *effort) huntTogether(work search.Work) (left search.Work, err error) {
 		}
 		e.Sample = Sample{e.Sample.Walks + s.Walks, e.Sample.Moves + s.Transitions, max(e.Sample.Deepest, s.Deepest)}
 		err = e.learn(s, h.order, err)
+		for err == errDone && e.Cut != nil && e.Decisive == nil && len(hunts) > 0 {
+			e.salvage(hunts[0])
+			hunts = hunts[1:]
+		}
 		if err != nil || s.Cut.Name != search.OutOfWork {
 			return 0, err
 		}
@@ -73,6 +77,14 @@ func (e *effort) huntTogether(work search.Work) (left search.Work, err error) {
 		work -= h.Work
 	}
 	return work, nil
+}
+
+// salvage takes the violation of a hunt in the background, if it has one, after the time limit or an interrupt has ended the effort.
+func (e *effort) salvage(h *plannedHunt) {
+	s, _ := h.running.Wait() // without the time limit, an earlier violation could have hidden an error, too
+	if s != nil && isViolated(s) {
+		e.Decisive, e.FoundBy = s, h.order
+	}
 }
 
 func (e *effort) planHunts(work search.Work, suspected map[string]bool) (hunts []*plannedHunt) {

@@ -28,6 +28,7 @@ func (r *fairRuns) report(t *trial, found *lasso) error {
 			return err
 		}
 		defer func() { t.goal.Lasso = confirmed }() // earlier, it would end the search
+		r.NoteViolation(t.goal.Name)
 		s := &lassoShortener{trial: t, best: found, until: r.Work() + mostToShortenRun}
 		removeChunks(s)
 		if s.err != nil || s.best == found {

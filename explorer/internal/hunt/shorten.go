@@ -9,7 +9,7 @@ import (
 )
 
 // shortener removes moves from the path of a property, as long as the rest still leads to the same answer. If the
-// current pass ends, the path stays as short as it is by then.
+// current pass ends, or the time is over, the path stays as short as it is by then.
 type shortener struct {
 	*hunter
 	property int
@@ -66,7 +66,7 @@ func (h *hunter) removeMoves(property int) {
 }
 
 func (s shortener) moves() []global.Move { return s.Paths[s.property].Moves }
-func (s shortener) canContinue() bool    { return s.Spend(0) }
+func (s shortener) canContinue() bool    { return s.Spend(0) && !s.MustHurry() }
 
 // removeEach tries to remove each run of some moves, starting at the end. It reports whether the path is shorter.
 func removeEach(s shortenable, size int) (isShorter bool) {
@@ -81,7 +81,7 @@ func removeEach(s shortenable, size int) (isShorter bool) {
 
 // removePair removes two moves, if that is possible.
 func (s shortener) removePair() bool {
-	for n := len(s.moves()) - 1; n >= 0 && s.Spend(0); n-- {
+	for n := len(s.moves()) - 1; n >= 0 && s.canContinue(); n-- {
 		rest := slices.Delete(slices.Clone(s.moves()), n, n+1)
 		for m := n - 1; m >= 0; m-- {
 			if s.take(slices.Delete(slices.Clone(rest), m, m+1)) {
@@ -94,7 +94,8 @@ func (s shortener) removePair() bool {
 
 // take replaces the path, if the new moves also lead to a hit.
 func (s shortener) take(moves []global.Move) bool {
-	if !s.Spend(workOfMove * len(moves)) {
+	s.ShowProgress()
+	if !s.Spend(workOfMove*len(moves)) || s.MustHurry() {
 		return false
 	}
 	path, at := s.again(global.Path{Start: s.Paths[s.property].Start, Moves: moves})
@@ -119,7 +120,7 @@ func (s shortener) again(p global.Path) (global.Path, *property.Hit) {
 			move, rest, err = s.first(&f, rest)
 		}
 		switch {
-		case err != nil:
+		case err != nil || s.MustHurry():
 			return path, nil
 		case s.isHit(&f):
 			return path, &property.Hit{At: f, Panics: panics}

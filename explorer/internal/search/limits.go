@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -13,7 +14,9 @@ import (
 type limits struct {
 	started  time.Time
 	reported time.Time // the time of the last call of Progress
-	noticed  time.Time // when isOverdue first saw that the search must end
+	noticed  time.Time // when the search first saw that it must end
+	noted    string    // see NoteViolation
+	isTold   bool      // Progress has named a violation
 	memory   memory.Limit
 	pass     *pass // the current one, or nil
 	checked  int   // the work of the table at the last check of WithinLimits
@@ -30,7 +33,11 @@ const (
 	OutOfTime   = "time"
 	OutOfMemory = "memory"
 	Interrupt   = "interrupted"
+	EndlessPile = "endless" // Options.EndsEndless
 )
+
+// IsCounted reports whether the search has ended at a number of states or an amount of work, and so at the same point on every machine.
+func (c *Cut) IsCounted() bool { return c.Name == "states" || c.Name == OutOfWork }
 
 // cut records why the search ends early.
 func (s *Search) cut(name string) {
@@ -73,17 +80,22 @@ func isOverdue(s *Search) bool {
 	if !s.IsLate() || s.Members > 1 {
 		return false
 	}
-	if l.noticed.IsZero() {
-		l.noticed = time.Now()
-	}
 	allowed := grace
 	if s.Checkpoint.Write != "" {
 		allowed = graceToSave
 	}
-	if time.Since(l.noticed) < allowed {
+	if l.sinceNoticed() < allowed {
 		return false
 	}
 	return s.Interrupted()
+}
+
+// sinceNoticed returns the time since its first call.
+func (l *limits) sinceNoticed() time.Duration {
+	if l.noticed.IsZero() {
+		l.noticed = time.Now()
+	}
+	return time.Since(l.noticed)
 }
 
 // CheckLimits checks the limits, and reports the progress. It returns ErrCut if the search must end.
@@ -103,8 +115,24 @@ func (s *Search) report(depth int, frontier int64) {
 	l := &s.limits
 	if now := time.Now(); s.Progress != nil && now.Sub(l.reported) >= time.Second {
 		l.reported = now
-		s.Progress(Progress{s.States, depth, frontier, memory.InUse(), s.Elapsed(), s.Unsaved})
+		s.Progress(Progress{s.States, depth, frontier, memory.InUse(), s.Elapsed(), s.Unsaved, s.newViolation()})
 	}
+}
+
+// ShowProgress calls Progress, if that is due, in long work that explores no states.
+func (s *Search) ShowProgress() { s.report(s.Deepest, 0) }
+
+// NoteViolation lets Progress name a property that is known to be violated, although the search has not recorded that.
+func (s *Search) NoteViolation(property string) { s.limits.noted = property }
+
+// newViolation returns the name of a violated property, but only once.
+func (s *Search) newViolation() string {
+	if s.limits.isTold {
+		return ""
+	}
+	name := cmp.Or(s.Violated(), s.limits.noted)
+	s.limits.isTold = name != ""
+	return name
 }
 
 // CheckMemory returns ErrCut if the search may not use this number of additional bytes.

@@ -33,6 +33,10 @@ type Options struct {
 	Progress     func(Progress)
 	Group        Group // nil: one process
 
+	// EndsEndless is called between batches while the search has a proved Pile and no violation. It reports whether
+	// the search must end. It can be nil, and must be in a group.
+	EndsEndless func() bool
+
 	// Made receives the moves of a search that does not keep its states. It can be nil.
 	Made global.Made
 
@@ -66,4 +70,5 @@ type Progress struct {
 	Memory   int64
 	Elapsed  time.Duration
 	Unsaved  error
+	Violated string
 }

@@ -62,7 +62,7 @@ func (s *Search) Spend(work int) bool {
 	case p.spent >= max(graceWork, p.polled+pollWork):
 		p.polled = p.spent
 		p.ending = s.Overdue()
-		s.report(s.Deepest, 0)
+		s.ShowProgress()
 	}
 	return p.ending == Completed
 }
@@ -81,14 +81,26 @@ func (s *Search) CutBy(e Ending) {
 
 // Overdue returns why the work after a search must end now in all processes, or Completed if it need not.
 func (s *Search) Overdue() Ending {
-	own := Completed
+	return slices.Max(Gather(s.Peers, s.overdueHere()))
+}
+
+func (s *Search) overdueHere() Ending {
 	switch {
 	case s.Ctx.Err() != nil:
-		own = Cancelled
+		return Cancelled
 	case s.MaxTime > 0 && time.Since(s.limits.started)-s.MaxTime >= s.MaxTime/5:
-		own = Overtime
+		return Overtime
 	}
-	return slices.Max(Gather(s.Peers, own))
+	return Completed
+}
+
+// MustHurry reports whether this process has been overdue for a moment. It is for a pass that calls handlers, whose time
+// its work does not tell.
+func (s *Search) MustHurry() bool {
+	if s.overdueHere() == Completed {
+		return false
+	}
+	return s.limits.sinceNoticed() >= grace
 }
 
 // IsBeyond reports, in a pass, whether a state that the search has taken to expand is outside the boundary.

@@ -44,6 +44,7 @@ type Result struct {
 	Reduced bool   // states that differ only in dead messages are counted once
 	Endless bool   // see explorer.Report
 	WhyKept string // likewise
+	Pile    *Pile  // a reason why the search does not end, or nil
 
 	// Detours reports that the lassos were found without messages that a run must deliver, so others can be shorter.
 	Detours bool
@@ -105,6 +106,12 @@ type Found interface {
 
 	// Any reports whether f returns true for any state. It tries the deepest states first.
 	Any(f func(state *global.State) bool) bool
+
+	// LocalsAt returns, by agent and local state, whether it occurs at a depth. all is as in Level.
+	LocalsAt(depth int, all bool) [][]bool
+
+	// FindPile looks for a Pile on the way to the last complete level. It returns nil if it finds none.
+	FindPile() *Pile
 
 	// PathTo returns a shortest path to a state at a depth.
 	PathTo(to global.State, depth int) global.Path

@@ -29,9 +29,11 @@ const (
 	Word        // of a successor that is inserted
 	Permutation // an agent of a successor, with symmetry
 	NewState
-	RunMove  // a move, for each property of infinite runs
-	Unpacked // a number of a state that is unpacked: to call its handlers, or for another layout
-	RowByte  // of the masks of a new layout
+	RunMove     // a move, for each property of infinite runs
+	Unpacked    // a number of a state that is unpacked: to call its handlers, or for another layout
+	RowByte     // of the masks of a new layout
+	Level       // of a deep search
+	CopiedLevel // such a level, for another layout
 
 	// Of a hunt.
 	Move         // making a move
@@ -60,6 +62,7 @@ var prices = [tasks]Work{
 	queueContent: 500, imageAgent: 20,
 
 	MaskedMove: 5, ListedMove: 150, Word: 60, Permutation: 70, NewState: 300, RunMove: 300, Unpacked: 80, RowByte: 1,
+	Level: 50_000, CopiedLevel: 10_000,
 
 	Move: 500, Number: 3, Source: 140, Draw: 30, Lookup: 150, Renumbering: 200, ReplayedMove: 300_000,
 

@@ -1,0 +1,110 @@
+package advice
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Pile returns the sentences about the Pile of a search: its messages, its loop, and the cure.
+func Pile(s *search.Search) []string {
+	meaning := ": " + suspicion
+	if s.Pile.IsProved {
+		meaning = ", so the search never ends unless it finds a violation"
+	}
+	notes := []string{growthOfPile(s) + meaning + "; " + cureOfLoop(s, s.Pile)}
+	if s.Pile.IsAtCrashed {
+		notes = append(notes, whyKeptAtCrashed(s)...)
+	}
+	return notes
+}
+
+// ProvedDespite returns the sentence for a search with a Pile whose properties were proved on a set.
+func ProvedDespite(s *search.Search) string {
+	return growthOfPile(s) + ", so the search on a bag never ends; caulk has proved the properties on a set instead, " +
+		"which allows all that a bag does; --network set (System.Network) begins with that search"
+}
+
+func growthOfPile(s *search.Search) string {
+	const mostMessages, mostMoves = 3, 6
+	var messages, moves []string
+	for _, m := range s.Pile.Messages {
+		messages = append(messages, messageName(s.Sys, m))
+	}
+	for _, m := range s.Pile.Loop {
+		moves = append(moves, strconv.Quote(s.Sys.ModelMove(m).Label()))
+	}
+	return fmt.Sprintf("the number of copies of %s keeps growing (in each round of %s)",
+		printable.Enumerate(atMost(messages, mostMessages, "other messages"), "and"), strings.Join(atMost(moves, mostMoves, "more moves"), ", "))
+}
+
+const suspicion = "if nothing limits it, the search never ends"
+
+// atMost shortens a list, so that its last element counts at least two others.
+func atMost(names []string, most int, others string) []string {
+	if len(names) <= most+1 {
+		return names
+	}
+	return append(slices.Clone(names[:most]), fmt.Sprintf("%d %s", len(names)-most, others))
+}
+
+func messageName(sys global.System, message uint32) string {
+	m := &sys.Messages[message]
+	name := m.Label
+	if m.From != 0 { // its sender is known
+		name += " from " + sys.Model.NameOf(m.From)
+	}
+	return name + " to " + sys.Model.NameOf(m.To)
+}
+
+// cureOfLoop names only settings that end the loop of a pile.
+func cureOfLoop(s *search.Search, p *search.Pile) string {
+	hasTimer := slices.ContainsFunc(p.Loop, func(m global.Move) bool {
+		return m.Kind == model.Act && timeouts.HasTimer(s.Sys.Model.Agents[m.Agent])
+	})
+	cure := "limit how often it is sent"
+	switch {
+	case p.HasFault():
+		cure = "limit the faults with System.Budgets"
+	case hasTimer:
+		cure = "limit the timeouts with --max-timeouts (System.Budgets), or how often it is sent"
+	}
+	return cure + otherCure(s, hasTimer)
+}
+
+// otherCure returns the clause about a setting in which copies do not pile up, or "".
+func otherCure(s *search.Search, hasTimer bool) string {
+	switch {
+	case canUseSet(s):
+		return ", or use --network set (System.Network), which does not count copies"
+	case hasTimer && !s.Sys.Model.TimersLast:
+		return ", or use --timers-last (System.TimersLast) if a timer sends it"
+	}
+	return ""
+}
+
+// canUseSet reports whether to suggest a set. Its messages never leave, so they renew countdowns, keep timers waiting
+// and keep runs going where real ones cannot.
+func canUseSet(s *search.Search) bool {
+	return s.Sys.Env == nil && !s.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() || p.ByEnd() })
+}
+
+// whyKeptAtCrashed explains why messages to a crashed agent pile up, which the reduction usually prevents; see bfs/piles.go.
+func whyKeptAtCrashed(s *search.Search) []string {
+	const kept = "messages pile up at an agent that has crashed for good; the search keeps them because "
+	switch {
+	case s.ReduceFrom == 0:
+		return []string{kept + "of --reduce none"}
+	case s.WhyKept != "":
+		return []string{kept + s.WhyKept + ": let it read only the states of agents, limit the copies with System.Boundary, or limit the search with --depth"}
+	}
+	return nil
+}
