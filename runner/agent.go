@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/internal/values/patch"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -47,10 +48,10 @@ type agent struct {
 //
 // The incarnation is stored before any message contains it, so it is never used twice. A new agent
 // is stored in the state after its first step.
-func (a *agent) begin(stored record, found bool, override int) error {
+func (a *agent) begin(stored record, found bool, start continuity.Start) error {
 	n := a.n
-	before, refusal := n.roster.own()
-	own, err := n.proposeStamp(stored, found, override)
+	_, refusal := n.roster.own()
+	own, err := n.proposeStamp(start)
 	if err != nil {
 		return err
 	}
@@ -64,11 +65,15 @@ func (a *agent) begin(stored record, found bool, override int) error {
 	case !found && a.Incarnation == 0:
 		step = machine.Begin(n.c.System.Starts, a.Agent)
 	}
-	isExcused := refusal != stamp{} || override > stored.incarnation+1
-	if restarts && override > before.Override && isExcused {
+	endsRefusal := refusal != stamp{} && own.Override > refusal.Override
+	if restarts && (endsRefusal || own.Incarnation > stored.incarnation+1) {
 		n.uncheckedWipe("can have lost data, and goes on with an old state")
 	}
-	n.checkStart(step.Move, max(1, own.Incarnation-own.Override))
+	times := max(1, own.Incarnation-own.Override)
+	if n.node.Persists() && !restarts { // checkWipes counts these
+		times = 1
+	}
+	n.checkStart(step.Move, times)
 	if !found || n.node.Persists() && !restarts { // an earlier version can have had no persistent state
 		stored, err = a.firstRecord(step)
 		if err != nil {

@@ -23,14 +23,11 @@ func traitsOf(sys *model.System, id model.ID) continuity.Agent {
 	}
 }
 
-// proposeStamp gives the roster the stamp of a run that begins with a record, or with none. It returns an error if the node
-// has stored a refusal that still counts.
-func (n *Node) proposeStamp(stored record, found bool, override int) (stamp, error) {
+// proposeStamp gives the roster the stamp of a new run. It returns an error if the node has stored a refusal that still counts.
+func (n *Node) proposeStamp(start continuity.Start) (stamp, error) {
 	before, refusal := n.roster.own()
-	own := before.Begin(continuity.Start{
-		HasRecord: found, Incarnation: stored.incarnation, Durable: positionOf(stored.durable),
-		Override: override, Folder: randomID(), Run: randomID(),
-	})
+	start.Folder, start.Run = randomID(), randomID()
+	own := before.Begin(start)
 	if traitsOf(&n.c.System, n.c.Self).Refuses(own, refusal) {
 		return own, n.lossError(own, refusal, 0)
 	}
@@ -187,9 +184,9 @@ func (a *agent) remedyLoss() error {
 	case continuity.Renumber:
 		n.log.printf("a peer has seen incarnation %d of agent %d, so it goes on with incarnation %d", known.Incarnation, a.Agent, excuse)
 		if hasState := a.kept != nil && (!isUnseen || own.Resumed != continuity.Position{}); hasState {
-			return a.beginAgain(a.stored(), true, excuse)
+			return a.beginAgain(a.stored(), true, own.Renumbered(known))
 		}
-		return a.beginAgain(record{}, false, excuse)
+		return a.beginAgain(record{}, false, own.Renumbered(known))
 	case continuity.SetAside:
 		if n.bolt == nil {
 			return a.retire(stamp{}, errors.New(loss+". The system allows a wipe of it, but a node discards no data: start it with an empty storage"))
@@ -209,7 +206,7 @@ func (a *agent) remedyLoss() error {
 		n.log.printf("%s; it goes on as after a wipe, although the system allows no more of them", loss)
 	}
 	if c.remedy != continuity.CarryOn {
-		return a.beginAgain(record{}, false, excuse)
+		return a.beginAgain(record{}, false, continuity.Start{Override: excuse})
 	}
 	own.Override = excuse
 	n.roster.propose(own, stamp{})
@@ -232,7 +229,7 @@ func (a *agent) retire(refusal stamp, err error) error {
 func (a *agent) stored() record { return record{a.Incarnation, a.durable, a.kept.Encode()} }
 
 // beginAgain begins a new incarnation with a record, or with a fresh state.
-func (a *agent) beginAgain(stored record, found bool, incarnation int) error {
+func (a *agent) beginAgain(stored record, found bool, start continuity.Start) error {
 	n := a.n
 	n.tracer.abandon(a.Agent, a.committed == 0)
 	for _, l := range n.links { // before the stamp changes, because a packet names one incarnation
@@ -242,5 +239,5 @@ func (a *agent) beginAgain(stored record, found bool, incarnation int) error {
 	a.answer(ErrBusy) // the steps since the last commit are discarded
 	*a = agent{n: n, schedule: newSchedule(&n.c)}
 	a.Agent = n.c.Self
-	return a.begin(stored, found, incarnation)
+	return a.begin(stored, found, start)
 }

@@ -27,6 +27,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -198,7 +199,8 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 	stored, found, err := n.openStorage()
 	if err == nil {
 		n.logIncarnation()
-		err = n.agent.begin(stored, found, c.Incarnation)
+		start := continuity.Start{HasRecord: found, Incarnation: stored.incarnation, Durable: positionOf(stored.durable), Override: c.Incarnation}
+		err = n.agent.begin(stored, found, start)
 	}
 	if err != nil {
 		n.tracer.close()

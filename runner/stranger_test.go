@@ -213,6 +213,22 @@ func TestWipesBeyondTheLimitAreReported(t *testing.T) {
 	}
 }
 
+// Node 3 has missed the first use of the flag, and only makes node 1 skip an incarnation. That must not excuse the second loss to node 2.
+func TestAPeerThatLagsExcusesNothing(t *testing.T) {
+	inRack(t, tallies(3, model.Of(incarnatedTally{})), func(r *rack) {
+		r.replace(1, r.disks[1], 0)
+		r.kill(3)
+		r.replace(1, r.disks[1], 1)
+		r.kill(1, 2)
+		r.start(3)
+		r.replace(1, memory{}, 1)
+		r.idle()
+		r.mustCount(1)
+		r.start(2)
+		r.expectWaiting(1, 2)
+	})
+}
+
 func TestEachUseOfAnOverrideIsLogged(t *testing.T) {
 	inRack(t, tallies(1, model.Of(tally{})), func(r *rack) {
 		r.replace(1, memory{}, 3)

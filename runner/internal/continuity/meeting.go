@@ -21,7 +21,7 @@ func (a Agent) Refuses(own, refusal Stamp) bool {
 // a sound one. Until it has, its peers drop the messages that would break the model.
 type Remedy int
 
-// The remedies, from the mildest. With the first four after None, the node takes the override that Stamp.Excuse returns.
+// The remedies, from the mildest. With CarryOn, Wipe and SetAside, the node takes the override that Stamp.Excuse returns.
 const (
 	None     Remedy = iota // nothing is lost
 	CarryOn                // it already behaves as after a wipe

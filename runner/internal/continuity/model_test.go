@@ -16,11 +16,12 @@ import (
 
 // protocol is the code under test.
 type protocol struct {
-	begin  func(before Stamp, start Start) Stamp
-	decide func(m Meeting) Decision
+	begin      func(before Stamp, start Start) Stamp
+	decide     func(m Meeting) Decision
+	renumbered func(own, earlier Stamp) Start
 }
 
-func runnersProtocol() protocol { return protocol{Stamp.Begin, Meeting.Decide} }
+func runnersProtocol() protocol { return protocol{Stamp.Begin, Meeting.Decide, Stamp.Renumbered} }
 
 // setting describes a system.
 type setting struct {
@@ -228,24 +229,22 @@ func (s setting) remedy(n node, remedy Remedy, accusation witnessed) node {
 		n.Own.Stamp.Override = excuse
 		n = n.noteRun()
 	case Renumber:
-		n = s.start(n, true, excuse)
+		n = s.start(n, s.renumbered(n.Own.Stamp, accusation.Stamp))
 	case Wipe:
 		n.Discarded |= n.Data
 		fallthrough
 	case SetAside:
 		n.Data = 0
-		n = s.start(n, false, excuse)
+		n = s.start(n, Start{Override: excuse})
 	}
 	n.Own.History |= accusation.History &^ earlierCluster
 	return n
 }
 
 // start is the runner's agent.begin.
-func (s setting) start(n node, hasRecord bool, override int) node {
-	run := n.Runs + 1
-	before := n.Own.Stamp
-	start := Start{HasRecord: hasRecord, Incarnation: before.Incarnation, Durable: before.Durable, Override: override, Folder: run, Run: run}
-	own := s.begin(before, start)
+func (s setting) start(n node, start Start) node {
+	start.Folder, start.Run = n.Runs+1, n.Runs+1
+	own := s.begin(n.Own.Stamp, start)
 	n.IsUp = !s.agent.Refuses(own, n.Refusal)
 	if n.IsUp {
 		n.Refusal = Stamp{}

@@ -104,7 +104,8 @@ func (s site) obey(m machine, c command) machine {
 // restart starts the node of a machine with its present folder and flag.
 func (s setting) restart(m machine) machine {
 	m.Node.Own.History |= m.Excused
-	m.Node = s.start(m.Node, m.Node.Own.Stamp != Stamp{}, m.Flag)
+	stored := m.Node.Own.Stamp
+	m.Node = s.start(m.Node, Start{HasRecord: stored != Stamp{}, Incarnation: stored.Incarnation, Durable: stored.Durable, Override: m.Flag})
 	return m
 }
 

@@ -68,6 +68,12 @@ func (s Stamp) Excuse(earlier Stamp) int {
 	return 1 + max(s.Incarnation, s.Override, earlier.Incarnation, earlier.Override)
 }
 
+// Renumbered returns the start with which s repeats no incarnation up to that of an earlier stamp. It leaves the override as it
+// is: a higher one would also excuse a loss of which only another peer knows.
+func (s Stamp) Renumbered(earlier Stamp) Start {
+	return Start{HasRecord: true, Incarnation: s.Excuse(earlier) - 1, Durable: s.Durable}
+}
+
 // IsEmptied reports whether a node has begun again with nothing, and not with an old copy of its data.
 func (s Stamp) IsEmptied(earlier Stamp) bool { return s.Folder != earlier.Folder && s.Adopted == 0 }
 

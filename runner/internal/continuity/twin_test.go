@@ -2,7 +2,13 @@ package continuity
 
 // brokenTwin is the protocol of release df836cc7. Its mistake is to believe an accuser: unless it knows that this peer
 // has lost data itself, it stores the peer's stamp, and then refuses to run, or discards its state.
-func brokenTwin() protocol { return protocol{twinBegin, twinDecide} }
+func brokenTwin() protocol { return protocol{twinBegin, twinDecide, twinRenumbered} }
+
+func twinRenumbered(own, earlier Stamp) Start {
+	start := own.Renumbered(earlier)
+	start.Override = own.Excuse(earlier)
+	return start
+}
 
 func twinBegin(before Stamp, start Start) Stamp {
 	if !start.HasRecord || start.Override > before.Override {
