@@ -54,6 +54,7 @@ func (r *retracer) retrace(path global.Path) ([]trace.Step, *walked, error) {
 		if i >= movesAfterInterrupt && i%256 == 0 && r.Overdue() == search.Cancelled {
 			return nil, nil, fmt.Errorf("interrupted while a path of %s was repeated for the report: %w", printable.Plural(int64(len(path.Moves)), "move"), context.Canceled)
 		}
+		r.ShowProgress()
 		step := r.step(w, m)
 		made, err := r.retraceMove(w, m)
 		if err != nil {

@@ -37,7 +37,9 @@ func growthOfPile(s *search.Search) string {
 	const mostMessages, mostMoves = 3, 6
 	var messages, moves []string
 	for _, m := range s.Pile.Messages {
-		messages = append(messages, messageName(s.Sys, m))
+		if name := messageName(s.Sys, m); !slices.Contains(messages, name) { // a label need not show every field
+			messages = append(messages, name)
+		}
 	}
 	for _, m := range s.Pile.Loop {
 		moves = append(moves, strconv.Quote(s.Sys.ModelMove(m).Label()))
