@@ -194,6 +194,9 @@ func (p *Parts) examine(sys global.System, w *call.Watch, s located) (Doubts, er
 	doubts, caller := NoDoubts, sys.Caller
 	a, b := model.ID(s.A+1), model.ID(s.B+1)
 	first, second := sys.Value(s.A, s.x), sys.Value(s.B, s.y)
+	if isChange := s.Site == &p.Changes[s.A]; isChange && caller.IsSameState(a, first, second) { // it has only crashed, or restarted
+		return doubts, nil
+	}
 	for _, i := range s.properties {
 		caller.Usage.Evaluations++
 		part, property := p.of[i], &p.checker.Properties[i].Property
