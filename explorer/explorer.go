@@ -74,12 +74,27 @@ const (
 // "no panic". Cancelling the context ends the search early, also with a report, unless that has a path of
 // many thousand moves.
 //
+// Handlers get copies of states and messages. So a search without a violation is followed by random runs in which they get the
+// originals, as in plain Go. If such a run violates a property, that is the verdict; if it only differs, the report has a caveat.
+//
 // Explore returns an error if the system or an option is invalid, if a checkpoint cannot be
 // resumed, or if a handler breaks the rules of model.Agent (*HandlerError). With a
 // *CheckpointError, the report is valid, but the last checkpoint could not be written.
 //
 // Explore can be called from several goroutines, if the agents permit that.
 func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) {
+	r, err := exploreCopies(ctx, sys, o)
+	if r == nil {
+		return nil, err
+	}
+	if refusal := addPlainRuns(ctx, sys, o, r); refusal != nil {
+		return nil, refusal
+	}
+	return r, err
+}
+
+// exploreCopies is Explore without the runs as plain Go.
+func exploreCopies(ctx context.Context, sys model.System, o Options) (*Report, error) {
 	o = withImplied(&sys, o.withDefaults())
 	if o.Effort != 0 {
 		return exploreWithEffort(ctx, &sys, o, effort.Unit*search.Work(o.Effort), effort.Spend)
@@ -101,7 +116,7 @@ func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) 
 		return r, err
 	}
 	o.Resume = ""
-	r, err = Explore(ctx, sys, o)
+	r, err = exploreCopies(ctx, sys, o)
 	if r != nil {
 		r.Notes = append(r.Notes, "the checkpoint is from an earlier version of caulk, and its states cannot be used: its setting was searched again from the start")
 	}

@@ -130,3 +130,6 @@ func ExploreWithFewShifts(ctx context.Context, sys model.System, o Options) (*Re
 func ExploreTwinsWithWork(ctx context.Context, broken, fixed Twin, work int64) (*TwinsReport, error) {
 	return exploreTwins(ctx, broken, fixed, Options{Effort: 1, Workers: 1}.withDefaults(), search.Work(work))
 }
+
+// ExploreCopies is Explore without the runs as plain Go.
+var ExploreCopies = exploreCopies

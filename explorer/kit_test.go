@@ -85,12 +85,12 @@ func systemOf(agents ...model.Node) model.System {
 }
 
 // explore searches a system that is known to be finite. A test whose search
-// does not end fails within a minute.
+// does not end fails within a minute. It leaves out the runs as plain Go, which take longer than most of these searches.
 func explore(t testing.TB, sys model.System, o explorer.Options) *explorer.Report {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	r, err := explorer.Explore(ctx, sys, o)
+	r, err := explorer.ExploreCopies(ctx, sys, o)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -51,7 +51,14 @@ type Proof struct {
 // Each twin gets the effort of the options, which must be at least 1. Options.Algorithm is not used. The errors are those of Explore. It is
 // also an error if the fixed twin lacks the violated property.
 func ExploreTwins(ctx context.Context, broken, fixed Twin, o Options) (*TwinsReport, error) {
-	return exploreTwins(ctx, broken, fixed, o.withDefaults(), effort.Unit*search.Work(o.Effort))
+	r, err := exploreTwins(ctx, broken, fixed, o.withDefaults(), effort.Unit*search.Work(o.Effort))
+	if err != nil {
+		return r, err
+	}
+	if err := r.addPlainRuns(ctx, broken, fixed, o); err != nil {
+		return nil, err
+	}
+	return r, nil
 }
 
 func exploreTwins(ctx context.Context, broken, fixed Twin, o Options, work search.Work) (*TwinsReport, error) {

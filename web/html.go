@@ -52,7 +52,7 @@ func record(ctx context.Context, c Config, sys *model.System, r *explorer.Report
 	c.Algorithms = []model.Algorithm{this}
 	c.System = func(context.Context, []string) (model.System, error) { return *sys, nil }
 	s := &server{c}
-	p, err := s.locate(ctx, pathRequest{Start: to.Start, Path: to.Path, Run: to.Run})
+	p, err := s.locate(ctx, pathRequest{Start: to.Start, Path: to.Path, Run: to.Run, AsPlainGo: to.AsPlainGo})
 	if err != nil {
 		return nil, err
 	}

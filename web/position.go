@@ -21,6 +21,8 @@ type pathRequest struct {
 	Start int    // index of the start state
 	Path  []move
 	Run   *run // if the path is an infinite run
+
+	AsPlainGo bool // see trace.Step
 }
 
 // move identifies a move. The body is needed if several moves have the same label.
@@ -85,6 +87,9 @@ func (s *server) locate(ctx context.Context, q pathRequest) (*position, error) {
 	p := &position{sys: sys.At(q.Start), all: sys, run: q.Run}
 	if p.Stepper, err = stepper.New(&p.sys, handlerTime); err != nil {
 		return nil, err
+	}
+	if q.AsPlainGo {
+		p.Stepper = p.Stepper.AsPlainGo()
 	}
 	if p.Start, err = p.Stepper.Start(); err != nil {
 		return nil, err

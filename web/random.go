@@ -34,7 +34,7 @@ func (s *server) randomWalk(ctx context.Context, q pathRequest) (*findAnswer, er
 		q.Path = nil
 		return s.randomWalk(ctx, q)
 	}
-	return &findAnswer{found: found{Start: q.Start, Path: movesOf(p.Steps())}}, ctx.Err()
+	return &findAnswer{found: found{Start: q.Start, Path: movesOf(p.Steps()), AsPlainGo: q.AsPlainGo}}, ctx.Err()
 }
 
 // usefulChoices returns the moves that change something. After a failure there are none.

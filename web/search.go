@@ -38,6 +38,8 @@ type found struct {
 	Start int
 	Path  []move
 	Run   *run
+
+	AsPlainGo bool `json:",omitempty"` // see trace.Step
 }
 
 func (s *server) find(ctx context.Context, q findRequest) (*findAnswer, error) {
@@ -123,7 +125,7 @@ func (s *server) resultOf(sys *model.System, r *explorer.Report, to, says, nothi
 
 // foundOf returns the path to a violation.
 func foundOf(sys *model.System, v *explorer.Violation) found {
-	f := found{Path: movesOf(v.Path)}
+	f := found{Path: movesOf(v.Path), AsPlainGo: len(v.Path) > 0 && v.Path[0].AsPlainGo}
 	for i, start := range sys.AllStarts() {
 		if v.Start != nil && maps.Equal(start, v.Start) {
 			f.Start = i

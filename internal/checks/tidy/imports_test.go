@@ -70,6 +70,7 @@ var inward = []string{
 	"explorer/internal/pathsearch",
 	"explorer/internal/symbolic",
 	"explorer/internal/hunt",
+	"explorer/internal/plain",
 	"explorer/internal/effort",
 	"explorer/internal/advice",
 	"explorer/internal/drawing",

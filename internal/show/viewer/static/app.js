@@ -84,7 +84,7 @@ async function find(to, label) {
   return visit(a, a.Says);
 }
 
-const visit = (found, says) => go({ flags: found.Flags || position.flags, start: found.Start, path: found.Path, run: found.Run }, says, found.Caveat);
+const visit = (found, says) => go({ flags: found.Flags || position.flags, start: found.Start, path: found.Path, run: found.Run, plain: found.AsPlainGo }, says, found.Caveat);
 
 // play repeats the moves that were undone, or all from the start, one after another. It stops
 // at the next call, or when the user does something else.

@@ -30,7 +30,7 @@ export async function ask(what, position, extra, signal) {
   const response = await fetch("api/" + what, {
     method: "POST",
     headers: { "Content-Type": "application/json" },
-    body: JSON.stringify({ Flags: position.flags, Start: position.start, Path: position.path, Run: position.run, ...extra }),
+    body: JSON.stringify({ Flags: position.flags, Start: position.start, Path: position.path, Run: position.run, AsPlainGo: position.plain || undefined, ...extra }),
     signal,
   });
   const answer = await response.json().catch(() => ({ error: "the server did not answer as expected" }));

@@ -1,0 +1,118 @@
+package plain
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/stepper"
+	"github.com/caulk-go/caulk/trace"
+)
+
+const (
+	mostToShorten search.Work = 500_000_000
+	priceOfReplay search.Work = 300_000 // of one move, for which package trace computes all that are possible
+)
+
+// confirm returns a short run with the failure of another, and its violation. That is nil if package trace does not find it, too.
+func (s *sampler) confirm(r *run) (*run, *Violation, error) {
+	if found := s.replay(r); found == nil {
+		return r, nil, nil
+	}
+	best, err := s.shorten(r)
+	if err != nil {
+		return r, nil, err
+	}
+	s.isConfirming = true
+	defer func() { s.isConfirming = false }()
+	for _, candidate := range []*run{best, r} {
+		again, err := s.follow(r.start, candidate.path)
+		if err != nil {
+			return r, nil, err
+		}
+		if !again.failsLike(r) {
+			continue
+		}
+		if found := s.replay(again); found != nil {
+			return again, found, nil
+		}
+	}
+	return r, nil, nil
+}
+
+func (r *run) failsLike(other *run) bool {
+	return r.failure != nil && r.failure.Property == other.failure.Property
+}
+
+// shorten leaves out moves of a run, as long as the rest fails in the same way.
+func (s *sampler) shorten(r *run) (*run, error) {
+	until := s.work() + mostToShorten
+	for chunk := (len(r.path) + 1) / 2; chunk > 0; chunk /= 2 {
+		for end := len(r.path); end >= chunk && s.work() < until && s.ctx.Err() == nil; {
+			shorter, err := s.follow(r.start, slices.Concat(r.path[:end-chunk], r.path[end:]))
+			if isRefusal(err) {
+				return nil, err
+			}
+			if err == nil && shorter.failsLike(r) {
+				r = shorter
+			}
+			end = min(end-chunk, len(r.path))
+		}
+	}
+	return r, nil
+}
+
+// follow returns a run that has made those of some moves that are possible.
+func (s *sampler) follow(start int, path []stepper.Choice) (*run, error) {
+	r, err := s.begin(start)
+	for i := 0; i < len(path) && err == nil && !r.isOver; i++ {
+		err = r.repeat(path[i])
+	}
+	if err != nil || r.isOver || !s.hasEnds {
+		return r, err
+	}
+	moves, err := s.plain.Moves(r.at)
+	if err != nil || slices.ContainsFunc(moves, func(c stepper.Choice) bool { return !c.Move.Kind.Fault() && !c.Next.Equal(r.at) }) {
+		return r, err
+	}
+	return r, r.judgeEnd()
+}
+
+// repeat makes a move of another run, if it is possible.
+func (r *run) repeat(like stepper.Choice) error {
+	own, faults := r.sources()
+	for _, from := range append(own, faults...) {
+		if from.kind != like.Move.Kind || from.agent != like.Move.To || from.message != nil && *from.message != like.Envelope {
+			continue
+		}
+		moves, err := r.movesOf(from)
+		if i := slices.IndexFunc(moves.plain, func(c stepper.Choice) bool { return c.Label == like.Label }); i >= 0 && err == nil {
+			return r.make(moves, moves.plain[i])
+		}
+		return err
+	}
+	return nil
+}
+
+// replay returns the violation that package trace finds on the path of a run, or nil.
+func (s *sampler) replay(r *run) *Violation {
+	s.overhead += priceOfReplay * search.Work(len(r.path)+1)
+	v := &Violation{Property: r.failure.Property, Start: r.start, Steps: r.steps()}
+	sys := s.sys.At(r.start)
+	sys.Properties = slices.DeleteFunc(slices.Clone(sys.Properties), func(p model.Property) bool { return p.Name != v.Property })
+	o, err := trace.Replay(&sys, trace.Path{Steps: v.Steps, Property: v.Property})
+	if err != nil || len(o.Made) != len(v.Steps) {
+		return nil
+	}
+	if o.Panic != nil && v.Property == "" {
+		v.Reason = o.Panic.Error()
+		return v
+	}
+	for _, f := range o.Failures {
+		if f.Property == v.Property && v.Property != "" {
+			v.Reason = f.Reason
+			return v
+		}
+	}
+	return nil
+}

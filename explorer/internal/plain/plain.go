@@ -1,0 +1,150 @@
+// Package plain samples runs in which handlers are called as plain Go, and compares each move with the one that a search makes.
+//
+// A search knows only the encodings of values, so handlers get copies, which lack all that equal values can differ in: nil or empty,
+// the sign of a zero, a time zone, a capacity, a shared array. Code that depends on one of these has runs that no search sees. One rule
+// notices them all: from the same state, a move must have the same result with the originals as with copies. If it does not, the run
+// goes on as plain Go, to find out whether the difference matters.
+//
+// The many calls with equal arguments also expose a handler that is only seldom impure, as one is that takes the first key of a map.
+package plain
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/stepper"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// Options limit a sample. Its result depends only on them and on the system, unless the context ends it.
+type Options struct {
+	Work   search.Work // confirming and shortening a violation takes more
+	Moves  int64       // of all runs together, with one for each start
+	Length int         // the most moves of one run
+
+	Seed        uint64
+	HandlerTime time.Duration
+}
+
+// Result is what a sample has found.
+type Result struct {
+	Difference string     // a clause about the first; empty if all runs are those of the search
+	Violation  *Violation // or nil
+	IsCut      bool       // the context has ended the sample
+
+	Moves int64
+	Work  search.Work
+}
+
+// Violation is a run that differs from all of the search, and violates a property. Package trace has replayed it.
+type Violation struct {
+	Property string // empty if a handler panics
+	Reason   string
+	Start    int // an index into System.AllStarts
+	Steps    []trace.Step
+}
+
+// Error is an error of user code, which has happened after some steps.
+type Error struct {
+	Err   error
+	Steps []trace.Step
+}
+
+func (e *Error) Error() string { return e.Err.Error() }
+
+// shareOfRepetitions divides the work for a system whose copies lose nothing. It still makes as many moves as another.
+const shareOfRepetitions = 3
+
+// sampler makes the runs.
+type sampler struct {
+	ctx           context.Context
+	sys           *model.System
+	caller        *call.Caller
+	copies, plain *stepper.Stepper
+	rng           *rand.Rand
+
+	hasEnds       bool // a property can be violated by a run that ends
+	hasCountdowns bool
+
+	isConfirming bool // every difference is repeated, and not only the first
+	current      *run
+	difference   string // the first of all runs
+	moves        int64
+	overhead     search.Work // what the Usage of the caller leaves out
+}
+
+// Sample makes random runs of a system, in which it checks all properties. It reports no violation that a search could find, too: that
+// would be beyond the limits which the user has set. An *Error means that user code is not pure, or does not return.
+func Sample(ctx context.Context, sys *model.System, o Options) (Result, error) {
+	if !slices.ContainsFunc(sys.Agents, getsCopies) {
+		return Result{}, nil
+	}
+	caller, err := call.New(sys, o.HandlerTime)
+	if err != nil {
+		return Result{}, err
+	}
+	s := &sampler{ctx: ctx, sys: sys, caller: caller, rng: rand.New(rand.NewPCG(o.Seed, 5))}
+	s.copies = stepper.With(caller, sys, o.HandlerTime)
+	s.plain = s.copies.AsPlainGo()
+	if caller.AreCopiesExact() { // only the repetition of calls is left to do
+		s.sys = new(*sys)
+		s.sys.Properties = nil
+		s.copies = stepper.With(caller, s.sys, o.HandlerTime)
+		s.plain = s.copies
+		o.Work /= shareOfRepetitions
+	}
+	s.hasEnds = slices.ContainsFunc(s.sys.Properties, func(p model.Property) bool { return p.Kind == model.KindAtEnd || p.Kind.Liveness() })
+	s.hasCountdowns = sys.HasCountdowns()
+	var result Result
+	err = caller.Watched(func() (err error) {
+		result, err = s.sample(o)
+		return err
+	})
+	if err != nil {
+		return Result{}, &Error{err, s.current.steps()}
+	}
+	return result, nil
+}
+
+// getsCopies reports whether the handlers of an agent get copies of its states. Objects of a library, and services, are always plain Go.
+func getsCopies(n model.Node) bool {
+	_, isService := n.(interface {
+		ListOutcomes(model.Site, model.Local) []model.Outcome
+	})
+	return !isService && !n.StateType().Implements(reflect.TypeFor[model.Bound]())
+}
+
+func (s *sampler) sample(o Options) (Result, error) {
+	hasWork := func() bool { return s.moves < o.Moves && s.work() < o.Work }
+	canContinue := func() bool { return hasWork() && s.ctx.Err() == nil }
+	for canContinue() {
+		r, err := s.begin(s.rng.IntN(len(s.sys.AllStarts())))
+		for err == nil && !r.isOver && len(r.path) < o.Length && canContinue() {
+			err = r.advance()
+		}
+		if err == nil && r.failure != nil {
+			var found *Violation
+			r, found, err = s.confirm(r)
+			if found != nil {
+				return Result{Difference: r.difference, Violation: found, Moves: s.moves, Work: s.work()}, nil
+			}
+		}
+		if isRefusal(err) {
+			return Result{}, err
+		}
+	}
+	return Result{Difference: s.difference, IsCut: hasWork(), Moves: s.moves, Work: s.work()}, nil
+}
+
+// isRefusal reports whether an error ends the sample. Any other ends only its run, which has gone beyond the limits of the search, or has a difference.
+func isRefusal(err error) bool {
+	_, isImpure := errors.AsType[*call.ImpureError](err)
+	return isImpure
+}

@@ -1,0 +1,380 @@
+package explorer_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// These tests are about the runs as plain Go that follow a search.
+
+func exploreWhole(t *testing.T, sys model.System, o explorer.Options) *explorer.Report {
+	t.Helper()
+	r, err := explorer.Explore(t.Context(), sys, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// commanded returns a system in which agent 1 gets some commands in order, and must never be in a bad state.
+func commanded[S any](first S, handle func(S, string) S, isBad func(S) bool, commands ...string) model.System {
+	server := scripted[S, string]{
+		fresh:   func(model.ID, int) (S, words) { return first, nil },
+		receive: func(s S, m model.Message[string]) (S, words) { return handle(s, m.Body), nil },
+	}
+	sys := systemOf(model.Of(server), commanding(1, commands...))
+	sys.Network = model.Fifo
+	sys.Properties = []model.Property{neverIn(isBad)}
+	return sys
+}
+
+func commanding[M any](to model.ID, bodies ...M) model.Node {
+	return model.Of(scripted[struct{}, M]{fresh: func(model.ID, int) (s struct{}, sent []model.Message[M]) {
+		for _, body := range bodies {
+			sent = append(sent, send(to, body)...)
+		}
+		return s, sent
+	}})
+}
+
+func neverIn[S any](isBad func(S) bool) model.Property {
+	return model.EachAgent("never bad", func(_ model.ID, s S) error {
+		if isBad(s) {
+			return errors.New("it is bad")
+		}
+		return nil
+	})
+}
+
+// diary has a field for each thing that a copy loses.
+type diary struct {
+	Log, Snapshot []string
+	Saved         *[]string
+	Allowed, Seen map[string]bool
+	Balance       float64
+	At            time.Time
+	IsBad         bool
+}
+
+func isBadDiary(s diary) bool { return s.IsBad }
+
+// onDiary is commanded with a function for each command, which all come in order.
+func onDiary(first diary, steps ...func(s *diary)) model.System {
+	var commands []string
+	for i := range steps {
+		commands = append(commands, fmt.Sprint(i))
+	}
+	return commanded(first, func(s diary, command string) diary {
+		steps[slices.Index(commands, command)](&s)
+		return s
+	}, isBadDiary, commands...)
+}
+
+func emptyLog(s *diary) { s.Log = []string{} }
+
+// loading has an agent that takes an empty log for one that is loaded. Only as plain Go can it then take its action.
+func loading(load func(s diary) (diary, words, bool)) model.System {
+	actions := action("use", func(s diary) (diary, words, bool) { return diary{IsBad: true}, nil, s.Log != nil })
+	actions[0].Fair = true
+	return systemOf(model.Of(scripted[diary, string]{actions: append(actions, action("load", load)...)}))
+}
+
+func TestViolationsAsPlainGo(t *testing.T) {
+	truncate := func(s *diary) { s.Log = s.Log[:1] }
+	grow := func(s *diary) { s.Log = append(s.Log, "c") }
+	see := func(s *diary) {
+		s.Seen = maps.Clone(s.Seen)
+		s.Seen["x"] = true
+	}
+	isNotNil := func(v model.View) error {
+		if model.StateOf[diary](v, 1).Log != nil {
+			return errors.New("it is bad")
+		}
+		return nil
+	}
+	unlessLoaded := systemOf(model.Of(scripted[diary, string]{
+		fresh:   func(model.ID, int) (diary, words) { return diary{Log: []string{}}, nil },
+		actions: action("load", func(s diary) (diary, words, bool) { return diary{Log: []string{"a"}}, nil, s.Log == nil }),
+	}))
+	unlessLoaded.Fairness = []model.Fairness{{Class: model.Move.Label}}
+	observed := onDiary(diary{}, emptyLog)
+	observed.Observer = model.Observe(false, func(_ bool, e model.Event) bool { return e.After.(diary).Log != nil }, 1)
+	chooser := model.Choosing(func(c model.Chooser) model.Node {
+		return model.Of(scripted[diary, string]{actions: action("step", func(s diary) (diary, words, bool) {
+			if s.Balance > 0 {
+				return diary{IsBad: s.Log != nil, Balance: 2}, nil, s.Balance == 1
+			}
+			return diary{Log: model.Choose(c, []string{"a"}, nil)[:0], Balance: 1}, nil, true
+		})})
+	})
+	tombstones := model.Of(scripted[diary, []byte]{receive: func(_ diary, m model.Message[[]byte]) (diary, []model.Message[[]byte]) {
+		return diary{IsBad: m.Body != nil}, nil
+	}})
+
+	for name, c := range map[string]struct {
+		sys        model.System
+		moves      int
+		difference string
+	}{
+		"an empty slice": {onDiary(diary{}, emptyLog, func(s *diary) { s.IsBad = s.Log != nil }), 2,
+			"move 2, {string;2->1}, sets IsBad of agent 1 to true, but with copies to false"},
+		"a nil map": {onDiary(diary{}, func(s *diary) { s.IsBad = s.Allowed == nil }), 1, "sets IsBad"},
+		"a nil map beside one that is written": {onDiary(diary{}, func(s *diary) {
+			see(s)
+			s.IsBad = s.Allowed == nil
+		}), 1, "sets IsBad"},
+		"a signed zero": {onDiary(diary{Balance: math.Round(-0.2)}, func(s *diary) { s.IsBad = math.Signbit(s.Balance) }), 1, "sets IsBad"},
+		"a capacity":    {onDiary(diary{Log: make([]string, 0, 4)}, func(s *diary) { s.IsBad = cap(s.Log) == 4 }), 1, "sets IsBad"},
+		"a time zone": {onDiary(diary{At: time.Unix(0, 0).In(time.FixedZone("east", 3600))},
+			func(s *diary) { s.IsBad = s.At.Hour() == 1 }), 1, "sets IsBad"},
+		"a shared array": {onDiary(diary{Log: []string{"a", "b"}}, func(s *diary) { s.Snapshot = s.Log }, truncate, grow,
+			func(s *diary) { s.IsBad = s.Snapshot[1] == "c" }), 4, `move 3, {string;2->1}, sets Snapshot[1] of agent 1 to "c", but with copies to "b"`},
+		"an array behind a pointer": {onDiary(diary{Log: []string{"a", "b"}}, func(s *diary) { s.Saved = new(s.Log) }, truncate, grow,
+			func(s *diary) { s.IsBad = (*s.Saved)[1] == "c" }), 4, "sets Saved[1]"},
+		"a panic": {onDiary(diary{}, emptyLog, func(s *diary) {
+			if s.Log != nil {
+				s.IsBad = s.Log[0] == ""
+			}
+		}), 2, "does not panic with copies"},
+		"a message":    {withProperties(systemOf(tombstones, commanding(1, []byte{})), neverIn(isBadDiary)), 1, "sets IsBad"},
+		"a choice":     {withProperties(systemOf(chooser), neverIn(isBadDiary)), 2, "sets IsBad"},
+		"an action":    {withProperties(loading(func(diary) (diary, words, bool) { return diary{Log: []string{}}, nil, true }), neverIn(isBadDiary)), 2, "move 2, use 1, is not possible with copies"},
+		"a property":   {withProperties(onDiary(diary{}, emptyLog), model.Always("nil", isNotNil)), 1, "the property holds for copies"},
+		"at the start": {withProperties(onDiary(diary{Log: []string{}}, emptyLog), model.Always("nil", isNotNil)), 0, "the property holds for copies"},
+		"at the end":   {withProperties(onDiary(diary{}, emptyLog), model.AtEnd("nil", isNotNil)), 1, "the property holds for copies"},
+		"a blocked run": {withProperties(unlessLoaded, model.Eventually("loaded", func(v model.View) bool { return len(model.StateOf[diary](v, 1).Log) > 0 })),
+			0, "move 1, load 1, is possible only with copies"},
+		"the observer": {withProperties(observed, model.Always("unseen", func(v model.View) error {
+			if model.ObserverOf[bool](v) {
+				return errors.New("it is bad")
+			}
+			return nil
+		})), 1, "sets the state of the observer to true"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := exploreWhole(t, c.sys, explorer.Options{Graph: explorer.DefaultGraph})
+			v := r.Violation
+			if r.Verdict != explorer.Violated || v == nil {
+				t.Fatalf("%s, with the caveats %v", r.Verdict, r.Caveats)
+			}
+			if v.Moves != c.moves || !strings.HasPrefix(v.Reason, "as plain Go, ") || !strings.Contains(v.Reason, c.difference) {
+				t.Errorf("after %d moves: %s", v.Moves, v.Reason)
+			}
+			if !strings.Contains(r.Diagram.Failure, "as plain Go") {
+				t.Errorf("the diagram says %q", r.Diagram.Failure)
+			}
+			r.Algo = "test"
+			stored, _ := json.Marshal(r)
+			path, err := trace.Read(bytes.NewReader(stored))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if o, err := trace.Replay(&c.sys, path); err != nil || !strings.HasPrefix(o.String(), "still fails as plain Go") {
+				t.Errorf("the replay: %v, %v", o, err)
+			}
+		})
+	}
+}
+
+func TestAHarmlessDifferenceIsACaveat(t *testing.T) {
+	r := exploreWhole(t, onDiary(diary{}, emptyLog, func(s *diary) { s.Snapshot = []string{fmt.Sprint(s.Log == nil)} }), explorer.Options{})
+	if r.Verdict != explorer.Holds || len(r.Caveats) != 1 {
+		t.Fatalf("%s, with the caveats %v", r.Verdict, r.Caveats)
+	}
+	if c := r.Caveats[0]; c.Kind != explorer.CaveatPlainGo || !strings.Contains(c.Text, `sets Snapshot[0] of agent 1 to "false", but with copies to "true"`) {
+		t.Errorf("%+v", c)
+	}
+}
+
+func TestCorrectSystemsRunAlikeAsPlainGo(t *testing.T) {
+	type entries = []model.Message[[]int]
+	isMixed := func(log []int) bool { return len(log) > 2 && log[1] != log[2] }
+	appender := func(first []int, sent entries) model.Node {
+		return model.Of(scripted[[]int, []int]{
+			fresh:   func(model.ID, int) ([]int, entries) { return first, sent },
+			receive: func(_ []int, m model.Message[[]int]) ([]int, entries) { return append(m.Body, int(m.To)), nil },
+			actions: action("repeat", func(log []int) ([]int, entries, bool) {
+				if len(log) == 0 {
+					return nil, nil, false
+				}
+				return append(log, log[len(log)-1]), nil, len(log) < 3
+			}),
+		})
+	}
+	roomy := append(make([]int, 0, 8), 0)
+	ownID := func(self int) model.Node {
+		return model.Of(scripted[[]int, []int]{
+			fresh:   func(model.ID, int) ([]int, entries) { return roomy, nil },
+			actions: action("add", func(log []int) ([]int, entries, bool) { return append(log, self), nil, len(log) < 3 }),
+		})
+	}
+	chooser := model.Choosing(func(c model.Chooser) model.Node {
+		return model.Of(scripted[[]int, []int]{actions: action("add", func(log []int) ([]int, entries, bool) {
+			return append(log, model.Choose(c, 1, 2)), nil, len(log) < 5
+		})})
+	})
+	written := func(s *diary) {
+		s.Seen, s.Allowed = maps.Clone(s.Seen), maps.Clone(s.Allowed)
+		s.Seen["x"], s.Allowed["x"] = true, true
+	}
+	for name, sys := range map[string]model.System{
+		"writes to nil maps": onDiary(diary{}, written, func(s *diary) { *s = diary{} }, written),
+		"a property writes to a nil map": commanded(diary{}, func(diary, string) diary { return diary{Balance: 1} }, func(s diary) bool {
+			written(&s)
+			return false
+		}, "go"),
+		"a broadcast of a slice": withProperties(systemOf(appender(nil, model.ToAll(model.IDs(3), roomy)), appender(nil, nil), appender(nil, nil)), neverIn(isMixed)),
+		"a shared first state":   withProperties(systemOf(ownID(1), ownID(2)), neverIn(isMixed)),
+		"appends of choices":     withProperties(systemOf(chooser), neverIn(func(log []int) bool { return len(log) > 5 })),
+		"nil and empty are no change": withProperties(onDiary(diary{}, func(s *diary) { s.Balance++ }, emptyLog),
+			model.EachChange("it grows", func(_ model.ID, before, after diary) error {
+				if after.Balance <= before.Balance {
+					return errors.New("it has not grown")
+				}
+				return nil
+			})),
+	} {
+		sys.Observer = model.Observe(0, func(n int, _ model.Event) int { return n + 1 }) // so properties of moves see every move
+		if r := exploreWhole(t, sys, explorer.Options{}); r.Verdict != explorer.Holds || r.Caveats != nil {
+			t.Errorf("%s: %s, with %+v and the caveats %v", name, r.Verdict, r.Violation, r.Caveats)
+		}
+	}
+	if !slices.Equal(roomy[:3], []int{0, 0, 0}) {
+		t.Errorf("the runs have written to the user's array: %v", roomy[:3])
+	}
+}
+
+// No result of these systems depends on what a copy loses.
+func TestRandomSystemsRunAlikeAsPlainGo(t *testing.T) {
+	compareMany(t, longtest.Scale[uint64](20, 400), func(t *testing.T, seed uint64) bool {
+		sys, _ := drawAny(seed)
+		if seed%2 == 1 {
+			sys = drawInEnvironment(seed)
+		}
+		// With a list in its state, the system gets runs as plain Go, even if all its other values are numbers.
+		if sys.Observer == nil {
+			sys.Observer = model.Observe([]int{}, func(none []int, _ model.Event) []int { return none })
+		}
+		o := explorer.Options{MaxStates: 200, Workers: 1, CheapLabels: true}
+		if diff := cmp.Diff(render(t, explore(t, sys, o)), render(t, exploreWhole(t, sys, o))); diff != "" {
+			t.Error(diff)
+		}
+		return true
+	})
+}
+
+func TestConstantsStayThemselvesAsPlainGo(t *testing.T) {
+	for _, constant := range []any{errClash, errWrapped, redTint, &onlyMarker} {
+		for place, sys := range comparers(func() any { return constant }, func(v any) bool { return v != constant && v != false }) {
+			if r := exploreWhole(t, sys, explorer.Options{Workers: 1}); r.Violation != nil || slices.ContainsFunc(r.Caveats, isOfPlainGo) {
+				t.Errorf("%v in %s: %+v, with the caveats %v", constant, place, r.Violation, r.Caveats)
+			}
+		}
+		if !longtest.Enabled() {
+			break
+		}
+	}
+}
+
+func isOfPlainGo(c explorer.Caveat) bool { return c.Kind == explorer.CaveatPlainGo }
+
+// Go begins to range over a small map at its second key once in eight times.
+func TestTheOrderOfAMap(t *testing.T) {
+	firstKey := onDiary(diary{Allowed: map[string]bool{"a": false, "b": true}}, func(s *diary) {
+		for _, s.IsBad = range s.Allowed {
+			break
+		}
+	})
+	broadcast := systemOf(commanding(2, "go"), model.Of(scripted[int, string]{receive: func(n int, _ model.Message[string]) (_ int, sent words) {
+		for id := range (model.IDSet{1: true, 3: true}) {
+			sent = append(sent, model.Message[string]{To: id, Body: "first"}, model.Message[string]{To: id, Body: "second"})
+		}
+		return n + 1, sent
+	}}), commanding[string](1))
+	broadcast.Network = model.Fifo
+	broadcast.Properties = []model.Property{model.Sometimes("sent", func(v model.View) bool { return v.State(2) == 1 })}
+	for range longtest.Scale(10, 200) {
+		if r, err := explorer.Explore(t.Context(), firstKey, explorer.Options{Workers: 1}); err == nil && r.Verdict != explorer.Violated {
+			t.Fatalf("the first key of a map: %s, with the caveats %v", r.Verdict, r.Caveats)
+		}
+		if r := exploreWhole(t, broadcast, explorer.Options{Workers: 1}); r.Verdict != explorer.Holds || r.Caveats != nil {
+			t.Fatalf("a broadcast over a map: %s, with the caveats %v", r.Verdict, r.Caveats)
+		}
+	}
+}
+
+func TestPlainRunsFollowEverySearch(t *testing.T) {
+	sys := onDiary(diary{}, emptyLog, func(s *diary) { s.IsBad = s.Log != nil })
+	for name, o := range map[string]explorer.Options{
+		"depth first": {Search: explorer.DFS},
+		"an effort":   {Effort: 1},
+		"a limit":     {Depth: new(2)},
+	} {
+		if r := exploreWhole(t, sys, o); r.Violation == nil {
+			t.Errorf("%s: %s", name, r.Verdict)
+		}
+	}
+	for name, o := range map[string]explorer.Options{
+		"beyond the depth":    {Depth: new(1)},
+		"of another property": {Properties: []string{}},
+	} {
+		if r := exploreWhole(t, sys, o); r.Violation != nil {
+			t.Errorf("a violation %s is reported", name)
+		}
+	}
+}
+
+func TestPlainRunsAreRepeatable(t *testing.T) {
+	sys := onDiary(diary{}, emptyLog, func(s *diary) { s.IsBad = s.Log != nil })
+	for range 3 {
+		sys.Agents = append(sys.Agents, model.Of(scripted[int, string]{actions: countTo[string](3)}))
+	}
+	first := exploreWhole(t, sys, explorer.Options{Workers: 1}).Violation
+	if first == nil || first.Moves != 2 {
+		t.Fatalf("%+v; want a path without the moves of the other agents", first)
+	}
+	if again := exploreWhole(t, sys, explorer.Options{Workers: 3}).Violation; !reflect.DeepEqual(first, again) {
+		t.Errorf("%+v, and then %+v", first, again)
+	}
+}
+
+// Two sentinel errors have the same text.
+func TestEachChangeTellsSentinelsApart(t *testing.T) {
+	results := map[string]error{"first": errClash, "second": errOtherOne}
+	sys := commanded(nil, func(_ error, command string) error { return results[command] }, nil, "first", "second")
+	sys.Properties = []model.Property{model.EachChange("final", func(_ model.ID, before, _ error) error { return before })}
+	if v := exploreWhole(t, sys, explorer.Options{}).Violation; v == nil || v.Reason != "clash" || v.Moves != 2 {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestTwinsAsPlainGo(t *testing.T) {
+	twin := func(isBad func(log []string) bool) explorer.Twin {
+		return explorer.Twin{System: onDiary(diary{}, emptyLog, func(s *diary) { s.IsBad, s.Balance = isBad(s.Log), 1 })}
+	}
+	always, asPlainGo, never := twin(func([]string) bool { return true }), twin(func(log []string) bool { return log != nil }), twin(func([]string) bool { return false })
+	r, err := explorer.ExploreTwins(t.Context(), always, asPlainGo, explorer.Options{Effort: 1})
+	if err != nil || r.Fixed.Violation == nil || r.Proof != nil {
+		t.Errorf("a fix that works only with copies: %+v, %v", r, err)
+	}
+	r, err = explorer.ExploreTwins(t.Context(), asPlainGo, never, explorer.Options{Effort: 1})
+	if err != nil || r.Broken.Violation == nil || r.Fixed.Verdict != explorer.Holds || r.Proof != nil {
+		t.Errorf("a bug that copies hide: %+v, %v", r, err)
+	}
+}
