@@ -123,8 +123,11 @@ func (c *comparison) doubtLosses() error {
 	}
 	where := whereText(c.Proof.Lowered)
 	for _, name := range lost.Sometimes {
-		isReached := func(p PropertyReport) bool { return p.Name == name && p.Witness != nil }
-		if len(c.Proof.Lowered) > 0 || !slices.ContainsFunc(c.Fixed.Properties, isReached) {
+		i := slices.IndexFunc(c.Fixed.Properties, func(p PropertyReport) bool { return p.Name == name })
+		switch {
+		case i < 0: // it can describe the bug, or a state that the fix has removed
+			c.Fixed.addCaveat(CaveatUnreached, name, "only the broken twin has the property %q: give both twins the same properties", name)
+		case len(c.Proof.Lowered) > 0 || c.Fixed.Properties[i].Witness == nil:
 			c.doubtFix(CaveatUnreached, name, fmt.Sprintf("%sonly the broken twin reaches %q", where, name), "check that the fix still does its work, or give it a larger setting")
 		}
 	}

@@ -78,6 +78,9 @@ func TestWhatElseThanAFixRemovesAViolation(t *testing.T) {
 				return renamed{true}, send[any](2, copiedMessage{})
 			}})
 		}, []explorer.CaveatKind{explorer.CaveatAbsentRole, explorer.CaveatLostAgents}, ""},
+		"a sometimes of the broken twin": {afterBackup, func(broken, _ *model.System) {
+			broken.Properties = append(broken.Properties, model.Sometimes("acknowledged", acknowledged))
+		}, []explorer.CaveatKind{explorer.CaveatUnreached}, ""},
 		"an assumption": {atOnce, func(_, fixed *model.System) { fixed.Assumptions = survives(2) }, other, "no assumptions"},
 		"an assumption with the same name": {atOnce, func(broken, fixed *model.System) {
 			broken.Assumptions, fixed.Assumptions = survives(3), survives(2)
