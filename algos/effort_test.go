@@ -23,6 +23,6 @@ func TestScenarioWithAnEffort(t *testing.T) {
 		Name:    "four managers",
 		System:  sys,
 		Options: explorer.Options{Effort: 1, Algorithm: algorithm},
-		Want:    scenario.Want{NoViolation: true, Proved: map[string]int{"managers": 3}},
+		Want:    scenario.Want{NoViolation: true, Strict: true, Proved: map[string]int{"managers": 3}},
 	}})
 }

@@ -51,7 +51,7 @@ func TestStory(t *testing.T) {
 		{
 			Name:   "mark2 caulks that",
 			System: system(t, "mark2"),
-			Want:   scenario.Want{Verdict: explorer.Holds, States: 73},
+			Want:   scenario.Want{Verdict: explorer.Holds, Strict: true, States: 73},
 		},
 		{
 			Name:   "mark2 has a bug of its own",
@@ -64,12 +64,13 @@ func TestStory(t *testing.T) {
 		{
 			Name:   "mark2b mends it",
 			System: system(t, "mark2b", 3),
-			Want:   scenario.Want{Verdict: explorer.Holds, Inconsistent: new(0)},
+			// It has no rule for a late Prepare, which is the next step.
+			Want: scenario.Want{Verdict: explorer.Holds, Strict: true, Accept: []explorer.Caveat{{Kind: explorer.CaveatHalt}}, Inconsistent: new(0)},
 		},
 		{
 			Name:   "mark3 takes a late Prepare too",
 			System: system(t, "mark3", 3),
-			Want:   scenario.Want{Verdict: explorer.Holds, Inconsistent: new(0), States: 105},
+			Want:   scenario.Want{Verdict: explorer.Holds, Strict: true, Inconsistent: new(0), States: 105},
 		},
 	})
 }

@@ -196,7 +196,7 @@ func wipe(most int, ids ...model.ID) func(*model.System) {
 
 // holds is the expected result of a complete search of a correct algorithm.
 func holds(states int) scenario.Want {
-	return scenario.Want{Verdict: explorer.Holds, States: states, Halted: new(0), Inconsistent: new(0)}
+	return scenario.Want{Verdict: explorer.Holds, Strict: true, States: states, Halted: new(0), Inconsistent: new(0)}
 }
 
 // untested is holds for a setting that has checked too little.

@@ -40,15 +40,19 @@ func TestTwoPhase(t *testing.T) {
 	}
 	for n := 1; n <= most; n++ {
 		power := func(base float64) int { return int(math.Pow(base, float64(n))) }
+		var accept []explorer.Caveat
+		if n == 1 { // there is no pair of managers to compare
+			accept = []explorer.Caveat{{Kind: explorer.CaveatAbsentRole, Property: "consistent"}}
+		}
 		cases = append(cases, scenario.Case{
 			Name:    fmt.Sprintf("%d managers", n),
 			System:  twoPhase(t, n),
 			Options: explorer.Options{NoReduction: true},
 			Want: scenario.Want{
-				Verdict: explorer.Holds,
-				States:  power(6) + power(4) + power(2),
-				Depth:   new(3*n + 1),
-				Halted:  new(0),
+				Verdict: explorer.Holds, Strict: true, Accept: accept,
+				States: power(6) + power(4) + power(2),
+				Depth:  new(3*n + 1),
+				Halted: new(0),
 				Properties: map[string]explorer.Verdict{
 					"consistent": explorer.Holds, "all aborted": explorer.Holds, "all committed": explorer.Holds,
 				},

@@ -28,7 +28,7 @@ Exit status:
 
   0  nothing broke in the explored states
   1  the newer algorithm has a new unhandled message, violated property
-     or panic
+     or panic; with --effort and --strict, also a caveat
   2  bad usage
   3  a limit or an interrupt ended the search of the older algorithm, or
      that of the newer one before it broke anything; with --effort, also
@@ -40,7 +40,7 @@ In the diagram, new errors are red, fixed errors green, other additions blue and
 			[]command.Flag{flags.Effort(), flags.Shift()}, command.Only(flags.Order(), "seed"), flags.Bounds(),
 			command.Without(diagramFlags(), "graph", "sequence"), []command.Flag{
 				{Name: "json", Category: outputCategory, Value: "FILE", Doc: "the comparison as JSON"},
-			}, command.Without(reportFlags(), "json", "verbose")),
+			}, strictFlags(), command.Without(reportFlags(), "json", "verbose")),
 		Common: []string{"agents", "param", "newer-param", "faults", "wipe", "effort", "svg", "json"},
 		Action: diff,
 	}
@@ -54,8 +54,12 @@ func diff(c *command.Call) (err error) {
 		options = flags.ReadSearch(c, variants[i].System)
 	}
 	options.Shift = c.Bool("shift")
+	acceptedCaveats(c) // a mistake must show before the search
 	if options.Effort > 0 {
 		return diffTwins(c, variants[0].System, variants[1].System, options)
+	}
+	if c.Bool("strict") {
+		c.Check(command.Hintf("add --effort", "--strict: a comparison of all states has no caveats"))
 	}
 	if options.Shift {
 		c.Check(command.Hintf("add --effort", "--shift: a comparison of all states cannot fold them"))

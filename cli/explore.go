@@ -22,7 +22,7 @@ func exploreCommand() *command.Command {
 		Name:        "explore",
 		Usage:       "search every state of a system for a violated property",
 		Description: `Delivers messages in every order, with the faults that the flags allow at every point, and shows the shortest path to a state that violates a property. The exit status is 0 if there is none, 1 for a violation, 2 for bad usage, and 3 if a limit ended the search early.`,
-		Details: `The last line of the report is the verdict, and after a violation its first line has the reason. If FILE is -, the output goes to standard output and the readable report to standard error.
+		Details: `The report ends with the verdict and its caveats: doubts that a correct system can cause, too. After a violation, its first line has the reason. If FILE is -, the output goes to standard output and the readable report to standard error.
 
 Exit status:
 
@@ -30,7 +30,8 @@ Exit status:
      violation up to --depth or the system's own boundary, or with
      --effort; or untested: no property could have failed, and the last
      line says why
-  1  violated: a property is violated, or a handler panics
+  1  violated: a property is violated, or a handler panics; with
+     --strict, also a caveat or something untested
   2  bad usage; or a handler is not a pure function, does not return,
      or returns something other than plain values
   3  incomplete: a limit or an interrupt ended the search early
@@ -40,7 +41,7 @@ If a search does not end soon, add --effort 1. caulk then divides about 15 s amo
 A random search is never complete: it needs a limit, and exits with 3 if it finds no violation.
 
 The first interrupt ends the search with a report, and leaves a second for the other outputs; the second kills the process. With --checkpoint, a search can be resumed later, with other limits, workers and outputs, and gives the same report as an uninterrupted one. --max-memory and --max-time do not limit the drawing of diagrams after the search.`,
-		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), []command.Flag{flags.Effort()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), reportFlags()),
+		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), []command.Flag{flags.Effort()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), strictFlags(), reportFlags()),
 		Common: []string{"algo", "agents", "param", "network", "faults", "wipe", "property", "effort", "svg", "sequence", "html", "json", "verbose"},
 		Examples: []command.Example{
 			{Doc: "search for a violation"},
@@ -54,6 +55,7 @@ The first interrupt ends the search with a report, and leaves a second for the o
 // readExplore reads the flags of explore, and opens its outputs.
 func readExplore(c *command.Call) (*model.System, explorer.Options, *output.Files) {
 	sys, options := flags.ReadResumable(c)
+	acceptedCaveats(c) // a mistake must show before the search
 	options.Cover = c.Bool("cover")
 	if options.Cover && c.Bool("quiet") && !c.IsSet("json", "markdown") {
 		c.Failf("--cover: no output shows the coverage; omit --quiet, or add --json or --markdown FILE")

@@ -14,13 +14,14 @@ func mergeCommand() *command.Command {
 		Name:        "merge",
 		Usage:       "combine the reports of the shards of a random search",
 		ArgsUsage:   "REPORT...",
-		Description: `Reads the reports that explore --search random --shard I/N --json REPORT has written, and shows the shortest violation in any of them. The exit status is 1 if there is a violation, 3 if there is none, and 2 if the reports do not belong together.`,
-		Flags:       reportFlags(),
+		Description: `Reads the reports that explore --search random --shard I/N --json REPORT has written, and shows the shortest violation in any of them. The exit status is 1 if there is a violation, or with --strict a caveat, 3 if there is none, and 2 if the reports do not belong together.`,
+		Flags:       append(strictFlags(), reportFlags()...),
 		Action:      merge,
 	}
 }
 
 func merge(c *command.Call) error {
+	acceptedCaveats(c) // a mistake must show before any output
 	var reports []*explorer.Report
 	for _, name := range c.Args {
 		text, err := textfile.Read(name, textfile.Report)

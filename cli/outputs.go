@@ -100,6 +100,7 @@ func diagramOf(c *command.Call, r *explorer.Report, isDOT bool) *explorer.Diagra
 // deliverSearch writes the outputs of a search.
 func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *model.System, lines commandLines) error {
 	commands := lines.ofReport(r)
+	commands.StrictFailure = setStatus(c, r)
 	algorithm, err := c.Algorithm(sys.Name)
 	if err != nil {
 		return err
@@ -116,7 +117,7 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 		func(w io.Writer) error { return graphviz.SVG(ctx, w, diagramOf(c, r, false)) },
 		func(w io.Writer) error { return graphviz.PNG(ctx, w, diagramOf(c, r, false)) })
 	maps.Copy(contents, output.Contents{
-		"junit":    func(w io.Writer) error { return report.JUnit(w, r, sys, text()) },
+		"junit":    func(w io.Writer) error { return report.JUnit(w, r, sys, text(), commands.StrictFailure) },
 		"sarif":    func(w io.Writer) error { return report.SARIF(w, r, sys, algorithm) },
 		"markdown": func(w io.Writer) error { return report.Markdown(w, r, sys, text()) },
 		"html": func(w io.Writer) error {
@@ -133,7 +134,6 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 		contents["sequence"] = func(w io.Writer) error { return writeSequence(c, w, report.Chart(r, sys)) }
 		contents["itf"] = func(w io.Writer) error { return writeITF(w, sys, r.Violation) }
 	}
-	c.Status = command.StatusOf(r)
 	return out.Deliver(r, contents, func(page *terminal.Page) {
 		if c.IsSet("sequence") && r.Violation == nil {
 			page.Line("There is no violation to draw: %s is not written.", c.String("sequence"))

@@ -33,11 +33,10 @@ func diffTwins(c *command.Call, older, newer *model.System, o explorer.Options) 
 	if err != nil {
 		return err
 	}
+	commands := report.Commands{Explore: commandLinesOf(c, newer).inSetting}
 	c.Status = command.StatusEnded // without a bug, nothing shows that it is fixed
 	if r.Fixed != nil {
-		c.Status = command.StatusOf(r.Fixed)
+		commands.StrictFailure = setStatus(c, r.Fixed)
 	}
-	lines := commandLinesOf(c, newer)
-	commands := report.Commands{Explore: lines.inSetting}
 	return out.Deliver(r, nil, func(page *terminal.Page) { report.WriteTwins(page, r, older, newer, commands) })
 }

@@ -32,3 +32,28 @@ func (w Want) current(sys *model.System, r *explorer.Report) Want {
 	}
 	return w
 }
+
+// asReleased returns the report with which to compare w. Commit df836cc7 called some results untested that are only caveats. If w
+// expects that, the result is a copy of the report with those verdicts. Otherwise it is the report itself.
+func (w Want) asReleased(r *explorer.Report) *explorer.Report {
+	old := *r
+	old.Properties = slices.Clone(r.Properties)
+	isIdle := func(p explorer.PropertyReport) bool {
+		return p.WhyUntested != "" && p.Tested > 0 && p.Verdict != explorer.NotReached
+	}
+	isSystemUntested := r.Verdict == explorer.Holds && (r.Unexercised != nil || slices.ContainsFunc(r.Properties, isIdle))
+	hasChanged := isSystemUntested && w.Verdict == explorer.Untested
+	if hasChanged {
+		old.Verdict = explorer.Untested
+	}
+	for i, p := range r.Properties {
+		if isIdle(p) && (w.Properties[p.Name] == explorer.Untested || old.Verdict != r.Verdict) {
+			old.Properties[i].Verdict, old.Properties[i].Tested = explorer.Untested, 0
+			hasChanged = true
+		}
+	}
+	if !hasChanged {
+		return r
+	}
+	return &old
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/show/efforttext"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -22,6 +23,39 @@ func (w Want) acceptsSample() bool { return w.NoViolation || w.Proved != nil && 
 // hasNoViolation implements Want.NoViolation.
 func hasNoViolation(r *explorer.Report) bool {
 	return r.Verdict == explorer.Holds || r.Verdict == explorer.Incomplete && endedText(r) == ""
+}
+
+// checkExtent describes why a report that matches a case has still shown too little, or returns "". It adds the caveats of
+// Want.Proved to the report, and removes those that this proof answers.
+func checkExtent(ctx context.Context, c Case, o explorer.Options, r *explorer.Report) string {
+	var proved []explorer.PropertyReport
+	if c.Want.Proved != nil {
+		proof, failure := prove(ctx, c, o)
+		if failure != "" {
+			return failure
+		}
+		proved = proof.Properties
+		addProof(r, proof, c.Want.Proved)
+	}
+	if c.Want.acceptsSample() {
+		if failure := unchecked(r, proved, c.System.Properties); failure != "" {
+			return failure
+		}
+	}
+	return c.Want.doubts(r, proved, "Want")
+}
+
+// addProof updates the caveats of a report with the proof of a smaller setting.
+func addProof(r, proof *explorer.Report, setting smaller.Setting) {
+	r.Caveats = slices.DeleteFunc(r.Caveats, func(c explorer.Caveat) bool {
+		return c.Kind == explorer.CaveatUnprovedLiveness && isProvedIn(proof.Properties, c.Property)
+	})
+	for _, c := range caveats.Unaccepted(proof.Caveats, r.Caveats) {
+		if len(setting) > 0 {
+			c.Text = fmt.Sprintf("with %s, %s", setting, c.Text)
+		}
+		r.Caveats = append(r.Caveats, c)
+	}
 }
 
 // unchecked describes what a sample could not have found violated, and what no smaller setting has proved. proved contains
@@ -36,8 +70,8 @@ func unchecked(r *explorer.Report, proved []explorer.PropertyReport, properties 
 	if !slices.ContainsFunc(r.Properties, canFail) {
 		return "The case checks nothing, because its only properties are of the kind Sometimes, and the sample has reached none of them."
 	}
-	if len(r.Unexercised) > 0 {
-		return "The case has not checked its setting, because " + strings.Join(r.Unexercised, ", and ") + "."
+	if gaps := caveats.Others(r, r.Unexercised); len(gaps) > 0 {
+		return "The case has not checked its setting, because " + strings.Join(gaps, ", and ") + "."
 	}
 	if r.States > 0 && r.Transitions == 0 && r.Verdict == explorer.Incomplete && r.Effort == nil && proved == nil {
 		return "The case has checked only the start, because its search has made no move: raise Options.Depth."
@@ -47,33 +81,29 @@ func unchecked(r *explorer.Report, proved []explorer.PropertyReport, properties 
 			return fmt.Sprintf("The property %q was never tested, because %s.", p.Name, p.WhyUntested)
 		}
 		isLiveness := slices.ContainsFunc(properties, func(q model.Property) bool { return q.Name == p.Name && q.Kind.Liveness() })
-		if p.Kind == model.KindSometimes.String() || holdsSomewhere(r, proved, p.Name, isLiveness) {
+		if p.Kind == model.KindSometimes.String() || holdsSomewhere(r, proved, p.Name) {
 			continue
 		}
 		if p.Tested == 0 {
 			return fmt.Sprintf("The property %q was never tested, because %s: check the property, search further, "+
 				"or name a smaller setting in Want.Proved.", p.Name, cmp.Or(p.WhyUntested, "it applied to no state that was searched"))
 		}
-		if isLiveness {
-			return fmt.Sprintf("The liveness property %q was proved in no setting, or only without the faults and without a sample of fair runs: "+
-				"name a smaller setting in Want.Proved.", p.Name)
+		isSampled := r.Effort != nil && r.Effort.SampledRuns[p.Name] > 0
+		if isLiveness && !isSampled {
+			return fmt.Sprintf("The liveness property %q was proved in no setting, and no fair run was sampled: name a smaller setting in Want.Proved.", p.Name)
 		}
 	}
 	return ""
 }
 
 // holdsSomewhere reports whether a property holds in the system, in the setting of Want.Proved, or in a smaller setting of the effort.
-// Most systems get stuck only after a fault. So for liveness, a smaller setting must have each kind of fault, unless the system was sampled.
-func holdsSomewhere(r *explorer.Report, proved []explorer.PropertyReport, name string, isLiveness bool) bool {
+func holdsSomewhere(r *explorer.Report, proved []explorer.PropertyReport, name string) bool {
 	for _, p := range slices.Concat(r.Properties, proved) {
 		if p.Name == name && p.Verdict == explorer.Holds {
 			return true
 		}
 	}
-	holdsIn := func(s explorer.SmallerSetting) bool {
-		isTooSmall := isLiveness && len(s.LacksFaults) > 0 && r.Effort.SampledRuns[name] == 0
-		return slices.Contains(s.Holds, name) && !isTooSmall
-	}
+	holdsIn := func(s explorer.SmallerSetting) bool { return slices.Contains(s.Holds, name) }
 	return r.Effort != nil && slices.ContainsFunc(r.Effort.Smaller, holdsIn)
 }
 
@@ -90,8 +120,8 @@ func endedText(r *explorer.Report) string {
 	return ""
 }
 
-// prove implements Want.Proved. It returns the properties that hold, or a description of the failure.
-func prove(ctx context.Context, c Case, o explorer.Options) (proved []explorer.PropertyReport, failure string) {
+// prove implements Want.Proved. It returns the report of the proof, or a description of the failure.
+func prove(ctx context.Context, c Case, o explorer.Options) (_ *explorer.Report, failure string) {
 	setting := smaller.Setting(c.Want.Proved)
 	space, changed := smaller.New(&c.System, o.Algorithm, smaller.Sizes)
 	if err := space.Check(setting); err != nil {
@@ -117,7 +147,7 @@ func prove(ctx context.Context, c Case, o explorer.Options) (proved []explorer.P
 	case proof.Verdict != explorer.Holds:
 		return nil, fmt.Sprintf("Want.Proved: with %s, the verdict is not holds.\n%s", setting, describe(proof, &sys))
 	}
-	return proof.Properties, ""
+	return proof, ""
 }
 
 // effortLines describes what an effort has shown, if it has found no violation.

@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -26,16 +27,29 @@ import (
 // longer repeat. The search has a limit of two million states and one minute.
 //
 // If the search cannot decide, or no move is possible, Replay skips the test.
-//
-// The command caulk test generates tests that call Replay.
 func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, path P) {
+	t.Helper()
+	checkPath(t, algorithms, path, Want{})
+}
+
+// ReplayStrict is Replay, but it also fails if it needs a search, and the report of that is untested or has a caveat which is not
+// accepted; see Want.Accept. A fix can cause that by hiding the agents from the property.
+//
+// The command caulk test generates tests that call ReplayStrict.
+func ReplayStrict[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, path P, accept ...explorer.Caveat) {
+	t.Helper()
+	checkPath(t, algorithms, path, Want{Strict: true, Accept: accept})
+}
+
+// checkPath implements Replay. It uses only Strict and Accept of the Want.
+func checkPath(t testing.TB, algorithms []model.Algorithm, path any, want Want) {
 	t.Helper()
 	p, err := pathOf(path)
 	if err != nil {
 		t.Errorf("the path cannot be read: %s", err)
 		return
 	}
-	if text, ok := any(path).(string); ok {
+	if text, ok := path.(string); ok {
 		for _, warning := range recheck.IgnoredKeys([]byte(text)) {
 			t.Logf("warning: the path: %s", warning)
 		}
@@ -49,6 +63,11 @@ func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, p
 	if len(r.Skipped) > 0 {
 		text += "\nskipped, because no longer possible: " + printable.Line(strings.Join(r.Skipped, ", "))
 	}
+	var open []explorer.Caveat
+	if r.Search != nil {
+		text = strings.Join(append([]string{text}, caveats.Lines(r.Search.Caveats)...), "\n")
+		open = caveats.Unaccepted(r.Search.Caveats, want.Accept)
+	}
 	o := r.Replay
 	sys := o.Stepper.System()
 	switch {
@@ -59,8 +78,12 @@ func Replay[P string | trace.Path](t testing.TB, algorithms []model.Algorithm, p
 		t.Skipf("the path cannot be followed any more: it %s", text)
 	case r.Verdict == trace.StillFails:
 		t.Errorf("%s\n%s", text, printable.Lines(describe(r.Search, sys)))
+	case want.Strict && r.Search != nil && r.Search.Verdict == explorer.Untested:
+		t.Errorf("%s\nThe test is strict, and fails because the search is untested.", text)
 	case r.Verdict == trace.Diverged:
 		t.Skipf("%s\n%s", text, advice(sys, explorer.Options{}))
+	case want.Strict && len(open) > 0:
+		t.Errorf("%s\nThe test is strict, and fails on a caveat. If the system is meant to be so, add the argument\n    %s...", text, caveats.InGo(open))
 	case r.Search != nil:
 		t.Logf("%s", text)
 	}

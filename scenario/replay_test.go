@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/scenario"
 	"github.com/caulk-go/caulk/trace"
@@ -164,4 +165,19 @@ func TestReplayOfRuns(t *testing.T) {
 	if !r.failed || !strings.Contains(r.said, "a search finds another path") {
 		t.Errorf("a loop that does not close: %s", r.said)
 	}
+}
+
+// The path is no longer possible, and the search that decides finds agents that halt.
+func TestReplayStrict(t *testing.T) {
+	p := wiped("mark2b")
+	p.Steps = append([]trace.Step{{Label: "{Accept;1->2;n=1}"}}, p.Steps[:3]...)
+	if r := replay(t, algos.All(), p); r.failed || r.skipped || !strings.Contains(r.said, "\nCaveat (halt): ") {
+		t.Errorf("Replay: %+v", r)
+	}
+	r := &recorder{TB: t}
+	scenario.ReplayStrict(r, algos.All(), p)
+	if !r.failed || !strings.HasSuffix(r.said, "[]explorer.Caveat{{Kind: explorer.CaveatHalt}}...") {
+		t.Errorf("ReplayStrict: %+v", r)
+	}
+	scenario.ReplayStrict(t, algos.All(), p, []explorer.Caveat{{Kind: explorer.CaveatHalt}}...)
 }

@@ -57,38 +57,6 @@ func TestNoViolationNeedsAPropertyThatCanFail(t *testing.T) {
 	}
 }
 
-func TestASampleOfLiveness(t *testing.T) {
-	live := []model.Property{model.Eventually("p", func(model.View) bool { return true })}
-	sample := func(runs int64, lacks []string, stalls ...explorer.Stall) *explorer.Report {
-		return &explorer.Report{
-			Verdict:    explorer.Incomplete,
-			Properties: []explorer.PropertyReport{{Name: "p", Verdict: explorer.Incomplete, Tested: 1}},
-			Effort: &explorer.Effort{
-				SampledRuns: map[string]int64{"p": runs}, Stalls: stalls,
-				Smaller: []explorer.SmallerSetting{{Holds: []string{"p"}, LacksFaults: lacks}},
-			},
-		}
-	}
-	crashes, stall := []string{"crashes"}, explorer.Stall{Property: "p"}
-	for name, c := range map[string]struct {
-		report *explorer.Report
-		want   Want
-		says   string
-	}{
-		"a proof with the faults":   {sample(0, nil), Want{NoViolation: true}, ""},
-		"a proof without them":      {sample(0, crashes), Want{NoViolation: true}, "only without the faults"},
-		"the same, and a sample":    {sample(9, crashes), Want{NoViolation: true}, ""},
-		"a stall":                   {sample(9, nil, stall), Want{NoViolation: true}, "Want.AcceptStalls"},
-		"a stall that is accepted":  {sample(9, nil, stall), Want{NoViolation: true, AcceptStalls: true}, ""},
-		"nothing but an acceptance": {sample(9, nil), Want{AcceptStalls: true}, "checks nothing"},
-	} {
-		failure := mismatch(c.want, c.report, nil) + unchecked(c.report, nil, live)
-		if (failure == "") != (c.says == "") || !strings.Contains(failure, c.says) {
-			t.Errorf("%s: want a failure with %q, got:\n%s", name, c.says, failure)
-		}
-	}
-}
-
 // sluggard counts for ever, and needs a tenth of a second for each step.
 type sluggard struct{ counter }
 

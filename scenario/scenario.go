@@ -29,6 +29,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/efforttext"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -60,15 +61,21 @@ type Want struct {
 	// a system that is too large to prove; see explorer.Options.Effort. The case still fails if it has checked too little:
 	//
 	//   - there is no property, or a property was tested neither in the system nor in a smaller setting;
-	//   - a liveness property was proved in no setting, or is still pending where an agent halts;
-	//   - a liveness property was proved only without some kind of fault, and no fair run was sampled;
-	//   - the search has not exercised its setting; see explorer.Report.Unexercised.
+	//   - a liveness property was neither sampled nor proved in a smaller setting, or is still pending where an agent halts;
+	//   - the assumptions prevent every allowed fault, or the boundary allows no move.
 	//
-	// It also fails if a stall is suspected. A Sometimes property need not be reached, unless caulk has proved that it cannot be.
+	// It also fails if a stall is suspected, unless Proved proves that property. A Sometimes property need not be reached, unless caulk
+	// has proved that it cannot be.
 	NoViolation bool
 
-	// AcceptStalls lets NoViolation pass although an effort suspects a stall; see explorer.Stall. It is for a system that
-	// needs more than about 100,000 moves to reach a goal.
+	// Strict lets the case fail if the report has a caveat, or that of Proved has; see explorer.Caveat. It is recommended. A later
+	// release can know more caveats, and so fail a strict case that passes today.
+	Strict bool
+
+	// Accept contains the caveats that do not fail the case. They match by Kind and, unless that is empty, by Property.
+	Accept []explorer.Caveat
+
+	// AcceptStalls accepts every explorer.CaveatStall. It is for a system that needs more than about 100,000 moves to reach a goal.
 	AcceptStalls bool
 
 	// Proved is a smaller setting in which a complete search must test every property, except Sometimes properties,
@@ -167,12 +174,8 @@ func check(t *testing.T, c Case, left time.Duration) string {
 			report, failure = stable, ""
 		}
 	}
-	var proved []explorer.PropertyReport
-	if failure == "" && err == nil && c.Want.Proved != nil {
-		proved, failure = prove(ctx, c, options)
-	}
-	if failure == "" && err == nil && c.Want.acceptsSample() {
-		failure = unchecked(report, proved, c.System.Properties)
+	if failure == "" && err == nil {
+		failure = checkExtent(ctx, c, options, report)
 	}
 	if limit > 0 && cutByTime(report) {
 		failure = strings.TrimSuffix(timeoutMessage(limit)+"\n"+failure, "\n")
@@ -193,9 +196,9 @@ func logResult(t *testing.T, report *explorer.Report, sys *model.System) {
 	if report.Violation != nil && testing.Verbose() {
 		t.Log(printable.Lines(strings.TrimSpace(describe(report, sys))))
 	}
-	t.Logf("%s, in %s%s%s", report.Verdict, printable.Plural(report.States, "state"), printable.Assuming(report.Assumptions), timeoutText(report))
-	if report.Halted > 0 {
-		t.Logf("An agent has halted in %s, and nothing was explored from there. Want.Halted can forbid that.", printable.Plural(report.Halted, "state"))
+	t.Logf("%s%s, in %s%s%s", report.Verdict, caveats.Count(report.Caveats), printable.Plural(report.States, "state"), caveats.Assuming(report), timeoutText(report))
+	for _, line := range caveats.Lines(report.Caveats) {
+		t.Log(line)
 	}
 	if report.Reduced {
 		t.Log("The search was reduced: it has left out the messages that their receivers ignore for ever.")
@@ -203,7 +206,7 @@ func logResult(t *testing.T, report *explorer.Report, sys *model.System) {
 	for _, line := range effortLines(report, sys) {
 		t.Log(printable.Line(line))
 	}
-	for _, note := range report.Notes {
+	for _, note := range caveats.Others(report, report.Notes) {
 		t.Logf("Note: %s.", printable.Line(note))
 	}
 }
@@ -236,12 +239,10 @@ func mismatch(w Want, r *explorer.Report, err error) string {
 	if w.Verdict == "" && r.Verdict == explorer.Untested {
 		return "The case proves nothing, because its verdict is untested: fix the cause, or set Want.Verdict to explorer.Untested."
 	}
+	r = w.asReleased(r)
 	failure := difference(w, r)
 	if w.acceptsSample() && !hasNoViolation(r) {
 		failure = errors.Join(failure, fmt.Errorf("the case wants no violation, but the verdict is %s%s", r.Verdict, endedText(r)))
-	}
-	if w.acceptsSample() && !w.AcceptStalls && r.Effort != nil && len(r.Effort.Stalls) > 0 {
-		failure = errors.Join(failure, errors.New("the case wants no violation, but a stall is suspected: fix it or, if the goal is only far away, set Want.AcceptStalls"))
 	}
 	if w.Check != nil {
 		failure = errors.Join(failure, w.Check(r))
@@ -262,7 +263,7 @@ func (w Want) isEmpty() bool {
 	if len(w.Properties) == 0 {
 		w.Properties = nil
 	}
-	w.AcceptStalls = false
+	w.Strict, w.Accept, w.AcceptStalls = false, nil, false
 	return reflect.ValueOf(w).IsZero()
 }
 
@@ -274,8 +275,11 @@ func describe(r *explorer.Report, sys *model.System) string {
 	}
 	v := r.Violation
 	if v == nil {
-		text := fmt.Sprintf("The verdict is %s, in %s%s; there is no path to show.\n", r.Verdict, printable.Plural(r.States, "state"), timeoutText(r))
-		if why := r.WhyUntested(); why != "" {
+		text := fmt.Sprintf("The verdict is %s%s, in %s%s; there is no path to show.\n", r.Verdict, caveats.Count(r.Caveats), printable.Plural(r.States, "state"), timeoutText(r))
+		for _, line := range caveats.Lines(r.Caveats) {
+			text += line + "\n"
+		}
+		if why := caveats.Untested(r); why != "" {
 			text += "Untested: " + why + ".\n"
 		}
 		for _, b := range r.Bounds {
@@ -284,7 +288,7 @@ func describe(r *explorer.Report, sys *model.System) string {
 		for _, line := range effortLines(r, sys) {
 			text += line + "\n"
 		}
-		for _, note := range r.Notes {
+		for _, note := range caveats.Others(r, r.Notes) {
 			text += "Note: " + note + ".\n"
 		}
 		return text

@@ -17,9 +17,13 @@ type Twins struct {
 	Broken, Fixed explorer.Twin
 	Options       explorer.Options // Effort is that of each twin; 0 means 1
 
-	Property     string // that the broken twin must violate; empty: any
-	MustProve    bool   // fail if the fix is proved in no setting in which the broken twin fails, or if the proof has Caveats
-	AcceptStalls bool   // as in a Want, for the fixed twin
+	Property  string // that the broken twin must violate; empty: any
+	MustProve bool   // fail if the fix is proved in no setting in which the broken twin fails, or if it only may be fixed; see explorer.Proof.Caveats
+
+	// As in a Want, for the report of the fixed twin. That also has caveats for what only the broken twin does.
+	Strict       bool
+	Accept       []explorer.Caveat
+	AcceptStalls bool
 }
 
 // RunTwins runs each pair as a parallel subtest, as Run does; see explorer.ExploreTwins. The broken twin must have a violation, and the
@@ -89,14 +93,16 @@ func checkTwins(t *testing.T, pair Twins, left time.Duration) string {
 	if r.Proof != nil {
 		proved = []explorer.PropertyReport{{Name: v.Property, Verdict: explorer.Holds}}
 	}
-	failure = mismatch(Want{NoViolation: true, AcceptStalls: pair.AcceptStalls}, r.Fixed, nil)
+	want := Want{NoViolation: true, Strict: pair.Strict, Accept: pair.Accept, AcceptStalls: pair.AcceptStalls}
+	failure = mismatch(want, r.Fixed, nil)
 	failure = cmp.Or(failure, unchecked(r.Fixed, proved, pair.Fixed.System.AllProperties()))
 	if failure == "" && pair.MustProve && r.Proof == nil {
 		failure = efforttext.Twins(r) + "\nRaise Options.Effort, or give each twin its Algorithm, with IsSize for the parameters that can be lower."
 	}
 	if failure == "" && pair.MustProve && len(r.Proof.Caveats) > 0 {
-		failure = efforttext.Twins(r) + "\nGive both twins the same setting, and let no agent of the fixed twin halt."
+		failure = efforttext.Twins(r)
 	}
+	failure = cmp.Or(failure, want.doubts(r.Fixed, nil, "Twins"))
 	keepArtifacts(t, "", nameOf(t), &pair.Fixed.System, r.Fixed, failure)
 	if failure != "" {
 		return describe(r.Fixed, &pair.Fixed.System) + "The fixed twin: " + failure + "\n" + commands(nameOf(t))

@@ -27,7 +27,7 @@ func upTo(limit int) explorer.Twin {
 var errTooHigh = errors.New("it is too high")
 
 func TestRunTwins(t *testing.T) {
-	RunTwins(t, []Twins{{Name: "fixed", Broken: upTo(2), Fixed: upTo(9), Property: "below", MustProve: true}})
+	RunTwins(t, []Twins{{Name: "fixed", Broken: upTo(2), Fixed: upTo(9), Property: "below", MustProve: true, Strict: true}})
 	for says, pair := range map[string]Twins{
 		"The broken twin must have a violation": {Broken: upTo(9), Fixed: upTo(9)},
 		`violates "below", want "other"`:        {Broken: upTo(2), Fixed: upTo(9), Property: "other"},

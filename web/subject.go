@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/internal/show/viewer"
 	"github.com/caulk-go/caulk/internal/walk"
@@ -42,7 +42,11 @@ func (agentsSubject) findViolation(ctx context.Context, sys model.System) (*expl
 }
 
 func (agentsSubject) conditions(r *explorer.Report) string {
-	return printable.Assuming(r.Assumptions) + "; " + r.Allowed()
+	text := caveats.Count(r.Caveats) + caveats.Assuming(r) + "; " + r.Allowed()
+	if len(r.Caveats) > 0 {
+		text += ". " + strings.Join(caveats.Lines(r.Caveats), " ")
+	}
+	return text
 }
 
 func (agentsSubject) addPath(a *stateAnswer, p *position, w walk.Walk) {

@@ -22,8 +22,8 @@ func withClients(t *testing.T, clients int) model.System {
 func TestCounts(t *testing.T) {
 	holds := map[string]explorer.Verdict{"linearizable": explorer.Holds, "value chosen": explorer.Holds}
 	scenario.Run(t, []scenario.Case{
-		{Name: "one client", System: withClients(t, 1), Want: scenario.Want{Verdict: explorer.Holds, States: 701, Properties: holds}},
-		{Name: "two clients", System: withClients(t, 2), Options: explorer.Options{NoReduction: true}, Want: scenario.Want{Verdict: explorer.Holds, States: 301_099, Properties: holds}},
+		{Name: "one client", System: withClients(t, 1), Want: scenario.Want{Verdict: explorer.Holds, Strict: true, States: 701, Properties: holds}},
+		{Name: "two clients", System: withClients(t, 2), Options: explorer.Options{NoReduction: true}, Want: scenario.Want{Verdict: explorer.Holds, Strict: true, States: 301_099, Properties: holds}},
 	})
 }
 

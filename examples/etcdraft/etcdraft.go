@@ -29,7 +29,11 @@ func Run[M any](t *testing.T, r Release[M], scenarios []Scenario, known map[stri
 			hope = explorer.Incomplete
 		}
 		if !violated {
-			want.Verdict = hope
+			want.Verdict, want.Strict = hope, true
+			want.Accept = []explorer.Caveat{{Kind: explorer.CaveatIdleTimer}} // "elect" expires only before the search begins
+		}
+		if options.Depth != nil { // a quick run can end before any entry is applied
+			want.Accept = append(want.Accept, explorer.Caveat{Kind: explorer.CaveatUnreached}, explorer.Caveat{Kind: explorer.CaveatIdleObserver})
 		}
 		want.Check = func(report *explorer.Report) error {
 			t.Logf("%s: %s, %d states in %.1f s", s.Name, report.Verdict, report.States, report.Seconds)

@@ -12,6 +12,6 @@ import (
 func TestAgreement(t *testing.T) {
 	scenario.Run(t, []scenario.Case{
 		{Name: "one poll", System: system(1, 2), Want: scenario.Want{Verdict: explorer.Violated, Moves: new(14)}},
-		{Name: "two polls", System: system(2, 4), Want: scenario.Want{Verdict: explorer.Holds, States: 1_662_722}},
+		{Name: "two polls", System: system(2, 4), Want: scenario.Want{Verdict: explorer.Holds, Strict: true, States: 1_662_722}},
 	})
 }

@@ -16,6 +16,8 @@ type Commands struct {
 	List    string                       // lists the unhandled messages
 	Next    string                       // searches with an effort, or with more; empty if that makes no sense
 	Explore func(flags ...string) string // searches another setting; needed only after an effort
+
+	StrictFailure string // why --strict fails the command, with the flags that would let it pass; or ""
 }
 
 // writeEffort writes what an effort has shown besides the table of the properties, and what to try next.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -44,8 +45,8 @@ type (
 
 // JUnit writes a JUnit report with a test case for each property and one for panics. A test
 // case is skipped if the search is incomplete, or if the property was never tested. text is the
-// readable report.
-func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text string) error {
+// readable report. Caveats are the output of one more test case, which fails unless strictFailure is empty.
+func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text, strictFailure string) error {
 	text = "\n" + printableLines(text)
 	s := junitSuite{Name: describe(sys), Time: fmt.Sprintf("%.3f", r.Seconds)}
 	for _, q := range r.Properties {
@@ -61,9 +62,12 @@ func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text string) erro
 	case !r.Complete:
 		handlers.Skipped = &junitOutcome{Message: "none panics in " + plural(r.States, "state") + ", but not all was explored"}
 	case r.Verdict == explorer.Untested:
-		handlers.Skipped = &junitOutcome{Message: printable.Line(r.WhyUntested())}
+		handlers.Skipped = &junitOutcome{Message: printable.Line(caveats.Untested(r))}
 	}
 	s.Cases = append(s.Cases, handlers)
+	if len(r.Caveats) > 0 || strictFailure != "" {
+		s.Cases = append(s.Cases, caveatsCase(r, text, strictFailure))
+	}
 	s.Tests = len(s.Cases)
 	for i, c := range s.Cases {
 		s.Cases[i].Class = "caulk." + printable.Line(r.Algo)
@@ -79,6 +83,15 @@ func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text string) erro
 	report, err := xml.MarshalIndent(junitSuites{Suites: []junitSuite{s}}, "", "  ")
 	fmt.Fprintf(w, "%s%s\n", xml.Header, report)
 	return err
+}
+
+func caveatsCase(r *explorer.Report, text, strictFailure string) junitCase {
+	lines := append([]string{Verdict(r)}, caveats.Lines(r.Caveats)...)
+	c := junitCase{Name: "caveats", Output: strings.Join(lines, "\n")}
+	if strictFailure != "" {
+		c.Failure = &junitOutcome{strictFailure, "strict", text}
+	}
+	return c
 }
 
 func propertyCase(r *explorer.Report, q explorer.PropertyReport, text string) junitCase {

@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -120,13 +121,16 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 		writePath(p, r.Search.Violation, sys)
 	} else if r.Search != nil {
 		writeBounds(p, r.Search)
-		for _, note := range r.Search.Notes {
+		for _, note := range caveats.Others(r.Search, r.Search.Notes) {
 			p.Wrap("Note: "+printable.Line(note), 0)
 		}
 	}
 	verdict := r.Verdict.String()
 	colour := map[trace.Verdict]string{trace.Fixed: terminal.Green, trace.StillFails: terminal.Red, trace.Diverged: terminal.Yellow}[r.Verdict]
 	p.Line("%s%s%s", p.Paint(colour, verdict), strings.TrimPrefix(r.String(), verdict), timeouts.Clause(r.TimeoutLimit, r.Verdict == trace.StillFails, timeouts.ByFlag))
+	if r.Search != nil {
+		writeCaveats(p, r.Search)
+	}
 }
 
 // pairTitle describes an unhandled message. The last move of its path delivers it.

@@ -17,6 +17,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -37,8 +38,8 @@ type sarifRun struct {
 }
 
 // SARIF writes a log in SARIF 2.1.0 (OASIS, 2020). Each property that fails is an error, at the handler of the
-// last move of its path; each unhandled message is a warning, at the handler that halts. The verdict is a
-// notification.
+// last move of its path; each unhandled message is a warning, at the handler that halts. The verdict and its
+// caveats are notifications.
 func SARIF(w io.Writer, r *explorer.Report, sys *model.System, algorithm *model.Algorithm) error {
 	run := &sarifRun{newSourceMap(sys, algorithm), []object{}, []object{}}
 	v := r.Violation
@@ -55,6 +56,9 @@ func SARIF(w io.Writer, r *explorer.Report, sys *model.System, algorithm *model.
 		}
 	}
 	notes := []object{{"level": "note", "message": sarifText(Verdict(r))}}
+	for _, line := range caveats.Lines(r.Caveats) {
+		notes = append(notes, object{"level": "warning", "message": sarifText(line)})
+	}
 	if r.Unhandled != nil {
 		for i, a := range *r.Unhandled {
 			if len(run.results) >= maxResults {

@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/efforttext"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -25,8 +26,8 @@ const (
 	NoPanic       = "no panic" // a property of every handler
 )
 
-// WriteSearch writes the readable report of a search. The verdict is the last line, where a
-// terminal or tail shows it; a violation also comes first, with its reason.
+// WriteSearch writes the readable report of a search. The verdict and its caveats come last, where a
+// terminal or tail shows them; a violation also comes first, with its reason.
 func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, commands Commands) {
 	violated := r.Violation != nil
 	if violated {
@@ -63,6 +64,9 @@ func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, comman
 	p.Line("")
 	writeBounds(p, r)
 	writeVerdict(p, r)
+	if commands.StrictFailure != "" {
+		p.Line("\n%s", p.Paint(terminal.Red, commands.StrictFailure))
+	}
 }
 
 // writeViolation writes a violation with its path.
@@ -102,7 +106,7 @@ func writeNotes(p *terminal.Page, r *explorer.Report, listing string) {
 		p.Line("")
 		p.Wrap("Messages that are ignored for ever were not left out: "+printable.Line(r.WhyKept)+".", 0)
 	}
-	for _, note := range r.Notes {
+	for _, note := range caveats.Others(r, r.Notes) {
 		p.Line("")
 		p.Wrap("Note: "+printable.Line(strings.TrimPrefix(note, "note: ")), 0)
 	}

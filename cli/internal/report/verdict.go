@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/efforttext"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 )
 
@@ -80,18 +81,25 @@ func unhandledText(r *explorer.Report) string {
 	return plural(len(*r.Unhandled), "unhandled message")
 }
 
-// writeVerdict writes the verdict and its reason in one line.
+// writeVerdict writes the verdict and its reason in one line, and then a line for each caveat.
 func writeVerdict(p *terminal.Page, r *explorer.Report) {
 	p.Line("%s%s", p.Paint(verdictColour(r.Verdict), string(r.Verdict)), strings.TrimPrefix(Verdict(r), string(r.Verdict)))
+	writeCaveats(p, r)
+}
+
+func writeCaveats(p *terminal.Page, r *explorer.Report) {
+	for _, line := range caveats.Lines(r.Caveats) {
+		p.Line("%s", p.Paint(terminal.Yellow, line))
+	}
 }
 
 // Verdict returns the verdict, its reason, and what it rests on.
 func Verdict(r *explorer.Report) string {
 	assuming := ""
 	if r.Verdict == explorer.Holds {
-		assuming = printable.Assuming(r.Assumptions)
+		assuming = caveats.Assuming(r)
 	}
-	return string(r.Verdict) + assuming + ": " + verdictText(r)
+	return string(r.Verdict) + caveats.Count(r.Caveats) + assuming + ": " + verdictText(r)
 }
 
 // timeoutText returns the clause to append to a result that rests on the budget of timeouts, or "".
@@ -106,7 +114,7 @@ func verdictText(r *explorer.Report) string {
 	if command.StatusOf(r) != command.StatusOK || r.Verdict == explorer.Untested {
 		return text
 	}
-	if why := r.WhyUntested(); why != "" {
+	if why := caveats.Untested(r); why != "" {
 		text += "; " + printable.Line(why)
 	}
 	return text + "; " + subjectIn(r).allowed(r)
@@ -131,7 +139,7 @@ func reasonText(r *explorer.Report) string {
 	case r.Verdict == explorer.Incomplete:
 		return "no violation in " + plural(r.States, "state") + ", but not all was explored"
 	case r.Verdict == explorer.Untested:
-		return printable.Line(r.WhyUntested()) + ", in " + plural(r.States, "state")
+		return printable.Line(caveats.Untested(r)) + ", in " + plural(r.States, "state")
 	}
 	text := "every property, " + inAll(r.States)
 	if r.Effort != nil && len(r.Effort.OnSet) > 0 {

@@ -15,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -123,12 +124,15 @@ func judge(r *explorer.Report, named bool) (trace.Verdict, string) {
 	case named && r.Properties[0].Tested == 0:
 		return trace.Diverged, "never tested " + r.Properties[0].Name
 	case !r.Complete:
-		return trace.Fixed, "finds no violation in the " + states + " within the boundary" + printable.Assuming(r.Assumptions)
+		return trace.Fixed, "finds no violation in the " + states + " within the boundary" + conditions(r)
 	case named && r.Verdict != explorer.Holds:
 		return trace.Diverged, "proves nothing: " + cmp.Or(r.WhyUntested(), string(r.Verdict))
 	}
-	return trace.Fixed, "finds no violation in any of " + states + printable.Assuming(r.Assumptions)
+	return trace.Fixed, "finds no violation in any of " + states + conditions(r)
 }
+
+// conditions returns the clauses that follow a search without a violation.
+func conditions(r *explorer.Report) string { return caveats.Count(r.Caveats) + caveats.Assuming(r) }
 
 // String describes the result in one line, which begins with the verdict.
 func (r Result) String() string {

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -173,9 +174,9 @@ func Twins(r *explorer.TwinsReport) string {
 		where = "with " + smaller.Setting(r.Proof.Lowered).String()
 	}
 	proof := fmt.Sprintf("holds %s, where the broken twin fails after %s%s",
-		where, printable.Plural(int64(r.Proof.BrokenMoves), "move"), printable.Assuming(r.Proof.Assumptions))
+		where, printable.Plural(int64(r.Proof.BrokenMoves), "move"), printable.Assuming(caveats.Others(r.Fixed, r.Proof.Assumptions)))
 	if len(r.Proof.Caveats) > 0 {
 		return name + " may be fixed: " + proof + "; but " + printable.Line(printable.Enumerate(r.Proof.Caveats, "and"))
 	}
-	return name + " is fixed: " + proof
+	return name + " is fixed" + caveats.Count(r.Fixed.Caveats) + ": " + proof
 }

@@ -1,0 +1,89 @@
+// Package caveats words the caveats of a report for all outputs, and decides which of them fail a strict test. Its results can
+// contain users' text.
+package caveats
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+// Kinds returns all kinds, in the order of the manual.
+func Kinds() []explorer.CaveatKind {
+	return []explorer.CaveatKind{
+		explorer.CaveatIdleProperty, explorer.CaveatAbsentRole, explorer.CaveatSkippedAgent, explorer.CaveatTrivial, explorer.CaveatUnmetStop,
+		explorer.CaveatPreventedFault, explorer.CaveatIdleTimer, explorer.CaveatIdleObserver, explorer.CaveatHalt, explorer.CaveatPlainGo,
+		explorer.CaveatIdleMessages, explorer.CaveatUnreached, explorer.CaveatUnprovedLiveness, explorer.CaveatStall, explorer.CaveatSmallerViolation,
+		explorer.CaveatOtherSetting, explorer.CaveatLostActivity, explorer.CaveatLostAgents,
+	}
+}
+
+// Count returns the clause that follows a verdict, ", with 2 caveats", or "".
+func Count(list []explorer.Caveat) string {
+	if len(list) == 0 {
+		return ""
+	}
+	return ", with " + printable.Plural(int64(len(list)), "caveat")
+}
+
+// Lines returns a printable line for each caveat.
+func Lines(list []explorer.Caveat) (lines []string) {
+	for _, c := range list {
+		lines = append(lines, printable.Line(fmt.Sprintf("Caveat (%s): %s.", c.Kind, c.Text)))
+	}
+	return lines
+}
+
+// Others returns those remarks from a list of a report that no caveat repeats. Some remarks are older than caveats, and stay in their
+// lists for the programs that read them.
+func Others(r *explorer.Report, remarks []string) []string {
+	return slices.DeleteFunc(slices.Clone(remarks), func(remark string) bool {
+		return slices.ContainsFunc(r.Caveats, func(c explorer.Caveat) bool { return strings.HasPrefix(c.Text, remark) })
+	})
+}
+
+// Assuming returns the clause with the assumptions of a report, or "".
+func Assuming(r *explorer.Report) string { return printable.Assuming(Others(r, r.Assumptions)) }
+
+// Untested is Report.WhyUntested, without what is only a caveat.
+func Untested(r *explorer.Report) string {
+	rest := *r
+	rest.Unexercised = Others(r, r.Unexercised)
+	rest.Properties = slices.Clone(r.Properties)
+	for i, p := range rest.Properties {
+		if p.Tested > 0 {
+			rest.Properties[i].WhyUntested = ""
+		}
+	}
+	return rest.WhyUntested()
+}
+
+// Unaccepted returns the caveats that match no accepted one. These match by their kind and, if they name one, by their property.
+func Unaccepted(list, accepted []explorer.Caveat) []explorer.Caveat {
+	return slices.DeleteFunc(slices.Clone(list), func(c explorer.Caveat) bool {
+		return slices.ContainsFunc(accepted, func(a explorer.Caveat) bool {
+			return a.Kind == c.Kind && (a.Property == "" || a.Property == c.Property)
+		})
+	})
+}
+
+// InGo returns the Go expression for a list that accepts some caveats.
+func InGo(list []explorer.Caveat) string {
+	var elements []string
+	for _, c := range list {
+		element := "{Kind: explorer.Caveat"
+		for word := range strings.SplitSeq(string(c.Kind), "-") {
+			element += strings.ToUpper(word[:1]) + word[1:]
+		}
+		if c.Property != "" {
+			element += fmt.Sprintf(", Property: %q", c.Property)
+		}
+		if !slices.Contains(elements, element+"}") {
+			elements = append(elements, element+"}")
+		}
+	}
+	return "[]explorer.Caveat{" + strings.Join(elements, ", ") + "}"
+}

@@ -1,0 +1,60 @@
+package caveats
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+)
+
+func matches(t *testing.T, file, pattern string) [][]string {
+	t.Helper()
+	text, err := os.ReadFile("../../../../" + file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return regexp.MustCompile(pattern).FindAllStringSubmatch(string(text), -1)
+}
+
+func TestKindsAgreeWithTheConstantsAndTheManual(t *testing.T) {
+	var constants, rows []explorer.CaveatKind
+	for _, m := range matches(t, "explorer/caveat.go", `(Caveat\w+) +CaveatKind = "(.*?)"`) {
+		kind := explorer.CaveatKind(m[2])
+		constants = append(constants, kind)
+		if got := InGo([]explorer.Caveat{{Kind: kind}, {Kind: kind}}); got != "[]explorer.Caveat{{Kind: explorer."+m[1]+"}}" {
+			t.Errorf("%s is accepted by %s", m[1], got)
+		}
+	}
+	for _, m := range matches(t, "docs/verdicts.md", "(?m)^\\| `([a-z-]+)` \\|") {
+		rows = append(rows, explorer.CaveatKind(m[1]))
+	}
+	if !slices.Equal(constants, Kinds()) || !slices.Equal(rows, Kinds()) {
+		t.Errorf("the kinds are %q, the constants %q, and the rows of the manual %q", Kinds(), constants, rows)
+	}
+}
+
+func TestNothingIsSaidTwice(t *testing.T) {
+	r := &explorer.Report{
+		Verdict:     explorer.Incomplete,
+		Caveats:     []explorer.Caveat{{Text: "no crash: add agents"}, {Text: "a part checks nothing"}},
+		Unexercised: []string{"no crash", "no move"},
+		Assumptions: []string{"a part checks nothing", "clocks do not drift"},
+		Properties:  []explorer.PropertyReport{{Name: "idle", Tested: 1, WhyUntested: "nothing changes"}, {Name: "never"}},
+	}
+	if got := Untested(r) + Assuming(r); got != "never: never tested; no move, assuming that clocks do not drift" {
+		t.Errorf("the rest is %q", got)
+	}
+	if !strings.Contains(r.WhyUntested(), "nothing changes") {
+		t.Error("the report has changed")
+	}
+}
+
+func TestALineStaysOneLine(t *testing.T) {
+	lines := Lines([]explorer.Caveat{{Kind: explorer.CaveatHalt, Text: "a\nb\x1b"}})
+	if len(lines) != 1 || strings.ContainsAny(lines[0], "\n\x1b") {
+		t.Errorf("the lines are %q", lines)
+	}
+}

@@ -1,0 +1,41 @@
+package scenario
+
+import (
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
+)
+
+// accepted returns the caveats that do not fail a case.
+func (w Want) accepted() []explorer.Caveat {
+	if w.AcceptStalls {
+		return append(slices.Clip(w.Accept), explorer.Caveat{Kind: explorer.CaveatStall})
+	}
+	return w.Accept
+}
+
+// doubts describes why the caveats of a report fail a case, or returns "". proved contains the properties that Want.Proved has
+// proved. field is the name of the type that has the field Accept.
+func (w Want) doubts(r *explorer.Report, proved []explorer.PropertyReport, field string) string {
+	open := caveats.Unaccepted(r.Caveats, w.accepted())
+	isStall := func(c explorer.Caveat) bool {
+		return c.Kind == explorer.CaveatStall && !isProvedIn(proved, c.Property)
+	}
+	if w.acceptsSample() && slices.ContainsFunc(open, isStall) {
+		return "the case wants no violation, but a stall is suspected: fix it or, if the goal is only far away, set " + field + ".AcceptStalls"
+	}
+	if !w.Strict || len(open) == 0 {
+		return ""
+	}
+	return "The case is strict, and fails on " + printable.Plural(int64(len(open)), "caveat") +
+		". If the system is meant to be so, set " + field + ".Accept to\n    " + caveats.InGo(open)
+}
+
+// isProvedIn reports whether a property holds in a list of results, and has had something to check.
+func isProvedIn(results []explorer.PropertyReport, name string) bool {
+	return slices.ContainsFunc(results, func(p explorer.PropertyReport) bool {
+		return p.Name == name && p.Verdict == explorer.Holds && p.WhyUntested == ""
+	})
+}

@@ -1,0 +1,122 @@
+package scenario
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
+)
+
+// withAbsentRole returns a system that counts three timeouts. Its property "learners" looks for a role that it lacks.
+func withAbsentRole() model.System {
+	sys := upTo(9).System
+	sys.Properties = append(sys.Properties, model.EachAgent("learners", func(model.ID, string) error { return errTooHigh }))
+	return sys
+}
+
+func wantFailure(t *testing.T, name, failure, says string) {
+	t.Helper()
+	if (failure == "") != (says == "") || !strings.Contains(failure, says) {
+		t.Errorf("%s: want a failure with %q, got:\n%s", name, says, failure)
+	}
+}
+
+func TestStrict(t *testing.T) {
+	const hint = `[]explorer.Caveat{{Kind: explorer.CaveatAbsentRole, Property: "learners"}}`
+	accepting := func(kind explorer.CaveatKind, property string) Want {
+		return Want{Verdict: explorer.Holds, Strict: true, Accept: []explorer.Caveat{{Kind: kind, Property: property}}}
+	}
+	for name, c := range map[string]struct {
+		want Want
+		says string
+	}{
+		"not strict":          {Want{Verdict: explorer.Holds}, ""},
+		"strict":              {Want{Verdict: explorer.Holds, Strict: true}, "The verdict is holds, with 1 caveat, in 4 states"},
+		"the caveat follows":  {Want{NoViolation: true, Strict: true}, "\nCaveat (absent-role): \"learners\" checks nothing here"},
+		"accepted":            {accepting(explorer.CaveatAbsentRole, "learners"), ""},
+		"accepted for all":    {accepting(explorer.CaveatAbsentRole, ""), ""},
+		"another property":    {accepting(explorer.CaveatAbsentRole, "below"), hint},
+		"another kind":        {accepting(explorer.CaveatTrivial, "learners"), hint},
+		"nothing but Strict":  {Want{Strict: true, Accept: []explorer.Caveat{{Kind: explorer.CaveatAbsentRole}}, AcceptStalls: true}, "checks nothing"},
+		"untested, as once":   {Want{Verdict: explorer.Untested}, ""},
+		"its property, too":   {Want{Properties: map[string]explorer.Verdict{"learners": explorer.Untested, "below": explorer.Holds}}, ""},
+		"its property holds":  {Want{Properties: map[string]explorer.Verdict{"learners": explorer.Holds}}, ""},
+		"the other is tested": {Want{Properties: map[string]explorer.Verdict{"below": explorer.Untested}}, "below: holds, want untested"},
+	} {
+		wantFailure(t, name, check(t, Case{System: withAbsentRole(), Want: c.want}, time.Minute), c.says)
+	}
+	wantFailure(t, "no caveat", check(t, Case{System: upTo(9).System, Want: Want{Verdict: explorer.Untested}}, time.Minute), "holds, want untested")
+}
+
+func TestOneKindOfFaultIsPrevented(t *testing.T) {
+	sys := upTo(9).System
+	sys.Crash, sys.Wipe = []model.ID{1}, []model.ID{1}
+	sys.Assumptions = []model.Assumption{{Name: "all are up", Holds: func(v model.View) bool { return !v.Crashed(1) }}}
+	for name, c := range map[string]struct {
+		options explorer.Options
+		want    Want
+		says    string
+	}{
+		"holds":             {want: Want{Verdict: explorer.Holds}},
+		"untested, as once": {want: Want{Verdict: explorer.Untested}},
+		"a sample":          {options: explorer.Options{Depth: new(2)}, want: Want{NoViolation: true}},
+		"a strict sample":   {explorer.Options{Depth: new(2)}, Want{NoViolation: true, Strict: true}, "explorer.CaveatPreventedFault"},
+	} {
+		wantFailure(t, name, check(t, Case{System: sys, Options: c.options, Want: c.want}, time.Minute), c.says)
+	}
+}
+
+// The report is made by hand, because a stall takes seconds. Want.Proved searches the system with one timeout.
+func TestTheCaveatsOfLiveness(t *testing.T) {
+	sys := upTo(9).System
+	sys.Properties = append(sys.Properties, model.Eventually("p", func(v model.View) bool { return model.StateOf[int](v, 1) > 0 }))
+	sys.Fairness = []model.Fairness{{Class: model.Move.Label}}
+	proved := map[string]int{"max-timeouts": 1}
+	const stall, unproved = explorer.CaveatStall, explorer.CaveatUnprovedLiveness
+	for name, c := range map[string]struct {
+		runs   int64
+		caveat explorer.CaveatKind
+		want   Want
+		says   string
+	}{
+		"neither sampled nor proved":  {0, unproved, Want{NoViolation: true}, "no fair run was sampled"},
+		"only sampled":                {9, unproved, Want{NoViolation: true}, ""},
+		"only sampled, and strict":    {9, unproved, Want{NoViolation: true, Strict: true}, "CaveatUnprovedLiveness"},
+		"proved by the case":          {9, unproved, Want{Proved: proved, Strict: true}, ""},
+		"a stall":                     {9, stall, Want{NoViolation: true}, "Want.AcceptStalls"},
+		"all stalls are accepted":     {9, stall, Want{NoViolation: true, Strict: true, AcceptStalls: true}, ""},
+		"this stall is accepted":      {9, stall, Want{NoViolation: true, Accept: []explorer.Caveat{{Kind: stall, Property: "p"}}}, ""},
+		"another stall is accepted":   {9, stall, Want{NoViolation: true, Accept: []explorer.Caveat{{Kind: stall, Property: "q"}}}, "Want.AcceptStalls"},
+		"a stall and a proof":         {9, stall, Want{Proved: proved}, ""},
+		"a strict stall with a proof": {9, stall, Want{Proved: proved, Strict: true}, "CaveatStall"},
+	} {
+		r := &explorer.Report{
+			Verdict: explorer.Incomplete, Caveats: []explorer.Caveat{{Kind: c.caveat, Property: "p"}},
+			Properties: []explorer.PropertyReport{{Name: "p", Verdict: explorer.Incomplete, Tested: 1}},
+			Effort:     &explorer.Effort{SampledRuns: map[string]int64{"p": c.runs}},
+		}
+		wantFailure(t, name, checkExtent(t.Context(), Case{System: sys, Want: c.want}, explorer.Options{}, r), c.says)
+	}
+}
+
+// With two timeouts, the property has nothing to check. That is a caveat of the proof, although the system has none.
+func TestAProofHasItsOwnCaveats(t *testing.T) {
+	sys := upTo(9).System
+	spec := model.Spec[bool]{Starts: []bool{false}, Next: func(_ bool, step func(string, bool)) { step("finish", true) }}
+	sys.Properties = []model.Property{model.Refines("p", spec, func(v model.View) bool { return model.StateOf[int](v, 1) == 3 })}
+	want := Want{Proved: map[string]int{"max-timeouts": 2}}
+	wantFailure(t, "not strict", check(t, Case{System: sys, Want: want}, time.Minute), "")
+	want.Strict = true
+	wantFailure(t, "strict", check(t, Case{System: sys, Want: want}, time.Minute), `(idle-property): with max-timeouts=2, "p" has had nothing to check`)
+}
+
+func TestStrictTwins(t *testing.T) {
+	pair := Twins{Broken: upTo(2), Fixed: explorer.Twin{System: withAbsentRole()}, MustProve: true}
+	wantFailure(t, "not strict", checkTwins(t, pair, time.Minute), "")
+	pair.Strict = true
+	wantFailure(t, "strict", checkTwins(t, pair, time.Minute), "set Twins.Accept to")
+	pair.Accept = []explorer.Caveat{{Kind: explorer.CaveatAbsentRole}}
+	wantFailure(t, "accepted", checkTwins(t, pair, time.Minute), "")
+}
