@@ -8,7 +8,7 @@ import (
 
 // EachAgent returns an Always property that must hold for every agent with a state of type S. An agent that has crashed
 // counts with its last state. The reason is that of the first agent for which the check fails. If the check is never called,
-// the property is untested; so are those of EachPair and EachChange.
+// the report has a caveat, or the property is untested; see StatesOf. The same goes for EachPair and EachChange.
 //
 // It means the same as a loop over StatesOf, but a search calls the check only once for each state of an agent, and not
 // for each combination of the states of all.
