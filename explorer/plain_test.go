@@ -95,7 +95,14 @@ func loading(load func(s diary) (diary, words, bool)) model.System {
 	return systemOf(model.Of(scripted[diary, string]{actions: append(actions, action("load", load)...)}))
 }
 
-func TestViolationsAsPlainGo(t *testing.T) {
+// plainViolation is a system that is violated only as plain Go.
+type plainViolation struct {
+	sys        model.System
+	moves      int
+	difference string
+}
+
+func plainViolations() map[string]plainViolation {
 	truncate := func(s *diary) { s.Log = s.Log[:1] }
 	grow := func(s *diary) { s.Log = append(s.Log, "c") }
 	see := func(s *diary) {
@@ -127,11 +134,7 @@ func TestViolationsAsPlainGo(t *testing.T) {
 		return diary{IsBad: m.Body != nil}, nil
 	}})
 
-	for name, c := range map[string]struct {
-		sys        model.System
-		moves      int
-		difference string
-	}{
+	return map[string]plainViolation{
 		"an empty slice": {onDiary(diary{}, emptyLog, func(s *diary) { s.IsBad = s.Log != nil }), 2,
 			"move 2, {string;2->1}, sets IsBad of agent 1 to true, but with copies to false"},
 		"a nil map": {onDiary(diary{}, func(s *diary) { s.IsBad = s.Allowed == nil }), 1, "sets IsBad"},
@@ -166,7 +169,11 @@ func TestViolationsAsPlainGo(t *testing.T) {
 			}
 			return nil
 		})), 1, "sets the state of the observer to true"},
-	} {
+	}
+}
+
+func TestViolationsAsPlainGo(t *testing.T) {
+	for name, c := range plainViolations() {
 		t.Run(name, func(t *testing.T) {
 			r := exploreWhole(t, c.sys, explorer.Options{Graph: explorer.DefaultGraph})
 			v := r.Violation
