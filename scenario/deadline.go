@@ -3,14 +3,12 @@ package scenario
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/printable"
 )
 
 // reportTime is what a search needs, after its limit, to stop and to find out what keeps growing.
@@ -32,40 +30,47 @@ func searchTime(left time.Duration) time.Duration {
 
 // limited returns the context and the options for a search. left is the time until the deadline of go test; 0: there is none. It applies
 // if the options have no MaxTime, and limit is then their new MaxTime.
-func limited(t *testing.T, o explorer.Options, left time.Duration) (_ context.Context, _ explorer.Options, limit time.Duration, _ context.CancelFunc) {
-	o = withWarnings(o, os.Stderr, t.Name())
+func limited(interrupt context.Context, t *testing.T, o explorer.Options, left time.Duration) (_ context.Context, _ explorer.Options, limit time.Duration, _ context.CancelFunc) {
+	o = withProgress(o, os.Stderr, t.Name())
 	if o.MaxTime > 0 || left == 0 {
-		return t.Context(), o, 0, func() {}
+		return interrupt, o, 0, func() {}
 	}
 	o.MaxTime = searchTime(left)
-	ctx, cancel := context.WithTimeout(t.Context(), (o.MaxTime+left)/2) // what follows a search may overrun MaxTime by a fifth
+	ctx, cancel := context.WithTimeout(interrupt, (o.MaxTime+left)/2) // what follows a search may overrun MaxTime by a fifth
 	return ctx, o, o.MaxTime, cancel
 }
+
+// whyStopped returns the failure of a case whose search was ended by anything but its own limits, or "". limit is the result
+// of limited, and the report can be nil.
+func whyStopped(interrupt context.Context, limit time.Duration, r *explorer.Report) string {
+	switch {
+	case interrupt.Err() != nil:
+		return "The search was interrupted."
+	case limit > 0 && cutByTime(r):
+		return timeoutMessage(limit)
+	case r != nil && r.Violation == nil && slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == "endless" }):
+		return endlessMessage
+	}
+	return ""
+}
+
+const endlessMessage = `The search was stopped, because it can never be complete, and a short search on a set has proved too little.
+Make the system finite, as the note says. Or set Options.Effort: 1 and Want.NoViolation, to accept a sample.`
 
 func hasLimit(o explorer.Options) bool {
 	return o.Effort > 0 || o.Depth != nil || o.MaxStates > 0 || o.MaxTime > 0 || o.MaxMemory > 0
 }
 
-// withWarnings returns the options with a Progress that writes what the user must know before a search ends. It does not use the
-// test's log, which appears only at the end.
-func withWarnings(o explorer.Options, w io.Writer, test string) explorer.Options {
-	own := o.Progress
-	watchesGrowth := own == nil && !hasLimit(o)
-	if !watchesGrowth && o.Effort == 0 {
-		return o
+// ifEndless returns what the search of a case does if it can never be complete. The deadline is no limit of the case. If the case can
+// pass only by a complete search, it must end soon, because go test can hold back all output until then.
+func ifEndless(c Case) explorer.IfEndless {
+	switch wanted := c.Want.Verdict; {
+	case c.Options.IfEndless != explorer.TrySetIfUnlimited || hasLimit(c.Options) || wanted == explorer.Incomplete:
+		return c.Options.IfEndless
+	case wanted == explorer.Holds || wanted == explorer.Untested || c.Want.acceptsSample():
+		return explorer.TrySetAndStop
 	}
-	o.Progress = func(p explorer.Progress) {
-		if own != nil {
-			own(p)
-		}
-		for _, note := range p.Growing {
-			fmt.Fprintf(w, "%s: %s.\n", test, printable.Line(note))
-		}
-		if p.Slow != "" {
-			fmt.Fprintf(w, "%s: %s.\n", test, p.Slow)
-		}
-	}
-	return o
+	return explorer.TrySet
 }
 
 func cutByTime(r *explorer.Report) bool {

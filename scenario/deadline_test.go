@@ -34,7 +34,7 @@ func TestEndless(t *testing.T) {
 		"it has its own limit":   {options: explorer.Options{MaxTime: limit / 2}, want: Want{Verdict: explorer.Incomplete}},
 		"it is bounded in depth": {options: explorer.Options{Depth: new(3)}, want: Want{Verdict: explorer.Incomplete, States: 4}},
 	} {
-		failure := check(t, Case{System: sys, Options: c.options, Want: c.want}, 2*limit)
+		failure := check(t.Context(), t, Case{System: sys, Options: c.options, Want: c.want}, 2*limit)
 		if c.says == nil && failure != "" {
 			t.Errorf("%s: it fails:\n%s", name, failure)
 		}
@@ -61,10 +61,27 @@ func TestSearchTime(t *testing.T) {
 
 func TestWarnOfGrowth(t *testing.T) {
 	var out strings.Builder
-	progress := withWarnings(explorer.Options{}, &out, "TestRetry").Progress
+	progress := withProgress(explorer.Options{}, &out, "TestRetry").Progress
 	progress(explorer.Progress{States: 1})
 	progress(explorer.Progress{Growing: []string{"N keeps growing"}})
 	if got := out.String(); got != "TestRetry: N keeps growing.\n" {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestProgressOfALongCase(t *testing.T) {
+	var out strings.Builder
+	progress := withProgress(explorer.Options{MaxStates: 1 << 30}, &out, "TestBig").Progress
+	for seconds := range int64(21) {
+		progress(explorer.Progress{States: 1000 * seconds, Depth: 7, Elapsed: time.Duration(seconds) * time.Second})
+	}
+	progress(explorer.Progress{Violated: "one leader"})
+	want := `TestBig: still searching after 5s: 5,000 states, to a depth of 7 moves.
+TestBig: still searching after 10s: 10,000 states, to a depth of 7 moves.
+TestBig: still searching after 20s: 20,000 states, to a depth of 7 moves.
+TestBig: "one leader" is violated; the path follows when the search has ended, or after an interrupt.
+`
+	if got := out.String(); got != want {
+		t.Errorf("it writes:\n%s", got)
 	}
 }

@@ -138,7 +138,7 @@ func prove(ctx context.Context, c Case, o explorer.Options) (_ *explorer.Report,
 	})
 	complete := explorer.Options{
 		Workers: o.Workers, MaxTime: o.MaxTime, MaxMemory: o.MaxMemory, HandlerTime: o.HandlerTime,
-		Symmetry: o.Symmetry, Shift: o.Shift, CheapLabels: true,
+		Symmetry: o.Symmetry, Shift: o.Shift, CheapLabels: true, IfEndless: explorer.TrySetAndStop, Progress: o.Progress,
 	}
 	proof, err := explorer.Explore(ctx, sys, complete)
 	switch {

@@ -46,7 +46,7 @@ func TestWantsOfALargeSystem(t *testing.T) {
 		"a negative value":               {shallow, proved("max-timeouts", -1), "Want.Proved: "},
 		"only a proof is wanted":         {explorer.Options{Effort: 1}, Want{Proved: map[string]int{"max-timeouts": 2}}, "the verdict is violated"},
 	} {
-		failure := check(t, Case{System: sys, Options: c.options, Want: c.want}, time.Minute)
+		failure := check(t.Context(), t, Case{System: sys, Options: c.options, Want: c.want}, time.Minute)
 		if (failure == "") != (c.says == "") || !strings.Contains(failure, c.says) {
 			t.Errorf("%s: want a failure with %q, got:\n%s", name, c.says, failure)
 		}
@@ -76,7 +76,7 @@ func TestASampleMustTestItsProperties(t *testing.T) {
 		"a sometimes that is not reached": {[]model.Property{always, unreached.When(never)}, nil, ""},
 	} {
 		sys := model.System{Agents: []model.Node{model.Of(ticker{})}, Properties: c.properties}
-		failure := check(t, Case{System: sys, Options: explorer.Options{Depth: new(3)}, Want: Want{NoViolation: true, Proved: c.proved}}, time.Minute)
+		failure := check(t.Context(), t, Case{System: sys, Options: explorer.Options{Depth: new(3)}, Want: Want{NoViolation: true, Proved: c.proved}}, time.Minute)
 		if (failure == "") != (c.says == "") || !strings.Contains(failure, c.says) {
 			t.Errorf("%s: want a failure with %q, got:\n%s", name, c.says, failure)
 		}

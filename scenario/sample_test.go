@@ -30,7 +30,7 @@ func TestNoViolationNeedsACheck(t *testing.T) {
 	} {
 		sys := model.System{Agents: []model.Node{model.Of(ticker{})}, Properties: []model.Property{fine}}
 		change(&sys)
-		failure := check(t, Case{System: sys, Options: explorer.Options{Depth: new(3)}, Want: Want{NoViolation: true}}, time.Minute)
+		failure := check(t.Context(), t, Case{System: sys, Options: explorer.Options{Depth: new(3)}, Want: Want{NoViolation: true}}, time.Minute)
 		if (failure == "") != (says == "") || !strings.Contains(failure, says) {
 			t.Errorf("want a failure with %q, got:\n%s", says, failure)
 		}
@@ -40,7 +40,7 @@ func TestNoViolationNeedsACheck(t *testing.T) {
 func TestNoViolationNeedsAMove(t *testing.T) {
 	fine := model.EachAgent("fine", func(model.ID, int) error { return nil })
 	sys := model.System{Agents: []model.Node{model.Of(ticker{})}, Properties: []model.Property{fine}}
-	failure := check(t, Case{System: sys, Options: explorer.Options{Depth: new(0)}, Want: Want{NoViolation: true}}, time.Minute)
+	failure := check(t.Context(), t, Case{System: sys, Options: explorer.Options{Depth: new(0)}, Want: Want{NoViolation: true}}, time.Minute)
 	if !strings.Contains(failure, "has made no move") {
 		t.Errorf("the failure is %q", failure)
 	}
@@ -50,7 +50,7 @@ func TestNoViolationNeedsAPropertyThatCanFail(t *testing.T) {
 	for floor, says := range map[int]string{2: "", 100: "has reached none of them"} {
 		reached := model.Sometimes("there", func(v model.View) bool { return model.StateOf[int](v, 1) == floor })
 		sys := model.System{Agents: []model.Node{model.Of(ticker{})}, Properties: []model.Property{reached}}
-		failure := check(t, Case{System: sys, Options: explorer.Options{Depth: new(5)}, Want: Want{NoViolation: true}}, time.Minute)
+		failure := check(t.Context(), t, Case{System: sys, Options: explorer.Options{Depth: new(5)}, Want: Want{NoViolation: true}}, time.Minute)
 		if (failure == "") != (says == "") || !strings.Contains(failure, says) {
 			t.Errorf("with the goal %d, the failure is %q", floor, failure)
 		}
@@ -81,10 +81,10 @@ func TestASlowEffortWarnsOnStandardError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fine := model.EachAgent("fine", func(model.ID, int) error { return nil })
 		sys := model.System{Agents: []model.Node{model.Of(sluggard{})}, Properties: []model.Property{fine}}
-		check(t, Case{System: sys, Options: explorer.Options{Effort: 1, MaxTime: 20 * time.Second}, Want: Want{NoViolation: true}}, 0)
+		check(t.Context(), t, Case{System: sys, Options: explorer.Options{Effort: 1, MaxTime: 20 * time.Second}, Want: Want{NoViolation: true}}, 0)
 	})
 	said, err := os.ReadFile(file.Name())
-	if err != nil || !strings.HasPrefix(string(said), t.Name()+": at this pace, an effort of 1 takes about ") {
+	if err != nil || !strings.Contains("\n"+string(said), "\n"+t.Name()+": at this pace, an effort of 1 takes about ") {
 		t.Errorf("after 20 s, standard error has %q; the error is %v", said, err)
 	}
 }

@@ -19,6 +19,7 @@
 package scenario
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -135,8 +136,12 @@ type Want struct {
 //
 // If Options.MaxTime is not set, a search can use nine tenths of the time left before the deadline
 // of go test, and less in the last half minute. If it is stopped then, the case fails, whatever it
-// expects. If a search has no limit of its own, and something in its states keeps growing, Run says so on
-// standard error after some seconds. It does the same if an effort will take several times its usual time.
+// expects. If a case without a limit of its own turns out to be endless, Run tries a proof on a set; see
+// explorer.IfEndless. If that fails, a case that needs a complete search fails at once, with the cause.
+//
+// A search that takes long writes to standard error: its progress, a violation as soon as it is found, what keeps
+// growing in its states, and whether an effort will take several times its usual time. At an interrupt or SIGTERM, the
+// running cases write what they know, and then the signal has its usual effect.
 func Run(t *testing.T, cases []Case) {
 	t.Helper()
 	for _, c := range cases {
@@ -150,7 +155,8 @@ func Run(t *testing.T, cases []Case) {
 				runCommand(t, "", c.System, c.Options)
 			}
 			t.Parallel()
-			if failure := check(t, c, timeLeft(t)); failure != "" {
+			failure := interruptible(t, func(interrupt context.Context) string { return check(interrupt, t, c, timeLeft(t)) })
+			if failure != "" {
 				t.Error(strings.TrimRight(failure, "\n") + "\n" + commands(nameOf(t)))
 			}
 		})
@@ -159,11 +165,12 @@ func Run(t *testing.T, cases []Case) {
 
 // check returns a description of the failure, or "". left is the time until the deadline of go test,
 // which applies if the case has no MaxTime; 0: no deadline.
-func check(t *testing.T, c Case, left time.Duration) string {
+func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) string {
 	t.Helper()
 	c.System.Properties = c.System.AllProperties()
-	ctx, options, limit, cancel := limited(t, withDiagrams(c.Options), left)
+	ctx, options, limit, cancel := limited(interrupt, t, withDiagrams(c.Options), left)
 	defer cancel()
+	options.IfEndless = ifEndless(c)
 	options.CheapLabels = options.CheapLabels || !c.Want.readsLabels()
 	report, err := explorer.Explore(ctx, c.System, options)
 	failure := mismatch(c.Want.current(&c.System, report), report, err)
@@ -177,8 +184,8 @@ func check(t *testing.T, c Case, left time.Duration) string {
 	if failure == "" && err == nil {
 		failure = checkExtent(ctx, c, options, report)
 	}
-	if limit > 0 && cutByTime(report) {
-		failure = strings.TrimSuffix(timeoutMessage(limit)+"\n"+failure, "\n")
+	if why := whyStopped(interrupt, limit, report); why != "" {
+		failure = strings.TrimSuffix(why+"\n"+failure, "\n")
 	}
 	keepArtifacts(t, "", nameOf(t), &c.System, report, failure)
 	if failure == "" {

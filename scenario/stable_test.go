@@ -20,7 +20,7 @@ func TestExpectationsOfEarlierReleases(t *testing.T) {
 		"neither count":                           {explorer.Options{MaxStates: 300}, Want{States: 1}, "states: 10, want 1"},
 		"no second search, which would never end": {explorer.Options{}, Want{States: 1}, "states: 10, want 1"},
 	} {
-		failure := check(t, Case{System: heartbeat.System(model.Bag), Options: c.options, Want: c.want}, 0)
+		failure := check(t.Context(), t, Case{System: heartbeat.System(model.Bag), Options: c.options, Want: c.want}, 0)
 		if !strings.Contains(failure, c.failure) || (failure == "") != (c.failure == "") {
 			t.Errorf("%s: the failure is %q; want %q", name, failure, c.failure)
 		}

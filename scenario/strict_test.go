@@ -45,9 +45,9 @@ func TestStrict(t *testing.T) {
 		"its property holds":  {Want{Properties: map[string]explorer.Verdict{"learners": explorer.Holds}}, ""},
 		"the other is tested": {Want{Properties: map[string]explorer.Verdict{"below": explorer.Untested}}, "below: holds, want untested"},
 	} {
-		wantFailure(t, name, check(t, Case{System: withAbsentRole(), Want: c.want}, time.Minute), c.says)
+		wantFailure(t, name, check(t.Context(), t, Case{System: withAbsentRole(), Want: c.want}, time.Minute), c.says)
 	}
-	wantFailure(t, "no caveat", check(t, Case{System: upTo(9).System, Want: Want{Verdict: explorer.Untested}}, time.Minute), "holds, want untested")
+	wantFailure(t, "no caveat", check(t.Context(), t, Case{System: upTo(9).System, Want: Want{Verdict: explorer.Untested}}, time.Minute), "holds, want untested")
 }
 
 func TestOneKindOfFaultIsPrevented(t *testing.T) {
@@ -64,7 +64,7 @@ func TestOneKindOfFaultIsPrevented(t *testing.T) {
 		"a sample":          {options: explorer.Options{Depth: new(2)}, want: Want{NoViolation: true}},
 		"a strict sample":   {explorer.Options{Depth: new(2)}, Want{NoViolation: true, Strict: true}, "explorer.CaveatPreventedFault"},
 	} {
-		wantFailure(t, name, check(t, Case{System: sys, Options: c.options, Want: c.want}, time.Minute), c.says)
+		wantFailure(t, name, check(t.Context(), t, Case{System: sys, Options: c.options, Want: c.want}, time.Minute), c.says)
 	}
 }
 
@@ -107,16 +107,16 @@ func TestAProofHasItsOwnCaveats(t *testing.T) {
 	spec := model.Spec[bool]{Starts: []bool{false}, Next: func(_ bool, step func(string, bool)) { step("finish", true) }}
 	sys.Properties = []model.Property{model.Refines("p", spec, func(v model.View) bool { return model.StateOf[int](v, 1) == 3 })}
 	want := Want{Proved: map[string]int{"max-timeouts": 2}}
-	wantFailure(t, "not strict", check(t, Case{System: sys, Want: want}, time.Minute), "")
+	wantFailure(t, "not strict", check(t.Context(), t, Case{System: sys, Want: want}, time.Minute), "")
 	want.Strict = true
-	wantFailure(t, "strict", check(t, Case{System: sys, Want: want}, time.Minute), `(idle-property): with max-timeouts=2, "p" has had nothing to check`)
+	wantFailure(t, "strict", check(t.Context(), t, Case{System: sys, Want: want}, time.Minute), `(idle-property): with max-timeouts=2, "p" has had nothing to check`)
 }
 
 func TestStrictTwins(t *testing.T) {
 	pair := Twins{Broken: upTo(2), Fixed: explorer.Twin{System: withAbsentRole()}, MustProve: true}
-	wantFailure(t, "not strict", checkTwins(t, pair, time.Minute), "")
+	wantFailure(t, "not strict", checkTwins(t.Context(), t, pair, time.Minute), "")
 	pair.Strict = true
-	wantFailure(t, "strict", checkTwins(t, pair, time.Minute), "set Twins.Accept to")
+	wantFailure(t, "strict", checkTwins(t.Context(), t, pair, time.Minute), "set Twins.Accept to")
 	pair.Accept = []explorer.Caveat{{Kind: explorer.CaveatAbsentRole}}
-	wantFailure(t, "accepted", checkTwins(t, pair, time.Minute), "")
+	wantFailure(t, "accepted", checkTwins(t.Context(), t, pair, time.Minute), "")
 }

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -37,7 +38,8 @@ func RunTwins(t *testing.T, pairs []Twins) {
 			t.Helper()
 			pair.runCommand(t)
 			t.Parallel()
-			if failure := checkTwins(t, pair, timeLeft(t)); failure != "" {
+			failure := interruptible(t, func(interrupt context.Context) string { return checkTwins(interrupt, t, pair, timeLeft(t)) })
+			if failure != "" {
 				t.Error(printable.Lines(failure))
 			}
 		})
@@ -64,18 +66,18 @@ func (pair Twins) runCommand(t *testing.T) {
 }
 
 // checkTwins is check for twins.
-func checkTwins(t *testing.T, pair Twins, left time.Duration) string {
+func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.Duration) string {
 	t.Helper()
 	pair.Options.Effort = cmp.Or(pair.Options.Effort, 1)
 	pair.Options.CheapLabels = true
-	ctx, options, limit, cancel := limited(t, withDiagrams(pair.Options), left)
+	ctx, options, limit, cancel := limited(interrupt, t, withDiagrams(pair.Options), left)
 	defer cancel()
 	r, err := explorer.ExploreTwins(ctx, pair.Broken, pair.Fixed, options)
 	if err != nil {
 		return "the search returned an error: " + err.Error()
 	}
-	if limit > 0 && (cutByTime(r.Broken) || cutByTime(r.Fixed)) {
-		return timeoutMessage(limit)
+	if why := cmp.Or(whyStopped(interrupt, limit, r.Broken), whyStopped(interrupt, limit, r.Fixed)); why != "" {
+		return "The broken twin: " + describe(r.Broken, &pair.Broken.System) + "The fixed twin: " + describe(r.Fixed, &pair.Fixed.System) + why
 	}
 	v := r.Broken.Violation
 	failure := ""

@@ -33,7 +33,7 @@ func TestRunTwins(t *testing.T) {
 		`violates "below", want "other"`:        {Broken: upTo(2), Fixed: upTo(9), Property: "other"},
 		"the verdict is violated":               {Broken: upTo(2), Fixed: upTo(3)},
 	} {
-		if failure := checkTwins(t, pair, time.Minute); !strings.Contains(failure, says) {
+		if failure := checkTwins(t.Context(), t, pair, time.Minute); !strings.Contains(failure, says) {
 			t.Errorf("want a failure with %q, got:\n%s", says, failure)
 		}
 	}
@@ -50,7 +50,7 @@ func TestAnotherSettingIsNoFix(t *testing.T) {
 	if line := efforttext.Twins(r); !strings.Contains(line, "the settings differ") {
 		t.Errorf("the line does not name the difference: %s", line)
 	}
-	if failure := checkTwins(t, Twins{Broken: upTo(2), Fixed: fewer, MustProve: true}, time.Minute); failure == "" {
+	if failure := checkTwins(t.Context(), t, Twins{Broken: upTo(2), Fixed: fewer, MustProve: true}, time.Minute); failure == "" {
 		t.Error("MustProve accepts another setting as a fix")
 	}
 }

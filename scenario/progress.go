@@ -1,0 +1,52 @@
+package scenario
+
+import (
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+// A long search writes a line after firstProgress. The pauses then double, up to longestPause, so that a log stays short.
+const (
+	firstProgress = 5 * time.Second
+	longestPause  = time.Minute
+)
+
+// withProgress returns the options with a Progress that writes what the user must know before a search ends. It does not use the
+// test's log, which appears only at the end. A case with a Progress of its own gets only the warning about a slow effort.
+func withProgress(o explorer.Options, w io.Writer, test string) explorer.Options {
+	own, watchesGrowth := o.Progress, !hasLimit(o)
+	say := func(text string) { fmt.Fprintf(w, "%s: %s.\n", test, printable.Line(text)) }
+	next := firstProgress
+	o.Progress = func(p explorer.Progress) {
+		if p.Slow != "" {
+			say(p.Slow)
+		}
+		if own != nil {
+			own(p)
+			return
+		}
+		if p.Elapsed >= next {
+			next = p.Elapsed + min(p.Elapsed, longestPause)
+			say(progressText(p))
+		}
+		for i := 0; watchesGrowth && i < len(p.Growing); i++ {
+			say(p.Growing[i])
+		}
+		if p.Violated != "" {
+			say(fmt.Sprintf("%q is violated; the path follows when the search has ended, or after an interrupt", p.Violated))
+		}
+	}
+	return o
+}
+
+func progressText(p explorer.Progress) string {
+	text := fmt.Sprintf("still searching after %s: ", p.Elapsed.Round(time.Second))
+	if p.Step != "" {
+		return text + fmt.Sprintf("%.0f%% of the effort, %s", 100*p.Spent, p.Step)
+	}
+	return text + fmt.Sprintf("%s, to a depth of %s", printable.Plural(p.States, "state"), printable.Plural(int64(p.Depth), "move"))
+}
