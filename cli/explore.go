@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -149,6 +150,9 @@ func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal
 	}
 	const long = 5 * time.Second
 	o.Progress = func(progress explorer.Progress) {
+		if progress.Violated != "" {
+			advice = ""
+		}
 		if advice != "" && progress.Elapsed >= long {
 			meter.Note("Note: this search is large. " + advice)
 			advice = ""
@@ -156,6 +160,9 @@ func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal
 		meter.Show(progress.Elapsed, report.Progress(progress))
 		for _, text := range progress.Growing {
 			meter.Note("Note: " + printable.Line(text))
+		}
+		if progress.Violated != "" {
+			meter.Note(fmt.Sprintf("Note: %q is violated. The path follows when the search has ended, or after an interrupt.", progress.Violated))
 		}
 		if progress.Slow != "" {
 			meter.Note("Note: " + progress.Slow)
