@@ -62,6 +62,7 @@ func newSpender(ctx context.Context, sys *model.System, o Options, work search.W
 	x := &spender{ctx: ctx, sys: sys, opts: o, work: work}
 	q := &x.question
 	*q = effort.Question{System: sys, Work: work, Schedule: effort.Schedule(), Seed: o.Seed, Symmetry: o.Symmetry, Shift: o.Shift, Search: x.search}
+	q.StableCounts = o.StableCounts
 	for _, p := range asked.Checker.Properties {
 		q.Properties = append(q.Properties, p.Property)
 	}
@@ -144,6 +145,7 @@ func (x *spender) prepare(ctx context.Context, t effort.Task) (*reporter, error)
 		s.Shift.KeepsOrder = x.keepsOrder
 	}
 	s.MaxWork = t.Work
+	s.GivesUp = t.GivesUp
 	return &reporter{retracer: retracer{Search: s, opts: o}}, nil
 }
 

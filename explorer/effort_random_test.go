@@ -58,7 +58,7 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 		return false
 	}
 	want, verdict := verdictsOf(sys)
-	for _, step := range []effort.Step{effort.Hunt, effort.OnSet, effort.Shrink, effort.Completely} {
+	for _, step := range []effort.Step{effort.Hunt, effort.Symbolically, effort.OnSet, effort.Shrink, effort.Completely} {
 		o := explorer.Options{Seed: seed}
 		work := int64(littleWork)
 		switch step {
@@ -66,7 +66,7 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 			work /= 12
 		case effort.Completely: // it is cut at any point
 			work = work/12 + rng.Int64N(work/12)
-		case effort.OnSet: // a property must have been tested in the system
+		case effort.Symbolically, effort.OnSet: // a property must have been tested in the system
 			o.Depth = new(1)
 		}
 		r := spend(t, sys, o, work, only(step))
@@ -131,7 +131,7 @@ func fits(t *testing.T, sys model.System, states int64) bool {
 func (c *effortClaims) count(step effort.Step, r *explorer.Report) {
 	c.proved.Add(int64(len(r.Effort.OnSet)))
 	if r.Violation != nil && step != effort.Completely {
-		map[effort.Step]*atomic.Int64{effort.Hunt: &c.hunted, effort.OnSet: &c.onSet, effort.Shrink: &c.inSmaller}[step].Add(1)
+		map[effort.Step]*atomic.Int64{effort.Hunt: &c.hunted, effort.Symbolically: &c.onSet, effort.OnSet: &c.onSet, effort.Shrink: &c.inSmaller}[step].Add(1)
 	} else if slices.ContainsFunc(r.Effort.Smaller, func(s explorer.SmallerSetting) bool { return len(s.Violated) > 0 }) {
 		c.onlyInSmaller.Add(1)
 	}

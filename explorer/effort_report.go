@@ -11,7 +11,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // Effort describes what a search with Options.Effort has done. Its lists are not nil unless a field says so.
@@ -19,8 +18,8 @@ type Effort struct {
 	Amount int     `json:"amount"` // Options.Effort
 	Spent  float64 `json:"spent"`  // the share of it that was used, from 0 to about 1
 
-	// FoundBy names what has found the violation, for people: "breadth first", "smaller settings", "on a set", or an order of
-	// the hunt. It is empty without a violation.
+	// FoundBy names what has found the violation, for people: "breadth first", "smaller settings", "on a set", "symbolic search", or an
+	// order of the hunt. It is empty without a violation.
 	FoundBy string `json:"found_by,omitempty"`
 
 	// Lowered is not nil if the violation is in a smaller size of the system, which model.Param.IsSize declares to be correct, too.
@@ -28,9 +27,19 @@ type Effort struct {
 	Lowered map[string]int `json:"lowered,omitempty"`
 	System  *model.System  `json:"-"`
 
-	// OnSet contains the properties that hold in the system because they hold for its agents on a set, which can do all that they can
-	// do on its network. A sometimes property is NotReached if they cannot reach it there. If the verdict is Holds and this is not empty, the counts of the report are those on the set.
-	OnSet []string `json:"on_set"`
+	// Proved contains the properties that hold in the system because they hold in a simpler one, whose agents can do all that they can
+	// do here; or nil. A sometimes property is NotReached if they cannot reach it there. If the verdict is Holds and this is not empty, the counts
+	// of the report are those of the simpler system. OnSet is Proved if the network of that system is a set, and otherwise empty.
+	Proved []string `json:"proved,omitempty"`
+	OnSet  []string `json:"on_set"`
+
+	// AnyNumberOf contains the kinds of faults with any number of which the Proved properties hold, whatever the setting allows; or nil. The
+	// names are those of their budgets: "drops", "duplicates", "partitions", "crashes" and "restarts".
+	AnyNumberOf []string `json:"any_number_of,omitempty"`
+
+	// IsSymbolic reports that a symbolic search has made this proof. It counts only the states that no other covers with more
+	// messages or budget, and has no other counts.
+	IsSymbolic bool `json:"symbolic,omitempty"`
 
 	// How far the system was searched: every path of up to CompleteDepth moves, and further moves by the hunt.
 	CompleteDepth int   `json:"complete_depth"`
@@ -79,19 +88,11 @@ func (x *spender) report(a *effort.Answer) (*Report, error) {
 }
 
 // results returns the report of an effort, without its caveats.
-func (x *spender) results(a *effort.Answer) (r *Report, err error) {
-	switch {
-	case a.Decisive != nil && x.searches == 1:
-		return x.reportOf(a.Decisive)
-	case a.Decisive != nil:
-		r, err = x.reportOf(a.Decisive)
-	case a.IsProved:
-		r, err = x.reportOfProof(a)
-	default:
-		r, err = x.reportOfSample(a)
-	}
-	if err != nil {
-		return nil, err
+func (x *spender) results(a *effort.Answer) (*Report, error) {
+	r, err := x.reportOfAnswer(a)
+	isAsWithoutEffort := a.Decisive != nil && x.searches == 1
+	if err != nil || isAsWithoutEffort {
+		return r, err
 	}
 	r.Effort = x.effortOf(a, r)
 	if r.Verdict == Incomplete {
@@ -109,6 +110,17 @@ func (x *spender) results(a *effort.Answer) (r *Report, err error) {
 	return r, nil
 }
 
+// reportOfAnswer returns the verdicts and the counts of an answer.
+func (x *spender) reportOfAnswer(a *effort.Answer) (*Report, error) {
+	switch {
+	case a.Decisive != nil:
+		return x.reportOf(a.Decisive)
+	case a.IsProved:
+		return x.reportOfProof(a)
+	}
+	return x.reportOfSample(a)
+}
+
 // reportOf builds the report of one search.
 func (x *spender) reportOf(s *search.Search) (*Report, error) {
 	return x.reportBy(&reporter{retracer: retracer{Search: s}})
@@ -116,7 +128,7 @@ func (x *spender) reportOf(s *search.Search) (*Report, error) {
 
 func (x *spender) reportBy(rep *reporter) (*Report, error) {
 	s := rep.Search
-	s.MaxWork, s.Progress = 0, x.progressOfReport(s)
+	s.MaxWork, s.GivesUp, s.Progress = 0, nil, x.progressOfReport(s)
 	o := x.optionsOf(s.Found == nil && s.Walks > 0, x.opts.Symmetry)
 	o.CheapLabels = o.CheapLabels || x.searches > 1
 	rep.opts = o
@@ -135,26 +147,40 @@ func (x *spender) reportBy(rep *reporter) (*Report, error) {
 	return r, nil
 }
 
-// reportOfProof returns the report of the search on a set, with the setting, the witnesses, the diagram and the coverage
-// of the system.
+// reportOfProof returns the report of the system, with the verdict and the counts of the simpler one.
 func (x *spender) reportOfProof(a *effort.Answer) (*Report, error) {
-	r, err := x.reportOf(a.OnSet)
+	r, err := x.reportOfSample(a)
 	if err != nil {
 		return nil, err
 	}
-	r.Verdict = Holds // also if the set has not reached a sometimes property: the system has
-	r.Unexercised = nil
-	r.Setting = trace.SettingOf(x.sys)
+	r.Verdict, r.Complete = Holds, true
+
+	// These describe how far a search of the system itself has got.
+	r.Bounds, r.Notes = []Bound{}, []string{}
+	r.Unexercised, r.Size, r.Unhandled, r.Awry = nil, nil, nil, nil
+	r.WhyKept, r.Endless = "", false
 	r.LabelNodes, r.LabelEdges, r.LabelWipeEdges = nil, nil, nil
-	if r.Diagram != nil || r.Coverage != nil {
-		own, err := x.reportOf(a.Widest)
-		if err != nil {
-			return nil, err
-		}
-		r.Diagram = own.Diagram
-		r.Coverage = own.Coverage
+
+	s := a.Simpler.Search
+	r.States, r.Transitions, r.Depth = s.States, s.Transitions-s.Discarded, s.Deepest
+	r.Terminal, r.HandlerCalls = s.Terminal, s.Sys.HandlerCalls
+	r.Reduced, r.Symmetry = s.Reduced, s.Classes()
+	r.BytesPerState = float64(r.PeakMemoryBytes) / float64(r.States)
+	return r, nil
+}
+
+// addPremises adds what the proof in a simpler system rests on.
+func (x *spender) addPremises(r *Report, proof *effort.SimplerProof) {
+	s := proof.Search
+	s.MaxWork, s.GivesUp, s.Progress = 0, nil, nil
+	rep := &reporter{retracer: retracer{Search: s}}
+	r.Assumptions = append(r.Assumptions, rep.diskAssumptions()...)
+	switch {
+	case proof.Symbolic == nil:
+		r.TimeoutLimit = rep.timeoutLimit(&Report{Complete: true})
+	case proof.Symbolic.DisablesTimers:
+		r.TimeoutLimit = new(s.Sys.Model.Budgets[model.Timeouts])
 	}
-	return r, x.addWitnesses(r, a)
 }
 
 // reportOfSample returns the report of an effort that has not decided the verdict.
@@ -187,13 +213,9 @@ func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
 			p.Verdict, r.Verdict = NotReached, Violated
 		}
 	}
-	restsOnSet := a.OnSet != nil && (len(a.Proved) > 0 || r.Verdict == Violated)
-	if restsOnSet {
-		proof, err := x.reportOf(a.OnSet)
-		if err != nil {
-			return nil, err
-		}
-		r.Assumptions, r.TimeoutLimit = proof.Assumptions, proof.TimeoutLimit
+	restsOnSimpler := a.Simpler != nil && (len(a.Proved) > 0 || a.IsProved || r.Verdict == Violated)
+	if restsOnSimpler {
+		x.addPremises(r, a.Simpler)
 	}
 	return r, x.addWitnesses(r, a)
 }
@@ -232,8 +254,11 @@ func (x *spender) effortOf(a *effort.Answer, r *Report) *Effort {
 	}
 	for _, p := range r.Properties {
 		if a.Proved[p.Name] && a.Decisive == nil {
-			e.OnSet = append(e.OnSet, p.Name)
+			e.Proved = append(e.Proved, p.Name)
 		}
+	}
+	if e.Proved != nil {
+		e.describe(a.Simpler)
 	}
 	for _, s := range a.Smaller {
 		setting := SmallerSetting{Lowered: s.Lowered, Flags: timeouts.Flags(s.System), States: s.States, Holds: append([]string{}, s.Holds...), Violated: []string{}}
@@ -247,4 +272,15 @@ func (x *spender) effortOf(a *effort.Answer, r *Report) *Effort {
 		e.Smaller = append(e.Smaller, setting)
 	}
 	return e
+}
+
+// describe adds how the Proved properties were proved.
+func (e *Effort) describe(proof *effort.SimplerProof) {
+	e.IsSymbolic = proof.Symbolic != nil
+	if proof.Search.Sys.Model.Network == model.Set {
+		e.OnSet = slices.Clone(e.Proved)
+	}
+	for _, kind := range proof.Unlimited {
+		e.AnyNumberOf = append(e.AnyNumberOf, kind.String())
+	}
 }

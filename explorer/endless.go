@@ -97,7 +97,7 @@ func (a *setAttempt) report() *Report {
 	}
 	r.Endless = true
 	r.Bounds = slices.DeleteFunc(r.Bounds, func(b Bound) bool { return b.Name == search.OutOfWork })
-	if r.Verdict == Holds {
+	if r.Verdict == Holds && r.Effort != nil && len(r.Effort.OnSet) > 0 {
 		r.Notes = append(r.Notes, advice.ProvedDespite(a.Search))
 	}
 	r.Seconds = a.Elapsed().Seconds()

@@ -3,6 +3,8 @@ package explorer
 import (
 	"context"
 
+	"github.com/caulk-go/caulk/explorer/internal/bfs"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/model"
@@ -20,4 +22,29 @@ func ExploreSymbolically(ctx context.Context, sys model.System, o symbolic.Optio
 	s.MaxWork = 1_000_000_000 // a mistake can make a small system endless
 	r, err := symbolic.Explore(s, o)
 	return r, s, err
+}
+
+// ProveSimpler searches a system to a depth, and then gives some work to one step. It returns the proof that this finds, or nil.
+// Unlike a report, it also has one for a property that the system itself has not tested so far.
+func ProveSimpler(ctx context.Context, sys model.System, depth int, step effort.Step, work search.Work) (*effort.SimplerProof, error) {
+	x, err := newSpender(ctx, &sys, Options{Effort: 1, Workers: 1}.withDefaults(), work)
+	if err != nil {
+		return nil, err
+	}
+	q := x.question
+	q.Schedule = []effort.Turn{{Step: effort.AsAsked}, {Step: step, Share: 1}}
+	q.Search = func(t effort.Task) (*search.Search, error) {
+		if x.searches == 0 {
+			t.Hunt = func(s *search.Search) error {
+				s.MaxDepth, s.MaxWork = &depth, 0
+				return bfs.Explore(s)
+			}
+		}
+		return x.search(t)
+	}
+	a, err := effort.Spend(q)
+	if err != nil {
+		return nil, err
+	}
+	return a.Simpler, nil
 }

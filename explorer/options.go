@@ -13,7 +13,7 @@ type Options struct {
 	// The work is counted and not measured, so the report is the same on every machine.
 	//
 	// A search that soon ends gives the same report as without an effort. Otherwise, caulk also hunts for a violation in several
-	// orders, searches smaller settings, and tries to prove the properties with symmetry and on a set; Report.Effort has the
+	// orders, searches smaller settings, and tries to prove the properties with symmetry and in a simpler system; Report.Effort has the
 	// results. The verdict is Holds only if the system itself is proved, and Incomplete if nothing is decided.
 	//
 	// An effort excludes Search, Shard, Depth, MaxStates, KeepGoing, checkpoints and Group.
@@ -50,7 +50,8 @@ type Options struct {
 	NoReduction bool
 
 	// StableCounts makes a reduced search (see NoReduction) count the same states in every release. Fewer systems are then
-	// reduced, so a search can be slower. A resumed search ignores this option, and continues as it has begun.
+	// reduced, so a search can be slower. A resumed search ignores this option, and continues as it has begun. An effort
+	// then makes no symbolic search, and leaves out no partitions or crashes.
 	StableCounts bool `json:",omitempty"`
 
 	// Symmetry treats states as one if they differ only in the IDs of the agents in System.Symmetric. This changes

@@ -1,7 +1,6 @@
 package explorer_test
 
 import (
-	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -11,7 +10,6 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/internal/longtest"
-	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -71,28 +69,8 @@ func exploreSymbolically(t *testing.T, sys model.System, o symbolic.Options) (sy
 	return r, s
 }
 
-// withSpies returns a system whose properties record all that they can see.
-func withSpies(sys model.System) (_ model.System, seen set) {
-	seen = set{}
-	sys.Properties = []model.Property{
-		model.Always("states", func(v model.View) error {
-			text := ""
-			for _, id := range sys.Population() {
-				text += fmt.Sprint(canonical.Format(v.State(id)), v.Crashed(id))
-			}
-			if sys.Observer != nil {
-				text += canonical.Format(v.Observer())
-			}
-			seen.add(text)
-			return nil
-		}),
-		model.EachChange("changes", func(id model.ID, before, after mood) error {
-			seen.add(fmt.Sprint(id, canonical.Format(before), canonical.Format(after)))
-			return nil
-		}),
-	}
-	return sys, seen
-}
+// withSpies returns a system whose properties record all that a symbolic search can show them.
+func withSpies(sys model.System) (_ model.System, seen set) { return spy{readsCrashes: true}.in(sys) }
 
 // compareStates compares what is reached, and reports whether no agent halts.
 func (c *symbolicClaims) compareStates(t *testing.T, sys model.System, o symbolic.Options) (isWhole bool) {

@@ -1,7 +1,6 @@
 package explorer
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -163,7 +162,7 @@ func (c *comparison) setProof(r *Report, sys *model.System, f effort.Failure) {
 
 // setSmallProof is setProof for a smaller setting. The report of the fixed twin gets the caveats that the property has there.
 func (c *comparison) setSmallProof(proof *effort.Proof) error {
-	small, err := c.fixed.reportOf(cmp.Or(proof.Answer.Decisive, proof.Answer.OnSet))
+	small, err := c.fixed.reportOfAnswer(proof.Answer)
 	if err != nil {
 		return err
 	}

@@ -15,7 +15,11 @@ const reducedAbove = 1 << 16
 func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	o, wanted := c.Options, c.Want.Verdict
 	switch {
-	case r == nil || r.Effort != nil || o.StableCounts || o.NoReduction || o.Resume != "" || cutByTime(r):
+	case r == nil || o.StableCounts || o.Resume != "" || cutByTime(r):
+		return false
+	case r.Effort != nil: // an earlier release can have had another proof, or none
+		return o.Effort > 0 && r.Effort.Proved != nil && wanted != explorer.Violated
+	case o.NoReduction:
 		return false
 	case !r.Reduced && r.States <= reducedAbove:
 		return false

@@ -144,7 +144,8 @@ func writeCounts(p *terminal.Page, r *explorer.Report) {
 	deliveries := subjectIn(r).deliveries(r)
 	var rows [][]string
 	add := func(name, count, note string) {
-		if count != "0" || name == "transitions" {
+		isAlwaysShown := name == "transitions" && !isSymbolic(r)
+		if count != "0" || isAlwaysShown {
 			rows = append(rows, []string{terminal.Pad(name, len("inconsistent")), count, p.Paint(terminal.Faint, note)})
 		}
 	}
@@ -157,8 +158,16 @@ func writeCounts(p *terminal.Page, r *explorer.Report) {
 	p.Table("lrl", rows)
 }
 
+// isSymbolic reports whether the counts of a report are those of a symbolic search, which has only that of the states.
+func isSymbolic(r *explorer.Report) bool {
+	return r.Effort != nil && r.Effort.IsSymbolic && r.Verdict == explorer.Holds
+}
+
 // exploredText describes the order and the extent of the search.
 func exploredText(r *explorer.Report) string {
+	if isSymbolic(r) {
+		return "explored as a decision diagram, without those that others cover"
+	}
 	text := "explored " + flags.OrderText(r.Search)
 	if r.Walks != nil {
 		text = "seen on " + plural(*r.Walks, "random walk")

@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/internal/show/efforttext"
 	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/model"
 )
 
 // writeBounds writes what ended the search or kept states unexpanded.
@@ -125,7 +126,7 @@ func reasonText(r *explorer.Report) string {
 	case r.Violation != nil:
 		return subjectIn(r).violated(r) + ": " + printable.Line(printable.FirstLine(r.Violation.Reason))
 	case r.Verdict == explorer.Violated && !r.Complete:
-		return unreached(r) + ": not reached by these agents on a set, which can do all that they can here"
+		return unreached(r) + ": not reached in a simpler system, whose agents can do all that they can here"
 	case r.Verdict == explorer.Violated:
 		return unreached(r) + ": not reached in any of " + plural(r.States, "state")
 	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == boundHalt }):
@@ -141,9 +142,13 @@ func reasonText(r *explorer.Report) string {
 	case r.Verdict == explorer.Untested:
 		return printable.Line(caveats.Untested(r)) + ", in " + plural(r.States, "state")
 	}
-	text := "every property, " + inAll(r.States)
-	if r.Effort != nil && len(r.Effort.OnSet) > 0 {
+	text := "every property" + efforttext.AnyFaults(r.Effort) + ", " + inAll(r.States)
+	switch e := r.Effort; {
+	case e == nil || e.Proved == nil:
+	case len(e.OnSet) > 0 && r.Network != model.Set.String():
 		text += " of these agents on a set, which can do all that they can here"
+	default:
+		text += " of a simpler system, whose agents can do all that they can here"
 	}
 	if r.Halted > 0 {
 		text += ", but with " + unhandledText(r)

@@ -18,11 +18,16 @@ func canUseSymmetry(q *Question) bool {
 	return len(q.System.Symmetric) > 0 && !q.Shift && q.System.Portable() == nil
 }
 
+// usesSymmetry reports whether searchCompletely tries symmetry.
+func (e *effort) usesSymmetry(sys *model.System, properties []model.Property) bool {
+	isLiveness := func(p model.Property) bool { return p.Kind.Liveness() }
+	return e.canUseSymmetry && len(sys.Symmetric) > 0 && !slices.ContainsFunc(properties, isLiveness)
+}
+
 // searchCompletely searches breadth first, with symmetry if the system declares it. The user has not asked for that, so
 // it is no error if the declaration is wrong.
 func (e *effort) searchCompletely(t Task) (*search.Search, error) {
-	isLiveness := func(p model.Property) bool { return p.Kind.Liveness() }
-	if !e.canUseSymmetry || len(t.System.Symmetric) == 0 || slices.ContainsFunc(t.Properties, isLiveness) {
+	if !e.usesSymmetry(t.System, t.Properties) {
 		return e.run(t)
 	}
 	t.Symmetry = true
@@ -42,7 +47,7 @@ func (e *effort) searchCompletely(t Task) (*search.Search, error) {
 }
 
 // searchEach searches another system completely, for as many of some properties as possible. A violation ends a search, so it
-// is passed to found, and the other properties are searched again. It returns the last search, or nil and an
+// is passed to found, and the other properties are searched again, unless found returns errEnough. It returns the last search, or nil and an
 // error of user code. Such an error must not end the effort: the agents need not be written for this system.
 func (e *effort) searchEach(t Task, found func(s *search.Search, property string, script hunt.Script) error) (*search.Search, error) {
 	for until := e.Spent + t.Work; ; {
@@ -69,6 +74,9 @@ func (e *effort) searchEach(t Task, found func(s *search.Search, property string
 		}
 	}
 }
+
+// errEnough ends searchEach, which then returns it.
+var errEnough = errors.New("the other properties are not needed")
 
 // noteFailure notes the first error in the search of another system. Later ones usually have the same cause.
 func (e *effort) noteFailure(err error) {

@@ -2,7 +2,7 @@
 // order of a Schedule.
 //
 // The system is violated only by a path in the system itself, or in one that its author has declared to be a smaller size
-// of it. It holds only after a complete search: of the system, or of its agents on a set.
+// of it. It holds only after a complete search: of the system, or of a simpler one with the same agents.
 package effort
 
 import (
@@ -29,6 +29,9 @@ type Question struct {
 	Symmetry   bool // the user has asked for it
 	Shift      bool // likewise
 
+	// StableCounts permits only the proofs whose counts are the same in every release: of the system, and of its agents on a set.
+	StableCounts bool
+
 	// Hints are paths that can lead to a violation. They are followed after the search AsAsked.
 	Hints []hunt.Script
 
@@ -52,8 +55,10 @@ type Task struct {
 	Symmetry   bool
 	Seed       uint64
 
-	// Hunt is a function of package hunt; nil: search breadth first.
+	// Hunt is a search that stores no single states, such as a function of package hunt; nil: search breadth first.
 	Hunt func(*search.Search) error
+
+	GivesUp func(*search.Search) bool // see search.Options
 }
 
 // Answer is what the work has shown.
@@ -66,12 +71,12 @@ type Answer struct {
 	// Widest is the last search breadth first of the system.
 	Widest *search.Search
 
-	// OnSet is the complete search of the agents on a set, or nil. Proved contains the properties that hold in the system because of it.
-	// If IsProved is set, it and the witnesses decide all properties.
-	OnSet    *search.Search
+	// Simpler is nil unless a simpler system was searched completely. Proved contains the properties that hold in the system because of
+	// it. If IsProved is set, it and the witnesses decide all properties.
+	Simpler  *SimplerProof
 	Proved   map[string]bool
 	IsProved bool
-	Refuted  map[string]bool // the sometimes properties that the system cannot reach, because the set does not
+	Refuted  map[string]bool // the sometimes properties that the system cannot reach, because a simpler one does not
 
 	// Witnesses contains, by the name of a sometimes property, a search of the system that has reached it.
 	Witnesses map[string]*search.Search
@@ -109,42 +114,49 @@ type Step int
 
 // The steps.
 const (
-	AsAsked    Step = iota // search breadth first; it must come first
-	Hunt                   // look for a violation in the orders of package hunt
-	OnSet                  // search the agents on a set
-	Shrink                 // search smaller settings
-	Completely             // search breadth first, with symmetry if the system declares it
+	AsAsked      Step = iota // search breadth first; it must come first
+	Hunt                     // look for a violation in the orders of package hunt
+	Symbolically             // search a simpler system with package symbolic
+	OnSet                    // search a simpler system breadth first; its network is a set, if that is possible
+	Completely               // search breadth first, with symmetry if the system declares it
+	Shrink                   // search smaller settings
 )
 
 var steps = [...]struct {
 	name string
 	run  func(e *effort, work search.Work) error
 }{
-	AsAsked:    {"breadth first", (*effort).searchAsAsked},
-	Hunt:       {"hunting", (*effort).hunt},
-	OnSet:      {"on a set", (*effort).proveOnSet},
-	Shrink:     {"smaller settings", (*effort).searchSmaller},
-	Completely: {"breadth first", (*effort).searchAgain},
+	AsAsked:      {"breadth first", (*effort).searchAsAsked},
+	Hunt:         {"hunting", (*effort).hunt},
+	Symbolically: {"symbolic search", (*effort).proveSymbolically},
+	OnSet:        {"on a set", (*effort).proveOnSet},
+	Completely:   {"breadth first", (*effort).searchAgain},
+	Shrink:       {"smaller settings", (*effort).searchSmaller},
 }
 
-// Turn is a step with the share of the remaining work that it can use. A step that does not apply, or ends early, leaves its work
-// to the later ones.
+// Turn is a step with its share of the remaining work. A step that does not apply, or ends early, leaves its work to the later ones.
+// OnSet and Completely can also take more; see forecast.go.
 type Turn struct {
 	Step  Step
 	Share float64
 }
 
-// Schedule returns the turns of an effort. Most bugs show in a short hunt, so one comes before the attempts at a proof.
+// Schedule returns the turns of an effort. Most bugs show in a short hunt, so one comes before the attempts at a proof. Smaller
+// settings are of use only without a proof, so they come after these.
 func Schedule() []Turn {
-	return []Turn{{AsAsked, 1.0 / 15}, {Hunt, 1.0 / 7}, {OnSet, 1.0 / 4}, {Shrink, 1.0 / 4}, {Completely, 1.0 / 3}, {Hunt, 1}}
+	return []Turn{{AsAsked, 1.0 / 15}, {Hunt, 1.0 / 7}, {Symbolically, 3.0 / 8}, {OnSet, 1.0 / 4}, {Completely, 1.0 / 4}, {Shrink, 1.0 / 3}, {Hunt, 1}}
 }
 
 // effort is a question that is being answered.
 type effort struct {
 	Question
 	Answer
-	step  string
-	hunts uint64 // the number so far
+	step       string
+	isLastTurn bool
+	hunts      uint64 // the number so far
+
+	keep        noticed
+	falseAlarms map[liberties]bool // with which a symbolic search has met a violation that the system does not show
 
 	outOfMemory    *search.Cut // of any search
 	hasFailed      bool        // the search of another system has returned an error
@@ -161,6 +173,7 @@ func newEffort(q Question) *effort {
 	e := &effort{Question: q, canUseSymmetry: canUseSymmetry(&q)}
 	e.Witnesses, e.Tested, e.Proved = map[string]*search.Search{}, map[string]int64{}, map[string]bool{}
 	e.Refuted = map[string]bool{}
+	e.falseAlarms = map[liberties]bool{}
 	e.SampledRuns, e.Stalls, e.AwaitsAtHalt = map[string]int64{}, map[string]*search.Search{}, map[string]bool{}
 	return e
 }
@@ -168,8 +181,9 @@ func newEffort(q Question) *effort {
 // Spend answers a question. It returns an error if a search of the system itself does.
 func Spend(q Question) (*Answer, error) {
 	e := newEffort(q)
-	for _, turn := range q.Schedule {
+	for i, turn := range q.Schedule {
 		e.step = steps[turn.Step].name
+		e.isLastTurn = i == len(q.Schedule)-1
 		err := steps[turn.Step].run(e, max(1, search.Work(turn.Share*float64(e.Work-e.Spent))))
 		if err == errDone {
 			break
@@ -221,7 +235,11 @@ func (e *effort) searchAsAsked(work search.Work) error {
 }
 
 func (e *effort) searchAgain(work search.Work) error {
-	s, err := e.searchCompletely(Task{System: e.System, Properties: e.Properties, Work: work})
+	repeatsFirst := e.Symmetry || !e.usesSymmetry(e.System, e.Properties)
+	if repeatsFirst && !e.isLastTurn && isHopeless(needOf(e.Widest), e.mostFor(work)) {
+		return nil
+	}
+	s, err := e.searchCompletely(e.forecasted(Task{System: e.System, Properties: e.Properties}, work))
 	return e.learnBreadthFirst(s, err)
 }
 
@@ -262,7 +280,7 @@ func (e *effort) learn(s *search.Search, finder string, ended error) error {
 			ended = e.replaceWitness(p.Name, hunt.ScriptOf(s, i))
 		}
 	}
-	e.concludeFromSet()
+	e.conclude()
 	if e.IsProved {
 		return errDone
 	}

@@ -3,6 +3,7 @@ package effort
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/search"
@@ -41,8 +42,8 @@ func (e *effort) hunt(work search.Work) error {
 
 // huntTogether makes as many of the next hunts as can run at once, and returns the work that is left for more.
 func (e *effort) huntTogether(work search.Work) (left search.Work, err error) {
-	suspected := e.suspected()
-	hunts := e.planHunts(work, suspected)
+	suspected, awaited := e.suspected(), e.awaited()
+	hunts := e.planHunts(work, suspected, awaited)
 	hasSeveral := len(hunts) > 1
 	for _, h := range hunts[1:] {
 		h.running = e.Start(h.Task)
@@ -52,7 +53,8 @@ func (e *effort) huntTogether(work search.Work) (left search.Work, err error) {
 			h.running.Discard()
 		}
 	}()
-	for len(hunts) > 0 && maps.Equal(suspected, e.suspected()) { // a new suspicion changes the later hunts
+	// A new suspicion or witness changes the later hunts.
+	for len(hunts) > 0 && maps.Equal(suspected, e.suspected()) && slices.Equal(awaited, e.awaited()) {
 		h := hunts[0]
 		hunts = hunts[1:]
 		s, err := e.resultOf(h)
@@ -87,10 +89,13 @@ func (e *effort) salvage(h *plannedHunt) {
 	}
 }
 
-func (e *effort) planHunts(work search.Work, suspected map[string]bool) (hunts []*plannedHunt) {
+func (e *effort) planHunts(work search.Work, suspected map[string]bool, awaited []string) (hunts []*plannedHunt) {
+	completesProof := func(s *search.Search) bool {
+		return awaited != nil && all(awaited, func(name string) bool { return hasReached(s, name) })
+	}
 	options := hunt.Options{Shift: e.Shift, Suspected: suspected}
 	for work > 0 && len(hunts) <= e.Spare {
-		h := &plannedHunt{Task: Task{Step: e.step, System: e.System, Properties: e.Properties}}
+		h := &plannedHunt{Task: Task{Step: e.step, System: e.System, Properties: e.Properties, GivesUp: completesProof}}
 		h.Work = min(work, cmp.Or(e.MostInHunt, Unit))
 		h.Seed = e.Seed<<16 + e.hunts + uint64(len(hunts))
 		h.Hunt = func(s *search.Search) (err error) {

@@ -183,7 +183,7 @@ type Proof struct {
 // lasts. It returns the largest proof, or nil; and the paths on which the fixed twin fails in such a setting.
 func Prove(fixed Question, failures []Failure, name string) (proof *Proof, doubts []hunt.Script, err error) {
 	e := only(fixed, name)
-	schedule := []Turn{{AsAsked, 1.0 / 30}, {OnSet, 1.0 / 4}, {Completely, 1}}
+	schedule := []Turn{{AsAsked, 1.0 / 30}, {Symbolically, 1.0 / 4}, {OnSet, 1.0 / 4}, {Completely, 1}}
 	for _, f := range slices.Backward(failures) {
 		sys, err := e.Space.System(f.Lowered)
 		if err != nil || len(f.Lowered) == 0 || e.Spent >= e.Work {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"sync/atomic"
 
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/internal/call"
@@ -92,8 +93,16 @@ func (v *View) State(id model.ID) any {
 
 // Crashed implements model.View.
 func (v *View) Crashed(id model.ID) bool {
+	raise(&v.sys.Asked.Crashed)
 	a := v.read(id)
 	return v.sys.Agents[a].States[v.state.Agents[a]].Crashed
+}
+
+// raise sets a flag. To write it each time would make the workers wait for each other.
+func raise(flag *atomic.Bool) {
+	if !flag.Load() {
+		flag.Store(true)
+	}
 }
 
 // read records that an agent's state is read, and returns the agent's index. It panics if there is
@@ -125,6 +134,7 @@ func (v *View) Observer() any {
 
 // ActiveCuts is for model.CutsOf.
 func (v *View) ActiveCuts() []model.Cut {
+	raise(&v.sys.Asked.Cuts)
 	v.Cuts = true
 	v.Count++
 	return EnvironmentOf(v.sys).ActiveCuts(*v.state)

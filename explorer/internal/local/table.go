@@ -6,6 +6,7 @@ package local
 
 import (
 	"slices"
+	"sync/atomic"
 
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
@@ -27,6 +28,7 @@ type Table struct {
 	Queues    []Queue        // of an ordered network, in order of discovery
 	Log       *Log           // or nil
 	Orbits    Orbits         // nil without symmetry
+	Asked     *Asked
 
 	// Conditions contains what an own move can need: the Budgets and then, with an Environment, that timers can
 	// expire, and that each countdown of the agent is due.
@@ -58,6 +60,9 @@ type Table struct {
 	pushed       pairs[uint32]       // by content of a queue and message
 	received     pairs[[]Transition] // by state of the receiver and message; see Known
 }
+
+// Asked records whether a property, the boundary or an assumption has ever asked about a kind of fault. Forks share it.
+type Asked struct{ Crashed, Cuts atomic.Bool }
 
 // Agent contains what is known about an agent.
 type Agent struct {
@@ -147,6 +152,7 @@ func (t *Table) Loses(agent, message int, tr *Transition, from, to model.ID) boo
 // NewTable returns an empty table.
 func NewTable(sys *model.System, caller *call.Caller) *Table {
 	t := &Table{Model: sys, Caller: caller, Agents: make([]Agent, len(sys.Agents)), messages: map[call.Envelope]uint32{}, queues: map[ends]int{}, effects: effects{}}
+	t.Asked = &Asked{}
 	for _, b := range model.AllBudgets() {
 		if _, limited := sys.Budgets[b]; limited {
 			t.Budgets = append(t.Budgets, b)

@@ -103,6 +103,9 @@ func (s *Search) CheckLimits(depth int, frontier int64) error {
 	if !s.Interrupted() && s.MaxStates > 0 && s.States >= s.MaxStates {
 		s.cut("states")
 	}
+	if s.Cut == nil && s.GivesUp != nil && s.GivesUp(s) {
+		s.cut(OutOfWork)
+	}
 	if err := s.Agree(); err != nil {
 		return err
 	}

@@ -37,6 +37,9 @@ type Options struct {
 	// the search must end. It can be nil, and must be in a group.
 	EndsEndless func() bool
 
+	// GivesUp is called with the limits. If it returns true, the search ends as at MaxWork. It can be nil, and must not depend on the time.
+	GivesUp func(*Search) bool
+
 	// Made receives the moves of a search that does not keep its states. It can be nil.
 	Made global.Made
 

@@ -18,8 +18,11 @@ import (
 // Property says where a property holds that the effort has not decided, or how it was proved. It returns "" if there is nothing to say.
 func Property(e *explorer.Effort, p explorer.PropertyReport) string {
 	const mostShown = 2
-	if slices.Contains(e.OnSet, p.Name) {
+	switch {
+	case slices.Contains(e.OnSet, p.Name):
 		return "proved on a set"
+	case slices.Contains(e.Proved, p.Name):
+		return "proved in a simpler system"
 	}
 	if p.Verdict != explorer.Incomplete {
 		return ""
@@ -35,6 +38,18 @@ func Property(e *explorer.Effort, p explorer.PropertyReport) string {
 		return ""
 	}
 	return "holds " + strings.Join(texts, "; and ")
+}
+
+// AnyFaults returns a clause that names the faults which the proof in a simpler system covers in any number, or "". The effort can be nil.
+func AnyFaults(e *explorer.Effort) string {
+	if e == nil || e.AnyNumberOf == nil {
+		return ""
+	}
+	names := slices.Clone(e.AnyNumberOf)
+	if i := slices.Index(names, model.Drops.String()); i >= 0 {
+		names[i] = "losses"
+	}
+	return ", with any number of " + printable.Enumerate(names, "and")
 }
 
 // proofs returns at most a number of the largest settings in which a property holds. Those that lack least come first.
@@ -170,6 +185,9 @@ func Twins(r *explorer.TwinsReport) string {
 		return name + " is not proved to be fixed: no setting in which the broken twin fails was searched completely"
 	}
 	where := "in the whole setting"
+	if r.Fixed.Effort != nil && slices.Contains(r.Fixed.Effort.Proved, v.Property) {
+		where += AnyFaults(r.Fixed.Effort)
+	}
 	if len(r.Proof.Lowered) > 0 {
 		where = "with " + smaller.Setting(r.Proof.Lowered).String()
 	}

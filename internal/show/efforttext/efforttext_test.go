@@ -49,3 +49,13 @@ func TestRunsCountsTheSampleOfLiveness(t *testing.T) {
 		}
 	}
 }
+
+func TestAnyFaults(t *testing.T) {
+	proof := &explorer.Effort{AnyNumberOf: []string{"drops", "partitions", "crashes"}}
+	if got, want := AnyFaults(proof), ", with any number of losses, partitions and crashes"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+	if got := AnyFaults(nil) + AnyFaults(effort); got != "" {
+		t.Errorf("without a proof: %q", got)
+	}
+}

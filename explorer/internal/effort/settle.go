@@ -1,0 +1,105 @@
+package effort
+
+import (
+	"errors"
+	"math/rand/v2"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/call"
+)
+
+// A liberty can make a system endless: an agent counts its restarts, or the answers that a set delivers again and again. The search of
+// such a system would use up all work. One random walk tells that far sooner. In a finite system, the agents soon run out of new states,
+// and in an endless one they find them at a steady rate. That is a guess, and only decides where work is spent.
+
+// seemsFinite makes such a walk in the system of a task. The error is errDone or nil.
+func (e *effort) seemsFinite(t Task) (isFinite bool, err error) {
+	t.Work = max(1, min(mostInWalk, e.Work-e.Spent))
+	t.Hunt = func(s *search.Search) (err error) {
+		if _, err := s.Begin(); err != nil {
+			return s.Finish(err)
+		}
+		isFinite, err = settles(s)
+		return err
+	}
+	s, err := e.run(t)
+	if s == nil {
+		e.noteFailure(err)
+		return false, nil
+	}
+	return isFinite, err
+}
+
+// mostInWalk limits the work of a walk, because the handlers of libraries can be slow.
+const mostInWalk = Unit / 50
+
+// settles reports whether the second half of a walk finds few new states, compared with the first. It is true if user code panics:
+// a search meets that soon, too. The agents must have started.
+func settles(s *search.Search) (bool, error) {
+	const half = 2048
+	w := &walk{sys: s.Sys, state: s.Starts[0].Clone(), random: rand.New(rand.NewPCG(0, 0)), seen: map[[2]uint32]bool{}}
+	var news [2]int
+	err := s.Sys.Caller.Watched(func() error {
+		for i := 0; i < 2*half; i++ {
+			if s.Work() > mostInWalk || s.Interrupted() {
+				return search.ErrCut
+			}
+			s.Charge(search.Move, 1)
+			isNew, err := w.step()
+			if err != nil {
+				return err
+			}
+			if isNew {
+				news[i/half]++
+			}
+		}
+		return nil
+	})
+	if _, isPanic := errors.AsType[*call.PanicError](err); isPanic {
+		return true, nil
+	}
+	if err != nil {
+		return false, s.Finish(err)
+	}
+	isSteady := news[1] >= half/64 && news[1] >= news[0]/4
+	return !isSteady, nil
+}
+
+type walk struct {
+	sys      global.System
+	state    global.State
+	random   *rand.Rand
+	seen     map[[2]uint32]bool // agents and the observer, each with a state
+	inFlight int                // the most so far
+}
+
+// step makes a move, if it finds one. It reports whether that leads to a new local state, or to more messages than before.
+func (w *walk) step() (isNew bool, err error) {
+	// To list the moves with all messages would call a handler for each, in each new state.
+	withOne := w.state
+	if n := len(withOne.Net); n > 0 {
+		withOne.Net = withOne.Net[w.random.IntN(n):][:1]
+	}
+	moves, err := w.sys.Moves(withOne)
+	if err != nil || len(moves) == 0 {
+		return false, err
+	}
+	m := moves[w.random.IntN(len(moves))]
+	if m.Fault && w.random.IntN(4) != 0 { // otherwise, few walks would get beyond the first steps of a protocol
+		return false, nil
+	}
+	w.sys.Make(&w.state, m)
+	locals := [][2]uint32{{uint32(m.Agent), m.Next}}
+	if w.sys.Observer != nil {
+		locals = append(locals, [2]uint32{uint32(len(w.state.Agents)), w.state.Component(w.sys.ObserverAt())})
+	}
+	for _, l := range locals {
+		isNew = isNew || !w.seen[l]
+		w.seen[l] = true
+	}
+	inFlight := w.sys.Network(w.state).Total()
+	isNew = isNew || inFlight > w.inFlight
+	w.inFlight = max(w.inFlight, inFlight)
+	return isNew, nil
+}

@@ -1,0 +1,147 @@
+package effort
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+// A simpler system has the same agents, and they can do there all that they can do in the system. But it has far fewer states, because
+// it does not remember what only restricts them. Each of the following changes keeps every path of the system, apart from moves
+// that change no state that a property can read.
+//
+// A set never forgets a message, while a bag or queues remember what is still to come. Take a path of the system, leave out the losses,
+// duplications and disconnections, and make the other moves on a set. By induction, the agents, their countdowns, the observer and the
+// other budgets are the same after each move, and every message in flight in the system is on the set: a delivery leaves it there, and
+// a restart or crash removes only the messages of the agent to itself, which every network loses then. So the next move is possible on
+// the set, too.
+//
+// Some faults only delay, and any network can delay a message for ever. An agent that has crashed is like one that makes no more moves.
+// A lost message of a bag or a set is like one that never arrives. A partition loses such messages or, on fifo, lets them wait. So the
+// rest of a path is possible without these faults. Only on queues does a loss let later messages overtake.
+//
+// More restarts, and the faults that assumptions exclude, only add paths.
+//
+// Hence every combination of local states that the system reaches, and every change from one to the next, also occurs in the simpler
+// system. If a property of states or moves that reads nothing else holds there, it holds in the system; and if no handler panics there,
+// none does in the system. Likewise, the system cannot reach a sometimes property that the simpler one does not. The functions of this
+// file, and those of proof.go that ask what user code has read, list what would break this argument.
+//
+// Nothing else carries over. The simpler system has more paths, so a violation or a sometimes property counts only if its path is
+// possible in the system, and a property must have been tested in the system. It also has other ends and other fair runs.
+
+// liberties are the changes that add paths. Each of them can cause a false alarm, or make a finite system endless.
+type liberties struct {
+	anyRestarts   bool
+	noAssumptions bool
+	onSet         bool
+}
+
+// noticed contains the faults that must stay, because user code can tell them from a delay.
+type noticed struct {
+	crashes bool
+	cuts    bool
+}
+
+// ladder returns the liberties to try, the most first. Each later one gives up the one that is most likely to be blamed.
+// permitsFaults reports whether the assumptions are known to permit some fault: if they permit none, the system is untested.
+func ladder(sys *model.System, permitsFaults bool) []liberties {
+	if sys.TimersLast || sys.Boundary != nil {
+		// Timers would wait for messages that only the simpler system still has. A verdict within a boundary is about the paths that stay inside.
+		return nil
+	}
+	isIncarnated := func(id model.ID) bool { return sys.Node(id).Incarnated() }
+	all := liberties{
+		anyRestarts:   sys.Budgets[model.Restarts] > 0 && !slices.ContainsFunc(sys.Restart, isIncarnated),
+		noAssumptions: len(sys.Assumptions) > 0 && permitsFaults,
+		onSet:         sys.Network != model.Set && canMoveToSet(sys),
+	}
+	return slices.Compact([]liberties{all, {false, all.noAssumptions, all.onSet}, {false, false, all.onSet}, {}})
+}
+
+var faultsOfMessages = []model.Budget{model.Drops, model.Duplicates, model.Disconnects}
+
+func canMoveToSet(sys *model.System) bool {
+	hasFaultsOfMessages := slices.ContainsFunc(model.Faults(), func(f model.Fault) bool {
+		return slices.Contains(faultsOfMessages, f.Budget) && f.Allowed(sys)
+	})
+	isObserved := sys.Observer != nil && hasFaultsOfMessages // it sees the moves that are left out
+
+	// With slow restarts, messages are lost in moves of their own, where a set keeps them.
+	return !isObserved && !sys.SlowRestarts
+}
+
+// simpler returns the system with some liberties, and without the faults that only delay.
+func simpler(sys model.System, with liberties, keep noticed) *model.System {
+	sys.Budgets = maps.Clone(sys.Budgets)
+	if with.anyRestarts {
+		delete(sys.Budgets, model.Restarts)
+	}
+	if with.noAssumptions {
+		sys.Assumptions = nil
+	}
+	if with.onSet {
+		sys.Network = model.Set
+		sys.Lossy = false
+		for _, b := range faultsOfMessages {
+			delete(sys.Budgets, b)
+		}
+	}
+	if lossesOnlyDelay(&sys) {
+		sys.Lossy = false
+		delete(sys.Budgets, model.Drops)
+	}
+	if cutsOnlyDelay(&sys, keep) {
+		sys.Cuts = nil
+		delete(sys.Budgets, model.Partitions)
+	}
+	sys.Crash = slices.DeleteFunc(slices.Clone(sys.Crash), func(id model.ID) bool { return crashOnlyDelays(&sys, id, keep) })
+	if len(sys.Crash) == 0 {
+		delete(sys.Budgets, model.Crashes)
+	}
+	return &sys
+}
+
+func lossesOnlyDelay(sys *model.System) bool { return !sys.Network.Ordered() && sys.Observer == nil }
+
+// No observer sees a partition, and no property of moves is evaluated for one.
+func cutsOnlyDelay(sys *model.System, keep noticed) bool {
+	return sys.Network != model.TCP && !keep.cuts
+}
+
+// A countdown must expire before time can pass, unless its agent has crashed. So there, a crash lets others make new moves.
+func crashOnlyDelays(sys *model.System, id model.ID, keep noticed) bool {
+	isObserved := sys.Observer != nil && sys.Observer.Sees(id)
+	return !keep.crashes && !isObserved && !sys.HasCountdowns()
+}
+
+// isSame reports whether a simpler system without liberties is the system itself.
+func isSame(sys, simple *model.System) bool {
+	return sys.Lossy == simple.Lossy && len(sys.Crash) == len(simple.Crash) && len(sys.AllCuts()) == len(simple.AllCuts())
+}
+
+// unlimitedFaults returns the kinds of faults that a proof in a simpler system covers in any number, and for all agents.
+func unlimitedFaults(simple *model.System, keep noticed) (kinds []model.Budget) {
+	_, hasBudget := simple.Budgets[model.Restarts]
+	canRestart := func(id model.ID) bool { return slices.Contains(simple.Restart, id) }
+	for _, fault := range []struct {
+		kind      model.Budget
+		isCovered bool
+	}{
+		{model.Drops, lossesOnlyDelay(simple)},
+		{model.Duplicates, lossesOnlyDelay(simple) && simple.Network == model.Set},
+		{model.Partitions, cutsOnlyDelay(simple, keep)},
+		{model.Crashes, all(simple.Population(), func(id model.ID) bool { return crashOnlyDelays(simple, id, keep) })},
+		{model.Restarts, len(simple.Restart) > 0 && !hasBudget && all(simple.Persistent(), canRestart)},
+	} {
+		if fault.isCovered {
+			kinds = append(kinds, fault.kind)
+		}
+	}
+	return kinds
+}
+
+func all[T any](list []T, is func(T) bool) bool {
+	return !slices.ContainsFunc(list, func(x T) bool { return !is(x) })
+}

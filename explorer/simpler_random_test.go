@@ -1,0 +1,155 @@
+package explorer_test
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/model"
+)
+
+// A property could fail in any state or change. So a proof in a simpler system is right only if it has evaluated the property for all
+// that the reference explorer shows it: in the system, and with more of each fault that the proof claims to cover.
+func TestRandomSimplerProofs(t *testing.T) {
+	c := simplerClaims{counts: map[string]int{}}
+	n := longtest.Scale[uint64](30, 1000)
+	compareMany(t, n, c.compare)
+	t.Logf("the proofs: %v", c.counts)
+	for _, kind := range []string{"symbolic", "explicit", "bag", "set", "fifo", "tcp", "drops", "duplicates", "partitions", "crashes", "restarts"} {
+		if n >= 1000 && !weakHash && c.counts[kind] == 0 {
+			t.Errorf("no proof is of the kind %q", kind)
+		}
+	}
+}
+
+type simplerClaims struct {
+	lock   sync.Mutex
+	counts map[string]int
+}
+
+func (c *simplerClaims) count(kinds ...string) {
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	for _, kind := range kinds {
+		c.counts[kind]++
+	}
+}
+
+// spy says what the properties of a system read, besides the states of the agents and of the observer.
+type spy struct{ readsCrashes, readsCuts, readsSteps bool }
+
+// in returns a system whose properties record what they read.
+func (s spy) in(sys model.System) (_ model.System, seen set) {
+	seen = set{}
+	describe := func(v model.View) (text string) {
+		for _, id := range v.Population() {
+			text += fmt.Sprint(canonical.Format(v.State(id)), s.readsCrashes && v.Crashed(id))
+		}
+		if sys.Observer != nil {
+			text += canonical.Format(v.Observer())
+		}
+		if s.readsCuts {
+			text += fmt.Sprint(model.CutsOf(v))
+		}
+		return text
+	}
+	sys.Properties = []model.Property{
+		model.Always("states", func(v model.View) error {
+			seen.add(describe(v))
+			return nil
+		}),
+		model.EachChange("changes", func(id model.ID, before, after mood) error {
+			seen.add(fmt.Sprint(id, canonical.Format(before), canonical.Format(after)))
+			return nil
+		}),
+	}
+	if s.readsSteps {
+		sys.Properties[1] = model.EveryStep("steps", func(before, after model.View) error {
+			seen.add(describe(before) + " → " + describe(after))
+			return nil
+		})
+	}
+	return sys, seen
+}
+
+// tireless is an agent that never halts.
+type tireless struct{ model.Node }
+
+func (tireless) Halted(any) bool { return false }
+
+// withMore returns a system with one more fault of a kind, which can happen to any agent.
+func withMore(sys model.System, kind model.Budget) model.System {
+	budgets := map[model.Budget]int{}
+	maps.Copy(budgets, sys.Budgets)
+	budgets[kind]++
+	sys.Budgets = budgets
+	switch kind {
+	case model.Drops:
+		sys.Lossy = true
+	case model.Crashes:
+		sys.Crash = sys.Population()
+	case model.Restarts:
+		sys.Restart = sys.Persistent()
+	}
+	return sys
+}
+
+func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
+	const small = 200
+	sys, _ := drawAny(seed)
+	if seed%3 == 1 {
+		sys = drawInEnvironment(seed)
+	}
+	random := rand.New(rand.NewPCG(seed, 12))
+	if random.IntN(8) > 0 { // either prevents a proof
+		sys.Boundary = nil
+		for i, node := range sys.Agents {
+			sys.Agents[i] = tireless{node}
+		}
+	}
+	if len(sys.Crash) == 0 && random.IntN(3) == 0 {
+		sys = withMore(sys, model.Crashes)
+	}
+	s := spy{random.IntN(5) == 0, random.IntN(5) == 0, random.IntN(5) == 0}
+	sys, _ = s.in(sys)
+	if !fits(t, sys, small) {
+		return false
+	}
+	step := []effort.Step{effort.Symbolically, effort.OnSet}[random.IntN(2)]
+	spied, seen := s.in(sys)
+	proof, err := explorer.ProveSimpler(t.Context(), spied, random.IntN(2), step, littleWork)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if proof == nil || len(proof.Holds) < len(spied.Properties) {
+		return true
+	}
+	c.count(map[bool]string{true: "symbolic", false: "explicit"}[proof.Symbolic != nil], sys.Network.String())
+	systems := map[string]model.System{"its own faults": sys}
+	for _, kind := range proof.Unlimited {
+		name := kind.String()
+		if more := withMore(sys, kind); more.Check() == nil && fits(t, more, small) {
+			systems["more "+name] = more
+			c.count(name)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(systems)) {
+		spied, want := s.in(systems[name])
+		if truth := reference(spied); truth.Halted > 0 {
+			t.Errorf("with %s, an agent halts", name)
+		}
+		for _, text := range slices.Sorted(maps.Keys(want)) {
+			if !seen[text] {
+				t.Fatalf("step %d, %+v, on a %s: with %s, the proof has missed %s", step, s, sys.Network, name, text)
+			}
+		}
+	}
+	return true
+}

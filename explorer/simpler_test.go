@@ -1,0 +1,145 @@
+package explorer_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/model"
+)
+
+// rebooting is an agent that keeps its number on disk, and changes it when it restarts.
+type rebooting struct {
+	scripted[int, int]
+	restart func(disk int) int
+}
+
+func (rebooting) Persist(s int) int { return s }
+
+func (r rebooting) Restart(_ model.ID, _ []model.ID, _ int, disk int) (int, []model.Message[int]) {
+	return r.restart(disk), nil
+}
+
+// faulty returns a system whose agent 1 sends four numbers to agent 2, and in which each of them can crash. Agent 3 is given.
+func faulty(third model.Node, properties ...model.Property) model.System {
+	return model.System{
+		Agents: []model.Node{producer(4), remembering(), third}, Properties: properties,
+		Crash: model.IDs(3), Lossy: true, Budgets: map[model.Budget]int{model.Crashes: 1, model.Drops: 1, model.Partitions: 1},
+	}
+}
+
+func withOneRestart(sys model.System) model.System {
+	sys.Restart = []model.ID{3}
+	sys.Budgets[model.Restarts] = 1
+	return sys
+}
+
+func below(id model.ID, limit int) model.Property {
+	return model.Always("below", func(v model.View) error { return errorIf(model.StateOf[int](v, id) >= limit) })
+}
+
+// Only the first two moves are searched in the system itself, so all else is known from a simpler one.
+func TestSimplerSystems(t *testing.T) {
+	const everyFault = "drops duplicates partitions crashes"
+	restartsTo := func(restart func(int) int) model.Node { return model.Of(rebooting{restart: restart}) }
+	atTheEnd := func(isBad func(v model.View) bool) model.Property {
+		return model.Always("end", func(v model.View) error { return errorIf(isBad(v) && model.StateOf[int](v, 2) == 4) })
+	}
+	countsMessages := faulty(remembering(), below(2, 5))
+	countsMessages.Agents[1] = model.Of(scripted[int, int]{receive: func(s int, _ model.Message[int]) (int, []model.Message[int]) { return s + 1, nil }})
+	assumesNoCrash := faulty(remembering(), atTheEnd(func(v model.View) bool { return v.Crashed(1) }))
+	assumesNoCrash.Assumptions = []model.Assumption{{Name: "agent 1 is up", Holds: func(v model.View) bool { return !v.Crashed(1) }}}
+	for _, test := range []struct {
+		name        string
+		sys         model.System
+		verdict     explorer.Verdict
+		anyNumberOf string
+	}{
+		{"plain", faulty(remembering(), fine), explorer.Holds, everyFault},
+		{"restarts", withOneRestart(faulty(restartsTo(func(int) int { return 1 }), fine)), explorer.Holds, everyFault + " restarts"},
+		{"restarts are counted", withOneRestart(faulty(restartsTo(func(n int) int { return n + 1 }), fine)), explorer.Holds, everyFault},
+		{"a second restart is fatal", withOneRestart(faulty(restartsTo(func(n int) int { return min(2, n+1) }), below(3, 2))), explorer.Holds, everyFault},
+		{"a duplicate is fatal", countsMessages, explorer.Holds, "drops partitions crashes"},
+		{"a crash is read", faulty(remembering(), atTheEnd(func(v model.View) bool { return v.Crashed(1) && v.Crashed(2) })), explorer.Holds, "drops duplicates partitions"},
+		{"a crash is fatal", faulty(remembering(), atTheEnd(func(v model.View) bool { return v.Crashed(1) })), explorer.Violated, ""},
+		{"an assumption is needed", assumesNoCrash, explorer.Holds, "drops duplicates partitions"},
+		{"a cut is fatal", faulty(remembering(), atTheEnd(func(v model.View) bool { return !model.Reaches(v, 1, 3) })), explorer.Violated, ""},
+		{"a late crash is a bad step", faulty(remembering(), model.EveryStep("moves on", func(before, after model.View) error {
+			isStutter := !slices.ContainsFunc(after.Population(), func(id model.ID) bool { return before.State(id) != after.State(id) })
+			return errorIf(isStutter && floorOf(before) == 4)
+		})), explorer.Violated, ""},
+	} {
+		for name, steps := range map[string][]effort.Turn{
+			"symbolic": {{Step: effort.AsAsked}, {Step: effort.Symbolically, Share: 0.5}, {Step: effort.OnSet, Share: 1}},
+			"explicit": only(effort.OnSet),
+		} {
+			r := spend(t, test.sys, explorer.Options{Depth: new(2)}, 4*littleWork, steps)
+			if got := strings.Join(r.Effort.AnyNumberOf, " "); r.Verdict != test.verdict || got != test.anyNumberOf {
+				t.Errorf("%s, %s: %s with any number of %q, want %s and %q", test.name, name, r.Verdict, got, test.verdict, test.anyNumberOf)
+			}
+		}
+	}
+}
+
+func TestSymbolicProofNamesTheBudgetOfTimeouts(t *testing.T) {
+	ticking := model.Of(scripted[int, int]{actions: []model.Action[int, int]{{Name: "tick", Kind: model.Timer, Do: func(s int) (int, []model.Message[int], bool) {
+		return s + 1, nil, s < 3
+	}}}})
+	for limit, restsOnIt := range map[int]bool{2: true, 4: false} {
+		sys := faulty(ticking, fine)
+		sys.Budgets[model.Timeouts] = limit
+		r := spend(t, sys, explorer.Options{Depth: new(2)}, littleWork, only(effort.Symbolically))
+		if r.Verdict != explorer.Holds || !r.Effort.IsSymbolic || (r.TimeoutLimit != nil) != restsOnIt {
+			t.Errorf("%d timeouts: %s, with the limit %v", limit, r.Verdict, r.TimeoutLimit)
+		}
+	}
+}
+
+func TestHuntEndsWhenItCompletesAProof(t *testing.T) {
+	// The paths to this state have a message in flight, which no simpler system can tell.
+	isDone := model.Sometimes("done", func(v model.View) bool { return model.StateOf[int](v, 2) == 4 && len(v.InFlight()) > 0 })
+	steps := []effort.Turn{{Step: effort.AsAsked}, {Step: effort.Symbolically, Share: 0.5}, {Step: effort.Hunt, Share: 1}}
+	r := spend(t, faulty(remembering(), fine, isDone), explorer.Options{Depth: new(2)}, 20*littleWork, steps)
+	if r.Verdict != explorer.Holds || r.Effort.SampledMoves == 0 || r.Effort.Spent > 0.2 {
+		t.Errorf("%s, after %d sampled moves and %v of the effort", r.Verdict, r.Effort.SampledMoves, r.Effort.Spent)
+	}
+}
+
+// The search needs two fifths of the work, which is more than its share.
+func TestSearchThatCanEndGetsMoreWork(t *testing.T) {
+	sys := made(t, "paxossynod", model.Config{Params: map[string]int{"ballots": 2, "acceptors": 4}})
+	sys.Symmetric = nil
+	const plenty = 100 * littleWork
+	alone := spend(t, sys, explorer.Options{}, plenty, only(effort.Completely))
+	steps := []effort.Turn{{Step: effort.AsAsked}, {Step: effort.Completely, Share: 0.25}, {Step: effort.Hunt, Share: 1}}
+	if r := spend(t, sys, explorer.Options{}, int64(alone.Effort.Spent*plenty*5/2), steps); alone.Verdict != explorer.Holds || r.Verdict != explorer.Holds {
+		t.Errorf("the verdict is %s, and %s with plenty of work", r.Verdict, alone.Verdict)
+	}
+}
+
+// No hunt comes first here, so a wrong proof would not be hidden by a violation that is found earlier.
+func TestNoBrokenAlgorithmIsProved(t *testing.T) {
+	longtest.Require(t)
+	for _, a := range algos.All() {
+		if a.Bug == "" {
+			continue
+		}
+		t.Run(a.Name, func(t *testing.T) {
+			t.Parallel()
+			sys := made(t, a.Name, model.Config{}).WithFaults()
+			broken := explore(t, sys, explorer.Options{Effort: 1, CheapLabels: true}).Violation
+			if broken == nil { // it needs another fault
+				t.Skip()
+			}
+			steps := []effort.Turn{{Step: effort.AsAsked}, {Step: effort.Symbolically, Share: 0.7}, {Step: effort.OnSet, Share: 1}}
+			r := spend(t, sys, explorer.Options{Depth: new(min(3, broken.Moves-1))}, 10*littleWork, steps)
+			if r.Verdict == explorer.Holds || (r.Effort != nil && slices.Contains(r.Effort.Proved, broken.Property)) {
+				t.Errorf("%q is proved", broken.Property)
+			}
+		})
+	}
+}
