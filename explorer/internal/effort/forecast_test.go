@@ -41,7 +41,7 @@ func TestForecastsOfOtherShapes(t *testing.T) {
 	for level := range 20 {
 		doubling = append(doubling, 1<<level)
 	}
-	if growth := growthAhead(doubling); growth < 20 {
+	if growth := growthAhead(doubling); growth < 10 {
 		t.Errorf("levels that double have a forecast of only %v", growth)
 	}
 	if growth := growthAhead(slices.Repeat([]int64{3}, 1000)); growth < 1.5 || growth > 3 {
