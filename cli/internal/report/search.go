@@ -12,8 +12,8 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/efforttext"
-	"github.com/caulk-go/caulk/internal/show/efforttext/caveats"
 	"github.com/caulk-go/caulk/model"
 )
 

@@ -75,6 +75,7 @@ var inward = []string{
 	"explorer/internal/advice",
 	"explorer/internal/drawing",
 	"explorer",
+	"internal/show/caveats",
 	"internal/show/efforttext",
 	"internal/servicetest",
 	"internal/harness/recheck",
@@ -150,7 +151,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/packed":     {"model", "internal/agent/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
 	"runner": {"model", "internal/printable", "internal/sys/hostname", "internal/call", "internal/values/canonical", "internal/agent/machine", "internal/values/patch", "internal/sys/wholefile", "internal/textfile", "trace"},
-	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/recheck", "explorer", "internal/show/efforttext", "internal/show/digraph",
+	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/recheck", "explorer", "internal/show/caveats", "internal/show/efforttext", "internal/show/digraph",
 		"internal/servicetest", "internal/harness/source", "internal/show/steps", "internal/show/chart", "internal/show/viewer", "internal/sys/wholefile", "internal/show/digraph"},
 	"graphviz": {"explorer", "internal/show/digraph"},
 

@@ -12,7 +12,7 @@ import (
 
 func matches(t *testing.T, file, pattern string) [][]string {
 	t.Helper()
-	text, err := os.ReadFile("../../../../" + file)
+	text, err := os.ReadFile("../../../" + file)
 	if err != nil {
 		t.Fatal(err)
 	}
