@@ -36,6 +36,8 @@ const (
 	queueTimeout  = answerTimeout * 3 / 4 // a request that the agent has not got by then is refused
 	maxBody       = 1 << 20
 
+	readAnswerTimeout = 10 * time.Second // for the client to read an answer
+
 	statusClientGone = 499 // as in nginx, so that the metrics do not show it as an error of the node
 )
 
@@ -142,7 +144,12 @@ func (c *clientAPI) serveStatus(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer c.statuses.release()
-	c.serve(c.status)(w, r)
+	c.serve(func(r *http.Request) (any, error) {
+		s, err := c.status(r)
+		// To format a large state can use up the time for the answer. After an error, the earlier deadline stays.
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(readAnswerTimeout))
+		return s, err
+	})(w, r)
 }
 
 func (c *clientAPI) status(r *http.Request) (any, error) {

@@ -86,7 +86,7 @@ func (p *port) start() {
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			return context.WithValue(ctx, connKey{}, conn)
 		},
-		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: answerTimeout + 10*time.Second,
+		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: answerTimeout + readAnswerTimeout,
 		IdleTimeout: time.Hour, MaxHeaderBytes: p.role.maxHeader, ErrorLog: log.New(p, "", 0),
 	}
 	p.serving.Go(func() {
