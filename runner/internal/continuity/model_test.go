@@ -139,7 +139,7 @@ func (s site) Receive(m machine, in message) (machine, []message) {
 }
 
 func (s site) Actions() []model.Action[machine, any] {
-	return []model.Action[machine, any]{
+	actions := []model.Action[machine, any]{
 		{Name: "send", Kind: model.Timer, Do: func(m machine) (machine, []message, bool) {
 			n, to := s.chooseProcess(&m), model.Choose(s.chooser, m.Peers...)
 			return m, []message{{To: to, Body: n.packetTo(to)}}, n.IsUp
@@ -152,6 +152,10 @@ func (s site) Actions() []model.Action[machine, any] {
 			return m, []message{{To: to, Body: p}}, isDelayed
 		}},
 	}
+	if s.delays == 0 {
+		return actions[:1]
+	}
+	return actions
 }
 
 // delay keeps a packet until the action "release".

@@ -44,7 +44,14 @@ func (o operator) Fresh(model.ID, []model.ID, int) (remaining, []message) {
 func (operator) Receive(r remaining, _ message) (remaining, []message) { return r, nil }
 
 func (o operator) Actions() (actions []model.Action[remaining, any]) {
-	for _, c := range []command{restart, backUp, swap, empty, flag, emptyAndFlag, stranger, excusedStranger, write, delay} {
+	commands := []command{restart, backUp, swap, empty, flag, emptyAndFlag, stranger, excusedStranger}
+	if o.writes > 0 {
+		commands = append(commands, write)
+	}
+	if o.delays > 0 {
+		commands = append(commands, delay)
+	}
+	for _, c := range commands {
 		actions = append(actions, model.Action[remaining, any]{Name: string(c), Kind: model.Timer, Do: func(r remaining) (remaining, []message, bool) {
 			return o.order(r, c)
 		}})

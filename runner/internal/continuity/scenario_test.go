@@ -36,7 +36,7 @@ func prove(t *testing.T, name string, s setting, kinds ...string) {
 		s.protocol, s.agent = runnersProtocol(), agents()[kind]
 		cases = append(cases, scenario.Case{
 			Name: name + ", " + kind, System: s.system(),
-			Options: explorer.Options{Symmetry: true, MaxMemory: 2 << 30}, Want: scenario.Want{Verdict: explorer.Holds},
+			Options: explorer.Options{Symmetry: true, MaxMemory: 2 << 30}, Want: scenario.Want{Verdict: explorer.Holds, Strict: true},
 		})
 	}
 	scenario.Run(t, cases)
@@ -53,13 +53,16 @@ func TestTwoNodes(t *testing.T) {
 
 func TestThreeNodesAndThreeActions(t *testing.T) {
 	longtest.Require(t)
-	prove(t, "with data", setting{nodes: 3, actions: 3, hasData: true})
+	prove(t, "with data", setting{nodes: 3, actions: 3, hasData: true}, needsData, needsDataIncarnated, mayBeWipedIncarnated)
+	// Such an agent has the most states, because it goes on after each accusation.
+	prove(t, "two actions", setting{nodes: 3, actions: 2, hasData: true}, mayBeWiped)
 }
 
 // The nodes begin with nothing, and one of them writes at any time.
 func TestNewClustersAndLatePackets(t *testing.T) {
 	longtest.Require(t)
-	prove(t, "a new cluster", setting{nodes: 3, actions: 2, writes: 1}, needsData, mayBeWipedIncarnated)
+	prove(t, "a new cluster", setting{nodes: 3, actions: 2, writes: 1}, needsData)
+	prove(t, "a new pair", setting{nodes: 2, actions: 2, writes: 1}, mayBeWipedIncarnated)
 	prove(t, "a late packet", setting{nodes: 2, actions: 2, delays: 1, hasData: true})
 }
 
@@ -68,7 +71,7 @@ func TestBrokenTwin(t *testing.T) {
 		s := setting{protocol: brokenTwin(), agent: agents()[kind], nodes: 3, actions: 3, hasData: true}
 		return scenario.Case{
 			Name: name, System: s.system(), Options: explorer.Options{Symmetry: true, Properties: []string{property}},
-			Want: scenario.Want{Verdict: explorer.Violated, Property: property, Reason: reason, Path: path},
+			Want: scenario.Want{Verdict: explorer.Violated, Strict: true, Property: property, Reason: reason, Path: path},
 		}
 	}
 	scenario.Run(t, []scenario.Case{
