@@ -79,7 +79,7 @@ type Operation struct {
 
 // Kind is Add or Remove.
 func (o Operation) Kind() string {
-	if o.Remove == nil {
+	if len(o.Remove) == 0 {
 		return "Add"
 	}
 	return "Remove"
@@ -126,7 +126,7 @@ func (r replica) Actions() []model.Action[Set, Operation] {
 		}},
 		{Name: "remove at", Kind: model.Input, Do: func(s Set) (Set, []Message, bool) {
 			s, sent, enabled := r.make(s, s.Tags)
-			return s, sent, enabled && sent[0].Body.Remove != nil
+			return s, sent, enabled && len(sent[0].Body.Remove) > 0
 		}},
 	}
 }
@@ -184,7 +184,7 @@ func (s Set) applied() map[model.ID]int {
 }
 
 func (s Set) apply(o Operation) Set {
-	if o.Remove == nil {
+	if len(o.Remove) == 0 {
 		s.Tags = insert(s.Tags, o.Tag)
 	} else {
 		s.Tags = slices.DeleteFunc(slices.Clone(s.Tags), func(t Tag) bool { return slices.Contains(o.Remove, t) })
