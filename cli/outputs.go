@@ -135,6 +135,9 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 		contents["itf"] = func(w io.Writer) error { return writeITF(w, sys, r.Violation) }
 	}
 	return out.Deliver(r, contents, func(page *terminal.Page) {
+		if r.Violation != nil { // its path is repeated, and slow handlers must not cost the result
+			defer c.Watchdog.Pause()()
+		}
 		if c.IsSet("sequence") && r.Violation == nil {
 			page.Line("There is no violation to draw: %s is not written.", c.String("sequence"))
 		}
