@@ -40,6 +40,21 @@ func limited(interrupt context.Context, t *testing.T, o explorer.Options, left t
 	return ctx, o, o.MaxTime, cancel
 }
 
+// leavingTimeToReport returns a Progress that ends the shortening of a violation when half of the time until a deadline has passed.
+// The path is repeated several times for the failure, and with slow handlers that takes longer than reportTime.
+func leavingTimeToReport(progress func(explorer.Progress), deadline time.Time, cancel func()) func(explorer.Progress) {
+	var hurryAt time.Time
+	return func(p explorer.Progress) {
+		if p.Violated != "" {
+			hurryAt = time.Now().Add(time.Until(deadline) / 2)
+		}
+		if !hurryAt.IsZero() && time.Now().After(hurryAt) {
+			cancel()
+		}
+		progress(p)
+	}
+}
+
 // whyStopped returns the failure of a case whose search was ended by anything but its own limits, or "". limit is the result
 // of limited, and the report can be nil.
 func whyStopped(interrupt context.Context, limit time.Duration, r *explorer.Report) string {

@@ -1,8 +1,10 @@
 package scenario
 
 import (
+	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -84,4 +86,43 @@ TestBig: "one leader" is violated; the path follows when the search has ended, o
 	if got := out.String(); got != want {
 		t.Errorf("it writes:\n%s", got)
 	}
+}
+
+// scribe writes a word of 100 letters, in slow steps. Each shorter path has other states, so shortening takes hours.
+type scribe struct{}
+
+func (scribe) Fresh(model.ID, []model.ID, int) (string, []model.Message[claim]) { return "", nil }
+
+func (scribe) Receive(s string, _ model.Message[claim]) (string, []model.Message[claim]) {
+	return s, nil
+}
+
+func (scribe) Actions() (actions []model.Action[string, claim]) {
+	for _, letter := range []string{"a", "b"} {
+		actions = append(actions, model.Action[string, claim]{Name: letter, Do: func(s string) (string, []model.Message[claim], bool) {
+			<-time.After(10 * time.Millisecond)
+			return s + letter, nil, true
+		}})
+	}
+	return actions
+}
+
+// The clock is simulated.
+func TestAViolationIsReportedBeforeTheDeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const left = time.Minute
+		short := model.EachAgent("short", func(_ model.ID, s string) error {
+			if len(s) == 100 {
+				return errors.New("it is long")
+			}
+			return nil
+		})
+		sys := model.System{Agents: []model.Node{model.Of(scribe{})}, Properties: []model.Property{short}}
+		quiet := func(explorer.Progress) {}
+		begun := time.Now()
+		failure := check(t.Context(), t, Case{System: sys, Options: explorer.Options{Search: explorer.Random, Progress: quiet}, Want: Want{NoViolation: true}}, left)
+		if taken := time.Since(begun); taken >= left || !strings.HasPrefix(failure, "violated: short") {
+			t.Errorf("after %s, the failure is:\n%s", taken, failure)
+		}
+	})
 }

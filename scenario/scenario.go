@@ -171,6 +171,9 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	ctx, options, limit, cancel := limited(interrupt, t, withDiagrams(c.Options), left)
 	defer cancel()
 	options.IfEndless = ifEndless(c)
+	if shortens := options.Search == explorer.Random || options.Effort > 0; shortens && limit > 0 {
+		options.Progress = leavingTimeToReport(options.Progress, time.Now().Add(left), cancel)
+	}
 	options.CheapLabels = options.CheapLabels || !c.Want.readsLabels()
 	report, err := explorer.Explore(ctx, c.System, options)
 	failure := mismatch(c.Want.current(&c.System, report), report, err)
