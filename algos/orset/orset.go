@@ -74,7 +74,7 @@ type Message = model.Message[Operation]
 type Operation struct {
 	Tag
 	After  map[model.ID]int // its dependencies: the number of applied operations of each replica
-	Remove []Tag            `caulk:"sorted"` // the tags to remove; nil: the operation adds its own tag
+	Remove []Tag            `caulk:"sorted"` // the tags to remove; none: the operation adds its own tag
 }
 
 // Kind is Add or Remove.
