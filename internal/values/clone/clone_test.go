@@ -50,6 +50,9 @@ func TestExact(t *testing.T) {
 	if !reflect.DeepEqual(c, original) { // it tells nil from empty
 		t.Fatalf("%+v, want %+v", c, original)
 	}
+	if c.none != nil || c.unset != nil || c.empty == nil {
+		t.Errorf("it confuses nil and empty: %#v", c)
+	}
 	if cap(c.log) != 8 || cap(c.window) != 2 || !math.Signbit(c.zero) || c.at != original.at || c.err != io.EOF || c.current != &c.entries[1] {
 		t.Errorf("it has lost something: %+v", c)
 	}
