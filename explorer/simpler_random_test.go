@@ -114,9 +114,12 @@ func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 			sys.Agents[i] = tireless{node}
 		}
 	}
-	if len(sys.Crash) == 0 && random.IntN(3) == 0 {
-		sys = withMore(sys, model.Crashes)
+	for _, kind := range []model.Budget{model.Crashes, model.Drops, model.Partitions} {
+		if more := withMore(sys, kind); random.IntN(4) == 0 && more.Check() == nil {
+			sys = more
+		}
 	}
+	sys.SlowRestarts = sys.SlowRestarts || random.IntN(2) == 0 // so that the network stays; no spy raises a false alarm on a set
 	s := spy{random.IntN(5) == 0, random.IntN(5) == 0, random.IntN(5) == 0}
 	sys, _ = s.in(sys)
 	if !fits(t, sys, small) {

@@ -24,6 +24,20 @@ func (r rebooting) Restart(_ model.ID, _ []model.ID, _ int, disk int) (int, []mo
 	return r.restart(disk), nil
 }
 
+type tenant struct{ Lease model.Countdown }
+
+// leasing returns an agent whose lease runs for some ticks from the start.
+func leasing(ticks int) model.Node {
+	expire := func(s tenant) (tenant, []model.Message[int]) { return s, nil }
+	return model.Of(scripted[tenant, int]{
+		fresh: func(model.ID, int) (s tenant, _ []model.Message[int]) {
+			s.Lease.Start()
+			return s, nil
+		},
+		actions: []model.Action[tenant, int]{model.Expiry("expire", ticks, func(s *tenant) *model.Countdown { return &s.Lease }, expire)},
+	})
+}
+
 // faulty returns a system whose agent 1 sends four numbers to agent 2, and in which each of them can crash. Agent 3 is given.
 func faulty(third model.Node, properties ...model.Property) model.System {
 	return model.System{
@@ -53,6 +67,17 @@ func TestSimplerSystems(t *testing.T) {
 	countsMessages.Agents[1] = model.Of(scripted[int, int]{receive: func(s int, _ model.Message[int]) (int, []model.Message[int]) { return s + 1, nil }})
 	assumesNoCrash := faulty(remembering(), atTheEnd(func(v model.View) bool { return v.Crashed(1) }))
 	assumesNoCrash.Assumptions = []model.Assumption{{Name: "agent 1 is up", Holds: func(v model.View) bool { return !v.Crashed(1) }}}
+	// The short lease of agent 3 ends before the long one of agent 4, unless agent 3 crashes.
+	leases := faulty(leasing(2), model.Always("in time", func(v model.View) error {
+		return errorIf(model.StateOf[tenant](v, 3).Lease.Running() && !model.StateOf[tenant](v, 4).Lease.Running())
+	}))
+	leases.Agents = append(leases.Agents, leasing(4))
+	// On a queue, agent 2 receives the numbers in order, unless a fault loses one.
+	skips := func(network model.Network, fault model.Budget) model.System {
+		sys := faulty(remembering(), model.EachChange("in order", func(id model.ID, before, after int) error { return errorIf(after == 4 && before != 3) }))
+		sys.Network, sys.Lossy, sys.Budgets = network, fault == model.Drops, map[model.Budget]int{fault: 1}
+		return sys
+	}
 	for _, test := range []struct {
 		name        string
 		sys         model.System
@@ -68,6 +93,10 @@ func TestSimplerSystems(t *testing.T) {
 		{"a crash is fatal", faulty(remembering(), atTheEnd(func(v model.View) bool { return v.Crashed(1) })), explorer.Violated, ""},
 		{"an assumption is needed", assumesNoCrash, explorer.Holds, "drops duplicates partitions"},
 		{"a cut is fatal", faulty(remembering(), atTheEnd(func(v model.View) bool { return !model.Reaches(v, 1, 3) })), explorer.Violated, ""},
+		{"fifo waits for a cut link", skips(model.Fifo, model.Partitions), explorer.Holds, "partitions crashes"},
+		{"tcp loses what is on a cut link", skips(model.TCP, model.Partitions), explorer.Violated, ""},
+		{"a loss lets a message overtake", skips(model.Fifo, model.Drops), explorer.Violated, ""},
+		{"a crash lets time pass", leases, explorer.Violated, ""},
 		{"a late crash is a bad step", faulty(remembering(), model.EveryStep("moves on", func(before, after model.View) error {
 			isStutter := !slices.ContainsFunc(after.Population(), func(id model.ID) bool { return before.State(id) != after.State(id) })
 			return errorIf(isStutter && floorOf(before) == 4)
