@@ -155,7 +155,10 @@ func Run(t *testing.T, cases []Case) {
 				runCommand(t, "", c.System, c.Options)
 			}
 			t.Parallel()
-			failure := interruptible(t, func(interrupt context.Context) string { return check(interrupt, t, c, timeLeft(t)) })
+			failure := interruptible(t, func(interrupt context.Context) string {
+				t.Helper()
+				return check(interrupt, t, c, timeLeft(t))
+			})
 			if failure != "" {
 				t.Error(strings.TrimRight(failure, "\n") + "\n" + commands(nameOf(t)))
 			}

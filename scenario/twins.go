@@ -38,7 +38,10 @@ func RunTwins(t *testing.T, pairs []Twins) {
 			t.Helper()
 			pair.runCommand(t)
 			t.Parallel()
-			failure := interruptible(t, func(interrupt context.Context) string { return checkTwins(interrupt, t, pair, timeLeft(t)) })
+			failure := interruptible(t, func(interrupt context.Context) string {
+				t.Helper()
+				return checkTwins(interrupt, t, pair, timeLeft(t))
+			})
 			if failure != "" {
 				t.Error(printable.Lines(failure))
 			}
