@@ -23,15 +23,15 @@ func traitsOf(sys *model.System, id model.ID) continuity.Agent {
 	}
 }
 
-// proposeStamp gives the roster the stamp of a new run. It returns an error if the node has stored a refusal that still counts.
+// proposeStamp gives the roster the stamp of a new run. It returns an error if the node refuses to start.
 func (n *Node) proposeStamp(start continuity.Start) (stamp, error) {
 	before, refusal := n.roster.own()
 	start.Folder, start.Run = randomID(), randomID()
 	own := before.Begin(start)
-	if traitsOf(&n.c.System, n.c.Self).Refuses(own, refusal) {
+	switch traitsOf(&n.c.System, n.c.Self).RemedyAtStart(own, refusal) {
+	case continuity.Refuse:
 		return own, n.lossError(own, refusal, 0)
-	}
-	if own.Override > refusal.Override {
+	case continuity.None:
 		refusal = stamp{}
 	}
 	n.roster.propose(own, refusal)
@@ -189,7 +189,7 @@ func (a *agent) remedyLoss() error {
 		return a.beginAgain(record{}, false, own.Renumbered(known))
 	case continuity.SetAside:
 		if n.bolt == nil {
-			return a.retire(stamp{}, errors.New(loss+". The system allows a wipe of it, but a node discards no data: start it with an empty storage"))
+			return a.retire(known, errors.New(loss+". The system allows a wipe of it, but a node discards no data: start it with an empty storage"))
 		}
 		name, err := n.bolt.setAside(excuse)
 		if err != nil {
@@ -217,7 +217,7 @@ func (a *agent) remedyLoss() error {
 	return nil
 }
 
-// retire returns the error with which the node ends. With a refusal, it also refuses to start while its peers are down.
+// retire returns the error with which the node ends. With a refusal, it also takes no part after its next start, while its peers are down.
 func (a *agent) retire(refusal stamp, err error) error {
 	own, _ := a.n.roster.own()
 	a.n.tracer.abandon(a.Agent, a.committed == 0)

@@ -195,6 +195,12 @@ func (r *rack) expectEnded(id model.ID, want string) {
 	if value, err := r.ask(id, 0, model.Request{Key: "k"}); !errors.Is(err, ErrStopped) {
 		r.t.Fatalf("node %d answers %q, %v", id, value, err)
 	}
+	r.expectError(id, want)
+}
+
+// expectError waits until a node has ended.
+func (r *rack) expectError(id model.ID, want string) {
+	r.t.Helper()
 	if err := r.nodes[id].Load().Wait(); err == nil || !strings.Contains(err.Error(), want) {
 		r.t.Errorf("node %d ends with %v", id, err)
 	}

@@ -29,7 +29,7 @@ type roster struct {
 	mu          sync.Mutex
 	stamps      []stamp // index i-1 is agent i; of a peer, the last that was accepted
 	next        stamp   // of this node, until it is durable; no peer may hear it before that
-	refusal     stamp   // of this node, as a peer knows it; it is stored, and ends each start without an override
+	refusal     stamp   // of this node, as a peer knows it; it is stored, and counts at each start without an override
 	accusation  accusation
 	contacts    []contact  // by index
 	unconfirmed []model.ID // see Status
@@ -111,6 +111,9 @@ func (r *roster) propose(own, refusal stamp) {
 	defer r.mu.Unlock()
 	r.next, r.refusal = own, refusal
 	r.isUnsaved.Store(true)
+	if refusal != (stamp{}) {
+		r.isAccused.Store(true)
+	}
 }
 
 // saved records that the roster and the steps up to a position are durable.
@@ -178,7 +181,8 @@ func (r *roster) accuse(a accusation) {
 	}
 }
 
-// takeAccusation decides the accusation again, because the node can have written since it arrived.
+// takeAccusation decides the accusation again, because the node can have written since it arrived. A stored refusal comes
+// first, because the peers may no longer see that loss.
 func (r *roster) takeAccusation(isUnseen bool) accusation {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -186,6 +190,10 @@ func (r *roster) takeAccusation(isUnseen bool) accusation {
 	r.accusation = accusation{}
 	r.isAccused.Store(false)
 	a.Own, a.IsUnseen = r.stamps[r.c.Self-1], isUnseen
+	if r.refusal != (stamp{}) {
+		m := continuity.Meeting{Self: traitsOf(&r.c.System, r.c.Self), Own: a.Own, Ours: r.refusal}
+		return accusation{Meeting: m, remedy: m.Self.RemedyAtStart(m.Own, m.Ours)}
+	}
 	a.remedy = a.Decide().Remedy
 	if a.remedy == continuity.Wait {
 		r.accuse(a)

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/continuity"
 )
 
 // tally counts its messages on disk. It greets the others when it starts, so that they hear its stamp.
@@ -166,6 +167,52 @@ func TestAnOldCopyInAStorageIsKept(t *testing.T) {
 	})
 }
 
+// Without HTTP, a node can write before it hears of its loss. After that, its peers would take the old copy for the latest.
+func TestAnOldCopyThatHasMovedOnStaysOut(t *testing.T) {
+	allowing := tallies(2, model.Of(tally{}))
+	allowing.Wipe = model.IDs(2)
+	for name, first := range map[string]model.System{"allowed from the start": allowing, "allowed after the refusal": tallies(2, model.Of(tally{}))} {
+		inRack(t, first, func(r *rack) {
+			synctest.Wait()
+			backup := r.disks[1]
+			r.mustCount(1)
+			r.mustCount(1)
+			r.replace(2, r.disks[2], 0)
+			r.replace(1, r.disks[1], 0)
+			r.kill(2)
+			r.replace(1, backup, 0)
+			r.mustCount(1)
+			r.start(2)
+			r.expectError(1, "is an old copy")
+			r.use(allowing)
+			r.replace(1, r.disks[1], 0)
+			r.idle()
+			if err := r.count(1); err == nil {
+				r.t.Fatalf("a wipe is %s, and node 1 goes on with the old copy", name)
+			}
+			r.expectError(1, "start it with an empty storage")
+		})
+	}
+}
+
+// The error of a replaced disk advises System.Wipe. The node follows that also while its peers are down.
+func TestAnAllowedWipeEndsARefusal(t *testing.T) {
+	sys := tallies(2, model.Of(incarnatedTally{}))
+	inRack(t, sys, func(r *rack) {
+		r.replace(1, memory{}, 0)
+		r.expectError(1, "System.Wipe")
+		r.kill(2)
+		sys.Wipe = model.IDs(2)
+		r.use(sys)
+		r.start(1)
+		r.mustCount(1)
+		r.start(2)
+		r.idle()
+		r.mustCount(1)
+		r.expectState(1, "2")
+	})
+}
+
 func TestAnOldCopyIsSetAside(t *testing.T) {
 	sys := tallies(2, model.Of(tally{}))
 	sys.Wipe = model.IDs(2)
@@ -249,7 +296,7 @@ func TestARosterWithoutWipesKeepsItsRefusal(t *testing.T) {
 		t.Fatal(err)
 	}
 	own, refusal := r.own()
-	if own.Run != 12 || r.stamps[1].Folder != 21 || refusal.Durable.Seq != 5 || !traitsOf(&c.System, 1).Refuses(own, refusal) {
+	if own.Run != 12 || r.stamps[1].Folder != 21 || refusal.Durable.Seq != 5 || traitsOf(&c.System, 1).RemedyAtStart(own, refusal) != continuity.Refuse {
 		t.Errorf("the stamps are %+v, and the refusal is %+v", r.stamps, refusal)
 	}
 }

@@ -11,10 +11,19 @@ type Agent struct {
 // NeedsItsData reports whether the agent must not go on after it has lost data.
 func (a Agent) NeedsItsData() bool { return a.Persists && !a.MayBeWiped }
 
-// Refuses reports whether a node with a new stamp must not start, because it has stored a refusal. Only an override ends
-// a refusal: a node that runs from a backup moves on, and would soon seem to be up to date.
-func (a Agent) Refuses(own, refusal Stamp) bool {
-	return a.NeedsItsData() && refusal != Stamp{} && own.Override <= refusal.Override
+// RemedyAtStart returns what becomes of a node with a new stamp because of the refusal that it has stored, if any. Only an
+// override ends a refusal, also if the system now allows a wipe: a node that runs from a backup moves on, and would soon
+// seem to be up to date.
+func (a Agent) RemedyAtStart(own, refusal Stamp) Remedy {
+	switch {
+	case !a.Persists, refusal == Stamp{}, own.Override > refusal.Override:
+		return None
+	case !a.MayBeWiped:
+		return Refuse
+	case own.isBlank():
+		return Wipe
+	}
+	return SetAside
 }
 
 // Remedy is what becomes of a node that a peer accuses. Only the node itself decides that, so a late packet cannot end

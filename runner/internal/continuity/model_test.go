@@ -249,7 +249,7 @@ func (s setting) remedy(n node, remedy Remedy, accusation witnessed) node {
 func (s setting) start(n node, start Start) node {
 	start.Folder, start.Run = n.Runs+1, n.Runs+1
 	own := s.begin(n.Own.Stamp, start)
-	n.IsUp = !s.agent.Refuses(own, n.Refusal)
+	n.IsUp = s.agent.RemedyAtStart(own, n.Refusal) == None
 	if n.IsUp {
 		n.Refusal = Stamp{}
 		n.Own.Stamp = own
