@@ -200,21 +200,34 @@ func (b *boltFile) create(record []byte) error {
 	return os.Rename(unfinished, b.name)
 }
 
-// setAside copies the file, before the node replaces its state. It returns the name of the copy.
+// setAside copies the file, before the node replaces its state. It returns the name of the copy, which has the first free
+// number from the given one: after a restore of the cluster, the numbers repeat.
 func (b *boltFile) setAside(number int) (name string, err error) {
 	name = fmt.Sprintf("%s.before-%d", b.name, number)
-	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if errors.Is(err, os.ErrExist) {
+		return b.setAside(number + 1)
+	}
 	if err == nil {
-		err = b.db.View(func(tx *bbolt.Tx) error {
-			_, err := tx.WriteTo(file)
-			return err
-		})
-		err = errors.Join(err, file.Sync(), file.Close(), syncFolder(filepath.Dir(name)))
+		err = b.copyTo(file)
 	}
 	if err != nil {
 		return "", fmt.Errorf("cannot write %s: %w; the node stops, and its data is unchanged", name, wholefile.Bare(err))
 	}
 	return name, nil
+}
+
+// copyTo fills a new file, and closes it. After an error it removes the file, so that no half copy stays.
+func (b *boltFile) copyTo(file *os.File) error {
+	err := b.db.View(func(tx *bbolt.Tx) error {
+		_, err := tx.WriteTo(file)
+		return err
+	})
+	err = cmp.Or(err, file.Sync(), file.Close(), syncFolder(filepath.Dir(file.Name())))
+	if err != nil {
+		return errors.Join(err, os.Remove(file.Name()))
+	}
+	return nil
 }
 
 func (b *boltFile) close() error {

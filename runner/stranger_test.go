@@ -230,11 +230,15 @@ func TestAnOldCopyIsSetAside(t *testing.T) {
 	until(t, "node 1 has greeted its peer", stateIs("1"))
 	r.stop(1)
 	r.copyData(r.data(1), r.data(1)+".backup")
+	file := filepath.Join(r.data(1), DiskName)
+	r.check(os.WriteFile(file+".before-2", []byte("an earlier copy"), 0o600))
 	r.start(1)
 	until(t, "node 1 has a fresh state", stateIs("0"))
 	r.stop(1, 2)
-	file := filepath.Join(r.data(1), DiskName)
-	r.check(os.Rename(file+".before-2", file))
+	if earlier, err := os.ReadFile(file + ".before-2"); string(earlier) != "an earlier copy" {
+		t.Errorf("the earlier copy is now %.20q, %v", earlier, err)
+	}
+	r.check(os.Rename(file+".before-3", file))
 	r.start(1)
 	until(t, "node 1 has its old state", stateIs("1"))
 }
