@@ -72,6 +72,25 @@ func TestAnEmptiedDiskIsNoticed(t *testing.T) {
 	})
 }
 
+// A request can make the node write before a packet tells it of its loss. It then stores no refusal, but still answers nobody.
+func TestAnEmptiedDiskThatIsAskedFirstAnswersNothing(t *testing.T) {
+	inRack(t, storeSystem(t), func(r *rack) {
+		r.put(3, "secret", "of another key")
+		r.put(1, "k", "v")
+		r.expect(3, "secret", "of another key")
+		r.replace(3, memory{}, 0)
+		r.expectEnded(3, "--incarnation 1,")
+		r.start(3)
+		if value, err := r.ask(3, 0, model.Request{Key: "k"}); err == nil {
+			r.t.Errorf("after its restart, node 3 reads %q", value)
+		}
+		if s, err := r.nodes[3].Load().Status(r.t.Context()); err != nil || len(s.Accusers) == 0 {
+			r.t.Errorf("node 3 has the status %+v, %v", s, err)
+		}
+		r.expect(1, "k", "v")
+	})
+}
+
 // The peer that has missed a put would form a majority with the node that has forgotten it.
 func TestAPeerRemembersAfterItsRestart(t *testing.T) {
 	inRack(t, storeSystem(t), func(r *rack) {
