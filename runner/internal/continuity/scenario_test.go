@@ -83,3 +83,25 @@ func TestBrokenTwin(t *testing.T) {
 			"stranger with a new disk 4 chooses 1", "{command;4->1}"),
 	})
 }
+
+// The broken twin violates the other properties. Each case here changes one function of the runner's protocol.
+func TestMutants(t *testing.T) {
+	violates := func(name string, mutate func(p *protocol), property, reason string) scenario.Case {
+		s := setting{protocol: runnersProtocol(), agent: agents()[needsData], nodes: 2, actions: 1, hasData: true}
+		mutate(&s.protocol)
+		return scenario.Case{
+			Name: name, System: s.system(), Options: explorer.Options{Symmetry: true, Properties: []string{property}},
+			Want: scenario.Want{Verdict: explorer.Violated, Strict: true, Property: property, Reason: reason},
+		}
+	}
+	scenario.Run(t, []scenario.Case{
+		violates("a node ignores its accuser", func(p *protocol) { p.decide = decideWithoutRemedy }, staysOut,
+			"node 2 has lost what node 1 knows of, and goes on"),
+		violates("a backup seems up to date", func(p *protocol) { p.begin = beginAfterAllWrites }, staysOut,
+			"node 1 takes messages from node 2, which has lost data"),
+		violates("a node believes its peers", func(p *protocol) { p.decide = decideWithoutRoster }, staysOut,
+			"node 1 takes messages from node 2, which has lost data"),
+		violates("a restart renames the folder", func(p *protocol) { p.begin = beginWithNewFolder }, runsAgain,
+			"node 2 has lost nothing, and node 1 accuses it"),
+	})
+}

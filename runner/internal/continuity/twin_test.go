@@ -54,3 +54,31 @@ func twinRemedy(a Agent, now, earlier Stamp) Remedy {
 	}
 	return CarryOn
 }
+
+// The mutants show that the properties which the twin does not violate in a few moves can fail too.
+
+func decideWithoutRemedy(m Meeting) Decision {
+	d := m.Decide()
+	d.Remedy = None
+	return d
+}
+
+func decideWithoutRoster(m Meeting) Decision {
+	d := m.Decide()
+	d.Delivers = d.Remedy == None
+	return d
+}
+
+func beginWithNewFolder(before Stamp, start Start) Stamp {
+	s := before.Begin(start)
+	s.Folder = start.Folder
+	return s
+}
+
+func beginAfterAllWrites(before Stamp, start Start) Stamp {
+	s := before.Begin(start)
+	if start.HasRecord {
+		s.Resumed = Position{Incarnation: s.Incarnation}
+	}
+	return s
+}
