@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 )
@@ -160,6 +161,10 @@ func (x *spender) reportOfProof(a *effort.Answer) (*Report, error) {
 	r.Unexercised, r.Size, r.Unhandled, r.Awry = nil, nil, nil, nil
 	r.WhyKept, r.Endless = "", false
 	r.LabelNodes, r.LabelEdges, r.LabelWipeEdges = nil, nil, nil
+
+	if r.Coverage != nil {
+		r.Notes = append(r.Notes, fmt.Sprintf("the coverage is not that of the proof, but of the first %s of the system itself", printable.Plural(r.States, "state")))
+	}
 
 	s := a.Simpler.Search
 	r.States, r.Transitions, r.Depth = s.States, s.Transitions-s.Discarded, s.Deepest

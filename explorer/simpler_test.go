@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -67,6 +68,9 @@ func TestSimplerSystems(t *testing.T) {
 	countsMessages.Agents[1] = model.Of(scripted[int, int]{receive: func(s int, _ model.Message[int]) (int, []model.Message[int]) { return s + 1, nil }})
 	assumesNoCrash := faulty(remembering(), atTheEnd(func(v model.View) bool { return v.Crashed(1) }))
 	assumesNoCrash.Assumptions = []model.Assumption{{Name: "agent 1 is up", Holds: func(v model.View) bool { return !v.Crashed(1) }}}
+	// Agent 3 counts its restarts until it decides, which a random walk does soon.
+	decide := action("decide", func(s int) (int, []model.Message[int], bool) { return -1, nil, s >= 0 })
+	undecided := model.Of(rebooting{scripted[int, int]{actions: decide}, func(n int) int { return n + min(1, n+1) }})
 	// The short lease of agent 3 ends before the long one of agent 4, unless agent 3 crashes.
 	leases := faulty(leasing(2), model.Always("in time", func(v model.View) error {
 		return errorIf(model.StateOf[tenant](v, 3).Lease.Running() && !model.StateOf[tenant](v, 4).Lease.Running())
@@ -87,6 +91,7 @@ func TestSimplerSystems(t *testing.T) {
 		{"plain", faulty(remembering(), fine), explorer.Holds, everyFault},
 		{"restarts", withOneRestart(faulty(restartsTo(func(int) int { return 1 }), fine)), explorer.Holds, everyFault + " restarts"},
 		{"restarts are counted", withOneRestart(faulty(restartsTo(func(n int) int { return n + 1 }), fine)), explorer.Holds, everyFault},
+		{"restarts are counted at first", withOneRestart(faulty(undecided, fine)), explorer.Holds, everyFault},
 		{"a second restart is fatal", withOneRestart(faulty(restartsTo(func(n int) int { return min(2, n+1) }), below(3, 2))), explorer.Holds, everyFault},
 		{"a duplicate is fatal", countsMessages, explorer.Holds, "drops partitions crashes"},
 		{"a crash is read", faulty(remembering(), atTheEnd(func(v model.View) bool { return v.Crashed(1) && v.Crashed(2) })), explorer.Holds, "drops duplicates partitions"},
@@ -147,6 +152,20 @@ func TestSearchThatCanEndGetsMoreWork(t *testing.T) {
 	steps := []effort.Turn{{Step: effort.AsAsked}, {Step: effort.Completely, Share: 0.25}, {Step: effort.Hunt, Share: 1}}
 	if r := spend(t, sys, explorer.Options{}, int64(alone.Effort.Spent*plenty*5/2), steps); alone.Verdict != explorer.Holds || r.Verdict != explorer.Holds {
 		t.Errorf("the verdict is %s, and %s with plenty of work", r.Verdict, alone.Verdict)
+	}
+}
+
+// Its levels double until the last. It needs a fifth of the work, which is within its share.
+func TestTreeIsNotGivenUp(t *testing.T) {
+	appending := func(bit int) model.Action[int, int] {
+		return model.Action[int, int]{Name: fmt.Sprint("append ", bit), Do: func(s int) (int, []model.Message[int], bool) { return 2*s + 1 + bit, nil, s < 1<<12-1 }}
+	}
+	sys := systemOf(model.Of(scripted[int, int]{actions: []model.Action[int, int]{appending(0), appending(1)}}))
+	sys.Properties = []model.Property{model.AtEnd("full", func(v model.View) error { return errorIf(floorOf(v) < 1<<12-1) })}
+	const plenty = 20 * littleWork
+	alone := spend(t, sys, explorer.Options{}, plenty, only(effort.Completely))
+	if r := spend(t, sys, explorer.Options{}, int64(alone.Effort.Spent*plenty*5), effort.Schedule()); r.Verdict != explorer.Holds {
+		t.Errorf("the verdict is %s", r.Verdict)
 	}
 }
 

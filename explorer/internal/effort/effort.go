@@ -144,7 +144,7 @@ type Turn struct {
 // Schedule returns the turns of an effort. Most bugs show in a short hunt, so one comes before the attempts at a proof. Smaller
 // settings are of use only without a proof, so they come after these.
 func Schedule() []Turn {
-	return []Turn{{AsAsked, 1.0 / 15}, {Hunt, 1.0 / 7}, {Symbolically, 3.0 / 8}, {OnSet, 1.0 / 4}, {Completely, 1.0 / 4}, {Shrink, 1.0 / 3}, {Hunt, 1}}
+	return []Turn{{AsAsked, 1.0 / 15}, {Hunt, 1.0 / 7}, {Symbolically, 3.0 / 8}, {OnSet, 1.0 / 4}, {Completely, 1.0 / 3}, {Shrink, 1.0 / 3}, {Hunt, 1}}
 }
 
 // effort is a question that is being answered.
@@ -155,8 +155,9 @@ type effort struct {
 	isLastTurn bool
 	hunts      uint64 // the number so far
 
-	keep        noticed
-	falseAlarms map[liberties]bool // with which a symbolic search has met a violation that the system does not show
+	keep       noticed
+	failed     map[liberties]bool // with which a symbolic search has had a false alarm, or too little work
+	isTooLarge bool               // for a symbolic search
 
 	outOfMemory    *search.Cut // of any search
 	hasFailed      bool        // the search of another system has returned an error
@@ -173,7 +174,7 @@ func newEffort(q Question) *effort {
 	e := &effort{Question: q, canUseSymmetry: canUseSymmetry(&q)}
 	e.Witnesses, e.Tested, e.Proved = map[string]*search.Search{}, map[string]int64{}, map[string]bool{}
 	e.Refuted = map[string]bool{}
-	e.falseAlarms = map[liberties]bool{}
+	e.failed = map[liberties]bool{}
 	e.SampledRuns, e.Stalls, e.AwaitsAtHalt = map[string]int64{}, map[string]*search.Search{}, map[string]bool{}
 	return e
 }
@@ -236,7 +237,7 @@ func (e *effort) searchAsAsked(work search.Work) error {
 
 func (e *effort) searchAgain(work search.Work) error {
 	repeatsFirst := e.Symmetry || !e.usesSymmetry(e.System, e.Properties)
-	if repeatsFirst && !e.isLastTurn && isHopeless(needOf(e.Widest), e.mostFor(work)) {
+	if repeatsFirst && !e.isLastTurn && e.isHopeless(needOf(e.Widest), e.mostFor(work)) {
 		return nil
 	}
 	s, err := e.searchCompletely(e.forecasted(Task{System: e.System, Properties: e.Properties}, work))

@@ -6,9 +6,9 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 )
 
-// A search breadth first proves nothing unless it ends. Its levels tell early whether it can: their sizes nearly always form a bell.
-// So it gets more than its share if that lets it end, and gives up early if its share is far too small. A wrong forecast only
-// costs a proof.
+// A search breadth first proves nothing unless it ends. Its levels tell early whether it can: their sizes mostly form a bell.
+// So it gets more than its share if that lets it end. But the levels of a tree, such as that of all logs of some length, grow until
+// they end at once. So a search gives up before its share only if a symbolic search has found the system too large, too.
 
 // forecasted returns a task that searches breadth first with a share of the work. It can take up to two thirds of what is left.
 func (e *effort) forecasted(t Task, share search.Work) Task {
@@ -22,7 +22,7 @@ func (e *effort) forecasted(t Task, share search.Work) Task {
 		next = s.Work() + s.Work()/8
 		need := needOf(s)
 		isPromising := need <= float64(most)
-		isInDoubt := s.Work() < share && !isHopeless(need, most)
+		isInDoubt := s.Work() < share && !e.isHopeless(need, most)
 		return !isPromising && !isInDoubt
 	}
 	return t
@@ -31,7 +31,9 @@ func (e *effort) forecasted(t Task, share search.Work) Task {
 func (e *effort) mostFor(share search.Work) search.Work { return max(1, share, (e.Work-e.Spent)/3*2) }
 
 // isHopeless leaves a margin, so that a search which can end within its share does so: estimates are up to four times too high.
-func isHopeless(need float64, most search.Work) bool { return need > 2*float64(most) }
+func (e *effort) isHopeless(need float64, most search.Work) bool {
+	return e.isTooLarge && need > 2*float64(most)
+}
 
 // needOf estimates the work of a whole search from its levels so far.
 func needOf(s *search.Search) float64 {

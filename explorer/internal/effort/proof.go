@@ -42,7 +42,7 @@ func (e *effort) tryLadder(work search.Work, try func(a *attempt) error) error {
 	e.keep.crashes = e.keep.crashes || e.judgesCrashes()
 	rungs := ladder(e.System, e.Evidence.Permitted != 0)
 	if e.StableCounts {
-		rungs = slices.DeleteFunc(rungs, func(l liberties) bool { return l != liberties{onSet: true} })
+		rungs = slices.DeleteFunc(rungs, func(l liberties) bool { return l != liberties{onSet: true} || len(e.System.AllCuts()) > 0 })
 		e.keep = noticed{crashes: true, cuts: true}
 	}
 	for len(rungs) > 0 && e.Spent < until && slices.ContainsFunc(e.Properties, e.isOpen) {
@@ -58,7 +58,9 @@ func (e *effort) tryLadder(work search.Work, try func(a *attempt) error) error {
 		if e.IsProved {
 			return errDone
 		}
-		if a.search != nil && a.search.Cut != nil { // the next rung has still more states
+		// Without added faults, the next rung can be finite where this one is not. Without the set, it has still more states.
+		isUnfinished := a.search != nil && a.search.Cut != nil
+		if isUnfinished && !a.with.addsFaults() {
 			break
 		}
 		rungs = rungs[1:]
@@ -144,14 +146,16 @@ func (e *effort) searchSymbolically(a *attempt) error {
 	for i := 0; i < len(r.Hints) && err == nil; i++ {
 		err = e.confirm(hunt.ScriptOfMoves(s, r.Hints[i]))
 	}
-	if r.Ending == symbolic.Violated && err == nil && !e.lacksFault(s) {
-		e.falseAlarms[a.with] = true
-		if a.with == (liberties{}) {
-			e.note(fmt.Sprintf("a symbolic search has met a violation of %q, but no path to it was found: raise the effort", cmp.Or(r.Property, "no panic")))
-		}
+	if err != nil || e.lacksFault(s) {
+		return err
+	}
+	if r.Ending == symbolic.Violated && a.with == (liberties{}) {
+		e.note(fmt.Sprintf("a symbolic search has met a violation of %q, but no path to it was found: raise the effort", cmp.Or(r.Property, "no panic")))
 	}
 	if r.Ending != symbolic.Proved {
-		return err
+		e.isTooLarge = e.isTooLarge || s.Cut != nil
+		e.failed[a.with] = r.Ending == symbolic.Violated || s.Cut != nil
+		return nil
 	}
 	a.proof = &SimplerProof{Search: s, Symbolic: &r}
 	for _, p := range a.Properties {
@@ -160,7 +164,7 @@ func (e *effort) searchSymbolically(a *attempt) error {
 		}
 	}
 	a.unreachable = r.Unreachable
-	return err
+	return nil
 }
 
 // proveOnSet is the step OnSet.
@@ -179,9 +183,7 @@ func (e *effort) proveOnSet(work search.Work) error {
 
 // searchExplicitly searches a simpler system breadth first.
 func (e *effort) searchExplicitly(a *attempt) error {
-	// A false alarm leaves the other properties to prove. But without these liberties, they are proved together with that one.
-	hasBetterRung := a.with.anyRestarts || a.with.noAssumptions
-	if hasBetterRung && e.falseAlarms[a.with] {
+	if a.with.addsFaults() && e.failed[a.with] {
 		return nil
 	}
 	if a.with.anyRestarts {
@@ -190,11 +192,14 @@ func (e *effort) searchExplicitly(a *attempt) error {
 		}
 	}
 	t := e.forecasted(a.Task, a.until-e.Spent)
-	isHopeless := t.GivesUp
-	t.GivesUp = func(s *search.Search) bool { return e.lacksFault(s) || isHopeless(s) }
+	if a.with.addsFaults() { // they are a bonus, which must not cost the proof
+		t.Work = max(1, (a.until-e.Spent)/4)
+	}
+	cannotEnd := t.GivesUp
+	t.GivesUp = func(s *search.Search) bool { return e.lacksFault(s) || cannotEnd(s) }
 	s, err := e.searchEach(t, func(_ *search.Search, _ string, script hunt.Script) error {
 		err := e.confirm(script)
-		if err == nil && hasBetterRung {
+		if err == nil && a.with.addsFaults() { // the next rung may prove the other properties together with this one
 			return errEnough
 		}
 		return err

@@ -10,10 +10,10 @@ import (
 )
 
 // A liberty can make a system endless: an agent counts its restarts, or the answers that a set delivers again and again. The search of
-// such a system would use up all work. One random walk tells that far sooner. In a finite system, the agents soon run out of new states,
+// such a system would use up all work. Two random walks tell that far sooner. In a finite system, the agents soon run out of new states,
 // and in an endless one they find them at a steady rate. That is a guess, and only decides where work is spent.
 
-// seemsFinite makes such a walk in the system of a task. The error is errDone or nil.
+// seemsFinite makes such walks in the system of a task. The error is errDone or nil.
 func (e *effort) seemsFinite(t Task) (isFinite bool, err error) {
 	t.Work = max(1, min(mostInWalk, e.Work-e.Spent))
 	t.Hunt = func(s *search.Search) (err error) {
@@ -31,14 +31,25 @@ func (e *effort) seemsFinite(t Task) (isFinite bool, err error) {
 	return isFinite, err
 }
 
-// mostInWalk limits the work of a walk, because the handlers of libraries can be slow.
+// mostInWalk limits the work of the walks, because the handlers of libraries can be slow.
 const mostInWalk = Unit / 50
 
-// settles reports whether the second half of a walk finds few new states, compared with the first. It is true if user code panics:
-// a search meets that soon, too. The agents must have started.
+// settles reports whether a system seems finite. The agents must have started.
+//
+// The first walk makes only faults, because an agent may count its restarts only until it has decided.
 func settles(s *search.Search) (bool, error) {
+	isFinite, err := walkSettles(s, true)
+	if !isFinite {
+		return false, err
+	}
+	return walkSettles(s, false)
+}
+
+// walkSettles reports whether the second half of a walk finds few new states, compared with the first. It is true if user code panics:
+// a search meets that soon, too.
+func walkSettles(s *search.Search, onlyFaults bool) (bool, error) {
 	const half = 2048
-	w := &walk{sys: s.Sys, state: s.Starts[0].Clone(), random: rand.New(rand.NewPCG(0, 0)), seen: map[[2]uint32]bool{}}
+	w := &walk{sys: s.Sys, state: s.Starts[0].Clone(), onlyFaults: onlyFaults, random: rand.New(rand.NewPCG(0, 0)), seen: map[[2]uint32]bool{}}
 	var news [2]int
 	err := s.Sys.Caller.Watched(func() error {
 		for i := 0; i < 2*half; i++ {
@@ -67,11 +78,12 @@ func settles(s *search.Search) (bool, error) {
 }
 
 type walk struct {
-	sys      global.System
-	state    global.State
-	random   *rand.Rand
-	seen     map[[2]uint32]bool // agents and the observer, each with a state
-	inFlight int                // the most so far
+	sys        global.System
+	state      global.State
+	onlyFaults bool
+	random     *rand.Rand
+	seen       map[[2]uint32]bool // agents and the observer, each with a state
+	inFlight   int                // the most so far
 }
 
 // step makes a move, if it finds one. It reports whether that leads to a new local state, or to more messages than before.
@@ -86,7 +98,11 @@ func (w *walk) step() (isNew bool, err error) {
 		return false, err
 	}
 	m := moves[w.random.IntN(len(moves))]
-	if m.Fault && w.random.IntN(4) != 0 { // otherwise, few walks would get beyond the first steps of a protocol
+	isWanted := m.Fault
+	if !w.onlyFaults {
+		isWanted = !m.Fault || w.random.IntN(4) == 0 // with more faults, few walks would get beyond the first steps of a protocol
+	}
+	if !isWanted {
 		return false, nil
 	}
 	w.sys.Make(&w.state, m)

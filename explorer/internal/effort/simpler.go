@@ -38,6 +38,8 @@ type liberties struct {
 	onSet         bool
 }
 
+func (l liberties) addsFaults() bool { return l.anyRestarts || l.noAssumptions }
+
 // noticed contains the faults that must stay, because user code can tell them from a delay.
 type noticed struct {
 	crashes bool

@@ -49,6 +49,7 @@ const (
 	DiagramEdge  // reading or writing one
 	CachedResult // looking for one
 	Comparison   // of the values of two edges
+	Combination  // of states that a property reads, even if its result is stored
 	tasks
 )
 
@@ -66,7 +67,7 @@ var prices = [tasks]Work{
 
 	Move: 500, Number: 3, Source: 140, Draw: 30, Lookup: 150, Renumbering: 200, ReplayedMove: 300_000,
 
-	DiagramNode: 150, DiagramEdge: 4, CachedResult: 30, Comparison: 4,
+	DiagramNode: 150, DiagramEdge: 4, CachedResult: 30, Comparison: 4, Combination: 400,
 }
 
 // Charge counts that the search does a task a number of times. It must not be called concurrently.

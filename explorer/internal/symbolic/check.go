@@ -7,6 +7,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -152,6 +153,7 @@ func (c *checking) setAll(f *global.State, s selection, values []uint32) {
 func (c *checking) evaluate(i int, isCleared bool, f *global.State) (answer property.Answer, levels []int) {
 	answer, reads, _ := c.Checker.EvaluateGiven(i, isCleared, f, nil)
 	stopAt(c.Checker.Err)
+	c.Charge(search.Combination, 1)
 	c.meter.countCall()
 	if reads.Network {
 		stopAt(errReadsNetwork)
@@ -232,6 +234,8 @@ func (c *checking) examineProjection(p *property.Projection) (doubtful *global.S
 		c.setAll(&f, classes, states)
 		holds := p.Holds(f.Agents)
 		stopAt(c.Checker.Err)
+		c.Charge(search.Combination, 1)
+		c.meter.countCall()
 		if !holds {
 			doubtful = c.stateWithValues(classes, states)
 		}
