@@ -199,6 +199,34 @@ func TestViolationsAsPlainGo(t *testing.T) {
 	}
 }
 
+// The receiver looks only at the first message that it gets. The two are equal, but only the later one does harm.
+func TestEachOfEqualMessagesIsDeliveredAsPlainGo(t *testing.T) {
+	type store struct{ HasValue, IsBad bool }
+	receiver := scripted[store, []byte]{receive: func(s store, m model.Message[[]byte]) (store, []model.Message[[]byte]) {
+		return store{true, s.IsBad || !s.HasValue && m.Body != nil}, nil
+	}}
+	for _, network := range []model.Network{model.Set, model.Bag, model.Fifo} {
+		sys := systemOf(model.Of(receiver), commanding(1, []byte(nil), []byte{}))
+		sys.Network, sys.Properties = network, []model.Property{neverIn(func(s store) bool { return s.IsBad })}
+		r := exploreWhole(t, sys, explorer.Options{})
+		if network.Ordered() {
+			wantCaveats(t, r)
+			continue
+		}
+		if r.Violation == nil || r.Violation.Moves != 1 {
+			t.Fatalf("%s: %s, with %+v", network, r.Verdict, r.Violation)
+		}
+		if o, err := trace.Replay(&sys, trace.Path{Steps: r.Violation.Path}); err != nil || o.Verdict != trace.StillFails {
+			t.Errorf("%s: the replay: %v, %v", network, o, err)
+		}
+
+		sys.Agents[0] = model.Of(scripted[store, []byte]{receive: func(_ store, m model.Message[[]byte]) (store, []model.Message[[]byte]) {
+			return store{true, len(m.Body) > 0}, nil
+		}})
+		wantCaveats(t, exploreWhole(t, sys, explorer.Options{}))
+	}
+}
+
 func TestAHarmlessDifferenceIsACaveat(t *testing.T) {
 	r := exploreWhole(t, onDiary(diary{}, emptyLog, func(s *diary) { s.Snapshot = []string{fmt.Sprint(s.Log == nil)} }), explorer.Options{})
 	if r.Verdict != explorer.Holds || len(r.Caveats) != 1 {

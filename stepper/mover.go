@@ -50,7 +50,7 @@ func (s mover) movesOf(k model.MoveKind) ([]Choice, error) {
 		return all, nil
 	}
 	for _, e := range s.st.deliverable(s.sys.Network) {
-		choices, err := s.agentMoves(k, e.To, &e)
+		choices, err := s.messageMoves(k, e.To, &e)
 		if err != nil {
 			return nil, err
 		}

@@ -68,7 +68,7 @@ func (s *Stepper) halted(st State) bool {
 // m is nil. It is faster than Moves if the next move is known.
 func (s *Stepper) Make(st State, k model.MoveKind, id model.ID, m *call.Envelope) ([]Choice, error) {
 	if m != nil {
-		return mover{Stepper: s, st: st}.agentMoves(k, id, m)
+		return mover{Stepper: s, st: st}.messageMoves(k, id, m)
 	}
 	at, err := newMover(s, st)
 	if err != nil {

@@ -11,6 +11,8 @@ import (
 // copies, which have lost whether a slice or map was nil, the sign of a zero, the location of a time, the capacity of a slice, and that
 // slices shared an array. A write to a nil map is still no panic, and each slice of a message has an array of its own.
 //
+// Equal messages on a bag or a set can differ in these things. Each then has its own moves, which Choice.Body tells apart.
+//
 // The two can take each other's states, but must not be used concurrently. States that differ only in what a copy loses are Equal.
 func (s *Stepper) AsPlainGo() *Stepper {
 	plain := *s
@@ -72,7 +74,7 @@ func (s *Stepper) originalInFlight(st State, m *call.Envelope) any {
 func (st State) withoutOriginals() State {
 	st.originals, st.network = originals{}, slices.Clone(st.network)
 	for i := range st.network {
-		st.network[i].original = nil
+		st.network[i].original, st.network[i].merged = nil, nil
 	}
 	return st
 }

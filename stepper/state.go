@@ -33,7 +33,8 @@ type posted struct {
 	sender model.ID // also if the envelope does not contain it; it is not a part of the state
 	order  int      // higher if it was sent later; not a part of the state either
 
-	original any // of its body; see originals
+	original any   // of its body; see originals
+	merged   []any // on a set, the originals of the equal messages that were also sent; no two are alike
 }
 
 func equalPosted(a, b posted) bool { return a.Envelope == b.Envelope }
@@ -179,7 +180,7 @@ func send(kind model.Network, network []posted, sender model.ID, step call.Outco
 		return order
 	})
 	if kind == model.Set {
-		all = slices.CompactFunc(all, equalPosted)
+		all = mergeEqual(all)
 	}
 	return all
 }

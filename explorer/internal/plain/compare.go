@@ -33,7 +33,7 @@ func (r *run) compare(movesOf func(*stepper.Stepper) ([]stepper.Choice, error)) 
 	if invalid, ok := errors.AsType[*call.ValueError](err); ok {
 		r.sampler.difference = cmp.Or(r.sampler.difference, invalid.Error())
 	}
-	if err != nil || slices.EqualFunc(p.plain, p.copies, isSame) {
+	if err != nil || includes(p.plain, p.copies) && includes(p.copies, p.plain) {
 		return p, err
 	}
 	p.isDifferent = true
@@ -51,6 +51,13 @@ func isSame(a, b stepper.Choice) bool {
 	return a.Label == b.Label && a.Envelope == b.Envelope && (a.Panic == nil) == (b.Panic == nil) && a.Next.Equal(b.Next)
 }
 
+// includes reports whether some moves include others. As plain Go, a message has its moves once for each of its variants.
+func includes(moves, others []stepper.Choice) bool {
+	return !slices.ContainsFunc(others, func(c stepper.Choice) bool {
+		return !slices.ContainsFunc(moves, func(m stepper.Choice) bool { return isSame(m, c) })
+	})
+}
+
 // checkRepeats returns an *ImpureError if the moves of a pair differ only by chance. One of its two results is then at most as likely
 // as the other, and each repetition calls the handler again for it.
 func (r *run) checkRepeats(p pair, movesOf func(*stepper.Stepper) ([]stepper.Choice, error)) error {
@@ -65,15 +72,38 @@ func (r *run) checkRepeats(p pair, movesOf func(*stepper.Stepper) ([]stepper.Cho
 			return err
 		}
 		if !slices.EqualFunc(copies, p.copies, isSame) || !slices.EqualFunc(plain, p.plain, isSame) {
-			move := slices.Concat(p.plain, p.copies)[0].Move
-			site := call.Site{Agent: move.To, What: cmp.Or(move.Kind.Handler(), "the observer")}
-			if r.at.IsZero() {
-				site.What = model.Beginning.Handler()
-			}
-			return &call.ImpureError{Site: site, Why: "a later call returns a different result"}
+			return r.impurity(slices.Concat(p.plain, p.copies), slices.Concat(plain, copies))
 		}
 	}
 	return nil
+}
+
+// impurity returns the error for moves whose repetition has had other results.
+func (r *run) impurity(first, again []stepper.Choice) error {
+	if slices.EqualFunc(first, again, r.isSameForAgents) {
+		return &call.ImpureError{
+			Site: call.Site{What: "the observer"},
+			Why:  "it records different things for the same move, as it does if it depends on the order of Event.Sent, and a handler sends in the order of a map",
+			Advice: "Let the observer sort the messages by receiver, or let the handler send in a fixed order, as model.ToAll does. " +
+				"Keep clocks, random numbers and package variables out of the observer.",
+		}
+	}
+	move := first[0].Move
+	site := call.Site{Agent: move.To, What: cmp.Or(move.Kind.Handler(), "the observer")}
+	if r.at.IsZero() {
+		site.What = model.Beginning.Handler()
+	}
+	return &call.ImpureError{Site: site, Why: "a later call returns a different result"}
+}
+
+// isSameForAgents is like isSame, but compares only the agents and the messages of the results.
+func (r *run) isSameForAgents(a, b stepper.Choice) bool {
+	if a.Panic != nil || b.Panic != nil {
+		return isSame(a, b)
+	}
+	differs := func(id model.ID) bool { return a.Next.Local(id) != b.Next.Local(id) }
+	hasSameMessages := slices.Equal(a.Next.Envelopes(), b.Next.Envelopes())
+	return a.Label == b.Label && a.Timing == b.Timing && hasSameMessages && !slices.ContainsFunc(r.sys.Population(), differs)
 }
 
 // firstDifferenceIn describes how the moves of a pair differ, or returns "".
@@ -92,7 +122,8 @@ func (r *run) differenceIn(p pair, c stepper.Choice) string {
 		return ""
 	}
 	isIt := func(other stepper.Choice) bool { return other.Label == c.Label && other.Envelope == c.Envelope }
-	i, j := slices.IndexFunc(p.plain, isIt), slices.IndexFunc(p.copies, isIt)
+	isItsVariant := func(other stepper.Choice) bool { return isIt(other) && other.Body == c.Body }
+	i, j := slices.IndexFunc(p.plain, isItsVariant), slices.IndexFunc(p.copies, isIt)
 	move := fmt.Sprintf("move %d, %s,", len(r.path)+1, trace.Step{Label: c.Label, From: c.Move.From}.Text())
 	if r.at.IsZero() {
 		move = "the start"

@@ -86,10 +86,13 @@ func (r *run) repeat(like stepper.Choice) error {
 			continue
 		}
 		moves, err := r.movesOf(from)
-		if i := slices.IndexFunc(moves.plain, func(c stepper.Choice) bool { return c.Label == like.Label }); i >= 0 && err == nil {
-			return r.make(moves, moves.plain[i])
+		if err != nil {
+			return err
 		}
-		return err
+		if c, err := stepper.Find(moves.plain, like.Label, like.Body); err == nil {
+			return r.make(moves, c)
+		}
+		return nil
 	}
 	return nil
 }

@@ -99,3 +99,27 @@ func TestCycle(t *testing.T) {
 		t.Error("the cycle does not lead to the clone")
 	}
 }
+
+func TestAreAlike(t *testing.T) {
+	type parts struct {
+		list  []int
+		table map[string]any
+		next  *float64
+		at    time.Time
+	}
+	all := func() []parts {
+		return []parts{
+			{}, {list: []int{}}, {list: make([]int, 0, 1)}, {list: []int{1}}, {list: []int{2}},
+			{table: map[string]any{}}, {table: map[string]any{"a": nil}}, {table: map[string]any{"a": []int(nil)}}, {table: map[string]any{"a": []int{}}},
+			{next: new(0.0)}, {next: new(math.Copysign(0, -1))}, {next: new(math.NaN())},
+			{at: time.Unix(1, 0).UTC()}, {at: time.Unix(1, 0).In(time.FixedZone("east", 3600))},
+		}
+	}
+	for i, a := range all() {
+		for j, b := range all() {
+			if got := clone.AreAlike(a, b); got != (i == j) {
+				t.Errorf("AreAlike(%#v, %#v) = %t", a, b, got)
+			}
+		}
+	}
+}

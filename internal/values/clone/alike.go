@@ -1,0 +1,57 @@
+package clone
+
+import (
+	"math"
+	"reflect"
+)
+
+// AreAlike reports whether two plain values also agree in what equal values can differ in: nil or empty, the sign of a zero, the
+// location of a time, and the capacity of a slice. It errs only by telling values apart, as it does for maps whose keys are pointers.
+func AreAlike(a, b any) bool { return areAlike(reflect.ValueOf(a), reflect.ValueOf(b)) }
+
+func areAlike(a, b reflect.Value) bool {
+	if !a.IsValid() || !b.IsValid() {
+		return a.IsValid() == b.IsValid()
+	}
+	if a.Type() != b.Type() {
+		return false
+	}
+	switch a.Kind() {
+	case reflect.Float32, reflect.Float64:
+		return hasSameBits(a.Float(), b.Float())
+	case reflect.Complex64, reflect.Complex128:
+		return hasSameBits(real(a.Complex()), real(b.Complex())) && hasSameBits(imag(a.Complex()), imag(b.Complex()))
+	case reflect.Pointer:
+		return a.Pointer() == b.Pointer() || areAlike(a.Elem(), b.Elem())
+	case reflect.Interface:
+		return areAlike(a.Elem(), b.Elem())
+	case reflect.Struct:
+		return arePartsAlike(a, b, a.NumField(), reflect.Value.Field)
+	case reflect.Array:
+		return arePartsAlike(a, b, a.Len(), reflect.Value.Index)
+	case reflect.Slice:
+		hasSameShape := a.IsNil() == b.IsNil() && a.Len() == b.Len() && a.Cap() == b.Cap()
+		return hasSameShape && arePartsAlike(a, b, a.Len(), reflect.Value.Index)
+	case reflect.Map:
+		for entry := a.MapRange(); entry.Next(); {
+			if !areAlike(entry.Value(), b.MapIndex(entry.Key())) {
+				return false
+			}
+		}
+		return a.IsNil() == b.IsNil() && a.Len() == b.Len()
+	case reflect.Func:
+		return a.Pointer() == b.Pointer()
+	}
+	return a.Equal(b)
+}
+
+func hasSameBits(a, b float64) bool { return math.Float64bits(a) == math.Float64bits(b) }
+
+func arePartsAlike(a, b reflect.Value, count int, part func(reflect.Value, int) reflect.Value) bool {
+	for i := range count {
+		if !areAlike(part(a, i), part(b, i)) {
+			return false
+		}
+	}
+	return true
+}
