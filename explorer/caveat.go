@@ -22,7 +22,7 @@ const (
 	CaveatIdleProperty CaveatKind = "idle-property" // nothing has happened that it compares, as with an EachChange of agents that never change
 	CaveatAbsentRole   CaveatKind = "absent-role"   // it looks for agents of a type that this setting lacks
 	CaveatSkippedAgent CaveatKind = "skipped-agent" // it skips an agent whose type embeds the type that it looks for
-	CaveatTrivial      CaveatKind = "trivial"       // no run had to reach its goal, or it never reads the state after a move
+	CaveatTrivial      CaveatKind = "trivial"       // no run had to reach its goal or its state, or it never reads the state after a move
 	CaveatUnmetStop    CaveatKind = "unmet-stop"    // from some reachable state, no fair run meets its AssumingStop
 
 	// About the system.

@@ -202,3 +202,16 @@ func TestShardsShareTheirCaveats(t *testing.T) {
 	}
 	wantCaveats(t, r, explorer.CaveatAbsentRole, explorer.CaveatHalt)
 }
+
+func TestALoneSometimesThatIsTrueAtTheStart(t *testing.T) {
+	sys := systemOf(model.Of(scripted[int, string]{actions: countTo[string](2)}))
+	atLeast := func(n int) model.Property {
+		return model.Sometimes("has counted", func(v model.View) bool { return model.StateOf[int](v, 1) >= n })
+	}
+	sys.Properties = []model.Property{atLeast(0)}
+	wantCaveats(t, exploreWhole(t, sys, explorer.Options{}), explorer.CaveatTrivial)
+	sys.Properties = []model.Property{atLeast(1)}
+	wantCaveats(t, exploreWhole(t, sys, explorer.Options{}))
+	sys.Properties = []model.Property{atLeast(0), neverIn(func(n int) bool { return n > 2 })}
+	wantCaveats(t, exploreWhole(t, sys, explorer.Options{}))
+}

@@ -29,8 +29,24 @@ func (r *Report) addCaveats(sys *model.System, evidence func() search.Evidence) 
 		r.doubtLoops(sys, p.Name, e.Loops[p.Name])
 		r.doubtGoal(declared, p.Verdict, e.Properties[p.Name])
 	}
+	r.doubtWitnesses(e)
 	r.doubtSystem(sys, e)
 	r.doubtSample(sys, e)
+}
+
+// doubtWitnesses adds caveats if all properties are of the kind Sometimes and true at the start, so that no move can change the verdict.
+func (r *Report) doubtWitnesses(e search.Evidence) {
+	needsMoves := func(p PropertyReport) bool {
+		return p.Kind != model.KindSometimes.String() || p.Verdict != Holds || len(p.Witness) > 0
+	}
+	if slices.ContainsFunc(r.Properties, needsMoves) {
+		return
+	}
+	for _, p := range r.Properties {
+		if e.Properties[p.Name].HasRead {
+			r.addCaveat(CaveatTrivial, p.Name, "%q is true at the start, and no other property checks a move: ask for a state that the system has to reach", p.Name)
+		}
+	}
 }
 
 // isCutShort reports whether a limit has ended the search before it has tried what was asked for. Much has then not happened yet, and
