@@ -40,9 +40,10 @@ const (
 	CaveatSmallerViolation CaveatKind = "smaller-violation" // a property is violated only in a smaller setting
 
 	// About a fixed twin; see ExploreTwins.
-	CaveatOtherSetting CaveatKind = "other-setting" // its setting differs from that of the broken twin
-	CaveatLostActivity CaveatKind = "lost-activity" // an action or a kind of message of the broken twin no longer occurs
-	CaveatLostAgents   CaveatKind = "lost-agents"   // the property no longer looks at some agents
+	CaveatOtherSetting  CaveatKind = "other-setting"  // its setting differs from that of the broken twin
+	CaveatOtherProperty CaveatKind = "other-property" // its property or its observer would not find the violation of the broken twin
+	CaveatLostActivity  CaveatKind = "lost-activity"  // an action or a kind of message of the broken twin no longer occurs
+	CaveatLostAgents    CaveatKind = "lost-agents"    // the property no longer looks at some agents
 )
 
 // addCaveat adds a caveat, unless the report has it. The name of the property can be empty.

@@ -172,7 +172,10 @@ func (r *Report) doubtSystem(sys *model.System, e search.Evidence) {
 	}
 }
 
-const haltCure = "give it a rule for what it has received"
+const (
+	haltCure = "give it a rule for what it has received"
+	idleCure = "check that the receivers accept what is sent, unless they must ignore it"
+)
 
 // timerCure names what can keep a timer from expiring in a system.
 func timerCure(sys *model.System) string {
@@ -193,7 +196,7 @@ func (r *Report) doubtSample(sys *model.System, e search.Evidence) {
 	}
 	hasMoved := r.Transitions > 0 || r.Effort != nil
 	if hasMoved && !e.HasEffect {
-		r.addCaveat(CaveatIdleMessages, "", "%s: check that the receivers accept what is sent, unless they must ignore it", idleSampleText)
+		r.addCaveat(CaveatIdleMessages, "", "%s: %s", idleSampleText, idleCure)
 	}
 	for _, p := range r.Properties {
 		if p.Kind == model.KindSometimes.String() && p.Verdict == Incomplete {

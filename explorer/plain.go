@@ -20,6 +20,8 @@ import (
 
 const whatCopiesLose = "what a copy loses: nil or empty, -0, a time zone, the capacity of a slice, an array that slices share"
 
+const comparingCure = "Compare with slices.Equal or maps.Equal, and not with reflect.DeepEqual."
+
 // addPlainRuns samples runs as plain Go if a search has found no violation, and adds what they find to its report.
 func addPlainRuns(ctx context.Context, sys model.System, o Options, r *Report) error {
 	isInterrupted := ctx.Err() != nil && r.Verdict == Incomplete
@@ -88,13 +90,16 @@ func (r *Report) addPlainViolation(sys *model.System, o Options, found plain.Res
 	v := &Violation{Property: cmp.Or(found.Violation.Property, noPanic), Moves: len(path), Path: path}
 	v.Reason = "as plain Go, " + strings.TrimRight(found.Violation.Reason, "\n") +
 		"\nThe search has missed this, because it works on copies: " + printable.Line(found.Difference) + "." +
-		"\nLet no result depend on " + whatCopiesLose + "."
+		"\nLet no result depend on " + whatCopiesLose + ". " + comparingCure
 	if labels := replayed.Labels(); len(labels) > 0 {
 		v.State = labels[len(labels)-1]
 	}
 	if len(sys.AllStarts()) > 1 {
 		v.Start = map[model.ID]string{}
 		maps.Copy(v.Start, start.Starts)
+	}
+	if e := r.Effort; r.Verdict == Holds && e != nil && e.Proved != nil {
+		r.Notes = append(r.Notes, e.countsText())
 	}
 	r.Verdict, r.Violation = Violated, v
 	r.Unexercised, r.TimeoutLimit, r.Caveats = nil, nil, nil
@@ -105,7 +110,7 @@ func (r *Report) addPlainViolation(sys *model.System, o Options, found plain.Res
 	}
 	if e := r.Effort; e != nil {
 		e.FoundBy, e.Stalls = "runs as plain Go", nil
-		e.OnSet = slices.DeleteFunc(e.OnSet, func(name string) bool { return name == v.Property })
+		e.retract(v.Property)
 	}
 	if r.Diagram == nil {
 		return
@@ -116,6 +121,23 @@ func (r *Report) addPlainViolation(sys *model.System, o Options, found plain.Res
 		shown.Caption = r.Diagram.Failure
 		r.Diagram.Figures = slices.Insert(r.Diagram.Figures, 0, shown)
 	}
+}
+
+// retract removes a property from those that a simpler system has proved.
+func (e *Effort) retract(property string) {
+	isIt := func(name string) bool { return name == property }
+	e.Proved, e.OnSet = slices.DeleteFunc(e.Proved, isIt), slices.DeleteFunc(e.OnSet, isIt)
+	if len(e.Proved) == 0 {
+		e.Proved, e.AnyNumberOf, e.IsSymbolic = nil, nil, false
+	}
+}
+
+// countsText returns a note for a report whose counts are those of a proof, although its verdict is no longer Holds.
+func (e *Effort) countsText() string {
+	if e.IsSymbolic {
+		return "the counts are those of a symbolic search of a simpler system, which counts only states"
+	}
+	return "the counts are those of the search of a simpler system"
 }
 
 // addPlainRuns adds runs as plain Go to the last search of twins, which is the one that can lack a violation. If only these runs show the
@@ -131,7 +153,26 @@ func (r *TwinsReport) addPlainRuns(ctx context.Context, broken, fixed Twin, o Op
 	if err := addPlainRuns(ctx, broken.System, o, r.Broken); err != nil || r.Broken.Violation == nil {
 		return err
 	}
+	name, err := violatedIn(r.Broken, fixed.System.AllProperties())
+	if err != nil {
+		return err
+	}
 	o.Algorithm = fixed.Algorithm
 	r.Fixed, err = Explore(ctx, fixed.System, o)
-	return err
+	if err != nil || r.Fixed.Verdict == Violated {
+		return err
+	}
+	r.Fixed.excuseIdleFix()
+	passes := func(sys *model.System) (bool, error) { return passesAsPlainGo(*sys, r.Broken.Violation), nil }
+	return r.doubtPair(differencesOf(broken, fixed, name), newPair(broken.System, fixed.System, name, passes))
+}
+
+// passesAsPlainGo reports whether a system lacks a violation, because its path is impossible or does no harm.
+func passesAsPlainGo(sys model.System, v *Violation) bool {
+	if v.Start != nil {
+		sys.Starts, sys.OtherStarts = v.Start, nil
+	}
+	sys.Properties = slices.DeleteFunc(slices.Clone(sys.Properties), func(p model.Property) bool { return p.Name != v.Property })
+	o, err := trace.Replay(&sys, trace.Path{Steps: v.Path, Property: v.Property})
+	return err == nil && o.Verdict != trace.StillFails
 }

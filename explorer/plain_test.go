@@ -354,6 +354,55 @@ func TestTheOrderOfAMap(t *testing.T) {
 	}
 }
 
+func TestAnObserverOfTheOrderOfAMap(t *testing.T) {
+	const receivers = 30 // so that two orders are hardly ever the same
+	everyone := model.IDSet{}
+	for id := range model.ID(receivers) {
+		everyone[id+1] = true
+	}
+	sys := systemOf(slices.Repeat([]model.Node{commanding[string](1)}, receivers)...)
+	sys.Agents[0] = model.Of(scripted[bool, string]{actions: action("broadcast", func(isDone bool) (_ bool, sent words, _ bool) {
+		for id := range everyone {
+			sent = append(sent, send(id, "hello")...)
+		}
+		return true, sent, !isDone
+	})})
+	sys.Properties = []model.Property{neverIn(func(bool) bool { return false })}
+	sys.Observer = model.Observe(nil, func(order []model.ID, e model.Event) []model.ID {
+		for _, m := range e.Sent {
+			order = append(order, m.To)
+		}
+		return order
+	})
+	_, err := explorer.Explore(t.Context(), sys, explorer.Options{Depth: new(1)})
+	if err == nil || !strings.Contains(err.Error(), "the observer is not pure") || !strings.Contains(err.Error(), "order of Event.Sent") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+// The client retries for ever, so only a simpler system can prove anything.
+func TestAViolationAsPlainGoRetractsItsProof(t *testing.T) {
+	type put = model.Message[[]byte]
+	client := scripted[struct{}, []byte]{actions: action("retry", func(s struct{}) (struct{}, []put, bool) { return s, send(2, []byte{}), true })}
+	for _, isHarmful := range []bool{false, true} {
+		server := scripted[int, []byte]{receive: func(_ int, m put) (int, []put) {
+			if isHarmful && m.Body != nil {
+				return 2, nil
+			}
+			return 1, nil
+		}}
+		sys := systemOf(model.Of(client), model.Of(server))
+		sys.Properties = []model.Property{neverIn(func(n int) bool { return n == 2 })}
+		r := exploreWhole(t, sys, explorer.Options{Effort: 1})
+		e := r.Effort
+		claimsProof := e.Proved != nil || len(e.OnSet) > 0 || e.AnyNumberOf != nil || e.IsSymbolic
+		hasNote := slices.ContainsFunc(r.Notes, func(note string) bool { return strings.HasPrefix(note, "the counts are those of") })
+		if (r.Violation != nil) != isHarmful || claimsProof == isHarmful || hasNote != isHarmful {
+			t.Errorf("harmful: %t; %s, with %+v and the notes %q", isHarmful, r.Verdict, e, r.Notes)
+		}
+	}
+}
+
 func TestPlainRunsFollowEverySearch(t *testing.T) {
 	sys := onDiary(diary{}, emptyLog, func(s *diary) { s.IsBad = s.Log != nil })
 	for name, o := range map[string]explorer.Options{
@@ -410,6 +459,21 @@ func TestTwinsAsPlainGo(t *testing.T) {
 	}
 	r, err = explorer.ExploreTwins(t.Context(), asPlainGo, never, explorer.Options{Effort: 1})
 	if err != nil || r.Broken.Violation == nil || r.Fixed.Verdict != explorer.Holds || r.Proof != nil {
-		t.Errorf("a bug that copies hide: %+v, %v", r, err)
+		t.Fatalf("a bug that copies hide: %+v, %v", r, err)
+	}
+	wantCaveats(t, r.Fixed)
+
+	onTCP, blind, renamed := never, asPlainGo, never
+	onTCP.System.Network = model.TCP
+	blind.System.Properties = []model.Property{neverIn(func(s diary) bool { return s.Balance > 1 })}
+	for kind, fixed := range map[explorer.CaveatKind]explorer.Twin{explorer.CaveatOtherSetting: onTCP, explorer.CaveatOtherProperty: blind} {
+		r, err = explorer.ExploreTwins(t.Context(), asPlainGo, fixed, explorer.Options{Effort: 1})
+		if err != nil || !slices.ContainsFunc(r.Fixed.Caveats, func(c explorer.Caveat) bool { return c.Kind == kind }) {
+			t.Errorf("want the caveat %s: %+v, %v", kind, r, err)
+		}
+	}
+	renamed.System.Properties = []model.Property{model.Always("other", func(model.View) error { return nil })}
+	if _, err = explorer.ExploreTwins(t.Context(), asPlainGo, renamed, explorer.Options{Effort: 1}); err == nil || !strings.Contains(err.Error(), "has no property") {
+		t.Errorf("without the property, the error is %v", err)
 	}
 }

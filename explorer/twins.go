@@ -25,7 +25,8 @@ type TwinsReport struct {
 	Broken *Report `json:"broken"`
 	Fixed  *Report `json:"fixed"` // in its whole setting; nil unless Broken has a Violation
 
-	// Proof is nil if the fixed twin is violated, or was proved in no setting in which the broken twin fails.
+	// Proof is nil if the fixed twin is violated, or was proved in no setting in which the broken twin fails. It is also nil if the
+	// broken twin fails only as plain Go, because those runs are a sample.
 	Proof *Proof `json:"proof"`
 }
 
@@ -83,11 +84,9 @@ func exploreTwins(ctx context.Context, broken, fixed Twin, o Options, work searc
 	if err != nil || r.Broken.Violation == nil {
 		return r, err
 	}
-	name := r.Broken.Violation.Property
-	if name == noPanic {
-		name = ""
-	} else if !slices.ContainsFunc(ofFixed.question.Properties, func(p model.Property) bool { return p.Name == name }) {
-		return nil, fmt.Errorf("the fixed twin has no property %q, which the broken twin violates: give both the same properties", name)
+	name, err := violatedIn(r.Broken, ofFixed.question.Properties)
+	if err != nil {
+		return nil, err
 	}
 	rest := ofBroken.question
 	rest.Work = max(work-found.Spent, work/4)
@@ -98,6 +97,18 @@ func exploreTwins(ctx context.Context, broken, fixed Twin, o Options, work searc
 	ofFixed.begin()
 	c := &comparison{TwinsReport: r, broken: ofBroken, fixed: ofFixed, property: name}
 	return r, c.checkFix(found, failures)
+}
+
+// violatedIn returns the name of the property that a broken twin violates, or "" for a panic. It must be among those of the fixed twin.
+func violatedIn(broken *Report, ofFixed []model.Property) (string, error) {
+	name := broken.Violation.Property
+	if name == noPanic {
+		return "", nil
+	}
+	if !slices.ContainsFunc(ofFixed, func(p model.Property) bool { return p.Name == name }) {
+		return "", fmt.Errorf("the fixed twin has no property %q, which the broken twin violates: give both the same properties", name)
+	}
+	return name, nil
 }
 
 // comparison checks a fixed twin, once the broken twin has failed.
@@ -128,6 +139,7 @@ func (c *comparison) checkFix(found *effort.Answer, failures []effort.Failure) e
 	if err != nil || c.Fixed.Verdict == Violated {
 		return err
 	}
+	c.Fixed.excuseIdleFix()
 	evidence := whole.AllEvidence()
 	holds := func(p PropertyReport) bool { return p.Name == c.property && p.Verdict == Holds }
 	isProvedWhole := c.Fixed.Verdict == Holds || !evidence.PreventsAll() && slices.ContainsFunc(c.Fixed.Properties, holds)

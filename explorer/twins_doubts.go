@@ -28,38 +28,68 @@ func (r *TwinsReport) doubtFix(kind CaveatKind, property, cause, cure string) {
 	}
 }
 
+// doubtDifferences adds the caveat for the clauses that say how the settings of the twins differ, if there are any.
+func (r *TwinsReport) doubtDifferences(differences []string) {
+	if len(differences) > 0 {
+		r.doubtFix(CaveatOtherSetting, "", "the settings differ: "+strings.Join(differences, "; "), "give both twins the same setting")
+	}
+}
+
+// excuseIdleFix lets a fixed twin hold, with a caveat, if it is untested only because no message changes anything. Its broken twin
+// has shown that the test can fail, and a fix can consist of rejecting a message.
+func (r *Report) excuseIdleFix() {
+	isOpen := func(p PropertyReport) bool { return p.Verdict != Holds }
+	preventsOnlySome := slices.ContainsFunc(r.Caveats, func(c Caveat) bool { return c.Kind == CaveatPreventedFault })
+	isExercised := len(r.Unexercised) == 0 || preventsOnlySome
+	if r.Verdict == Untested && isExercised && len(r.Properties) > 0 && !slices.ContainsFunc(r.Properties, isOpen) {
+		r.Verdict = Holds
+		r.addCaveat(CaveatIdleMessages, "", "%s: %s", idleText, idleCure)
+	}
+}
+
 // doubtSettings compares the settings of the twins: the whole ones, and those of the proof.
 func (c *comparison) doubtSettings(failure effort.Failure) error {
 	differences := c.differencesIn(nil)
 	if differences == nil && c.Proof != nil {
 		differences = c.differencesIn(c.Proof.Lowered)
 	}
-	if differences == nil {
-		isAssumedAway, err := effort.IsAssumedAway(c.broken.question, c.fixed.question, failure, c.property)
-		if err != nil || !isAssumedAway {
-			return err
-		}
-		differences = []string{"the assumptions or the fairness of the fixed twin exclude the path on which the broken twin fails"}
-	}
-	c.doubtFix(CaveatOtherSetting, "", "the settings differ: "+strings.Join(differences, "; "), "give both twins the same setting")
-	return nil
-}
-
-// differencesIn returns a clause for each part of a setting that is not the same for both twins.
-func (c *comparison) differencesIn(setting smaller.Setting) (differences []string) {
-	broken, errBroken := c.broken.question.Space.System(setting)
-	fixed, errFixed := c.fixed.question.Space.System(setting)
-	if errBroken != nil || errFixed != nil { // both were searched in it
+	broken, fixed, ok := c.twinsIn(failure.Lowered)
+	if !ok { // the fixed twin refuses the smaller size in which the broken twin fails
+		c.doubtDifferences(differences)
 		return nil
 	}
-	before, after := partsOf(&broken, c.broken.opts.Algorithm, c.property), partsOf(&fixed, c.fixed.opts.Algorithm, c.property)
+	passes := func(sys *model.System) (bool, error) {
+		return effort.Passes(c.broken.question, sys, failure, c.property)
+	}
+	return c.doubtPair(differences, newPair(broken.System, fixed.System, c.property, passes))
+}
+
+// twinsIn returns the twins in a setting. They can be made in every one in which both were searched.
+func (c *comparison) twinsIn(setting smaller.Setting) (broken, fixed Twin, ok bool) {
+	before, errBroken := c.broken.question.Space.System(setting)
+	after, errFixed := c.fixed.question.Space.System(setting)
+	return Twin{before, c.broken.opts.Algorithm}, Twin{after, c.fixed.opts.Algorithm}, errBroken == nil && errFixed == nil
+}
+
+// differencesIn is differencesOf for the twins in a setting.
+func (c *comparison) differencesIn(setting smaller.Setting) []string {
+	broken, fixed, ok := c.twinsIn(setting)
+	if !ok {
+		return nil
+	}
+	return differencesOf(broken, fixed, c.property)
+}
+
+// differencesOf returns a clause for each part of a setting that is not the same for both twins.
+func differencesOf(brokenTwin, fixedTwin Twin, property string) (differences []string) {
+	broken, fixed := &brokenTwin.System, &fixedTwin.System
+	before, after := partsOf(broken, brokenTwin.Algorithm, property), partsOf(fixed, fixedTwin.Algorithm, property)
 	for i := range before {
 		if before[i] != after[i] {
 			differences = append(differences, fmt.Sprintf("the broken twin has %s, and the fixed twin has %s", before[i], after[i]))
 		}
 	}
-	hasSameType := func(a, b model.Node) bool { return a.StateType() == b.StateType() }
-	isComparable := slices.EqualFunc(broken.Agents, fixed.Agents, hasSameType) || broken.Snapshot == nil || fixed.Snapshot == nil
+	isComparable := hasSameTypes(broken, fixed) || broken.Snapshot == nil || fixed.Snapshot == nil
 	if isComparable && !reflect.DeepEqual(broken.Snapshot, fixed.Snapshot) {
 		differences = append(differences, "they begin in different snapshots")
 	}

@@ -62,9 +62,33 @@ func survives(id model.ID) []model.Assumption {
 	return []model.Assumption{{Name: "one server is up", Holds: func(v model.View) bool { return !v.Crashed(id) }}}
 }
 
+// countingCrashes gives twins observers that count crashes up to some number. Their property applies only after two.
+func countingCrashes(ofBroken, ofFixed int) func(broken, fixed *model.System) {
+	observe := func(sys *model.System, most int) {
+		sys.Observer = model.Observe(0, func(crashes int, e model.Event) int {
+			if e.Move.Kind == model.Crash {
+				return min(crashes+1, most)
+			}
+			return crashes
+		})
+		durable := sys.Properties[0].Check
+		sys.Properties[0].Check = func(v model.View) error {
+			if model.ObserverOf[int](v) < 2 {
+				return nil
+			}
+			return durable(v)
+		}
+	}
+	return func(broken, fixed *model.System) {
+		observe(broken, ofBroken)
+		observe(fixed, ofFixed)
+	}
+}
+
 func TestWhatElseThanAFixRemovesAViolation(t *testing.T) {
 	type renamed struct{ Has bool }
 	other := []explorer.CaveatKind{explorer.CaveatOtherSetting}
+	blind := []explorer.CaveatKind{explorer.CaveatOtherProperty, explorer.CaveatLostAgents}
 	for name, c := range map[string]struct {
 		mode   int
 		change func(broken, fixed *model.System)
@@ -81,7 +105,15 @@ func TestWhatElseThanAFixRemovesAViolation(t *testing.T) {
 		"a sometimes of the broken twin": {afterBackup, func(broken, _ *model.System) {
 			broken.Properties = append(broken.Properties, model.Sometimes("acknowledged", acknowledged))
 		}, []explorer.CaveatKind{explorer.CaveatUnreached}, ""},
-		"an assumption": {atOnce, func(_, fixed *model.System) { fixed.Assumptions = survives(2) }, other, "no assumptions"},
+		"a When": {atOnce, func(_, fixed *model.System) {
+			fixed.Properties[0] = fixed.Properties[0].When(func(v model.View) bool { return !v.Crashed(2) })
+		}, []explorer.CaveatKind{explorer.CaveatOtherProperty}, ""},
+		"another kind of property": {atOnce, func(_, fixed *model.System) {
+			fixed.Properties[0] = model.Sometimes("durable", acknowledged)
+		}, blind, ""},
+		"a blinder observer":           {atOnce, countingCrashes(2, 1), blind, ""},
+		"a fix with the same observer": {afterBackup, countingCrashes(2, 2), nil, ""},
+		"an assumption":                {atOnce, func(_, fixed *model.System) { fixed.Assumptions = survives(2) }, other, "no assumptions"},
 		"an assumption with the same name": {atOnce, func(broken, fixed *model.System) {
 			broken.Assumptions, fixed.Assumptions = survives(3), survives(2)
 		}, other, "exclude the path"},
@@ -144,5 +176,63 @@ func TestAFixMustReachWhatTheBrokenTwinReaches(t *testing.T) {
 		if !slices.EqualFunc(r.Proof.Caveats, want, strings.HasSuffix) || hasCaveat(r.Fixed, explorer.CaveatUnreached, "acknowledged") != (want != nil) {
 			t.Errorf("the proof has the caveats %q, and the report %v; want %q", r.Proof.Caveats, r.Fixed.Caveats, want)
 		}
+	}
+}
+
+// flapping returns a twin whose agent can always leave its rest. It must stay there from some time on, if an action stops.
+func flapping(stops string, mustReturn bool) explorer.Twin {
+	actions := append(action("leave", func(isAway bool) (bool, words, bool) { return true, nil, !isAway }),
+		action("return", func(isAway bool) (bool, words, bool) { return false, nil, isAway })...)
+	actions[1].Fair = mustReturn
+	sys := systemOf(model.Of(scripted[bool, string]{actions: actions}))
+	rests := model.EventuallyAlways("rests", func(v model.View) bool { return !model.StateOf[bool](v, 1) })
+	sys.Properties = []model.Property{rests.AssumingStop("inputs stop", func(m model.Move) bool { return m.Action == stops })}
+	return explorer.Twin{System: sys}
+}
+
+func TestTwinsThatAssumeOtherRuns(t *testing.T) {
+	r := exploreTwins(t, flapping("write", true), flapping("leave", true))
+	wantCaveats(t, r.Fixed, explorer.CaveatOtherSetting)
+	if r.Proof == nil || len(r.Proof.Caveats) != 1 {
+		t.Errorf("with another stop of the same name, the proof is %+v", r.Proof)
+	}
+	r = exploreTwins(t, flapping("leave", false), flapping("leave", true))
+	wantCaveats(t, r.Fixed, explorer.CaveatOtherSetting)
+	if r.Proof == nil || r.Proof.Caveats != nil {
+		t.Errorf("with an action that has become fair, the proof is %+v", r.Proof)
+	}
+}
+
+func TestTwinsWithBoundaries(t *testing.T) {
+	within := func(mode int, boundary func(model.View) bool) explorer.Twin {
+		sys := backedUp(mode)
+		sys.Boundary = boundary
+		return explorer.Twin{System: sys}
+	}
+	everywhere := func(model.View) bool { return true }
+	untilAnswer := func(v model.View) bool {
+		return !slices.ContainsFunc(v.InFlight(), func(m model.Message[any]) bool { return m.To == 1 })
+	}
+	for name, ofBroken := range map[string]func(model.View) bool{"none": nil, "a wider one": everywhere} {
+		r := exploreTwins(t, within(atOnce, ofBroken), within(atOnce, untilAnswer))
+		if !hasCaveat(r.Fixed, explorer.CaveatOtherSetting, "") {
+			t.Errorf("the broken twin has %s, and the caveats are %v", name, r.Fixed.Caveats)
+		}
+	}
+	wantCaveats(t, exploreTwins(t, within(atOnce, nil), within(afterBackup, everywhere)).Fixed)
+}
+
+func TestAFixCanRejectEveryMessage(t *testing.T) {
+	twin := func(isFixed bool) explorer.Twin {
+		open := func(_ bool, key string) bool { return key == "signed" || !isFixed }
+		return explorer.Twin{System: commanded(false, open, func(isOpen bool) bool { return isOpen }, "forged")}
+	}
+	r := exploreTwins(t, twin(false), twin(true))
+	wantCaveats(t, r.Fixed, explorer.CaveatIdleMessages)
+	if r.Fixed.Verdict != explorer.Holds || r.Proof == nil || r.Proof.Caveats != nil {
+		t.Errorf("%s, with the proof %+v", r.Fixed.Verdict, r.Proof)
+	}
+	if alone := exploreWhole(t, twin(true).System, explorer.Options{}); alone.Verdict != explorer.Untested {
+		t.Errorf("without its twin: %s", alone.Verdict)
 	}
 }

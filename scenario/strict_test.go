@@ -113,7 +113,8 @@ func TestAProofHasItsOwnCaveats(t *testing.T) {
 }
 
 func TestStrictTwins(t *testing.T) {
-	pair := Twins{Broken: upTo(2), Fixed: explorer.Twin{System: withAbsentRole()}, MustProve: true}
+	pair := Twins{Broken: stopsAt(2), Fixed: stopsAt(1), MustProve: true}
+	pair.Fixed.System.Properties = append(pair.Fixed.System.Properties, withAbsentRole().Properties[1])
 	wantFailure(t, "not strict", checkTwins(t.Context(), t, pair, time.Minute), "")
 	pair.Strict = true
 	wantFailure(t, "strict", checkTwins(t.Context(), t, pair, time.Minute), "set Twins.Accept to")

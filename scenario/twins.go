@@ -102,7 +102,7 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	failure = mismatch(want, r.Fixed, nil)
 	failure = cmp.Or(failure, unchecked(r.Fixed, proved, pair.Fixed.System.AllProperties()))
 	if failure == "" && pair.MustProve && r.Proof == nil {
-		failure = efforttext.Twins(r) + "\nRaise Options.Effort, or give each twin its Algorithm, with IsSize for the parameters that can be lower."
+		failure = efforttext.Twins(r) + "\n" + proofCure(v)
 	}
 	if failure == "" && pair.MustProve && len(r.Proof.Caveats) > 0 {
 		failure = efforttext.Twins(r)
@@ -115,4 +115,12 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	t.Log(printable.Line(efforttext.Twins(r)))
 	logResult(t, r.Fixed, &pair.Fixed.System)
 	return ""
+}
+
+// proofCure says what to do if the fix of a violation is not proved.
+func proofCure(v *explorer.Violation) string {
+	if efforttext.IsAsPlainGo(v) {
+		return "Remove MustProve."
+	}
+	return "Raise Options.Effort, or give each twin its Algorithm, with IsSize for the parameters that can be lower."
 }

@@ -26,8 +26,27 @@ func upTo(limit int) explorer.Twin {
 
 var errTooHigh = errors.New("it is too high")
 
+// stopper is a ticker that stops at a number.
+type stopper struct {
+	ticker
+	last int
+}
+
+func (s stopper) Actions() []model.Action[int, claim] {
+	actions := s.ticker.Actions()
+	actions[0].Do = func(n int) (int, []model.Message[claim], bool) { return n + 1, nil, n < s.last }
+	return actions
+}
+
+// stopsAt returns upTo(2) with an agent that stops at a number.
+func stopsAt(last int) explorer.Twin {
+	twin := upTo(2)
+	twin.System.Agents[0] = model.Of(stopper{last: last})
+	return twin
+}
+
 func TestRunTwins(t *testing.T) {
-	RunTwins(t, []Twins{{Name: "fixed", Broken: upTo(2), Fixed: upTo(9), Property: "below", MustProve: true, Strict: true}})
+	RunTwins(t, []Twins{{Name: "fixed", Broken: stopsAt(2), Fixed: stopsAt(1), Property: "below", MustProve: true, Strict: true}})
 	for says, pair := range map[string]Twins{
 		"The broken twin must have a violation": {Broken: upTo(9), Fixed: upTo(9)},
 		`violates "below", want "other"`:        {Broken: upTo(2), Fixed: upTo(9), Property: "other"},
@@ -53,4 +72,35 @@ func TestAnotherSettingIsNoFix(t *testing.T) {
 	if failure := checkTwins(t.Context(), t, Twins{Broken: upTo(2), Fixed: fewer, MustProve: true}, time.Minute); failure == "" {
 		t.Error("MustProve accepts another setting as a fix")
 	}
+}
+
+// A real fix can change the property, too, so only a strict test fails.
+func TestAWeakerPropertyIsACaveat(t *testing.T) {
+	pair := Twins{Broken: upTo(2), Fixed: upTo(9), MustProve: true}
+	wantFailure(t, "not strict", checkTwins(t.Context(), t, pair, time.Minute), "")
+	pair.Strict = true
+	wantFailure(t, "strict", checkTwins(t.Context(), t, pair, time.Minute), "(other-property)")
+}
+
+// tombstones sends itself an empty value, which it tells from nil unless it is fixed.
+type tombstones struct{ isFixed bool }
+
+func (tombstones) Fresh(self model.ID, _ []model.ID, _ int) (int, []model.Message[[]byte]) {
+	return 0, []model.Message[[]byte]{{To: self, Body: []byte{}}}
+}
+
+func (a tombstones) Receive(_ int, m model.Message[[]byte]) (int, []model.Message[[]byte]) {
+	if m.Body != nil && !a.isFixed {
+		return 2, nil
+	}
+	return 1, nil
+}
+
+func TestNothingProvesAFixOfPlainGo(t *testing.T) {
+	pair := Twins{Broken: upTo(2), Fixed: upTo(2), Strict: true}
+	pair.Broken.System.Budgets, pair.Fixed.System.Budgets = nil, nil
+	pair.Broken.System.Agents[0], pair.Fixed.System.Agents[0] = model.Of(tombstones{}), model.Of(tombstones{isFixed: true})
+	wantFailure(t, "no proof is needed", checkTwins(t.Context(), t, pair, time.Minute), "")
+	pair.MustProve = true
+	wantFailure(t, "a proof", checkTwins(t.Context(), t, pair, time.Minute), "a sample, which can prove nothing\nRemove MustProve.")
 }

@@ -79,29 +79,16 @@ func survey(q Question, setting smaller.Setting, turns []Turn, learn func(*searc
 	return nil
 }
 
-// IsAssumedAway reports whether the broken twin would not have a failure under the assumptions and the fairness of the fixed twin.
-// Functions cannot be compared, so this is how two of the same name turn out to differ.
-func IsAssumedAway(broken, fixed Question, f Failure, name string) (bool, error) {
-	own, errOwn := broken.Space.System(f.Lowered)
-	other, errOther := fixed.Space.System(f.Lowered)
-	hasSameType := func(a, b model.Node) bool { return a.StateType() == b.StateType() }
-	canRead := errOwn == nil && errOther == nil && slices.EqualFunc(own.Agents, other.Agents, hasSameType)
-	if !canRead || len(other.Assumptions)+len(other.Fairness) == 0 {
-		return false, nil
-	}
-	mixed := own
-	mixed.Assumptions, mixed.Fairness = other.Assumptions, other.Fairness
+// Passes reports whether a variant of a broken twin lacks one of its failures, because the path is impossible or does no harm. A variant
+// that cannot be searched does not pass.
+func Passes(broken Question, variant *model.System, f Failure, name string) (bool, error) {
 	t := &twins{broken: only(broken, name), property: name}
-	var fails []bool
-	for _, sys := range []*model.System{&own, &mixed} {
-		s, err := t.broken.follow(sys, f.Script)
-		if err != nil {
-			return false, hang(err)
-		}
-		_, hasFailed := t.failureIn(s, f.Lowered)
-		fails = append(fails, hasFailed)
+	s, err := t.broken.follow(variant, f.Script)
+	if err != nil {
+		return false, hang(err)
 	}
-	return fails[0] && !fails[1], nil
+	_, hasFailed := t.failureIn(s, f.Lowered)
+	return !hasFailed, nil
 }
 
 // hang returns an error if it is that of user code which has not returned, and otherwise nil.

@@ -181,6 +181,8 @@ func Twins(r *explorer.TwinsReport) string {
 		return name + " is not fixed: the fixed twin fails after " + printable.Plural(int64(still.Moves), "move")
 	case r.Fixed.Verdict == explorer.Violated:
 		return "the fixed twin violates another property than " + name
+	case IsAsPlainGo(v):
+		return name + " is not proved to be fixed: the broken twin fails only as plain Go, and those runs are a sample, which can prove nothing"
 	case r.Proof == nil:
 		return name + " is not proved to be fixed: no setting in which the broken twin fails was searched completely"
 	}
@@ -198,3 +200,6 @@ func Twins(r *explorer.TwinsReport) string {
 	}
 	return name + " is fixed" + caveats.Count(r.Fixed.Caveats) + ": " + proof
 }
+
+// IsAsPlainGo reports whether only the runs as plain Go have shown a violation. Its path can be empty, so only its reason tells.
+func IsAsPlainGo(v *explorer.Violation) bool { return strings.HasPrefix(v.Reason, "as plain Go, ") }
