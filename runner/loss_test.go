@@ -62,9 +62,9 @@ func TestAnEmptiedDiskIsNoticed(t *testing.T) {
 		r.expectRetired(3, "--incarnation 1,")
 		r.expect(1, "k", "v")
 
-		r.replace(3, r.disks[3], 1)
+		r.restart(3, 1)
 		r.expect(3, "k", "v")
-		r.replace(3, r.disks[3], 1) // the flag can stay
+		r.restart(3, 1) // the flag can stay
 		r.expect(3, "k", "v")
 		r.replace(3, memory{}, 1) // but it excuses no second loss
 		r.put(1, "k", "v")
@@ -135,10 +135,10 @@ func TestALostDiskIsReplaced(t *testing.T) {
 func TestABackupIsNoticed(t *testing.T) {
 	for name, afterBackup := range map[string]func(r *rack){
 		"the node has gone on":      func(r *rack) { r.put(3, "k", "new") },
-		"it has only started again": func(r *rack) { r.replace(3, r.disks[3], 0) },
+		"it has only started again": func(r *rack) { r.restart(3, 0) },
 		"it has started again, twice": func(r *rack) {
-			r.replace(3, r.disks[3], 0)
-			r.replace(3, r.disks[3], 0)
+			r.restart(3, 0)
+			r.restart(3, 0)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -161,14 +161,14 @@ func TestAnOverrideGetsNoOldAnswer(t *testing.T) {
 		r.put(1, "k", "v")
 		synctest.Wait()
 		backup := r.disks[3]
-		r.replace(3, r.disks[3], 0)
+		r.restart(3, 0)
 		r.expect(3, "k", "v")
 		for i, disk := range []memory{backup, {}} {
 			r.replace(3, disk, 1+i)
 			r.expect(3, "unused", "")
 			r.put(3, "a", fmt.Sprint(i))
 			r.expect(1, "a", fmt.Sprint(i))
-			r.replace(3, r.disks[3], 0)
+			r.restart(3, 0)
 			r.expect(3, "k", "v")
 		}
 	})
@@ -222,7 +222,7 @@ func TestUnconfirmedPeersAreNamed(t *testing.T) {
 		expect(0)
 		late, _ := r.nodes[1].Load().roster.tell(2)
 		r.kill(1)
-		r.replace(2, r.disks[2], 0)
+		r.restart(2, 0)
 		r.nodes[2].Load().hear(1, late)
 		expect(1, 1)
 		r.start(1)
@@ -269,7 +269,7 @@ func TestAnOverrideIsRaised(t *testing.T) {
 		backup := r.disks[3]
 		for i, disk := range []memory{backup, {}} {
 			for range 3 {
-				r.replace(3, r.disks[3], 0)
+				r.restart(3, 0)
 				r.expect(3, "k", "v")
 			}
 			own, _ := r.nodes[3].Load().roster.own()
@@ -290,7 +290,7 @@ func (incarnatedNotebook) AsksIncarnation() {}
 // A node learns during a step that it repeats an incarnation. It begins again with its stored state, which lacks this step.
 func TestADiscardedStepIsNotAcknowledged(t *testing.T) {
 	inRack(t, model.System{Agents: slices.Repeat([]model.Node{model.Of(incarnatedNotebook{})}, 2)}, func(r *rack) {
-		r.replace(1, r.disks[1], 1)
+		r.restart(1, 1)
 		n, result := r.nodes[1].Load(), make(chan error)
 		go func() { result <- n.Send(r.t.Context(), "a") }()
 		synctest.Wait()
@@ -310,7 +310,7 @@ func TestAnAllowedWipeGetsANewIncarnation(t *testing.T) {
 			r.replace(2, disk, 0)
 		}
 		synctest.Wait()
-		r.replace(2, r.disks[2], 0)
+		r.restart(2, 0)
 		synctest.Wait()
 		status, err := r.nodes[1].Load().Status(r.t.Context())
 		if err != nil || !strings.HasSuffix(status.State, "{0, 1, 2, 3}") || strings.Contains(r.log.String(), "warning") {

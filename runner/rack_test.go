@@ -157,6 +157,13 @@ func (r *rack) replace(id model.ID, disk memory, incarnation int) {
 	}
 }
 
+// restart starts a node again with its own disk, which it can write to until it has ended.
+func (r *rack) restart(id model.ID, incarnation int) {
+	r.t.Helper()
+	r.kill(id)
+	r.replace(id, r.disks[id], incarnation)
+}
+
 func (r *rack) ask(id model.ID, client int, request model.Request) (string, error) {
 	ctx, cancel := context.WithTimeout(r.t.Context(), 10*time.Second)
 	defer cancel()

@@ -107,8 +107,8 @@ func TestNoForwardToAnOldMaster(t *testing.T) {
 			r.t.Fatal(err)
 		}
 		r.use(plain)
-		r.replace(1, r.disks[1], 0)
-		r.replace(3, r.disks[3], 0)
+		r.restart(1, 0)
+		r.restart(3, 0)
 		began := time.Now()
 		for _, id := range []model.ID{1, 2, 3, 2, 1, 2} {
 			r.put(id, "k", "v")

@@ -42,7 +42,7 @@ func (incarnatedTally) AsksIncarnation() {}
 func (r *rack) endCluster() [4]memory {
 	all := r.machine.Sys.Population()
 	for _, id := range all {
-		r.replace(id, r.disks[id], 0)
+		r.restart(id, 0)
 	}
 	r.kill(all...)
 	earlier := r.disks
@@ -91,14 +91,14 @@ func TestNodesThatKnowTheirPeerIgnoreAStranger(t *testing.T) {
 		inRack(t, tallies(3, model.Of(tally{})), func(r *rack) {
 			earlier := r.endCluster()
 			r.start(1, 2, 3)
-			r.replace(3, r.disks[3], 0)
+			r.restart(3, 0)
 			r.kill(3)
 			sound := r.disks[3]
 			r.replace(3, earlier[3], override)
 			r.idle()
 			r.mustCount(1)
 			r.replace(3, sound, 0)
-			r.replace(1, r.disks[1], 0)
+			r.restart(1, 0)
 			r.idle()
 			r.mustCount(1)
 			r.mustCount(3)
@@ -113,15 +113,15 @@ func TestNodesWaitUntilAStrangerHasGone(t *testing.T) {
 	inRack(t, tallies(3, model.Of(tally{})), func(r *rack) {
 		earlier := r.endCluster()
 		r.start(1, 2)
-		r.replace(1, r.disks[1], 0)
-		r.replace(2, r.disks[2], 0)
+		r.restart(1, 0)
+		r.restart(2, 0)
 		r.replace(3, earlier[3], 0)
 		r.expectWaiting(1, 3)
 		r.expectWaiting(2, 3)
 		r.kill(3)
 		sleep(r.t.Context(), disputeTime+waitPause, nil)
 		r.mustCount(1)
-		r.replace(2, r.disks[2], 0)
+		r.restart(2, 0)
 		r.replace(3, memory{}, 0)
 		r.idle()
 		r.mustCount(2)
@@ -162,7 +162,7 @@ func TestAnOldCopyInAStorageIsKept(t *testing.T) {
 			r.t.Errorf("node 1 ends with %v", err)
 		}
 		r.kill(2)
-		r.replace(1, r.disks[1], 7)
+		r.restart(1, 7)
 		r.expectState(1, "1")
 	})
 }
@@ -177,15 +177,15 @@ func TestAnOldCopyThatHasMovedOnStaysOut(t *testing.T) {
 			backup := r.disks[1]
 			r.mustCount(1)
 			r.mustCount(1)
-			r.replace(2, r.disks[2], 0)
-			r.replace(1, r.disks[1], 0)
+			r.restart(2, 0)
+			r.restart(1, 0)
 			r.kill(2)
 			r.replace(1, backup, 0)
 			r.mustCount(1)
 			r.start(2)
 			r.expectError(1, "is an old copy")
 			r.use(allowing)
-			r.replace(1, r.disks[1], 0)
+			r.restart(1, 0)
 			r.idle()
 			if err := r.count(1); err == nil {
 				r.t.Fatalf("a wipe is %s, and node 1 goes on with the old copy", name)
@@ -252,8 +252,8 @@ func TestWipesBeyondTheLimitAreReported(t *testing.T) {
 			for i, id := range []model.ID{2, 3, 2} {
 				r.replace(id, memory{}, 10*(i+1)*int(oneIf(hasFlag)))
 				r.idle()
-				r.replace(1, r.disks[1], 0) // so that all talk
-				r.replace(5-id, r.disks[5-id], 0)
+				r.restart(1, 0) // so that all talk
+				r.restart(5-id, 0)
 				r.idle()
 				isReported := strings.Contains(r.log.String(), "--wipe 2,3 --max-wipes 3")
 				if isReported != (i == 2) {
@@ -267,9 +267,9 @@ func TestWipesBeyondTheLimitAreReported(t *testing.T) {
 // Node 3 has missed the first use of the flag, and only makes node 1 skip an incarnation. That must not excuse the second loss to node 2.
 func TestAPeerThatLagsExcusesNothing(t *testing.T) {
 	inRack(t, tallies(3, model.Of(incarnatedTally{})), func(r *rack) {
-		r.replace(1, r.disks[1], 0)
+		r.restart(1, 0)
 		r.kill(3)
-		r.replace(1, r.disks[1], 1)
+		r.restart(1, 1)
 		r.kill(1, 2)
 		r.start(3)
 		r.replace(1, memory{}, 1)
@@ -283,7 +283,7 @@ func TestAPeerThatLagsExcusesNothing(t *testing.T) {
 func TestEachUseOfAnOverrideIsLogged(t *testing.T) {
 	inRack(t, tallies(1, model.Of(tally{})), func(r *rack) {
 		r.replace(1, memory{}, 3)
-		r.replace(1, r.disks[1], 3)
+		r.restart(1, 3)
 		r.replace(1, memory{}, 3)
 		log := r.log.String()
 		if strings.Count(log, "--incarnation 3 is used") != 2 || strings.Count(log, "--incarnation 3 excuses nothing") != 1 {
