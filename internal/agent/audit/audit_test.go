@@ -1,10 +1,14 @@
 package audit
 
-import "testing"
+import (
+	"reflect"
+	"testing"
+)
 
 type recorder struct{ causes []any }
 
 func (*recorder) ReadsSoFar() int                 { return 3 }
+func (*recorder) LoopsOver(reflect.Type)          {}
 func (r *recorder) FoundNothing(cause any, _ int) { r.causes = append(r.causes, cause) }
 
 func TestOf(t *testing.T) {
