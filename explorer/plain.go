@@ -69,6 +69,10 @@ func plainOptions(o Options, r *Report) plain.Options {
 		work = search.Work(e.Spent * float64(e.Amount) * float64(effort.Unit))
 		transitions += e.SampledMoves
 		length = max(length, min(e.SampledDepth, mostSampled))
+		if e.IsSymbolic { // that search counts neither moves nor a depth
+			transitions += r.States + mostSampled
+			length = max(length, mostSampled)
+		}
 	}
 	if r.Complete { // what a copy loses can change in a cycle of states
 		length = 2*length + 16

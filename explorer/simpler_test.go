@@ -191,3 +191,28 @@ func TestNoBrokenAlgorithmIsProved(t *testing.T) {
 		})
 	}
 }
+
+// The bag is endless, so the verdict is that of a symbolic search, which no hunt precedes.
+func TestPlainRunsFollowASymbolicProof(t *testing.T) {
+	longtest.Require(t)
+	type walker struct {
+		Steps int
+		List  []int
+		IsBad bool
+	}
+	step := action("step", func(s walker) (walker, []model.Message[int], bool) {
+		s.Steps++
+		if s.Steps == 11 {
+			s.List = []int{}
+		}
+		s.IsBad = s.Steps == 12 && s.List != nil
+		return s, nil, s.Steps <= 12
+	})
+	resend := action("resend", func(s walker) (walker, []model.Message[int], bool) { return s, send(2, s.Steps%3), true })
+	sys := systemOf(model.Of(scripted[walker, int]{actions: append(step, resend...)}), remembering())
+	sys.Properties = []model.Property{model.EachAgent("good", func(_ model.ID, s walker) error { return errorIf(s.IsBad) })}
+	r, err := explorer.Explore(t.Context(), sys, explorer.Options{IfEndless: explorer.TrySetAndStop})
+	if err != nil || r.Verdict != explorer.Violated || r.Effort.Proved != nil {
+		t.Errorf("%+v, %v", r, err)
+	}
+}
