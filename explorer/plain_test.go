@@ -307,10 +307,11 @@ func TestRandomSystemsRunAlikeAsPlainGo(t *testing.T) {
 			sys.Observer = model.Observe([]int{}, func(none []int, _ model.Event) []int { return none })
 		}
 		o := explorer.Options{MaxStates: 200, Workers: 1, CheapLabels: true}
-		if diff := cmp.Diff(render(t, explore(t, sys, o)), render(t, exploreWhole(t, sys, o))); diff != "" {
+		searched := explore(t, sys, o)
+		if diff := cmp.Diff(render(t, searched), render(t, exploreWhole(t, sys, o))); diff != "" {
 			t.Error(diff)
 		}
-		return true
+		return searched.Complete || searched.Violation != nil
 	})
 }
 
