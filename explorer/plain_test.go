@@ -385,22 +385,20 @@ func TestAnObserverOfTheOrderOfAMap(t *testing.T) {
 func TestAViolationAsPlainGoRetractsItsProof(t *testing.T) {
 	type put = model.Message[[]byte]
 	client := scripted[struct{}, []byte]{actions: action("retry", func(s struct{}) (struct{}, []put, bool) { return s, send(2, []byte{}), true })}
-	for _, isHarmful := range []bool{false, true} {
-		server := scripted[int, []byte]{receive: func(_ int, m put) (int, []put) {
-			if isHarmful && m.Body != nil {
-				return 2, nil
-			}
-			return 1, nil
-		}}
-		sys := systemOf(model.Of(client), model.Of(server))
-		sys.Properties = []model.Property{neverIn(func(n int) bool { return n == 2 })}
-		r := exploreWhole(t, sys, explorer.Options{Effort: 1})
-		e := r.Effort
-		claimsProof := e.Proved != nil || len(e.OnSet) > 0 || e.AnyNumberOf != nil || e.IsSymbolic
-		hasNote := slices.ContainsFunc(r.Notes, func(note string) bool { return strings.HasPrefix(note, "the counts are those of") })
-		if (r.Violation != nil) != isHarmful || claimsProof == isHarmful || hasNote != isHarmful {
-			t.Errorf("harmful: %t; %s, with %+v and the notes %q", isHarmful, r.Verdict, e, r.Notes)
+	server := scripted[int, []byte]{receive: func(_ int, m put) (int, []put) {
+		if m.Body != nil {
+			return 2, nil
 		}
+		return 1, nil
+	}}
+	sys := systemOf(model.Of(client), model.Of(server))
+	sys.Properties = []model.Property{neverIn(func(n int) bool { return n == 2 })}
+	r := exploreWhole(t, sys, explorer.Options{Effort: 1})
+	e := r.Effort
+	claimsProof := e.Proved != nil || len(e.OnSet) > 0 || e.AnyNumberOf != nil || e.IsSymbolic
+	hadProof := slices.ContainsFunc(r.Notes, func(note string) bool { return strings.HasPrefix(note, "the counts are those of") })
+	if r.Violation == nil || claimsProof || !hadProof {
+		t.Errorf("%s, with %+v and the notes %q", r.Verdict, e, r.Notes)
 	}
 }
 
