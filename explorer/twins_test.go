@@ -72,7 +72,10 @@ func TestAFixIsProvedInTheLargestSettingThatWasSearched(t *testing.T) {
 		}
 		return explorer.Twin{System: sys, Algorithm: algorithm}
 	}
-	r := exploreTwins(t, twin(true), twin(false))
+	r, err := explorer.ExploreTwinsWithWork(t.Context(), twin(true), twin(false), 30*littleWork)
+	if err != nil {
+		t.Fatal(err)
+	}
 	most := 0
 	for _, s := range r.Fixed.Effort.Smaller {
 		most = max(most, s.Lowered["floors"])
@@ -125,7 +128,7 @@ func TestAFixOfLivenessIsNotProvedWithoutTimeouts(t *testing.T) {
 		}
 		return m.Body.N, send(1, m.Body)
 	}})
-	broken.Budgets[model.Drops], fixed.Budgets[model.Drops] = 40, 40
+	broken.Budgets[model.Drops], fixed.Budgets[model.Drops] = 400, 400 // too many for a proof of the whole setting
 	r := exploreTwins(t, explorer.Twin{System: broken}, explorer.Twin{System: fixed})
 	if r.Proof == nil {
 		t.Fatalf("the fixed twin is %s, without a proof", r.Fixed.Verdict)
