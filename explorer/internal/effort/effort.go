@@ -237,7 +237,8 @@ func (e *effort) searchAsAsked(work search.Work) error {
 
 func (e *effort) searchAgain(work search.Work) error {
 	repeatsFirst := e.Symmetry || !e.usesSymmetry(e.System, e.Properties)
-	if repeatsFirst && !e.isLastTurn && e.isHopeless(needOf(e.Widest), e.mostFor(work)) {
+	isHopeless := e.isTooLarge && needOf(e.Widest) > float64(e.mostFor(work))
+	if repeatsFirst && isHopeless && !e.isLastTurn {
 		return nil
 	}
 	s, err := e.searchCompletely(e.forecasted(Task{System: e.System, Properties: e.Properties}, work))

@@ -20,20 +20,13 @@ func (e *effort) forecasted(t Task, share search.Work) Task {
 			return false
 		}
 		next = s.Work() + s.Work()/8
-		need := needOf(s)
-		isPromising := need <= float64(most)
-		isInDoubt := s.Work() < share && !e.isHopeless(need, most)
-		return !isPromising && !isInDoubt
+		keepsShare := s.Work() < share && !e.isTooLarge
+		return !keepsShare && needOf(s) > float64(most)
 	}
 	return t
 }
 
 func (e *effort) mostFor(share search.Work) search.Work { return max(1, share, (e.Work-e.Spent)/3*2) }
-
-// isHopeless leaves a margin, so that a search which can end within its share does so: estimates are up to four times too high.
-func (e *effort) isHopeless(need float64, most search.Work) bool {
-	return e.isTooLarge && need > 2*float64(most)
-}
 
 // needOf estimates the work of a whole search from its levels so far.
 func needOf(s *search.Search) float64 {

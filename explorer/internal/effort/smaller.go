@@ -24,6 +24,9 @@ type Smaller struct {
 }
 
 func (e *effort) searchSmaller(work search.Work) error {
+	// The attempts at a proof can leave little. With less than this, mark7-stale-promise of bench/effort is missed.
+	least := min(e.Work/5, e.Work-e.Spent)
+	work = max(work, least)
 	if err := e.climb(e.Space, e.Properties, work); err != nil {
 		return err
 	}
