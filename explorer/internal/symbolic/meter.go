@@ -44,8 +44,10 @@ func untilStop(f func()) (err error) {
 type meter struct {
 	search *search.Search // nil in tests of a diagram alone
 
+	turnLimit search.Work // of the search, see beginTurn; 0: none
+
 	// Since the last call of poll.
-	nodes, edges, lookups, comparisons int
+	nodes, edges, lookups, comparisons, calls int
 }
 
 // countVisit counts that a node or a list is read or written.
@@ -60,11 +62,23 @@ func (m *meter) countVisit(edges int) {
 
 // countCall counts a call of user code. It can be slow, so an interrupt is noticed at once.
 func (m *meter) countCall() {
-	m.countVisit(0)
-	if m.search.IsLate() {
+	const between = 64
+	m.calls++
+	if m.calls == between || m.search.IsLate() {
 		m.poll()
 	}
 }
+
+// beginTurn lets the search give up if it spends half of its work on one state of the first agent, and the check after it. Many more
+// states and a larger check would follow, so the rest is better spent on a hunt, as for zyzzyva in bench/effort.
+func (m *meter) beginTurn() {
+	if s := m.search; s.MaxWork > 0 {
+		m.turnLimit = s.Work() + s.MaxWork/2
+	}
+}
+
+// endTurn ends that limit.
+func (m *meter) endTurn() { m.turnLimit = 0 }
 
 // poll charges the work so far, checks the limits and shows the progress.
 func (m *meter) poll() {
@@ -76,7 +90,10 @@ func (m *meter) poll() {
 	s.Charge(search.DiagramEdge, m.edges)
 	s.Charge(search.CachedResult, m.lookups)
 	s.Charge(search.Comparison, m.comparisons)
-	*m = meter{search: s}
+	*m = meter{search: s, turnLimit: m.turnLimit}
+	if m.turnLimit > 0 && s.Work() > m.turnLimit {
+		s.MaxWork = min(s.MaxWork, m.turnLimit)
+	}
 	stopAt(s.CheckLimits(0, 0))
 	stopAt(s.CheckMemory(s.Sys.Need()))
 }

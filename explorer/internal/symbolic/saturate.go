@@ -97,8 +97,8 @@ func (s *space) saturate(at, base int) node {
 		if s.addArrivals(w, state) {
 			s.expand(w, state)
 		}
-		if at == 0 && s.isCheckDue() {
-			s.check(s.reachedBy(w))
+		if at == 0 {
+			s.betweenTurns(w)
 		}
 	}
 	result := s.reachedBy(w)
@@ -107,6 +107,14 @@ func (s *space) saturate(at, base int) node {
 	}
 	w.states = w.states[:0]
 	return result
+}
+
+// betweenTurns is called whenever the first agent has been through one of its states.
+func (s *space) betweenTurns(first *saturation) {
+	if s.isCheckDue() {
+		s.check(s.reachedBy(first))
+	}
+	s.meter.beginTurn()
 }
 
 // arrive notes that some vectors occur with a local state.

@@ -95,10 +95,12 @@ func Explore(s *search.Search, o Options) (r Result, err error) {
 // explore sets the result step by step, so that a limit loses nothing that is known.
 func explore(se *search.Search, starts []global.State, o Options, r *Result) {
 	known := routes{se.Sys, map[route]bool{}}
+	m := &meter{search: se}
+	m.beginTurn()
 	var s *space
 	err := errNewRoute
 	for err == errNewRoute { // the table keeps all local transitions
-		s = newSpace(se, starts, known, o)
+		s = newSpace(m, starts, known, o)
 		err = untilStop(s.reach)
 	}
 	_, isPanic := errors.AsType[*call.PanicError](err)
@@ -147,8 +149,8 @@ type space struct {
 	nextCollection int
 }
 
-func newSpace(se *search.Search, starts []global.State, known routes, o Options) *space {
-	s := &space{Search: se, options: o, routes: known, starts: starts, contents: newContents()}
+func newSpace(m *meter, starts []global.State, known routes, o Options) *space {
+	s := &space{Search: m.search, options: o, routes: known, starts: starts, contents: newContents()}
 	for i, b := range s.Sys.Budgets {
 		if s.Sys.Model.Budgets[b] == 0 {
 			s.exhausted |= 1 << i
@@ -165,7 +167,7 @@ func newSpace(se *search.Search, starts []global.State, known routes, o Options)
 			below[at] = cmp.Less[uint32]
 		}
 	}
-	s.diagram = newDiagram(below, &meter{search: se})
+	s.diagram = newDiagram(below, m)
 	s.edits = []edit{{}}
 	s.moves = make([][]move, firstMoves)
 	s.chains = map[edit]chain{}
@@ -211,6 +213,7 @@ func (s *space) reach() {
 		s.push(vector[0], s.begin(1, vector))
 	}
 	s.root = s.saturate(0, 0)
+	s.meter.endTurn()
 	s.check(s.root)
 }
 
