@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"math"
 	"math/rand/v2"
 	"testing"
 
@@ -147,6 +148,8 @@ func TestProjectionsThatLookAlike(t *testing.T) {
 	for name, p := range map[string]model.Property{
 		"nil and empty": model.AllAgents("p", func(_ model.ID, s int) []int { return [][]int{nil, nil, {}}[s] },
 			anyOf(func(list []int) bool { return list != nil })),
+		"the sign of a zero": model.AllAgents("p", func(_ model.ID, s int) float64 { return []float64{0, 0, math.Copysign(0, -1)}[s] },
+			anyOf(math.Signbit)),
 		"two errors": model.AllAgents("p", func(_ model.ID, s int) error { return []error{alike, alike, failed}[s] },
 			anyOf(func(err error) bool { return err == failed })),
 		"a panic": model.AllAgents("p", func(_ model.ID, s int) int { return []int{0, 0}[s] },

@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/values/clone"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -39,7 +40,7 @@ type Projection struct {
 	alone Answer
 }
 
-// encoded is an agent's projection, except for what the encoding hides: nil and empty are the same there.
+// encoded is an agent's projection, except for what the encoding hides, such as nil or empty, and the sign of a zero.
 type encoded struct {
 	agent int
 	bytes string
@@ -116,7 +117,7 @@ func (p *Projection) classify(agent int, state uint32) uint32 {
 		return state
 	}
 	key := encoded{agent, string(bytes)}
-	i := slices.IndexFunc(p.firsts[key], func(s seen) bool { return reflect.DeepEqual(s.projected, projected) })
+	i := slices.IndexFunc(p.firsts[key], func(s seen) bool { return clone.AreAlike(s.projected, projected) })
 	if i >= 0 {
 		return p.firsts[key][i].state
 	}
