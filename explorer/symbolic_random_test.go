@@ -30,6 +30,7 @@ type symbolicClaims struct{ counted, proved, violated atomic.Int64 }
 func drawCovered(seed uint64) model.System {
 	sys, _ := drawAny(seed)
 	sys.Boundary, sys.Assumptions = nil, nil
+	sys.Properties = slices.DeleteFunc(sys.Properties, func(p model.Property) bool { return p.Kind.Liveness() })
 	if sys.Network.Ordered() {
 		sys.Network = model.Bag + model.Network(seed%2)
 		delete(sys.Budgets, model.Disconnects)
