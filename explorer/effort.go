@@ -36,6 +36,10 @@ type spender struct {
 
 	gauge    *pace.Gauge
 	observed time.Time // when the gauge was last told the work
+
+	// The clock of the gauge runs only during these searches, because those of another twin can come between them.
+	searchTime  time.Duration // of those that are over
+	searchBegan time.Time
 }
 
 // exploreWithEffort is Explore with an amount of work. spend is effort.Spend, except in tests that force a step.
@@ -78,7 +82,13 @@ func newSpender(ctx context.Context, sys *model.System, o Options, work search.W
 // begin starts the clocks, and the count of the work.
 func (x *spender) begin() {
 	x.started, x.reported, x.spent = time.Now(), time.Now(), 0
-	x.gauge = pace.Start(int64(x.work), time.Duration(x.opts.Effort)*usualTime, time.Now)
+	x.searchBegan = time.Now()
+	x.gauge = pace.Start(int64(x.work), time.Duration(x.opts.Effort)*usualTime, x.searchClock)
+}
+
+// searchClock is the clock of the gauge.
+func (x *spender) searchClock() time.Time {
+	return time.Time{}.Add(x.searchTime + time.Since(x.searchBegan))
 }
 
 func checkEffort(o Options) error {
@@ -110,6 +120,7 @@ func (x *spender) search(t effort.Task) (*search.Search, error) {
 	}
 	s := r.Search
 	defer s.Enforce()()
+	x.searchBegan = time.Now()
 	s.Progress = func(p search.Progress) { x.showProgress(t.Step, s, p) }
 	s.Sys.Caller.Pulse = func() { x.watchPace(t.Step, s) }
 	x.showProgress(t.Step, s, search.Progress{}) // many searches take less than a second
@@ -119,6 +130,7 @@ func (x *spender) search(t effort.Task) (*search.Search, error) {
 	}
 	err = r.searchBy(run)
 	s.Sys.Caller.Pulse = nil
+	x.searchTime += time.Since(x.searchBegan)
 	finished, err := x.finish(s, err)
 	if errors.Is(err, shift.ErrOvertaken) {
 		x.keepsOrder = true

@@ -8,6 +8,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -63,4 +64,32 @@ func TestASlowEffortWarnsEarly(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The broken twin fails at once, and is searched again after the slow search of the fixed one.
+func TestATwinIsNotSlowBecauseOfTheOther(t *testing.T) {
+	longtest.Require(t)
+	synctest.Test(t, func(t *testing.T) {
+		hasWaited := false
+		twin := func(isFixed bool) explorer.Twin {
+			sys := systemOf(model.Of(scripted[int, int]{actions: countTo[int](5)}))
+			sys.Properties = []model.Property{always(func(v model.View) bool {
+				if isFixed && !hasWaited {
+					hasWaited = true
+					<-time.After(11 * time.Second)
+				}
+				return isFixed || floorOf(v) < 3
+			})}
+			return explorer.Twin{System: sys}
+		}
+		var warnings []string
+		_, err := explorer.ExploreTwins(t.Context(), twin(false), twin(true), explorer.Options{Effort: 1, Progress: func(p explorer.Progress) {
+			if p.Slow != "" {
+				warnings = append(warnings, p.Slow)
+			}
+		}})
+		if err != nil || len(warnings) != 1 {
+			t.Errorf("the error is %v, and the warnings are %q; want only that of the fixed twin", err, warnings)
+		}
+	})
 }
