@@ -77,13 +77,29 @@ func levelsText(levels []int64) string {
 	if last < 2 || levels[last-2] == 0 {
 		return text
 	}
-	switch growth := math.Sqrt(float64(levels[last]) / float64(levels[last-2])); {
-	case growth >= 1.05:
-		return fmt.Sprintf("%s; growing %s times a level", text, factorText(growth))
-	case growth <= 0.95:
-		return text + "; shrinking"
+	return text + "; " + trendText(levels, step)
+}
+
+// trendText describes the last of some levels, of which every step-th is shown.
+func trendText(levels []int64, step int) string {
+	const leastChange = 0.05
+	last := len(levels) - 1
+	growth := math.Sqrt(float64(levels[last]) / float64(levels[last-2])) // odd and even levels often differ
+	switch {
+	case growth >= 1+leastChange:
+		return fmt.Sprintf("growing %s times a level", factorText(growth))
+	case growth <= 1-leastChange:
+		return "shrinking"
 	}
-	return text + "; steady"
+	// In a deep search, small changes add up from one level that is shown to the next.
+	since := last - (step+1)/2*2
+	switch change := float64(levels[last]) / float64(levels[since]); {
+	case change >= 1+leastChange:
+		return "growing slowly"
+	case change <= 1-leastChange:
+		return "shrinking slowly"
+	}
+	return fmt.Sprintf("steady since depth %d", since)
 }
 
 func factorText(factor float64) string {

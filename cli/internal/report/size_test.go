@@ -1,6 +1,7 @@
 package report
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/cli/internal/terminal"
@@ -28,5 +29,23 @@ What short searches suggest:
 `
 	if p.String() != want {
 		t.Errorf("the text is:%s\nwant:%s", p.String(), want)
+	}
+}
+
+func TestTrendOfLevels(t *testing.T) {
+	for want, sizeAt := range map[string]func(depth int64) int64{
+		"growing 2.0 times a level": func(d int64) int64 { return 1 << max(0, d-100) },
+		"growing slowly":            func(d int64) int64 { return 1 + 3*d*d },
+		"steady since depth 100":    func(d int64) int64 { return min(1+d, 50) * (1 + d%2) },
+		"shrinking slowly":          func(d int64) int64 { return 200 - d },
+		"shrinking":                 func(d int64) int64 { return 121 - d },
+	} {
+		var levels []int64
+		for depth := range int64(121) {
+			levels = append(levels, sizeAt(depth))
+		}
+		if got := levelsText(levels); !strings.HasSuffix(got, "; "+want) {
+			t.Errorf("%q, want %q at its end", got, want)
+		}
 	}
 }
