@@ -47,6 +47,12 @@ type Effort struct {
 	SampledMoves  int64 `json:"sampled_moves"`
 	SampledDepth  int   `json:"sampled_depth"`
 
+	// SampledWalks is the number of the hunt's walks that have begun at a start. WalksReaching contains, by sometimes property, how
+	// many of them have reached it. A small share means that the sample says little about what follows that state. Both are set
+	// only if the verdict is Incomplete, and there are such walks and properties.
+	SampledWalks  int64            `json:"sampled_walks,omitempty"`
+	WalksReaching map[string]int64 `json:"walks_reaching,omitempty"`
+
 	// SampledRuns contains, by property of infinite runs, the number of fair runs with which the hunt has tested it. Each begins in a
 	// sampled state in which the goal is pending. It is nil if there were none.
 	SampledRuns map[string]int64 `json:"sampled_runs,omitempty"`
@@ -250,6 +256,9 @@ func (x *spender) effortOf(a *effort.Answer, r *Report) *Effort {
 	}
 	if len(a.SampledRuns) > 0 {
 		e.SampledRuns = a.SampledRuns
+	}
+	if r.Verdict == Incomplete && a.Sample.Walks > 0 && len(a.Sample.Reaching) > 0 {
+		e.SampledWalks, e.WalksReaching = a.Sample.Walks, a.Sample.Reaching
 	}
 	if r.Violation != nil {
 		e.FoundBy = a.FoundBy

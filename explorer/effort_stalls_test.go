@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -77,6 +78,28 @@ func TestALoopWithALaggingCounterMustLast(t *testing.T) {
 		r := spend(t, sys, explorer.Options{Shift: true}, littleWork, only(effort.Hunt))
 		if r.Verdict != want || r.Effort.Stalls != nil {
 			t.Errorf("batches of %d: %s with %d stalls, want %s", batch, r.Verdict, len(r.Effort.Stalls), want)
+		}
+	}
+}
+
+func TestTheAdviceOfAStallFitsWhatGrows(t *testing.T) {
+	longtest.Require(t)
+	never := model.Eventually("never", func(model.View) bool { return false })
+	tick := action("tick", func(n model.Counter) (model.Counter, words, bool) { return n + 1, nil, true })
+	tick[0].Fair = true
+	counter := withProperties(systemOf(model.Of(scripted[model.Counter, string]{actions: tick})), never)
+	for _, c := range []struct {
+		sys   model.System
+		shift bool
+		want  string
+	}{
+		{ticking(never), false, "give it the type model.Counter, and search with shifts."},
+		{ticking(never), true, "give it the type model.Counter."},
+		{counter, false, "have the type model.Counter, so a search with shifts may close a loop."},
+	} {
+		stalls := hunted(t, c.sys, explorer.Options{Shift: c.shift}).Effort.Stalls
+		if len(stalls) != 1 || !strings.HasSuffix(stalls[0].Advice, c.want) {
+			t.Errorf("the stalls are %+v, want one whose advice ends in %q", stalls, c.want)
 		}
 	}
 }

@@ -23,6 +23,9 @@ type Stall struct {
 	Moves   int      `json:"moves"`   // of the longest of these runs
 	Repeats []string `json:"repeats"` // the kinds of moves at its end, the most frequent first: "Vote to server 2"
 	Growing []string `json:"growing"` // what keeps growing in it: "Term of server 2"
+
+	// Advice is a sentence that says how a search could close a loop, or empty. Its wording can change.
+	Advice string `json:"advice,omitempty"`
 }
 
 // stallsOf returns the stalls of an effort, in the order of the properties.
@@ -39,9 +42,10 @@ func (x *spender) stallsOf(a *effort.Answer, r *Report) (stalls []Stall, err err
 		if err != nil {
 			return nil, err
 		}
+		growing := advice.GrowingIn(s.Sys, found.Later)
 		stalls = append(stalls, Stall{
 			Property: q.Name, Start: rep.startShown(found.Path), Path: path,
-			Moves: found.Moves, Repeats: advice.KindsOfMoves(s.Sys, found.Recent), Growing: advice.GrowingIn(s.Sys, found.Later),
+			Moves: found.Moves, Repeats: advice.KindsOfMoves(s.Sys, found.Recent), Growing: growing.Names(), Advice: growing.Cure(x.opts.Shift),
 		})
 	}
 	return stalls, nil

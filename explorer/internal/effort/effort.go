@@ -105,8 +105,24 @@ func (a *Answer) AllEvidence() search.Evidence {
 
 // Sample describes the hunts in the system.
 type Sample struct {
-	Walks, Moves int64
-	Deepest      int
+	Moves   int64
+	Deepest int
+
+	// Walks is the number of walks that have begun at a start. Reaching contains, by sometimes property, how many have reached it.
+	Walks    int64
+	Reaching map[string]int64
+}
+
+// add adds a hunt.
+func (sample *Sample) add(s *search.Search) {
+	sample.Moves += s.Transitions
+	sample.Deepest = max(sample.Deepest, s.Deepest)
+	sample.Walks += s.SurveyedWalks
+	for _, p := range s.Checker.Properties {
+		if p.Kind == model.KindSometimes {
+			sample.Reaching[p.Name] += p.ReachingWalks
+		}
+	}
 }
 
 // Step is a way to spend work.
@@ -174,6 +190,7 @@ func newEffort(q Question) *effort {
 	e := &effort{Question: q, canUseSymmetry: canUseSymmetry(&q)}
 	e.Witnesses, e.Tested, e.Proved = map[string]*search.Search{}, map[string]int64{}, map[string]bool{}
 	e.Refuted = map[string]bool{}
+	e.Sample.Reaching = map[string]int64{}
 	e.failed = map[liberties]bool{}
 	e.SampledRuns, e.Stalls, e.AwaitsAtHalt = map[string]int64{}, map[string]*search.Search{}, map[string]bool{}
 	return e

@@ -66,7 +66,7 @@ func (e *effort) huntTogether(work search.Work) (left search.Work, err error) {
 		if s == nil {
 			return 0, err
 		}
-		e.Sample = Sample{e.Sample.Walks + s.Walks, e.Sample.Moves + s.Transitions, max(e.Sample.Deepest, s.Deepest)}
+		e.Sample.add(s)
 		err = e.learn(s, h.order, err)
 		for err == errDone && e.Cut != nil && e.Decisive == nil && len(hunts) > 0 {
 			e.salvage(hunts[0])

@@ -22,6 +22,7 @@ type hunter struct {
 
 	calling *position // the state for which user code is being called, or nil
 	polls   int
+	hasHeld []bool // by property, in a state of the current walk; see surveyed
 }
 
 // position is a state, and the way to it.
@@ -46,7 +47,7 @@ func run(s *search.Search, find func(h *hunter) error, shorten func(h *hunter, p
 	if err != nil {
 		return s.Finish(err)
 	}
-	h := &hunter{Search: s, starts: starts, judge: newJudge(s)}
+	h := &hunter{Search: s, starts: starts, judge: newJudge(s), hasHeld: make([]bool, len(s.Checker.Properties))}
 	h.mover = &mover{s: s, judge: h.judge}
 	err = s.WithinLimits(local.Portion, func() error {
 		return s.Sys.Caller.Watched(func() error { return find(h) })
@@ -184,6 +185,9 @@ func (h *hunter) record(i int, a property.Answer, from *global.State, p *positio
 	q := &h.Checker.Properties[i]
 	if a.Applies() {
 		q.Tested++
+	}
+	if a == property.Holds {
+		h.hasHeld[i] = true
 	}
 	if !q.IsHit(a) {
 		return

@@ -26,6 +26,8 @@ type Property struct {
 	ReadsNetwork bool   // an evaluation has read the messages in flight
 	Looks        Looks
 
+	ReachingWalks int64 // for sometimes properties: how many of the search's SurveyedWalks have reached it
+
 	findings []finding // that Looks contains
 	loops    []string  // see Evidence.Loops
 	settled  bool      // a sometimes property that was reached, and need not be evaluated again

@@ -46,6 +46,9 @@ type Result struct {
 	WhyKept string // likewise
 	Pile    *Pile  // a reason why the search does not end, or nil
 
+	// SurveyedWalks is the number of a hunt's walks that have begun at a start.
+	SurveyedWalks int64
+
 	// Detours reports that the lassos were found without messages that a run must deliver, so others can be shorter.
 	Detours bool
 

@@ -15,7 +15,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Property says where a property holds that the effort has not decided, or how it was proved. It returns "" if there is nothing to say.
+// Property says where a property holds that the effort has not decided, how it was proved, or how many walks have reached it. It
+// returns "" if there is nothing to say.
 func Property(e *explorer.Effort, p explorer.PropertyReport) string {
 	const mostShown = 2
 	switch {
@@ -23,6 +24,9 @@ func Property(e *explorer.Effort, p explorer.PropertyReport) string {
 		return "proved on a set"
 	case slices.Contains(e.Proved, p.Name):
 		return "proved in a simpler system"
+	}
+	if walks, isCounted := e.WalksReaching[p.Name]; isCounted && p.Verdict == explorer.Holds {
+		return fmt.Sprintf("reached after %s, and by %s", printable.Plural(int64(len(p.Witness)), "move"), shareOfWalks(walks, e.SampledWalks))
 	}
 	if p.Verdict != explorer.Incomplete {
 		return ""
@@ -38,6 +42,18 @@ func Property(e *explorer.Effort, p explorer.PropertyReport) string {
 		return ""
 	}
 	return "holds " + strings.Join(texts, "; and ")
+}
+
+// shareOfWalks rounds down, so that 100% means all. Below 1%, it gives the number.
+func shareOfWalks(some, all int64) string {
+	share := fmt.Sprintf("%d%%", 100*some/all)
+	switch {
+	case some == 0:
+		share = "none"
+	case 100*some < all:
+		share = printable.Grouped(some)
+	}
+	return share + " of " + printable.Plural(all, "walk")
 }
 
 // AnyFaults returns a clause that names the faults which the proof in a simpler system covers in any number, or "". The effort can be nil.
@@ -131,7 +147,10 @@ func Stall(s explorer.Stall) (before string, after []string) {
 	after = append(after, fmt.Sprintf("Several fair runs from there, of up to %s, have all missed the goal. That is no proof, because they have closed no loop.",
 		printable.Plural(int64(s.Moves), "move")), "What repeats: "+some(s.Repeats)+".")
 	if len(s.Growing) > 0 {
-		after = append(after, "What keeps growing: "+some(s.Growing)+". If only differences of such a number matter, give it the type model.Counter, and search with shifts.")
+		after = append(after, "What keeps growing: "+some(s.Growing)+".")
+	}
+	if s.Advice != "" {
+		after[len(after)-1] += " " + s.Advice
 	}
 	return before, after
 }

@@ -59,3 +59,13 @@ func TestAnyFaults(t *testing.T) {
 		t.Errorf("without a proof: %q", got)
 	}
 }
+
+func TestShareOfWalks(t *testing.T) {
+	for walks, want := range map[int64]string{0: "none", 19: "19", 20: "1%", 1999: "99%", 2000: "100%"} {
+		sampled := &explorer.Effort{SampledWalks: 2000, WalksReaching: map[string]int64{"p": walks}}
+		got := Property(sampled, explorer.PropertyReport{Name: "p", Verdict: explorer.Holds})
+		if want := "reached after 0 moves, and by " + want + " of 2,000 walks"; got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
