@@ -1,12 +1,15 @@
-// Package caulk has nothing to call. Begin with one of these packages:
+// Package caulk has nothing to call. Begin with its core:
 //
-//   - service checks handlers that call databases, queues and other services
-//   - model and cli are for protocols of your own, written as agents
+//   - model describes a distributed algorithm as agents, and scenario checks it in go test
+//   - explorer is the search itself, and cli gives your algorithms the command line of caulk
+//
+// Three more packages check code that was not written for caulk:
+//
 //   - live checks libraries as they are
+//   - service checks handlers that call databases, queues and other services
 //   - sim checks clusters of whole nodes, with their sockets and files
-//   - scenario checks agents in go test
 //
-// It imports them, so that "go get github.com/caulk-go/caulk" also gets the modules that they need.
+// Package caulk imports them all, so that "go get github.com/caulk-go/caulk" also gets the modules that they need.
 package caulk
 
 import (

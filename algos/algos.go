@@ -42,7 +42,7 @@ import (
 )
 
 // All returns a new slice of all algorithms, always in the same order. Their
-// names are unique. Their systems permit concurrent calls; see model.System.Concurrent.
+// names are unique. Their systems permit concurrent calls; see model.System.AllowConcurrentCalls.
 func All() []model.Algorithm {
 	marks := []model.Algorithm{paxos.Mark0.Algorithm(), paxos.Mark1.Algorithm(), paxos.Mark2.Algorithm(), paxos.Mark2b.Algorithm(), paxos.Mark3.Algorithm()}
 	return former.Fields(slices.Concat(
@@ -92,7 +92,7 @@ func about(subject string, lists ...[]model.Algorithm) []model.Algorithm {
 func concurrent(build func(model.Config) model.System) func(model.Config) model.System {
 	return func(c model.Config) model.System {
 		sys := build(c)
-		sys.Concurrent = sys.Code()
+		sys.AllowConcurrentCalls()
 		return sys
 	}
 }

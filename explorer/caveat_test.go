@@ -111,7 +111,7 @@ func TestAPropertySkipsAnAgentThatContainsItsType(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			sys := spending(c.property)
 			sys.Agents = append(sys.Agents, c.other)
-			sys.Concurrent = sys.Code()
+			sys.AllowConcurrentCalls()
 			wantCaveats(t, explore(t, sys, explorer.Options{Workers: 2}), kindIf(c.isSkipped, explorer.CaveatSkippedAgent)...)
 		})
 	}

@@ -69,7 +69,7 @@ func scorers(inHandler func(s score), inProperty func(sum int)) model.System {
 func ignore[T any](T) {}
 
 func permitted(sys model.System) model.System {
-	sys.Concurrent = sys.Code()
+	sys.AllowConcurrentCalls()
 	return sys
 }
 

@@ -1,9 +1,3 @@
-// Package explorer searches every state that a system can reach.
-//
-// Explore starts in the start states of the system, and makes every possible move in every
-// state. It stops after the first level in which a property is violated, and reports a shortest
-// path. The report does not depend on the number of workers. A long search can write checkpoints,
-// from which it can be resumed.
 package explorer
 
 import (

@@ -116,7 +116,8 @@ type Options struct {
 	Reduce []Reduction `json:",omitempty"`
 }
 
-// Group connects several processes that explore a system together. Each of them is a member, stores a
+// Group is only for caulk's engine.
+// It connects several processes that explore a system together. Each of them is a member, stores a
 // part of the states, and calls Explore with the same system and options. All get the same report. Only the
 // first member reads and writes checkpoints.
 //

@@ -110,19 +110,21 @@ func (a *Algorithm) System(c Config) (System, error) {
 	if err := s.Check(); err != nil {
 		return System{}, fmt.Errorf("%s: %w", a.Name, err)
 	}
-	s.original = s.Code()
+	s.original = s.code()
 	return s, nil
 }
 
-// Code returns a system with copies of the fields that contain code: Agents, Observer, Properties, Assumptions, Fairness and Boundary.
-func (s *System) Code() *System {
+// code returns a system with copies of the fields that contain code: Agents, Observer, Properties, Assumptions, Fairness and Boundary.
+func (s *System) code() *System {
 	return &System{
 		Agents: slices.Clone(s.Agents), Observer: s.Observer, Properties: slices.Clone(s.Properties),
 		Assumptions: slices.Clone(s.Assumptions), Fairness: slices.Clone(s.Fairness), Boundary: s.Boundary,
 	}
 }
 
-// Original returns the Code that Algorithm.System has made. It returns nil for any other system. The result must not be modified.
+// Original is only for caulk's engine.
+// It returns the fields with code, as Algorithm.System has made them, and nil for any other system.
+// The result must not be modified.
 func (s *System) Original() *System { return s.original }
 
 // complete returns a copy of the config with all defaults, or an error if a value is not valid.

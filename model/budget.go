@@ -26,7 +26,8 @@ const (
 	Partitions           // of the network, each by one of System.AllCuts; without this budget, there are none
 )
 
-// Fault describes a kind of fault to users.
+// Fault is only for caulk's engine.
+// It describes a kind of fault to users.
 type Fault struct {
 	Budget Budget // its name is the plural of the fault, and the flag is --max-NAME
 	Noun   string // the singular: "power failure"
@@ -95,7 +96,8 @@ func require(ok bool, otherwise string) error {
 	return errors.New(otherwise)
 }
 
-// Faults returns all kinds of faults, in the order of their flags. A timeout is not a fault.
+// Faults is only for caulk's engine.
+// It returns all kinds of faults, in the order of their flags. A timeout is not a fault.
 func Faults() []Fault { return slices.Clone(faults) }
 
 // OfAgents reports whether the fault happens to agents, and not to the network.
@@ -119,7 +121,8 @@ func (b Budget) String() string {
 	return budgetNames[b]
 }
 
-// AllBudgets returns all budgets in order.
+// AllBudgets is only for caulk's engine.
+// It returns all budgets in order.
 func AllBudgets() []Budget {
 	all := make([]Budget, len(budgetNames)-1)
 	for i := range all {
@@ -128,7 +131,8 @@ func AllBudgets() []Budget {
 	return all
 }
 
-// ParseBudget is the inverse of String.
+// ParseBudget is only for caulk's engine.
+// It is the inverse of Budget.String.
 func ParseBudget(name string) (Budget, error) {
 	if i := slices.Index(budgetNames, name); i > 0 {
 		return Budget(i), nil

@@ -67,7 +67,8 @@ type expiry struct {
 	of    func(state any) *Countdown // takes a pointer to a state
 }
 
-// Timing is what a step does to the countdowns of its agent. Bit i stands for element i of Countdowns.
+// Timing is only for caulk's engine.
+// It is what a step does to the countdowns of its agent. Bit i stands for element i of Countdowns.
 type Timing struct {
 	Started uint16 // they begin at their full duration
 	Stopped uint16 // they do not run after the step
@@ -84,7 +85,8 @@ const (
 	mostTicks      = 1 << 20
 )
 
-// Countdowns returns the actions of an agent that are an Expiry, in order.
+// Countdowns is only for caulk's engine.
+// It returns the actions of an agent that are an Expiry, in order.
 func Countdowns(n Node) (expiries []NodeAction) {
 	for _, a := range n.Actions() {
 		if a.due != NoBudget {
@@ -94,7 +96,8 @@ func Countdowns(n Node) (expiries []NodeAction) {
 	return expiries
 }
 
-// Due returns a pseudo-budget that keeps countdown i, an index into Countdowns, from expiring early. The expiry lists this
+// Due is only for caulk's engine.
+// It returns a pseudo-budget that keeps countdown i, an index into Countdowns, from expiring early. The expiry lists this
 // budget in Outcome.Spends, and Site.Spent lists it as exhausted until the countdown is due. No system limits it.
 func Due(i int) Budget { return Budget(-1 - i) }
 
@@ -229,7 +232,8 @@ func (n *node) offsetOf(e *expiry) (offset uintptr, ok bool) {
 	return offset, offset < n.types.state.Size()
 }
 
-// HasCountdowns reports whether an agent of the system has an Expiry.
+// HasCountdowns is only for caulk's engine.
+// It reports whether an agent of the system has an Expiry.
 func (s *System) HasCountdowns() bool {
 	for _, n := range s.Agents {
 		if len(Countdowns(n)) > 0 {

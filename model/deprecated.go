@@ -14,3 +14,8 @@ func (a *Algorithm) WithFormerNames() Algorithm {
 func (n *node) Restart(self ID, population []ID, incarnation int, state any) Result {
 	return n.Resume(self, population, incarnation, n.Persist(state))
 }
+
+// Code returns a system with copies of the fields that contain code, for the field Concurrent.
+//
+// Deprecated: Use AllowConcurrentCalls.
+func (s *System) Code() *System { return s.code() }

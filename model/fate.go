@@ -1,6 +1,7 @@
 package model
 
-// Fate defines which messages a move removes from the network, or adds to it.
+// Fate is only for caulk's engine.
+// It defines which messages a move removes from the network, or adds to it.
 type Fate uint8
 
 // The fates. "The message" is the one that the move concerns.

@@ -2,7 +2,8 @@ package model
 
 import "maps"
 
-// LocalParams returns the values of all parameters that are local: see [Param].IsLocal. The map is new. It is empty
+// LocalParams is only for caulk's engine.
+// It returns the values of all parameters that are local: see [Param].IsLocal. The map is new. It is empty
 // unless Algorithm.System has made the system.
 func (s *System) LocalParams() map[string]int {
 	local := map[string]int{}
@@ -21,7 +22,8 @@ func (s *System) LocalParams() map[string]int {
 	return local
 }
 
-// WithLocalParams returns the system as a node with other parameters runs it. It reads only the local ones, and those that are
+// WithLocalParams is only for caulk's engine.
+// It returns the system as a node with other parameters runs it. It reads only the local ones, and those that are
 // missing have their defaults. If they differ from the system's, the algorithm makes the agents again. Errors have one line.
 func (s *System) WithLocalParams(params map[string]int) (System, error) {
 	other := *s

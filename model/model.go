@@ -1,10 +1,3 @@
-// Package model describes distributed systems: agents, messages, moves, faults and
-// properties.
-//
-// An algorithm is an Agent: pure functions that take a state and a message, and return the
-// next state and the messages to send. Package explorer delivers the messages in every order.
-//
-// This package does no IO, and uses neither the time nor random numbers.
 package model
 
 import (
@@ -35,7 +28,7 @@ type Message[M any] struct {
 // as itself, so errors.Is and == work. If a result depends on the address of another pointer, or on the
 // location of a time, a search ends with an error.
 //
-// The other interfaces in this file are optional. System.Check reports methods that have the
+// The package's comment lists the optional methods. System.Check reports a method that has the
 // name of an optional method but another signature.
 type Agent[S, M any] interface {
 	// Fresh returns the state of a new agent, or of one that has lost its state, and the
@@ -161,7 +154,8 @@ const (
 	Input                   // a request from outside the system
 )
 
-// Bound is a state that is valid only in this process, such as the key of an object in
+// Bound is only for caulk's engine.
+// It marks a state that is valid only in this process, such as the key of an object in
 // memory. Such states cannot be written to files.
 type Bound interface {
 	// OfThisProcess describes the state, such as "the address of a cache".
@@ -171,7 +165,8 @@ type Bound interface {
 	Of() string
 }
 
-// StateName returns the name of an agent's state type, or of the object that a Bound state
+// StateName is only for caulk's engine.
+// It returns the name of an agent's state type, or of the object that a Bound state
 // refers to.
 func StateName(n Node) string {
 	t := n.StateType()
@@ -207,7 +202,8 @@ type Anonymous interface {
 	HidesSender()
 }
 
-// VisibleSender returns the sender of a message as agents, observers and properties see it: 0 if the
+// VisibleSender is only for caulk's engine.
+// It returns the sender of a message as agents, observers and properties see it: 0 if the
 // body is Anonymous.
 func VisibleSender(from ID, body any) ID {
 	if _, hidden := body.(Anonymous); hidden {

@@ -2,7 +2,8 @@ package model
 
 // This file contains the functions that read the table moveKinds.
 
-// MoveKinds returns all kinds of moves of a search, in order.
+// MoveKinds is only for caulk's engine.
+// It returns all kinds of moves of a search, in order.
 func MoveKinds() []MoveKind {
 	kinds := make([]MoveKind, 0, len(moveKinds))
 	for k := range MoveKind(len(moveKinds)) {
@@ -13,7 +14,8 @@ func MoveKinds() []MoveKind {
 	return kinds
 }
 
-// ParseMoveKind is the inverse of String.
+// ParseMoveKind is only for caulk's engine.
+// It is the inverse of MoveKind.String.
 func ParseMoveKind(name string) (MoveKind, bool) {
 	for _, k := range MoveKinds() {
 		if moveKinds[k].name == name {
@@ -31,7 +33,8 @@ func (k MoveKind) OfMessage() bool { return moveKinds[k].message }
 // IsAction reports whether moves of this kind are actions of the agent.
 func (k MoveKind) IsAction() bool { return moveKinds[k].action }
 
-// Fate returns how moves of this kind change the network.
+// Fate is only for caulk's engine.
+// It returns how moves of this kind change the network.
 func (k MoveKind) Fate(n Network) Fate {
 	if moveKinds[k].fate == nil {
 		return Stays
@@ -39,10 +42,12 @@ func (k MoveKind) Fate(n Network) Fate {
 	return moveKinds[k].fate(n)
 }
 
-// Handler names the functions of the agent that such a move calls, or returns "".
+// Handler is only for caulk's engine.
+// It names the functions of the agent that such a move calls, or returns "".
 func (k MoveKind) Handler() string { return moveKinds[k].handler }
 
-// Entries returns program counters for runtime.FuncForPC that locate the agent's code for such a
+// Entries is only for caulk's engine.
+// It returns program counters for runtime.FuncForPC that locate the agent's code for such a
 // move: the method, or the function of the action followed by the method Actions. Some of them
 // can belong to generated functions, because Go generates wrappers for methods of embedded types
 // and for methods that are used as values. The result is empty if the move calls no code of the agent.
@@ -61,7 +66,8 @@ func (k MoveKind) Entries(n Node, action string) []uintptr {
 // Fault reports whether moves of this kind are faults.
 func (k MoveKind) Fault() bool { return moveKinds[k].fault }
 
-// Concerns reports whether such a move can happen to the agent in the system.
+// Concerns is only for caulk's engine.
+// It reports whether such a move can happen to the agent in the system.
 func (k MoveKind) Concerns(s *System, id ID) bool {
 	return moveKinds[k].subject != nil && moveKinds[k].subject(s, id)
 }
@@ -70,7 +76,8 @@ func (k MoveKind) Concerns(s *System, id ID) bool {
 // no Outcomes.
 func (k MoveKind) Global() bool { return moveKinds[k].global }
 
-// Outcomes returns the moves of this kind that are possible for an agent in a local state, with
+// Outcomes is only for caulk's engine.
+// It returns the moves of this kind that are possible for an agent in a local state, with
 // their results, in a fixed order. m is the message, if the kind is OfMessage. Outcomes calls the
 // agent's handlers.
 func (k MoveKind) Outcomes(at Site, l Local, m Message[any]) []Outcome {

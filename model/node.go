@@ -5,8 +5,8 @@ import (
 	"reflect"
 )
 
-// Node is an Agent without type parameters, so that a system can contain agents with different
-// types of states. Of creates one. Algorithms only pass it to System.Agents.
+// Node is what Of returns for System.Agents; its methods are only for caulk's engine. It is an Agent without
+// type parameters, so that a system can contain agents with different types of states.
 //
 // All states and message bodies must have the types StateType and BodyType.
 type Node interface {
@@ -73,14 +73,16 @@ type Node interface {
 	upgrade() (Upgrade, error)
 }
 
-// Result is the result of a handler: the next state and the messages to send.
+// Result is only for caulk's engine.
+// It is the result of a handler: the next state and the messages to send.
 type Result struct {
 	State  any
 	Sent   []Message[any]
 	Timing Timing
 }
 
-// NodeAction is an Action without type parameters.
+// NodeAction is only for caulk's engine.
+// It is an Action without type parameters.
 type NodeAction struct {
 	Name  string
 	Kind  ActionKind

@@ -9,7 +9,8 @@ import (
 
 // This file contains the functions of the table moveKinds that compute the outcomes of moves.
 
-// Site tells MoveKind.Outcomes which agent makes the moves, and which moves to consider. Algorithms do not need it.
+// Site is only for caulk's engine.
+// It tells MoveKind.Outcomes which agent makes the moves, and which moves to consider.
 type Site struct {
 	Node    Node
 	Self    ID
@@ -36,7 +37,8 @@ type Local struct {
 	Down        bool // until it recovers; State is its disk. See System.SlowRestarts
 }
 
-// Begin returns the start of an agent: Fresh, followed by Start if the agent is in System.Starts.
+// Begin is only for caulk's engine.
+// It returns the start of an agent: Fresh, followed by Start if the agent is in System.Starts.
 func Begin(s *System, id ID) Outcome {
 	o := Fresh(s, id)
 	if started, ok := Start(s, id, o.Next); ok {
@@ -45,13 +47,15 @@ func Begin(s *System, id ID) Outcome {
 	return o
 }
 
-// Fresh returns the new agent, before it is started with a value.
+// Fresh is only for caulk's engine.
+// It returns the new agent, before it is started with a value.
 func Fresh(s *System, id ID) Outcome {
 	at := Site{Node: s.Node(id), Self: id, Agents: len(s.Agents)}
 	return at.outcome(Move{}, Local{}, at.Node.Fresh(id, IDs(at.Agents), 0))
 }
 
-// Start starts an agent with its value in System.Starts; ok is false if it has none. The outcome
+// Start is only for caulk's engine.
+// It starts an agent with its value in System.Starts; ok is false if it has none. The outcome
 // does not include the messages that Fresh sent.
 func Start(s *System, id ID, l Local) (o Outcome, ok bool) {
 	value, ok := s.Starts[id]
@@ -62,7 +66,8 @@ func Start(s *System, id ID, l Local) (o Outcome, ok bool) {
 	return at.outcome(Move{}, l, at.Node.Start(l.State, value)), true
 }
 
-// Outcome is a possible move of an agent, with its result. The messages have their senders.
+// Outcome is only for caulk's engine.
+// It is a possible move of an agent, with its result. The messages have their senders.
 type Outcome struct {
 	Move   Move
 	Next   Local

@@ -32,12 +32,14 @@ func (c Cut) String() string {
 	return list(c.From) + "|" + list(c.To)
 }
 
-// Move returns the move of kind Partition or Heal for the cut.
+// Move is only for caulk's engine.
+// It returns the move of kind Partition or Heal for the cut.
 func (c Cut) Move(k MoveKind) Move {
 	return Move{Kind: k, Action: c.String(), From: c.From[0], To: c.From[0]}
 }
 
-// Retransmits reports whether messages on a cut link wait for its return. Otherwise they are lost.
+// Retransmits is only for caulk's engine.
+// It reports whether messages on a cut link wait for its return. Otherwise they are lost.
 func (n Network) Retransmits() bool { return n == Set || n == Fifo }
 
 // AllCuts returns the cuts from which a search chooses, or nil if the system allows no partition. Unless

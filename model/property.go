@@ -251,14 +251,16 @@ type Fairness struct {
 	Strong bool
 }
 
-// FairnessClass identifies a class of moves. It is comparable.
+// FairnessClass is only for caulk's engine.
+// It identifies a class of moves. It is comparable.
 type FairnessClass struct {
 	Fairness int // index in System.Fairness; -1 for a default class
 	Name     any // a string, or for a default class the argument of FairnessClasses
 	Strong   bool
 }
 
-// FairnessClasses returns the classes of a move that is not a fault. byDefault is the name of
+// FairnessClasses is only for caulk's engine.
+// It returns the classes of a move that is not a fault. byDefault is the name of
 // its class if no Fairness has one for it, and nil if the move is not required to happen.
 func (s *System) FairnessClasses(m Move, byDefault any) (classes []FairnessClass) {
 	m.From = VisibleSender(m.From, m.Body)

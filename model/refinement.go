@@ -122,7 +122,8 @@ type copier interface {
 	Copy() View
 }
 
-// AtStart returns what a property from Refines requires of the start states of a system, as an Always property for only
+// AtStart is only for caulk's engine.
+// It returns what a property from Refines requires of the start states of a system, as an Always property for only
 // these states. ok is false for all other properties, and if the system continues a real run, whose start is past.
 func (p Property) AtStart(s *System) (start Property, ok bool) {
 	if p.checkStart == nil || s.Snapshot != nil && s.Snapshot.From != "" {

@@ -31,7 +31,8 @@ func (s *System) checkSnapshot() error {
 	return nil
 }
 
-// Resumed returns the start of an agent in a system with a Snapshot: its state there, and the
+// Resumed is only for caulk's engine.
+// It returns the start of an agent in a system with a Snapshot: its state there, and the
 // messages from it that are in flight.
 func Resumed(s *System, id ID) Outcome {
 	o := Outcome{Next: s.Snapshot.Locals[id-1]}

@@ -32,7 +32,8 @@ func (p Property) AssumingStop(name string, moves func(m Move) bool) Property {
 	return p
 }
 
-// Includes reports whether a move must stop. A nil Stop includes none.
+// Includes is only for caulk's engine.
+// It reports whether a move must stop. A nil Stop includes none.
 func (s *Stop) Includes(m Move, before, after View) bool {
 	if s == nil {
 		return false
@@ -42,7 +43,8 @@ func (s *Stop) Includes(m Move, before, after View) bool {
 	return s.Moves(m, before, after)
 }
 
-// AllProperties returns the properties of the system, each followed by those that it implies: a refinement implies one for each fair
+// AllProperties is only for caulk's engine.
+// It returns the properties of the system, each followed by those that it implies: a refinement implies one for each fair
 // step of its specification. The result can replace System.Properties, and is that list itself if nothing is implied.
 func (s *System) AllProperties() []Property {
 	if !slices.ContainsFunc(s.Properties, func(p Property) bool { return p.implied != nil }) {

@@ -105,9 +105,7 @@ type System struct {
 	// not explore them further. It must be a pure function of the View. Nil means no limit.
 	Boundary func(v View) bool
 
-	// Concurrent contains the code that a search may call from several goroutines at once, so that it can use
-	// all cores for it. Set it last, to the result of Code, if your code changes nothing that its calls share, such as a cache
-	// without a lock. It does not cover code that is added or replaced later. The report of a complete search does not depend on it.
+	// Concurrent is only for caulk's engine. It contains the code that AllowConcurrentCalls has permitted.
 	Concurrent *System
 
 	original  *System    // see Original
@@ -124,13 +122,21 @@ type System struct {
 	Alike [][]ID
 }
 
+// AllowConcurrentCalls lets a search call the system's handlers, properties and other functions from several goroutines at
+// once, so that it can use all cores for them. They must change nothing that their calls share, such as a cache without a lock.
+// The report of a complete search does not depend on it.
+//
+// Call it last: the permission does not cover agents or functions that are added or replaced later.
+func (s *System) AllowConcurrentCalls() { s.Concurrent = s.code() }
+
 // Assumption is a condition that no fault may break. A search leaves out the faults after which it would be false.
 type Assumption struct {
 	Name  string            // as a sentence: "a majority is up"
 	Holds func(v View) bool // a pure function of the View
 }
 
-// Assumed reports whether all assumptions hold in a state.
+// Assumed is only for caulk's engine.
+// It reports whether all assumptions hold in a state.
 func (s *System) Assumed(v View) bool {
 	return !slices.ContainsFunc(s.Assumptions, func(a Assumption) bool { return !a.Holds(v) })
 }
@@ -156,7 +162,8 @@ func (s *System) NameOf(id ID) string {
 	return role
 }
 
-// StartOrder returns the agents in Starts, in order of ID.
+// StartOrder is only for caulk's engine.
+// It returns the agents in Starts, in order of ID.
 func (s *System) StartOrder() []ID { return slices.Sorted(maps.Keys(s.Starts)) }
 
 // AllStarts returns Starts, followed by OtherStarts.
@@ -164,7 +171,8 @@ func (s *System) AllStarts() []map[ID]string {
 	return append([]map[ID]string{s.Starts}, s.OtherStarts...)
 }
 
-// At returns the system with only one element of AllStarts, as a shallow copy.
+// At is only for caulk's engine.
+// It returns the system with only one element of AllStarts, as a shallow copy.
 func (s *System) At(start int) System {
 	one := *s
 	if start > 0 {
@@ -239,7 +247,8 @@ func (s *System) checkFaults() error {
 	return nil
 }
 
-// Portable returns an error if states of the agents are Bound to this process. Such a system
+// Portable is only for caulk's engine.
+// It returns an error if states of the agents are Bound to this process. Such a system
 // can be explored, but neither run on a network nor compared with traces.
 func (s *System) Portable() error {
 	for i, n := range s.Agents {
@@ -269,7 +278,8 @@ func (s *System) Has(id ID) error {
 	return fmt.Errorf("the agents are 1 to %d", n)
 }
 
-// DistinctSender returns the sender of a message as a part of the system state, which decides which
+// DistinctSender is only for caulk's engine.
+// It returns the sender of a message as a part of the system state, which decides which
 // messages are equal: 0 if the body is Anonymous and nothing else depends on the sender.
 func (s *System) DistinctSender(m Message[any]) ID {
 	if s.Network.Ordered() || VisibleSender(m.From, m.Body) == m.From || s.Budgets[Partitions] > 0 {

@@ -73,7 +73,8 @@ type Layout struct {
 	Body func(old any) any
 }
 
-// UpgradeOf returns what an agent declares as an Upgrader, or the zero Upgrade. It returns an error
+// UpgradeOf is only for caulk's engine.
+// It returns what an agent declares as an Upgrader, or the zero Upgrade. It returns an error
 // if the method would be ignored because it has a pointer receiver.
 func UpgradeOf(n Node) (Upgrade, error) { return n.upgrade() }
 

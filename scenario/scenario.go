@@ -1,21 +1,3 @@
-// Package scenario checks tables of systems in go test.
-//
-//	func TestElection(t *testing.T) {
-//		scenario.Run(t, []scenario.Case{{
-//			Name:   "two candidates",
-//			System: election(2),
-//			Want: scenario.Want{
-//				Verdict: explorer.Violated,
-//				Path:    []string{"campaign 1", "campaign 2"},
-//			},
-//		}})
-//	}
-//
-// A failed case prints the violation and its path, and the differences from the expected report. It
-// also prints commands that draw the case, or open it in a browser: caulk explore, serve and replay take
-// ./pkg.TestName/case in place of an algorithm. With -v, an expected violation prints its path, too. With -artifacts,
-// each case writes its report and its diagrams as DOT, and for a violation the path and a page. If a search would not end before the deadline of go test, it is
-// stopped, and the case fails.
 package scenario
 
 import (

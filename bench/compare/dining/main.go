@@ -122,7 +122,7 @@ func algorithm() model.Algorithm {
 					model.LeadsTo("the first eats", firstIs(hungry), firstIs(eating)),
 				},
 			}
-			sys.Concurrent = sys.Code()
+			sys.AllowConcurrentCalls()
 			return sys
 		},
 	}

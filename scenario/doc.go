@@ -1,0 +1,23 @@
+// Package scenario checks tables of systems in go test.
+//
+// A test needs three names. [Run] searches each [Case], and compares the report with its [Want]:
+//
+//	func TestElection(t *testing.T) {
+//		scenario.Run(t, []scenario.Case{
+//			{Name: "no faults", System: election(), Want: scenario.Want{Verdict: explorer.Holds, Strict: true}},
+//			{Name: "lost disk", System: election(3), Want: scenario.Want{Verdict: explorer.Violated, Property: "one leader"}},
+//		})
+//	}
+//
+// Strict fails a case whose search has checked less than it seems to. Property names the property
+// that must be violated; without it, a handler that panics also passes. Package model explains how to write
+// the System, and lists the methods that its agents can have.
+//
+// [RunTwins] checks that a fix cures a bug, and [Replay] repeats a stored path as a regression test.
+//
+// A failed case prints the violation and its path, and the differences from the expected report. It
+// also prints commands that draw the case, or open it in a browser: caulk explore, serve and replay take
+// ./pkg.TestName/case in place of an algorithm. With -v, an expected violation prints its path, too. With -artifacts,
+// each case writes its report and its diagrams as DOT, and for a violation the path and a page. If a search would not end before the deadline of go test, it is
+// stopped, and the case fails.
+package scenario
