@@ -83,7 +83,7 @@ func explore(c *command.Call) error {
 		sys = r.Effort.System
 	}
 	err = deliverSearch(c, out, r, sys, lines)
-	unfinished := slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" && b.Name != "halt" })
+	unfinished := r.EndedBy().Name != ""
 	switch file := options.Checkpoint; {
 	case unsaved != nil: // this does not change the exit status
 		c.Logf("%s", unsaved)

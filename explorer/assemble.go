@@ -79,10 +79,10 @@ func (r *reporter) report() (*Report, error) {
 // addBounds adds what has kept the search from a verdict.
 func (r *reporter) addBounds(report *Report) {
 	if r.Beyond > 0 {
-		report.Bounds = append(report.Bounds, Bound{Name: "boundary", Cut: r.Beyond})
+		report.Bounds = append(report.Bounds, Bound{Name: BoundBoundary, Cut: r.Beyond})
 	}
 	if r.Cut != nil && (r.Left > 0 || r.opts.Search == Random || r.isCutInRuns()) {
-		b := Bound{Name: r.Cut.Name, Limit: r.Cut.Limit, Cut: r.Left, OfMachine: r.Cut.Name == "memory" && r.MaxMemory == 0}
+		b := Bound{Name: r.Cut.Name, Limit: r.Cut.Limit, Cut: r.Left, OfMachine: r.Cut.Name == BoundMemory && r.MaxMemory == 0}
 		report.Bounds = append(report.Bounds, b)
 		report.Notes = append(report.Notes, advice.Growth(r.Search)...)
 		report.Endless = report.Endless || r.IsEndless()
@@ -91,12 +91,9 @@ func (r *reporter) addBounds(report *Report) {
 		}
 	}
 	if r.Checker.Any(func(p *property.Property) bool { return p.AwaitsAtHalt }) {
-		report.Bounds = append(report.Bounds, Bound{Name: boundOfHalt, Cut: r.Halted})
+		report.Bounds = append(report.Bounds, Bound{Name: BoundHalt, Cut: r.Halted})
 	}
 }
-
-// boundOfHalt is the name of a Bound.
-const boundOfHalt = "halt"
 
 // addAssumptions adds what the verdict rests on.
 func (r *reporter) addAssumptions(report *Report) {
@@ -109,7 +106,7 @@ func (r *reporter) addAssumptions(report *Report) {
 
 // isCutInRuns reports whether a limit has ended the check of infinite runs, which follows the search.
 func (r *reporter) isCutInRuns() bool {
-	return r.Cut.Name != "depth" && r.Cut.Name != "states" && r.Checker.Any((*property.Property).IsUndecided)
+	return r.Cut.IsMidway() && r.Cut.Name != BoundStates && r.Checker.Any((*property.Property).IsUndecided)
 }
 
 func (r *reporter) addProperties(report *Report) error {

@@ -95,7 +95,7 @@ func (r *reporter) observe(states drawing.Visited, work int64) *drawing.Labels {
 }
 
 // hasEndedEarly reports whether a limit or an interrupt has left states unexplored. A depth does not: it defines them.
-func (r *retracer) hasEndedEarly() bool { return r.Cut != nil && r.Cut.Name != "depth" && r.Left > 0 }
+func (r *retracer) hasEndedEarly() bool { return r.Cut.IsMidway() && r.Left > 0 }
 
 // isUsable reports whether a pass has seen all that the report can be expected to contain. If the search has ended
 // early, so can a pass that was requested: both go level by level.

@@ -52,10 +52,7 @@ func (r *Report) doubtWitnesses(e search.Evidence) {
 // isCutShort reports whether a limit has ended the search before it has tried what was asked for. Much has then not happened yet, and
 // the verdict says why. Random walks always end at a limit.
 func (r *Report) isCutShort() bool {
-	isLimit := func(b Bound) bool {
-		return !slices.Contains([]string{"depth", "boundary", boundOfHalt, search.OutOfWork}, b.Name)
-	}
-	return r.Walks == nil && slices.ContainsFunc(r.Bounds, isLimit)
+	return r.Walks == nil && r.EndedBy().IsEarly()
 }
 
 // doubtLooks adds the caveats for a property that has looked for something in vain.

@@ -214,7 +214,7 @@ func (x *spender) reportOfSample(a *effort.Answer) (*Report, error) {
 	if bound.Name == search.OutOfTime {
 		bound.Limit = x.opts.MaxTime.Seconds()
 	}
-	r.Bounds = append(slices.DeleteFunc(r.Bounds, func(b Bound) bool { return b.Name != "boundary" && b.Name != boundOfHalt }), bound)
+	r.Bounds = append(slices.DeleteFunc(r.Bounds, func(b Bound) bool { return !b.isOfSystem() }), bound)
 	for i := range r.Properties {
 		p := &r.Properties[i]
 		switch {

@@ -48,7 +48,7 @@ func shortenLassos(s *search.Search) (err error) {
 // searchUnreduced repeats the search without the reduction, and with a new table. It returns nil if that search fails, or
 // does not get as far as the first.
 func searchUnreduced(s *search.Search) *search.Search {
-	if s.Cut != nil && s.Cut.Name != "depth" || s.Endless || s.States >= mostUnreduced {
+	if s.Cut.IsMidway() || s.Endless || s.States >= mostUnreduced {
 		return nil
 	}
 	var names []string
@@ -71,7 +71,8 @@ func searchUnreduced(s *search.Search) *search.Search {
 	defer cancel()
 	whole := search.New(ctx, sys, checker, o)
 	err := bfs.Explore(whole)
-	if err != nil || whole.Cut != nil && (whole.Cut.Name != "depth" || o.MaxDepth != s.MaxDepth) {
+	isShallower := whole.Cut.IsAtDepth() && o.MaxDepth != s.MaxDepth
+	if err != nil || whole.Cut.IsMidway() || isShallower {
 		return nil
 	}
 	return whole

@@ -44,7 +44,7 @@ type Report struct {
 	Assumptions []string `json:"assumptions,omitempty"` // those of the system, also about cuts and time, and that a Restart which writes is not interrupted
 	Complete    bool     `json:"complete"`              // all states were explored
 	Reduced     bool     `json:"reduced"`               // see Options.NoReduction
-	Bounds      []Bound  `json:"bounds"`
+	Bounds      []Bound  `json:"bounds"`                // see EndedBy
 
 	// Caveats contains the reasons to doubt a search without a violation. It is nil if there is none.
 	Caveats []Caveat `json:"caveats,omitempty"`
@@ -111,17 +111,6 @@ type Report struct {
 	Awry *[]Unhandled `json:"awry,omitempty"`
 	// Deprecated: It repeats Options.Reduce. Use Reduced.
 	Reduce []string `json:"reduce"`
-}
-
-// Bound is a limit that ended the search, or left states unexplored. The bound "halt" means that a property of infinite
-// runs is still pending where an agent halts, so that the rest of this run is unknown.
-type Bound struct {
-	Name  string `json:"name"`  // depth, boundary, states, time, memory, walks, effort, halt, endless or interrupted
-	Limit any    `json:"limit"` // in moves, states, seconds or bytes; nil for an interruption
-	Cut   int64  `json:"cut"`   // number of unexplored states
-
-	// OfMachine reports that a limit of memory is not Options.MaxMemory, but what the machine or container had left.
-	OfMachine bool `json:"of_machine,omitempty"`
 }
 
 // Unhandled is a message for which an agent has no rule in a state, so that it halts.

@@ -68,8 +68,9 @@ const maxVarieties = 5
 
 // size returns Report.Size. It depends on no order of discovery, so it is the same with any number of processes.
 func (r *reporter) size() *Size {
-	isAtLimit := r.Cut != nil && r.Cut.Name != "depth" && r.Left > 0 && r.opts.Search != Random
-	if r.opts.Explain == ExplainNever || r.opts.Explain == ExplainAtLimit && !isAtLimit {
+	isAtLimit := r.hasEndedEarly() && r.opts.Search != Random
+	awaitsLimit := r.opts.Explain == ExplainAtLimit && !isAtLimit
+	if r.opts.Explain == ExplainNever || awaitsLimit {
 		return nil
 	}
 	size := &Size{Levels: []int64{}, Parts: []Part{}, Advice: []Advice{}}

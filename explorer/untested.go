@@ -9,7 +9,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/property"
-	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
@@ -68,7 +67,7 @@ func whyUntested(p *property.Property) string {
 
 // hasSearchedAsAsked reports whether no limit has ended the search, except one that defines what was to be searched.
 func (r *reporter) hasSearchedAsAsked() bool {
-	return r.Cut == nil || r.Cut.Name == "depth" || r.Cut.Name == "walks" || r.Cut.Name == search.OutOfWork
+	return r.Cut == nil || r.Cut.Name == BoundWalks || !Bound{Name: r.Cut.Name}.IsEarly()
 }
 
 // unexercised returns Report.Unexercised.
@@ -79,11 +78,10 @@ func (r *reporter) unexercised(report *Report) (gaps []string) {
 	if e := r.Checker.Evidence(); len(e.Prevented()) > 0 {
 		gaps = append(gaps, preventedText(e))
 	}
-	isShallow := r.Cut != nil && r.Cut.Name == "depth"
 	switch {
 	case r.Beyond > 0 && r.Transitions == 0:
 		gaps = append(gaps, "the boundary allows no move, because it is false at the start")
-	case !report.Complete && !isShallow && r.isIdle(report):
+	case !report.Complete && !r.Cut.IsAtDepth() && r.isIdle(report):
 		gaps = append(gaps, idleSampleText)
 	}
 	return gaps

@@ -197,9 +197,9 @@ func (h *Host) attempts(ctx context.Context, sys model.System, o explorer.Option
 		}
 	}
 	if ctx.Err() != nil {
-		return reportAlone(sys, o, "interrupted", maxAlone)
+		return reportAlone(sys, o, explorer.BoundInterrupted, maxAlone)
 	}
-	return reportAlone(sys, o, "time", maxAlone)
+	return reportAlone(sys, o, explorer.BoundTime, maxAlone)
 }
 
 func (h *Host) logLoss(loss error, resumes bool) {
@@ -217,11 +217,11 @@ func (h *Host) logLoss(loss error, resumes bool) {
 func showLimits(r *explorer.Report, o *explorer.Options) {
 	for i := range r.Bounds {
 		switch b := &r.Bounds[i]; b.Name {
-		case "memory":
+		case explorer.BoundMemory:
 			if o.MaxMemory > 0 { // otherwise, the limit is that of the machine
 				b.Limit = o.MaxMemory
 			}
-		case "time":
+		case explorer.BoundTime:
 			b.Limit = o.MaxTime.Seconds()
 		}
 	}

@@ -51,7 +51,7 @@ func reportAlone(sys model.System, o explorer.Options, bound string, most int64)
 
 // endedBy replaces the limit on states that reportAlone has set.
 func endedBy(r *explorer.Report, bound, covers string) *explorer.Report {
-	i := slices.IndexFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == "states" })
+	i := slices.IndexFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundStates })
 	if i >= 0 {
 		r.Bounds[i] = explorer.Bound{Name: bound, Cut: r.Bounds[i].Cut}
 		r.Notes = append(r.Notes, "the search ended while it waited for a lost process; this report covers "+covers)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"slices"
 	"testing"
 	"time"
 
@@ -63,7 +62,7 @@ func whyStopped(interrupt context.Context, limit time.Duration, r *explorer.Repo
 		return "The search was interrupted."
 	case limit > 0 && cutByTime(r):
 		return timeoutMessage(limit)
-	case r != nil && r.Violation == nil && slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == "endless" }):
+	case r != nil && r.Violation == nil && r.EndedBy().Name == explorer.BoundEndless:
 		return endlessMessage
 	}
 	return ""
@@ -89,8 +88,11 @@ func ifEndless(c Case) explorer.IfEndless {
 }
 
 func cutByTime(r *explorer.Report) bool {
-	isOfTime := func(b explorer.Bound) bool { return b.Name == "time" || b.Name == "interrupted" }
-	return r != nil && slices.ContainsFunc(r.Bounds, isOfTime)
+	if r == nil {
+		return false
+	}
+	name := r.EndedBy().Name
+	return name == explorer.BoundTime || name == explorer.BoundInterrupted
 }
 
 // timeoutMessage is the message for a search that reached its time limit, if the case has none.

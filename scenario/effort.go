@@ -110,10 +110,10 @@ func holdsSomewhere(r *explorer.Report, proved []explorer.PropertyReport, name s
 // endedText names the limit that has ended a search, unless it defines what was to be searched.
 func endedText(r *explorer.Report) string {
 	for _, b := range r.Bounds {
-		if b.Name == "halt" {
+		if b.Name == explorer.BoundHalt {
 			return ", because a property of infinite runs is still pending where an agent halts"
 		}
-		if !slices.Contains([]string{"effort", "depth", "boundary"}, b.Name) {
+		if b.IsEarly() {
 			return ", because the search was ended early (" + b.Name + ")"
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -192,9 +191,7 @@ func (s *server) notFound(r *explorer.Report, nothing string) string {
 }
 
 // exhaustive reports whether a search explored all states within the system's boundary.
-func exhaustive(r *explorer.Report) bool {
-	return !slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" && b.Name != "halt" })
-}
+func exhaustive(r *explorer.Report) bool { return r.EndedBy().Name == "" }
 
 // notLabelled returns a property that states with a label violate.
 func notLabelled(sys *model.System, label string) model.Property {

@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -58,7 +57,7 @@ func compareReduction(ctx context.Context, w io.Writer, work string, settings []
 			}
 		}
 		more, less := "", ""
-		if slices.ContainsFunc(plain.Bounds, func(b explorer.Bound) bool { return b.Name == "states" }) {
+		if plain.EndedBy().Name == explorer.BoundStates {
 			more, less = "> ", "< "
 		} else if reduced.result() != plain.result() {
 			return fmt.Errorf("%s: %s, but without the reduction %s", setting, reduced.result(), plain.result())

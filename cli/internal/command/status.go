@@ -30,10 +30,11 @@ func StatusOf(r *explorer.Report) int {
 }
 
 // EndedEarly reports whether a limit or an interrupt ended the search. A maximum
-// depth, a boundary and the effort for agents do not: they define what is to be explored.
+// depth, a boundary and the effort for agents do not: they define what is to be explored. A halt that leaves a run unknown does.
 func EndedEarly(r *explorer.Report) bool {
 	for _, b := range r.Bounds {
-		if b.Name != "depth" && b.Name != "boundary" && !IsSpentEffort(r, b) {
+		isEffortOfService := b.Name == explorer.BoundEffort && !IsSpentEffort(r, b)
+		if b.IsEarly() || isEffortOfService || b.Name == explorer.BoundHalt {
 			return !r.Complete || r.Verdict == explorer.Incomplete // infinite runs are checked after the last state
 		}
 	}
@@ -42,7 +43,7 @@ func EndedEarly(r *explorer.Report) bool {
 
 // IsSpentEffort reports whether a bound is explorer.Options.Effort. A service has a bound with the same name.
 func IsSpentEffort(r *explorer.Report, b explorer.Bound) bool {
-	return r.Effort != nil && b.Name == "effort"
+	return r.Effort != nil && b.Name == explorer.BoundEffort
 }
 
 // UsageError is a mistake on the command line.

@@ -17,14 +17,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Names in reports.
-const (
-	boundDepth    = "depth"
-	boundBoundary = "boundary"
-	boundHalt     = "halt"
-	boundWalks    = "walks"
-	NoPanic       = "no panic" // a property of every handler
-)
+// NoPanic is the name of a property of every handler.
+const NoPanic = "no panic"
 
 // WriteSearch writes the readable report of a search. The verdict and its caveats come last, where a
 // terminal or tail shows them; a violation also comes first, with its reason.

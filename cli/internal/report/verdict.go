@@ -19,18 +19,18 @@ import (
 // writeBounds writes what ended the search or kept states unexpanded.
 func writeBounds(p *terminal.Page, r *explorer.Report) {
 	for _, b := range r.Bounds {
-		if command.IsSpentEffort(r, b) || b.Name == boundHalt { // the verdict says so
+		if command.IsSpentEffort(r, b) || b.Name == explorer.BoundHalt { // the verdict says so
 			continue
 		}
 		why := ""
-		if b.Name == "memory" && r.States == 1 {
+		if b.Name == explorer.BoundMemory && r.States == 1 {
 			why = ": the program itself needs " + bytesText(r.PeakMemoryBytes)
 		}
 		if b.Name == servicetest.BoundFaults {
 			p.Line("%s was not explored: a service has no such fault.", b.Limit)
 			continue
 		}
-		if b.Name == boundWalks {
+		if b.Name == explorer.BoundWalks {
 			p.Line("%s walks in a row found no new state.", grouped(b.Limit.(int)))
 			continue
 		}
@@ -49,22 +49,22 @@ func writeBounds(p *terminal.Page, r *explorer.Report) {
 // boundText names a bound by its flag.
 func boundText(b explorer.Bound) string {
 	switch b.Name {
-	case boundDepth:
+	case explorer.BoundDepth:
 		return fmt.Sprintf("--depth %v", b.Limit)
-	case "states":
+	case explorer.BoundStates:
 		return fmt.Sprintf("--max-states %v", b.Limit)
-	case "time":
+	case explorer.BoundTime:
 		return fmt.Sprintf("--max-time %vs", b.Limit)
-	case "memory":
+	case explorer.BoundMemory:
 		if b.OfMachine {
 			return "The memory that this machine can spare, " + bytesText(b.Limit.(int64)) + ","
 		}
 		return "--max-memory " + bytesText(b.Limit.(int64))
-	case boundBoundary:
+	case explorer.BoundBoundary:
 		return "The boundary"
-	case "effort":
+	case explorer.BoundEffort:
 		return fmt.Sprintf("The test's Effort of %v", b.Limit)
-	case "interrupted":
+	case explorer.BoundInterrupted:
 		return "The interrupt"
 	}
 	return "The bound on " + b.Name
@@ -129,13 +129,13 @@ func reasonText(r *explorer.Report) string {
 		return unreached(r) + ": not reached in a simpler system, whose agents can do all that they can here"
 	case r.Verdict == explorer.Violated:
 		return unreached(r) + ": not reached in any of " + plural(r.States, "state")
-	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == boundHalt }):
+	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundHalt }):
 		return "no violation, but a liveness property is still pending where an agent halts, and the rest of that run is unknown"
 	case r.Verdict == explorer.Incomplete && r.Effort != nil && !command.EndedEarly(r) && r.Effort.Spent >= 1:
 		return fmt.Sprintf("no violation with an effort of %d, which is no proof", r.Effort.Amount) + printable.Line(efforttext.Runs(r.Effort, r.Properties))
 	case r.Verdict == explorer.Incomplete && r.Walks != nil:
 		return fmt.Sprintf("no violation on %s through %s, which proves nothing", plural(*r.Walks, "walk"), plural(r.States, "state"))
-	case r.Verdict == explorer.Incomplete && len(r.Bounds) == 1 && r.Bounds[0].Name == boundBoundary:
+	case r.Verdict == explorer.Incomplete && len(r.Bounds) == 1 && r.Bounds[0].Name == explorer.BoundBoundary:
 		return "no violation in " + plural(r.States, "state") + ", but nothing beyond the boundary was explored"
 	case r.Verdict == explorer.Incomplete:
 		return "no violation in " + plural(r.States, "state") + ", but not all was explored"

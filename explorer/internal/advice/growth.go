@@ -102,7 +102,7 @@ func growingQuantities(s *search.Search, isReport bool) peaks {
 // growingInSteps returns the quantities that grow in each of the last steps of so many levels: for the report in the states of
 // all processes, and during the search in those of this one.
 func growingInSteps(s *search.Search, step int, isReport bool) peaks {
-	if s.Found == nil || s.Cut != nil && s.Cut.Name == "depth" || step < 1 {
+	if s.Found == nil || s.Cut.IsAtDepth() || step < 1 {
 		return nil
 	}
 	growing := growingOf(s, step, isReport, inAgent, inNetwork)

@@ -133,7 +133,7 @@ func (b *base) first() (*space, error) {
 // computes whether a state has moves: if not, it is terminal, and the search is still complete. If there is no time
 // for that, the remaining states all count.
 func (b *base) countLeft(s *space) {
-	atDepthLimit := b.Cut != nil && b.Cut.Name == "depth"
+	atDepthLimit := b.Cut.IsAtDepth()
 	if !atDepthLimit && !b.Checker.HasBoundary() {
 		b.Left += int64(s.deferred.Len()) + s.Sum(s.countUnexpanded())
 		return

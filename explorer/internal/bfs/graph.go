@@ -61,7 +61,7 @@ func (g *graph) survey() []status {
 	}
 	if s.depth() >= 0 {
 		last := isTaken
-		if s.Cut != nil && s.Cut.Name != "depth" { // in an incomplete level, the successors of sleeping moves can be missing
+		if s.Cut.IsMidway() { // in an incomplete level, the successors of sleeping moves can be missing
 			last |= isDoubtful
 		}
 		taken, left := s.Levels.Split()
@@ -161,7 +161,7 @@ func (g *graph) isTerminal(k store.Key) bool {
 	if known || len(g.moves.List) > 0 {
 		return len(g.moves.List) == 0
 	}
-	if c := g.s.Cut; c == nil || c.Name != "depth" {
+	if !g.s.Cut.IsAtDepth() {
 		return false
 	}
 	var f global.State

@@ -201,7 +201,7 @@ func (b *base) reduceIfWorthwhile(s *space) (*space, error) {
 		return s, nil
 	}
 	next, err := b.merge(s)
-	if err == search.ErrCut && b.Cut.Name == "memory" { // there is not enough for two spaces: continue without the change
+	if err == search.ErrCut && b.Cut.Name == search.OutOfMemory { // there is not enough for two spaces: continue without the change
 		b.Cut = nil
 		return s, nil
 	}
@@ -256,9 +256,9 @@ func networkReader(b *base) string {
 // it ended before this could matter.
 func whyKept(b *base) string {
 	isLarge := b.States >= b.ReduceFrom
-	isCut := b.Cut != nil && b.Cut.Name != "depth"
+	matters := b.Reduced || isLarge || b.Cut.IsMidway()
 	switch {
-	case b.ReduceFrom == 0 || len(b.Sys.Messages) == 0 || !b.Reduced && !isLarge && !isCut:
+	case b.ReduceFrom == 0 || len(b.Sys.Messages) == 0 || !matters:
 		return ""
 	case b.seesNetwork():
 		return whyNetworkIsKept(b)

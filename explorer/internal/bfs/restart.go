@@ -28,7 +28,7 @@ func (b *base) mustRepeat() (bool, error) {
 // isUnconfirmed reports whether a limit has ended a reduced search, so that it cannot start again if
 // it has to. Then it is not complete, even if all its states are expanded.
 func (b *base) isUnconfirmed() bool {
-	return b.reduction.Active && b.Cut != nil && b.Cut.Name != "depth"
+	return b.reduction.Active && b.Cut.IsMidway()
 }
 
 // startOver restarts the search, with all known local transitions. Results remain valid, and are

@@ -18,7 +18,7 @@ func (b *base) shouldCheckLiveness() bool {
 	if !b.Checker.Any((*property.Property).IsUndecided) || b.Panic != nil || b.IsOver() {
 		return false
 	}
-	if b.Cut == nil || b.Cut.Name == "depth" {
+	if !b.Cut.IsMidway() {
 		return true
 	}
 	return (b.Cut.IsCounted() || b.Cut.Name == search.EndlessPile) && !b.IsOptional

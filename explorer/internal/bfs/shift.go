@@ -30,7 +30,7 @@ func foldLevel(s *states) {
 // restsOnShifts reports whether a result needs that folded states behave like the others. A finite path to a violation does not.
 func restsOnShifts(s *states) bool {
 	hasLasso := s.Checker.Any(func(p *property.Property) bool { return p.Lasso != nil })
-	return s.HasFolded() && (hasLasso || s.Left == 0 || s.Cut != nil && s.Cut.Name == "depth")
+	return s.HasFolded() && (hasLasso || s.Left == 0 || s.Cut.IsAtDepth())
 }
 
 // checkShifts checks the expanded states. It adds to the table what the layout has no room for, so it comes last.

@@ -109,7 +109,7 @@ func (s *space) betweenBatches() error {
 		return err
 	}
 	if d := s.MaxDepth; d != nil && depth >= *d { // possible in a resumed search
-		s.Cut = &search.Cut{Name: "depth", Limit: *d}
+		s.Cut = &search.Cut{Name: search.AtDepth, Limit: *d}
 		return search.ErrCut
 	}
 	if err := s.CheckEndless(); err != nil {
@@ -159,7 +159,7 @@ func (s *space) nextLevel() (more bool, err error) {
 		}
 	}
 	if d := s.MaxDepth; d != nil && found >= *d {
-		s.Cut = &search.Cut{Name: "depth", Limit: *d}
+		s.Cut = &search.Cut{Name: search.AtDepth, Limit: *d}
 		return false, nil
 	}
 	if s.growing == 0 {

@@ -31,7 +31,7 @@ func Random(s *search.Search) error {
 				idle = -1
 			}
 		}
-		h.Cut = &search.Cut{Name: "walks", Limit: idleWalks}
+		h.Cut = &search.Cut{Name: search.IdleWalks, Limit: idleWalks}
 		return search.ErrCut
 	}, (*hunter).removeMoves)
 }

@@ -27,21 +27,9 @@ func newLimits(o *Options) limits {
 	return limits{started: now, reported: now, memory: memory.New(&o.MaxMemory)}
 }
 
-// The names of the cuts that an effort must tell apart. Reports show them.
-const (
-	OutOfWork   = "effort" // Options.MaxWork
-	OutOfTime   = "time"
-	OutOfMemory = "memory"
-	Interrupt   = "interrupted"
-	EndlessPile = "endless" // Options.EndsEndless
-)
-
-// IsCounted reports whether the search has ended at a number of states or an amount of work, and so at the same point on every machine.
-func (c *Cut) IsCounted() bool { return c.Name == "states" || c.Name == OutOfWork }
-
 // cut records why the search ends early.
 func (s *Search) cut(name string) {
-	limits := map[string]any{OutOfTime: s.MaxTime.Seconds(), "states": s.MaxStates, OutOfMemory: s.limits.memory.Bytes()}
+	limits := map[string]any{OutOfTime: s.MaxTime.Seconds(), OutOfStates: s.MaxStates, OutOfMemory: s.limits.memory.Bytes()}
 	s.Cut = &Cut{name, limits[name]}
 }
 
@@ -101,7 +89,7 @@ func (l *limits) sinceNoticed() time.Duration {
 // CheckLimits checks the limits, and reports the progress. It returns ErrCut if the search must end.
 func (s *Search) CheckLimits(depth int, frontier int64) error {
 	if !s.Interrupted() && s.MaxStates > 0 && s.States >= s.MaxStates {
-		s.cut("states")
+		s.cut(OutOfStates)
 	}
 	if s.Cut == nil && s.GivesUp != nil && s.GivesUp(s) {
 		s.cut(OutOfWork)

@@ -73,9 +73,9 @@ func (s *Search) Abandon() { s.limits.pass.ending = TooMuchWork }
 // CutBy records that the search ends, because a pass that it needs has ended at an interrupt or at the time limit.
 func (s *Search) CutBy(e Ending) {
 	if e == Cancelled {
-		s.cut("interrupted")
+		s.cut(Interrupt)
 	} else {
-		s.cut("time")
+		s.cut(OutOfTime)
 	}
 }
 

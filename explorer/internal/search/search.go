@@ -79,12 +79,6 @@ type Counts struct {
 	Discarded int64 `json:"discarded,omitempty"`
 }
 
-// Cut describes why a search ended early. See explorer.Bound.
-type Cut struct {
-	Name  string
-	Limit any
-}
-
 // Panic is a move for which a handler panicked, with the state before it and its depth.
 type Panic struct {
 	Err   *call.PanicError

@@ -115,9 +115,9 @@ func judge(r *explorer.Report, named bool) (trace.Verdict, string) {
 	switch v := r.Violation; {
 	case v != nil:
 		return trace.StillFails, fmt.Sprintf("finds another path, of %s: %s: %s", printable.Plural(int64(v.Moves), "move"), v.Property, printable.FirstLine(v.Reason))
-	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == "halt" }):
+	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundHalt }):
 		return trace.Diverged, "finds an agent that halts while the property is still pending"
-	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name != "boundary" }):
+	case r.EndedBy().Name != "":
 		return trace.Diverged, "ended early, after " + states
 	case !named && r.Halted > 0:
 		return trace.Diverged, "finds agents that halt, perhaps for another reason"

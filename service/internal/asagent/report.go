@@ -9,7 +9,6 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service/internal/setup"
-	"github.com/caulk-go/caulk/service/internal/strategy"
 	"github.com/caulk-go/caulk/service/internal/verdict"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -37,7 +36,7 @@ func draw(ctx context.Context, v *verdict.Verdict) error {
 	o.HandlerTime = setup.Endless // the steps of the service have their own limit
 	o.Properties = nil
 	o.Progress = nil
-	if v.Cut != nil && v.Cut.Name != strategy.DepthBound {
+	if v.Cut != nil && v.Cut.Name != explorer.BoundDepth {
 		o.MaxStates = max(int64(len(last.Graph.Vertices)), v.Samples.Moves, 1)
 	}
 	drawn, err := explorer.Explore(ctx, a.system(v.Env.Judge), o)

@@ -108,7 +108,7 @@ func (r *round) run() (strategy.Outcome, error) {
 	if err != nil || found.Kind == strategy.NeedsPatience {
 		return found, err
 	}
-	isCut := r.cut != nil && r.cut.Name != strategy.DepthBound // a round is complete up to its depth
+	isCut := r.cut != nil && r.cut.Name != explorer.BoundDepth // a round is complete up to its depth
 	if found.Kind == strategy.Violated && !r.Options.KeepGoing || isCut && found.Kind != strategy.FalseAlarm {
 		return r.endSearch(found), nil
 	}
@@ -223,7 +223,7 @@ func (r *round) isOutOfWork() bool {
 }
 
 func (r *round) effortBound() *explorer.Bound {
-	return &explorer.Bound{Name: strategy.EffortBound, Limit: r.Effort}
+	return &explorer.Bound{Name: explorer.BoundEffort, Limit: r.Effort}
 }
 
 // explore expands the states of a round in the order in which it has reached them, up to the first violation. So the path to
@@ -268,7 +268,7 @@ func (r *round) limitAt(depth int) *explorer.Bound {
 	case len(v.Failures) > 0 || v.State.Failure != nil:
 		return nil
 	case o.Depth != nil && depth >= *o.Depth && r.hasMoves(v.State):
-		return &explorer.Bound{Name: strategy.DepthBound, Limit: *o.Depth}
+		return &explorer.Bound{Name: explorer.BoundDepth, Limit: *o.Depth}
 	case r.isOutOfWork():
 		return r.effortBound()
 	}

@@ -184,7 +184,7 @@ func (s *search) finish() *Result {
 	r.Samples = s.sampler.Stats
 	r.Cut = s.complete.Cut()
 	if s.Options.Search == explorer.Random {
-		r.Cut = cmp.Or(s.LimitOfSize(int(r.Samples.Moves), 1), &explorer.Bound{Name: "walks", Limit: r.Samples.Started()})
+		r.Cut = cmp.Or(s.LimitOfSize(int(r.Samples.Moves), 1), &explorer.Bound{Name: explorer.BoundWalks, Limit: r.Samples.Started()})
 	}
 	if r.Violation == nil {
 		r.Work = s.Meter.Work

@@ -8,13 +8,6 @@ import (
 	"github.com/caulk-go/caulk/internal/sys/memory"
 )
 
-// The names of bounds in reports.
-const (
-	DepthBound  = "depth"
-	TimeBound   = "time"
-	EffortBound = "effort"
-)
-
 // Limits applies the limits of explorer.Options and the user's interrupt, and reports the progress.
 type Limits struct {
 	Options explorer.Options
@@ -30,9 +23,9 @@ type Limits struct {
 func (l *Limits) LimitOfTime() *explorer.Bound {
 	switch {
 	case l.ctx.Err() != nil:
-		return &explorer.Bound{Name: "interrupted"}
+		return &explorer.Bound{Name: explorer.BoundInterrupted}
 	case l.Options.MaxTime > 0 && time.Since(l.Began) > l.Options.MaxTime:
-		return &explorer.Bound{Name: TimeBound, Limit: l.Options.MaxTime.Seconds()}
+		return &explorer.Bound{Name: explorer.BoundTime, Limit: l.Options.MaxTime.Seconds()}
 	}
 	return nil
 }
@@ -51,9 +44,9 @@ func (l *Limits) LimitOfSize(states, step int) *explorer.Bound {
 	const every, bytesToGrow = 64, 256 // for each state, when the tables double
 	switch {
 	case l.Options.MaxStates > 0 && int64(states) >= l.Options.MaxStates:
-		return &explorer.Bound{Name: "states", Limit: l.Options.MaxStates}
+		return &explorer.Bound{Name: explorer.BoundStates, Limit: l.Options.MaxStates}
 	case step%every == 0 && !l.Memory.Allows(int64(states)*bytesToGrow):
-		return &explorer.Bound{Name: "memory", Limit: l.Memory.Bytes(), OfMachine: l.Options.MaxMemory == 0}
+		return &explorer.Bound{Name: explorer.BoundMemory, Limit: l.Memory.Bytes(), OfMachine: l.Options.MaxMemory == 0}
 	}
 	return nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/schedule"
 	"github.com/caulk-go/caulk/service/internal/search"
-	"github.com/caulk-go/caulk/service/internal/strategy"
 	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
@@ -22,7 +21,7 @@ func sampled(t *testing.T, executions int) *Verdict {
 		t.Fatal(err)
 	}
 	found.Env.Faults = rules.Faults{Crashes: 1, Timeouts: 1}
-	found.Cut = &explorer.Bound{Name: strategy.EffortBound, Limit: 1}
+	found.Cut = &explorer.Bound{Name: explorer.BoundEffort, Limit: 1}
 	found.Samples.Executions = executions
 	v, err := Of(found)
 	if err != nil {

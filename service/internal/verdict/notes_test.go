@@ -13,11 +13,10 @@ import (
 	"github.com/caulk-go/caulk/service/internal/sample"
 	"github.com/caulk-go/caulk/service/internal/search"
 	"github.com/caulk-go/caulk/service/internal/setup"
-	"github.com/caulk-go/caulk/service/internal/strategy"
 )
 
 func TestAWeakSampleSaysSo(t *testing.T) {
-	sampled := &explorer.Report{Bounds: []explorer.Bound{{Name: strategy.EffortBound}}}
+	sampled := &explorer.Report{Bounds: []explorer.Bound{{Name: explorer.BoundEffort}}}
 	notes := func(samples int, stats sample.Stats) string {
 		stats.Executions = samples
 		return strings.Join(sampleNotes(&setup.Test{Effort: 2}, &Verdict{Report: sampled, Result: &search.Result{Samples: stats}}).texts(), "\n")

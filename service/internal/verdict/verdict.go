@@ -24,7 +24,6 @@ import (
 	"github.com/caulk-go/caulk/service/internal/script"
 	"github.com/caulk-go/caulk/service/internal/search"
 	"github.com/caulk-go/caulk/service/internal/setup"
-	"github.com/caulk-go/caulk/service/internal/strategy"
 	"github.com/caulk-go/caulk/trace"
 )
 
@@ -118,7 +117,7 @@ func (r *Verdict) addCounts(report *explorer.Report) (violated map[string]bool) 
 			violated[f.Property] = r.hasKeptGoing()
 		}
 	}
-	if !report.Complete && !r.Complete.HasViolation && (r.Cut == nil || r.Cut.Name != strategy.DepthBound) {
+	if !report.Complete && !r.Complete.HasViolation && (r.Cut == nil || r.Cut.Name != explorer.BoundDepth) {
 		report.States = max(report.States, r.Env.States, 1) // as in the progress; the last round can have just begun
 	}
 	if o := r.Env.Options; o.Search == explorer.Random {
@@ -196,7 +195,7 @@ func readsClock(e *judge.Execution) bool {
 
 // isSampled reports whether a search has used up its effort, and no other limit has ended it.
 func isSampled(r *explorer.Report) bool {
-	return len(r.Bounds) == 1 && r.Bounds[0].Name == strategy.EffortBound
+	return len(r.Bounds) == 1 && r.Bounds[0].Name == explorer.BoundEffort
 }
 
 // Passes reports whether Check passes with a report that has no violation.
@@ -233,7 +232,7 @@ func Summary(r *explorer.Report, f rules.Faults) string {
 			cure = "try a smaller test"
 		}
 		text := fmt.Sprintf("stopped after %.0f s: no violation in %s so far; %s", r.Seconds, states, cure)
-		if len(r.Bounds) > 0 && r.Bounds[0].Name == strategy.TimeBound {
+		if len(r.Bounds) > 0 && r.Bounds[0].Name == explorer.BoundTime {
 			text += ", or more time with -timeout"
 		}
 		return text

@@ -6,7 +6,6 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/service/internal/rules"
 	"github.com/caulk-go/caulk/service/internal/search"
-	"github.com/caulk-go/caulk/service/internal/strategy"
 	"github.com/caulk-go/caulk/service/internal/testonly/counter"
 )
 
@@ -17,7 +16,7 @@ func TestHoldsNeedsAFinishedSearchWithoutALimit(t *testing.T) {
 	}
 	unfinished, cut := *found, *found
 	unfinished.Complete.IsFinished = false
-	cut.Cut = &explorer.Bound{Name: strategy.DepthBound}
+	cut.Cut = &explorer.Bound{Name: explorer.BoundDepth}
 	for result, want := range map[*search.Result]explorer.Verdict{found: explorer.Holds, &unfinished: explorer.Incomplete, &cut: explorer.Incomplete} {
 		v, err := Of(result)
 		if err != nil {
