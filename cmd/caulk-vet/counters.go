@@ -1,41 +1,29 @@
 package main
 
 import (
-	"fmt"
 	"go/ast"
 	"go/constant"
 	"go/token"
 	"go/types"
-	"os"
 	"slices"
 
 	"golang.org/x/tools/go/analysis"
 )
 
 // countersAnalyzer returns an analyzer that notes where the size of a model.Counter matters. That is no mistake unless the search
-// uses --shift. But go vet fails at any diagnostic, so by default the notes go to standard error.
+// uses --shift.
 func countersAnalyzer() *analysis.Analyzer {
-	a := &analysis.Analyzer{Name: "counters", Doc: "note a model.Counter that is compared with a constant other than 0, or divided"}
-	isDiagnostic := a.Flags.Bool("report", false, "report the notes as diagnostics, at which go vet fails")
-	a.Run = func(pass *analysis.Pass) (any, error) {
+	const doc = "note a model.Counter that is compared with a constant other than 0, or divided"
+	return noting("counters", doc, func(pass *analysis.Pass, note func(token.Pos, string)) {
 		for _, file := range pass.Files {
 			c := counters{pass.TypesInfo, definitions(pass.TypesInfo, file)}
 			for n := range ast.Preorder(file) {
-				use := c.useOfSize(n)
-				if use == "" {
-					continue
-				}
-				note := "note: a model.Counter is " + use + ": --shift assumes that only differences of counters matter, so its verdict can be wrong"
-				if *isDiagnostic {
-					pass.Reportf(n.Pos(), "%s", note)
-				} else {
-					fmt.Fprintf(os.Stderr, "%s: %s\n", pass.Fset.Position(n.Pos()), note)
+				if use := c.useOfSize(n); use != "" {
+					note(n.Pos(), "a model.Counter is "+use+": --shift assumes that only differences of counters matter, so its verdict can be wrong")
 				}
 			}
 		}
-		return nil, nil
-	}
-	return a
+	})
 }
 
 // counters examines the expressions of one file.
@@ -169,5 +157,5 @@ func isNumeric(t types.Type) bool {
 
 func isCounter(t types.Type) bool {
 	named, ok := types.Unalias(t).(*types.Named)
-	return ok && named.Obj().Name() == "Counter" && named.Obj().Pkg().Path() == "github.com/caulk-go/caulk/model"
+	return ok && isOfModel(named, "Counter")
 }

@@ -11,7 +11,9 @@
 // its address, unless the package lists the constant in the system's Values.
 //
 // It also notes a model.Counter that is divided, or compared with a constant
-// other than 0. A note does not change the exit status. The second form prints
+// other than 0, and a method of an agent that has the signature of an optional
+// one and nearly its name, such as Action for Actions.
+// A note does not change the exit status. The second form prints
 // no notes for a package whose result go vet takes from its cache.
 package main
 
@@ -20,6 +22,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/analysis/unitchecker"
@@ -31,7 +34,7 @@ func main() {
 	args := os.Args[1:]
 	for _, arg := range args {
 		if strings.HasSuffix(arg, ".cfg") || strings.HasPrefix(arg, "-V") || arg == "-flags" || arg == "help" {
-			unitchecker.Main(vet.Analyzer(), countersAnalyzer()) // go vet calls; it ends the process
+			unitchecker.Main(vet.Analyzer(), countersAnalyzer(), methodsAnalyzer()) // go vet calls; it ends the process
 		}
 	}
 	err := runGoVet(args)
@@ -52,14 +55,14 @@ func runGoVet(args []string) error {
 	if err != nil {
 		return err
 	}
-	goVet := func(flag string) *exec.Cmd {
-		return exec.Command("go", append([]string{"vet", "-vettool=" + self, flag}, args...)...)
+	goVet := func(flags ...string) *exec.Cmd {
+		return exec.Command("go", slices.Concat([]string{"vet", "-vettool=" + self}, flags, args)...)
 	}
-	cmd := goVet("-counters.report")
+	cmd := goVet("-counters.report", "-methods.report")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	err = cmd.Run()
 	if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.ExitCode() != 1 {
 		return err
 	}
-	return goVet("-counters=false").Run()
+	return goVet("-counters=false", "-methods=false").Run()
 }

@@ -19,6 +19,14 @@ func TestCounters(t *testing.T) {
 	analysistest.Run(t, analysistest.TestData(), a, "./terms")
 }
 
+func TestMethods(t *testing.T) {
+	a := methodsAnalyzer()
+	if err := a.Flags.Set("report", "true"); err != nil {
+		t.Fatal(err)
+	}
+	analysistest.Run(t, analysistest.TestData(), a, "./names")
+}
+
 func TestNotesKeepTheExitStatus(t *testing.T) {
 	longtest.Require(t)
 	tool := filepath.Join(t.TempDir(), "caulk-vet.exe")
@@ -31,6 +39,7 @@ func TestNotesKeepTheExitStatus(t *testing.T) {
 	}{
 		{[]string{tool, "./terms"}, 0, 12},
 		{[]string{tool, "./terms"}, 0, 12}, // from the cache
+		{[]string{tool, "./names"}, 0, 5},
 		{[]string{tool, "./impure"}, 1, 1},
 		{[]string{tool, "./missing"}, 1, 0},
 		{[]string{"go", "vet", "-a", "-vettool=" + tool, "./terms"}, 0, 12},

@@ -4,3 +4,22 @@ package model
 type Counter int
 
 func Always(name string, check func() error) int { return 0 }
+
+type ID int
+
+type Message[M any] struct{ Body M }
+
+type Action[S, M any] struct{}
+
+type Actor[S, M any] interface{ Actions() []Action[S, M] }
+
+type Accepter[S, M any] interface{ Accepts(S, Message[M]) bool }
+
+type Halter[S any] interface{ Halted(S) bool }
+
+type Incarnated interface{ AsksIncarnation() }
+
+type Persister[S, M any] interface {
+	Persist(S) S
+	Restart(ID, []ID, int, S) (S, []Message[M])
+}
