@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -241,7 +242,46 @@ func TestAFirstStartThatACrashInterrupts(t *testing.T) {
 			check(os.WriteFile("f", nil, 0o600))
 			isLocked = false
 		})
-	}, "crashes for")
+	}, "crashes for", "during its start in cases.TestAFirstStartThatACrashInterrupts")
+}
+
+// moveAside leaves no file "data" while it waits.
+func moveAside() {
+	if os.Rename("data", "data.old") == nil {
+		time.Sleep(time.Second)
+		check(os.Rename("data.old", "data"))
+	}
+}
+
+// Neither the line of a verb nor the time of a fault says what it interrupts.
+func TestAnInterruptedStartNamesItsFunction(t *testing.T) {
+	const place = ", during its start in cases.moveAside at ending_test.go:"
+	node := func(w *sim.World) *sim.Node {
+		isFirst := true
+		return w.Node(func(*sim.Node) {
+			if isFirst {
+				isFirst = false
+				check(os.WriteFile("data", nil, 0o600))
+				return
+			}
+			moveAside()
+			if _, err := os.Stat("data"); err != nil {
+				w.Fail("the data stays", "it is gone")
+			}
+		})
+	}
+	r := violates(t, only(0, 20), "the data stays", func(w *sim.World) {
+		n := node(w)
+		w.Operation("restart twice", 1, func(*sim.Node, int) {
+			n.Restart()
+			time.Sleep(time.Second / 2)
+			n.Restart()
+		})
+	}, "is restarted"+place)
+	if strings.Count(r.Text, "during its start") != 1 {
+		t.Errorf("the first restart interrupts no start:\n%s", r.Text)
+	}
+	violates(t, only(sim.Crashes, 2000), "the data stays", func(w *sim.World) { node(w) }, place)
 }
 
 func TestLostNodes(t *testing.T) {

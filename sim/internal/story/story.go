@@ -131,6 +131,13 @@ func InLibrary(stack []steps.Frame) string {
 	return text
 }
 
+// InOwnFunction names the innermost function of the user's own code in a stack, or else its innermost function: " in db.open at db.go:12".
+func InOwnFunction(stack []steps.Frame) string {
+	own := slices.IndexFunc(stack, func(f steps.Frame) bool { return source.IsUserCode("", f.File) })
+	frame := stack[max(own, 0)]
+	return fmt.Sprintf(" in %s at %v", frame.Function, frame)
+}
+
 // Tell returns the story of some events, with up to so many lines of logs after each step. Its timeline has all logs.
 func Tell(events []Event, nodes, logs int) *steps.Story {
 	events = withRelevantMessages(readProtocols(events))

@@ -82,7 +82,10 @@ func (e *execution) boot(n *Node) {
 	}
 	n.Host.PowerOn()
 	n.process = e.kernel.NewProcess(n.ID, e.drift(n))
+	n.starter = bubble.Thread{}
 	n.process.Go(func() {
+		n.starter = bubble.Running()
+		defer func() { n.starter = bubble.Thread{} }()
 		e.kernel.Initialize()
 		n.start()
 		n.IsUp, n.wasUp = true, true

@@ -158,5 +158,25 @@ func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.St
 	if frames, entry := stack.Frames(); len(frames) > 0 {
 		event.Text += ", before " + operation(entry) + story.InLibrary(frames)
 	}
+	if s.Kind.Restarts() || s.Kind == plan.Pause {
+		event.Text += e.interruptedStart(n)
+	}
 	e.tell(event, stack)
+}
+
+// interruptedStart returns the clause that says where a node is in its start function, or "". A start that is interrupted often
+// leaves files half written, and the step that interrupts it can be at an unrelated line, or at none.
+func (e *execution) interruptedStart(n *Node) string {
+	if !e.Tells || !n.isRunning() || n.starter == (bubble.Thread{}) {
+		return ""
+	}
+	stack := n.starter.Stack()
+	if len(stack) == 0 { // it is the caller
+		stack = bubble.CurrentStack()
+	}
+	frames, _ := stack.Frames()
+	if len(frames) == 0 {
+		return ", during its start"
+	}
+	return ", during its start" + story.InOwnFunction(frames)
 }

@@ -69,6 +69,9 @@ func (w *World) command(n *Node, text string, span story.Span, do func()) {
 	}
 	defer bubble.Quiet(bubble.Quiet(true))
 	w.kernel.Mark(kernel.Mix(kernel.Hash(text), uint64(n.ID)))
+	if span == down {
+		text += w.interruptedStart(n)
+	}
 	w.tell(story.Event{Kind: story.Action, Node: n.ID, Text: text, Span: span}, w.stack())
 	do()
 	if w.kernel.Current().IsDead {

@@ -45,6 +45,7 @@ type Node struct {
 
 	start     func()
 	process   *kernel.Process // the last one; nil before the first
+	starter   bubble.Thread   // the goroutine that is in start, or zero
 	wasUp     bool            // in any process
 	isStopped bool            // by the test
 	changes   int             // of its disk
