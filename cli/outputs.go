@@ -105,6 +105,11 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 	if err != nil {
 		return err
 	}
+	if c.IsSet("json") {
+		resume := c.Watchdog.Pause() // the path is repeated, and slow handlers must not cost the result
+		report.Tell(r, sys)
+		resume()
+	}
 	text := func() string {
 		var page terminal.Page
 		report.WriteSearch(&page, r, sys, commands)

@@ -65,11 +65,8 @@ func replayPictures(c *command.Call, sys *model.System, path trace.Path, r reche
 	if fails && len(o.Made) == len(path.Steps) {
 		shown.Property, shown.LoopFrom = path.Property, path.LoopFrom
 	}
-	violated := shown.Property
-	if len(o.Failures) > 0 {
-		violated = o.Failures[0].Property
-	}
-	picture := figure.OfReplay(sys, o, violated, shown.LoopFrom)
+	told := walk.OfReplay(sys, o, shown.LoopFrom)
+	picture := figure.OfPath(told)
 	if c.String("graph") == figure.RolesName {
 		picture = figure.RolesOfReplay(sys, o)
 	}
@@ -81,8 +78,8 @@ func replayPictures(c *command.Call, sys *model.System, path trace.Path, r reche
 		func(w io.Writer) error { return graphviz.SVG(ctx, w, diagram) },
 		func(w io.Writer) error { return graphviz.PNG(ctx, w, diagram) })
 	contents["sequence"] = func(w io.Writer) error {
-		chart := sequence.New(sys, shown.Path, walk.OfReplay(sys, o))
-		chart.End, chart.Fine, chart.LoopFrom = r.String(), !fails, shown.LoopFrom
+		chart := sequence.New(sys, shown.Path, walk.Walk{Story: told})
+		chart.End, chart.Fine = r.String(), !fails
 		return writeSequence(c, w, chart)
 	}
 	contents["html"] = func(w io.Writer) error {

@@ -57,6 +57,9 @@ func TestCommandShowsTheSame(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if got.Violation != nil {
+			got.Violation.Story = nil // the command adds it
+		}
 		if diff := cmp.Diff(summary(want), summary(&got)); diff != "" {
 			t.Errorf("%s (-here +there):\n%s", command, diff)
 		}

@@ -143,7 +143,9 @@ func listing(ts *testscript.TestScript) string {
 
 var varying = regexp.MustCompile(`(?m)^  time .*$|("(?:seconds|states_per_second|workers|peak_memory_bytes|bytes_per_state)": )[^,\n]*`)
 
-// mask FROM TO: copies a file without what differs from run to run.
+var storyInReport = regexp.MustCompile(`(?s)"story": \{.*?\n    \}`)
+
+// mask FROM TO: copies a file without what differs from run to run, and without a story, which has its own tests.
 func mask(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: mask FROM TO")
@@ -155,5 +157,6 @@ func mask(ts *testscript.TestScript, neg bool, args []string) {
 		name, _, _ := strings.Cut(s, ":")
 		return name + `: "*"`
 	})
+	text = storyInReport.ReplaceAllString(text, `"story": "*"`)
 	ts.Check(os.WriteFile(ts.MkAbs(args[1]), []byte(text), 0o666))
 }

@@ -28,7 +28,7 @@ type HandlerError struct {
 
 func (e *HandlerError) Error() string {
 	// The moves are not repeated to show their changes, because a handler may not return.
-	rows := walk.Text(walk.Walk{}.Lines(cmp.Or(e.sys, &model.System{}), e.Path), nil, 0)
+	rows := walk.Unrepeated(cmp.Or(e.sys, &model.System{}), e.Path).Text(0)
 	return strings.Join(append([]string{strings.TrimRight(e.Err.Error(), "\n"), "It happens on this path:"}, rows...), "\n")
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/show/figure"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -64,13 +65,15 @@ func (r *reporter) figures(report *Report) []figure.Figure {
 	if !showsPath {
 		return []figure.Figure{roles}
 	}
-	one := *sys
-	if r.shown != nil {
-		one = sys.At(r.startOf(*r.shown))
-	}
-	one.Properties = nil                                  // the path can pass the violation of a property that is not checked
-	o, _ := trace.Replay(&one, trace.Path{Steps: v.Path}) // the report has repeated the path already
-	path := figure.OfReplay(sys, o, v.Property, v.LoopFrom)
-	path.Caption = roles.Caption
-	return []figure.Figure{path, roles}
+	return []figure.Figure{pathFigure(sys, report), roles}
+}
+
+// pathFigure adds the story to the violation of a report, and returns its picture.
+func pathFigure(sys *model.System, report *Report) figure.Figure {
+	v := report.Violation
+	told := walk.Along(sys, v.Start, trace.Path{Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}, v.Reason)
+	v.Story = told.Encode()
+	path := figure.OfPath(told)
+	path.Caption = failureOf(report)
+	return path
 }

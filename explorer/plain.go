@@ -13,7 +13,6 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/plain"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/figure"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -121,9 +120,7 @@ func (r *Report) addPlainViolation(sys *model.System, o Options, found plain.Res
 	}
 	r.Diagram.Failure = failureOf(r)
 	if o.Graph == DefaultGraph {
-		shown := figure.OfReplay(sys, replayed, v.Property, nil)
-		shown.Caption = r.Diagram.Failure
-		r.Diagram.Figures = slices.Insert(r.Diagram.Figures, 0, shown)
+		r.Diagram.Figures = slices.Insert(r.Diagram.Figures, 0, pathFigure(sys, r))
 	}
 }
 

@@ -1,6 +1,8 @@
 package explorer
 
 import (
+	"encoding/json"
+
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -150,4 +152,8 @@ type Violation struct {
 	// Start is the start of the path, if the system has several starts.
 	Start map[model.ID]string `json:"start,omitzero"`
 	State string              `json:"state"` // label of the last state
+
+	// Story is what the moves do, for caulk show; docs/reference/reports.md has its format. The caulk command and package scenario
+	// add it, and Explore does with DefaultGraph. It is nil otherwise, and if it would make the report too large to be read.
+	Story json.RawMessage `json:"story,omitempty"`
 }

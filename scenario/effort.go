@@ -167,7 +167,7 @@ func effortLines(r *explorer.Report, sys *model.System) (lines []string) {
 	}
 	for _, s := range r.Effort.Stalls {
 		before, after := efforttext.Stall(s)
-		lines = slices.Concat(lines, []string{before}, walk.Text(walk.Along(sys, s.Start, s.Path).Lines(sys, s.Path), nil, 0), after)
+		lines = slices.Concat(lines, []string{before}, walk.Along(sys, s.Start, trace.Path{Steps: s.Path}, "").Text(0), after)
 	}
 	for _, d := range efforttext.Doubts(r.Effort) {
 		if r.Algo != "" {

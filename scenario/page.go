@@ -5,23 +5,30 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/chart"
+	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/show/viewer"
-	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 
 // page returns the page of a violation. It is that of a service, with the agents in place of the fakes, because package web
 // would add the modules that draw diagrams to the user's build. command replays the path.
 func page(name string, sys *model.System, v *explorer.Violation, command, report string) ([]byte, error) {
-	w := walk.Along(sys, v.Start, v.Path).Explaining(v.Property)
-	told := &steps.Story{Command: command, Start: steps.Step{Data: states(sys, w, 0)}}
-	for _, id := range sys.Population() {
-		told.Lanes = append(told.Lanes, printable.Line(sys.NameOf(id)))
+	s := reported.Story(sys, v)
+	told := &steps.Story{Command: command}
+	for _, a := range s.Agents {
+		told.Lanes = append(told.Lanes, a.Name)
 	}
-	for i, l := range w.Lines(sys, nil) {
-		move := w.Effects[i].Move
-		step := steps.Step{Who: l.Who, What: l.What, Fault: l.Fault, Lane: int(move.To) - 1, Moves: i + 1, Data: states(sys, w, i+1)}
+	for n, locals := range s.States() {
+		if n == 0 {
+			told.Start.Data = states(locals)
+			continue
+		}
+		i, l := n-1, s.Step(n)
+		kind, _ := model.ParseMoveKind(l.Kind)
+		move := model.Move{Kind: kind, To: l.Agent, Action: l.Action}
+		step := steps.Step{Who: l.Who, What: l.What, Fault: l.Fault, Lane: int(move.To) - 1, Moves: n, Data: states(locals)}
 		if note := l.Note(i, 80, false); note != "" {
 			step.Logs = []steps.Log{{Who: l.Who, Text: note}}
 		}
@@ -31,11 +38,11 @@ func page(name string, sys *model.System, v *explorer.Violation, command, report
 		told.Steps = append(told.Steps, step)
 	}
 	verdict := printable.Line(v.Property + ": " + printable.FirstLine(v.Reason))
-	drawn := chart.OfWalk(sys, v.Path, w)
-	drawn.End, drawn.LoopFrom = verdict, v.LoopFrom
-	story := viewer.NewStory(told, verdict)
-	story.Sequence = drawn.SVG()
-	return viewer.HTML("storyfile.js", map[string]any{"test": name, "verdict": verdict, "story": story}, report)
+	drawn := chart.Of(s)
+	drawn.End = verdict
+	shown := viewer.NewStory(told, verdict)
+	shown.Sequence = drawn.SVG()
+	return viewer.HTML("storyfile.js", map[string]any{"test": name, "verdict": verdict, "story": shown}, report)
 }
 
 // grid is a table for viewer.Tables.
@@ -45,10 +52,10 @@ type grid struct {
 }
 
 // states returns the fields of each agent after some moves.
-func states(sys *model.System, w walk.Walk, moves int) (all []any) {
-	for _, id := range sys.Population() {
+func states(locals []story.Local) (all []any) {
+	for _, l := range locals[1:] {
 		g := grid{Columns: []string{"", "value"}}
-		for _, f := range w.Fields(moves, id) {
+		for _, f := range l.Fields {
 			g.Rows = append(g.Rows, []string{printable.Line(f.Name + " "), printable.Line(f.Text)})
 		}
 		all = append(all, g)

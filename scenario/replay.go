@@ -72,7 +72,7 @@ func checkPath(t testing.TB, algorithms []model.Algorithm, path any, want Want) 
 	sys := o.Stepper.System()
 	switch {
 	case o.Verdict == trace.StillFails:
-		rows := walk.Text(walk.OfReplay(sys, o).Lines(sys, o.Steps()), p.LoopFrom, 0)
+		rows := walk.OfReplay(sys, o, p.LoopFrom).Text(0)
 		t.Errorf("%s\n%s", text, strings.Join(rows, "\n"))
 	case o.Verdict == trace.Diverged:
 		t.Skipf("the path cannot be followed any more: it %s", text)

@@ -13,8 +13,8 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/efforttext"
+	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
-	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -291,10 +291,10 @@ func describe(r *explorer.Report, sys *model.System) string {
 	if r.Effort != nil && r.Effort.System != nil {
 		sys = r.Effort.System
 	}
-	w := walk.Along(sys, v.Start, v.Path).Explaining(v.Property)
-	rows := walk.Text(w.Lines(sys, v.Path), v.LoopFrom, 0)
-	if note := w.FaultNote(sys, v.Property, v.LoopFrom); note != "" {
-		rows = append(rows, note)
+	told := reported.Story(sys, v)
+	rows := told.Text(0)
+	if told.End.Note != "" {
+		rows = append(rows, told.End.Note)
 	}
 	return fmt.Sprintf("violated: %s%s: %s%s\n%s\n", v.Property, efforttext.Smaller(r.Effort), strings.TrimSpace(v.Reason), timeoutText(r), strings.Join(rows, "\n"))
 }

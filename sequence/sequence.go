@@ -80,7 +80,7 @@ type Row struct {
 // Arrow is a message, with the rows in which it is sent and arrives.
 type Arrow = walk.Arrow
 
-// New returns the chart of a path, given its steps and the walk along them, which can end early.
+// New returns the chart of a path, given its steps and the walk along them. With a zero walk, the chart has only the moves.
 //
 // Characters in labels that cannot be printed are replaced.
 func New(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
@@ -89,8 +89,11 @@ func New(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
 			return c
 		}
 	}
-	drawn := chart.OfWalk(sys, steps, w)
-	c := &Chart{Agents: drawn.Agents, Start: drawn.Start, Sends: drawn.Sends}
+	if w.Story == nil {
+		w.Story = walk.Unrepeated(sys, steps)
+	}
+	drawn := chart.Of(w.Story)
+	c := &Chart{Agents: drawn.Agents, Start: drawn.Start, Sends: drawn.Sends, LoopFrom: drawn.LoopFrom}
 	for _, r := range drawn.Rows {
 		c.Rows = append(c.Rows, Row(r))
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -34,7 +34,7 @@ func (c *Chart) Text() string {
 	line("", lanes, c.Start)
 	for i, r := range c.Rows {
 		if c.loopsFrom(i) {
-			line("", lanes, walk.Loop)
+			line("", lanes, story.Loop)
 		}
 		line(c.label(i), c.textRow(i, lanes, laneWidth), r.State)
 	}

@@ -61,7 +61,7 @@ func (c *coverage) lines(adapters source.Adapters) (lines []string) {
 	for _, call := range c.calls {
 		if frames := adapters.Site(call.stack); len(frames) > 0 {
 			method := c.host.Fakes[call.Fake].Name + "." + strings.Join(strings.Fields(call.Method), " ")
-			sites = append(sites, callSite{frames[0], printable.Line(steps.Shorten(method, 80))})
+			sites = append(sites, callSite{frames[0], printable.Line(printable.Shorten(method, 80))})
 			width = max(width, utf8.RuneCountInString(frames[0].String()))
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/graphviz"
 	"github.com/caulk-go/caulk/internal/show/digraph"
 	"github.com/caulk-go/caulk/internal/show/figure"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -86,24 +87,18 @@ func diagramSearch(graph explorer.Graph) explorer.Options {
 
 // pathDiagram returns the picture of the path to the position.
 func (p *position) pathDiagram() (*explorer.Diagram, error) {
-	var (
-		property string
-		loopFrom *int
-	)
+	o := p.Outcome
+	var err error
 	if !p.at.IsZero() {
-		failures, err := p.failures()
-		if err != nil {
+		if o.Failures, err = p.failures(); err != nil {
 			return nil, err
 		}
-		if len(failures) > 0 {
-			property = failures[0].Property
-		}
 	}
-	if p.run != nil && p.run.Property == property {
-		loopFrom = p.run.LoopFrom
+	told := walk.OfReplay(&p.sys, o, p.loopFrom())
+	if p.run != nil && p.run.Property != told.End.Property {
+		told.LoopFrom = nil
 	}
-	f := figure.OfReplay(&p.sys, p.Outcome, property, loopFrom)
-	var err error
+	f := figure.OfPath(told)
 	f.Caption, err = p.caption()
 	return &explorer.Diagram{Figures: []figure.Figure{f}}, err
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/show/steps"
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -24,10 +24,13 @@ func (s *server) history(ctx context.Context, q historyRequest) ([]string, error
 	if err := p.sys.Has(q.Agent); err != nil {
 		return nil, err
 	}
-	w := walk.Of(&p.sys, p.Stepper, p.Start, p.Made)
 	values := make([]string, len(p.Made)+1)
 	for n := range values {
-		for _, f := range w.Fields(n, q.Agent) {
+		at := p.State(n)
+		if at.IsZero() { // a move whose handler panics changes nothing
+			at = p.State(n - 1)
+		}
+		for _, f := range canonical.Brief(p.Stepper.Present(at, q.Agent)) {
 			if f.Name == q.Field {
 				values[n] = f.Text
 			}

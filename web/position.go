@@ -143,6 +143,14 @@ func (p *position) prefix(moves int) *position {
 	return &q
 }
 
+// loopFrom returns the index of the first move that repeats for ever, or nil.
+func (p *position) loopFrom() *int {
+	if p.run == nil {
+		return nil
+	}
+	return p.run.LoopFrom
+}
+
 // path returns the path for a path file.
 func (p *position) path() trace.Path {
 	setting := trace.SettingOf(&p.sys)

@@ -8,12 +8,13 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/chart"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/show/viewer"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/sequence"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -85,7 +86,7 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 			return nil, err
 		}
 	}
-	w := walk.OfReplay(&p.sys, replay)
+	told := walk.OfReplay(&p.sys, replay, p.loopFrom())
 	a := &stateAnswer{
 		Title:   strings.TrimSpace(fmt.Sprintf("%s, %d agents, on a %s", p.sys.Name, len(p.sys.Agents), p.sys.Network)),
 		Command: s.Name + " explore " + trace.CommandLine(timeouts.Flags(&p.sys)...),
@@ -93,10 +94,9 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 		Moves:   p.moves(choices),
 		Path:    []moveAnswer{},
 	}
-	lines := w.Lines(&p.sys, nil)
 	for i, c := range p.Made {
 		m := p.move(c)
-		m.Changes = lines[i].Note(i, 80, false)
+		m.Changes = told.Steps[i].Note(i, 80, false)
 		m.Ambiguous = p.needsBody[i]
 		a.Path = append(a.Path, m)
 	}
@@ -107,41 +107,38 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 		last := p.Made[len(p.Made)-1]
 		a.Wrong = []string{fmt.Sprintf("%s panics: %v", last.Panic.Site, last.Panic.Value)}
 	} else {
-		p.describe(a, w, replay.Failures)
+		p.describe(a, replay.Failures)
 	}
-	subjectOf(&p.sys).addPath(a, p, w)
+	subjectOf(&p.sys).addPath(a, p, told)
 	return a, nil
 }
 
 // describe adds the state and its failures to the answer.
-func (p *position) describe(a *stateAnswer, w walk.Walk, failures []stepper.Failure) {
+func (p *position) describe(a *stateAnswer, failures []stepper.Failure) {
 	for _, f := range failures {
 		a.Wrong = append(a.Wrong, f.String())
 	}
-	effect := walk.Effect{Before: p.at}
-	if n := len(w.Effects); n > 0 {
-		effect = w.Effects[n-1]
+	before, last := p.at, stepper.Choice{}
+	if n := len(p.Made); n > 0 {
+		before, last = p.State(n-1), p.Made[n-1]
 	}
 	a.Label = p.Stepper.Label(p.at)
-	a.Agents = p.agents(effect, failures)
-	a.Network = p.network(effect)
+	a.Agents = p.agents(before, last.Move.To, failures)
+	a.Network = p.network(walk.SentIn(p.Stepper, before, last))
 	if p.sys.Observer != nil {
-		a.Observer = fields(p.Stepper.Memory(effect.Before), p.Stepper.Memory(p.at))
+		a.Observer = fields(p.Stepper.Memory(before), p.Stepper.Memory(p.at))
 	}
 	a.Properties = p.properties(failures)
 }
 
 // sequence returns the path as a sequence diagram, or "" if it is too long.
-func (p *position) sequence(w walk.Walk, wrong []string) string {
+func (p *position) sequence(told *story.Story, wrong []string) string {
 	if len(p.Made) > maxDrawnMoves {
 		return ""
 	}
-	chart := sequence.New(&p.sys, p.Steps(), w)
-	chart.End = strings.Join(wrong, "; ")
-	if p.run != nil && p.run.LoopFrom != nil && *p.run.LoopFrom < len(p.Made) {
-		chart.LoopFrom = p.run.LoopFrom
-	}
-	return chart.SVG()
+	drawn := chart.Of(told)
+	drawn.End = strings.Join(wrong, "; ")
+	return drawn.SVG()
 }
 
 // moves describes the possible moves and the states after them.
@@ -151,7 +148,7 @@ func (p *position) moves(choices []stepper.Choice) []moveAnswer {
 	for _, c := range choices {
 		m := p.move(c)
 		if showsChanges {
-			m.Changes = walk.Of(&p.sys, p.Stepper, p.at, []stepper.Choice{c}).Lines(&p.sys, nil)[0].Note(0, 60, true)
+			m.Changes = walk.OfReplay(&p.sys, trace.Outcome{Stepper: p.Stepper, Start: p.at, Made: []stepper.Choice{c}}, nil).Steps[0].Note(0, 60, true)
 		}
 		m.Ambiguous = ambiguous(choices, c)
 		m.Idle = c.Next.Equal(p.at)
@@ -162,28 +159,28 @@ func (p *position) moves(choices []stepper.Choice) []moveAnswer {
 }
 
 func (p *position) move(c stepper.Choice) moveAnswer {
-	text := subjectOf(&p.sys).moveText(walk.LineOf(&p.sys, c.Move))
+	text := subjectOf(&p.sys).moveText(walk.StepOf(&p.sys, c.Move))
 	return moveAnswer{Label: c.Label, Body: c.Body, Fault: c.Move.Kind.Fault(), Leads: trace.StepOf(p.Stepper, c).State, Text: text}
 }
 
-func (p *position) agents(effect walk.Effect, failures []stepper.Failure) []agentAnswer {
+func (p *position) agents(before stepper.State, moved model.ID, failures []stepper.Failure) []agentAnswer {
 	var list []agentAnswer
 	for _, id := range p.sys.Population() {
 		a := agentAnswer{
 			ID: int(id), Name: p.sys.NameOf(id), Kind: cmp.Or(p.sys.Node(id).Role(), model.StateName(p.sys.Node(id))),
-			Crashed: p.Stepper.Local(p.at, id).Crashed, Moved: effect.Agent == id,
+			Crashed: p.Stepper.Local(p.at, id).Crashed, Moved: moved == id,
 			Wrong: slices.ContainsFunc(failures, func(f stepper.Failure) bool { return f.Agent == id }),
 		}
 		if p.sys.Node(id).CanLabel() {
 			a.Label = p.Stepper.AgentLabel(p.at, id)
 		}
-		a.Fields = fields(p.Stepper.Present(effect.Before, id), p.Stepper.Present(p.at, id))
+		a.Fields = fields(p.Stepper.Present(before, id), p.Stepper.Present(p.at, id))
 		list = append(list, a)
 	}
 	return list
 }
 
-func (p *position) network(effect walk.Effect) []messageAnswer {
+func (p *position) network(sends []walk.Sent) []messageAnswer {
 	list := []messageAnswer{}
 	for _, m := range p.Stepper.Network(p.at) {
 		sent := walk.SentOf(m)
@@ -191,7 +188,7 @@ func (p *position) network(effect walk.Effect) []messageAnswer {
 			list[n-1].Copies++
 			continue
 		}
-		list = append(list, messageAnswer{sent.Label, sent.Body, p.sys.NameOf(m.From) + " → " + p.sys.NameOf(m.To) + ": " + sent.Text, 1, slices.Contains(effect.Sends, sent)})
+		list = append(list, messageAnswer{sent.Label, sent.Body, p.sys.NameOf(m.From) + " → " + p.sys.NameOf(m.To) + ": " + sent.Text, 1, slices.Contains(sends, sent)})
 	}
 	return list
 }

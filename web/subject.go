@@ -9,8 +9,8 @@ import (
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/show/viewer"
-	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -22,8 +22,8 @@ type subject interface {
 	conditions(r *explorer.Report) string
 
 	// addPath completes the answer for a position with the picture of its path.
-	addPath(a *stateAnswer, p *position, w walk.Walk)
-	moveText(l walk.Line) string
+	addPath(a *stateAnswer, p *position, told *story.Story)
+	moveText(l story.Step) string
 
 	html(ctx context.Context, c Config, sys *model.System, r *explorer.Report, verdict, text string) ([]byte, error)
 }
@@ -49,12 +49,12 @@ func (agentsSubject) conditions(r *explorer.Report) string {
 	return text
 }
 
-func (agentsSubject) addPath(a *stateAnswer, p *position, w walk.Walk) {
-	a.Sequence = p.sequence(w, a.Wrong)
+func (agentsSubject) addPath(a *stateAnswer, p *position, told *story.Story) {
+	a.Sequence = p.sequence(told, a.Wrong)
 	a.Handler = p.handler()
 }
 
-func (agentsSubject) moveText(l walk.Line) string { return l.Who + ": " + l.What }
+func (agentsSubject) moveText(l story.Step) string { return l.Who + ": " + l.What }
 
 // serviceSubject shows the violations and the stories that go test shows.
 type serviceSubject struct{ servicetest.Service }
@@ -68,19 +68,19 @@ func (serviceSubject) conditions(r *explorer.Report) string {
 	return strings.Join(append([]string{", with " + servicetest.FaultsText(r.Params)}, r.Notes...), "; ")
 }
 
-func (s serviceSubject) addPath(a *stateAnswer, p *position, _ walk.Walk) {
+func (s serviceSubject) addPath(a *stateAnswer, p *position, _ *story.Story) {
 	a.Title = p.sys.Name
 	a.Story = viewer.NewStory(s.Tell(p.Steps()), strings.Join(a.Wrong, "; "))
 	a.Sequence = a.Story.Sequence
 }
 
 // moveText needs no agent, because the move names its job.
-func (serviceSubject) moveText(l walk.Line) string { return l.What }
+func (serviceSubject) moveText(l story.Step) string { return l.What }
 
 func (s serviceSubject) html(_ context.Context, _ Config, sys *model.System, r *explorer.Report, verdict, text string) ([]byte, error) {
-	var story *steps.Story
+	var told *steps.Story
 	if r.Violation != nil {
-		story = s.Tell(r.Violation.Path)
+		told = s.Tell(r.Violation.Path)
 	}
-	return viewer.StoryHTML(sys.Name, verdict, story, text)
+	return viewer.StoryHTML(sys.Name, verdict, told, text)
 }

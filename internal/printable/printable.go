@@ -92,3 +92,16 @@ func Assuming(assumptions []string) string {
 	}
 	return ", assuming that " + Line(Enumerate(assumptions, "and"))
 }
+
+// Shorten leaves out the middle of a text that has more characters than a limit.
+func Shorten(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	runes := []rune(text)
+	if len(runes) <= limit {
+		return text
+	}
+	tail := limit / 3
+	return string(runes[:limit-tail-1]) + "…" + string(runes[len(runes)-tail:])
+}

@@ -33,3 +33,11 @@ func TestEnumerate(t *testing.T) {
 		}
 	}
 }
+
+func TestShorten(t *testing.T) {
+	for text, want := range map[string]string{"äöüäöü": "äöüäöü", "äöü-abc": "äöü…bc"} {
+		if got := printable.Shorten(text, 6); got != want {
+			t.Errorf("%q becomes %q, want %q", text, got, want)
+		}
+	}
+}

@@ -5,13 +5,11 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 )
-
-// stays is in the text of a field that does not change.
-const stays = " not updated "
 
 // fields is what a move does to the fields of an agent's state.
 type fields struct {
@@ -37,7 +35,7 @@ const (
 )
 
 // describe sets the changes of a line. The second place is for the missed fields.
-func (f fields) describe(l *Line, decides func(name string) bool) {
+func (f fields) describe(l *story.Step, decides func(name string) bool) {
 	changes := slices.Clone(f.changes)
 	for i, c := range changes {
 		if decides(c.name) {
@@ -76,7 +74,7 @@ func (c copies) changedFields(s *stepper.Stepper, start, at stepper.State, made 
 		}
 		if was == f.Text {
 			if c.misses(made.Move, f, all) {
-				result.missed = append(result.missed, printable.Line(strings.TrimSpace(f.Name+stays+"(still "+was+")")))
+				result.missed = append(result.missed, printable.Line(strings.TrimSpace(f.Name+story.Stays+"(still "+was+")")))
 			}
 			continue
 		}

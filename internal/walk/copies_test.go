@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/stepper"
+	"github.com/caulk-go/caulk/trace"
 )
 
 // The messages of this model share one struct, a Fetch carries a log for comparison, and several epochs and versions are often
@@ -36,7 +37,7 @@ func TestCarriedFieldsGetNoNote(t *testing.T) {
 			}
 			made = append(made, moves[r.IntN(len(moves))])
 		}
-		for _, l := range walk.Of(&sys, s, start, made).Lines(&sys, nil) {
+		for _, l := range walk.OfReplay(&sys, trace.Outcome{Stepper: s, Start: start, Made: made}, nil).Steps {
 			if changes := strings.Join(l.Changes, ", "); strings.Contains(changes, "not updated") {
 				t.Fatalf("%s: %s", l.What, changes)
 			}

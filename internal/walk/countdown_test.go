@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -33,9 +32,8 @@ func (watcher) Actions() []model.Action[watch, job] {
 func TestADeliveryThatRestartsACountdownIsNotIgnored(t *testing.T) {
 	sys := model.System{Agents: []model.Node{model.Of(watcher{})}}
 	path := []trace.Step{{Label: "{job;1->1}", Body: "job{Number: 1}"}, {Label: "{job;1->1}", Body: "job{Number: 2}"}}
-	w := walk.Along(&sys, nil, path)
 	var got []string
-	for _, l := range w.Lines(&sys, path) {
+	for _, l := range along(&sys, path, "").Steps {
 		got = append(got, l.Changes...)
 	}
 	if want := []string{`restarts the countdown for "suspect"`, "is ignored"}; !slices.Equal(got, want) {

@@ -6,35 +6,43 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 )
 
-// Explaining returns the walk to a violation of a property, in which each line begins with the fields that the property
-// depends on. A property that the system does not have changes nothing.
+// explain adds to a story what follows from the property that it violates: each step then begins with the fields that the
+// property depends on. A property that the system does not have changes nothing.
 //
 // A property depends on a field if its result at the end of the walk changes when this field gets another value
 // from the path, or gets back its first value together with other fields. If the property reads the observer, it also depends
 // on the fields whose changes the observer notices.
-func (w Walk) Explaining(property string) Walk {
-	if w.end.IsZero() {
-		return w
-	}
+func (w *walker) explain(s *story.Story) {
 	properties := w.sys.AllProperties()
-	i := slices.IndexFunc(properties, func(p model.Property) bool { return p.Name == property })
-	if i < 0 {
-		return w
+	i := slices.IndexFunc(properties, func(p model.Property) bool { return p.Name == s.End.Property })
+	if i < 0 || w.end.IsZero() {
+		return
+	}
+	s.End.Kind = properties[i].Kind.String()
+	if properties[i].Kind.Liveness() {
+		s.End.Note = w.faultNote(s.LoopFrom)
 	}
 	found := w.decidingFields(properties[i])
-	w.Effects = slices.Clone(w.Effects)
-	for i, e := range w.Effects {
+	for i, e := range w.effects {
 		if len(e.fields.changes) > 0 {
-			state := w.sys.Node(e.Agent).StateType()
-			e.fields.describe(&w.Effects[i].line, func(name string) bool { return found[field{state, name}] })
+			state := w.sys.Node(e.agent).StateType()
+			e.fields.describe(&s.Steps[i], func(name string) bool { return found[field{state, name}] })
 		}
 	}
-	return w
+	for a, node := range w.sys.Agents {
+		for f, decides := range found { //tidy:unordered sorted below
+			if decides && f.state == node.StateType() {
+				s.Agents[a].Deciding = append(s.Agents[a].Deciding, f.name)
+			}
+		}
+		slices.Sort(s.Agents[a].Deciding)
+	}
 }
 
 // field is a field of all agents with one type of state.
@@ -47,12 +55,12 @@ type field struct {
 const maxTrials = 16
 
 // decidingFields returns the fields that the walk changes, and that a property depends on.
-func (w Walk) decidingFields(p model.Property) map[field]bool {
-	s, last := w.stepper, len(w.Effects)-1
+func (w *walker) decidingFields(p model.Property) map[field]bool {
+	s, last := w.stepper, len(w.effects)-1
 	end := s.View(w.end).(stepper.View)
 	before := s.View(w.end)
 	if last >= 0 {
-		before = s.View(w.Effects[last].Before)
+		before = s.View(w.effects[last].before)
 	}
 	readsObserver := false
 	first := end
@@ -93,29 +101,29 @@ func (q *question) differs(variant model.View) bool {
 }
 
 // findSingle finds the fields that change the result on their own.
-func (w Walk) findSingle(q *question) {
+func (w *walker) findSingle(q *question) {
 	s, trials := w.stepper, map[field]int{}
 	after := w.end
-	for _, e := range slices.Backward(w.Effects) {
+	for _, e := range slices.Backward(w.effects) {
 		for _, c := range e.fields.changes {
-			f := field{q.end.StateType(e.Agent), c.name}
+			f := field{q.end.StateType(e.agent), c.name}
 			if q.found[f] || trials[f] == maxTrials {
 				continue
 			}
 			trials[f]++
-			values := []any{s.Local(e.Before, e.Agent).State, s.Local(after, e.Agent).State}
+			values := []any{s.Local(e.before, e.agent).State, s.Local(after, e.agent).State}
 			q.found[f] = slices.ContainsFunc(variants(q.end, f, values), q.differs)
 		}
-		after = e.Before
+		after = e.before
 	}
 }
 
 // findJoint finds fields of which each suffices for the violation. It resets one field after the other, until the result changes.
-func (w Walk) findJoint(q *question) {
+func (w *walker) findJoint(q *question) {
 	var fields, reset []field
-	for _, e := range w.Effects {
+	for _, e := range w.effects {
 		for _, c := range e.fields.changes {
-			if f := (field{q.end.StateType(e.Agent), c.name}); !q.found[f] && !slices.Contains(fields, f) {
+			if f := (field{q.end.StateType(e.agent), c.name}); !q.found[f] && !slices.Contains(fields, f) {
 				fields = append(fields, f)
 			}
 		}
@@ -136,9 +144,9 @@ func (w Walk) findJoint(q *question) {
 }
 
 // withReset returns a view in which some fields of all agents have their values of the start.
-func (w Walk) withReset(v stepper.View, fields []field) stepper.View {
+func (w *walker) withReset(v stepper.View, fields []field) stepper.View {
 	for _, id := range v.Population() {
-		state, first := v.Local(id).State, w.stepper.Local(w.Effects[0].Before, id).State
+		state, first := v.Local(id).State, w.stepper.Local(w.effects[0].before, id).State
 		for _, f := range fields {
 			if f.state == v.StateType(id) {
 				state = canonical.With(state, first, f.name)
@@ -150,19 +158,19 @@ func (w Walk) withReset(v stepper.View, fields []field) stepper.View {
 }
 
 // findObserved finds the fields without whose change the observer would remember something else.
-func (w Walk) findObserved(q *question) {
+func (w *walker) findObserved(q *question) {
 	s, trials := w.stepper, map[field]int{}
 	after := w.end
-	for _, e := range slices.Backward(w.Effects) {
+	for _, e := range slices.Backward(w.effects) {
 		next := after
-		after = e.Before
+		after = e.before
 		// remembered returns the observer's next state if the move leaves some fields as they were.
 		remembered := func(unchanged ...string) string {
-			event := model.Event{Move: e.Move, Agent: e.Agent, Before: s.Local(e.Before, e.Agent).State, After: s.Local(next, e.Agent).State, Sent: s.Messages(e.envelopes)}
+			event := model.Event{Move: e.move, Agent: e.agent, Before: s.Local(e.before, e.agent).State, After: s.Local(next, e.agent).State, Sent: s.Messages(e.envelopes)}
 			for _, name := range unchanged {
 				event.After = canonical.With(event.After, event.Before, name)
 			}
-			memory := s.Memory(e.Before)
+			memory := s.Memory(e.before)
 			text, err := call.Guard(call.Site{What: "the observer"}, call.DefaultLimit, func() (string, error) {
 				return canonical.Format(w.sys.Observer.See(memory, event)), nil
 			})
@@ -171,8 +179,8 @@ func (w Walk) findObserved(q *question) {
 			return text
 		}
 		for _, c := range e.fields.changes {
-			f := field{q.end.StateType(e.Agent), c.name}
-			if len(e.Observes) == 0 || q.found[f] || trials[f] == maxTrials || q.isStuck {
+			f := field{q.end.StateType(e.agent), c.name}
+			if len(e.observed) == 0 || q.found[f] || trials[f] == maxTrials || q.isStuck {
 				continue
 			}
 			trials[f]++

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -67,13 +66,12 @@ func TestLinesBeginWithTheDecidingFields(t *testing.T) {
 		},
 	}
 	path := []trace.Step{{Label: "open 1"}, {Label: "Restart 1"}}
-	along := walk.Along(&sys, nil, path)
 	for _, p := range sys.Properties {
-		if got := along.Explaining(p.Name).Lines(&sys, path)[0].Note(0, 20, false); got != "Acked [] → [7], …" {
+		if got := along(&sys, path, p.Name).Steps[0].Note(0, 20, false); got != "Acked [] → [7], …" {
 			t.Errorf("for the property %q, the first move shows %s", p.Name, got)
 		}
 	}
-	lines := along.Explaining("no panic").Lines(&sys, path)
+	lines := along(&sys, path, "no panic").Steps
 	if got := lines[0].Note(0, 20, false); !strings.HasPrefix(got, "Epoch") {
 		t.Errorf("without a property, the first move shows %s", got)
 	}
@@ -113,7 +111,7 @@ func TestFieldsThatDecideIndirectly(t *testing.T) {
 	}
 	path := []trace.Step{{Label: "open 1"}}
 	for _, p := range sys.Properties {
-		got := walk.Along(&sys, nil, path).Explaining(p.Name).Lines(&sys, path)[0].Essential
+		got := along(&sys, path, p.Name).Steps[0].Essential
 		if want := strings.Fields(p.Name); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
 			t.Errorf("the deciding fields are %q, want %q", got, want)
 		}

@@ -32,7 +32,7 @@ func TestFaultNote(t *testing.T) {
 		for label := range strings.SplitSeq(c.moves, ",") {
 			path = append(path, trace.Step{Label: label})
 		}
-		got := walk.Along(&sys, nil, path).FaultNote(&sys, c.property, c.loopFrom)
+		got := walk.Along(&sys, nil, trace.Path{Steps: path, Property: c.property, LoopFrom: c.loopFrom}, "").End.Note
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s after %s: %q, want %q", c.property, c.moves, got, c.want)
 		}

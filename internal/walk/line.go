@@ -8,34 +8,30 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
 
-// Line describes a move, in the same words wherever a path is shown.
-type Line struct {
-	Who     string   // "client 2 → server": sender and receiver; or the agent that moves, or is affected by a fault
-	What    string   // "Write token 1", "timeout", "is wiped, forgets all"
-	Changes []string // in the agent's state, "Role Follower → Candidate", the most important first
-	Sent    int      // the number of the move that sent the message, from 1; 0: none, or the start
-	Fault   bool
-
-	// Essential names the first Changes, which are never hidden: the violated property depends on them, or a fault has erased them.
-	Essential []string
+// unrepeated describes a move by its step in a path.
+func unrepeated(sys *model.System, from trace.Step) story.Step {
+	kind, isKnown := model.ParseMoveKind(from.Move)
+	action := ""
+	if !isKnown {
+		kind, action = model.Act, from.Move
+	}
+	step := stepOfKind(sys, model.Move{Kind: kind, Action: action, From: from.From, To: from.To})
+	step.What, step.Label, step.State = labelText(from), from.Text(), from.State
+	return step
 }
 
-// Lines describes all moves of the path. It describes in less detail those that the walk could not
-// make.
-func (w Walk) Lines(sys *model.System, path []trace.Step) []Line {
-	var lines []Line
-	for _, e := range w.Effects {
-		lines = append(lines, e.line)
-	}
-	for _, step := range path[min(len(lines), len(path)):] {
-		lines = append(lines, Line{Who: printable.Line(participants(sys, step.From, step.To)), What: printable.Line(labelText(step))})
-	}
-	return lines
+// stepOfKind returns the step of a move, without what depends on its message.
+func stepOfKind(sys *model.System, m model.Move) story.Step {
+	step := story.Step{Kind: m.Kind.String(), Action: m.Action, Agent: m.To, Who: participants(sys, m.From, m.To), Fault: m.Kind.Fault()}
+	step.Breaks = m.Kind.Fate(sys.Network) >= model.Ends
+	step.Gone = step.Breaks && m.Kind.Handler() == ""
+	return step
 }
 
 // labelText returns the label of a step without sender and receiver: Prepare n=1 for
@@ -52,16 +48,23 @@ func labelText(step trace.Step) string {
 	return strings.TrimSuffix(step.Label, fmt.Sprintf(" %d", step.To))
 }
 
-func participants(sys *model.System, from, to model.ID) string {
-	if from == to {
-		return sys.NameOf(to)
-	}
-	return sys.NameOf(from) + " → " + sys.NameOf(to)
+// nameOf returns the name of an agent. It is short, because each step repeats it.
+func nameOf(sys *model.System, id model.ID) string {
+	const longest = 60
+	return printable.Shorten(sys.NameOf(id), longest)
 }
 
-// LineOf returns who does what in a move, without its changes.
-func LineOf(sys *model.System, m model.Move) Line {
-	l := Line{Who: participants(sys, m.From, m.To), What: m.Does(), Fault: m.Kind.Fault()}
+func participants(sys *model.System, from, to model.ID) string {
+	if from == to {
+		return nameOf(sys, to)
+	}
+	return nameOf(sys, from) + " → " + nameOf(sys, to)
+}
+
+// StepOf returns who does what in a move, without its effects.
+func StepOf(sys *model.System, m model.Move) story.Step {
+	l := stepOfKind(sys, m)
+	l.What = m.Does()
 	switch {
 	case m.Kind == model.Tick:
 		l.Who = "time"
@@ -87,7 +90,7 @@ func cutText(sys *model.System, m model.Move) string {
 	side := func(ids []model.ID) string {
 		var names []string
 		for _, id := range ids {
-			names = append(names, sys.NameOf(id))
+			names = append(names, nameOf(sys, id))
 		}
 		if len(names) == 1 {
 			return names[0]
@@ -119,12 +122,12 @@ func describeUnchanged(sys *model.System, m model.Move, sends []Sent, restarts [
 	case len(sends) > 0 && m.Kind.OfMessage() && sends[0].To == m.From:
 		texts[0] = "answers " + texts[0]
 	case len(sends) == 1:
-		texts[0] = "sends " + texts[0] + " to " + printable.Line(sys.NameOf(sends[0].To))
+		texts[0] = "sends " + texts[0] + " to " + nameOf(sys, sends[0].To)
 	case len(sends) > 0:
 		texts[0] = "sends " + texts[0]
 	case len(restarts) > 0:
 		for _, name := range restarts {
-			texts = append(texts, RestartText(name))
+			texts = append(texts, restartText(name))
 		}
 	case hidden:
 		return []string{"changes fields that are not shown"}

@@ -54,7 +54,7 @@ func TestLines(t *testing.T) {
 	}
 	path[4].Body = "job{Number: 1}"
 	loop := 5
-	got := strings.Join(walk.Text(walk.Along(&sys, nil, path).Lines(&sys, path), &loop, 0), "\n")
+	got := strings.Join(walk.Along(&sys, nil, trace.Path{Steps: path, LoopFrom: &loop}, "").Text(0), "\n")
 	want := ` 1  boss                 order                  Jobs 0 → 1
  2  boss                 order                  Jobs 1 → 2
  3  boss                 order                  Jobs 2 → 3
@@ -84,7 +84,7 @@ func (taker) Receive(_ taken, m model.Message[job]) (taken, []model.Message[job]
 func TestFieldThatAppears(t *testing.T) {
 	sys := model.System{Agents: []model.Node{model.Of(taker{})}}
 	path := []trace.Step{{Label: "{job;1->1}"}}
-	changes := walk.Along(&sys, nil, path).Lines(&sys, path)[0].Changes
+	changes := along(&sys, path, "").Steps[0].Changes
 	if !slices.Contains(changes, "Number nothing → 1") {
 		t.Errorf("the changes are %q", changes)
 	}

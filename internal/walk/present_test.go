@@ -4,11 +4,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/caulk-go/caulk/trace"
-
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
+	"github.com/caulk-go/caulk/trace"
 )
 
 // keyed is an agent whose state is the number of a page.
@@ -48,8 +47,8 @@ func TestPresentStandsForTheState(t *testing.T) {
 		if err != nil || len(moves) != 1 {
 			t.Fatalf("%d moves, %v", len(moves), err)
 		}
-		changes := walk.Of(&sys, s, start, moves).Effects[0].Changes
-		if len(changes) != 1 || changes[0].String() != c.want {
+		changes := walk.OfReplay(&sys, trace.Outcome{Stepper: s, Start: start, Made: moves}, nil).Steps[0].Details
+		if !slices.Equal(changes, []string{`message: "turn"`, c.want}) {
 			t.Errorf("the move is shown as %v, want %s", changes, c.want)
 		}
 	}
@@ -59,7 +58,7 @@ func TestPresentStandsForTheState(t *testing.T) {
 func TestChangeThatIsNotShown(t *testing.T) {
 	sys := model.System{Agents: []model.Node{model.Of(keyed{[]page{{"same"}, {"same"}}})}}
 	path := []trace.Step{{Label: model.Move{From: 1, To: 1, Body: "turn"}.Label()}}
-	if got := walk.Along(&sys, nil, path).Lines(&sys, path)[0].Changes; !slices.Equal(got, []string{"changes fields that are not shown"}) {
+	if got := along(&sys, path, "").Steps[0].Changes; !slices.Equal(got, []string{"changes fields that are not shown"}) {
 		t.Errorf("the move is described as %q", got)
 	}
 }

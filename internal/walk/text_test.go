@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -28,7 +28,7 @@ func TestNote(t *testing.T) {
 		{"cut at the arrow", []string{long}, 8, true, "Held…"},
 		{"a message is no change", []string{"answers Delta Whole 1"}, 15, true, "answers Delta…"},
 	} {
-		if got := (walk.Line{Changes: tt.changes}).Note(0, tt.width, tt.cuts); got != tt.want {
+		if got := (story.Step{Changes: tt.changes}).Note(0, tt.width, tt.cuts); got != tt.want {
 			t.Errorf("%s: %q, not %q", tt.name, got, tt.want)
 		}
 	}
@@ -73,7 +73,7 @@ func TestWhatStays(t *testing.T) {
 	for _, kind := range []string{"prepare", "prepare", "accept", "accept", "ask"} {
 		path = append(path, trace.Step{Label: "{" + kind + ";1->2}", From: 1, To: 2})
 	}
-	got := strings.Join(walk.Text(walk.Along(&sys, nil, path).Lines(&sys, path), nil, 0), "\n")
+	got := strings.Join(along(&sys, path, "").Text(0), "\n")
 	want := ` 1  agent 1 → agent 2  prepare Ballot 1  Promised 0 → 1
  2  agent 1 → agent 2  prepare Ballot 2  Promised 1 → 2
  3  agent 1 → agent 2  accept Ballot 0   Accepted 0 → 5, Promised not updated (still 2)
@@ -86,7 +86,7 @@ func TestWhatStays(t *testing.T) {
 
 // On a narrow terminal, a field that should have changed is not left out.
 func TestFieldThatStaysIsShown(t *testing.T) {
-	l := walk.Line{Changes: []string{`Store [] → [{N: 1, Value: "x"}]`, "N not updated (still 0)"}}
+	l := story.Step{Changes: []string{`Store [] → [{N: 1, Value: "x"}]`, "N not updated (still 0)"}}
 	if got := l.Note(0, 40, true); got != "N not updated (still 0), Store → [{N: 1…" {
 		t.Error(got)
 	}

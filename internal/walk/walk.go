@@ -1,13 +1,15 @@
-// Package walk repeats the moves of a path, and describes their effects: changes of states, and
-// messages sent.
+// Package walk repeats the moves of a path, and writes down its story. Nothing else calls user code to show a path.
 package walk
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/story"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/internal/values/diff"
 	"github.com/caulk-go/caulk/model"
@@ -15,128 +17,218 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// Effect is the effect of a move.
-type Effect struct {
-	Move     model.Move
-	Agent    model.ID      // the agent that moves, or is affected by a fault
-	Idle     bool          // no agent is affected, for example because a message is lost
-	Message  Sent          // that the move concerns; zero if there is none
-	Changes  []diff.Change // in its state
-	Sends    []Sent        // the messages that it sends; on a set, only new ones
-	Restarts []string      // the countdowns that begin again, if the state stays as it was
-	Observes []diff.Change // in the observer's state
-	Panics   bool
-	Before   stepper.State // the state before the move
+// Walk is a story in the form that sequence.New was released with.
+type Walk struct{ Story *story.Story }
 
-	line      Line
-	fields    fields
-	envelopes []call.Envelope // all that the move sends
-}
-
-// Sent is a message in the form that users see.
-type Sent struct {
-	Label, Body string
-	From, To    model.ID
-	Text        string // the label without sender and receiver
-	SaysMore    bool   // Text has content that Label lacks
-}
-
-// Walk is a repeated path. The zero Walk has no start state.
-type Walk struct {
-	Begun   bool     // there is a start state
-	Start   string   // its label
-	Effects []Effect // of the moves that could be repeated: all, if the path is from a report
-	Arrows  []Arrow  // all messages, in order of sending
-
-	sys     *model.System // with its properties, which that of the stepper can lack
-	stepper *stepper.Stepper
-	end     stepper.State // zero if there is no start, or the last handler panics
-}
-
-// Along repeats a path from one of the start states. If there is only one, from can be nil.
-func Along(sys *model.System, from map[model.ID]string, path []trace.Step) Walk {
+// Along returns the story of a path from one of the start states. If there is only one, from can be nil. The reason is why the
+// path violates its property, if it has one. Moves that cannot be repeated are told as by Unrepeated.
+func Along(sys *model.System, from map[model.ID]string, p trace.Path, reason string) *story.Story {
 	one := *sys
 	one.Properties = nil // the path may go on after a violation
 	if from != nil {
 		one.Starts, one.OtherStarts = from, nil
 	}
-	o, _ := trace.Replay(&one, trace.Path{Steps: path}) // after an error, the walk ends early
-	return Of(sys, o.Stepper, o.Start, o.Made)
+	o, _ := trace.Replay(&one, trace.Path{Steps: p.Steps}) // after an error, the walk ends early
+	s := tell(sys, o, stepper.Failure{Property: p.Property, Reason: reason}, p.LoopFrom)
+	for i, step := range p.Steps {
+		if i == len(s.Steps) {
+			s.Steps = append(s.Steps, unrepeated(sys, step))
+		}
+		s.Steps[i].State = step.State // the search can have other labels than the stepper
+	}
+	return s.Clean()
 }
 
-// OfReplay describes the moves of a replay, Explaining its first failure.
-func OfReplay(sys *model.System, o trace.Outcome) Walk {
-	w := Of(sys, o.Stepper, o.Start, o.Made)
-	if len(o.Failures) == 0 {
-		return w
+// OfReplay returns the story of the moves of a replay, which ends with its first failure. If loopFrom is not nil, the moves from this index
+// repeat for ever.
+func OfReplay(sys *model.System, o trace.Outcome, loopFrom *int) *story.Story {
+	var failure stepper.Failure
+	switch {
+	case len(o.Failures) > 0:
+		failure = o.Failures[0]
+	case o.Panic != nil:
+		failure = stepper.Failure{Property: "no panic", Reason: o.Panic.Error()}
 	}
-	return w.Explaining(o.Failures[0].Property)
+	if loopFrom != nil && *loopFrom >= len(o.Made) { // the replay has ended before the loop
+		loopFrom = nil
+	}
+	return tell(sys, o, failure, loopFrom).Clean()
 }
 
-// Of describes moves that a stepper has made.
-func Of(sys *model.System, s *stepper.Stepper, start stepper.State, made []stepper.Choice) Walk {
-	w := Walk{Begun: !start.IsZero(), sys: sys, stepper: s}
-	messages := arrows{network: sys.Network, open: map[link]map[Sent][]int{}}
-	if w.Begun {
-		w.Start = s.Label(start)
-		for _, m := range s.Network(start) {
-			messages.send([]Sent{SentOf(m)}, -1)
-		}
+// Unrepeated returns the story of a path without calling a handler. So it has only the moves, and not their effects. A system without agents
+// stands for one that is unknown.
+func Unrepeated(sys *model.System, path []trace.Step) *story.Story {
+	s := &story.Story{Agents: agentsOf(sys)}
+	for _, step := range path {
+		s.Steps = append(s.Steps, unrepeated(sys, step))
 	}
-	at := start
-	copies := copiesOf(s, start, made)
-	for i, choice := range made {
-		id := choice.Move.To
-		line := LineOf(sys, choice.Move)
-		line.Sent = messages.apply(choice.Move, i)
-		var message Sent
-		if m := choice.Move; m.Kind.OfMessage() {
-			message = SentOf(model.Message[any]{From: m.From, To: m.To, Body: m.Body})
-		}
-		if choice.Next.IsZero() {
-			line.Changes = []string{"panics"}
-			w.Effects = append(w.Effects, Effect{Move: choice.Move, Agent: id, Message: message, Panics: true, Before: at, line: line})
-			at = choice.Next
-			break
-		}
-		sends, restarts := sent(s, at, choice), restarted(sys, at, choice)
-		changed := copies.changedFields(s, start, at, choice)
-		changed.describe(&line, func(string) bool { return false })
-		if len(line.Changes) == 0 {
-			line.Changes = describeUnchanged(sys, choice.Move, sends, restarts, at.Local(id) != choice.Next.Local(id))
-		}
-		w.Effects = append(w.Effects, Effect{
-			line:      line,
-			fields:    changed,
-			envelopes: choice.Sent,
-			Message:   message,
-			Move:      choice.Move,
-			Before:    at,
-			Agent:     id,
-			Idle:      choice.Move.Kind.Handler() == "",
-			Changes:   diff.Fields(s.Present(at, id), s.Present(choice.Next, id)),
-			Sends:     sends,
-			Restarts:  restarts,
-			Observes:  diff.Fields(s.Memory(at), s.Memory(choice.Next)),
-		})
-		messages.send(sends, i)
-		messages.cut(s.Cuts(choice.Next))
-		at = choice.Next
-	}
-	w.Arrows, w.end = messages.all, at
-	return w
+	return s.Clean()
 }
 
-// Fields returns the fields of an agent after some moves. A move whose handler panics changes nothing. Without a start state, there are none.
-func (w Walk) Fields(moves int, id model.ID) []canonical.Field {
-	at := w.end
-	if n := len(w.Effects); moves < n || n > 0 && at.IsZero() {
-		at = w.Effects[min(moves, n-1)].Before
+func agentsOf(sys *model.System) (agents []story.Agent) {
+	for _, id := range sys.Population() {
+		n := sys.Node(id)
+		agents = append(agents, story.Agent{Name: nameOf(sys, id), Role: cmp.Or(n.Role(), model.StateName(n)), Type: n.StateType().String(), HasLabel: n.CanLabel()})
 	}
-	if at.IsZero() {
-		return nil
+	return agents
+}
+
+// walker contains the states of a path, while its story is written.
+type walker struct {
+	sys     *model.System // with its properties, which that of the stepper can lack
+	stepper *stepper.Stepper
+	effects []effect      // of all moves whose handlers return
+	end     stepper.State // zero if the last handler panics
+}
+
+// effect is the effect of a move.
+type effect struct {
+	move      model.Move
+	agent     model.ID
+	before    stepper.State
+	fields    fields
+	envelopes []call.Envelope // all that the move sends
+	observed  []diff.Change   // in the observer's state
+}
+
+// tell returns the story of the moves that a stepper has made.
+func tell(sys *model.System, o trace.Outcome, failure stepper.Failure, loopFrom *int) *story.Story {
+	s := &story.Story{Setting: trace.CommandLine(timeouts.Flags(sys)...), Agents: agentsOf(sys), Steps: []story.Step{}, LoopFrom: loopFrom}
+	s.End = story.End{Property: failure.Property, Reason: printable.FirstLine(failure.Reason)}
+	if o.Start.IsZero() {
+		return s
 	}
-	return canonical.Brief(w.stepper.Present(at, id))
+	w := &walker{sys: sys, stepper: o.Stepper, end: o.Start}
+	s.Start = &story.Step{State: o.Stepper.Label(o.Start), Updates: w.updates(stepper.State{}, o.Start)}
+	messages := network{kind: sys.Network, open: map[link]map[Sent][]int{}}
+	for _, m := range o.Stepper.Network(o.Start) {
+		messages.send([]Sent{SentOf(m)}, 0)
+	}
+	copies := copiesOf(o.Stepper, o.Start, o.Made)
+	for _, choice := range o.Made {
+		s.Steps = append(s.Steps, w.step(choice, copies, &messages))
+	}
+	s.Messages = messages.all
+	w.explain(s)
+	return s
+}
+
+// step makes the next move.
+func (w *walker) step(choice stepper.Choice, copies copies, messages *network) story.Step {
+	s, m, at, number := w.stepper, choice.Move, w.end, len(w.effects)+1
+	step, labels := StepOf(w.sys, m), trace.StepOf(s, choice)
+	step.Label, step.State, step.Sent = labels.Text(), labels.State, messages.apply(m, number)
+	if received := SentOf(model.Message[any]{From: m.From, To: m.To, Body: m.Body}); m.Kind.OfMessage() && received.SaysMore {
+		step.Details = []string{"message: " + received.Text}
+	}
+	w.end = choice.Next
+	if choice.Next.IsZero() {
+		step.Panics, step.Changes, step.Details = true, []string{"panics"}, append(step.Details, "panics")
+		return step
+	}
+	start := at
+	if len(w.effects) > 0 {
+		start = w.effects[0].before
+	}
+	e := effect{move: m, agent: m.To, before: at, envelopes: choice.Sent}
+	e.fields, e.observed = copies.changedFields(s, start, at, choice), diff.Fields(s.Memory(at), s.Memory(choice.Next))
+	w.effects = append(w.effects, e)
+
+	sends, restarts := SentIn(s, at, choice), restarted(w.sys, at, choice)
+	e.fields.describe(&step, func(string) bool { return false })
+	if len(step.Changes) == 0 {
+		step.Changes = describeUnchanged(w.sys, m, sends, restarts, at.Local(m.To) != choice.Next.Local(m.To))
+	}
+	step.Details = append(step.Details, w.details(e, sends, restarts)...)
+	step.Updates = w.updates(at, choice.Next)
+	messages.send(sends, number)
+	messages.cut(s.Cuts(choice.Next), number)
+	return step
+}
+
+// details describes each effect of the last move.
+func (w *walker) details(e effect, sends []Sent, restarts []string) (texts []string) {
+	for _, c := range diff.Fields(w.stepper.Present(e.before, e.agent), w.stepper.Present(w.end, e.agent)) {
+		texts = append(texts, c.String())
+	}
+	for _, name := range restarts {
+		texts = append(texts, restartText(name))
+	}
+	for _, m := range sends {
+		text := "sends " + m.Label
+		if m.SaysMore {
+			text += ": " + m.Text
+		}
+		texts = append(texts, text)
+	}
+	for _, c := range e.observed {
+		texts = append(texts, "observer: "+c.String())
+	}
+	if len(texts) == 0 && e.move.Kind.Handler() != "" {
+		return []string{"does nothing"}
+	}
+	return texts
+}
+
+// updates returns the differences between two states. If the first is zero, that is the whole second state.
+func (w *walker) updates(before, after stepper.State) (list []story.Update) {
+	s := w.stepper
+	for _, id := range w.sys.Population() {
+		var old []canonical.Field
+		if !before.IsZero() {
+			if before.Local(id) == after.Local(id) {
+				continue
+			}
+			old = canonical.Brief(s.Present(before, id))
+		}
+		u, local := updateOf(id, old, canonical.Brief(s.Present(after, id))), s.Local(after, id)
+		u.Label, u.Outage = LabelOf(w.sys.Node(id), local.State), Outage(local)
+		list = append(list, u)
+	}
+	if w.sys.Observer == nil {
+		return list
+	}
+	var old []canonical.Field
+	if !before.IsZero() {
+		old = canonical.Brief(s.Memory(before))
+	}
+	if u := updateOf(story.Observer, old, canonical.Brief(s.Memory(after))); len(u.Fields)+len(u.Removed) > 0 {
+		list = append(list, u)
+	}
+	return list
+}
+
+func updateOf(id model.ID, old, now []canonical.Field) story.Update {
+	u := story.Update{Agent: id}
+	for _, f := range now {
+		if !slices.Contains(old, f) {
+			u.Fields = append(u.Fields, story.Field{Name: f.Name, Text: f.Text, Zero: f.Zero})
+		}
+	}
+	for _, f := range old {
+		if _, ok := textOf(now, f.Name); !ok {
+			u.Removed = append(u.Removed, f.Name)
+		}
+	}
+	return u
+}
+
+// Outage returns why an agent does not run, or "".
+func Outage(l model.Local) string {
+	switch {
+	case l.Crashed:
+		return "crashed"
+	case l.Down:
+		return "down"
+	}
+	return ""
+}
+
+// LabelOf returns an agent's own label, or "".
+func LabelOf(node model.Node, state any) (label string) {
+	defer func() { _ = recover() }() // the search reports a panic of Label
+	label, _ = node.Label(state)
+	return strings.TrimSpace(label)
 }
 
 // restarted returns the names of the countdowns that a move starts, if it leaves the state of its agent as it was.
@@ -147,39 +239,10 @@ func restarted(sys *model.System, before stepper.State, choice stepper.Choice) (
 	}
 	for i, expiry := range model.Countdowns(sys.Node(id)) {
 		if choice.Timing.Started>>i&1 != 0 {
-			names = append(names, printable.Line(expiry.Name))
+			names = append(names, expiry.Name)
 		}
 	}
 	return names
 }
 
-// RestartText describes that a countdown begins again.
-func RestartText(name string) string { return `restarts the countdown for "` + name + `"` }
-
-// sent returns the messages that an agent sends in a move; on a set, only new ones.
-func sent(s *stepper.Stepper, before stepper.State, choice stepper.Choice) (list []Sent) {
-	inFlight := before.Envelopes()
-	var added []call.Envelope
-	for _, e := range choice.Sent {
-		if s.System().Network != model.Set || !slices.Contains(inFlight, e) {
-			inFlight = append(inFlight, e)
-			e.From = choice.Move.To // also if it is a message without a sender
-			added = append(added, e)
-		}
-	}
-	for _, m := range s.Messages(added) {
-		list = append(list, SentOf(m))
-	}
-	return list
-}
-
-// SentOf returns a message in the form that users see. If its Kind or Detail panics, it has a
-// default label.
-func SentOf(m model.Message[any]) (f Sent) {
-	f = Sent{fmt.Sprintf("{a message;%d->%d}", m.From, m.To), canonical.Format(m.Body), m.From, m.To, messageText(m.Body), true}
-	// The search reports this panic when the message is delivered.
-	defer func() { _ = recover() }()
-	f.Label = model.Move{Kind: model.Deliver, From: m.From, To: m.To, Body: m.Body}.Label()
-	f.SaysMore = f.Text != model.MessageLabel(m.Body)
-	return f
-}
+func restartText(name string) string { return `restarts the countdown for "` + name + `"` }

@@ -1,8 +1,10 @@
 package walk_test
 
 import (
+	"slices"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -24,8 +26,13 @@ func (r reminded) Restart(self model.ID, all []model.ID, _ int, _ int) (int, []m
 // one.
 func TestSentAgainAfterACrash(t *testing.T) {
 	sys := model.System{Agents: []model.Node{model.Of(reminded{})}, Restart: []model.ID{1}}
-	w := walk.Along(&sys, nil, []trace.Step{{Move: "restart", Label: "Restart 1", From: 1, To: 1}})
-	if len(w.Effects) != 1 || len(w.Effects[0].Sends) != 1 || len(w.Arrows) != 2 || !w.Arrows[0].Gone || w.Arrows[1].Gone {
-		t.Errorf("the effects are %+v, and the messages %+v", w.Effects, w.Arrows)
+	s := along(&sys, []trace.Step{{Move: "restart", Label: "Restart 1", From: 1, To: 1}}, "")
+	want := []story.Message{{From: 1, To: 1, Text: `"remember"`, Gone: 1}, {From: 1, To: 1, Text: `"remember"`, Sent: 1}}
+	if !slices.Equal(s.Messages, want) {
+		t.Errorf("the messages are %+v, want %+v", s.Messages, want)
 	}
+}
+
+func along(sys *model.System, path []trace.Step, property string) *story.Story {
+	return walk.Along(sys, nil, trace.Path{Steps: path, Property: property}, "")
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -40,11 +40,11 @@ func WriteComparison(p *terminal.Page, c *explorer.Comparison, older, newer Vari
 	for _, q := range c.NewlyUnhandled {
 		p.Line("\n%s %s", p.Paint(terminal.Red, "newly unhandled:"), p.Paint(terminal.Bold, pairTitle(explorer.Unhandled{
 			AgentState: q.AgentState, Message: q.Message, Moves: *q.NewerMoves, Path: q.Path})))
-		writeMoves(p, newer.System, q.Path, nil, walk.Along(newer.System, nil, q.Path))
+		writeMoves(p, storyOf(newer.System, q.Path))
 	}
 	if v := newer.Report.Violation; v != nil && breaks(c, v.Property) {
 		p.Line("\n%s %s", p.Paint(terminal.Red, "newly violated:"), p.Paint(terminal.Bold, fmt.Sprintf("%s, %s:", printable.Line(v.Property), length(v))))
-		writeMoves(p, newer.System, v.Path, v.LoopFrom, walk.Along(newer.System, v.Start, v.Path).Explaining(v.Property))
+		writeMoves(p, reported.Story(newer.System, new(*v)))
 	}
 	p.Line("")
 	for _, v := range []Variant{older, newer} {

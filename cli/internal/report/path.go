@@ -10,7 +10,10 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/reported"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -20,25 +23,28 @@ import (
 
 // writeRun writes the moves of a violation, and what to know about their faults.
 func writeRun(p *terminal.Page, v *explorer.Violation, sys *model.System) {
-	w := walk.Along(sys, v.Start, v.Path).Explaining(v.Property)
-	writeMoves(p, sys, v.Path, v.LoopFrom, w)
-	if note := w.FaultNote(sys, v.Property, v.LoopFrom); note != "" {
+	told := reported.Story(sys, v)
+	writeMoves(p, told)
+	if told.End.Note != "" {
 		p.Line("")
-		p.Wrap(note, 0)
+		p.Wrap(told.End.Note, 0)
 	}
 }
 
-// writeMoves writes the moves of a path, one per line, or with --verbose all their effects. If
-// loopFrom is not nil, the moves from that index repeat for ever. w is the walk along the
-// path, and may end early.
-func writeMoves(p *terminal.Page, sys *model.System, steps []trace.Step, loopFrom *int, w walk.Walk) {
+// writeMoves writes the steps of a story, one per line, or with --verbose all their effects.
+func writeMoves(p *terminal.Page, s *story.Story) {
 	if p.Verbose {
-		writeEveryChange(p, steps, loopFrom, w)
+		writeEveryChange(p, s)
 		return
 	}
-	for _, line := range walk.Text(w.Lines(sys, steps), loopFrom, p.Width) {
+	for _, line := range s.Text(p.Width) {
 		p.Line("%s", line)
 	}
+}
+
+// storyOf returns the story of a path that violates no property.
+func storyOf(sys *model.System, path []trace.Step) *story.Story {
+	return walk.Along(sys, nil, trace.Path{Steps: path}, "")
 }
 
 // writeEveryChange writes the label of each move, the label of the next state and, below, the effects:
@@ -47,51 +53,19 @@ func writeMoves(p *terminal.Page, sys *model.System, steps []trace.Step, loopFro
 //	     N: 0 → 1
 //	     State: Idle{} → Promised{}
 //	     sends {Promise;3->1;n=1}
-func writeEveryChange(p *terminal.Page, steps []trace.Step, loopFrom *int, w walk.Walk) {
-	if w.Begun {
-		p.Line("  0  %s", printable.Line(w.Start))
+func writeEveryChange(p *terminal.Page, s *story.Story) {
+	if s.Start != nil {
+		p.Line("  0  %s", s.Start.State)
 	}
-	for i, s := range steps {
-		if loopFrom != nil && *loopFrom == i {
-			p.Line("     %s", walk.Loop)
+	for i, step := range s.Steps {
+		if s.LoopFrom != nil && *s.LoopFrom == i {
+			p.Line("     %s", story.Loop)
 		}
-		p.Line("%3d  %s", i+1, strings.TrimSpace(p.Paint(terminal.Bold, printable.Line(s.Text()))+"  "+printable.Line(s.State)))
-		if i < len(w.Effects) {
-			if m := w.Effects[i].Message; m.SaysMore {
-				p.Line("       message: %s", printable.Line(m.Text))
-			}
-			for _, text := range effects(w.Effects[i]) {
-				p.Line("       %s", printable.Line(text))
-			}
+		p.Line("%3d  %s", i+1, strings.TrimSpace(p.Paint(terminal.Bold, step.Label)+"  "+step.State))
+		for _, text := range step.Details {
+			p.Line("       %s", text)
 		}
 	}
-}
-
-// effects describes each effect of a move.
-func effects(e walk.Effect) (texts []string) {
-	for _, c := range e.Changes {
-		texts = append(texts, c.String())
-	}
-	for _, name := range e.Restarts {
-		texts = append(texts, walk.RestartText(name))
-	}
-	for _, m := range e.Sends {
-		text := "sends " + m.Label
-		if m.SaysMore {
-			text += ": " + m.Text
-		}
-		texts = append(texts, text)
-	}
-	for _, c := range e.Observes {
-		texts = append(texts, "observer: "+c.String())
-	}
-	switch {
-	case e.Panics:
-		texts = []string{"panics"}
-	case len(texts) == 0 && !e.Idle:
-		texts = []string{"does nothing"}
-	}
-	return texts
 }
 
 // WriteReplay writes the outcome of a replay, with the verdict last.
@@ -102,7 +76,7 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 		p.Line("%s", r.Story)
 	}
 	if len(o.Made) > 0 {
-		writeMoves(p, sys, o.Steps(), nil, walk.OfReplay(sys, o))
+		writeMoves(p, walk.OfReplay(sys, o, nil))
 		p.Line("")
 	}
 	r.Replay.Failures = slices.Clone(o.Failures)
@@ -153,7 +127,7 @@ func WriteUnhandled(p *terminal.Page, r *explorer.Report, sys *model.System, exp
 	slices.SortStableFunc(pairs, func(a, b explorer.Unhandled) int { return cmp.Compare(a.Moves, b.Moves) })
 	for _, pair := range pairs {
 		p.Line("\n%s", p.Paint(terminal.Bold, pairTitle(pair)))
-		writeMoves(p, sys, pair.Path, nil, walk.Along(sys, nil, pair.Path))
+		writeMoves(p, storyOf(sys, pair.Path))
 	}
 	p.Line("")
 	writeBounds(p, r)
@@ -174,11 +148,19 @@ func WriteUnhandled(p *terminal.Page, r *explorer.Report, sys *model.System, exp
 	}
 }
 
+// Tell returns the story of the violation of agents in a report, and makes sure that the report contains it. It returns nil without a violation,
+// and for a service.
+func Tell(r *explorer.Report, sys *model.System) *story.Story {
+	if r.Violation == nil || servicetest.Of(sys) != nil {
+		return nil
+	}
+	return reported.Story(sys, r.Violation)
+}
+
 // Chart returns the sequence diagram of the path to the violation.
 func Chart(r *explorer.Report, sys *model.System) *sequence.Chart {
 	v := r.Violation
-	chart := sequence.New(sys, v.Path, walk.Along(sys, v.Start, v.Path).Explaining(v.Property))
+	chart := sequence.New(sys, v.Path, walk.Walk{Story: Tell(r, sys)})
 	chart.End = Verdict(r)
-	chart.LoopFrom = v.LoopFrom
 	return chart
 }

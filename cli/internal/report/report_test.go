@@ -8,18 +8,17 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/command"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/values/diff"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
 
 func TestPath(t *testing.T) {
-	steps := []trace.Step{{Label: "{Prepare;1->3;n=1}", State: "R1I0P1"}, {Label: "tick 2", State: "R1I1P1"}, {Label: "Wipe 3"}}
-	w := walk.Walk{Begun: true, Start: "R1I0I0", Effects: []walk.Effect{
-		{Agent: 3, Changes: []diff.Change{{Field: "State", Old: "Idle{}", New: "Promised{}"}, {Field: "N", Old: "0", New: "1"}}, Sends: []walk.Sent{{Label: "{Promise;3->1;n=1}"}}},
-		{Agent: 2},
-		{Agent: 3, Panics: true},
+	told := &story.Story{Start: &story.Step{State: "R1I0I0"}, Steps: []story.Step{
+		{Label: "{Prepare;1->3;n=1}", State: "R1I0P1", Details: []string{"State: Idle{} → Promised{}", "N: 0 → 1", "sends {Promise;3->1;n=1}"}},
+		{Label: "tick 2", State: "R1I1P1", Details: []string{"does nothing"}},
+		{Label: "Wipe 3", Details: []string{"panics"}},
 	}}
 	want := `  0  R1I0I0
   1  {Prepare;1->3;n=1}  R1I0P1
@@ -32,7 +31,7 @@ func TestPath(t *testing.T) {
        panics
 `
 	p := new(terminal.Page)
-	writeEveryChange(p, steps, nil, w)
+	writeEveryChange(p, told)
 	if p.String() != want {
 		t.Errorf("%s\nnot\n%s", p, want)
 	}
@@ -40,7 +39,7 @@ func TestPath(t *testing.T) {
 
 func TestPathWithoutEffects(t *testing.T) {
 	p := new(terminal.Page)
-	writeEveryChange(p, []trace.Step{{Label: "a", State: "S"}}, nil, walk.Walk{})
+	writeEveryChange(p, walk.Unrepeated(&model.System{}, []trace.Step{{Label: "a", State: "S"}}))
 	if want := "  1  a  S\n"; p.String() != want {
 		t.Errorf("%q, not %q", p, want)
 	}
@@ -48,7 +47,7 @@ func TestPathWithoutEffects(t *testing.T) {
 
 func TestPathShowsNoControlCharacters(t *testing.T) {
 	p := new(terminal.Page)
-	writeEveryChange(p, []trace.Step{{Label: "a\x1b[2J", State: "S\nT"}}, nil, walk.Walk{})
+	writeEveryChange(p, walk.Unrepeated(&model.System{}, []trace.Step{{Label: "a\x1b[2J", State: "S\nT"}}))
 	if want := "  1  a\uFFFD[2J  S\uFFFDT\n"; p.String() != want {
 		t.Errorf("%q, not %q", p, want)
 	}
@@ -56,11 +55,10 @@ func TestPathShowsNoControlCharacters(t *testing.T) {
 
 // A lasso says where its loop begins, or that nothing happens any more.
 func TestLasso(t *testing.T) {
-	steps := []trace.Step{{Label: "a 1", State: "S"}, {Label: "b 1", State: "T"}, {Label: "Drop {M;1->2}", State: "T"}}
-	w := walk.Walk{Begun: true, Start: "S", Effects: []walk.Effect{
-		{Agent: 1, Changes: []diff.Change{{Old: "0", New: "1"}}},
-		{Agent: 1, Observes: []diff.Change{{Field: "Calls", Old: "2", New: "3"}}},
-		{Agent: 2, Idle: true},
+	told := &story.Story{Start: &story.Step{State: "S"}, Steps: []story.Step{
+		{Label: "a 1", State: "S", Details: []string{"0 → 1"}},
+		{Label: "b 1", State: "T", Details: []string{"observer: Calls: 2 → 3"}},
+		{Label: "Drop {M;1->2}", State: "T"},
 	}}
 	want := `  0  S
   1  a 1  S
@@ -71,7 +69,8 @@ LOOP  2  b 1  T
 `
 	for loop, text := range map[*int]string{new(1): "     repeats for ever:\n", nil: ""} {
 		p := new(terminal.Page)
-		writeEveryChange(p, steps, loop, w)
+		told.LoopFrom = loop
+		writeEveryChange(p, told)
 		if want := strings.Replace(want, "LOOP", text, 1); p.String() != want {
 			t.Errorf("loop from %v:\n%s\nnot\n%s", loop, p, want)
 		}

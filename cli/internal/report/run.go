@@ -172,13 +172,13 @@ func receivedText(r *validate.Report) string {
 // writeLastMoves writes the last moves before a violation, or with --verbose all.
 func writeLastMoves(p *terminal.Page, sys *model.System, path []trace.Step) {
 	const most = 20
-	w := walk.Along(sys, nil, path)
+	told := storyOf(sys, path)
 	if p.Verbose || len(path) <= most {
-		writeMoves(p, sys, path, nil, w)
+		writeMoves(p, told)
 		return
 	}
 	p.Line("The last %d of %s; --verbose shows all:\n", most, plural(len(path), "move"))
-	for _, row := range walk.Text(w.Lines(sys, path), nil, p.Width)[len(path)-most:] {
+	for _, row := range told.Text(p.Width)[len(path)-most:] {
 		p.Line("%s", row)
 	}
 }
@@ -202,7 +202,7 @@ func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
 		if v.NoPath != "" {
 			p.Line("The last %s, in the order of the check:", plural(len(v.Moves), "move"))
 			p.Line("")
-			writeMoves(p, sys, v.Moves, nil, walk.Walk{})
+			writeMoves(p, walk.Unrepeated(sys, v.Moves))
 			p.Line("")
 			p.Wrap("There is no path to replay: "+printable.Line(v.NoPath)+".", 0)
 			p.Line("")

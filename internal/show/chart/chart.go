@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -46,7 +47,7 @@ func OfStory(s *steps.Story) *Chart {
 			label, lane = strings.TrimPrefix(label, s.Lanes[step.Lane]+"."), call.From
 			c.Sends = append(c.Sends, Arrow{From: model.ID(call.From + 1), To: model.ID(step.Lane + 1), Sent: call.Sent, Arrives: i, Lost: -1})
 		}
-		label = steps.Shorten(label, longestLabel)
+		label = printable.Shorten(label, longestLabel)
 		if step.Who != s.Lanes[lane] {
 			label = step.Who + ": " + label
 		}

@@ -3,7 +3,7 @@ package chart
 import (
 	"strconv"
 
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -137,7 +137,7 @@ func (l *layout) placeColumns(c *Chart) {
 	l.states = x + 10
 	states := textWidth(c.Start)
 	if c.LoopFrom != nil {
-		states = max(states, textWidth(walk.Loop))
+		states = max(states, textWidth(story.Loop))
 	}
 	for _, r := range c.Rows {
 		states = max(states, textWidth(r.State))

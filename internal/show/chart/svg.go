@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/internal/show/story"
 )
 
 // The colours are visible on light and dark backgrounds. Text has the colour of its environment.
@@ -140,7 +140,7 @@ func (d *drawing) cross(x, y, half int) {
 func (d *drawing) loop() {
 	top := d.top(*d.LoopFrom)
 	d.draw(`<rect x="2" y="%d" width="%d" height="%d" rx="6" fill="none" stroke="%s" stroke-width="2"/>`, top, d.width-4, d.bottom-top, amber)
-	d.text(d.states, top-7, "start", ` font-weight="bold"`, walk.Loop)
+	d.text(d.states, top-7, "start", ` font-weight="bold"`, story.Loop)
 }
 
 const footLine = 17 // the height of a line

@@ -4,37 +4,30 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/walk"
-	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
+	"github.com/caulk-go/caulk/internal/show/story"
 )
 
 // longestState is the maximum length of state labels in a chart.
 const longestState = 40
 
-// OfWalk returns the chart of a path of agents, given its steps and the walk along them, which can end early.
-func OfWalk(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
-	c := &Chart{Start: printable.Line(w.Start), Sends: w.Arrows}
-	for _, id := range sys.Population() {
-		c.Agents = append(c.Agents, printable.Line(sys.NameOf(id)))
+// Of returns the chart of a story of agents. The caller sets its End.
+func Of(s *story.Story) *Chart {
+	c := &Chart{LoopFrom: s.LoopFrom}
+	for _, a := range s.Agents {
+		c.Agents = append(c.Agents, a.Name)
 	}
-	lines := w.Lines(sys, steps)
-	long := slices.ContainsFunc(steps, func(s trace.Step) bool { return utf8.RuneCountInString(s.State) > longestState })
-	if long {
-		c.Start = ""
+	for _, m := range s.Messages {
+		c.Sends = append(c.Sends, Arrow{From: m.From, To: m.To, Label: m.Text, Sent: m.Sent - 1, Arrives: m.Arrives - 1, Lost: m.Lost - 1, Gone: m.Gone > 0})
 	}
-	for i, step := range steps {
-		kind, known := model.ParseMoveKind(step.Move)
-		if !known {
-			kind = model.Act
-		}
-		row := Row{Agent: step.To, Label: lines[i].What, State: printable.Line(step.State), Fault: kind.Fault()}
+	long := slices.ContainsFunc(s.Steps, func(step story.Step) bool { return utf8.RuneCountInString(step.State) > longestState })
+	if !long {
+		c.Start = s.Step(0).State
+	}
+	for i, step := range s.Steps {
+		row := Row{Agent: step.Agent, Label: step.What, State: step.State, Fault: step.Fault, Breaks: step.Breaks, Gone: step.Gone}
 		if long {
-			row.State = lines[i].Note(i, longestState, true)
+			row.State = step.Note(i, longestState, true)
 		}
-		row.Breaks = kind.Fate(sys.Network) >= model.Ends
-		row.Gone = row.Breaks && kind.Handler() == ""
 		c.Rows = append(c.Rows, row)
 	}
 	return c

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -53,7 +54,7 @@ func candidates(node model.Node, state any) (list []candidate) {
 	if p, ok := state.(interface{ Phase() string }); ok {
 		return []candidate{{source{text: "from the method Phase"}, p.Phase(), method}}
 	}
-	if text := labelOf(node, state); text != "" {
+	if text := walk.LabelOf(node, state); text != "" {
 		c := candidate{source{text: "from the method Label, without numbers"}, digits.ReplaceAllString(text, ""), data}
 		if words.MatchString(c.phase) {
 			c.likeness = label
@@ -146,7 +147,7 @@ func phasesOf(sys *model.System, members []int, agents []Agent) *phases {
 	for _, a := range members {
 		for _, state := range agents[a].reached() {
 			l := agents[a].Local(state)
-			if why := outage(l); why != "" {
+			if why := walk.Outage(l); why != "" {
 				outages[[2]int{a, state}] = why
 				continue
 			}

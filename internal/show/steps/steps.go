@@ -127,13 +127,3 @@ func (c Columns) Logs(logs []Log) string {
 	}
 	return b.String()
 }
-
-// Shorten leaves out the middle of a text that has more characters than a limit.
-func Shorten(text string, limit int) string {
-	runes := []rune(text)
-	if len(runes) <= limit {
-		return text
-	}
-	tail := limit / 3
-	return string(runes[:limit-tail-1]) + "…" + string(runes[len(runes)-tail:])
-}

@@ -29,14 +29,6 @@ func TestText(t *testing.T) {
 	}
 }
 
-func TestShorten(t *testing.T) {
-	for text, want := range map[string]string{"äöüäöü": "äöüäöü", "äöü-abc": "äöü…bc"} {
-		if got := Shorten(text, 6); got != want {
-			t.Errorf("%q becomes %q, want %q", text, got, want)
-		}
-	}
-}
-
 func TestTextLeavesOutTheMiddleOfLongLogs(t *testing.T) {
 	var s Story
 	for i := range 1000 {

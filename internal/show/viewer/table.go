@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 )
 
@@ -183,5 +183,5 @@ func text(v reflect.Value) string {
 	default:
 		s = canonical.FormatValue(v, false)
 	}
-	return steps.Shorten(s, maxCell)
+	return printable.Shorten(s, maxCell)
 }

@@ -110,7 +110,7 @@ const (
 
 var oneLine = strings.NewReplacer("\n", " ", "\t", " ")
 
-func short(text string, limit int) string { return steps.Shorten(oneLine.Replace(text), limit) }
+func short(text string, limit int) string { return printable.Shorten(oneLine.Replace(text), limit) }
 
 // site returns where a call was made that is open after a history.
 func (t *Teller) site(n *history.Node, c *process.Call) []steps.Frame {

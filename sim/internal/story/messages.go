@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/steps"
 )
 
 // recent is how long ago a message can have arrived to count as a cause. It allows for syncs in between.
@@ -73,7 +72,7 @@ func preview(data []byte, width int) string {
 	head := httpHead.ReplaceAllString(string(data[:min(len(data), 2048)]), "$1$2 ")
 	isBinary := func(c rune) bool { return c < ' ' || c > '~' }
 	if !strings.ContainsFunc(head, func(c rune) bool { return isBinary(c) && !strings.ContainsRune("\r\n\t", c) }) {
-		return `"` + steps.Shorten(strings.Join(strings.Fields(head), " "), width) + `"`
+		return `"` + printable.Shorten(strings.Join(strings.Fields(head), " "), width) + `"`
 	}
 	words := slices.DeleteFunc(strings.FieldsFunc(head, isBinary), func(word string) bool { return len(word) < shortestWord })
 	if len(words) == 0 && width == widthInReplay {
@@ -82,5 +81,5 @@ func preview(data []byte, width int) string {
 	if len(words) == 0 {
 		return printable.Plural(int64(len(data)), "byte")
 	}
-	return fmt.Sprintf("%d bytes (%s)", len(data), steps.Shorten(strings.Join(words, " "), width))
+	return fmt.Sprintf("%d bytes (%s)", len(data), printable.Shorten(strings.Join(words, " "), width))
 }

@@ -88,7 +88,7 @@ func (e Event) what(width int) string {
 	case e.IsLost:
 		return fmt.Sprintf("misses %s from %s", preview(e.Data, width), Name(e.From))
 	case e.reading.subject != "":
-		text := fmt.Sprintf("gets %s from %s", steps.Shorten(printable.Line(e.reading.subject), 2*width), Name(e.From))
+		text := fmt.Sprintf("gets %s from %s", printable.Shorten(printable.Line(e.reading.subject), 2*width), Name(e.From))
 		if len(e.reading.body) > 0 {
 			text += ": " + preview(e.reading.body, width)
 		}
@@ -172,7 +172,7 @@ func tell(events []Event, nodes, logs int) *steps.Story {
 		step := steps.Step{Who: Name(e.Node), What: e.what(widthInStory), Stack: e.Stack, Time: e.At}
 		step.Fault = e.Kind == Fault || e.Kind == Crash
 		if e.Kind == Violation {
-			step.What = "violates " + steps.Shorten(step.What, 160)
+			step.What = "violates " + printable.Shorten(step.What, 160)
 		}
 		last.Logs = steps.Abridge(last.Logs, 0, logs)
 		s.Steps = append(s.Steps, step)
@@ -189,7 +189,7 @@ func Text(s *steps.Story) string {
 	indent := func(step *steps.Step) {
 		step.Logs = slices.Clone(step.Logs)
 		for i := range step.Logs {
-			step.Logs[i].Text = steps.Shorten(step.Logs[i].Text, 200)
+			step.Logs[i].Text = printable.Shorten(step.Logs[i].Text, 200)
 			step.Logs[i].Who = strings.Repeat(" ", len(clock(0))+2) + step.Logs[i].Who
 		}
 	}

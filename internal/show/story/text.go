@@ -1,4 +1,4 @@
-package walk
+package story
 
 import (
 	"cmp"
@@ -8,21 +8,20 @@ import (
 	"unicode/utf8"
 )
 
-// Text formats lines in columns. On a terminal, which has this width, it shortens long changes;
-// elsewhere, terminal is 0. If loopFrom is not nil, a row before this move says that the following
-// moves repeat for ever.
-func Text(lines []Line, loopFrom *int, terminal int) []string {
+// Text formats the steps in columns. On a terminal, which has this width, it shortens long changes;
+// elsewhere, terminal is 0. A row before the first step of a loop says that the following steps repeat for ever.
+func (s *Story) Text(terminal int) []string {
 	width := cmp.Or(terminal, 100)
 	var who, what int
-	for _, l := range lines {
+	for _, l := range s.Steps {
 		who, what = max(who, columns(l.Who)), max(what, columns(l.What))
 	}
-	number := len(fmt.Sprint(len(lines))) + 1
+	number := len(fmt.Sprint(len(s.Steps))) + 1
 	what = min(what, max(width/3, 20))
 	room := width - number - who - what - 6
 	var rows []string
-	for i, l := range lines {
-		if loopFrom != nil && *loopFrom == i {
+	for i, l := range s.Steps {
+		if s.LoopFrom != nil && *s.LoopFrom == i {
 			rows = append(rows, fmt.Sprintf("%*s  %s", number, "", Loop))
 		}
 		row := fmt.Sprintf("%*d  %-*s  %-*s  ", number, i+1, who, l.Who, what, l.What)
@@ -34,13 +33,16 @@ func Text(lines []Line, loopFrom *int, terminal int) []string {
 // Loop is the text above the first move that repeats.
 const Loop = "repeats for ever:"
 
+// Stays is in the text of a field that does not change.
+const Stays = " not updated "
+
 // lateAfter is the number of moves after which an arriving message is late.
 const lateAfter = 3
 
 // Note returns the last column for move i of a path, counted from 0: the essential changes, or else one or two, … if there
 // are more, and the move that sent the message if it is late. It is only longer than width if cuts
 // is not set, and then for the first change, an essential one, or a field that was not updated.
-func (l Line) Note(i, width int, cuts bool) string {
+func (l Step) Note(i, width int, cuts bool) string {
 	sent := ""
 	if l.Sent > 0 && i-l.Sent >= lateAfter {
 		sent = fmt.Sprintf("  (sent in move %d)", l.Sent)
@@ -63,7 +65,7 @@ func (l Line) Note(i, width int, cuts bool) string {
 		text = cut(text, width-columns(rest(1)))
 	}
 	if len(l.Changes) > 1 {
-		missed := strings.Contains(l.Changes[1], stays) // this is often the bug
+		missed := strings.Contains(l.Changes[1], Stays) // this is often the bug
 		if two := text + ", " + l.Changes[1] + rest(2); columns(two) <= width || missed && !cuts {
 			return two + sent
 		}
@@ -79,7 +81,7 @@ func (l Line) Note(i, width int, cuts bool) string {
 }
 
 // essentials returns the essential changes, and an ending. If cuts is set, those for which there is no room are only named.
-func (l Line) essentials(width int, cuts bool, ending string) string {
+func (l Step) essentials(width int, cuts bool, ending string) string {
 	n := len(l.Essential)
 	for whole := n; whole > 0; whole-- {
 		text := strings.Join(slices.Concat(l.Changes[:whole], l.Essential[whole:]), ", ") + ending

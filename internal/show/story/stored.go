@@ -1,0 +1,89 @@
+package story
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"reflect"
+	"slices"
+
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
+)
+
+// A report can have 256 MiB and two million elements of lists. A story must leave room for the path and for indentation.
+const (
+	mostBytes  = 32 << 20
+	mostCommas = 1_000_000
+)
+
+// Encode returns the story as JSON, or nil if it is so large that a report with it could not be read.
+func (s *Story) Encode() []byte {
+	var b bytes.Buffer
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false) // for the arrows in labels
+	_ = e.Encode(s)        // a story has only texts and numbers
+	if b.Len() > mostBytes || bytes.Count(b.Bytes(), []byte(",")) > mostCommas {
+		return nil
+	}
+	return bytes.TrimSpace(b.Bytes())
+}
+
+// Decode is the inverse of Encode. It ignores the fields of later releases. Whatever it accepts can be shown.
+func Decode(stored []byte) (*Story, error) {
+	s := new(Story)
+	if err := json.Unmarshal(stored, s); err != nil {
+		return nil, err
+	}
+	if !s.isWhole() {
+		return nil, errors.New("it names an agent or a step that it does not have")
+	}
+	return s.Clean(), nil
+}
+
+// isWhole reports whether all numbers in a story refer to something that it has.
+func (s *Story) isWhole() bool {
+	isNoStep := func(n int) bool { return n < 0 || n > len(s.Steps) }
+	isUnknown := func(id model.ID) bool { return id < 0 || int(id) > len(s.Agents) }
+	for n := range len(s.Steps) + 1 {
+		step := s.Step(n)
+		hasUnknown := slices.ContainsFunc(step.Updates, func(u Update) bool { return isUnknown(u.Agent) })
+		if hasUnknown || isUnknown(step.Agent) || isNoStep(step.Sent) || len(step.Essential) > len(step.Changes) {
+			return false
+		}
+	}
+	for _, m := range s.Messages {
+		isBetweenAgents := m.From > 0 && m.To > 0 && !isUnknown(m.From) && !isUnknown(m.To)
+		if !isBetweenAgents || slices.ContainsFunc([]int{m.Sent, m.Copied, m.Arrives, m.Lost, m.Gone}, isNoStep) {
+			return false
+		}
+	}
+	isLoopWhole := s.LoopFrom == nil || *s.LoopFrom >= 0 && *s.LoopFrom < len(s.Steps)
+	return len(s.Agents) > 0 && isLoopWhole
+}
+
+// longestText limits every text, in characters. So a story grows linearly with its path, even if a state grows with each move.
+const longestText = 2000
+
+// Clean makes each text of the story a printable line of limited length, and returns the story.
+func (s *Story) Clean() *Story {
+	clean(reflect.ValueOf(s))
+	return s
+}
+
+func clean(v reflect.Value) {
+	switch v.Kind() {
+	case reflect.String:
+		v.SetString(printable.Line(printable.Shorten(v.String(), longestText)))
+	case reflect.Pointer:
+		clean(v.Elem())
+	case reflect.Slice:
+		for i := range v.Len() {
+			clean(v.Index(i))
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			clean(v.Field(i))
+		}
+	}
+}
