@@ -5,6 +5,8 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/model"
@@ -22,6 +24,15 @@ func ExploreSymbolically(ctx context.Context, sys model.System, o symbolic.Optio
 	s.MaxWork = 1_000_000_000 // a mistake can make a small system endless
 	r, err := symbolic.Explore(s, o)
 	return r, s, err
+}
+
+// FollowHint makes the moves of a hint of a symbolic search in a new search of its system.
+func FollowHint(ctx context.Context, of *Searched, moves []global.Move) (*Searched, error) {
+	s, err := prepare(ctx, of.Sys.Model, Options{Workers: 1, Search: Random}.withDefaults())
+	if err != nil {
+		return nil, err
+	}
+	return s, hunt.Follow(s, hunt.ScriptOfMoves(of, moves), false)
 }
 
 // ProveSimpler searches a system to a depth, and then gives some work to one step. It returns the proof that this finds, or nil.

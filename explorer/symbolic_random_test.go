@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
@@ -131,21 +132,42 @@ func (c *symbolicClaims) compareVerdicts(t *testing.T, sys model.System, o symbo
 		if len(truth.Violations) == 0 {
 			t.Errorf("%q is said to be violated", r.Property)
 		}
-		if len(r.Hints) != 1 {
-			t.Errorf("%d paths lead to the violation", len(r.Hints))
+		if len(hitsOfHints(t, s, r, (*property.Property).Violated)) == 0 {
+			t.Errorf("none of %d paths leads to a violation", len(r.Hints))
 		}
 	case symbolic.Proved:
 		c.proved.Add(1)
 		if len(truth.Violations) > 0 {
 			t.Errorf("the search has missed %v", truth.Violations)
 		}
+		witnessed := hitsOfHints(t, s, r, (*property.Property).Reached)
 		for _, p := range s.Checker.Properties {
+			if p.Kind != model.KindSometimes || p.ReadsNetwork {
+				continue
+			}
 			_, isReached := truth.Sometimes[p.Name]
-			if p.Kind == model.KindSometimes && !p.ReadsNetwork && isReached == slices.Contains(r.Unreachable, p.Name) {
-				t.Errorf("%q is reached: %t, but the unreachable ones are %q", p.Name, isReached, r.Unreachable)
+			if isReached == slices.Contains(r.Unreachable, p.Name) || isReached != witnessed[p.Name] {
+				t.Errorf("%q is reached: %t, but the unreachable ones are %q, and the hints reach %v", p.Name, isReached, r.Unreachable, witnessed)
 			}
 		}
 	default:
 		t.Errorf("the search ends with %+v", r)
 	}
+}
+
+// hitsOfHints follows the hints of a search, and returns the properties for which a function is true after any of them.
+func hitsOfHints(t *testing.T, s *explorer.Searched, r symbolic.Result, isHit func(*property.Property) bool) set {
+	hits := set{}
+	for _, moves := range r.Hints {
+		followed, err := explorer.FollowHint(t.Context(), s, moves)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i := range followed.Checker.Properties {
+			if p := &followed.Checker.Properties[i]; isHit(p) {
+				hits.add(p.Name)
+			}
+		}
+	}
+	return hits
 }

@@ -24,8 +24,8 @@ var errReadsNetwork = errors.New("a property reads the messages in flight")
 type suspect struct {
 	property string // empty for a panic of a handler
 	state    global.State
-	message  int         // that the move needs, or noMessage
-	move     *local.Move // or nil
+	message  int          // that the move needs, or noMessage
+	moves    []local.Move // that move, unless it panics
 }
 
 // isCheckDue reports whether the states so far are to be checked. Without that, a violation would be noticed only at the end, which
@@ -34,6 +34,7 @@ func (s *space) isCheckDue() bool { return s.panicked != nil || s.Work() >= s.ne
 
 // check stops with errViolated if a property of safety is violated in some reached states, or by a move so far.
 func (s *space) check(root node) {
+	s.root = root
 	s.States = int64(min(s.count(root), 1<<62))
 	if in := s.panicked; in != nil {
 		s.fail(suspect{state: s.stateWith(root, *in, 0), message: in.message})
@@ -65,7 +66,7 @@ func (s *space) checkChanges(root node, i int) {
 	for _, m := range s.changes {
 		if !s.doubtsAt(&s.Checker.Parts.Changes[m.Agent], m.from, m.Next).Clears(i) {
 			before := s.stateWith(root, input{m.Agent, m.from, m.Message}, m.Spends)
-			s.fail(suspect{s.Checker.Properties[i].Name, before, m.Message, &m.Move})
+			s.fail(suspect{s.Checker.Properties[i].Name, before, m.Message, []local.Move{m.Move}})
 		}
 	}
 }

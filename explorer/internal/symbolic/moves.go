@@ -194,8 +194,7 @@ func (s *space) edited(c chain, value uint32) uint32 {
 		}
 		return value - 1
 	case ofObserver:
-		seen, _ := s.Sys.Observer.Seen(e.seen)
-		return must(s.Sys.Observer.Observe(value, &seen.Transition))
+		return must(s.observe(e.seen, value))
 	}
 	result, ok := s.recall(opEdit, uint32(c), value)
 	if !ok {
@@ -203,6 +202,12 @@ func (s *space) edited(c chain, value uint32) uint32 {
 		s.remember(opEdit, uint32(c), value, result)
 	}
 	return result
+}
+
+// observe returns the state of the observer after it has seen the transition with a number.
+func (s *space) observe(number, before uint32) (uint32, error) {
+	seen, _ := s.Sys.Observer.Seen(number)
+	return s.Sys.Observer.Observe(before, &seen.Transition)
 }
 
 func (s *space) editedLink(e *edit, before content) content {

@@ -1,158 +1,226 @@
 package symbolic
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/model"
 )
 
-// Saturation knows that a state is reachable, but not how. So a search of single states looks for a path, and always continues where
-// the goal seems nearest. It can give up, because a path is only a hint.
+// Saturation knows that a state is reachable, but not how. So a search goes backwards from that state, one move at a time, as in the
+// test of coverability by Abdulla et al. (LICS 1996). It keeps only what the diagram shows to be reachable, so it meets no dead end,
+// and it always continues where a start seems nearest. It can give up, because a path is only a hint.
 
-// guide estimates the distance to a goal.
-type guide struct {
-	sys  global.System
-	goal suspect
-
-	// distances contains, by agent, the number of moves from a local state to that of the goal. It lacks the states without a way there.
-	distances []map[uint32]uint32
+// A need has the states of the agents and of the observer, with the least messages and budgets that lead from there to the goal.
+type need struct {
+	vector []uint32
+	move   *move // the first of those moves; nil at the goal
+	next   *need // after that move
 }
 
-func newGuide(sys global.System, goal suspect) *guide {
-	g := &guide{sys: sys, goal: goal}
-	for a := range sys.Agents {
-		g.distances = append(g.distances, g.distancesOf(a))
+func (n *need) moves() (moves []global.Move) {
+	for ; n.move != nil; n = n.next {
+		moves = append(moves, n.move.Move)
 	}
-	return g
-}
-
-// canSend reports whether a message can be in flight on the way to the goal. A set keeps all, except those of an agent to itself.
-func (g *guide) canSend(message uint32) bool {
-	l := linkOf(g.sys, message)
-	canVanish := g.sys.Model.Network != model.Set || g.sys.Model.Lossy || l.from == l.to
-	return canVanish || g.goal.state.Net.Count(message) > 0
-}
-
-func (g *guide) allows(tr local.Transition) bool {
-	return !slices.ContainsFunc(tr.Sent, func(m uint32) bool { return !g.canSend(m) })
-}
-
-// distancesOf searches the known transitions of an agent backwards.
-func (g *guide) distancesOf(agent int) map[uint32]uint32 {
-	states := g.sys.Agents[agent].States
-	sources := make([][]uint32, len(states))
-	for from := range states {
-		add := func(transitions []local.Transition) {
-			for _, tr := range transitions {
-				if g.allows(tr) {
-					sources[tr.Next] = append(sources[tr.Next], uint32(from))
-				}
-			}
-		}
-		add(states[from].Own)
-		states[from].Received(func(message uint32, transitions []local.Transition) {
-			if g.canSend(message) {
-				add(transitions)
-			}
-		})
-	}
-	last := g.goal.state.Agents[agent]
-	distances := map[uint32]uint32{last: 0}
-	for waiting := []uint32{last}; len(waiting) > 0; waiting = waiting[1:] {
-		for _, from := range sources[waiting[0]] {
-			if _, isKnown := distances[from]; !isKnown {
-				distances[from] = distances[waiting[0]] + 1
-				waiting = append(waiting, from)
-			}
-		}
-	}
-	return distances
-}
-
-// estimate returns the moves that the agents still need, and the messages that are still missing. ok is false at a dead end.
-func (g *guide) estimate(f global.State) (distance uint32, ok bool) {
-	for a, state := range f.Agents {
-		moves, hasWay := g.distances[a][state]
-		if !hasWay {
-			return 0, false
-		}
-		distance += moves
-	}
-	for _, c := range g.goal.state.Net {
-		if f.Net.Count(c.Message()) == 0 {
-			distance++
-		}
-	}
-	return distance, true
-}
-
-// isReached reports whether a state is as good as that of the goal.
-func (g *guide) isReached(f global.State) bool {
-	observer := g.sys.ObserverAt()
-	hasMessage := g.goal.message == noMessage || f.Net.Count(uint32(g.goal.message)) > 0
-	return hasMessage && slices.Equal(f.Agents, g.goal.state.Agents) && f.Component(observer) == g.goal.state.Component(observer)
-}
-
-// visit is a state on the way.
-type visit struct {
-	state  global.State
-	move   global.Move
-	parent *visit // nil for a start
-}
-
-func (v *visit) moves() (moves []global.Move) {
-	for ; v.parent != nil; v = v.parent {
-		moves = append(moves, v.move)
-	}
-	slices.Reverse(moves)
 	return moves
 }
 
-// mostVisits limits the search for one path to about half a second.
-const mostVisits = 1 << 18
+// mostNeeds limits the search for one path to about half a second.
+const mostNeeds = 1 << 18
 
-// pathTo returns the moves from a start to a suspect. If a handler panics on the way, they end before that move.
+// pathTo returns the moves from a start to a suspect of the last check. If a handler panics there, they end before that move.
 func (s *space) pathTo(goal suspect) (moves []global.Move, isFound bool) {
-	g := newGuide(s.Sys, goal)
-	var visits []*visit
-	var waiting queue
+	t := newTracer(s)
+	t.add(&need{vector: s.neededFor(goal)})
 	seen := map[string]bool{}
-	add := func(v *visit) {
-		s.Charge(search.Move, 1)
-		distance, ok := g.estimate(v.state)
-		if !ok {
-			return
-		}
-		if key := v.state.Key(); !seen[key] {
-			seen[key] = true
-			waiting.push(distance, uint32(len(visits)))
-			visits = append(visits, v)
-		}
-	}
-	for _, f := range s.starts {
-		add(&visit{state: f})
-	}
-	for len(waiting) > 0 && len(visits) < mostVisits {
+	for len(t.waiting) > 0 && len(t.needs) < mostNeeds {
 		s.meter.countCall()
-		v := visits[waiting.pop()]
-		possible, err := s.Sys.Moves(v.state)
-		switch {
-		case err != nil:
-			return v.moves(), true
-		case g.isReached(v.state) && goal.move != nil:
-			return append(v.moves(), *goal.move), true
-		case g.isReached(v.state):
-			return v.moves(), true
-		}
-		s.Charge(search.ListedMove, len(possible))
-		for _, m := range possible {
-			if !s.isNeedless(v.state.Agents[m.Agent], &m.Transition) && g.allows(m.Transition) {
-				add(&visit{s.Sys.After(v.state, m), m, v})
+		for _, n := range t.reached(t.needs[^t.waiting.pop()]) {
+			if t.isMetAtStart(n.vector) {
+				return append(n.moves(), goal.moves...), true
+			}
+			key := fmt.Sprint(n.vector)
+			if !seen[key] {
+				seen[key] = true
+				t.addBefore(n)
 			}
 		}
 	}
 	return nil, false
+}
+
+// neededFor returns the vector of a suspect, without the messages that it does not need.
+func (s *space) neededFor(goal suspect) []uint32 {
+	goal.state.Net = nil
+	vector := s.vectorOf(goal.state)
+	if goal.message != noMessage {
+		message := uint32(goal.message)
+		vector[s.linkLevel[linkOf(s.Sys, message)]] = s.contents.of([]uint32{message})
+	}
+	return vector
+}
+
+// tracer is the search for one path.
+type tracer struct {
+	*space
+	firsts [][]uint32 // the vectors of the starts
+
+	// By agent and local state.
+	into      []map[uint32][]*move
+	distances []map[uint32]uint32 // the fewest moves of that agent from a start
+
+	needs   []*need
+	waiting queue // of the complements of indexes, so that the newest need comes first among equals
+}
+
+func newTracer(s *space) *tracer {
+	t := &tracer{space: s}
+	for _, f := range s.starts {
+		t.firsts = append(t.firsts, s.vectorOf(f))
+	}
+	for a := range s.agentLevel {
+		t.learnAgent(a)
+	}
+	return t
+}
+
+// learnAgent searches the known moves of an agent breadth first.
+func (t *tracer) learnAgent(agent int) {
+	into, distances := map[uint32][]*move{}, map[uint32]uint32{}
+	var waiting []uint32
+	reach := func(state, distance uint32) {
+		if _, isKnown := distances[state]; !isKnown {
+			distances[state] = distance
+			waiting = append(waiting, state)
+		}
+	}
+	for _, f := range t.starts {
+		reach(f.Agents[agent], 0)
+	}
+	for ; len(waiting) > 0; waiting = waiting[1:] {
+		from := waiting[0]
+		t.places[agent] = extended(t.places[agent], from)
+		for _, known := range t.places[agent][from].moves {
+			for i := range t.space.moves[known] {
+				m := &t.space.moves[known][i]
+				into[m.Next] = append(into[m.Next], m)
+				reach(m.Next, distances[from]+1)
+			}
+		}
+	}
+	t.into, t.distances = append(t.into, into), append(t.distances, distances)
+}
+
+func (t *tracer) add(n *need) {
+	t.Charge(search.Move, 1)
+	t.waiting.push(t.estimate(n.vector), ^uint32(len(t.needs)))
+	t.needs = append(t.needs, n)
+}
+
+// estimate is larger the farther a need is from a start. A move counts more than a message, so that undoing a delivery is progress.
+func (t *tracer) estimate(vector []uint32) (distance uint32) {
+	for at, lv := range t.levels {
+		switch lv.kind {
+		case ofAgent:
+			distance += 2 * t.distances[lv.index][vector[at]]
+		case ofLink:
+			for _, m := range t.contents.lists[vector[at]] {
+				if !t.contents.has(t.firsts[0][at], m) {
+					distance++
+				}
+			}
+		}
+	}
+	return distance
+}
+
+// addBefore adds the needs from which one move leads to another.
+func (t *tracer) addBefore(next *need) {
+	for a, at := range t.agentLevel {
+		for _, m := range t.into[a][next.vector[at]] {
+			vector := slices.Clone(next.vector)
+			vector[at] = m.from
+			if t.undo(m.rest, vector) && t.undo(m.take, vector) {
+				t.add(&need{vector, m, next})
+			}
+		}
+	}
+}
+
+// undo changes a need to what is needed before a chain of edits, except for the observer. It reports whether anything is enough.
+func (t *tracer) undo(c chain, vector []uint32) bool {
+	for ; c != 0; c = t.edits[c].next {
+		e := &t.edits[c]
+		switch t.levels[e.level].kind {
+		case ofBudget:
+			vector[e.level]++
+		case ofLink:
+			vector[e.level] = t.neededBefore(e, vector[e.level])
+		}
+		if vector[e.level] == impossible {
+			return false
+		}
+	}
+	return true
+}
+
+// neededBefore is the inverse of editedLink.
+func (t *tracer) neededBefore(e *edit, after content) content {
+	messages := slices.Clone(t.contents.lists[after])
+	for _, sent := range t.contents.lists[e.sends] {
+		if i := slices.Index(messages, sent); i >= 0 {
+			messages = slices.Delete(messages, i, i+1)
+		}
+	}
+	if e.clears && len(messages) > 0 {
+		return impossible
+	}
+	// A set that loses a message then needs two copies, which no reached state has.
+	if e.needs != noMessage && (e.takes || !slices.Contains(messages, uint32(e.needs))) {
+		messages = append(messages, uint32(e.needs))
+	}
+	return t.contents.of(messages)
+}
+
+// reached returns a need if some vector of the root meets it. The observer cannot be run backwards. So if it sees the move, there is
+// a need for each of its states that occurs there, and from which it gets to the next one.
+func (t *tracer) reached(n *need) (all []*need) {
+	isSeen := n.move != nil && n.move.Number != local.Unseen
+	vector := t.diagram.find(t.root, func(at int, value uint32) bool {
+		if t.levels[at].kind != ofObserver || !isSeen {
+			return t.meets(at, value, n.vector[at])
+		}
+		if after, err := t.observe(n.move.Number, value); err == nil && after == n.vector[at] {
+			all = append(all, &need{append(slices.Clone(n.vector[:at]), value), n.move, n.next})
+		}
+		return false // the observer is the last level, so this finds all its states
+	})
+	if vector != nil {
+		return []*need{n}
+	}
+	return all
+}
+
+func (t *tracer) isMetAtStart(vector []uint32) bool {
+	return slices.ContainsFunc(t.firsts, func(first []uint32) bool {
+		for at := range first {
+			if !t.meets(at, first[at], vector[at]) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// meets reports whether the value of a level is enough for that of a need.
+func (t *tracer) meets(at int, value, needed uint32) bool {
+	switch t.levels[at].kind {
+	case ofLink:
+		return value == needed || t.contents.isBelow(needed, value)
+	case ofBudget:
+		return value >= needed
+	}
+	return value == needed
 }

@@ -139,7 +139,7 @@ type space struct {
 	moves       [][]move
 	places      [][]place    // by agent and local state
 	saturations []saturation // by agent
-	root        node         // all reachable states, at the end
+	root        node         // the states of the last check; at the end, all that are reachable
 
 	changes  []*move // that have changed their agent since the last check
 	panicked *input  // or nil
@@ -212,9 +212,9 @@ func (s *space) reach() {
 	for _, vector := range vectors {
 		s.push(vector[0], s.begin(1, vector))
 	}
-	s.root = s.saturate(0, 0)
+	all := s.saturate(0, 0)
 	s.meter.endTurn()
-	s.check(s.root)
+	s.check(all)
 }
 
 // decideSometimes looks for the sometimes properties in all states.
