@@ -3,10 +3,12 @@ package clone
 import (
 	"math"
 	"reflect"
+	"slices"
 )
 
 // AreAlike reports whether two plain values also agree in what equal values can differ in: nil or empty, the sign of a zero, the
-// location of a time, and the capacity of a slice. It errs only by telling values apart, as it does for maps whose keys are pointers.
+// location of a time, and the capacity of a slice with what it contains. It errs only by telling values apart, as it does for maps whose
+// keys are pointers.
 func AreAlike(a, b any) bool { return areAlike(reflect.ValueOf(a), reflect.ValueOf(b)) }
 
 func areAlike(a, b reflect.Value) bool {
@@ -31,18 +33,26 @@ func areAlike(a, b reflect.Value) bool {
 		return arePartsAlike(a, b, a.Len(), reflect.Value.Index)
 	case reflect.Slice:
 		hasSameShape := a.IsNil() == b.IsNil() && a.Len() == b.Len() && a.Cap() == b.Cap()
-		return hasSameShape && arePartsAlike(a, b, a.Len(), reflect.Value.Index)
+		return hasSameShape && arePartsAlike(a.Slice(0, a.Cap()), b.Slice(0, b.Cap()), a.Cap(), reflect.Value.Index)
 	case reflect.Map:
-		for entry := a.MapRange(); entry.Next(); {
-			if !areAlike(entry.Value(), b.MapIndex(entry.Key())) {
-				return false
-			}
-		}
-		return a.IsNil() == b.IsNil() && a.Len() == b.Len()
+		return a.IsNil() == b.IsNil() && a.Len() == b.Len() && areEntriesAlike(a, b)
 	case reflect.Func:
 		return a.Pointer() == b.Pointer()
 	}
 	return a.Equal(b)
+}
+
+// areEntriesAlike compares two maps of one length. Equal keys can differ, too, and only a loop shows which of them a map has.
+func areEntriesAlike(a, b reflect.Value) bool {
+	keysOfB := b.MapKeys()
+	for entry := a.MapRange(); entry.Next(); {
+		key := entry.Key()
+		isLikeKey := func(other reflect.Value) bool { return areAlike(key, other) }
+		if !areAlike(entry.Value(), b.MapIndex(key)) || !slices.ContainsFunc(keysOfB, isLikeKey) {
+			return false
+		}
+	}
+	return true
 }
 
 func hasSameBits(a, b float64) bool { return math.Float64bits(a) == math.Float64bits(b) }

@@ -106,11 +106,13 @@ func TestAreAlike(t *testing.T) {
 		table map[string]any
 		next  *float64
 		at    time.Time
+		set   map[float64]bool
 	}
 	all := func() []parts {
 		return []parts{
 			{}, {list: []int{}}, {list: make([]int, 0, 1)}, {list: []int{1}}, {list: []int{2}},
 			{table: map[string]any{}}, {table: map[string]any{"a": nil}}, {table: map[string]any{"a": []int(nil)}}, {table: map[string]any{"a": []int{}}},
+			{list: []int{1}[:0]}, {set: map[float64]bool{0: true}}, {set: map[float64]bool{math.Copysign(0, -1): true}},
 			{next: new(0.0)}, {next: new(math.Copysign(0, -1))}, {next: new(math.NaN())},
 			{at: time.Unix(1, 0).UTC()}, {at: time.Unix(1, 0).In(time.FixedZone("east", 3600))},
 		}
