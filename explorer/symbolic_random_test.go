@@ -1,6 +1,7 @@
 package explorer_test
 
 import (
+	"hash/crc32"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/internal/longtest"
+	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -93,6 +95,7 @@ func (c *symbolicClaims) compareStates(t *testing.T, sys model.System, o symboli
 		}
 		compareTimeouts(t, spied, r, o)
 	}
+	checkPartialReads(t, sys, o)
 	c.counted.Add(1)
 	return true
 }
@@ -170,4 +173,28 @@ func hitsOfHints(t *testing.T, s *explorer.Searched, r symbolic.Result, isHit fu
 		}
 	}
 	return hits
+}
+
+// checkPartialReads checks that a property sees only reachable states, also if the agents that it reads depend on the state.
+func checkPartialReads(t *testing.T, sys model.System, o symbolic.Options) {
+	var seen set
+	sys.Properties = []model.Property{model.Always("partial", func(v model.View) error {
+		text := canonical.Format(v.State(1))
+		for _, id := range v.Population()[1:] {
+			if crc32.ChecksumIEEE([]byte(text))%2 == 0 {
+				text += canonical.Format(v.State(id))
+			}
+			text += ";"
+		}
+		seen.add(text)
+		return nil
+	})}
+	seen = set{}
+	reference(sys)
+	want := seen
+	seen = set{}
+	exploreSymbolically(t, sys, o)
+	if !maps.Equal(seen, want) {
+		t.Errorf("a property that reads some agents has seen %d combinations, want %d", len(seen), len(want))
+	}
 }

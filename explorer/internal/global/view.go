@@ -31,6 +31,15 @@ type Reads struct {
 	Cuts     bool
 }
 
+// Unset stands for the state of an agent or of the observer that is not chosen yet. A view records the attempt to read it, and panics.
+const Unset = ^uint32(0)
+
+func mustBeSet(state uint32) {
+	if state == Unset {
+		panic("it reads a state that is not chosen yet")
+	}
+}
+
 // View returns the view of a state.
 func (s System) View(f *State) *View {
 	return &View{Reads: Reads{Agents: make([]bool, len(s.Agents))}, sys: s, state: f}
@@ -114,6 +123,7 @@ func (v *View) read(id model.ID) int {
 	a := int(id) - 1
 	v.Reads.Agents[a] = true
 	v.Count++
+	mustBeSet(v.state.Agents[a])
 	v.countRead(v.sys.Agents[a].States[v.state.Agents[a]].Bytes)
 	return a
 }
@@ -127,6 +137,7 @@ func (v *View) Observer() any {
 	v.Reads.Observer = true
 	v.Count++
 	state := v.state.Component(v.sys.ObserverAt())
+	mustBeSet(state)
 	value := v.sys.ObserverValue(state)
 	v.countRead(v.sys.Observer.States[state])
 	return value

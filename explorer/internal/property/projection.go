@@ -175,9 +175,12 @@ func (p *Projection) recall(locals []uint32) (holds, isKnown bool) {
 	return holds, isKnown
 }
 
-// Holds reports whether the check holds for the local states of all agents.
+// Holds reports whether the check holds for the local states of all agents. It is false if one that it needs is global.Unset.
 func (p *Projection) Holds(locals []uint32) bool {
 	for _, a := range p.Agents {
+		if locals[a] == global.Unset {
+			return false
+		}
 		p.Class(a, locals[a])
 	}
 	if holds, isKnown := p.recall(locals); isKnown {

@@ -122,7 +122,7 @@ func (c *checking) find(i int) *global.State {
 	// The levels that matter are not known in advance. So begin with none, and start again whenever an evaluation reads another.
 	var read selection
 	isRead := func(at int) bool { return slices.Contains(read.levels, at) }
-	f := c.starts[0].Clone()
+	f := c.unsetState()
 	for known == c.shortcutOf(i) {
 		var hit *global.State
 		var unread []int
@@ -130,7 +130,11 @@ func (c *checking) find(i int) *global.State {
 			c.setAll(&f, read, values)
 			answer, levels := c.evaluate(i, isCleared, &f)
 			unread = slices.DeleteFunc(levels, isRead)
-			if len(unread) == 0 && p.IsHit(answer) {
+			switch {
+			case len(unread) > 0: // that read has ended the evaluation, and one of a whole state shows more levels at once
+				_, levels = c.evaluate(i, isCleared, c.stateWithValues(read, values))
+				unread = append(unread, slices.DeleteFunc(levels, isRead)...)
+			case p.IsHit(answer):
 				hit = c.stateWithValues(read, values)
 			}
 			return hit == nil && len(unread) == 0 && known == c.shortcutOf(i)
@@ -140,8 +144,21 @@ func (c *checking) find(i int) *global.State {
 		}
 		read.levels = append(read.levels, unread...)
 		slices.Sort(read.levels)
+		read.levels = slices.Compact(read.levels)
 	}
 	return c.find(i)
+}
+
+// unsetState returns a state of which a property can read nothing. Any value for the levels that are not selected could mix states
+// that never occur together, such as parents in a cycle, and a property need not even return for those.
+func (c *checking) unsetState() global.State {
+	f := c.starts[0].Clone()
+	for at, lv := range c.levels {
+		if lv.kind == ofAgent || lv.kind == ofObserver {
+			c.set(&f, at, global.Unset)
+		}
+	}
+	return f
 }
 
 func (c *checking) setAll(f *global.State, s selection, values []uint32) {
