@@ -41,7 +41,7 @@ SLOWEST := Table PathsOfAllAlgorithms DrawingsOfLabelsLeaveTheStatus GroupOfAlgo
 	RandomShifts RandomChoices RandomEfforts RandomSymbolic RandomSimplerProofs NoBrokenAlgorithmIsProved ProofsAtRealSize RandomHuntsOfRuns RandomLoopsWithGrowth RandomStops RandomDeadMessages \
 	RandomEnvironmentsBreadthFirst HuntsRaiseNoAlarmAboutRuns ShiftsFindConstants RandomSystems RandomRefinements \
 	Soak Protocols DrawingsLeaveTheStatus DrawingsOfAllAlgorithms FiguresOfAllAlgorithms SampledViolations \
-	EveryAlgorithmRuns Shortcuts SparseAgreesWithTheReference ThreeNodesAndThreeActions NewClustersAndLatePackets
+	EveryAlgorithmRuns Shortcuts SparseAgreesWithTheReference ThreeNodesAndThreeActions NewClustersAndLatePackets MutationRecipe
 REFERENCES := ^Test($(shell echo $(SLOWEST) | tr ' ' '|'))$$
 
 # The tests of service/internal/testonly/cases that differ under caulk check.

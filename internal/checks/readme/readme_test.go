@@ -77,9 +77,16 @@ var quick = []string{"file", "function", "quote", "tested"}
 // TestPages does everything described in each page, in order. A quick run only compares with files.
 func TestPages(t *testing.T) {
 	for _, page := range pages(t, manual...) {
-		t.Run(page, func(t *testing.T) { check(t, page) })
+		if page != mutationRecipe {
+			t.Run(page, func(t *testing.T) { check(t, page) })
+		}
 	}
 }
+
+// mutationRecipe is a page that downloads and builds a tool. It has a test of its own, which only make nightly runs in full.
+const mutationRecipe = "docs/algorithms/mutation.md"
+
+func TestMutationRecipe(t *testing.T) { check(t, mutationRecipe) }
 
 // pages returns the files of the repository that match the patterns. Each pattern must match one.
 func pages(t *testing.T, patterns ...string) []string {
