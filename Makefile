@@ -20,7 +20,7 @@ LONG = $(filter-out ./bench/compare/ ./internal/checks/tidy/,$(call packagesWith
 DIAGRAMS := mark0 mark1 mark2 mark2b mark3 mark1/3 mark2/3 mark2b/3 mark3/3
 
 # The modules that take minutes to compile. Only make systems checks them.
-SYSTEMS := ./examples/clusters/brokers ./examples/clusters/etcd ./examples/clusters/etcd350 ./examples/clusters/nats
+SYSTEMS := ./examples/clusters/brokers ./examples/clusters/etcd ./examples/clusters/etcd350 ./examples/clusters/logs ./examples/clusters/nats
 
 # Every other module of the repository, by its folder. Those in testdata are data.
 MODULES = $(filter-out $(SYSTEMS),$(patsubst %/go.mod,%,$(shell find . -name go.mod -not -path '*/testdata/*' | sort)))
