@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// The limits of the ports. docs/running/operating.md states them.
+// The limits of the ports. docs/running/operating.md states the main ones.
 const (
 	maxConns      = 340 // less than a third of the files that a process can usually open
 	maxUnanswered = 300 // requests of clients; the other connections remain for a supervisor

@@ -18,6 +18,12 @@ import (
 type Bounds struct {
 	// Delays are the lengths of stalls, and the times in a pause at which a repeat, a request in flight or a message can come.
 	// nil: a second, a minute, an hour and 25 hours. Test.Delays and Assumptions.Settle are added.
+	//
+	// The four default delays end at the next multiple of 100 ms, 5 s, 5 min and 2 h, respectively. So a delay of 1 s that begins at time
+	// 0 ends at 1.1 s. If you set delays of your own, every delay ends at the next millisecond.
+	//
+	// The delays also decide when a job is repeated after a fault. While the job waits for its repeat, the complete search lets each of
+	// the delays pass at most once.
 	Delays []time.Duration
 
 	// WakeUps adds further lengths of stalls: a stall can also end at each of the first WakeUps timers that wake up a process.

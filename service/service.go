@@ -65,6 +65,9 @@ type Test[S any] struct {
 	// New constructs the service, using the fakes. It is called for each replay, thousands of
 	// times. Logs written to t appear only in the path to a violation. At the end of the replay,
 	// t.Context is cancelled, and the functions passed to t.Cleanup run.
+	//
+	// Before these functions run, further calls of real clients fail, and New and the jobs get a simulated minute to return. If one still
+	// runs then, the clock stays stopped until it returns, so that a sleeping job does not wake up to find its clients closed.
 	New func(t testing.TB) S
 
 	Fakes []AnyFake // everything that the service calls

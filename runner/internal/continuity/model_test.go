@@ -13,6 +13,11 @@ import (
 // Each agent but the last is a machine with a node, which can send a packet to a peer at any time. Only one thing happens
 // at a time: the next begins when the packet and its response have arrived. A setting can add packets that are late.
 // A node that waits is not kept from anything, because its accuser can fall silent at any time.
+//
+// The searches with three actions let each packet and its response arrive before anything else happens. Further ones, with two
+// actions, cover a new cluster that writes at any time, and a packet between two nodes that arrives at any later time. The model has
+// no agents without Persist or with a start value, no runner.Storage of a user, and no system that changes between two starts.
+// Ordinary tests cover these.
 
 // protocol is the code under test.
 type protocol struct {

@@ -12,6 +12,23 @@ import (
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 
+// A hidden message that is allowed to return to its queue is free. It becomes free:
+//
+//   - at once, if there is a stall, or if the worker's process is held or crashes;
+//   - when the turn ends, if the turn has failed or there was a fault in its process;
+//   - after a pause of a second, if the turn has succeeded, since the worker may have passed the message to a goroutine that will
+//     delete it;
+//   - in any case, when everything has settled.
+//
+// Free messages return to the front of their queue in two ways:
+//
+//   - In a regular return, all free messages become visible together. Regular returns back off. The first regular return comes after a
+//     pause of at least 1 s, the second after 1 min, the third after 1 h, and each later one when everything has settled.
+//   - In an early return, a single free message becomes visible without waiting for the next regular return. There can be two early
+//     returns, plus one for each fault that has happened.
+//
+// Both counts are reset whenever a message leaves a queue for good.
+
 // Message is a hidden message of a queue.
 type Message struct {
 	Fake, Number int

@@ -7,6 +7,10 @@ import (
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 
+// A final try of New that fails ends the test, with one exception. Suppose that a hold was still delaying a process when the 25 hours
+// of waiting began. That process may still have its lease when they are over. So a failure of the final try does not fail the test,
+// and New gets another final try.
+
 // A program whose constructor fails exits, and its supervisor starts it again. So a New is repeated as a job is: at once if a
 // fault has hit it, and in a final try if there has been one anywhere else. That comes late enough for every lease to be over.
 

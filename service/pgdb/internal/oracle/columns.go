@@ -8,6 +8,16 @@ import (
 	"github.com/caulk-go/caulk/service/pgdb/internal/sqltext"
 )
 
+// A column counts as read, and so gets its real values, in these cases:
+//
+//   - It is a part of a key, constraint, index, view or generated column. So id bigserial PRIMARY KEY always gets real values.
+//   - A statement, a function or an error can show its value, by name or as a part of the whole row, as SELECT * does.
+//   - Its table has a policy, a rule, a parent or child table, or a trigger that does more than set the time.
+//   - Its table has no primary key, and another time or serial column, which comes after it in the table's definition, is read.
+//   - The database has code for which caulk cannot tell which columns it reads, such as dynamic SQL with EXECUTE, a DO block, and most
+//     extensions.
+//   - It is a serial column, and a statement calls nextval or a similar function.
+
 // column is a time or a serial number that only a text which names its table can read. See unread.go.
 type column struct {
 	table        *plainTable
