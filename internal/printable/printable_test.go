@@ -41,3 +41,19 @@ func TestShorten(t *testing.T) {
 		}
 	}
 }
+
+func TestPack(t *testing.T) {
+	for want, parts := range map[string][]string{
+		"":                      nil,
+		"a b|c d e f g":         {"a b", "", "c d e f g"},
+		"Put Key 1|Value 22":    {"Put Key 1 Value 22"},
+		"Put|Epochs 12":         {"Put Epochs 12"},
+		"{a: b,|c: d e}":        {"{a: b, c: d e}"},
+		"xxxxxxxxxx|xxxxxxxxx…": {strings.Repeat("x", 40_000)},
+		"first one,|second th…": {"first one,", "second", "third one"},
+	} {
+		if got := strings.Join(printable.Pack(parts, 10, 2), "|"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

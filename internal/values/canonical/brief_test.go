@@ -28,8 +28,12 @@ type machine struct {
 func TestBrief(t *testing.T) {
 	m := machine{mode: 1, Votes: map[int]bool{2: true, 1: true, 3: false}, Role: lock{}, Log: []lock{{by: []int{4}}}}
 	want := []canonical.Field{
-		{Name: "mode", Text: "On"}, {Name: "Lock.taken", Text: "false"}, {Name: "Lock.by", Text: "[]"},
-		{Name: "Votes", Text: "{1, 2}"}, {Name: "Role", Text: "lock"}, {Name: "Log", Text: "[{by: [4]}]"},
+		{Name: "mode", Text: "On", Kind: canonical.Constant},
+		{Name: "Lock.taken", Text: "false", Zero: true, Kind: canonical.Bool},
+		{Name: "Lock.by", Text: "[]", Zero: true, Kind: canonical.Collection},
+		{Name: "Votes", Text: "{1, 2}", Kind: canonical.Collection},
+		{Name: "Role", Text: "lock", Kind: canonical.Interface, Type: "lock"},
+		{Name: "Log", Text: "[{by: [4]}]", Kind: canonical.Collection},
 	}
 	if diff := cmp.Diff(want, canonical.Brief(m)); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

@@ -6,13 +6,76 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Field is a part of a value.
 type Field struct {
 	Name string // includes the names of nested structs: Lock.Taken
 	Text string
-	Zero bool // only in Parts: the value is zero, and shown only if it changes
+	Zero bool   // the value is zero or empty. Parts show such a field only if it changes
+	Kind Kind   // empty if it is none of the kinds
+	Type string // of the value in an interface
+}
+
+// Kind is what the type of a field says about its values. Stories store it.
+type Kind string
+
+// The kinds.
+const (
+	Bool       Kind = "bool"
+	Constant   Kind = "constant" // a number whose type has a String method, or a string whose type has a name
+	Number     Kind = "number"
+	String     Kind = "string"
+	Collection Kind = "collection" // a slice, an array or a map
+	Interface  Kind = "interface"
+)
+
+// FieldOf returns the field that shows a value by a text.
+func FieldOf(name, text string, v reflect.Value) Field {
+	f := Field{Name: name, Text: text}
+	if !v.IsValid() {
+		return f
+	}
+	if isSharedMap(v.Type()) {
+		f.Kind, f.Zero = Collection, text == "{}"
+		return f
+	}
+	f.Zero = isBlank(v)
+	isNumber := v.CanInt() || v.CanUint() || v.CanFloat()
+	hasNames := v.Type().Implements(reflect.TypeFor[fmt.Stringer]()) && v.Type() != reflect.TypeFor[time.Duration]()
+	switch k := v.Kind(); {
+	case isNumber && hasNames, k == reflect.String && v.Type().PkgPath() != "":
+		f.Kind = Constant
+	case isNumber:
+		f.Kind = Number
+	case k == reflect.Bool:
+		f.Kind = Bool
+	case k == reflect.String:
+		f.Kind = String
+	case k == reflect.Slice, k == reflect.Array, k == reflect.Map:
+		f.Kind = Collection
+	case k == reflect.Interface:
+		f.Kind = Interface
+		if !v.IsNil() {
+			f.Type = typeInside(v)
+		}
+	}
+	return f
+}
+
+// typeInside returns the name of the type in an interface, if that is a struct or a pointer to one. Only such a type is
+// one case of several, whatever its value.
+func typeInside(v reflect.Value) string {
+	t := v.Elem().Type()
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t.Kind() != reflect.Struct {
+		return ""
+	}
+	name, _, _ := strings.Cut(t.Name(), "[")
+	return name
 }
 
 // Parts is a value that is already split into fields with unique names. It is shown like a struct.
@@ -41,7 +104,28 @@ func Brief(v any) []Field {
 	if parts, ok := v.(Parts); ok {
 		return parts
 	}
-	return appendBrief(nil, reflect.ValueOf(v), "")
+	var fields []Field
+	for _, l := range appendLeaves(nil, reflect.ValueOf(v), "") {
+		fields = append(fields, FieldOf(l.name, formatter{brief: true}.format(l.value, l.name == ""), l.value))
+	}
+	return fields
+}
+
+// BriefField returns the value of the field of Brief with a name. It is invalid if there is none, if v is Parts, or if the
+// field has a String method, which decides how it is shown.
+func BriefField(v any, name string) reflect.Value {
+	if _, ok := v.(Parts); ok {
+		return reflect.Value{}
+	}
+	for _, l := range appendLeaves(nil, reflect.ValueOf(v), "") {
+		if l.name != name || !l.value.IsValid() {
+			continue
+		}
+		if isSharedMap(l.value.Type()) || !new(formatter).writeString(l.value) {
+			return l.value
+		}
+	}
+	return reflect.Value{}
 }
 
 // BriefText returns a value in the short form of Brief, as one text: Voter{Votes: 2}.
@@ -68,27 +152,31 @@ func Short(v any) string {
 	return string(text[:most-8]) + fmt.Sprintf("…%07x", digest.Sum32()>>4)
 }
 
-func appendBrief(list []Field, v reflect.Value, name string) []Field {
+// leaf is a value that Brief does not split.
+type leaf struct {
+	name  string
+	value reflect.Value
+}
+
+func appendLeaves(list []leaf, v reflect.Value, name string) []leaf {
 	f := formatter{brief: true}
 	if v.Kind() == reflect.Pointer && !v.IsNil() && v.Elem().Kind() == reflect.Struct && len(list) == 0 {
 		v = v.Elem()
 	}
 	if v.Kind() != reflect.Struct || v.Type() == instantType || isSharedMap(v.Type()) || f.writeString(v) {
-		f.out = nil
-		f.value(v, name == "")
-		return append(list, Field{Name: name, Text: string(f.out)})
+		return append(list, leaf{name, v})
 	}
 	for field, value := range v.Fields() {
 		switch {
 		case field.Name == "_" || IsBookkeeping(v.Type(), field):
 		case field.Anonymous && field.Type.Kind() == reflect.Struct && !isSharedMap(field.Type):
-			list = appendBrief(list, value, name)
+			list = appendLeaves(list, value, name)
 		case field.Anonymous && value.Kind() == reflect.Pointer && value.Elem().Kind() == reflect.Struct:
-			list = appendBrief(list, value.Elem(), name)
+			list = appendLeaves(list, value.Elem(), name)
 		case name != "":
-			list = appendBrief(list, value, name+"."+field.Name)
+			list = appendLeaves(list, value, name+"."+field.Name)
 		default:
-			list = appendBrief(list, value, field.Name)
+			list = appendLeaves(list, value, field.Name)
 		}
 	}
 	return list

@@ -28,6 +28,9 @@ func (c Change) String() string {
 // IsRemoval reports whether the field is an element that only the old value has.
 func (c Change) IsRemoval() bool { return c.New == nothing }
 
+// IsAddition reports whether the field is an element that only the new value has.
+func (c Change) IsAddition() bool { return c.Old == nothing }
+
 // Lines formats changes, one in each line, after the indent.
 func Lines(changes []Change, indent string) string {
 	var b strings.Builder
@@ -51,12 +54,33 @@ func Fields(old, new any) []Change {
 }
 
 // Brief is Fields with values in the short form of canonical.Brief, wherever that shows their difference. So constants
-// have their names, and a set is one value.
+// have their names, and a small set is one value.
 func Brief(old, new any) []Change {
 	return differ{isBrief: true}.compare(reflect.ValueOf(&old).Elem(), reflect.ValueOf(&new).Elem(), "")
 }
 
-type differ struct{ isBrief bool }
+// Within is Brief for two values of a field, which can be unexported. The paths begin with its name. A map that is
+// or becomes empty is one value.
+func Within(name string, old, new reflect.Value) []Change {
+	return differ{isBrief: true, keepsEmpty: true}.compare(old, new, name)
+}
+
+type differ struct {
+	isBrief    bool
+	keepsEmpty bool // a map that is or becomes empty is one value, as a slice is
+}
+
+// smallSet is the size up to which all members of a set say more than those that differ, as for the votes of a quorum.
+const smallSet = 5
+
+// isSmallSet reports whether a value is a map that is used as a set, and is small.
+func isSmallSet(v reflect.Value) bool {
+	if v.Kind() != reflect.Map || v.Len() > smallSet {
+		return false
+	}
+	member := v.Type().Elem()
+	return member.Kind() == reflect.Bool || member.Size() == 0
+}
 
 // maxPath limits the length of paths, because a value can be cyclic.
 const maxPath = 1000
@@ -72,7 +96,7 @@ func (d differ) compare(old, new reflect.Value, at string) (changes []Change) {
 		whole = []Change{{at, briefText(old), briefText(new)}}
 	}
 	old, new = canonical.AsGoMap(old), canonical.AsGoMap(new)
-	isSet := isBrief && old.Kind() == reflect.Map && old.Type().Elem().Kind() == reflect.Bool
+	isSet := isBrief && isSmallSet(old) && isSmallSet(new)
 	if isSet || !old.IsValid() || !new.IsValid() || len(at) > maxPath {
 		return whole
 	}
@@ -98,6 +122,9 @@ func (d differ) compare(old, new reflect.Value, at string) (changes []Change) {
 		}
 		return changes
 	case reflect.Map:
+		if d.keepsEmpty && (old.Len() == 0 || new.Len() == 0) {
+			return whole
+		}
 		keys := map[string]reflect.Value{}
 		for _, key := range append(old.MapKeys(), new.MapKeys()...) {
 			keys[canonical.FormatValue(key, !d.isBrief)] = key

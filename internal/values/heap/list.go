@@ -51,7 +51,9 @@ func (g *graph) leaf(s *shape, p unsafe.Pointer) {
 		g.detail("empty")
 		return
 	}
-	g.addPart(canonical.Field{Name: g.at(), Text: display(v), Zero: v.IsZero() && !g.list.sharing})
+	f := canonical.FieldOf(g.at(), display(v), v)
+	f.Zero = v.IsZero() && !g.list.sharing
+	g.addPart(f)
 }
 
 // again adds a value that was visited before, if it is short.
