@@ -68,7 +68,7 @@ func replayPictures(c *command.Call, sys *model.System, path trace.Path, r reche
 	told := walk.OfReplay(sys, o, shown.LoopFrom)
 	picture := figure.OfPath(told)
 	if c.String("graph") == figure.RolesName {
-		picture = figure.RolesOfReplay(sys, o)
+		picture = figure.RolesOfPath(told)
 	}
 	picture.Caption = r.String()
 	diagram := &explorer.Diagram{Figures: []figure.Figure{picture}}

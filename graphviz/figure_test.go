@@ -37,8 +37,15 @@ func checkFigure(t *testing.T, sys model.System, r *explorer.Report) {
 	source, drawn := dot(t, r.Diagram), textOf(picture)
 	checkSize(t, picture, v.Moves)
 	checkMarks(t, r.Diagram.Figures[1], o)
-	checkMarks(t, figure.RolesOfReplay(&sys, o), o)
+	checkMarks(t, figure.RolesOfPath(walk.OfReplay(&sys, o, nil)), o)
 	arrows := figureArrow.FindAllStringSubmatch(source, -1)
+	if v.LoopFrom != nil && *v.LoopFrom < v.Moves {
+		back := arrows[len(arrows)-1]
+		if back[1] != fmt.Sprint("s", v.Moves) || back[2] != fmt.Sprint("s", *v.LoopFrom) {
+			t.Errorf("the loop from %d is closed by %s", *v.LoopFrom, back[0])
+		}
+		arrows = arrows[:len(arrows)-1]
+	}
 	if len(arrows) != v.Moves {
 		t.Fatalf("%d arrows for %d moves", len(arrows), v.Moves)
 	}
@@ -160,7 +167,7 @@ func TestTextOfFiguresStaysText(t *testing.T) {
 		for _, c := range []struct {
 			name        string
 			boxes, want int
-		}{{figure.RolesName, 1, 4}, {figure.PathName, 1, 5}, {figure.PathName, 25, 77}} {
+		}{{figure.RolesName, 1, 4}, {figure.PathName, 1, 5}, {figure.PathName, 25, 53}} {
 			f := figure.Figure{Name: c.name, Caption: text, Arrows: []figure.Arrow{{Lines: []string{text}}}}
 			for i := range c.boxes {
 				f.Boxes = append(f.Boxes, figure.Box{Name: fmt.Sprint("s", i), Title: text, Cells: cells})
@@ -192,18 +199,6 @@ func TestWideFiguresFit(t *testing.T) {
 		if words := squeeze(f.Arrows[0].Lines[0]); strings.Count(textOf(picture), words) < len(f.Arrows) {
 			t.Errorf("arrows of the %s lack their words", f.Name)
 		}
-	}
-}
-
-// A cell that is cut still shows what the move has changed.
-func TestChangesAreNotCut(t *testing.T) {
-	f := figure.Figure{Name: figure.PathName}
-	for i := range 30 {
-		lines := append(slices.Repeat([]string{"Constant: 123456789"}, 20), fmt.Sprint("Count: ", i, "!"))
-		f.Boxes = append(f.Boxes, figure.Box{Name: fmt.Sprint("s", i), Cells: []figure.Cell{{Name: "agent", Lines: lines, IsChanged: i > 0}}})
-	}
-	if source := dot(t, &explorer.Diagram{Figures: []figure.Figure{f}}); !strings.Contains(source, "Count: 7!") || strings.Contains(source, "Count: 0!") {
-		t.Errorf("want the count only where it has changed:\n%s", source)
 	}
 }
 

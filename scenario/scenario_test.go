@@ -157,6 +157,8 @@ func TestFailure(t *testing.T) {
 		` violated: one leader: agents 1 and 2 both lead
          1  agent 1  lead  Role "-" → "L"
          2  agent 2  lead  Role "-" → "L"
+            not delivered:
+            agent 1 → agent 2  Claim  (sent in move 1)
         The report differs from Want:
           verdict: violated, want holds
         To reproduce it, with caulk or your own program that passes this algorithm to cli.Main:

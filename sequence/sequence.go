@@ -7,8 +7,10 @@ package sequence
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/caulk-go/caulk/internal/show/chart"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -32,6 +34,8 @@ type Chart struct {
 	Loops bool
 
 	numbered bool // Mermaid and Text number the rows, as SVG always does
+
+	story *story.Story // of a chart of agents from New
 }
 
 // loopStart returns the first row that repeats, or nil.
@@ -47,13 +51,25 @@ func (c *Chart) loopStart() *int {
 //
 // A message is an arrow in the row of its arrival. A thin line next to the sender's line connects
 // it with the row of its sending. Messages that do not arrive are dashed, below the row of their
-// sending.
+// sending, and name their receivers.
+//
+// A chart of agents from New also shows the states: what each move changes, the fields that the violation depends on,
+// and the state of each agent at the end. It does so unless the caller has changed its agents, rows or messages.
 func (c *Chart) SVG() string {
+	if c.story != nil && c.hasMovesOf(chartOf(c.story)) {
+		drawn := chart.Of(c.story)
+		drawn.LoopFrom, drawn.End, drawn.Fine = c.loopStart(), c.End, c.Fine
+		return drawn.SVG()
+	}
 	drawn := chart.Chart{Agents: c.Agents, Start: c.Start, Sends: c.Sends, LoopFrom: c.loopStart(), End: c.End, Fine: c.Fine}
 	for _, r := range c.Rows {
 		drawn.Rows = append(drawn.Rows, chart.Row(r))
 	}
 	return drawn.SVG()
+}
+
+func (c *Chart) hasMovesOf(other *Chart) bool {
+	return c.Start == other.Start && slices.Equal(c.Agents, other.Agents) && slices.Equal(c.Rows, other.Rows) && slices.Equal(c.Sends, other.Sends)
 }
 
 // label returns the label of a row in Mermaid and Text.
@@ -92,9 +108,21 @@ func New(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
 	if w.Story == nil {
 		w.Story = walk.Unrepeated(sys, steps)
 	}
-	drawn := chart.Of(w.Story)
-	c := &Chart{Agents: drawn.Agents, Start: drawn.Start, Sends: drawn.Sends, LoopFrom: drawn.LoopFrom}
-	for _, r := range drawn.Rows {
+	return chartOf(w.Story)
+}
+
+// chartOf returns the chart of a story. Text and Mermaid have room for one short text about each state.
+func chartOf(s *story.Story) *Chart {
+	drawn, isShort := chart.Of(s), chart.HasShortStates(s)
+	c := &Chart{Agents: drawn.Agents, Sends: drawn.Sends, LoopFrom: drawn.LoopFrom, story: s}
+	if isShort {
+		c.Start = s.Step(0).State
+	}
+	for i, r := range drawn.Rows {
+		r.State = s.Steps[i].State
+		if !isShort {
+			r.State = s.Steps[i].Note(i, chart.LongestState, true)
+		}
 		c.Rows = append(c.Rows, Row(r))
 	}
 	return c

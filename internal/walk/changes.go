@@ -4,24 +4,23 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/values/diff"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 )
 
-// fields is what a move does to the fields of an agent's state.
-type fields struct {
-	changes []change // the fields that influence the agent's label, then names, then numbers, and then maps and structs
-	missed  []string // the texts of fields that could have been expected to change, but do not
-}
+// fields contains the fields that a move changes: those that influence the agent's label, then names, then numbers, and then
+// whole collections and structs.
+type fields []change
 
 // change is a field that a move changes.
 type change struct {
 	name, text string
 	rank       int
 	weight     weight
+	isInLabel  bool
 }
 
 // weight is the reason why a line never hides a change. A greater one comes first.
@@ -34,62 +33,70 @@ const (
 	deciding        // the violated property depends on it
 )
 
-// describe sets the changes of a line. The second place is for the missed fields.
+// describe sets the changes of a step.
 func (f fields) describe(l *story.Step, decides func(name string) bool) {
-	changes := slices.Clone(f.changes)
+	changes := slices.Clone(f)
 	for i, c := range changes {
 		if decides(c.name) {
 			changes[i].weight = deciding
 		}
 	}
 	slices.SortStableFunc(changes, func(a, b change) int { return int(b.weight - a.weight) })
-	l.Changes, l.Essential = nil, nil
-	for i, c := range changes {
+	l.Changes, l.Changed, l.Essential = nil, nil, 0
+	for _, c := range changes {
 		l.Changes = append(l.Changes, c.text)
+		l.Changed = append(l.Changed, c.name)
 		if c.weight > ordinary {
-			l.Essential = append(l.Essential, printable.Line(c.name))
+			l.Essential++
 		}
-		if i == 0 {
-			l.Changes = append(l.Changes, f.missed...)
-		}
-	}
-	if len(l.Essential) > 1 {
-		l.Essential = slices.Insert(l.Essential, 1, f.missed...)
 	}
 }
 
+// nothing is the text of a field that a state does not have.
+const nothing = "nothing"
+
 // changedFields returns what a move does to the fields of its agent. start is the start of the walk.
-func (c copies) changedFields(s *stepper.Stepper, start, at stepper.State, made stepper.Choice) (result fields) {
+func changedFields(s *stepper.Stepper, start, at stepper.State, made stepper.Choice) (result fields) {
 	id, next := made.Move.To, made.Next
-	old, all := canonical.Brief(s.Present(at, id)), canonical.Brief(s.Present(next, id))
+	before, after := s.Present(at, id), s.Present(next, id)
+	old, all := canonical.Brief(before), canonical.Brief(after)
 	for _, f := range old { // fields can disappear
 		if _, ok := textOf(all, f.Name); !ok {
-			all = append(all, canonical.Field{Name: f.Name, Text: "nothing"})
+			all = append(all, canonical.Field{Name: f.Name, Text: nothing})
 		}
 	}
 	for _, f := range all {
 		was, existed := textOf(old, f.Name)
 		if !existed {
-			was = "nothing"
+			was = nothing
 		}
 		if was == f.Text {
-			if c.misses(made.Move, f, all) {
-				result.missed = append(result.missed, printable.Line(strings.TrimSpace(f.Name+story.Stays+"(still "+was+")")))
-			}
 			continue
 		}
 		changed := changeOf(f, was)
-		if changesLabel(s.System().Node(id), s.Local(at, id).State, s.Local(next, id).State, f.Name) {
-			changed.rank -= 4
+		if entries := changedEntries(before, after, f.Name); entries != "" && len(entries) < len(changed.text) {
+			changed.text, changed.rank = entries, min(changed.rank, rankOfNumbers)
+		}
+		changed.isInLabel = changesLabel(s.System().Node(id), s.Local(at, id).State, s.Local(next, id).State, f.Name)
+		if changed.isInLabel {
+			changed.rank -= ranks
 		}
 		if made.Move.Kind.Fault() {
 			changed.weight = erasure(f, canonical.Brief(s.Present(start, id)))
 		}
-		result.changes = append(result.changes, changed)
+		result = append(result, changed)
 	}
-	slices.SortStableFunc(result.changes, func(a, b change) int { return a.rank - b.rank })
+	slices.SortStableFunc(result, func(a, b change) int { return a.rank - b.rank })
 	return result
 }
+
+// The ranks of changes.
+const (
+	rankOfNames = iota
+	rankOfNumbers
+	rankOfWholes
+	ranks
+)
 
 // changeOf describes a field that had another text before.
 func changeOf(f canonical.Field, was string) change {
@@ -97,26 +104,46 @@ func changeOf(f canonical.Field, was string) change {
 	if a, b := typeOf(was), typeOf(text); a != b && a != "" && b != "" { // this says enough
 		was, text = a, b
 	}
-	c := change{name: f.Name, text: strings.TrimSpace(f.Name + " " + was + " → " + text), rank: 1}
+	c := change{name: f.Name, text: strings.TrimSpace(f.Name + " " + was + " → " + text), rank: rankOfNames}
 	switch {
 	case f.Text == "true" || f.Text == "false":
 		c.text = f.Name + " → " + f.Text
 	case strings.HasPrefix(f.Text, "{") || strings.HasPrefix(was, "{"):
-		c.rank = 3
+		c.rank = rankOfWholes
 	case strings.IndexFunc(f.Text, isLetter) != 0:
-		c.rank = 2
+		c.rank = rankOfNumbers
 	}
-	c.text = printable.Line(c.text)
 	return c
+}
+
+// changedEntries describes the parts in which a field of two states differs, such as "Of[4].Until 2 → 3". It returns "" if the field
+// has no parts, or if one of its values is empty, because the other value then lists just the entries that differ.
+func changedEntries(before, after any, name string) string {
+	old, now := canonical.BriefField(before, name), canonical.BriefField(after, name)
+	if !old.IsValid() || !now.IsValid() || old.Type() != now.Type() {
+		return ""
+	}
+	var texts []string
+	for _, c := range diff.Within(name, old, now) {
+		switch {
+		case c.Field == name:
+			return ""
+		case c.IsAddition(), c.New == "true", c.New == "false":
+			texts = append(texts, c.Field+" → "+c.New)
+		default:
+			texts = append(texts, c.Field+" "+c.Old+" → "+c.New)
+		}
+	}
+	return strings.Join(texts, ", ")
 }
 
 // erasure returns the weight of a field that a fault has changed, given the agent's fields at the start.
 func erasure(f canonical.Field, start []canonical.Field) weight {
 	first, _ := textOf(start, f.Name)
 	switch {
-	case slices.Contains([]string{"nothing", "nil", "[]", "{}"}, f.Text):
+	case slices.Contains([]string{nothing, "nil", "[]", "{}"}, f.Text):
 		return emptied
-	case f.Zero, slices.Contains([]string{first, "0", `""`, "false"}, f.Text):
+	case f.Zero, f.Text == first:
 		return reset
 	}
 	return ordinary

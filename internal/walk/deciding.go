@@ -28,21 +28,40 @@ func (w *walker) explain(s *story.Story) {
 	if properties[i].Kind.Liveness() {
 		s.End.Note = w.faultNote(s.LoopFrom)
 	}
-	found := w.decidingFields(properties[i])
+	if staysInLastState(properties[i].Kind, s) {
+		s.End.Stuck = w.stuck()
+	}
+	q := w.ask(properties[i])
+	if q.isStuck {
+		return
+	}
+	w.findSingle(q)
+	w.findJoint(q)
+	if q.readsObserver {
+		w.findObserved(q)
+	}
 	for i, e := range w.effects {
-		if len(e.fields.changes) > 0 {
+		if len(e.fields) > 0 {
 			state := w.sys.Node(e.agent).StateType()
-			e.fields.describe(&s.Steps[i], func(name string) bool { return found[field{state, name}] })
+			e.fields.describe(&s.Steps[i], func(name string) bool { return q.found[field{state, name}] })
 		}
 	}
 	for a, node := range w.sys.Agents {
-		for f, decides := range found { //tidy:unordered sorted below
-			if decides && f.state == node.StateType() {
-				s.Agents[a].Deciding = append(s.Agents[a].Deciding, f.name)
-			}
-		}
-		slices.Sort(s.Agents[a].Deciding)
+		s.Agents[a].Deciding = namesOf(q.found, node.StateType())
+		s.Agents[a].Decides = w.dependsOn(q, model.ID(a+1))
 	}
+	w.addHint(q, s)
+}
+
+// namesOf returns the names of the fields in a set that belong to a type of state, sorted.
+func namesOf(set map[field]bool, state reflect.Type) (names []string) {
+	for f, isIn := range set { //tidy:unordered sorted below
+		if isIn && f.state == state {
+			names = append(names, f.name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // field is a field of all agents with one type of state.
@@ -54,8 +73,8 @@ type field struct {
 // maxTrials limits the moves whose values are tried for a field, because a path can have millions.
 const maxTrials = 16
 
-// decidingFields returns the fields that the walk changes, and that a property depends on.
-func (w *walker) decidingFields(p model.Property) map[field]bool {
+// ask evaluates a property at the end of the walk.
+func (w *walker) ask(p model.Property) *question {
 	s, last := w.stepper, len(w.effects)-1
 	end := s.View(w.end).(stepper.View)
 	before := s.View(w.end)
@@ -69,15 +88,8 @@ func (w *walker) decidingFields(p model.Property) map[field]bool {
 		return end.Memory()
 	}
 	q := &question{property: p, before: before, end: end, actual: evaluate(p, before, first), found: map[field]bool{}}
-	if q.actual.isStuck {
-		return nil
-	}
-	w.findSingle(q)
-	w.findJoint(q)
-	if readsObserver {
-		w.findObserved(q)
-	}
-	return q.found
+	q.isStuck, q.readsObserver = q.actual.isStuck, readsObserver
+	return q
 }
 
 // question is the search for the fields that a property depends on.
@@ -88,6 +100,8 @@ type question struct {
 	actual   result
 	found    map[field]bool
 	isStuck  bool // user code has not returned, so no more is called
+
+	readsObserver bool
 }
 
 // differs reports whether the property has another result in a variant of the last state.
@@ -100,12 +114,49 @@ func (q *question) differs(variant model.View) bool {
 	return !r.isStuck && r != q.actual
 }
 
+// holds reports whether the property fails in the last state, but not in a variant of it.
+func (q *question) holds(variant model.View) bool {
+	if q.isStuck || !q.actual.fails {
+		return false
+	}
+	r := evaluate(q.property, q.before, variant)
+	q.isStuck = r.isStuck
+	return !r.isStuck && !r.panics && !r.fails
+}
+
+// dependsOn reports whether the result of the property depends on an agent: it changes with an earlier state of the agent, the
+// property holds if the agent has the state of a peer, or it reads an observer that has noticed a move of the agent.
+func (w *walker) dependsOn(q *question, id model.ID) bool {
+	trials := 0
+	for _, e := range slices.Backward(w.effects) {
+		if e.agent != id {
+			continue
+		}
+		if q.readsObserver && len(e.observed) > 0 {
+			return true
+		}
+		if len(e.fields) == 0 || trials == maxTrials {
+			continue
+		}
+		trials++
+		if q.differs(withState(q.end, id, w.stepper.Local(e.before, id).State)) {
+			return true
+		}
+	}
+	peers := slices.DeleteFunc(w.sys.Population(), func(peer model.ID) bool {
+		return peer == id || q.end.StateType(peer) != q.end.StateType(id)
+	})
+	return slices.ContainsFunc(peers[:min(len(peers), maxTrials)], func(peer model.ID) bool {
+		return q.holds(withState(q.end, id, q.end.Local(peer).State))
+	})
+}
+
 // findSingle finds the fields that change the result on their own.
 func (w *walker) findSingle(q *question) {
 	s, trials := w.stepper, map[field]int{}
 	after := w.end
 	for _, e := range slices.Backward(w.effects) {
-		for _, c := range e.fields.changes {
+		for _, c := range e.fields {
 			f := field{q.end.StateType(e.agent), c.name}
 			if q.found[f] || trials[f] == maxTrials {
 				continue
@@ -122,7 +173,7 @@ func (w *walker) findSingle(q *question) {
 func (w *walker) findJoint(q *question) {
 	var fields, reset []field
 	for _, e := range w.effects {
-		for _, c := range e.fields.changes {
+		for _, c := range e.fields {
 			if f := (field{q.end.StateType(e.agent), c.name}); !q.found[f] && !slices.Contains(fields, f) {
 				fields = append(fields, f)
 			}
@@ -178,7 +229,7 @@ func (w *walker) findObserved(q *question) {
 			q.isStuck = q.isStuck || isStuck
 			return text
 		}
-		for _, c := range e.fields.changes {
+		for _, c := range e.fields {
 			f := field{q.end.StateType(e.agent), c.name}
 			if len(e.observed) == 0 || q.found[f] || trials[f] == maxTrials || q.isStuck {
 				continue

@@ -111,7 +111,8 @@ func TestFieldsThatDecideIndirectly(t *testing.T) {
 	}
 	path := []trace.Step{{Label: "open 1"}}
 	for _, p := range sys.Properties {
-		got := along(&sys, path, p.Name).Steps[0].Essential
+		step := along(&sys, path, p.Name).Steps[0]
+		got := step.Changed[:step.Essential]
 		if want := strings.Fields(p.Name); !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
 			t.Errorf("the deciding fields are %q, want %q", got, want)
 		}

@@ -35,17 +35,35 @@ func stepOfKind(sys *model.System, m model.Move) story.Step {
 }
 
 // labelText returns the label of a step without sender and receiver: Prepare n=1 for
-// {Prepare;1->3;n=1}.
+// {Prepare;1->3;n=1}. If the label has only the kind of a message, the body follows.
 func labelText(step trace.Step) string {
 	if label, chosen, ok := strings.Cut(step.Label, "} chooses "); ok {
 		step.Label = label + "}"
 		return labelText(step) + ", chooses " + chosen
 	}
 	before, message, _ := strings.Cut(strings.TrimSuffix(step.Label, "}"), "{")
-	if parts := strings.SplitN(message, ";", 3); len(parts) > 1 {
-		return before + strings.Join(slices.Delete(parts, 1, 2), " ")
+	switch parts := strings.SplitN(message, ";", 3); len(parts) {
+	case 2:
+		return before + withBody(parts[0], step.Body)
+	case 3:
+		return before + parts[0] + " " + parts[2]
 	}
 	return strings.TrimSuffix(step.Label, fmt.Sprintf(" %d", step.To))
+}
+
+// longestContent limits the body of a message in a step, in characters.
+const longestContent = 60
+
+// withBody returns the kind of a message with its formatted body, unless that says no more.
+func withBody(kind, body string) string {
+	_, fields, _ := strings.Cut(body, "{")
+	switch {
+	case body == "", fields == "}", body == strconv.Quote(kind):
+		return kind
+	case strings.HasPrefix(body, kind):
+		return printable.Shorten(body, longestContent)
+	}
+	return kind + " " + printable.Shorten(body, longestContent)
 }
 
 // nameOf returns the name of an agent. It is short, because each step repeats it.
@@ -189,9 +207,8 @@ func contentText(kind string, body any) string {
 	if content == strconv.Quote(kind) {
 		return kind
 	}
-	const longest = 60
-	if runes := []rune(content); len(runes) > longest {
-		content = string(runes[:longest-1]) + "…"
+	if runes := []rune(content); len(runes) > longestContent {
+		content = string(runes[:longestContent-1]) + "…"
 	}
 	if v.Type().PkgPath() == "" || strings.HasPrefix(content, kind) {
 		return content

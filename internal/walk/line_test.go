@@ -62,7 +62,7 @@ func TestLines(t *testing.T) {
  5  boss → worker 2      job Number 1           Phase Idle → Busy, Jobs 0 → 1  (sent in move 1)
     repeats for ever:
  6  worker 2             is wiped, forgets all  Phase Busy → Idle, Jobs 1 → 0
- 7  worker 3 → worker 2  job`
+ 7  worker 3 → worker 2  job{Number: 2}`
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}

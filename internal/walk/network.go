@@ -17,7 +17,8 @@ type Sent struct {
 	Label, Body string
 	From, To    model.ID
 	Text        string // the label without sender and receiver
-	SaysMore    bool   // Text has content that Label lacks
+	Kind        string
+	SaysMore    bool // Text has content that Label lacks
 }
 
 // SentIn returns the messages that an agent sends in a move; on a set, only new ones.
@@ -40,10 +41,12 @@ func SentIn(s *stepper.Stepper, before stepper.State, choice stepper.Choice) (li
 // SentOf returns a message in the form that users see. If its Kind or Detail panics, it has a
 // default label.
 func SentOf(m model.Message[any]) (f Sent) {
-	f = Sent{fmt.Sprintf("{a message;%d->%d}", m.From, m.To), canonical.Format(m.Body), m.From, m.To, messageText(m.Body), true}
+	f = Sent{Body: canonical.Format(m.Body), From: m.From, To: m.To, Text: messageText(m.Body), SaysMore: true}
+	f.Label = fmt.Sprintf("{a message;%d->%d}", m.From, m.To)
 	// The search reports this panic when the message is delivered.
 	defer func() { _ = recover() }()
 	f.Label = model.Move{Kind: model.Deliver, From: m.From, To: m.To, Body: m.Body}.Label()
+	f.Kind = model.MessageKind(m.Body)
 	f.SaysMore = f.Text != model.MessageLabel(m.Body)
 	return f
 }
@@ -54,6 +57,13 @@ type network struct {
 	kind model.Network
 	all  []story.Message
 	open map[link]map[Sent][]int
+	cuts []madeCut // those that have not healed
+}
+
+// madeCut is a cut, and the step that has made it.
+type madeCut struct {
+	model.Cut
+	step int
 }
 
 // link is a sender and a receiver. A fault loses all messages on a link or none, so a move need not look at each message.
@@ -61,7 +71,7 @@ type link struct{ from, to model.ID }
 
 func (n *network) send(sent []Sent, step int) {
 	for _, m := range sent {
-		n.add(m, story.Message{From: m.From, To: m.To, Text: m.Text, Sent: step})
+		n.add(m, story.Message{From: m.From, To: m.To, Kind: m.Kind, Text: m.Text, Sent: step})
 	}
 }
 
@@ -105,13 +115,32 @@ func (n *network) apply(m model.Move, step int) (sentIn int) {
 	return sentIn
 }
 
-// cut records the loss of the messages on cut links.
+// cut records the cuts after a step, and the loss of the messages on their links.
 func (n *network) cut(cuts []model.Cut, step int) {
+	var now []madeCut
 	for _, c := range cuts {
+		made := madeCut{c, step}
+		if i := slices.IndexFunc(n.cuts, func(old madeCut) bool { return old.String() == c.String() }); i >= 0 {
+			made = n.cuts[i]
+		}
+		now = append(now, made)
 		if !n.kind.Retransmits() {
-			n.lose(step, c.Severs)
+			n.lose(made.step, c.Severs)
 		}
 	}
+	n.cuts = now
+}
+
+// end returns all messages, after the last step.
+func (n *network) end() []story.Message {
+	for i, m := range n.all {
+		for _, c := range n.cuts {
+			if m.IsUndelivered() && c.Severs(m.From, m.To) {
+				n.all[i].Held = c.step
+			}
+		}
+	}
+	return n.all
 }
 
 // lose records the loss of all messages on some links.

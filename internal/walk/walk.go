@@ -4,7 +4,6 @@ package walk
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
@@ -65,10 +64,16 @@ func Unrepeated(sys *model.System, path []trace.Step) *story.Story {
 	return s.Clean()
 }
 
+// SettingOf returns story.Story.Setting.
+func SettingOf(sys *model.System) string { return trace.CommandLine(timeouts.Flags(sys)...) }
+
+// RoleOf returns story.Agent.Role.
+func RoleOf(n model.Node) string { return cmp.Or(n.Role(), model.StateName(n)) }
+
 func agentsOf(sys *model.System) (agents []story.Agent) {
 	for _, id := range sys.Population() {
 		n := sys.Node(id)
-		agents = append(agents, story.Agent{Name: nameOf(sys, id), Role: cmp.Or(n.Role(), model.StateName(n)), Type: n.StateType().String(), HasLabel: n.CanLabel()})
+		agents = append(agents, story.Agent{Name: nameOf(sys, id), Role: RoleOf(n), Type: n.StateType().String(), HasLabel: n.CanLabel()})
 	}
 	return agents
 }
@@ -93,7 +98,7 @@ type effect struct {
 
 // tell returns the story of the moves that a stepper has made.
 func tell(sys *model.System, o trace.Outcome, failure stepper.Failure, loopFrom *int) *story.Story {
-	s := &story.Story{Setting: trace.CommandLine(timeouts.Flags(sys)...), Agents: agentsOf(sys), Steps: []story.Step{}, LoopFrom: loopFrom}
+	s := &story.Story{Setting: SettingOf(sys), Agents: agentsOf(sys), Steps: []story.Step{}, LoopFrom: loopFrom}
 	s.End = story.End{Property: failure.Property, Reason: printable.FirstLine(failure.Reason)}
 	if o.Start.IsZero() {
 		return s
@@ -104,22 +109,26 @@ func tell(sys *model.System, o trace.Outcome, failure stepper.Failure, loopFrom 
 	for _, m := range o.Stepper.Network(o.Start) {
 		messages.send([]Sent{SentOf(m)}, 0)
 	}
-	copies := copiesOf(o.Stepper, o.Start, o.Made)
 	for _, choice := range o.Made {
-		s.Steps = append(s.Steps, w.step(choice, copies, &messages))
+		s.Steps = append(s.Steps, w.step(choice, &messages))
 	}
-	s.Messages = messages.all
+	s.Messages = messages.end()
+	w.addLabelled(s)
 	w.explain(s)
 	return s
 }
 
 // step makes the next move.
-func (w *walker) step(choice stepper.Choice, copies copies, messages *network) story.Step {
+func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	s, m, at, number := w.stepper, choice.Move, w.end, len(w.effects)+1
 	step, labels := StepOf(w.sys, m), trace.StepOf(s, choice)
 	step.Label, step.State, step.Sent = labels.Text(), labels.State, messages.apply(m, number)
-	if received := SentOf(model.Message[any]{From: m.From, To: m.To, Body: m.Body}); m.Kind.OfMessage() && received.SaysMore {
-		step.Details = []string{"message: " + received.Text}
+	if m.Kind.OfMessage() {
+		received := SentOf(model.Message[any]{From: m.From, To: m.To, Body: m.Body})
+		step.Receives = received.Kind
+		if received.SaysMore {
+			step.Details = []string{"message: " + received.Text}
+		}
 	}
 	w.end = choice.Next
 	if choice.Next.IsZero() {
@@ -131,7 +140,7 @@ func (w *walker) step(choice stepper.Choice, copies copies, messages *network) s
 		start = w.effects[0].before
 	}
 	e := effect{move: m, agent: m.To, before: at, envelopes: choice.Sent}
-	e.fields, e.observed = copies.changedFields(s, start, at, choice), diff.Fields(s.Memory(at), s.Memory(choice.Next))
+	e.fields, e.observed = changedFields(s, start, at, choice), diff.Fields(s.Memory(at), s.Memory(choice.Next))
 	w.effects = append(w.effects, e)
 
 	sends, restarts := SentIn(s, at, choice), restarted(w.sys, at, choice)
@@ -141,9 +150,29 @@ func (w *walker) step(choice stepper.Choice, copies copies, messages *network) s
 	}
 	step.Details = append(step.Details, w.details(e, sends, restarts)...)
 	step.Updates = w.updates(at, choice.Next)
+	for _, sent := range s.Messages(choice.Sent) {
+		step.Sends = append(step.Sends, SentOf(sent).Kind)
+	}
+	slices.Sort(step.Sends)
+	step.Sends = slices.Compact(step.Sends)
 	messages.send(sends, number)
 	messages.cut(s.Cuts(choice.Next), number)
 	return step
+}
+
+// addLabelled sets the fields that the labels of the agents show.
+func (w *walker) addLabelled(s *story.Story) {
+	found := map[field]bool{}
+	for _, e := range w.effects {
+		for _, c := range e.fields {
+			if c.isInLabel {
+				found[field{w.sys.Node(e.agent).StateType(), c.name}] = true
+			}
+		}
+	}
+	for a, node := range w.sys.Agents {
+		s.Agents[a].InLabel = namesOf(found, node.StateType())
+	}
 }
 
 // details describes each effect of the last move.
@@ -181,8 +210,8 @@ func (w *walker) updates(before, after stepper.State) (list []story.Update) {
 			}
 			old = canonical.Brief(s.Present(before, id))
 		}
-		u, local := updateOf(id, old, canonical.Brief(s.Present(after, id))), s.Local(after, id)
-		u.Label, u.Outage = LabelOf(w.sys.Node(id), local.State), Outage(local)
+		u, whole := updateOf(id, old, canonical.Brief(s.Present(after, id))), summaryOf(w.sys.Node(id), s.Local(after, id))
+		u.Label, u.Phase, u.Outage = whole.Label, whole.Phase, whole.Outage
 		list = append(list, u)
 	}
 	if w.sys.Observer == nil {
@@ -202,7 +231,7 @@ func updateOf(id model.ID, old, now []canonical.Field) story.Update {
 	u := story.Update{Agent: id}
 	for _, f := range now {
 		if !slices.Contains(old, f) {
-			u.Fields = append(u.Fields, story.Field{Name: f.Name, Text: f.Text, Zero: f.Zero})
+			u.Fields = append(u.Fields, story.Field(f))
 		}
 	}
 	for _, f := range old {
@@ -211,24 +240,6 @@ func updateOf(id model.ID, old, now []canonical.Field) story.Update {
 		}
 	}
 	return u
-}
-
-// Outage returns why an agent does not run, or "".
-func Outage(l model.Local) string {
-	switch {
-	case l.Crashed:
-		return "crashed"
-	case l.Down:
-		return "down"
-	}
-	return ""
-}
-
-// LabelOf returns an agent's own label, or "".
-func LabelOf(node model.Node, state any) (label string) {
-	defer func() { _ = recover() }() // the search reports a panic of Label
-	label, _ = node.Label(state)
-	return strings.TrimSpace(label)
 }
 
 // restarted returns the names of the countdowns that a move starts, if it leaves the state of its agent as it was.

@@ -27,7 +27,7 @@ func (r reminded) Restart(self model.ID, all []model.ID, _ int, _ int) (int, []m
 func TestSentAgainAfterACrash(t *testing.T) {
 	sys := model.System{Agents: []model.Node{model.Of(reminded{})}, Restart: []model.ID{1}}
 	s := along(&sys, []trace.Step{{Move: "restart", Label: "Restart 1", From: 1, To: 1}}, "")
-	want := []story.Message{{From: 1, To: 1, Text: `"remember"`, Gone: 1}, {From: 1, To: 1, Text: `"remember"`, Sent: 1}}
+	want := []story.Message{{From: 1, To: 1, Kind: "string", Text: `"remember"`, Gone: 1}, {From: 1, To: 1, Kind: "string", Text: `"remember"`, Sent: 1}}
 	if !slices.Equal(s.Messages, want) {
 		t.Errorf("the messages are %+v, want %+v", s.Messages, want)
 	}

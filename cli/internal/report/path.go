@@ -66,6 +66,9 @@ func writeEveryChange(p *terminal.Page, s *story.Story) {
 			p.Line("       %s", text)
 		}
 	}
+	for _, row := range s.Ending(0) {
+		p.Line("%s", row)
+	}
 }
 
 // WriteReplay writes the outcome of a replay, with the verdict last.

@@ -5,6 +5,8 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/local"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/show/figure"
+	"github.com/caulk-go/caulk/internal/show/story"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -14,7 +16,7 @@ func (s Source) Roles(work int64) (figure.Figure, search.Ending) {
 	if ending != search.Completed {
 		s.addCertainMoves()
 	}
-	return figure.OfRoles(s.Sys.Model, s.knownAgents()), ending
+	return figure.OfRoles(walk.SettingOf(s.Sys.Model), s.knownAgents()), ending
 }
 
 // addFoundMoves adds the moves of the expanded states to Made. The breadth-first search does not record them, to stay fast.
@@ -66,9 +68,10 @@ func (s Source) knownAgents() []figure.Agent {
 	agents := make([]figure.Agent, len(s.Sys.Agents))
 	for a := range agents {
 		states := s.Sys.Agents[a].States
-		agents[a].Local = func(state int) model.Local { return s.Sys.Caller.Local(model.ID(a+1), states[state].Bytes) }
-		for _, start := range s.Starts {
-			agents[a].Starts = append(agents[a].Starts, int(start.Agents[a]))
+		node := s.Sys.Model.Agents[a]
+		agents[a].Role, agents[a].Starts = walk.RoleOf(node), s.startsOf(a)
+		agents[a].Local = func(state int) story.Local {
+			return walk.LocalOf(node, s.Sys.Caller.Local(model.ID(a+1), states[state].Bytes))
 		}
 		agents[a].Transitions = func(yield func(figure.Transition) bool) {
 			for from, m := range s.Made.Of(a) {
@@ -86,6 +89,22 @@ func (s Source) knownAgents() []figure.Agent {
 		}
 	}
 	return agents
+}
+
+// startsOf returns the start states of an agent, with what it sends in each. The messages of a global state can lack their senders.
+func (s Source) startsOf(a int) (starts []figure.Transition) {
+	sends := map[string][]string{} // by the state
+	for i := range s.Sys.Model.AllStarts() {
+		o, _ := s.Sys.Caller.Begin(i, model.ID(a+1)) // the search has made the same call
+		for _, e := range o.Sent {
+			sends[o.Next] = append(sends[o.Next], model.MessageKind(s.Sys.Caller.Body(e.Body)))
+		}
+	}
+	for _, start := range s.Starts {
+		state := start.Agents[a]
+		starts = append(starts, figure.Transition{To: int(state), Sends: sends[s.Sys.Agents[a].States[state].Bytes]})
+	}
+	return starts
 }
 
 // transitionOf describes a move from a local state. kinds contains the kind of each message.

@@ -12,7 +12,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Chart is a sequence diagram. Its fields are those of sequence.Chart.
+// Chart is a sequence diagram. Its exported fields are those of sequence.Chart.
 type Chart struct {
 	Agents   []string
 	Start    string
@@ -21,6 +21,8 @@ type Chart struct {
 	LoopFrom *int
 	End      string
 	Fine     bool
+
+	told
 }
 
 // Row is a sequence.Row.

@@ -26,7 +26,7 @@ func TestOfStory(t *testing.T) {
 		},
 		Sends: []Arrow{{From: 2, To: 1, Lost: -1}, {From: 2, To: 1, Sent: 1, Arrives: 2, Lost: -1}},
 	}
-	if diff := cmp.Diff(want, c); diff != "" {
+	if diff := cmp.Diff(want, c, cmp.AllowUnexported(Chart{}, told{})); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if svg := c.SVG(); strings.Count(svg, `class="arrow`) != 2 || !strings.Contains(svg, "Put &lt;b&gt;") {

@@ -3,6 +3,7 @@ package chart
 import (
 	"strconv"
 
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
 )
@@ -13,12 +14,15 @@ const (
 	margin     = 12
 	headHeight = 24 // of the boxes with the names of agents
 	rowHeight  = 36
-	stubHeight = 17 // the height that a row needs for each line of stubs
+	lineHeight = 14 // of the further lines of a text
+	stubGap    = 3  // between two stubs
 	stubLength = 26
 	trackGap   = 8  // between an agent's line and its first track, and between tracks
 	labelGap   = 12 // between an agent's line, or its last track, and a label
 	laneGap    = 110
 	loopHeight = 22  // of the text above the loop
+	loopGutter = 22  // left of the loop, for its arrow
+	columnGap  = 14  // between the columns right of the agents
 	minWidth   = 440 // the minimum width, for the sentence at the end
 )
 
@@ -29,18 +33,26 @@ const (
 //   - A message sent in an earlier row descends on a track next to the line of its sender. Labels
 //     do not cover tracks.
 //   - A message that never arrives is a stub below the row that sends it, which becomes higher.
+//   - A long label has several lines, and so do the notes right of the agents. Their row becomes higher too.
 type layout struct {
-	rows   []int // y of the start and of each row
-	bottom int   // y of the end of the agents' lines
-	lanes  []int // x of each agent's line
+	rows   []rowPlace // of the start and of each row
+	bottom int        // y of the end of the agents' lines
+	lanes  []int      // x of each agent's line
 	spaces []space
-	states int // x of the states' labels
 	width  int
 
+	// The x of the columns that are not those of agents.
+	numbersX, statesX, whoX, notesX int
+
+	names  []string   // of the agents
+	labels [][]string // the lines of each row's label
 	tracks map[track]int
-	stubs  []int  // the line of each stub below its row, from 1
+	stubs  []stub
 	drawn  []bool // the rows with the end of an arrow, which has the row's label
 }
+
+// rowPlace is the position of a row's arrow, and the room that the row needs in addition to rowHeight.
+type rowPlace struct{ y, above, below int }
 
 // space is the area between two agents' lines, or left or right of all lines.
 type space struct {
@@ -49,8 +61,27 @@ type space struct {
 	from, to    int     // the minimum and maximum x of labels
 }
 
+// The limits of texts, in characters and lines. Users' texts can have any length.
+const (
+	longestName  = 60
+	longestState = 100
+	mostLines    = 4 // of a label
+)
+
+// labelWidth returns the number of characters in a line of a label. Beside notes, it is less, so that all agents fit on a screen.
+func (c *Chart) labelWidth() int {
+	const allSpaces, least, most, alone = 132, 26, 48, 100
+	if c.notes == nil {
+		return alone
+	}
+	return min(max(allSpaces/max(len(c.Agents)-1, 1), least), most)
+}
+
 func (c *Chart) layout() *layout {
-	l := &layout{spaces: make([]space, len(c.Agents)+1), drawn: make([]bool, len(c.Rows)), tracks: c.tracks()}
+	l := &layout{spaces: make([]space, len(c.Agents)+1), rows: make([]rowPlace, len(c.Rows)+1), drawn: make([]bool, len(c.Rows)), tracks: c.tracks()}
+	for _, name := range c.Agents {
+		l.names = append(l.names, nameText(name))
+	}
 	for t, place := range l.tracks { //tidy:unordered the widest counts
 		s := &l.spaces[t.at.space()]
 		if t.at.right {
@@ -59,21 +90,25 @@ func (c *Chart) layout() *layout {
 			s.right = max(s.right, (place+1)*trackGap)
 		}
 	}
-	grown := l.reserveLabels(c)
-	for i, r := range c.Rows {
-		if !l.drawn[i] {
-			l.fit(c.labelSide(r.Agent), r.Label, 0)
-		}
-	}
+	l.reserveLabels(c)
+	l.reserveStubs(c)
+	l.placeLanes(c)
 	l.placeColumns(c)
-	l.placeRows(c, grown)
+	l.placeRows(c)
 	return l
 }
 
-// fit reserves space for a label next to a line.
-func (l *layout) fit(at side, label string, more float64) {
+// fit reserves space for the lines of a label next to an agent's line.
+func (l *layout) fit(at side, lines []string, more float64) {
 	s := &l.spaces[at.space()]
-	s.text = max(s.text, textWidth(label)+more)
+	s.text = max(s.text, widest(lines)+more)
+}
+
+func widest(lines []string) (width float64) {
+	for _, line := range lines {
+		width = max(width, textWidth(line))
+	}
+	return width
 }
 
 func textWidth(s string) float64 {
@@ -87,37 +122,51 @@ func textWidth(s string) float64 {
 	return width
 }
 
-// reserveLabels reserves space for the labels of messages. It returns the number of lines of stubs
-// below the start and below each row.
-func (l *layout) reserveLabels(c *Chart) (grown []int) {
-	type place struct{ row, space int }
-	lines := map[place]int{}
-	grown = make([]int, len(c.Rows)+1)
-	l.stubs = make([]int, len(c.Sends))
-	for i, a := range c.Sends {
+// reserveLabels breaks the labels of the rows into lines, and reserves space for them.
+func (l *layout) reserveLabels(c *Chart) {
+	arrows := make([]Arrow, len(c.Rows))
+	for _, a := range c.Sends {
 		if end := a.End(); end >= 0 {
-			l.drawn[end] = true
-			l.fit(c.arrivalSide(a), c.Rows[end].Label, 0)
-			continue
+			l.drawn[end], arrows[end] = true, a
 		}
-		l.fit(c.departureSide(a), a.Label, stubLength)
-		at := place{a.Sent + 1, c.departureSide(a).space()}
-		lines[at]++
-		l.stubs[i] = lines[at]
-		grown[at.row] = max(grown[at.row], lines[at])
 	}
-	return grown
+	for i, r := range c.Rows {
+		at, remarks := c.labelSide(r.Agent), []string{}
+		if a := arrows[i]; l.drawn[i] {
+			at = c.arrivalSide(a)
+			if a.Lost >= 0 {
+				remarks = append(remarks, "on its way to "+l.names[a.To-1])
+			}
+		}
+		if i < len(c.late) {
+			remarks = append(remarks, c.late[i])
+		}
+		lines := c.wrap(r.Label, remarks...)
+		l.labels = append(l.labels, lines)
+		l.fit(at, lines, 0)
+		l.rows[i+1].above = max(len(lines)-1, 0) * lineHeight
+	}
 }
 
-// placeColumns computes the columns: row numbers, agents and states.
-func (l *layout) placeColumns(c *Chart) {
-	x := margin + int(textWidth(strconv.Itoa(len(c.Rows)))) + 10
+// wrap returns the lines of a label, and of remarks that are not left out however long the label is.
+func (c *Chart) wrap(label string, remarks ...string) []string {
+	lines := printable.Pack([]string{label}, c.labelWidth(), mostLines)
+	return printable.Pack(append(lines, remarks...), c.labelWidth(), 2*mostLines)
+}
+
+// placeLanes computes the columns of the row numbers and of the agents.
+func (l *layout) placeLanes(c *Chart) {
+	l.numbersX = margin + int(textWidth(strconv.Itoa(len(c.Rows))))
+	if c.LoopFrom != nil {
+		l.numbersX += loopGutter
+	}
+	x := l.numbersX + 10
 	before := 0 // half the width of the previous agent's box
 	for i := range l.spaces {
 		s := &l.spaces[i]
 		half := 0
 		if i < len(c.Agents) {
-			half = c.headWidth(i) / 2
+			half = l.headWidth(i) / 2
 		}
 		s.from = x + s.left + labelGap
 		need := s.left + int(s.text) + s.right + 2*labelGap
@@ -134,40 +183,90 @@ func (l *layout) placeColumns(c *Chart) {
 			l.lanes = append(l.lanes, x)
 		}
 	}
-	l.states = x + 10
-	states := textWidth(c.Start)
-	if c.LoopFrom != nil {
-		states = max(states, textWidth(story.Loop))
-	}
-	for _, r := range c.Rows {
-		states = max(states, textWidth(r.State))
-	}
-	l.width = max(l.states+int(states)+margin, minWidth)
+	l.statesX = x + 10
 }
 
-func (c *Chart) headWidth(agent int) int { return int(textWidth(c.Agents[agent])) + 20 }
+// placeColumns computes the columns right of the agents: the labels of the states, and the notes.
+func (l *layout) placeColumns(c *Chart) {
+	states := stateWidth(c.Start)
+	for _, r := range c.Rows {
+		states = max(states, stateWidth(r.State))
+	}
+	var who, notes float64
+	for _, row := range c.notes {
+		for _, n := range row {
+			who = max(who, textWidth(nameText(n.who)))
+			notes = max(notes, widest(n.changes), widest(n.fields))
+		}
+	}
+	next := func(x int, width float64) int {
+		if width == 0 {
+			return x
+		}
+		return x + int(width) + columnGap
+	}
+	l.whoX = next(l.statesX, states)
+	l.notesX = next(l.whoX, who)
+	l.width = max(next(l.notesX, notes), minWidth)
+	if c.LoopFrom != nil {
+		l.width = max(l.width, next(l.statesX, textWidth(story.Loop)))
+	}
+}
+
+func nameText(name string) string     { return printable.Shorten(name, longestName) }
+func stateText(state string) string   { return printable.Shorten(state, longestState) }
+func stateWidth(state string) float64 { return textWidth(stateText(state)) }
+
+func (l *layout) headWidth(agent int) int { return int(textWidth(l.names[agent])) + 20 }
+
+// height returns the number of lines of a note.
+func (n note) height() int { return max(len(n.changes)+len(n.fields), 1) }
+
+// notesHeight returns the room that the notes of a row need in addition to one line; -1 is the start.
+func (c *Chart) notesHeight(row int) int {
+	lines := 0
+	for _, n := range c.notesOf(row) {
+		lines += n.height()
+	}
+	return max(lines-1, 0) * lineHeight
+}
+
+func (c *Chart) notesOf(row int) []note {
+	if c.notes == nil {
+		return nil
+	}
+	return c.notes[row+1]
+}
 
 // placeRows computes the rows.
-func (l *layout) placeRows(c *Chart, grown []int) {
+func (l *layout) placeRows(c *Chart) {
 	y := margin + headHeight + 24
-	for row, lines := range grown {
-		if c.loopsFrom(row - 1) {
+	for i := range l.rows {
+		r := &l.rows[i]
+		if c.loopsFrom(i - 1) {
 			y += loopHeight
 		}
-		l.rows = append(l.rows, y)
-		y += rowHeight + lines*stubHeight
+		r.y = y + r.above
+		r.below = max(r.below, c.notesHeight(i-1)-r.above-lineHeight/2)
+		y = r.y + r.below + rowHeight
 	}
 	l.bottom = y - rowHeight/2
+}
+
+// notesY returns the position of the first line of a row's notes. They use the room above the row's line if they need it.
+func (l *layout) notesY(c *Chart, row int) int {
+	r := l.rows[row+1]
+	return r.y + 4 - min(c.notesHeight(row), r.above+lineHeight/2)
 }
 
 // x returns the position of an agent's line.
 func (l *layout) x(id model.ID) int { return l.lanes[id-1] }
 
 // y returns the position of a row; -1 is the start.
-func (l *layout) y(row int) int { return l.rows[row+1] }
+func (l *layout) y(row int) int { return l.rows[row+1].y }
 
 // top returns the upper edge of a row.
-func (l *layout) top(row int) int { return l.y(row) - rowHeight/2 - 3 }
+func (l *layout) top(row int) int { return l.y(row) - l.rows[row+1].above - rowHeight/2 - 3 }
 
 // track returns the position of a message's track.
 func (l *layout) track(c *Chart, a Arrow) int {

@@ -4,10 +4,8 @@ import (
 	"fmt"
 	"html"
 	"math"
-	"slices"
 	"strings"
 
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 )
 
@@ -15,15 +13,21 @@ import (
 const (
 	blue  = "#3b82f6" // messages
 	red   = "#e5484d" // faults and violations
-	amber = "#d97706" // loops
+	amber = "#d97706" // loops, and messages that are missed
 )
 
 // Ink is the colour of text on a light background.
 const Ink = "#1f2328"
 
-// ownStyle applies if the drawing is a separate file, or an image. Inside an HTML page, the colour
-// of the page applies.
-const ownStyle = "<style>svg:root{color-scheme:light dark;color:" + Ink + "}@media(prefers-color-scheme:dark){svg:root{color:#e6e6e6}}</style>\n"
+// ownStyle applies if the drawing is a separate file, or an image. It has a background, because the page around an image can be white
+// although the reader's system is dark. Inside an HTML page, the colours of the page apply.
+const ownStyle = "<style>svg:root{color:" + Ink + ";background:#fff}@media(prefers-color-scheme:dark){svg:root{color:#e6e6e6;background:#16181c}}</style>\n"
+
+// The styles of texts. The page finds the numbers of the rows by their opacity of 0.6.
+const (
+	bold = ` font-weight="bold"`
+	pale = ` opacity="0.7"`
+)
 
 // SVG returns the chart as an SVG element.
 func (c *Chart) SVG() string {
@@ -32,15 +36,17 @@ func (c *Chart) SVG() string {
 	d.agents()
 	d.messages()
 	d.number(-1)
-	d.text(d.states, d.y(-1)+4, "start", "", c.Start)
+	d.text(d.statesX, d.y(-1)+4, "start", "", stateText(c.Start))
+	d.note(-1)
 	for i, r := range c.Rows {
 		d.number(i)
 		d.row(i, r)
+		d.note(i)
 	}
 	if c.LoopFrom != nil {
 		d.loop()
 	}
-	height := d.drawFooter(d.bottom + margin)
+	height := d.footer(d.bottom + margin)
 	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" font-family="ui-monospace, Menlo, Consolas, monospace" font-size="12" fill="currentColor" role="img">`+"\n", d.width, height) +
 		fmt.Sprintf("<title>sequence diagram of %d moves of %d agents</title>\n", len(c.Rows), len(c.Agents)) + ownStyle + d.b.String() + "</svg>\n"
 }
@@ -59,7 +65,19 @@ func (d *drawing) text(x, y int, anchor, attributes, s string) {
 	}
 }
 
-// bands draws the backgrounds of the rows. They are red if a process ends.
+// lines writes lines, the first one at y.
+func (d *drawing) lines(x, y int, anchor, attributes string, lines []string) {
+	for i, line := range lines {
+		d.text(x, y+i*lineHeight, anchor, attributes, line)
+	}
+}
+
+// label writes the label of a row, its last line at y.
+func (d *drawing) label(row, x, y int, anchor, attributes string) {
+	d.lines(x, y-d.rows[row+1].above, anchor, attributes, d.labels[row])
+}
+
+// bands draws the backgrounds of the rows. They are red if a process ends, and beside the violation.
 func (d *drawing) bands() {
 	for i, r := range d.Rows {
 		top, bottom := d.top(i), d.bottom
@@ -68,6 +86,9 @@ func (d *drawing) bands() {
 		}
 		if d.loopsFrom(i + 1) {
 			bottom -= loopHeight
+		}
+		if i == len(d.Rows)-1 && d.End != "" && !d.Fine && d.LoopFrom == nil {
+			d.draw(`<rect x="%d" y="%d" width="%d" height="%d" rx="4" fill="%s" fill-opacity="0.22"/>`, d.statesX-6, top+2, d.width-d.statesX, bottom-top-2, red)
 		}
 		switch {
 		case r.Breaks:
@@ -83,7 +104,7 @@ func (d *drawing) agents() {
 	for i, x := range d.lanes {
 		width := d.headWidth(i)
 		d.draw(`<rect x="%d" y="%d" width="%d" height="%d" rx="5" fill-opacity="0.08" stroke="currentColor" stroke-opacity="0.35"/>`, x-width/2, margin, width, headHeight)
-		d.text(x, margin+headHeight/2+4, "middle", ` font-weight="bold"`, d.Agents[i])
+		d.text(x, margin+headHeight/2+4, "middle", bold, d.names[i])
 		from, gone := margin+headHeight, false
 		for row, r := range d.Rows {
 			if r.Breaks && int(r.Agent) == i+1 {
@@ -103,17 +124,16 @@ func (d *drawing) lifeline(x, from, to int) {
 
 // number writes the number of a row, as in reports: 0 is the start.
 func (d *drawing) number(row int) {
-	d.text(margin+int(textWidth(fmt.Sprint(len(d.Rows)))), d.y(row)+4, "end", ` opacity="0.6"`, fmt.Sprint(row+1))
+	d.text(d.numbersX, d.y(row)+4, "end", ` opacity="0.6"`, fmt.Sprint(row+1))
 }
 
 // row marks the agent that moves, and writes the labels of the move and the next state.
 func (d *drawing) row(i int, r Row) {
 	x, y := d.x(r.Agent), d.y(i)
-	if i == len(d.Rows)-1 && d.End != "" && !d.Fine && d.LoopFrom == nil && r.State != "" {
-		d.draw(`<rect x="%d" y="%d" width="%d" height="20" rx="4" fill="%s" fill-opacity="0.3"/>`, d.states-5, y-10, int(textWidth(r.State))+10, red)
-	}
-	d.text(d.states, y+4, "start", "", r.State)
+	d.text(d.statesX, y+4, "start", "", stateText(r.State))
 	switch {
+	case i < len(d.isGlobal) && d.isGlobal[i]:
+		d.global(r, y)
 	case r.Breaks:
 		d.cross(x, y, 5)
 	case !r.Fault:
@@ -126,9 +146,29 @@ func (d *drawing) row(i int, r Row) {
 	}
 	at := d.labelSide(r.Agent)
 	if beside := d.spaces[at.space()]; at.right {
-		d.text(beside.from, y+4, "start", ` font-weight="bold"`, r.Label)
+		d.label(i, beside.from, y+4, "start", bold)
 	} else {
-		d.text(beside.to, y+4, "end", ` font-weight="bold"`, r.Label)
+		d.label(i, beside.to, y+4, "end", bold)
+	}
+}
+
+// global marks a move of no agent, such as a cut or a tick, by a line across all agents, below its label.
+func (d *drawing) global(r Row, y int) {
+	colour := "currentColor"
+	if r.Fault {
+		colour = red
+	}
+	d.draw(`<path d="M%d %dH%d" stroke="%s" stroke-opacity="0.7" stroke-dasharray="2 4"/>`, d.lanes[0]-10, y+10, d.lanes[len(d.lanes)-1]+10, colour)
+}
+
+// note writes the notes of a row; -1 is the start.
+func (d *drawing) note(row int) {
+	y := d.notesY(d.Chart, row)
+	for _, n := range d.notesOf(row) {
+		d.text(d.whoX, y, "start", pale, nameText(n.who))
+		d.lines(d.notesX, y, "start", bold, n.changes)
+		d.lines(d.notesX, y+len(n.changes)*lineHeight, "start", pale, n.fields)
+		y += n.height() * lineHeight
 	}
 }
 
@@ -136,37 +176,13 @@ func (d *drawing) cross(x, y, half int) {
 	d.draw(`<path d="M%d %dL%d %dM%[1]d %[4]dL%[3]d %[2]d" stroke="%[5]s" stroke-width="2.5"/>`, x-half, y-half, x+half, y+half, red)
 }
 
-// loop frames the rows that repeat.
+// loop frames the rows that repeat, and draws an arrow from their end back to their beginning.
 func (d *drawing) loop() {
-	top := d.top(*d.LoopFrom)
-	d.draw(`<rect x="2" y="%d" width="%d" height="%d" rx="6" fill="none" stroke="%s" stroke-width="2"/>`, top, d.width-4, d.bottom-top, amber)
-	d.text(d.states, top-7, "start", ` font-weight="bold"`, story.Loop)
-}
-
-const footLine = 17 // the height of a line
-
-// drawFooter draws the text below the rows, and returns the height of the drawing.
-func (d *drawing) drawFooter(y int) int {
-	if slices.ContainsFunc(d.Sends, func(a Arrow) bool { return a.End() < 0 }) {
-		d.draw(`<path d="M%d %dh24" stroke="currentColor" stroke-opacity="0.6" stroke-dasharray="4 3"/>`, margin, y+8)
-		d.text(margin+32, y+12, "start", ` opacity="0.7"`, "sent, and not received up to here")
-		y += 26
-	}
-	if d.End == "" {
-		return y
-	}
-	colour := red
-	if d.Fine {
-		colour = "currentColor"
-	}
-	lines := printable.Fill(strings.Fields(d.End), " ", int(float64(d.width-2*margin-20)/charWidth))
-	height := len(lines)*footLine + 14
-	d.draw(`<rect x="%d" y="%d" width="%d" height="%d" fill="%s" fill-opacity="0.12"/>`, margin, y, d.width-2*margin, height, colour)
-	d.draw(`<rect x="%d" y="%d" width="4" height="%d" fill="%s"/>`, margin, y, height, colour)
-	for i, line := range lines {
-		d.text(margin+14, y+20+footLine*i, "start", ` font-weight="bold"`, line)
-	}
-	return y + height + margin
+	top, left := d.top(*d.LoopFrom), margin+loopGutter-8
+	d.draw(`<rect x="%d" y="%d" width="%d" height="%d" rx="6" fill="none" stroke="%s" stroke-width="2"/>`, left, top, d.width-left-2, d.bottom-top, amber)
+	d.draw(`<path class="back" d="M%d %dH%dV%dH%d" fill="none" stroke="%s" stroke-width="3"/>`, left, d.bottom-8, 5, top+10, left-10, amber)
+	d.draw(`<path d="M%d %dl-12 -6v12z" fill="%s"/>`, left, top+10, amber)
+	d.text(d.statesX, top-7, "start", bold, story.Loop)
 }
 
 // messages draws the messages: first the tracks, and then the arrows on top.
@@ -182,12 +198,13 @@ func (d *drawing) messages() {
 		}
 	}
 	d.draw("</g>")
-	for i, a := range d.Sends {
-		if a.End() < 0 {
-			d.stub(a, d.stubs[i])
-		} else {
+	for _, a := range d.Sends {
+		if a.End() >= 0 {
 			d.arrow(a)
 		}
+	}
+	for _, s := range d.stubs {
+		d.stub(s)
 	}
 }
 
@@ -216,18 +233,5 @@ func (d *drawing) arrow(a Arrow) {
 		to -= 6 * forward
 	}
 	d.draw(`<path class="%s" d="M%d %dQ%d %d %d %dH%d" fill="none" stroke="%s" stroke-width="1.5"%s/>`, class, from, y-bend, from, y, from+6*forward, y, to, colour, dashes)
-	d.text((at.from+at.to)/2, y-7, "middle", "", d.Rows[a.End()].Label)
-}
-
-// stub draws a message that never arrives, on a line below the row that sends it.
-func (d *drawing) stub(a Arrow, line int) {
-	at := d.departureSide(a)
-	x, y := d.x(a.From), d.y(a.Sent)+4+line*stubHeight
-	s := d.spaces[at.space()]
-	to, forward, anchor := s.from+stubLength-6, 1, "start"
-	if !at.right {
-		to, forward, anchor = s.to-stubLength+6, -1, "end"
-	}
-	d.draw(`<g fill="none" stroke="currentColor" stroke-opacity="0.6"><path d="M%d %dH%d" stroke-dasharray="4 3"/><path d="M%d %dl%d 4l%d 4"/></g>`, x, y, to, to-5*forward, y-4, 5*forward, -5*forward)
-	d.text(to+6*forward, y+4, anchor, ` opacity="0.7"`, a.Label)
+	d.label(a.End(), (at.from+at.to)/2, y-7, "middle", "")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/emicklei/dot"
 
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/figure"
 )
 
@@ -28,7 +29,7 @@ type look interface {
 // lookOf returns the look of a figure. It leads down the page, where there is room for the words of arrows.
 func lookOf(f *figure.Figure) look {
 	if f.Name == figure.PathName {
-		return columnOf(f)
+		return tableOf(f)
 	}
 	return roles{Figure: f}
 }
@@ -77,6 +78,12 @@ func sourceOf(f *figure.Figure, look look) []byte {
 	return []byte(s.text())
 }
 
+// captionOf returns the label of a figure, in lines of some characters. Its texts can contain names of any length.
+func captionOf(f *figure.Figure, width int) string {
+	const longest = 800
+	return caption(width, printable.Shorten(f.Caption, longest), f.Legend, printable.Shorten(f.Setting, longest), f.Note)
+}
+
 // roles is the look of state machines.
 type roles struct {
 	*figure.Figure
@@ -84,7 +91,7 @@ type roles struct {
 }
 
 func (r roles) graph() attributes {
-	return attributes{"label": caption(captionWidth, r.Caption, r.Legend, r.Note), "nodesep": "0.3", "ranksep": "0.2"}
+	return attributes{"label": captionOf(r.Figure, captionWidth), "nodesep": "0.3", "ranksep": "0.2"}
 }
 
 // below returns pairs of boxes of which the second must be lower: each box of a row of roles, and the headings of the next

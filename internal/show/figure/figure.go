@@ -8,6 +8,7 @@ type Figure struct {
 	Name    string // PathName or RolesName
 	Caption string
 	Legend  string
+	Setting string // a sentence; can be empty
 	Note    string // what is missing; can be empty
 	Boxes   []Box
 	Arrows  []Arrow
@@ -34,19 +35,21 @@ type Box struct {
 	IsHeading bool // it names a role, whose phases follow
 }
 
-// Cell is an agent in a state of a path, or the moves that stay in a phase.
+// Cell is a field of an agent in a state of a path, or the moves that stay in a phase. All states of a path have the same cells,
+// except one in which an agent panics.
 type Cell struct {
-	Name      string
-	Lines     []string // of an agent, the most important first
-	IsChanged bool     // by the move to this state
-	IsMarked  bool     // these are moves of the violation
+	Name      string // of the agent
+	Lines     []string
+	IsChanged bool // by the move to this state
+	IsMarked  bool // these are moves of the violation
 }
 
 // Arrow leads from one box to another, by their indexes.
 type Arrow struct {
 	From, To int
-	Lines    []string // in a path: the move, and then its changes, the most important first
+	Lines    []string // in a path: the move, and then the effects that no cell shows, the most important first
 	Style    Style
+	IsBack   bool // it closes the loop of a path, and has no words
 }
 
 // Style is the meaning of an arrow's look.

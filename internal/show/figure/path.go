@@ -1,35 +1,36 @@
 package figure
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
 )
 
-const (
-	maxFields = 4   // in a cell, unless the property depends on more
-	maxMoves  = 200 // of a longer path, only the end is drawn
-)
+// maxMoves limits the moves that are drawn. Of a longer path, only the end is.
+const maxMoves = 200
 
-// OfPath returns the picture of a story, with a box for each state. The caller sets the Caption.
+// OfPath returns the picture of a story: a table with a row for each state, and columns for each agent. The caller sets the Caption.
 func OfPath(s *story.Story) Figure {
-	f := Figure{Name: PathName, Legend: "A box is one state, with a cell for each agent. Yellow: changed by the move."}
+	f := Figure{Name: PathName, Legend: "A row is one state. Yellow: changed by the move."}
 	if s.Start == nil && len(s.Steps) == 0 {
 		return f
 	}
 	first := max(0, len(s.Steps)-maxMoves)
-	shown := shownFields(s, first)
-	for n, states := range s.States() {
+	t := tableOf(s, first)
+	missed := missedBySender(s)
+	for n := first; n <= len(s.Steps); n++ {
 		if n > first {
-			f.Arrows = append(f.Arrows, arrowOf(s.Step(n), n, n-first))
+			a := t.arrow(n)
+			a.Lines = append(a.Lines, missed[n]...)
+			f.Arrows = append(f.Arrows, a)
 		}
-		if n >= first {
-			f.Boxes = append(f.Boxes, boxOf(s, n, states, shown))
-		}
+		f.Boxes = append(f.Boxes, t.box(n))
+	}
+	if len(missed[0]) > 0 {
+		f.Note = "The start " + strings.Join(printable.Pack(printable.Commas(missed[0]), rowWidth, 2), " ")
 	}
 	if f.has(Fault) {
 		f.Legend += " Orange: a fault."
@@ -59,87 +60,25 @@ func (f *Figure) closeLoop(box, moves int) {
 	for i := box; i < len(f.Arrows); i++ {
 		f.Arrows[i].Style = Marked
 	}
-	f.Boxes[box].Title += ", loop begins"
-	last := &f.Boxes[len(f.Boxes)-1]
-	last.Title += ", loop ends"
-	last.IsWrong = true
+	last := len(f.Boxes) - 1
+	f.Boxes[last].IsWrong = true
+	f.Arrows = append(f.Arrows, Arrow{From: last, To: box, Style: Marked, IsBack: true})
 	f.Legend += fmt.Sprintf(" Blue: the loop. The moves from %d on repeat for ever.", moves+1)
 }
 
-// arrowOf returns the arrow of move n, which leads to a box.
-func arrowOf(l story.Step, n, box int) Arrow {
-	text := fmt.Sprintf("%d. %s: %s", n, l.Who, l.What)
-	if l.Sent > 0 && l.Sent < n-1 {
-		text += fmt.Sprintf(" (sent in move %d)", l.Sent)
-	}
-	a := Arrow{From: box - 1, To: box, Lines: append([]string{text}, l.Changes...)}
-	if l.Fault {
-		a.Style = Fault
-	}
-	return a
-}
-
-// shownFields returns the fields in the cells of each agent: those that explain the violation, and then those
-// that have changed last.
-func shownFields(s *story.Story, first int) map[model.ID][]string {
-	essential := map[string][]string{}
-	for _, step := range s.Steps[first:] {
-		if len(step.Essential) > 0 && step.Agent > 0 {
-			t := s.Agents[step.Agent-1].Type
-			essential[t] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(essential[t], step.Essential))))
+// missedBySender returns the texts about the messages whose absence can be the cause, by the steps that send them.
+func missedBySender(s *story.Story) map[int][]string {
+	texts, obstacle := map[int][]string{}, s.Obstacles()
+	for i, isMissed := range s.Missed() {
+		m := s.Messages[i]
+		if !isMissed {
+			continue
 		}
-	}
-	shown := map[model.ID][]string{}
-	for i, a := range s.Agents {
-		shown[model.ID(i+1)] = slices.Clone(essential[a.Type])
-	}
-	for _, step := range slices.Backward(s.Steps[first:]) {
-		u, _ := step.Update(step.Agent)
-		for _, f := range u.Fields {
-			if len(shown[u.Agent]) < maxFields && !slices.Contains(shown[u.Agent], f.Name) {
-				shown[u.Agent] = append(shown[u.Agent], f.Name)
-			}
+		fate := "not delivered"
+		if why := obstacle(m); why != "" {
+			fate = why
 		}
+		texts[m.Sent] = append(texts[m.Sent], fmt.Sprintf("sends %s to %s (%s)", printable.Shorten(m.Text, longestName), s.Agents[m.To-1].Name, fate))
 	}
-	return shown
-}
-
-// boxOf returns the box of the states after n moves.
-func boxOf(s *story.Story, n int, states []story.Local, shown map[model.ID][]string) Box {
-	b, step := Box{Name: fmt.Sprintf("s%d", n), Title: "start"}, s.Step(n)
-	if n > 0 {
-		b.Title = fmt.Sprintf("after %d", n)
-	}
-	switch {
-	case s.Start == nil: // the story knows only the labels
-		b.Cells = []Cell{{Name: "all agents", Lines: []string{step.State}}}
-		return b
-	case step.Panics && step.Agent > 0:
-		b.Cells = []Cell{{Name: s.Agents[step.Agent-1].Name, Lines: []string{"panics"}, IsChanged: true}}
-		return b
-	}
-	for i, a := range s.Agents {
-		id := model.ID(i + 1)
-		_, isUpdated := step.Update(id)
-		c, local := Cell{Name: a.Name, IsChanged: n > 0 && isUpdated}, states[id]
-		if text := cmp.Or(local.Outage, local.Label); text != "" {
-			c.Lines = append(c.Lines, text)
-		}
-		for _, name := range shown[id] {
-			if i := slices.IndexFunc(local.Fields, func(f story.Field) bool { return f.Name == name }); i >= 0 {
-				c.Lines = append(c.Lines, fieldText(local.Fields[i], a.HasLabel))
-			}
-		}
-		c.Lines = slices.Compact(c.Lines) // the label of a number is often the number
-		b.Cells = append(b.Cells, c)
-	}
-	return b
-}
-
-// fieldText returns a line of a cell. Beside a label, which sums up the state, the type of a value says enough.
-func fieldText(f story.Field, hasLabel bool) string {
-	if name, _, _ := strings.Cut(f.Text, "{"); hasLabel && words.MatchString(name) {
-		f.Text = name
-	}
-	return strings.TrimPrefix(f.Name+": "+f.Text, ": ")
+	return texts
 }

@@ -2,13 +2,13 @@ package figure
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
 
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/values/canonical"
-	"github.com/caulk-go/caulk/internal/walk"
-	"github.com/caulk-go/caulk/model"
 )
 
 // maxPhases leaves room for the boxes "crashed" and "down" among twelve.
@@ -18,22 +18,21 @@ const maxPhases = 10
 type likeness int
 
 const (
-	data     likeness = iota // a number or a collection, of which a larger system has more
+	data     likeness = iota // a number, a string or a collection, of which a larger system has more
 	presence                 // whether such a value is zero
 	flag
-	label // or a word in a string. A label often abbreviates a field
+	label // it often abbreviates a field
 	name  // of a constant, or of the type in an interface
 	named // any value of a field such as State
 	method
 )
 
-var (
-	digits     = regexp.MustCompile(`\d+`)
-	typeName   = regexp.MustCompile(`^[\pL_][\pL\d_. ]*`)
-	words      = regexp.MustCompile(`^[\pL_. -]*\pL[\pL_. -]*$`)
-	quotedWord = regexp.MustCompile(`^"\pL[\pL_ -]+"$`) // a single letter is more likely a value that the system stores
-	phaseName  = regexp.MustCompile(`(?i)(phase|role|state|status|stage|step|mode)$`)
-)
+// isNamedLikePhase reports whether the name of a field says that it is a phase, whatever its type.
+func isNamedLikePhase(field string) bool {
+	return slices.ContainsFunc([]string{"phase", "role", "state", "status", "stage", "step", "mode"}, func(word string) bool {
+		return strings.HasSuffix(strings.ToLower(field), word)
+	})
+}
 
 // source is where phases come from.
 type source struct {
@@ -49,60 +48,82 @@ type candidate struct {
 }
 
 // candidates returns the phase of a state by each possible source.
-func candidates(node model.Node, state any) (list []candidate) {
-	defer func() { _ = recover() }() // Present and Phase are user code
-	if p, ok := state.(interface{ Phase() string }); ok {
-		return []candidate{{source{text: "from the method Phase"}, p.Phase(), method}}
+func candidates(l story.Local) (list []candidate) {
+	if l.Phase != "" {
+		return []candidate{{source{text: "from the method Phase"}, l.Phase, method}}
 	}
-	if text := walk.LabelOf(node, state); text != "" {
-		c := candidate{source{text: "from the method Label, without numbers"}, digits.ReplaceAllString(text, ""), data}
-		if words.MatchString(c.phase) {
-			c.likeness = label
-		}
-		list = append(list, c)
+	if l.Label != "" {
+		list = append(list, candidateOfLabel(l.Label))
 	}
-	for _, f := range canonical.Brief(node.Present(state)) {
+	for _, f := range l.Fields {
 		list = append(list, candidatesOf(f)...)
 	}
 	return list
 }
 
-// candidatesOf returns the phase by the value of a field, and by whether the value is zero.
-func candidatesOf(f canonical.Field) []candidate {
+// candidateOfLabel returns the phase by a label such as "L2". It looks like a phase if only words are left without its numbers.
+func candidateOfLabel(text string) candidate {
+	phase := strings.Join(strings.FieldsFunc(text, unicode.IsDigit), "")
+	c := candidate{source{text: "from the method Label, without numbers"}, phase, data}
+	isSymbol := func(r rune) bool { return !unicode.IsLetter(r) && !strings.ContainsRune("_. -", r) }
+	if strings.ContainsFunc(phase, unicode.IsLetter) && !strings.ContainsFunc(phase, isSymbol) {
+		c.likeness = label
+	}
+	return c
+}
+
+// candidatesOf returns the phase by the value of a field and, if its type has many values, by whether the value is zero.
+func candidatesOf(f story.Field) []candidate {
 	from := source{text: "guessed from the field " + f.Name}
 	if f.Name == "" {
 		from.text = "guessed from the whole state"
 	}
 	subject := cmp.Or(f.Name, "state")
 	value := candidate{from, subject + " = " + f.Text, data}
-	switch prefix := typeName.FindString(f.Text); {
-	case f.Text == "true":
-		return []candidate{{from, subject, flag}}
-	case f.Text == "false":
+	isNamed := isNamedLikePhase(f.Name)
+	switch {
+	case f.Kind == canonical.Bool && f.Zero:
 		return []candidate{{from, "not " + subject, flag}}
-	case f.Text == "nil", f.Text == `""`:
+	case f.Kind == canonical.Bool:
+		return []candidate{{from, subject, flag}}
+	case f.Kind == canonical.Constant, f.Kind == canonical.String && isNamed:
+		value = candidate{from, cmp.Or(unquoted(f.Text), value.phase), name}
+	case f.Kind == canonical.Interface && f.Zero:
 		value.likeness = name
-	case prefix != "":
-		value = candidate{from, prefix, name}
-	case quotedWord.MatchString(f.Text):
-		value = candidate{from, strings.Trim(f.Text, `"`), label}
+	case f.Kind == canonical.Interface:
+		value = candidate{from, cmp.Or(f.Type, f.Text), name}
 	}
-	if phaseName.MatchString(f.Name) {
+	isData := value.likeness == data
+	if isNamed {
 		value.likeness = named
 	}
-	zero, isKnown := zeros[strings.TrimLeft(f.Text+" ", "-0123456789.")[0]]
-	if !isKnown {
+	if !isData {
 		return []candidate{value}
 	}
-	relation := " ≠ "
-	if f.Text == zero {
-		relation = " = "
-	}
-	return []candidate{value, {source{from.text, true}, subject + relation + zero, presence}}
+	return []candidate{value, {source{from.text, true}, subject + presenceOf(f), presence}}
 }
 
-// zeros contains the texts of zero values, by the first character of a value after its digits.
-var zeros = map[byte]string{' ': "0", '"': `""`, '[': "[]", '{': "{}"}
+func unquoted(text string) string {
+	if content, err := strconv.Unquote(text); err == nil {
+		return content
+	}
+	return text
+}
+
+// presenceOf says whether a field is zero.
+func presenceOf(f story.Field) string {
+	zero, other := " is not set", " is set"
+	switch f.Kind {
+	case canonical.Number:
+		zero, other = " = 0", " ≠ 0"
+	case canonical.String, canonical.Collection:
+		zero, other = " is empty", " is not empty"
+	}
+	if f.Zero {
+		return zero
+	}
+	return other
+}
 
 // phases contains the phase of each state of a role, by one source.
 type phases struct {
@@ -141,17 +162,17 @@ func (p *phases) add(agent, state int, c candidate) {
 
 // phasesOf returns the phases of some agents by the source that looks most like a phase. Among equals, it prefers one
 // whose values come back, as those of a counter do not, and then the first field.
-func phasesOf(sys *model.System, members []int, agents []Agent) *phases {
+func phasesOf(members []int, agents []Agent) *phases {
 	var all []*phases
 	sources, outages := map[source]*phases{}, map[[2]int]string{}
 	for _, a := range members {
 		for _, state := range agents[a].reached() {
 			l := agents[a].Local(state)
-			if why := walk.Outage(l); why != "" {
-				outages[[2]int{a, state}] = why
+			if l.Outage != "" {
+				outages[[2]int{a, state}] = l.Outage
 				continue
 			}
-			for i, c := range candidates(sys.Agents[a], l.State) {
+			for i, c := range candidates(l) {
 				if sources[c.source] == nil {
 					sources[c.source] = &phases{source: c.source, likeness: c.likeness, position: i, numbers: map[int][]int32{}, outages: outages}
 					all = append(all, sources[c.source])
@@ -200,7 +221,10 @@ func (p *phases) comesBack(members []int, agents []Agent) bool {
 
 // reached returns the states of an agent that the search has reached, in order.
 func (a Agent) reached() []int {
-	states := slices.Clone(a.Starts)
+	var states []int
+	for _, start := range a.Starts {
+		states = append(states, start.To)
+	}
 	for t := range a.Transitions {
 		states = append(states, t.From, t.To)
 	}

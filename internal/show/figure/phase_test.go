@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/show/story"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -20,11 +22,13 @@ func checkPhases[S any](t *testing.T, states []S, want ...string) {
 		moves = append(moves, Transition{From: i, To: i + 1, Trigger: "next"})
 	}
 	agent := Agent{
-		Starts:      []int{0},
-		Local:       func(state int) model.Local { return model.Local{State: states[state]} },
+		Starts: []Transition{{}},
+		Local: func(state int) story.Local {
+			return walk.LocalOf(model.Of(idler[S]{}), model.Local{State: states[state]})
+		},
 		Transitions: slices.Values(moves),
 	}
-	f := OfRoles(&model.System{Agents: []model.Node{model.Of(idler[S]{})}}, []Agent{agent})
+	f := OfRoles("", []Agent{agent})
 	got := f.Boxes[0].Cells[0].Lines
 	for _, b := range f.Boxes[1:] {
 		got = append(got, b.Title)
@@ -37,9 +41,24 @@ func checkPhases[S any](t *testing.T, states []S, want ...string) {
 type account struct {
 	Term, Holder int
 	Waits        bool
-	Value, Light string
+	Value        string
+	Light        colour
+	Cases        any
+	Timer        reading
 	Step         int
 }
+
+type colour string
+
+// reading is printed like the name of a constant, but is none.
+type reading struct{ n int }
+
+func (r reading) String() string { return []string{"low", "high"}[r.n] }
+
+type (
+	idle struct{}
+	busy struct{ Jobs int }
+)
 
 type phased struct{ Role string }
 
@@ -53,6 +72,8 @@ func TestPhases(t *testing.T) {
 	checkPhases(t, []account{{Value: "x"}, {Holder: 1, Value: "y", Waits: true}}, field+"Waits", "Waits", "not Waits")
 	checkPhases(t, []account{{Light: "red"}, {Light: "green", Waits: true}}, field+"Light", "green", "red")
 	checkPhases(t, []account{{Light: "red"}, {Light: "green", Step: 1}}, field+"Step", "Step = 0", "Step = 1")
+	checkPhases(t, []account{{Value: "apple"}, {Value: "pear", Timer: reading{1}, Waits: true}}, field+"Waits", "Waits", "not Waits")
+	checkPhases(t, []account{{Cases: idle{}}, {Cases: busy{1}, Waits: true}, {Cases: &busy{2}}}, field+"Cases", "busy", "idle")
 	checkPhases(t, []phased{{"follower"}, {"leader"}}, "phases from the method Phase", "own")
 
 	var many []account

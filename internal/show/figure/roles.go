@@ -1,22 +1,23 @@
 package figure
 
 import (
-	"cmp"
 	"fmt"
 	"iter"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // Agent is what a search knows about an agent. Its states have numbers from 0.
 type Agent struct {
-	Local       func(state int) model.Local
-	Starts      []int
+	Role        string
+	Local       func(state int) story.Local
+	Starts      []Transition         // only their To and Sends
 	Transitions iter.Seq[Transition] // those that the search has made, in any order
 }
 
@@ -29,6 +30,9 @@ type Transition struct {
 	Step     int // its number in the path to the violation, from 1, or 0
 }
 
+// longestName limits users' names of roles, phases, actions and messages, in characters.
+const longestName = 60
+
 // rule contains the transitions between two phases that have one trigger.
 type rule struct {
 	sends   map[string]int // the number of transitions that send each kind
@@ -37,16 +41,15 @@ type rule struct {
 	isFault bool
 }
 
-// OfRoles returns a state machine for each role. The agents are those of the system, in order.
-func OfRoles(sys *model.System, agents []Agent) Figure {
+// OfRoles returns a state machine for each role. The agents are those of a system, in order, and the setting is as in a story.
+func OfRoles(setting string, agents []Agent) Figure {
 	f := Figure{Name: RolesName}
 	members := map[string][]int{}
-	for a, node := range sys.Agents {
-		role := cmp.Or(node.Role(), model.StateName(node))
-		members[role] = append(members[role], a)
+	for a, agent := range agents {
+		members[agent.Role] = append(members[agent.Role], a)
 	}
 	for _, role := range slices.Sorted(maps.Keys(members)) {
-		f.addRole(sys, role, members[role], agents)
+		f.addRole(role, members[role], agents)
 	}
 	f.Legend = "A box is a phase, and lists the moves that stay in it. Ignored messages are left out."
 	if f.has(Fault) {
@@ -55,33 +58,45 @@ func OfRoles(sys *model.System, agents []Agent) Figure {
 	if slices.ContainsFunc(agents, Agent.isOnPath) {
 		f.Legend += " Blue: the moves of the violation, with their numbers."
 	}
+	f.Setting = fmt.Sprintf("Another setting can have other moves. This one has %s: %s", printable.Plural(int64(len(agents)), "agent"), setting)
 	return f
 }
 
-// RolesOfReplay returns the state machines that the moves of one path make.
-func RolesOfReplay(sys *model.System, o trace.Outcome) Figure {
-	if o.Start.IsZero() {
+// RolesOfPath returns the state machines that the steps of one story make.
+func RolesOfPath(s *story.Story) Figure {
+	if s.Start == nil {
 		return Figure{Name: RolesName}
 	}
-	agents := make([]Agent, len(sys.Agents))
-	for a, id := range sys.Population() {
-		var moves []Transition
-		last := 0 // a state has the number of the moves before it
-		for i, made := range o.Made {
-			m := made.Move
-			if m.To != id || m.Kind.Handler() == "" || made.Next.IsZero() {
-				continue
+	// The state of an agent has the number of its own steps before it.
+	locals, moves := make([][]story.Local, len(s.Agents)), make([][]Transition, len(s.Agents))
+	for n, states := range s.States() {
+		if n == 0 {
+			for a := range locals {
+				locals[a] = []story.Local{states[a+1]}
 			}
-			t := Transition{From: last, To: i + 1, Trigger: Trigger(m.Kind, model.MessageKind(m.Body), m.Action), IsFault: m.Kind.Fault(), Step: i + 1}
-			for _, sent := range o.Stepper.Messages(made.Sent) {
-				t.Sends = append(t.Sends, model.MessageKind(sent.Body))
-			}
-			moves = append(moves, t)
-			last = t.To
+			continue
 		}
-		agents[a] = Agent{Local: func(state int) model.Local { return o.Stepper.Local(o.State(state), id) }, Starts: []int{0}, Transitions: slices.Values(moves)}
+		step := s.Step(n)
+		kind, isKnown := model.ParseMoveKind(step.Kind)
+		if !isKnown || kind.Handler() == "" || step.Panics || step.Agent == 0 {
+			continue
+		}
+		a := step.Agent - 1
+		from := len(moves[a])
+		locals[a] = append(locals[a], states[step.Agent])
+		moves[a] = append(moves[a], Transition{From: from, To: from + 1, Trigger: Trigger(kind, step.Receives, step.Action), Sends: step.Sends, IsFault: step.Fault, Step: n})
 	}
-	f := OfRoles(sys, agents)
+	agents := make([]Agent, len(s.Agents))
+	for a, agent := range s.Agents {
+		local := func(state int) story.Local { return locals[a][state] }
+		agents[a] = Agent{Role: agent.Role, Local: local, Starts: []Transition{{}}, Transitions: slices.Values(moves[a])}
+	}
+	for _, m := range s.Messages {
+		if start := &agents[m.From-1].Starts[0]; m.Sent == 0 {
+			start.Sends = append(start.Sends, m.Kind)
+		}
+	}
+	f := OfRoles(s.Setting, agents)
 	f.Legend = "Only the moves of one path are drawn, with their numbers. A box is a phase, and lists the moves that stay in it."
 	return f
 }
@@ -92,7 +107,7 @@ func Trigger(kind model.MoveKind, message, action string) string {
 	case model.Deliver:
 		return "on " + message
 	case model.Act:
-		return action
+		return model.Move{Kind: kind, Action: action}.Does()
 	}
 	return strings.ToLower(kind.String())
 }
@@ -107,13 +122,18 @@ func (a Agent) isOnPath() bool {
 	return false
 }
 
-func (f *Figure) addRole(sys *model.System, role string, members []int, agents []Agent) {
-	phases := phasesOf(sys, members, agents)
+func (f *Figure) addRole(role string, members []int, agents []Agent) {
+	phases := phasesOf(members, agents)
 	rules := map[[2]string]map[string]*rule{}
-	starts, used := map[string]bool{}, map[string]bool{}
+	starts, used := map[string]*rule{}, map[string]bool{}
 	for _, a := range members {
-		for _, state := range agents[a].Starts {
-			starts[phases.of(a, state)] = true
+		for _, t := range agents[a].Starts {
+			phase := phases.of(a, t.To)
+			used[phase] = true
+			if starts[phase] == nil {
+				starts[phase] = &rule{sends: map[string]int{}}
+			}
+			starts[phase].add(t)
 		}
 		for t := range agents[a].Transitions {
 			ends := [2]string{phases.of(a, t.From), phases.of(a, t.To)}
@@ -127,15 +147,14 @@ func (f *Figure) addRole(sys *model.System, role string, members []int, agents [
 			rules[ends][t.Trigger].add(t)
 		}
 	}
-	maps.Copy(used, starts)
 	head := len(f.Boxes)
-	about := Cell{Lines: []string{"phases " + phases.source.text}}
-	f.Boxes = append(f.Boxes, Box{Name: fmt.Sprintf("role%d", head), Title: "role " + role, Cells: []Cell{about}, IsHeading: true})
+	about := Cell{Lines: []string{"phases " + printable.Shorten(phases.source.text, 2*longestName)}}
+	f.Boxes = append(f.Boxes, Box{Name: fmt.Sprintf("role%d", head), Title: "role " + printable.Shorten(role, longestName), Cells: []Cell{about}, IsHeading: true})
 	names := slices.Sorted(maps.Keys(used))
 	for i, from := range names {
-		box := Box{Name: fmt.Sprintf("phase%d", head+1+i), Title: from}
-		if starts[from] {
-			f.Arrows = append(f.Arrows, Arrow{From: head, To: head + 1 + i, Lines: []string{"start"}})
+		box := Box{Name: fmt.Sprintf("phase%d", head+1+i), Title: printable.Shorten(from, longestName)}
+		if start := starts[from]; start != nil {
+			f.Arrows = append(f.Arrows, Arrow{From: head, To: head + 1 + i, Lines: []string{"start" + start.sendsText()}})
 		}
 		for j, to := range names {
 			marked, others, style := describe(rules[[2]string{from, to}])
@@ -166,9 +185,9 @@ func (r *rule) sendsText() (text string) {
 	var all, some []string
 	for _, kind := range slices.Sorted(maps.Keys(r.sends)) {
 		if r.sends[kind] == r.count {
-			all = append(all, kind)
+			all = append(all, printable.Shorten(kind, longestName))
 		} else {
-			some = append(some, kind)
+			some = append(some, printable.Shorten(kind, longestName))
 		}
 	}
 	if len(all) > 0 {
@@ -180,14 +199,27 @@ func (r *rule) sendsText() (text string) {
 	return text
 }
 
+// stepsText returns the numbers of the moves on the path: "[1, 4]". Of very many, it leaves out the middle.
+func (r *rule) stepsText() string {
+	const atEachEnd = 20
+	var numbers []string
+	for _, step := range slices.Sorted(slices.Values(r.steps)) {
+		numbers = append(numbers, strconv.Itoa(step))
+	}
+	if len(numbers) > 2*atEachEnd {
+		numbers = slices.Replace(numbers, atEachEnd, len(numbers)-atEachEnd, "…")
+	}
+	return "[" + strings.Join(numbers, ", ") + "]"
+}
+
 // describe returns a line for each trigger between two phases, those of the violation apart, and the style of their arrow.
 func describe(rules map[string]*rule) (marked, others []string, style Style) {
 	style = Fault
 	for _, trigger := range slices.Sorted(maps.Keys(rules)) {
 		r := rules[trigger]
-		line := trigger + r.sendsText()
+		line := printable.Shorten(trigger, longestName) + r.sendsText()
 		if len(r.steps) > 0 {
-			marked = append(marked, line+" "+strings.ReplaceAll(fmt.Sprint(slices.Sorted(slices.Values(r.steps))), " ", ", "))
+			marked = append(marked, line+" "+r.stepsText())
 			style = Marked
 			continue
 		}

@@ -48,13 +48,14 @@ func (s *Story) isWhole() bool {
 	for n := range len(s.Steps) + 1 {
 		step := s.Step(n)
 		hasUnknown := slices.ContainsFunc(step.Updates, func(u Update) bool { return isUnknown(u.Agent) })
-		if hasUnknown || isUnknown(step.Agent) || isNoStep(step.Sent) || len(step.Essential) > len(step.Changes) {
+		areChangesWhole := 0 <= step.Essential && step.Essential <= len(step.Changed) && len(step.Changed) <= len(step.Changes)
+		if hasUnknown || isUnknown(step.Agent) || isNoStep(step.Sent) || !areChangesWhole {
 			return false
 		}
 	}
 	for _, m := range s.Messages {
 		isBetweenAgents := m.From > 0 && m.To > 0 && !isUnknown(m.From) && !isUnknown(m.To)
-		if !isBetweenAgents || slices.ContainsFunc([]int{m.Sent, m.Copied, m.Arrives, m.Lost, m.Gone}, isNoStep) {
+		if !isBetweenAgents || slices.ContainsFunc([]int{m.Sent, m.Copied, m.Arrives, m.Lost, m.Gone, m.Held}, isNoStep) {
 			return false
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -29,6 +30,8 @@ type Agent struct {
 	Type     string   `json:"type,omitempty"`      // of its state
 	HasLabel bool     `json:"has_label,omitempty"` // it has a method Label
 	Deciding []string `json:"deciding,omitempty"`  // the fields that the violated property depends on; the same for all agents of a Type
+	InLabel  []string `json:"in_label,omitempty"`  // the fields whose changes on the path show in the label, likewise
+	Decides  bool     `json:"decides,omitempty"`   // the violation depends on the last state of this agent
 }
 
 // Step is a move and its effects, in the same words wherever a path is shown.
@@ -42,6 +45,9 @@ type Step struct {
 	State  string   `json:"state,omitempty"`  // the label of the system after the step
 	Sent   int      `json:"sent,omitempty"`   // the step that has sent its message
 
+	Receives string   `json:"receives,omitempty"` // the kind of its message
+	Sends    []string `json:"sends,omitempty"`    // the kinds of messages that it sends, sorted, each once
+
 	Fault  bool `json:"fault,omitempty"`
 	Breaks bool `json:"breaks,omitempty"` // the agent's process ends; it restarts unless Gone
 	Gone   bool `json:"gone,omitempty"`
@@ -49,8 +55,12 @@ type Step struct {
 
 	// Changes describes the effect, the most important part first: "Role Follower → Candidate", "is ignored".
 	Changes []string `json:"changes,omitempty"`
-	// Essential names the first Changes, which are never hidden: the violated property depends on them, or a fault has erased them.
-	Essential []string `json:"essential,omitempty"`
+	// Changed names the field of each of the Changes. It is empty if they describe another effect.
+	Changed []string `json:"changed,omitempty"`
+	// Essential counts the first Changes, which are never hidden: the violated property depends on them, or a fault has erased them.
+	Essential int `json:"essential,omitempty"`
+	// Hint names a change that would have prevented the violation: "N not updated (still 0)".
+	Hint string `json:"hint,omitempty"`
 	// Details describes every effect, with values in full: each changed part of the state, and each message sent.
 	Details []string `json:"details,omitempty"`
 
@@ -66,6 +76,12 @@ func (s Step) Update(id model.ID) (Update, bool) {
 	return s.Updates[i], true
 }
 
+// IsGlobal reports whether the step belongs to no agent, like a cut or a tick.
+func (l Step) IsGlobal() bool {
+	kind, isKnown := model.ParseMoveKind(l.Kind)
+	return isKnown && kind.Global()
+}
+
 // Observer stands for the observer in an Update.
 const Observer model.ID = 0
 
@@ -79,28 +95,32 @@ type Update struct {
 // Local is the state of an agent.
 type Local struct {
 	Label  string  `json:"label,omitempty"`  // the agent's own
+	Phase  string  `json:"phase,omitempty"`  // the result of its method Phase
 	Outage string  `json:"outage,omitempty"` // why it does not run: "crashed" or "down"
 	Fields []Field `json:"fields,omitempty"`
 }
 
 // Field is a field of a state, in the short form of canonical.Brief.
 type Field struct {
-	Name string `json:"name,omitempty"` // empty if the state is no struct
-	Text string `json:"text"`
-	Kind string `json:"kind,omitempty"` // of its type, in the words of package reflect: "bool", "int", "map"; empty if unknown
-	Zero bool   `json:"zero,omitempty"` // it is worth showing only when it changes; see canonical.Field
+	Name string         `json:"name,omitempty"` // empty if the state is no struct
+	Text string         `json:"text"`
+	Zero bool           `json:"zero,omitempty"` // the value is zero or empty
+	Kind canonical.Kind `json:"kind,omitempty"` // empty if it is unknown
+	Type string         `json:"type,omitempty"` // of the struct in an interface
 }
 
 // Message is a message on its way. If it arrives several times, each arrival has a Message.
 type Message struct {
 	From    model.ID `json:"from"`
 	To      model.ID `json:"to"`
+	Kind    string   `json:"kind,omitempty"`
 	Text    string   `json:"text"`              // its kind and content
 	Sent    int      `json:"sent"`              // the step that sends it
 	Copied  int      `json:"copied,omitempty"`  // the step that makes this copy of an earlier message, or 0
 	Arrives int      `json:"arrives,omitempty"` // the step that delivers it, or 0
 	Lost    int      `json:"lost,omitempty"`    // the step that loses just this message, or 0
-	Gone    int      `json:"gone,omitempty"`    // the step that loses all messages on its link, such as a cut or a restart, or 0
+	Gone    int      `json:"gone,omitempty"`    // the step that loses all messages on its link, such as a cut or a restart, or 0. A cut can precede Sent
+	Held    int      `json:"held,omitempty"`    // the step that makes the cut which still holds it back at the end, or 0
 }
 
 // IsUndelivered reports whether the message is still on its way at the end of the story.
@@ -112,6 +132,20 @@ type End struct {
 	Kind     string `json:"kind,omitempty"`     // of the property; see model.PropertyKind
 	Reason   string `json:"reason,omitempty"`   // its first line
 	Note     string `json:"note,omitempty"`     // about the faults in an infinite run
+
+	Stuck *Stuck `json:"stuck,omitempty"` // nil unless the run can stay in its last state for ever
+}
+
+// Stuck says why a run need not go on.
+type Stuck struct {
+	Impossible []Actions `json:"impossible,omitempty"` // they are not enabled, or change nothing
+	Unfair     []Actions `json:"unfair,omitempty"`     // they are possible, but need not happen
+}
+
+// Actions are some actions of an agent.
+type Actions struct {
+	Who   string   `json:"who"`
+	Names []string `json:"names"`
 }
 
 // Step returns the step with a number.
@@ -152,5 +186,7 @@ func (u Update) apply(old Local) Local {
 			fields = append(fields, f)
 		}
 	}
-	return Local{u.Label, u.Outage, fields}
+	next := u.Local
+	next.Fields = fields
+	return next
 }

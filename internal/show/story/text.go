@@ -10,6 +10,7 @@ import (
 
 // Text formats the steps in columns. On a terminal, which has this width, it shortens long changes;
 // elsewhere, terminal is 0. A row before the first step of a loop says that the following steps repeat for ever.
+// The Ending follows the steps.
 func (s *Story) Text(terminal int) []string {
 	width := cmp.Or(terminal, 100)
 	var who, what int
@@ -25,71 +26,88 @@ func (s *Story) Text(terminal int) []string {
 			rows = append(rows, fmt.Sprintf("%*s  %s", number, "", Loop))
 		}
 		row := fmt.Sprintf("%*d  %-*s  %-*s  ", number, i+1, who, l.Who, what, l.What)
-		rows = append(rows, strings.TrimRight(row+l.Note(i, room-max(0, columns(l.What)-what), terminal > 0), " "))
+		left := room
+		if terminal > 0 { // elsewhere a long message is no reason to hide a change
+			left -= max(0, columns(l.What)-what)
+		}
+		rows = append(rows, strings.TrimRight(row+l.Note(i, left, terminal > 0), " "))
 	}
-	return rows
+	return append(rows, s.Ending(terminal)...)
 }
 
 // Loop is the text above the first move that repeats.
 const Loop = "repeats for ever:"
 
-// Stays is in the text of a field that does not change.
-const Stays = " not updated "
-
 // lateAfter is the number of moves after which an arriving message is late.
 const lateAfter = 3
 
-// Note returns the last column for move i of a path, counted from 0: the essential changes, or else one or two, … if there
-// are more, and the move that sent the message if it is late. It is only longer than width if cuts
-// is not set, and then for the first change, an essential one, or a field that was not updated.
-func (l Step) Note(i, width int, cuts bool) string {
-	sent := ""
+// Late says when the message of step i, counted from 0, was sent, if it is late. Otherwise it returns "".
+func (l Step) Late(i int) string {
 	if l.Sent > 0 && i-l.Sent >= lateAfter {
-		sent = fmt.Sprintf("  (sent in move %d)", l.Sent)
+		return fmt.Sprintf("(sent in move %d)", l.Sent)
 	}
+	return ""
+}
+
+// Note returns the last column for move i of a path, counted from 0: the essential changes, or else one or two, … if there
+// are more, the hint, and the move that sent the message if it is late. It is only longer than width
+// for the hint, or, if cuts is not set, for the first change or an essential one.
+func (l Step) Note(i, width int, cuts bool) string {
+	late := l.Late(i)
 	if len(l.Changes) == 0 {
-		return strings.TrimSpace(sent)
+		return late
 	}
-	width -= columns(sent)
+	ending := ""
+	if l.Hint != "" {
+		ending = ", " + l.Hint
+	}
+	if late != "" {
+		ending += "  " + late
+	}
+	const least = 12 // for a change beside a hint
+	room := width - columns(ending)
+	if l.Hint != "" {
+		room = max(room, least)
+	}
+	return l.changes(room, cuts) + ending
+}
+
+// changes returns the first changes, and … if there are more.
+func (l Step) changes(width int, cuts bool) string {
 	rest := func(shown int) string {
 		if len(l.Changes) > shown {
 			return ", …"
 		}
 		return ""
 	}
-	if n := len(l.Essential); n > 1 {
-		return l.essentials(width, cuts, rest(n)) + sent
+	if l.Essential > 1 {
+		return l.essentials(width, cuts, rest(l.Essential))
 	}
 	text := l.Changes[0]
 	if cuts {
 		text = cut(text, width-columns(rest(1)))
 	}
 	if len(l.Changes) > 1 {
-		missed := strings.Contains(l.Changes[1], Stays) // this is often the bug
-		if two := text + ", " + l.Changes[1] + rest(2); columns(two) <= width || missed && !cuts {
-			return two + sent
-		}
-		if missed {
-			room := width - columns(l.Changes[1]+", ")
-			return cut(l.Changes[1]+", "+cut(l.Changes[0], room), width) + sent
+		if two := text + ", " + l.Changes[1] + rest(2); columns(two) <= width {
+			return two
 		}
 	}
 	if strings.HasSuffix(text, "…") {
-		return text + sent
+		return text
 	}
-	return text + rest(1) + sent
+	return text + rest(1)
 }
 
 // essentials returns the essential changes, and an ending. If cuts is set, those for which there is no room are only named.
 func (l Step) essentials(width int, cuts bool, ending string) string {
-	n := len(l.Essential)
-	for whole := n; whole > 0; whole-- {
-		text := strings.Join(slices.Concat(l.Changes[:whole], l.Essential[whole:]), ", ") + ending
+	essential := l.Changed[:l.Essential]
+	for whole := len(essential); whole > 0; whole-- {
+		text := strings.Join(slices.Concat(l.Changes[:whole], essential[whole:]), ", ") + ending
 		if !cuts || columns(text) <= width {
 			return text
 		}
 	}
-	names := ", " + strings.Join(l.Essential[1:], ", ") + ending
+	names := ", " + strings.Join(essential[1:], ", ") + ending
 	first := cut(l.Changes[0], max(width-columns(names), width/2))
 	return first + cut(names, width-columns(first))
 }
@@ -103,10 +121,7 @@ func cut(change string, width int) string {
 		name, _, _ := strings.Cut(before, " ")
 		change = name + " → " + after
 	}
-	if runes := []rune(change); len(runes) > width {
-		return strings.TrimRight(string(runes[:max(width-1, 0)]), " →") + "…"
-	}
-	return change
+	return clip(change, width)
 }
 
 func columns(text string) int { return utf8.RuneCountInString(text) }

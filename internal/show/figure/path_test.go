@@ -1,0 +1,112 @@
+package figure
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/caulk-go/caulk/internal/show/story"
+	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/model"
+)
+
+func update(agent model.ID, label string, namesAndTexts ...string) story.Update {
+	u := story.Update{Agent: agent, Local: story.Local{Label: label}}
+	for i := 0; i < len(namesAndTexts); i += 2 {
+		u.Fields = append(u.Fields, story.Field{Name: namesAndTexts[i], Text: namesAndTexts[i+1], Kind: canonical.Constant})
+	}
+	return u
+}
+
+// failover is a write that is lost, because the primary answers before the backup has it.
+func failover() *story.Story {
+	return &story.Story{
+		Setting: "--network bag",
+		Agents: []story.Agent{
+			{Name: "replica 1", Role: "replica", Type: "replica"}, {Name: "replica 2", Role: "replica", Type: "replica", Decides: true},
+			{Name: "client", Role: "client", Type: "client", HasLabel: true, InLabel: []string{"Phase"}},
+		},
+		Start: &story.Step{Updates: []story.Update{
+			update(1, "", "Role", "Primary", "Peer", "2", "Value", "0"), update(2, "", "Role", "Backup", "Peer", "1", "Value", "0"), update(3, "W", "Phase", "Writing"),
+		}},
+		Steps: []story.Step{
+			{Kind: model.Deliver.String(), Agent: 1, Who: "client → replica 1", What: "Put", Receives: "Put", Sends: []string{"Replicate"},
+				Changes: []string{"Value 0 → 1"}, Changed: []string{"Value"}, Updates: []story.Update{update(1, "", "Value", "1")}},
+			{Kind: model.Act.String(), Action: "call 1 by", Agent: 3, Who: "client", What: "call 1",
+				Changes: []string{"Phase Writing → Reading"}, Changed: []string{"Phase"}, Updates: []story.Update{update(3, "R", "Phase", "Reading")}},
+			{Kind: model.Act.String(), Action: "take over", Agent: 2, Who: "replica 2", What: "take over",
+				Changes: []string{"Role Backup → Solo"}, Changed: []string{"Role"}, Updates: []story.Update{update(2, "", "Role", "Solo")}},
+		},
+		Messages: []story.Message{{From: 3, To: 1, Kind: "Put", Text: "Put", Arrives: 1}, {From: 1, To: 2, Kind: "Replicate", Text: "Replicate", Sent: 1}},
+		End:      story.End{Property: "durable"},
+	}
+}
+
+// rows returns the boxes and the arrows of a path as text. A star marks a changed cell.
+func rows(f Figure) (rows []string) {
+	for i, b := range f.Boxes {
+		if i > 0 {
+			rows = append(rows, strings.Join(f.Arrows[i-1].Lines, "; "))
+		}
+		var cells []string
+		for _, c := range b.Cells {
+			text := strings.Join(c.Lines, ", ")
+			if c.IsChanged {
+				text += "*"
+			}
+			cells = append(cells, text)
+		}
+		rows = append(rows, strings.Join(cells, " | "))
+	}
+	return rows
+}
+
+// Agents of a role have the same columns, no cell repeats a label, and no arrow repeats a cell.
+func TestThePathIsATable(t *testing.T) {
+	want := []string{
+		"Role: Primary | Value: 0 | Role: Backup | Value: 0 | W",
+		"1. client → replica 1: Put; sends Replicate to replica 2 (not delivered)",
+		"Role: Primary | Value: 1* | Role: Backup | Value: 0 | W",
+		"2. client: call 1; Phase Writing → Reading",
+		"Role: Primary | Value: 1 | Role: Backup | Value: 0 | R*",
+		"3. replica 2: take over",
+		"Role: Primary | Value: 1 | Role: Solo* | Value: 0 | R",
+	}
+	if diff := cmp.Diff(want, rows(OfPath(failover()))); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+// A cell with a long value is cut, so the arrow must say what has changed.
+func TestChangesAreNotCut(t *testing.T) {
+	s := failover()
+	s.Steps[0].Changes, s.Steps[0].Updates = []string{"Value[99] 0 → 1"}, []story.Update{update(1, "", "Value", strings.Repeat("0, ", 99)+"1")}
+	if got := OfPath(s).Arrows[0].Lines[1]; got != "Value[99] 0 → 1" {
+		t.Errorf("the arrow says %q", got)
+	}
+}
+
+func TestALoopHasAnArrowBack(t *testing.T) {
+	s := failover()
+	s.LoopFrom = new(1)
+	arrows := OfPath(s).Arrows
+	if diff := cmp.Diff(Arrow{From: 3, To: 1, Style: Marked, IsBack: true}, arrows[len(arrows)-1]); diff != "" {
+		t.Errorf("-want +got:\n%s", diff)
+	}
+}
+
+func TestRolesOfAPath(t *testing.T) {
+	f := RolesOfPath(failover())
+	var got []string
+	for _, a := range f.Arrows {
+		got = append(got, f.Boxes[a.From].Title+" → "+f.Boxes[a.To].Title+": "+strings.Join(a.Lines, "; "))
+	}
+	want := []string{
+		"role client → Writing: start, sends Put", "Writing → Reading: call 1 [2]",
+		"role replica → Backup: start", "Backup → Solo: take over [3]", "role replica → Primary: start",
+	}
+	if diff := cmp.Diff(want, got); diff != "" || !strings.HasSuffix(f.Setting, "3 agents: --network bag") {
+		t.Errorf("%s; -want +got:\n%s", f.Setting, diff)
+	}
+}
