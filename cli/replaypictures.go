@@ -66,6 +66,7 @@ func replayPictures(c *command.Call, sys *model.System, path trace.Path, r reche
 		shown.Property, shown.LoopFrom = path.Property, path.LoopFrom
 	}
 	told := walk.OfReplay(sys, o, shown.LoopFrom)
+	shown.Story = told.Encode()
 	picture := figure.OfPath(told)
 	if c.String("graph") == figure.RolesName {
 		picture = figure.RolesOfPath(told)

@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/digraph"
+	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -106,6 +107,7 @@ func artifacts(stored, name string, sys *model.System, r *explorer.Report, failu
 		return files, err
 	}
 	files[pathFile] = path.Bytes()
-	files["path.html"], err = page(name, sys, v, shell("replay", stored), text)
+	page := reported.Page{Name: name, Verdict: "violated: " + v.Property + ": " + printable.FirstLine(v.Reason), Report: text, Command: shell("replay", stored), Story: reported.Story(sys, v), System: sys}
+	files["path.html"], err = page.HTML()
 	return files, err
 }

@@ -18,12 +18,8 @@ type algorithmAnswer struct {
 	formerAlgorithm
 }
 
+// algorithms returns the algorithms, and the flags of the initial setting.
 func (s *server) algorithms(w http.ResponseWriter, _ *http.Request) {
-	writeJSON(w, http.StatusOK, s.catalogue())
-}
-
-// catalogue returns the algorithms, and the flags of the initial setting.
-func (s *server) catalogue() map[string]any {
 	list := []algorithmAnswer{}
 	for _, a := range s.Algorithms {
 		a = a.WithFormerNames()
@@ -37,7 +33,7 @@ func (s *server) catalogue() map[string]any {
 		}
 		list = append(list, entry)
 	}
-	return map[string]any{"algorithms": list, "flags": s.Flags, "saved": s.Path != nil}
+	writeJSON(w, http.StatusOK, map[string]any{"algorithms": list, "flags": s.Flags, "saved": s.Path != nil})
 }
 
 // doc returns the Doc of an algorithm. The list omits them, because they would double its size.

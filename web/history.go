@@ -3,8 +3,6 @@ package web
 import (
 	"context"
 
-	"github.com/caulk-go/caulk/internal/harness/source"
-	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
@@ -37,24 +35,4 @@ func (s *server) history(ctx context.Context, q historyRequest) ([]string, error
 		}
 	}
 	return values, nil
-}
-
-// handlerAnswer is the source code of a handler.
-type handlerAnswer struct {
-	steps.Frame
-	First int      // the number of the first line
-	Lines []string // none if the file cannot be read
-}
-
-// handler returns the function that has made the last move, or nil.
-func (p *position) handler() *handlerAnswer {
-	if len(p.Made) == 0 {
-		return nil
-	}
-	frame, ok := source.Handler(&p.sys, p.Made[len(p.Made)-1].Move)
-	if !ok {
-		return nil
-	}
-	lines, first := source.Function(frame)
-	return &handlerAnswer{frame, first, lines}
 }

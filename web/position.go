@@ -133,16 +133,6 @@ func (p *position) choices() ([]stepper.Choice, error) {
 	return p.Stepper.Moves(p.at)
 }
 
-// prefix returns the position after the first moves of the path.
-func (p *position) prefix(moves int) *position {
-	q := *p
-	q.Made, q.needsBody, q.at = p.Made[:moves], p.needsBody[:moves], p.State(moves)
-	if moves < len(p.Made) {
-		q.run = nil
-	}
-	return &q
-}
-
 // loopFrom returns the index of the first move that repeats for ever, or nil.
 func (p *position) loopFrom() *int {
 	if p.run == nil {

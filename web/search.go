@@ -154,14 +154,7 @@ func unhandled(sys *model.System, r *explorer.Report, nothing string) *findAnswe
 	a := &findAnswer{}
 	for _, pair := range *r.Unhandled {
 		f := found{Name: pair.AgentState + " on " + pair.Message, Path: movesOf(pair.Path)}
-		for i := range sys.AllStarts() { // the report does not contain the start of the path
-			one := sys.At(i)
-			o, err := trace.Replay(&one, trace.Path{Steps: pair.Path})
-			if err == nil && o.Verdict == trace.StillFails && len(o.Made) == len(pair.Path) {
-				f.Start = i
-				break
-			}
-		}
+		f.Start, _ = replayHalt(sys, pair.Path)
 		a.Others = append(a.Others, f)
 		if a.Path == nil || len(f.Path) < len(a.Path) {
 			a.found = f
@@ -169,6 +162,18 @@ func unhandled(sys *model.System, r *explorer.Report, nothing string) *findAnswe
 	}
 	a.Name = ""
 	return a
+}
+
+// replayHalt replays the path to an unhandled message. It finds the start of the path, which the report does not contain.
+func replayHalt(sys *model.System, path []trace.Step) (start int, o trace.Outcome) {
+	for i := range sys.AllStarts() {
+		one := sys.At(i)
+		o, err := trace.Replay(&one, trace.Path{Steps: path})
+		if err == nil && o.Verdict == trace.StillFails && len(o.Made) == len(path) {
+			return i, o
+		}
+	}
+	return 0, trace.Outcome{}
 }
 
 // notFound explains why a search returns no path.

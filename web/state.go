@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/chart"
 	"github.com/caulk-go/caulk/internal/show/story"
-	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/show/viewer"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/internal/walk"
@@ -33,10 +33,10 @@ type (
 		Moves      []moveAnswer
 		Path       []moveAnswer
 		Properties []propertyAnswer
-		Wrong      []string       // failures
-		Sequence   string         // as SVG
-		Story      *viewer.Story  `json:",omitempty"` // of a service
-		Handler    *handlerAnswer `json:",omitempty"` // of the last move of an agent
+		Wrong      []string         // failures
+		Sequence   string           // as SVG
+		Story      *viewer.Story    `json:",omitempty"` // of a service
+		Handler    *source.Function `json:",omitempty"` // of the last move of an agent
 	}
 	agentAnswer struct {
 		ID             int
@@ -89,7 +89,7 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 	told := walk.OfReplay(&p.sys, replay, p.loopFrom())
 	a := &stateAnswer{
 		Title:   strings.TrimSpace(fmt.Sprintf("%s, %d agents, on a %s", p.sys.Name, len(p.sys.Agents), p.sys.Network)),
-		Command: s.Name + " explore " + trace.CommandLine(timeouts.Flags(&p.sys)...),
+		Command: s.explore(&p.sys),
 		Begins:  p.Stepper.Label(p.Start),
 		Moves:   p.moves(choices),
 		Path:    []moveAnswer{},

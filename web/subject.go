@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/steps"
@@ -51,7 +52,9 @@ func (agentsSubject) conditions(r *explorer.Report) string {
 
 func (agentsSubject) addPath(a *stateAnswer, p *position, told *story.Story) {
 	a.Sequence = p.sequence(told, a.Wrong)
-	a.Handler = p.handler()
+	if n := len(p.Made); n > 0 {
+		a.Handler = source.HandlerOf(&p.sys, p.Made[n-1].Move)
+	}
 }
 
 func (agentsSubject) moveText(l story.Step) string { return l.Who + ": " + l.What }

@@ -18,6 +18,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/show/viewer"
 	"github.com/caulk-go/caulk/internal/sys/hostname"
 	"github.com/caulk-go/caulk/model"
@@ -57,6 +58,11 @@ type Config struct {
 
 	// Command is the command line that has made the report of HTML. If it is empty, the page shows one that explores the setting.
 	Command string
+}
+
+// explore returns the command that explores a system.
+func (c Config) explore(sys *model.System) string {
+	return c.Name + " explore " + trace.CommandLine(timeouts.Flags(sys)...)
 }
 
 // ErrNoExpr means that a test needs an expression for the algorithms. The page then asks for one.

@@ -53,10 +53,10 @@ func TestFile(t *testing.T) {
 	b.until("[...document.querySelectorAll('#path small')].every((s) => s.scrollWidth <= s.clientWidth)") // nothing is cut off
 	b.press("#path li:nth-child(2) button")
 	b.label("R1I0P1")
-	b.press("#redo")
+	b.press("#next")
 	b.moves(2)
 	b.numbered("1,2")
-	b.press("#again")
+	b.press("#path li:nth-child(1) button")
 	b.moves(0)
 	b.press("#play")
 	b.until("document.querySelector('#play').textContent === 'Pause'")
@@ -66,8 +66,9 @@ func TestFile(t *testing.T) {
 	b.says("agents 2 and 3 are idle at n=0 with different stores")
 	b.script("[...document.querySelectorAll('#diagram .node')].find((n) => n.querySelector('title').textContent === 's2').dispatchEvent(new MouseEvent('click'))")
 	b.moves(2)
-	b.script("document.querySelector('#choose').click()")
-	b.until("document.querySelector('#described summary').checkVisibility() && !document.querySelector('#begin').checkVisibility()")
+	b.until("document.querySelector('#source').textContent.includes('Receive(')")
+	b.until("document.querySelector('#network').textContent.includes('agent 1 → agent 2: Accept n=1')")
+	b.until("document.querySelector('#agents .moved del').textContent === '[]'")
 }
 
 // Where nothing is violated a file shows the report, or how an agent comes to halt.
@@ -80,6 +81,6 @@ func TestFileWithoutViolation(t *testing.T) {
 	b.says("agent 3 is halted")
 	b.moves(3)
 	b.numbered("1,2,3")
-	b.script("[...document.querySelectorAll('#diagram .node:not(.passed)')].at(-1).dispatchEvent(new MouseEvent('click'))")
-	b.says("this file contains only one path: caulk serve --algo mark1 shows all")
+	b.script("[...document.querySelectorAll('#diagram .node')].find((n) => n.querySelector('title').textContent === 'R1I0I0').dispatchEvent(new MouseEvent('click'))")
+	b.moves(0)
 }

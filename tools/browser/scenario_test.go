@@ -78,7 +78,7 @@ func TestFromAFailingScenario(t *testing.T) {
 
 	b.do(chromedp.Navigate("file://" + filepath.Join(artifacts, "path.html")))
 	b.says("paid twice <b>")
-	b.press("#data tr[role=button]")
+	b.press("#agents [data-field=Paid]")
 	b.until("[...document.querySelectorAll('#path .value')].map((v) => v.textContent).join() === 'till: Paid 0,till: Paid 1,till: Paid 2'")
 
 	b.do(chromedp.Navigate(serveList(t, nil, test)))

@@ -12,10 +12,17 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Handler returns the first line of the agent's function that makes a move. ok is false if the move calls no such function.
-func Handler(sys *model.System, m model.Move) (frame steps.Frame, ok bool) {
+// Function is the source code of a handler.
+type Function struct {
+	steps.Frame
+	First int      // the number of the first line
+	Lines []string // none if the file cannot be read
+}
+
+// HandlerOf returns the agent's function that makes a move, or nil if the move calls no such function.
+func HandlerOf(sys *model.System, m model.Move) *Function {
 	if sys.Has(m.To) != nil {
-		return frame, false
+		return nil
 	}
 	for _, pc := range m.Kind.Entries(sys.Node(m.To), m.Action) {
 		f := runtime.FuncForPC(pc)
@@ -25,15 +32,17 @@ func Handler(sys *model.System, m model.Move) (frame steps.Frame, ok bool) {
 		file, line := f.FileLine(pc)
 		isGenerated := strings.HasPrefix(file, "<")
 		if !isGenerated && line > 0 {
-			return Frame(f.Name(), file, line), true
+			frame := Frame(f.Name(), file, line)
+			lines, first := linesAround(frame)
+			return &Function{frame, first, lines}
 		}
 	}
-	return frame, false
+	return nil
 }
 
-// Function returns the lines of the innermost function around a frame, and the number of the first. It returns no lines
+// linesAround returns the lines of the innermost function around a frame, and the number of the first. It returns no lines
 // if the file cannot be read.
-func Function(at steps.Frame) (lines []string, first int) {
+func linesAround(at steps.Frame) (lines []string, first int) {
 	content, err := os.ReadFile(at.File)
 	if err != nil {
 		return nil, 0

@@ -5,6 +5,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/chart"
 	"github.com/caulk-go/caulk/internal/show/steps"
 )
@@ -85,7 +86,9 @@ func (s *Story) addSource(f steps.Frame, files map[string][]string) {
 // StoryHTML returns the page of a test as one file. told is the path to the violation in the verdict, or nil if
 // there is none. The report is the result as text.
 func StoryHTML(test, verdict string, told *steps.Story, report string) ([]byte, error) {
-	answers := map[string]any{"test": test, "verdict": verdict}
+	const longestName, longestVerdict = 200, 2000 // the report has them in full
+	verdict = printable.Shorten(verdict, longestVerdict)
+	answers := map[string]any{"test": printable.Shorten(test, longestName), "verdict": verdict}
 	if told != nil {
 		answers["story"] = NewStory(told, verdict)
 	}

@@ -1,6 +1,6 @@
 // The page of caulk serve. Its only state is the position that it shows, which its address
 // contains; everything else comes from the server.
-import { $, answers, ask, element, get } from "./kit.js";
+import { $, ask, element, get } from "./kit.js";
 import { link, readLink } from "./link.js";
 import { keys, lastMove, show } from "./show.js";
 import { diagramRequest, showDiagram, showSequence } from "./drawings.js";
@@ -58,7 +58,8 @@ async function go(next, says, caveat) {
   const wrong = state.Wrong || [];
   say(withCaveat(wrong.join("; ") || says || (state.Story ? "" : lastMove(state)), caveat), wrong.length > 0);
   if (!state.Story) {
-    showDetails(state, { ...position, run: null, path: fullPath.map(named) });
+    const whole = { ...position, run: null, path: fullPath.map(named) };
+    showDetails(state.Handler, ({ agent, field }) => ask("history", whole, { Agent: Number(agent), Field: field }));
     showSequence(state.Sequence);
     showDiagram(position, state, go, find);
   }
@@ -185,10 +186,5 @@ if (!(await fromAddress())) {
   const problem = $("status").textContent;
   await go({ flags, start: 0, path: [] });
   if (problem) say(problem, true);
-  if (answers) await find("violation");
-  else if (!problem && (await get("algorithms")).saved) await find("saved");
-  if (answers && !fullPath.length) {
-    $("violation").hidden = $("play").hidden = true;
-    $("report").showPopover();
-  }
+  else if ((await get("algorithms")).saved) await find("saved");
 }

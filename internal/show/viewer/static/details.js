@@ -1,13 +1,13 @@
 // Details of a path of agents: the source of the last move's handler, and the value of one field at each step.
-import { $, answers, ask, element } from "./kit.js";
+import { $, element } from "./kit.js";
 
 let watched = null; // the field that the user has clicked: { agent, field, title }
-let whole = null; // the position at the end of the path, with the moves that were undone
+let valuesOf = null; // returns the value of such a field at each step of the path, with the moves that were undone
 
-// showDetails adds the details to a page that show has filled.
-export function showDetails(state, end) {
-  whole = end;
-  showHandler(state.Handler);
+// showDetails adds the details to a page that has its path and its agents.
+export function showDetails(handler, values) {
+  valuesOf = values;
+  showHandler(handler);
   showValues();
 }
 
@@ -20,26 +20,15 @@ function showHandler(h) {
   $("source").scrollTo(0, 0);
 }
 
-// valuesOf returns the value of a field at each step. A file already contains every state of its path.
-async function valuesOf(position, { agent, field }) {
-  if (!answers) return ask("history", position, { Agent: Number(agent), Field: field });
-  const values = [];
-  for (let n = 0; n <= position.path.length; n++) {
-    const state = await ask("state", { ...position, path: position.path.slice(0, n) }, {});
-    values.push(state.Agents?.[agent - 1].Fields.find((f) => f.Name === field)?.Value);
-  }
-  return values;
-}
-
 const isWatched = (e) => Boolean(watched) && e.dataset.agent === watched.agent && e.dataset.field === watched.field;
 
 async function showValues() {
   for (const e of $("agents").querySelectorAll("[data-agent]")) e.ariaPressed = String(isWatched(e));
   for (const old of $("path").querySelectorAll(".value")) old.remove();
   if (!watched) return;
-  const [asked, field] = [whole, watched];
-  const values = await valuesOf(asked, field).catch((e) => void ($("status").textContent = e.message));
-  if (!values || asked !== whole || field !== watched) return;
+  const [asked, field] = [valuesOf, watched];
+  const values = await asked(field).catch((e) => void ($("status").textContent = e.message));
+  if (!values || asked !== valuesOf || field !== watched) return;
   $("path").querySelectorAll("li > button").forEach((button, n) => {
     const isNew = n > 0 && values[n] !== values[n - 1];
     button.append(element("small", { class: "value" }, field.title + " ", element(isNew ? "ins" : "code", {}, values[n] || "nothing")));

@@ -1,6 +1,6 @@
 // The sequence diagram and the diagram of states, scaled to their boxes and scrolled to the
 // current state.
-import { $, answers, ask, reveal } from "./kit.js";
+import { $, ask, reveal } from "./kit.js";
 import { link } from "./link.js";
 
 const cache = new Map(); // of diagrams
@@ -57,12 +57,15 @@ export async function showDiagram(position, state, go, find) {
   try {
     const d = await diagramOf(position, signal);
     if (signal.aborted) return;
-    if (d !== drawn) fill(d, position, go, find);
+    const visit = (label) => {
+      const way = d.Ways?.[label] || (shown() === "path" && { Keep: Number(label.slice(1)) }); // box sN is the state after N moves
+      return way ? go({ ...position, run: null, path: [...position.path.slice(0, way.Keep), ...(way.More || [])] }) : find("label", label);
+    };
+    if (d !== drawn) fillDiagram(d.SVG, visit);
     drawn = d;
     $("drawn").textContent = d.Part ? "around this state" : "";
-    $("diagram").parentElement.classList.toggle("labels", shown() === "labels");
     place(d.Part || (shown() !== "labels" && state.Path.length > shortPath));
-    mark(state);
+    markDiagram([state.Begins, ...state.Path.map((m) => m.Leads)]);
   } catch (e) {
     if (signal.aborted) return;
     drawn = null;
@@ -81,13 +84,8 @@ const diagramKey = (position) => position.flags + " " + position.start;
 // diagramRequest returns what a request needs to say about the diagram.
 export const diagramRequest = (position) => ({ Graph: $("graph").value, Part: large.has(diagramKey(position)) });
 
-// shown returns the kind of the diagram on the page. A file has only one, and its boxes tell which.
-function shown() {
-  if (!answers) return $("graph").value;
-  const titles = [...$("diagram").querySelectorAll(".node title")].map((title) => title.textContent);
-  if (titles.every((title) => /^s\d+$/.test(title))) return "path";
-  return titles.every((title) => /^(role|phase)\d+$/.test(title)) ? "roles" : "labels";
-}
+// shown returns the kind of the diagram on the page.
+const shown = () => $("graph").value;
 
 // diagramOf returns a diagram from the cache or from the server.
 async function diagramOf(position, signal) {
@@ -101,18 +99,17 @@ async function diagramOf(position, signal) {
   return d;
 }
 
-function fill(d, position, go, find) {
-  $("diagram").innerHTML = d.SVG;
+// fillDiagram shows a diagram. A click on a state calls visit with the name of its box.
+export function fillDiagram(svg, visit) {
+  $("diagram").innerHTML = svg;
   for (const node of $("diagram").querySelectorAll(".node")) {
     const label = node.querySelector("title").textContent;
-    const way = d.Ways?.[label] || (shown() === "path" && { Keep: Number(label.slice(1)) }); // box sN is the state after N moves
-    const visit = () => (way ? go({ ...position, run: null, path: [...position.path.slice(0, way.Keep), ...(way.More || [])] }) : find("label", label));
     squeeze(node);
     if (shown() === "roles") continue;
     node.setAttribute("tabindex", "0");
     node.setAttribute("role", "button");
-    node.onclick = visit;
-    node.onkeydown = (e) => { if (e.key === "Enter") visit(); };
+    node.onclick = () => visit(label);
+    node.onkeydown = (e) => { if (e.key === "Enter") visit(label); };
   }
 }
 
@@ -129,12 +126,12 @@ function squeeze(node) {
   }
 }
 
-// mark highlights the current state and the path in the diagram.
-function mark(state) {
+// markDiagram highlights the path and its last state in the diagram, given the labels of its states.
+export function markDiagram(labels) {
   const isPath = shown() === "path";
-  const labels = [state.Begins, ...state.Path.map((m) => m.Leads)];
-  const here = isPath ? "s" + state.Path.length : state.Label;
-  const made = (text) => Number(/^\s*(\d+)\. /.exec(text.textContent)?.[1]) <= state.Path.length; // a file also shows later moves
+  const here = isPath ? "s" + (labels.length - 1) : labels.at(-1);
+  const made = (text) => Number(/^\s*(\d+)\. /.exec(text.textContent)?.[1]) < labels.length; // a file also shows later moves
+  $("diagram").parentElement.classList.toggle("labels", shown() === "labels");
   for (const node of $("diagram").querySelectorAll(".node")) {
     const label = node.querySelector("title").textContent;
     node.classList.toggle("here", label === here);
@@ -166,8 +163,6 @@ function fit(box) {
   const across = failed ? a.right + 40 - b.right : a.left + a.width / 2 - b.left - b.width / 2;
   box.scrollBy(shown() === "path" ? 0 : across, a.top + a.height / 2 - b.top - b.height / 2);
 }
-
-$("graph").hidden = Boolean(answers);
 
 const resized = new ResizeObserver((boxes) => boxes.forEach((b) => fit(b.target)));
 for (const id of ["sequence", "diagram"]) resized.observe($(id), { box: "border-box" });

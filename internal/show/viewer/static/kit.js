@@ -13,20 +13,14 @@ export function element(name, attributes, ...content) {
   return e;
 }
 
-// A page in a file has no server. It contains the answers.
+// A page in a file has no server. It contains all that it shows.
 export const answers = $("answers") && JSON.parse($("answers").textContent);
 
 // get requests data that does not depend on a position.
-export const get = async (what) => (answers ? answers[what] : (await fetch("api/" + what)).json());
+export const get = async (what) => (await fetch("api/" + what)).json();
 
 // ask posts a request about a position, and returns the answer. It throws the server's errors.
 export async function ask(what, position, extra, signal) {
-  if (answers) {
-    const answer = answers[what === "state" ? [what, ...position.path.map((m) => m.Label + " " + m.Body)].join("\n") : what + (extra.Label || "")];
-    if (answer) return answer;
-    if (/(^| )--from /.test(position.flags)) throw new Error("this file contains only one path"); // serve reads no trace
-    throw new Error("this file contains only one path: " + answers.state.Command.split(" explore ")[0] + " serve " + position.flags + " shows all");
-  }
   const response = await fetch("api/" + what, {
     method: "POST",
     headers: { "Content-Type": "application/json" },

@@ -26,7 +26,6 @@ export function show(state, position, fullPath, make, jump) {
   reveal($("path"), here);
   $("moves").scrollTop = 0;
   showAgents(state);
-  reveal($("agents"), $("agents").querySelector(".moved"));
   showNetwork(state.Network || []);
   list("properties", (state.Properties || []).map((p) =>
     element("li", { class: p.Is, title: p.Kind + (p.Doc ? ": " + p.Doc : "") }, element("b", {}, p.Name), " ", element("span", {}, p.Here))), "none");
@@ -54,7 +53,7 @@ function moveItem(m, i, labelled, make) {
   return element("li", {}, button);
 }
 
-function pathItems(state, labelled, position, fullPath, jump) {
+export function pathItems(state, labelled, position, fullPath, jump) {
   const loop = position.run && position.run.LoopFrom;
   return [{ Text: "the start" }, ...fullPath].map((m, i) => {
     const again = Number.isInteger(loop) && i > loop;
@@ -65,13 +64,14 @@ function pathItems(state, labelled, position, fullPath, jump) {
   });
 }
 
-function showAgents(state) {
+export function showAgents(state) {
   const cards = (state.Agents || []).map((a) =>
     element("article", { class: (a.Moved ? "moved " : "") + (a.Wrong ? "wrong" : ""), "aria-label": a.Name },
       element("h3", {}, String(a.ID), " ", element("span", {}, a.Kind), " ", element("code", {}, a.Label), a.Crashed ? " crashed" : ""),
       element("dl", {}, ...a.Fields.map((f) => field(f, a.ID)))));
   if (state.Observer) cards.push(element("article", { class: "observer", "aria-label": "observer" }, element("h3", {}, element("span", {}, "Observer")), element("dl", {}, ...state.Observer.map((f) => field(f)))));
   $("agents").replaceChildren(...cards);
+  reveal($("agents"), $("agents").querySelector(".moved"));
 }
 
 // field returns a name and a value, after the crossed-out old value. The field of an agent is a button for details.js.
@@ -81,7 +81,7 @@ function field(f, agent) {
   return element("div", { class: f.Changed && "changed", ...button }, f.Name ? element("dt", {}, f.Name) : "", value);
 }
 
-function showNetwork(messages) {
+export function showNetwork(messages) {
   $("flying").textContent = messages.reduce((n, m) => n + m.Copies, 0) || "";
   list("network", messages.map((m) =>
     element("li", { title: m.Body, class: m.New && "new" }, m.Text, m.Copies > 1 ? " × " + m.Copies : "", m.New ? element("span", { class: "unseen" }, " new") : "")), "no message");
