@@ -96,7 +96,7 @@ func newProgram(path string, std Streams) command.Program {
 	}
 	add("Check an algorithm", exploreCommand(), algosCommand(), endingInOrder(serveCommand()), listCommand(), endingInOrder(vetCommand()))
 	add("Check a service or a cluster", endingInOrder(checkCommand()))
-	add("Follow up on a bug", replayCommand(), testCommand(p.Invocation), diffCommand())
+	add("Follow up on a bug", showCommand(), replayCommand(), testCommand(p.Invocation), diffCommand())
 	add("Run on a real network", endingInOrder(runCommand()), endingInOrder(nodeCommand()), validateCommand())
 	add("Search on several machines", endingInOrder(joinCommand()), mergeCommand())
 	return p

@@ -45,5 +45,6 @@ func list(c *command.Call) error {
 	if command.EndedEarly(r) || r.Unhandled == nil && r.Halted > 0 {
 		c.Status = command.StatusEnded
 	}
+	addStory(c, r, sys)
 	return out.Deliver(r, nil, func(page *terminal.Page) { report.WriteUnhandled(page, r, sys, commandLinesOf(c, sys).explore()) })
 }

@@ -97,6 +97,17 @@ func diagramOf(c *command.Call, r *explorer.Report, isDOT bool) *explorer.Diagra
 	return &d
 }
 
+// addStory adds the story of the violation to a report that will be stored.
+func addStory(c *command.Call, r *explorer.Report, sys *model.System) {
+	if r.Effort != nil && r.Effort.System != nil {
+		sys = r.Effort.System
+	}
+	if c.IsSet("json") {
+		defer c.Watchdog.Pause()() // the path is repeated, and slow handlers must not cost the result
+		report.Tell(r, sys)
+	}
+}
+
 // deliverSearch writes the outputs of a search.
 func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *model.System, lines commandLines) error {
 	commands := lines.ofReport(r)
@@ -105,11 +116,7 @@ func deliverSearch(c *command.Call, out *output.Files, r *explorer.Report, sys *
 	if err != nil {
 		return err
 	}
-	if c.IsSet("json") {
-		resume := c.Watchdog.Pause() // the path is repeated, and slow handlers must not cost the result
-		report.Tell(r, sys)
-		resume()
-	}
+	addStory(c, r, sys)
 	text := func() string {
 		var page terminal.Page
 		report.WriteSearch(&page, r, sys, commands)

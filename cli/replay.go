@@ -100,13 +100,7 @@ func replayProgress(meter *terminal.Meter, began time.Time, moves int) func(done
 
 // readPath reads a path from a file, or from standard input for "-". It also returns warnings about the file.
 func readPath(c *command.Call, name string) (path trace.Path, warnings []string, err error) {
-	var text []byte
-	if name == "-" {
-		name = "standard input"
-		text, err = textfile.ReadStream(c.Stdin, name, textfile.Report)
-	} else {
-		text, err = textfile.Read(name, textfile.Report)
-	}
+	text, name, err := readInput(c, name)
 	if err != nil {
 		return path, nil, err
 	}
@@ -115,4 +109,15 @@ func readPath(c *command.Call, name string) (path trace.Path, warnings []string,
 		return path, nil, fmt.Errorf("cannot replay %s: %w", name, err)
 	}
 	return path, recheck.IgnoredKeys(text), nil
+}
+
+// readInput reads a report from a file, or from standard input for "-". It also returns a name for messages.
+func readInput(c *command.Call, file string) (text []byte, name string, err error) {
+	if file == "-" {
+		name = "standard input"
+		text, err = textfile.ReadStream(c.Stdin, name, textfile.Report)
+		return text, name, err
+	}
+	text, err = textfile.Read(file, textfile.Report)
+	return text, file, err
 }

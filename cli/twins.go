@@ -37,6 +37,8 @@ func diffTwins(c *command.Call, older, newer *model.System, o explorer.Options) 
 	c.Status = command.StatusEnded // without a bug, nothing shows that it is fixed
 	if r.Fixed != nil {
 		commands.StrictFailure = setStatus(c, r.Fixed)
+		addStory(c, r.Fixed, newer)
 	}
+	addStory(c, r.Broken, older)
 	return out.Deliver(r, nil, func(page *terminal.Page) { report.WriteTwins(page, r, older, newer, commands) })
 }

@@ -57,9 +57,16 @@ func OfReplay(sys *model.System, o trace.Outcome, loopFrom *int) *story.Story {
 // Unrepeated returns the story of a path without calling a handler. So it has only the moves, and not their effects. A system without agents
 // stands for one that is unknown.
 func Unrepeated(sys *model.System, path []trace.Step) *story.Story {
-	s := &story.Story{Agents: agentsOf(sys)}
-	for _, step := range path {
-		s.Steps = append(s.Steps, unrepeated(sys, step))
+	s := &story.Story{Agents: agentsOf(sys), Steps: []story.Step{}}
+	for i, from := range path {
+		for len(s.Agents) < int(max(from.From, from.To, 1)) {
+			s.Agents = append(s.Agents, story.Agent{Name: nameOf(sys, model.ID(len(s.Agents)+1))})
+		}
+		step := unrepeated(sys, from)
+		if step.Kind == model.Deliver.String() && min(from.From, from.To) > 0 { // it is unknown when the message was sent
+			s.Messages = append(s.Messages, story.Message{From: from.From, To: from.To, Text: step.What, Sent: i + 1, Arrives: i + 1})
+		}
+		s.Steps = append(s.Steps, step)
 	}
 	return s.Clean()
 }

@@ -23,7 +23,10 @@ import (
 
 // writeRun writes the moves of a violation, and what to know about their faults.
 func writeRun(p *terminal.Page, v *explorer.Violation, sys *model.System) {
-	told := reported.Story(sys, v)
+	writeStory(p, reported.Story(sys, v))
+}
+
+func writeStory(p *terminal.Page, told *story.Story) {
 	writeMoves(p, told)
 	if told.End.Note != "" {
 		p.Line("")

@@ -1,0 +1,133 @@
+package report
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/story"
+	"github.com/caulk-go/caulk/internal/textfile"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// NotReplayed is in every output that shows a stored result.
+const NotReplayed = "recorded, not replayed"
+
+// Recorded is a stored result, as far as it can be shown without its system. Its texts are printable lines.
+type Recorded struct {
+	Name    string // of the algorithm or the test
+	Verdict string // with its reason
+	Caveats []string
+	Story   *story.Story // nil if there is no path
+
+	reason string // in full
+}
+
+// recordedFile is what the reports of all commands and path files have in common.
+type recordedFile struct {
+	Schema  string `json:"schema"`
+	Algo    string `json:"algo"`
+	Verdict string `json:"verdict"`
+
+	recordedPath               // of a path file
+	Violation    *recordedPath `json:"violation"`
+
+	Broken     *recordedFile   `json:"broken"`     // of twins
+	Fixed      json.RawMessage `json:"fixed"`      // of twins; in a comparison, it is a list
+	Newer      *recordedFile   `json:"newer"`      // of a comparison
+	Validation *recordedFile   `json:"validation"` // of a run
+}
+
+type recordedPath struct {
+	Property string          `json:"property"`
+	Reason   string          `json:"reason"`
+	Path     []trace.Step    `json:"path"`
+	LoopFrom *int            `json:"loop_from"`
+	Story    json.RawMessage `json:"story"`
+}
+
+// ReadRecorded reads the JSON report of any command and release, or a path file. Of a comparison, it returns the newer variant.
+// Of twins, it returns the fixed one if that has a violation, and otherwise the broken one.
+func ReadRecorded(text []byte) (*Recorded, error) {
+	file := new(recordedFile)
+	if err := textfile.Unmarshal(text, file); err != nil {
+		return nil, fmt.Errorf("it is not a JSON report of caulk: %w", err)
+	}
+	part := cmp.Or(file.Broken, file.Newer, file.Validation, file)
+	if fixed := new(recordedFile); json.Unmarshal(file.Fixed, fixed) == nil && fixed.Violation != nil {
+		part = fixed
+	}
+	r, path := &Recorded{Name: part.Algo, Verdict: part.Verdict}, part.Violation
+	switch {
+	case file.Schema == explorer.Schema:
+		var whole explorer.Report
+		if err := textfile.Unmarshal(text, &whole); err != nil {
+			return nil, fmt.Errorf("its report is damaged: %w", err)
+		}
+		r.Verdict, r.Caveats = Verdict(&whole), caveats.Lines(whole.Caveats)
+	case file.Schema == trace.Schema:
+		r.Verdict, path = strings.TrimSuffix("a stored path: "+file.Property, ": "), &file.recordedPath
+	case !strings.HasPrefix(file.Schema, "caulk/") || part.Verdict == "":
+		return nil, errors.New("it is neither a report of caulk nor a path file")
+	case path != nil:
+		r.Verdict += ": " + path.Property + ": " + printable.FirstLine(path.Reason)
+	}
+	const longestName, longestVerdict = 200, 2000
+	r.Name, r.Verdict = printable.Line(printable.Shorten(r.Name, longestName)), printable.Line(printable.Shorten(r.Verdict, longestVerdict))
+	if path == nil || path.Path == nil {
+		return r, nil
+	}
+	var err error
+	r.reason = path.Reason
+	r.Story, err = path.story()
+	return r, err
+}
+
+// story returns the stored story, or else one with only the moves.
+func (p *recordedPath) story() (*story.Story, error) {
+	if p.Story != nil {
+		s, err := story.Decode(p.Story)
+		if err != nil {
+			return nil, fmt.Errorf("its story is damaged: %w; replay needs only its path", err)
+		}
+		return s, nil
+	}
+	const mostAgents = 10_000
+	hasNoAgent := func(s trace.Step) bool { return min(s.From, s.To) < 0 || max(s.From, s.To) > mostAgents }
+	hasNoLoop := p.LoopFrom != nil && (*p.LoopFrom < 0 || *p.LoopFrom >= len(p.Path))
+	if hasNoLoop || slices.ContainsFunc(p.Path, hasNoAgent) {
+		return nil, errors.New("its path is damaged: it names an agent or a move that cannot exist")
+	}
+	s := walk.Unrepeated(&model.System{}, p.Path)
+	s.LoopFrom, s.End = p.LoopFrom, story.End{Property: p.Property, Reason: printable.FirstLine(p.Reason)}
+	return s.Clean(), nil
+}
+
+// Write writes the result as text. replay is the command that replays its path.
+func (r *Recorded) Write(p *terminal.Page, replay string) {
+	p.Line("%s\n%s", p.Paint(terminal.Bold, r.Name), r.Verdict)
+	for _, line := range r.Caveats {
+		p.Line("%s", p.Paint(terminal.Yellow, line))
+	}
+	p.Line("")
+	if r.Story == nil {
+		p.Line("This is %s.", NotReplayed)
+		return
+	}
+	writeStory(p, r.Story)
+	p.Line("")
+	writeDetails(p, r.reason)
+	if r.Story.Start == nil {
+		p.Line("The file has only the moves, and not what they change.")
+	}
+	p.Line("This is %s. To run today's code on the path: %s", NotReplayed, printable.Line(replay))
+}

@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/output"
+	"github.com/caulk-go/caulk/cli/internal/report"
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/graphviz"
+	"github.com/caulk-go/caulk/internal/show/figure"
+	"github.com/caulk-go/caulk/internal/show/reported"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/sequence"
+)
+
+// showCommand shows what earlier searches have stored.
+func showCommand() *command.Command {
+	return &command.Command{
+		Name:      "show",
+		Usage:     "show a stored report without the code",
+		ArgsUsage: "REPORT.json",
+		Description: `Prints and draws the violation in a report, as the search has recorded it; - reads standard input. It needs neither Go nor the source, and says nothing about today's code: for that, use replay.
+
+The exit status is 0 whatever the verdicts are, and 2 for bad input.`,
+		Flags:  slices.Concat(command.Without(replayOutputs(), "graph"), command.Without(reportFlags(), "json")),
+		Action: show,
+	}
+}
+
+func show(c *command.Call) error {
+	if strings.HasSuffix(strings.ToLower(c.Arg()), ".zip") {
+		return fmt.Errorf("cannot show %s: unpack it, and name the folder", c.Arg())
+	}
+	text, name, err := readInput(c, c.Arg())
+	if err != nil {
+		return err
+	}
+	r, err := report.ReadRecorded(text)
+	if err != nil {
+		return fmt.Errorf("cannot show %s: %w", name, err)
+	}
+	out := output.Open(c, "dot", "svg", "png", "sequence", "html")
+	if r.Story == nil && c.IsSet("dot", "svg", "png", "sequence") {
+		c.Failf("%s has no path to draw; for the roles, use explore", name)
+	}
+	if c.Err() != nil {
+		return c.Err()
+	}
+	write := func(page *terminal.Page) { r.Write(page, c.Shell("replay", c.Arg())) }
+	return out.Deliver(nil, recordedPictures(c, r, write), write)
+}
+
+// recordedPictures returns the contents of the files of show. write writes the readable report.
+func recordedPictures(c *command.Call, r *report.Recorded, write func(*terminal.Page)) output.Contents {
+	verdict := r.Verdict + " (" + report.NotReplayed + ")"
+	diagram := func() *explorer.Diagram {
+		path := figure.OfPath(r.Story)
+		path.Caption = verdict
+		return &explorer.Diagram{Figures: []figure.Figure{path}}
+	}
+	ctx := context.Background()
+	contents := stateDiagrams(c,
+		func(w io.Writer) error { return graphviz.DOT(w, diagram()) },
+		func(w io.Writer) error { return graphviz.SVG(ctx, w, diagram()) },
+		func(w io.Writer) error { return graphviz.PNG(ctx, w, diagram()) })
+	contents["sequence"] = func(w io.Writer) error {
+		chart := sequence.New(&model.System{}, nil, walk.Walk{Story: r.Story})
+		chart.End = verdict
+		return writeSequence(c, w, chart)
+	}
+	contents["html"] = func(w io.Writer) error {
+		var text terminal.Page
+		write(&text)
+		html, err := reported.Page{Name: r.Name, Verdict: verdict, Report: text.String(), Story: r.Story}.HTML()
+		if err == nil {
+			_, err = w.Write(html)
+		}
+		return err
+	}
+	return contents
+}
