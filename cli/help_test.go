@@ -2,6 +2,7 @@ package cli
 
 import (
 	"flag"
+	_ "github.com/caulk-go/caulk/internal/harness/testcall" // defines the flags of tests
 	"os"
 	"regexp"
 	"strings"
@@ -11,7 +12,8 @@ import (
 
 	"github.com/caulk-go/caulk/algos"
 	"github.com/caulk-go/caulk/cli/internal/command"
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
+	_ "github.com/caulk-go/caulk/internal/harness/testcall" // defines the flags of tests
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -97,8 +99,8 @@ func TestHelpOfCheckHasTheFlagsOfTests(t *testing.T) {
 	if listed := strings.Count(text, "\n  -caulk."); listed != count {
 		t.Errorf("it lists %d flags of %d", listed, count)
 	}
-	if !strings.Contains(text, testcall.SummaryVariable) {
-		t.Errorf("it lacks %s", testcall.SummaryVariable)
+	if !strings.Contains(text, outcome.SummaryVariable) {
+		t.Errorf("it lacks %s", outcome.SummaryVariable)
 	}
 }
 

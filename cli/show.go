@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
@@ -24,9 +25,11 @@ import (
 func showCommand() *command.Command {
 	return &command.Command{
 		Name:      "show",
-		Usage:     "show a stored report without the code",
-		ArgsUsage: "REPORT.json",
+		Usage:     "show a stored report, or a folder of artifacts, without the code",
+		ArgsUsage: "REPORT.json|FOLDER",
 		Description: `Prints and draws the violation in a report, as the search has recorded it; - reads standard input. It needs neither Go nor the source, and says nothing about today's code: for that, use replay.
+
+Given the folder of go test -artifacts, it lists the tests that have failed, renders the DOT files, and writes index.html there: each test with its verdict, caveats, picture and page, failures first.
 
 The exit status is 0 whatever the verdicts are, and 2 for bad input.`,
 		Flags:  slices.Concat(command.Without(replayOutputs(), "graph"), command.Without(reportFlags(), "json")),
@@ -35,6 +38,9 @@ The exit status is 0 whatever the verdicts are, and 2 for bad input.`,
 }
 
 func show(c *command.Call) error {
+	if info, err := os.Stat(c.Arg()); err == nil && info.IsDir() {
+		return showFolder(c, c.Arg())
+	}
 	if strings.HasSuffix(strings.ToLower(c.Arg()), ".zip") {
 		return fmt.Errorf("cannot show %s: unpack it, and name the folder", c.Arg())
 	}

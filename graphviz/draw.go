@@ -8,9 +8,9 @@ import (
 	"strconv"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/graphviz/internal/layout"
 	"github.com/caulk-go/caulk/graphviz/internal/raster"
 	"github.com/caulk-go/caulk/internal/show/digraph"
+	"github.com/caulk-go/caulk/internal/show/layout"
 )
 
 // SVG draws the diagram as an SVG element, which can be a file or a part of an HTML page. The

@@ -11,8 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/graphviz/internal/layout"
 	"github.com/caulk-go/caulk/internal/show/digraph"
+	"github.com/caulk-go/caulk/internal/show/layout"
 )
 
 // awkward contains strings that DOT or Graphviz could misinterpret.

@@ -12,9 +12,12 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/digraph"
 	"github.com/caulk-go/caulk/internal/show/reported"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -26,33 +29,55 @@ func wantsArtifacts() bool {
 	return f != nil && f.Value.String() == "true"
 }
 
-// keepArtifacts writes the files of a report when the test ends, so that their names follow its failure. It does nothing
-// without -artifacts, or without a report. The names of the files begin with prefix. name is that of the system for the caulk command, and failure can be empty.
-func keepArtifacts(t *testing.T, prefix, name string, sys *model.System, r *explorer.Report, failure string) {
+// record adds the outcome of a search to the summary. With -artifacts, it also writes its files when the test ends, so that their names follow its failure.
+// The names of the files begin with prefix. name is that of the system for the caulk command. r is nil after an error, and failure can be empty.
+func record(t *testing.T, prefix, name string, sys *model.System, r *explorer.Report, failure string) {
 	t.Helper()
-	if r == nil || !wantsArtifacts() {
+	o := outcomeOf(name, r, failure)
+	if err := o.AddToSummary(); err != nil {
+		t.Error(printable.Lines(err.Error()))
+	}
+	if !wantsArtifacts() {
 		return
 	}
 	t.Cleanup(func() {
 		t.Helper()
 		dir := t.ArtifactDir()
 		files, err := artifacts(filepath.Join(dir, prefix+pathFile), name, sys, r, failure)
-		var names []string
-		for _, file := range slices.Sorted(maps.Keys(files)) {
-			names = append(names, prefix+file)
-			if cause := wholefile.Write(filepath.Join(dir, prefix+file), files[file]); cause != nil {
-				err = errors.Join(err, wholefile.CannotWrite(filepath.Join(dir, prefix+file), cause))
+		write := func(file string, content []byte) {
+			if cause := wholefile.Write(filepath.Join(dir, file), content); cause != nil {
+				err = errors.Join(err, wholefile.CannotWrite(filepath.Join(dir, file), cause))
 			}
 		}
+		for _, file := range slices.Sorted(maps.Keys(files)) {
+			o.Files = append(o.Files, prefix+file)
+			write(prefix+file, files[file])
+		}
+		if files[pageFile] != nil {
+			o.Picture, o.Page = prefix+sequenceFile, prefix+pageFile
+		}
+		write(prefix+outcome.File, o.JSON())
 		if err != nil {
 			t.Error(printable.Lines(err.Error()))
 			return
 		}
-		t.Logf("The folder %s has %s.", dir, printable.Enumerate(names, "and"))
+		t.Logf("The folder %s has %s.", dir, printable.Enumerate(o.Files, "and"))
 	})
 }
 
-// withDiagrams returns options that ask for the diagrams that keepArtifacts writes.
+func outcomeOf(name string, r *explorer.Report, failure string) outcome.Outcome {
+	o := outcome.Outcome{Test: name, Fails: failure != ""}
+	if r != nil {
+		o.Verdict = append([]string{verdictLine(r)}, caveats.Lines(r.Caveats)...)
+	}
+	if o.Fails {
+		const longest = 300 // report.txt has all
+		o.Verdict = append(o.Verdict, "The test fails: "+printable.Shorten(printable.Squeeze(failure), longest))
+	}
+	return o
+}
+
+// withDiagrams returns options that ask for the diagrams that record writes.
 func withDiagrams(o explorer.Options) explorer.Options {
 	if wantsArtifacts() && o.Graph == explorer.NoGraph {
 		o.Graph = explorer.DefaultGraph
@@ -60,12 +85,73 @@ func withDiagrams(o explorer.Options) explorer.Options {
 	return o
 }
 
-// addDiagrams adds a DOT file for each picture of a diagram, which can be nil.
-func addDiagrams(files map[string][]byte, d *explorer.Diagram) error {
+const (
+	pathFile     = "path.json"
+	pageFile     = "path.html"
+	sequenceFile = "sequence.svg"
+)
+
+// artifacts returns the contents of the files, by their names. Go names their folder by a number, so each file has the name of the
+// system. stored is where the file with the path will be.
+func artifacts(stored, name string, sys *model.System, r *explorer.Report, failure string) (map[string][]byte, error) {
+	const longestTitle = 200
+	title := printable.Line(printable.Shorten(name, longestTitle))
+	text := title + "\n" + strings.TrimSpace(printable.Lines(describe(r, sys)+failure)) + "\n"
+	files := map[string][]byte{"report.txt": []byte(text)}
+	if r == nil {
+		return files, nil
+	}
+	named := *r
+	named.Algo = name
+	if r.Violation != nil {
+		if r.Effort != nil && r.Effort.System != nil {
+			sys = r.Effort.System
+		}
+		renamed := *sys
+		renamed.Name, named.Violation = name, new(*r.Violation)
+		told := reported.Story(sys, named.Violation)
+		told.Setting = title + " " + trace.CommandLine(timeouts.Flags(&renamed)[2:]...) // without --algo
+		named.Violation.Story = told.Clean().Encode()
+		page := reported.Page{Name: name, Verdict: verdictLine(r), Report: text, Command: shell("replay", stored), Story: told, System: sys}
+		if err := addPath(files, &renamed, r.Violation, page); err != nil {
+			return files, err
+		}
+	}
+	report, err := json.MarshalIndent(&named, "", "  ")
+	if err != nil {
+		return files, err
+	}
+	files["report.json"] = append(report, '\n')
+	return files, addDiagrams(files, title, r.Diagram)
+}
+
+// addPath adds the files of a violation.
+func addPath(files map[string][]byte, sys *model.System, v *explorer.Violation, page reported.Page) (err error) {
+	setting := trace.SettingOf(sys)
+	if v.Start != nil {
+		setting.Starts, setting.OtherStarts = v.Start, nil
+	}
+	var path bytes.Buffer
+	if err := trace.Write(&path, trace.Path{Setting: &setting, Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}); err != nil {
+		return err
+	}
+	files[pathFile], files[sequenceFile] = path.Bytes(), []byte(page.Sequence())
+	files[pageFile], err = page.HTML()
+	return err
+}
+
+// addDiagrams adds a DOT file for each picture of a diagram, which can be nil. Their captions begin with a title.
+func addDiagrams(files map[string][]byte, title string, d *explorer.Diagram) error {
 	if d == nil {
 		return nil
 	}
-	for _, f := range digraph.Files(d) {
+	withTitle := func(caption string) string { return strings.TrimSuffix(title+": "+caption, ": ") }
+	titled := *d
+	titled.Failure, titled.Figures = withTitle(d.Failure), slices.Clone(d.Figures)
+	for i, f := range d.Figures {
+		titled.Figures[i].Caption = withTitle(f.Caption)
+	}
+	for _, f := range digraph.Files(&titled) {
 		var dot bytes.Buffer
 		if err := digraph.Write(&dot, f.Diagram); err != nil {
 			return err
@@ -73,41 +159,4 @@ func addDiagrams(files map[string][]byte, d *explorer.Diagram) error {
 		files[f.Name+".dot"] = dot.Bytes()
 	}
 	return nil
-}
-
-const pathFile = "path.json"
-
-// artifacts returns the contents of the files, by their names. stored is where the file with the path will be.
-func artifacts(stored, name string, sys *model.System, r *explorer.Report, failure string) (map[string][]byte, error) {
-	text := printable.Lines(describe(r, sys) + failure)
-	named := *r
-	named.Algo = name
-	report, err := json.MarshalIndent(&named, "", "  ")
-	if err != nil {
-		return nil, err
-	}
-	files := map[string][]byte{"report.json": append(report, '\n'), "report.txt": []byte(strings.TrimSpace(text) + "\n")}
-	if err := addDiagrams(files, r.Diagram); err != nil {
-		return files, err
-	}
-	v := r.Violation
-	if v == nil {
-		return files, nil
-	}
-	if r.Effort != nil && r.Effort.System != nil {
-		sys = r.Effort.System
-	}
-	setting := trace.SettingOf(sys)
-	setting.Algo = name
-	if v.Start != nil {
-		setting.Starts, setting.OtherStarts = v.Start, nil
-	}
-	var path bytes.Buffer
-	if err := trace.Write(&path, trace.Path{Setting: &setting, Steps: v.Path, Property: v.Property, LoopFrom: v.LoopFrom}); err != nil {
-		return files, err
-	}
-	files[pathFile] = path.Bytes()
-	page := reported.Page{Name: name, Verdict: "violated: " + v.Property + ": " + printable.FirstLine(v.Reason), Report: text, Command: shell("replay", stored), Story: reported.Story(sys, v), System: sys}
-	files["path.html"], err = page.HTML()
-	return files, err
 }

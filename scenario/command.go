@@ -73,8 +73,15 @@ func shell(words ...string) string {
 	return line
 }
 
-// commands returns the lines that end the failure of a test with a name.
-func commands(name string) string {
-	return fmt.Sprintf("To draw it, or to step through it in a browser (after go install github.com/caulk-go/caulk/cmd/caulk@main):\n    %s\n    %s",
-		shell("explore", name, "--svg", "states.svg"), shell("serve", name))
+// commands returns the lines that end the failure of a test with a name. Its report can be nil.
+func commands(name string, r *explorer.Report) string {
+	const install = "(after go install github.com/caulk-go/caulk/cmd/caulk@main)"
+	if r == nil || r.Violation == nil {
+		return fmt.Sprintf("To draw it, or to step through it in a browser %s:\n    %s\n    %s", install, shell("explore", name, "--svg", "states.svg"), shell("serve", name))
+	}
+	text := fmt.Sprintf("To draw it, or to try other moves in a browser %s:\n    %s\n    %s", install, shell("explore", name, "--sequence", sequenceFile), shell("serve", name))
+	if wantsArtifacts() {
+		return text
+	}
+	return "For its sequence diagram, and a page on which to step through it, run go test with -artifacts.\n" + text
 }

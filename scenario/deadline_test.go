@@ -45,7 +45,7 @@ func TestEndless(t *testing.T) {
 				t.Errorf("%s: %q is missing in:\n%s", name, part, failure)
 			}
 		}
-		if strings.Contains(failure, "caulk explore") {
+		if strings.Contains(failure, "caulk explore --algo") {
 			t.Errorf("%s: there is a command for a system without a name:\n%s", name, failure)
 		}
 	}

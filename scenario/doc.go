@@ -18,6 +18,7 @@
 // A failed case prints the violation and its path, and the differences from the expected report. It
 // also prints commands that draw the case, or open it in a browser: caulk explore, serve and replay take
 // ./pkg.TestName/case in place of an algorithm. With -v, an expected violation prints its path, too. With -artifacts,
-// each case writes its report and its diagrams as DOT, and for a violation the path and a page. If a search would not end before the deadline of go test, it is
+// each case writes its report and its diagrams as DOT, and for a violation the path, its sequence diagram and a page; caulk show makes an index of them.
+// If the environment variable CAULK_SUMMARY names a file, each case appends its verdict to it. If a search would not end before the deadline of go test, it is
 // stopped, and the case fails.
 package scenario

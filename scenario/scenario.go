@@ -142,7 +142,7 @@ func Run(t *testing.T, cases []Case) {
 				return check(interrupt, t, c, timeLeft(t))
 			})
 			if failure != "" {
-				t.Error(strings.TrimRight(failure, "\n") + "\n" + commands(nameOf(t)))
+				t.Error(failure)
 			}
 		})
 	}
@@ -175,14 +175,15 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	if why := whyStopped(interrupt, limit, report); why != "" {
 		failure = strings.TrimSuffix(why+"\n"+failure, "\n")
 	}
-	keepArtifacts(t, "", nameOf(t), &c.System, report, failure)
+	record(t, "", nameOf(t), &c.System, report, failure)
 	if failure == "" {
 		if report != nil {
 			logResult(t, report, &c.System)
 		}
 		return ""
 	}
-	return printable.Lines(describe(report, &c.System) + failure + "\n" + advice(&c.System, c.Options))
+	text := printable.Lines(describe(report, &c.System) + failure + "\n" + advice(&c.System, c.Options))
+	return strings.TrimRight(text, "\n") + "\n" + commands(nameOf(t), report)
 }
 
 // logResult logs what a report without a failure has shown.
@@ -191,7 +192,7 @@ func logResult(t *testing.T, report *explorer.Report, sys *model.System) {
 	if report.Violation != nil && testing.Verbose() {
 		t.Log(printable.Lines(strings.TrimSpace(describe(report, sys))))
 	}
-	t.Logf("%s%s, in %s%s%s", report.Verdict, caveats.Count(report.Caveats), printable.Plural(report.States, "state"), caveats.Assuming(report), timeoutText(report))
+	t.Log(extentLine(report))
 	for _, line := range caveats.Lines(report.Caveats) {
 		t.Log(line)
 	}
@@ -204,6 +205,21 @@ func logResult(t *testing.T, report *explorer.Report, sys *model.System) {
 	for _, note := range caveats.Others(report, report.Notes) {
 		t.Logf("Note: %s.", printable.Line(note))
 	}
+}
+
+// extentLine returns the verdict of a report, and what it rests on.
+func extentLine(r *explorer.Report) string {
+	return fmt.Sprintf("%s%s, in %s%s%s", r.Verdict, caveats.Count(r.Caveats), printable.Plural(r.States, "state"), caveats.Assuming(r), timeoutText(r))
+}
+
+// verdictLine is extentLine, or the violation with its reason.
+func verdictLine(r *explorer.Report) string {
+	if v := r.Violation; v != nil {
+		const longestName, longestReason = 200, 1000
+		name, reason := printable.Shorten(v.Property, longestName), printable.Shorten(printable.FirstLine(v.Reason), longestReason)
+		return fmt.Sprintf("violated: %s%s: %s%s", name, efforttext.Smaller(r.Effort), reason, timeoutText(r))
+	}
+	return extentLine(r)
 }
 
 // advice explains how to reproduce the failure on the command line. It is empty for a system

@@ -77,9 +77,12 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	defer cancel()
 	r, err := explorer.ExploreTwins(ctx, pair.Broken, pair.Fixed, options)
 	if err != nil {
-		return "the search returned an error: " + err.Error()
+		failure := "the search returned an error: " + err.Error()
+		record(t, "", nameOf(t), nil, nil, failure)
+		return failure
 	}
 	if why := cmp.Or(whyStopped(interrupt, limit, r.Broken), whyStopped(interrupt, limit, r.Fixed)); why != "" {
+		record(t, "", nameOf(t), &pair.Fixed.System, r.Fixed, why)
 		return "The broken twin: " + describe(r.Broken, &pair.Broken.System) + "The fixed twin: " + describe(r.Fixed, &pair.Fixed.System) + why
 	}
 	v := r.Broken.Violation
@@ -90,9 +93,9 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	case pair.Property != "" && v.Property != pair.Property:
 		failure = fmt.Sprintf("The broken twin violates %q, want %q.", v.Property, pair.Property)
 	}
-	keepArtifacts(t, "broken-", nameOf(t)+brokenVariant, &pair.Broken.System, r.Broken, failure)
+	record(t, "broken-", nameOf(t)+brokenVariant, &pair.Broken.System, r.Broken, failure)
 	if failure != "" {
-		return describe(r.Broken, &pair.Broken.System) + failure + "\n" + commands(nameOf(t)+brokenVariant)
+		return describe(r.Broken, &pair.Broken.System) + failure + "\n" + commands(nameOf(t)+brokenVariant, r.Broken)
 	}
 	var proved []explorer.PropertyReport
 	if r.Proof != nil {
@@ -108,9 +111,9 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 		failure = efforttext.Twins(r)
 	}
 	failure = cmp.Or(failure, want.doubts(r.Fixed, nil, "Twins"))
-	keepArtifacts(t, "", nameOf(t), &pair.Fixed.System, r.Fixed, failure)
+	record(t, "", nameOf(t), &pair.Fixed.System, r.Fixed, failure)
 	if failure != "" {
-		return describe(r.Fixed, &pair.Fixed.System) + "The fixed twin: " + failure + "\n" + commands(nameOf(t))
+		return describe(r.Fixed, &pair.Fixed.System) + "The fixed twin: " + failure + "\n" + commands(nameOf(t), r.Fixed)
 	}
 	t.Log(printable.Line(efforttext.Twins(r)))
 	logResult(t, r.Fixed, &pair.Fixed.System)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
@@ -200,7 +201,7 @@ func TestALargeSearchSaysWhichLineToAdd(t *testing.T) {
 func TestSummaryFile(t *testing.T) {
 	longtest.Require(t)
 	name := filepath.Join(t.TempDir(), "summary.md")
-	t.Setenv(testcall.SummaryVariable, name)
+	t.Setenv(outcome.SummaryVariable, name)
 	test, _ := journal(1)
 	test.Effort = 0
 	test.Faults = &Faults{}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/service/internal/asagent"
@@ -56,10 +57,10 @@ func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error
 func (test *Test[S]) search(t *testing.T, untyped setup.Test) (*verdict.Verdict, error) {
 	result, err := run(t.Context(), "", untyped, test.options(t))
 	if err != nil {
-		return nil, cmp.Or(testcall.AppendTo(workVariable, t.Name()+" refused\n"), err)
+		return nil, cmp.Or(outcome.AppendTo(workVariable, t.Name()+" refused\n"), err)
 	}
 	r := result.Report
-	return result, testcall.AppendTo(workVariable, fmt.Sprintln(t.Name(), r.Verdict, result.Work, r.States, r.Transitions, result.Samples.Executions))
+	return result, outcome.AppendTo(workVariable, fmt.Sprintln(t.Name(), r.Verdict, result.Work, r.States, r.Transitions, result.Samples.Executions))
 }
 
 // workVariable names a file to which each search appends its counts. It is for bench/bugs.sh, and not for users.

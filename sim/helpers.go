@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/internal/harness/testcall"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/sim/internal/search"
 )
 
@@ -68,7 +68,7 @@ func (s *session) startHelper() (*helper, error) {
 	args := slices.DeleteFunc(slices.Clone(os.Args[1:]), func(arg string) bool { return strings.HasPrefix(arg, "-test.") && strings.Contains(arg, "=") })
 	cmd := exec.Command(program, append([]string{"-test.run=" + s.Pattern()}, args...)...)
 	cmd.Dir = startFolder
-	cmd.Env = append(os.Environ(), helperVariable+"="+s.ID(), testcall.SummaryVariable+"=")
+	cmd.Env = append(os.Environ(), helperVariable+"="+s.ID(), outcome.SummaryVariable+"=")
 	cmd.ExtraFiles = []*os.File{theirJobs, theirResults}
 	if err := cmd.Start(); err != nil {
 		jobs.Close()

@@ -14,6 +14,7 @@ import (
 	_ "time/tzdata" // the disk of a node has no time zones
 
 	"github.com/caulk-go/caulk/internal/harness/bubble"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/harness/testcall"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/sys/memory"
@@ -191,7 +192,7 @@ func (s *session) search() (*search.Report, error) {
 	if r.Failure != nil {
 		verdict = "violated"
 	}
-	return r, cmp.Or(err, testcall.AppendTo(workVariable, fmt.Sprintln(s.Name(), verdict, r.Work, r.Executions)))
+	return r, cmp.Or(err, outcome.AppendTo(workVariable, fmt.Sprintln(s.Name(), verdict, r.Work, r.Executions)))
 }
 
 // workVariable names a file to which each search appends its counts. It is for bench/bugs.sh, and not for users.

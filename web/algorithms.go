@@ -3,6 +3,7 @@ package web
 import (
 	"net/http"
 
+	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -33,7 +34,14 @@ func (s *server) algorithms(w http.ResponseWriter, _ *http.Request) {
 		}
 		list = append(list, entry)
 	}
-	writeJSON(w, http.StatusOK, map[string]any{"algorithms": list, "flags": s.Flags, "saved": s.Path != nil})
+	isTest := len(s.Algorithms) == 1 && isNameOfTest(s.Algorithms[0].Name)
+	writeJSON(w, http.StatusOK, map[string]any{"algorithms": list, "flags": s.Flags, "saved": s.Path != nil, "isTest": isTest})
+}
+
+// isNameOfTest reports whether an algorithm stands for a Go test. Its page opens at the violation, which is what its user has come for.
+func isNameOfTest(name string) bool {
+	_, _, isTest := servicetest.SplitName(name)
+	return isTest
 }
 
 // doc returns the Doc of an algorithm. The list omits them, because they would double its size.

@@ -1,5 +1,6 @@
-# Runs the scenarios on every push, and uploads their reports, pages and diagrams.
-# Copy it to .github/workflows/.
+# Runs the scenarios on every push, shows their verdicts in the summary, and uploads their pictures and pages with an index.html.
+# Copy it to .github/workflows/. It needs caulk as a tool:
+#   go get -tool github.com/caulk-go/caulk/cmd/caulk
 name: algorithms
 
 on: [push, pull_request]
@@ -15,12 +16,13 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
-      - run: mkdir -p out && go test -artifacts -outputdir "$PWD/out" ./...
-      - name: Render the diagrams
+      - run: |
+          mkdir -p out
+          export CAULK_SUMMARY="$GITHUB_STEP_SUMMARY"
+          go test -count=1 -artifacts -outputdir "$PWD/out" ./...
+      - name: Write the index
         if: always()
-        run: |
-          sudo apt-get update && sudo apt-get install -y graphviz
-          find out -name '*.dot' -exec dot -Tsvg -O {} +
+        run: go tool caulk show out
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -50,6 +50,9 @@ jobs:
           mkdir -p out
           export CAULK_SUMMARY="$GITHUB_STEP_SUMMARY"
           go tool caulk check -count=1 -timeout 0 -artifacts -outputdir "$PWD/out" $CLUSTERS -caulk.effort="$EFFORT" -caulk.seed="$SEED"
+      - name: Write the index
+        if: failure()
+        run: go tool caulk show out
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

@@ -63,6 +63,7 @@ func Unrepeated(sys *model.System, path []trace.Step) *story.Story {
 			s.Agents = append(s.Agents, story.Agent{Name: nameOf(sys, model.ID(len(s.Agents)+1))})
 		}
 		step := unrepeated(sys, from)
+		step.Agent = max(step.Agent, 1)                                         // a path that was written by hand can lack it
 		if step.Kind == model.Deliver.String() && min(from.From, from.To) > 0 { // it is unknown when the message was sent
 			s.Messages = append(s.Messages, story.Message{From: from.From, To: from.To, Text: step.What, Sent: i + 1, Arrives: i + 1})
 		}

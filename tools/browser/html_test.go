@@ -61,13 +61,15 @@ func TestFile(t *testing.T) {
 	b.press("#play")
 	b.until("document.querySelector('#play').textContent === 'Pause'")
 	b.moves(1)
-	b.until("document.querySelector('#sequence .flying') !== null")
+	b.script("window.rowAtFirst = Number(document.querySelector('#sequence .row').getAttribute('y'))")
 	b.moves(4)
+	b.until("Number(document.querySelector('#sequence .row').getAttribute('y')) > rowAtFirst")
 	b.says("agents 2 and 3 are idle at n=0 with different stores")
 	b.script("[...document.querySelectorAll('#diagram .node')].find((n) => n.querySelector('title').textContent === 's2').dispatchEvent(new MouseEvent('click'))")
 	b.moves(2)
+	b.press("#next")
 	b.until("document.querySelector('#source').textContent.includes('Receive(')")
-	b.until("document.querySelector('#network').textContent.includes('agent 1 → agent 2: Accept n=1')")
+	b.until("document.querySelector('#network').textContent.includes('agent 2 → agent 1: Accepted n=1')")
 	b.until("document.querySelector('#agents .moved del').textContent === '[]'")
 }
 

@@ -60,7 +60,7 @@ func TestFromAFailingScenario(t *testing.T) {
 		t.Errorf("the module needs more than caulk:\n%s", before)
 	}
 	out, _ := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-artifacts").CombinedOutput()
-	printed := regexp.MustCompile(`(?s)till_test.go:\d+: violated.*\n +(caulk explore .* --svg (\S+))\n +caulk serve (\S+)\n.*The folder (\S+) has path.dot`).FindStringSubmatch(string(out))
+	printed := regexp.MustCompile(`(?s)till_test.go:\d+: violated.*\n +(caulk explore .* --sequence (\S+))\n +caulk serve (\S+)\n.*The folder (\S+) has path.dot`).FindStringSubmatch(string(out))
 	if printed == nil {
 		t.Fatalf("the failure lacks its commands or its files:\n%s", out)
 	}
@@ -72,18 +72,24 @@ func TestFromAFailingScenario(t *testing.T) {
 	}
 
 	status := cli.Run(t.Context(), nil, strings.Fields(explore), cli.Streams{Out: io.Discard, Err: t.Output()})
-	if status != 1 || !bytes.Contains(readFile(t, svg), []byte("2. till: pay")) {
+	if status != 1 || !bytes.Contains(readFile(t, svg), []byte("paid twice &lt;b&gt;")) {
 		t.Errorf("%s has ended with %d, and drawn:\n%s", explore, status, readFile(t, svg))
 	}
 
-	b.do(chromedp.Navigate("file://" + filepath.Join(artifacts, "path.html")))
+	if status := cli.Run(t.Context(), nil, []string{"caulk", "show", "."}, cli.Streams{Out: io.Discard, Err: t.Output()}); status != 0 {
+		t.Fatalf("show has ended with %d", status)
+	}
+	here, _ := os.Getwd()
+	b.do(chromedp.Navigate("file://" + filepath.Join(here, "index.html")))
+	b.until("document.querySelector('details').textContent.includes('paid twice <b>') && document.querySelector('details[open] img').naturalWidth > 0")
+	b.press("details .page")
+	b.until("location.pathname.endsWith('/" + filepath.Base(artifacts) + "/path.html') && document.readyState === 'complete'")
 	b.says("paid twice <b>")
 	b.press("#agents [data-field=Paid]")
 	b.until("[...document.querySelectorAll('#path .value')].map((v) => v.textContent).join() === 'till: Paid 0,till: Paid 1,till: Paid 2'")
 
 	b.do(chromedp.Navigate(serveList(t, nil, test)))
-	b.until("document.querySelector('#diagram .here') !== null")
-	b.press("#violation")
+	b.says("paid twice <b>") // it opens at the failure
 	b.until("document.getElementById('diagram').textContent.includes('paid twice <b>') && !document.querySelector('#diagram b')")
 
 	if after := readFile(t, "go.mod"); !bytes.Equal(before, after) {

@@ -67,8 +67,9 @@ func TestWorkflow(t *testing.T) {
 			t.Fatalf("step %d: %v, want exit code %d and %q in the summary:\n%s\n%s", i+1, err, want.exit, want.verdict, verdicts, out)
 		}
 	}
-	found := run(t, dir, "find out -name path.html", 0)
-	if found == "" {
-		t.Error("the folder that the workflow uploads has no page of the failure")
+	run(t, dir, "go tool caulk show out", 0)
+	index, _ := os.ReadFile(filepath.Join(dir, "out", "index.html"))
+	if !regexp.MustCompile(`(?s)violated: starts once.*<iframe src="[^"]*path.html".*holds in all`).Match(index) {
+		t.Errorf("the index that the workflow uploads lacks the failure with its page, or the service:\n%s", index)
 	}
 }

@@ -48,6 +48,7 @@ var inward = []string{
 	"internal/harness/source",
 	"internal/harness/bubble",
 	"internal/harness/nocgo",
+	"internal/harness/outcome",
 	"internal/harness/testcall",
 	"sequence",
 	"validate",
@@ -83,6 +84,7 @@ var inward = []string{
 	"internal/harness/recheck",
 	"group",
 	"internal/show/digraph",
+	"internal/show/layout",
 	"graphviz",
 	"scenario",
 	"service/internal/value",
@@ -115,6 +117,7 @@ var inward = []string{
 	"cli/internal/flags",
 	"cli/internal/output",
 	"cli/internal/report",
+	"cli/internal/index",
 	"cli/internal/itf",
 	"cli",
 	"github.com/caulk-go/caulk", // the root package, which imports only what users need

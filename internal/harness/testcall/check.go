@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
@@ -78,6 +79,15 @@ func (c Call) Describe(f *Failure) string {
 // paths, and then searches. The caller must fail the test if there is an error.
 func (k Checker[P]) Check(c Call) error {
 	c.Helper()
+	err := k.check(c)
+	if err != nil {
+		c.recordError(err)
+	}
+	return err
+}
+
+func (k Checker[P]) check(c Call) error {
+	c.Helper()
 	if Flag(PathFlag) != "" {
 		return k.checkPath(c)
 	}
@@ -118,11 +128,11 @@ func (c Call) report(r Result) error {
 	} else {
 		c.Error(printable.Lines(text))
 	}
-	err := c.addToSummary(summary...)
-	if err != nil || len(r.Brief) == 0 {
-		return err
+	o, headline := c.outcome(!r.Passes, summary...), ""
+	if len(r.Brief) > 0 {
+		headline = r.Brief[0]
 	}
-	return c.writePage(r.Brief[0], nil, whole)
+	return errors.Join(o.AddToSummary(), c.writeArtifacts(o, headline, nil, whole))
 }
 
 // tryKept runs the kept paths, and returns the first failure, or nil.
@@ -203,7 +213,11 @@ func (k Checker[P]) checkPath(c Call) error {
 func (k Checker[P]) fail(c Call, f *Failure) error {
 	c.Helper()
 	c.Error(c.Describe(f))
-	return errors.Join(c.addToSummary("violated: "+f.headline()), k.writeFiles(c, f))
+	return errors.Join(c.outcomeOf(f).AddToSummary(), k.writeFiles(c, f))
+}
+
+func (c Call) outcomeOf(f *Failure) outcome.Outcome {
+	return c.outcome(true, "violated: "+f.headline())
 }
 
 // writeFiles writes what the flags of the test binary ask for.
@@ -215,5 +229,5 @@ func (k Checker[P]) writeFiles(c Call, f *Failure) error {
 		}
 	}
 	f.Story.Command = c.Command(f.Word)
-	return c.writePage(f.headline(), f.Story, f.text(f.StoryText))
+	return c.writeArtifacts(c.outcomeOf(f), f.headline(), f.Story, f.text(f.StoryText))
 }

@@ -11,7 +11,9 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/chart"
 	"github.com/caulk-go/caulk/internal/show/steps"
 	"github.com/caulk-go/caulk/internal/show/viewer"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
@@ -59,29 +61,61 @@ func (c Call) kept(extension string) (names []string, err error) {
 	return names, err
 }
 
-// writePage writes the page of a failure, or without a story that of a verdict, and says so, if the test binary has the flag -artifacts.
-func (c Call) writePage(headline string, story *steps.Story, report string) error {
+// outcome returns an outcome of the call, without files.
+func (c Call) outcome(fails bool, verdict ...string) outcome.Outcome {
+	return outcome.Outcome{Test: Package() + "." + c.Name(), Fails: fails, Verdict: verdict}
+}
+
+// writeArtifacts writes an outcome and its page, and says so, if the test binary has the flag -artifacts. It is the page of a failure, or without
+// a story that of a verdict. Without a headline, there is no page.
+func (c Call) writeArtifacts(o outcome.Outcome, headline string, story *steps.Story, report string) error {
 	c.Helper()
 	if Flag("test.artifacts") != "true" {
 		return nil
 	}
-	page, err := viewer.StoryHTML(c.Name(), printable.Line(printable.FirstLine(headline)), story, report)
-	if err != nil {
-		return err
-	}
-	base, purpose := "path", "to step through the path"
-	if story == nil {
-		base, purpose = "verdict", "to read the whole verdict"
-	}
+	number := ""
 	if c.Number > 1 {
-		base += fmt.Sprint("-", c.Number)
+		number = fmt.Sprint("-", c.Number)
 	}
-	name := filepath.Join(c.ArtifactDir(), base+".html")
-	if err := writeWhole(name, page); err != nil {
-		return err
+	var failure error
+	write := func(file string, content []byte) string {
+		o.Files = append(o.Files, file)
+		failure = cmp.Or(failure, writeWhole(filepath.Join(c.ArtifactDir(), file), content))
+		return file
 	}
-	c.Log(purpose + ", open " + name)
-	return nil
+	headline = printable.Line(printable.FirstLine(headline))
+	base, purpose := "verdict", "to read the whole verdict"
+	if story != nil {
+		base, purpose = "path", "to step through the path"
+	}
+	if headline != "" {
+		page, err := viewer.StoryHTML(c.Name(), headline, story, report)
+		if err != nil {
+			return err
+		}
+		o.Page = write(base+number+".html", page)
+	}
+	if story != nil && story.Timeline == nil { // the picture of a cluster is the timeline on its page
+		const longest = 600
+		drawn := chart.OfStory(story)
+		drawn.End = printable.Line(printable.Shorten(c.Name()+": "+headline, longest))
+		o.Picture = write("sequence"+number+".svg", []byte(drawn.SVG()))
+	}
+	write(strings.TrimPrefix(number+"-"+outcome.File, "-"), o.JSON())
+	if failure == nil && o.Page != "" {
+		c.Log(purpose + ", open " + filepath.Join(c.ArtifactDir(), o.Page))
+	}
+	return failure
+}
+
+// recordError adds an error to the artifacts when the test has failed, so that their index does not lack it. The caller can also skip the test.
+func (c Call) recordError(cause error) {
+	c.Cleanup(func() {
+		if c.Failed() && Flag("test.artifacts") == "true" {
+			o := c.outcome(true, "error: "+printable.FirstLine(cause.Error()))
+			_ = writeWhole(filepath.Join(c.ArtifactDir(), fmt.Sprintf("error-%d-%s", c.Number, outcome.File)), o.JSON()) // the test has failed anyway
+		}
+	})
 }
 
 func writeWhole(name string, content []byte) error {
@@ -89,35 +123,6 @@ func writeWhole(name string, content []byte) error {
 		return wholefile.CannotWrite(name, err)
 	}
 	if err := wholefile.Write(name, content); err != nil {
-		return wholefile.CannotWrite(name, err)
-	}
-	return nil
-}
-
-// SummaryVariable names a file to which each Check appends its verdict. A flag would fail in the packages without one.
-const SummaryVariable = "CAULK_SUMMARY"
-
-// addToSummary appends a verdict to the file of SummaryVariable, in Markdown.
-func (c Call) addToSummary(lines ...string) error {
-	var text strings.Builder
-	for _, line := range append([]string{Package() + "." + c.Name()}, lines...) {
-		fmt.Fprintf(&text, "    %s\n", printable.Line(line)) // a block of code, in which nothing is markup
-	}
-	return AppendTo(SummaryVariable, text.String()+"\n")
-}
-
-// AppendTo appends a text to the file that an environment variable names. It does nothing if the variable is empty.
-func AppendTo(variable, text string) error {
-	name := os.Getenv(variable)
-	if name == "" {
-		return nil
-	}
-	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666)
-	if err != nil {
-		return wholefile.CannotWrite(name, err)
-	}
-	_, err = file.WriteString(text) // at once, because packages are tested in parallel
-	if err := cmp.Or(err, file.Close()); err != nil {
 		return wholefile.CannotWrite(name, err)
 	}
 	return nil

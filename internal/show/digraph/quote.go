@@ -74,8 +74,10 @@ func caption(width int, paragraphs ...string) string {
 	return `"` + label + `"`
 }
 
-// wrapText splits a text into lines with a maximum number of characters.
+// wrapText splits a text into lines with a maximum number of characters. It leaves out the middle of a text that would fill the picture.
 func wrapText(text string, width int) string {
+	const longest = 1000
+	text = printable.Shorten(text, longest)
 	if utf8.RuneCountInString(text) <= width {
 		return text
 	}

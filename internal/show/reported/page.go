@@ -35,7 +35,7 @@ func (p Page) HTML() ([]byte, error) {
 		sequence = p.Sequence()
 	}
 	handlers, handlerOfStep := p.handlers()
-	return viewer.HTML("pathfile.js", map[string]any{
+	return viewer.HTML("saved/pathfile.js", map[string]any{
 		"name": printable.Line(printable.Shorten(p.Name, longestName)), "verdict": p.verdict(), "command": p.Command,
 		"story": p.Story, "handlers": handlers, "handlerOfStep": handlerOfStep,
 		"sequence": sequence, "diagram": p.Diagram, "graph": p.Graph,

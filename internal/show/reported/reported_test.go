@@ -1,6 +1,7 @@
 package reported_test
 
 import (
+	"bytes"
 	"slices"
 	"testing"
 
@@ -18,7 +19,7 @@ func (adder) Fresh(self model.ID, _ []model.ID, _ int) (int, []model.Message[str
 }
 
 func (a adder) Receive(sum int, _ model.Message[string]) (int, []model.Message[string]) {
-	return sum + a.amount, nil
+	return sum + a.amount, []model.Message[string]{{To: 1, Body: "add"}}
 }
 
 func system(amount int) *model.System {
@@ -35,5 +36,21 @@ func TestAStoryIsMadeOnce(t *testing.T) {
 		if got := reported.Story(system(amount), v).Steps[0].Changes; !slices.Equal(got, []string{"0 → 5"}) {
 			t.Errorf("with code that adds %d, the story has %q", amount, got)
 		}
+	}
+}
+
+func TestThePageGrowsLinearly(t *testing.T) {
+	size := func(moves int) int {
+		v, sys := violation(), system(1)
+		v.Path = slices.Repeat(v.Path, moves)
+		page, err := reported.Page{Story: reported.Story(sys, v), System: sys}.HTML()
+		if err != nil || bytes.Count(page, []byte("return sum + a.amount")) != 1 {
+			t.Fatalf("the page does not have the handler once: %v", err)
+		}
+		return len(page)
+	}
+	first, second := size(200)-size(100), size(400)-size(300)
+	if second > first*11/10 {
+		t.Errorf("a hundred more moves take %d bytes at first, and then %d", first, second)
 	}
 }

@@ -49,7 +49,8 @@ func (s *Story) isWhole() bool {
 		step := s.Step(n)
 		hasUnknown := slices.ContainsFunc(step.Updates, func(u Update) bool { return isUnknown(u.Agent) })
 		areChangesWhole := 0 <= step.Essential && step.Essential <= len(step.Changed) && len(step.Changed) <= len(step.Changes)
-		if hasUnknown || isUnknown(step.Agent) || isNoStep(step.Sent) || !areChangesWhole {
+		lacksAgent := n > 0 && step.Agent == 0
+		if lacksAgent || hasUnknown || isUnknown(step.Agent) || isNoStep(step.Sent) || !areChangesWhole {
 			return false
 		}
 	}

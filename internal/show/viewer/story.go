@@ -93,7 +93,8 @@ func StoryHTML(test, verdict string, told *steps.Story, report string) ([]byte, 
 		answers["story"] = NewStory(told, verdict)
 	}
 	if told != nil && told.Timeline != nil {
-		return timelineHTML(answers, told, report)
+		answers["lanes"], answers["timeline"] = told.Lanes, told.Timeline
+		return HTML("timeline/cluster.js", answers, report)
 	}
-	return HTML("storyfile.js", answers, report)
+	return HTML("saved/storyfile.js", answers, report)
 }

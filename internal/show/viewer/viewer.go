@@ -13,12 +13,14 @@ import (
 	"strings"
 )
 
-//go:embed static
-var static embed.FS
+//go:embed static saved timeline
+var embedded embed.FS
 
 // Files returns the files of the page. Its script app.js also needs a setting.js.
-func Files() fs.FS {
-	files, err := fs.Sub(static, "static")
+func Files() fs.FS { return folder("static") }
+
+func folder(name string) fs.FS {
+	files, err := fs.Sub(embedded, name)
 	if err != nil {
 		panic(err) // the folder is embedded
 	}
@@ -33,23 +35,22 @@ func read(files fs.FS, name string) string {
 	return string(data)
 }
 
-// HTML returns the page as one file that needs no server and no network. It runs a script, which can be among more
-// files; their style sheets follow that of the page. answers are those of a server, by the keys in kit.js. The report is also shown where scripts are not allowed.
-func HTML(script string, answers map[string]any, report string, more ...fs.FS) ([]byte, error) {
+// HTML returns the page as one file that needs no server and no network. It runs a script from a folder of this package, such as
+// saved/pathfile.js, which gets the answers; the style sheets of that folder follow the page's. The report is also shown where scripts are not allowed.
+func HTML(script string, answers map[string]any, report string) ([]byte, error) {
+	more := folder(path.Dir(script))
 	data, err := json.Marshal(answers) // < is escaped, so that no text ends the element
 	if err != nil {
 		return nil, err
 	}
 	style := read(Files(), "style.css")
-	for _, files := range more {
-		sheets, _ := fs.Glob(files, "*.css") // the pattern is valid
-		for _, name := range sheets {
-			style += read(files, name)
-		}
+	sheets, _ := fs.Glob(more, "*.css") // the pattern is valid
+	for _, name := range sheets {
+		style += read(more, name)
 	}
 	// A script in a data URL can import others only by the names in an import map.
 	scripts := map[string]string{}
-	for _, files := range append(more, Files()) {
+	for _, files := range []fs.FS{more, Files()} {
 		entries, _ := fs.ReadDir(files, ".")
 		for _, e := range entries {
 			if path.Ext(e.Name()) == ".js" {
@@ -67,7 +68,7 @@ func HTML(script string, answers map[string]any, report string, more ...fs.FS) (
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src 'unsafe-inline' data:; style-src 'unsafe-inline'; img-src data:">`,
 		`<link rel="stylesheet" href="style.css">`, "<style>\n"+style+"</style>",
 		`<script type="module" src="app.js"></script>`, `<script type="importmap">`+string(imports)+`</script>
-<script type="module">import "`+script+`";</script>`,
+<script type="module">import "`+path.Base(script)+`";</script>`,
 		"</header>", `<button popovertarget="report">Report</button>
 <pre id="report" popover>`+html.EscapeString(report)+"</pre>\n</header>",
 		"</body>", `<script type="application/json" id="answers">`+string(data)+"</script>\n</body>",

@@ -185,6 +185,8 @@ const flags = await load(begin);
 if (!(await fromAddress())) {
   const problem = $("status").textContent;
   await go({ flags, start: 0, path: [] });
+  const { saved, isTest } = await get("algorithms");
   if (problem) say(problem, true);
-  else if ((await get("algorithms")).saved) await find("saved");
+  else if (saved) await find("saved");
+  else if (isTest) await find("violation");
 }

@@ -1,0 +1,49 @@
+package report
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/internal/show/figure"
+	"github.com/caulk-go/caulk/internal/show/reported"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/sequence"
+)
+
+var recordedSamples = []string{
+	`{"schema": "caulk/path/v1", "property": "p", "loop_from": 1, "path": [{"move": "deliver", "label": "{A;1->2}", "from": 1, "to": 2}, {"move": "crash", "from": 2, "to": 2}]}`,
+	`{"schema": "caulk/report/v1", "verdict": "violated", "violation": {"moves": 2, "loop_from": 1, "path": [], "story": {
+		"agents": [{"name": "a", "deciding": ["N"]}, {"name": "b"}], "start": {"updates": [{"agent": 1, "fields": [{"name": "N", "text": "x"}]}]},
+		"steps": [{"agent": 1, "sent": 0, "changes": ["N"], "essential": ["N"], "updates": [{"agent": 1}]}, {"agent": 2, "panics": true, "breaks": true}],
+		"messages": [{"from": 1, "to": 2, "sent": 1, "arrives": 2}, {"from": 2, "to": 2, "sent": 0, "copied": 1, "lost": 1}, {"from": 2, "to": 1, "sent": 1, "gone": 2}],
+		"loop_from": 1, "end": {"property": "p"}}}}`,
+}
+
+// Whatever can be read can also be shown, without a panic. The seeds have each number of the samples changed.
+func FuzzRecorded(f *testing.F) {
+	for _, sample := range recordedSamples {
+		if _, err := ReadRecorded([]byte(sample)); err != nil {
+			f.Fatal(err)
+		}
+		for _, at := range regexp.MustCompile(`: \d`).FindAllStringIndex(sample, -1) {
+			for _, number := range []string{"-1", "0", "1", "2", "3", "999999999"} {
+				f.Add([]byte(sample[:at[1]-1] + number + sample[at[1]:]))
+			}
+		}
+	}
+	f.Fuzz(func(t *testing.T, text []byte) {
+		r, err := ReadRecorded(text)
+		if err != nil || r.Story == nil {
+			return
+		}
+		r.Write(new(terminal.Page), "")
+		r.Write(&terminal.Page{Verbose: true}, "")
+		figure.OfPath(r.Story)
+		chart := sequence.New(&model.System{}, nil, walk.Walk{Story: r.Story})
+		if chart.Text() == "" || chart.Mermaid() == "" || (reported.Page{Story: r.Story}).Sequence() == "" {
+			t.Error("a sequence diagram is empty")
+		}
+	})
+}
