@@ -34,7 +34,7 @@ func checkReplayGraph(c *command.Call) {
 	g := graph(c)
 	isOfSearch := g == explorer.LabelGraph || g == explorer.StateGraph
 	if isOfSearch && c.IsSet("graph") {
-		c.Failf("--graph %s: a replay has only one path; use path or roles, or draw all states with explore", c.String("graph"))
+		c.Failf("--graph %s: there is only one path; use path or roles, or draw all states with explore", c.String("graph"))
 	}
 }
 

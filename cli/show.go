@@ -32,7 +32,7 @@ func showCommand() *command.Command {
 Given the folder of go test -artifacts, it lists the tests that have failed, renders the DOT files, and writes index.html there: each test with its verdict, caveats, picture and page, failures first.
 
 The exit status is 0 whatever the verdicts are, and 2 for bad input.`,
-		Flags:  slices.Concat(command.Without(replayOutputs(), "graph"), command.Without(reportFlags(), "json")),
+		Flags:  slices.Concat(replayOutputs(), command.Without(reportFlags(), "json")),
 		Action: show,
 	}
 }
@@ -52,6 +52,7 @@ func show(c *command.Call) error {
 	if err != nil {
 		return fmt.Errorf("cannot show %s: %w", name, err)
 	}
+	checkReplayGraph(c)
 	out := output.Open(c, "dot", "svg", "png", "sequence", "html")
 	if r.Story == nil && c.IsSet("dot", "svg", "png", "sequence") {
 		c.Failf("%s has no path to draw; for the roles, use explore", name)
@@ -67,9 +68,12 @@ func show(c *command.Call) error {
 func recordedPictures(c *command.Call, r *report.Recorded, write func(*terminal.Page)) output.Contents {
 	verdict := r.Verdict + " (" + report.NotReplayed + ")"
 	diagram := func() *explorer.Diagram {
-		path := figure.OfPath(r.Story)
-		path.Caption = verdict
-		return &explorer.Diagram{Figures: []figure.Figure{path}}
+		picture := figure.OfPath(r.Story)
+		if c.String("graph") == figure.RolesName {
+			picture = figure.RolesOfPath(r.Story)
+		}
+		picture.Caption = verdict
+		return &explorer.Diagram{Figures: []figure.Figure{picture}}
 	}
 	ctx := context.Background()
 	contents := stateDiagrams(c,

@@ -34,7 +34,7 @@ func TestArtifactsOpenAgain(t *testing.T) {
 		}
 	}
 	for file, content := range files {
-		if file != sequenceFile && !bytes.Contains(content, []byte("m.TestElect/")) {
+		if !bytes.Contains(content, []byte("m.TestElect/")) {
 			t.Errorf("%s does not name its test", file)
 		}
 	}

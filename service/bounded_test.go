@@ -21,18 +21,18 @@ import (
 
 var errUnfinished = errors.New("not all executions were explored")
 
-// outcome is what some executions have reached.
-type outcome struct {
+// reach is what some executions have reached.
+type reach struct {
 	states, ends map[reference.State]bool
 	violated     map[string]bool // properties of the rules
 	succeeded    map[int]bool    // jobs
 }
 
-func newOutcome() outcome {
-	return outcome{map[reference.State]bool{}, map[reference.State]bool{}, map[string]bool{}, map[int]bool{}}
+func newReach() reach {
+	return reach{map[reference.State]bool{}, map[reference.State]bool{}, map[string]bool{}, map[int]bool{}}
 }
 
-func (o outcome) add(s reference.State, isEnd bool) {
+func (o reach) add(s reference.State, isEnd bool) {
 	o.states[s] = true
 	if isEnd {
 		o.ends[s] = true
@@ -42,12 +42,12 @@ func (o outcome) add(s reference.State, isEnd bool) {
 // searched is the result of a search, with the states of its last round.
 type searched struct {
 	*verdict.Verdict
-	reached outcome
+	reached reach
 }
 
 // search searches the test without some shortcuts, or without random executions.
 func (a *adapter) search(t *testing.T, off setup.Shortcuts, maxStates int64) (searched, error) {
-	s := searched{reached: newOutcome()}
+	s := searched{reached: newReach()}
 	test, release, err := a.open(t)
 	if err != nil {
 		return s, err
@@ -72,7 +72,7 @@ func (a *adapter) search(t *testing.T, off setup.Shortcuts, maxStates int64) (se
 
 // enumerate makes every move that is within the bounds. Of the search, it uses only the list of these moves. Two states are
 // the same only if all their fields are, and with them all inputs of their processes.
-func (a *adapter) enumerate(t *testing.T, maxStates int) (o outcome, err error) {
+func (a *adapter) enumerate(t *testing.T, maxStates int) (o reach, err error) {
 	test, release, err := a.open(t)
 	if err != nil {
 		return o, err
@@ -82,9 +82,9 @@ func (a *adapter) enumerate(t *testing.T, maxStates int) (o outcome, err error) 
 		r := rules.New(test.Test, history.New(test.Host, false))
 		bounded := test.Bounds.On(r, bounds.FineClock)
 		moves := func(s *rules.State) []rules.Move { return bounded.Moves(nil, s) }
-		e := enumeration{a, r, moves, maxStates, map[string]bool{}, newOutcome()}
+		e := enumeration{a, r, moves, maxStates, map[string]bool{}, newReach()}
 		e.visit(r.Start(), false)
-		o, err = e.outcome, r.Table.Err()
+		o, err = e.reach, r.Table.Err()
 		if err == nil && len(e.seen) > maxStates {
 			err = errUnfinished
 		}
@@ -98,7 +98,7 @@ type enumeration struct {
 	moves     func(*rules.State) []rules.Move
 	maxStates int
 	seen      map[string]bool
-	outcome   outcome
+	reach     reach
 }
 
 func (e *enumeration) visit(s *rules.State, hasWaited bool) {
@@ -113,13 +113,13 @@ func (e *enumeration) visit(s *rules.State, hasWaited bool) {
 	e.seen[key] = true
 	status := e.status(s)
 	if status.Violated != "" {
-		e.outcome.violated[status.Violated] = true
+		e.reach.violated[status.Violated] = true
 		return
 	}
-	e.outcome.add(status.State, status.IsEnd)
+	e.reach.add(status.State, status.IsEnd)
 	for i, j := range s.Jobs {
 		if j.Succeeded() {
-			e.outcome.succeeded[i] = true
+			e.reach.succeeded[i] = true
 		}
 	}
 	moves := e.moves(s)
@@ -133,7 +133,7 @@ func (e *enumeration) visit(s *rules.State, hasWaited bool) {
 }
 
 // compareVerdict returns an error unless a report has the verdict that follows from an outcome.
-func (a *adapter) compareVerdict(got *explorer.Report, want outcome) error {
+func (a *adapter) compareVerdict(got *explorer.Report, want reach) error {
 	violated := maps.Clone(want.violated)
 	for s := range want.states {
 		maps.Copy(violated, a.violates(s, want.ends[s]))
@@ -161,12 +161,12 @@ func (a *adapter) violates(s reference.State, isEnd bool) map[string]bool {
 	return violated
 }
 
-func compareSets(got, want outcome, other string) error {
+func compareSets(got, want reach, other string) error {
 	return cmp.Or(includes(got, want, other), includes(want, got, "the search, and not "+other+","))
 }
 
 // includes returns an error if the outcome of someone has a state or an end that another one lacks.
-func includes(whole, part outcome, who string) error {
+func includes(whole, part reach, who string) error {
 	var missing []string
 	for s := range part.states {
 		text := fmt.Sprintf("%v, queue %v %v, results %v", s.Cells, []rune(s.Queue.Visible), []rune(s.Queue.Hidden), s.Results)

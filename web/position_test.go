@@ -14,3 +14,10 @@ func TestSplitFlagsReadsCommandLines(t *testing.T) {
 		t.Errorf("got %q, %v", got, err)
 	}
 }
+
+func TestAStateShowsItsZeroFields(t *testing.T) {
+	state := struct{ N int }{}
+	if got := fields(state, state); len(got) != 1 || got[0].Value != "0" {
+		t.Errorf("the fields are %+v", got)
+	}
+}

@@ -207,12 +207,13 @@ func fields(before, after any) []fieldAnswer {
 	for _, f := range canonical.Brief(before) {
 		old[f.Name] = f.Text
 	}
+	_, isParts := after.(canonical.Parts)
 	var list []fieldAnswer
 	for _, f := range canonical.Brief(after) {
 		switch was := old[f.Name]; {
 		case was != f.Text:
 			list = append(list, fieldAnswer{f.Name, f.Text, true, was, formerFieldOf(f.Name, before, after)})
-		case !f.Zero:
+		case !f.Zero || !isParts: // the objects of a library have hundreds of zero fields
 			list = append(list, fieldAnswer{Name: f.Name, Value: f.Text})
 		}
 	}

@@ -15,10 +15,10 @@ import (
 var recordedSamples = []string{
 	`{"schema": "caulk/path/v1", "property": "p", "loop_from": 1, "path": [{"move": "deliver", "label": "{A;1->2}", "from": 1, "to": 2}, {"move": "crash", "from": 2, "to": 2}]}`,
 	`{"schema": "caulk/report/v1", "verdict": "violated", "violation": {"moves": 2, "loop_from": 1, "path": [], "story": {
-		"agents": [{"name": "a", "deciding": ["N"]}, {"name": "b"}], "start": {"updates": [{"agent": 1, "fields": [{"name": "N", "text": "x"}]}]},
-		"steps": [{"agent": 1, "sent": 0, "changes": ["N"], "essential": ["N"], "updates": [{"agent": 1}]}, {"agent": 2, "panics": true, "breaks": true}],
-		"messages": [{"from": 1, "to": 2, "sent": 1, "arrives": 2}, {"from": 2, "to": 2, "sent": 0, "copied": 1, "lost": 1}, {"from": 2, "to": 1, "sent": 1, "gone": 2}],
-		"loop_from": 1, "end": {"property": "p"}}}}`,
+		"agents": [{"name": "a", "deciding": ["N"], "decides": true}, {"name": "b"}], "start": {"updates": [{"agent": 1, "fields": [{"name": "N", "text": "x"}]}]},
+		"steps": [{"agent": 1, "sent": 0, "changes": ["N"], "changed": ["N"], "essential": 1, "updates": [{"agent": 1}]}, {"agent": 2, "panics": true, "breaks": true}],
+		"messages": [{"from": 1, "to": 2, "sent": 1, "arrives": 2}, {"from": 2, "to": 2, "sent": 0, "copied": 1, "lost": 1}, {"from": 2, "to": 1, "sent": 1, "gone": 2}, {"from": 2, "to": 1, "sent": 1, "held": 1}],
+		"loop_from": 1, "end": {"property": "p", "stuck": {}}}}}`,
 }
 
 // Whatever can be read can also be shown, without a panic. The seeds have each number of the samples changed.
@@ -41,6 +41,7 @@ func FuzzRecorded(f *testing.F) {
 		r.Write(new(terminal.Page), "")
 		r.Write(&terminal.Page{Verbose: true}, "")
 		figure.OfPath(r.Story)
+		figure.RolesOfPath(r.Story)
 		chart := sequence.New(&model.System{}, nil, walk.Walk{Story: r.Story})
 		if chart.Text() == "" || chart.Mermaid() == "" || (reported.Page{Story: r.Story}).Sequence() == "" {
 			t.Error("a sequence diagram is empty")

@@ -30,10 +30,12 @@ for (const step of steps) {
 // fieldsOf returns the fields of an agent as showAgents wants them.
 function fieldsOf(id) {
   const before = states[Math.max(selected - 1, 0)][id]?.fields;
-  return [...(states[selected][id]?.fields || [])].flatMap(([Name, field]) => {
+  const fields = [...(states[selected][id]?.fields || [])];
+  const showsZeros = fields.length <= 20; // the objects of a library can have hundreds
+  return fields.flatMap(([Name, field]) => {
     const old = before?.get(Name);
     const Changed = old?.text !== field.text;
-    return Changed || !field.zero ? [{ Name, Value: field.text, Changed, Was: Changed && old?.text }] : [];
+    return Changed || showsZeros || !field.zero ? [{ Name, Value: field.text, Changed, Was: Changed && old?.text }] : [];
   });
 }
 
@@ -50,10 +52,10 @@ function undelivered() {
   return [...shown.values()];
 }
 
-// changesOf returns the essential changes of a step, or else the first two. The state shows the others.
-function changesOf({ changes = [], essential = [] }) {
-  const shown = Math.max(essential.length, 2);
-  return changes.slice(0, shown).join(", ") + (changes.length > shown ? ", …" : "");
+// changesOf returns the essential changes of a step, or else the first two, and its hint. The state shows the others.
+function changesOf({ changes = [], essential = 0, hint }) {
+  const shown = Math.max(essential, 2);
+  return [...changes.slice(0, shown), changes.length > shown && "…", hint].filter(Boolean).join(", ");
 }
 
 function select(n) {
