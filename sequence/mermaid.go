@@ -18,13 +18,13 @@ func (c *Chart) Mermaid() string {
 	if c.Start != "" && len(c.Agents) > 0 {
 		fmt.Fprintf(&b, "  Note over a1,a%d: %s\n", len(c.Agents), escapeMermaid(c.Start))
 	}
-	indent := "  "
+	indent, endings := "  ", c.endings()
 	for i, r := range c.Rows {
 		if c.loopsFrom(i) {
 			b.WriteString("  loop for ever\n")
 			indent = "    "
 		}
-		c.mermaidRow(&b, indent, i, r)
+		c.mermaidRow(&b, indent, i, r, endings[i])
 	}
 	if indent != "  " {
 		b.WriteString("  end\n")
@@ -40,7 +40,7 @@ func (c *Chart) Mermaid() string {
 	return b.String()
 }
 
-func (c *Chart) mermaidRow(b *strings.Builder, indent string, i int, r Row) {
+func (c *Chart) mermaidRow(b *strings.Builder, indent string, i int, r Row, a *Arrow) {
 	text := c.label(i)
 	if r.State != "" && c.numbered { // a line of source code
 		text += " (" + r.State + ")"
@@ -48,17 +48,14 @@ func (c *Chart) mermaidRow(b *strings.Builder, indent string, i int, r Row) {
 		text += " → " + r.State
 	}
 	text = escapeMermaid(text)
-	for _, a := range c.Sends {
-		if a.Arrives == i {
-			fmt.Fprintf(b, "%sa%d->>a%d: %s\n", indent, a.From, a.To, text)
-			return
-		}
-		if a.Lost == i {
-			fmt.Fprintf(b, "%sa%d-xa%d: %s\n", indent, a.From, a.To, text)
-			return
-		}
+	switch {
+	case a == nil:
+		fmt.Fprintf(b, "%sNote over a%d: %s\n", indent, r.Agent, text)
+	case a.Arrives == i:
+		fmt.Fprintf(b, "%sa%d->>a%d: %s\n", indent, a.From, a.To, text)
+	default:
+		fmt.Fprintf(b, "%sa%d-xa%d: %s\n", indent, a.From, a.To, text)
 	}
-	fmt.Fprintf(b, "%sNote over a%d: %s\n", indent, r.Agent, text)
 }
 
 // mermaidEntities replaces what Mermaid interprets. It writes entities with # instead of &.

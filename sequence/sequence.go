@@ -72,6 +72,17 @@ func (c *Chart) hasMovesOf(other *Chart) bool {
 	return c.Start == other.Start && slices.Equal(c.Agents, other.Agents) && slices.Equal(c.Rows, other.Rows) && slices.Equal(c.Sends, other.Sends)
 }
 
+// endings returns for each row the message that arrives or is lost in it, or nil.
+func (c *Chart) endings() []*Arrow {
+	arrows := make([]*Arrow, len(c.Rows))
+	for i, a := range c.Sends {
+		if end := a.End(); 0 <= end && end < len(arrows) && arrows[end] == nil {
+			arrows[end] = &c.Sends[i]
+		}
+	}
+	return arrows
+}
+
 // label returns the label of a row in Mermaid and Text.
 func (c *Chart) label(row int) string {
 	if c.numbered {

@@ -32,11 +32,12 @@ func (c *Chart) Text() string {
 	}
 	line("", names, "")
 	line("", lanes, c.Start)
+	endings := c.endings()
 	for i, r := range c.Rows {
 		if c.loopsFrom(i) {
 			line("", lanes, story.Loop)
 		}
-		line(c.label(i), c.textRow(i, lanes, laneWidth), r.State)
+		line(c.label(i), c.textRow(i, endings[i], lanes, laneWidth), r.State)
 	}
 	for _, a := range c.Sends {
 		if a.Arrives < 0 {
@@ -49,15 +50,13 @@ func (c *Chart) Text() string {
 	return b.String()
 }
 
-// textRow draws a move over the lines of the agents.
-func (c *Chart) textRow(row int, lanes string, laneWidth int) string {
+// textRow draws a move over the lines of the agents. a is its message, or nil.
+func (c *Chart) textRow(row int, a *Arrow, lanes string, laneWidth int) string {
 	column := func(id model.ID) int { return int(id-1) * laneWidth }
 	to := column(c.Rows[row].Agent)
 	from := to
-	for _, a := range c.Sends {
-		if a.Arrives == row {
-			from = column(a.From)
-		}
+	if a != nil && a.Arrives == row {
+		from = column(a.From)
 	}
 	line := []byte(lanes)
 	for x := min(from, to) + 1; x < max(from, to); x++ {
