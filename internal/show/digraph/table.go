@@ -34,7 +34,7 @@ type table struct {
 
 // tableOf returns the look of a path. It narrows the widest columns until all fit on a page.
 func tableOf(f *figure.Figure) *table {
-	t := &table{Figure: f, limit: figure.CellWidth}
+	t := &table{Figure: f, limit: 2 * figure.CellWidth}
 	for _, b := range f.Boxes {
 		t.title = max(t.title, pixels(b.Title))
 		if len(b.Cells) > len(t.widths) {
@@ -43,7 +43,7 @@ func tableOf(f *figure.Figure) *table {
 	}
 	t.measure()
 	for t.width() > freeWidth && t.limit > narrowestCell {
-		t.limit = max(t.limit*4/5, narrowestCell)
+		t.limit -= narrowestCell
 		t.measure()
 	}
 	return t
@@ -100,11 +100,17 @@ func (t *table) width() int {
 	return width
 }
 
+// isLong reports whether the path fits on a page only with one line for each state and each move.
+func (t *table) isLong() bool { return len(t.Boxes) > 12 }
+
 // text returns the lines of a cell. The last box shows the violation, so it has more room.
 func (t *table) text(box, cell int) []string {
 	most := 2
-	if box == len(t.Boxes)-1 {
+	switch {
+	case box == len(t.Boxes)-1:
 		most = 6
+	case t.isLong() && t.limit >= figure.CellWidth:
+		most = 1
 	}
 	return printable.Pack(printable.Commas(t.Boxes[box].Cells[cell].Lines), t.limit, most)
 }
@@ -134,7 +140,12 @@ func (t *table) headings() (all []heading) {
 func (*table) font() int { return tableFont }
 
 func (t *table) graph() attributes {
-	return attributes{"label": captionOf(t.Figure, max(captionWidth, t.width()/7)), "ranksep": "0.02"}
+	width := max(captionWidth, t.width()/7)
+	if t.isLong() {
+		width = max(width, wordsWidth*3/4) // its font is larger
+	}
+	// As a spline, the arrow back of a long loop would be a bow that is wider than the page.
+	return attributes{"label": captionOf(t.Figure, width), "ranksep": "0.02", "splines": "polyline"}
 }
 
 // box returns the label of a state, with the cells beside its title.
@@ -144,7 +155,7 @@ func (t *table) box(i int) string {
 	if b.IsWrong {
 		fill, ink, border = "firebrick", "white", "firebrick"
 	}
-	text := fmt.Sprintf(`<<table border="0" cellborder="1" cellspacing="0" cellpadding="2" color="%s">`, border)
+	text := fmt.Sprintf(`<<table border="0" cellborder="1" cellspacing="0" cellpadding="1" color="%s">`, border)
 	if i == 0 {
 		text += `<tr><td border="0"> </td>`
 		for _, h := range t.headings() {
@@ -194,6 +205,9 @@ func (t *table) arrow(a figure.Arrow) ([]string, attributes) {
 	}
 	last := len(move) - 1
 	width := max(t.width()/5, captionWidth, utf8.RuneCountInString(move[last]+"  —"))
+	if t.isLong() {
+		width = wordsWidth
+	}
 	parts := append([]string{move[last] + "  — "}, printable.Commas(effects)...)
 	return append(move[:last], printable.Pack(parts, min(width, wordsWidth)+len("  — "), most)...), ports
 }

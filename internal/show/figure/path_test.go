@@ -106,7 +106,7 @@ func TestRolesOfAPath(t *testing.T) {
 		"role client → Writing: start, sends Put", "Writing → Reading: call 1 [2]",
 		"role replica → Backup: start", "Backup → Solo: take over [3]", "role replica → Primary: start",
 	}
-	if diff := cmp.Diff(want, got); diff != "" || !strings.HasSuffix(f.Setting, "3 agents: --network bag") {
+	if diff := cmp.Diff(want, got); diff != "" || !strings.HasSuffix(f.Setting, " is --network bag") {
 		t.Errorf("%s; -want +got:\n%s", f.Setting, diff)
 	}
 }

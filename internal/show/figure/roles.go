@@ -58,7 +58,7 @@ func OfRoles(setting string, agents []Agent) Figure {
 	if slices.ContainsFunc(agents, Agent.isOnPath) {
 		f.Legend += " Blue: the moves of the violation, with their numbers."
 	}
-	f.Setting = fmt.Sprintf("Another setting can have other moves. This one has %s: %s", printable.Plural(int64(len(agents)), "agent"), setting)
+	f.Setting = "Another setting can have other moves. This one is " + setting
 	return f
 }
 

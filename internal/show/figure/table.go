@@ -17,7 +17,7 @@ import (
 const (
 	rowWidth = 200
 
-	// CellWidth is the most that a line of a cell has. A longer text has several lines.
+	// CellWidth is the length of a text that a cell can show whole. A longer one may be cut.
 	CellWidth = 36
 )
 
