@@ -17,11 +17,11 @@ import (
 )
 
 // After a search that a limit has ended, the command suggests smaller settings. It suggests only what it has tried, because a
-// setting that looks small near the start can be infinite. Together, the trials visit no more states than the search.
+// setting that looks small near the start can be infinite. Together, the short searches visit no more states than the search.
 
 const (
-	leastAdvised = 1000      // a smaller search is not worth trials
-	mostTried    = 1_000_000 // the states of all trials
+	leastAdvised = 1000      // a smaller search is not worth short searches
+	mostTried    = 1_000_000 // the states of all short searches
 )
 
 // explanation returns when a search explains its size: only if an output shows it.
@@ -37,18 +37,18 @@ func explanation(c *command.Call) explorer.Explain {
 	return explorer.ExplainAtLimit
 }
 
-// trial is a search of a smaller setting that has ended by itself.
-type trial struct {
+// shortSearch is a search of a smaller setting that has ended by itself.
+type shortSearch struct {
 	setting smaller.Setting
 	*explorer.Report
 }
 
-// advise adds the advice to the report of a search: each violation that the trials meet, and the largest setting that holds.
+// advise adds the advice to the report of a search: each violation that the short searches meet, and the largest setting that holds.
 func advise(c *command.Call, sys *model.System, r *explorer.Report, o explorer.Options) {
 	if r.Size == nil || !command.EndedEarly(r) || r.Violation != nil || r.Walks != nil || r.States < leastAdvised || r.From != "" {
 		return
 	}
-	if o.Resume != "" || o.Effort > 0 { // a saved search cannot change, and an effort has made its own trials
+	if o.Resume != "" || o.Effort > 0 { // a saved search cannot change, and an effort has made its own short searches
 		return
 	}
 	algorithm, err := c.Algorithm(r.Algo)
@@ -56,11 +56,11 @@ func advise(c *command.Call, sys *model.System, r *explorer.Report, o explorer.O
 		return
 	}
 	space, _ := smaller.New(sys, algorithm, smaller.Starts) // the flags change nothing that it would refuse
-	ctx, cancel := context.WithTimeout(c.Context, timeForTrials(r, o))
+	ctx, cancel := context.WithTimeout(c.Context, timeForShortSearches(r, o))
 	defer cancel()
-	debug.FreeOSMemory() // the states of the search would count for the memory limit of the trials
+	debug.FreeOSMemory() // the states of the search would count for the memory limit of the short searches
 	violated, passed := trySmaller(ctx, space, o, min(r.States, mostTried))
-	suggest := func(t trial, format string, args ...any) {
+	suggest := func(t shortSearch, format string, args ...any) {
 		flags := space.Flags(t.setting)
 		r.Size.Advice = append(r.Size.Advice, explorer.Advice{Text: "search with " + trace.CommandLine(flags...) + ": " + fmt.Sprintf(format, args...), Flags: flags})
 	}
@@ -68,15 +68,15 @@ func advise(c *command.Call, sys *model.System, r *explorer.Report, o explorer.O
 		suggest(t, "it finds a violation of %q in %s", t.Violation.Property, printable.Plural(t.States, "state"))
 	}
 	if len(passed) > 0 {
-		t := slices.MaxFunc(largest(passed), func(a, b trial) int { return cmp.Compare(a.States, b.States) })
+		t := slices.MaxFunc(largest(passed), func(a, b shortSearch) int { return cmp.Compare(a.States, b.States) })
 		suggest(t, "it ends after %s, without a violation", printable.Plural(t.States, "state"))
 	}
 }
 
-// timeForTrials returns as much time as the search has taken, or a few seconds if that is more. Under a limit,
+// timeForShortSearches returns as much time as the search has taken, or a few seconds if that is more. Under a limit,
 // it is at most what is left, and a fifth more.
-func timeForTrials(r *explorer.Report, o explorer.Options) time.Duration {
-	const least = 10 * time.Second // the states end the trials of a short search, so its advice does not depend on the machine
+func timeForShortSearches(r *explorer.Report, o explorer.Options) time.Duration {
+	const least = 10 * time.Second // after a quick search, the limit on states comes first, so its advice does not depend on the machine
 	taken := time.Duration(r.Seconds * float64(time.Second))
 	if o.MaxTime > 0 {
 		return min(max(taken, least), o.MaxTime+o.MaxTime/5-taken)
@@ -86,7 +86,7 @@ func timeForTrials(r *explorer.Report, o explorer.Options) time.Duration {
 
 // trySmaller searches smaller settings with some states in all. A setting that never reaches what a property asks for
 // has not passed.
-func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, states int64) (violated, passed []trial) {
+func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, states int64) (violated, passed []shortSearch) {
 	o.Checkpoint, o.CheapLabels, o.Graph, o.Explain, o.Cover = "", true, explorer.NoGraph, explorer.ExplainNever, false
 	_ = space.Climb(states, func(setting smaller.Setting, sys *model.System, limit int64) (smaller.Result, error) { // it fails only at the time limit
 		o.MaxStates = limit
@@ -95,13 +95,13 @@ func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, s
 			return smaller.Result{HasEnded: true}, ctx.Err()
 		}
 		switch {
-		case r.Violation != nil && r.TimeoutLimit != nil && setting.LowersTimeouts(): // the trial's own limit has stopped a timer
+		case r.Violation != nil && r.TimeoutLimit != nil && setting.LowersTimeouts(): // the short search's own limit has stopped a timer
 		case r.Violation != nil:
-			violated = append(violated, trial{setting, r})
+			violated = append(violated, shortSearch{setting, r})
 		case command.EndedEarly(r):
 			return smaller.Result{Cost: r.States, HasEnded: r.Complete}, nil
 		case r.Verdict != explorer.Violated && r.Verdict != explorer.Untested:
-			passed = append(passed, trial{setting, r})
+			passed = append(passed, shortSearch{setting, r})
 		}
 		return smaller.Result{Cost: r.States, HasEnded: true}, nil
 	})
@@ -109,16 +109,16 @@ func trySmaller(ctx context.Context, space *smaller.Space, o explorer.Options, s
 }
 
 // largestViolations returns the largest settings in which each property is violated.
-func largestViolations(trials []trial) (some []trial) {
-	for len(trials) > 0 {
-		property := trials[0].Violation.Property
-		isOfProperty := func(t trial) bool { return t.Violation.Property == property }
-		some = append(some, largest(slices.DeleteFunc(slices.Clone(trials), func(t trial) bool { return !isOfProperty(t) }))...)
-		trials = slices.DeleteFunc(trials, isOfProperty)
+func largestViolations(searches []shortSearch) (some []shortSearch) {
+	for len(searches) > 0 {
+		property := searches[0].Violation.Property
+		isOfProperty := func(t shortSearch) bool { return t.Violation.Property == property }
+		some = append(some, largest(slices.DeleteFunc(slices.Clone(searches), func(t shortSearch) bool { return !isOfProperty(t) }))...)
+		searches = slices.DeleteFunc(searches, isOfProperty)
 	}
 	return some
 }
 
-func largest(trials []trial) []trial {
-	return smaller.Largest(trials, func(t trial) smaller.Setting { return t.setting })
+func largest(searches []shortSearch) []shortSearch {
+	return smaller.Largest(searches, func(t shortSearch) smaller.Setting { return t.setting })
 }

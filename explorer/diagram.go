@@ -100,7 +100,8 @@ func (r *retracer) hasEndedEarly() bool { return r.Cut.IsMidway() && r.Left > 0 
 // isUsable reports whether a pass has seen all that the report can be expected to contain. If the search has ended
 // early, so can a pass that was requested: both go level by level.
 func (r *reporter) isUsable(ending search.Ending) bool {
-	return ending == search.Completed || r.opts.Graph == LabelGraph && r.hasEndedEarly()
+	mayBePartial := r.opts.Graph == LabelGraph && r.hasEndedEarly()
+	return ending == search.Completed || mayBePartial
 }
 
 // addObservation adds the data about labels, as far as they are known.

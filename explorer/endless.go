@@ -61,7 +61,8 @@ func (a *setAttempt) endsSearch() bool {
 	if a.outcome != nil && a.outcome.Violation != nil {
 		a.NoteViolation(a.outcome.Violation.Property)
 	}
-	return a.opts.IfEndless == TrySetAndStop || a.outcome != nil && isFinal(a.outcome)
+	isDecided := a.outcome != nil && isFinal(a.outcome)
+	return a.opts.IfEndless == TrySetAndStop || isDecided
 }
 
 // isFinal reports whether no search of the system can add anything to a report.

@@ -78,7 +78,9 @@ func (r *Report) add(shard *Report) {
 	for i, p := range shard.Properties {
 		own := &r.Properties[i]
 		tested := max(own.Tested, p.Tested)
-		if p.Verdict == Violated || own.Verdict != Violated && p.Witness != nil && (own.Witness == nil || len(p.Witness) < len(own.Witness)) {
+		isShorter := own.Witness == nil || len(p.Witness) < len(own.Witness)
+		hasBetterWitness := own.Verdict != Violated && p.Witness != nil && isShorter
+		if p.Verdict == Violated || hasBetterWitness {
 			*own = p
 		}
 		own.Tested = tested

@@ -38,8 +38,9 @@ type growthWatch struct {
 // warnings names a pile as soon as the search has one. Until then, it looks for quantities that keep growing at its
 // first call, and each time the duration has doubled, until it finds some.
 func (w *growthWatch) warnings(p search.Progress) []string {
+	endsAtViolation := w.s.Violated() != "" && !w.s.KeepGoing
 	switch {
-	case w.hasNamedPile || w.s.Violated() != "" && !w.s.KeepGoing:
+	case w.hasNamedPile || endsAtViolation:
 		return nil
 	case w.s.Pile != nil:
 		w.hasNamedPile = true

@@ -100,7 +100,8 @@ func (r *retracer) checkStart(again stepper.State, f global.State) error {
 		}
 	}
 	for id := range sent {
-		if sent[id] != 0 || id > 0 && again.Local(model.ID(id)) != t.Agents[id-1].States[f.Agents[id-1]].Bytes {
+		hasOtherState := id > 0 && again.Local(model.ID(id)) != t.Agents[id-1].States[f.Agents[id-1]].Bytes
+		if sent[id] != 0 || hasOtherState {
 			return &call.ImpureError{Site: call.Site{Agent: model.ID(id), What: model.Beginning.Handler()}, Why: differently}
 		}
 	}

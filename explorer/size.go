@@ -35,8 +35,8 @@ type Size struct {
 	// FieldsSampled reports that Fields counts only the local states that are nearest to the start.
 	FieldsSampled bool `json:"fields_sampled"`
 
-	// Advice contains other searches that short trials have shown to be worth it, the best first. Only the
-	// command line makes such trials: Explore leaves the list empty.
+	// Advice contains other settings that short searches have shown to be worth trying, the best first. Only the
+	// command line makes such short searches: Explore leaves the list empty.
 	Advice []Advice `json:"advice"`
 }
 
@@ -55,7 +55,7 @@ type Variety struct {
 
 // Advice is another search to try.
 type Advice struct {
-	Text  string   `json:"text"`            // the flags, and what their trial has shown
+	Text  string   `json:"text"`            // the flags, and what their short search has shown
 	Flags []string `json:"flags,omitempty"` // to add to those of the search, or to replace them
 
 	// Deprecated: They are 0. Text has what was measured.

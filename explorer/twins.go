@@ -142,7 +142,8 @@ func (c *comparison) checkFix(found *effort.Answer, failures []effort.Failure) e
 	c.Fixed.excuseIdleFix()
 	evidence := whole.AllEvidence()
 	holds := func(p PropertyReport) bool { return p.Name == c.property && p.Verdict == Holds }
-	isProvedWhole := c.Fixed.Verdict == Holds || !evidence.PreventsAll() && slices.ContainsFunc(c.Fixed.Properties, holds)
+	propertyHolds := !evidence.PreventsAll() && slices.ContainsFunc(c.Fixed.Properties, holds)
+	isProvedWhole := c.Fixed.Verdict == Holds || propertyHolds
 	if isProvedWhole && len(failures[0].Lowered) == 0 {
 		c.setProof(c.Fixed, x.sys, failures[0])
 	} else {

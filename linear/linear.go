@@ -240,7 +240,8 @@ func operations[C, R any](calls []Call[C, R]) []porcupine.Operation {
 		if c.Returned {
 			o.Output = box[R]{c.Result}
 			for j, d := range calls {
-				counted := d.After[c.Client] > index[i] || d.Client == c.Client && j > i
+				isLaterOwnCall := d.Client == c.Client && j > i
+				counted := d.After[c.Client] > index[i] || isLaterOwnCall
 				if counted {
 					o.Return = min(o.Return, 2*place(j)-1)
 				}

@@ -22,7 +22,9 @@ func (f Fate) Takes() bool { return f == Leaves || f == LeavesEnds }
 func (f Fate) Loses(by Move, from, to ID) bool {
 	switch f {
 	case Breaks:
-		return from == by.From && to == by.To || from == by.To && to == by.From
+		isForth := from == by.From && to == by.To
+		isBack := from == by.To && to == by.From
+		return isForth || isBack
 	case Ends, LeavesEnds:
 		return from == by.To && to == by.To
 	case BreaksAll:

@@ -81,7 +81,9 @@ func (k MoveKind) Global() bool { return moveKinds[k].global }
 // their results, in a fixed order. m is the message, if the kind is OfMessage. Outcomes calls the
 // agent's handlers.
 func (k MoveKind) Outcomes(at Site, l Local, m Message[any]) []Outcome {
-	if kind := &moveKinds[k]; kind.outcomes == nil || !kind.network && (l.Crashed || l.Down != kind.down) {
+	kind := &moveKinds[k]
+	isUnable := !kind.network && (l.Crashed || l.Down != kind.down) // a fault of the network needs no running agent
+	if kind.outcomes == nil || isUnable {
 		return nil
 	}
 	at.Agents = max(at.Agents, len(at.Population))

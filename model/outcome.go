@@ -110,7 +110,8 @@ func act(at Site, l Local, _ Message[any]) []Outcome {
 	outcomes, actions := at.Buffer[:0], at.actions()
 	for i := range actions {
 		a := &actions[i]
-		if a.Kind == Timer && (slices.Contains(at.Spent, Timeouts) || a.due != NoBudget && slices.Contains(at.Spent, a.due)) {
+		isTooEarly := a.due != NoBudget && slices.Contains(at.Spent, a.due)
+		if a.Kind == Timer && (slices.Contains(at.Spent, Timeouts) || isTooEarly) {
 			continue
 		}
 		if at.Called != nil {

@@ -20,7 +20,8 @@ type Cut struct {
 // Severs reports whether the cut takes down the link from one agent to another.
 func (c Cut) Severs(from, to ID) bool {
 	forth := slices.Contains(c.From, from) && slices.Contains(c.To, to)
-	return forth || !c.OneWay && slices.Contains(c.From, to) && slices.Contains(c.To, from)
+	back := !c.OneWay && slices.Contains(c.From, to) && slices.Contains(c.To, from)
+	return forth || back
 }
 
 // String returns the cut as in the labels of moves: "1|2,3", or "1->2" for one direction.

@@ -126,7 +126,8 @@ type copier interface {
 // It returns what a property from Refines requires of the start states of a system, as an Always property for only
 // these states. ok is false for all other properties, and if the system continues a real run, whose start is past.
 func (p Property) AtStart(s *System) (start Property, ok bool) {
-	if p.checkStart == nil || s.Snapshot != nil && s.Snapshot.From != "" {
+	continuesRealRun := s.Snapshot != nil && s.Snapshot.From != ""
+	if p.checkStart == nil || continuesRealRun {
 		return Property{}, false
 	}
 	return Always(p.Name, p.checkStart).When(p.Applies), true

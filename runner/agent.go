@@ -74,7 +74,8 @@ func (a *agent) begin(stored record, found bool, start continuity.Start) error {
 		times = 1
 	}
 	n.checkStart(step.Move, times)
-	if !found || n.node.Persists() && !restarts { // an earlier version can have had no persistent state
+	persistsOnlyNow := n.node.Persists() && !restarts // an earlier version can have had no persistent state
+	if !found || persistsOnlyNow {
 		stored, err = a.firstRecord(step)
 		if err != nil {
 			return err

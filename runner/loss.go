@@ -205,6 +205,7 @@ func (a *agent) remedyLoss() error {
 	default:
 		n.log.printf("%s; it goes on as after a wipe, although the system allows no more of them", loss)
 	}
+	// Wipe and SetAside begin again without a state. That loses nothing: the node has stored none, or has just kept a copy.
 	if c.remedy != continuity.CarryOn {
 		return a.beginAgain(record{}, false, continuity.Start{Override: excuse})
 	}

@@ -169,8 +169,9 @@ func (p *port) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // rejects web pages, including those of sites whose name resolves to this machine (DNS rebinding).
 func (p *port) permit(r *http.Request, stranger bool) error {
 	isHost := func(name string) bool { return hostname.Same(name, r.Host) }
+	isProbe := (r.URL.Path == healthPath || r.URL.Path == readyPath) && r.ContentLength == 0
 	switch {
-	case stranger && (r.URL.Path != healthPath && r.URL.Path != readyPath || r.ContentLength != 0):
+	case stranger && !isProbe:
 		return errors.New("the client has shown no certificate")
 	case r.Header.Get("Origin") != "":
 		return errors.New("requests from web pages are rejected: use another client")

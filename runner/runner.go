@@ -217,7 +217,9 @@ func (c *Config) Check() error {
 	if err := c.System.Has(c.Self); err != nil {
 		return fmt.Errorf("there is no agent %d to run: %w", c.Self, err)
 	}
-	if c.Transport != nil && (c.Listener != nil || len(c.Peers) > 0) || c.Storage != nil && c.Data != "" {
+	hasTwoTransports := c.Transport != nil && (c.Listener != nil || len(c.Peers) > 0)
+	hasTwoStorages := c.Storage != nil && c.Data != ""
+	if hasTwoTransports || hasTwoStorages {
 		return errors.New("set either Transport or Peers and Listener, and either Storage or Data")
 	}
 	if c.Incarnation < 0 {

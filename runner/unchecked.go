@@ -105,7 +105,8 @@ func (n *Node) checkStart(move string, times int) {
 	if move != tracelog.Begin && sys.Network == model.Fifo && len(sys.Agents) > 1 { // a bag may delay them for ever, and tcp loses them
 		n.checkLoss("the queues of a node do not outlast a restart, so messages can be lost")
 	}
-	if n.c.Faults.Drop > 0 || len(n.c.Faults.Partitions) > 0 && sys.Budgets[model.Partitions] == 0 {
+	hasUncheckedCuts := len(n.c.Faults.Partitions) > 0 && sys.Budgets[model.Partitions] == 0
+	if n.c.Faults.Drop > 0 || hasUncheckedCuts {
 		n.checkLoss("the injected faults lose messages")
 	}
 	if n.c.Faults.Duplicate > 0 && sys.Network == model.Bag && sys.Budgets[model.Duplicates] == 0 {

@@ -18,11 +18,15 @@ import (
 )
 
 // acceptsSample reports whether a case has Want.NoViolation, or implies it.
-func (w Want) acceptsSample() bool { return w.NoViolation || w.Proved != nil && w.Verdict == "" }
+func (w Want) acceptsSample() bool {
+	isImplied := w.Proved != nil && w.Verdict == ""
+	return w.NoViolation || isImplied
+}
 
 // hasNoViolation implements Want.NoViolation.
 func hasNoViolation(r *explorer.Report) bool {
-	return r.Verdict == explorer.Holds || r.Verdict == explorer.Incomplete && endedText(r) == ""
+	isSample := r.Verdict == explorer.Incomplete && endedText(r) == ""
+	return r.Verdict == explorer.Holds || isSample
 }
 
 // checkExtent describes why a report that matches a case has still shown too little, or returns "". It adds the caveats of
@@ -134,7 +138,8 @@ func prove(ctx context.Context, c Case, o explorer.Options) (_ *explorer.Report,
 	// A smaller setting need not reach what the large one must.
 	isSometimes := func(p model.Property) bool { return p.Kind == model.KindSometimes }
 	sys.Properties = slices.DeleteFunc(slices.Clone(sys.Properties), func(p model.Property) bool {
-		return isSometimes(p) || o.Properties != nil && !slices.Contains(o.Properties, p.Name)
+		isLeftOut := o.Properties != nil && !slices.Contains(o.Properties, p.Name)
+		return isSometimes(p) || isLeftOut
 	})
 	complete := explorer.Options{
 		Workers: o.Workers, MaxTime: o.MaxTime, MaxMemory: o.MaxMemory, HandlerTime: o.HandlerTime,

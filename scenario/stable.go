@@ -26,7 +26,8 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	case wanted != "" && wanted != r.Verdict && wanted != explorer.Incomplete && r.Verdict != explorer.Incomplete:
 		return false // no reduction changes a verdict
 	}
-	return !r.Endless || hasLimit(o) || !o.KeepGoing && hasFiniteViolation(&c.System, r)
+	stopsAtViolation := !o.KeepGoing && hasFiniteViolation(&c.System, r)
+	return !r.Endless || hasLimit(o) || stopsAtViolation
 }
 
 // hasFiniteViolation reports whether a report has a violation that ends a search of an infinite system.

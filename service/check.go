@@ -99,7 +99,8 @@ func (test *Test[S]) runKeptWithEachCount(t *testing.T, untyped *setup.Test, fil
 	host.ShowsProcessors = !host.ShowsProcessors
 	other, _, otherErr := test.runKept(t, untyped, file)
 	host.ShowsProcessors = !host.ShowsProcessors
-	if other != nil || err != nil && otherErr != nil {
+	haveBothFailed := err != nil && otherErr != nil
+	if other != nil || haveBothFailed {
 		return other, note, otherErr
 	}
 	if err != nil {

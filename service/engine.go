@@ -150,7 +150,8 @@ func watch(fakes []AnyFake, stop, run func()) (hasLearned bool, err error) {
 // search with another client.
 func (test *Test[S]) runWithEachClient(t *testing.T, moves []rules.Move) (*testcall.Failure, error) {
 	first, err := test.runOnly(t, moves)
-	if first != nil || err != nil && !errors.Is(err, errLeftPath) {
+	isRefused := err != nil && !errors.Is(err, errLeftPath)
+	if first != nil || isRefused {
 		return first, err
 	}
 	var second *testcall.Failure

@@ -83,7 +83,8 @@ func (s mover) globalMoves(k model.MoveKind) (choices []Choice, err error) {
 
 // agentMoves is Make for the kinds that concern an agent.
 func (s mover) agentMoves(k model.MoveKind, id model.ID, m *call.Envelope) ([]Choice, error) {
-	if !k.Concerns(s.sys, id) || m != nil && s.env.severs(s.st, m.From, m.To) {
+	isCutOff := m != nil && s.env.severs(s.st, m.From, m.To)
+	if !k.Concerns(s.sys, id) || isCutOff {
 		return nil, nil
 	}
 	exhausted := s.env.spent(s.st, id, s.busy)
@@ -112,7 +113,8 @@ func (s mover) agentMoves(k model.MoveKind, id model.ID, m *call.Envelope) ([]Ch
 		if err != nil {
 			return nil, err
 		}
-		c.Sent, c.Fair = o.Sent, o.Fair || k.OfMessage() && !k.Fault()
+		isDelivery := k.OfMessage() && !k.Fault()
+		c.Sent, c.Fair = o.Sent, o.Fair || isDelivery
 		c.Timing = o.Timing
 		c.Next, err = s.after(k, id, m, o)
 		if errors.As(err, &c.Panic) {

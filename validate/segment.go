@@ -117,7 +117,10 @@ func join(files []*segment) []*segment {
 // have made more steps there than the traces have.
 func find(segments []*segment, p tracelog.Point) (index int, r *record, incomplete bool) {
 	after := slices.IndexFunc(segments, func(s *segment) bool {
-		return s.head.Incarnation > p.Incarnation || s.head.Incarnation == p.Incarnation && s.head.Seq >= p.Seq
+		if s.head.Incarnation != p.Incarnation {
+			return s.head.Incarnation > p.Incarnation
+		}
+		return s.head.Seq >= p.Seq
 	})
 	switch after {
 	case 0:

@@ -123,7 +123,8 @@ func (c *checker) run(progress func(done, of int)) {
 			progress(c.result.Steps, c.total)
 		}
 		r, ready := c.next()
-		if r == nil || reached && r.Move != tracelog.Begin {
+		isPastTarget := r != nil && reached && r.Move != tracelog.Begin
+		if r == nil || isPastTarget {
 			return
 		}
 		err := errors.New("the message that it receives is sent only later")
@@ -155,7 +156,12 @@ func (c *checker) next() (first *record, ready bool) {
 		if r == nil {
 			continue
 		}
-		if sent := c.network.sent(r); first == nil || sent && !ready || sent == ready && earlier(r, first) {
+		sent := c.network.sent(r)
+		isBetter := first == nil || sent // a step whose message has been sent comes first
+		if first != nil && sent == ready {
+			isBetter = earlier(r, first)
+		}
+		if isBetter {
 			first, ready = r, sent
 		}
 	}

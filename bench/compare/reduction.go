@@ -48,7 +48,12 @@ func compareReduction(ctx context.Context, w io.Writer, work string, settings []
 	for _, setting := range settings {
 		fmt.Fprintln(os.Stderr, " ", setting)
 		var reduced, plain search
-		for began := time.Now(); len(plain.cpu) < rounds && time.Since(began) < patience || time.Since(began) < least; {
+		began := time.Now()
+		needsRound := func() bool {
+			lacksRounds := len(plain.cpu) < rounds && time.Since(began) < patience
+			return lacksRounds || time.Since(began) < least
+		}
+		for needsRound() {
 			if err := reduced.run(ctx, work, setting); err != nil {
 				return err
 			}

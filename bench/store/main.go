@@ -24,21 +24,21 @@ type load struct {
 	stored, storedSize int // the number and the size of further values
 }
 
-// trial is a store under a load.
-type trial struct {
+// subject is a store under a load.
+type subject struct {
 	store store
 	load  load
 }
 
 // comparisons returns the pairs whose figures are meant to be compared.
-func comparisons(mark7, etcd store) [][2]trial {
+func comparisons(mark7, etcd store) [][2]subject {
 	steady := load{name: "8 clients of one node, 1 kB", clients: 8, nodes: 1, size: 1000}
 	crowd := load{name: "48 clients of all nodes, 1 kB", clients: 48, nodes: 3, size: 1000}
-	beside := func(values, kB int) trial {
+	beside := func(values, kB int) subject {
 		name := fmt.Sprintf("1 client, 10 bytes, beside %d values of %d kB", values, kB)
-		return trial{mark7, load{name: name, clients: 1, nodes: 1, size: 10, stored: values, storedSize: 1000 * kB}}
+		return subject{mark7, load{name: name, clients: 1, nodes: 1, size: 10, stored: values, storedSize: 1000 * kB}}
 	}
-	return [][2]trial{
+	return [][2]subject{
 		{{mark7, steady}, {etcd, steady}},
 		{{mark7, crowd}, {etcd, crowd}},
 		{beside(5, 100), beside(50, 100)},
@@ -68,8 +68,8 @@ func main() {
 	}
 }
 
-// compare lets two trials take turns, so that other work on the machine slows both alike.
-func compare(pair [2]trial, duration time.Duration) (results [2]result, err error) {
+// compare lets two subjects take turns, so that other work on the machine slows both alike.
+func compare(pair [2]subject, duration time.Duration) (results [2]result, err error) {
 	var clusters [2]*cluster
 	for i, t := range pair {
 		clusters[i], err = start(t.store)

@@ -16,6 +16,10 @@ import (
 
 // IsCopy reports whether two values without padding have the same bits. Go cannot compare functions, and package reflect does not
 // tell two closures of the same code apart.
+//
+// The permission for concurrent calls must not pass to code that has replaced the permitted code. A function value is a pointer to its
+// closure, and System.Concurrent keeps that closure alive, so equal bits mean the same closure. Equal code with other bits only loses
+// the permission, which costs time and changes no result.
 func IsCopy[T any](a, b T) bool {
 	bits := func(p *T) string { return unsafe.String((*byte)(unsafe.Pointer(p)), unsafe.Sizeof(*p)) }
 	return bits(&a) == bits(&b)

@@ -114,7 +114,13 @@ func (r *resolver) resolve() error {
 	for r.done < s.deferred.Len() || s.Symmetry.IsBehind() {
 		until := s.Sys.Work() + local.Portion
 		// The processes of a group must pause at the same call.
-		err := r.resolveUntil(func() bool { return s.Sys.Work() >= until || s.Members == 1 && s.Interrupted() })
+		mustPause := func() bool {
+			if s.Sys.Work() >= until {
+				return true
+			}
+			return s.Members == 1 && s.Interrupted()
+		}
+		err := r.resolveUntil(mustPause)
 		if err := s.compareOutcomes(err, s.depth()); err != nil {
 			return err
 		}

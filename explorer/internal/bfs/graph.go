@@ -42,7 +42,11 @@ func (s *space) graph(ctx context.Context, f *global.Fairness) property.Graph {
 	g.expanded = make([]uint64, len(statuses)/64+1)
 	for n, st := range statuses {
 		const work = 100
-		if st&isTaken != 0 && (st&isDoubtful == 0 || s.Spend(work) && g.knowsSuccessors(uint32(n))) {
+		isExpanded := st&isTaken != 0
+		if isExpanded && st&isDoubtful != 0 {
+			isExpanded = s.Spend(work) && g.knowsSuccessors(uint32(n))
+		}
+		if isExpanded {
 			g.expanded[n/64] |= 1 << (n % 64)
 		}
 	}

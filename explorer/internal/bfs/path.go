@@ -123,7 +123,10 @@ func selected(s *states, ranges []stateset.Range, newFilter func() func(store.Ke
 // prefers reports whether a path through a state and a move is preferred to another.
 func (s *states) prefers(f global.State, m global.Move, other global.State, than global.Move) bool {
 	order := s.Sys.CompareMoves(than, m)
-	return order < 0 || order == 0 && s.Sys.Compare(f, other) < 0
+	if order == 0 {
+		order = s.Sys.Compare(f, other)
+	}
+	return order < 0
 }
 
 // MoveBetween implements search.Found.

@@ -47,7 +47,10 @@ type largest struct {
 // largestIn returns the least of the states with the largest pile, in the ranges of all processes.
 func largestIn(s *states, ranges []stateset.Range, size func(*global.State) int) largest {
 	beats := func(pile int, f *global.State, than largest) bool {
-		return pile > than.Pile || pile == than.Pile && pile > 0 && s.Sys.Compare(*f, than.State) < 0
+		if pile != than.Pile {
+			return pile > than.Pile
+		}
+		return pile > 0 && s.Sys.Compare(*f, than.State) < 0
 	}
 	largestOf := func(all []largest) (best largest) {
 		for _, l := range all {

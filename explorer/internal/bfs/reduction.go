@@ -80,7 +80,11 @@ func (r *reduction) closeLevel(depth, results int) {
 
 // isDue reports whether to interrupt the search between two levels.
 func (r *reduction) isDue(states int64) bool {
-	return r.due > 0 && (states >= r.due || r.canPile() && r.schedule.Depth >= r.schedule.PileAt)
+	if r.due <= 0 {
+		return false
+	}
+	looksForPile := r.canPile() && r.schedule.Depth >= r.schedule.PileAt
+	return states >= r.due || looksForPile
 }
 
 // canPile reports whether the states can contain any number of messages to crashed agents.
@@ -194,10 +198,12 @@ func (b *base) reduceIfWorthwhile(s *space) (*space, error) {
 	r, saved := b.reduction, estimate(&s.states)
 	// If most states disappear, finding the others again is no more work than merging all. It also
 	// gets rid of the states that skipped moves have led to, and of all their successors.
-	if !r.Active && r.schedule != nil && (saved.exceeds(2) || b.ReduceAlways && r.Scope == reduce.ToCrashed) {
+	isForced := b.ReduceAlways && r.Scope == reduce.ToCrashed
+	if !r.Active && r.schedule != nil && (saved.exceeds(2) || isForced) {
 		return b.startOver(s)
 	}
-	if r.Scope == reduce.ToCrashed || !saved.exceeds(8) && !b.ReduceAlways {
+	isWorthMerging := saved.exceeds(8) || b.ReduceAlways
+	if r.Scope == reduce.ToCrashed || !isWorthMerging {
 		return s, nil
 	}
 	next, err := b.merge(s)
@@ -239,7 +245,8 @@ func networkReader(b *base) string {
 	for i := range b.Checker.Properties {
 		p := &b.Checker.Properties[i]
 		isEarly := !b.reduction.Active || b.Paths[i].Start.Agents != nil // see keepPath
-		if p.SeesNetwork() || p.ReadsNetwork && !isEarly {
+		readsReducedNetwork := p.ReadsNetwork && !isEarly
+		if p.SeesNetwork() || readsReducedNetwork {
 			return fmt.Sprintf("the property %q", p.Name)
 		}
 	}

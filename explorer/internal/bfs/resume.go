@@ -78,7 +78,8 @@ func (b *base) open(name string) (*Header, *checkpoint.Reader, error) {
 	if b.Self == 0 {
 		r, err = checkpoint.Open(name, &h)
 	}
-	if b.Members == 1 || err != nil && b.Self == 0 {
+	hasFailedToOpen := err != nil && b.Self == 0
+	if b.Members == 1 || hasFailedToOpen {
 		return &h, r, err
 	}
 	return &search.Gather(b.Peers, h)[0], checkpoint.Through(r, func(part []byte) []byte { return b.Broadcast(part)[0] }), nil

@@ -98,7 +98,8 @@ func isViolated(s *search.Search) bool {
 
 // hasEnded reports whether more work would not change the result of a search breadth first.
 func hasEnded(s *search.Search) bool {
-	return isViolated(s) || s.Cut == nil || s.IsComplete() && !s.Checker.Any((*property.Property).IsUndecided)
+	hasDecidedAll := s.IsComplete() && !s.Checker.Any((*property.Property).IsUndecided)
+	return isViolated(s) || s.Cut == nil || hasDecidedAll
 }
 
 // holds reports whether a search breadth first has proved a property that is not a sometimes property.

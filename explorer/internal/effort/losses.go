@@ -72,7 +72,9 @@ func survey(q Question, setting smaller.Setting, turns []Turn, learn func(*searc
 		if s == nil { // beyond its violation, a broken twin can break the rules for handlers
 			return hang(err)
 		}
-		if learn(s) || s.IsComplete() && s.Found != nil || err != nil {
+		hasLearnedAll := learn(s)
+		hasSeenAll := s.IsComplete() && s.Found != nil
+		if hasLearnedAll || hasSeenAll || err != nil {
 			break
 		}
 	}

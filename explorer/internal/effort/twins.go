@@ -197,7 +197,7 @@ func Prove(fixed Question, failures []Failure, name string) (proof *Proof, doubt
 			if doubt, ok := (&twins{property: name}).failureIn(a.Decisive, f.Lowered); ok {
 				doubts = append(doubts, doubt.Script)
 			}
-		case a.IsProved || a.Decisive != nil && isProved(a.Decisive):
+		case a.IsProved, a.Decisive != nil && isProved(a.Decisive):
 			proof = &Proof{f, &sys, a}
 		default: // a larger setting takes still more work
 			return proof, doubts, nil
@@ -210,8 +210,12 @@ func Prove(fixed Question, failures []Failure, name string) (proof *Proof, doubt
 // has proved, and that of a known proof, which can be nil. It has a third of each twin's work.
 func Widen(broken, fixed Question, known *Proof, proved []Smaller, failures []Failure, name string) (*Proof, error) {
 	proved = slices.DeleteFunc(slices.Clone(proved), func(s Smaller) bool {
-		isProof := slices.Contains(s.Holds, name) || name == "" && s.Holds != nil
-		isLarger := known == nil || s.Lowered.Includes(known.Lowered) && !known.Lowered.Includes(s.Lowered)
+		holdsForAny := name == "" && s.Holds != nil
+		isProof := slices.Contains(s.Holds, name) || holdsForAny
+		if known == nil {
+			return !isProof
+		}
+		isLarger := s.Lowered.Includes(known.Lowered) && !known.Lowered.Includes(s.Lowered)
 		return !isProof || !isLarger
 	})
 	slices.SortStableFunc(proved, func(a, b Smaller) int { return cmp.Compare(b.States, a.States) })

@@ -126,7 +126,9 @@ func (d *depthFirstSearch) enter(k store.Key) error {
 	if d.MaxDepth != nil {
 		// A state can be reached again at a lower depth, and then have more successors within the
 		// limit.
-		if least, met := d.reached[string(k.Bytes())]; met && least <= depth || depth >= *d.MaxDepth {
+		least, met := d.reached[string(k.Bytes())]
+		wasNoDeeper := met && least <= depth
+		if wasNoDeeper || depth >= *d.MaxDepth {
 			return nil
 		}
 		d.reached[string(k.Bytes())] = depth

@@ -33,7 +33,8 @@ func (r *run) compare(movesOf func(*stepper.Stepper) ([]stepper.Choice, error)) 
 	if invalid, ok := errors.AsType[*call.ValueError](err); ok {
 		r.sampler.difference = cmp.Or(r.sampler.difference, invalid.Error())
 	}
-	if err != nil || includes(p.plain, p.copies) && includes(p.copies, p.plain) {
+	areEqual := err == nil && includes(p.plain, p.copies) && includes(p.copies, p.plain)
+	if err != nil || areEqual {
 		return p, err
 	}
 	p.isDifferent = true

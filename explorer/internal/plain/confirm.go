@@ -82,7 +82,8 @@ func (s *sampler) follow(start int, path []stepper.Choice) (*run, error) {
 func (r *run) repeat(like stepper.Choice) error {
 	own, faults := r.sources()
 	for _, from := range append(own, faults...) {
-		if from.kind != like.Move.Kind || from.agent != like.Move.To || from.message != nil && *from.message != like.Envelope {
+		hasOtherMessage := from.message != nil && *from.message != like.Envelope
+		if from.kind != like.Move.Kind || from.agent != like.Move.To || hasOtherMessage {
 			continue
 		}
 		moves, err := r.movesOf(from)

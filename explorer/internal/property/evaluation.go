@@ -100,7 +100,8 @@ func isDecisive(p *model.Property, a Answer) bool {
 	if p.Kind == model.KindSometimes {
 		return a == Holds || a == Panics
 	}
-	return a == Panics || a == Fails && !p.Kind.Liveness()
+	failsSafety := a == Fails && !p.Kind.Liveness()
+	return a == Panics || failsSafety
 }
 
 // checkCopies returns an error if the property has its answer only because it reads copies. This does not count as work.

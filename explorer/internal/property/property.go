@@ -97,7 +97,9 @@ func (p *Property) Given() Answer {
 
 // Violated reports whether a violation was found.
 func (p *Property) Violated() bool {
-	return p.Nearest != nil && (p.Kind != model.KindSometimes || p.Nearest.Panics) || p.Lasso != nil
+	// The nearest state of a sometimes property is its witness, unless the check has panicked there.
+	hasFinitePath := p.Nearest != nil && (p.Kind != model.KindSometimes || p.Nearest.Panics)
+	return hasFinitePath || p.Lasso != nil
 }
 
 // IsTested reports whether the property has applied somewhere, and can be what its author has meant.
@@ -133,7 +135,8 @@ func (p *Property) IsHit(a Answer) bool {
 	case !p.ByState():
 		return a == Fails || a == Panics
 	}
-	return p.Forbids(a) || p.Kind == model.KindSometimes && a == Holds
+	isWitness := p.Kind == model.KindSometimes && a == Holds
+	return p.Forbids(a) || isWitness
 }
 
 // HitAnswer returns the answer at Nearest.

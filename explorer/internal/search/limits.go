@@ -49,7 +49,8 @@ func (s *Search) Interrupted() bool {
 
 // IsLate reports whether the search was cancelled, or has reached its limit of time. It is safe for concurrent use.
 func (s *Search) IsLate() bool {
-	return s.Ctx.Err() != nil || s.MaxTime > 0 && time.Since(s.limits.started) >= s.MaxTime
+	isOutOfTime := s.MaxTime > 0 && time.Since(s.limits.started) >= s.MaxTime
+	return s.Ctx.Err() != nil || isOutOfTime
 }
 
 // The time that a search has to complete its batch after an interrupt or the time limit.

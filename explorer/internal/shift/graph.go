@@ -105,7 +105,7 @@ func (g *graph) Moves(i uint32, moves []fair.Move) []fair.Move {
 func (g *graph) Path(start uint32, steps []fair.Step) (global.Path, error) {
 	path := global.Path{Start: g.State(start)}
 	at := g.onto[start]
-	t := twins{counters: g.counters, reduced: g.reduced, low: g.State(at), high: path.Start, by: g.least[start] - g.least[at]}
+	t := shiftedPair{counters: g.counters, reduced: g.reduced, low: g.State(at), high: path.Start, by: g.least[start] - g.least[at]}
 	for _, step := range steps {
 		later, err := t.sys.Moves(t.high)
 		if err != nil {

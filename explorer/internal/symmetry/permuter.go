@@ -12,7 +12,7 @@ type Permuter struct {
 	*Group
 
 	// A *position* is an index in order, which lists the interchangeable agents class by class. Agents are
-	// exchanged within *blocks* of adjacent positions. Those with the same *colour* are twins: exchanging them
+	// exchanged within *blocks* of adjacent positions. Those with the same *colour* are alike: exchanging them
 	// changes nothing that matters, so only one of their orders is tried.
 	order    []int
 	position []int // by agent, if it is in order

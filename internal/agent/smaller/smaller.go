@@ -145,7 +145,8 @@ func (s *Space) add(name string, least, value int, isSize bool) {
 // canSpend reports whether moves would spend a budget that the system does not have.
 func canSpend(sys *model.System, b model.Budget) bool {
 	isAllowed := func(f model.Fault) bool { return f.Budget == b && f.Allowed(sys) }
-	return slices.ContainsFunc(model.Faults(), isAllowed) || b == model.Timeouts && slices.ContainsFunc(sys.Agents, timeouts.HasTimer)
+	limitsTimer := b == model.Timeouts && slices.ContainsFunc(sys.Agents, timeouts.HasTimer)
+	return slices.ContainsFunc(model.Faults(), isAllowed) || limitsTimer
 }
 
 // Axis is a value that can be lowered.

@@ -20,8 +20,8 @@ type random struct {
 	crypto *randv2.ChaCha8 // its state
 
 	// These sources have the same seeds as the global ones. They fall behind if others read those.
-	cryptoTwin *randv2.ChaCha8
-	mathTwin   *rand.Rand
+	cryptoMirror *randv2.ChaCha8
+	mathMirror   *rand.Rand
 }
 
 // controlCrypto replaces the source of crypto/rand until the test ends.
@@ -62,18 +62,18 @@ func seedMath(seed int64) {
 
 // ResetRandom seeds crypto/rand and math/rand, for UsedRandom.
 func (rt *Runtime) ResetRandom() {
-	rt.cryptoTwin = newCrypto(0)
-	rt.mathTwin = rand.New(rand.NewSource(0))
-	rt.setCrypto(rt.cryptoTwin)
+	rt.cryptoMirror = newCrypto(0)
+	rt.mathMirror = rand.New(rand.NewSource(0))
+	rt.setCrypto(rt.cryptoMirror)
 	seedMath(0)
 }
 
 // UsedRandom reports whether anything has read or seeded crypto/rand or math/rand since ResetRandom.
 func (rt *Runtime) UsedRandom() bool {
-	var global, twin [8]byte
+	var global, mirror [8]byte
 	cryptorand.Read(global[:])
-	rt.cryptoTwin.Read(twin[:])
-	return global != twin || rand.Int63() != rt.mathTwin.Int63()
+	rt.cryptoMirror.Read(mirror[:])
+	return global != mirror || rand.Int63() != rt.mathMirror.Int63()
 }
 
 // Seed seeds crypto/rand and math/rand. The numbers are the bubble's own, even if it is suspended meanwhile.
@@ -83,14 +83,14 @@ func (b *Bubble) Seed(seed uint64) {
 }
 
 // ownRandom is where a bubble is in its random numbers. The state of math/rand can neither be read nor set. So save draws
-// the next number, and looks for it in a twin. restore seeds the source again, and skips the numbers before.
+// the next number, and looks for it in a mirror, a second source with the same seed. restore seeds the source again, and skips the numbers before.
 type ownRandom struct {
 	seed   int64
 	crypto randv2.ChaCha8
 
 	used    int // numbers of math/rand
-	twin    rand.Source
-	numbers []int64 // the first of the twin
+	mirror  rand.Source
+	numbers []int64 // the first of the mirror
 }
 
 // mostNumbers limits the time of restore.
@@ -112,11 +112,11 @@ func (r *ownRandom) save(rt *Runtime) (isSaved bool) {
 }
 
 func (r *ownRandom) number(i int) int64 {
-	if r.twin == nil {
-		r.twin = rand.NewSource(r.seed)
+	if r.mirror == nil {
+		r.mirror = rand.NewSource(r.seed)
 	}
 	for len(r.numbers) <= i {
-		r.numbers = append(r.numbers, r.twin.Int63())
+		r.numbers = append(r.numbers, r.mirror.Int63())
 	}
 	return r.numbers[i]
 }

@@ -85,13 +85,13 @@ func (c *Codec) Append(dst []byte, v any) ([]byte, error) {
 func (c *Codec) Decode(b []byte) (any, error) { return c.decode(b, false) }
 
 func (c *Codec) decode(b []byte, isKept bool) (any, error) {
-	inTrial := c.ids != nil && c.ids.inTrial.Load()
-	d := decoder{types: c.types, ids: c.ids, root: c.plan.typ, in: b, size: len(b), budget: len(b), inTrial: inTrial, isKept: isKept}
+	isAliasing := c.ids != nil && c.ids.isAliasing.Load()
+	d := decoder{types: c.types, ids: c.ids, root: c.plan.typ, in: b, size: len(b), budget: len(b), isAliasing: isAliasing, isKept: isKept}
 	v := reflect.New(c.plan.typ).Elem()
 	if err := d.top(c.plan, v); err != nil {
 		return nil, err
 	}
-	if d.inTrial && c.ids.takeStale() {
+	if d.isAliasing && c.ids.takeStale() {
 		return c.decode(b, isKept)
 	}
 	return c.plan.box(v), nil
@@ -108,13 +108,13 @@ func (c *Codec) MustDecode(encoding string) any {
 }
 
 // Copy returns the value that decoding gives for the encoding of v, or the error of [Codec.Append]. It shares nothing with v but
-// constants, even in a trial, so it can be modified.
+// constants, even in an aliased call, so it can be modified.
 func (c *Codec) Copy(v any) (any, error) {
 	b, err := c.Append(nil, v)
 	if err != nil {
 		return nil, err
 	}
-	if c.ids != nil && c.ids.inTrial.Load() {
+	if c.ids != nil && c.ids.isAliasing.Load() {
 		defer c.ids.shareApart()()
 	}
 	return c.Decode(b)
@@ -158,7 +158,11 @@ func (c *Codec) Equal(a, b any) bool {
 // checkType panics unless v is a value of the static type t.
 func checkType(t reflect.Type, v any) {
 	got := reflect.TypeOf(v)
-	if got != t && (t.Kind() != reflect.Interface || got != nil && !got.Implements(t)) {
+	if got == t {
+		return
+	}
+	fitsInterface := t.Kind() == reflect.Interface && (got == nil || got.Implements(t))
+	if !fitsInterface {
 		panic(fmt.Sprintf("canonical: %v given to the codec of %v", got, t))
 	}
 }

@@ -24,7 +24,7 @@ import (
 //
 // Every other pointer is decoded as a copy, which is equal to no other pointer. The original can have been equal to another one,
 // but only to one with the same content. So Settle repeats a call with arguments in which all such pointers are equal, and
-// reports it if the result changes. See trial.go.
+// reports it if the result changes. See aliased.go.
 
 // Identities contains the constants of a system. A [Codec] uses it after [Codec.With]. It is safe for concurrent use, apart
 // from [Settle], [Differs] and [Identities.Hold].
@@ -32,13 +32,13 @@ type Identities struct {
 	*table
 	events     atomic.Int64 // counts the values that were encoded or decoded, and whose copies can behave differently
 	onlyErrors atomic.Bool  // see WatchOnlyErrors
-	inTrial    atomic.Bool  // trial is not nil
+	isAliasing atomic.Bool  // aliased is not nil
 
 	isRecording bool // it discovers constants
 
 	// The mutex of the table guards these, because user code that has taken too long can still be running.
-	seen  []sighting // since they were last taken
-	trial *trial     // nil, unless copies are shared
+	seen    []sighting   // since they were last taken
+	aliased *aliasedCall // nil, unless copies are shared
 }
 
 // table is what is known about the pointers of a system.
@@ -214,8 +214,12 @@ func (ids *Identities) inspect(s sighting) (_ content, isNormal, isPlain bool) {
 // learn records that a pointer outlives the calls of user code, and reports whether that is new. since is the value of
 // [Identities.Changes] at the beginning of the call that has returned it.
 //
-// A pointer with a nil map or a slice with spare capacity becomes a suspect, because handlers may rely on not getting those.
-// But a late look-alike must not: its encoding would be one with which user code has been tried already, and without it.
+// A constant is decoded as itself, so a handler gets its nil maps and spare capacity. A handler may rely on not getting those,
+// because no copy has them. So such a pointer becomes only a suspect, which is decoded as a copy.
+//
+// That is not possible if an earlier pointer had the same content. A suspect is encoded like any copy, and the results of calls with
+// this encoding are known already: their aliased calls did not include the new pointer, and are not repeated. So the late pointer
+// becomes a constant, with an encoding of its own.
 func (ids *Identities) learn(s sighting, since int64) (isNew bool) {
 	target, isNormal, isPlain := ids.inspect(s)
 	if !isPlain {
@@ -307,7 +311,8 @@ func (ids *Identities) demoteFor(others []sighting) (found bool) {
 		target, _, _ := ids.inspect(s)
 		ids.mu.Lock()
 		isOther := ids.constantAt(s.address(), []byte(target.encoding)) == nil
-		found = isOther && ids.demote(target) || found
+		isDemoted := isOther && ids.demote(target)
+		found = found || isDemoted
 		ids.mu.Unlock()
 	}
 	return found
@@ -346,7 +351,9 @@ func (ids *Identities) MergeLookAlikes(since int64) (found bool) {
 // wasKnown reports whether a constant or a suspect had a content when [Identities.Changes] had a value.
 func (t *table) wasKnown(target content, then int64) bool {
 	first, suspects := t.byName[name{content: target}], t.suspects[target]
-	return first != nil && first.number <= then || len(suspects) > 0 && suspects[0].number <= then
+	wasConstant := first != nil && first.number <= then
+	wasSuspect := len(suspects) > 0 && suspects[0].number <= then
+	return wasConstant || wasSuspect
 }
 
 // resolve returns the pointer that decoding gives for a name, or nil if there is no such constant. copied is the decoded value.

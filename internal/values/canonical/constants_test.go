@@ -42,11 +42,11 @@ func settled(t *testing.T, c *canonical.Codec, ids *canonical.Identities, f func
 }
 
 func TestMarksOfConstants(t *testing.T) {
-	plain, ids, twin := errorsCodec(t), canonical.NewIdentities(), errors.New("EOF")
-	all := func() []error { return []error{io.EOF, twin, errors.New("EOF")} }
+	plain, ids, sameText := errorsCodec(t), canonical.NewIdentities(), errors.New("EOF")
+	all := func() []error { return []error{io.EOF, sameText, errors.New("EOF")} }
 	encoding, _ := settled(t, plain, ids, all)
 	got := plain.With(ids).MustDecode(encoding).([]error)
-	if got[0] != io.EOF || got[1] != twin || got[2] == io.EOF || got[2] == twin {
+	if got[0] != io.EOF || got[1] != sameText || got[2] == io.EOF || got[2] == sameText {
 		t.Errorf("the decoded errors are %p, %p and %p", got[0], got[1], got[2])
 	}
 	if !plain.IsEncoding(plain.With(ids).Unmarked(encoding), all()) {
@@ -57,7 +57,7 @@ func TestMarksOfConstants(t *testing.T) {
 			t.Error("a codec for stored values accepts marks")
 		}
 	}
-	if _, calls := settled(t, plain, ids, func() []error { return []error{twin, nil} }); calls != 1 {
+	if _, calls := settled(t, plain, ids, func() []error { return []error{sameText, nil} }); calls != 1 {
 		t.Errorf("a function that returns only known constants is called %d times", calls)
 	}
 }

@@ -25,8 +25,8 @@ type decoder struct {
 	inKey  bool  // inside a map key, where the values of interfaces must also be valid keys
 	err    error // the first error; after it, no values are decoded
 
-	inTrial bool // of ids
-	isKept  bool // the bytes never change and stay in memory anyway, so strings can share them
+	isAliasing bool // of ids
+	isKept     bool // the bytes never change and stay in memory anyway, so strings can share them
 }
 
 // fail records the error for invalid bytes, if it is the first.
@@ -138,7 +138,7 @@ func (d *decoder) pointer(p *plan, v reflect.Value) {
 	}
 	if at == nil && d.ids.watches(p.elem) {
 		d.ids.countCopy()
-		if d.inTrial {
+		if d.isAliasing {
 			at = d.ids.share(copied, encoding)
 		}
 	}
@@ -191,7 +191,7 @@ func (d *decoder) slice(p *plan, v reflect.Value) {
 	v.Grow(n) // unlike MakeSlice, it allocates no header
 	v.SetCap(n)
 	v.SetLen(n)
-	if d.inTrial && p.elem.least > 0 && d.ids.sharesElements(p.elem.typ) {
+	if d.isAliasing && p.elem.least > 0 && d.ids.sharesElements(p.elem.typ) {
 		d.sharedElements(p, v)
 		return
 	}

@@ -62,8 +62,10 @@ func shallowCopy(v reflect.Value) reflect.Value {
 
 // isExact reports whether each value of the type is identical to its decoded form, and refers to nothing that can change.
 func (p *plan) isExact() bool {
-	isScalar := p.kind >= reflect.Bool && p.kind <= reflect.Uint64 || p.kind == reflect.String
-	return isScalar || p.least == 0 || p.scalars != nil && !p.skipsFields()
+	isBoolOrInteger := p.kind >= reflect.Bool && p.kind <= reflect.Uint64
+	isScalar := isBoolOrInteger || p.kind == reflect.String
+	hasOnlyScalars := p.scalars != nil && !p.skipsFields()
+	return isScalar || p.least == 0 || hasOnlyScalars
 }
 
 // normalize overwrites v, but nothing that it refers to. It returns false if v is not plain, or so deep that it can be cyclic.

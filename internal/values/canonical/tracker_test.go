@@ -24,11 +24,11 @@ func TestShortcutsAgreeWithTheEncoding(t *testing.T) {
 		var before []byte
 		for round := range 300 {
 			seed[random.IntN(1+random.IntN(len(seed)))] = byte(random.Uint32())
-			d, twin := slices.Clone(seed), slices.Clone(seed)
+			d, second := slices.Clone(seed), slices.Clone(seed)
 			v := d.value(typ)
 			got, err := c.Normalize(v)
 			want := encode(t, c, v)
-			if err != nil || !reflect.DeepEqual(got, decode(t, c, want)) || !reflect.DeepEqual(v, twin.value(typ)) {
+			if err != nil || !reflect.DeepEqual(got, decode(t, c, want)) || !reflect.DeepEqual(v, second.value(typ)) {
 				t.Fatalf("%#v is normalized to %#v, %v", v, got, err)
 			}
 			if round > 0 && tracker.SizeDifference(v, decode(t, c, before)) != len(want)-len(before) {

@@ -117,7 +117,8 @@ func (a Agent) remedy(now, earlier Stamp) Remedy {
 	isProved := now.Folder == earlier.Folder
 	// An override excuses a node to all peers. So a state from the disk gets none for the word of one, which can be a stranger.
 	hasOldState := a.Persists && !now.isNew()
-	mustBeginAgain := a.IsIncarnated || a.MayBeWiped && (hasOldState || a.HasStartValue)
+	needsWipe := a.MayBeWiped && (hasOldState || a.HasStartValue)
+	mustBeginAgain := a.IsIncarnated || needsWipe
 	switch {
 	case a.NeedsItsData() && isProved:
 		return Refuse

@@ -109,7 +109,9 @@ func (r *round) run() (strategy.Outcome, error) {
 		return found, err
 	}
 	isCut := r.cut != nil && r.cut.Name != explorer.BoundDepth // a round is complete up to its depth
-	if found.Kind == strategy.Violated && !r.Options.KeepGoing || isCut && found.Kind != strategy.FalseAlarm {
+	stopsAtViolation := found.Kind == strategy.Violated && !r.Options.KeepGoing
+	stopsAtLimit := isCut && found.Kind != strategy.FalseAlarm
+	if stopsAtViolation || stopsAtLimit {
 		return r.endSearch(found), nil
 	}
 
@@ -219,7 +221,8 @@ func (r *round) poll() error {
 
 // isOutOfWork reports whether the search has used its share of the effort, or could not complete its stage with it.
 func (r *round) isOutOfWork() bool {
-	return r.rules.Table.HasCutSleep || r.hasBacklog || !r.stage.isDemanded && max(r.turn.Used(), r.needed) > r.turn.Limit
+	exceedsShare := !r.stage.isDemanded && max(r.turn.Used(), r.needed) > r.turn.Limit
+	return r.rules.Table.HasCutSleep || r.hasBacklog || exceedsShare
 }
 
 func (r *round) effortBound() *explorer.Bound {

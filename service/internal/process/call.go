@@ -170,7 +170,7 @@ func (p *Process) collectCalls() {
 			p.host.features.EqualCalls = true
 		}
 		for p.open.find(c.Call) != nil {
-			c.Call = p.catalog.call(Call{Operation: c.Operation, Job: c.Job, twin: c.twin + 1})
+			c.Call = p.catalog.call(Call{Operation: c.Operation, Job: c.Job, ordinal: c.ordinal + 1})
 		}
 		p.open = append(p.open, c)
 	}

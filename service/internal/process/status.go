@@ -68,9 +68,9 @@ func (s *Status) Open(c *Call) Open {
 // Call identifies a call among the open calls of a process.
 type Call struct {
 	*Operation
-	ID   int
-	Job  int // index in the process, or Background
-	twin int // tells equal calls apart
+	ID      int
+	Job     int // index in the process, or Background
+	ordinal int // tells equal calls apart
 }
 
 // Background is the job of New, and of the goroutines that it starts.
@@ -160,7 +160,7 @@ func (c *Catalog) call(key Call) *Call {
 }
 
 func compareCalls(a, b *Call) int {
-	return cmp.Or(a.Job-b.Job, cmp.Compare(a.Key, b.Key), a.twin-b.twin)
+	return cmp.Or(a.Job-b.Job, cmp.Compare(a.Key, b.Key), a.ordinal-b.ordinal)
 }
 
 // Later returns the status of a process that has slept until a time without waking up.

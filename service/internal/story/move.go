@@ -31,7 +31,8 @@ func (t *Teller) addMove(s *rules.State, m rules.Move) {
 	case rules.Hold:
 		t.addHold(step, s, m)
 	case rules.Begin, rules.Repeat:
-		if len(s.Processes) < len(s.Jobs) || len(s.Jobs) > 1 && t.waitsAfter(m) {
+		waitsBesideOthers := len(s.Jobs) > 1 && t.waitsAfter(m)
+		if len(s.Processes) < len(s.Jobs) || waitsBesideOthers {
 			t.add(step)
 		}
 	case rules.End:

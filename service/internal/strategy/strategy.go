@@ -149,7 +149,10 @@ func (env *Env) NewMonitor(p Precision) *judge.Monitor {
 	m.Rules.Table.ShareSleeps()
 	m.MinPatience = p.Patience
 	depth := env.Options.Depth
-	m.MustStop = func(e *judge.Execution) bool { return env.IsLate() || depth != nil && len(e.Moves) >= *depth }
+	m.MustStop = func(e *judge.Execution) bool {
+		isAtDepth := depth != nil && len(e.Moves) >= *depth
+		return env.IsLate() || isAtDepth
+	}
 	return m
 }
 

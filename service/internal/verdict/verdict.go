@@ -41,7 +41,8 @@ func Of(result *search.Result) (*Verdict, error) {
 	r := &Verdict{Result: result}
 	report := &explorer.Report{Schema: explorer.Schema, Search: env.Options.Search.String(), Notes: []string{}, Bounds: r.bounds(), Workers: 1}
 	r.Report = report
-	report.Complete = r.Cut == nil && (r.Complete.IsFinished && r.Violation == nil || r.hasKeptGoing())
+	hasFoundNothing := r.Complete.IsFinished && r.Violation == nil
+	report.Complete = r.Cut == nil && (hasFoundNothing || r.hasKeptGoing())
 	violated := r.addCounts(report)
 	if r.Violation != nil {
 		report.Violation = script.ViolationOf(r.Violation)
@@ -200,7 +201,8 @@ func isSampled(r *explorer.Report) bool {
 
 // Passes reports whether Check passes with a report that has no violation.
 func Passes(r *explorer.Report) bool {
-	return r.Verdict == explorer.Holds || isSampled(r) && len(unchecked(r)) == 0
+	isGoodSample := isSampled(r) && len(unchecked(r)) == 0
+	return r.Verdict == explorer.Holds || isGoodSample
 }
 
 // unchecked lists the properties of which an incomplete search has seen nothing.

@@ -33,11 +33,13 @@ func (r *runner) run(j job) *world.Result {
 	if first.Refusal == "" && first.Fails() && r.found != nil {
 		r.found(first)
 	}
-	if first.Refusal != "" || first.WasStuck || !j.Repeats && !first.Fails() {
+	needsRepeat := j.Repeats || first.Fails()
+	if first.Refusal != "" || first.WasStuck || !needsRepeat {
 		return first
 	}
 	second := r.test.Execute(j.Plan, world.Options{Traces: true})
-	if second.Refusal != "" || second.Hash == first.Hash && (!j.Repeats || second.Outputs.Hash == first.Outputs.Hash) {
+	isSame := second.Hash == first.Hash && (!j.Repeats || second.Outputs.Hash == first.Outputs.Hash)
+	if second.Refusal != "" || isSame {
 		return second
 	}
 	third := r.test.Execute(j.Plan, world.Options{Traces: true})

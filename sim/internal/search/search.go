@@ -180,7 +180,9 @@ func (s *Search) isDone(r *Report) bool {
 	if s.Progress != nil {
 		s.Progress(r)
 	}
-	if s.Executions > 0 && r.Executions >= s.Executions || s.Executions == 0 && r.Work >= s.Work {
+	hasAllExecutions := s.Executions > 0 && r.Executions >= s.Executions
+	hasSpentWork := s.Executions == 0 && r.Work >= s.Work
+	if hasAllExecutions || hasSpentWork {
 		return true
 	}
 	r.IsLate = !s.Deadline.IsZero() && time.Now().After(s.Deadline)

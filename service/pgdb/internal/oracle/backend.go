@@ -132,7 +132,7 @@ func (b *backend) preset(statements []string, z *analyzer) error {
 
 // start queues a statement. hasTimeouts is about the settings of the connection.
 func (b *backend) start(e *placed, a *Analysis, hasTimeouts bool) *outcome {
-	out := &outcome{isTrial: e.isTrial}
+	out := &outcome{isDryRun: e.isDryRun}
 	before := func(sql string, value *string) {
 		b.Queue(sql)
 		out.prologue = append(out.prologue, value)

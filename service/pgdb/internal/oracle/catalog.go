@@ -26,7 +26,7 @@ func (o *Oracle) Repeat(settings Settings, s Statement) (Result, bool) {
 	if !o.Analyze(s.SQL).defines {
 		return Result{}, false
 	}
-	t, err := o.Step(o.start, 0, Event{Settings: settings, Begin: "BEGIN", Statement: s, isTrial: true})
+	t, err := o.Step(o.start, 0, Event{Settings: settings, Begin: "BEGIN", Statement: s, isDryRun: true})
 	if err != nil || t.Result.Code != "" {
 		return Result{}, false
 	}

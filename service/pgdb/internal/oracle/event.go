@@ -27,7 +27,7 @@ type Event struct {
 	Channels  []string  // for a commit: those whose notifications are wanted, sorted
 	Sequences []int     // those that are set back afterwards; see unread.go
 
-	isTrial bool // its transaction is never committed
+	isDryRun bool // its transaction is never committed
 }
 
 // Statement is one statement, with the fields of the protocol's messages Parse and Bind.

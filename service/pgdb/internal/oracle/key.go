@@ -120,7 +120,7 @@ func (s *State) nameByContent() {
 
 func (e *Event) digest() digest {
 	s, t := e.Statement, e.Times
-	parts := []any{int(e.Kind), string(e.Settings), e.Presets, e.Begin, s.SQL, s.Input, s.InputError, s.OnlyDescribe, e.isTrial, fmt.Sprint(s.Types, s.Formats, s.ResultFormats, t, e.Sequences), e.Channels}
+	parts := []any{int(e.Kind), string(e.Settings), e.Presets, e.Begin, s.SQL, s.Input, s.InputError, s.OnlyDescribe, e.isDryRun, fmt.Sprint(s.Types, s.Formats, s.ResultFormats, t, e.Sequences), e.Channels}
 	for _, a := range s.Arguments {
 		parts = append(parts, a == nil, string(a))
 	}

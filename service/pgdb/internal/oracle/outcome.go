@@ -14,7 +14,7 @@ type outcome struct {
 	status    Status
 	level     string // of isolation, for a Query
 	writes    []int  // the tables that it has tried to write
-	isTrial   bool   // see Event
+	isDryRun  bool   // see Event
 	redefines bool   // it has replaced rows of the catalog by equal ones
 
 	notifications []Notification
@@ -110,7 +110,7 @@ func (m *machine) report(out *outcome, notice *pgproto3.NoticeResponse) {
 		out.redefines = true
 	case "equal ddl": // it has built an index or a constraint again, which the oracle knows by its OID
 		out.redefines = true
-		if !out.isTrial {
+		if !out.isDryRun {
 			out.refuse(errSchemaChange)
 		}
 	case "ddl":

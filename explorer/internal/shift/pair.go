@@ -19,8 +19,8 @@ const cure = "use the type model.Counter only for numbers whose differences alon
 // Reducer returns a state without the messages that the search leaves out.
 type Reducer func(global.State) global.State
 
-// twins are a state and one of its shifts, in which crashed agents can be shifted by any amount.
-type twins struct {
+// shiftedPair is a state and one of its shifts, in which crashed agents can be shifted by any amount.
+type shiftedPair struct {
 	*counters
 	reduced   Reducer
 	low, high global.State
@@ -79,7 +79,7 @@ func (c *Checker) answers(buffer []property.Answer, state, next *global.State) [
 
 // compare returns an error unless a shift of a state has its behaviour. It adds the shift to the table.
 func (c *Checker) compare(state *global.State, want *behaviour, by int) error {
-	t := twins{counters: c.counters, reduced: c.reduced, low: *state, by: by}
+	t := shiftedPair{counters: c.counters, reduced: c.reduced, low: *state, by: by}
 	if err := c.counters.shiftAll(&t.high, state, by); err != nil {
 		return t.refusal("%v", err)
 	}
@@ -106,7 +106,7 @@ func (c *Checker) compare(state *global.State, want *behaviour, by int) error {
 var ErrOvertaken = errors.New("a shift has overtaken a crashed agent")
 
 // check returns an error unless t.high has the behaviour of t.low.
-func (c *Checker) check(t *twins, want *behaviour) error {
+func (c *Checker) check(t *shiftedPair, want *behaviour) error {
 	if err := c.compareProperties(t, want.answers, nil); err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ func (c *Checker) check(t *twins, want *behaviour) error {
 }
 
 // compareProperties compares the results of properties with those in t.high or, unless next is nil, those of its move to next.
-func (c *Checker) compareProperties(t *twins, want []property.Answer, next *global.State) error {
+func (c *Checker) compareProperties(t *shiftedPair, want []property.Answer, next *global.State) error {
 	c.got = c.answers(c.got, &t.high, next)
 	for i := range want {
 		if c.got[i] != want[i] {
@@ -159,7 +159,7 @@ func (c *Checker) compareProperties(t *twins, want []property.Answer, next *glob
 
 // mirror returns the index of the move of t.high that is the shift of a move of t.low, and sets t.got to the state after it. after is the
 // state after the move of t.low, and later contains the moves of t.high.
-func (t *twins) mirror(m global.Move, after *global.State, later []global.Move) (int, error) {
+func (t *shiftedPair) mirror(m global.Move, after *global.State, later []global.Move) (int, error) {
 	if err := t.shiftAll(&t.want, after, t.by); err != nil {
 		return 0, t.refusal("%v", err)
 	}
@@ -187,15 +187,15 @@ func (t *twins) mirror(m global.Move, after *global.State, later []global.Move) 
 	return 0, t.refusal("the move %s of %s is not possible, or has another result", t.describe(m), t.describeAgent(m.Agent))
 }
 
-func (t *twins) describe(m global.Move) string { return global.NewLabels(t.sys).Move(m) }
+func (t *shiftedPair) describe(m global.Move) string { return global.NewLabels(t.sys).Move(m) }
 
-func (t *twins) describeAgent(agent int) string {
+func (t *shiftedPair) describeAgent(agent int) string {
 	id := model.ID(agent + 1)
 	state := t.sys.Caller.Present(id, t.sys.Agents[agent].States[t.low.Agents[agent]].Bytes)
 	return t.sys.Model.NameOf(id) + " in " + canonical.Format(state)
 }
 
-func (t *twins) refusal(format string, args ...any) error {
+func (t *shiftedPair) refusal(format string, args ...any) error {
 	state := global.NewLabels(t.sys).State(t.low.Agents)
 	return fmt.Errorf("the size of counters matters: if those of the state %s are larger by %d, %s; %s", state, t.by, fmt.Sprintf(format, args...), cure)
 }

@@ -13,11 +13,11 @@ import (
 // Encoding these differences would make more states of every system that has them, and most systems never look at them. So user
 // code is tried with arguments that have the opposite extreme: whatever has the same content is one object, which is a
 // suspect if there is one. Each comparison that could have been true with the originals is
-// false with the copies, and true in a trial. If the results are the same, the comparisons are taken to make no difference. That
+// false with the copies, and true in an aliased call. If the results are the same, the comparisons are taken to make no difference. That
 // misses only code whose result needs one of them to be true and another to be false.
 
-// trial is a call of user code whose arguments share all that they can.
-type trial struct {
+// aliasedCall is a call of user code whose arguments share all that they can.
+type aliasedCall struct {
 	sharing
 	rounds  int  // how many are needed
 	isStale bool // a decoded pointer could be the address of an element that was decoded after it
@@ -25,7 +25,7 @@ type trial struct {
 	difference *Difference // between the arguments and plain copies; the first of the highest kind
 }
 
-// sharing contains the objects that a trial has decoded.
+// sharing contains the objects that an aliased call has decoded.
 type sharing struct {
 	round    int // the index of the suspect that is taken for each content
 	pointers map[content]unsafe.Pointer
@@ -36,7 +36,7 @@ func newSharing(round int) sharing {
 	return sharing{round, map[content]unsafe.Pointer{}, map[content]reflect.Value{}}
 }
 
-// A Difference says how the arguments of a trial differed from copies. Its text has the cause and the cure.
+// A Difference says how the arguments of an aliased call differed from copies. Its text has the cause and the cure.
 type Difference struct {
 	kind  differenceKind
 	value string // formatted
@@ -58,7 +58,7 @@ func (d *Difference) String() string {
 		"compare what they point to, or an ID"
 }
 
-func (t *trial) note(kind differenceKind, v reflect.Value) {
+func (t *aliasedCall) note(kind differenceKind, v reflect.Value) {
 	if t.difference == nil || t.difference.kind < kind {
 		t.difference = &Difference{kind, formatter{cuts: true}.format(v, true)}
 	}
@@ -71,7 +71,7 @@ func (ids *Identities) share(copied sighting, encoding []byte) unsafe.Pointer {
 	isSuspected := suspect != nil && ids.hasContent(sighting{copied.codec, suspect}, target)
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
-	t := ids.trial
+	t := ids.aliased
 	if t == nil {
 		return copied.at
 	}
@@ -90,14 +90,14 @@ func (ids *Identities) share(copied sighting, encoding []byte) unsafe.Pointer {
 	return copied.at
 }
 
-// mostSuspects limits the rounds of a trial. So many equal values are data, such as the entries of a log in a first state.
+// mostSuspects limits the rounds of an aliased call. So many equal values are data, such as the entries of a log in a first state.
 const mostSuspects = 16
 
-// suspectFor returns the suspect with a content that this round of the trial takes, or nil. The last round takes none.
+// suspectFor returns the suspect with a content that this round of the aliased call takes, or nil. The last round takes none.
 func (ids *Identities) suspectFor(target content) unsafe.Pointer {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
-	t, suspects := ids.trial, ids.suspects[target]
+	t, suspects := ids.aliased, ids.suspects[target]
 	if t == nil {
 		return nil
 	}
@@ -109,11 +109,11 @@ func (ids *Identities) suspectFor(target content) unsafe.Pointer {
 	return suspects[t.round].at
 }
 
-// sharesElements reports whether there is a trial in which pointers can be the addresses of elements of this type.
+// sharesElements reports whether there is an aliased call in which pointers can be the addresses of elements of this type.
 func (ids *Identities) sharesElements(elem reflect.Type) bool {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
-	return ids.trial != nil && ids.targets[elem]
+	return ids.aliased != nil && ids.targets[elem]
 }
 
 // shareSlice makes v the first slice with its content. Pointers with the content of an element become its address. The encoding of
@@ -121,7 +121,7 @@ func (ids *Identities) sharesElements(elem reflect.Type) bool {
 func (ids *Identities) shareSlice(v reflect.Value, encoding []byte, bounds []int) {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
-	t, whole := ids.trial, content{v.Type(), string(encoding)}
+	t, whole := ids.aliased, content{v.Type(), string(encoding)}
 	if t == nil {
 		return
 	}
@@ -142,7 +142,7 @@ func (ids *Identities) shareSlice(v reflect.Value, encoding []byte, bounds []int
 func (ids *Identities) shareApart() (end func()) {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
-	t := ids.trial
+	t := ids.aliased
 	if t == nil {
 		return func() {}
 	}
@@ -159,26 +159,26 @@ func (ids *Identities) shareApart() (end func()) {
 func (ids *Identities) takeStale() (isStale bool) {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
-	if t := ids.trial; t != nil {
+	if t := ids.aliased; t != nil {
 		isStale, t.isStale = t.isStale, false
 	}
 	return isStale
 }
 
-// try calls f in a round of a trial.
-func (ids *Identities) try(round int, f func()) *trial {
-	t := &trial{sharing: newSharing(round), rounds: 1}
-	ids.setTrial(t)
-	defer ids.setTrial(nil)
+// try calls f in a round of an aliased call.
+func (ids *Identities) try(round int, f func()) *aliasedCall {
+	t := &aliasedCall{sharing: newSharing(round), rounds: 1}
+	ids.setAliased(t)
+	defer ids.setAliased(nil)
 	f()
 	return t
 }
 
-func (ids *Identities) setTrial(t *trial) {
+func (ids *Identities) setAliased(t *aliasedCall) {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
-	ids.trial = t
-	ids.inTrial.Store(t != nil)
+	ids.aliased = t
+	ids.isAliasing.Store(t != nil)
 }
 
 // An Agreement says how the result of a call compares with that of an earlier one.
@@ -187,7 +187,7 @@ type Agreement int
 // The agreements.
 const (
 	Same      Agreement = iota
-	Different           // in a trial, this can be a Difference
+	Different           // in an aliased call, this can be a Difference
 	Failed              // only the later call has panicked
 	Abandoned           // there must be no further call
 )
@@ -267,6 +267,9 @@ func (ids *Identities) learnCommon(first, second []sighting, since int64) (isCha
 			isChanged = true
 		}
 	}
+	if isChanged {
+		return true
+	}
 	// Once a constant is known, no argument is a copy of it. So a pointer with its content has been made by the call.
-	return isChanged || !ids.isMarked && ids.HasConstants() && ids.demoteFor(first)
+	return !ids.isMarked && ids.HasConstants() && ids.demoteFor(first)
 }
