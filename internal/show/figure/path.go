@@ -1,6 +1,7 @@
 package figure
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -68,17 +69,26 @@ func (f *Figure) closeLoop(box, moves int) {
 
 // missedBySender returns the texts about the messages whose absence can be the cause, by the steps that send them.
 func missedBySender(s *story.Story) map[int][]string {
-	texts, obstacle := map[int][]string{}, s.Obstacles()
+	type broadcast struct {
+		sent       int
+		text, fate string
+	}
+	var all []broadcast
+	receivers, obstacle := map[broadcast][]string{}, s.Obstacles()
 	for i, isMissed := range s.Missed() {
-		m := s.Messages[i]
 		if !isMissed {
 			continue
 		}
-		fate := "not delivered"
-		if why := obstacle(m); why != "" {
-			fate = why
+		m := s.Messages[i]
+		b := broadcast{m.Sent, printable.Shorten(m.Text, longestName), cmp.Or(obstacle(m), "not delivered")}
+		if receivers[b] == nil {
+			all = append(all, b)
 		}
-		texts[m.Sent] = append(texts[m.Sent], fmt.Sprintf("sends %s to %s (%s)", printable.Shorten(m.Text, longestName), s.Agents[m.To-1].Name, fate))
+		receivers[b] = append(receivers[b], s.Agents[m.To-1].Name)
+	}
+	texts := map[int][]string{}
+	for _, b := range all {
+		texts[b.sent] = append(texts[b.sent], fmt.Sprintf("sends %s to %s (%s)", b.text, printable.Enumerate(receivers[b], "and"), b.fate))
 	}
 	return texts
 }

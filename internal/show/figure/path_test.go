@@ -78,6 +78,19 @@ func TestThePathIsATable(t *testing.T) {
 	}
 }
 
+func TestACollectionHasAColumnUnlessTheLabelTellsItsValue(t *testing.T) {
+	for label, want := range map[string]string{"R": "R*", "W": "W | Phase: [2]*"} {
+		s := failover()
+		for i, u := range []*story.Update{&s.Start.Updates[2], &s.Steps[1].Updates[0]} {
+			u.Fields = []story.Field{{Name: "Phase", Text: []string{"[1]", "[2]"}[i], Kind: canonical.Collection}}
+		}
+		s.Steps[1].Updates[0].Label = label
+		if got := rows(OfPath(s))[4]; !strings.HasSuffix(got, "Value: 0 | "+want) {
+			t.Errorf("the row is %s, want %s at its end", got, want)
+		}
+	}
+}
+
 // A cell with a long value is cut, so the arrow must say what has changed.
 func TestChangesAreNotCut(t *testing.T) {
 	s := failover()

@@ -53,6 +53,11 @@ func tableOf(s *story.Story, first int) *table {
 	}
 	fields, most := s.Telling(), maxFields
 	for a, agent := range s.Agents {
+		isPeer := func(other story.Agent) bool { return other.Type == agent.Type && other.HasLabel == agent.HasLabel }
+		if peer := slices.IndexFunc(s.Agents[:a], isPeer); peer >= 0 {
+			fields[a] = fields[peer]
+			continue
+		}
 		fields[a] = slices.DeleteFunc(fields[a], func(name string) bool { return t.isInLabel(agent, name) })
 		most = max(most, min(len(agent.Deciding), rowWidth))
 	}
@@ -62,15 +67,29 @@ func tableOf(s *story.Story, first int) *table {
 	return t
 }
 
-// isInLabel reports whether the label of an agent says what a field would. It can only sum up a collection.
+// isInLabel reports whether the label of an agent says what a field would. A label may only count the elements of a
+// collection, so it must also tell apart all values that the collection has on the path.
 func (t *table) isInLabel(a story.Agent, name string) bool {
 	isWholeState := name == ""
 	if !a.HasLabel || !isWholeState && !slices.Contains(a.InLabel, name) {
 		return false
 	}
-	peer := slices.IndexFunc(t.Agents, func(other story.Agent) bool { return other.Type == a.Type })
-	isCollection := func(f story.Field) bool { return f.Kind == canonical.Collection }
-	return !slices.ContainsFunc(t.states[0][peer+1].Select([]string{name}), isCollection)
+	values := map[string]string{} // by label
+	for _, states := range t.states {
+		for i, peer := range t.Agents {
+			local := states[i+1]
+			for _, f := range local.Select([]string{name}) {
+				if peer.Type != a.Type || f.Kind != canonical.Collection {
+					continue
+				}
+				if other, isKnown := values[local.Label]; isKnown && other != f.Text {
+					return false
+				}
+				values[local.Label] = f.Text
+			}
+		}
+	}
+	return true
 }
 
 // choose sets the columns: the label of each agent, and at most so many of its fields.
