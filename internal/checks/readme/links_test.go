@@ -101,3 +101,20 @@ func TestNamedPages(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// TestReleasesHaveVersions checks that only the page on upgrading names a release by its commit, as the records of the first releases do.
+func TestReleasesHaveVersions(t *testing.T) {
+	records, err := os.ReadDir(filepath.Join(root, "tools/release/gate/testdata/releases"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	commit := regexp.MustCompile(`^[0-9a-f]{7,}$`)
+	for _, page := range pages(t, "*.md", "docs/*.md", "docs/*/*.md", "*/README.md", "skills/*/*.md") {
+		text := read(t, page)
+		for _, r := range records {
+			if page != "docs/upgrading.md" && commit.MatchString(r.Name()) && strings.Contains(text, r.Name()) {
+				t.Errorf("%s names the commit %s: use its version from docs/upgrading.md", page, r.Name())
+			}
+		}
+	}
+}
