@@ -1,5 +1,12 @@
 // Package itf converts the path to a violation to the Informal Trace Format, which Quint, Apalache and their viewers read.
-// The format is defined in Apalache's ADR-015.
+// The format is defined in Apalache's ADR-015. Go values are written as follows:
+//
+//   - An integer of any size, also a named constant, is a #bigint.
+//   - A bool, a string, a slice or an array is the same in JSON. A string that is not UTF-8 is quoted as in Go.
+//   - A struct is a record. A field tag becomes tag_, because readers would take it for a variant.
+//   - A model.IDSet or a map[K]struct{} is a #set, and any other map a #map.
+//   - An interface, a pointer or nil is a variant whose tag is the name of the type, Some, or None.
+//   - A float, a complex number or a time is #unserializable, with its text.
 package itf
 
 import (
