@@ -4,5 +4,7 @@ go 1.26.0
 
 require github.com/caulk-go/caulk v0.0.0-20261228095038-aaf2380e15ba
 
+require github.com/emicklei/dot v1.11.0 // indirect
+
 // For work inside of caulk's repository: your own module needs no such line.
 replace github.com/caulk-go/caulk => ../..

@@ -8,6 +8,7 @@ require (
 )
 
 require (
+	github.com/emicklei/dot v1.11.0 // indirect
 	github.com/google/renameio/v2 v2.0.0 // indirect
 	github.com/gorilla/rpc v1.2.0 // indirect
 	github.com/mr-tron/base58 v1.2.0 // indirect

@@ -9,6 +9,7 @@ require (
 )
 
 require (
+	github.com/emicklei/dot v1.11.0 // indirect
 	github.com/gogo/protobuf v1.2.1 // indirect
 	github.com/golang/protobuf v1.3.2 // indirect
 )

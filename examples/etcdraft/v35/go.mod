@@ -9,6 +9,7 @@ require (
 )
 
 require (
+	github.com/emicklei/dot v1.11.0 // indirect
 	github.com/gogo/protobuf v1.3.2 // indirect
 	github.com/golang/protobuf v1.5.4 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect

@@ -9,6 +9,8 @@ require (
 	google.golang.org/protobuf v1.36.11
 )
 
+require github.com/emicklei/dot v1.11.0 // indirect
+
 // For work inside of caulk's repository: your own module needs no such lines.
 replace (
 	github.com/caulk-go/caulk => ../../..

@@ -6,11 +6,14 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/emicklei/dot"
+
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/printable"
 )
 
 // Write writes the complete diagram; see graphviz.DOT.
@@ -63,40 +66,56 @@ const (
 // attributes are the attributes of a DOT statement, with quotes where DOT needs them.
 type attributes map[string]string
 
-// sheet is a digraph in DOT, with a line for each statement.
+// sheet is a graph whose nodes keep their names and order. Package dot writes numbers as names.
 type sheet struct {
-	nodes strings.Builder
-	names []string   // of the nodes, by their numbers
-	edges [][]string // the lines of the edges, by the numbers of their sources
+	*dot.Graph
+	names []string // by number, counted from 1
 }
 
-// add adds a node, or a statement with defaults: DOT has them for graph, node and edge. It returns the number of the node.
-func (s *sheet) add(name string, a attributes) int {
-	s.nodes.WriteString(a.statement(name))
-	s.names, s.edges = append(s.names, name), append(s.edges, nil)
-	return len(s.names) - 1
+// add adds a node, or a statement with defaults: DOT has them for graph, node and edge.
+func (s *sheet) add(name string, a attributes) dot.Node {
+	s.names = append(s.names, name)
+	n := s.Node(fmt.Sprintf("%09d", len(s.names))) // package dot sorts nodes by this
+	n.Delete("label")
+	a.set(n.AttributesMap)
+	return n
 }
 
-// connect adds an edge between two nodes.
-func (s *sheet) connect(from, to int, a attributes) {
-	s.edges[from] = append(s.edges[from], a.statement(s.names[from]+" -> "+s.names[to]))
-}
-
-// statement returns the line about a node or an edge.
-func (a attributes) statement(subject string) string {
-	if len(a) > 0 {
-		subject += " [" + strings.Join(printable.Assignments(a), ",") + "]"
+func (a attributes) set(in dot.AttributesMap) {
+	for name, value := range a { //tidy:unordered package dot sorts them
+		in.Attr(name, dot.Literal(value))
 	}
-	return "\t" + subject + ";\n"
 }
 
+// statement matches a line about a node or an edge.
+var statement = regexp.MustCompile(`(?m)^\tn(\d+)(?:->n(\d+))?(\[.*)?;$`)
+
+// text returns the graph in DOT, with the names of the nodes. Package dot always calls them n1, n2 and so on. But users keep these
+// files under version control, where one new node would then rename all later ones.
 func (s *sheet) text() string {
-	return "digraph caulk {\n" + s.nodes.String() + strings.Join(slices.Concat(s.edges...), "") + "}\n"
+	text := strings.ReplaceAll(s.String(), "\n\t\n", "\n") // without empty lines
+	return statement.ReplaceAllStringFunc(text, func(line string) string {
+		m := statement.FindStringSubmatch(line)
+		line = "\t" + s.name(m[1])
+		if m[2] != "" {
+			line += " -> " + s.name(m[2])
+		}
+		if m[3] != "" {
+			line += " " + m[3]
+		}
+		return line + ";"
+	})
+}
+
+func (s *sheet) name(number string) string {
+	n, _ := strconv.Atoi(number)
+	return s.names[n-1]
 }
 
 func (p *picture) write(w io.Writer, to direction) error {
 	checkNames(&p.Diagram)
-	s := new(sheet)
+	s := &sheet{Graph: dot.NewGraph(dot.Directed)}
+	s.ID("caulk")
 	// Graphviz has no fonts here, but it knows the widths of Helvetica. For a list of fonts, it uses
 	// the widths of Times, which is narrower.
 	graph := attributes{"rankdir": string(to), "nodesep": "0.2", "ranksep": "0.35"}
@@ -108,7 +127,7 @@ func (p *picture) write(w io.Writer, to direction) error {
 		"shape": "box", "style": "filled", "fillcolor": "white", "fontname": "Helvetica", "fontsize": "12", "height": "0.3", "margin": `"0.1,0.05"`,
 	})
 	s.add("edge", attributes{"fontname": "Helvetica", "fontsize": "10", "arrowsize": "0.7"})
-	nodes := make([]int, len(p.Nodes))
+	nodes := make([]dot.Node, len(p.Nodes))
 	for _, i := range order(&p.Diagram) {
 		a := nodeAttributes(&p.Nodes[i])
 		p.nodeIs[i].paint(a, "filled,")
@@ -127,7 +146,7 @@ func (p *picture) write(w io.Writer, to direction) error {
 		if p.compared {
 			p.edgeIs[i].paintEdge(a, e)
 		}
-		s.connect(nodes[e.From], nodes[e.To], a)
+		a.set(s.Edge(nodes[e.From], nodes[e.To]).AttributesMap)
 	}
 	_, err := io.WriteString(w, s.text())
 	return err

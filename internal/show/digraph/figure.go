@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/emicklei/dot"
+
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/figure"
 )
@@ -46,13 +48,14 @@ func drawingOf(f *figure.Figure) Drawing {
 // sourceOf returns the DOT of a figure.
 func sourceOf(f *figure.Figure, look look) []byte {
 	font := strconv.Itoa(look.font())
-	s := new(sheet)
+	s := &sheet{Graph: dot.NewGraph(dot.Directed)}
+	s.ID("caulk")
 	graph := attributes{"labelloc": "t", "labeljust": "l", "fontname": "Helvetica", "fontsize": "12"}
 	maps.Copy(graph, look.graph())
 	s.add("graph", graph)
 	s.add("node", attributes{"shape": "plain", "fontname": "Helvetica", "fontsize": font})
 	s.add("edge", attributes{"fontname": "Helvetica", "fontsize": font, "arrowsize": "0.6"})
-	var nodes []int
+	var nodes []dot.Node
 	for i, b := range f.Boxes {
 		nodes = append(nodes, s.add(quote(b.Name), attributes{"label": look.box(i)}))
 	}
@@ -67,10 +70,10 @@ func sourceOf(f *figure.Figure, look look) []byte {
 		if arrow.Style == figure.Marked || arrow.Style == figure.Wrong {
 			a["penwidth"] = "2"
 		}
-		s.connect(nodes[arrow.From], nodes[arrow.To], a)
+		a.set(s.Edge(nodes[arrow.From], nodes[arrow.To]).AttributesMap)
 	}
 	for _, pair := range look.below() {
-		s.connect(nodes[pair[0]], nodes[pair[1]], attributes{"style": "invis", "weight": "0"})
+		attributes{"style": "invis", "weight": "0"}.set(s.Edge(nodes[pair[0]], nodes[pair[1]]).AttributesMap)
 	}
 	return []byte(s.text())
 }
