@@ -30,6 +30,17 @@ func TestMistakesCanBePlanted(t *testing.T) {
 	}
 }
 
+func TestHalfOfEachSuiteIsSetAside(t *testing.T) {
+	t.Chdir("../..")
+	for _, suite := range []string{"bugs", "rounds", "mistakes", "stalls"} {
+		tuning, _ := halfOf(suite, "tuning")
+		aside, err := halfOf(suite, "aside")
+		if err != nil || len(aside) == 0 || len(aside) != len(tuning) {
+			t.Errorf("%s has %d bugs for tuning, and %d that are set aside; the error is %v", suite, len(tuning), len(aside), err)
+		}
+	}
+}
+
 // Breadth first answers none of these in a minute.
 func TestProtocols(t *testing.T) {
 	longtest.Require(t)

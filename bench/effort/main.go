@@ -1,10 +1,14 @@
 // Command effort measures what an effort of 1 finds, and what it costs. Run it in the root of the repository:
 //
-//	go run ./bench/effort [-seeds N] [-effort N] [-run REGEXP] bugs|mistakes|stalls|cost
+//	go run ./bench/effort [-seeds N] [-effort N] [-half tuning|aside] [-run REGEXP] bugs|rounds|mistakes|stalls|cost
 //
-// bugs searches broken protocols that are too large for a complete search. mistakes plants each of testdata/mistakes.json
-// in an algorithm, and searches that. stalls does the same with mistakes that only break liveness. cost searches every algorithm with the usual faults, at its default size and with two
-// more servers. Each search runs in a process of its own, whose CPU time and memory are printed.
+// bugs searches broken protocols that are too large for a complete search, and rounds those of package rounds. mistakes plants each
+// of testdata/mistakes.json in an algorithm, and searches that. stalls does the same with mistakes that only break liveness.
+// cost searches every algorithm with the usual faults, at its default size and with two more servers.
+// Each search runs in a process of its own, whose CPU time and memory are printed.
+//
+// Half of the bugs of each suite are set aside, in testdata/aside.txt. Tune a hunt with -half tuning, and search the others only
+// when you have finished. They then show what the change does for bugs that you have not seen.
 package main
 
 import (
@@ -25,6 +29,7 @@ func main() {
 	log.SetFlags(0)
 	seeds := flag.Uint64("seeds", 1, "the number of seeds for each system")
 	effort := flag.Int("effort", 1, "the effort of each search; a higher one shows whether a missed bug can be found at all")
+	half := flag.String("half", "", "search only the bugs for tuning, or only those that are set aside")
 	pattern := flag.String("run", "", "search only the systems whose names match")
 	child := flag.String("child", "", "run one search, which this JSON describes")
 	flag.Parse()
@@ -32,7 +37,7 @@ func main() {
 	if *child != "" {
 		err = runChild(*child)
 	} else {
-		err = measure(flag.Arg(0), *pattern, *seeds, *effort)
+		err = measure(flag.Arg(0), *half, *pattern, *seeds, *effort)
 	}
 	if err != nil {
 		log.Fatal(err)
@@ -56,8 +61,8 @@ func runChild(description string) error {
 }
 
 // measure prints a line for each system of a suite, and how often each step or order was the first to find a violation.
-func measure(suite, pattern string, seeds uint64, effort int) error {
-	subjects, err := subjectsOf(suite)
+func measure(suite, half, pattern string, seeds uint64, effort int) error {
+	subjects, err := halfOf(suite, half)
 	if err != nil {
 		return err
 	}

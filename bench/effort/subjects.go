@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/bench/effort/rounds"
 	"github.com/caulk-go/caulk/examples/protocols/fencing"
 	"github.com/caulk-go/caulk/examples/protocols/percolator"
 	"github.com/caulk-go/caulk/examples/protocols/splitbrain"
@@ -30,7 +31,7 @@ type subject struct {
 	Seed   uint64
 	Effort int
 
-	Algo    string // empty for one of protocols
+	Algo    string // empty for one of protocols or of package rounds
 	Agents  int
 	Params  map[string]int
 	Restart bool // any agent can restart, once
@@ -63,6 +64,11 @@ func subjectsOf(suite string) (all []subject, err error) {
 			all = append(all, subject{Name: name})
 		}
 		return append(all, subject{Name: "raft-oldterm", Algo: "raft-oldterm", Agents: 5}, subject{Name: "raft-reconfig", Algo: "raft-reconfig"}), nil
+	case "rounds":
+		for _, bug := range rounds.Bugs() {
+			all = append(all, subject{Name: string(bug.Mistake)})
+		}
+		return all, nil
 	case "mistakes", "stalls":
 		text, err := os.ReadFile("bench/effort/testdata/" + suite + ".json")
 		if err != nil {
@@ -76,7 +82,21 @@ func subjectsOf(suite string) (all []subject, err error) {
 		}
 		return all, nil
 	}
-	return nil, errors.New("name a suite: bugs, mistakes, stalls or cost")
+	return nil, errors.New("name a suite: bugs, rounds, mistakes, stalls or cost")
+}
+
+// halfOf returns all subjects of a suite, those on which hunts may be tuned, or those that are set aside.
+func halfOf(suite, half string) ([]subject, error) {
+	subjects, err := subjectsOf(suite)
+	if err != nil || half == "" {
+		return subjects, err
+	}
+	if half != "tuning" && half != "aside" {
+		return nil, errors.New("name a half: tuning or aside")
+	}
+	text, err := os.ReadFile("bench/effort/testdata/aside.txt")
+	aside := strings.Fields(string(text))
+	return slices.DeleteFunc(subjects, func(s subject) bool { return slices.Contains(aside, s.Name) != (half == "aside") }), err
 }
 
 // sizesOf returns an algorithm at its default size, and with two more servers if it has such a setting.
@@ -98,6 +118,11 @@ func sizesOf(a model.Algorithm) []subject {
 }
 
 func (s subject) system() (model.System, *model.Algorithm, error) {
+	for _, bug := range rounds.Bugs() {
+		if s.Name == string(bug.Mistake) {
+			return bug.Protocol(bug.Mistake), nil, nil
+		}
+	}
 	if s.Algo == "" {
 		return protocols()[s.Name], nil, nil
 	}
