@@ -17,7 +17,7 @@ func (n *node) findMethods() {
 			found[o.name] = methodOf(f)
 		}
 	}
-	n.start, n.accepts, n.halted = found["Start"], found["Accepts"], found["Halted"]
+	n.start, n.halted = found["Start"], found["Halted"]
 	n.label, n.present = found["Label"], found["Present"]
 	n.persist, n.restart = found["Persist"], found["Restart"]
 	n.writes, n.powerFailure = found["Writes"], found["PowerFailure"]
@@ -52,15 +52,6 @@ const (
 	toField
 	bodyField
 )
-
-// typed returns a message as a Message[M].
-func (t agentTypes) typed(m Message[any]) any {
-	v := reflect.New(t.message).Elem()
-	v.Field(fromField).SetInt(int64(m.From))
-	v.Field(toField).SetInt(int64(m.To))
-	v.Field(bodyField).Set(valueAs(m.Body, t.body))
-	return v.Interface()
-}
 
 // resultOf is untyped for the results of a method.
 func resultOf(out []reflect.Value) Result {

@@ -113,9 +113,10 @@ type node struct {
 
 	fresh   func(self ID, population []ID, incarnation int) Result
 	receive func(state any, m Message[any]) Result
+	accepts func(state any, m Message[any]) bool // or nil; it is no method, because it is called as often as receive
 
 	// The optional methods of the agent. Those that it lacks are nil.
-	start, accepts, halted, label, present method
+	start, halted, label, present          method
 	persist, restart, writes, powerFailure method
 	ask, answer                            method
 
@@ -147,7 +148,7 @@ func (n *node) Receive(state any, m Message[any]) Result {
 }
 
 func (n *node) Accepts(state any, m Message[any]) bool {
-	return n.accepts == nil || n.accepts(state, n.types.typed(received(m)))[0].Bool()
+	return n.accepts == nil || n.accepts(state, received(m))
 }
 
 // received returns a message as a handler gets it.

@@ -24,6 +24,11 @@ func Of[S, M any](agent Agent[S, M]) Node {
 	n.receive = func(state any, m Message[any]) Result {
 		return untyped(agent.Receive(as[S](state), Message[M]{m.From, m.To, as[M](m.Body)}))
 	}
+	if accepter, ok := agent.(Accepter[S, M]); ok {
+		n.accepts = func(state any, m Message[any]) bool {
+			return accepter.Accepts(as[S](state), Message[M]{m.From, m.To, as[M](m.Body)})
+		}
+	}
 	if actor, ok := agent.(Actor[S, M]); ok {
 		for _, a := range actor.Actions() {
 			do := func(state any) (Result, bool) {

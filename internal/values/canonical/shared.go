@@ -6,8 +6,9 @@ import (
 	"github.com/caulk-go/caulk/internal/values/treap"
 )
 
-// A shared map is a model.Map, or a type that is defined as one. Its plan has the kind Map, and whatever reads all of it works on
-// a Go map with the same entries. Only Normalize and a Tracker use its tree, so that their cost is that of its changes.
+// A shared map is a model.Map, or a type that is defined as one. Its plan has the kind Map, and most code that reads all of it works
+// on a Go map with the same entries. The encoder and the decoder use its tree, because a search calls them for each handler. So do
+// Normalize and a Tracker, so that their cost is that of its changes.
 
 // rootField is the index of the tree in a shared map.
 const rootField = 1
@@ -56,10 +57,23 @@ func (c *compiler) sharedMap(p *plan) (r *refusal) {
 	return nil
 }
 
+// sharedMap is mapping without a Go map in between. The keys are numbers or strings.
 func (d *decoder) sharedMap(p *plan, v reflect.Value) {
-	entries := reflect.New(p.goMap.typ).Elem()
-	d.mapping(p.goMap, entries)
-	setEntries(v, entries)
+	n := d.length()
+	if n == 0 || !d.claim(n, p.key.least+p.elem.least) || !d.enter() {
+		return
+	}
+	defer d.leave()
+	var last []byte
+	i := 0
+	setTree(v, treeOf(v).Filled(n, func(key, value reflect.Value) bool {
+		before := d.in
+		d.value(p.key, key)
+		last = d.checkOrder(last, before, i)
+		d.value(p.elem, value)
+		i++
+		return d.err == nil
+	}))
 }
 
 func (ts *Types) assignSharedMap(t tree, p *plan, v reflect.Value) *LossError {

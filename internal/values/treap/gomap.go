@@ -13,6 +13,10 @@ func of[K cmp.Ordered, V any](m map[K]V, all mark) *Node[K, V] {
 	for key, value := range m { //tidy:unordered they are sorted below
 		entries = append(entries, newEntry(key, value, 1, all))
 	}
+	return sortAndBuild(entries)
+}
+
+func sortAndBuild[K cmp.Ordered, V any](entries []*entry[K, V]) *Node[K, V] {
 	slices.SortFunc(entries, func(a, b *entry[K, V]) int { return cmp.Compare(a.key, b.key) })
 	return build(entries)
 }

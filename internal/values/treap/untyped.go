@@ -16,6 +16,12 @@ type Untyped interface {
 	// FromMap returns a tree with the entries of a map[K]V, whose values count as normalized. It does not read its receiver.
 	FromMap(m reflect.Value) Untyped
 
+	// Filled is FromMap for n entries, whose keys and values f sets. The keys must differ. If f returns false, the tree is empty.
+	Filled(n int, f func(key, value reflect.Value) bool) Untyped
+
+	// CopyTo copies the entries, in the order of their keys, to the beginnings of a []K and a []V.
+	CopyTo(keys, values reflect.Value)
+
 	// Normalize returns a tree in which f has been applied to each value once. f overwrites a shallow copy of a value. The cost
 	// depends on the entries that were added since an earlier call. ok is false if f has returned false.
 	Normalize(f func(value reflect.Value) bool) (_ Untyped, ok bool)
@@ -37,6 +43,30 @@ func (n *Node[K, V]) ToMap() reflect.Value { return reflect.ValueOf(n.GoMap()) }
 
 // FromMap implements Untyped.
 func (*Node[K, V]) FromMap(m reflect.Value) Untyped { return of(m.Interface().(map[K]V), normal) }
+
+// Filled implements Untyped.
+func (*Node[K, V]) Filled(n int, f func(key, value reflect.Value) bool) Untyped {
+	entries := make([]*entry[K, V], n)
+	for i := range entries {
+		e := &entry[K, V]{weight: 1, mark: normal}
+		key := reflect.ValueOf(&e.key).Elem()
+		if !f(key, reflect.ValueOf(&e.value).Elem()) {
+			return (*Node[K, V])(nil)
+		}
+		e.priority = hash(key)
+		entries[i] = e
+	}
+	return sortAndBuild(entries)
+}
+
+// CopyTo implements Untyped.
+func (n *Node[K, V]) CopyTo(keys, values reflect.Value) {
+	k, v := keys.Interface().([]K)[:0], values.Interface().([]V)[:0]
+	n.All(func(key K, value V) bool {
+		k, v = append(k, key), append(v, value)
+		return true
+	})
+}
 
 // Normalize implements Untyped.
 func (n *Node[K, V]) Normalize(f func(value reflect.Value) bool) (Untyped, bool) {
