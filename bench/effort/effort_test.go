@@ -3,6 +3,7 @@ package main
 import (
 	"testing"
 
+	"github.com/caulk-go/caulk/bench/effort/rounds"
 	"github.com/caulk-go/caulk/examples/protocols/fencing"
 	"github.com/caulk-go/caulk/examples/protocols/staleisr"
 	"github.com/caulk-go/caulk/explorer"
@@ -39,6 +40,17 @@ func TestHalfOfEachSuiteIsSetAside(t *testing.T) {
 			t.Errorf("%s has %d bugs for tuning, and %d that are set aside; the error is %v", suite, len(tuning), len(aside), err)
 		}
 	}
+}
+
+// The first needs votes that are late in view after view, and the second a split in which only one side times out.
+func TestHotStuff(t *testing.T) {
+	longtest.Require(t)
+	var cases []scenario.Case
+	for _, m := range []rounds.Mistake{rounds.AnyThreeChain, rounds.QuorumOfTwo} {
+		want := scenario.Want{Verdict: explorer.Violated, Property: "no fork"}
+		cases = append(cases, scenario.Case{Name: string(m), System: rounds.HotStuff(m), Options: explorer.Options{Effort: 1}, Want: want})
+	}
+	scenario.Run(t, cases)
 }
 
 // Breadth first answers none of these in a minute.

@@ -25,7 +25,7 @@ type namedOrder struct {
 
 // orders contains those of every hunt. BenchmarkOrders compares them.
 var orders = []namedOrder{
-	{"filters", func(h *hunter) order { return surveyed{newFilters(h), h} }},
+	{"troubles", func(h *hunter) order { return surveyed{newWalker(h, 0), h} }},
 	{"rarity", func(h *hunter) order { return newRarity(h) }},
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/caulk-go/caulk/bench/effort/rounds"
 	"github.com/caulk-go/caulk/examples/protocols/splitlocks"
 	"github.com/caulk-go/caulk/examples/protocols/staleisr"
 	"github.com/caulk-go/caulk/explorer/internal/property"
@@ -115,8 +116,8 @@ func TestStaleCopy(t *testing.T) {
 		Agents:  slices.Repeat([]model.Node{model.Of(relay{})}, 6),
 		Budgets: map[model.Budget]int{model.Duplicates: 1}, Properties: []model.Property{inOrder},
 	}
-	if huntBy(t, newSearch(t, sys), func(h *hunter) order { return newFilters(h) }) < 0 {
-		t.Error("the filters find nothing")
+	if huntBy(t, newSearch(t, sys), func(h *hunter) order { return newWalker(h, 0) }) < 0 {
+		t.Error("the walks find nothing")
 	}
 }
 
@@ -126,6 +127,8 @@ func BenchmarkOrders(b *testing.B) {
 		name string
 		sys  model.System
 	}{
+		{"hotstuff-any-three-chain", rounds.HotStuff(rounds.AnyThreeChain)},
+		{"hotstuff-quorum-of-two", rounds.HotStuff(rounds.QuorumOfTwo)},
 		{"staleisr", staleisr.System(false, 4, 2, 3)},
 		{"splitlocks", splitlocks.System(false, -1)},
 		{"raft-oldterm", systemOf(b, "raft-oldterm", 5)},

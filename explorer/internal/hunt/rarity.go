@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"math/rand/v2"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
@@ -14,9 +13,9 @@ import (
 // An event is that a path has sent two certain message bodies. Agents send when they make progress, so messages
 // describe a path without the details in which most local states differ, such as who has voted so far.
 //
-// A round is one walk of filters.
+// A round is one walk of a walker.
 type rarity struct {
-	walker *filters
+	walker *walker
 	events []event
 	index  map[[2]body]int32 // of events, by their bodies in ascending order
 
@@ -39,13 +38,12 @@ type event struct {
 const (
 	fromStartOneIn = 8       // other walks only ever extend the paths that are known
 	candidates     = 8       // a walk begins at the rarest of this number of random events
+	deepestEvent   = 150     // in moves; most bugs are less deep
 	mostEvents     = 1 << 21 // it limits the memory
 )
 
 func newRarity(h *hunter) *rarity {
-	walker := newFilters(h)
-	walker.rng = rand.New(rand.NewPCG(h.Seed, 2))
-	return &rarity{walker: walker, index: map[[2]body]int32{}, bodies: map[string]body{}}
+	return &rarity{walker: newWalker(h, 2), index: map[[2]body]int32{}, bodies: map[string]body{}}
 }
 
 func (r *rarity) round() error {
@@ -77,7 +75,7 @@ func (r *rarity) chooseBeginning() *trail {
 func (r *rarity) countEvents(path *trail, known int32) {
 	r.steps, r.sent = r.steps[:0], r.sent[:0]
 	for t := path; t.before != nil; t = t.before {
-		if t.length <= longWalk {
+		if t.length <= deepestEvent {
 			r.steps = append(r.steps, t)
 		}
 	}

@@ -14,10 +14,10 @@ import (
 // Critical Transition", NSDI 2007): faults lead into a state, and fair moves alone must then reach the goal. If they do not, it looks
 // for a fair loop or an end, which is a violation. Without one, it can only suspect a stall.
 //
-// A round is one walk of filters, and a fair run from a state of that walk.
+// A round is one walk of a walker, and a fair run from a state of that walk.
 type fairRuns struct {
 	*hunter
-	walker   *filters
+	walker   *walker
 	rng      *rand.Rand
 	fairness *global.Fairness
 	comparer *shift.Comparer // nil without Options.Shift
@@ -46,7 +46,7 @@ func (r *fairRuns) firstPatience() int {
 
 // newFairRuns returns nil if there is no property of infinite runs.
 func newFairRuns(h *hunter, o Options) (*fairRuns, error) {
-	r := &fairRuns{hunter: h, walker: newFilters(h), rng: rand.New(rand.NewPCG(h.Seed, 3))}
+	r := &fairRuns{hunter: h, walker: newWalker(h, 4), rng: rand.New(rand.NewPCG(h.Seed, 3))}
 	for i := range h.Checker.Properties {
 		if p := &h.Checker.Properties[i]; p.Kind.Liveness() {
 			r.goals = append(r.goals, &goal{Property: p, index: i, isSuspected: o.Suspected[p.Name], patience: r.firstPatience()})
@@ -59,7 +59,6 @@ func newFairRuns(h *hunter, o Options) (*fairRuns, error) {
 	if h.MaxWork > 0 { // it stays in proportion to a very short hunt
 		r.confirmingWork = min(r.confirmingWork, 4*h.MaxWork)
 	}
-	r.walker.rng = rand.New(rand.NewPCG(h.Seed, 4))
 	if o.Shift {
 		r.comparer = shift.NewComparer(h.Sys)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 )
 
 // schedule chooses the moves of a run. It makes only moves that fairness can demand: no fault, and no action that a run may leave out.
@@ -31,9 +32,11 @@ func (r *fairRuns) fairMovesOf(f *global.State, from source) ([]global.Move, err
 // lottery gives the sources their turns in a random order. Such a run is fair with probability 1, so it reaches the goal if it can.
 type lottery struct {
 	*fairRuns
-	eagerness      float64 // as in a plan
+	eagerness      float64 // the probability that an agent acts by itself when its turn comes, and messages could be delivered
 	sources, later []source
 }
+
+var eagernesses = [...]float64{0.03, 0.2, 1}
 
 // newLottery returns the lottery with a number. Consecutive ones differ in their eagerness.
 func (r *fairRuns) newLottery(number int) *lottery {
@@ -43,7 +46,7 @@ func (r *fairRuns) newLottery(number int) *lottery {
 func (l *lottery) next(f *global.State) (global.Move, error) {
 	l.sources, l.later = l.appendSources(l.sources[:0], f), l.later[:0]
 	for len(l.sources) > 0 {
-		from := l.walker.draw(&l.sources)
+		from := l.draw(&l.sources)
 		if from.message < 0 && l.rng.Float64() >= l.eagerness {
 			l.later = append(l.later, from)
 			continue
@@ -54,12 +57,23 @@ func (l *lottery) next(f *global.State) (global.Move, error) {
 		}
 	}
 	for len(l.later) > 0 {
-		moves, err := l.fairMovesOf(f, l.walker.draw(&l.later))
+		moves, err := l.fairMovesOf(f, l.draw(&l.later))
 		if err != nil || len(moves) > 0 {
 			return l.walker.anyOf(moves), err
 		}
 	}
 	return global.Move{}, nil
+}
+
+// draw removes a random element from a list.
+func (l *lottery) draw(list *[]source) source {
+	l.Charge(search.Draw, 1)
+	all := *list
+	i := l.rng.IntN(len(all))
+	drawn := all[i]
+	all[i] = all[len(all)-1]
+	*list = all[:len(all)-1]
+	return drawn
 }
 
 // seniority makes a move of the class that has waited longest. A lottery can need exponentially many moves for a sequence of steps
