@@ -72,8 +72,8 @@ func TestAHuntFindsABlockedRun(t *testing.T) {
 		t.Fatalf("%s, with %+v; want an end", r.Verdict, r.Violation)
 	}
 	comparePaths(t, sys, r)
-	if shortest := 1 + 5*12; r.Violation.Moves != shortest { // the first message to one follower is lost, and the others get all
-		t.Errorf("the path has %d moves, want %d", r.Violation.Moves, shortest)
+	if want := 2 + 5*12; r.Violation.Moves != want { // the first answer of one follower is lost, and the others get all
+		t.Errorf("the path has %d moves, want %d", r.Violation.Moves, want)
 	}
 }
 
