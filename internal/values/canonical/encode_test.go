@@ -129,7 +129,7 @@ func TestValueIsNotModifiedOrRetained(t *testing.T) {
 	}
 	names := c.plan.fields[9].plan
 	if s, ok := names.entries.Get().(*mapScratch); ok {
-		if !s.key.IsZero() || !s.values.Index(0).IsZero() || !s.values.Index(1).IsZero() {
+		if !s.keys.Index(0).IsZero() || !s.keys.Index(1).IsZero() || !s.values.Index(0).IsZero() || !s.values.Index(1).IsZero() {
 			t.Error("the scratch entries were not cleared")
 		}
 	}
