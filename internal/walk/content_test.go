@@ -29,3 +29,16 @@ func TestBodiesWithoutFieldsShowTheirContent(t *testing.T) {
 		}
 	}
 }
+
+type grant struct {
+	Node  int
+	Lease struct{ Seq int }
+}
+
+func (grant) Kind() string { return "Lease" }
+
+func TestFieldsDoNotRepeatTheKind(t *testing.T) {
+	if got := messageText(grant{Node: 3}); got != "Lease Node 3 Seq 0" {
+		t.Error(got)
+	}
+}

@@ -106,7 +106,7 @@ func TestAStuckRunEndsWithItsStates(t *testing.T) {
     agent 2            forget
     agent 3            forget
     agent 4            forget
-    can happen, but need not, because it is not fair:
+    can happen, but need not, because the action is not marked Fair:
     agent 1            forget`)
 	if s := along(&sys, path[:3], "copied"); s.End.Stuck != nil {
 		t.Error("the run is called stuck, although a message must still arrive")

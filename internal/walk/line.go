@@ -158,7 +158,7 @@ func describeUnchanged(sys *model.System, m model.Move, sends []Sent, restarts [
 }
 
 // messageText returns the kind and detail of a message. If it has no Detail method, its fields are
-// added, except one that repeats the kind. If there are more than three, zero fields are omitted. A body
+// added, except one that repeats the kind; names do not repeat it either. If there are more than three, zero fields are omitted. A body
 // without fields, such as a string, is shown with its content.
 func messageText(body any) (text string) {
 	defer func() { // Kind and Detail are user code, and can panic
@@ -181,7 +181,7 @@ func messageText(body any) (text string) {
 	}
 	for _, f := range fields {
 		if f.Name != "" && !slices.Contains(omitted, f.Text) {
-			text += " " + f.Name + " " + f.Text
+			text += " " + strings.TrimPrefix(f.Name, kind+".") + " " + f.Text
 		}
 	}
 	return text

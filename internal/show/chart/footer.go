@@ -64,17 +64,21 @@ func (d *drawing) section(s story.Section, y int) int {
 
 // legend explains the stubs and the notes, and names the setting.
 func (d *drawing) legend(y int) int {
+	hasStub := func(is func(stub) bool) bool { return slices.ContainsFunc(d.stubs, is) }
+	hasNotes := slices.ContainsFunc(d.notes, func(row []note) bool { return len(row) > 0 })
 	var sentences []string
-	if len(d.stubs) > 0 {
-		sentences = append(sentences, "Dashed: sent, and not received up to here.")
+	explain := func(isDrawn bool, sentence string) {
+		if isDrawn {
+			sentences = append(sentences, sentence)
+		}
 	}
-	if slices.ContainsFunc(d.stubs, func(s stub) bool { return s.isMissed && !s.isLost }) {
-		sentences = append(sentences, "Orange: the violation depends on a receiver that went on without the message.")
-	}
-	if slices.ContainsFunc(d.notes, func(row []note) bool { return len(row) > 0 }) {
-		sentences = append(sentences, "On the right: what a move changes (bold), and other fields after the move (pale).")
-	}
-	lines := printable.Pack(sentences, d.room(margin), mostLines+2)
+	explain(slices.ContainsFunc(d.Sends, func(a Arrow) bool { return a.Sent < 0 && a.End() >= 0 }), "Hollow circle: sent at the start.")
+	explain(len(d.stubs) > 0, "Dashed arrow: sent, and not received up to here.")
+	explain(hasStub(func(s stub) bool { return s.isLost }), "Red: lost by a fault.")
+	explain(hasStub(func(s stub) bool { return s.isMissed && !s.isLost }), "Orange: the violation depends on its receiver.")
+	explain(hasNotes && d.Start != "", "The column that begins with "+stateText(d.Start)+" joins the labels of all agents.")
+	explain(hasNotes, "On the right: what a move changes (bold), and other fields after the move (pale).")
+	lines := printable.Pack(sentences, d.room(margin), 2*mostLines)
 	if d.setting != "" {
 		lines = append(lines, printable.Pack([]string{"Setting: " + d.setting}, d.room(margin), mostLines)...)
 	}

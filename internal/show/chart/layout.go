@@ -138,8 +138,8 @@ func (l *layout) reserveLabels(c *Chart) {
 				remarks = append(remarks, "on its way to "+l.names[a.To-1])
 			}
 		}
-		if i < len(c.late) {
-			remarks = append(remarks, c.late[i])
+		if c.moves != nil {
+			remarks = append(remarks, c.moves[i].late)
 		}
 		lines := c.wrap(r.Label, remarks...)
 		l.labels = append(l.labels, lines)

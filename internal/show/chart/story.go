@@ -21,11 +21,17 @@ func HasShortStates(s *story.Story) bool {
 // told is what a chart has only if it comes from a story of agents.
 type told struct {
 	notes    [][]note // of the start, and of each row
-	late     []string // of each row; see story.Step.Late
-	isGlobal []bool   // of each row
+	moves    []move   // of each row
 	fates    []fate   // of each message
 	sections []story.Section
 	setting  string
+}
+
+// move is what a story adds to a Row.
+type move struct {
+	late     string // see story.Step.Late
+	isGlobal bool
+	heals    bool
 }
 
 // note is the text about an agent, beside a row.
@@ -71,8 +77,7 @@ func Of(s *story.Story) *Chart {
 			row.State = step.State
 		}
 		c.Rows = append(c.Rows, row)
-		c.late = append(c.late, step.Late(i))
-		c.isGlobal = append(c.isGlobal, step.IsGlobal())
+		c.moves = append(c.moves, move{late: step.Late(i), isGlobal: step.IsGlobal(), heals: step.Kind == model.Heal.String()})
 	}
 	c.notes = notesOf(s)
 	if s.End != (story.End{}) {

@@ -51,6 +51,7 @@ func TestTheChartOfAStoryShowsTheCause(t *testing.T) {
 		"primary Value 0 → 1 Role Primary", // it sends, so its other fields are there
 		"backup Role Backup → Solo Value 0",
 		"in the end: primary Value 1, Role Primary backup Value 0, Role Solo",
+		"Red: lost by a fault. Orange: the violation depends on its receiver.",
 		"Setting: --network bag",
 	} {
 		if got := wordsOf(svg); !strings.Contains(got, want) {

@@ -13,6 +13,7 @@ import (
 const (
 	blue  = "#3b82f6" // messages
 	red   = "#e5484d" // faults and violations
+	green = "#16a34a" // the end of a cut
 	amber = "#d97706" // loops, and messages that are missed
 )
 
@@ -132,8 +133,8 @@ func (d *drawing) row(i int, r Row) {
 	x, y := d.x(r.Agent), d.y(i)
 	d.text(d.statesX, y+4, "start", "", stateText(r.State))
 	switch {
-	case i < len(d.isGlobal) && d.isGlobal[i]:
-		d.global(r, y)
+	case d.moves != nil && d.moves[i].isGlobal:
+		d.global(r, d.moves[i], y)
 	case r.Breaks:
 		d.cross(x, y, 5)
 	case !r.Fault:
@@ -153,12 +154,15 @@ func (d *drawing) row(i int, r Row) {
 }
 
 // global marks a move of no agent, such as a cut or a tick, by a line across all agents, below its label.
-func (d *drawing) global(r Row, y int) {
-	colour := "currentColor"
-	if r.Fault {
-		colour = red
+func (d *drawing) global(r Row, m move, y int) {
+	stroke := `stroke="currentColor" stroke-dasharray="2 4"`
+	switch {
+	case m.heals:
+		stroke = `stroke="` + green + `" stroke-width="2"`
+	case r.Fault:
+		stroke = `stroke="` + red + `" stroke-width="2" stroke-dasharray="8 6"`
 	}
-	d.draw(`<path d="M%d %dH%d" stroke="%s" stroke-opacity="0.7" stroke-dasharray="2 4"/>`, d.lanes[0]-10, y+10, d.lanes[len(d.lanes)-1]+10, colour)
+	d.draw(`<path d="M%d %dH%d" %s stroke-opacity="0.7"/>`, d.lanes[0]-10, y+10, d.lanes[len(d.lanes)-1]+10, stroke)
 }
 
 // note writes the notes of a row; -1 is the start.

@@ -108,7 +108,7 @@ func (s *Story) Impasse() []Section {
 	if !slices.ContainsFunc(s.Messages, Message.IsUndelivered) {
 		impossible.Entries = append(impossible.Entries, Entry{"network", []string{"the delivery of a new message, because none is on its way"}})
 	}
-	return []Section{impossible, section("can happen, but need not, because it is not fair:", stuck.Unfair)}
+	return []Section{impossible, section("can happen, but need not, because the action is not marked Fair:", stuck.Unfair)}
 }
 
 // Missed reports for each message whether the violation can be due to its absence: it never arrives, although it was sent before
