@@ -42,7 +42,8 @@ func list(c *command.Call) error {
 	for _, note := range r.Notes {
 		c.Logf("note: %s", printable.Line(note))
 	}
-	if command.EndedEarly(r) || r.Unhandled == nil && r.Halted > 0 {
+	lacksList := r.Unhandled == nil && r.Halted > 0
+	if command.EndedEarly(r) || lacksList {
 		c.Status = command.StatusEnded
 	}
 	addStory(c, r, sys)

@@ -56,7 +56,9 @@ func replay(c *command.Call) error {
 	checkReplayGraph(c)
 	out := output.Open(c, "dot", "svg", "png", "sequence", "html")
 	if err := c.Err(); err != nil {
-		if _, usage := errors.AsType[*command.UsageError](err); path.Setting == nil || usage && c.Words(replayCommand().Flags) != nil {
+		_, isUsage := errors.AsType[*command.UsageError](err)
+		isDueToFlags := isUsage && c.Words(replayCommand().Flags) != nil
+		if path.Setting == nil || isDueToFlags {
 			return err
 		}
 		return fmt.Errorf("%s: %s", name, c.Explain(err))

@@ -340,7 +340,8 @@ func searchFlags(o explorer.Options) (flags []string) {
 	}
 	add(o.Search != explorer.BFS, "--search", o.Search)
 	add(o.Effort > 0, "--effort", o.Effort)
-	add(o.Search == explorer.Random || o.Effort > 0 && o.Seed > 0, "--seed", o.Seed)
+	seedsEffort := o.Effort > 0 && o.Seed > 0
+	add(o.Search == explorer.Random || seedsEffort, "--seed", o.Seed)
 	add(o.Shard.Of > 0, "--shard", o.Shard)
 	add(o.NoReduction, "--reduce", "none")
 	add(o.Symmetry, "--symmetry")

@@ -152,7 +152,10 @@ func (p *position) moves(choices []stepper.Choice) []moveAnswer {
 		}
 		m.Ambiguous = ambiguous(choices, c)
 		m.Idle = c.Next.Equal(p.at)
-		m.Wrong = c.Next.IsZero() || !m.Idle && len(p.Stepper.Failures(c.Next)) > 0
+		m.Wrong = c.Next.IsZero()
+		if !m.Wrong && !m.Idle {
+			m.Wrong = len(p.Stepper.Failures(c.Next)) > 0
+		}
 		list = append(list, m)
 	}
 	return list

@@ -117,7 +117,8 @@ func (s *server) protect(next http.Handler) http.Handler {
 // isOwnHost reports whether a host is this server. An IP address cannot be redirected to another
 // machine, but a name can.
 func (s *server) isOwnHost(host string) bool {
-	return hostname.Own(host) || s.Host != "" && strings.EqualFold(hostname.Of(host), s.Host)
+	isConfigured := s.Host != "" && strings.EqualFold(hostname.Of(host), s.Host)
+	return hostname.Own(host) || isConfigured
 }
 
 // answer returns a handler that decodes a JSON request, calls f, and encodes the answer. The

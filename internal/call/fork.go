@@ -99,7 +99,8 @@ func (c *Caller) Turn() Turn { return Turn(c.calls) }
 
 // Turns returns the turns that a call of Outcomes takes, unless it fails.
 func (c *Caller) Turns(k model.MoveKind, id model.ID) Turn {
-	if !k.IsAction() || c.flat[id-1] && c.flatBody {
+	isFlat := c.flat[id-1] && c.flatBody
+	if !k.IsAction() || isFlat {
 		return 1
 	}
 	return Turn(len(c.nodes[id-1].Actions()))

@@ -176,4 +176,8 @@ func typeOf(value string) string {
 	return ""
 }
 
-func isLetter(r rune) bool { return r >= 'A' && r <= 'Z' || r >= 'a' && r <= 'z' }
+func isLetter(r rune) bool {
+	isUpper := r >= 'A' && r <= 'Z'
+	isLower := r >= 'a' && r <= 'z'
+	return isUpper || isLower
+}

@@ -70,8 +70,8 @@ type field struct {
 	name  string
 }
 
-// maxTrials limits the moves whose values are tried for a field, because a path can have millions.
-const maxTrials = 16
+// maxTries limits the moves whose values are tried for a field, because a path can have millions.
+const maxTries = 16
 
 // ask evaluates a property at the end of the walk.
 func (w *walker) ask(p model.Property) *question {
@@ -127,7 +127,7 @@ func (q *question) holds(variant model.View) bool {
 // dependsOn reports whether the result of the property depends on an agent: it changes with an earlier state of the agent, the
 // property holds if the agent has the state of a peer, or it reads an observer that has noticed a move of the agent.
 func (w *walker) dependsOn(q *question, id model.ID) bool {
-	trials := 0
+	tries := 0
 	for _, e := range slices.Backward(w.effects) {
 		if e.agent != id {
 			continue
@@ -135,10 +135,10 @@ func (w *walker) dependsOn(q *question, id model.ID) bool {
 		if q.readsObserver && len(e.observed) > 0 {
 			return true
 		}
-		if len(e.fields) == 0 || trials == maxTrials {
+		if len(e.fields) == 0 || tries == maxTries {
 			continue
 		}
-		trials++
+		tries++
 		if q.differs(withState(q.end, id, w.stepper.Local(e.before, id).State)) {
 			return true
 		}
@@ -146,22 +146,22 @@ func (w *walker) dependsOn(q *question, id model.ID) bool {
 	peers := slices.DeleteFunc(w.sys.Population(), func(peer model.ID) bool {
 		return peer == id || q.end.StateType(peer) != q.end.StateType(id)
 	})
-	return slices.ContainsFunc(peers[:min(len(peers), maxTrials)], func(peer model.ID) bool {
+	return slices.ContainsFunc(peers[:min(len(peers), maxTries)], func(peer model.ID) bool {
 		return q.holds(withState(q.end, id, q.end.Local(peer).State))
 	})
 }
 
 // findSingle finds the fields that change the result on their own.
 func (w *walker) findSingle(q *question) {
-	s, trials := w.stepper, map[field]int{}
+	s, tries := w.stepper, map[field]int{}
 	after := w.end
 	for _, e := range slices.Backward(w.effects) {
 		for _, c := range e.fields {
 			f := field{q.end.StateType(e.agent), c.name}
-			if q.found[f] || trials[f] == maxTrials {
+			if q.found[f] || tries[f] == maxTries {
 				continue
 			}
-			trials[f]++
+			tries[f]++
 			values := []any{s.Local(e.before, e.agent).State, s.Local(after, e.agent).State}
 			q.found[f] = slices.ContainsFunc(variants(q.end, f, values), q.differs)
 		}
@@ -210,7 +210,7 @@ func (w *walker) withReset(v stepper.View, fields []field) stepper.View {
 
 // findObserved finds the fields without whose change the observer would remember something else.
 func (w *walker) findObserved(q *question) {
-	s, trials := w.stepper, map[field]int{}
+	s, tries := w.stepper, map[field]int{}
 	after := w.end
 	for _, e := range slices.Backward(w.effects) {
 		next := after
@@ -231,10 +231,10 @@ func (w *walker) findObserved(q *question) {
 		}
 		for _, c := range e.fields {
 			f := field{q.end.StateType(e.agent), c.name}
-			if len(e.observed) == 0 || q.found[f] || trials[f] == maxTrials || q.isStuck {
+			if len(e.observed) == 0 || q.found[f] || tries[f] == maxTries || q.isStuck {
 				continue
 			}
-			trials[f]++
+			tries[f]++
 			q.found[f] = remembered() != remembered(c.name)
 		}
 	}

@@ -19,7 +19,7 @@ import (
 //   - an agent of the same type takes this number into this field, somewhere on the path;
 //   - the property holds at the end if the receiver's field has the number.
 func (w *walker) addHint(q *question, s *story.Story) {
-	trials := 0
+	tries := 0
 	for i, e := range slices.Backward(w.effects) {
 		if e.move.Kind != model.Deliver || len(e.fields) == 0 || !s.Agents[e.agent-1].Decides {
 			continue
@@ -34,8 +34,8 @@ func (w *walker) addHint(q *question, s *story.Story) {
 				s.Steps[i].Hint = fmt.Sprintf("%s not updated (still %s)", number.Name, kept)
 				return
 			}
-			trials++
-			if trials == maxTrials {
+			tries++
+			if tries == maxTries {
 				return
 			}
 		}

@@ -93,7 +93,8 @@ func (n *network) apply(m model.Move, step int) (sentIn int) {
 		message := &n.all[open[key][0]]
 		sentIn = message.Sent
 		end := &message.Arrives
-		if m.Kind.Fault() && fate < model.Ends || m.Kind == model.Miss {
+		isFaultOfNetwork := m.Kind.Fault() && fate < model.Ends
+		if isFaultOfNetwork || m.Kind == model.Miss {
 			end = &message.Lost
 		}
 		copied := *message

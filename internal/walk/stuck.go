@@ -10,7 +10,8 @@ import (
 
 // staysInLastState reports whether a story violates a property of some kind because its last state can last for ever.
 func staysInLastState(kind model.PropertyKind, s *story.Story) bool {
-	return kind == model.KindAtEnd || kind.Liveness() && s.LoopFrom == nil
+	isRunWithoutLoop := kind.Liveness() && s.LoopFrom == nil
+	return kind == model.KindAtEnd || isRunWithoutLoop
 }
 
 // stuck returns why the actions of the agents do not end the last state. It returns nil if a fair move must end it, as in

@@ -44,7 +44,8 @@ type hotStuffState struct {
 }
 
 func (a hotStuff) isQuorum(signers model.IDSet) bool {
-	return len(signers) >= quorum || a.mistake == QuorumOfTwo && len(signers) == 2
+	isMistaken := a.mistake == QuorumOfTwo && len(signers) == 2
+	return len(signers) >= quorum || isMistaken
 }
 
 func (a hotStuff) Fresh(self model.ID, _ []model.ID, _ int) (hotStuffState, []chainEnvelope) {

@@ -56,7 +56,8 @@ func (a streamlet) Receive(s streamletState, m chainEnvelope) (streamletState, [
 func (a streamlet) onProposal(s streamletState, m chainMessage) (streamletState, []chainEnvelope) {
 	s = a.notarize(s, m.Chain.ancestor(1))
 	isInTime := m.Round == s.Epoch || a.mistake == LateProposal
-	isLongest := len(m.Chain) > len(s.Longest) || a.mistake == ShorterChain && len(m.Chain) == len(s.Longest)
+	isMistaken := a.mistake == ShorterChain && len(m.Chain) == len(s.Longest)
+	isLongest := len(m.Chain) > len(s.Longest) || isMistaken
 	if s.HasVoted || !isInTime || !isLongest {
 		return s, nil
 	}

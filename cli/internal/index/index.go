@@ -115,7 +115,8 @@ func (x *Index) readReport(folder, file string, files []string) (o outcome.Outco
 	prefix, isOfTest := strings.CutSuffix(stem, "report")
 	for _, other := range files {
 		otherStem, _, _ := strings.Cut(other, ".")
-		isOwn := strings.HasPrefix(other, stem+".") || isOfTest && slices.Contains([]string{prefix + "path", prefix + "roles", prefix + "states"}, otherStem)
+		isDrawing := isOfTest && slices.Contains([]string{prefix + "path", prefix + "roles", prefix + "states"}, otherStem)
+		isOwn := strings.HasPrefix(other, stem+".") || isDrawing
 		if !isOwn || other == File || strings.HasSuffix(other, ".dot"+renderedExtension) {
 			continue
 		}

@@ -124,7 +124,7 @@ func (s shortener) again(p global.Path) (global.Path, *property.Hit) {
 			return path, nil
 		case s.isHit(&f):
 			return path, &property.Hit{At: f, Panics: panics}
-		case move.Effect == nil || s.judge.isBeyond(&f) || s.skips && s.isInconsistent(&f):
+		case move.Effect == nil, s.judge.isBeyond(&f), s.skips && s.isInconsistent(&f):
 			return path, nil
 		}
 		path.Moves = append(path.Moves, move)
@@ -185,7 +185,8 @@ func (s shortener) isInconsistent(f *global.State) bool {
 // isHit reports whether the property has the answer of its hit in a state.
 func (s shortener) isHit(f *global.State) bool {
 	p := &s.Checker.Properties[s.property]
-	if p.ByMove() || p.ByEnd() && s.Sys.Halted(*f) {
+	isHaltedEnd := p.ByEnd() && s.Sys.Halted(*f)
+	if p.ByMove() || isHaltedEnd {
 		return false
 	}
 	if p.ByEnd() {

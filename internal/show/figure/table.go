@@ -71,7 +71,8 @@ func tableOf(s *story.Story, first int) *table {
 // collection, so it must also tell apart all values that the collection has on the path.
 func (t *table) isInLabel(a story.Agent, name string) bool {
 	isWholeState := name == ""
-	if !a.HasLabel || !isWholeState && !slices.Contains(a.InLabel, name) {
+	isRead := isWholeState || slices.Contains(a.InLabel, name)
+	if !a.HasLabel || !isRead {
 		return false
 	}
 	values := map[string]string{} // by label

@@ -60,7 +60,8 @@ func (s *Story) isWhole() bool {
 			return false
 		}
 	}
-	isLoopWhole := s.LoopFrom == nil || *s.LoopFrom >= 0 && *s.LoopFrom < len(s.Steps)
+	loopsAtStep := s.LoopFrom != nil && *s.LoopFrom >= 0 && *s.LoopFrom < len(s.Steps)
+	isLoopWhole := s.LoopFrom == nil || loopsAtStep
 	return len(s.Agents) > 0 && isLoopWhole
 }
 

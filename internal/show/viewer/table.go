@@ -124,7 +124,11 @@ func members(v reflect.Value) (all []member) {
 
 // indirect follows interfaces, and pointers without a String method. It turns a model.Map into a Go map.
 func indirect(v reflect.Value) reflect.Value {
-	for (v.Kind() == reflect.Interface || v.Kind() == reflect.Pointer && !isAtom(v.Type())) && !v.IsNil() {
+	isFollowed := func(v reflect.Value) bool {
+		isPlainPointer := v.Kind() == reflect.Pointer && !isAtom(v.Type())
+		return v.Kind() == reflect.Interface || isPlainPointer
+	}
+	for isFollowed(v) && !v.IsNil() {
 		v = v.Elem()
 	}
 	return canonical.AsGoMap(v)

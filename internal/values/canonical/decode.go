@@ -305,7 +305,8 @@ func (d *decoder) float(single bool) (f float64) {
 	} else if b := d.take(8); b != nil {
 		f = math.Float64frombits(binary.BigEndian.Uint64(b))
 	}
-	if f != f || f == 0 && math.Signbit(f) {
+	isNegativeZero := f == 0 && math.Signbit(f)
+	if f != f || isNegativeZero {
 		d.fail("a number is NaN or -0")
 	}
 	return f

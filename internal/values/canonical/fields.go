@@ -251,7 +251,8 @@ func With(v, from any, name string) any {
 
 // isBlank reports whether a field is zero or empty.
 func isBlank(v reflect.Value) bool {
-	return v.IsZero() || (v.Kind() == reflect.Slice || v.Kind() == reflect.Map) && v.Len() == 0
+	isEmpty := (v.Kind() == reflect.Slice || v.Kind() == reflect.Map) && v.Len() == 0
+	return v.IsZero() || isEmpty
 }
 
 // IsMessageState reports whether t is the type of the first field of generated protobuf messages.

@@ -58,7 +58,8 @@ func (g *graph) leaf(s *shape, p unsafe.Pointer) {
 
 // again adds a value that was visited before, if it is short.
 func (g *graph) again(s *shape, p unsafe.Pointer) {
-	if s.write == nil && (s.kind < reflect.Array || s.kind == reflect.String || s.kind == reflect.Slice && s.elem.isByte()) {
+	isBytes := s.write == nil && s.kind == reflect.Slice && s.elem.isByte()
+	if s.write == nil && (s.kind < reflect.Array || s.kind == reflect.String || isBytes) {
 		g.leaf(s, p)
 	}
 }

@@ -104,7 +104,8 @@ func changes[K cmp.Ordered, V any](before, after *Node[K, V], f func(key, value 
 	if before == after {
 		return
 	}
-	if before == nil || after != nil && !before.entry.isAbove(after.entry) {
+	isAfterOnTop := before != nil && after != nil && !before.entry.isAbove(after.entry)
+	if before == nil || isAfterOnTop {
 		e := after.entry
 		left, old, right := before.split(e.key)
 		changes(left, after.left, f)
