@@ -67,6 +67,7 @@ var aspects = []aspect{
 	{name: "checkpoints", isList: true, store: storeCheckpoints, observe: observeCheckpoints},
 	{name: "traces", isList: true, store: storeTraces, observe: observeTraces},
 	{name: "itf", isCopied: true, observe: observeITF},
+	{name: "artifacts", store: storeArtifacts, observe: observeArtifacts},
 	{name: "shards", isCopied: true, observe: observeShards},
 	nodesAspect("nodes"),
 	nodesAspect("named-nodes", "--cluster", "blue"),

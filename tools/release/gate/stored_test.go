@@ -102,6 +102,33 @@ func observeShards(s subject, _ facts) facts {
 	return facts{"merged": fmt.Sprintf("verdict %s, walks %d", report.Verdict, report.Walks)}
 }
 
+// storeArtifacts stores the artifacts of a scenario that caulk show reads.
+func storeArtifacts(s subject) {
+	out := s.t.TempDir()
+	s.user().goCommand("test", "-vet=off", "./told", "-artifacts", "-outputdir", out)
+	for _, name := range []string{"outcome.json", "report.json", "sequence.svg"} {
+		content := read(s.t, glob(s.t, out, "*/*/"+name)[0])
+		check(s.t, os.WriteFile(filepath.Join(s.dir, name), []byte(content), 0o644))
+	}
+}
+
+var stepOfStory = regexp.MustCompile(`(?m)^ *(\d+)  (.*)$`)
+
+// observeArtifacts returns what caulk show makes of the stored artifacts of a test: the first change in each step of its story, and the index.
+func observeArtifacts(s subject, _ facts) facts {
+	found := facts{}
+	for _, step := range stepOfStory.FindAllStringSubmatch(s.mustCaulk("show report.json").stdout, -1) {
+		first, _, _ := strings.Cut(step[2], ",")
+		found["step "+step[1]] = strings.Join(strings.Fields(first), " ")
+	}
+	s.mustCaulk("show .")
+	index := read(s.t, filepath.Join(s.dir, "index.html"))
+	for _, text := range []string{"TestWipe/mark2", "violated: consistent", "0 of 1 check failed", `src="sequence.svg"`} {
+		found["the index has "+text] = fmt.Sprint(strings.Contains(index, text))
+	}
+	return found
+}
+
 // observeITF returns whether the search that wrote each stored file still writes the same variables
 // and states. Only other tools read the format.
 func observeITF(s subject, _ facts) facts {
