@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/graphviz"
 	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/show/figure"
+	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -67,11 +68,25 @@ func replayPictures(c *command.Call, sys *model.System, path trace.Path, r reche
 	}
 	told := walk.OfReplay(sys, o, shown.LoopFrom)
 	shown.Story = told.Encode()
+	contents, diagram := pathPictures(c, sys, shown.Path, told, r.String(), fails)
+	contents["html"] = func(w io.Writer) error {
+		report := &explorer.Report{Setting: trace.SettingOf(sys), Violation: shown, Diagram: diagram}
+		html, err := web.HTML(context.Background(), pageConfig(c, timeouts.Flags(sys)), sys, report, r.String(), text())
+		if err == nil {
+			_, err = w.Write(html)
+		}
+		return err
+	}
+	return contents, nil
+}
+
+// pathPictures returns the contents of replayOutputs except the page, for a path and its story. It also returns the state diagram.
+func pathPictures(c *command.Call, sys *model.System, path []trace.Step, told *story.Story, caption string, fails bool) (output.Contents, *explorer.Diagram) {
 	picture := figure.OfPath(told)
 	if c.String("graph") == figure.RolesName {
 		picture = figure.RolesOfPath(told)
 	}
-	picture.Caption = r.String()
+	picture.Caption = caption
 	diagram := &explorer.Diagram{Figures: []figure.Figure{picture}}
 	ctx := context.Background()
 	contents := stateDiagrams(c,
@@ -79,17 +94,9 @@ func replayPictures(c *command.Call, sys *model.System, path trace.Path, r reche
 		func(w io.Writer) error { return graphviz.SVG(ctx, w, diagram) },
 		func(w io.Writer) error { return graphviz.PNG(ctx, w, diagram) })
 	contents["sequence"] = func(w io.Writer) error {
-		chart := sequence.New(sys, shown.Path, walk.Walk{Story: told})
-		chart.End, chart.Fine = r.String(), !fails
+		chart := sequence.New(sys, path, walk.Walk{Story: told})
+		chart.End, chart.Fine = caption, !fails
 		return writeSequence(c, w, chart)
 	}
-	contents["html"] = func(w io.Writer) error {
-		report := &explorer.Report{Setting: trace.SettingOf(sys), Violation: shown, Diagram: diagram}
-		html, err := web.HTML(ctx, pageConfig(c, timeouts.Flags(sys)), sys, report, r.String(), text())
-		if err == nil {
-			_, err = w.Write(html)
-		}
-		return err
-	}
-	return contents, nil
+	return contents, diagram
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"os"
@@ -12,13 +11,8 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
-	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/graphviz"
-	"github.com/caulk-go/caulk/internal/show/figure"
 	"github.com/caulk-go/caulk/internal/show/reported"
-	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/sequence"
 )
 
 // showCommand shows what earlier searches have stored.
@@ -67,23 +61,9 @@ func show(c *command.Call) error {
 // recordedPictures returns the contents of the files of show. write writes the readable report.
 func recordedPictures(c *command.Call, r *report.Recorded, write func(*terminal.Page)) output.Contents {
 	verdict := r.Verdict + " (" + report.NotReplayed + ")"
-	diagram := func() *explorer.Diagram {
-		picture := figure.OfPath(r.Story)
-		if c.String("graph") == figure.RolesName {
-			picture = figure.RolesOfPath(r.Story)
-		}
-		picture.Caption = verdict
-		return &explorer.Diagram{Figures: []figure.Figure{picture}}
-	}
-	ctx := context.Background()
-	contents := stateDiagrams(c,
-		func(w io.Writer) error { return graphviz.DOT(w, diagram()) },
-		func(w io.Writer) error { return graphviz.SVG(ctx, w, diagram()) },
-		func(w io.Writer) error { return graphviz.PNG(ctx, w, diagram()) })
-	contents["sequence"] = func(w io.Writer) error {
-		chart := sequence.New(&model.System{}, nil, walk.Walk{Story: r.Story})
-		chart.End = verdict
-		return writeSequence(c, w, chart)
+	contents := output.Contents{}
+	if c.IsSet("dot", "svg", "png", "sequence") {
+		contents, _ = pathPictures(c, &model.System{}, nil, r.Story, verdict, r.Story.End.Property != "")
 	}
 	contents["html"] = func(w io.Writer) error {
 		var text terminal.Page
