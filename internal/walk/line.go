@@ -134,8 +134,9 @@ func describeUnchanged(sys *model.System, m model.Move, sends []Sent, restarts [
 			texts = append(texts, s.Text)
 		}
 	}
+	recoversSilently := m.Kind == model.Recover && len(sends) == 0
 	switch {
-	case m.Kind.Fault() || m.Kind.Global() || m.Kind == model.Miss || m.Kind == model.Recover && len(sends) == 0:
+	case m.Kind.Fault() || m.Kind.Global() || m.Kind == model.Miss || recoversSilently:
 		return nil
 	case len(sends) > 0 && m.Kind.OfMessage() && sends[0].To == m.From:
 		texts[0] = "answers " + texts[0]

@@ -129,7 +129,8 @@ func noteOf(step story.Step, a story.Agent, after story.Local, telling []string)
 	fields := slices.DeleteFunc(after.Select(telling), func(f story.Field) bool {
 		i := slices.Index(step.Changed, f.Name)
 		isTold := i >= 0 && strings.HasSuffix(step.Changes[i], "→ "+f.Text) // the change of an entry does not tell the whole value
-		return isTold || !acts && !decides(f.Name)
+		matters := acts || decides(f.Name)
+		return isTold || !matters
 	})
 	if after.Outage != "" || step.Panics {
 		fields = nil
