@@ -91,6 +91,6 @@ func systemOf[S, M any](replica model.Agent[S, M], committed func(S) chain) mode
 		Agents:     slices.Repeat([]model.Node{model.Named("replica", model.Of(replica))}, agents),
 		Properties: []model.Property{noFork, commits},
 	}
-	sys.Concurrent = sys.Code()
+	sys.AllowConcurrentCalls()
 	return sys
 }
