@@ -8,9 +8,12 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
+	"github.com/caulk-go/caulk/cli/internal/index"
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/model"
 )
@@ -46,6 +49,7 @@ func show(c *command.Call) error {
 	if err != nil {
 		return fmt.Errorf("cannot show %s: %w", name, err)
 	}
+	r.Caveats = append(r.Caveats, failureOfTest(c.Arg())...)
 	checkReplayGraph(c)
 	out := output.Open(c, "dot", "svg", "png", "sequence", "html")
 	if r.Story == nil && c.IsSet("dot", "svg", "png", "sequence") {
@@ -56,6 +60,19 @@ func show(c *command.Call) error {
 	}
 	write := func(page *terminal.Page) { r.Write(page, c.Shell("replay", c.Arg())) }
 	return out.Deliver(nil, recordedPictures(c, r, write), write)
+}
+
+// failureOfTest returns a line if a report is among the artifacts of a test that has failed. That can be so with any verdict.
+func failureOfTest(file string) []string {
+	prefix, isOfTest := strings.CutSuffix(file, "report.json")
+	if !isOfTest {
+		return nil
+	}
+	o, err := index.ReadOutcome(prefix + outcome.File)
+	if err != nil || !o.Fails {
+		return nil
+	}
+	return []string{"Its test has failed: see " + printable.Line(prefix) + "report.txt."}
 }
 
 // recordedPictures returns the contents of the files of show. write writes the readable report.

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
@@ -37,10 +38,10 @@ func showFolder(c *command.Call, folder string) error {
 	}
 	return output.Open(c).Deliver(nil, nil, func(p *terminal.Page) {
 		for _, e := range x.Entries {
-			if !e.Fails && !p.Verbose {
+			if isPassed := !e.Fails && !e.IsUnknown; isPassed && !p.Verbose {
 				continue
 			}
-			p.Line("%s", p.Paint(terminal.Bold, e.Test))
+			p.Line("%s", strings.TrimSpace(e.Result()+": "+p.Paint(terminal.Bold, e.Test)+"  "+e.Time))
 			for _, line := range e.Verdict {
 				p.Line("  %s", line)
 			}
@@ -51,6 +52,7 @@ func showFolder(c *command.Call, folder string) error {
 			}
 			p.Line("")
 		}
+		p.Line("Only the checks of caulk are counted: the log of go test can have other failures.")
 		p.Line("%s; %s: %s", x.Summary(), report.NotReplayed, printable.Line(filepath.Join(folder, index.File)))
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"flag"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -17,17 +16,10 @@ import (
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/digraph"
 	"github.com/caulk-go/caulk/internal/show/reported"
-	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
-
-// wantsArtifacts reports whether go test has the flag -artifacts.
-func wantsArtifacts() bool {
-	f := flag.Lookup("test.artifacts")
-	return f != nil && f.Value.String() == "true"
-}
 
 // record adds the outcome of a search to the summary. With -artifacts, it also writes its files when the test ends, so that their names follow its failure.
 // The names of the files begin with prefix. name is that of the system for the caulk command. r is nil after an error, and failure can be empty.
@@ -37,7 +29,7 @@ func record(t *testing.T, prefix, name string, sys *model.System, r *explorer.Re
 	if err := o.AddToSummary(); err != nil {
 		t.Error(printable.Lines(err.Error()))
 	}
-	if !wantsArtifacts() {
+	if !outcome.IsWanted() {
 		return
 	}
 	t.Cleanup(func() {
@@ -69,6 +61,12 @@ func outcomeOf(name string, r *explorer.Report, failure string) outcome.Outcome 
 	o := outcome.Outcome{Test: name, Fails: failure != ""}
 	if r != nil {
 		o.Verdict = append([]string{verdictLine(r)}, caveats.Lines(r.Caveats)...)
+		if why := caveats.Untested(r); why != "" && r.Violation == nil {
+			o.Verdict = append(o.Verdict, "Untested: "+why+".")
+		}
+		for _, note := range caveats.Others(r, r.Notes) {
+			o.Verdict = append(o.Verdict, "Note: "+note+".")
+		}
 	}
 	if o.Fails {
 		const longest = 300 // report.txt has all
@@ -79,7 +77,7 @@ func outcomeOf(name string, r *explorer.Report, failure string) outcome.Outcome 
 
 // withDiagrams returns options that ask for the diagrams that record writes.
 func withDiagrams(o explorer.Options) explorer.Options {
-	if wantsArtifacts() && o.Graph == explorer.NoGraph {
+	if outcome.IsWanted() && o.Graph == explorer.NoGraph {
 		o.Graph = explorer.DefaultGraph
 	}
 	return o
@@ -110,7 +108,7 @@ func artifacts(stored, name string, sys *model.System, r *explorer.Report, failu
 		renamed := *sys
 		renamed.Name, named.Violation = name, new(*r.Violation)
 		told := reported.Story(sys, named.Violation)
-		told.Setting = title + " " + trace.CommandLine(timeouts.Flags(&renamed)[2:]...) // without --algo
+		told.Setting = title + " " + told.Setting
 		named.Violation.Story = told.Clean().Encode()
 		page := reported.Page{Name: name, Verdict: verdictLine(r), Report: text, Command: shell("replay", stored), Story: told, System: sys}
 		if err := addPath(files, &renamed, r.Violation, page); err != nil {

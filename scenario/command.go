@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/servicetest"
 	"github.com/caulk-go/caulk/model"
@@ -80,7 +81,7 @@ func commands(name string, r *explorer.Report) string {
 		return fmt.Sprintf("To draw it, or to step through it in a browser %s:\n    %s\n    %s", install, shell("explore", name, "--svg", "states.svg"), shell("serve", name))
 	}
 	text := fmt.Sprintf("To draw it, or to try other moves in a browser %s:\n    %s\n    %s", install, shell("explore", name, "--sequence", sequenceFile), shell("serve", name))
-	if wantsArtifacts() {
+	if outcome.IsWanted() {
 		return text
 	}
 	return "For its sequence diagram, and a page on which to step through it, run go test with -artifacts.\n" + text

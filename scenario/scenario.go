@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/efforttext"
@@ -136,11 +137,13 @@ func Run(t *testing.T, cases []Case) {
 			if _, isCommand := selected(t); isCommand {
 				runCommand(t, "", c.System, c.Options)
 			}
+			finish := outcome.Begin(t, nameOf(t), 1)
 			t.Parallel()
 			failure := interruptible(t, func(interrupt context.Context) string {
 				t.Helper()
 				return check(interrupt, t, c, timeLeft(t))
 			})
+			finish(nil)
 			if failure != "" {
 				t.Error(failure)
 			}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/efforttext"
 )
@@ -37,11 +38,13 @@ func RunTwins(t *testing.T, pairs []Twins) {
 		t.Run(cmp.Or(pair.Name, pair.Fixed.System.Name), func(t *testing.T) {
 			t.Helper()
 			pair.runCommand(t)
+			finish := outcome.Begin(t, nameOf(t), 1)
 			t.Parallel()
 			failure := interruptible(t, func(interrupt context.Context) string {
 				t.Helper()
 				return checkTwins(interrupt, t, pair, timeLeft(t))
 			})
+			finish(nil)
 			if failure != "" {
 				t.Error(printable.Lines(failure))
 			}

@@ -73,7 +73,13 @@ func Unrepeated(sys *model.System, path []trace.Step) *story.Story {
 }
 
 // SettingOf returns story.Story.Setting.
-func SettingOf(sys *model.System) string { return trace.CommandLine(timeouts.Flags(sys)...) }
+func SettingOf(sys *model.System) string {
+	flags := timeouts.Flags(sys)
+	if sys.Name == "" {
+		flags = flags[2:] // --algo and its value
+	}
+	return trace.CommandLine(flags...)
+}
 
 // RoleOf returns story.Agent.Role.
 func RoleOf(n model.Node) string { return cmp.Or(n.Role(), model.StateName(n)) }

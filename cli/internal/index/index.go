@@ -23,13 +23,27 @@ import (
 // Index is the content of a folder.
 type Index struct {
 	root    string
-	Entries []Entry // the failures first, and then by name
+	Entries []Entry // the failures first, then by name, and the latest run first
 }
 
 // Entry is a check. Its texts are printable lines, and its files exist.
 type Entry struct {
 	outcome.Outcome
-	Folder string // of its files, relative to that of the index, with slashes
+	IsUnknown bool   // nothing says whether its test has passed
+	Folder    string // of its files, relative to that of the index, with slashes
+}
+
+// Result returns failed, unknown or passed.
+func (e Entry) Result() string { return [...]string{"failed", "unknown", "passed"}[e.rank()] }
+
+func (e Entry) rank() int {
+	switch {
+	case e.Fails:
+		return 0
+	case e.IsUnknown:
+		return 1
+	}
+	return 2
 }
 
 // Read finds the outcomes of tests in a folder and below it. In a folder without one, it takes the JSON reports of searches instead, as explore --json
@@ -51,8 +65,9 @@ func Read(root string) (*Index, error) {
 	if len(x.Entries) == 0 {
 		return nil, fmt.Errorf("%s has no results of caulk: name the folder that go test -artifacts -outputdir has written", root)
 	}
-	rank := map[bool]int{true: 0, false: 1}
-	slices.SortStableFunc(x.Entries, func(a, b Entry) int { return cmp.Or(rank[a.Fails]-rank[b.Fails], cmp.Compare(a.Test, b.Test)) })
+	slices.SortStableFunc(x.Entries, func(a, b Entry) int {
+		return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.Test, b.Test), cmp.Compare(b.Time, a.Time))
+	})
 	return x, nil
 }
 
@@ -68,35 +83,49 @@ func (x *Index) readFolder(folder string) error {
 	}
 	isOutcome := func(file string) bool { return strings.HasSuffix(file, outcome.File) }
 	hasOutcomes := slices.ContainsFunc(files, isOutcome)
+	before := len(x.Entries)
 	for _, file := range files {
 		switch {
 		case isOutcome(file):
-			x.add(folder, files, x.readOutcome(folder, file))
+			x.add(files, Entry{Outcome: x.readOutcome(folder, file), Folder: folder})
 		case !hasOutcomes && path.Ext(file) == ".json":
 			if o, isReport := x.readReport(folder, file, files); isReport {
-				x.add(folder, files, o)
+				x.add(files, Entry{Outcome: o, IsUnknown: true, Folder: folder})
 			}
 		}
+	}
+	absolute, _ := filepath.Abs(x.path(folder, ""))
+	isOfTest := slices.Contains(strings.Split(filepath.Dir(absolute), string(filepath.Separator)), "_artifacts") && !slices.ContainsFunc(all, fs.DirEntry.IsDir)
+	if isOfTest && len(x.Entries) == before {
+		o := outcome.Outcome{Test: folder, Verdict: []string{"this folder has no outcome: it is lost, or the test is no check of caulk"}, Files: slices.Clone(files)}
+		x.add(files, Entry{Outcome: o, IsUnknown: true, Folder: folder})
 	}
 	return err
 }
 
 // readOutcome reads the file of a check. If it is damaged, that is a failure, because it could hide one.
-func (x *Index) readOutcome(folder, file string) (o outcome.Outcome) {
-	text, err := textfile.Read(x.path(folder, file), textfile.Report)
-	if err == nil {
-		err = textfile.Unmarshal(text, &o)
-	}
-	if err == nil && o.Schema != outcome.Schema {
-		err = errors.New("its schema is not " + outcome.Schema)
-	}
+func (x *Index) readOutcome(folder, file string) outcome.Outcome {
+	o, err := ReadOutcome(x.path(folder, file))
 	if err != nil {
 		return outcome.Outcome{Test: path.Join(folder, file), Fails: true, Verdict: []string{"the file cannot be read: " + err.Error()}}
 	}
 	return o
 }
 
-// readReport returns the outcome of a file, if that is the report of a search. What a test has expected is unknown, so each violation is a failure.
+// ReadOutcome reads the file of a check. Unless the file says that the check has passed, it has failed.
+func ReadOutcome(name string) (outcome.Outcome, error) {
+	o := outcome.Outcome{Fails: true}
+	text, err := textfile.Read(name, textfile.Report)
+	if err == nil {
+		err = textfile.Unmarshal(text, &o)
+	}
+	if err == nil && o.Schema != outcome.Schema {
+		err = errors.New("its schema is not " + outcome.Schema)
+	}
+	return o, err
+}
+
+// readReport returns the outcome of a file, if that is the report of a search. What a test has expected is unknown, so each violation is a failure, and nothing else is known to pass.
 func (x *Index) readReport(folder, file string, files []string) (o outcome.Outcome, isReport bool) {
 	var head struct {
 		Schema  string
@@ -132,9 +161,11 @@ func (x *Index) readReport(folder, file string, files []string) (o outcome.Outco
 }
 
 // add adds an outcome. It keeps only the names of files that its folder has, so that no link leads elsewhere.
-func (x *Index) add(folder string, files []string, o outcome.Outcome) {
+func (x *Index) add(files []string, e Entry) {
+	o := &e.Outcome
 	const longestName, longestLine = 200, 1000
 	o.Test = printable.Line(printable.Shorten(o.Test, longestName))
+	o.Time = printable.Line(printable.Shorten(o.Time, longestName))
 	for i, line := range o.Verdict {
 		o.Verdict[i] = printable.Line(printable.Shorten(line, longestLine))
 	}
@@ -144,16 +175,18 @@ func (x *Index) add(folder string, files []string, o outcome.Outcome) {
 			*file = ""
 		}
 	}
-	x.Entries = append(x.Entries, Entry{o, folder})
+	x.Entries = append(x.Entries, e)
 }
 
 // Summary counts the failures: "2 of 7 checks failed".
 func (x *Index) Summary() string {
-	failures := 0
+	counts := map[string]int{}
 	for _, e := range x.Entries {
-		if e.Fails {
-			failures++
-		}
+		counts[e.Result()]++
 	}
-	return fmt.Sprintf("%d of %s failed", failures, printable.Plural(int64(len(x.Entries)), "check"))
+	text := fmt.Sprintf("%d of %s failed", counts["failed"], printable.Plural(int64(len(x.Entries)), "check"))
+	if n := counts["unknown"]; n > 0 {
+		text += fmt.Sprintf(", and of %d it is unknown", n)
+	}
+	return text
 }

@@ -43,26 +43,29 @@ func written(t *testing.T, root string) (x *index.Index, page string, warnings [
 
 func TestFailuresComeFirst(t *testing.T) {
 	root := folder(t, map[string]string{
-		"1/outcome.json":   `{"schema": "caulk/outcome/v1", "test": "A", "verdict": ["holds", "Caveat (x): y"], "page": "../../secret", "files": ["../../secret"]}`,
+		"1/outcome.json":   `{"schema": "caulk/outcome/v1", "test": "A", "fails": false, "verdict": ["holds", "Caveat (x): y"], "page": "../../secret", "files": ["../../secret"]}`,
 		"1/._outcome.json": "attributes",
 		"a b#/2-outcome.json": `{"schema": "caulk/outcome/v1", "test": "Z<script>` + strings.Repeat("z", 40_000) + `", "fails": true, "verdict": ["<b>violated"],
 			"picture": "s.svg", "page": "p.html", "files": ["s.svg", "p.html"]}`,
 		"a b#/s.svg": "", "a b#/p.html": "",
-		"3/outcome.json":  `{"schema": "caulk/outc`,
-		"old/report.json": `{"schema": "caulk/report/v1", "algo": "B", "verdict": "violated", "violation": {"property": "p", "reason": "r", "path": []}}`,
-		"old/path.html":   "", "old/other.json": "[]",
+		"4/outcome.json":           `{"schema": "caulk/outcome/v1", "test": "C"}`,
+		"_artifacts/5/path.html":   "",
+		"_artifacts/6/report.json": `{"schema": "caulk/report/v1", "algo": "D", "verdict": "holds"}`,
+		"3/outcome.json":           `{"schema": "caulk/outc`,
+		"old/report.json":          `{"schema": "caulk/report/v1", "algo": "B", "verdict": "violated", "violation": {"property": "p", "reason": "r", "path": []}}`,
+		"old/path.html":            "", "old/other.json": "[]",
 	})
 	written(t, root) // the second run must accept the files of the first
 	x, page, _ := written(t, root)
 	var got []string
 	for _, e := range x.Entries {
-		got = append(got, fmt.Sprintf("%.3s %t %s", e.Test, e.Fails, e.Page))
+		got = append(got, fmt.Sprintf("%.3s %s %s", e.Test, e.Result(), e.Page))
 	}
-	if want := []string{"3/o true ", "B true path.html", "Z<s true p.html", "A false "}; !slices.Equal(got, want) {
+	if want := []string{"3/o failed ", "B failed path.html", "C failed ", "Z<s failed p.html", "D unknown ", "_ar unknown ", "A passed "}; !slices.Equal(got, want) {
 		t.Errorf("the entries are %q, want %q", got, want)
 	}
 	for text, want := range map[string]bool{
-		"3 of 4 checks failed": true, "Caveat (x): y": true, `src="a%20b%23/s.svg"`: true, `href="old/path.html"`: true,
+		"4 of 7 checks failed, and of 2 it is unknown": true, "Caveat (x): y": true, `src="a%20b%23/s.svg"`: true, `href="old/path.html"`: true,
 		"<script>": false, "<b>violated": false, "secret": false, strings.Repeat("z", 300): false,
 	} {
 		if strings.Contains(page, text) != want {

@@ -125,7 +125,7 @@ func (r *Recorded) Write(p *terminal.Page, replay string) {
 	}
 	writeStory(p, r.Story)
 	p.Line("")
-	writeDetails(p, r.reason)
+	writeDetails(p, strings.ReplaceAll(strings.TrimSpace(r.reason), "\n", "\n    ")) // indented, so that no line looks like a verdict
 	if r.Story.Start == nil {
 		p.Line("The file has only the moves, and not what they change.")
 	}

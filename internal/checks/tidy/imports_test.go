@@ -156,9 +156,9 @@ var importsOnly = map[string][]string{
 	"explorer/internal/packed":     {"model", "internal/agent/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
 	"runner": {"model", "internal/printable", "internal/sys/hostname", "internal/call", "internal/values/canonical", "internal/agent/machine", "internal/values/patch", "internal/sys/wholefile", "internal/textfile", "trace"},
-	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/recheck", "explorer", "internal/show/caveats", "internal/show/efforttext", "internal/show/digraph",
+	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/recheck", "explorer", "internal/show/caveats", "internal/show/efforttext", "internal/show/digraph", "internal/show/reported", "internal/harness/outcome",
 		"internal/servicetest", "internal/harness/source", "internal/show/steps", "internal/show/chart", "internal/show/viewer", "internal/sys/wholefile", "internal/show/digraph"},
-	"graphviz": {"explorer", "internal/show/digraph"},
+	"graphviz": {"explorer", "internal/show/digraph", "internal/show/layout"},
 
 	"internal/show/digraph": {"model", "internal/printable", "internal/show/figure", "explorer"},
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
@@ -22,9 +23,10 @@ const File = "outcome.json"
 // Outcome is the end of a check.
 type Outcome struct {
 	Schema  string   `json:"schema"`
-	Test    string   `json:"test"`    // with its package
-	Fails   bool     `json:"fails"`   // it has failed the test; an expected violation does not
-	Verdict []string `json:"verdict"` // lines: the verdict, and then its caveats
+	Test    string   `json:"test"`           // with its package
+	Time    string   `json:"time,omitempty"` // when it was written, in RFC 3339; Go keeps the folders of earlier runs
+	Fails   bool     `json:"fails"`          // it has failed the test; an expected violation does not
+	Verdict []string `json:"verdict"`        // lines: the verdict, and then its caveats
 
 	// The names of files in the same folder. Picture and Page can be empty, and are among the Files otherwise.
 	Picture string   `json:"picture,omitempty"`
@@ -34,7 +36,7 @@ type Outcome struct {
 
 // JSON returns the content of the file.
 func (o Outcome) JSON() []byte {
-	o.Schema = Schema
+	o.Schema, o.Time = Schema, time.Now().UTC().Format(time.RFC3339)
 	text, _ := json.MarshalIndent(o, "", "  ") // it has only texts
 	return append(text, '\n')
 }

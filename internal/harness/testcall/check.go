@@ -79,10 +79,9 @@ func (c Call) Describe(f *Failure) string {
 // paths, and then searches. The caller must fail the test if there is an error.
 func (k Checker[P]) Check(c Call) error {
 	c.Helper()
+	finish := outcome.Begin(c, c.outcome(true).Test, c.Number)
 	err := k.check(c)
-	if err != nil {
-		c.recordError(err)
-	}
+	finish(err)
 	return err
 }
 

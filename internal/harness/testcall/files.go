@@ -70,7 +70,7 @@ func (c Call) outcome(fails bool, verdict ...string) outcome.Outcome {
 // a story that of a verdict. Without a headline, there is no page.
 func (c Call) writeArtifacts(o outcome.Outcome, headline string, story *steps.Story, report string) error {
 	c.Helper()
-	if Flag("test.artifacts") != "true" {
+	if !outcome.IsWanted() {
 		return nil
 	}
 	number := ""
@@ -106,16 +106,6 @@ func (c Call) writeArtifacts(o outcome.Outcome, headline string, story *steps.St
 		c.Log(purpose + ", open " + filepath.Join(c.ArtifactDir(), o.Page))
 	}
 	return failure
-}
-
-// recordError adds an error to the artifacts when the test has failed, so that their index does not lack it. The caller can also skip the test.
-func (c Call) recordError(cause error) {
-	c.Cleanup(func() {
-		if c.Failed() && Flag("test.artifacts") == "true" {
-			o := c.outcome(true, "error: "+printable.FirstLine(cause.Error()))
-			_ = writeWhole(filepath.Join(c.ArtifactDir(), fmt.Sprintf("error-%d-%s", c.Number, outcome.File)), o.JSON()) // the test has failed anyway
-		}
-	})
 }
 
 func writeWhole(name string, content []byte) error {
