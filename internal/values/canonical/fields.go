@@ -38,7 +38,7 @@ func FieldOf(name, text string, v reflect.Value) Field {
 		return f
 	}
 	if isSharedMap(v.Type()) {
-		f.Kind, f.Zero = Collection, text == "{}"
+		f.Kind, f.Zero = Collection, treeOf(v).Weight() == 0
 		return f
 	}
 	f.Zero = isBlank(v)
