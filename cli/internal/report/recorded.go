@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/efforttext"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/internal/walk"
@@ -55,8 +56,8 @@ type recordedPath struct {
 	Story    json.RawMessage `json:"story"`
 }
 
-// ReadRecorded reads the JSON report of any command and release, or a path file. Of a comparison, it returns the newer variant.
-// Of twins, it returns the fixed one if that has a violation, and otherwise the broken one.
+// ReadRecorded reads the JSON report of any command and release, or a path file. Of a comparison, it returns the path of the
+// newer variant. Of twins, it returns that of the fixed one if there is any, and otherwise that of the broken one.
 func ReadRecorded(text []byte) (*Recorded, error) {
 	file := new(recordedFile)
 	if err := textfile.Unmarshal(text, file); err != nil {
@@ -78,8 +79,10 @@ func ReadRecorded(text []byte) (*Recorded, error) {
 		r.Verdict, path = strings.TrimSuffix("a stored path: "+file.Property, ": "), &file.recordedPath
 	case !strings.HasPrefix(file.Schema, "caulk/") || part.Verdict == "":
 		return nil, errors.New("it is neither a report of caulk nor a path file")
-	case path != nil:
-		r.Verdict += ": " + path.Property + ": " + printable.FirstLine(path.Reason)
+	default:
+		if err := r.describeOther(text, file, path); err != nil {
+			return nil, fmt.Errorf("its report is damaged: %w", err)
+		}
 	}
 	const longestName, longestVerdict = 200, 2000
 	r.Name, r.Verdict = printable.Line(printable.Shorten(r.Name, longestName)), printable.Line(printable.Shorten(r.Verdict, longestVerdict))
@@ -90,6 +93,42 @@ func ReadRecorded(text []byte) (*Recorded, error) {
 	r.reason = path.Reason
 	r.Story, err = path.story()
 	return r, err
+}
+
+// describeOther sets the verdict of a file that is not the report of one search. That is the outcome of its whole command, because a
+// part can be fine although the command has failed. violation is the one that is shown, or nil.
+func (r *Recorded) describeOther(text []byte, file *recordedFile, violation *recordedPath) error {
+	var outcome string
+	switch {
+	case file.Newer != nil:
+		var c explorer.Comparison
+		if err := textfile.Unmarshal(text, &c); err != nil {
+			return err
+		}
+		outcome = outcomeText(new(terminal.Page), &c)
+		if !c.Older.Complete || !c.Newer.Complete {
+			outcome += ", as far as the searches went"
+		}
+	case file.Broken != nil:
+		var twins explorer.TwinsReport
+		if err := textfile.Unmarshal(text, &twins); err != nil {
+			return err
+		}
+		if twins.Fixed == nil && twins.Broken.Violation != nil {
+			return errors.New("it lacks the fixed twin")
+		}
+		outcome = efforttext.Twins(&twins)
+		if twins.Fixed != nil {
+			r.Caveats = caveats.Lines(twins.Fixed.Caveats)
+		}
+	default:
+		outcome = cmp.Or(file.Verdict, r.Verdict)
+	}
+	r.Verdict = outcome
+	if violation != nil {
+		r.Verdict += "; the path violates " + violation.Property + ": " + printable.FirstLine(violation.Reason)
+	}
+	return nil
 }
 
 // story returns the stored story, or else one with only the moves.

@@ -13,6 +13,8 @@ import (
 )
 
 var recordedSamples = []string{
+	`{"schema": "caulk/diff/v1", "broke": true, "newer": {"verdict": "holds", "states": 1}}`,
+	`{"schema": "caulk/twins/v1", "broken": {"verdict": "violated", "violation": {"moves": 1}}, "fixed": {"verdict": "holds"}, "proof": {"broken_moves": 1}}`,
 	`{"schema": "caulk/path/v1", "property": "p", "loop_from": 1, "path": [{"move": "deliver", "label": "{A;1->2}", "from": 1, "to": 2}, {"move": "crash", "from": 2, "to": 2}]}`,
 	`{"schema": "caulk/report/v1", "verdict": "violated", "violation": {"moves": 2, "loop_from": 1, "path": [], "story": {
 		"agents": [{"name": "a", "deciding": ["N"], "decides": true}, {"name": "b"}], "start": {"updates": [{"agent": 1, "fields": [{"name": "N", "text": "x"}]}]},
