@@ -4,10 +4,13 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -36,25 +39,54 @@ func record(t *testing.T, prefix, name string, sys *model.System, r *explorer.Re
 		t.Helper()
 		dir := t.ArtifactDir()
 		files, err := artifacts(filepath.Join(dir, prefix+pathFile), name, sys, r, failure)
-		write := func(file string, content []byte) {
-			if cause := wholefile.Write(filepath.Join(dir, file), content); cause != nil {
-				err = errors.Join(err, wholefile.CannotWrite(filepath.Join(dir, file), cause))
-			}
-		}
 		for _, file := range slices.Sorted(maps.Keys(files)) {
 			o.Files = append(o.Files, prefix+file)
-			write(prefix+file, files[file])
+			err = errors.Join(err, writeArtifact(t, prefix+file, files[file]))
 		}
 		if files[pageFile] != nil {
 			o.Picture, o.Page = prefix+sequenceFile, prefix+pageFile
 		}
-		write(prefix+outcome.File, o.JSON())
+		err = errors.Join(err, writeArtifact(t, prefix+outcome.File, o.JSON()))
 		if err != nil {
 			t.Error(printable.Lines(err.Error()))
 			return
 		}
 		t.Logf("The folder %s has %s.", dir, printable.Enumerate(o.Files, "and"))
 	})
+}
+
+// replays counts those that are recorded, because a test can have several.
+var replays atomic.Int64
+
+// beginReplay returns the function that is record for the replay of a path.
+func beginReplay(t testing.TB) (record func(text string, fails bool)) {
+	if !outcome.IsWanted() && os.Getenv(outcome.SummaryVariable) == "" {
+		return func(string, bool) {}
+	}
+	name, number := nameOf(t), int(replays.Add(1))
+	finish := outcome.Begin(t, name, number)
+	return func(text string, fails bool) {
+		t.Helper()
+		defer finish(nil)
+		o := outcome.Outcome{Test: name, Fails: fails, Verdict: []string{"a stored path: " + printable.FirstLine(text)}}
+		err := o.AddToSummary()
+		if outcome.IsWanted() {
+			report := fmt.Sprintf("replay-%d-report.txt", number)
+			o.Files = []string{report}
+			err = errors.Join(err, writeArtifact(t, report, []byte(name+"\n"+text+"\n")), writeArtifact(t, fmt.Sprintf("replay-%d-%s", number, outcome.File), o.JSON()))
+		}
+		if err != nil {
+			t.Error(printable.Lines(err.Error()))
+		}
+	}
+}
+
+func writeArtifact(t testing.TB, file string, content []byte) error {
+	name := filepath.Join(t.ArtifactDir(), file)
+	if err := wholefile.Write(name, content); err != nil {
+		return wholefile.CannotWrite(name, err)
+	}
+	return nil
 }
 
 func outcomeOf(name string, r *explorer.Report, failure string) outcome.Outcome {

@@ -63,7 +63,7 @@ func algorithmOf(name string, sys model.System, maker *model.Algorithm) model.Al
 }
 
 // nameOf returns the name under which the caulk command finds a test.
-func nameOf(t *testing.T) string { return source.TestPackage() + "." + t.Name() }
+func nameOf(t testing.TB) string { return source.TestPackage() + "." + t.Name() }
 
 // shell returns a line that runs the caulk command with the build tags of this test.
 func shell(words ...string) string {

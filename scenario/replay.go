@@ -44,20 +44,43 @@ func ReplayStrict[P string | trace.Path](t testing.TB, algorithms []model.Algori
 // checkPath implements Replay. It uses only Strict and Accept of the Want.
 func checkPath(t testing.TB, algorithms []model.Algorithm, path any, want Want) {
 	t.Helper()
-	p, err := pathOf(path)
-	if err != nil {
-		t.Errorf("the path cannot be read: %s", err)
-		return
-	}
+	record := beginReplay(t)
 	if text, ok := path.(string); ok {
 		for _, warning := range recheck.IgnoredKeys([]byte(text)) {
 			t.Logf("warning: the path: %s", warning)
 		}
 	}
+	ending, text := judgePath(algorithms, path, want)
+	record(text, ending == replayFails)
+	switch ending {
+	case replayFails:
+		t.Errorf("%s", text)
+	case replayIsUndecided:
+		t.Skipf("%s", text)
+	case replayPassesBySearch:
+		t.Logf("%s", text)
+	}
+}
+
+// replayEnding is what the replay of a path means for its test.
+type replayEnding int
+
+const (
+	replayPasses replayEnding = iota
+	replayPassesBySearch
+	replayIsUndecided
+	replayFails
+)
+
+// judgePath replays a path, and returns the result with its text.
+func judgePath(algorithms []model.Algorithm, path any, want Want) (replayEnding, string) {
+	p, err := pathOf(path)
+	if err != nil {
+		return replayFails, fmt.Sprintf("the path cannot be read: %s", err)
+	}
 	r, err := replay(algorithms, p)
 	if err != nil {
-		t.Errorf("the path cannot be replayed: %s", printable.Lines(err.Error()))
-		return
+		return replayFails, "the path cannot be replayed: " + printable.Lines(err.Error())
 	}
 	text := r.String() + timeouts.Clause(r.TimeoutLimit, r.Verdict == trace.StillFails, timeouts.InGo)
 	if len(r.Skipped) > 0 {
@@ -72,21 +95,22 @@ func checkPath(t testing.TB, algorithms []model.Algorithm, path any, want Want) 
 	sys := o.Stepper.System()
 	switch {
 	case o.Verdict == trace.StillFails:
-		rows := walk.OfReplay(sys, o, p.LoopFrom).Text(0)
-		t.Errorf("%s\n%s", text, strings.Join(rows, "\n"))
+		return replayFails, text + "\n" + strings.Join(walk.OfReplay(sys, o, p.LoopFrom).Text(0), "\n")
 	case o.Verdict == trace.Diverged:
-		t.Skipf("the path cannot be followed any more: it %s", text)
+		return replayIsUndecided, "the path cannot be followed any more: it " + text
 	case r.Verdict == trace.StillFails:
-		t.Errorf("%s\n%s", text, printable.Lines(describe(r.Search, sys)))
+		return replayFails, text + "\n" + printable.Lines(describe(r.Search, sys))
 	case want.Strict && r.Search != nil && r.Search.Verdict == explorer.Untested:
-		t.Errorf("%s\nThe test is strict, and fails because the search is untested.", text)
+		return replayFails, text + "\nThe test is strict, and fails because the search is untested."
 	case r.Verdict == trace.Diverged:
-		t.Skipf("%s\n%s", text, advice(sys, explorer.Options{}))
+		return replayIsUndecided, text + "\n" + advice(sys, explorer.Options{})
 	case want.Strict && len(open) > 0:
-		t.Errorf("%s\nThe test is strict, and fails on a caveat. If the system is meant to be so, add the argument\n    %s...", text, caveats.InGo(open))
+		const cure = "The test is strict, and fails on a caveat. If the system is meant to be so, add the argument"
+		return replayFails, fmt.Sprintf("%s\n%s\n    %s...", text, cure, caveats.InGo(open))
 	case r.Search != nil:
-		t.Logf("%s", text)
+		return replayPassesBySearch, text
 	}
+	return replayPasses, text
 }
 
 func pathOf(path any) (trace.Path, error) {

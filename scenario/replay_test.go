@@ -2,6 +2,8 @@ package scenario_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -180,4 +182,14 @@ func TestReplayStrict(t *testing.T) {
 		t.Errorf("ReplayStrict: %+v", r)
 	}
 	scenario.ReplayStrict(t, algos.All(), p, []explorer.Caveat{{Kind: explorer.CaveatHalt}}...)
+}
+
+func TestReplaysAreInTheSummary(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "summary.md")
+	t.Setenv("CAULK_SUMMARY", file)
+	replay(t, algos.All(), wiped("mark2"))
+	summary, err := os.ReadFile(file)
+	if err != nil || !strings.Contains(string(summary), t.Name()+"\n    a stored path: still fails") {
+		t.Errorf("the error is %v, and the summary is:\n%s", err, summary)
+	}
 }
