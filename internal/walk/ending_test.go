@@ -102,7 +102,7 @@ func TestAStuckRunEndsWithItsStates(t *testing.T) {
     not delivered:
     agent 1 → agent 2  "copy"  (sent in move 1; the receiver is down from move 2 on)
     agent 3 → agent 2  "get"  (sent in move 3; the receiver is down from move 2 on)
-    cannot happen any more:
+    cannot happen any more, or would change nothing:
     agent 2            forget
     agent 3            forget
     agent 4            forget

@@ -104,7 +104,7 @@ func (s *Story) Impasse() []Section {
 		}
 		return section
 	}
-	impossible := section("cannot happen any more:", stuck.Impossible)
+	impossible := section("cannot happen any more, or would change nothing:", stuck.Impossible)
 	if !slices.ContainsFunc(s.Messages, Message.IsUndelivered) {
 		impossible.Entries = append(impossible.Entries, Entry{"network", []string{"the delivery of a new message, because none is on its way"}})
 	}
