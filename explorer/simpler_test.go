@@ -25,6 +25,10 @@ func (r rebooting) Restart(_ model.ID, _ []model.ID, _ int, disk int) (int, []mo
 	return r.restart(disk), nil
 }
 
+type nameless struct{}
+
+func (nameless) HidesSender() {}
+
 type tenant struct{ Lease model.Countdown }
 
 // leasing returns an agent whose lease runs for some ticks from the start.
@@ -82,6 +86,22 @@ func TestSimplerSystems(t *testing.T) {
 		sys.Network, sys.Lossy, sys.Budgets = network, fault == model.Drops, map[model.Budget]int{fault: 1}
 		return sys
 	}
+	// Agents 1 and 3 send the same anonymous message. Only because of the partitions are these two, which can both be lost.
+	sender := model.Of(scripted[int, nameless]{actions: action("send", func(s int) (int, []model.Message[nameless], bool) {
+		return s + 1, send(2, nameless{}), s == 0
+	})})
+	receiver := model.Of(scripted[int, nameless]{receive: func(int, model.Message[nameless]) (int, []model.Message[nameless]) { return 1, nil }})
+	losesBoth := model.System{
+		Agents: []model.Node{sender, receiver, sender, receiver}, Network: model.Set, Lossy: true, Crash: []model.ID{4},
+		Budgets: map[model.Budget]int{model.Partitions: 1},
+		Observer: model.Observe(0, func(losses int, e model.Event) int {
+			if e.Move.Kind == model.Drop {
+				return losses + 1
+			}
+			return 0
+		}, 1, 2, 3),
+		Properties: []model.Property{model.Always("never twice in a row", func(v model.View) error { return errorIf(v.Observer() == 2) })},
+	}
 	for _, test := range []struct {
 		name        string
 		sys         model.System
@@ -101,6 +121,7 @@ func TestSimplerSystems(t *testing.T) {
 		{"fifo waits for a cut link", skips(model.Fifo, model.Partitions), explorer.Holds, "partitions crashes"},
 		{"tcp loses what is on a cut link", skips(model.TCP, model.Partitions), explorer.Violated, ""},
 		{"a loss lets a message overtake", skips(model.Fifo, model.Drops), explorer.Violated, ""},
+		{"a cut tells senders apart", losesBoth, explorer.Violated, ""},
 		{"a crash lets time pass", leases, explorer.Violated, ""},
 		{"a late crash is a bad step", faulty(remembering(), model.EveryStep("moves on", func(before, after model.View) error {
 			isStutter := !slices.ContainsFunc(after.Population(), func(id model.ID) bool { return before.State(id) != after.State(id) })

@@ -107,9 +107,11 @@ func simpler(sys model.System, with liberties, keep noticed) *model.System {
 
 func lossesOnlyDelay(sys *model.System) bool { return !sys.Network.Ordered() && sys.Observer == nil }
 
-// No observer sees a partition, and no property of moves is evaluated for one.
+// No observer sees a partition, and no property of moves is evaluated for one. But only with partitions does a set keep equal
+// anonymous messages of several senders apart (see System.DistinctSender), and an observer can count the loss of each.
 func cutsOnlyDelay(sys *model.System, keep noticed) bool {
-	return sys.Network != model.TCP && !keep.cuts
+	canCountSenders := sys.Network == model.Set && sys.Lossy && sys.Observer != nil
+	return sys.Network != model.TCP && !keep.cuts && !canCountSenders
 }
 
 // A countdown must expire before time can pass, unless its agent has crashed. So there, a crash lets others make new moves.
