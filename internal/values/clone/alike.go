@@ -42,17 +42,45 @@ func areAlike(a, b reflect.Value) bool {
 	return a.Equal(b)
 }
 
-// areEntriesAlike compares two maps of one length. Equal keys can differ, too, and only a loop shows which of them a map has.
+// areEntriesAlike compares two maps of one length. Equal keys can differ in the sign of a zero, and only a loop shows which of them
+// a map has.
 func areEntriesAlike(a, b reflect.Value) bool {
-	keysOfB := b.MapKeys()
 	for entry := a.MapRange(); entry.Next(); {
 		key := entry.Key()
+		if !areAlike(entry.Value(), b.MapIndex(key)) {
+			return false
+		}
 		isLikeKey := func(other reflect.Value) bool { return areAlike(key, other) }
-		if !areAlike(entry.Value(), b.MapIndex(key)) || !slices.ContainsFunc(keysOfB, isLikeKey) {
+		if hasFloatZero(key) && !slices.ContainsFunc(b.MapKeys(), isLikeKey) {
 			return false
 		}
 	}
 	return true
+}
+
+// hasFloatZero reports whether == compares a floating-point zero in a key.
+func hasFloatZero(key reflect.Value) bool {
+	switch key.Kind() {
+	case reflect.Float32, reflect.Float64:
+		return key.Float() == 0
+	case reflect.Complex64, reflect.Complex128:
+		return real(key.Complex()) == 0 || imag(key.Complex()) == 0
+	case reflect.Interface:
+		return hasFloatZero(key.Elem())
+	case reflect.Struct:
+		for _, field := range key.Fields() {
+			if hasFloatZero(field) {
+				return true
+			}
+		}
+	case reflect.Array:
+		for _, element := range key.Seq2() { //tidy:unordered it is an array
+			if hasFloatZero(element) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func hasSameBits(a, b float64) bool { return math.Float64bits(a) == math.Float64bits(b) }

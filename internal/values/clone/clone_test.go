@@ -107,12 +107,15 @@ func TestAreAlike(t *testing.T) {
 		next  *float64
 		at    time.Time
 		set   map[float64]bool
+		keys  map[any]bool
 	}
+	nested := func(zero float64) map[any]bool { return map[any]bool{struct{ at [1]float64 }{[1]float64{zero}}: true} }
 	all := func() []parts {
 		return []parts{
 			{}, {list: []int{}}, {list: make([]int, 0, 1)}, {list: []int{1}}, {list: []int{2}},
 			{table: map[string]any{}}, {table: map[string]any{"a": nil}}, {table: map[string]any{"a": []int(nil)}}, {table: map[string]any{"a": []int{}}},
 			{list: []int{1}[:0]}, {set: map[float64]bool{0: true}}, {set: map[float64]bool{math.Copysign(0, -1): true}},
+			{keys: nested(0)}, {keys: nested(math.Copysign(0, -1))},
 			{next: new(0.0)}, {next: new(math.Copysign(0, -1))}, {next: new(math.NaN())},
 			{at: time.Unix(1, 0).UTC()}, {at: time.Unix(1, 0).In(time.FixedZone("east", 3600))},
 		}
@@ -123,5 +126,15 @@ func TestAreAlike(t *testing.T) {
 				t.Errorf("AreAlike(%#v, %#v) = %t", a, b, got)
 			}
 		}
+	}
+}
+
+func BenchmarkAreAlikeMaps(b *testing.B) {
+	large := map[int]int{}
+	for i := range 10_000 {
+		large[i] = i
+	}
+	for b.Loop() {
+		clone.AreAlike(large, large)
 	}
 }
