@@ -123,8 +123,8 @@ type Want struct {
 // explorer.IfEndless. If that fails, a case that needs a complete search fails at once, with the cause.
 //
 // A search that takes long writes to standard error: its progress, a violation as soon as it is found, what keeps
-// growing in its states, and whether an effort will take several times its usual time. At an interrupt or SIGTERM, the
-// running cases write what they know, and then the signal has its usual effect.
+// growing in its states, and whether an effort will take several times its usual time. The first SIGINT that is not
+// ignored fails the cases that run or wait, each with what it knows. The other tests go on, and a second SIGINT has its usual effect.
 func Run(t *testing.T, cases []Case) {
 	t.Helper()
 	for _, c := range cases {
@@ -138,8 +138,7 @@ func Run(t *testing.T, cases []Case) {
 				runCommand(t, "", c.System, c.Options)
 			}
 			finish := outcome.Begin(t, nameOf(t), 1)
-			t.Parallel()
-			failure := interruptible(t, func(interrupt context.Context) string {
+			failure := inParallel(t, func(interrupt context.Context) string {
 				t.Helper()
 				return check(interrupt, t, c, timeLeft(t))
 			})

@@ -39,8 +39,7 @@ func RunTwins(t *testing.T, pairs []Twins) {
 			t.Helper()
 			pair.runCommand(t)
 			finish := outcome.Begin(t, nameOf(t), 1)
-			t.Parallel()
-			failure := interruptible(t, func(interrupt context.Context) string {
+			failure := inParallel(t, func(interrupt context.Context) string {
 				t.Helper()
 				return checkTwins(interrupt, t, pair, timeLeft(t))
 			})
