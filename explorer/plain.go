@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -18,8 +19,6 @@ import (
 )
 
 const whatCopiesLose = "what a copy loses: nil or empty, -0, a time zone, the capacity of a slice, an array that slices share"
-
-const comparingCure = "Compare with slices.Equal or maps.Equal, and not with reflect.DeepEqual."
 
 // addPlainRuns samples runs as plain Go if a search has found no violation, and adds what they find to its report.
 func addPlainRuns(ctx context.Context, sys model.System, o Options, r *Report) error {
@@ -42,6 +41,8 @@ func addPlainRuns(ctx context.Context, sys model.System, o Options, r *Report) e
 	switch {
 	case found.Violation != nil:
 		r.addPlainViolation(&sys, o, found)
+	case found.OfForms != nil:
+		r.addCaveatOfForms(found)
 	case found.Difference != "":
 		r.addCaveat(CaveatPlainGo, "", "as plain Go, the system has runs that the search has not seen, because its handlers get copies: %s; let no result depend on %s",
 			printable.Line(found.Difference), whatCopiesLose)
@@ -85,6 +86,22 @@ func plainOptions(o Options, r *Report) plain.Options {
 	}
 }
 
+// addCaveatOfForms adds a failure as plain Go that neither a search nor a real node can have, with its path.
+func (r *Report) addCaveatOfForms(found plain.Result) {
+	v := found.OfForms
+	where := "at the start"
+	if len(v.Steps) > 0 {
+		var moves []string
+		for _, step := range v.Steps {
+			moves = append(moves, step.Text())
+		}
+		where = "after " + printable.Plural(int64(len(moves)), "move") + " (" + strings.Join(moves, ", ") + ")"
+	}
+	failure := fmt.Sprintf("%q fails %s: %s", cmp.Or(v.Property, noPanic), where, printable.FirstLine(v.Reason))
+	r.addCaveat(CaveatPlainGo, v.Property, "as plain Go, %s; %s; in a search and on a real node, an empty slice is nil, an empty map is not, and -0 is 0; "+
+		"if other code calls the handlers, test len, and compare with slices.Equal or maps.Equal", printable.Line(failure), printable.Line(found.Difference))
+}
+
 // addPlainViolation makes a run as plain Go the verdict of a report. Its counts remain those of the search.
 func (r *Report) addPlainViolation(sys *model.System, o Options, found plain.Result) {
 	path, start := found.Violation.Steps, sys.At(found.Violation.Start)
@@ -93,7 +110,7 @@ func (r *Report) addPlainViolation(sys *model.System, o Options, found plain.Res
 	v := &Violation{Property: cmp.Or(found.Violation.Property, noPanic), Moves: len(path), Path: path}
 	v.Reason = "as plain Go, " + strings.TrimRight(found.Violation.Reason, "\n") +
 		"\nThe search has missed this, because it works on copies: " + printable.Line(found.Difference) + "." +
-		"\nLet no result depend on " + whatCopiesLose + ". " + comparingCure
+		"\nLet no result depend on " + whatCopiesLose + "."
 	if labels := replayed.Labels(); len(labels) > 0 {
 		v.State = labels[len(labels)-1]
 	}

@@ -72,6 +72,9 @@ type diary struct {
 	IsBad         bool
 }
 
+// midnightInTheEast is midnight in UTC, in a zone whose clocks show 1:00.
+var midnightInTheEast = time.Unix(0, 0).In(time.FixedZone("east", 3600))
+
 func isBadDiary(s diary) bool { return s.IsBad }
 
 // onDiary is commanded with a function for each command, which all come in order.
@@ -88,6 +91,11 @@ func onDiary(first diary, steps ...func(s *diary)) model.System {
 
 func emptyLog(s *diary) { s.Log = []string{} }
 
+// roomyLog returns a log with spare capacity.
+func roomyLog() []string { return make([]string, 1, 2) }
+
+func makeRoom(s *diary) { s.Log = roomyLog() }
+
 // loading has an agent that takes an empty log for one that is loaded. Only as plain Go can it then take its action.
 func loading(load func(s diary) (diary, words, bool)) model.System {
 	actions := action("use", func(s diary) (diary, words, bool) { return diary{IsBad: true}, nil, s.Log != nil })
@@ -95,16 +103,15 @@ func loading(load func(s diary) (diary, words, bool)) model.System {
 	return systemOf(model.Of(scripted[diary, string]{actions: append(actions, action("load", load)...)}))
 }
 
-// plainViolation is a system that is violated only as plain Go.
-type plainViolation struct {
+// plainFailure is a system that fails only as plain Go.
+type plainFailure struct {
 	sys        model.System
 	moves      int
 	difference string
 }
 
-func plainViolations() map[string]plainViolation {
-	truncate := func(s *diary) { s.Log = s.Log[:1] }
-	grow := func(s *diary) { s.Log = append(s.Log, "c") }
+// failuresOfForms returns systems that rely on the forms that searches and real nodes promise.
+func failuresOfForms() map[string]plainFailure {
 	see := func(s *diary) {
 		s.Seen = maps.Clone(s.Seen)
 		s.Seen["x"] = true
@@ -134,7 +141,7 @@ func plainViolations() map[string]plainViolation {
 		return diary{IsBad: m.Body != nil}, nil
 	}})
 
-	return map[string]plainViolation{
+	return map[string]plainFailure{
 		"an empty slice": {onDiary(diary{}, emptyLog, func(s *diary) { s.IsBad = s.Log != nil }), 2,
 			"move 2, {string;2->1}, sets IsBad of agent 1 to true, but with copies to false"},
 		"a nil map": {onDiary(diary{}, func(s *diary) { s.IsBad = s.Allowed == nil }), 1, "sets IsBad"},
@@ -143,13 +150,8 @@ func plainViolations() map[string]plainViolation {
 			s.IsBad = s.Allowed == nil
 		}), 1, "sets IsBad"},
 		"a signed zero": {onDiary(diary{Balance: math.Round(-0.2)}, func(s *diary) { s.IsBad = math.Signbit(s.Balance) }), 1, "sets IsBad"},
-		"a capacity":    {onDiary(diary{Log: make([]string, 0, 4)}, func(s *diary) { s.IsBad = cap(s.Log) == 4 }), 1, "sets IsBad"},
-		"a time zone": {onDiary(diary{At: time.Unix(0, 0).In(time.FixedZone("east", 3600))},
-			func(s *diary) { s.IsBad = s.At.Hour() == 1 }), 1, "sets IsBad"},
-		"a shared array": {onDiary(diary{Log: []string{"a", "b"}}, func(s *diary) { s.Snapshot = s.Log }, truncate, grow,
-			func(s *diary) { s.IsBad = s.Snapshot[1] == "c" }), 4, `move 3, {string;2->1}, sets Snapshot[1] of agent 1 to "c", but with copies to "b"`},
-		"an array behind a pointer": {onDiary(diary{Log: []string{"a", "b"}}, func(s *diary) { s.Saved = new(s.Log) }, truncate, grow,
-			func(s *diary) { s.IsBad = (*s.Saved)[1] == "c" }), 4, "sets Saved[1]"},
+		"an empty slice with capacity": {onDiary(diary{Log: []string{"a"}}, func(s *diary) { s.Log = s.Log[:0] },
+			func(s *diary) { s.IsBad = s.Log != nil }), 2, "sets IsBad"},
 		"a panic": {onDiary(diary{}, emptyLog, func(s *diary) {
 			if s.Log != nil {
 				s.IsBad = s.Log[0] == ""
@@ -169,6 +171,64 @@ func plainViolations() map[string]plainViolation {
 			}
 			return nil
 		})), 1, "sets the state of the observer to true"},
+	}
+}
+
+func TestFailuresOfFormsAreCaveats(t *testing.T) {
+	for name, c := range failuresOfForms() {
+		t.Run(name, func(t *testing.T) {
+			r := exploreWhole(t, c.sys, explorer.Options{})
+			i := slices.IndexFunc(r.Caveats, isOfPlainGo)
+			searched := explore(t, c.sys, explorer.Options{})
+			if r.Violation != nil || r.Verdict != searched.Verdict || i < 0 {
+				t.Fatalf("%s, with %+v and the caveats %v", r.Verdict, r.Violation, r.Caveats)
+			}
+			where := map[int]string{0: "at the start: ", 1: "after 1 move (", 2: "after 2 moves ("}[c.moves]
+			if text := r.Caveats[i].Text; !strings.Contains(text, `" fails `+where) || !strings.Contains(text, c.difference) {
+				t.Error(text)
+			}
+		})
+	}
+}
+
+// An earlier release has stored such paths as violations.
+func TestAPathAsPlainGoStillFailsByAForm(t *testing.T) {
+	sys := failuresOfForms()["an empty slice"].sys
+	step := trace.Step{Label: "{string;2->1}", AsPlainGo: true}
+	if o, err := trace.Replay(&sys, trace.Path{Steps: []trace.Step{step, step}}); err != nil || o.Verdict != trace.StillFails {
+		t.Errorf("the replay: %v, %v", o, err)
+	}
+}
+
+func plainViolations() map[string]plainFailure {
+	truncate := func(s *diary) { s.Log = s.Log[:1] }
+	grow := func(s *diary) { s.Log = append(s.Log, "c") }
+	isRoomy := func(v model.View) error {
+		if cap(model.StateOf[diary](v, 1).Log) > 1 {
+			return errors.New("it is bad")
+		}
+		return nil
+	}
+	// Most runs fail by a form, and one by a capacity.
+	rare := action("rare", func(s diary) (diary, words, bool) { return diary{IsBad: true}, nil, cap(s.Log) > 1 })
+	for _, name := range []string{"a", "b", "c"} {
+		rare = append(rare, action(name, func(s diary) (diary, words, bool) { return diary{IsBad: true}, nil, s.Seen == nil })...)
+	}
+	both := systemOf(model.Of(scripted[diary, string]{fresh: func(model.ID, int) (diary, words) { return diary{Log: roomyLog()}, nil }, actions: rare}))
+
+	return map[string]plainFailure{
+		"a capacity": {onDiary(diary{Log: make([]string, 0, 4)}, func(s *diary) { s.IsBad = cap(s.Log) == 4 }), 1, "sets IsBad"},
+		"a time zone": {onDiary(diary{At: midnightInTheEast},
+			func(s *diary) { s.IsBad = s.At.Hour() == 1 }), 1, "sets IsBad"},
+		"a shared array": {onDiary(diary{Log: []string{"a", "b"}}, func(s *diary) { s.Snapshot = s.Log }, truncate, grow,
+			func(s *diary) { s.IsBad = s.Snapshot[1] == "c" }), 4, `move 3, {string;2->1}, sets Snapshot[1] of agent 1 to "c", but with copies to "b"`},
+		"an array behind a pointer": {onDiary(diary{Log: []string{"a", "b"}}, func(s *diary) { s.Saved = new(s.Log) }, truncate, grow,
+			func(s *diary) { s.IsBad = (*s.Saved)[1] == "c" }), 4, "sets Saved[1]"},
+		"a panic":                {onDiary(diary{}, makeRoom, func(s *diary) { _ = s.Log[len(s.Log)-cap(s.Log)] }), 2, "does not panic with copies"},
+		"at the start":           {withProperties(onDiary(diary{Log: roomyLog()}, emptyLog), model.Always("full", isRoomy)), 0, "the property holds for copies"},
+		"at the end":             {withProperties(onDiary(diary{}, makeRoom), model.AtEnd("full", isRoomy)), 1, "the property holds for copies"},
+		"beside a form":          {withProperties(both, neverIn(isBadDiary)), 1, "is not possible with copies"},
+		"a form would fail, too": {onDiary(diary{}, makeRoom, func(s *diary) { s.IsBad = s.Seen == nil || cap(s.Log) > 1 }), 2, "sets IsBad"},
 	}
 }
 
@@ -202,11 +262,11 @@ func TestViolationsAsPlainGo(t *testing.T) {
 // The receiver looks only at the first message that it gets. The two are equal, but only the later one does harm.
 func TestEachOfEqualMessagesIsDeliveredAsPlainGo(t *testing.T) {
 	type store struct{ HasValue, IsBad bool }
-	receiver := scripted[store, []byte]{receive: func(s store, m model.Message[[]byte]) (store, []model.Message[[]byte]) {
-		return store{true, s.IsBad || !s.HasValue && m.Body != nil}, nil
+	receiver := scripted[store, time.Time]{receive: func(s store, m model.Message[time.Time]) (store, []model.Message[time.Time]) {
+		return store{true, s.IsBad || !s.HasValue && m.Body.Hour() == 1}, nil
 	}}
 	for _, network := range []model.Network{model.Set, model.Bag, model.Fifo} {
-		sys := systemOf(model.Of(receiver), commanding(1, []byte(nil), []byte{}))
+		sys := systemOf(model.Of(receiver), commanding(1, midnightInTheEast.UTC(), midnightInTheEast))
 		sys.Network, sys.Properties = network, []model.Property{neverIn(func(s store) bool { return s.IsBad })}
 		r := exploreWhole(t, sys, explorer.Options{})
 		if network.Ordered() {
@@ -220,8 +280,8 @@ func TestEachOfEqualMessagesIsDeliveredAsPlainGo(t *testing.T) {
 			t.Errorf("%s: the replay: %v, %v", network, o, err)
 		}
 
-		sys.Agents[0] = model.Of(scripted[store, []byte]{receive: func(_ store, m model.Message[[]byte]) (store, []model.Message[[]byte]) {
-			return store{true, len(m.Body) > 0}, nil
+		sys.Agents[0] = model.Of(scripted[store, time.Time]{receive: func(_ store, m model.Message[time.Time]) (store, []model.Message[time.Time]) {
+			return store{true, m.Body.Unix() > 0}, nil
 		}})
 		wantCaveats(t, exploreWhole(t, sys, explorer.Options{}))
 	}
@@ -383,10 +443,10 @@ func TestAnObserverOfTheOrderOfAMap(t *testing.T) {
 
 // The client retries for ever, so only a simpler system can prove anything.
 func TestAViolationAsPlainGoRetractsItsProof(t *testing.T) {
-	type put = model.Message[[]byte]
-	client := scripted[struct{}, []byte]{actions: action("retry", func(s struct{}) (struct{}, []put, bool) { return s, send(2, []byte{}), true })}
-	server := scripted[int, []byte]{receive: func(_ int, m put) (int, []put) {
-		if m.Body != nil {
+	type put = model.Message[time.Time]
+	client := scripted[struct{}, time.Time]{actions: action("retry", func(s struct{}) (struct{}, []put, bool) { return s, send(2, midnightInTheEast), true })}
+	server := scripted[int, time.Time]{receive: func(_ int, m put) (int, []put) {
+		if m.Body.Hour() == 1 {
 			return 2, nil
 		}
 		return 1, nil
@@ -403,7 +463,7 @@ func TestAViolationAsPlainGoRetractsItsProof(t *testing.T) {
 }
 
 func TestPlainRunsFollowEverySearch(t *testing.T) {
-	sys := onDiary(diary{}, emptyLog, func(s *diary) { s.IsBad = s.Log != nil })
+	sys := onDiary(diary{}, makeRoom, func(s *diary) { s.IsBad = cap(s.Log) > 1 })
 	for name, o := range map[string]explorer.Options{
 		"depth first": {Search: explorer.DFS},
 		"an effort":   {Effort: 1},
@@ -424,7 +484,7 @@ func TestPlainRunsFollowEverySearch(t *testing.T) {
 }
 
 func TestPlainRunsAreRepeatable(t *testing.T) {
-	sys := onDiary(diary{}, emptyLog, func(s *diary) { s.IsBad = s.Log != nil })
+	sys := onDiary(diary{}, makeRoom, func(s *diary) { s.IsBad = cap(s.Log) > 1 })
 	for range 3 {
 		sys.Agents = append(sys.Agents, model.Of(scripted[int, string]{actions: countTo[string](3)}))
 	}
@@ -449,9 +509,9 @@ func TestEachChangeTellsSentinelsApart(t *testing.T) {
 
 func TestTwinsAsPlainGo(t *testing.T) {
 	twin := func(isBad func(log []string) bool) explorer.Twin {
-		return explorer.Twin{System: onDiary(diary{}, emptyLog, func(s *diary) { s.IsBad, s.Balance = isBad(s.Log), 1 })}
+		return explorer.Twin{System: onDiary(diary{}, makeRoom, func(s *diary) { s.IsBad, s.Balance = isBad(s.Log), 1 })}
 	}
-	always, asPlainGo, never := twin(func([]string) bool { return true }), twin(func(log []string) bool { return log != nil }), twin(func([]string) bool { return false })
+	always, asPlainGo, never := twin(func([]string) bool { return true }), twin(func(log []string) bool { return cap(log) > 1 }), twin(func([]string) bool { return false })
 	r, err := explorer.ExploreTwins(t.Context(), always, asPlainGo, explorer.Options{Effort: 1})
 	if err != nil || r.Fixed.Violation == nil || r.Proof != nil {
 		t.Errorf("a fix that works only with copies: %+v, %v", r, err)

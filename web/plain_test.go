@@ -10,20 +10,20 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// gate lets everybody in while its list is nil, which a copy never is.
+// gate lets everybody in while its list has room, which a copy never has.
 type gate struct{}
 
 type guests struct {
-	Invited  map[string]bool
+	Invited  []string
 	IsInside bool
 }
 
 func (gate) Fresh(self model.ID, _ []model.ID, _ int) (guests, []model.Message[string]) {
-	return guests{}, []model.Message[string]{{To: self, Body: "stranger"}}
+	return guests{Invited: make([]string, 0, 1)}, []model.Message[string]{{To: self, Body: "stranger"}}
 }
 
-func (gate) Receive(s guests, m model.Message[string]) (guests, []model.Message[string]) {
-	s.IsInside = s.Invited == nil || s.Invited[m.Body]
+func (gate) Receive(s guests, _ model.Message[string]) (guests, []model.Message[string]) {
+	s.IsInside = len(s.Invited) < cap(s.Invited)
 	return s, nil
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/choice"
 	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/values/clone"
 	"github.com/caulk-go/caulk/internal/values/diff"
 	"github.com/caulk-go/caulk/model"
 )
@@ -30,6 +31,8 @@ type Caller struct {
 	Usage  Usage
 	Prober *Prober // for the properties and conditions that read its values
 	Pulse  func()  // if it is not nil, it is called before handlers and properties
+
+	PlainForms clone.Forms // of the values that its Plain passes on; change it only between runs
 
 	values
 	sys     *model.System

@@ -21,7 +21,7 @@ import (
 // Two promises of the manual also hold here: a handler can write to the clone of a nil map, and a message has slices of its own.
 type Plain struct {
 	c        *Caller
-	cloner   *clone.Cloner
+	cloners  map[clone.Forms]*clone.Cloner
 	hasBegun map[int]bool // by start
 }
 
@@ -32,7 +32,16 @@ type Originals struct {
 }
 
 // PlainOf returns the Plain that shares the constants, the Watch and the Usage of a Caller.
-func PlainOf(c *Caller) *Plain { return &Plain{c, clone.New(c.ids.IsConstant), map[int]bool{}} }
+func PlainOf(c *Caller) *Plain { return &Plain{c, map[clone.Forms]*clone.Cloner{}, map[int]bool{}} }
+
+// cloner returns the Cloner for the current PlainForms of the Caller.
+func (p *Plain) cloner() *clone.Cloner {
+	forms := p.c.PlainForms
+	if p.cloners[forms] == nil {
+		p.cloners[forms] = clone.New(p.c.ids.IsConstant).With(forms)
+	}
+	return p.cloners[forms]
+}
 
 // AreCopiesExact reports whether all states and messages consist of booleans, integers and strings, so that a copy loses nothing.
 func (c *Caller) AreCopiesExact() bool {
@@ -181,9 +190,9 @@ func (p *Plain) call(site Site, where func() Site, f func(argument func(original
 }
 
 func (p *Plain) originalsOf(o model.Outcome) *Originals {
-	originals := &Originals{State: p.cloner.Exact(o.Next.State)}
+	originals := &Originals{State: p.cloner().Exact(o.Next.State)}
 	for _, m := range o.Sent {
-		originals.Bodies = append(originals.Bodies, p.cloner.Apart(m.Body))
+		originals.Bodies = append(originals.Bodies, p.cloner().Apart(m.Body))
 	}
 	return originals
 }
@@ -195,7 +204,10 @@ func (p *Plain) ObserverStart() (memory string, original any, err error) {
 		original = p.c.sys.Snapshot.Memory
 	}
 	memory, err = p.c.ObserverStart()
-	return memory, original, err
+	if err != nil {
+		return "", nil, err
+	}
+	return memory, p.cloner().Exact(original), nil
 }
 
 // Observe is Caller.Observe, with the originals of the observer's state, of the agent's state and the message before the move, and of its results.
@@ -233,19 +245,19 @@ func (p *Plain) Observe(memory string, original any, e Event, before, body any, 
 	if err != nil {
 		return "", nil, err
 	}
-	return next, p.cloner.Exact(nextOriginal), nil
+	return next, p.cloner().Exact(nextOriginal), nil
 }
 
 // excusingNilMaps calls user code with clones. If that writes to a nil map, it gets empty maps instead, in as few places as it needs.
 // So it can still tell the other nil maps from empty ones.
 func excusingNilMaps[T any](p *Plain, f func(argument func(original any) any) T) T {
-	result, isDone := unlessNilMap(func() T { return f(p.cloner.Exact) })
+	result, isDone := unlessNilMap(func() T { return f(p.cloner().Exact) })
 	if isDone {
 		return result
 	}
 	isFilled := map[clone.Place]bool{}
 	filled := func(original any) any {
-		return p.cloner.Filled(original, func(at clone.Place) bool {
+		return p.cloner().Filled(original, func(at clone.Place) bool {
 			if _, isKnown := isFilled[at]; !isKnown {
 				isFilled[at] = true
 			}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/values/clone"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
@@ -15,7 +16,8 @@ const (
 )
 
 // confirm returns a short run with the failure of another, and its violation. That is nil if package trace does not find it, too.
-func (s *sampler) confirm(r *run) (*run, *Violation, error) {
+// isOfForms is the result of isCausedByForms, which is the same for both runs.
+func (s *sampler) confirm(r *run, isOfForms bool) (*run, *Violation, error) {
 	if found := s.replay(r); found == nil {
 		return r, nil, nil
 	}
@@ -30,7 +32,7 @@ func (s *sampler) confirm(r *run) (*run, *Violation, error) {
 		if err != nil {
 			return r, nil, err
 		}
-		if !again.failsLike(r) {
+		if !again.failsLike(r) || s.isCausedByForms(again) != isOfForms {
 			continue
 		}
 		if found := s.replay(again); found != nil {
@@ -38,6 +40,22 @@ func (s *sampler) confirm(r *run) (*run, *Violation, error) {
 		}
 	}
 	return r, nil, nil
+}
+
+// isCausedByForms reports whether a run fails only because a handler or a property tells nil from empty, or -0 from 0.
+//
+// It is not enough that the failure vanishes with the normal forms. A nil slice has no capacity and shares no array, so they also hide
+// a failure that the capacity of an empty slice causes. That one vanishes, too, if the slice loses only its capacity.
+func (s *sampler) isCausedByForms(r *run) bool {
+	return !s.failsWith(clone.NormalForms, r) && s.failsWith(clone.ClippedForms, r)
+}
+
+// failsWith reports whether a run fails in the same way if its values have other forms.
+func (s *sampler) failsWith(forms clone.Forms, r *run) bool {
+	s.caller.PlainForms = forms
+	defer func() { s.caller.PlainForms, s.current = clone.OwnForms, r }()
+	again, err := s.follow(r.start, r.path)
+	return err == nil && again.failsLike(r)
 }
 
 func (r *run) failsLike(other *run) bool {

@@ -5,6 +5,9 @@
 // notices them all: from the same state, a move must have the same result with the originals as with copies. If it does not, the run
 // goes on as plain Go, to find out whether the difference matters.
 //
+// Searches and real nodes promise one form of an empty slice, an empty map and a zero. A failure that only another form causes is
+// therefore no violation, and is reported apart.
+//
 // The many calls with equal arguments also expose a handler that is only seldom impure, as one is that takes the first key of a map.
 package plain
 
@@ -35,8 +38,9 @@ type Options struct {
 
 // Result is what a sample has found.
 type Result struct {
-	Difference string     // a clause about the first; empty if all runs are those of the search
+	Difference string     // a clause about the first, or about that of a failure; empty if all runs are those of the search
 	Violation  *Violation // or nil
+	OfForms    *Violation // the first failure that only the form of an empty slice or map, or -0, causes; nil if there is a Violation
 	IsCut      bool       // the context has ended the sample
 
 	Moves int64
@@ -124,15 +128,22 @@ func getsCopies(n model.Node) bool {
 func (s *sampler) sample(o Options) (Result, error) {
 	hasWork := func() bool { return s.moves < o.Moves && s.work() < o.Work }
 	canContinue := func() bool { return hasWork() && s.ctx.Err() == nil }
+	var ofForms *Violation
 	for canContinue() {
 		r, err := s.begin(s.rng.IntN(len(s.sys.AllStarts())))
 		for err == nil && !r.isOver && len(r.path) < o.Length && canContinue() {
 			err = r.advance()
 		}
-		if err == nil && r.failure != nil {
+		hasFailed := err == nil && r.failure != nil
+		isOfForms := hasFailed && s.isCausedByForms(r)
+		isKnown := isOfForms && ofForms != nil
+		if hasFailed && !isKnown {
 			var found *Violation
-			r, found, err = s.confirm(r)
-			if found != nil {
+			r, found, err = s.confirm(r, isOfForms)
+			switch {
+			case found != nil && isOfForms: // a later run can still have a violation
+				ofForms, s.difference = found, r.difference
+			case found != nil:
 				return Result{Difference: r.difference, Violation: found, Moves: s.moves, Work: s.work()}, nil
 			}
 		}
@@ -140,7 +151,7 @@ func (s *sampler) sample(o Options) (Result, error) {
 			return Result{}, err
 		}
 	}
-	return Result{Difference: s.difference, IsCut: hasWork(), Moves: s.moves, Work: s.work()}, nil
+	return Result{Difference: s.difference, OfForms: ofForms, IsCut: hasWork(), Moves: s.moves, Work: s.work()}, nil
 }
 
 // isRefusal reports whether an error ends the sample. Any other ends only its run, which has gone beyond the limits of the search, or has a difference.

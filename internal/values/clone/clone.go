@@ -18,6 +18,7 @@ import (
 // Cloner makes clones. It is not safe for concurrent use.
 type Cloner struct {
 	isConstant func(pointer reflect.Value) bool
+	forms      Forms
 	layouts    map[reflect.Type]*layout
 }
 
@@ -42,7 +43,7 @@ type Place string
 
 // layout says where the values of a type refer to other memory.
 type layout struct {
-	hasReferences bool
+	hasReferences bool    // or numbers whose form changes
 	fields        []field // of a struct: those that have references
 }
 
@@ -59,6 +60,8 @@ func (c *Cloner) layoutOf(t reflect.Type) *layout {
 	switch t.Kind() {
 	case reflect.Slice, reflect.Map, reflect.Pointer, reflect.Interface:
 		l.hasReferences = true
+	case reflect.Float32, reflect.Float64, reflect.Complex64, reflect.Complex128:
+		l.hasReferences = c.forms == NormalForms
 	case reflect.Array:
 		l.hasReferences = c.layoutOf(t.Elem()).hasReferences
 	case reflect.Struct:
@@ -209,6 +212,9 @@ func (c *cloning) rewrite(v reflect.Value, at Place) {
 		c.rewriteMap(v, at)
 	case reflect.Slice, reflect.Pointer:
 		c.relocate(v, at)
+		c.forms.applyToSlice(v)
+	default:
+		dropSignsOfZeros(v)
 	}
 }
 
@@ -218,7 +224,7 @@ func (c *cloning) rewriteElements(list reflect.Value, at Place) {
 
 func (c *cloning) rewriteMap(v reflect.Value, at Place) {
 	isFilled := v.IsNil() && c.fills != nil && c.fills(at)
-	if v.IsNil() && !isFilled {
+	if v.IsNil() && !isFilled && c.forms != NormalForms {
 		return
 	}
 	entries := reflect.MakeMapWithSize(v.Type(), v.Len())
@@ -226,7 +232,7 @@ func (c *cloning) rewriteMap(v reflect.Value, at Place) {
 	for entry := v.MapRange(); entry.Next(); {
 		value.SetIterValue(entry)
 		c.rewrite(value, at)
-		entries.SetMapIndex(entry.Key(), value)
+		entries.SetMapIndex(c.forms.ofKey(entry.Key()), value)
 	}
 	v.Set(entries)
 }
