@@ -155,23 +155,24 @@ func (t *table) box(i int) string {
 	if b.IsWrong {
 		fill, ink, border = "firebrick", "white", "firebrick"
 	}
-	text := fmt.Sprintf(`<<table border="0" cellborder="1" cellspacing="0" cellpadding="1" color="%s">`, border)
+	var text strings.Builder
+	fmt.Fprintf(&text, `<<table border="0" cellborder="1" cellspacing="0" cellpadding="1" color="%s">`, border)
 	if i == 0 {
-		text += `<tr><td border="0"> </td>`
+		text.WriteString(`<tr><td border="0"> </td>`)
 		for _, h := range t.headings() {
-			text += fmt.Sprintf(`<td colspan="%d" bgcolor="gray85">%s</td>`, h.to-h.from, markup(h.lines))
+			fmt.Fprintf(&text, `<td colspan="%d" bgcolor="gray85">%s</td>`, h.to-h.from, markup(h.lines))
 		}
-		text += "</tr>"
+		text.WriteString("</tr>")
 	}
-	text += fmt.Sprintf(`<tr><td port="t" width="%d" bgcolor="%s"><font color="%s">%s</font></td>`, t.title, fill, ink, markup([]string{b.Title}))
+	fmt.Fprintf(&text, `<tr><td port="t" width="%d" bgcolor="%s"><font color="%s">%s</font></td>`, t.title, fill, ink, markup([]string{b.Title}))
 	isOdd := false
 	for n, c := range b.Cells {
 		if n > 0 && c.Name != b.Cells[n-1].Name {
 			isOdd = !isOdd
 		}
-		text += t.cell(i, n, isOdd)
+		text.WriteString(t.cell(i, n, isOdd))
 	}
-	return text + "</tr></table>>"
+	return text.String() + "</tr></table>>"
 }
 
 // cell returns cell n of a box. What the move has not changed is pale, so that the eye finds the changes, and every other agent is shaded.

@@ -52,13 +52,22 @@ func tableOf(s *story.Story, first int) *table {
 		return t
 	}
 	fields, most := s.Telling(), maxFields
+	ofType := map[string][]model.ID{}
 	for a, agent := range s.Agents {
-		isPeer := func(other story.Agent) bool { return other.Type == agent.Type && other.HasLabel == agent.HasLabel }
-		if peer := slices.IndexFunc(s.Agents[:a], isPeer); peer >= 0 {
+		ofType[agent.Type] = append(ofType[agent.Type], model.ID(a+1))
+	}
+	type kind struct {
+		state    string
+		hasLabel bool
+	}
+	firstOf := map[kind]int{}
+	for a, agent := range s.Agents {
+		if peer, hasPeer := firstOf[kind{agent.Type, agent.HasLabel}]; hasPeer {
 			fields[a] = fields[peer]
 			continue
 		}
-		fields[a] = slices.DeleteFunc(fields[a], func(name string) bool { return t.isInLabel(agent, name) })
+		firstOf[kind{agent.Type, agent.HasLabel}] = a
+		fields[a] = slices.DeleteFunc(fields[a], func(name string) bool { return t.isInLabel(agent, ofType[agent.Type], name) })
 		most = max(most, min(len(agent.Deciding), rowWidth))
 	}
 	for ; most > 0 && !t.isWhole; most-- {
@@ -68,8 +77,8 @@ func tableOf(s *story.Story, first int) *table {
 }
 
 // isInLabel reports whether the label of an agent says what a field would. A label may only count the elements of a
-// collection, so it must also tell apart all values that the collection has on the path.
-func (t *table) isInLabel(a story.Agent, name string) bool {
+// collection, so it must also tell apart all values that the collection has on the path, in all agents of its type.
+func (t *table) isInLabel(a story.Agent, ofType []model.ID, name string) bool {
 	isWholeState := name == ""
 	isRead := isWholeState || slices.Contains(a.InLabel, name)
 	if !a.HasLabel || !isRead {
@@ -77,10 +86,10 @@ func (t *table) isInLabel(a story.Agent, name string) bool {
 	}
 	values := map[string]string{} // by label
 	for _, states := range t.states {
-		for i, peer := range t.Agents {
-			local := states[i+1]
+		for _, id := range ofType {
+			local := states[id]
 			for _, f := range local.Select([]string{name}) {
-				if peer.Type != a.Type || f.Kind != canonical.Collection {
+				if f.Kind != canonical.Collection {
 					continue
 				}
 				if other, isKnown := values[local.Label]; isKnown && other != f.Text {
