@@ -10,6 +10,7 @@ import (
 	"github.com/kballard/go-shellquote"
 
 	"github.com/caulk-go/caulk/internal/agent/renamed"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/stepper"
 	"github.com/caulk-go/caulk/trace"
@@ -32,6 +33,14 @@ type move struct{ Label, Body string }
 type run struct {
 	Property string
 	LoopFrom *int // index of the first move that repeats; nil: the system stays in the last state
+}
+
+// loopsWithin reports whether the loop of a run, if there is one, begins in a path of some moves. The run can be nil.
+func (r *run) loopsWithin(moves int) bool {
+	if r == nil || r.LoopFrom == nil {
+		return true
+	}
+	return 0 <= *r.LoopFrom && *r.LoopFrom < moves
 }
 
 // position is the state that a path leads to.
@@ -79,6 +88,9 @@ func splitFlags(line string) ([]string, error) {
 func (s *server) locate(ctx context.Context, q pathRequest) (*position, error) {
 	if len(q.Path) > s.mostMoves() {
 		return nil, fmt.Errorf("the path has %d moves: the page takes up to %d", len(q.Path), s.mostMoves())
+	}
+	if !q.Run.loopsWithin(len(q.Path)) {
+		return nil, fmt.Errorf("LoopFrom is %d, but the path has %s: it must be the index of one, counted from 0", *q.Run.LoopFrom, printable.Plural(int64(len(q.Path)), "move"))
 	}
 	sys, err := s.system(ctx, q)
 	if err != nil {

@@ -113,6 +113,8 @@ func TestAnswers(t *testing.T) {
 		{"find", `{"Flags":"--algo mark2","To":"label","Label":"I1I1I1"}`, 200, "Says", "I1I1I1"},
 		{"find", `{"Flags":"--algo mark2","To":"label","Label":"nowhere"}`, 200, "Says", "no state has the label nowhere"},
 		{"find", `{"Flags":"--algo alternatingbit --param resends=0","To":"violation"}`, 200, "Run", `{"LoopFrom":0,"Property":"everything is confirmed"}`},
+		{"state", `{"Flags":"--algo mark0","Path":[{"Label":"{Prepare;1->3;n=1}"}],"Run":{"LoopFrom":1}}`, 422, "error", "LoopFrom is 1, but the path has 1 move"},
+		{"file", `{"Flags":"--algo mark0","Run":{"LoopFrom":-1},"As":"path"}`, 422, "error", "LoopFrom is -1"},
 		{"find", `{"Flags":"--algo mark2","To":"the moon"}`, 422, "error", "To must be violation, end, label or random"},
 		{"file", `{"Flags":"--algo mark2 --wipe 3","As":"dot"}`, 200, "Content", "digraph"},
 		{"file", `{"Flags":"--algo twophase --param managers=5","As":"dot"}`, 200, "Content", "This is the part around the state that the page showed"},
