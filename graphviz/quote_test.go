@@ -115,7 +115,7 @@ func shown(texts ...string) []string {
 	for _, s := range texts {
 		for line := range strings.SplitSeq(digraph.Visible(s), "\n") {
 			if line != "" { // empty lines are omitted
-				lines = append(lines, line)
+				lines = append(lines, strings.ReplaceAll(line, "\u00a0", " ")) // as in texts
 			}
 		}
 	}

@@ -196,16 +196,20 @@ func quote(arg string) string {
 		return arg
 	}
 	isHidden := func(r rune) bool { return !unicode.IsPrint(r) }
-	if !strings.ContainsFunc(arg, isHidden) {
+	// Beside right-to-left text, a space can get an invisible mark when it is printed, which would be pasted with the command.
+	getsMarks := strings.Contains(printable.Line(arg), printable.Mark)
+	if !strings.ContainsFunc(arg, isHidden) && !getsMarks {
 		return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 	}
 	// $'...' keeps what cannot be printed, such as a newline. bash, zsh, ksh and POSIX 2024 have it.
 	var b strings.Builder
 	for rest := arg; rest != ""; {
-		_, size := utf8.DecodeRuneInString(rest)
+		r, size := utf8.DecodeRuneInString(rest)
 		char := rest[:size]
 		rest = rest[size:]
-		if printable.Line(char) == char && char != "'" && char != `\` {
+		isPlain := printable.Line(char) == char && !isHidden(r) && char != "'" && char != `\`
+		isMarked := getsMarks && char == " "
+		if isPlain && !isMarked {
 			b.WriteString(char)
 			continue
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -135,7 +136,7 @@ func TestFlags(t *testing.T) {
 // TestCommandLine checks with real shells that quoted arguments stay the same.
 func TestCommandLine(t *testing.T) {
 	words := []string{"plain-1,2=x", "", "two words", "it's", `"$HOME" \n`, "*?[a]~#!;&|<>(){}", "über", "\xff"}
-	control := []string{"a\nb\t\x7f\x01", `'\` + "\n1", "$'\x1b", "ü\u009b\u202e\xff"}
+	control := []string{"a\nb\t\x7f\x01", `'\` + "\n1", "$'\x1b", "ü\u009b\u202e\xff", "a\u00a0b", "א, ב"}
 	cases := []struct {
 		shell string
 		words []string
@@ -149,7 +150,7 @@ func TestCommandLine(t *testing.T) {
 				t.Skip(err)
 			}
 			line := trace.CommandLine(append([]string{"printf", `%s\0`}, c.words...)...)
-			if strings.ContainsAny(line, "\n\t\x7f\x01\x1b\u009b\u202e") {
+			if strings.ContainsAny(line, "\n\t\x7f\x01\x1b\u009b\u202e") || printable.Line(line) != line {
 				t.Errorf("control characters are left in %q", line)
 			}
 			out, err := exec.Command(c.shell, "-c", line).Output()

@@ -12,24 +12,30 @@ import (
 )
 
 // Line replaces newlines and other characters that cannot be printed, so that a text cannot control
-// the terminal or break the format of a file.
+// the terminal or break the format of a file. Where right-to-left text would reorder the line, it adds a Mark.
 func Line(text string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
+	return inOrder(strings.Map(func(r rune) rune {
+		if IsKept(r) {
 			return r
 		}
 		return '\uFFFD'
-	}, text)
+	}, text))
 }
 
 // Lines is Line for a text of several lines. It keeps their ends, as "\n", and tabs.
 func Lines(text string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) || r == '\n' || r == '\t' {
+	return inOrder(strings.Map(func(r rune) rune {
+		if IsKept(r) || r == '\n' || r == '\t' {
 			return r
 		}
 		return '\uFFFD'
-	}, strings.ReplaceAll(text, "\r\n", "\n"))
+	}, strings.ReplaceAll(text, "\r\n", "\n")))
+}
+
+// IsKept reports whether Line keeps a character. Beside those that can be printed, it keeps the spaces and joiners that many languages need.
+func IsKept(r rune) bool {
+	const zeroWidthSpace, nonJoiner, joiner, wordJoiner = "\u200b", "\u200c", "\u200d", "\u2060"
+	return unicode.IsGraphic(r) || strings.ContainsRune(zeroWidthSpace+nonJoiner+joiner+wordJoiner+Mark, r)
 }
 
 // Grouped formats a count as 1,234,567.

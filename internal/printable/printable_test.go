@@ -9,10 +9,12 @@ import (
 
 func TestLine(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                  "",
-		"{Prepare;1->3} é→": "{Prepare;1->3} é→",
-		"a\x1b[2J\nb\x00":   "a\uFFFD[2J\uFFFDb\uFFFD",
-		"bad \xff":          "bad \uFFFD",
+		"":                               "",
+		"{Prepare;1->3} é→":              "{Prepare;1->3} é→",
+		"a\x1b[2J\nb\x00":                "a\uFFFD[2J\uFFFDb\uFFFD",
+		"a\u00a0b\u3000c\u200cd\u200de":  "a\u00a0b\u3000c\u200cd\u200de",
+		"\u202e\u2067\u200f\u2028\u0085": "\uFFFD\uFFFD\uFFFD\uFFFD\uFFFD",
+		"bad \xff":                       "bad \uFFFD",
 	} {
 		if got := printable.Line(text); got != want {
 			t.Errorf("%q became %q, not %q", text, got, want)

@@ -128,7 +128,7 @@ func noteOf(step story.Step, a story.Agent, after story.Local, telling []string)
 	acts := len(step.Sends) > 0 || slices.ContainsFunc(step.Changed, decides)
 	fields := slices.DeleteFunc(after.Select(telling), func(f story.Field) bool {
 		i := slices.Index(step.Changed, f.Name)
-		isTold := i >= 0 && strings.HasSuffix(step.Changes[i], "→ "+f.Text) // the change of an entry does not tell the whole value
+		isTold := i >= 0 && strings.HasSuffix(step.Changes[i], printable.Closed("→ "+f.Text)) // the change of an entry does not tell the whole value
 		matters := acts || decides(f.Name)
 		return isTold || !matters
 	})

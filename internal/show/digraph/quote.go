@@ -28,8 +28,8 @@ var (
 // escape is quote without the quotation marks.
 func escape(s string) string { return entity.ReplaceAllString(special.Replace(Visible(s)), "&amp;$1") }
 
-// Visible returns s, or a quoted Go string if s contains invisible characters or invalid UTF-8. It
-// also quotes strings that look like such a result, so different strings never look the same.
+// Visible returns s, or a quoted Go string if s contains invalid UTF-8, or invisible characters other than spaces and joiners. It
+// also quotes strings that look like such a result, so different strings have different results.
 func Visible(s string) string {
 	if hasInvisible(s) {
 		return strconv.Quote(s)
@@ -41,7 +41,7 @@ func Visible(s string) string {
 }
 
 func hasInvisible(s string) bool {
-	return !utf8.ValidString(s) || strings.ContainsFunc(s, func(r rune) bool { return r != '\n' && !strconv.IsPrint(r) })
+	return !utf8.ValidString(s) || strings.ContainsFunc(s, func(r rune) bool { return r != '\n' && !printable.IsKept(r) })
 }
 
 // nodeLabel returns the label of a node as a DOT string. The messages in flight are below it, one

@@ -11,7 +11,7 @@ func TestVisible(t *testing.T) {
 		"a\tb":    `"a\tb"`,
 		`"a\tb"`:  `"\"a\\tb\""`,
 		"\xff":    `"\xff"`,
-		"a\u00a0": `"a\u00a0"`,
+		"a\u00a0": "a\u00a0", "a\u202e": `"a\u202e"`,
 	} {
 		if got := Visible(s); got != want {
 			t.Errorf("Visible(%q) = %s, want %s", s, got, want)

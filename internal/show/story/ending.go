@@ -46,7 +46,7 @@ func (s *Story) Ending(terminal int) (rows []string) {
 			rows = append(rows, indent+section.Title)
 		}
 		for _, e := range section.Entries {
-			row := fmt.Sprintf("%s%-*s  %s", indent, who, e.Who, strings.Join(e.Parts, ", "))
+			row := fmt.Sprintf("%s%s  %s", indent, pad(e.Who, who), strings.Join(e.Parts, ", "))
 			rows = append(rows, clip(strings.TrimRight(row, " "), cmp.Or(terminal, longestRow)))
 		}
 	}

@@ -23,14 +23,21 @@ func (s *Story) Encode() []byte {
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false) // for the arrows in labels
 	_ = e.Encode(s)        // a story has only texts and numbers
-	if b.Len() > mostBytes || bytes.Count(b.Bytes(), []byte(",")) > mostCommas {
+	if b.Len() > mostBytes || hasTooManyValues(b.Bytes()) {
 		return nil
 	}
-	return bytes.TrimSpace(b.Bytes())
+	return bytes.ReplaceAll(bytes.TrimSpace(b.Bytes()), []byte(printable.Mark), nil) // Decode adds the marks again
 }
+
+// hasTooManyValues is the limit of both the writer and the reader. A value takes a few bytes in JSON, and hundreds in memory. The limit on
+// bytes does not apply to the reader, because a report indents its story.
+func hasTooManyValues(stored []byte) bool { return bytes.Count(stored, []byte(",")) > mostCommas }
 
 // Decode is the inverse of Encode. It ignores the fields of later releases. Whatever it accepts can be shown.
 func Decode(stored []byte) (*Story, error) {
+	if hasTooManyValues(stored) {
+		return nil, errors.New("it has more than a million values, which caulk never writes")
+	}
 	s := new(Story)
 	if err := json.Unmarshal(stored, s); err != nil {
 		return nil, err
@@ -71,7 +78,22 @@ const longestText = 2000
 // Clean makes each text of the story a printable line of limited length, and returns the story.
 func (s *Story) Clean() *Story {
 	clean(reflect.ValueOf(s))
+	s.closeTexts()
 	return s
+}
+
+// closeTexts keeps the texts to which pictures and pages append others from reordering these.
+func (s *Story) closeTexts() {
+	for i, a := range s.Agents {
+		s.Agents[i].Name = printable.Closed(a.Name)
+	}
+	for i := range s.Steps {
+		step := &s.Steps[i]
+		step.Who, step.What = printable.Closed(step.Who), printable.Closed(step.What)
+		for j, change := range step.Changes {
+			step.Changes[j] = printable.Closed(change)
+		}
+	}
 }
 
 func clean(v reflect.Value) {

@@ -1,6 +1,7 @@
 package story_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -44,6 +45,29 @@ func TestAStoredStoryIsTold(t *testing.T) {
 	again, err := story.Decode(s.Encode())
 	if diff := cmp.Diff(s, again); err != nil || diff != "" {
 		t.Errorf("after encoding: %v\n%s", err, diff)
+	}
+}
+
+func TestWhatIsNotWrittenIsNotRead(t *testing.T) {
+	s := &story.Story{Setting: strings.Repeat(",", 1_000_000), Agents: []story.Agent{{Name: "a"}}}
+	text, _ := json.Marshal(s)
+	if _, err := story.Decode(text); s.Encode() != nil || err == nil {
+		t.Errorf("a story with a million values is written, or is read with the error %v", err)
+	}
+}
+
+func TestRightToLeftTextsKeepTheirColumns(t *testing.T) {
+	const hebrew = `{"agents":[{"name":"א"}],"steps":[{"agent":1,"who":"א → ב","what":"ג","changes":["V ד → ה"]},{"agent":1,"who":"a","what":"b"}]}`
+	s, err := story.Decode([]byte(hebrew))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := strings.ReplaceAll(strings.Join(s.Text(0), "\n"), "\u200e", "^")
+	if want := " 1  ^א^ → ב^  ג^  V ד^ → ה^\n 2  a      b"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+	if again := string(s.Encode()); again != hebrew {
+		t.Errorf("it is stored as %q", again)
 	}
 }
 

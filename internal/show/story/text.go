@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/caulk-go/caulk/internal/printable"
 )
 
 // Text formats the steps in columns. On a terminal, which has this width, it shortens long changes;
@@ -25,7 +27,7 @@ func (s *Story) Text(terminal int) []string {
 		if s.LoopFrom != nil && *s.LoopFrom == i {
 			rows = append(rows, fmt.Sprintf("%*s  %s", number, "", Loop))
 		}
-		row := fmt.Sprintf("%*d  %-*s  %-*s  ", number, i+1, who, l.Who, what, l.What)
+		row := fmt.Sprintf("%*d  %s  %s  ", number, i+1, pad(l.Who, who), pad(l.What, what))
 		left := room
 		if terminal > 0 { // elsewhere a long message is no reason to hide a change
 			left -= max(0, columns(l.What)-what)
@@ -124,4 +126,10 @@ func cut(change string, width int) string {
 	return clip(change, width)
 }
 
-func columns(text string) int { return utf8.RuneCountInString(text) }
+func columns(text string) int {
+	return utf8.RuneCountInString(text) - strings.Count(text, printable.Mark)
+}
+
+func pad(text string, width int) string {
+	return text + strings.Repeat(" ", max(0, width-columns(text)))
+}
