@@ -150,7 +150,7 @@ func TestCommandLine(t *testing.T) {
 				t.Skip(err)
 			}
 			line := trace.CommandLine(append([]string{"printf", `%s\0`}, c.words...)...)
-			if strings.ContainsAny(line, "\n\t\x7f\x01\x1b\u009b\u202e") || printable.Line(line) != line {
+			if strings.ContainsAny(line, "\n\t\x7f\x01\x1b\u009b\u202e") || strings.Contains(printable.Line(line), printable.Mark) {
 				t.Errorf("control characters are left in %q", line)
 			}
 			out, err := exec.Command(c.shell, "-c", line).Output()
