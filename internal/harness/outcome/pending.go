@@ -19,32 +19,49 @@ func IsWanted() bool {
 	return f != nil && f.Value.String() == "true"
 }
 
-// Begin stores a failure for a check, so that a panic, a timeout or a kill cannot hide it. The check calls finish when it returns, with
-// its error or nil. The failure is withdrawn only at the very end of the test, and only if the test has not failed or another outcome says that it
-// has. number tells the checks of a test apart. Without -artifacts, Begin does nothing.
+const unfinished = "unfinished: the test has ended before this check, by a panic, a timeout or a signal; see the log of go test"
+
+// Begin makes sure that a check which ends without a verdict is recorded as a failure. The check calls finish when it returns, with
+// its error or nil. number tells the checks of a test apart.
+//
+// With -artifacts, Begin stores the failure at once, so that not even a timeout or a kill can hide it. It is withdrawn only at the very end of
+// the test, and only if the test has not failed or another outcome says that it has. Nothing can be withdrawn from the summary, so
+// that gets the failure only if the test lives to run its cleanup, as it does after a panic.
 func Begin(t testing.TB, test string, number int) (finish func(error)) {
-	if !IsWanted() {
-		return func(error) {}
-	}
-	dir := t.ArtifactDir()
-	name := filepath.Join(dir, fmt.Sprintf("pending-%d-%s", number, File))
-	fail := func(why string) {
-		if err := wholefile.Write(name, Outcome{Test: test, Fails: true, Verdict: []string{why}}.JSON()); err != nil {
-			t.Error(wholefile.CannotWrite(name, err))
+	failure := func(why string) Outcome { return Outcome{Test: test, Fails: true, Verdict: []string{why}} }
+	pending := ""
+	store := func(why string) {
+		if pending == "" {
+			return
+		}
+		if err := wholefile.Write(pending, failure(why).JSON()); err != nil {
+			t.Error(wholefile.CannotWrite(pending, err))
 		}
 	}
-	fail("unfinished: the test has ended before this check, by a panic, a timeout or a signal; see the log of go test")
+	summarize := func(why string) {
+		if err := failure(why).AddToSummary(); err != nil {
+			t.Error(printable.Lines(err.Error()))
+		}
+	}
+	if IsWanted() {
+		pending = filepath.Join(t.ArtifactDir(), fmt.Sprintf("pending-%d-%s", number, File))
+	}
+	store(unfinished)
 	isFinished := false
 	var cause error
 	t.Cleanup(func() {
 		switch {
 		case !isFinished && !t.Skipped():
+			summarize(unfinished)
 		case t.Failed() && cause != nil:
-			fail("error: " + printable.FirstLine(cause.Error()))
-		case t.Failed() && !hasOtherFailure(dir):
-			fail("the test has failed, but not by a verdict; see the log of go test")
+			why := "error: " + printable.FirstLine(cause.Error())
+			store(why)
+			summarize(why)
+		case pending == "":
+		case t.Failed() && !hasOtherFailure(filepath.Dir(pending)):
+			store("the test has failed, but not by a verdict; see the log of go test")
 		default:
-			_ = os.Remove(name) // if it stays, the index errs on the safe side
+			_ = os.Remove(pending) // if it stays, the index errs on the safe side
 		}
 	})
 	return func(err error) { isFinished, cause = true, err }

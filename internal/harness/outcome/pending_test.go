@@ -2,6 +2,7 @@ package outcome_test
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,15 +22,34 @@ func TestOnlyAFinishedCheckOfAPassingTestLeavesNoFailure(t *testing.T) {
 	for ending, want := range map[string]string{"pass": "", "skip": "", "panic": "unfinished", "exit": "unfinished", "error": "error: no disk", "fail": "not by a verdict"} {
 		dir := t.TempDir()
 		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-test.artifacts", "-test.outputdir="+dir)
-		cmd.Env = append(cmd.Environ(), endingVariable+"="+ending)
+		cmd.Env = append(cmd.Environ(), endingVariable+"="+ending, outcome.SummaryVariable+"=")
 		out, _ := cmd.CombinedOutput() // most endings fail
-		files, _ := filepath.Glob(filepath.Join(dir, "*", "*", "*"+outcome.File))
 		var got []byte
-		if len(files) > 0 {
-			got, _ = os.ReadFile(files[0])
-		}
+		_ = filepath.WalkDir(dir, func(name string, _ fs.DirEntry, err error) error { // the depth of the folder depends on the release of Go
+			if strings.HasSuffix(name, outcome.File) {
+				got, err = os.ReadFile(name)
+			}
+			return err
+		})
 		if (want == "") != (got == nil) || !strings.Contains(string(got), want) {
 			t.Errorf("after %s, the outcome is %q, want %q:\n%s", ending, got, want, out)
+		}
+	}
+}
+
+func TestTheSummaryNamesACheckWithoutAVerdict(t *testing.T) {
+	if ending := os.Getenv(endingVariable); ending != "" {
+		end(t, ending)
+		return
+	}
+	for ending, want := range map[string]string{"pass": "", "skip": "", "fail": "", "panic": "    T\n    unfinished", "error": "    T\n    error: no disk"} {
+		summary := filepath.Join(t.TempDir(), "summary.md")
+		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env = append(cmd.Environ(), endingVariable+"="+ending, outcome.SummaryVariable+"="+summary)
+		out, _ := cmd.CombinedOutput() // most endings fail
+		got, _ := os.ReadFile(summary)
+		if (want == "") != (got == nil) || !strings.HasPrefix(string(got), want) {
+			t.Errorf("after %s, the summary is %q, want %q:\n%s", ending, got, want, out)
 		}
 	}
 }
