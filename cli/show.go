@@ -26,7 +26,7 @@ func showCommand() *command.Command {
 		ArgsUsage: "REPORT.json|FOLDER",
 		Description: `Prints and draws the violation in a report, as the search has recorded it; - reads standard input. It needs neither Go nor the source, and says nothing about today's code: for that, use replay.
 
-Given the folder of go test -artifacts, it lists the tests that have failed, renders the DOT files, and writes index.html there: each test with its verdict, caveats, picture and page, failures first.
+Given the folder of go test -artifacts, it lists the tests that have failed, renders the DOT files, and writes index.html there: each test with its verdict, caveats, picture and page, failures first. It also lists each file that it cannot read and that may hold a result.
 
 The exit status is 0 whatever the verdicts are, and 2 for bad input.`,
 		Flags:  slices.Concat(replayOutputs(), command.Without(reportFlags(), "json")),
@@ -44,6 +44,9 @@ func show(c *command.Call) error {
 	text, name, err := readInput(c, c.Arg())
 	if err != nil {
 		return err
+	}
+	if e, isOutcome := index.EntryOf(text); isOutcome {
+		return showOutcome(c, name, e)
 	}
 	r, err := report.ReadRecorded(text)
 	if err != nil {

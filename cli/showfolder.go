@@ -38,13 +38,10 @@ func showFolder(c *command.Call, folder string) error {
 	}
 	return output.Open(c).Deliver(nil, nil, func(p *terminal.Page) {
 		for _, e := range x.Entries {
-			if isPassed := !e.Fails && !e.IsUnknown; isPassed && !p.Verbose {
+			if e.HasPassed() && !p.Verbose {
 				continue
 			}
-			p.Line("%s", strings.TrimSpace(e.Result()+": "+p.Paint(terminal.Bold, e.Test)+"  "+e.Time))
-			for _, line := range e.Verdict {
-				p.Line("  %s", line)
-			}
+			writeEntry(p, e)
 			for _, file := range []string{e.Picture, e.Page} {
 				if file != "" {
 					p.Line("  %s", printable.Line(filepath.Join(folder, e.Folder, file)))
@@ -55,4 +52,22 @@ func showFolder(c *command.Call, folder string) error {
 		p.Line("Only the checks of caulk are counted: the log of go test can have other failures.")
 		p.Line("%s; %s: %s", x.Summary(), report.NotReplayed, printable.Line(filepath.Join(folder, index.File)))
 	})
+}
+
+// showOutcome is the command show for the outcome of one check.
+func showOutcome(c *command.Call, name string, e index.Entry) error {
+	if c.IsSet("dot", "svg", "png", "sequence", "html") {
+		return command.Usagef("%s is the outcome of a test, which has no path: name the report.json beside it, or its folder", name)
+	}
+	return output.Open(c).Deliver(nil, nil, func(p *terminal.Page) {
+		writeEntry(p, e)
+		p.Line("\nThis is %s. For its pictures and pages, name its folder.", report.NotReplayed)
+	})
+}
+
+func writeEntry(p *terminal.Page, e index.Entry) {
+	p.Line("%s", strings.TrimSpace(e.Result()+": "+p.Paint(terminal.Bold, e.Test)+"  "+e.Time))
+	for _, line := range e.Verdict {
+		p.Line("  %s", line)
+	}
 }

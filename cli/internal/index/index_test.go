@@ -13,7 +13,7 @@ import (
 	"github.com/caulk-go/caulk/internal/longtest"
 )
 
-func folder(t *testing.T, contents map[string]string) string {
+func folder(t testing.TB, contents map[string]string) string {
 	t.Helper()
 	files, root := fstest.MapFS{}, t.TempDir()
 	for name, content := range contents {
@@ -61,7 +61,7 @@ func TestFailuresComeFirst(t *testing.T) {
 	for _, e := range x.Entries {
 		got = append(got, fmt.Sprintf("%.3s %s %s", e.Test, e.Result(), e.Page))
 	}
-	if want := []string{"3/o failed ", "B failed path.html", "C failed ", "Z<s failed p.html", "D unknown ", "_ar unknown ", "A passed "}; !slices.Equal(got, want) {
+	if want := []string{"3/o failed ", "B ( failed path.html", "C failed ", "Z<s failed p.html", "D ( unknown ", "_ar unknown ", "A passed "}; !slices.Equal(got, want) {
 		t.Errorf("the entries are %q, want %q", got, want)
 	}
 	for text, want := range map[string]bool{
@@ -71,6 +71,91 @@ func TestFailuresComeFirst(t *testing.T) {
 		if strings.Contains(page, text) != want {
 			t.Errorf("%.40q is on the page: %t", text, !want)
 		}
+	}
+}
+
+const (
+	good     = `{"schema": "caulk/outcome/v1", "test": "Good", "fails": false, "files": ["report.json"]}`
+	bad      = `{"schema": "caulk/outcome/v1", "test": "Bad", "fails": true}`
+	violated = `{"schema": "caulk/report/v1", "verdict": "violated", "violation": {"property": "p", "path": []}}`
+
+	nothingHidden = "0 of 1 check failed"
+	counted       = "1 of 2 checks failed"
+	listed        = "1 unread file may hide a failure; 1 of 1 check passed"
+)
+
+func TestNoResultIsLeftOut(t *testing.T) {
+	inUTF16 := "\xff\xfe" + strings.Join(strings.Split(violated, ""), "\x00") + "\x00"
+	for _, c := range []struct{ file, content, want string }{
+		{"1/report.json", violated, nothingHidden}, // the test expects it
+		{"1/REPORT.JSON.txt", violated, nothingHidden},
+		{"__MACOSX/1/._outcome.json", "\x00\x05", nothingHidden},
+		{"2/log.json", `{"Action": "start"}` + "\n" + `{"Action": "pass"}`, nothingHidden},
+		{"2/cover.out", "mode: set", nothingHidden},
+		{"1/junit.xml", `<testsuites name="caulk">`, nothingHidden},
+
+		{"1/other.json", violated, counted},
+		{"1/outcome (1).json", bad, counted},
+		{"2/OUTCOME.JSON.txt", bad, counted},
+		{".hidden/outcome.json", bad, counted},
+		{"2/download", inUTF16, counted},
+		{"2/diff.json", `{"schema": "caulk/diff/v1", "broke": true, "newer": {"verdict": "violated"}}`, counted},
+		{"2/twins.json", `{"schema": "caulk/twins/v1", "broken": ` + violated + `, "fixed": ` + violated + `}`, counted},
+		{"2/run.json", `{"schema": "caulk/run/v1", "verdict": "not linearizable", "validation": {"verdict": "valid"}}`, counted},
+		{"2/fixed.json", `{"schema": "caulk/twins/v1", "broken": ` + violated + `, "fixed": {"verdict": "holds"}}`, "0 of 2 checks failed, and of 1 it is unknown"},
+
+		{"2/cut.json", violated[:40], listed},
+		{"2/empty.json", "", listed},
+		{"2/list.json", "[" + violated + "]", listed},
+		{"2/bare.json", `{"verdict": "violated"}`, listed},
+		{"2.ZIP", "", listed},
+		{"2/download", "PK\x03\x04", listed},
+		{"2/junit.xml", `<testsuites name="caulk">`, listed},
+	} {
+		x, page, _ := written(t, folder(t, map[string]string{"1/outcome.json": good, c.file: c.content}))
+		if x.Summary() != c.want || c.want == listed && !strings.Contains(page, c.file) {
+			t.Errorf("with %s: %s, want %s; the entries are %+v", c.file, x.Summary(), c.want, x.Entries)
+		}
+	}
+}
+
+func TestLinksAreFollowed(t *testing.T) {
+	elsewhere := folder(t, map[string]string{"outcome.json": bad})
+	for target, want := range map[string]string{
+		elsewhere:                                counted,
+		filepath.Join(elsewhere, "outcome.json"): counted,
+		"1":                                      nothingHidden,
+		".":                                      nothingHidden,
+		"..":                                     listed,
+		"nowhere":                                listed,
+		"link":                                   listed,
+	} {
+		root := folder(t, map[string]string{"1/outcome.json": good})
+		if err := os.Symlink(target, filepath.Join(root, "link")); err != nil {
+			t.Skip(err) // Windows needs a privilege
+		}
+		if x, _, _ := written(t, root); x.Summary() != want {
+			t.Errorf("with a link to %s: %s, want %s", target, x.Summary(), want)
+		}
+	}
+}
+
+// BenchmarkRead shows that the time for each report does not grow with their number.
+func BenchmarkRead(b *testing.B) {
+	for _, count := range []int{1000, 10_000} {
+		b.Run(fmt.Sprint(count), func(b *testing.B) {
+			reports := map[string]string{}
+			for i := range count {
+				reports[fmt.Sprintf("%d.json", i)] = violated
+			}
+			root := folder(b, reports)
+			for b.Loop() {
+				if _, err := index.Read(root); err != nil {
+					b.Fatal(err)
+				}
+			}
+			b.ReportMetric(float64(b.Elapsed())/float64(b.N*count), "ns/report")
+		})
 	}
 }
 
@@ -93,6 +178,9 @@ func TestDOTFilesAreRendered(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	if _, err := index.Read(folder(t, map[string]string{"a.json": "{}"})); err == nil {
 		t.Error("a folder without results has an index")
+	}
+	if _, err := index.Read(folder(t, map[string]string{"job.zip": ""})); err == nil || !strings.Contains(err.Error(), "job.zip: it is an archive") {
+		t.Errorf("with only an archive, the error is %v", err)
 	}
 	x, err := index.Read(folder(t, map[string]string{"outcome.json": `{"schema": "caulk/outcome/v1"}`, index.File: "the user's"}))
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/cluster"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
@@ -18,6 +19,7 @@ import (
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
+	"github.com/caulk-go/caulk/validate"
 )
 
 // NotReplayed is in every output that shows a stored result.
@@ -27,6 +29,7 @@ const NotReplayed = "recorded, not replayed"
 type Recorded struct {
 	Name    string // of the algorithm or the test
 	Verdict string // with its reason
+	Fails   bool   // it is a violation, or another result for which its command exits with 1
 	Caveats []string
 	Story   *story.Story // nil if there is no path
 
@@ -75,6 +78,7 @@ func ReadRecorded(text []byte) (*Recorded, error) {
 			return nil, fmt.Errorf("its report is damaged: %w", err)
 		}
 		r.Verdict, r.Caveats = Verdict(&whole), caveats.Lines(whole.Caveats)
+		r.Fails = whole.Verdict == explorer.Violated || whole.Violation != nil
 	case file.Schema == trace.Schema:
 		r.Verdict, path = strings.TrimSuffix("a stored path: "+file.Property, ": "), &file.recordedPath
 	case !strings.HasPrefix(file.Schema, "caulk/") || part.Verdict == "":
@@ -105,7 +109,7 @@ func (r *Recorded) describeOther(text []byte, file *recordedFile, violation *rec
 		if err := textfile.Unmarshal(text, &c); err != nil {
 			return err
 		}
-		outcome = outcomeText(new(terminal.Page), &c)
+		outcome, r.Fails = outcomeText(new(terminal.Page), &c), c.Broke
 		if !c.Older.Complete || !c.Newer.Complete {
 			outcome += ", as far as the searches went"
 		}
@@ -119,10 +123,11 @@ func (r *Recorded) describeOther(text []byte, file *recordedFile, violation *rec
 		}
 		outcome = efforttext.Twins(&twins)
 		if twins.Fixed != nil {
-			r.Caveats = caveats.Lines(twins.Fixed.Caveats)
+			r.Caveats, r.Fails = caveats.Lines(twins.Fixed.Caveats), twins.Fixed.Verdict == explorer.Violated
 		}
 	default:
 		outcome = cmp.Or(file.Verdict, r.Verdict)
+		r.Fails = !slices.Contains([]string{string(validate.Valid), cluster.Halted, cluster.Unknown}, outcome)
 	}
 	r.Verdict = outcome
 	if violation != nil {

@@ -1,0 +1,100 @@
+package index
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/internal/harness/outcome"
+	"github.com/caulk-go/caulk/internal/sys/wholefile"
+	"github.com/caulk-go/caulk/internal/textfile"
+)
+
+// content is what a file holds.
+type content int
+
+const (
+	foreign     content = iota // no result
+	ofOutcome                  // the outcome of a check
+	ofReport                   // the JSON report of a command
+	otherOutput                // a page, a path or a report in another format, whose result the index does not read
+	unreadable                 // perhaps results
+)
+
+var (
+	resultSchema = regexp.MustCompile(`(?i)caulk\\?/(outcome|report|diff|twins|validate|run)\\?/`)
+	archiveName  = regexp.MustCompile(`\.(zip|tar|tgz|gz|bz2|xz|zst|7z|rar)$`)
+	outputName   = regexp.MustCompile(`\.(json|html|xml|sarif)$`)
+)
+
+func isNamedJSON(file string) bool { return strings.Contains(strings.ToLower(file), ".json") }
+
+// contentOf looks at a regular file. It returns the text of an outcome or a report. An error says why a file is unreadable, or
+// why one that has the name of an outcome cannot be read.
+func contentOf(name string) (_ content, text []byte, _ error) {
+	plain := textfile.PlainName(filepath.Base(name))
+	if strings.HasSuffix(plain, outcome.File) {
+		text, err := textfile.Read(name, textfile.Report)
+		return ofOutcome, text, err
+	}
+	head, err := headOf(name)
+	isArchive := archiveName.MatchString(plain) || bytes.HasPrefix(head, []byte("PK\x03\x04"))
+	switch {
+	case err != nil:
+		return unreadable, nil, errors.New("it cannot be read: " + wholefile.Bare(err).Error())
+	case isArchive:
+		return unreadable, nil, errors.New("it is an archive: unpack it, and remove it")
+	case isNamedJSON(plain) || resultSchema.Match(head):
+		if c, text, err := contentOfJSON(name); c != foreign {
+			return c, text, err
+		}
+	}
+	isFromCaulk := bytes.Contains(head, []byte("caulk")) && !bytes.Contains(head, []byte(mark))
+	if outputName.MatchString(plain) && isFromCaulk {
+		return otherOutput, nil, nil
+	}
+	return foreign, nil, nil
+}
+
+// headOf returns the beginning of a file, without zero bytes, so that the ASCII in UTF-16 looks like itself.
+func headOf(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	head, err := io.ReadAll(io.LimitReader(f, 4096))
+	return slices.DeleteFunc(head, func(b byte) bool { return b == 0 }), err
+}
+
+// contentOfJSON is contentOf for a file that should be JSON. Such a file is foreign only if it begins with a whole value, as a trace
+// and the log of go test -json do, and has no sign of a result.
+func contentOfJSON(name string) (_ content, text []byte, _ error) {
+	text, err := textfile.Read(name, textfile.Report)
+	if err != nil {
+		return unreadable, nil, err
+	}
+	var head struct{ Schema string }
+	err = textfile.Unmarshal(text, &head)
+	switch {
+	case err == nil && head.Schema == outcome.Schema:
+		return ofOutcome, text, nil
+	case err == nil && resultSchema.MatchString(head.Schema):
+		return ofReport, text, nil
+	}
+	beginsWithValue := json.NewDecoder(bytes.NewReader(text)).Decode(new(json.RawMessage)) == nil
+	hasSign := bytes.Contains(text, []byte(`"verdict"`)) || resultSchema.Match(text)
+	switch {
+	case beginsWithValue && !hasSign:
+		return foreign, nil, nil
+	case err != nil:
+		return unreadable, nil, errors.New("it may be a damaged report: " + err.Error())
+	}
+	return unreadable, nil, errors.New("it looks like a result, but its schema is not that of a report of caulk")
+}
