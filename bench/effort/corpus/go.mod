@@ -1,0 +1,20 @@
+module github.com/caulk-go/caulk/bench/effort/corpus
+
+go 1.26.0
+
+require (
+	github.com/caulk-go/caulk v0.0.0-20261228095038-aaf2380e15ba
+	github.com/caulk-go/caulk/bench/users v0.0.0-20261228095038-aaf2380e15ba
+)
+
+require (
+	github.com/anishathalye/porcupine v1.3.1 // indirect
+	github.com/emicklei/dot v1.11.0 // indirect
+)
+
+replace (
+	github.com/caulk-go/caulk => ../../..
+	github.com/caulk-go/caulk/bench/users => ../../users
+	github.com/caulk-go/caulk/examples/etcdraft => ../../../examples/etcdraft
+	github.com/caulk-go/caulk/examples/etcdraft/v36 => ../../../examples/etcdraft/v36
+)

@@ -1,0 +1,180 @@
+package main
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/bench/effort/corpus/hotstuff"
+	"github.com/caulk-go/caulk/bench/effort/corpus/ibft"
+	"github.com/caulk-go/caulk/bench/effort/corpus/mesh"
+	"github.com/caulk-go/caulk/bench/effort/corpus/nonvoter"
+	"github.com/caulk-go/caulk/bench/effort/corpus/reconfig"
+	"github.com/caulk-go/caulk/bench/effort/corpus/standby"
+	"github.com/caulk-go/caulk/bench/effort/corpus/timetravel"
+	"github.com/caulk-go/caulk/bench/effort/rounds"
+	"github.com/caulk-go/caulk/bench/users/dbft"
+	"github.com/caulk-go/caulk/bench/users/lease"
+	"github.com/caulk-go/caulk/bench/users/prevote"
+	"github.com/caulk-go/caulk/bench/users/txn"
+	"github.com/caulk-go/caulk/examples/protocols/fencing"
+	"github.com/caulk-go/caulk/examples/protocols/splitbrain"
+	"github.com/caulk-go/caulk/examples/protocols/splitlocks"
+	"github.com/caulk-go/caulk/examples/protocols/staleisr"
+	"github.com/caulk-go/caulk/examples/protocols/viewchange"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/scenario"
+	"github.com/caulk-go/caulk/scenario/testdata/consensus/serialread"
+	"github.com/caulk-go/caulk/scenario/testdata/consensus/zyzzyva"
+)
+
+// names returns those of all tests. Each begins with what its test wants: "holds/", "violated/", "sample/" or "twins/".
+func names() []string {
+	all := slices.Concat(slices.Collect(maps.Keys(cases())), slices.Collect(maps.Keys(pairs())))
+	slices.Sort(all)
+	return all
+}
+
+// cases returns the tests of single systems, by their names.
+func cases() map[string]scenario.Case {
+	all := map[string]scenario.Case{}
+	add := func(prefix string, want scenario.Want, systems map[string]explorer.Twin) {
+		for name, s := range systems { //tidy:unordered it fills a map
+			o := explorer.Options{Algorithm: s.Algorithm, Shift: needsShift(s.Algorithm)}
+			all[prefix+name] = scenario.Case{Name: name, System: s.System, Options: o, Want: want}
+		}
+	}
+	add("holds/", scenario.Want{Verdict: explorer.Holds}, correct())
+	add("violated/", scenario.Want{Verdict: explorer.Violated}, broken())
+	add("sample/", scenario.Want{NoViolation: true}, unproved())
+	return all
+}
+
+func correct() map[string]explorer.Twin {
+	fiveServers := included("raft", model.Config{Agents: 5})
+	sys := &fiveServers.System
+	sys.Restart, sys.Crash = sys.Persistent(), sys.Population()
+	sys.Budgets = map[model.Budget]int{model.Restarts: 2, model.Crashes: 1, model.Partitions: 1}
+	return map[string]explorer.Twin{
+		"abd":        withFaults(included("abd", model.Config{})),
+		"alllogs":    {System: allLogs(8)},
+		"election4":  included("election", model.Config{Agents: 4}),
+		"fencing3":   {System: fencing.System(true, 3, 2)},
+		"ibft":       variant(&ibft.Algorithm, 1),
+		"leaseread5": included("leaseread", model.Config{Agents: 5}),
+		"mark7":      withFaults(included("mark7", model.Config{})),
+		"master":     withFaults(included("master", model.Config{})),
+		"raft4":      withFaults(included("raft", model.Config{Agents: 4})),
+		"raft5":      fiveServers,
+		"serialread": {System: serialread.System(true, false)},
+		"timetravel": variant(&timetravel.Algorithm, 1),
+		"twophase9":  twoPhase(9),
+		"twophase11": twoPhase(11),
+		"twophase12": twoPhase(12),
+		"zab":        withFaults(included("zab", model.Config{})),
+	}
+}
+
+func broken() map[string]explorer.Twin {
+	all := map[string]explorer.Twin{
+		"dbft":         variant(&dbft.Algorithm, 0),
+		"deepbug":      {System: fullLog(280)},
+		"fencing":      {System: fencing.System(false, 5, 3)},
+		"hotstuff":     variant(&hotstuff.Algorithm, 0),
+		"ibft":         variant(&ibft.Algorithm, 0),
+		"lease":        variant(&lease.Algorithm, 0),
+		"lease-second": variant(&lease.Algorithm, 1), // the fix is incomplete
+		"mesh":         variant(&mesh.Algorithm, 0),
+		"nonvoter":     variant(&nonvoter.Algorithm, 0),
+		"prevote":      variant(&prevote.Algorithm, 0),
+		"quorumoftwo":  {System: hotstuff.SmallQuorum()},
+		"raft-oldterm": included("raft-oldterm", model.Config{Agents: 5}),
+		"reconfig":     variant(&reconfig.Algorithm, 0),
+		"splitbrain":   {System: splitbrain.System(false)},
+		"splitlocks":   {System: splitlocks.System(false, -1)},
+		"staleisr":     {System: staleisr.System(false, 4, 2, 3)},
+		"standby":      variant(&standby.Algorithm, 0),
+		"txn":          variant(&txn.Algorithm, 0),
+		"viewchange":   {System: viewchange.System(false)},
+		"zyzzyva":      {System: zyzzyva.System(false)},
+	}
+	for _, bug := range rounds.Bugs() {
+		chosen := []rounds.Mistake{rounds.OldestCertificate, rounds.ForgetsCertificate, rounds.TwoEpochs, rounds.AnyEpochs, rounds.FinalizesTip}
+		if slices.Contains(chosen, bug.Mistake) {
+			all[string(bug.Mistake)] = explorer.Twin{System: bug.Protocol(bug.Mistake)}
+		}
+	}
+	return all
+}
+
+// unproved returns correct systems that an effort of 1 does not prove.
+func unproved() map[string]explorer.Twin {
+	return map[string]explorer.Twin{
+		"dbft":      variant(&dbft.Algorithm, 1),
+		"nonvoter":  variant(&nonvoter.Algorithm, 1),
+		"prevote":   variant(&prevote.Algorithm, 1),
+		"staleisr1": {System: staleisr.System(true, 3, 1, 1)},
+		"txn":       variant(&txn.Algorithm, 1),
+	}
+}
+
+// pairs returns the tests of twins, by their names.
+func pairs() map[string]scenario.Twins {
+	all := map[string]scenario.Twins{}
+	add := func(name string, broken, fixed explorer.Twin, property string) {
+		o := explorer.Options{Shift: needsShift(fixed.Algorithm)}
+		all["twins/"+name] = scenario.Twins{Name: name, Broken: broken, Fixed: fixed, Options: o, Property: property, MustProve: true}
+	}
+	for a, property := range map[*model.Algorithm]string{ //tidy:unordered it fills a map
+		&dbft.Algorithm:       "no fork",
+		&hotstuff.Algorithm:   "no fork",
+		&ibft.Algorithm:       "agreement",
+		&mesh.Algorithm:       "",
+		&nonvoter.Algorithm:   "a leader",
+		&prevote.Algorithm:    "a leader",
+		&reconfig.Algorithm:   "one leader",
+		&standby.Algorithm:    "",
+		&timetravel.Algorithm: "a running cluster keeps its claims",
+		&txn.Algorithm:        "nothing acknowledged is lost",
+	} {
+		add(a.Name, variant(a, 0), variant(a, 1), property)
+	}
+	for name, system := range map[string]func(isFixed bool) model.System{ //tidy:unordered likewise
+		"fencing":    func(isFixed bool) model.System { return fencing.System(isFixed, 5, 3) },
+		"splitlocks": func(isFixed bool) model.System { return splitlocks.System(isFixed, -1) },
+		"staleisr":   func(isFixed bool) model.System { return staleisr.System(isFixed, 4, 2, 3) },
+	} {
+		add(name, explorer.Twin{System: system(false)}, explorer.Twin{System: system(true)}, "")
+	}
+	return all
+}
+
+// needsShift reports whether the terms of an algorithm grow for ever. It can be nil.
+func needsShift(a *model.Algorithm) bool { return a == &nonvoter.Algorithm || a == &prevote.Algorithm }
+
+// variant returns the system of an algorithm with a value of its parameter "fixed".
+func variant(a *model.Algorithm, fixed int) explorer.Twin {
+	return explorer.Twin{System: must(a.System(model.Config{Params: map[string]int{"fixed": fixed}})), Algorithm: a}
+}
+
+func included(name string, c model.Config) explorer.Twin {
+	a := must(model.FindAlgorithm(algos.All(), name))
+	return explorer.Twin{System: must(a.System(c)), Algorithm: a}
+}
+
+func twoPhase(managers int) explorer.Twin {
+	return included("twophase", model.Config{Params: map[string]int{"managers": managers}})
+}
+
+func withFaults(s explorer.Twin) explorer.Twin {
+	s.System = s.System.WithFaults()
+	return s
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
