@@ -31,7 +31,7 @@ func commandLinesOf(c *command.Call, sys *model.System) commandLines {
 
 // searchFlags returns the flags that say how to search a system.
 func searchFlags() []command.Flag {
-	return slices.Concat([]command.Flag{flags.Effort()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds())
+	return slices.Concat([]command.Flag{flags.Effort(), flags.Aim()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds())
 }
 
 // resourceFlags names the flags that fit a search to its handlers and its machine, whatever it looks for.
@@ -50,7 +50,7 @@ func (l commandLines) list() string { return l.line("list", l.setting, flags.Bou
 
 // withEffort returns the command that checks the same properties with an effort, in place of the limits on work.
 func (l commandLines) withEffort(amount int) string {
-	kept := command.Only(searchFlags(), append(resourceFlags(), "property", "seed", "reduce", "symmetry", "shift")...)
+	kept := command.Only(searchFlags(), append(resourceFlags(), "property", "aim", "seed", "reduce", "symmetry", "shift")...)
 	return l.line("explore", l.setting, kept, "--effort", strconv.Itoa(min(amount, flags.MostEffort)))
 }
 

@@ -42,7 +42,7 @@ If a search does not end soon, add --effort 1. caulk then divides about 15 s amo
 A random search is never complete: it needs a limit, and exits with 3 if it finds no violation.
 
 The first interrupt ends the search with a report, and leaves a second for the other outputs; the second kills the process. With --checkpoint, a search can be resumed later, with other limits, workers and outputs, and gives the same report as an uninterrupted one. --max-memory and --max-time do not limit the drawing of diagrams after the search.`,
-		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), []command.Flag{flags.Effort()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), strictFlags(), reportFlags()),
+		Flags:  slices.Concat(flags.System(), []command.Flag{flags.From()}, flags.Faults(), []command.Flag{flags.Effort(), flags.Aim()}, flags.Order(), []command.Flag{flags.Symmetry(), flags.Shift()}, flags.Bounds(), flags.Checkpoints(), processFlags(), diagramFlags(), ciFlags(), strictFlags(), reportFlags()),
 		Common: []string{"algo", "agents", "param", "network", "faults", "wipe", "property", "effort", "svg", "sequence", "html", "json", "verbose"},
 		Examples: []command.Example{
 			{Doc: "search for a violation"},
@@ -72,6 +72,7 @@ func readExplore(c *command.Call) (*model.System, explorer.Options, *output.File
 func explore(c *command.Call) error {
 	sys, options, out := readExplore(c)
 	options.Explain = explanation(c)
+	options.AnyPath = true
 	r, err := search(c, sys, options)
 	unsaved, _ := errors.AsType[*explorer.CheckpointError](err) // there is a report, but no checkpoint
 	if err != nil && unsaved == nil {

@@ -38,9 +38,9 @@ func useScenario(c *command.Call, s *servicetest.Scenario) {
 	case c.IsSet("effort"):
 		replaced = notWithEffort()
 	case c.IsSet("search"):
-		replaced = []string{"effort", "seed", "shard"}
+		replaced = []string{"effort", "aim", "seed", "shard"}
 	case c.IsSet(notWithEffort()...) && slices.Contains(s.Flags, "--effort"), !c.Has("effort"):
-		replaced = []string{"effort", "seed"}
+		replaced = []string{"effort", "aim", "seed"}
 	}
 	for i, word := range s.Flags {
 		name, isFlag := strings.CutPrefix(word, "--")

@@ -1,88 +1,164 @@
 package explorer
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/advice"
+	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/sys/memory"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
 
-// reporter builds the report after a search.
+// reporter builds a report, once. Package verdict decides all that it says about properties and caveats. Its search gives the counts,
+// the paths and the diagrams.
 type reporter struct {
 	retracer
-	shown *global.Path // the path to the reported violation, or nil
+	mode mode
 
-	hasEffectElsewhere bool // another search of the system was not idle
+	// Both are nil if the search is the only one.
+	answer  *effort.Answer
+	spender *spender
+
+	found    verdict.Findings
+	decision verdict.Decision
+	counts   verdict.Counts
+	shown    *global.Path // the path to the reported violation, or nil
 }
 
+// mode says whether runs as plain Go follow the search. Only tests do without them.
+type mode bool
+
+const (
+	withPlainRuns mode = true
+	onlyCopies    mode = false
+)
+
 func (r *reporter) report() (*Report, error) {
+	report, err := r.assemble()
+	if err := cmp.Or(err, r.Checker.Err); err != nil {
+		return nil, r.keepingViolation(err)
+	}
+	return report, nil
+}
+
+func (r *reporter) assemble() (*Report, error) {
 	r.names = global.NewLabels(r.Sys)
 	r.ShareEvidence()
-	report := &Report{
-		Schema:  Schema,
-		Setting: trace.SettingOf(r.Sys.Model),
-		Search:  r.opts.Search.String(),
-		Notes:   append([]string{}, r.Notes...),
-		Bounds:  []Bound{},
-
-		Complete: r.IsComplete() && r.opts.Search != Random,
-		Reduced:  r.Reduced, WhyKept: r.WhyKept, Endless: r.Endless,
-		States: r.States, Transitions: r.Transitions - r.Discarded, Depth: r.Deepest,
-		Halted: r.Halted, Inconsistent: r.Inconsistent, Terminal: r.Terminal,
-		HandlerCalls: r.Sys.HandlerCalls,
-	}
-	if r.opts.Search == Random {
-		report.Seed, report.Shard, report.Walks = &r.opts.Seed, r.opts.Shard, &r.Walks
-	}
-	r.addBounds(report)
-	if r.ShortestHalt >= 0 {
-		report.ShortestHalt = &r.ShortestHalt
-	}
-	r.addAssumptions(report)
-	report.Size = r.size()
+	r.counts = verdict.CountsOf(r.Search)
+	report := &Report{Schema: Schema, Setting: trace.SettingOf(r.Sys.Model), Search: r.opts.Search.String(), Notes: []string{}, Bounds: []Bound{}}
 	if r.opts.Cover { // before paths and diagrams add transitions to the tables
 		report.Coverage = r.coverage()
 	}
-	if err := r.addProperties(report); err != nil {
-		return nil, r.keepingViolation(err)
+	violation, plainNotes, err := r.decide()
+	if err != nil {
+		return nil, err
 	}
-	if err := r.addPanic(report); err != nil {
-		return nil, r.keepingViolation(err)
+	d := &r.decision
+	report.Verdict, report.Caveats, report.Unexercised = Verdict(d.Verdict), caveatsOf(d.Caveats), d.Unexercised
+	r.addExtent(report)
+	r.addPremises(report)
+	if err := r.addProperties(report); err != nil {
+		return nil, err
+	}
+	report.Violation = violation
+	if violation == nil {
+		if err := r.addViolation(report); err != nil {
+			return nil, err
+		}
 	}
 	if report.Coverage != nil {
 		report.Coverage.NeverTested = neverTested(report)
 	}
-	report.Unexercised = r.unexercised(report)
-	report.Verdict = r.verdict(report)
-	report.TimeoutLimit = r.timeoutLimit(report)
 	addSymmetry(r, report)
 	addShifts(r, report)
 	if err := addDrawings(r, report); err != nil {
 		return nil, err
 	}
 	r.addDeprecated(report)
-	r.addCosts(report)
-	if report.Verdict == Holds {
-		if err := r.checkStartsAgain(); err != nil {
+	if r.found.IsEffort {
+		if err := r.addEffort(report); err != nil {
 			return nil, err
 		}
 	}
+	report.Assumptions = append(report.Assumptions, d.Assumptions...)
+	report.Notes = append(report.Notes, slices.Concat(d.Notes, plainNotes)...)
+	r.addCosts(report)
 	return report, nil
 }
 
-// addBounds adds what has kept the search from a verdict.
+// decide sets the findings and the decision. Unless the searches have found a violation, it adds the findings of runs as plain Go. It
+// returns the violation that only these have, and notes about them.
+func (r *reporter) decide() (violation *Violation, notes []string, err error) {
+	if r.answer != nil {
+		r.found = r.answer.Findings
+	} else {
+		r.found = verdict.Of(r.Search, r.opts.Search != Random)
+		r.found.IsRandom = r.opts.Search == Random
+	}
+	r.decision = verdict.Decide(r.Sys.Model, checkedBy(r.Search), r.found)
+	if r.decision.IsByProof {
+		r.counts = r.found.Proof.Counts
+	}
+	if r.decision.Verdict == verdict.Holds {
+		if err := r.checkStartsAgain(); err != nil {
+			return nil, nil, err
+		}
+	}
+	isInterrupted := r.Ctx.Err() != nil && r.decision.Verdict == verdict.Incomplete
+	if r.mode == onlyCopies || r.decision.Verdict == verdict.Violated || isInterrupted {
+		return nil, nil, nil
+	}
+	var sampled plainFindings
+	r.OutsideTime(func() { sampled, err = r.samplePlainGo() })
+	r.found = r.found.With(sampled.Findings)
+	r.decision = verdict.Decide(r.Sys.Model, checkedBy(r.Search), r.found)
+	return sampled.violation, sampled.notes, err
+}
+
+// isComplete returns Report.Complete.
+func (r *reporter) isComplete() bool { return r.found.IsComplete || r.decision.IsByProof }
+
+// addExtent adds the counts, and what has kept the search from a verdict. A proof that decides all has only counts.
+func (r *reporter) addExtent(report *Report) {
+	c := r.counts
+	report.Complete = r.isComplete()
+	report.States, report.Transitions, report.Depth, report.Terminal = c.States, c.Transitions, c.Depth, c.Terminal
+	report.HandlerCalls, report.Reduced, report.Symmetry = c.HandlerCalls, c.IsReduced, c.Symmetry
+	if r.decision.IsByProof {
+		if report.Coverage != nil {
+			report.Notes = append(report.Notes, fmt.Sprintf("the coverage is not that of the proof, but of the first %s of the system itself", printable.Plural(r.States, "state")))
+		}
+		return
+	}
+	report.Halted, report.Inconsistent = r.Halted, r.Inconsistent
+	report.WhyKept, report.Endless = r.WhyKept, r.Endless
+	report.Notes = append(report.Notes, r.Notes...)
+	if r.ShortestHalt >= 0 {
+		report.ShortestHalt = &r.ShortestHalt
+	}
+	if r.found.IsRandom {
+		report.Seed, report.Shard, report.Walks = &r.opts.Seed, r.opts.Shard, &r.Walks
+	}
+	r.addBounds(report)
+	report.Size = r.size()
+}
+
 func (r *reporter) addBounds(report *Report) {
 	if r.Beyond > 0 {
 		report.Bounds = append(report.Bounds, Bound{Name: BoundBoundary, Cut: r.Beyond})
 	}
-	if r.Cut != nil && (r.Left > 0 || r.opts.Search == Random || r.isCutInRuns()) {
-		b := Bound{Name: r.Cut.Name, Limit: r.Cut.Limit, Cut: r.Left, OfMachine: r.Cut.Name == BoundMemory && r.MaxMemory == 0}
+	if r.found.EndedBy != "" {
+		b := Bound{Name: r.found.EndedBy, Limit: r.limit(), Cut: r.Left, OfMachine: r.found.EndedBy == BoundMemory && r.MaxMemory == 0}
 		report.Bounds = append(report.Bounds, b)
 		report.Notes = append(report.Notes, advice.Growth(r.Search)...)
 		report.Endless = report.Endless || r.IsEndless()
@@ -90,57 +166,85 @@ func (r *reporter) addBounds(report *Report) {
 			report.Notes = append(report.Notes, "the memory limit is what this machine or container had left")
 		}
 	}
-	if r.Checker.Any(func(p *property.Property) bool { return p.AwaitsAtHalt }) {
+	if slices.ContainsFunc(r.decision.Properties, func(p verdict.Result) bool { return r.found.Properties[p.Name].AwaitsAtHalt }) {
 		report.Bounds = append(report.Bounds, Bound{Name: BoundHalt, Cut: r.Halted})
 	}
 }
 
-// addAssumptions adds what the verdict rests on.
-func (r *reporter) addAssumptions(report *Report) {
-	report.Assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions())
-	if r.Left == 0 && r.opts.Search != Random && r.Panic == nil && r.worst() < 0 {
-		report.Assumptions = append(report.Assumptions, r.diskAssumptions()...)
-	}
-	r.addRepeatedChoices(report)
-}
-
-// isCutInRuns reports whether a limit has ended the check of infinite runs, which follows the search.
-func (r *reporter) isCutInRuns() bool {
-	return r.Cut.IsMidway() && r.Cut.Name != BoundStates && r.Checker.Any((*property.Property).IsUndecided)
-}
-
-func (r *reporter) addProperties(report *Report) error {
-	report.Properties = []PropertyReport{}
-	for i := range r.Checker.Properties { // PathOf scans the states each time, unless the path is stored
-		if p := &r.Checker.Properties[i]; p.Violated() || p.Reached() {
-			r.Paths[i] = r.PathOf(i)
-		}
-	}
-	worst := r.worst()
-	for i := range r.Checker.Properties {
-		p := &r.Checker.Properties[i]
-		found := PropertyReport{Name: p.Name, Kind: p.Kind.String(), Verdict: verdictOf(p, report.Complete), WhyUntested: whyUntested(p)}
-		if found.WhyUntested == "" || p.IsTested() {
-			found.Tested = p.Tested
-		}
-		if p.Reached() && found.Verdict == Holds {
-			path := r.PathOf(i)
-			steps, _, err := r.retrace(path)
-			if err != nil {
-				return err
-			}
-			found.Witness, found.WitnessStart = steps, r.startShown(path)
-		}
-		if i == worst {
-			v, err := r.violation(i)
-			if err != nil {
-				return err
-			}
-			report.Violation = v
-		}
-		report.Properties = append(report.Properties, found)
+// limit returns the Limit of the bound that has ended the work.
+func (r *reporter) limit() any {
+	switch name := r.found.EndedBy; {
+	case name == BoundEffort:
+		return r.opts.Effort
+	case name == BoundTime && r.answer != nil: // each search of an effort had the time that was left
+		return r.opts.MaxTime.Seconds()
+	case r.Cut != nil && r.Cut.Name == name:
+		return r.Cut.Limit
+	case name == BoundMemory:
+		return r.MemoryLimit()
 	}
 	return nil
+}
+
+// addPremises adds what the verdict rests on.
+func (r *reporter) addPremises(report *Report) {
+	assumptions, notes := verdict.Premises(r.Search, r.opts.Search != Random)
+	report.Assumptions, report.Notes = assumptions, append(report.Notes, notes...)
+	limit := r.TimeoutLimit(r.found.IsComplete)
+	if r.decision.UsesProof {
+		report.Assumptions = append(report.Assumptions, r.found.Proof.Assumptions...)
+		limit = r.found.Proof.TimeoutLimit
+	}
+	if r.found.PlainGo == "" {
+		report.TimeoutLimit = limit
+	}
+}
+
+func (r *reporter) addProperties(report *Report) (err error) {
+	report.Properties = []PropertyReport{}
+	for _, result := range r.decision.Properties {
+		p := PropertyReport{Name: result.Name, Kind: result.Kind.String(), Verdict: Verdict(result.Verdict), Tested: result.Tested, WhyUntested: result.WhyUntested}
+		if result.Kind == model.KindSometimes && p.Verdict == Holds {
+			p.Witness, p.WitnessStart, err = r.witness(p.Name)
+		}
+		if err != nil {
+			return err
+		}
+		report.Properties = append(report.Properties, p)
+	}
+	return nil
+}
+
+// witness returns the path to a state that a sometimes property asks for, and its start.
+func (r *reporter) witness(name string) ([]trace.Step, map[model.ID]string, error) {
+	isIt := func(p property.Property) bool { return p.Name == name && p.Reached() }
+	finder := r
+	if r.answer != nil && !slices.ContainsFunc(r.Checker.Properties, isIt) && r.answer.Witnesses[name] != nil {
+		finder = r.of(r.answer.Witnesses[name])
+	}
+	i := slices.IndexFunc(finder.Checker.Properties, isIt)
+	if i < 0 { // an interrupt has come before its path was repeated
+		return nil, nil, nil
+	}
+	path := finder.PathOf(i)
+	steps, _, err := finder.retrace(path)
+	return steps, finder.startShown(path), err
+}
+
+// of returns a reporter that repeats the paths of another search.
+func (r *reporter) of(s *search.Search) *reporter {
+	return &reporter{retracer: retracer{Search: s, opts: r.opts, names: global.NewLabels(s.Sys)}}
+}
+
+// addViolation adds the violation with the shortest path, if the search has any.
+func (r *reporter) addViolation(report *Report) (err error) {
+	if worst := r.Worst(); worst >= 0 {
+		report.Violation, err = r.violation(worst)
+	}
+	if err != nil {
+		return err
+	}
+	return r.addPanic(report)
 }
 
 // violation returns the violation of a property.
@@ -171,56 +275,6 @@ func (r *reporter) startShown(path global.Path) map[model.ID]string {
 	start := map[model.ID]string{}
 	maps.Copy(start, r.Sys.Model.AllStarts()[r.startOf(path)])
 	return start
-}
-
-// worst returns the index of the property with the shortest path to a violation, or -1.
-func (r *reporter) worst() int {
-	worst, moves := -1, 0
-	for i := range r.Checker.Properties {
-		if r.Checker.Properties[i].Violated() {
-			if n := len(r.PathOf(i).Moves); worst < 0 || n < moves {
-				worst, moves = i, n
-			}
-		}
-	}
-	return worst
-}
-
-func verdictOf(p *property.Property, complete bool) Verdict {
-	switch {
-	case p.Violated():
-		return Violated
-	case p.Kind == model.KindSometimes && complete && !p.Reached():
-		return NotReached
-	case p.Looks.IsMistaken():
-		return Untested
-	case p.Reached():
-		return Holds
-	case !complete || p.Undecided:
-		return Incomplete
-	case !p.IsTested():
-		return Untested
-	}
-	return Holds
-}
-
-func (r *reporter) verdict(report *Report) Verdict {
-	if report.Violation != nil {
-		return Violated
-	}
-	verdicts := map[Verdict]bool{}
-	for _, p := range report.Properties {
-		verdicts[p.Verdict] = true
-	}
-	switch {
-	case verdicts[NotReached]:
-		return Violated
-	case verdicts[Incomplete], !report.Complete:
-		return Incomplete
-	case verdicts[Untested], len(verdicts) == 0, r.isIdle(report), r.Checker.Evidence().PreventsAll():
-		return Untested
-	}
-	return Holds
 }
 
 // noPanic is the property that a panicking handler violates.
@@ -254,8 +308,16 @@ func (r *reporter) addPanic(report *Report) error {
 	return nil
 }
 
+// elapsed returns the duration of all searches.
+func (r *reporter) elapsed() time.Duration {
+	if r.spender != nil {
+		return time.Since(r.spender.started)
+	}
+	return r.Elapsed()
+}
+
 func (r *reporter) addCosts(report *Report) {
-	report.Seconds = r.Elapsed().Seconds()
+	report.Seconds = r.elapsed().Seconds()
 	report.StatesPerSecond = float64(report.States) / report.Seconds
 	if report.Workers = r.opts.Workers; !searches[r.opts.Search].parallel {
 		report.Workers = 1

@@ -1,8 +1,9 @@
 package explorer
 
 import (
-	"fmt"
 	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 )
 
 // Caveat is a reason to doubt a search that has found no violation. A mistake can cause it, but a correct system can give the
@@ -37,7 +38,7 @@ const (
 	CaveatUnreached        CaveatKind = "unreached"         // a Sometimes property was not reached
 	CaveatUnprovedLiveness CaveatKind = "unproved-liveness" // a property of infinite runs was sampled, but proved in no setting
 	CaveatStall            CaveatKind = "stall"             // an effort suspects a stall; see Stall
-	CaveatSmallerViolation CaveatKind = "smaller-violation" // a property is violated only in a smaller setting
+	CaveatSmallerViolation CaveatKind = "smaller-violation" // a property is violated only in a smaller setting, or by a path that no search has repeated
 
 	// About a fixed twin; see ExploreTwins.
 	CaveatOtherSetting  CaveatKind = "other-setting"  // its setting differs from that of the broken twin
@@ -46,12 +47,11 @@ const (
 	CaveatLostAgents    CaveatKind = "lost-agents"    // the property no longer looks at some agents
 )
 
-// addCaveat adds a caveat, unless the report has it. The name of the property can be empty.
-func (r *Report) addCaveat(kind CaveatKind, property, format string, args ...any) {
-	c := Caveat{Kind: kind, Property: property, Text: fmt.Sprintf(format, args...)}
-	if !slices.Contains(r.Caveats, c) {
-		r.Caveats = append(r.Caveats, c)
+func caveatsOf(decided []verdict.Caveat) (caveats []Caveat) {
+	for _, c := range decided {
+		caveats = append(caveats, Caveat{Kind: CaveatKind(c.Kind), Property: c.Property, Text: c.Text})
 	}
+	return caveats
 }
 
 // mergeCaveats combines the caveats of a report with those of another shard. Most say that something has never happened, which

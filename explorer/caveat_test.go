@@ -84,7 +84,7 @@ func TestATimerThatNeverExpires(t *testing.T) {
 			large := c.sys
 			large.Agents = append(slices.Clone(large.Agents), model.Of(scripted[int, int]{actions: countTo[int](50)}))
 			wantCaveats(t, explore(t, large, explorer.Options{Search: explorer.DFS, Depth: new(12)}), want...)
-			wantCaveats(t, spend(t, endless(c.sys), explorer.Options{}, littleWork/4, only(effort.Hunt)), want...)
+			wantCaveats(t, spend(t, endless(c.sys), explorer.Options{}, littleWork/4, only(effort.Hunting)), want...)
 		})
 	}
 }
@@ -174,7 +174,7 @@ func TestTheCaveatsOfASample(t *testing.T) {
 		"liveness": {spending(model.Eventually("p", at(-1))), explorer.CaveatUnprovedLiveness},
 	} {
 		t.Run(name, func(t *testing.T) {
-			wantCaveats(t, spend(t, endless(c.sys), explorer.Options{}, littleWork/10, only(effort.Hunt)), kindIf(c.want != "", c.want)...)
+			wantCaveats(t, spend(t, endless(c.sys), explorer.Options{}, littleWork/4, only(effort.Hunting)), kindIf(c.want != "", c.want)...)
 		})
 	}
 }

@@ -187,7 +187,7 @@ func TestEffortFollowsChoices(t *testing.T) {
 			}
 			return nil
 		}))
-	turns := []effort.Turn{{Step: effort.AsAsked, Share: 0.001}, {Step: effort.OnSet, Share: 1}}
+	turns := only(effort.OnSet)
 	r, err := explorer.ExploreWithWork(t.Context(), sys, explorer.Options{}, 1_000_000_000, turns)
 	if err != nil {
 		t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -214,4 +215,43 @@ func stateKind(label string) string {
 		return label
 	}
 	return kind
+}
+
+// expiredTimers returns the names of the timers that are possible in an expanded state, or nil if the table of
+// local transitions has to tell. In an environment, that table also contains timers whose turn never comes.
+func (r *retracer) expiredTimers() map[string]bool {
+	if r.Sys.Env == nil || r.Found == nil {
+		return nil
+	}
+	expired := map[string]bool{}
+	var moves []global.Move
+	visit := func(f *global.State, _ int, inconsistent bool) {
+		if inconsistent || !r.hasOtherTimer(f, expired) || r.IsBeyond(f) {
+			return
+		}
+		moves, _ = r.Sys.MovesInto(moves, *f) // an error means that the search ended before this state
+		r.SpendOnMoves(f, len(moves))
+		for _, m := range moves {
+			if m.Needs&r.Sys.Env.Timer != 0 {
+				expired[m.Action] = true
+			}
+		}
+	}
+	ending := r.Pass(0, func() { r.Found.Expanded(visit) })
+	if ending != search.Completed {
+		return nil
+	}
+	return expired
+}
+
+// hasOtherTimer reports whether the table has a timer for an agent in a state that is not among some names.
+func (r *retracer) hasOtherTimer(f *global.State, names map[string]bool) bool {
+	for a, state := range f.Agents {
+		for _, tr := range r.Sys.Agents[a].States[state].Own {
+			if tr.Needs&r.Sys.Env.Timer != 0 && !names[tr.Action] {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -106,6 +106,9 @@ func (r *reporter) isUsable(ending search.Ending) bool {
 
 // addObservation adds the data about labels, as far as they are known.
 func (r *reporter) addObservation(report *Report, o *drawing.Labels) (err error) {
+	if r.decision.IsByProof { // the search has seen only some labels
+		return nil
+	}
 	if o.Ending == search.Completed {
 		wipes := 0
 		for e := range o.Edges {
@@ -161,7 +164,7 @@ func (r *reporter) diagram(report *Report, o *drawing.Labels) *Diagram {
 	}
 	var states drawing.Visited = r.Found
 	note := ""
-	if len(report.Bounds) > 0 {
+	if len(report.Bounds) > 0 || r.decision.IsByProof {
 		note = "The search ended early: the diagram may be incomplete."
 	}
 	if why := r.whyPartial(o); why != "" {

@@ -3,59 +3,55 @@ package explorer
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
-	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/explorer/internal/shift"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/sys/pace"
 	"github.com/caulk-go/caulk/model"
 )
 
+// Aim is the verdict that an effort is expected to reach. It decides which searches get most of the work, and never what they mean.
+// Package scenario sets it from the Want of a case.
+type Aim int
+
+// The aims.
+const (
+	NoAim Aim = iota
+
+	// AimAtHolds favours the proofs, and AimAtViolated the hunts. Both go on to three times the effort, unless the verdict is decided earlier.
+	AimAtHolds
+	AimAtViolated
+
+	// AimAtNoViolation is for a test that passes without a proof. Unless the verdict is decided, the hunts get at least two thirds
+	// of the effort, even if the whole then takes about a quarter more.
+	AimAtNoViolation
+)
+
+// String returns the value of the flag --aim.
+func (a Aim) String() string { return [...]string{"none", "holds", "violated", "no-violation"}[a] }
+
 // maxEffort is about half a year.
 const maxEffort = 1_000_000
 
-// spender runs the searches of an effort, with the user's options.
+// spender is the effort.Engine for a system: it makes the searches of an effort with the user's options.
 type spender struct {
-	ctx      context.Context
-	sys      *model.System
-	opts     Options
-	work     search.Work
+	session  *effort.Session
 	question effort.Question
-	changed  error // why the smaller settings only have lower budgets, or nil
+	opts     Options
+	asked    *search.Search // it never runs, and has the limit of memory that all share
+	changed  error          // why the smaller settings only have lower budgets, or nil
 	started  time.Time
-	spent    search.Work // by the searches that are over
-	reported time.Time   // the time of the last call of Options.Progress
-	searches int
-
-	keepsOrder bool // see shift.Folder
+	reported time.Time // the time of the last call of Options.Progress
 
 	gauge    *pace.Gauge
 	observed time.Time // when the gauge was last told the work
-
-	// The clock of the gauge runs only during these searches, because those of another twin can come between them.
-	searchTime  time.Duration // of those that are over
-	searchBegan time.Time
 }
 
-// exploreWithEffort is Explore with an amount of work. spend is effort.Spend, except in tests that force a step.
-func exploreWithEffort(ctx context.Context, sys *model.System, o Options, work search.Work, spend func(effort.Question) (*effort.Answer, error)) (*Report, error) {
-	x, err := newSpender(ctx, sys, o, work)
-	if err != nil {
-		return nil, err
-	}
-	answer, err := spend(x.question)
-	if err != nil {
-		return nil, err
-	}
-	return x.report(answer)
-}
-
-func newSpender(ctx context.Context, sys *model.System, o Options, work search.Work) (*spender, error) {
+// newSpender returns the spender of an effort. unit is effort.Unit, except in tests.
+func newSpender(ctx context.Context, sys *model.System, o Options, unit search.Work) (*spender, error) {
 	if err := checkEffort(o); err != nil {
 		return nil, err
 	}
@@ -63,15 +59,18 @@ func newSpender(ctx context.Context, sys *model.System, o Options, work search.W
 	if err != nil {
 		return nil, err
 	}
-	x := &spender{ctx: ctx, sys: sys, opts: o, work: work}
+	x := &spender{opts: o, asked: asked}
+	x.session = &effort.Session{Ctx: ctx, Engine: x, Unit: unit, Seed: o.Seed, Shift: o.Shift, StableCounts: o.StableCounts}
+	work := unit * search.Work(o.Effort)
 	q := &x.question
-	*q = effort.Question{System: sys, Work: work, Schedule: effort.Schedule(), Seed: o.Seed, Symmetry: o.Symmetry, Shift: o.Shift, Search: x.search}
-	q.StableCounts = o.StableCounts
-	for _, p := range asked.Checker.Properties {
-		q.Properties = append(q.Properties, p.Property)
+	*q = effort.Question{
+		System: sys, Properties: checkedBy(asked), Symmetry: o.Symmetry,
+		Work: work, Limit: work, Aim: effort.Aim(o.Aim), Strategies: effort.Strategies(), HeadStart: unit / 15,
+	}
+	if o.Aim == AimAtHolds || o.Aim == AimAtViolated { // the strategy that reaches this verdict has only a share
+		q.Limit = 3 * work
 	}
 	if asked.Sys.Caller.PermitsOtherCallers(q.Properties) {
-		q.Start = x.start
 		q.Spare = o.Workers - 1
 	}
 	q.Space, x.changed = smaller.New(sys, o.Algorithm, smaller.Sizes)
@@ -79,21 +78,36 @@ func newSpender(ctx context.Context, sys *model.System, o Options, work search.W
 	return x, nil
 }
 
-// begin starts the clocks, and the count of the work.
-func (x *spender) begin() {
-	x.started, x.reported, x.spent = time.Now(), time.Now(), 0
-	x.searchBegan = time.Now()
-	x.gauge = pace.Start(int64(x.work), time.Duration(x.opts.Effort)*usualTime, x.searchClock)
+// checkedBy returns the properties that a search checks.
+func checkedBy(s *search.Search) (properties []model.Property) {
+	for i := range s.Checker.Properties {
+		properties = append(properties, s.Checker.Properties[i].Property)
+	}
+	return properties
 }
 
-// searchClock is the clock of the gauge.
-func (x *spender) searchClock() time.Time {
-	return time.Time{}.Add(x.searchTime + time.Since(x.searchBegan))
+// begin starts the clocks.
+func (x *spender) begin() {
+	x.started, x.reported = time.Now(), time.Now()
+	x.gauge = pace.Start(int64(x.question.Work), time.Duration(x.opts.Effort)*usualTime, time.Now)
+}
+
+// spend answers the question, and builds the report.
+func (x *spender) spend(mode mode) (*Report, error) {
+	defer x.asked.Enforce()()
+	answer, err := x.session.Answer(x.question)
+	if err != nil {
+		return nil, err
+	}
+	return x.report(answer, mode)
 }
 
 func checkEffort(o Options) error {
 	if o.Effort < 0 || o.Effort > maxEffort {
 		return fmt.Errorf("an effort of %d: it must be from 1 to %d", o.Effort, maxEffort)
+	}
+	if o.Aim < NoAim || o.Aim > AimAtNoViolation {
+		return fmt.Errorf("an aim of %d: use one of the constants of explorer.Aim", int(o.Aim))
 	}
 	for _, option := range []struct {
 		isSet bool
@@ -112,36 +126,9 @@ func checkEffort(o Options) error {
 	return nil
 }
 
-// search implements effort.Question.Search.
-func (x *spender) search(t effort.Task) (*search.Search, error) {
-	r, err := x.prepare(x.ctx, t)
-	if err != nil {
-		return nil, err
-	}
-	s := r.Search
-	defer s.Enforce()()
-	x.searchBegan = time.Now()
-	s.Progress = func(p search.Progress) { x.showProgress(t.Step, s, p) }
-	s.Sys.Caller.Pulse = func() { x.watchPace(t.Step, s) }
-	x.showProgress(t.Step, s, search.Progress{}) // many searches take less than a second
-	run := t.Hunt
-	if run == nil {
-		run = bfs.Explore
-	}
-	err = r.searchBy(run)
-	s.Sys.Caller.Pulse = nil
-	x.searchTime += time.Since(x.searchBegan)
-	finished, err := x.finish(s, err)
-	if errors.Is(err, shift.ErrOvertaken) {
-		x.keepsOrder = true
-		return x.search(t)
-	}
-	return finished, err
-}
-
-// prepare creates the search for a task.
-func (x *spender) prepare(ctx context.Context, t effort.Task) (*reporter, error) {
-	o := x.optionsOf(t.Hunt != nil, t.Symmetry)
+// Prepare implements effort.Engine.
+func (x *spender) Prepare(ctx context.Context, t effort.Task) (*search.Search, error) {
+	o := x.optionsOf(t.Explore != nil, t.Symmetry)
 	o.Seed, o.Properties = t.Seed, []string{}
 	for _, p := range t.Properties {
 		o.Properties = append(o.Properties, p.Name)
@@ -149,26 +136,22 @@ func (x *spender) prepare(ctx context.Context, t effort.Task) (*reporter, error)
 	if o.MaxTime > 0 {
 		o.MaxTime = max(1, o.MaxTime-time.Since(x.started))
 	}
-	s, err := prepare(ctx, t.System, o)
-	if err != nil {
-		return nil, err
-	}
-	if s.Shift != nil {
-		s.Shift.KeepsOrder = x.keepsOrder
-	}
-	s.MaxWork = t.Work
-	s.GivesUp = t.GivesUp
-	return &reporter{retracer: retracer{Search: s, opts: o}}, nil
+	return prepare(ctx, t.System, o)
 }
 
-// finish counts a search that has ended with an error or nil, and returns the results of effort.Question.Search.
-func (x *spender) finish(s *search.Search, err error) (*search.Search, error) {
-	x.spent += s.Work()
-	x.searches++
-	if err := cmp.Or(err, s.Checker.Err); err != nil {
-		return nil, err
-	}
-	return s, nil
+// Attend implements effort.Engine.
+func (x *spender) Attend(s *search.Search, step string, spent func() search.Work) {
+	s.ShareMemory(x.asked)
+	w := watch{x, s, step, spent}
+	s.Progress, s.Sys.Caller.Pulse = w.show, w.checkPace
+	w.show(search.Progress{}) // many searches take less than a second
+}
+
+// Run implements effort.Engine.
+func (x *spender) Run(s *search.Search, explore func(*search.Search) error) error {
+	r := &reporter{retracer: retracer{Search: s, opts: x.opts}}
+	err := r.searchBy(explore)
+	return cmp.Or(err, s.Checker.Err)
 }
 
 // optionsOf returns the options of one search.

@@ -27,7 +27,7 @@ func TestHuntsRaiseNoAlarmAboutRuns(t *testing.T) {
 				continue
 			}
 			for seed := range longtest.Scale[uint64](1, 1) {
-				r := spend(t, sys, explorer.Options{Seed: seed}, 8*littleWork, only(effort.Hunt))
+				r := spend(t, sys, explorer.Options{Seed: seed}, 8*littleWork, only(effort.Hunting))
 				if r.Violation != nil || r.Effort != nil && r.Effort.Stalls != nil {
 					t.Errorf("%s with %d agents and seed %d: %+v, %+v", a.Name, r.Agents, seed, r.Violation, r.Effort.Stalls)
 				} else if r.Effort != nil && seed == 0 {

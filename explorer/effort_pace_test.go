@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
@@ -25,7 +24,7 @@ func TestAnEffortChargesEveryAlternative(t *testing.T) {
 	})
 	sys := systemOf(picky)
 	sys.Properties = []model.Property{always(func(v model.View) bool { return floorOf(v) >= 0 })}
-	spend(t, sys, explorer.Options{}, work, effort.Schedule())
+	spend(t, sys, explorer.Options{}, work, nil)
 	if calls > work/leastWorkOfACall {
 		t.Errorf("%d calls for a work of %d", calls, work)
 	}

@@ -13,57 +13,59 @@ import (
 // usualTime is how long an effort of 1 takes with handlers that need microseconds.
 const usualTime = 15 * time.Second
 
-func (x *spender) showProgress(step string, s *search.Search, p search.Progress) {
-	x.watchPace(step, s)
-	if s.Sys.Model != x.sys { // a violation in another system means nothing yet
+// watch shows the progress of one search of an effort.
+type watch struct {
+	*spender
+	search *search.Search
+	step   string
+	spent  func() search.Work // by all searches
+}
+
+func (w watch) show(p search.Progress) {
+	w.checkPace()
+	if w.search.Sys.Model != w.question.System { // a violation in another system means nothing yet
 		p.Violated = ""
 	}
-	isDue := p.Violated != "" || time.Since(x.reported) >= time.Second*9/10
-	if x.opts.Progress == nil || !isDue {
+	isDue := p.Violated != "" || time.Since(w.reported) >= time.Second*9/10
+	if w.opts.Progress == nil || !isDue {
 		return
 	}
-	x.reported = time.Now()
-	x.opts.Progress(x.progress(step, s, p))
+	w.reported = time.Now()
+	w.opts.Progress(w.progress(p))
 }
 
-func (x *spender) progress(step string, s *search.Search, p search.Progress) Progress {
+func (w watch) progress(p search.Progress) Progress {
 	return Progress{
-		States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: memory.InUse(), Elapsed: time.Since(x.started),
-		Step: step, Spent: min(1, float64(x.spent+s.Work())/float64(x.work)), Violated: p.Violated,
+		States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: memory.InUse(), Elapsed: time.Since(w.started),
+		Step: w.step, Spent: min(1, float64(w.spent())/float64(w.question.Limit)), Violated: p.Violated,
 	}
 }
 
-// progressOfReport returns the search.Options.Progress for the report of a search. It only names a violation, whose path
-// can take long to repeat.
-func (x *spender) progressOfReport(s *search.Search) func(search.Progress) {
-	if x.opts.Progress == nil {
-		return nil
-	}
-	return func(p search.Progress) {
-		if p.Violated != "" {
-			x.opts.Progress(x.progress("the report", s, p))
-		}
+// showViolation is the search.Options.Progress while a report is built. It only names a violation, whose path can take long to repeat.
+func (w watch) showViolation(p search.Progress) {
+	if p.Violated != "" && w.opts.Progress != nil {
+		w.opts.Progress(w.progress(p))
 	}
 }
 
-// watchPace warns once if the effort is slow. It runs before each call of user code, because a search checks its limits
+// checkPace warns once if the effort is slow. It runs before each call of user code, because a search checks its limits
 // only after hundreds of calls, and those can take minutes.
-func (x *spender) watchPace(step string, s *search.Search) {
-	if time.Since(x.observed) < time.Second {
+func (w watch) checkPace() {
+	if time.Since(w.observed) < time.Second {
 		return
 	}
-	x.observed = time.Now()
-	estimate, isSlow := x.gauge.Observe(int64(x.spent + s.Work()))
+	w.observed = time.Now()
+	estimate, isSlow := w.gauge.Observe(int64(w.spent()))
 	if !isSlow {
 		return
 	}
-	p := x.progress(step, s, search.Progress{States: s.States, Depth: s.Deepest})
+	p := w.progress(search.Progress{States: w.search.States, Depth: w.search.Deepest})
 	p.Slow = fmt.Sprintf("at this pace, an effort of %d takes about %s instead of %s, because the handlers or properties are slow, "+
 		"or the machine is busy; make them faster, choose a smaller setting, or limit the time with --max-time or Options.MaxTime",
-		x.opts.Effort, pace.Words(estimate), pace.Words(time.Duration(x.opts.Effort)*usualTime))
-	if x.opts.Progress == nil {
+		w.opts.Effort, pace.Words(estimate), pace.Words(time.Duration(w.opts.Effort)*usualTime))
+	if w.opts.Progress == nil {
 		fmt.Fprintf(os.Stderr, "caulk: %s.\n", p.Slow)
 		return
 	}
-	x.opts.Progress(p)
+	w.opts.Progress(p)
 }

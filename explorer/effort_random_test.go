@@ -58,25 +58,25 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 		return false
 	}
 	want, verdict := verdictsOf(sys)
-	for _, step := range []effort.Step{effort.Hunt, effort.Symbolically, effort.OnSet, effort.Shrink, effort.Completely} {
+	for _, step := range []string{effort.Hunting, effort.SymbolicSearch, effort.OnSet, effort.SmallerSearch, effort.BreadthFirst} {
 		o := explorer.Options{Seed: seed}
 		work := int64(littleWork)
 		switch step {
-		case effort.Hunt:
+		case effort.Hunting:
 			work /= 12
-		case effort.Completely: // it is cut at any point
+		case effort.BreadthFirst: // it is cut at any point
 			work = work/12 + rng.Int64N(work/12)
-		case effort.Symbolically, effort.OnSet: // a property must have been tested in the system
+		case effort.SymbolicSearch, effort.OnSet: // a property must have been tested in the system
 			o.Depth = new(1)
 		}
 		r := spend(t, sys, o, work, only(step))
 		comparePaths(t, sys, r)
 		if r.Verdict != explorer.Incomplete && r.Verdict != verdict {
-			t.Errorf("step %d: the verdict is %q, want %q", step, r.Verdict, verdict)
+			t.Errorf("%s: the verdict is %q, want %q", step, r.Verdict, verdict)
 		}
 		for _, p := range r.Properties {
 			if p.Verdict != explorer.Incomplete && p.Verdict != want[p.Name] {
-				t.Errorf("step %d: %q, %s, is %q, want %q", step, p.Name, p.Kind, p.Verdict, want[p.Name])
+				t.Errorf("%s: %q, %s, is %q, want %q", step, p.Name, p.Kind, p.Verdict, want[p.Name])
 			}
 		}
 		if r.Effort != nil {
@@ -128,10 +128,10 @@ func fits(t *testing.T, sys model.System, states int64) bool {
 	return explore(t, sys, explorer.Options{KeepGoing: true, MaxStates: states, NoReduction: true, Workers: 1, CheapLabels: true}).Complete
 }
 
-func (c *effortClaims) count(step effort.Step, r *explorer.Report) {
+func (c *effortClaims) count(step string, r *explorer.Report) {
 	c.proved.Add(int64(len(r.Effort.OnSet)))
-	if r.Violation != nil && step != effort.Completely {
-		map[effort.Step]*atomic.Int64{effort.Hunt: &c.hunted, effort.Symbolically: &c.onSet, effort.OnSet: &c.onSet, effort.Shrink: &c.inSmaller}[step].Add(1)
+	if r.Violation != nil && step != effort.BreadthFirst {
+		map[string]*atomic.Int64{effort.Hunting: &c.hunted, effort.SymbolicSearch: &c.onSet, effort.OnSet: &c.onSet, effort.SmallerSearch: &c.inSmaller}[step].Add(1)
 	} else if slices.ContainsFunc(r.Effort.Smaller, func(s explorer.SmallerSetting) bool { return len(s.Violated) > 0 }) {
 		c.onlyInSmaller.Add(1)
 	}

@@ -24,19 +24,17 @@ import (
 // littleWork is about a twentieth of a second.
 const littleWork = 50_000_000
 
-func spend(t *testing.T, sys model.System, o explorer.Options, work int64, schedule []effort.Turn) *explorer.Report {
+func spend(t *testing.T, sys model.System, o explorer.Options, work int64, strategies []string) *explorer.Report {
 	t.Helper()
-	r, err := explorer.ExploreWithWork(t.Context(), sys, o, work, schedule)
+	r, err := explorer.ExploreWithWork(t.Context(), sys, o, work, strategies)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return r
 }
 
-// only returns a schedule in which the first search stops soon, and one step has all other work.
-func only(step effort.Step) []effort.Turn {
-	return []effort.Turn{{Step: effort.AsAsked, Share: 0}, {Step: step, Share: 1}}
-}
+// only returns the names of the strategies that get all work, after a first search that stops soon.
+func only(strategies ...string) []string { return strategies }
 
 func TestEffortChangesNoSmallSearch(t *testing.T) {
 	for _, sys := range []model.System{wiped(t, "mark2", 3), made(t, "mark3", model.Config{}), made(t, "twophase-blocking", model.Config{})} {
@@ -60,8 +58,8 @@ func TestEffortDoesNotDependOnWorkers(t *testing.T) {
 		if longtest.Enabled() {
 			work *= 16
 		}
-		one := spend(t, sys, explorer.Options{Workers: 1, Algorithm: algorithm}, work, effort.Schedule())
-		three := spend(t, sys, explorer.Options{Workers: 3, Algorithm: algorithm}, work, effort.Schedule())
+		one := spend(t, sys, explorer.Options{Workers: 1, Algorithm: algorithm}, work, nil)
+		three := spend(t, sys, explorer.Options{Workers: 3, Algorithm: algorithm}, work, nil)
 		if one.Effort == nil {
 			t.Fatalf("%s is too small", name)
 		}
@@ -128,7 +126,7 @@ func TestViolationsInSmallerSettings(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := spend(t, sys, explorer.Options{Algorithm: test.algorithm}, 10*littleWork, only(effort.Shrink))
+			r := spend(t, sys, explorer.Options{Algorithm: test.algorithm}, 10*littleWork, only(effort.SmallerSearch))
 			isViolated := func(s explorer.SmallerSetting) bool { return len(s.Violated) > 0 }
 			if r.Verdict != test.verdict || !maps.Equal(r.Effort.Lowered, test.lowered) {
 				t.Fatalf("the verdict is %s with %v, want %s with %v", r.Verdict, r.Effort.Lowered, test.verdict, test.lowered)
@@ -161,7 +159,7 @@ func TestEffortUsesNoAlgorithmForAChangedSystem(t *testing.T) {
 		t.Fatal(err)
 	}
 	sys.Assumptions = []model.Assumption{{Name: "all is well", Holds: func(model.View) bool { return true }}}
-	r := spend(t, sys, explorer.Options{Algorithm: algorithm}, littleWork, only(effort.Shrink))
+	r := spend(t, sys, explorer.Options{Algorithm: algorithm}, littleWork, only(effort.SmallerSearch))
 	if r.Verdict != explorer.Incomplete || !strings.Contains(strings.Join(r.Notes, "\n"), "the field Assumptions") {
 		t.Errorf("the verdict is %s, with the notes %q", r.Verdict, r.Notes)
 	}
@@ -229,7 +227,7 @@ func TestEffortFindsALoopInAnEndlessSystem(t *testing.T) {
 		Agents:     []model.Node{flip, model.Of(scripted[int, int]{actions: []model.Action[int, int]{mayCount}})},
 		Properties: []model.Property{model.Eventually("two", func(v model.View) bool { return floorOf(v) == 2 })},
 	}
-	if r := spend(t, sys, explorer.Options{}, littleWork, only(effort.Completely)); r.Verdict != explorer.Violated {
+	if r := spend(t, sys, explorer.Options{}, littleWork, only(effort.BreadthFirst)); r.Verdict != explorer.Violated {
 		t.Errorf("the verdict is %s", r.Verdict)
 	}
 }
@@ -248,7 +246,7 @@ func TestEffortCountsAllWork(t *testing.T) {
 	t.Run("contents of queues", func(t *testing.T) {
 		deaf := model.Of(refusing{})
 		sys := model.System{Network: model.Fifo, Agents: []model.Node{producer(math.MaxInt), deaf}, Properties: []model.Property{fine}}
-		if r := spend(t, sys, explorer.Options{}, littleWork, only(effort.Completely)); r.States > 600 {
+		if r := spend(t, sys, explorer.Options{}, littleWork, only(effort.BreadthFirst)); r.States > 600 {
 			t.Errorf("the queue has got %d messages", r.States)
 		}
 	})
@@ -262,7 +260,7 @@ func TestEffortCountsAllWork(t *testing.T) {
 				inputs++
 			}}},
 		})
-		spend(t, model.System{Agents: nodes.Agents(1)}, explorer.Options{}, littleWork, only(effort.Completely))
+		spend(t, model.System{Agents: nodes.Agents(1)}, explorer.Options{}, littleWork, only(effort.BreadthFirst))
 		if inputs > 100_000 {
 			t.Errorf("the objects have got %d inputs", inputs)
 		}

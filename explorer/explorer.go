@@ -1,7 +1,6 @@
 package explorer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -77,40 +76,36 @@ const (
 //
 // Explore can be called from several goroutines, if the agents permit that.
 func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) {
-	r, err := exploreCopies(ctx, sys, o)
-	if r == nil {
-		return nil, err
-	}
-	if refusal := addPlainRuns(ctx, sys, o, r); refusal != nil {
-		return nil, refusal
-	}
-	return r, err
+	return exploreIn(ctx, sys, o, withPlainRuns)
 }
 
-// exploreCopies is Explore without the runs as plain Go.
-func exploreCopies(ctx context.Context, sys model.System, o Options) (*Report, error) {
+func exploreIn(ctx context.Context, sys model.System, o Options, mode mode) (*Report, error) {
 	o = withImplied(&sys, o.withDefaults())
 	if o.Effort != 0 {
-		return exploreWithEffort(ctx, &sys, o, effort.Unit*search.Work(o.Effort), effort.Spend)
+		x, err := newSpender(ctx, &sys, o, effort.Unit)
+		if err != nil {
+			return nil, err
+		}
+		return x.spend(mode)
 	}
 	s, err := prepare(ctx, &sys, o)
 	if err != nil {
 		return nil, err
 	}
-	r, err := explore(s, o)
+	r, err := explore(s, o, mode)
 	if errors.Is(err, shift.ErrOvertaken) {
 		if o.MaxTime > 0 {
 			o.MaxTime = max(1, o.MaxTime-s.Elapsed())
 		}
 		s, _ = prepare(ctx, &sys, o) // it has succeeded before
 		s.Shift.KeepsOrder = true
-		r, err = explore(s, o)
+		r, err = explore(s, o, mode)
 	}
 	if !errors.Is(err, bfs.ErrOutdated) {
 		return r, err
 	}
 	o.Resume = ""
-	r, err = exploreCopies(ctx, sys, o)
+	r, err = exploreIn(ctx, sys, o, mode)
 	if r != nil {
 		r.Notes = append(r.Notes, "the checkpoint is from an earlier version of caulk, and its states cannot be used: its setting was searched again from the start")
 	}
@@ -209,7 +204,7 @@ func (r *reporter) searchBy(run func(*search.Search) error) error {
 }
 
 // explore runs a search, and builds its report.
-func explore(s *search.Search, o Options) (r *Report, err error) {
+func explore(s *search.Search, o Options, mode mode) (r *Report, err error) {
 	defer s.Enforce()()
 	defer func() {
 		switch p := recover().(type) {
@@ -229,19 +224,15 @@ func explore(s *search.Search, o Options) (r *Report, err error) {
 		o.Search = BFS
 		s.Notes = append(s.Notes, "the search was breadth first instead, because it does not stop at a violation")
 	}
-	rep := &reporter{retracer: retracer{Search: s, opts: o}}
+	rep := &reporter{retracer: retracer{Search: s, opts: o}, mode: mode}
 	s.Progress = rep.progress()
-	attempt := attemptIfEndless(s, o)
-	if err := rep.search(); err != nil {
+	r, err = rep.searchOnAsEffort()
+	if r == nil && err == nil {
+		r, err = rep.report()
+	}
+	if err != nil {
 		return nil, err
 	}
-	if r := attempt.report(); r != nil {
-		return r, checkpointError(o.Checkpoint, s.Unsaved)
-	}
-	if r, err = rep.report(); err != nil || s.Checker.Err != nil {
-		return nil, cmp.Or(err, s.Checker.Err)
-	}
-	r.addCaveats(s.Sys.Model, s.Evidence)
 	if s.Cut == nil {
 		return r, nil
 	}

@@ -15,7 +15,7 @@ func ProvedLoop(ctx context.Context, sys model.System, o Options, from int64) (l
 		return nil, err
 	}
 	s.ReduceFrom, s.ReduceAlways = from, true
-	if _, err := explore(s, o); err != nil || !s.IsEndless() {
+	if _, err := explore(s, o, onlyCopies); err != nil || !s.IsEndless() {
 		return nil, err
 	}
 	for _, m := range s.Pile.Loop {

@@ -3,12 +3,11 @@ package explorer
 import (
 	"context"
 
-	"github.com/caulk-go/caulk/explorer/internal/bfs"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -32,30 +31,19 @@ func FollowHint(ctx context.Context, of *Searched, moves []global.Move) (*Search
 	if err != nil {
 		return nil, err
 	}
-	return s, hunt.Follow(s, hunt.ScriptOfMoves(of, moves), false)
+	return s, hunt.Follow(s, hunt.ScriptOfPath(of, global.Path{Moves: moves}), false)
 }
 
-// ProveSimpler searches a system to a depth, and then gives some work to one step. It returns the proof that this finds, or nil.
+// ProveSimpler searches a system to a depth, and then gives some work to one strategy. It returns the proof that this finds, or nil.
 // Unlike a report, it also has one for a property that the system itself has not tested so far.
-func ProveSimpler(ctx context.Context, sys model.System, depth int, step effort.Step, work search.Work) (*effort.SimplerProof, error) {
-	x, err := newSpender(ctx, &sys, Options{Effort: 1, Workers: 1}.withDefaults(), work)
+func ProveSimpler(ctx context.Context, sys model.System, depth int, strategy string, work search.Work) (*verdict.Proof, error) {
+	x, err := spenderWith(ctx, &sys, Options{Depth: &depth}, work, []string{strategy})
 	if err != nil {
 		return nil, err
 	}
-	q := x.question
-	q.Schedule = []effort.Turn{{Step: effort.AsAsked}, {Step: step, Share: 1}}
-	q.Search = func(t effort.Task) (*search.Search, error) {
-		if x.searches == 0 {
-			t.Hunt = func(s *search.Search) error {
-				s.MaxDepth, s.MaxWork = &depth, 0
-				return bfs.Explore(s)
-			}
-		}
-		return x.search(t)
-	}
-	a, err := effort.Spend(q)
+	a, err := x.session.Answer(x.question)
 	if err != nil {
 		return nil, err
 	}
-	return a.Simpler, nil
+	return a.Findings.Proof, nil
 }

@@ -2,11 +2,13 @@ package explorer
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 )
@@ -41,41 +43,56 @@ func ExploreReduced(ctx context.Context, sys model.System, o Options, from int64
 		return nil, err
 	}
 	s.ReduceFrom, s.ReduceAlways = from, true
-	return explore(s, o)
+	return explore(s, o, onlyCopies)
 }
 
-// ExploreWithWork is Explore with an effort of 1, but with another amount of work and another schedule.
-// Options.Depth limits only the first search.
-func ExploreWithWork(ctx context.Context, sys model.System, o Options, work int64, schedule []effort.Turn) (*Report, error) {
-	o.Effort, o.HandlerTime, o.Workers = 1, call.DefaultLimit, max(1, o.Workers)
+// ExploreWithWork is Explore with an effort of 1, of which the work is another. Unless only is nil, the search breadth first stops at once,
+// or at Options.Depth, and the strategies with these names get all other work.
+func ExploreWithWork(ctx context.Context, sys model.System, o Options, work int64, only []string) (*Report, error) {
+	x, err := spenderWith(ctx, &sys, o, search.Work(work), only)
+	if err != nil {
+		return nil, err
+	}
+	return x.spend(onlyCopies)
+}
+
+func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.Work, only []string) (*spender, error) {
+	o.Effort, o.HandlerTime, o.Workers = max(1, o.Effort), call.DefaultLimit, max(1, o.Workers)
 	depth := o.Depth
 	o.Depth = nil
-	return exploreWithEffort(ctx, &sys, o, search.Work(work), func(q effort.Question) (*effort.Answer, error) {
-		q.Schedule = schedule
-		run := q.Search
-		q.Search = func(t effort.Task) (*search.Search, error) {
+	x, err := newSpender(ctx, sys, o, unit)
+	if err != nil || only == nil {
+		return x, err
+	}
+	q := &x.question
+	q.Strategies = slices.DeleteFunc(q.Strategies, func(s effort.Strategy) bool { return !slices.Contains(only, s.Name) })
+	if slices.Contains(only, effort.BreadthFirst) {
+		q.HeadStart = 1
+		return x, nil
+	}
+	first := effort.Strategy{Name: effort.BreadthFirst, Run: func(e *effort.Effort, t *effort.Turn) error {
+		s, err := t.Search(effort.Task{System: sys, Properties: q.Properties, Work: 1, Explore: func(s *search.Search) error {
 			if depth != nil {
-				t.Hunt = func(s *search.Search) error {
-					s.MaxDepth = depth
-					s.MaxWork = 0
-					depth = nil
-					return bfs.Explore(s)
-				}
+				s.MaxDepth, s.MaxWork = depth, 0
 			}
-			return run(t)
+			return bfs.Explore(s)
+		}})
+		if err != nil {
+			return err
 		}
-		return effort.Spend(q)
-	})
+		e.Show(s)
+		e.Tell(e.Slot(), verdict.Of(s, true))
+		return nil
+	}}
+	first.Weights[effort.AtAnything] = 1
+	q.Strategies = slices.Insert(q.Strategies, 0, first)
+	return x, nil
 }
 
 // ExploreInHunts spends the work of some hunts on them alone.
 func ExploreInHunts(ctx context.Context, sys model.System, o Options, hunts int, each search.Work) (*Report, error) {
-	o.Effort = 1
-	return exploreWithEffort(ctx, &sys, o.withDefaults(), search.Work(hunts)*each, func(q effort.Question) (*effort.Answer, error) {
-		q.Schedule = []effort.Turn{{Step: effort.AsAsked, Share: 0}, {Step: effort.Hunt, Share: 1}}
-		q.MostInHunt = each
-		return effort.Spend(q)
-	})
+	o.Effort = hunts
+	return ExploreWithWork(ctx, sys, o, int64(each), []string{effort.Hunting})
 }
 
 // WrongGuesses returns how often ExploreReduced starts again, because a removed message was not dead.
@@ -86,7 +103,7 @@ func WrongGuesses(ctx context.Context, sys model.System, o Options, from int64) 
 		return 0, err
 	}
 	s.ReduceFrom, s.ReduceAlways = from, true
-	_, err = explore(s, o)
+	_, err = explore(s, o, onlyCopies)
 	return s.WrongGuesses, err
 }
 
@@ -123,13 +140,15 @@ func ExploreWithFewShifts(ctx context.Context, sys model.System, o Options) (*Re
 		return nil, err
 	}
 	s.Shift.Budget = 0
-	return explore(s, o)
+	return explore(s, o, onlyCopies)
 }
 
 // ExploreTwinsWithWork is ExploreTwins with another amount of work.
 func ExploreTwinsWithWork(ctx context.Context, broken, fixed Twin, work int64) (*TwinsReport, error) {
-	return exploreTwins(ctx, broken, fixed, Options{Effort: 1, Workers: 1}.withDefaults(), search.Work(work))
+	return exploreTwins(ctx, broken, fixed, Options{Effort: 1, Workers: 1}.withDefaults(), search.Work(work), onlyCopies)
 }
 
 // ExploreCopies is Explore without the runs as plain Go.
-var ExploreCopies = exploreCopies
+func ExploreCopies(ctx context.Context, sys model.System, o Options) (*Report, error) {
+	return exploreIn(ctx, sys, o, onlyCopies)
+}

@@ -13,6 +13,9 @@ import (
 
 // addDrawings adds the data about labels, and the diagram.
 func addDrawings(r *reporter, report *Report) error {
+	if r.decision.IsByProof { // no agent halts
+		report.Unhandled = &[]Unhandled{}
+	}
 	graph := r.opts.Graph
 	if graph < DefaultGraph {
 		return addGraph(r, report)
@@ -57,7 +60,7 @@ func (r *reporter) figures(report *Report) []figure.Figure {
 	}
 	roles, ending := r.source().Roles(work)
 	roles.Caption = failureOf(report)
-	if !report.Complete {
+	if !r.found.IsComplete {
 		roles.Note = "The search has not seen all states, so moves can be missing."
 	} else if ending != search.Completed {
 		roles.Note = "Faults and timeouts that happen only far from the start can be missing."

@@ -12,12 +12,16 @@ type Options struct {
 	// Effort limits the work of the search, and lets caulk choose how to spend it: 1 is about 15 s of CPU time; 0: no limit.
 	// The work is counted and not measured, so the report is the same on every machine.
 	//
-	// A search that soon ends gives the same report as without an effort. Otherwise, caulk also hunts for a violation in several
-	// orders, searches smaller settings, and tries to prove the properties with symmetry and in a simpler system; Report.Effort has the
-	// results. The verdict is Holds only if the system itself is proved, and Incomplete if nothing is decided.
+	// A search that ends within a fifteenth of an effort of 1 gives the same report as without an effort. Otherwise, caulk also hunts for a
+	// violation, searches smaller settings, and tries to prove the properties with symmetry and in a simpler system, all side by side;
+	// Report.Effort has the results. The verdict is Holds only if the system itself is proved, and Incomplete if nothing is decided.
+	// A larger effort continues a smaller one, so it decides the same with the same work.
 	//
 	// An effort excludes Search, Shard, Depth, MaxStates, KeepGoing, checkpoints and Group.
 	Effort int `json:",omitempty"`
+
+	// Aim lets an effort favour the searches that can reach one verdict.
+	Aim Aim `json:",omitempty"`
 
 	// Algorithm is the algorithm that has built the system, or nil. With it, an effort also tries fewer agents, and lower values of
 	// the parameters with model.Param.IsSize. Without it, the smaller settings only have lower budgets. The system can
@@ -41,6 +45,9 @@ type Options struct {
 	// IfEndless says what to do if messages pile up for ever.
 	IfEndless IfEndless `json:",omitempty"`
 
+	// AnyPath lets an endless search report a violation as soon as it knows one. The path is shortened, but need not be a shortest one.
+	AnyPath bool `json:",omitempty"`
+
 	KeepGoing bool // continue after a violation; violating states are counted, but not explored further
 
 	// NoReduction counts every state. Otherwise, a search of more than 65,536 states can remove
@@ -51,7 +58,7 @@ type Options struct {
 
 	// StableCounts makes a reduced search (see NoReduction) count the same states in every release. Fewer systems are then
 	// reduced, so a search can be slower. A resumed search ignores this option, and continues as it has begun. An effort
-	// then makes no symbolic search, and leaves out no partitions or crashes.
+	// then makes no symbolic search, leaves out no partitions or crashes, and tries its proofs in a fixed order.
 	StableCounts bool `json:",omitempty"`
 
 	// Symmetry treats states as one if they differ only in the IDs of the agents in System.Symmetric. This changes

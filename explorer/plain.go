@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/caulk-go/caulk/explorer/internal/effort"
 	"github.com/caulk-go/caulk/explorer/internal/plain"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -20,40 +20,48 @@ import (
 
 const whatCopiesLose = "what a copy loses: nil or empty, -0, a time zone, the capacity of a slice, an array that slices share"
 
-// addPlainRuns samples runs as plain Go if a search has found no violation, and adds what they find to its report.
-func addPlainRuns(ctx context.Context, sys model.System, o Options, r *Report) error {
-	isInterrupted := ctx.Err() != nil && r.Verdict == Incomplete
-	if r.Verdict == Violated || isInterrupted {
-		return nil
-	}
-	if o.MaxTime > 0 { // a search that has used all its time still gets its sample, unless the handlers are very slow
+// plainFindings is what runs as plain Go have found.
+type plainFindings struct {
+	verdict.Findings
+	violation *Violation // or nil
+	notes     []string
+}
+
+// samplePlainGo makes the runs that follow searches without a violation.
+func (r *reporter) samplePlainGo() (f plainFindings, err error) {
+	ctx := r.Ctx
+	if r.opts.MaxTime > 0 { // a search that has used all its time still gets its sample, unless the handlers are very slow
 		var cancel func()
-		ctx, cancel = context.WithTimeout(ctx, max(time.Second, o.MaxTime-time.Duration(r.Seconds*float64(time.Second))))
+		ctx, cancel = context.WithTimeout(ctx, max(time.Second, r.opts.MaxTime-r.elapsed()))
 		defer cancel()
 	}
-	sys.Properties = slices.DeleteFunc(slices.Clone(sys.AllProperties()), func(p model.Property) bool {
-		return !slices.ContainsFunc(r.Properties, func(checked PropertyReport) bool { return checked.Name == p.Name })
-	})
-	found, err := plain.Sample(ctx, &sys, plainOptions(o.withDefaults(), r))
+	sys := *r.Sys.Model
+	sys.Properties = checkedBy(r.Search)
+	found, err := plain.Sample(ctx, &sys, r.plainOptions())
 	if failed, ok := errors.AsType[*plain.Error](err); ok {
-		return &HandlerError{failed.Err, failed.Steps, &sys}
+		return f, &HandlerError{failed.Err, failed.Steps, &sys}
 	}
 	switch {
 	case found.Violation != nil:
-		r.addPlainViolation(&sys, o, found)
+		f.violation = plainViolation(&sys, found)
+		f.PlainGo = f.violation.Property
+		if r.decision.IsByProof {
+			f.notes = []string{countsText(r.found.Proof)}
+		}
 	case found.OfForms != nil:
-		r.addCaveatOfForms(found)
+		f.Caveats = []verdict.Caveat{caveatOfForms(found)}
 	case found.Difference != "":
-		r.addCaveat(CaveatPlainGo, "", "as plain Go, the system has runs that the search has not seen, because its handlers get copies: %s; let no result depend on %s",
+		text := fmt.Sprintf("as plain Go, the system has runs that the search has not seen, because its handlers get copies: %s; let no result depend on %s",
 			printable.Line(found.Difference), whatCopiesLose)
-	case found.IsCut && r.Verdict == Holds:
-		r.Notes = append(r.Notes, "the runs as plain Go, which follow the search, were ended early by an interrupt or the time limit")
+		f.Caveats = []verdict.Caveat{{Kind: verdict.PlainGo, Text: text}}
+	case found.IsCut && r.decision.Verdict == verdict.Holds:
+		f.notes = []string{"the runs as plain Go, which follow the search, were ended early by an interrupt or the time limit"}
 	}
-	return err
+	return f, err
 }
 
 // plainOptions returns the limits of the runs. They depend only on counts, which are the same on all machines, and after a checkpoint.
-func plainOptions(o Options, r *Report) plain.Options {
+func (r *reporter) plainOptions() plain.Options {
 	const (
 		leastWork    search.Work = 12_000_000
 		mostWork     search.Work = 500_000_000 // the runs use one core, and the search all
@@ -63,18 +71,19 @@ func plainOptions(o Options, r *Report) plain.Options {
 		movesForEach             = 64  // transition; each calls its handler at least twice, and a small map has another order once in eight
 		mostSampled              = 200 // moves of a run after a hunt
 	)
-	work := workOfState*search.Work(r.States) + workOfCall*search.Work(r.HandlerCalls)
-	transitions, length := r.Transitions, r.Depth
-	if e := r.Effort; e != nil {
-		work = search.Work(e.Spent * float64(e.Amount) * float64(effort.Unit))
-		transitions += e.SampledMoves
-		length = max(length, min(e.SampledDepth, mostSampled))
-		if e.IsSymbolic { // that search counts neither moves nor a depth
-			transitions += r.States + mostSampled
-			length = max(length, mostSampled)
-		}
+	o, c := r.opts, r.counts
+	work := workOfState*search.Work(c.States) + workOfCall*search.Work(c.HandlerCalls)
+	transitions, length := c.Transitions, c.Depth
+	if r.found.IsEffort {
+		work = r.answer.Spent
+		transitions += r.found.Sample.Moves
+		length = max(length, min(r.found.Sample.Deepest, mostSampled))
 	}
-	if r.Complete { // what a copy loses can change in a cycle of states
+	if r.decision.UsesProof && r.found.Proof.IsSymbolic { // that search counts neither moves nor a depth
+		transitions += c.States + mostSampled
+		length = max(length, mostSampled)
+	}
+	if r.isComplete() { // what a copy loses can change in a cycle of states
 		length = 2*length + 16
 	}
 	if o.Depth != nil {
@@ -86,8 +95,8 @@ func plainOptions(o Options, r *Report) plain.Options {
 	}
 }
 
-// addCaveatOfForms adds a failure as plain Go that neither a search nor a real node can have, with its path.
-func (r *Report) addCaveatOfForms(found plain.Result) {
+// caveatOfForms returns the caveat for a failure as plain Go that neither a search nor a real node can have, with its path.
+func caveatOfForms(found plain.Result) verdict.Caveat {
 	v := found.OfForms
 	where := "at the start"
 	if len(v.Steps) > 0 {
@@ -98,12 +107,13 @@ func (r *Report) addCaveatOfForms(found plain.Result) {
 		where = "after " + printable.Plural(int64(len(moves)), "move") + " (" + strings.Join(moves, ", ") + ")"
 	}
 	failure := fmt.Sprintf("%q fails %s: %s", cmp.Or(v.Property, noPanic), where, printable.FirstLine(v.Reason))
-	r.addCaveat(CaveatPlainGo, v.Property, "as plain Go, %s; %s; in a search and on a real node, an empty slice is nil, an empty map is not, and -0 is 0; "+
+	text := fmt.Sprintf("as plain Go, %s; %s; in a search and on a real node, an empty slice is nil, an empty map is not, and -0 is 0; "+
 		"if other code calls the handlers, test len, and compare with slices.Equal or maps.Equal", printable.Line(failure), printable.Line(found.Difference))
+	return verdict.Caveat{Kind: verdict.PlainGo, Property: v.Property, Text: text}
 }
 
-// addPlainViolation makes a run as plain Go the verdict of a report. Its counts remain those of the search.
-func (r *Report) addPlainViolation(sys *model.System, o Options, found plain.Result) {
+// plainViolation returns the violation that a run as plain Go has.
+func plainViolation(sys *model.System, found plain.Result) *Violation {
 	path, start := found.Violation.Steps, sys.At(found.Violation.Start)
 	start.Properties = nil // the path has been confirmed, and only its states are needed
 	replayed, _ := trace.Replay(&start, trace.Path{Steps: path})
@@ -118,71 +128,15 @@ func (r *Report) addPlainViolation(sys *model.System, o Options, found plain.Res
 		v.Start = map[model.ID]string{}
 		maps.Copy(v.Start, start.Starts)
 	}
-	if e := r.Effort; r.Verdict == Holds && e != nil && e.Proved != nil {
-		r.Notes = append(r.Notes, e.countsText())
-	}
-	r.Verdict, r.Violation = Violated, v
-	r.Unexercised, r.TimeoutLimit, r.Caveats = nil, nil, nil
-	for i := range r.Properties {
-		if p := &r.Properties[i]; p.Name == v.Property {
-			p.Verdict, p.WhyUntested = Violated, ""
-		}
-	}
-	if e := r.Effort; e != nil {
-		e.FoundBy, e.Stalls = "runs as plain Go", nil
-		e.retract(v.Property)
-	}
-	if r.Diagram == nil {
-		return
-	}
-	r.Diagram.Failure = failureOf(r)
-	if o.Graph == DefaultGraph {
-		r.Diagram.Figures = slices.Insert(r.Diagram.Figures, 0, pathFigure(sys, r))
-	}
+	return v
 }
 
-// retract removes a property from those that a simpler system has proved.
-func (e *Effort) retract(property string) {
-	isIt := func(name string) bool { return name == property }
-	e.Proved, e.OnSet = slices.DeleteFunc(e.Proved, isIt), slices.DeleteFunc(e.OnSet, isIt)
-	if len(e.Proved) == 0 {
-		e.Proved, e.AnyNumberOf, e.IsSymbolic = nil, nil, false
-	}
-}
-
-// countsText returns a note for a report whose counts are those of a proof, although its verdict is no longer Holds.
-func (e *Effort) countsText() string {
-	if e.IsSymbolic {
+// countsText returns a note for a report whose counts are those of a proof, although its verdict is not Holds.
+func countsText(proof *verdict.Proof) string {
+	if proof.IsSymbolic {
 		return "the counts are those of a symbolic search of a simpler system, which counts only states"
 	}
 	return "the counts are those of the search of a simpler system"
-}
-
-// addPlainRuns adds runs as plain Go to the last search of twins, which is the one that can lack a violation. If only these runs show the
-// bug of the broken twin, no search can prove its fix.
-func (r *TwinsReport) addPlainRuns(ctx context.Context, broken, fixed Twin, o Options) (err error) {
-	if r.Fixed != nil {
-		err = addPlainRuns(ctx, fixed.System, o, r.Fixed)
-		if r.Fixed.Violation != nil {
-			r.Proof = nil
-		}
-		return err
-	}
-	if err := addPlainRuns(ctx, broken.System, o, r.Broken); err != nil || r.Broken.Violation == nil {
-		return err
-	}
-	name, err := violatedIn(r.Broken, fixed.System.AllProperties())
-	if err != nil {
-		return err
-	}
-	o.Algorithm = fixed.Algorithm
-	r.Fixed, err = Explore(ctx, fixed.System, o)
-	if err != nil || r.Fixed.Verdict == Violated {
-		return err
-	}
-	r.Fixed.excuseIdleFix()
-	passes := func(sys *model.System) (bool, error) { return passesAsPlainGo(*sys, r.Broken.Violation), nil }
-	return r.doubtPair(differencesOf(broken, fixed, name), newPair(broken.System, fixed.System, name, passes))
 }
 
 // passesAsPlainGo reports whether a system lacks a violation, because its path is impossible or does no harm.

@@ -125,16 +125,16 @@ func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	if !fits(t, sys, small) {
 		return false
 	}
-	step := []effort.Step{effort.Symbolically, effort.OnSet}[random.IntN(2)]
+	step := []string{effort.SymbolicSearch, effort.OnSet}[random.IntN(2)]
 	spied, seen := s.in(sys)
 	proof, err := explorer.ProveSimpler(t.Context(), spied, random.IntN(2), step, littleWork)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if proof == nil || len(proof.Holds) < len(spied.Properties) {
+	if proof == nil || len(proof.Covers) < len(spied.Properties) {
 		return true
 	}
-	c.count(map[bool]string{true: "symbolic", false: "explicit"}[proof.Symbolic != nil], sys.Network.String())
+	c.count(map[bool]string{true: "symbolic", false: "explicit"}[proof.IsSymbolic], sys.Network.String())
 	systems := map[string]model.System{"its own faults": sys}
 	for _, kind := range proof.Unlimited {
 		name := kind.String()
@@ -150,7 +150,7 @@ func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 		}
 		for _, text := range slices.Sorted(maps.Keys(want)) {
 			if !seen[text] {
-				t.Fatalf("step %d, %+v, on a %s: with %s, the proof has missed %s", step, s, sys.Network, name, text)
+				t.Fatalf("%s, %+v, on a %s: with %s, the proof has missed %s", step, s, sys.Network, name, text)
 			}
 		}
 	}

@@ -128,8 +128,8 @@ func TestSimplerSystems(t *testing.T) {
 			return errorIf(isStutter && floorOf(before) == 4)
 		})), explorer.Violated, ""},
 	} {
-		for name, steps := range map[string][]effort.Turn{
-			"symbolic": {{Step: effort.AsAsked}, {Step: effort.Symbolically, Share: 0.5}, {Step: effort.OnSet, Share: 1}},
+		for name, steps := range map[string][]string{
+			"symbolic": only(effort.SymbolicSearch, effort.OnSet),
 			"explicit": only(effort.OnSet),
 		} {
 			r := spend(t, test.sys, explorer.Options{Depth: new(2)}, 4*littleWork, steps)
@@ -147,7 +147,7 @@ func TestSymbolicProofNamesTheBudgetOfTimeouts(t *testing.T) {
 	for limit, restsOnIt := range map[int]bool{2: true, 4: false} {
 		sys := faulty(ticking, fine)
 		sys.Budgets[model.Timeouts] = limit
-		r := spend(t, sys, explorer.Options{Depth: new(2)}, littleWork, only(effort.Symbolically))
+		r := spend(t, sys, explorer.Options{Depth: new(2)}, littleWork, only(effort.SymbolicSearch))
 		if r.Verdict != explorer.Holds || !r.Effort.IsSymbolic || (r.TimeoutLimit != nil) != restsOnIt {
 			t.Errorf("%d timeouts: %s, with the limit %v", limit, r.Verdict, r.TimeoutLimit)
 		}
@@ -157,35 +157,22 @@ func TestSymbolicProofNamesTheBudgetOfTimeouts(t *testing.T) {
 func TestHuntEndsWhenItCompletesAProof(t *testing.T) {
 	// The paths to this state have a message in flight, which no simpler system can tell.
 	isDone := model.Sometimes("done", func(v model.View) bool { return model.StateOf[int](v, 2) == 4 && len(v.InFlight()) > 0 })
-	steps := []effort.Turn{{Step: effort.AsAsked}, {Step: effort.Symbolically, Share: 0.5}, {Step: effort.Hunt, Share: 1}}
+	steps := only(effort.SymbolicSearch, effort.Hunting)
 	r := spend(t, faulty(remembering(), fine, isDone), explorer.Options{Depth: new(2)}, 20*littleWork, steps)
 	if r.Verdict != explorer.Holds || r.Effort.SampledMoves == 0 || r.Effort.Spent > 0.2 {
 		t.Errorf("%s, after %d sampled moves and %v of the effort", r.Verdict, r.Effort.SampledMoves, r.Effort.Spent)
 	}
 }
 
-// The search needs two fifths of the work, which is more than its share.
-func TestSearchThatCanEndGetsMoreWork(t *testing.T) {
-	sys := made(t, "paxossynod", model.Config{Params: map[string]int{"ballots": 2, "acceptors": 4}})
-	sys.Symmetric = nil
-	const plenty = 100 * littleWork
-	alone := spend(t, sys, explorer.Options{}, plenty, only(effort.Completely))
-	steps := []effort.Turn{{Step: effort.AsAsked}, {Step: effort.Completely, Share: 0.25}, {Step: effort.Hunt, Share: 1}}
-	if r := spend(t, sys, explorer.Options{}, int64(alone.Effort.Spent*plenty*5/2), steps); alone.Verdict != explorer.Holds || r.Verdict != explorer.Holds {
-		t.Errorf("the verdict is %s, and %s with plenty of work", r.Verdict, alone.Verdict)
-	}
-}
-
-// Its levels double until the last. It needs a fifth of the work, which is within its share.
+// Its levels double until the last. It needs a fifth of the work, which is within its share of the loop.
 func TestTreeIsNotGivenUp(t *testing.T) {
 	appending := func(bit int) model.Action[int, int] {
 		return model.Action[int, int]{Name: fmt.Sprint("append ", bit), Do: func(s int) (int, []model.Message[int], bool) { return 2*s + 1 + bit, nil, s < 1<<12-1 }}
 	}
 	sys := systemOf(model.Of(scripted[int, int]{actions: []model.Action[int, int]{appending(0), appending(1)}}))
 	sys.Properties = []model.Property{model.AtEnd("full", func(v model.View) error { return errorIf(floorOf(v) < 1<<12-1) })}
-	const plenty = 20 * littleWork
-	alone := spend(t, sys, explorer.Options{}, plenty, only(effort.Completely))
-	if r := spend(t, sys, explorer.Options{}, int64(alone.Effort.Spent*plenty*5), effort.Schedule()); r.Verdict != explorer.Holds {
+	const fiveTimesItsNeed = 4 * littleWork
+	if r := spend(t, sys, explorer.Options{}, fiveTimesItsNeed, nil); r.Verdict != explorer.Holds || r.Effort == nil {
 		t.Errorf("the verdict is %s", r.Verdict)
 	}
 }
@@ -204,7 +191,7 @@ func TestNoBrokenAlgorithmIsProved(t *testing.T) {
 			if broken == nil { // it needs another fault
 				t.Skip()
 			}
-			steps := []effort.Turn{{Step: effort.AsAsked}, {Step: effort.Symbolically, Share: 0.7}, {Step: effort.OnSet, Share: 1}}
+			steps := only(effort.SymbolicSearch, effort.OnSet)
 			r := spend(t, sys, explorer.Options{Depth: new(min(3, broken.Moves-1))}, 10*littleWork, steps)
 			if r.Verdict == explorer.Holds || (r.Effort != nil && slices.Contains(r.Effort.Proved, broken.Property)) {
 				t.Errorf("%q is proved", broken.Property)

@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/advice"
-	"github.com/caulk-go/caulk/explorer/internal/effort"
-	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -28,16 +26,16 @@ type Stall struct {
 	Advice string `json:"advice,omitempty"`
 }
 
-// stallsOf returns the stalls of an effort, in the order of the properties.
-func (x *spender) stallsOf(a *effort.Answer, r *Report) (stalls []Stall, err error) {
-	for _, q := range r.Properties {
-		s := a.Stalls[q.Name]
+// stalls returns those of an effort, in the order of the properties.
+func (r *reporter) stalls() (stalls []Stall, err error) {
+	for _, q := range r.decision.Properties {
+		s := r.answer.Stalls[q.Name]
 		if s == nil {
 			continue
 		}
 		i := slices.IndexFunc(s.Checker.Properties, func(p property.Property) bool { return p.Name == q.Name })
 		found := s.Checker.Properties[i].Stall
-		rep := &reporter{retracer: retracer{Search: s, opts: x.opts, names: global.NewLabels(s.Sys)}}
+		rep := r.of(s)
 		path, _, err := rep.retrace(found.Path)
 		if err != nil {
 			return nil, err
@@ -45,7 +43,7 @@ func (x *spender) stallsOf(a *effort.Answer, r *Report) (stalls []Stall, err err
 		growing := advice.GrowingIn(s.Sys, found.Later)
 		stalls = append(stalls, Stall{
 			Property: q.Name, Start: rep.startShown(found.Path), Path: path,
-			Moves: found.Moves, Repeats: advice.KindsOfMoves(s.Sys, found.Recent), Growing: growing.Names(), Advice: growing.Cure(x.opts.Shift),
+			Moves: found.Moves, Repeats: advice.KindsOfMoves(s.Sys, found.Recent), Growing: growing.Names(), Advice: growing.Cure(r.spender.opts.Shift),
 		})
 	}
 	return stalls, nil

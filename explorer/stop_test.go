@@ -113,7 +113,7 @@ func TestRandomStops(t *testing.T) {
 		if err != nil || reduced.Properties[0].Verdict != r.Properties[0].Verdict {
 			t.Errorf("the reduced search differs: %v", err)
 		}
-		hunt := spend(t, sys, explorer.Options{Seed: seed}, 6_000_000, only(effort.Hunt))
+		hunt := spend(t, sys, explorer.Options{Seed: seed}, 6_000_000, only(effort.Hunting))
 		comparePaths(t, sys, hunt)
 		if hunt.Verdict == explorer.Violated && r.Verdict != explorer.Violated {
 			t.Errorf("a hunt finds a violation, but the verdict is %s", r.Verdict)

@@ -38,7 +38,6 @@ func symmetryOf(sys global.System, checker *property.Checker, o Options) (*symme
 }
 
 func addSymmetry(r *reporter, report *Report) {
-	report.Symmetry = r.Classes()
 	if r.opts.Symmetry && r.Symmetry == nil {
 		report.Notes = append(report.Notes, "the search used no symmetry: the interchangeable agents all differ in their faults, starts or cuts, or in whether they are observed")
 	}

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/effort"
-	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/twins"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 )
@@ -17,6 +17,9 @@ import (
 type Twin struct {
 	System    model.System
 	Algorithm *model.Algorithm // as in Options; without it, only the budgets can be lowered
+
+	// Property is the one that a broken twin is expected to violate; empty: any. If it violates another first, it is searched again for this one.
+	Property string
 }
 
 // TwinsReport is the result of ExploreTwins. Its JSON names are stable.
@@ -43,149 +46,98 @@ type Proof struct {
 	Caveats []string `json:"caveats,omitempty"`
 }
 
-// ExploreTwins answers whether a bug is fixed. It looks for a violation of the broken twin, and for small settings in which the same property
-// is still violated. It searches the fixed twin completely for this property in the smallest of them, and then in larger ones. With the rest of
-// the work, it searches the fixed twin's whole setting, for all properties. If that proves the property in a still larger setting, it tries the
-// broken twin there. At last it compares what the twins do in the setting of the proof, which can take half an effort more.
+// ExploreTwins answers whether a bug is fixed. It looks for a violation of the broken twin, and then spends an effort on the fixed twin. Beside
+// the usual searches, that effort looks for small settings in which the broken twin still violates the same property, and proves the fixed twin
+// in the smallest of them, and then in larger ones. At last it compares what the twins do in the setting of the proof, which can take half an effort more.
 //
-// Each twin gets the effort of the options, which must be at least 1. Options.Algorithm is not used. The errors are those of Explore. It is
-// also an error if the fixed twin lacks the violated property.
+// Each twin gets the effort of the options, which must be at least 1. The fixed twin is hunted as with AimAtNoViolation. With any Aim, the broken twin
+// gets up to three times the effort. With AimAtHolds, so does the fixed twin, as long as its fix has no proof.
+//
+// Options.Algorithm is not used. The errors are those of Explore. It is also an error if the fixed twin lacks the violated property.
 func ExploreTwins(ctx context.Context, broken, fixed Twin, o Options) (*TwinsReport, error) {
-	r, err := exploreTwins(ctx, broken, fixed, o.withDefaults(), effort.Unit*search.Work(o.Effort))
-	if err != nil {
-		return r, err
+	return exploreTwins(ctx, broken, fixed, o.withDefaults(), effort.Unit, withPlainRuns)
+}
+
+func exploreTwins(ctx context.Context, broken, fixed Twin, o Options, unit search.Work, mode mode) (*TwinsReport, error) {
+	if o.Effort < 1 {
+		return nil, fmt.Errorf("an effort of %d: twins need an effort of at least 1", o.Effort)
 	}
-	if err := r.addPlainRuns(ctx, broken, fixed, o); err != nil {
+	spenderOf := func(twin *Twin, aim Aim) (*spender, error) {
+		own := o
+		own.Algorithm, own.Aim = twin.Algorithm, aim
+		return newSpender(ctx, &twin.System, withImplied(&twin.System, own), unit)
+	}
+	aimOfBroken, aimOfFixed := AimAtViolated, AimAtNoViolation
+	switch o.Aim {
+	case NoAim:
+		aimOfBroken = NoAim
+	case AimAtHolds:
+		aimOfFixed = AimAtHolds
+	}
+	ofBroken, err := spenderOf(&broken, aimOfBroken)
+	if err != nil {
+		return nil, err
+	}
+	ofFixed, err := spenderOf(&fixed, aimOfFixed)
+	if err != nil {
+		return nil, err
+	}
+	r := &TwinsReport{Schema: "caulk/twins/v1"}
+	bug, err := r.addBroken(ofBroken, broken.Property, mode)
+	if err != nil {
+		return nil, err
+	}
+	if r.Broken.Violation == nil {
+		return r, nil
+	}
+	if err := r.addFixed(ofBroken, ofFixed, bug, mode); err != nil {
 		return nil, err
 	}
 	return r, nil
 }
 
-func exploreTwins(ctx context.Context, broken, fixed Twin, o Options, work search.Work) (*TwinsReport, error) {
-	if o.Effort < 1 {
-		return nil, fmt.Errorf("an effort of %d: twins need an effort of at least 1", o.Effort)
-	}
-	var spenders []*spender
-	for _, twin := range []Twin{broken, fixed} {
-		o.Algorithm = twin.Algorithm
-		x, err := newSpender(ctx, &twin.System, withImplied(&twin.System, o), work)
-		if err != nil {
-			return nil, err
-		}
-		spenders = append(spenders, x)
-	}
-	ofBroken, ofFixed := spenders[0], spenders[1]
-	found, err := effort.Spend(ofBroken.question)
+func (r *TwinsReport) addBroken(x *spender, property string, mode mode) (*effort.Answer, error) {
+	defer x.asked.Enforce()()
+	bug, err := twins.FindBug(x.session, x.question, property)
 	if err != nil {
 		return nil, err
 	}
-	r := &TwinsReport{Schema: "caulk/twins/v1"}
-	r.Broken, err = ofBroken.report(found)
-	if err != nil || r.Broken.Violation == nil {
-		return r, err
-	}
-	name, err := violatedIn(r.Broken, ofFixed.question.Properties)
-	if err != nil {
-		return nil, err
-	}
-	rest := ofBroken.question
-	rest.Work = max(work-found.Spent, work/4)
-	failures, err := effort.Descend(rest, ofFixed.question, found, name)
-	if err != nil {
-		return nil, err
-	}
-	ofFixed.begin()
-	c := &comparison{TwinsReport: r, broken: ofBroken, fixed: ofFixed, property: name}
-	return r, c.checkFix(found, failures)
+	r.Broken, err = x.report(bug, mode)
+	return bug, err
 }
 
-// violatedIn returns the name of the property that a broken twin violates, or "" for a panic. It must be among those of the fixed twin.
-func violatedIn(broken *Report, ofFixed []model.Property) (string, error) {
-	name := broken.Violation.Property
-	if name == noPanic {
-		return "", nil
+// addFixed adds the results for the fixed twin, once the broken twin has failed.
+func (r *TwinsReport) addFixed(ofBroken, x *spender, bug *effort.Answer, mode mode) (err error) {
+	v := r.Broken.Violation
+	hasProperty := slices.ContainsFunc(x.question.Properties, func(p model.Property) bool { return p.Name == v.Property })
+	if !hasProperty && v.Property != noPanic {
+		return fmt.Errorf("the fixed twin has no property %q, which the broken twin violates: give both the same properties", v.Property)
 	}
-	if !slices.ContainsFunc(ofFixed, func(p model.Property) bool { return p.Name == name }) {
-		return "", fmt.Errorf("the fixed twin has no property %q, which the broken twin violates: give both the same properties", name)
+	defer x.asked.Enforce()()
+	x.begin()
+	broken := twins.Twin{Question: ofBroken.question, Algorithm: ofBroken.opts.Algorithm}
+	fixed := twins.Twin{Question: x.question, Algorithm: x.opts.Algorithm}
+	var answer *effort.Answer
+	var proof *twins.Proof
+	if bug.Findings.IsViolated() {
+		answer, proof, err = twins.CheckFix(x.session, broken, fixed, bug)
+	} else { // only the runs as plain Go show the bug, so no search can prove its fix
+		answer, err = twins.CheckUnprovable(x.session, broken, fixed, v.Property, func(sys *model.System) bool { return passesAsPlainGo(*sys, v) })
 	}
-	return name, nil
-}
-
-// comparison checks a fixed twin, once the broken twin has failed.
-type comparison struct {
-	*TwinsReport
-	broken, fixed *spender
-	property      string // that the broken twin violates; "" for a panic
-}
-
-// checkFix adds the results for the fixed twin. found is the answer about the broken twin.
-func (c *comparison) checkFix(found *effort.Answer, failures []effort.Failure) error {
-	x := c.fixed
-	q := x.question
-	q.Work = x.work * 2 / 3
-	proof, doubts, err := effort.Prove(q, failures, c.property)
 	if err != nil {
 		return err
 	}
-	before := x.spent
-	q.Work = max(x.work-before, x.work/3)
-	q.Hints = append([]hunt.Script{failures[0].Script}, doubts...)
-	whole, err := effort.Spend(q)
-	if err != nil {
+	r.Fixed, err = x.report(answer, mode)
+	if err != nil || proof == nil || r.Fixed.Violation != nil {
 		return err
 	}
-	whole.Spent += before
-	c.Fixed, err = x.report(whole)
-	if err != nil || c.Fixed.Verdict == Violated {
-		return err
+	r.Proof = &Proof{
+		Lowered: map[string]int{}, Flags: timeouts.Flags(fixed.System), States: r.Fixed.States, Assumptions: r.Fixed.Assumptions,
+		BrokenMoves: proof.BrokenMoves, Caveats: proof.Causes,
 	}
-	c.Fixed.excuseIdleFix()
-	evidence := whole.AllEvidence()
-	holds := func(p PropertyReport) bool { return p.Name == c.property && p.Verdict == Holds }
-	propertyHolds := !evidence.PreventsAll() && slices.ContainsFunc(c.Fixed.Properties, holds)
-	isProvedWhole := c.Fixed.Verdict == Holds || propertyHolds
-	if isProvedWhole && len(failures[0].Lowered) == 0 {
-		c.setProof(c.Fixed, x.sys, failures[0])
-	} else {
-		proof, err = effort.Widen(c.broken.question, x.question, proof, whole.Smaller, failures, c.property)
-		if err == nil && proof != nil {
-			evidence.Add(proof.Answer.AllEvidence())
-			err = c.setSmallProof(proof)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	if err := c.doubtSettings(failures[0]); err != nil || c.Proof == nil {
-		return err
-	}
-	c.doubtAgents(found.Decisive.Checker.Evidence().Loops[c.property], evidence.Loops[c.property])
-	return c.doubtLosses()
-}
-
-// setProof sets the proof that the report of a setting is.
-func (c *comparison) setProof(r *Report, sys *model.System, f effort.Failure) {
-	c.Proof = &Proof{Lowered: map[string]int{}, Flags: timeouts.Flags(sys), States: r.States, Assumptions: r.Assumptions, BrokenMoves: f.Moves}
-	maps.Copy(c.Proof.Lowered, f.Lowered)
-	c.Fixed.Caveats = slices.DeleteFunc(c.Fixed.Caveats, func(d Caveat) bool { return d.Kind == CaveatUnprovedLiveness && d.Property == c.property })
-	if r.Halted > 0 {
-		c.doubtFix(CaveatHalt, "", "an agent of the fixed twin halts, and nothing was explored from there", haltCure)
-	}
-}
-
-// setSmallProof is setProof for a smaller setting. The report of the fixed twin gets the caveats that the property has there.
-func (c *comparison) setSmallProof(proof *effort.Proof) error {
-	small, err := c.fixed.reportOfAnswer(proof.Answer)
-	if err != nil {
-		return err
-	}
-	c.setProof(small, proof.System, proof.Failure)
-	small.addCaveats(proof.System, proof.Answer.AllEvidence)
-	for _, d := range small.Caveats {
-		isKnown := slices.ContainsFunc(c.Fixed.Caveats, func(known Caveat) bool { return known.Kind == d.Kind && known.Property == d.Property })
-		if d.Property != "" && d.Property == c.property && !isKnown {
-			c.Fixed.addCaveat(d.Kind, d.Property, "%s%s", whereText(proof.Lowered), d.Text)
-		}
+	if small := proof.Smaller; small != nil {
+		maps.Copy(r.Proof.Lowered, small.Lowered)
+		r.Proof.Flags, r.Proof.States, r.Proof.Assumptions = timeouts.Flags(small.System), small.States, small.Assumptions
 	}
 	return nil
 }

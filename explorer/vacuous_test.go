@@ -170,12 +170,12 @@ func TestASampleSaysWhyACheckIsWeak(t *testing.T) {
 
 func TestAnEffortProvesNoMistakenProperty(t *testing.T) {
 	for _, p := range []model.Property{always(hasNo[*purse]), model.Sometimes("p", hasNo[*purse])} {
-		for _, step := range []effort.Step{effort.Hunt, effort.OnSet, effort.Shrink} {
+		for _, step := range []string{effort.Hunting, effort.OnSet, effort.SmallerSearch} {
 			sys := floored(spending(always(func(v model.View) bool { return coins(v) < 2 }), p))
 			sys.Properties[0].Name = "real"
 			r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork/10, only(step))
 			if r.Verdict != explorer.Incomplete || r.Properties[1].Verdict != explorer.Untested {
-				t.Errorf("%s, step %d: the system is %s, and the property %s", p.Kind, step, r.Verdict, r.Properties[1].Verdict)
+				t.Errorf("%s, %s: the system is %s, and the property %s", p.Kind, step, r.Verdict, r.Properties[1].Verdict)
 			}
 			for _, s := range r.Effort.Smaller {
 				if slices.Contains(s.Holds, "p") {
@@ -187,10 +187,10 @@ func TestAnEffortProvesNoMistakenProperty(t *testing.T) {
 }
 
 func TestAnEffortNamesAnAbsentRole(t *testing.T) {
-	for step, want := range map[effort.Step]explorer.Verdict{effort.Hunt: explorer.Incomplete, effort.OnSet: explorer.Holds, effort.Shrink: explorer.Incomplete} {
+	for step, want := range map[string]explorer.Verdict{effort.Hunting: explorer.Incomplete, effort.OnSet: explorer.Holds, effort.SmallerSearch: explorer.Incomplete} {
 		r := spend(t, floored(spending(always(hasNo[auditor]))), explorer.Options{Depth: new(1)}, littleWork/2, only(step))
 		if r.Verdict != want || !hasCaveat(r, explorer.CaveatAbsentRole, "p") || len(r.Effort.Smaller) > 0 {
-			t.Errorf("step %d: %s, with %v and the smaller settings %v", step, r.Verdict, r.Caveats, r.Effort.Smaller)
+			t.Errorf("%s: %s, with %v and the smaller settings %v", step, r.Verdict, r.Caveats, r.Effort.Smaller)
 		}
 	}
 }
@@ -255,7 +255,7 @@ func TestAssumptionsThatPreventAKindOfFault(t *testing.T) {
 			}
 			wantCaveats(t, r, c.caveats...)
 		}
-		r := spend(t, endless(small), explorer.Options{}, littleWork/5, only(effort.Hunt))
+		r := spend(t, endless(small), explorer.Options{}, littleWork/5, only(effort.Hunting))
 		if !slices.Equal(r.Unexercised, c.want) {
 			t.Errorf("a sample has %q, want %q", r.Unexercised, c.want)
 		}
@@ -264,8 +264,16 @@ func TestAssumptionsThatPreventAKindOfFault(t *testing.T) {
 }
 
 func TestASetProvesNothingWithoutTheFaults(t *testing.T) {
-	sys := withAssumption(floored(spending(always(func(v model.View) bool { return coins(v) < 2 }))), func(v model.View) bool { return !v.Crashed(1) })
-	wantCaveats(t, spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet)), explorer.CaveatPreventedFault)
+	isUp := func(v model.View) bool { return !v.Crashed(1) }
+	needsIt := withAssumption(floored(spending(always(isUp))), isUp)
+	wantCaveats(t, spend(t, needsIt, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet)), explorer.CaveatPreventedFault)
+
+	// This proof does without the assumption, so it covers the crash.
+	sys := withAssumption(floored(spending(always(func(v model.View) bool { return coins(v) < 2 }))), isUp)
+	r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet))
+	if r.Verdict != explorer.Holds || !slices.Contains(r.Effort.AnyNumberOf, "crashes") || r.Caveats != nil {
+		t.Errorf("%s with any number of %q, and the caveats %v", r.Verdict, r.Effort.AnyNumberOf, r.Caveats)
+	}
 
 	sys.Lossy, sys.Budgets = false, nil
 	if r := spend(t, sys, explorer.Options{Depth: new(1)}, littleWork, only(effort.OnSet)); r.Verdict == explorer.Holds || r.Unexercised == nil {
@@ -302,7 +310,7 @@ func TestASampleThatHasDoneNothing(t *testing.T) {
 		{endless(ignoring), []string{"no message has changed anything so far"}},
 		{bounded, []string{"the boundary allows no move, because it is false at the start"}},
 	} {
-		r := spend(t, c.sys, explorer.Options{}, littleWork/5, only(effort.Hunt))
+		r := spend(t, c.sys, explorer.Options{}, littleWork/5, only(effort.Hunting))
 		if r.Verdict != explorer.Incomplete || !slices.Equal(r.Unexercised, c.want) {
 			t.Errorf("%s, with %q; want %q", r.Verdict, r.Unexercised, c.want)
 		}

@@ -68,7 +68,7 @@ func whyStopped(interrupt context.Context, limit time.Duration, r *explorer.Repo
 	return ""
 }
 
-const endlessMessage = `The search was stopped, because it can never be complete, and a short search on a set has proved too little.
+const endlessMessage = `The search was stopped, because it can never be complete, and an effort of 1 has proved too little.
 Make the system finite, as the note says. Or set Options.Effort: 1 and Want.NoViolation, to accept a sample.`
 
 func hasLimit(o explorer.Options) bool {

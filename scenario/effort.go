@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -21,6 +22,24 @@ import (
 func (w Want) acceptsSample() bool {
 	isImplied := w.Proved != nil && w.Verdict == ""
 	return w.NoViolation || isImplied
+}
+
+// aimOf returns the aim of the effort of a case.
+func aimOf(c Case) explorer.Aim {
+	w := c.Want
+	wants := func(v explorer.Verdict) bool { return slices.Contains(slices.Collect(maps.Values(w.Properties)), v) } //tidy:unordered any one suffices
+	wantsViolation := w.Verdict == explorer.Violated || w.Property != "" || wants(explorer.Violated)
+	switch {
+	case c.Options.Aim != explorer.NoAim || c.Options.Effort == 0:
+		return c.Options.Aim
+	case w.Verdict == explorer.Holds, wants(explorer.NotReached): // only a proof shows that a state is not reached
+		return explorer.AimAtHolds
+	case w.acceptsSample():
+		return explorer.AimAtNoViolation
+	case wantsViolation:
+		return explorer.AimAtViolated
+	}
+	return explorer.NoAim
 }
 
 // hasNoViolation implements Want.NoViolation.

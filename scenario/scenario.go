@@ -35,7 +35,10 @@ type Case struct {
 // After a violation, the search stops, so the counts are not those of the complete system. Set
 // Options.KeepGoing to count all states.
 //
-// The counts and paths of a reduced search can change between releases. So if its report differs, the case is searched again
+// With an effort, the Want aims the searches, unless Options.Aim is set. A case that wants Holds or Violated goes on to three times its effort
+// before it fails.
+//
+// The counts and paths of a reduced search or an effort can change between releases. So if its report differs, the case is searched again
 // with Options.StableCounts, and passes if that report matches. Check is then called for both.
 type Want struct {
 	// Verdict can be empty: then every verdict except Untested is accepted, also Violated.
@@ -119,8 +122,8 @@ type Want struct {
 //
 // If Options.MaxTime is not set, a search can use nine tenths of the time left before the deadline
 // of go test, and less in the last half minute. If it is stopped then, the case fails, whatever it
-// expects. If a case without a limit of its own turns out to be endless, Run tries a proof on a set; see
-// explorer.IfEndless. If that fails, a case that needs a complete search fails at once, with the cause.
+// expects. If a case without a limit of its own turns out to be endless, it goes on as an effort; see
+// explorer.IfEndless. If that decides too little, a case that needs a complete search fails at once, with the cause.
 //
 // A search that takes long writes to standard error: its progress, a violation as soon as it is found, what keeps
 // growing in its states, and whether an effort will take several times its usual time. The first SIGINT that is not
@@ -134,6 +137,7 @@ func Run(t *testing.T, cases []Case) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Helper()
+			c.Options.Aim = aimOf(c)
 			if _, isCommand := selected(t); isCommand {
 				runCommand(t, "", c.System, c.Options)
 			}
@@ -158,6 +162,7 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	ctx, options, limit, cancel := limited(interrupt, t, withDiagrams(c.Options), left)
 	defer cancel()
 	options.IfEndless = ifEndless(c)
+	options.AnyPath = options.AnyPath || !c.Want.statesDetails()
 	if shortens := options.Search == explorer.Random || options.Effort > 0; shortens && limit > 0 {
 		options.Progress = leavingTimeToReport(options.Progress, time.Now().Add(left), cancel)
 	}
@@ -165,7 +170,7 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	report, err := explorer.Explore(ctx, c.System, options)
 	failure := mismatch(c.Want.current(&c.System, report), report, err)
 	if failure != "" && canDifferWhenStable(c, report) {
-		options.StableCounts = true
+		options = withStableCounts(options, c.Want)
 		stable, err := explorer.Explore(ctx, c.System, options)
 		if mismatch(c.Want.current(&c.System, stable), stable, err) == "" {
 			report, failure = stable, ""
@@ -280,6 +285,12 @@ func (w Want) isEmpty() bool {
 	return reflect.ValueOf(w).IsZero()
 }
 
+// statesDetails reports whether anything is checked that depends on which search has reached the verdict: a count, a path, or a property.
+func (w Want) statesDetails() bool {
+	w.Verdict, w.NoViolation, w.Proved, w.Error = "", false, nil, ""
+	return !w.isEmpty()
+}
+
 // describe describes the violation and its path, a line for each move. It is empty without a
 // report.
 func describe(r *explorer.Report, sys *model.System) string {
@@ -342,6 +353,7 @@ func searchFlags(o explorer.Options) (flags []string) {
 	}
 	add(o.Search != explorer.BFS, "--search", o.Search)
 	add(o.Effort > 0, "--effort", o.Effort)
+	add(o.Effort > 0 && o.Aim != explorer.NoAim, "--aim", o.Aim)
 	seedsEffort := o.Effort > 0 && o.Seed > 0
 	add(o.Search == explorer.Random || seedsEffort, "--seed", o.Seed)
 	add(o.Shard.Of > 0, "--shard", o.Shard)

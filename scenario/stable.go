@@ -17,8 +17,10 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	switch {
 	case r == nil || o.StableCounts || o.Resume != "" || cutByTime(r):
 		return false
-	case r.Effort != nil: // an earlier release can have had another proof, or none
-		return o.Effort > 0 && r.Effort.Proved != nil && wanted != explorer.Violated
+	case r.Effort != nil: // in an earlier release, another search can have come first, or no proof at all
+		hasOtherProof := r.Effort.Proved != nil && wanted != explorer.Violated
+		hasOnlyOtherDetails := c.Want.statesDetails() && (wanted == "" || wanted == r.Verdict)
+		return o.Effort > 0 && (hasOtherProof || hasOnlyOtherDetails)
 	case o.NoReduction:
 		return false
 	case !r.Reduced && r.States <= reducedAbove:
@@ -28,6 +30,15 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	}
 	stopsAtViolation := !o.KeepGoing && hasFiniteViolation(&c.System, r)
 	return !r.Endless || hasLimit(o) || stopsAtViolation
+}
+
+// withStableCounts returns the options of the second search of a case. Its proofs come one after another, so they can need more work.
+func withStableCounts(o explorer.Options, w Want) explorer.Options {
+	o.StableCounts = true
+	if o.Effort > 0 && o.Aim == explorer.NoAim && w.Verdict != explorer.Incomplete {
+		o.Aim = explorer.AimAtHolds
+	}
+	return o
 }
 
 // hasFiniteViolation reports whether a report has a violation that ends a search of an infinite system.

@@ -19,8 +19,8 @@ type Twins struct {
 	Broken, Fixed explorer.Twin
 	Options       explorer.Options // Effort is that of each twin; 0 means 1
 
-	Property  string // that the broken twin must violate; empty: any
-	MustProve bool   // fail if the fix is proved in no setting in which the broken twin fails, or if it only may be fixed; see explorer.Proof.Caveats
+	Property  string // that the broken twin must violate, and for which it is searched; empty: any
+	MustProve bool   // fail if the fix is proved in no setting in which the broken twin fails, or if it only may be fixed; see explorer.Proof.Caveats. The proof can take three times the effort
 
 	// As in a Want, for the report of the fixed twin. That also has caveats for what only the broken twin does.
 	Strict       bool
@@ -62,12 +62,20 @@ func (pair Twins) runCommand(t *testing.T) {
 		return
 	}
 	twin := pair.Fixed
+	pair.Options.Aim = explorer.AimAtNoViolation
 	if variant == brokenVariant {
-		twin = pair.Broken
+		twin, pair.Options.Aim = pair.Broken, explorer.AimAtViolated
 	}
 	pair.Options.Effort = cmp.Or(pair.Options.Effort, 1)
 	pair.Options.Algorithm = twin.Algorithm
 	runCommand(t, variant, twin.System, pair.Options)
+}
+
+func (pair Twins) aim() explorer.Aim {
+	if pair.MustProve {
+		return explorer.AimAtHolds
+	}
+	return explorer.AimAtNoViolation
 }
 
 // checkTwins is check for twins.
@@ -75,6 +83,8 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	t.Helper()
 	pair.Options.Effort = cmp.Or(pair.Options.Effort, 1)
 	pair.Options.CheapLabels = true
+	pair.Options.Aim = cmp.Or(pair.Options.Aim, pair.aim())
+	pair.Broken.Property = cmp.Or(pair.Property, pair.Broken.Property)
 	ctx, options, limit, cancel := limited(interrupt, t, withDiagrams(pair.Options), left)
 	defer cancel()
 	r, err := explorer.ExploreTwins(ctx, pair.Broken, pair.Fixed, options)

@@ -158,6 +158,16 @@ func (c *Caller) Watched(f func() error) error {
 	})
 }
 
+// Paused runs f, which can block for long, and calls no user code. It must be called between two calls of user code. Meanwhile the
+// current Watch is not locked, because a goroutine that waits for a lock stops the clock of testing/synctest.
+func (c *Caller) Paused(f func()) {
+	if w := c.watch; w != nil {
+		w.lock.Unlock()
+		defer w.lock.Lock()
+	}
+	f()
+}
+
 // Within runs f with the current Watch of the Caller, or with a new one.
 func Within[T any](c *Caller, f func(w *Watch) (T, error)) (T, error) {
 	c.pulse()

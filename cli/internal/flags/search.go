@@ -59,6 +59,28 @@ func Effort() command.Flag {
 	return command.Flag{Name: "effort", Category: searchCategory, Value: "N", Doc: "get the best answer for this amount of work, of which 1 is about 15 s; the report is the same on every machine (default: search until all is explored)", Brief: "limit the work of a large search; 1 is about 15 s"}
 }
 
+// Aim returns the flag that says which verdict an effort should favour.
+func Aim() command.Flag {
+	return command.Flag{Name: "aim", Category: searchCategory, Value: "VERDICT", Doc: "let an effort favour the searches for one verdict, as the Want of a test does: holds, violated or no-violation; the first two go on to three times the effort"}
+}
+
+// aim reads --aim.
+func aim(c *command.Call) explorer.Aim {
+	if !c.IsSet("aim") {
+		return explorer.NoAim
+	}
+	if !c.IsSet("effort") {
+		c.Check(command.Hintf("add --effort", "--aim %s: only an effort has an aim", c.String("aim")))
+	}
+	for _, a := range []explorer.Aim{explorer.AimAtHolds, explorer.AimAtViolated, explorer.AimAtNoViolation} {
+		if a.String() == c.String("aim") {
+			return a
+		}
+	}
+	c.Failf("--aim %s: it must be holds, violated or no-violation", c.String("aim"))
+	return explorer.NoAim
+}
+
 // Symmetry returns the flag for a search with symmetry.
 func Symmetry() command.Flag {
 	return command.Flag{Name: "symmetry", Category: searchCategory, Doc: "count states once that differ only in the IDs of interchangeable agents; caulk checks that they are, and the result is the same"}
@@ -95,7 +117,7 @@ const MostEffort = 1_000_000
 
 const maxWorkers = 1024 // more than any machine can use
 
-// ReadSearch reads Effort, Order, Bounds and Checkpoints.
+// ReadSearch reads Effort, Aim, Order, Bounds and Checkpoints.
 func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 	o := explorer.Options{
 		KeepGoing:   c.Bool("keep-going"),
@@ -105,6 +127,7 @@ func ReadSearch(c *command.Call, sys *model.System) explorer.Options {
 		MaxMemory:   value(c, "max-memory", 0, memorySize),
 		HandlerTime: value(c, "handler-time", 0, positiveDuration),
 		Seed:        seed(c),
+		Aim:         aim(c),
 		Shard:       shard(c),
 		NoReduction: c.String("reduce") == "none",
 		Properties:  propertyNames(c, sys),

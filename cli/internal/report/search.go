@@ -154,7 +154,7 @@ func writeCounts(p *terminal.Page, r *explorer.Report) {
 
 // isSymbolic reports whether the counts of a report are those of a symbolic search, which has only that of the states.
 func isSymbolic(r *explorer.Report) bool {
-	return r.Effort != nil && r.Effort.IsSymbolic && r.Verdict == explorer.Holds
+	return r.Effort != nil && r.Effort.IsSymbolic && r.Complete
 }
 
 // exploredText describes the order and the extent of the search.

@@ -125,7 +125,7 @@ func reasonText(r *explorer.Report) string {
 	switch {
 	case r.Violation != nil:
 		return subjectIn(r).violated(r) + ": " + printable.Line(printable.FirstLine(r.Violation.Reason))
-	case r.Verdict == explorer.Violated && !r.Complete:
+	case r.Verdict == explorer.Violated && r.Effort != nil && (r.Effort.Proved != nil || !r.Complete):
 		return unreached(r) + ": not reached in a simpler system, whose agents can do all that they can here"
 	case r.Verdict == explorer.Violated:
 		return unreached(r) + ": not reached in any of " + plural(r.States, "state")

@@ -59,6 +59,8 @@ func (b *base) search() error {
 			space, err = b.grow(space)
 		case err == errReduce:
 			space, err = b.reduce(space)
+		case err == errCheckRuns:
+			space, err = b.checkRunsSoFar(space)
 		case err == nil || err == search.ErrCut:
 			if more, err = b.mustRepeat(); more {
 				space, err = b.startOver(space)

@@ -24,6 +24,35 @@ func (b *base) shouldCheckLiveness() bool {
 	return (b.Cut.IsCounted() || b.Cut.Name == search.EndlessPile) && !b.IsOptional
 }
 
+// errCheckRuns interrupts a search between two levels, to look for fair loops.
+var errCheckRuns = errors.New("it is time to check the properties of infinite runs")
+
+func (b *base) isCheckOfRunsDue() bool {
+	return b.CheckRunsFrom > 0 && b.Work() >= b.CheckRunsFrom && b.Checker.Any((*property.Property).IsUndecided)
+}
+
+// checkRunsSoFar looks for a violation of a property of infinite runs among the complete levels. It returns search.ErrCut if it finds
+// one, and otherwise the space in which the search continues. The work grows fourfold until the next check, so all checks together
+// take a third more than the last.
+func (b *base) checkRunsSoFar(s *space) (*space, error) {
+	b.CheckRunsFrom = 4 * b.Work()
+	s, err := b.checkLiveness(s)
+	if err != nil {
+		return s, err
+	}
+	if b.IsOver() {
+		b.Cut = &search.Cut{Name: search.OutOfWork}
+	}
+	if b.Cut != nil {
+		return s, search.ErrCut
+	}
+	for i := range b.Checker.Properties {
+		p := &b.Checker.Properties[i]
+		p.Undecided = p.Kind.Liveness() // only the last check decides that a property holds
+	}
+	return b.grow(s) // the check has released the workers
+}
+
 // fairBytes is the most bytes that package fair needs for a state.
 const fairBytes = 40
 

@@ -64,7 +64,7 @@ func (b *base) spaceOf(l *stateset.Layout, dead *reduce.Dead) *space {
 func (s *states) depth() int { return s.Levels.Depth() }
 
 // run continues the search. It returns nil if there are no more states, search.ErrCut if the search
-// must end, search.ErrOutgrown if the layout is too small, and errReduce to look for dead messages.
+// must end, search.ErrOutgrown if the layout is too small, errReduce to look for dead messages, and errCheckRuns to look for fair loops.
 func (s *space) run() error {
 	if s.States == 0 { // the start states are still in the outboxes
 		s.workers[0].Out.Flush()
@@ -164,6 +164,9 @@ func (s *space) nextLevel() (more bool, err error) {
 	}
 	if s.growing == 0 {
 		return false, nil
+	}
+	if s.isCheckOfRunsDue() {
+		return false, errCheckRuns
 	}
 	s.reduction.closeLevel(found, s.Sys.Results)
 	if s.reduction.isDue(s.States) {
@@ -293,6 +296,7 @@ func (s *space) add(all []progress) {
 		}
 	}
 	s.Checker.Add(&total)
+	s.StoredBytes = s.States * int64(8*s.Layout.Words+8)
 	if s.Inconsistent += total.Inconsistent; total.Halted > 0 {
 		if s.Halted += total.Halted; s.ShortestHalt < 0 {
 			s.ShortestHalt = s.depth() + 1

@@ -1,343 +1,217 @@
-// Package effort gets the best answer about a system that an amount of work can buy. It only calls other searches, in the
-// order of a Schedule.
+// Package effort gets the best answer about a system that an amount of work can buy. It is a portfolio: several strategies search
+// side by side, and one loop gives the next slice of work to the one that has had the least for its weight. The strategies only add
+// findings. Package verdict says what they mean, and whether anything is left to decide.
 //
-// The system is violated only by a path in the system itself, or in one that its author has declared to be a smaller size
-// of it. It holds only after a complete search: of the system, or of a simpler one with the same agents.
+// Nothing but the end depends on the amount of work, so a larger effort continues a smaller one. StableCounts is the exception.
 package effort
 
 import (
-	"errors"
+	"cmp"
+	"fmt"
 	"slices"
 
-	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
 
 // Unit is the work of an effort of 1.
 const Unit search.Work = 12_000_000_000
 
-// Question is a system with the means to search it.
+// Question is a system to search.
 type Question struct {
 	System     *model.System
 	Properties []model.Property // to check
-	Space      *smaller.Space
-	Work       search.Work
-	Schedule   []Turn
-	Seed       uint64
-	Symmetry   bool // the user has asked for it
-	Shift      bool // likewise
+	Space      *smaller.Space   // nil: no smaller settings are searched
+	Symmetry   bool             // the user has asked for it
+	Spare      int              // the number of hunts that can run in the background
+	IsFix      bool             // see verdict.Findings
 
-	// StableCounts permits only the proofs whose counts are the same in every release: of the system, and of its agents on a set.
-	StableCounts bool
+	Work       search.Work // that the user has asked for
+	Limit      search.Work // at which it gives up
+	Aim        Aim
+	Strategies []Strategy
 
-	// Hints are paths that can lead to a violation. They are followed after the search AsAsked.
-	Hints []hunt.Script
+	// HeadStart is the work for which the search breadth first runs alone. If it ends by then, the report is that of a plain search.
+	HeadStart search.Work
 
-	// Search runs a task with the user's other options. It returns the search when it is over.
-	Search func(Task) (*search.Search, error)
-
-	// Start is Search in the background, for at most Spare hunts in System at a time.
-	Start func(Task) Running
-	Spare int
-
-	// MostInHunt limits the work of one hunt, because its table of local transitions grows with it; 0: a Unit.
-	MostInHunt search.Work
-}
-
-// Task is one search.
-type Task struct {
-	Step       string // what it is a part of, for the progress
-	System     *model.System
-	Properties []model.Property
-	Work       search.Work // 0: no limit
-	Symmetry   bool
-	Seed       uint64
-
-	// Hunt is a search that stores no single states, such as a function of package hunt; nil: search breadth first.
-	Hunt func(*search.Search) error
-
-	GivesUp func(*search.Search) bool // see search.Options
+	// IsUnfinished keeps the effort going, although no search can change the verdict, unless there is a violation. It can be nil.
+	IsUnfinished func(*Effort) bool
 }
 
 // Answer is what the work has shown.
 type Answer struct {
-	// Decisive is the search that has found a violation, or has explored the whole system; or nil.
-	Decisive *search.Search
-	FoundBy  string          // the step or the order that has found the violation
-	Lowered  smaller.Setting // not empty if Decisive has searched a smaller size
+	Findings verdict.Findings
 
-	// Widest is the last search breadth first of the system.
-	Widest *search.Search
+	// Shown is the search whose counts and diagrams a report has: the one with the violation, or else the deepest search breadth first.
+	Shown   *search.Search
+	FoundBy string          // the strategy, or the order of a hunt, that has found the violation
+	Lowered smaller.Setting // not empty if Shown has searched a smaller size of the system
 
-	// Simpler is nil unless a simpler system was searched completely. Proved contains the properties that hold in the system because of
-	// it. If IsProved is set, it and the witnesses decide all properties.
-	Simpler  *SimplerProof
-	Proved   map[string]bool
-	IsProved bool
-	Refuted  map[string]bool // the sometimes properties that the system cannot reach, because a simpler one does not
+	// By property, a search that has reached it, and a hunt that suspects a stall.
+	Witnesses, Stalls map[string]*search.Search
 
-	// Witnesses contains, by the name of a sometimes property, a search of the system that has reached it.
-	Witnesses map[string]*search.Search
-	Tested    map[string]int64 // by property, the most states of the system to which it has applied in one search
-	Evidence  search.Evidence  // of all searches of the system
-
-	// By property of infinite runs: the fair runs of all hunts, a hunt that suspects a stall, and whether it was pending at a halt.
-	SampledRuns  map[string]int64
-	Stalls       map[string]*search.Search
-	AwaitsAtHalt map[string]bool
-
-	Sample  Sample
-	Smaller []Smaller // in the order of their searches
-	Notes   []string
-	Spent   search.Work
-	Cut     *search.Cut // if a limit or an interrupt has ended the work
+	Notes []string
+	Spent search.Work
 }
 
-// AllEvidence returns the evidence on which the answer rests.
-func (a *Answer) AllEvidence() search.Evidence {
-	if a.Decisive != nil {
-		return a.Decisive.Evidence()
+// Effort is a question that is being answered.
+type Effort struct {
+	Question
+	session *Session
+	loop    loop
+	answer  Answer
+
+	// Each search of the system has an element of slots, which it replaces as it goes on.
+	slots    []verdict.Findings
+	found    verdict.Findings // of all slots
+	decision verdict.Decision
+
+	refinement refinement
+	hasFailed  bool // the search of another system has returned an error
+}
+
+// Answer spends the work of a question. The error is that of a search of the system itself.
+func (x *Session) Answer(q Question) (*Answer, error) {
+	e := x.Begin(q)
+	for e.Spent() < q.Limit && e.Step() {
 	}
-	return a.Evidence
+	if q.Aim == AtNoViolation {
+		e.HuntEnough()
+	}
+	return e.End()
 }
 
-// Sample describes the hunts in the system.
-type Sample struct {
-	Moves   int64
-	Deepest int
-
-	// Walks is the number of walks that have begun at a start. Reaching contains, by sometimes property, how many have reached it.
-	Walks    int64
-	Reaching map[string]int64
-}
-
-// add adds a hunt.
-func (sample *Sample) add(s *search.Search) {
-	sample.Moves += s.Transitions
-	sample.Deepest = max(sample.Deepest, s.Deepest)
-	sample.Walks += s.SurveyedWalks
-	for _, p := range s.Checker.Properties {
-		if p.Kind == model.KindSometimes {
-			sample.Reaching[p.Name] += p.ReachingWalks
+// Begin returns an effort that has done nothing. Its End must be called.
+func (x *Session) Begin(q Question) *Effort {
+	e := &Effort{Question: q, session: x}
+	e.answer.Witnesses, e.answer.Stalls = map[string]*search.Search{}, map[string]*search.Search{}
+	aim := q.Aim
+	if x.StableCounts {
+		aim = atStableCounts
+		e.HeadStart = max(q.HeadStart, q.Work/15)
+	}
+	for _, s := range q.Strategies {
+		if s.Weights[aim] > 0 {
+			run := func(t *Turn) error { return s.Run(e, t) }
+			e.loop.turns = append(e.loop.turns, &Turn{Session: x, step: s.Name, weight: s.Weights[aim], after: search.Work(s.After) * e.HeadStart, run: run})
 		}
 	}
-}
-
-// Step is a way to spend work.
-type Step int
-
-// The steps.
-const (
-	AsAsked      Step = iota // search breadth first; it must come first
-	Hunt                     // look for a violation in the orders of package hunt
-	Symbolically             // search a simpler system with package symbolic
-	OnSet                    // search a simpler system breadth first; its network is a set, if that is possible
-	Completely               // search breadth first, with symmetry if the system declares it
-	Shrink                   // search smaller settings
-)
-
-var steps = [...]struct {
-	name string
-	run  func(e *effort, work search.Work) error
-}{
-	AsAsked:      {"breadth first", (*effort).searchAsAsked},
-	Hunt:         {"hunting", (*effort).hunt},
-	Symbolically: {"symbolic search", (*effort).proveSymbolically},
-	OnSet:        {"on a set", (*effort).proveOnSet},
-	Completely:   {"breadth first", (*effort).searchAgain},
-	Shrink:       {"smaller settings", (*effort).searchSmaller},
-}
-
-// Turn is a step with its share of the remaining work. A step that does not apply, or ends early, leaves its work to the later ones.
-// OnSet and Completely can also take more; see forecast.go.
-type Turn struct {
-	Step  Step
-	Share float64
-}
-
-// Schedule returns the turns of an effort. Most bugs show in a short hunt, so one comes before the attempts at a proof. Smaller
-// settings are of use only without a proof, so they come after these.
-func Schedule() []Turn {
-	return []Turn{{AsAsked, 1.0 / 15}, {Hunt, 1.0 / 7}, {Symbolically, 3.0 / 8}, {OnSet, 1.0 / 4}, {Completely, 1.0 / 3}, {Shrink, 1.0 / 3}, {Hunt, 1}}
-}
-
-// effort is a question that is being answered.
-type effort struct {
-	Question
-	Answer
-	step       string
-	isLastTurn bool
-	hunts      uint64 // the number so far
-
-	keep       noticed
-	failed     map[liberties]bool // with which a symbolic search has had a false alarm, or too little work
-	isTooLarge bool               // for a symbolic search
-
-	outOfMemory    *search.Cut // of any search
-	hasFailed      bool        // the search of another system has returned an error
-	canUseSymmetry bool
-	hasDelivered   bool // a delivery has had an effect in the system
-
-	hasLoweredTimeouts bool // in a smaller setting
-}
-
-// errDone ends the steps early.
-var errDone = errors.New("the effort has its answer, or no time left")
-
-func newEffort(q Question) *effort {
-	e := &effort{Question: q, canUseSymmetry: canUseSymmetry(&q)}
-	e.Witnesses, e.Tested, e.Proved = map[string]*search.Search{}, map[string]int64{}, map[string]bool{}
-	e.Refuted = map[string]bool{}
-	e.Sample.Reaching = map[string]int64{}
-	e.failed = map[liberties]bool{}
-	e.SampledRuns, e.Stalls, e.AwaitsAtHalt = map[string]int64{}, map[string]*search.Search{}, map[string]bool{}
+	e.decide()
 	return e
 }
 
-// Spend answers a question. It returns an error if a search of the system itself does.
-func Spend(q Question) (*Answer, error) {
-	e := newEffort(q)
-	for i, turn := range q.Schedule {
-		e.step = steps[turn.Step].name
-		e.isLastTurn = i == len(q.Schedule)-1
-		err := steps[turn.Step].run(e, max(1, search.Work(turn.Share*float64(e.Work-e.Spent))))
-		if err == errDone {
-			break
+// Spent returns the work so far.
+func (e *Effort) Spent() search.Work { return e.loop.spent() }
+
+// Step gives a slice to one strategy. It returns false if none can add anything.
+func (e *Effort) Step() bool { return e.advance(e.loop.next()) }
+
+// HuntEnough lets the hunts go on until they have had two thirds of the work. A test that wants no violation passes by missing one, so
+// the attempts at a proof must not take that from them.
+func (e *Effort) HuntEnough() {
+	for _, t := range e.loop.turns {
+		for t.step == Hunting && t.work < e.Work*2/3 && !e.decision.IsFinal && e.advance(t) {
 		}
+	}
+}
+
+func (e *Effort) advance(t *Turn) bool {
+	isUnfinished := e.IsUnfinished != nil && !e.found.IsViolated() && e.IsUnfinished(e)
+	isDecided := e.decision.IsFinal && !isUnfinished
+	isOver := isDecided || e.session.cut != "" || e.loop.err() != nil
+	if isOver || t == nil || t.isOver {
+		return false
+	}
+	t.resume("")
+	return true
+}
+
+// End stops all searches, and returns the answer.
+func (e *Effort) End() (*Answer, error) {
+	x := e.session
+	endedBy := cmp.Or(x.cut, search.OutOfWork)
+	if x.cut == "" && x.hasDropped && e.loop.next() == nil {
+		endedBy = search.OutOfMemory
+	}
+	if err := e.stop(endedBy); err != nil {
+		return nil, err
+	}
+	if e.answer.Shown == nil { // it was dropped, or has not begun
+		s, err := x.Alone(BreadthFirst).Search(Task{System: e.System, Properties: e.Properties, Symmetry: e.Symmetry, Work: e.HeadStart, isBrief: true})
 		if err != nil {
 			return nil, err
 		}
+		e.Show(s)
+		e.learn(e.Slot(), s, BreadthFirst)
 	}
-	if e.Cut == nil && e.Spent < e.Work {
-		e.Cut = e.outOfMemory
+	if x.hasDropped {
+		e.note("the memory limit has ended a search before the end of the effort, so another machine can get further")
 	}
-	return &e.Answer, nil
+	e.decide()
+	a := &e.answer
+	a.Findings, a.Spent = e.found, e.Spent()
+	a.Findings.IsEffort = x.searches > 1 || !e.decision.IsFinal
+	if !e.decision.IsFinal {
+		a.Findings.EndedBy = endedBy
+	}
+	return a, nil
 }
 
-// run runs a task, and counts its work. If the time is over, it returns errDone with the search.
-func (e *effort) run(t Task) (*search.Search, error) {
-	t.Step = e.step
-	s, err := e.Search(t)
-	return e.count(t, s, err)
-}
-
-// count is the part of run that follows the search.
-func (e *effort) count(t Task, s *search.Search, err error) (*search.Search, error) {
-	if err != nil {
-		e.Spent += t.Work
-		return nil, err
+// stop ends all strategies. It returns the first error, unless a violation has come before it.
+func (e *Effort) stop(cut string) error {
+	wasViolated := e.found.IsViolated()
+	if e.decision.IsFinal { // a search that is interrupted takes no pass for its evidence
+		cut = search.Interrupt
 	}
-	e.Spent += s.Work()
-	switch {
-	case s.Cut == nil:
-	case s.Cut.Name == search.OutOfTime || s.Cut.Name == search.Interrupt:
-		e.Cut = s.Cut
-		return s, errDone
-	case s.Cut.Name == search.OutOfMemory:
-		e.outOfMemory = s.Cut
-		e.note("the memory limit has ended a search before its share of the effort, so another machine can get further")
-	}
-	return s, nil
-}
-
-func (e *effort) searchAsAsked(work search.Work) error {
-	s, err := e.run(Task{System: e.System, Properties: e.Properties, Work: work, Symmetry: e.Symmetry})
-	err = e.learnBreadthFirst(s, err)
-	for i := 0; i < len(e.Hints) && err == nil; i++ {
-		e.step = "a path of the other twin"
-		err = e.confirm(e.Hints[i])
-	}
-	return err
-}
-
-func (e *effort) searchAgain(work search.Work) error {
-	repeatsFirst := e.Symmetry || !e.usesSymmetry(e.System, e.Properties)
-	isHopeless := e.isTooLarge && needOf(e.Widest) > float64(e.mostFor(work))
-	if repeatsFirst && isHopeless && !e.isLastTurn {
+	e.loop.stop(cut)
+	if wasViolated {
 		return nil
 	}
-	s, err := e.searchCompletely(e.forecasted(Task{System: e.System, Properties: e.Properties}, work))
-	return e.learnBreadthFirst(s, err)
+	return e.loop.err()
 }
 
-func (e *effort) learnBreadthFirst(s *search.Search, err error) error {
-	if s == nil {
+// Ask spends a part of a strategy's work on another system, with the strategies of an effort, for as long as wants returns true for the
+// work so far. The Shown search of the answer can be nil. The error is ErrStopped, or that of a search of this system.
+func (t *Turn) Ask(sys *model.System, properties []model.Property, aim Aim, wants func(spent search.Work) bool) (*Answer, error) {
+	if cmp.Or(t.stop, t.cut) != "" {
+		return nil, ErrStopped
+	}
+	e := t.Begin(Question{System: sys, Properties: SameIn(sys, properties), Work: t.Unit, Aim: aim, Strategies: Strategies(), HeadStart: t.Unit / 200})
+	e.answer.Witnesses = nil // no report shows them
+	for _, inner := range e.loop.turns {
+		inner.step = t.step
+	}
+	before := t.work
+	for wants(e.Spent()) && e.Step() {
+		t.work = before + e.Spent()
+		if t.pause() != "" {
+			break
+		}
+	}
+	err := e.stop(search.Interrupt)
+	t.work = before + e.Spent()
+	e.answer.Findings, e.answer.Spent = e.found, e.Spent()
+	return &e.answer, err
+}
+
+// Excuse returns nil for the error of a search of another system, and notes the first. Such an error must not end the effort: the agents
+// need not be written for that system. It returns ErrStopped as it is.
+func (e *Effort) Excuse(t *Turn, err error) error {
+	if err == nil || err == ErrStopped {
 		return err
 	}
-	if e.Widest == nil || s.Deepest >= e.Widest.Deepest {
-		e.Widest = s
+	if !e.hasFailed { // later ones usually have the same cause
+		e.note(fmt.Sprintf("a search of the step %q has failed, which changes no verdict: %s", t.step, printable.FirstLine(err.Error())))
 	}
-	if hasEnded(s) {
-		e.Decisive, e.FoundBy, e.Cut = s, e.step, nil
-		return errDone
-	}
-	return e.learn(s, e.step, err)
+	e.hasFailed = true
+	return nil
 }
 
-// learn records what a search of the system has found. ended is the error with which it was returned.
-func (e *effort) learn(s *search.Search, finder string, ended error) error {
-	if isViolated(s) {
-		e.Decisive, e.FoundBy = s, finder
-		return errDone
-	}
-	e.hasDelivered = e.hasDelivered || s.Sys.HasEffectiveDelivery()
-	e.Evidence.Add(s.Evidence())
-	for i, p := range s.Checker.Properties {
-		e.Tested[p.Name] = max(e.Tested[p.Name], p.Tested)
-		e.AwaitsAtHalt[p.Name] = e.AwaitsAtHalt[p.Name] || p.AwaitsAtHalt
-		if p.SampledRuns > 0 {
-			e.SampledRuns[p.Name] += p.SampledRuns
-		}
-		if p.Stall != nil {
-			e.Stalls[p.Name] = s
-		}
-		if p.Reached() && p.IsTested() && e.Witnesses[p.Name] == nil && ended == nil {
-			// A search that only follows the path takes no memory. The entry ends the recursion.
-			e.Witnesses[p.Name] = s
-			ended = e.replaceWitness(p.Name, hunt.ScriptOf(s, i))
-		}
-	}
-	e.conclude()
-	if e.IsProved {
-		return errDone
-	}
-	return ended
-}
-
-func (e *effort) replaceWitness(name string, script hunt.Script) error {
-	s, err := e.follow(e.System, script)
-	if err == nil && hasReached(s, name) {
-		e.Witnesses[name] = s
-	}
-	return err
-}
-
-// follow makes the moves of a script in a system.
-func (e *effort) follow(sys *model.System, script hunt.Script) (*search.Search, error) {
-	const most = Unit / 100 // a system can have very many starts
-	return e.run(Task{System: sys, Properties: sameIn(sys, e.Properties), Work: most, Hunt: func(s *search.Search) error { return hunt.Follow(s, script, e.Shift) }})
-}
-
-// confirm makes the moves of a script in the system, and learns from that.
-func (e *effort) confirm(script hunt.Script) error {
-	s, err := e.follow(e.System, script)
-	if s == nil {
-		return err
-	}
-	return e.learn(s, e.step, err)
-}
-
-// sameIn returns the properties of another system with the same names. It can have others, such as one for each agent.
-func sameIn(sys *model.System, properties []model.Property) []model.Property {
-	return slices.DeleteFunc(slices.Clone(sys.Properties), func(p model.Property) bool {
-		return !slices.ContainsFunc(properties, func(q model.Property) bool { return q.Name == p.Name })
-	})
-}
-
-func (e *effort) note(text string) {
-	if !slices.Contains(e.Notes, text) {
-		e.Notes = append(e.Notes, text)
+func (e *Effort) note(text string) {
+	if !slices.Contains(e.answer.Notes, text) {
+		e.answer.Notes = append(e.answer.Notes, text)
 	}
 }

@@ -1,125 +1,124 @@
 package effort
 
 import (
-	"cmp"
 	"maps"
-	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 )
 
-// Much work is divided among several hunts, each with its own seed. They share nothing, so later ones can run in the background. Their
-// results are taken in the order of their seeds, and only if they are what a hunt would have given in its turn. So the answer does not
-// depend on Question.Spare.
+// The table of local transitions grows with the work of a hunt. So the work goes to one hunt after another, each with its own seed.
 
-// Running is a task in the background. Exactly one of its methods must be called.
-type Running interface {
-	// Wait returns what Question.Search would have returned.
-	Wait() (*search.Search, error)
-
-	// Discard ends the task, and waits for that.
-	Discard()
-}
-
-// plannedHunt is a hunt whose result has not been taken.
+// plannedHunt is a hunt in the system.
 type plannedHunt struct {
 	Task
-	running Running // nil unless it is in the background
-	order   string  // the result of hunt.Hunt
+	order     string          // the result of hunt.Hunt
+	suspected map[string]bool // the properties that had a stall when it was planned
 }
 
-func (e *effort) hunt(work search.Work) error {
-	for work > 0 {
+// hunt is the strategy that looks for a violation in the orders of package hunt.
+func (e *Effort) hunt(t *Turn) error {
+	if e.Spare > 0 {
+		defer e.salvageAhead(t)
+	}
+	for n := 0; ; n++ {
+		h, b := e.nextHunt(t, n)
+		slot := e.Slot()
+		h.tell = e.listener(slot)
+		var s *search.Search
 		var err error
-		work, err = e.huntTogether(work)
-		if err != nil {
+		if b != nil {
+			s, err = t.await(b, h.Task)
+		} else {
+			s, err = t.Search(h.Task)
+		}
+		goesOn, err := e.endHunt(t, slot, s, err, h.order)
+		if !goesOn {
 			return err
 		}
 	}
-	return nil
 }
 
-// huntTogether makes as many of the next hunts as can run at once, and returns the work that is left for more.
-func (e *effort) huntTogether(work search.Work) (left search.Work, err error) {
-	suspected, awaited := e.suspected(), e.awaited()
-	hunts := e.planHunts(work, suspected, awaited)
-	hasSeveral := len(hunts) > 1
-	for _, h := range hunts[1:] {
-		h.running = e.Start(h.Task)
-	}
-	defer func() {
-		for _, h := range hunts {
-			h.running.Discard()
-		}
-	}()
-	// A new suspicion or witness changes the later hunts.
-	for len(hunts) > 0 && maps.Equal(suspected, e.suspected()) && slices.Equal(awaited, e.awaited()) {
-		h := hunts[0]
-		hunts = hunts[1:]
-		s, err := e.resultOf(h)
-		if hasSeveral && err == nil && s.Cut != nil && s.Cut.Name == search.OutOfMemory {
-			e.Spare = 0 // alone, it can have enough
-			return work, nil
-		}
-		s, err = e.count(h.Task, s, err)
-		if s == nil {
-			return 0, err
-		}
-		e.Sample.add(s)
-		err = e.learn(s, h.order, err)
-		for err == errDone && e.Cut != nil && e.Decisive == nil && len(hunts) > 0 {
-			e.salvage(hunts[0])
-			hunts = hunts[1:]
-		}
-		if err != nil || s.Cut.Name != search.OutOfWork {
-			return 0, err
-		}
-		e.hunts++
-		work -= h.Work
-	}
-	return work, nil
-}
-
-// salvage takes the violation of a hunt in the background, if it has one, after the time limit or an interrupt has ended the effort.
-func (e *effort) salvage(h *plannedHunt) {
-	s, _ := h.running.Wait() // without the time limit, an earlier violation could have hidden an error, too
-	if s != nil && isViolated(s) {
-		e.Decisive, e.FoundBy = s, h.order
-	}
-}
-
-func (e *effort) planHunts(work search.Work, suspected map[string]bool, awaited []string) (hunts []*plannedHunt) {
-	completesProof := func(s *search.Search) bool {
-		return awaited != nil && all(awaited, func(name string) bool { return hasReached(s, name) })
-	}
-	options := hunt.Options{Shift: e.Shift, Suspected: suspected}
-	for work > 0 && len(hunts) <= e.Spare {
-		h := &plannedHunt{Task: Task{Step: e.step, System: e.System, Properties: e.Properties, GivesUp: completesProof}}
-		h.Work = min(work, cmp.Or(e.MostInHunt, Unit))
-		h.Seed = e.Seed<<16 + e.hunts + uint64(len(hunts))
-		h.Hunt = func(s *search.Search) (err error) {
-			h.order, err = hunt.Hunt(s, options)
+// walkLong is the strategy that makes ever longer walks.
+func (e *Effort) walkLong(t *Turn) error {
+	for n := uint64(0); ; n++ {
+		slot := e.Slot()
+		s, err := t.Search(Task{System: e.System, Properties: e.Properties, Work: t.Unit, Seed: t.Seed<<16 + n, Explore: hunt.Long, tell: e.listener(slot)})
+		goesOn, err := e.endHunt(t, slot, s, err, LongWalks)
+		if !goesOn {
 			return err
 		}
-		hunts = append(hunts, h)
-		work -= h.Work
 	}
-	return hunts
 }
 
-func (e *effort) resultOf(h *plannedHunt) (*search.Search, error) {
-	if h.running != nil {
-		return h.running.Wait()
+// planHunt returns the hunt with a number. The first is short, because a second seed finds more than the same work in the first.
+func (e *Effort) planHunt(t *Turn, n int) *plannedHunt {
+	h := &plannedHunt{suspected: e.suspected()}
+	h.Task = Task{System: e.System, Properties: e.Properties, Work: t.Unit, Seed: t.Seed<<16 + uint64(n)}
+	if n == 0 {
+		h.Work = max(1, t.Unit/7)
 	}
-	return e.Search(h.Task)
+	h.Explore = func(s *search.Search) (err error) {
+		h.order, err = hunt.Hunt(s, hunt.Options{Shift: t.Shift, Suspected: h.suspected})
+		return err
+	}
+	return h
+}
+
+// nextHunt returns the hunt with a number, and its search if that is in the background. It starts later ones there, if the
+// effort is likely to reach them.
+func (e *Effort) nextHunt(t *Turn, n int) (h *plannedHunt, b *background) {
+	if e.Spare == 0 {
+		return e.planHunt(t, n), nil
+	}
+	if len(t.ahead) > 0 && !maps.Equal(t.ahead[0].hunt.suspected, e.suspected()) {
+		t.discardAhead()
+	}
+	h = e.planHunt(t, n)
+	if len(t.ahead) > 0 {
+		b, t.ahead = t.ahead[0], t.ahead[1:]
+		h = b.hunt
+	}
+	for n > 0 && len(t.ahead) < e.Spare && !t.hasDropped {
+		later := n + 1 + len(t.ahead)
+		if search.Work(later-1)*t.Unit >= e.Work/2 {
+			break
+		}
+		t.ahead = append(t.ahead, t.startAhead(e.planHunt(t, later)))
+	}
+	return h, b
+}
+
+// endHunt learns from a hunt that is over, and reports whether another should follow.
+func (e *Effort) endHunt(t *Turn, slot int, s *search.Search, failure error, finder string) (goesOn bool, err error) {
+	for name, found := range e.slots[slot].Properties { //tidy:unordered it fills a map
+		if found.HasStall && s != nil {
+			e.answer.Stalls[name] = s
+		}
+	}
+	if t.stop != "" { // only its news count, because in the background it has got further
+		return false, ErrStopped
+	}
+	if failure != nil {
+		return false, failure
+	}
+	e.learn(slot, s, finder)
+	for name, found := range e.slots[slot].Properties { //tidy:unordered likewise
+		if found.HasStall {
+			e.answer.Stalls[name] = s
+		}
+	}
+	if s.Cut != nil && s.Cut.Name == search.OutOfMemory { // a new hunt is worthwhile only if it has room to get somewhere
+		return s.Work() >= e.HeadStart, nil
+	}
+	return s.Cut != nil && s.Cut.Name == search.OutOfWork, nil
 }
 
 // suspected returns the properties that have a stall.
-func (e *effort) suspected() map[string]bool {
+func (e *Effort) suspected() map[string]bool {
 	names := map[string]bool{}
 	for _, p := range e.Properties {
-		names[p.Name] = e.Stalls[p.Name] != nil
+		names[p.Name] = e.answer.Stalls[p.Name] != nil
 	}
 	return names
 }

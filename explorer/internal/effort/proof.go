@@ -2,81 +2,86 @@ package effort
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
-	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/model"
 )
 
-// SimplerProof is a complete search of a simpler system. simpler.go says why it is a proof for the system.
-type SimplerProof struct {
-	Search    *search.Search
-	Holds     []string       // the properties of safety that carry over
-	Unlimited []model.Budget // the faults with any number of which they hold
+// This file has the two strategies that search over-approximations of the system. relax.go says why such a search is a proof. Each begins
+// with the most relaxed one, and refines it after a spurious counterexample.
 
-	Symbolic *symbolic.Result // nil after a search breadth first
+// refinement is what the attempts at a proof know of each other.
+type refinement struct {
+	keep       noticed
+	hasJudged  bool                 // see keepJudgedCrashes
+	isSymbolic map[relaxations]bool // a symbolic search has begun with these; false if it is over
+	isSpurious map[relaxations]bool // a symbolic search has met a spurious counterexample with these
 }
 
-// attempt is the search of one simpler system.
+// attempt is the search of one over-approximation.
 type attempt struct {
 	Task
-	with  liberties
-	until search.Work // the work of the effort at which its step ends
+	with relaxations
 
-	// The results.
-	search      *search.Search // nil if there was none, or if it has failed
-	proof       *SimplerProof  // or nil
-	unreachable []string       // sometimes properties
+	isUnfinished bool // a limit has ended it
+	isVoid       bool // user code has asked about a fault that it lacks
 }
 
-// tryLadder searches simpler systems with a function, each closer to the system than the last, until all is decided that they can decide.
-func (e *effort) tryLadder(work search.Work, try func(a *attempt) error) error {
-	if e.Shift || e.Widest.Starts == nil { // shifts must be tested in the states of the system itself
+// refine searches over-approximations with a function, each closer to the system than the last, until they can decide nothing more.
+func (e *Effort) refine(t *Turn, try func(*Turn, *attempt) error) error {
+	if t.Shift { // shifts must be tested in the states of the system itself
 		return nil
 	}
-	until := e.Spent + work
-	e.keep.crashes = e.keep.crashes || e.judgesCrashes()
-	rungs := ladder(e.System, e.Evidence.Permitted != 0)
-	if e.StableCounts {
-		rungs = slices.DeleteFunc(rungs, func(l liberties) bool { return l != liberties{onSet: true} || len(e.System.AllCuts()) > 0 })
-		e.keep = noticed{crashes: true, cuts: true}
+	candidates := refinements(e.System, e.found.Evidence.Permitted != 0)
+	if t.StableCounts {
+		candidates = slices.DeleteFunc(candidates, func(r relaxations) bool { return r != relaxations{onSet: true} || len(e.System.AllCuts()) > 0 })
+		e.refinement.keep = noticed{crashes: true, cuts: true}
 	}
-	for len(rungs) > 0 && e.Spent < until && slices.ContainsFunc(e.Properties, e.isOpen) {
-		a := e.newAttempt(rungs[0], until)
-		if err := try(a); err != nil {
+	for len(candidates) > 0 && e.hasOpen() {
+		if err := e.keepJudgedCrashes(t); err != nil {
 			return err
 		}
-		if a.search != nil && e.lacksFault(a.search) {
-			e.keep = e.keep.and(a.search)
-			continue
+		a := &attempt{with: candidates[0]}
+		a.System = relax(*e.System, a.with, e.refinement.keep)
+		a.Properties = slices.DeleteFunc(slices.Clone(e.Properties), func(p model.Property) bool { return !e.canCarryOver(p) })
+		if err := try(t, a); err != nil {
+			return err
 		}
-		e.adopt(a)
-		if e.IsProved {
-			return errDone
-		}
-		// Without added faults, the next rung can be finite where this one is not. Without the set, it has still more states.
-		isUnfinished := a.search != nil && a.search.Cut != nil
-		if isUnfinished && !a.with.addsFaults() {
+		// Without added faults, the next one can be finite where this one is not. Without the set, it has still more states.
+		if a.isUnfinished && !a.isVoid && !a.with.addsFaults() {
 			break
 		}
-		rungs = rungs[1:]
+		if !a.isVoid {
+			candidates = candidates[1:]
+		}
 	}
 	return nil
 }
 
-// judgesCrashes reports whether a property is evaluated for a crash, although that changes no state that an EachChange compares.
-func (e *effort) judgesCrashes() bool {
-	checker := e.Widest.Checker
-	for i := range checker.Properties {
-		if checker.Properties[i].ByMove() && !checker.IsEachChange(i, &e.Widest.Starts[0]) {
-			return true
-		}
+// keepJudgedCrashes keeps the crashes if a property is evaluated for one, although that changes no state that an EachChange compares.
+func (e *Effort) keepJudgedCrashes(t *Turn) error {
+	r := &e.refinement
+	hasSteps := slices.ContainsFunc(e.Properties, func(p model.Property) bool { return p.Kind == model.KindStep })
+	if r.hasJudged || !hasSteps {
+		return nil
 	}
-	return false
+	areAllEachChange := false
+	_, err := t.Search(Task{System: e.System, Properties: e.Properties, Explore: func(s *search.Search) error {
+		_, err := s.Begin()
+		areAllEachChange = err == nil
+		for i := 0; areAllEachChange && i < len(s.Checker.Properties); i++ {
+			areAllEachChange = !s.Checker.Properties[i].ByMove() || s.Checker.IsEachChange(i, &s.Starts[0])
+		}
+		return s.Finish(err)
+	}})
+	r.keep.crashes = r.keep.crashes || !areAllEachChange
+	r.hasJudged = true
+	return e.Excuse(t, err)
 }
 
 // and adds the faults that user code has asked about in a search.
@@ -84,197 +89,218 @@ func (n noticed) and(s *search.Search) noticed {
 	return noticed{crashes: n.crashes || s.Sys.Asked.Crashed.Load(), cuts: n.cuts || s.Sys.Asked.Cuts.Load()}
 }
 
-// lacksFault reports whether user code has asked about a fault that a simpler system has left out. That search then shows nothing.
-func (e *effort) lacksFault(s *search.Search) bool {
-	simple, asked := s.Sys.Model, noticed{}.and(s)
-	lacksCrashes := len(simple.Crash) < len(e.System.Crash)
-	lacksCuts := simple.Budgets[model.Partitions] < e.System.Budgets[model.Partitions]
+// lacksFault reports whether user code has asked about a fault that an over-approximation has left out. That search then shows nothing.
+func (e *Effort) lacksFault(s *search.Search) bool {
+	relaxed, asked := s.Sys.Model, noticed{}.and(s)
+	lacksCrashes := len(relaxed.Crash) < len(e.System.Crash)
+	lacksCuts := relaxed.Budgets[model.Partitions] < e.System.Budgets[model.Partitions]
 	return (asked.crashes && lacksCrashes) || (asked.cuts && lacksCuts)
 }
 
-// canCarryOver reports whether the search of a simpler system can show anything about a property.
-func (e *effort) canCarryOver(p model.Property) bool {
-	readsNetwork := e.Widest.Checker.Any(func(q *property.Property) bool { return q.Name == p.Name && q.ReadsNetwork })
-	isUnreached := p.Kind == model.KindSometimes && e.Witnesses[p.Name] == nil && !e.Refuted[p.Name]
-	return isUnreached || (isSafety(p) && !readsNetwork)
-}
+// isUseless is the Task.GivesUp of an attempt.
+func (e *Effort) isUseless(s *search.Search) bool { return e.lacksFault(s) || !e.hasOpen() }
 
-// isOpen reports whether that is still to be shown.
-func (e *effort) isOpen(p model.Property) bool {
-	hasProof := e.Simpler != nil && slices.Contains(e.Simpler.Holds, p.Name)
-	return e.canCarryOver(p) && !hasProof
-}
-
-func isSafety(p model.Property) bool { return p.Kind == model.KindAlways || p.Kind == model.KindStep }
-
-func (e *effort) newAttempt(with liberties, until search.Work) *attempt {
-	a := &attempt{with: with, until: until}
-	a.System = simpler(*e.System, with, e.keep)
-	a.Properties = slices.DeleteFunc(slices.Clone(e.Properties), func(p model.Property) bool { return !e.canCarryOver(p) })
-	return a
-}
-
-// proveSymbolically is the step Symbolically.
-func (e *effort) proveSymbolically(work search.Work) error {
-	if e.StableCounts {
-		return nil
+// end records how the search of an attempt has ended.
+func (e *Effort) end(a *attempt, s *search.Search) {
+	a.isUnfinished, a.isVoid = s.Cut != nil, e.lacksFault(s)
+	if a.isVoid {
+		e.refinement.keep = e.refinement.keep.and(s)
 	}
-	return e.tryLadder(work, e.searchSymbolically)
 }
 
-func (e *effort) searchSymbolically(a *attempt) error {
+// canCarryOver reports whether the search of an over-approximation can show anything about a property.
+func (e *Effort) canCarryOver(p model.Property) bool {
+	found := e.found.Properties[p.Name]
+	isUnreached := p.Kind == model.KindSometimes && !found.IsReached && !e.found.Refuted[p.Name]
+	return isUnreached || (IsSafety(p) && !found.ReadsNetwork)
+}
+
+// hasOpen reports whether that is still to be shown about any property.
+func (e *Effort) hasOpen() bool {
+	return slices.ContainsFunc(e.Properties, func(p model.Property) bool {
+		isCovered := e.found.Proof != nil && slices.Contains(e.found.Proof.Covers, p.Name)
+		return e.canCarryOver(p) && !isCovered
+	})
+}
+
+// IsSafety reports whether a property is about states or moves.
+func IsSafety(p model.Property) bool { return p.Kind == model.KindAlways || p.Kind == model.KindStep }
+
+// proveSymbolically is the strategy that searches with package symbolic.
+func (e *Effort) proveSymbolically(t *Turn) error {
+	r := &e.refinement
+	if r.isSymbolic == nil {
+		r.isSymbolic, r.isSpurious = map[relaxations]bool{}, map[relaxations]bool{}
+	}
+	return e.refine(t, func(t *Turn, a *attempt) error {
+		if isRunning, hasBegun := r.isSymbolic[a.with]; hasBegun { // in the other row of this strategy
+			a.isUnfinished = isRunning
+			return nil
+		}
+		r.isSymbolic[a.with] = true
+		err := e.searchSymbolically(t, a)
+		r.isSymbolic[a.with] = a.isUnfinished
+		if a.isVoid {
+			delete(r.isSymbolic, a.with)
+		}
+		return err
+	})
+}
+
+func (e *Effort) searchSymbolically(t *Turn, a *attempt) error {
 	var r symbolic.Result
-	t := a.Task
-	t.Work = a.until - e.Spent
-	t.GivesUp = e.lacksFault
-	t.Hunt = func(s *search.Search) error {
+	options := symbolic.Options{IsReached: func(name string) bool { return e.found.Properties[name].IsReached }}
+	a.GivesUp = e.isUseless
+	a.Explore = func(s *search.Search) error {
 		if _, err := s.Begin(); err != nil || !symbolic.Covers(s) {
 			return s.Finish(err)
 		}
 		isFinite, err := settles(s)
 		if isFinite {
-			r, err = symbolic.Explore(s, symbolic.Options{})
+			r, err = symbolic.Explore(s, options)
 		}
 		return err
 	}
-	s, err := e.run(t)
-	if s == nil {
-		e.noteFailure(err)
+	s, err := t.Search(a.Task)
+	if err != nil {
+		return e.Excuse(t, err)
+	}
+	e.end(a, s)
+	var hints []hunt.Script
+	for _, moves := range r.Hints {
+		hints = append(hints, hunt.ScriptOfPath(s, global.Path{Moves: moves}))
+	}
+	switch {
+	case r.Ending == symbolic.Violated:
+		e.refinement.isSpurious[a.with] = !a.isVoid
+		hints = append(hints, hunt.Script{})
+		return e.examine(t, a, cmp.Or(r.Property, search.NoPanic), hints[0])
+	case r.Ending != symbolic.Proved || a.isVoid:
 		return nil
 	}
-	a.search = s
-	for i := 0; i < len(r.Hints) && err == nil; i++ {
-		err = e.confirm(hunt.ScriptOfMoves(s, r.Hints[i]))
+	proof := e.proofOf(a, s)
+	proof.IsSymbolic = true
+	if r.DisablesTimers {
+		proof.TimeoutLimit = new(a.System.Budgets[model.Timeouts])
 	}
-	if err != nil || e.lacksFault(s) {
-		return err
-	}
-	if r.Ending == symbolic.Violated && a.with == (liberties{}) {
-		e.note(fmt.Sprintf("a symbolic search has met a violation of %q, but no path to it was found: raise the effort", cmp.Or(r.Property, "no panic")))
-	}
-	if r.Ending != symbolic.Proved {
-		e.isTooLarge = e.isTooLarge || s.Cut != nil
-		e.failed[a.with] = r.Ending == symbolic.Violated || s.Cut != nil
-		return nil
-	}
-	a.proof = &SimplerProof{Search: s, Symbolic: &r}
 	for _, p := range a.Properties {
-		if isSafety(p) {
-			a.proof.Holds = append(a.proof.Holds, p.Name)
+		if IsSafety(p) {
+			proof.Covers = append(proof.Covers, p.Name)
 		}
 	}
-	a.unreachable = r.Unreachable
-	return nil
+	return e.adopt(t, proof, r.Unreachable, hints)
 }
 
-// proveOnSet is the step OnSet.
-func (e *effort) proveOnSet(work search.Work) error {
-	return e.tryLadder(work, func(a *attempt) error {
-		isSystem := a.with == liberties{} && isSame(e.System, a.System)
-		if isSystem { // that is the step Completely
+// proveExplicitly is the strategy that searches over-approximations breadth first.
+func (e *Effort) proveExplicitly(t *Turn) error {
+	return e.refine(t, func(t *Turn, a *attempt) error {
+		isSystem := a.with == relaxations{} && isSame(e.System, a.System)
+		isKnownSpurious := a.with.addsFaults() && e.refinement.isSpurious[a.with]
+		if isSystem || isKnownSpurious {
 			return nil
 		}
+		t.step = OnSet
 		if a.System.Network != model.Set {
-			e.step = "fewer faults"
+			t.step = "fewer faults"
 		}
-		return e.searchExplicitly(a)
+		if a.with.anyRestarts {
+			isFinite, err := seemsFinite(t, a.Task)
+			if !isFinite {
+				return e.Excuse(t, err)
+			}
+		}
+		switch {
+		case t.StableCounts: // the search of the system itself waits for it
+			a.Work = e.Work / 2
+		case a.with.addsFaults(): // they are a bonus, which must not cost the proof
+			a.Work = t.Unit / 25
+		}
+		return e.searchExplicitly(t, a)
 	})
 }
 
-// searchExplicitly searches a simpler system breadth first.
-func (e *effort) searchExplicitly(a *attempt) error {
-	if a.with.addsFaults() && e.failed[a.with] {
+// searchExplicitly proves as many properties of an attempt as it can. A violation ends a search, so the other properties are searched again.
+func (e *Effort) searchExplicitly(t *Turn, a *attempt) error {
+	a.GivesUp = e.isUseless
+	s, err := e.searchWithSymmetry(t, a.Task)
+	if err != nil {
+		return e.Excuse(t, err)
+	}
+	e.end(a, s)
+	if s.Violated() == "" && (a.isVoid || !s.IsComplete()) {
 		return nil
 	}
-	if a.with.anyRestarts {
-		if isFinite, err := e.seemsFinite(a.Task); !isFinite {
+	found := verdict.Of(s, true)
+	if name, path, isViolated := found.Violation(a.Properties); isViolated {
+		err := e.examine(t, a, name, path)
+		a.Properties = Without(a.Properties, name)
+		// Without the added faults, the other properties may be proved together with this one.
+		isOver := a.with.addsFaults() || a.isVoid || name == search.NoPanic || len(a.Properties) == 0
+		if err != nil || isOver {
+			a.isUnfinished = false
 			return err
 		}
+		return e.searchExplicitly(t, a)
 	}
-	t := e.forecasted(a.Task, a.until-e.Spent)
-	if a.with.addsFaults() { // they are a bonus, which must not cost the proof
-		t.Work = max(1, (a.until-e.Spent)/4)
-	}
-	cannotEnd := t.GivesUp
-	t.GivesUp = func(s *search.Search) bool { return e.lacksFault(s) || cannotEnd(s) }
-	s, err := e.searchEach(t, func(_ *search.Search, _ string, script hunt.Script) error {
-		err := e.confirm(script)
-		if err == nil && a.with.addsFaults() { // the next rung may prove the other properties together with this one
-			return errEnough
-		}
-		return err
-	})
-	a.search = s
-	if s == nil || err == errEnough {
+	if !found.IsComplete || s.Checker.AssumptionReadsNetwork {
 		return nil
 	}
-	if err != nil || !s.IsComplete() || isViolated(s) || s.Checker.AssumptionReadsNetwork {
-		return err
-	}
-	a.proof = &SimplerProof{Search: s}
-	for i := range s.Checker.Properties {
-		p := &s.Checker.Properties[i]
-		switch {
-		case p.Reached() && err == nil:
-			err = e.confirm(hunt.ScriptOf(s, i))
-		case p.Reached() || p.ReadsNetwork:
+	proof := e.proofOf(a, s)
+	proof.TimeoutLimit = s.TimeoutLimit(true)
+	var unreachable []string
+	var witnesses []hunt.Script
+	for _, p := range a.Properties {
+		switch result := found.Properties[p.Name]; {
+		case result.IsReached && !e.found.Properties[p.Name].IsReached:
+			witnesses = append(witnesses, *result.Path)
+		case result.IsReached || result.ReadsNetwork:
 		case p.Kind == model.KindSometimes:
-			a.unreachable = append(a.unreachable, p.Name)
-		case holds(s, p) && s.Halted == 0: // a halt is no violation, but the report names it, and it is not known whether the system has one
-			a.proof.Holds = append(a.proof.Holds, p.Name)
+			unreachable = append(unreachable, p.Name)
+		case s.Halted == 0: // the system need not have the halt, and then can go on from there
+			proof.Covers = append(proof.Covers, p.Name)
 		}
+	}
+	return e.adopt(t, proof, unreachable, witnesses)
+}
+
+// Without returns some properties without the one of a name.
+func Without(properties []model.Property, name string) []model.Property {
+	return slices.DeleteFunc(slices.Clone(properties), func(p model.Property) bool { return p.Name == name })
+}
+
+// examine makes the moves of a counterexample of an attempt in the system. If they are no violation there, it records them as spurious.
+func (e *Effort) examine(t *Turn, a *attempt, property string, path hunt.Script) error {
+	err := e.Confirm(t, path)
+	if !a.isVoid {
+		e.add(verdict.Findings{Spurious: []verdict.Spurious{{Property: property, Path: path, Relaxations: a.with.clauses()}}})
 	}
 	return err
 }
 
-// adopt makes the results of an attempt those of the effort. The report tells of one proof, so that of the most properties stays.
-func (e *effort) adopt(a *attempt) {
-	if a.proof == nil {
-		return
+// proofOf returns the proof that the complete search of an attempt is, without the properties that it covers.
+func (e *Effort) proofOf(a *attempt, s *search.Search) *verdict.Proof {
+	proof := &verdict.Proof{
+		Unlimited: unlimitedFaults(a.System, e.refinement.keep.and(s)), Unchecked: uncheckedFaults(e.System, a.System),
+		Evidence: s.Evidence(), OnlyActs: !s.Sys.HasEffectiveDelivery() && !s.IsIdle(),
+		Assumptions: verdict.DiskAssumptions(s), IsOnSet: a.System.Network == model.Set, Counts: verdict.CountsOf(s),
 	}
-	for _, name := range a.unreachable {
-		e.Refuted[name] = true
+	if e.session.WantsActivities {
+		proof.Activities = s.Activities()
 	}
-	if e.Simpler == nil || len(a.proof.Holds) > len(e.Simpler.Holds) {
-		a.proof.Unlimited = unlimitedFaults(a.System, e.keep.and(a.search))
-		e.Simpler = a.proof
-	}
-	e.conclude()
+	return proof
 }
 
-// conclude updates Proved and IsProved.
-func (e *effort) conclude() {
-	if e.Simpler == nil || !e.hasDelivered {
-		return
+// adopt adds a proof with the sometimes properties that it refutes, and tries the witnesses of the others in the system.
+func (e *Effort) adopt(t *Turn, proof *verdict.Proof, unreachable []string, witnesses []hunt.Script) error {
+	refuted := map[string]bool{}
+	for _, name := range unreachable {
+		refuted[name] = true
 	}
-	clear(e.Proved)
-	for _, name := range e.Simpler.Holds {
-		if e.Tested[name] > 0 && !e.Evidence.Properties[name].IsMistaken() {
-			e.Proved[name] = true
+	e.add(verdict.Findings{Proof: proof, Refuted: refuted})
+	for _, path := range witnesses {
+		if err := e.Confirm(t, path); err != nil {
+			return err
 		}
 	}
-	// A fault that is possible only deep in the system can be excluded there, although no search of the system has met it.
-	faults := property.Evidence{Permitted: e.Evidence.Permitted, Excluded: e.Evidence.Excluded | e.Simpler.Search.Checker.Evidence().Excluded}
-	isDecided := func(p model.Property) bool { return e.Proved[p.Name] || e.Witnesses[p.Name] != nil }
-	e.IsProved = e.Simpler.Search.Halted == 0 && all(e.Properties, isDecided) && !faults.PreventsAll()
-	if e.IsProved {
-		e.Evidence.Excluded = faults.Excluded
-	}
-}
-
-// awaited returns the sometimes properties without a witness, if a proof lacks nothing else; otherwise nil.
-func (e *effort) awaited() (names []string) {
-	if e.Simpler == nil || !e.hasDelivered || e.Simpler.Search.Halted > 0 || e.Evidence.PreventsAll() {
-		return nil
-	}
-	for _, p := range e.Properties {
-		switch {
-		case e.Proved[p.Name] || e.Witnesses[p.Name] != nil:
-		case p.Kind == model.KindSometimes && !e.Refuted[p.Name]:
-			names = append(names, p.Name)
-		default:
-			return nil
-		}
-	}
-	return names
+	return nil
 }

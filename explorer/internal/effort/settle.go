@@ -9,26 +9,21 @@ import (
 	"github.com/caulk-go/caulk/internal/call"
 )
 
-// A liberty can make a system endless: an agent counts its restarts, or the answers that a set delivers again and again. The search of
+// A relaxation can make a system endless: an agent counts its restarts, or the answers that a set delivers again and again. The search of
 // such a system would use up all work. Two random walks tell that far sooner. In a finite system, the agents soon run out of new states,
 // and in an endless one they find them at a steady rate. That is a guess, and only decides where work is spent.
 
-// seemsFinite makes such walks in the system of a task. The error is errDone or nil.
-func (e *effort) seemsFinite(t Task) (isFinite bool, err error) {
-	t.Work = max(1, min(mostInWalk, e.Work-e.Spent))
-	t.Hunt = func(s *search.Search) (err error) {
+// seemsFinite makes such walks in the system of a task.
+func seemsFinite(t *Turn, task Task) (isFinite bool, err error) {
+	task.Explore = func(s *search.Search) (err error) {
 		if _, err := s.Begin(); err != nil {
 			return s.Finish(err)
 		}
 		isFinite, err = settles(s)
 		return err
 	}
-	s, err := e.run(t)
-	if s == nil {
-		e.noteFailure(err)
-		return false, nil
-	}
-	return isFinite, err
+	_, err = t.Search(task)
+	return isFinite && err == nil, err
 }
 
 // mostInWalk limits the work of the walks, because the handlers of libraries can be slow.

@@ -6,70 +6,12 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
 
-// Script is a path in terms that depend neither on a search nor on the setting of its system.
-type Script struct {
-	cues     []cue
-	property string          // of the lasso
-	lasso    *property.Lasso // nil for a finite path
-}
-
-// Len returns the number of moves.
-func (s Script) Len() int { return len(s.cues) }
-
-// cue names a move.
-type cue struct {
-	kind   model.MoveKind
-	agent  int
-	action string
-	choice string
-	from   model.ID // of the message; 0 if the system does not tell its senders apart
-	body   string
-}
-
-func cueOf(sys global.System, m global.Move) cue {
-	c := cue{kind: m.Kind, agent: m.Agent, action: m.Action, choice: m.Choice}
-	if m.Message >= 0 {
-		c.from = sys.Messages[m.Message].From
-		c.body = canonical.Format(sys.Caller.Body(sys.Messages[m.Message].Body))
-	}
-	return c
-}
-
-func (c cue) names(sys global.System, m global.Move) bool {
-	if m.Kind != c.kind || m.Agent != c.agent || m.Action != c.action || m.Choice != c.choice {
-		return false
-	}
-	other := cueOf(sys, m)
-	return other.body == c.body && (other.from == c.from || other.from == 0 || c.from == 0)
-}
-
-// ScriptOf returns the path with which a search has violated or reached a property.
-func ScriptOf(s *search.Search, i int) Script {
-	p := &s.Checker.Properties[i]
-	return Script{cuesOf(s.Sys, s.PathOf(i).Moves), p.Name, p.Lasso}
-}
-
-// ScriptOfPanic returns the path on which a handler has panicked in a search.
-func ScriptOfPanic(s *search.Search) Script {
-	if s.Starts == nil {
-		return Script{}
-	}
-	return Script{cues: cuesOf(s.Sys, append(s.PathToPanic().Moves, s.Panic.Move))}
-}
-
-func cuesOf(sys global.System, moves []global.Move) (cues []cue) {
-	for _, m := range moves {
-		cues = append(cues, cueOf(sys, m))
-	}
-	return cues
-}
-
 // Follow makes those moves of a script that are possible, from each start, and evaluates the properties on the way. So whatever it finds
-// is true of this system, wherever the script comes from. A lasso counts only if all of it is possible, and is a fair run. Otherwise,
+// is true of this system, wherever the script comes from. If the script delivers a message twice, Follow duplicates it, where the system can.
+// A lasso counts only if all of it is possible, and is a fair run. Otherwise,
 // some fair runs continue from its path. They suspect no stall.
 func Follow(s *search.Search, script Script, shifts bool) error {
 	return run(s, func(h *hunter) (err error) {
@@ -80,7 +22,7 @@ func Follow(s *search.Search, script Script, shifts bool) error {
 		}
 		for i := range h.starts {
 			h.Walks++
-			p := h.start(i)
+			p := h.start((script.start + i) % len(h.starts))
 			if err := h.follow(p, script); err != nil {
 				return err
 			}
@@ -115,7 +57,7 @@ func (h *hunter) continueFrom(path *trail, name string) error {
 
 func (h *hunter) follow(p *position, script Script) error {
 	var spare global.State
-	for cues := script.cues; h.visit(p); {
+	for cues := h.cuesFor(script); h.visit(p); {
 		var all []global.Move
 		err := h.at(p, func() (err error) {
 			all, err = h.Sys.Moves(p.State) // a loop can need moves that change nothing
@@ -141,6 +83,18 @@ func (h *hunter) follow(p *position, script Script) error {
 		}
 	}
 	return h.poll()
+}
+
+// cuesFor returns the cues of a script, with a duplicate before each that leaves a copy, if the system needs that.
+func (h *hunter) cuesFor(script Script) (cues []cue) {
+	needsDuplicates := h.Sys.Model.Network != model.Set && script.lasso == nil
+	for _, c := range script.cues {
+		if c.leavesCopy && needsDuplicates {
+			cues = append(cues, cue{kind: model.Duplicate, agent: c.agent, from: c.from, body: c.body})
+		}
+		cues = append(cues, c)
+	}
+	return cues
 }
 
 // checkLasso records the lasso of a script, if the path to a position has all its moves, and violates its property here, too.

@@ -26,6 +26,8 @@ type walker struct {
 	mail      []mail // by message
 	turn      int    // counts the states of all walks
 
+	leastLength int // of a walk, whatever its plan
+
 	// Of the current walk.
 	plan  plan
 	phase phase
@@ -102,6 +104,7 @@ func (w *walker) walk(p *position) error {
 // begin draws a plan, and sets the clock.
 func (w *walker) begin() {
 	w.plan = w.drawPlan()
+	w.plan.length = max(w.plan.length, w.leastLength)
 	w.phase, w.now = phase{}, 0
 	w.turn++ // so all messages are new
 	w.wakes = w.wakes[:0]

@@ -215,6 +215,15 @@ func (e *Evidence) Add(other Evidence) {
 	e.Excluded |= other.Excluded
 }
 
+// About returns the part of the evidence that concerns some properties.
+func (e Evidence) About(names []string) Evidence {
+	part := Evidence{Properties: map[string]Looks{}, Loops: map[string][]string{}}
+	for _, name := range names {
+		part.Properties[name], part.Loops[name] = e.Properties[name], e.Loops[name]
+	}
+	return part
+}
+
 // Evidence returns the evidence so far.
 func (c *Checker) Evidence() Evidence {
 	e := Evidence{

@@ -32,31 +32,52 @@ func hasCondition(e *local.Effect) bool { return e.Spends != 0 || e.Needs != 0 }
 
 // NoteMove records a move of a search without Found.
 func (s *Search) NoteMove(m global.Move) {
-	if m.Message >= 0 || !hasCondition(m.Effect) {
+	if m.Message >= 0 {
 		return
 	}
 	if s.made == nil {
-		s.made = map[step]bool{}
+		s.made, s.acted = map[step]bool{}, map[Activity]bool{}
 	}
-	s.made[step{m.Agent, m.Effect}] = true
+	if m.Kind == model.Act {
+		s.acted[Activity{Agent: model.ID(m.Agent + 1), Action: m.Action}] = true
+	}
+	if hasCondition(m.Effect) {
+		s.made[step{m.Agent, m.Effect}] = true
+	}
+}
+
+// ActivitiesOf returns what the agents do on a path.
+func (s *Search) ActivitiesOf(path global.Path) map[Activity]bool {
+	all := s.sending(s.Sys.InFlight(path.Start))
+	for _, m := range path.Moves {
+		all = append(all, s.activitiesOf(step{m.Agent, m.Effect})...)
+	}
+	seen := map[Activity]bool{}
+	for _, a := range all {
+		seen[a] = true
+	}
+	return seen
+}
+
+func (s *Search) activitiesOf(x step) []Activity {
+	all := s.sending(x.Sent)
+	if x.Kind == model.Act {
+		all = append(all, Activity{Agent: model.ID(x.agent + 1), Action: x.Action})
+	}
+	return all
+}
+
+func (s *Search) sending(messages []uint32) (all []Activity) {
+	for _, n := range messages {
+		m := &s.Sys.Messages[n]
+		all = append(all, Activity{Agent: m.From, To: m.To, Kind: model.MessageKind(s.Sys.Caller.Body(m.Body))})
+	}
+	return all
 }
 
 // Activities returns what the agents have done in a search that is over.
 func (s *Search) Activities() map[Activity]bool {
-	sending := func(messages []uint32) (all []Activity) {
-		for _, n := range messages {
-			m := &s.Sys.Messages[n]
-			all = append(all, Activity{Agent: m.From, To: m.To, Kind: model.MessageKind(s.Sys.Caller.Body(m.Body))})
-		}
-		return all
-	}
-	seen := s.ownActivities(func(x step) []Activity {
-		all := sending(x.Sent)
-		if x.Kind == model.Act {
-			all = append(all, Activity{Agent: model.ID(x.agent + 1), Action: x.Action})
-		}
-		return all
-	})
+	seen := s.ownActivities(s.activitiesOf)
 	var sent []uint32
 	for _, start := range s.Starts {
 		sent = append(sent, s.Sys.InFlight(start)...)
@@ -75,7 +96,7 @@ func (s *Search) Activities() map[Activity]bool {
 		}
 	}
 	slices.Sort(sent)
-	for _, a := range sending(slices.Compact(sent)) {
+	for _, a := range s.sending(slices.Compact(sent)) {
 		seen[a] = true
 	}
 	return seen

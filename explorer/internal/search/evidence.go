@@ -2,7 +2,9 @@ package search
 
 import (
 	"maps"
+	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
 )
 
@@ -11,7 +13,7 @@ import (
 type Evidence struct {
 	property.Evidence
 
-	Expired     map[Activity]bool // those of the Timers that have expired
+	Expired     map[Activity]bool // it contains those of the Timers that have expired
 	HasEffect   bool              // a message has changed something or, in a system without deliveries, an action
 	HasRecorded bool              // the observer has changed
 	HasHalted   bool              // an agent has halted
@@ -19,13 +21,42 @@ type Evidence struct {
 
 // Evidence returns that of a search that is over. It can take a pass, so all processes of a group must call it.
 func (s *Search) Evidence() Evidence {
+	e := s.EvidenceSoFar()
+	e.Expired = s.expiredTimers()
+	return e
+}
+
+// EvidenceSoFar is Evidence for a search that is paused. It takes no pass, so it knows only of the timers that NoteMove has seen expire.
+func (s *Search) EvidenceSoFar() Evidence {
+	expired := map[Activity]bool{}
+	for a := range s.acted { //tidy:unordered it fills a set
+		expired[Activity{Agent: firstPeer(s.Sys.Model, int(a.Agent-1)), Action: a.Action}] = true
+	}
 	return Evidence{
 		Evidence:    s.Checker.Evidence(),
-		Expired:     s.expiredTimers(),
+		Expired:     expired,
 		HasEffect:   !s.Sys.IsIdle(),
 		HasRecorded: s.Sys.Observer != nil && len(s.Sys.Observer.States) > 1,
 		HasHalted:   s.Halted > 0,
 	}
+}
+
+// IsIdle reports whether nothing has happened that could violate a property. It can take a pass, like Evidence.
+func (s *Search) IsIdle() bool {
+	switch {
+	case s.Sys.HasEffectiveDelivery():
+		return false
+	case s.Sys.IsIdle():
+		return true
+	case !s.IsComplete() || s.Found == nil:
+		return false
+	}
+	// The table also contains actions whose turn never comes, for lack of time or of a budget. Only the states can tell.
+	var moves []global.Move
+	return !s.Found.Any(func(f *global.State) bool {
+		moves, _ = s.Sys.MovesInto(moves, *f) // the search has made this call without an error
+		return slices.ContainsFunc(moves, func(m global.Move) bool { return s.Sys.HasEffect(f.Agents[m.Agent], &m.Transition) })
+	})
 }
 
 // Add adds the evidence of another search.

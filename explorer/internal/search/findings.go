@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/property"
 )
 
 // This file contains what a search can know, and say, before it has ended.
@@ -16,9 +17,7 @@ func (s *Search) Violated() string {
 	c := s.Checker
 	for i := range c.Properties {
 		p := &c.Properties[i]
-		readsNetwork := p.ReadsNetwork || c.BoundaryReadsNetwork || c.AssumptionReadsNetwork
-		mustRepeat := s.Reduced && readsNetwork // the search will start again with all messages
-		if p.IsKnownViolated() && !mustRepeat {
+		if p.IsKnownViolated() && !s.MustRepeatFor(p) {
 			return p.Name
 		}
 	}
@@ -26,6 +25,28 @@ func (s *Search) Violated() string {
 		return NoPanic
 	}
 	return ""
+}
+
+// Worst returns the index of the property with the shortest path to a violation, or -1. It stores these paths.
+func (s *Search) Worst() int {
+	worst := -1
+	for i := range s.Checker.Properties {
+		if !s.Checker.Properties[i].Violated() {
+			continue
+		}
+		s.Paths[i] = s.PathOf(i)
+		if worst < 0 || len(s.Paths[i].Moves) < len(s.Paths[worst].Moves) {
+			worst = i
+		}
+	}
+	return worst
+}
+
+// MustRepeatFor reports whether the results of a property so far are void, because user code has read a network without dead messages. The
+// search will start again with all messages.
+func (s *Search) MustRepeatFor(p *property.Property) bool {
+	readsNetwork := p.ReadsNetwork || s.Checker.BoundaryReadsNetwork || s.Checker.AssumptionReadsNetwork
+	return s.Reduced && readsNetwork
 }
 
 // Pile is a loop of moves that leaves more messages in flight than it has found, and changes nothing else.

@@ -17,14 +17,14 @@ type limits struct {
 	noticed  time.Time // when the search first saw that it must end
 	noted    string    // see NoteViolation
 	isTold   bool      // Progress has named a violation
-	memory   memory.Limit
+	memory   *memory.Limit
 	pass     *pass // the current one, or nil
 	checked  int   // the work of the table at the last check of WithinLimits
 }
 
 func newLimits(o *Options) limits {
 	now := time.Now()
-	return limits{started: now, reported: now, memory: memory.New(&o.MaxMemory)}
+	return limits{started: now, reported: now, memory: new(memory.New(&o.MaxMemory))}
 }
 
 // cut records why the search ends early.
@@ -43,6 +43,10 @@ func (s *Search) Interrupted() bool {
 		s.cut(OutOfTime)
 	case s.MaxWork > 0 && s.Work() >= s.MaxWork:
 		s.cut(OutOfWork)
+	case s.MaxWork > 0 && s.Yield != nil && s.Cut == nil:
+		if name := s.Yield(); name != "" {
+			s.cut(name)
+		}
 	}
 	return s.Cut != nil
 }
@@ -62,7 +66,7 @@ const (
 // isOverdue reports whether the search must end even in the middle of a batch. If so, Cut is set. The processes of a
 // group must stay in step, so they are never overdue.
 func isOverdue(s *Search) bool {
-	if s.MaxWork > 0 && s.Work() >= s.MaxWork+s.MaxWork/4 {
+	if s.MaxWork > 0 && !s.IsLate() {
 		return s.Interrupted()
 	}
 	l := &s.limits
@@ -129,11 +133,33 @@ func (s *Search) newViolation() string {
 
 // CheckMemory returns ErrCut if the search may not use this number of additional bytes.
 func (s *Search) CheckMemory(need int64) error {
-	if s.Allows(need) {
-		return nil
+	for !s.Allows(need) {
+		hasFreed := s.Cut == nil && s.MakeRoom != nil && s.MakeRoom()
+		if !hasFreed {
+			s.cut(OutOfMemory)
+			return ErrCut
+		}
 	}
-	s.cut(OutOfMemory)
-	return ErrCut
+	return nil
+}
+
+// MemoryLimit returns the number of bytes that the process may use.
+func (s *Search) MemoryLimit() int64 { return s.limits.memory.Bytes() }
+
+// Bytes estimates the memory that the search holds. It serves only to compare searches.
+func (s *Search) Bytes() int64 {
+	const ofTableEntry = 256 // see local.Table.Work
+	return s.StoredBytes + ofTableEntry*int64(s.Sys.Work())
+}
+
+// ShareMemory gives the search the memory limit of another, which can Enforce it for both. They must not run at the same time.
+func (s *Search) ShareMemory(other *Search) { s.limits.memory = other.limits.memory }
+
+// OutsideTime calls f, whose duration counts neither for Elapsed nor for the time limit.
+func (s *Search) OutsideTime(f func()) {
+	began := time.Now()
+	f()
+	s.limits.started = s.limits.started.Add(time.Since(began))
 }
 
 // Allows reports whether the search may use this number of additional bytes, in every process.

@@ -26,7 +26,7 @@ type Options struct {
 	ReduceFrom   int64 // look for dead messages from this number of states on; 0: never
 	ReduceAlways bool  // remove dead messages even if this saves few states; for tests
 	StableCounts bool
-	IsOptional   bool            // nobody needs the result if MaxStates ends the search
+	IsOptional   bool            // nobody needs a check of infinite runs if MaxStates or MaxWork ends the search
 	Symmetry     *symmetry.Group // nil: none; only for a search breadth first
 	Shift        *shift.Folder   // likewise, and only in one process, without checkpoints
 	Checkpoint   Checkpoint
@@ -39,6 +39,16 @@ type Options struct {
 
 	// GivesUp is called with the limits. If it returns true, the search ends as at MaxWork. It can be nil, and must not depend on the time.
 	GivesUp func(*Search) bool
+
+	// Yield is called wherever MaxWork is checked, and only if there is one. It can block, to pause the search. It returns the name of
+	// the Cut that ends the search, or "". It can be nil.
+	Yield func() string
+
+	// MakeRoom is called before the search ends for lack of memory. It reports whether it has freed some. It can be nil.
+	MakeRoom func() bool
+
+	// CheckRunsFrom is the work after which a search breadth first looks for fair loops between two levels, and not only at its end; 0: never.
+	CheckRunsFrom Work
 
 	// Made receives the moves of a search that does not keep its states. It can be nil.
 	Made global.Made

@@ -30,7 +30,8 @@ type Search struct {
 	Earlier time.Duration // the duration of the searches that were resumed
 	counts  [tasks]int64  // see Charge
 	limits  limits
-	made    map[step]bool // see NoteMove
+	made    map[step]bool     // see NoteMove
+	acted   map[Activity]bool // likewise
 }
 
 // Result is the result of a search. The results for properties are in its Checker.
@@ -45,6 +46,8 @@ type Result struct {
 	Endless bool   // see explorer.Report
 	WhyKept string // likewise
 	Pile    *Pile  // a reason why the search does not end, or nil
+
+	StoredBytes int64 // about what the states take
 
 	// SurveyedWalks is the number of a hunt's walks that have begun at a start.
 	SurveyedWalks int64

@@ -8,6 +8,24 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
+// TimeoutLimit returns the budget of timeouts if the result of a search that is over rests on it, and otherwise nil; see explorer.Report.
+func (s *Search) TimeoutLimit(isComplete bool) *int {
+	limit, isLimited := s.Sys.Model.Budgets[model.Timeouts]
+	if !isLimited {
+		return nil
+	}
+	var restsOnIt bool
+	if worst := s.Worst(); worst >= 0 {
+		restsOnIt = s.RestsOnTimeouts(&s.Checker.Properties[worst])
+	} else {
+		restsOnIt = isComplete && s.Found.Any(func(f *global.State) bool { return s.DisablesTimer(f, AnyTimer) })
+	}
+	if !restsOnIt {
+		return nil
+	}
+	return &limit
+}
+
 // RestsOnTimeouts reports whether the violation of a property is an end or an infinite run in which a timer would have to
 // expire, but for the budget of timeouts.
 func (s *Search) RestsOnTimeouts(p *property.Property) bool {

@@ -4,6 +4,9 @@ package search
 // every machine and with any number of workers. A unit takes about a nanosecond.
 type Work int64
 
+// Unlimited is a MaxWork that no search reaches. Unlike 0, it says that the work is paid for, and that Options.Yield can end the search.
+const Unlimited Work = 1 << 58
+
 // Task is something that a search does many times.
 type Task int
 

@@ -20,6 +20,9 @@ var errViolated = errors.New("a property is violated")
 // errReadsNetwork ends the evaluations of a property that the search does not cover.
 var errReadsNetwork = errors.New("a property reads the messages in flight")
 
+// errReached ends the evaluations of a sometimes property that another search has reached.
+var errReached = errors.New("a property is known to be reached")
+
 // suspect is a reached state that violates or reaches a property, or in which a move does.
 type suspect struct {
 	property string // empty for a panic of a handler
@@ -30,14 +33,19 @@ type suspect struct {
 
 // isCheckDue reports whether the states so far are to be checked. Without that, a violation would be noticed only at the end, which
 // a broken system often lacks. The work grows fourfold between two checks, so that most of it goes into the search.
-func (s *space) isCheckDue() bool { return s.panicked != nil || s.Work() >= s.nextCheck }
+func (s *space) isCheckDue() bool {
+	return s.panicked != nil || s.misseen != nil || s.Work() >= s.nextCheck
+}
 
 // check stops with errViolated if a property of safety is violated in some reached states, or by a move so far.
 func (s *space) check(root node) {
 	s.root = root
 	s.States = int64(min(s.count(root), 1<<62))
 	if in := s.panicked; in != nil {
-		s.fail(suspect{state: s.stateWith(root, *in, 0), message: in.message})
+		s.fail(suspect{state: *s.stateWith(root, *in, 0, nil), message: in.message})
+	}
+	if s.misseen != nil {
+		s.failAtObserver(root)
 	}
 	c := checking{space: s, root: root}
 	for i := range s.Checker.Properties {
@@ -61,13 +69,39 @@ func (s *space) fail(found suspect) {
 	stopAt(errViolated)
 }
 
+// failAtObserver fails in a state in which the observer panics at a move.
+func (s *space) failAtObserver(root node) {
+	for _, moves := range s.moves {
+		for _, m := range moves {
+			if m.Number != s.misseen.number {
+				continue
+			}
+			if before := s.stateWith(root, input{m.Agent, m.from, m.Message}, m.Spends, &s.misseen.before); before != nil {
+				s.fail(suspect{state: *before, message: m.Message})
+			}
+		}
+	}
+	s.fail(suspect{state: s.starts[0], message: noMessage}) // the path is only a hint
+}
+
 // checkChanges checks the new changes of agents for a property that is an EachChange.
 func (s *space) checkChanges(root node, i int) {
+	isExamined := make([]bool, len(s.Sys.Agents))
 	for _, m := range s.changes {
-		if !s.doubtsAt(&s.Checker.Parts.Changes[m.Agent], m.from, m.Next).Clears(i) {
-			before := s.stateWith(root, input{m.Agent, m.from, m.Message}, m.Spends)
-			s.fail(suspect{s.Checker.Properties[i].Name, before, m.Message, []local.Move{m.Move}})
+		isCleared := s.doubtsAt(&s.Checker.Parts.Changes[m.Agent], m.from, m.Next).Clears(i)
+		if isCleared && isExamined[m.Agent] {
+			continue
 		}
+		before := s.stateWith(root, input{m.Agent, m.from, m.Message}, m.Spends, nil)
+		if !isCleared {
+			s.fail(suspect{s.Checker.Properties[i].Name, *before, m.Message, []local.Move{m.Move}})
+		}
+		// Only an evaluation of the whole property leaves evidence that it has had a change to check.
+		after := before.Clone()
+		after.Agents[m.Agent] = m.Next
+		s.Checker.EvaluateGiven(i, false, before, &after)
+		stopAt(s.Checker.Err)
+		isExamined[m.Agent] = true
 	}
 }
 
@@ -81,9 +115,10 @@ func (s *space) doubtsAt(site *property.Site, x, y uint32) property.Doubts {
 	return doubts
 }
 
-// stateWith returns a reached state in which an input occurs, and in which some budgets are left.
-func (s *space) stateWith(root node, in input, budgets uint16) global.State {
-	return s.stateOf(s.diagram.find(root, func(at int, value uint32) bool {
+// stateWith returns a reached state in which an input occurs, some budgets are left, and the observer has a state unless that is nil. It
+// returns nil if there is none.
+func (s *space) stateWith(root node, in input, budgets uint16, observer *uint32) *global.State {
+	vector := s.diagram.find(root, func(at int, value uint32) bool {
 		switch lv := s.levels[at]; lv.kind {
 		case ofAgent:
 			return lv.index != in.agent || value == in.state
@@ -93,8 +128,12 @@ func (s *space) stateWith(root node, in input, budgets uint16) global.State {
 		case ofBudget:
 			return budgets>>lv.index&1 == 0 || value > 0
 		}
-		return true
-	}))
+		return observer == nil || value == *observer
+	})
+	if vector == nil {
+		return nil
+	}
+	return new(s.stateOf(vector))
 }
 
 // checking evaluates properties of states in one set of states.
@@ -169,6 +208,9 @@ func (c *checking) setAll(f *global.State, s selection, values []uint32) {
 
 // evaluate returns the answer of a property, and the levels that it has read.
 func (c *checking) evaluate(i int, isCleared bool, f *global.State) (answer property.Answer, levels []int) {
+	if isReached := c.options.IsReached; isReached != nil && isReached(c.Checker.Properties[i].Name) {
+		stopAt(errReached)
+	}
 	answer, reads, _ := c.Checker.EvaluateGiven(i, isCleared, f, nil)
 	stopAt(c.Checker.Err)
 	c.Charge(search.Combination, 1)

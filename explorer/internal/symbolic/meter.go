@@ -44,8 +44,6 @@ func untilStop(f func()) (err error) {
 type meter struct {
 	search *search.Search // nil in tests of a diagram alone
 
-	turnLimit search.Work // of the search, see beginTurn; 0: none
-
 	// Since the last call of poll.
 	nodes, edges, lookups, comparisons, calls int
 }
@@ -69,17 +67,6 @@ func (m *meter) countCall() {
 	}
 }
 
-// beginTurn lets the search give up if it spends half of its work on one state of the first agent, and the check after it. Many more
-// states and a larger check would follow, so the rest is better spent on a hunt, as for zyzzyva in bench/effort.
-func (m *meter) beginTurn() {
-	if s := m.search; s.MaxWork > 0 {
-		m.turnLimit = s.Work() + s.MaxWork/2
-	}
-}
-
-// endTurn ends that limit.
-func (m *meter) endTurn() { m.turnLimit = 0 }
-
 // poll charges the work so far, checks the limits and shows the progress.
 func (m *meter) poll() {
 	s := m.search
@@ -90,10 +77,7 @@ func (m *meter) poll() {
 	s.Charge(search.DiagramEdge, m.edges)
 	s.Charge(search.CachedResult, m.lookups)
 	s.Charge(search.Comparison, m.comparisons)
-	*m = meter{search: s, turnLimit: m.turnLimit}
-	if m.turnLimit > 0 && s.Work() > m.turnLimit {
-		s.MaxWork = min(s.MaxWork, m.turnLimit)
-	}
+	*m = meter{search: s}
 	stopAt(s.CheckLimits(0, 0))
 	stopAt(s.CheckMemory(s.Sys.Need()))
 }
@@ -106,6 +90,7 @@ func allocate[T any](m *meter, length int) []T {
 			need = math.MaxInt64 / 2
 		}
 		stopAt(m.search.CheckMemory(need))
+		m.search.StoredBytes = max(m.search.StoredBytes, 2*need) // the nodes, their index and the cache grow together
 	}
 	return make([]T, length)
 }

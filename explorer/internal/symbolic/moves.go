@@ -82,7 +82,9 @@ func (s *space) translate(in input) (moves []move) {
 		case tr.Spends&uint16(s.exhausted) != 0:
 		case tr.Fails:
 			s.panicked = new(in)
-		case !s.isNeedless(in.state, &tr):
+		case s.isNeedless(in.state, &tr):
+			s.NoteMove(m)
+		default:
 			moves = append(moves, move{Move: m, from: in.state, take: s.takeOf(m), rest: s.restOf(m)})
 		}
 	}
@@ -194,7 +196,12 @@ func (s *space) edited(c chain, value uint32) uint32 {
 		}
 		return value - 1
 	case ofObserver:
-		return must(s.observe(e.seen, value))
+		next, err := s.observe(e.seen, value)
+		if _, isPanic := errors.AsType[*call.PanicError](err); isPanic { // as in transitionsOf
+			s.misseen = &observation{e.seen, value}
+			return impossible
+		}
+		return must(next, err)
 	}
 	result, ok := s.recall(opEdit, uint32(c), value)
 	if !ok {
@@ -203,6 +210,9 @@ func (s *space) edited(c chain, value uint32) uint32 {
 	}
 	return result
 }
+
+// observation is a state of the observer, with the number of a transition that it sees.
+type observation struct{ number, before uint32 }
 
 // observe returns the state of the observer after it has seen the transition with a number.
 func (s *space) observe(number, before uint32) (uint32, error) {

@@ -97,8 +97,8 @@ func (s *space) saturate(at, base int) node {
 		if s.addArrivals(w, state) {
 			s.expand(w, state)
 		}
-		if at == 0 {
-			s.betweenTurns(w)
+		if at == 0 && s.isCheckDue() {
+			s.check(s.reachedBy(w))
 		}
 	}
 	result := s.reachedBy(w)
@@ -107,14 +107,6 @@ func (s *space) saturate(at, base int) node {
 	}
 	w.states = w.states[:0]
 	return result
-}
-
-// betweenTurns is called whenever the first agent has been through one of its states.
-func (s *space) betweenTurns(first *saturation) {
-	if s.isCheckDue() {
-		s.check(s.reachedBy(first))
-	}
-	s.meter.beginTurn()
 }
 
 // arrive notes that some vectors occur with a local state.
@@ -164,18 +156,27 @@ func (s *space) makeAll(w *saturation, reached node, moves []move) {
 	s.meter.lookups++
 	for i := range moves {
 		m := &moves[i]
-		if m.Next != m.from && !m.hasHappened && s.canAfford(w, reached, m) {
-			m.hasHappened = true
-			s.changes = append(s.changes, m)
-			if s.Sys.Agents[w.agent].States[m.Next].Halted { // the others must make no move from there
-				stopAt(errHalted)
-			}
+		if !m.hasHappened && s.canAfford(w, reached, m) {
+			s.noteFirst(m)
 		}
 		depth := uint32(0)
 		if m.Next != m.from && !m.Fault { // faults mostly lead back
 			depth = s.places[w.agent][m.from].depth + 1
 		}
 		s.arrive(w, m.Next, arrival{m.rest, s.fire(w.level+1, reached, m.take)}, depth)
+	}
+}
+
+// noteFirst records that a move has happened for the first time.
+func (s *space) noteFirst(m *move) {
+	m.hasHappened = true
+	s.NoteMove(m.Move)
+	if m.Next == m.from {
+		return
+	}
+	s.changes = append(s.changes, m)
+	if s.Sys.Agents[m.Agent].States[m.Next].Halted { // the others must make no move from there
+		stopAt(errHalted)
 	}
 }
 

@@ -17,8 +17,11 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// Options are for tests. The zero value is the fastest.
+// Options are the options of a search. The last two are for tests.
 type Options struct {
+	// IsReached reports whether another search has reached a sometimes property by now, so that this one need not look for it. It can be nil.
+	IsReached func(property string) bool
+
 	// KeepsCovered also keeps the states that another covers with more messages or budget. The number of states is then that
 	// of an explicit search.
 	KeepsCovered bool
@@ -96,7 +99,6 @@ func Explore(s *search.Search, o Options) (r Result, err error) {
 func explore(se *search.Search, starts []global.State, o Options, r *Result) {
 	known := routes{se.Sys, map[route]bool{}}
 	m := &meter{search: se}
-	m.beginTurn()
 	var s *space
 	err := errNewRoute
 	for err == errNewRoute { // the table keeps all local transitions
@@ -112,7 +114,7 @@ func explore(se *search.Search, starts []global.State, o Options, r *Result) {
 	case err == errViolated:
 		r.Ending, r.Property = Violated, s.suspect.property
 		s.addHint(r, s.suspect)
-	case isPanic:
+	case isPanic: // at the start
 		r.Ending = Violated
 	case err == errHalted:
 		r.Ending = Halted
@@ -141,8 +143,9 @@ type space struct {
 	saturations []saturation // by agent
 	root        node         // the states of the last check; at the end, all that are reachable
 
-	changes  []*move // that have changed their agent since the last check
-	panicked *input  // or nil
+	changes  []*move      // that have changed their agent since the last check
+	panicked *input       // or nil
+	misseen  *observation // one in which the observer has panicked, or nil
 	suspect  suspect
 
 	nextCheck      search.Work
@@ -213,7 +216,6 @@ func (s *space) reach() {
 		s.push(vector[0], s.begin(1, vector))
 	}
 	all := s.saturate(0, 0)
-	s.meter.endTurn()
 	s.check(all)
 }
 
@@ -228,7 +230,7 @@ func (s *space) decideSometimes(r *Result) {
 		var reached *global.State
 		err := untilStop(func() { reached = c.find(i) })
 		switch {
-		case err == errReadsNetwork:
+		case err == errReadsNetwork, err == errReached:
 		case err != nil:
 			stopAt(err)
 		case reached == nil:

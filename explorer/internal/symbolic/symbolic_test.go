@@ -15,7 +15,6 @@ import (
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/scenario/testdata/consensus/zyzzyva"
 )
 
 // Package explorer compares this search with the reference explorer, on random systems.
@@ -123,15 +122,6 @@ func TestLimitsEndTheSearch(t *testing.T) {
 		if r := run(t, s, Options{}); r.Ending != Unfinished || s.Cut == nil || s.Cut.Name != name || s.Work() > 40_000_000 {
 			t.Errorf("%s: %+v at %+v, after a work of %d", name, r, s.Cut, s.Work())
 		}
-	}
-}
-
-func TestHopelessSearchEndsEarly(t *testing.T) {
-	longtest.Require(t)
-	const most = 1_000_000_000
-	s := searchOf(t, t.Context(), zyzzyva.System(true), search.Options{MaxWork: most})
-	if r := run(t, s, Options{}); r.Ending != Unfinished || s.Cut == nil || s.Work() > most*2/3 {
-		t.Errorf("%+v at %+v, after a work of %d", r, s.Cut, s.Work())
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// A simpler system has the same agents, and they can do there all that they can do in the system. But it has far fewer states, because
+// An over-approximation has the same agents, and they can do there all that they can do in the system. But it has far fewer states, because
 // it does not remember what only restricts them. Each of the following changes keeps every path of the system, apart from moves
 // that change no state that a property can read.
 //
@@ -23,22 +23,36 @@ import (
 //
 // More restarts, and the faults that assumptions exclude, only add paths.
 //
-// Hence every combination of local states that the system reaches, and every change from one to the next, also occurs in the simpler
-// system. If a property of states or moves that reads nothing else holds there, it holds in the system; and if no handler panics there,
-// none does in the system. Likewise, the system cannot reach a sometimes property that the simpler one does not. The functions of this
+// Hence every combination of local states that the system reaches, and every change from one to the next, also occurs in the
+// over-approximation. If a property of states or moves that reads nothing else holds there, it holds in the system; and if no handler panics there,
+// none does in the system. Likewise, the system cannot reach a sometimes property that the other does not. The functions of this
 // file, and those of proof.go that ask what user code has read, list what would break this argument.
 //
-// Nothing else carries over. The simpler system has more paths, so a violation or a sometimes property counts only if its path is
+// Nothing else carries over. The over-approximation has more paths, so a violation or a sometimes property counts only if its path is
 // possible in the system, and a property must have been tested in the system. It also has other ends and other fair runs.
 
-// liberties are the changes that add paths. Each of them can cause a false alarm, or make a finite system endless.
-type liberties struct {
+// relaxations are the changes that add paths. Each of them can cause a spurious counterexample, or make a finite system endless.
+type relaxations struct {
 	anyRestarts   bool
 	noAssumptions bool
 	onSet         bool
 }
 
-func (l liberties) addsFaults() bool { return l.anyRestarts || l.noAssumptions }
+func (r relaxations) addsFaults() bool { return r.anyRestarts || r.noAssumptions }
+
+// clauses says what the relaxations permit.
+func (r relaxations) clauses() (clauses []string) {
+	if r.onSet {
+		clauses = append(clauses, "a message can arrive again at any time")
+	}
+	if r.anyRestarts {
+		clauses = append(clauses, "agents can restart any number of times")
+	}
+	if r.noAssumptions {
+		clauses = append(clauses, "no assumption restricts the faults")
+	}
+	return clauses
+}
 
 // noticed contains the faults that must stay, because user code can tell them from a delay.
 type noticed struct {
@@ -46,20 +60,20 @@ type noticed struct {
 	cuts    bool
 }
 
-// ladder returns the liberties to try, the most first. Each later one gives up the one that is most likely to be blamed.
+// refinements returns the relaxations to try, the most first. Each later one gives up the one that is most likely to be blamed.
 // permitsFaults reports whether the assumptions are known to permit some fault: if they permit none, the system is untested.
-func ladder(sys *model.System, permitsFaults bool) []liberties {
+func refinements(sys *model.System, permitsFaults bool) []relaxations {
 	if sys.TimersLast || sys.Boundary != nil {
-		// Timers would wait for messages that only the simpler system still has. A verdict within a boundary is about the paths that stay inside.
+		// Timers would wait for messages that only the over-approximation still has. A verdict within a boundary is about the paths that stay inside.
 		return nil
 	}
 	isIncarnated := func(id model.ID) bool { return sys.Node(id).Incarnated() }
-	all := liberties{
+	all := relaxations{
 		anyRestarts:   sys.Budgets[model.Restarts] > 0 && !slices.ContainsFunc(sys.Restart, isIncarnated),
 		noAssumptions: len(sys.Assumptions) > 0 && permitsFaults,
 		onSet:         sys.Network != model.Set && canMoveToSet(sys),
 	}
-	return slices.Compact([]liberties{all, {false, all.noAssumptions, all.onSet}, {false, false, all.onSet}, {}})
+	return slices.Compact([]relaxations{all, {false, all.noAssumptions, all.onSet}, {false, false, all.onSet}, {}})
 }
 
 var faultsOfMessages = []model.Budget{model.Drops, model.Duplicates, model.Disconnects}
@@ -74,8 +88,8 @@ func canMoveToSet(sys *model.System) bool {
 	return !isObserved && !sys.SlowRestarts
 }
 
-// simpler returns the system with some liberties, and without the faults that only delay.
-func simpler(sys model.System, with liberties, keep noticed) *model.System {
+// relax returns the system with some relaxations, and without the faults that only delay.
+func relax(sys model.System, with relaxations, keep noticed) *model.System {
 	sys.Budgets = maps.Clone(sys.Budgets)
 	if with.anyRestarts {
 		delete(sys.Budgets, model.Restarts)
@@ -120,27 +134,38 @@ func crashOnlyDelays(sys *model.System, id model.ID, keep noticed) bool {
 	return !keep.crashes && !isObserved && !sys.HasCountdowns()
 }
 
-// isSame reports whether a simpler system without liberties is the system itself.
-func isSame(sys, simple *model.System) bool {
-	return sys.Lossy == simple.Lossy && len(sys.Crash) == len(simple.Crash) && len(sys.AllCuts()) == len(simple.AllCuts())
+// isSame reports whether an over-approximation without relaxations is the system itself.
+func isSame(sys, relaxed *model.System) bool {
+	return sys.Lossy == relaxed.Lossy && len(sys.Crash) == len(relaxed.Crash) && len(sys.AllCuts()) == len(relaxed.AllCuts())
 }
 
-// unlimitedFaults returns the kinds of faults that a proof in a simpler system covers in any number, and for all agents.
-func unlimitedFaults(simple *model.System, keep noticed) (kinds []model.Budget) {
-	_, hasBudget := simple.Budgets[model.Restarts]
-	canRestart := func(id model.ID) bool { return slices.Contains(simple.Restart, id) }
+// unlimitedFaults returns the kinds of faults that a proof in an over-approximation covers in any number, and for all agents.
+func unlimitedFaults(relaxed *model.System, keep noticed) (kinds []model.Budget) {
+	_, hasBudget := relaxed.Budgets[model.Restarts]
+	canRestart := func(id model.ID) bool { return slices.Contains(relaxed.Restart, id) }
 	for _, fault := range []struct {
 		kind      model.Budget
 		isCovered bool
 	}{
-		{model.Drops, lossesOnlyDelay(simple)},
-		{model.Duplicates, lossesOnlyDelay(simple) && simple.Network == model.Set},
-		{model.Partitions, cutsOnlyDelay(simple, keep)},
-		{model.Crashes, all(simple.Population(), func(id model.ID) bool { return crashOnlyDelays(simple, id, keep) })},
-		{model.Restarts, len(simple.Restart) > 0 && !hasBudget && all(simple.Persistent(), canRestart)},
+		{model.Drops, lossesOnlyDelay(relaxed)},
+		{model.Duplicates, lossesOnlyDelay(relaxed) && relaxed.Network == model.Set},
+		{model.Partitions, cutsOnlyDelay(relaxed, keep)},
+		{model.Crashes, all(relaxed.Population(), func(id model.ID) bool { return crashOnlyDelays(relaxed, id, keep) })},
+		{model.Restarts, len(relaxed.Restart) > 0 && !hasBudget && all(relaxed.Persistent(), canRestart)},
 	} {
 		if fault.isCovered {
 			kinds = append(kinds, fault.kind)
+		}
+	}
+	return kinds
+}
+
+// uncheckedFaults returns the kinds of faults about which the assumptions of a system make no difference to a proof in an
+// over-approximation: all if it has no assumptions, and otherwise those that it leaves out.
+func uncheckedFaults(sys, relaxed *model.System) (kinds []model.Budget) {
+	for _, f := range model.Faults() {
+		if f.Allowed(sys) && (relaxed.Assumptions == nil || !f.Allowed(relaxed)) {
+			kinds = append(kinds, f.Budget)
 		}
 	}
 	return kinds

@@ -1,9 +1,10 @@
-package explorer
+package twins
 
 import (
 	"fmt"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
@@ -14,7 +15,7 @@ import (
 // pair contains twins, in a setting in which the broken one fails.
 type pair struct {
 	broken, fixed model.System
-	property      string // that the broken twin violates; "" for a panic
+	property      string // that the broken twin violates; search.NoPanic for a panic
 
 	passes func(*model.System) (bool, error) // whether a variant of the broken twin lacks the violation on its path
 }
@@ -24,8 +25,8 @@ func newPair(broken, fixed model.System, property string, passes func(*model.Sys
 	return pair{broken, fixed, property, passes}
 }
 
-// doubtPair adds the caveats for what the twins differ in, apart from their handlers. differences are those of their settings.
-func (r *TwinsReport) doubtPair(differences []string, p pair) error {
+// compare adds the caveats for what the twins differ in, apart from their handlers. differences are those of their settings.
+func (found *comparison) compare(differences []string, p pair) error {
 	if differences == nil {
 		isAssumedAway, err := p.passesWith(p.lendAssumptions)
 		if err != nil {
@@ -35,20 +36,20 @@ func (r *TwinsReport) doubtPair(differences []string, p pair) error {
 			differences = []string{"the assumptions or the fairness of the fixed twin exclude the path on which the broken twin fails"}
 		}
 	}
-	r.doubtDifferences(differences)
+	found.addDifferences(differences)
 
 	// A real fix can cause the other caveats, so they are not among those of the proof.
 	if actions := p.newlyFair(); actions != nil {
-		r.Fixed.addCaveat(CaveatOtherSetting, p.property, "only the fixed twin declares %s Fair, which can be all that %q needs: give both twins the same fairness, "+
+		found.add(verdict.OtherSetting, p.property, "only the fixed twin declares %s Fair, which can be all that %q needs: give both twins the same fairness, "+
 			"unless the fix is to make that move", printable.Enumerate(actions, "and"), p.property)
 	}
-	if r.Fixed.Verdict != Holds && p.fixed.Boundary != nil { // a boundary that has cut something leaves no proof
+	if found.decision.Verdict != verdict.Holds && p.fixed.Boundary != nil { // a boundary that has cut something leaves no proof
 		isNarrower, err := p.passesWith(func(sys *model.System) { sys.Boundary = p.fixed.Boundary })
 		if err != nil {
 			return err
 		}
 		if isNarrower || p.broken.Boundary == nil {
-			r.Fixed.addCaveat(CaveatOtherSetting, "", "the fixed twin has a boundary that the broken twin lacks: give both twins the same setting")
+			found.add(verdict.OtherSetting, "", "the fixed twin has a boundary that the broken twin lacks: give both twins the same setting")
 		}
 	}
 	if differences != nil {
@@ -56,7 +57,7 @@ func (r *TwinsReport) doubtPair(differences []string, p pair) error {
 	}
 	isWeaker, err := p.hasOtherProperty()
 	if isWeaker {
-		r.Fixed.addCaveat(CaveatOtherProperty, p.property, "with the property %q and the observer of the fixed twin, the path of the broken twin is no violation either: "+
+		found.add(verdict.OtherProperty, p.property, "with the property %q and the observer of the fixed twin, the path of the broken twin is no violation either: "+
 			"give both twins the same ones, unless they must depend on the fix", p.property)
 	}
 	return err

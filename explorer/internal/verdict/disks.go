@@ -1,4 +1,4 @@
-package explorer
+package verdict
 
 import (
 	"fmt"
@@ -13,10 +13,11 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// diskAssumptions returns what a search without a violation has assumed about writes that it does not
+// DiskAssumptions returns what a search without a violation has assumed about writes that it does not
 // interrupt. A fault and the restart after it are one move, so no second fault comes between the writes
 // of that restart. And only a model.Rewriter describes steps that leave the disk as it was.
-func (r *reporter) diskAssumptions() (assumptions []string) {
+func DiskAssumptions(s *search.Search) (assumptions []string) {
+	r := premises{s}
 	var restarting, rewriting []string
 	for _, id := range r.Sys.Model.Population() {
 		node, faults := r.Sys.Model.Node(id), maxRestarts(r.Sys.Model, id)
@@ -62,7 +63,7 @@ func maxRestarts(sys *model.System, id model.ID) (faults int) {
 
 // canKeepDisk reports whether the table of an agent has a step that leaves its disk as it was. If
 // Persist panics, this is not known, and the result is true.
-func (r *reporter) canKeepDisk(id model.ID) (keeps bool) {
+func (r premises) canKeepDisk(id model.ID) (keeps bool) {
 	defer func() {
 		if recover() != nil {
 			keeps = true
@@ -86,7 +87,7 @@ func (r *reporter) canKeepDisk(id model.ID) (keeps bool) {
 
 // writesInRestart repeats the faults in the table of an agent, and reports whether a restart writes. It
 // reads the table, because a search that is resumed from a checkpoint has not made all calls itself.
-func (r *reporter) writesInRestart(id model.ID) (writes bool) {
+func (r premises) writesInRestart(id model.ID) (writes bool) {
 	for i := range r.Sys.Agents[id-1].States {
 		s := &r.Sys.Agents[id-1].States[i]
 		if writes || !r.Spend(workOfTable(s)) {

@@ -1,0 +1,124 @@
+package effort
+
+import (
+	"errors"
+
+	"github.com/caulk-go/caulk/explorer/internal/search"
+)
+
+// Each strategy is ordinary sequential code in a goroutine of its own, and only one of them runs at a time. So they share their
+// effort without locks. A strategy pauses after a slice of work, and before each search. Where it pauses depends only on the
+// work that is counted, so the order of the turns is the same on every machine.
+
+// ErrStopped is the result of a strategy that cannot begin a search, because its effort is over.
+var ErrStopped = errors.New("the effort is over")
+
+// Turn is a strategy at work.
+type Turn struct {
+	*Session
+	step   string // what it is doing, for the progress
+	weight float64
+	after  search.Work // the work of the loop before which it waits
+	run    func(*Turn) error
+
+	work   search.Work
+	waited search.Work // see Wait
+	isOver bool
+	err    error
+	stop   string // the name of the cut that ends all its searches, or ""
+
+	resumed chan string // receives the name of a cut, or ""; nil until it has begun
+	paused  chan struct{}
+}
+
+// loop shares work among strategies.
+type loop struct{ turns []*Turn }
+
+// spent returns the work of all strategies.
+func (l *loop) spent() (work search.Work) {
+	for _, t := range l.turns {
+		work += t.work
+	}
+	return work
+}
+
+// next returns the strategy with the least work for its weight, or nil if all are over. One that is not yet due comes only
+// if there is no other.
+func (l *loop) next() (best *Turn) {
+	spent := l.spent()
+	precedes := func(t, other *Turn) bool {
+		if due, otherDue := max(t.after, spent), max(other.after, spent); due != otherDue {
+			return due < otherDue
+		}
+		return float64(t.work+t.waited)/t.weight < float64(other.work+other.waited)/other.weight
+	}
+	for _, t := range l.turns {
+		if !t.isOver && (best == nil || precedes(t, best)) {
+			best = t
+		}
+	}
+	return best
+}
+
+// err returns the first error of a strategy.
+func (l *loop) err() error {
+	for _, t := range l.turns {
+		if t.err != nil && t.err != ErrStopped {
+			return t.err
+		}
+	}
+	return nil
+}
+
+// stop ends all strategies, and their searches with a cut.
+func (l *loop) stop(cut string) {
+	for _, t := range l.turns {
+		for t.resumed != nil && !t.isOver {
+			t.resume(cut)
+		}
+		t.isOver = true
+	}
+}
+
+// resume lets the strategy run until it pauses or is over. Unless cut is empty, it ends the current search.
+func (t *Turn) resume(cut string) {
+	if t.resumed != nil {
+		t.resumed <- cut
+		<-t.paused
+		return
+	}
+	t.resumed, t.paused = make(chan string), make(chan struct{})
+	go func() {
+		defer func() { // also if a callback of the user ends the goroutine
+			t.isOver = true
+			t.paused <- struct{}{}
+		}()
+		t.err = t.run(t)
+	}()
+	<-t.paused
+}
+
+// pause lets the other strategies run. It returns the name of the cut that ends the current search, or "".
+func (t *Turn) pause() (cut string) {
+	if t.stop != "" || t.resumed == nil {
+		return t.stop
+	}
+	t.paused <- struct{}{}
+	cut = <-t.resumed
+	if cut != search.OutOfMemory { // that ends one search, and not the strategy
+		t.stop = cut
+	}
+	return cut
+}
+
+// Wait passes a slice, in which the strategy has nothing to do. It returns ErrStopped if the effort is over. Some strategy must not wait.
+func (t *Turn) Wait() error {
+	t.waited += t.slice()
+	if t.pause() != "" {
+		return ErrStopped
+	}
+	return nil
+}
+
+// Work returns the work that the strategy has done.
+func (t *Turn) Work() search.Work { return t.work }

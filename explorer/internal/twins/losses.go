@@ -1,0 +1,198 @@
+package twins
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/hunt"
+	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
+)
+
+// The easiest way to remove a violation is to do less: to switch the feature off, or to exclude the fault. This file looks for that.
+
+// compareProof adds the caveats of the setting in which the fix is proved, and those for what only the broken twin does there. proved is its
+// failure there, and loops are the types over which its property loops.
+func (c *check) compareProof(t *effort.Turn, proved failure, whole *verdict.Findings, found *comparison, loops []string) error {
+	evidence, activities := found.decision.Evidence, whole.Activities
+	if whole.Proof != nil && activities == nil {
+		activities = whole.Proof.Activities
+	}
+	hasHalted := evidence.HasHalted
+	if small := found.proof.Smaller; small != nil {
+		evidence.Loops = map[string][]string{c.property: slices.Concat(evidence.Loops[c.property], small.Decision.Evidence.Loops[c.property])}
+		activities, hasHalted = small.Activities, small.Decision.Evidence.HasHalted
+		for _, d := range small.Decision.Caveats {
+			if d.Property == c.property {
+				found.add(d.Kind, d.Property, "%s%s", whereText(small.Lowered), d.Text)
+			}
+		}
+	}
+	if hasHalted {
+		found.addCause(verdict.Halt, "", "an agent of the fixed twin halts, and nothing was explored from there", verdict.HaltCure)
+	}
+	c.compareLoops(found, loops, evidence.Loops[c.property])
+	return c.compareActivities(t, proved, activities, found)
+}
+
+// compareLoops adds a caveat if the property loops over agents of the broken twin, but not over these agents of the fixed twin. before
+// and after are the names of the types over which it loops.
+func (c *check) compareLoops(found *comparison, before, after []string) {
+	broken, fixed := c.broken.System, c.fixed.System
+	lost := map[string]bool{}
+	for i := range min(len(broken.Agents), len(fixed.Agents)) {
+		was, is := broken.Agents[i].StateType().String(), fixed.Agents[i].StateType().String()
+		if slices.Contains(before, was) && !slices.Contains(after, is) {
+			lost[fixed.NameOf(model.ID(i+1))] = true
+		}
+	}
+	if len(lost) > 0 {
+		found.add(verdict.LostAgents, c.property, "%q looks at %s only in the broken twin: if the fix has another type of state, let the property loop over that",
+			c.property, printable.Enumerate(slices.Sorted(maps.Keys(lost)), "and"))
+	}
+}
+
+// compareActivities adds the caveats for what the broken twin does in the setting of a failure, and the fixed twin was not seen to do there.
+// ofProof is what the fixed twin does in its proof.
+func (c *check) compareActivities(t *effort.Turn, proved failure, ofProof map[search.Activity]bool, found *comparison) error {
+	broken, fixed, _ := c.twinsIn(proved.lowered)
+	lost, err := c.findLosses(t, &broken, &fixed, proved, ofProof)
+	if err != nil {
+		return err
+	}
+	where := whereText(proved.lowered)
+	for _, name := range lost.sometimes {
+		switch ofFixed := found.decision.Of(name); {
+		case ofFixed == "": // it can describe the bug, or a state that the fix has removed
+			found.add(verdict.Unreached, name, "only the broken twin has the property %q: give both twins the same properties", name)
+		case len(proved.lowered) > 0 || ofFixed != verdict.Holds:
+			found.addCause(verdict.Unreached, name, fmt.Sprintf("%sonly the broken twin reaches %q", where, name), "check that the fix still does its work, or give it a larger setting")
+		}
+	}
+	texts := activitiesText(&broken, lost.activities)
+	for _, id := range proved.script.Interrupted() {
+		if int(id) <= len(fixed.Agents) && !fixed.Node(id).CanInterrupt() {
+			texts = append(texts, "a crash between two writes of "+broken.NameOf(id))
+		}
+	}
+	if len(texts) > 0 {
+		found.add(verdict.LostActivity, "", "%sonly the broken twin has %s: check that the fix still does its work", where, printable.Enumerate(texts, "and"))
+	}
+	return nil
+}
+
+// losses is what only the broken twin does.
+type losses struct {
+	sometimes  []string // in the order of the properties
+	activities map[search.Activity]bool
+
+	// ofPath contains the activities on the failing path. A real fix often keeps one agent from what it did there, such as leading a term
+	// that has a leader. So these are lost only if no agent does the like.
+	ofPath map[search.Activity]bool
+}
+
+// keep removes what the fixed twin does.
+func (l *losses) keep(kept map[search.Activity]bool) {
+	for k := range kept { //tidy:unordered it removes from sets
+		delete(l.activities, k)
+		maps.DeleteFunc(l.ofPath, func(a search.Activity, _ bool) bool { return a.Action == k.Action && a.Kind == k.Kind })
+	}
+}
+
+func (l *losses) areNone() bool { return len(l.activities)+len(l.ofPath)+len(l.sometimes) == 0 }
+
+// findLosses searches both twins for nothing but their sometimes properties. So no violation hides what the broken twin does later.
+// Each search has a part of the work, so it can miss a loss, and in a large setting also report one in error.
+func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved failure, ofProof map[search.Activity]bool) (losses, error) {
+	lost := losses{activities: map[search.Activity]bool{}, ofPath: maps.Clone(proved.activities)}
+	err := survey(t, broken, c.broken.Properties, []look{{work: t.Unit / 30}, {work: t.Unit / 30, isHunt: true}}, func(s *search.Search) (isEnough bool) {
+		if s.Found != nil { // a hunt also meets rare activities, which a sample of the fixed twin can miss by chance
+			lost.activities = s.Activities()
+		}
+		for _, p := range s.Checker.Properties {
+			if p.Reached() && !slices.Contains(lost.sometimes, p.Name) {
+				lost.sometimes = append(lost.sometimes, p.Name)
+			}
+		}
+		return len(lost.sometimes) == len(s.Checker.Properties)
+	})
+	lost.keep(ofProof)
+	if err != nil || lost.areNone() {
+		return lost, err
+	}
+	looks := []look{{work: t.Unit / 100}, {work: c.fixed.Work / 30, isHunt: true}, {work: c.fixed.Work / 3}}
+	err = survey(t, fixed, c.fixed.Properties, looks, func(s *search.Search) (isEnough bool) {
+		lost.keep(s.Activities())
+		lost.sometimes = slices.DeleteFunc(lost.sometimes, func(name string) bool {
+			return s.Checker.Any(func(p *property.Property) bool { return p.Name == name && p.Reached() })
+		})
+		return lost.areNone()
+	})
+	maps.Copy(lost.activities, lost.ofPath)
+	return lost, err
+}
+
+// look is one search of a survey.
+type look struct {
+	work   search.Work
+	isHunt bool
+}
+
+// survey passes searches for the sometimes properties among some to learn, until that has enough or a search has seen all.
+func survey(t *effort.Turn, sys *model.System, properties []model.Property, looks []look, learn func(*search.Search) (isEnough bool)) error {
+	isOther := func(p model.Property) bool { return p.Kind != model.KindSometimes }
+	for _, l := range looks {
+		task := effort.Task{System: sys, Properties: slices.DeleteFunc(effort.SameIn(sys, properties), isOther), Seed: t.Seed, Work: max(1, l.work)}
+		if l.isHunt {
+			task.Explore = func(s *search.Search) error {
+				_, err := hunt.Hunt(s, hunt.Options{Shift: t.Shift})
+				return err
+			}
+		}
+		s, err := t.Search(task)
+		if err != nil { // beyond its violation, a broken twin can break the rules for handlers
+			return hang(err)
+		}
+		hasLearnedAll := learn(s)
+		hasSeenAll := s.IsComplete() && s.Found != nil
+		if hasLearnedAll || hasSeenAll {
+			break
+		}
+	}
+	return nil
+}
+
+// whereText returns the beginning of a sentence about a setting, which is empty for the whole one.
+func whereText(lowered smaller.Setting) string {
+	if len(lowered) == 0 {
+		return ""
+	}
+	return "with " + lowered.String() + ", "
+}
+
+// activitiesText names the first of some activities.
+func activitiesText(sys *model.System, set map[search.Activity]bool) (texts []string) {
+	const mostNamed = 4
+	activities := slices.SortedFunc(maps.Keys(set), func(a, b search.Activity) int {
+		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.To, b.To), cmp.Compare(a.Action, b.Action), cmp.Compare(a.Kind, b.Kind))
+	})
+	for _, a := range activities[:min(len(activities), mostNamed)] {
+		if a.Action != "" {
+			texts = append(texts, fmt.Sprintf("the action %q of %s", a.Action, sys.NameOf(a.Agent)))
+		} else {
+			texts = append(texts, fmt.Sprintf("a message %q from %s to %s", a.Kind, sys.NameOf(a.Agent), sys.NameOf(a.To)))
+		}
+	}
+	if more := len(activities) - mostNamed; more > 0 {
+		texts = append(texts, strconv.Itoa(more)+" more")
+	}
+	return texts
+}

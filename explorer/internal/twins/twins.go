@@ -1,0 +1,270 @@
+// Package twins answers whether a bug is fixed. It is a client of package effort: it finds the violation of the broken twin, and then
+// spends an effort on the fixed twin, with some more strategies.
+//
+// A proof of a fix means little in a setting that is too small to have the bug. So these strategies find small settings in which the
+// broken twin still fails, and search the fixed twin in those. At last, the twins are compared, because something else than a fix can
+// have removed the violation.
+package twins
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/effort"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Twin is a system with or without a bug. Its question must have a Space.
+type Twin struct {
+	effort.Question
+	Algorithm *model.Algorithm // or nil
+}
+
+// Proof is a setting in which the fixed twin satisfies the property that the broken twin violates there.
+type Proof struct {
+	Smaller     *verdict.Smaller // nil for the whole setting
+	BrokenMoves int
+	Causes      []string // what else than a fix can have removed the violation
+}
+
+// FindBug searches a broken twin. If it violates another property than the expected one, which can be empty, FindBug searches
+// again for that one alone: a bug often violates several.
+func FindBug(x *effort.Session, q effort.Question, expected string) (*effort.Answer, error) {
+	q.Aim = effort.AtViolation
+	first, err := x.Answer(q)
+	if err != nil || !first.Findings.IsViolated() {
+		return first, err
+	}
+	q.Properties = slices.DeleteFunc(slices.Clone(q.Properties), func(p model.Property) bool { return p.Name != expected })
+	if violatedIn(first.Shown) == expected || len(q.Properties) == 0 {
+		return first, nil
+	}
+	directed, err := x.Answer(q)
+	if err != nil || violatedIn(directed.Shown) != expected { // beyond its violation, a broken twin can break the rules for handlers
+		return first, hang(err)
+	}
+	directed.Spent += first.Spent
+	return directed, nil
+}
+
+// violatedIn returns the property that the report of a search names as violated, or "".
+func violatedIn(s *search.Search) string {
+	if worst := s.Worst(); worst >= 0 {
+		return s.Checker.Properties[worst].Name
+	}
+	return s.Violated()
+}
+
+// check is the check of a fixed twin, once the broken twin has failed.
+type check struct {
+	broken, fixed Twin
+	property      string // that the broken twin violates; search.NoPanic for a panic
+
+	// The settings in which the broken twin fails, each list from the largest to the smallest. Only those of the second have a budget
+	// of timeouts that the twins lack.
+	failures, budgeted []failure
+
+	descent   search.Work // that of the strategy which looks for them
+	isLowest  bool        // that strategy is over
+	unstopped int         // the number of the strategies that prove the fix and are not over
+}
+
+// CheckFix spends an effort on a fixed twin. bug is the answer of FindBug, with a violation. The findings of the answer contain the caveats of the
+// comparison. The proof is nil if the fixed twin is violated, or was proved in no setting in which the broken twin fails.
+//
+// With the aim at a proof, the effort goes beyond its Work only while the fix has no proof.
+func CheckFix(x *effort.Session, broken, fixed Twin, bug *effort.Answer) (*effort.Answer, *Proof, error) {
+	c := &check{broken: broken, fixed: fixed, property: violatedIn(bug.Shown), unstopped: 2}
+	first, _ := c.failureIn(bug.Shown, bug.Lowered)
+	c.failures = []failure{first}
+	x.WantsActivities = true
+
+	answer, err := c.spend(x, max(broken.Limit-bug.Spent, broken.Limit/4))
+	if err != nil || answer.Findings.IsViolated() {
+		return answer, nil, err
+	}
+	decision := verdict.Decide(fixed.System, fixed.Properties, answer.Findings)
+	if decision.Verdict == verdict.Violated {
+		return answer, nil, nil
+	}
+	t := x.Alone("comparing the twins")
+	found := &comparison{decision: decision}
+	proved, err := c.chooseProof(t, answer, found)
+	if err == nil {
+		err = c.compareSettings(t, found)
+	}
+	if err == nil && found.proof != nil {
+		err = c.compareProof(t, proved, &answer.Findings, found, bug.Findings.Evidence.Loops[c.property])
+	}
+	answer.Findings.Caveats = found.caveats
+	return answer, found.proof, err
+}
+
+// spend runs the effort of the fixed twin. The search for smaller failures is paid by the broken twin, up to an amount of work.
+func (c *check) spend(x *effort.Session, forDescent search.Work) (*effort.Answer, error) {
+	strategy := func(name string, weight float64, run func(*effort.Effort, *effort.Turn) error) effort.Strategy {
+		s := effort.Strategy{Name: name, After: 1, Run: run}
+		for aim := range s.Weights {
+			s.Weights[aim] = weight
+		}
+		return s
+	}
+	followBug := func(e *effort.Effort, t *effort.Turn) error { return e.Confirm(t, c.failures[0].script) }
+	descend := func(e *effort.Effort, t *effort.Turn) error { return c.descend(e, t, forDescent) }
+	prove := func(e *effort.Effort, t *effort.Turn) error { return c.prove(e, t, &c.failures) }
+	proveBudgeted := func(e *effort.Effort, t *effort.Turn) error { return c.prove(e, t, &c.budgeted) }
+
+	q := c.fixed.Question
+	q.IsFix = true
+	q.Strategies = slices.Concat([]effort.Strategy{strategy("a path of the other twin", 1, followBug)}, q.Strategies, []effort.Strategy{
+		strategy("smaller failures", 6, descend),
+		strategy(effort.SmallerSearch, 4, prove),
+		strategy(effort.SmallerSearch, 2, proveBudgeted),
+	})
+	q.IsUnfinished = func(e *effort.Effort) bool { return c.unstopped > 0 && !c.hasProof(e) }
+	e := x.Begin(q)
+	for {
+		limit := q.Limit
+		if c.hasProof(e) {
+			limit = q.Work
+		}
+		if e.Spent()-c.descent >= limit || !e.Step() {
+			break
+		}
+	}
+	e.HuntEnough()
+	answer, err := e.End()
+	if err == nil {
+		answer.Spent -= c.descent
+	}
+	return answer, err
+}
+
+// prove is the strategy that searches the fixed twin in the settings of a list of failures, from the smallest upward.
+func (c *check) prove(e *effort.Effort, t *effort.Turn, list *[]failure) error {
+	defer func() { c.unstopped-- }()
+	isSearched := map[string]bool{"": true} // the other strategies search the whole setting
+	isWanted := func() bool {
+		return !c.provesWhole(e.Decision()) && (list == &c.failures || !c.provesAny(e, c.failures))
+	}
+	for isWanted() {
+		next := len(*list) - 1
+		for next >= 0 && isSearched[(*list)[next].lowered.String()] {
+			next--
+		}
+		if next < 0 && c.isLowest {
+			break
+		}
+		if next < 0 {
+			if err := t.Wait(); err != nil {
+				return err
+			}
+			continue
+		}
+		setting, known := (*list)[next].lowered, len(*list)
+		hasSmaller := func() bool { return len(*list) > known && !c.provesAny(e, *list) }
+		result, err := e.SearchSetting(t, setting, c.checkedIn(c.fixed), func(search.Work) bool { return isWanted() && !hasSmaller() })
+		if err != nil {
+			return err
+		}
+		isSearched[setting.String()] = result.HasEnded || !hasSmaller()
+	}
+	return nil
+}
+
+// checkedIn returns the properties that are checked in the smaller settings of a twin. Any search can find a panic.
+func (c *check) checkedIn(twin Twin) []model.Property {
+	return slices.DeleteFunc(slices.Clone(twin.Properties), func(p model.Property) bool {
+		if c.property == search.NoPanic {
+			return !effort.IsSafety(p)
+		}
+		return p.Name != c.property
+	})
+}
+
+func (c *check) hasProof(e *effort.Effort) bool {
+	return c.provesWhole(e.Decision()) || c.provesAny(e, c.failures) || c.provesAny(e, c.budgeted)
+}
+
+// provesWhole reports whether the fix is proved in the whole setting, and the broken twin fails there.
+func (c *check) provesWhole(d *verdict.Decision) bool {
+	return d.Proves(c.property) && len(c.failures[0].lowered) == 0
+}
+
+// provesAny reports whether the fix is proved in the setting of one of some failures.
+func (c *check) provesAny(e *effort.Effort, failures []failure) bool {
+	return slices.ContainsFunc(e.Findings().Smaller, func(s verdict.Smaller) bool {
+		return s.Decision.Proves(c.property) && indexOf(failures, s.Lowered) >= 0
+	})
+}
+
+func indexOf(failures []failure, setting smaller.Setting) int {
+	return slices.IndexFunc(failures, func(f failure) bool { return maps.Equal(f.lowered, setting) })
+}
+
+// chooseProof sets the proof of a comparison to that of the best setting in which the broken twin fails, if there is one. It returns
+// the failure there. It also tries the broken twin in the settings that the effort has proved by itself, with a third of the work.
+func (c *check) chooseProof(t *effort.Turn, a *effort.Answer, found *comparison) (proved failure, err error) {
+	if c.provesWhole(&found.decision) {
+		found.proof = &Proof{BrokenMoves: c.failures[0].script.Len()}
+		return c.failures[0], nil
+	}
+	var candidates []*verdict.Smaller
+	for i := range a.Findings.Smaller {
+		if s := &a.Findings.Smaller[i]; s.Decision.Proves(c.property) {
+			candidates = append(candidates, s)
+		}
+	}
+	slices.SortStableFunc(candidates, func(a, b *verdict.Smaller) int { return cmp.Compare(b.States, a.States) })
+	var best *verdict.Smaller
+	known := slices.Concat(c.failures, c.budgeted)
+	for _, s := range candidates {
+		if i := indexOf(known, s.Lowered); i >= 0 && c.isBetter(s, best) {
+			best, proved = s, known[i]
+		}
+	}
+	for _, s := range candidates {
+		if !c.isBetter(s, best) {
+			continue
+		}
+		f, fails, err := c.tryAll(t, s.Lowered, known, max(0, c.broken.Work/3-t.Work())/2)
+		if hang(err) != nil {
+			return failure{}, err
+		}
+		if fails {
+			best, proved = s, f
+		}
+	}
+	if best != nil {
+		best.ShowsBug = true
+		found.proof = &Proof{Smaller: best, BrokenMoves: proved.script.Len()}
+	}
+	return proved, nil
+}
+
+// isBetter reports whether a proof says more than another, which can be nil: its setting is larger, or it needs no new budget of timeouts.
+func (c *check) isBetter(s, than *verdict.Smaller) bool {
+	if than == nil {
+		return true
+	}
+	isLarger := s.Lowered.Includes(than.Lowered) && !than.Lowered.Includes(s.Lowered)
+	return isLarger || (c.addsBudget(than.Lowered) && !c.addsBudget(s.Lowered))
+}
+
+// addsBudget reports whether a setting has a budget of timeouts that the fixed twin lacks.
+func (c *check) addsBudget(setting smaller.Setting) bool {
+	_, isLimited := c.fixed.System.Budgets[model.Timeouts]
+	return setting.LowersTimeouts() && !isLimited
+}
+
+// hang returns an error if it is that of user code which has not returned, and otherwise nil.
+func hang(err error) error {
+	if effort.IsHang(err) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,231 @@
+package verdict
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+
+	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Caveat is a reason to doubt a search without a violation; see explorer.Caveat.
+type Caveat struct {
+	Kind           Kind
+	Property, Text string
+}
+
+// Kind is the cause of a caveat. Package explorer documents its values.
+type Kind string
+
+// The kinds of caveats.
+const (
+	IdleProperty     Kind = "idle-property"
+	AbsentRole       Kind = "absent-role"
+	SkippedAgent     Kind = "skipped-agent"
+	Trivial          Kind = "trivial"
+	UnmetStop        Kind = "unmet-stop"
+	PreventedFault   Kind = "prevented-fault"
+	IdleTimer        Kind = "idle-timer"
+	IdleObserver     Kind = "idle-observer"
+	Halt             Kind = "halt"
+	PlainGo          Kind = "plain-go"
+	IdleMessages     Kind = "idle-messages"
+	Unreached        Kind = "unreached"
+	UnprovedLiveness Kind = "unproved-liveness"
+	Stall            Kind = "stall"
+	SmallerViolation Kind = "smaller-violation"
+	OtherSetting     Kind = "other-setting"
+	OtherProperty    Kind = "other-property"
+	LostActivity     Kind = "lost-activity"
+	LostAgents       Kind = "lost-agents"
+)
+
+// addCaveats adds the caveats that follow from the evidence, and then those of the findings, which replace any of the same kind and property.
+func (j *judge) addCaveats() {
+	// If a limit has ended the search early, much has not happened yet, and the verdict says why. Random walks always end at a limit.
+	isCutShort := isEarly(j.found.EndedBy) && !j.found.IsRandom && !j.IsByProof
+	if !isCutShort {
+		j.checkProperties()
+		j.checkWitnesses()
+		j.checkSystem()
+		j.checkSample()
+	}
+	for _, given := range j.found.Caveats {
+		j.Caveats = slices.DeleteFunc(j.Caveats, func(c Caveat) bool { return c.Kind == given.Kind && c.Property == given.Property })
+	}
+	for _, given := range j.found.Caveats {
+		j.add(given.Kind, given.Property, "%s", given.Text)
+	}
+}
+
+// add adds a caveat, unless the decision has it, and returns its text. The name of the property can be empty.
+func (j *judge) add(kind Kind, property, format string, args ...any) string {
+	c := Caveat{Kind: kind, Property: property, Text: fmt.Sprintf(format, args...)}
+	if !slices.Contains(j.Caveats, c) {
+		j.Caveats = append(j.Caveats, c)
+	}
+	return c.Text
+}
+
+func (j *judge) checkProperties() {
+	for i, r := range j.Properties {
+		if r.Tested == 0 && r.Kind != model.KindSometimes { // it is untested, which is more than a caveat
+			continue
+		}
+		j.checkLooks(r, j.Evidence.Properties[r.Name])
+		j.checkLoops(r.Name, j.Evidence.Loops[r.Name])
+		j.checkGoal(j.checked[i], r.Verdict, j.Evidence.Properties[r.Name])
+	}
+}
+
+// checkWitnesses adds caveats if all properties are of the kind Sometimes and true at the start, so that no move can change the verdict.
+func (j *judge) checkWitnesses() {
+	needsMoves := func(r Result) bool {
+		path := j.found.Properties[r.Name].Path
+		return r.Kind != model.KindSometimes || r.Verdict != Holds || path == nil || path.Len() > 0
+	}
+	if slices.ContainsFunc(j.Properties, needsMoves) {
+		return
+	}
+	for _, r := range j.Properties {
+		if j.Evidence.Properties[r.Name].HasRead {
+			j.add(Trivial, r.Name, "%q is true at the start, and no other property checks a move: ask for a state that the system has to reach", r.Name)
+		}
+	}
+}
+
+// checkLooks adds the caveats for a property that has looked for something in vain.
+func (j *judge) checkLooks(p Result, looks property.Looks) {
+	const roleCure = "correct the type, unless this setting lacks that role on purpose"
+	switch {
+	case looks.IsMistaken(): // it is untested
+	case looks.Gap.Kind == property.Lasting && looks.HasRead:
+		text := j.add(AbsentRole, p.Name, "a part of %q checks nothing here (%s): %s", p.Name, looks.Gap.Text, roleCure)
+		j.Assumptions = append(j.Assumptions, text)
+	case looks.Gap.Kind == property.Lasting:
+		j.add(AbsentRole, p.Name, "%q checks nothing here (%s): %s", p.Name, looks.Gap.Text, roleCure)
+	case looks.WhenGap.Kind >= property.Lasting:
+		j.add(AbsentRole, p.Name, "the condition of %q looks for agents in vain (%s): %s", p.Name, looks.WhenGap.Text, roleCure)
+	case looks.IsVacuous():
+		j.add(IdleProperty, p.Name, "%q has had nothing to check (%s): make that happen in this setting, unless it must not", p.Name, looks.Gap.Text)
+	}
+}
+
+// checkLoops adds a caveat for each type of agents that a property skips, although it contains a type over which the property loops.
+func (j *judge) checkLoops(name string, loops []string) {
+	var skipped []reflect.Type
+	for i, node := range j.sys.Agents {
+		t := node.StateType()
+		if slices.Contains(loops, t.String()) || slices.Contains(skipped, t) {
+			continue
+		}
+		parts := embedded(t, nil)
+		found := slices.IndexFunc(parts, func(part reflect.Type) bool {
+			return slices.Contains(loops, part.String()) || slices.Contains(loops, "*"+part.String())
+		})
+		if found >= 0 {
+			skipped = append(skipped, t)
+			j.add(SkippedAgent, name, "%q loops over the type %s, and so skips agent %d, whose type %s contains it: "+
+				"loop over that type, too, unless the property is not meant for it", name, parts[found], i+1, t)
+		}
+	}
+}
+
+// embedded appends a type and all that it embeds to a list, without pointers.
+func embedded(t reflect.Type, list []reflect.Type) []reflect.Type {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if slices.Contains(list, t) {
+		return list
+	}
+	list = append(list, t)
+	if t.Kind() != reflect.Struct {
+		return list
+	}
+	for field := range t.Fields() {
+		if field.Anonymous {
+			list = embedded(field.Type, list)
+		}
+	}
+	return list
+}
+
+// checkGoal adds the caveats for a property that has no violation for a reason which its author may not expect.
+func (j *judge) checkGoal(p model.Property, verdict Verdict, looks property.Looks) {
+	if looks.CannotStop {
+		j.add(UnmetStop, p.Name, "%q says nothing about some states in which its goal is not met, because no fair run from there satisfies "+
+			"its assumption that %s: assume that fewer moves stop, such as only faults and inputs", p.Name, p.Stop.Name)
+	}
+	if text := triviality(p, verdict == Holds, looks); text != "" && looks.HasRead {
+		j.add(Trivial, p.Name, "%s", text)
+		j.Notes = append(j.Notes, text)
+	}
+}
+
+// triviality returns the text of a caveat of the kind Trivial, or "".
+func triviality(p model.Property, holds bool, looks property.Looks) string {
+	// With Stop and without a name, it is the fairness of a step of a specification, whose goal is that When becomes false.
+	needsGoal := p.Kind.Liveness() && p.Kind != model.KindLeadsTo && (p.Stop == nil || p.Stop.Name != "")
+	switch {
+	case holds && needsGoal && !looks.HasMetGoal:
+		return fmt.Sprintf("the goal of %q is met in no state to which it applies, and it holds only because its When becomes false: correct the goal or the When", p.Name)
+	case looks.HasLookedAhead:
+		return ""
+	case p.Kind == model.KindStep:
+		return fmt.Sprintf("%q never reads the state after a move: compare it with the state before, or use Always", p.Name)
+	case holds && p.Kind == model.KindEventually:
+		return fmt.Sprintf("%q is true at the start, so no run had to reach it: if it must become true again, use EventuallyAlways or LeadsTo", p.Name)
+	case holds && p.Kind == model.KindLeadsTo:
+		return fmt.Sprintf("the goal of %q is already met wherever it is due, so no run had to reach it: let it be due earlier, or use Always", p.Name)
+	}
+	return ""
+}
+
+// checkSystem adds the caveats for the parts of a system that the search has not put to the test.
+func (j *judge) checkSystem() {
+	sys, e := j.sys, j.Evidence
+	if len(e.Prevented()) > 0 && !e.PreventsAll() {
+		j.add(PreventedFault, "", "%s: weaken them, add agents, or do not allow that fault", preventedText(e.Evidence))
+	}
+	var idle []string
+	for _, timer := range search.Timers(sys) {
+		if !e.Expired[timer] {
+			idle = append(idle, strconv.Quote(timer.Action)+" of "+sys.NameOf(timer.Agent))
+		}
+	}
+	if idle != nil {
+		j.add(IdleTimer, "", "no run lets the timer %s expire: %s", printable.Enumerate(idle, "or"), timerCure(sys))
+	}
+	if sys.Observer != nil && !e.HasRecorded {
+		text := j.add(IdleObserver, "", "the observer has never recorded anything: let it see the events that the properties need, or remove it")
+		j.Notes = append(j.Notes, text)
+	}
+	if e.HasHalted {
+		j.add(Halt, "", "an agent halts, and nothing was explored from there: %s", HaltCure)
+	}
+	if j.Verdict == Holds && !j.found.IsActive {
+		j.add(IdleMessages, "", "%s: %s", IdleText, idleCure)
+	}
+}
+
+// HaltCure says what to do about an agent that halts.
+const HaltCure = "give it a rule for what it has received"
+
+const idleCure = "check that the receivers accept what is sent, unless they must ignore it"
+
+// timerCure names what can keep a timer from expiring in a system.
+func timerCure(sys *model.System) string {
+	cures := []string{"correct its condition"}
+	if _, isLimited := sys.Budgets[model.Timeouts]; isLimited {
+		cures = append(cures, "allow more timeouts")
+	}
+	if sys.TimersLast {
+		cures = append(cures, "do not let timers wait for messages that never pause")
+	}
+	return printable.Enumerate(append(cures, "allow the fault that it is for"), "or")
+}

@@ -1,0 +1,119 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/caulk-go/caulk/explorer/internal/global"
+	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
+)
+
+// premises finds what the result of a search that is over rests on.
+type premises struct{ *search.Search }
+
+// Premises returns the assumptions of a search that is over, and notes about them. isExhaustive is as for Of.
+func Premises(s *search.Search, isExhaustive bool) (assumptions, notes []string) {
+	r := premises{s}
+	assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions())
+	if r.Left == 0 && isExhaustive && r.Panic == nil && r.Worst() < 0 {
+		assumptions = append(assumptions, DiskAssumptions(s)...)
+	}
+	if r.repeatsChoices(isExhaustive) {
+		assumptions = append(assumptions, "a message is delivered again until no choice of its receiver can change anything")
+		if r.Sys.Model.TimersLast {
+			notes = append(notes, "timers can wait for ever, because a set repeats a message whose receiver chooses each time: to choose once, use a bag")
+		}
+	}
+	return assumptions, notes
+}
+
+// assumptionsOf returns what a system assumes about faults, partitions and time.
+func assumptionsOf(sys *model.System) (assumptions []string) {
+	for _, a := range sys.Assumptions {
+		assumptions = append(assumptions, a.Name)
+	}
+	if cuts := sys.AllCuts(); len(cuts) > 0 && len(sys.Cuts) > 0 {
+		const mostNamed = 3
+		text := "one of the system's " + printable.Plural(int64(len(cuts)), "cut")
+		if len(cuts) <= mostNamed {
+			var names []string
+			for _, c := range cuts {
+				names = append(names, c.String())
+			}
+			text = printable.Enumerate(names, "or")
+		}
+		assumptions = append(assumptions, "every partition is "+text)
+	}
+	if sys.TimersLast {
+		assumptions = append(assumptions, "timers expire only when no message can be delivered")
+	}
+	switch {
+	case sys.Drift > 0:
+		assumptions = append(assumptions, "clocks drift by at most "+printable.Plural(int64(sys.Drift), "tick"))
+	case sys.HasCountdowns():
+		assumptions = append(assumptions, "clocks do not drift")
+	}
+	return assumptions
+}
+
+// assumedStops returns what the properties assume about infinite runs.
+func (r premises) assumedStops() (assumptions []string) {
+	for i := range r.Checker.Properties {
+		if p := &r.Checker.Properties[i]; p.Stop != nil && p.Stop.Name != "" {
+			assumptions = append(assumptions, fmt.Sprintf("%s (for %q)", p.Stop.Name, p.Name))
+		}
+	}
+	return assumptions
+}
+
+// uncheckedStarts returns an assumption for each refinement whose start lies in a real run, before the search begins.
+func (r premises) uncheckedStarts() (assumptions []string) {
+	for i := range r.Checker.Properties {
+		p := &r.Checker.Properties[i]
+		_, hasStart := p.AtStart(&model.System{})
+		_, isChecked := p.AtStart(r.Sys.Model)
+		if hasStart && !isChecked {
+			assumptions = append(assumptions, fmt.Sprintf("the real run satisfies %q up to %s", p.Name, r.Sys.Model.Snapshot.From))
+		}
+	}
+	return assumptions
+}
+
+// skippedMoves returns an assumption for each property of moves that reads the messages in flight. It is not evaluated for a move that changes only those.
+func (r premises) skippedMoves() (assumptions []string) {
+	for i := range r.Checker.Properties {
+		if p := &r.Checker.Properties[i]; p.ByMove() && p.ReadsNetwork {
+			assumptions = append(assumptions, fmt.Sprintf("%q need not hold for a move that changes only the messages in flight", p.Name))
+		}
+	}
+	return assumptions
+}
+
+// forcedActions returns an assumption if the system's own fairness demands actions that are not declared Fair, such as the inputs of clients.
+func (r premises) forcedActions() []string {
+	if len(r.Sys.Model.Fairness) == 0 || !r.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() }) {
+		return nil
+	}
+	fairness, err := global.NewFairness(r.Sys)
+	if err != nil { // the check of the property has reported it, or was never made
+		return nil
+	}
+	var names []string
+	for agent, node := range r.Sys.Model.Agents {
+		for _, a := range node.Actions() {
+			step := &local.Transition{Effect: &local.Effect{Kind: model.Act, Action: a.Name}}
+			if name := strconv.Quote(a.Name); !a.Fair && len(fairness.Of(-1, agent, step)) > 0 && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []string{"fair runs cannot leave out " + printable.Enumerate(names, "or")}
+}
