@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"github.com/caulk-go/caulk/explorer/internal/packed"
 	"github.com/caulk-go/caulk/explorer/internal/stateset"
 	"github.com/caulk-go/caulk/explorer/internal/store"
 )
@@ -108,6 +107,9 @@ type filler struct {
 	_ [128]byte // prevents false sharing with the next filler
 }
 
+// listedTogether is the number of states whose successors are looked up at once, so that the cache misses overlap.
+const listedTogether = 32
+
 // listed is a state whose edges are being computed.
 type listed struct {
 	number uint32
@@ -125,7 +127,7 @@ func (f *filler) fill(ctx context.Context, states stateset.Range, room int) edge
 		}
 		f.keys.Append(f.numbers.At(n))
 		f.listed = append(f.listed, listed{number: n})
-		if len(f.listed) < packed.Warmed {
+		if len(f.listed) < listedTogether {
 			continue
 		}
 		f.flush()
@@ -139,7 +141,6 @@ func (f *filler) fill(ctx context.Context, states stateset.Range, room int) edge
 
 // flush adds the next states to the part.
 func (f *filler) flush() {
-	f.lister.Warm(f.keys)
 	f.edges = f.edges[:0]
 	for i := range f.listed {
 		l := &f.listed[i]

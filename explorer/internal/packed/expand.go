@@ -33,7 +33,6 @@ type Expander[K stateset.Words] struct {
 	made Made[K] // the current move of Moves
 
 	around surroundings
-	warmer warmer
 
 	_ [128]byte // prevents false sharing with the next expander
 }

@@ -38,9 +38,6 @@ type Lister interface {
 	// List replaces moves by those of a state; see packed.Expander.Moves.
 	List(k Key, moves *Moves) (known bool)
 
-	// Warm makes List faster for the next states, of which there must be at most packed.Warmed.
-	Warm(keys stateset.Keys)
-
 	// HasDelivery reports whether a state certainly has a move with a message. It is much faster than List.
 	HasDelivery(k Key) bool
 }
@@ -71,7 +68,5 @@ func (l *lister[K]) List(key Key, moves *Moves) (known bool) {
 	l.moves = moves
 	return l.x.Moves(k, l.add)
 }
-
-func (l *lister[K]) Warm(keys stateset.Keys) { l.x.Warm(stateset.SliceOf[K](keys)) }
 
 func (l *lister[K]) HasDelivery(k Key) bool { return l.x.HasDelivery(stateset.WordsOf[K](k)) }

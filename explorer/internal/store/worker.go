@@ -135,9 +135,6 @@ func (w *worker[K]) ExpandAll(ranges []stateset.Range) {
 	w.s.set.EachRun(ranges, func(keys, sleep []K) {
 		var none K
 		for i := range keys {
-			if i%packed.Warmed == 0 && w.s.rel.ByList() {
-				w.x.Warm(keys[i:min(i+packed.Warmed, len(keys))])
-			}
 			if sleep != nil {
 				w.expand(&keys[i], &sleep[i])
 			} else {
