@@ -23,7 +23,8 @@ func TestRandomEfforts(t *testing.T) {
 	compareMany(t, n, func(t *testing.T, seed uint64) bool { return c.compare(t, seed) })
 	t.Logf("%d properties were proved on a set; %d violations were found by a hunt, %d on a set and %d in a smaller setting; %d there changed no verdict",
 		c.proved.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load(), c.onlyInSmaller.Load())
-	if n >= 1000 && !weakHash && min(c.proved.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load()) == 0 {
+	t.Logf("%d proofs had a caveat", c.withCaveats.Load())
+	if n >= 1000 && !weakHash && min(c.proved.Load(), c.withCaveats.Load(), c.hunted.Load(), c.onSet.Load(), c.inSmaller.Load()) == 0 {
 		t.Error("that is too few to show much")
 	}
 	// These settings have only lower budgets, so each of their violations is one of the system.
@@ -38,7 +39,7 @@ func TestEffortOfASystemThatDoesNothing(t *testing.T) {
 }
 
 // effortClaims counts what the steps have claimed.
-type effortClaims struct{ proved, hunted, onSet, inSmaller, onlyInSmaller atomic.Int64 }
+type effortClaims struct{ proved, withCaveats, hunted, onSet, inSmaller, onlyInSmaller atomic.Int64 }
 
 func (c *effortClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	sys, small := drawAny(seed)
@@ -83,9 +84,38 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 			c.count(step, r)
 			compareSmaller(t, sys, r.Effort.Smaller)
 		}
+		if r.Effort != nil && r.Effort.Proved != nil && r.Verdict == explorer.Holds {
+			c.compareCaveats(t, sys, r)
+		}
 	}
 	c.compareSteps(t, sys, small)
 	return true
+}
+
+// compareCaveats checks that a proof has the caveats of a complete search. It can lack those that say that something never happens, because
+// its system has more paths.
+func (c *effortClaims) compareCaveats(t *testing.T, sys model.System, proof *explorer.Report) {
+	complete, err := explorer.ExploreCopies(t.Context(), sys, explorer.Options{NoReduction: true, Workers: 1, CheapLabels: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	has := func(r *explorer.Report, c explorer.Caveat) bool {
+		return slices.ContainsFunc(r.Caveats, func(d explorer.Caveat) bool { return d.Kind == c.Kind && d.Property == c.Property })
+	}
+	for _, caveat := range proof.Caveats {
+		if !has(complete, caveat) {
+			t.Errorf("only the proof has the caveat %+v", caveat)
+		}
+	}
+	sayNever := []explorer.CaveatKind{explorer.CaveatIdleProperty, explorer.CaveatTrivial, explorer.CaveatPreventedFault, explorer.CaveatIdleTimer, explorer.CaveatIdleObserver}
+	for _, caveat := range complete.Caveats {
+		if !has(proof, caveat) && !slices.Contains(sayNever, caveat.Kind) {
+			t.Errorf("the proof lacks the caveat %+v", caveat)
+		}
+	}
+	if proof.Caveats != nil {
+		c.withCaveats.Add(1)
+	}
 }
 
 // compareSteps tests the argument for a proof on a set. If a property of moves is proved there, it must have been evaluated for

@@ -31,11 +31,6 @@ func (p *pairs[V]) find(x, y uint32) *pair[V] {
 	}
 }
 
-// home returns the first entry that find reads.
-func (p *pairs[V]) home(x, y uint32) *pair[V] {
-	return &p.entries[hashPair(x, y)&uint64(len(p.entries)-1)]
-}
-
 func hashPair(x, y uint32) uint64 {
 	return (uint64(x)*0x9e3779b97f4a7c15 + uint64(y)*0xd6e8feb86659fd93) >> 32
 }
