@@ -121,9 +121,9 @@ func (c *check) spend(x *effort.Session, forDescent search.Work) (*effort.Answer
 	q := c.fixed.Question
 	q.IsFix = true
 	q.Strategies = slices.Concat([]effort.Strategy{strategy("a path of the other twin", 1, followBug)}, q.Strategies, []effort.Strategy{
-		strategy("smaller failures", 6, descend),
-		strategy(effort.SmallerSearch, 4, prove),
-		strategy(effort.SmallerSearch, 2, proveBudgeted),
+		strategy("smaller failures", 8, descend),
+		strategy(effort.SmallerSearch, 12, prove),
+		strategy(effort.SmallerSearch, 4, proveBudgeted),
 	})
 	q.IsUnfinished = func(e *effort.Effort) bool { return c.unstopped > 0 && !c.hasProof(e) }
 	e := x.Begin(q)
