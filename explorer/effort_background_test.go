@@ -68,7 +68,7 @@ func TestHuntsInTheBackgroundChangeNoReport(t *testing.T) {
 	}{
 		"correct":  {correct, 4, explorer.Incomplete, 0},
 		"broken":   {broken, 12, explorer.Violated, 0},
-		"stalling": {stalling, 2, explorer.Incomplete, 1},
+		"stalling": {stalling, 3, explorer.Incomplete, 1},
 	} {
 		alone := inHunts(t, c.sys, c.hunts, 1)
 		if alone.Verdict != c.verdict || len(alone.Effort.Stalls) != c.stalls {

@@ -22,7 +22,7 @@ func ticking(p model.Property) model.System { return withProperties(countingTo(0
 
 func wantStalls(t *testing.T, name string, sys model.System, want int) {
 	t.Helper()
-	r := hunted(t, sys, explorer.Options{})
+	r := spend(t, sys, explorer.Options{}, 2*littleWork, only(effort.Hunting))
 	if r.Verdict != explorer.Incomplete || len(r.Effort.Stalls) != want {
 		t.Errorf("%s: %s with %d stalls, want %d", name, r.Verdict, len(r.Effort.Stalls), want)
 	}

@@ -211,9 +211,9 @@ func TestPlainRunsFollowASymbolicProof(t *testing.T) {
 	step := action("step", func(s walker) (walker, []model.Message[int], bool) {
 		s.Steps++
 		if s.Steps == 11 {
-			s.List = []int{}
+			s.List = make([]int, 1, 2)
 		}
-		s.IsBad = s.Steps == 12 && s.List != nil
+		s.IsBad = s.Steps == 12 && cap(s.List) > 1
 		return s, nil, s.Steps <= 12
 	})
 	resend := action("resend", func(s walker) (walker, []model.Message[int], bool) { return s, send(2, s.Steps%3), true })
