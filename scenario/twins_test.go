@@ -82,15 +82,15 @@ func TestAWeakerPropertyIsACaveat(t *testing.T) {
 	wantFailure(t, "strict", checkTwins(t.Context(), t, pair, time.Minute), "(other-property)")
 }
 
-// roomy sends itself a value with spare capacity, which it notices unless it is fixed.
-type roomy struct{ isFixed bool }
+// eastern sends itself a time, whose zone it depends on unless it is fixed.
+type eastern struct{ isFixed bool }
 
-func (roomy) Fresh(self model.ID, _ []model.ID, _ int) (int, []model.Message[[]byte]) {
-	return 0, []model.Message[[]byte]{{To: self, Body: make([]byte, 1, 2)}}
+func (eastern) Fresh(self model.ID, _ []model.ID, _ int) (int, []model.Message[time.Time]) {
+	return 0, []model.Message[time.Time]{{To: self, Body: time.Unix(0, 0).In(time.FixedZone("east", 3600))}}
 }
 
-func (a roomy) Receive(_ int, m model.Message[[]byte]) (int, []model.Message[[]byte]) {
-	if cap(m.Body) > len(m.Body) && !a.isFixed {
+func (a eastern) Receive(_ int, m model.Message[time.Time]) (int, []model.Message[time.Time]) {
+	if m.Body.Hour() == 1 && !a.isFixed {
 		return 2, nil
 	}
 	return 1, nil
@@ -99,7 +99,7 @@ func (a roomy) Receive(_ int, m model.Message[[]byte]) (int, []model.Message[[]b
 func TestNothingProvesAFixOfPlainGo(t *testing.T) {
 	pair := Twins{Broken: upTo(2), Fixed: upTo(2), Strict: true}
 	pair.Broken.System.Budgets, pair.Fixed.System.Budgets = nil, nil
-	pair.Broken.System.Agents[0], pair.Fixed.System.Agents[0] = model.Of(roomy{}), model.Of(roomy{isFixed: true})
+	pair.Broken.System.Agents[0], pair.Fixed.System.Agents[0] = model.Of(eastern{}), model.Of(eastern{isFixed: true})
 	wantFailure(t, "no proof is needed", checkTwins(t.Context(), t, pair, time.Minute), "")
 	pair.MustProve = true
 	wantFailure(t, "a proof", checkTwins(t.Context(), t, pair, time.Minute), "a sample, which can prove nothing\nRemove MustProve.")
