@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/report"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -67,13 +68,12 @@ func (l commandLines) resume(file string) string {
 
 // ofReport returns the commands that a report refers to.
 func (l commandLines) ofReport(r *explorer.Report) report.Commands {
-	const more = 4 // times the effort
 	commands := report.Commands{List: l.list(), Explore: l.inSetting}
 	_, ofService := l.call.Subject.(serviceSubject) // the notes of a service say how to go on
 	switch {
 	case ofService || !l.call.Has("effort"):
 	case r.Effort != nil:
-		commands.Next = l.withEffort(more * r.Effort.Amount)
+		commands.Next = l.withEffort(wording.FurtherEffort(r.Effort))
 	case command.EndedEarly(r) && r.States >= leastAdvised:
 		commands.Next = l.withEffort(1)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -160,13 +161,13 @@ func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal
 		}
 		meter.Show(progress.Elapsed, report.Progress(progress))
 		for _, text := range progress.Growing {
-			meter.Note("Note: " + printable.Line(text))
+			meter.Note("Note: " + printable.Line(knob.Command.Own(text)))
 		}
 		if progress.Violated != "" {
 			meter.Note(fmt.Sprintf("Note: %q is violated. The path follows when the search has ended, or after an interrupt.", progress.Violated))
 		}
 		if progress.Slow != "" {
-			meter.Note("Note: " + progress.Slow)
+			meter.Note("Note: " + knob.Command.Own(progress.Slow))
 		}
 		meter.Warn(c.Name, progress.Unsaved)
 	}

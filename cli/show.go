@@ -52,7 +52,7 @@ func show(c *command.Call) error {
 	if err != nil {
 		return fmt.Errorf("cannot show %s: %w", name, err)
 	}
-	r.Caveats = append(r.Caveats, failureOfTest(c.Arg())...)
+	r.Grounds = append(r.Grounds, failureOfTest(c.Arg())...)
 	checkReplayGraph(c)
 	out := output.Open(c, "dot", "svg", "png", "sequence", "html")
 	if r.Story == nil && c.IsSet("dot", "svg", "png", "sequence") {

@@ -15,7 +15,7 @@ import (
 func strictFlags() []command.Flag {
 	return []command.Flag{
 		{Name: "strict", Category: outputCategory, Doc: "exit with 1 if the verdict has a caveat, or if something is untested"},
-		{Name: "accept", Category: outputCategory, Value: "KIND[=PROPERTY]", Repeatable: true, Doc: "with --strict, let the caveats of a kind pass, or only those of one property"},
+		{Name: "accept", Category: outputCategory, Value: "KIND[=NAME]", Repeatable: true, Doc: "with --strict, let the caveats of a kind pass, or only those of one property or timer"},
 	}
 }
 
@@ -52,8 +52,8 @@ func setStatus(c *command.Call, r *explorer.Report) (strictFailure string) {
 	var words []string
 	for _, caveat := range open {
 		value := string(caveat.Kind)
-		if caveat.Property != "" {
-			value += "=" + caveat.Property
+		if name := caveats.Subject(caveat); name != "" {
+			value += "=" + name
 		}
 		if !slices.Contains(words, value) {
 			words = append(words, "--accept", value)

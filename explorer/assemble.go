@@ -240,9 +240,10 @@ func (r *reporter) of(s *search.Search) *reporter {
 func (r *reporter) addViolation(report *Report) (err error) {
 	if worst := r.Worst(); worst >= 0 {
 		report.Violation, err = r.violation(worst)
-	}
-	if err != nil {
-		return err
+		if err != nil {
+			return err
+		}
+		report.Notes = append(report.Notes, advice.OfLasso(r.Sys, r.Checker.Properties[worst].Lasso)...)
 	}
 	return r.addPanic(report)
 }

@@ -12,6 +12,12 @@ type Caveat struct {
 	Kind     CaveatKind `json:"kind"`
 	Property string     `json:"property,omitempty"` // empty if it is about the whole system
 	Text     string     `json:"text"`               // the cause and the cure, without a full stop; its wording can change
+
+	// Timer is the name of the action, for CaveatIdleTimer.
+	Timer string `json:"timer,omitempty"`
+
+	// Unexercised is the clause of Report.Unexercised that the caveat repeats, or empty.
+	Unexercised string `json:"unexercised,omitempty"`
 }
 
 // CaveatKind is the stable name of a cause of caveats. Later versions can add kinds.
@@ -29,6 +35,7 @@ const (
 	// About the system.
 	CaveatPreventedFault CaveatKind = "prevented-fault" // the assumptions prevent one of several allowed kinds of faults
 	CaveatIdleTimer      CaveatKind = "idle-timer"      // a timer that is allowed to expire never does
+	CaveatIgnoredActions CaveatKind = "ignored-actions" // an agent has no method Actions, but another with its signature
 	CaveatIdleObserver   CaveatKind = "idle-observer"   // the observer has recorded nothing
 	CaveatHalt           CaveatKind = "halt"            // an agent halts, and nothing was explored from there
 	CaveatPlainGo        CaveatKind = "plain-go"        // runs as plain Go differ from those of the search, whose handlers get copies
@@ -49,7 +56,7 @@ const (
 
 func caveatsOf(decided []verdict.Caveat) (caveats []Caveat) {
 	for _, c := range decided {
-		caveats = append(caveats, Caveat{Kind: CaveatKind(c.Kind), Property: c.Property, Text: c.Text})
+		caveats = append(caveats, Caveat{Kind: CaveatKind(c.Kind), Property: c.Property, Text: c.Text, Timer: c.Timer, Unexercised: c.Unexercised})
 	}
 	return caveats
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/drawing"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 )
@@ -222,7 +223,7 @@ func failureOf(report *Report) string {
 		when = "by an infinite run" // the reason says which moves repeat
 	}
 	reason, _, _ := strings.Cut(v.Reason, "\n")
-	reason += timeouts.Clause(report.TimeoutLimit, true, timeouts.ByFlag)
+	reason += timeouts.Clause(report.TimeoutLimit, true, knob.Command)
 	return fmt.Sprintf("The property %q is violated %s: %s", v.Property, when, reason)
 }
 

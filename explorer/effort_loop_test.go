@@ -138,9 +138,9 @@ func TestASpuriousCounterexampleIsNamed(t *testing.T) {
 	sys := locked(counting, neverAt(2, 2))
 	sys.Network = model.Fifo // so only the set can be searched symbolically
 	r := spend(t, sys, explorer.Options{Depth: new(2)}, 2*littleWork, only(effort.SymbolicSearch))
-	notes := strings.Join(r.Notes, "\n")
-	if r.Verdict != explorer.Incomplete || !strings.Contains(notes, "a message can arrive again") || !strings.Contains(notes, "right 1, right 1") {
-		t.Errorf("%s, with the notes %q", r.Verdict, r.Notes)
+	why := r.Properties[0].WhyOpen
+	if r.Verdict != explorer.Incomplete || !strings.Contains(why, "a message can arrive again") || !strings.Contains(why, "right 1") {
+		t.Errorf("%s: %s", r.Verdict, why)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/sys/memory"
 	"github.com/caulk-go/caulk/internal/sys/pace"
 )
@@ -61,7 +62,7 @@ func (w watch) checkPace() {
 	}
 	p := w.progress(search.Progress{States: w.search.States, Depth: w.search.Deepest})
 	p.Slow = fmt.Sprintf("at this pace, an effort of %d takes about %s instead of %s, because the handlers or properties are slow, "+
-		"or the machine is busy; make them faster, choose a smaller setting, or limit the time with --max-time or Options.MaxTime",
+		"or the machine is busy; make them faster, choose a smaller setting, or limit the time with "+knob.MaxTime.String(),
 		w.opts.Effort, pace.Words(estimate), pace.Words(time.Duration(w.opts.Effort)*usualTime))
 	if w.opts.Progress == nil {
 		fmt.Fprintf(os.Stderr, "caulk: %s.\n", p.Slow)

@@ -33,8 +33,8 @@ func TestRandomEfforts(t *testing.T) {
 	}
 }
 
-// The table of this system has an action with an effect, but its countdown never expires.
-func TestEffortOfASystemThatDoesNothing(t *testing.T) {
+// The only effect that a move of this system has is to start a countdown again.
+func TestEffortOfASystemThatOnlyRestartsACountdown(t *testing.T) {
 	new(effortClaims).compare(t, 60973)
 }
 

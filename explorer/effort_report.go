@@ -78,8 +78,9 @@ type SmallerSetting struct {
 	Violated []string `json:"violated"`
 
 	// What the setting lacks, or nil: the kinds of faults that only the system has, by the names of their budgets, such as "crashes";
-	// and the sometimes properties that were reached only in the system.
+	// the names of the timers that have expired only in the system; and the sometimes properties that were reached only there.
 	LacksFaults []string `json:"lacks_faults,omitempty"`
+	IdleTimers  []string `json:"idle_timers,omitempty"`
 	Unreached   []string `json:"unreached,omitempty"`
 }
 
@@ -120,6 +121,11 @@ func (r *reporter) addEffort(report *Report) (err error) {
 		if f.Sample.Walks > 0 && len(f.Sample.Reaching) > 0 {
 			e.SampledWalks, e.WalksReaching = f.Sample.Walks, f.Sample.Reaching
 		}
+		for i, p := range checkedBy(r.Search) {
+			if report.Properties[i].Verdict == Incomplete {
+				report.Properties[i].WhyOpen = verdict.WhyOpen(r.Sys.Model, p, f)
+			}
+		}
 		e.Stalls, err = r.stalls()
 	}
 	report.Effort, report.Seed = e, &x.opts.Seed
@@ -153,7 +159,7 @@ func smallerSettings(results []verdict.Smaller) []SmallerSetting {
 	for _, s := range results {
 		setting := SmallerSetting{
 			Lowered: s.Lowered, Flags: timeouts.Flags(s.System), States: s.States,
-			Holds: append([]string{}, s.Holds...), Violated: append([]string{}, s.Violated...), Unreached: s.Unreached,
+			Holds: append([]string{}, s.Holds...), Violated: append([]string{}, s.Violated...), Unreached: s.Unreached, IdleTimers: s.IdleTimers,
 		}
 		for _, f := range s.LacksFaults {
 			setting.LacksFaults = append(setting.LacksFaults, f.Budget.String())

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
@@ -126,8 +125,7 @@ func (o Options) withDefaults() Options {
 func withImplied(sys *model.System, o Options) Options {
 	sys.Properties = sys.AllProperties()
 	for _, p := range sys.Properties {
-		isImplied := func(name string) bool { return p.Stop != nil && strings.HasPrefix(p.Name, name+": ") }
-		if slices.ContainsFunc(o.Properties, isImplied) && !slices.Contains(o.Properties, p.Name) {
+		if p.ImpliedBy != "" && slices.Contains(o.Properties, p.ImpliedBy) && !slices.Contains(o.Properties, p.Name) {
 			o.Properties = append(slices.Clone(o.Properties), p.Name)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -19,7 +20,7 @@ import (
 // mostUnreduced limits the states of that search.
 const mostUnreduced = 1_000_000
 
-const detourNote = "a shorter run may violate the property, too: this one was found without dead messages, and --reduce none searches with them"
+var detourNote = "a shorter run may violate the property, too: this one was found without dead messages, and " + knob.NoReduction.String() + " searches with them"
 
 // shortenLassos replaces the lassos of a reduced search by those of a search without the reduction, or adds a note. It changes
 // no verdict.

@@ -117,7 +117,7 @@ func plainViolation(sys *model.System, found plain.Result) *Violation {
 	path, start := found.Violation.Steps, sys.At(found.Violation.Start)
 	start.Properties = nil // the path has been confirmed, and only its states are needed
 	replayed, _ := trace.Replay(&start, trace.Path{Steps: path})
-	v := &Violation{Property: cmp.Or(found.Violation.Property, noPanic), Moves: len(path), Path: path}
+	v := &Violation{Property: cmp.Or(found.Violation.Property, noPanic), Moves: len(path), Path: path, IsOnlyAsPlainGo: true}
 	v.Reason = "as plain Go, " + strings.TrimRight(found.Violation.Reason, "\n") +
 		"\nThe search has missed this, because it works on copies: " + printable.Line(found.Difference) + "." +
 		"\nLet no result depend on " + whatCopiesLose + "."
@@ -134,17 +134,17 @@ func plainViolation(sys *model.System, found plain.Result) *Violation {
 // countsText returns a note for a report whose counts are those of a proof, although its verdict is not Holds.
 func countsText(proof *verdict.Proof) string {
 	if proof.IsSymbolic {
-		return "the counts are those of a symbolic search of a simpler system, which counts only states"
+		return "the counts are those of a proof that counts only states"
 	}
-	return "the counts are those of the search of a simpler system"
+	return "the counts are those of a proof"
 }
 
-// passesAsPlainGo reports whether a system lacks a violation, because its path is impossible or does no harm.
-func passesAsPlainGo(sys model.System, v *Violation) bool {
+// failsAsPlainGo reports whether the path of a violation also is one in a system.
+func failsAsPlainGo(sys model.System, v *Violation) (bool, error) {
 	if v.Start != nil {
 		sys.Starts, sys.OtherStarts = v.Start, nil
 	}
 	sys.Properties = slices.DeleteFunc(slices.Clone(sys.Properties), func(p model.Property) bool { return p.Name != v.Property })
 	o, err := trace.Replay(&sys, trace.Path{Steps: v.Path, Property: v.Property})
-	return err == nil && o.Verdict != trace.StillFails
+	return o.Verdict == trace.StillFails, err
 }

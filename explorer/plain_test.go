@@ -522,10 +522,10 @@ func TestTwinsAsPlainGo(t *testing.T) {
 	}
 	wantCaveats(t, r.Fixed)
 
-	onTCP, blind, renamed := never, asPlainGo, never
-	onTCP.System.Network = model.TCP
+	larger, blind, renamed := never, asPlainGo, never
+	larger.System.Agents = append(slices.Clone(larger.System.Agents), larger.System.Agents[0])
 	blind.System.Properties = []model.Property{neverIn(func(s diary) bool { return s.Balance > 1 })}
-	for kind, fixed := range map[explorer.CaveatKind]explorer.Twin{explorer.CaveatOtherSetting: onTCP, explorer.CaveatOtherProperty: blind} {
+	for kind, fixed := range map[explorer.CaveatKind]explorer.Twin{explorer.CaveatOtherSetting: larger, explorer.CaveatOtherProperty: blind} {
 		r, err = explorer.ExploreTwins(t.Context(), asPlainGo, fixed, explorer.Options{Effort: 1})
 		if err != nil || !slices.ContainsFunc(r.Fixed.Caveats, func(c explorer.Caveat) bool { return c.Kind == kind }) {
 			t.Errorf("want the caveat %s: %+v, %v", kind, r, err)

@@ -155,9 +155,9 @@ func (r *tally) visit(w world) []moved {
 		switch {
 		case m.Move.Kind == model.Act:
 			r.Effects.actions.add(actionOf(r.s.Node(m.id), m.Move.Action))
-			r.Effects.acted = r.Effects.acted || len(m.Sent) > 0 || encode(w.agents) != encode(m.next.agents)
+			r.Effects.acted = r.Effects.acted || len(m.Sent) > 0 || m.Timing.Started != 0 || encode(w.agents) != encode(m.next.agents)
 		case m.Move.Kind == model.Deliver && w.moves != r.depth:
-			r.Effects.delivered, r.Effects.received = true, r.Effects.received || !unnoticed(w, m)
+			r.Effects.delivered, r.Effects.received = true, r.Effects.received || m.Timing.Started != 0 || !unnoticed(w, m)
 			r.deliveries.add(encode(w.agents[m.id-1]) + encode(*m.about))
 		}
 	}

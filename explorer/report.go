@@ -53,7 +53,7 @@ type Report struct {
 
 	// Unexercised contains a clause for each part of the setting that a search without a violation has not put to the test: a kind of
 	// fault that the assumptions prevent, a boundary that allows no move, or a sample in which no message has had an effect.
-	// A clause that a correct system can cause is also the beginning of a caveat. It is nil if there is none, and if a limit on states, time or memory has stopped the search.
+	// A clause that a correct system can cause also has a caveat. It is nil if there is none, and if a limit on states, time or memory has stopped the search.
 	Unexercised []string `json:"unexercised,omitempty"`
 
 	// Symmetry contains the classes of agents that the search has exchanged, or nil; see Options.Symmetry. All counts
@@ -137,6 +137,10 @@ type PropertyReport struct {
 	// "no agent has the type *account; agent 1 has account". Unless Tested is 0, a correct system can cause that, and it is only a caveat.
 	WhyUntested string `json:"why_untested,omitempty"`
 
+	// WhyOpen is a clause that says what has stopped the most promising proof, if an effort has left the property and the report Incomplete.
+	// Its wording can change.
+	WhyOpen string `json:"why_open,omitempty"`
+
 	// WitnessStart is the start of the witness, if the system has several starts.
 	WitnessStart map[model.ID]string `json:"witness_start,omitzero"`
 }
@@ -152,6 +156,9 @@ type Violation struct {
 	// Start is the start of the path, if the system has several starts.
 	Start map[model.ID]string `json:"start,omitzero"`
 	State string              `json:"state"` // label of the last state
+
+	// IsOnlyAsPlainGo reports that no search has the violation, because its handlers get copies, but a run with the handlers' own values has.
+	IsOnlyAsPlainGo bool `json:"only_as_plain_go,omitempty"`
 
 	// Story is what the moves do, for caulk show; docs/reference/reports.md has its format. The caulk command and package scenario
 	// add it, and Explore does with DefaultGraph. It is nil otherwise, and if it would make the report too large to be read.

@@ -122,7 +122,7 @@ func (r *retracer) retraceMove(w *walked, m global.Move) (stepper.Choice, error)
 	}
 	for _, made := range choices {
 		isSame := made.Panic == nil && made.Move.Action == m.Action && made.Move.Choice == m.Choice
-		if isSame && made.Next.Local(model.ID(m.Agent+1)) == want && call.IsSameSending(made.Sent, sent) {
+		if isSame && made.Next.Local(model.ID(m.Agent+1)) == want && call.IsSameSending(r.Sys.Model.Network, made.Sent, sent) {
 			return made, nil
 		}
 	}

@@ -122,7 +122,7 @@ func (r *TwinsReport) addFixed(ofBroken, x *spender, bug *effort.Answer, mode mo
 	if bug.Findings.IsViolated() {
 		answer, proof, err = twins.CheckFix(x.session, broken, fixed, bug)
 	} else { // only the runs as plain Go show the bug, so no search can prove its fix
-		answer, err = twins.CheckUnprovable(x.session, broken, fixed, v.Property, func(sys *model.System) bool { return passesAsPlainGo(*sys, v) })
+		answer, err = twins.CheckUnprovable(x.session, broken, fixed, v.Property, func(sys *model.System) (bool, error) { return failsAsPlainGo(*sys, v) })
 	}
 	if err != nil {
 		return err

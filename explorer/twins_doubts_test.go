@@ -121,19 +121,21 @@ func TestWhatElseThanAFixRemovesAViolation(t *testing.T) {
 			broken.Assumptions, fixed.Assumptions = survives(3), survives(3)
 		}},
 		"other starts": {afterBackup, func(broken, _ *model.System) { broken.OtherStarts = []map[model.ID]string{{1: "x"}} }, other, "no other starts"},
-		"fairness": {afterBackup, func(_, fixed *model.System) {
+		"fairness, for an invariant": {afterBackup, func(_, fixed *model.System) {
 			fixed.Fairness = []model.Fairness{{Class: model.Move.Label}}
-		}, other, "no rules of fairness"},
-		"drift": {afterBackup, func(broken, fixed *model.System) {
+		}, nil, ""},
+		"fewer assumptions": {mode: afterBackup, change: func(broken, _ *model.System) { broken.Assumptions = survives(3) }},
+		"a drift that the bug does not need": {afterBackup, func(broken, fixed *model.System) {
 			type leased struct{ Lease model.Countdown }
 			expiry := model.Expiry[leased, any]("expire", 1, func(s *leased) *model.Countdown { return &s.Lease }, nil)
 			clock := model.Of(scripted[leased, any]{actions: []model.Action[leased, any]{expiry}})
 			broken.Agents, fixed.Agents, broken.Drift = append(broken.Agents, clock), append(fixed.Agents, clock), 1
-		}, []explorer.CaveatKind{explorer.CaveatIdleTimer, explorer.CaveatOtherSetting}, "a drift of 1"},
-		"cuts": {afterBackup, func(broken, fixed *model.System) {
+		}, []explorer.CaveatKind{explorer.CaveatIdleTimer}, ""},
+		"cuts that the bug does not need": {afterBackup, func(broken, fixed *model.System) {
 			broken.Budgets, fixed.Budgets = map[model.Budget]int{model.Partitions: 1}, map[model.Budget]int{model.Partitions: 1}
 			fixed.Cuts = broken.AllCuts()[:1]
-		}, other, "the cuts"},
+		}, nil, ""},
+		"the crash that the bug needs": {atOnce, func(_, fixed *model.System) { fixed.Crash = []model.ID{3} }, other, "--crash 3"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			broken, fixed := backedUp(atOnce), backedUp(c.mode)

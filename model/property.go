@@ -56,6 +56,9 @@ type Property struct {
 	// Stop is nil, except for some properties of infinite runs; see AssumingStop.
 	Stop *Stop
 
+	// ImpliedBy is only for caulk's engine. It names the property for which System.AllProperties has added this one, or is empty.
+	ImpliedBy string
+
 	checkStart func(v View) error          // see AtStart
 	implied    func(p Property) []Property // see System.AllProperties
 }

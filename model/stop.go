@@ -56,7 +56,10 @@ func (s *System) AllProperties() []Property {
 		p.implied = nil
 		all = append(all, p)
 		if implied != nil {
-			all = append(all, implied(p)...)
+			for _, q := range implied(p) {
+				q.ImpliedBy = p.Name
+				all = append(all, q)
+			}
 		}
 	}
 	return all

@@ -16,9 +16,9 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/internal/show/digraph"
 	"github.com/caulk-go/caulk/internal/show/reported"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -26,9 +26,10 @@ import (
 
 // record adds the outcome of a search to the summary. With -artifacts, it also writes its files when the test ends, so that their names follow its failure.
 // The names of the files begin with prefix. name is that of the system for the caulk command. r is nil after an error, and failure can be empty.
-func record(t *testing.T, prefix, name string, sys *model.System, r *explorer.Report, failure string) {
+// The lines of more follow the verdict.
+func record(t *testing.T, prefix, name string, sys *model.System, r *explorer.Report, failure string, more ...string) {
 	t.Helper()
-	o := outcomeOf(name, r, failure)
+	o := outcomeOf(name, r, failure, more...)
 	if err := o.AddToSummary(); err != nil {
 		t.Error(printable.Lines(err.Error()))
 	}
@@ -89,16 +90,10 @@ func writeArtifact(t testing.TB, file string, content []byte) error {
 	return nil
 }
 
-func outcomeOf(name string, r *explorer.Report, failure string) outcome.Outcome {
+func outcomeOf(name string, r *explorer.Report, failure string, more ...string) outcome.Outcome {
 	o := outcome.Outcome{Test: name, Fails: failure != ""}
 	if r != nil {
-		o.Verdict = append([]string{verdictLine(r)}, caveats.Lines(r.Caveats)...)
-		if why := caveats.Untested(r); why != "" && r.Violation == nil {
-			o.Verdict = append(o.Verdict, "Untested: "+why+".")
-		}
-		for _, note := range caveats.Others(r, r.Notes) {
-			o.Verdict = append(o.Verdict, "Note: "+note+".")
-		}
+		o.Verdict = append(wording.OfTest(r).Summary(), more...)
 	}
 	if o.Fails {
 		const longest = 300 // report.txt has all
@@ -142,7 +137,7 @@ func artifacts(stored, name string, sys *model.System, r *explorer.Report, failu
 		told := reported.Story(sys, named.Violation)
 		told.Setting = title + " " + told.Setting
 		named.Violation.Story = told.Clean().Encode()
-		page := reported.Page{Name: name, Verdict: verdictLine(r), Report: text, Command: shell("replay", stored), Story: told, System: sys}
+		page := reported.Page{Name: name, Verdict: wording.OfTest(r).Headline, Report: text, Command: shell("replay", stored), Story: told, System: sys}
 		if err := addPath(files, &renamed, r.Violation, page); err != nil {
 			return files, err
 		}

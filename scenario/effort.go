@@ -12,10 +12,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
 	"github.com/caulk-go/caulk/internal/show/caveats"
-	"github.com/caulk-go/caulk/internal/show/efforttext"
-	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace"
 )
 
 // acceptsSample reports whether a case has Want.NoViolation, or implies it.
@@ -65,7 +62,7 @@ func checkExtent(ctx context.Context, c Case, o explorer.Options, r *explorer.Re
 			return failure
 		}
 	}
-	return c.Want.doubts(r, proved, "Want")
+	return c.Want.checkCaveats(r, proved, c.System.Properties, "Want")
 }
 
 // addProof updates the caveats of a report with the proof of a smaller setting.
@@ -172,32 +169,4 @@ func prove(ctx context.Context, c Case, o explorer.Options) (_ *explorer.Report,
 		return nil, fmt.Sprintf("Want.Proved: with %s, the verdict is not holds.\n%s", setting, describe(proof, &sys))
 	}
 	return proof, ""
-}
-
-// effortLines describes what an effort has shown, if it has found no violation.
-func effortLines(r *explorer.Report, sys *model.System) (lines []string) {
-	if r.Effort == nil || r.Violation != nil {
-		return nil
-	}
-	for _, p := range r.Properties {
-		line := p.Name + ": " + string(p.Verdict)
-		if text := efforttext.Property(r.Effort, p); text != "" {
-			line += "; " + text
-		}
-		lines = append(lines, line)
-	}
-	if r.Verdict == explorer.Incomplete {
-		lines = append(lines, "This is no proof. Searched: "+efforttext.Extent(r.Effort)+efforttext.Runs(r.Effort, r.Properties)+". To search further, raise Options.Effort.")
-	}
-	for _, s := range r.Effort.Stalls {
-		before, after := efforttext.Stall(s)
-		lines = slices.Concat(lines, []string{before}, walk.Along(sys, s.Start, trace.Path{Steps: s.Path}, "").Text(0), after)
-	}
-	for _, d := range efforttext.Doubts(r.Effort) {
-		if r.Algo != "" {
-			d.Text += ": " + trace.CommandLine(append([]string{"caulk", "explore"}, d.Flags...)...)
-		}
-		lines = append(lines, d.Text)
-	}
-	return lines
 }

@@ -107,5 +107,5 @@ func TestAnInterruptedCaseWritesWhatItKnows(t *testing.T) {
 	if cmd.Wait() == nil {
 		t.Error("the test has passed")
 	}
-	wantParts(t, text.String(), "flood: The verdict is incomplete, in ", "lock: The verdict is incomplete, in ", "The search was interrupted.")
+	wantParts(t, text.String(), "flood: incomplete", "lock: incomplete", "The search was interrupted.")
 }

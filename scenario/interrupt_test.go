@@ -74,7 +74,7 @@ func TestSignals(t *testing.T) {
 		"ignored":    {before: `trap "" INT; `, end: "exit status 0", says: []string{"--- PASS: " + waiting}},
 		"terminated": {end: "exit status 0", says: []string{"--- PASS: " + waiting}},
 		"once":       {end: "exit status 1", says: []string{"A second interrupt ends the process", "--- FAIL: " + waiting, "--- PASS: " + later}},
-		"twice":      {end: "signal: interrupt", says: []string{waiting + ": The verdict is incomplete", "The search was interrupted."}},
+		"twice":      {end: "signal: interrupt", says: []string{waiting + ": incomplete: ", "The search was interrupted."}},
 	} {
 		t.Run(kind, func(t *testing.T) {
 			// A child inherits an ignored signal, but gets the usual effect of one that its parent handles.

@@ -167,7 +167,7 @@ func TestRefused(t *testing.T) {
 func TestShown(t *testing.T) {
 	sys := &model.System{Agents: []model.Node{model.Of(election{}), model.Of(election{})}}
 	shown := func(r *explorer.Report) string { return describe(r, sys) }
-	const path = `violated: one leader: agents 1 and 2 both lead
+	const path = `violated: one leader, after 14 moves: agents 1 and 2 both lead
  1  agent 1            campaign
  2  agent 2 → agent 1  Vote
 `
@@ -177,11 +177,11 @@ func TestShown(t *testing.T) {
 	if got := shown(r); got != path {
 		t.Errorf("got\n%s\nwant\n%s", got, path)
 	}
-	if got := shown(&explorer.Report{Verdict: explorer.Incomplete, States: 3}); got != "The verdict is incomplete, in 3 states; there is no path to show.\n" {
+	if got := shown(&explorer.Report{Verdict: explorer.Incomplete, States: 3}); got != "incomplete: no violation in 3 states, but not all was explored\nfaults allowed: none\n" {
 		t.Error(got)
 	}
 	one := &explorer.Report{Verdict: explorer.Incomplete, States: 1, Bounds: []explorer.Bound{{Name: "boundary", Cut: 2}}, Notes: []string{"it grew"}}
-	if got := shown(one); got != "The verdict is incomplete, in 1 state; there is no path to show.\nThe search ended early (boundary), with 2 states not expanded.\nNote: it grew.\n" {
+	if got := shown(one); !strings.HasSuffix(got, "The boundary left 2 states unexpanded.\nfaults allowed: none\nNote: it grew\n") {
 		t.Error(got)
 	}
 	if got := shown(nil); got != "" {

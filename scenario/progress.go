@@ -7,6 +7,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/knob"
 )
 
 // A long search writes a line after firstProgress. The pauses then double, up to longestPause, so that a log stays short.
@@ -19,7 +20,7 @@ const (
 // test's log, which appears only at the end. A case with a Progress of its own gets only the warning about a slow effort.
 func withProgress(o explorer.Options, w io.Writer, test string) explorer.Options {
 	own, watchesGrowth := o.Progress, !hasLimit(o)
-	say := func(text string) { fmt.Fprintf(w, "%s: %s.\n", test, printable.Line(text)) }
+	say := func(text string) { fmt.Fprintf(w, "%s: %s.\n", test, printable.Line(knob.Test.Own(text))) }
 	next := firstProgress
 	o.Progress = func(p explorer.Progress) {
 		if p.Slow != "" {

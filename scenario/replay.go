@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -82,7 +83,7 @@ func judgePath(algorithms []model.Algorithm, path any, want Want) (replayEnding,
 	if err != nil {
 		return replayFails, "the path cannot be replayed: " + printable.Lines(err.Error())
 	}
-	text := r.String() + timeouts.Clause(r.TimeoutLimit, r.Verdict == trace.StillFails, timeouts.InGo)
+	text := r.String() + timeouts.Clause(r.TimeoutLimit, r.Verdict == trace.StillFails, knob.Test)
 	if len(r.Skipped) > 0 {
 		text += "\nskipped, because no longer possible: " + printable.Line(strings.Join(r.Skipped, ", "))
 	}

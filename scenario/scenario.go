@@ -12,9 +12,6 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/caveats"
-	"github.com/caulk-go/caulk/internal/show/efforttext"
-	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -51,7 +48,7 @@ type Want struct {
 	//   - a liveness property was neither sampled nor proved in a smaller setting, or is still pending where an agent halts;
 	//   - the assumptions prevent every allowed fault, or the boundary allows no move.
 	//
-	// It also fails if a stall is suspected, unless Proved proves that property. A Sometimes property need not be reached, unless caulk
+	// It also fails if a stall is suspected, unless Proved proves that property, or it has an AssumingStop. A Sometimes property need not be reached, unless caulk
 	// has proved that it cannot be.
 	NoViolation bool
 
@@ -59,7 +56,7 @@ type Want struct {
 	// release can know more caveats, and so fail a strict case that passes today.
 	Strict bool
 
-	// Accept contains the caveats that do not fail the case. They match by Kind and, unless that is empty, by Property.
+	// Accept contains the caveats that do not fail the case. They match by Kind and, unless those are empty, by Property or Timer.
 	Accept []explorer.Caveat
 
 	// AcceptStalls accepts every explorer.CaveatStall. It is for a system that needs more than about 100,000 moves to reach a goal.
@@ -193,42 +190,6 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	return strings.TrimRight(text, "\n") + "\n" + commands(nameOf(t), report)
 }
 
-// logResult logs what a report without a failure has shown.
-func logResult(t *testing.T, report *explorer.Report, sys *model.System) {
-	t.Helper()
-	if report.Violation != nil && testing.Verbose() {
-		t.Log(printable.Lines(strings.TrimSpace(describe(report, sys))))
-	}
-	t.Log(extentLine(report))
-	for _, line := range caveats.Lines(report.Caveats) {
-		t.Log(line)
-	}
-	if report.Reduced {
-		t.Log("The search was reduced: it has left out the messages that their receivers ignore for ever.")
-	}
-	for _, line := range effortLines(report, sys) {
-		t.Log(printable.Line(line))
-	}
-	for _, note := range caveats.Others(report, report.Notes) {
-		t.Logf("Note: %s.", printable.Line(note))
-	}
-}
-
-// extentLine returns the verdict of a report, and what it rests on.
-func extentLine(r *explorer.Report) string {
-	return fmt.Sprintf("%s%s, in %s%s%s", r.Verdict, caveats.Count(r.Caveats), printable.Plural(r.States, "state"), caveats.Assuming(r), timeoutText(r))
-}
-
-// verdictLine is extentLine, or the violation with its reason.
-func verdictLine(r *explorer.Report) string {
-	if v := r.Violation; v != nil {
-		const longestName, longestReason = 200, 1000
-		name, reason := printable.Shorten(v.Property, longestName), printable.Shorten(printable.FirstLine(v.Reason), longestReason)
-		return fmt.Sprintf("violated: %s%s: %s%s", name, efforttext.Smaller(r.Effort), reason, timeoutText(r))
-	}
-	return extentLine(r)
-}
-
 // advice explains how to reproduce the failure on the command line. It is empty for a system
 // without a name.
 func advice(s *model.System, o explorer.Options) string {
@@ -289,48 +250,6 @@ func (w Want) isEmpty() bool {
 func (w Want) statesDetails() bool {
 	w.Verdict, w.NoViolation, w.Proved, w.Error = "", false, nil, ""
 	return !w.isEmpty()
-}
-
-// describe describes the violation and its path, a line for each move. It is empty without a
-// report.
-func describe(r *explorer.Report, sys *model.System) string {
-	if r == nil {
-		return ""
-	}
-	v := r.Violation
-	if v == nil {
-		text := fmt.Sprintf("The verdict is %s%s, in %s%s; there is no path to show.\n", r.Verdict, caveats.Count(r.Caveats), printable.Plural(r.States, "state"), timeoutText(r))
-		for _, line := range caveats.Lines(r.Caveats) {
-			text += line + "\n"
-		}
-		if why := caveats.Untested(r); why != "" {
-			text += "Untested: " + why + ".\n"
-		}
-		for _, b := range r.Bounds {
-			text += fmt.Sprintf("The search ended early (%s), with %s not expanded.\n", b.Name, printable.Plural(b.Cut, "state"))
-		}
-		for _, line := range effortLines(r, sys) {
-			text += line + "\n"
-		}
-		for _, note := range caveats.Others(r, r.Notes) {
-			text += "Note: " + note + ".\n"
-		}
-		return text
-	}
-	if r.Effort != nil && r.Effort.System != nil {
-		sys = r.Effort.System
-	}
-	told := reported.Story(sys, v)
-	rows := told.Text(0)
-	if told.End.Note != "" {
-		rows = append(rows, told.End.Note)
-	}
-	return fmt.Sprintf("violated: %s%s: %s%s\n%s\n", v.Property, efforttext.Smaller(r.Effort), strings.TrimSpace(v.Reason), timeoutText(r), strings.Join(rows, "\n"))
-}
-
-// timeoutText returns the clause to append to a verdict that rests on the budget of timeouts, or "".
-func timeoutText(r *explorer.Report) string {
-	return timeouts.Clause(r.TimeoutLimit, r.Violation != nil, timeouts.InGo)
 }
 
 // Command returns a shell command that runs the same search. It contains the complete setting, not

@@ -154,7 +154,7 @@ func TestFailure(t *testing.T) {
 		"--- FAIL: TestFailing/wrong",
 		"--- PASS: TestFailing/right",
 		"--- FAIL: TestFailing/election_--agents_2_--network_bag",
-		` violated: one leader: agents 1 and 2 both lead
+		` violated: one leader, after 2 moves: agents 1 and 2 both lead
          1  agent 1  lead  Role "-" → "L"
          2  agent 2  lead  Role "-" → "L"
             not delivered:

@@ -6,6 +6,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/model"
 )
 
 // accepted returns the caveats that do not fail a case.
@@ -16,12 +17,14 @@ func (w Want) accepted() []explorer.Caveat {
 	return w.Accept
 }
 
-// doubts describes why the caveats of a report fail a case, or returns "". proved contains the properties that Want.Proved has
+// checkCaveats describes why the caveats of a report fail a case, or returns "". proved contains the properties that Want.Proved has
 // proved. field is the name of the type that has the field Accept.
-func (w Want) doubts(r *explorer.Report, proved []explorer.PropertyReport, field string) string {
+func (w Want) checkCaveats(r *explorer.Report, proved []explorer.PropertyReport, properties []model.Property, field string) string {
 	open := caveats.Unaccepted(r.Caveats, w.accepted())
 	isStall := func(c explorer.Caveat) bool {
-		return c.Kind == explorer.CaveatStall && !isProvedIn(proved, c.Property)
+		// v0.1.4 suspected no stall under an AssumingStop, so its tests have had no reason to accept one.
+		assumesStop := slices.ContainsFunc(properties, func(p model.Property) bool { return p.Name == c.Property && p.Stop != nil })
+		return c.Kind == explorer.CaveatStall && !isProvedIn(proved, c.Property) && !assumesStop
 	}
 	if w.acceptsSample() && slices.ContainsFunc(open, isStall) {
 		return "the case wants no violation, but a stall is suspected: fix it or, if the goal is only far away, set " + field + ".AcceptStalls"

@@ -33,7 +33,7 @@ func TestStrict(t *testing.T) {
 		says string
 	}{
 		"not strict":          {Want{Verdict: explorer.Holds}, ""},
-		"strict":              {Want{Verdict: explorer.Holds, Strict: true}, "The verdict is holds, with 1 caveat, in 4 states"},
+		"strict":              {Want{Verdict: explorer.Holds, Strict: true}, "and 1 caveat: every property, in all 4 states"},
 		"the caveat follows":  {Want{NoViolation: true, Strict: true}, "\nCaveat (absent-role): \"learners\" checks nothing here"},
 		"accepted":            {accepting(explorer.CaveatAbsentRole, "learners"), ""},
 		"accepted for all":    {accepting(explorer.CaveatAbsentRole, ""), ""},

@@ -15,7 +15,7 @@ func TestControlCharactersAreNotPrinted(t *testing.T) {
 		Properties: []model.Property{model.Always("a\abell", func(model.View) error { return errors.New("clear\x1b[2J\nnext") })},
 	}
 	failure := check(t.Context(), t, Case{System: sys, Want: Want{Verdict: explorer.Holds, Reason: "other"}}, 0)
-	if strings.ContainsAny(failure, "\a\x1b") || !strings.HasPrefix(failure, "violated: a\uFFFDbell: clear\uFFFD[2J\nnext") {
+	if strings.ContainsAny(failure, "\a\x1b") || !strings.HasPrefix(failure, "violated: a\uFFFDbell, after 0 moves: clear\uFFFD[2J\nnext") {
 		t.Errorf("the failure is %q", failure)
 	}
 }

@@ -10,12 +10,11 @@ import (
 
 func TestVerdictNamesTheLimitOnTimeouts(t *testing.T) {
 	for v, advice := range map[*explorer.Violation]string{
-		nil:                    "a higher one, or no model.Timeouts in System.Budgets",
-		{Property: "answered"}: "no model.Timeouts in System.Budgets, with System.TimersLast",
+		nil:                    "assuming: the limit of 3 timeouts, which has kept a timer from expiring\nnext: try a higher limit, or no model.Timeouts in System.Budgets",
+		{Property: "answered"}: "this rests on the limit of 3 timeouts\nnext: try no model.Timeouts in System.Budgets, with System.TimersLast",
 	} {
-		first, _, _ := strings.Cut(describe(&explorer.Report{Violation: v, TimeoutLimit: new(3)}, &model.System{}), "\n")
-		if !strings.Contains(first, "this rests on the limit of 3 timeouts: try "+advice) {
-			t.Error(first)
+		if text := describe(&explorer.Report{Violation: v, TimeoutLimit: new(3)}, &model.System{}); !strings.Contains(text, advice) {
+			t.Error(text)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/efforttext"
+	"github.com/caulk-go/caulk/internal/show/wording"
 )
 
 // Twins are a system with a bug, and the same system with its fix. They can come from two algorithms, or from one with different parameters.
@@ -117,24 +117,24 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 	failure = mismatch(want, r.Fixed, nil)
 	failure = cmp.Or(failure, unchecked(r.Fixed, proved, pair.Fixed.System.AllProperties()))
 	if failure == "" && pair.MustProve && r.Proof == nil {
-		failure = efforttext.Twins(r) + "\n" + proofCure(v)
+		failure = "MustProve asks for a proof of the fix. " + proofCure(v)
 	}
 	if failure == "" && pair.MustProve && len(r.Proof.Caveats) > 0 {
-		failure = efforttext.Twins(r)
+		failure = "MustProve asks for a proof that nothing else has removed the violation."
 	}
-	failure = cmp.Or(failure, want.doubts(r.Fixed, nil, "Twins"))
-	record(t, "", nameOf(t), &pair.Fixed.System, r.Fixed, failure)
+	failure = cmp.Or(failure, want.checkCaveats(r.Fixed, nil, pair.Fixed.System.AllProperties(), "Twins"))
+	record(t, "", nameOf(t), &pair.Fixed.System, r.Fixed, failure, wording.Twins(r))
 	if failure != "" {
-		return describe(r.Fixed, &pair.Fixed.System) + "The fixed twin: " + failure + "\n" + commands(nameOf(t), r.Fixed)
+		return wording.Twins(r) + "\nThe fixed twin: " + describe(r.Fixed, &pair.Fixed.System) + failure + "\n" + commands(nameOf(t), r.Fixed)
 	}
-	t.Log(printable.Line(efforttext.Twins(r)))
+	t.Log(wording.Twins(r))
 	logResult(t, r.Fixed, &pair.Fixed.System)
 	return ""
 }
 
 // proofCure says what to do if the fix of a violation is not proved.
 func proofCure(v *explorer.Violation) string {
-	if efforttext.IsAsPlainGo(v) {
+	if v.IsOnlyAsPlainGo {
 		return "Remove MustProve."
 	}
 	return "Raise Options.Effort, or give each twin its Algorithm, with IsSize for the parameters that can be lower."

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/show/efforttext"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -66,7 +66,7 @@ func TestAnotherSettingIsNoFix(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if line := efforttext.Twins(r); !strings.Contains(line, "the settings differ") {
+	if line := wording.Twins(r); !strings.Contains(line, "the settings differ") {
 		t.Errorf("the line does not name the difference: %s", line)
 	}
 	if failure := checkTwins(t.Context(), t, Twins{Broken: upTo(2), Fixed: fewer, MustProve: true}, time.Minute); failure == "" {
@@ -102,5 +102,6 @@ func TestNothingProvesAFixOfPlainGo(t *testing.T) {
 	pair.Broken.System.Agents[0], pair.Fixed.System.Agents[0] = model.Of(eastern{}), model.Of(eastern{isFixed: true})
 	wantFailure(t, "no proof is needed", checkTwins(t.Context(), t, pair, time.Minute), "")
 	pair.MustProve = true
-	wantFailure(t, "a proof", checkTwins(t.Context(), t, pair, time.Minute), "a sample, which can prove nothing\nRemove MustProve.")
+	wantFailure(t, "a proof", checkTwins(t.Context(), t, pair, time.Minute), "a sample, which can prove nothing\n")
+	wantFailure(t, "the cure", checkTwins(t.Context(), t, pair, time.Minute), "Remove MustProve.")
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
@@ -194,7 +195,7 @@ func isAnotherMessage(step Step, c stepper.Choice) bool {
 }
 
 // noPanic is the property that a panicking handler violates. No system lists it.
-const noPanic = "no panic"
+const noPanic = audit.NoPanic
 
 // conclude checks the path's property after all moves were made without a failure. loop is the number
 // of moves before those that repeat.

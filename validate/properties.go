@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
@@ -226,7 +227,7 @@ func (c *propertyChecker) inFlight(time int, sender func(m model.Message[any]) m
 
 // noPanic is the name under which a panic or timeout of user code is reported as a
 // violation, as in a search. A property that panics has its own name.
-const noPanic = "no panic"
+const noPanic = audit.NoPanic
 
 // call calls user code. If that panics or does not return, call records a violation
 // and returns false.

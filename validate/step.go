@@ -38,7 +38,7 @@ func (c *checker) execute(r *record) error {
 		return err
 	case !r.translation.Matches(r.After, o.After):
 		return &mismatch{"the state after it is different", r.machine.FormatState(r.Agent, o.After)}
-	case !machine.EqualSent(r.Sent, o.Sent):
+	case !r.machine.EqualSent(r.Sent, o.Sent):
 		return &mismatch{"it sends " + c.ListSent(r.Sent), "it sends " + c.ListSent(o.Sent)}
 	}
 	if r.Move == tracelog.Act && slices.Contains(machine.Actions(model.Timer, r.machine.Sys.Node(r.Agent)), r.Action) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
@@ -103,7 +104,7 @@ func (s *server) findWithEffort(ctx context.Context, sys model.System) (*findAns
 
 // caveatOf returns the limit on timeouts that the result of a search rests on, or "".
 func caveatOf(r *explorer.Report) string {
-	return strings.TrimPrefix(timeouts.Clause(r.TimeoutLimit, r.Violation != nil, timeouts.ByFlag), "; ")
+	return strings.TrimPrefix(timeouts.Clause(r.TimeoutLimit, r.Violation != nil, knob.Command), "; ")
 }
 
 // resultOf returns the answer for a report. says is the message if there is a path, and nothing if

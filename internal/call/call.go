@@ -47,6 +47,7 @@ type Caller struct {
 	idle    *request        // of the last call that has returned
 	spare   [][]Outcome     // see Recycle
 	encoder encoder
+	orders  *orders
 }
 
 // Usage counts what has been asked of user code. A search estimates its work from it, without a clock.
@@ -96,7 +97,7 @@ type Envelope struct {
 type Outcome struct {
 	Move   model.Move
 	Next   string     // the agent's next model.Local, encoded; the outcomes of one call share its memory
-	Sent   []Envelope // in the order of sending
+	Sent   []Envelope // in the order of sending, unless that is left to chance; see order.go
 	Spends []model.Budget
 	Fair   bool
 	Timing model.Timing
@@ -127,6 +128,7 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 		caller.nodes = append(caller.nodes, n)
 	}
 	caller.Prober = NewProber(c, ids)
+	caller.orders = newOrders(sys, caller.bound)
 	caller.encoder = encoder{values: &caller.values, sys: sys}
 	return caller, nil
 }
@@ -224,9 +226,9 @@ func (c *Caller) privateLocal(id model.ID, local string) model.Local {
 	return c.last.value
 }
 
-func (o Outcome) equal(p Outcome) bool {
+func (c *Caller) isSame(o, p Outcome) bool {
 	return o.Next == p.Next && o.Move.Kind == p.Move.Kind && o.Move.Action == p.Move.Action && o.Move.Choice == p.Move.Choice &&
-		o.Fair == p.Fair && o.Timing == p.Timing && slices.Equal(o.Spends, p.Spends) && IsSameSending(o.Sent, p.Sent)
+		o.Fair == p.Fair && o.Timing == p.Timing && slices.Equal(o.Spends, p.Spends) && IsSameSending(c.sys.Network, o.Sent, p.Sent)
 }
 
 func (c *Caller) formatState(id model.ID, local string) string {

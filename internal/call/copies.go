@@ -40,7 +40,7 @@ func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelo
 		c.ids.WatchOnlyErrors(true)
 		defer c.ids.WatchOnlyErrors(false)
 	}
-	equal := func(a, b []Outcome) bool { return slices.EqualFunc(a, b, Outcome.equal) }
+	equal := func(a, b []Outcome) bool { return slices.EqualFunc(a, b, c.isSame) }
 	return settle(c, where, equal, func() ([]Outcome, error) { return c.outcomes(k, id, local, m, spent...) })
 }
 
@@ -110,7 +110,7 @@ func (c *Caller) Begin(start int, id model.ID) (Outcome, error) {
 func (c *Caller) settledBegin(start int, id model.ID) (Outcome, error) {
 	c.ids.WatchOnlyErrors(c.IsBound(id))
 	defer c.ids.WatchOnlyErrors(false)
-	return settle(c, Site{Agent: id, What: "Fresh or Start"}.itself, Outcome.equal, func() (Outcome, error) { return c.begin(start, id) })
+	return settle(c, Site{Agent: id, What: "Fresh or Start"}.itself, c.isSame, func() (Outcome, error) { return c.begin(start, id) })
 }
 
 // OwnNodes returns the agents of a system for one Caller or node. Those with choices are made only once for it, because

@@ -1,24 +1,6 @@
 package call
 
-import (
-	"cmp"
-	"slices"
-
-	"github.com/caulk-go/caulk/model"
-)
-
-// IsSameSending reports whether two steps send each receiver the same messages in the same order. No network keeps the
-// order between receivers, so a handler may take them from a map.
-func IsSameSending(a, b []Envelope) bool {
-	if slices.Equal(a, b) {
-		return true
-	}
-	return len(a) == len(b) && slices.Equal(byReceiver(a), byReceiver(b))
-}
-
-func byReceiver(sent []Envelope) []Envelope {
-	return slices.SortedStableFunc(slices.Values(sent), func(a, b Envelope) int { return cmp.Compare(a.To, b.To) })
-}
+import "github.com/caulk-go/caulk/model"
 
 // IsSameState reports whether two values are the same state of an agent. Unlike the other methods, it can be called concurrently.
 func (c *values) IsSameState(id model.ID, a, b any) bool { return c.states[id-1].Equal(a, b) }

@@ -66,7 +66,7 @@ func hasCopies[T any](list []T, values ...T) bool {
 // Fork returns a Caller for another goroutine. It has no Pulse. Use it only for properties, without probes, and for CallAhead.
 func (c *Caller) Fork() *Caller {
 	ids := c.ids.Fork()
-	f := &Caller{Prober: c.Prober, sys: c.sys, nodes: c.nodes, limit: c.limit, bound: c.bound}
+	f := &Caller{Prober: c.Prober, sys: c.sys, nodes: c.nodes, limit: c.limit, bound: c.bound, orders: c.orders}
 	f.values = newValues(Codecs{Body: c.body, States: c.states, Memory: c.memory}.With(ids), ids)
 	f.encoder = encoder{values: &f.values, sys: c.sys}
 	return f

@@ -171,7 +171,7 @@ func (p *Plain) call(site Site, where func() Site, f func(argument func(original
 	c := p.c
 	c.ids.WatchOnlyErrors(c.IsBound(site.Agent))
 	defer c.ids.WatchOnlyErrors(false)
-	equal := func(a, b []Outcome) bool { return slices.EqualFunc(a, b, Outcome.equal) }
+	equal := func(a, b []Outcome) bool { return slices.EqualFunc(a, b, c.isSame) }
 	return settle(c, where, equal, func() ([]Outcome, error) {
 		a, err := Within(c, func(w *Watch) (answer, error) {
 			return c.callOnce(w, site, where, func() ([]model.Outcome, func() error) { return excusingNilMaps(p, f), nil }, false)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/caulk-go/caulk/internal/call"
@@ -90,9 +91,6 @@ func TestHandlersThatAnswerDifferently(t *testing.T) {
 			again + "    [0].To: 1 → 2\n"},
 		{"more messages", func(s desk, _ model.Message[note]) (desk, sent) { return s, slices.Repeat(to(1, "x"), calls) },
 			again + "    [1]: nothing → {From: 1, To: 1, Body: note{Text: \"x\", Lines: [], Index: map[], Next: nil}}\n"},
-		{"another order for one receiver", func(s desk, _ model.Message[note]) (desk, sent) {
-			return s, slices.Concat(to(2, fmt.Sprint(calls)), to(2, fmt.Sprint(3-calls)))
-		}, again + "    [0].Body.Text: \"1\" → \"2\"\n    [1].Body.Text: \"2\" → \"1\"\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			calls = 0
@@ -106,6 +104,22 @@ func TestHandlersThatAnswerDifferently(t *testing.T) {
 				t.Errorf("the handler was called %d times", calls)
 			}
 		})
+	}
+}
+
+func TestTheOrderForOneReceiverCountsOnlyInQueues(t *testing.T) {
+	for _, network := range []model.Network{model.Bag, model.Set, model.Fifo, model.TCP} {
+		calls := 0
+		agent := clerk(func(s desk, _ model.Message[note]) (desk, sent) {
+			calls++
+			s.Index = map[string]int{"a": 1, "b": 2}
+			return s, sent{{To: 2, Body: note{Text: fmt.Sprint(calls % 2)}}, {To: 2, Body: note{Text: fmt.Sprint(1 - calls%2)}}}
+		})
+		_, err := delivers(t, caller(t, model.System{Agents: []model.Node{model.Of(agent), model.Of(agent)}, Network: network}, 0))
+		namesMap := err != nil && strings.Contains(err.Error(), "the map Index")
+		if namesMap != network.Ordered() || (err != nil) != network.Ordered() {
+			t.Errorf("%s: %v", network, err)
+		}
 	}
 }
 

@@ -195,6 +195,20 @@ func (c *Caller) callTwice(site Site, where func() Site, f func() ([]model.Outco
 }
 
 func (c *Caller) callWatched(w *Watch, site Site, where func() Site, f func() ([]model.Outcome, func() error)) ([]Outcome, error) {
+	outcomes, err := c.callChecked(w, site, where, f)
+	if err != nil || !c.orders.canVary(site.Agent) {
+		return outcomes, err
+	}
+	repeats := c.repeats.Load()
+	c.orders.fix(c.sys.Network, site, outcomes, func() []Outcome {
+		again, _ := c.callOnce(w, site, where, f, false) // the checks are what finds impure handlers
+		return again.outcomes
+	})
+	c.repeats.Store(repeats) // the work must not depend on chance
+	return outcomes, nil
+}
+
+func (c *Caller) callChecked(w *Watch, site Site, where func() Site, f func() ([]model.Outcome, func() error)) ([]Outcome, error) {
 	c.calls++
 	if c.calls > alwaysChecked && c.calls%checkedOneIn != 0 {
 		only, err := c.callOnce(w, site, where, f, false)
@@ -220,7 +234,12 @@ func (c *Caller) callWatched(w *Watch, site Site, where func() Site, f func() ([
 		return nil, &ImpureError{Site: where(), Why: "it is possible in only one of two equal calls"}
 	}
 	for i := range first.outcomes {
-		if !first.outcomes[i].equal(second.outcomes[i]) {
+		a, b := first.outcomes[i], second.outcomes[i]
+		switch {
+		case c.isSame(a, b):
+		case a.Next == b.Next && !IsSameSending(c.sys.Network, a.Sent, b.Sent) && IsSameSending(model.Bag, a.Sent, b.Sent):
+			return nil, orderError(where(), c.sys.Network, first.values[i].Next.State)
+		default:
 			return nil, &ImpureError{Site: where(), Why: "a second call returns a different result", Changes: c.changes(site.Agent, first, second, i)}
 		}
 	}

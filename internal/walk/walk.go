@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
@@ -46,7 +47,7 @@ func OfReplay(sys *model.System, o trace.Outcome, loopFrom *int) *story.Story {
 	case len(o.Failures) > 0:
 		failure = o.Failures[0]
 	case o.Panic != nil:
-		failure = stepper.Failure{Property: "no panic", Reason: o.Panic.Error()}
+		failure = stepper.Failure{Property: audit.NoPanic, Reason: o.Panic.Error()}
 	}
 	if loopFrom != nil && *loopFrom >= len(o.Made) { // the replay has ended before the loop
 		loopFrom = nil

@@ -135,7 +135,7 @@ func (f *folder) addReport(file string, text []byte) {
 		f.add(Entry{Outcome: damaged(where, err)})
 		return
 	}
-	o := outcome.Outcome{Test: strings.TrimSpace(r.Name + " (" + where + ")"), Fails: r.Fails, Verdict: append([]string{r.Verdict}, r.Caveats...)}
+	o := outcome.Outcome{Test: strings.TrimSpace(r.Name + " (" + where + ")"), Fails: r.Fails, Verdict: append([]string{r.Verdict}, r.Grounds...)}
 	stems := []string{strings.TrimSuffix(textfile.PlainName(file), ".json")}
 	if prefix, isOfTest := strings.CutSuffix(stems[0], "report"); isOfTest {
 		stems = append(stems, prefix+"path", prefix+"roles", prefix+"states")

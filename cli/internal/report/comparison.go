@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/reported"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -43,14 +44,14 @@ func WriteComparison(p *terminal.Page, c *explorer.Comparison, older, newer Vari
 		writeMoves(p, storyOf(newer.System, q.Path))
 	}
 	if v := newer.Report.Violation; v != nil && breaks(c, v.Property) {
-		p.Line("\n%s %s", p.Paint(terminal.Red, "newly violated:"), p.Paint(terminal.Bold, fmt.Sprintf("%s, %s:", printable.Line(v.Property), length(v))))
+		p.Line("\n%s %s", p.Paint(terminal.Red, "newly violated:"), p.Paint(terminal.Bold, fmt.Sprintf("%s, %s:", printable.Line(v.Property), wording.Length(v))))
 		writeMoves(p, reported.Story(newer.System, new(*v)))
 	}
 	p.Line("")
 	for _, v := range []Variant{older, newer} {
 		if len(v.Report.Bounds) > 0 {
 			p.Line("Of %s:", v.System.Name)
-			writeBounds(p, v.Report)
+			writeLines(p, "", words(v.Report).Limits)
 		}
 	}
 	p.Line("%s%s", outcomeText(p, c), cmp.Or(timeoutText(newer.Report), timeoutText(older.Report)))

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -49,8 +51,11 @@ type (
 func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text, strictFailure string) error {
 	text = "\n" + printableLines(text)
 	s := junitSuite{Name: describe(sys), Time: fmt.Sprintf("%.3f", r.Seconds)}
-	for _, q := range r.Properties {
-		s.Cases = append(s.Cases, propertyCase(r, q, text))
+	result := words(r)
+	for i, q := range r.Properties {
+		c := propertyCase(r, q, text)
+		c.Output = strings.Join(append([]string{result.Properties[i].Remark}, result.Premises...), "\n")
+		s.Cases = append(s.Cases, c)
 	}
 	if subjectIn(r).isUnlisted(r) {
 		s.Cases = append(s.Cases, propertyCase(r, explorer.PropertyReport{Name: r.Violation.Property}, text))
@@ -66,7 +71,7 @@ func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text, strictFailu
 	}
 	s.Cases = append(s.Cases, handlers)
 	if len(r.Caveats) > 0 || strictFailure != "" {
-		s.Cases = append(s.Cases, caveatsCase(r, text, strictFailure))
+		s.Cases = append(s.Cases, caveatsCase(result, text, strictFailure))
 	}
 	s.Tests = len(s.Cases)
 	for i, c := range s.Cases {
@@ -85,9 +90,8 @@ func JUnit(w io.Writer, r *explorer.Report, sys *model.System, text, strictFailu
 	return err
 }
 
-func caveatsCase(r *explorer.Report, text, strictFailure string) junitCase {
-	lines := append([]string{Verdict(r)}, caveats.Lines(r.Caveats)...)
-	c := junitCase{Name: "caveats", Output: strings.Join(lines, "\n")}
+func caveatsCase(result wording.Result, text, strictFailure string) junitCase {
+	c := junitCase{Name: "caveats", Output: strings.Join(result.Summary(), "\n")}
 	if strictFailure != "" {
 		c.Failure = &junitOutcome{strictFailure, "strict", text}
 	}
@@ -95,13 +99,13 @@ func caveatsCase(r *explorer.Report, text, strictFailure string) junitCase {
 }
 
 func propertyCase(r *explorer.Report, q explorer.PropertyReport, text string) junitCase {
-	c := junitCase{Name: printable.Line(q.Name), Output: testedText(q) + timeoutText(r)}
+	c := junitCase{Name: printable.Line(q.Name)}
 	failure, _ := failure(r, q)
 	switch {
 	case failure != "":
 		c.Failure = &junitOutcome{printable.Line(failure), q.Kind, text}
 	case q.Verdict == explorer.Incomplete:
-		c.Skipped = &junitOutcome{Message: "it does not fail in " + plural(r.States, "state") + ", but not all was explored"}
+		c.Skipped = &junitOutcome{Message: printable.Line(cmp.Or(q.WhyOpen, "it does not fail in "+plural(r.States, "state")+", but not all was explored"))}
 	case q.Verdict == explorer.Untested:
 		c.Skipped = &junitOutcome{Message: "never tested"}
 	}

@@ -11,10 +11,11 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/recheck"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
-	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/show/reported"
 	"github.com/caulk-go/caulk/internal/show/story"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/sequence"
@@ -100,17 +101,16 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 		p.Line("The path that the search found:\n")
 		writePath(p, r.Search.Violation, sys)
 	} else if r.Search != nil {
-		writeBounds(p, r.Search)
-		for _, note := range caveats.Others(r.Search, r.Search.Notes) {
-			p.Wrap("Note: "+printable.Line(note), 0)
+		result := words(r.Search)
+		writeLines(p, "", result.Limits)
+		for _, note := range result.Notes {
+			p.Wrap(note, 0)
 		}
+		writeLines(p, terminal.Yellow, result.Caveats)
 	}
 	verdict := r.Verdict.String()
 	colour := map[trace.Verdict]string{trace.Fixed: terminal.Green, trace.StillFails: terminal.Red, trace.Diverged: terminal.Yellow}[r.Verdict]
-	p.Line("%s%s%s", p.Paint(colour, verdict), strings.TrimPrefix(r.String(), verdict), timeouts.Clause(r.TimeoutLimit, r.Verdict == trace.StillFails, timeouts.ByFlag))
-	if r.Search != nil {
-		writeCaveats(p, r.Search)
-	}
+	p.Line("%s%s%s", p.Paint(colour, verdict), strings.TrimPrefix(r.String(), verdict), timeouts.Clause(r.TimeoutLimit, r.Verdict == trace.StillFails, knob.Command))
 }
 
 // pairTitle describes an unhandled message. The last move of its path delivers it.
@@ -136,11 +136,11 @@ func WriteUnhandled(p *terminal.Page, r *explorer.Report, sys *model.System, exp
 		writeMoves(p, storyOf(sys, pair.Path))
 	}
 	p.Line("")
-	writeBounds(p, r)
+	writeLines(p, "", words(r).Limits)
 	if r.Violation != nil {
 		p.Line("%s is also violated: %s", printable.Line(r.Violation.Property), explore)
 	}
-	text := unhandledText(r)
+	text := wording.Unhandled(r)
 	if r.Halted == 0 {
 		text = "no agent halts"
 		if !slices.ContainsFunc(sys.Agents, model.Node.CanHalt) {
@@ -148,7 +148,7 @@ func WriteUnhandled(p *terminal.Page, r *explorer.Report, sys *model.System, exp
 		}
 	}
 	if r.Complete {
-		p.Line("%s, %s%s", text, inAll(r.States), timeoutText(r))
+		p.Line("%s, %s%s", text, wording.InAll(r.States), timeoutText(r))
 	} else {
 		p.Line("%s, in %s; the search is incomplete", text, plural(r.States, "state"))
 	}

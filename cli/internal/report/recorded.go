@@ -12,9 +12,8 @@ import (
 	"github.com/caulk-go/caulk/cluster"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/caveats"
-	"github.com/caulk-go/caulk/internal/show/efforttext"
 	"github.com/caulk-go/caulk/internal/show/story"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/textfile"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
@@ -27,10 +26,10 @@ const NotReplayed = "recorded, not replayed"
 
 // Recorded is a stored result, as far as it can be shown without its system. Its texts are printable lines.
 type Recorded struct {
-	Name    string // of the algorithm or the test
-	Verdict string // with its reason
-	Fails   bool   // it is a violation, or another result for which its command exits with 1
-	Caveats []string
+	Name    string       // of the algorithm or the test
+	Verdict string       // with its reason
+	Fails   bool         // it is a violation, or another result for which its command exits with 1
+	Grounds []string     // what it rests on, and its caveats
 	Story   *story.Story // nil if there is no path
 
 	reason string // in full
@@ -77,7 +76,8 @@ func ReadRecorded(text []byte) (*Recorded, error) {
 		if err := textfile.Unmarshal(text, &whole); err != nil {
 			return nil, fmt.Errorf("its report is damaged: %w", err)
 		}
-		r.Verdict, r.Caveats = Verdict(&whole), caveats.Lines(whole.Caveats)
+		result := words(&whole)
+		r.Verdict, r.Grounds = result.Headline, result.Grounds()
 		r.Fails = whole.Verdict == explorer.Violated || whole.Violation != nil
 	case file.Schema == trace.Schema:
 		r.Verdict, path = strings.TrimSuffix("a stored path: "+file.Property, ": "), &file.recordedPath
@@ -121,9 +121,9 @@ func (r *Recorded) describeOther(text []byte, file *recordedFile, violation *rec
 		if twins.Fixed == nil && twins.Broken.Violation != nil {
 			return errors.New("it lacks the fixed twin")
 		}
-		outcome = efforttext.Twins(&twins)
+		outcome = wording.Twins(&twins)
 		if twins.Fixed != nil {
-			r.Caveats, r.Fails = caveats.Lines(twins.Fixed.Caveats), twins.Fixed.Verdict == explorer.Violated
+			r.Grounds, r.Fails = words(twins.Fixed).Caveats, twins.Fixed.Verdict == explorer.Violated
 		}
 	default:
 		outcome = cmp.Or(file.Verdict, r.Verdict)
@@ -159,9 +159,7 @@ func (p *recordedPath) story() (*story.Story, error) {
 // Write writes the result as text. replay is the command that replays its path.
 func (r *Recorded) Write(p *terminal.Page, replay string) {
 	p.Line("%s\n%s", p.Paint(terminal.Bold, r.Name), r.Verdict)
-	for _, line := range r.Caveats {
-		p.Line("%s", p.Paint(terminal.Yellow, line))
-	}
+	writeLines(p, "", r.Grounds)
 	p.Line("")
 	if r.Story == nil {
 		p.Line("This is %s.", NotReplayed)

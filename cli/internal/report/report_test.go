@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/show/story"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -89,9 +90,9 @@ func TestVerdictLine(t *testing.T) {
 		status int
 	}{
 		{explorer.Report{Verdict: explorer.Holds, Complete: true, States: 5, Properties: []explorer.PropertyReport{property}},
-			"holds: every property, in all 5 states; no faults were allowed: try --faults", 0},
+			"holds: every property, in all 5 states", 0},
 		{explorer.Report{Verdict: explorer.Holds, Complete: true, States: 1, Properties: []explorer.PropertyReport{property}},
-			"holds: every property, in the only state; no faults were allowed: try --faults", 0},
+			"holds: every property, in the only state", 0},
 		{explorer.Report{Verdict: explorer.Untested, Complete: true, States: 5},
 			"untested: there is no property to check, in 5 states", 0},
 		{explorer.Report{Verdict: explorer.Untested, Complete: true, States: 5, Properties: []explorer.PropertyReport{property, idle, idle}},
@@ -99,23 +100,23 @@ func TestVerdictLine(t *testing.T) {
 		{explorer.Report{Verdict: explorer.Untested, Complete: true, States: 5, Properties: []explorer.PropertyReport{property}},
 			"untested: no message ever changed anything, in 5 states", 0},
 		{explorer.Report{Verdict: explorer.Holds, Complete: true, States: 1000, Halted: 2, Unhandled: &[]explorer.Unhandled{{}}, Properties: []explorer.PropertyReport{property}},
-			"holds: every property, in all 1,000 states, but with 1 unhandled message; no faults were allowed: try --faults", 0},
+			"holds: every property, in all 1,000 states, but with 1 unhandled message", 0},
 		{explorer.Report{Verdict: explorer.Holds, Complete: true, States: 1000, Halted: 2, Properties: []explorer.PropertyReport{property}},
-			"holds: every property, in all 1,000 states, but with 2 states with a halted agent; no faults were allowed: try --faults", 0},
+			"holds: every property, in all 1,000 states, but with 2 states with a halted agent", 0},
 		{explorer.Report{Verdict: explorer.Violated, Complete: true, States: 5, Properties: []explorer.PropertyReport{property, missed}},
 			"violated: b: not reached in any of 5 states", 1},
 		{explorer.Report{Verdict: explorer.Violated, States: 5, Violation: &explorer.Violation{Property: "a", Moves: 1, Reason: "it is wrong\nat length"}},
 			"violated: a, after 1 move: it is wrong", 1},
 		{explorer.Report{Verdict: explorer.Incomplete, States: 5, Bounds: []explorer.Bound{{Name: "depth", Limit: 3, Cut: 2}}},
-			"incomplete: no violation in 5 states, but not all was explored; no faults were allowed: try --faults", 0},
+			"incomplete: no violation in 5 states, but not all was explored", 0},
 		{explorer.Report{Verdict: explorer.Incomplete, States: 5, Bounds: []explorer.Bound{{Name: "boundary", Cut: 2}}, Properties: []explorer.PropertyReport{idle}},
-			"incomplete: no violation in 5 states, but nothing beyond the boundary was explored; c: never tested; no faults were allowed: try --faults", 0},
+			"incomplete: no violation in 5 states, but nothing beyond the boundary was explored", 0},
 		{explorer.Report{Verdict: explorer.Incomplete, States: 5, Bounds: []explorer.Bound{{Name: "depth", Limit: 3, Cut: 2}, {Name: "time", Limit: 1.5, Cut: 2}}},
 			"incomplete: no violation in 5 states, but not all was explored", 3},
 		{explorer.Report{Verdict: explorer.Incomplete, States: 5, Bounds: []explorer.Bound{{Name: "boundary", Cut: 2}}},
-			"incomplete: no violation in 5 states, but nothing beyond the boundary was explored; no faults were allowed: try --faults", 0},
+			"incomplete: no violation in 5 states, but nothing beyond the boundary was explored", 0},
 		{explorer.Report{Verdict: explorer.Incomplete, States: 5, Bounds: []explorer.Bound{{Name: "depth", Limit: 3, Cut: 2}, {Name: "boundary", Cut: 2}}},
-			"incomplete: no violation in 5 states, but not all was explored; no faults were allowed: try --faults", 0},
+			"incomplete: no violation in 5 states, but not all was explored", 0},
 		{explorer.Report{Verdict: explorer.Incomplete, Complete: true, States: 5, Bounds: []explorer.Bound{{Name: "time", Limit: 1.5}}},
 			"incomplete: no violation in 5 states, but not all was explored", 3},
 		{explorer.Report{Verdict: explorer.Incomplete, States: 5000, Walks: new(int64(70)), Bounds: []explorer.Bound{{Name: "time", Limit: 1.5}}},
@@ -149,7 +150,8 @@ func TestVerdictLine(t *testing.T) {
 
 func TestBoundsWithoutAFlagOrACut(t *testing.T) {
 	p := new(terminal.Page)
-	writeBounds(p, &explorer.Report{States: 9, Bounds: []explorer.Bound{{Name: "memory", Limit: int64(5e8), Cut: 2, OfMachine: true}, {Name: "time", Limit: 3}}})
+	bounds := []explorer.Bound{{Name: "memory", Limit: int64(5e8), Cut: 2, OfMachine: true}, {Name: "time", Limit: 3}}
+	writeLines(p, "", words(&explorer.Report{States: 9, Bounds: bounds}).Limits)
 	if want := "The memory that this machine can spare, 500 MB, left 2 states unexpanded.\n--max-time 3s ended the search.\n"; p.String() != want {
 		t.Errorf("%q, not %q", p, want)
 	}
@@ -157,7 +159,8 @@ func TestBoundsWithoutAFlagOrACut(t *testing.T) {
 
 func TestPropertyNeverTested(t *testing.T) {
 	p := new(terminal.Page)
-	writeProperties(p, &explorer.Report{Properties: []explorer.PropertyReport{{Name: "a", Kind: "always", Verdict: explorer.Holds}}}, nil)
+	r := &explorer.Report{Properties: []explorer.PropertyReport{{Name: "a", Kind: "always", Verdict: explorer.Holds}}}
+	writeProperties(p, r, words(r), nil)
 	if want := "\n  a  always  holds  never tested\n"; p.String() != want {
 		t.Errorf("%q, not %q", p, want)
 	}
@@ -171,7 +174,7 @@ func TestPropertyDoc(t *testing.T) {
 		r.Properties = append(r.Properties, explorer.PropertyReport{Name: properties[i].Name, Kind: "k", Tested: 1, Verdict: verdict})
 	}
 	p := new(terminal.Page)
-	writeProperties(p, r, properties)
+	writeProperties(p, r, words(r), properties)
 	want := `
   good  k  holds        tested in 1 state
   bad   k  violated     tested in 1 state
@@ -192,7 +195,7 @@ func TestPropertiesOfEachKind(t *testing.T) {
 		r.Properties = append(r.Properties, explorer.PropertyReport{Name: "p", Kind: k.String(), Verdict: explorer.Holds, Tested: 2})
 	}
 	p := new(terminal.Page)
-	writeProperties(p, r, nil)
+	writeProperties(p, r, words(r), nil)
 	want := `
   p  always             holds  tested in 2 states
   p  sometimes          holds  tested in 2 states
@@ -213,7 +216,7 @@ func TestExploredText(t *testing.T) {
 		"explored depth first, to a depth of 2 moves":                {Search: "dfs", Depth: 2},
 		"seen on 1,200 random walks, seed 7, to a depth of 30 moves": {Search: "random", Depth: 30, Walks: new(int64(1200)), Seed: new(uint64(7))},
 	} {
-		if got := exploredText(&r); got != want {
+		if got := exploredText(&r, true); got != want {
 			t.Errorf("%q, not %q", got, want)
 		}
 	}
@@ -288,7 +291,7 @@ func TestGrouped(t *testing.T) {
 
 func TestBytesText(t *testing.T) {
 	for n, want := range map[int64]string{0: "0 kB", 999_999: "999 kB", 1_000_000: "1 MB", 9_999_999_999: "9999 MB", 12_340_000_000: "12.3 GB"} {
-		if got := bytesText(n); got != want {
+		if got := wording.Bytes(n); got != want {
 			t.Errorf("%d: %s", n, got)
 		}
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/caulk-go/caulk/cli/internal/output"
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/caveats"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -56,7 +55,7 @@ func SARIF(w io.Writer, r *explorer.Report, sys *model.System, algorithm *model.
 		}
 	}
 	notes := []object{{"level": "note", "message": sarifText(Verdict(r))}}
-	for _, line := range caveats.Lines(r.Caveats) {
+	for _, line := range words(r).Caveats {
 		notes = append(notes, object{"level": "warning", "message": sarifText(line)})
 	}
 	if r.Unhandled != nil {

@@ -5,33 +5,36 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/flags"
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/caveats"
-	"github.com/caulk-go/caulk/internal/show/efforttext"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
 
 // NoPanic is the name of a property of every handler.
-const NoPanic = "no panic"
+const NoPanic = audit.NoPanic
 
-// WriteSearch writes the readable report of a search. The verdict and its caveats come last, where a
-// terminal or tail shows them; a violation also comes first, with its reason.
+// WriteSearch writes the readable report of a search. The verdict is its last line, where a terminal or tail shows it. A violation
+// also comes first, with its reason.
 func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, commands Commands) {
+	result := wording.Of(r, wording.Reader{IsVerbose: p.Verbose, Further: commands.Next, Explore: commands.Explore})
 	violated := r.Violation != nil
 	if violated {
-		writeViolation(p, r, sys)
+		writeHeadline(p, r.Verdict, result.Headline)
+		writeViolation(p, r.Violation, sys)
 	}
 	p.Line("%s", p.Paint(terminal.Bold, describe(sys)))
 	if violated && !p.Verbose {
-		how := plural(r.States, "state") + ", " + exploredText(r)
+		how := plural(r.States, "state") + ", " + exploredText(r, false)
 		if r.Effort != nil {
-			how = foundText(r.Effort)
+			how = fmt.Sprintf("found with %s of an effort of %d", percent(r.Effort.Spent), r.Effort.Amount)
 		}
 		p.Line("%s; more with --verbose", how)
 		for _, q := range r.Properties {
@@ -42,31 +45,28 @@ func WriteSearch(p *terminal.Page, r *explorer.Report, sys *model.System, comman
 	} else {
 		p.Line("")
 		writeCounts(p, r)
-		writeProperties(p, r, sys.Properties)
+		writeProperties(p, r, result, sys.Properties)
 	}
 	if r.Coverage != nil {
 		writeCoverage(p, r.Coverage)
 	}
 	writeSize(p, r)
-	writeNotes(p, r, commands.List)
-	writeEffort(p, r, sys, commands)
-	if violated {
-		writeBounds(p, r)
-		p.Line("\n%s: %s%s", p.Paint(terminal.Red, string(r.Verdict)), subjectIn(r).violated(r), timeoutText(r))
-		return
+	writeNotes(p, r, result, commands.List)
+	if r.Effort != nil {
+		for _, s := range r.Effort.Stalls {
+			writeStall(p, s, sys)
+		}
 	}
 	p.Line("")
-	writeBounds(p, r)
-	writeVerdict(p, r)
+	writeGrounds(p, result)
 	if commands.StrictFailure != "" {
-		p.Line("\n%s", p.Paint(terminal.Red, commands.StrictFailure))
+		p.Line("%s", p.Paint(terminal.Red, commands.StrictFailure))
 	}
+	writeHeadline(p, r.Verdict, result.Brief)
 }
 
-// writeViolation writes a violation with its path.
-func writeViolation(p *terminal.Page, r *explorer.Report, sys *model.System) {
-	v := r.Violation
-	writeVerdict(p, r)
+// writeViolation writes what was expected, and the path to a violation.
+func writeViolation(p *terminal.Page, v *explorer.Violation, sys *model.System) {
 	if doc := docOf(v.Property, sys.Properties); doc != "" {
 		p.Wrap("Expected: "+printable.Line(doc), 0)
 	}
@@ -95,35 +95,23 @@ func writeDetails(p *terminal.Page, reason string) {
 }
 
 // writeNotes writes the notes of a report, and the number of unhandled messages.
-func writeNotes(p *terminal.Page, r *explorer.Report, listing string) {
+func writeNotes(p *terminal.Page, r *explorer.Report, result wording.Result, listing string) {
 	if p.Verbose && r.WhyKept != "" {
 		p.Line("")
 		p.Wrap("Messages that are ignored for ever were not left out: "+printable.Line(r.WhyKept)+".", 0)
 	}
-	for _, note := range caveats.Others(r, r.Notes) {
+	for _, note := range result.Notes {
 		p.Line("")
-		p.Wrap("Note: "+printable.Line(strings.TrimPrefix(note, "note: ")), 0)
+		p.Wrap(note, 0)
 	}
 	if r.Halted > 0 && (r.Unhandled == nil || len(*r.Unhandled) > 0) {
-		p.Line("\n%s: %s", unhandledText(r), listing)
+		p.Line("\n%s: %s", wording.Unhandled(r), listing)
 	}
-}
-
-// length returns the length of a path, and separately that of its loop.
-func length(v *explorer.Violation) string {
-	if v.LoopFrom == nil {
-		return "after " + plural(v.Moves, "move")
-	}
-	loop := len(v.Path) - *v.LoopFrom
-	if *v.LoopFrom == 0 {
-		return "in a loop of " + plural(loop, "move")
-	}
-	return fmt.Sprintf("after %s and a loop of %d", plural(*v.LoopFrom, "move"), loop)
 }
 
 // writeCounts writes the size and the speed of the search.
 func writeCounts(p *terminal.Page, r *explorer.Report) {
-	speed := []string{"on " + plural(r.Workers, "worker"), bytesText(r.PeakMemoryBytes)}
+	speed := []string{"on " + plural(r.Workers, "worker"), wording.Bytes(r.PeakMemoryBytes)}
 	isOneSearch := r.Effort == nil
 	if isOneSearch && r.Seconds >= 0.1 { // otherwise it would measure the start of the program
 		speed[0] = grouped(int64(r.StatesPerSecond)) + " states/s " + speed[0]
@@ -143,7 +131,7 @@ func writeCounts(p *terminal.Page, r *explorer.Report) {
 			rows = append(rows, []string{terminal.Pad(name, len("inconsistent")), count, p.Paint(terminal.Faint, note)})
 		}
 	}
-	add("states", grouped(r.States), exploredText(r))
+	add("states", grouped(r.States), exploredText(r, p.Verbose))
 	add("transitions", grouped(r.Transitions), deliveries)
 	add("halted", grouped(r.Halted), halted)
 	add("inconsistent", grouped(r.Inconsistent), "in which a property fails")
@@ -158,8 +146,12 @@ func isSymbolic(r *explorer.Report) bool {
 }
 
 // exploredText describes the order and the extent of the search.
-func exploredText(r *explorer.Report) string {
-	if isSymbolic(r) {
+func exploredText(r *explorer.Report, isVerbose bool) string {
+	isOfProof := r.Effort != nil && r.Effort.Proved != nil && r.Complete
+	switch {
+	case isOfProof && !isVerbose:
+		return "in the proof; more with --verbose"
+	case isSymbolic(r):
 		return "explored as a decision diagram, without those that others cover"
 	}
 	text := "explored " + flags.OrderText(r.Search)
@@ -175,6 +167,9 @@ func exploredText(r *explorer.Report) string {
 	if r.Effort != nil && r.Verdict == explorer.Holds && len(r.Effort.OnSet) > 0 {
 		text += ", on a set"
 	}
+	if r.Effort != nil && r.Effort.FoundBy != "" {
+		text += ", by the strategy " + strconv.Quote(r.Effort.FoundBy)
+	}
 	text += symmetryText(r.Symmetry)
 	if r.Reduced {
 		text += ", without messages that can no longer change anything"
@@ -184,26 +179,19 @@ func exploredText(r *explorer.Report) string {
 
 // writeProperties writes the verdict on each property, and how often it was tested. Below a
 // property that fails, it writes the property's doc.
-func writeProperties(p *terminal.Page, r *explorer.Report, properties []model.Property) {
+func writeProperties(p *terminal.Page, r *explorer.Report, result wording.Result, properties []model.Property) {
 	if len(r.Properties) == 0 {
 		return
 	}
 	p.Line("")
 	var names []string
 	var rows [][]string
-	for _, q := range r.Properties {
-		note := testedText(q)
-		switch {
-		case q.Tested == 0:
-			note = p.Paint(terminal.Yellow, "never tested")
-		case q.Witness != nil:
-			note = "reached after " + plural(len(q.Witness), "move")
+	for _, q := range result.Properties {
+		if q.Remark == wording.NeverTested {
+			q.Remark = p.Paint(terminal.Yellow, q.Remark)
 		}
-		if r.Effort != nil {
-			note = cmp.Or(printable.Line(efforttext.Property(r.Effort, q)), note)
-		}
-		names = append(names, printable.Line(q.Name))
-		rows = append(rows, []string{printable.Line(q.Name), q.Kind, p.Paint(verdictColour(q.Verdict), string(q.Verdict)), note})
+		names = append(names, q.Name)
+		rows = append(rows, []string{q.Name, q.Kind, p.Paint(verdictColour(q.Verdict), string(q.Verdict)), q.Remark})
 	}
 	for i, row := range terminal.Table("llll", rows) {
 		p.Line("  %s", row)
@@ -211,19 +199,6 @@ func writeProperties(p *terminal.Page, r *explorer.Report, properties []model.Pr
 			p.Wrap(printable.Line(doc), 4+terminal.Widest(names...))
 		}
 	}
-}
-
-// testedText returns how often a property was tested.
-func testedText(q explorer.PropertyReport) string {
-	switch q.Kind {
-	case model.KindStep.String():
-		return "tested on " + plural(q.Tested, "move")
-	case model.KindAtEnd.String():
-		return "tested at " + plural(q.Tested, "end")
-	case model.KindLeadsTo.String():
-		return "tested from " + plural(q.Tested, "state")
-	}
-	return "tested in " + plural(q.Tested, "state")
 }
 
 func fails(q explorer.PropertyReport) bool {
@@ -247,17 +222,6 @@ func verdictColour(v explorer.Verdict) string {
 		return terminal.Yellow
 	}
 	return terminal.Red
-}
-
-// bytesText returns a rounded size in the units of --max-memory: MB are 10^6 bytes.
-func bytesText(n int64) string {
-	switch {
-	case n >= 10_000_000_000:
-		return fmt.Sprintf("%.1f GB", float64(n)/1e9)
-	case n >= 1_000_000:
-		return fmt.Sprintf("%d MB", n/1_000_000)
-	}
-	return fmt.Sprintf("%d kB", n/1000)
 }
 
 func secondsText(s float64) string {
@@ -309,9 +273,9 @@ func writeMissing(p *terminal.Page, title string, items []string) {
 // Progress describes a running search in one line.
 func Progress(p explorer.Progress) string {
 	if p.Step != "" {
-		return fmt.Sprintf("%s: %s of the effort, %s, %s, %s", p.Elapsed.Round(time.Second), percent(p.Spent), p.Step, plural(p.States, "state"), bytesText(p.Memory))
+		return fmt.Sprintf("%s: %s of the effort, %s, %s, %s", p.Elapsed.Round(time.Second), percent(p.Spent), p.Step, plural(p.States, "state"), wording.Bytes(p.Memory))
 	}
 	speed := int64(float64(p.States) / p.Elapsed.Seconds())
 	return fmt.Sprintf("%s: %s states, %s/s, depth %d, frontier %s, %s",
-		p.Elapsed.Round(time.Second), grouped(p.States), grouped(speed), p.Depth, grouped(p.Frontier), bytesText(p.Memory))
+		p.Elapsed.Round(time.Second), grouped(p.States), grouped(speed), p.Depth, grouped(p.Frontier), wording.Bytes(p.Memory))
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/servicetest"
-	"github.com/caulk-go/caulk/internal/show/efforttext"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -18,8 +18,6 @@ import (
 type subject interface {
 	describe(sys *model.System) string
 	writePath(p *terminal.Page, v *explorer.Violation, sys *model.System)
-	allowed(r *explorer.Report) string    // the faults
-	violated(r *explorer.Report) string   // the property of the violation, for a verdict
 	reason(r *explorer.Report) string     // of the violation, in one line
 	deliveries(r *explorer.Report) string // the note on the transitions
 	diagram(r *explorer.Report) *explorer.Diagram
@@ -59,14 +57,8 @@ func (agents) writePath(p *terminal.Page, v *explorer.Violation, sys *model.Syst
 	writeRun(p, v, sys)
 }
 
-func (agents) allowed(r *explorer.Report) string { return r.Allowed() }
-
-func (agents) violated(r *explorer.Report) string {
-	return printable.Line(r.Violation.Property) + ", " + length(r.Violation) + printable.Line(efforttext.Smaller(r.Effort))
-}
-
 func (agents) reason(r *explorer.Report) string {
-	return length(r.Violation) + ": " + printable.FirstLine(r.Violation.Reason) + timeoutText(r)
+	return wording.Length(r.Violation) + ": " + printable.FirstLine(r.Violation.Reason) + timeoutText(r)
 }
 
 func (agents) deliveries(r *explorer.Report) string {
@@ -103,10 +95,6 @@ func (service) writePath(p *terminal.Page, v *explorer.Violation, sys *model.Sys
 		p.Line("\nTo run only this path:\n%s", story.Command)
 	}
 }
-
-func (service) allowed(r *explorer.Report) string { return "with " + servicetest.FaultsText(r.Params) }
-
-func (service) violated(r *explorer.Report) string { return printable.Line(r.Violation.Property) }
 
 func (service) reason(r *explorer.Report) string { return printable.FirstLine(r.Violation.Reason) }
 

@@ -3,16 +3,17 @@ package report
 import (
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/internal/printable"
-	"github.com/caulk-go/caulk/internal/show/efforttext"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/show/wording"
 	"github.com/caulk-go/caulk/model"
 )
 
 // WriteTwins writes the verdict on a broken twin, the report of the fixed twin, and in the last line whether the bug is fixed.
 func WriteTwins(p *terminal.Page, r *explorer.TwinsReport, broken, fixed *model.System, commands Commands) {
 	p.Line("%s", p.Paint(terminal.Bold, describe(broken)))
-	writeVerdict(p, r.Broken)
+	ofBroken := words(r.Broken)
+	writeGrounds(p, ofBroken)
+	writeHeadline(p, r.Broken.Verdict, ofBroken.Headline)
 	if r.Fixed != nil {
 		if r.Fixed.Effort != nil && r.Fixed.Effort.System != nil {
 			fixed = r.Fixed.Effort.System
@@ -21,5 +22,5 @@ func WriteTwins(p *terminal.Page, r *explorer.TwinsReport, broken, fixed *model.
 		p.Line("")
 		WriteSearch(p, r.Fixed, fixed, commands)
 	}
-	p.Line("\n%s", printable.Line(efforttext.Twins(r)))
+	p.Line("\n%s", wording.Twins(r))
 }

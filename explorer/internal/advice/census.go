@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"fmt"
 	"hash/fnv"
 	"hash/maphash"
 	"maps"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
 )
@@ -236,4 +238,10 @@ func (c *Census) Messages() (all []Variety) {
 		all = append(all, Variety{k.name, len(k.messages)})
 	}
 	return all
+}
+
+// Largest returns a clause about the largest parts of a system whose search has not ended.
+func Largest(sys global.System) string {
+	most := slices.MaxFunc((&Census{sys: sys}).Agents(), func(a, b Variety) int { return a.Values - b.Values })
+	return fmt.Sprintf("it has met %s of %s, and %s", printable.Plural(int64(most.Values), "state"), most.Name, printable.Plural(int64(len(sys.Messages)), "different message"))
 }

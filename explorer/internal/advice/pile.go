@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
 	"github.com/caulk-go/caulk/model"
 )
@@ -30,7 +31,7 @@ func Pile(s *search.Search) []string {
 // ProvedDespite returns the sentence for a search with a Pile whose properties were proved on a set.
 func ProvedDespite(s *search.Search) string {
 	return growthOfPile(s) + ", so the search on a bag never ends; caulk has proved the properties on a set instead, " +
-		"which allows all that a bag does; --network set (System.Network) begins with that search"
+		"which allows all that a bag does; " + knob.Set.String() + " begins with that search"
 }
 
 func growthOfPile(s *search.Search) string {
@@ -42,10 +43,18 @@ func growthOfPile(s *search.Search) string {
 		}
 	}
 	for _, m := range s.Pile.Loop {
-		moves = append(moves, strconv.Quote(s.Sys.ModelMove(m).Label()))
+		moves = append(moves, moveName(s.Sys, m))
 	}
 	return fmt.Sprintf("the number of copies of %s keeps growing (in each round of %s)",
 		printable.Enumerate(atMost(messages, mostMessages, "other messages"), "and"), strings.Join(atMost(moves, mostMoves, "more moves"), ", "))
+}
+
+// moveName quotes a move. The label of an action ends with the ID of its agent, which reads like an argument.
+func moveName(sys global.System, m global.Move) string {
+	if m.Kind == model.Act {
+		return strconv.Quote(m.Action) + " of " + sys.Model.NameOf(model.ID(m.Agent+1))
+	}
+	return strconv.Quote(sys.ModelMove(m).Label())
 }
 
 const suspicion = "if nothing limits it, the search never ends"
@@ -75,9 +84,9 @@ func cureOfLoop(s *search.Search, p *search.Pile) string {
 	cure := "limit how often it is sent"
 	switch {
 	case p.HasFault():
-		cure = "limit the faults with System.Budgets"
+		cure = "limit the faults with " + knob.FaultBudgets.String()
 	case hasTimer:
-		cure = "limit the timeouts with --max-timeouts (System.Budgets), or how often it is sent"
+		cure = "limit the timeouts with " + knob.MaxTimeouts.String() + ", or how often it is sent"
 	}
 	return cure + otherCure(s, hasTimer)
 }
@@ -86,9 +95,9 @@ func cureOfLoop(s *search.Search, p *search.Pile) string {
 func otherCure(s *search.Search, hasTimer bool) string {
 	switch {
 	case canUseSet(s):
-		return ", or use --network set (System.Network), which does not count copies"
+		return ", or use " + knob.Set.String() + ", which does not count copies"
 	case hasTimer && !s.Sys.Model.TimersLast:
-		return ", or use --timers-last (System.TimersLast) if a timer sends it"
+		return ", or use " + knob.TimersLast.String() + " if a timer sends it"
 	}
 	return ""
 }
@@ -104,9 +113,9 @@ func whyKeptAtCrashed(s *search.Search) []string {
 	const kept = "messages pile up at an agent that has crashed for good; the search keeps them because "
 	switch {
 	case s.ReduceFrom == 0:
-		return []string{kept + "of --reduce none"}
+		return []string{kept + "of " + knob.NoReduction.String()}
 	case s.WhyKept != "":
-		return []string{kept + s.WhyKept + ": let it read only the states of agents, limit the copies with System.Boundary, or limit the search with --depth"}
+		return []string{kept + s.WhyKept + ": let it read only the states of agents, limit the copies with System.Boundary, or limit the search with " + knob.Depth.String()}
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -71,7 +72,7 @@ func (e *Effort) searchWithSymmetry(t *Turn, task Task) (*search.Search, error) 
 	task.Symmetry = false
 	s, err = t.Search(task)
 	if err == nil && task.System == e.System {
-		e.note("the effort has not used the symmetry that the system declares, because the search refuses it: --symmetry says why")
+		e.note("the effort has not used the symmetry that the system declares, because the search refuses it: " + knob.Symmetry.String() + " says why")
 	}
 	return s, err
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/caulk-go/caulk/explorer/internal/advice"
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/search"
@@ -106,6 +107,13 @@ func (e *Effort) end(a *attempt, s *search.Search) {
 	if a.isVoid {
 		e.refinement.keep = e.refinement.keep.and(s)
 	}
+	if a.isUnfinished && !a.isVoid {
+		e.addObstacle(verdict.TooLarge, "the proof is too large: "+advice.Largest(s.Sys))
+	}
+}
+
+func (e *Effort) addObstacle(kind verdict.ObstacleKind, text string) {
+	e.add(verdict.Findings{Obstacles: []verdict.Obstacle{{Kind: kind, Text: text}}})
 }
 
 // canCarryOver reports whether the search of an over-approximation can show anything about a property.
@@ -149,16 +157,22 @@ func (e *Effort) proveSymbolically(t *Turn) error {
 
 func (e *Effort) searchSymbolically(t *Turn, a *attempt) error {
 	var r symbolic.Result
+	var uncovered string
+	var isUnbounded bool
 	options := symbolic.Options{IsReached: func(name string) bool { return e.found.Properties[name].IsReached }}
 	a.GivesUp = e.isUseless
 	a.Explore = func(s *search.Search) error {
-		if _, err := s.Begin(); err != nil || !symbolic.Covers(s) {
+		if _, err := s.Begin(); err != nil {
 			return s.Finish(err)
+		}
+		if uncovered = symbolic.Lacks(s); uncovered != "" {
+			return s.Finish(nil)
 		}
 		isFinite, err := settles(s)
 		if isFinite {
 			r, err = symbolic.Explore(s, options)
 		}
+		isUnbounded = !isFinite && s.Cut == nil
 		return err
 	}
 	s, err := t.Search(a.Task)
@@ -166,6 +180,13 @@ func (e *Effort) searchSymbolically(t *Turn, a *attempt) error {
 		return e.Excuse(t, err)
 	}
 	e.end(a, s)
+	isFirst := len(e.refinement.isSymbolic) == 1
+	switch {
+	case uncovered != "" && isFirst: // the later ones give up what the proof needs
+		e.addObstacle(verdict.Uncovered, "the setting is too large to list its states, and the proof that needs no list does not cover "+uncovered)
+	case isUnbounded && !a.with.addsFaults():
+		e.addObstacle(verdict.Unbounded, "the agents keep reaching new states, as they do if a counter has no limit")
+	}
 	var hints []hunt.Script
 	for _, moves := range r.Hints {
 		hints = append(hints, hunt.ScriptOfPath(s, global.Path{Moves: moves}))

@@ -52,6 +52,26 @@ func (s Environment) LoseSevered(f *State) {
 	f.Net = f.Net.Without(func(m uint32) bool { return s.IsSevered(*f, m) })
 }
 
+// TimersHeldBack returns the expiries that would change something in a state if its timers did not have to wait, and that are not possible there.
+func (s Environment) TimersHeldBack(f State) (held []Move) {
+	possible, err := s.MovesInto(nil, f)
+	if err != nil {
+		return nil
+	}
+	for a, state := range f.Agents {
+		unmet := s.exhausted(f)
+		own, _ := s.OwnMoves(a, state, unmet) // a handler that fails has no expiry
+		for _, tr := range own {
+			isPossible := slices.ContainsFunc(possible, func(m Move) bool { return m.Agent == a && m.Kind == model.Act && m.Action == tr.Action })
+			isTimer := tr.Kind == model.Act && tr.Needs&s.Env.Timer != 0
+			if isTimer && tr.Needs&unmet == 0 && !tr.IsIdle(state) && !isPossible {
+				held = append(held, Move{Agent: a, Message: -1, Transition: tr})
+			}
+		}
+	}
+	return held
+}
+
 // appendOwn completes the moves of a state, given those with a message.
 func (s Environment) appendOwn(list []Move, f State) ([]Move, error) {
 	list, err := s.possible(f, list)

@@ -41,7 +41,7 @@ func (t *Table) anyReceived(f func(state uint32, tr *Transition) bool) (found bo
 	return found
 }
 
-// HasEffect reports whether a delivery or an action changes the state or sends a message. A
+// HasEffect reports whether a delivery or an action changes the state, sends a message, or starts a countdown again. A
 // transition with a budget of 0 never happens.
 func (t *Table) HasEffect(state uint32, tr *Transition) bool {
 	if tr.Fault || tr.Kind == model.Recover {
@@ -52,5 +52,5 @@ func (t *Table) HasEffect(state uint32, tr *Transition) bool {
 			return false
 		}
 	}
-	return tr.Next != state || len(tr.Sent) > 0
+	return tr.Next != state || len(tr.Sent) > 0 || tr.Timing.Started != 0
 }

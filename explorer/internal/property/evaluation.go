@@ -38,6 +38,8 @@ type evaluation struct {
 	inVain   int  // the reads that do not count: those of the condition, and those that have found nothing to check
 	hasRead  bool
 
+	readAgents uint64 // see Looks
+
 	// Its methods as functions.
 	where   func() call.Site
 	watched func(w *call.Watch) (Answer, error)
@@ -93,6 +95,7 @@ func (e *evaluation) reset(p *model.Property, f, g *global.State) {
 	e.findings = e.findings[:0]
 	e.loops = e.loops[:0]
 	e.hasRead = false
+	e.readAgents = 0
 }
 
 // isDecisive reports whether one such answer decides the verdict of a property.
@@ -172,6 +175,14 @@ func (v provingView) Copy() model.View {
 		return nil
 	}
 	return v.e.caller.Prober.View(v.View)
+}
+
+// State records the agent, unless only the condition of the property reads it.
+func (v provingView) State(id model.ID) any {
+	if !v.e.isInWhen {
+		v.e.readAgents |= bitOf(id)
+	}
+	return v.View.State(id)
 }
 
 // LoopsOver is for package model.

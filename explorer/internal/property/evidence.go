@@ -38,6 +38,9 @@ type Looks struct {
 	// HasMetGoal reports that the check of a property of infinite runs has been true in a state to which the property applies.
 	HasMetGoal bool `json:"has_met_goal,omitempty"`
 
+	// ReadAgents has a bit for each of the first 64 agents whose state was read.
+	ReadAgents uint64 `json:"read_agents,omitempty"`
+
 	// CannotStop reports that from some state in which the goal is not met, no fair run satisfies the property's model.Stop.
 	CannotStop bool `json:"cannot_stop,omitempty"`
 }
@@ -77,7 +80,7 @@ func (l Looks) Or(other Looks) Looks {
 	return Looks{
 		HasRead: l.HasRead || other.HasRead, Gap: l.Gap.or(other.Gap), WhenGap: l.WhenGap.or(other.WhenGap),
 		HasLookedAhead: l.HasLookedAhead || other.HasLookedAhead, HasMetGoal: l.HasMetGoal || other.HasMetGoal,
-		CannotStop: l.CannotStop || other.CannotStop,
+		CannotStop: l.CannotStop || other.CannotStop, ReadAgents: l.ReadAgents | other.ReadAgents,
 	}
 }
 
@@ -85,6 +88,11 @@ func (l Looks) Or(other Looks) Looks {
 func (l Looks) IsVacuous() bool {
 	return l.Gap.Kind == Mistaken || (l.Gap.Kind != NoGap && !l.HasRead)
 }
+
+// Reads reports whether the property is known to read the state of an agent.
+func (l Looks) Reads(id model.ID) bool { return l.ReadAgents&bitOf(id) != 0 }
+
+func bitOf(id model.ID) uint64 { return 1 << uint(id-1) }
 
 // IsMistaken reports whether the property cannot be what its author has meant.
 func (l Looks) IsMistaken() bool { return l.Gap.Kind == Mistaken }
@@ -104,6 +112,7 @@ func (e *evaluation) addTo(l Looks) Looks {
 	kind := e.property.Kind
 	isPending := kind == model.KindLeadsTo && e.answer == Fails
 	l.HasRead = l.HasRead || e.hasRead
+	l.ReadAgents |= e.readAgents
 	l.HasLookedAhead = l.HasLookedAhead || isPending || e.after.Count > 0
 	l.HasMetGoal = l.HasMetGoal || (kind.Liveness() && e.answer == Holds)
 	return l

@@ -5,12 +5,13 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/property"
+	"github.com/caulk-go/caulk/internal/agent/audit"
 )
 
 // This file contains what a search can know, and say, before it has ended.
 
 // NoPanic is the property that a panicking handler violates.
-const NoPanic = "no panic"
+const NoPanic = audit.NoPanic
 
 // Violated returns the name of a property that the search has found violated so far, also in a level that is not complete; or "".
 func (s *Search) Violated() string {

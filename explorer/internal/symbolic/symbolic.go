@@ -8,6 +8,7 @@ package symbolic
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
@@ -56,23 +57,28 @@ type Result struct {
 }
 
 // Covers reports whether Explore can decide a search, as far as is known. Its agents must have started.
-func Covers(s *search.Search) bool {
+func Covers(s *search.Search) bool { return Lacks(s) == "" }
+
+// Lacks names the part of a search that Explore does not cover, or returns "".
+func Lacks(s *search.Search) string {
 	sys := s.Sys.Model
 	switch {
 	case sys.Network.Ordered(): // no queue covers another, so a diagram is hardly smaller than a list of the states
-		return false
-	case s.Sys.Env != nil || len(sys.Assumptions) > 0 || sys.Boundary != nil: // a move then depends on other agents
-		return false
+		return "the order of messages"
+	case s.Sys.Env != nil: // in this case and the next, a move depends on other agents
+		return "countdowns, timers that expire last, or partitions that a property reads"
+	case len(sys.Assumptions) > 0 || sys.Boundary != nil:
+		return "assumptions or a boundary"
 	}
 	for i := range s.Checker.Properties {
 		p := &s.Checker.Properties[i]
 		isInvariant := p.Kind == model.KindAlways && !p.ReadsNetwork
 		isOfChanges := p.Kind == model.KindStep && s.Checker.IsEachChange(i, &s.Starts[0])
 		if !isInvariant && !isOfChanges && p.Kind != model.KindSometimes {
-			return false
+			return fmt.Sprintf("the property %q, unless that is written with model.EachChange or reads only the states of agents", p.Name)
 		}
 	}
-	return true
+	return ""
 }
 
 // Explore searches a system. Of the search's own result, it sets only the Cut, and the States that are reached and not covered.

@@ -42,9 +42,9 @@ func (found *comparison) addDifferences(differences []string) {
 	}
 }
 
-// CheckUnprovable is CheckFix for a broken twin that violates a property only as plain Go. passes reports whether a variant of the broken
-// twin lacks the violation on its path.
-func CheckUnprovable(x *effort.Session, broken, fixed Twin, property string, passes func(*model.System) bool) (*effort.Answer, error) {
+// CheckUnprovable is CheckFix for a broken twin that violates a property only as plain Go. replay makes its path in a variant of
+// the broken twin.
+func CheckUnprovable(x *effort.Session, broken, fixed Twin, property string, replay func(*model.System) (fails bool, err error)) (*effort.Answer, error) {
 	fixed.IsFix, fixed.Aim, fixed.Limit = true, effort.AtNoViolation, fixed.Work
 	answer, err := x.Answer(fixed.Question)
 	if err != nil || answer.Findings.IsViolated() {
@@ -52,19 +52,33 @@ func CheckUnprovable(x *effort.Session, broken, fixed Twin, property string, pas
 	}
 	c := &check{broken: broken, fixed: fixed, property: property}
 	found := &comparison{decision: verdict.Decide(fixed.System, fixed.Properties, answer.Findings)}
-	neverFails := func(sys *model.System) (bool, error) { return passes(sys), nil }
-	err = found.compare(c.differencesIn(nil), newPair(*broken.System, *fixed.System, property, neverFails))
+	passes := func(sys *model.System) (bool, error) {
+		fails, err := replay(sys)
+		return err == nil && !fails, nil
+	}
+	stillFails := func(sys *model.System) bool {
+		fails, err := replay(sys)
+		return err == nil && fails
+	}
+	err = found.compare(c.differencesIn(nil, nil, stillFails), newPair(*broken.System, *fixed.System, property, passes))
 	answer.Findings.Caveats = found.caveats
 	return answer, err
 }
 
-// compareSettings compares the settings of the twins: the whole ones, and those of the proof.
-func (c *check) compareSettings(t *effort.Turn, found *comparison) error {
-	differences := c.differencesIn(nil)
-	if differences == nil && found.proof != nil && found.proof.Smaller != nil {
-		differences = c.differencesIn(found.proof.Smaller.Lowered)
+// compareSettings compares the settings of the twins: the whole ones, and those of the proof, in which the broken twin has a failure.
+func (c *check) compareSettings(t *effort.Turn, found *comparison, proved failure) error {
+	differencesFor := func(setting smaller.Setting, f failure) []string {
+		return c.differencesIn(setting, f.lowered, func(variant *model.System) bool {
+			s, err := t.Follow(variant, c.checkedIn(c.broken), f.script)
+			_, hasFailed := c.failureIn(s, f.lowered)
+			return err == nil && hasFailed
+		})
 	}
 	first := c.failures[0]
+	differences := differencesFor(nil, first)
+	if differences == nil && found.proof != nil && found.proof.Smaller != nil {
+		differences = differencesFor(found.proof.Smaller.Lowered, proved)
+	}
 	broken, fixed, ok := c.twinsIn(first.lowered)
 	if !ok { // the fixed twin refuses the smaller size in which the broken twin fails
 		found.addDifferences(differences)
@@ -86,12 +100,47 @@ func (c *check) twinsIn(setting smaller.Setting) (broken, fixed model.System, ok
 	return broken, fixed, errBroken == nil && errFixed == nil
 }
 
-// differencesIn returns a clause for each part of a setting that is not the same for both twins.
-func (c *check) differencesIn(setting smaller.Setting) (differences []string) {
+// differencesIn returns a clause for each part of a setting that is not the same for both twins, and can have removed the violation. The
+// faults, the network and the assumptions cannot have if the broken twin still fails with those of the fixed twin. fails tries that, in the
+// setting of its path.
+func (c *check) differencesIn(setting, ofPath smaller.Setting, fails func(*model.System) bool) []string {
 	broken, fixed, ok := c.twinsIn(setting)
 	if !ok {
 		return nil
 	}
+	differences := c.differences(broken, fixed)
+	failing, other, ok := c.twinsIn(ofPath)
+	if differences == nil || !ok {
+		return differences
+	}
+	if variant := c.withPremises(failing, other); !fails(&variant) {
+		return differences
+	}
+	return c.differences(c.withPremises(broken, fixed), fixed)
+}
+
+// withPremises returns a broken twin with the faults, the network and the assumptions of a fixed twin.
+func (c *check) withPremises(broken, fixed model.System) model.System {
+	broken.Network, broken.Lossy, broken.Budgets, broken.Cuts = fixed.Network, fixed.Lossy, fixed.Budgets, fixed.Cuts
+	broken.Wipe, broken.Restart, broken.Crash = fixed.Wipe, fixed.Restart, fixed.Crash
+	broken.SlowRestarts, broken.TimersLast, broken.Drift = fixed.SlowRestarts, fixed.TimersLast, fixed.Drift
+	broken.Fairness = fixed.Fairness
+	if hasSameTypes(&broken, &fixed) {
+		broken.Assumptions = fixed.Assumptions
+	} else { // those of the fixed twin cannot read its states
+		broken.Assumptions = slices.DeleteFunc(slices.Clone(broken.Assumptions), func(a model.Assumption) bool {
+			return !slices.ContainsFunc(fixed.Assumptions, func(b model.Assumption) bool { return a.Name == b.Name })
+		})
+	}
+	p := pair{property: c.property}
+	broken.Properties = slices.Clone(broken.Properties)
+	if own, other := p.propertyIn(&broken), p.propertyIn(&fixed); own != nil && other != nil && own.Kind == other.Kind && other.ImpliedBy == "" {
+		own.Stop = other.Stop
+	}
+	return broken
+}
+
+func (c *check) differences(broken, fixed model.System) (differences []string) {
 	before, after := partsOf(&broken, c.broken.Algorithm, c.property), partsOf(&fixed, c.fixed.Algorithm, c.property)
 	for i := range before {
 		if before[i] != after[i] {

@@ -93,9 +93,9 @@ func CheckFix(x *effort.Session, broken, fixed Twin, bug *effort.Answer) (*effor
 	}
 	t := x.Alone("comparing the twins")
 	found := &comparison{decision: decision}
-	proved, err := c.chooseProof(t, answer, found)
+	proved, err := c.chooseProof(t, answer.Findings.Smaller, found)
 	if err == nil {
-		err = c.compareSettings(t, found)
+		err = c.compareSettings(t, found, proved)
 	}
 	if err == nil && found.proof != nil {
 		err = c.compareProof(t, proved, &answer.Findings, found, bug.Findings.Evidence.Loops[c.property])
@@ -127,13 +127,11 @@ func (c *check) spend(x *effort.Session, forDescent search.Work) (*effort.Answer
 	})
 	q.IsUnfinished = func(e *effort.Effort) bool { return c.unstopped > 0 && !c.hasProof(e) }
 	e := x.Begin(q)
-	for {
-		limit := q.Limit
-		if c.hasProof(e) {
-			limit = q.Work
-		}
-		if e.Spent()-c.descent >= limit || !e.Step() {
-			break
+	isWithin := func(limit search.Work) bool { return e.Spent()-c.descent < limit }
+	for isWithin(q.Work) && e.Step() {
+	}
+	for limit := 2 * q.Work; limit <= q.Limit && !isWithin(limit-q.Work) && !c.canChooseProof(x, e); limit += q.Work {
+		for isWithin(limit) && !c.hasProof(e) && e.Step() {
 		}
 	}
 	e.HuntEnough()
@@ -142,6 +140,16 @@ func (c *check) spend(x *effort.Session, forDescent search.Work) (*effort.Answer
 		answer.Spent -= c.descent
 	}
 	return answer, err
+}
+
+// canChooseProof reports whether chooseProof would find one now. Unlike hasProof, it costs work.
+func (c *check) canChooseProof(x *effort.Session, e *effort.Effort) bool {
+	if c.hasProof(e) {
+		return true
+	}
+	found := &comparison{decision: *e.Decision()}
+	_, err := c.chooseProof(x.Alone("comparing the twins"), slices.Clone(e.Findings().Smaller), found)
+	return err == nil && found.proof != nil
 }
 
 // prove is the strategy that searches the fixed twin in the settings of a list of failures, from the smallest upward.
@@ -208,14 +216,14 @@ func indexOf(failures []failure, setting smaller.Setting) int {
 
 // chooseProof sets the proof of a comparison to that of the best setting in which the broken twin fails, if there is one. It returns
 // the failure there. It also tries the broken twin in the settings that the effort has proved by itself, with a third of the work.
-func (c *check) chooseProof(t *effort.Turn, a *effort.Answer, found *comparison) (proved failure, err error) {
+func (c *check) chooseProof(t *effort.Turn, results []verdict.Smaller, found *comparison) (proved failure, err error) {
 	if c.provesWhole(&found.decision) {
 		found.proof = &Proof{BrokenMoves: c.failures[0].script.Len()}
 		return c.failures[0], nil
 	}
 	var candidates []*verdict.Smaller
-	for i := range a.Findings.Smaller {
-		if s := &a.Findings.Smaller[i]; s.Decision.Proves(c.property) {
+	for i := range results {
+		if s := &results[i]; s.Decision.Proves(c.property) {
 			candidates = append(candidates, s)
 		}
 	}

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strconv"
 
 	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/internal/agent/audit"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
@@ -16,6 +16,8 @@ import (
 type Caveat struct {
 	Kind           Kind
 	Property, Text string
+	Timer          string
+	Unexercised    string
 }
 
 // Kind is the cause of a caveat. Package explorer documents its values.
@@ -30,6 +32,7 @@ const (
 	UnmetStop        Kind = "unmet-stop"
 	PreventedFault   Kind = "prevented-fault"
 	IdleTimer        Kind = "idle-timer"
+	IgnoredActions   Kind = "ignored-actions"
 	IdleObserver     Kind = "idle-observer"
 	Halt             Kind = "halt"
 	PlainGo          Kind = "plain-go"
@@ -77,7 +80,7 @@ func (j *judge) checkProperties() {
 			continue
 		}
 		j.checkLooks(r, j.Evidence.Properties[r.Name])
-		j.checkLoops(r.Name, j.Evidence.Loops[r.Name])
+		j.checkLoops(r.Name, j.Evidence.Loops[r.Name], j.Evidence.Properties[r.Name])
 		j.checkGoal(j.checked[i], r.Verdict, j.Evidence.Properties[r.Name])
 	}
 }
@@ -116,11 +119,11 @@ func (j *judge) checkLooks(p Result, looks property.Looks) {
 }
 
 // checkLoops adds a caveat for each type of agents that a property skips, although it contains a type over which the property loops.
-func (j *judge) checkLoops(name string, loops []string) {
+func (j *judge) checkLoops(name string, loops []string, looks property.Looks) {
 	var skipped []reflect.Type
 	for i, node := range j.sys.Agents {
 		t := node.StateType()
-		if slices.Contains(loops, t.String()) || slices.Contains(skipped, t) {
+		if slices.Contains(loops, t.String()) || looks.Reads(model.ID(i+1)) || slices.Contains(skipped, t) {
 			continue
 		}
 		parts := embedded(t, nil)
@@ -190,17 +193,10 @@ func triviality(p model.Property, holds bool, looks property.Looks) string {
 func (j *judge) checkSystem() {
 	sys, e := j.sys, j.Evidence
 	if len(e.Prevented()) > 0 && !e.PreventsAll() {
-		j.add(PreventedFault, "", "%s: weaken them, add agents, or do not allow that fault", preventedText(e.Evidence))
+		j.addUnexercised(PreventedFault, preventedText(e.Evidence), "weaken them, add agents, or do not allow that fault")
 	}
-	var idle []string
-	for _, timer := range search.Timers(sys) {
-		if !e.Expired[timer] {
-			idle = append(idle, strconv.Quote(timer.Action)+" of "+sys.NameOf(timer.Agent))
-		}
-	}
-	if idle != nil {
-		j.add(IdleTimer, "", "no run lets the timer %s expire: %s", printable.Enumerate(idle, "or"), timerCure(sys))
-	}
+	j.checkTimers()
+	j.checkActions()
 	if sys.Observer != nil && !e.HasRecorded {
 		text := j.add(IdleObserver, "", "the observer has never recorded anything: let it see the events that the properties need, or remove it")
 		j.Notes = append(j.Notes, text)
@@ -210,6 +206,40 @@ func (j *judge) checkSystem() {
 	}
 	if j.Verdict == Holds && !j.found.IsActive {
 		j.add(IdleMessages, "", "%s: %s", IdleText, idleCure)
+	}
+}
+
+// addUnexercised adds the caveat for a clause of Decision.Unexercised.
+func (j *judge) addUnexercised(kind Kind, clause, cure string) {
+	j.Caveats = append(j.Caveats, Caveat{Kind: kind, Text: clause + ": " + cure, Unexercised: clause})
+}
+
+// checkTimers adds a caveat for each name of timers that never expire.
+func (j *judge) checkTimers() {
+	var names []string
+	owners := map[string][]string{}
+	for _, timer := range search.Timers(j.sys) {
+		if j.Evidence.Expired[timer] {
+			continue
+		}
+		if owners[timer.Action] == nil {
+			names = append(names, timer.Action)
+		}
+		owners[timer.Action] = append(owners[timer.Action], j.sys.NameOf(timer.Agent))
+	}
+	for _, name := range names {
+		text := fmt.Sprintf("no run lets the timer %q of %s expire: %s", name, printable.Enumerate(owners[name], "or"), timerCure(j.sys))
+		j.Caveats = append(j.Caveats, Caveat{Kind: IdleTimer, Timer: name, Text: text})
+	}
+}
+
+// checkActions adds a caveat for each type of agents whose actions no search can know.
+func (j *judge) checkActions() {
+	for _, node := range j.sys.Agents {
+		if method := audit.IgnoredActions(node); method != "" {
+			j.add(IgnoredActions, "", "the agent %s has no method Actions, so the actions of its method %s never happen: rename that method, "+
+				"unless this agent is meant to have none", audit.AgentType(node), method)
+		}
 	}
 }
 

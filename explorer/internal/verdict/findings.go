@@ -17,17 +17,18 @@ import (
 type Findings struct {
 	Direct // by searches of the system itself
 
-	Proof    *Proof          // of an over-approximation, or nil
-	Refuted  map[string]bool // the sometimes properties that an over-approximation cannot reach
-	Spurious []Spurious
-	Smaller  []Smaller // in the order of their searches
-	Sample   Sample
-	PlainGo  string   // the property that only runs as plain Go violate, or ""
-	Caveats  []Caveat // that follow from no evidence: those of runs as plain Go, and those of a fixed twin
-	EndedBy  string   // the name of the search.Cut that has left something undecided, or ""
-	IsEffort bool     // several searches have shared the work
-	IsRandom bool     // the only search has made random walks
-	IsFix    bool     // the system is a fixed twin, whose broken twin has shown that the test can fail
+	Proof     *Proof          // of an over-approximation, or nil
+	Refuted   map[string]bool // the sometimes properties that an over-approximation cannot reach
+	Spurious  []Spurious
+	Obstacles []Obstacle
+	Smaller   []Smaller // in the order of their searches
+	Sample    Sample
+	PlainGo   string   // the property that only runs as plain Go violate, or ""
+	Caveats   []Caveat // that follow from no evidence: those of runs as plain Go, and those of a fixed twin
+	EndedBy   string   // the name of the search.Cut that has left something undecided, or ""
+	IsEffort  bool     // several searches have shared the work
+	IsRandom  bool     // the only search has made random walks
+	IsFix     bool     // the system is a fixed twin, whose broken twin has shown that the test can fail
 }
 
 // Direct is what searches of the system itself have found.
@@ -111,6 +112,7 @@ type Smaller struct {
 
 	// What happens in the system, but not here.
 	LacksFaults []model.Fault
+	IdleTimers  []string // their names
 	Unreached   []string // sometimes properties
 
 	ShowsBug bool // the system is a fixed twin, and its broken twin fails here
@@ -156,6 +158,7 @@ func (f Findings) With(other Findings) Findings {
 	}
 	f.Refuted = merged(f.Refuted, other.Refuted, or)
 	f.Spurious = slices.Concat(f.Spurious, other.Spurious)
+	f.Obstacles = slices.Concat(f.Obstacles, other.Obstacles)
 	f.Smaller = slices.Concat(f.Smaller, other.Smaller)
 	f.Caveats = slices.Concat(f.Caveats, other.Caveats)
 	f.PlainGo = cmp.Or(f.PlainGo, other.PlainGo)

@@ -19,7 +19,7 @@ type premises struct{ *search.Search }
 // Premises returns the assumptions of a search that is over, and notes about them. isExhaustive is as for Of.
 func Premises(s *search.Search, isExhaustive bool) (assumptions, notes []string) {
 	r := premises{s}
-	assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions())
+	assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions(), r.arrivals())
 	if r.Left == 0 && isExhaustive && r.Panic == nil && r.Worst() < 0 {
 		assumptions = append(assumptions, DiskAssumptions(s)...)
 	}
@@ -59,6 +59,16 @@ func assumptionsOf(sys *model.System) (assumptions []string) {
 		assumptions = append(assumptions, "clocks do not drift")
 	}
 	return assumptions
+}
+
+// arrivals returns an assumption if a property needs the messages of a set. A set stands for losses only where it is enough that a message
+// need not arrive: in a fair run, and at an end, each has arrived.
+func (r premises) arrivals() []string {
+	needsArrivals := r.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() || p.ByEnd() })
+	if sys := r.Sys.Model; sys.Network != model.Set || sys.Lossy || !needsArrivals {
+		return nil
+	}
+	return []string{"every message arrives in the end"}
 }
 
 // assumedStops returns what the properties assume about infinite runs.

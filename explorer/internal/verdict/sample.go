@@ -1,12 +1,10 @@
 package verdict
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/explorer/internal/search"
-	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -18,7 +16,7 @@ func (j *judge) checkSample() {
 	}
 	hasMoved := f.HasMoved || f.IsEffort
 	if hasMoved && !j.Evidence.HasEffect {
-		j.add(IdleMessages, "", "%s: %s", idleSampleText, idleCure)
+		j.addUnexercised(IdleMessages, idleSampleText, idleCure)
 	}
 	for _, r := range j.Properties {
 		if r.Kind == model.KindSometimes && r.Verdict == Incomplete {
@@ -76,22 +74,17 @@ func (j *judge) checkSmaller() {
 	}
 }
 
-// checkSpurious tells of the last counterexample that an over-approximation has for each open property. The last is the closest to the system.
+// checkSpurious adds a caveat for each open property with a counterexample that cannot be spurious, but that no search has repeated.
 func (j *judge) checkSpurious() {
-	isNamed := map[string]bool{}
-	for _, s := range slices.Backward(j.found.Spurious) {
-		if isNamed[s.Property] || j.Of(s.Property) == Holds {
+	for _, s := range j.found.Spurious {
+		if s.Relaxations != nil || j.Of(s.Property) == Holds {
 			continue
 		}
-		isNamed[s.Property] = true
 		path := ""
 		if s.Path.Len() > 0 {
 			path = ", after these moves: " + strings.Join(s.Path.Labels(), ", ")
 		}
-		if s.Relaxations == nil {
-			j.add(SmallerViolation, s.Property, "a proof has met a violation of %q%s; no search has repeated it: raise the effort", s.Property, path)
-			continue
-		}
-		j.Notes = append(j.Notes, fmt.Sprintf("%q is violated if %s, by a path that is no violation here%s", s.Property, printable.Enumerate(s.Relaxations, "and"), path))
+		j.Caveats = slices.DeleteFunc(j.Caveats, func(c Caveat) bool { return c.Kind == SmallerViolation && c.Property == s.Property })
+		j.add(SmallerViolation, s.Property, "a proof has met a violation of %q%s; no search has repeated it: raise the effort", s.Property, path)
 	}
 }

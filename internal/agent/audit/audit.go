@@ -7,6 +7,9 @@ package audit
 
 import "reflect"
 
+// NoPanic is the name of the property that a panicking handler violates.
+const NoPanic = "no panic"
+
 // Auditor is the model.View of a search.
 type Auditor interface {
 	// ReadsSoFar returns how often the current evaluation has read the system.
@@ -38,3 +41,27 @@ type none struct{}
 func (none) ReadsSoFar() int        { return 0 }
 func (none) FoundNothing(any, int)  {}
 func (none) LoopsOver(reflect.Type) {}
+
+// Agent is what a model.Node knows of the value that was given to model.Of.
+type Agent interface {
+	AgentType() reflect.Type
+
+	// IgnoredActions returns the name of an exported method with the signature of Actions if the agent has no method Actions, or "".
+	IgnoredActions() string
+}
+
+// AgentType returns Agent.AgentType of a model.Node, or nil if that is unknown.
+func AgentType(node any) reflect.Type {
+	if a, ok := node.(Agent); ok {
+		return a.AgentType()
+	}
+	return nil
+}
+
+// IgnoredActions returns Agent.IgnoredActions of a model.Node, or "" if that is unknown.
+func IgnoredActions(node any) string {
+	if a, ok := node.(Agent); ok {
+		return a.IgnoredActions()
+	}
+	return ""
+}

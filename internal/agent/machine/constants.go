@@ -73,7 +73,7 @@ func (w *walk) settle(site call.Site, step func() (Outcome, error)) (Outcome, er
 	}
 	made, difference := canonical.Settle(w.discovered, again, func(first, later attempt) canonical.Agreement {
 		switch {
-		case (first.err == nil) == (later.err == nil) && slices.Equal(first.After, later.After) && EqualSent(first.Sent, later.Sent):
+		case (first.err == nil) == (later.err == nil) && slices.Equal(first.After, later.After) && w.EqualSent(first.Sent, later.Sent):
 			return canonical.Same
 		case errors.Is(later.err, errPanic):
 			return canonical.Failed

@@ -4,8 +4,6 @@
 package machine
 
 import (
-	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -294,12 +292,14 @@ func (m *Machine) ListSent(sent []tracelog.Sent) string {
 	return strings.Join(texts, ", ")
 }
 
-// EqualSent reports whether each receiver gets the same bodies in the same order. The order between receivers does not count.
-func EqualSent(a, b []tracelog.Sent) bool {
-	isSame := func(x, y tracelog.Sent) bool { return x.To == y.To && bytes.Equal(x.Body, y.Body) }
-	return slices.EqualFunc(a, b, isSame) || slices.EqualFunc(byReceiver(a), byReceiver(b), isSame)
+// EqualSent reports whether the network cannot tell the messages of two steps apart.
+func (m *Machine) EqualSent(a, b []tracelog.Sent) bool {
+	return call.IsSameSending(m.Sys.Network, envelopes(a), envelopes(b))
 }
 
-func byReceiver(sent []tracelog.Sent) []tracelog.Sent {
-	return slices.SortedStableFunc(slices.Values(sent), func(x, y tracelog.Sent) int { return cmp.Compare(x.To, y.To) })
+func envelopes(sent []tracelog.Sent) (list []call.Envelope) {
+	for _, s := range sent {
+		list = append(list, call.Envelope{To: s.To, Body: string(s.Body)})
+	}
+	return list
 }

@@ -3,6 +3,7 @@
 package caveats
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,7 +16,7 @@ import (
 func Kinds() []explorer.CaveatKind {
 	return []explorer.CaveatKind{
 		explorer.CaveatIdleProperty, explorer.CaveatAbsentRole, explorer.CaveatSkippedAgent, explorer.CaveatTrivial, explorer.CaveatUnmetStop,
-		explorer.CaveatPreventedFault, explorer.CaveatIdleTimer, explorer.CaveatIdleObserver, explorer.CaveatHalt, explorer.CaveatPlainGo,
+		explorer.CaveatPreventedFault, explorer.CaveatIdleTimer, explorer.CaveatIgnoredActions, explorer.CaveatIdleObserver, explorer.CaveatHalt, explorer.CaveatPlainGo,
 		explorer.CaveatIdleMessages, explorer.CaveatUnreached, explorer.CaveatUnprovedLiveness, explorer.CaveatStall, explorer.CaveatSmallerViolation,
 		explorer.CaveatOtherSetting, explorer.CaveatOtherProperty, explorer.CaveatLostActivity, explorer.CaveatLostAgents,
 	}
@@ -41,7 +42,7 @@ func Lines(list []explorer.Caveat) (lines []string) {
 // lists for the programs that read them.
 func Others(r *explorer.Report, remarks []string) []string {
 	return slices.DeleteFunc(slices.Clone(remarks), func(remark string) bool {
-		return slices.ContainsFunc(r.Caveats, func(c explorer.Caveat) bool { return strings.HasPrefix(c.Text, remark) })
+		return slices.ContainsFunc(r.Caveats, func(c explorer.Caveat) bool { return remark == c.Text || remark == c.Unexercised })
 	})
 }
 
@@ -61,14 +62,19 @@ func Untested(r *explorer.Report) string {
 	return rest.WhyUntested()
 }
 
-// Unaccepted returns the caveats that match no accepted one. These match by their kind and, if they name one, by their property.
+// Unaccepted returns the caveats that match no accepted one. These match by their kind and, if they name one, by their property or timer. The command line has
+// one place for both names, so a Property also matches a Timer.
 func Unaccepted(list, accepted []explorer.Caveat) []explorer.Caveat {
 	return slices.DeleteFunc(slices.Clone(list), func(c explorer.Caveat) bool {
 		return slices.ContainsFunc(accepted, func(a explorer.Caveat) bool {
-			return a.Kind == c.Kind && (a.Property == "" || a.Property == c.Property)
+			name := cmp.Or(a.Timer, a.Property)
+			return a.Kind == c.Kind && (name == "" || name == Subject(c))
 		})
 	})
 }
+
+// Subject returns the name of the property or the timer that a caveat is about, or "".
+func Subject(c explorer.Caveat) string { return cmp.Or(c.Property, c.Timer) }
 
 // InGo returns the Go expression for a list that accepts some caveats.
 func InGo(list []explorer.Caveat) string {
@@ -80,6 +86,9 @@ func InGo(list []explorer.Caveat) string {
 		}
 		if c.Property != "" {
 			element += fmt.Sprintf(", Property: %q", c.Property)
+		}
+		if c.Timer != "" {
+			element += fmt.Sprintf(", Timer: %q", c.Timer)
 		}
 		if !slices.Contains(elements, element+"}") {
 			elements = append(elements, element+"}")

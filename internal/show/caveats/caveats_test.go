@@ -39,7 +39,7 @@ func TestKindsAgreeWithTheConstantsAndTheManual(t *testing.T) {
 func TestNothingIsSaidTwice(t *testing.T) {
 	r := &explorer.Report{
 		Verdict:     explorer.Incomplete,
-		Caveats:     []explorer.Caveat{{Text: "no crash: add agents"}, {Text: "a part checks nothing"}},
+		Caveats:     []explorer.Caveat{{Text: "no crash: add agents", Unexercised: "no crash"}, {Text: "a part checks nothing"}},
 		Unexercised: []string{"no crash", "no move"},
 		Assumptions: []string{"a part checks nothing", "clocks do not drift"},
 		Properties:  []explorer.PropertyReport{{Name: "idle", Tested: 1, WhyUntested: "nothing changes"}, {Name: "never"}},
@@ -56,5 +56,14 @@ func TestALineStaysOneLine(t *testing.T) {
 	lines := Lines([]explorer.Caveat{{Kind: explorer.CaveatHalt, Text: "a\nb\x1b"}})
 	if len(lines) != 1 || strings.ContainsAny(lines[0], "\n\x1b") {
 		t.Errorf("the lines are %q", lines)
+	}
+}
+
+func TestAcceptNamesOneTimer(t *testing.T) {
+	retry, forget := explorer.Caveat{Kind: explorer.CaveatIdleTimer, Timer: "retry"}, explorer.Caveat{Kind: explorer.CaveatIdleTimer, Timer: "forget"}
+	for _, accepted := range []explorer.Caveat{retry, {Kind: explorer.CaveatIdleTimer, Property: "retry"}} {
+		if got := InGo(Unaccepted([]explorer.Caveat{retry, forget}, []explorer.Caveat{accepted})); got != `[]explorer.Caveat{{Kind: explorer.CaveatIdleTimer, Timer: "forget"}}` {
+			t.Errorf("%+v leaves %s", accepted, got)
+		}
 	}
 }

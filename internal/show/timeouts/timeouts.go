@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/knob"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -13,28 +14,32 @@ import (
 // Unlimited is the value of --max-timeouts that removes the budget.
 const Unlimited = "unlimited"
 
-// Way names settings for the reader of a verdict.
-type Way struct{ noLimit, timersLast string }
-
-// The ways to change a setting.
-var (
-	ByFlag = Way{"--max-timeouts " + Unlimited, "--timers-last"}
-	InGo   = Way{"no model.Timeouts in System.Budgets", "System.TimersLast"}
-)
-
-// Clause returns the text to append to a verdict that rests on a limit, or "" for nil.
-//
-// If the verdict has a path, that has spent all timeouts, and would mostly spend more, too. Timers that expire last then
-// keep retries from piling up. They are no advice otherwise, because they hide violations.
-func Clause(limit *int, hasPath bool, way Way) string {
+// RestsOn returns the text to append to a verdict that rests on a limit, or "" for nil.
+func RestsOn(limit *int) string {
 	if limit == nil {
 		return ""
 	}
-	text := "; this rests on the limit of " + printable.Plural(int64(*limit), "timeout") + ": try "
+	return "; this rests on the limit of " + printable.Plural(int64(*limit), "timeout")
+}
+
+// Cure says what to try after such a verdict.
+//
+// If the verdict has a path, that has spent all timeouts, and would mostly spend more, too. Timers that expire last then
+// keep retries from piling up. They are no advice otherwise, because they hide violations.
+func Cure(hasPath bool, reader knob.Reader) string {
+	noLimit := reader.Name(knob.NoTimeoutLimit)
 	if hasPath {
-		return text + way.noLimit + ", with " + way.timersLast + " if retries make that endless"
+		return "try " + noLimit + ", with " + reader.Name(knob.TimersLast) + " if retries make that endless"
 	}
-	return text + "a higher one, or " + way.noLimit + " if timeouts raise no counter"
+	return "try a higher limit, or " + noLimit + " if timeouts raise no counter"
+}
+
+// Clause returns RestsOn with the Cure, for a result that has only one line.
+func Clause(limit *int, hasPath bool, reader knob.Reader) string {
+	if limit == nil {
+		return ""
+	}
+	return RestsOn(limit) + ": " + Cure(hasPath, reader)
 }
 
 // Flags returns the flags for the setting of a system. If its timers have no budget, they say so, because that

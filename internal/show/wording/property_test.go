@@ -1,6 +1,7 @@
-package efforttext
+package wording
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -9,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-var effort = &explorer.Effort{OnSet: []string{"ordered"}, Smaller: []explorer.SmallerSetting{
+var effort = &explorer.Effort{Proved: []string{"ordered"}, Smaller: []explorer.SmallerSetting{
 	{Lowered: map[string]int{"agents": 2, "terms": 1}, States: 10, Holds: []string{"safe"}, Violated: []string{"live"}, Flags: []string{"first"}},
 	{Lowered: map[string]int{"agents": 2}, States: 50, Holds: []string{"safe"}, Violated: []string{"live"}, Flags: []string{"second"}},
 	{Lowered: map[string]int{"terms": 1}, States: 90, Holds: []string{"safe", "live"}},
@@ -25,17 +26,18 @@ func TestProperty(t *testing.T) {
 		{"live", explorer.Incomplete, "holds with terms=1"},
 		{"other", explorer.Incomplete, ""},
 		{"safe", explorer.Violated, ""},
-		{"ordered", explorer.Holds, "proved on a set"},
+		{"ordered", explorer.Holds, "proved"},
 	} {
-		if got := Property(effort, explorer.PropertyReport{Name: test.name, Verdict: test.verdict}); got != test.want {
+		if got := byEffort(effort, explorer.PropertyReport{Name: test.name, Verdict: test.verdict}); got != test.want {
 			t.Errorf("%s, %s: %q, want %q", test.name, test.verdict, got, test.want)
 		}
 	}
 }
 
-func TestDoubts(t *testing.T) {
-	want := []Doubt{{`"live" is violated with agents=2, but that path is no violation here`, []string{"second", "--property", "live"}}}
-	if diff := cmp.Diff(want, Doubts(effort)); diff != "" {
+func TestTheLargestSettingWithAViolation(t *testing.T) {
+	reader := Reader{Explore: func(flags ...string) string { return strings.Join(flags, " ") }}
+	want := []string{`"live" is violated with agents=2, but that path is no violation here; to see it, run second --property live`}
+	if diff := cmp.Diff(want, open(&explorer.Report{Effort: effort}, reader)); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -43,7 +45,7 @@ func TestDoubts(t *testing.T) {
 func TestRunsCountsTheSampleOfLiveness(t *testing.T) {
 	sampled := &explorer.Effort{SampledRuns: map[string]int64{"p": 3}}
 	for kind, want := range map[model.PropertyKind]string{model.KindAlways: "", model.KindEventually: "; liveness was sampled in 3 fair runs"} {
-		got := Runs(sampled, []explorer.PropertyReport{{Name: "p", Kind: kind.String(), Verdict: explorer.Incomplete}})
+		got := fairRuns(&explorer.Report{Effort: sampled, Properties: []explorer.PropertyReport{{Name: "p", Kind: kind.String(), Verdict: explorer.Incomplete}}})
 		if got != want {
 			t.Errorf("with a property of the kind %s: %q, want %q", kind, got, want)
 		}
@@ -52,10 +54,10 @@ func TestRunsCountsTheSampleOfLiveness(t *testing.T) {
 
 func TestAnyFaults(t *testing.T) {
 	proof := &explorer.Effort{AnyNumberOf: []string{"drops", "partitions", "crashes"}}
-	if got, want := AnyFaults(proof), ", with any number of losses, partitions and crashes"; got != want {
+	if got, want := anyNumberOf(proof), ", with any number of losses, partitions and crashes"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
-	if got := AnyFaults(nil) + AnyFaults(effort); got != "" {
+	if got := anyNumberOf(effort); got != "" {
 		t.Errorf("without a proof: %q", got)
 	}
 }
@@ -63,7 +65,7 @@ func TestAnyFaults(t *testing.T) {
 func TestShareOfWalks(t *testing.T) {
 	for walks, want := range map[int64]string{0: "none", 19: "19", 20: "1%", 1999: "99%", 2000: "100%"} {
 		sampled := &explorer.Effort{SampledWalks: 2000, WalksReaching: map[string]int64{"p": walks}}
-		got := Property(sampled, explorer.PropertyReport{Name: "p", Verdict: explorer.Holds})
+		got := byEffort(sampled, explorer.PropertyReport{Name: "p", Verdict: explorer.Holds})
 		if want := "reached after 0 moves, and by " + want + " of 2,000 walks"; got != want {
 			t.Errorf("%q, want %q", got, want)
 		}

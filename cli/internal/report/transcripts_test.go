@@ -1,0 +1,119 @@
+package report
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/caulk-go/caulk/algos"
+	"github.com/caulk-go/caulk/cli/internal/terminal"
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/show/wording"
+	"github.com/caulk-go/caulk/model"
+)
+
+var update = flag.Bool("update", false, "rewrite the transcripts")
+
+// transcript is a kind of result. Its file has the text of the command, and below it that of a test.
+type transcript struct {
+	algo    string
+	change  func(*model.System) // or nil
+	options explorer.Options
+
+	// spend turns the report into that of an effort of some size, which would take too long here. It can be nil.
+	spend func(*explorer.Report)
+}
+
+// spent returns a transcript.spend that leaves all properties open for a reason, and adds a smaller setting in which they hold.
+func spent(why string, smaller explorer.SmallerSetting) func(*explorer.Report) {
+	return func(r *explorer.Report) {
+		r.Bounds, r.Caveats = []explorer.Bound{{Name: explorer.BoundEffort, Limit: 1}}, nil
+		for i, p := range r.Properties {
+			if p.Verdict == explorer.Incomplete {
+				r.Properties[i].WhyOpen = why
+				smaller.Holds = append(smaller.Holds, p.Name)
+			}
+		}
+		r.Effort = &explorer.Effort{Amount: 1, Spent: 1, CompleteDepth: r.Depth, SampledMoves: 2_000_000, SampledDepth: 90, Smaller: []explorer.SmallerSetting{smaller}}
+	}
+}
+
+var transcripts = map[string]transcript{
+	"holds":       {algo: "mark3"},
+	"assumptions": {algo: "leaseread"},
+	"proof": {algo: "twophase", spend: func(r *explorer.Report) {
+		r.Effort = &explorer.Effort{Amount: 1, Proved: []string{r.Properties[0].Name}, AnyNumberOf: []string{"drops", "duplicates", "partitions", "crashes"}}
+	}},
+	"caveat":   {algo: "mark1"},
+	"violated": {algo: "mark2", change: func(sys *model.System) { sys.Wipe = []model.ID{3} }},
+	"loop":     {algo: "stenning-silent"},
+	"unreached": {algo: "mark3", change: func(sys *model.System) {
+		sys.Properties = append(sys.Properties, model.Sometimes("agent 1 crashes", func(v model.View) bool { return v.Crashed(1) }))
+	}},
+	"untested": {algo: "mark3", change: func(sys *model.System) {
+		sys.Properties[0] = sys.Properties[0].When(func(v model.View) bool { return v.Crashed(1) })
+	}},
+	"depth": {algo: "mark3", options: explorer.Options{Depth: new(3)}},
+	"limit": {algo: "mark4", options: explorer.Options{MaxStates: 20}},
+	"walks": {algo: "mark4", options: explorer.Options{Search: explorer.Random, MaxStates: 20}},
+	"effort": {algo: "mark4", options: explorer.Options{Depth: new(4)}, spend: spent(
+		"the proof is too large: it has met 41,210 states of agent 2, and 912 different messages",
+		explorer.SmallerSetting{Lowered: map[string]int{"agents": 2}, LacksFaults: []string{"crashes"}, IdleTimers: []string{"retry"}},
+	)},
+}
+
+func TestTranscripts(t *testing.T) {
+	for name, c := range transcripts {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			algorithm, err := model.FindAlgorithm(algos.All(), c.algo)
+			if err != nil {
+				t.Fatal(err)
+			}
+			sys, err := algorithm.System(model.Config{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if c.change != nil {
+				c.change(&sys)
+			}
+			r, err := explorer.Explore(t.Context(), sys, c.options)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r.Seconds, r.Workers, r.PeakMemoryBytes, r.BytesPerState = 0, 1, 0, 0
+			commands := Commands{List: "caulk list --algo " + c.algo}
+			if c.spend != nil {
+				c.spend(r)
+				commands.Next = "caulk explore --algo " + c.algo + " --effort 4"
+			}
+			page := new(terminal.Page)
+			WriteSearch(page, r, &sys, commands)
+			lines := strings.Split(strings.TrimSpace(page.String()), "\n")
+			if last := lines[len(lines)-1]; !strings.HasPrefix(last, string(r.Verdict)) {
+				t.Errorf("the last line is not the verdict: %s", last)
+			}
+			compareWithFile(t, filepath.Join("testdata", "transcripts", name+".txt"), "-- the command --\n"+page.String()+"\n-- a test --\n"+wording.TestLog(r, &sys))
+		})
+	}
+}
+
+func compareWithFile(t *testing.T, file, got string) {
+	t.Helper()
+	if *update {
+		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if d := cmp.Diff(string(want), got); d != "" {
+		t.Errorf("%s differs; if that is right, run make update (-want +got):\n%s", file, d)
+	}
+}

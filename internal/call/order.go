@@ -1,0 +1,153 @@
+package call
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"sync"
+
+	"github.com/caulk-go/caulk/internal/agent/audit"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
+)
+
+// No network keeps the order between receivers, and a bag or a set keeps none. So a handler may send in the order of a map, which
+// differs from call to call. That changes no state. But a search numbers its messages as they come, and the numbers choose among paths of
+// equal length. For a report to be the same in each run, the messages of such a handler are sorted. Those of all other handlers keep
+// their order, so that their paths stay as users have stated them.
+
+// IsSameSending reports whether a network cannot tell the messages of two steps apart.
+func IsSameSending(n model.Network, a, b []Envelope) bool {
+	if slices.Equal(a, b) {
+		return true
+	}
+	return len(a) == len(b) && slices.Equal(sorted(n, a), sorted(n, b))
+}
+
+// sorted returns messages in an order that keeps only what a network keeps.
+func sorted(n model.Network, sent []Envelope) []Envelope {
+	return slices.SortedStableFunc(slices.Values(sent), func(a, b Envelope) int {
+		if n.Ordered() {
+			return cmp.Compare(a.To, b.To)
+		}
+		return cmp.Or(cmp.Compare(a.To, b.To), cmp.Compare(a.Body, b.Body), cmp.Compare(a.From, b.From))
+	})
+}
+
+const (
+	// A map with two entries has its rarer order once in eight. So many repetitions miss that less than once in ten million.
+	orderRepetitions = 128
+
+	mostOrderTests = 32 // so all tests cost fewer calls than alwaysChecked
+)
+
+// orders knows which handlers send in the order of a map. A Caller shares it with its forks.
+type orders struct {
+	hasMaps []bool // by agent: its configuration, its state or a message can contain a Go map
+
+	mu       sync.Mutex
+	varies   map[handler]bool
+	isTested map[sending]bool
+}
+
+type handler struct {
+	agent        model.ID
+	what, action string
+}
+
+// sending stands for a branch of a handler.
+type sending struct {
+	handler
+	messages, bytes int
+}
+
+func newOrders(sys *model.System, isBound []bool) *orders {
+	o := &orders{varies: map[handler]bool{}, isTested: map[sending]bool{}}
+	for i, n := range sys.Agents {
+		seen := map[reflect.Type]bool{}
+		hasMap := containsMap(n.StateType(), seen) || containsMap(n.BodyType(), seen) || containsMap(audit.AgentType(n), seen)
+		o.hasMaps = append(o.hasMaps, hasMap && !isBound[i]) // the calls of a library are too slow to repeat so often
+	}
+	return o
+}
+
+func containsMap(t reflect.Type, seen map[reflect.Type]bool) bool {
+	if t == nil || seen[t] {
+		return false
+	}
+	seen[t] = true
+	switch t.Kind() {
+	case reflect.Map:
+		return true
+	case reflect.Pointer, reflect.Slice, reflect.Array:
+		return containsMap(t.Elem(), seen)
+	case reflect.Struct:
+		return slices.ContainsFunc(slices.Collect(t.Fields()), func(f reflect.StructField) bool { return containsMap(f.Type, seen) })
+	}
+	return false
+}
+
+// canVary reports whether an agent, which can be 0, is worth a test.
+func (o *orders) canVary(agent model.ID) bool { return agent > 0 && o.hasMaps[agent-1] }
+
+// fix sorts the messages of those outcomes of a call whose order is left to chance. again repeats the call.
+func (o *orders) fix(n model.Network, site Site, outcomes []Outcome, again func() []Outcome) {
+	for i := range outcomes {
+		sent := outcomes[i].Sent
+		if len(sent) < 2 {
+			continue
+		}
+		isOtherOrder := func() bool {
+			repeated := again()
+			return i < len(repeated) && !slices.Equal(repeated[i].Sent, sent)
+		}
+		if o.isByChance(sending{handler{site.Agent, site.What, outcomes[i].Move.Action}, len(sent), sizeOf(sent)}, isOtherOrder) {
+			outcomes[i].Sent = sorted(n, sent)
+		}
+	}
+}
+
+// isByChance reports whether the handler of a sending is known to vary its order, after a test if the sending is new.
+func (o *orders) isByChance(s sending, isOtherOrder func() bool) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.isTested[s] || len(o.isTested) == mostOrderTests {
+		return o.varies[s.handler]
+	}
+	o.isTested[s] = true
+	for i := 0; i < orderRepetitions && !o.varies[s.handler]; i++ {
+		o.varies[s.handler] = isOtherOrder()
+	}
+	return o.varies[s.handler]
+}
+
+// orderError returns the error for a handler that varies the order in a queue. state is the one after its step.
+func orderError(site Site, n model.Network, state any) *ImpureError {
+	source := "a map"
+	if names := mapsIn(reflect.ValueOf(state), ""); names != nil {
+		source = "the map " + printable.Enumerate(names, "or")
+	}
+	return &ImpureError{
+		Site:   site,
+		Why:    fmt.Sprintf("a second call sends the same messages to one receiver in another order, which the network %s keeps", n),
+		Advice: fmt.Sprintf("If it ranges over %s, sort the keys first: slices.Sorted(maps.Keys(m)).", source),
+	}
+}
+
+// mapsIn names the fields of a value that are maps with several entries.
+func mapsIn(v reflect.Value, name string) (names []string) {
+	switch v.Kind() {
+	case reflect.Map:
+		if v.Len() > 1 {
+			return []string{cmp.Or(name, "of its state")}
+		}
+	case reflect.Pointer:
+		return mapsIn(v.Elem(), name)
+	case reflect.Struct:
+		for field, value := range v.Fields() {
+			names = append(names, mapsIn(value, field.Name)...)
+		}
+	}
+	return names
+}

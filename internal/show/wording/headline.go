@@ -1,0 +1,130 @@
+package wording
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/agent/smaller"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
+)
+
+// headline returns Result.Brief and Result.Headline.
+func headline(r *explorer.Report) (brief, whole string) {
+	v := r.Violation
+	if v == nil {
+		whole = printable.Line(string(r.Verdict) + conditions(r) + ": " + outcome(r))
+		return whole, whole
+	}
+	const longestName, longestReason = 200, 1000
+	text := "violated: " + printable.Shorten(v.Property, longestName)
+	if !isService(r) { // its paths are stories, so no text counts their moves
+		text += ", " + Length(v)
+	}
+	if r.Effort != nil && r.Effort.Lowered != nil {
+		text += ", in the smaller setting " + smaller.Setting(r.Effort.Lowered).String()
+	}
+	reason, limit := printable.Shorten(printable.FirstLine(v.Reason), longestReason), timeouts.RestsOn(r.TimeoutLimit)
+	return printable.Line(text + limit), printable.Line(text + ": " + reason + limit)
+}
+
+func isService(r *explorer.Report) bool { return servicetest.IsSetting(r.Setting) }
+
+// conditions counts the lines without which a verdict would say too much, for those who read only the headline.
+func conditions(r *explorer.Report) string {
+	var counts []string
+	if n := len(assumptions(r)); n > 0 {
+		counts = append(counts, plural(n, "assumption"))
+	}
+	if n := len(r.Caveats); n > 0 {
+		counts = append(counts, plural(n, "caveat"))
+	}
+	if counts == nil {
+		return ""
+	}
+	return ", with " + printable.Enumerate(counts, "and")
+}
+
+// outcome returns the reason for the verdict of a report without a path.
+func outcome(r *explorer.Report) string {
+	states, e := plural(r.States, "state"), r.Effort
+	isProved := e != nil && e.Proved != nil
+	switch r.Verdict {
+	case explorer.Violated:
+		if isProved || !r.Complete {
+			return unreached(r) + ": it cannot be reached"
+		}
+		return unreached(r) + ": not reached in any of " + states
+	case explorer.Untested:
+		return caveats.Untested(r) + ", in " + states
+	case explorer.Incomplete:
+		return whyIncomplete(r)
+	}
+	switch {
+	case isProved:
+		return "every property"
+	case r.Halted > 0:
+		return "every property, " + InAll(r.States) + ", but with " + Unhandled(r)
+	}
+	return "every property, " + InAll(r.States)
+}
+
+func whyIncomplete(r *explorer.Report) string {
+	states := plural(r.States, "state")
+	switch {
+	case slices.ContainsFunc(r.Bounds, func(b explorer.Bound) bool { return b.Name == explorer.BoundHalt }):
+		return "no violation, but a liveness property is still pending where an agent halts, and the rest of that run is unknown"
+	case r.Effort != nil && r.EndedBy().Name == explorer.BoundEffort:
+		return fmt.Sprintf("no violation with an effort of %d, which is no proof", r.Effort.Amount)
+	case r.Walks != nil:
+		return fmt.Sprintf("no violation on %s through %s, which proves nothing", plural(*r.Walks, "walk"), states)
+	case len(r.Bounds) == 1 && r.Bounds[0].Name == explorer.BoundBoundary:
+		return "no violation in " + states + ", but nothing beyond the boundary was explored"
+	}
+	return "no violation in " + states + ", but not all was explored"
+}
+
+// unreached names the sometimes properties that no state satisfies.
+func unreached(r *explorer.Report) string {
+	var names []string
+	for _, p := range r.Properties {
+		if p.Verdict == explorer.NotReached {
+			names = append(names, p.Name)
+		}
+	}
+	return printable.Enumerate(names, "and")
+}
+
+// Length returns the length of a path, and separately that of its loop.
+func Length(v *explorer.Violation) string {
+	if v.LoopFrom == nil {
+		return "after " + plural(v.Moves, "move")
+	}
+	loop := len(v.Path) - *v.LoopFrom
+	if *v.LoopFrom == 0 {
+		return "in a loop of " + plural(loop, "move")
+	}
+	return fmt.Sprintf("after %s and a loop of %d", plural(*v.LoopFrom, "move"), loop)
+}
+
+// InAll returns "in all 5 states".
+func InAll(states int64) string {
+	if states == 1 {
+		return "in the only state"
+	}
+	return "in all " + plural(states, "state")
+}
+
+// Unhandled returns the number of unhandled messages or, if the report does not have them, of states with halted agents.
+func Unhandled(r *explorer.Report) string {
+	switch {
+	case r.Unhandled == nil:
+		return plural(r.Halted, "state") + " with a halted agent"
+	case len(*r.Unhandled) == 0 && r.Halted > 0:
+		return plural(r.Halted, "state") + " with an agent that halted by itself"
+	}
+	return plural(len(*r.Unhandled), "unhandled message")
+}

@@ -1,0 +1,61 @@
+package wording
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/show/knob"
+	"github.com/caulk-go/caulk/internal/show/reported"
+	"github.com/caulk-go/caulk/internal/walk"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// OfTest returns a report in the words of a test.
+func OfTest(r *explorer.Report) Result {
+	reader := Reader{Reader: knob.Test}
+	if r.Algo != "" {
+		reader.Explore = func(flags ...string) string {
+			return trace.CommandLine(append([]string{"caulk", "explore"}, flags...)...)
+		}
+	}
+	return Of(r, reader)
+}
+
+// TestLog returns the lines that a test shows of a report, with the path to its violation or its stalls. It is empty without a report.
+func TestLog(r *explorer.Report, sys *model.System) string {
+	if r == nil {
+		return ""
+	}
+	result := OfTest(r)
+	lines := []string{result.Headline}
+	if r.Violation != nil {
+		lines = append(lines, pathLines(r, sys)...)
+	}
+	lines = append(lines, result.Grounds()...)
+	if r.Effort != nil && r.Violation == nil {
+		for _, p := range result.Properties {
+			lines = append(lines, fmt.Sprintf("%s: %s; %s", p.Name, p.Verdict, p.Remark))
+		}
+		for _, s := range r.Effort.Stalls {
+			before, after := Stall(s)
+			lines = slices.Concat(lines, []string{before}, walk.Along(sys, s.Start, trace.Path{Steps: s.Path}, "").Text(0), after)
+		}
+	}
+	return strings.Join(append(lines, result.Notes...), "\n") + "\n"
+}
+
+// pathLines returns what follows the first line of the reason of a violation, and a line for each move.
+func pathLines(r *explorer.Report, sys *model.System) []string {
+	if r.Effort != nil && r.Effort.System != nil {
+		sys = r.Effort.System
+	}
+	told := reported.Story(sys, r.Violation)
+	lines := append(strings.Split(strings.TrimSpace(r.Violation.Reason), "\n")[1:], told.Text(0)...)
+	if told.End.Note != "" {
+		lines = append(lines, told.End.Note)
+	}
+	return lines
+}

@@ -1,0 +1,144 @@
+package wording
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/servicetest"
+	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/knob"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
+
+// premises returns Result.Premises. A path needs none.
+func premises(r *explorer.Report, reader Reader) (lines []string) {
+	add := func(label, text string) {
+		if text != "" {
+			lines = append(lines, printable.Line(label+": "+text))
+		}
+	}
+	if r.Violation != nil || r.Verdict == explorer.Untested {
+		return nil
+	}
+	e := cmp.Or(r.Effort, &explorer.Effort{})
+	unlimited := strings.Join(unlimitedFaults(e), ", ")
+	switch {
+	case isService(r):
+		add("faults allowed", servicetest.FaultsText(r.Params))
+	case r.Verdict == explorer.Holds && unlimited != "":
+		add("proved for", setting(r.Setting))
+		add("with any number of", unlimited)
+		lines = append(lines, "other "+faults(without(r.Setting, e.AnyNumberOf)))
+	case r.Verdict == explorer.Holds:
+		add("proved for", setting(r.Setting))
+		lines = append(lines, faults(r.Setting))
+	default:
+		if reader.Reader == knob.Test && r.Agents > 0 { // the command has a title
+			add("setting", setting(r.Setting))
+		}
+		lines = append(lines, faults(r.Setting))
+		add("proved", quoted(e.Proved, "and")+anyNumberOf(e))
+	}
+	if reader.IsVerbose && e.Proved != nil {
+		add("proved by", method(r))
+	}
+	for _, a := range assumptions(r) {
+		add("assuming", a)
+	}
+	if r.Verdict != explorer.Violated && !r.EndedBy().IsEarly() {
+		add("untested", caveats.Untested(r))
+	}
+	return lines
+}
+
+// assumptions returns what the verdict of a report without a path rests on.
+func assumptions(r *explorer.Report) (clauses []string) {
+	provesSome := r.Effort != nil && r.Effort.Proved != nil
+	if r.Verdict == explorer.Holds || provesSome {
+		clauses = caveats.Others(r, r.Assumptions)
+	}
+	if r.TimeoutLimit != nil {
+		clauses = append(clauses, "the limit of "+plural(*r.TimeoutLimit, "timeout")+", which has kept a timer from expiring")
+	}
+	return clauses
+}
+
+// setting describes a setting without its faults.
+func setting(s trace.Setting) string {
+	parts := append([]string{plural(s.Agents, "agent")}, printable.Assignments(s.Params)...)
+	switch {
+	case s.From != "":
+		parts = append(parts, "from "+s.From+" on")
+	case len(s.OtherStarts) > 0:
+		parts = append(parts, plural(1+len(s.OtherStarts), "start"))
+	case len(s.Starts) > 0:
+		parts = append(parts, "the start "+strings.Join(printable.Assignments(s.Starts), " "))
+	}
+	if n, isLimited := s.Budgets[model.Timeouts.String()]; isLimited {
+		parts = append(parts, "at most "+plural(n, "timeout"))
+	}
+	return strings.Join(append(parts, "on the network "+s.Network), ", ")
+}
+
+func hasFaults(s trace.Setting) bool { return s.Allowed() != (trace.Setting{}).Allowed() }
+
+func faults(s trace.Setting) string {
+	if !hasFaults(s) {
+		return "faults allowed: none"
+	}
+	return s.Allowed()
+}
+
+// without returns a setting that allows none of the faults with some budgets.
+func without(s trace.Setting, budgets []string) trace.Setting {
+	rest := map[string]int{}
+	maps.Copy(rest, s.Budgets)
+	for _, name := range budgets {
+		rest[name] = 0
+	}
+	s.Budgets = rest
+	return s
+}
+
+// unlimitedFaults names the faults that a proof covers in any number.
+func unlimitedFaults(e *explorer.Effort) []string {
+	names := slices.Clone(e.AnyNumberOf)
+	if i := slices.Index(names, model.Drops.String()); i >= 0 {
+		names[i] = "losses"
+	}
+	return names
+}
+
+func anyNumberOf(e *explorer.Effort) string {
+	if e.AnyNumberOf == nil {
+		return ""
+	}
+	return ", with any number of " + printable.Enumerate(unlimitedFaults(e), "and")
+}
+
+// method says how a proof was made.
+func method(r *explorer.Report) string {
+	text := "a search"
+	if r.Effort.IsSymbolic {
+		text = "a symbolic search"
+	}
+	text += " of a simpler system, whose agents can do all that they can here"
+	if len(r.Effort.OnSet) > 0 {
+		text += ", on a set"
+	}
+	return text
+}
+
+func quoted(names []string, conjunction string) string {
+	var texts []string
+	for _, name := range names {
+		texts = append(texts, strconv.Quote(name))
+	}
+	return printable.Enumerate(texts, conjunction)
+}

@@ -1,0 +1,147 @@
+// Package wording puts the report of a search into words, once for all outputs: the command, go test, the summary, JUnit, Markdown
+// and the index. They differ only in their layout. All results are printable lines.
+package wording
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/internal/show/caveats"
+	"github.com/caulk-go/caulk/internal/show/knob"
+	"github.com/caulk-go/caulk/internal/show/timeouts"
+)
+
+// Reader is what the wording knows of its output. The zero value is a command that suggests no other.
+type Reader struct {
+	knob.Reader
+	IsVerbose bool // it also wants to know how a proof was made
+
+	Further string                       // the command line that searches further, or ""
+	Explore func(flags ...string) string // returns the command line that searches another setting; it can be nil
+}
+
+// Result is a report in words.
+type Result struct {
+	Headline string // it begins with the verdict
+	Brief    string // the headline without the reason of a violation
+
+	Properties []Property
+	Notes      []string
+
+	Limits   []string // what has ended the search, and how far it got
+	Premises []string // what was proved, and what that rests on
+	Open     []string // why a property has no proof
+	Caveats  []string
+	Next     []string // at most one step
+}
+
+// Of words a report.
+func Of(r *explorer.Report, reader Reader) Result {
+	result := Result{
+		Notes: notes(r, reader.Reader), Limits: limits(r, reader.Reader), Premises: premises(r, reader),
+		Open: open(r, reader), Caveats: caveats.Lines(r.Caveats),
+	}
+	result.Brief, result.Headline = headline(r)
+	for _, p := range r.Properties {
+		result.Properties = append(result.Properties, property(r.Effort, p))
+	}
+	if step := nextStep(r, reader); step != "" {
+		result.Next = []string{"next: " + step}
+	}
+	return result
+}
+
+// Grounds returns the lines that belong beside the headline in every output.
+func (r Result) Grounds() []string {
+	return slices.Concat(r.Limits, r.Premises, r.Open, r.Caveats, r.Next)
+}
+
+// Summary returns the headline, its grounds and the notes.
+func (r Result) Summary() []string { return slices.Concat([]string{r.Headline}, r.Grounds(), r.Notes) }
+
+func notes(r *explorer.Report, reader knob.Reader) (lines []string) {
+	for _, note := range caveats.Others(r, r.Notes) {
+		line := printable.Line("Note: " + reader.Own(strings.TrimPrefix(note, "note: "))) // as a service begins some
+		if !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// open returns Result.Open.
+func open(r *explorer.Report, reader Reader) (lines []string) {
+	if r.Effort == nil || r.Violation != nil {
+		return nil
+	}
+	var reasons []string
+	names := map[string][]string{}
+	for _, p := range r.Properties {
+		if p.WhyOpen != "" && names[p.WhyOpen] == nil {
+			reasons = append(reasons, p.WhyOpen)
+		}
+		names[p.WhyOpen] = append(names[p.WhyOpen], p.Name)
+	}
+	for _, why := range reasons {
+		lines = append(lines, printable.Line("no proof of "+quoted(names[why], "or")+": "+why))
+	}
+	for _, v := range smallerViolations(r.Effort) {
+		text := fmt.Sprintf("%q is violated with %s, but that path is no violation here", v.property, v.setting)
+		if reader.Explore != nil {
+			text += "; to see it, run " + reader.Explore(v.flags...)
+		}
+		lines = append(lines, printable.Line(text))
+	}
+	return lines
+}
+
+// FurtherEffort returns the effort to try after one that has not decided.
+func FurtherEffort(e *explorer.Effort) int { return 4 * e.Amount }
+
+// nextStep returns the one step that is most likely to tell more, or "".
+func nextStep(r *explorer.Report, reader Reader) string {
+	isIncomplete := r.Verdict == explorer.Incomplete
+	switch {
+	case isIncomplete && r.Effort != nil && r.Effort.Stalls != nil:
+		return "follow the path of the stall"
+	case isIncomplete && r.Endless:
+		return "for a proof, make the system finite, as the note says"
+	case isIncomplete && r.Effort != nil && r.EndedBy().IsEarly():
+		return "let the effort run to its end"
+	case isIncomplete && reader.Further != "" && r.Effort == nil:
+		return "to hunt for deep violations, and to try a proof, run " + reader.Further
+	case isIncomplete && reader.Further != "":
+		return "to search further, run " + reader.Further
+	case isIncomplete && reader.Reader == knob.Test && r.Effort != nil:
+		return fmt.Sprintf("to search further, raise Options.Effort to %d", FurtherEffort(r.Effort))
+	case r.TimeoutLimit != nil:
+		return timeouts.Cure(r.Violation != nil, reader.Reader)
+	case isService(r), r.Violation != nil: // the notes of a service say how to go on
+	case r.EndedBy().Name == explorer.BoundDepth:
+		return "to search further, raise " + reader.Name(knob.Depth) + ", or leave it out"
+	case isIncomplete && r.EndedBy().IsEarly():
+		return "to search further, raise the limit, or let caulk choose its searches with " + reader.Name(knob.Effort)
+	case r.Verdict == explorer.Violated:
+		return "allow the faults or the inputs that lead there, or correct the property"
+	case slices.ContainsFunc(r.Properties, func(p explorer.PropertyReport) bool { return p.Verdict == explorer.Untested }):
+		return "correct the condition or the type in that property, or allow what it waits for"
+	case r.Verdict == explorer.Untested:
+		return "correct the test, because it cannot fail as it is"
+	case r.Verdict == explorer.Holds && r.Caveats == nil && !hasFaults(r.Setting): // a caveat has its own cure
+		return faultsToCheck(r.Effort) + ", try " + reader.Name(knob.Faults)
+	}
+	return ""
+}
+
+func plural[N int | int64](n N, noun string) string { return printable.Plural(int64(n), noun) }
+
+// faultsToCheck begins the advice to allow faults. The effort can be nil.
+func faultsToCheck(e *explorer.Effort) string {
+	if e != nil && e.AnyNumberOf != nil {
+		return "to check it with more kinds of faults, such as restarts"
+	}
+	return "to check it with faults"
+}
