@@ -118,7 +118,7 @@ func readObject(data []byte, isInRun bool) (Path, error) {
 		Violation  *violation      `json:"violation"`  // of a report
 		Validation json.RawMessage `json:"validation"` // of the report of a run: another report
 	}
-	if err := explain(json.Unmarshal(data, &f)); err != nil {
+	if err := unmarshal(data, &f); err != nil {
 		return Path{}, err
 	}
 	v, s := f.violation, f.Setting
@@ -181,7 +181,7 @@ func readSteps(list []byte, labels bool) ([]Step, error) {
 		if labels {
 			target = &steps[i].Label
 		}
-		if err := explain(json.Unmarshal(element, target)); err != nil {
+		if err := unmarshal(element, target); err != nil {
 			return nil, fmt.Errorf("step %d of its path: %w", i+1, err)
 		}
 		if steps[i].Label == "" {
@@ -191,17 +191,18 @@ func readSteps(list []byte, labels bool) ([]Step, error) {
 	return steps, nil
 }
 
-// explain rewrites the error of json.Unmarshal for a value of the wrong type.
-func explain(err error) error {
+// unmarshal is json.Unmarshal with a better error for a value of the wrong type.
+func unmarshal(text []byte, v any) error {
+	err := json.Unmarshal(text, v)
 	mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err)
-	switch {
-	case !ok:
+	if !ok {
 		return err
-	case mismatch.Field == "":
+	}
+	keys := textfile.KeysTo(mismatch, v)
+	if len(keys) == 0 {
 		return fmt.Errorf("it has the wrong type: %s", mismatch.Value)
 	}
-	field := mismatch.Field[strings.LastIndex(mismatch.Field, ".")+1:] // without the names of embedded types
-	return fmt.Errorf("%q has the wrong type: %s", field, mismatch.Value)
+	return fmt.Errorf("%q has the wrong type: %s", keys[len(keys)-1], mismatch.Value)
 }
 
 // Write writes a path file, with a line for each step. The path must have a setting. The output is

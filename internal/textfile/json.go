@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -20,14 +22,33 @@ func Unmarshal(text []byte, v any) error {
 		return fmt.Errorf("line %d: %w%s", lineBefore(text, syntax.Offset), err, cure(text[:min(syntax.Offset, int64(len(text)))]))
 	}
 	mismatch, ok := errors.AsType[*json.UnmarshalTypeError](err)
-	switch {
-	case !ok:
+	if !ok {
 		return err
-	case mismatch.Field == "":
+	}
+	keys := KeysTo(mismatch, v)
+	if len(keys) == 0 {
 		return errors.New("it is a JSON " + mismatch.Value)
 	}
-	field := mismatch.Field[strings.LastIndex(mismatch.Field, ".")+1:] // without the names of embedded types
-	return fmt.Errorf("line %d: %q has the wrong type: %s", lineBefore(text, mismatch.Offset), field, mismatch.Value)
+	return fmt.Errorf("line %d: %q has the wrong type: %s", lineBefore(text, mismatch.Offset), keys[len(keys)-1], mismatch.Value)
+}
+
+// KeysTo returns the keys of the fields that lead to a value of the wrong type, given the argument of json.Unmarshal. The Field of the error
+// depends on the release of Go: with 1.26 it also has the names of embedded types, and with 1.27 the keys of maps and the indexes of lists.
+func KeysTo(mismatch *json.UnmarshalTypeError, v any) (keys []string) {
+	k := keyChecker{fields: map[reflect.Type]map[string]reflect.Type{}}
+	t := reflect.TypeOf(v)
+	for key := range strings.SplitSeq(mismatch.Field, ".") {
+		for slices.Contains([]reflect.Kind{reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map}, t.Kind()) {
+			t = t.Elem()
+		}
+		if t.Kind() != reflect.Struct {
+			break
+		}
+		if field, isField := k.fieldsOf(t)[strings.ToLower(key)]; isField {
+			keys, t = append(keys, key), field
+		}
+	}
+	return keys
 }
 
 // cure returns a clause for the usual mistakes of people who write or paste JSON, or "". The text ends with the first wrong byte.

@@ -179,7 +179,7 @@ func parse(text []byte) (line Line, err error) {
 		case mismatch.Field == "":
 			return Line{}, errors.New("it is not a JSON object: each line of a trace is one")
 		}
-		return Line{}, fmt.Errorf("its %q cannot be a %s", strings.ReplaceAll(mismatch.Field, "Point.", ""), mismatch.Value)
+		return Line{}, fmt.Errorf("its %q cannot be a %s", strings.Join(textfile.KeysTo(mismatch, &line), "."), mismatch.Value)
 	}
 	fields := 0
 	for _, set := range []bool{line.Head != nil, line.Step != nil, line.Commit != nil, line.Stop != nil, line.Panic != nil} {
