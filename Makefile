@@ -33,7 +33,7 @@ FOREIGN = $(filter ./examples/%,$(NESTED))
 OWN = $(filter-out $(FOREIGN) ./tools/browser ./service/pgdb,$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
-NIGHTLY := references race postgres newest cross weakhash installable foreign systems workers bugs compared quint crowd released
+NIGHTLY := references race postgres newgo newest cross weakhash installable foreign systems workers bugs compared quint crowd released
 
 # The slowest long tests. CI runs them only in their quick form, if they have one.
 SLOWEST := Table PathsOfAllAlgorithms DrawingsOfLabelsLeaveTheStatus GroupOfAlgorithms SameReportWhateverTheWorkers MaxMemory \
@@ -162,8 +162,11 @@ quint: ## Quint's parser loads what --itf writes for every broken algorithm; npm
 	npm install --prefix "$$folder" --ignore-scripts --no-audit --no-fund @informalsystems/quint@0.30.0 && \
 	.ci/atleast 1 go $(TEST) -count=1 ./cli/internal/itf -run TestQuint -quint "$$folder"
 
-# Nothing else depends on the runtime, so nothing else is compiled again, not even the command. The GODEBUG is the default of
-# a module that requires Go 1.27.
+newgo: ## the quick tests of caulk's modules with the newest release of Go
+	GOTOOLCHAIN=$(NEWEST_GO) go test -timeout 20m ./...
+	GOTOOLCHAIN=$(NEWEST_GO) $(MAKE) nested
+
+# Only these depend on the runtime, so the command is not compiled again. The GODEBUG is the default of a module that requires Go 1.27.
 newest: WITH := env GOTOOLCHAIN=$(NEWEST_GO) GODEBUG=tracebacklabels=1
 newest: ## services, clusters and caulk check with the newest release of Go
 	$(WITH) go $(TEST) ./internal/harness/bubble

@@ -17,7 +17,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         run: echo "names=$(make parts)" >> "$GITHUB_OUTPUT"
 
@@ -30,12 +30,14 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 190
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # make released and make installable take commits from the history
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
       - run: .ci/install
       - run: .ci/step make ${{ matrix.part }}
+        env:
+          GOTOOLCHAIN: auto # setup-go forbids downloads, but some examples require a later patch of Go

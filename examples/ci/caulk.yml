@@ -14,8 +14,8 @@ jobs:
   explore:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - run: go build -o caulk ./cmd/lock
@@ -25,7 +25,7 @@ jobs:
             --html out/lock.html --dot out/lock.dot --svg out/lock.svg --json out/lock.json \
             --junit out/junit.xml --sarif out/lock.sarif \
             --markdown "$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: caulk
