@@ -224,7 +224,7 @@ func TestReadErrors(t *testing.T) {
 		{"a report without a path", `{"schema":"caulk/report/v1","violation":{}}`, `it is a report whose violation has no "path"`},
 		{"runs in runs", strings.Repeat(`{"schema":"caulk/run/v1","validation":`, 200) + pathFile + strings.Repeat("}", 200),
 			`its "validation" is the report of another run: caulk writes no such file, so check that it is the right one`},
-		{"deeper than sense", strings.Repeat("[", 1e5), "it is not JSON: line 1: invalid character '[' exceeded max depth"},
+		{"deeper than sense", strings.Repeat("[", 1e5), "it is not JSON: line 1: exceeded max depth"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -232,7 +232,8 @@ func TestReadErrors(t *testing.T) {
 			if err == nil {
 				t.Fatalf("it is read as %v", got)
 			}
-			if err.Error() != c.want {
+			text := strings.Replace(err.Error(), "invalid character '[' exceeded", "exceeded", 1) // the wording of Go 1.26
+			if text != c.want {
 				t.Errorf("the error is\n%s\nnot\n%s", err, c.want)
 			}
 			if diff := cmp.Diff(trace.Path{}, got); diff != "" {
