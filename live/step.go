@@ -180,18 +180,42 @@ func (n *Nodes[N, M]) compare(e, other *entry[N], in input) {
 	if slices.Equal(a.sent, b.sent) && (a.next == b.next || n.walker.SameValues(a.object, b.object)) {
 		return
 	}
-	changes := n.walker.Diff(a.object, b.object)
-	if len(changes) == 0 {
-		changes = diff.Fields(n.messages(a.sent), n.messages(b.sent))
-	}
+	n.requireRepeatable(e, in, a)
+	n.requireRepeatable(other, in, b)
 	hidden := diff.Lines(n.unfiltered.Diff(n.replay(e), n.replay(other)), "    ")
 	advice := "Something that Ignore excludes makes a difference. Before the step, these fields differed:\n" + strings.TrimSuffix(hidden, "\n")
-	if e.position != other.position {
+	switch {
+	case e.position != other.position:
 		advice = strings.TrimSuffix(differentDrawsAdvice+"\n"+hidden, "\n")
+	case hidden == "": // the cause is outside of the objects
+		advice = nondeterminismAdvice
 	}
 	n.fail(&call.ImpureError{
 		Why:     "two objects with the same identity behave differently: their next states or messages differ",
-		Changes: changes,
+		Changes: n.differences(a, b),
 		Advice:  advice,
 	})
+}
+
+// requireRepeatable ends the search if a step, with the same history, has another result than before. A random step can have the
+// same result by chance, so it is made several times.
+func (n *Nodes[N, M]) requireRepeatable(e *entry[N], in input, before result[N]) {
+	const repetitions = 8
+	for range repetitions {
+		again := n.tryStep(e, in)
+		if again.next != before.next {
+			n.failNondeterministic(before.object, again.object)
+		}
+		if !slices.Equal(again.sent, before.sent) {
+			n.fail(&call.ImpureError{Why: "the same inputs lead to different messages", Changes: n.differences(before, again), Advice: nondeterminismAdvice})
+		}
+	}
+}
+
+// differences compares the objects of two results, or else their messages.
+func (n *Nodes[N, M]) differences(a, b result[N]) []diff.Change {
+	if changes := n.walker.Diff(a.object, b.object); len(changes) > 0 {
+		return changes
+	}
+	return diff.Fields(n.messages(a.sent), n.messages(b.sent))
 }

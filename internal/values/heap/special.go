@@ -104,6 +104,7 @@ type function struct {
 	name     string
 	receiver bool // it is a method value with a pointer receiver
 	captures bool // it captures variables, whose types are unknown
+	generic  bool // it is a literal in generic code, and captures a single word
 }
 
 // bound is a method value whose receiver must still be identified.
@@ -122,6 +123,11 @@ func (g *graph) function(value unsafe.Pointer) {
 	g.string(f.name)
 	g.note(f.name[strings.LastIndexByte(f.name, '/')+1:])
 	switch {
+	case f.generic && !onHeap((*[2]uintptr)(value)[1]):
+		// Each such literal captures the dictionary of its type arguments, which is a constant of the program. Its distance
+		// from the code tells instantiations apart, wherever the program is loaded.
+		words := (*[2]uintptr)(value)
+		g.number(int(words[1] - words[0]))
 	case f.receiver:
 		receiver := *(*unsafe.Pointer)(unsafe.Add(value, unsafe.Sizeof(uintptr(0))))
 		g.bound = append(g.bound, bound{receiver, slices.Clone(g.path)})
@@ -138,22 +144,10 @@ func (w *Walker) function(value unsafe.Pointer) *function {
 	f := &function{name: runtime.FuncForPC(pc).Name()}
 	method, isMethod := strings.CutSuffix(f.name, "-fm")
 	f.receiver = isMethod && strings.Contains(method, ".(*")
-	f.captures = !f.receiver && onHeap(value)
+	f.captures = !f.receiver && onHeap(uintptr(value)) // function values without captured variables are constants of the program
+	f.generic = f.captures && !isMethod && strings.Contains(f.name, "[...]") && hasTwoWords(uintptr(value))
 	w.code[pc] = f
 	return f
-}
-
-// onHeap reports whether memory was allocated at run time. Function values without captured
-// variables are constants of the program. For these, AddCleanup registers nothing, or panics.
-func onHeap(p unsafe.Pointer) (yes bool) {
-	defer func() {
-		if recover() != nil {
-			yes = false
-		}
-	}()
-	c := runtime.AddCleanup((*uintptr)(p), func(int) {}, 0)
-	c.Stop()
-	return c != runtime.Cleanup{}
 }
 
 // receivers writes the receivers of method values. Each must be part of the visited memory, because
