@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // Line replaces newlines and other characters that cannot be printed, so that a text cannot control
@@ -110,4 +111,22 @@ func Shorten(text string, limit int) string {
 	}
 	tail := limit / 3
 	return string(runes[:limit-tail-1]) + "…" + string(runes[len(runes)-tail:])
+}
+
+// ShortenClauses is Shorten for a sentence, whose end without its beginning can say the opposite: "no answer comes". It keeps the
+// beginning of the text, and those of its last clauses that fit whole.
+func ShortenClauses(text string, limit int) string {
+	runes := []rune(text)
+	if len(runes) <= limit {
+		return text
+	}
+	tail := string(runes[len(runes)-limit*2/3:])
+	start := len(tail)
+	for _, separator := range []string{": ", "; ", ", but ", ", which ", ", and ", " ("} {
+		if i := strings.Index(tail, separator); i >= 0 {
+			start = min(start, i)
+		}
+	}
+	tail = tail[start:]
+	return string(runes[:limit-utf8.RuneCountInString(tail)-1]) + "…" + tail
 }

@@ -59,3 +59,22 @@ func TestPack(t *testing.T) {
 		}
 	}
 }
+
+func TestShortenClauses(t *testing.T) {
+	const call = "UPDATE tasks SET state = 'done' WHERE NOT ready"
+	for _, c := range []struct {
+		text  string
+		limit int
+		want  string
+	}{
+		{call, 60, call},
+		{call, 30, "UPDATE tasks SET state = 'don…"},
+		{call + ": no answer comes in time", 40, "UPDATE tasks S…: no answer comes in time"},
+		{call + ": no answer comes in time", 30, "UPDATE tasks SET state = 'don…"},
+		{call + ": 1, but it is lost", 30, "UPDATE tas…: 1, but it is lost"},
+	} {
+		if got := printable.ShortenClauses(c.text, c.limit); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}

@@ -98,7 +98,7 @@ func (c Call) writeArtifacts(o outcome.Outcome, headline string, story *steps.St
 	if story != nil && story.Timeline == nil { // the picture of a cluster is the timeline on its page
 		const longest = 600
 		drawn := chart.OfStory(story)
-		drawn.End = printable.Line(printable.Shorten(c.Name()+": "+headline, longest))
+		drawn.End = printable.Line(printable.ShortenClauses(c.Name()+": "+headline, longest))
 		o.Picture = write("sequence"+number+".svg", []byte(drawn.SVG()))
 	}
 	write(strings.TrimPrefix(number+"-"+outcome.File, "-"), o.JSON())
