@@ -18,15 +18,18 @@ type Clock interface {
 
 // Network connects hosts.
 type Network struct {
-	Observe func(Message) // can be nil
-	Splits  bool          // a segment can end at any byte of a write that follows other bytes
-	IsV1    bool          // see plan.Plan.IsV1: TCP never gives up, and a reset follows all that was written
+	Observe       func(Message) // can be nil
+	ObserveChange func(Change)  // can be nil
+
+	Splits bool // a segment can end at any byte of a write that follows other bytes
+	IsV1   bool // see plan.Plan.IsV1: TCP never gives up, and a reset follows all that was written
 
 	HasPrivate bool // see Host.Private
 
 	clock  Clock
 	jitter time.Duration
 	hosts  []*Host
+	dials  int // between hosts
 }
 
 // Message is a datagram, or a segment of a connection, that has arrived or is held up.

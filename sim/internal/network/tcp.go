@@ -23,6 +23,9 @@ type stream struct {
 
 	hasVanished bool // in a power failure
 
+	number        int // see Change.Connection; 0 within a host
+	isEndObserved bool
+
 	outbox  []segment
 	retries int
 	unread  int  // bytes that it has written, and its peer has not read
@@ -80,6 +83,7 @@ func (s *Socket) Accept() (*Socket, syscall.Errno) {
 	}
 	first := s.backlog[0]
 	s.backlog = s.backlog[1:]
+	first.observe(Accepts)
 	return first, 0
 }
 
@@ -123,6 +127,11 @@ func (s *Socket) Shutdown(reads, writes bool) syscall.Errno {
 func (s *Socket) open(target *Host) {
 	s.state, s.target, s.isDial = connecting, target, true
 	s.host.addStream(s)
+	if target != s.host {
+		s.host.net.dials++
+		s.number = s.host.net.dials
+	}
+	s.observe(Dials)
 	s.send(syn, nil)
 	s.giveUpIf(cmp.Or(s.UserTimeout, connectTimeout), func() bool { return s.state == connecting })
 }
@@ -192,6 +201,7 @@ func (s *Socket) closeStream() {
 		waiting.Close()
 	}
 	s.backlog = nil
+	s.observe(Closes)
 	switch {
 	case s.state == broken:
 	case s.isLocal:
@@ -213,11 +223,13 @@ func (s *Socket) abort() {
 	switch {
 	case s.state == connecting:
 		s.errno = syscall.ECONNREFUSED
+		s.observe(IsRefused)
 	case s.isAtEnd:
 		s.errno = syscall.EPIPE
 	default:
 		s.errno = syscall.ECONNRESET
 	}
+	s.observe(IsReset)
 	s.state = broken
 	s.outbox = nil
 	s.changed()
@@ -319,6 +331,7 @@ func (h *Host) answer(client *Socket) {
 	s := h.Socket(true)
 	s.Local, s.Remote = client.Remote, client.Local
 	s.peer, s.target, client.peer = client, client.host, s
+	s.number = client.number
 	h.addStream(s)
 	listener := h.receiver(client.Remote, true, client.Local.Port())
 	if listener == nil || listener.state != listening {
@@ -349,6 +362,7 @@ func (s *Socket) receive(g segment) {
 		s.reject()
 	case g.kind == fin:
 		s.isAtEnd = true
+		s.observe(SeesClose)
 	case g.kind == synAck:
 		s.state = established
 		s.SetKeepAlive(s.KeepAlive)

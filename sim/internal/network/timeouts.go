@@ -36,6 +36,7 @@ func (s *Socket) hear() { s.heardAt, s.probes = s.host.net.clock.Now(), 0 }
 
 // giveUp breaks the connection at this end, and tells nobody.
 func (s *Socket) giveUp() {
+	s.observe(TimesOut)
 	s.dropUnsent()
 	s.state, s.errno = broken, syscall.ETIMEDOUT
 	s.outbox = nil

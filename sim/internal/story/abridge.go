@@ -14,10 +14,11 @@ const shortStory = 20
 func abridge(events []Event, nodes int) []Event {
 	without := func(least relevance) func([]Event) []Event {
 		return func(events []Event) []Event {
-			return slices.DeleteFunc(events, func(e Event) bool { return e.Kind == Message && e.relevance <= least })
+			return slices.DeleteFunc(events, func(e Event) bool { return e.isTraffic() && e.relevance <= least })
 		}
 	}
 	for _, shorten := range []func([]Event) []Event{
+		without(routine),
 		without(nearby),
 		joinRetries,
 		withoutFollowingLosses,
@@ -67,7 +68,7 @@ const instant = 100 * time.Microsecond
 func joinNodes(events []Event, nodes int) []Event {
 	for i := 0; i < len(events) && nodes > 1; i++ {
 		first := events[i]
-		if first.Kind == Log || first.Kind == Message || first.Node == 0 {
+		if first.Kind == Log || first.isTraffic() || first.Node == 0 {
 			continue
 		}
 		isSame := func(e Event) bool {

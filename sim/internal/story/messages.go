@@ -13,18 +13,20 @@ import (
 // recent is how long ago a message can have arrived to count as a cause. It allows for syncs in between.
 const recent = 25 * time.Millisecond
 
-// relevance is why a story shows a message. A long story leaves out the lower ones.
+// relevance is why a story shows a message, or a change of a connection. A long story leaves out the lower ones.
 type relevance uint8
 
 const (
 	irrelevant relevance = iota
+	routine              // a connection ends after a fault, or is replaced
 	nearby               // it comes before a note, or a fault holds it up
-	indirect             // it leads to a direct one
+	indirect             // it leads to a direct one, or an old connection outlasts the start of a new one
 	direct               // it is the last that the node of the violation has got
 )
 
-// withRelevantMessages removes the messages that a story does not show. Each other event remembers its index.
-func withRelevantMessages(events []Event) []Event {
+// withRelevantTraffic removes the messages and the changes of connections that a story does not show. Each other event remembers its index.
+func withRelevantTraffic(events []Event) []Event {
+	markConnections(events)
 	unseen := map[int]bool{} // the nodes of faults that have not yet held up a message
 	for i, e := range events {
 		events[i].index = i
@@ -40,7 +42,7 @@ func withRelevantMessages(events []Event) []Event {
 			unseen[e.Node], unseen[e.From] = false, false
 		}
 	}
-	return slices.DeleteFunc(events, func(e Event) bool { return e.Kind == Message && e.relevance == irrelevant })
+	return slices.DeleteFunc(events, func(e Event) bool { return e.isTraffic() && e.relevance == irrelevant })
 }
 
 // markCauses marks the last message that a node has got before a time, the last that its sender had got, and so on.
@@ -68,13 +70,11 @@ var httpHead = regexp.MustCompile(`^(?:HTTP/1\.[01] (.*)|(\S+ \S+) HTTP/1\.[01])
 
 // preview returns a message as text if it is that, and otherwise its length with the words in it.
 func preview(data []byte, width int) string {
-	const shortestWord = 4
-	head := httpHead.ReplaceAllString(string(data[:min(len(data), 2048)]), "$1$2 ")
-	isBinary := func(c rune) bool { return c < ' ' || c > '~' }
-	if !strings.ContainsFunc(head, func(c rune) bool { return isBinary(c) && !strings.ContainsRune("\r\n\t", c) }) {
+	head := headOf(data)
+	if isText(head) {
 		return `"` + printable.Shorten(strings.Join(strings.Fields(head), " "), width) + `"`
 	}
-	words := slices.DeleteFunc(strings.FieldsFunc(head, isBinary), func(word string) bool { return len(word) < shortestWord })
+	words := wordsIn(head)
 	if len(words) == 0 && width == widthInReplay {
 		return fmt.Sprintf("%s (% .32x)", printable.Plural(int64(len(data)), "byte"), data)
 	}
@@ -82,4 +82,31 @@ func preview(data []byte, width int) string {
 		return printable.Plural(int64(len(data)), "byte")
 	}
 	return fmt.Sprintf("%d bytes (%s)", len(data), printable.Shorten(strings.Join(words, " "), width))
+}
+
+// isReadable reports whether the preview of a message has any of its text.
+func isReadable(data []byte) bool {
+	head := headOf(data)
+	return isText(head) || len(wordsIn(head)) > 0
+}
+
+// headOf returns the beginning of a message, without headers of HTTP.
+func headOf(data []byte) string {
+	return httpHead.ReplaceAllString(string(data[:min(len(data), 2048)]), "$1$2 ")
+}
+
+func isBinary(c rune) bool { return c < ' ' || c > '~' }
+
+func isText(head string) bool {
+	return !strings.ContainsFunc(head, func(c rune) bool { return isBinary(c) && !strings.ContainsRune("\r\n\t", c) })
+}
+
+// wordsIn returns the runs of printable characters in binary data. Ciphertext has short ones by chance. It is known by its bytes
+// that are no UTF-8, which are about 43% of random bytes, and rare in the encodings of numbers and texts.
+func wordsIn(head string) []string {
+	shortest := 4
+	if invalid := len(head) - len(strings.ToValidUTF8(head, "")); invalid > len(head)/5 {
+		shortest = 14
+	}
+	return slices.DeleteFunc(strings.FieldsFunc(head, isBinary), func(word string) bool { return len(word) < shortest })
 }

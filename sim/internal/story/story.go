@@ -1,7 +1,8 @@
 // Package story tells an execution as numbered steps.
 //
 // An execution has thousands of messages and lines of logs. The story has all faults, actions and notes, and around them only
-// the messages that lead to a note or to the violation, the first that each fault holds up, and the last lines of the logs.
+// the messages that lead to a note or to the violation, the first that each fault holds up, the connections that begin or end
+// near them, and the last lines of the logs.
 package story
 
 import (
@@ -13,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/source"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/steps"
+	"github.com/caulk-go/caulk/sim/internal/network"
 )
 
 // Event is something that has happened on a node.
@@ -28,6 +30,9 @@ type Event struct {
 	Span    Span     // that it begins or ends
 	With    []int    // the other nodes on which the span begins
 	History *History // of Calls
+
+	Disturbs time.Duration  // of a Fault: for how long changes of its node's connections can be due to it
+	Change   network.Change // of a Connection, whose Text is a remark
 
 	// Of a message, whose receiver is Node.
 	From           int
@@ -52,6 +57,7 @@ const (
 	Note
 	Violation
 	Message
+	Connection
 	Log
 
 	// Only a timeline shows these.
@@ -63,6 +69,9 @@ const (
 func withoutHidden(events []Event) []Event {
 	return slices.DeleteFunc(events, func(e Event) bool { return e.Kind == End || e.Kind == Calls })
 }
+
+// isTraffic reports whether a story shows the event only if it is relevant.
+func (e Event) isTraffic() bool { return e.Kind == Message || e.Kind == Connection }
 
 // eachNode is the Node of an event that stands for the same one on all nodes.
 const eachNode = -1
@@ -83,6 +92,8 @@ func clock(at time.Duration) string { return fmt.Sprintf("%8.4fs", at.Seconds())
 // what returns what the node of an event does.
 func (e Event) what(width int) string {
 	switch {
+	case e.Kind == Connection:
+		return changeText(e.Change) + e.Text
 	case e.Kind != Message:
 		return printable.Line(e.Text)
 	case e.IsLost:
@@ -95,18 +106,6 @@ func (e Event) what(width int) string {
 		return text
 	}
 	return fmt.Sprintf("gets %s from %s", preview(e.Data, width), Name(e.From))
-}
-
-// Line returns an event as a line of text.
-func (e Event) Line() string {
-	text := e.what(widthInReplay)
-	if e.Kind == Log {
-		text = "| " + text
-	}
-	if len(e.Stack) > 0 {
-		text += "  " + e.Stack[0].String()
-	}
-	return fmt.Sprintf("%s  %-6s  %s\n", clock(e.At), Name(e.Node), text)
 }
 
 // Chain returns the innermost line of a stack, and the innermost one of the user's own code if that is another.
@@ -140,7 +139,7 @@ func InOwnFunction(stack []steps.Frame) string {
 
 // Tell returns the story of some events, with up to so many lines of logs after each step. Its timeline has all logs.
 func Tell(events []Event, nodes, logs int) *steps.Story {
-	events = withRelevantMessages(readProtocols(events))
+	events = withRelevantTraffic(readProtocols(events))
 	timeline := draw(events, nodes)
 	s := tell(withoutHidden(events), nodes, logs)
 	s.Timeline = timeline
@@ -149,7 +148,7 @@ func Tell(events []Event, nodes, logs int) *steps.Story {
 
 // TellBriefly is Tell with fewer steps, if there are many. Its result is only for Text.
 func TellBriefly(events []Event, nodes, logs int) *steps.Story {
-	events = withoutHidden(withRelevantMessages(readProtocols(events)))
+	events = withoutHidden(withRelevantTraffic(readProtocols(events)))
 	return tell(abridge(events, nodes), nodes, logs)
 }
 
@@ -172,7 +171,7 @@ func tell(events []Event, nodes, logs int) *steps.Story {
 		step := steps.Step{Who: Name(e.Node), What: e.what(widthInStory), Stack: e.Stack, Time: e.At}
 		step.Fault = e.Kind == Fault || e.Kind == Crash
 		if e.Kind == Violation {
-			step.What = "violates " + printable.Shorten(step.What, 160)
+			step.What = "violates " + printable.ShortenClauses(step.What, 160)
 		}
 		last.Logs = steps.Abridge(last.Logs, 0, logs)
 		s.Steps = append(s.Steps, step)

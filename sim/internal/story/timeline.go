@@ -62,12 +62,14 @@ func (d *drawing) add(e Event) {
 func (d *drawing) addMark(e Event) {
 	kinds := map[Kind]steps.MarkKind{
 		Action: steps.ActionMark, Fault: steps.FaultMark, Crash: steps.FaultMark, Note: steps.NoteMark,
-		Violation: steps.ViolationMark, Message: steps.MessageMark,
+		Violation: steps.ViolationMark, Message: steps.MessageMark, Connection: steps.NoteMark,
 	}
 	m := steps.Mark{Kind: kinds[e.Kind], Lane: laneOf(e.Node, d.nodes), At: e.At, IsMinor: e.Follows}
 	if e.Kind == Message {
 		m.From, m.Sent = laneOf(e.From, d.nodes), e.Sent
-		m.IsMinor = e.relevance == nearby
+	}
+	if e.isTraffic() {
+		m.IsMinor = e.relevance <= nearby
 	}
 	if e.IsLost {
 		m.Kind = steps.LostMark

@@ -111,6 +111,8 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	e.system = &linux.System{Kernel: k, Folder: t.Folders[0], Jitter: p.Jitter, Seed: p.Seed, Host: host{e}}
 	if o.Tells {
 		e.network.Observe = e.tellMessage
+		e.network.ObserveChange = e.tellChange
+		e.replay.Out = o.Live
 	}
 
 	done := make(chan struct{})
@@ -124,6 +126,7 @@ func (t *Test) Execute(p plan.Plan, o Options) *Result {
 	w.judgeEnd()
 	e.phase = isOver
 	e.system.Close()
+	e.replay.Flush()
 	r := e.Result
 	r.Trace, r.Hash = k.Trace, kernel.Mix(k.Trace.Hash, kernel.Hash(r.Property))
 	r.Outputs, r.LacksMemory, r.Preempted = k.Outputs, k.LacksMemory, k.Preempted

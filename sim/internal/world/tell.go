@@ -2,7 +2,6 @@ package world
 
 import (
 	"fmt"
-	"io"
 	"math"
 	"strings"
 	"time"
@@ -25,7 +24,7 @@ func (e *execution) tell(event story.Event, stack bubble.Stack) {
 	event.Stack, _ = stack.Frames()
 	e.Events = append(e.Events, event)
 	if e.Live != nil {
-		io.WriteString(e.Live, event.Line())
+		e.replay.Write(event)
 	}
 }
 
@@ -98,6 +97,13 @@ func (e *execution) tellMessage(m network.Message) {
 	e.tell(story.Event{Kind: story.Message, Node: m.To, From: m.From, Port: m.Port, FromPort: m.FromPort, Sent: m.Sent - e.origin, Data: m.Data, IsLost: m.IsLost}, nil)
 }
 
+func (e *execution) tellChange(c network.Change) {
+	if c.Host == 0 || c.Peer == 0 || e.phase == isOver { // the test's own connections are its calls
+		return
+	}
+	e.tell(story.Event{Kind: story.Connection, Node: c.Host, Change: c}, nil)
+}
+
 func (e *execution) tellDrift(n *Node) {
 	drift := e.drift(n)
 	if drift == 0 {
@@ -123,6 +129,9 @@ func (e *execution) tellFault(n *Node, s plan.Step, peers []int, stack bubble.St
 		span = "ever"
 	}
 	event := story.Event{Kind: story.Fault, Node: n.ID, Span: spanOf(s)}
+	if s.Kind != plan.Jump && !s.Kind.IsOfDisk() {
+		event.Disturbs = s.For + story.Aftermath
+	}
 	others := "nobody"
 	if len(names) > 0 {
 		others = printable.Enumerate(names, "and")

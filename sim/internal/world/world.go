@@ -223,7 +223,8 @@ type execution struct {
 	diskFaults []*diskFault
 	damaged    int // nodes
 
-	hasToldWrongDisk bool // see host.Resolves
+	replay           story.Replay // writes to Live
+	hasToldWrongDisk bool         // see host.Resolves
 }
 
 type phase uint8
