@@ -50,7 +50,7 @@ func (k MoveKind) Handler() string { return moveKinds[k].handler }
 // It returns program counters for runtime.FuncForPC that locate the agent's code for such a
 // move: the method, or the function of the action followed by the method Actions. Some of them
 // can belong to generated functions, because Go generates wrappers for methods of embedded types
-// and for methods that are used as values. The result is empty if the move calls no code of the agent.
+// and for methods that are used as values. The methods of the same name of the agent's fields follow. The result is empty if the move calls no code of the agent.
 func (k MoveKind) Entries(n Node, action string) []uintptr {
 	if method := moveKinds[k].method; method != "" {
 		return n.entries(method)

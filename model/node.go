@@ -206,24 +206,39 @@ func (n *node) check(id ID) error {
 }
 
 func (n *node) entries(method string) []uintptr {
-	return methodEntries(reflect.TypeOf(n.agent), method)
+	return methodEntries(reflect.ValueOf(n.agent), method, deepestWrapper)
 }
 
-// methodEntries returns the entries of a type's method, followed by those of the type that it
-// points to, and of the types that it embeds.
-func methodEntries(t reflect.Type, method string) []uintptr {
-	m, ok := t.MethodByName(method)
-	if !ok || t.Kind() == reflect.Interface {
+// deepestWrapper limits the search for wrapped agents, which can point to each other.
+const deepestWrapper = 8
+
+// methodEntries returns the entries of a value's method, followed by those of the value that it
+// points to, of the values that it embeds, and of its other fields.
+func methodEntries(v reflect.Value, method string, depth int) []uintptr {
+	if v.Kind() == reflect.Interface {
+		v = v.Elem()
+	}
+	if !v.IsValid() || depth == 0 {
+		return nil
+	}
+	m, ok := v.Type().MethodByName(method)
+	if !ok {
 		return nil
 	}
 	entries := []uintptr{m.Func.Pointer()}
-	if t.Kind() == reflect.Pointer {
-		return append(entries, methodEntries(t.Elem(), method)...)
+	if v.Kind() == reflect.Pointer {
+		if v.IsNil() {
+			v = reflect.New(v.Type().Elem())
+		}
+		return append(entries, methodEntries(v.Elem(), method, depth-1)...)
 	}
-	if t.Kind() == reflect.Struct {
-		for f := range t.Fields() {
-			if f.Anonymous {
-				entries = append(entries, methodEntries(f.Type, method)...)
+	if v.Kind() != reflect.Struct {
+		return entries
+	}
+	for _, isEmbedded := range []bool{true, false} {
+		for f, field := range v.Fields() {
+			if f.Anonymous == isEmbedded {
+				entries = append(entries, methodEntries(field, method, depth-1)...)
 			}
 		}
 	}

@@ -5,7 +5,9 @@ import (
 	"go/parser"
 	"go/token"
 	"os"
+	"path"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/show/steps"
@@ -17,6 +19,8 @@ type Function struct {
 	steps.Frame
 	First int      // the number of the first line
 	Lines []string // none if the file cannot be read
+
+	Inner *Function `json:",omitempty"` // the handler that it wraps: the method of the same name of a field, which it calls
 }
 
 // HandlerOf returns the agent's function that makes a move, or nil if the move calls no such function.
@@ -24,7 +28,12 @@ func HandlerOf(sys *model.System, m model.Move) *Function {
 	if sys.Has(m.To) != nil {
 		return nil
 	}
-	for _, pc := range m.Kind.Entries(sys.Node(m.To), m.Action) {
+	return firstFunction(m.Kind.Entries(sys.Node(m.To), m.Action))
+}
+
+// firstFunction returns the first function that has a source, or nil.
+func firstFunction(entries []uintptr) *Function {
+	for i, pc := range entries {
 		f := runtime.FuncForPC(pc)
 		if f == nil {
 			continue
@@ -32,9 +41,13 @@ func HandlerOf(sys *model.System, m model.Move) *Function {
 		file, line := f.FileLine(pc)
 		isGenerated := strings.HasPrefix(file, "<")
 		if !isGenerated && line > 0 {
-			frame := Frame(f.Name(), file, line)
-			lines, first := linesAround(frame)
-			return &Function{frame, first, lines}
+			found := &Function{Frame: Frame(f.Name(), file, line)}
+			found.Lines, found.First = linesAround(found.Frame)
+			callOfSameName := path.Ext(f.Name()) + "("
+			if slices.ContainsFunc(found.Lines, func(line string) bool { return strings.Contains(line, callOfSameName) }) {
+				found.Inner = firstFunction(entries[i+1:])
+			}
+			return found
 		}
 	}
 	return nil

@@ -13,8 +13,20 @@ export function showDetails(handler, values) {
 
 function showHandler(h) {
   document.body.classList.toggle("handler", Boolean(h));
-  if (!h) return;
-  $("stack").replaceChildren(element("small", { title: h.File }, `${h.Function} ${h.File.split("/").pop()}:${h.Line}`));
+  const chain = [];
+  for (let f = h; f; f = f.Inner) chain.unshift(f);
+  if (h) showFunction(chain[0], chain);
+}
+
+// showFunction shows a function of a chain: a handler, and those that wrap it.
+function showFunction(h, chain) {
+  $("stack").replaceChildren(...chain.map((f) => {
+    const name = element("small", { title: f.File }, `${f.Function} ${f.File.split("/").pop()}:${f.Line}`);
+    if (chain.length === 1) return name;
+    const button = element("button", { "aria-current": f === h && "true" }, name);
+    button.onclick = () => showFunction(f, chain);
+    return button;
+  }));
   const lines = (h.Lines || []).map((line, i) => element("li", {}, element("i", {}, String(h.First + i)), element("code", {}, line)));
   $("source").replaceChildren(...(lines.length ? lines : [element("li", { class: "none" }, h.File + " could not be read")]));
   $("source").scrollTo(0, 0);
