@@ -221,7 +221,7 @@ func (s *System) checkStarts() error {
 				return fmt.Errorf("cannot start agent %d: %w", id, err)
 			}
 			if !s.Node(id).CanStart() {
-				return fmt.Errorf("cannot start agent %d: its agent has no method %s", id, s.Node(id).startSignature())
+				return fmt.Errorf("cannot start %s: its agent has no method %s", s.NameOf(id), s.Node(id).startSignature())
 			}
 		}
 	}
@@ -241,7 +241,7 @@ func (s *System) checkFaults() error {
 	}
 	for _, id := range s.Restart {
 		if !s.Node(id).Persists() {
-			return fmt.Errorf("cannot restart agent %d: it has no persistent state (no methods Persist and Restart); use a wipe instead", id)
+			return fmt.Errorf("cannot restart %s: it has no persistent state (no methods Persist and Restart); use a wipe instead", s.NameOf(id))
 		}
 	}
 	return nil

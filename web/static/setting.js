@@ -109,7 +109,7 @@ function controls(a) {
       row("loses messages", element("input", { type: "checkbox", name: "--lossy" })),
       most("drops", "losses at most"), most("duplicates", "duplicates at most", "none"), most("disconnects", "broken connections at most", "none"),
       most("partitions", "partitions at most", "none")]],
-    ["Faults", [text("--wipe", "may lose everything", "1,3 or all"), most("wipes"), text("--restart", "may restart", "1,3 or all"), most("restarts"),
+    ["Faults", [text("--wipe", "may lose everything", "1,3, a role or all"), most("wipes"), text("--restart", "may restart", "1,3, a role or all"), most("restarts"),
       row("restarts take time", element("input", { type: "checkbox", name: "--slow-restarts" }), "the agent is down for a while"),
       text("--crash", "may crash for good", "1,3 or all"), most("crashes"), most("power-failures", "power failures at most", "none"),
       most("timeouts", "timeouts at most"),

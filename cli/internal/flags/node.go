@@ -84,7 +84,7 @@ func ReadNode(c *command.Call) (runner.Config, io.Reader) {
 			return command.Usagef("--peer %s=%s is not ID=HOST:PORT", key, address)
 		}
 		if earlier, twice := config.Peers[id]; twice && earlier != address && err == nil {
-			c.Warnf("--peer: agent %d has two addresses, and the last one counts: %s", id, address)
+			c.Warnf("--peer: %s has two addresses, and the last one counts: %s", sys.NameOf(id), address)
 		}
 		config.Peers[id] = address
 		return err

@@ -94,7 +94,7 @@ func addEvents(o *cluster.Options, kind cluster.EventKind, text string) error {
 	}
 	for _, id := range agents {
 		if kind == cluster.Restart && !o.System.Node(id).Persists() {
-			return fmt.Errorf("agent %d has no persistent state; use --wipe %s", id, text)
+			return fmt.Errorf("%s has no persistent state; use --wipe %s", o.System.NameOf(id), text)
 		}
 		o.Events = append(o.Events, cluster.Event{Kind: kind, Agent: id, At: from})
 		if kind == cluster.Pause {
@@ -115,7 +115,7 @@ func addRestarts(o *cluster.Options) error {
 	}
 	for _, e := range kills {
 		if !o.System.Node(e.Agent).Persists() {
-			return command.Usagef("--restart: agent %d has no persistent state; use --wipe %[1]d@%s", e.Agent, e.At)
+			return command.Usagef("--restart: %s has no persistent state; use --wipe %d@%s", o.System.NameOf(e.Agent), e.Agent, e.At)
 		}
 		o.Events = append(o.Events, cluster.Event{Kind: cluster.Restart, Agent: e.Agent, At: e.At + time.Second})
 	}

@@ -41,7 +41,7 @@ func Faults() []command.Flag {
 	flags := []command.Flag{
 		{Name: "faults", Category: faultCategory, Doc: "one of each applicable fault: a restart of an agent with persistent state, a power failure, a crash, a lost message, a message delivered twice; flags for single faults take precedence", Brief: "allow one of each fault: crash, restart, loss, duplicate"},
 		{Name: "lossy", Category: faultCategory, Doc: "the network may lose messages: on fifo the first of a queue, otherwise any"},
-		{Name: "wipe", Category: faultCategory, Value: command.AgentList, Doc: "agents that may lose their whole state and restart, at any point: 1,3 or all", Brief: "agents that may lose their whole state: 1,3 or all"},
+		{Name: "wipe", Category: faultCategory, Value: command.AgentList, Doc: "agents that may lose their whole state and restart, at any point: IDs, names or roles, such as 1,3 or server, or all", Brief: "agents that may lose their whole state: 1,3, a role or all"},
 		{Name: "restart", Category: faultCategory, Value: command.AgentList, Doc: "agents that may restart with their persistent state, at any point"},
 		{Name: "slow-restarts", Category: faultCategory, Doc: "a restart or a power failure takes time: the agent is down for a while, and the others can notice"},
 		{Name: "crash", Category: faultCategory, Value: command.AgentList, Doc: "agents that may crash for good, at any point"},
@@ -167,7 +167,7 @@ func setStarts(c *command.Call, sys *model.System) {
 	for _, starts := range sys.AllStarts() {
 		for id, value := range starts { //tidy:unordered it is a set
 			if value == "" {
-				startEmpty = append(startEmpty, fmt.Sprint(id))
+				startEmpty = append(startEmpty, fmt.Sprint(id), sys.NameOf(id))
 			}
 		}
 	}
@@ -178,11 +178,11 @@ func setStarts(c *command.Call, sys *model.System) {
 		case err != nil:
 			return err
 		case twice:
-			return fmt.Errorf("agent %d is started twice", id)
+			return fmt.Errorf("%s is started twice", sys.NameOf(id))
 		case !utf8.ValidString(value):
 			return command.Usagef("--start %q: the value must be UTF-8", key+"="+value)
 		case !sys.Node(id).CanStart():
-			return fmt.Errorf("agent %d of %s takes no start value", id, sys.Name)
+			return fmt.Errorf("%s of %s takes no start value", sys.NameOf(id), sys.Name)
 		}
 		sys.Starts[id] = value
 		return nil

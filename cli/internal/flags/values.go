@@ -12,13 +12,11 @@ import (
 	"math"
 	"math/big"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/cli/internal/command"
-	"github.com/caulk-go/caulk/model"
 )
 
 // value returns the parsed value of a flag, or otherwise if it is not set.
@@ -124,31 +122,4 @@ func memorySize(text string) (int64, error) {
 		return 0, fmt.Errorf("%q is not a size from 1 to %d bytes", text, int64(math.MaxInt64))
 	}
 	return bytes.Int64(), nil
-}
-
-// agentList reads agent IDs separated by commas, or "all".
-func agentList(text string, s *model.System) ([]model.ID, error) {
-	if text == "all" {
-		return s.Population(), nil
-	}
-	var ids []model.ID
-	for _, word := range strings.Split(text, ",") {
-		id, err := agentID(word, s)
-		if err != nil {
-			return nil, err
-		}
-		if slices.Contains(ids, id) {
-			return nil, fmt.Errorf("agent %d is named twice", id)
-		}
-		ids = append(ids, id)
-	}
-	return ids, nil
-}
-
-func agentID(text string, s *model.System) (model.ID, error) {
-	n, err := wholeNumber(text, 0, math.MaxInt32)
-	if err != nil {
-		return 0, fmt.Errorf("%q is not an agent: %w", text, s.Has(0)) // no agent is 0, so the error lists all IDs
-	}
-	return model.ID(n), s.Has(model.ID(n))
 }
