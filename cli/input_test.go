@@ -61,7 +61,7 @@ func TestChangedTraces(t *testing.T) {
 		{"broken JSON", replacing(`{"step":`, `{"step"`), command.StatusBad, "agent-1.jsonl:2: it is not the JSON of a trace"},
 		{"empty", func(string) string { return "" }, command.StatusOK, "warning: agent-1.jsonl is left out: it is empty"},
 	})
-	if out, _, _ := runLine(t, algos.All(), "caulk validate ."); !strings.Contains(out, " steps; nothing is known of agent 1") {
+	if out, _, _ := runLine(t, algos.All(), "caulk validate ."); !strings.Contains(out, " steps; nothing is known of machine") {
 		t.Errorf("the verdict does not name the empty trace:\n%s", out)
 	}
 	checkChangedRuns(t, "caulk validate agent-2.jsonl", "agent-2.jsonl", []changedRun{
@@ -94,7 +94,7 @@ func TestChangedConfiguration(t *testing.T) {
 	}
 	checkChangedRuns(t, "caulk node --config node.json", "node.json", []changedRun{ // the value of drop keeps the node from starting
 		{"a key twice", replacing(`"id": 1`, "\"id\": 1,\n\"id\": 2"), command.StatusBad, `warning: node.json: line 2: the key "id" is there twice`},
-		{"a peer twice", replacing(`"id": 1`, `"id": 1, "peer": ["2=a:1", "2=b:1"]`), command.StatusBad, "agent 2 has two addresses"},
+		{"a peer twice", replacing(`"id": 1`, `"id": 1, "peer": ["2=a:1", "2=b:1"]`), command.StatusBad, "manager 2 has two addresses"},
 		{"a large number", replacing(`"id": 1`, `"id": 9007199254740993`), command.StatusBad, "9007199254740993"},
 	})
 }

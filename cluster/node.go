@@ -45,7 +45,7 @@ func (c *cluster) start() error {
 			Trace: filepath.Join(c.o.Dir, "trace"), Timer: c.o.Timer, Timers: c.o.Timers, Faults: c.o.Faults,
 			Log: func(line string) {
 				if c.o.Log != nil {
-					c.o.Log(fmt.Sprintf("agent %d: %s", id, line))
+					c.o.Log(c.o.System.NameOf(id) + ": " + line)
 				}
 			},
 		}}

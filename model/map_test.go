@@ -136,7 +136,7 @@ func TestMapLooksLikeAGoMap(t *testing.T) {
 			"renaming":   {renamed(codec), renamed(goCodec)},
 			"text":       {canonical.FormatBare(l), canonical.FormatBare(g)},
 			"named text": {canonical.Format(l.Names), canonical.Format(g.Names)},
-			"short text": {canonical.BriefValue(reflect.ValueOf(l)), canonical.BriefValue(reflect.ValueOf(g))},
+			"short text": {canonical.Namer(nil).BriefValue(reflect.ValueOf(l)), canonical.Namer(nil).BriefValue(reflect.ValueOf(g))},
 			"fields":     {canonical.Brief(l), canonical.Brief(g)},
 			"changes":    {diff.Fields(before, l), diff.Fields(before.withGoMaps(), g)},
 			"short diff": {diff.Brief(before, l), diff.Brief(before.withGoMaps(), g)},

@@ -21,7 +21,7 @@ func TestPNG(t *testing.T) {
 		chart   *sequence.Chart
 		colours map[uint32]bool
 	}{
-		"wipe": {wiped(t), map[uint32]bool{ink: true, blue: true, red: true, amber: true}}, // a message is missed
+		"wipe": {wiped(t), map[uint32]bool{ink: true, blue: true, red: true, amber: false}}, // a message is missed
 		"calm": {chart(t, "mark2", func(*model.System) {}, "{Prepare;1->3;n=1}"), map[uint32]bool{ink: true, blue: true, red: false, amber: false}},
 		"loop": {loop, map[uint32]bool{ink: true, blue: true, red: true, amber: true}},
 		"fine": {fine, map[uint32]bool{ink: true, blue: true, red: false, amber: true}},

@@ -51,7 +51,8 @@ func (c *Chart) loopStart() *int {
 //
 // A message is an arrow in the row of its arrival. A thin line next to the sender's line connects
 // it with the row of its sending. Messages that do not arrive are dashed, below the row of their
-// sending, and name their receivers.
+// sending, and name their receivers. Faults are red, and in a chart of agents from New also messages
+// that are duplicates or were overtaken.
 //
 // A chart of agents from New also shows the states: what each move changes, the fields that the violation depends on,
 // and the state of each agent at the end. It does so unless the caller has changed its agents, rows or messages.
@@ -122,9 +123,12 @@ func New(sys *model.System, steps []trace.Step, w walk.Walk) *Chart {
 	return chartOf(w.Story)
 }
 
+// longestState limits the text about a state in Text and Mermaid, in characters.
+const longestState = 40
+
 // chartOf returns the chart of a story. Text and Mermaid have room for one short text about each state.
 func chartOf(s *story.Story) *Chart {
-	drawn, isShort := chart.Of(s), chart.HasShortStates(s)
+	drawn, isShort := chart.Of(s), chart.HasStatesUpTo(s, longestState)
 	c := &Chart{Agents: drawn.Agents, Sends: drawn.Sends, LoopFrom: drawn.LoopFrom, story: s}
 	if isShort {
 		c.Start = s.Step(0).State
@@ -132,7 +136,7 @@ func chartOf(s *story.Story) *Chart {
 	for i, r := range drawn.Rows {
 		r.State = s.Steps[i].State
 		if !isShort {
-			r.State = s.Steps[i].Note(i, chart.LongestState, true)
+			r.State = s.Note(i, longestState, true)
 		}
 		c.Rows = append(c.Rows, Row(r))
 	}

@@ -36,7 +36,7 @@ func (s *Stepper) Failures(st State) []Failure {
 		case err != nil:
 			failures = append(failures, Failure{Agent: id, Reason: inOneLine(err)})
 		case t.Halted:
-			failures = append(failures, Failure{Agent: id, Reason: fmt.Sprintf("agent %d is halted", id)})
+			failures = append(failures, Failure{Agent: id, Reason: s.sys.NameOf(id) + " is halted"})
 		}
 	}
 	return append(failures, s.violations(st, st, func(k model.PropertyKind) bool { return k != model.KindStep && k != model.KindAtEnd })...)

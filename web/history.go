@@ -3,7 +3,7 @@ package web
 import (
 	"context"
 
-	"github.com/caulk-go/caulk/internal/values/canonical"
+	"github.com/caulk-go/caulk/internal/walk"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -28,7 +28,7 @@ func (s *server) history(ctx context.Context, q historyRequest) ([]string, error
 		if at.IsZero() { // a move whose handler panics changes nothing
 			at = p.State(n - 1)
 		}
-		for _, f := range canonical.Brief(p.Stepper.Present(at, q.Agent)) {
+		for _, f := range walk.Namer(&p.sys).Brief(p.Stepper.Present(at, q.Agent)) {
 			if f.Name == q.Field {
 				values[n] = f.Text
 			}

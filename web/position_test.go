@@ -17,7 +17,7 @@ func TestSplitFlagsReadsCommandLines(t *testing.T) {
 
 func TestAStateShowsItsZeroFields(t *testing.T) {
 	state := struct{ N int }{}
-	if got := fields(state, state); len(got) != 1 || got[0].Value != "0" {
+	if got := fields(state, state, nil); len(got) != 1 || got[0].Value != "0" {
 		t.Errorf("the fields are %+v", got)
 	}
 }

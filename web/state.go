@@ -57,6 +57,7 @@ type (
 		Label, Body string
 		Ambiguous   bool // other moves have the same label
 		Fault       bool
+		Unusual     bool   `json:",omitempty"` // in the path: see story.Step.IsUnusual
 		Idle        bool   // it changes nothing
 		Wrong       bool   // the next state has failures
 		Leads       string // the label of the next state
@@ -96,7 +97,8 @@ func (s *server) stateOf(p *position) (*stateAnswer, error) {
 	}
 	for i, c := range p.Made {
 		m := p.move(c)
-		m.Changes = told.Steps[i].Note(i, 80, false)
+		m.Changes = told.Note(i, 80, false)
+		m.Unusual = told.Steps[i].IsUnusual()
 		m.Ambiguous = p.needsBody[i]
 		a.Path = append(a.Path, m)
 	}
@@ -126,7 +128,7 @@ func (p *position) describe(a *stateAnswer, failures []stepper.Failure) {
 	a.Agents = p.agents(before, last.Move.To, failures)
 	a.Network = p.network(walk.SentIn(p.Stepper, before, last))
 	if p.sys.Observer != nil {
-		a.Observer = fields(p.Stepper.Memory(before), p.Stepper.Memory(p.at))
+		a.Observer = fields(p.Stepper.Memory(before), p.Stepper.Memory(p.at), walk.Namer(&p.sys))
 	}
 	a.Properties = p.properties(failures)
 }
@@ -148,7 +150,7 @@ func (p *position) moves(choices []stepper.Choice) []moveAnswer {
 	for _, c := range choices {
 		m := p.move(c)
 		if showsChanges {
-			m.Changes = walk.OfReplay(&p.sys, trace.Outcome{Stepper: p.Stepper, Start: p.at, Made: []stepper.Choice{c}}, nil).Steps[0].Note(0, 60, true)
+			m.Changes = walk.OfReplay(&p.sys, trace.Outcome{Stepper: p.Stepper, Start: p.at, Made: []stepper.Choice{c}}, nil).Note(0, 60, true)
 		}
 		m.Ambiguous = ambiguous(choices, c)
 		m.Idle = c.Next.Equal(p.at)
@@ -177,7 +179,7 @@ func (p *position) agents(before stepper.State, moved model.ID, failures []stepp
 		if p.sys.Node(id).CanLabel() {
 			a.Label = p.Stepper.AgentLabel(p.at, id)
 		}
-		a.Fields = fields(p.Stepper.Present(before, id), p.Stepper.Present(p.at, id))
+		a.Fields = fields(p.Stepper.Present(before, id), p.Stepper.Present(p.at, id), walk.Namer(&p.sys))
 		list = append(list, a)
 	}
 	return list
@@ -186,7 +188,7 @@ func (p *position) agents(before stepper.State, moved model.ID, failures []stepp
 func (p *position) network(sends []walk.Sent) []messageAnswer {
 	list := []messageAnswer{}
 	for _, m := range p.Stepper.Network(p.at) {
-		sent := walk.SentOf(m)
+		sent := walk.SentOf(m, walk.Namer(&p.sys))
 		if n := len(list); n > 0 && list[n-1].Label == sent.Label && list[n-1].Body == sent.Body {
 			list[n-1].Copies++
 			continue
@@ -205,14 +207,14 @@ type fieldAnswer struct {
 }
 
 // fields returns the fields of a value before and after a move, in the words of paths.
-func fields(before, after any) []fieldAnswer {
+func fields(before, after any, namer canonical.Namer) []fieldAnswer {
 	old := map[string]string{}
-	for _, f := range canonical.Brief(before) {
+	for _, f := range namer.Brief(before) {
 		old[f.Name] = f.Text
 	}
 	_, isParts := after.(canonical.Parts)
 	var list []fieldAnswer
-	for _, f := range canonical.Brief(after) {
+	for _, f := range namer.Brief(after) {
 		switch was := old[f.Name]; {
 		case was != f.Text:
 			list = append(list, fieldAnswer{f.Name, f.Text, true, was, formerFieldOf(f.Name, before, after)})

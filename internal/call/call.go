@@ -163,7 +163,7 @@ func NewCodecs(sys *model.System, bodies, states, memory *canonical.Types) (c Co
 func (c *Caller) begin(start int, id model.ID) (Outcome, error) {
 	sys := c.sys.At(start)
 	sys.Agents = c.nodes
-	at := Site{Agent: id, What: "Fresh"}
+	at := c.siteOf(id, "Fresh")
 	if sys.Snapshot != nil {
 		at.What = "the snapshot"
 		var o [1]Outcome
@@ -180,8 +180,8 @@ func (c *Caller) begin(start int, id model.ID) (Outcome, error) {
 	if _, starts := sys.Starts[id]; !starts {
 		return o, nil
 	}
-	site := Site{Agent: id, What: "Start"}
-	where := func() Site { return Site{Agent: id, State: c.formatState(id, o.Next), What: "Start"} }
+	site := c.siteOf(id, "Start")
+	where := func() Site { return Site{Agent: id, State: c.formatState(id, o.Next), What: "Start", sys: c.sys} }
 	started, err := c.callTwice(site, where, func() ([]model.Outcome, func() error) {
 		l := c.Local(id, o.Next)
 		unchanged := func() error { return c.unchanged(site, o.Next, l, nil, model.Message[any]{}) }

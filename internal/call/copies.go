@@ -29,7 +29,7 @@ func (c *Caller) Outcomes(k model.MoveKind, id model.ID, local string, m *Envelo
 		return c.outcomes(k, id, local, m, spent...)
 	}
 	where := func() Site {
-		site := Site{Agent: id, State: c.formatState(id, local), What: k.Handler()}
+		site := Site{Agent: id, State: c.formatState(id, local), What: k.Handler(), sys: c.sys}
 		if m != nil {
 			site.Message = c.FormatMessage(*m)
 		}
@@ -110,7 +110,7 @@ func (c *Caller) Begin(start int, id model.ID) (Outcome, error) {
 func (c *Caller) settledBegin(start int, id model.ID) (Outcome, error) {
 	c.ids.WatchOnlyErrors(c.IsBound(id))
 	defer c.ids.WatchOnlyErrors(false)
-	return settle(c, Site{Agent: id, What: "Fresh or Start"}.itself, c.isSame, func() (Outcome, error) { return c.begin(start, id) })
+	return settle(c, c.siteOf(id, "Fresh or Start").itself, c.isSame, func() (Outcome, error) { return c.begin(start, id) })
 }
 
 // OwnNodes returns the agents of a system for one Caller or node. Those with choices are made only once for it, because

@@ -18,6 +18,13 @@ type Site struct {
 	Message string   // formatted, with its sender; empty if no message was delivered
 	What    string   // the function: "Receive", "Label"
 	Action  string   // the name of the own action, if known
+
+	sys *model.System // for the name of the agent; can be nil
+}
+
+// siteOf returns the site of a function of an agent.
+func (c *Caller) siteOf(id model.ID, what string) Site {
+	return Site{Agent: id, What: what, sys: c.sys}
 }
 
 func (s Site) String() string {
@@ -26,7 +33,7 @@ func (s Site) String() string {
 		text += fmt.Sprintf(" %q", s.Action)
 	}
 	if s.Agent != 0 {
-		text += fmt.Sprintf(" of agent %d", s.Agent)
+		text += " of " + cmp.Or(s.sys, new(model.System)).NameOf(s.Agent)
 	}
 	if s.State != "" {
 		text += " in state " + s.State

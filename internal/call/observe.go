@@ -108,7 +108,7 @@ func (c *Caller) describe(e Event) string {
 		return fmt.Sprintf("%s of %s to %d", e.Kind, c.FormatMessage(*e.Message), e.Message.To)
 	}
 	if e.Action != "" {
-		return fmt.Sprintf("%s of agent %d", e.Action, e.Agent)
+		return fmt.Sprintf("%s of %s", e.Action, c.sys.NameOf(e.Agent))
 	}
-	return fmt.Sprintf("%s of agent %d", e.Kind, e.Agent)
+	return fmt.Sprintf("%s of %s", e.Kind, c.sys.NameOf(e.Agent))
 }

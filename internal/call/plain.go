@@ -60,7 +60,7 @@ func (p *Plain) Begin(start int, id model.ID) (Outcome, error) {
 	}
 	sys := p.c.sys.At(start)
 	sys.Agents = p.c.nodes
-	site := Site{Agent: id, What: model.Beginning.Handler()}
+	site := p.c.siteOf(id, model.Beginning.Handler())
 	begun, err := p.call(site, site.itself, func(argument func(any) any) []model.Outcome {
 		if sys.Snapshot != nil {
 			return []model.Outcome{model.Resumed(&sys, id)}
@@ -90,7 +90,7 @@ func (p *Plain) Outcomes(k model.MoveKind, id model.ID, local string, state any,
 	if m != nil {
 		copied = c.Body(m.Body)
 	}
-	site := Site{Agent: id, What: k.Handler()}
+	site := p.c.siteOf(id, k.Handler())
 	where := func() Site {
 		whole := site
 		whole.State = c.formatState(id, local)

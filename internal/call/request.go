@@ -11,7 +11,7 @@ import (
 // outcomes is Outcomes without the discovery of constants.
 func (c *Caller) outcomes(k model.MoveKind, id model.ID, local string, m *Envelope, spent ...model.Budget) ([]Outcome, error) {
 	r := c.newRequest()
-	*r = request{c: c, methods: r.methods, kind: k, local: local, message: m, site: Site{Agent: id, What: k.Handler()}}
+	*r = request{c: c, methods: r.methods, kind: k, local: local, message: m, site: c.siteOf(id, k.Handler())}
 	r.at = model.Site{Node: c.nodes[id-1], Self: id, Agents: len(c.sys.Agents), Spent: spent, SlowRestarts: c.sys.SlowRestarts}
 	if r.flat = c.flat[id-1]; r.flat {
 		r.state = c.privateLocal(id, local)

@@ -28,7 +28,7 @@ func (c *Caller) Traits(id model.ID, local string) (Traits, error) {
 }
 
 func (c *Caller) siteOfTraits(id model.ID, local string) Site {
-	return Site{Agent: id, State: c.formatState(id, local), What: "Label or Halted"}
+	return Site{Agent: id, State: c.formatState(id, local), What: "Label or Halted", sys: c.sys}
 }
 
 func (c *Caller) traits(id model.ID, local string) (Traits, error) {
@@ -93,7 +93,7 @@ func (c *Caller) Halted(id model.ID, local string) bool {
 func (c *Caller) MessageLabel(e Envelope) (string, error) {
 	body := c.Body(e.Body)
 	where := func() Site {
-		return Site{Agent: e.From, Message: canonical.Format(body), What: "Kind or Detail of a message"}
+		return Site{Agent: e.From, Message: canonical.Format(body), What: "Kind or Detail of a message", sys: c.sys}
 	}
 	return Within(c, func(w *Watch) (label string, err error) {
 		if panicked := w.Call(where, func() { label = model.MessageLabel(body) }); panicked != nil {

@@ -59,7 +59,8 @@ const nothing = "nothing"
 func changedFields(s *stepper.Stepper, start, at stepper.State, made stepper.Choice) (result fields) {
 	id, next := made.Move.To, made.Next
 	before, after := s.Present(at, id), s.Present(next, id)
-	old, all := canonical.Brief(before), canonical.Brief(after)
+	namer := Namer(s.System())
+	old, all := namer.Brief(before), namer.Brief(after)
 	for _, f := range old { // fields can disappear
 		if _, ok := textOf(all, f.Name); !ok {
 			all = append(all, canonical.Field{Name: f.Name, Text: nothing})
@@ -74,7 +75,7 @@ func changedFields(s *stepper.Stepper, start, at stepper.State, made stepper.Cho
 			continue
 		}
 		changed := changeOf(f, was)
-		if entries := changedEntries(before, after, f.Name); entries != "" && len(entries) < len(changed.text) {
+		if entries := changedEntries(before, after, f.Name, namer); entries != "" && len(entries) < len(changed.text) {
 			changed.text, changed.rank = entries, min(changed.rank, rankOfNumbers)
 		}
 		changed.isInLabel = changesLabel(s.System().Node(id), s.Local(at, id).State, s.Local(next, id).State, f.Name)
@@ -82,7 +83,7 @@ func changedFields(s *stepper.Stepper, start, at stepper.State, made stepper.Cho
 			changed.rank -= ranks
 		}
 		if made.Move.Kind.Fault() {
-			changed.weight = erasure(f, canonical.Brief(s.Present(start, id)))
+			changed.weight = erasure(f, namer.Brief(s.Present(start, id)))
 		}
 		result = append(result, changed)
 	}
@@ -118,13 +119,13 @@ func changeOf(f canonical.Field, was string) change {
 
 // changedEntries describes the parts in which a field of two states differs, such as "Of[4].Until 2 → 3". It returns "" if the field
 // has no parts, or if one of its values is empty, because the other value then lists just the entries that differ.
-func changedEntries(before, after any, name string) string {
+func changedEntries(before, after any, name string, namer canonical.Namer) string {
 	old, now := canonical.BriefField(before, name), canonical.BriefField(after, name)
 	if !old.IsValid() || !now.IsValid() || old.Type() != now.Type() {
 		return ""
 	}
 	var texts []string
-	for _, c := range diff.Within(name, old, now) {
+	for _, c := range diff.Within(name, old, now, namer) {
 		switch {
 		case c.Field == name:
 			return ""

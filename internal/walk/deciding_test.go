@@ -67,12 +67,12 @@ func TestLinesBeginWithTheDecidingFields(t *testing.T) {
 	}
 	path := []trace.Step{{Label: "open 1"}, {Label: "Restart 1"}}
 	for _, p := range sys.Properties {
-		if got := along(&sys, path, p.Name).Steps[0].Note(0, 20, false); got != "Acked [] → [7], …" {
+		if got := along(&sys, path, p.Name).Note(0, 20, false); got != "Acked [] → [7], …" {
 			t.Errorf("for the property %q, the first move shows %s", p.Name, got)
 		}
 	}
-	lines := along(&sys, path, "no panic").Steps
-	if got := lines[0].Note(0, 20, false); !strings.HasPrefix(got, "Epoch") {
+	lines := along(&sys, path, "no panic")
+	if got := lines.Note(0, 20, false); !strings.HasPrefix(got, "Epoch") {
 		t.Errorf("without a property, the first move shows %s", got)
 	}
 	for _, c := range []struct {
@@ -84,7 +84,7 @@ func TestLinesBeginWithTheDecidingFields(t *testing.T) {
 		{30, true, `Parts {2: 1} → {}, Status, …`},
 		{22, true, `Parts → {}, Status, …`},
 	} {
-		if got := lines[1].Note(1, c.width, c.cuts); got != c.want {
+		if got := lines.Note(1, c.width, c.cuts); got != c.want {
 			t.Errorf("in %d columns, the restart shows %s, want %s", c.width, got, c.want)
 		}
 	}

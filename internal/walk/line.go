@@ -72,6 +72,20 @@ func nameOf(sys *model.System, id model.ID) string {
 	return printable.Shorten(sys.NameOf(id), longest)
 }
 
+// Namer shows each model.ID by the name of its agent. An agent without a role has no other name than its number.
+func Namer(sys *model.System) canonical.Namer {
+	return func(v reflect.Value) (string, bool) {
+		if v.Type() != reflect.TypeFor[model.ID]() {
+			return "", false
+		}
+		id := model.ID(v.Int())
+		if sys.Has(id) != nil || sys.Node(id).Role() == "" {
+			return "", false
+		}
+		return printable.Line(nameOf(sys, id)), true
+	}
+}
+
 func participants(sys *model.System, from, to model.ID) string {
 	if from == to {
 		return nameOf(sys, to)
@@ -89,7 +103,7 @@ func StepOf(sys *model.System, m model.Move) story.Step {
 	case m.Kind.Global():
 		l.Who, l.What = "network", cutText(sys, m)
 	case m.Kind.OfMessage():
-		l.What = strings.TrimSpace(messageText(m.Body) + " " + l.What)
+		l.What = strings.TrimSpace(messageText(m.Body, Namer(sys)) + " " + l.What)
 	}
 	if m.Choice != "" {
 		l.What += ", chooses " + m.Choice
@@ -161,7 +175,7 @@ func describeUnchanged(sys *model.System, m model.Move, sends []Sent, restarts [
 // messageText returns the kind and detail of a message. If it has no Detail method, its fields are
 // added, except one that repeats the kind; names do not repeat it either. If there are more than three, zero fields are omitted. A body
 // without fields, such as a string, is shown with its content.
-func messageText(body any) (text string) {
+func messageText(body any, namer canonical.Namer) (text string) {
 	defer func() { // Kind and Detail are user code, and can panic
 		if recover() != nil {
 			text = canonical.Format(body)
@@ -173,9 +187,9 @@ func messageText(body any) (text string) {
 		return text
 	}
 	omitted := []string{kind, strconv.Quote(kind)}
-	fields := canonical.Brief(body)
+	fields := namer.Brief(body)
 	if len(fields) == 1 && fields[0].Name == "" {
-		return contentText(kind, body)
+		return contentText(kind, body, namer)
 	}
 	if len(fields) > 3 {
 		omitted = append(omitted, "0", `""`, "false", "[]", "{}")
@@ -190,7 +204,7 @@ func messageText(body any) (text string) {
 
 // contentText returns the text of a body that is no struct. It leaves out the names of predeclared types,
 // and content that the kind repeats.
-func contentText(kind string, body any) string {
+func contentText(kind string, body any, namer canonical.Namer) string {
 	v := reflect.ValueOf(body)
 	if !v.IsValid() {
 		return kind
@@ -198,7 +212,7 @@ func contentText(kind string, body any) string {
 	if _, named := body.(model.Kinder); named && v.Kind() != reflect.String && v.Kind() != reflect.Slice {
 		return kind // a constant with a name
 	}
-	content := canonical.BriefText(body)
+	content := namer.BriefText(body)
 	switch {
 	case v.Kind() == reflect.String:
 		content = strconv.Quote(v.String())

@@ -1,64 +1,39 @@
 package walk
 
 import (
-	"fmt"
 	"maps"
 	"slices"
+	"sort"
 
-	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/internal/show/story"
-	"github.com/caulk-go/caulk/internal/values/canonical"
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/stepper"
 )
 
-// Sent is a message in the form that users see.
-type Sent struct {
-	Label, Body string
-	From, To    model.ID
-	Text        string // the label without sender and receiver
-	Kind        string
-	SaysMore    bool // Text has content that Label lacks
-}
-
-// SentIn returns the messages that an agent sends in a move; on a set, only new ones.
-func SentIn(s *stepper.Stepper, before stepper.State, choice stepper.Choice) (list []Sent) {
-	inFlight := before.Envelopes()
-	var added []call.Envelope
-	for _, e := range choice.Sent {
-		if s.System().Network != model.Set || !slices.Contains(inFlight, e) {
-			inFlight = append(inFlight, e)
-			e.From = choice.Move.To // also if it is a message without a sender
-			added = append(added, e)
-		}
-	}
-	for _, m := range s.Messages(added) {
-		list = append(list, SentOf(m))
-	}
-	return list
-}
-
-// SentOf returns a message in the form that users see. If its Kind or Detail panics, it has a
-// default label.
-func SentOf(m model.Message[any]) (f Sent) {
-	f = Sent{Body: canonical.Format(m.Body), From: m.From, To: m.To, Text: messageText(m.Body), SaysMore: true}
-	f.Label = fmt.Sprintf("{a message;%d->%d}", m.From, m.To)
-	// The search reports this panic when the message is delivered.
-	defer func() { _ = recover() }()
-	f.Label = model.Move{Kind: model.Deliver, From: m.From, To: m.To, Body: m.Body}.Label()
-	f.Kind = model.MessageKind(m.Body)
-	f.SaysMore = f.Text != model.MessageLabel(m.Body)
-	return f
-}
-
-// network contains all messages in order of sending, and the indexes of those that are still on
-// their way. Its methods take the number of a step.
+// network follows the messages of a path. Its methods take the number of a step.
 type network struct {
-	kind model.Network
-	all  []story.Message
-	open map[link]map[Sent][]int
-	cuts []madeCut // those that have not healed
+	kind   model.Network
+	all    []story.Message
+	open   map[link]map[Sent][]*flight // those that can still arrive
+	newest map[link][]arrival          // each that was sent later than all that had arrived before it
+	cuts   []madeCut                   // those that have not healed
+	count  int                         // of all that was sent
 }
+
+// flight is a copy of a message on its way.
+type flight struct {
+	*sending
+	index      int  // in network.all; -1 if it was sent into a set that had it already, and has not arrived since
+	hasArrived bool // it stays in a set
+}
+
+// sending is what the copies of a message share.
+type sending struct {
+	step, order  int
+	firstArrival int
+}
+
+// arrival is the order of a message, and the step that delivers it.
+type arrival struct{ order, step int }
 
 // madeCut is a cut, and the step that has made it.
 type madeCut struct {
@@ -69,51 +44,125 @@ type madeCut struct {
 // link is a sender and a receiver. A fault loses all messages on a link or none, so a move need not look at each message.
 type link struct{ from, to model.ID }
 
-func (n *network) send(sent []Sent, step int) {
-	for _, m := range sent {
-		n.add(m, story.Message{From: m.From, To: m.To, Kind: m.Kind, Text: m.Text, Sent: step})
-	}
+func newNetwork(kind model.Network) *network {
+	return &network{kind: kind, open: map[link]map[Sent][]*flight{}, newest: map[link][]arrival{}}
 }
 
-func (n *network) add(key Sent, m story.Message) {
+// send records the messages that a step adds to the network. inOrder has all that its agent sends, also those that a set has already.
+func (n *network) send(added, inOrder []Sent, step int) {
+	orders := map[Sent][]int{}
+	for i, m := range inOrder {
+		orders[m] = append(orders[m], n.count+i)
+	}
+	next := func(m Sent) *flight {
+		f := &flight{sending: &sending{step: step, order: n.count + len(inOrder)}, index: -1}
+		if len(orders[m]) > 0 {
+			f.order, orders[m] = orders[m][0], orders[m][1:]
+		}
+		n.add(m, f)
+		return f
+	}
+	for _, m := range added {
+		n.list(m, next(m))
+	}
+	for _, m := range inOrder {
+		if len(orders[m]) > 0 {
+			next(m)
+		}
+	}
+	n.count += len(inOrder) + 1
+}
+
+func (n *network) add(m Sent, f *flight) {
 	on := link{m.From, m.To}
 	if n.open[on] == nil {
-		n.open[on] = map[Sent][]int{}
+		n.open[on] = map[Sent][]*flight{}
 	}
-	n.open[on][key] = append(n.open[on][key], len(n.all))
-	n.all = append(n.all, m)
+	n.open[on][m] = append(n.open[on][m], f)
 }
 
-// apply records the effect of a move. It returns the step that sent its message, or 0.
-func (n *network) apply(m model.Move, step int) (sentIn int) {
-	fate := m.Kind.Fate(n.kind)
-	key := SentOf(model.Message[any]{From: m.From, To: m.To, Body: m.Body})
-	open := n.open[link{m.From, m.To}]
-	if m.Kind.OfMessage() && len(open[key]) > 0 {
-		message := &n.all[open[key][0]]
-		sentIn = message.Sent
-		end := &message.Arrives
-		isFaultOfNetwork := m.Kind.Fault() && fate < model.Ends
-		if isFaultOfNetwork || m.Kind == model.Miss {
-			end = &message.Lost
-		}
-		copied := *message
-		copied.Copied = step
-		switch {
-		case fate == model.Doubles:
-			n.add(key, copied)
-		case fate == model.Stays && message.Arrives > 0: // it arrives again
-			copied.Arrives = step
-			n.all = append(n.all, copied)
-		case fate == model.Stays:
-			*end = step
-		case fate != model.Ends:
-			*end = step
-			open[key] = open[key][1:]
-		}
+// list gives a flight a new message in the story.
+func (n *network) list(m Sent, f *flight) *story.Message {
+	f.index = len(n.all)
+	n.all = append(n.all, story.Message{From: m.From, To: m.To, Kind: m.Kind, Text: m.Text, Sent: f.step})
+	return &n.all[f.index]
+}
+
+// apply records what a move does with its message, in the network and in its step.
+func (n *network) apply(kind model.MoveKind, m Sent, step *story.Step, number int) {
+	on, fate := link{m.From, m.To}, kind.Fate(n.kind)
+	open := n.open[on][m]
+	if len(open) == 0 {
+		return
 	}
-	n.lose(step, func(from, to model.ID) bool { return fate.Loses(m, from, to) })
-	return sentIn
+	i := n.mostUsual(on, open)
+	f := open[i]
+	step.Sent = f.step
+	if fate == model.Ends {
+		return
+	}
+	if fate == model.Doubles {
+		double := &flight{sending: f.sending}
+		n.add(m, double)
+		n.list(m, double).Copied = number
+		return
+	}
+	isFaultOfNetwork := kind.Fault() && fate < model.Ends
+	isLost := isFaultOfNetwork || kind == model.Miss
+	if f.index < 0 || f.hasArrived {
+		n.list(m, f)
+	}
+	if isLost {
+		n.all[f.index].Lost = number
+	} else {
+		n.all[f.index].Arrives = number
+		n.arrive(on, f, step, number)
+	}
+	switch {
+	case n.kind == model.Set && fate != model.Stays:
+		delete(n.open[on], m)
+	case fate != model.Stays:
+		n.open[on][m] = slices.Delete(open, i, i+1)
+	case !isLost: // an earlier copy that has arrived can no longer be told from this one
+		n.open[on][m] = slices.DeleteFunc(open, func(other *flight) bool { return other.hasArrived && other != f })
+	}
+}
+
+// mostUsual returns the index of the copy that a move takes. Equal messages cannot be told apart, so a story calls a delivery
+// unusual only if it is so whichever of them arrives.
+func (n *network) mostUsual(on link, copies []*flight) int {
+	if n.kind.Ordered() {
+		return 0
+	}
+	isNew := func(f *flight) bool { return f.firstArrival == 0 }
+	if i := slices.IndexFunc(copies, func(f *flight) bool { return isNew(f) && n.overtaker(on, f) == 0 }); i >= 0 {
+		return i
+	}
+	return max(slices.IndexFunc(copies, isNew), 0)
+}
+
+// arrive records what is unusual about a delivery.
+func (n *network) arrive(on link, f *flight, step *story.Step, number int) {
+	f.hasArrived = true
+	if f.firstArrival > 0 {
+		step.Repeats = f.firstArrival
+		return
+	}
+	f.firstArrival = number
+	step.Overtaken = n.overtaker(on, f)
+	if step.Overtaken == 0 {
+		n.newest[on] = append(n.newest[on], arrival{f.order, number})
+	}
+}
+
+// overtaker returns the first step that has delivered a later message of a link, or 0.
+func (n *network) overtaker(on link, f *flight) int {
+	newest := n.newest[on]
+	i := sort.Search(len(newest), func(i int) bool { return newest[i].order > f.order })
+	if i == len(newest) {
+		return 0
+	}
+	return newest[i].step
 }
 
 // cut records the cuts after a step, and the loss of the messages on their links.
@@ -146,13 +195,15 @@ func (n *network) end() []story.Message {
 
 // lose records the loss of all messages on some links.
 func (n *network) lose(step int, on func(from, to model.ID) bool) {
-	maps.DeleteFunc(n.open, func(l link, messages map[Sent][]int) bool {
+	maps.DeleteFunc(n.open, func(l link, messages map[Sent][]*flight) bool {
 		if !on(l.from, l.to) {
 			return false
 		}
 		for _, open := range messages { //tidy:unordered each is marked
-			for _, at := range open {
-				n.all[at].Gone = step
+			for _, f := range open {
+				if f.index >= 0 {
+					n.all[f.index].Gone = step
+				}
 			}
 		}
 		return true

@@ -6,6 +6,8 @@ import (
 	"github.com/caulk-go/caulk/internal/show/story"
 )
 
+func storyOf(step story.Step) *story.Story { return &story.Story{Steps: []story.Step{step}} }
+
 func TestNote(t *testing.T) {
 	long := "Held [] → [{Knows: [1, 2, 3]}]"
 	for _, tt := range []struct {
@@ -25,7 +27,7 @@ func TestNote(t *testing.T) {
 		{"cut at the arrow", []string{long}, 8, true, "Held…"},
 		{"a message is no change", []string{"answers Delta Whole 1"}, 15, true, "answers Delta…"},
 	} {
-		if got := (story.Step{Changes: tt.changes}).Note(0, tt.width, tt.cuts); got != tt.want {
+		if got := storyOf(story.Step{Changes: tt.changes}).Note(0, tt.width, tt.cuts); got != tt.want {
 			t.Errorf("%s: %q, not %q", tt.name, got, tt.want)
 		}
 	}
@@ -34,7 +36,7 @@ func TestNote(t *testing.T) {
 // On a narrow terminal, the hint is not left out.
 func TestTheHintIsShown(t *testing.T) {
 	l := story.Step{Changes: []string{`Store [] → [{N: 1, Value: "x"}]`}, Hint: "N not updated (still 0)"}
-	if got := l.Note(0, 40, true); got != "Store → [{N: 1…, N not updated (still 0)" {
+	if got := storyOf(l).Note(0, 40, true); got != "Store → [{N: 1…, N not updated (still 0)" {
 		t.Error(got)
 	}
 }

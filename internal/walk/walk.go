@@ -97,6 +97,7 @@ func agentsOf(sys *model.System) (agents []story.Agent) {
 type walker struct {
 	sys     *model.System // with its properties, which that of the stepper can lack
 	stepper *stepper.Stepper
+	namer   canonical.Namer
 	effects []effect      // of all moves whose handlers return
 	end     stepper.State // zero if the last handler panics
 }
@@ -118,14 +119,16 @@ func tell(sys *model.System, o trace.Outcome, failure stepper.Failure, loopFrom 
 	if o.Start.IsZero() {
 		return s
 	}
-	w := &walker{sys: sys, stepper: o.Stepper, end: o.Start}
+	w := &walker{sys: sys, stepper: o.Stepper, namer: Namer(sys), end: o.Start}
 	s.Start = &story.Step{State: o.Stepper.Label(o.Start), Updates: w.updates(stepper.State{}, o.Start)}
-	messages := network{kind: sys.Network, open: map[link]map[Sent][]int{}}
+	messages := newNetwork(sys.Network)
+	var first []Sent
 	for _, m := range o.Stepper.Network(o.Start) {
-		messages.send([]Sent{SentOf(m)}, 0)
+		first = append(first, SentOf(m, w.namer))
 	}
+	messages.send(first, w.inOrderOfStart(first), 0)
 	for _, choice := range o.Made {
-		s.Steps = append(s.Steps, w.step(choice, &messages))
+		s.Steps = append(s.Steps, w.step(choice, messages))
 	}
 	s.Messages = messages.end()
 	w.addLabelled(s)
@@ -137,14 +140,16 @@ func tell(sys *model.System, o trace.Outcome, failure stepper.Failure, loopFrom 
 func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	s, m, at, number := w.stepper, choice.Move, w.end, len(w.effects)+1
 	step, labels := StepOf(w.sys, m), trace.StepOf(s, choice)
-	step.Label, step.State, step.Sent = labels.Text(), labels.State, messages.apply(m, number)
+	step.Label, step.State = labels.Text(), labels.State
 	if m.Kind.OfMessage() {
-		received := SentOf(model.Message[any]{From: m.From, To: m.To, Body: m.Body})
+		received := SentOf(model.Message[any]{From: m.From, To: m.To, Body: m.Body}, w.namer)
+		messages.apply(m.Kind, received, &step, number)
 		step.Receives = received.Kind
 		if received.SaysMore {
 			step.Details = []string{"message: " + received.Text}
 		}
 	}
+	messages.lose(number, func(from, to model.ID) bool { return m.Kind.Fate(w.sys.Network).Loses(m, from, to) })
 	w.end = choice.Next
 	if choice.Next.IsZero() {
 		step.Panics, step.Changes, step.Details = true, []string{"panics"}, append(step.Details, "panics")
@@ -155,7 +160,7 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 		start = w.effects[0].before
 	}
 	e := effect{move: m, agent: m.To, before: at, envelopes: choice.Sent}
-	e.fields, e.observed = changedFields(s, start, at, choice), diff.Fields(s.Memory(at), s.Memory(choice.Next))
+	e.fields, e.observed = changedFields(s, start, at, choice), diff.Named(s.Memory(at), s.Memory(choice.Next), w.namer)
 	w.effects = append(w.effects, e)
 
 	sends, restarts := SentIn(s, at, choice), restarted(w.sys, at, choice)
@@ -165,12 +170,13 @@ func (w *walker) step(choice stepper.Choice, messages *network) story.Step {
 	}
 	step.Details = append(step.Details, w.details(e, sends, restarts)...)
 	step.Updates = w.updates(at, choice.Next)
-	for _, sent := range s.Messages(choice.Sent) {
-		step.Sends = append(step.Sends, SentOf(sent).Kind)
+	inOrder := w.sentInOrder(choice)
+	for _, sent := range inOrder {
+		step.Sends = append(step.Sends, sent.Kind)
 	}
 	slices.Sort(step.Sends)
 	step.Sends = slices.Compact(step.Sends)
-	messages.send(sends, number)
+	messages.send(sends, inOrder, number)
 	messages.cut(s.Cuts(choice.Next), number)
 	return step
 }
@@ -192,7 +198,7 @@ func (w *walker) addLabelled(s *story.Story) {
 
 // details describes each effect of the last move.
 func (w *walker) details(e effect, sends []Sent, restarts []string) (texts []string) {
-	for _, c := range diff.Fields(w.stepper.Present(e.before, e.agent), w.stepper.Present(w.end, e.agent)) {
+	for _, c := range diff.Named(w.stepper.Present(e.before, e.agent), w.stepper.Present(w.end, e.agent), w.namer) {
 		texts = append(texts, c.String())
 	}
 	for _, name := range restarts {
@@ -223,9 +229,9 @@ func (w *walker) updates(before, after stepper.State) (list []story.Update) {
 			if before.Local(id) == after.Local(id) {
 				continue
 			}
-			old = canonical.Brief(s.Present(before, id))
+			old = w.namer.Brief(s.Present(before, id))
 		}
-		u, whole := updateOf(id, old, canonical.Brief(s.Present(after, id))), summaryOf(w.sys.Node(id), s.Local(after, id))
+		u, whole := updateOf(id, old, w.namer.Brief(s.Present(after, id))), summaryOf(w.sys.Node(id), s.Local(after, id))
 		u.Label, u.Phase, u.Outage = whole.Label, whole.Phase, whole.Outage
 		list = append(list, u)
 	}
@@ -234,9 +240,9 @@ func (w *walker) updates(before, after stepper.State) (list []story.Update) {
 	}
 	var old []canonical.Field
 	if !before.IsZero() {
-		old = canonical.Brief(s.Memory(before))
+		old = w.namer.Brief(s.Memory(before))
 	}
-	if u := updateOf(story.Observer, old, canonical.Brief(s.Memory(after))); len(u.Fields)+len(u.Removed) > 0 {
+	if u := updateOf(story.Observer, old, w.namer.Brief(s.Memory(after))); len(u.Fields)+len(u.Removed) > 0 {
 		list = append(list, u)
 	}
 	return list

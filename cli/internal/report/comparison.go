@@ -40,7 +40,7 @@ func WriteComparison(p *terminal.Page, c *explorer.Comparison, older, newer Vari
 	writePairsByState(p, "no longer reachable", c.NoLongerReachable)
 	for _, q := range c.NewlyUnhandled {
 		p.Line("\n%s %s", p.Paint(terminal.Red, "newly unhandled:"), p.Paint(terminal.Bold, pairTitle(explorer.Unhandled{
-			AgentState: q.AgentState, Message: q.Message, Moves: *q.NewerMoves, Path: q.Path})))
+			AgentState: q.AgentState, Message: q.Message, Moves: *q.NewerMoves, Path: q.Path}, newer.System)))
 		writeMoves(p, storyOf(newer.System, q.Path))
 	}
 	if v := newer.Report.Violation; v != nil && breaks(c, v.Property) {

@@ -41,9 +41,14 @@ func writeMoves(p *terminal.Page, s *story.Story) {
 		writeEveryChange(p, s)
 		return
 	}
-	for _, line := range s.Text(p.Width) {
+	for _, line := range rowsOf(p, s) {
 		p.Line("%s", line)
 	}
+}
+
+// rowsOf returns the text of a story, with its unusual steps in colour.
+func rowsOf(p *terminal.Page, s *story.Story) []string {
+	return s.StressedText(p.Width, func(row string) string { return p.Paint(terminal.Red, row) })
 }
 
 // storyOf returns the story of a path that violates no property.
@@ -66,6 +71,9 @@ func writeEveryChange(p *terminal.Page, s *story.Story) {
 			p.Line("     %s", story.Loop)
 		}
 		p.Line("%3d  %s", i+1, strings.TrimSpace(p.Paint(terminal.Bold, step.Label)+"  "+step.State))
+		if step.Repeats > 0 || step.Overtaken > 0 {
+			p.Line("       %s", p.Paint(terminal.Red, s.Remark(i)))
+		}
 		for _, text := range step.Details {
 			p.Line("       %s", text)
 		}
@@ -114,10 +122,10 @@ func WriteReplay(p *terminal.Page, sys *model.System, r recheck.Result) {
 }
 
 // pairTitle describes an unhandled message. The last move of its path delivers it.
-func pairTitle(pair explorer.Unhandled) string {
+func pairTitle(pair explorer.Unhandled, sys *model.System) string {
 	who := "an agent"
 	if n := len(pair.Path); n > 0 {
-		who = fmt.Sprintf("agent %d", pair.Path[n-1].To)
+		who = nameOf(sys, pair.Path[n-1].To)
 	}
 	return fmt.Sprintf("%s in %s receives %s and halts, after %s:", who, printable.Line(pair.AgentState), printable.Line(pair.Message), plural(pair.Moves, "move"))
 }
@@ -132,7 +140,7 @@ func WriteUnhandled(p *terminal.Page, r *explorer.Report, sys *model.System, exp
 	}
 	slices.SortStableFunc(pairs, func(a, b explorer.Unhandled) int { return cmp.Compare(a.Moves, b.Moves) })
 	for _, pair := range pairs {
-		p.Line("\n%s", p.Paint(terminal.Bold, pairTitle(pair)))
+		p.Line("\n%s", p.Paint(terminal.Bold, pairTitle(pair, sys)))
 		writeMoves(p, storyOf(sys, pair.Path))
 	}
 	p.Line("")

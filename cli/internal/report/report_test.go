@@ -272,11 +272,11 @@ func TestPairsOfOneState(t *testing.T) {
 
 func TestPairTitle(t *testing.T) {
 	pair := explorer.Unhandled{AgentState: "I0", Message: "Accept n=1", Moves: 3}
-	if got, want := pairTitle(pair), "an agent in I0 receives Accept n=1 and halts, after 3 moves:"; got != want {
+	if got, want := pairTitle(pair, new(model.System)), "an agent in I0 receives Accept n=1 and halts, after 3 moves:"; got != want {
 		t.Errorf("%q, not %q", got, want)
 	}
 	pair.Path = []trace.Step{{To: 3}, {To: 2}}
-	if got, want := pairTitle(pair), "agent 2 in I0 receives Accept n=1 and halts, after 3 moves:"; got != want {
+	if got, want := pairTitle(pair, new(model.System)), "agent 2 in I0 receives Accept n=1 and halts, after 3 moves:"; got != want {
 		t.Errorf("%q, not %q", got, want)
 	}
 }

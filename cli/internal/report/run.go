@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/cli/internal/terminal"
 	"github.com/caulk-go/caulk/cluster"
@@ -19,13 +20,14 @@ import (
 func WriteRun(p *terminal.Page, r *cluster.Report, sys *model.System) {
 	writeTraces(p, r.Validation, sys)
 	p.Line("")
+	width := titleWidth(sys)
 	if r.Operations > 0 {
-		p.Line("  requests   %8s  %s", grouped(r.Operations), p.Paint(terminal.Faint, fmt.Sprintf("from clients in %.1f s; %s answered, %s not", r.Seconds, grouped(r.Acknowledged), grouped(r.Lost))))
-		p.Line("  latency    %8s  %s", fmt.Sprintf("%.1f", r.Latency.P50), p.Paint(terminal.Faint, fmt.Sprintf("milliseconds for half of the answers; %.1f for 99 in 100", r.Latency.P99)))
+		p.Line("  %-*s  %8s  %s", width, "requests", grouped(r.Operations), p.Paint(terminal.Faint, fmt.Sprintf("from clients in %.1f s; %s answered, %s not", r.Seconds, grouped(r.Acknowledged), grouped(r.Lost))))
+		p.Line("  %-*s  %8s  %s", width, "latency", fmt.Sprintf("%.1f", r.Latency.P50), p.Paint(terminal.Faint, fmt.Sprintf("milliseconds for half of the answers; %.1f for 99 in 100", r.Latency.P99)))
 	}
-	p.Line("  commits    %8s  %s", grouped(r.Commits), p.Paint(terminal.Faint, "to disk, by the nodes that reported them"))
+	p.Line("  %-*s  %8s  %s", width, "commits", grouped(r.Commits), p.Paint(terminal.Faint, "to disk, by the nodes that reported them"))
 	for _, kind := range slices.Sorted(maps.Keys(r.Injected)) {
-		p.Line("  %-9s  %8s  %s", printable.Line(kind), grouped(r.Injected[kind]), p.Paint(terminal.Faint, "injected"))
+		p.Line("  %-*s  %8s  %s", width, printable.Line(kind), grouped(r.Injected[kind]), p.Paint(terminal.Faint, "injected"))
 	}
 	for _, f := range r.Failures {
 		p.Line("")
@@ -33,18 +35,18 @@ func WriteRun(p *terminal.Page, r *cluster.Report, sys *model.System) {
 		if f.Halted {
 			what, colour = "halted", terminal.Yellow
 		}
-		p.Line("%s: agent %d, incarnation %d, at step %d", p.Paint(colour, what), f.Agent, f.Incarnation, f.Step)
+		p.Line("%s: %s, incarnation %d, at step %d", p.Paint(colour, what), nameOf(sys, f.Agent), f.Incarnation, f.Step)
 		p.Wrap(printable.Line(f.Reason), 2)
 	}
 	if r.History != nil {
 		writeHistory(p, r)
 	}
-	writeRunVerdict(p, r)
+	writeRunVerdict(p, r, sys)
 }
 
 // writeRunVerdict writes the last line of a run.
-func writeRunVerdict(p *terminal.Page, r *cluster.Report) {
-	colour, text := terminal.Red, validityText(r.Validation)
+func writeRunVerdict(p *terminal.Page, r *cluster.Report, sys *model.System) {
+	colour, text := terminal.Red, validityText(r.Validation, sys)
 	switch r.Verdict {
 	case string(validate.Valid):
 		if r.History != nil {
@@ -101,17 +103,17 @@ func writeUnexplained(p *terminal.Page, all []cluster.Operation) {
 func WriteValidation(p *terminal.Page, r *validate.Report, sys *model.System) {
 	writeTraces(p, r, sys)
 	if r.Verdict != validate.Valid { // an explanation has followed the verdict
-		p.Line("\n%s: %s", p.Paint(terminal.Red, string(r.Verdict)), validityText(r))
+		p.Line("\n%s: %s", p.Paint(terminal.Red, string(r.Verdict)), validityText(r, sys))
 	}
 }
 
 // validityText returns the reason for the verdict of a validation, in a few words.
-func validityText(r *validate.Report) string {
+func validityText(r *validate.Report, sys *model.System) string {
 	switch {
 	case r.FirstInvalid != nil:
-		return fmt.Sprintf("step %d of agent %d", r.FirstInvalid.Seq, r.FirstInvalid.Agent)
+		return fmt.Sprintf("step %d of %s", r.FirstInvalid.Seq, nameOf(sys, r.FirstInvalid.Agent))
 	case r.Violation != nil:
-		return fmt.Sprintf("%s, after step %d of agent %d", printable.Line(r.Violation.Property), r.Violation.Seq, r.Violation.Agent)
+		return fmt.Sprintf("%s, after step %d of %s", printable.Line(r.Violation.Property), r.Violation.Seq, nameOf(sys, r.Violation.Agent))
 	}
 	return "all " + plural(r.Steps, "step")
 }
@@ -119,14 +121,15 @@ func validityText(r *validate.Report) string {
 // writeTraces writes what the traces contain, and whether they are valid.
 func writeTraces(p *terminal.Page, r *validate.Report, sys *model.System) {
 	p.Line("%s\n", p.Paint(terminal.Bold, describe(sys)))
+	width := titleWidth(sys)
 	for _, t := range r.Traces {
-		p.Line("  agent %-3d  %8s  %s", t.Agent, grouped(t.Steps), p.Paint(terminal.Faint, traceText(t)))
+		p.Line("  %-*s  %8s  %s", width, nameOf(sys, t.Agent), grouped(t.Steps), p.Paint(terminal.Faint, traceText(t)))
 	}
 	for _, id := range r.Missing {
-		p.Line("  agent %-3d  %8s  %s", id, "0", p.Paint(terminal.Faint, "steps: the trace is missing"))
+		p.Line("  %-*s  %8s  %s", width, nameOf(sys, id), "0", p.Paint(terminal.Faint, "steps: the trace is missing"))
 	}
-	p.Line("  steps      %8s  %s", grouped(r.Steps), p.Paint(terminal.Faint, fmt.Sprintf("executed again, %s of them durable", grouped(r.Done))))
-	p.Line("  received   %8s  %s", grouped(r.Received), p.Paint(terminal.Faint, receivedText(r)))
+	p.Line("  %-*s  %8s  %s", width, "steps", grouped(r.Steps), p.Paint(terminal.Faint, fmt.Sprintf("executed again, %s of them durable", grouped(r.Done))))
+	p.Line("  %-*s  %8s  %s", width, "received", grouped(r.Received), p.Paint(terminal.Faint, receivedText(r)))
 	if len(r.Properties) > 0 {
 		p.Line("")
 	}
@@ -141,6 +144,17 @@ func writeTraces(p *terminal.Page, r *validate.Report, sys *model.System) {
 	}
 	p.Line("")
 	writeValidity(p, r, sys)
+}
+
+func nameOf(sys *model.System, id model.ID) string { return printable.Line(sys.NameOf(id)) }
+
+// titleWidth returns the width of the first column of the counts, which has the names of the agents.
+func titleWidth(sys *model.System) int {
+	width := len("agent 100")
+	for _, id := range sys.Population() {
+		width = max(width, utf8.RuneCountInString(sys.NameOf(id)))
+	}
+	return width
 }
 
 func traceText(t validate.Trace) string {
@@ -178,7 +192,7 @@ func writeLastMoves(p *terminal.Page, sys *model.System, path []trace.Step) {
 		return
 	}
 	p.Line("The last %d of %s; --verbose shows all:\n", most, plural(len(path), "move"))
-	for _, row := range told.Text(p.Width)[len(path)-most:] {
+	for _, row := range rowsOf(p, told)[len(path)-most:] {
 		p.Line("%s", row)
 	}
 }
@@ -192,7 +206,7 @@ func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
 		if f.Move == "" {
 			move = ", is due"
 		}
-		p.Line("%s: %s: step %d of agent %d, incarnation %d%s", p.Paint(terminal.Red, string(r.Verdict)), f.Place, f.Seq, f.Agent, f.Incarnation, move)
+		p.Line("%s: %s: step %d of %s, incarnation %d%s", p.Paint(terminal.Red, string(r.Verdict)), f.Place, f.Seq, nameOf(sys, f.Agent), f.Incarnation, move)
 		p.Wrap(printable.Line(f.Reason), 2)
 		if f.Expected != "" {
 			p.Wrap("expected: "+printable.Line(f.Expected), 2)
@@ -212,19 +226,19 @@ func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
 		}
 		writeDetails(p, v.Reason)
 		p.Line("%s: %s: %s", p.Paint(terminal.Red, string(r.Verdict)), printable.Line(v.Property), printable.Line(printable.FirstLine(v.Reason)))
-		p.Wrap(fmt.Sprintf("after step %d of agent %d, incarnation %d: %s", v.Seq, v.Agent, v.Incarnation, v.Place), 2)
+		p.Wrap(fmt.Sprintf("after step %d of %s, incarnation %d: %s", v.Seq, nameOf(sys, v.Agent), v.Incarnation, v.Place), 2)
 	case r.NotJudged != "" || len(r.Missing) > 0:
-		p.Line("%s: a behaviour of the model, in all %s%s", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"), uncheckedText(r))
+		p.Line("%s: a behaviour of the model, in all %s%s", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"), uncheckedText(r, sys))
 	default:
 		p.Line("%s: a behaviour of the model, in all %s", p.Paint(terminal.Green, string(r.Verdict)), plural(r.Steps, "step"))
 	}
 }
 
 // uncheckedText returns the clauses that say what a valid verdict does not cover.
-func uncheckedText(r *validate.Report) (text string) {
+func uncheckedText(r *validate.Report, sys *model.System) (text string) {
 	var agents []string
 	for _, id := range r.Missing {
-		agents = append(agents, fmt.Sprint("agent ", id))
+		agents = append(agents, nameOf(sys, id))
 	}
 	if len(agents) > 0 {
 		text = "; nothing is known of " + printable.Enumerate(agents, "and")

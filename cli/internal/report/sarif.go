@@ -64,7 +64,7 @@ func SARIF(w io.Writer, r *explorer.Report, sys *model.System, algorithm *model.
 				notes = append(notes, object{"level": "warning", "message": sarifText("left out: " + plural(len(*r.Unhandled)-i, "more unhandled message"))})
 				break
 			}
-			text := strings.TrimSuffix(pairTitle(a), ":")
+			text := strings.TrimSuffix(pairTitle(a, sys), ":")
 			run.add("unhandled", "an agent has a rule for every message that it may receive", "warning", text, a.Path)
 		}
 	}

@@ -37,8 +37,13 @@ type Arrow = walk.Arrow
 
 func (c *Chart) loopsFrom(row int) bool { return c.LoopFrom != nil && *c.LoopFrom == row }
 
+// isUnusual reports whether a row gets the strong colour.
+func (c *Chart) isUnusual(row int) bool {
+	return c.Rows[row].Fault || c.moves != nil && c.moves[row].isUnusual
+}
+
 // longestLabel limits the labels of a story, whose text has them in full.
-const longestLabel = 64
+const longestLabel = 100
 
 // OfStory returns a chart with a row for each step, and its line of source code in place of a state.
 func OfStory(s *steps.Story) *Chart {
@@ -49,7 +54,7 @@ func OfStory(s *steps.Story) *Chart {
 			label, lane = strings.TrimPrefix(label, s.Lanes[step.Lane]+"."), call.From
 			c.Sends = append(c.Sends, Arrow{From: model.ID(call.From + 1), To: model.ID(step.Lane + 1), Sent: call.Sent, Arrives: i, Lost: -1})
 		}
-		label = printable.Shorten(label, longestLabel)
+		label = printable.ShortenClauses(label, longestLabel)
 		if step.Who != s.Lanes[lane] {
 			label = step.Who + ": " + label
 		}

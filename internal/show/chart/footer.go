@@ -62,9 +62,9 @@ func (d *drawing) section(s story.Section, y int) int {
 	return y + margin/2
 }
 
-// legend explains the stubs and the notes, and names the setting.
+// legend explains the stubs, the colours and the notes, and names the setting.
 func (d *drawing) legend(y int) int {
-	hasStub := func(is func(stub) bool) bool { return slices.ContainsFunc(d.stubs, is) }
+	hasRed := slices.ContainsFunc(d.stubs, func(s stub) bool { return s.isLost }) || slices.ContainsFunc(d.moves, func(m move) bool { return m.isUnusual })
 	hasNotes := slices.ContainsFunc(d.notes, func(row []note) bool { return len(row) > 0 })
 	var sentences []string
 	explain := func(isDrawn bool, sentence string) {
@@ -74,8 +74,7 @@ func (d *drawing) legend(y int) int {
 	}
 	explain(slices.ContainsFunc(d.Sends, func(a Arrow) bool { return a.Sent < 0 && a.End() >= 0 }), "Hollow circle: sent at the start.")
 	explain(len(d.stubs) > 0, "Dashed arrow: sent, and not received up to here.")
-	explain(hasStub(func(s stub) bool { return s.isLost }), "Red: lost by a fault.")
-	explain(hasStub(func(s stub) bool { return s.isMissed && !s.isLost }), "Orange: the violation depends on its receiver.")
+	explain(hasRed, "Red: a fault, or a message that is lost, a duplicate, or overtaken by a later one of its sender.")
 	explain(hasNotes && d.Start != "", "The column that begins with "+stateText(d.Start)+" joins the labels of all agents.")
 	explain(hasNotes, "On the right: what a move changes (bold), and other fields after the move (pale).")
 	lines := printable.Pack(sentences, d.room(margin), 2*mostLines)

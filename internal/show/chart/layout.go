@@ -2,6 +2,7 @@ package chart
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/story"
@@ -65,12 +66,12 @@ type space struct {
 const (
 	longestName  = 60
 	longestState = 100
-	mostLines    = 4 // of a label
+	mostLines    = 5 // of a label
 )
 
 // labelWidth returns the number of characters in a line of a label. Beside notes, it is less, so that all agents fit on a screen.
 func (c *Chart) labelWidth() int {
-	const allSpaces, least, most, alone = 132, 26, 48, 100
+	const allSpaces, least, most, alone = 100, 24, 44, 72
 	if c.notes == nil {
 		return alone
 	}
@@ -115,7 +116,7 @@ func textWidth(s string) float64 {
 	width := 0.0
 	for _, r := range s {
 		width += charWidth
-		if r >= 0x1100 { // most of these characters are twice as wide
+		if r >= 0x1100 && r != '→' && r != '…' { // most of these characters are twice as wide
 			width += charWidth
 		}
 	}
@@ -139,7 +140,11 @@ func (l *layout) reserveLabels(c *Chart) {
 			}
 		}
 		if c.moves != nil {
-			remarks = append(remarks, c.moves[i].late)
+			sent, how, _ := strings.Cut(c.moves[i].remark, "; ")
+			if how != "" {
+				sent += ";"
+			}
+			remarks = append(remarks, sent, how)
 		}
 		lines := c.wrap(r.Label, remarks...)
 		l.labels = append(l.labels, lines)
@@ -150,8 +155,9 @@ func (l *layout) reserveLabels(c *Chart) {
 
 // wrap returns the lines of a label, and of remarks that are not left out however long the label is.
 func (c *Chart) wrap(label string, remarks ...string) []string {
-	lines := printable.Pack([]string{label}, c.labelWidth(), mostLines)
-	return printable.Pack(append(lines, remarks...), c.labelWidth(), 2*mostLines)
+	label = printable.ShortenClauses(label, mostLines*c.labelWidth())
+	lines := printable.Pack([]string{label}, c.labelWidth(), mostLines+2) // with room for the ends of its lines
+	return printable.Pack(append(lines, remarks...), c.labelWidth(), 3*mostLines)
 }
 
 // placeLanes computes the columns of the row numbers and of the agents.

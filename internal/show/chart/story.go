@@ -10,13 +10,13 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// LongestState is the maximum length of the labels of states in a chart.
-const LongestState = 40
-
-// HasShortStates reports whether the labels of the system's states fit into a chart.
-func HasShortStates(s *story.Story) bool {
-	return !slices.ContainsFunc(s.Steps, func(step story.Step) bool { return utf8.RuneCountInString(step.State) > LongestState })
+// HasStatesUpTo reports whether no label of the system's states has more than so many characters.
+func HasStatesUpTo(s *story.Story, longest int) bool {
+	return !slices.ContainsFunc(s.Steps, func(step story.Step) bool { return utf8.RuneCountInString(step.State) > longest })
 }
+
+// readableState is the length up to which a reader can take apart the joined labels of the agents, such as L1I0P1.
+const readableState = 12
 
 // told is what a chart has only if it comes from a story of agents.
 type told struct {
@@ -29,9 +29,10 @@ type told struct {
 
 // move is what a story adds to a Row.
 type move struct {
-	late     string // see story.Step.Late
-	isGlobal bool
-	heals    bool
+	remark    string // see story.Story.Remark
+	isUnusual bool
+	isGlobal  bool
+	heals     bool
 }
 
 // note is the text about an agent, beside a row.
@@ -49,10 +50,22 @@ type fate struct {
 
 // The limits of a note, in characters and lines. The page of a path has all fields in full.
 const (
-	noteWidth      = 72
+	widestNote     = 72
+	narrowestNote  = 34
 	mostChanges    = 4
 	mostFieldLines = 3
 )
+
+// screenWidth is the width in pixels that a chart tries to keep, so that a small screen shows its notes.
+const screenWidth = 1340
+
+// noteWidth is the number of characters in a line of a note.
+type noteWidth int
+
+// pack returns the lines of a list. Narrow notes get more lines for the same text.
+func (w noteWidth) pack(items []string, wideLines int) []string {
+	return printable.Pack(printable.Commas(items), int(w), wideLines*widestNote/int(w))
+}
 
 // Of returns the chart of a story of agents. The caller sets its End.
 func Of(s *story.Story) *Chart {
@@ -67,7 +80,7 @@ func Of(s *story.Story) *Chart {
 	}
 	// Without labels of the agents' own, that of the system only repeats the fields.
 	hasLabels := s.Start == nil || slices.ContainsFunc(s.Agents, func(a story.Agent) bool { return a.HasLabel })
-	showsStates := hasLabels && HasShortStates(s)
+	showsStates := hasLabels && HasStatesUpTo(s, readableState)
 	if showsStates {
 		c.Start = s.Step(0).State
 	}
@@ -77,9 +90,13 @@ func Of(s *story.Story) *Chart {
 			row.State = step.State
 		}
 		c.Rows = append(c.Rows, row)
-		c.moves = append(c.moves, move{late: step.Late(i), isGlobal: step.IsGlobal(), heals: step.Kind == model.Heal.String()})
+		c.moves = append(c.moves, move{remark: s.Remark(i), isUnusual: step.IsUnusual(), isGlobal: step.IsGlobal(), heals: step.Kind == model.Heal.String()})
 	}
-	c.notes = notesOf(s)
+	c.notes = notesOf(s, widestNote)
+	if l := c.layout(); l.width > screenWidth {
+		room := int(float64(screenWidth-l.notesX-columnGap) / charWidth)
+		c.notes = notesOf(s, noteWidth(max(room, narrowestNote)))
+	}
 	if s.End != (story.End{}) {
 		c.sections = append([]story.Section{s.LastStates()}, s.Impasse()...)
 	}
@@ -87,7 +104,7 @@ func Of(s *story.Story) *Chart {
 }
 
 // notesOf returns the notes of the start, and of each step.
-func notesOf(s *story.Story) (all [][]note) {
+func notesOf(s *story.Story, w noteWidth) (all [][]note) {
 	telling := s.Telling()
 	for n, states := range s.States() {
 		step := s.Step(n)
@@ -95,26 +112,26 @@ func notesOf(s *story.Story) (all [][]note) {
 		case s.Start == nil:
 			all = append(all, nil)
 		case n == 0:
-			all = append(all, startNotes(s, states, telling))
+			all = append(all, startNotes(s, states, telling, w))
 		case step.IsGlobal() || step.Agent == 0:
-			all = append(all, []note{{who: step.Who, changes: changeLines(step)}})
+			all = append(all, []note{{who: step.Who, changes: changeLines(step, w)}})
 		default:
-			all = append(all, []note{noteOf(step, s.Agents[step.Agent-1], states[step.Agent], telling[step.Agent-1])})
+			all = append(all, []note{noteOf(step, s.Agents[step.Agent-1], states[step.Agent], telling[step.Agent-1], w)})
 		}
 	}
 	return all
 }
 
 // startNotes returns the telling fields of each agent at the start.
-func startNotes(s *story.Story, states []story.Local, telling [][]string) (notes []note) {
+func startNotes(s *story.Story, states []story.Local, telling [][]string, w noteWidth) (notes []note) {
 	for i, a := range s.Agents {
-		lines := fieldLines(states[model.ID(i+1)].Select(telling[i]), a.Deciding)
+		lines := fieldLines(states[model.ID(i+1)].Select(telling[i]), a.Deciding, w)
 		if len(lines) == 0 {
 			continue
 		}
 		same := slices.IndexFunc(notes, func(n note) bool { return slices.Equal(n.fields, lines) })
 		if same >= 0 && len(lines) > 1 {
-			lines = printable.Pack([]string{"the same as " + notes[same].who}, noteWidth, 1)
+			lines = printable.Pack([]string{"the same as " + notes[same].who}, int(w), 1)
 		}
 		notes = append(notes, note{who: a.Name, fields: lines})
 	}
@@ -123,7 +140,7 @@ func startNotes(s *story.Story, states []story.Local, telling [][]string) (notes
 
 // noteOf returns the changes of a step, and the deciding fields of its agent. If the step sends a message or changes a deciding field,
 // it adds the other telling fields, because the agent has acted on them.
-func noteOf(step story.Step, a story.Agent, after story.Local, telling []string) note {
+func noteOf(step story.Step, a story.Agent, after story.Local, telling []string, w noteWidth) note {
 	decides := func(name string) bool { return slices.Contains(a.Deciding, name) }
 	acts := len(step.Sends) > 0 || slices.ContainsFunc(step.Changed, decides)
 	fields := slices.DeleteFunc(after.Select(telling), func(f story.Field) bool {
@@ -135,19 +152,19 @@ func noteOf(step story.Step, a story.Agent, after story.Local, telling []string)
 	if after.Outage != "" || step.Panics {
 		fields = nil
 	}
-	return note{who: a.Name, changes: changeLines(step), fields: fieldLines(fields, a.Deciding)}
+	return note{who: a.Name, changes: changeLines(step, w), fields: fieldLines(fields, a.Deciding, w)}
 }
 
-func changeLines(step story.Step) []string {
+func changeLines(step story.Step, w noteWidth) []string {
 	changes := step.Changes
 	if step.Hint != "" {
 		changes = append(slices.Clone(changes), step.Hint)
 	}
-	return printable.Pack(printable.Commas(changes), noteWidth, mostChanges)
+	return w.pack(changes, mostChanges)
 }
 
 // fieldLines returns the lines for some fields. Zero fields that do not decide get only the room that the others leave in their last line.
-func fieldLines(fields []story.Field, deciding []string) []string {
+func fieldLines(fields []story.Field, deciding []string, w noteWidth) []string {
 	var texts, zeros []string
 	for _, f := range fields {
 		if f.Zero && !slices.Contains(deciding, f.Name) {
@@ -156,10 +173,10 @@ func fieldLines(fields []story.Field, deciding []string) []string {
 			texts = append(texts, f.String())
 		}
 	}
-	lines := printable.Pack(printable.Commas(texts), noteWidth, mostFieldLines)
+	lines := w.pack(texts, mostFieldLines)
 	for _, zero := range zeros {
 		texts = append(texts, zero)
-		more := printable.Pack(printable.Commas(texts), noteWidth, mostFieldLines+1)
+		more := w.pack(texts, mostFieldLines+1)
 		if len(more) > max(len(lines), 1) {
 			break
 		}

@@ -51,7 +51,7 @@ func TestTheChartOfAStoryShowsTheCause(t *testing.T) {
 		"primary Value 0 → 1 Role Primary", // it sends, so its other fields are there
 		"backup Role Backup → Solo Value 0",
 		"in the end: primary Value 1, Role Primary backup Value 0, Role Solo",
-		"Red: lost by a fault. Orange: the violation depends on its receiver.",
+		"Red: a fault, or a message that is lost",
 		"Setting: --network bag",
 	} {
 		if got := wordsOf(svg); !strings.Contains(got, want) {
@@ -101,5 +101,36 @@ func TestTheDrawingGrowsLinearly(t *testing.T) {
 	}
 	if short, long := size(300), size(3000); long > 11*short {
 		t.Errorf("the drawing has %d bytes for 300 moves, and %d for 3,000", short, long)
+	}
+}
+
+func TestOnlyTheUnusualIsStressed(t *testing.T) {
+	s := lostWrite("")
+	s.Steps = append(s.Steps, story.Step{Agent: 2, What: "Ping", Receives: "Ping"}, story.Step{Agent: 2, What: "Stale", Sent: 2, Overtaken: 4})
+	s.Messages = append(s.Messages, story.Message{From: 1, To: 2, Sent: 2, Arrives: 5}, story.Message{From: 1, To: 2, Sent: 2, Arrives: 4})
+	svg := Of(s).SVG()
+	var inRed []string
+	for _, m := range textElement.FindAllStringSubmatch(svg, -1) {
+		if strings.Contains(m[0], red) {
+			inRed = append(inRed, m[1])
+		}
+	}
+	const want = "Stale (sent in move 2; overtaken by the Ping of move 4) cut between primary and witness"
+	if got := strings.Join(inRed, " "); got != want || strings.Contains(svg, amber) {
+		t.Errorf("the red texts are %q, want %q and nothing orange", got, want)
+	}
+}
+
+func TestLongNotesFitOnAScreen(t *testing.T) {
+	s := lostWrite("")
+	s.Agents[0].HasLabel = true
+	for i := range s.Steps {
+		s.Steps[i].What = strings.Repeat("long ", 7)
+		s.Steps[i].State = "follower follower leader"
+	}
+	s.Steps[1].Changes = []string{strings.Repeat("Field 0 → 1, ", 20) + "Last 0 → 1"}
+	c := Of(s)
+	if words := wordsOf(c.SVG()); c.layout().width > screenWidth || !strings.Contains(words, "Last 0") || strings.Contains(words, "follower") {
+		t.Errorf("the chart is %d pixels wide, and says %s", c.layout().width, words)
 	}
 }

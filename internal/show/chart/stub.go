@@ -61,12 +61,12 @@ func (s stub) remarks() []string {
 	case s.isLost:
 		return []string{to + ": lost"}
 	case s.isMissed:
-		return []string{"(not delivered " + to + ")"}
+		return []string{"(not delivered", to + ")"}
 	}
 	return []string{to}
 }
 
-// stub draws a stub. It is pale unless a fault or the violation has to do with it.
+// stub draws a stub. It is pale unless a fault has lost it.
 func (d *drawing) stub(s stub) {
 	x, y := d.x(s.at.of), d.y(s.sent)+s.offset
 	beside := d.spaces[s.at.space()]
@@ -75,11 +75,8 @@ func (d *drawing) stub(s stub) {
 		to, forward, anchor = beside.to-stubLength+6, -1, "end"
 	}
 	stroke, style := `stroke="currentColor" stroke-opacity="0.6"`, pale
-	switch {
-	case s.isLost:
+	if s.isLost {
 		stroke, style = `stroke="`+red+`" stroke-width="2"`, ""
-	case s.isMissed:
-		stroke, style = `stroke="`+amber+`" stroke-width="2"`, ""
 	}
 	d.draw(`<g fill="none" %s><path d="M%d %dH%d" stroke-dasharray="4 3"/><path d="M%d %dl%d 4l%d 4"/></g>`, stroke, x, y, to, to-5*forward, y-4, 5*forward, -5*forward)
 	d.lines(to+6*forward, y+4, anchor, style, s.lines)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"html"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/caulk-go/caulk/internal/show/story"
@@ -12,9 +13,9 @@ import (
 // The colours are visible on light and dark backgrounds. Text has the colour of its environment.
 const (
 	blue  = "#3b82f6" // messages
-	red   = "#e5484d" // faults and violations
+	red   = "#e5484d" // what is unusual, and violations
 	green = "#16a34a" // the end of a cut
-	amber = "#d97706" // loops, and messages that are missed
+	amber = "#d97706" // loops
 )
 
 // Ink is the colour of text on a light background.
@@ -28,6 +29,8 @@ const ownStyle = "<style>svg:root{color:" + Ink + ";background:#fff}@media(prefe
 const (
 	bold = ` font-weight="bold"`
 	pale = ` opacity="0.7"`
+
+	stressed = bold + ` fill="` + red + `"`
 )
 
 // SVG returns the chart as an SVG element.
@@ -47,7 +50,7 @@ func (c *Chart) SVG() string {
 	if c.LoopFrom != nil {
 		d.loop()
 	}
-	height := d.footer(d.bottom + margin)
+	height := d.footer(d.repeatNames() + margin)
 	return fmt.Sprintf(`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" font-family="ui-monospace, Menlo, Consolas, monospace" font-size="12" fill="currentColor" role="img">`+"\n", d.width, height) +
 		fmt.Sprintf("<title>sequence diagram of %d moves of %d agents</title>\n", len(c.Rows), len(c.Agents)) + ownStyle + d.b.String() + "</svg>\n"
 }
@@ -103,9 +106,7 @@ func (d *drawing) bands() {
 // agents draws the names and lines of the agents. A line is interrupted when the process ends.
 func (d *drawing) agents() {
 	for i, x := range d.lanes {
-		width := d.headWidth(i)
-		d.draw(`<rect x="%d" y="%d" width="%d" height="%d" rx="5" fill-opacity="0.08" stroke="currentColor" stroke-opacity="0.35"/>`, x-width/2, margin, width, headHeight)
-		d.text(x, margin+headHeight/2+4, "middle", bold, d.names[i])
+		d.name(i, margin)
 		from, gone := margin+headHeight, false
 		for row, r := range d.Rows {
 			if r.Breaks && int(r.Agent) == i+1 {
@@ -117,6 +118,25 @@ func (d *drawing) agents() {
 			d.lifeline(x, from, d.bottom)
 		}
 	}
+}
+
+// name draws the box with the name of an agent, from y on.
+func (d *drawing) name(agent, y int) {
+	x, width := d.lanes[agent], d.headWidth(agent)
+	d.draw(`<rect x="%d" y="%d" width="%d" height="%d" rx="5" fill-opacity="0.08" stroke="currentColor" stroke-opacity="0.35"/>`, x-width/2, y, width, headHeight)
+	d.text(x, y+headHeight/2+4, "middle", bold, d.names[agent])
+}
+
+// repeatNames draws the names again below the rows, if a screen that shows the end does not show the top. It returns the lower edge.
+func (d *drawing) repeatNames() int {
+	const halfScreen, gap = 400, 4
+	if d.bottom <= halfScreen {
+		return d.bottom
+	}
+	for i := range d.lanes {
+		d.name(i, d.bottom+gap)
+	}
+	return d.bottom + gap + headHeight
 }
 
 func (d *drawing) lifeline(x, from, to int) {
@@ -137,19 +157,22 @@ func (d *drawing) row(i int, r Row) {
 		d.global(r, d.moves[i], y)
 	case r.Breaks:
 		d.cross(x, y, 5)
-	case !r.Fault:
+	case !d.isUnusual(i):
 		d.draw(`<circle cx="%d" cy="%d" r="4" fill="%s"/>`, x, y, blue)
-	case !d.drawn[i]:
+	case !d.drawn[i] || !r.Fault:
 		d.draw(`<circle cx="%d" cy="%d" r="4" fill="%s"/>`, x, y, red)
 	}
 	if d.drawn[i] {
 		return
 	}
-	at := d.labelSide(r.Agent)
+	at, style := d.labelSide(r.Agent), bold
+	if r.Fault {
+		style = stressed
+	}
 	if beside := d.spaces[at.space()]; at.right {
-		d.label(i, beside.from, y+4, "start", bold)
+		d.label(i, beside.from, y+4, "start", style)
 	} else {
-		d.label(i, beside.to, y+4, "end", bold)
+		d.label(i, beside.to, y+4, "end", style)
 	}
 }
 
@@ -191,17 +214,10 @@ func (d *drawing) loop() {
 
 // messages draws the messages: first the tracks, and then the arrows on top.
 func (d *drawing) messages() {
-	d.draw(`<g fill="none" stroke="%s" opacity="0.5">`, blue)
-	for _, a := range d.Sends {
-		if a.End() > a.Sent {
-			x, y, track := d.x(a.From), d.y(a.Sent), d.track(d.Chart, a)
-			if a.Sent < 0 {
-				d.draw(`<circle cx="%d" cy="%d" r="3.5"/>`, x, y)
-			}
-			d.draw(`<path d="M%d %dC%d %d %d %d %d %dV%d"/>`, x, y, x, y+12, track, y+6, track, y+18, d.y(a.End())-6)
-		}
+	d.drawTracks(false, `stroke="`+blue+`" opacity="0.5"`)
+	if slices.ContainsFunc(d.Sends, func(a Arrow) bool { return a.End() >= 0 && d.isUnusual(a.End()) }) {
+		d.drawTracks(true, `stroke="`+red+`" stroke-width="2"`)
 	}
-	d.draw("</g>")
 	for _, a := range d.Sends {
 		if a.End() >= 0 {
 			d.arrow(a)
@@ -212,6 +228,21 @@ func (d *drawing) messages() {
 	}
 }
 
+// drawTracks draws the tracks of the usual messages, or of the others.
+func (d *drawing) drawTracks(areUnusual bool, stroke string) {
+	d.draw(`<g fill="none" %s>`, stroke)
+	for _, a := range d.Sends {
+		if a.End() > a.Sent && d.isUnusual(a.End()) == areUnusual {
+			x, y, track := d.x(a.From), d.y(a.Sent), d.track(d.Chart, a)
+			if a.Sent < 0 {
+				d.draw(`<circle cx="%d" cy="%d" r="3.5"/>`, x, y)
+			}
+			d.draw(`<path d="M%d %dC%d %d %d %d %d %dV%d"/>`, x, y, x, y+12, track, y+6, track, y+18, d.y(a.End())-6)
+		}
+	}
+	d.draw("</g>")
+}
+
 // arrow draws the last part of a message, in the row of its arrival.
 func (d *drawing) arrow(a Arrow) {
 	from, to, y := d.track(d.Chart, a), d.x(a.To), d.y(a.End())
@@ -220,7 +251,10 @@ func (d *drawing) arrow(a Arrow) {
 		from, bend = d.x(a.From), 0
 	}
 	forward := int(math.Copysign(1, float64(to-from)))
-	class, colour, dashes := "arrow", blue, ""
+	class, colour, dashes, style := "arrow", blue, "", ""
+	if d.isUnusual(a.End()) {
+		colour, style = red, stressed
+	}
 	if a.End() == len(d.Rows)-1 {
 		class = "arrow last"
 	}
@@ -237,5 +271,5 @@ func (d *drawing) arrow(a Arrow) {
 		to -= 6 * forward
 	}
 	d.draw(`<path class="%s" d="M%d %dQ%d %d %d %dH%d" fill="none" stroke="%s" stroke-width="1.5"%s/>`, class, from, y-bend, from, y, from+6*forward, y, to, colour, dashes)
-	d.label(a.End(), (at.from+at.to)/2, y-7, "middle", "")
+	d.label(a.End(), (at.from+at.to)/2, y-7, "middle", style)
 }

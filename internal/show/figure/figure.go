@@ -58,7 +58,7 @@ type Style int
 // The styles.
 const (
 	Plain  Style = iota
-	Fault        // a fault
+	Fault        // a fault; in a path, any unusual step
 	Marked       // a move of a loop or, between phases, of the violation
 	Wrong        // the move that violates a property
 )

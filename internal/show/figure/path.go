@@ -34,7 +34,7 @@ func OfPath(s *story.Story) Figure {
 		f.Note = "The start " + strings.Join(printable.Pack(printable.Commas(missed[0]), rowWidth, 2), " ")
 	}
 	if f.has(Fault) {
-		f.Legend += " Orange: a fault."
+		f.Legend += " Orange: a fault, or a message that is a duplicate or was overtaken."
 	}
 	if first > 0 {
 		f.Legend += fmt.Sprintf(" The first %d moves are left out.", first)

@@ -178,7 +178,9 @@ func (t *table) arrow(n int) Arrow {
 	const longestMove = 2 * rowWidth
 	step := t.Step(n)
 	text := fmt.Sprintf("%d. %s: %s", n, step.Who, printable.Shorten(step.What, longestMove))
-	if step.Sent > 0 && step.Sent < n-1 {
+	if remark := t.Remark(n - 1); remark != "" {
+		text += " " + remark
+	} else if step.Sent > 0 && step.Sent < n-1 { // a table has no line that leads to the sender
 		text += fmt.Sprintf(" (sent in move %d)", step.Sent)
 	}
 	a := Arrow{From: n - t.first - 1, To: n - t.first, Lines: []string{text}}
@@ -190,7 +192,7 @@ func (t *table) arrow(n int) Arrow {
 	if step.Hint != "" {
 		a.Lines = append(a.Lines, step.Hint)
 	}
-	if step.Fault {
+	if step.IsUnusual() {
 		a.Style = Fault
 	}
 	return a

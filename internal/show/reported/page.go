@@ -35,16 +35,20 @@ func (p Page) HTML() ([]byte, error) {
 		sequence = p.Sequence()
 	}
 	handlers, handlerOfStep := p.handlers()
+	remarks := make([]string, len(p.Story.Steps))
+	for i := range remarks {
+		remarks[i] = p.Story.Remark(i)
+	}
 	return viewer.HTML("saved/pathfile.js", map[string]any{
 		"name": printable.Line(printable.Shorten(p.Name, longestName)), "verdict": p.verdict(), "command": p.Command,
-		"story": p.Story, "handlers": handlers, "handlerOfStep": handlerOfStep,
+		"story": p.Story, "handlers": handlers, "handlerOfStep": handlerOfStep, "remarks": remarks,
 		"sequence": sequence, "diagram": p.Diagram, "graph": p.Graph,
 	}, p.Report)
 }
 
 func (p Page) verdict() string {
 	const longest = 600
-	return printable.Line(printable.Shorten(p.Verdict, longest))
+	return printable.Line(printable.ShortenClauses(p.Verdict, longest))
 }
 
 // Sequence returns the sequence diagram of the page as SVG.

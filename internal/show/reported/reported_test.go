@@ -54,3 +54,30 @@ func TestThePageGrowsLinearly(t *testing.T) {
 		t.Errorf("a hundred more moves take %d bytes at first, and then %d", first, second)
 	}
 }
+
+// capped wraps an agent. shadowing has one too, but does not call it.
+type (
+	capped struct {
+		adder
+	}
+	shadowing struct {
+		adder
+	}
+)
+
+func (c capped) Receive(sum int, m model.Message[string]) (int, []model.Message[string]) {
+	sum, sent := c.adder.Receive(sum, m)
+	return min(sum, 3), sent
+}
+
+func (shadowing) Receive(int, model.Message[string]) (int, []model.Message[string]) { return 1, nil }
+
+func TestThePageHasAWrappedHandler(t *testing.T) {
+	for want, agent := range map[bool]model.Node{true: model.Of(capped{}), false: model.Of(shadowing{})} {
+		sys := &model.System{Agents: []model.Node{agent}}
+		page, err := reported.Page{Story: reported.Story(sys, violation()), System: sys}.HTML()
+		if got := bytes.Contains(page, []byte("return sum + a.amount")); err != nil || got != want {
+			t.Errorf("the page has the inner handler: %t, want %t; the error is %v", got, want, err)
+		}
+	}
+}

@@ -172,10 +172,7 @@ func (s *Story) missedSection() Section {
 	section, obstacle := Section{Title: "not delivered:"}, s.Obstacles()
 	for _, i := range listed {
 		m := s.Messages[i]
-		remark := fmt.Sprintf("sent in move %d", m.Sent)
-		if m.Sent == 0 {
-			remark = "sent at the start"
-		}
+		remark := sentText(m.Sent)
 		if why := obstacle(m); why != "" {
 			remark += "; " + why
 		}

@@ -57,7 +57,8 @@ func (s *Story) isWhole() bool {
 		hasUnknown := slices.ContainsFunc(step.Updates, func(u Update) bool { return isUnknown(u.Agent) })
 		areChangesWhole := 0 <= step.Essential && step.Essential <= len(step.Changed) && len(step.Changed) <= len(step.Changes)
 		lacksAgent := n > 0 && step.Agent == 0
-		if lacksAgent || hasUnknown || isUnknown(step.Agent) || isNoStep(step.Sent) || !areChangesWhole {
+		citesNoStep := slices.ContainsFunc([]int{step.Sent, step.Repeats, step.Overtaken}, isNoStep)
+		if lacksAgent || hasUnknown || isUnknown(step.Agent) || citesNoStep || !areChangesWhole {
 			return false
 		}
 	}

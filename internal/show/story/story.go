@@ -45,6 +45,10 @@ type Step struct {
 	State  string   `json:"state,omitempty"`  // the label of the system after the step
 	Sent   int      `json:"sent,omitempty"`   // the step that has sent its message
 
+	// At most one of these is set, in a step that delivers a message.
+	Repeats   int `json:"repeats,omitempty"`   // the step that has first delivered the same message
+	Overtaken int `json:"overtaken,omitempty"` // the first step in which the agent has received a later message of the same sender
+
 	Receives string   `json:"receives,omitempty"` // the kind of its message
 	Sends    []string `json:"sends,omitempty"`    // the kinds of messages that it sends, sorted, each once
 
@@ -75,6 +79,9 @@ func (s Step) Update(id model.ID) (Update, bool) {
 	}
 	return s.Updates[i], true
 }
+
+// IsUnusual reports whether the step departs from a normal run: it is a fault, or its message is a duplicate or was overtaken.
+func (s Step) IsUnusual() bool { return s.Fault || s.Repeats > 0 || s.Overtaken > 0 }
 
 // IsGlobal reports whether the step belongs to no agent, like a cut or a tick.
 func (l Step) IsGlobal() bool {

@@ -14,6 +14,11 @@ import (
 // elsewhere, terminal is 0. A row before the first step of a loop says that the following steps repeat for ever.
 // The Ending follows the steps.
 func (s *Story) Text(terminal int) []string {
+	return s.StressedText(terminal, func(row string) string { return row })
+}
+
+// StressedText is Text with the row of each unusual step passed through a function, which can give it a colour.
+func (s *Story) StressedText(terminal int, stress func(row string) string) []string {
 	width := cmp.Or(terminal, 100)
 	var who, what int
 	for _, l := range s.Steps {
@@ -32,7 +37,11 @@ func (s *Story) Text(terminal int) []string {
 		if terminal > 0 { // elsewhere a long message is no reason to hide a change
 			left -= max(0, columns(l.What)-what)
 		}
-		rows = append(rows, strings.TrimRight(row+l.Note(i, left, terminal > 0), " "))
+		row = strings.TrimRight(row+s.Note(i, left, terminal > 0), " ")
+		if l.IsUnusual() {
+			row = stress(row)
+		}
+		rows = append(rows, row)
 	}
 	return append(rows, s.Ending(terminal)...)
 }
@@ -43,31 +52,51 @@ const Loop = "repeats for ever:"
 // lateAfter is the number of moves after which an arriving message is late.
 const lateAfter = 3
 
-// Late says when the message of step i, counted from 0, was sent, if it is late. Otherwise it returns "".
-func (l Step) Late(i int) string {
-	if l.Sent > 0 && i-l.Sent >= lateAfter {
-		return fmt.Sprintf("(sent in move %d)", l.Sent)
+// Remark says when the message of step i, counted from 0, was sent, if it is late, a duplicate or overtaken, and which of these.
+// Otherwise it returns "".
+func (s *Story) Remark(i int) string {
+	const longestKind = 30
+	l := s.Steps[i]
+	sent := sentText(l.Sent)
+	switch {
+	case l.Repeats > 0:
+		return fmt.Sprintf("(%s; duplicate of move %d)", sent, l.Repeats)
+	case l.Overtaken > 0:
+		overtaker := clip(cmp.Or(s.Step(l.Overtaken).Receives, "message"), longestKind)
+		return fmt.Sprintf("(%s; overtaken by the %s of move %d)", sent, overtaker, l.Overtaken)
+	case l.Sent > 0 && i-l.Sent >= lateAfter:
+		return "(" + sent + ")"
 	}
 	return ""
 }
 
+func sentText(step int) string {
+	if step == 0 {
+		return "sent at the start"
+	}
+	return fmt.Sprint("sent in move ", step)
+}
+
 // Note returns the last column for move i of a path, counted from 0: the essential changes, or else one or two, … if there
-// are more, the hint, and the move that sent the message if it is late. It is only longer than width
-// for the hint, or, if cuts is not set, for the first change or an essential one.
-func (l Step) Note(i, width int, cuts bool) string {
-	late := l.Late(i)
+// are more, the hint, and the Remark. It is only longer than width
+// for the hint or the remark, or, if cuts is not set, for the first change or an essential one.
+func (s *Story) Note(i, width int, cuts bool) string {
+	l, remark := s.Steps[i], s.Remark(i)
 	if len(l.Changes) == 0 {
-		return late
+		return remark
 	}
 	ending := ""
 	if l.Hint != "" {
 		ending = ", " + l.Hint
 	}
-	if late != "" {
-		ending += "  " + late
+	if remark != "" {
+		ending += "  " + remark
 	}
 	const least = 12 // for a change beside a hint
 	room := width - columns(ending)
+	if l.Repeats > 0 || l.Overtaken > 0 { // what such a message does is probably the cause
+		room += columns("  " + remark)
+	}
 	if l.Hint != "" {
 		room = max(room, least)
 	}

@@ -100,13 +100,16 @@ func (p Parts) String() string {
 // names such as Lock.Taken. If a value has a String method, its result is used, so constants are
 // shown by name. Otherwise, zero fields are omitted, and so are types, except the dynamic types of
 // interfaces. A value that is not a struct is one Field without a name.
-func Brief(v any) []Field {
+func Brief(v any) []Field { return Namer(nil).Brief(v) }
+
+// Brief is the function Brief with names.
+func (n Namer) Brief(v any) []Field {
 	if parts, ok := v.(Parts); ok {
 		return parts
 	}
 	var fields []Field
 	for _, l := range appendLeaves(nil, reflect.ValueOf(v), "") {
-		fields = append(fields, FieldOf(l.name, formatter{brief: true}.format(l.value, l.name == ""), l.value))
+		fields = append(fields, FieldOf(l.name, formatter{brief: true, namer: n}.format(l.value, l.name == ""), l.value))
 	}
 	return fields
 }
@@ -129,15 +132,20 @@ func BriefField(v any, name string) reflect.Value {
 }
 
 // BriefText returns a value in the short form of Brief, as one text: Voter{Votes: 2}.
-func BriefText(v any) string {
+func BriefText(v any) string { return Namer(nil).BriefText(v) }
+
+// BriefText is the function BriefText with names.
+func (n Namer) BriefText(v any) string {
 	if parts, ok := v.(Parts); ok {
 		return parts.String()
 	}
-	return formatter{brief: true}.format(reflect.ValueOf(v), true)
+	return formatter{brief: true, namer: n}.format(reflect.ValueOf(v), true)
 }
 
 // BriefValue is BriefText for a value that can come from an unexported field, without the name of its type.
-func BriefValue(v reflect.Value) string { return formatter{brief: true}.format(v, false) }
+func (n Namer) BriefValue(v reflect.Value) string {
+	return formatter{brief: true, namer: n}.format(v, false)
+}
 
 // Short returns BriefText, limited to 60 characters. If it is longer, it is cut, and ends with a
 // digest of the value, so that different values have different texts.

@@ -35,6 +35,15 @@ func FormatBare(v any) string { return FormatValue(reflect.ValueOf(v), false) }
 // shown if named is set.
 func FormatValue(v reflect.Value, named bool) string { return formatter{}.format(v, named) }
 
+// Namer gives names to some values, such as the IDs of agents. Its methods are the functions of the same names, except that they show such
+// a value by its name. A nil Namer names nothing.
+type Namer func(v reflect.Value) (name string, ok bool)
+
+// FormatValue is the function FormatValue with names.
+func (n Namer) FormatValue(v reflect.Value, named bool) string {
+	return formatter{namer: n}.format(v, named)
+}
+
 func (f formatter) format(v reflect.Value, named bool) string {
 	f.value(v, named)
 	return string(f.out)
@@ -55,6 +64,7 @@ type formatter struct {
 	entered int  // number of pointers, slices and maps so far
 	brief   bool // use the short form of Brief
 	cuts    bool // cut long strings
+	namer   Namer
 }
 
 // maxParts limits the pointers, slices and maps that are followed. Values that are not plain can
@@ -71,7 +81,7 @@ func (f *formatter) text(s string) { f.out = append(f.out, s...) }
 
 // value writes v, with the name of its type if named is set. v can come from an unexported field.
 func (f *formatter) value(v reflect.Value, named bool) {
-	if f.brief && f.writeString(v) {
+	if f.writeName(v) || f.brief && f.writeString(v) {
 		return
 	}
 	v = AsGoMap(v)
@@ -96,6 +106,16 @@ func (f *formatter) value(v reflect.Value, named bool) {
 	default:
 		f.scalar(v, named)
 	}
+}
+
+// writeName writes the name of a value, if it has one.
+func (f *formatter) writeName(v reflect.Value) bool {
+	if f.namer == nil || !v.IsValid() {
+		return false
+	}
+	name, ok := f.namer(v)
+	f.text(name)
+	return ok
 }
 
 func (f *formatter) structure(v reflect.Value, named bool) {

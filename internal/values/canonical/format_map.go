@@ -26,7 +26,7 @@ func (f *formatter) entries(v reflect.Value) {
 		if i > 0 {
 			f.text(", ")
 		}
-		if f.brief {
+		if f.brief || f.namer != nil {
 			f.value(entry.key, false)
 		} else {
 			f.text(entry.text)
@@ -38,14 +38,14 @@ func (f *formatter) entries(v reflect.Value) {
 	}
 }
 
-// key returns the complete text of a key, also in the short form, so that constants are sorted by
+// key returns the complete text of a key, also in the short form, so that constants and names are sorted by
 // value.
 func (f *formatter) key(v reflect.Value) string {
-	start, brief := len(f.out), f.brief
-	f.brief = false
+	start, brief, namer := len(f.out), f.brief, f.namer
+	f.brief, f.namer = false, nil
 	f.value(v, false)
 	text := string(f.out[start:])
-	f.out, f.brief = f.out[:start], brief
+	f.out, f.brief, f.namer = f.out[:start], brief, namer
 	return text
 }
 

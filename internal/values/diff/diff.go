@@ -44,13 +44,16 @@ func Lines(changes []Change, indent string) string {
 // Values are equal if canonical.Format returns the same text. The common first and last elements of
 // two slices are skipped, and the others are compared by index. If one of two slices is empty, the
 // other is shown completely.
-func Fields(old, new any) []Change {
+func Fields(old, new any) []Change { return Named(old, new, nil) }
+
+// Named is Fields with the names of some values.
+func Named(old, new any, namer canonical.Namer) []Change {
 	if before, ok := old.(canonical.Parts); ok {
 		if after, ok := new.(canonical.Parts); ok {
 			return parts(before, after)
 		}
 	}
-	return differ{}.compare(reflect.ValueOf(&old).Elem(), reflect.ValueOf(&new).Elem(), "")
+	return differ{namer: namer}.compare(reflect.ValueOf(&old).Elem(), reflect.ValueOf(&new).Elem(), "")
 }
 
 // Brief is Fields with values in the short form of canonical.Brief, wherever that shows their difference. So constants
@@ -61,13 +64,14 @@ func Brief(old, new any) []Change {
 
 // Within is Brief for two values of a field, which can be unexported. The paths begin with its name. A map that is
 // or becomes empty is one value.
-func Within(name string, old, new reflect.Value) []Change {
-	return differ{isBrief: true, keepsEmpty: true}.compare(old, new, name)
+func Within(name string, old, new reflect.Value, namer canonical.Namer) []Change {
+	return differ{isBrief: true, keepsEmpty: true, namer: namer}.compare(old, new, name)
 }
 
 type differ struct {
 	isBrief    bool
 	keepsEmpty bool // a map that is or becomes empty is one value, as a slice is
+	namer      canonical.Namer
 }
 
 // smallSet is the size up to which all members of a set say more than those that differ, as for the votes of a quorum.
@@ -87,13 +91,13 @@ const maxPath = 1000
 
 // compare compares two values of the same static type. An element that does not exist is invalid.
 func (d differ) compare(old, new reflect.Value, at string) (changes []Change) {
-	whole := []Change{{at, text(old), text(new)}}
+	whole := []Change{{at, d.text(old), d.text(new)}}
 	if whole[0].Old == whole[0].New {
 		return nil
 	}
-	isBrief := d.isBrief && briefText(old) != briefText(new)
+	isBrief := d.isBrief && d.briefText(old) != d.briefText(new)
 	if isBrief {
-		whole = []Change{{at, briefText(old), briefText(new)}}
+		whole = []Change{{at, d.briefText(old), d.briefText(new)}}
 	}
 	old, new = canonical.AsGoMap(old), canonical.AsGoMap(new)
 	isSet := isBrief && isSmallSet(old) && isSmallSet(new)
@@ -127,7 +131,7 @@ func (d differ) compare(old, new reflect.Value, at string) (changes []Change) {
 		}
 		keys := map[string]reflect.Value{}
 		for _, key := range append(old.MapKeys(), new.MapKeys()...) {
-			keys[canonical.FormatValue(key, !d.isBrief)] = key
+			keys[d.namer.FormatValue(key, !d.isBrief)] = key
 		}
 		for _, name := range slices.SortedFunc(maps.Keys(keys), canonical.CompareText) {
 			changes = append(changes, d.compare(old.MapIndex(keys[name]), new.MapIndex(keys[name]), at+"["+name+"]")...)
@@ -144,10 +148,10 @@ func (d differ) compare(old, new reflect.Value, at string) (changes []Change) {
 // elements compares two slices or arrays.
 func (d differ) elements(old, new reflect.Value, at string) (changes []Change) {
 	from, n, m := 0, old.Len(), new.Len()
-	for from < min(n, m) && text(old.Index(from)) == text(new.Index(from)) {
+	for from < min(n, m) && d.text(old.Index(from)) == d.text(new.Index(from)) {
 		from++
 	}
-	for min(n, m) > from && text(old.Index(n-1)) == text(new.Index(m-1)) {
+	for min(n, m) > from && d.text(old.Index(n-1)) == d.text(new.Index(m-1)) {
 		n, m = n-1, m-1
 	}
 	index := func(v reflect.Value, i, n int) reflect.Value {
@@ -167,18 +171,18 @@ const nothing = "nothing"
 
 // text formats a value. The name of its type is shown only in interfaces, where the field does not
 // determine it.
-func text(v reflect.Value) string {
+func (d differ) text(v reflect.Value) string {
 	if !v.IsValid() {
 		return nothing
 	}
-	return canonical.FormatValue(v, false)
+	return d.namer.FormatValue(v, false)
 }
 
-func briefText(v reflect.Value) string {
+func (d differ) briefText(v reflect.Value) string {
 	if !v.IsValid() {
 		return nothing
 	}
-	return canonical.BriefValue(v)
+	return d.namer.BriefValue(v)
 }
 
 // parts compares two Parts. Fields are matched by name; those that exist only in the new value come

@@ -4,7 +4,7 @@ import { pathItems, showAgents, showNetwork } from "./show.js";
 import { showDetails } from "./details.js";
 import { fillDiagram, markDiagram, markRow, showSequence } from "./drawings.js";
 
-const { name, verdict, command, story, handlers, handlerOfStep, sequence, diagram, graph } = answers;
+const { name, verdict, command, story, handlers, handlerOfStep, remarks, sequence, diagram, graph } = answers;
 story.agents ||= [];
 story.steps ||= [];
 const steps = [story.start || {}, ...story.steps];
@@ -101,7 +101,9 @@ $("play").hidden = last === 0;
 $("sequence").parentElement.hidden = !sequence;
 $("diagram").parentElement.hidden = !diagram;
 
-const path = story.steps.map((step) => ({ Label: step.label, Text: `${step.who}: ${step.what}`, Fault: step.fault, Changes: changesOf(step) }));
+const path = story.steps.map((step, i) => ({
+  Label: step.label, Text: `${step.who}: ${step.what}`, Changes: changesOf(step), Remark: remarks[i], Fault: step.fault, Unusual: step.repeats || step.overtaken,
+}));
 $("path").replaceChildren(...pathItems({ Begins: labels[0] }, labelled, { path, run: { LoopFrom: story.loop_from } }, path, select));
 if (story.end?.note) $("path").after(element("small", {}, story.end.note));
 if (sequence) showSequence(sequence);

@@ -151,7 +151,8 @@ function fit(box) {
   const { width, height } = svg.viewBox.baseVal;
   const wide = (box.offsetWidth - 2) / width; // without scroll bars, which depend on the size
   const high = box.id === "diagram" ? (box.offsetHeight - 2) / height : 1;
-  const scale = Math.min(box.closest(".large") ? 1.5 : 1.1, Math.max(Math.min(wide, high), box.id === "diagram" ? 0.8 : 0.68));
+  const least = box.id === "diagram" ? 0.8 : wide >= 0.58 ? wide : 0.68; // somewhat smaller letters are better than changes out of sight
+  const scale = Math.min(box.closest(".large") ? 1.5 : 1.1, Math.max(Math.min(wide, high), least));
   for (const part of box.querySelectorAll("svg")) {
     part.setAttribute("width", Math.floor(width * scale));
     part.setAttribute("height", Math.ceil(part.viewBox.baseVal.height * scale));

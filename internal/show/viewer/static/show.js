@@ -57,8 +57,8 @@ export function pathItems(state, labelled, position, fullPath, jump) {
   const loop = position.run && position.run.LoopFrom;
   return [{ Text: "the start" }, ...fullPath].map((m, i) => {
     const again = Number.isInteger(loop) && i > loop;
-    const button = element("button", { "aria-current": i === position.path.length && "step", class: (m.Fault ? "fault " : "") + (again ? "again" : ""), title: again ? "repeats for ever" : m.Label },
-      element("i", {}, String(i)), element("span", {}, m.Text), element("small", {}, i ? m.Changes : labelled ? state.Begins : ""));
+    const button = element("button", { "aria-current": i === position.path.length && "step", class: (m.Fault || m.Unusual ? "fault " : "") + (again ? "again" : ""), title: again ? "repeats for ever" : m.Label },
+      element("i", {}, String(i)), element("span", {}, m.Text, m.Remark ? " " + m.Remark : ""), element("small", {}, i ? m.Changes : labelled ? state.Begins : ""));
     button.onclick = () => jump(i);
     return element("li", { class: i > position.path.length && "ahead" }, button);
   });
