@@ -53,6 +53,13 @@ const (
 	CachedResult // looking for one
 	Comparison   // of the values of two edges
 	Combination  // of states that a property reads, even if its result is stored
+
+	// Of a sweep.
+	BlockSetup // starting the workers for some blocks of calls, or recovering from a panic
+	BlockCall  // of a handler whose arguments are decoded already
+	BlockByte  // of its arguments and results
+	PartCheck  // the check of an EachAgent or EachPair, called directly
+	TableStep  // reading a step of its table, or comparing two guards
 	tasks
 )
 
@@ -71,6 +78,8 @@ var prices = [tasks]Work{
 	Move: 500, Number: 3, Source: 140, Draw: 30, Lookup: 150, Renumbering: 200, ReplayedMove: 300_000,
 
 	DiagramNode: 150, DiagramEdge: 4, CachedResult: 30, Comparison: 4, Combination: 400,
+
+	BlockSetup: 10_000, BlockCall: 300, BlockByte: 12, PartCheck: 80, TableStep: 25,
 }
 
 // Charge counts that the search does a task a number of times. It must not be called concurrently.

@@ -31,10 +31,12 @@ type suspect struct {
 	moves    []local.Move // that move, unless it panics
 }
 
-// isCheckDue reports whether the states so far are to be checked. Without that, a violation would be noticed only at the end, which
+// checkIfDue checks the states so far from time to time. Without that, a violation would be noticed only at the end, which
 // a broken system often lacks. The work grows fourfold between two checks, so that most of it goes into the search.
-func (s *space) isCheckDue() bool {
-	return s.panicked != nil || s.misseen != nil || s.Work() >= s.nextCheck
+func (s *space) checkIfDue(top *saturation) {
+	if s.panicked != nil || s.misseen != nil || s.Work() >= s.nextCheck {
+		s.check(s.reachedBy(top))
+	}
 }
 
 // check stops with errViolated if a property of safety is violated in some reached states, or by a move so far.
@@ -66,7 +68,7 @@ func (s *space) check(root node) {
 
 func (s *space) fail(found suspect) {
 	s.suspect = found
-	stopAt(errViolated)
+	StopAt(errViolated)
 }
 
 // failAtObserver fails in a state in which the observer panics at a move.
@@ -100,7 +102,7 @@ func (s *space) checkChanges(root node, i int) {
 		after := before.Clone()
 		after.Agents[m.Agent] = m.Next
 		s.Checker.EvaluateGiven(i, false, before, &after)
-		stopAt(s.Checker.Err)
+		StopAt(s.Checker.Err)
 		isExamined[m.Agent] = true
 	}
 }
@@ -110,7 +112,7 @@ func (s *space) doubtsAt(site *property.Site, x, y uint32) property.Doubts {
 		return doubts
 	}
 	doubts := s.Checker.Parts.Examine(site, x, y)
-	stopAt(s.Checker.Err)
+	StopAt(s.Checker.Err)
 	s.meter.countCall()
 	return doubts
 }
@@ -209,14 +211,14 @@ func (c *checking) setAll(f *global.State, s selection, values []uint32) {
 // evaluate returns the answer of a property, and the levels that it has read.
 func (c *checking) evaluate(i int, isCleared bool, f *global.State) (answer property.Answer, levels []int) {
 	if isReached := c.options.IsReached; isReached != nil && isReached(c.Checker.Properties[i].Name) {
-		stopAt(errReached)
+		StopAt(errReached)
 	}
 	answer, reads, _ := c.Checker.EvaluateGiven(i, isCleared, f, nil)
-	stopAt(c.Checker.Err)
+	StopAt(c.Checker.Err)
 	c.Charge(search.Combination, 1)
 	c.meter.countCall()
 	if reads.Network {
-		stopAt(errReadsNetwork)
+		StopAt(errReadsNetwork)
 	}
 	for a, isRead := range reads.Agents {
 		if isRead {
@@ -293,7 +295,7 @@ func (c *checking) examineProjection(p *property.Projection) (doubtful *global.S
 	c.combinations(c.root, classes, func(states []uint32) bool {
 		c.setAll(&f, classes, states)
 		holds := p.Holds(f.Agents)
-		stopAt(c.Checker.Err)
+		StopAt(c.Checker.Err)
 		c.Charge(search.Combination, 1)
 		c.meter.countCall()
 		if !holds {

@@ -49,6 +49,16 @@ func (c *contents) has(v content, message uint32) bool {
 	return isThere
 }
 
+// meetsAll reports whether a content has a message of each content in a list.
+func (c *contents) meetsAll(v, labels content) bool {
+	for _, label := range c.lists[labels] {
+		if !slices.ContainsFunc(c.lists[v], func(m uint32) bool { return c.has(label, m) }) {
+			return false
+		}
+	}
+	return true
+}
+
 // isBelow reports whether w has all messages of v, with as many copies, and more.
 func (c *contents) isBelow(v, w content) bool {
 	if v == w || c.sketches[v]&^c.sketches[w] != 0 {
@@ -61,4 +71,16 @@ func (c *contents) isBelow(v, w content) bool {
 		}
 	}
 	return len(missing) == 0
+}
+
+// renamed returns a content without copies, in which each message has its new name, unless that is Forgotten.
+func (c *contents) renamed(v content, names []uint32) content {
+	var messages []uint32
+	for _, m := range c.lists[v] {
+		if names[m] != Forgotten {
+			messages = append(messages, names[m])
+		}
+	}
+	slices.Sort(messages)
+	return c.of(slices.Compact(messages))
 }

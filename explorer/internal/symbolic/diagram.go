@@ -45,6 +45,7 @@ const (
 	opDeliverable
 	opEdit
 	opFire
+	opSaturate
 )
 
 // cached is the result of an operation. A newer one with the same hash replaces it.

@@ -132,18 +132,18 @@ func linkOf(sys global.System, message uint32) link {
 }
 
 // levelOf returns the level of a message that an agent sends. If the layout has no place for it, it stops with errNewRoute.
-func (s *space) levelOf(sender int, message uint32) int {
+func (s *saturator) levelOf(sender int, message uint32) int {
 	l := linkOf(s.Sys, message)
 	taken := s.routes.of(sender, l)
 	if !s.routes.seen[taken] {
 		s.routes.seen[taken] = true
-		stopAt(errNewRoute)
+		StopAt(errNewRoute)
 	}
 	return s.linkLevel[l]
 }
 
 // vectorOf returns the vector of a state.
-func (s *space) vectorOf(f global.State) []uint32 {
+func (s *saturator) vectorOf(f global.State) []uint32 {
 	inFlight := make([][]uint32, len(s.levels))
 	for _, m := range s.Sys.InFlight(f) {
 		l := linkOf(s.Sys, m)

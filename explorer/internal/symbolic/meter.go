@@ -15,18 +15,19 @@ type stop struct{ err error }
 
 // must returns a result, or ends the search with an error.
 func must[T any](result T, err error) T {
-	stopAt(err)
+	StopAt(err)
 	return result
 }
 
-func stopAt(err error) {
+// StopAt ends the current call of UntilStop with an error, unless that is nil.
+func StopAt(err error) {
 	if err != nil {
 		panic(stop{err})
 	}
 }
 
-// untilStop calls f, and returns the error with which that has stopped, or nil.
-func untilStop(f func()) (err error) {
+// UntilStop calls f, and returns the error with which that has stopped, or nil.
+func UntilStop(f func()) (err error) {
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
@@ -78,8 +79,8 @@ func (m *meter) poll() {
 	s.Charge(search.CachedResult, m.lookups)
 	s.Charge(search.Comparison, m.comparisons)
 	*m = meter{search: s}
-	stopAt(s.CheckLimits(0, 0))
-	stopAt(s.CheckMemory(s.Sys.Need()))
+	StopAt(s.CheckLimits(0, 0))
+	StopAt(s.CheckMemory(s.Sys.Need()))
 }
 
 // allocate returns a new slice, or ends the search if there is no memory for it, or if a node could not be an index in it.
@@ -89,7 +90,7 @@ func allocate[T any](m *meter, length int) []T {
 		if length > math.MaxInt32 {
 			need = math.MaxInt64 / 2
 		}
-		stopAt(m.search.CheckMemory(need))
+		StopAt(m.search.CheckMemory(need))
 		m.search.StoredBytes = max(m.search.StoredBytes, 2*need) // the nodes, their index and the cache grow together
 	}
 	return make([]T, length)

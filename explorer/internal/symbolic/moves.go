@@ -16,7 +16,8 @@ type edit struct {
 	level int
 
 	// Of a link, in this order.
-	needs  int // a message without which the move is impossible, or noMessage
+	needs  int     // a message without which the move is impossible, or noMessage
+	labels content // a list of contents, of each of which it needs one message; an edit with labels changes nothing
 	takes  bool
 	clears bool
 	sends  content
@@ -173,7 +174,7 @@ func (s *space) spendingOf(m local.Move) chain {
 	return s.restOf(m)
 }
 
-func (s *space) chainOf(e edit) chain {
+func (s *saturator) chainOf(e edit) chain {
 	c, isKnown := s.chains[e]
 	if !isKnown {
 		c = chain(len(s.edits))
@@ -187,7 +188,7 @@ func (s *space) chainOf(e edit) chain {
 const impossible = ^uint32(0)
 
 // edited returns a value after the first edit of a chain, or impossible.
-func (s *space) edited(c chain, value uint32) uint32 {
+func (s *saturator) edited(c chain, value uint32) uint32 {
 	e := &s.edits[c]
 	switch s.levels[e.level].kind {
 	case ofBudget:
@@ -196,12 +197,7 @@ func (s *space) edited(c chain, value uint32) uint32 {
 		}
 		return value - 1
 	case ofObserver:
-		next, err := s.observe(e.seen, value)
-		if _, isPanic := errors.AsType[*call.PanicError](err); isPanic { // as in transitionsOf
-			s.misseen = &observation{e.seen, value}
-			return impossible
-		}
-		return must(next, err)
+		return s.observed(e.seen, value)
 	}
 	result, ok := s.recall(opEdit, uint32(c), value)
 	if !ok {
@@ -214,15 +210,32 @@ func (s *space) edited(c chain, value uint32) uint32 {
 // observation is a state of the observer, with the number of a transition that it sees.
 type observation struct{ number, before uint32 }
 
+// observeOrNote is observe, but treats a panic as transitionsOf does.
+func (s *space) observeOrNote(number, before uint32) uint32 {
+	next, err := s.observe(number, before)
+	if _, isPanic := errors.AsType[*call.PanicError](err); isPanic {
+		s.misseen = &observation{number, before}
+		return impossible
+	}
+	return must(next, err)
+}
+
 // observe returns the state of the observer after it has seen the transition with a number.
 func (s *space) observe(number, before uint32) (uint32, error) {
 	seen, _ := s.Sys.Observer.Seen(number)
 	return s.Sys.Observer.Observe(before, &seen.Transition)
 }
 
-func (s *space) editedLink(e *edit, before content) content {
+func (s *saturator) editedLink(e *edit, before content) content {
 	if e.needs != noMessage && !s.contents.has(before, uint32(e.needs)) {
 		return impossible
+	}
+	if e.labels != 0 {
+		s.meter.countVisit(len(s.contents.lists[before]))
+		if !s.contents.meetsAll(before, e.labels) {
+			return impossible
+		}
+		return before
 	}
 	messages := slices.Clone(s.contents.lists[before])
 	s.meter.countVisit(len(messages))
@@ -242,7 +255,7 @@ func (s *space) editedLink(e *edit, before content) content {
 }
 
 // deliverable returns the messages to an agent that some vector of a node has, without copies.
-func (s *space) deliverable(at int, n node, agent int) content {
+func (s *saturator) deliverable(at int, n node, agent int) content {
 	if at > s.lastInbox[agent] {
 		return 0
 	}
@@ -263,7 +276,7 @@ func (s *space) deliverable(at int, n node, agent int) content {
 }
 
 // join returns the messages of two contents, without copies. v must have none.
-func (s *space) join(v, w content) content {
+func (s *saturator) join(v, w content) content {
 	if w == 0 || v == w {
 		return v
 	}

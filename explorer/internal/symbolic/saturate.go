@@ -1,13 +1,59 @@
 package symbolic
 
 import (
+	"cmp"
 	"container/heap"
 	"errors"
 	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/search"
 )
 
 // A node is saturated if the moves of the agents at its level and below lead to no vector that it does not cover. The search builds
 // only such nodes, from the bottom up. So the saturated node at the top is the set of all reachable states.
+
+// saturator builds such nodes for one layout. Its user supplies the moves.
+type saturator struct {
+	*search.Search
+	*diagram
+	*layout
+	routes routes
+
+	contents    *contents
+	edits       []edit // by chain, its first
+	chains      map[edit]chain
+	places      [][]place    // by agent and local state
+	saturations []saturation // by agent
+
+	makeMoves func(w *saturation, state uint32) // calls arrive for all moves of an agent in a local state
+	afterTurn func(top *saturation)             // is called whenever the first agent has made those of one state
+	observed  func(seen, before uint32) uint32  // the next state of the observer, or impossible
+
+	kept           node // no collection frees it
+	nextCollection int
+}
+
+func newSaturator(m *meter, known routes, o Options) *saturator {
+	s := &saturator{Search: m.search, routes: known, contents: newContents(), edits: []edit{{}}, chains: map[edit]chain{}}
+	s.layout = newLayout(known, known.order(beginners(s.Sys, s.Starts[0])))
+	below := make([]func(v, w uint32) bool, len(s.levels)+1)
+	for at, lv := range s.levels {
+		switch {
+		case o.KeepsCovered:
+		case lv.kind == ofLink:
+			below[at] = s.contents.isBelow
+		case lv.kind == ofBudget:
+			below[at] = cmp.Less[uint32]
+		}
+	}
+	s.diagram = newDiagram(below, m)
+	s.places = make([][]place, len(s.Sys.Agents))
+	for a, at := range s.agentLevel {
+		s.saturations = append(s.saturations, saturation{level: at, agent: a})
+	}
+	s.nextCollection = cmp.Or(o.FirstCollection, 1<<22)
+	return s
+}
 
 // place is what the search knows about a local state.
 type place struct {
@@ -53,7 +99,7 @@ func (s *space) begin(at int, vector []uint32) node {
 //
 // That is needless below the last agent that the chain wakes. Each move of such an agent was possible before the edits, too, and
 // commutes with them: it can only add to the links that they use. So its result is the edited form of a vector that the node covers.
-func (s *space) fire(at int, n node, c chain) node {
+func (s *saturator) fire(at int, n node, c chain) node {
 	if c == 0 {
 		return n
 	}
@@ -85,7 +131,7 @@ func (s *space) fire(at int, n node, c chain) node {
 }
 
 // saturate is pop for edges at the level of an agent, whose children are saturated. It makes the agent's moves until they add nothing.
-func (s *space) saturate(at, base int) node {
+func (s *saturator) saturate(at, base int) node {
 	w := &s.saturations[s.levels[at].index]
 	for _, e := range s.stack[base:] {
 		s.arrive(w, e.value, arrival{before: e.child}, 0)
@@ -95,10 +141,10 @@ func (s *space) saturate(at, base int) node {
 		s.collectIfDue()
 		state := w.waiting.pop()
 		if s.addArrivals(w, state) {
-			s.expand(w, state)
+			s.makeMoves(w, state)
 		}
-		if at == 0 && s.isCheckDue() {
-			s.check(s.reachedBy(w))
+		if at == 0 {
+			s.afterTurn(w)
 		}
 	}
 	result := s.reachedBy(w)
@@ -110,7 +156,7 @@ func (s *space) saturate(at, base int) node {
 }
 
 // arrive notes that some vectors occur with a local state.
-func (s *space) arrive(w *saturation, state uint32, a arrival, depth uint32) {
+func (s *saturator) arrive(w *saturation, state uint32, a arrival, depth uint32) {
 	s.places[w.agent] = extended(s.places[w.agent], state)
 	p := &s.places[w.agent][state]
 	p.depth = max(p.depth, depth)
@@ -126,7 +172,7 @@ func (s *space) arrive(w *saturation, state uint32, a arrival, depth uint32) {
 }
 
 // addArrivals adds those of a local state, and reports whether any vector is new.
-func (s *space) addArrivals(w *saturation, state uint32) bool {
+func (s *saturator) addArrivals(w *saturation, state uint32) bool {
 	p := &s.places[w.agent][state]
 	before := p.reached
 	hasGrown := false
@@ -176,7 +222,7 @@ func (s *space) noteFirst(m *move) {
 	}
 	s.changes = append(s.changes, m)
 	if s.Sys.Agents[m.Agent].States[m.Next].Halted { // the others must make no move from there
-		stopAt(errHalted)
+		StopAt(errHalted)
 	}
 }
 
@@ -189,7 +235,7 @@ func (s *space) canAfford(w *saturation, reached node, m *move) bool {
 }
 
 // reachedBy returns the node with all that a saturation has reached so far.
-func (s *space) reachedBy(w *saturation) node {
+func (s *saturator) reachedBy(w *saturation) node {
 	base := len(s.stack)
 	slices.Sort(w.states)
 	for _, state := range w.states {
@@ -202,11 +248,11 @@ func (s *space) reachedBy(w *saturation) node {
 //
 // It is called only between two turns of saturate. Every node that an unfinished call still needs is then on the stack, or is
 // part of a place: fire is given a part of an arrival, and no other operation leads to saturate.
-func (s *space) collectIfDue() {
+func (s *saturator) collectIfDue() {
 	if s.nodes < s.nextCollection {
 		return
 	}
-	var roots []node
+	roots := []node{s.kept}
 	for _, places := range s.places {
 		for i := range places {
 			roots = append(roots, places[i].reached)

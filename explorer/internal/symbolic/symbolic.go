@@ -6,7 +6,6 @@
 package symbolic
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -96,7 +95,7 @@ func Explore(s *search.Search, o Options) (r Result, err error) {
 		return Result{Ending: Uncovered}, s.Checker.Err
 	}
 	err = s.Sys.Caller.Watched(func() error {
-		return untilStop(func() { explore(s, starts, o, &r) })
+		return UntilStop(func() { explore(s, starts, o, &r) })
 	})
 	return r, s.Finish(err)
 }
@@ -109,7 +108,7 @@ func explore(se *search.Search, starts []global.State, o Options, r *Result) {
 	err := errNewRoute
 	for err == errNewRoute { // the table keeps all local transitions
 		s = newSpace(m, starts, known, o)
-		err = untilStop(s.reach)
+		err = UntilStop(s.reach)
 	}
 	_, isPanic := errors.AsType[*call.PanicError](err)
 	switch {
@@ -127,81 +126,60 @@ func explore(se *search.Search, starts []global.State, o Options, r *Result) {
 	case err == errReadsNetwork:
 		r.Ending = Uncovered
 	default:
-		stopAt(err)
+		StopAt(err)
 	}
 }
 
 // space is the search with one layout.
 type space struct {
-	*search.Search
-	*diagram
-	*layout
+	*saturator
 	options   Options
-	routes    routes
 	starts    []global.State
-	exhausted local.Needs // the budgets that are 0 from the start
+	exhausted local.Needs
 
-	contents    *contents
-	edits       []edit // by chain, its first
-	chains      map[edit]chain
-	moves       [][]move
-	places      [][]place    // by agent and local state
-	saturations []saturation // by agent
-	root        node         // the states of the last check; at the end, all that are reachable
+	moves [][]move
+	root  node // the states of the last check; at the end, all that are reachable
 
 	changes  []*move      // that have changed their agent since the last check
 	panicked *input       // or nil
 	misseen  *observation // one in which the observer has panicked, or nil
 	suspect  suspect
 
-	nextCheck      search.Work
-	nextCollection int
+	nextCheck search.Work
 }
 
 func newSpace(m *meter, starts []global.State, known routes, o Options) *space {
-	s := &space{Search: m.search, options: o, routes: known, starts: starts, contents: newContents()}
-	for i, b := range s.Sys.Budgets {
-		if s.Sys.Model.Budgets[b] == 0 {
-			s.exhausted |= 1 << i
-		}
-	}
-	s.layout = newLayout(known, known.order(s.beginners()))
-	below := make([]func(v, w uint32) bool, len(s.levels)+1)
-	for at, lv := range s.levels {
-		switch {
-		case o.KeepsCovered:
-		case lv.kind == ofLink:
-			below[at] = s.contents.isBelow
-		case lv.kind == ofBudget:
-			below[at] = cmp.Less[uint32]
-		}
-	}
-	s.diagram = newDiagram(below, m)
-	s.edits = []edit{{}}
+	s := &space{saturator: newSaturator(m, known, o), options: o, starts: starts, exhausted: Exhausted(m.search.Sys)}
 	s.moves = make([][]move, firstMoves)
-	s.chains = map[edit]chain{}
-	s.places = make([][]place, len(s.Sys.Agents))
-	for a, at := range s.agentLevel {
-		s.saturations = append(s.saturations, saturation{level: at, agent: a})
-	}
-	s.nextCollection = cmp.Or(o.FirstCollection, 1<<22)
+	s.makeMoves = s.expand
+	s.afterTurn = s.checkIfDue
+	s.observed = s.observeOrNote
 	return s
 }
 
+// Exhausted returns the budgets that are 0 from the start.
+func Exhausted(sys global.System) (budgets local.Needs) {
+	for i, b := range sys.Budgets {
+		if sys.Model.Budgets[b] == 0 {
+			budgets |= 1 << i
+		}
+	}
+	return budgets
+}
+
 // beginners reports, by agent, whether it sends a message at the start, or can do so without receiving one.
-func (s *space) beginners() []bool {
-	begins := make([]bool, len(s.Sys.Agents))
-	start := s.starts[0]
-	for _, m := range s.Sys.InFlight(start) {
-		if from := s.Sys.Messages[m].From; from != 0 {
+func beginners(sys global.System, start global.State) []bool {
+	begins := make([]bool, len(sys.Agents))
+	for _, m := range sys.InFlight(start) {
+		if from := sys.Messages[m].From; from != 0 {
 			begins[from-1] = true
 		}
 	}
 	sends := func(tr local.Transition) bool { return !tr.Fault && len(tr.Sent) > 0 }
 	for a, state := range start.Agents {
-		own, err := s.Sys.OwnMoves(a, state, s.exhausted)
+		own, err := sys.OwnMoves(a, state, Exhausted(sys))
 		if _, isPanic := errors.AsType[*call.PanicError](err); !isPanic { // the search meets that again
-			stopAt(err)
+			StopAt(err)
 		}
 		begins[a] = begins[a] || slices.ContainsFunc(own, sends)
 	}
@@ -213,7 +191,7 @@ func (s *space) reach() {
 	var vectors [][]uint32
 	for _, f := range s.starts {
 		if s.Sys.Halted(f) {
-			stopAt(errHalted)
+			StopAt(errHalted)
 		}
 		vectors = append(vectors, s.vectorOf(f))
 	}
@@ -234,11 +212,11 @@ func (s *space) decideSometimes(r *Result) {
 			continue
 		}
 		var reached *global.State
-		err := untilStop(func() { reached = c.find(i) })
+		err := UntilStop(func() { reached = c.find(i) })
 		switch {
 		case err == errReadsNetwork, err == errReached:
 		case err != nil:
-			stopAt(err)
+			StopAt(err)
 		case reached == nil:
 			r.Unreachable = append(r.Unreachable, p.Name)
 		default:

@@ -71,6 +71,7 @@ var inward = []string{
 	"explorer/internal/bfs",
 	"explorer/internal/pathsearch",
 	"explorer/internal/symbolic",
+	"explorer/internal/sweep",
 	"explorer/internal/hunt",
 	"explorer/internal/plain",
 	"explorer/internal/verdict",
