@@ -167,3 +167,14 @@ func TestAnOpenPropertySaysWhatHasStoppedItsProof(t *testing.T) {
 		}
 	}
 }
+
+func TestStrongFairnessIsAnAssumption(t *testing.T) {
+	for _, isStrong := range []bool{false, true} {
+		sys := spending(model.Eventually("p", func(v model.View) bool { return coins(v) < 0 }))
+		sys.Fairness = []model.Fairness{{Strong: isStrong, Class: model.Move.Label}}
+		r := explore(t, sys, explorer.Options{})
+		if strings.Contains(strings.Join(r.Assumptions, "\n"), "strong fairness") != isStrong {
+			t.Errorf("strong %t: %q", isStrong, r.Assumptions)
+		}
+	}
+}

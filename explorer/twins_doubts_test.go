@@ -125,17 +125,19 @@ func TestWhatElseThanAFixRemovesAViolation(t *testing.T) {
 			fixed.Fairness = []model.Fairness{{Class: model.Move.Label}}
 		}, nil, ""},
 		"fewer assumptions": {mode: afterBackup, change: func(broken, _ *model.System) { broken.Assumptions = survives(3) }},
-		"a drift that the bug does not need": {afterBackup, func(broken, fixed *model.System) {
+		"drift": {afterBackup, func(broken, fixed *model.System) {
 			type leased struct{ Lease model.Countdown }
 			expiry := model.Expiry[leased, any]("expire", 1, func(s *leased) *model.Countdown { return &s.Lease }, nil)
 			clock := model.Of(scripted[leased, any]{actions: []model.Action[leased, any]{expiry}})
 			broken.Agents, fixed.Agents, broken.Drift = append(broken.Agents, clock), append(fixed.Agents, clock), 1
-		}, []explorer.CaveatKind{explorer.CaveatIdleTimer}, ""},
-		"cuts that the bug does not need": {afterBackup, func(broken, fixed *model.System) {
+		}, []explorer.CaveatKind{explorer.CaveatIdleTimer, explorer.CaveatOtherSetting}, "a drift of 1"},
+		"cuts": {afterBackup, func(broken, fixed *model.System) {
 			broken.Budgets, fixed.Budgets = map[model.Budget]int{model.Partitions: 1}, map[model.Budget]int{model.Partitions: 1}
 			fixed.Cuts = broken.AllCuts()[:1]
-		}, nil, ""},
-		"the crash that the bug needs": {atOnce, func(_, fixed *model.System) { fixed.Crash = []model.ID{3} }, other, "--crash 3"},
+		}, other, "the cuts"},
+		"more faults":                         {mode: afterBackup, change: func(_, fixed *model.System) { fixed.Lossy = true }},
+		"a fault that the path does not need": {afterBackup, func(broken, _ *model.System) { broken.Lossy = true }, other, "--lossy"},
+		"the crash that the bug needs":        {atOnce, func(_, fixed *model.System) { fixed.Crash = []model.ID{3} }, other, "--crash 3"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			broken, fixed := backedUp(atOnce), backedUp(c.mode)

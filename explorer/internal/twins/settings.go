@@ -100,9 +100,8 @@ func (c *check) twinsIn(setting smaller.Setting) (broken, fixed model.System, ok
 	return broken, fixed, errBroken == nil && errFixed == nil
 }
 
-// differencesIn returns a clause for each part of a setting that is not the same for both twins, and can have removed the violation. The
-// faults, the network and the assumptions cannot have if the broken twin still fails with those of the fixed twin. fails tries that, in the
-// setting of its path.
+// differencesIn returns a clause for each part of a setting that is not the same for both twins, unless none can have removed a violation.
+// None can if the fixed twin only allows more, and the broken twin still fails with that. fails tries it, in the setting of its path.
 func (c *check) differencesIn(setting, ofPath smaller.Setting, fails func(*model.System) bool) []string {
 	broken, fixed, ok := c.twinsIn(setting)
 	if !ok {
@@ -110,7 +109,7 @@ func (c *check) differencesIn(setting, ofPath smaller.Setting, fails func(*model
 	}
 	differences := c.differences(broken, fixed)
 	failing, other, ok := c.twinsIn(ofPath)
-	if differences == nil || !ok {
+	if differences == nil || !ok || !c.allowsAll(&fixed, &broken) {
 		return differences
 	}
 	if variant := c.withPremises(failing, other); !fails(&variant) {
@@ -119,29 +118,69 @@ func (c *check) differencesIn(setting, ofPath smaller.Setting, fails func(*model
 	return c.differences(c.withPremises(broken, fixed), fixed)
 }
 
-// withPremises returns a broken twin with the faults, the network and the assumptions of a fixed twin.
-func (c *check) withPremises(broken, fixed model.System) model.System {
-	broken.Network, broken.Lossy, broken.Budgets, broken.Cuts = fixed.Network, fixed.Lossy, fixed.Budgets, fixed.Cuts
-	broken.Wipe, broken.Restart, broken.Crash = fixed.Wipe, fixed.Restart, fixed.Crash
-	broken.SlowRestarts, broken.TimersLast, broken.Drift = fixed.SlowRestarts, fixed.TimersLast, fixed.Drift
-	broken.Fairness = fixed.Fairness
-	if hasSameTypes(&broken, &fixed) {
-		broken.Assumptions = fixed.Assumptions
-	} else { // those of the fixed twin cannot read its states
-		broken.Assumptions = slices.DeleteFunc(slices.Clone(broken.Assumptions), func(a model.Assumption) bool {
-			return !slices.ContainsFunc(fixed.Assumptions, func(b model.Assumption) bool { return a.Name == b.Name })
-		})
+// allowsAll reports whether the setting of a fixed twin has all faults and timings that the setting of a broken twin has.
+func (c *check) allowsAll(fixed, broken *model.System) bool {
+	lacksBudget := func(b model.Budget) bool {
+		most, isLimited := fixed.Budgets[b]
+		needed, wasLimited := broken.Budgets[b]
+		return isLimited && (!wasLimited || most < needed)
 	}
+	lacksFault := func(f model.Fault) bool {
+		if !f.Allowed(broken) {
+			return false
+		}
+		lacksAgent := f.Agents != nil && !isSubset(f.Agents(broken), f.Agents(fixed))
+		return !f.Allowed(fixed) || lacksBudget(f.Budget) || lacksAgent
+	}
+	hasFaults := !slices.ContainsFunc(model.Faults(), lacksFault) && isSubset(cutNames(broken), cutNames(fixed))
+	hasTimings := !lacksBudget(model.Timeouts) && fixed.Drift >= broken.Drift && (broken.TimersLast || !fixed.TimersLast)
+	hasSameRules := fixed.Network == broken.Network && fixed.SlowRestarts == broken.SlowRestarts
+	return hasFaults && hasTimings && hasSameRules && isSubset(c.assumptionNames(fixed), c.assumptionNames(broken))
+}
+
+func isSubset[T comparable](part, whole []T) bool {
+	return !slices.ContainsFunc(part, func(x T) bool { return !slices.Contains(whole, x) })
+}
+
+func cutNames(sys *model.System) (names []string) {
+	for _, cut := range sys.AllCuts() {
+		names = append(names, cut.String())
+	}
+	return names
+}
+
+// assumptionNames names the assumptions of a system, and that of the violated property.
+func (c *check) assumptionNames(sys *model.System) (names []string) {
+	for _, a := range sys.Assumptions {
+		names = append(names, a.Name)
+	}
+	for _, p := range sys.Properties {
+		if p.Name == c.property && p.Stop != nil && p.Stop.Name != "" {
+			names = append(names, p.Stop.Name)
+		}
+	}
+	return names
+}
+
+// withPremises returns a broken twin with the faults, the timings and the assumptions of a fixed twin that allows all that it does.
+func (c *check) withPremises(broken, fixed model.System) model.System {
+	broken.Lossy, broken.Budgets, broken.Cuts = fixed.Lossy, fixed.Budgets, fixed.Cuts
+	broken.Wipe, broken.Restart, broken.Crash = fixed.Wipe, fixed.Restart, fixed.Crash
+	broken.TimersLast, broken.Drift = fixed.TimersLast, fixed.Drift
+	broken.Fairness = fixed.Fairness
+	broken.Assumptions = slices.DeleteFunc(slices.Clone(broken.Assumptions), func(a model.Assumption) bool {
+		return !slices.Contains(c.assumptionNames(&fixed), a.Name)
+	})
 	p := pair{property: c.property}
 	broken.Properties = slices.Clone(broken.Properties)
-	if own, other := p.propertyIn(&broken), p.propertyIn(&fixed); own != nil && other != nil && own.Kind == other.Kind && other.ImpliedBy == "" {
-		own.Stop = other.Stop
+	if own, other := p.propertyIn(&broken), p.propertyIn(&fixed); own != nil && other != nil && other.Stop == nil {
+		own.Stop = nil
 	}
 	return broken
 }
 
 func (c *check) differences(broken, fixed model.System) (differences []string) {
-	before, after := partsOf(&broken, c.broken.Algorithm, c.property), partsOf(&fixed, c.fixed.Algorithm, c.property)
+	before, after := c.partsOf(&broken, c.broken.Algorithm), c.partsOf(&fixed, c.fixed.Algorithm)
 	for i := range before {
 		if before[i] != after[i] {
 			differences = append(differences, fmt.Sprintf("the broken twin has %s, and the fixed twin has %s", before[i], after[i]))
@@ -154,9 +193,9 @@ func (c *check) differences(broken, fixed model.System) (differences []string) {
 	return differences
 }
 
-// partsOf describes the parts of a setting, for a property. It leaves out what can choose the fix: the name of the algorithm, and
+// partsOf describes the parts of a setting. It leaves out what can choose the fix: the name of the algorithm, and
 // the parameters that are no sizes. The algorithm can be nil.
-func partsOf(sys *model.System, algorithm *model.Algorithm, property string) []string {
+func (c *check) partsOf(sys *model.System, algorithm *model.Algorithm) []string {
 	s := trace.SettingOf(sys)
 	sizes := map[string]int{}
 	if algorithm != nil {
@@ -167,20 +206,9 @@ func partsOf(sys *model.System, algorithm *model.Algorithm, property string) []s
 		}
 	}
 	s.Params = sizes
-	var starts, cuts, assumptions []string
+	var starts []string
 	for _, other := range s.OtherStarts {
 		starts = append(starts, strings.Join(printable.Assignments(other), " "))
-	}
-	for _, cut := range sys.AllCuts() {
-		cuts = append(cuts, cut.String())
-	}
-	for _, a := range sys.Assumptions {
-		assumptions = append(assumptions, a.Name)
-	}
-	for _, p := range sys.Properties {
-		if p.Name == property && p.Stop != nil && p.Stop.Name != "" {
-			assumptions = append(assumptions, p.Stop.Name)
-		}
 	}
 	fairness := map[string]int{}
 	for _, f := range sys.Fairness {
@@ -188,7 +216,7 @@ func partsOf(sys *model.System, algorithm *model.Algorithm, property string) []s
 	}
 	return []string{
 		strings.Join(s.Flags()[2:], " "), // the first two are --algo and its value
-		setText("other starts", starts), setText("cuts", cuts), setText("assumptions", assumptions),
+		setText("other starts", starts), setText("cuts", cutNames(sys)), setText("assumptions", c.assumptionNames(sys)),
 		setText("rules of fairness", printable.Assignments(fairness)),
 		"a drift of " + strconv.Itoa(sys.Drift),
 	}

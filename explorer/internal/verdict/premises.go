@@ -19,7 +19,7 @@ type premises struct{ *search.Search }
 // Premises returns the assumptions of a search that is over, and notes about them. isExhaustive is as for Of.
 func Premises(s *search.Search, isExhaustive bool) (assumptions, notes []string) {
 	r := premises{s}
-	assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions(), r.arrivals())
+	assumptions = slices.Concat(assumptionsOf(r.Sys.Model), r.assumedStops(), r.uncheckedStarts(), r.skippedMoves(), r.forcedActions(), r.arrivals(), r.strongFairness())
 	if r.Left == 0 && isExhaustive && r.Panic == nil && r.Worst() < 0 {
 		assumptions = append(assumptions, DiskAssumptions(s)...)
 	}
@@ -69,6 +69,15 @@ func (r premises) arrivals() []string {
 		return nil
 	}
 	return []string{"every message arrives in the end"}
+}
+
+// strongFairness returns an assumption if a property of infinite runs can rest on it, as one that needs a retry to get through any number of losses.
+func (r premises) strongFairness() []string {
+	isStrong := slices.ContainsFunc(r.Sys.Model.Fairness, func(f model.Fairness) bool { return f.Strong })
+	if !isStrong || !r.Checker.Any(func(p *property.Property) bool { return p.Kind.Liveness() }) {
+		return nil
+	}
+	return []string{"a move with strong fairness happens if it is possible again and again"}
 }
 
 // assumedStops returns what the properties assume about infinite runs.

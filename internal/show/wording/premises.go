@@ -2,6 +2,7 @@ package wording
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -44,6 +45,9 @@ func premises(r *explorer.Report, reader Reader) (lines []string) {
 		}
 		lines = append(lines, faults(r.Setting))
 		add("proved", quoted(e.Proved, "and")+anyNumberOf(e))
+	}
+	if reader.Reader == knob.Test { // the title of the command says so
+		add("only some agents can fail", failingAgents(without(r.Setting, e.AnyNumberOf)))
 	}
 	if reader.IsVerbose && e.Proved != nil {
 		add("proved by", method(r))
@@ -93,6 +97,22 @@ func faults(s trace.Setting) string {
 		return "faults allowed: none"
 	}
 	return s.Allowed()
+}
+
+// failingAgents names the agents of each fault that not all can have, or returns "".
+func failingAgents(s trace.Setting) string {
+	var parts []string
+	add := func(b model.Budget, agents []model.ID) {
+		limit, isLimited := s.Budgets[b.String()]
+		isAllowed := len(agents) > 0 && (!isLimited || limit > 0)
+		if isAllowed && len(agents) < s.Agents {
+			parts = append(parts, fmt.Sprintf("%s of the IDs %s", b, strings.Trim(fmt.Sprint(agents), "[]")))
+		}
+	}
+	add(model.Wipes, s.Wipe)
+	add(model.Restarts, s.Restart)
+	add(model.Crashes, s.Crash)
+	return strings.Join(parts, "; ")
 }
 
 // without returns a setting that allows none of the faults with some budgets.

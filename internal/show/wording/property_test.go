@@ -71,3 +71,11 @@ func TestShareOfWalks(t *testing.T) {
 		}
 	}
 }
+
+func TestATestNamesTheAgentsThatCanFail(t *testing.T) {
+	r := &explorer.Report{Verdict: explorer.Holds}
+	r.Agents, r.Restart, r.Crash = 3, []model.ID{1, 2}, model.IDs(3)
+	if got := strings.Join(OfTest(r).Premises, "\n"); !strings.HasSuffix(got, "\nonly some agents can fail: restarts of the IDs 1 2") {
+		t.Error(got)
+	}
+}
