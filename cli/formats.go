@@ -52,6 +52,8 @@ func writeSequence(c *command.Call, w io.Writer, chart *sequence.Chart) error {
 		render = chart.Mermaid
 	case ext == ".txt", c.String("sequence") == "-" && terminal.Is(c.Stdout):
 		render = chart.Text
+	case ext != ".svg" && ext != "":
+		c.Logf("warning: --sequence %s gets SVG: the other formats are .png, .mmd and .txt", c.String("sequence"))
 	}
 	_, err := io.WriteString(w, render())
 	return err

@@ -149,7 +149,15 @@ func (p Program) Algorithm(name string) (*model.Algorithm, error) {
 		}
 		names = append(names, a.Name)
 	}
+	if isOfUsersCode(name) {
+		hint = "to check your own system, name its Go test, as in " + p.Invocation + " explore ./PACKAGE.TestName, or pass it to cli.Main"
+	}
 	return nil, Hintf(hint, "there is no algorithm %q%s", name, didYouMean("", name, names))
+}
+
+// isOfUsersCode reports whether a name looks like that of a folder, a Go file or a test.
+func isOfUsersCode(name string) bool {
+	return strings.ContainsAny(name, "./") || strings.HasPrefix(name, "Test")
 }
 
 // System makes the system of a setting.

@@ -2,12 +2,14 @@ package command
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	urfave "github.com/urfave/cli/v2"
 	"github.com/xrash/smetrics"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/model"
 )
 
 // run calls a command. --help, anywhere, shows its help instead.
@@ -54,7 +56,7 @@ func (c *Call) helpArguments(name string, args []string) []string {
 // the value of --algo.
 func (c *Call) Parse(command *Command, args []string) error {
 	c.command = command
-	flags, arguments, err := separateFlags(command, args)
+	flags, arguments, err := separateFlags(command, args, c.Algorithms)
 	if err != nil {
 		return err
 	}
@@ -91,7 +93,7 @@ func WantsHelp(args []string) bool {
 // urfave/cli parses without surprises. So flags can be anywhere, and a value can start with a dash.
 // Unlike urfave/cli, it rejects repeated flags, empty values and missing values. After "--" there are
 // only arguments; "-" alone is an argument.
-func separateFlags(command *Command, args []string) (flags []string, arguments []argument, err error) {
+func separateFlags(command *Command, args []string, algorithms []model.Algorithm) (flags []string, arguments []argument, err error) {
 	seen := map[string]bool{}
 	var next argument // what is known of the next word, if it is an argument
 	for len(args) > 0 {
@@ -112,7 +114,10 @@ func separateFlags(command *Command, args []string) (flags []string, arguments [
 		name, value, hasValue := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(arg, "-"), "-"), "=")
 		flag := command.flag(name)
 		if flag == nil {
-			return nil, nil, Usagef("%s has no flag --%s%s", command.Name, name, didYouMean("--", name, command.flagNames()))
+			if !hasValue && len(args) > 0 {
+				value = args[0]
+			}
+			return nil, nil, unknownFlag(command, name, value, algorithms)
 		}
 		if seen[name] && !flag.Repeatable {
 			return nil, nil, Usagef("--%s is given twice", name)
@@ -139,6 +144,20 @@ func separateFlags(command *Command, args []string) (flags []string, arguments [
 		next = argument{after: flag, value: value}
 	}
 	return flags, arguments, nil
+}
+
+// unknownFlag returns the error for a flag that a command lacks. value is the word that follows it.
+func unknownFlag(command *Command, name, value string, algorithms []model.Algorithm) error {
+	hasParam := func(a model.Algorithm) bool {
+		return slices.ContainsFunc(a.Params, func(p model.Param) bool { return p.Name == name })
+	}
+	if command.flag("param") == nil || !slices.ContainsFunc(algorithms, hasParam) {
+		return Usagef("%s has no flag --%s%s", command.Name, name, didYouMean("--", name, command.flagNames()))
+	}
+	if _, err := strconv.Atoi(value); err != nil {
+		value = "N"
+	}
+	return Usagef("%s has no flag --%s: did you mean --param %[2]s=%s?", command.Name, name, value)
 }
 
 // isFlag reports whether an argument after a flag is another flag of the command,

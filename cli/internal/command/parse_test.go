@@ -41,7 +41,7 @@ func TestSeparateFlags(t *testing.T) {
 		{"---one 2", "", "", "do has no flag ---one: did you mean --one?"},
 	}
 	for _, test := range tests {
-		flags, arguments, err := separateFlags(command, strings.Fields(test.args))
+		flags, arguments, err := separateFlags(command, strings.Fields(test.args), nil)
 		if text(err) != test.err {
 			t.Errorf("%q: error %q, not %q", test.args, text(err), test.err)
 			continue
