@@ -33,7 +33,7 @@ func (w Want) current(sys *model.System, r *explorer.Report) Want {
 	return w
 }
 
-// asReleased returns the report with which to compare w. Commit df836cc7 called some results untested that are only caveats. If w
+// asReleased returns the report with which to compare w. Release v0.1.4 called some results untested that are only caveats. If w
 // expects that, the result is a copy of the report with those verdicts. Otherwise it is the report itself.
 func (w Want) asReleased(r *explorer.Report) *explorer.Report {
 	old := *r

@@ -10,7 +10,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// oldService returns a service that charges twice. Release 02006a8 has written the path of each to
+// oldService returns a service that charges twice. Release v0.1.0 has written the path of each to
 // testdata/02006a8, so they must not change.
 func oldService(name string) Test[int] {
 	bank := NewExternal[string]("bank")

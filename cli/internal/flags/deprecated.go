@@ -27,7 +27,7 @@ func readFormerReductions(c *command.Call, o *explorer.Options) {
 	}
 }
 
-// readFormerFaults reads the faults that a service had in release 02006a8, where its fakes and processes were
+// readFormerFaults reads the faults that a service had in release v0.1.0, where its fakes and processes were
 // agents. It warns of each one that means something else today, and returns the number of lost messages.
 func readFormerFaults(c *command.Call, base *trace.Setting) (lost int) {
 	inheritFaults(c, base)

@@ -28,7 +28,7 @@ func ReadService(c *command.Call, base *trace.Setting) *model.System {
 			params[budgets[b]] = Number(c, flag, 0, math.MaxInt16, 0)
 		case c.Bool("faults"):
 			params[budgets[b]] = 1
-		case base.Algo != "" && len(base.Params) == 0: // a file of release 02006a8
+		case base.Algo != "" && len(base.Params) == 0: // a file of release v0.1.0
 			params[budgets[b]] = base.Budgets[b.String()]
 		}
 	}

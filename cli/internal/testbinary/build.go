@@ -63,7 +63,7 @@ func Build(ctx context.Context, pkg, temp string) (program, dir string, err erro
 // connect adds the command line to the tests of a package.
 func (b *builder) connect(p listedPackage) error {
 	if _, err := b.find(caulkModule + "/internal/servicetest"); err != nil {
-		return nil // in release 02006a8, a build tag does that
+		return nil // in release v0.1.0, a build tag does that
 	}
 	source := fmt.Sprintf("package %s_test\n\nimport caulkCommandLine %q\n\nfunc init() { caulkCommandLine.ConnectTest() }\n", p.Name, cliPackage)
 	return b.addFile(filepath.Join(p.Dir, "caulk_command_overlay_test.go"), source)
@@ -79,7 +79,7 @@ func (b *builder) link(pkg, program string) error {
 	cache, _ := os.UserCacheDir()
 	kept := filepath.Join(cmp.Or(cache, b.temp), "caulk", "last-test")
 	_ = copyProgram(kept, program)
-	tags := "caulk" // release 02006a8 needs it
+	tags := "caulk" // release v0.1.0 needs it
 	for flag := range strings.FieldsSeq(b.env.GOFLAGS) {
 		if own, ok := strings.CutPrefix(strings.TrimLeft(flag, "-"), "tags="); ok {
 			tags = "caulk," + own

@@ -43,7 +43,7 @@ type Header struct {
 	Endless    bool             `json:"endless,omitempty"`  // see Result
 	search.Counts
 
-	Evidence *property.Evidence `json:"evidence,omitempty"` // nil in the checkpoints of c1c735ed and earlier releases
+	Evidence *property.Evidence `json:"evidence,omitempty"` // nil in the checkpoints of v0.1.3 and earlier releases
 
 	// The format v1 had two layouts. Only the first, whose states cannot be read, has these fields.
 	Engine int      `json:"engine,omitempty"`

@@ -13,7 +13,7 @@ import (
 	"github.com/caulk-go/caulk/trace"
 )
 
-// In release 02006a8, each fake and then each process was an agent, and calls and answers were messages. Jobs began and ended, and time
+// In release v0.1.0, each fake and then each process was an agent, and calls and answers were messages. Jobs began and ended, and time
 // passed, without a move. This file reads such a path as events, and executes them under today's rules.
 
 // IsOld reports whether a path of a service is an old one. Today a service is a single agent.

@@ -6,7 +6,7 @@
 //   - Cues are moves that still mean something when others have changed (cues.go). They serve to shrink an execution (shrink.go), and to
 //     repeat it with more turns for its loops (parking.go).
 //   - Names are the steps of a path file, which can come from another version of the service or of caulk (stored.go).
-//   - Events are the steps of a file of release 02006a8 (old.go).
+//   - Events are the steps of a file of release v0.1.0 (old.go).
 //
 // The result is always an execution of package rules. So a violation in it is real, however tolerantly the path was read.
 package script

@@ -288,7 +288,7 @@ func ends(text string) (head, tail string) {
 }
 
 var (
-	joinedBegin = regexp.MustCompile(`(?i)\.(begin|start transaction)\b[^;]*; `) // b6f0cc2 sent it with the next statement
+	joinedBegin = regexp.MustCompile(`(?i)\.(begin|start transaction)\b[^;]*; `) // v0.1.1 sent it with the next statement
 	errorText   = regexp.MustCompile(` returns error: .*`)
 	byteCount   = regexp.MustCompile(` ?\(\d+ bytes\)`) // after a text that has been shortened
 )
