@@ -12,7 +12,7 @@ import (
 )
 
 // lastReleases are the releases whose source the tests take from the Git history.
-var lastReleases = []string{"c1c735ed", "df836cc7"}
+var lastReleases = []string{"df836cc7", "7cd03fe7"}
 
 var withHistory = flag.Bool("history", false, "run the tests that need the source of the last releases")
 

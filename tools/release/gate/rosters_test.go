@@ -8,7 +8,10 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
+	"time"
 )
 
 // observeBackup opens the folders of a store whose nodes were stopped. The nodes must still know each
@@ -46,8 +49,43 @@ func observeLostDisk(s subject, _ facts) facts {
 	return facts{question: "exits, and says so"}
 }
 
+var (
+	countOfWipes = regexp.MustCompile(`\d+ wipes`)
+	oldValue     = regexp.MustCompile(`old\d`)
+)
+
+// observeWiped opens the folders of a store whose third node has started from a backup, and has set it aside. The nodes must
+// remember that wipe, and the backup must still open.
+func observeWiped(s subject, _ facts) facts {
+	flags := []string{"--wipe", "all", "--max-wipes", "1"}
+	s.unpackNodes()
+	again, aside := s.in(s.t, s.dir), s.in(s.t, s.dir)
+	found := observeStore(s, flags...)
+
+	check(s.t, os.RemoveAll(filepath.Join(again.dir, "mark7", "data-2")))
+	nodes := again.nodes("mark7", "300ms", flags...)
+	wipes := ""
+	for start := time.Now(); wipes == "" && time.Since(start) < patience; { // the count takes some packets
+		nodes[1].ask("GET /get?key=k0")
+		_, status := nodes[0].ask("GET /status")
+		wipes = countOfWipes.FindString(status)
+	}
+	found["after one more wipe"] = wipes
+
+	third := filepath.Join(aside.dir, "mark7", "data-3")
+	check(s.t, os.Rename(glob(s.t, third, "node.db.before-*")[0], filepath.Join(third, "node.db")))
+	_, status := aside.node(aside.sockets(), 2, "mark7", "1h", flags...).ask("GET /status")
+	found["what was set aside"] = fmt.Sprint(slices.Compact(slices.Sorted(slices.Values(oldValue.FindAllString(status, -1)))))
+	return found
+}
+
 // observePackedStore is observeLargeStore for files that are packed with gzip.
 func observePackedStore(s subject, _ facts) facts {
+	s.unpackNodes()
+	return observeLargeStore(s, nil)
+}
+
+func (s subject) unpackNodes() {
 	for _, file := range glob(s.t, s.dir, "mark7/*/*.gz") {
 		packed, err := gzip.NewReader(strings.NewReader(read(s.t, file)))
 		check(s.t, err)
@@ -56,5 +94,4 @@ func observePackedStore(s subject, _ facts) facts {
 		check(s.t, os.WriteFile(strings.TrimSuffix(file, ".gz"), content, 0o600))
 		check(s.t, os.Remove(file))
 	}
-	return observeLargeStore(s, nil)
 }

@@ -3,10 +3,12 @@ package gate
 import (
 	"crypto/sha256"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -98,18 +100,21 @@ func observeShards(s subject, _ facts) facts {
 	report := decode[struct {
 		Verdict string
 		Walks   int
+		Caveats []struct{ Kind string }
 	}](s.t, r.stdout)
-	return facts{"merged": fmt.Sprintf("verdict %s, walks %d", report.Verdict, report.Walks)}
+	return facts{"merged": fmt.Sprintf("verdict %s, walks %d", report.Verdict, report.Walks), "caveats": fmt.Sprint(report.Caveats)}
 }
 
 // storeArtifacts stores the artifacts of a scenario that caulk show reads.
 func storeArtifacts(s subject) {
 	out := s.t.TempDir()
 	s.user().goCommand("test", "-vet=off", "./told", "-artifacts", "-outputdir", out)
-	for _, name := range []string{"outcome.json", "report.json", "sequence.svg"} {
-		content := read(s.t, glob(s.t, out, "*/*/"+name)[0])
-		check(s.t, os.WriteFile(filepath.Join(s.dir, name), []byte(content), 0o644))
-	}
+	check(s.t, filepath.WalkDir(out, func(file string, d fs.DirEntry, err error) error { // the depth of the folder depends on the release of Go
+		if err != nil || !slices.Contains([]string{"outcome.json", "report.json", "sequence.svg"}, d.Name()) {
+			return err
+		}
+		return os.WriteFile(filepath.Join(s.dir, d.Name()), []byte(read(s.t, file)), 0o644)
+	}))
 }
 
 var stepOfStory = regexp.MustCompile(`(?m)^ *(\d+)  (.*)$`)
