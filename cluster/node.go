@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/internal/sys/authority"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner"
@@ -44,7 +45,8 @@ func (c *cluster) start() error {
 			System: c.o.System, Self: id, Peers: addresses, Data: filepath.Join(c.o.Dir, fmt.Sprintf("data-%d", id)),
 			Trace: filepath.Join(c.o.Dir, "trace"), Timer: c.o.Timer, Timers: c.o.Timers, Faults: c.o.Faults,
 			Log: func(line string) {
-				if c.o.Log != nil {
+				// A run has new ports, which no earlier cluster knows. With a name, caulk node would refuse its data.
+				if c.o.Log != nil && line != unchecked.Unnamed {
 					c.o.Log(c.o.System.NameOf(id) + ": " + line)
 				}
 			},

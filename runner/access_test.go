@@ -192,8 +192,7 @@ func TestSenderChecksReceiver(t *testing.T) {
 	}
 }
 
-// After a renewal, the next packet takes a new connection, and the link sees no error. On a tcp
-// network, an error would lose the messages.
+// After a renewal, the next packet takes a new connection, and the link sees no error.
 func TestRenewalLosesNoPacket(t *testing.T) {
 	a := authority.New()
 	receiver := newShop(t, func(c *Config) { c.Self, c.TLS = 2, certified(t, a, 2) })

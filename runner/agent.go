@@ -31,6 +31,12 @@ type agent struct {
 	halted         bool
 	shown          shownState
 
+	runs     *runs     // as the node knew them before the current step
+	timeouts int       // of this incarnation
+	isFresh  bool      // the agent has only begun, without a value
+	isSealed bool      // the roster has a seal
+	busyAt   time.Time // when the queues were last seen in use
+
 	probes, persists pacer
 	owesProbes       bool // the timers were not probed after the last step
 	isPersistImpure  bool
@@ -47,8 +53,8 @@ type agent struct {
 // lost its storage.
 //
 // The incarnation is stored before any message contains it, so it is never used twice. A new agent
-// is stored in the state after its first step.
-func (a *agent) begin(stored record, found bool, start continuity.Start) error {
+// is stored in the state after its first step. hasQueues says that the node has those of its last run.
+func (a *agent) begin(stored record, found bool, start continuity.Start, hasQueues bool) error {
 	n := a.n
 	_, refusal := n.roster.own()
 	own, err := n.proposeStamp(start)
@@ -56,6 +62,7 @@ func (a *agent) begin(stored record, found bool, start continuity.Start) error {
 		return err
 	}
 	a.Incarnation, a.countdowns = own.Incarnation, newCountdowns(&n.c)
+	a.beginConnections()
 	step := tracelog.Step{Move: tracelog.Wipe}
 	restarts := n.node.Persists() && stored.kept != nil
 	switch {
@@ -67,19 +74,22 @@ func (a *agent) begin(stored record, found bool, start continuity.Start) error {
 	}
 	endsRefusal := refusal != stamp{} && own.Override > refusal.Override
 	if restarts && (endsRefusal || own.Incarnation > stored.incarnation+1) {
-		n.uncheckedWipe("can have lost data, and goes on with an old state")
+		n.uncheckedFault(model.Wipes, "can have lost data, and goes on with an old state")
 	}
-	times := max(1, own.Incarnation-own.Override)
-	if n.node.Persists() && !restarts { // checkWipes counts these
-		times = 1
+	n.checkStart(step.Move)
+	if step.Move != tracelog.Begin && !hasQueues {
+		n.loseQueues()
 	}
-	n.checkStart(step.Move, times)
 	persistsOnlyNow := n.node.Persists() && !restarts // an earlier version can have had no persistent state
+	storesMessages := false
 	if !found || persistsOnlyNow {
-		stored, err = a.firstRecord(step)
+		stored, storesMessages, err = a.firstRecord(step)
 		if err != nil {
 			return err
 		}
+	}
+	if !storesMessages {
+		a.sealIfEmpty()
 	}
 	a.durable, a.keptBytes = stored.durable, len(stored.kept)
 	if n.node.Persists() {
@@ -93,6 +103,7 @@ func (a *agent) begin(stored record, found bool, start continuity.Start) error {
 	}
 	n.roster.saved(positionOf(a.durable))
 	head := a.head()
+	head.HasQueues = hasQueues
 	if restarts {
 		head.Kept = stored.kept
 	}
@@ -102,18 +113,30 @@ func (a *agent) begin(stored record, found bool, start continuity.Start) error {
 	return a.step(step) // the first commit of the loop sends its messages
 }
 
-// firstRecord returns the record of a new agent after its first step.
-func (a *agent) firstRecord(step tracelog.Step) (r record, err error) {
+// beginConnections begins the connections of a new run on tcp.
+func (a *agent) beginConnections() {
+	n := a.n
+	n.births.begin(&n.c, a.Incarnation, int(time.Now().UnixNano()))
+	a.runs = n.births.load()
+	if a.runs != nil && a.runs.isRestart { // the peers send in vain until they hear of it
+		for _, l := range n.links {
+			l.mustGreet()
+		}
+	}
+}
+
+// firstRecord returns the record of a new agent after its first step, and whether that step sends messages.
+func (a *agent) firstRecord(step tracelog.Step) (r record, sends bool, err error) {
 	step.Point = a.Point
 	o, err := a.n.machine.Execute(&step, nil)
 	if err != nil {
-		return r, a.stepError(step, err)
+		return r, false, a.stepError(step, err)
 	}
 	r.durable = tracelog.Point{Incarnation: a.Incarnation, Seq: 1}
 	if a.n.node.Persists() {
 		r.kept, err = a.n.machine.Kept(a.Agent, o.After)
 	}
-	return r, err
+	return r, len(o.Sent) > 0, err
 }
 
 // head returns the first line of a trace file that starts in the current state.
@@ -121,7 +144,7 @@ func (a *agent) head() tracelog.Head {
 	m := a.n.machine
 	h := tracelog.Head{
 		Schema: tracelog.Schema, Setting: trace.SettingOf(m.Sys), Point: a.Point, Local: slices.Sorted(maps.Keys(m.Sys.LocalParams())),
-		States: m.StateTypes[a.Agent-1], Messages: m.Messages, Migrations: m.Migrations(a.Agent), At: time.Now().UnixMicro(),
+		States: m.StateTypes[a.Agent-1], Messages: m.Messages, Migrations: m.Migrations(a.Agent), Tick: a.n.tick, At: time.Now().UnixMicro(),
 	}
 	if a.Seq > 0 {
 		h.State = a.encoded()
@@ -147,8 +170,7 @@ func (a *agent) stateDigest() string {
 // machine.ErrDisabled if an own action is not possible, and then changes nothing. All other errors
 // end the node.
 func (a *agent) step(s tracelog.Step) error {
-	began := time.Now()
-	s.Point, s.At = a.Point, began.UnixMicro()
+	s.Point, s.At = a.Point, time.Now().UnixMicro()
 	s.Seq++
 	before := a.state
 	if s.Move == tracelog.Act {
@@ -167,9 +189,10 @@ func (a *agent) step(s tracelog.Step) error {
 		s.After, s.Sent, s.Choices = a.stateDigest(), o.Sent, o.Chosen.Indexes
 		a.n.tracer.write(tracelog.Line{Step: &s})
 	}
-	a.countdowns.apply(o.Timing, began)
+	a.countdowns.apply(o.Timing)
+	a.checkStep(&s)
 	for i, m := range o.Sent {
-		a.out = append(a.out, message{seq: s.Seq, index: i, to: m.To, body: m.Body})
+		a.out = append(a.out, message{incarnation: s.Incarnation, seq: s.Seq, index: i, to: m.To, toBirth: a.runs.addressee(m.To), body: m.Body})
 	}
 	return nil
 }
@@ -220,15 +243,20 @@ func cut(text string) string {
 // the persistent state has changed.
 func (a *agent) commit() error {
 	n := a.n
-	if a.Seq == a.committed {
-		return a.saveRoster()
-	}
-	n.tracer.flush() // first, because the trace must contain every stored step
-	if err := a.persist(); err != nil {
-		return err
+	written := a.reviewSeal()
+	hasSteps := a.Seq != a.committed
+	if hasSteps {
+		n.tracer.flush() // first, because the trace must contain every stored step
+		if err := a.persist(); err != nil {
+			return err
+		}
 	}
 	if err := a.saveRoster(); err != nil {
 		return err
+	}
+	written()
+	if !hasSteps {
+		return nil
 	}
 	n.tracer.write(tracelog.Line{Commit: &tracelog.Commit{Point: a.Point, At: time.Now().UnixMicro()}})
 	n.tracer.flush()
@@ -293,8 +321,10 @@ func (a *agent) saveRoster() error {
 func (n *Node) deliver(m message) {
 	switch {
 	case m.to == n.c.Self:
-		ref := tracelog.Ref{Point: tracelog.Point{Agent: m.to, Incarnation: n.agent.Incarnation, Seq: m.seq}, Index: m.index}
-		n.enqueue(packetHead{from: m.to}, n.delivery(m.to, &ref, m.body))
+		if dropped := n.inbox.loopBack(n.delivery(m.to, new(m.ref(m.to)), m.body)); dropped > 0 {
+			n.vitals.dropped.Add(int64(dropped))
+			n.logDrop("messages from agent %d are dropped: too many wait for this node", m.to)
+		}
 	case n.c.System.Has(m.to) == nil:
 		n.linkTo(m.to).deliver(m)
 	default:

@@ -47,7 +47,8 @@ func (n *Node) Send(ctx context.Context, message any) error {
 	return n.request(ctx, n.delivery(n.callers.newID(), nil, text).step)
 }
 
-// Propose calls the agent's method Start with a value.
+// Propose calls the agent's method Start with a value. A search does that only once, on a fresh agent, so the node
+// reports any later call in [Status].Unchecked.
 func (n *Node) Propose(ctx context.Context, value string) error {
 	if !n.node.CanStart() {
 		return fmt.Errorf("agent %d of %s takes no values: %w", n.c.Self, n.c.System.Name, errors.ErrUnsupported)

@@ -147,13 +147,16 @@ func TestAnswersAreSentOnce(t *testing.T) {
 	l := newLink(n, 2)
 	l.deliver(message{seq: 1, body: []byte("message")})
 	l.deliverAnswer(message{to: 9, body: []byte("answer")})
-	p, _ := l.next(1)
-	if !strings.HasSuffix(string(p.text), "answer") || l.sent(&p, errRejected) || !strings.HasSuffix(string(p.text), "message") {
+	p, _ := l.next()
+	if !strings.HasSuffix(string(p.text), "answer") || l.sent(p, errRejected) {
+		t.Errorf("it sends %q, and does not repeat it", p.text)
+	}
+	if p, _ = l.next(); !strings.HasSuffix(string(p.text), "message") || !l.sent(p, nil) {
 		t.Errorf("it repeats %q", p.text)
 	}
 	n.roster.hear(2, nil)
 	l.deliverAnswer(message{to: 9})
-	if p, _ := l.next(2); !p.isEmpty() || n.vitals.droppedAnswers.Load() != 2 {
+	if p, _ := l.next(); !p.isEmpty() || n.vitals.droppedAnswers.Load() != 2 {
 		t.Errorf("a node that is known to be old gets %+v", p)
 	}
 }

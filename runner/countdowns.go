@@ -14,35 +14,55 @@ type countdowns struct {
 	expiries []model.NodeAction
 	tick     time.Duration
 	due      []time.Time // by countdown; zero if it is stopped
+	now      time.Time   // the instant at which the current step happens for the countdowns
+}
+
+// tickOf returns the length of a tick, or 0 if the agent has no countdowns.
+func tickOf(c *Config) time.Duration {
+	if len(model.Countdowns(c.System.Node(c.Self))) == 0 {
+		return 0
+	}
+	return cmp.Or(c.Timer, DefaultTimer)
 }
 
 func newCountdowns(c *Config) *countdowns {
 	expiries := model.Countdowns(c.System.Node(c.Self))
-	return &countdowns{expiries: expiries, tick: cmp.Or(c.Timer, DefaultTimer), due: make([]time.Time, len(expiries))}
+	return &countdowns{expiries: expiries, tick: tickOf(c), due: make([]time.Time, len(expiries)), now: time.Now()}
 }
 
-// apply starts and stops countdowns for a step that began at a time.
-func (c *countdowns) apply(t model.Timing, began time.Time) {
+// advance sets the instant of the next step. If a countdown has run out, it returns its action, which must be that step. The instant
+// is then the end of the countdown, because no step of the model is late: after a pause, a lease that an expiry starts is not longer.
+func (c *countdowns) advance() (action string, isDue bool) {
+	if len(c.expiries) == 0 {
+		return "", false
+	}
+	c.now = time.Now()
+	action, due, isRunning := c.next()
+	if !isRunning || due.After(c.now) {
+		return "", false
+	}
+	c.now = due
+	return action, true
+}
+
+// apply starts and stops countdowns for the current step.
+func (c *countdowns) apply(t model.Timing) {
 	for i, a := range c.expiries {
 		switch {
 		case t.Started>>i&1 != 0:
-			c.due[i] = began.Add(time.Duration(a.Ticks) * c.tick)
+			c.due[i] = c.now.Add(time.Duration(a.Ticks) * c.tick)
 		case t.Stopped>>i&1 != 0:
 			c.due[i] = time.Time{}
 		}
 	}
 }
 
-// next returns the action of the running countdown that expires first, and the time until then. ok is false if none runs.
-func (c *countdowns) next() (action string, left time.Duration, ok bool) {
-	var first time.Time
+// next returns the action of the running countdown that expires first, and its end. ok is false if none runs.
+func (c *countdowns) next() (action string, first time.Time, ok bool) {
 	for i, due := range c.due {
 		if !due.IsZero() && (!ok || due.Before(first)) {
 			action, first, ok = c.expiries[i].Name, due, true
 		}
 	}
-	if !ok {
-		return "", 0, false
-	}
-	return action, time.Until(first), true
+	return action, first, ok
 }

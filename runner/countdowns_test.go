@@ -4,6 +4,7 @@ import (
 	"errors"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -113,4 +114,78 @@ func TestCountdownHasNoDurationOfItsOwn(t *testing.T) {
 	if err := c.Check(); err == nil || !strings.Contains(err.Error(), `timer "lease ends" is a countdown`) {
 		t.Errorf("the error is %v", err)
 	}
+}
+
+// landlord has a lease of 3 ticks, and then a grace of 3. It tells clients whether either runs, and calls pause in an action that is never possible.
+type landlord struct{ pause func() }
+
+type estate struct{ Lease, Grace model.Countdown }
+
+func (landlord) Fresh(model.ID, []model.ID, int) (s estate, _ []model.Message[bool]) {
+	s.Lease.Start()
+	return s, nil
+}
+
+func (landlord) Receive(s estate, m model.Message[bool]) (estate, []model.Message[bool]) {
+	return s, []model.Message[bool]{{To: m.From, Body: s.Lease.Running() || s.Grace.Running()}}
+}
+
+func (l landlord) Actions() []model.Action[estate, bool] {
+	return []model.Action[estate, bool]{
+		model.Expiry("lease ends", 3, func(s *estate) *model.Countdown { return &s.Lease }, func(s estate) (estate, []model.Message[bool]) {
+			s.Grace.Start()
+			return s, nil
+		}),
+		model.Expiry[estate, bool]("grace ends", 3, func(s *estate) *model.Countdown { return &s.Grace }, nil),
+		{Name: "tidy", Kind: model.Step, Do: func(s estate) (estate, []model.Message[bool], bool) {
+			l.pause()
+			return s, nil, false
+		}},
+	}
+}
+
+// The node pauses after it has looked at its countdowns, and before it looks at its requests.
+func TestAPauseProlongsNoLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		agent := landlord{sync.OnceFunc(func() { <-time.After(8 * time.Second) })}
+		n, err := Start(Config{System: model.System{Agents: []model.Node{model.Of(agent)}}, Self: 1, Timer: time.Second})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer n.Wait()
+		defer n.Stop()
+		<-time.After(7 * time.Second)
+		if runs, err := n.Call(t.Context(), false); runs != false {
+			t.Errorf("after 7 ticks, the answer is %v, %v", runs, err)
+		}
+	})
+}
+
+// greeter is a tenant that sends a message, because a Transport gets no packets without any.
+type greeter struct{ tenant }
+
+func (g greeter) Fresh(self model.ID, all []model.ID, _ int) (tenancy, []model.Message[coin]) {
+	s, _ := g.tenant.Fresh(self, all, 0)
+	return s, model.ToOthers(self, all, coin(1))
+}
+
+func TestOtherTicksAndTooManyTimeoutsAreReported(t *testing.T) {
+	sys := model.System{Agents: []model.Node{model.Of(greeter{}), model.Of(greeter{})}, Drift: 1, Budgets: map[model.Budget]int{model.Timeouts: 0}}
+	synctest.Test(t, func(t *testing.T) {
+		var w wires
+		for _, id := range sys.Population() {
+			n, err := Start(Config{System: sys, Self: id, Transport: &w, Timer: time.Duration(id) * time.Second})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer n.Wait()
+			defer n.Stop()
+			w[id].Store(n)
+		}
+		<-time.After(time.Minute)
+		s, err := w[1].Load().Status(t.Context())
+		if err != nil || len(s.Unchecked) != 2 || !strings.HasSuffix(s.Unchecked[0], "--max-timeouts unlimited") || !strings.Contains(s.Unchecked[1], "a drift of 3 ticks") {
+			t.Errorf("the status is %+v, %v", s, err)
+		}
+	})
 }

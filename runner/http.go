@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -10,6 +11,8 @@ import (
 	"net/http"
 	"strconv"
 	"time"
+	"unicode/utf16"
+	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/model"
 )
@@ -20,7 +23,7 @@ import (
 //	GET  /status?state=none                 the same without the state, which can be large
 //	POST /propose {"value": V}              {} when Start with this value is durable
 //	POST /input   {"action": NAME}          {} when the own action is durable; 409 if it is not possible now
-//	POST /put     {"key": K, "value": V}    {} when it is done; both are required
+//	POST /put     {"key": K, "value": V}    {} when it is done; both are required, and must be UTF-8
 //	GET  /get?key=K                         {"value": V}
 //	GET  /healthz                           {} if the node works; otherwise 503
 //	GET  /readyz                            {} if a request succeeds now; otherwise 503
@@ -82,6 +85,9 @@ func (c *clientAPI) routes() http.Handler {
 		if in.Key == nil || in.Value == nil {
 			return badRequest{errors.New(`"key" or "value" is missing`)}
 		}
+		if !isUnicode(in.text) {
+			return badRequest{errors.New("the key or the value is not valid UTF-8, and JSON would change it: encode other bytes, for example as base64")}
+		}
 		_, err := n.Ask(ctx, in.Client, model.Request{Number: in.Number, Put: true, Key: *in.Key, Value: *in.Value})
 		return err
 	}))
@@ -98,6 +104,38 @@ type requestBody struct {
 	Number int     `json:"number"`
 	Key    *string `json:"key"`
 	Value  *string `json:"value"`
+
+	text []byte // as it was sent
+}
+
+// isUnicode reports whether the strings in valid JSON have only characters. A decoder replaces all else by U+FFFD.
+func isUnicode(text []byte) bool {
+	for rest := text; ; {
+		at := bytes.IndexByte(rest, '\\')
+		if at < 0 {
+			return utf8.Valid(text)
+		}
+		rest = rest[at:]
+		switch first := escapedRune(rest); {
+		case !utf16.IsSurrogate(first):
+			rest = rest[2:]
+		case utf16.DecodeRune(first, escapedRune(rest[escapeLength:])) == utf8.RuneError:
+			return false
+		default:
+			rest = rest[2*escapeLength:]
+		}
+	}
+}
+
+const escapeLength = len(`\u0000`)
+
+// escapedRune returns the number in the escape \uXXXX with which a text begins, or 0.
+func escapedRune(text []byte) rune {
+	if len(text) < escapeLength || !bytes.HasPrefix(text, []byte(`\u`)) {
+		return 0
+	}
+	number, _ := strconv.ParseUint(string(text[2:escapeLength]), 16, 16) // 0 after an error
+	return rune(number)
 }
 
 // serve returns a handler that writes the result of answer as JSON.
@@ -201,8 +239,12 @@ func fail(w http.ResponseWriter, status int, err error) {
 // servePost returns a handler that decodes the body, and answers {} if do succeeds.
 func (c *clientAPI) servePost(do func(ctx context.Context, in requestBody) error) http.HandlerFunc {
 	return c.serve(func(r *http.Request) (any, error) {
-		var in requestBody
-		d := json.NewDecoder(r.Body)
+		text, err := io.ReadAll(r.Body)
+		if err != nil {
+			return nil, badRequest{err}
+		}
+		in := requestBody{text: text}
+		d := json.NewDecoder(bytes.NewReader(text))
 		d.DisallowUnknownFields()
 		if err := d.Decode(&in); err != nil {
 			return nil, badRequest{fmt.Errorf("invalid body: %w", err)}

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -11,7 +12,8 @@ import (
 // event is a step that waits for the loop. Its cause is a message from another agent, or a client's
 // request.
 type event struct {
-	step tracelog.Step // has no move if it is a request for the status
+	step   tracelog.Step // has no move if it is a request for the status
+	origin origin
 
 	// done is called by the loop when the step is durable, or with ErrDisabled or ErrBusy. It is nil for
 	// messages of agents.
@@ -44,37 +46,78 @@ type inbox struct {
 	turn    int      // the next queue to read
 
 	wake chan struct{} // has a token if there are new events
+
+	hasArrival bool          // a message of a peer has arrived since takeArrival
+	held       chan struct{} // while the storage has a seal; it is closed when that is removed
 }
 
 type sender struct {
 	queue[event]
-	incarnation, number int // of the last packet
+	lastPacket
+	isHeld bool // messages have arrived under a seal
+}
+
+// lastPacket is what a node remembers of the packets of a peer.
+type lastPacket struct {
+	Incarnation int  `json:"incarnation"`
+	Number      int  `json:"number"`
+	IsUncertain bool `json:"uncertain,omitempty"` // an earlier run can have received later packets
 }
 
 func newInbox(sys *model.System) *inbox {
 	return &inbox{senders: make([]sender, len(sys.Agents)+1), wake: make(chan struct{}, 1)}
 }
 
-// receive adds the messages of a packet, unless a newer packet has arrived. Messages of the agent
-// to itself have number 0, and are always accepted. A node that has lost its disk can use an
-// incarnation again, but the numbers of its packets always grow. dropped counts the messages that are lost.
-func (b *inbox) receive(from model.ID, incarnation, number int, events ...event) (isNew bool, dropped int) {
+// receipt says what has become of a packet.
+type receipt struct {
+	isNew      bool // it is neither a repetition nor late
+	isDoubtful bool // an earlier run can have had it, so its messages are dropped
+	hasGap     bool // an earlier packet with messages has not arrived
+	dropped    int  // messages that are lost
+}
+
+// receive adds the messages of a packet, unless a newer packet has arrived. A node that has lost its disk can use an
+// incarnation again, but the numbers of its packets always grow.
+func (b *inbox) receive(h packetHead, events ...event) (r receipt) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	s := &b.senders[from-1]
-	if number > 0 && incarnation <= s.incarnation && number <= s.number {
-		if number < s.number {
-			dropped = len(events)
+	s := &b.senders[h.from-1]
+	if h.incarnation <= s.Incarnation && h.number <= s.Number {
+		if h.number < s.Number && !h.link.isKnown { // otherwise it is a late copy, or has left a gap
+			r.dropped = len(events)
 		}
-		return false, dropped
+		return r
 	}
-	s.incarnation, s.number = incarnation, number
+	isFirstSinceLoss := s.IsUncertain && s.Number == 0
+	r = receipt{isNew: true, hasGap: h.link.previous > s.Number && !isFirstSinceLoss}
+	// The sender has finished all earlier packets before it addresses this run.
+	s.lastPacket = lastPacket{h.incarnation, h.number, s.IsUncertain && !h.isToThisRun}
+	if s.IsUncertain && h.mayBeSeen {
+		r.isDoubtful, r.dropped = true, len(events)
+		return r
+	}
+	if len(events) > 0 {
+		b.hasArrival, s.isHeld = true, b.held != nil
+	}
+	r.dropped = b.add(s, events)
+	return r
+}
+
+// add appends events to a queue, and returns how many it has dropped to make room. The caller holds the lock.
+func (b *inbox) add(s *sender, events []event) (dropped int) {
 	for _, e := range events {
 		s.insert(len(s.waiting), e)
 		dropped += s.trim()
 	}
 	wake(b.wake)
-	return true, dropped
+	return dropped
+}
+
+// loopBack adds a message of the agent to itself.
+func (b *inbox) loopBack(e event) (dropped int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.add(&b.senders[e.step.Message.From-1], []event{e})
 }
 
 // clear removes the messages of a sender.
@@ -82,6 +125,78 @@ func (b *inbox) clear(from model.ID) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.senders[from-1].queue = queue[event]{}
+}
+
+// forget records that an earlier run can have received any packets.
+func (b *inbox) forget() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for i := range b.senders {
+		b.senders[i].IsUncertain = true
+	}
+}
+
+// sealed returns the messages of a peer, and its last packet.
+func (b *inbox) sealed(from model.ID) sealedSender {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	s := sealedSender{lastPacket: b.senders[from-1].lastPacket}
+	for _, e := range b.senders[from-1].waiting {
+		s.Waiting = append(s.Waiting, sealedMessage{*e.step.Message.Ref, e.step.Message.Body})
+	}
+	return s
+}
+
+// restore is the inverse of sealed.
+func (b *inbox) restore(from model.ID, last lastPacket, events []event) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.senders[from-1].lastPacket = last
+	b.hasArrival = b.hasArrival || len(events) > 0
+	b.add(&b.senders[from-1], events)
+}
+
+// takeArrival reports whether a message of a peer has arrived since its last call.
+func (b *inbox) takeArrival() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	hasArrival := b.hasArrival
+	b.hasArrival = false
+	return hasArrival
+}
+
+// holdIfEmpty holds back the confirmations of packets until release, unless it already does, or a message of an agent waits.
+func (b *inbox) holdIfEmpty() (isHeld bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	hasMessages := func(s sender) bool { return len(s.waiting) > 0 }
+	if b.held != nil || slices.ContainsFunc(b.senders[:len(b.senders)-1], hasMessages) {
+		return false
+	}
+	b.held = make(chan struct{})
+	return true
+}
+
+func (b *inbox) release() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.held != nil {
+		close(b.held)
+	}
+	b.held = nil
+	for i := range b.senders {
+		b.senders[i].isHeld = false
+	}
+}
+
+// holding returns a channel that is closed when the packets of a peer may be confirmed, or nil if they may be now.
+func (b *inbox) holding(from model.ID) <-chan struct{} {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !b.senders[from-1].isHeld {
+		return nil
+	}
+	return b.held
 }
 
 // request adds a client's request. It returns false if the queue is full, or too slow for the request.
@@ -102,14 +217,14 @@ func (b *inbox) request(e event) bool {
 
 // pop removes the next event that the agent accepts, taking the senders in turn. On an ordered
 // network, a message that is not accepted delays the messages behind it. Clients are not ordered.
-func (b *inbox) pop(ordered bool, accepts func(*tracelog.Step) bool) (e event, ok bool) {
+func (b *inbox) pop(ordered bool, accepts func(*event) bool) (e event, ok bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for range b.senders {
 		s := &b.senders[b.turn]
 		b.turn = (b.turn + 1) % len(b.senders)
 		for i := range s.waiting {
-			if accepts(&s.waiting[i].step) {
+			if accepts(&s.waiting[i]) {
 				return s.take(i), true
 			}
 			if ordered && s != &b.senders[len(b.senders)-1] {

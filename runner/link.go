@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"net/url"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 const (
@@ -18,6 +20,9 @@ const (
 	greetTime  = 500 * time.Millisecond // a new process waits for at most this time for what its peers know of it
 	outageTime = 3 * time.Second        // a peer that cannot be reached for longer is named in the log
 	packetSize = 1 << 20                // the maximum size of a packet with several messages
+
+	maxNumbers  = 4 * binary.MaxVarintLen64 // what a packet needs for a message, besides its body
+	maxOverhead = 16 << 10                  // and for its head
 )
 
 // link queues the messages to one agent until the transport accepts them. It also injects the
@@ -37,23 +42,31 @@ type link struct {
 	faults         injector
 	queue[message]                // sorted by due
 	answers        queue[message] // to clients; they are apart, so that they displace no messages
+	pending        *packet        // until the transport has accepted it
+	number         int            // of the last packet
+	previous       int            // see linkHead
 	dropped        int
 	owesGreeting   bool
-	busy           bool // the transport is sending a packet
 	failing        bool // the last call of Send returned an error
 	connected      bool // see PeerStatus
 }
 
 // message is a message to an agent or a client.
 type message struct {
-	seq, index int // the step that sent it, and its index in that step
-	to         model.ID
-	body       []byte
-	due        time.Time // the link does not send it earlier
-	request    int       // of an answer: the hash of the only request that can take it; 0: any
+	incarnation, seq, index int // the step that sent it, and its index in that step
+
+	to      model.ID
+	toBirth int // see origin
+	body    []byte
+	due     time.Time // the link does not send it earlier
+	request int       // of an answer: the hash of the only request that can take it; 0: any
 }
 
 func (m message) size() int { return len(m.body) }
+
+func (m message) ref(from model.ID) tracelog.Ref {
+	return tracelog.Ref{Point: tracelog.Point{Agent: from, Incarnation: m.incarnation, Seq: m.seq}, Index: m.index}
+}
 
 func newLink(n *Node, to model.ID) *link {
 	return &link{
@@ -91,8 +104,22 @@ func (l *link) deliverAnswer(m message) {
 func (l *link) clear() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.dropped += len(l.waiting)
-	l.queue = queue[message]{}
+	l.dropped += l.unsent()
+	l.queue, l.pending, l.previous = queue[message]{}, nil, 0
+}
+
+// unsent returns the number of messages that the transport has not accepted yet. The caller holds the lock.
+func (l *link) unsent() int {
+	if l.pending == nil {
+		return len(l.waiting)
+	}
+	return len(l.waiting) + len(l.pending.messages)
+}
+
+func (l *link) hasMessages() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.unsent() > 0
 }
 
 // notify starts the transmission of queued messages. It never blocks.
@@ -107,10 +134,9 @@ func (l *link) notify() {
 // run sends one packet after another, and repeats each until the transport accepts it.
 func (l *link) run(ctx context.Context) {
 	greeted := sync.OnceFunc(func() { close(l.greeted) })
-	greetAfter := minPause
-	// Numbers start with the time, because an agent without a disk restarts with incarnation 0.
-	for number := int(time.Now().UnixNano()); ctx.Err() == nil; number++ {
-		p, wait := l.next(number)
+	greetAfter, pause := minPause, minPause
+	for ctx.Err() == nil {
+		p, wait := l.next()
 		if p.isEmpty() {
 			if l.needsGreeting() {
 				l.greet(ctx, p.text)
@@ -121,11 +147,14 @@ func (l *link) run(ctx context.Context) {
 			sleep(ctx, wait, l.wake)
 			continue
 		}
-		pause := minPause
-		for ctx.Err() == nil && !l.sent(&p, l.send(ctx, p.text)) {
-			sleep(ctx, pause, nil)
-			pause = min(2*pause, maxPause)
+		isDone := l.sent(p, l.send(ctx, p.text))
+		greeted()
+		if isDone {
+			pause = minPause
+			continue
 		}
+		sleep(ctx, pause, nil)
+		pause = min(2*pause, maxPause)
 	}
 }
 
@@ -170,8 +199,8 @@ func (l *link) mustGreet() {
 	wake(l.wake)
 }
 
-// needsGreeting reports whether the agent has an address at which it has not answered, or disagrees with this node
-// about a stamp. A Transport of the user gets a packet without messages only in the second case.
+// needsGreeting reports whether the agent has an address at which it has not answered, or has to hear the stamps
+// of this node. A Transport of the user gets a packet without messages only in the second case.
 func (l *link) needsGreeting() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -192,75 +221,112 @@ func (l *link) greet(ctx context.Context, empty []byte) {
 	l.owesGreeting = l.owesGreeting && err != nil
 }
 
-// packet is a packet that the link sends. Its answers come after its messages.
+// packet is a packet that the link sends. Its messages have the same incarnation and addressee.
 type packet struct {
-	text              []byte
-	messages, answers int
-	answersAt         int // their offset in the text
+	messages, answers []message
+
+	number   int
+	isRepeat bool // see linkHead
+	toRun    int
+	text     []byte // of the last attempt
 }
 
-func (p packet) isEmpty() bool { return p.messages+p.answers == 0 }
+func (p *packet) isEmpty() bool { return len(p.messages)+len(p.answers) == 0 }
 
-func (p packet) hasRoom(m message) bool { return p.isEmpty() || len(p.text)+len(m.body) < packetSize }
-
-// next returns a packet with the messages that are due. If there are none, it also returns the time to wait.
-func (l *link) next(number int) (p packet, wait time.Duration) {
+// next returns the packet to repeat, or one with the messages that are due. If there are none, it also returns the time to wait.
+func (l *link) next() (p *packet, wait time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	stamps, isOld := l.n.roster.tell(l.to)
-	p.text = slices.Clip(l.prefix)
-	if !isOld || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
-		p.text = withField(l.prefix, stampsField, stamps)
+	p = l.pending
+	if p == nil {
+		p, wait = l.fill()
 	}
-	p.text = appendNumbers(p.text, int(l.n.c.Self), l.n.roster.incarnation(), number)
-	if l.n.waitError() != nil { // the node takes no part
-		l.busy = false
-		return p, waitPause
+	if !p.isEmpty() {
+		l.pending = p
 	}
-	now, wait := time.Now(), time.Hour // or until notify
-	for len(l.waiting) > 0 && p.hasRoom(l.waiting[0]) {
-		if left := l.waiting[0].due.Sub(now); left > 0 {
-			wait = left
-			break
-		}
-		p.text = appendMessage(p.text, l.take(0))
-		p.messages++
+	if !p.isRepeat {
+		// Numbers follow the time, because an agent without a disk restarts with incarnation 0.
+		l.number = max(l.number+1, int(time.Now().UnixNano()))
+		p.number, p.toRun = l.number, l.n.roster.runOf(l.to)
 	}
-	if isOld {
-		l.n.dropAnswers(len(l.answers.waiting), "its client can be at a node of an earlier caulk: upgrade that node")
-		l.answers = queue[message]{}
-	}
-	p.answersAt = len(p.text)
-	for len(l.answers.waiting) > 0 && p.hasRoom(l.answers.waiting[0]) {
-		p.text = appendMessage(p.text, l.answers.take(0))
-		p.answers++
-	}
-	l.busy = !p.isEmpty()
+	p.text = l.encode(p)
 	return p, wait
 }
 
+// fill takes what is due from the queues.
+func (l *link) fill() (p *packet, wait time.Duration) {
+	p = &packet{}
+	if l.n.waitError() != nil { // the node takes no part
+		return p, waitPause
+	}
+	size := 0
+	hasRoom := func(m message) bool { return p.isEmpty() || size+m.size()+maxOverhead < packetSize }
+	now, wait := time.Now(), time.Hour // or until notify
+	for len(l.waiting) > 0 && hasRoom(l.waiting[0]) {
+		m := l.waiting[0]
+		if left := m.due.Sub(now); left > 0 {
+			wait = left
+			break
+		}
+		if !p.isEmpty() && !sharePacket(p.messages[0], m) {
+			break
+		}
+		p.messages = append(p.messages, l.take(0))
+		size += m.size() + maxNumbers
+	}
+	if l.n.roster.isOld(l.to) {
+		l.n.dropAnswers(len(l.answers.waiting), "its client can be at a node of an earlier caulk: upgrade that node")
+		l.answers = queue[message]{}
+	}
+	for len(l.answers.waiting) > 0 && hasRoom(l.answers.waiting[0]) {
+		size += l.answers.waiting[0].size() + maxNumbers
+		p.answers = append(p.answers, l.answers.take(0))
+	}
+	return p, wait
+}
+
+func sharePacket(a, b message) bool { return a.incarnation == b.incarnation && a.toBirth == b.toBirth }
+
+// encode returns the text of a packet, with the present stamps.
+func (l *link) encode(p *packet) []byte {
+	h, incarnation := l.n.ownLinkHead(), l.n.roster.incarnation()
+	h.previous, h.isRepeat, h.toRun = l.previous, p.isRepeat, p.toRun
+	if len(p.messages) > 0 {
+		h.toBirth, incarnation = p.messages[0].toBirth, p.messages[0].incarnation
+	}
+	text := slices.Clip(l.prefix)
+	if !l.n.roster.isOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
+		text = withField(l.prefix, stampsField, h.append(l.n.roster.tell(l.to)))
+	}
+	text = appendNumbers(text, int(l.n.c.Self), incarnation, p.number)
+	for _, m := range slices.Concat(p.messages, p.answers) {
+		text = appendMessage(text, m)
+	}
+	return text
+}
+
 // sent records the result of sending a packet, and reports whether to continue with the next one.
-func (l *link) sent(p *packet, err error) bool {
+func (l *link) sent(p *packet, err error) (isDone bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.failing, l.connected, l.busy = err != nil, err == nil, false
-	if err == nil {
-		return true
+	l.failing, l.connected = err != nil, err == nil
+	if err != nil {
+		// Answers are sent only once: they soon come too late, and a node of an earlier release refuses them for ever.
+		l.n.dropAnswers(len(p.answers), "the node of its client cannot be reached")
+		p.answers = nil
 	}
-	// Answers are sent only once: they soon come too late, and a node of an earlier release refuses them for ever.
-	l.n.dropAnswers(p.answers, "the node of its client cannot be reached")
-	p.text, p.answers = p.text[:p.answersAt], 0
 	switch {
+	case l.pending != p, len(p.messages) == 0: // it was cleared, or had only answers
+	case err == nil:
+		l.previous = p.number
 	case errors.Is(err, errLost):
-		l.dropped += p.messages
-	case l.n.c.System.Network == model.TCP && p.messages > 0:
-		l.dropped += p.messages + len(l.waiting)
-		l.queue = queue[message]{}
-		l.n.logDrop("messages to agent %d are dropped with the connection", l.to)
+		l.dropped += len(p.messages)
 	default:
-		l.busy = p.messages > 0
+		p.isRepeat = p.isRepeat || !isUndelivered(err)
+		return false
 	}
-	return !l.busy
+	l.pending = nil
+	return true
 }
 
 // sleep waits for a duration, or until ctx or wake ends it.
@@ -284,5 +350,5 @@ func (n *Node) drain() {
 func (l *link) isSending() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return (l.busy || len(l.waiting)+len(l.answers.waiting) > 0) && !l.failing
+	return (l.pending != nil || len(l.waiting)+len(l.answers.waiting) > 0) && !l.failing
 }

@@ -42,7 +42,7 @@ func (a *agent) run() error {
 			return err
 		case n.stopping.Err() != nil:
 			n.tracer.write(tracelog.Line{Stop: &tracelog.Stop{Point: a.Point, At: time.Now().UnixMicro()}})
-			return n.bolt.compact()
+			return nil
 		case worked, a.owesProbes && a.probes.isReady():
 			a.reviewTimers()
 		case !a.schedule.mayStep:
@@ -101,23 +101,27 @@ func (a *agent) answer(err error) {
 	a.answers = nil
 }
 
-// idleTime returns the time until a countdown, a timer or a pause ends.
+// idleTime returns the time until a countdown, a timer or a pause ends, or a seal is due.
 func (a *agent) idleTime() time.Duration {
 	d := a.schedule.idleTime()
-	if _, left, running := a.countdowns.next(); running {
-		d = min(d, left)
+	if _, due, running := a.countdowns.next(); running {
+		d = min(d, time.Until(due))
 	}
 	if a.owesProbes {
 		d = min(d, time.Until(a.probes.until))
+	}
+	if !a.isSealed && a.n.sealsWhenQuiet() {
+		d = min(d, quietTime-time.Since(a.busyAt))
 	}
 	return d
 }
 
 // next makes one step. It prefers expired countdowns and timers to own actions, and these to events in the inbox.
 func (a *agent) next() (did bool, err error) {
-	if action, left, running := a.countdowns.next(); running && left <= 0 {
+	a.runs = a.n.births.load()
+	if action, isDue := a.countdowns.advance(); isDue {
 		a.schedule.stateChanged()
-		return a.act(action)
+		return true, a.step(tracelog.Step{Move: tracelog.Act, Action: action})
 	}
 	if action, ok := a.schedule.expired(); ok {
 		return a.act(action)
@@ -128,6 +132,9 @@ func (a *agent) next() (did bool, err error) {
 	e, ok := a.n.inbox.pop(a.n.c.System.Network.Ordered(), a.accepts)
 	if !ok {
 		return false, nil
+	}
+	if a.runs.hasLost(&e) {
+		return true, nil
 	}
 	if e.isOverdue() {
 		e.done(ErrBusy)
@@ -150,11 +157,18 @@ func (a *agent) next() (did bool, err error) {
 	return true, err
 }
 
-// accepts reports whether the agent accepts the message of an event now. It does not check own
-// actions, because step does.
-func (a *agent) accepts(s *tracelog.Step) bool {
+// accepts reports whether an event is to leave the inbox now. It does not check own actions, because step does.
+//
+// The event has arrived before this call. So this is the moment to read the clock and the known runs for its step: with
+// an earlier reading, a request that was sent after the end of a lease could be served under it.
+func (a *agent) accepts(e *event) bool {
+	if _, isDue := a.countdowns.advance(); isDue {
+		return false
+	}
+	a.runs = a.n.births.load()
+	s := &e.step
 	s.Agent = a.Agent
-	return s.Message == nil || !a.n.node.CanRefuse() || a.n.machine.Accepts(s, a.state)
+	return s.Message == nil || a.runs.hasLost(e) || !a.n.node.CanRefuse() || a.n.machine.Accepts(s, a.state)
 }
 
 // awaits returns the progress that a timer waits for. ok is false if its action does not say.
@@ -171,8 +185,11 @@ func (a *agent) awaits(action string) (progress string, ok bool) {
 	return progress, err == nil
 }
 
-// act makes an own action if it is possible.
+// act makes an own action if it is possible, and no countdown has to expire first.
 func (a *agent) act(action string) (did bool, err error) {
+	if _, isDue := a.countdowns.advance(); isDue {
+		return false, nil
+	}
 	err = a.step(tracelog.Step{Move: tracelog.Act, Action: action})
 	if errors.Is(err, machine.ErrDisabled) {
 		return false, nil

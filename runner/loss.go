@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
-	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // This file carries out what package continuity decides about a node that can have lost data.
@@ -47,6 +47,17 @@ func (n *Node) logIncarnation() {
 		n.log.printf("--incarnation %d is used: peers that have not seen this number accept %s, whatever it has lost; %s", given, n.dataName(), advice)
 	case given > 0:
 		n.log.printf("--incarnation %d excuses nothing, because %s has used the number %d; %s", given, n.dataName(), stored.Override, advice)
+	}
+}
+
+// logName says what the names of the cluster leave open.
+func (n *Node) logName() {
+	isPeer := func(l *link) bool { return n.c.Transport != nil || n.c.Peers[l.to] != "" }
+	if n.c.Cluster == "" && slices.ContainsFunc(n.links, isPeer) {
+		n.log.printf("%s", unchecked.Unnamed)
+	}
+	if n.c.FormerCluster != "" {
+		n.log.printf("give --former-cluster for one start only: with it, this node also accepts an old folder of %s", describeCluster(n.c.FormerCluster))
 	}
 }
 
@@ -90,12 +101,19 @@ func (n *Node) warnIfUnconfirmed() {
 }
 
 // hear is roster.hear, with its consequences for this node.
-func (n *Node) hear(peer model.ID, stamps []byte) (d continuity.Decision, isNews bool) {
+func (n *Node) hear(peer model.ID, stamps []byte, h linkHead) (d continuity.Decision, isNews bool) {
 	d, isNews = n.roster.hear(peer, stamps)
 	if d.IsStranger {
 		n.log.printOnce(thisNode, "agent %d is ignored: it and this node know each other with other folders, so one of them is of an earlier cluster, or has a wrong folder", peer)
 	}
-	n.checkWipes()
+	if d.Remedy != continuity.None && d.Delivers {
+		n.inbox.forget()
+	}
+	if d.Delivers {
+		n.meet(peer, h)
+	}
+	n.checkLimit(model.Wipes)
+	n.checkLimit(model.Restarts)
 	if !d.IsAgreed || n.roster.isUnsaved.Load() {
 		wake(n.inbox.wake)
 	}
@@ -104,7 +122,7 @@ func (n *Node) hear(peer model.ID, stamps []byte) (d continuity.Decision, isNews
 
 // admit is hear for a packet with a number of messages. It reports whether the agent gets them.
 func (n *Node) admit(h packetHead, messages int) bool {
-	d, isNews := n.hear(h.from, h.stamps)
+	d, isNews := n.hear(h.from, h.stamps, h.link)
 	isRestart := isNews && d.IsAgreed && n.c.Transport == nil // the greeting shows whether the peer still has its address
 	isDispute := !d.IsAgreed && (isNews || messages > 0)
 	for _, l := range n.links {
@@ -149,7 +167,7 @@ func (a *agent) awaitAccusers() {
 		return
 	}
 	n.log.printf("warning: %v", err)
-	isRequest := func(s *tracelog.Step) bool { return s.Message == nil || s.Message.Ref == nil }
+	isRequest := func(e *event) bool { return e.step.Message == nil || e.step.Message.Ref == nil }
 	for err != nil && n.stopping.Err() == nil && !n.roster.isAccused.Load() {
 		e, ok := n.inbox.pop(false, isRequest)
 		switch {
@@ -199,8 +217,8 @@ func (a *agent) remedyLoss() error {
 	}
 	switch {
 	case !c.Self.MayBeWiped:
-		n.uncheckedWipe("has lost its state")
-	case n.checkWipes():
+		n.uncheckedFault(model.Wipes, "has lost its state")
+	case n.checkLimit(model.Wipes):
 		n.log.printf("%s; the system allows that, so it goes on as after a wipe", loss)
 	default:
 		n.log.printf("%s; it goes on as after a wipe, although the system allows no more of them", loss)
@@ -209,6 +227,7 @@ func (a *agent) remedyLoss() error {
 	if c.remedy != continuity.CarryOn {
 		return a.beginAgain(record{}, false, continuity.Start{Override: excuse})
 	}
+	n.loseQueues()
 	own.Override = excuse
 	n.roster.propose(own, stamp{})
 	if err := a.saveRoster(); err != nil {
@@ -237,8 +256,12 @@ func (a *agent) beginAgain(stored record, found bool, start continuity.Start) er
 		l.clear()
 	}
 	n.inbox.clear(a.Agent)
+	if a.isSealed {
+		n.roster.takeSeal()
+		defer n.inbox.release() // after the write of begin
+	}
 	a.answer(ErrBusy) // the steps since the last commit are discarded
 	*a = agent{n: n, schedule: newSchedule(&n.c)}
 	a.Agent = n.c.Self
-	return a.begin(stored, found, start)
+	return a.begin(stored, found, start, false)
 }

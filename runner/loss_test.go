@@ -220,10 +220,10 @@ func TestUnconfirmedPeersAreNamed(t *testing.T) {
 			}
 		}
 		expect(0)
-		late, _ := r.nodes[1].Load().roster.tell(2)
+		late := r.nodes[1].Load().roster.tell(2)
 		r.kill(1)
 		r.restart(2, 0)
-		r.nodes[2].Load().hear(1, late)
+		r.nodes[2].Load().hear(1, late, linkHead{})
 		expect(1, 1)
 		r.start(1)
 		expect(1)
@@ -295,7 +295,7 @@ func TestADiscardedStepIsNotAcknowledged(t *testing.T) {
 		go func() { result <- n.Send(r.t.Context(), "a") }()
 		synctest.Wait()
 		peer, _ := r.nodes[2].Load().roster.own()
-		n.hear(2, appendStamps(nil, peer, stamp{Folder: 1, Run: 1, Incarnation: 5}))
+		n.hear(2, appendStamps(nil, peer, stamp{Folder: 1, Run: 1, Incarnation: 5}), linkHead{})
 		if err := <-result; !errors.Is(err, ErrBusy) {
 			r.t.Errorf("the request gives %v\n%s", err, &r.log)
 		}
@@ -303,7 +303,7 @@ func TestADiscardedStepIsNotAcknowledged(t *testing.T) {
 }
 
 func TestAnAllowedWipeGetsANewIncarnation(t *testing.T) {
-	sys := model.System{Agents: []model.Node{model.Of(herald{}), model.Of(herald{})}, Wipe: []model.ID{2}}
+	sys := model.System{Agents: []model.Node{model.Of(herald{}), model.Of(herald{})}, Wipe: []model.ID{2}, Lossy: true}
 	inRack(t, sys, func(r *rack) {
 		for _, disk := range []memory{{}, {}} {
 			synctest.Wait() // until agent 1 has heard of this incarnation
@@ -451,15 +451,15 @@ func TestAnAllowedWipeHasAValidTrace(t *testing.T) {
 }
 
 func TestUncheckedFaultsAreReported(t *testing.T) {
-	lossy := Faults{Drop: 0.1}
+	lossy, two := Faults{Drop: 0.1}, slices.Repeat(notebooks().Agents[:1], 2)
 	for want, c := range map[string]Config{
-		"":                             {System: tills(t), Faults: lossy},
-		"--restart 1 --max-restarts 1": {System: notebooks()},
-		"--restart 1 --max-restarts 2": {System: model.System{Agents: notebooks().Agents, Restart: []model.ID{1}, Budgets: map[model.Budget]int{model.Restarts: 1}}},
-		"--wipe 1,2 --max-wipes 1":     {System: model.System{Agents: slices.Repeat([]model.Node{model.Of(herald{})}, 2), Wipe: []model.ID{2}}},
-		"--lossy --max-drops 1":        {System: model.System{Agents: notebooks().Agents, Restart: []model.ID{1}, Network: model.Fifo}},
-		"--max-disconnects 1":          {System: model.System{Agents: notebooks().Agents, Restart: []model.ID{1}, Network: model.TCP}, Faults: lossy},
-		"--max-duplicates 1":           {System: tills(t), Faults: Faults{Duplicate: 0.1}},
+		"":                                {System: tills(t), Faults: lossy},
+		"--restart 1 --max-restarts 2":    {System: notebooks()},
+		"--restart 1,2 --max-restarts 2":  {System: model.System{Agents: two, Restart: []model.ID{1, 2}, Budgets: map[model.Budget]int{model.Restarts: 1}}},
+		"--wipe 1,2 --max-wipes 2":        {System: model.System{Agents: slices.Repeat([]model.Node{model.Of(herald{})}, 2), Wipe: []model.ID{2}}},
+		"--lossy":                         {System: model.System{Agents: two, Restart: []model.ID{1}, Network: model.TCP, Budgets: map[model.Budget]int{model.Disconnects: 1}}, Faults: lossy},
+		"--lossy and without --max-drops": {System: model.System{Agents: two, Restart: []model.ID{1}, Lossy: true, Budgets: map[model.Budget]int{model.Drops: 1}}, Faults: lossy},
+		"--max-duplicates 1":              {System: tills(t), Faults: Faults{Duplicate: 0.1}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var log lines
@@ -486,4 +486,18 @@ func TestUncheckedFaultsAreReported(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestTheLimitOfRestartsIsForAllAgents(t *testing.T) {
+	sys := tallies(2, model.Of(tally{}))
+	sys.Budgets = map[model.Budget]int{model.Restarts: 1}
+	inRack(t, sys, func(r *rack) {
+		for _, id := range sys.Population() {
+			r.restart(id, 0)
+			r.idle()
+			if isReported := strings.Contains(r.log.String(), "--restart 1,2 --max-restarts 2"); isReported != (id == 2) {
+				r.t.Errorf("after a restart of agent %d, the log is\n%s", id, &r.log)
+			}
+		}
+	})
 }

@@ -25,7 +25,7 @@ type peers struct {
 const (
 	packetTimeout = 5 * time.Second
 	maxPacket     = 16 << 20
-	maxReason     = 1 << 10
+	maxResponse   = maxOverhead
 
 	// stampsPrefix begins a response. Any text is a valid stamp, so another server at a wrong address could end the node.
 	stampsPrefix = "caulk stamps\n"
@@ -62,10 +62,11 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 		return errLost
 	case len(packet) <= maxPacket:
 		err := p.post(ctx, to, address, packet)
-		if len(packet) > pieceSize && os.IsTimeout(err) { // the link is too slow for it
-			return p.postPieces(ctx, to, address, packet)
+		isTooSlow := len(packet) > pieceSize && os.IsTimeout(err)
+		if isTooSlow && p.postPieces(ctx, to, address, packet) == nil {
+			return nil
 		}
-		return err
+		return err // and not that of the pieces, because the whole packet can have arrived
 	}
 	err := p.postPieces(ctx, to, address, packet)
 	if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
@@ -105,7 +106,7 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 		return err
 	}
 	defer answer.Body.Close()
-	reason, err := io.ReadAll(io.LimitReader(answer.Body, maxReason))
+	reason, err := io.ReadAll(io.LimitReader(answer.Body, maxResponse))
 	switch {
 	case err != nil:
 		return err
@@ -114,8 +115,10 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 		if !isNode {
 			stamps = nil
 		}
-		p.n.hear(to, stamps)
+		p.n.hear(to, stamps, readLinkHead(stamps, len(p.n.c.System.Agents)))
 		return nil
+	case answer.StatusCode == http.StatusServiceUnavailable && string(reason) == ErrStopped.Error()+"\n":
+		return ErrStopped
 	case answer.StatusCode != http.StatusServiceUnavailable:
 		p.n.log.printOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
 		return fmt.Errorf("%w: %.200q", errRejected, reason)
@@ -137,14 +140,17 @@ func newPeerPort(n *Node) *port {
 		if err == nil {
 			from, err = pieces.receive(packet, authenticate)
 		}
+		if err == nil {
+			err = n.awaitUnsealed(r.Context(), from)
+		}
 		switch {
-		case errors.Is(err, ErrStopped), errors.Is(err, errMissingPiece):
+		case errors.Is(err, ErrStopped), errors.Is(err, errMissingPiece), errors.Is(err, errUnconfirmed):
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		case err != nil:
 			p.refuse(r.RemoteAddr, "a packet", err.Error())
 			http.Error(w, err.Error(), http.StatusBadRequest)
 		default:
-			stamps, _ := n.roster.tell(from)
+			stamps := n.ownLinkHead().append(n.roster.tell(from))
 			_, _ = w.Write(append([]byte(stampsPrefix), stamps...)) // after an error, the sender repeats the packet
 		}
 	})

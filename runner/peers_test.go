@@ -56,7 +56,7 @@ func TestAnUnreachablePeerIsNamed(t *testing.T) {
 	for duration, want := range map[time.Duration]string{outageTime / 2: "", 10 * outageTime: named} {
 		synctest.Test(t, func(t *testing.T) {
 			var log lines
-			n, err := open(Config{System: relays(), Self: 1, Peers: map[model.ID]string{2: "old:7000"}, Log: log.add})
+			n, err := open(Config{System: relays(), Self: 1, Cluster: "moved", Peers: map[model.ID]string{2: "old:7000"}, Log: log.add})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -55,6 +55,8 @@ type rack struct {
 	disks   [4]memory
 	log     lines
 
+	cluster, formerCluster string // of the nodes that start from now on
+
 	starting sync.Mutex // a node can send before it is in nodes, and the reply must not go to its predecessor
 }
 
@@ -100,7 +102,7 @@ func storeWith(t *testing.T, more map[string]int) model.System {
 
 func inRack(t *testing.T, sys model.System, test func(r *rack)) {
 	synctest.Test(t, func(t *testing.T) {
-		r := &rack{t: t}
+		r := &rack{t: t, cluster: "rack"}
 		r.use(sys)
 		defer r.kill(sys.Population()...)
 		r.start(sys.Population()...)
@@ -120,7 +122,7 @@ func (r *rack) use(sys model.System) {
 func (r *rack) tryStart(id model.ID, incarnation int) error {
 	r.starting.Lock()
 	defer r.starting.Unlock()
-	n, err := openWith(Config{System: *r.machine.Sys, Self: id, Transport: r, Storage: &r.disks[id], Incarnation: incarnation, Log: r.log.add}, r.machine)
+	n, err := openWith(Config{System: *r.machine.Sys, Self: id, Cluster: r.cluster, FormerCluster: r.formerCluster, Transport: r, Storage: &r.disks[id], Incarnation: incarnation, Log: r.log.add}, r.machine)
 	if err == nil {
 		n.serve()
 	}

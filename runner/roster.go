@@ -12,7 +12,7 @@ import (
 )
 
 // rosterFormat names a stored roster: it is a key in the file of the default storage, and otherwise a field in the header of
-// a record. Earlier releases ignore both. The value has a checksum, the agent, the number of agents, the refusal, and the stamps.
+// a record. Earlier releases ignore both. The value has a checksum, the agent, the number of agents, the refusal, the stamps, and any seal.
 const rosterFormat = "caulk/roster/v1"
 
 // disputeTime is how long a packet keeps a dispute alive. Both nodes greet each other meanwhile, at least every maxPause,
@@ -26,13 +26,13 @@ type roster struct {
 	isAccused atomic.Bool // the loop must apply a remedy
 	isUnsaved atomic.Bool // the next commit must save the roster, even if the state is unchanged
 
-	mu          sync.Mutex
-	stamps      []stamp // index i-1 is agent i; of a peer, the last that was accepted
-	next        stamp   // of this node, until it is durable; no peer may hear it before that
-	refusal     stamp   // of this node, as a peer knows it; it is stored, and counts at each start without an override
-	accusation  accusation
-	contacts    []contact  // by index
-	unconfirmed []model.ID // see Status
+	mu         sync.Mutex
+	stamps     []stamp // index i-1 is agent i; of a peer, the last that was accepted
+	next       stamp   // of this node, until it is durable; no peer may hear it before that
+	refusal    stamp   // of this node, as a peer knows it; it is stored, and counts at each start without an override
+	seal       []byte  // encoded; nil: none
+	accusation accusation
+	contacts   []contact // by index
 }
 
 // accusation is a meeting that needs a remedy.
@@ -45,6 +45,7 @@ type accusation struct {
 // contact is what a process remembers of the last packets of a peer.
 type contact struct {
 	isOld    bool      // the peer runs a release without stamps
+	hasMet   bool      // it has accepted the stamp of this process
 	disputed time.Time // when the two last disagreed; zero if they have agreed since
 	accused  time.Time // the same for an accusation that makes this node wait
 }
@@ -52,17 +53,17 @@ type contact struct {
 func isRecent(t time.Time) bool { return !t.IsZero() && time.Since(t) < disputeTime }
 
 func newRoster(c *Config) *roster {
-	r := &roster{c: c, stamps: make([]stamp, len(c.System.Agents)), contacts: make([]contact, len(c.System.Agents))}
-	if traitsOf(&c.System, c.Self).NeedsItsData() {
-		r.unconfirmed = slices.DeleteFunc(c.System.Population(), func(id model.ID) bool { return id == c.Self })
-	}
-	return r
+	return &roster{c: c, stamps: make([]stamp, len(c.System.Agents)), contacts: make([]contact, len(c.System.Agents))}
 }
 
+// unconfirmedPeers returns Status.Unconfirmed.
 func (r *roster) unconfirmedPeers() []model.ID {
+	if !traitsOf(&r.c.System, r.c.Self).NeedsItsData() {
+		return nil
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.Clone(r.unconfirmed)
+	return slices.DeleteFunc(r.c.System.Population(), func(id model.ID) bool { return id == r.c.Self || r.contacts[id-1].hasMet })
 }
 
 // accusers returns the peers because of which this node serves nothing.
@@ -95,14 +96,55 @@ func (r *roster) incarnation() int {
 	return own.Incarnation
 }
 
-// wipes returns the number of wipes of all agents, as far as this node knows.
-func (r *roster) wipes() (count int) {
+// runOf returns the last run of a peer that this node has accepted, or 0.
+func (r *roster) runOf(peer model.ID) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, s := range r.stamps {
-		count += s.Wipes
+	return r.stamps[peer-1].Run
+}
+
+// isOld reports whether a peer runs a release without stamps.
+func (r *roster) isOld(peer model.ID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.contacts[peer-1].isOld
+}
+
+// count returns the number of wipes or restarts of all agents, as far as this node knows. The starts of an agent
+// before its last loss of data are missing.
+func (r *roster) count(fault model.Budget) (count int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i, s := range r.stamps {
+		id := model.ID(i + 1)
+		if id == r.c.Self { // a start is checked before it is durable
+			s = r.next
+		}
+		if fault == model.Wipes {
+			count += s.Wipes
+		}
+		if startsAreRestarts := r.c.System.Node(id).Persists(); startsAreRestarts == (fault == model.Restarts) {
+			count += max(0, s.Incarnation-s.Override)
+		}
 	}
 	return count
+}
+
+// proposeSeal sets the seal for the next writes.
+func (r *roster) proposeSeal(seal []byte) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.seal = seal
+	r.isUnsaved.Store(true)
+}
+
+// takeSeal removes the seal, and returns it.
+func (r *roster) takeSeal() []byte {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	seal := r.seal
+	r.seal = nil
+	return seal
 }
 
 // propose sets the stamp of this node and its refusal for the next write. The stamp takes effect with saved.
@@ -124,11 +166,11 @@ func (r *roster) saved(p continuity.Position) {
 	r.stamps[r.c.Self-1] = r.next
 }
 
-// tell returns the stamps for a peer, and whether it runs a release without them.
-func (r *roster) tell(peer model.ID) (stamps []byte, isOld bool) {
+// tell returns the stamps for a peer.
+func (r *roster) tell(peer model.ID) []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return appendStamps(nil, r.stamps[r.c.Self-1], r.stamps[peer-1]), r.contacts[peer-1].isOld
+	return appendStamps(nil, r.stamps[r.c.Self-1], r.stamps[peer-1])
 }
 
 // hear takes what tell has returned in a peer, or nothing. isNews is true if the peer has begun a run, or a dispute.
@@ -146,7 +188,7 @@ func (r *roster) hear(peer model.ID, text []byte) (d continuity.Decision, isNews
 	isPeer := func(s stamp) bool { return s != stamp{} && s != own }
 	m := continuity.Meeting{
 		Self: traitsOf(&r.c.System, r.c.Self), Peer: traitsOf(&r.c.System, peer), IsAlone: !slices.ContainsFunc(r.stamps, isPeer),
-		Own: own, Known: r.stamps[peer-1], Theirs: stamps[0], Ours: stamps[1],
+		Own: own, Known: r.stamps[peer-1], Theirs: stamps[0], Ours: stamps[1], HasMet: contact.hasMet,
 	}
 	d = m.Decide()
 	r.stamps[peer-1] = d.Known
@@ -158,9 +200,7 @@ func (r *roster) hear(peer model.ID, text []byte) (d continuity.Decision, isNews
 	}
 	if d.IsAgreed {
 		contact.disputed, contact.accused = time.Time{}, time.Time{}
-		if m.Ours.Run == m.Own.Run {
-			r.unconfirmed = slices.DeleteFunc(r.unconfirmed, func(id model.ID) bool { return id == peer })
-		}
+		contact.hasMet = contact.hasMet || m.Ours.Run == m.Own.Run
 		return d, isNews
 	}
 	isNews = !isRecent(contact.disputed)
@@ -208,7 +248,7 @@ func (r *roster) encode() []byte {
 	r.isUnsaved.Store(false)
 	stamps := append([]stamp{r.refusal}, r.stamps...)
 	stamps[r.c.Self] = r.next
-	return seal(appendNumbers(nil, int(r.c.Self), len(r.stamps)), appendStamps(nil, stamps...))
+	return seal(appendNumbers(nil, int(r.c.Self), len(r.stamps)), appendStamps(nil, stamps...), r.seal)
 }
 
 // load is the inverse of encode. It ignores the roster of data that migrates to another ID or number of agents.
@@ -223,5 +263,6 @@ func (r *roster) load(text []byte) error {
 		return errors.New("it is truncated")
 	}
 	r.refusal, r.stamps = stamps[0], stamps[1:]
+	r.seal = d.rest
 	return nil
 }

@@ -42,6 +42,7 @@ type Config struct {
 	// Cluster is the name of the cluster; empty: none. It has up to 60 ASCII letters, digits, dots,
 	// hyphens and underscores. The node refuses packets with another name or none, and a record
 	// with another name. A record that has no name, or the name FormerCluster, gets this one.
+	// Give each new or restored cluster a new name: only that keeps out the nodes of an earlier one.
 	Cluster, FormerCluster string
 
 	// Transport sends messages to the other agents. The node does not close it. If it is nil, the
@@ -97,6 +98,7 @@ type Config struct {
 	// only progress starts a timer again.
 	//
 	// Timer is also the duration of a tick. A model.Countdown expires after its ticks, whatever arrives.
+	// Nodes whose ticks differ by more than System.Drift covers say so in Status.Unchecked.
 	Timers map[string]time.Duration
 	Timer  time.Duration
 
@@ -120,6 +122,8 @@ type Node struct {
 	prefix  []byte // the start of packets to this node
 	tracer  *tracer
 	log     *logger
+	began   int           // the time of the start, as in the numbers of packets
+	tick    time.Duration // 0 if the agent has no countdowns
 
 	storage     Storage
 	bolt        *boltFile // nil if there is another storage
@@ -133,11 +137,14 @@ type Node struct {
 	sending sync.WaitGroup // the goroutines of the links, and those that watch the TLS files and the roster
 	callers *callers
 	ports   []*port
+	births  births
+
+	receiving sync.RWMutex // is read-locked while a packet is received
 
 	agent     *agent // used only by the loop
 	roster    *roster
 	vitals    vitals
-	unchecked unchecked
+	unchecked reports
 
 	formatting sync.Mutex // one state at a time, because its text needs several times its memory
 
@@ -186,7 +193,12 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 	}
 	n.prefix = n.identity(packetFormat, c.Self).prefix()
 	n.roster = newRoster(&n.c)
-	n.unchecked.faults = map[model.Budget]string{}
+	n.began, n.tick = int(time.Now().UnixNano()), tickOf(&c)
+	for _, id := range c.System.Population() {
+		if id != c.Self {
+			n.links = append(n.links, newLink(n, id))
+		}
+	}
 	n.callers = newCallers(n)
 	n.killed, n.kill = context.WithCancel(context.Background())
 	n.stopping, n.stop = context.WithCancel(n.killed)
@@ -199,8 +211,10 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 	stored, found, err := n.openStorage()
 	if err == nil {
 		n.logIncarnation()
+		n.logName()
+		n.logAssumptions()
 		start := continuity.Start{HasRecord: found, Incarnation: stored.incarnation, Durable: positionOf(stored.durable), Override: c.Incarnation}
-		err = n.agent.begin(stored, found, start)
+		err = n.agent.begin(stored, found, start, n.restoreQueues(stored))
 	}
 	if err != nil {
 		n.tracer.close()
@@ -234,12 +248,8 @@ func (n *Node) serve() {
 	if n.transport == nil {
 		n.transport = newPeers(n)
 	}
-	for _, id := range n.c.System.Population() {
-		if id != n.c.Self {
-			l := newLink(n, id)
-			n.links = append(n.links, l)
-			n.sending.Go(func() { l.run(n.killed) })
-		}
+	for _, l := range n.links {
+		n.sending.Go(func() { l.run(n.killed) })
 	}
 	n.sending.Go(n.warnIfUnconfirmed)
 	if n.c.Listener != nil {
@@ -264,13 +274,19 @@ func (n *Node) serve() {
 }
 
 // close ends the goroutines of the node, and waits for them. If the node was stopped, it sends the
-// queued messages first.
+// queued messages first, and stores those that remain.
 func (n *Node) close() {
 	if n.err == nil {
 		n.drain()
 	}
+	isStopped := n.err == nil && n.killed.Err() == nil
 	n.kill()
 	n.sending.Wait()
+	if isStopped {
+		n.receiving.Lock() // packets that come later are refused
+		n.err = n.agent.saveAtStop()
+		n.receiving.Unlock()
+	}
 	if p, ok := n.transport.(*peers); ok {
 		p.close()
 	}
@@ -282,8 +298,8 @@ func (n *Node) close() {
 	n.log.flush()
 }
 
-// Stop ends the node, after it has committed the current steps and sent their messages. It does not
-// wait.
+// Stop ends the node, after it has committed the current steps and sent their messages. Except on tcp, the
+// messages that are still queued are stored for the next start. It does not wait.
 func (n *Node) Stop() { n.stop() }
 
 // Kill ends the node as if its process had been killed: nothing more is committed or sent. It does not wait.

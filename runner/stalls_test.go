@@ -134,7 +134,7 @@ func TestARefusedVoteRestartsNoTimer(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			n.inbox.receive(2, 0, i, n.delivery(2, nil, text))
+			n.inbox.receive(packetHead{from: 2, number: i}, n.delivery(2, nil, text))
 			sleep(t.Context(), DefaultTimer/5, nil)
 			if status, err := n.Status(t.Context()); err == nil && strings.HasPrefix(status.Label, "C") {
 				return

@@ -29,7 +29,7 @@ type Status struct {
 	// DroppedAnswers counts the messages to clients that were dropped, mostly because the client no longer waited.
 	DroppedAnswers int `json:"dropped_answers,omitempty"`
 
-	// Unchecked has a sentence for each kind of fault that has happened to this process, although the system does not allow it.
+	// Unchecked has a sentence for each kind of fault that has happened to this process, although no search of the system has it.
 	Unchecked []string `json:"unchecked,omitempty"`
 
 	// Unconfirmed lists the peers that have not yet accepted the data with which this process has started. One of them can know that
@@ -45,7 +45,7 @@ type Status struct {
 type PeerStatus struct {
 	Agent     model.ID `json:"agent"`
 	Connected bool     `json:"connected"` // it has accepted the last packet; false before the first
-	Waiting   int      `json:"waiting"`   // messages in the queue
+	Waiting   int      `json:"waiting"`   // messages that it has not accepted yet
 	Dropped   int      `json:"dropped"`   // messages that were dropped, for example because the queue was full
 }
 
@@ -131,5 +131,5 @@ func (a *agent) status() *Status {
 func (l *link) status() (PeerStatus, Injected) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return PeerStatus{l.to, l.connected, len(l.waiting), l.dropped}, l.faults.injected
+	return PeerStatus{l.to, l.connected, l.unsent(), l.dropped}, l.faults.injected
 }

@@ -109,6 +109,59 @@ func TestNodesThatKnowTheirPeerIgnoreAStranger(t *testing.T) {
 	}
 }
 
+// tallyInMemory is an incarnatedTally without a disk.
+type tallyInMemory struct{}
+
+func (tallyInMemory) AsksIncarnation() {}
+
+func (tallyInMemory) Fresh(self model.ID, all []model.ID, _ int) (int, []model.Message[string]) {
+	return tally{}.Fresh(self, all, 0)
+}
+
+func (tallyInMemory) Receive(count int, m model.Message[string]) (int, []model.Message[string]) {
+	return tally{}.Receive(count, m)
+}
+
+func TestAStrangerErasesNoAgentInMemory(t *testing.T) {
+	inRack(t, model.System{Agents: slices.Repeat([]model.Node{model.Of(tallyInMemory{})}, 2)}, func(r *rack) {
+		earlier := r.endCluster()
+		r.start(1, 2)
+		r.restart(2, 0) // it has heard of node 1 by now, and says so
+		r.idle()
+		r.mustCount(1)
+		r.replace(2, earlier[2], 0)
+		r.idle()
+		r.expectState(1, "1")
+		if !strings.Contains(r.log.String(), "agent 2 is ignored") {
+			r.t.Errorf("the log is\n%s", &r.log)
+		}
+	})
+}
+
+// With one name, the old machine would prove that the restored nodes are old copies.
+func TestANewNameKeepsOutAnOldMachine(t *testing.T) {
+	inRack(t, tallies(2, model.Of(tally{})), func(r *rack) {
+		r.mustCount(1)
+		r.kill(1, 2)
+		backup := r.disks
+		r.start(1, 2)
+		r.mustCount(1)
+		r.restart(1, 0)
+		r.kill(1, 2)
+		old := r.disks[2]
+
+		r.disks, r.cluster, r.formerCluster = backup, "restored", r.cluster
+		r.start(1, 2)
+		r.cluster, r.formerCluster = r.formerCluster, ""
+		r.replace(2, old, 0)
+		r.idle()
+		r.expectState(1, "1")
+		r.cluster = "restored"
+		r.restart(1, 0)
+		r.expectState(1, "1")
+	})
+}
+
 func TestNodesWaitUntilAStrangerHasGone(t *testing.T) {
 	inRack(t, tallies(3, model.Of(tally{})), func(r *rack) {
 		earlier := r.endCluster()

@@ -10,7 +10,6 @@ import (
 	"maps"
 
 	"github.com/caulk-go/caulk/model"
-	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // Transport sends packets to the nodes of other agents. The receiving side passes them to
@@ -24,10 +23,13 @@ import (
 //
 // Loss: packets can be lost, delayed and duplicated. The receiving node ignores a packet that is
 // older than another one from the same agent. So if a transport reorders packets, some are lost.
+// The receiver reports a loss in [Status].Unchecked when the next packet arrives.
 //
-// Errors: if Send returns an error, the node sends the same packet again, after a pause that grows
+// Errors: if Send returns an error, the node sends the same messages again, after a pause that grows
 // from 20 ms to 1 s. Meanwhile, newer messages are queued; if there are too many, the oldest are
-// dropped. To drop a packet, return nil.
+// dropped. To drop a packet, return nil. If the packet has certainly not arrived, wrap [ErrStopped] or
+// the error of a net.Dial. After any other error, a receiver that was killed meanwhile drops the messages,
+// because it can have had them.
 //
 // Blocking: Send can block. This delays only messages to the same receiver. It must return soon
 // after ctx is done, which means that the node has ended; the packet is then lost.
@@ -181,6 +183,8 @@ func anySender(model.ID) error { return nil }
 
 // receive is Receive for a packet whose sender must pass authenticate. It returns this sender.
 func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) (model.ID, error) {
+	n.receiving.RLock()
+	defer n.receiving.RUnlock()
 	if n.stopping.Err() != nil {
 		return 0, ErrStopped
 	}
@@ -206,23 +210,10 @@ func (n *Node) receive(packet []byte, authenticate func(from model.ID) error) (m
 	return h.from, nil
 }
 
-// enqueue passes the messages of a packet to the inbox. It returns false if the packet is a repetition, or late.
-func (n *Node) enqueue(h packetHead, events ...event) bool {
-	isNew, dropped := n.inbox.receive(h.from, h.incarnation, h.number, events...)
-	n.vitals.dropped.Add(int64(dropped))
-	switch {
-	case dropped > 0 && isNew:
-		n.logDrop("messages from agent %d are dropped: too many wait for this node", h.from)
-	case dropped > 0:
-		n.logDrop("messages from agent %d are dropped: a later packet has overtaken them", h.from)
-	}
-	return isNew
-}
-
 // readMessages reads the rest of a packet: the messages to the agent, and the answers to clients.
 func (n *Node) readMessages(d *decoder, h packetHead) (received []event, answers []message, err error) {
 	for len(d.rest) > 0 {
-		m := message{seq: d.int(), index: d.int()}
+		m := message{incarnation: h.incarnation, seq: d.int(), index: d.int()}
 		isAnswer := m.seq == 0
 		if isAnswer {
 			m.to = model.ID(m.index)
@@ -240,8 +231,11 @@ func (n *Node) readMessages(d *decoder, h packetHead) (received []event, answers
 			answers = append(answers, m)
 			continue
 		}
-		ref := tracelog.Ref{Point: tracelog.Point{Agent: h.from, Incarnation: h.incarnation, Seq: m.seq}, Index: m.index}
-		received = append(received, n.delivery(h.from, &ref, m.body))
+		e := n.delivery(h.from, new(m.ref(h.from)), m.body)
+		if int(h.from) <= len(h.link.births) {
+			e.origin = origin{h.link.births[h.from-1], h.link.toBirth, h.link.isRestart}
+		}
+		received = append(received, e)
 	}
 	return received, answers, nil
 }
@@ -251,6 +245,11 @@ type packetHead struct {
 	from                model.ID
 	incarnation, number int
 	stamps              []byte // nil from an earlier release
+	link                linkHead
+
+	// Node.enqueue sets these.
+	isToThisRun bool // it was made after the sender had heard of this run
+	mayBeSeen   bool // otherwise, an earlier run can have had it
 }
 
 // readHead reads what precedes the messages of a packet, and checks its receiver and its sender.
@@ -261,7 +260,7 @@ func (n *Node) readHead(d *decoder, authenticate func(from model.ID) error) (h p
 			return h, err
 		}
 	}
-	h = packetHead{model.ID(d.int()), d.int(), d.int(), stamps}
+	h = packetHead{from: model.ID(d.int()), incarnation: d.int(), number: d.int(), stamps: stamps, link: readLinkHead(stamps, len(n.c.System.Agents))}
 	if d.failed || n.c.System.Has(h.from) != nil || h.from == n.c.Self {
 		return h, fmt.Errorf("its sender, agent %d, is invalid", h.from)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-func all(*tracelog.Step) bool { return true }
+func all(*event) bool { return true }
 
 // Messages arrive in the order of sending.
 func TestMessagesArriveAsTheyWereSent(t *testing.T) {
@@ -37,11 +37,11 @@ func TestMessagesArriveAsTheyWereSent(t *testing.T) {
 		if random.IntN(10) > 0 && i < 999 {
 			continue
 		}
-		packet, _ := link.next(i + 1)
+		packet, _ := link.next()
 		if err := nodes[1].Receive(packet.text); err != nil {
 			t.Fatal(err)
 		}
-		link.sent(&packet, nil)
+		link.sent(packet, nil)
 	}
 	for i, want := range sent {
 		e, _ := nodes[1].inbox.pop(true, all)
@@ -67,6 +67,8 @@ func FuzzPacket(f *testing.F) {
 	f.Add(s.packet(2, 1, message{seq: 7, index: 2, body: body}, message{seq: 8, body: body}))
 	stamps := appendStamps(nil, stamp{Folder: 1, Run: 1}, stamp{Folder: 2, Run: 2})
 	f.Add(appendMessage(appendNumbers(withField(n.prefix, stampsField, stamps), 2, 0, 1), message{index: 9, body: body}))
+	stamps = linkHead{tick: 1, isRepeat: true, births: []int{1, 2, 3}}.append(stamps)
+	f.Add(appendMessage(appendNumbers(withField(n.prefix, stampsField, stamps), 2, 0, 1), message{seq: 1, body: body}))
 	f.Add([]byte("\x00\x10\x00\x00\x01\x00"))
 	f.Add([]byte(string(n.prefix) + "\x02\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
 	for piece := range piecesOf(s.packet(2, 1, message{seq: 7, body: body})) {
@@ -97,7 +99,7 @@ func TestTheInboxTakesTurns(t *testing.T) {
 	b := newInbox(&sys)
 	for i := range 3 {
 		for _, from := range []model.ID{1, 3} {
-			b.receive(from, 0, i+1, event{step: tracelog.Step{Message: &tracelog.Received{From: from, Ref: &tracelog.Ref{Index: i}}}})
+			b.receive(packetHead{from: from, number: i + 1}, event{step: tracelog.Step{Message: &tracelog.Received{From: from, Ref: &tracelog.Ref{Index: i}}}})
 		}
 	}
 	b.request(event{step: tracelog.Step{Action: "a"}})
@@ -120,7 +122,7 @@ func TestTheInboxTakesTurns(t *testing.T) {
 		t.Error("there is room for any number of requests")
 	}
 	huge := event{step: tracelog.Step{Message: &tracelog.Received{Body: make([]byte, maxWaitingBytes+1)}}}
-	_, dropped := b.receive(2, 0, 1, huge, huge)
+	dropped := b.receive(packetHead{from: 2, number: 1}, huge, huge).dropped
 	if dropped != 1 || len(b.senders[1].waiting) != 1 {
 		t.Errorf("of two huge messages %d are dropped, and %d are left", dropped, len(b.senders[1].waiting))
 	}
@@ -134,7 +136,7 @@ func TestLatePackets(t *testing.T) {
 		incarnation, number int
 		taken               bool
 	}{{0, 5, true}, {0, 5, false}, {0, 4, false}, {0, 6, true}, {1, 2, true}, {0, 1, false}, {1, 3, true}, {0, 9, true}} {
-		b.receive(2, c.incarnation, c.number, event{})
+		b.receive(packetHead{from: 2, incarnation: c.incarnation, number: c.number}, event{})
 		if _, taken := b.pop(false, all); taken != c.taken {
 			t.Errorf("packet %d, %+v: taken is %t", i+1, c, taken)
 		}

@@ -5,123 +5,206 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
+	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
-// unchecked contains a sentence for each kind of fault that has happened to the node, although its system does not
+// fault is a way to leave the checked system. It is the value of a label in the metrics.
+type fault string
+
+// The faults that are no model.Budget. The others have the names of their budgets.
+const (
+	driftFault    fault = "drift"
+	proposalFault fault = "proposals"
+)
+
+func faultOf(b model.Budget) fault { return fault(b.String()) }
+
+// allFaults returns the faults in the order of the status. No node has disconnects, but their metric was released.
+func allFaults() (faults []fault) {
+	for _, b := range []model.Budget{model.Wipes, model.Restarts, model.Drops, model.Duplicates, model.Disconnects, model.Timeouts} {
+		faults = append(faults, faultOf(b))
+	}
+	return append(faults, driftFault, proposalFault)
+}
+
+// reports contains a sentence for each kind of fault that has happened to the node, although its system does not
 // allow it. It is safe for concurrent use.
-type unchecked struct {
-	mu     sync.Mutex
-	faults map[model.Budget]string
+type reports struct {
+	mu        sync.Mutex
+	sentences map[fault]string
+}
+
+// add records the sentence for a fault, unless that has one.
+func (r *reports) add(f fault, sentence func() string) (added string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.sentences[f] != "" {
+		return ""
+	}
+	if r.sentences == nil {
+		r.sentences = map[fault]string{}
+	}
+	r.sentences[f] = sentence()
+	return r.sentences[f]
 }
 
 // list returns the sentences in the order of the faults.
-func (u *unchecked) list() (sentences []string) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	for _, fault := range slices.Sorted(maps.Keys(u.faults)) {
-		sentences = append(sentences, u.faults[fault])
+func (r *reports) list() (sentences []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, f := range allFaults() {
+		if sentence := r.sentences[f]; sentence != "" {
+			sentences = append(sentences, sentence)
+		}
 	}
 	return sentences
 }
 
-func (u *unchecked) expose(e *exposition) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
+func (r *reports) expose(e *exposition) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	e.family("unchecked", "Whether a fault has happened that the checked system does not allow.")
-	for _, fault := range []model.Budget{model.Wipes, model.Restarts, model.Drops, model.Duplicates, model.Disconnects} {
-		e.sample(oneIf(u.faults[fault] != ""), label("fault", fault.String()))
+	for _, f := range allFaults() {
+		e.sample(oneIf(r.sentences[f] != ""), label("fault", string(f)))
 	}
 }
 
-// leaveModel reports the first fault of a kind that the system does not allow, and the flags that do.
-func (n *Node) leaveModel(fault model.Budget, what, flags string) {
-	u := &n.unchecked
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.faults[fault] != "" {
-		return
+// leaveModel reports the first fault of a kind. An empty sentence means that there is no fault.
+func (n *Node) leaveModel(f fault, sentence string) {
+	if sentence != "" {
+		n.report(f, func() string { return sentence })
 	}
-	explore := cmp.Or(n.c.Explore, "explore "+trace.CommandLine(trace.SettingOf(&n.c.System).Flags()...))
-	u.faults[fault] = fmt.Sprintf("%s, which the checked system does not allow: check it with %s %s", what, explore, flags)
-	n.log.printf("warning: %s", u.faults[fault])
 }
 
-// uncheckedWipe reports a wipe of this agent.
-func (n *Node) uncheckedWipe(what string) {
-	n.uncheckedFault(model.Wipes, "wipe", n.c.System.Wipe, 1, what)
+// exceed is leaveModel for a fault that flags allow.
+func (n *Node) exceed(b model.Budget, what, flags string) {
+	n.report(faultOf(b), func() string {
+		explore := cmp.Or(n.c.Explore, "explore "+trace.CommandLine(trace.SettingOf(&n.c.System).Flags()...))
+		return fmt.Sprintf("%s, which the checked system does not allow: check it with %s %s", what, explore, flags)
+	})
 }
 
-// checkWipes reports whether the wipes of all agents are within the limit of the system. Its peers count them for a node.
-func (n *Node) checkWipes() (isAllowed bool) {
-	sys := &n.c.System
-	limit, isLimited := sys.Budgets[model.Wipes]
-	if !isLimited || !traitsOf(sys, n.c.Self).MayBeWiped {
+func (n *Node) report(f fault, sentence func() string) {
+	if added := n.unchecked.add(f, sentence); added != "" {
+		n.log.printf("warning: %s", added)
+	}
+}
+
+// allowedTo returns the flag for wipes or restarts, and the agents that may have them.
+func allowedTo(sys *model.System, b model.Budget) (flag string, agents []model.ID) {
+	if b == model.Wipes {
+		return "wipe", sys.Wipe
+	}
+	return "restart", sys.Restart
+}
+
+// uncheckedFault reports a wipe or a restart of this agent.
+func (n *Node) uncheckedFault(b model.Budget, what string) {
+	flag, allowed := allowedTo(&n.c.System, b)
+	agents := map[model.ID]bool{n.c.Self: true}
+	for _, id := range allowed {
+		agents[id] = true
+	}
+	list := strings.ReplaceAll(strings.Trim(fmt.Sprint(slices.Sorted(maps.Keys(agents))), "[]"), " ", ",")
+	n.exceed(b, fmt.Sprintf("agent %d %s", n.c.Self, what), fmt.Sprintf("--%s %s --max-%s %d", flag, list, b, max(1, n.roster.count(b))))
+}
+
+// checkLimit reports whether the wipes or restarts of all agents are within the limit of the system.
+func (n *Node) checkLimit(b model.Budget) (isAllowed bool) {
+	limit, isLimited := n.c.System.Budgets[b]
+	_, allowed := allowedTo(&n.c.System, b)
+	if !isLimited || !slices.Contains(allowed, n.c.Self) {
 		return true
 	}
-	count := n.roster.wipes()
+	count := n.roster.count(b)
 	if count > limit {
-		n.uncheckedFault(model.Wipes, "wipe", sys.Wipe, count, fmt.Sprintf("knows of %d wipes, more than the limit of %d", count, limit))
+		n.uncheckedFault(b, fmt.Sprintf("knows of %d %s, more than the limit of %d", count, b, limit))
 	}
 	return count <= limit
 }
 
-// uncheckedFault reports that this agent has had a number of faults, which the flag allows to a list of agents.
-func (n *Node) uncheckedFault(fault model.Budget, flag string, allowed []model.ID, times int, what string) {
-	agents := fmt.Sprint(n.c.Self)
-	for _, id := range allowed {
-		if id != n.c.Self {
-			agents += fmt.Sprint(",", id)
-		}
-	}
-	n.leaveModel(fault, fmt.Sprintf("agent %d %s", n.c.Self, what), fmt.Sprintf("--%s %s --max-%s %d", flag, agents, fault, times))
-}
-
 // checkStart reports what the system does not allow of the first move of an incarnation, and of the injected faults.
-// times is how often the move has happened, as far as the node knows.
-func (n *Node) checkStart(move string, times int) {
+func (n *Node) checkStart(move string) {
 	sys := &n.c.System
-	check := func(fault model.Budget, flag string, allowed []model.ID, what string) {
-		limit, isLimited := sys.Budgets[fault]
-		switch {
-		case !slices.Contains(allowed, n.c.Self):
-			n.uncheckedFault(fault, flag, allowed, 1, what)
-		case isLimited && times > limit:
-			n.uncheckedFault(fault, flag, allowed, times, fmt.Sprintf("%s more often than the limit of %d", what, limit))
+	check := func(b model.Budget, what string) {
+		limit, isLimited := sys.Budgets[b]
+		_, allowed := allowedTo(sys, b)
+		isExcluded := isLimited && limit == 0
+		if isExcluded || !slices.Contains(allowed, n.c.Self) {
+			n.uncheckedFault(b, what)
 		}
+		n.checkLimit(b)
 	}
 	switch {
 	case move == tracelog.Restart:
-		check(model.Restarts, "restart", sys.Restart, "has restarted")
+		check(model.Restarts, "has restarted")
 	case move == tracelog.Wipe && n.node.Persists():
-		check(model.Wipes, "wipe", sys.Wipe, "has lost its disk")
+		check(model.Wipes, "has lost its disk")
 	case move == tracelog.Wipe:
-		check(model.Wipes, "wipe", sys.Wipe, "has no method Persist, and so has restarted without its state")
+		check(model.Wipes, "has no method Persist, and so has restarted without its state")
 	}
-	if move != tracelog.Begin && sys.Network == model.Fifo && len(sys.Agents) > 1 { // a bag may delay them for ever, and tcp loses them
-		n.checkLoss("the queues of a node do not outlast a restart, so messages can be lost")
-	}
-	hasUncheckedCuts := len(n.c.Faults.Partitions) > 0 && sys.Budgets[model.Partitions] == 0
+	// On a set and on fifo, the messages of the model wait until a cut heals.
+	allowsCuts := len(n.c.Faults.Partitions) <= sys.Budgets[model.Partitions] && !sys.Network.Retransmits()
+	hasUncheckedCuts := len(n.c.Faults.Partitions) > 0 && !allowsCuts
 	if n.c.Faults.Drop > 0 || hasUncheckedCuts {
 		n.checkLoss("the injected faults lose messages")
 	}
 	if n.c.Faults.Duplicate > 0 && sys.Network == model.Bag && sys.Budgets[model.Duplicates] == 0 {
-		n.leaveModel(model.Duplicates, "the injected faults duplicate messages", "--max-duplicates 1")
+		n.exceed(model.Duplicates, "the injected faults duplicate messages", "--max-duplicates 1")
 	}
 }
 
-// checkLoss reports a loss of messages between agents, unless the system allows it.
+// checkStep reports what the system does not allow of a step that the agent has made.
+func (a *agent) checkStep(s *tracelog.Step) {
+	n := a.n
+	if s.Move == tracelog.Start {
+		n.leaveModel(proposalFault, unchecked.Proposal(&n.c.System, a.Agent, a.isFresh))
+	}
+	a.isFresh = s.Move == tracelog.Begin && s.Value == nil
+	limit, isLimited := n.c.System.Budgets[model.Timeouts]
+	if isLimited && s.Move == tracelog.Act && slices.Contains(machine.Actions(model.Timer, n.node), s.Action) {
+		a.timeouts++
+		if a.timeouts > limit {
+			n.exceed(model.Timeouts, fmt.Sprintf("agent %d has had more timeouts than the limit of %d", a.Agent, limit), "--max-timeouts unlimited")
+		}
+	}
+}
+
+// logAssumptions names what a search of the system assumes, and no node can provide or notice.
+func (n *Node) logAssumptions() {
+	sys := &n.c.System
+	if len(n.links) == 0 {
+		return
+	}
+	needsProgress := func(p model.Property) bool { return p.Kind.Liveness() || p.Kind == model.KindAtEnd }
+	if sys.Network == model.Set && !sys.Lossy && slices.ContainsFunc(sys.Properties, needsProgress) {
+		n.log.printf("a set repeats every message for ever, but a node sends it once: check liveness and AtEnd properties with --lossy, or on a bag")
+	}
+	if sys.TimersLast {
+		n.log.printf("the system has TimersLast, but real timers do not wait for messages: also check its safety without that")
+	}
+}
+
+// loseQueues records that the node does not have the queues of its last run, nor the numbers of the packets that this has received.
+func (n *Node) loseQueues() {
+	n.inbox.forget()
+	if n.c.System.Network != model.TCP && len(n.links) > 0 { // on tcp, the model loses them too
+		n.checkLoss(fmt.Sprintf("agent %d has started without the queues of its last run, so messages can have been lost", n.c.Self))
+	}
+}
+
+// checkLoss reports a loss of messages between agents, unless the system allows it. A disconnect would not cover it,
+// because that loses all messages in both directions.
 func (n *Node) checkLoss(what string) {
-	switch sys := &n.c.System; {
-	case sys.Lossy:
-	case sys.Network != model.TCP:
-		n.leaveModel(model.Drops, what, "--lossy --max-drops 1")
-	case sys.Budgets[model.Disconnects] == 0:
-		n.leaveModel(model.Disconnects, what, "--max-disconnects 1")
+	if sys := &n.c.System; !unchecked.AllowsLoss(sys) {
+		n.exceed(model.Drops, what, unchecked.LossFlags(sys))
 	}
 }
 

@@ -41,6 +41,7 @@ package tracelog
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"time"
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
@@ -93,6 +94,12 @@ type Head struct {
 	// Kept is the persisted state that the node found on its disk, if the next step is
 	// a restart; empty otherwise.
 	Kept []byte `json:"kept,omitempty"`
+
+	// HasQueues says that the next step, a restart or a wipe, has found all messages that the last incarnation had queued.
+	HasQueues bool `json:"has_queues,omitempty"`
+
+	// Tick is the length of a tick in nanoseconds, if the agent has countdowns.
+	Tick time.Duration `json:"tick,omitempty"`
 
 	At int64 `json:"at"` // by the node's clock, in microseconds since 1970; for information only
 }

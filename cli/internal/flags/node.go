@@ -38,8 +38,8 @@ func Node() []command.Flag {
 		{Name: "lifeline", Category: nodeCategory, Implied: "true", Prefix: "fd:", Doc: "stop when standard input is closed, for instance because the parent process has died"},
 		{Name: "epoch", Category: nodeCategory, Value: "MICROSECONDS", Doc: "since 1970: the time 0 of --partition (default: now)"},
 
-		{Name: "cluster", Category: accessCategory, Value: "NAME", Doc: "of the cluster: packets and data of other clusters are refused (default: none)"},
-		{Name: "former-cluster", Category: accessCategory, Value: "NAME", Doc: "accept data with this name, and give it that of --cluster"},
+		{Name: "cluster", Category: accessCategory, Value: "NAME", Doc: "of the cluster: packets and data of other clusters are refused; give each new or restored cluster a new one (default: none)"},
+		{Name: "former-cluster", Category: accessCategory, Value: "NAME", Doc: "accept data with this name, and give it that of --cluster; for one start only"},
 		{Name: "tls-cert", Category: accessCategory, Value: "FILE", Doc: "this node's certificate, with the DNS name agent-ID; all four files are PEM, and are read again when they change"},
 		{Name: "tls-key", Category: accessCategory, Value: "FILE", Doc: "the key of that certificate"},
 		{Name: "tls-ca", Category: accessCategory, Value: "FILE", Doc: "the authorities that sign the certificates of nodes"},

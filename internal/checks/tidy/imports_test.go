@@ -39,6 +39,7 @@ var inward = []string{
 	"internal/show/timeouts",
 	"internal/agent/smaller",
 	"internal/agent/machine",
+	"internal/agent/unchecked",
 	"internal/show/story",
 	"internal/walk",
 	"internal/show/figure",
@@ -159,7 +160,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/reduce":     {"model", "explorer/internal/stateset", "explorer/internal/local"},
 	"explorer/internal/packed":     {"model", "internal/agent/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
-	"runner": {"model", "internal/printable", "internal/sys/hostname", "internal/call", "internal/values/canonical", "internal/agent/machine", "internal/values/patch", "internal/sys/wholefile", "internal/textfile", "trace"},
+	"runner": {"model", "internal/printable", "internal/sys/hostname", "internal/call", "internal/values/canonical", "internal/agent/machine", "internal/agent/unchecked", "internal/values/patch", "internal/sys/wholefile", "internal/textfile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/recheck", "explorer", "internal/show/caveats", "internal/show/efforttext", "internal/show/digraph", "internal/show/reported", "internal/harness/outcome",
 		"internal/servicetest", "internal/harness/source", "internal/show/steps", "internal/show/chart", "internal/show/viewer", "internal/sys/wholefile", "internal/show/digraph"},
 	"graphviz": {"explorer", "internal/show/digraph", "internal/show/layout"},

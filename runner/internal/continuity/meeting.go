@@ -50,6 +50,7 @@ type Meeting struct {
 	Theirs     Stamp // in the packet: the peer's own stamp
 	Ours       Stamp // in the packet: the last one that the peer has accepted from this node
 	IsAlone    bool  // this node has accepted no stamp of any peer
+	HasMet     bool  // a node with the peer's ID has accepted a stamp of this process
 	IsUnseen   bool  // no step of this run has left the node
 }
 
@@ -67,9 +68,10 @@ type Decision struct {
 func (m Meeting) Decide() Decision {
 	d := Decision{Known: m.Known, Wipes: m.Own.Wipes}
 	// A node with a new folder knows only the present folders of its peers. So wipes alone do not lead to this, and no
-	// override excuses it. Agents without data have nothing to protect, and get a new folder with each restart.
-	hasData := m.Self.Persists || m.Peer.Persists
-	if hasData && m.Own.hasOtherFolder(m.Ours) && m.Theirs.hasOtherFolder(m.Known) {
+	// override excuses it. Agents without data can get a new folder with each restart, and late packets can then make two
+	// real nodes know the wrong ones. So such a node relies on what it knows only after it has met the peer.
+	canTell := m.Self.Persists || m.Peer.Persists || m.HasMet
+	if canTell && m.Own.hasOtherFolder(m.Ours) && m.Theirs.hasOtherFolder(m.Known) {
 		d.IsStranger = true
 		return d
 	}

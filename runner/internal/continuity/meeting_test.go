@@ -30,10 +30,16 @@ func TestRemedyOfANewFolder(t *testing.T) {
 }
 
 // Agents without a disk get a new folder with each start, so late packets can make both know the wrong one.
-func TestAgentsWithoutDataAreNoStrangers(t *testing.T) {
+func TestAgentsWithoutDataKnowStrangersOnlyAfterMeetingThePeer(t *testing.T) {
 	folder := func(id int) Stamp { return Stamp{}.Begin(Start{Folder: id, Run: id}) }
-	d := Meeting{Own: folder(1), Ours: folder(2), Theirs: folder(3), Known: folder(4)}.Decide()
-	if d.IsStranger || !d.Delivers {
-		t.Errorf("the decision is %+v", d)
+	for _, hasMet := range []bool{false, true} {
+		d := Meeting{Own: folder(1), Ours: folder(2), Theirs: folder(3), Known: folder(4), HasMet: hasMet}.Decide()
+		if d.IsStranger != hasMet || d.Delivers == hasMet {
+			t.Errorf("if it has met the peer is %t, the decision is %+v", hasMet, d)
+		}
+		restarted := Meeting{Own: folder(1), Theirs: folder(3), Known: folder(4), HasMet: hasMet}.Decide()
+		if restarted.IsStranger || !restarted.Delivers {
+			t.Errorf("the decision about a restarted peer is %+v", restarted)
+		}
 	}
 }

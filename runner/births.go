@@ -1,0 +1,121 @@
+package runner
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/caulk-go/caulk/model"
+)
+
+// On tcp, the restart of an agent loses all messages from and to it, at one instant. Real nodes hear of a restart at different
+// times, so each takes the moment at which it hears of it for that instant. It then drops the messages of the earlier run, and the
+// new run drops what was sent before. Every packet has all restarts that its sender knows of, so a node has heard of a restart
+// before it gets a message that depends on it. The moments thus form a consistent cut (Lai and Yang, "On distributed snapshots", 1987).
+//
+// A run is named by its birth: the time of its start. If two nodes have restarted without hearing of each other, either
+// order is a run of the model, and both take that of the births.
+
+// births has what a node knows of the runs of all agents. It is safe for concurrent use.
+type births struct {
+	mu    sync.Mutex
+	known *runs // nil unless the network is tcp
+}
+
+// runs is the knowledge at one moment. It is immutable.
+type runs struct {
+	self      model.ID
+	isRestart bool  // this node has had an earlier run
+	births    []int // the latest of each agent; index i-1 is agent i; 0: unknown
+	peers     []peerRun
+}
+
+// peerRun is the other end of a connection.
+type peerRun struct {
+	birth    int  // 0: there is no connection yet
+	isSecond bool // this run has been connected to an earlier run of the peer
+}
+
+// origin says on which connection a message was sent.
+type origin struct {
+	birth, toBirth int // of the sender, and of the receiver as far as the sender knew; birth is 0 if that does not matter
+	isRestart      bool
+}
+
+func (b *births) load() *runs {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.known
+}
+
+// begin begins a run of this node at a time.
+func (b *births) begin(c *Config, incarnation, now int) {
+	if c.System.Network != model.TCP {
+		return
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	agents := len(c.System.Agents)
+	r := &runs{self: c.Self, isRestart: incarnation > 0, births: make([]int, agents), peers: make([]peerRun, agents)}
+	if b.known != nil {
+		copy(r.births, b.known.births)
+	}
+	// The additions keep births apart even if the clocks stand still.
+	r.births[c.Self-1] = max(r.births[c.Self-1]+1, now+incarnation*agents+int(c.Self))
+	b.known = r
+}
+
+// learn takes the births that a peer knows. It returns true if an earlier run of this node has a later birth than this one, which
+// then takes a new one.
+func (b *births) learn(from model.ID, theirs []int) (isClockBehind bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.known == nil {
+		return false
+	}
+	r := *b.known
+	r.births, r.peers = slices.Clone(r.births), slices.Clone(r.peers)
+	own := r.births[r.self-1]
+	for i, birth := range theirs {
+		id, peer := model.ID(i+1), &r.peers[i]
+		r.births[i] = max(r.births[i], birth)
+		switch {
+		case birth == 0:
+		case id == r.self:
+			r.isRestart = r.isRestart || birth != own
+			isClockBehind = birth > own
+		case peer.birth != 0 && birth > peer.birth:
+			*peer = peerRun{birth: r.births[i], isSecond: true}
+		case peer.birth == 0 && (id == from || birth > own): // hearsay of an earlier birth can be outdated
+			peer.birth = r.births[i]
+		}
+	}
+	if isClockBehind {
+		r.births[r.self-1]++
+	}
+	b.known = &r
+	return isClockBehind
+}
+
+// addressee returns the birth of the run to which a message goes that is sent now, or 0.
+func (r *runs) addressee(to model.ID) int {
+	if r == nil || int(to) > len(r.peers) {
+		return 0
+	}
+	return r.peers[to-1].birth
+}
+
+// hasLost reports whether a restart has lost the message of an event.
+func (r *runs) hasLost(e *event) bool {
+	if r == nil || e.origin.birth == 0 {
+		return false
+	}
+	o, from, own := e.origin, e.step.Message.From, r.births[r.self-1]
+	switch {
+	case o.birth < r.births[from-1]:
+		return true
+	case o.toBirth != 0:
+		return o.toBirth != own
+	}
+	hasRestartedLater := r.peers[from-1].isSecond || o.isRestart && o.birth > own
+	return r.isRestart && !hasRestartedLater
+}
