@@ -30,6 +30,8 @@ func validateCommand() *command.Command {
 
 If a trace is missing or truncated, the report says how far the check went. Steps that were rolled back are executed again like all others, but other nodes must not have received their messages.
 
+A note names what no search has tried, although the steps are valid: a lost message, a message that has outlived its connection, a late start value, or ticks of different lengths. Notes do not change the exit status.
+
 If a property is violated and the model has a path to the violation, replay accepts the JSON report.
 
 Exit status:

@@ -16,6 +16,7 @@ type network struct {
 	cursors    map[model.ID]*cursor
 	messages   map[tracelog.Ref]*message
 	queues     map[[2]model.ID][]*message // if ordered: by sender and receiver, those that can still be delivered
+	latest     map[[2]model.ID]*message   // by sender and receiver: the delivered message that was sent last
 	duplicates int                        // on a bag: how often a message was delivered again
 	clock      int                        // number of durable steps, the current one included
 }
@@ -28,6 +29,17 @@ type message struct {
 	deliveries int
 
 	sentAt, removedAt int // by the network's clock; removedAt is 0 while it can be delivered
+
+	receipt   *record // its last delivery
+	isSkipped bool    // on tcp: it is missing between two messages of one connection
+}
+
+// connection returns the incarnations of the sender and the receiver of a delivered message. Those for nil are the first.
+func (m *message) connection() (incarnations [2]int) {
+	if m == nil {
+		return incarnations
+	}
+	return [2]int{m.ref.Incarnation, m.receipt.Incarnation}
 }
 
 // send adds the messages of a durable step, except answers to clients.
@@ -102,13 +114,28 @@ func (n *network) receive(r *record, durable bool) (assumed bool, err error) {
 	case !durable:
 		return false, nil
 	}
-	return false, n.deliver(n.messages[*m.Ref])
+	return false, n.deliver(n.messages[*m.Ref], r)
+}
+
+// restart loses the messages of an agent to itself, as every network of the model does.
+func (n *network) restart(id model.ID) {
+	ends := [2]model.ID{id, id}
+	for _, m := range n.queues[ends] {
+		m.removedAt = n.clock
+	}
+	delete(n.queues, ends)
 }
 
 // deliver delivers a message, or returns an error if the network does not allow that.
-func (n *network) deliver(m *message) error {
+func (n *network) deliver(m *message, r *record) error {
 	again := m.deliveries > 0
 	m.deliveries++
+	m.receipt = r
+	ends := [2]model.ID{m.from, m.to}
+	previous := n.latest[ends]
+	if previous == nil || previous.sentAt <= m.sentAt {
+		n.latest[ends] = m
+	}
 	switch n.sys.Network {
 	case model.Bag:
 		if again {
@@ -122,7 +149,6 @@ func (n *network) deliver(m *message) error {
 		if again {
 			return errors.New("the message was delivered before")
 		}
-		ends := [2]model.ID{m.from, m.to}
 		at := slices.Index(n.queues[ends], m)
 		if at < 0 {
 			return errors.New("a later message to the same agent was delivered before it")
@@ -132,6 +158,7 @@ func (n *network) deliver(m *message) error {
 		}
 		for _, removed := range n.queues[ends][:at+1] {
 			removed.removedAt = n.clock
+			removed.isSkipped = removed != m && m.connection() == previous.connection()
 		}
 		n.queues[ends] = n.queues[ends][at+1:]
 	}

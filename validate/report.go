@@ -45,6 +45,10 @@ type Report struct {
 	Properties []Property `json:"properties"` // in the system's order
 	Violation  *Violation `json:"violation"`  // the first; nil if there is none
 
+	// Notes has a sentence for each way in which the run has left what a search of the system tries, although
+	// its steps are valid. Notes do not change the verdict.
+	Notes []string `json:"notes,omitempty"`
+
 	// Warnings name the keys in the files that are unknown or repeated, each with its file and line.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -132,6 +136,7 @@ func (c *checker) report() *Report {
 		}
 		r.Traces = append(r.Traces, t)
 	}
+	r.Notes = c.allNotes()
 	c.properties.addPath(r)
 	switch {
 	case r.FirstInvalid != nil:

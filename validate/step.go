@@ -73,6 +73,13 @@ func (c *checker) execute(r *record) error {
 	cur.durable = o.After
 	cur.machine = r.machine
 	c.result.Done++
+	if r.Move == tracelog.Restart || r.Move == tracelog.Wipe {
+		c.network.restart(r.Agent)
+		if !s.head.HasQueues {
+			cur.emptiedAt = c.network.clock
+		}
+	}
+	c.noteProposal(r, s.step(r.Seq-1))
 	c.network.send(r)
 	c.properties.step(r, o.After, o.Chosen.Text)
 	return nil
@@ -150,8 +157,11 @@ func (c *checker) diskState(cur *cursor, s *segment, r *record) ([]byte, error) 
 	if r.Durable == nil {
 		return nil, errors.New("it does not name the last step that was durable on its disk")
 	}
+	// A node stores a new agent before it traces its first step, and can be killed in between.
+	hasIt := func(s *segment) bool { return s.head.Incarnation == r.Durable.Incarnation && len(s.steps) > 0 }
+	isUntraced := r.Durable.Seq == 1 && r.Durable.Incarnation < r.Incarnation && !slices.ContainsFunc(cur.segments, hasIt)
 	switch _, last, incomplete := find(cur.segments, *r.Durable); {
-	case last == nil && incomplete:
+	case last == nil && (incomplete || isUntraced):
 		c.properties.stop(fmt.Sprintf("the traces do not show what agent %d had on its disk", r.Agent))
 		return found, nil
 	case last == nil:

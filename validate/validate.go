@@ -13,6 +13,9 @@
 // Steps that were rolled back are executed again, too, but no other agent may have
 // received their messages.
 //
+// Valid steps can still leave what a search has tried, for example because a message
+// was lost on a network that loses none. Report.Notes says so.
+//
 // If a trace is missing or truncated, whatever depends on the missing part is
 // assumed to be valid, and counted. Package tracelog specifies the format.
 //
@@ -60,18 +63,20 @@ type checker struct {
 	spent      map[model.Budget]int // wipes, restarts and timeouts so far
 	stopAfter  *record              // nil to execute all steps; all agents begin in any case
 	total      int                  // number of steps
+	notes      map[noteKind]string
 	result     Report
 }
 
 // cursor is a position in the trace of one agent.
 type cursor struct {
-	segments []*segment
-	index    int              // of the current segment
-	executed int              // number of executed steps of that segment
-	state    []byte           // after them, encoded; nil before the first
-	durable  []byte           // the state after the last durable step
-	machine  *machine.Machine // that has made this step
-	gap      bool             // an earlier part of the trace is missing
+	segments  []*segment
+	index     int              // of the current segment
+	executed  int              // number of executed steps of that segment
+	state     []byte           // after them, encoded; nil before the first
+	durable   []byte           // the state after the last durable step
+	machine   *machine.Machine // that has made this step
+	gap       bool             // an earlier part of the trace is missing
+	emptiedAt int              // by the network's clock: its last start that has lost its queues
 }
 
 func newChecker(sys *model.System, files []string) (*checker, error) {
@@ -79,9 +84,9 @@ func newChecker(sys *model.System, files []string) (*checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &checker{Machine: m, cursors: map[model.ID]*cursor{}, spent: map[model.Budget]int{}}
+	c := &checker{Machine: m, cursors: map[model.ID]*cursor{}, spent: map[model.Budget]int{}, notes: map[noteKind]string{}}
 	c.result.Schema, c.result.Setting, c.result.Missing = Schema, trace.SettingOf(sys), []model.ID{}
-	c.network = &network{sys: sys, cursors: c.cursors, messages: map[tracelog.Ref]*message{}, queues: map[[2]model.ID][]*message{}}
+	c.network = &network{sys: sys, cursors: c.cursors, messages: map[tracelog.Ref]*message{}, queues: map[[2]model.ID][]*message{}, latest: map[[2]model.ID]*message{}}
 	c.properties = newPropertyChecker(m, c.network, &c.result)
 	agents := map[model.ID][]*segment{}
 	for _, name := range files {

@@ -142,6 +142,10 @@ func writeTraces(p *terminal.Page, r *validate.Report, sys *model.System) {
 		p.Line("")
 		p.Wrap("The properties were evaluated after "+plural(r.Judged, "step")+" only: "+printable.Line(r.NotJudged)+".", 0)
 	}
+	for _, note := range r.Notes {
+		p.Line("")
+		p.Wrap("note: "+printable.Line(note), 0)
+	}
 	p.Line("")
 	writeValidity(p, r, sys)
 }
@@ -227,6 +231,8 @@ func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
 		writeDetails(p, v.Reason)
 		p.Line("%s: %s: %s", p.Paint(terminal.Red, string(r.Verdict)), printable.Line(v.Property), printable.Line(printable.FirstLine(v.Reason)))
 		p.Wrap(fmt.Sprintf("after step %d of %s, incarnation %d: %s", v.Seq, nameOf(sys, v.Agent), v.Incarnation, v.Place), 2)
+	case len(r.Notes) > 0:
+		p.Line("%s: all %s, but no search of this system has such a run: see the notes%s", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"), uncheckedText(r, sys))
 	case r.NotJudged != "" || len(r.Missing) > 0:
 		p.Line("%s: a behaviour of the model, in all %s%s", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"), uncheckedText(r, sys))
 	default:
