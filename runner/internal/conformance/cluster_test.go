@@ -1,0 +1,190 @@
+package conformance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner"
+	"github.com/caulk-go/caulk/sim"
+)
+
+// cluster is one run. It records what has really happened to the nodes, and what they have reported.
+type cluster struct {
+	sys   model.System
+	sites [agents + 1]site // by ID
+
+	reports []string          // the lines of the logs about unchecked faults
+	traces  map[string][]byte // by file name
+
+	restarts, wipes map[model.ID]int
+	hasLostQueues   bool // a process was killed while it can have had messages, or a disk was wiped
+	hasSettled      bool // no message is on its way, so a kill loses none
+}
+
+// site is a machine.
+type site struct {
+	disk        disk
+	starts      int
+	incarnation int       // for the next start, after a wipe
+	isRunning   bool      // its last process has not stopped cleanly
+	muteUntil   time.Time // until then, the connections break in place of each response
+}
+
+// disk is a runner.Storage. A write takes time, and a crash can come before or after it has taken effect.
+type disk struct{ record []byte }
+
+func (d *disk) Load() ([]byte, error) { return d.record, nil }
+
+func (d *disk) Save(record []byte) error {
+	time.Sleep(pick(time.Millisecond, 2*time.Millisecond, 40*time.Millisecond))
+	d.record = record
+	time.Sleep(time.Millisecond)
+	return nil
+}
+
+const traceFolder = "trace"
+
+// start starts the process of a node.
+func (c *cluster) start(n *sim.Node) (*runner.Node, error) {
+	if c.sys.Agents == nil {
+		c.sys = randomSystem()
+	}
+	id, s := model.ID(n.ID), &c.sites[n.ID]
+	c.countStart(id)
+	l, err := net.Listen("tcp", n.IP+":7000")
+	if err != nil {
+		return nil, err
+	}
+	node, err := runner.Start(runner.Config{
+		System: c.sys, Self: id, Cluster: "random", Listener: mutedListener{l, s}, Peers: map[model.ID]string{1: "node1:7000", 2: "node2:7000", 3: "node3:7000"},
+		Storage: &s.disk, Incarnation: s.incarnation, Trace: traceFolder, Timer: 100 * time.Millisecond, Explore: explore,
+		Log: func(line string) {
+			fmt.Println(line)
+			if strings.Contains(line, explore) {
+				c.reports = append(c.reports, line)
+			}
+		},
+	})
+	s.incarnation = 0
+	return node, err
+}
+
+// explore precedes the flags in a report.
+const explore = "EXPLORE"
+
+// countStart records the fault that the start of a process is.
+func (c *cluster) countStart(id model.ID) {
+	s := &c.sites[id]
+	c.hasLostQueues = c.hasLostQueues || s.isRunning && !c.hasSettled || s.incarnation > 0
+	switch {
+	case s.starts == 0:
+	case s.incarnation > 0 && s.disk.record == nil, !c.sys.Node(id).Persists():
+		c.wipes[id]++
+	default:
+		c.restarts[id]++
+	}
+	s.starts++
+	s.isRunning = true
+}
+
+// restart stops a node cleanly, and starts it again after a while.
+func (c *cluster) restart(n *sim.Node, node *runner.Node) error {
+	node.Stop()
+	if err := node.Wait(); err != nil {
+		return err
+	}
+	c.sites[n.ID].isRunning = false
+	time.Sleep(pick(0, 30*time.Millisecond, 500*time.Millisecond))
+	n.Restart()
+	return nil
+}
+
+// wipe kills a node, and starts it with an empty disk, as the manual says.
+func (c *cluster) wipe(n *sim.Node, node *runner.Node) {
+	// A node knows of its restarts only since its last wipe, as the manual says too.
+	if _, isLimited := c.sys.Budgets[model.Restarts]; isLimited {
+		return
+	}
+	node.Kill()
+	<-node.Ended()
+	s := &c.sites[n.ID]
+	s.disk, s.incarnation = disk{}, 100*s.starts
+	n.Restart()
+}
+
+func poke(node *runner.Node) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	_ = node.Input(ctx, "poke") // the trace shows whether it has happened
+}
+
+// settle waits until no node has made a step or has had a message to send for a while.
+func settle(nodes *sim.Servers[*runner.Node]) error {
+	const while = 1500 * time.Millisecond
+	var steps [2]int
+	for i := range steps {
+		time.Sleep(time.Duration(i) * while)
+		err := nodes.Each(func(_ *sim.Node, node *runner.Node) error {
+			s, err := node.Status(context.Background())
+			if err != nil {
+				return err
+			}
+			steps[i] += s.Steps
+			for _, peer := range s.Peers {
+				if peer.Waiting > 0 || !peer.Connected {
+					return fmt.Errorf("it does not reach agent %d", peer.Agent)
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if steps[0] != steps[1] {
+		return errors.New("the nodes still make steps")
+	}
+	return nil
+}
+
+// collectTraces reads the traces of the present node.
+func (c *cluster) collectTraces(*sim.Node, *runner.Node) error {
+	files, err := os.ReadDir(traceFolder)
+	for _, f := range files {
+		c.traces[f.Name()], err = os.ReadFile(filepath.Join(traceFolder, f.Name()))
+		if err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// mutedListener loses the responses of a node, which has accepted their packets.
+type mutedListener struct {
+	net.Listener
+	site *site
+}
+
+func (l mutedListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	return mutedConn{conn, l.site}, err
+}
+
+type mutedConn struct {
+	net.Conn
+	site *site
+}
+
+func (c mutedConn) Write(b []byte) (int, error) {
+	if time.Now().Before(c.site.muteUntil) {
+		c.Close()
+	}
+	return c.Conn.Write(b)
+}

@@ -1,0 +1,197 @@
+package conformance
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+
+	"github.com/caulk-go/caulk/internal/agent/machine"
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/stepper"
+	"github.com/caulk-go/caulk/trace/tracelog"
+)
+
+// replay returns an error unless the model has a run with the durable steps of each agent, in their order, after which
+// it need not deliver any message.
+func replay(sys *model.System, dir string) error {
+	s, err := stepper.New(sys, 0)
+	if err != nil {
+		return err
+	}
+	m, err := machine.New(sys)
+	if err != nil {
+		return err
+	}
+	r := &replayer{Stepper: s, machine: m, visited: map[string]bool{}, received: map[string]bool{}, depth: -1}
+	files, err := tracelog.List(dir)
+	if err != nil {
+		return err
+	}
+	for i := range r.steps {
+		r.steps[i], err = durableSteps(files, model.ID(i+1))
+		if err != nil {
+			return err
+		}
+		for _, step := range r.steps[i] {
+			if step.Message != nil {
+				r.received[fmt.Sprint(step.Agent, string(step.Message.Body))] = true
+			}
+		}
+	}
+	start, err := s.Start()
+	if err != nil {
+		return err
+	}
+	if !r.search(start, [agents]int{}, 0) {
+		return r.obstacle
+	}
+	return nil
+}
+
+// durableSteps returns the steps of an agent that were not rolled back, without its beginning.
+func durableSteps(files []tracelog.File, id model.ID) ([]tracelog.Step, error) {
+	var steps []tracelog.Step
+	durable := map[int]int{} // the last seq of each incarnation
+	for _, f := range files {
+		if f.Agent != id {
+			continue
+		}
+		text, err := os.ReadFile(f.Path)
+		if err != nil {
+			return nil, err
+		}
+		reader := tracelog.NewReader(bytes.NewReader(text))
+		for line, err := reader.Next(); err == nil; line, err = reader.Next() { // a kill can cut the last line
+			if line.Commit != nil {
+				durable[line.Commit.Incarnation] = line.Commit.Seq
+			}
+			if line.Step == nil {
+				continue
+			}
+			if d := line.Step.Durable; d != nil {
+				durable[d.Incarnation] = max(durable[d.Incarnation], d.Seq)
+				// A node stores a wiped agent before it traces that step, and can be killed in between.
+				isTraced := slices.ContainsFunc(steps, func(s tracelog.Step) bool { return s.Incarnation == d.Incarnation })
+				if !isTraced && d.Incarnation > 0 {
+					steps = append(steps, tracelog.Step{Point: *d, Move: tracelog.Wipe, At: line.Step.At})
+				}
+			}
+			steps = append(steps, *line.Step)
+		}
+	}
+	return slices.DeleteFunc(steps, func(s tracelog.Step) bool { return s.Seq > durable[s.Incarnation] || s.Move == tracelog.Begin }), nil
+}
+
+// replayer searches for an order of the steps of all agents.
+type replayer struct {
+	*stepper.Stepper
+	machine  *machine.Machine
+	steps    [agents][]tracelog.Step
+	received map[string]bool // by receiver and body
+	visited  map[string]bool
+
+	obstacle error // what has ended the longest order
+	depth    int   // its length
+}
+
+// search tries the next step of each agent, in the order of their clocks. made counts the steps of each agent so far.
+func (r *replayer) search(st stepper.State, made [agents]int, depth int) bool {
+	key := fmt.Sprint(made, st.Envelopes())
+	if r.visited[key] {
+		return false
+	}
+	r.visited[key] = true
+	next := map[int]tracelog.Step{}
+	for i, steps := range r.steps {
+		if made[i] < len(steps) {
+			next[i] = steps[made[i]]
+		}
+	}
+	if len(next) == 0 {
+		err := r.checkEnd(st)
+		r.note(depth, err)
+		return err == nil
+	}
+	byTime := func(a, b int) int { return cmp.Or(cmp.Compare(next[a].At, next[b].At), a-b) }
+	for _, i := range slices.SortedFunc(maps.Keys(next), byTime) {
+		after, err := r.make(st, next[i])
+		if err != nil {
+			r.note(depth, fmt.Errorf("%+v, a %s: %w", next[i].Point, next[i].Move, err))
+			continue
+		}
+		later := made
+		later[i]++
+		if r.search(after, later, depth+1) {
+			return true
+		}
+		// Only on tcp can the step of one agent take a message from another, so elsewhere the order does not matter.
+		if r.System().Network != model.TCP {
+			return false
+		}
+	}
+	return false
+}
+
+func (r *replayer) note(depth int, obstacle error) {
+	if depth > r.depth {
+		r.depth, r.obstacle = depth, obstacle
+	}
+}
+
+// make makes the move of the model that a step is.
+func (r *replayer) make(st stepper.State, step tracelog.Step) (_ stepper.State, err error) {
+	var envelope *call.Envelope
+	if m := step.Message; m != nil {
+		st, envelope, err = r.bringForward(st, step.Agent, m)
+		if err != nil {
+			return st, err
+		}
+	}
+	kind, _ := model.ParseMoveKind(step.Move)
+	choices, err := r.Make(st, kind, step.Agent, envelope)
+	for _, c := range choices {
+		after := r.machine.AppendState(nil, step.Agent, r.Local(c.Next, step.Agent).State)
+		hasResult := step.After == "" || step.After == r.machine.Digest(step.Agent, after)
+		if c.Move.Action == step.Action && hasResult {
+			return c.Next, nil
+		}
+	}
+	return st, cmp.Or(err, fmt.Errorf("none of the model's %d moves has its result", len(choices)))
+}
+
+// bringForward finds a message on the network, and drops those that are before it in its queue.
+func (r *replayer) bringForward(st stepper.State, to model.ID, m *tracelog.Received) (stepper.State, *call.Envelope, error) {
+	for _, e := range st.Envelopes() {
+		switch {
+		case e.To != to || e.From != m.From:
+		case e.Body == string(m.Body):
+			return st, &e, nil
+		case r.System().Network.Ordered():
+			drops, err := r.Make(st, model.Drop, to, &e)
+			if len(drops) == 0 {
+				return st, nil, cmp.Or(err, fmt.Errorf("the message %+v is not the next in its queue", *m.Ref))
+			}
+			st = drops[0].Next
+		}
+	}
+	return st, nil, fmt.Errorf("the message %+v is not on the network", *m.Ref)
+}
+
+// checkEnd returns an error if a message remains that every fair run delivers. A set keeps the messages that it has delivered.
+func (r *replayer) checkEnd(st stepper.State) error {
+	for _, e := range st.Envelopes() {
+		if r.System().Network == model.Set && r.received[fmt.Sprint(e.To, e.Body)] {
+			continue
+		}
+		drops, err := r.Make(st, model.Drop, e.To, &e)
+		if len(drops) == 0 {
+			return cmp.Or(err, fmt.Errorf("a message from agent %d to agent %d never arrives", e.From, e.To))
+		}
+		st = drops[0].Next
+	}
+	return nil
+}
