@@ -17,7 +17,8 @@ import (
 // The searches with three actions let each packet and its response arrive before anything else happens. Further ones, with two
 // actions, cover a new cluster that writes at any time, and a packet between two nodes that arrives at any later time. The model has
 // no agents without Persist or with a start value, no runner.Storage of a user, and no system that changes between two starts.
-// Ordinary tests cover these.
+// Ordinary tests cover these. All clusters have the same name. A stranger has met all its peers, except in the searches with
+// hasHalfMetStrangers, which show what is left of the properties without that assumption.
 
 // protocol is the code under test.
 type protocol struct {
@@ -38,6 +39,8 @@ type setting struct {
 	hasEarlyNews bool // an accusation can also arrive before any step of a run has left the node
 	hasData      bool // each node has also written before anything else happens
 	delays       int  // packets that arrive at any later time, and get no response, as with a runner.Transport
+
+	hasHalfMetStrangers bool // a stranger can have met only one of its peers, and otherwise has met all
 }
 
 // history is a set of the runs of one machine, and of their writes. The protocol does not see it: it is the truth

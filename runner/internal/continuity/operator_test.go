@@ -90,9 +90,9 @@ func (s site) obey(m machine, c command) machine {
 		m.Spare, m.Flag, m.Excused = folder{}, 0, 0
 		return m
 	case stranger:
-		return m.withStranger(0)
+		return s.withStranger(m, 0)
 	case excusedStranger:
-		return m.withStranger(highOverride)
+		return s.withStranger(m, highOverride)
 	case backUp:
 		m.Spare = m.Node.folder
 	case swap:
@@ -135,14 +135,18 @@ const (
 	highOverride = 9
 )
 
-// withStranger starts a node of an earlier cluster, which has data, and has met all its peers.
-func (m machine) withStranger(override int) machine {
+// withStranger starts a node of an earlier cluster, which has data.
+func (s site) withStranger(m machine, override int) machine {
 	old := Stamp{Folder: 100, Run: 100, Durable: Position{0, 2}}
 	own := Stamp{Folder: 101, Run: 101, Override: override, Incarnation: override + 1, Resumed: Position{override, 2}, Durable: Position{override, 2}}
 	m.Stranger = node{IsUp: true, Runs: strangersRun}
 	m.Stranger.Own = witnessed{Stamp: own, History: earlierCluster}
 	m.Stranger.Roster = map[model.ID]witnessed{}
-	for _, id := range m.Peers {
+	met := m.Peers
+	if s.hasHalfMetStrangers && model.Choose(s.chooser, "all", "one") == "one" {
+		met = []model.ID{model.Choose(s.chooser, m.Peers...)}
+	}
+	for _, id := range met {
 		m.Stranger.Roster[id] = witnessed{Stamp: old, History: earlierCluster}
 	}
 	return m

@@ -9,10 +9,13 @@ import (
 // The names of the properties.
 const (
 	keepsData      = "no node discards data for good"
-	staysOut       = "a node that has lost what a peer knows of takes no part"
-	isNotLockedOut = "a node with all its data stores no refusal"
-	runsAgain      = "a node with all its data runs when the strangers have gone"
-	keepsStrangers = "no stranger is taken for a peer"
+	staysOut       = "a node that has lost what a peer knows of takes no part, unless it may be wiped, has run from a copy before, or takes that peer for a stranger"
+	isNotLockedOut = "a node with all its data stores no refusal, unless it is blank and has met no peer"
+	runsAgain      = "a node with all its data is accused by no real peer that has not taken a stranger for it"
+	keepsStrangers = "a stranger that knows another folder of a node is not taken for a peer, unless an excused node meets it first"
+
+	// This one does not hold. Only the name of the cluster keeps out every stranger.
+	takesNoStranger = "no stranger is taken for a peer"
 )
 
 func (s setting) properties() []model.Property {
@@ -34,6 +37,9 @@ func (s setting) properties() []model.Property {
 		remedy("a node ends", End)
 	default:
 		remedy("a node sets its data aside", SetAside)
+	}
+	if s.hasHalfMetStrangers {
+		properties = append(properties, model.EachPair(takesNoStranger, checkTakesNoStranger))
 	}
 	return properties
 }
@@ -146,6 +152,14 @@ func (s setting) checkKeepsStrangers(a model.ID, m machine, b model.ID, peer mac
 		return fmt.Errorf("node %d takes a stranger for node %d", a, b)
 	case s.onMeeting(b, stranger, a, n).Known != stranger.Roster[a].Stamp:
 		return fmt.Errorf("a stranger takes node %d for its peer", a)
+	}
+	return nil
+}
+
+// checkTakesNoStranger has no exceptions.
+func checkTakesNoStranger(a model.ID, m machine, b model.ID, _ machine) error {
+	if m.Node.isMisled(b) {
+		return fmt.Errorf("node %d has taken a stranger for node %d", a, b)
 	}
 	return nil
 }

@@ -66,6 +66,27 @@ func TestNewClustersAndLatePackets(t *testing.T) {
 	prove(t, "a late packet", setting{nodes: 2, actions: 2, delays: 1, hasData: true})
 }
 
+// With equal names, a stranger that has not met a node looks to it like a peer with a new disk. It cannot make a node discard data.
+func TestAStrangerThatHasMetOnePeer(t *testing.T) {
+	s := setting{protocol: runnersProtocol(), agent: agents()[needsData], nodes: 3, actions: 1, hasData: true, hasHalfMetStrangers: true}
+	cases := []scenario.Case{{
+		Name: "it is taken for a peer", System: s.system(), Options: explorer.Options{Symmetry: true, Properties: []string{takesNoStranger}},
+		Want: scenario.Want{Verdict: explorer.Violated, Strict: true, Property: takesNoStranger, Reason: "node 3 has taken a stranger for node 1"},
+	}}
+	kinds := []string{mayBeWipedIncarnated}
+	if longtest.Enabled() {
+		kinds = slices.Sorted(maps.Keys(agents()))
+	}
+	for _, kind := range kinds {
+		s.agent = agents()[kind]
+		cases = append(cases, scenario.Case{
+			Name: "what still holds, " + kind, System: s.system(), Options: explorer.Options{Symmetry: true, Properties: []string{keepsData, keepsStrangers}},
+			Want: scenario.Want{Verdict: explorer.Holds, Strict: true},
+		})
+	}
+	scenario.Run(t, cases)
+}
+
 func TestBrokenTwin(t *testing.T) {
 	violates := func(name, kind, property, reason string, path ...string) scenario.Case {
 		s := setting{protocol: brokenTwin(), agent: agents()[kind], nodes: 3, actions: 3, hasData: true}
