@@ -123,6 +123,7 @@ controlled: ## caulk's tests that need caulk check
 	.ci/atleast 5 go run ./cmd/caulk check -vet=off -run Retained ./service/internal/history
 	go run ./cmd/caulk check -C sim/internal/cases -vet=off .
 	.ci/atleast 4 go run ./cmd/caulk check -vet=off -run Example ./sim ./sim/history ./sim/workload
+	.ci/atleast 1 go run ./cmd/caulk check -vet=off ./runner/internal/conformance
 
 uses: ## a short example of each use: a library, a service with real clients, a race, a cluster
 	go -C examples/etcdraft/v37 $(TEST) ./first
@@ -179,8 +180,9 @@ newest: ## services, clusters and caulk check with the newest release of Go
 upgrade: ## the programs and files of every release still work: docs/upgrading.md
 	CAULK_LONG=1 .ci/atleast 1 go -C tools/release $(TEST) -count=1 -timeout 30m -run '^TestUpgradeGate$$' ./gate
 
-crowd: ## a store loses nothing while 48 clients write and its nodes are killed
+crowd: ## a store loses nothing while 48 clients write and its nodes are killed, and 10,000 random runs of nodes conform to the model
 	.ci/atleast 1 go $(TEST) -count=1 -run TestACrowdWithKills ./runner -kills 20
+	CAULK_LONG=1 .ci/atleast 1 go run ./cmd/caulk check -vet=off -timeout 1h ./runner/internal/conformance
 
 released: ## the tests of the last two releases still pass, and their nodes and backends work with today's; needs the Git history
 	.ci/atleast 3 go -C tools/release $(TEST) -count=1 -timeout 3h -run '^(TestRollingUpgrade|TestReleasedBackends|TestReleasedTests)$$' ./gate -history
