@@ -231,9 +231,7 @@ func writeValidity(p *terminal.Page, r *validate.Report, sys *model.System) {
 		writeDetails(p, v.Reason)
 		p.Line("%s: %s: %s", p.Paint(terminal.Red, string(r.Verdict)), printable.Line(v.Property), printable.Line(printable.FirstLine(v.Reason)))
 		p.Wrap(fmt.Sprintf("after step %d of %s, incarnation %d: %s", v.Seq, nameOf(sys, v.Agent), v.Incarnation, v.Place), 2)
-	case len(r.Notes) > 0:
-		p.Line("%s: all %s, but no search of this system has such a run: see the notes%s", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"), uncheckedText(r, sys))
-	case r.NotJudged != "" || len(r.Missing) > 0:
+	case r.NotJudged != "" || len(r.Missing) > 0 || len(r.Notes) > 0:
 		p.Line("%s: a behaviour of the model, in all %s%s", p.Paint(terminal.Yellow, string(r.Verdict)), plural(r.Steps, "step"), uncheckedText(r, sys))
 	default:
 		p.Line("%s: a behaviour of the model, in all %s", p.Paint(terminal.Green, string(r.Verdict)), plural(r.Steps, "step"))
@@ -248,6 +246,9 @@ func uncheckedText(r *validate.Report, sys *model.System) (text string) {
 	}
 	if len(agents) > 0 {
 		text = "; nothing is known of " + printable.Enumerate(agents, "and")
+	}
+	if len(r.Notes) > 0 {
+		text += "; but no search has tried what the notes name"
 	}
 	if r.NotJudged != "" {
 		text += "; not all properties were evaluated to the end"
