@@ -70,6 +70,14 @@ func (c *checker) execute(r *record) error {
 		c.result.Undone++
 		return nil
 	}
+	c.makeDurable(r, o)
+	return nil
+}
+
+// makeDurable lets the network and the properties see a step.
+func (c *checker) makeDurable(r *record, o machine.Outcome) {
+	cur := c.cursors[r.Agent]
+	s := cur.segments[cur.index]
 	cur.durable = o.After
 	cur.machine = r.machine
 	c.result.Done++
@@ -82,7 +90,6 @@ func (c *checker) execute(r *record) error {
 	c.noteProposal(r, s.step(r.Seq-1))
 	c.network.send(r)
 	c.properties.step(r, o.After, o.Chosen.Text)
-	return nil
 }
 
 // spend counts a fault or timeout, and returns an error if that exceeds its budget.

@@ -43,9 +43,9 @@ type disk struct{ record []byte }
 func (d *disk) Load() ([]byte, error) { return d.record, nil }
 
 func (d *disk) Save(record []byte) error {
-	time.Sleep(pick(time.Millisecond, 2*time.Millisecond, 40*time.Millisecond))
+	elapse(pick(time.Millisecond, 2*time.Millisecond, 40*time.Millisecond))
 	d.record = record
-	time.Sleep(time.Millisecond)
+	elapse(time.Millisecond)
 	return nil
 }
 
@@ -101,7 +101,7 @@ func (c *cluster) restart(n *sim.Node, node *runner.Node) error {
 		return err
 	}
 	c.sites[n.ID].isRunning = false
-	time.Sleep(pick(0, 30*time.Millisecond, 500*time.Millisecond))
+	elapse(pick(0, 30*time.Millisecond, 500*time.Millisecond))
 	n.Restart()
 	return nil
 }
@@ -130,7 +130,7 @@ func settle(nodes *sim.Servers[*runner.Node]) error {
 	const while = 1500 * time.Millisecond
 	var steps [2]int
 	for i := range steps {
-		time.Sleep(time.Duration(i) * while)
+		elapse(time.Duration(i) * while)
 		err := nodes.Each(func(_ *sim.Node, node *runner.Node) error {
 			s, err := node.Status(context.Background())
 			if err != nil {
@@ -188,3 +188,6 @@ func (c mutedConn) Write(b []byte) (int, error) {
 	}
 	return c.Conn.Write(b)
 }
+
+// elapse waits on the simulated clock, which takes no real time.
+func elapse(d time.Duration) { <-time.After(d) }
