@@ -6,7 +6,7 @@
 // With -want right, each test wants the right verdict of its system. With nothing, it states no verdict, and so searches as the command does.
 // With no-violation, it has Want.NoViolation, so that the test of a broken system should fail. Twins always get the test that the manual recommends.
 //
-// Each test runs in a process of its own, with one worker. releases.txt has the results of earlier releases.
+// Each test runs in a process of its own, with one worker. releases.txt has the results of the last release.
 package main
 
 import (
