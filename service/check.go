@@ -22,7 +22,7 @@ import (
 )
 
 // Check searches the executions of a test. It fails the test if a property is violated, and shows
-// the path to the violation. It also fails if a job never succeeds, if a property is never evaluated, or if a message of a
+// the simplest path to a violation that it finds. It also fails if a job never succeeds, if a property is never evaluated, or if a message of a
 // Queue can never be handled. Without Test.Effort, it fails if the search is not complete.
 //
 // A test that passes logs a verdict of at most five lines; the flag -caulk.details adds the rest.
@@ -74,9 +74,8 @@ func (test *Test[S]) searchForCheck(t *testing.T, untyped setup.Test) (result te
 		return result, err
 	}
 	r := v.Report
-	if e := v.Violation; e != nil {
-		result.Failure, err = failureOf(t, untyped.Faults, r.Violation, e.Moves, story.Tell(e.Rules, e.Moves, test.adapters()))
-		result.Failure.Notes = r.Notes
+	if v.Violation != nil {
+		result.Failure, err = test.simplestFailure(t, v)
 		return result, err
 	}
 	result.Verdict = append([]string{v.Headline()}, r.Notes...)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/caulk-go/caulk/internal/harness/bubble"
 	"github.com/caulk-go/caulk/service/internal/process"
 )
 
@@ -65,6 +66,7 @@ type conn struct {
 	hasMore   bool            // in was not empty at the last call
 	errand    func()          // for a reader to run, or nil
 	idle      idleContext     // see UntilWrite
+	listener  bubble.Stack    // see process.Client
 	givesUp   bool            // the search has decided that a reader gives up now
 }
 
@@ -132,6 +134,9 @@ func (c *conn) awaitReply() error {
 		}
 		if c.call != nil {
 			asked = c.call
+		}
+		if c.idle.isOpen() {
+			c.listener = c.call.Stack()
 		}
 		c.changed.Wait()
 	}
@@ -266,7 +271,7 @@ func UntilWrite(ctx context.Context) context.Context {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.sendReplies()
-	if c.idle.Context == nil || c.idle.Err() != nil {
+	if !c.idle.isOpen() {
 		c.idle.Context, c.idle.cancel = context.WithCancel(c.ctx)
 	}
 	if len(c.written) > 0 || c.isClosed {
@@ -280,6 +285,8 @@ type idleContext struct {
 	context.Context
 	cancel func()
 }
+
+func (i idleContext) isOpen() bool { return i.Context != nil && i.Err() == nil }
 
 func (i idleContext) end() {
 	if i.cancel != nil {

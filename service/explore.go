@@ -16,12 +16,12 @@ import (
 	"github.com/caulk-go/caulk/service/internal/asagent"
 	"github.com/caulk-go/caulk/service/internal/search"
 	"github.com/caulk-go/caulk/service/internal/setup"
-	"github.com/caulk-go/caulk/service/internal/story"
 	"github.com/caulk-go/caulk/service/internal/verdict"
 )
 
 // Explore searches as Check does, but does not fail the test, so it can test that a service is
-// broken. The story is the path to the violation. Without a violation, it says what was not explored,
+// broken. The story is the path that Check would show. If that has fewer faults than the violation of the report,
+// it can violate another property, and its last line says so. Without a violation, the story says what was not explored,
 // and lists the errors of the jobs. Explore ends the test if the service cannot be checked.
 func Explore[S any](t *testing.T, test Test[S]) (r *explorer.Report, story string) {
 	t.Helper()
@@ -46,11 +46,11 @@ func explore[S any](t *testing.T, test Test[S]) (*explorer.Report, string, error
 	if err != nil {
 		return nil, "", err
 	}
-	text := ""
-	if e := result.Violation; e != nil {
-		text = story.Tell(e.Rules, e.Moves, test.adapters()).Text()
+	if result.Violation == nil {
+		return result.Report, strings.Join(result.Report.Notes, "\n"), nil
 	}
-	return result.Report, text + strings.Join(result.Report.Notes, "\n"), nil
+	f, err := test.simplestFailure(t, result)
+	return result.Report, f.StoryText + strings.Join(f.Notes, "\n"), err
 }
 
 // search searches an open test in go test.

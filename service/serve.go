@@ -96,6 +96,7 @@ func readError(err error) error {
 func (c server) Begin(p *process.Handle, send func()) {
 	c.mu.Lock()
 	c.call = p
+	c.listener = nil
 	c.hasMore = c.in.Len() > 0
 	c.sendReplies()
 	isAsked := c.readers > 0 && !c.readsAhead
@@ -128,7 +129,7 @@ func (c server) End() {
 func (c server) Client() process.Client {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	client := process.Client{IsLate: c.isLate && c.ctx.Err() == nil, HasQueue: c.hasQueue()}
+	client := process.Client{IsLate: c.isLate && c.ctx.Err() == nil, HasQueue: c.hasQueue(), Listener: c.listener}
 	if c.readers > 0 {
 		client.Deadline = c.readDeadline
 		client.IsImpatient = c.isImpatient()

@@ -3,8 +3,12 @@ package pgdb_test
 import (
 	"context"
 	"errors"
+	"fmt"
+	"regexp"
+	"runtime"
 	"testing"
 
+	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/service"
 	"github.com/caulk-go/caulk/service/pgdb"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -82,6 +86,35 @@ func TestListenerInBackground(t *testing.T) {
 		if got := outcomes(t, db, notes, service.Test[pool]{New: db.Pool, Faults: &c.faults, Jobs: append([]job{once(listen)}, c.jobs...)}); got != c.want {
 			t.Errorf("%+v: got %q, want %q", c.faults, got, c.want)
 		}
+	}
+}
+
+// The story gives the steps of a listener in the background to that, and not to the only job, and its wait has its own line.
+func TestTheStoryOfAListener(t *testing.T) {
+	db := pgdb.New("db", schema)
+	line := 0
+	r, story := service.Explore(t, service.Test[pool]{
+		New: func(t testing.TB) pool {
+			p := db.Pool(t)
+			go p.AcquireFunc(t.Context(), func(c *pgxpool.Conn) error {
+				if _, err := c.Exec(t.Context(), "LISTEN changes"); err != nil {
+					return err
+				}
+				_, _, line, _ = runtime.Caller(0)
+				if _, err := c.Conn().WaitForNotification(t.Context()); err != nil && t.Context().Err() == nil {
+					c.Conn().Close(t.Context())
+					p.Exec(t.Context(), "INSERT INTO notes VALUES (1, 'lost')")
+				}
+				return nil
+			})
+			return p
+		},
+		Fakes: []service.AnyFake{db}, Faults: &service.Faults{Timeouts: 1}, Jobs: []job{alone("change", set(1, 2))},
+		Properties: []model.Property{model.AtEnd("it listens", db.Returns("SELECT count(*) FROM notes", 0))},
+	})
+	wait := regexp.MustCompile(fmt.Sprintf(`process .*waits for a notification.* listen_test.go:%d\n`, line+1))
+	if r.Violation == nil || !wait.MatchString(story) || !regexp.MustCompile(`process .*disconnect`).MatchString(story) {
+		t.Errorf("the story is\n%s", story)
 	}
 }
 

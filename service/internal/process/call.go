@@ -339,6 +339,9 @@ func (p *Process) Stacks() Stacks {
 	stacks := Stacks{}
 	for _, c := range p.open {
 		stacks[c.Call] = c.stack
+		if listener := c.client().Listener; listener != nil {
+			stacks[c.Call] = listener
+		}
 	}
 	return stacks
 }

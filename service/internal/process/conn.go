@@ -36,6 +36,10 @@ type Client struct {
 	IsLate      bool      // a reader has given up, and none has come since
 	HasLeft     bool      // besides, it has closed the connection, and the server must learn that
 	HasQueue    bool      // more requests wait behind this one
+
+	// Listener is where it has last waited for what the server pushes, or nil. The server makes such a call right after it has
+	// answered a request, so the call's own stack is that of the request.
+	Listener bubble.Stack
 }
 
 // Handle is a process as a connection sees it. The methods of a nil *Handle do nothing.
@@ -46,6 +50,14 @@ func (p *Handle) WakeUp() {
 	if p != nil {
 		p.clock.wakeUp()
 	}
+}
+
+// Stack returns that of the calling goroutine, if a story can show it.
+func (p *Handle) Stack() bubble.Stack {
+	if p == nil || !p.catalog.Direct {
+		return nil
+	}
+	return bubble.CurrentStack()
 }
 
 // TakeTurn gives the turn to a goroutine that has received an input, under caulk check.

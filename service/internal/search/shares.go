@@ -78,6 +78,8 @@ func (s *search) samplerShare() history.Work {
 		return 0
 	case !s.completeEntry.isDone:
 		return s.samplerShareMeanwhile()
+	case s.IsSecondSearch && s.complete.Cut() == nil:
+		return 0
 	case s.Effort > 0:
 		return max(s.totalWork()-searched, s.totalWork()/3)
 	case s.complete.Cut() != nil: // the test fails anyway

@@ -31,6 +31,9 @@ type Test struct {
 	Complete *rules.Faults // with an effort: the faults with which it must be complete all the same; can be nil
 	Seed     uint64        // of the random executions
 
+	// IsSecondSearch is set if a violation is known. The random executions then end as soon as the complete search has finished.
+	IsSecondSearch bool
+
 	// RefusedWithSeveral is why the test could not be checked with several processors, before it got one; or nil.
 	RefusedWithSeveral error
 

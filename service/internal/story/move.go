@@ -36,9 +36,10 @@ func (t *Teller) addMove(s *rules.State, m rules.Move) {
 			t.add(step)
 		}
 	case rules.End:
-		step.What = "fails, and starts again"
+		result := short(r.Attempt(s, m.Job).Result.Text, longestAnswer)
+		step.What = "fails, and starts again: " + result
 		if t.State.Jobs[m.Job].Phase == rules.Done {
-			step.What = "ends: " + short(r.Attempt(s, m.Job).Result.Text, longestAnswer)
+			step.What = "ends: " + result
 		}
 		t.addAs(role{cause: t.latest[m.Process]}, step)
 	case rules.Run, rules.Choose:
@@ -50,7 +51,9 @@ func (t *Teller) addMove(s *rules.State, m rules.Move) {
 	case rules.Crash:
 		t.addCrash(step, s, m)
 	case rules.Disconnect:
-		step.What = t.connections[s.Processes[m.Process].Sessions[m.Call].Session] + step.What
+		session := s.Processes[m.Process].Sessions[m.Call].Session
+		step.Who = cmp.Or(t.users[session], step.Who)
+		step.What = t.connections[session] + step.What
 		t.add(step)
 	case rules.Land:
 		t.addLanding(step, s, s.Stray(m))
@@ -201,7 +204,7 @@ func (t *Teller) addLanding(step steps.Step, s *rules.State, stray rules.Stray) 
 	from := t.processLane(stray.Node.Path()[0].Input.Job)
 	if stray.EndsSession() {
 		r.text = nil
-		step.Who = t.Story.Lanes[from]
+		step.Who = cmp.Or(t.users[stray.Call.Session], t.Story.Lanes[from])
 		step.What = t.connections[stray.Call.Session] + stray.Call.Text + ": the server notices that the connection is gone"
 	}
 	step.Stack = t.site(stray.Node, stray.Call)

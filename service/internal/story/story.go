@@ -49,6 +49,7 @@ type Teller struct {
 
 	unfinished  map[request]lastEffect // of the commands that continue
 	connections map[string]string      // see nameConnections
+	users       map[string]string      // by the name of a session: who has made its last call
 
 	roles  []role           // of each step
 	causes map[openCall]int // for each open call, the role.cause of its next step
@@ -65,7 +66,7 @@ func NewTeller(r *rules.Rules, moves []rules.Move, adapters source.Adapters) *Te
 	t := &Teller{
 		rules: r, adapters: adapters, moves: moves,
 		effects: map[openCall]int{}, logged: map[*history.Node]bool{}, presented: map[*fake.Data]any{},
-		unfinished: map[request]lastEffect{}, causes: map[openCall]int{}, latest: map[int]int{},
+		unfinished: map[request]lastEffect{}, causes: map[openCall]int{}, latest: map[int]int{}, users: map[string]string{},
 	}
 	host := r.Table.Host
 	for _, f := range host.Fakes {
@@ -90,6 +91,7 @@ func (t *Teller) Next() bool {
 	t.State = next
 	t.made++
 	told := len(t.roles)
+	t.noteUsers(s)
 	t.addTime(s, m)
 	t.addMove(s, m)
 	for i := told; i < len(t.roles); i++ {
@@ -103,6 +105,15 @@ func (t *Teller) Next() bool {
 	}
 	t.addLogs()
 	return true
+}
+
+// noteUsers records who uses each session in a state.
+func (t *Teller) noteUsers(s *rules.State) {
+	for i, p := range s.Processes {
+		for _, c := range p.Calls {
+			t.users[c.Session] = caller(t.rules.Table.Host, i, c.Job)
+		}
+	}
 }
 
 // passOnCause records the cause of the calls that are new since a state.
