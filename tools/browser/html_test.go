@@ -73,6 +73,18 @@ func TestFile(t *testing.T) {
 	b.until("document.querySelector('#agents .moved del').textContent === '[]'")
 }
 
+// On a small screen, the sequence has its changes in sight, the table is dark, and the source is that of the wrapped handler.
+func TestFileShowsTheCause(t *testing.T) {
+	b := newBrowser(t)
+	b.do(dark(), chromedp.EmulateViewport(1366, 768), chromedp.Navigate(explored(t, 1, "--algo", "raft-oldterm")))
+	b.moves(18)
+	b.until("document.querySelector('#sequence').scrollWidth <= document.querySelector('#sequence').clientWidth")
+	b.until("document.querySelector('#stack [aria-current]').textContent.includes('server.Receive')")
+	b.press("#stack button:last-child")
+	b.until("document.querySelector('#source').textContent.includes('(b bounded) Receive')")
+	b.until(`[...document.querySelectorAll('#diagram .node polygon')].every((cell) => !/^rgb\(2\d\d, 2\d\d/.test(getComputedStyle(cell).fill))`) // none is light
+}
+
 // Where nothing is violated a file shows the report, or how an agent comes to halt.
 func TestFileWithoutViolation(t *testing.T) {
 	b := newBrowser(t)
