@@ -233,10 +233,11 @@ func (c *Caller) callChecked(w *Watch, site Site, where func() Site, f func() ([
 	if len(first.outcomes) != len(second.outcomes) {
 		return nil, &ImpureError{Site: where(), Why: "it is possible in only one of two equal calls"}
 	}
+	needsOrder := site.Agent > 0 && c.IsBound(site.Agent) // the messages of a library are sorted only if its adapter asks for that
 	for i := range first.outcomes {
 		a, b := first.outcomes[i], second.outcomes[i]
 		switch {
-		case c.isSame(a, b):
+		case c.isSame(a, b) && (!needsOrder || IsSameSending(model.Fifo, a.Sent, b.Sent)):
 		case a.Next == b.Next && !IsSameSending(c.sys.Network, a.Sent, b.Sent) && IsSameSending(model.Bag, a.Sent, b.Sent):
 			return nil, orderError(where(), c.sys.Network, first.values[i].Next.State)
 		default:

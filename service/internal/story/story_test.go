@@ -33,7 +33,7 @@ func TestTell(t *testing.T) {
  2  clock  1.1s later
  3  a      counter.Add 1: 1, but the connection is reset before the answer @
     a      | got connection reset by peer
- 4  a      fails, and starts again: connection reset by peer
+ 4  a      fails, and starts again: error: connection reset by peer
  5  a      counter.Add 1: 2 (sent before step 1, arrives only now) @
 `
 	if diff := cmp.Diff(want, withoutLines(Tell(r, moves, nil))); diff != "" {
