@@ -38,7 +38,7 @@ type Effort struct {
 	AnyNumberOf []string `json:"any_number_of,omitempty"`
 
 	// IsSymbolic reports that a symbolic search has made this proof. It counts only the states that no other covers with more
-	// messages or budget, and has no other counts.
+	// messages or budget, and has no other counts. If that search is the sweep, states that no property can tell apart count as one.
 	IsSymbolic bool `json:"symbolic,omitempty"`
 
 	// How far the system was searched: every path of up to CompleteDepth moves, and further moves by the hunt.
@@ -123,7 +123,7 @@ func (r *reporter) addEffort(report *Report) (err error) {
 		}
 		for i, p := range checkedBy(r.Search) {
 			if report.Properties[i].Verdict == Incomplete {
-				report.Properties[i].WhyOpen = verdict.WhyOpen(r.Sys.Model, p, f)
+				report.Properties[i].WhyOpen = verdict.WhyOpen(p, f)
 			}
 		}
 		e.Stalls, err = r.stalls()

@@ -152,10 +152,6 @@ func TestAnOpenPropertySaysWhatHasStoppedItsProof(t *testing.T) {
 		"reads the messages in flight": with(func(sys *model.System) {
 			sys.Properties[0] = always(func(v model.View) bool { return len(v.InFlight()) < 9 })
 		}),
-		"timers that expire last": with(func(sys *model.System) {
-			sys.Agents = append(sys.Agents, model.Of(scripted[int, int]{actions: []model.Action[int, int]{timerAt("first", 0)}}))
-			sys.TimersLast = true
-		}),
 		"keep reaching new states": with(func(*model.System) {}),
 		"no search has reached it": with(func(sys *model.System) {
 			sys.Properties[0] = model.Sometimes("p", func(v model.View) bool { return !isFine(v) })

@@ -90,6 +90,11 @@ func TestWhatASetProves(t *testing.T) {
 		{"timers that wait for messages", func(sys *model.System) {
 			sys.TimersLast = true
 			sys.Properties[0] = unless(func(v model.View) bool { return sentSoFar(v) == 3 && receivedSoFar(v) == 2 })
+		}, violated}, // on a set, they would wait for ever
+		{"timers that need not wait", func(sys *model.System) { sys.TimersLast = true }, proved},
+		{"a violation that needs an early timer", func(sys *model.System) {
+			sys.TimersLast = true
+			sys.Properties[0] = unless(func(v model.View) bool { return sentSoFar(v) == 3 && receivedSoFar(v) == 0 })
 		}, open},
 		{"a halt", func(sys *model.System) { sys.Agents[1] = model.Of(tallier{haltsAt: 3}) }, open},
 	} {

@@ -21,7 +21,9 @@ import (
 // A lost message of a bag or a set is like one that never arrives. A partition loses such messages or, on fifo, lets them wait. So the
 // rest of a path is possible without these faults. Only on queues does a loss let later messages overtake.
 //
-// More restarts, and the faults that assumptions exclude, only add paths.
+// More restarts, and the faults that assumptions exclude, only add paths. So do timers that no longer wait for messages. With TimersLast,
+// the other changes could take paths away, because a timer would wait for a message that only the over-approximation still has. So no
+// over-approximation has TimersLast, and the arguments above are about the system without it.
 //
 // Hence every combination of local states that the system reaches, and every change from one to the next, also occurs in the
 // over-approximation. If a property of states or moves that reads nothing else holds there, it holds in the system; and if no handler panics there,
@@ -36,6 +38,7 @@ type relaxations struct {
 	anyRestarts   bool
 	noAssumptions bool
 	onSet         bool
+	earlyTimers   bool // the system has TimersLast; no refinement gives this one up
 }
 
 func (r relaxations) addsFaults() bool { return r.anyRestarts || r.noAssumptions }
@@ -51,6 +54,9 @@ func (r relaxations) clauses() (clauses []string) {
 	if r.noAssumptions {
 		clauses = append(clauses, "no assumption restricts the faults")
 	}
+	if r.earlyTimers {
+		clauses = append(clauses, "a timer can expire while messages are in flight")
+	}
 	return clauses
 }
 
@@ -63,8 +69,7 @@ type noticed struct {
 // refinements returns the relaxations to try, the most first. Each later one gives up the one that is most likely to be blamed.
 // permitsFaults reports whether the assumptions are known to permit some fault: if they permit none, the system is untested.
 func refinements(sys *model.System, permitsFaults bool) []relaxations {
-	if sys.TimersLast || sys.Boundary != nil {
-		// Timers would wait for messages that only the over-approximation still has. A verdict within a boundary is about the paths that stay inside.
+	if sys.Boundary != nil { // a verdict within a boundary is about the paths that stay inside
 		return nil
 	}
 	isIncarnated := func(id model.ID) bool { return sys.Node(id).Incarnated() }
@@ -72,8 +77,14 @@ func refinements(sys *model.System, permitsFaults bool) []relaxations {
 		anyRestarts:   sys.Budgets[model.Restarts] > 0 && !slices.ContainsFunc(sys.Restart, isIncarnated),
 		noAssumptions: len(sys.Assumptions) > 0 && permitsFaults,
 		onSet:         sys.Network != model.Set && canMoveToSet(sys),
+		earlyTimers:   sys.TimersLast,
 	}
-	return slices.Compact([]relaxations{all, {false, all.noAssumptions, all.onSet}, {false, false, all.onSet}, {}})
+	return slices.Compact([]relaxations{
+		all,
+		{noAssumptions: all.noAssumptions, onSet: all.onSet, earlyTimers: all.earlyTimers},
+		{onSet: all.onSet, earlyTimers: all.earlyTimers},
+		{earlyTimers: all.earlyTimers},
+	})
 }
 
 var faultsOfMessages = []model.Budget{model.Drops, model.Duplicates, model.Disconnects}
@@ -91,6 +102,7 @@ func canMoveToSet(sys *model.System) bool {
 // relax returns the system with some relaxations, and without the faults that only delay.
 func relax(sys model.System, with relaxations, keep noticed) *model.System {
 	sys.Budgets = maps.Clone(sys.Budgets)
+	sys.TimersLast = false
 	if with.anyRestarts {
 		delete(sys.Budgets, model.Restarts)
 	}

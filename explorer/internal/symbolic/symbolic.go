@@ -65,7 +65,7 @@ func Lacks(s *search.Search) string {
 	case sys.Network.Ordered(): // no queue covers another, so a diagram is hardly smaller than a list of the states
 		return "the order of messages"
 	case s.Sys.Env != nil: // in this case and the next, a move depends on other agents
-		return "countdowns, timers that expire last, or partitions that a property reads"
+		return "countdowns, or partitions that a property reads"
 	case len(sys.Assumptions) > 0 || sys.Boundary != nil:
 		return "assumptions or a boundary"
 	}

@@ -27,7 +27,7 @@ const (
 )
 
 // WhyOpen returns a clause that says what has stopped the most promising proof of a property that an effort has not decided.
-func WhyOpen(sys *model.System, p model.Property, f *Findings) string {
+func WhyOpen(p model.Property, f *Findings) string {
 	needsAll := func(what string) string {
 		return fmt.Sprintf("only a search of all states covers %s, and that has ended at a depth of %s", what, printable.Plural(int64(f.Depth), "move"))
 	}
@@ -49,9 +49,6 @@ func WhyOpen(sys *model.System, p model.Property, f *Findings) string {
 		return "nothing violates it, but no search has reached a state to which it applies, or a move that has an effect"
 	}
 	text := needsAll("this setting")
-	if sys.TimersLast {
-		text = needsAll("timers that expire last")
-	}
 	if len(f.Obstacles) > 0 {
 		text = mostTelling(f.Obstacles)
 	}
