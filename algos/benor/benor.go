@@ -8,6 +8,7 @@ package benor
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 
 	"github.com/caulk-go/caulk/model"
@@ -194,10 +195,17 @@ func system(c model.Config, isHasty bool) model.System {
 	return s
 }
 
+// outcomeOf keeps what the invariants read of a process.
+func outcomeOf(_ model.ID, s state) state { return state{Input: s.Input, Decided: s.Decided} }
+
 func agreement() model.Property {
-	p := model.EachPair("agreement", func(a model.ID, s state, b model.ID, t state) error {
-		if s.Decided == zero && t.Decided == one {
-			return fmt.Errorf("process %d has decided 0, and process %d has decided 1", a, b)
+	p := model.AllAgents("agreement", outcomeOf, func(all iter.Seq2[model.ID, state]) error {
+		for a, s := range all {
+			for b, t := range all {
+				if s.Decided == zero && t.Decided == one {
+					return fmt.Errorf("process %d has decided 0, and process %d has decided 1", a, b)
+				}
+			}
 		}
 		return nil
 	})
@@ -206,12 +214,12 @@ func agreement() model.Property {
 }
 
 func validity() model.Property {
-	p := model.Always("validity", func(v model.View) error {
+	p := model.AllAgents("validity", outcomeOf, func(all iter.Seq2[model.ID, state]) error {
 		var isInput [one + 1]bool
-		for _, s := range model.StatesOf[state](v) {
+		for _, s := range all {
 			isInput[s.Input] = true
 		}
-		for id, s := range model.StatesOf[state](v) {
+		for id, s := range all {
 			if s.Decided != none && !isInput[s.Decided] {
 				return fmt.Errorf("process %d has decided %s, with which no process began", id, s.Decided)
 			}

@@ -2,6 +2,7 @@ package raft
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/caulk-go/caulk/model"
@@ -11,10 +12,10 @@ import (
 // reachable within the bounds.
 func (b bounds) properties() []model.Property {
 	list := []model.Property{
-		pairwise("election safety", "no two servers lead in the same term", electionSafety),
-		pairwise("log matching", "two logs with an entry of the same index and term are equal up to that entry", logMatching),
-		pairwise("leader completeness", "a leader has every entry that a server of the same or an earlier term knows to be committed", leaderCompleteness),
-		pairwise("state machine safety", "no two servers have committed different entries at the same index", stateMachineSafety),
+		pairwise("election safety", "no two servers lead in the same term", electionSafety, leadership),
+		pairwise("log matching", "two logs with an entry of the same index and term are equal up to that entry", logMatching, wholeLog),
+		pairwise("leader completeness", "a leader has every entry that a server of the same or an earlier term knows to be committed", leaderCompleteness, duties),
+		pairwise("state machine safety", "no two servers have committed different entries at the same index", stateMachineSafety, committed),
 		committedStays(),
 		sometimes("a leader", func(s Server) bool { return s.State == Leader }),
 		sometimes("an entry committed", func(s Server) bool { return s.CommitIndex > 0 }),
@@ -44,11 +45,65 @@ func sometimes(name string, reached func(Server) bool) model.Property {
 	})
 }
 
-// pairwise is a property of any two servers, in either order.
-func pairwise(name, doc string, check func(a, b Server) error) model.Property {
-	p := model.EachPair(name, func(_ model.ID, a Server, _ model.ID, b Server) error { return check(a, b) })
+// pairwise is a property of any two servers, in either order. project returns a server with only what decides the check, so that a proof
+// need not tell the others apart. The reason for a violation is that for the whole servers.
+func pairwise(name, doc string, check func(a, b Server) error, project func(Server) Server) model.Property {
+	checkPairs := func(all iter.Seq2[model.ID, Server]) error {
+		var servers []Server
+		for _, s := range all {
+			servers = append(servers, s)
+		}
+		for i, a := range servers {
+			for j, b := range servers {
+				if i == j {
+					continue
+				}
+				if err := check(a, b); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	}
+	projected := model.AllAgents(name, func(_ model.ID, s Server) Server { return project(s) }, checkPairs)
+	p := model.Always(name, func(v model.View) error {
+		if projected.Check(v) == nil {
+			return nil
+		}
+		return checkPairs(model.StatesOf[Server](v))
+	})
 	p.Doc = doc
 	return p
+}
+
+// leadership keeps the term in which a server leads.
+func leadership(s Server) Server {
+	if s.State != Leader {
+		return Server{}
+	}
+	return Server{State: Leader, CurrentTerm: s.CurrentTerm}
+}
+
+func wholeLog(s Server) Server { return Server{Log: s.Log} }
+
+// committed keeps the entries that a server knows to be committed.
+func committed(s Server) Server {
+	if s.CommitIndex == 0 {
+		return Server{}
+	}
+	return Server{Log: slices.Clip(s.Log[:s.CommitIndex]), CommitIndex: s.CommitIndex}
+}
+
+// duties keeps what a server has as a leader, and what it demands of the leaders from its term on.
+func duties(s Server) Server {
+	kept := committed(s)
+	if s.State == Leader {
+		kept.State, kept.Log = Leader, s.Log
+	}
+	if s.State == Leader || s.CommitIndex > 0 {
+		kept.CurrentTerm = s.CurrentTerm
+	}
+	return kept
 }
 
 func electionSafety(a, b Server) error {
