@@ -125,7 +125,7 @@ func (c *simplerClaims) compare(t *testing.T, seed uint64) (isSmall bool) {
 	if !fits(t, sys, small) {
 		return false
 	}
-	step := []string{effort.SymbolicSearch, effort.OnSet}[random.IntN(2)]
+	step := []string{effort.SymbolicSearch, effort.OnSet, effort.Sweep}[random.IntN(3)]
 	spied, seen := s.in(sys)
 	proof, err := explorer.ProveSimpler(t.Context(), spied, random.IntN(2), step, littleWork)
 	if err != nil {

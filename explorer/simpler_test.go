@@ -191,7 +191,7 @@ func TestNoBrokenAlgorithmIsProved(t *testing.T) {
 			if broken == nil { // it needs another fault
 				t.Skip()
 			}
-			steps := only(effort.SymbolicSearch, effort.OnSet)
+			steps := only(effort.SymbolicSearch, effort.Sweep, effort.OnSet)
 			r := spend(t, sys, explorer.Options{Depth: new(min(3, broken.Moves-1))}, 10*littleWork, steps)
 			if r.Verdict == explorer.Holds || (r.Effort != nil && slices.Contains(r.Effort.Proved, broken.Property)) {
 				t.Errorf("%q is proved", broken.Property)

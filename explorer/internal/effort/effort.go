@@ -151,6 +151,7 @@ func (e *Effort) End() (*Answer, error) {
 		e.note("the memory limit has ended a search before the end of the effort, so another machine can get further")
 	}
 	e.decide()
+	e.noteSweep()
 	a := &e.answer
 	a.Findings, a.Spent = e.found, e.Spent()
 	a.Findings.IsEffort = x.searches > 1 || !e.decision.IsFinal

@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/hunt"
 	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/sweep"
 	"github.com/caulk-go/caulk/explorer/internal/symbolic"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/model"
@@ -22,6 +23,9 @@ type refinement struct {
 	hasJudged  bool                 // see keepJudgedCrashes
 	isSymbolic map[relaxations]bool // a symbolic search has begun with these; false if it is over
 	isSpurious map[relaxations]bool // a symbolic search has met a spurious counterexample with these
+
+	symbolicTurns map[relaxations]*Turn // those whose symbolic searches are running
+	swept         sweep.Result          // the last one that deserves a note
 }
 
 // attempt is the search of one over-approximation.
@@ -125,10 +129,7 @@ func (e *Effort) canCarryOver(p model.Property) bool {
 
 // hasOpen reports whether that is still to be shown about any property.
 func (e *Effort) hasOpen() bool {
-	return slices.ContainsFunc(e.Properties, func(p model.Property) bool {
-		isCovered := e.found.Proof != nil && slices.Contains(e.found.Proof.Covers, p.Name)
-		return e.canCarryOver(p) && !isCovered
-	})
+	return slices.ContainsFunc(e.Properties, func(p model.Property) bool { return e.canCarryOver(p) && !e.isProved(p.Name) })
 }
 
 // IsSafety reports whether a property is about states or moves.
@@ -139,6 +140,7 @@ func (e *Effort) proveSymbolically(t *Turn) error {
 	r := &e.refinement
 	if r.isSymbolic == nil {
 		r.isSymbolic, r.isSpurious = map[relaxations]bool{}, map[relaxations]bool{}
+		r.symbolicTurns = map[relaxations]*Turn{}
 	}
 	return e.refine(t, func(t *Turn, a *attempt) error {
 		if isRunning, hasBegun := r.isSymbolic[a.with]; hasBegun { // in the other row of this strategy
@@ -146,7 +148,9 @@ func (e *Effort) proveSymbolically(t *Turn) error {
 			return nil
 		}
 		r.isSymbolic[a.with] = true
+		r.symbolicTurns[a.with] = t
 		err := e.searchSymbolically(t, a)
+		delete(r.symbolicTurns, a.with)
 		r.isSymbolic[a.with] = a.isUnfinished
 		if a.isVoid {
 			delete(r.isSymbolic, a.with)

@@ -1,0 +1,122 @@
+package effort
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/search"
+	"github.com/caulk-go/caulk/explorer/internal/sweep"
+	"github.com/caulk-go/caulk/explorer/internal/verdict"
+	"github.com/caulk-go/caulk/model"
+)
+
+// proveBySweep is the strategy that searches over-approximations with package sweep. It leaves the sometimes properties, and the paths to
+// violations, to the symbolic search.
+func (e *Effort) proveBySweep(t *Turn) error {
+	isOver := false
+	return e.refine(t, func(t *Turn, a *attempt) (err error) {
+		a.Properties = slices.DeleteFunc(a.Properties, func(p model.Property) bool { return !IsSafety(p) })
+		a.GivesUp = func(s *search.Search) bool { return e.lacksFault(s) || e.needsNoSweep(a) }
+		if isOver || a.System.Network != model.Set || e.needsNoSweep(a) {
+			return nil
+		}
+		err = e.sweep(t, a)
+		isOver = IsHang(err)
+		return e.Excuse(t, err)
+	})
+}
+
+// needsNoSweep reports whether the properties of an attempt are proved, or whether the symbolic search has found one violated there.
+func (e *Effort) needsNoSweep(a *attempt) bool {
+	isOpen := func(p model.Property) bool { return !e.isProved(p.Name) }
+	return !slices.ContainsFunc(a.Properties, isOpen) || e.refinement.isSpurious[a.with]
+}
+
+func (e *Effort) isProved(name string) bool {
+	return e.found.Proof != nil && slices.Contains(e.found.Proof.Covers, name)
+}
+
+func (e *Effort) sweep(t *Turn, a *attempt) error {
+	var r sweep.Result
+	giveBack := func() {}
+	options := sweep.Options{WantsActivities: e.session.WantsActivities, Ready: func() {
+		if other := e.refinement.symbolicTurns[a.with]; other != nil {
+			giveBack = t.replace(other)
+		}
+	}}
+	a.Explore = func(s *search.Search) error {
+		if _, err := s.Begin(); err != nil || !sweep.Covers(s) {
+			return s.Finish(err)
+		}
+		isFinite, err := settles(s)
+		if isFinite {
+			r, err = sweep.Explore(s, options)
+		}
+		return err
+	}
+	s, err := t.Search(a.Task)
+	giveBack()
+	if err != nil {
+		return err
+	}
+	a.isUnfinished, a.isVoid = s.Cut != nil, e.lacksFault(s) // the size of a closed table is no obstacle that a user could remove
+	switch {
+	case a.isVoid:
+		e.refinement.keep = e.refinement.keep.and(s)
+	case r.Ending == sweep.Proved:
+		return e.adopt(t, e.proofOfSweep(a, s, r), nil, nil)
+	case r.Ending == sweep.Violated, r.Ending == sweep.Unclassified:
+		e.refinement.swept = r
+	}
+	return nil
+}
+
+// proofOfSweep is proofOf for a sweep, whose table has more than what can happen.
+func (e *Effort) proofOfSweep(a *attempt, s *search.Search, r sweep.Result) *verdict.Proof {
+	proof := e.proofOf(a, s)
+	proof.IsSymbolic = true
+	proof.Evidence, proof.Activities = r.Evidence, r.Activities
+	proof.OnlyActs = len(s.Sys.Messages) == 0
+	// The sweep merges states whose timers differ, so it cannot tell that the budget has never disabled one.
+	if limit, isLimited := a.System.Budgets[model.Timeouts]; isLimited {
+		proof.TimeoutLimit = &limit
+	}
+	for _, p := range a.Properties {
+		proof.Covers = append(proof.Covers, p.Name)
+	}
+	return proof
+}
+
+// noteSweep says why the sweep has given no proof, if the user can do something about that, and no other search has decided.
+func (e *Effort) noteSweep() {
+	r := e.refinement.swept
+	hasPath := slices.ContainsFunc(e.found.Spurious, func(s verdict.Spurious) bool { return s.Property == r.Property })
+	switch {
+	case e.decision.IsFinal, e.isProved(r.Property):
+	case r.Ending == sweep.Unclassified:
+		e.note(fmt.Sprintf("the sweep has given no proof, because it could not evaluate %q for all combinations of the agents' states: "+
+			"write that property with model.AllAgents, and project each state to what the check reads", r.Property))
+	case r.Ending == sweep.Violated && !hasPath:
+		e.note(fmt.Sprintf("the sweep has given no proof, because %q is violated in a simpler system, which has more paths: "+
+			"the system itself may violate it, too, so try a larger effort", r.Property))
+	}
+}
+
+// replace gives a strategy the weight of another, which rests until giveBack is called. Neither then catches up on the time between.
+func (t *Turn) replace(other *Turn) (giveBack func()) {
+	own, after := t.weight, other.after
+	t.setWeight(own+other.weight, t.progress())
+	other.after = search.Unlimited
+	return func() {
+		t.setWeight(own, t.progress())
+		other.setWeight(other.weight, max(other.progress(), t.progress()))
+		other.after = after
+	}
+}
+
+// progress returns the work for its weight, by which the loop chooses a strategy.
+func (t *Turn) progress() float64 { return float64(t.work+t.waited) / t.weight }
+
+func (t *Turn) setWeight(weight, progress float64) {
+	t.weight, t.waited = weight, search.Work(progress*weight)-t.work
+}
