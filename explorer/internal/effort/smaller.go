@@ -147,14 +147,18 @@ func (e *Effort) describe(result *verdict.Smaller, properties []model.Property, 
 			result.LacksFaults = append(result.LacksFaults, f)
 		}
 	}
-	result.IdleTimers = slices.DeleteFunc(timerNames(e.found.Evidence), func(name string) bool { return slices.Contains(timerNames(d.Evidence), name) })
+	result.IdleTimers = slices.DeleteFunc(timerNames(e.System, e.found.Evidence), func(name string) bool {
+		return slices.Contains(timerNames(result.System, d.Evidence), name)
+	})
 	return d.IsFinal
 }
 
 // timerNames returns the sorted names of the timers that have expired.
-func timerNames(e search.Evidence) (names []string) {
-	for timer := range e.Expired { //tidy:unordered the result is sorted
-		names = append(names, timer.Action)
+func timerNames(sys *model.System, e search.Evidence) (names []string) {
+	for _, timer := range search.Timers(sys) {
+		if e.Expired[timer] {
+			names = append(names, timer.Action)
+		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
