@@ -75,7 +75,7 @@ func TestALoopWithALaggingCounterMustLast(t *testing.T) {
 		write[0].Fair = true
 		sys := systemOf(model.Of(scripted[writer, string]{fresh: func(model.ID, int) (writer, words) { return writer{1, 1, false}, nil }, actions: write}))
 		sys.Properties = []model.Property{model.Eventually("flushed", func(v model.View) bool { return model.StateOf[writer](v, 1).HasFlushed })}
-		r := spend(t, sys, explorer.Options{Shift: true}, littleWork, only(effort.Hunting))
+		r := spend(t, sys, explorer.Options{Shift: true}, 7*littleWork, only(effort.Hunting)) // the first hunt has a seventh
 		if r.Verdict != want || r.Effort.Stalls != nil {
 			t.Errorf("batches of %d: %s with %d stalls, want %s", batch, r.Verdict, len(r.Effort.Stalls), want)
 		}

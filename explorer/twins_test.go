@@ -36,7 +36,7 @@ func climbers(t *testing.T, enough func(agents int) int) explorer.Twin {
 
 func exploreTwins(t *testing.T, broken, fixed explorer.Twin) *explorer.TwinsReport {
 	t.Helper()
-	r, err := explorer.ExploreTwinsWithWork(t.Context(), broken, fixed, 4*littleWork)
+	r, err := explorer.ExploreTwinsWithWork(t.Context(), broken, fixed, 8*littleWork)
 	if err != nil {
 		t.Fatal(err)
 	}
