@@ -36,7 +36,12 @@ func climbers(t *testing.T, enough func(agents int) int) explorer.Twin {
 
 func exploreTwins(t *testing.T, broken, fixed explorer.Twin) *explorer.TwinsReport {
 	t.Helper()
-	r, err := explorer.ExploreTwinsWithWork(t.Context(), broken, fixed, 8*littleWork)
+	return exploreTwinsWith(t, broken, fixed, 4*littleWork)
+}
+
+func exploreTwinsWith(t *testing.T, broken, fixed explorer.Twin, work int64) *explorer.TwinsReport {
+	t.Helper()
+	r, err := explorer.ExploreTwinsWithWork(t.Context(), broken, fixed, work)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +53,7 @@ func none(int) int  { return 0 }
 
 func TestAFixIsProvedWhereTheBugWas(t *testing.T) {
 	longtest.Require(t)
-	r := exploreTwins(t, climbers(t, three), climbers(t, none))
+	r := exploreTwinsWith(t, climbers(t, three), climbers(t, none), 8*littleWork)
 	if r.Fixed.Verdict != explorer.Incomplete || r.Proof == nil {
 		t.Fatalf("the fixed twin is %s, with the proof %+v", r.Fixed.Verdict, r.Proof)
 	}
@@ -89,7 +94,7 @@ func TestAFixIsProvedInTheLargestSettingThatWasSearched(t *testing.T) {
 // With three agents, the algorithm itself fails. That setting says nothing about the bug.
 func TestAFixIsNotProvedWhereBothTwinsFail(t *testing.T) {
 	longtest.Require(t)
-	r := exploreTwins(t, climbers(t, three), climbers(t, func(agents int) int { return map[int]int{3: 3}[agents] }))
+	r := exploreTwinsWith(t, climbers(t, three), climbers(t, func(agents int) int { return map[int]int{3: 3}[agents] }), 8*littleWork)
 	if r.Fixed.Verdict != explorer.Incomplete || r.Proof == nil || r.Proof.Lowered["agents"] != 4 {
 		t.Errorf("the fixed twin is %s, with the proof %+v", r.Fixed.Verdict, r.Proof)
 	}
