@@ -79,7 +79,7 @@ func wantParts(t *testing.T, text string, parts ...string) {
 func TestAnEndlessCaseThatWantsAProofFails(t *testing.T) {
 	longtest.Require(t)
 	out, _ := subject(t, "undecided").Output()
-	wantParts(t, string(out), "--- FAIL", "copies of Prepare", "--timers-last", "it can never be complete")
+	wantParts(t, string(out), "--- FAIL", "copies of Prepare", "System.TimersLast", "it can never be complete")
 }
 
 func TestAnInterruptedCaseWritesWhatItKnows(t *testing.T) {

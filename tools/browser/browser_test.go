@@ -85,7 +85,7 @@ func (b *browser) until(expression string) {
 	var err error
 	for range 5 { // a page that is being left has no answer
 		_, err = chromedp.Run(b.ctx, chromedp.Poll[bool](expression, chromedp.WithPollingTimeout(time.Minute)))
-		if err == nil || !strings.Contains(err.Error(), "context with specified id") {
+		if err == nil || !isOfLeftPage(err) {
 			break
 		}
 	}
@@ -93,6 +93,10 @@ func (b *browser) until(expression string) {
 		text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string]("document.body.innerText"))
 		b.t.Fatalf("%s: %v; the page says\n%s", expression, err, text)
 	}
+}
+
+func isOfLeftPage(err error) bool {
+	return strings.Contains(err.Error(), "context with specified id") || strings.Contains(err.Error(), "target navigated")
 }
 
 func (b *browser) script(expression string) {

@@ -36,6 +36,7 @@ var inward = []string{
 	"stepper",
 	"internal/agent/renamed",
 	"trace",
+	"internal/show/knob",
 	"internal/show/timeouts",
 	"internal/agent/smaller",
 	"internal/agent/machine",
@@ -83,9 +84,9 @@ var inward = []string{
 	"explorer/internal/drawing",
 	"explorer",
 	"internal/show/caveats",
-	"internal/show/efforttext",
 	"internal/show/reported",
 	"internal/servicetest",
+	"internal/show/wording",
 	"internal/harness/recheck",
 	"group",
 	"internal/show/digraph",
@@ -161,7 +162,7 @@ var importsOnly = map[string][]string{
 	"explorer/internal/packed":     {"model", "internal/agent/choice", "explorer/internal/stateset", "explorer/internal/local", "explorer/internal/reduce", "explorer/internal/global"},
 
 	"runner": {"model", "internal/printable", "internal/sys/hostname", "internal/call", "internal/values/canonical", "internal/agent/machine", "internal/agent/unchecked", "internal/values/patch", "internal/sys/wholefile", "internal/textfile", "trace"},
-	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/recheck", "explorer", "internal/show/caveats", "internal/show/efforttext", "internal/show/digraph", "internal/show/reported", "internal/harness/outcome",
+	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/recheck", "explorer", "internal/show/caveats", "internal/show/knob", "internal/show/wording", "internal/show/digraph", "internal/show/reported", "internal/harness/outcome",
 		"internal/servicetest", "internal/harness/source", "internal/show/steps", "internal/show/chart", "internal/show/viewer", "internal/sys/wholefile", "internal/show/digraph"},
 	"graphviz": {"explorer", "internal/show/digraph", "internal/show/layout"},
 

@@ -59,6 +59,8 @@ func boundName(b explorer.Bound, reader knob.Reader) string {
 		return "The boundary"
 	case explorer.BoundEffort: // of a service
 		return fmt.Sprintf("The test's Effort of %v", b.Limit)
+	case explorer.BoundEndless:
+		return "The endless search"
 	case explorer.BoundInterrupted:
 		return "The interrupt"
 	}
