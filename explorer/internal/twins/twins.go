@@ -138,6 +138,7 @@ func (c *check) spend(x *effort.Session, forDescent search.Work) (*effort.Answer
 	answer, err := e.End()
 	if err == nil {
 		answer.Spent -= c.descent
+		answer.Findings.IsEffort = true // programs can rely on that part of the report of a fixed twin, however few searches it has had
 	}
 	return answer, err
 }
