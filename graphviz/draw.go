@@ -8,9 +8,9 @@ import (
 	"strconv"
 
 	"github.com/caulk-go/caulk/explorer"
-	"github.com/caulk-go/caulk/graphviz/internal/raster"
 	"github.com/caulk-go/caulk/internal/show/digraph"
 	"github.com/caulk-go/caulk/internal/show/layout"
+	"github.com/caulk-go/caulk/internal/show/raster"
 )
 
 // SVG draws the diagram as an SVG element, which can be a file or a part of an HTML page. The
@@ -44,7 +44,7 @@ func WholeSVG(ctx context.Context, w io.Writer, d *explorer.Diagram) error {
 }
 
 func drawSVG(ctx context.Context, w io.Writer, drawing digraph.Drawing) error {
-	_, svg, err := render(ctx, drawing)
+	svg, err := render(ctx, drawing)
 	if err != nil {
 		return err
 	}
@@ -53,27 +53,22 @@ func drawSVG(ctx context.Context, w io.Writer, drawing digraph.Drawing) error {
 }
 
 func drawPNG(ctx context.Context, w io.Writer, drawing digraph.Drawing) error {
-	dot, _, err := render(ctx, drawing)
+	svg, err := render(ctx, drawing)
 	if err != nil {
 		return err
 	}
-	shapes, err := layout.Render(ctx, dot, "json")
-	if err != nil {
-		return err
-	}
-	return raster.PNG(w, shapes)
+	return raster.PNG(w, svg, "black")
 }
 
-// render returns the DOT that a drawing settles on, and its SVG.
-func render(ctx context.Context, drawing digraph.Drawing) (dot, svg []byte, err error) {
-	err = drawing(func(candidate []byte) (width, height int, err error) {
-		dot = candidate
+// render returns the SVG that a drawing settles on.
+func render(ctx context.Context, drawing digraph.Drawing) (svg []byte, err error) {
+	err = drawing(func(dot []byte) (width, height int, err error) {
 		svg, err = layout.Render(ctx, dot, "svg")
 		svg = cleanSVG(svg)
 		width, height = measure(svg)
 		return width, height, err
 	})
-	return dot, svg, err
+	return svg, err
 }
 
 var measures = regexp.MustCompile(`<svg width="(\d+)(?:pt)?" height="(\d+)(?:pt)?"`)

@@ -61,7 +61,7 @@ func TestDrawingsOfWhatIsLarge(t *testing.T) {
 
 func checkPage(t *testing.T, name string, d *explorer.Diagram) {
 	t.Helper()
-	_, svg, err := render(t.Context(), digraph.Fit(d))
+	svg, err := render(t.Context(), digraph.Fit(d))
 	if err != nil {
 		t.Errorf("%s: %v", name, err)
 		return
@@ -89,7 +89,7 @@ func checkPage(t *testing.T, name string, d *explorer.Diagram) {
 func TestTextsFit(t *testing.T) {
 	text := strings.Repeat("e", 100)
 	d := &explorer.Diagram{Nodes: []explorer.Node{{Name: text, Label: text}}}
-	_, svg, err := render(t.Context(), digraph.Whole(d))
+	svg, err := render(t.Context(), digraph.Whole(d))
 	if err != nil {
 		t.Fatal(err)
 	}
