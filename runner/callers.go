@@ -121,7 +121,7 @@ func (c *callers) widen(id model.ID) model.ID {
 func homeOf(sys *model.System, client model.ID) (home model.ID, ok bool) {
 	isWide := client >= firstChosenID && client <= maxNumber
 	home = client & (1<<agentBits - 1)
-	if !isWide && !isNarrowed(client) { // releases up to c1c735ed gave each node a range after the named clients
+	if !isWide && !isNarrowed(client) { // releases up to v0.1.3 gave each node a range after the named clients
 		home = (client - model.ID(len(sys.Agents))) / maxClients
 	}
 	return home, sys.Has(home) == nil

@@ -25,7 +25,7 @@ func numbersOf(s *stamp) []*int {
 	return []*int{&s.Folder, &s.Adopted, &s.Override, &s.Run, &s.Incarnation, &s.Resumed.Incarnation, &s.Resumed.Seq, &s.Durable.Incarnation, &s.Durable.Seq}
 }
 
-// appendStamps puts the counts of wipes last, where release df836cc7 ignores them.
+// appendStamps puts the counts of wipes last, where v0.1.4 ignores them.
 func appendStamps(dst []byte, stamps ...stamp) []byte {
 	for _, s := range stamps {
 		for _, number := range numbersOf(&s) {

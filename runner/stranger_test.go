@@ -345,7 +345,7 @@ func TestEachUseOfAnOverrideIsLogged(t *testing.T) {
 	})
 }
 
-// Release df836cc7 writes no counts of wipes.
+// Release v0.1.4 writes no counts of wipes.
 func TestARosterWithoutWipesKeepsItsRefusal(t *testing.T) {
 	c := &Config{System: tallies(2, model.Of(tally{})), Self: 1}
 	r := newRoster(c)

@@ -271,7 +271,7 @@ type (
 	}
 )
 
-// A node opens all records of such types that c1c735ed could open. That release left out the inner fields of some values, and
+// A node opens all records of such types that v0.1.3 could open. That release left out the inner fields of some values, and
 // then refused its own record, which must not be read as another value now.
 func TestDataOfTypesThatContainThemselves(t *testing.T) {
 	dir := storedBy(t, "c1c735ed")

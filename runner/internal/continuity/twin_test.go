@@ -1,6 +1,6 @@
 package continuity
 
-// brokenTwin is the protocol of release df836cc7. Its mistake is to believe an accuser: unless it knows that this peer
+// brokenTwin is the protocol of v0.1.4. Its mistake is to believe an accuser: unless it knows that this peer
 // has lost data itself, it stores the peer's stamp, and then refuses to run, or discards its state.
 func brokenTwin() protocol { return protocol{twinBegin, twinDecide, twinRenumbered} }
 
