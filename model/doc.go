@@ -36,6 +36,15 @@
 //
 // A message body can be a [Kinder] and a [Detailer], for diagrams, and [Anonymous].
 //
-// Many other names are exported only because caulk's own packages call them. Their comments begin by saying so.
 // This package does no IO, and uses neither the time nor random numbers.
+//
+// # Only for caulk's engine
+//
+// The following names are exported because caulk's own packages call them. They keep working, but no model needs them:
+//
+//	types      Bound, FairnessClass, Fate, Fault, NodeAction, Outcome, Result, Site, Timing
+//	functions  AllBudgets, Begin, Countdowns, Due, Faults, Fresh, MoveKinds, ParseBudget, ParseMoveKind,
+//	           Resumed, Start, StateName, UpgradeOf, VisibleSender
+//
+// The same is true of the methods of a Node and of each other method or field whose comment begins by saying so.
 package model

@@ -71,12 +71,22 @@ func checkDocs(t *testing.T, p *packages.Package) {
 			t.Errorf("%s: %s has no doc comment", p.PkgPath, name)
 		}
 	}
+	_, engineNames, hasList := strings.Cut(d.Doc, "# Only for caulk's engine")
+	wantListed := func(name, text string) {
+		isListed := regexp.MustCompile(`\s` + name + `[,\n]`).MatchString(engineNames)
+		if hasList && isListed != strings.HasPrefix(text, name+" is only for caulk's engine") {
+			t.Errorf("%s: the comments of %s and of the package disagree on whether it is only for caulk's engine", p.PkgPath, name)
+		}
+	}
 	functions := func(list []*doc.Func) {
 		for _, f := range list {
 			switch f.Name {
 			case "Error", "String", "Unwrap", "MarshalJSON", "UnmarshalJSON", "Len", "Less", "Swap", "Push", "Pop": // no comment is needed
 			default:
 				want(f.Name, f.Doc)
+			}
+			if f.Recv == "" {
+				wantListed(f.Name, f.Doc)
 			}
 		}
 	}
@@ -93,6 +103,7 @@ func checkDocs(t *testing.T, p *packages.Package) {
 	values(append(d.Consts, d.Vars...))
 	for _, typ := range d.Types {
 		want(typ.Name, typ.Doc+typ.Decl.Specs[0].(*ast.TypeSpec).Comment.Text())
+		wantListed(typ.Name, typ.Doc)
 		functions(append(typ.Funcs, typ.Methods...))
 		values(append(typ.Consts, typ.Vars...))
 	}
