@@ -1,5 +1,6 @@
 # What passes make check may be merged. What also passes make nightly may be released.
 
+.DEFAULT_GOAL := check
 MAKEFLAGS += --no-print-directory
 
 TOOL := go tool -modfile=tools/go.mod
@@ -20,7 +21,7 @@ LONG = $(filter-out ./bench/compare/ ./internal/checks/tidy/,$(call packagesWith
 DIAGRAMS := mark0 mark1 mark2 mark2b mark3 mark1/3 mark2/3 mark2b/3 mark3/3
 
 # The modules that take minutes to compile. Only make systems checks them.
-SYSTEMS := ./examples/clusters/brokers ./examples/clusters/etcd ./examples/clusters/etcd350 ./examples/clusters/logs ./examples/clusters/nats
+SYSTEMS := ./examples/clusters/brokers ./examples/clusters/etcd ./examples/clusters/etcd350 ./examples/clusters/logs ./examples/clusters/nats ./examples/clusters/pubsub
 
 # Every other module of the repository, by its folder. Those in testdata are data.
 MODULES = $(filter-out $(SYSTEMS),$(patsubst %/go.mod,%,$(shell find . -name go.mod -not -path '*/testdata/*' | sort)))
@@ -67,14 +68,19 @@ steps = @printf '%s\n' $(2) | xargs -P $(1) -n 1 .ci/step make
 # eachModule runs the quick tests of some modules. A test of a service uses one core, so two modules run at a time.
 eachModule = @printf '%s\n' $(1) | xargs -P 2 -I {} .ci/step go -C {} $(TEST) -timeout 20m ./...
 
-.PHONY: check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade require record release parallel test browser update pictures clicks bench compare diagrams pages
+.PHONY: help check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade require record release parallel test browser update pictures clicks bench compare diagrams pages
 .NOTPARALLEL: # two cores are soon busy, and output that is mixed is hard to read
 
-check: ## what CI runs, without the README's first command
+# A target with ### is one of the few that a contributor needs first.
+help: ## the first targets; make help ALL=1 lists all
+	@sed -n 's/^\([a-z]*\):.* ###$(if $(ALL),*) /\1\t/p' Makefile | expand -t 13
+	@$(if $(ALL),,echo; echo 'go test ./... runs the quick tests. make help ALL=1 lists all targets.')
+
+check: ### what CI runs, without the README's first command
 	.ci/step go $(TEST) ./...
 	$(call steps,1,static tests)
 
-static: ## the checks that only read the code
+static: ### the checks that only read the code
 	$(call steps,1,fmt vet rules purity staticcheck modules)
 
 # Each of the first steps mostly uses one core. The others run alone, because they have tests with real clocks.
@@ -82,7 +88,7 @@ tests: ## the other checks, without the quick tests of the main module
 	$(call steps,2,upgrade nested controlled uses)
 	$(call steps,1,parallel test browser)
 
-nightly: ## the checks that are too slow for every change
+nightly: ### the checks that are too slow for every change
 	$(call steps,1,$(NIGHTLY))
 
 parts: ## the parts of make nightly, in JSON
@@ -92,7 +98,7 @@ fmt: ## gofmt has nothing to change, in any module
 	@files=$$(gofmt -l .) || exit; \
 	if [ -n "$$files" ]; then echo "not formatted, run gofmt -w:" $$files >&2; exit 1; fi
 
-vet:
+vet: ## go vet, in every module
 	$(call analyse,go vet)
 
 # Each platform compiles every dependency again, so the build is for one that differs most, and nothing is optimized.
@@ -106,7 +112,7 @@ rules: ## the house rules that need the types of all packages: their order, thei
 purity: ## the handlers of all algorithms and examples are pure, by their source
 	go run ./cmd/caulk-vet ./algos/... ./examples/...
 
-staticcheck:
+staticcheck: ## staticcheck, in every module
 	$(call analyse,"$(shell $(TOOL) -n staticcheck)")
 
 modules: ## every go.mod and go.sum lists what is used, and nothing else
@@ -145,7 +151,7 @@ foreign: ## the examples that check the systems of others
 workers: ## services whose timers fire very often
 	CAULK_LONG=1 .ci/atleast 4 go -C service/internal/testonly/cases $(TEST) -run 'Ticks|BacklogOf' -skip Controlled .
 
-systems: ## etcd, NATS and the brokers run under sim as they are
+systems: ## etcd, NATS, libp2p and the brokers run under sim as they are
 	@for m in $(SYSTEMS); do go -C $$m mod tidy -diff && go run ./cmd/caulk check -C $$m -vet=all ./... || exit; done
 	CAULK_LONG=1 .ci/atleast 9 go run ./cmd/caulk check -C sim/internal/cases -vet=off -run 'Crawls|AtomicFunctions|NearItsEnd|WorkloadsRaise|WithoutCgo' .
 
@@ -208,7 +214,7 @@ parallel: ## the workers of a search, under the race detector
 race: ## the quick tests of what runs in several goroutines, under the race detector
 	go $(TEST) -race -timeout 20m $(CONCURRENT)
 
-test: ## the long tests of the main module
+test: ### the long tests of the main module
 	CAULK_LONG=1 go $(TEST) -timeout 30m -skip '$(REFERENCES)' $(LONG)
 
 browser: ## the pages work in Chromium
@@ -220,7 +226,7 @@ references: ## the largest settings of the algorithms, and the slowest compariso
 weakhash: ## the search with a hash that tells almost no two states apart finds the same
 	CAULK_LONG=1 .ci/atleast 38 go $(TEST) -tags weakhash -run 'Agree|Golden|Random|Copies' -skip 'Reduced|Matter|^TestReference' ./explorer
 
-update: ## rewrite the golden files; read the diff before committing it
+update: ### rewrite the golden files; read the diff before committing it
 	CAULK_LONG=1 go test $(UPDATES) -update
 
 pictures: ## the manual's diagrams, and screenshots of the page, which need chromium
@@ -230,7 +236,7 @@ pictures: ## the manual's diagrams, and screenshots of the page, which need chro
 clicks: ## an hour of clicks at random on the page: it stays quick, and memory bounded
 	CAULK_LONG=1800 .ci/atleast 1 go test ./web -count=1 -run TestClicking -timeout 70m
 
-bench: ## states/s and bytes/state; make bench > new.txt
+bench: ### states/s and bytes/state; make bench > new.txt
 	@go test -run '^$$' -bench . -benchmem -count 6 ./...
 
 compare: ## make compare OLD=old.txt NEW=new.txt
