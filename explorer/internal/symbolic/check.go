@@ -34,7 +34,12 @@ type suspect struct {
 // checkIfDue checks the states so far from time to time. Without that, a violation would be noticed only at the end, which
 // a broken system often lacks. The work grows fourfold between two checks, so that most of it goes into the search.
 func (s *space) checkIfDue(top *saturation) {
-	if s.panicked != nil || s.misseen != nil || s.Work() >= s.nextCheck {
+	// The lower agents have already moved in all starts. Their moves can be found only once the first agent has had its turn in each.
+	for len(s.unbegun) > 0 && s.places[top.agent][s.unbegun[0]].reached != empty {
+		s.unbegun = s.unbegun[1:]
+	}
+	isDue := s.panicked != nil || s.misseen != nil || s.Work() >= s.nextCheck
+	if isDue && len(s.unbegun) == 0 {
 		s.check(s.reachedBy(top))
 	}
 }

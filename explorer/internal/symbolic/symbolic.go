@@ -145,6 +145,7 @@ type space struct {
 	misseen  *observation // one in which the observer has panicked, or nil
 	suspect  suspect
 
+	unbegun   []uint32 // the start states of the first agent, from the first that has not had its turn
 	nextCheck search.Work
 }
 
@@ -198,6 +199,7 @@ func (s *space) reach() {
 	// The first level is that of an agent. Saturating it once for all starts lets them share the work.
 	for _, vector := range vectors {
 		s.push(vector[0], s.begin(1, vector))
+		s.unbegun = append(s.unbegun, vector[0])
 	}
 	all := s.saturate(0, 0)
 	s.check(all)

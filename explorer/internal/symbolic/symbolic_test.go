@@ -2,6 +2,7 @@ package symbolic
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"testing"
@@ -106,6 +107,40 @@ func TestHintLeadsToTheViolation(t *testing.T) {
 	}
 	if !s.Checker.IsInconsistent(&f) {
 		t.Errorf("the path violates nothing, although %q is violated", r.Property)
+	}
+}
+
+// starter takes a step after it was started, or panics then.
+type starter struct{ panics bool }
+
+func (starter) Fresh(model.ID, []model.ID, int) (int, []model.Message[int])     { return 0, nil }
+func (starter) Receive(n int, _ model.Message[int]) (int, []model.Message[int]) { return n, nil }
+func (starter) Start(int, string) (int, []model.Message[int])                   { return 1, nil }
+
+func (s starter) Actions() []model.Action[int, int] {
+	return []model.Action[int, int]{{Name: "step", Do: func(n int) (int, []model.Message[int], bool) {
+		if n == 1 && s.panics {
+			panic("it was started")
+		}
+		return 2, nil, n == 1
+	}}}
+}
+
+func TestAMoveThatOnlyALaterStartHas(t *testing.T) {
+	grows := model.EachChange("grows", func(_ model.ID, before, after int) error {
+		if after < before {
+			return errors.New("it shrinks")
+		}
+		return nil
+	})
+	for panics, want := range map[bool]Ending{false: Proved, true: Violated} {
+		sys := model.System{
+			Agents:  []model.Node{model.Of(starter{}), model.Of(starter{panics})},
+			Network: model.Set, OtherStarts: []map[model.ID]string{{1: "", 2: ""}}, Properties: []model.Property{grows},
+		}
+		if r := run(t, searchOf(t, t.Context(), sys, search.Options{}), Options{}); r.Ending != want {
+			t.Errorf("with a panic: %t; %+v", panics, r)
+		}
 	}
 }
 
