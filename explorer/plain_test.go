@@ -215,9 +215,16 @@ func plainViolations() map[string]plainFailure {
 		rare = append(rare, action(name, func(s diary) (diary, words, bool) { return diary{IsBad: true}, nil, s.Seen == nil })...)
 	}
 	both := systemOf(model.Of(scripted[diary, string]{fresh: func(model.ID, int) (diary, words) { return diary{Log: roomyLog()}, nil }, actions: rare}))
+	hasNoNilMap := model.EachAgent("no nil map", func(_ model.ID, s diary) error {
+		if s.Seen == nil {
+			return errors.New("it is nil")
+		}
+		return nil
+	})
 
 	return map[string]plainFailure{
-		"a capacity": {onDiary(diary{Log: make([]string, 0, 4)}, func(s *diary) { s.IsBad = cap(s.Log) == 4 }), 1, "sets IsBad"},
+		"after a form": {withProperties(onDiary(diary{}, makeRoom, func(s *diary) { s.IsBad = cap(s.Log) > 1 }), hasNoNilMap, neverIn(isBadDiary)), 2, "sets IsBad"},
+		"a capacity":   {onDiary(diary{Log: make([]string, 0, 4)}, func(s *diary) { s.IsBad = cap(s.Log) == 4 }), 1, "sets IsBad"},
 		"a time zone": {onDiary(diary{At: midnightInTheEast},
 			func(s *diary) { s.IsBad = s.At.Hour() == 1 }), 1, "sets IsBad"},
 		"a shared array": {onDiary(diary{Log: []string{"a", "b"}}, func(s *diary) { s.Snapshot = s.Log }, truncate, grow,

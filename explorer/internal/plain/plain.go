@@ -77,6 +77,10 @@ type sampler struct {
 	hasEnds       bool // a property can be violated by a run that ends
 	hasCountdowns bool
 
+	// A failure ends its run. So every second run passes over the properties that have failed by a form, which would hide all others.
+	failedByForms map[string]bool
+	passesOver    bool
+
 	isConfirming bool // every difference is repeated, and not only the first
 	current      *run
 	difference   string // the first of all runs
@@ -129,7 +133,9 @@ func (s *sampler) sample(o Options) (Result, error) {
 	hasWork := func() bool { return s.moves < o.Moves && s.work() < o.Work }
 	canContinue := func() bool { return hasWork() && s.ctx.Err() == nil }
 	var ofForms *Violation
+	s.failedByForms = map[string]bool{}
 	for canContinue() {
+		s.passesOver = !s.passesOver
 		r, err := s.begin(s.rng.IntN(len(s.sys.AllStarts())))
 		for err == nil && !r.isOver && len(r.path) < o.Length && canContinue() {
 			err = r.advance()
@@ -149,6 +155,9 @@ func (s *sampler) sample(o Options) (Result, error) {
 		}
 		if isRefusal(err) {
 			return Result{}, err
+		}
+		if isOfForms && ofForms != nil {
+			s.failedByForms[r.failure.Property] = true
 		}
 	}
 	return Result{Difference: s.difference, OfForms: ofForms, IsCut: hasWork(), Moves: s.moves, Work: s.work()}, nil

@@ -171,6 +171,7 @@ func (r *run) enter(moves pair, c stepper.Choice) error {
 // judge ends the run if anything fails as plain Go.
 func (r *run) judge(failuresOf func(*stepper.Stepper) ([]stepper.Failure, error)) error {
 	failures, err := failuresOf(r.plain)
+	failures = slices.DeleteFunc(failures, r.isPassedOver)
 	if err != nil || len(failures) == 0 {
 		return err
 	}
@@ -189,6 +190,11 @@ func (r *run) judge(failuresOf func(*stepper.Stepper) ([]stepper.Failure, error)
 		break
 	}
 	return err
+}
+
+func (r *run) isPassedOver(f stepper.Failure) bool {
+	isHalt := f.Property == ""
+	return r.passesOver && !isHalt && r.failedByForms[f.Property]
 }
 
 // judgeEnd evaluates the properties of ends and of infinite runs in a state that seems to be an end.
