@@ -27,12 +27,37 @@ func IsSameSending(n model.Network, a, b []Envelope) bool {
 
 // sorted returns messages in an order that keeps only what a network keeps.
 func sorted(n model.Network, sent []Envelope) []Envelope {
+	if n.Ordered() {
+		return byReceiver(sent)
+	}
 	return slices.SortedStableFunc(slices.Values(sent), func(a, b Envelope) int {
-		if n.Ordered() {
-			return cmp.Compare(a.To, b.To)
-		}
 		return cmp.Or(cmp.Compare(a.To, b.To), cmp.Compare(a.Body, b.Body), cmp.Compare(a.From, b.From))
 	})
+}
+
+// byReceiver keeps the order of the messages to each receiver.
+func byReceiver(sent []Envelope) []Envelope {
+	return slices.SortedStableFunc(slices.Values(sent), func(a, b Envelope) int { return cmp.Compare(a.To, b.To) })
+}
+
+// variation says which part of the order of a handler's messages is left to chance. Only that part is sorted, because a story tells
+// which message has overtaken another.
+type variation int
+
+const (
+	ofNothing variation = iota
+	ofReceivers
+	ofMessages // also those to one receiver
+)
+
+func variationBetween(a, b []Envelope) variation {
+	switch {
+	case slices.Equal(a, b):
+		return ofNothing
+	case slices.Equal(byReceiver(a), byReceiver(b)):
+		return ofReceivers
+	}
+	return ofMessages
 }
 
 const (
@@ -47,7 +72,7 @@ type orders struct {
 	hasMaps []bool // by agent: its configuration, its state or a message can contain a Go map
 
 	mu       sync.Mutex
-	varies   map[handler]bool
+	varies   map[handler]variation
 	isTested map[sending]bool
 }
 
@@ -63,7 +88,7 @@ type sending struct {
 }
 
 func newOrders(sys *model.System, isBound []bool) *orders {
-	o := &orders{varies: map[handler]bool{}, isTested: map[sending]bool{}}
+	o := &orders{varies: map[handler]variation{}, isTested: map[sending]bool{}}
 	for i, n := range sys.Agents {
 		seen := map[reflect.Type]bool{}
 		hasMap := containsMap(n.StateType(), seen) || containsMap(n.BodyType(), seen) || containsMap(audit.AgentType(n), seen)
@@ -98,26 +123,32 @@ func (o *orders) fix(n model.Network, site Site, outcomes []Outcome, again func(
 		if len(sent) < 2 {
 			continue
 		}
-		isOtherOrder := func() bool {
+		repeat := func() variation {
 			repeated := again()
-			return i < len(repeated) && !slices.Equal(repeated[i].Sent, sent)
+			if i >= len(repeated) {
+				return ofNothing
+			}
+			return variationBetween(repeated[i].Sent, sent)
 		}
-		if o.isByChance(sending{handler{site.Agent, site.What, outcomes[i].Move.Action}, len(sent), sizeOf(sent)}, isOtherOrder) {
+		switch o.variationOf(sending{handler{site.Agent, site.What, outcomes[i].Move.Action}, len(sent), sizeOf(sent)}, repeat) {
+		case ofReceivers:
+			outcomes[i].Sent = byReceiver(sent)
+		case ofMessages:
 			outcomes[i].Sent = sorted(n, sent)
 		}
 	}
 }
 
-// isByChance reports whether the handler of a sending is known to vary its order, after a test if the sending is new.
-func (o *orders) isByChance(s sending, isOtherOrder func() bool) bool {
+// variationOf returns what is known of the handler of a sending, after a test if the sending is new.
+func (o *orders) variationOf(s sending, repeat func() variation) variation {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.isTested[s] || len(o.isTested) == mostOrderTests {
 		return o.varies[s.handler]
 	}
 	o.isTested[s] = true
-	for i := 0; i < orderRepetitions && !o.varies[s.handler]; i++ {
-		o.varies[s.handler] = isOtherOrder()
+	for i := 0; i < orderRepetitions && o.varies[s.handler] != ofMessages; i++ {
+		o.varies[s.handler] = max(o.varies[s.handler], repeat())
 	}
 	return o.varies[s.handler]
 }
@@ -125,7 +156,7 @@ func (o *orders) isByChance(s sending, isOtherOrder func() bool) bool {
 // orderError returns the error for a handler that varies the order in a queue. state is the one after its step.
 func orderError(site Site, n model.Network, state any) *ImpureError {
 	source := "a map"
-	if names := mapsIn(reflect.ValueOf(state), ""); names != nil {
+	if names := mapsIn(reflect.Indirect(reflect.ValueOf(state)), ""); names != nil {
 		source = "the map " + printable.Enumerate(names, "or")
 	}
 	return &ImpureError{
@@ -135,15 +166,13 @@ func orderError(site Site, n model.Network, state any) *ImpureError {
 	}
 }
 
-// mapsIn names the fields of a value that are maps with several entries.
+// mapsIn names the fields of a value that are maps with several entries. It follows no pointer, because pointers can form a cycle.
 func mapsIn(v reflect.Value, name string) (names []string) {
 	switch v.Kind() {
 	case reflect.Map:
 		if v.Len() > 1 {
 			return []string{cmp.Or(name, "of its state")}
 		}
-	case reflect.Pointer:
-		return mapsIn(v.Elem(), name)
 	case reflect.Struct:
 		for field, value := range v.Fields() {
 			names = append(names, mapsIn(value, field.Name)...)

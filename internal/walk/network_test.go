@@ -36,6 +36,34 @@ func (writer) Actions() (actions []model.Action[int, letter]) {
 	return actions
 }
 
+// crier sends B and then A to two agents, in the order of a map.
+type crier struct {
+	writer
+	peers model.IDSet
+}
+
+func (c crier) Actions() []model.Action[int, letter] {
+	return []model.Action[int, letter]{{Name: "cry", Do: func(n int) (_ int, sent []model.Message[letter], _ bool) {
+		for id := range c.peers {
+			sent = append(sent, model.Message[letter]{To: id, Body: "B"}, model.Message[letter]{To: id, Body: "A"})
+		}
+		return n + 1, sent, true
+	}}}
+}
+
+func TestABroadcastOverAMapKeepsTheOrderForEachReceiver(t *testing.T) {
+	sys := model.System{Agents: []model.Node{model.Of(crier{peers: model.IDSet{2: true, 3: true}}), model.Of(writer{}), model.Of(writer{})}}
+	for order, want := range map[string]int{"BA": 0, "AB": 2} {
+		path := []trace.Step{{Label: "cry 1"}}
+		for _, r := range order {
+			path = append(path, trace.Step{Label: model.Move{Kind: model.Deliver, From: 1, To: 2, Body: letter(r)}.Label()})
+		}
+		if got := along(&sys, path, "").Steps[2].Overtaken; got != want {
+			t.Errorf("%s: the second letter is overtaken in step %d, want %d", order, got, want)
+		}
+	}
+}
+
 func TestUnusualDeliveries(t *testing.T) {
 	for _, c := range []struct {
 		name    string
@@ -49,6 +77,7 @@ func TestUnusualDeliveries(t *testing.T) {
 		{"in the order of one handler", model.Bag, "", "BA <B <A", nil},
 		{"against the order of one handler", model.Bag, "", "BA <A <B", []string{"(sent in move 1; overtaken by the A of move 2)"}},
 		{"in the order of the start", model.Bag, "BA", "<B <A", nil},
+		{"equal messages at the start", model.Set, "AAB", "<B <A", []string{"(sent at the start; overtaken by the B of move 1)"}},
 		{"against the order of the start", model.Bag, "BA", "<A <B", []string{"(sent at the start; overtaken by the A of move 1)"}},
 		{"a later copy explains one delivery", model.Bag, "", "A B <B A <A <A", []string{"(sent in move 1; overtaken by the B of move 3)"}},
 		{"sent twice", model.Bag, "", "A A <A <A", nil},

@@ -75,14 +75,15 @@ func (w *walker) inOrderOfStart(first []Sent) (inOrder []Sent) {
 		for _, m := range model.Begin(sys, id).Sent {
 			m.From = id
 			sent := SentOf(m, w.namer)
-			missing[sent]--
-			if missing[sent] < 0 {
+			copies, isInFlight := missing[sent]
+			if !isInFlight || (copies == 0 && sys.Network != model.Set) { // a set has one copy of all equal messages
 				return nil
 			}
+			missing[sent] = max(0, copies-1)
 			list = append(list, sent)
 		}
 	}
-	if len(list) < len(first) {
+	if slices.ContainsFunc(first, func(m Sent) bool { return missing[m] > 0 }) {
 		return nil
 	}
 	return list
