@@ -35,9 +35,14 @@ func TestTheSweepProves(t *testing.T) {
 }
 
 func TestAViolationOfTheSweepIsAHint(t *testing.T) {
-	r := swept(t, withOnlySafety(made(t, "raft-oldterm", model.Config{})))
-	if r.Verdict != explorer.Incomplete || !hasNoteWith(r, "is violated in a simpler system") {
-		t.Errorf("the system is %s, with the notes %q", r.Verdict, r.Notes)
+	sys := withOnlySafety(made(t, "raft-oldterm", model.Config{}))
+	isOfProof := func(c explorer.Caveat) bool { return strings.HasPrefix(c.Text, "a proof has met a violation") }
+	if r := swept(t, sys); r.Verdict != explorer.Incomplete || !slices.ContainsFunc(r.Caveats, isOfProof) {
+		t.Errorf("the system is %s, with the caveats %v", r.Verdict, r.Caveats)
+	}
+	sys.Network = model.Bag // which can lack the violation
+	if r := swept(t, sys); r.Verdict != explorer.Incomplete || slices.ContainsFunc(r.Caveats, isOfProof) || !hasNoteWith(r, "is violated in a simpler system") {
+		t.Errorf("on a bag, the system is %s, with the caveats %v and the notes %q", r.Verdict, r.Caveats, r.Notes)
 	}
 }
 

@@ -32,10 +32,10 @@ func (c *Caller) CanCallBlock(id model.ID) bool {
 	return !c.IsBound(id) && choice.PoolOf(c.sys.Node(id)) == nil && !c.ids.HasCopies()
 }
 
-// CallBlock calls Accepts and Receive for all pairs. It must be called on a fork, within its Watched. If isOver returns true, it ends
-// early, and the result is not valid.
-func (c *Caller) CallBlock(id model.ID, locals []string, messages []Envelope, isOver func() bool) Block {
-	b := &blockCall{c: c, locals: locals, envelopes: messages}
+// CallBlock calls Accepts and Receive for all pairs. It must be called on a fork, within its Watched. earlier is the number of the agent's
+// pairs in other blocks before this one; the first ones are all checked for purity. If isOver returns true, it ends early, and the result is not valid.
+func (c *Caller) CallBlock(id model.ID, locals []string, messages []Envelope, earlier int, isOver func() bool) Block {
+	b := &blockCall{c: c, locals: locals, envelopes: messages, checksAll: earlier < alwaysChecked}
 	b.at = model.Site{Node: c.nodes[id-1], Self: id, Agents: len(c.sys.Agents), SlowRestarts: c.sys.SlowRestarts}
 	b.where, b.call = b.site, b.callHandler
 	for _, m := range messages {
@@ -65,6 +65,7 @@ type blockCall struct {
 	locals    []string
 	envelopes []Envelope
 	messages  []model.Message[any]
+	checksAll bool
 
 	row, column int
 	state       model.Local
@@ -86,7 +87,7 @@ func (b *blockCall) callRow() bool {
 	for b.column = 0; b.column < len(b.messages); b.column++ {
 		d, isIdle := b.deliver()
 		// A later call could undo a modification, so the arguments are also checked on the way.
-		isChecked := (b.row+b.column)%checkedOneIn == 0
+		isChecked := b.checksAll || (b.row+b.column)%checkedOneIn == 0
 		if isChecked || !isIdle {
 			if !isStateUnchanged() || !b.isMessageUnchanged(b.column) {
 				return false

@@ -65,6 +65,8 @@ func (e *Effort) sweep(t *Turn, a *attempt) error {
 		e.refinement.keep = e.refinement.keep.and(s)
 	case r.Ending == sweep.Proved:
 		return e.adopt(t, e.proofOfSweep(a, s, r), nil, nil)
+	case r.Ending == sweep.Violated && a.with == relaxations{}: // the system has such a violation, too
+		e.add(verdict.Findings{Spurious: []verdict.Spurious{{Property: r.Property}}})
 	case r.Ending == sweep.Violated, r.Ending == sweep.Unclassified:
 		e.refinement.swept = r
 	}

@@ -13,6 +13,7 @@ import (
 type Block struct {
 	Agent            int
 	States, Messages []uint32
+	Earlier          int // the pairs of the agent in the blocks before it
 
 	Result call.Block // of CallBlocks
 }
@@ -61,7 +62,7 @@ func (t *Table) callBlock(fork *call.Caller, b *Block, isOver func() bool) call.
 	for i, m := range b.Messages {
 		messages[i] = t.Messages[m].Envelope
 	}
-	return fork.CallBlock(model.ID(b.Agent+1), locals, messages, isOver)
+	return fork.CallBlock(model.ID(b.Agent+1), locals, messages, b.Earlier, isOver)
 }
 
 // ReceiveAll calls visit with the results of Receive for the pairs of a block, in order. If the block has a valid result, it leaves out the

@@ -130,10 +130,12 @@ func (c *closure) extend(agent int) {
 	states, inbox := c.states[agent], c.inboxes[agent]
 	c.done[agent] = extent{len(states), len(inbox)}
 	var blocks []local.Block
+	pairs := old.states * old.messages
 	for _, fresh := range []local.Block{{States: states[:old.states], Messages: inbox[old.messages:]}, {States: states[old.states:], Messages: inbox}} {
 		for someStates := range slices.Chunk(fresh.States, statesInBlock) {
 			for someMessages := range slices.Chunk(fresh.Messages, messagesInBlock) {
-				blocks = append(blocks, local.Block{Agent: agent, States: someStates, Messages: someMessages})
+				blocks = append(blocks, local.Block{Agent: agent, States: someStates, Messages: someMessages, Earlier: pairs})
+				pairs += len(someStates) * len(someMessages)
 			}
 		}
 	}

@@ -152,6 +152,7 @@ func talk(sendsBoth bool, mixed func(s heard) heard) model.System {
 }
 
 func TestAFailureCountsOnlyIfItIsReached(t *testing.T) {
+	calls := 0
 	for name, c := range map[string]struct {
 		mixed    func(s heard) heard
 		ending   Ending
@@ -160,6 +161,11 @@ func TestAFailureCountsOnlyIfItIsReached(t *testing.T) {
 		"a panic":            {func(heard) heard { panic("both") }, Violated, search.NoPanic},
 		"a halt":             {func(heard) heard { return heard{Words: map[string]bool{"halt": true}} }, Halted, ""},
 		"a forbidden change": {func(heard) heard { return heard{} }, Violated, "keeps words"},
+		"another result in each second call": {func(s heard) heard {
+			calls++
+			s.IsLost = calls%2 == 0
+			return s
+		}, Violated, search.NoPanic},
 		"a modified state": {func(s heard) heard {
 			s.Words["more"] = true
 			return s
