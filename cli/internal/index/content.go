@@ -2,6 +2,7 @@ package index
 
 import (
 	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"io"
@@ -44,7 +45,8 @@ func contentOf(name string) (_ content, text []byte, _ error) {
 		return ofOutcome, text, err
 	}
 	head, err := headOf(name)
-	isArchive := archiveName.MatchString(plain) || bytes.HasPrefix(head, []byte("PK\x03\x04"))
+	isArchive := archiveName.MatchString(plain) || beginsArchive(head)
+	head = slices.DeleteFunc(head, func(b byte) bool { return b == 0 }) // so the ASCII in UTF-16 looks like itself
 	switch {
 	case err != nil:
 		return unreadable, nil, errors.New("it cannot be read: " + wholefile.Bare(err).Error())
@@ -62,15 +64,31 @@ func contentOf(name string) (_ content, text []byte, _ error) {
 	return foreign, nil, nil
 }
 
-// headOf returns the beginning of a file, without zero bytes, so that the ASCII in UTF-16 looks like itself.
+const headSize = 4096
+
+// headOf returns the beginning of a file.
 func headOf(name string) ([]byte, error) {
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	head, err := io.ReadAll(io.LimitReader(f, 4096))
-	return slices.DeleteFunc(head, func(b byte) bool { return b == 0 }), err
+	return io.ReadAll(io.LimitReader(f, headSize))
+}
+
+// beginsArchive reports whether a file begins like an archive. It looks into gzip, because go test writes its profiles in that format.
+func beginsArchive(head []byte) bool {
+	if packed, err := gzip.NewReader(bytes.NewReader(head)); err == nil {
+		head, _ = io.ReadAll(io.LimitReader(packed, headSize)) // the rest of the file is missing
+		return resultSchema.Match(head) || isTar(head)
+	}
+	signatures := []string{"PK\x03\x04", "BZh91AY&SY", "\xfd7zXZ", "\x28\xb5\x2f\xfd", "7z\xbc\xaf", "Rar!\x1a"} // zip, bzip2, xz, zstd, 7z, rar
+	return isTar(head) || slices.ContainsFunc(signatures, func(s string) bool { return bytes.HasPrefix(head, []byte(s)) })
+}
+
+func isTar(head []byte) bool {
+	const signatureAt = 257
+	return len(head) > signatureAt && bytes.HasPrefix(head[signatureAt:], []byte("ustar"))
 }
 
 // contentOfJSON is contentOf for a file that should be JSON. Such a file is foreign only if it begins with a whole value, as a trace

@@ -43,16 +43,17 @@ func (f *folder) read(isOfTest bool) {
 			outputs = append(outputs, file)
 		}
 	}
-	if len(f.Entries) > before {
-		return
-	}
-	if isOfTest {
+	own := f.Entries[before:]
+	if isOfTest && len(own) == 0 {
 		o := outcome.Outcome{Test: f.name, Verdict: []string{"this folder has no outcome: it is lost, or the test is no check of caulk"}, Files: f.files}
 		f.add(Entry{Outcome: o, IsUnknown: true})
 		return
 	}
+	if slices.ContainsFunc(own, func(e Entry) bool { return e.Fails || e.IsUnknown }) { // the heading then promises nothing for this folder
+		return
+	}
 	for _, file := range outputs {
-		f.addUnread(path.Join(f.name, file), "it seems to be from caulk, but its folder has no outcome and no JSON report")
+		f.addUnread(path.Join(f.name, file), "it seems to be from caulk, but belongs to no outcome, and its folder has no JSON report")
 	}
 }
 

@@ -1,7 +1,9 @@
 package index_test
 
 import (
+	"compress/gzip"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -84,6 +86,14 @@ const (
 	listed        = "1 unread file may hide a failure; 1 of 1 check passed"
 )
 
+func gzipped(text string) string {
+	var packed strings.Builder
+	w := gzip.NewWriter(&packed)
+	io.WriteString(w, text)
+	w.Close()
+	return packed.String()
+}
+
 func TestNoResultIsLeftOut(t *testing.T) {
 	inUTF16 := "\xff\xfe" + strings.Join(strings.Split(violated, ""), "\x00") + "\x00"
 	for _, c := range []struct{ file, content, want string }{
@@ -92,7 +102,7 @@ func TestNoResultIsLeftOut(t *testing.T) {
 		{"__MACOSX/1/._outcome.json", "\x00\x05", nothingHidden},
 		{"2/log.json", `{"Action": "start"}` + "\n" + `{"Action": "pass"}`, nothingHidden},
 		{"2/cover.out", "mode: set", nothingHidden},
-		{"1/junit.xml", `<testsuites name="caulk">`, nothingHidden},
+		{"2/cpu.out", gzipped("samples"), nothingHidden},
 
 		{"1/other.json", violated, counted},
 		{"1/outcome (1).json", bad, counted},
@@ -110,7 +120,11 @@ func TestNoResultIsLeftOut(t *testing.T) {
 		{"2/bare.json", `{"verdict": "violated"}`, listed},
 		{"2.ZIP", "", listed},
 		{"2/download", "PK\x03\x04", listed},
+		{"2/download", gzipped(violated), listed},
+		{"2/download", gzipped(strings.Repeat("\x00", 257) + "ustar"), listed},
+		{"2/all.txz", "\xfd7zXZ\x00", listed},
 		{"2/junit.xml", `<testsuites name="caulk">`, listed},
+		{"1/junit.xml", `<testsuites name="caulk">`, listed},
 	} {
 		x, page, _ := written(t, folder(t, map[string]string{"1/outcome.json": good, c.file: c.content}))
 		if x.Summary() != c.want || c.want == listed && !strings.Contains(page, c.file) {
