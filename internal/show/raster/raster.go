@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"git.sr.ht/~sbinet/gg"
 	"golang.org/x/image/colornames"
@@ -156,8 +157,24 @@ func (p *painter) text(text string, a attributes) error {
 	p.SetFontFace(face)
 	p.SetColor(a.colour("fill"))
 	anchor := map[string]float64{"start": 0, "middle": 0.5, "end": 1}[a["text-anchor"]]
-	p.DrawStringAnchored(text, p.scale*a.number("x"), p.scale*a.number("y"), anchor, 0)
+	p.DrawStringAnchored(withBoxes(text, face), p.scale*a.number("x"), p.scale*a.number("y"), anchor, 0)
 	return nil
+}
+
+// withBoxes replaces each visible character that a font lacks, which would otherwise be left out without a trace.
+func withBoxes(text string, face font.Face) string {
+	return strings.Map(func(r rune) rune {
+		_, hasGlyph := face.GlyphAdvance(r)
+		switch {
+		case hasGlyph:
+			return r
+		case unicode.IsSpace(r):
+			return ' '
+		case unicode.Is(unicode.Cf, r):
+			return -1
+		}
+		return '□'
+	}, text)
 }
 
 func (p *painter) face(t typeface) (font.Face, error) {

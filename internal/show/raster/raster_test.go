@@ -5,6 +5,7 @@ import (
 	"image"
 	"image/color"
 	"image/png"
+	"reflect"
 	"strings"
 	"testing"
 )
@@ -79,6 +80,15 @@ func TestTextFitsTheRoomForHelvetica(t *testing.T) {
 	}
 	if end < 440 || end > 469 {
 		t.Errorf("the text ends at %d", end)
+	}
+}
+
+func TestAMissingLetterIsABox(t *testing.T) {
+	of := func(text string) image.Image {
+		return decode(t, `<svg width="40" height="20"><text y="14" font-size="12">`+text+`</text></svg>`)
+	}
+	if !reflect.DeepEqual(of("a日\u200dב"), of("a□□")) || reflect.DeepEqual(of("a□□"), of("a")) {
+		t.Error("the letters are not painted as two boxes")
 	}
 }
 
