@@ -36,7 +36,7 @@ func TestPanicsSayWithWhatAndWhere(t *testing.T) {
 		{"a string", "cannot", func() { panic("cannot") }},
 		{"an error", "code 7", func() { panic(thrown{7}) }},
 		{"a wrapped error", "close: file already closed", func() { panic(fmt.Errorf("close: %w", os.ErrClosed)) }},
-		{"nil", "panic called with nil argument", func() { panic(nil) }},
+		{"nil", new(runtime.PanicNilError).Error(), func() { panic(nil) }},
 		{"a write to a nil map", "assignment to entry in nil map", func() { none["a"] = 1 }},
 		{"an index out of range", "runtime error: index out of range [3] with length 0", func() { _ = []int{}[min(3, len(os.Args)+3)] }},
 		{"a nil pointer", "runtime error: invalid memory address or nil pointer dereference", func() { nobody.Top = nil }},
