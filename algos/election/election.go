@@ -4,6 +4,7 @@ package election
 
 import (
 	"fmt"
+	"iter"
 
 	"github.com/caulk-go/caulk/model"
 )
@@ -190,11 +191,24 @@ func (server) Label(s Server) string {
 	return fmt.Sprint(map[Role]string{Follower: "F", PreCandidate: "P", Candidate: "C", Leader: "L"}[s.Role], int(s.Term))
 }
 
+// leadership is what oneLeader reads of a server.
+type leadership struct {
+	IsLeader bool
+	Term     Term
+}
+
+func leadershipOf(_ model.ID, s Server) leadership {
+	if s.Role != Leader {
+		return leadership{}
+	}
+	return leadership{true, s.Term}
+}
+
 func oneLeader() model.Property {
-	p := model.Always("one leader in a term", func(v model.View) error {
+	p := model.AllAgents("one leader in a term", leadershipOf, func(all iter.Seq2[model.ID, leadership]) error {
 		leaders := map[Term]model.ID{}
-		for id, s := range model.StatesOf[Server](v) {
-			if s.Role != Leader {
+		for id, s := range all {
+			if !s.IsLeader {
 				continue
 			}
 			if other := leaders[s.Term]; other != 0 {

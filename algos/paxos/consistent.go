@@ -2,6 +2,7 @@ package paxos
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -11,18 +12,13 @@ import (
 // consistent holds if any two idle agents in the same round have the same
 // store.
 func consistent() model.Property {
-	p := model.Always("consistent", func(v model.View) error {
-		var idle []Agent
-		for _, a := range model.StatesOf[Agent](v) {
-			if _, ok := a.State.(Idle); ok {
-				idle = append(idle, a)
-			}
-		}
-		for i, a := range idle {
-			for _, b := range idle[i+1:] {
-				if a.N == b.N && !slices.Equal(a.Store, b.Store) {
+	p := model.AllAgents("consistent", restOf, func(all iter.Seq2[model.ID, rest]) error {
+		for i, a := range all {
+			for j, b := range all {
+				areComparable := i < j && a.IsIdle && b.IsIdle && a.N == b.N
+				if areComparable && !slices.Equal(a.Store, b.Store) {
 					return fmt.Errorf("agents %d and %d are idle at n=%d with different stores: agent %d has %s, agent %d has %s",
-						a.Self, b.Self, a.N, a.Self, showStore(a.Store), b.Self, showStore(b.Store))
+						i, j, a.N, i, showStore(a.Store), j, showStore(b.Store))
 				}
 			}
 		}
@@ -30,6 +26,20 @@ func consistent() model.Property {
 	})
 	p.Doc = "any two idle agents in the same round have the same store"
 	return p
+}
+
+// rest is what the property reads of an idle agent. It is the zero value for all others.
+type rest struct {
+	IsIdle bool
+	N      int
+	Store  []Entry
+}
+
+func restOf(_ model.ID, a Agent) rest {
+	if _, isIdle := a.State.(Idle); !isIdle {
+		return rest{}
+	}
+	return rest{true, a.N, a.Store}
 }
 
 // showStore lists what is in a store, newest first: "y" (from n=2) and "x" (from n=1).

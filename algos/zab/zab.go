@@ -234,12 +234,9 @@ func (server) Label(s State) string {
 }
 
 func committedStays() model.Property {
-	p := model.Always("committed transactions stay", func(v model.View) error {
-		for _, id := range v.Population() {
-			s := model.StateOf[State](v, id)
-			if n := len(s.Committed); len(s.Log) < n || !slices.Equal(s.Log[:n], s.Committed) {
-				return fmt.Errorf("server %d has truncated a committed transaction", id)
-			}
+	p := model.EachAgent("committed transactions stay", func(id model.ID, s State) error {
+		if n := len(s.Committed); len(s.Log) < n || !slices.Equal(s.Log[:n], s.Committed) {
+			return fmt.Errorf("server %d has truncated a committed transaction", id)
 		}
 		return nil
 	})
