@@ -49,7 +49,7 @@ func Strategies() []Strategy {
 		{LongWalks, [aims]float64{0.25, 0.1, 0.5, 0.25, 0.25}, 1, (*Effort).walkLong},
 		{SymbolicSearch, [aims]float64{3, 4, 1, 4, 0}, 1, (*Effort).proveSymbolically},
 		{SymbolicSearch, [aims]float64{2, 2, 1, 2, 0}, 15, (*Effort).proveSymbolically},
-		{Sweep, [aims]float64{3, 3, 0.5, 2, 0}, 3, (*Effort).proveBySweep},
+		{Sweep, [aims]float64{4, 3, 0.5, 2, 0}, 3, (*Effort).proveBySweep},
 		{OnSet, [aims]float64{4, 4, 1, 2, 0}, 1, (*Effort).proveExplicitly},
 		{SmallerSearch, [aims]float64{2, 1, 3, 2.5, 2}, 1, (*Effort).searchSmaller},
 	}
