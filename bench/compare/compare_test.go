@@ -51,8 +51,9 @@ func TestCheckers(t *testing.T) {
 		if err := commands(t.Context(), ".", []string{"go", "build", "-o", work, "./compare/dining"}); err != nil {
 			t.Fatal(err)
 		}
-		err := compareProtocols(t.Context(), &table, work, []protocol{lamportMutex(2), dining(3)}, 1)
-		if err != nil || !strings.Contains(table.String(), "with liveness | 642 | SPIN |") {
+		paxos := protocol{name: "Paxos", command: []string{"caulk", "explore", "paxossynod"}, model: model{"Synod", "MaxB", 3}}
+		err := compareProtocols(t.Context(), &table, work, []protocol{lamportMutex(2), dining(3), paxos}, 1)
+		if err != nil || !strings.Contains(table.String(), "with liveness | 642 | SPIN |") || !strings.Contains(table.String(), "Paxos | 119,865 | SPIN |") {
 			t.Errorf("%v\n%s", err, &table)
 		}
 	})
