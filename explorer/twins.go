@@ -50,8 +50,9 @@ type Proof struct {
 // the usual searches, that effort looks for small settings in which the broken twin still violates the same property, and proves the fixed twin
 // in the smallest of them, and then in larger ones. At last it compares what the twins do in the setting of the proof, which can take half an effort more.
 //
-// Each twin gets the effort of the options, which must be at least 1. The fixed twin is hunted as with AimAtNoViolation. With any Aim, the broken twin
-// gets up to three times the effort. With AimAtHolds, so does the fixed twin, as long as its fix has no proof.
+// Each twin gets the effort of the options, which must be at least 1. The fixed twin is hunted as with AimAtNoViolation, for the effort that the
+// proofs in smaller settings have left, or at least a third. With any Aim, the broken twin gets up to three times the effort. With
+// AimAtHolds, so does the fixed twin, as long as its fix has no proof.
 //
 // Options.Algorithm is not used. The errors are those of Explore. It is also an error if the fixed twin lacks the violated property.
 func ExploreTwins(ctx context.Context, broken, fixed Twin, o Options) (*TwinsReport, error) {

@@ -79,7 +79,7 @@ func (x *Session) Answer(q Question) (*Answer, error) {
 	for e.Spent() < q.Limit && e.Step() {
 	}
 	if q.Aim == AtNoViolation {
-		e.HuntEnough()
+		e.HuntEnough(q.Work)
 	}
 	return e.End()
 }
@@ -109,11 +109,11 @@ func (e *Effort) Spent() search.Work { return e.loop.spent() }
 // Step gives a slice to one strategy. It returns false if none can add anything.
 func (e *Effort) Step() bool { return e.advance(e.loop.next()) }
 
-// HuntEnough lets the hunts go on until they have had two thirds of the work. A test that wants no violation passes by missing one, so
+// HuntEnough lets the hunts go on until they have had two thirds of some work. A test that wants no violation passes by missing one, so
 // the attempts at a proof must not take that from them.
-func (e *Effort) HuntEnough() {
+func (e *Effort) HuntEnough(work search.Work) {
 	for _, t := range e.loop.turns {
-		for t.step == Hunting && t.work < e.Work*2/3 && !e.decision.IsFinal && e.advance(t) {
+		for t.step == Hunting && t.work < work*2/3 && !e.decision.IsFinal && e.advance(t) {
 		}
 	}
 }

@@ -68,9 +68,11 @@ type check struct {
 	// of timeouts that the twins lack.
 	failures, budgeted []failure
 
-	descent   search.Work // that of the strategy which looks for them
-	isLowest  bool        // that strategy is over
-	unstopped int         // the number of the strategies that prove the fix and are not over
+	descent  search.Work // that of the strategy which looks for them
+	isLowest bool        // that strategy is over
+
+	provers   []*effort.Turn // the strategies that prove the fix in these settings
+	unstopped int            // the number of those that are not over
 }
 
 // CheckFix spends an effort on a fixed twin. bug is the answer of FindBug, with a violation. The findings of the answer contain the caveats of the
@@ -134,7 +136,7 @@ func (c *check) spend(x *effort.Session, forDescent search.Work) (*effort.Answer
 		for isWithin(limit) && !c.hasProof(e) && e.Step() {
 		}
 	}
-	e.HuntEnough()
+	e.HuntEnough(max(q.Work-c.proving(), q.Work/3)) // the rest of the effort has gone to the fix in smaller settings
 	answer, err := e.End()
 	if err == nil {
 		answer.Spent -= c.descent
@@ -155,6 +157,7 @@ func (c *check) canChooseProof(x *effort.Session, e *effort.Effort) bool {
 
 // prove is the strategy that searches the fixed twin in the settings of a list of failures, from the smallest upward.
 func (c *check) prove(e *effort.Effort, t *effort.Turn, list *[]failure) error {
+	c.provers = append(c.provers, t)
 	defer func() { c.unstopped-- }()
 	isSearched := map[string]bool{"": true} // the other strategies search the whole setting
 	isWanted := func() bool {
@@ -183,6 +186,14 @@ func (c *check) prove(e *effort.Effort, t *effort.Turn, list *[]failure) error {
 		isSearched[setting.String()] = result.HasEnded || !hasSmaller()
 	}
 	return nil
+}
+
+// proving returns the work of the strategies that prove the fix in smaller settings.
+func (c *check) proving() (work search.Work) {
+	for _, t := range c.provers {
+		work += t.Work()
+	}
+	return work
 }
 
 // checkedIn returns the properties that are checked in the smaller settings of a twin. Any search can find a panic.
