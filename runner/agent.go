@@ -88,7 +88,9 @@ func (a *agent) begin(stored record, found bool, start continuity.Start, hasQueu
 			return err
 		}
 	}
-	if !storesMessages {
+	// A kill before the first commit loses the messages of this step. An agent that sees its incarnation does not send the same ones again.
+	showsIncarnation := step.Move != tracelog.Begin && n.node.Incarnated()
+	if !storesMessages && !showsIncarnation {
 		a.sealIfEmpty()
 	}
 	a.durable, a.keptBytes = stored.durable, len(stored.kept)
@@ -192,7 +194,7 @@ func (a *agent) step(s tracelog.Step) error {
 	a.countdowns.apply(o.Timing)
 	a.checkStep(&s)
 	for i, m := range o.Sent {
-		a.out = append(a.out, message{incarnation: s.Incarnation, seq: s.Seq, index: i, to: m.To, toBirth: a.runs.addressee(m.To), body: m.Body})
+		a.out = append(a.out, message{incarnation: s.Incarnation, seq: s.Seq, index: i, to: m.To, addressee: a.runs.addressee(m.To), body: m.Body})
 	}
 	return nil
 }

@@ -35,10 +35,17 @@ type peerRun struct {
 	isSecond bool // this run has been connected to an earlier run of the peer
 }
 
+// addressee is the run of the receiver to which a message goes, as far as its sender knows.
+type addressee struct {
+	birth     int  // 0: it knows of none
+	isHearsay bool // it has no connection to that run, which can have ended before its own began
+}
+
 // origin says on which connection a message was sent.
 type origin struct {
-	birth, toBirth int // of the sender, and of the receiver as far as the sender knew; birth is 0 if that does not matter
-	isRestart      bool
+	birth     int // of the sender; 0 if that does not matter
+	isRestart bool
+	to        addressee
 }
 
 func (b *births) load() *runs {
@@ -96,12 +103,15 @@ func (b *births) learn(from model.ID, theirs []int) (isClockBehind bool) {
 	return isClockBehind
 }
 
-// addressee returns the birth of the run to which a message goes that is sent now, or 0.
-func (r *runs) addressee(to model.ID) int {
-	if r == nil || int(to) > len(r.peers) {
-		return 0
+// addressee returns that of a message which is sent now.
+func (r *runs) addressee(to model.ID) addressee {
+	switch {
+	case r == nil || int(to) > len(r.peers):
+		return addressee{}
+	case r.peers[to-1].birth != 0:
+		return addressee{birth: r.peers[to-1].birth}
 	}
-	return r.peers[to-1].birth
+	return addressee{r.births[to-1], r.births[to-1] != 0}
 }
 
 // hasLost reports whether a restart has lost the message of an event.
@@ -113,8 +123,10 @@ func (r *runs) hasLost(e *event) bool {
 	switch {
 	case o.birth < r.births[from-1]:
 		return true
-	case o.toBirth != 0:
-		return o.toBirth != own
+	case o.to.birth == own:
+		return false
+	case o.to.birth != 0 && !o.to.isHearsay:
+		return true
 	}
 	hasRestartedLater := r.peers[from-1].isSecond || o.isRestart && o.birth > own
 	return r.isRestart && !hasRestartedLater

@@ -25,12 +25,13 @@ type linkHead struct {
 
 	// These are for tcp: see births.go.
 	isRestart bool
-	toBirth   int
+	addressee addressee
 	births    []int
 }
 
 func (h linkHead) append(dst []byte) []byte {
-	dst = appendNumbers(dst, int(h.tick), h.previous, int(oneIf(h.isRepeat)), h.toRun, int(oneIf(h.isRestart)), h.toBirth, len(h.births))
+	dst = appendNumbers(dst, int(h.tick), h.previous, int(oneIf(h.isRepeat)), h.toRun, int(oneIf(h.isRestart)))
+	dst = appendNumbers(dst, h.addressee.birth, int(oneIf(h.addressee.isHearsay)), len(h.births))
 	return appendNumbers(dst, h.births...)
 }
 
@@ -40,7 +41,7 @@ func readLinkHead(stamps []byte, agents int) linkHead {
 	d.stamps(2)
 	h := linkHead{
 		isKnown: true, tick: time.Duration(d.int()), previous: d.int(), isRepeat: d.int() > 0, toRun: d.int(),
-		isRestart: d.int() > 0, toBirth: d.int(),
+		isRestart: d.int() > 0, addressee: addressee{d.int(), d.int() > 0},
 	}
 	for range min(d.int(), agents) {
 		h.births = append(h.births, d.int())

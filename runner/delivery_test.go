@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -14,6 +16,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // These tests have a Transport of the user. Package conformance has many more runs, with HTTP.
@@ -164,6 +167,60 @@ func TestAKillWithQueuesIsReported(t *testing.T) {
 	})
 }
 
+// announcer tells agent 2 of each of its restarts.
+type announcer struct{ durableCourier }
+
+func (announcer) AsksIncarnation() {}
+
+func (announcer) Restart(_ model.ID, _ []model.ID, incarnation int, got string) (string, []words) {
+	return got, []words{{To: 2, Body: strconv.Itoa(incarnation)}}
+}
+
+// killedEarly keeps only the next record, as if the node were killed after that write.
+type killedEarly struct {
+	*memory
+	hasSaved bool
+}
+
+func (k *killedEarly) Save(record []byte) error {
+	if !k.hasSaved {
+		k.record = record
+	}
+	k.hasSaved = true
+	return nil
+}
+
+func TestAKillBeforeTheFirstCommitOfARestartIsReported(t *testing.T) {
+	sys := model.System{Agents: []model.Node{model.Of(announcer{}), model.Of(announcer{})}, Restart: model.IDs(2)}
+	listen := func() net.Listener {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return l
+	}
+	peer := listen()
+	go http.Serve(peer, http.NotFoundHandler())
+	defer peer.Close()
+	disk := new(memory)
+	for run, storage := range []Storage{disk, &killedEarly{memory: disk}, disk} {
+		var log lines
+		n, err := Start(Config{System: sys, Self: 1, Cluster: "pair", Listener: listen(), Peers: map[model.ID]string{2: peer.Addr().String()}, Storage: storage, Log: log.add})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if run == 0 {
+			n.Stop()
+		} else {
+			n.Kill()
+		}
+		err = n.Wait()
+		if isReported := strings.Contains(log.String(), "without the queues of its last run"); err != nil || isReported != (run == 2) {
+			t.Errorf("run %d ends with %v, and has the log\n%s", run, err, &log)
+		}
+	}
+}
+
 // An upgrade can change what the bodies in a seal mean.
 func TestQueuesOfAnotherVersionAreReported(t *testing.T) {
 	inPair(t, model.Bag, model.Of(durableCourier{}), func(p *pair) {
@@ -258,6 +315,38 @@ func TestALaterBirthOfAnEarlierRunIsOvertaken(t *testing.T) {
 		p.send(1, "ping")
 		p.expect(1, "pong", true)
 	})
+}
+
+// Agent 2 has restarted before agent 1 began. What agent 1 sends after a third has told it so cannot have been in flight then.
+func TestHearsayOfARestartKeepsAMessage(t *testing.T) {
+	sys := model.System{Agents: make([]model.Node, 3), Network: model.TCP}
+	var sender, receiver births
+	receiver.begin(&Config{System: sys, Self: 2}, 1, 100)
+	sender.begin(&Config{System: sys, Self: 1}, 0, 200)
+	for _, c := range []struct {
+		heard  int
+		isLost bool
+	}{{0, true}, {50, true}, {receiver.load().births[1], false}} {
+		sender.learn(3, []int{0, c.heard, 60})
+		known := sender.load()
+		receiver.learn(1, known.births)
+		e := event{step: tracelog.Step{Message: &tracelog.Received{From: 1}}, origin: origin{known.births[0], known.isRestart, known.addressee(2)}}
+		if got := receiver.load().hasLost(&e); got != c.isLost {
+			t.Errorf("after hearsay of the birth %d, the message is lost: %t", c.heard, got)
+		}
+	}
+}
+
+func TestAPartitionMustBeACutOfTheSystem(t *testing.T) {
+	sys := &model.System{Agents: make([]model.Node, 3), Budgets: map[model.Budget]int{model.Partitions: 1}}
+	alone, apart := Partition{Groups: [][]model.ID{{2, 3}, {1}}, To: 1}, Partition{Groups: [][]model.ID{{1}, {2}, {3}}, To: 1}
+	if !alone.isCutOf(sys) || apart.isCutOf(sys) {
+		t.Errorf("two groups are a cut: %t; three are: %t", alone.isCutOf(sys), apart.isCutOf(sys))
+	}
+	sys.Cuts = []model.Cut{{From: []model.ID{3}, To: []model.ID{1, 2}}}
+	if alone.isCutOf(sys) {
+		t.Error("a cut counts that the system does not list")
+	}
 }
 
 func TestALateProposalIsReported(t *testing.T) {

@@ -74,6 +74,20 @@ func (p *Partition) separates(a, b model.ID, at time.Duration) bool {
 	return ga >= 0 && gb >= 0 && ga != gb
 }
 
+// isCutOf reports whether a search of a system tries a cut of exactly the same links.
+func (p *Partition) isCutOf(sys *model.System) bool {
+	agents := sys.Population()
+	return slices.ContainsFunc(sys.AllCuts(), func(c model.Cut) bool {
+		for _, from := range agents {
+			differs := func(to model.ID) bool { return c.Severs(from, to) != p.separates(from, to, p.From) }
+			if slices.ContainsFunc(agents, differs) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
 // Injected counts the faults that were injected.
 type Injected struct {
 	Dropped     int `json:"dropped"` // transmissions

@@ -55,11 +55,11 @@ type link struct {
 type message struct {
 	incarnation, seq, index int // the step that sent it, and its index in that step
 
-	to      model.ID
-	toBirth int // see origin
-	body    []byte
-	due     time.Time // the link does not send it earlier
-	request int       // of an answer: the hash of the only request that can take it; 0: any
+	to        model.ID
+	addressee addressee
+	body      []byte
+	due       time.Time // the link does not send it earlier
+	request   int       // of an answer: the hash of the only request that can take it; 0: any
 }
 
 func (m message) size() int { return len(m.body) }
@@ -285,14 +285,16 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 	return p, wait
 }
 
-func sharePacket(a, b message) bool { return a.incarnation == b.incarnation && a.toBirth == b.toBirth }
+func sharePacket(a, b message) bool {
+	return a.incarnation == b.incarnation && a.addressee == b.addressee
+}
 
 // encode returns the text of a packet, with the present stamps.
 func (l *link) encode(p *packet) []byte {
 	h, incarnation := l.n.ownLinkHead(), l.n.roster.incarnation()
 	h.previous, h.isRepeat, h.toRun = l.previous, p.isRepeat, p.toRun
 	if len(p.messages) > 0 {
-		h.toBirth, incarnation = p.messages[0].toBirth, p.messages[0].incarnation
+		h.addressee, incarnation = p.messages[0].addressee, p.messages[0].incarnation
 	}
 	text := slices.Clip(l.prefix)
 	if !l.n.roster.isOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded

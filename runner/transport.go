@@ -233,7 +233,7 @@ func (n *Node) readMessages(d *decoder, h packetHead) (received []event, answers
 		}
 		e := n.delivery(h.from, new(m.ref(h.from)), m.body)
 		if int(h.from) <= len(h.link.births) {
-			e.origin = origin{h.link.births[h.from-1], h.link.toBirth, h.link.isRestart}
+			e.origin = origin{h.link.births[h.from-1], h.link.isRestart, h.link.addressee}
 		}
 		received = append(received, e)
 	}

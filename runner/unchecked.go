@@ -151,7 +151,8 @@ func (n *Node) checkStart(move string) {
 		check(model.Wipes, "has no method Persist, and so has restarted without its state")
 	}
 	// On a set and on fifo, the messages of the model wait until a cut heals.
-	allowsCuts := len(n.c.Faults.Partitions) <= sys.Budgets[model.Partitions] && !sys.Network.Retransmits()
+	hasOtherCut := slices.ContainsFunc(n.c.Faults.Partitions, func(p Partition) bool { return !p.isCutOf(sys) })
+	allowsCuts := len(n.c.Faults.Partitions) <= sys.Budgets[model.Partitions] && !sys.Network.Retransmits() && !hasOtherCut
 	hasUncheckedCuts := len(n.c.Faults.Partitions) > 0 && !allowsCuts
 	if n.c.Faults.Drop > 0 || hasUncheckedCuts {
 		n.checkLoss("the injected faults lose messages")

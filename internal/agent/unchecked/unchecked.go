@@ -4,6 +4,7 @@ package unchecked
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -29,16 +30,19 @@ func LossFlags(sys *model.System) string {
 // that the agent has done nothing but begin, without a value. A system without any start values leaves them to its clients.
 func Proposal(sys *model.System, id model.ID, isFresh bool) string {
 	hasValues := func(starts map[model.ID]string) bool { return len(starts) > 0 }
-	startsAgent := func(starts map[model.ID]string) bool {
-		_, ok := starts[id]
-		return ok
+	started := append(slices.Collect(maps.Keys(sys.Starts)), id) // nodes begin with the Starts by themselves
+	startsAll := func(starts map[model.ID]string) bool {
+		return !slices.ContainsFunc(started, func(agent model.ID) bool {
+			_, isStarted := starts[agent]
+			return !isStarted
+		})
 	}
 	switch all := sys.AllStarts(); {
 	case !isFresh:
 		return fmt.Sprintf("agent %d has got a value after its beginning, but a search calls Start only once, on a fresh agent: "+
 			"to check later values, make them messages or actions of kind Input", id)
-	case slices.ContainsFunc(all, hasValues) && !slices.ContainsFunc(all, startsAgent):
-		return fmt.Sprintf("agent %d has got a value, but the checked system starts only other agents: check it with --start %[1]d=VALUE too", id)
+	case slices.ContainsFunc(all, hasValues) && !slices.ContainsFunc(all, startsAll):
+		return fmt.Sprintf("agent %d has got a value, but the checked system starts only other agents, or this one in their place: check it with --start %[1]d=VALUE too", id)
 	}
 	return ""
 }

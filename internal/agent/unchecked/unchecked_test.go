@@ -44,7 +44,9 @@ func TestProposal(t *testing.T) {
 		{model.System{}, true, ""},
 		{model.System{}, false, "after its beginning"},
 		{model.System{Starts: first}, true, "--start 2=VALUE"},
-		{model.System{Starts: first, OtherStarts: []map[model.ID]string{second}}, true, ""},
+		{model.System{Starts: first, OtherStarts: []map[model.ID]string{second}}, true, "--start 2=VALUE"},
+		{model.System{Starts: first, OtherStarts: []map[model.ID]string{{1: "a", 2: "b"}}}, true, ""},
+		{model.System{OtherStarts: []map[model.ID]string{first, second}}, true, ""},
 	} {
 		expect(t, i, Proposal(&c.sys, 2, c.isFresh), c.want)
 	}
