@@ -56,10 +56,12 @@ func leavingTimeToReport(progress func(explorer.Progress), deadline time.Time, c
 
 // whyStopped returns the failure of a case whose search was ended by anything but its own limits, or "". limit is the result
 // of limited, and the report can be nil.
-func whyStopped(interrupt context.Context, limit time.Duration, r *explorer.Report) string {
+func whyStopped(interrupt context.Context, limit time.Duration, o explorer.Options, r *explorer.Report) string {
 	switch {
 	case interrupt.Err() != nil:
 		return "The search was interrupted."
+	case limit > 0 && cutByTime(r) && o.Effort > 0:
+		return fmt.Sprintf(slowEffortMessage, limit.Round(time.Millisecond))
 	case limit > 0 && cutByTime(r):
 		return timeoutMessage(limit)
 	case r != nil && r.Violation == nil && r.EndedBy().Name == explorer.BoundEndless:
@@ -70,6 +72,9 @@ func whyStopped(interrupt context.Context, limit time.Duration, r *explorer.Repo
 
 const endlessMessage = `The search was stopped, because it can never be complete, and an effort of 1 has proved too little.
 Make the system finite, as the note says. Or set Options.Effort: 1 and Want.NoViolation, to accept a sample.`
+
+const slowEffortMessage = `The search was stopped after %s, before the deadline of go test (-timeout), and before the end of its effort.
+Raise -timeout, or use fewer agents, requests or faults.`
 
 func hasLimit(o explorer.Options) bool {
 	return o.Effort > 0 || o.Depth != nil || o.MaxStates > 0 || o.MaxTime > 0 || o.MaxMemory > 0

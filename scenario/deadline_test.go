@@ -33,6 +33,7 @@ func TestEndless(t *testing.T) {
 		"nothing is wanted":      {says: []string{"The search was stopped after 50ms, ", "bound the search with Depth", "The case checks nothing", "incomplete: no violation in "}},
 		"it should hold":         {want: Want{Verdict: explorer.Holds}, says: []string{"The search was stopped after 50ms, ", "verdict: incomplete, want holds"}},
 		"it may be incomplete":   {want: Want{Verdict: explorer.Incomplete}, says: []string{"The search was stopped after 50ms, "}},
+		"it has an effort":       {options: explorer.Options{Effort: 100}, want: Want{NoViolation: true}, says: []string{"before the end of its effort"}},
 		"it has its own limit":   {options: explorer.Options{MaxTime: limit / 2}, want: Want{Verdict: explorer.Incomplete}},
 		"it is bounded in depth": {options: explorer.Options{Depth: new(3)}, want: Want{Verdict: explorer.Incomplete, States: 4}},
 	} {

@@ -176,7 +176,7 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	if failure == "" && err == nil {
 		failure = checkExtent(ctx, c, options, report)
 	}
-	if why := whyStopped(interrupt, limit, report); why != "" {
+	if why := whyStopped(interrupt, limit, c.Options, report); why != "" {
 		failure = strings.TrimSuffix(why+"\n"+failure, "\n")
 	}
 	record(t, "", nameOf(t), &c.System, report, failure)

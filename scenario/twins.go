@@ -93,7 +93,7 @@ func checkTwins(interrupt context.Context, t *testing.T, pair Twins, left time.D
 		record(t, "", nameOf(t), nil, nil, failure)
 		return failure
 	}
-	if why := cmp.Or(whyStopped(interrupt, limit, r.Broken), whyStopped(interrupt, limit, r.Fixed)); why != "" {
+	if why := cmp.Or(whyStopped(interrupt, limit, pair.Options, r.Broken), whyStopped(interrupt, limit, pair.Options, r.Fixed)); why != "" {
 		record(t, "", nameOf(t), &pair.Fixed.System, r.Fixed, why)
 		return "The broken twin: " + describe(r.Broken, &pair.Broken.System) + "The fixed twin: " + describe(r.Fixed, &pair.Fixed.System) + why
 	}
