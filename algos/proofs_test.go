@@ -34,7 +34,9 @@ func TestProofsAtRealSize(t *testing.T) {
 		return nil
 	}}
 	four := explorer.Options{Effort: 4}
+	rivals := system("raft", model.Config{Agents: 5, Params: map[string]int{"candidates": 3, "rivals": 3, "terms": 3}})
 	scenario.Run(t, []scenario.Case{
+		{Name: "the proof of the README", System: rivals.WithFaults(), Options: four, Want: proved},
 		{Name: "raft with three terms", System: system("raft", model.Config{Agents: 5, Params: map[string]int{"terms": 3}}), Options: four, Want: proved},
 		{Name: "paxos with seven acceptors", System: system("paxossynod", model.Config{Params: map[string]int{"acceptors": 7}}), Options: four, Want: proved},
 		{Name: "fencing with five bookies", System: fencing.System(true, 5, 2), Options: four, Want: proved},
