@@ -87,7 +87,7 @@ func (e *Effort) SearchSetting(t *Turn, setting smaller.Setting, properties []mo
 	before, hasEnded := t.work, false
 	for !hasEnded {
 		earlier := t.work - before
-		a, err := t.Ask(&sys, properties, AtProof, func(spent search.Work) bool { return wants(earlier + spent) })
+		a, err := t.Ask(&sys, properties, atSmallerProof, func(spent search.Work) bool { return wants(earlier + spent) })
 		if err != nil { // it is invalid, like a setting that the algorithm refuses
 			invalid := smaller.Invalid
 			invalid.HasEnded = !IsHang(err)

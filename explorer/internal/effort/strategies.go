@@ -10,6 +10,7 @@ const (
 	AtViolation
 	AtNoViolation
 
+	atSmallerProof // a proof of a smaller setting, whose little work the other strategies must not dilute
 	atStableCounts // it replaces any other, with Session.StableCounts
 	aims
 )
@@ -44,13 +45,13 @@ const (
 // The symbolic search has a second row, because the most relaxed system can be too large where a less relaxed one is not.
 func Strategies() []Strategy {
 	return []Strategy{
-		{BreadthFirst, [aims]float64{4, 4, 1, 2, 8}, 0, (*Effort).searchBreadthFirst},
-		{Hunting, [aims]float64{6, 1, 12, 8, 6}, 1, (*Effort).hunt},
-		{LongWalks, [aims]float64{0.25, 0.1, 0.5, 0.25, 0.25}, 1, (*Effort).walkLong},
-		{SymbolicSearch, [aims]float64{3, 4, 1, 4, 0}, 1, (*Effort).proveSymbolically},
-		{SymbolicSearch, [aims]float64{2, 2, 1, 2, 0}, 15, (*Effort).proveSymbolically},
-		{Sweep, [aims]float64{4, 3, 0.5, 2, 0}, 3, (*Effort).proveBySweep},
-		{OnSet, [aims]float64{4, 4, 1, 2, 0}, 1, (*Effort).proveExplicitly},
-		{SmallerSearch, [aims]float64{2, 1, 3, 2.5, 2}, 1, (*Effort).searchSmaller},
+		{BreadthFirst, [aims]float64{4, 4, 1, 2, 2, 8}, 0, (*Effort).searchBreadthFirst},
+		{Hunting, [aims]float64{6, 1, 12, 8, 0.5, 6}, 1, (*Effort).hunt},
+		{LongWalks, [aims]float64{0.25, 0.1, 0.5, 0.25, 0.05, 0.25}, 1, (*Effort).walkLong},
+		{SymbolicSearch, [aims]float64{3, 4, 1, 4, 4, 0}, 1, (*Effort).proveSymbolically},
+		{SymbolicSearch, [aims]float64{2, 2, 1, 2, 1, 0}, 15, (*Effort).proveSymbolically},
+		{Sweep, [aims]float64{4, 3, 0.5, 2, 1, 0}, 3, (*Effort).proveBySweep},
+		{OnSet, [aims]float64{4, 4, 1, 2, 4, 0}, 1, (*Effort).proveExplicitly},
+		{SmallerSearch, [aims]float64{3, 1, 3, 2.5, 0, 2}, 1, (*Effort).searchSmaller},
 	}
 }
