@@ -23,7 +23,8 @@ func (w Want) checkCaveats(r *explorer.Report, proved []explorer.PropertyReport,
 	open := caveats.Unaccepted(r.Caveats, w.accepted())
 	isStall := func(c explorer.Caveat) bool {
 		// v0.1.4 suspected no stall under an AssumingStop, so its tests have had no reason to accept one.
-		assumesStop := slices.ContainsFunc(properties, func(p model.Property) bool { return p.Name == c.Property && p.Stop != nil })
+		// The fair step of a specification has a Stop, too, but one without a name, which is no assumption.
+		assumesStop := slices.ContainsFunc(properties, func(p model.Property) bool { return p.Name == c.Property && p.Stop != nil && p.Stop.Name != "" })
 		return c.Kind == explorer.CaveatStall && !isProvedIn(proved, c.Property) && !assumesStop
 	}
 	if w.acceptsSample() && slices.ContainsFunc(open, isStall) {

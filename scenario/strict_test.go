@@ -101,6 +101,18 @@ func TestTheCaveatsOfLiveness(t *testing.T) {
 	}
 }
 
+func TestOnlyAnAssumptionExcusesAStall(t *testing.T) {
+	spec := model.Spec[bool]{Starts: []bool{false}, Fair: []string{"finish"}, Next: func(_ bool, step func(string, bool)) { step("finish", true) }}
+	sys := model.System{Properties: []model.Property{
+		model.Refines("p", spec, func(model.View) bool { return false }),
+		model.Eventually("q", func(model.View) bool { return false }).AssumingStop("all stops", func(model.Move) bool { return true }),
+	}}
+	for property, says := range map[string]string{"p: finish is fair": "Want.AcceptStalls", "q": ""} {
+		r := &explorer.Report{Caveats: []explorer.Caveat{{Kind: explorer.CaveatStall, Property: property}}}
+		wantFailure(t, property, Want{NoViolation: true}.checkCaveats(r, nil, sys.AllProperties(), "Want"), says)
+	}
+}
+
 // With two timeouts, the property has nothing to check. That is a caveat of the proof, although the system has none.
 func TestAProofHasItsOwnCaveats(t *testing.T) {
 	sys := upTo(9).System
