@@ -33,7 +33,9 @@ func (t *table) reduce(p presence) renaming {
 		size = t.size()
 		t.mergeMessages(names.messages)
 		for a := range t.steps {
-			t.mergeStates(a, p.states[a], names.states[a])
+			if !t.keepsStates {
+				t.mergeStates(a, p.states[a], names.states[a])
+			}
 			t.mergeSteps(a)
 		}
 	}

@@ -26,6 +26,7 @@ type Options struct {
 
 	// These are for tests and benchmarks.
 	NoFusing        bool
+	NoMerging       bool
 	FirstCollection int // see symbolic.Options
 	MostBytes       int64
 }
@@ -81,6 +82,7 @@ func Explore(s *search.Search, o Options) (r Result, err error) {
 	}
 	w := &sweep{Search: s, options: o, result: &r, starts: starts, marks: newMarks()}
 	w.table = newTable(len(s.Sys.Agents), w.poll)
+	w.keepsStates = o.NoMerging
 	err = s.Sys.Caller.Watched(func() error { return symbolic.UntilStop(w.run) })
 	if err == errEnded {
 		err = nil

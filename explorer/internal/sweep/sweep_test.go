@@ -83,6 +83,22 @@ func TestRaftWithRivalLeaders(t *testing.T) {
 	}
 }
 
+// It shows what merging and fusing save, in the work that an effort counts.
+func BenchmarkReductions(b *testing.B) {
+	sys := raftOf(b, "raft", 5, map[string]int{"candidates": 3, "rivals": 3, "terms": 3})
+	for name, o := range map[string]Options{"all": {}, "no fusing": {NoFusing: true}, "no merging": {NoMerging: true}} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				r, s := sweepOf(b, sys, o)
+				if r.Ending != Proved {
+					b.Fatalf("%+v", r)
+				}
+				b.ReportMetric(float64(s.Work())/1e9, "Gwork")
+			}
+		})
+	}
+}
+
 func TestTheWorkDoesNotDependOnTheWorkers(t *testing.T) {
 	var results []string
 	for _, workers := range []int{1, 3} {

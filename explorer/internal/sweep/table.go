@@ -9,6 +9,8 @@ import (
 
 // table contains all steps that can still happen, and maybe more. States and messages have their numbers in local.Table.
 type table struct {
+	keepsStates bool // see Options.NoMerging
+
 	*lists
 	steps [][]step // by agent
 	links []link   // by message
