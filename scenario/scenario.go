@@ -169,7 +169,7 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	if failure != "" && canDifferWhenStable(c, report) {
 		options = withStableCounts(options, c.Want)
 		stable, err := explorer.Explore(ctx, c.System, options)
-		if mismatch(c.Want.current(&c.System, stable), stable, err) == "" {
+		if mismatch(c.Want.current(&c.System, stable), stable, err) == "" && !losesViolation(report, stable) {
 			report, failure = stable, ""
 		}
 	}

@@ -19,7 +19,8 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 		return false
 	case r.Effort != nil: // in an earlier release, another search can have come first, or no proof at all
 		hasOtherProof := r.Effort.Proved != nil && wanted != explorer.Violated
-		hasOnlyOtherDetails := c.Want.statesDetails() && (wanted == "" || wanted == r.Verdict)
+		isForbidden := r.Verdict == explorer.Violated && c.Want.acceptsSample()
+		hasOnlyOtherDetails := c.Want.statesDetails() && (wanted == "" || wanted == r.Verdict) && !isForbidden
 		return o.Effort > 0 && (hasOtherProof || hasOnlyOtherDetails)
 	case o.NoReduction:
 		return false
@@ -30,6 +31,11 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	}
 	stopsAtViolation := !o.KeepGoing && hasFiniteViolation(&c.System, r)
 	return !r.Endless || hasLimit(o) || stopsAtViolation
+}
+
+// losesViolation reports whether the second search of a case has missed what the effort of the first has found. It has fewer strategies.
+func losesViolation(first, stable *explorer.Report) bool {
+	return first.Effort != nil && first.Verdict == explorer.Violated && (stable == nil || stable.Verdict != explorer.Violated)
 }
 
 // withStableCounts returns the options of the second search of a case. Its proofs come one after another, so they can need more work.
