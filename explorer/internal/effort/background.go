@@ -58,6 +58,7 @@ func (t *Turn) await(b *background, task Task) (*search.Search, error) {
 	}
 	b.search.Ctx = t.Ctx // for its report
 	if isStopped {
+		t.ahead = append(t.ahead, b) // for salvageAhead
 		return b.search, nil
 	}
 	t.finish(b.search, b.search.Work()-counted)

@@ -70,6 +70,7 @@ type Effort struct {
 	decision verdict.Decision
 
 	refinement refinement
+	lacksHunts bool // they have ended before HuntEnough was done
 	hasFailed  bool // the search of another system has returned an error
 }
 
@@ -115,6 +116,9 @@ func (e *Effort) HuntEnough(work search.Work) {
 	for _, t := range e.loop.turns {
 		for t.step == Hunting && t.work < work*2/3 && !e.decision.IsFinal && e.advance(t) {
 		}
+		if t.step == Hunting && t.isOver && t.work < work*2/3 {
+			e.lacksHunts = true
+		}
 	}
 }
 
@@ -133,7 +137,8 @@ func (e *Effort) advance(t *Turn) bool {
 func (e *Effort) End() (*Answer, error) {
 	x := e.session
 	endedBy := cmp.Or(x.cut, search.OutOfWork)
-	if x.cut == "" && x.hasDropped && e.loop.next() == nil {
+	isCutShort := e.loop.next() == nil || e.lacksHunts
+	if x.cut == "" && x.hasDropped && isCutShort {
 		endedBy = search.OutOfMemory
 	}
 	if err := e.stop(endedBy); err != nil {
