@@ -4,7 +4,6 @@ package unchecked
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -30,7 +29,7 @@ func LossFlags(sys *model.System) string {
 // that the agent has done nothing but begin, without a value. A system without any start values leaves them to its clients.
 func Proposal(sys *model.System, id model.ID, isFresh bool) string {
 	hasValues := func(starts map[model.ID]string) bool { return len(starts) > 0 }
-	started := append(slices.Collect(maps.Keys(sys.Starts)), id) // nodes begin with the Starts by themselves
+	started := append(sys.StartOrder(), id) // nodes begin with the Starts by themselves
 	startsAll := func(starts map[model.ID]string) bool {
 		return !slices.ContainsFunc(started, func(agent model.ID) bool {
 			_, isStarted := starts[agent]
