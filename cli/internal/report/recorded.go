@@ -78,6 +78,10 @@ func ReadRecorded(text []byte) (*Recorded, error) {
 		}
 		result := words(&whole)
 		r.Verdict, r.Grounds = result.Headline, result.Grounds()
+		isByProof := whole.Verdict == explorer.Holds && whole.Effort != nil && whole.Effort.Proved != nil
+		if isByProof { // any other headline has its count
+			r.Grounds = append(r.Grounds, "size of the proof: "+printable.Plural(whole.States, "state")+" of a simpler system")
+		}
 		r.Fails = whole.Verdict == explorer.Violated || whole.Violation != nil
 	case file.Schema == trace.Schema:
 		r.Verdict, path = strings.TrimSuffix("a stored path: "+file.Property, ": "), &file.recordedPath

@@ -2,6 +2,7 @@ package report
 
 import (
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/caulk-go/caulk/cli/internal/terminal"
@@ -49,4 +50,11 @@ func FuzzRecorded(f *testing.F) {
 			t.Error("a sequence diagram is empty")
 		}
 	})
+}
+
+func TestARecordedProofKeepsItsCount(t *testing.T) {
+	r, err := ReadRecorded([]byte(`{"schema": "caulk/report/v1", "verdict": "holds", "states": 1234, "effort": {"proved": ["p"]}}`))
+	if err != nil || !slices.Contains(r.Grounds, "size of the proof: 1,234 states of a simpler system") {
+		t.Errorf("%+v, %v", r, err)
+	}
 }
