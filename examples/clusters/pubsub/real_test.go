@@ -124,7 +124,10 @@ func reaches(t *testing.T, from, to *subscriber) bool {
 
 // keepsReaching asks twice, because a first message can still overtake the handling of a connection's end.
 func keepsReaching(t *testing.T, from, to *subscriber) bool {
-	return reaches(t, from, to) && reaches(t, from, to)
+	if !reaches(t, from, to) {
+		return false
+	}
+	return reaches(t, from, to)
 }
 
 // cable forwards one connection to a host.
