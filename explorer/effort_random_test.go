@@ -2,6 +2,7 @@ package explorer_test
 
 import (
 	"fmt"
+	"hash/crc32"
 	"math/rand/v2"
 	"slices"
 	"sync/atomic"
@@ -38,6 +39,18 @@ func TestEffortOfASystemThatOnlyRestartsACountdown(t *testing.T) {
 	new(effortClaims).compare(t, 60973)
 }
 
+// looksForAStranger returns an invariant that loops over a role which no system has, but only in some states of agent 1.
+func looksForAStranger(seed uint64) model.Property {
+	type stranger struct{ IsAbsent bool }
+	return model.Always("looks for a stranger", func(v model.View) error {
+		if (uint64(crc32.ChecksumIEEE([]byte(canonical.Format(v.State(1)))))+seed/2)%3 > 0 {
+			for range model.StatesOf[stranger](v) {
+			}
+		}
+		return nil
+	})
+}
+
 // effortClaims counts what the steps have claimed.
 type effortClaims struct{ proved, withCaveats, hunted, onSet, inSmaller, onlyInSmaller atomic.Int64 }
 
@@ -54,6 +67,9 @@ func (c *effortClaims) compareSystem(t *testing.T, seed uint64, sys model.System
 	// One property at a time decides the verdict, which a violation of another would hide.
 	if len(sys.Properties) > 0 && rng.IntN(2) == 0 {
 		sys.Properties = sys.Properties[rng.IntN(len(sys.Properties)):][:1]
+	}
+	if seed%2 == 0 { // the random properties alone give no proof a caveat
+		sys.Properties = append(slices.Clip(sys.Properties), looksForAStranger(seed))
 	}
 	if !fits(t, sys, small) {
 		return false
