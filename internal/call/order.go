@@ -64,7 +64,9 @@ const (
 	// A map with two entries has its rarer order once in eight. So many repetitions miss that less than once in ten million.
 	orderRepetitions = 128
 
-	mostOrderTests = 32 // so all tests cost fewer calls than alwaysChecked
+	// mostOrderTests limits the tests of the sendings that share a queue, and separately those of
+	// the others. So all tests together cost fewer calls than alwaysChecked.
+	mostOrderTests = 32
 )
 
 // orders knows which handlers send in the order of a map. A Caller shares it with its forks.
@@ -74,6 +76,7 @@ type orders struct {
 	mu       sync.Mutex
 	varies   map[handler]variation
 	isTested map[sending]bool
+	tests    map[bool]int // the number of tested sendings, by their sharesQueue
 }
 
 type handler struct {
@@ -85,10 +88,25 @@ type handler struct {
 type sending struct {
 	handler
 	messages, bytes int
+	sharesQueue     bool // the order of the messages can change a verdict, and not only a path
+}
+
+// sharesQueue reports whether two different messages enter the same queue.
+func sharesQueue(n model.Network, sent []Envelope) bool {
+	if !n.Ordered() {
+		return false
+	}
+	sent = byReceiver(sent)
+	for i := 1; i < len(sent); i++ {
+		if sent[i].To == sent[i-1].To && sent[i] != sent[i-1] {
+			return true
+		}
+	}
+	return false
 }
 
 func newOrders(sys *model.System, isBound []bool) *orders {
-	o := &orders{varies: map[handler]variation{}, isTested: map[sending]bool{}}
+	o := &orders{varies: map[handler]variation{}, isTested: map[sending]bool{}, tests: map[bool]int{}}
 	for i, n := range sys.Agents {
 		seen := map[reflect.Type]bool{}
 		hasMap := containsMap(n.StateType(), seen) || containsMap(n.BodyType(), seen) || containsMap(audit.AgentType(n), seen)
@@ -116,41 +134,54 @@ func containsMap(t reflect.Type, seen map[reflect.Type]bool) bool {
 // canVary reports whether an agent, which can be 0, is worth a test.
 func (o *orders) canVary(agent model.ID) bool { return agent > 0 && o.hasMaps[agent-1] }
 
-// fix sorts the messages of those outcomes of a call whose order is left to chance. again repeats the call.
-func (o *orders) fix(n model.Network, site Site, outcomes []Outcome, again func() []Outcome) {
+// fix sorts the messages of those outcomes of a call whose order is left to chance. again repeats
+// the call. It returns an error if the system can tell the new result from the first, and so does
+// fix.
+func (o *orders) fix(n model.Network, site Site, outcomes []Outcome, again func() ([]Outcome, error)) error {
 	for i := range outcomes {
 		sent := outcomes[i].Sent
 		if len(sent) < 2 {
 			continue
 		}
-		repeat := func() variation {
-			repeated := again()
-			if i >= len(repeated) {
-				return ofNothing
+		s := sending{handler{site.Agent, site.What, outcomes[i].Move.Action}, len(sent), sizeOf(sent), sharesQueue(n, sent)}
+		varies, needsTest := o.lookUp(s)
+		if needsTest {
+			for tries := 0; tries < orderRepetitions && varies != ofMessages; tries++ {
+				repeated, err := again()
+				if err != nil {
+					// The sending stays untested, because a search can discard the call of a fork.
+					return err
+				}
+				varies = max(varies, variationBetween(repeated[i].Sent, sent))
 			}
-			return variationBetween(repeated[i].Sent, sent)
+			o.record(s, varies)
 		}
-		switch o.variationOf(sending{handler{site.Agent, site.What, outcomes[i].Move.Action}, len(sent), sizeOf(sent)}, repeat) {
+		switch varies {
 		case ofReceivers:
 			outcomes[i].Sent = byReceiver(sent)
 		case ofMessages:
 			outcomes[i].Sent = sorted(n, sent)
 		}
 	}
+	return nil
 }
 
-// variationOf returns what is known of the handler of a sending, after a test if the sending is new.
-func (o *orders) variationOf(s sending, repeat func() variation) variation {
+// lookUp returns what is known of the handler of a sending, and whether to test that sending.
+func (o *orders) lookUp(s sending) (_ variation, needsTest bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.isTested[s] || len(o.isTested) == mostOrderTests {
-		return o.varies[s.handler]
+	return o.varies[s.handler], !o.isTested[s] && o.tests[s.sharesQueue] < mostOrderTests
+}
+
+// record stores the result of the test of a sending.
+func (o *orders) record(s sending, varies variation) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !o.isTested[s] {
+		o.tests[s.sharesQueue]++
 	}
 	o.isTested[s] = true
-	for i := 0; i < orderRepetitions && o.varies[s.handler] != ofMessages; i++ {
-		o.varies[s.handler] = max(o.varies[s.handler], repeat())
-	}
-	return o.varies[s.handler]
+	o.varies[s.handler] = max(o.varies[s.handler], varies)
 }
 
 // orderError returns the error for a handler that varies the order in a queue. state is the one after its step.

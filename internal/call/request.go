@@ -195,57 +195,73 @@ func (c *Caller) callTwice(site Site, where func() Site, f func() ([]model.Outco
 }
 
 func (c *Caller) callWatched(w *Watch, site Site, where func() Site, f func() ([]model.Outcome, func() error)) ([]Outcome, error) {
-	outcomes, err := c.callChecked(w, site, where, f)
+	first, err := c.callChecked(w, site, where, f)
 	if err != nil || !c.orders.canVary(site.Agent) {
-		return outcomes, err
+		return first.outcomes, err
 	}
 	repeats := c.repeats.Load()
-	c.orders.fix(c.sys.Network, site, outcomes, func() []Outcome {
-		again, _ := c.callOnce(w, site, where, f, false) // the checks are what finds impure handlers
-		return again.outcomes
+	err = c.orders.fix(c.sys.Network, site, first.outcomes, func() ([]Outcome, error) {
+		again, err := c.callOnce(w, site, where, f, false)
+		if err != nil {
+			return nil, withSite(err, where)
+		}
+		return again.outcomes, c.compare(site.Agent, where, first, again)
 	})
 	c.repeats.Store(repeats) // the work must not depend on chance
-	return outcomes, nil
+	if err != nil {
+		return nil, err
+	}
+	return first.outcomes, nil
 }
 
-func (c *Caller) callChecked(w *Watch, site Site, where func() Site, f func() ([]model.Outcome, func() error)) ([]Outcome, error) {
+func (c *Caller) callChecked(w *Watch, site Site, where func() Site, f func() ([]model.Outcome, func() error)) (answer, error) {
 	c.calls++
 	if c.calls > alwaysChecked && c.calls%checkedOneIn != 0 {
 		only, err := c.callOnce(w, site, where, f, false)
 		if err != nil {
-			return nil, withSite(err, where)
+			return answer{}, withSite(err, where)
 		}
 		if only.panic == nil {
-			return only.outcomes, nil
+			return only, nil
 		}
 	}
 	var answers [2]answer
 	for i := range answers { // encode each result immediately, so that the next call cannot change it
 		var err error
-		if answers[i], err = c.callOnce(w, site, where, f, true); err != nil {
-			return nil, withSite(err, where)
+		answers[i], err = c.callOnce(w, site, where, f, true)
+		if err != nil {
+			return answer{}, withSite(err, where)
 		}
 	}
 	first, second := answers[0], answers[1]
+	if err := c.compare(site.Agent, where, first, second); err != nil {
+		return answer{}, err
+	}
+	c.Recycle(second.outcomes)
+	return first, nil
+}
+
+// compare returns an error if one of two equal calls has panicked, or if the system can tell their
+// results apart.
+func (c *Caller) compare(id model.ID, where func() Site, first, second answer) error {
 	if err := panicError(first.panic, second.panic, where); err != nil {
-		return nil, err
+		return err
 	}
 	if len(first.outcomes) != len(second.outcomes) {
-		return nil, &ImpureError{Site: where(), Why: "it is possible in only one of two equal calls"}
+		return &ImpureError{Site: where(), Why: "it is possible in only one of two equal calls"}
 	}
-	needsOrder := site.Agent > 0 && c.IsBound(site.Agent) // the messages of a library are sorted only if its adapter asks for that
+	needsOrder := id > 0 && c.IsBound(id) // the messages of a library are sorted only if its adapter asks for that
 	for i := range first.outcomes {
 		a, b := first.outcomes[i], second.outcomes[i]
 		switch {
 		case c.isSame(a, b) && (!needsOrder || IsSameSending(model.Fifo, a.Sent, b.Sent)):
 		case a.Next == b.Next && !IsSameSending(c.sys.Network, a.Sent, b.Sent) && IsSameSending(model.Bag, a.Sent, b.Sent):
-			return nil, orderError(where(), c.sys.Network, first.values[i].Next.State)
+			return orderError(where(), c.sys.Network, first.values[i].Next.State)
 		default:
-			return nil, &ImpureError{Site: where(), Why: "a second call returns a different result", Changes: c.changes(site.Agent, first, second, i)}
+			return &ImpureError{Site: where(), Why: "a second call returns a different result", Changes: c.changes(id, first, second, i)}
 		}
 	}
-	c.Recycle(second.outcomes)
-	return first.outcomes, nil
+	return nil
 }
 
 // answer is the result of user code, as values and encoded.
