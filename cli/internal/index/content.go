@@ -32,6 +32,15 @@ var (
 	resultSchema = regexp.MustCompile(`(?i)caulk\\?/(outcome|report|diff|twins|validate|run)\\?/`)
 	archiveName  = regexp.MustCompile(`\.(zip|tar|tgz|gz|bz2|xz|zst|7z|rar)$`)
 	outputName   = regexp.MustCompile(`\.(json|html|xml|sarif)$`)
+
+	// outputSign matches what every release writes into its other outputs. The word caulk alone
+	// is no sign, because other tools print the names of users' packages.
+	outputSign = regexp.MustCompile(strings.Join([]string{
+		`"caulk\\?/\w+\\?/v\d+"`,             // the schema of a path, a plan or a trace
+		`<title>caulk</title>`,               // a page
+		`classname="caulk\.`,                 // JUnit
+		`"driver":\s*\{\s*"name":\s*"caulk"`, // SARIF
+	}, "|"))
 )
 
 func isNamedJSON(file string) bool { return strings.Contains(strings.ToLower(file), ".json") }
@@ -57,8 +66,16 @@ func contentOf(name string) (_ content, text []byte, _ error) {
 			return c, text, err
 		}
 	}
-	isFromCaulk := bytes.Contains(head, []byte("caulk")) && !bytes.Contains(head, []byte(mark))
-	if outputName.MatchString(plain) && isFromCaulk {
+	if !outputName.MatchString(plain) {
+		return foreign, nil, nil
+	}
+	if bytes.Contains(head, []byte("sarif-2.1.0")) { // the name of its tool comes after all results
+		head, err = textfile.Read(name, textfile.Report)
+		if err != nil {
+			return unreadable, nil, err
+		}
+	}
+	if outputSign.Match(head) {
 		return otherOutput, nil, nil
 	}
 	return foreign, nil, nil

@@ -102,6 +102,10 @@ func TestNoResultIsLeftOut(t *testing.T) {
 		{"__MACOSX/1/._outcome.json", "\x00\x05", nothingHidden},
 		{"2/log.json", `{"Action": "start"}` + "\n" + `{"Action": "pass"}`, nothingHidden},
 		{"2/cover.out", "mode: set", nothingHidden},
+		{"junit.xml", `<testsuites><testsuite name="shop/caulk"><testcase classname="shop/caulk">`, nothingHidden},
+		{"cover.html", "<title>caulk: Go Coverage Report</title>", nothingHidden},
+		{"tests.json", `{"Action": "start", "Package": "shop/caulk"}`, nothingHidden},
+		{"lint.sarif", `{"$schema": "sarif-2.1.0.json", "uri": "caulk/a.go", "driver": {"name": "lint"}}`, nothingHidden},
 		{"2/cpu.out", gzipped("samples"), nothingHidden},
 
 		{"1/other.json", violated, counted},
@@ -122,9 +126,12 @@ func TestNoResultIsLeftOut(t *testing.T) {
 		{"2/download", "PK\x03\x04", listed},
 		{"2/download", gzipped(violated), listed},
 		{"2/download", gzipped(strings.Repeat("\x00", 257) + "ustar"), listed},
+		{"2/path.html", "<!doctype html><title>caulk</title>", listed},
+		{"2/path.json", `{"schema": "caulk/path/v1"}`, listed},
+		{"2/long.sarif", `{"$schema": "sarif-2.1.0.json", ` + strings.Repeat(" ", 8192) + `"driver": {"name": "caulk"}}`, listed},
 		{"2/all.txz", "\xfd7zXZ\x00", listed},
-		{"2/junit.xml", `<testsuites name="caulk">`, listed},
-		{"1/junit.xml", `<testsuites name="caulk">`, listed},
+		{"2/junit.xml", `<testsuites><testsuite><testcase classname="caulk.mark2">`, listed},
+		{"1/junit.xml", `<testsuites><testsuite><testcase classname="caulk.mark2">`, listed},
 	} {
 		x, page, _ := written(t, folder(t, map[string]string{"1/outcome.json": good, c.file: c.content}))
 		if x.Summary() != c.want || c.want == listed && !strings.Contains(page, c.file) {
