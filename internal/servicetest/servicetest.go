@@ -8,7 +8,9 @@ package servicetest
 import (
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -95,11 +97,14 @@ func SplitName(name string) (pkg, test string, ok bool) {
 	return m[1], m[2], true
 }
 
-// IsSetting reports whether a setting is that of a service.
+// IsSetting reports whether the setting of a report is that of a service. Stored reports have no
+// field for that. But in every release, a service is one agent whose only parameters are its
+// faults, and has a budget of restarts although no agent is listed for them.
 func IsSetting(s trace.Setting) bool {
 	_, _, isTest := SplitName(s.Algo)
-	_, hasFaults := s.Params[Cancels]
-	return isTest && hasFaults
+	hasOnlyFaults := slices.Equal(slices.Sorted(maps.Keys(s.Params)), []string{Cancels, Crashes, Timeouts})
+	_, hasRestarts := s.Budgets[model.Restarts.String()]
+	return isTest && s.Agents == 1 && hasOnlyFaults && hasRestarts && len(s.Restart) == 0
 }
 
 // MoveName returns the label of a move without the number of the only agent, which looks like an argument.

@@ -1,6 +1,11 @@
 package servicetest
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace"
+)
 
 func TestSplitName(t *testing.T) {
 	for _, c := range []struct{ name, pkg, test string }{
@@ -41,6 +46,24 @@ func TestAnEarlierCommandGetsNoCaseAboveItsName(t *testing.T) {
 	} {
 		if variant, isWanted, err := Select(c.Case); variant != c.variant || isWanted != c.isWanted || err != nil {
 			t.Errorf("%v: got %q, %t, %v", c.Case, variant, isWanted, err)
+		}
+	}
+}
+
+func TestNoParameterMakesAgentsAService(t *testing.T) {
+	const name = "./pay.TestPay"
+	faults, restarts := map[string]int{Crashes: 1, Timeouts: 0, Cancels: 0}, map[string]int{"restarts": 1}
+	if !IsSetting(trace.Setting{Algo: name, Agents: 1, Params: faults, Budgets: restarts}) {
+		t.Error("a service is not recognized")
+	}
+	for _, s := range []trace.Setting{
+		{Algo: name, Agents: 1, Params: map[string]int{Cancels: 1}, Budgets: restarts},
+		{Algo: name, Agents: 3, Params: faults, Budgets: restarts},
+		{Algo: name, Agents: 1, Params: faults},
+		{Algo: name, Agents: 1, Params: faults, Budgets: restarts, Restart: []model.ID{1}},
+	} {
+		if IsSetting(s) {
+			t.Errorf("%+v is taken for a service", s)
 		}
 	}
 }
