@@ -30,6 +30,7 @@ var inward = []string{
 	"explorer/internal/fair",
 	"internal/sys/memory",
 	"internal/sys/pace",
+	"internal/sys/sweeps",
 	"internal/call",
 	"live",
 	"linear",

@@ -1,0 +1,77 @@
+// Package sweeps protects the user from the calls of a sweep, whose pairs of a state and a message
+// need not occur in any run. It warns once in a process, and ends the sweeps of a test after a call
+// that hangs. One test can make several searches, so a context carries what they share.
+package sweeps
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"sync"
+	"sync/atomic"
+
+	"github.com/caulk-go/caulk/internal/printable"
+)
+
+const warning = "a proof by the sweep begins, which also calls handlers with impossible pairs of a state and a message; " +
+	"for such a pair, a handler may only panic, and must not exit, hang or fail the test"
+
+// announced is shared by all searches, as standard error is.
+var announced sync.Once
+
+type (
+	outputKey struct{}
+	hangKey   struct{}
+)
+
+// WithOutput returns a context in which Announce calls a function, and does not write to standard
+// error.
+func WithOutput(ctx context.Context, say func(clause string)) context.Context {
+	return context.WithValue(ctx, outputKey{}, say)
+}
+
+// Announce must be called before each sweep. The first call in a process writes a warning.
+func Announce(ctx context.Context) {
+	announced.Do(func() {
+		say, isRedirected := ctx.Value(outputKey{}).(func(string))
+		if !isRedirected {
+			say = func(clause string) { fmt.Fprintf(os.Stderr, "caulk: %s.\n", clause) }
+		}
+		say(warning)
+	})
+}
+
+// Scope returns a context whose sweeps end together. Within a scope, it returns the context itself.
+func Scope(ctx context.Context) context.Context {
+	if ctx.Value(hangKey{}) != nil {
+		return ctx
+	}
+	return context.WithValue(ctx, hangKey{}, new(atomic.Pointer[error]))
+}
+
+// hangOf returns the place for the error that has ended the sweeps of a scope. Outside a scope,
+// that place is always empty.
+func hangOf(ctx context.Context) *atomic.Pointer[error] {
+	hang, isInScope := ctx.Value(hangKey{}).(*atomic.Pointer[error])
+	if !isInScope {
+		return new(atomic.Pointer[error])
+	}
+	return hang
+}
+
+// End ends all sweeps of a scope, with the error of a call that has not returned. Each such call
+// can keep a core busy for the rest of the process.
+func End(ctx context.Context, hang error) { hangOf(ctx).CompareAndSwap(nil, &hang) }
+
+// HaveEnded reports whether End was called in a scope.
+func HaveEnded(ctx context.Context) bool { return hangOf(ctx).Load() != nil }
+
+// Notes returns the note of a report that says why the sweeps of a scope have ended, or nil.
+func Notes(ctx context.Context) []string {
+	hang := hangOf(ctx).Load()
+	if hang == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("the sweep was given up, which changes no verdict: %s; if that call is impossible, let it panic",
+		printable.FirstLine((*hang).Error()))}
+}
