@@ -59,7 +59,7 @@ func leavingTimeToReport(progress func(explorer.Progress), deadline time.Time, c
 func whyStopped(interrupt context.Context, limit time.Duration, o explorer.Options, r *explorer.Report) string {
 	switch {
 	case interrupt.Err() != nil:
-		return "The search was interrupted."
+		return interruptedMessage
 	case limit > 0 && cutByTime(r) && o.Effort > 0:
 		return fmt.Sprintf(slowEffortMessage, limit.Round(time.Millisecond))
 	case limit > 0 && cutByTime(r):
@@ -69,6 +69,8 @@ func whyStopped(interrupt context.Context, limit time.Duration, o explorer.Optio
 	}
 	return ""
 }
+
+const interruptedMessage = "The search was interrupted."
 
 const endlessMessage = `The search was stopped, because it can never be complete, and an effort of 1 has proved too little.
 Make the system finite, as the note says. Or set Options.Effort: 1 and Want.NoViolation, to accept a sample.`

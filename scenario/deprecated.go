@@ -1,15 +1,21 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/model"
 )
 
-// current returns w with today's names in place of those of earlier releases. The report can be nil.
-func (w Want) current(sys *model.System, r *explorer.Report) Want {
+// current returns w with today's names in place of those of earlier releases. r and err are the
+// results of the search.
+func (w Want) current(sys *model.System, r *explorer.Report, err error) Want {
+	if err != nil && w.Error != "" && strings.Contains(withNumbers(sys, err.Error()), w.Error) {
+		w.Error = err.Error()
+	}
 	if w.Unhandled == nil {
 		w.Unhandled = w.Awry
 	}
@@ -31,6 +37,25 @@ func (w Want) current(sys *model.System, r *explorer.Report) Want {
 		}
 	}
 	return w
+}
+
+// withNumbers returns the text of an error in which "agent 2" stands for a name such as "server".
+// It replaces a name only after the words that introduce an agent, because a state or a message can
+// contain the same word.
+func withNumbers(sys *model.System, text string) string {
+	if slices.Contains(sys.Agents, nil) { // such a system has no names, and the error says so
+		return text
+	}
+	longestFirst := slices.SortedStableFunc(slices.Values(sys.Population()), func(a, b model.ID) int {
+		return len(sys.NameOf(b)) - len(sys.NameOf(a))
+	})
+	var pairs []string
+	for _, id := range longestFirst {
+		for _, before := range []string{" of ", "cannot start ", "cannot restart "} {
+			pairs = append(pairs, before+sys.NameOf(id), fmt.Sprintf("%sagent %d", before, id))
+		}
+	}
+	return strings.NewReplacer(pairs...).Replace(text)
 }
 
 // asReleased returns the report with which to compare w. Release v0.1.4 called some results untested that are only caveats. If w

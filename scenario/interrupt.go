@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
 )
@@ -23,7 +24,12 @@ func inParallel(t *testing.T, check func(interrupt context.Context) (failure str
 	interrupt := interrupts.enter()
 	defer interrupts.leave()
 	t.Parallel()
+	interrupts.poll()
 	failure := check(interrupt)
+	interrupts.poll()
+	if interrupt.Err() != nil && failure == "" { // otherwise an interrupted run could pass
+		failure = interruptedMessage
+	}
 	if interrupt.Err() != nil && failure != "" {
 		fmt.Fprintf(os.Stderr, "%s: %s\n", t.Name(), strings.TrimRight(printable.Lines(failure), "\n"))
 	}
@@ -34,15 +40,22 @@ func inParallel(t *testing.T, check func(interrupt context.Context) (failure str
 // any test has handled the signal for a while.
 var interrupts = interruptWatch{isOff: signal.Ignored(os.Interrupt)}
 
-// interruptWatch takes the first SIGINT that arrives while there are cases.
+// pollTime is the longest time until an interrupt is noticed.
+const pollTime = 20 * time.Millisecond
+
+// interruptWatch takes the first SIGINT that arrives while there are cases. It polls with a timer,
+// and has no goroutine: cases wait until their test function has returned, so a deferred check for
+// leaked goroutines would find one.
 type interruptWatch struct {
 	mu    sync.Mutex
 	isOff bool // SIGINT was ignored from the start, or has been taken once
 	cases int
 
-	// These are nil unless the watch waits for the signal.
-	signals chan os.Signal
-	ctx     context.Context // it ends at the signal
+	// These are valid while signals is not nil, which means that the watch waits for the signal.
+	signals     chan os.Signal
+	timer       *time.Timer
+	ctx         context.Context
+	endSearches context.CancelFunc
 }
 
 // enter adds a case, which must call leave. The context ends at an interrupt.
@@ -54,10 +67,10 @@ func (w *interruptWatch) enter() context.Context {
 		return context.Background()
 	}
 	if w.signals == nil {
-		ctx, cancel := context.WithCancel(context.Background())
-		w.signals, w.ctx = make(chan os.Signal, 1), ctx
+		w.ctx, w.endSearches = context.WithCancel(context.Background())
+		w.signals = make(chan os.Signal, 1)
 		signal.Notify(w.signals, os.Interrupt)
-		go w.await(w.signals, cancel)
+		w.timer = time.AfterFunc(pollTime, w.poll)
 	}
 	return w.ctx
 }
@@ -66,30 +79,32 @@ func (w *interruptWatch) leave() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.cases--
-	if w.cases == 0 {
+	if w.cases == 0 && w.signals != nil {
 		w.stop()
 	}
 }
 
-// await ends the searches if a signal arrives before its channel is closed.
-func (w *interruptWatch) await(signals <-chan os.Signal, endSearches func()) {
-	defer endSearches()
-	if _, hasArrived := <-signals; !hasArrived {
-		return
-	}
+// poll ends the searches if the signal has arrived.
+func (w *interruptWatch) poll() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.isOff = true
-	w.stop()
-	fmt.Fprintln(os.Stderr, "caulk: interrupted. The scenarios that run or wait fail with what they know. A second interrupt ends the process.")
+	switch {
+	case w.signals == nil:
+	case len(w.signals) == 0:
+		w.timer.Reset(pollTime)
+	default:
+		w.stop()
+	}
 }
 
-// stop gives SIGINT its usual effect again. The caller holds the lock.
+// stop gives SIGINT its usual effect again, and ends the searches. The caller holds the lock.
 func (w *interruptWatch) stop() {
-	if w.signals == nil {
-		return
-	}
 	signal.Stop(w.signals)
-	close(w.signals)
-	w.signals, w.ctx = nil, nil
+	w.timer.Stop()
+	if len(w.signals) > 0 {
+		w.isOff = true
+		fmt.Fprintln(os.Stderr, "caulk: interrupted. The scenarios that run or wait fail with what they know. A second interrupt ends the process.")
+	}
+	w.signals = nil
+	w.endSearches()
 }

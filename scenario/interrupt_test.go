@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -98,5 +99,15 @@ func TestSignals(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestAWaitingCaseLeavesNoGoroutine(t *testing.T) {
+	sys := model.System{Agents: []model.Node{model.Of(counter{})}}
+	Run(t, []Case{{Name: "waiting", System: sys, Options: explorer.Options{Depth: new(3)}, Want: Want{Verdict: explorer.Incomplete}}})
+	dump := make([]byte, 1<<20)
+	stacks := string(dump[:runtime.Stack(dump, true)])
+	if strings.Contains(stacks, "created by github.com/caulk-go/caulk/scenario.") {
+		t.Error(stacks)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/internal/harness/outcome"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -37,6 +38,7 @@ type Case struct {
 //
 // The counts and paths of a reduced search or an effort can change between releases. So if its report differs, the case is searched again
 // with Options.StableCounts, and passes if that report matches. Check is then called for both.
+// The second report does not count if it lacks a violation or an Untested of the first.
 type Want struct {
 	// Verdict can be empty: then every verdict except Untested is accepted, also Violated.
 	Verdict explorer.Verdict
@@ -101,7 +103,8 @@ type Want struct {
 
 	// Error is a part of the error that Explore must return, for example because a handler is not
 	// pure or a state is not a plain value. Then nothing else is checked. A panic of a handler is
-	// not such an error: it violates the property "no panic".
+	// not such an error: it violates the property "no panic". The text can name an agent by its
+	// role, as the error does, or by its number: "Receive of server" or "Receive of agent 2".
 	Error string
 
 	// Check checks the report in other ways; nil: none. It can be called from another goroutine
@@ -156,7 +159,7 @@ func Run(t *testing.T, cases []Case) {
 func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) string {
 	t.Helper()
 	c.System.Properties = c.System.AllProperties()
-	ctx, options, limit, cancel := limited(interrupt, t, withDiagrams(c.Options), left)
+	ctx, options, limit, cancel := limited(sweeps.Scope(interrupt), t, withDiagrams(c.Options), left)
 	defer cancel()
 	options.IfEndless = ifEndless(c)
 	options.AnyPath = options.AnyPath || !c.Want.statesDetails()
@@ -165,11 +168,11 @@ func check(interrupt context.Context, t *testing.T, c Case, left time.Duration) 
 	}
 	options.CheapLabels = options.CheapLabels || !c.Want.readsLabels()
 	report, err := explorer.Explore(ctx, c.System, options)
-	failure := mismatch(c.Want.current(&c.System, report), report, err)
+	failure := mismatch(c.Want.current(&c.System, report, err), report, err)
 	if failure != "" && canDifferWhenStable(c, report) {
 		options = withStableCounts(options, c.Want)
 		stable, err := explorer.Explore(ctx, c.System, options)
-		if mismatch(c.Want.current(&c.System, stable), stable, err) == "" && !losesViolation(report, stable) {
+		if mismatch(c.Want.current(&c.System, stable, err), stable, err) == "" && !losesFinding(c.Want, report, stable) {
 			report, failure = stable, ""
 		}
 	}

@@ -33,9 +33,34 @@ func canDifferWhenStable(c Case, r *explorer.Report) bool {
 	return !r.Endless || hasLimit(o) || stopsAtViolation
 }
 
-// losesViolation reports whether the second search of a case has missed what the effort of the first has found. It has fewer strategies.
-func losesViolation(first, stable *explorer.Report) bool {
-	return first.Effort != nil && first.Verdict == explorer.Violated && (stable == nil || stable.Verdict != explorer.Violated)
+// losesFinding reports whether the second search of a case has missed a violation or an "untested"
+// that the first search has found. The second has fewer strategies and reductions, so it can see
+// less. Its report can be nil.
+//
+// A case that wants Incomplete claims nothing about the system, so it can lose anything but the
+// violation of an effort.
+func losesFinding(w Want, first, stable *explorer.Report) bool {
+	switch {
+	case stable != nil && stable.Verdict == explorer.Violated:
+		return false
+	case first.Verdict == explorer.Violated && first.Effort != nil:
+		return true
+	case stable == nil || w.Verdict == explorer.Incomplete:
+		return false
+	case first.Verdict == explorer.Violated:
+		return true
+	}
+	isExcused := false
+	for i, p := range first.Properties {
+		if p.Verdict != explorer.Untested || stable.Properties[i].Verdict == explorer.Untested {
+			continue
+		}
+		if w.Properties[p.Name] != explorer.Incomplete {
+			return true
+		}
+		isExcused = true
+	}
+	return first.Verdict == explorer.Untested && stable.Verdict != explorer.Untested && !isExcused
 }
 
 // withStableCounts returns the options of the second search of a case. Its proofs come one after another, so they can need more work.

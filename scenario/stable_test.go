@@ -69,10 +69,33 @@ func TestASecondSearchLosesNoViolation(t *testing.T) {
 		Want:    Want{NoViolation: true, Check: func(*explorer.Report) error { return nil }},
 	}
 	wantFailure(t, "the case", check(t.Context(), t, c, time.Hour), "all are open")
+}
 
-	// A Check alone does not say which verdict it wants, so such a case is searched again.
-	first := &explorer.Report{Verdict: explorer.Violated, Effort: &explorer.Effort{}}
-	if !losesViolation(first, &explorer.Report{Verdict: explorer.Incomplete}) || losesViolation(first, first) {
-		t.Error("a report can replace one with a violation if and only if it has one, too")
+func TestWhatASecondSearchMustNotLose(t *testing.T) {
+	const violated, untested, incomplete = explorer.Violated, explorer.Untested, explorer.Incomplete
+	ofEffort := func(whole, property explorer.Verdict) *explorer.Report {
+		return &explorer.Report{Verdict: whole, Properties: []explorer.PropertyReport{{Name: "p", Verdict: property}}, Effort: &explorer.Effort{}}
+	}
+	sample, reduced := ofEffort(incomplete, incomplete), &explorer.Report{Verdict: violated}
+	wantsOpenProperty := Want{Properties: map[string]explorer.Verdict{"p": incomplete}}
+	for name, c := range map[string]struct {
+		want          Want
+		first, stable *explorer.Report
+		loses         bool
+	}{
+		"a proof":                           {Want{}, ofEffort(explorer.Holds, explorer.Holds), sample, false},
+		"another path":                      {Want{}, ofEffort(violated, violated), ofEffort(violated, violated), false},
+		"the violation of an effort":        {Want{Verdict: incomplete}, ofEffort(violated, violated), sample, true},
+		"the violation of a reduced search": {Want{NoViolation: true}, reduced, sample, true},
+		"the same, for a wanted limit":      {Want{Verdict: incomplete}, reduced, sample, false},
+		"an untested system":                {Want{NoViolation: true}, ofEffort(untested, explorer.Holds), sample, true},
+		"an untested property":              {Want{NoViolation: true}, ofEffort(incomplete, untested), sample, true},
+		"untested in both":                  {Want{Verdict: untested}, ofEffort(untested, untested), ofEffort(untested, untested), false},
+		"untested, for a wanted sample":     {Want{Verdict: incomplete}, ofEffort(untested, untested), sample, false},
+		"untested, for an open property":    {wantsOpenProperty, ofEffort(untested, untested), sample, false},
+	} {
+		if got := losesFinding(c.want, c.first, c.stable); got != c.loses {
+			t.Errorf("%s: it is lost: %t", name, got)
+		}
 	}
 }
