@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/explorer"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/show/knob"
+	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -148,8 +149,10 @@ func (agentsSubject) Search(c *command.Call, sys *model.System, o explorer.Optio
 func showProgress(c *command.Call, o *explorer.Options, advice string) *terminal.Meter {
 	meter := terminal.NewMeter(c.Stderr)
 	if c.Bool("quiet") {
+		c.Context = sweeps.WithOutput(c.Context, func(string) {})
 		return meter
 	}
+	c.Context = sweeps.WithOutput(c.Context, func(clause string) { meter.Note("Note: " + clause + ".") })
 	const long = 5 * time.Second
 	o.Progress = func(progress explorer.Progress) {
 		if progress.Violated != "" {

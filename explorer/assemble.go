@@ -15,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/printable"
 	"github.com/caulk-go/caulk/internal/sys/memory"
+	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/trace"
 )
@@ -91,7 +92,11 @@ func (r *reporter) assemble() (*Report, error) {
 		}
 	}
 	report.Assumptions = append(report.Assumptions, d.Assumptions...)
-	report.Notes = append(report.Notes, slices.Concat(d.Notes, plainNotes)...)
+	report.Notes = append(report.Notes, slices.Concat(d.Notes, plainNotes, sweeps.Notes(r.Ctx))...)
+	if d.NeverHappened != "" {
+		report.NeverHappened = d.NeverHappened
+		report.Notes = append(report.Notes, d.NeverHappened)
+	}
 	r.addCosts(report)
 	return report, nil
 }

@@ -52,6 +52,7 @@ const (
 	CaveatOtherProperty CaveatKind = "other-property" // its property or its observer would not find the violation of the broken twin
 	CaveatLostActivity  CaveatKind = "lost-activity"  // an action or a kind of message of the broken twin no longer occurs
 	CaveatLostAgents    CaveatKind = "lost-agents"    // the property no longer looks at some agents
+	CaveatUncompared    CaveatKind = "uncompared"     // a limit or an interrupt has ended the comparison of the twins
 )
 
 func caveatsOf(decided []verdict.Caveat) (caveats []Caveat) {

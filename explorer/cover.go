@@ -9,7 +9,6 @@ import (
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
-	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -61,7 +60,11 @@ type KindPair struct {
 
 // coverage computes the coverage from the tables of local transitions, except for NeverTested.
 func (r *reporter) coverage() *Coverage {
-	c := &Coverage{NeverMet: []KindPair{}, NeverTaken: neverTaken(r.Sys, r.expiredTimers())}
+	unused := r.Unused(r.Evidence())
+	c := &Coverage{NeverMet: []KindPair{}, NeverTaken: append([]string{}, unused.Actions...)}
+	if r.Sys.Model.Bodies != nil {
+		c.NeverSent = new(append([]string{}, unused.Messages...))
+	}
 	k := newKinds(r.Sys)
 	for _, p := range k.possible() {
 		c.Pairs++
@@ -69,7 +72,6 @@ func (r *reporter) coverage() *Coverage {
 			c.NeverMet = append(c.NeverMet, p)
 		}
 	}
-	c.NeverSent = k.neverSent(r.Sys.Model.Bodies)
 	if !r.Reduced {
 		met := map[Pair]bool{}
 		k.eachMet(func(a int, state, m uint32) { met[Pair{r.names.Agent(a, state), r.Sys.Messages[m].Label}] = true })
@@ -86,26 +88,6 @@ func neverTested(r *Report) []string {
 		}
 	}
 	return never
-}
-
-// neverTaken returns Coverage.NeverTaken. If expired is not nil, timers count only if it contains them.
-func neverTaken(sys global.System, expired map[string]bool) []string {
-	never := map[string]bool{}
-	for _, node := range sys.Model.Agents {
-		for _, action := range node.Actions() {
-			never[action.Name] = true
-		}
-	}
-	for _, agent := range sys.Agents {
-		for i := range agent.States {
-			for _, t := range agent.States[i].Own {
-				if expired == nil || t.Needs&sys.Env.Timer == 0 || expired[t.Action] {
-					delete(never, t.Action)
-				}
-			}
-		}
-	}
-	return append([]string{}, slices.Sorted(maps.Keys(never))...)
 }
 
 // kinds contains the pairs of kinds that have occurred so far.
@@ -189,20 +171,6 @@ func (k *kinds) possible() (pairs []KindPair) {
 	return pairs
 }
 
-func (k *kinds) neverSent(bodies []any) *[]string {
-	if bodies == nil {
-		return nil
-	}
-	never := []string{}
-	for _, body := range bodies {
-		if kind := model.MessageKind(body); !slices.Contains(k.messages, kind) && !slices.Contains(never, kind) {
-			never = append(never, kind)
-		}
-	}
-	slices.Sort(never)
-	return &never
-}
-
 // stateKind returns the kind of a state with this label.
 func stateKind(label string) string {
 	kind := strings.TrimSpace(strings.Map(func(r rune) rune {
@@ -215,43 +183,4 @@ func stateKind(label string) string {
 		return label
 	}
 	return kind
-}
-
-// expiredTimers returns the names of the timers that are possible in an expanded state, or nil if the table of
-// local transitions has to tell. In an environment, that table also contains timers whose turn never comes.
-func (r *retracer) expiredTimers() map[string]bool {
-	if r.Sys.Env == nil || r.Found == nil {
-		return nil
-	}
-	expired := map[string]bool{}
-	var moves []global.Move
-	visit := func(f *global.State, _ int, inconsistent bool) {
-		if inconsistent || !r.hasOtherTimer(f, expired) || r.IsBeyond(f) {
-			return
-		}
-		moves, _ = r.Sys.MovesInto(moves, *f) // an error means that the search ended before this state
-		r.SpendOnMoves(f, len(moves))
-		for _, m := range moves {
-			if m.Needs&r.Sys.Env.Timer != 0 {
-				expired[m.Action] = true
-			}
-		}
-	}
-	ending := r.Pass(0, func() { r.Found.Expanded(visit) })
-	if ending != search.Completed {
-		return nil
-	}
-	return expired
-}
-
-// hasOtherTimer reports whether the table has a timer for an agent in a state that is not among some names.
-func (r *retracer) hasOtherTimer(f *global.State, names map[string]bool) bool {
-	for a, state := range f.Agents {
-		for _, tr := range r.Sys.Agents[a].States[state].Own {
-			if tr.Needs&r.Sys.Env.Timer != 0 && !names[tr.Action] {
-				return true
-			}
-		}
-	}
-	return false
 }

@@ -41,6 +41,9 @@ type Effort struct {
 	// messages or budget, and has no other counts. If that search is the sweep, states that no property can tell apart count as one.
 	IsSymbolic bool `json:"symbolic,omitempty"`
 
+	// IsBySweep reports that the symbolic search of this proof was the sweep.
+	IsBySweep bool `json:"by_sweep,omitempty"`
+
 	// How far the system was searched: every path of up to CompleteDepth moves, and further moves by the hunt.
 	CompleteDepth int   `json:"complete_depth"`
 	SampledMoves  int64 `json:"sampled_moves"`
@@ -143,7 +146,7 @@ func (r *reporter) spentShare() float64 {
 
 // describe adds how the Proved properties were proved.
 func (e *Effort) describe(proof *verdict.Proof) {
-	e.IsSymbolic = proof.IsSymbolic
+	e.IsSymbolic, e.IsBySweep = proof.IsSymbolic, proof.IsBySweep
 	if proof.IsOnSet {
 		e.OnSet = slices.Clone(e.Proved)
 	}

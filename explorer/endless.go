@@ -14,6 +14,9 @@ import (
 // a set. The search then ends as soon as only properties of infinite runs are undecided, and Report.Effort describes the proof.
 // After a violation, it goes on to a shortest path, unless Options.AnyPath is set.
 //
+// The sweep calls handlers with impossible pairs of a state and a message. So it begins only after
+// the other searches have spent an effort of 1 without a verdict, and then gets an effort of 1.
+//
 // A search with a Depth, an Effort or a Group makes no such attempt.
 type IfEndless int
 
@@ -25,7 +28,8 @@ const (
 	// TrySet goes on as an effort.
 	TrySet
 
-	// TrySetAndStop spends an effort of 1. If that decides too little, the search ends, with the Bound "endless".
+	// TrySetAndStop spends an effort of 1, and then one on the sweep. If that decides too little,
+	// the search ends, with the Bound "endless".
 	TrySetAndStop
 )
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"strconv"
 
 	"github.com/caulk-go/caulk/explorer/internal/bfs"
 	"github.com/caulk-go/caulk/explorer/internal/effort"
@@ -19,6 +20,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/shift"
 	"github.com/caulk-go/caulk/internal/agent/renamed"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -43,7 +45,14 @@ var searches = [...]struct {
 	Random: {"random", hunt.Random, false},
 }
 
-func (s Search) String() string { return searches[s].name }
+func (s Search) isValid() bool { return s >= 0 && int(s) < len(searches) }
+
+func (s Search) String() string {
+	if !s.isValid() {
+		return strconv.Itoa(int(s))
+	}
+	return searches[s].name
+}
 
 // Graph selects a diagram by the meaning of its nodes.
 type Graph int
@@ -75,6 +84,8 @@ const (
 //
 // Explore can be called from several goroutines, if the agents permit that.
 func Explore(ctx context.Context, sys model.System, o Options) (*Report, error) {
+	ctx, finish := guardProgress(sweeps.Scope(ctx), &o)
+	defer finish()
 	return exploreIn(ctx, sys, o, withPlainRuns)
 }
 
@@ -134,6 +145,9 @@ func withImplied(sys *model.System, o Options) Options {
 
 // prepare creates the search for the options.
 func prepare(ctx context.Context, sys *model.System, o Options) (*search.Search, error) {
+	if !o.Search.isValid() {
+		return nil, fmt.Errorf("a search of %d: use explorer.BFS, DFS or Random", o.Search)
+	}
 	caller, err := call.New(sys, o.HandlerTime)
 	if err != nil {
 		return nil, err

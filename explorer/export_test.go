@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -60,7 +61,7 @@ func spenderWith(ctx context.Context, sys *model.System, o Options, unit search.
 	o.Effort, o.HandlerTime, o.Workers = max(1, o.Effort), call.DefaultLimit, max(1, o.Workers)
 	depth := o.Depth
 	o.Depth = nil
-	x, err := newSpender(ctx, sys, o, unit)
+	x, err := newSpender(sweeps.Scope(ctx), sys, o, unit)
 	if err != nil || only == nil {
 		return x, err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"time"
 
 	"github.com/caulk-go/caulk/explorer/internal/advice"
@@ -24,6 +25,44 @@ func (r *reporter) progress() func(search.Progress) {
 			States: p.States, Depth: p.Depth, Frontier: p.Frontier, Memory: p.Memory, Elapsed: p.Elapsed,
 			Growing: w.warnings(p), Violated: p.Violated, Unsaved: checkpointError(r.opts.Checkpoint, p.Unsaved),
 		})
+	}
+}
+
+// guardProgress wraps Options.Progress, which searches call from goroutines that no user can
+// recover in. If it does not return, the new context ends, so that all searches stop in order.
+// finish must be deferred. It repeats the panic or the runtime.Goexit in the caller's goroutine.
+func guardProgress(ctx context.Context, o *Options) (_ context.Context, finish func()) {
+	progress := o.Progress
+	if progress == nil {
+		return ctx, func() {}
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var hasFailed bool
+	var panicked any
+	o.Progress = func(p Progress) {
+		if hasFailed {
+			return
+		}
+		hasFailed = true
+		done := make(chan any)
+		go func() { // nothing can stop a Goexit, so it needs a goroutine to end
+			defer func() { done <- recover() }()
+			progress(p)
+			hasFailed = false
+		}()
+		panicked = <-done
+		if hasFailed {
+			cancel()
+		}
+	}
+	return ctx, func() {
+		cancel()
+		if panicked != nil {
+			panic(panicked)
+		}
+		if hasFailed {
+			runtime.Goexit()
+		}
 	}
 }
 

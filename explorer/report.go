@@ -56,6 +56,12 @@ type Report struct {
 	// A clause that a correct system can cause also has a caveat. It is nil if there is none, and if a limit on states, time or memory has stopped the search.
 	Unexercised []string `json:"unexercised,omitempty"`
 
+	// NeverHappened names the kinds of model.System.Bodies that no run sends, and the actions that
+	// are never possible. A property can hold only because of that. It is empty if there are none,
+	// unless the report is Complete, and with a Violation. After a proof in a simpler system, it
+	// can name too little. Notes has the same text, whose wording can change.
+	NeverHappened string `json:"never_happened,omitempty"`
+
 	// Symmetry contains the classes of agents that the search has exchanged, or nil; see Options.Symmetry. All counts
 	// of states and transitions then include only one of the states that differ in the IDs of these agents.
 	Symmetry [][]model.ID `json:"symmetry,omitempty"`
@@ -70,7 +76,8 @@ type Report struct {
 
 	// TimeoutLimit is the system's budget of timeouts if the verdict rests on it, and otherwise nil. Either
 	// a complete search found no Violation, but the budget disabled a timer; or the Violation is an end or
-	// an infinite run, in which a timer would have to expire but for the budget.
+	// an infinite run, in which a timer would have to expire but for the budget. After a proof with
+	// Effort.IsBySweep, the budget only may have disabled a timer.
 	TimeoutLimit *int `json:"timeout_limit,omitempty"`
 
 	States       int64 `json:"states"`      // number of system states

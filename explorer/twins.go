@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/twins"
 	"github.com/caulk-go/caulk/internal/show/timeouts"
+	"github.com/caulk-go/caulk/internal/sys/sweeps"
 	"github.com/caulk-go/caulk/model"
 )
 
@@ -41,14 +42,16 @@ type Proof struct {
 	Assumptions []string       `json:"assumptions,omitempty"`
 	BrokenMoves int            `json:"broken_moves"` // the length of a path to the violation of the broken twin; it need not be the shortest
 
-	// Caveats names what else than a fix can have removed the violation: another setting, a halt, or a sometimes property that only the
-	// broken twin reaches. Its wording can change. The report of the fixed twin has these as caveats, too, and also those that a real fix can cause.
+	// Caveats names what else than a fix can have removed the violation: another setting, a halt,
+	// or a sometimes property that only the broken twin reaches. It also says if a limit has ended
+	// the comparison. Its wording can change. The report of the fixed twin has these as caveats,
+	// too, and also those that a real fix can cause.
 	Caveats []string `json:"caveats,omitempty"`
 }
 
 // ExploreTwins answers whether a bug is fixed. It looks for a violation of the broken twin, and then spends an effort on the fixed twin. Beside
 // the usual searches, that effort looks for small settings in which the broken twin still violates the same property, and proves the fixed twin
-// in the smallest of them, and then in larger ones. At last it compares what the twins do in the setting of the proof, which can take half an effort more.
+// in the smallest of them, and then in larger ones. At last it compares what the twins do in the setting of the proof, which can take one effort more.
 //
 // Each twin gets the effort of the options, which must be at least 1. The fixed twin is hunted as with AimAtNoViolation, for the effort that the
 // proofs in smaller settings have left, or at least a third. With any Aim, the broken twin gets up to three times the effort. With
@@ -56,6 +59,8 @@ type Proof struct {
 //
 // Options.Algorithm is not used. The errors are those of Explore. It is also an error if the fixed twin lacks the violated property.
 func ExploreTwins(ctx context.Context, broken, fixed Twin, o Options) (*TwinsReport, error) {
+	ctx, finish := guardProgress(sweeps.Scope(ctx), &o)
+	defer finish()
 	return exploreTwins(ctx, broken, fixed, o.withDefaults(), effort.Unit, withPlainRuns)
 }
 

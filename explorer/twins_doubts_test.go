@@ -135,6 +135,13 @@ func TestWhatElseThanAFixRemovesAViolation(t *testing.T) {
 			broken.Budgets, fixed.Budgets = map[model.Budget]int{model.Partitions: 1}, map[model.Budget]int{model.Partitions: 1}
 			fixed.Cuts = broken.AllCuts()[:1]
 		}, other, "the cuts"},
+		"timers that expire last": {afterBackup, func(broken, fixed *model.System) {
+			tick := countTo[any](1)
+			tick[0].Kind = model.Timer
+			clock := model.Of(scripted[int, any]{actions: tick})
+			broken.Agents, fixed.Agents = append(broken.Agents, clock), append(fixed.Agents, clock)
+			fixed.TimersLast = true
+		}, other, "--timers"},
 		"more faults":                         {mode: afterBackup, change: func(_, fixed *model.System) { fixed.Lossy = true }},
 		"a fault that the path does not need": {afterBackup, func(broken, _ *model.System) { broken.Lossy = true }, other, "--lossy"},
 		"the crash that the bug needs":        {atOnce, func(_, fixed *model.System) { fixed.Crash = []model.ID{3} }, other, "--crash 3"},

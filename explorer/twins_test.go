@@ -142,3 +142,31 @@ func TestAFixOfLivenessIsNotProvedWithoutTimeouts(t *testing.T) {
 		t.Errorf("the proof is %+v", r.Proof)
 	}
 }
+
+// towerTwin returns a twin with a size of 3, whose agent counts up to a top. It fails on the floor 2
+// if it has the size failsWith.
+func towerTwin(t *testing.T, failsWith int, topBySize map[int]int) explorer.Twin {
+	size := model.Param{Name: "size", Default: 3, Min: 1, Max: 3, IsSize: true}
+	algorithm := &model.Algorithm{Name: "tower", Params: []model.Param{size}, Make: func(c model.Config) model.System {
+		sys := systemOf(model.Of(scripted[int, int]{actions: countTo[int](topBySize[c.Params["size"]])}))
+		sys.Properties = []model.Property{always(func(v model.View) bool { return floorOf(v) != 2 || c.Params["size"] != failsWith })}
+		return sys
+	}}
+	sys, err := algorithm.System(model.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return explorer.Twin{System: sys, Algorithm: algorithm}
+}
+
+func TestAProofCountsOnlyWhereTheBrokenTwinFails(t *testing.T) {
+	low, endless := map[int]int{1: 3, 2: 3, 3: 3}, map[int]int{1: 3, 2: 3, 3: 1 << 30}
+	r := exploreTwins(t, towerTwin(t, 1, endless), towerTwin(t, 0, low))
+	if r.Fixed.Verdict != explorer.Holds || r.Proof == nil || r.Proof.Lowered["size"] != 1 {
+		t.Errorf("with a bug in a smaller size, the fixed twin is %s, with the proof %+v", r.Fixed.Verdict, r.Proof)
+	}
+	r = exploreTwinsWith(t, towerTwin(t, 3, endless), towerTwin(t, 0, endless), 6*littleWork)
+	if len(r.Fixed.Effort.Smaller) == 0 || r.Proof != nil {
+		t.Errorf("with a bug in the whole size, the smaller settings are %+v, and the proof is %+v", r.Fixed.Effort.Smaller, r.Proof)
+	}
+}

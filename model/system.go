@@ -97,8 +97,8 @@ type System struct {
 	// Fairness adds to the default assumptions about infinite runs, which Eventually describes.
 	Fairness []Fairness
 
-	// Bodies contains a message body of each kind, in any order. Coverage reports use it to
-	// list messages that are never sent. It can be nil.
+	// Bodies contains a message body of each kind, in any order. After a complete search, a note
+	// names the kinds that are never sent. It can be nil.
 	Bodies []any
 
 	// Boundary limits the model: caulk checks states for which it returns false, but does

@@ -35,6 +35,10 @@ func system(fenced bool, times int) model.System {
 	c := model.Named("client", model.Of(client{times}))
 	return model.System{
 		Agents: []model.Node{model.Named("server", model.Of(server{})), model.Named("storage", model.Of(storage{fenced})), c, c},
+		Bodies: []any{
+			message{Type: "Acquire"}, message{Type: "Granted"}, message{Type: "Release"},
+			message{Type: "Write"}, message{Type: "Written"}, message{Type: "Refused"},
+		},
 		Properties: []model.Property{
 			model.EveryStep("no stale write", noStaleWrite),
 			model.AtEnd("nobody waits for ever", nobodyWaits),

@@ -89,19 +89,38 @@ func (x *Session) Answer(q Question) (*Answer, error) {
 func (x *Session) Begin(q Question) *Effort {
 	e := &Effort{Question: q, session: x}
 	e.answer.Witnesses, e.answer.Stalls = map[string]*search.Search{}, map[string]*search.Search{}
-	aim := q.Aim
 	if x.StableCounts {
-		aim = atStableCounts
 		e.HeadStart = max(q.HeadStart, q.Work/15)
 	}
 	for _, s := range q.Strategies {
-		if s.Weights[aim] > 0 {
-			run := func(t *Turn) error { return s.Run(e, t) }
-			e.loop.turns = append(e.loop.turns, &Turn{Session: x, step: s.Name, weight: s.Weights[aim], after: search.Work(s.After) * e.HeadStart, run: run})
-		}
+		e.join(s)
 	}
 	e.decide()
 	return e
+}
+
+// join adds a strategy to the loop, and returns its turn. It returns nil if the strategy has no
+// weight for the aim.
+func (e *Effort) join(s Strategy) *Turn {
+	weight := s.Weights[e.Aim]
+	if e.session.StableCounts {
+		weight = s.Weights[atStableCounts]
+	}
+	if weight == 0 {
+		return nil
+	}
+	run := func(t *Turn) error { return s.Run(e, t) }
+	t := &Turn{Session: e.session, step: s.Name, weight: weight, after: search.Work(s.After) * e.HeadStart, run: run}
+	e.loop.turns = append(e.loop.turns, t)
+	return t
+}
+
+// JoinLate adds a strategy, which runs alone for some work. It then shares the later steps.
+func (e *Effort) JoinLate(s Strategy, alone search.Work) {
+	t := e.join(s)
+	for goesOn := t != nil; goesOn && t.work < alone; {
+		goesOn = e.advance(t)
+	}
 }
 
 // Spent returns the work so far.
@@ -141,6 +160,8 @@ func (e *Effort) End() (*Answer, error) {
 	if x.cut == "" && x.hasDropped && isCutShort {
 		endedBy = search.OutOfMemory
 	}
+	// The work of stopping does not count, because a hunt in the background has none.
+	spent := e.Spent()
 	if err := e.stop(endedBy); err != nil {
 		return nil, err
 	}
@@ -158,7 +179,7 @@ func (e *Effort) End() (*Answer, error) {
 	e.decide()
 	e.noteSweep()
 	a := &e.answer
-	a.Findings, a.Spent = e.found, e.Spent()
+	a.Findings, a.Spent = e.found, spent
 	a.Findings.IsEffort = x.searches > 1 || !e.decision.IsFinal
 	if !e.decision.IsFinal {
 		a.Findings.EndedBy = endedBy

@@ -27,8 +27,9 @@ type Turn struct {
 	err    error
 	stop   string // the name of the cut that ends all its searches, or ""
 
-	resumed chan string // receives the name of a cut, or ""; nil until it has begun
-	paused  chan struct{}
+	resumed  chan string // receives the name of a cut, or ""; nil until it has begun
+	paused   chan struct{}
+	isPaused bool // it waits for resumed, and not for a strategy that it has resumed itself
 }
 
 // loop shares work among strategies.
@@ -103,8 +104,10 @@ func (t *Turn) pause() (cut string) {
 	if t.stop != "" || t.resumed == nil {
 		return t.stop
 	}
+	t.isPaused = true
 	t.paused <- struct{}{}
 	cut = <-t.resumed
+	t.isPaused = false
 	if cut != search.OutOfMemory { // that ends one search, and not the strategy
 		t.stop = cut
 	}

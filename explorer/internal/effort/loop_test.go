@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/caulk-go/caulk/explorer/internal/global"
 	"github.com/caulk-go/caulk/explorer/internal/local"
@@ -121,5 +122,53 @@ func TestTheLargestSearchIsDropped(t *testing.T) {
 	}
 	if a.Findings.EndedBy != search.OutOfWork || len(a.Notes) != 1 {
 		t.Errorf("the effort was ended by %q, with the notes %q", a.Findings.EndedBy, a.Notes)
+	}
+}
+
+// A search that ends for lack of memory can begin another, to repeat a path. That one must not try
+// to end the search which is waiting for both.
+func TestASearchThatMakesRoomIsNotDropped(t *testing.T) {
+	var hasRoom []bool
+	var isLargestRunning bool
+	asking := working(1, 0, func(s *search.Search) {
+		s.StoredBytes = 2 << 20
+		if isLargestRunning && hasRoom == nil {
+			hasFreed := s.MakeRoom()
+			hasRoom = append(hasRoom, hasFreed)
+		}
+	})
+	largest := working(1, 0, func(s *search.Search) {
+		s.StoredBytes = 3 << 20
+		isLargestRunning = true
+	})
+	runLargest := largest.Run
+	largest.Run = func(e *Effort, t *Turn) error {
+		first := runLargest(e, t)
+		_, second := t.Search(Task{System: e.System, isBrief: true, Explore: func(s *search.Search) error {
+			hasRoom = append(hasRoom, s.MakeRoom())
+			return nil
+		}})
+		return errors.Join(first, second)
+	}
+	synctest.Test(t, func(t *testing.T) { // it reports a deadlock at once
+		_, err := answer(t, 20, asking, largest)
+		if err != nil || !slices.Equal(hasRoom, []bool{false, true}) {
+			t.Errorf("room was made: %v; the error is %v", hasRoom, err)
+		}
+	})
+}
+
+// A hunt in the background needs no work to stop, so that work would depend on the workers.
+func TestTheWorkOfStoppingIsNotSpent(t *testing.T) {
+	slowToStop := Strategy{Weights: [aims]float64{1}, Run: func(e *Effort, t *Turn) error {
+		defer t.count(testUnit)
+		return working(1, 0, func(*search.Search) {}).Run(e, t)
+	}}
+	a, err := answer(t, 10, slowToStop)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a.Spent != testUnit/100 {
+		t.Errorf("ten slices have spent %d", a.Spent)
 	}
 }

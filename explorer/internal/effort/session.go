@@ -39,7 +39,7 @@ type Session struct {
 	// StableCounts permits only the proofs whose counts are the same in every release, in a fixed order.
 	StableCounts bool
 
-	// WantsActivities adds them to the findings of each proof.
+	// WantsActivities adds them to the findings of each proof that has only paths of the system.
 	WantsActivities bool
 
 	spent      search.Work
@@ -198,14 +198,16 @@ func (t *Turn) finish(s *search.Search, work search.Work) {
 	}
 }
 
-// makeRoom frees memory for a search: that of the hunts in the background, or else that of the largest search. It returns false if
-// this is the search itself.
+// makeRoom frees memory for a search: that of the hunts in the background, or else that of the
+// largest paused search. It returns false if the search itself is larger.
 func (x *Session) makeRoom(s *search.Search) bool {
 	if len(x.ahead) > 0 {
 		x.discardAhead()
 		return true
 	}
-	largest := slices.MaxFunc(x.running, func(a, b running) int { return cmp.Compare(a.search.Bytes(), b.search.Bytes()) })
+	// A search that is not paused waits for this one, which may be repeating one of its paths.
+	canEnd := slices.DeleteFunc(slices.Clone(x.running), func(r running) bool { return r.search != s && !r.turn.isPaused })
+	largest := slices.MaxFunc(canEnd, func(a, b running) int { return cmp.Compare(a.search.Bytes(), b.search.Bytes()) })
 	if largest.search == s {
 		return false
 	}
@@ -217,6 +219,11 @@ func (x *Session) makeRoom(s *search.Search) bool {
 func (t *Turn) Follow(sys *model.System, properties []model.Property, script hunt.Script) (*search.Search, error) {
 	const ofMove = 100_000                              // all moves of its state are listed
 	most := Unit/100 + ofMove*search.Work(script.Len()) // a system can have very many starts
+	return t.FollowWithin(most, sys, properties, script)
+}
+
+// FollowWithin is Follow with a limit of work.
+func (t *Turn) FollowWithin(most search.Work, sys *model.System, properties []model.Property, script hunt.Script) (*search.Search, error) {
 	follow := func(s *search.Search) error { return hunt.Follow(s, script, t.Shift) }
 	return t.Search(Task{System: sys, Properties: SameIn(sys, properties), Work: most, Explore: follow, isBrief: true})
 }

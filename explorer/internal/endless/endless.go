@@ -27,6 +27,8 @@ type Continuation struct {
 	unit   search.Work
 	slot   int // of the search
 
+	sweep *effort.Strategy // nil once it has joined the effort
+
 	answer *effort.Answer // nil until the effort is over, and after an error
 	isOver bool
 
@@ -58,28 +60,68 @@ func (c *Continuation) endsSearch() bool {
 func (c *Continuation) start() {
 	x, q := c.begin()
 	q.HeadStart = 0
-	q.Strategies = slices.DeleteFunc(q.Strategies, func(s effort.Strategy) bool { return s.Name == effort.BreadthFirst })
+	isSweep := func(s effort.Strategy) bool { return s.Name == effort.Sweep }
+	c.sweep = new(q.Strategies[slices.IndexFunc(q.Strategies, isSweep)])
+	q.Strategies = slices.DeleteFunc(q.Strategies, func(s effort.Strategy) bool { return s.Name == effort.BreadthFirst || isSweep(s) })
 	c.effort, c.unit = x.Begin(q), x.Unit
 	c.slot = c.effort.Slot()
 }
 
-// spend lets the effort catch up with the search, which so takes at most twice as long as alone. The effort is a little ahead, because most
-// proofs on a set are quick.
+// spend lets the effort catch up with the search, so that both get about the same work.
 func (c *Continuation) spend() {
 	e := c.effort
-	ahead := c.unit / 3
-	until := ahead + c.search.Work()
+	until := c.lead() + c.search.Work()
 	if c.options.Stops {
 		until = c.unit
 	}
-	hasMore := true
-	for hasMore && e.Spent() < until {
-		// No other search can prove a property of infinite runs, so the hunts get only some work for these.
-		hasMore = e.Step() && (e.Spent() < ahead || c.hasOpenSafety())
+	hasMore := c.spendUntil(until)
+
+	// The user has asked for no effort, and the sweep calls handlers with impossible pairs, so that
+	// their assertions fire. So it is the last resort.
+	haveOthersFailed := c.hasOpenSafety() && (e.Spent() >= c.unit || !hasMore)
+	if c.sweep != nil && haveOthersFailed {
+		hasMore = c.spendOnSweep()
 	}
 	if !hasMore || c.options.Stops {
 		c.end()
 	}
+}
+
+// lead returns the work by which the effort is ahead of the search. Most proofs on a set need less.
+func (c *Continuation) lead() search.Work { return c.unit / 3 }
+
+// spendUntil continues the effort up to a total of work. It reports whether more can decide more.
+func (c *Continuation) spendUntil(total search.Work) (hasMore bool) {
+	e := c.effort
+	for {
+		// No other search can prove liveness, so the hunts get only some work for such properties.
+		isOnlyLiveness := e.Spent() >= c.lead() && !c.hasOpenSafety()
+		if isOnlyLiveness || e.Decision().IsFinal {
+			return false
+		}
+		if e.Spent() >= total {
+			return true
+		}
+		hasStepped := e.Step()
+		if !hasStepped {
+			return false
+		}
+	}
+}
+
+// spendOnSweep gives the sweep an effort of its own. Its result is that of spendUntil.
+func (c *Continuation) spendOnSweep() (hasMore bool) {
+	e := c.effort
+	before, until := e.Findings().Proof, e.Spent()+c.unit
+	e.JoinLate(*c.sweep, c.unit)
+	c.sweep = nil
+
+	// A proof counts only once the properties have applied in the system itself. So after a proof,
+	// the hunts get the work that the sweep has left.
+	if e.Findings().Proof == before {
+		until = e.Spent()
+	}
+	return c.spendUntil(until)
 }
 
 // hasOpenSafety reports whether a property is undecided that is not about infinite runs.

@@ -109,6 +109,51 @@ func (t *Table) OwnMoves(agent int, state uint32, unmet Needs) ([]Transition, er
 	return t.callActions(agent, state, spent)
 }
 
+// ZeroBudgets returns the budgets that are 0 from the start.
+func (t *Table) ZeroBudgets() (budgets Needs) {
+	for i, b := range t.Budgets {
+		if t.Model.Budgets[b] == 0 {
+			budgets |= 1 << i
+		}
+	}
+	return budgets
+}
+
+// OwnMovesForAnyBudgets is OwnMoves for a search that treats all remaining budgets at once.
+// exhausted contains those that are 0 from the start. If user code fails only in the moves that
+// spend some budget, a transition that Fails and spends this budget stands for those moves.
+func (t *Table) OwnMovesForAnyBudgets(agent int, state uint32, exhausted Needs) ([]Transition, error) {
+	own, failure := t.OwnMoves(agent, state, exhausted)
+	if failure == nil || failure == ErrPaused {
+		return own, failure
+	}
+	all := Needs(1)<<len(t.Budgets) - 1
+	own, err := t.OwnMoves(agent, state, all)
+	if err != nil {
+		return nil, failure
+	}
+	var failing []Transition
+	for i := range t.Budgets {
+		budget := Needs(1) << i
+		if exhausted&budget != 0 {
+			continue
+		}
+		more, err := t.OwnMoves(agent, state, all&^budget) // it keeps the moves of earlier budgets
+		switch err {
+		case nil:
+			own = more
+		case ErrPaused:
+			return nil, err
+		default:
+			failing = append(failing, Transition{Effect: &Effect{Spends: uint16(budget), Fails: true}, Next: state, Number: Unseen})
+		}
+	}
+	if failing == nil { // the code has failed only once, so it is not pure
+		return nil, failure
+	}
+	return slices.Concat(own, failing), nil
+}
+
 // callActions computes the own moves of an agent, except those that need one of the given conditions.
 func (t *Table) callActions(agent int, state uint32, omitted Needs) ([]Transition, error) {
 	spent := omitted.Of(t.Conditions)

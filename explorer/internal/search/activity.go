@@ -50,13 +50,18 @@ func (s *Search) NoteMove(m global.Move) {
 func (s *Search) ActivitiesOf(path global.Path) map[Activity]bool {
 	all := s.sending(s.Sys.InFlight(path.Start))
 	for _, m := range path.Moves {
-		all = append(all, s.activitiesOf(step{m.Agent, m.Effect})...)
+		all = append(all, s.ActivitiesOfMove(m)...)
 	}
 	seen := map[Activity]bool{}
 	for _, a := range all {
 		seen[a] = true
 	}
 	return seen
+}
+
+// ActivitiesOfMove returns what an agent does in a move.
+func (s *Search) ActivitiesOfMove(m global.Move) []Activity {
+	return s.activitiesOf(step{m.Agent, m.Effect})
 }
 
 func (s *Search) activitiesOf(x step) []Activity {

@@ -38,7 +38,7 @@ func (s *space) checkIfDue(top *saturation) {
 	for len(s.unbegun) > 0 && s.places[top.agent][s.unbegun[0]].reached != empty {
 		s.unbegun = s.unbegun[1:]
 	}
-	isDue := s.panicked != nil || s.misseen != nil || s.Work() >= s.nextCheck
+	isDue := s.panicked != nil || s.misseen != nil || len(s.untraced) > 0 || s.Work() >= s.nextCheck
 	if isDue && len(s.unbegun) == 0 {
 		s.check(s.reachedBy(top))
 	}
@@ -48,8 +48,9 @@ func (s *space) checkIfDue(top *saturation) {
 func (s *space) check(root node) {
 	s.root = root
 	s.States = int64(min(s.count(root), 1<<62))
-	if in := s.panicked; in != nil {
-		s.fail(suspect{state: *s.stateWith(root, *in, 0, nil), message: in.message})
+	s.traceGoals()
+	if p := s.panicked; p != nil {
+		s.fail(suspect{state: *s.stateWith(root, p.input, p.spends, nil), message: p.message})
 	}
 	if s.misseen != nil {
 		s.failAtObserver(root)

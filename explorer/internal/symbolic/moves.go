@@ -51,6 +51,12 @@ type input struct {
 	message int
 }
 
+// failure is an input for which a handler panics, if some budgets are left.
+type failure struct {
+	input
+	spends uint16
+}
+
 // movesOf returns the moves for an input that occurs in some reached state. The first time, it calls the handlers.
 func (s *space) movesOf(in input) []move {
 	column := uint32(0)
@@ -81,10 +87,11 @@ func (s *space) translate(in input) (moves []move) {
 		m := local.Move{Agent: in.agent, Message: in.message, Transition: tr}
 		switch {
 		case tr.Spends&uint16(s.exhausted) != 0:
-		case tr.Fails:
-			s.panicked = new(in)
+		case tr.Fails: // it leads nowhere, and is a panic once the budgets permit it
+			moves = append(moves, move{Move: m, from: in.state, take: s.takeOf(m)})
 		case s.isNeedless(in.state, &tr):
 			s.NoteMove(m)
+			s.noteGoals(in.state, m)
 		default:
 			moves = append(moves, move{Move: m, from: in.state, take: s.takeOf(m), rest: s.restOf(m)})
 		}
@@ -96,13 +103,13 @@ func (s *space) translate(in input) (moves []move) {
 func (s *space) transitionsOf(in input) (transitions []local.Transition) {
 	var err error
 	if in.message == noMessage {
-		transitions, err = s.Sys.OwnMoves(in.agent, in.state, s.exhausted)
+		transitions, err = s.Sys.OwnMovesForAnyBudgets(in.agent, in.state, s.exhausted)
 	} else {
 		transitions, err = s.Sys.Receive(in.agent, in.state, uint32(in.message))
 	}
 	s.meter.countCall()
 	if _, isPanic := errors.AsType[*call.PanicError](err); isPanic {
-		s.panicked = new(in)
+		s.panicked = &failure{input: in}
 		return nil
 	}
 	return must(transitions, err)

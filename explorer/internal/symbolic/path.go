@@ -105,6 +105,9 @@ func (t *tracer) learnAgent(agent int) {
 		for _, known := range t.places[agent][from].moves {
 			for i := range t.space.moves[known] {
 				m := &t.space.moves[known][i]
+				if m.Fails {
+					continue
+				}
 				into[m.Next] = append(into[m.Next], m)
 				reach(m.Next, distances[from]+1)
 			}

@@ -205,6 +205,9 @@ func (s *space) makeAll(w *saturation, reached node, moves []move) {
 		if !m.hasHappened && s.canAfford(w, reached, m) {
 			s.noteFirst(m)
 		}
+		if m.Fails {
+			continue
+		}
 		depth := uint32(0)
 		if m.Next != m.from && !m.Fault { // faults mostly lead back
 			depth = s.places[w.agent][m.from].depth + 1
@@ -216,7 +219,12 @@ func (s *space) makeAll(w *saturation, reached node, moves []move) {
 // noteFirst records that a move has happened for the first time.
 func (s *space) noteFirst(m *move) {
 	m.hasHappened = true
+	if m.Fails {
+		s.panicked = &failure{input{m.Agent, m.from, m.Message}, m.Spends}
+		return
+	}
 	s.NoteMove(m.Move)
+	s.noteGoals(m.from, m.Move)
 	if m.Next == m.from {
 		return
 	}

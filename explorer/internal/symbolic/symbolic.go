@@ -22,6 +22,10 @@ type Options struct {
 	// IsReached reports whether another search has reached a sometimes property by now, so that this one need not look for it. It can be nil.
 	IsReached func(property string) bool
 
+	// Goals asks for paths, and not for a proof. The result has a hint for the first move that
+	// meets each goal, and the search ends, Unfinished, as soon as all are met.
+	Goals []func(global.Move) bool
+
 	// KeepsCovered also keeps the states that another covers with more messages or budget. The number of states is then that
 	// of an explicit search.
 	KeepsCovered bool
@@ -110,6 +114,7 @@ func explore(se *search.Search, starts []global.State, o Options, r *Result) {
 		s = newSpace(m, starts, known, o)
 		err = UntilStop(s.reach)
 	}
+	r.Hints = s.goalPaths
 	_, isPanic := errors.AsType[*call.PanicError](err)
 	switch {
 	case err == nil:
@@ -121,6 +126,7 @@ func explore(se *search.Search, starts []global.State, o Options, r *Result) {
 		s.addHint(r, s.suspect)
 	case isPanic: // at the start
 		r.Ending = Violated
+	case err == errGoalsMet:
 	case err == errHalted:
 		r.Ending = Halted
 	case err == errReadsNetwork:
@@ -141,31 +147,26 @@ type space struct {
 	root  node // the states of the last check; at the end, all that are reachable
 
 	changes  []*move      // that have changed their agent since the last check
-	panicked *input       // or nil
+	panicked *failure     // or nil
 	misseen  *observation // one in which the observer has panicked, or nil
 	suspect  suspect
+
+	goals     []func(global.Move) bool // those of the options that no move has met
+	untraced  []move                   // they have met a goal since the last check
+	goalPaths [][]global.Move
 
 	unbegun   []uint32 // the start states of the first agent, from the first that has not had its turn
 	nextCheck search.Work
 }
 
 func newSpace(m *meter, starts []global.State, known routes, o Options) *space {
-	s := &space{saturator: newSaturator(m, known, o), options: o, starts: starts, exhausted: Exhausted(m.search.Sys)}
+	s := &space{saturator: newSaturator(m, known, o), options: o, starts: starts, exhausted: m.search.Sys.ZeroBudgets()}
 	s.moves = make([][]move, firstMoves)
+	s.goals = slices.Clone(o.Goals)
 	s.makeMoves = s.expand
 	s.afterTurn = s.checkIfDue
 	s.observed = s.observeOrNote
 	return s
-}
-
-// Exhausted returns the budgets that are 0 from the start.
-func Exhausted(sys global.System) (budgets local.Needs) {
-	for i, b := range sys.Budgets {
-		if sys.Model.Budgets[b] == 0 {
-			budgets |= 1 << i
-		}
-	}
-	return budgets
 }
 
 // beginners reports, by agent, whether it sends a message at the start, or can do so without receiving one.
@@ -178,7 +179,7 @@ func beginners(sys global.System, start global.State) []bool {
 	}
 	sends := func(tr local.Transition) bool { return !tr.Fault && len(tr.Sent) > 0 }
 	for a, state := range start.Agents {
-		own, err := sys.OwnMoves(a, state, Exhausted(sys))
+		own, err := sys.OwnMoves(a, state, sys.ZeroBudgets())
 		if _, isPanic := errors.AsType[*call.PanicError](err); !isPanic { // the search meets that again
 			StopAt(err)
 		}

@@ -8,8 +8,6 @@ import (
 	"strconv"
 
 	"github.com/caulk-go/caulk/explorer/internal/effort"
-	"github.com/caulk-go/caulk/explorer/internal/hunt"
-	"github.com/caulk-go/caulk/explorer/internal/property"
 	"github.com/caulk-go/caulk/explorer/internal/search"
 	"github.com/caulk-go/caulk/explorer/internal/verdict"
 	"github.com/caulk-go/caulk/internal/agent/smaller"
@@ -61,7 +59,7 @@ func (c *check) compareLoops(found *comparison, before, after []string) {
 }
 
 // compareActivities adds the caveats for what the broken twin does in the setting of a failure, and the fixed twin was not seen to do there.
-// ofProof is what the fixed twin does in its proof.
+// ofProof is what its proof has shown the fixed twin to do, or nil.
 func (c *check) compareActivities(t *effort.Turn, proved failure, ofProof map[search.Activity]bool, found *comparison) error {
 	broken, fixed, _ := c.twinsIn(proved.lowered)
 	lost, err := c.findLosses(t, &broken, &fixed, proved, ofProof)
@@ -85,87 +83,6 @@ func (c *check) compareActivities(t *effort.Turn, proved failure, ofProof map[se
 	}
 	if len(texts) > 0 {
 		found.add(verdict.LostActivity, "", "%sonly the broken twin has %s: check that the fix still does its work", where, printable.Enumerate(texts, "and"))
-	}
-	return nil
-}
-
-// losses is what only the broken twin does.
-type losses struct {
-	sometimes  []string // in the order of the properties
-	activities map[search.Activity]bool
-
-	// ofPath contains the activities on the failing path. A real fix often keeps one agent from what it did there, such as leading a term
-	// that has a leader. So these are lost only if no agent does the like.
-	ofPath map[search.Activity]bool
-}
-
-// keep removes what the fixed twin does.
-func (l *losses) keep(kept map[search.Activity]bool) {
-	for k := range kept { //tidy:unordered it removes from sets
-		delete(l.activities, k)
-		maps.DeleteFunc(l.ofPath, func(a search.Activity, _ bool) bool { return a.Action == k.Action && a.Kind == k.Kind })
-	}
-}
-
-func (l *losses) areNone() bool { return len(l.activities)+len(l.ofPath)+len(l.sometimes) == 0 }
-
-// findLosses searches both twins for nothing but their sometimes properties. So no violation hides what the broken twin does later.
-// Each search has a part of the work, so it can miss a loss, and in a large setting also report one in error.
-func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved failure, ofProof map[search.Activity]bool) (losses, error) {
-	lost := losses{activities: map[search.Activity]bool{}, ofPath: maps.Clone(proved.activities)}
-	err := survey(t, broken, c.broken.Properties, []look{{work: t.Unit / 30}, {work: t.Unit / 30, isHunt: true}}, func(s *search.Search) (isEnough bool) {
-		if s.Found != nil { // a hunt also meets rare activities, which a sample of the fixed twin can miss by chance
-			lost.activities = s.Activities()
-		}
-		for _, p := range s.Checker.Properties {
-			if p.Reached() && !slices.Contains(lost.sometimes, p.Name) {
-				lost.sometimes = append(lost.sometimes, p.Name)
-			}
-		}
-		return len(lost.sometimes) == len(s.Checker.Properties)
-	})
-	lost.keep(ofProof)
-	if err != nil || lost.areNone() {
-		return lost, err
-	}
-	looks := []look{{work: t.Unit / 100}, {work: c.fixed.Work / 30, isHunt: true}, {work: c.fixed.Work / 3}}
-	err = survey(t, fixed, c.fixed.Properties, looks, func(s *search.Search) (isEnough bool) {
-		lost.keep(s.Activities())
-		lost.sometimes = slices.DeleteFunc(lost.sometimes, func(name string) bool {
-			return s.Checker.Any(func(p *property.Property) bool { return p.Name == name && p.Reached() })
-		})
-		return lost.areNone()
-	})
-	maps.Copy(lost.activities, lost.ofPath)
-	return lost, err
-}
-
-// look is one search of a survey.
-type look struct {
-	work   search.Work
-	isHunt bool
-}
-
-// survey passes searches for the sometimes properties among some to learn, until that has enough or a search has seen all.
-func survey(t *effort.Turn, sys *model.System, properties []model.Property, looks []look, learn func(*search.Search) (isEnough bool)) error {
-	isOther := func(p model.Property) bool { return p.Kind != model.KindSometimes }
-	for _, l := range looks {
-		task := effort.Task{System: sys, Properties: slices.DeleteFunc(effort.SameIn(sys, properties), isOther), Seed: t.Seed, Work: max(1, l.work)}
-		if l.isHunt {
-			task.Explore = func(s *search.Search) error {
-				_, err := hunt.Hunt(s, hunt.Options{Shift: t.Shift})
-				return err
-			}
-		}
-		s, err := t.Search(task)
-		if err != nil { // beyond its violation, a broken twin can break the rules for handlers
-			return hang(err)
-		}
-		hasLearnedAll := learn(s)
-		hasSeenAll := s.IsComplete() && s.Found != nil
-		if hasLearnedAll || hasSeenAll {
-			break
-		}
 	}
 	return nil
 }

@@ -45,6 +45,7 @@ const (
 	OtherProperty    Kind = "other-property"
 	LostActivity     Kind = "lost-activity"
 	LostAgents       Kind = "lost-agents"
+	Uncompared       Kind = "uncompared"
 )
 
 // addCaveats adds the caveats that follow from the evidence, and then those of the findings, which replace any of the same kind and property.

@@ -97,3 +97,14 @@ func TestASearchThatDecidesNeedsNoOther(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAFinalDecisionProvesThatNothingPanics(t *testing.T) {
+	for _, isComplete := range []bool{false, true} {
+		f := sample()
+		f.IsComplete, f.IsExhausted = isComplete, isComplete
+		d := Decide(&model.System{}, checked, f)
+		if d.Proves(search.NoPanic) != isComplete {
+			t.Errorf("the verdict is %s, and it is a proof: %t", d.Verdict, !isComplete)
+		}
+	}
+}

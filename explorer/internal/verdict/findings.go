@@ -47,6 +47,7 @@ type Direct struct {
 	HasCrossed   bool // a state is beyond the boundary
 
 	Activities map[search.Activity]bool // nil unless somebody has asked for them
+	Unused     search.Unused            // by a complete search without a violation
 }
 
 // Property is what searches have found out about one property.
@@ -71,15 +72,16 @@ type Proof struct {
 	Unchecked []model.Budget // the faults that no assumption restricts there, or that are left out
 
 	Evidence   search.Evidence
-	Activities map[search.Activity]bool // as in Direct
+	Activities map[search.Activity]bool // as in Direct; nil if it has paths that the system lacks
+	Unused     search.Unused            // the system has no more paths, so it does not use these either
 	OnlyActs   bool                     // no message is ever delivered, and an action has an effect
 
 	// What it rests on, besides the premises of the system.
 	Assumptions  []string
-	TimeoutLimit *int // the budget of timeouts, if that has disabled a timer
+	TimeoutLimit *int // the budget of timeouts, if that has disabled a timer or the proof IsBySweep
 
-	IsSymbolic, IsOnSet bool
-	Counts              Counts
+	IsSymbolic, IsBySweep, IsOnSet bool
+	Counts                         Counts
 }
 
 // Counts describes the size of a search.

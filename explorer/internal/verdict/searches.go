@@ -64,6 +64,9 @@ func Of(s *search.Search, isExhaustive bool) Findings {
 	if !f.IsViolated() && !isCutShort { // otherwise there are no caveats
 		f.Evidence = s.Evidence()
 		f.IsActive = !s.IsIdle()
+		if f.IsComplete {
+			f.Unused = s.Unused(f.Evidence)
+		}
 	}
 	return f
 }

@@ -18,7 +18,7 @@ func Kinds() []explorer.CaveatKind {
 		explorer.CaveatIdleProperty, explorer.CaveatAbsentRole, explorer.CaveatSkippedAgent, explorer.CaveatTrivial, explorer.CaveatUnmetStop,
 		explorer.CaveatPreventedFault, explorer.CaveatIdleTimer, explorer.CaveatIgnoredActions, explorer.CaveatIdleObserver, explorer.CaveatHalt, explorer.CaveatPlainGo,
 		explorer.CaveatIdleMessages, explorer.CaveatUnreached, explorer.CaveatUnprovedLiveness, explorer.CaveatStall, explorer.CaveatSmallerViolation,
-		explorer.CaveatOtherSetting, explorer.CaveatOtherProperty, explorer.CaveatLostActivity, explorer.CaveatLostAgents,
+		explorer.CaveatOtherSetting, explorer.CaveatOtherProperty, explorer.CaveatLostActivity, explorer.CaveatLostAgents, explorer.CaveatUncompared,
 	}
 }
 

@@ -25,7 +25,8 @@ func premises(r *explorer.Report, reader Reader) (lines []string) {
 		}
 	}
 	if r.Violation != nil || r.Verdict == explorer.Untested {
-		return nil
+		add("Note", r.NeverHappened)
+		return lines
 	}
 	e := cmp.Or(r.Effort, &explorer.Effort{})
 	unlimited := strings.Join(unlimitedFaults(e), ", ")
@@ -58,6 +59,7 @@ func premises(r *explorer.Report, reader Reader) (lines []string) {
 	if r.Verdict != explorer.Violated && !r.EndedBy().IsEarly() {
 		add("untested", caveats.Untested(r))
 	}
+	add("Note", r.NeverHappened)
 	return lines
 }
 
@@ -68,7 +70,11 @@ func assumptions(r *explorer.Report) (clauses []string) {
 		clauses = caveats.Others(r, r.Assumptions)
 	}
 	if r.TimeoutLimit != nil {
-		clauses = append(clauses, "the limit of "+plural(*r.TimeoutLimit, "timeout")+", which has kept a timer from expiring")
+		verb := "has kept"
+		if provesSome && r.Effort.IsBySweep {
+			verb = "may have kept"
+		}
+		clauses = append(clauses, fmt.Sprintf("the limit of %s, which %s a timer from expiring", plural(*r.TimeoutLimit, "timeout"), verb))
 	}
 	return clauses
 }

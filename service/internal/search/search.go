@@ -214,6 +214,9 @@ func forbiddenShortcuts(t *setup.Test, o explorer.Options) (off setup.Shortcuts)
 
 func (s *search) checkOptions() error {
 	o := s.Options
+	if o.Search < explorer.BFS || o.Search > explorer.Random {
+		return fmt.Errorf("a search of %d: use explorer.BFS, DFS or Random", o.Search)
+	}
 	if shard := o.Shard; shard != (explorer.Shard{}) && (o.Search != explorer.Random || shard.Number < 1 || shard.Number > shard.Of) {
 		return fmt.Errorf("shard %s: only a random search has shards, which are numbered from 1 to their total", shard)
 	}

@@ -1,0 +1,85 @@
+package search
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/caulk-go/caulk/explorer/internal/local"
+	"github.com/caulk-go/caulk/internal/call"
+	"github.com/caulk-go/caulk/model"
+)
+
+// Unused contains the declared parts of a system that a search has never used. Its lists are sorted.
+type Unused struct {
+	Messages []string // the kinds in model.System.Bodies that no agent has sent
+	Actions  []string // the names of the actions that were never possible
+}
+
+// Unused reads the table of local transitions, and the evidence of this search. It takes no pass
+// over the states. The table has all that has happened, and can have more, so the result can only
+// name too little.
+func (s *Search) Unused(e Evidence) Unused {
+	messages, actions := s.declaredKinds(), map[string]bool{}
+	for _, node := range s.Sys.Model.Agents {
+		for _, a := range node.Actions() {
+			actions[a.Name] = true
+		}
+	}
+	isSent := make([]bool, len(s.Sys.Messages))
+	send := func(numbers []uint32) {
+		for _, n := range numbers {
+			if !isSent[n] && len(messages) > 0 {
+				delete(messages, model.MessageKind(s.Sys.Caller.Body(s.Sys.Messages[n].Body)))
+			}
+			isSent[n] = true
+		}
+	}
+	for _, start := range s.Starts {
+		send(s.Sys.InFlight(start))
+	}
+	exhausted := uint16(s.Sys.ZeroBudgets())
+	for a := range s.Sys.Agents {
+		idleTimers := s.idleTimers(a, e)
+		use := func(_ uint32, moves []local.Transition) {
+			for _, tr := range moves {
+				if tr.Spends&exhausted == 0 && !slices.Contains(idleTimers, tr.Action) {
+					delete(actions, tr.Action)
+					send(tr.Sent)
+				}
+			}
+		}
+		states := s.Sys.Agents[a].States
+		for i := 0; i < len(states) && len(messages)+len(actions) > 0; i++ {
+			use(0, states[i].Own)
+			if len(messages) > 0 {
+				states[i].Received(use)
+			}
+		}
+	}
+	return Unused{Messages: slices.Sorted(maps.Keys(messages)), Actions: slices.Sorted(maps.Keys(actions))}
+}
+
+// declaredKinds returns the kinds of model.System.Bodies. It leaves out a body whose methods panic,
+// as they can for a zero value that no agent sends.
+func (s *Search) declaredKinds() map[string]bool {
+	kinds := map[string]bool{}
+	for _, body := range s.Sys.Model.Bodies {
+		kind, err := call.Guard(call.Site{What: "Kind"}, call.DefaultLimit, func() (string, error) { return model.MessageKind(body), nil })
+		if err == nil {
+			kinds[kind] = true
+		}
+	}
+	return kinds
+}
+
+// idleTimers returns the names of the timers that have expired neither in the agent with an index,
+// nor in one of its peers.
+func (s *Search) idleTimers(agent int, e Evidence) (names []string) {
+	peer := firstPeer(s.Sys.Model, agent)
+	for _, timer := range Timers(s.Sys.Model) {
+		if timer.Agent == peer && !e.Expired[timer] {
+			names = append(names, timer.Action)
+		}
+	}
+	return names
+}
