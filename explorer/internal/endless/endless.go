@@ -74,6 +74,9 @@ func (c *Continuation) spend() {
 	if c.options.Stops {
 		until = c.unit
 	}
+	if c.sweep != nil {
+		until = min(until, c.unit)
+	}
 	hasMore := c.spendUntil(until)
 
 	// The user has asked for no effort, and the sweep calls handlers with impossible pairs, so that
