@@ -9,20 +9,23 @@ import (
 )
 
 // flushing returns a system whose first agent has a map. It sends two tickets to the second agent,
-// but other tickets in its fifth call, as a range over that map could. Before that, it makes some
-// broadcasts of different sizes.
-func flushing(network model.Network, broadcasts int, rarely ...ticket) model.System {
+// but other tickets in its fifth call, as a range over that map could. Before that, it sends some
+// batches to the third agent, each in a fixed order.
+func flushing(network model.Network, batches [][]ticket, rarely ...ticket) model.System {
 	type outbox struct {
 		Pending map[int]bool
 		Steps   int
 	}
 	calls := 0
 	flush := action("flush", func(s outbox) (_ outbox, sent []model.Message[ticket], _ bool) {
-		if s.Steps != broadcasts {
-			for range 2 + s.Steps {
-				sent = append(sent, send(3, ticket{})...)
+		if s.Steps > len(batches) {
+			return s, nil, false
+		}
+		if s.Steps < len(batches) {
+			for _, body := range batches[s.Steps] {
+				sent = append(sent, send(3, body)...)
 			}
-			return outbox{Steps: s.Steps + 1}, sent, s.Steps < broadcasts
+			return outbox{Steps: s.Steps + 1}, sent, true
 		}
 		calls++
 		tickets := []ticket{{1}, {2}}
@@ -42,16 +45,23 @@ func flushing(network model.Network, broadcasts int, rarely ...ticket) model.Sys
 
 func TestARareResultOfARepeatedCallCounts(t *testing.T) {
 	const reordered = "to one receiver in another order"
+	var sizes, contents [][]ticket
+	for n := range 33 {
+		sizes = append(sizes, make([]ticket, 2+n))
+		contents = append(contents, []ticket{{1}, {2}, {n}})
+	}
 	for name, c := range map[string]struct {
 		sys  model.System
 		says string
 	}{
-		"another order on a bag":         {flushing(model.Bag, 0, ticket{2}, ticket{1}), ""},
-		"the same order on fifo":         {flushing(model.Fifo, 0, ticket{1}, ticket{2}), ""},
-		"another order on fifo":          {flushing(model.Fifo, 0, ticket{2}, ticket{1}), reordered},
-		"another order on tcp":           {flushing(model.TCP, 0, ticket{2}, ticket{1}), reordered},
-		"after many harmless broadcasts": {flushing(model.Fifo, 33, ticket{2}, ticket{1}), reordered},
-		"another message":                {flushing(model.Bag, 0, ticket{1}, ticket{3}), "a different result"},
+		"another order on a bag":    {flushing(model.Bag, nil, ticket{2}, ticket{1}), ""},
+		"the same order on fifo":    {flushing(model.Fifo, nil, ticket{1}, ticket{2}), ""},
+		"another order on fifo":     {flushing(model.Fifo, nil, ticket{2}, ticket{1}), reordered},
+		"another order on tcp":      {flushing(model.TCP, nil, ticket{2}, ticket{1}), reordered},
+		"after many other sizes":    {flushing(model.Fifo, sizes, ticket{2}, ticket{1}), reordered},
+		"after many other contents": {flushing(model.Fifo, contents, ticket{2}, ticket{1}), reordered},
+		"after the same size":       {flushing(model.Fifo, [][]ticket{{{3}, {4}}}, ticket{2}, ticket{1}), reordered},
+		"another message":           {flushing(model.Bag, nil, ticket{1}, ticket{3}), "a different result"},
 	} {
 		_, err := explorer.ExploreCopies(t.Context(), c.sys, explorer.Options{Depth: new(35), CheapLabels: true})
 		isRight := err == nil

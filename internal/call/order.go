@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/caulk-go/caulk/internal/agent/audit"
@@ -64,9 +65,7 @@ const (
 	// A map with two entries has its rarer order once in eight. So many repetitions miss that less than once in ten million.
 	orderRepetitions = 128
 
-	// mostOrderTests limits the tests of the sendings that share a queue, and separately those of
-	// the others. So all tests together cost fewer calls than alwaysChecked.
-	mostOrderTests = 32
+	mostOrderTests = 32 // of each grain; so all tests cost about as many calls as alwaysChecked
 )
 
 // orders knows which handlers send in the order of a map. A Caller shares it with its forks.
@@ -76,7 +75,7 @@ type orders struct {
 	mu       sync.Mutex
 	varies   map[handler]variation
 	isTested map[sending]bool
-	tests    map[bool]int // the number of tested sendings, by their sharesQueue
+	tests    [grains]int
 }
 
 type handler struct {
@@ -88,7 +87,35 @@ type handler struct {
 type sending struct {
 	handler
 	messages, bytes int
-	sharesQueue     bool // the order of the messages can change a verdict, and not only a path
+	grain           grain
+	content         string // only with the grain byContent
+}
+
+// grain says how a sending tells the branches of a handler apart. The order in a queue can change a
+// verdict, and not only a path. So such sendings have tests of their own, which no broadcast can use
+// up. Sizes confuse some branches, and the many contents of one branch can use up all tests, so they
+// are tested by both.
+type grain int
+
+const (
+	bySize grain = iota
+	bySizeInQueue
+	byContent
+	grains
+)
+
+// sendingsOf returns the sendings that stand for some messages of a handler.
+func sendingsOf(n model.Network, h handler, sent []Envelope) []sending {
+	s := sending{handler: h, messages: len(sent), bytes: sizeOf(sent)}
+	if !sharesQueue(n, sent) {
+		return []sending{s}
+	}
+	s.grain = bySizeInQueue
+	var content strings.Builder
+	for _, m := range sorted(model.Bag, sent) {
+		content.WriteString(m.Body)
+	}
+	return []sending{s, {handler: h, grain: byContent, content: content.String()}}
 }
 
 // sharesQueue reports whether two different messages enter the same queue.
@@ -106,7 +133,7 @@ func sharesQueue(n model.Network, sent []Envelope) bool {
 }
 
 func newOrders(sys *model.System, isBound []bool) *orders {
-	o := &orders{varies: map[handler]variation{}, isTested: map[sending]bool{}, tests: map[bool]int{}}
+	o := &orders{varies: map[handler]variation{}, isTested: map[sending]bool{}}
 	for i, n := range sys.Agents {
 		seen := map[reflect.Type]bool{}
 		hasMap := containsMap(n.StateType(), seen) || containsMap(n.BodyType(), seen) || containsMap(audit.AgentType(n), seen)
@@ -143,18 +170,18 @@ func (o *orders) fix(n model.Network, site Site, outcomes []Outcome, again func(
 		if len(sent) < 2 {
 			continue
 		}
-		s := sending{handler{site.Agent, site.What, outcomes[i].Move.Action}, len(sent), sizeOf(sent), sharesQueue(n, sent)}
-		varies, needsTest := o.lookUp(s)
+		sendings := sendingsOf(n, handler{site.Agent, site.What, outcomes[i].Move.Action}, sent)
+		varies, needsTest := o.lookUp(sendings)
 		if needsTest {
 			for tries := 0; tries < orderRepetitions && varies != ofMessages; tries++ {
 				repeated, err := again()
 				if err != nil {
-					// The sending stays untested, because a search can discard the call of a fork.
+					// The sendings stay untested, because a search can discard the call of a fork.
 					return err
 				}
 				varies = max(varies, variationBetween(repeated[i].Sent, sent))
 			}
-			o.record(s, varies)
+			o.record(sendings, varies)
 		}
 		switch varies {
 		case ofReceivers:
@@ -166,22 +193,25 @@ func (o *orders) fix(n model.Network, site Site, outcomes []Outcome, again func(
 	return nil
 }
 
-// lookUp returns what is known of the handler of a sending, and whether to test that sending.
-func (o *orders) lookUp(s sending) (_ variation, needsTest bool) {
+// lookUp returns what is known of the handler of some sendings, and whether one needs a test.
+func (o *orders) lookUp(sendings []sending) (_ variation, needsTest bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.varies[s.handler], !o.isTested[s] && o.tests[s.sharesQueue] < mostOrderTests
+	isDue := func(s sending) bool { return o.tests[s.grain] < mostOrderTests && !o.isTested[s] }
+	return o.varies[sendings[0].handler], slices.ContainsFunc(sendings, isDue)
 }
 
-// record stores the result of the test of a sending.
-func (o *orders) record(s sending, varies variation) {
+// record stores the result of the test of some sendings.
+func (o *orders) record(sendings []sending, varies variation) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if !o.isTested[s] {
-		o.tests[s.sharesQueue]++
+	for _, s := range sendings {
+		if !o.isTested[s] {
+			o.tests[s.grain]++
+		}
+		o.isTested[s] = true
+		o.varies[s.handler] = max(o.varies[s.handler], varies)
 	}
-	o.isTested[s] = true
-	o.varies[s.handler] = max(o.varies[s.handler], varies)
 }
 
 // orderError returns the error for a handler that varies the order in a queue. state is the one after its step.
