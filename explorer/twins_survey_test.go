@@ -6,22 +6,27 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
+	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 )
 
-// guarded returns a twin whose client asks once. Its server must not answer before it has passed a
-// check. It answers after some requests, and some checks in a row. Other agents make the system too
-// large for anything but a proof on a set.
+// guarded returns a twin whose client sends a message that is ignored, and then a request. Its server
+// must not answer before it has passed a check. It answers after some requests, and some checks in
+// a row. Other agents make the system too large for anything but a proof on a set.
 func guarded(requests, checks int) explorer.Twin {
 	type message = model.Message[any]
 	type server struct {
 		Requests, Checks int
 		HasAnswered      bool
 	}
-	client := scripted[bool, any]{fresh: func(model.ID, int) (bool, []message) { return false, send[any](2, putMessage{}) }}
+	client := scripted[bool, any]{fresh: func(model.ID, int) (bool, []message) {
+		return false, append(send[any](2, copyMessage{}), send[any](2, putMessage{})...)
+	}}
 	guard := scripted[server, any]{
-		receive: func(s server, _ message) (server, []message) {
-			s.Requests = min(s.Requests+1, requests)
+		receive: func(s server, m message) (server, []message) {
+			if m.Body == (putMessage{}) {
+				s.Requests = min(s.Requests+1, requests)
+			}
 			return s, nil
 		},
 		actions: slices.Concat(
@@ -35,6 +40,7 @@ func guarded(requests, checks int) explorer.Twin {
 				return server{requests, checks, true}, send[any](1, okMessage{}), s == server{requests, checks, false}
 			})),
 	}
+	guard.actions[2].Kind = model.Timer
 	ballast := slices.Repeat([]model.Node{model.Of(scripted[int, any]{actions: countTo[any](3)})}, 10)
 	sys := systemOf(append([]model.Node{model.Of(client), model.Of(guard)}, ballast...)...)
 	sys.Properties = []model.Property{model.EachAgent("checked", func(_ model.ID, s server) error { return errorIf(s.HasAnswered && s.Checks == 0) })}
@@ -42,15 +48,36 @@ func guarded(requests, checks int) explorer.Twin {
 }
 
 func TestAFixIsCreditedOnlyWithWhatItDoesInItsOwnSystem(t *testing.T) {
+	// No symbolic search covers a countdown. A client that repeats itself adds states only on a bag.
+	withCountdown := func(sys *model.System) {
+		type leased struct{ Lease model.Countdown }
+		repeat := action("repeat", func(s leased) (leased, []model.Message[any], bool) {
+			s.Lease.Start()
+			return s, slices.Concat(send[any](3, 1), send[any](3, 2), send[any](3, 3)), true
+		})
+		expiry := model.Expiry[leased, any]("expire", 1, func(s *leased) *model.Countdown { return &s.Lease }, nil)
+		stop := func(leased, model.Message[any]) (leased, []model.Message[any]) { return leased{}, nil }
+		sys.Agents = append(sys.Agents[:2], model.Of(scripted[leased, any]{receive: stop, actions: append(repeat, expiry)}))
+	}
 	for name, c := range map[string]struct {
-		fixed explorer.Twin
-		want  []explorer.CaveatKind
+		fixed  explorer.Twin
+		change func(*model.System)
+		want   []explorer.CaveatKind
 	}{
-		"it answers only a duplicate": {guarded(2, 1), []explorer.CaveatKind{explorer.CaveatLostActivity}},
-		"it answers on a rare path":   {guarded(1, 40), nil},
+		"it answers only a duplicate":      {guarded(2, 1), func(*model.System) {}, []explorer.CaveatKind{explorer.CaveatLostActivity}},
+		"a rare answer":                    {guarded(1, 40), func(*model.System) {}, nil},
+		"a rare answer on fifo":            {guarded(1, 40), func(sys *model.System) { sys.Network = model.Fifo }, nil},
+		"a rare answer of a late timer":    {guarded(1, 40), func(sys *model.System) { sys.TimersLast = true }, nil},
+		"a rare answer beside a countdown": {guarded(1, 40), withCountdown, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := exploreTwinsWith(t, guarded(1, 0), c.fixed, 8*littleWork)
+			if c.want == nil {
+				longtest.Require(t)
+			}
+			broken := guarded(1, 0)
+			c.change(&broken.System)
+			c.change(&c.fixed.System)
+			r := exploreTwinsWith(t, broken, c.fixed, 8*littleWork)
 			if r.Proof == nil || len(r.Fixed.Effort.OnSet) == 0 {
 				t.Fatalf("the fix is not proved on a set: %+v", r.Fixed.Effort)
 			}

@@ -72,6 +72,13 @@ func (h *hunter) follow(p *position, script Script) error {
 		next := -1
 		for ; next < 0 && len(cues) > 0; cues = cues[1:] {
 			next = slices.IndexFunc(all, func(m global.Move) bool { return cues[0].names(h.Sys, m) })
+			if next >= 0 || !script.clearsWay {
+				continue
+			}
+			next = slices.IndexFunc(all, func(m global.Move) bool { return h.canBlock(m, cues[0]) && h.leaves(&p.State, m) })
+			if next >= 0 {
+				break // the cue stays for the next state
+			}
 		}
 		if next < 0 || h.IsOver() {
 			h.checkLasso(p, script)
@@ -83,6 +90,19 @@ func (h *hunter) follow(p *position, script Script) error {
 		}
 	}
 	return h.poll()
+}
+
+// canBlock reports whether a move delivers a message that the move of a cue may be waiting for: one
+// that is ahead in its queue or, if timers expire last, any.
+func (h *hunter) canBlock(m global.Move, c cue) bool {
+	if m.Kind != model.Deliver {
+		return false
+	}
+	if c.kind != model.Deliver {
+		return h.Sys.Model.TimersLast
+	}
+	hasSameSender := c.from == 0 || h.Sys.Messages[m.Message].From == c.from
+	return h.Sys.Model.Network.Ordered() && m.Agent == c.agent && hasSameSender
 }
 
 // cuesFor returns the cues of a script, with a duplicate before each that leaves a copy, if the system needs that.

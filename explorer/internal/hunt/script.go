@@ -16,6 +16,15 @@ type Script struct {
 	start    int             // an index among the distinct starts; in another system, only a guess
 	property string          // of the lasso
 	lasso    *property.Lasso // nil for a finite path
+
+	clearsWay bool // see ClearingWay
+}
+
+// ClearingWay returns a script for which Follow first delivers the messages that keep a move from
+// happening. A path on a set leaves out those that it does not need.
+func (s Script) ClearingWay() Script {
+	s.clearsWay = true
+	return s
 }
 
 // Len returns the number of moves.

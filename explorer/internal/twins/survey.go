@@ -37,7 +37,7 @@ func (l *losses) keep(kept map[search.Activity]bool) {
 
 // goals returns a function for each lost activity, which recognizes what would remove that loss.
 func (l *losses) goals() (goals []func(search.Activity) bool) {
-	for lost := range l.activities { //tidy:unordered a search tries all goals for each move
+	for lost := range l.activities { //tidy:unordered each goal gets its path, and the losses are sets
 		goals = append(goals, func(a search.Activity) bool { return a == lost })
 	}
 	for lost := range l.ofPath { //tidy:unordered likewise
@@ -78,7 +78,6 @@ func (c *check) findLosses(t *effort.Turn, broken, fixed *model.System, proved f
 		return lost.areNone()
 	})
 	after.searchBreadthFirst(t.Unit / 100)
-	after.follow(proved.script)
 	after.hunt(c.fixed.Work / 30)
 	if ofProof == nil { // otherwise the proof has seen all that the fixed twin does
 		after.followHints(lost.goals, c.fixed.Work/2)
@@ -122,7 +121,7 @@ func (v *survey) search(work search.Work, explore func(*search.Search) error) {
 
 func (v *survey) follow(path hunt.Script) {
 	if !v.isOver {
-		v.take(v.turn.Follow(v.sys, v.sometimes, path))
+		v.take(v.turn.Follow(v.sys, v.sometimes, path.ClearingWay()))
 	}
 }
 
