@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -121,6 +122,11 @@ func (c *effortClaims) compareCaveats(t *testing.T, sys model.System, proof *exp
 	for _, caveat := range proof.Caveats {
 		if !has(complete, caveat) {
 			t.Errorf("only the proof has the caveat %+v", caveat)
+		}
+	}
+	for name := range strings.FieldsFuncSeq(proof.NeverHappened, func(r rune) bool { return strings.ContainsRune(":,;", r) }) {
+		if !strings.Contains(complete.NeverHappened, name) {
+			t.Errorf("the proof has the note %q, and a complete search %q", proof.NeverHappened, complete.NeverHappened)
 		}
 	}
 	sayNever := []explorer.CaveatKind{explorer.CaveatIdleProperty, explorer.CaveatTrivial, explorer.CaveatPreventedFault, explorer.CaveatIdleTimer, explorer.CaveatIdleObserver}

@@ -22,7 +22,7 @@ func TestAnUnknownSearchIsAnError(t *testing.T) {
 
 func TestAProgressThatDoesNotReturnEndsTheCaller(t *testing.T) {
 	sys := systemOf(model.Of(scripted[int, int]{actions: action("count", func(n int) (int, []model.Message[int], bool) {
-		time.Sleep(10 * time.Millisecond) // of the simulated clock
+		<-time.After(10 * time.Millisecond) // of the simulated clock
 		return n + 1, nil, true
 	})}))
 	for _, o := range []explorer.Options{{}, {Effort: 1}, {Search: explorer.Random}} {

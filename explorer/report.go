@@ -57,9 +57,9 @@ type Report struct {
 	Unexercised []string `json:"unexercised,omitempty"`
 
 	// NeverHappened names the kinds of model.System.Bodies that no run sends, and the actions that
-	// are never possible. A property can hold only because of that. It is empty if there are none,
-	// unless the report is Complete, and with a Violation. After a proof in a simpler system, it
-	// can name too little. Notes has the same text, whose wording can change.
+	// are never possible. A property may hold only because of that. It is set only in a Complete
+	// report without a Violation. It can lack a kind that only a simpler system sends, or only a
+	// fault that the budgets or assumptions exclude. Notes has the same text. Its wording can change.
 	NeverHappened string `json:"never_happened,omitempty"`
 
 	// Symmetry contains the classes of agents that the search has exchanged, or nil; see Options.Symmetry. All counts

@@ -54,4 +54,32 @@ func TestAMoveBeyondItsBudgetNeverHappens(t *testing.T) {
 			t.Errorf("with %d timeouts: %q, want %q", timeouts, r.NeverHappened, want)
 		}
 	}
+	sys.Properties = []model.Property{neverAt(1, 3)}
+	sys.Agents = append(sys.Agents, model.Of(scripted[int, any]{
+		fresh:   func(model.ID, int) (int, []model.Message[any]) { return 0, send[any](2, okMessage{}) },
+		receive: func(int, model.Message[any]) (int, []model.Message[any]) { return 1, nil },
+	}))
+	if r := swept(t, sys); r.Verdict != explorer.Holds || r.NeverHappened != "" {
+		t.Errorf("after a sweep, the system is %s, with the notes %q", r.Verdict, r.Notes)
+	}
+}
+
+func TestATimerSendsOnlyWhatItsBudgetAllows(t *testing.T) {
+	miss := action("miss", func(n int) (int, []model.Message[any], bool) {
+		if n == 2 {
+			return n, send[any](1, copyMessage{}), true
+		}
+		return n + 1, send[any](1, putMessage{}), true
+	})
+	miss[0].Kind = model.Timer
+	sys := systemOf(model.Of(scripted[int, any]{actions: miss}))
+	sys.Bodies = []any{putMessage{}, copyMessage{}}
+	for timeouts, want := range map[int]string{2: "messages never sent: copyMessage", 3: ""} {
+		sys.Budgets = map[model.Budget]int{model.Timeouts: timeouts}
+		for _, search := range []explorer.Search{explorer.BFS, explorer.DFS} {
+			if r := explore(t, sys, explorer.Options{Search: search}); r.NeverHappened != want {
+				t.Errorf("%s with %d timeouts: %q, want %q", search, timeouts, r.NeverHappened, want)
+			}
+		}
+	}
 }

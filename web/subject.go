@@ -44,6 +44,9 @@ func (agentsSubject) findViolation(ctx context.Context, sys model.System) (*expl
 
 func (agentsSubject) conditions(r *explorer.Report) string {
 	text := caveats.Count(r.Caveats) + caveats.Assuming(r) + "; " + r.Allowed()
+	if r.NeverHappened != "" {
+		text += "; " + r.NeverHappened
+	}
 	if len(r.Caveats) > 0 {
 		text += ". " + strings.Join(caveats.Lines(r.Caveats), " ")
 	}

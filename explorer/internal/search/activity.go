@@ -131,19 +131,35 @@ func firstPeer(sys *model.System, agent int) model.ID {
 	return model.ID(1 + slices.IndexFunc(sys.Agents, isPeer))
 }
 
-// expiredTimers returns those of the Timers that have expired.
-func (s *Search) expiredTimers() map[Activity]bool {
+// expiredTimers returns those of the Timers that have expired. If the system declares its kinds of
+// messages, it also returns the kinds that these timers have sent.
+func (s *Search) expiredTimers() (expired map[Activity]bool, sent map[string]bool) {
 	timers := Timers(s.Sys.Model)
 	if timers == nil {
-		return nil
+		return nil, nil
 	}
-	return s.ownActivities(func(x step) []Activity {
+	seen := s.ownActivities(func(x step) []Activity {
 		timer := Activity{Agent: firstPeer(s.Sys.Model, x.agent), Action: x.Action}
 		if x.Kind != model.Act || !slices.Contains(timers, timer) {
 			return nil
 		}
-		return []Activity{timer}
+		all := []Activity{timer}
+		if s.Sys.Model.Bodies != nil {
+			for _, message := range s.sending(x.Sent) {
+				all = append(all, Activity{Kind: message.Kind})
+			}
+		}
+		return all
 	})
+	expired, sent = map[Activity]bool{}, map[string]bool{}
+	for a := range seen { //tidy:unordered it fills sets
+		if a.Agent != 0 {
+			expired[a] = true
+		} else {
+			sent[a.Kind] = true
+		}
+	}
+	return expired, sent
 }
 
 // ownActivities returns the activities of the own moves that were possible. of returns those of one step.

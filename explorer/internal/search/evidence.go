@@ -17,12 +17,16 @@ type Evidence struct {
 	HasEffect   bool              // a message has changed something or, in a system without deliveries, an action
 	HasRecorded bool              // the observer has changed
 	HasHalted   bool              // an agent has halted
+
+	// sentByTimers contains the kinds of messages that timers have sent. It is nil if only the table
+	// can tell, which also has the expiries that never happen. Add leaves it out.
+	sentByTimers map[string]bool
 }
 
 // Evidence returns that of a search that is over. It can take a pass, so all processes of a group must call it.
 func (s *Search) Evidence() Evidence {
 	e := s.EvidenceSoFar()
-	e.Expired = s.expiredTimers()
+	e.Expired, e.sentByTimers = s.expiredTimers()
 	return e
 }
 

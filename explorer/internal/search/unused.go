@@ -37,13 +37,20 @@ func (s *Search) Unused(e Evidence) Unused {
 	for _, start := range s.Starts {
 		send(s.Sys.InFlight(start))
 	}
+	maps.DeleteFunc(messages, func(kind string, _ bool) bool { return e.sentByTimers[kind] })
 	exhausted := uint16(s.Sys.ZeroBudgets())
 	for a := range s.Sys.Agents {
-		idleTimers := s.idleTimers(a, e)
+		timers := s.timersOf(a, e)
 		use := func(_ uint32, moves []local.Transition) {
 			for _, tr := range moves {
-				if tr.Spends&exhausted == 0 && !slices.Contains(idleTimers, tr.Action) {
-					delete(actions, tr.Action)
+				hasExpired, isTimer := timers[tr.Action]
+				isIdleTimer := isTimer && !hasExpired
+				if tr.Spends&exhausted != 0 || isIdleTimer {
+					continue
+				}
+				delete(actions, tr.Action)
+				isInEvidence := isTimer && tr.Kind == model.Act && e.sentByTimers != nil
+				if !isInEvidence {
 					send(tr.Sent)
 				}
 			}
@@ -72,14 +79,14 @@ func (s *Search) declaredKinds() map[string]bool {
 	return kinds
 }
 
-// idleTimers returns the names of the timers that have expired neither in the agent with an index,
-// nor in one of its peers.
-func (s *Search) idleTimers(agent int, e Evidence) (names []string) {
-	peer := firstPeer(s.Sys.Model, agent)
+// timersOf returns the timers of the agent with an index, by name. The value says whether that timer
+// has expired, in this agent or in one of its peers.
+func (s *Search) timersOf(agent int, e Evidence) map[string]bool {
+	timers, peer := map[string]bool{}, firstPeer(s.Sys.Model, agent)
 	for _, timer := range Timers(s.Sys.Model) {
-		if timer.Agent == peer && !e.Expired[timer] {
-			names = append(names, timer.Action)
+		if timer.Agent == peer {
+			timers[timer.Action] = e.Expired[timer]
 		}
 	}
-	return names
+	return timers
 }
