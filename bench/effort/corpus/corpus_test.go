@@ -1,7 +1,9 @@
 package main
 
 import (
-	"os"
+	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -20,13 +22,35 @@ func TestEachSystemIsValid(t *testing.T) {
 }
 
 func TestEachTestHasTheResultOfARelease(t *testing.T) {
-	text, err := os.ReadFile("releases.txt")
+	rows, err := parseRows(released)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range names() {
-		if !strings.Contains(string(text), "\n"+name+" ") {
+		if !slices.ContainsFunc(rows, func(r row) bool { return r.name == name }) {
 			t.Errorf("releases.txt lacks %s", name)
+		}
+	}
+}
+
+func TestALostResultFailsTheCheck(t *testing.T) {
+	proved := row{name: "a", seed: 3, passes: true, result: "holds      0.27"}
+	sampled := row{name: "a", seed: 3, passes: true, result: "incomplete 1.01"}
+	failed := row{name: "a", seed: 3}
+	for _, c := range []struct {
+		was, now row
+		says     string
+	}{
+		{proved, proved, "<nil>"},
+		{sampled, proved, "<nil>"},
+		{proved, sampled, "-child a -seed 3"},
+		{sampled, failed, "-child a -seed 3"},
+		{failed, failed, "no passing run"},
+	} {
+		run := func(string, uint64) (row, error) { return c.now, nil }
+		err := check(fmt.Sprintf("The method.\n\n%s\n", c.was), regexp.MustCompile(""), run)
+		if !strings.Contains(fmt.Sprint(err), c.says) {
+			t.Errorf("from %q to %q: the error is %v, want %s", c.was, c.now, err, c.says)
 		}
 	}
 }

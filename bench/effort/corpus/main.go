@@ -2,11 +2,13 @@
 // The weights of the strategies of an effort are judged by it.
 //
 //	go -C bench/effort/corpus run . [-seeds N] [-effort N] [-want right|nothing|no-violation] [-run REGEXP]
+//	go -C bench/effort/corpus run . -check [-run REGEXP]
 //
 // With -want right, each test wants the right verdict of its system. With nothing, it states no verdict, and so searches as the command does.
 // With no-violation, it has Want.NoViolation, so that the test of a broken system should fail. Twins always get the test that the manual recommends.
 //
 // Each test runs in a process of its own, with one worker. releases.txt has the results of the last release.
+// With -check, the command repeats the runs that pass there, and fails if one of these results is lost.
 package main
 
 import (
@@ -31,6 +33,7 @@ var (
 	effort  = flag.Int("effort", 1, "the effort of each test")
 	want    = flag.String("want", "right", "what the tests want: right, nothing or no-violation")
 	pattern = flag.String("run", "", "run only the tests whose names match")
+	checks  = flag.Bool("check", false, "fail if a result in releases.txt is lost")
 	child   = flag.String("child", "", "run the test with this name in this process, and print all its output")
 )
 
@@ -48,44 +51,57 @@ func main() {
 		anyName := func(_, _ string) (bool, error) { return true, nil }
 		testing.Main(anyName, []testing.InternalTest{{Name: "Test", F: runChild}}, nil, nil)
 	}
-	if err := measure(); err != nil {
+	selects, err := regexp.Compile(*pattern)
+	if err != nil {
+		log.Fatal(err)
+	}
+	if *checks {
+		err = check(released, selects, runTest)
+	} else {
+		err = measure(selects)
+	}
+	if err != nil {
 		log.Fatal(err)
 	}
 }
 
-func measure() error {
-	selects, err := regexp.Compile(*pattern)
-	if err != nil {
-		return err
-	}
-	program, err := os.Executable()
-	if err != nil {
-		return err
-	}
+func measure(selects *regexp.Regexp) error {
 	var runs, passes int
 	var seconds float64
 	for _, name := range names() {
 		for n := *seed; n < *seed+*seeds && selects.MatchString(name); n++ {
-			cmd := exec.Command(program, "-child", name, "-seed", strconv.FormatUint(n, 10), "-effort", strconv.Itoa(*effort), "-want", *want)
-			out, err := cmd.Output()
-			if cmd.ProcessState == nil {
+			r, err := runTest(name, n)
+			if err != nil {
 				return err
 			}
-			outcome := "fails"
-			if err == nil {
-				outcome = "passes"
+			runs++
+			seconds += r.seconds
+			if r.passes {
 				passes++
 			}
-			cpu := (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
-			runs++
-			seconds += cpu
-			_, result, _ := strings.Cut(string(out), resultPrefix)
-			result, _, _ = strings.Cut(result, "\n")
-			fmt.Println(strings.TrimSpace(fmt.Sprintf("%-32s seed %d  %-6s %5.1f s  %s", name, n, outcome, cpu, result)))
 		}
 	}
 	fmt.Printf("%d of %d pass, in %.0f CPU s\n", passes, runs, seconds)
 	return nil
+}
+
+// runTest runs a test in a process of its own, and prints its row.
+func runTest(name string, seed uint64) (row, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return row{}, err
+	}
+	cmd := exec.Command(program, "-child", name, "-seed", strconv.FormatUint(seed, 10), "-effort", strconv.Itoa(*effort), "-want", *want)
+	out, err := cmd.Output()
+	if cmd.ProcessState == nil {
+		return row{}, err
+	}
+	_, result, _ := strings.Cut(string(out), resultPrefix)
+	result, _, _ = strings.Cut(result, "\n")
+	cpu := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	r := row{name: name, seed: seed, passes: err == nil, seconds: cpu.Seconds(), result: result}
+	fmt.Println(r)
+	return r, nil
 }
 
 func runChild(t *testing.T) {

@@ -1,0 +1,84 @@
+package main
+
+import (
+	_ "embed"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/caulk-go/caulk/explorer"
+)
+
+//go:embed releases.txt
+var released string
+
+// row is the result of one run of a test, and a line of releases.txt.
+type row struct {
+	name    string
+	seed    uint64
+	passes  bool
+	seconds float64
+	result  string // the line of printResult; empty for twins
+}
+
+func (r row) String() string {
+	outcome := "fails"
+	if r.passes {
+		outcome = "passes"
+	}
+	return strings.TrimSpace(fmt.Sprintf("%-32s seed %d  %-6s %5.1f s  %s", r.name, r.seed, outcome, r.seconds, r.result))
+}
+
+func (r row) isProved() bool { return strings.HasPrefix(r.result, string(explorer.Holds)) }
+
+// parseRows reads a record. Its first paragraph is for people.
+func parseRows(record string) (rows []row, err error) {
+	_, table, _ := strings.Cut(strings.ReplaceAll(record, "\r", ""), "\n\n")
+	for line := range strings.Lines(table) {
+		var r row
+		var outcome string
+		_, err := fmt.Sscanf(line, "%s seed %d %s %f s", &r.name, &r.seed, &outcome, &r.seconds)
+		isKnown := outcome == "passes" || outcome == "fails"
+		if err != nil || !isKnown {
+			return nil, fmt.Errorf("releases.txt has a line that this command has not printed: %q", line)
+		}
+		r.passes = outcome == "passes"
+		_, r.result, _ = strings.Cut(strings.TrimSpace(line), " s  ")
+		rows = append(rows, r)
+	}
+	return rows, nil
+}
+
+// check repeats the selected runs that pass in a record. It returns an error if one fails now, or
+// has lost its proof.
+func check(record string, selects *regexp.Regexp, run func(name string, seed uint64) (row, error)) error {
+	rows, err := parseRows(record)
+	if err != nil {
+		return err
+	}
+	var lost []string
+	runs := 0
+	for _, was := range rows {
+		if !was.passes || !selects.MatchString(was.name) {
+			continue
+		}
+		now, err := run(was.name, was.seed)
+		if err != nil {
+			return err
+		}
+		runs++
+		lacksProof := was.isProved() && !now.isProved()
+		if !now.passes || lacksProof {
+			lost = append(lost, fmt.Sprintf("-child %s -seed %d", was.name, was.seed))
+		}
+	}
+	if runs == 0 {
+		return errors.New("no passing run of releases.txt is selected: correct -run")
+	}
+	if lost != nil {
+		return fmt.Errorf("%d of %d results are lost; to see why, run this command with %s", len(lost), runs, strings.Join(lost, ", or with "))
+	}
+	fmt.Printf("all %d results are kept\n", runs)
+	return nil
+}
