@@ -12,9 +12,10 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-var screenshots = flag.Bool("screenshots", false, "take the screenshots in docs/pictures again")
+var screenshots = flag.Bool("screenshots", false, "take the screenshots in the folder pictures again")
 
-// The pictures of the README and of the docs: see make pictures.
+// TestPictures takes the screenshots of the manual: see make pictures. They are in this module so
+// that users do not download them with the main module.
 func TestPictures(t *testing.T) {
 	if !*screenshots {
 		t.Skip("only with -screenshots")
@@ -50,7 +51,7 @@ func (b *browser) shoot(name string) {
 	if err != nil {
 		b.t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join("..", "..", "docs", "pictures", name), picture, 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join("pictures", name), picture, 0o644); err != nil {
 		b.t.Fatal(err)
 	}
 }
