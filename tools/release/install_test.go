@@ -23,6 +23,40 @@ const scratchVersion = "v1.999.0"
 // maxSize limits the bytes of the files in a module, which every user downloads and keeps.
 const maxSize = 12_000_000
 
+// TestModuleSizes applies maxSize to the checkout, without the cost of an installation. It counts
+// the files that Git does not ignore.
+func TestModuleSizes(t *testing.T) {
+	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
+		t.Skip("only Git can tell the files of a module from the results of builds")
+	}
+	dirs, err := Published(root)
+	check(t, err)
+	for _, dir := range dirs {
+		folder := filepath.Join(root, dir)
+		inModule, err := modzip.CheckDir(folder)
+		check(t, err)
+		inGit := shell{dir: folder}.run(t, "git ls-files -z --cached --others --exclude-standard")
+		size := 0
+		for name := range strings.SplitSeq(inGit, "\x00") {
+			if slices.Contains(inModule.Valid, filepath.Join(folder, name)) {
+				size += len(read(t, folder, name))
+			}
+		}
+		checkSize(t, path.Join(Module, dir), size)
+	}
+}
+
+func checkSize(t *testing.T, modulePath string, size int) {
+	t.Helper()
+	t.Logf("%s has %d bytes", modulePath, size)
+	if size == 0 {
+		t.Error("no file was counted")
+	}
+	if size > maxSize {
+		t.Errorf("the limit is %d bytes: move large test data into a module in tools", maxSize)
+	}
+}
+
 // source is a place from which the go command gets caulk.
 type source struct {
 	env     []string
@@ -153,11 +187,7 @@ func firstTest(t *testing.T, from source, dir string) shell {
 	if strings.Contains(user.run(t, "go mod graph"), "chromedp") {
 		t.Error("users inherit chromedp, which only tools/browser may require")
 	}
-	size := sizeOf(t, user.run(t, "go list -m -f {{.Dir}} "+modulePath))
-	t.Logf("%s has %d bytes", modulePath, size)
-	if size > maxSize {
-		t.Errorf("the limit is %d bytes: move large test data into a module in tools", maxSize)
-	}
+	checkSize(t, modulePath, sizeOf(t, user.run(t, "go list -m -f {{.Dir}} "+modulePath)))
 	user.mustPass(t)
 	return user
 }
