@@ -34,7 +34,7 @@ FOREIGN = $(filter ./examples/%,$(NESTED))
 OWN = $(filter-out $(FOREIGN) ./tools/browser ./service/pgdb,$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
-NIGHTLY := references parallel race postgres newgo newest cross weakhash installable foreign systems workers bugs compared quint crowd released
+NIGHTLY := references race postgres newgo newest cross weakhash installable foreign systems workers bugs compared quint crowd released
 
 # The slowest long tests. CI runs them only in their quick form, if they have one.
 SLOWEST := Table PathsOfAllAlgorithms DrawingsOfLabelsLeaveTheStatus GroupOfAlgorithms SameReportWhateverTheWorkers MaxMemory \
@@ -68,7 +68,7 @@ steps = @printf '%s\n' $(2) | xargs -P $(1) -n 1 .ci/step make
 # eachModule runs the quick tests of some modules. A test of a service uses one core, so two modules run at a time.
 eachModule = @printf '%s\n' $(1) | xargs -P 2 -I {} .ci/step go -C {} $(TEST) -timeout 20m ./...
 
-.PHONY: help check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade require record release test browser update pictures clicks bench compare diagrams pages
+.PHONY: help check static tests nightly $(NIGHTLY) parts fmt vet rules purity staticcheck modules nested controlled uses upgrade require record release parallel test browser update pictures clicks bench compare diagrams pages
 .NOTPARALLEL: # two cores are soon busy, and output that is mixed is hard to read
 
 # A target with ### is one of the few that a contributor needs first.
@@ -86,7 +86,7 @@ static: ### the checks that only read the code
 # Each of the first steps mostly uses one core. The others run alone, because they have tests with real clocks.
 tests: ## the other checks, without the quick tests of the main module
 	$(call steps,2,upgrade nested controlled uses)
-	$(call steps,1,test browser)
+	$(call steps,1,parallel test browser)
 
 nightly: ### the checks that are too slow for every change
 	$(call steps,1,$(NIGHTLY))

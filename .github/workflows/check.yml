@@ -11,7 +11,7 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 70 # .ci/run may take 60
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
