@@ -79,6 +79,40 @@ func observeWiped(s subject, _ facts) facts {
 	return found
 }
 
+var queuedValue = regexp.MustCompile(`queued\d`)
+
+// observeSealed opens the folders of a store whose first node was stopped with three puts queued
+// for the third. No timer expires and no client asks, so only the stored queues can deliver the
+// puts. No node may report a loss.
+func observeSealed(s subject, _ facts) facts {
+	s.unpackNodes()
+	nodes := s.nodes("mark7", "1h", "--network", "fifo")
+	state := ""
+	polls := time.Tick(100 * time.Millisecond)
+	for start := time.Now(); !strings.Contains(state, "queued2") && time.Since(start) < patience; {
+		<-polls
+		_, status := nodes[2].ask("GET /status")
+		state = decode[struct{ State string }](s.t, status).State
+	}
+	arrived := queuedValue.FindAllString(state, -1)
+	slices.Sort(arrived)
+	found := facts{"the puts at node 3": fmt.Sprint(slices.Compact(arrived))}
+	for i, node := range nodes {
+		_, status := node.ask("GET /status")
+		faults := decode[struct{ Unchecked []string }](s.t, status).Unchecked
+		found[fmt.Sprint("the unchecked faults of node ", i+1)] = fmt.Sprint(faults)
+	}
+	return found
+}
+
+// observeQueues runs a test that opens the records of a user's storage, which have messages in an
+// inbox and in a link.
+func observeQueues(s subject, _ facts) facts {
+	user := s.keptUser("queues")
+	s.lend(filepath.Join(user.dir, "testdata"))
+	return user.passingTests(".")
+}
+
 // observePackedStore is observeLargeStore for files that are packed with gzip.
 func observePackedStore(s subject, _ facts) facts {
 	s.unpackNodes()

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"strings"
 )
@@ -9,7 +10,7 @@ import (
 var (
 	entryOfIndex = regexp.MustCompile(`(?m)^(failed|unread|unknown|passed): (\S+)`)
 	kindOfCaveat = regexp.MustCompile(`(?m)^Caveat \(([a-z-]+)\)`)
-	verdictWord  = regexp.MustCompile(`\b(violated|holds|is fixed)\b`)
+	verdictWord  = regexp.MustCompile(`\b(violated|holds|is fixed|incomplete)\b`)
 )
 
 // observeIndex returns the result that caulk show gives to each check in a folder of artifacts.
@@ -24,15 +25,51 @@ func observeIndex(s subject, _ facts) facts {
 
 // observeRecorded returns what caulk show prints of each stored report, apart from its wording.
 func observeRecorded(s subject, _ facts) facts {
-	return s.openEach("*.json", func(file string) string {
+	found := facts{}
+	for _, file := range glob(s.t, s.dir, "*.json") {
+		name := filepath.Base(file)
 		text := s.mustCaulk("show", file).stdout
 		var caveats []string
 		for _, caveat := range kindOfCaveat.FindAllStringSubmatch(text, -1) {
 			caveats = append(caveats, caveat[1])
 		}
 		hasStory := stepOfStory.MatchString(text) && !strings.Contains(text, "only the moves")
-		return fmt.Sprintf("%s, caveats %v, %d steps, story %t", verdictWord.FindString(text), caveats, len(stepOfStory.FindAllString(text, -1)), hasStory)
-	})
+		found[name] = fmt.Sprintf("%s, caveats %v, %d steps, story %t", verdictWord.FindString(text), caveats, len(stepOfStory.FindAllString(text, -1)), hasStory)
+		for _, detail := range s.shownDetails(file, text) {
+			found[name+" "+detail] = "shown"
+		}
+	}
+	return found
+}
+
+var earlierMove = regexp.MustCompile(`\bmove \d+`)
+
+// shownDetails names the optional parts of a stored report that are in the output of caulk show:
+// the texts of caveats, why a property is open, and the earlier move to which a step refers.
+func (s subject) shownDetails(file, output string) (details []string) {
+	stored := decode[struct {
+		Caveats    []struct{ Kind, Text string }
+		Properties []struct {
+			Name    string
+			WhyOpen string `json:"why_open"`
+		}
+	}](s.t, read(s.t, file))
+	for _, c := range stored.Caveats {
+		if strings.Contains(output, c.Text) {
+			details = append(details, "the text of the caveat "+c.Kind)
+		}
+	}
+	for _, p := range stored.Properties {
+		if p.WhyOpen != "" && strings.Contains(output, p.WhyOpen) {
+			details = append(details, fmt.Sprintf("why %q is open", p.Name))
+		}
+	}
+	for _, step := range stepOfStory.FindAllStringSubmatch(output, -1) {
+		for _, move := range earlierMove.FindAllString(step[2], -1) {
+			details = append(details, fmt.Sprintf("step %s refers to %s", step[1], move))
+		}
+	}
+	return details
 }
 
 // observeShop runs tests that open a path as plain Go and checkpoints with caveats, and a generated test, which must fail.

@@ -94,6 +94,15 @@ func observeTraces(s subject, _ facts) facts {
 	return s.openEach("*", func(dir string) string { return s.fields(s.caulk("validate --json -", dir), "verdict", "steps") })
 }
 
+// observeNotedTraces validates traces whose notes depend on the fields has_queues and tick.
+func observeNotedTraces(s subject, _ facts) facts {
+	return s.openEach("*", func(dir string) string {
+		r := s.mustCaulk("validate --json -", dir)
+		notes := decode[struct{ Notes []any }](s.t, r.stdout).Notes
+		return fmt.Sprintf("%s, notes %d", s.fields(r, "verdict", "steps"), len(notes))
+	})
+}
+
 // observeShards merges the stored reports of the shards of one search.
 func observeShards(s subject, _ facts) facts {
 	r := s.mustCaulk("merge --quiet --json -", glob(s.t, s.dir, "*.json")...)
