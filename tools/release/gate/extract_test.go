@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -23,16 +24,24 @@ const userModule = "example.org/released"
 // verdicts, and their helpers.
 const userCode = `(?:[a-z/]+/)?(?:examples|internal/(?:testonly/)?(?:cases|reference/threads)|internal/longtest)\b`
 
+// libraries matches the internal packages that tests use as tools, for example to print a value.
+// They import nothing else of caulk, so the tests get the release's copy.
+const libraries = `(?:internal/(?:values/(?:canonical|patch|treap)|sys/authority)|service/redisdb/internal/resp)\b`
+
 var (
+	libraryFolder  = regexp.MustCompile(`^` + libraries)
+	toolFolder     = regexp.MustCompile(`^(?:bench|cmd|tools)/`)
 	userFolder     = regexp.MustCompile(`^` + userCode)
-	userImport     = regexp.MustCompile(regexp.QuoteMeta(module) + `(/` + userCode + `)`)
+	userImport     = regexp.MustCompile(regexp.QuoteMeta(module) + `(/` + userCode + `|/` + libraries + `)`)
 	internalImport = regexp.MustCompile(`(?m)^(?:import|\t)[\w .]*"` + regexp.QuoteMeta(module) + `\S*/internal/\S*"$`)
 	externalTest   = regexp.MustCompile(`(?m)^package \w+_test$`)
+	packageClause  = regexp.MustCompile(`(?m)^package \w+$`)
+	testFunction   = regexp.MustCompile(`(?m)^func (Test\w*)\(\w* ?\*testing\.T\)`)
 )
 
 // extractTests turns the source of a release, in the subject's folder, into modules of a user. It
-// keeps userCode, the external tests of public packages, and all data. It returns the folders that
-// have tests, in order.
+// keeps userCode, libraries, the tests of public packages, and all data. It returns the folders
+// that have tests, in order.
 func (s subject) extractTests() (dirs []string) {
 	check(s.t, fs.WalkDir(os.DirFS(s.dir), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
@@ -45,9 +54,8 @@ func (s subject) extractTests() (dirs []string) {
 			return nil
 		}
 		file := filepath.Join(s.dir, name)
-		text := read(s.t, file)
-		isPublicTest := externalTest.MatchString(text) && !strings.Contains(name, "internal/")
-		if d.Name() != "go.mod" && !isPublicTest && !userFolder.MatchString(name) {
+		text, isKept := asUserFile(name, read(s.t, file))
+		if !isKept {
 			return os.Remove(file)
 		}
 		if strings.HasSuffix(name, "_test.go") {
@@ -59,6 +67,37 @@ func (s subject) extractTests() (dirs []string) {
 	}))
 	slices.Sort(dirs)
 	return slices.Compact(dirs)
+}
+
+// asUserFile returns the text of a release's go.mod or Go file for use outside of caulk, and
+// reports whether the tests keep the file.
+func asUserFile(name, text string) (_ string, isKept bool) {
+	switch {
+	case path.Base(name) == "go.mod" || userFolder.MatchString(name):
+		return text, true
+	case !strings.HasSuffix(name, "_test.go"):
+		return text, libraryFolder.MatchString(name)
+	case strings.Contains(name, "internal/"):
+		return "", false
+	case externalTest.MatchString(text):
+		// Most tests of explorer use this test-only form of Explore, only to save time.
+		return strings.ReplaceAll(text, "explorer.ExploreCopies(", "explorer.Explore("), true
+	case toolFolder.MatchString(name):
+		return "", false
+	}
+	// A test within a public package gets the exported names of that package by a dot import.
+	end := packageClause.FindStringIndex(text)[1]
+	return fmt.Sprintf("%s; import . %q%s", text[:end], path.Join(module, path.Dir(name)), text[end:]), true
+}
+
+// declaredTests returns the names of the test functions in the subject's folder.
+func (s subject) declaredTests() (names []string) {
+	for _, file := range matches(s.t, s.dir, "*_test.go") {
+		for _, match := range testFunction.FindAllStringSubmatch(read(s.t, file), -1) {
+			names = append(names, match[1])
+		}
+	}
+	return names
 }
 
 // importing returns the subject with a version, which the module of its folder now imports.

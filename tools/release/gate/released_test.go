@@ -12,7 +12,7 @@ import (
 )
 
 // lastReleases are the releases whose source the tests take from the Git history.
-var lastReleases = []string{"df836cc7", "7cd03fe7"}
+var lastReleases = []string{"7cd03fe7", "d0b67764"}
 
 var withHistory = flag.Bool("history", false, "run the tests that need the source of the last releases")
 
@@ -56,6 +56,7 @@ var (
 
 // TestReleasedTests runs those tests of the last releases that use only the public API with this
 // checkout. The tests whose verdicts differ must be exactly those in the release's verdicts.txt.
+// It prints how many tests it compares and drops, and demands the numbers in minimumsFile.
 // There is a subtest for each run of a package, such as b6f0cc2/check:examples:races.
 func TestReleasedTests(t *testing.T) {
 	now := newVersion(t, *checkout)
@@ -69,15 +70,25 @@ func TestReleasedTests(t *testing.T) {
 			if file := filepath.Join(releases, release, "verdicts.txt"); exists(file) {
 				listed = readFacts(t, file)
 			}
+			minimums := readFacts(t, minimumsFile)
+			var total tally
 			compare := func(runner, dir string) {
 				name := runner + ":" + strings.ReplaceAll(dir, "/", ":")
 				reasons := listed.take(name + " ")
 				hanging := slices.Sorted(maps.Keys(reasons.take("skip ")))
+				minimum := minimums[name]
+				delete(minimums, name)
 				t.Run(name, func(t *testing.T) {
 					s := subject{now, t, filepath.Join(user.dir, dir)}
-					for _, problem := range unexplained(s.differences(old, user.dir, runner, hanging), reasons) {
+					changed, count := s.differences(old, user.dir, runner, hanging)
+					total.add(count)
+					if count.dropped > 0 {
+						count.print(release + "/" + name)
+					}
+					for _, problem := range unexplained(changed, reasons) {
 						t.Error(problem)
 					}
+					check(t, count.meets(minimum))
 				})
 			}
 			for _, dir := range slices.DeleteFunc(user.extractTests(), presentation.MatchString) {
@@ -85,6 +96,10 @@ func TestReleasedTests(t *testing.T) {
 				if controlled.MatchString(dir) {
 					compare("check", dir)
 				}
+			}
+			total.print(release)
+			for _, name := range slices.Sorted(maps.Keys(minimums)) {
+				t.Errorf("%s has a minimum in %s, but no tests", name, minimumsFile)
 			}
 			for _, problem := range unexplained(nil, listed) {
 				t.Error(problem)
@@ -106,18 +121,29 @@ func (f facts) take(prefix string) facts {
 }
 
 // differences returns the tests of the subject's folder whose verdict differs from that with their
-// release. Only those that do not pass today are run with the release.
-func (s subject) differences(old version, userRoot, runner string, skipped []string) map[string]testRun {
+// release, and counts all tests. Only those that do not pass today are run with the release.
+func (s subject) differences(old version, userRoot, runner string, skipped []string) (map[string]testRun, tally) {
+	declared := s.declaredTests()
 	s.importing(s.version, userRoot).prune()
+	kept := s.declaredTests()
+	dropped := slices.DeleteFunc(declared, func(name string) bool { return slices.Contains(kept, name) })
+	if len(dropped) > 0 {
+		s.t.Logf("these tests need internal code: %v", dropped)
+	}
 	today := s.runTests(runner, skipped)
 	passed := topLevel(today, "pass")
-	if len(topLevel(today, "fail", "skip")) == 0 {
-		s.t.Logf("%d tests pass", len(passed))
-		return nil
+	var before map[string]testRun
+	if len(topLevel(today, "fail", "skip")) > 0 {
+		before = s.importing(old, userRoot).runTests(runner, slices.Concat(skipped, passed))
 	}
-	before := s.importing(old, userRoot).runTests(runner, slices.Concat(skipped, passed))
-	s.t.Logf("%d tests pass; these do not pass with the release: %v", len(passed), topLevel(before, "fail", "skip"))
-	return changedVerdicts(before, today)
+	failing := topLevel(before, "fail")
+	s.t.Logf("%d tests pass; these also fail with the release: %v", len(passed), failing)
+	return changedVerdicts(before, today), tally{
+		compared: len(passed) + len(topLevel(before, "pass")),
+		dropped:  len(dropped),
+		skipped:  len(skipped) + len(topLevel(before, "skip")),
+		failing:  len(failing),
+	}
 }
 
 // runTests runs the tests of the subject's folder, except some. A test that panics ends the binary,
