@@ -39,7 +39,7 @@ NIGHTLY := references race postgres newgo newest cross weakhash installable fore
 # The slowest long tests. CI runs them only in their quick form, if they have one.
 SLOWEST := Table PathsOfAllAlgorithms DrawingsOfLabelsLeaveTheStatus GroupOfAlgorithms SameReportWhateverTheWorkers MaxMemory \
 	EngineAgreesOnEveryAlgorithm ReducedRandomSystems ReducedAgreesWithTheReference SymmetryAgreesWithTheReference SymmetryOfTheAlgorithms \
-	RandomShifts RandomChoices RandomEfforts RandomSymbolic RandomSimplerProofs NoBrokenAlgorithmIsProved ProofsAtRealSize RaftWithRivalLeaders RandomHuntsOfRuns RandomLoopsWithGrowth RandomStops RandomDeadMessages \
+	RandomShifts RandomChoices RandomEfforts RandomSymbolic RandomSimplerProofs ProofsAtRealSize RandomHuntsOfRuns RandomLoopsWithGrowth RandomStops RandomDeadMessages \
 	RandomEnvironmentsBreadthFirst HuntsRaiseNoAlarmAboutRuns ShiftsFindConstants RandomSystems RandomRefinements \
 	Soak Protocols DrawingsLeaveTheStatus DrawingsOfAllAlgorithms FiguresOfAllAlgorithms SampledViolations \
 	EveryAlgorithmRuns Shortcuts SparseAgreesWithTheReference ThreeNodesAndThreeActions NewClustersAndLatePackets MutationRecipe
