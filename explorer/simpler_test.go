@@ -187,7 +187,12 @@ func TestNoBrokenAlgorithmIsProved(t *testing.T) {
 		t.Run(a.Name, func(t *testing.T) {
 			t.Parallel()
 			sys := made(t, a.Name, model.Config{}).WithFaults()
-			broken := explore(t, sys, explorer.Options{Effort: 1, CheapLabels: true}).Violation
+			// The effort limits this search. On a busy machine it outlasts the minute of explore.
+			first, err := explorer.ExploreCopies(t.Context(), sys, explorer.Options{Effort: 1, CheapLabels: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			broken := first.Violation
 			if broken == nil { // it needs another fault
 				t.Skip()
 			}
