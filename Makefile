@@ -34,7 +34,7 @@ FOREIGN = $(filter ./examples/%,$(NESTED))
 OWN = $(filter-out $(FOREIGN) ./tools/browser ./service/pgdb,$(NESTED))
 
 # The parts of make nightly. .github/workflows/nightly.yml has a job for each.
-NIGHTLY := references race postgres newgo newest cross weakhash installable foreign systems workers bugs compared quint crowd released
+NIGHTLY := references race postgres newgo newest cross weakhash installable foreign systems workers bugs corpus compared quint crowd released
 
 # The slowest long tests. CI runs them only in their quick form, if they have one.
 SLOWEST := Table PathsOfAllAlgorithms DrawingsOfLabelsLeaveTheStatus GroupOfAlgorithms SameReportWhateverTheWorkers MaxMemory \
@@ -157,6 +157,9 @@ systems: ## etcd, NATS, libp2p and the brokers run under sim as they are
 
 bugs: ## the searches of services and clusters find each known bug as often as bench/bugs.txt demands
 	bench/bugs.sh
+
+corpus: ## efforts still decide what the last release has decided in bench/effort/corpus
+	go -C bench/effort/corpus run . -check
 
 compared: ## caulk agrees with a real Redis server, and with SPIN and Rumur
 	CAULK_LONG=1 go -C service/redisdb $(TEST) ./internal/engine
