@@ -10,9 +10,9 @@ import (
 	"github.com/caulk-go/caulk/model"
 )
 
-// guarded returns a twin whose client sends a message that is ignored, and then a request. Its server
-// must not answer before it has passed a check. It answers after some requests, and some checks in
-// a row. Other agents make the system too large for anything but a proof on a set.
+// guarded returns a twin whose client sends a message that is ignored, and then a request. Its
+// server must not answer before it has passed a check. It answers after some requests, and some
+// checks in a row. Other agents make the system too large for anything but a proof on a set.
 func guarded(requests, checks int) explorer.Twin {
 	type message = model.Message[any]
 	type server struct {
@@ -86,7 +86,8 @@ func TestAFixIsCreditedOnlyWithWhatItDoesInItsOwnSystem(t *testing.T) {
 	}
 }
 
-// The broken twin starts again for each search of the comparison. An interrupt comes at each in turn.
+// The broken twin starts again for each search of the comparison. An interrupt comes at each
+// start in turn.
 func TestAnUnfinishedComparisonShowsNoFix(t *testing.T) {
 	for limit := 1; ; limit += 2 { // each search calls Fresh twice
 		ctx, cancel := context.WithCancel(t.Context())

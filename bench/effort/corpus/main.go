@@ -8,7 +8,7 @@
 // With no-violation, it has Want.NoViolation, so that the test of a broken system should fail. Twins always get the test that the manual recommends.
 //
 // Each test runs in a process of its own, with one worker. releases.txt has the results of the last release.
-// With -check, the command repeats the runs that pass there, and fails if one of these results is lost.
+// With -check, the command repeats the runs that pass there, and fails if a result is lost.
 package main
 
 import (

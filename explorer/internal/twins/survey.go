@@ -126,7 +126,8 @@ func (v *survey) follow(path hunt.Script) {
 }
 
 // followHints looks for paths to the open goals in over-approximations, and follows them in the
-// twin. That finds an activity which is too deep for a search breadth first, and too rare for a hunt.
+// twin. That finds an activity which is too deep for a search breadth first, and too rare for a
+// hunt.
 func (v *survey) followHints(goals func() []func(search.Activity) bool, work search.Work) {
 	systems := effort.OverApproximations(v.sys)
 	for _, sys := range systems {

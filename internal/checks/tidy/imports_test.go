@@ -165,7 +165,7 @@ var importsOnly = map[string][]string{
 
 	"runner": {"model", "internal/printable", "internal/sys/hostname", "internal/call", "internal/values/canonical", "internal/agent/machine", "internal/agent/unchecked", "internal/values/patch", "internal/sys/wholefile", "internal/textfile", "trace"},
 	"scenario": {"model", "internal/printable", "trace", "internal/walk", "internal/agent/renamed", "internal/show/timeouts", "internal/agent/smaller", "internal/harness/recheck", "explorer", "internal/show/caveats", "internal/show/knob", "internal/show/wording", "internal/show/digraph", "internal/show/reported", "internal/harness/outcome",
-		"internal/servicetest", "internal/harness/source", "internal/show/steps", "internal/show/chart", "internal/show/viewer", "internal/sys/wholefile", "internal/show/digraph"},
+		"internal/servicetest", "internal/harness/source", "internal/show/steps", "internal/show/chart", "internal/show/viewer", "internal/sys/wholefile", "internal/sys/sweeps", "internal/show/digraph"},
 	"graphviz": {"explorer", "internal/show/digraph", "internal/show/layout", "internal/show/raster"},
 
 	"internal/show/digraph": {"model", "internal/printable", "internal/show/figure", "explorer"},
