@@ -93,10 +93,7 @@ func (r *reporter) assemble() (*Report, error) {
 	}
 	report.Assumptions = append(report.Assumptions, d.Assumptions...)
 	report.Notes = append(report.Notes, slices.Concat(d.Notes, plainNotes, sweeps.Notes(r.Ctx))...)
-	if d.NeverHappened != "" {
-		report.NeverHappened = d.NeverHappened
-		report.Notes = append(report.Notes, d.NeverHappened)
-	}
+	report.NeverHappened = d.NeverHappened
 	r.addCosts(report)
 	return report, nil
 }

@@ -59,7 +59,7 @@ type Report struct {
 	// NeverHappened names the kinds of model.System.Bodies that no run sends, and the actions that
 	// are never possible. A property may hold only because of that. It is set only in a Complete
 	// report without a Violation. It can lack a kind that only a simpler system sends, or only a
-	// fault that the budgets or assumptions exclude. Notes has the same text. Its wording can change.
+	// fault that the budgets or assumptions exclude. Its wording can change.
 	NeverHappened string `json:"never_happened,omitempty"`
 
 	// Symmetry contains the classes of agents that the search has exchanged, or nil; see Options.Symmetry. All counts

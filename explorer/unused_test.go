@@ -1,7 +1,6 @@
 package explorer_test
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/caulk-go/caulk/explorer"
@@ -17,8 +16,8 @@ func TestHoldsNamesTheMessagesThatAreNeverSent(t *testing.T) {
 		"depth first":   explore(t, sys, explorer.Options{Search: explorer.DFS}),
 		"a proof":       spend(t, sys, explorer.Options{Depth: new(2)}, 40*littleWork, only(effort.SymbolicSearch)),
 	} {
-		if r.Verdict != explorer.Holds || r.Caveats != nil || r.NeverHappened != note || !slices.Contains(r.Notes, note) {
-			t.Errorf("%s: %s, with the caveats %v and the notes %q", name, r.Verdict, r.Caveats, r.Notes)
+		if r.Verdict != explorer.Holds || r.Caveats != nil || r.NeverHappened != note {
+			t.Errorf("%s: %s, with the caveats %v and the note %q", name, r.Verdict, r.Caveats, r.NeverHappened)
 		}
 	}
 	for name, r := range map[string]*explorer.Report{
@@ -60,7 +59,7 @@ func TestAMoveBeyondItsBudgetNeverHappens(t *testing.T) {
 		receive: func(int, model.Message[any]) (int, []model.Message[any]) { return 1, nil },
 	}))
 	if r := swept(t, sys); r.Verdict != explorer.Holds || r.NeverHappened != "" {
-		t.Errorf("after a sweep, the system is %s, with the notes %q", r.Verdict, r.Notes)
+		t.Errorf("after a sweep, the system is %s, with the note %q", r.Verdict, r.NeverHappened)
 	}
 }
 

@@ -11,9 +11,9 @@ import (
 func TestWhatNeverHappenedStandsBesideTheVerdict(t *testing.T) {
 	const note = "messages never sent: Accept"
 	for _, v := range []explorer.Verdict{explorer.Holds, explorer.Untested} {
-		result := Of(&explorer.Report{Verdict: v, NeverHappened: note, Notes: []string{note}}, Reader{})
-		if !slices.Contains(result.Grounds(), "Note: "+note) || result.Notes != nil {
-			t.Errorf("%s: the grounds are %q, and the other notes %q", v, result.Grounds(), result.Notes)
+		result := Of(&explorer.Report{Verdict: v, NeverHappened: note}, Reader{})
+		if !slices.Contains(result.Grounds(), "Note: "+note) {
+			t.Errorf("%s: the grounds are %q", v, result.Grounds())
 		}
 	}
 }

@@ -65,7 +65,7 @@ func (r Result) Summary() []string { return slices.Concat([]string{r.Headline}, 
 func notes(r *explorer.Report, reader knob.Reader) (lines []string) {
 	for _, note := range caveats.Others(r, r.Notes) {
 		line := printable.Line("Note: " + reader.Own(strings.TrimPrefix(note, "note: "))) // as a service begins some
-		if note != r.NeverHappened && !slices.Contains(lines, line) {                     // that note is among the premises
+		if !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}
 	}
