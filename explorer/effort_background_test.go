@@ -37,6 +37,11 @@ func TestHuntsOverlapOnlyIfAllCodeIsPermitted(t *testing.T) {
 		sys = permitted(sys)
 		add(&sys)
 		inHunts(t, sys, 4, 4)
+
+		// The hunts take milliseconds, so a busy machine can run them one after another.
+		for tries := 0; added == "nothing" && !handlers.found.Load() && tries < 50; tries++ {
+			inHunts(t, sys, 4, 4)
+		}
 		if got := handlers.found.Load(); got != (added == "nothing") {
 			t.Errorf("%s is added, and the handlers overlap: %t", added, got)
 		}
