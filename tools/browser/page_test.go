@@ -77,6 +77,15 @@ func TestPage(t *testing.T) {
 	b.script("document.querySelectorAll('#diagram .node')[1].dispatchEvent(new MouseEvent('click'))")
 	b.moves(1)
 
+	// An answer that breaks off is an error, although its status is OK.
+	b.script(`import("./kit.js").then(({ ask }) => {
+		const real = window.fetch;
+		window.fetch = async () => new Response("{");
+		ask("diagram", {}).catch((e) => { window.refusal = e.message; });
+		window.fetch = real;
+	})`)
+	b.until("window.refusal === 'the server did not answer as expected'")
+
 	// A node of the diagram of labels leads to its label, and is then in sight.
 	b.graph("labels")
 	const node = "[...document.querySelectorAll('#diagram .node')].find((n) => n.querySelector('title').textContent === 'I1I1I1')"

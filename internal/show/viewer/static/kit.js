@@ -27,7 +27,10 @@ export async function ask(what, position, extra, signal) {
     body: JSON.stringify({ Flags: position.flags, Start: position.start, Path: position.path, Run: position.run, AsPlainGo: position.plain || undefined, ...extra }),
     signal,
   });
-  const answer = await response.json().catch(() => ({ error: "the server did not answer as expected" }));
+  const answer = await response.json().catch(() => {
+    // An aborted request can end here with the status OK, and no caller may cache that as an answer.
+    throw new Error("the server did not answer as expected");
+  });
   if (!response.ok) throw Object.assign(new Error(answer.error || response.statusText), answer);
   return answer;
 }
