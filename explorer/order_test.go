@@ -12,8 +12,13 @@ import (
 // but other tickets in its fifth call, as a range over that map could. Before that, it sends some
 // batches to the third agent, each in a fixed order.
 func flushing(network model.Network, batches [][]ticket, rarely ...ticket) model.System {
+	return flushingFrom[map[int]bool](network, batches, rarely...)
+}
+
+// flushingFrom is flushing with another type in place of the map.
+func flushingFrom[P any](network model.Network, batches [][]ticket, rarely ...ticket) model.System {
 	type outbox struct {
-		Pending map[int]bool
+		Pending P
 		Steps   int
 	}
 	calls := 0
@@ -61,6 +66,8 @@ func TestARareResultOfARepeatedCallCounts(t *testing.T) {
 		"after many other sizes":    {flushing(model.Fifo, sizes, ticket{2}, ticket{1}), reordered},
 		"after many other contents": {flushing(model.Fifo, contents, ticket{2}, ticket{1}), reordered},
 		"after the same size":       {flushing(model.Fifo, [][]ticket{{{3}, {4}}}, ticket{2}, ticket{1}), reordered},
+		"without a map in any type": {flushingFrom[[]int](model.Fifo, nil, ticket{2}, ticket{1}), reordered},
+		"a sorted slice":            {flushingFrom[[]int](model.Fifo, nil, ticket{1}, ticket{2}), ""},
 		"another message":           {flushing(model.Bag, nil, ticket{1}, ticket{3}), "a different result"},
 	} {
 		_, err := explorer.ExploreCopies(t.Context(), c.sys, explorer.Options{Depth: new(35), CheapLabels: true})

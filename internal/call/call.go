@@ -128,7 +128,7 @@ func New(sys *model.System, limit time.Duration) (*Caller, error) {
 		caller.nodes = append(caller.nodes, n)
 	}
 	caller.Prober = NewProber(c, ids)
-	caller.orders = newOrders(sys, caller.bound)
+	caller.orders = newOrders(sys)
 	caller.encoder = encoder{values: &caller.values, sys: sys}
 	return caller, nil
 }

@@ -65,7 +65,7 @@ const (
 	// A map with two entries has its rarer order once in eight. So many repetitions miss that less than once in ten million.
 	orderRepetitions = 128
 
-	mostOrderTests = 32 // of each grain; so all tests cost about as many calls as alwaysChecked
+	mostOrderTests = 32 // of each quota, which then costs about as many calls as alwaysChecked
 )
 
 // orders knows which handlers send in the order of a map. A Caller shares it with its forks.
@@ -75,7 +75,7 @@ type orders struct {
 	mu       sync.Mutex
 	varies   map[handler]variation
 	isTested map[sending]bool
-	tests    [grains]int
+	tests    map[quota]int
 }
 
 type handler struct {
@@ -87,8 +87,15 @@ type handler struct {
 type sending struct {
 	handler
 	messages, bytes int
-	grain           grain
-	content         string // only with the grain byContent
+	quota
+	content string // only with the grain byContent
+}
+
+// quota names the sendings that share mostOrderTests. An agent whose types have a map is more likely
+// to range over one, so the others must not use up its tests.
+type quota struct {
+	grain  grain
+	hasMap bool
 }
 
 // grain says how a sending tells the branches of a handler apart. The order in a queue can change a
@@ -101,13 +108,17 @@ const (
 	bySize grain = iota
 	bySizeInQueue
 	byContent
-	grains
 )
 
-// sendingsOf returns the sendings that stand for some messages of a handler.
-func sendingsOf(n model.Network, h handler, sent []Envelope) []sending {
-	s := sending{handler: h, messages: len(sent), bytes: sizeOf(sent)}
+// sendingsOf returns the sendings that stand for some messages of a handler, if they are worth a
+// test. Any handler can build a map of its own, so an order that can change a verdict always is.
+func (o *orders) sendingsOf(n model.Network, h handler, sent []Envelope) []sending {
+	hasMap := o.hasMaps[h.agent-1]
+	s := sending{handler: h, messages: len(sent), bytes: sizeOf(sent), quota: quota{bySize, hasMap}}
 	if !sharesQueue(n, sent) {
+		if !hasMap {
+			return nil
+		}
 		return []sending{s}
 	}
 	s.grain = bySizeInQueue
@@ -115,7 +126,7 @@ func sendingsOf(n model.Network, h handler, sent []Envelope) []sending {
 	for _, m := range sorted(model.Bag, sent) {
 		content.WriteString(m.Body)
 	}
-	return []sending{s, {handler: h, grain: byContent, content: content.String()}}
+	return []sending{s, {handler: h, quota: quota{byContent, hasMap}, content: content.String()}}
 }
 
 // sharesQueue reports whether two different messages enter the same queue.
@@ -132,12 +143,12 @@ func sharesQueue(n model.Network, sent []Envelope) bool {
 	return false
 }
 
-func newOrders(sys *model.System, isBound []bool) *orders {
-	o := &orders{varies: map[handler]variation{}, isTested: map[sending]bool{}}
-	for i, n := range sys.Agents {
+func newOrders(sys *model.System) *orders {
+	o := &orders{varies: map[handler]variation{}, isTested: map[sending]bool{}, tests: map[quota]int{}}
+	for _, n := range sys.Agents {
 		seen := map[reflect.Type]bool{}
 		hasMap := containsMap(n.StateType(), seen) || containsMap(n.BodyType(), seen) || containsMap(audit.AgentType(n), seen)
-		o.hasMaps = append(o.hasMaps, hasMap && !isBound[i]) // the calls of a library are too slow to repeat so often
+		o.hasMaps = append(o.hasMaps, hasMap)
 	}
 	return o
 }
@@ -158,9 +169,6 @@ func containsMap(t reflect.Type, seen map[reflect.Type]bool) bool {
 	return false
 }
 
-// canVary reports whether an agent, which can be 0, is worth a test.
-func (o *orders) canVary(agent model.ID) bool { return agent > 0 && o.hasMaps[agent-1] }
-
 // fix sorts the messages of those outcomes of a call whose order is left to chance. again repeats
 // the call. It returns an error if the system can tell the new result from the first, and so does
 // fix.
@@ -170,7 +178,10 @@ func (o *orders) fix(n model.Network, site Site, outcomes []Outcome, again func(
 		if len(sent) < 2 {
 			continue
 		}
-		sendings := sendingsOf(n, handler{site.Agent, site.What, outcomes[i].Move.Action}, sent)
+		sendings := o.sendingsOf(n, handler{site.Agent, site.What, outcomes[i].Move.Action}, sent)
+		if sendings == nil {
+			continue
+		}
 		varies, needsTest := o.lookUp(sendings)
 		if needsTest {
 			for tries := 0; tries < orderRepetitions && varies != ofMessages; tries++ {
@@ -197,7 +208,7 @@ func (o *orders) fix(n model.Network, site Site, outcomes []Outcome, again func(
 func (o *orders) lookUp(sendings []sending) (_ variation, needsTest bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	isDue := func(s sending) bool { return o.tests[s.grain] < mostOrderTests && !o.isTested[s] }
+	isDue := func(s sending) bool { return o.tests[s.quota] < mostOrderTests && !o.isTested[s] }
 	return o.varies[sendings[0].handler], slices.ContainsFunc(sendings, isDue)
 }
 
@@ -207,7 +218,7 @@ func (o *orders) record(sendings []sending, varies variation) {
 	defer o.mu.Unlock()
 	for _, s := range sendings {
 		if !o.isTested[s] {
-			o.tests[s.grain]++
+			o.tests[s.quota]++
 		}
 		o.isTested[s] = true
 		o.varies[s.handler] = max(o.varies[s.handler], varies)

@@ -196,7 +196,8 @@ func (c *Caller) callTwice(site Site, where func() Site, f func() ([]model.Outco
 
 func (c *Caller) callWatched(w *Watch, site Site, where func() Site, f func() ([]model.Outcome, func() error)) ([]Outcome, error) {
 	first, err := c.callChecked(w, site, where, f)
-	if err != nil || !c.orders.canVary(site.Agent) {
+	isRepeatable := site.Agent > 0 && !c.IsBound(site.Agent) // a library is too slow for so many calls
+	if err != nil || !isRepeatable {
 		return first.outcomes, err
 	}
 	repeats := c.repeats.Load()
