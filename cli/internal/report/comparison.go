@@ -53,6 +53,9 @@ func WriteComparison(p *terminal.Page, c *explorer.Comparison, older, newer Vari
 			p.Line("Of %s:", v.System.Name)
 			writeLines(p, "", words(v.Report).Limits)
 		}
+		if note := v.Report.NeverHappened; note != "" {
+			p.Line("%s", printable.Line(fmt.Sprintf("Note on %s: %s", v.System.Name, note)))
+		}
 	}
 	p.Line("%s%s", outcomeText(p, c), cmp.Or(timeoutText(newer.Report), timeoutText(older.Report)))
 }
