@@ -82,9 +82,17 @@ func goalsIn(s *search.Search, goals []func(search.Activity) bool) (ofMoves []fu
 	return ofMoves
 }
 
-// reachedBy returns those goals that a search has reached, so that no pass looks for the others.
+// reachedBy returns those goals that a search can have reached, so that no pass looks for others.
 func reachedBy(s *search.Search, goals []func(search.Activity) bool) []func(search.Activity) bool {
 	seen := slices.Collect(maps.Keys(s.Activities())) //tidy:unordered any one suffices
+	for _, a := range seen {
+		if a.Agent == 0 { // any agent can have sent an anonymous message
+			for i := range s.Sys.Agents {
+				a.Agent = model.ID(i + 1)
+				seen = append(seen, a)
+			}
+		}
+	}
 	return slices.DeleteFunc(slices.Clone(goals), func(isGoal func(search.Activity) bool) bool { return !slices.ContainsFunc(seen, isGoal) })
 }
 
