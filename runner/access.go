@@ -8,6 +8,7 @@ import (
 	"github.com/caulk-go/caulk/internal/sys/hostname"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
 )
 
 // TLS contains the names of PEM files for mutual TLS. The zero value means no TLS; otherwise, only
@@ -76,7 +77,7 @@ func describeCluster(name string) string {
 	if name == "" {
 		return "a cluster without a name"
 	}
-	return fmt.Sprintf("the cluster %q", shorten(name, maxQuoted))
+	return fmt.Sprintf("the cluster %q", nodelog.Shorten(name, maxQuoted))
 }
 
 // checkCluster returns an error unless a node may use a record with the name stored. Unlike other
@@ -85,5 +86,5 @@ func checkCluster(c *Config, stored string) error {
 	if stored == "" || stored == c.Cluster || stored == c.FormerCluster {
 		return nil
 	}
-	return fmt.Errorf("%w: use --cluster %s, or --former-cluster %[2]s to rename it", otherCluster(stored, c.Cluster), shorten(stored, maxQuoted))
+	return fmt.Errorf("%w: use --cluster %s, or --former-cluster %[2]s to rename it", otherCluster(stored, c.Cluster), nodelog.Shorten(stored, maxQuoted))
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/caulk-go/caulk/internal/values/patch"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -21,8 +23,8 @@ import (
 // agent makes and commits the steps of a node. Only the loop uses it.
 type agent struct {
 	n          *Node
-	schedule   *schedule
-	countdowns *countdowns
+	schedule   *timers.Schedule
+	countdowns *timers.Countdowns
 
 	tracelog.Point        // the last step
 	state          any    // after this step, or the persistent state before a restart
@@ -49,6 +51,11 @@ type agent struct {
 	answers   []func(error)       // answer clients after the next commit
 }
 
+func newAgent(n *Node) *agent {
+	random := rand.NewPCG(n.c.Faults.Seed, uint64(n.c.Self))
+	return &agent{n: n, Point: tracelog.Point{Agent: n.c.Self}, schedule: timers.NewSchedule(n.node, n.c.durations(), random)}
+}
+
 // begin makes the first step of the agent: it is new, restarts with its persistent state, or has
 // lost its storage.
 //
@@ -61,7 +68,7 @@ func (a *agent) begin(stored record, found bool, start continuity.Start, hasQueu
 	if err != nil {
 		return err
 	}
-	a.Incarnation, a.countdowns = own.Incarnation, newCountdowns(&n.c)
+	a.Incarnation, a.countdowns = own.Incarnation, timers.NewCountdowns(n.node, n.tick)
 	a.beginConnections()
 	step := tracelog.Step{Move: tracelog.Wipe}
 	restarts := n.node.Persists() && stored.kept != nil
@@ -191,7 +198,7 @@ func (a *agent) step(s tracelog.Step) error {
 		s.After, s.Sent, s.Choices = a.stateDigest(), o.Sent, o.Chosen.Indexes
 		a.n.tracer.write(tracelog.Line{Step: &s})
 	}
-	a.countdowns.apply(o.Timing)
+	a.countdowns.Apply(o.Timing)
 	a.checkStep(&s)
 	for i, m := range o.Sent {
 		a.out = append(a.out, message{incarnation: s.Incarnation, seq: s.Seq, index: i, to: m.To, addressee: a.runs.addressee(m.To), body: m.Body})

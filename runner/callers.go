@@ -10,6 +10,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
 )
 
 // callers contains the clients that wait for a reply. The IDs of named clients, which have an ID in Ask, follow
@@ -209,7 +210,7 @@ func (c *callers) offer(m message, accept func(reply any) any) any {
 		return accept(c.n.machine.Body.MustDecode(string(m.body))), nil
 	})
 	if err != nil {
-		c.n.log.printOnce(thisNode, "%v", err)
+		c.n.log.PrintOnce(nodelog.ThisNode, "%v", err)
 		return nil
 	}
 	return reply
@@ -248,6 +249,6 @@ func (n *Node) passAnswer(m message) {
 func (n *Node) dropAnswers(count int, why string) {
 	if count > 0 {
 		n.vitals.droppedAnswers.Add(int64(count))
-		n.log.printOnce(thisNode, "a message to a client is dropped: %s", why)
+		n.log.PrintOnce(nodelog.ThisNode, "a message to a client is dropped: %s", why)
 	}
 }

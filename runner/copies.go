@@ -39,10 +39,10 @@ func (a *agent) copyOfState() (state any, parts int) {
 func (a *agent) reviewTimers() {
 	a.owesProbes = !a.probes.isReady()
 	if a.owesProbes {
-		a.schedule.review(a.schedule.isRunning, a.awaits)
+		a.schedule.Review(a.schedule.IsRunning, a.awaits)
 		return
 	}
-	a.schedule.review(a.canAct, a.awaits)
+	a.schedule.Review(a.canAct, a.awaits)
 }
 
 func (a *agent) canAct(action string) bool {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 )
 
 // vandal modifies its maps in each handler whose result a node can discard. It answers with their sizes.
@@ -84,7 +85,7 @@ func TestDiscardedResultsChangeNothing(t *testing.T) {
 			if probes := v.probes.Load() - before; size > smallCopy && probes > 1 {
 				t.Errorf("the large state is copied for %d probes", probes)
 			}
-			sleep(t.Context(), 2*DefaultTimer+10*time.Millisecond, nil)
+			timers.Sleep(t.Context(), 2*DefaultTimer+10*time.Millisecond, nil)
 			expect(0, 21)
 		})
 	}

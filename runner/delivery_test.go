@@ -16,6 +16,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -121,7 +122,7 @@ func (p *pair) restart(id model.ID, how func(*Node)) {
 	p.start(id)
 }
 
-func (p *pair) settle() { sleep(p.t.Context(), 3*maxPause, nil) }
+func (p *pair) settle() { timers.Sleep(p.t.Context(), 3*maxPause, nil) }
 
 func (p *pair) send(from model.ID, word string) {
 	if err := p.nodes[from].Load().Send(p.t.Context(), word); err != nil {

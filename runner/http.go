@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
 )
 
 // The HTTP port for clients. All responses except the metrics are JSON; errors are {"error": "..."}.
@@ -158,7 +159,7 @@ func (c *clientAPI) await(r *http.Request, answer func(r *http.Request) (any, er
 	leave, err := c.admission.enter(size, r.URL.Path == "/get")
 	if err != nil {
 		if errors.Is(err, errFull) {
-			c.n.log.printOnce(thisNode, "%v", err)
+			c.n.log.PrintOnce(nodelog.ThisNode, "%v", err)
 		}
 		return nil, err
 	}

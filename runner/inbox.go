@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -109,7 +110,7 @@ func (b *inbox) add(s *sender, events []event) (dropped int) {
 		s.insert(len(s.waiting), e)
 		dropped += s.trim()
 	}
-	wake(b.wake)
+	timers.Wake(b.wake)
 	return dropped
 }
 
@@ -211,7 +212,7 @@ func (b *inbox) request(e event) bool {
 		return false
 	}
 	clients.insert(len(clients.waiting), e)
-	wake(b.wake)
+	timers.Wake(b.wake)
 	return true
 }
 

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/caulk-go/caulk/runner/internal/timers"
 )
 
 // The limits of the ports. docs/running/operating.md states the main ones.
@@ -213,6 +215,6 @@ func (a *allowance) reserve(size int64) bool {
 func (a *allowance) release(size int64) {
 	if size > smallRequest {
 		a.bytes.Add(-size)
-		wake(a.left)
+		timers.Wake(a.left)
 	}
 }

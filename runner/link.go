@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -127,7 +128,7 @@ func (l *link) notify() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.waiting)+len(l.answers.waiting) > 0 {
-		wake(l.wake)
+		timers.Wake(l.wake)
 	}
 }
 
@@ -144,7 +145,7 @@ func (l *link) run(ctx context.Context) {
 				greetAfter = min(2*greetAfter, maxPause)
 			}
 			greeted()
-			sleep(ctx, wait, l.wake)
+			timers.Sleep(ctx, wait, l.wake)
 			continue
 		}
 		isDone := l.sent(p, l.send(ctx, p.text))
@@ -153,7 +154,7 @@ func (l *link) run(ctx context.Context) {
 			pause = minPause
 			continue
 		}
-		sleep(ctx, pause, nil)
+		timers.Sleep(ctx, pause, nil)
 		pause = min(2*pause, maxPause)
 	}
 }
@@ -168,13 +169,13 @@ func (l *link) send(ctx context.Context, packet []byte) error {
 	case address == "", ctx.Err() != nil:
 	case !isUnreached:
 		if l.isReported {
-			l.n.log.printf("agent %d at %s can be reached again", l.to, address)
+			l.n.log.Printf("agent %d at %s can be reached again", l.to, address)
 		}
 		l.unreachedSince, l.isReported = time.Time{}, false
 	case l.unreachedSince.IsZero():
 		l.unreachedSince = began
 	case !l.isReported && time.Since(l.unreachedSince) > outageTime:
-		l.n.log.printf("agent %d cannot be reached at %s: %.200v; start it, or give this node its new address", l.to, address, failure.Err)
+		l.n.log.Printf("agent %d cannot be reached at %s: %.200v; start it, or give this node its new address", l.to, address, failure.Err)
 		l.isReported = true
 	}
 	return err
@@ -186,7 +187,7 @@ func (n *Node) awaitGreetings() {
 	defer cancel()
 	for _, l := range n.links {
 		if n.c.Peers[l.to] != "" {
-			sleep(ctx, greetTime, l.greeted)
+			timers.Sleep(ctx, greetTime, l.greeted)
 		}
 	}
 }
@@ -196,7 +197,7 @@ func (l *link) mustGreet() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.owesGreeting = true
-	wake(l.wake)
+	timers.Wake(l.wake)
 }
 
 // needsGreeting reports whether the agent has an address at which it has not answered, or has to hear the stamps
@@ -331,21 +332,12 @@ func (l *link) sent(p *packet, err error) (isDone bool) {
 	return true
 }
 
-// sleep waits for a duration, or until ctx or wake ends it.
-func sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	case <-wake:
-	}
-}
-
 // drain waits for a short time until all queued messages are sent.
 func (n *Node) drain() {
 	ctx, cancel := context.WithTimeout(n.killed, drainTime)
 	defer cancel()
 	for ctx.Err() == nil && slices.ContainsFunc(n.links, (*link).isSending) {
-		sleep(ctx, time.Millisecond, nil)
+		timers.Sleep(ctx, time.Millisecond, nil)
 	}
 }
 

@@ -11,6 +11,8 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -26,12 +28,11 @@ func (a *agent) run() error {
 	defer func() {
 		if p := recover(); p != nil { // a bug in this package
 			where := n.tracer.panicked(tracelog.Panic{Point: a.Point, Reason: fmt.Sprint(p), Stack: string(debug.Stack()), At: time.Now().UnixMicro()})
-			n.log.printf("the node panics: %v%s", p, where)
+			n.log.Printf("the node panics: %v%s", p, where)
 			panic(p)
 		}
 	}()
 	n.awaitGreetings()
-	a.schedule = newSchedule(&n.c)
 	a.reviewTimers()
 	for {
 		a.awaitAccusers()
@@ -45,8 +46,8 @@ func (a *agent) run() error {
 			return nil
 		case worked, a.owesProbes && a.probes.isReady():
 			a.reviewTimers()
-		case !a.schedule.mayStep:
-			sleep(n.stopping, a.idleTime(), n.inbox.wake)
+		case !a.schedule.MayStep():
+			timers.Sleep(n.stopping, a.idleTime(), n.inbox.wake)
 		}
 	}
 }
@@ -56,7 +57,7 @@ func (a *agent) run() error {
 func (a *agent) batch() (worked bool, err error) {
 	n := a.n
 	defer n.vitals.busySince.Store(nil)
-	deadline := time.Now().Add(a.schedule.shortestTimer() / batchesPerTimer)
+	deadline := time.Now().Add(a.schedule.ShortestTimer() / batchesPerTimer)
 	for i := 0; i < maxSteps && a.mayStep(); i++ {
 		n.vitals.begin()
 		did, err := a.next()
@@ -103,8 +104,8 @@ func (a *agent) answer(err error) {
 
 // idleTime returns the time until a countdown, a timer or a pause ends, or a seal is due.
 func (a *agent) idleTime() time.Duration {
-	d := a.schedule.idleTime()
-	if _, due, running := a.countdowns.next(); running {
+	d := a.schedule.IdleTime()
+	if _, due, running := a.countdowns.Next(); running {
 		d = min(d, time.Until(due))
 	}
 	if a.owesProbes {
@@ -119,14 +120,14 @@ func (a *agent) idleTime() time.Duration {
 // next makes one step. It prefers expired countdowns and timers to own actions, and these to events in the inbox.
 func (a *agent) next() (did bool, err error) {
 	a.runs = a.n.births.load()
-	if action, isDue := a.countdowns.advance(); isDue {
-		a.schedule.stateChanged()
+	if action, isDue := a.countdowns.Advance(); isDue {
+		a.schedule.StateChanged()
 		return true, a.step(tracelog.Step{Move: tracelog.Act, Action: action})
 	}
-	if action, ok := a.schedule.expired(); ok {
+	if action, ok := a.schedule.Expired(); ok {
 		return a.act(action)
 	}
-	if did, err := a.schedule.step(a.stateDigest, a.act); did {
+	if did, err := a.schedule.Step(a.stateDigest, a.act); did {
 		return true, err
 	}
 	e, ok := a.n.inbox.pop(a.n.c.System.Network.Ordered(), a.accepts)
@@ -140,12 +141,12 @@ func (a *agent) next() (did bool, err error) {
 		e.done(ErrBusy)
 		return true, nil
 	}
-	a.schedule.stateChanged()
+	a.schedule.StateChanged()
 	if e.done == nil {
-		a.schedule.received = true
+		a.schedule.Received()
 		return true, a.step(e.step)
 	}
-	clear(a.schedule.made)
+	a.schedule.Requested()
 	var disabled error
 	if e.step.Move != "" {
 		err = a.step(e.step)
@@ -162,7 +163,7 @@ func (a *agent) next() (did bool, err error) {
 // The event has arrived before this call. So this is the moment to read the clock and the known runs for its step: with
 // an earlier reading, a request that was sent after the end of a lease could be served under it.
 func (a *agent) accepts(e *event) bool {
-	if _, isDue := a.countdowns.advance(); isDue {
+	if _, isDue := a.countdowns.Advance(); isDue {
 		return false
 	}
 	a.runs = a.n.births.load()
@@ -180,14 +181,14 @@ func (a *agent) awaits(action string) (progress string, ok bool) {
 	}
 	progress, err := call.Guard(call.Site{Agent: a.Agent, What: "Awaits"}, machine.Limit, func() (string, error) { return awaits(state), nil })
 	if err != nil {
-		a.n.log.printOnce(thisNode, "%v", err)
+		a.n.log.PrintOnce(nodelog.ThisNode, "%v", err)
 	}
 	return progress, err == nil
 }
 
 // act makes an own action if it is possible, and no countdown has to expire first.
 func (a *agent) act(action string) (did bool, err error) {
-	if _, isDue := a.countdowns.advance(); isDue {
+	if _, isDue := a.countdowns.Advance(); isDue {
 		return false, nil
 	}
 	err = a.step(tracelog.Step{Move: tracelog.Act, Action: action})

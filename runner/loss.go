@@ -10,6 +10,8 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 )
 
 // This file carries out what package continuity decides about a node that can have lost data.
@@ -44,9 +46,9 @@ func (n *Node) logIncarnation() {
 	stored, _ := n.roster.own()
 	switch given := n.c.Incarnation; {
 	case given > stored.Override:
-		n.log.printf("--incarnation %d is used: peers that have not seen this number accept %s, whatever it has lost; %s", given, n.dataName(), advice)
+		n.log.Printf("--incarnation %d is used: peers that have not seen this number accept %s, whatever it has lost; %s", given, n.dataName(), advice)
 	case given > 0:
-		n.log.printf("--incarnation %d excuses nothing, because %s has used the number %d; %s", given, n.dataName(), stored.Override, advice)
+		n.log.Printf("--incarnation %d excuses nothing, because %s has used the number %d; %s", given, n.dataName(), stored.Override, advice)
 	}
 }
 
@@ -54,10 +56,10 @@ func (n *Node) logIncarnation() {
 func (n *Node) logName() {
 	isPeer := func(l *link) bool { return n.c.Transport != nil || n.c.Peers[l.to] != "" }
 	if n.c.Cluster == "" && slices.ContainsFunc(n.links, isPeer) {
-		n.log.printf("%s", unchecked.Unnamed)
+		n.log.Printf("%s", unchecked.Unnamed)
 	}
 	if n.c.FormerCluster != "" {
-		n.log.printf("give --former-cluster for one start only: with it, this node also accepts an old folder of %s", describeCluster(n.c.FormerCluster))
+		n.log.Printf("give --former-cluster for one start only: with it, this node also accepts an old folder of %s", describeCluster(n.c.FormerCluster))
 	}
 }
 
@@ -94,9 +96,9 @@ const confirmTime = 5 * time.Second
 // warnIfUnconfirmed names the peers that could know of a loss. The node cannot wait for them, because a first start
 // without all peers looks the same.
 func (n *Node) warnIfUnconfirmed() {
-	sleep(n.stopping, confirmTime, nil)
+	timers.Sleep(n.stopping, confirmTime, nil)
 	if peers := n.roster.unconfirmedPeers(); len(peers) > 0 && n.stopping.Err() == nil {
-		n.log.printf("warning: the agents %v have not confirmed the data of this node yet: if it was emptied or restored, the node can give wrong answers; see \"unconfirmed\" in its status", peers)
+		n.log.Printf("warning: the agents %v have not confirmed the data of this node yet: if it was emptied or restored, the node can give wrong answers; see \"unconfirmed\" in its status", peers)
 	}
 }
 
@@ -104,7 +106,7 @@ func (n *Node) warnIfUnconfirmed() {
 func (n *Node) hear(peer model.ID, stamps []byte, h linkHead) (d continuity.Decision, isNews bool) {
 	d, isNews = n.roster.hear(peer, stamps)
 	if d.IsStranger {
-		n.log.printOnce(thisNode, "agent %d is ignored: it and this node know each other with other folders, so one of them is of an earlier cluster, or has a wrong folder", peer)
+		n.log.PrintOnce(nodelog.ThisNode, "agent %d is ignored: it and this node know each other with other folders, so one of them is of an earlier cluster, or has a wrong folder", peer)
 	}
 	if d.Remedy != continuity.None && d.Delivers {
 		n.inbox.forget()
@@ -115,7 +117,7 @@ func (n *Node) hear(peer model.ID, stamps []byte, h linkHead) (d continuity.Deci
 	n.checkLimit(model.Wipes)
 	n.checkLimit(model.Restarts)
 	if !d.IsAgreed || n.roster.isUnsaved.Load() {
-		wake(n.inbox.wake)
+		timers.Wake(n.inbox.wake)
 	}
 	return d, isNews
 }
@@ -132,7 +134,7 @@ func (n *Node) admit(h packetHead, messages int) bool {
 	}
 	isOtherCause := d.IsStranger || d.Remedy >= continuity.Wait // these have lines of their own
 	if !d.Delivers && messages > 0 && !isOtherCause {
-		n.log.printOnce(thisNode, "messages from agent %d are dropped: it has sent them before a restart, or it has lost data, which its log then says", h.from)
+		n.log.PrintOnce(nodelog.ThisNode, "messages from agent %d are dropped: it has sent them before a restart, or it has lost data, which its log then says", h.from)
 	}
 	return d.Delivers
 }
@@ -166,13 +168,13 @@ func (a *agent) awaitAccusers() {
 	if err == nil {
 		return
 	}
-	n.log.printf("warning: %v", err)
+	n.log.Printf("warning: %v", err)
 	isRequest := func(e *event) bool { return e.step.Message == nil || e.step.Message.Ref == nil }
 	for err != nil && n.stopping.Err() == nil && !n.roster.isAccused.Load() {
 		e, ok := n.inbox.pop(false, isRequest)
 		switch {
 		case !ok:
-			sleep(n.stopping, waitPause, n.inbox.wake)
+			timers.Sleep(n.stopping, waitPause, n.inbox.wake)
 		case e.step.Move == "":
 			e.done(nil)
 		default:
@@ -181,7 +183,7 @@ func (a *agent) awaitAccusers() {
 		err = n.waitError()
 	}
 	if err == nil {
-		n.log.printf("no peer accuses this node any more, so it goes on")
+		n.log.Printf("no peer accuses this node any more, so it goes on")
 	}
 }
 
@@ -200,7 +202,7 @@ func (a *agent) remedyLoss() error {
 	case continuity.Refuse:
 		return a.retire(known, n.lossError(own, known, c.peer))
 	case continuity.Renumber:
-		n.log.printf("a peer has seen incarnation %d of agent %d, so it goes on with incarnation %d", known.Incarnation, a.Agent, excuse)
+		n.log.Printf("a peer has seen incarnation %d of agent %d, so it goes on with incarnation %d", known.Incarnation, a.Agent, excuse)
 		if hasState := a.kept != nil && (!isUnseen || own.Resumed != continuity.Position{}); hasState {
 			return a.beginAgain(a.stored(), true, own.Renumbered(known))
 		}
@@ -219,9 +221,9 @@ func (a *agent) remedyLoss() error {
 	case !c.Self.MayBeWiped:
 		n.uncheckedFault(model.Wipes, "has lost its state")
 	case n.checkLimit(model.Wipes):
-		n.log.printf("%s; the system allows that, so it goes on as after a wipe", loss)
+		n.log.Printf("%s; the system allows that, so it goes on as after a wipe", loss)
 	default:
-		n.log.printf("%s; it goes on as after a wipe, although the system allows no more of them", loss)
+		n.log.Printf("%s; it goes on as after a wipe, although the system allows no more of them", loss)
 	}
 	// Wipe and SetAside begin again without a state. That loses nothing: the node has stored none, or has just kept a copy.
 	if c.remedy != continuity.CarryOn {
@@ -261,7 +263,6 @@ func (a *agent) beginAgain(stored record, found bool, start continuity.Start) er
 		defer n.inbox.release() // after the write of begin
 	}
 	a.answer(ErrBusy) // the steps since the last commit are discarded
-	*a = agent{n: n, schedule: newSchedule(&n.c)}
-	a.Agent = n.c.Self
+	*a = *newAgent(n)
 	return a.begin(stored, found, start, false)
 }

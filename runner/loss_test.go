@@ -15,6 +15,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/validate"
 )
 
@@ -213,7 +214,7 @@ func TestUnconfirmedPeersAreNamed(t *testing.T) {
 	inRack(t, storeSystem(t), func(r *rack) {
 		expect := func(warnings int, peers ...model.ID) {
 			r.t.Helper()
-			sleep(r.t.Context(), 2*confirmTime, nil)
+			timers.Sleep(r.t.Context(), 2*confirmTime, nil)
 			s, err := r.nodes[2].Load().Status(r.t.Context())
 			if err != nil || !slices.Equal(s.Unconfirmed, peers) || strings.Count(r.log.String(), "have not confirmed") != warnings {
 				r.t.Errorf("the status is %+v, %v\n%s", s, err, &r.log)

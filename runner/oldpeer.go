@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"io"
 	"net"
+
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
 )
 
 // The nodes of caulk's first release do not use HTTP. Their connections start with four bytes of
@@ -18,7 +20,7 @@ const (
 // peerListener recognizes such connections.
 type peerListener struct {
 	net.Listener
-	log *logger
+	log *nodelog.Log
 }
 
 // Accept implements net.Listener.
@@ -32,7 +34,7 @@ func (l peerListener) Accept() (net.Conn, error) {
 
 type peerConn struct {
 	*net.TCPConn
-	log   *logger
+	log   *nodelog.Log
 	start []byte // the first bytes that were read
 }
 
@@ -48,7 +50,7 @@ func (c *peerConn) Read(b []byte) (int, error) {
 		return n, err
 	}
 	host, _, _ := net.SplitHostPort(c.RemoteAddr().String())
-	c.log.printOnce(host, "a node at %s speaks %s, not %s: upgrade it; until then, no messages pass between them", host, firstProtocol, packetFormat)
+	c.log.PrintOnce(host, "a node at %s speaks %s, not %s: upgrade it; until then, no messages pass between them", host, firstProtocol, packetFormat)
 	answer := binary.BigEndian.AppendUint32(nil, uint32(len(firstRefusal)))
 	_, _ = c.Write(append(answer, firstRefusal...)) // after an error, the other node tries again
 	return 0, io.EOF

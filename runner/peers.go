@@ -70,7 +70,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	}
 	err := p.postPieces(ctx, to, address, packet)
 	if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
-		p.n.log.printOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", maxPacket, to)
+		p.n.log.PrintOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", maxPacket, to)
 		p.n.checkLoss("messages were lost")
 		return errLost
 	}
@@ -100,7 +100,7 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 	r.Host = "localhost" // see port.permit
 	answer, err := p.clients[to].Do(r)
 	if refusal, ok := errors.AsType[mtls.Refusal](err); ok {
-		p.n.log.printOnce(address, "there is no connection to agent %d at %s: %v", to, address, refusal)
+		p.n.log.PrintOnce(address, "there is no connection to agent %d at %s: %v", to, address, refusal)
 	}
 	if err != nil {
 		return err
@@ -120,7 +120,7 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 	case answer.StatusCode == http.StatusServiceUnavailable && string(reason) == ErrStopped.Error()+"\n":
 		return ErrStopped
 	case answer.StatusCode != http.StatusServiceUnavailable:
-		p.n.log.printOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
+		p.n.log.PrintOnce(address, "agent %d at %s rejects this node: %.200q", to, address, reason)
 		return fmt.Errorf("%w: %.200q", errRejected, reason)
 	}
 	return fmt.Errorf("%.200q", reason)

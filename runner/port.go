@@ -15,6 +15,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/sys/hostname"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
 )
 
 // port is an HTTP server of the node. Anybody can connect, and send nothing, incomplete requests
@@ -23,7 +24,7 @@ import (
 type port struct {
 	role    portRole
 	handler http.Handler
-	log     *logger
+	log     *nodelog.Log
 	hosts   []string // see Config.AllowHosts
 	anyHost bool     // a web page cannot reach it by DNS rebinding, or does not need to
 	large   slots    // for bodies above smallBody
@@ -74,7 +75,7 @@ func newPort(n *Node, role portRole, l net.Listener, credentials *mtls.Credentia
 		p.listener = headerListener{p.listener, make(slots, maxLargeHeaders)}
 	}
 	if tcp != nil && !loopback && credentials == nil {
-		p.log.printf("warning: %s listens at %s without TLS, so whoever reaches it can %s", role.name, tcp, role.exposed)
+		p.log.Printf("warning: %s listens at %s without TLS, so whoever reaches it can %s", role.name, tcp, role.exposed)
 	}
 	return p
 }
@@ -91,7 +92,7 @@ func (p *port) start() {
 	}
 	p.serving.Go(func() {
 		if err := p.server.Serve(p.listener); !errors.Is(err, http.ErrServerClosed) {
-			p.log.printf("%s is closed: %v", p.role.name, err)
+			p.log.Printf("%s is closed: %v", p.role.name, err)
 		}
 	})
 }
@@ -103,7 +104,7 @@ func connOf(r *http.Request) net.Conn { return r.Context().Value(connKey{}).(net
 
 // Write writes an error of the server to the log of the node.
 func (p *port) Write(b []byte) (int, error) {
-	p.log.printOnce(p.role.name, "%s: %s", p.role.name, bytes.TrimSpace(b))
+	p.log.PrintOnce(p.role.name, "%s: %s", p.role.name, bytes.TrimSpace(b))
 	return len(b), nil
 }
 
@@ -119,7 +120,7 @@ func (p *port) close() {
 // refuse counts a refusal, and logs the first for each host and reason.
 func (p *port) refuse(from, what, reason string) {
 	host, _, _ := net.SplitHostPort(from)
-	p.log.printOnce(host, "%s from %s is rejected at %s: %s", what, host, p.role.name, reason)
+	p.log.PrintOnce(host, "%s from %s is rejected at %s: %s", what, host, p.role.name, reason)
 	p.conns.refused.Add(1)
 }
 

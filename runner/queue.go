@@ -49,11 +49,3 @@ func (q *queue[T]) trim() (dropped int) {
 	}
 	return dropped
 }
-
-// wake puts a token into a buffered channel, unless it has one.
-func wake(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -117,13 +118,13 @@ func (n *Node) readRecord(name string, text []byte) (record, error) {
 	}
 	outdated := h.Format == secondFormat || h.Format == firstFormat
 	if !outdated && h.Format != recordFormat && h.Format != namedRecordFormat {
-		return r, fmt.Errorf("%s has the format %q, and this caulk reads up to %s: use a later one", name, shorten(h.Format, maxQuoted), namedRecordFormat)
+		return r, fmt.Errorf("%s has the format %q, and this caulk reads up to %s: use a later one", name, nodelog.Shorten(h.Format, maxQuoted), namedRecordFormat)
 	}
 	if err := checkOwner(n, h.identity); err != nil {
 		return r, fmt.Errorf("%s does not belong to this node: %w", name, err)
 	}
 	if h.Cluster != n.c.Cluster {
-		n.log.printf("%s was of %s, and becomes that of %s", name, describeCluster(h.Cluster), describeCluster(n.c.Cluster))
+		n.log.Printf("%s was of %s, and becomes that of %s", name, describeCluster(h.Cluster), describeCluster(n.c.Cluster))
 	}
 	r.durable.Agent = n.c.Self
 	if r.kept == nil {
@@ -142,7 +143,7 @@ func (n *Node) readRecord(name string, text []byte) (record, error) {
 		return r, fmt.Errorf("%s cannot be read by this version of the agent, and was not changed: %w", name, err)
 	}
 	if changed || outdated {
-		n.log.printf("migrating %s, which another version has written", name)
+		n.log.Printf("migrating %s, which another version has written", name)
 	}
 	return r, nil
 }

@@ -29,7 +29,8 @@ import (
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
-	"github.com/caulk-go/caulk/trace/tracelog"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 )
 
 // Config describes the agent to run, and its environment.
@@ -121,7 +122,7 @@ type Node struct {
 	node    model.Node
 	prefix  []byte // the start of packets to this node
 	tracer  *tracer
-	log     *logger
+	log     *nodelog.Log
 	began   int           // the time of the start, as in the numbers of packets
 	tick    time.Duration // 0 if the agent has no countdowns
 
@@ -186,14 +187,14 @@ func open(c Config) (*Node, error) {
 
 // openWith is open for a valid config, with the machine of its system.
 func openWith(c Config, m *machine.Machine) (n *Node, err error) {
-	n = &Node{c: c, machine: m, node: c.System.Node(c.Self), log: newLogger(c.Log), inbox: newInbox(&c.System), ended: make(chan struct{})}
+	n = &Node{c: c, machine: m, node: c.System.Node(c.Self), log: nodelog.New(c.Log), inbox: newInbox(&c.System), ended: make(chan struct{})}
 	n.credentials, err = c.TLS.load(c.Self)
 	if err != nil {
 		return nil, err
 	}
 	n.prefix = n.identity(packetFormat, c.Self).prefix()
 	n.roster = newRoster(&n.c)
-	n.began, n.tick = int(time.Now().UnixNano()), tickOf(&c)
+	n.began, n.tick = int(time.Now().UnixNano()), c.durations().TickOf(n.node)
 	for _, id := range c.System.Population() {
 		if id != c.Self {
 			n.links = append(n.links, newLink(n, id))
@@ -202,7 +203,7 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 	n.callers = newCallers(n)
 	n.killed, n.kill = context.WithCancel(context.Background())
 	n.stopping, n.stop = context.WithCancel(n.killed)
-	n.agent, n.tracer = &agent{n: n, Point: tracelog.Point{Agent: c.Self}}, &tracer{dir: c.Trace, log: n.log}
+	n.agent, n.tracer = newAgent(n), &tracer{dir: c.Trace, log: n.log}
 	if c.Trace != "" { // before the storage records this start
 		if err := os.MkdirAll(c.Trace, 0o700); err != nil {
 			return nil, traceError(c.Trace, err)
@@ -239,7 +240,11 @@ func (c *Config) Check() error {
 	if c.Incarnation < 0 {
 		return fmt.Errorf("the incarnation must be at least 0, not %d", c.Incarnation)
 	}
-	return cmp.Or(checkAccess(c), checkTimers(c), c.Faults.check(&c.System))
+	return cmp.Or(checkAccess(c), c.durations().Check(&c.System), c.Faults.check(&c.System))
+}
+
+func (c *Config) durations() timers.Durations {
+	return timers.Durations{Timers: c.Timers, Timer: cmp.Or(c.Timer, DefaultTimer)}
 }
 
 // serve starts the node's goroutines.
@@ -263,7 +268,7 @@ func (n *Node) serve() {
 	}
 	if n.credentials != nil {
 		n.sending.Go(func() {
-			n.credentials.Watch(n.killed, func(format string, args ...any) { n.log.printOnce("the TLS files", format, args...) })
+			n.credentials.Watch(n.killed, func(format string, args ...any) { n.log.PrintOnce("the TLS files", format, args...) })
 		})
 	}
 	go func() {
@@ -295,7 +300,7 @@ func (n *Node) close() {
 	}
 	n.tracer.close()
 	n.err = cmp.Or(n.err, n.bolt.close())
-	n.log.flush()
+	n.log.Flush()
 }
 
 // Stop ends the node, after it has committed the current steps and sent their messages. Except on tcp, the

@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/algos/raft"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 )
 
 // wires connects three nodes in memory. Packets to a node that does not run are lost.
@@ -89,7 +90,7 @@ func TestABusyMasterThatTakesNoCommands(t *testing.T) {
 		go func() {
 			for ctx.Err() == nil {
 				_, _ = master.Ask(ctx, 0, model.Request{Put: true, Value: "v"}) // it can be deposed
-				sleep(ctx, DefaultTimer/5, nil)
+				timers.Sleep(ctx, DefaultTimer/5, nil)
 			}
 		}()
 		synctest.Wait()
@@ -135,7 +136,7 @@ func TestARefusedVoteRestartsNoTimer(t *testing.T) {
 				t.Fatal(err)
 			}
 			n.inbox.receive(packetHead{from: 2, number: i}, n.delivery(2, nil, text))
-			sleep(t.Context(), DefaultTimer/5, nil)
+			timers.Sleep(t.Context(), DefaultTimer/5, nil)
 			if status, err := n.Status(t.Context()); err == nil && strings.HasPrefix(status.Label, "C") {
 				return
 			}

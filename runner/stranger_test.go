@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/runner/internal/timers"
 )
 
 // tally counts its messages on disk. It greets the others when it starts, so that they hear its stamp.
@@ -172,7 +173,7 @@ func TestNodesWaitUntilAStrangerHasGone(t *testing.T) {
 		r.expectWaiting(1, 3)
 		r.expectWaiting(2, 3)
 		r.kill(3)
-		sleep(r.t.Context(), disputeTime+waitPause, nil)
+		timers.Sleep(r.t.Context(), disputeTime+waitPause, nil)
 		r.mustCount(1)
 		r.restart(2, 0)
 		r.replace(3, memory{}, 0)

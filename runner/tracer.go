@@ -7,13 +7,14 @@ import (
 
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 // tracer writes the node's trace. Only the loop uses it.
 type tracer struct {
 	dir    string
-	log    *logger
+	log    *nodelog.Log
 	writer *tracelog.Writer // nil if there is no trace, before it begins, and after it has failed
 }
 
@@ -30,7 +31,7 @@ func (t *tracer) do(f func(w *tracelog.Writer) error) {
 		return
 	}
 	if err := f(t.writer); err != nil {
-		t.log.printf("the trace in %s is incomplete: %v", t.dir, wholefile.Bare(err))
+		t.log.Printf("the trace in %s is incomplete: %v", t.dir, wholefile.Bare(err))
 		t.writer = nil
 	}
 }

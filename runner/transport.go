@@ -10,6 +10,7 @@ import (
 	"maps"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
 )
 
 // Transport sends packets to the nodes of other agents. The receiving side passes them to
@@ -99,7 +100,7 @@ func (i identity) check(text []byte) error {
 	case other.Cluster != i.Cluster:
 		return otherCluster(other.Cluster, i.Cluster)
 	case other.Format != i.Format:
-		return fmt.Errorf("its format is %q, not %s", shorten(other.Format, maxQuoted), i.Format)
+		return fmt.Errorf("its format is %q, not %s", nodelog.Shorten(other.Format, maxQuoted), i.Format)
 	case i.sameNode(other) == nil && other.Types != i.Types:
 		return errors.New("it comes from a build in which the agents have other types: use the same build")
 	}
@@ -110,9 +111,9 @@ func (i identity) check(text []byte) error {
 func (i identity) sameNode(other identity) error {
 	switch {
 	case other.Algo != i.Algo || other.Agent != i.Agent || other.Agents != i.Agents:
-		return fmt.Errorf("it is for agent %d of %d of %s, not for agent %d of %d of %s", other.Agent, other.Agents, shorten(other.Algo, maxQuoted), i.Agent, i.Agents, i.Algo)
+		return fmt.Errorf("it is for agent %d of %d of %s, not for agent %d of %d of %s", other.Agent, other.Agents, nodelog.Shorten(other.Algo, maxQuoted), i.Agent, i.Agents, i.Algo)
 	case fmt.Sprint(other.Params) != fmt.Sprint(i.Params): // fmt sorts keys
-		return fmt.Errorf("its parameters are %s, not %v", shorten(fmt.Sprint(other.Params), maxQuoted), i.Params)
+		return fmt.Errorf("its parameters are %s, not %v", nodelog.Shorten(fmt.Sprint(other.Params), maxQuoted), i.Params)
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -93,7 +94,7 @@ func (n *Node) exceed(b model.Budget, what, flags string) {
 
 func (n *Node) report(f fault, sentence func() string) {
 	if added := n.unchecked.add(f, sentence); added != "" {
-		n.log.printf("warning: %s", added)
+		n.log.Printf("warning: %s", added)
 	}
 }
 
@@ -186,10 +187,10 @@ func (n *Node) logAssumptions() {
 	}
 	needsProgress := func(p model.Property) bool { return p.Kind.Liveness() || p.Kind == model.KindAtEnd }
 	if sys.Network == model.Set && !sys.Lossy && slices.ContainsFunc(sys.Properties, needsProgress) {
-		n.log.printf("a set repeats every message for ever, but a node sends it once: check liveness and AtEnd properties with --lossy, or on a bag")
+		n.log.Printf("a set repeats every message for ever, but a node sends it once: check liveness and AtEnd properties with --lossy, or on a bag")
 	}
 	if sys.TimersLast {
-		n.log.printf("the system has TimersLast, but real timers do not wait for messages: also check its safety without that")
+		n.log.Printf("the system has TimersLast, but real timers do not wait for messages: also check its safety without that")
 	}
 }
 
@@ -211,6 +212,6 @@ func (n *Node) checkLoss(what string) {
 
 // logDrop logs the first drop of messages from or to a peer for each reason. The caller counts them.
 func (n *Node) logDrop(format string, peer model.ID) {
-	n.log.printOnce(thisNode, format, peer)
+	n.log.PrintOnce(nodelog.ThisNode, format, peer)
 	n.checkLoss("messages were lost")
 }

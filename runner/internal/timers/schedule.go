@@ -1,19 +1,17 @@
-package runner
+package timers
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/model"
 )
 
-// schedule decides when the agent makes the own actions that no client requests: timers and steps.
+// Schedule decides when the agent makes the own actions that no client requests: timers and steps.
 //
 // The model does not say when a timer expires. Here, it expires when its action has been possible
 // for its duration, and no message from another agent has arrived meanwhile; or, if the action says
@@ -22,8 +20,8 @@ import (
 // The agent makes steps immediately, unless it polls. If it returns to a state in which it has already
 // made a step, it has learned nothing since. The same step then waits, each time twice as long,
 // until the agent makes a new step, or a client sends a request.
-type schedule struct {
-	c   *Config
+type Schedule struct {
+	Durations
 	rng *rand.Rand
 
 	timers   []string             // the actions of kind Timer, except countdowns
@@ -51,50 +49,40 @@ const (
 	maxMade      = 1 << 10
 )
 
-func newSchedule(c *Config) *schedule {
-	node := c.System.Node(c.Self)
+// NewSchedule returns a schedule in which no timer runs.
+func NewSchedule(node model.Node, d Durations, random rand.Source) *Schedule {
 	timers := slices.DeleteFunc(machine.Actions(model.Timer, node), func(name string) bool { return isCountdown(name, node) })
-	return &schedule{
-		c: c, rng: rand.New(rand.NewPCG(c.Faults.Seed, uint64(c.Self))),
+	return &Schedule{
+		Durations: d, rng: rand.New(random),
 		timers: timers, due: map[string]time.Time{}, awaited: map[string]string{},
 		steps: machine.Actions(model.Step, node), mayStep: true, made: map[ownStep]bool{},
 	}
-}
-
-// checkTimers returns an error if the durations are invalid.
-func checkTimers(c *Config) error {
-	names := machine.Actions(model.Timer, c.System.Agents...)
-	for _, name := range slices.Sorted(maps.Keys(c.Timers)) {
-		switch {
-		case c.Timers[name] <= 0:
-			return fmt.Errorf("timer %q: the duration must be positive, not %s", name, c.Timers[name])
-		case len(names) == 0:
-			return fmt.Errorf("there is no timer %q: no agent of %s has one", name, c.System.Name)
-		case !slices.Contains(names, name):
-			return fmt.Errorf("there is no timer %q: the timers of %s are %s", name, c.System.Name, strings.Join(names, ", "))
-		case slices.ContainsFunc(c.System.Agents, func(n model.Node) bool { return isCountdown(name, n) }):
-			return fmt.Errorf("timer %q is a countdown, whose duration the algorithm gives in ticks: set the duration of all timers, which is that of a tick", name)
-		}
-	}
-	if c.Timer < 0 {
-		return fmt.Errorf("the duration of timers must be positive, not %s", c.Timer)
-	}
-	return nil
 }
 
 func isCountdown(action string, n model.Node) bool {
 	return slices.ContainsFunc(model.Countdowns(n), func(a model.NodeAction) bool { return a.Name == action })
 }
 
-func (s *schedule) stateChanged() { s.mayStep, s.inboxNext = true, false }
+// StateChanged records that the agent makes a move which Step has not chosen.
+func (s *Schedule) StateChanged() { s.mayStep, s.inboxNext = true, false }
 
-func (s *schedule) isRunning(timer string) bool {
+// Received records that the agent has got a message of an agent.
+func (s *Schedule) Received() { s.received = true }
+
+// Requested records that the agent has got a request of a client.
+func (s *Schedule) Requested() { clear(s.made) }
+
+// MayStep reports whether Step can have something to do.
+func (s *Schedule) MayStep() bool { return s.mayStep }
+
+// IsRunning reports whether a timer runs.
+func (s *Schedule) IsRunning(timer string) bool {
 	_, ok := s.due[timer]
 	return ok
 }
 
-// review starts the timers whose actions are possible, with random durations, and stops the others.
-func (s *schedule) review(possible func(action string) bool, awaits func(action string) (string, bool)) {
+// Review starts the timers whose actions are possible, with random durations, and stops the others.
+func (s *Schedule) Review(possible func(action string) bool, awaits func(action string) (string, bool)) {
 	for _, name := range s.timers {
 		if !possible(name) {
 			delete(s.due, name)
@@ -105,33 +93,33 @@ func (s *schedule) review(possible func(action string) bool, awaits func(action 
 			restarts = progress != s.awaited[name]
 			s.awaited[name] = progress
 		}
-		if !s.isRunning(name) || restarts {
-			d := cmp.Or(s.c.Timers[name], s.c.Timer, DefaultTimer)
+		if !s.IsRunning(name) || restarts {
+			d := cmp.Or(s.Timers[name], s.Timer)
 			s.due[name] = time.Now().Add(d + time.Duration(s.rng.Int64N(int64(d))))
 		}
 	}
 	s.received = false
 }
 
-// shortestTimer returns the least duration of a timer, of any agent.
-func (s *schedule) shortestTimer() time.Duration {
-	return slices.Min(append(slices.Sorted(maps.Values(s.c.Timers)), cmp.Or(s.c.Timer, DefaultTimer)))
+// ShortestTimer returns the least duration of a timer, of any agent.
+func (s *Schedule) ShortestTimer() time.Duration {
+	return slices.Min(append(slices.Sorted(maps.Values(s.Timers)), s.Timer))
 }
 
-// expired returns an expired timer, and stops it.
-func (s *schedule) expired() (name string, ok bool) {
+// Expired returns an expired timer, and stops it.
+func (s *Schedule) Expired() (name string, ok bool) {
 	for _, name := range s.timers {
 		if at, running := s.due[name]; running && time.Until(at) <= 0 {
 			delete(s.due, name)
-			s.stateChanged()
+			s.StateChanged()
 			return name, true
 		}
 	}
 	return "", false
 }
 
-// idleTime returns the time until the next timer or pause ends, or an hour if that is less.
-func (s *schedule) idleTime() time.Duration {
+// IdleTime returns the time until the next timer or pause ends, or an hour if that is less.
+func (s *Schedule) IdleTime() time.Duration {
 	d := time.Hour
 	if s.waiting {
 		d = time.Until(s.until)
@@ -142,9 +130,9 @@ func (s *schedule) idleTime() time.Duration {
 	return d
 }
 
-// step calls act until it has made a step in a state. It takes the steps in turn, and alternates
+// Step calls act until it has made a step in a state. It takes the steps in turn, and alternates
 // with the inbox.
-func (s *schedule) step(state func() string, act func(action string) (did bool, err error)) (did bool, err error) {
+func (s *Schedule) Step(state func() string, act func(action string) (did bool, err error)) (did bool, err error) {
 	now := time.Now()
 	if s.waiting && !now.Before(s.until) {
 		s.mayStep, s.waiting = true, false
@@ -169,7 +157,7 @@ func (s *schedule) step(state func() string, act func(action string) (did bool, 
 }
 
 // record records a step, and starts the pause after it.
-func (s *schedule) record(step ownStep, now time.Time) {
+func (s *Schedule) record(step ownStep, now time.Time) {
 	s.pause = min(2*s.pause, maxPollPause)
 	if !s.made[step] {
 		s.pause = minPollPause

@@ -1,4 +1,4 @@
-package runner
+package nodelog
 
 import (
 	"fmt"
@@ -13,10 +13,10 @@ import (
 func TestNobodyMutesTheLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var said []string
-		l := newLogger(func(line string) { said = append(said, line) })
+		l := New(func(line string) { said = append(said, line) })
 		for host := range 2 * maxSources {
 			for i := range 100 {
-				l.printOnce(fmt.Sprint("host", host), "host %d says %d\n%s", host, i, strings.Repeat("x", 1<<10))
+				l.PrintOnce(fmt.Sprint("host", host), "host %d says %d\n%s", host, i, strings.Repeat("x", 1<<10))
 			}
 		}
 		if most := (maxSources + 1) * maxBurst; len(said) != most {
@@ -28,16 +28,16 @@ func TestNobodyMutesTheLog(t *testing.T) {
 			}
 		}
 		said = nil
-		l.printOnce(thisNode, "mind this")
-		l.printOnce("host1", "mind host 1")
+		l.PrintOnce(ThisNode, "mind this")
+		l.PrintOnce("host1", "mind host 1")
 		<-time.After(linePause)
-		l.printOnce("host1", "mind host 1")
-		l.printOnce("host1", "and this")
+		l.PrintOnce("host1", "mind host 1")
+		l.PrintOnce("host1", "and this")
 		if fmt.Sprint(said) != "[mind this mind host 1]" {
 			t.Errorf("afterwards it says %q", said)
 		}
 		said = nil
-		l.flush()
+		l.Flush()
 		if text := strings.Join(said, "\n"); !strings.Contains(text, "72 more lines about host1 were omitted") {
 			t.Errorf("at the end it says %s", text)
 		}

@@ -1,4 +1,5 @@
-package runner
+// Package nodelog is the log of a node, which no peer or client can flood or forge.
+package nodelog
 
 import (
 	"fmt"
@@ -12,9 +13,9 @@ import (
 	"github.com/caulk-go/caulk/internal/printable"
 )
 
-// logger writes lines for the operator. They contain no control characters. Repeated lines are
+// Log writes lines for the operator. They contain no control characters. Repeated lines are
 // written once, and counted.
-type logger struct {
+type Log struct {
 	out func(line string)
 
 	mu      sync.Mutex
@@ -38,32 +39,34 @@ const (
 	maxLine    = 400 // maximum length in characters
 )
 
-// thisNode is the source of lines about this node.
-const thisNode = "this node"
+// ThisNode is the source of lines about this node.
+const ThisNode = "this node"
 
-func newLogger(out func(line string)) *logger {
-	return &logger{out: out, sources: map[string]*source{}}
+// New returns a log that calls out with each line, unless that is nil.
+func New(out func(line string)) *Log {
+	return &Log{out: out, sources: map[string]*source{}}
 }
 
-func (l *logger) printf(format string, args ...any) {
+// Printf writes a line.
+func (l *Log) Printf(format string, args ...any) {
 	if l.out != nil {
 		l.out(printable.Line(fmt.Sprintf(format, args...)))
 	}
 }
 
-// printOnce writes a line, unless it repeats an earlier one about the same source.
-func (l *logger) printOnce(about, format string, args ...any) {
-	line := shorten(fmt.Sprintf(format, args...), maxLine)
+// PrintOnce writes a line, unless it repeats an earlier one about the same source.
+func (l *Log) PrintOnce(about, format string, args ...any) {
+	line := Shorten(fmt.Sprintf(format, args...), maxLine)
 	if l.allow(about, line) {
-		l.printf("%s", line)
+		l.Printf("%s", line)
 	}
 }
 
 // allow counts a line, and reports whether to write it now.
-func (l *logger) allow(about, line string) bool {
+func (l *Log) allow(about, line string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if about != thisNode && l.sources[about] == nil && len(l.sources) >= maxSources {
+	if about != ThisNode && l.sources[about] == nil && len(l.sources) >= maxSources {
 		about = "others"
 	}
 	s := l.sources[about]
@@ -86,22 +89,22 @@ func (l *logger) allow(about, line string) bool {
 	return true
 }
 
-// flush writes how often each repeated line occurred.
-func (l *logger) flush() {
+// Flush writes how often each repeated line occurred.
+func (l *Log) Flush() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(l.sources)) {
 		s := l.sources[name]
 		for _, line := range slices.Sorted(maps.Keys(s.counts)) {
 			if times := s.counts[line]; times > 1 {
-				l.printf("%s (%d times in all)", line, times)
+				l.Printf("%s (%d times in all)", line, times)
 			}
 		}
 		if s.suppressed > 0 {
-			l.printf("%d more lines about %s were omitted", s.suppressed, name)
+			l.Printf("%d more lines about %s were omitted", s.suppressed, name)
 		}
 	}
 }
 
-// shorten returns the beginning of untrusted text, without control characters.
-func shorten(text string, most int) string { return printable.Line(fmt.Sprintf("%.*s", most, text)) }
+// Shorten returns the beginning of untrusted text, without control characters.
+func Shorten(text string, most int) string { return printable.Line(fmt.Sprintf("%.*s", most, text)) }
