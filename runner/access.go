@@ -9,6 +9,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // TLS contains the names of PEM files for mutual TLS. The zero value means no TLS; otherwise, only
@@ -68,23 +69,11 @@ func checkAccess(c *Config) error {
 	return nil
 }
 
-// otherCluster is the error for a packet or record with another name than the node's.
-func otherCluster(other, own string) error {
-	return fmt.Errorf("it is of %s, not of %s", describeCluster(other), describeCluster(own))
-}
-
-func describeCluster(name string) string {
-	if name == "" {
-		return "a cluster without a name"
-	}
-	return fmt.Sprintf("the cluster %q", nodelog.Shorten(name, maxQuoted))
-}
-
 // checkCluster returns an error unless a node may use a record with the name stored. Unlike other
 // differences, this one is for the operator to decide, and not for the agent.
 func checkCluster(c *Config, stored string) error {
 	if stored == "" || stored == c.Cluster || stored == c.FormerCluster {
 		return nil
 	}
-	return fmt.Errorf("%w: use --cluster %s, or --former-cluster %[2]s to rename it", otherCluster(stored, c.Cluster), nodelog.Shorten(stored, maxQuoted))
+	return fmt.Errorf("%w: use --cluster %s, or --former-cluster %[2]s to rename it", wire.OtherCluster(stored, c.Cluster), nodelog.Shorten(stored, wire.MaxQuoted))
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/caulk-go/caulk/internal/sys/authority"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // certified returns the TLS files of an agent.
@@ -92,9 +93,9 @@ func TestStrangersAreNoPeers(t *testing.T) {
 	s := newShop(t, func(c *Config) { c.TLS, c.Cluster = certified(t, a, 1), "blue" })
 	packet := s.coin(3, 1, 7)
 	inCluster := func(name, format string) []byte {
-		i := s.identity(packetFormat, 1)
+		i := s.packetIdentity()
 		i.Cluster, i.Format = name, format
-		return slices.Concat(i.prefix(), packet[len(s.prefix):])
+		return slices.Concat(i.Prefix(), packet[len(s.packetIdentity().Prefix()):])
 	}
 	third := a.Issue("agent-3", time.Hour)
 	for _, c := range []struct {
@@ -109,8 +110,8 @@ func TestStrangersAreNoPeers(t *testing.T) {
 		{"expired", "https", a.Issue("agent-3", -time.Hour), packet, "its certificate has expired"},
 		{"agent 2 as agent 3", "https", a.Issue("agent-2", time.Hour), packet, "it is sent as agent 3, but the certificate is for agent-2,"},
 		{"a client", "https", a.Issue("alice", time.Hour), packet, "it is sent as agent 3, but the certificate is for alice,"},
-		{"another cluster", "https", third, inCluster("green", namedPacketFormat), `it is of the cluster "green", not of the cluster "blue"`},
-		{"no cluster", "https", third, inCluster("", packetFormat), `it is of a cluster without a name, not of the cluster "blue"`},
+		{"another cluster", "https", third, inCluster("green", wire.NamedPacketFormat), `it is of the cluster "green", not of the cluster "blue"`},
+		{"no cluster", "https", third, inCluster("", wire.PacketFormat), `it is of a cluster without a name, not of the cluster "blue"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s.refuses(t, s.ports[0], c.says, func() (int, string) { return send(t, showing(a, c.shows), c.scheme+"://"+s.at, "", c.packet) })

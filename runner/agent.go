@@ -16,6 +16,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/runner/internal/timers"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
@@ -47,7 +48,7 @@ type agent struct {
 	durable   tracelog.Point      // the last step in the storage
 	keptBytes int                 // the size of its state
 	kept      *machine.Persistent // the state in the storage; nil if the agent has none
-	out       []message           // waits for the next commit
+	out       []wire.Message      // waits for the next commit
 	answers   []func(error)       // answer clients after the next commit
 }
 
@@ -201,7 +202,7 @@ func (a *agent) step(s tracelog.Step) error {
 	a.countdowns.Apply(o.Timing)
 	a.checkStep(&s)
 	for i, m := range o.Sent {
-		a.out = append(a.out, message{incarnation: s.Incarnation, seq: s.Seq, index: i, to: m.To, addressee: a.runs.addressee(m.To), body: m.Body})
+		a.out = append(a.out, wire.Message{Incarnation: s.Incarnation, Seq: s.Seq, Index: i, To: m.To, Addressee: a.runs.addressee(m.To), Body: m.Body})
 	}
 	return nil
 }
@@ -327,15 +328,15 @@ func (a *agent) saveRoster() error {
 }
 
 // deliver sends a message to an agent, possibly this one, or to a client.
-func (n *Node) deliver(m message) {
+func (n *Node) deliver(m wire.Message) {
 	switch {
-	case m.to == n.c.Self:
-		if dropped := n.inbox.loopBack(n.delivery(m.to, new(m.ref(m.to)), m.body)); dropped > 0 {
+	case m.To == n.c.Self:
+		if dropped := n.inbox.loopBack(n.delivery(m.To, new(m.Ref(m.To)), m.Body)); dropped > 0 {
 			n.vitals.dropped.Add(int64(dropped))
-			n.logDrop("messages from agent %d are dropped: too many wait for this node", m.to)
+			n.logDrop("messages from agent %d are dropped: too many wait for this node", m.To)
 		}
-	case n.c.System.Has(m.to) == nil:
-		n.linkTo(m.to).deliver(m)
+	case n.c.System.Has(m.To) == nil:
+		n.linkTo(m.To).deliver(m)
 	default:
 		n.routeAnswer(m)
 	}

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // On tcp, the restart of an agent loses all messages from and to it, at one instant. Real nodes hear of a restart at different
@@ -35,17 +36,11 @@ type peerRun struct {
 	isSecond bool // this run has been connected to an earlier run of the peer
 }
 
-// addressee is the run of the receiver to which a message goes, as far as its sender knows.
-type addressee struct {
-	birth     int  // 0: it knows of none
-	isHearsay bool // it has no connection to that run, which can have ended before its own began
-}
-
 // origin says on which connection a message was sent.
 type origin struct {
 	birth     int // of the sender; 0 if that does not matter
 	isRestart bool
-	to        addressee
+	to        wire.Addressee
 }
 
 func (b *births) load() *runs {
@@ -104,14 +99,14 @@ func (b *births) learn(from model.ID, theirs []int) (isClockBehind bool) {
 }
 
 // addressee returns that of a message which is sent now.
-func (r *runs) addressee(to model.ID) addressee {
+func (r *runs) addressee(to model.ID) wire.Addressee {
 	switch {
 	case r == nil || int(to) > len(r.peers):
-		return addressee{}
+		return wire.Addressee{}
 	case r.peers[to-1].birth != 0:
-		return addressee{birth: r.peers[to-1].birth}
+		return wire.Addressee{Birth: r.peers[to-1].birth}
 	}
-	return addressee{r.births[to-1], r.births[to-1] != 0}
+	return wire.Addressee{r.births[to-1], r.births[to-1] != 0}
 }
 
 // hasLost reports whether a restart has lost the message of an event.
@@ -123,9 +118,9 @@ func (r *runs) hasLost(e *event) bool {
 	switch {
 	case o.birth < r.births[from-1]:
 		return true
-	case o.to.birth == own:
+	case o.to.Birth == own:
 		return false
-	case o.to.birth != 0 && !o.to.isHearsay:
+	case o.to.Birth != 0 && !o.to.IsHearsay:
 		return true
 	}
 	hasRestartedLater := r.peers[from-1].isSecond || o.isRestart && o.birth > own

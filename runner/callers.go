@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/internal/call"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // callers contains the clients that wait for a reply. The IDs of named clients, which have an ID in Ask, follow
@@ -38,7 +39,7 @@ type numberUse struct{ number, hash int }
 func useOf(r model.Request) numberUse {
 	h := fnv.New64a()
 	fmt.Fprintln(h, r.Number, r.Put, len(r.Key), r.Key, r.Value)
-	return numberUse{r.Number, 1 + int(h.Sum64()%maxNumber)}
+	return numberUse{r.Number, 1 + int(h.Sum64()%wire.MaxNumber)}
 }
 
 const (
@@ -120,7 +121,7 @@ func (c *callers) widen(id model.ID) model.ID {
 
 // homeOf returns the agent whose node has chosen the ID of a client, if any has.
 func homeOf(sys *model.System, client model.ID) (home model.ID, ok bool) {
-	isWide := client >= firstChosenID && client <= maxNumber
+	isWide := client >= firstChosenID && client <= wire.MaxNumber
 	home = client & (1<<agentBits - 1)
 	if !isWide && !isNarrowed(client) { // releases up to v0.1.3 gave each node a range after the named clients
 		home = (client - model.ID(len(sys.Agents))) / maxClients
@@ -169,10 +170,10 @@ func (c *callers) leave(id model.ID, w *caller) {
 
 // requestOf returns the hash of a named client's last request to this process, unless a message answers a later one. The client
 // may have given up here, and have used the number for another request elsewhere, which must not get this answer.
-func (c *callers) requestOf(m message) (hash int) {
+func (c *callers) requestOf(m wire.Message) (hash int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	last, isKnown := c.last[m.to]
+	last, isKnown := c.last[m.To]
 	if !isKnown {
 		return 0
 	}
@@ -186,28 +187,28 @@ func (c *callers) requestOf(m message) (hash int) {
 }
 
 // answer passes a message to a client, and reports whether one waits.
-func (c *callers) answer(m message) bool {
+func (c *callers) answer(m wire.Message) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if isNarrowed(m.to) {
-		m.to = c.widen(m.to)
+	if isNarrowed(m.To) {
+		m.To = c.widen(m.To)
 	}
-	w := c.waiting[m.to]
-	isForAnother := m.request != 0 && m.request != c.last[m.to].hash
+	w := c.waiting[m.To]
+	isForAnother := m.Request != 0 && m.Request != c.last[m.To].hash
 	if w == nil || isForAnother {
 		return false
 	}
 	if reply := c.offer(m, w.accept); reply != nil {
 		w.reply <- reply // does not block, because each caller gets only one reply
-		delete(c.waiting, m.to)
+		delete(c.waiting, m.To)
 	}
 	return true
 }
 
 // offer returns what accept makes of the body of a message. If the agent's code fails in it, offer logs that, and returns nil.
-func (c *callers) offer(m message, accept func(reply any) any) any {
+func (c *callers) offer(m wire.Message, accept func(reply any) any) any {
 	reply, err := call.Guard(call.Site{Agent: c.n.c.Self, What: "Answer"}, machine.Limit, func() (any, error) {
-		return accept(c.n.machine.Body.MustDecode(string(m.body))), nil
+		return accept(c.n.machine.Body.MustDecode(string(m.Body))), nil
 	})
 	if err != nil {
 		c.n.log.PrintOnce(nodelog.ThisNode, "%v", err)
@@ -217,9 +218,9 @@ func (c *callers) offer(m message, accept func(reply any) any) any {
 }
 
 // routeAnswer passes a message of the agent to the node at which its client waits.
-func (n *Node) routeAnswer(m message) {
-	home, isChosen := homeOf(&n.c.System, m.to)
-	isNamed := int(m.to) < len(n.c.System.Agents)+maxClients
+func (n *Node) routeAnswer(m wire.Message) {
+	home, isChosen := homeOf(&n.c.System, m.To)
+	isNamed := int(m.To) < len(n.c.System.Agents)+maxClients
 	if n.callers.answer(m) {
 		return
 	}
@@ -227,7 +228,7 @@ func (n *Node) routeAnswer(m message) {
 	case isChosen && home != n.c.Self:
 		n.linkTo(home).deliverAnswer(m)
 	case isNamed && len(n.links) > 0: // it can be at any node
-		m.request = n.callers.requestOf(m)
+		m.Request = n.callers.requestOf(m)
 		for _, l := range n.links {
 			l.deliverAnswer(m)
 		}
@@ -240,7 +241,7 @@ func (n *Node) routeAnswer(m message) {
 
 // passAnswer passes a message to a client of this node. If the client has given up, has waited at an earlier process, or waits
 // at another node, nothing is lost, so the log does not say so.
-func (n *Node) passAnswer(m message) {
+func (n *Node) passAnswer(m wire.Message) {
 	if !n.callers.answer(m) {
 		n.vitals.droppedAnswers.Add(1)
 	}

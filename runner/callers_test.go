@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // relay passes a request on to agent 1, which answers the client with the key. It takes its time for the key "slow",
@@ -92,7 +93,7 @@ func TestAnAmbiguousIDIsNotAnswered(t *testing.T) {
 	for _, id := range []model.ID{first, second} {
 		n.callers.enter(id, &caller{})
 	}
-	if first == second || int32(first) != int32(second) || n.callers.answer(message{to: model.ID(int32(first))}) {
+	if first == second || int32(first) != int32(second) || n.callers.answer(wire.Message{To: model.ID(int32(first))}) {
 		t.Errorf("the clients %d and %d get an answer to their low bits", first, second)
 	}
 }
@@ -125,7 +126,7 @@ func TestDropsAreCountedAndLogged(t *testing.T) {
 			r.t.Fatal(err)
 		}
 		for _, number := range []int{2, 2, 1} {
-			if err := n.Receive((&shop{Node: n}).packet(2, number, slices.Repeat([]message{{seq: 1, body: body}}, 2-number)...)); err != nil {
+			if err := n.Receive((&shop{Node: n}).packet(2, number, slices.Repeat([]wire.Message{{Seq: 1, Body: body}}, 2-number)...)); err != nil {
 				r.t.Fatal(err)
 			}
 		}
@@ -145,8 +146,8 @@ func TestAnswersAreSentOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	l := newLink(n, 2)
-	l.deliver(message{seq: 1, body: []byte("message")})
-	l.deliverAnswer(message{to: 9, body: []byte("answer")})
+	l.deliver(wire.Message{Seq: 1, Body: []byte("message")})
+	l.deliverAnswer(wire.Message{To: 9, Body: []byte("answer")})
 	p, _ := l.next()
 	if !strings.HasSuffix(string(p.text), "answer") || l.sent(p, errRejected) {
 		t.Errorf("it sends %q, and does not repeat it", p.text)
@@ -155,7 +156,7 @@ func TestAnswersAreSentOnce(t *testing.T) {
 		t.Errorf("it repeats %q", p.text)
 	}
 	n.roster.hear(2, nil)
-	l.deliverAnswer(message{to: 9})
+	l.deliverAnswer(wire.Message{To: 9})
 	if p, _ := l.next(); !p.isEmpty() || n.vitals.droppedAnswers.Load() != 2 {
 		t.Errorf("a node that is known to be old gets %+v", p)
 	}

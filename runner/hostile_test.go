@@ -9,13 +9,14 @@ import (
 
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // changed returns an empty packet of agent 2 with a changed identity.
-func changed(s *shop, change func(*identity)) []byte {
-	i := s.identity(packetFormat, 1)
+func changed(s *shop, change func(*wire.Identity)) []byte {
+	i := s.packetIdentity()
 	change(&i)
-	return appendNumbers(i.prefix(), 2, 0, 1)
+	return wire.AppendNumbers(i.Prefix(), 2, 0, 1)
 }
 
 // Invalid packets are rejected, and logged once. Others are not affected.
@@ -30,16 +31,16 @@ func TestHostilePeers(t *testing.T) {
 	}{
 		{"garbage", []byte("\x00\xff\x13garbage"), "it was not written by caulk"},
 		{"nothing in it", nil, "it was not written by caulk"},
-		{"another version", changed(s, func(i *identity) { i.Format = "caulk/packet/v9" }), `its format is "caulk/packet/v9"`},
-		{"another algorithm", changed(s, func(i *identity) { i.Algo = "bank" }), "it is for agent 1 of 3 of bank, not for agent 1 of 3 of till"},
-		{"more agents", changed(s, func(i *identity) { i.Agents = 5 }), "it is for agent 1 of 5 of till"},
-		{"other messages", changed(s, func(i *identity) { i.Types = "x" }), "it comes from a build in which the agents have other types"},
-		{"another's address", changed(s, func(i *identity) { i.Agent = 2 }), "it is for agent 2 of 3 of till, not for agent 1 of 3 of till"},
+		{"another version", changed(s, func(i *wire.Identity) { i.Format = "caulk/packet/v9" }), `its format is "caulk/packet/v9"`},
+		{"another algorithm", changed(s, func(i *wire.Identity) { i.Algo = "bank" }), "it is for agent 1 of 3 of bank, not for agent 1 of 3 of till"},
+		{"more agents", changed(s, func(i *wire.Identity) { i.Agents = 5 }), "it is for agent 1 of 5 of till"},
+		{"other messages", changed(s, func(i *wire.Identity) { i.Types = "x" }), "it comes from a build in which the agents have other types"},
+		{"another's address", changed(s, func(i *wire.Identity) { i.Agent = 2 }), "it is for agent 2 of 3 of till, not for agent 1 of 3 of till"},
 		{"myself", s.packet(1, 1), "its sender, agent 1, is invalid"},
 		{"nobody", s.packet(7, 1), "its sender, agent 7, is invalid"},
-		{"a message of no step", s.packet(2, 2, message{seq: 0, body: []byte{2}}), "it is damaged"},
-		{"a packet without numbers", s.prefix, "its sender, agent 0, is invalid"},
-		{"a body of no type", s.packet(2, 2, message{seq: 1, body: []byte("garbage")}), "a message that is not of the algorithm's type"},
+		{"a message of no step", s.packet(2, 2, wire.Message{Seq: 0, Body: []byte{2}}), "it is damaged"},
+		{"a packet without numbers", s.packetIdentity().Prefix(), "its sender, agent 0, is invalid"},
+		{"a body of no type", s.packet(2, 2, wire.Message{Seq: 1, Body: []byte("garbage")}), "a message that is not of the algorithm's type"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for range 3 {
@@ -74,11 +75,11 @@ func TestForgedLines(t *testing.T) {
 	s := newShop(t, nil)
 	long := strings.Repeat("long ", 10_000)
 	for _, packet := range [][]byte{
-		changed(s, func(i *identity) { i.Algo = "x\n\x1b[31mcaulk: FORGED" }),
-		changed(s, func(i *identity) { i.Params = map[string]int{"y\ncaulk: FORGED": 1} }),
-		changed(s, func(i *identity) { i.Algo = long }),
-		changed(s, func(i *identity) { i.Params = map[string]int{long: 1} }),
-		changed(s, func(i *identity) { i.Format = long }),
+		changed(s, func(i *wire.Identity) { i.Algo = "x\n\x1b[31mcaulk: FORGED" }),
+		changed(s, func(i *wire.Identity) { i.Params = map[string]int{"y\ncaulk: FORGED": 1} }),
+		changed(s, func(i *wire.Identity) { i.Algo = long }),
+		changed(s, func(i *wire.Identity) { i.Params = map[string]int{long: 1} }),
+		changed(s, func(i *wire.Identity) { i.Format = long }),
 	} {
 		s.post(packet)
 	}
@@ -114,9 +115,9 @@ func TestAFlood(t *testing.T) {
 				return
 			default:
 			}
-			var coins []message
+			var coins []wire.Message
 			for i := range 1000 {
-				coins = append(coins, message{seq: 1000*number + i, body: body})
+				coins = append(coins, wire.Message{Seq: 1000*number + i, Body: body})
 			}
 			if _, err := flood.Write(s.packet(3, number, coins...)); err != nil {
 				return
@@ -159,7 +160,7 @@ func TestASlowReader(t *testing.T) {
 	body := make([]byte, 1<<20)
 	for seq := 1; seq <= 64; seq++ {
 		for _, l := range s.links {
-			l.deliver(message{seq: seq, body: body})
+			l.deliver(wire.Message{Seq: seq, Body: body})
 			l.notify()
 		}
 		<-got

@@ -26,7 +26,7 @@ type event struct {
 
 func (e event) isOverdue() bool { return !e.latest.IsZero() && time.Now().After(e.latest) }
 
-func (e event) size() int {
+func (e event) Size() int {
 	switch {
 	case e.step.Message != nil:
 		return len(e.step.Message.Body)
@@ -79,20 +79,20 @@ type receipt struct {
 
 // receive adds the messages of a packet, unless a newer packet has arrived. A node that has lost its disk can use an
 // incarnation again, but the numbers of its packets always grow.
-func (b *inbox) receive(h packetHead, events ...event) (r receipt) {
+func (b *inbox) receive(h arrival, events ...event) (r receipt) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	s := &b.senders[h.from-1]
-	if h.incarnation <= s.Incarnation && h.number <= s.Number {
-		if h.number < s.Number && !h.link.isKnown { // otherwise it is a late copy, or has left a gap
+	s := &b.senders[h.From-1]
+	if h.Incarnation <= s.Incarnation && h.Number <= s.Number {
+		if h.Number < s.Number && !h.Link.IsKnown { // otherwise it is a late copy, or has left a gap
 			r.dropped = len(events)
 		}
 		return r
 	}
 	isFirstSinceLoss := s.IsUncertain && s.Number == 0
-	r = receipt{isNew: true, hasGap: h.link.previous > s.Number && !isFirstSinceLoss}
+	r = receipt{isNew: true, hasGap: h.Link.Previous > s.Number && !isFirstSinceLoss}
 	// The sender has finished all earlier packets before it addresses this run.
-	s.lastPacket = lastPacket{h.incarnation, h.number, s.IsUncertain && !h.isToThisRun}
+	s.lastPacket = lastPacket{h.Incarnation, h.Number, s.IsUncertain && !h.isToThisRun}
 	if s.IsUncertain && h.mayBeSeen {
 		r.isDoubtful, r.dropped = true, len(events)
 		return r

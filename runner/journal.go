@@ -11,6 +11,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/values/patch"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // The file can have a large record as a journal: a base, which is a whole record, and a patch of its state for each
@@ -24,7 +25,7 @@ const journalFormat = "caulk/journal/v1"
 var (
 	baseBucket    = []byte("base")
 	patchBucket   = []byte("patches")
-	summaryHeader = lengthAndJSON(identity{Format: journalFormat})
+	summaryHeader = wire.LengthAndJSON(wire.Identity{Format: journalFormat})
 )
 
 const (
@@ -116,7 +117,9 @@ func (j *journal) summarize(tx *bbolt.Tx, r record) error {
 	return putIn(tx, bucketName, recordKey, r.encode(summaryHeader))
 }
 
-func (j *journal) proof(tx *bbolt.Tx) []byte { return appendNumbers(bytes.Clone(j.chain), tx.ID()) }
+func (j *journal) proof(tx *bbolt.Tx) []byte {
+	return wire.AppendNumbers(bytes.Clone(j.chain), tx.ID())
+}
 
 func dropJournal(tx *bbolt.Tx) error {
 	return dropBuckets(tx, baseBucket, patchBucket, successorBucket)
@@ -162,7 +165,7 @@ func readJournal(tx *bbolt.Tx, summary []byte) ([]byte, error) {
 		return nil, errors.New("the checksum of its journal is wrong")
 	}
 	last.kept, err = patch.Apply(base.kept, patches...)
-	return last.encode(lengthAndJSON(h)), err
+	return last.encode(wire.LengthAndJSON(h)), err
 }
 
 // compact replaces a journal by a whole record, which earlier releases can read.

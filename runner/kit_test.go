@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/validate"
 )
 
@@ -280,13 +281,13 @@ func (s *shop) greet(as model.ID) friend {
 	return f
 }
 
+func (s *shop) packetIdentity() wire.Identity {
+	return wire.PacketIdentity(s.machine, s.c.Cluster, s.c.Self)
+}
+
 // packet returns a packet for this node.
-func (s *shop) packet(from model.ID, number int, messages ...message) []byte {
-	packet := appendNumbers(slices.Clone(s.prefix), int(from), 0, number)
-	for _, m := range messages {
-		packet = appendMessage(packet, m)
-	}
-	return packet
+func (s *shop) packet(from model.ID, number int, messages ...wire.Message) []byte {
+	return wire.NewCodec(s.packetIdentity()).Encode(wire.Head{From: from, Number: number}, messages...)
 }
 
 // coin returns a packet with a coin that a step of an agent has sent.
@@ -296,7 +297,7 @@ func (s *shop) coin(from model.ID, seq int, c coin) []byte {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	return s.packet(from, seq+1, message{seq: seq, body: body})
+	return s.packet(from, seq+1, wire.Message{Seq: seq, Body: body})
 }
 
 // judged validates the traces. Messages of the agents played by the test are assumed.

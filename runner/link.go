@@ -11,7 +11,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/timers"
-	"github.com/caulk-go/caulk/trace/tracelog"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 const (
@@ -31,7 +31,7 @@ const (
 type link struct {
 	n       *Node
 	to      model.ID
-	prefix  []byte // the identity of the receiver
+	codec   wire.Codec
 	wake    chan struct{}
 	greeted chan struct{} // is closed after the first attempt
 
@@ -39,50 +39,33 @@ type link struct {
 	unreachedSince time.Time // the first of the attempts that have failed in a row
 	isReported     bool      // the log has them
 
-	mu             sync.Mutex
-	faults         injector
-	queue[message]                // sorted by due
-	answers        queue[message] // to clients; they are apart, so that they displace no messages
-	pending        *packet        // until the transport has accepted it
-	number         int            // of the last packet
-	previous       int            // see linkHead
-	dropped        int
-	owesGreeting   bool
-	failing        bool // the last call of Send returned an error
-	connected      bool // see PeerStatus
-}
-
-// message is a message to an agent or a client.
-type message struct {
-	incarnation, seq, index int // the step that sent it, and its index in that step
-
-	to        model.ID
-	addressee addressee
-	body      []byte
-	due       time.Time // the link does not send it earlier
-	request   int       // of an answer: the hash of the only request that can take it; 0: any
-}
-
-func (m message) size() int { return len(m.body) }
-
-func (m message) ref(from model.ID) tracelog.Ref {
-	return tracelog.Ref{Point: tracelog.Point{Agent: from, Incarnation: m.incarnation, Seq: m.seq}, Index: m.index}
+	mu                  sync.Mutex
+	faults              injector
+	queue[wire.Message]                     // sorted by due
+	answers             queue[wire.Message] // to clients; they are apart, so that they displace no messages
+	pending             *packet             // until the transport has accepted it
+	number              int                 // of the last packet
+	previous            int                 // see wire.LinkHead
+	dropped             int
+	owesGreeting        bool
+	failing             bool // the last call of Send returned an error
+	connected           bool // see PeerStatus
 }
 
 func newLink(n *Node, to model.ID) *link {
 	return &link{
-		n: n, to: to, prefix: n.identity(packetFormat, to).prefix(), faults: newInjector(&n.c, to),
+		n: n, to: to, codec: wire.NewCodec(wire.PacketIdentity(n.machine, n.c.Cluster, to)), faults: newInjector(&n.c, to),
 		wake: make(chan struct{}, 1), greeted: make(chan struct{}),
 	}
 }
 
 // deliver queues a message. Call notify afterwards.
-func (l *link) deliver(m message) {
+func (l *link) deliver(m wire.Message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, m.due = range l.faults.copies(time.Now()) {
+	for _, m.Due = range l.faults.copies(time.Now()) {
 		at := len(l.waiting)
-		for at > 0 && m.due.Before(l.waiting[at-1].due) { // only if messages can overtake each other
+		for at > 0 && m.Due.Before(l.waiting[at-1].Due) { // only if messages can overtake each other
 			at--
 		}
 		l.insert(at, m)
@@ -94,10 +77,10 @@ func (l *link) deliver(m message) {
 }
 
 // deliverAnswer queues a message to a client that can wait at the peer. Call notify afterwards.
-func (l *link) deliverAnswer(m message) {
+func (l *link) deliverAnswer(m wire.Message) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.answers.insert(len(l.answers.waiting), message{index: int(m.to), body: m.body, request: m.request})
+	l.answers.insert(len(l.answers.waiting), wire.Message{To: m.To, Body: m.Body, Request: m.Request})
 	l.n.dropAnswers(l.answers.trim(), "too many wait for another node")
 }
 
@@ -106,7 +89,7 @@ func (l *link) clear() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.dropped += l.unsent()
-	l.queue, l.pending, l.previous = queue[message]{}, nil, 0
+	l.queue, l.pending, l.previous = queue[wire.Message]{}, nil, 0
 }
 
 // unsent returns the number of messages that the transport has not accepted yet. The caller holds the lock.
@@ -224,10 +207,10 @@ func (l *link) greet(ctx context.Context, empty []byte) {
 
 // packet is a packet that the link sends. Its messages have the same incarnation and addressee.
 type packet struct {
-	messages, answers []message
+	messages, answers []wire.Message
 
 	number   int
-	isRepeat bool // see linkHead
+	isRepeat bool // see wire.LinkHead
 	toRun    int
 	text     []byte // of the last attempt
 }
@@ -261,11 +244,11 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 		return p, waitPause
 	}
 	size := 0
-	hasRoom := func(m message) bool { return p.isEmpty() || size+m.size()+maxOverhead < packetSize }
+	hasRoom := func(m wire.Message) bool { return p.isEmpty() || size+m.Size()+maxOverhead < packetSize }
 	now, wait := time.Now(), time.Hour // or until notify
 	for len(l.waiting) > 0 && hasRoom(l.waiting[0]) {
 		m := l.waiting[0]
-		if left := m.due.Sub(now); left > 0 {
+		if left := m.Due.Sub(now); left > 0 {
 			wait = left
 			break
 		}
@@ -273,39 +256,35 @@ func (l *link) fill() (p *packet, wait time.Duration) {
 			break
 		}
 		p.messages = append(p.messages, l.take(0))
-		size += m.size() + maxNumbers
+		size += m.Size() + maxNumbers
 	}
 	if l.n.roster.isOld(l.to) {
 		l.n.dropAnswers(len(l.answers.waiting), "its client can be at a node of an earlier caulk: upgrade that node")
-		l.answers = queue[message]{}
+		l.answers = queue[wire.Message]{}
 	}
 	for len(l.answers.waiting) > 0 && hasRoom(l.answers.waiting[0]) {
-		size += l.answers.waiting[0].size() + maxNumbers
+		size += l.answers.waiting[0].Size() + maxNumbers
 		p.answers = append(p.answers, l.answers.take(0))
 	}
 	return p, wait
 }
 
-func sharePacket(a, b message) bool {
-	return a.incarnation == b.incarnation && a.addressee == b.addressee
+func sharePacket(a, b wire.Message) bool {
+	return a.Incarnation == b.Incarnation && a.Addressee == b.Addressee
 }
 
 // encode returns the text of a packet, with the present stamps.
 func (l *link) encode(p *packet) []byte {
 	h, incarnation := l.n.ownLinkHead(), l.n.roster.incarnation()
-	h.previous, h.isRepeat, h.toRun = l.previous, p.isRepeat, p.toRun
+	h.Previous, h.IsRepeat, h.ToRun = l.previous, p.isRepeat, p.toRun
 	if len(p.messages) > 0 {
-		h.addressee, incarnation = p.messages[0].addressee, p.messages[0].incarnation
+		h.Addressee, incarnation = p.messages[0].Addressee, p.messages[0].Incarnation
 	}
-	text := slices.Clip(l.prefix)
+	head := wire.Head{From: l.n.c.Self, Incarnation: incarnation, Number: p.number, Link: h}
 	if !l.n.roster.isOld(l.to) || l.n.c.Transport != nil { // with HTTP, the response shows when the peer is upgraded
-		text = withField(l.prefix, stampsField, h.append(l.n.roster.tell(l.to)))
+		head.Stamps = l.n.roster.tell(l.to)
 	}
-	text = appendNumbers(text, int(l.n.c.Self), incarnation, p.number)
-	for _, m := range slices.Concat(p.messages, p.answers) {
-		text = appendMessage(text, m)
-	}
-	return text
+	return l.codec.Encode(head, slices.Concat(p.messages, p.answers)...)
 }
 
 // sent records the result of sending a packet, and reports whether to continue with the next one.

@@ -12,6 +12,7 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/timers"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // This file carries out what package continuity decides about a node that can have lost data.
@@ -59,7 +60,7 @@ func (n *Node) logName() {
 		n.log.Printf("%s", unchecked.Unnamed)
 	}
 	if n.c.FormerCluster != "" {
-		n.log.Printf("give --former-cluster for one start only: with it, this node also accepts an old folder of %s", describeCluster(n.c.FormerCluster))
+		n.log.Printf("give --former-cluster for one start only: with it, this node also accepts an old folder of %s", wire.DescribeCluster(n.c.FormerCluster))
 	}
 }
 
@@ -103,7 +104,7 @@ func (n *Node) warnIfUnconfirmed() {
 }
 
 // hear is roster.hear, with its consequences for this node.
-func (n *Node) hear(peer model.ID, stamps []byte, h linkHead) (d continuity.Decision, isNews bool) {
+func (n *Node) hear(peer model.ID, stamps []byte, h wire.LinkHead) (d continuity.Decision, isNews bool) {
 	d, isNews = n.roster.hear(peer, stamps)
 	if d.IsStranger {
 		n.log.PrintOnce(nodelog.ThisNode, "agent %d is ignored: it and this node know each other with other folders, so one of them is of an earlier cluster, or has a wrong folder", peer)
@@ -123,18 +124,18 @@ func (n *Node) hear(peer model.ID, stamps []byte, h linkHead) (d continuity.Deci
 }
 
 // admit is hear for a packet with a number of messages. It reports whether the agent gets them.
-func (n *Node) admit(h packetHead, messages int) bool {
-	d, isNews := n.hear(h.from, h.stamps, h.link)
+func (n *Node) admit(h wire.Head, messages int) bool {
+	d, isNews := n.hear(h.From, h.Stamps, h.Link)
 	isRestart := isNews && d.IsAgreed && n.c.Transport == nil // the greeting shows whether the peer still has its address
 	isDispute := !d.IsAgreed && (isNews || messages > 0)
 	for _, l := range n.links {
-		if l.to == h.from && (isRestart || isDispute) {
+		if l.to == h.From && (isRestart || isDispute) {
 			l.mustGreet()
 		}
 	}
 	isOtherCause := d.IsStranger || d.Remedy >= continuity.Wait // these have lines of their own
 	if !d.Delivers && messages > 0 && !isOtherCause {
-		n.log.PrintOnce(nodelog.ThisNode, "messages from agent %d are dropped: it has sent them before a restart, or it has lost data, which its log then says", h.from)
+		n.log.PrintOnce(nodelog.ThisNode, "messages from agent %d are dropped: it has sent them before a restart, or it has lost data, which its log then says", h.From)
 	}
 	return d.Delivers
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/timers"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/validate"
 )
 
@@ -224,7 +225,7 @@ func TestUnconfirmedPeersAreNamed(t *testing.T) {
 		late := r.nodes[1].Load().roster.tell(2)
 		r.kill(1)
 		r.restart(2, 0)
-		r.nodes[2].Load().hear(1, late, linkHead{})
+		r.nodes[2].Load().hear(1, late, wire.LinkHead{})
 		expect(1, 1)
 		r.start(1)
 		expect(1)
@@ -241,7 +242,7 @@ func TestADowngradeIsNoLoss(t *testing.T) {
 			r.t.Fatalf("the record has no roster: %v", err)
 		}
 		h.Roster = nil
-		r.replace(3, memory{stored.encode(lengthAndJSON(h))}, 0)
+		r.replace(3, memory{stored.encode(wire.LengthAndJSON(h))}, 0)
 		r.expect(3, "k", "v")
 	})
 }
@@ -296,7 +297,7 @@ func TestADiscardedStepIsNotAcknowledged(t *testing.T) {
 		go func() { result <- n.Send(r.t.Context(), "a") }()
 		synctest.Wait()
 		peer, _ := r.nodes[2].Load().roster.own()
-		n.hear(2, appendStamps(nil, peer, stamp{Folder: 1, Run: 1, Incarnation: 5}), linkHead{})
+		n.hear(2, wire.AppendStamps(nil, peer, stamp{Folder: 1, Run: 1, Incarnation: 5}), wire.LinkHead{})
 		if err := <-result; !errors.Is(err, ErrBusy) {
 			r.t.Errorf("the request gives %v\n%s", err, &r.log)
 		}

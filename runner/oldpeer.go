@@ -7,6 +7,7 @@ import (
 	"net"
 
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // The nodes of caulk's first release do not use HTTP. Their connections start with four bytes of
@@ -14,7 +15,7 @@ import (
 const (
 	firstProtocol = "caulk/peer/v1"
 	firstHello    = `{"protocol":"` + firstProtocol + `"`
-	firstRefusal  = `{"refused":"it speaks ` + packetFormat + `: upgrade this node"}`
+	firstRefusal  = `{"refused":"it speaks ` + wire.PacketFormat + `: upgrade this node"}`
 )
 
 // peerListener recognizes such connections.
@@ -50,7 +51,7 @@ func (c *peerConn) Read(b []byte) (int, error) {
 		return n, err
 	}
 	host, _, _ := net.SplitHostPort(c.RemoteAddr().String())
-	c.log.PrintOnce(host, "a node at %s speaks %s, not %s: upgrade it; until then, no messages pass between them", host, firstProtocol, packetFormat)
+	c.log.PrintOnce(host, "a node at %s speaks %s, not %s: upgrade it; until then, no messages pass between them", host, firstProtocol, wire.PacketFormat)
 	answer := binary.BigEndian.AppendUint32(nil, uint32(len(firstRefusal)))
 	_, _ = c.Write(append(answer, firstRefusal...)) // after an error, the other node tries again
 	return 0, io.EOF

@@ -13,6 +13,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // peers is the default transport. It sends each packet as an HTTP request, and the other node
@@ -62,7 +63,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 		return errLost
 	case len(packet) <= maxPacket:
 		err := p.post(ctx, to, address, packet)
-		isTooSlow := len(packet) > pieceSize && os.IsTimeout(err)
+		isTooSlow := len(packet) > wire.PieceSize && os.IsTimeout(err)
 		if isTooSlow && p.postPieces(ctx, to, address, packet) == nil {
 			return nil
 		}
@@ -78,7 +79,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 }
 
 func (p *peers) postPieces(ctx context.Context, to model.ID, address string, packet []byte) error {
-	for piece := range piecesOf(packet) {
+	for piece := range wire.PiecesOf(packet) {
 		if err := p.post(ctx, to, address, piece); err != nil {
 			return err
 		}
@@ -115,7 +116,7 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 		if !isNode {
 			stamps = nil
 		}
-		p.n.hear(to, stamps, readLinkHead(stamps, len(p.n.c.System.Agents)))
+		p.n.hear(to, stamps, wire.ReadLinkHead(stamps, len(p.n.c.System.Agents)))
 		return nil
 	case answer.StatusCode == http.StatusServiceUnavailable && string(reason) == ErrStopped.Error()+"\n":
 		return ErrStopped
@@ -129,7 +130,7 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 // newPeerPort returns the port that receives the packets of other nodes.
 func newPeerPort(n *Node) *port {
 	p := newPort(n, peerRole(), n.c.Listener, n.credentials)
-	pieces := &assembler{n: n, packets: map[model.ID][]byte{}}
+	pieces := wire.NewAssembler(n.codec)
 	p.handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		authenticate := anySender
 		if secure, ok := connOf(r).(*mtls.Incoming); ok {
@@ -138,19 +139,22 @@ func newPeerPort(n *Node) *port {
 		var from model.ID
 		packet, err := io.ReadAll(r.Body)
 		if err == nil {
-			from, err = pieces.receive(packet, authenticate)
+			packet, from, err = pieces.Add(packet, authenticate)
+		}
+		if err == nil && from == 0 {
+			from, err = n.receive(packet, authenticate)
 		}
 		if err == nil {
 			err = n.awaitUnsealed(r.Context(), from)
 		}
 		switch {
-		case errors.Is(err, ErrStopped), errors.Is(err, errMissingPiece), errors.Is(err, errUnconfirmed):
+		case errors.Is(err, ErrStopped), errors.Is(err, wire.ErrMissingPiece), errors.Is(err, errUnconfirmed):
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		case err != nil:
 			p.refuse(r.RemoteAddr, "a packet", err.Error())
 			http.Error(w, err.Error(), http.StatusBadRequest)
 		default:
-			stamps := n.ownLinkHead().append(n.roster.tell(from))
+			stamps := n.ownLinkHead().Append(n.roster.tell(from))
 			_, _ = w.Write(append([]byte(stampsPrefix), stamps...)) // after an error, the sender repeats the packet
 		}
 	})

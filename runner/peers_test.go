@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // A peer is connected only once it runs, also if there are no messages for it. One without an
@@ -100,7 +101,7 @@ func TestOtherProtocolsAreLogged(t *testing.T) {
 	if !strings.Contains(string(answer), `{"refused":`) || s.logged("speaks caulk/peer/v1, not caulk/packet/v1") != 1 {
 		t.Errorf("the first protocol is not logged, or is answered by %q, %v", answer, err)
 	}
-	s.post(s.identity("caulk/packet/v9", 1).prefix())
+	s.post(changed(s, func(i *wire.Identity) { i.Format = "caulk/packet/v9" }))
 	if s.logged(`its format is "caulk/packet/v9"`) != 1 {
 		t.Error("a later protocol is not logged")
 	}

@@ -9,21 +9,21 @@ const (
 )
 
 // queue contains the messages that wait for the agent, or for the transport.
-type queue[T interface{ size() int }] struct {
+type queue[T interface{ Size() int }] struct {
 	waiting []T
 	bytes   int
 }
 
 func (q *queue[T]) insert(i int, m T) {
 	q.waiting = slices.Insert(q.waiting, i, m)
-	q.bytes += m.size()
+	q.bytes += m.Size()
 }
 
 func (q *queue[T]) take(i int) T {
 	m := q.waiting[i]
 	copy(q.waiting[1:], q.waiting[:i])
 	clear(q.waiting[:1])
-	q.waiting, q.bytes = q.waiting[1:], q.bytes-m.size()
+	q.waiting, q.bytes = q.waiting[1:], q.bytes-m.Size()
 	return m
 }
 
@@ -35,8 +35,8 @@ func (q *queue[T]) trim() (dropped int) {
 	}
 	large, limit := -1, maxWaitingBytes
 	for i, m := range q.waiting {
-		if m.size() > maxWaitingBytes/2 {
-			large, limit = i, maxWaitingBytes+m.size()
+		if m.Size() > maxWaitingBytes/2 {
+			large, limit = i, maxWaitingBytes+m.Size()
 		}
 	}
 	for ; len(q.waiting) > maxWaiting || q.bytes > limit; dropped++ {

@@ -1,17 +1,14 @@
 package runner
 
 import (
-	"bytes"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 
 	"github.com/caulk-go/caulk/internal/agent/machine"
 	"github.com/caulk-go/caulk/internal/call"
-	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -26,7 +23,7 @@ const (
 
 // header says whose record it is, and how to read the state.
 type header struct {
-	identity
+	wire.Identity
 	machine.Description
 	Roster []byte `json:"caulk/roster/v1,omitempty"` // see rosterFormat
 }
@@ -40,49 +37,31 @@ type record struct {
 
 // encode returns the record with an encoded header.
 func (r record) encode(header []byte) []byte {
-	return seal(header, appendNumbers(nil, r.incarnation, r.durable.Incarnation, r.durable.Seq), r.kept)
+	return wire.WithChecksum(header, wire.AppendNumbers(nil, r.incarnation, r.durable.Incarnation, r.durable.Seq), r.kept)
 }
 
 func decodeRecord(text []byte) (h header, r record, err error) {
-	rest, err := unseal(text)
+	rest, err := wire.CutChecksum(text)
 	if err != nil {
 		return h, r, err
 	}
-	d := decoder{rest: rest}
-	if json.Unmarshal(d.bytes(), &h) != nil {
+	d := wire.Decoder{Rest: rest}
+	if json.Unmarshal(d.Bytes(), &h) != nil {
 		return h, r, errors.New("it has no header")
 	}
-	r = record{incarnation: d.int(), durable: tracelog.Point{Incarnation: d.int(), Seq: d.int()}}
-	if d.failed {
+	r = record{incarnation: d.Int(), durable: tracelog.Point{Incarnation: d.Int(), Seq: d.Int()}}
+	if d.HasFailed {
 		return h, r, errors.New("it is truncated")
 	}
-	r.kept = append(r.kept, d.rest...)
+	r.kept = append(r.kept, d.Rest...)
 	return h, r, nil
-}
-
-// seal returns the checksum of the parts, followed by them.
-func seal(parts ...[]byte) []byte {
-	text := bytes.Join(append([][]byte{make([]byte, sha256.Size)}, parts...), nil)
-	sum := sha256.Sum256(text[sha256.Size:])
-	copy(text, sum[:])
-	return text
-}
-
-// unseal is the inverse of seal.
-func unseal(text []byte) ([]byte, error) {
-	rest := text[min(len(text), sha256.Size):]
-	sum := sha256.Sum256(rest)
-	if !bytes.HasPrefix(text, sum[:]) {
-		return nil, errors.New("its checksum is wrong")
-	}
-	return rest, nil
 }
 
 // joinFirstRecord makes a record of the two values in a file of firstFormat. It returns nil if the node
 // ended before its first step was durable.
 func joinFirstRecord(owner, text []byte) ([]byte, error) {
 	var first struct {
-		identity
+		wire.Identity
 		Schema string `json:"schema"`
 		States string `json:"states"`
 	}
@@ -92,13 +71,13 @@ func joinFirstRecord(owner, text []byte) ([]byte, error) {
 	if text == nil {
 		return nil, nil
 	}
-	rest, err := unseal(text)
+	rest, err := wire.CutChecksum(text)
 	if err != nil {
 		return nil, err
 	}
 	first.Format = firstFormat
 	first.Types = first.States
-	return seal(lengthAndJSON(first.identity), rest), nil
+	return wire.WithChecksum(wire.LengthAndJSON(first.Identity), rest), nil
 }
 
 // readRecord returns a stored record as this version of the agent needs it. It writes nothing: the
@@ -118,13 +97,13 @@ func (n *Node) readRecord(name string, text []byte) (record, error) {
 	}
 	outdated := h.Format == secondFormat || h.Format == firstFormat
 	if !outdated && h.Format != recordFormat && h.Format != namedRecordFormat {
-		return r, fmt.Errorf("%s has the format %q, and this caulk reads up to %s: use a later one", name, nodelog.Shorten(h.Format, maxQuoted), namedRecordFormat)
+		return r, fmt.Errorf("%s has the format %q, and this caulk reads up to %s: use a later one", name, nodelog.Shorten(h.Format, wire.MaxQuoted), namedRecordFormat)
 	}
-	if err := checkOwner(n, h.identity); err != nil {
+	if err := checkOwner(n, h.Identity); err != nil {
 		return r, fmt.Errorf("%s does not belong to this node: %w", name, err)
 	}
 	if h.Cluster != n.c.Cluster {
-		n.log.Printf("%s was of %s, and becomes that of %s", name, describeCluster(h.Cluster), describeCluster(n.c.Cluster))
+		n.log.Printf("%s was of %s, and becomes that of %s", name, wire.DescribeCluster(h.Cluster), wire.DescribeCluster(n.c.Cluster))
 	}
 	r.durable.Agent = n.c.Self
 	if r.kept == nil {
@@ -134,8 +113,8 @@ func (n *Node) readRecord(name string, text []byte) (record, error) {
 		return r, nil
 	}
 	r.kept, err = n.machine.Migrate(n.c.Self, r.kept, h.Types, h.Description)
-	now := n.identity(recordFormat, n.c.Self)
-	changed := h.Types != now.Types || h.Migrations != n.machine.Migrations(n.c.Self) || now.sameNode(h.identity) != nil
+	now := n.identity()
+	changed := h.Types != now.Types || h.Migrations != n.machine.Migrations(n.c.Self) || now.SameNode(h.Identity) != nil
 	if err == nil && (changed || !n.node.Persists()) {
 		err = tryRestart(n, r)
 	}
@@ -149,16 +128,16 @@ func (n *Node) readRecord(name string, text []byte) (record, error) {
 }
 
 // checkOwner returns an error unless the node may use the record of a node with an identity.
-func checkOwner(n *Node, stored identity) error {
+func checkOwner(n *Node, stored wire.Identity) error {
 	if err := checkCluster(&n.c, stored.Cluster); err != nil {
 		return err
 	}
-	now := n.identity(recordFormat, n.c.Self)
-	difference := now.sameNode(stored)
+	now := n.identity()
+	difference := now.SameNode(stored)
 	if difference == nil {
 		return nil
 	}
-	compatible, err := n.machine.Compatible(stored.public(), now.public())
+	compatible, err := n.machine.Compatible(stored.Public(), now.Public())
 	if err != nil || compatible {
 		return err
 	}
@@ -185,6 +164,12 @@ func tryRestart(n *Node, r record) error {
 	return n.machine.CheckPersisted(n.c.Self, r.kept, o.After)
 }
 
-func (i identity) public() model.Identity {
-	return model.Identity{Algo: i.Algo, Agent: i.Agent, Agents: i.Agents, Params: maps.Clone(i.Params)}
+// identity returns the identity in the records of this node.
+func (n *Node) identity() wire.Identity {
+	i := wire.PacketIdentity(n.machine, n.c.Cluster, n.c.Self)
+	i.Format, i.Types = recordFormat, n.machine.StateTypes[n.c.Self-1]
+	if n.c.Cluster != "" {
+		i.Format = namedRecordFormat
+	}
+	return i
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // rosterFormat names a stored roster: it is a key in the file of the default storage, and otherwise a field in the header of
@@ -170,17 +171,17 @@ func (r *roster) saved(p continuity.Position) {
 func (r *roster) tell(peer model.ID) []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return appendStamps(nil, r.stamps[r.c.Self-1], r.stamps[peer-1])
+	return wire.AppendStamps(nil, r.stamps[r.c.Self-1], r.stamps[peer-1])
 }
 
 // hear takes what tell has returned in a peer, or nothing. isNews is true if the peer has begun a run, or a dispute.
 func (r *roster) hear(peer model.ID, text []byte) (d continuity.Decision, isNews bool) {
-	packet := decoder{rest: text}
-	stamps := packet.stamps(2)
+	packet := wire.Decoder{Rest: text}
+	stamps := packet.Stamps(2)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	contact := &r.contacts[peer-1]
-	contact.isOld = packet.failed
+	contact.isOld = packet.HasFailed
 	if contact.isOld {
 		return continuity.Decision{Delivers: true, IsAgreed: true}, false
 	}
@@ -248,21 +249,21 @@ func (r *roster) encode() []byte {
 	r.isUnsaved.Store(false)
 	stamps := append([]stamp{r.refusal}, r.stamps...)
 	stamps[r.c.Self] = r.next
-	return seal(appendNumbers(nil, int(r.c.Self), len(r.stamps)), appendStamps(nil, stamps...), r.seal)
+	return wire.WithChecksum(wire.AppendNumbers(nil, int(r.c.Self), len(r.stamps)), wire.AppendStamps(nil, stamps...), r.seal)
 }
 
 // load is the inverse of encode. It ignores the roster of data that migrates to another ID or number of agents.
 func (r *roster) load(text []byte) error {
-	rest, err := unseal(text)
-	d := decoder{rest: rest}
-	if err != nil || d.int() != int(r.c.Self) || d.int() != len(r.stamps) {
+	rest, err := wire.CutChecksum(text)
+	d := wire.Decoder{Rest: rest}
+	if err != nil || d.Int() != int(r.c.Self) || d.Int() != len(r.stamps) {
 		return err
 	}
-	stamps := d.stamps(1 + len(r.stamps))
-	if d.failed {
+	stamps := d.Stamps(1 + len(r.stamps))
+	if d.HasFailed {
 		return errors.New("it is truncated")
 	}
 	r.refusal, r.stamps = stamps[0], stamps[1:]
-	r.seal = d.rest
+	r.seal = d.Rest
 	return nil
 }

@@ -31,6 +31,7 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
 	"github.com/caulk-go/caulk/runner/internal/timers"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // Config describes the agent to run, and its environment.
@@ -120,7 +121,7 @@ type Node struct {
 	c       Config
 	machine *machine.Machine
 	node    model.Node
-	prefix  []byte // the start of packets to this node
+	codec   wire.Codec // of the packets to this node
 	tracer  *tracer
 	log     *nodelog.Log
 	began   int           // the time of the start, as in the numbers of packets
@@ -192,7 +193,7 @@ func openWith(c Config, m *machine.Machine) (n *Node, err error) {
 	if err != nil {
 		return nil, err
 	}
-	n.prefix = n.identity(packetFormat, c.Self).prefix()
+	n.codec = wire.NewCodec(wire.PacketIdentity(n.machine, n.c.Cluster, c.Self))
 	n.roster = newRoster(&n.c)
 	n.began, n.tick = int(time.Now().UnixNano()), c.durations().TickOf(n.node)
 	for _, id := range c.System.Population() {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/agent/unchecked"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -43,7 +44,7 @@ type sealedLink struct {
 	Previous int             `json:"previous"`
 	Waiting  []sealedMessage `json:"waiting,omitempty"`
 
-	// The first messages can have arrived, in the packet with the Number. See linkHead.
+	// The first messages can have arrived, in the packet with the Number. See wire.LinkHead.
 	Repeated int `json:"repeated,omitempty"`
 	ToRun    int `json:"to_run,omitempty"`
 }
@@ -67,7 +68,7 @@ func (n *Node) sealsWhenQuiet() bool {
 
 // meaningOfBodies changes with each upgrade after which a node would refuse its own earlier packets, or loses messages at a restart.
 func (n *Node) meaningOfBodies() string {
-	i := n.identity(packetFormat, n.c.Self)
+	i := wire.PacketIdentity(n.machine, n.c.Cluster, n.c.Self)
 	return fmt.Sprint(i.Algo, i.Params, i.Types, n.c.System.Network)
 }
 
@@ -124,7 +125,7 @@ func (a *agent) sealIfEmpty() {
 // reviewSeal precedes the write of a commit. It adds a seal to that write, or removes one, and returns what must follow the write.
 func (a *agent) reviewSeal() (written func()) {
 	n := a.n
-	isToPeer := func(m message) bool { return m.to != a.Agent && n.c.System.Has(m.to) == nil }
+	isToPeer := func(m wire.Message) bool { return m.To != a.Agent && n.c.System.Has(m.To) == nil }
 	isBusy := n.inbox.takeArrival() || slices.ContainsFunc(a.out, isToPeer)
 	switch {
 	case isBusy:
@@ -182,7 +183,7 @@ func (l *link) sealed() sealedLink {
 		}
 	}
 	for _, m := range messages {
-		s.Waiting = append(s.Waiting, sealedMessage{m.ref(l.n.c.Self), m.body})
+		s.Waiting = append(s.Waiting, sealedMessage{m.Ref(l.n.c.Self), m.Body})
 	}
 	return s
 }
@@ -194,7 +195,7 @@ func (l *link) restore(s sealedLink) {
 		l.pending = &packet{number: s.Number, isRepeat: true, toRun: s.ToRun}
 	}
 	for i, kept := range s.Waiting {
-		m := message{incarnation: kept.Incarnation, seq: kept.Seq, index: kept.Index, to: l.to, body: kept.Body}
+		m := wire.Message{Incarnation: kept.Incarnation, Seq: kept.Seq, Index: kept.Index, To: l.to, Body: kept.Body}
 		if i < s.Repeated {
 			l.pending.messages = append(l.pending.messages, m)
 		} else {

@@ -14,6 +14,7 @@ import (
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/timers"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // wires connects three nodes in memory. Packets to a node that does not run are lost.
@@ -135,7 +136,7 @@ func TestARefusedVoteRestartsNoTimer(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			n.inbox.receive(packetHead{from: 2, number: i}, n.delivery(2, nil, text))
+			n.inbox.receive(arrival{Head: wire.Head{From: 2, Number: i}}, n.delivery(2, nil, text))
 			timers.Sleep(t.Context(), DefaultTimer/5, nil)
 			if status, err := n.Status(t.Context()); err == nil && strings.HasPrefix(status.Label, "C") {
 				return

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/caulk-go/caulk/internal/sys/wholefile"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // Storage stores one record, which must survive the end of the process. The default is a bbolt file
@@ -72,7 +73,7 @@ func (n *Node) save(r record) error {
 	if n.bolt != nil {
 		return n.storage.Save(r.encode(n.header))
 	}
-	return n.storage.Save(r.encode(withField(n.header, rosterFormat, n.roster.encode())))
+	return n.storage.Save(r.encode(wire.WithField(n.header, rosterFormat, n.roster.encode())))
 }
 
 // refreshHeader reports whether the header of records has changed.
@@ -81,7 +82,7 @@ func (n *Node) refreshHeader() bool {
 	if n.header != nil && known == n.headerTypes {
 		return false
 	}
-	n.header = lengthAndJSON(header{identity: n.identity(recordFormat, n.c.Self), Description: n.machine.Describe(n.c.Self)})
+	n.header = wire.LengthAndJSON(header{Identity: n.identity(), Description: n.machine.Describe(n.c.Self)})
 	n.headerTypes = known
 	return true
 }

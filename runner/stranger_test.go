@@ -11,6 +11,7 @@ import (
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/runner/internal/timers"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
 // tally counts its messages on disk. It greets the others when it starts, so that they hear its stamp.
@@ -350,7 +351,7 @@ func TestEachUseOfAnOverrideIsLogged(t *testing.T) {
 func TestARosterWithoutWipesKeepsItsRefusal(t *testing.T) {
 	c := &Config{System: tallies(2, model.Of(tally{})), Self: 1}
 	r := newRoster(c)
-	if err := r.load(seal(appendNumbers(nil, 1, 2, 7, 0, 0, 8, 3, 2, 1, 3, 5, 11, 0, 0, 12, 0, 0, 0, 0, 1, 21, 0, 0, 22, 0, 0, 0, 0, 1))); err != nil {
+	if err := r.load(wire.WithChecksum(wire.AppendNumbers(nil, 1, 2, 7, 0, 0, 8, 3, 2, 1, 3, 5, 11, 0, 0, 12, 0, 0, 0, 0, 1, 21, 0, 0, 22, 0, 0, 0, 0, 1))); err != nil {
 		t.Fatal(err)
 	}
 	own, refusal := r.own()

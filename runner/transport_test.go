@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/wire"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
@@ -26,13 +27,13 @@ func TestMessagesArriveAsTheyWereSent(t *testing.T) {
 	}
 	random := rand.New(rand.NewPCG(1, 1))
 	link := newLink(nodes[0], 2)
-	var sent []message
+	var sent []wire.Message
 	for i := range 1000 {
 		body, err := nodes[0].machine.Codecs.Body.Append(nil, coin(random.Int64()>>random.IntN(64)))
 		if err != nil {
 			t.Fatal(err)
 		}
-		sent = append(sent, message{seq: 1 + random.IntN(1<<40), index: random.IntN(300), body: body})
+		sent = append(sent, wire.Message{Seq: 1 + random.IntN(1<<40), Index: random.IntN(300), Body: body})
 		link.deliver(sent[i])
 		if random.IntN(10) > 0 && i < 999 {
 			continue
@@ -46,49 +47,35 @@ func TestMessagesArriveAsTheyWereSent(t *testing.T) {
 	for i, want := range sent {
 		e, _ := nodes[1].inbox.pop(true, all)
 		m := e.step.Message
-		if m == nil || m.From != 1 || m.Ref.Agent != 1 || m.Ref.Seq != want.seq || m.Ref.Index != want.index || !bytes.Equal(m.Body, want.body) {
+		if m == nil || m.From != 1 || m.Ref.Agent != 1 || m.Ref.Seq != want.Seq || m.Ref.Index != want.Index || !bytes.Equal(m.Body, want.Body) {
 			t.Fatalf("message %d is %+v, and arrives as %+v", i, want, m)
 		}
 	}
 }
 
-// Accepted messages can be encoded again by appendMessage.
+// No packet makes a node panic, or gives its agent a message of no peer or of no step.
 func FuzzPacket(f *testing.F) {
 	sys := tills(f)
 	n, err := open(Config{System: sys, Self: 1, Storage: noStorage{}})
 	if err != nil {
 		f.Fatal(err)
 	}
-	s := &shop{Node: n}
 	body, err := n.machine.Codecs.Body.Append(nil, coin(7))
 	if err != nil {
 		f.Fatal(err)
 	}
-	f.Add(s.packet(2, 1, message{seq: 7, index: 2, body: body}, message{seq: 8, body: body}))
-	stamps := appendStamps(nil, stamp{Folder: 1, Run: 1}, stamp{Folder: 2, Run: 2})
-	f.Add(appendMessage(appendNumbers(withField(n.prefix, stampsField, stamps), 2, 0, 1), message{index: 9, body: body}))
-	stamps = linkHead{tick: 1, isRepeat: true, births: []int{1, 2, 3}}.append(stamps)
-	f.Add(appendMessage(appendNumbers(withField(n.prefix, stampsField, stamps), 2, 0, 1), message{seq: 1, body: body}))
-	f.Add([]byte("\x00\x10\x00\x00\x01\x00"))
-	f.Add([]byte(string(n.prefix) + "\x02\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
-	for piece := range piecesOf(s.packet(2, 1, message{seq: 7, body: body})) {
-		f.Add(piece)
-	}
+	h := wire.Head{From: 2, Number: 1}
+	f.Add(n.codec.Encode(h, wire.Message{Seq: 7, Index: 2, Body: body}, wire.Message{Seq: 8, Body: body}))
+	h.Stamps = wire.AppendStamps(nil, stamp{Folder: 1, Run: 1}, stamp{Folder: 2, Run: 2})
+	f.Add(n.codec.Encode(h, wire.Message{To: 9, Body: body}))
+	h.Link = wire.LinkHead{Tick: 1, IsRepeat: true, Births: []int{1, 2, 3}}
+	f.Add(n.codec.Encode(h, wire.Message{Seq: 1, Body: body}))
 	f.Fuzz(func(t *testing.T, packet []byte) {
 		n.inbox = newInbox(&sys)
-		port := assembler{n: n, packets: map[model.ID][]byte{}}
-		if _, err := port.receive(packet, anySender); err != nil {
-			return
-		}
-		for {
-			e, ok := n.inbox.pop(true, all)
-			if !ok {
-				return
-			}
-			m := e.step.Message
-			again := decoder{rest: appendMessage(nil, message{seq: m.Ref.Seq, index: m.Ref.Index, body: m.Body})}
-			if m.From < 2 || m.From > 3 || m.Ref.Seq < 1 || again.int() != m.Ref.Seq || again.int() != m.Ref.Index || !bytes.Equal(again.bytes(), m.Body) || again.failed {
-				t.Fatalf("it takes %+v of step %+v", m, m.Ref)
+		err := n.Receive(packet)
+		for e, ok := n.inbox.pop(true, all); ok; e, ok = n.inbox.pop(true, all) {
+			if m := e.step.Message; err != nil || m.From < 2 || m.From > 3 || m.Ref.Seq < 1 {
+				t.Fatalf("it takes %+v of step %+v, with the error %v", m, m.Ref, err)
 			}
 		}
 	})
@@ -99,7 +86,7 @@ func TestTheInboxTakesTurns(t *testing.T) {
 	b := newInbox(&sys)
 	for i := range 3 {
 		for _, from := range []model.ID{1, 3} {
-			b.receive(packetHead{from: from, number: i + 1}, event{step: tracelog.Step{Message: &tracelog.Received{From: from, Ref: &tracelog.Ref{Index: i}}}})
+			b.receive(arrival{Head: wire.Head{From: from, Number: i + 1}}, event{step: tracelog.Step{Message: &tracelog.Received{From: from, Ref: &tracelog.Ref{Index: i}}}})
 		}
 	}
 	b.request(event{step: tracelog.Step{Action: "a"}})
@@ -122,7 +109,7 @@ func TestTheInboxTakesTurns(t *testing.T) {
 		t.Error("there is room for any number of requests")
 	}
 	huge := event{step: tracelog.Step{Message: &tracelog.Received{Body: make([]byte, maxWaitingBytes+1)}}}
-	dropped := b.receive(packetHead{from: 2, number: 1}, huge, huge).dropped
+	dropped := b.receive(arrival{Head: wire.Head{From: 2, Number: 1}}, huge, huge).dropped
 	if dropped != 1 || len(b.senders[1].waiting) != 1 {
 		t.Errorf("of two huge messages %d are dropped, and %d are left", dropped, len(b.senders[1].waiting))
 	}
@@ -136,7 +123,7 @@ func TestLatePackets(t *testing.T) {
 		incarnation, number int
 		taken               bool
 	}{{0, 5, true}, {0, 5, false}, {0, 4, false}, {0, 6, true}, {1, 2, true}, {0, 1, false}, {1, 3, true}, {0, 9, true}} {
-		b.receive(packetHead{from: 2, incarnation: c.incarnation, number: c.number}, event{})
+		b.receive(arrival{Head: wire.Head{From: 2, Incarnation: c.incarnation, Number: c.number}}, event{})
 		if _, taken := b.pop(false, all); taken != c.taken {
 			t.Errorf("packet %d, %+v: taken is %t", i+1, c, taken)
 		}

@@ -1,0 +1,163 @@
+// Package wire has the format of packets, and the parts of it that stored records share.
+package wire
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/trace/tracelog"
+)
+
+// After the identity of the receiver, a packet contains the ID and incarnation of the sender, the
+// number of the packet, which always grows, and the messages. Each message consists of the number
+// of the step that sent it, its index in this step, and its body. An answer to a client has 0, the
+// client's ID and Message.Request in place of these numbers, which earlier releases refuse.
+
+// Head is what precedes the messages of a packet.
+type Head struct {
+	From                model.ID
+	Incarnation, Number int
+	Stamps              []byte // nil from or to an earlier release
+	Link                LinkHead
+}
+
+// LinkHead follows the stamps in a packet and in its response, where earlier releases ignore it.
+type LinkHead struct {
+	IsKnown bool          // false if the sender runs such a release
+	Tick    time.Duration // of its countdowns; 0: it has none
+
+	Previous int  // the number of the last packet with messages that the transport has accepted; 0: none
+	IsRepeat bool // an earlier attempt can have arrived
+	ToRun    int  // the run of the receiver that the sender knew before the first such attempt
+
+	// These are for tcp: see births.go in package link.
+	IsRestart bool
+	Addressee Addressee
+	Births    []int
+}
+
+// Append appends the head to the stamps.
+func (h LinkHead) Append(dst []byte) []byte {
+	dst = AppendNumbers(dst, int(h.Tick), h.Previous, bit(h.IsRepeat), h.ToRun, bit(h.IsRestart))
+	dst = AppendNumbers(dst, h.Addressee.Birth, bit(h.Addressee.IsHearsay), len(h.Births))
+	return AppendNumbers(dst, h.Births...)
+}
+
+// ReadLinkHead returns what follows the stamps, or the zero value.
+func ReadLinkHead(stamps []byte, agents int) LinkHead {
+	d := Decoder{Rest: stamps}
+	d.Stamps(2)
+	h := LinkHead{
+		IsKnown: true, Tick: time.Duration(d.Int()), Previous: d.Int(), IsRepeat: d.Int() > 0, ToRun: d.Int(),
+		IsRestart: d.Int() > 0, Addressee: Addressee{d.Int(), d.Int() > 0},
+	}
+	for range min(d.Int(), agents) {
+		h.Births = append(h.Births, d.Int())
+	}
+	if d.HasFailed {
+		return LinkHead{}
+	}
+	return h
+}
+
+func bit(isSet bool) int {
+	if isSet {
+		return 1
+	}
+	return 0
+}
+
+// Addressee is the run of the receiver to which a message goes, as far as its sender knows.
+type Addressee struct {
+	Birth     int  // 0: it knows of none
+	IsHearsay bool // it has no connection to that run, which can have ended before its own began
+}
+
+// Message is a message to an agent or a client.
+type Message struct {
+	Incarnation, Seq, Index int // the step that sent it, and its index in that step
+
+	To        model.ID
+	Addressee Addressee
+	Body      []byte
+	Due       time.Time // the link does not send it earlier
+	Request   int       // of an answer: the hash of the only request that can take it; 0: any
+}
+
+// IsAnswer reports whether a message in a packet is for a client.
+func (m Message) IsAnswer() bool { return m.Seq == 0 }
+
+// Size returns the size of the body.
+func (m Message) Size() int { return len(m.Body) }
+
+// Ref returns the name of the message in traces.
+func (m Message) Ref(from model.ID) tracelog.Ref {
+	return tracelog.Ref{Point: tracelog.Point{Agent: from, Incarnation: m.Incarnation, Seq: m.Seq}, Index: m.Index}
+}
+
+// stampsField is in the identity of a packet. Earlier releases ignore it.
+const stampsField = "stamps"
+
+// Codec writes and reads the packets to one agent.
+type Codec struct {
+	receiver Identity
+	prefix   []byte
+}
+
+// NewCodec returns the codec for a result of PacketIdentity.
+func NewCodec(receiver Identity) Codec { return Codec{receiver, receiver.Prefix()} }
+
+// Encode returns a packet.
+func (c Codec) Encode(h Head, messages ...Message) []byte {
+	packet := slices.Clip(c.prefix)
+	if h.Stamps != nil {
+		packet = WithField(packet, stampsField, h.Link.Append(h.Stamps))
+	}
+	packet = AppendNumbers(packet, int(h.From), h.Incarnation, h.Number)
+	for _, m := range messages {
+		if m.IsAnswer() {
+			packet = AppendNumbers(packet, 0, int(m.To), m.Request)
+		} else {
+			packet = AppendNumbers(packet, m.Seq, m.Index)
+		}
+		packet = append(AppendNumbers(packet, len(m.Body)), m.Body...)
+	}
+	return packet
+}
+
+// Decode is the inverse of Encode. It returns an error unless the packet is for this receiver, and
+// its sender passes authenticate.
+func (c Codec) Decode(packet []byte, authenticate func(model.ID) error) (h Head, messages []Message, err error) {
+	d := Decoder{Rest: packet}
+	receiver, stamps := cutField(d.Bytes(), stampsField)
+	if !bytes.Equal(receiver, (&Decoder{Rest: c.prefix}).Bytes()) { // it can have another encoding, which is rare
+		if err := c.receiver.check(receiver); err != nil {
+			return h, nil, err
+		}
+	}
+	self, agents := c.receiver.Agent, c.receiver.Agents
+	h = Head{From: model.ID(d.Int()), Incarnation: d.Int(), Number: d.Int(), Stamps: stamps, Link: ReadLinkHead(stamps, agents)}
+	if d.HasFailed || h.From < 1 || int(h.From) > agents || h.From == self {
+		return h, nil, fmt.Errorf("its sender, agent %d, is invalid", h.From)
+	}
+	if err := authenticate(h.From); err != nil {
+		return h, nil, err
+	}
+	for len(d.Rest) > 0 {
+		m := Message{Incarnation: h.Incarnation, Seq: d.Int(), Index: d.Int(), To: self}
+		if m.IsAnswer() {
+			m = Message{To: model.ID(m.Index), Request: d.Int()}
+		}
+		m.Body = bytes.Clone(d.Bytes())
+		lacksClient := m.IsAnswer() && int(m.To) <= agents
+		if d.HasFailed || lacksClient {
+			return h, nil, errors.New("it is damaged")
+		}
+		messages = append(messages, m)
+	}
+	return h, messages, nil
+}

@@ -1,0 +1,75 @@
+package wire
+
+import (
+	"bytes"
+	"errors"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/continuity"
+)
+
+func testCodec() Codec { return NewCodec(Identity{Format: PacketFormat, Agent: 1, Agents: 3}) }
+
+func anySender(model.ID) error { return nil }
+
+// What is decoded stays the same if it is encoded and decoded again.
+func FuzzDecode(f *testing.F) {
+	c := testCodec()
+	h := Head{From: 2, Number: 1}
+	f.Add(c.Encode(h, Message{Seq: 7, Index: 2, Body: []byte("a")}, Message{To: 9, Request: 5, Body: []byte("b")}))
+	h.Stamps = AppendStamps(nil, continuity.Stamp{Folder: 1, Run: 1}, continuity.Stamp{Folder: 2, Run: 2})
+	h.Link = LinkHead{Tick: 1, IsRepeat: true, Births: []int{1, 2, 3}}
+	f.Add(c.Encode(h, Message{Seq: 1}))
+	f.Add([]byte("\x00\x10\x00\x00\x01\x00"))
+	f.Add([]byte(string(c.prefix) + "\x02\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"))
+	for piece := range PiecesOf(c.Encode(h, Message{Seq: 7})) {
+		f.Add(piece)
+	}
+	f.Fuzz(func(t *testing.T, body []byte) {
+		packet, _, err := NewAssembler(c).Add(body, anySender)
+		if err != nil {
+			return
+		}
+		first, messages, err := c.Decode(packet, anySender)
+		if err != nil {
+			return
+		}
+		first.Stamps = nil
+		if first.Link.IsKnown {
+			first.Stamps = h.Stamps
+		}
+		second, again, err := c.Decode(c.Encode(first, messages...), anySender)
+		second.Stamps = first.Stamps
+		if err != nil || !reflect.DeepEqual(first, second) || !reflect.DeepEqual(messages, again) {
+			t.Errorf("%+v with %+v becomes %+v with %+v, %v", first, messages, second, again, err)
+		}
+	})
+}
+
+// Pieces count only in their order, for their own packet, and from a sender that is let in.
+func TestPieces(t *testing.T) {
+	c := testCodec()
+	packet := func(number int) []byte {
+		return c.Encode(Head{From: 2, Number: number}, Message{Seq: 1, Body: bytes.Repeat([]byte("ab"), PieceSize)})
+	}
+	old, next := slices.Collect(PiecesOf(packet(1))), slices.Collect(PiecesOf(packet(2)))
+	a := NewAssembler(c)
+	stranger := errors.New("a stranger")
+	if _, _, err := a.Add(old[0], func(model.ID) error { return stranger }); !errors.Is(err, stranger) || len(a.packets) > 0 {
+		t.Errorf("the piece of a stranger gives %v", err)
+	}
+	for i, c := range []struct {
+		piece []byte
+		want  error
+	}{{old[1], ErrMissingPiece}, {old[0], nil}, {next[0], nil}, {old[1], ErrMissingPiece}, {next[2], ErrMissingPiece}, {next[1], nil}} {
+		if whole, _, err := a.Add(c.piece, anySender); !errors.Is(err, c.want) || whole != nil {
+			t.Errorf("piece %d gives %d bytes, and %v", i, len(whole), err)
+		}
+	}
+	if whole, _, err := a.Add(next[2], anySender); err != nil || !bytes.Equal(whole, packet(2)) || len(a.packets) > 0 {
+		t.Errorf("the packet is not complete, or its pieces remain: %v", err)
+	}
+}
