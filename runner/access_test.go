@@ -19,6 +19,7 @@ import (
 	"github.com/caulk-go/caulk/internal/sys/authority"
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
+	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
@@ -60,7 +61,7 @@ func showing(a *authority.Authority, pair authority.Pair) *http.Transport {
 }
 
 // refuses checks that a port refuses repeated attempts with one line in all, and that nothing changes.
-func (s *shop) refuses(t *testing.T, p *port, says string, attempt func() (int, string)) {
+func (s *shop) refuses(t *testing.T, p *port.Port, says string, attempt func() (int, string)) {
 	t.Helper()
 	state := func() string {
 		status, err := s.Status(t.Context())
@@ -71,13 +72,13 @@ func (s *shop) refuses(t *testing.T, p *port, says string, attempt func() (int, 
 		return status.State + string(data)
 	}
 	const attempts = 5
-	before, lines, refused := state(), s.logged(""), p.conns.refused.Load()
+	before, lines, refused := state(), s.logged(""), p.Counts().Refused
 	for range attempts {
 		if status, answer := attempt(); status == http.StatusOK {
 			t.Fatalf("it is accepted: %s", answer)
 		}
 	}
-	until(t, "all are refused", func() bool { return p.conns.refused.Load() == refused+attempts })
+	until(t, "all are refused", func() bool { return p.Counts().Refused == refused+attempts })
 	if state() != before {
 		t.Error("the state has changed")
 	}

@@ -2,7 +2,6 @@ package runner
 
 import (
 	"errors"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
@@ -36,7 +36,7 @@ func (relay) Receive(_ string, m model.Message[relayed]) (string, []model.Messag
 	case m.To > 1:
 		return key, []model.Message[relayed]{{To: m.To - 1, Body: m.Body}}
 	case key == "slow":
-		<-time.After(answerTimeout / 20)
+		<-time.After(port.AnswerTimeout / 20)
 	case strings.HasPrefix(key, "!"):
 		panic(key)
 	}
@@ -259,35 +259,10 @@ func TestTheErrorOfAStepIsShort(t *testing.T) {
 // The longest key that fits into a put can be read, more often than there are slots for large headers.
 func TestALongKeyCanBeRead(t *testing.T) {
 	s := newShop(t, func(c *Config) { c.System, c.Trace, c.MaxState = relays(), "", 1 })
-	keys := append(slices.Repeat([]string{strings.Repeat("k", 2*smallHeader)}, maxLargeHeaders+1), strings.Repeat("/", maxBody))
+	keys := append(slices.Repeat([]string{strings.Repeat("k", 2*port.SmallHeader)}, port.MaxLargeHeaders+1), strings.Repeat("/", port.MaxBody))
 	for _, key := range keys {
 		if status, answer := s.ask("GET", "/get?key="+url.QueryEscape(key), nil); status != http.StatusOK || answer["value"] != key {
 			t.Fatalf("a key of %d bytes gives %d %.100v", len(key), status, answer)
 		}
 	}
-}
-
-// endless is a connection whose header never ends.
-type endless struct{ net.Conn }
-
-func (endless) Read(b []byte) (int, error) { return len(b), nil }
-func (endless) Close() error               { return nil }
-
-func TestLargeHeadersAreLimited(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		large, buffer := make(slots, 1), make([]byte, smallHeader)
-		first, second := &headerConn{Conn: endless{}, large: large}, &headerConn{Conn: endless{}, large: large}
-		for i, c := range []struct {
-			conn *headerConn
-			want error
-		}{{first, nil}, {first, nil}, {second, nil}, {second, ErrBusy}} {
-			if _, err := c.conn.Read(buffer); !errors.Is(err, c.want) {
-				t.Errorf("read %d gives %v", i, err)
-			}
-		}
-		first.Close()
-		if _, err := second.Read(buffer); err != nil {
-			t.Errorf("after the first connection has ended, a read gives %v", err)
-		}
-	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
@@ -57,7 +58,7 @@ func TestHostilePeers(t *testing.T) {
 			s.shows(fmt.Sprintf("Total: %d,", seq+1))
 		})
 	}
-	if status, reason := s.post(make([]byte, maxPacket+1)); status != 413 {
+	if status, reason := s.post(make([]byte, port.MaxPacket+1)); status != 413 {
 		t.Errorf("a packet that is too large is answered by %d %s", status, reason)
 	}
 	s.Stop()

@@ -16,6 +16,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/port"
 )
 
 // The HTTP port for clients. All responses except the metrics are JSON; errors are {"error": "..."}.
@@ -36,22 +37,18 @@ import (
 // it may or may not be served, also later. 409 means that the number was used for another request.
 
 const (
-	answerTimeout = 2 * time.Second
-	queueTimeout  = answerTimeout * 3 / 4 // a request that the agent has not got by then is refused
-	maxBody       = 1 << 20
-
-	readAnswerTimeout = 10 * time.Second // for the client to read an answer
+	queueTimeout = port.AnswerTimeout * 3 / 4 // a request that the agent has not got by then is refused
 
 	statusClientGone = 499 // as in nginx, so that the metrics do not show it as an error of the node
 )
 
-func newClientPort(n *Node) *port {
+func newClientPort(n *Node) *port.Port {
 	credentials := n.credentials
 	if n.c.TLS.ClientCA == "" {
 		credentials = nil
 	}
-	p := newPort(n, clientRole(), n.c.Clients, credentials)
-	p.handler = newClientAPI(n).routes()
+	p := port.New(port.Clients(), n.c.Clients, credentials, n.c.AllowHosts, n.log)
+	p.Handler = newClientAPI(n).routes()
 	return p
 }
 
@@ -59,19 +56,19 @@ func newClientPort(n *Node) *port {
 type clientAPI struct {
 	n         *Node
 	admission *admission
-	statuses  slots
+	statuses  port.Slots
 	stats     *requestStats
 }
 
 func newClientAPI(n *Node) *clientAPI {
-	return &clientAPI{n, newAdmission(n.c.MaxState, &n.vitals.stateBytes), make(slots, maxStatuses), newRequestStats()}
+	return &clientAPI{n, newAdmission(n.c.MaxState, &n.vitals.stateBytes), make(port.Slots, maxStatuses), newRequestStats()}
 }
 
 func (c *clientAPI) routes() http.Handler {
 	n := c.n
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET "+healthPath, monitor{n, c}.serveHealth)
-	mux.Handle("GET "+readyPath, &readiness{n: n, waiting: make(slots, maxProbes)})
+	mux.HandleFunc("GET "+port.HealthPath, monitor{n, c}.serveHealth)
+	mux.Handle("GET "+port.ReadyPath, &readiness{n: n, waiting: make(port.Slots, maxProbes)})
 	mux.HandleFunc("GET /metrics", monitor{n, c}.serveMetrics)
 	mux.HandleFunc("GET /status", c.serveStatus)
 	mux.HandleFunc("GET /get", c.serve(c.get))
@@ -93,7 +90,7 @@ func (c *clientAPI) routes() http.Handler {
 		return err
 	}))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		fail(w, http.StatusNotFound, fmt.Errorf("unknown request %s %.100q: use GET /status, POST /propose, POST /input, POST /put, GET /get, GET /healthz, GET /readyz or GET /metrics", r.Method, r.URL.Path))
+		port.Fail(w, http.StatusNotFound, fmt.Errorf("unknown request %s %.100q: use GET /status, POST /propose, POST /input, POST /put, GET /get, GET /healthz, GET /readyz or GET /metrics", r.Method, r.URL.Path))
 	})
 	return mux
 }
@@ -146,10 +143,10 @@ func (c *clientAPI) serve(answer func(r *http.Request) (any, error)) http.Handle
 		v, err := c.await(r, answer)
 		c.stats.record(r.URL.Path, statusOf(err), time.Since(began))
 		if err != nil {
-			fail(w, statusOf(err), err)
+			port.Fail(w, statusOf(err), err)
 			return
 		}
-		reply(w, http.StatusOK, v)
+		port.Reply(w, http.StatusOK, v)
 	}
 }
 
@@ -168,25 +165,25 @@ func (c *clientAPI) await(r *http.Request, answer func(r *http.Request) (any, er
 	if size > smallRequest { // the agent gets it also if the client hangs up, so it must still count
 		ctx = context.WithoutCancel(ctx)
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, port.AnswerTimeout)
 	defer cancel()
 	v, err := answer(r.WithContext(ctx))
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("no answer after %s: the request may or may not take effect: %w", answerTimeout, err)
+		err = fmt.Errorf("no answer after %s: the request may or may not take effect: %w", port.AnswerTimeout, err)
 	}
 	return v, err
 }
 
 func (c *clientAPI) serveStatus(w http.ResponseWriter, r *http.Request) {
-	if !c.statuses.take(r.Context()) {
-		fail(w, http.StatusServiceUnavailable, ErrBusy)
+	if !c.statuses.Take(r.Context()) {
+		port.Fail(w, http.StatusServiceUnavailable, ErrBusy)
 		return
 	}
-	defer c.statuses.release()
+	defer c.statuses.Release()
 	c.serve(func(r *http.Request) (any, error) {
 		s, err := c.status(r)
 		// To format a large state can use up the time for the answer. After an error, the earlier deadline stays.
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(readAnswerTimeout))
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(port.ReadAnswerTimeout))
 		return s, err
 	})(w, r)
 }
@@ -225,16 +222,6 @@ func statusOf(err error) int {
 		return http.StatusGatewayTimeout
 	}
 	return http.StatusInternalServerError
-}
-
-func reply(w http.ResponseWriter, status int, v any) {
-	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(v) // an error means that the client is gone
-}
-
-func fail(w http.ResponseWriter, status int, err error) {
-	reply(w, status, map[string]string{"error": err.Error()})
 }
 
 // servePost returns a handler that decodes the body, and answers {} if do succeeds.

@@ -4,22 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"net/http"
-	"slices"
-	"sync"
 	"sync/atomic"
-	"time"
 
+	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 )
 
 // The limits of the ports. docs/running/operating.md states the main ones.
 const (
-	maxConns      = 340 // less than a third of the files that a process can usually open
 	maxUnanswered = 300 // requests of clients; the other connections remain for a supervisor
 
-	// maxUnansweredBytes is a fraction of maxPacket, because an agent can put the requests of several
+	// maxUnansweredBytes is a fraction of port.MaxPacket, because an agent can put the requests of several
 	// nodes into one message.
 	maxUnansweredBytes = 2 << 20
 
@@ -34,103 +29,6 @@ const (
 	maxProbes   = 16 // requests that wait for /readyz
 )
 
-// connections limits the connections of a port. If there are too many, one is closed for which the
-// node has nothing to do. It is safe for concurrent use.
-type connections struct {
-	refused, evicted atomic.Int64
-
-	mu    sync.Mutex
-	limit int
-	open  map[net.Conn]bool
-	fresh []net.Conn // those without a complete request so far, the oldest first
-	idle  []net.Conn // those whose last answer has begun, in the order of the answers
-}
-
-// stateChanged implements http.Server.ConnState.
-func (c *connections) stateChanged(conn net.Conn, state http.ConnState) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch state {
-	case http.StateNew:
-		c.open[conn] = true
-		c.fresh = append(c.fresh, conn)
-		if len(c.open) > c.limit {
-			c.evict()
-		}
-	case http.StateClosed:
-		delete(c.open, conn)
-		c.unlist(conn)
-	}
-}
-
-// evict closes the first connection of the longer list. So a flood of new connections displaces
-// only itself, and forgotten connections leave room for new ones.
-func (c *connections) evict() {
-	longer := c.fresh
-	if len(c.idle) >= len(c.fresh) {
-		longer = c.idle
-	}
-	conn := longer[0]
-	conn.Close()
-	delete(c.open, conn)
-	c.unlist(conn)
-	c.evicted.Add(1)
-}
-
-func (c *connections) unlist(conn net.Conn) {
-	same := func(other net.Conn) bool { return other == conn }
-	c.fresh = slices.DeleteFunc(c.fresh, same)
-	c.idle = slices.DeleteFunc(c.idle, same)
-}
-
-// protect records that a request is complete, and waits for its answer.
-func (c *connections) protect(conn net.Conn) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.unlist(conn)
-}
-
-// answered ends the effect of protect.
-func (c *connections) answered(conn net.Conn) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.open[conn] {
-		c.idle = append(c.idle, conn)
-	}
-}
-
-func (c *connections) count() int {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return len(c.open)
-}
-
-// slots is a semaphore.
-type slots chan struct{}
-
-// take waits for a slot, at most for answerTimeout, and reports whether it has got one.
-func (s slots) take(ctx context.Context) bool {
-	select {
-	case s <- struct{}{}:
-		return true
-	case <-ctx.Done():
-	case <-time.After(answerTimeout):
-	}
-	return false
-}
-
-// tryTake takes a slot if one is free.
-func (s slots) tryTake() bool {
-	select {
-	case s <- struct{}{}:
-		return true
-	default:
-		return false
-	}
-}
-
-func (s slots) release() { <-s }
-
 // errFull refuses a large request while the state is above Config.MaxState.
 var errFull = errors.New("the node's state is too large")
 
@@ -138,7 +36,7 @@ var errFull = errors.New("the node's state is too large")
 type admission struct {
 	maxState   int64 // 0: no limit
 	stateBytes *atomic.Int64
-	requests   slots
+	requests   port.Slots
 	large      *allowance // for the requests above smallRequest
 
 	reading    *allowance
@@ -147,7 +45,7 @@ type admission struct {
 
 func newAdmission(maxState int64, stateBytes *atomic.Int64) *admission {
 	return &admission{
-		maxState: maxState, stateBytes: stateBytes, requests: make(slots, maxUnanswered),
+		maxState: maxState, stateBytes: stateBytes, requests: make(port.Slots, maxUnanswered),
 		large: newAllowance(maxUnansweredBytes), reading: newAllowance(maxReadingBytes),
 	}
 }
@@ -158,7 +56,7 @@ func (a *admission) enter(size int64, isGet bool) (leave func(), err error) {
 	if isLarge && !isGet && a.maxState > 0 && a.stateBytes.Load() > a.maxState {
 		return nil, fmt.Errorf("%w for a request of more than %d bytes: it is above the %d bytes of --max-state", errFull, smallRequest, a.maxState)
 	}
-	if !a.requests.tryTake() {
+	if !a.requests.TryTake() {
 		return nil, ErrBusy
 	}
 	room := a.large
@@ -166,11 +64,11 @@ func (a *admission) enter(size int64, isGet bool) (leave func(), err error) {
 		room, size = a.reading, a.answerSize.Load()
 	}
 	if !room.reserve(size) {
-		a.requests.release()
+		a.requests.Release()
 		return nil, ErrBusy
 	}
 	return func() {
-		a.requests.release()
+		a.requests.Release()
 		room.release(size)
 	}, nil
 }
@@ -182,25 +80,25 @@ func (a *admission) answered(size int) { a.answerSize.Store(max(int64(size), a.a
 type allowance struct {
 	limit int64
 	bytes atomic.Int64
-	turn  slots         // is held by the request that is next, so that they enter in order
+	turn  port.Slots    // is held by the request that is next, so that they enter in order
 	left  chan struct{} // has a token if a request has left
 }
 
 func newAllowance(limit int64) *allowance {
-	return &allowance{limit: limit, turn: make(slots, 1), left: make(chan struct{}, 1)}
+	return &allowance{limit: limit, turn: make(port.Slots, 1), left: make(chan struct{}, 1)}
 }
 
-// reserve waits for room, at most for answerTimeout, and reports whether it has got it. A size above the limit needs all room.
+// reserve waits for room, at most for port.AnswerTimeout, and reports whether it has got it. A size above the limit needs all room.
 func (a *allowance) reserve(size int64) bool {
 	if size <= smallRequest {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), port.AnswerTimeout)
 	defer cancel()
-	if !a.turn.take(ctx) {
+	if !a.turn.Take(ctx) {
 		return false
 	}
-	defer a.turn.release()
+	defer a.turn.Release()
 	for a.bytes.Load()+min(size, a.limit) > a.limit {
 		select {
 		case <-a.left:

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/internal/printable"
+	"github.com/caulk-go/caulk/runner/internal/port"
 )
 
 // vitals is what the loop publishes, so that a supervisor gets an answer also if the loop is stuck.
@@ -26,7 +27,6 @@ type vitals struct {
 func (v *vitals) begin() { v.busySince.Store(new(time.Now())) }
 
 const (
-	healthPath = "/healthz"
 	stuckAfter = 10 * time.Second
 )
 
@@ -42,11 +42,11 @@ func (m monitor) serveHealth(w http.ResponseWriter, _ *http.Request) {
 	since := m.n.vitals.busySince.Load()
 	switch {
 	case m.n.stopping.Err() != nil:
-		fail(w, http.StatusServiceUnavailable, ErrStopped)
+		port.Fail(w, http.StatusServiceUnavailable, ErrStopped)
 	case since != nil && time.Since(*since) > stuckAfter:
-		fail(w, http.StatusServiceUnavailable, errors.New("a step or a commit has taken more than "+stuckAfter.String()+": check the disk"))
+		port.Fail(w, http.StatusServiceUnavailable, errors.New("a step or a commit has taken more than "+stuckAfter.String()+": check the disk"))
 	default:
-		reply(w, http.StatusOK, struct{}{})
+		port.Reply(w, http.StatusOK, struct{}{})
 	}
 }
 
@@ -78,15 +78,15 @@ func (m monitor) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 	perPeer("peer_connected", "Whether the peer has accepted the last packet.", func(p PeerStatus) float64 { return oneIf(p.Connected) })
 	perPeer("peer_waiting_messages", "Messages in the queue to the peer.", func(p PeerStatus) float64 { return float64(p.Waiting) })
 	perPeer("peer_dropped_messages_total", "Messages that were dropped from this queue.", func(p PeerStatus) float64 { return float64(p.Dropped) })
-	perPort := func(name, help string, value func(*connections) int64) {
+	perPort := func(name, help string, value func(port.Counts) int64) {
 		e.family(name, help)
 		for _, p := range n.ports {
-			e.sample(float64(value(&p.conns)), label("port", p.role.label))
+			e.sample(float64(value(p.Counts())), label("port", p.Role.Label))
 		}
 	}
-	perPort("connections", "Open connections.", func(c *connections) int64 { return int64(c.count()) })
-	perPort("evicted_connections_total", "Connections that were closed to make room.", func(c *connections) int64 { return c.evicted.Load() })
-	perPort("rejected_total", "Connections, requests and packets that were not let in.", func(c *connections) int64 { return c.refused.Load() })
+	perPort("connections", "Open connections.", func(c port.Counts) int64 { return c.Open })
+	perPort("evicted_connections_total", "Connections that were closed to make room.", func(c port.Counts) int64 { return c.Evicted })
+	perPort("rejected_total", "Connections, requests and packets that were not let in.", func(c port.Counts) int64 { return c.Refused })
 	if n.credentials != nil {
 		e.single("tls_expiry_timestamp_seconds", "When the certificate in use expires.", float64(n.credentials.Expires().Unix()))
 		e.single("tls_files_valid", "Whether the TLS files on disk can be used.", oneIf(!n.credentials.Failing()))

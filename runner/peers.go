@@ -13,6 +13,7 @@ import (
 
 	"github.com/caulk-go/caulk/model"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
+	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
@@ -25,7 +26,6 @@ type peers struct {
 
 const (
 	packetTimeout = 5 * time.Second
-	maxPacket     = 16 << 20
 	maxResponse   = maxOverhead
 
 	// stampsPrefix begins a response. Any text is a valid stamp, so another server at a wrong address could end the node.
@@ -61,7 +61,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	case !known:
 		p.n.logDrop("the address of agent %d is unknown: messages to it are lost", to)
 		return errLost
-	case len(packet) <= maxPacket:
+	case len(packet) <= port.MaxPacket:
 		err := p.post(ctx, to, address, packet)
 		isTooSlow := len(packet) > wire.PieceSize && os.IsTimeout(err)
 		if isTooSlow && p.postPieces(ctx, to, address, packet) == nil {
@@ -71,7 +71,7 @@ func (p *peers) Send(ctx context.Context, to model.ID, packet []byte) error {
 	}
 	err := p.postPieces(ctx, to, address, packet)
 	if errors.Is(err, errRejected) { // to repeat it would hold up the smaller ones for ever
-		p.n.log.PrintOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", maxPacket, to)
+		p.n.log.PrintOnce(address, "messages of more than %d bytes to agent %d are lost: if it runs an earlier caulk, upgrade it", port.MaxPacket, to)
 		p.n.checkLoss("messages were lost")
 		return errLost
 	}
@@ -128,12 +128,12 @@ func (p *peers) post(ctx context.Context, to model.ID, address string, body []by
 }
 
 // newPeerPort returns the port that receives the packets of other nodes.
-func newPeerPort(n *Node) *port {
-	p := newPort(n, peerRole(), n.c.Listener, n.credentials)
+func newPeerPort(n *Node) *port.Port {
+	p := port.New(port.Peers(), n.c.Listener, n.credentials, n.c.AllowHosts, n.log)
 	pieces := wire.NewAssembler(n.codec)
-	p.handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	p.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		authenticate := anySender
-		if secure, ok := connOf(r).(*mtls.Incoming); ok {
+		if secure, ok := port.ConnOf(r).(*mtls.Incoming); ok {
 			authenticate = secure.Names
 		}
 		var from model.ID
@@ -151,7 +151,7 @@ func newPeerPort(n *Node) *port {
 		case errors.Is(err, ErrStopped), errors.Is(err, wire.ErrMissingPiece), errors.Is(err, errUnconfirmed):
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		case err != nil:
-			p.refuse(r.RemoteAddr, "a packet", err.Error())
+			p.Refuse(r.RemoteAddr, "a packet", err.Error())
 			http.Error(w, err.Error(), http.StatusBadRequest)
 		default:
 			stamps := n.ownLinkHead().Append(n.roster.tell(from))

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
 
@@ -20,7 +21,7 @@ func TestPiecesForAnEarlierRelease(t *testing.T) {
 	}))
 	defer earlier.Close()
 	s := newShop(t, func(c *Config) { c.Peers = map[model.ID]string{2: earlier.Listener.Addr().String()} })
-	if err := s.transport.Send(t.Context(), 2, make([]byte, maxPacket+1)); !errors.Is(err, errLost) || s.logged("upgrade it") != 1 {
+	if err := s.transport.Send(t.Context(), 2, make([]byte, port.MaxPacket+1)); !errors.Is(err, errLost) || s.logged("upgrade it") != 1 {
 		t.Errorf("it returns %v, and logs the cure %d times", err, s.logged("upgrade it"))
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"time"
 
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/trace/tracelog"
 )
 
 const (
-	readyPath = "/readyz"
-	probeKey  = "caulk/readyz"
+	probeKey = "caulk/readyz"
 
 	// A result is reused for probePause, because /readyz needs no certificate, and a probe can cost each node a commit.
 	probePause = 100 * time.Millisecond
@@ -27,7 +27,7 @@ const (
 // none to a node that is not ready. It is safe for concurrent use.
 type readiness struct {
 	n       *Node
-	waiting slots
+	waiting port.Slots
 
 	mu    sync.Mutex // is held during a probe
 	ended time.Time  // of the last probe
@@ -37,17 +37,17 @@ type readiness struct {
 // ServeHTTP answers /readyz.
 func (r *readiness) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	if err := r.check(); err != nil {
-		fail(w, http.StatusServiceUnavailable, err)
+		port.Fail(w, http.StatusServiceUnavailable, err)
 		return
 	}
-	reply(w, http.StatusOK, struct{}{})
+	port.Reply(w, http.StatusOK, struct{}{})
 }
 
 func (r *readiness) check() error {
-	if !r.waiting.tryTake() {
+	if !r.waiting.TryTake() {
 		return ErrBusy
 	}
-	defer r.waiting.release()
+	defer r.waiting.Release()
 	arrived := time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -63,7 +63,7 @@ func (r *readiness) probe() (err error) {
 	if err := r.n.waitError(); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), answerTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), port.AnswerTimeout)
 	defer cancel()
 	if r.n.node.Serves() {
 		_, err = r.n.Ask(ctx, 0, model.Request{Key: probeKey})
@@ -71,7 +71,7 @@ func (r *readiness) probe() (err error) {
 		err = r.n.request(ctx, tracelog.Step{})
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("a request has got no answer within %s: check the other nodes, the network and the disk", answerTimeout)
+		return fmt.Errorf("a request has got no answer within %s: check the other nodes, the network and the disk", port.AnswerTimeout)
 	}
 	return err
 }

@@ -30,6 +30,7 @@ import (
 	"github.com/caulk-go/caulk/runner/internal/continuity"
 	"github.com/caulk-go/caulk/runner/internal/mtls"
 	"github.com/caulk-go/caulk/runner/internal/nodelog"
+	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
@@ -138,7 +139,7 @@ type Node struct {
 	links   []*link        // to the other agents, in order of ID
 	sending sync.WaitGroup // the goroutines of the links, and those that watch the TLS files and the roster
 	callers *callers
-	ports   []*port
+	ports   []*port.Port
 	births  births
 
 	receiving sync.RWMutex // is read-locked while a packet is received
@@ -265,7 +266,7 @@ func (n *Node) serve() {
 		n.ports = append(n.ports, newClientPort(n))
 	}
 	for _, p := range n.ports { // after all exist, because the metrics list them
-		p.start()
+		p.Start()
 	}
 	if n.credentials != nil {
 		n.sending.Go(func() {
@@ -297,7 +298,7 @@ func (n *Node) close() {
 		p.close()
 	}
 	for _, p := range n.ports {
-		p.close()
+		p.Close()
 	}
 	n.tracer.close()
 	n.err = cmp.Or(n.err, n.bolt.close())

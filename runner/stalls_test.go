@@ -13,6 +13,7 @@ import (
 	"github.com/caulk-go/caulk/algos/raft"
 	"github.com/caulk-go/caulk/internal/longtest"
 	"github.com/caulk-go/caulk/model"
+	"github.com/caulk-go/caulk/runner/internal/port"
 	"github.com/caulk-go/caulk/runner/internal/timers"
 	"github.com/caulk-go/caulk/runner/internal/wire"
 )
@@ -86,7 +87,7 @@ func TestABusyMasterThatTakesNoCommands(t *testing.T) {
 		mark7 := paxoslog.Algorithms()[0]
 		mark7.Deployed["forward"] = 1 // a strict follower needs no timeout
 		follower := w.start(t, mark7, 2, false)
-		ctx, cancel := context.WithTimeout(t.Context(), answerTimeout)
+		ctx, cancel := context.WithTimeout(t.Context(), port.AnswerTimeout)
 		defer cancel()
 		go func() {
 			for ctx.Err() == nil {

@@ -1,4 +1,4 @@
-package runner
+package port
 
 import (
 	"context"
@@ -8,15 +8,15 @@ import (
 
 // The header of a get contains the key. That can fill the body of a put, and a URL needs up to three bytes for each of its bytes.
 const (
-	smallHeader     = 16 << 10
-	maxHeader       = 3*maxBody + smallHeader
-	maxLargeHeaders = 16
+	SmallHeader     = 16 << 10
+	MaxHeader       = 3*MaxBody + SmallHeader
+	MaxLargeHeaders = 16
 )
 
-// headerListener limits the requests with a header above smallHeader, and so their memory.
+// headerListener limits the requests with a header above SmallHeader, and so their memory.
 type headerListener struct {
 	net.Listener
-	large slots
+	large Slots
 }
 
 // Accept implements net.Listener.
@@ -30,7 +30,7 @@ func (l headerListener) Accept() (net.Conn, error) {
 
 type headerConn struct {
 	net.Conn
-	large slots
+	large Slots
 
 	mu        sync.Mutex
 	header    int  // the bytes since the end of the last request
@@ -46,7 +46,7 @@ func (c *headerConn) Read(b []byte) (int, error) {
 	if !needsSlot {
 		return n, err
 	}
-	hasSlot := c.large.take(context.Background()) && c.keepSlot()
+	hasSlot := c.large.Take(context.Background()) && c.keepSlot()
 	if !hasSlot {
 		return 0, &net.OpError{Op: "read", Err: ErrBusy} // the server closes the connection
 	}
@@ -61,7 +61,7 @@ func (c *headerConn) count(bytes int) bool {
 		return false
 	}
 	c.header += bytes
-	return c.header > smallHeader
+	return c.header > SmallHeader
 }
 
 // keepSlot takes over a slot, or releases it if the connection has been closed meanwhile.
@@ -69,7 +69,7 @@ func (c *headerConn) keepSlot() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.isClosed {
-		c.large.release()
+		c.large.Release()
 	}
 	c.hasSlot = !c.isClosed
 	return c.hasSlot
@@ -100,7 +100,7 @@ func (c *headerConn) reset(change func()) {
 	defer c.mu.Unlock()
 	change()
 	if c.hasSlot {
-		c.large.release()
+		c.large.Release()
 	}
 	c.header, c.hasSlot = 0, false
 }

@@ -1,0 +1,41 @@
+package runner
+
+import (
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+)
+
+// Invalid requests are rejected, and nothing is stored.
+func TestBodies(t *testing.T) {
+	s := newShop(t, nil)
+	for _, c := range []struct {
+		path, body, says string
+		status           int
+	}{
+		{"/put", `{"key":"a","value":""}`, "", 200},
+		{"/put", `{"key":"a"}`, `"key" or "value" is missing`, 400},
+		{"/put", `{"value":"a"}`, `"key" or "value" is missing`, 400},
+		{"/put", `null`, `"key" or "value" is missing`, 400},
+		{"/put", `{"key":"a","value":"b"} more`, "there is data after the JSON value", 400},
+		{"/put", `{"key":"a","value":"b"}{}`, "there is data after the JSON value", 400},
+		{"/put", ``, "invalid body", 400},
+		{"/propose", `null`, `"value" is missing`, 400},
+		{"/input", `null`, "has no input", 404},
+	} {
+		answer, err := http.Post(s.clients+c.path, "application/json", strings.NewReader(c.body))
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, err := io.ReadAll(answer.Body)
+		answer.Body.Close()
+		if said := strings.ReplaceAll(string(text), `\"`, `"`); err != nil || answer.StatusCode != c.status || !strings.Contains(said, c.says) {
+			t.Errorf("%s %s is answered by %s, %s", c.path, c.body, answer.Status, said)
+		}
+	}
+	if status, _ := s.ask("GET", "/get", nil); status != 400 {
+		t.Errorf("a get without a key is answered by %d", status)
+	}
+	s.shows("Total: 1,")
+}
